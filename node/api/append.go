@@ -9,7 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -198,7 +198,7 @@ func (s *ledgerService) signedByCaller(ctx context.Context, events []ledger.Veri
 	for i, event := range events {
 		if !c.takesPartIn(event.Event) {
 			return &fault{
-				code: codes.PermissionDenied, reason: client.ReasonNotCaller, event: i,
+				code: codes.PermissionDenied, reason: contract.ReasonNotCaller, event: i,
 				message: fmt.Sprintf("the event is party %s's, and the login that came with it is party %s's; log in as whoever signs, or send it without a login", event.Party, c.party),
 			}
 		}
@@ -247,7 +247,7 @@ func receiptMessage(r ledger.Receipt) *custodyv1.Receipt {
 // notTried is the fault of a write that builds on one without an outcome.
 func notTried() *fault {
 	return &fault{
-		code: codes.Unavailable, reason: client.ReasonNotTried, retry: retrySoon,
+		code: codes.Unavailable, reason: contract.ReasonNotTried, retry: retrySoon,
 		message: "an earlier write of this stream on the same item or party has no outcome, so this one was not tried; send both again in their order",
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -60,7 +60,7 @@ func (s *ledgerService) AppendStream(stream custodyv1.LedgerService_AppendStream
 			b.stopped.Store(true)
 		case <-idle.C:
 			if read != nil && b.window.empty() {
-				return &fault{code: codes.Unavailable, reason: client.ReasonIdle, retry: retrySoon, message: fmt.Sprintf("nothing was sent for %v; open a stream when there is something to send", s.config.IdleTimeMax)}
+				return &fault{code: codes.Unavailable, reason: contract.ReasonIdle, retry: retrySoon, message: fmt.Sprintf("nothing was sent for %v; open a stream when there is something to send", s.config.IdleTimeMax)}
 			}
 			idle.Reset(s.config.IdleTimeMax)
 		}

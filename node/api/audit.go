@@ -11,7 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/share"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -165,7 +165,7 @@ func (s *auditService) GetInclusionProof(ctx context.Context, request *custodyv1
 // GetConsistencyProof proves that one tree is a prefix of another.
 func (s *auditService) GetConsistencyProof(ctx context.Context, request *custodyv1.GetConsistencyProofRequest) (*custodyv1.GetConsistencyProofResponse, error) {
 	if request.From == 0 {
-		return nil, &fault{code: codes.OutOfRange, reason: client.ReasonOutOfRange, field: "from", message: "every tree begins with the empty one, so a proof from size 0 says nothing; ask from size 1"}
+		return nil, &fault{code: codes.OutOfRange, reason: contract.ReasonOutOfRange, field: "from", message: "every tree begins with the empty one, so a proof from size 0 says nothing; ask from size 1"}
 	}
 	if request.To != 0 && request.From > request.To {
 		return nil, backwards("from", request.From, request.To)

@@ -14,7 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -109,7 +109,7 @@ func (s *ledgerService) bundleItems(ctx context.Context, request *custodyv1.GetB
 	w := &wanted{}
 	switch {
 	case len(request.Items) > 0 && len(request.Offer) > 0:
-		return nil, invalid(client.ReasonInvalidArgument, "offer", "name items or an offer, not both")
+		return nil, invalid(contract.ReasonInvalidArgument, "offer", "name items or an offer, not both")
 	case len(request.Items) == 0 && len(request.Offer) == 0:
 		return nil, invalid(ledger.MissingField, "items", "name 1 to 100 items, or an offer")
 	case len(request.Items) > bundleItemsMax:
@@ -136,7 +136,7 @@ func (s *ledgerService) bundleItems(ctx context.Context, request *custodyv1.GetB
 		w.least = snapshot.Policy().Since + 1
 		for _, id := range w.items {
 			err := w.add(ctx, snapshot, id)
-			if f := (*fault)(nil); len(request.Offer) > 0 && errors.As(err, &f) && f.reason == client.ReasonNotFound {
+			if f := (*fault)(nil); len(request.Offer) > 0 && errors.As(err, &f) && f.reason == contract.ReasonNotFound {
 				return notFound("offer", "offer", snapshot) // as for one that does not exist
 			}
 			if err != nil {
@@ -185,7 +185,7 @@ func (s *ledgerService) offered(snapshot *store.Snapshot, id ledger.EventID) ([]
 		return nil, err
 	}
 	if _, ok := event.Body.(*custodyv1.Offer); !ok {
-		return nil, invalid(client.ReasonInvalidArgument, "offer", "the event is not an offer")
+		return nil, invalid(contract.ReasonInvalidArgument, "offer", "the event is not an offer")
 	}
 	if event.Group == nil {
 		return event.Names(), nil
@@ -280,7 +280,7 @@ func (s *ledgerService) proveLost(ctx context.Context, items []ledger.ItemID, w 
 	err := s.with(ctx, stale, func(snapshot *store.Snapshot) error {
 		final, ok := snapshot.Final()
 		if !ok || final.Size < w.least {
-			return &fault{code: codes.Unavailable, reason: client.ReasonNotFinal, retry: retrySoon, message: "the last entry on an item is not final yet; try again"}
+			return &fault{code: codes.Unavailable, reason: contract.ReasonNotFinal, retry: retrySoon, message: "the last entry on an item is not final yet; try again"}
 		}
 		subjects := make([]bundle.Subject, len(items))
 		for i, id := range items {
@@ -289,7 +289,7 @@ func (s *ledgerService) proveLost(ctx context.Context, items []ledger.ItemID, w 
 			if last, ok := w.lost[id]; ok {
 				subjects[i].Last = last
 			} else if item.LastIndex >= final.Size {
-				return &fault{code: codes.Unavailable, reason: client.ReasonItemMoved, retry: retrySoon, message: "an item was moved and the entry is not final yet; try again"}
+				return &fault{code: codes.Unavailable, reason: contract.ReasonItemMoved, retry: retrySoon, message: "an item was moved and the entry is not final yet; try again"}
 			}
 		}
 		var err error
@@ -314,7 +314,7 @@ func (s *ledgerService) build(ctx context.Context, snapshot *store.Snapshot, raw
 	}
 	policy := snapshot.Policy()
 	if policy.Since >= note.Size {
-		return nil, &fault{code: codes.Unavailable, reason: client.ReasonMovedOn, retry: retrySoon, message: "the policy is changing; try again"}
+		return nil, &fault{code: codes.Unavailable, reason: contract.ReasonMovedOn, retry: retrySoon, message: "the policy is changing; try again"}
 	}
 	b, err := bundle.Build(source{ctx, snapshot}, bundle.Final{
 		RulesVersion: s.config.Genesis.RulesVersion, Note: note, Policy: policy.InForce, Governance: governance,

@@ -15,7 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/login"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -152,7 +152,7 @@ func (g *guard) judge(ctx context.Context, shown *connection) (caller, *fault) {
 		return caller{}, nil
 	}
 	if err := shown.claim.Check(time.Now()); err != nil {
-		return caller{}, &fault{code: codes.Unauthenticated, reason: client.ReasonLoginEnded, message: err.Error() + "; log in again"}
+		return caller{}, &fault{code: codes.Unauthenticated, reason: contract.ReasonLoginEnded, message: err.Error() + "; log in again"}
 	}
 	now := verdict{parties: g.config.PartiesChangedAt(), readers: g.config.Readers.Version()}
 	if known := shown.verdict.Load(); known != nil && known.parties == now.parties && known.readers == now.readers {
@@ -228,5 +228,5 @@ func judgeIn(snapshot *store.Snapshot, claim *login.Claim) (caller, *fault) {
 }
 
 func badLogin(why string) *fault {
-	return &fault{code: codes.Unauthenticated, reason: client.ReasonLoginInvalid, message: printable("the login certificate does not count: "+why, messageBytesMax)}
+	return &fault{code: codes.Unauthenticated, reason: contract.ReasonLoginInvalid, message: printable("the login certificate does not count: "+why, messageBytesMax)}
 }

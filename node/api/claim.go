@@ -12,7 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -31,7 +31,7 @@ func (s *ledgerService) FindClaim(ctx context.Context, request *custodyv1.FindCl
 	}
 	if c := callerOf(ctx); c.kind != access.Reader && !s.questions.take(c.party, time.Now()) {
 		return nil, &fault{
-			code: codes.ResourceExhausted, reason: client.ReasonTooManyQuestions,
+			code: codes.ResourceExhausted, reason: contract.ReasonTooManyQuestions,
 			message: fmt.Sprintf("your party has asked this node about %d report numbers today, which is all it may; ask again tomorrow", ClaimQuestionsMax),
 		}
 	}

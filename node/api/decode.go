@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 )
 
 // nestingMax is how deep messages of a request may stand in each other; the
@@ -134,5 +134,5 @@ func fixed(value []byte, size int, field, what string) *fault {
 	case 0:
 		return invalid(ledger.MissingField, field, fmt.Sprintf("the field is required: %s, %d bytes", what, size))
 	}
-	return invalid(client.ReasonInvalidArgument, field, fmt.Sprintf("%s has %d bytes, got %d", what, size, len(value)))
+	return invalid(contract.ReasonInvalidArgument, field, fmt.Sprintf("%s has %d bytes, got %d", what, size, len(value)))
 }

@@ -14,7 +14,7 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -47,20 +47,20 @@ func (f *fault) Error() string { return string(f.reason) + ": " + f.message }
 func (f *fault) GRPCStatus() *status.Status {
 	info := &errdetails.ErrorInfo{
 		Reason:   string(f.reason),
-		Domain:   client.ErrorDomain,
-		Metadata: map[string]string{client.MetadataOutcome: client.OutcomeValueNone},
+		Domain:   contract.ErrorDomain,
+		Metadata: map[string]string{contract.MetadataOutcome: contract.OutcomeValueNone},
 	}
 	if f.unknown {
-		info.Metadata[client.MetadataOutcome] = client.OutcomeValueUnknown
+		info.Metadata[contract.MetadataOutcome] = contract.OutcomeValueUnknown
 	}
 	if f.leader != "" {
-		info.Metadata[client.MetadataLeader] = f.leader
+		info.Metadata[contract.MetadataLeader] = f.leader
 	}
 	if f.event > 0 {
-		info.Metadata[client.MetadataEvent] = strconv.Itoa(f.event)
+		info.Metadata[contract.MetadataEvent] = strconv.Itoa(f.event)
 	}
 	if f.size > 0 {
-		info.Metadata[client.MetadataSize] = strconv.FormatUint(f.size, 10)
+		info.Metadata[contract.MetadataSize] = strconv.FormatUint(f.size, 10)
 	}
 	details := []protoadapt.MessageV1{info}
 	if f.field != "" {

@@ -9,7 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -29,7 +29,7 @@ type Stating interface {
 // noStatements is the fault of a node that gathers no statements.
 func noStatements() *fault {
 	return &fault{
-		code: codes.FailedPrecondition, reason: client.ReasonNotSigning,
+		code: codes.FailedPrecondition, reason: contract.ReasonNotSigning,
 		message: "this node makes no statements; ask another node",
 	}
 }
@@ -50,7 +50,7 @@ func (s *ledgerService) GetAbsence(ctx context.Context, request *custodyv1.GetAb
 // has no longer.
 func gone(sight access.Sight) *fault {
 	return &fault{
-		code: codes.PermissionDenied, reason: client.ReasonNotPermitted, field: "consistency.final",
+		code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, field: "consistency.final",
 		message: fmt.Sprintf("your party lost the item by entry %d, and associations state only how an item stands now; ask without final, or use the receipt of that entry", sight.State),
 	}
 }
@@ -88,7 +88,7 @@ func (s *ledgerService) finalItem(ctx context.Context, id ledger.ItemID) (*custo
 	if err != nil {
 		return nil, fmt.Errorf("api: this node's own statement on item %s: %w", id, err)
 	}
-	view, err := client.ItemOf(statement, event, registration.RecordedAt)
+	view, err := contract.ItemOf(statement, event, registration.RecordedAt)
 	if err != nil {
 		return nil, damaged(registration.Index, err)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -105,7 +105,7 @@ func receiptProofs(snapshot *store.Snapshot, receipts []*custodyv1.Receipt) ([]s
 		if err != nil {
 			return nil, err
 		}
-		if bytes += len(proof); bytes > client.AnswerBytesMax/4 && len(receipts) > 1 {
+		if bytes += len(proof); bytes > contract.AnswerBytesMax/4 && len(receipts) > 1 {
 			return nil, nil
 		}
 		proofs = append(proofs, proof)
@@ -184,7 +184,7 @@ func cosigners(policy ledger.Policy, raw []byte) []string {
 
 // waitInvalid is the fault of a wait that is not one of its choices.
 func waitInvalid(field, message string) *fault {
-	return invalid(client.ReasonInvalidArgument, field, message)
+	return invalid(contract.ReasonInvalidArgument, field, message)
 }
 
 // checkWaits refuses a wait on an event of a group or stream.
@@ -202,7 +202,7 @@ func checkWaits(requests []*custodyv1.AppendRequest) *fault {
 // noPromises is the fault of a node that does not sign.
 func noPromises() *fault {
 	return &fault{
-		code: codes.FailedPrecondition, reason: client.ReasonMethodClosed, field: "wait",
+		code: codes.FailedPrecondition, reason: contract.ReasonMethodClosed, field: "wait",
 		message: "this node signs no promises; nothing was recorded; wait for committed, or ask another node",
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/node/access"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 )
 
 // deadlineTrailer says how long a call may take, where that was less than its
@@ -82,7 +82,7 @@ func (g *guard) stream(fullMethod, name string, handle func(*guardedStream) erro
 			if m.long {
 				c := clientOf(ctx, caller.party, true)
 				if !g.long.enter(c) {
-					return &fault{code: codes.ResourceExhausted, reason: client.ReasonOverloaded, retry: retryCatchUp, message: "the node serves as many long reads for you as it may; end some, or ask another node"}
+					return &fault{code: codes.ResourceExhausted, reason: contract.ReasonOverloaded, retry: retryCatchUp, message: "the node serves as many long reads for you as it may; end some, or ask another node"}
 				}
 				defer g.long.leave(c)
 			}
@@ -95,7 +95,7 @@ func (g *guard) stream(fullMethod, name string, handle func(*guardedStream) erro
 // the method shows.
 func (g *guard) admit(ctx context.Context, m method, listed bool) (caller, *fault) {
 	if !listed || m.shows == 0 {
-		return caller{}, &fault{code: codes.PermissionDenied, reason: client.ReasonMethodClosed, message: "the method is not offered here"}
+		return caller{}, &fault{code: codes.PermissionDenied, reason: contract.ReasonMethodClosed, message: "the method is not offered here"}
 	}
 	if m.shows == access.Public {
 		return caller{}, nil
@@ -117,13 +117,13 @@ func mayAsk(c caller, subject access.Subject) *fault {
 	case c.sees(subject):
 		return nil
 	case subject == access.Requests:
-		return &fault{code: codes.PermissionDenied, reason: client.ReasonNotPermitted, message: "only the association that runs this node invites and admits here; sign with its governance key, and ask its own node"}
+		return &fault{code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, message: "only the association that runs this node invites and admits here; sign with its governance key, and ask its own node"}
 	case c.kind == access.Stranger:
-		return &fault{code: codes.PermissionDenied, reason: client.ReasonReadsClosed, message: "this node shows each member what concerns it, and knows members by their login certificates; show one ('custody login' makes it)"}
+		return &fault{code: codes.PermissionDenied, reason: contract.ReasonReadsClosed, message: "this node shows each member what concerns it, and knows members by their login certificates; show one ('custody login' makes it)"}
 	case subject == access.Log:
-		return &fault{code: codes.PermissionDenied, reason: client.ReasonNotPermitted, message: "only an association's own readers see every entry; ask about your items instead, or have the association add your key to its node's readers"}
+		return &fault{code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, message: "only an association's own readers see every entry; ask about your items instead, or have the association add your key to its node's readers"}
 	}
-	return &fault{code: codes.PermissionDenied, reason: client.ReasonNotPermitted, message: "no association stands for your party any more: it sees only what it has and what is offered to it"}
+	return &fault{code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, message: "no association stands for your party any more: it sees only what it has and what is offered to it"}
 }
 
 // safely turns every error of a handler into a fault, and a panic too.
@@ -226,7 +226,7 @@ func (g *guard) watched(fullMethod string, stream *guardedStream, handle func() 
 			}
 			cut = nil
 		case <-stream.slow:
-			return &fault{code: codes.ResourceExhausted, reason: client.ReasonSlowReader, retry: retrySoon, unknown: methods[fullMethod].write, message: fmt.Sprintf("the answers were not taken for %v; read them while sending", g.config.SendTimeMax)}
+			return &fault{code: codes.ResourceExhausted, reason: contract.ReasonSlowReader, retry: retrySoon, unknown: methods[fullMethod].write, message: fmt.Sprintf("the answers were not taken for %v; read them while sending", g.config.SendTimeMax)}
 		}
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/share"
 )
 
@@ -188,51 +188,51 @@ func worldly(err error, write bool) (f *fault, logged bool) {
 	switch {
 	case errors.Is(err, consensus.ErrOutcomeUnknown):
 		return &fault{
-			code: codes.Unavailable, reason: client.ReasonOutcomeUnknown, unknown: true, retry: retrySoon,
+			code: codes.Unavailable, reason: contract.ReasonOutcomeUnknown, unknown: true, retry: retrySoon,
 			message: "the event may or may not be recorded; ask GetReceipt for its id, or send the same event again, which is always safe",
 		}, false
 	case errors.As(err, &notLeader):
 		return &fault{
-			code: codes.Unavailable, reason: client.ReasonNoLeader, retry: retryElection, leader: notLeader.Leader,
+			code: codes.Unavailable, reason: contract.ReasonNoLeader, retry: retryElection, leader: notLeader.Leader,
 			message: "the nodes have no leader that could be asked; nothing was recorded; try again or ask another node",
 		}, false
 	case errors.Is(err, consensus.ErrOverloaded):
 		return &fault{
-			code: codes.ResourceExhausted, reason: client.ReasonOverloaded, retry: retrySoon,
+			code: codes.ResourceExhausted, reason: contract.ReasonOverloaded, retry: retrySoon,
 			message: "the node has too many writes in flight; nothing was recorded; send fewer at a time or try again",
 		}, false
 	case errors.Is(err, consensus.ErrDiskFull):
 		return &fault{
-			code: codes.ResourceExhausted, reason: client.ReasonDiskFull, retry: retryElection,
+			code: codes.ResourceExhausted, reason: contract.ReasonDiskFull, retry: retryElection,
 			message: "the disk of the node or of its leader is almost full; nothing was recorded; ask another node and tell the operator",
 		}, false
 	case errors.Is(err, share.ErrExceeded):
 		return &fault{
-			code: codes.ResourceExhausted, reason: client.ReasonOverloaded, retry: retryShare,
+			code: codes.ResourceExhausted, reason: contract.ReasonOverloaded, retry: retryShare,
 			message: "you ask for more than your share of this node; nothing was done; send fewer requests at a time, or try again",
 		}, false
 	case errors.Is(err, consensus.ErrTooLarge):
 		return invalid(ledger.GroupTooLarge, "group", fmt.Sprintf("the events take more than the %d bytes of one Raft entry; send them in smaller groups", consensus.CommandBytesMax)), false
 	case errors.Is(err, consensus.ErrCatchingUp):
 		return &fault{
-			code: codes.Unavailable, reason: client.ReasonCatchingUp, retry: retryCatchUp,
+			code: codes.Unavailable, reason: contract.ReasonCatchingUp, retry: retryCatchUp,
 			message: "the node is fetching and verifying what it missed; nothing was recorded; ask another node",
 		}, false
 	case errors.Is(err, consensus.ErrStopped), errors.Is(err, store.ErrClosed):
 		return stopping(), false
 	case errors.Is(err, context.Canceled):
 		return &fault{
-			code: codes.Canceled, reason: client.ReasonDeadline, unknown: write,
+			code: codes.Canceled, reason: contract.ReasonDeadline, unknown: write,
 			message: "the call was cancelled",
 		}, false
 	case errors.Is(err, context.DeadlineExceeded):
 		return &fault{
-			code: codes.DeadlineExceeded, reason: client.ReasonDeadline, unknown: write, retry: retrySoon,
+			code: codes.DeadlineExceeded, reason: contract.ReasonDeadline, unknown: write, retry: retrySoon,
 			message: "the time of the call ran out before the answer",
 		}, false
 	case errors.Is(err, store.ErrCorrupt), errors.Is(err, store.ErrFailed):
 		return &fault{
-			code: codes.Unavailable, reason: client.ReasonDataFault, unknown: write, retry: retrySoon,
+			code: codes.Unavailable, reason: contract.ReasonDataFault, unknown: write, retry: retrySoon,
 			message: "this node cannot read its own data and does not guess; ask another node",
 		}, true
 	}
@@ -241,14 +241,14 @@ func worldly(err error, write bool) (f *fault, logged bool) {
 
 func stopping() *fault {
 	return &fault{
-		code: codes.Unavailable, reason: client.ReasonStopping, retry: retrySoon,
+		code: codes.Unavailable, reason: contract.ReasonStopping, retry: retrySoon,
 		message: "the node is shutting down; nothing was recorded by this call; ask another node",
 	}
 }
 
 func nodeFault(write bool) *fault {
 	return &fault{
-		code: codes.Unavailable, reason: client.ReasonNodeFault, unknown: write, retry: retrySoon,
+		code: codes.Unavailable, reason: contract.ReasonNodeFault, unknown: write, retry: retrySoon,
 		message: "the node met a fault of its own, which its log describes; ask another node",
 	}
 }
@@ -259,14 +259,14 @@ func received(err error) *fault {
 	case codes.ResourceExhausted:
 		return &fault{
 			code: codes.ResourceExhausted, reason: ledger.TooLarge,
-			message: fmt.Sprintf("the request is larger than %d bytes; send fewer or smaller events", client.RequestBytesMax),
+			message: fmt.Sprintf("the request is larger than %d bytes; send fewer or smaller events", contract.RequestBytesMax),
 		}
 	case codes.Canceled:
-		return &fault{code: codes.Canceled, reason: client.ReasonDeadline, message: "the call was cancelled"}
+		return &fault{code: codes.Canceled, reason: contract.ReasonDeadline, message: "the call was cancelled"}
 	case codes.DeadlineExceeded:
-		return &fault{code: codes.DeadlineExceeded, reason: client.ReasonDeadline, retry: retrySoon, message: "the time of the call ran out before the request came"}
+		return &fault{code: codes.DeadlineExceeded, reason: contract.ReasonDeadline, retry: retrySoon, message: "the time of the call ran out before the request came"}
 	case codes.Unavailable:
-		return &fault{code: codes.Unavailable, reason: client.ReasonDeadline, retry: retrySoon, message: "the connection ended before the request came"}
+		return &fault{code: codes.Unavailable, reason: contract.ReasonDeadline, retry: retrySoon, message: "the connection ended before the request came"}
 	}
 	return malformed("", "the request's frame is not valid")
 }

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 )
 
 // Pages of listings.
@@ -13,7 +13,7 @@ const (
 	PageSizeDefault = 100
 	PageSizeMax     = 1_000
 	// PageBytesMax is where a page ends early; one element always fits.
-	PageBytesMax = client.AnswerBytesMax / 4
+	PageBytesMax = contract.AnswerBytesMax / 4
 )
 
 func pageSize(asked uint32) (int, *fault) {
@@ -21,7 +21,7 @@ func pageSize(asked uint32) (int, *fault) {
 	case asked == 0:
 		return PageSizeDefault, nil
 	case asked > PageSizeMax:
-		return 0, invalid(client.ReasonInvalidArgument, "page_size", fmt.Sprintf("%d is more than %d; ask for smaller pages", asked, PageSizeMax))
+		return 0, invalid(contract.ReasonInvalidArgument, "page_size", fmt.Sprintf("%d is more than %d; ask for smaller pages", asked, PageSizeMax))
 	}
 	return int(asked), nil
 }
@@ -62,7 +62,7 @@ func (q query) position(token []byte, size int) ([]byte, *fault) {
 	}
 	head := q.token(nil)
 	if len(token) != len(head)+size || string(token[:len(head)]) != string(head) {
-		return nil, invalid(client.ReasonPageTokenInvalid, "page_token", "not a token that a node of this ledger gave for this question; begin again without one")
+		return nil, invalid(contract.ReasonPageTokenInvalid, "page_token", "not a token that a node of this ledger gave for this question; begin again without one")
 	}
 	return token[len(head):], nil
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/rules"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -42,7 +42,7 @@ func (s *auditService) GetPolicyProof(_ *custodyv1.GetPolicyProofRequest, stream
 	err = closing(snapshot, func() error {
 		final, ok := snapshot.Final()
 		if !ok {
-			return &fault{code: codes.Unavailable, reason: client.ReasonNoQuorum, retry: retrySoon, message: "no checkpoint is final yet"}
+			return &fault{code: codes.Unavailable, reason: contract.ReasonNoQuorum, retry: retrySoon, message: "no checkpoint is final yet"}
 		}
 		note, err := checkpoint.ParseNote(final.Note)
 		if err != nil {

@@ -7,7 +7,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -31,7 +31,7 @@ func (s *ledgerService) promise(submission ledger.Submission, done func()) (*cus
 	case s.guard.pursuits <- struct{}{}:
 	default:
 		return nil, &fault{
-			code: codes.ResourceExhausted, reason: client.ReasonOverloaded, retry: retrySoon,
+			code: codes.ResourceExhausted, reason: contract.ReasonOverloaded, retry: retrySoon,
 			message: "the node goes on with as many promised events as it may; nothing was recorded; wait for committed, or ask another node",
 		}
 	}

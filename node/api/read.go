@@ -10,7 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/share"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -257,7 +257,7 @@ func listing(c caller, request *custodyv1.ListItemsRequest) (lister, [][]byte, *
 		}
 		if c.kind != access.Reader && ledger.PartyID(party) != c.party {
 			return nil, nil, &fault{
-				code: codes.PermissionDenied, reason: client.ReasonNotPermitted, field: field,
+				code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, field: field,
 				message: "a party's items are listed to itself alone; name the party that you logged in as",
 			}
 		}
@@ -285,11 +285,11 @@ func listing(c caller, request *custodyv1.ListItemsRequest) (lister, [][]byte, *
 func byOutsideID(id *custodyv1.OutsideId) (lister, [][]byte, *fault) {
 	switch {
 	case id.GetKind() == 0 || custodyv1.OutsideIdKind_name[int32(id.GetKind())] == "":
-		return nil, nil, invalid(client.ReasonInvalidArgument, "outside_id.kind", "not a kind of outside id, such as a laboratory report or an inscription")
+		return nil, nil, invalid(contract.ReasonInvalidArgument, "outside_id.kind", "not a kind of outside id, such as a laboratory report or an inscription")
 	case len(id.Number) == 0 || len(id.Number) > ledger.StringBytesMax:
-		return nil, nil, invalid(client.ReasonInvalidArgument, "outside_id.number", "a number has 1 to 64 bytes")
+		return nil, nil, invalid(contract.ReasonInvalidArgument, "outside_id.number", "a number has 1 to 64 bytes")
 	case len(id.Issuer) > ledger.StringBytesMax:
-		return nil, nil, invalid(client.ReasonInvalidArgument, "outside_id.issuer", "an issuer has at most 64 bytes")
+		return nil, nil, invalid(contract.ReasonInvalidArgument, "outside_id.issuer", "an issuer has at most 64 bytes")
 	}
 	claimed := rules.OutsideID{Kind: id.Kind, Issuer: id.Issuer, Number: id.Number}
 	list := func(snapshot *store.Snapshot, after ledger.ItemID, limit int) ([]ledger.ItemID, error) {

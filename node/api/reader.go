@@ -7,7 +7,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -23,7 +23,7 @@ func (r reader) read(ctx context.Context, consistency *custodyv1.Consistency) (*
 	case *custodyv1.Consistency_AtLeastSize:
 		return r.atLeast(ctx, level.AtLeastSize, "consistency.at_least_size")
 	case *custodyv1.Consistency_Final:
-		return nil, invalid(client.ReasonInvalidArgument, "consistency.final", "nodes make statements about items only: ask GetItem")
+		return nil, invalid(contract.ReasonInvalidArgument, "consistency.final", "nodes make statements about items only: ask GetItem")
 	}
 	return r.sound(r.backend.Read(ctx, consistency))
 }
@@ -71,21 +71,21 @@ func (reader) sound(snapshot *store.Snapshot, err error) (*store.Snapshot, error
 // beyond is the fault of a size or index that the ledger does not have.
 func beyond(field string, asked, size uint64) *fault {
 	return &fault{
-		code: codes.OutOfRange, reason: client.ReasonOutOfRange, field: field, size: size,
+		code: codes.OutOfRange, reason: contract.ReasonOutOfRange, field: field, size: size,
 		message: fmt.Sprintf("%d lies beyond the ledger, which has %d entries", asked, size),
 	}
 }
 
 func backwards(field string, from, to uint64) *fault {
 	return &fault{
-		code: codes.OutOfRange, reason: client.ReasonOutOfRange, field: field,
+		code: codes.OutOfRange, reason: contract.ReasonOutOfRange, field: field,
 		message: fmt.Sprintf("from is %d and to is %d; from must not be greater", from, to),
 	}
 }
 
 func notFound(field, what string, snapshot *store.Snapshot) *fault {
 	return &fault{
-		code: codes.NotFound, reason: client.ReasonNotFound, field: field, size: snapshot.Size(),
+		code: codes.NotFound, reason: contract.ReasonNotFound, field: field, size: snapshot.Size(),
 		message: fmt.Sprintf("no such %s in the first %d entries", what, snapshot.Size()),
 	}
 }

@@ -22,7 +22,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/share"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -250,8 +250,8 @@ func options(config Config) []grpc.ServerOption {
 		})}),
 		grpc.ForceServerCodecV2(newCodec()),
 		grpc.NumStreamWorkers(streamWorkers),
-		grpc.MaxRecvMsgSize(client.RequestBytesMax),
-		grpc.MaxSendMsgSize(client.AnswerBytesMax),
+		grpc.MaxRecvMsgSize(contract.RequestBytesMax),
+		grpc.MaxSendMsgSize(contract.AnswerBytesMax),
 		grpc.MaxConcurrentStreams(config.StreamsPerConnection),
 		grpc.MaxHeaderListSize(headerBytesMax),
 		grpc.ConnectionTimeout(handshakeTimeMax),

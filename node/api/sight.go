@@ -13,7 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -37,7 +37,7 @@ func sightOfParty(snapshot *store.Snapshot, c caller, item ledger.ItemID) (acces
 	}
 	if errors.Is(err, store.ErrFilling) {
 		return access.Sight{}, &fault{
-			code: codes.Unavailable, reason: client.ReasonCatchingUp, retry: retryCatchUp,
+			code: codes.Unavailable, reason: contract.ReasonCatchingUp, retry: retryCatchUp,
 			message: "the node is still finding out who had what before it was upgraded; ask another node, or try again",
 		}
 	}
@@ -50,7 +50,7 @@ func mayProve(sight access.Sight) *fault {
 		return nil
 	}
 	return &fault{
-		code: codes.PermissionDenied, reason: client.ReasonNotPermitted, field: "items",
+		code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, field: "items",
 		message: "the history and its proof are for whoever owns the item, owned it, or is offered it for sale; ask the owner for a bundle",
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -26,12 +26,12 @@ func itemView(snapshot *store.Snapshot, item seen) (*custodyv1.ItemView, error) 
 		Title:           &custodyv1.Title{ManagingOwner: holder(item.Owner())},
 		RegisteredBy:    item.Registrant[:],
 		RegisteredAtMs:  entry.RecordedAt,
-		Matter:          client.MatterView(item.matter),
+		Matter:          contract.MatterView(item.matter),
 		Lost:            item.Lost,
 		Stolen:          item.Stolen,
 		Damaged:         item.Damaged,
 	}
-	if err := client.MadeBy(view, made); err != nil {
+	if err := contract.MadeBy(view, made); err != nil {
 		return nil, damaged(item.Registered, err)
 	}
 	if item.Set() {

@@ -8,7 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/share"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -38,7 +38,7 @@ func (s *ledgerService) Watch(request *custodyv1.WatchRequest, stream custodyv1.
 	}
 	switch {
 	case item != nil && request.ConcerningMe:
-		return invalid(client.ReasonInvalidArgument, "concerning_me", "name an item, or ask for what concerns you, not both")
+		return invalid(contract.ReasonInvalidArgument, "concerning_me", "name an item, or ask for what concerns you, not both")
 	case item == nil && !request.ConcerningMe:
 		if f := mayAsk(callerOf(ctx), access.Log); f != nil {
 			return f

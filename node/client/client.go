@@ -23,13 +23,6 @@ const (
 	PatienceDefault = 30 * time.Second
 	// AttemptTimeoutDefault is how long one node may take before the next is asked.
 	AttemptTimeoutDefault = 10 * time.Second
-	// AnswerBytesMax is the largest answer a client reads. Nodes keep theirs to
-	// a quarter of it.
-	AnswerBytesMax = 8 << 20
-
-	// RequestBytesMax is the largest request that nodes take: a group that fills
-	// one Raft entry, and room for its frame.
-	RequestBytesMax = 1 << 20
 	// sequenceBytesMax is what a sequence number adds to a request.
 	sequenceBytesMax = 16
 

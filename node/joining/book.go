@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -163,7 +163,7 @@ func (b *book) request(i invitation) ([]byte, error) {
 		return nil, nil
 	}
 	request, err := os.ReadFile(b.requestPath(i.Number))
-	if err == nil && len(request) > client.JoinRequestBytesMax {
+	if err == nil && len(request) > contract.JoinRequestBytesMax {
 		err = fmt.Errorf("%s has become longer", b.requestPath(i.Number))
 	}
 	return request, err

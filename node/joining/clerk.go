@@ -12,14 +12,14 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Invite implements JoinService.
 func (s *Service) Invite(_ context.Context, r *custodyv1.InviteRequest) (*custodyv1.InviteResponse, error) {
 	if r.ValidForMs == 0 || r.ValidForMs > uint64(ValidMax.Milliseconds()) {
-		return nil, refuse(codes.InvalidArgument, client.ReasonInvalidArgument, "valid_for_ms", fmt.Sprintf("an invitation holds for at most %d days", ValidMax/(24*time.Hour)))
+		return nil, refuse(codes.InvalidArgument, contract.ReasonInvalidArgument, "valid_for_ms", fmt.Sprintf("an invitation holds for at most %d days", ValidMax/(24*time.Hour)))
 	}
 	for at, n := range r.Invitations {
 		if err := check(fmt.Sprintf("invitations.%d", at), n); err != nil {
@@ -51,7 +51,7 @@ func (s *Service) Invite(_ context.Context, r *custodyv1.InviteRequest) (*custod
 		response.Numbers = append(response.Numbers, number)
 	}
 	if open := s.book.open(); open+len(fresh) > InvitationsMax {
-		return nil, refuse(codes.ResourceExhausted, client.ReasonTooManyInvitations, "invitations",
+		return nil, refuse(codes.ResourceExhausted, contract.ReasonTooManyInvitations, "invitations",
 			fmt.Sprintf("the node keeps %d invitations and requests, at most %d; unused ones go %d days after their end", open, InvitationsMax, keptUnused/(24*time.Hour)))
 	}
 	if len(fresh) == 0 {
@@ -65,10 +65,10 @@ func check(at string, n *custodyv1.NewInvitation) error {
 		return err
 	}
 	if len(n.Name) > nameBytesMax || !printable(n.Name) {
-		return refuse(codes.InvalidArgument, client.ReasonInvalidArgument, at+".name", fmt.Sprintf("a name has at most %d bytes, and no control characters", nameBytesMax))
+		return refuse(codes.InvalidArgument, contract.ReasonInvalidArgument, at+".name", fmt.Sprintf("a name has at most %d bytes, and no control characters", nameBytesMax))
 	}
 	if n.Country != "" && !ledger.IsCountry(n.Country) {
-		return refuse(codes.InvalidArgument, client.ReasonInvalidArgument, at+".country", "a country is an ISO 3166-1 code of two letters such as BE")
+		return refuse(codes.InvalidArgument, contract.ReasonInvalidArgument, at+".country", "a country is an ISO 3166-1 code of two letters such as BE")
 	}
 	return nil
 }
@@ -112,22 +112,22 @@ func (s *Service) ListInvitations(_ context.Context, r *custodyv1.ListInvitation
 func (s *Service) SettleInvitation(_ context.Context, r *custodyv1.SettleInvitationRequest) (*custodyv1.SettleInvitationResponse, error) {
 	const admitted, refused = custodyv1.InvitationState_INVITATION_STATE_ADMITTED, custodyv1.InvitationState_INVITATION_STATE_REFUSED
 	if r.State != admitted && r.State != refused {
-		return nil, refuse(codes.InvalidArgument, client.ReasonInvalidArgument, "state", "an invitation is settled as admitted or refused")
+		return nil, refuse(codes.InvalidArgument, contract.ReasonInvalidArgument, "state", "an invitation is settled as admitted or refused")
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	at, found := s.book.byNumber(r.Number)
 	if !found {
-		return nil, refuse(codes.NotFound, client.ReasonInvitationUnknown, "number", fmt.Sprintf("this node keeps no invitation number %d", r.Number))
+		return nil, refuse(codes.NotFound, contract.ReasonInvitationUnknown, "number", fmt.Sprintf("this node keeps no invitation number %d", r.Number))
 	}
 	i := s.book.Invitations[at]
 	switch {
 	case i.State == r.State:
 		return &custodyv1.SettleInvitationResponse{}, nil
 	case r.State == admitted && i.Requested == 0:
-		return nil, refuse(codes.FailedPrecondition, client.ReasonInvalidArgument, "state", "nobody can be admitted by it: no request came")
+		return nil, refuse(codes.FailedPrecondition, contract.ReasonInvalidArgument, "state", "nobody can be admitted by it: no request came")
 	case i.State == admitted:
-		return nil, refuse(codes.FailedPrecondition, client.ReasonInvitationUsed, "state", "the request was admitted; 'custody party suspend' ends a membership")
+		return nil, refuse(codes.FailedPrecondition, contract.ReasonInvitationUsed, "state", "the request was admitted; 'custody party suspend' ends a membership")
 	}
 	return &custodyv1.SettleInvitationResponse{}, s.book.changeOne(at, func(i *invitation) { i.State = r.State })
 }

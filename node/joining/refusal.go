@@ -9,13 +9,13 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 )
 
 // refuse is an error as package client reads it. Nothing of what was asked has happened.
 func refuse(code codes.Code, reason ledger.Reason, field, message string) error {
 	s, err := status.New(code, message).WithDetails(
-		&errdetails.ErrorInfo{Reason: string(reason), Domain: client.ErrorDomain, Metadata: map[string]string{client.MetadataOutcome: client.OutcomeValueNone}},
+		&errdetails.ErrorInfo{Reason: string(reason), Domain: contract.ErrorDomain, Metadata: map[string]string{contract.MetadataOutcome: contract.OutcomeValueNone}},
 		&errdetails.BadRequest{FieldViolations: []*errdetails.BadRequest_FieldViolation{{Field: field, Description: message, Reason: string(reason)}}},
 	)
 	if err != nil {
@@ -29,7 +29,7 @@ func sized(field string, value []byte, size int) error {
 	if len(value) == size {
 		return nil
 	}
-	return refuse(codes.InvalidArgument, client.ReasonInvalidArgument, field, fmt.Sprintf("the field has %d bytes, got %d", size, len(value)))
+	return refuse(codes.InvalidArgument, contract.ReasonInvalidArgument, field, fmt.Sprintf("the field has %d bytes, got %d", size, len(value)))
 }
 
 func text(ms uint64) string { return time.UnixMilli(int64(ms)).UTC().Format(time.RFC3339) }

@@ -10,7 +10,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -55,13 +55,13 @@ func (s *Service) now() uint64 { return uint64(s.config.Clock().UnixMilli()) }
 
 // find gives where the invitation of a code is. The caller holds mu.
 func (s *Service) find(code []byte) (int, error) {
-	if err := sized("code", code, client.InvitationCodeBytes); err != nil {
+	if err := sized("code", code, contract.InvitationCodeBytes); err != nil {
 		return 0, err
 	}
-	hash := client.InvitationCodeHash(code)
+	hash := contract.InvitationCodeHash(code)
 	at := s.book.byCode(hash[:])
 	if at < 0 || s.book.Invitations[at].forgotten(s.now()) {
-		return 0, refuse(codes.NotFound, client.ReasonInvitationUnknown, "code", "this node knows no such invitation; ask the association that sent it for a new one")
+		return 0, refuse(codes.NotFound, contract.ReasonInvitationUnknown, "code", "this node knows no such invitation; ask the association that sent it for a new one")
 	}
 	return at, nil
 }
@@ -103,7 +103,7 @@ func (s *Service) BindInvitation(_ context.Context, r *custodyv1.BindInvitationR
 	if err := open(i, s.now()); err != nil {
 		return nil, err
 	}
-	random := make([]byte, client.JoinRandomBytes)
+	random := make([]byte, contract.JoinRandomBytes)
 	if _, err := io.ReadFull(s.config.Random, random); err != nil {
 		return nil, err
 	}
@@ -121,18 +121,18 @@ func open(i invitation, now uint64) error {
 	case i.State != custodyv1.InvitationState_INVITATION_STATE_OPEN:
 		return takenBack()
 	case now > i.Expires:
-		return refuse(codes.FailedPrecondition, client.ReasonInvitationEnded, "code", fmt.Sprintf("the invitation ended at %s, and it is %s by this node's clock", text(i.Expires), text(now)))
+		return refuse(codes.FailedPrecondition, contract.ReasonInvitationEnded, "code", fmt.Sprintf("the invitation ended at %s, and it is %s by this node's clock", text(i.Expires), text(now)))
 	}
 	return nil
 }
 
 // UseInvitation implements JoinService.
 func (s *Service) UseInvitation(_ context.Context, r *custodyv1.UseInvitationRequest) (*custodyv1.UseInvitationResponse, error) {
-	if err := sized("dealer_random", r.DealerRandom, client.JoinRandomBytes); err != nil {
+	if err := sized("dealer_random", r.DealerRandom, contract.JoinRandomBytes); err != nil {
 		return nil, err
 	}
-	if n := len(r.Request); n == 0 || n > client.JoinRequestBytesMax {
-		return nil, refuse(codes.InvalidArgument, client.ReasonInvalidArgument, "request", fmt.Sprintf("a request has 1 to %d bytes, got %d", client.JoinRequestBytesMax, n))
+	if n := len(r.Request); n == 0 || n > contract.JoinRequestBytesMax {
+		return nil, refuse(codes.InvalidArgument, contract.ReasonInvalidArgument, "request", fmt.Sprintf("a request has 1 to %d bytes, got %d", contract.JoinRequestBytesMax, n))
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -141,12 +141,12 @@ func (s *Service) UseInvitation(_ context.Context, r *custodyv1.UseInvitationReq
 		return nil, err
 	}
 	i := s.book.Invitations[at]
-	commitment := client.JoinCommitment(r.Request, [client.JoinRandomBytes]byte(r.DealerRandom))
+	commitment := contract.JoinCommitment(r.Request, [contract.JoinRandomBytes]byte(r.DealerRandom))
 	switch {
 	case i.Commitment == nil:
-		return nil, refuse(codes.FailedPrecondition, client.ReasonRequestDiffers, "request", "the invitation is not bound to a request yet")
+		return nil, refuse(codes.FailedPrecondition, contract.ReasonRequestDiffers, "request", "the invitation is not bound to a request yet")
 	case string(i.Commitment) != string(commitment[:]):
-		return nil, refuse(codes.FailedPrecondition, client.ReasonRequestDiffers, "request", "the invitation is bound to another request")
+		return nil, refuse(codes.FailedPrecondition, contract.ReasonRequestDiffers, "request", "the invitation is bound to another request")
 	case i.State == custodyv1.InvitationState_INVITATION_STATE_REFUSED && i.Requested == 0:
 		return nil, takenBack()
 	case i.State != custodyv1.InvitationState_INVITATION_STATE_BOUND:
@@ -161,9 +161,9 @@ func (s *Service) UseInvitation(_ context.Context, r *custodyv1.UseInvitationReq
 }
 
 func takenBack() error {
-	return refuse(codes.FailedPrecondition, client.ReasonInvitationEnded, "code", "the association took the invitation back")
+	return refuse(codes.FailedPrecondition, contract.ReasonInvitationEnded, "code", "the association took the invitation back")
 }
 
 func used() error {
-	return refuse(codes.FailedPrecondition, client.ReasonInvitationUsed, "code", "the invitation was used already, for another request; if that was not you, tell the association, and have it send a new one")
+	return refuse(codes.FailedPrecondition, contract.ReasonInvitationUsed, "code", "the invitation was used already, for another request; if that was not you, tell the association, and have it send a new one")
 }

@@ -24,6 +24,7 @@ var rows = []string{
 	"ledger/store",
 	"ledger/audit",
 	"consensus",
+	"node/contract",
 	"node/login",
 	"node/client",
 	"node/keyfile",

@@ -37,7 +37,7 @@ func TestEveryReasonHasItsOwnSentence(t *testing.T) {
 // nodeReasons reads the constants that package client declares.
 func nodeReasons(t *testing.T) []ledger.Reason {
 	t.Helper()
-	file, err := parser.ParseFile(token.NewFileSet(), "../../../node/client/reason.go", nil, 0)
+	file, err := parser.ParseFile(token.NewFileSet(), "../../../node/contract/reason.go", nil, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
