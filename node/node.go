@@ -200,9 +200,7 @@ func (n *Node) start(identity *Identity, file []byte, folder server, options Opt
 	if err := n.startReplica(identity, folder, options); err != nil {
 		return err
 	}
-	if cosigning {
-		n.cosigner.Run()
-	}
+	n.cosigner.Run()
 	if err := n.startAPI(identity, file, listeners.take("client"), options.Clock); err != nil {
 		return err
 	}

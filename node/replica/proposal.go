@@ -82,15 +82,12 @@ func (p *proposer) seal(now time.Time, kind commandKind, body []byte) ([]byte, e
 	proposal := ledger.Proposal{
 		Cluster: p.cluster, Node: p.node, Term: p.last, Counter: p.counter, Previous: p.previous, At: uint64(now.UnixMilli()),
 	}
-	signed := SignedProposal{Payload: proposal.Payload(), Signature: make([]byte, sign.SignatureSize)}
-	if !plain {
-		proposal.Body = bodyHash(kind, body)
-		signed.Payload = proposal.Payload()
-		message := sign.PAE(sign.ProposalPayloadType, signed.Payload)
-		signed.Signature = key.Sign(message)
-		p.previous = sha256.Sum256(message)
-		p.keep(signed, proposal)
-	}
+	proposal.Body = bodyHash(kind, body)
+	signed := SignedProposal{Payload: proposal.Payload()}
+	message := sign.PAE(sign.ProposalPayloadType, signed.Payload)
+	signed.Signature = key.Sign(message)
+	p.previous = sha256.Sum256(message)
+	p.keep(signed, proposal)
 	if got := appendCommandHeader(command[:0], signed, kind); len(got) != header {
 		return nil, fmt.Errorf("replica: a command header of %d bytes, expected %d", len(got), header)
 	}
@@ -127,8 +124,6 @@ func (g *proposalGate) check(term uint64, b []byte) error {
 		return fmt.Errorf("%w: its leader %s stamped it with %d, more than %v ahead of this node's clock", errProposal, p.Node, p.At, CommandAheadMax)
 	}
 	switch {
-	case plain:
-		return nil
 	case p.Cluster != g.cluster:
 		return fmt.Errorf("%w: it is for raft cluster %x", errProposal, p.Cluster)
 	case p.Term > term:

@@ -31,10 +31,6 @@ import (
 type Config struct {
 	// Program is the custodyd to run.
 	Program string
-	// Plain is a custodyd that was built with the tag plain: it neither signs
-	// proposals nor cosigns. With it, the cost of both is measured too; "" leaves
-	// that out.
-	Plain string
 	// Logins has the loads run in turn on a ledger whose callers show login certificates,
 	// and on one whose nodes answer everybody on their machine.
 	Logins bool
@@ -93,12 +89,6 @@ func Run(ctx context.Context, config Config) (*Report, error) {
 	}
 	if err := b.measure(ctx, etcd, report); err != nil {
 		return nil, err
-	}
-	if config.Plain != "" {
-		b.net.Close() // two more ledgers are enough for one machine
-		if report.Costs, err = costs(ctx, config); err != nil {
-			return nil, err
-		}
 	}
 	if config.Logins {
 		b.net.Close()

@@ -51,7 +51,8 @@ them and are loaded in turn.`,
 	flags.StringVar(&config.Only, "only", "", "measure only the loads with this in their names, and neither overload nor kills (`text`)")
 	flags.BoolVar(&quick, "quick", false, "a short form that shows that everything runs, not how fast")
 	flags.StringVar(&config.Etcd, "etcd", "", "also measure etcd, in turn, by this program of scripts/etcd (`file`)")
-	flags.StringVar(&config.Plain, "plain", "", "also measure what cosigning and signed proposals cost, against this custodyd built with -tags plain (`file`)")
+	flags.String("plain", "", "")
+	flags.MarkDeprecated("plain", "it has no effect; go test -bench . ./ledger/sign measures signatures")
 	flags.BoolVar(&config.Logins, "logins", false, "also measure what login certificates cost: every load with and without, in turn")
 	flags.StringVar(&config.Commit, "commit", "", "what the programs were built from, for the report (`name`); by default what they know themselves")
 	flags.StringVar(&jsonPath, "json", "", "also write the figures as JSON to this `file`")
@@ -97,12 +98,8 @@ func runBench(ctx context.Context, a *cli.App, config Config, jsonPath, publish 
 	if config.Program, err = nodeProgram(); err != nil {
 		return err
 	}
-	for _, program := range []*string{&config.Plain, &config.Etcd} {
-		if *program == "" {
-			continue
-		}
-		// The nodes run in folders of their own.
-		if *program, err = filepath.Abs(*program); err != nil {
+	if config.Etcd != "" { // it runs in a folder of its own
+		if config.Etcd, err = filepath.Abs(config.Etcd); err != nil {
 			return err
 		}
 	}

@@ -25,7 +25,6 @@ type Report struct {
 	Comparisons []Comparison `json:"comparisons"`
 	Overload    *Overload    `json:"overload"`
 	Kills       *Kills       `json:"kills"`
-	Costs       []Cost       `json:"costs,omitempty"`
 	Logins      []Cost       `json:"logins,omitempty"`
 	Figures     []Figure     `json:"figures"`
 }
@@ -124,7 +123,6 @@ func (r *Report) kills(w io.Writer) {
 }
 
 func (r *Report) costs(w io.Writer) {
-	costTable(w, "what cosigning, signed proposals and a follower of the tiles cost: rates with and without, in turn", r.Costs)
 	costTable(w, "what login certificates cost: rates with and without, in turn", r.Logins)
 }
 

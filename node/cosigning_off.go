@@ -1,5 +1,0 @@
-//go:build plain
-
-package node
-
-const cosigning = false

@@ -1,5 +1,0 @@
-//go:build plain
-
-package replica
-
-const plain = true
