@@ -68,7 +68,7 @@ fuzz: ## run every fuzz test for FUZZTIME, by default 10s
 	@GO=$(GO) FUZZTIME=$(FUZZTIME) scripts/fuzz.sh
 
 histories: ## compare N random histories of the trade (100000) with the naive model
-	$(GO) test -count 1 -timeout 6h -run '^TestHistories$$' -v ./node/workload -histories $(or $(N),100000) $(ARGS)
+	$(GO) test -count 1 -timeout 6h -run '^TestHistories$$' -v ./ledger/play -histories $(or $(N),100000) $(ARGS)
 
 clean: ## remove what was built
 	rm -rf bin

@@ -8,9 +8,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/node/workload"
 )
 
 // benchEvents is how many events one command of a benchmark carries.
@@ -114,7 +114,7 @@ func benchmarkMachine(b *testing.B, verified bool) {
 // dealers, and n events to apply after them: neighbours are of different stones.
 func benchWorld(b *testing.B, n int) (*machine, []ledger.SignedEvent, []ledger.SignedEvent) {
 	b.Helper()
-	g, governance, err := workload.Genesis(1)
+	g, governance, err := play.Genesis(1)
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -123,9 +123,9 @@ func benchWorld(b *testing.B, n int) (*machine, []ledger.SignedEvent, []ledger.S
 		b.Fatal(err)
 	}
 	var admissions, events []ledger.SignedEvent
-	var casts []*workload.Cast
+	var casts []*play.Cast
 	for seed := range uint64(benchCasts) {
-		cast, admitted, err := workload.NewCast(g, governance, seed, workload.StartMs)
+		cast, admitted, err := play.NewCast(g, governance, seed, play.StartMs)
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -134,7 +134,7 @@ func benchWorld(b *testing.B, n int) (*machine, []ledger.SignedEvent, []ledger.S
 	for seed := uint64(0); len(events) < n; {
 		stories := make([][]ledger.SignedEvent, benchEvents)
 		for i := range stories {
-			if stories[i], err = casts[seed%benchCasts].Chain(seed, 5, workload.StartMs); err != nil {
+			if stories[i], err = casts[seed%benchCasts].Chain(seed, 5, play.StartMs); err != nil {
 				b.Fatal(err)
 			}
 			seed++
@@ -175,7 +175,7 @@ func encodeSigned(b *testing.B, events []ledger.SignedEvent) []byte {
 	for i, signed := range events {
 		submissions[i] = ledger.Submission{{VerifiedEvent: ledger.VerifiedEvent{Event: &ledger.Event{Signed: signed}}}}
 	}
-	return encodeAll(b, workload.StartMs, submissions)
+	return encodeAll(b, play.StartMs, submissions)
 }
 
 // rusageThread asks for the calling thread alone (getrusage(2), Linux).

@@ -15,6 +15,7 @@ var rows = []string{
 	"ledger",
 	"ledger/vocabulary",
 	"ledger/rules",
+	"ledger/play",
 	"ledger/bundle",
 	"ledger/provenance",
 	"ledger/report",

@@ -20,10 +20,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
-	"github.com/custodyledger/custodyledger/node/workload"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -109,7 +109,7 @@ type bencher struct {
 	config  Config
 	net     *localnet.Net
 	dealers []trade.Dealer
-	cast    *workload.Cast
+	cast    *play.Cast
 	stories uint64 // signed so far; each has a seed of its own
 	// eventBytes is the size of a signed registration, signatures included.
 	eventBytes int

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/workload"
 )
 
 // The trade's mix: out of 20 stories 14 are of one stone and its sales, three of a
@@ -50,7 +50,7 @@ func (b *bencher) admitCast(ctx context.Context, c *client.Client) error {
 			}
 		}
 	}
-	cast, admissions, err := workload.NewCast(genesis, governance, castSeed, uint64(time.Now().UnixMilli()))
+	cast, admissions, err := play.NewCast(genesis, governance, castSeed, uint64(time.Now().UnixMilli()))
 	if err != nil {
 		return err
 	}
@@ -82,7 +82,7 @@ func (b *bencher) tell(ctx context.Context, count int) ([]told, error) {
 }
 
 // tellOne signs the story of a number; numbers have nothing to do with each other.
-func tellOne(cast *workload.Cast, number, now uint64) (t told, err error) {
+func tellOne(cast *play.Cast, number, now uint64) (t told, err error) {
 	switch kind := number % mixStories; {
 	case kind < mixChains:
 		t.events, err = cast.Chain(number, mixSales, now)

@@ -1,13 +1,13 @@
-package workload_test
+package play_test
 
 import (
 	"slices"
 	"sort"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
-	"github.com/custodyledger/custodyledger/node/workload"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -140,7 +140,7 @@ type twinAttest struct {
 	withdrawn bool
 }
 
-func newTwin(c *workload.Cast, state *workload.Ledger) *twin {
+func newTwin(c *play.Cast, state *play.Ledger) *twin {
 	t := &twin{
 		parties: map[ledger.PartyID]*twinParty{}, keys: map[sign.KeyID]ledger.PartyID{}, items: map[ledger.ItemID]*twinItem{},
 		papers: map[twinPaperName]*twinPaper{}, attests: map[ledger.EventID]*twinAttest{}, taken: map[twinReference]ledger.ItemID{},

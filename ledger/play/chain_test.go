@@ -1,28 +1,28 @@
-package workload_test
+package play_test
 
 import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/workload"
+	"github.com/custodyledger/custodyledger/ledger/play"
 )
 
 // What was signed before the first event is sent is recorded, chain by chain.
 func TestChains(t *testing.T) {
 	c := cast(t)
-	l := workload.New(c, workload.Options{Mix: workload.Plain}).Ledger
+	l := play.New(c, play.Options{Mix: play.Plain}).Ledger
 	record := func(signed ...ledger.SignedEvent) {
 		t.Helper()
 		submission, rejection := l.Decode(signed...)
 		if rejection == nil {
-			rejection = l.Append(submission, workload.StartMs+1)
+			rejection = l.Append(submission, play.StartMs+1)
 		}
 		if rejection != nil {
 			t.Fatal(rejection)
 		}
 	}
 	for seed := range uint64(5) {
-		chain, err := c.Chain(seed, 6, workload.StartMs)
+		chain, err := c.Chain(seed, 6, play.StartMs)
 		if err != nil || len(chain) != 13 {
 			t.Fatalf("%d events, %v", len(chain), err)
 		}
@@ -31,14 +31,14 @@ func TestChains(t *testing.T) {
 		}
 	}
 	for _, n := range []int{2, 300, ledger.GroupEventsMax} {
-		parcel, err := c.Parcel(uint64(n), n, workload.StartMs)
+		parcel, err := c.Parcel(uint64(n), n, play.StartMs)
 		if err != nil {
 			t.Fatal(err)
 		}
 		record(parcel...)
 	}
 	for _, n := range []int{1, ledger.GroupEventsMax + 1} {
-		if _, err := c.Parcel(1, n, workload.StartMs); err == nil {
+		if _, err := c.Parcel(1, n, play.StartMs); err == nil {
 			t.Errorf("a group of %d", n)
 		}
 	}
@@ -53,7 +53,7 @@ func TestChains(t *testing.T) {
 		"merge": {c.Merge, 4 + 1 + 2, 20},
 	} {
 		for seed := range uint64(5) {
-			signed, err := c.sign(seed, 4, workload.StartMs)
+			signed, err := c.sign(seed, 4, play.StartMs)
 			if err != nil || len(signed) != c.events {
 				t.Fatalf("%s: %d events, %v", name, len(signed), err)
 			}
@@ -61,11 +61,11 @@ func TestChains(t *testing.T) {
 				record(event)
 			}
 		}
-		if signed, err := c.sign(1, c.most, workload.StartMs); err != nil || len(signed) == 0 {
+		if signed, err := c.sign(1, c.most, play.StartMs); err != nil || len(signed) == 0 {
 			t.Errorf("%s of %d: %v", name, c.most, err)
 		}
 		for _, n := range []int{1, c.most + 1} {
-			if _, err := c.sign(1, n, workload.StartMs); err == nil {
+			if _, err := c.sign(1, n, play.StartMs); err == nil {
 				t.Errorf("%s of %d", name, n)
 			}
 		}
@@ -78,18 +78,18 @@ func TestChains(t *testing.T) {
 // With a clock that stands still, a trade without mistakes is recorded as expected.
 func TestTradeStandsStill(t *testing.T) {
 	c := cast(t)
-	for _, mix := range []workload.Mix{workload.Plain, workload.Trade} {
-		w := workload.New(c, workload.Options{Seed: 3, Mix: mix})
+	for _, mix := range []play.Mix{play.Plain, play.Trade} {
+		w := play.New(c, play.Options{Seed: 3, Mix: mix})
 		recorded := 0
 		for range 2000 {
 			s := w.Next()
-			if s.At != workload.StartMs {
+			if s.At != play.StartMs {
 				t.Fatal("the clock moved")
 			}
 			if s.Got == nil {
 				recorded++
 			}
-			if s.Want != workload.Unsure && s.Want != s.Reason() {
+			if s.Want != play.Unsure && s.Want != s.Reason() {
 				t.Errorf("%s: expected %q, got %v", s.Deed, s.Want, s.Got)
 			}
 		}

@@ -1,4 +1,4 @@
-package workload
+package play
 
 import (
 	"fmt"
@@ -125,7 +125,7 @@ func (c *Cast) admit(actor *Actor, random *rand.Rand) (ledger.SignedEvent, error
 func newKey(random *rand.Rand) sign.PrivateKey {
 	key, err := sign.NewPrivateKey(randomBytes(random, 32))
 	if err != nil {
-		panic("workload: a key of 32 bytes: " + err.Error())
+		panic("play: a key of 32 bytes: " + err.Error())
 	}
 	return key
 }

@@ -1,4 +1,4 @@
-package workload
+package play
 
 // Mix says how often what happens: weights against each other, and Mistakes, the
 // events in 100 that are wrong on purpose.

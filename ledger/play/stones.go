@@ -1,4 +1,4 @@
-package workload
+package play
 
 import (
 	_ "embed"
@@ -27,7 +27,7 @@ func readStones() []stone {
 		cells := strings.Split(row, ",")
 		micrograms, err := vocabulary.Micrograms(cells[0], custodyv1.Unit_UNIT_CARAT)
 		if err != nil {
-			panic("workload: stones.csv: " + err.Error())
+			panic("play: stones.csv: " + err.Error())
 		}
 		list = append(list, stone{carat: cells[0], micrograms: micrograms, colour: cells[2], clarity: cells[3]})
 	}

@@ -1,19 +1,19 @@
-package workload_test
+package play_test
 
 import (
 	"bytes"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/node/workload"
+	"github.com/custodyledger/custodyledger/ledger/play"
 )
 
-func cast(t testing.TB) *workload.Cast {
+func cast(t testing.TB) *play.Cast {
 	t.Helper()
-	g, governance, err := workload.Genesis(1)
+	g, governance, err := play.Genesis(1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, _, err := workload.NewCast(g, governance, 1, workload.StartMs)
+	c, _, err := play.NewCast(g, governance, 1, play.StartMs)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -26,7 +26,7 @@ func TestExpectations(t *testing.T) {
 	accepted, refused := 0, map[string]int{}
 	deeds, done := map[string]int{}, map[string]int{}
 	for seed := range uint64(300) {
-		w := workload.New(c, workload.Options{Seed: seed, Mix: workload.Everything, StepMs: 3 * 3_600_000})
+		w := play.New(c, play.Options{Seed: seed, Mix: play.Everything, StepMs: 3 * 3_600_000})
 		for range 50 {
 			s := w.Next()
 			deeds[s.Deed]++
@@ -36,7 +36,7 @@ func TestExpectations(t *testing.T) {
 			} else {
 				refused[string(s.Got.Reason)]++
 			}
-			if s.Want != workload.Unsure && s.Want != s.Reason() {
+			if s.Want != play.Unsure && s.Want != s.Reason() {
 				t.Errorf("seed %d: %s: expected %q, got %v", seed, s.Deed, s.Want, s.Got)
 			}
 		}
@@ -49,8 +49,8 @@ func TestExpectations(t *testing.T) {
 // The same options give the same bytes.
 func TestDeterministic(t *testing.T) {
 	c := cast(t)
-	a := workload.New(c, workload.Options{Seed: 7, Mix: workload.Everything, StepMs: 1000})
-	b := workload.New(c, workload.Options{Seed: 7, Mix: workload.Everything, StepMs: 1000})
+	a := play.New(c, play.Options{Seed: 7, Mix: play.Everything, StepMs: 1000})
+	b := play.New(c, play.Options{Seed: 7, Mix: play.Everything, StepMs: 1000})
 	for i := range 200 {
 		x, y := a.Next(), b.Next()
 		if len(x.Signed) != len(y.Signed) || !bytes.Equal(x.Signed[0].Event, y.Signed[0].Event) || !bytes.Equal(x.Signed[0].Signatures[0], y.Signed[0].Signatures[0]) {

@@ -1,4 +1,4 @@
-package workload_test
+package play_test
 
 import (
 	"flag"
@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/rules"
-	"github.com/custodyledger/custodyledger/node/workload"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -75,8 +75,8 @@ func TestHistories(t *testing.T) {
 
 // history plays one world. The error shows the history up to the step that failed, which
 // is the shortest prefix that fails: every step before it was compared.
-func history(c *workload.Cast, seed uint64, seen map[ledger.Reason]int) (steps int, err error) {
-	w := workload.New(c, workload.Options{Seed: seed, Mix: workload.Everything, StepMs: 6 * 60 * minutes})
+func history(c *play.Cast, seed uint64, seen map[ledger.Reason]int) (steps int, err error) {
+	w := play.New(c, play.Options{Seed: seed, Mix: play.Everything, StepMs: 6 * 60 * minutes})
 	twin, books := newTwin(c, w.Ledger), newAccounts(w.Ledger)
 	length := leastSteps + int(seed*2_654_435_761%uint64(mostSteps-leastSteps+1))
 	var told strings.Builder
@@ -93,7 +93,7 @@ func history(c *workload.Cast, seed uint64, seen map[ledger.Reason]int) (steps i
 		switch {
 		case want != s.Reason():
 			return n + 1, fmt.Errorf("the naive model says %s, the rules say %v\n%s%+v", orRecorded(want), s.Got, told.String(), s.Submission[0].Body)
-		case s.Want != workload.Unsure && s.Want != s.Reason():
+		case s.Want != play.Unsure && s.Want != s.Reason():
 			return n + 1, fmt.Errorf("the generator expects %s, the rules say %v\n%s%+v", orRecorded(s.Want), s.Got, told.String(), s.Submission[0].Body)
 		}
 		if want == "" {
@@ -130,7 +130,7 @@ func orRecorded(r ledger.Reason) string {
 }
 
 // same compares an item of both models.
-func (t *twin) same(l *workload.Ledger, id ledger.ItemID) error {
+func (t *twin) same(l *play.Ledger, id ledger.ItemID) error {
 	item, there := l.Item(id)
 	twin := t.items[id]
 	if there != (twin != nil) {
@@ -148,7 +148,7 @@ func (t *twin) same(l *workload.Ledger, id ledger.ItemID) error {
 }
 
 // samePapers asks whether what is spent of all papers is what stands of attestations.
-func (t *twin) samePapers(l *workload.Ledger) error {
+func (t *twin) samePapers(l *play.Ledger) error {
 	spent, drawn := uint64(0), uint64(0)
 	for _, p := range l.Papers() {
 		spent += p.Spent.Micrograms
@@ -287,12 +287,12 @@ func (t *twin) acyclic() error {
 // accounts are a bookkeeper's: what was declared as coming in and going out has to be
 // what is there. It knows no rules, only amounts.
 type accounts struct {
-	l       *workload.Ledger
+	l       *play.Ledger
 	weighed map[substance]int64
 	masses  map[ledger.ItemID]rules.Matter // of the step before
 }
 
-func newAccounts(l *workload.Ledger) *accounts {
+func newAccounts(l *play.Ledger) *accounts {
 	return &accounts{l: l, weighed: map[substance]int64{}, masses: map[ledger.ItemID]rules.Matter{}}
 }
 
@@ -322,7 +322,7 @@ func weighSaid(into map[substance]int64, material custodyv1.Material, mass *cust
 }
 
 // book takes what recorded events declare.
-func (a *accounts) book(s workload.Step) {
+func (a *accounts) book(s play.Step) {
 	for _, c := range s.Submission {
 		switch b := c.Body.(type) {
 		case *custodyv1.ItemRegister:
@@ -458,7 +458,7 @@ func sound(i rules.Item, m rules.Matter) error {
 func TestSentAgain(t *testing.T) {
 	c := cast(t)
 	for seed := range uint64(30) {
-		w := workload.New(c, workload.Options{Seed: *firstSeed + seed, Mix: workload.Everything, StepMs: 6 * 60 * minutes})
+		w := play.New(c, play.Options{Seed: *firstSeed + seed, Mix: play.Everything, StepMs: 6 * 60 * minutes})
 		var recorded []ledger.Submission
 		for range mostSteps {
 			s := w.Next()

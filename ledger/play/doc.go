@@ -1,4 +1,4 @@
-// Package workload plays the trade: miners, cutters, refiners, dealers, setters,
+// Package play plays the trade: miners, cutters, refiners, dealers, setters,
 // retailers, a laboratory and a carrier register, send, receive, cut, melt, set,
 // attest, lose and dispute goods, and make mistakes.
 //
@@ -10,4 +10,4 @@
 //
 // Parties, countries of origin and their shares are made up; parties are under
 // example.org. The stones are real, see stones/README.md.
-package workload
+package play

@@ -1,4 +1,4 @@
-package workload
+package play
 
 import (
 	"google.golang.org/protobuf/proto"

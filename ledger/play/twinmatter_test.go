@@ -1,4 +1,4 @@
-package workload_test
+package play_test
 
 import (
 	"math/big"

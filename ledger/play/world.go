@@ -1,4 +1,4 @@
-package workload
+package play
 
 import (
 	"math/rand/v2"
@@ -109,7 +109,7 @@ func (w *World) step(p *plan) (Step, bool) {
 		return Step{}, false
 	}
 	if rejection != nil {
-		panic("workload: " + p.deed + " does not decode: " + rejection.Error())
+		panic("play: " + p.deed + " does not decode: " + rejection.Error())
 	}
 	step.Submission = submission
 	step.Got = w.Ledger.Append(submission, w.now)
@@ -204,7 +204,7 @@ func (w *World) sign(p *plan) []ledger.SignedEvent {
 		}
 		s, err := ledger.Sign(e, keys...)
 		if err != nil {
-			panic("workload: " + p.deed + ": " + err.Error())
+			panic("play: " + p.deed + ": " + err.Error())
 		}
 		signed[i] = s
 	}
