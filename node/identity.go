@@ -17,7 +17,6 @@ import (
 	"math/big"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/consensus"
@@ -25,28 +24,23 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/cosign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/nodekey"
 )
 
 // The files of an identity folder. Private keys are readable by their owner
 // only. The governance key is encrypted; the others must be usable by a
 // program that nobody watches.
 const (
-	partFile          = "part.json"
+	partFile          = nodekey.PartFile
 	tlsKeyFile        = "tls.key"
 	tlsCertFile       = "tls.crt"
-	logKeyFile        = "log.key"
-	cosignerKeyFile   = "cosigner.key"
-	statementKeyFile  = "statement.key"
 	governanceKeyFile = "governance.key"
 	// foundedFile stands from the moment on when the identity's first
 	// incarnation is used up: a second data folder needs a new one.
 	foundedFile = "founded"
 )
 
-const (
-	partFormat    = "custody-part/v1"
-	nodeKeyFormat = "custody-node-key/v1"
-)
+const partFormat = "custody-part/v1"
 
 // Part is the public part of a founding member: what it contributes to the
 // genesis.
@@ -147,22 +141,8 @@ func createKeys(dir string, request IdentityRequest) (Part, error) {
 		return Part{}, err
 	}
 	part.Node.TLSKeySHA256 = hex.EncodeToString(hash[:])
-	for _, key := range []struct {
-		file, use string
-		public    *string
-	}{
-		{logKeyFile, "log", &part.Node.LogKey},
-		{cosignerKeyFile, "cosigner", &part.Node.CosignerKey},
-		{statementKeyFile, "statement", &part.Node.StatementKey},
-	} {
-		private, err := sign.GenerateKey(request.Random)
-		if err != nil {
-			return Part{}, err
-		}
-		if err := writeNodeKey(filepath.Join(dir, key.file), key.use, private); err != nil {
-			return Part{}, err
-		}
-		*key.public = ledger.KeyText(private.Public())
+	if err := nodekey.Add(dir, request.Random, &part.Node); err != nil {
+		return Part{}, err
 	}
 	governance, err := governanceKey(dir, request)
 	if err != nil {
@@ -221,133 +201,15 @@ func createTLSKey(dir string, request IdentityRequest) (consensus.KeyHash, error
 	return consensus.HashKey(certificate), err
 }
 
-// nodeKey is the file of one of the node's own signing keys.
-type nodeKey struct {
-	Format string `json:"format"`
-	Use    string `json:"use"`
-	Kind   string `json:"kind"`
-	Seed   string `json:"seed"`
-}
-
-func writeNodeKey(path, use string, key sign.PrivateKey) error {
-	b, err := encodeJSON(nodeKey{Format: nodeKeyFormat, Use: use, Kind: "ed25519", Seed: hex.EncodeToString(key.Seed())})
-	if err != nil {
-		return err
-	}
-	return keyfile.WriteNew(path, b, 0o600)
-}
-
-func readNodeKey(path, use, public string) (sign.PrivateKey, error) {
-	b, err := keyfile.ReadLimited(path, smallFileBytesMax)
-	if err != nil {
-		return sign.PrivateKey{}, err
-	}
-	var k nodeKey
-	if err := keyfile.StrictJSON(b, &k); err != nil || k.Format != nodeKeyFormat || k.Kind != "ed25519" || k.Use != use {
-		return sign.PrivateKey{}, fmt.Errorf("%s: not a %s key of a node", path, use)
-	}
-	seed, err := hex.DecodeString(k.Seed)
-	if err != nil {
-		return sign.PrivateKey{}, fmt.Errorf("%s: the seed is not hexadecimal", path)
-	}
-	key, err := sign.NewPrivateKey(seed)
-	if err != nil {
-		return sign.PrivateKey{}, fmt.Errorf("%s: %w", path, err)
-	}
-	if public != "" && ledger.KeyText(key.Public()) != public {
-		return sign.PrivateKey{}, fmt.Errorf("%s: is another key than the one in %s", path, partFile)
-	}
-	return key, nil
-}
-
-// readMoreKeys reads the further keys of a use.
-func readMoreKeys(dir, file, use string) ([]sign.PrivateKey, error) {
-	pattern := strings.TrimSuffix(file, ".key") + "-*.key"
-	paths, err := filepath.Glob(filepath.Join(dir, pattern))
-	if err != nil {
-		return nil, err
-	}
-	var keys []sign.PrivateKey
-	for _, path := range paths {
-		key, err := readNodeKey(path, use, "")
-		if err != nil {
-			return nil, err
-		}
-		keys = append(keys, key)
-	}
-	return keys, nil
-}
-
-// AddNodeKeys makes a further log, cosigner and statement key in an identity
-// folder, for a change of the node's keys by a proposed policy, and gives them.
-// They are on disk on return and are used once a policy that names them is in
-// force; the ones before stay, since others verify with them.
-func AddNodeKeys(dir string, random io.Reader) (part Part, err error) {
-	if part, err = ReadPart(filepath.Join(dir, partFile)); err != nil {
-		return Part{}, err
-	}
-	number := 2
-	for ; ; number++ {
-		if _, err := os.Stat(filepath.Join(dir, furtherKeyFile(logKeyFile, number))); errors.Is(err, fs.ErrNotExist) {
-			break
-		} else if err != nil {
-			return Part{}, err
-		}
-	}
-	for _, key := range []struct {
-		file, use string
-		public    *string
-	}{
-		{statementKeyFile, "statement", &part.Node.StatementKey},
-		{cosignerKeyFile, "cosigner", &part.Node.CosignerKey},
-		{logKeyFile, "log", &part.Node.LogKey}, // last: its number is the one looked for
-	} {
-		private, err := sign.GenerateKey(random)
-		if err != nil {
-			return Part{}, err
-		}
-		path := filepath.Join(dir, furtherKeyFile(key.file, number))
-		if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) { // of an attempt that broke off
-			return Part{}, err
-		}
-		if err := writeNodeKey(path, key.use, private); err != nil {
-			return Part{}, err
-		}
-		*key.public = ledger.KeyText(private.Public())
-	}
-	return part, nil
-}
-
-// LatestNodeKeys reads the keys that AddNodeKeys made last in an identity folder,
-// and the id of its node.
-func LatestNodeKeys(dir string) (id string, log, cosigner, statement sign.PrivateKey, err error) {
+// AddNodeKeys makes the next set of signing keys in an identity folder, and gives the
+// public part with them. They are used once a policy that names them is in force.
+func AddNodeKeys(dir string, random io.Reader) (Part, error) {
 	part, err := ReadPart(filepath.Join(dir, partFile))
 	if err != nil {
-		return "", log, cosigner, statement, err
+		return Part{}, err
 	}
-	number := 1
-	for {
-		if _, err := os.Stat(filepath.Join(dir, furtherKeyFile(logKeyFile, number+1))); err != nil {
-			break
-		}
-		number++
-	}
-	if number == 1 {
-		return "", log, cosigner, statement, fmt.Errorf("%s holds no further keys; make them with `custodyd init keys --dir %s`", dir, dir)
-	}
-	for _, key := range []struct {
-		file, use string
-		private   *sign.PrivateKey
-	}{{logKeyFile, "log", &log}, {cosignerKeyFile, "cosigner", &cosigner}, {statementKeyFile, "statement", &statement}} {
-		if *key.private, err = readNodeKey(filepath.Join(dir, furtherKeyFile(key.file, number)), key.use, ""); err != nil {
-			return "", log, cosigner, statement, err
-		}
-	}
-	return part.Node.ID, log, cosigner, statement, nil
-}
-
-func furtherKeyFile(first string, number int) string {
-	return fmt.Sprintf("%s-%d.key", strings.TrimSuffix(first, ".key"), number)
+	err = nodekey.Add(dir, random, &part.Node)
+	return part, err
 }
 
 // LoadIdentity reads an identity folder and checks that its files belong
@@ -381,18 +243,15 @@ func loadIdentity(dir string) (*Identity, error) {
 		return nil, fmt.Errorf("%s: is another key than the one in %s", filepath.Join(dir, tlsKeyFile), partFile)
 	}
 	for _, key := range []struct {
-		file, use, public string
-		into              *sign.PrivateKey
-		more              *[]sign.PrivateKey
+		use, public string
+		into        *sign.PrivateKey
+		more        *[]sign.PrivateKey
 	}{
-		{logKeyFile, "log", part.Node.LogKey, &identity.Log, &identity.More.Log},
-		{cosignerKeyFile, "cosigner", part.Node.CosignerKey, &identity.Cosigner, &identity.More.Cosigner},
-		{statementKeyFile, "statement", part.Node.StatementKey, &identity.Statement, &identity.More.Statement},
+		{nodekey.Log, part.Node.LogKey, &identity.Log, &identity.More.Log},
+		{nodekey.Cosigner, part.Node.CosignerKey, &identity.Cosigner, &identity.More.Cosigner},
+		{nodekey.Statement, part.Node.StatementKey, &identity.Statement, &identity.More.Statement},
 	} {
-		if *key.into, err = readNodeKey(filepath.Join(dir, key.file), key.use, key.public); err != nil {
-			return nil, err
-		}
-		if *key.more, err = readMoreKeys(dir, key.file, key.use); err != nil {
+		if *key.into, *key.more, err = nodekey.Read(dir, key.use, key.public); err != nil {
 			return nil, err
 		}
 	}

@@ -38,7 +38,7 @@ func TestIdentityComesBack(t *testing.T) {
 		t.Errorf("got %+v", got.Part)
 	}
 	for file, want := range map[string]fs.FileMode{
-		tlsKeyFile: 0o600, logKeyFile: 0o600, cosignerKeyFile: 0o600, statementKeyFile: 0o600, governanceKeyFile: 0o600,
+		tlsKeyFile: 0o600, "log.key": 0o600, "cosigner.key": 0o600, "statement.key": 0o600, governanceKeyFile: 0o600,
 		tlsCertFile: 0o644, partFile: 0o644,
 	} {
 		info, err := os.Stat(filepath.Join(dir, file))
@@ -112,7 +112,7 @@ func TestIdentityFilesMustBelongTogether(t *testing.T) {
 	must(t, err)
 	_, err = CreateIdentity(other, request("node-b"))
 	must(t, err)
-	for _, files := range [][]string{{logKeyFile}, {cosignerKeyFile}, {statementKeyFile}, {tlsKeyFile}, {tlsKeyFile, tlsCertFile}, {partFile}} {
+	for _, files := range [][]string{{"log.key"}, {"cosigner.key"}, {"statement.key"}, {tlsKeyFile}, {tlsKeyFile, tlsCertFile}, {partFile}} {
 		saved := map[string][]byte{}
 		for _, file := range files {
 			saved[file], err = os.ReadFile(filepath.Join(dir, file))
@@ -129,13 +129,13 @@ func TestIdentityFilesMustBelongTogether(t *testing.T) {
 		}
 	}
 	// A key in the place of another one serves two uses.
-	b, err := os.ReadFile(filepath.Join(dir, logKeyFile))
+	b, err := os.ReadFile(filepath.Join(dir, "log.key"))
 	must(t, err)
-	must(t, os.WriteFile(filepath.Join(dir, cosignerKeyFile), b, 0o600))
+	must(t, os.WriteFile(filepath.Join(dir, "cosigner.key"), b, 0o600))
 	if _, err := LoadIdentity(dir); err == nil {
 		t.Error("the log key was taken as the cosigner key")
 	}
-	must(t, os.Remove(filepath.Join(dir, cosignerKeyFile)))
+	must(t, os.Remove(filepath.Join(dir, "cosigner.key")))
 	if _, err := LoadIdentity(dir); !errors.Is(err, fs.ErrNotExist) || !strings.Contains(err.Error(), "custodyd init node") {
 		t.Errorf("got %v", err)
 	}

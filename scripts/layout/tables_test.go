@@ -29,6 +29,7 @@ var rows = []string{
 	"node/login",
 	"node/client",
 	"node/keyfile",
+	"node/nodekey",
 	"node/access",
 	"node/share",
 	"node/*",

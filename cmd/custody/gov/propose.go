@@ -8,8 +8,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/node"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/nodekey"
 )
 
 func proposeCommand(a *cli.App) *cobra.Command {
@@ -39,7 +39,7 @@ A newer proposal of your association takes the place of its older one.`,
 			var keys *client.NodeKeys
 			if identity != "" {
 				keys = &client.NodeKeys{}
-				if keys.Node, keys.Log, keys.Cosigner, keys.Statement, err = node.LatestNodeKeys(identity); err != nil {
+				if keys.Node, keys.Log, keys.Cosigner, keys.Statement, err = nodekey.Latest(identity); err != nil {
 					return err
 				}
 			}
