@@ -12,12 +12,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/bench"
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/gov"
 	"github.com/custodyledger/custodyledger/cmd/custody/item"
 	"github.com/custodyledger/custodyledger/cmd/custody/join"
 	"github.com/custodyledger/custodyledger/cmd/custody/move"
+	"github.com/custodyledger/custodyledger/cmd/custody/nodeprogram"
 	"github.com/custodyledger/custodyledger/cmd/custody/party"
 	"github.com/custodyledger/custodyledger/cmd/custody/prove"
 	"github.com/custodyledger/custodyledger/cmd/custody/tell"
@@ -92,6 +92,6 @@ func commands(a *cli.App) []*cobra.Command {
 		prove.Policy(a),
 		gov.Command(a),
 		tell.Status(a),
-		bench.Command(a),
+		nodeprogram.Bench(a),
 	}
 }

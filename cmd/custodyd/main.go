@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custodyd/bench"
 	"github.com/custodyledger/custodyledger/node"
 )
 
@@ -65,6 +66,8 @@ Founding a ledger, once:
 		restoreCommand(),
 		statusCommand(),
 		demoCommand(),
+		readDataCommand(),
+		bench.Command(),
 	)
 	return root
 }

@@ -10,9 +10,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/export"
-	"github.com/custodyledger/custodyledger/cmd/custody/verified"
+	"github.com/custodyledger/custodyledger/cmd/custody/nodeprogram"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -70,12 +69,12 @@ func runExport(ctx context.Context, a *cli.App, folder, data string) error {
 	if data == "" {
 		err = fromNode(ctx, c, &config)
 	} else {
-		var source *verified.FolderSource
-		if source, err = verified.OpenFolder(data, c.LedgerID()); err != nil {
+		var source *nodeprogram.Folder
+		if source, err = nodeprogram.OpenFolder(data, c.LedgerID()); err != nil {
 			return err
 		}
 		defer source.Close()
-		err = fromStore(source.Store, &config)
+		err = fromFolder(source, &config)
 	}
 	if err != nil {
 		return err
@@ -109,40 +108,21 @@ func fromNode(ctx context.Context, c *client.Client, config *export.Config) (err
 	return err
 }
 
-// fromStore exports what a node's folder has. The store verified the checkpoint
-// when it took it, under the policy of its own log.
-func fromStore(s *store.Store, config *export.Config) error {
-	final, ok := s.Final()
-	if !ok {
-		return nil
+// fromFolder exports what a node's folder has, under the checkpoint there.
+func fromFolder(f *nodeprogram.Folder, config *export.Config) error {
+	if f.FinalFault != "" {
+		return &cli.ExitError{Code: cli.ExitTampered, Err: fmt.Errorf("the final checkpoint in the folder: %s", f.FinalFault)}
 	}
-	note, err := checkpoint.ParseNote(final.Note)
-	if err == nil {
-		snapshot := s.Snapshot()
-		policy := snapshot.Policy().For(final.Size)
-		if err = snapshot.Close(); err == nil {
-			_, err = policy.Checkpoint().Verify(note)
-		}
-	}
-	if err != nil {
-		return &cli.ExitError{Code: cli.ExitTampered, Err: fmt.Errorf("the final checkpoint in the folder: %w", err)}
-	}
-	config.Note, config.Source = final.Note, storeEntries{s}
+	config.Note, config.Source = f.Final, numbered{f}
 	return nil
 }
 
-type storeEntries struct{ store *store.Store }
+// numbered gives each entry of a folder with its index.
+type numbered struct{ folder *nodeprogram.Folder }
 
-func (s storeEntries) Entries(ctx context.Context, from, to uint64, use func(uint64, []byte) error) error {
-	snapshot := s.store.Snapshot()
-	defer snapshot.Close()
-	if err := snapshot.Err(); err != nil {
-		return err
-	}
-	return snapshot.Entries(from, to, func(index uint64, entry []byte) error {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		return use(index, entry)
+func (n numbered) Entries(ctx context.Context, from, to uint64, use func(uint64, []byte) error) error {
+	return n.folder.Entries(ctx, from, to, func(entry []byte) error {
+		from++
+		return use(from-1, entry)
 	})
 }

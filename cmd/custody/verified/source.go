@@ -2,19 +2,14 @@ package verified
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
-	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/cmd/custody/nodeprogram"
 	"github.com/custodyledger/custodyledger/ledger/audit"
-	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -47,7 +42,7 @@ func Sources(a *cli.App, flags LogFlags, state *audit.State) (sources []audit.So
 		}
 	}()
 	for _, folder := range flags.Data {
-		source, err := OpenFolder(folder, state.LedgerID())
+		source, err := nodeprogram.OpenFolder(folder, state.LedgerID())
 		if err != nil {
 			return nil, closeAll, err
 		}
@@ -125,54 +120,3 @@ func (s *nodeSource) Entries(ctx context.Context, from, to uint64, yield func([]
 	}
 	return err
 }
-
-// FolderSource is the data folder of a node that is not running, or a copy.
-type FolderSource struct {
-	backup.Source
-	path string
-}
-
-// OpenFolder opens the data folder of a node of the ledger; the node must not run. The
-// caller closes it.
-func OpenFolder(path string, id ledger.LedgerID) (*FolderSource, error) {
-	ledgerPath := path
-	if info, err := os.Stat(filepath.Join(path, backup.LedgerFolder)); err == nil && info.IsDir() {
-		ledgerPath = filepath.Join(path, backup.LedgerFolder)
-	}
-	s, err := store.Open(ledgerPath, store.Options{ReadOnly: true})
-	switch {
-	case errors.Is(err, store.ErrLocked):
-		return nil, fmt.Errorf("%s: a node is running on it; audit the node with --node, or stop it, or audit a copy", path)
-	case errors.Is(err, store.ErrCorrupt):
-		return nil, damaged(path, err)
-	case err != nil:
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	if got := s.LedgerID(); got != id {
-		return nil, errors.Join(fmt.Errorf("%s holds ledger %s, the genesis file is of ledger %s", path, got, id), s.Close())
-	}
-	return &FolderSource{backup.Source{Label: "folder " + path, Store: s}, path}, nil
-}
-
-func (s *FolderSource) Close() error { return s.Store.Close() }
-
-func (s *FolderSource) Entries(ctx context.Context, from, to uint64, yield func([]byte) error) error {
-	err := s.Source.Entries(ctx, from, to, yield)
-	if errors.Is(err, store.ErrCorrupt) {
-		return damaged(s.path, err)
-	}
-	return err
-}
-
-// damaged makes what a store says of its own files an audit's finding.
-func damaged(path string, err error) error {
-	var corrupt *store.CorruptError
-	if errors.As(err, &corrupt) && corrupt.Entry != store.NoEntry {
-		return &cli.ExitError{Code: cli.ExitTampered, Err: &audit.Finding{Source: "folder " + path, Index: uint64(corrupt.Entry), Kind: dataDamaged, Message: err.Error()}}
-	}
-	return &cli.ExitError{Code: cli.ExitTampered, Err: fmt.Errorf("folder %s: %s: %w", path, dataDamaged, err)}
-}
-
-// dataDamaged: the files of a folder do not fit their own checksums, or each
-// other, so that an entry cannot be read at all.
-const dataDamaged audit.Kind = "data-damaged"

@@ -1,4 +1,4 @@
-package growth
+package bench
 
 import (
 	"bytes"
@@ -26,14 +26,15 @@ func TestGrowthOfASmallLedger(t *testing.T) {
 		t.Skip("starts two ledgers of three nodes")
 	}
 	dir := t.TempDir()
-	build := exec.Command("go", "build", "-o", dir, "../../custodyd")
+	build := exec.Command("go", "build", "-o", dir, "..")
 	if output, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("go build: %v\n%s", err, output)
 	}
 	told := 0
-	report, err := Run(t.Context(), Config{
-		Program: filepath.Join(dir, "custodyd"), Dir: dir, Points: []uint64{200, 2_000}, Rounds: 1, Round: 50 * time.Millisecond,
-		Measured: func(*Report) error { told++; return nil },
+	report, err := Grow(t.Context(), GrowthConfig{
+		Config: Config{Program: filepath.Join(dir, "custodyd"), Rounds: 1, Round: 50 * time.Millisecond},
+		Dir:    dir, Points: []uint64{200, 2_000},
+		Measured: func(*Growth) error { told++; return nil },
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -61,7 +62,7 @@ func TestGrowthOfASmallLedger(t *testing.T) {
 }
 
 func TestFillingEndsWithTheBudget(t *testing.T) {
-	g := &grower{config: Config{Budget: time.Nanosecond, Step: func(string) {}}, dir: t.TempDir(), began: time.Now().Add(-time.Second), report: &Report{}}
+	g := &grower{config: GrowthConfig{Budget: time.Nanosecond, Config: Config{Step: func(string) {}}}, dir: t.TempDir(), began: time.Now().Add(-time.Second), report: &Growth{}}
 	var p Point
 	ended, err := g.fill(t.Context(), 1_000, &p) // would fail without a ledger
 	if err != nil || !ended || p.Filled != 0 || !strings.Contains(g.report.EndedBecause, "budget") {
@@ -80,30 +81,9 @@ func TestPointsEndWithWhatIsAsked(t *testing.T) {
 	}
 }
 
-func TestRunRefusesWhatMeasuresNothing(t *testing.T) {
-	good := Config{Points: []uint64{1}, Rounds: 1, Round: time.Second}
-	for name, change := range map[string]func(*Config){
-		"no points":   func(c *Config) { c.Points = nil },
-		"point 0":     func(c *Config) { c.Points = []uint64{0, 1} },
-		"descending":  func(c *Config) { c.Points = []uint64{2, 1} },
-		"no rounds":   func(c *Config) { c.Rounds = 0 },
-		"no time":     func(c *Config) { c.Round = 0 },
-		"budget past": func(c *Config) { c.Budget = -1 },
-	} {
-		config := good
-		change(&config)
-		if config.validate() == nil {
-			t.Errorf("%s: taken", name)
-		}
-	}
-	if err := good.validate(); err != nil {
-		t.Error(err)
-	}
-}
-
-// TestLaneSignsChains holds the order in which a lane gives events against what each
+// TestTraderSignsChains holds the order in which a trader gives events against what each
 // names as the one before.
-func TestLaneSignsChains(t *testing.T) {
+func TestTraderSignsChains(t *testing.T) {
 	var dealers []trade.Dealer
 	for i := range byte(3) {
 		key, err := sign.NewPrivateKey(bytes.Repeat([]byte{i + 1}, 32))
@@ -116,7 +96,7 @@ func TestLaneSignsChains(t *testing.T) {
 		}
 		dealers = append(dealers, dealer)
 	}
-	l := newLane(1, dealers)
+	l := newTrader(1, dealers)
 	last := map[ledger.ItemID]ledger.EventID{}
 	registered, sent := 0, uint64(0)
 	for range 500 {
@@ -124,7 +104,7 @@ func TestLaneSignsChains(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		sent += eventBytes(signed)
+		sent += uint64(bytesOf(signed))
 		event, rejection := ledger.DecodeEvent(ledger.RulesVersion1, signed)
 		if rejection != nil {
 			t.Fatal(rejection)
@@ -145,32 +125,20 @@ func TestLaneSignsChains(t *testing.T) {
 	}
 }
 
-func TestFlightTimesEitherOrderOfEnds(t *testing.T) {
-	f := flight{timed: true}
-	f.end(1)
-	f.end(2)
-	f.end(2)
-	f.end(1)
-	f.end(3)
-	if len(f.latencies) != 2 || len(f.open) != 1 {
-		t.Errorf("%d latencies, %d open", len(f.latencies), len(f.open))
-	}
-}
-
 func TestComparisonIsOfTheRoundsOfATurn(t *testing.T) {
 	at := func(n int, cpu time.Duration) round { return round{took: time.Second, done: n, cpu: cpu} }
-	c := newComparison([]round{at(90, 180), at(300, 300), at(50, 0)}, []round{at(100, 100), at(200, 200), at(100, 0)})
+	c := newSlowdown([]round{at(90, 180), at(300, 300), at(50, 0)}, []round{at(100, 100), at(200, 200), at(100, 0)})
 	if c.Ratio != 0.9 || c.RatioMin != 0.5 || c.RatioMax != 1.5 || c.Full.PerSecond != 90 || c.Empty.PerSecond != 100 {
 		t.Errorf("%+v", c)
 	}
-	if c := newComparison([]round{at(1, 0)}, []round{at(0, 0)}); c.Ratio != 0 {
+	if c := newSlowdown([]round{at(1, 0)}, []round{at(0, 0)}); c.Ratio != 0 {
 		t.Errorf("against nothing: %+v", c) // a number that JSON can hold
 	}
 }
 
 // full is a report with every part.
-func full() *Report {
-	r := &Report{Commit: "0123456789abcdef", Go: "go1", CPUs: 2, Nodes: 3, Asked: 10_000_000, EndedBecause: "the budget of 1h0m0s was up"}
+func full() *Growth {
+	r := &Growth{Commit: "0123456789abcdef", Go: "go1", CPUs: 2, Nodes: 3, Asked: 10_000_000, EndedBecause: "the budget of 1h0m0s was up"}
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, n := range PointsTo(4_000_000) {
 		r.Points = append(r.Points, Point{
@@ -178,7 +146,7 @@ func full() *Report {
 			Appends: Appends{PerSecond: 9000 + 100*random.Float64(), P99Ms: 40},
 		})
 	}
-	r.Compared = &Comparison{Ratio: 0.8, FullSize: 4_100_000, EmptySize: 100_000}
+	r.Compared = &Slowdown{Ratio: 0.8, FullSize: 4_100_000, EmptySize: 100_000}
 	r.Rejoin = &Rejoin{Entries: 4_100_000, TookMs: 100_000, PerSecond: 41_000}
 	r.Audit = &Audit{Entries: 4_100_000, TookMs: 50_000, PerSecond: 82_000}
 	return r
@@ -199,11 +167,11 @@ func TestTextSaysWhatHoldsAndHowFarItCame(t *testing.T) {
 		t.Errorf("bars %+v", bars)
 	}
 	b.Reset()
-	new(Report).Text(&b) // nothing was measured yet
+	new(Growth).Text(&b) // nothing was measured yet
 }
 
 func TestBarsHoldAtTheBarAndNotPast(t *testing.T) {
-	r := &Report{Compared: &Comparison{Ratio: barRatio}, Points: []Point{{
+	r := &Growth{Compared: &Slowdown{Ratio: barRatio}, Points: []Point{{
 		Size: 1, EventBytes: 100, LedgerBytes: 100 * barDisk, RaftBytes: barRaftBytes, RestartMs: barRestartMs, AnonymousBytes: barAnonymous,
 	}}}
 	for _, b := range r.bars() {
@@ -222,7 +190,7 @@ func TestBarsHoldAtTheBarAndNotPast(t *testing.T) {
 }
 
 func TestSVGIsWellFormedAndHasEveryPoint(t *testing.T) {
-	for name, r := range map[string]*Report{"full": full(), "empty": {}} {
+	for name, r := range map[string]*Growth{"full": full(), "empty": {}} {
 		var b bytes.Buffer
 		if err := r.SVG(&b); err != nil {
 			t.Fatal(err)

@@ -1,32 +1,21 @@
-// Package growth fills a ledger of three nodes on this machine and measures at
-// several sizes what could grow with it: the rate of appends and how long each
-// takes, CPU time an entry, memory, disk, and the restart of a node. At the end
-// it compares the full ledger with an empty one, empties a node and lets it
-// catch up, and audits everything.
-//
-// It founds its ledgers itself, with every check and every fsync on, and deletes
-// them afterwards. What is traded is made up.
-package growth
+package bench
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"runtime"
-	"runtime/debug"
-	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
 
-// Config says how far to fill and how to measure.
-type Config struct {
-	// Program is the custodyd to run.
-	Program string
+// GrowthConfig says how far to fill and how to measure.
+type GrowthConfig struct {
+	Config // Program, Rounds, Round, Commit and Step
 	// Dir is where the ledgers are founded, each in a new folder that is deleted at
 	// the end; "" means the folder for temporary files.
 	Dir string
@@ -36,16 +25,9 @@ type Config struct {
 	// Budget ends the filling when this much time is up; the size that was reached
 	// then is the last point. 0 means no end.
 	Budget time.Duration
-	// Rounds is how often appends are measured at a point, and Round how long one lasts.
-	Rounds int
-	Round  time.Duration
-	// Commit is what the programs were built from; "" means what they know themselves.
-	Commit string
-	// Step is told what begins; may be nil.
-	Step func(string)
 	// Measured is given the report as far as it is after every point, so that an
 	// interrupted run leaves what it has found; may be nil.
-	Measured func(*Report) error
+	Measured func(*Growth) error
 }
 
 // PointsTo gives the sizes at which a ledger of so many entries is measured.
@@ -59,32 +41,17 @@ func PointsTo(entries uint64) []uint64 {
 	return append(points, entries)
 }
 
-func (c Config) validate() error {
-	switch {
-	case len(c.Points) == 0 || !slices.IsSorted(c.Points) || c.Points[0] == 0:
-		return fmt.Errorf("points %v: expected sizes above 0, ascending", c.Points)
-	case c.Rounds < 1 || c.Round <= 0:
-		return fmt.Errorf("%d rounds of %v: expected more than nothing", c.Rounds, c.Round)
-	case c.Budget < 0:
-		return fmt.Errorf("a budget of %v: expected 0 for none, or more", c.Budget)
-	}
-	return nil
-}
-
 // diskFreeMin is what filling leaves free on the disk.
 const diskFreeMin = 4 << 30
 
-// Run founds a ledger, fills and measures it and deletes it. When the budget is up or
+// Grow founds a ledger, fills and measures it and deletes it. When the budget is up or
 // the disk nearly full, it measures what there is and says so in the report.
-func Run(ctx context.Context, config Config) (*Report, error) {
-	if err := config.validate(); err != nil {
-		return nil, err
-	}
+func Grow(ctx context.Context, config GrowthConfig) (*Growth, error) {
 	if config.Step == nil {
 		config.Step = func(string) {}
 	}
 	if config.Measured == nil {
-		config.Measured = func(*Report) error { return nil }
+		config.Measured = func(*Growth) error { return nil }
 	}
 	dir, err := os.MkdirTemp(config.Dir, "custody-growth-")
 	if err != nil {
@@ -96,32 +63,31 @@ func Run(ctx context.Context, config Config) (*Report, error) {
 		return nil, err
 	}
 	defer g.full.net.Close()
-	g.report = &Report{
-		Commit: cmp.Or(config.Commit, commit()), Go: runtime.Version(), CPUs: runtime.NumCPU(), Nodes: len(g.full.net.Nodes()), Fsync: true, TLS: true,
-		Lanes: lanesCount, Window: laneWindow, RoundMs: config.Round.Milliseconds(), Rounds: config.Rounds, Asked: config.Points[len(config.Points)-1],
+	g.report = &Growth{
+		Commit: versions(config.Config).Commit, Go: runtime.Version(), CPUs: runtime.NumCPU(), Nodes: len(g.full.net.Nodes()), Fsync: true, TLS: true,
+		Streams: tradersCount, Window: streamWindow(tradersCount), RoundMs: config.Round.Milliseconds(), Rounds: config.Rounds, Asked: config.Points[len(config.Points)-1],
 	}
 	return g.report, g.run(ctx)
 }
 
 type grower struct {
-	config Config
+	config GrowthConfig
 	dir    string
 	began  time.Time
-	full   *market // the ledger that grows
-	report *Report
+	full   *bencher // the ledger that grows
+	report *Growth
 }
 
-// found founds a ledger in a folder of its own and admits its parties.
-func (g *grower) found(ctx context.Context, name string) (*market, error) {
-	net, err := localnet.Run(ctx, localnet.Options{Dir: filepath.Join(g.dir, name), Program: g.config.Program})
+// found founds a ledger in a folder of its own, with its traders.
+func (g *grower) found(ctx context.Context, name string) (*bencher, error) {
+	b, err := found(ctx, g.config.Config, localnet.Options{Dir: filepath.Join(g.dir, name), Program: g.config.Program})
 	if err != nil {
-		return nil, fmt.Errorf("start a ledger to measure: %w", err)
+		return nil, err
 	}
-	m, err := open(ctx, net)
-	if err != nil {
-		net.Close()
+	for i := range tradersCount {
+		b.traders = append(b.traders, newTrader(uint64(i), b.dealers))
 	}
-	return m, err
+	return b, nil
 }
 
 func (g *grower) run(ctx context.Context) error {
@@ -178,7 +144,7 @@ func (g *grower) point(ctx context.Context, at uint64) (ended bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	p.Appends = summarize(rounds)
+	p.Appends = summarizeAppends(rounds)
 	p.AnonymousBytes = memory.end()
 	if err := g.inspect(ctx, &p); err != nil {
 		return false, err
@@ -203,7 +169,8 @@ func (g *grower) fill(ctx context.Context, count uint64, p *Point) (ended bool, 
 	var done uint64
 	for done < count && !enough() {
 		part := min(count-done, fillPart)
-		if err := g.full.send(ctx, part); err != nil {
+		var taken atomic.Uint64
+		if _, err := g.full.trade(ctx, func(time.Time) bool { return taken.Add(1) <= part }); err != nil {
 			return false, err
 		}
 		done += part
@@ -218,12 +185,12 @@ func (g *grower) fill(ctx context.Context, count uint64, p *Point) (ended bool, 
 const fillPart = 50_000
 
 func (g *grower) rounds(ctx context.Context) ([]round, error) {
-	if err := g.full.warm(ctx); err != nil {
+	if _, err := g.full.tradeFor(ctx, warmUpMost); err != nil {
 		return nil, err
 	}
 	var rounds []round
 	for range g.config.Rounds {
-		r, err := g.full.measure(ctx, g.config.Round)
+		r, err := g.full.tradeFor(ctx, g.config.Round)
 		if err != nil {
 			return nil, err
 		}
@@ -275,20 +242,5 @@ func (g *grower) restarts(ctx context.Context) error {
 	_, err = g.full.agreed(ctx, size)
 	return err
 }
-
-func commit() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "unknown"
-	}
-	for _, s := range info.Settings {
-		if s.Key == "vcs.revision" {
-			return s.Value
-		}
-	}
-	return "unknown"
-}
-
-func milliseconds(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
 
 var errDiffer = errors.New("the nodes do not agree")

@@ -1,4 +1,4 @@
-package growth
+package bench
 
 import (
 	"fmt"
@@ -13,17 +13,17 @@ import (
 
 const (
 	// registrationsPercent of what happens is a new stone; the rest are sales, two
-	// events each, of any stone that a lane remembers, long ago or just now.
+	// events each, of any stone that a trader remembers, long ago or just now.
 	registrationsPercent = 30
-	// laneStonesMax bounds the stones that a lane remembers. A stone that is
+	// traderStonesMax bounds the stones that a trader remembers. A stone that is
 	// forgotten stays with whoever has it.
-	laneStonesMax = 1 << 16
+	traderStonesMax = 1 << 16
 )
 
-// lane signs the trade of one stream, just ahead of its sending. Its stones are
+// trader signs the trade of one stream, just ahead of its sending. Its stones are
 // its own, so that the order of one stream is all the order that they need. One
 // goroutine uses it at a time.
-type lane struct {
+type trader struct {
 	random  *rand.Rand
 	dealers []trade.Dealer
 	stones  []owned
@@ -37,12 +37,12 @@ type owned struct {
 	by int
 }
 
-func newLane(seed uint64, dealers []trade.Dealer) *lane {
-	return &lane{random: rand.New(rand.NewPCG(seed, 'l')), dealers: dealers}
+func newTrader(seed uint64, dealers []trade.Dealer) *trader {
+	return &trader{random: rand.New(rand.NewPCG(seed, 'l')), dealers: dealers}
 }
 
 // ahead signs until so many events wait to be sent.
-func (l *lane) ahead(count int) error {
+func (l *trader) ahead(count int) error {
 	for len(l.queue) < count {
 		events, err := l.deal()
 		if err != nil {
@@ -55,7 +55,7 @@ func (l *lane) ahead(count int) error {
 
 // next gives the next event to send. Whoever takes it must send it: later ones
 // build on it.
-func (l *lane) next() (ledger.SignedEvent, error) {
+func (l *trader) next() (ledger.SignedEvent, error) {
 	if err := l.ahead(1); err != nil {
 		return ledger.SignedEvent{}, err
 	}
@@ -63,34 +63,26 @@ func (l *lane) next() (ledger.SignedEvent, error) {
 	if l.queue = l.queue[1:]; len(l.queue) == 0 {
 		l.queue = nil
 	}
-	l.bytes += eventBytes(event)
+	l.bytes += uint64(bytesOf(event))
 	return event, nil
 }
 
-func eventBytes(event ledger.SignedEvent) uint64 {
-	n := len(event.Event)
-	for _, signature := range event.Signatures {
-		n += len(signature)
-	}
-	return uint64(n)
-}
-
 // deal signs what happens next.
-func (l *lane) deal() ([]ledger.SignedEvent, error) {
+func (l *trader) deal() ([]ledger.SignedEvent, error) {
 	if len(l.stones) == 0 || l.random.IntN(100) < registrationsPercent {
 		return l.register()
 	}
 	return l.sell()
 }
 
-func (l *lane) register() ([]ledger.SignedEvent, error) {
+func (l *trader) register() ([]ledger.SignedEvent, error) {
 	by := l.random.IntN(len(l.dealers))
 	event, err := l.dealers[by].Register(l.goods())
 	if err != nil {
 		return nil, err
 	}
 	stone := owned{ItemRef: trade.Registered(event).ItemRef, by: by}
-	if len(l.stones) < laneStonesMax {
+	if len(l.stones) < traderStonesMax {
 		l.stones = append(l.stones, stone)
 	} else {
 		l.stones[l.random.IntN(len(l.stones))] = stone
@@ -100,7 +92,7 @@ func (l *lane) register() ([]ledger.SignedEvent, error) {
 
 // sell is an offer and its acceptance, each with what the two keep to themselves of it:
 // the ledger gets salted hashes, and an event has about 400 bytes, as in life.
-func (l *lane) sell() ([]ledger.SignedEvent, error) {
+func (l *trader) sell() ([]ledger.SignedEvent, error) {
 	stone := &l.stones[l.random.IntN(len(l.stones))]
 	to := (stone.by + 1 + l.random.IntN(len(l.dealers)-1)) % len(l.dealers)
 	seller, buyer := l.dealers[stone.by], l.dealers[to]
@@ -127,7 +119,7 @@ func (l *lane) sell() ([]ledger.SignedEvent, error) {
 
 // private is what a dealer notes of a sale: what it is worth, and where it stands in
 // the books. The openings stay with nobody.
-func (l *lane) private(by trade.Dealer) ([]ledger.Opening, error) {
+func (l *trader) private(by trade.Dealer) ([]ledger.Opening, error) {
 	var openings []ledger.Opening
 	for _, note := range []struct {
 		field custodyv1.PrivateField
@@ -147,7 +139,7 @@ func (l *lane) private(by trade.Dealer) ([]ledger.Opening, error) {
 }
 
 // goods is a polished diamond with everything that a dealer would say of it.
-func (l *lane) goods() *custodyv1.ItemRegister {
+func (l *trader) goods() *custodyv1.ItemRegister {
 	micrograms := 40_000 + uint64(l.random.IntN(400_000))
 	goods := trade.Polished(micrograms, &custodyv1.Description{
 		Shape: "round", Colour: "G", Clarity: "VS2", Cut: "Premium",

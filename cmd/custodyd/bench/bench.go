@@ -2,6 +2,7 @@
 // signed events a second it records and how long each takes, how many items it
 // reads, how fast an audit runs, how soon it goes on when its leader dies, and
 // what it does under more load than it can take. Beside it runs etcd, in turn.
+// Grow measures, with the same harness, what changes while a ledger fills.
 //
 // It founds a ledger of made-up associations for itself, with every check and
 // every fsync on, and deletes it afterwards. It never writes to a ledger that
@@ -21,7 +22,6 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/play"
-	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -65,7 +65,7 @@ func Run(ctx context.Context, config Config) (*Report, error) {
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	b, err := found(ctx, config, filepath.Join(dir, "ledger"), config.Program)
+	b, err := found(ctx, config, localnet.Options{Dir: filepath.Join(dir, "ledger"), Program: config.Program})
 	if err != nil {
 		return nil, err
 	}
@@ -109,6 +109,7 @@ type bencher struct {
 	config  Config
 	net     *localnet.Net
 	dealers []trade.Dealer
+	traders []*trader // of a ledger that grows
 	cast    *play.Cast
 	stories uint64 // signed so far; each has a seed of its own
 	// eventBytes is the size of a signed registration, signatures included.
@@ -120,13 +121,8 @@ type bencher struct {
 	fastest map[string]float64
 }
 
-// found makes a ledger, starts its nodes and admits who signs. The caller closes
-// its net.
-func found(ctx context.Context, config Config, dir, program string) (*bencher, error) {
-	return foundWith(ctx, config, localnet.Options{Dir: dir, Program: program})
-}
-
-func foundWith(ctx context.Context, config Config, options localnet.Options) (*bencher, error) {
+// found makes a ledger, starts its nodes and admits who signs. The caller closes its net.
+func found(ctx context.Context, config Config, options localnet.Options) (*bencher, error) {
 	program := options.Program
 	net, err := localnet.Run(ctx, options)
 	if err != nil {
@@ -321,46 +317,4 @@ func (b *bencher) measure(ctx context.Context, etcd *peer, report *Report) error
 	}
 	report.Kills, err = b.kills(ctx)
 	return err
-}
-
-// connect makes clients spread over the nodes, the leader first, as those of etcd
-// are. Each has had an answer when it returns, by which it knows the leader: its
-// writes go there. A client of etcd has no such way, and all of them at its leader
-// record fewer values than spread (0.7 to 0.95 of the rate).
-func (b *bencher) connect(ctx context.Context, count int) ([]*client.Client, error) {
-	first, err := b.leader(ctx)
-	if err != nil {
-		return nil, err
-	}
-	nodes := len(b.net.Nodes())
-	var clients []*client.Client
-	for i := range count {
-		c, err := b.net.NewClientAs((first+i)%nodes, b.stocks.login(i))
-		if err != nil {
-			closeAll(clients)
-			return nil, err
-		}
-		b.stocks.assign(c, i)
-		clients = append(clients, c)
-		if _, err := c.Status(ctx); err != nil {
-			closeAll(clients)
-			return nil, err
-		}
-	}
-	return clients, nil
-}
-
-// leader gives the position of the leader's node.
-func (b *bencher) leader(ctx context.Context) (int, error) {
-	leader, err := b.net.Leader(ctx)
-	if err != nil {
-		return 0, err
-	}
-	return slices.Index(b.net.Nodes(), leader), nil
-}
-
-func closeAll(clients []*client.Client) {
-	for _, c := range clients {
-		c.Close()
-	}
 }

@@ -96,7 +96,7 @@ func logins(ctx context.Context, config Config) ([]Cost, error) {
 	var both [2]*bencher
 	for i, closed := range []bool{true, false} {
 		options := localnet.Options{Dir: filepath.Join(dir, fmt.Sprint(i)), Program: config.Program, ClosedReads: closed}
-		if both[i], err = foundWith(ctx, config, options); err != nil {
+		if both[i], err = found(ctx, config, options); err != nil {
 			return nil, err
 		}
 		defer both[i].net.Close()

@@ -12,6 +12,7 @@ type round struct {
 	took     time.Duration
 	done     int
 	failed   int
+	cpu      time.Duration // of all nodes; of streams only
 	p50, p99 time.Duration // 0 where single calls were not timed
 }
 

@@ -121,21 +121,9 @@ func (b *bencher) mix(ctx context.Context, clients int) (round, error) {
 	if err != nil {
 		return round{}, err
 	}
-	connections, err := b.connect(ctx, min(clients, connectionsMax))
-	if err != nil {
-		return round{}, err
-	}
-	defer closeAll(connections)
-	var t tally
 	var next atomic.Int64
 	begun := make([]bool, len(stories))
-	runtime.GC()
-	begin := time.Now()
-	err = parallel(ctx, clients, func(worker int) error {
-		var flight flight
-		stream := connections[worker%len(connections)].Stream(ctx, streamWindow(clients), func(result client.Result) {
-			flight.landed(result.Sequence, len(result.Receipts), result.Err)
-		})
+	r, err := b.streams(ctx, clients, func(_ int, begin time.Time, send func(...client.Write) bool) error {
 		inTurn(mixInTurn, func() [][]client.Write {
 			if at := int(next.Add(1)) - 1; at < len(stories) && time.Since(begin) < b.config.Round {
 				begun[at] = true
@@ -143,17 +131,10 @@ func (b *bencher) mix(ctx context.Context, clients int) (round, error) {
 			}
 			return nil
 		}, func(writes []client.Write) bool {
-			sequence, err := stream.Send(writes...)
-			if err == nil {
-				flight.sent(sequence)
-			}
-			return err == nil && time.Since(begin) < b.config.Round
+			return send(writes...) && time.Since(begin) < b.config.Round
 		})
-		err := stream.Close()
-		t.add(flight.latencies, flight.more, flight.failed)
-		return err
+		return nil
 	})
-	r := t.round(time.Since(begin))
 	for at, story := range stories {
 		if begun[at] && !story.group {
 			b.traded.add(story.events[0])

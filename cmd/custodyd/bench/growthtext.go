@@ -1,4 +1,4 @@
-package growth
+package bench
 
 import (
 	"fmt"
@@ -10,9 +10,9 @@ import (
 func format(text string, values ...any) string { return fmt.Sprintf(text, values...) }
 
 // Text prints the report as tables in Markdown, which read as text too.
-func (r *Report) Text(w io.Writer) {
+func (r *Growth) Text(w io.Writer) {
 	fmt.Fprintf(w, "%d nodes on %d cores, load on the same machine; fsync on, TLS on; %d streams of %d events on their way; rounds of %v; %s, commit %s.\n",
-		r.Nodes, r.CPUs, r.Lanes, r.Window, time.Duration(r.RoundMs)*time.Millisecond, r.Go, r.Commit)
+		r.Nodes, r.CPUs, r.Streams, r.Window, time.Duration(r.RoundMs)*time.Millisecond, r.Go, r.Commit)
 	if r.EndedBecause != "" && len(r.Points) > 0 {
 		fmt.Fprintf(w, "Filling ended at %s of %s entries: %s.\n", count(r.Points[len(r.Points)-1].Entries), count(r.Asked), r.EndedBecause)
 	}
@@ -39,7 +39,7 @@ func rowsOf(points []Point) [][]string {
 }
 
 // finish prints what was measured once, at the end.
-func (r *Report) finish(w io.Writer) {
+func (r *Growth) finish(w io.Writer) {
 	if c := r.Compared; c != nil {
 		rows := [][]string{{"in turn", "entries at its end", "appends/s", "(lowest–highest)", "p99 ms", "CPU µs/entry"}}
 		for _, side := range []struct {
@@ -65,7 +65,7 @@ func (r *Report) finish(w io.Writer) {
 }
 
 // judge prints the bars, and says so if the ledger is smaller than what they are for.
-func (r *Report) judge(w io.Writer) {
+func (r *Growth) judge(w io.Writer) {
 	if len(r.Points) == 0 {
 		return
 	}
@@ -118,4 +118,11 @@ func count(n uint64) string {
 		digits = digits[:at] + "," + digits[at:]
 	}
 	return digits
+}
+
+// page writes the report as a page of the manual.
+func (r *Growth) page(w io.Writer) error {
+	_, err := fmt.Fprint(w, "# What grows with the ledger\n\nWritten by `make bench-growth`. What is traded is made up. The plot is in `growth.svg`.\n\n")
+	r.Text(w)
+	return err
 }

@@ -1,4 +1,4 @@
-package growth
+package bench
 
 import (
 	"fmt"
@@ -29,7 +29,7 @@ type panel struct {
 // SVG draws the figures of all points over the size of the ledger, which stands on a
 // logarithmic scale. Every panel begins at 0. There are no scripts and no links; every
 // mark has its value as a title.
-func (r *Report) SVG(w io.Writer) error {
+func (r *Growth) SVG(w io.Writer) error {
 	panels := []panel{
 		{"appends a second, streamed", func(p Point) float64 { return p.Appends.PerSecond }, 0},
 		{"p99 of an append at full load, ms", func(p Point) float64 { return p.Appends.P99Ms }, 0},

@@ -1,20 +1,20 @@
-package growth
+package bench
 
 import (
 	"slices"
 	"time"
 )
 
-// Report is everything that was measured and what it was measured on. Rates and
+// Growth is everything that was measured and what it was measured on. Rates and
 // latencies are medians over rounds; bytes and restarts are those of the worst node.
-type Report struct {
+type Growth struct {
 	Commit  string `json:"commit"`
 	Go      string `json:"go"`
 	CPUs    int    `json:"cpus"`
 	Nodes   int    `json:"nodes"`
 	Fsync   bool   `json:"fsync"`
 	TLS     bool   `json:"tls"`
-	Lanes   int    `json:"streams"`
+	Streams int    `json:"streams"`
 	Window  int    `json:"events_on_their_way_a_stream"`
 	Rounds  int    `json:"rounds"`
 	RoundMs int64  `json:"round_ms"`
@@ -25,9 +25,9 @@ type Report struct {
 
 	Points []Point `json:"points"`
 	// The last three are nil until they are measured.
-	Compared *Comparison `json:"compared_with_empty,omitempty"`
-	Rejoin   *Rejoin     `json:"rejoin,omitempty"`
-	Audit    *Audit      `json:"audit,omitempty"`
+	Compared *Slowdown `json:"compared_with_empty,omitempty"`
+	Rejoin   *Rejoin   `json:"rejoin,omitempty"`
+	Audit    *Audit    `json:"audit,omitempty"`
 }
 
 // Point is what was measured at one size.
@@ -72,8 +72,8 @@ type Appends struct {
 	CPUMicroseconds float64 `json:"cpu_us_an_entry"` // of all nodes together
 }
 
-// Comparison is the full ledger beside an empty one, in turn.
-type Comparison struct {
+// Slowdown is the full ledger beside an empty one, in turn.
+type Slowdown struct {
 	Full      Appends `json:"full"`
 	Empty     Appends `json:"empty"`
 	FullSize  uint64  `json:"full_size"`  // at the end
@@ -104,16 +104,6 @@ type Audit struct {
 	HeapBytes uint64  `json:"heap_bytes"` // of the auditor at its end: the state that it verified
 }
 
-// round is one measurement of appends.
-type round struct {
-	took      time.Duration
-	done      int
-	latencies []time.Duration
-	cpu       time.Duration
-}
-
-func (r round) rate() float64 { return float64(r.done) / r.took.Seconds() }
-
 // perEntry is CPU time in microseconds for each of so many entries.
 func perEntry(cpu time.Duration, entries uint64) float64 {
 	return float64(cpu.Microseconds()) / float64(max(entries, 1))
@@ -121,24 +111,20 @@ func perEntry(cpu time.Duration, entries uint64) float64 {
 
 func (r round) cpuPerEntry() float64 { return perEntry(r.cpu, uint64(r.done)) }
 
-func summarize(rounds []round) Appends {
-	a := Appends{Rounds: len(rounds)}
-	var rates, p50s, p99s, cpus []float64
+func summarizeAppends(rounds []round) Appends {
+	var cpus []float64
 	for _, r := range rounds {
-		a.Done += r.done
-		rates = append(rates, r.rate())
 		cpus = append(cpus, r.cpuPerEntry())
-		slices.Sort(r.latencies)
-		p50s = append(p50s, quantile(r.latencies, 0.50))
-		p99s = append(p99s, quantile(r.latencies, 0.99))
 	}
-	a.PerSecond, a.PerSecondMin, a.PerSecondMax = median(rates), slices.Min(rates), slices.Max(rates)
-	a.P50Ms, a.P99Ms, a.CPUMicroseconds = median(p50s), median(p99s), median(cpus)
-	return a
+	row := summarize("", tradersCount, rounds)
+	return Appends{
+		Rounds: row.Rounds, Done: row.Done, PerSecond: row.Rate, PerSecondMin: row.RateMin, PerSecondMax: row.RateMax,
+		P50Ms: row.P50Ms, P99Ms: row.P99Ms, CPUMicroseconds: median(cpus),
+	}
 }
 
-func newComparison(full, empty []round) *Comparison {
-	c := &Comparison{Full: summarize(full), Empty: summarize(empty)}
+func newSlowdown(full, empty []round) *Slowdown {
+	c := &Slowdown{Full: summarizeAppends(full), Empty: summarizeAppends(empty)}
 	var rates, cpus []float64
 	for i := range full {
 		if rate := empty[i].rate(); rate > 0 {
@@ -152,21 +138,4 @@ func newComparison(full, empty []round) *Comparison {
 		c.Ratio, c.RatioMin, c.RatioMax = median(rates), slices.Min(rates), slices.Max(rates)
 	}
 	return c
-}
-
-// quantile gives a quantile of sorted durations in milliseconds; 0 of none.
-func quantile(sorted []time.Duration, q float64) float64 {
-	if len(sorted) == 0 {
-		return 0
-	}
-	return milliseconds(sorted[int(q*float64(len(sorted)-1))])
-}
-
-// median gives the middle of values, the upper one of two; 0 of none.
-func median(values []float64) float64 {
-	if len(values) == 0 {
-		return 0
-	}
-	sorted := slices.Sorted(slices.Values(values))
-	return sorted[len(sorted)/2]
 }

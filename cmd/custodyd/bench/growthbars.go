@@ -1,4 +1,4 @@
-package growth
+package bench
 
 // The bars of what may grow, and the size at which they are to hold.
 const (
@@ -19,7 +19,7 @@ type bar struct {
 }
 
 // bars gives those that the report has figures for, at its last point.
-func (r *Report) bars() []bar {
+func (r *Growth) bars() []bar {
 	var bars []bar
 	if c := r.Compared; c != nil {
 		bars = append(bars, bar{"append rate against an empty ledger", "≥ 0.85", format("%.2f (%.2f–%.2f)", c.Ratio, c.RatioMin, c.RatioMax), c.Ratio >= barRatio})

@@ -1,15 +1,11 @@
-package growth
+package bench
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"runtime"
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger/audit"
-	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
 
@@ -32,10 +28,10 @@ func (g *grower) compare(ctx context.Context) error {
 		return err
 	}
 	defer empty.net.Close()
-	both := [2]*market{g.full, empty}
+	both := [2]*bencher{g.full, empty}
 	var rounds [2][]round
 	for _, m := range both {
-		if err := m.warm(ctx); err != nil {
+		if _, err := m.tradeFor(ctx, warmUpMost); err != nil {
 			return err
 		}
 	}
@@ -48,14 +44,14 @@ func (g *grower) compare(ctx context.Context) error {
 			if err := rest(ctx, slices.Concat(g.full.pids(), empty.pids())); err != nil {
 				return err
 			}
-			r, err := both[which].measure(ctx, compareLonger*g.config.Round)
+			r, err := both[which].tradeFor(ctx, compareLonger*g.config.Round)
 			if err != nil {
 				return err
 			}
 			rounds[which] = append(rounds[which], r)
 		}
 	}
-	c := newComparison(rounds[0], rounds[1])
+	c := newSlowdown(rounds[0], rounds[1])
 	if c.EmptySize, err = empty.size(ctx); err != nil {
 		return err
 	}
@@ -115,12 +111,8 @@ func (g *grower) rejoin(ctx context.Context) error {
 
 // follower is a node that does not lead.
 func (g *grower) follower(ctx context.Context) (*localnet.Node, error) {
-	leader, err := g.full.net.Leader(ctx)
-	if err != nil {
-		return nil, err
-	}
-	at := slices.Index(g.full.net.Nodes(), leader)
-	return g.full.net.Nodes()[(at+1)%len(g.full.net.Nodes())], nil
+	at, err := g.full.leader(ctx)
+	return g.full.net.Nodes()[(at+1)%len(g.full.net.Nodes())], err
 }
 
 // audit replays and verifies the whole ledger, from entry 0, at one node.
@@ -130,48 +122,14 @@ func (g *grower) audit(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c, err := node.Client()
+	r, state, err := g.full.auditAt(ctx, node)
 	if err != nil {
 		return err
-	}
-	state, err := audit.Start(g.full.net.Genesis())
-	if err != nil {
-		return err
-	}
-	begin := time.Now()
-	auditor := &audit.Auditor{State: state, Sources: []audit.Source{source{c, node.Member.Node}}}
-	report, err := auditor.Run(ctx)
-	if err != nil {
-		return err
-	}
-	took := time.Since(begin)
-	if !report.OK() {
-		for _, s := range report.Sources {
-			err = errors.Join(err, s.Err)
-		}
-		return errors.Join(fmt.Errorf("the ledger that was measured does not hold: %v", report.Findings()), err)
 	}
 	runtime.GC()
 	var heap runtime.MemStats
 	runtime.ReadMemStats(&heap)
-	runtime.KeepAlive(auditor)
-	g.report.Audit = &Audit{Entries: report.Head.Size, TookMs: milliseconds(took), PerSecond: float64(report.Head.Size) / took.Seconds(), HeapBytes: heap.HeapAlloc}
+	runtime.KeepAlive(state)
+	g.report.Audit = &Audit{Entries: uint64(r.done), TookMs: milliseconds(r.took), PerSecond: r.rate(), HeapBytes: heap.HeapAlloc}
 	return nil
-}
-
-// source is a node as an auditor reads it.
-type source struct {
-	client *client.Client
-	name   string
-}
-
-func (s source) Name() string { return s.name }
-
-func (s source) Head(ctx context.Context) (audit.TreeHead, error) {
-	head, err := s.client.TreeHead(ctx, 0, client.Linearizable)
-	return audit.TreeHead{Size: head.Size, Root: head.Root}, err
-}
-
-func (s source) Entries(ctx context.Context, from, to uint64, yield func([]byte) error) error {
-	return s.client.Entries(ctx, from, to, func(_ uint64, entry []byte) error { return yield(entry) })
 }
