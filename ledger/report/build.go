@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -21,7 +22,7 @@ func New(g *provenance.Graph, options Options, items ...*provenance.Item) *Repor
 	if len(items) == 0 {
 		items = g.Subjects
 	}
-	b := &builder{graph: g, options: options, named: map[ledger.PartyID]bool{}, upstream: provenance.Upstream(items...)}
+	b := &builder{graph: g, names: telling.Names{Parties: options.Names, Graph: g}, named: map[ledger.PartyID]bool{}, upstream: provenance.Upstream(items...)}
 	r := &Report{
 		Format: Format, Title: options.Title, Ledger: g.Ledger.String(), LedgerName: g.Name, Size: g.Size, Time: g.Time,
 		Stated: len(items) > 0, Upstream: len(b.upstream),
@@ -33,7 +34,7 @@ func New(g *provenance.Graph, options Options, items ...*provenance.Item) *Repor
 		r.Items = append(r.Items, b.item(item, own))
 		r.Stated = r.Stated && item.Stated
 	}
-	r.Weakest, r.Coverage = level(provenance.Weakest(parts)), coverage(parts)
+	r.Weakest, r.Coverage = telling.Level(provenance.Weakest(parts)), coverage(parts)
 	r.Totals = totals(items, parts)
 	r.Begins = b.begins()
 	r.Changes = b.changes()
@@ -67,7 +68,7 @@ func (b *builder) unstated() int {
 
 func title(items []*provenance.Item) string {
 	if len(items) == 1 {
-		return fmt.Sprintf("%s, %s", What(items[0].Matter), weight(items[0].Matter.Mass, items[0].Matter.Material))
+		return fmt.Sprintf("%s, %s", telling.Goods(items[0].Matter), telling.Weight(items[0].Matter.Mass, items[0].Matter.Material))
 	}
 	return fmt.Sprintf("shipment of %d items", len(items))
 }
@@ -75,7 +76,7 @@ func title(items []*provenance.Item) string {
 // builder carries what the parts of a report share.
 type builder struct {
 	graph    *provenance.Graph
-	options  Options
+	names    telling.Names
 	upstream []*provenance.Item
 	named    map[ledger.PartyID]bool
 }
@@ -83,7 +84,7 @@ type builder struct {
 // name writes who it is and lists it among the parties.
 func (b *builder) name(id ledger.PartyID) string {
 	b.named[id] = true
-	return b.party(id)
+	return b.names.Party(id)
 }
 
 func (b *builder) who(h rules.Holder) string {
@@ -92,17 +93,17 @@ func (b *builder) who(h rules.Holder) string {
 	} else {
 		b.named[h.Outside.ReleasedBy] = true
 	}
-	return b.holder(h)
+	return b.names.Holder(h)
 }
 
 func (b *builder) item(i *provenance.Item, parts []provenance.Part) Item {
 	m := i.Matter
 	r := Item{
-		Item: i.ID.String(), What: What(m), Status: status(i), Form: vocabulary.Word(m.Form),
+		Item: i.ID.String(), What: telling.Goods(m), Status: status(i), Form: vocabulary.Word(m.Form),
 		Mass: mass(m.Mass, m.Material), Count: m.Count,
 		HSCode: i.HSCode, HSWords: vocabulary.HSWords(i.HSCode), ProcessedIn: i.ProcessedIn, CustomsOrigin: i.CustomsOrigin, ExportedFrom: i.ExportedFrom,
 		Contested: i.Contested, Held: b.who(i.Custody),
-		Weakest: level(provenance.Weakest(parts)), Coverage: coverage(parts),
+		Weakest: telling.Level(provenance.Weakest(parts)), Coverage: coverage(parts),
 		Treatments: treatments(m), Described: described(i),
 	}
 	r.Mass.Basis = vocabulary.Word(m.Basis)
@@ -141,7 +142,7 @@ func (b *builder) item(i *provenance.Item, parts []provenance.Part) Item {
 		r.Papers = append(r.Papers, b.paper(a))
 	}
 	for _, c := range i.Claims {
-		r.Claims = append(r.Claims, Claim{Claim: vocabulary.Word(c.Claim), Evidence: level(c.Level), Disputed: c.Disputed, Papers: indexes(c.Papers())})
+		r.Claims = append(r.Claims, Claim{Claim: vocabulary.Word(c.Claim), Evidence: telling.Level(c.Level), Disputed: c.Disputed, Papers: indexes(c.Papers())})
 	}
 	r.Holders = b.holders(i)
 	for _, up := range provenance.Upstream(i) {
@@ -170,7 +171,7 @@ func status(i *provenance.Item) string {
 }
 
 func mass(micrograms uint64, m custodyv1.Material) Mass {
-	return Mass{Micrograms: micrograms, Text: weight(micrograms, m)}
+	return Mass{Micrograms: micrograms, Text: telling.Weight(micrograms, m)}
 }
 
 func treatments(m rules.Matter) []Field {
@@ -223,7 +224,7 @@ func coverage(parts []provenance.Part) []Coverage {
 	var list []Coverage
 	for _, c := range provenance.Cover(parts) {
 		list = append(list, Coverage{
-			Substance: substance(c.Material, c.Metal), Micrograms: c.Micrograms, Text: weight(c.Micrograms, c.Material), Weakest: level(c.Weakest()),
+			Substance: telling.Substance(c.Material, c.Metal), Micrograms: c.Micrograms, Text: telling.Weight(c.Micrograms, c.Material), Weakest: telling.Level(c.Weakest()),
 			Unknown: c.ByLevel[0], Stated: c.ByLevel[1], Documented: c.ByLevel[2], Examined: c.ByLevel[3], SourceMatched: c.ByLevel[4],
 			material: c.Material,
 		})
@@ -233,9 +234,9 @@ func coverage(parts []provenance.Part) []Coverage {
 
 func (b *builder) part(p provenance.Part) Part {
 	m := p.Matter
-	r := Part{Item: p.Item.ID.String(), Line: p.Line, What: What(m), Mass: mass(m.Mass, m.Material), Count: m.Count, Treatments: treatments(m)}
+	r := Part{Item: p.Item.ID.String(), Line: p.Line, What: telling.Goods(m), Mass: mass(m.Mass, m.Material), Count: m.Count, Treatments: treatments(m)}
 	for _, c := range p.Components {
-		r.Components = append(r.Components, component(c, m.Material))
+		r.Components = append(r.Components, b.component(c, m.Material))
 	}
 	if len(p.Components) == 0 {
 		r.Components = []Component{{Mass: r.Mass, Kind: "unknown", Evidence: "unknown", Unknown: true, Text: "unknown: nothing was declared"}}
@@ -243,11 +244,11 @@ func (b *builder) part(p provenance.Part) Part {
 	return r
 }
 
-func component(c provenance.Component, material custodyv1.Material) Component {
+func (b *builder) component(c provenance.Component, material custodyv1.Material) Component {
 	r := Component{
 		Mass: mass(c.Micrograms, material), Kind: vocabulary.Value(c.Kind), Countries: strings.Fields(c.Countries), Mine: c.Mine, Producer: c.Producer,
-		OwnershipAsOf: c.OwnershipAsOf, Evidence: level(c.Level), Papers: indexes(c.Papers()),
-		Disputed: c.Disputed, Sorted: c.Sorted, Corrected: c.Corrected, Text: origin(c),
+		OwnershipAsOf: c.OwnershipAsOf, Evidence: telling.Level(c.Level), Papers: indexes(c.Papers()),
+		Disputed: c.Disputed, Sorted: c.Sorted, Corrected: c.Corrected, Text: b.names.Origin(c),
 		Unknown: c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN,
 	}
 	if c.Opinion != c.Countries {
@@ -257,7 +258,7 @@ func component(c provenance.Component, material custodyv1.Material) Component {
 		r.Metal = vocabulary.Word(c.Metal)
 	}
 	if c.Producer != "" {
-		r.ProducerEvidence = level(c.ProducerLevel)
+		r.ProducerEvidence = telling.Level(c.ProducerLevel)
 	}
 	if c.StateOwnership != 0 {
 		r.Ownership = vocabulary.Word(c.StateOwnership)
@@ -287,7 +288,7 @@ func (b *builder) paper(a *provenance.Attestation) Paper {
 		p.Found = vocabulary.Value(t.FoundNature)
 	}
 	for _, c := range t.Claims {
-		p.Claims = append(p.Claims, vocabulary.Word(c.Claim)+": "+level(c.Level))
+		p.Claims = append(p.Claims, vocabulary.Word(c.Claim)+": "+telling.Level(c.Level))
 	}
 	if a.Withdrawn != nil {
 		p.Withdrawn = vocabulary.Word(a.Reason)
@@ -298,7 +299,7 @@ func (b *builder) paper(a *provenance.Attestation) Paper {
 func (b *builder) holders(i *provenance.Item) []Holder {
 	var list []Holder
 	for _, span := range b.graph.Holders(i) {
-		h := Holder{Holder: b.who(span.Custody), Owner: b.who(span.Title[0].Owner), From: span.From.RecordedAt, Index: span.From.Index, How: doing(span.From)}
+		h := Holder{Holder: b.who(span.Custody), Owner: b.who(span.Title[0].Owner), From: span.From.RecordedAt, Index: span.From.Index, How: telling.Event(span.From)}
 		if n := len(span.Title); n > 1 {
 			h.Owner += fmt.Sprintf(" and %d more", n-1)
 		}
@@ -318,32 +319,32 @@ func (b *builder) gap(g provenance.Gap) Gap {
 	until := "and has not come back"
 	if g.To != nil {
 		r.To = g.To.RecordedAt
-		until = "until " + Date(r.To)
+		until = "until " + telling.Date(r.To)
 	}
 	switch g.Kind {
 	case provenance.GapOutside:
 		r.Kind = "outside"
-		r.Text = fmt.Sprintf("Somebody outside the ledger had it from %s %s.", Date(r.From), until)
+		r.Text = fmt.Sprintf("Somebody outside the ledger had it from %s %s.", telling.Date(r.From), until)
 		if g.To != nil {
 			if back, ok := g.To.Body.(*custodyv1.Reenter); ok {
-				r.Text = fmt.Sprintf("Somebody outside the ledger had it from %s %s; how it was recognised: %s.", Date(r.From), until, vocabulary.Word(back.Identity))
+				r.Text = fmt.Sprintf("Somebody outside the ledger had it from %s %s; how it was recognised: %s.", telling.Date(r.From), until, vocabulary.Word(back.Identity))
 			}
 		}
 	case provenance.GapOnTheWay:
 		r.Kind = "on the way"
-		r.Text = fmt.Sprintf("%s sent it off on %s and nobody acknowledged it %s.", b.name(g.From.Party), Date(r.From), until)
+		r.Text = fmt.Sprintf("%s sent it off on %s and nobody acknowledged it %s.", b.name(g.From.Party), telling.Date(r.From), until)
 		if g.To == nil {
-			r.Text = fmt.Sprintf("%s sent it off on %s and nobody has acknowledged it.", b.name(g.From.Party), Date(r.From))
+			r.Text = fmt.Sprintf("%s sent it off on %s and nobody has acknowledged it.", b.name(g.From.Party), telling.Date(r.From))
 		}
 		if g.Answer != nil {
 			r.Text += " The receiver answered: " + vocabulary.Word(g.Answer.Body.(*custodyv1.Decline).Reason) + "."
 		}
 	case provenance.GapShort:
 		r.Kind = "short"
-		r.Text = fmt.Sprintf("%s received less than was sent on %s.", b.name(g.From.Party), Date(r.From))
+		r.Text = fmt.Sprintf("%s received less than was sent on %s.", b.name(g.From.Party), telling.Date(r.From))
 	case provenance.GapMissing:
 		r.Kind = "missing"
-		r.Text = fmt.Sprintf("Reported %s from %s %s.", doing(g.From), Date(r.From), until)
+		r.Text = fmt.Sprintf("Reported %s from %s %s.", telling.Event(g.From), telling.Date(r.From), until)
 	}
 	return r
 }
@@ -370,7 +371,7 @@ func (b *builder) open(i *provenance.Item) []string {
 		case o.Declined:
 			list = append(list, fmt.Sprintf("sent to %s, who declined; it is not back", b.name(o.To)))
 		case !o.Lapsed(b.graph.Time):
-			list = append(list, fmt.Sprintf("offered to %s (%s), open until %s", b.name(o.To), vocabulary.Word(o.Mode), Date(o.ExpiresAt)))
+			list = append(list, fmt.Sprintf("offered to %s (%s), open until %s", b.name(o.To), vocabulary.Word(o.Mode), telling.Date(o.ExpiresAt)))
 		}
 	}
 	return list
@@ -381,7 +382,7 @@ func (b *builder) begins() []Begin {
 	for _, i := range b.upstream {
 		if i.Begins() {
 			list = append(list, Begin{
-				Item: i.ID.String(), What: What(i.Created), Index: i.MadeBy.Index, Time: i.MadeBy.RecordedAt,
+				Item: i.ID.String(), What: telling.Goods(i.Created), Index: i.MadeBy.Index, Time: i.MadeBy.RecordedAt,
 				Party: b.name(i.MadeBy.Party), How: vocabulary.Word(i.Acquisition),
 			})
 		}
@@ -427,7 +428,7 @@ func losses(e *provenance.Event, body *custodyv1.Transform) []Lost {
 				in = provenance.Sum(in, item.Matter.Mass)
 			}
 		}
-		lost := Lost{Substance: substance(balance.Material, balance.Metal), Mass: mass(balance.LossMicrograms, balance.Material)}
+		lost := Lost{Substance: telling.Substance(balance.Material, balance.Metal), Mass: mass(balance.LossMicrograms, balance.Material)}
 		if in > 0 {
 			lost.Permille = permille(balance.LossMicrograms, in)
 		}
@@ -451,10 +452,10 @@ func (b *builder) parties() []Party {
 		if !ok || p.Association {
 			continue
 		}
-		party := Party{Party: id.String(), Name: b.options.Names[id], Role: vocabulary.Word(p.Role), Country: p.Country}
+		party := Party{Party: id.String(), Name: b.names.Parties[id], Role: vocabulary.Word(p.Role), Country: p.Country}
 		for _, m := range p.Memberships {
 			if !m.Suspended {
-				party.Sponsors = append(party.Sponsors, b.party(m.Association))
+				party.Sponsors = append(party.Sponsors, b.names.Party(m.Association))
 			}
 		}
 		list = append(list, party)

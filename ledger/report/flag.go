@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -44,7 +45,7 @@ func (b *builder) flags(items []*provenance.Item, parts []provenance.Part) []Fla
 		b.flagOrigins(item, add)
 		for _, e := range item.Events {
 			if back, ok := e.Body.(*custodyv1.Reenter); ok && back.Identity == custodyv1.Identity_IDENTITY_STATED {
-				add(FlagIdentityStated, item, "It came back from outside the ledger on %s, and only its holder's word says that it is the same.", Date(e.RecordedAt))
+				add(FlagIdentityStated, item, "It came back from outside the ledger on %s, and only its holder's word says that it is the same.", telling.Date(e.RecordedAt))
 			}
 		}
 		for _, a := range item.Attestations {
@@ -54,7 +55,7 @@ func (b *builder) flags(items []*provenance.Item, parts []provenance.Part) []Fla
 			case a.Finding():
 				add(FlagFinding, item, "A %s, entry %d, found %d of another nature than declared: %s.", vocabulary.Word(a.Attest.Kind), a.Index, a.Attest.FoundCount, vocabulary.Word(a.Attest.FoundNature))
 			case a.Expired:
-				add(FlagExpired, item, "A %s, entry %d, expired on %s.", vocabulary.Word(a.Attest.Kind), a.Index, Date(a.Attest.ExpiresMs))
+				add(FlagExpired, item, "A %s, entry %d, expired on %s.", vocabulary.Word(a.Attest.Kind), a.Index, telling.Date(a.Attest.ExpiresMs))
 			}
 		}
 		if item.Contested {
@@ -64,7 +65,7 @@ func (b *builder) flags(items []*provenance.Item, parts []provenance.Part) []Fla
 	for _, part := range parts {
 		for _, c := range part.Components {
 			if c.Disputed {
-				add(FlagDisputed, part.Item, "The origin of %s is disputed.", weight(c.Micrograms, part.Matter.Material))
+				add(FlagDisputed, part.Item, "The origin of %s is disputed.", telling.Weight(c.Micrograms, part.Matter.Material))
 			}
 		}
 	}
@@ -91,7 +92,7 @@ func (b *builder) flagOrigins(item *provenance.Item, add func(string, *provenanc
 			gold := c.Metal == custodyv1.Metal_METAL_GOLD && !vocabulary.MinesGold(country)
 			if (diamond || gold) && !said[country] {
 				said[country] = true
-				add(FlagNoKnownOutput, item, "%s is not known to mine %s.", country, substance(register.Material, c.Metal))
+				add(FlagNoKnownOutput, item, "%s is not known to mine %s.", country, telling.Substance(register.Material, c.Metal))
 			}
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 )
 
@@ -18,14 +19,14 @@ var page string
 const rowsMax = 100
 
 var pageTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
-	"date": Date, "moment": Moment, "inFull": vocabulary.InFull,
+	"date": telling.Date, "moment": telling.Moment, "inFull": vocabulary.InFull,
 	"join":   func(list []string, by string) string { return strings.Join(list, by) },
 	"levels": func() []string { return []string{"unknown", "stated", "documented", "examined", "source-matched"} },
 	"weight": func(micrograms uint64, c Coverage) string {
 		if micrograms == 0 {
 			return "–"
 		}
-		return weight(micrograms, c.material)
+		return telling.Weight(micrograms, c.material)
 	},
 	"metal": func(what, metal string) string {
 		if metal == "" || strings.HasSuffix(what, " "+metal) || what == metal {

@@ -6,6 +6,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -56,7 +57,7 @@ type Edge struct {
 
 // NewLineage makes the lineage of an item.
 func NewLineage(g *provenance.Graph, item *provenance.Item, names map[ledger.PartyID]string) *Lineage {
-	b := &builder{graph: g, options: Options{Names: names}, named: map[ledger.PartyID]bool{}}
+	b := &builder{graph: g, names: telling.Names{Parties: names, Graph: g}, named: map[ledger.PartyID]bool{}}
 	l := &Lineage{Format: LineageFormat, Ledger: g.Ledger.String(), Size: g.Size, Time: g.Time, Item: item.ID.String()}
 	items := provenance.Upstream(item)
 	place := make(map[*provenance.Item]int, len(items))
@@ -73,7 +74,7 @@ func NewLineage(g *provenance.Graph, item *provenance.Item, names map[ledger.Par
 			l.Nodes[n].inputs = append(l.Nodes[n].inputs, from)
 			l.Nodes[from].outputs = append(l.Nodes[from].outputs, n)
 			l.Edges = append(l.Edges, Edge{
-				From: l.Nodes[from].Item, To: l.Nodes[n].Item, How: doing(in.By), Index: in.By.Index,
+				From: l.Nodes[from].Item, To: l.Nodes[n].Item, How: telling.Event(in.By), Index: in.By.Index,
 				TakenOut: i.Matter.Form == custodyv1.Form_FORM_PIECE && !slices.Contains(i.Children, in.Item) && in.Item.Status != rules.Consumed,
 			})
 		}
@@ -86,11 +87,11 @@ const originsMax = 8
 
 func (b *builder) node(i *provenance.Item) Node {
 	n := Node{
-		Item: i.ID.String(), What: What(i.Matter), Mass: mass(i.Matter.Mass, i.Matter.Material), Status: status(i),
-		Made: doing(i.MadeBy), Index: i.MadeBy.Index, Time: i.MadeBy.RecordedAt, Party: b.party(i.MadeBy.Party),
+		Item: i.ID.String(), What: telling.Goods(i.Matter), Mass: mass(i.Matter.Mass, i.Matter.Material), Status: status(i),
+		Made: telling.Event(i.MadeBy), Index: i.MadeBy.Index, Time: i.MadeBy.RecordedAt, Party: b.names.Party(i.MadeBy.Party),
 	}
 	if i.Status == rules.Live && !i.Set() {
-		n.Holder = b.holder(i.Custody)
+		n.Holder = b.names.Holder(i.Custody)
 	}
 	for _, a := range i.Attestations {
 		switch {
@@ -109,9 +110,9 @@ func (b *builder) node(i *provenance.Item) Node {
 		weakest = min(weakest, provenance.Weakest([]provenance.Part{p}))
 		for _, c := range p.Components {
 			n.Unknown = n.Unknown || c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
-			text := origin(c)
+			text := b.names.Origin(c)
 			if c.Metal != 0 {
-				text = substance(0, c.Metal) + " " + text
+				text = telling.Substance(0, c.Metal) + " " + text
 			}
 			if len(n.Origins) < originsMax && !slices.Contains(n.Origins, text) {
 				n.Origins = append(n.Origins, text)
@@ -119,7 +120,7 @@ func (b *builder) node(i *provenance.Item) Node {
 		}
 		n.Unknown = n.Unknown || len(p.Components) == 0
 	}
-	n.Evidence = level(weakest)
+	n.Evidence = telling.Level(weakest)
 	if len(parts) == 0 {
 		n.Evidence = "" // that of what is set in it
 	}

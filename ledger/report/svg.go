@@ -8,6 +8,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Measures of a drawing, in pixels.
@@ -278,7 +280,7 @@ func (d *drawing) item(b *box, n *Node, subject bool) {
 	if evidence != "" && evidence != "unknown" {
 		origins += " (" + evidence + ")"
 	}
-	full := fmt.Sprintf("%s, %s. %s on %s by %s. Origin: %s. Item %s, %s.", n.What, n.Mass.Text, n.Made, Date(n.Time), n.Party, origins, n.Item, n.Status)
+	full := fmt.Sprintf("%s, %s. %s on %s by %s. Origin: %s. Item %s, %s.", n.What, n.Mass.Text, n.Made, telling.Date(n.Time), n.Party, origins, n.Item, n.Status)
 	if n.Withdrawn > 0 {
 		full += fmt.Sprintf(" Papers withdrawn: %d.", n.Withdrawn)
 	}
@@ -289,7 +291,7 @@ func (d *drawing) item(b *box, n *Node, subject bool) {
 	d.line(x, b.y, 0, `font-weight="600" fill="#15181d"`, n.What)
 	d.line(x, b.y, 1, `fill="#15181d"`, n.Mass.Text+" · "+n.Made)
 	d.line(x, b.y, 2, fmt.Sprintf(`fill="%s"`, colour), origins)
-	last := Date(n.Time) + " · " + n.Item[:8] + "…" + n.Item[len(n.Item)-4:]
+	last := telling.Date(n.Time) + " · " + n.Item[:8] + "…" + n.Item[len(n.Item)-4:]
 	if n.Withdrawn > 0 || n.Findings > 0 {
 		last = "⚠ papers: read the report"
 	}

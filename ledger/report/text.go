@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Text writes the report for a terminal. Of long tables it writes the beginning, and
@@ -11,7 +13,7 @@ import (
 func (r *Report) Text(w io.Writer) {
 	p := func(format string, args ...any) { fmt.Fprintf(w, format, args...) }
 	p("%s\n", r.Title)
-	p("  ledger            %s, %d entries, %s\n", r.LedgerName, r.Size, Moment(r.Time))
+	p("  ledger            %s, %d entries, %s\n", r.LedgerName, r.Size, telling.Moment(r.Time))
 	p("  weakest evidence  %s\n", r.Weakest)
 	p("  made of           %d items, themselves included; the record begins in %d places\n", r.Upstream, len(r.Begins))
 	for _, c := range r.Coverage {
@@ -45,7 +47,7 @@ func (r *Report) Text(w io.Writer) {
 	}
 	p("\nThe record begins\n")
 	for _, b := range r.Begins[:min(len(r.Begins), rowsMax)] {
-		p("  %s  entry %d  %s: %s, by %s\n", Date(b.Time), b.Index, b.What, b.How, b.Party)
+		p("  %s  entry %d  %s: %s, by %s\n", telling.Date(b.Time), b.Index, b.What, b.How, b.Party)
 	}
 	more(w, len(r.Begins))
 	p("\nThis does not show\n")
@@ -65,7 +67,7 @@ func levels(c Coverage) string {
 		micrograms uint64
 	}{{"unknown", c.Unknown}, {"stated", c.Stated}, {"documented", c.Documented}, {"examined", c.Examined}, {"source-matched", c.SourceMatched}} {
 		if l.micrograms > 0 {
-			list = append(list, weight(l.micrograms, c.material)+" "+l.name)
+			list = append(list, telling.Weight(l.micrograms, c.material)+" "+l.name)
 		}
 	}
 	if len(list) < 2 {
@@ -112,9 +114,9 @@ func (i Item) text(w io.Writer) {
 	for _, h := range i.Holders[:min(len(i.Holders), rowsMax)] {
 		until := "now"
 		if h.To != 0 {
-			until = Date(h.To)
+			until = telling.Date(h.To)
 		}
-		p("  %s to %-10s  %s; owned by %s (%s)\n", Date(h.From), until, h.Holder, h.Owner, h.How)
+		p("  %s to %-10s  %s; owned by %s (%s)\n", telling.Date(h.From), until, h.Holder, h.Owner, h.How)
 	}
 	more(w, len(i.Holders))
 	for _, g := range i.Gaps[:min(len(i.Gaps), rowsMax)] {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -45,7 +46,7 @@ func addTotal(list []Total, code, words string, m rules.Matter, material custody
 		t.Count++
 	}
 	t.Micrograms = provenance.Sum(t.Micrograms, m.Mass)
-	t.Text = weight(t.Micrograms, material)
+	t.Text = telling.Weight(t.Micrograms, material)
 	return list
 }
 
@@ -57,7 +58,7 @@ func countries(parts []provenance.Part) []Country {
 	}
 	rows := map[row]*sums{}
 	add := func(country string, part provenance.Part, metal custodyv1.Metal, only, may uint64) {
-		r := row{country, substance(part.Matter.Material, metal)}
+		r := row{country, telling.Substance(part.Matter.Material, metal)}
 		if rows[r] == nil {
 			rows[r] = &sums{material: part.Matter.Material}
 		}
@@ -87,7 +88,7 @@ func countries(parts []provenance.Part) []Country {
 	}
 	var list []Country
 	for r, s := range rows {
-		list = append(list, Country{Country: r.country, Substance: r.substance, Only: s.only, OnlyText: weight(s.only, s.material), May: s.may, MayText: weight(s.may, s.material)})
+		list = append(list, Country{Country: r.country, Substance: r.substance, Only: s.only, OnlyText: telling.Weight(s.only, s.material), May: s.may, MayText: telling.Weight(s.may, s.material)})
 	}
 	slices.SortFunc(list, func(a, b Country) int {
 		return cmp.Or(strings.Compare(a.Substance, b.Substance), strings.Compare(a.Country, b.Country))
@@ -104,7 +105,7 @@ func materialName(m rules.Matter) string {
 	if m.Nature != 0 {
 		words = append(words, vocabulary.Word(m.Nature))
 	}
-	name := substance(m.Material, 0)
+	name := telling.Substance(m.Material, 0)
 	if m.Species != "" {
 		name = m.Species
 	}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // treeLevelsMax is how deep branches are indented; deeper ones say their level.
@@ -71,7 +73,7 @@ func (n *Node) write(w io.Writer, prefix, below string, again bool) error {
 		_, err := fmt.Fprintf(w, "%s%s, %s  %s  (see above)\n", prefix, n.What, n.Mass.Text, n.Item)
 		return err
 	}
-	text := fmt.Sprintf("%s%s, %s  %s  (%s, %s)\n", prefix, n.What, n.Mass.Text, n.Item, n.Made, Date(n.Time))
+	text := fmt.Sprintf("%s%s, %s  %s  (%s, %s)\n", prefix, n.What, n.Mass.Text, n.Item, n.Made, telling.Date(n.Time))
 	for _, origin := range n.Origins {
 		text += fmt.Sprintf("%s     origin %s\n", below, origin)
 	}

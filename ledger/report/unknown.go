@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -18,11 +19,11 @@ func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, beg
 	var list sentences
 	for _, part := range parts {
 		what := func(micrograms uint64, metal custodyv1.Metal) string {
-			name := What(part.Matter)
+			name := telling.Goods(part.Matter)
 			if metal != 0 {
 				name = vocabulary.Word(metal)
 			}
-			return fmt.Sprintf("%s of %s", weight(micrograms, part.Matter.Material), name)
+			return fmt.Sprintf("%s of %s", telling.Weight(micrograms, part.Matter.Material), name)
 		}
 		if len(part.Components) == 0 {
 			list.add("%s: nobody declared where it came from.", what(part.Matter.Mass, 0))
@@ -31,15 +32,15 @@ func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, beg
 			goods, countries := what(c.Micrograms, c.Metal), strings.Fields(c.Countries)
 			switch {
 			case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN && len(countries) > 0:
-				list.add("%s: where all of it came from is unknown; of some of it, it is said to be %s.", goods, join(countries, "or"))
+				list.add("%s: where all of it came from is unknown; of some of it, it is said to be %s.", goods, telling.List(countries, "or"))
 			case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN:
 				list.add("%s: where it came from is unknown.", goods)
 			case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_RECYCLED:
-				list.add("%s is called recycled (%s): where it was first mined is unknown, and no ledger can see whether it is recycled.", goods, level(c.Level))
+				list.add("%s is called recycled (%s): where it was first mined is unknown, and no ledger can see whether it is recycled.", goods, telling.Level(c.Level))
 			case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED:
 				list.add("%s was there before origins were recorded: where it was mined is unknown.", goods)
 			case len(countries) > 1:
-				list.add("%s may all be from %s: the record does not say which.", goods, join(countries, "or from"))
+				list.add("%s may all be from %s: the record does not say which.", goods, telling.List(countries, "or from"))
 			}
 			if c.Level == custodyv1.Evidence_EVIDENCE_STATED && c.Kind != custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN {
 				if len(c.Papers()) > 0 {
@@ -64,17 +65,10 @@ func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, beg
 	slices.Sort(hows)
 	for _, how := range hows {
 		if how != vocabulary.Word(custodyv1.Acquisition_ACQUISITION_PRODUCED) {
-			list.add("The record of %s begins with how it came to who registered it: %s. Who had it before is not recorded.", plural(elsewhere[how], "item"), how)
+			list.add("The record of %s begins with how it came to who registered it: %s. Who had it before is not recorded.", telling.Count(elsewhere[how], "item"), how)
 		}
 	}
 	return list.list()
-}
-
-func plural(n int, word string) string {
-	if n == 1 {
-		return "1 " + word
-	}
-	return fmt.Sprintf("%d %ss", n, word)
 }
 
 // sentences collects sentences, each once.
@@ -118,7 +112,7 @@ func notShown(stated, proven bool, open int) []string {
 		list = append(list, "Whether something happened since the last entry: no association states it here.")
 	}
 	if open > 0 {
-		list = append(list, fmt.Sprintf("What was said of %s upstream since it was last worked on, such as a paper taken back: the bundle does not have it.", plural(open, "item")))
+		list = append(list, fmt.Sprintf("What was said of %s upstream since it was last worked on, such as a paper taken back: the bundle does not have it.", telling.Count(open, "item")))
 	}
 	if !proven {
 		list = append(list, "Proof: this report was made without a bundle.")

@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -64,7 +65,7 @@ func (s *Screener) Moves(g *provenance.Graph, item *provenance.Item) []Moved {
 					matter = m
 				}
 			}
-			what := movement(e)
+			what := telling.Movement(e)
 			if what == "" || !moved(e, at) {
 				continue
 			}
@@ -110,20 +111,6 @@ func componentsOf(item *provenance.Item, matter rules.Matter) []provenance.Compo
 		components = append(components, then)
 	}
 	return components
-}
-
-func movement(e *provenance.Event) string {
-	switch b := e.Body.(type) {
-	case *custodyv1.Accept:
-		return "received"
-	case *custodyv1.Release:
-		return "released to " + b.Country
-	case *custodyv1.Reenter:
-		return "came back from outside"
-	case *custodyv1.BorderCross:
-		return "crossed from " + b.From + " to " + b.To
-	}
-	return ""
 }
 
 func (s *Screener) parts(g *provenance.Graph, item *provenance.Item, parts []provenance.Part, when Range, moving bool) Result {
@@ -499,27 +486,6 @@ func step(item *provenance.Item, e *provenance.Event, what string) Step {
 	return Step{Item: item.ID, Event: e.ID, Index: e.Index, What: what}
 }
 
-// what names a component for a reader.
 func what(part provenance.Part, c provenance.Component) string {
-	m := part.Matter
-	var words []string
-	if m.Nature != 0 {
-		words = append(words, vocabulary.Word(m.Nature))
-	}
-	if m.Stage != 0 {
-		words = append(words, vocabulary.Word(m.Stage))
-	}
-	switch {
-	case c.Metal != 0:
-		words = append(words, vocabulary.Word(c.Metal))
-	case m.Species != "":
-		words = append(words, m.Species)
-	default:
-		words = append(words, vocabulary.Word(m.Material))
-	}
-	unit := custodyv1.Unit_UNIT_CARAT
-	if m.Material == custodyv1.Material_MATERIAL_METAL || m.Material == custodyv1.Material_MATERIAL_OTHER {
-		unit = custodyv1.Unit_UNIT_GRAM
-	}
-	return strings.Join(words, " ") + ", " + vocabulary.Format(c.Micrograms, unit)
+	return telling.Material(part.Matter, c.Metal) + ", " + telling.Weight(c.Micrograms, part.Matter.Material)
 }

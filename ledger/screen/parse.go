@@ -7,13 +7,13 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	"github.com/goccy/go-yaml"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -400,7 +400,7 @@ func daysSinceEpoch(year, month, day int) uint64 {
 const dayMillis = 24 * 60 * 60 * 1000
 
 // Day writes the day of a time in unix milliseconds, UTC.
-func Day(ms uint64) string { return time.UnixMilli(int64(ms)).UTC().Format("2006-01-02") }
+func Day(ms uint64) string { return telling.Date(ms) }
 
 func (p *problems) permitted(where, s string) bool {
 	if s != "" && s != "undetermined" && s != "permitted" {

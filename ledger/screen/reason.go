@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -84,16 +85,9 @@ func (s *Screener) weak(f *Facts) string {
 	case f.Kind == custodyv1.OriginKind_ORIGIN_KIND_RECYCLED && f.Level < max(s.policy.Evidence, s.policy.Recycled):
 		return "it is said to be recycled, with nothing behind it; no ledger can see what was melted, so it may come from any mine"
 	case f.Level < s.policy.Evidence:
-		return fmt.Sprintf("the origin is only %s, the policy asks for %s", levelWord(f.Level), vocabulary.Word(s.policy.Evidence))
+		return fmt.Sprintf("the origin is only %s, the policy asks for %s", telling.Level(f.Level), vocabulary.Word(s.policy.Evidence))
 	}
-	return fmt.Sprintf("the producer is only %s, the policy asks for %s", levelWord(f.ProducerLevel), vocabulary.Word(s.policy.Evidence))
-}
-
-func levelWord(level custodyv1.Evidence) string {
-	if level == 0 {
-		return "unknown"
-	}
-	return vocabulary.Word(level)
+	return fmt.Sprintf("the producer is only %s, the policy asks for %s", telling.Level(f.ProducerLevel), vocabulary.Word(s.policy.Evidence))
 }
 
 func (j *judged) countryText(f *Facts, face box, r *Reason) {

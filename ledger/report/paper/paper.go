@@ -16,6 +16,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -372,37 +373,13 @@ func line(part provenance.Part) Line {
 		}
 		l.Numbers = strings.Join(numbers, ", ")
 	}
-	var words []string
-	if m.Nature != 0 {
-		words = append(words, vocabulary.Word(m.Nature))
+	var metals []custodyv1.Metal
+	for _, c := range m.Composition {
+		metals = append(metals, c.Metal)
 	}
-	if m.Stage != 0 {
-		words = append(words, vocabulary.Word(m.Stage))
-	}
-	switch {
-	case m.Material == custodyv1.Material_MATERIAL_METAL:
-		for _, c := range m.Composition {
-			words = append(words, vocabulary.Word(c.Metal))
-		}
-	case m.Species != "":
-		words = append(words, m.Species)
-	default:
-		words = append(words, vocabulary.Word(m.Material))
-	}
-	l.What = strings.Join(words, " ")
-	switch {
-	case m.Count > 0 && m.CountBasis == custodyv1.CountBasis_COUNT_BASIS_ESTIMATED:
-		l.Count = fmt.Sprintf("about %d", m.Count)
-	case m.Count > 0:
-		l.Count = strconv.Itoa(int(m.Count))
-	case m.Form == custodyv1.Form_FORM_SINGLE:
-		l.Count = "1"
-	}
-	unit := custodyv1.Unit_UNIT_CARAT
-	if m.Material == custodyv1.Material_MATERIAL_METAL || m.Material == custodyv1.Material_MATERIAL_OTHER {
-		unit = custodyv1.Unit_UNIT_GRAM
-	}
-	l.Mass = vocabulary.Format(m.Mass, unit)
+	l.What = telling.Material(m, metals...)
+	l.Count = telling.Pieces(m)
+	l.Mass = telling.Weight(m.Mass, m.Material)
 	l.Origin = origin(part.Components)
 	return l
 }

@@ -1,0 +1,109 @@
+package telling
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Weight writes a mass in the unit of its trade: carats for stones and pearls, else grams.
+func Weight(micrograms uint64, m custodyv1.Material) string {
+	if micrograms == 0 || micrograms > ledger.MassMicrogramsMax {
+		return strconv.FormatUint(micrograms/1_000_000, 10) + " g"
+	}
+	switch m {
+	case custodyv1.Material_MATERIAL_DIAMOND, custodyv1.Material_MATERIAL_GEM, custodyv1.Material_MATERIAL_PEARL:
+		return vocabulary.Format(micrograms, custodyv1.Unit_UNIT_CARAT)
+	}
+	return vocabulary.Format(micrograms, custodyv1.Unit_UNIT_GRAM)
+}
+
+// Goods says what goods are, without their mass: parcel of 12 polished natural diamonds.
+func Goods(m rules.Matter) string {
+	switch {
+	case m.Form != custodyv1.Form_FORM_PIECE:
+		return phrase(form(m), declared(m.Stage), declared(m.Nature), noun(m))
+	case m.Count > 1:
+		return fmt.Sprintf("%d equal pieces", m.Count)
+	}
+	return "piece"
+}
+
+// Material says what goods consist of, whatever their form: natural polished diamond.
+// Of an alloy it names the metals given.
+func Material(m rules.Matter, metals ...custodyv1.Metal) string {
+	var names []string
+	for _, metal := range metals {
+		names = append(names, declared(metal))
+	}
+	return phrase(declared(m.Nature), declared(m.Stage), cmp.Or(phrase(names...), m.Species, vocabulary.Word(m.Material)))
+}
+
+// Substance names a metal, or else a material.
+func Substance(m custodyv1.Material, metal custodyv1.Metal) string {
+	return cmp.Or(declared(metal), vocabulary.Word(m))
+}
+
+// Pieces writes how many things the goods are: 12, about 300, or "" if nobody counted.
+func Pieces(m rules.Matter) string {
+	switch {
+	case m.Count > 0 && m.CountBasis == custodyv1.CountBasis_COUNT_BASIS_ESTIMATED:
+		return fmt.Sprintf("about %d", m.Count)
+	case m.Count > 0 || m.Form == custodyv1.Form_FORM_SINGLE:
+		return fmt.Sprint(max(m.Count, 1))
+	}
+	return ""
+}
+
+func form(m rules.Matter) string {
+	switch {
+	case m.Form == custodyv1.Form_FORM_COUNTED_PARCEL:
+		return "parcel of " + Pieces(m)
+	case m.Form == custodyv1.Form_FORM_BULK:
+		return "bulk"
+	case m.Form == custodyv1.Form_FORM_PART && m.Count > 1:
+		return fmt.Sprintf("%d parts,", m.Count)
+	case m.Form == custodyv1.Form_FORM_PART:
+		return "part,"
+	}
+	return ""
+}
+
+func noun(m rules.Matter) string {
+	plural := ""
+	if m.Form == custodyv1.Form_FORM_COUNTED_PARCEL {
+		plural = "s"
+	}
+	switch m.Material {
+	case custodyv1.Material_MATERIAL_DIAMOND:
+		return "diamond" + plural
+	case custodyv1.Material_MATERIAL_GEM:
+		return m.Species
+	case custodyv1.Material_MATERIAL_METAL:
+		return alloy(m)
+	case custodyv1.Material_MATERIAL_PEARL:
+		return phrase(m.Species, "pearl"+plural)
+	}
+	return vocabulary.Word(m.Material)
+}
+
+// alloy names the metals of an alloy, in thousandths where there is more than one.
+func alloy(m rules.Matter) string {
+	if len(m.Composition) == 1 {
+		return vocabulary.Word(m.Composition[0].Metal)
+	}
+	var words []string
+	for _, c := range m.Composition {
+		words = append(words, fmt.Sprintf("%s %d", vocabulary.Word(c.Metal), thousandths(c.Micrograms, m.Mass)))
+	}
+	return cmp.Or(strings.Join(words, "/"), "metal")
+}
+
+// thousandths rounds to the nearest; a thousand times the largest mass fits 64 bits.
+func thousandths(part, whole uint64) uint64 { return (part*1000 + whole/2) / max(whole, 1) }

@@ -1,0 +1,74 @@
+package telling
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Names says what a reader calls parties and countries. The zero value writes ids and
+// codes, which programs can match.
+type Names struct {
+	Parties map[ledger.PartyID]string // the reader's own; the ledger has no names
+	Graph   *provenance.Graph         // knows associations and roles; may be nil
+	// InWords writes countries by name, and a party without a name by its role and country.
+	InWords bool
+}
+
+// Party writes who it is.
+func (n Names) Party(id ledger.PartyID) string {
+	if n.Graph == nil || n.Parties[id] != "" {
+		return cmp.Or(n.Parties[id], id.String())
+	}
+	if p, ok := n.Graph.Parties[id]; ok && n.InWords && !p.Association {
+		// The start of the id keeps two dealers of one country apart.
+		return fmt.Sprintf("a %s in %s (%.4s)", cmp.Or(declared(p.Role), "member"), Country(p.Country), id)
+	}
+	return cmp.Or(n.Graph.Associations[id], id.String())
+}
+
+// Holder writes who has or owns something, on the ledger or outside.
+func (n Names) Holder(h rules.Holder) string {
+	if h.Outside == nil {
+		return n.Party(h.Party)
+	}
+	return fmt.Sprintf("somebody outside the ledger, in %s (%s)", n.Countries(h.Outside.Country, ""), vocabulary.Word(h.Outside.Reason))
+}
+
+// Countries lists codes that stand with spaces between them, as in an origin.
+func (n Names) Countries(codes, conjunction string) string {
+	list := strings.Fields(codes)
+	for i, code := range list {
+		if n.InWords {
+			list[i] = Country(code)
+		}
+	}
+	return List(list, conjunction)
+}
+
+// Origin says where a component came from.
+func (n Names) Origin(c provenance.Component) string {
+	text := vocabulary.Word(c.Kind)
+	switch countries := n.Countries(c.Countries, "or"); {
+	case countries == "":
+	case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN:
+		text += "; some of it " + countries
+	case strings.Contains(c.Countries, " "):
+		text += " in " + countries + "; nothing shows in which"
+	default:
+		text += " in " + countries
+	}
+	if c.Opinion != "" && c.Opinion != c.Countries {
+		text += "; a laboratory's opinion: " + n.Countries(c.Opinion, "or")
+	}
+	return text
+}
+
+// Level is the word for how well a claim is shown.
+func Level(e custodyv1.Evidence) string { return cmp.Or(declared(e), "unknown") }

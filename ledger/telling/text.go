@@ -1,0 +1,67 @@
+// Package telling describes what the ledger holds in words for people: goods, origins,
+// events, holders and times. Reports, forms, screening and pages all take their wording
+// from here, and the word for a single choice from [vocabulary.Word].
+package telling
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"golang.org/x/text/language"
+	"golang.org/x/text/language/display"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+)
+
+// Date writes unix milliseconds as a day in UTC, for tables: 2026-12-19.
+func Date(ms uint64) string { return format(ms, "2006-01-02") }
+
+// Day is Date for a sentence: 19 December 2026.
+func Day(ms uint64) string { return format(ms, "2 January 2006") }
+
+// Moment writes unix milliseconds to the second, in UTC.
+func Moment(ms uint64) string { return format(ms, "2006-01-02 15:04:05 UTC") }
+
+func format(ms uint64, layout string) string { return time.UnixMilli(int64(ms)).UTC().Format(layout) }
+
+// List joins words as a sentence does: a, b and c.
+func List(words []string, conjunction string) string {
+	if len(words) < 2 {
+		return strings.Join(words, "")
+	}
+	last := len(words) - 1
+	return strings.Join(words[:last], ", ") + " " + conjunction + " " + words[last]
+}
+
+// Count writes a number with a noun whose plural ends in s: 1 line, 2 lines.
+func Count(n int, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return fmt.Sprintf("%d %s", n, noun)
+}
+
+// Country gives the English name for an ISO 3166-1 code; any other text stays as it is.
+func Country(code string) string {
+	region, err := language.ParseRegion(code)
+	if err != nil {
+		return code
+	}
+	return cmp.Or(display.English.Regions().Name(region), code)
+}
+
+// phrase joins the words that are not empty.
+func phrase(words ...string) string {
+	return strings.Join(strings.Fields(strings.Join(words, " ")), " ")
+}
+
+// declared is the word for a choice, or "" if none was made.
+func declared(choice protoreflect.Enum) string {
+	if choice.Number() == 0 {
+		return ""
+	}
+	return vocabulary.Word(choice)
+}
