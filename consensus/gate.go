@@ -33,8 +33,8 @@ type gate struct {
 
 	heartbeatTimeout time.Duration // that of Config
 
-	beside    sync.RWMutex // held for reading while raft answers a heartbeat beside its main loop
-	mainAlone bool         // under beside: it answers none there any more
+	beside           sync.RWMutex // held for reading while raft answers a heartbeat beside its main loop
+	heartbeatsOnMain bool         // under beside: it answers none there any more
 
 	out  chan raft.RPC
 	stop chan struct{}
@@ -289,7 +289,7 @@ func (g *gate) SetHeartbeatHandler(h func(raft.RPC)) {
 func (g *gate) answerBeside(h func(raft.RPC), rpc raft.RPC) bool {
 	g.beside.RLock()
 	defer g.beside.RUnlock()
-	if g.mainAlone || !g.follows(termOf(rpc.Command)) {
+	if g.heartbeatsOnMain || !g.follows(termOf(rpc.Command)) {
 		return false
 	}
 	h(rpc)
@@ -302,7 +302,7 @@ func (g *gate) answerBeside(h func(raft.RPC), rpc raft.RPC) bool {
 // a follower, and then writes to a log that may be closed.
 func (g *gate) endBeside() {
 	g.beside.Lock()
-	g.mainAlone = true
+	g.heartbeatsOnMain = true
 	g.beside.Unlock()
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// leadershipLoop follows this node's tenures as leader. Each tenure runs on a
+// leadershipLoop follows this node's terms as leader. Each term runs on a
 // goroutine of its own and ends with the leadership.
 func (n *Node) leadershipLoop() {
 	end := func() {}
@@ -32,7 +32,7 @@ func (n *Node) beginTenure() (end func()) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		n.tenure(ctx)
+		n.runLeader(ctx)
 	}()
 	return func() {
 		cancel()
@@ -42,22 +42,22 @@ func (n *Node) beginTenure() (end func()) {
 	}
 }
 
-// tenure makes the node ready to lead: an entry of its own term is committed,
+// runLeader makes the node ready to lead: an entry of its own term is committed,
 // everything before it is applied, and the cluster is opened. A node that is
 // catching up can do none of it and hands leadership on instead.
-func (n *Node) tenure(ctx context.Context) {
+func (n *Node) runLeader(ctx context.Context) {
 	for n.raft.State() == raft.Leader && ctx.Err() == nil {
 		if err := n.config.MayLead(); err != nil {
-			n.abdicate(ctx, err)
-		} else if n.takeOffice(ctx) {
-			n.holdOffice(ctx)
+			n.stepDown(ctx, err)
+		} else if n.becomeLeader(ctx) {
+			n.lead(ctx)
 		}
 		wait(ctx, n.config.HeartbeatTimeout/5)
 	}
 }
 
-// holdOffice returns when this node may lead no more, or its tenure ends.
-func (n *Node) holdOffice(ctx context.Context) {
+// lead returns when this node may lead no more, or its leadership ends.
+func (n *Node) lead(ctx context.Context) {
 	n.unfit.turns = 0
 	for ctx.Err() == nil && n.config.MayLead() == nil {
 		wait(ctx, mayLeadPause)
@@ -88,7 +88,7 @@ const (
 )
 
 // unfit is what a node remembers between two tenures in which it may not lead.
-// It belongs to the tenure's goroutine.
+// It belongs to the goroutine of runLeader.
 type unfit struct {
 	turns int       // how often in a row leadership was handed on
 	last  time.Time // when it was
@@ -110,10 +110,10 @@ func (u *unfit) pause(now time.Time) time.Duration {
 	return max(0, pause-now.Sub(u.last))
 }
 
-// abdicate hands leadership on because this node may not lead. Each time it is
+// stepDown hands leadership on because this node may not lead. Each time it is
 // another voter's turn, so that one that may lead gets it. It returns early if
 // the node may lead again.
-func (n *Node) abdicate(ctx context.Context, reason error) {
+func (n *Node) stepDown(ctx context.Context, reason error) {
 	n.readyTerm.Store(0)
 	deadline := time.Now().Add(n.unfit.pause(time.Now()))
 	for left := time.Until(deadline); left > 0; left = time.Until(deadline) {
@@ -124,21 +124,21 @@ func (n *Node) abdicate(ctx context.Context, reason error) {
 	}
 	n.unfit.turns++
 	n.unfit.last = time.Now()
-	heir, ok := n.heir()
+	successor, ok := n.successor()
 	if !ok {
 		n.logger.Error("this node may not lead, and there is nobody else", "error", reason)
 		return
 	}
-	err := n.await(ctx, func() raft.Future { return n.raft.LeadershipTransferToServer(heir.ID, heir.Address) })
+	err := n.await(ctx, func() raft.Future { return n.raft.LeadershipTransferToServer(successor.ID, successor.Address) })
 	if n.unfit.turns > len(n.members().Servers) {
 		n.logger.Error("this node may not lead, and leadership keeps coming back: is there a node that may?", "error", reason, "turns", n.unfit.turns)
 	} else {
-		n.logger.Error("this node may not lead: leadership handed on", "error", reason, "to", string(heir.ID), "result", err)
+		n.logger.Error("this node may not lead: leadership handed on", "error", reason, "to", string(successor.ID), "result", err)
 	}
 }
 
-// heir is the voter whose turn it is.
-func (n *Node) heir() (raft.Server, bool) {
+// successor is the voter whose turn it is.
+func (n *Node) successor() (raft.Server, bool) {
 	var others []raft.Server
 	for _, s := range n.members().Servers {
 		if s.Suffrage == raft.Voter && string(s.ID) != n.config.Server.String() {
@@ -152,7 +152,7 @@ func (n *Node) heir() (raft.Server, bool) {
 	return others[n.unfit.next%len(others)], true
 }
 
-func (n *Node) takeOffice(ctx context.Context) bool {
+func (n *Node) becomeLeader(ctx context.Context) bool {
 	if n.fsm.isCatchingUp() {
 		err := n.await(ctx, func() raft.Future { return n.raft.LeadershipTransfer() })
 		n.logger.Info("leader while catching up: leadership handed on", "error", err)

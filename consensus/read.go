@@ -217,7 +217,7 @@ func (n *Node) confirm(term uint64) error {
 			return nil
 		}
 		select {
-		case <-changed: // also when the tenure ends
+		case <-changed: // also when the leadership ends
 		case <-n.ctx.Done():
 			return ErrStopped
 		}

@@ -67,7 +67,7 @@ func TestHandOnPassesByAStoppedNode(t *testing.T) {
 		c.propose("before", 5)
 		c.settle()
 		leader := c.leader()
-		stopped, heir := c.others(leader)[0], c.others(leader)[1]
+		stopped, successor := c.others(leader)[0], c.others(leader)[1]
 		c.isolate(stopped, true)
 		if err := leader.node.HandOn(t.Context()); err == nil {
 			t.Fatal("the first hand-over was to fail")
@@ -75,7 +75,7 @@ func TestHandOnPassesByAStoppedNode(t *testing.T) {
 		if err := leader.node.HandOn(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		c.until("the other one to lead", func() bool { return heir.node.IsLeader() })
+		c.until("the other one to lead", func() bool { return successor.node.IsLeader() })
 		c.isolate(stopped, false)
 		c.audit()
 	})

@@ -62,7 +62,7 @@ func TestVerifyLeaderByAnOldAnswer(t *testing.T) {
 		c.propose("before", 5)
 		old := c.leader()
 		c.settle()
-		follower, heir := c.others(old)[0], c.others(old)[1]
+		follower, successor := c.others(old)[0], c.others(old)[1]
 		link := links[old.id.Node]
 		link.mu.Lock()
 		link.from = raft.ServerID(follower.id.String())
@@ -72,9 +72,9 @@ func TestVerifyLeaderByAnOldAnswer(t *testing.T) {
 		for _, m := range c.others(old) { // nobody tells the old leader that it leads no more
 			m.trans.Disconnect(old.trans.LocalAddr())
 		}
-		old.node.raft.LeadershipTransferToServer(raft.ServerID(heir.id.String()), raft.ServerAddress(heir.id.String()))
-		c.until("the heir to lead", func() bool { return heir.node.IsLeader() })
-		if _, err := heir.node.Propose(t.Context(), []byte("new")); err != nil {
+		old.node.raft.LeadershipTransferToServer(raft.ServerID(successor.id.String()), raft.ServerAddress(successor.id.String()))
+		c.until("the successor to lead", func() bool { return successor.node.IsLeader() })
+		if _, err := successor.node.Propose(t.Context(), []byte("new")); err != nil {
 			t.Fatal(err)
 		}
 		if !old.node.IsLeader() {

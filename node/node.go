@@ -362,7 +362,7 @@ func (n *Node) startAPI(identity *Identity, genesis []byte, listener net.Listene
 		PartiesChangedAt: n.store.PartiesChangedAt, Reflection: n.config.Reflection, SoftwareVersion: Version(),
 		ConnectionsMax: n.config.Limits.ClientConnections, StreamsPerConnection: n.config.Limits.StreamsPerConnection,
 		ConnectionAge: n.config.Limits.ConnectionAge, Shares: n.shares,
-		Finality: n.Replica(), WantFinal: n.cosigner.Want, Voice: n.cosigner, Stating: n.cosigner,
+		Finality: n.Replica(), WantFinal: n.cosigner.Want, Signer: n.cosigner, StatementSigner: n.cosigner,
 		Logger: n.logger, Metrics: n.registry, OnFault: n.noteFault,
 	}, diskAware{described{n.Replica(), n.cosigner, n.book}, n.disk})
 	if err != nil {

@@ -90,7 +90,7 @@ func TestTradeStandsStill(t *testing.T) {
 				recorded++
 			}
 			if s.Want != play.Unsure && s.Want != s.Reason() {
-				t.Errorf("%s: expected %q, got %v", s.Deed, s.Want, s.Got)
+				t.Errorf("%s: expected %q, got %v", s.Action, s.Want, s.Got)
 			}
 		}
 		if recorded < 1600 {

@@ -87,7 +87,7 @@ func history(c *play.Cast, seed uint64, seen map[ledger.Reason]int) (steps int, 
 	}()
 	for n := range length {
 		s := w.Next()
-		fmt.Fprintf(&told, "%3d %s by %s: %s\n", n, s.Deed, s.Submission[0].Party, orRecorded(s.Reason()))
+		fmt.Fprintf(&told, "%3d %s by %s: %s\n", n, s.Action, s.Submission[0].Party, orRecorded(s.Reason()))
 		seen[s.Reason()]++
 		want := twin.judge(s.Submission, s.At)
 		switch {

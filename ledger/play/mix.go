@@ -35,19 +35,19 @@ var Plain = Mix{Register: 30, Sales: 60, Lending: 10}
 // Trade is a mix of everything that people do, without mistakes.
 var Trade = Mix{Register: 20, Sales: 30, Lending: 12, Parts: 4, Outside: 3, Splits: 6, Merges: 4, Cuts: 6, Melts: 4, Pieces: 4, Scales: 2, Papers: 8, Incidents: 1}
 
-// deed is something that people do; plan gives nil if nobody can do it now.
-type deed struct {
+// action is something that people do; plan gives nil if nobody can do it now.
+type action struct {
 	name   string
 	weight func(Mix) int
 	plan   func(*World) *plan
 }
 
 var (
-	mistakes []deed
-	deeds    []deed
+	mistakes []action
+	actions  []action
 )
 
-// The lists are filled here because deeds refer to each other's makers.
+// The lists are filled here because actions refer to each other's makers.
 func init() {
 	registers := func(m Mix) int { return m.Register }
 	sales := func(m Mix) int { return m.Sales }
@@ -60,7 +60,7 @@ func init() {
 	scales := func(m Mix) int { return m.Scales }
 	papers := func(m Mix) int { return m.Papers }
 	incidents := func(m Mix) int { return m.Incidents }
-	deeds = []deed{
+	actions = []action{
 		{"register", registers, (*World).register},
 		{"sell", sales, (*World).sell},
 		{"answer", func(m Mix) int { return 2*m.Sales + m.Lending + m.Parts }, (*World).answer},

@@ -89,7 +89,7 @@ func (w *World) refuseOffer() *plan {
 	return &plan{by: w.actor(o.From), body: &custodyv1.Withdraw{Item: w.ref(t.ID), Offer: o.Event[:]}}
 }
 
-// twoOffers lets a deed go on beside an offer of the other register, now and then. Then
+// twoOffers lets an action go on beside an offer of the other register, now and then. Then
 // what comes of either depends on which is answered first.
 func (w *World) twoOffers() (fits func(thing) bool, want ledger.Reason) {
 	if !w.chance(35) {

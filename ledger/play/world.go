@@ -37,15 +37,15 @@ type World struct {
 	options Options
 	random  *rand.Rand
 	now     uint64
-	deck    []deed // each as often as its weight
-	number  uint64 // of papers and outside ids, so that each has its own
-	careful bool   // whether the deed at hand looks before it acts
+	deck    []action // each as often as its weight
+	number  uint64   // of papers and outside ids, so that each has its own
+	careful bool     // whether the action at hand looks before it acts
 }
 
 // New begins a history on the cast's ledger.
 func New(cast *Cast, o Options) *World {
 	w := &World{Cast: cast, Ledger: cast.ledger.clone(), options: o, random: rand.New(rand.NewPCG(o.Seed, 'w')), now: cast.Start}
-	for _, d := range deeds {
+	for _, d := range actions {
 		for range d.weight(o.Mix) {
 			w.deck = append(w.deck, d)
 		}
@@ -55,7 +55,7 @@ func New(cast *Cast, o Options) *World {
 
 // Step is what happened next: one event, or the events of a group, in their order.
 type Step struct {
-	Deed       string
+	Action     string
 	At         uint64 // recorded time, unix milliseconds
 	Signed     []ledger.SignedEvent
 	Submission ledger.Submission // Signed, decoded and verified
@@ -75,14 +75,14 @@ func (s Step) Reason() ledger.Reason {
 
 // plan is an event before it is signed.
 type plan struct {
-	deed  string
-	by    *Actor
-	with  []*Actor // who countersigns
-	body  proto.Message
-	want  ledger.Reason
-	again []proto.Message // more bodies, which form one group with the first
-	spoil func(*custodyv1.Event)
-	keys  []sign.PrivateKey // instead of those of by and with
+	action string
+	by     *Actor
+	with   []*Actor // who countersigns
+	body   proto.Message
+	want   ledger.Reason
+	again  []proto.Message // more bodies, which form one group with the first
+	spoil  func(*custodyv1.Event)
+	keys   []sign.PrivateKey // instead of those of by and with
 }
 
 // Next makes the next event and records it.
@@ -103,13 +103,13 @@ func (w *World) step(p *plan) (Step, bool) {
 	if p.want == "" && w.chance(w.options.Mix.Mistakes/2) {
 		w.spoil(p)
 	}
-	step := Step{Deed: p.deed, At: w.now, Want: p.want, Signed: w.sign(p)}
+	step := Step{Action: p.action, At: w.now, Want: p.want, Signed: w.sign(p)}
 	submission, rejection := w.Ledger.Decode(step.Signed...)
 	if rejection != nil && p.want == Unsure && rejection.Reason == ledger.RepeatedField {
 		return Step{}, false
 	}
 	if rejection != nil {
-		panic("play: " + p.deed + " does not decode: " + rejection.Error())
+		panic("play: " + p.action + " does not decode: " + rejection.Error())
 	}
 	step.Submission = submission
 	step.Got = w.Ledger.Append(submission, w.now)
@@ -128,7 +128,7 @@ func (w *World) plan() *plan {
 		if p == nil {
 			continue
 		}
-		p.deed = name + d.name
+		p.action = name + d.name
 		if !w.careful && p.want != Unsure {
 			p.want = Unsure
 		}
@@ -141,35 +141,35 @@ func (w *World) spoil(p *plan) {
 	switch w.random.IntN(8) {
 	case 0:
 		if refs := refsOf(p.body); len(refs) > 0 && len(p.again) == 0 {
-			p.deed, p.want = p.deed+", stale", ledger.StalePrev
+			p.action, p.want = p.action+", stale", ledger.StalePrev
 			refs[w.random.IntN(len(refs))].Prev = randomBytes(w.random, 32)
 		}
 	case 1:
 		if refs := refsOf(p.body); len(refs) > 0 && len(p.again) == 0 {
-			p.deed, p.want = p.deed+", no such item", ledger.UnknownItem
+			p.action, p.want = p.action+", no such item", ledger.UnknownItem
 			refs[w.random.IntN(len(refs))].Item = randomBytes(w.random, 20)
 		}
 	case 2:
 		if other := w.party(); other != p.by && len(p.with) == 0 {
-			p.deed, p.want, p.keys = p.deed+", another's key", ledger.ForeignKey, []sign.PrivateKey{other.Key}
+			p.action, p.want, p.keys = p.action+", another's key", ledger.ForeignKey, []sign.PrivateKey{other.Key}
 		}
 	case 3:
-		p.deed, p.want = p.deed+", too late", ledger.EventExpired
+		p.action, p.want = p.action+", too late", ledger.EventExpired
 		p.spoil = func(e *custodyv1.Event) { e.NotAfterMs = w.now - 1 }
 	case 4:
-		p.deed, p.want = p.deed+", from the future", ledger.OccurredAhead
+		p.action, p.want = p.action+", from the future", ledger.OccurredAhead
 		p.spoil = func(e *custodyv1.Event) { e.OccurredAtMs = w.now + 5*minute + 1 }
 	case 5:
 		if len(p.with) > 0 {
-			p.deed, p.want, p.keys = p.deed+", not countersigned", ledger.WrongSigners, []sign.PrivateKey{p.by.Key}
+			p.action, p.want, p.keys = p.action+", not countersigned", ledger.WrongSigners, []sign.PrivateKey{p.by.Key}
 		}
 	case 6:
 		if len(refsOf(p.body)) > 0 {
-			p.deed, p.want = p.deed+", before there was the item", ledger.OccurredBehind
+			p.action, p.want = p.action+", before there was the item", ledger.OccurredBehind
 			p.spoil = func(e *custodyv1.Event) { e.OccurredAtMs = 1 }
 		}
 	case 7:
-		p.deed, p.want = p.deed+", by a clock that is off", Unsure
+		p.action, p.want = p.action+", by a clock that is off", Unsure
 		off := w.between(0, 15*minute)
 		p.spoil = func(e *custodyv1.Event) { e.OccurredAtMs = w.now + 5*minute - off }
 	}
@@ -204,7 +204,7 @@ func (w *World) sign(p *plan) []ledger.SignedEvent {
 		}
 		s, err := ledger.Sign(e, keys...)
 		if err != nil {
-			panic("play: " + p.deed + ": " + err.Error())
+			panic("play: " + p.action + ": " + err.Error())
 		}
 		signed[i] = s
 	}
@@ -327,7 +327,7 @@ func (w *World) find(fits func(thing) bool) (thing, bool) {
 	return thing{}, false
 }
 
-// clear tells whether nothing stands in an item's way, if the deed at hand looks at all.
+// clear tells whether nothing stands in an item's way, if the action at hand looks at all.
 func (w *World) clear(t thing) bool {
 	if !w.careful {
 		return true
@@ -345,7 +345,7 @@ func (w *World) standing(t thing) bool {
 	return false
 }
 
-// trusted tells whether a party is sponsored, if the deed at hand looks at all.
+// trusted tells whether a party is sponsored, if the action at hand looks at all.
 func (w *World) trusted(parties ...*Actor) bool {
 	for _, p := range parties {
 		if p == nil || w.careful && w.Ledger.Parties[p.ID].Suspended() {

@@ -24,25 +24,25 @@ func cast(t testing.TB) *play.Cast {
 func TestExpectations(t *testing.T) {
 	c := cast(t)
 	accepted, refused := 0, map[string]int{}
-	deeds, done := map[string]int{}, map[string]int{}
+	actions, done := map[string]int{}, map[string]int{}
 	for seed := range uint64(300) {
 		w := play.New(c, play.Options{Seed: seed, Mix: play.Everything, StepMs: 3 * 3_600_000})
 		for range 50 {
 			s := w.Next()
-			deeds[s.Deed]++
+			actions[s.Action]++
 			if s.Got == nil {
 				accepted++
-				done[s.Deed]++
+				done[s.Action]++
 			} else {
 				refused[string(s.Got.Reason)]++
 			}
 			if s.Want != play.Unsure && s.Want != s.Reason() {
-				t.Errorf("seed %d: %s: expected %q, got %v", seed, s.Deed, s.Want, s.Got)
+				t.Errorf("seed %d: %s: expected %q, got %v", seed, s.Action, s.Want, s.Got)
 			}
 		}
 	}
 	t.Logf("%d accepted, refused %v", accepted, refused)
-	t.Logf("%v", deeds)
+	t.Logf("%v", actions)
 	t.Logf("done %v", done)
 }
 
@@ -54,7 +54,7 @@ func TestDeterministic(t *testing.T) {
 	for i := range 200 {
 		x, y := a.Next(), b.Next()
 		if len(x.Signed) != len(y.Signed) || !bytes.Equal(x.Signed[0].Event, y.Signed[0].Event) || !bytes.Equal(x.Signed[0].Signatures[0], y.Signed[0].Signatures[0]) {
-			t.Fatalf("step %d differs: %s, %s", i, x.Deed, y.Deed)
+			t.Fatalf("step %d differs: %s, %s", i, x.Action, y.Action)
 		}
 	}
 }

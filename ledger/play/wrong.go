@@ -11,8 +11,8 @@ import (
 )
 
 // onRegistration is a mistake in an otherwise good registration.
-func onRegistration(name string, want ledger.Reason, change func(*World, *custodyv1.ItemRegister) bool) deed {
-	return deed{name: name, plan: func(w *World) *plan {
+func onRegistration(name string, want ledger.Reason, change func(*World, *custodyv1.ItemRegister) bool) action {
+	return action{name: name, plan: func(w *World) *plan {
 		p := w.register()
 		if p == nil || !change(w, p.body.(*custodyv1.ItemRegister)) {
 			return nil
@@ -23,8 +23,8 @@ func onRegistration(name string, want ledger.Reason, change func(*World, *custod
 }
 
 // onChange is a mistake in an otherwise good change of matter.
-func onChange(name string, want ledger.Reason, good func(*World) *plan, change func(*World, *custodyv1.Transform) bool) deed {
-	return deed{name: name, plan: func(w *World) *plan {
+func onChange(name string, want ledger.Reason, good func(*World) *plan, change func(*World, *custodyv1.Transform) bool) action {
+	return action{name: name, plan: func(w *World) *plan {
 		p := good(w)
 		if p == nil || p.want != "" || !change(w, p.body.(*custodyv1.Transform)) {
 			return nil
@@ -35,8 +35,8 @@ func onChange(name string, want ledger.Reason, good func(*World) *plan, change f
 }
 
 // onItem is a mistake with an item that its holder owns.
-func onItem(name string, want ledger.Reason, body func(*World, thing) (*Actor, proto.Message)) deed {
-	return deed{name: name, plan: func(w *World) *plan {
+func onItem(name string, want ledger.Reason, body func(*World, thing) (*Actor, proto.Message)) action {
+	return action{name: name, plan: func(w *World) *plan {
 		t, ok := w.find(w.own)
 		if !ok || t.Custody.Outside != nil {
 			return nil
@@ -50,8 +50,8 @@ func onItem(name string, want ledger.Reason, body func(*World, thing) (*Actor, p
 }
 
 // wrongs are what people do that the ledger must refuse.
-func wrongs() []deed {
-	return []deed{
+func wrongs() []action {
+	return []action{
 		onRegistration("lab-grown called mined", ledger.NatureMismatch, func(_ *World, r *custodyv1.ItemRegister) bool {
 			if r.Nature != custodyv1.Nature_NATURE_NATURAL || r.Origin[0].Kind != custodyv1.OriginKind_ORIGIN_KIND_MINED || r.Treatments != nil || r.HsCode != "" || r.Material != custodyv1.Material_MATERIAL_DIAMOND {
 				return false

@@ -35,9 +35,9 @@ func (j *judge) maySpeak() *ledger.Rejection {
 	return j.mayAct(attest)
 }
 
-// twoBodies demands that a second association signed, unless only one has a node and
+// secondAssociation demands that a second association signed, unless only one has a node and
 // could decide everything anyway.
-func (j *judge) twoBodies(field string, second []byte) *ledger.Rejection {
+func (j *judge) secondAssociation(field string, second []byte) *ledger.Rejection {
 	nodes := j.state.Policy().InForce.Nodes
 	alone := !slices.ContainsFunc(nodes, func(n ledger.PolicyNode) bool { return n.Association != nodes[0].Association })
 	if len(second) == 0 && !alone {
@@ -109,7 +109,7 @@ func (j *judge) rulingOnDispute(item Item, body *custodyv1.Ruling) *ledger.Rejec
 	case !settled && !j.party.Association:
 		return ledger.RejectField(ledger.NotAssociation, "ruling.outcome", "associations dismiss and uphold; the party that opened a dispute may settle it")
 	case !settled:
-		if rejection := j.twoBodies("ruling.second", body.Second); rejection != nil {
+		if rejection := j.secondAssociation("ruling.second", body.Second); rejection != nil {
 			return rejection
 		}
 	}
@@ -126,7 +126,7 @@ func (j *judge) rulingOnOutsideID(item Item, body *custodyv1.Ruling) *ledger.Rej
 	case body.Outcome == custodyv1.RulingOutcome_RULING_OUTCOME_SETTLED:
 		return ledger.RejectField(ledger.InvalidField, "ruling.outcome", "an outside id is the item's or not; dismiss or uphold")
 	case j.party.Association:
-		if rejection := j.twoBodies("ruling.second", body.Second); rejection != nil {
+		if rejection := j.secondAssociation("ruling.second", body.Second); rejection != nil {
 			return rejection
 		}
 	case j.party.Role != custodyv1.Role_ROLE_LABORATORY || !laboratorys:
@@ -148,7 +148,7 @@ func (j *judge) rulingOnOutsideID(item Item, body *custodyv1.Ruling) *ledger.Rej
 
 // hold: two associations stop an item.
 func (j *judge) hold(body *custodyv1.Hold) *ledger.Rejection {
-	if rejection := j.twoBodies("hold.second", body.Second); rejection != nil {
+	if rejection := j.secondAssociation("hold.second", body.Second); rejection != nil {
 		return rejection
 	}
 	item, rejection := j.subject(body.Item)
@@ -167,7 +167,7 @@ func (j *judge) hold(body *custodyv1.Hold) *ledger.Rejection {
 
 // holdRelease: two associations end a hold, not necessarily those that placed it.
 func (j *judge) holdRelease(body *custodyv1.HoldRelease) *ledger.Rejection {
-	if rejection := j.twoBodies("hold_release.second", body.Second); rejection != nil {
+	if rejection := j.secondAssociation("hold_release.second", body.Second); rejection != nil {
 		return rejection
 	}
 	item, rejection := j.subject(body.Item)

@@ -72,7 +72,7 @@ func (s *Store) mayApply(position ledger.Position, batches []Batch) error {
 
 // sequence judges the batches and adds what they leave.
 func (w *writer) sequence(batches []Batch) (outcomes [][]ledger.Outcome) {
-	defer w.view.forgive()
+	defer w.view.recoverPoisoned()
 	head := w.next.head.Head
 	sequencer := rules.NewSequencer(w.store.id, w.store.genesis.RulesVersion, w.view, head)
 	outcomes = make([][]ledger.Outcome, len(batches))
@@ -144,7 +144,7 @@ func (s *Store) View(use func(rules.View)) error {
 	}
 	view := newApplyView(s.reading(), &s.cached, s.state.Load().policy)
 	func() {
-		defer view.forgive()
+		defer view.recoverPoisoned()
 		use(view)
 	}()
 	if err := view.Err(); err != nil {

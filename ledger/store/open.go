@@ -101,7 +101,7 @@ func openPebble(dir string, opts Options, adapt func(*pebble.Options)) (*Store, 
 		return nil, err
 	}
 	p.Cache = pebble.NewCache(opts.pebbleCacheBytes())
-	s := &Store{dir: dir, failure: f, readOnly: opts.ReadOnly, cache: p.Cache, cached: newStateCache(), tree: newTreeCache(), restBytes: opts.MemTableBytes / restPart}
+	s := &Store{dir: dir, failure: f, readOnly: opts.ReadOnly, cache: p.Cache, cached: newStateCache(), tree: newTreeCache(), flushBytes: opts.MemTableBytes / flushPart}
 	s.rights.step = fillStep
 	disk := &failStopFS{FS: p.FS, failure: f}
 	p.FS, s.disk = disk, disk

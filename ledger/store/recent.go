@@ -13,7 +13,7 @@ import (
 // Pebble, where the lookup of a key that is not there costs more than the rules of a
 // registration. It remembers such events that were recorded, and of those that it forgot
 // the highest own time: an event of a later one that it does not remember was never
-// recorded. It is under Store.writing.
+// recorded. It is guarded by Store.writing.
 //
 // What is remembered are bits of filters: "perhaps" sends the question on to Pebble. The
 // highest own time is on disk, so that after a restart everything is forgotten and what

@@ -59,7 +59,7 @@ func (w *writer) offers(before, after rules.Item) {
 		}
 		switch was, is := offered(o.To, before), offered(o.To, after); {
 		case was && !is:
-			w.annul(offeredKey(o.To, after.ID))
+			w.singleDelete(offeredKey(o.To, after.ID))
 		case is && !was:
 			w.set(offeredKey(o.To, after.ID), nil)
 		}

@@ -36,11 +36,11 @@ func TestRestWaitsForItself(t *testing.T) {
 			t.Fatal(err)
 		}
 		s.state.Store(&state{})
-		if err := s.db.Set([]byte("z"), make([]byte, s.restBytes), pebble.NoSync); err != nil {
+		if err := s.db.Set([]byte("z"), make([]byte, s.flushBytes), pebble.NoSync); err != nil {
 			t.Fatal(err)
 		}
 		for range 3 {
-			s.Rest()
+			s.FlushIdle()
 			synctest.Wait()
 		}
 		if n := s.db.Metrics().MemTable.Count; n != 2 {

@@ -31,7 +31,7 @@ func newStateCache() stateCache {
 }
 
 // stateCache keeps parties, keys, papers and what items were last, and made of, as they are after
-// the last batch: nearly every event reads the same few. It is under Store.writing.
+// the last batch: nearly every event reads the same few. It is guarded by Store.writing.
 // What a pointer leads to is never changed.
 type stateCache struct {
 	items   generations[ledger.ItemID, *rules.Item]

@@ -60,9 +60,9 @@ type Store struct {
 	copying sync.Mutex // one copy at a time
 	filling sync.Mutex // one FillRights at a time
 
-	restBytes uint64          // of Pebble's log, from which on Rest writes
-	restedAt  uint64          // number of entries at the last Rest
-	restful   <-chan struct{} // closed when what the last Rest wrote is out; nil before the first
+	flushBytes uint64          // of Pebble's log, from which on FlushIdle writes
+	idleAt     uint64          // number of entries at the last FlushIdle
+	flushed    <-chan struct{} // closed when what the last FlushIdle wrote is out; nil before the first
 
 	lifecycle sync.RWMutex // held for reading while a snapshot is taken or a copy is made
 	closed    bool         // under lifecycle

@@ -29,9 +29,9 @@ func (v *view) fail(err error) {
 	}
 }
 
-// forgive, deferred, ends a panic on a view that is poisoned: the rules rely on answers
+// recoverPoisoned, deferred, ends a panic on a view that is poisoned: the rules rely on answers
 // that are missing there, as that every item is made of something. Any other goes on.
-func (v *view) forgive() {
+func (v *view) recoverPoisoned() {
 	if v.Err() != nil {
 		_ = recover()
 	}

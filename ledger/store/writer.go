@@ -56,9 +56,9 @@ func (w *writer) set(key, value []byte)        { w.fail(w.batch.Set(key, value, 
 func (w *writer) put(key, v []byte, err error) { w.fail(err); w.set(key, v) }
 func (w *writer) remove(key []byte)            { w.fail(w.batch.Delete(key, nil)) }
 
-// annul removes a key that was set once since it was last removed: it and what set it
-// go as soon as they meet, where a removal would sink below all that may hold the key.
-func (w *writer) annul(key []byte) { w.fail(w.batch.SingleDelete(key, nil)) }
+// singleDelete removes a key that was written at most once since its last delete. Pebble
+// drops both when they meet in a compaction; a plain delete sinks to the lowest level.
+func (w *writer) singleDelete(key []byte) { w.fail(w.batch.SingleDelete(key, nil)) }
 
 // tree adds leaves and the tree hashes that they complete.
 func (w *writer) tree(leaves ...merkle.Hash) {
@@ -68,8 +68,8 @@ func (w *writer) tree(leaves ...merkle.Hash) {
 	}
 }
 
-// block adds entries with all that is found by them; nothing is by a handover. Keys of one kind are added
-// together: Pebble's memory table takes neighbours faster.
+// block adds entries and their index keys; handovers are not indexed. Keys of one kind are
+// added together: Pebble's memory table takes neighbours faster.
 func (w *writer) block(entries []rules.Sequenced) {
 	w.entries = entries
 	leaves := make([]merkle.Hash, len(entries))
@@ -213,7 +213,7 @@ func (w *writer) itemIndexes(before rules.Item, existed bool, after rules.Item) 
 		}
 		is := rolesOf(party, after)
 		if was != 0 && was != is {
-			w.annul(partyItemKey(party, was, after.ID))
+			w.singleDelete(partyItemKey(party, was, after.ID))
 		}
 		if is != 0 && was != is {
 			w.set(partyItemKey(party, is, after.ID), nil)

@@ -69,7 +69,7 @@ func TestFalseCosignRequest(t *testing.T) {
 		}
 		n.evidenceOf(m, evidence.KindTwoHeads, l.member)
 	}
-	r.abdicate()
+	r.stepDown()
 	n.runs(honest...)
 	if after := n.goesOn(trader); after.Size <= before.Size {
 		t.Fatalf("final went from %d to %d", before.Size, after.Size)

@@ -38,7 +38,7 @@ func forgedHistory(t *testing.T, lie func(at uint64, entries []*ledger.Entry) []
 			t.Fatalf("%s answers %+v", m.id, response)
 		}
 	}
-	r.abdicate()
+	r.stepDown()
 	n.runs(honest...)
 
 	// An auditor who was here before; with another node's help, what it remembers convicts. One who was not asks two.
@@ -124,7 +124,7 @@ func TestNodeAcceptsForgedSignature(t *testing.T) {
 		n.has(m, size+1) // the good one
 	}
 	r.gave(1)
-	r.abdicate()
+	r.stepDown()
 	n.runs(honest...)
 	n.goesOn(trader)
 

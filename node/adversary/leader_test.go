@@ -85,7 +85,7 @@ func tellsDifferent(t *testing.T, later uint64) {
 	if heads[0].Root == heads[1].Root {
 		t.Fatal("the followers are not forked")
 	}
-	r.abdicate()
+	r.stepDown()
 	for _, m := range honest {
 		_, err := r.impostor.Append(m.server, consensustest.Request{Term: r.term + later})
 		n.must(err)
@@ -116,7 +116,7 @@ func TestLeaderSignsInTwoTerms(t *testing.T) {
 		n.must(r.give(m, true, r.seal(s).command))
 		n.has(m, size+1)
 	}
-	r.abdicate()
+	r.stepDown()
 	n.eventually(func() error {
 		for _, m := range honest {
 			for _, b := range n.evidenceFiles(m) {
@@ -187,7 +187,7 @@ func TestLeaderStampsFarAhead(t *testing.T) {
 			}
 		}
 	}
-	r.abdicate()
+	r.stepDown()
 	n.runs(honest...)
 	n.goesOn(trader)
 }
@@ -210,7 +210,7 @@ func TestLeaderStampsBack(t *testing.T) {
 	e, err := evidence.LateStamp(n.trust(), 0, s.signed(), append([]byte{s.kind}, s.body...), event, promise)
 	n.answer(e, err, r.member, honest[0])
 	r.gave(1)
-	r.abdicate()
+	r.stepDown()
 	n.runs(honest...)
 	n.goesOn(trader)
 }
@@ -249,7 +249,7 @@ func TestLeaderIgnoresAssociation(t *testing.T) {
 	e, err := evidence.BrokenPromise(n.trust(), signed, payload, signatures)
 	n.answer(e, err, victim)
 	r.gave(2)
-	r.abdicate()
+	r.stepDown()
 	n.runs(honest...)
 	n.goesOn(trader)
 }

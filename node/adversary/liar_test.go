@@ -182,7 +182,7 @@ type reign struct {
 	beats sync.WaitGroup
 }
 
-// seize makes the liar the leader of followers, until the end of the test or abdicate.
+// seize makes the liar the leader of followers, until the end of the test or stepDown.
 func (l *liar) seize(followers ...*member) *reign {
 	l.Helper()
 	r := &reign{liar: l, stop: make(chan struct{})}
@@ -228,12 +228,12 @@ func (l *liar) seize(followers ...*member) *reign {
 			}
 		})
 	}
-	l.Cleanup(r.abdicate)
+	l.Cleanup(r.stepDown)
 	return r
 }
 
-// abdicate lets the others elect a leader.
-func (r *reign) abdicate() {
+// stepDown lets the others elect a leader.
+func (r *reign) stepDown() {
 	if r.stop == nil {
 		return
 	}

@@ -49,7 +49,7 @@ func TestPointerThatDoesNotExtend(t *testing.T) {
 			}
 		})
 	}
-	r.abdicate()
+	r.stepDown()
 	n.runs(honest...)
 	n.goesOn(trader)
 }
@@ -69,7 +69,7 @@ func TestPointerToLedgerThatDoesNotExist(t *testing.T) {
 		FinalNote: encoded(final),
 	})
 	t.Logf("the node answers %v, %v", ok, err)
-	r.abdicate()
+	r.stepDown()
 	n.runs(honest...)
 	if got := n.status(victim); got.Size != size {
 		t.Errorf("%s has %d entries, had %d", victim.id, got.Size, size)
@@ -101,7 +101,7 @@ func TestPointerToAnotherLedger(t *testing.T) {
 			t.Errorf("%s takes the pointer: %v", victim.id, err)
 		}
 	}
-	r.abdicate()
+	r.stepDown()
 	n.runs(honest...)
 	n.goesOn(trader)
 }

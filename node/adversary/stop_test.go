@@ -22,7 +22,7 @@ func TestFalseOpening(t *testing.T) {
 			t.Errorf("%s takes the entry", m.id)
 		}
 	}
-	r.abdicate()
+	r.stepDown()
 	n.runs(honest...)
 	n.goesOn(trader)
 }

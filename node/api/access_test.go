@@ -64,7 +64,7 @@ func newMarket(t *testing.T) *market {
 		m.parties[name] = w.Dealer()
 	}
 	m.server = w.Serve(0, w.Backend, func(c *api.Config) {
-		c.LocalReads, c.Finality, c.Stating = false, w.Backend, apitest.Stating{World: w, Nodes: []int{0, 1}}
+		c.LocalReads, c.Finality, c.StatementSigner = false, w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
 		c.Readers = readers{m.reader.Public().ID(): m.reader.Public()}
 	})
 	return m

@@ -105,7 +105,7 @@ func (s *ledgerService) check(ctx context.Context, requests []*custodyv1.AppendR
 // record is submit for a unary call: where this node forwarded an event and does
 // not know what became of it, the answer carries its promise.
 func (s *ledgerService) record(ctx context.Context, submission ledger.Submission) ([]*custodyv1.Receipt, *fault) {
-	if s.config.Voice == nil || len(submission) > 1 {
+	if s.config.Signer == nil || len(submission) > 1 {
 		return s.submit(ctx, submission)
 	}
 	ctx, cancel := ahead(ctx)

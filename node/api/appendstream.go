@@ -30,7 +30,7 @@ const (
 func (s *ledgerService) AppendStream(stream custodyv1.LedgerService_AppendStreamServer) error {
 	ctx, cancel := context.WithCancel(stream.Context())
 	defer cancel()
-	b := &bulk{
+	b := &batchStream{
 		service: s,
 		ctx:     ctx,
 		order:   newOrder(),
@@ -68,8 +68,8 @@ func (s *ledgerService) AppendStream(stream custodyv1.LedgerService_AppendStream
 	return ended
 }
 
-// bulk is one AppendStream.
-type bulk struct {
+// batchStream is one AppendStream.
+type batchStream struct {
 	service *ledgerService
 	ctx     context.Context
 	order   *order // of the goroutine that reads
@@ -84,7 +84,7 @@ type bulkAnswer struct {
 }
 
 // read takes writes as far as the window has room for them.
-func (b *bulk) read(stream custodyv1.LedgerService_AppendStreamServer) error {
+func (b *batchStream) read(stream custodyv1.LedgerService_AppendStreamServer) error {
 	for {
 		request, err := stream.Recv()
 		if errors.Is(err, io.EOF) || b.stopped.Load() {
@@ -103,25 +103,25 @@ func (b *bulk) read(stream custodyv1.LedgerService_AppendStreamServer) error {
 
 // begin starts a write when it is the client's turn. Its place in the order is taken here,
 // in the order in which writes came.
-func (b *bulk) begin(request *custodyv1.AppendStreamRequest, bytes int) {
+func (b *batchStream) begin(request *custodyv1.AppendStreamRequest, bytes int) {
 	w, done, f := b.admit(request)
 	if f != nil {
 		b.service.guard.calls.observeWrite(nil, f)
 		b.answer(request.Sequence, bytes, nil, f)
 		return
 	}
-	ticket := b.order.take(w.events)
+	slot := b.order.take(w.events)
 	b.service.guard.handlers.Go(func() {
-		receipts, f := b.record(ticket, w)
+		receipts, f := b.record(slot, w)
 		done()
-		ticket.lost = f != nil && (f.unknown || f.retry > 0)
-		close(ticket.done)
+		slot.lost = f != nil && (f.unknown || f.retry > 0)
+		close(slot.done)
 		b.answer(request.Sequence, bytes, receipts, f)
 	})
 }
 
 // admit checks the form of a write, and waits until it is within the client's share.
-func (b *bulk) admit(request *custodyv1.AppendStreamRequest) (w *accepted, done func(), f *fault) {
+func (b *batchStream) admit(request *custodyv1.AppendStreamRequest) (w *accepted, done func(), f *fault) {
 	defer b.catch(&f)
 	if w, f = b.service.acceptStreamed(request.Events); f == nil {
 		done, f = b.service.writeTurn(b.ctx, w, true)
@@ -131,17 +131,17 @@ func (b *bulk) admit(request *custodyv1.AppendStreamRequest) (w *accepted, done 
 
 // catch, when deferred, turns a panic into a write's fault: the stream ends only when each
 // of its writes is answered.
-func (b *bulk) catch(f **fault) {
+func (b *batchStream) catch(f **fault) {
 	if p := recover(); p != nil {
 		*f = b.service.guard.panicked("a write of a stream", p, true)
 	}
 }
 
 // record verifies a write, waits for its turn and has it recorded.
-func (b *bulk) record(ticket *ticket, w *accepted) (receipts []*custodyv1.Receipt, f *fault) {
+func (b *batchStream) record(slot *queueSlot, w *accepted) (receipts []*custodyv1.Receipt, f *fault) {
 	defer b.catch(&f)
 	submission, f := b.service.verify(b.ctx, w)
-	for _, earlier := range ticket.after {
+	for _, earlier := range slot.after {
 		select {
 		case <-earlier.done:
 		case <-b.ctx.Done():
@@ -159,7 +159,7 @@ func (b *bulk) record(ticket *ticket, w *accepted) (receipts []*custodyv1.Receip
 	return b.service.submit(b.ctx, submission)
 }
 
-func (b *bulk) answer(sequence uint64, bytes int, receipts []*custodyv1.Receipt, f *fault) {
+func (b *batchStream) answer(sequence uint64, bytes int, receipts []*custodyv1.Receipt, f *fault) {
 	response := &custodyv1.AppendStreamResponse{Sequence: sequence, Receipts: receipts, LeaderNodeId: b.service.backend.LeaderElsewhere()}
 	if f != nil {
 		response.Failure = f.failure()

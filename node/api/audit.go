@@ -21,7 +21,7 @@ type auditService struct {
 	custodyv1.UnimplementedAuditServiceServer
 	shares       *share.Shares
 	reader       reader
-	voice        Voice // may be nil
+	signer       Signer // may be nil
 	rulesVersion uint32
 	trust        bundle.Trust // in the genesis
 }

@@ -27,7 +27,7 @@ const (
 
 // GetBundle streams one file that proves items.
 func (s *ledgerService) GetBundle(request *custodyv1.GetBundleRequest, stream custodyv1.LedgerService_GetBundleServer) error {
-	if s.config.Stating == nil {
+	if s.config.StatementSigner == nil {
 		return noStatements()
 	}
 	ctx, cancel := context.WithTimeout(stream.Context(), s.config.CallTimeMax)
@@ -229,7 +229,7 @@ func (s *ledgerService) makeBundle(ctx context.Context, w *wanted) ([]byte, erro
 	if w.lost != nil {
 		return s.proveLost(ctx, items, w)
 	}
-	stated, err := s.config.Stating.Statements(ctx, w.least, items...)
+	stated, err := s.config.StatementSigner.Statements(ctx, w.least, items...)
 	if err != nil {
 		return nil, err
 	}

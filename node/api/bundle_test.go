@@ -16,7 +16,7 @@ import (
 func stated(t *testing.T, change func(*ledger.Statement)) (*apitest.World, *client.Client) {
 	w := apitest.New(t)
 	server := w.Serve(0, w.Backend, func(c *api.Config) {
-		c.Finality, c.Stating = w.Backend, apitest.Stating{World: w, Nodes: []int{2, 0}, Change: change}
+		c.Finality, c.StatementSigner = w.Backend, apitest.StatementSigner{World: w, Nodes: []int{2, 0}, Change: change}
 	})
 	return w, w.Client(nil, server)
 }

@@ -13,10 +13,10 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Stating gathers what several associations state alike about a final size;
+// StatementSigner gathers what several associations state alike about a final size;
 // *cosign.Cosigner is one. Its errors are gRPC statuses with a reason, those of a
 // read, or of ctx.
-type Stating interface {
+type StatementSigner interface {
 	// Statements gives what as many associations as the policy asks for state about
 	// each item, all at one final size of at least size, which it waits for. What it
 	// gives may be shared and must not be changed.
@@ -39,10 +39,10 @@ func (s *ledgerService) GetAbsence(ctx context.Context, request *custodyv1.GetAb
 	if f := fixed(request.EventId, len(ledger.EventID{}), "event_id", "an event id"); f != nil {
 		return nil, f
 	}
-	if s.config.Stating == nil {
+	if s.config.StatementSigner == nil {
 		return nil, noStatements()
 	}
-	absence, err := s.config.Stating.Absence(ctx, ledger.EventID(request.EventId), request.AfterMs)
+	absence, err := s.config.StatementSigner.Absence(ctx, ledger.EventID(request.EventId), request.AfterMs)
 	return answer(&custodyv1.GetAbsenceResponse{Absence: absence}, err)
 }
 
@@ -58,7 +58,7 @@ func gone(sight access.Sight) *fault {
 // finalItem gives an item as several associations state it at the last final
 // size. Nothing in the view comes from this node's own, newer state.
 func (s *ledgerService) finalItem(ctx context.Context, id ledger.ItemID) (*custodyv1.GetItemResponse, error) {
-	if s.config.Stating == nil {
+	if s.config.StatementSigner == nil {
 		return nil, noStatements()
 	}
 	var least uint64
@@ -80,7 +80,7 @@ func (s *ledgerService) finalItem(ctx context.Context, id ledger.ItemID) (*custo
 	if err != nil {
 		return nil, err
 	}
-	stated, err := s.config.Stating.Statements(ctx, least, id)
+	stated, err := s.config.StatementSigner.Statements(ctx, least, id)
 	if err != nil {
 		return nil, err
 	}

@@ -24,8 +24,8 @@ type Finality interface {
 	Final() (final store.Final, ok bool)
 }
 
-// Voice is what a node says in its own name.
-type Voice interface {
+// Signer is what a node says in its own name.
+type Signer interface {
 	// OwnNote gives the last head that the node signed, a signed note; nil before
 	// the first.
 	OwnNote() []byte
@@ -140,16 +140,16 @@ func (s *auditService) GetCheckpoint(ctx context.Context, _ *custodyv1.GetCheckp
 		}
 		return snapshot.Err()
 	})
-	if s.voice != nil {
-		response.Own = s.voice.OwnNote()
+	if s.signer != nil {
+		response.Own = s.signer.OwnNote()
 	}
 	return answer(response, err)
 }
 
 // describeFinal fills in what is final.
 func (s *ledgerService) describeFinal(ctx context.Context, response *custodyv1.GetStatusResponse) {
-	if s.config.Voice != nil {
-		response.Alarms = s.config.Voice.Alarms()
+	if s.config.Signer != nil {
+		response.Alarms = s.config.Signer.Alarms()
 	}
 	snapshot, err := reader{s.backend}.sound(s.backend.Read(ctx, stale))
 	if err != nil {

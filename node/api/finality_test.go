@@ -28,7 +28,7 @@ import (
 // speaking serves a node that knows what is final and signs.
 func speaking(w *apitest.World, backend api.Backend) *apitest.Server {
 	return w.Serve(0, backend, func(c *api.Config) {
-		c.Finality, c.Voice = w.Backend, apitest.Voice{World: w, Said: []string{"clock: 12 s off"}}
+		c.Finality, c.Signer = w.Backend, apitest.Signer{World: w, Said: []string{"clock: 12 s off"}}
 	})
 }
 

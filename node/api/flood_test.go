@@ -177,7 +177,7 @@ func TestAPromisedWriteCountsUntilItIsRecorded(t *testing.T) {
 	w := apitest.New(t)
 	greedy := w.Dealer()
 	server := w.Serve(0, stalling{w.Backend, greedy.Party()}, func(c *api.Config) {
-		c.Shares, c.Voice = share.New(share.RateDefault, 3), apitest.Voice{World: w}
+		c.Shares, c.Signer = share.New(share.RateDefault, 3), apitest.Signer{World: w}
 	})
 	defer apitest.Stop(server.Server, 0)
 	service := custodyv1.NewLedgerServiceClient(connect(t, server))

@@ -40,10 +40,10 @@ type guard struct {
 	stop context.Context
 	// handlers counts handlers that may outlive their call.
 	handlers sync.WaitGroup
-	// pursuits has a place for each promised event; pursuing ends when no more
+	// backgroundWrites has a place for each promised event; pursuing ends when no more
 	// time is left for them.
-	pursuits chan struct{}
-	pursuing context.Context
+	backgroundWrites chan struct{}
+	pursuing         context.Context
 }
 
 // RegisterService registers a service behind the guard.

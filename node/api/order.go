@@ -103,15 +103,15 @@ type order struct {
 
 // turn is who touched something last.
 type turn struct {
-	change *ticket   // the last that changes it
-	reads  []*ticket // those after it that read it
-	tidyAt int       // length of reads at which settled ones are dropped
+	change *queueSlot   // the last that changes it
+	reads  []*queueSlot // those after it that read it
+	tidyAt int          // length of reads at which settled ones are dropped
 }
 
-// ticket is one write's place. The goroutine that has it sets lost before it
+// queueSlot is one write's place. The goroutine that has it sets lost before it
 // closes done.
-type ticket struct {
-	after []*ticket
+type queueSlot struct {
+	after []*queueSlot
 	done  chan struct{}
 	lost  bool // it has no outcome: what waits for it must not be tried
 }
@@ -122,10 +122,10 @@ func newOrder() *order { return &order{last: map[touched]*turn{}, limit: orderFo
 // a write on its way are forgotten.
 const orderForgetAt = 4096
 
-// take gives the next write's ticket.
-func (o *order) take(events []*ledger.Event) *ticket {
+// take gives the next write's slot.
+func (o *order) take(events []*ledger.Event) *queueSlot {
 	changes, reads := reach(events)
-	t := &ticket{done: make(chan struct{})}
+	t := &queueSlot{done: make(chan struct{})}
 	for _, what := range changes {
 		turn := o.turn(what)
 		t.behind(turn.change)
@@ -145,13 +145,13 @@ func (o *order) take(events []*ledger.Event) *ticket {
 	return t
 }
 
-func (t *ticket) behind(earlier *ticket) {
+func (t *queueSlot) behind(earlier *queueSlot) {
 	if earlier != nil && earlier != t && !earlier.settled() {
 		t.after = append(t.after, earlier)
 	}
 }
 
-func (t *ticket) settled() bool {
+func (t *queueSlot) settled() bool {
 	select {
 	case <-t.done:
 		return true
@@ -175,7 +175,7 @@ func (o *order) turn(what touched) *turn {
 // forget drops what no write on its way touches.
 func (o *order) forget() {
 	for what, turn := range o.last {
-		turn.reads = slices.DeleteFunc(turn.reads, (*ticket).settled)
+		turn.reads = slices.DeleteFunc(turn.reads, (*queueSlot).settled)
 		if len(turn.reads) == 0 && (turn.change == nil || turn.change.settled()) {
 			delete(o.last, what)
 		}
@@ -189,6 +189,6 @@ func (t *turn) tidy() {
 	if len(t.reads) < t.tidyAt {
 		return
 	}
-	t.reads = slices.DeleteFunc(t.reads, (*ticket).settled)
+	t.reads = slices.DeleteFunc(t.reads, (*queueSlot).settled)
 	t.tidyAt = max(64, 2*len(t.reads))
 }

@@ -126,11 +126,11 @@ type Config struct {
 	// WantFinal is told that somebody waits for a size to be final. It must not block.
 	// Default: nobody is told.
 	WantFinal func(size uint64)
-	// Voice signs for the node. Default: it signs nothing.
-	Voice Voice
-	// Stating gathers statements of several nodes. Default: there are none, and no
+	// Signer signs for the node. Default: it signs nothing.
+	Signer Signer
+	// StatementSigner gathers statements of several nodes. Default: there are none, and no
 	// bundles.
-	Stating Stating
+	StatementSigner StatementSigner
 }
 
 func (c Config) withDefaults() Config {
@@ -209,7 +209,7 @@ func New(config Config, backend Backend) (*Server, error) {
 	}
 	s := &Server{config: config, health: health.NewServer()}
 	s.grpc = grpc.NewServer(options(config)...)
-	s.guard = &guard{server: s.grpc, config: config, reader: reader{backend}, calls: calls, long: longReads{free: config.LongReadsMax, held: map[share.Client]int{}}, pursuits: make(chan struct{}, PursuitsMax)}
+	s.guard = &guard{server: s.grpc, config: config, reader: reader{backend}, calls: calls, long: longReads{free: config.LongReadsMax, held: map[share.Client]int{}}, backgroundWrites: make(chan struct{}, PursuitsMax)}
 	s.guard.stop, s.stop = context.WithCancel(context.Background())
 	s.guard.pursuing, s.giveUp = context.WithCancel(context.Background())
 	s.guard.sessions = sessions{guard: s.guard, open: map[*session]struct{}{}}
@@ -219,7 +219,7 @@ func New(config Config, backend Backend) (*Server, error) {
 	ledgerService := &ledgerService{config: config, backend: backend, guard: s.guard, verifiers: s.verifiers, trust: trust}
 	custodyv1.RegisterLedgerServiceServer(s.guard, ledgerService)
 	custodyv1.RegisterAuditServiceServer(s.guard, &auditService{
-		reader: reader{backend}, shares: config.Shares, voice: config.Voice, rulesVersion: config.Genesis.RulesVersion, trust: trust,
+		reader: reader{backend}, shares: config.Shares, signer: config.Signer, rulesVersion: config.Genesis.RulesVersion, trust: trust,
 	})
 	if config.Joining != nil {
 		custodyv1.RegisterJoinServiceServer(s.guard, config.Joining)

@@ -63,7 +63,7 @@ func (c *Client) AppendGroup(ctx context.Context, writes []Write) ([]ledger.Rece
 	})
 }
 
-func (c *Client) append(ctx context.Context, writes []Write, call func(context.Context, *node) ([]*custodyv1.Receipt, error)) ([]ledger.Receipt, error) {
+func (c *Client) append(ctx context.Context, writes []Write, send func(context.Context, *node) ([]*custodyv1.Receipt, error)) ([]ledger.Receipt, error) {
 	if len(writes) == 0 {
 		return nil, errors.New("no event to send")
 	}
@@ -75,8 +75,8 @@ func (c *Client) append(ctx context.Context, writes []Write, call func(context.C
 		return nil, tooLarge(bytes)
 	}
 	var receipts []ledger.Receipt
-	trial, err := c.with(ctx, recording, func(ctx context.Context, n *node) error {
-		messages, err := call(ctx, n)
+	call, err := c.with(ctx, recording, func(ctx context.Context, n *node) error {
+		messages, err := send(ctx, n)
 		if err != nil {
 			return err
 		}
@@ -93,7 +93,7 @@ func (c *Client) append(ctx context.Context, writes []Write, call func(context.C
 			return []ledger.Receipt{receipt}, nil
 		}
 	}
-	return nil, trial.settle(event, err)
+	return nil, call.settle(event, err)
 }
 
 // recordedAfterAll looks once more for an event that was refused after a send

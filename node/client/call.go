@@ -11,8 +11,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// trial is one call's way through the nodes.
-type trial struct {
+// call is the state of one request while it tries the nodes.
+type call struct {
 	client *Client
 	began  time.Time   // or, of a stream, when it was last seen to work
 	causes []NodeError // the last of each node
@@ -24,16 +24,16 @@ type trial struct {
 	delay    time.Duration
 }
 
-func (c *Client) trial() *trial {
-	return &trial{client: c, began: time.Now(), delay: retryDelayMin}
+func (c *Client) newCall() *call {
+	return &call{client: c, began: time.Now(), delay: retryDelayMin}
 }
 
-// errand is what a call is for.
-type errand int
+// callKind is the purpose of a call.
+type callKind int
 
 const (
 	// asking records nothing, and begins at the node that answered last.
-	asking errand = iota
+	asking callKind = iota
 	// reading is asking for contents, which nodes show to callers that they know. It
 	// begins at the node that knows this one.
 	reading
@@ -48,7 +48,7 @@ const (
 )
 
 // begin gives the index of the place that a call begins at.
-func (c *Client) begin(ctx context.Context, e errand) int {
+func (c *Client) begin(ctx context.Context, e callKind) int {
 	last := int(c.first.Load())
 	switch e {
 	case asking, entrusting:
@@ -80,7 +80,7 @@ func (c *Client) sameNode(a, b int) bool {
 // order gives the indexes of all places as a call goes through them: the one it begins
 // at, and then from the one that answered last on. Those that gave no answer come last, and
 // before them the node that is checked on.
-func (c *Client) order(e errand, begin int) []int {
+func (c *Client) order(e callKind, begin int) []int {
 	order, last := make([]int, 0, len(c.places)), int(c.first.Load())
 	order = append(order, begin)
 	for i := range c.places {
@@ -106,10 +106,10 @@ func (c *Client) order(e errand, begin int) []int {
 
 // with calls op on one node after the other until it succeeds, is refused, or
 // time is up. Errors of op that are no status errors end the call as they are.
-func (c *Client) with(ctx context.Context, e errand, op func(context.Context, *node) error) (*trial, error) {
+func (c *Client) with(ctx context.Context, e callKind, op func(context.Context, *node) error) (*call, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, c.patience, errPatience)
 	defer cancel()
-	t := c.trial()
+	t := c.newCall()
 	for {
 		if finished, err := t.round(ctx, e, op); finished {
 			return t, err
@@ -125,7 +125,7 @@ func (c *Client) with(ctx context.Context, e errand, op func(context.Context, *n
 }
 
 // round tries every place once, and tells whether the call has its end.
-func (t *trial) round(ctx context.Context, e errand, op func(context.Context, *node) error) (finished bool, err error) {
+func (t *call) round(ctx context.Context, e callKind, op func(context.Context, *node) error) (finished bool, err error) {
 	c := t.client
 	begin := c.begin(ctx, e)
 	s := c.search(e, begin)
@@ -168,7 +168,7 @@ func (t *trial) round(ctx context.Context, e errand, op func(context.Context, *n
 
 // answered has later calls begin at the node that answered. One that was asked to check on
 // another one does not take its place.
-func (c *Client) answered(f *found, e errand, begin int) {
+func (c *Client) answered(f *found, e callKind, begin int) {
 	c.places[f.at].heard(true)
 	if f.at != begin && e != checking {
 		c.first.Store(int32(f.at))
@@ -179,7 +179,7 @@ func (c *Client) answered(f *found, e errand, begin int) {
 }
 
 // lacking is the error of a call that could not even try a node.
-func (t *trial) lacking(ctx context.Context, err error) error {
+func (t *call) lacking(ctx context.Context, err error) error {
 	if ended := contextEnd(ctx); ended != nil {
 		return t.ended(ended)
 	}
@@ -191,7 +191,7 @@ var errPatience = errors.New("patience ran out")
 
 // attempt asks one node for as long as one may take, with the time it took to connect;
 // sent tells whether anything went out to it.
-func (t *trial) attempt(ctx context.Context, f *found, op func(context.Context, *node) error) (sent bool, err error) {
+func (t *call) attempt(ctx context.Context, f *found, op func(context.Context, *node) error) (sent bool, err error) {
 	ctx, cancel := context.WithDeadline(ctx, f.since.Add(t.client.attempt))
 	defer cancel()
 	ctx, record := recordSent(ctx)
@@ -201,7 +201,7 @@ func (t *trial) attempt(ctx context.Context, f *found, op func(context.Context, 
 
 // classify reads an error of op; ours says that it came from checking an
 // answer, not from the call.
-func (t *trial) classify(err error) (a answer, ours bool) {
+func (t *call) classify(err error) (a answer, ours bool) {
 	if tampered := (*Tampered)(nil); errors.As(err, &tampered) {
 		return answer{}, true
 	}
@@ -212,7 +212,7 @@ func (t *trial) classify(err error) (a answer, ours bool) {
 }
 
 // final is the error of a call that no other node would answer otherwise.
-func (t *trial) final(n *node, a answer, err error, ours bool) error {
+func (t *call) final(n *node, a answer, err error, ours bool) error {
 	if ours {
 		return err
 	}
@@ -223,7 +223,7 @@ func (t *trial) final(n *node, a answer, err error, ours bool) error {
 
 // note keeps what one node said. written says that it may have recorded
 // something if its answer leaves that open.
-func (t *trial) note(n *node, a answer, written bool) {
+func (t *call) note(n *node, a answer, written bool) {
 	t.reached = t.reached || a.reached
 	t.unknown = t.unknown || (written && a.unknown)
 	if a.promise != nil {
@@ -242,10 +242,10 @@ func (t *trial) note(n *node, a answer, written bool) {
 	t.causes = append(t.causes, cause)
 }
 
-func (t *trial) ended(cause error) error { return &Unreachable{Causes: t.causes, Ended: cause} }
+func (t *call) ended(cause error) error { return &Unreachable{Causes: t.causes, Ended: cause} }
 
 // pause waits between two rounds, longer each time, never twice the same.
-func (t *trial) pause(ctx context.Context) error {
+func (t *call) pause(ctx context.Context) error {
 	wait := t.delay/2 + rand.N(t.delay)
 	t.delay = min(2*t.delay, retryDelayMax)
 	timer := time.NewTimer(wait)
@@ -258,8 +258,8 @@ func (t *trial) pause(ctx context.Context) error {
 	}
 }
 
-// settle turns the end of a write's trial into the error its caller sees.
-func (t *trial) settle(event ledger.EventID, err error) error {
+// settle turns the end of a write's call into the error its caller sees.
+func (t *call) settle(event ledger.EventID, err error) error {
 	var unreachable *Unreachable
 	if t.unknown && errors.As(err, &unreachable) {
 		return &OutcomeUnknown{Event: event, Cause: err, Promises: t.kept(event)}
@@ -268,7 +268,7 @@ func (t *trial) settle(event ledger.EventID, err error) error {
 }
 
 // kept gives the promises that hold, in the order of the places.
-func (t *trial) kept(event ledger.EventID) []SignedPromise {
+func (t *call) kept(event ledger.EventID) []SignedPromise {
 	var promises []SignedPromise
 	for _, p := range t.client.places {
 		if promise, err := t.client.checkPromise(event, t.promises[p]); err == nil {

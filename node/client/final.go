@@ -105,7 +105,7 @@ func (c *Client) checkFinal(ctx context.Context, n *node, payloadType string, fi
 		return err
 	})
 	if err != nil {
-		return note, policy, by, n.accuse(ledger.NoLink, "what the associations are said to state", err)
+		return note, policy, by, n.report(ledger.NoLink, "what the associations are said to state", err)
 	}
 	return note, policy, by, c.noOlder(note.Size, seen)
 }

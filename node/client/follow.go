@@ -18,7 +18,7 @@ func (e *handlerError) Error() string { return e.err.Error() }
 // last one stopped, until run returns nil, is refused, or makes no progress for as long as
 // the client's patience lasts.
 func (c *Client) follow(ctx context.Context, progress func() uint64, run func(context.Context, *node) error) error {
-	t := c.trial()
+	t := c.newCall()
 	for {
 		worked := t.began
 		if finished, err := t.followRound(ctx, progress, run); finished {
@@ -45,7 +45,7 @@ func (c *Client) follow(ctx context.Context, progress func() uint64, run func(co
 // round begins there. It worked if it made progress, and also if nothing happened and the
 // node kept it for longer than one has for an answer: a quiet stream is ended with its
 // connection when that is old.
-func (t *trial) followRound(ctx context.Context, progress func() uint64, run func(context.Context, *node) error) (finished bool, err error) {
+func (t *call) followRound(ctx context.Context, progress func() uint64, run func(context.Context, *node) error) (finished bool, err error) {
 	c := t.client
 	begin := c.begin(ctx, reading)
 	s := c.search(reading, begin)
@@ -94,7 +94,7 @@ func (t *trial) followRound(ctx context.Context, progress func() uint64, run fun
 
 // stream runs a stream on a node for as long as it takes. One that is not connected has no
 // more time than it had for that.
-func (t *trial) stream(ctx context.Context, f *found, run func(context.Context, *node) error) error {
+func (t *call) stream(ctx context.Context, f *found, run func(context.Context, *node) error) error {
 	if !f.up {
 		limited, cancel := context.WithDeadline(ctx, f.since.Add(t.client.attempt))
 		defer cancel()

@@ -102,9 +102,9 @@ func (c *Client) learning(ctx context.Context, n *node, verify func() error) err
 	return verify()
 }
 
-// accuse is the error of an answer that does not hold, and err says why. Where a node
+// report is the error of an answer that does not hold, and err says why. Where a node
 // only could not answer what it takes to judge another answer, it is no accusation.
-func (n *node) accuse(index uint64, what string, err error) error {
+func (n *node) report(index uint64, what string, err error) error {
 	if open := (*answerError)(nil); errors.As(err, &open) {
 		return err
 	}

@@ -31,10 +31,10 @@ func TestNoAccusationWithoutAPolicy(t *testing.T) {
 	for code, accused := range map[codes.Code]bool{codes.Unavailable: false, codes.DeadlineExceeded: false, codes.PermissionDenied: true, codes.Unimplemented: true} {
 		n, asked := &node{address: "n", audit: unproven{code: code}}, 0
 		err := (&Client{}).learning(t.Context(), n, func() error { asked++; return checkpoint.ErrNoQuorum })
-		if err = n.accuse(7, "a proof", err); isTampered(err) != accused || asked != 1 {
+		if err = n.report(7, "a proof", err); isTampered(err) != accused || asked != 1 {
 			t.Errorf("%v: %v, asked %d times", code, err, asked)
 		}
-		if a, _ := (&trial{}).classify(err); a.retry == accused {
+		if a, _ := (&call{}).classify(err); a.retry == accused {
 			t.Errorf("%v: the next node is asked: %v", code, a.retry)
 		}
 	}

@@ -103,7 +103,7 @@ type refusal func(shown string) error
 func serveKnowing(t *testing.T, w *apitest.World, at int, listener net.Listener) *knowing {
 	t.Helper()
 	behind := w.Serve(at, w.Backend, func(c *api.Config) {
-		c.Finality, c.Voice, c.Stating = w.Backend, apitest.Voice{World: w}, apitest.Stating{World: w, Nodes: []int{2, 0}}
+		c.Finality, c.Signer, c.StatementSigner = w.Backend, apitest.Signer{World: w}, apitest.StatementSigner{World: w, Nodes: []int{2, 0}}
 	})
 	conn, err := grpc.NewClient("passthrough:///"+behind.Address, grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{InsecureSkipVerify: true})))
 	if err != nil {

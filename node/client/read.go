@@ -114,7 +114,7 @@ func (c *Client) checkLast(ctx context.Context, n *node, response *custodyv1.Get
 	const what = "what is said to have happened last to the item"
 	event, rejection := ledger.DecodeEvent(c.genesis.RulesVersion, signed)
 	if rejection != nil {
-		return nil, n.accuse(view.LastIndex, what, rejection)
+		return nil, n.report(view.LastIndex, what, rejection)
 	}
 	item := ledger.ItemID(view.Item)
 	moves := slices.Contains(event.Outputs(), item) || slices.ContainsFunc(event.Items, func(r ledger.ItemRef) bool { return r.Item == item })
@@ -129,7 +129,7 @@ func (c *Client) checkLast(ctx context.Context, n *node, response *custodyv1.Get
 		err = fmt.Errorf("event %s moves it, and the next one is to follow %x", event.ID, view.Prev)
 	}
 	if err != nil {
-		return nil, n.accuse(view.LastIndex, what, err)
+		return nil, n.report(view.LastIndex, what, err)
 	}
 	return proof, nil
 }

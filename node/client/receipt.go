@@ -85,7 +85,7 @@ func (c *Client) checkProof(ctx context.Context, n *node, receipt ledger.Receipt
 		err = fmt.Errorf("it is of entry %d with leaf %v, the receipt says entry %d with leaf %v", proof.Index, proof.Leaf, receipt.Index, receipt.Leaf)
 	}
 	if err != nil {
-		return nil, n.accuse(receipt.Index, "the proof of a receipt does not hold", err)
+		return nil, n.report(receipt.Index, "the proof of a receipt does not hold", err)
 	}
 	return proof, nil
 }
@@ -318,7 +318,7 @@ func (c *Client) AppendReceived(ctx context.Context, event ledger.SignedEvent, o
 	request := write.request()
 	request.Wait = custodyv1.Wait_WAIT_RECEIVED
 	var promise SignedPromise
-	trial, err := c.with(ctx, entrusting, func(ctx context.Context, n *node) error {
+	call, err := c.with(ctx, entrusting, func(ctx context.Context, n *node) error {
 		response, err := n.ledger.Append(ctx, request)
 		if err != nil {
 			return err
@@ -328,7 +328,7 @@ func (c *Client) AppendReceived(ctx context.Context, event ledger.SignedEvent, o
 			return err
 		})
 		if err != nil {
-			err = n.accuse(ledger.NoLink, "its promise does not hold", err)
+			err = n.report(ledger.NoLink, "its promise does not hold", err)
 		}
 		if open := (*answerError)(nil); errors.As(err, &open) {
 			open.answer.unknown = true // the node has the event
@@ -336,7 +336,7 @@ func (c *Client) AppendReceived(ctx context.Context, event ledger.SignedEvent, o
 		return err
 	})
 	if err != nil {
-		return SignedPromise{}, trial.settle(event.ID(), err)
+		return SignedPromise{}, call.settle(event.ID(), err)
 	}
 	return promise, nil
 }
@@ -391,7 +391,7 @@ func (c *Client) Final(ctx context.Context) (final *checkpoint.Final, note []byt
 			return err
 		})
 		if err != nil {
-			return n.accuse(ledger.NoLink, "its final checkpoint is not final", err)
+			return n.report(ledger.NoLink, "its final checkpoint is not final", err)
 		}
 		return nil
 	})

@@ -23,7 +23,7 @@ import (
 )
 
 func speaking(w *apitest.World, node int, backend api.Backend) *apitest.Server {
-	return w.Serve(node, backend, func(c *api.Config) { c.Finality, c.Voice = w.Backend, apitest.Voice{World: w, Node: node} })
+	return w.Serve(node, backend, func(c *api.Config) { c.Finality, c.Signer = w.Backend, apitest.Signer{World: w, Node: node} })
 }
 
 func TestAppendFinal(t *testing.T) {
@@ -334,7 +334,7 @@ func TestLiesAboutReceipts(t *testing.T) {
 		{"an item that is to go on from another event", proving, item(func(r *custodyv1.GetItemResponse) { r.Item.Prev[0] ^= 1 })},
 		{"no promise", promising, written(func(r *custodyv1.AppendResponse) { r.Promise = nil })},
 		{"a promise with a flipped bit", promising, written(func(r *custodyv1.AppendResponse) { r.Promise.Payload[70] ^= 1 })},
-		{"a promise about another event", promising, written(func(r *custodyv1.AppendResponse) { r.Promise = apitest.Voice{World: w}.Promise(other.ID()) })},
+		{"a promise about another event", promising, written(func(r *custodyv1.AppendResponse) { r.Promise = apitest.Signer{World: w}.Promise(other.ID()) })},
 		{"a final checkpoint of one association", final, checkpointed(w.Note(size, root, 2))},
 		{"a final checkpoint that is none", final, checkpointed([]byte("?"))},
 	} {
@@ -432,7 +432,9 @@ func TestPolicyIsLearnt(t *testing.T) {
 	w.Record(signed)
 	w.Finalize(0, 1)
 	size, _ := w.Backend.Store.Head()
-	server := w.Serve(0, w.Backend, func(c *api.Config) { c.Finality, c.Stating = w.Backend, apitest.Stating{World: w, Nodes: []int{0, 1}} })
+	server := w.Serve(0, w.Backend, func(c *api.Config) {
+		c.Finality, c.StatementSigner = w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
+	})
 	c := w.Client(nil, server)
 	state, err := c.ReceiptState(t.Context(), client.ReceiptQuery{Event: signed.ID(), Signed: &signed})
 	if err != nil || state.Proof == nil || state.Proof.Final.Size != size {

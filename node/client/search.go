@@ -20,7 +20,7 @@ const (
 // whichever answers first is asked. It is used by one goroutine, which ends it.
 type search struct {
 	client  *Client
-	errand  errand
+	kind    callKind
 	left    []int    // not tried yet, in their order
 	again   []int    // tried a second time
 	waiting []*found // connecting, in the order in which they began
@@ -39,8 +39,8 @@ type found struct {
 	up    bool      // it was connected; if not, a call fails and tells why
 }
 
-func (c *Client) search(e errand, begin int) *search {
-	return &search{client: c, errand: e, left: c.order(e, begin)}
+func (c *Client) search(e callKind, begin int) *search {
+	return &search{client: c, kind: e, left: c.order(e, begin)}
 }
 
 // next gives the node to ask, until the next call or the end; nil when all were asked. An
@@ -107,7 +107,7 @@ func (s *search) start(ctx context.Context) (*found, error) {
 	at := s.left[0]
 	p := s.client.places[at]
 	var shown *login
-	if s.errand == reading && p.socket == "" { // whoever may open the socket is known
+	if s.kind == reading && p.socket == "" { // whoever may open the socket is known
 		var err error
 		if shown, err = s.client.logins.get(ctx); err != nil {
 			return nil, err
@@ -123,7 +123,7 @@ func (s *search) start(ctx context.Context) (*found, error) {
 
 // headStart is what the places tried so far have before the next one.
 func (s *search) headStart() time.Duration {
-	if s.errand == checking && s.client.sameNode(s.left[0], int(s.client.first.Load())) {
+	if s.kind == checking && s.client.sameNode(s.left[0], int(s.client.first.Load())) {
 		return witnessHeadStarts * s.client.headStart
 	}
 	return s.client.headStart

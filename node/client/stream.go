@@ -153,7 +153,7 @@ func (s *Stream) wake() {
 // run goes from node to node until the stream is finished or gives up.
 func (s *Stream) run() {
 	defer close(s.done)
-	t := s.client.trial()
+	t := s.client.newCall()
 	for {
 		finished, ended := s.idle()
 		if !finished && ended == nil {
@@ -167,8 +167,8 @@ func (s *Stream) run() {
 }
 
 // round tries every place once, or until the stream got on at one: then the next round
-// begins there. It gives the trial to go on with, or why the stream ends.
-func (s *Stream) round(t *trial) (*trial, error) {
+// begins there. It gives the call to go on with, or why the stream ends.
+func (s *Stream) round(t *call) (*call, error) {
 	c := s.client
 	begin := c.begin(s.ctx, recording)
 	search := c.search(recording, begin)
@@ -189,7 +189,7 @@ func (s *Stream) round(t *trial) (*trial, error) {
 			c.answered(f, recording, begin)
 		}
 		if err == nil { // finished, or on to the leader
-			return c.trial(), nil
+			return c.newCall(), nil
 		}
 		a, _ := t.classify(err)
 		if !a.retry {
@@ -213,7 +213,7 @@ func (s *Stream) round(t *trial) (*trial, error) {
 }
 
 // hopeless says why there is no use in going on. Where there is, it pauses.
-func (s *Stream) hopeless(t *trial) error {
+func (s *Stream) hopeless(t *call) error {
 	unknown, stuck := s.outlook()
 	switch {
 	case !t.reached && !unknown && t.rounds >= roundsUnreached:

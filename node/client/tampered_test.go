@@ -179,7 +179,7 @@ func startLiar(t *testing.T, w *apitest.World) (*client.Client, *liar) {
 func serveLiar(t *testing.T, w *apitest.World) (honest, lying *apitest.Server, l *liar) {
 	t.Helper()
 	honest = w.Serve(0, w.Backend, func(c *api.Config) {
-		c.Finality, c.Voice, c.Stating = w.Backend, apitest.Voice{World: w}, apitest.Stating{World: w, Nodes: []int{2, 0}}
+		c.Finality, c.Signer, c.StatementSigner = w.Backend, apitest.Signer{World: w}, apitest.StatementSigner{World: w, Nodes: []int{2, 0}}
 	})
 	conn, err := grpc.NewClient("passthrough:///"+honest.Address, grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{InsecureSkipVerify: true})))
 	if err != nil {

@@ -44,7 +44,7 @@ type shop struct {
 func newShop(t *testing.T) *shop {
 	w := apitest.New(t)
 	s := &shop{t: t, world: w, Importer: Importer{Author: w.Dealer()}, node: &swallowing{Hooked: w.Finalizing()}}
-	server := w.Serve(0, s.node, func(c *api.Config) { c.Finality, c.Voice = w.Backend, apitest.Voice{World: w} })
+	server := w.Serve(0, s.node, func(c *api.Config) { c.Finality, c.Signer = w.Backend, apitest.Signer{World: w} })
 	s.Client = w.Client(func(c *client.Config) { c.Patience = time.Minute }, server)
 	s.hasty = w.Client(func(c *client.Config) { c.Patience = 2 * time.Second }, server)
 	s.newBook()

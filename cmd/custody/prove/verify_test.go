@@ -56,7 +56,7 @@ func demands(t *testing.T, text string, phrases ...string) {
 func TestBundleVerifyPolicy(t *testing.T) {
 	w := apitest.New(t)
 	server := w.Serve(0, w.Backend, func(c *api.Config) {
-		c.Finality, c.Stating = w.Backend, apitest.Stating{World: w, Nodes: []int{0, 1}}
+		c.Finality, c.StatementSigner = w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
 	})
 	dealer, buyer := w.Dealer(), w.Dealer()
 	registration := w.Register(dealer, &custodyv1.OutsideId{Kind: custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_INSCRIPTION, Issuer: "GIA", Number: "2141438171"})

@@ -134,24 +134,24 @@ func (b *Backend) WaitFinal(ctx context.Context, size uint64) (final store.Final
 // Final gives the last final checkpoint.
 func (b *Backend) Final() (store.Final, bool) { return b.Store.Final() }
 
-// Voice is what one node of the world says in its own name.
-type Voice struct {
+// Signer is what one node of the world says in its own name.
+type Signer struct {
 	World *World
 	Node  int // position in the genesis
 	Said  []string
 }
 
 // OwnNote signs the head as it is.
-func (v Voice) OwnNote() []byte {
+func (v Signer) OwnNote() []byte {
 	size, root := v.World.Backend.Store.Head()
 	return v.World.Note(size, root, v.Node)
 }
 
 // Alarms gives Said.
-func (v Voice) Alarms() []string { return v.Said }
+func (v Signer) Alarms() []string { return v.Said }
 
 // Promise signs that an event came at the ledger's time.
-func (v Voice) Promise(event ledger.EventID) *custodyv1.Promise {
+func (v Signer) Promise(event ledger.EventID) *custodyv1.Promise {
 	now := v.World.Backend.Time()
 	payload := ledger.Promise{
 		Ledger: v.World.Ledger, Event: event, Node: v.World.Genesis.Nodes[v.Node].ID,
@@ -163,5 +163,5 @@ func (v Voice) Promise(event ledger.EventID) *custodyv1.Promise {
 
 var (
 	_ api.Finality = (*Backend)(nil)
-	_ api.Voice    = Voice{}
+	_ api.Signer   = Signer{}
 )

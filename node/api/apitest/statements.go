@@ -12,16 +12,16 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Stating states what the backend has, signed by nodes of the world.
-type Stating struct {
+// StatementSigner states what the backend has, signed by nodes of the world.
+type StatementSigner struct {
 	World *World
 	Nodes []int // positions in the genesis
 	// Change may change a statement before it is signed.
 	Change func(*ledger.Statement)
 }
 
-// Statements implements api.Stating.
-func (s Stating) Statements(ctx context.Context, size uint64, items ...ledger.ItemID) ([]*custodyv1.FinalStatement, error) {
+// Statements implements api.StatementSigner.
+func (s StatementSigner) Statements(ctx context.Context, size uint64, items ...ledger.ItemID) ([]*custodyv1.FinalStatement, error) {
 	var stated []*custodyv1.FinalStatement
 	for len(stated) < len(items) {
 		next, err := s.statement(ctx, size, items[len(stated)])
@@ -35,7 +35,7 @@ func (s Stating) Statements(ctx context.Context, size uint64, items ...ledger.It
 	return stated, nil
 }
 
-func (s Stating) statement(ctx context.Context, size uint64, id ledger.ItemID) (*custodyv1.FinalStatement, error) {
+func (s StatementSigner) statement(ctx context.Context, size uint64, id ledger.ItemID) (*custodyv1.FinalStatement, error) {
 	return s.state(ctx, size, sign.StatementPayloadType, func(snapshot *store.Snapshot, final store.Final, at uint64) ([]byte, error) {
 		item, ok := snapshot.Item(id)
 		if !ok || item.LastIndex >= final.Size {
@@ -50,8 +50,8 @@ func (s Stating) statement(ctx context.Context, size uint64, id ledger.ItemID) (
 	})
 }
 
-// Absence implements api.Stating.
-func (s Stating) Absence(ctx context.Context, event ledger.EventID, _ uint64) (*custodyv1.FinalStatement, error) {
+// Absence implements api.StatementSigner.
+func (s StatementSigner) Absence(ctx context.Context, event ledger.EventID, _ uint64) (*custodyv1.FinalStatement, error) {
 	return s.state(ctx, 1, sign.AbsencePayloadType, func(snapshot *store.Snapshot, final store.Final, at uint64) ([]byte, error) {
 		if index, ok := snapshot.EventIndex(event); ok {
 			return nil, fmt.Errorf("apitest: the event is entry %d", index)
@@ -60,7 +60,7 @@ func (s Stating) Absence(ctx context.Context, event ledger.EventID, _ uint64) (*
 	})
 }
 
-func (s Stating) state(ctx context.Context, size uint64, payloadType string, payload func(*store.Snapshot, store.Final, uint64) ([]byte, error)) (*custodyv1.FinalStatement, error) {
+func (s StatementSigner) state(ctx context.Context, size uint64, payloadType string, payload func(*store.Snapshot, store.Final, uint64) ([]byte, error)) (*custodyv1.FinalStatement, error) {
 	if _, err := s.World.Backend.WaitFinal(ctx, size); err != nil {
 		return nil, err
 	}
@@ -86,4 +86,4 @@ func (s Stating) state(ctx context.Context, size uint64, payloadType string, pay
 	return statement, nil
 }
 
-var _ api.Stating = Stating{}
+var _ api.StatementSigner = StatementSigner{}

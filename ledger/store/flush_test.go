@@ -18,7 +18,7 @@ func TestRest(t *testing.T) {
 	s := found(t, trade, opts)
 	defer closeStore(t, s)
 	for _, st := range steps[1:] {
-		s.Rest() // something comes between any two: no reason to write
+		s.FlushIdle() // something comes between any two: no reason to write
 		if err := st.apply(s); err != nil {
 			t.Fatal(err)
 		}
@@ -29,10 +29,10 @@ func TestRest(t *testing.T) {
 		return after
 	}
 	last := len(steps) - 1
-	if s.Rest(); left() == last {
+	if s.FlushIdle(); left() == last {
 		t.Fatal("all was on disk before the store rested: this test shows nothing")
 	}
-	s.Rest()
+	s.FlushIdle()
 	for deadline := time.Now().Add(time.Minute); left() != last; time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatal("the store rests and does not write")

@@ -2,26 +2,26 @@ package store
 
 import "fmt"
 
-// restPart is the part of a table in memory that is worth a file of its own: a ledger
+// flushPart is the part of a table in memory that is worth a file of its own: a ledger
 // with few events an hour must not collect small ones.
-const restPart = 8
+const flushPart = 8
 
-// Rest begins to write the table in memory out if no entry has come since the last call:
+// FlushIdle begins to write the table in memory out if no entry has come since the last call:
 // lookups are then spared its skip list, and a restart the log behind it. Its owner
 // calls it a few times a second, one call at a time. A write that fails is a failure of
 // the store.
-func (s *Store) Rest() {
+func (s *Store) FlushIdle() {
 	s.lifecycle.RLock()
 	defer s.lifecycle.RUnlock()
 	size, _ := s.Head()
-	idle := size == s.restedAt
-	s.restedAt = size
+	idle := size == s.idleAt
+	s.idleAt = size
 	if !idle || s.closed || s.readOnly || s.isWriting() {
 		return
 	}
 	begun := make(chan (<-chan struct{}), 1)
 	err := s.failure.guard(func() error {
-		if s.db.Metrics().WAL.Size < s.restBytes {
+		if s.db.Metrics().WAL.Size < s.flushBytes {
 			return nil
 		}
 		out, err := s.db.AsyncFlush()
@@ -32,17 +32,17 @@ func (s *Store) Rest() {
 	case err != nil:
 		s.failure.set(fmt.Errorf("store: write the table in memory out: %w", err))
 	case len(begun) > 0:
-		s.restful = <-begun
+		s.flushed = <-begun
 	}
 }
 
-// isWriting tells that no entry comes because one waits for the disk, or that what Rest
+// isWriting tells that no entry comes because one waits for the disk, or that what FlushIdle
 // wrote last is not out yet. Another table would then take one of the few places that
 // there are, and appends would wait for it.
 func (s *Store) isWriting() bool {
-	if s.restful != nil {
+	if s.flushed != nil {
 		select {
-		case <-s.restful:
+		case <-s.flushed:
 		default:
 			return true
 		}
@@ -53,3 +53,8 @@ func (s *Store) isWriting() bool {
 	s.writing.Unlock()
 	return false
 }
+
+// Rest is FlushIdle.
+//
+// Deprecated: use FlushIdle.
+func (s *Store) Rest() { s.FlushIdle() }

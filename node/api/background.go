@@ -24,39 +24,39 @@ const (
 // recorded or refused after the call is answered. Unless there is a fault, it calls done
 // at the end of that.
 func (s *ledgerService) promise(submission ledger.Submission, done func()) (*custodyv1.Promise, *fault) {
-	if s.config.Voice == nil {
+	if s.config.Signer == nil {
 		return nil, noPromises()
 	}
 	select {
-	case s.guard.pursuits <- struct{}{}:
+	case s.guard.backgroundWrites <- struct{}{}:
 	default:
 		return nil, &fault{
 			code: codes.ResourceExhausted, reason: contract.ReasonOverloaded, retry: retrySoon,
 			message: "the node goes on with as many promised events as it may; nothing was recorded; wait for committed, or ask another node",
 		}
 	}
-	promise := s.config.Voice.Promise(submission[0].ID)
+	promise := s.config.Signer.Promise(submission[0].ID)
 	if promise == nil {
-		<-s.guard.pursuits
+		<-s.guard.backgroundWrites
 		return nil, noPromises()
 	}
 	s.guard.handlers.Go(func() {
 		defer done()
-		defer func() { <-s.guard.pursuits }()
+		defer func() { <-s.guard.backgroundWrites }()
 		defer func() {
 			if p := recover(); p != nil {
 				s.guard.panicked("a promised event", p, true)
 			}
 		}()
-		s.pursue(submission)
+		s.writeInBackground(submission)
 	})
 	return promise, nil
 }
 
-// pursue has a submission recorded or refused. To submit it again is safe. It
+// writeInBackground has a submission recorded or refused. To submit it again is safe. It
 // ends when the promise does, when the server is asked to stop and a try failed,
 // or when Shutdown's time is up.
-func (s *ledgerService) pursue(submission ledger.Submission) {
+func (s *ledgerService) writeInBackground(submission ledger.Submission) {
 	ctx, cancel := context.WithTimeout(s.guard.pursuing, pursuitTimeMax)
 	defer cancel()
 	for {
