@@ -5,6 +5,9 @@ data_dir: /var/lib/custodyd/data
 identity_dir: /var/lib/custodyd/identity
 genesis: /etc/custodyd/genesis.json
 
+# Only at a read-only follower: the client address of its node. See followers.md.
+follow: ""
+
 peer_listen: 10.20.0.5:7401
 client_listen: 192.0.2.5:7402
 http_listen: 127.0.0.1:7403               # default 127.0.0.1:7403

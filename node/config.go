@@ -28,6 +28,9 @@ type Config struct {
 	IdentityDir string `yaml:"identity_dir"`
 	// Genesis is the genesis file, the same one on every node.
 	Genesis string `yaml:"genesis"`
+	// Follow makes this a read-only follower: it is the client address of the node that it
+	// copies from. `custodyd follower add` writes such a configuration.
+	Follow string `yaml:"follow"`
 
 	// PeerListen is the host:port where the other nodes reach this one.
 	PeerListen string `yaml:"peer_listen"`
@@ -210,8 +213,13 @@ func (c Config) problems() []problem {
 	for _, listen := range []struct{ key, address string }{
 		{"peer_listen", c.PeerListen}, {"client_listen", c.ClientListen}, {"http_listen", c.HTTPListen},
 	} {
+		if c.Follow != "" && listen.key == "peer_listen" {
+			require(listen.address == "", listen.key, "a read-only follower has no peers; remove this line or follow")
+			continue
+		}
 		require(isListenAddress(listen.address), listen.key, "%.80q is not host:port, such as 0.0.0.0:7401", listen.address)
 	}
+	require(c.Follow == "" || isDialAddress(c.Follow), "follow", "%.80q is not host:port, as clients reach the node", c.Follow)
 	require(c.MetricsListen == "" || isListenAddress(c.MetricsListen), "metrics_listen", "%.80q is not host:port, such as 127.0.0.1:7404", c.MetricsListen)
 	require(c.PeerAddress == "" || isDialAddress(c.PeerAddress), "peer_address", "%.80q is not host:port, as the other nodes reach this one", c.PeerAddress)
 	require(c.ClientAddress == "" || isDialAddress(c.ClientAddress), "client_address", "%.80q is not host:port, as clients reach this node", c.ClientAddress)

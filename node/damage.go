@@ -10,7 +10,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -42,8 +41,11 @@ func (n *Node) openStore() (err error) {
 	n.store, err = store.Open(filepath.Join(n.config.DataDir, ledgerFolder), store.Options{
 		CacheBytes: n.config.Limits.CacheBytes, Fatal: n.stopProcess, Log: n.logger,
 	})
+	if errors.Is(err, store.ErrNewerFormat) {
+		return newerFolder(n.config.DataDir, strings.TrimPrefix(err.Error(), store.ErrNewerFormat.Error()+": "))
+	}
 	var errno syscall.Errno
-	if err == nil || errors.As(err, &errno) || errors.Is(err, store.ErrLocked) || errors.Is(err, store.ErrNewerFormat) ||
+	if err == nil || errors.As(err, &errno) || errors.Is(err, store.ErrLocked) ||
 		errors.Is(err, store.ErrNotFounded) || errors.Is(err, store.ErrCorrupt) {
 		return err
 	}
@@ -75,22 +77,4 @@ func forgetDamage(dataDir string) error {
 func isDamage(err error) bool {
 	var errno syscall.Errno
 	return errors.Is(err, store.ErrCorrupt) && (!errors.As(err, &errno) || errors.Is(errno, fs.ErrNotExist))
-}
-
-// withNextStep adds what the operator should do about an error of the data folder.
-func withNextStep(err error, dataDir string) error {
-	// Some libraries pass on only the text of an error.
-	is := func(errno syscall.Errno) bool { return strings.Contains(err.Error(), errno.Error()) }
-	switch {
-	case is(syscall.ENOSPC), is(syscall.EDQUOT):
-		return fmt.Errorf("%w. Free some space on the disk of %s, without deleting anything in that folder, and start the node again", err, dataDir)
-	case is(syscall.EIO), errors.Is(err, consensus.ErrHung):
-		return fmt.Errorf("%w. Check the disk of %s and start the node again; on a new disk, run `custodyd rejoin`", err, dataDir)
-	case isDamage(err), errors.Is(err, store.ErrNotFounded):
-		return fmt.Errorf("%w. Move the data folder %s away and keep it, then run `custodyd rejoin`: the ledger comes back from the other nodes", err, dataDir)
-	case errors.Is(err, consensus.ErrStateLost):
-		return fmt.Errorf("%w. Come back with `custodyd rejoin`; with --keep-ledger if only the raft log is lost. "+
-			"That needs a majority of the nodes without this one, so bring back any that are down", err)
-	}
-	return err
 }

@@ -3,12 +3,14 @@ package node
 import (
 	"context"
 	"encoding/hex"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -55,6 +57,13 @@ type server struct {
 
 // ErrNoData is wrapped by the refusal to run without a data folder.
 var ErrNoData = errors.New("there is no data folder to run on")
+
+var errForeignFolder = errors.New("is not one that this program has written")
+
+// newerFolder refuses to go back to a release that cannot read a data folder.
+func newerFolder(dir, format string) error {
+	return fmt.Errorf("a newer release wrote %s (%s), so install that release again and start it with `custodyd run`", dir, format)
+}
 
 // Found makes the data folder of a founding node, with the incarnation that
 // the genesis names, once in the life of the identity: whoever lost the folder
@@ -170,7 +179,7 @@ func RejoinContext(ctx context.Context, c Config, keepLedger bool, random io.Rea
 	}
 	if keepLedger {
 		if err := verifyKept(ctx, c.DataDir, file, checking); err != nil {
-			return consensus.ServerID{}, withNextStep(fmt.Errorf("the ledger cannot be kept: %w", err), c.DataDir)
+			return consensus.ServerID{}, c.withNextStep(fmt.Errorf("the ledger cannot be kept: %w", err))
 		}
 		return id, renewFolder(c.DataDir, s)
 	}
@@ -247,24 +256,31 @@ func openFolder(dir string, node string, id ledger.LedgerID) (server, consensus.
 	if err != nil {
 		return server{}, consensus.ServerID{}, err
 	}
+	var written struct{ Format string }
+	if json.Unmarshal(b, &written) == nil && written.Format != folderFormat && strings.HasPrefix(written.Format, "custody-data/") {
+		return server{}, consensus.ServerID{}, newerFolder(dir, fmt.Sprintf("%.40q", written.Format))
+	}
 	var s server
 	if err := keyfile.StrictJSON(b, &s); err != nil || s.Format != folderFormat || s.Origin != originFounded && s.Origin != originRejoined {
-		return server{}, consensus.ServerID{}, fmt.Errorf("%s is not one that this program has written", filepath.Join(dir, serverFile))
+		return server{}, consensus.ServerID{}, fmt.Errorf("%s %w", filepath.Join(dir, serverFile), errForeignFolder)
 	}
 	server, err := consensus.ParseServerID(s.ServerID)
 	if err != nil {
 		return s, server, err
 	}
 	if server.Node != node {
-		return s, server, fmt.Errorf("data folder %s is that of node %s, the identity that of node %s", dir, server.Node, node)
+		return s, server, fmt.Errorf("data folder %s is that of node %s, the identity that of node %s; correct data_dir, or move the folder away and run `custodyd rejoin`", dir, server.Node, node)
 	}
 	if s.LedgerID != id.String() {
-		return s, server, fmt.Errorf("data folder %s belongs to ledger %.16s…, the genesis is that of %.16s…", dir, s.LedgerID, id)
+		return s, server, fmt.Errorf("data folder %s belongs to ledger %.16s…, the genesis is that of %.16s…; %s", dir, s.LedgerID, id, compareGenesis)
 	}
 	return s, server, nil
 }
 
 func loadMembership(c Config) (*Identity, *ledger.Genesis, []byte, error) {
+	if c.Follow != "" {
+		return nil, nil, nil, errors.New("this is the configuration of a read-only follower, which needs only `custodyd run`; name that of a node")
+	}
 	genesis, file, genesisErr := ReadGenesis(c.Genesis)
 	identity, identityErr := LoadIdentity(c.IdentityDir)
 	if err := errors.Join(genesisErr, identityErr); err != nil {

@@ -46,6 +46,8 @@ func repeatedPeerAddress(nodes []ledger.Node) string {
 	return ""
 }
 
+const compareGenesis = "get the genesis from another member, and compare what `custodyd init fingerprint` prints"
+
 // ReadGenesis reads and checks a genesis file.
 func ReadGenesis(path string) (*ledger.Genesis, []byte, error) {
 	b, err := keyfile.ReadLimited(path, ledger.GenesisBytesMax)
@@ -57,7 +59,7 @@ func ReadGenesis(path string) (*ledger.Genesis, []byte, error) {
 	}
 	genesis, err := ledger.DecodeGenesis(b)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", path, err)
+		return nil, nil, fmt.Errorf("%s: %w; %s", path, err, compareGenesis)
 	}
 	return genesis, b, nil
 }

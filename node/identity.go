@@ -2,6 +2,7 @@ package node
 
 import (
 	"bytes"
+	"crypto"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/tls"
@@ -190,15 +191,22 @@ func createTLSKey(dir string, request IdentityRequest) (consensus.KeyHash, error
 	if err != nil {
 		return consensus.KeyHash{}, err
 	}
+	return consensus.HashKey(certificate), writeTLS(dir, key, der)
+}
+
+func writeTLS(dir string, key crypto.PrivateKey, certificate []byte) error {
 	private, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
-		return consensus.KeyHash{}, err
+		return err
 	}
-	err = errors.Join(
+	return errors.Join(
 		keyfile.WriteNew(filepath.Join(dir, tlsKeyFile), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private}), 0o600),
-		keyfile.WriteNew(filepath.Join(dir, tlsCertFile), pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), 0o644),
+		keyfile.WriteNew(filepath.Join(dir, tlsCertFile), certificatePEM(certificate), 0o644),
 	)
-	return consensus.HashKey(certificate), err
+}
+
+func certificatePEM(der []byte) []byte {
+	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 }
 
 // AddNodeKeys makes the next set of signing keys in an identity folder, and gives the
@@ -219,8 +227,11 @@ func LoadIdentity(dir string) (*Identity, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("identity folder %s: %w; make it with `custodyd init node`, or restore your backup of it", dir, err)
 	}
-	if err != nil {
+	if errors.Is(err, fs.ErrPermission) {
 		return nil, fmt.Errorf("identity folder: %w", err)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("identity folder: %w; restore your backup of %s, then check it with `custodyd doctor`", err, dir)
 	}
 	return identity, nil
 }
@@ -303,11 +314,11 @@ func (i *Identity) inGenesis(genesis *ledger.Genesis) (ledger.Node, error) {
 		}
 		own := i.Part.Node
 		if n.TLSKeySHA256 != own.TLSKeySHA256 || n.LogKey != own.LogKey || n.CosignerKey != own.CosignerKey || n.StatementKey != own.StatementKey {
-			return ledger.Node{}, fmt.Errorf("the genesis names other keys for node %s than the identity folder holds", n.ID)
+			return ledger.Node{}, fmt.Errorf("the genesis names other keys for node %s than the identity folder holds; %s", n.ID, compareGenesis)
 		}
 		return n, nil
 	}
-	return ledger.Node{}, fmt.Errorf("the genesis has no node %s", i.Part.Node.ID)
+	return ledger.Node{}, fmt.Errorf("the genesis has no node %s; %s", i.Part.Node.ID, compareGenesis)
 }
 
 func encodeJSON(v any) ([]byte, error) {

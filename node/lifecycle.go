@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"runtime/debug"
 	"slices"
 	"time"
 
@@ -46,6 +45,9 @@ func (n *Node) close() error {
 	}
 	n.running.Wait()
 	var errs []error
+	if n.source != nil {
+		errs = append(errs, n.source.Close())
+	}
 	if n.backups != nil {
 		errs = append(errs, n.backups.Close())
 	}
@@ -87,7 +89,7 @@ func (n *Node) followReadiness() {
 		reasons := n.NotReady()
 		if first || !slices.Equal(reasons, last) {
 			n.api.SetServing(len(reasons) == 0)
-			n.logger.Info("readiness", "ready", len(reasons) == 0, "reasons", reasons, "leader", n.Replica().Leader())
+			n.logger.Info("readiness", "ready", len(reasons) == 0, "reasons", reasons, "leader", n.leader())
 			last = reasons
 		}
 		select {
@@ -96,6 +98,13 @@ func (n *Node) followReadiness() {
 			return
 		}
 	}
+}
+
+func (n *Node) leader() string {
+	if n.follower != nil {
+		return n.follower.LeaderElsewhere()
+	}
+	return n.Replica().Leader()
 }
 
 // every calls do in the background, now and after each pause, until the node stops.
@@ -167,25 +176,4 @@ func (n *Node) joinAt(other string, logger *slog.Logger) bool {
 		logger.Info("not taken in yet; that needs a leader and a majority of the nodes without this one, so bring back any that are down", "asked", other, "error", err)
 	}
 	return false
-}
-
-// Version is the version of the program, as its build recorded it.
-func Version() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "unknown"
-	}
-	version, revision := info.Main.Version, ""
-	for _, s := range info.Settings {
-		if s.Key == "vcs.revision" && len(s.Value) >= 12 {
-			revision = s.Value[:12]
-		}
-	}
-	if version == "" || version == "(devel)" {
-		version = "development"
-	}
-	if revision != "" && version == "development" {
-		version += "+" + revision
-	}
-	return version
 }

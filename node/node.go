@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
+	"google.golang.org/grpc"
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -22,9 +24,11 @@ import (
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/cosign"
+	"github.com/custodyledger/custodyledger/node/follower"
 	"github.com/custodyledger/custodyledger/node/peer"
 	"github.com/custodyledger/custodyledger/node/replica"
 	"github.com/custodyledger/custodyledger/node/share"
+	"github.com/custodyledger/custodyledger/node/version"
 	"github.com/custodyledger/custodyledger/node/web"
 )
 
@@ -65,15 +69,16 @@ func Run(ctx context.Context, config Config, options Options) error {
 	go func() { stopped <- n.Close() }()
 	select {
 	case err := <-stopped:
-		return err
+		return config.withNextStep(err)
 	case err := <-n.Fatal():
 		return fmt.Errorf("%w: %w", ErrFatal, err)
 	}
 }
 
-// Node is a running node.
+// Node is a running node, or a read-only follower.
 type Node struct {
 	config   Config
+	name     string // the node's id, or the follower's name
 	logger   *slog.Logger
 	registry *prometheus.Registry
 	id       ledger.LedgerID
@@ -101,6 +106,10 @@ type Node struct {
 	api      *api.Server
 	backups  *backup.Server // nil: none can be made while the node runs
 
+	// A read-only follower has these in place of peers, cosigner and replica.
+	source   *grpc.ClientConn
+	follower *follower.Follower
+
 	running   sync.WaitGroup // the goroutines of the node itself
 	ctx       context.Context
 	cancel    context.CancelFunc
@@ -126,6 +135,29 @@ func Start(config Config, options Options) (*Node, error) {
 	if err := config.Validate(); err != nil {
 		return nil, err
 	}
+	start := startMember
+	if config.Follow != "" {
+		start = startFollower
+	}
+	n, err := start(config, options.withDefaults())
+	return n, config.withNextStep(err)
+}
+
+func (o Options) withDefaults() Options {
+	if o.Logger == nil {
+		o.Logger = slog.New(slog.DiscardHandler)
+	}
+	if o.Clock == nil {
+		o.Clock = time.Now
+	}
+	if o.RecallPatience == 0 {
+		o.RecallPatience = RecallPatienceDefault
+	}
+	return o
+}
+
+// startMember is Start for a node of the genesis.
+func startMember(config Config, options Options) (*Node, error) {
 	identity, genesis, file, err := loadMembership(config)
 	if err != nil {
 		return nil, err
@@ -133,62 +165,73 @@ func Start(config Config, options Options) (*Node, error) {
 	if _, err := identity.inGenesis(genesis); err != nil {
 		return nil, err
 	}
-	id := ledger.GenesisID(file)
-	folder, server, err := openFolder(config.DataDir, identity.Part.Node.ID, id)
+	folder, server, err := openFolder(config.DataDir, identity.Part.Node.ID, ledger.GenesisID(file))
 	if err != nil {
 		return nil, err
 	}
-	if options.Logger == nil {
-		options.Logger = slog.New(slog.DiscardHandler)
-	}
-	if options.Clock == nil {
-		options.Clock = time.Now
-	}
-	if options.RecallPatience == 0 {
-		options.RecallPatience = RecallPatienceDefault
-	}
+	n := newNode(config, options, server.Node, genesis, file)
+	n.server = server
+	return n.launch(options, func(listeners listeners) error { return n.start(identity, file, folder, listeners, options) })
+}
+
+func newNode(config Config, options Options, name string, genesis *ledger.Genesis, file []byte) *Node {
 	n := &Node{
-		config: config, logger: options.Logger.With("node", server.Node), registry: prometheus.NewRegistry(),
-		id: id, genesis: genesis, server: server, fatal: make(chan error, 1),
-		disk: &disk{dir: config.DataDir, reserveBytes: uint64(config.Limits.DiskReserveBytes)},
+		config: config, name: name, logger: options.Logger.With("node", name), registry: prometheus.NewRegistry(),
+		id: ledger.GenesisID(file), genesis: genesis, fatal: make(chan error, 1),
+		disk:   &disk{dir: config.DataDir, reserveBytes: uint64(config.Limits.DiskReserveBytes)},
+		shares: share.New(config.Limits.ShareEventsPerSecond, config.Limits.SubmissionsInFlight),
 	}
-	n.disk.measure()
 	n.ctx, n.cancel = context.WithCancel(context.Background())
-	n.logger.Info("ledger", "name", genesis.Name, "fingerprint", id.Fingerprint(), "server", server.String())
+	return n
+}
+
+// launch opens what nodes and followers have alike, and has serve start the rest.
+func (n *Node) launch(options Options, serve func(listeners) error) (*Node, error) {
+	n.disk.measure()
+	n.logger.Info("ledger", "name", n.genesis.Name, "fingerprint", n.id.Fingerprint())
 	n.warnOfOpenReads()
 	started := make(chan error, 1)
-	go func() { started <- n.start(identity, file, folder, options) }()
+	go func() { started <- n.open(options, serve) }()
 	select {
-	case err = <-started:
+	case err := <-started:
+		if err != nil {
+			n.logger.Debug("start failed, stopping", "error", err)
+			return nil, errors.Join(err, n.Close())
+		}
+		return n, nil
 	case err := <-n.fatal: // what was being started may hang
 		return nil, fmt.Errorf("%w: %w", ErrFatal, err)
 	}
-	if err != nil {
-		n.logger.Debug("start failed, stopping", "error", err)
-		return nil, errors.Join(withNextStep(err, config.DataDir), n.Close())
-	}
-	return n, nil
 }
 
-func (n *Node) start(identity *Identity, file []byte, folder server, options Options) (err error) {
+func (n *Node) open(options Options, serve func(listeners) error) error {
 	if err := n.openStore(); err != nil {
 		return err
 	}
 	if n.store.LedgerID() != n.id {
-		return fmt.Errorf("the store in %s holds another ledger than the genesis names", n.config.DataDir)
+		return fmt.Errorf("the store in %s holds another ledger than the genesis names; %s", n.config.DataDir, compareGenesis)
 	}
 	listeners, err := n.listen()
 	if err != nil {
 		return err
 	}
-	defer func() {
-		if err != nil {
-			listeners.close()
-		}
-	}()
+	defer listeners.close() // those that nobody took
 	if err := n.registerMetrics(options.ProcessMetrics); err != nil {
 		return err
 	}
+	if err := serve(listeners); err != nil {
+		return err
+	}
+	n.running.Go(n.followReadiness)
+	n.every(restPause, n.store.Rest)
+	n.every(scrubPause, n.scrub)
+	n.running.Go(n.fillRights)
+	n.logger.Info("listening", "peers", n.addresses.Peer, "clients", n.addresses.Client, "http", n.addresses.HTTP)
+	return nil
+}
+
+func (n *Node) start(identity *Identity, file []byte, folder server, listeners listeners, options Options) (err error) {
+	n.logger.Info("raft", "server", n.server.String())
 	n.serveHTTP(listeners)
 	if err := n.startPeers(identity, file, folder, listeners.take("peer"), options); err != nil {
 		return err
@@ -207,16 +250,11 @@ func (n *Node) start(identity *Identity, file []byte, folder server, options Opt
 	if n.backups, err = backup.Serve(n.config.DataDir, n.store, n.logger); err != nil {
 		n.logger.Warn("backups can be made only while this node is stopped", "error", err)
 	}
-	n.running.Go(n.followReadiness)
-	n.every(restPause, n.store.Rest)
 	n.every(healthPause, n.checkHealth)
-	n.every(scrubPause, n.scrub)
 	n.running.Go(func() { n.book.exchange(n.ctx, n.calls) })
-	n.running.Go(n.fillRights)
 	if !folder.Joined {
 		n.running.Go(func() { n.join(folder) })
 	}
-	n.logger.Info("listening", "peers", n.addresses.Peer, "clients", n.addresses.Client, "http", n.addresses.HTTP)
 	return nil
 }
 
@@ -236,6 +274,8 @@ func (l listeners) close() {
 	}
 }
 
+var errListen = errors.New("the port cannot be opened")
+
 func (n *Node) listen() (listeners, error) {
 	all := listeners{}
 	ports := []struct {
@@ -247,14 +287,14 @@ func (n *Node) listen() (listeners, error) {
 		{"http", n.config.HTTPListen, &n.addresses.HTTP},
 		{"metrics", n.config.MetricsListen, &n.addresses.Metrics},
 	}
-	if n.config.MetricsListen == "" {
-		ports = ports[:3]
-	}
 	for _, port := range ports {
+		if port.address == "" {
+			continue
+		}
 		listener, err := net.Listen("tcp", port.address)
 		if err != nil {
 			all.close()
-			return nil, fmt.Errorf("%s_listen: %w", port.name, err)
+			return nil, fmt.Errorf("%s_listen: %w: %w", port.name, errListen, err)
 		}
 		all[port.name], *port.bound = listener, listener.Addr().String()
 	}
@@ -274,7 +314,7 @@ func (n *Node) registerMetrics(process bool) error {
 			return 0
 		})
 	build := prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "custody", Name: "build_info", Help: "1, with the version as a label.",
-		ConstLabels: prometheus.Labels{"version": Version()}})
+		ConstLabels: prometheus.Labels{"version": version.Release()}})
 	build.Set(1)
 	n.scrubbed = prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "custody", Name: "store_scrubbed_timestamp_seconds",
 		Help: "When the last check of the whole stored ledger ended without finding damage; 0 before the first."})
@@ -338,7 +378,6 @@ func (n *Node) startReplica(identity *Identity, folder server, options Options) 
 	if _, err := os.Stat(raftDir); errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%w: the folder %s is gone", consensus.ErrStateLost, raftDir)
 	}
-	n.shares = share.New(n.config.Limits.ShareEventsPerSecond, n.config.Limits.SubmissionsInFlight)
 	r, err := replica.Start(replica.Config{
 		Server: n.server, Mode: mode, Store: n.store, RaftDir: raftDir,
 		Port: n.port, Peers: n.calls, Statement: identity.keys().Statement, MayLead: n.cosigner.MayLead, SaveEvidence: n.saveEvidence,
@@ -355,16 +394,28 @@ func (n *Node) startReplica(identity *Identity, folder server, options Options) 
 }
 
 func (n *Node) startAPI(identity *Identity, genesis []byte, listener net.Listener, clock func() time.Time) error {
-	server, err := api.New(api.Config{
-		Association: n.association(), Joining: n.openJoining(genesis, clock),
-		Genesis: n.genesis, Ledger: n.id, Certificate: identity.TLS,
+	config := n.apiConfig(identity.TLS)
+	config.Association, config.Joining = n.association(), n.openJoining(genesis, clock)
+	config.Finality, config.WantFinal = n.Replica(), n.cosigner.Want
+	config.Signer, config.StatementSigner = n.cosigner, n.cosigner
+	config.IsFollower = n.config.isFollower
+	return n.serveAPI(config, diskAware{described{n.Replica(), n.cosigner, n.book}, n.disk}, listener)
+}
+
+// apiConfig is what the client ports of nodes and followers have alike.
+func (n *Node) apiConfig(certificate tls.Certificate) api.Config {
+	return api.Config{
+		Genesis: n.genesis, Ledger: n.id, Certificate: certificate,
 		OpenReads: n.config.OpenReads, LocalReads: n.config.LocalReads, Readers: newReaders(n.config.Readers, time.Now, n.logger),
-		PartiesChangedAt: n.store.PartiesChangedAt, Reflection: n.config.Reflection, SoftwareVersion: Version(),
+		PartiesChangedAt: n.store.PartiesChangedAt, Reflection: n.config.Reflection, SoftwareVersion: version.Release(),
 		ConnectionsMax: n.config.Limits.ClientConnections, StreamsPerConnection: n.config.Limits.StreamsPerConnection,
 		ConnectionAge: n.config.Limits.ConnectionAge, Shares: n.shares,
-		Finality: n.Replica(), WantFinal: n.cosigner.Want, Signer: n.cosigner, StatementSigner: n.cosigner,
 		Logger: n.logger, Metrics: n.registry, OnFault: n.noteFault,
-	}, diskAware{described{n.Replica(), n.cosigner, n.book}, n.disk})
+	}
+}
+
+func (n *Node) serveAPI(config api.Config, backend api.Backend, listener net.Listener) error {
+	server, err := api.New(config, backend)
 	if err != nil {
 		listener.Close()
 		return err
@@ -398,7 +449,7 @@ func (n *Node) stopProcess(err error) {
 		return
 	}
 	n.rememberDamage(err)
-	n.fatal <- withNextStep(err, n.config.DataDir)
+	n.fatal <- n.config.withNextStep(err)
 }
 
 // Fatal gives the error after which the process must end, if there is one.
@@ -407,7 +458,7 @@ func (n *Node) Fatal() <-chan error { return n.fatal }
 // Addresses says where the node listens.
 func (n *Node) Addresses() Addresses { return n.addresses }
 
-// Replica is the node's copy of the ledger.
+// Replica is the node's copy of the ledger; nil at a read-only follower.
 func (n *Node) Replica() *replica.Replica { return n.replica.Load() }
 
 // Metrics gives the node's figures.
@@ -421,6 +472,12 @@ func (n *Node) NotReady() []string {
 	}
 	if n.faulty.Load() {
 		reasons = append(reasons, "a mistake of this program was caught; restart the node and report it")
+	}
+	if n.follower != nil {
+		if err := n.follower.Behind(); err != nil {
+			reasons = append(reasons, err.Error())
+		}
+		return reasons
 	}
 	if r := n.replica.Load(); r != nil {
 		return append(reasons, r.NotReady()...)

@@ -4,7 +4,6 @@ import (
 	"crypto/rand"
 	"fmt"
 	"io"
-	"os"
 
 	"github.com/spf13/cobra"
 
@@ -68,7 +67,7 @@ cluster needs a majority without this node.`,
 			out := command.OutOrStdout()
 			fmt.Fprintf(out, "data folder %s is made for server %s, with %d entries of the backup\n", config.DataDir, server, m.Size)
 			if runAfter {
-				return serve(command.Context(), configPath, config, os.Stderr)
+				return serve(command.Context(), configPath)
 			}
 			fmt.Fprintf(out, "now start the node: custodyd run --config %s\n", configPath)
 			return nil

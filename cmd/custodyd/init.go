@@ -4,7 +4,6 @@ import (
 	"crypto/rand"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -250,7 +249,7 @@ the raft log is begun anew; the old one is kept beside it.`,
 			out := command.OutOrStdout()
 			fmt.Fprintf(out, "data folder %s is made for server %s\n", config.DataDir, server)
 			if runAfter {
-				return serve(command.Context(), configPath, config, os.Stderr)
+				return serve(command.Context(), configPath)
 			}
 			fmt.Fprintf(out, "now start the node: custodyd run --config %s\n", configPath)
 			return nil

@@ -13,6 +13,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custodyd/bench"
 	"github.com/custodyledger/custodyledger/node"
+	"github.com/custodyledger/custodyledger/node/version"
 )
 
 func main() { os.Exit(run(os.Args[1:])) }
@@ -53,7 +54,7 @@ Founding a ledger, once:
                 and reads the fingerprint to the others, by voice
   each member   custodyd init found --config custodyd.yaml
                 custodyd run --config custodyd.yaml`,
-		Version:       node.Version(),
+		Version:       version.Text(),
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		Args:          cobra.NoArgs,
@@ -65,6 +66,7 @@ Founding a ledger, once:
 		backupCommand(),
 		restoreCommand(),
 		statusCommand(),
+		followerCommand(),
 		demoCommand(),
 		readDataCommand(),
 		bench.Command(),
@@ -77,4 +79,18 @@ func configFlag(command *cobra.Command, path *string) {
 	command.Flags().StringVarP(path, "config", "c", "", "configuration file of the node")
 	command.MarkFlagRequired("config")
 	command.MarkFlagFilename("config", "yaml")
+}
+
+// withConfig adds --config to a command, and has it run with that configuration.
+func withConfig(command *cobra.Command, run func(*cobra.Command, node.Config, []string) error) *cobra.Command {
+	var path string
+	configFlag(command, &path)
+	command.RunE = func(command *cobra.Command, args []string) error {
+		config, err := node.LoadConfig(path)
+		if err != nil {
+			return err
+		}
+		return run(command, config, args)
+	}
+	return command
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"log/slog"
 	"os"
@@ -10,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/node"
+	"github.com/custodyledger/custodyledger/node/version"
 )
 
 func runCommand() *cobra.Command {
@@ -25,12 +27,7 @@ The exit status is 0 after SIGTERM and 1 after an error. A node that finds its
 disk failing or its ledger differing from the others' ends itself.`,
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
-			config, err := node.LoadConfig(configPath)
-			if err != nil {
-				return err
-			}
-			limitMemory(os.Getenv)
-			return serve(command.Context(), configPath, config, os.Stderr)
+			return serve(command.Context(), configPath)
 		},
 	}
 	configFlag(command, &configPath)
@@ -50,11 +47,16 @@ func limitMemory(env func(string) string) {
 	}
 }
 
-// serve runs a node until ctx ends, and logs to w.
-func serve(ctx context.Context, configPath string, config node.Config, w io.Writer) error {
-	logger := newLogger(config.Log, w)
-	logger.Info("starting", "version", node.Version(), "config", configPath)
-	err := node.Run(ctx, config, node.Options{Logger: logger, ProcessMetrics: true})
+// serve runs a node or a read-only follower until ctx ends.
+func serve(ctx context.Context, configPath string) error {
+	config, err := node.LoadConfig(configPath)
+	if err != nil {
+		return fmt.Errorf("%w\nCorrect the file, and check it with `custodyd doctor --config %s`", err, configPath)
+	}
+	limitMemory(os.Getenv)
+	logger := newLogger(config.Log, os.Stderr)
+	logger.Info("starting", "version", version.Release(), "config", configPath)
+	err = node.Run(ctx, config, node.Options{Logger: logger, ProcessMetrics: true})
 	if err != nil {
 		logger.Error("stopped", "error", err)
 		return errReported

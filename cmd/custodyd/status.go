@@ -16,6 +16,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/node"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/version"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -191,7 +192,7 @@ func askAll(ctx context.Context, genesis []byte, questions []question, left time
 
 func ask(ctx context.Context, genesis []byte, q question) answer {
 	a := answer{Node: q.node, Address: q.address}
-	c, err := client.New(client.Config{Genesis: genesis, Addresses: []string{q.node + "=" + q.address}, UserAgent: "custodyd/" + node.Version()})
+	c, err := client.New(client.Config{Genesis: genesis, Addresses: []string{q.node + "=" + q.address}, UserAgent: "custodyd/" + version.Release()})
 	if err != nil {
 		a.Error = err.Error()
 		return a

@@ -164,10 +164,15 @@ func (s *Store) Append(block rules.Block) error {
 	if err := s.mayWrite(); err != nil {
 		return err
 	}
-	st := s.state.Load()
-	if st.target == nil {
+	if s.state.Load().target == nil {
 		return fmt.Errorf("%w: an append without a target", ErrCatchingUp)
 	}
+	return s.appendBlock(block)
+}
+
+// appendBlock is called with writing held.
+func (s *Store) appendBlock(block rules.Block) error {
+	st := s.state.Load()
 	head := st.head.Head
 	for _, e := range block.Entries {
 		switch {
@@ -175,7 +180,7 @@ func (s *Store) Append(block rules.Block) error {
 			return fmt.Errorf("%w: entry %d where %d is next", ErrNotNext, e.Entry.Index, head.Size)
 		case e.Entry.Prev != head.LastLeaf:
 			return fmt.Errorf("%w: entry %d names %s as the leaf before, it is %s", ErrNotNext, e.Entry.Index, e.Entry.Prev, head.LastLeaf)
-		case head.Size >= st.target.Size:
+		case st.target != nil && head.Size >= st.target.Size:
 			return fmt.Errorf("%w: entry %d lies past the target, which has %d entries", ErrNotNext, e.Entry.Index, st.target.Size)
 		}
 		head = ledger.Head{Size: head.Size + 1, LastLeaf: e.Leaf, RecordedAt: e.Entry.RecordedAt}

@@ -97,6 +97,12 @@ func (g *guard) admit(ctx context.Context, m method, listed bool) (caller, *faul
 	if !listed || m.shows == 0 {
 		return caller{}, &fault{code: codes.PermissionDenied, reason: contract.ReasonMethodClosed, message: "the method is not offered here"}
 	}
+	if _, isCopy := g.reader.backend.(copied); isCopy && m.write {
+		return caller{}, readOnly()
+	}
+	if m.followers {
+		return caller{}, g.admitFollower(ctx)
+	}
 	if m.shows == access.Public {
 		return caller{}, nil
 	}

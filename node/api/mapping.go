@@ -213,6 +213,8 @@ func worldly(err error, write bool) (f *fault, logged bool) {
 		}, false
 	case errors.Is(err, consensus.ErrTooLarge):
 		return invalid(ledger.GroupTooLarge, "group", fmt.Sprintf("the events take more than the %d bytes of one Raft entry; send them in smaller groups", consensus.CommandBytesMax)), false
+	case errors.Is(err, contract.ErrBehind):
+		return &fault{code: codes.Unavailable, reason: contract.ReasonCatchingUp, retry: retryCatchUp, message: printable(err.Error(), messageBytesMax)}, false
 	case errors.Is(err, consensus.ErrCatchingUp):
 		return &fault{
 			code: codes.Unavailable, reason: contract.ReasonCatchingUp, retry: retryCatchUp,

@@ -16,6 +16,8 @@ type method struct {
 	write bool
 	// long: it holds a place among the long reads until it ends.
 	long bool
+	// followers: it is for the node's read-only followers alone.
+	followers bool
 }
 
 // methods is every method that is served, by its full name. What stands not
@@ -50,6 +52,10 @@ var methods = map[string]method{
 	custodyv1.JoinService_Invite_FullMethodName:           {shows: access.Requests},
 	custodyv1.JoinService_ListInvitations_FullMethodName:  {shows: access.Requests},
 	custodyv1.JoinService_SettleInvitation_FullMethodName: {shows: access.Requests},
+
+	// Registered only with Config.IsFollower.
+	custodyv1.FollowerService_Fetch_FullMethodName:         {shows: access.Log, followers: true},
+	custodyv1.FollowerService_GetStatements_FullMethodName: {shows: access.Log, followers: true},
 
 	healthv1.Health_Check_FullMethodName: {shows: access.Public},
 	healthv1.Health_List_FullMethodName:  {shows: access.Public},

@@ -31,6 +31,11 @@ func (r reader) read(ctx context.Context, consistency *custodyv1.Consistency) (*
 // atLeast gives a snapshot of at least a size: what this node has if that is
 // enough, else what the cluster has. Size 0 means the current one.
 func (r reader) atLeast(ctx context.Context, size uint64, field string) (*store.Snapshot, error) {
+	if follower, ok := r.backend.(copied); ok {
+		if err := follower.Reach(ctx, size); err != nil {
+			return nil, err
+		}
+	}
 	if size > 0 {
 		snapshot, err := r.sound(r.backend.Read(ctx, stale))
 		if err != nil {

@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"log/slog"
 	"net"
@@ -93,6 +94,9 @@ type Config struct {
 	Association ledger.PartyID
 	// Joining takes requests for admission. Default: it is not offered.
 	Joining custodyv1.JoinServiceServer
+	// IsFollower tells whether a caller's certificate is that of one of the node's read-only
+	// followers. It needs Finality and StatementSigner. Default: the node has none.
+	IsFollower func(*x509.Certificate) bool
 	// Reflection lets everybody list the services.
 	Reflection bool
 	// SoftwareVersion is told in GetStatus.
@@ -223,6 +227,9 @@ func New(config Config, backend Backend) (*Server, error) {
 	})
 	if config.Joining != nil {
 		custodyv1.RegisterJoinServiceServer(s.guard, config.Joining)
+	}
+	if config.IsFollower != nil {
+		custodyv1.RegisterFollowerServiceServer(s.guard, followerService{node: ledgerService})
 	}
 	healthv1.RegisterHealthServer(s.guard, s.health)
 	if config.Reflection {

@@ -105,6 +105,7 @@ func (c *Client) Entry(ctx context.Context, index uint64) (Entry, error) {
 }
 
 func (c *Client) entry(ctx context.Context, index uint64) (entry Entry, from *node, err error) {
+	ctx = context.WithValue(ctx, atNodeKey{}, true) // one entry alone does not show that it is in the ledger
 	err = c.entries(ctx, index, index+1, func(n *node, index uint64, b []byte) (err error) {
 		from = n
 		entry, err = c.decodeEntry(n, &custodyv1.RawEntry{Index: index, Entry: b})

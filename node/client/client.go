@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"google.golang.org/grpc"
+
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -39,7 +41,7 @@ type Config struct {
 	// Genesis is the genesis file, byte for byte. Required.
 	Genesis []byte
 	// Addresses are the nodes' client addresses, tried in this order: host:port,
-	// where any node of the genesis may answer, or id=host:port, where only the
+	// where any node of the genesis or a read-only follower may answer, or id=host:port, where only the
 	// node of that id may. unix:/path is a node's socket on this machine. Empty means
 	// those of the genesis.
 	Addresses []string
@@ -81,6 +83,14 @@ type Config struct {
 	// FinalSeen is the largest size that was seen to be final before, as Client.FinalSeen gave
 	// it: states of smaller sizes are not believed, whoever signed them.
 	FinalSeen uint64
+	// TrustFollowers takes a read-only follower's answers as those of a node, so that reads
+	// cost the nodes nothing; Linearizable then means at most 5 s old. It is for the programs
+	// of the association that runs the follower. Without it, what a follower cannot prove
+	// is compared with a node that does not lead, which gets to see Login.
+	TrustFollowers bool
+	// Warn, if set, is told of a follower that is behind or contradicts a node. The call
+	// goes on with the node's answer. It may be called from any goroutine.
+	Warn func(error)
 	// UserAgent is sent to the nodes, such as "custody/1.0".
 	UserAgent string
 }
@@ -100,6 +110,7 @@ type Client struct {
 	headStart  time.Duration
 	logins     *logins
 	places     []*place
+	referees   *referees
 	listed     []string     // addresses as the caller knows them
 	first      atomic.Int32 // index of the place that answered last
 	anyAnswer  atomic.Bool  // some place did
@@ -141,8 +152,12 @@ func New(config Config) (*Client, error) {
 	c.policies.add(genesis.Policy(), 0)
 	c.finalSeen.Store(config.FinalSeen)
 	c.logins = newLogins(config.Login)
+	c.referees = &referees{
+		genesis: genesis, userAgent: config.UserAgent, trustFollowers: config.TrustFollowers, warn: config.Warn,
+		conns: map[refereeKey]*grpc.ClientConn{},
+	}
 	for _, address := range addresses {
-		p := &place{address: address, userAgent: config.UserAgent, logins: c.logins}
+		p := &place{address: address, userAgent: config.UserAgent, logins: c.logins, referees: c.referees}
 		c.places = append(c.places, p)
 		n, err := p.enter(nil)
 		if err != nil {
@@ -175,7 +190,7 @@ func Dial(ctx context.Context, config Config) (*Client, error) {
 
 // Close ends every connection. Calls that run end with an error.
 func (c *Client) Close() error {
-	var errs []error
+	errs := []error{c.referees.close()}
 	for _, p := range c.places {
 		errs = append(errs, p.close())
 	}

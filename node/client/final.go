@@ -34,31 +34,40 @@ func (c *Client) FinalItem(ctx context.Context, item ledger.ItemID) (*Stated, er
 	var stated *Stated
 	seen := c.FinalSeen()
 	_, err := c.with(ctx, reading, func(ctx context.Context, n *node) error {
-		response, err := n.ledger.GetItem(ctx, &custodyv1.GetItemRequest{
-			Item: item[:], Consistency: &custodyv1.Consistency{Level: &custodyv1.Consistency_Final{Final: true}},
+		return n.checked.recent(ctx, func(ctx context.Context) (size uint64, err error) {
+			if stated, err = c.finalItem(ctx, n, item, seen); err != nil {
+				return 0, err
+			}
+			return stated.Note.Size, nil
 		})
-		if err != nil {
-			return err
-		}
-		if stated, err = c.checkStated(ctx, n, item, response.Final, seen); err != nil {
-			return err
-		}
-		registration, err := c.registrationOf(n, item, response.Registration)
-		if err != nil {
-			return err
-		}
-		if registration.Index != stated.Statement.Registered {
-			return &Tampered{Node: n.address, Index: registration.Index, What: fmt.Sprintf("the registration of the item is stated to be entry %d", stated.Statement.Registered)}
-		}
-		if stated.Item, err = ItemOf(stated.Statement, registration.Event, registration.RecordedAt); err != nil {
-			return &Tampered{Node: n.address, Index: registration.Index, What: "the item's first entry", Err: err}
-		}
-		if !proto.Equal(stated.Item, response.Item) {
-			return &Tampered{Node: n.address, Index: ledger.NoLink, What: "the item is shown otherwise than the associations state"}
-		}
-		return nil
 	})
 	return keep(stated, err)
+}
+
+func (c *Client) finalItem(ctx context.Context, n *node, item ledger.ItemID, seen uint64) (stated *Stated, err error) {
+	response, err := n.ledger.GetItem(ctx, &custodyv1.GetItemRequest{
+		Item: item[:], Consistency: &custodyv1.Consistency{Level: &custodyv1.Consistency_Final{Final: true}},
+	})
+	if err != nil {
+		return nil, err
+	}
+	if stated, err = c.checkStated(ctx, n, item, response.Final, seen); err != nil {
+		return nil, err
+	}
+	registration, err := c.registrationOf(n, item, response.Registration)
+	if err != nil {
+		return nil, err
+	}
+	if registration.Index != stated.Statement.Registered {
+		return nil, &Tampered{Node: n.address, Index: registration.Index, What: fmt.Sprintf("the registration of the item is stated to be entry %d", stated.Statement.Registered)}
+	}
+	if stated.Item, err = ItemOf(stated.Statement, registration.Event, registration.RecordedAt); err != nil {
+		return nil, &Tampered{Node: n.address, Index: registration.Index, What: "the item's first entry", Err: err}
+	}
+	if !proto.Equal(stated.Item, response.Item) {
+		return nil, &Tampered{Node: n.address, Index: ledger.NoLink, What: "the item is shown otherwise than the associations state"}
+	}
+	return stated, nil
 }
 
 // registrationOf decodes an item's first entry. The item's id is made of its event,
@@ -228,10 +237,19 @@ func (c *Client) OfferBundle(ctx context.Context, offer ledger.EventID) ([]byte,
 
 func (c *Client) bundle(ctx context.Context, request *custodyv1.GetBundleRequest) (file []byte, report *bundle.Report, err error) {
 	_, err = c.with(ctx, reading, func(ctx context.Context, n *node) (err error) {
-		if file, err = c.bundleFrom(ctx, n, request); err == nil {
-			file, report, err = c.verifyBundle(n, file)
-		}
-		return err
+		return n.checked.recent(ctx, func(ctx context.Context) (size uint64, err error) {
+			if file, err = c.bundleFrom(ctx, n, request); err != nil {
+				return 0, err
+			}
+			if file, report, err = c.verifyBundle(n, file); err != nil {
+				return 0, err
+			}
+			unstated := slices.ContainsFunc(report.Items, func(i bundle.Item) bool { return i.Stated == nil })
+			if unstated && n.checked.needsCheck() && !n.checked.passedOver(ctx) {
+				return 0, errors.New("a bundle without statements may end early") // so a node is asked
+			}
+			return report.Checkpoint.Size, nil
+		})
 	})
 	return file, report, err
 }

@@ -7,6 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/custodyledger/custodyledger/node/delegation"
 )
 
 // pin is the SHA-256 of a TLS key's SubjectPublicKeyInfo.
@@ -39,5 +43,26 @@ func pinned(pins []pin) *tls.Config {
 			}
 			return nil
 		},
+	}
+}
+
+// acceptFollowers also accepts a server whose key one of the pinned keys has signed, and
+// then stores that pin in source.
+func acceptFollowers(config *tls.Config, pins []pin, source *atomic.Pointer[pin]) {
+	verifyNode := config.VerifyConnection
+	config.VerifyConnection = func(state tls.ConnectionState) error {
+		notNode := verifyNode(state)
+		if notNode == nil || len(state.PeerCertificates) == 0 {
+			return notNode
+		}
+		signer, err := delegation.Verify(state.PeerCertificates[0], time.Now())
+		if err != nil && !errors.Is(err, delegation.ErrNone) {
+			return err
+		}
+		if err != nil || !slices.Contains(pins, signer) {
+			return notNode
+		}
+		source.Store((*pin)(&signer))
+		return nil
 	}
 }

@@ -25,6 +25,7 @@ type place struct {
 	address
 	userAgent string
 	logins    *logins
+	referees  *referees
 	silent    atomic.Int64 // when it gave no answer last, unix nanoseconds; 0 if it has answered since
 
 	mu     sync.Mutex
@@ -39,11 +40,12 @@ type node struct {
 	ledger  custodyv1.LedgerServiceClient
 	audit   custodyv1.AuditServiceClient
 
-	place *place
-	conn  *grpc.ClientConn
-	login *login
-	ends  context.CancelFunc
-	users int // guarded by the place's mu
+	place   *place
+	conn    *grpc.ClientConn
+	checked *checkedConn // conn, as calls use it
+	login   *login
+	ends    context.CancelFunc
+	users   int // guarded by the place's mu
 }
 
 // enter gives a connection that shows a login, nil for none. It may not be up yet. The
@@ -127,24 +129,33 @@ func (p *place) isSilent() bool {
 func (p *place) dial(shown *login) (*node, error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	n := &node{id: p.node, address: p.text(), place: p, login: shown, ends: cancel}
+	n.checked = &checkedConn{address: n.address, login: shown, nodes: p.referees}
 	config := pinned(p.pins)
+	if p.node == "" {
+		acceptFollowers(config, p.pins, &n.checked.source)
+	}
 	if shown != nil {
 		config.GetClientCertificate = p.logins.show(ctx, n)
 	}
-	conn, err := p.connection(config, p.userAgent,
+	conn, err := p.connection(config, p.userAgent, callOptions()...)
+	if err != nil {
+		cancel()
+		return nil, err
+	}
+	n.conn, n.checked.ClientConn = conn, conn
+	n.ledger, n.audit = custodyv1.NewLedgerServiceClient(n.checked), custodyv1.NewAuditServiceClient(n.checked)
+	return n, nil
+}
+
+func callOptions() []grpc.DialOption {
+	return []grpc.DialOption{
 		grpc.WithConnectParams(grpc.ConnectParams{
 			Backoff:           backoff.Config{BaseDelay: 100 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: retryDelayMax},
 			MinConnectTimeout: 5 * time.Second,
 		}),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 30 * time.Second, Timeout: 10 * time.Second}),
 		grpc.WithStatsHandler(sentRecorder{}),
-	)
-	if err != nil {
-		cancel()
-		return nil, err
 	}
-	n.conn, n.ledger, n.audit = conn, custodyv1.NewLedgerServiceClient(conn), custodyv1.NewAuditServiceClient(conn)
-	return n, nil
 }
 
 func (n *node) close() error {

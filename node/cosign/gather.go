@@ -165,8 +165,8 @@ func (s *Cosigner) collect(ctx context.Context, policy ledger.Policy, request *c
 	return signatures
 }
 
-// askOrder gives the other nodes, the one first that is asked first: the next of the
-// policy, until one is slow. No more are asked than the quorum needs, because each
+// askOrder gives the other nodes in the order in which they are asked: from the next of the
+// policy on and the busy leader last, until one is slow. No more are asked than the quorum needs, because each
 // statement costs a signature and two verifications.
 func (s *Cosigner) askOrder(policy ledger.Policy) []ledger.PolicyNode {
 	others := s.others(policy)
@@ -174,7 +174,13 @@ func (s *Cosigner) askOrder(policy ledger.Policy) []ledger.PolicyNode {
 		return nil
 	}
 	own := slices.IndexFunc(policy.Nodes, func(n ledger.PolicyNode) bool { return n.ID == s.node })
-	first := (max(own, 0) + int(s.slow.Load())) % len(others)
+	next := max(own, 0) % len(others)
+	others = slices.Concat(others[next:], others[:next])
+	leader := s.ledger.Leader()
+	if at := slices.IndexFunc(others, func(n ledger.PolicyNode) bool { return n.ID == leader }); at >= 0 {
+		others = slices.Concat(others[:at], others[at+1:], others[at:at+1])
+	}
+	first := int(s.slow.Load()) % len(others)
 	return slices.Concat(others[first:], others[:first])
 }
 

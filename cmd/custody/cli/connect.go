@@ -31,6 +31,7 @@ func (a *App) ClientOf(nodes []string) (*client.Client, error) {
 	id := ledger.GenesisID(file)
 	var c *client.Client
 	config := client.Config{Genesis: file, Addresses: nodes, Patience: a.Timeout, Login: a.loginOf(id, &c), UserAgent: userAgent}
+	config.Warn = func(err error) { fmt.Fprintf(a.Err, "warning: %v\n", err) }
 	if folder, err := profile.Folder(a.Env); err == nil {
 		last := profile.LoadNodes(folder, id)
 		config.FinalSeen = last.Final

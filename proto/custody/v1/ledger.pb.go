@@ -255,6 +255,8 @@ const (
 	NodeState_NODE_STATE_FOLLOWER    NodeState = 2
 	NodeState_NODE_STATE_CANDIDATE   NodeState = 3
 	NodeState_NODE_STATE_CATCHING_UP NodeState = 4
+	// A read-only follower that is up to date. It is no Raft server.
+	NodeState_NODE_STATE_READ_ONLY NodeState = 5
 )
 
 // Enum value maps for NodeState.
@@ -265,6 +267,7 @@ var (
 		2: "NODE_STATE_FOLLOWER",
 		3: "NODE_STATE_CANDIDATE",
 		4: "NODE_STATE_CATCHING_UP",
+		5: "NODE_STATE_READ_ONLY",
 	}
 	NodeState_value = map[string]int32{
 		"NODE_STATE_UNSPECIFIED": 0,
@@ -272,6 +275,7 @@ var (
 		"NODE_STATE_FOLLOWER":    2,
 		"NODE_STATE_CANDIDATE":   3,
 		"NODE_STATE_CATCHING_UP": 4,
+		"NODE_STATE_READ_ONLY":   5,
 	}
 )
 
@@ -894,7 +898,8 @@ func (x *Receipt) GetDuplicate() bool {
 	return false
 }
 
-// Consistency says how fresh an answer must be; linearizable when absent.
+// Consistency says how fresh an answer must be; linearizable when absent, or at a
+// read-only follower at most 5 seconds old.
 type Consistency struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Types that are valid to be assigned to Level:
@@ -4173,13 +4178,14 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x10ITEM_STATUS_LIVE\x10\x01\x12\x14\n" +
 	"\x10ITEM_STATUS_VOID\x10\x02\x12\x18\n" +
 	"\x14ITEM_STATUS_CONSUMED\x10\x03\x12\x19\n" +
-	"\x15ITEM_STATUS_DESTROYED\x10\x04*\x8d\x01\n" +
+	"\x15ITEM_STATUS_DESTROYED\x10\x04*\xa7\x01\n" +
 	"\tNodeState\x12\x1a\n" +
 	"\x16NODE_STATE_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11NODE_STATE_LEADER\x10\x01\x12\x17\n" +
 	"\x13NODE_STATE_FOLLOWER\x10\x02\x12\x18\n" +
 	"\x14NODE_STATE_CANDIDATE\x10\x03\x12\x1a\n" +
-	"\x16NODE_STATE_CATCHING_UP\x10\x042\xd6\a\n" +
+	"\x16NODE_STATE_CATCHING_UP\x10\x04\x12\x18\n" +
+	"\x14NODE_STATE_READ_ONLY\x10\x052\xd6\a\n" +
 	"\rLedgerService\x12?\n" +
 	"\x06Append\x12\x19.custody.v1.AppendRequest\x1a\x1a.custody.v1.AppendResponse\x12N\n" +
 	"\vAppendGroup\x12\x1e.custody.v1.AppendGroupRequest\x1a\x1f.custody.v1.AppendGroupResponse\x12U\n" +

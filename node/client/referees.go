@@ -1,0 +1,151 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// referees are the nodes of the genesis, as a client reaches them to check on followers.
+type referees struct {
+	genesis        *ledger.Genesis
+	userAgent      string
+	trustFollowers bool
+	warn           func(error)
+
+	mu     sync.Mutex
+	order  []address                       // guarded by mu; nil until the first is needed
+	conns  map[refereeKey]*grpc.ClientConn // guarded by mu
+	closed bool                            // guarded by mu
+}
+
+type refereeKey struct {
+	address string
+	login   *login
+}
+
+// ask calls one node after the other until one gives an answer that another would give
+// too. A node that gives none goes to the end of the order. A write that may have been
+// recorded is left to the caller, who knows how to settle it.
+func (r *referees) ask(ctx context.Context, follower *checkedConn, shown *login, write bool, call func(*grpc.ClientConn) error) error {
+	var refusal, silence error
+	for _, node := range r.ordered(ctx, follower) {
+		conn, err := r.conn(node, shown)
+		if err != nil {
+			return err
+		}
+		err = call(conn)
+		a := classify(err)
+		// Readers are listed at one node only, and reads may be open at one only.
+		closed := a.reason == ReasonLoginInvalid || a.reason == ReasonReadsClosed
+		if err == nil || !a.retry && !closed {
+			return err
+		}
+		r.demote(node)
+		if write && a.unknown {
+			return err
+		}
+		if a.reached {
+			refusal = err
+		}
+		silence = status.Errorf(codes.Unavailable, "it is a read-only follower, and no node confirms its answer: %s: %s", node.text(), a.message)
+		if ctx.Err() != nil {
+			break
+		}
+	}
+	return cmp.Or(refusal, silence)
+}
+
+// ordered gives the follower's own node first and the leader last. Who leads and where the
+// nodes are is the follower's word, which can cost time only: their keys are pinned.
+func (r *referees) ordered(ctx context.Context, follower *checkedConn) []address {
+	r.mu.Lock()
+	order := r.order
+	r.mu.Unlock()
+	if order != nil {
+		return order
+	}
+	said, _ := custodyv1.NewLedgerServiceClient(follower.ClientConn).GetStatus(ctx, &custodyv1.GetStatusRequest{})
+	known := map[string]string{}
+	for _, member := range said.GetMembers() {
+		known[member.NodeId] = member.ClientAddress
+	}
+	order, _, _ = parseAddresses(r.genesis, Config{Known: known}) // New has parsed this genesis
+	rank := func(a address) int {
+		switch {
+		case a.node == said.GetLeaderNodeId():
+			return 2
+		case a.pins[0] == *follower.source.Load():
+			return 0
+		}
+		return 1
+	}
+	slices.SortStableFunc(order, func(a, b address) int { return rank(a) - rank(b) })
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.order = order
+	return order
+}
+
+func (r *referees) demote(node address) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	others := slices.DeleteFunc(slices.Clone(r.order), func(a address) bool { return a.node == node.node && a.text() == node.text() })
+	r.order = append(others, node)
+}
+
+func (r *referees) conn(node address, shown *login) (*grpc.ClientConn, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.closed {
+		return nil, status.Error(codes.Canceled, "the client is closed")
+	}
+	key := refereeKey{node.node + "=" + node.text(), shown}
+	if conn := r.conns[key]; conn != nil {
+		return conn, nil
+	}
+	security := pinned(node.pins)
+	if shown != nil {
+		security.Certificates = []tls.Certificate{*shown.certificate}
+	}
+	conn, err := node.connection(security, r.userAgent, callOptions()...)
+	if err == nil {
+		r.conns[key] = conn
+	}
+	return conn, err
+}
+
+func (r *referees) close() error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.closed = true
+	var errs []error
+	for _, conn := range r.conns {
+		errs = append(errs, conn.Close())
+	}
+	clear(r.conns)
+	return errors.Join(errs...)
+}
+
+// DialNode gives a plain gRPC connection to one node, whose TLS key it pins, and shows it a
+// certificate. Nothing is retried or verified. It connects at the first call.
+func DialNode(node ledger.Node, hostPort string, shown tls.Certificate) (*grpc.ClientConn, error) {
+	key, err := parsePin(node.TLSKeySHA256)
+	if err != nil {
+		return nil, fmt.Errorf("node %s: %w", node.ID, err)
+	}
+	security := pinned([]pin{key})
+	security.Certificates = []tls.Certificate{shown}
+	return address{hostPort: hostPort}.connection(security, "", callOptions()...)
+}

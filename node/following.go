@@ -1,0 +1,110 @@
+package node
+
+import (
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/delegation"
+	"github.com/custodyledger/custodyledger/node/follower"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// FollowerIdentity is the key of a read-only follower, and the node that signed it.
+type FollowerIdentity struct {
+	Name string
+	TLS  tls.Certificate
+	Node ledger.Node
+}
+
+// LoadFollower reads the identity folder of a read-only follower.
+func LoadFollower(dir string, genesis *ledger.Genesis, now time.Time) (FollowerIdentity, error) {
+	const renew = "make a new one at the node with `custodyd follower add`"
+	certificate, err := readTLS(dir)
+	if err != nil {
+		return FollowerIdentity{}, fmt.Errorf("identity folder %s: %w; %s", dir, err, renew)
+	}
+	signer, err := delegation.Verify(certificate.Leaf, now)
+	if err != nil {
+		return FollowerIdentity{}, fmt.Errorf("identity folder %s: %w; %s", dir, err, renew)
+	}
+	for _, node := range genesis.Nodes {
+		if key, err := keyHash(node); err == nil && key == signer {
+			return FollowerIdentity{Name: certificate.Leaf.Subject.CommonName, TLS: certificate, Node: node}, nil
+		}
+	}
+	return FollowerIdentity{}, fmt.Errorf("identity folder %s: no node of this genesis signed it; %s", dir, renew)
+}
+
+// startFollower is Start for a read-only follower.
+func startFollower(config Config, options Options) (*Node, error) {
+	genesis, file, err := ReadGenesis(config.Genesis)
+	if err != nil {
+		return nil, err
+	}
+	identity, err := LoadFollower(config.IdentityDir, genesis, options.Clock())
+	if err != nil {
+		return nil, err
+	}
+	if err := prepareCopy(config.DataDir, file); err != nil {
+		return nil, err
+	}
+	n := newNode(config, options, identity.Name, genesis, file)
+	return n.launch(options, func(listeners listeners) error { return n.follow(identity, listeners) })
+}
+
+// prepareCopy fills an empty data folder: unlike a node, a follower has no votes to forget.
+func prepareCopy(dir string, genesisFile []byte) error {
+	if _, err := os.Stat(filepath.Join(dir, serverFile)); err == nil {
+		return fmt.Errorf("%s is the data folder of a node; give the follower a data_dir of its own and start it with `custodyd run`", dir)
+	}
+	ledgerDir := filepath.Join(dir, ledgerFolder)
+	if _, err := os.Stat(ledgerDir); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	building := ledgerDir + ".founding"
+	if err := errors.Join(os.MkdirAll(dir, 0o700), os.RemoveAll(building)); err != nil {
+		return err
+	}
+	if err := store.Create(building, genesisFile, store.Options{}); err != nil {
+		return err
+	}
+	return putInPlace(building, ledgerDir)
+}
+
+func (n *Node) follow(identity FollowerIdentity, listeners listeners) (err error) {
+	if n.source, err = client.DialNode(identity.Node, n.config.Follow, identity.TLS); err != nil {
+		return err
+	}
+	n.follower = follower.New(follower.Config{
+		Name: identity.Name, Store: n.store, Source: custodyv1.NewFollowerServiceClient(n.source),
+		CheckSpace: n.disk.check, Logger: countRepeats(n.logger),
+	})
+	n.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Namespace: "custody", Name: "follower_complete_timestamp_seconds",
+		Help: "This read-only follower has every write that was acknowledged before this time.",
+	}, func() float64 { return float64(max(n.follower.Complete().UnixMilli(), 0)) / 1e3 }))
+	n.serveHTTP(listeners)
+	config := n.apiConfig(identity.TLS)
+	config.Finality, config.StatementSigner = n.follower, n.follower
+	if err := n.serveAPI(config, n.follower, listeners.take("client")); err != nil {
+		return err
+	}
+	n.running.Go(func() {
+		if err := n.follower.Run(n.ctx); err != nil {
+			n.stopProcess(err)
+		}
+	})
+	n.every(healthPause, n.disk.measure)
+	n.logger.Info("following", "source", identity.Node.ID, "address", n.config.Follow)
+	return nil
+}

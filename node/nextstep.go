@@ -1,0 +1,58 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"strings"
+	"syscall"
+
+	"github.com/custodyledger/custodyledger/consensus"
+	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/cosign"
+	"github.com/custodyledger/custodyledger/node/follower"
+)
+
+// withNextStep makes sure that an error which ends a node names the command to run next.
+func (c Config) withNextStep(err error) error {
+	if err == nil || strings.Contains(err.Error(), "`custodyd ") {
+		return err
+	}
+	return fmt.Errorf("%w. %s", err, c.nextStep(err))
+}
+
+func (c Config) nextStep(err error) string {
+	// Some libraries pass on only the text of an error.
+	is := func(errno syscall.Errno) bool { return strings.Contains(err.Error(), errno.Error()) }
+	const start = "start the node again with `custodyd run`"
+	refill := "run `custodyd rejoin`: the ledger comes back from the other nodes"
+	if c.Follow != "" {
+		refill = "run `custodyd run`: the follower copies the ledger again"
+	}
+	switch {
+	case is(syscall.ENOSPC), is(syscall.EDQUOT):
+		return fmt.Sprintf("Free some space on the disk of %s, without deleting anything in that folder, and %s", c.DataDir, start)
+	case is(syscall.EIO), is(syscall.EROFS), errors.Is(err, consensus.ErrHung):
+		return fmt.Sprintf("Check the disk of %s and %s; on a new disk, %s", c.DataDir, start, refill)
+	case is(syscall.EMFILE):
+		return "Allow more open files (`ulimit -n 65536`, or LimitNOFILE in the unit) and " + start
+	case errors.Is(err, errListen):
+		return "End the program that has the port (`ss -ltnp` names it) or configure another address of this machine, and " + start
+	case errors.Is(err, fs.ErrPermission):
+		return fmt.Sprintf("Give the node's user its files (`chown -R custodyd: %s %s`) and %s", c.DataDir, c.IdentityDir, start)
+	case errors.Is(err, store.ErrLocked):
+		return "Another process has this data folder; if it is this node, `custodyd status` answers. Stop it first"
+	case errors.Is(err, store.ErrNewerFormat):
+		return "Install the newer release again and " + start
+	case errors.Is(err, cosign.ErrForked), errors.Is(err, consensus.ErrDiverged), errors.Is(err, follower.ErrContradicted):
+		return fmt.Sprintf("Run `custody audit --data %s` and call the other associations. If this copy is the wrong one, move it away, keep it, and %s", c.DataDir, refill)
+	case isDamage(err), errors.Is(err, store.ErrNotFounded), errors.Is(err, errForeignFolder), errors.Is(err, cosign.ErrRolledBack):
+		return fmt.Sprintf("Move the data folder %s away and keep it, then %s", c.DataDir, refill)
+	case errors.Is(err, consensus.ErrStateLost):
+		return "Come back with `custodyd rejoin`; with --keep-ledger if only the raft log is lost. " +
+			"That needs a majority of the nodes without this one, so bring back any that are down"
+	case errors.Is(err, consensus.ErrRestartNeeded):
+		return "Nothing is damaged: " + start
+	}
+	return "Correct what `custodyd doctor` finds, and " + start
+}

@@ -1,0 +1,60 @@
+// Package version says which build of the programs this is, and what it can read.
+package version
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"runtime"
+	"runtime/debug"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/evidence"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// NodeFormats are the formats of a node's own files. They are spelled out so that custody
+// need not link the node; a test of package node keeps them true.
+const NodeFormats = "custody-data/v1, custody-backup/v1, store 7"
+
+// Set by the linker in a release. Other builds have what the go command recorded.
+var release, commit string
+
+// Release is the release's name, Go's pseudo-version between releases, or "development".
+func Release() string {
+	recorded, _ := recorded()
+	return cmp.Or(release, recorded, "development")
+}
+
+// Text is what --version prints after "PROGRAM version ". Its first line is Release.
+func Text() string {
+	_, revision := recorded()
+	formats := []string{ledger.GenesisFormat, strings.TrimSpace(bundle.Magic), evidence.Format, keyfile.Format, NodeFormats}
+	return fmt.Sprintf("%s\ncommit:  %s\nrules:   %d\nformats: entry %d, %s\nbuilt:   %s %s/%s",
+		Release(), cmp.Or(commit, revision, "unknown"), ledger.RulesVersion1, ledger.EntryVersion,
+		strings.Join(formats, ", "), runtime.Version(), runtime.GOOS, runtime.GOARCH)
+}
+
+// pseudoVersion ends with a commit, which is all that "go install" records of it.
+var pseudoVersion = regexp.MustCompile(`\d{14}-([0-9a-f]{12})$`)
+
+func recorded() (version, revision string) {
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return "", ""
+	}
+	if info.Main.Version != "(devel)" {
+		version = info.Main.Version
+	}
+	if match := pseudoVersion.FindStringSubmatch(version); match != nil {
+		revision = match[1]
+	}
+	for _, setting := range info.Settings {
+		if setting.Key == "vcs.revision" {
+			revision = setting.Value
+		}
+	}
+	return version, revision
+}

@@ -1,0 +1,16 @@
+package node
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/backup"
+	"github.com/custodyledger/custodyledger/node/version"
+)
+
+func TestVersionNamesTheFormatsOfANode(t *testing.T) {
+	if want := fmt.Sprintf("%s, %s, store %d", folderFormat, backup.Format, store.Format); version.NodeFormats != want {
+		t.Errorf("--version says %q, the node writes %q", version.NodeFormats, want)
+	}
+}
