@@ -104,7 +104,8 @@ type Node struct {
 	peers    *peer.Server
 	replica  atomic.Pointer[replica.Replica] // HTTP and peers ask it while it is being started
 	api      *api.Server
-	backups  *backup.Server // nil: none can be made while the node runs
+	links    atomic.Pointer[api.Server] // api again, for HTTP, which starts before it
+	backups  *backup.Server             // nil: none can be made while the node runs
 
 	// A read-only follower has these in place of peers, cosigner and replica.
 	source   *grpc.ClientConn
@@ -421,6 +422,7 @@ func (n *Node) serveAPI(config api.Config, backend api.Backend, listener net.Lis
 		return err
 	}
 	n.api = server
+	n.links.Store(server)
 	serve := func(listener net.Listener) {
 		if err := server.Serve(listener); err != nil {
 			n.stopProcess(fmt.Errorf("client calls: %w", err))

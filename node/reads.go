@@ -49,6 +49,7 @@ func listenSocket(path string) (net.Listener, error) {
 func (n *Node) serveHTTP(listeners listeners) {
 	public := web.Config{
 		NotReady: n.NotReady, Logger: n.logger, Log: n.store, OpenReads: n.config.OpenReads, LocalReads: n.config.LocalReads,
+		Links: n.answerLink, Ledger: n.id,
 	}
 	if n.config.MetricsListen == "" {
 		public.Metrics = prometheus.Gatherer(n.registry)

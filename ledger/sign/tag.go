@@ -69,3 +69,6 @@ const (
 // LoginPayloadType is the payload type of a login certificate's message. It is signed
 // by a party's key, or a reader's: this keeps it apart from events by the same key.
 const LoginPayloadType = "application/vnd.custody.login.v1"
+
+// ShareLinkPayloadType is the payload type of a share link, which a party's key signs too.
+const ShareLinkPayloadType = "application/vnd.custody.share-link.v1"

@@ -17,11 +17,14 @@ func Weight(micrograms uint64, m custodyv1.Material) string {
 	if micrograms == 0 || micrograms > ledger.MassMicrogramsMax {
 		return strconv.FormatUint(micrograms/1_000_000, 10) + " g"
 	}
-	switch m {
-	case custodyv1.Material_MATERIAL_DIAMOND, custodyv1.Material_MATERIAL_GEM, custodyv1.Material_MATERIAL_PEARL:
+	if isStone(m) {
 		return vocabulary.Format(micrograms, custodyv1.Unit_UNIT_CARAT)
 	}
 	return vocabulary.Format(micrograms, custodyv1.Unit_UNIT_GRAM)
+}
+
+func isStone(m custodyv1.Material) bool {
+	return m == custodyv1.Material_MATERIAL_DIAMOND || m == custodyv1.Material_MATERIAL_GEM || m == custodyv1.Material_MATERIAL_PEARL
 }
 
 // Goods says what goods are, without their mass: parcel of 12 polished natural diamonds.

@@ -74,6 +74,9 @@ const (
 	TreatmentListLast  = 2099
 )
 
+// Treatments lists all treatments.
+func Treatments() []Treatment { return slices.Clone(treatments) }
+
 // TreatmentOf gives the row of a code.
 func TreatmentOf(code string) (Treatment, bool) {
 	for _, t := range treatments {

@@ -192,7 +192,7 @@ func (g *guard) judgeParty(ctx context.Context, claim *login.Claim, consistency 
 	snapshot, err := g.reader.read(ctx, consistency)
 	if err == nil {
 		err = closing(snapshot, func() error {
-			found, f = judgeIn(snapshot, claim)
+			found, f = callerWithKey(snapshot, claim.Party, claim.Key, claim.Verify)
 			return snapshot.Err()
 		})
 	}
@@ -202,24 +202,25 @@ func (g *guard) judgeParty(ctx context.Context, claim *login.Claim, consistency 
 	return found, f
 }
 
-func judgeIn(snapshot *store.Snapshot, claim *login.Claim) (caller, *fault) {
-	key, ok := snapshot.Key(claim.Key)
+// callerWithKey finds who reads with a key of a party; verify checks what the key signed.
+func callerWithKey(snapshot *store.Snapshot, partyID ledger.PartyID, keyID sign.KeyID, verify func(sign.PublicKey) error) (caller, *fault) {
+	key, ok := snapshot.Key(keyID)
 	switch {
-	case !ok || key.Party != claim.Party:
-		return caller{}, badLogin(fmt.Sprintf("the ledger knows no key %s of party %s", ledger.KeyIDText(claim.Key), claim.Party))
+	case !ok || key.Party != partyID:
+		return caller{}, badLogin(fmt.Sprintf("the ledger knows no key %s of party %s", ledger.KeyIDText(keyID), partyID))
 	case !key.Live():
-		return caller{}, badLogin(fmt.Sprintf("key %s was revoked by entry %d", ledger.KeyIDText(claim.Key), key.Revoked))
+		return caller{}, badLogin(fmt.Sprintf("key %s was revoked by entry %d", ledger.KeyIDText(keyID), key.Revoked))
 	case key.Recovery:
 		return caller{}, badLogin("it is signed by a recovery key, which is for recovery alone; use an everyday key")
 	case key.Scopes == 0:
 		return caller{}, badLogin("its key has no rights")
 	}
-	if err := claim.Verify(key.Public); err != nil {
+	if err := verify(key.Public); err != nil {
 		return caller{}, badLogin(err.Error())
 	}
-	party, ok := snapshot.Party(claim.Party)
+	party, ok := snapshot.Party(partyID)
 	if !ok {
-		return caller{}, badLogin(fmt.Sprintf("the ledger knows no party %s", claim.Party))
+		return caller{}, badLogin(fmt.Sprintf("the ledger knows no party %s", partyID))
 	}
 	if party.Suspended() {
 		return caller{kind: access.Suspended, party: party.ID}, nil

@@ -187,6 +187,7 @@ type Server struct {
 	grpc      *grpc.Server
 	health    *health.Server
 	verifiers *verifiers
+	service   *ledgerService
 	stop      context.CancelFunc
 	giveUp    context.CancelFunc // of promised events
 	shutdown  sync.Once
@@ -220,8 +221,8 @@ func New(config Config, backend Backend) (*Server, error) {
 	s.guard.handlers.Go(func() { s.guard.sessions.run(s.guard.stop) })
 	s.verifiers = newVerifiers(s.guard, sign.NewVerifier(sign.PreparedKeysDefault))
 
-	ledgerService := &ledgerService{config: config, backend: backend, guard: s.guard, verifiers: s.verifiers, trust: trust}
-	custodyv1.RegisterLedgerServiceServer(s.guard, ledgerService)
+	s.service = &ledgerService{config: config, backend: backend, guard: s.guard, verifiers: s.verifiers, trust: trust}
+	custodyv1.RegisterLedgerServiceServer(s.guard, s.service)
 	custodyv1.RegisterAuditServiceServer(s.guard, &auditService{
 		reader: reader{backend}, shares: config.Shares, signer: config.Signer, rulesVersion: config.Genesis.RulesVersion, trust: trust,
 	})
@@ -229,7 +230,7 @@ func New(config Config, backend Backend) (*Server, error) {
 		custodyv1.RegisterJoinServiceServer(s.guard, config.Joining)
 	}
 	if config.IsFollower != nil {
-		custodyv1.RegisterFollowerServiceServer(s.guard, followerService{node: ledgerService})
+		custodyv1.RegisterFollowerServiceServer(s.guard, followerService{node: s.service})
 	}
 	healthv1.RegisterHealthServer(s.guard, s.health)
 	if config.Reflection {

@@ -7,6 +7,8 @@
 //	/checkpoint  the last final checkpoint, a signed note
 //	/tile/<L>/<N>[.p/<W>]       tree hashes up to the last final size
 //	/tile/entries/<N>[.p/<W>]   the entries
+//	/C/<token>   the check of a piece that a share link names; with .custody, its bundle
+//	/C/check.html   the same page for bundles in files; with .sha256, its hash
 //
 // It has no encryption and no login. Only entries name parties, items and events: they
 // are answered to everybody with Config.OpenReads, to callers on the node's own machine
@@ -29,6 +31,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 const (
@@ -53,6 +57,10 @@ type Config struct {
 	OpenReads bool
 	// LocalReads shows them to callers on the node's own machine.
 	LocalReads bool
+
+	// Links answers the share links of Ledger; nil: the check page is not served.
+	Links  Links
+	Ledger ledger.LedgerID
 }
 
 // Server answers HTTP.
@@ -83,6 +91,7 @@ func Serve(listener net.Listener, c Config) *Server {
 // Handler answers without a listener.
 func Handler(c Config) http.Handler {
 	log := newTiles(c)
+	links := newLinkPages(c)
 	routes := map[string]http.Handler{
 		"/livez": http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { answer(w, http.StatusOK, "ok") }),
 		"/readyz": http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -101,6 +110,9 @@ func Handler(c Config) http.Handler {
 		route, known := routes[r.URL.Path]
 		if c.Log != nil && log.serves(r.URL.Path) {
 			route, known = log, true
+		}
+		if c.Links != nil && links.serves(r.URL.Path) {
+			route, known = links, true
 		}
 		switch {
 		case !known || r.URL.RawPath != "": // written in another way

@@ -1,0 +1,81 @@
+package browsertest
+
+import (
+	_ "embed"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/chromedp"
+)
+
+//go:embed inspect.js
+var inspection string
+
+// Hostile is a name that tries to be markup, a formula, and to reverse what follows it.
+// HostileShown is what a page must make of it.
+const (
+	Hostile      = "=1+1 <script>x()</script>\"><marquee>\u202e"
+	HostileShown = `=1+1 <script>x()</script>"><marquee>`
+)
+
+// Inspect checks labels, contrast, headings, overflow, broken words and injected markup, at
+// 390 and 1,280 pixels, light and dark. If CUSTODY_SCREENSHOTS names a folder, it leaves pictures there.
+func (b *Browser) Inspect(name string) {
+	b.tb.Helper()
+	b.Text()
+	for _, width := range []int64{390, 1280} {
+		run(b, chromedp.EmulateViewport(width, 844))
+		for _, scheme := range []string{"dark", "light"} {
+			features := []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}
+			call(b, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: features})
+			view := fmt.Sprintf("%s-%d-%s", name, width, scheme)
+			for _, fault := range Eval[[]string](b, inspection) {
+				b.tb.Errorf("%s: %s", view, fault)
+			}
+			b.keep(view+".png", func() []byte { return run(b, chromedp.FullScreenshot(100)) })
+		}
+	}
+}
+
+func (b *Browser) keep(name string, content func() []byte) {
+	if folder := os.Getenv("CUSTODY_SCREENSHOTS"); folder != "" {
+		if err := os.WriteFile(filepath.Join(folder, name), content(), 0o644); err != nil {
+			b.tb.Error(err)
+		}
+	}
+}
+
+var pdfPage = regexp.MustCompile(`/Type /Page\b`)
+
+// Print prints on A4, demands a number of pages, and gives the PDF.
+func (b *Browser) Print(name string, pages int) []byte {
+	b.tb.Helper()
+	pdf := run(b, chromedp.PrintToPDF(chromedp.PDFPaper(chromedp.PaperA4), chromedp.PDFPreferCSSPageSize()))
+	b.keep(name+".pdf", func() []byte { return pdf })
+	if got := len(pdfPage.FindAll(pdf, -1)); got != pages {
+		b.tb.Errorf("%s prints on %d pages, expected %d", name, got, pages)
+	}
+	return pdf
+}
+
+// Scan reads the QR codes on the first page of a PDF, or skips the test without the programs for it.
+func (b *Browser) Scan(pdf []byte) []string {
+	b.tb.Helper()
+	output := func(program string, args ...string) []byte {
+		out, err := exec.Command(program, args...).Output()
+		if errors.Is(err, exec.ErrNotFound) {
+			b.tb.Skipf("reading QR codes needs %s", program)
+		} else if err != nil {
+			b.tb.Fatalf("%s: %v", program, err)
+		}
+		return out
+	}
+	image := output("pdftoppm", "-gray", "-r", "300", "-l", "1", b.file("page.pdf", pdf))
+	return strings.Fields(string(output("zbarimg", "--quiet", "--raw", "--nodbus", "-Sdisable", "-Sqrcode.enable", b.file("page.pgm", image))))
+}

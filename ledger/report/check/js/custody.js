@@ -1,0 +1,140 @@
+// Who holds and who owns each item, and what stands in its way (SPEC.md section 14, "Events on items").
+import { demand } from './bytes.js';
+import { itemId, outsider } from './format.js';
+
+export const movesCustody = offer => offer.mode !== 'memo_to_sale' && offer.mode !== 'title';
+export const movesTitle = offer => offer.mode === 'sale' || !movesCustody(offer);
+export const sellsOutside = release => release.reason === 'sold' || release.reason === 'consumer';
+
+/** The items that an event names, in the order of its entry's links. Those that it advances have a `prev`. */
+export function itemsOf({ type, body }) {
+  if (type === 'transform') return [...body.inputs, ...body.removed, ...body.filings.map(filing => filing.item)];
+  if (!body.item) return [];
+  return [typeof body.item === 'string' ? { item: body.item } : body.item];
+}
+
+/** Applies an event, and notes in it the items that it `named` and `made`. */
+export function applyToItems(state, event) {
+  event.made = [];
+  event.named = itemsOf(event).map(({ item: id, prev }) => {
+    const item = state.items.get(id);
+    if (prev) {
+      demand(item.status === 'live' && item.last === prev, 'rules', 'it does not follow the last event on its item');
+      item.last = event.id;
+    }
+    item.events.push(event);
+    return item;
+  });
+  itemEffects[event.type]?.(event.named[0], event);
+  for (const item of event.made) state.items.set(item.id, item);
+}
+
+function makeItem(event, { holder, owners }) {
+  const item = {
+    id: itemId(event, event.made.length), status: 'live', holder, owners, last: event.id, events: [event],
+    offers: new Map(), disputes: new Set(), holds: new Set(),
+  };
+  event.made.push(item);
+  return item;
+}
+
+const demandHolder = (item, party) => demand(item.holder === party, 'rules', 'its signer did not hold the item');
+const demandOwner = (item, party) => demand(item.owners[0] === party, 'rules', 'its signer did not own the item');
+const releasedBy = (holder, party) => holder.startsWith(outsider(party, ''));
+
+function demandFree(item, titleMoves) {
+  const stopped = item.within || item.lost || item.stolen || item.holds.size || titleMoves && item.disputes.size;
+  demand(!stopped, 'rules', 'the item was not free to move');
+}
+
+function demandMayOffer(item, party, offer) {
+  if (movesCustody(offer)) demandHolder(item, party);
+  if (movesTitle(offer)) demandOwner(item, party);
+  demandFree(item, movesTitle(offer));
+}
+
+function takeOut(piece, parts) {
+  for (const part of parts) {
+    demand(part.within === piece, 'rules', 'it takes out what was not set in the piece');
+    Object.assign(part, { within: null, holder: piece.holder, owners: piece.owners });
+  }
+}
+
+const itemEffects = {
+  item_register: (_, event) => makeItem(event, { holder: event.party, owners: [event.party] }),
+  item_void(item, { party }) {
+    demandOwner(item, party);
+    item.status = 'voided';
+  },
+  transform(first, event) {
+    const { process, inputs, outputs, removed } = event.body, used = event.named.slice(0, inputs.length);
+    for (const item of process === 'disassemble' ? [first] : used) {
+      demandHolder(item, event.party);
+      demandFree(item, true);
+    }
+    outputs.forEach(() => makeItem(event, first));
+    if (process === 'assemble') {
+      for (const item of used) item.within = event.made[0];
+    } else if (process === 'rework') {
+      for (const item of used.slice(1)) item.within = first;
+      takeOut(first, event.named.slice(inputs.length, inputs.length + removed.length));
+    } else if (process === 'disassemble') {
+      takeOut(first, used.slice(1));
+      first.status = 'consumed';
+    } else if (process !== 'treat') {
+      for (const item of used) item.status = 'consumed';
+    }
+  },
+  reweigh: (item, { party }) => demandHolder(item, party),
+  border_cross: (item, { party }) => demandHolder(item, party),
+  correct: (item, { party }) => demand(item.events[0].party === party, 'rules', 'its signer did not register the item'),
+  offer(item, { id, party, body }) {
+    demandMayOffer(item, party, body);
+    item.offers.set(id, { ...body, from: party });
+  },
+  accept(item, event) {
+    const { party, body, time } = event, offer = item.offers.get(body.offer);
+    const open = offer?.to === party && offer.from === body.from && (offer.goods_left || time <= offer.expires_at_ms);
+    demand(open, 'rules', 'it accepts an offer that was not open');
+    demandMayOffer(item, offer.from, offer);
+    item.offers.delete(body.offer);
+    const carved = body.received && makeItem(event, item);
+    event.accepted = offer;
+    event.moved = offer.part ? carved : item;
+    if (movesCustody(offer)) event.moved.holder = party;
+    if (movesTitle(offer)) event.moved.owners = [party];
+  },
+  decline: (item, { body }) => item.offers.delete(body.offer),
+  withdraw: (item, { body }) => item.offers.delete(body.offer),
+  release(item, { party, body, index }) {
+    demandOwner(item, party);
+    if (!releasedBy(item.holder, party)) demandHolder(item, party);
+    demandFree(item, sellsOutside(body));
+    item.holder = outsider(party, index);
+    if (sellsOutside(body)) item.owners = [item.holder];
+  },
+  reenter(item, { party }) {
+    demand(releasedBy(item.holder, party), 'rules', 'its signer had not released the item');
+    if (item.owners[0] === item.holder) item.owners = [party];
+    item.holder = party;
+  },
+  reclaim(item, { party }) {
+    demandOwner(item, party);
+    item.holder = party;
+  },
+  share(item, { body }) {
+    const owners = body.owners.map(owner => owner.party);
+    demand(item.owners.every(owner => owners.includes(owner) || body.leaving.includes(owner)), 'rules', 'an owner did not agree');
+    item.owners = owners;
+  },
+  incident(item, { party, body: { kind } }) {
+    if (item.holder !== party || kind === 'destroyed' || kind === 'recovered' && item.stolen) demandOwner(item, party);
+    if (kind === 'recovered') item.lost = item.stolen = false;
+    else if (kind === 'destroyed') item.status = kind;
+    else if (kind === 'lost' || kind === 'stolen') item[kind] = true;
+  },
+  dispute: (item, { id }) => item.disputes.add(id),
+  ruling: (item, { body }) => item.disputes.delete(body.dispute),
+  hold: (item, { id }) => item.holds.add(id),
+  hold_release: (item, { body }) => item.holds.delete(body.hold),
+};

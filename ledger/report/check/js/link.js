@@ -1,0 +1,20 @@
+// Share links (SPEC.md section 17).
+import { Reader, concat, demand, signingBytes, unhex, utf8 } from './bytes.js';
+import { signatureHolds } from './ed25519.js';
+import { keyId } from './format.js';
+
+const base32 = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
+
+/** Demands that a link is signed for the ledger and item of a verified bundle, so that a node cannot answer with another. */
+export async function verifyLink(token, state) {
+  const bits = Array.from(token.toUpperCase(), digit => base32.indexOf(digit).toString(2).padStart(5, '0')).join('');
+  const bytes = Uint8Array.from(bits.match(/.{8}/g) ?? [], byte => parseInt(byte, 2));
+  const r = new Reader(bytes, 'the link');
+  const link = { version: r.number(1), id: r.hex(20), key: r.hex(32), expires: r.number(4), shop: utf8(r.sized(1)), piece: utf8(r.sized(1)) };
+  const signed = signingBytes('share-link.v1', concat(unhex(state.ledger), bytes.subarray(0, r.at)));
+  demand(await signatureHolds(unhex(link.key), signed, bytes.subarray(r.at)), 'trust', 'the link is not signed for this ledger');
+  link.item = state.subjects.find(item => item.id === link.id);
+  demand(link.item, 'changed', 'the record is of another piece than the link names');
+  link.party = state.keys.get(keyId('01' + link.key))?.party;
+  return link;
+}

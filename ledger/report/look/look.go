@@ -1,0 +1,65 @@
+// Package look is what all pages and papers share: the style sheet, the letterhead, the
+// drawings of cuts and QR codes. A page carries all of it within itself.
+package look
+
+import (
+	_ "embed"
+	"html/template"
+	"io"
+	"strings"
+	"unicode"
+
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+var (
+	//go:embed base.css
+	baseStyle string
+	//go:embed cuts.svg
+	cuts string
+	//go:embed parts.html
+	parts string
+)
+
+// Letterhead is the business that issues a paper. Without a name, a paper has none.
+type Letterhead struct {
+	Name, Address, Telephone string
+}
+
+// Fact is a term with its value, for the template "facts", which leaves out empty values.
+type Fact struct{ Term, Value string }
+
+// New starts the templates of a page whose own style sheet is given. They can use those of parts.html.
+func New(style string) *template.Template {
+	return template.Must(template.New("").Funcs(template.FuncMap{
+		"style":   func() template.CSS { return template.CSS(baseStyle + style) },
+		"cuts":    func() template.HTML { return template.HTML(cuts) },
+		"qr":      qrSVG,
+		"capital": telling.Capital,
+		"country": telling.Country,
+		"count":   telling.Count,
+		"day":     telling.Day,
+		"join":    strings.Join,
+	}).Parse(parts))
+}
+
+// Render writes a page whole or not at all.
+func Render(w io.Writer, t *template.Template, name string, data any) error {
+	var page strings.Builder
+	if err := t.ExecuteTemplate(&page, name, data); err != nil {
+		return err
+	}
+	_, err := io.WriteString(w, Plain(page.String()))
+	return err
+}
+
+// Plain removes the invisible marks with which a name could reverse the text around it,
+// such as a price. Arabic and Hebrew run from right to left without them.
+func Plain(text string) string {
+	return strings.Map(func(r rune) rune {
+		if r > unicode.MaxLatin1 && unicode.Is(unicode.Bidi_Control, r) {
+			return -1
+		}
+		return r
+	}, text)
+}

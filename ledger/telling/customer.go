@@ -1,0 +1,164 @@
+package telling
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Karats gives the karats of gold by its fineness in thousandths.
+var Karats = map[uint64]int{333: 8, 375: 9, 416: 10, 417: 10, 583: 14, 585: 14, 750: 18, 875: 21, 916: 22, 917: 22, 999: 24, 1000: 24}
+
+// Name calls an item what a customer would: "ring, 18 k gold, oval diamond 0.72 ct F VS2".
+// The ledger has no word such as ring; own is the shop's word for a piece, or "".
+func Name(item *provenance.Item, own string) string {
+	if item.Matter.Form != custodyv1.Form_FORM_PIECE {
+		return PartName(item.Parts()[0])
+	}
+	words := []string{cmp.Or(own, "piece of jewelry")}
+	if own == "" && item.Matter.Count > 1 {
+		words[0] = Goods(item.Matter)
+	}
+	if metals := Metals(item); len(metals) > 0 {
+		words = append(words, AlloyName(metals[0].Matter))
+	}
+	stones := Stones(item)
+	if len(stones) > 0 {
+		words = append(words, PartName(stones[0]))
+	}
+	if len(stones) > 1 {
+		words = append(words, "and other stones")
+	}
+	return strings.Join(words, ", ")
+}
+
+// PartName is Name for one part. As in the trade, a stone is natural unless the name says otherwise.
+func PartName(part provenance.Part) string {
+	m, d := part.Matter, Description(part)
+	weight := TagWeight(m.Mass, m.Material)
+	if m.Material == custodyv1.Material_MATERIAL_METAL {
+		return phrase(AlloyName(m), weight)
+	}
+	var count, nature string
+	if m.Count > 1 {
+		count = Pieces(m)
+	}
+	if m.Nature != custodyv1.Nature_NATURE_NATURAL {
+		nature = declared(m.Nature)
+	}
+	cut := d.GetShape()
+	switch {
+	case m.Stage == custodyv1.Stage_STAGE_ROUGH:
+		cut = "rough"
+	case cut == "emerald" || cut == "rose":
+		cut += "-cut"
+	case cut == "other":
+		cut = ""
+	}
+	return phrase(count, cut, nature, Noun(m), weight, d.GetColour(), d.GetClarity())
+}
+
+// TagWeight is Weight with at least two decimals, as on a price tag.
+func TagWeight(micrograms uint64, m custodyv1.Material) string {
+	number, unit, _ := strings.Cut(Weight(micrograms, m), " ")
+	whole, decimals, _ := strings.Cut(number, ".")
+	return whole + "." + decimals + "00"[min(len(decimals), 2):] + " " + unit
+}
+
+// Noun is the one word for goods: diamond, diamonds, sapphire, gold.
+func Noun(m rules.Matter) string {
+	switch {
+	case m.Material == custodyv1.Material_MATERIAL_METAL:
+		return vocabulary.Word(mainMetal(m).Metal)
+	case m.Material == custodyv1.Material_MATERIAL_GEM && m.Count > 1:
+		return m.Species + " stones"
+	case m.Material == custodyv1.Material_MATERIAL_GEM:
+		return m.Species
+	case isStone(m.Material) && m.Count > 1:
+		return phrase(m.Species, vocabulary.Word(m.Material)+"s")
+	}
+	return phrase(m.Species, vocabulary.Word(m.Material))
+}
+
+// AlloyName names a metal as a hallmark does: 18 k gold, platinum 950.
+func AlloyName(m rules.Matter) string {
+	main := mainMetal(m)
+	switch fineness := thousandths(main.Micrograms, m.Mass); {
+	case main.Metal == custodyv1.Metal_METAL_GOLD && Karats[fineness] > 0:
+		return fmt.Sprintf("%d k gold", Karats[fineness])
+	case fineness < 1000:
+		return fmt.Sprintf("%s %d", vocabulary.Word(main.Metal), fineness)
+	}
+	return vocabulary.Word(main.Metal)
+}
+
+// mainMetal is gold if an alloy has a third of it, as 8 k has, and else what it has most of.
+func mainMetal(m rules.Matter) (main rules.Constituent) {
+	for _, c := range m.Composition {
+		if c.Metal == custodyv1.Metal_METAL_GOLD && thousandths(c.Micrograms, m.Mass) >= 333 {
+			return c
+		}
+		if c.Micrograms > main.Micrograms {
+			main = c
+		}
+	}
+	return main
+}
+
+// Stones lists the stones and pearls of an item, the largest first.
+func Stones(item *provenance.Item) []provenance.Part {
+	parts := slices.DeleteFunc(item.Parts(), func(p provenance.Part) bool { return !isStone(p.Matter.Material) })
+	each := func(p provenance.Part) uint64 { return p.Matter.Mass / uint64(max(p.Matter.Count, 1)) }
+	slices.SortStableFunc(parts, func(a, b provenance.Part) int { return cmp.Compare(each(b), each(a)) })
+	return parts
+}
+
+// Metals lists the metal parts of an item, the heaviest first.
+func Metals(item *provenance.Item) []provenance.Part {
+	parts := slices.DeleteFunc(item.Parts(), func(p provenance.Part) bool { return p.Matter.Material != custodyv1.Material_MATERIAL_METAL })
+	slices.SortStableFunc(parts, func(a, b provenance.Part) int { return cmp.Compare(b.Matter.Mass, a.Matter.Mass) })
+	return parts
+}
+
+// Description gives the shape and grades of a part; nil if the record has none.
+func Description(part provenance.Part) *custodyv1.Description {
+	if part.Line == 0 {
+		return part.Item.Description
+	}
+	// The rules keep no descriptions of a bill, so they are taken from the events that wrote it.
+	piece, bill := part.Item, []*custodyv1.BillLine(nil)
+	for _, e := range piece.Events {
+		switch body := e.Body.(type) {
+		case *custodyv1.ItemRegister:
+			bill = append(bill, body.Bill...)
+		case *custodyv1.Transform:
+			if e == piece.MadeBy || body.Process == custodyv1.Process_PROCESS_REWORK && e.Named[0] == piece {
+				bill = append(bill, body.Additions...)
+			}
+		}
+	}
+	inherited := len(piece.Lines) - len(bill) // from the equal pieces that this one was taken from
+	if part.Line <= inherited {
+		return Description(provenance.Part{Item: piece.MadeBy.Named[0], Line: part.Line})
+	}
+	return bill[part.Line-inherited-1].Description
+}
+
+// Numbers lists the numbers that others gave an item and what is set in it: GIA 2300000017.
+func Numbers(item *provenance.Item) (numbers []string) {
+	for _, id := range item.OutsideIDs {
+		if id.Struck == nil {
+			numbers = addOnce(numbers, phrase(id.Issuer, id.Number))
+		}
+	}
+	for _, child := range item.Children {
+		numbers = addOnce(numbers, Numbers(child)...)
+	}
+	return numbers
+}

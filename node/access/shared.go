@@ -1,0 +1,48 @@
+package access
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/store"
+)
+
+// ErrNotShared is the one answer to a share link that shows nothing, whatever the cause.
+var ErrNotShared = errors.New("the link has expired or shows nothing")
+
+// Shared is what a share link shows.
+type Shared struct {
+	Bundle []byte   // as the link's signer would get it
+	Alerts []string // see Alerts
+}
+
+// Alerts lists which of "disputed", "held", "lost" and "stolen" hold now for an item, the
+// piece it is set in, or anything else set in that piece.
+//
+// They are for whoever may have the item proven, and all that a former owner learns of the
+// time after its sale: not who, not when. Without them a certificate would vouch for stolen goods.
+func Alerts(snapshot *store.Snapshot, item rules.Item, sight Sight) []string {
+	if sight.History == 0 {
+		return nil
+	}
+	var alerts []string
+	raise := func(alert string, holds bool) {
+		if holds {
+			alerts = append(alerts, alert)
+		}
+	}
+	for open := []ledger.ItemID{outermost(snapshot, item).ID}; len(open) > 0; open = open[1:] {
+		part, _ := snapshot.Item(open[0])
+		raise("disputed", len(part.Disputes) > 0)
+		raise("held", len(part.Holds) > 0)
+		raise("lost", part.Lost)
+		raise("stolen", part.Stolen)
+		if matter, _ := snapshot.Matter(part.ID); part.Status == rules.Live {
+			open = append(open, matter.Children...)
+		}
+	}
+	slices.Sort(alerts)
+	return slices.Compact(alerts)
+}

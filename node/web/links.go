@@ -1,0 +1,95 @@
+package web
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/report/check"
+	"github.com/custodyledger/custodyledger/node/access"
+)
+
+const (
+	// linksMax bounds the bundles that are being made or sent for share links.
+	linksMax = 4
+	// linkTimeout bounds the wait for one of those places and the making of the bundle.
+	linkTimeout = 20 * time.Second
+
+	offlineName = "check.html"
+)
+
+// Links answers a share link. The error is access.ErrNotShared, or the node cannot answer now.
+type Links func(context.Context, ledger.ShareLink) (*access.Shared, error)
+
+// linkPages serves the check page.
+type linkPages struct {
+	config Config
+	places chan struct{}
+}
+
+func newLinkPages(c Config) *linkPages { return &linkPages{c, make(chan struct{}, linksMax)} }
+
+// serves takes small letters too: some scanners of QR codes change the case.
+func (*linkPages) serves(path string) bool {
+	return strings.HasPrefix(path, ledger.ShareLinkPath) || strings.HasPrefix(path, strings.ToLower(ledger.ShareLinkPath))
+}
+
+func (p *linkPages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	h := w.Header()
+	h.Set("Content-Type", "text/html; charset=utf-8")
+	h.Set("Cache-Control", "no-store")
+	h.Set("Referrer-Policy", "no-referrer")
+	h.Set("X-Content-Type-Options", "nosniff")
+	h.Set("X-Frame-Options", "DENY")
+	h.Set("X-Robots-Tag", "noindex")
+	switch name := r.URL.Path[len(ledger.ShareLinkPath):]; name {
+	case "", offlineName:
+		w.Write(check.Offline(p.config.Ledger))
+	case offlineName + ".sha256":
+		answer(w, http.StatusOK, fmt.Sprintf("%x  %s", sha256.Sum256(check.Offline(p.config.Ledger)), offlineName))
+	default:
+		if err := p.serveLink(r.Context(), w, name); errors.Is(err, access.ErrNotShared) {
+			w.WriteHeader(http.StatusNotFound)
+			w.Write(check.Notice("This link shows nothing", "It has expired, was ended by the seller, or is incomplete. Ask the seller for a new one."))
+		} else if err != nil {
+			p.config.Logger.Debug("a share link was not answered", "error", err)
+			h.Set("Retry-After", "60")
+			w.WriteHeader(http.StatusServiceUnavailable)
+			w.Write(check.Notice("Please try again in a minute", "The ledger cannot answer just now. That says nothing about the piece."))
+		}
+	}
+}
+
+// serveLink has written nothing if it fails.
+func (p *linkPages) serveLink(ctx context.Context, w http.ResponseWriter, name string) error {
+	token, asFile := strings.CutSuffix(name, ".custody")
+	link, err := ledger.ParseShareLink(token)
+	if err != nil {
+		return access.ErrNotShared
+	}
+	ctx, cancel := context.WithTimeout(ctx, linkTimeout)
+	defer cancel()
+	select {
+	case p.places <- struct{}{}:
+		defer func() { <-p.places }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	shared, err := p.config.Links(ctx, link)
+	switch {
+	case err != nil:
+		return err
+	case asFile:
+		w.Header().Set("Content-Type", "application/octet-stream")
+		w.Header().Set("Content-Disposition", `attachment; filename="piece.custody"`)
+		w.Write(shared.Bundle)
+	default:
+		w.Write(check.Linked(p.config.Ledger, token, shared.Bundle, shared.Alerts))
+	}
+	return nil
+}
