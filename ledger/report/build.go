@@ -22,10 +22,16 @@ func New(g *provenance.Graph, options Options, items ...*provenance.Item) *Repor
 	if len(items) == 0 {
 		items = g.Subjects
 	}
-	b := &builder{graph: g, names: telling.Names{Parties: options.Names, Graph: g}, named: map[ledger.PartyID]bool{}, upstream: provenance.Upstream(items...)}
+	b := &builder{
+		graph: g, names: telling.Names{Parties: options.Names, Graph: g, InWords: options.InWords}, pieces: options.Pieces,
+		named: map[ledger.PartyID]bool{}, upstream: provenance.Upstream(items...),
+	}
 	r := &Report{
 		Format: Format, Title: options.Title, Ledger: g.Ledger.String(), LedgerName: g.Name, Size: g.Size, Time: g.Time,
-		Stated: len(items) > 0, Upstream: len(b.upstream),
+		Stated: len(items) > 0, Upstream: len(b.upstream), letterhead: options.Letterhead, itemNames: map[string]string{},
+	}
+	for _, item := range b.upstream {
+		r.itemNames[item.ID.String()] = b.what(item)
 	}
 	var parts []provenance.Part
 	for _, item := range items {
@@ -43,7 +49,7 @@ func New(g *provenance.Graph, options Options, items ...*provenance.Item) *Repor
 	r.NotShown = notShown(r.Stated, options.Bundle != nil, b.unstated())
 	r.Parties = b.parties()
 	if r.Title == "" {
-		r.Title = title(items)
+		r.Title = b.title(items)
 	}
 	if options.Bundle != nil {
 		sum := sha256.Sum256(options.Bundle)
@@ -66,7 +72,17 @@ func (b *builder) unstated() int {
 	return count
 }
 
-func title(items []*provenance.Item) string {
+func (b *builder) what(i *provenance.Item) string {
+	if b.names.InWords {
+		return telling.Name(i, b.pieces[i.ID])
+	}
+	return telling.Goods(i.Matter)
+}
+
+func (b *builder) title(items []*provenance.Item) string {
+	if len(items) == 1 && b.names.InWords {
+		return b.what(items[0])
+	}
 	if len(items) == 1 {
 		return fmt.Sprintf("%s, %s", telling.Goods(items[0].Matter), telling.Weight(items[0].Matter.Mass, items[0].Matter.Material))
 	}
@@ -77,6 +93,7 @@ func title(items []*provenance.Item) string {
 type builder struct {
 	graph    *provenance.Graph
 	names    telling.Names
+	pieces   map[ledger.ItemID]string
 	upstream []*provenance.Item
 	named    map[ledger.PartyID]bool
 }
@@ -99,12 +116,15 @@ func (b *builder) who(h rules.Holder) string {
 func (b *builder) item(i *provenance.Item, parts []provenance.Part) Item {
 	m := i.Matter
 	r := Item{
-		Item: i.ID.String(), What: telling.Goods(m), Status: status(i), Form: vocabulary.Word(m.Form),
+		Item: i.ID.String(), What: b.what(i), Status: status(i), Form: vocabulary.Word(m.Form),
 		Mass: mass(m.Mass, m.Material), Count: m.Count,
 		HSCode: i.HSCode, HSWords: vocabulary.HSWords(i.HSCode), ProcessedIn: i.ProcessedIn, CustomsOrigin: i.CustomsOrigin, ExportedFrom: i.ExportedFrom,
 		Contested: i.Contested, Held: b.who(i.Custody),
 		Weakest: telling.Level(provenance.Weakest(parts)), Coverage: coverage(parts),
 		Treatments: treatments(m), Described: described(i),
+	}
+	if b.names.InWords && i.Set() {
+		r.Status = "set in a piece"
 	}
 	r.Mass.Basis = vocabulary.Word(m.Basis)
 	if i.Declared != nil && i.Declared.Declared != "" {
@@ -147,7 +167,8 @@ func (b *builder) item(i *provenance.Item, parts []provenance.Part) Item {
 	r.Holders = b.holders(i)
 	for _, up := range provenance.Upstream(i) {
 		for _, g := range up.Gaps() {
-			if g.Kind != provenance.GapBegins {
+			sold := g.Kind == provenance.GapOutside && g.To == nil && i.Owner().Outside != nil // no gap to its buyer
+			if g.Kind != provenance.GapBegins && !(sold && b.names.InWords) {
 				r.Gaps = append(r.Gaps, b.gap(g))
 			}
 		}
@@ -235,6 +256,12 @@ func coverage(parts []provenance.Part) []Coverage {
 func (b *builder) part(p provenance.Part) Part {
 	m := p.Matter
 	r := Part{Item: p.Item.ID.String(), Line: p.Line, What: telling.Goods(m), Mass: mass(m.Mass, m.Material), Count: m.Count, Treatments: treatments(m)}
+	if b.names.InWords {
+		r.What = telling.PartName(p)
+		if p.Line == 0 {
+			r.What = strings.Join(append([]string{r.What}, telling.Numbers(p.Item)...), ", ")
+		}
+	}
 	for _, c := range p.Components {
 		r.Components = append(r.Components, b.component(c, m.Material))
 	}
@@ -319,32 +346,32 @@ func (b *builder) gap(g provenance.Gap) Gap {
 	until := "and has not come back"
 	if g.To != nil {
 		r.To = g.To.RecordedAt
-		until = "until " + telling.Date(r.To)
+		until = "until " + b.names.Date(r.To)
 	}
 	switch g.Kind {
 	case provenance.GapOutside:
 		r.Kind = "outside"
-		r.Text = fmt.Sprintf("Somebody outside the ledger had it from %s %s.", telling.Date(r.From), until)
+		r.Text = fmt.Sprintf("Somebody outside the ledger had it from %s %s.", b.names.Date(r.From), until)
 		if g.To != nil {
 			if back, ok := g.To.Body.(*custodyv1.Reenter); ok {
-				r.Text = fmt.Sprintf("Somebody outside the ledger had it from %s %s; how it was recognised: %s.", telling.Date(r.From), until, vocabulary.Word(back.Identity))
+				r.Text = fmt.Sprintf("Somebody outside the ledger had it from %s %s; how it was recognised: %s.", b.names.Date(r.From), until, vocabulary.Word(back.Identity))
 			}
 		}
 	case provenance.GapOnTheWay:
 		r.Kind = "on the way"
-		r.Text = fmt.Sprintf("%s sent it off on %s and nobody acknowledged it %s.", b.name(g.From.Party), telling.Date(r.From), until)
+		r.Text = fmt.Sprintf("%s sent it off on %s and nobody acknowledged it %s.", b.name(g.From.Party), b.names.Date(r.From), until)
 		if g.To == nil {
-			r.Text = fmt.Sprintf("%s sent it off on %s and nobody has acknowledged it.", b.name(g.From.Party), telling.Date(r.From))
+			r.Text = fmt.Sprintf("%s sent it off on %s and nobody has acknowledged it.", b.name(g.From.Party), b.names.Date(r.From))
 		}
 		if g.Answer != nil {
 			r.Text += " The receiver answered: " + vocabulary.Word(g.Answer.Body.(*custodyv1.Decline).Reason) + "."
 		}
 	case provenance.GapShort:
 		r.Kind = "short"
-		r.Text = fmt.Sprintf("%s received less than was sent on %s.", b.name(g.From.Party), telling.Date(r.From))
+		r.Text = fmt.Sprintf("%s received less than was sent on %s.", b.name(g.From.Party), b.names.Date(r.From))
 	case provenance.GapMissing:
 		r.Kind = "missing"
-		r.Text = fmt.Sprintf("Reported %s from %s %s.", telling.Event(g.From), telling.Date(r.From), until)
+		r.Text = fmt.Sprintf("Reported %s from %s %s.", telling.Event(g.From), b.names.Date(r.From), until)
 	}
 	return r
 }
@@ -371,7 +398,7 @@ func (b *builder) open(i *provenance.Item) []string {
 		case o.Declined:
 			list = append(list, fmt.Sprintf("sent to %s, who declined; it is not back", b.name(o.To)))
 		case !o.Lapsed(b.graph.Time):
-			list = append(list, fmt.Sprintf("offered to %s (%s), open until %s", b.name(o.To), vocabulary.Word(o.Mode), telling.Date(o.ExpiresAt)))
+			list = append(list, fmt.Sprintf("offered to %s (%s), open until %s", b.name(o.To), vocabulary.Word(o.Mode), b.names.Date(o.ExpiresAt)))
 		}
 	}
 	return list

@@ -45,7 +45,7 @@ func (b *builder) flags(items []*provenance.Item, parts []provenance.Part) []Fla
 		b.flagOrigins(item, add)
 		for _, e := range item.Events {
 			if back, ok := e.Body.(*custodyv1.Reenter); ok && back.Identity == custodyv1.Identity_IDENTITY_STATED {
-				add(FlagIdentityStated, item, "It came back from outside the ledger on %s, and only its holder's word says that it is the same.", telling.Date(e.RecordedAt))
+				add(FlagIdentityStated, item, "It came back from outside the ledger on %s, and only its holder's word says that it is the same.", b.names.Date(e.RecordedAt))
 			}
 		}
 		for _, a := range item.Attestations {
@@ -55,7 +55,7 @@ func (b *builder) flags(items []*provenance.Item, parts []provenance.Part) []Fla
 			case a.Finding():
 				add(FlagFinding, item, "A %s, entry %d, found %d of another nature than declared: %s.", vocabulary.Word(a.Attest.Kind), a.Index, a.Attest.FoundCount, vocabulary.Word(a.Attest.FoundNature))
 			case a.Expired:
-				add(FlagExpired, item, "A %s, entry %d, expired on %s.", vocabulary.Word(a.Attest.Kind), a.Index, telling.Date(a.Attest.ExpiresMs))
+				add(FlagExpired, item, "A %s, entry %d, expired on %s.", vocabulary.Word(a.Attest.Kind), a.Index, b.names.Date(a.Attest.ExpiresMs))
 			}
 		}
 		if item.Contested {
@@ -92,7 +92,7 @@ func (b *builder) flagOrigins(item *provenance.Item, add func(string, *provenanc
 			gold := c.Metal == custodyv1.Metal_METAL_GOLD && !vocabulary.MinesGold(country)
 			if (diamond || gold) && !said[country] {
 				said[country] = true
-				add(FlagNoKnownOutput, item, "%s is not known to mine %s.", country, telling.Substance(register.Material, c.Metal))
+				add(FlagNoKnownOutput, item, "%s is not known to mine %s.", b.names.Countries(country, ""), telling.Substance(register.Material, c.Metal))
 			}
 		}
 	}
@@ -105,6 +105,6 @@ func (b *builder) flagOrigins(item *provenance.Item, add func(string, *provenanc
 		}
 	}
 	if register.Acquisition != custodyv1.Acquisition_ACQUISITION_PRODUCED {
-		add(FlagCustomsOrigin, item, "The mining country %s is the customs origin too and only stated: it may have been copied. Customs call the country of cutting or manufacture the origin.", register.CustomsOrigin)
+		add(FlagCustomsOrigin, item, "The mining country %s is the customs origin too and only stated: it may have been copied. Customs call the country of cutting or manufacture the origin.", b.names.Countries(register.CustomsOrigin, ""))
 	}
 }

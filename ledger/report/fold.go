@@ -23,10 +23,6 @@ type box struct {
 	folded int // items in a fold
 	text   string
 	inputs []int // places among the boxes
-
-	layer, order int
-	y            float64
-	dummy        bool // where an edge passes a layer
 }
 
 // fold chooses what is drawn. All of it, if it is at most DrawnMax items.

@@ -3,73 +3,83 @@ package report
 import (
 	_ "embed"
 	"encoding/base64"
+	"fmt"
 	"html/template"
 	"io"
+	"reflect"
 	"strings"
+	"sync"
 
+	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 )
 
-//go:embed report.html
-var page string
+var (
+	//go:embed report.html
+	markup string
+	//go:embed report.css
+	style string
+)
 
 // rowsMax is the number of rows of one table in the HTML form. Tables say what they
 // leave out; the JSON form has all.
 const rowsMax = 100
 
-var pageTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
-	"date": telling.Date, "moment": telling.Moment, "inFull": vocabulary.InFull,
-	"join":   func(list []string, by string) string { return strings.Join(list, by) },
-	"levels": func() []string { return []string{"unknown", "stated", "documented", "examined", "source-matched"} },
-	"weight": func(micrograms uint64, c Coverage) string {
-		if micrograms == 0 {
-			return "–"
-		}
-		return telling.Weight(micrograms, c.material)
-	},
-	"metal": func(what, metal string) string {
-		if metal == "" || strings.HasSuffix(what, " "+metal) || what == metal {
-			return ""
-		}
-		return ": " + metal
-	},
-	"short": func(id string) string {
-		if len(id) < 20 {
-			return id
-		}
-		return id[:8] + "…" + id[len(id)-4:]
-	},
-	"holders":  func(l []Holder) []Holder { return l[:min(len(l), rowsMax)] },
-	"papers":   func(l []Paper) []Paper { return l[:min(len(l), rowsMax)] },
-	"parts":    func(l []Part) []Part { return l[:min(len(l), rowsMax)] },
-	"begins":   func(l []Begin) []Begin { return l[:min(len(l), rowsMax)] },
-	"changes":  func(l []Change) []Change { return l[:min(len(l), rowsMax)] },
-	"flags":    func(l []Flag) []Flag { return l[:min(len(l), rowsMax)] },
-	"gaps":     func(l []Gap) []Gap { return l[:min(len(l), rowsMax)] },
-	"more":     func(n int) int { return max(n-rowsMax, 0) },
-	"evidence": func(level string) string { return strings.ReplaceAll(level, " ", "-") },
-}).Parse(page))
+var templates = sync.OnceValue(func() *template.Template {
+	return template.Must(look.New(style).Funcs(template.FuncMap{
+		"date": telling.Date, "inFull": vocabulary.InFull, "facts": Item.facts, "levels": levels,
+		"first": func(rows reflect.Value) reflect.Value { return rows.Slice(0, min(rows.Len(), rowsMax)) },
+		"more":  func(n int) int { return max(n-rowsMax, 0) },
+	}).Parse(markup))
+})
 
 // HTML writes the report as one file that needs nothing else: no scripts, no fonts,
 // no network. It prints on A4 and Letter. Lineages are drawn in it, if given, one
 // for each item in their order. A bundle that is attached can be saved from it.
+// It reads best if the report was made with Options.InWords.
 func (r *Report) HTML(w io.Writer, lineages ...*Lineage) error {
 	view := struct {
 		*Report
-		Drawings []template.HTML
-		Attached template.URL
-	}{Report: r}
+		Letterhead look.Letterhead
+		Names      map[string]string
+		Drawings   []template.HTML
+		Attached   template.URL
+	}{Report: r, Letterhead: r.letterhead, Names: r.itemNames}
 	for _, l := range lineages {
-		var drawing strings.Builder
-		if err := l.SVG(&drawing); err != nil {
-			return err
-		}
-		// What SVG writes is escaped by it; nothing else gets here.
-		view.Drawings = append(view.Drawings, template.HTML(drawing.String()))
+		view.Drawings = append(view.Drawings, template.HTML(l.drawing(""))) // it escapes what it writes
 	}
 	if r.attached != nil {
 		view.Attached = template.URL("data:application/octet-stream;base64," + base64.StdEncoding.EncodeToString(r.attached))
 	}
-	return pageTemplate.Execute(w, view)
+	return look.Render(w, templates(), "report", view)
+}
+
+func (i Item) facts() (facts look.Facts) {
+	if i.Status != "live" {
+		facts.Add("Status", i.Status)
+	}
+	facts.Add("Total weight", i.Mass.Text+", "+i.Mass.Basis)
+	for _, f := range i.Described {
+		facts.Add(telling.Capital(f.Name), f.Value)
+	}
+	for _, id := range i.OutsideIDs {
+		if id.Struck {
+			facts.Add("Not its number", id.Issuer+" "+id.Number)
+		} else {
+			facts.Add(telling.Capital(id.Kind), id.Issuer+" "+id.Number)
+		}
+	}
+	for _, o := range i.Owned {
+		if len(i.Owned) > 1 {
+			o.Owner += fmt.Sprintf(", %d of %d parts", o.Parts, o.Of)
+		}
+		facts.Add("Owned by", telling.Capital(o.Owner))
+	}
+	facts.Add("Customs code", strings.TrimSpace(i.HSCode+" "+i.HSWords))
+	facts.Add("Custody model", i.Model)
+	facts.Add("Processed in", telling.Country(i.ProcessedIn))
+	facts.Add("Customs origin", telling.Country(i.CustomsOrigin))
+	facts.Add("Exported from", telling.Country(i.ExportedFrom))
+	return facts
 }

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -41,6 +42,8 @@ type Node struct {
 	Withdrawn int      `json:"withdrawn_papers,omitempty"`
 	Findings  int      `json:"findings,omitempty"`
 
+	name    string // with details, what a drawing says
+	details []string
 	inputs  []int // places in Lineage.Nodes
 	outputs []int
 }
@@ -105,6 +108,10 @@ func (b *builder) node(i *provenance.Item) Node {
 	if i.Matter.Form == custodyv1.Form_FORM_PIECE {
 		parts = i.Lines // what is set in it has nodes of its own
 	}
+	n.name, n.details = telling.Name(i, ""), b.details(i, parts)
+	if n.Withdrawn+n.Findings > 0 {
+		n.details = append(n.details, "⚠ documents: read the report")
+	}
 	weakest := custodyv1.Evidence_EVIDENCE_SOURCE_MATCHED
 	for _, p := range parts {
 		weakest = min(weakest, provenance.Weakest([]provenance.Part{p}))
@@ -125,6 +132,32 @@ func (b *builder) node(i *provenance.Item) Node {
 		n.Evidence = "" // that of what is set in it
 	}
 	return n
+}
+
+// details says in words how an item came to be and, where the record begins, its origin.
+func (b *builder) details(i *provenance.Item, parts []provenance.Part) []string {
+	names := b.names
+	names.InWords = true
+	details := []string{fmt.Sprintf("%s, %s, by %s", telling.Event(i.MadeBy), telling.Date(i.MadeBy.RecordedAt), names.Party(i.MadeBy.Party))}
+	for _, p := range parts {
+		for _, c := range p.Components {
+			text := fmt.Sprintf("%s (%s)", names.Origin(c), telling.Level(c.Level))
+			if i.Begins() && c.Level > 0 && len(details) <= originsMax && !slices.Contains(details, text) {
+				details = append(details, text)
+			}
+		}
+	}
+	return details
+}
+
+// NamePieces has the drawing call pieces what the reader does, such as "ring".
+func (l *Lineage) NamePieces(g *provenance.Graph, pieces map[ledger.ItemID]string) {
+	for id, own := range pieces {
+		text := id.String()
+		if at := slices.IndexFunc(l.Nodes, func(n Node) bool { return n.Item == text }); at >= 0 {
+			l.Nodes[at].name = telling.Name(g.Item(id), own)
+		}
+	}
 }
 
 func (l *Lineage) subject() int {

@@ -2,6 +2,7 @@ package report
 
 import (
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/report/look"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -15,6 +16,11 @@ type Options struct {
 	// Bundle is the file that the graph was made of; nil if it was made otherwise.
 	Bundle []byte
 	Attach bool // the HTML form carries the bundle
+
+	// InWords writes goods, parties and countries as a customer reads them, not as programs match them.
+	InWords    bool
+	Pieces     map[ledger.ItemID]string // with InWords: what the reader calls pieces, such as "ring"
+	Letterhead look.Letterhead          // of the HTML form
 }
 
 // Report is the disclosure report of some items.
@@ -39,6 +45,8 @@ type Report struct {
 	Upstream   int        `json:"upstream_items"`    // items that these were made of, with themselves
 	Parties    []Party    `json:"parties,omitempty"` // everybody named
 	attached   []byte
+	letterhead look.Letterhead
+	itemNames  map[string]string // of all items upstream, by id
 }
 
 // Bundle names the file that proves what the report says.

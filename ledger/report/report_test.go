@@ -265,7 +265,7 @@ func TestHTML(t *testing.T) {
 	if strings.Contains(page, "<script") || regexp.MustCompile(`(src|href)="(https?:)?//`).MatchString(page) || strings.Contains(page, "@import") || regexp.MustCompile(`\son[a-z]+=`).MatchString(page) {
 		t.Error("the page has a script or needs the network")
 	}
-	for _, text := range []string{"What is not known", `class="red">unknown`, "<svg", `lang="en"`, r.Bundle.SHA256, "@page"} {
+	for _, text := range []string{"What is not known", "where it came from is unknown", "<svg", `lang="en"`, r.Bundle.SHA256, "@page"} {
 		if !strings.Contains(page, text) {
 			t.Errorf("no %q in the page", text)
 		}

@@ -17,6 +17,7 @@ const sentencesMax = 40
 // unknown says in plain words what is not known.
 func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, begins []Begin) []string {
 	var list sentences
+	var together []string // in words, one sentence has all of which nothing is known
 	for _, part := range parts {
 		what := func(micrograms uint64, metal custodyv1.Metal) string {
 			name := telling.Goods(part.Matter)
@@ -32,7 +33,9 @@ func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, beg
 			goods, countries := what(c.Micrograms, c.Metal), strings.Fields(c.Countries)
 			switch {
 			case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN && len(countries) > 0:
-				list.add("%s: where all of it came from is unknown; of some of it, it is said to be %s.", goods, telling.List(countries, "or"))
+				list.add("%s: where all of it came from is unknown; of some of it, it is said to be %s.", goods, b.names.Countries(c.Countries, "or"))
+			case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN && b.names.InWords && len(together) < sentencesMax:
+				together = append(together, goods)
 			case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN:
 				list.add("%s: where it came from is unknown.", goods)
 			case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_RECYCLED:
@@ -40,7 +43,7 @@ func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, beg
 			case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED:
 				list.add("%s was there before origins were recorded: where it was mined is unknown.", goods)
 			case len(countries) > 1:
-				list.add("%s may all be from %s: the record does not say which.", goods, telling.List(countries, "or from"))
+				list.add("%s may all be from %s: the record does not say which.", goods, b.names.Countries(c.Countries, "or from"))
 			}
 			if c.Level == custodyv1.Evidence_EVIDENCE_STATED && c.Kind != custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN {
 				if len(c.Papers()) > 0 {
@@ -53,6 +56,9 @@ func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, beg
 				list.add("%s: its origin is disputed.", goods)
 			}
 		}
+	}
+	if len(together) > 0 {
+		list.add("%s: where it came from is unknown.", telling.List(together, "and"))
 	}
 	elsewhere := map[string]int{}
 	for _, begin := range begins {

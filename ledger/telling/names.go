@@ -17,7 +17,7 @@ import (
 type Names struct {
 	Parties map[ledger.PartyID]string // the reader's own; the ledger has no names
 	Graph   *provenance.Graph         // knows associations and roles; may be nil
-	// InWords writes countries by name, and a party without a name by its role and country.
+	// InWords writes countries and months by name, and a party without a name by its role and country.
 	InWords bool
 }
 
@@ -38,7 +38,18 @@ func (n Names) Holder(h rules.Holder) string {
 	if h.Outside == nil {
 		return n.Party(h.Party)
 	}
+	if n.InWords && h.Outside.Reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
+		return "a private customer in " + Country(h.Outside.Country)
+	}
 	return fmt.Sprintf("somebody outside the ledger, in %s (%s)", n.Countries(h.Outside.Country, ""), vocabulary.Word(h.Outside.Reason))
+}
+
+// Date writes a day within a sentence.
+func (n Names) Date(ms uint64) string {
+	if n.InWords {
+		return Day(ms)
+	}
+	return Date(ms)
 }
 
 // Countries lists codes that stand with spaces between them, as in an origin.

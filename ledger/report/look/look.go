@@ -26,8 +26,15 @@ type Letterhead struct {
 	Name, Address, Telephone string
 }
 
-// Fact is a term with its value, for the template "facts", which leaves out empty values.
-type Fact struct{ Term, Value string }
+// Facts are terms with their values, for the template "facts".
+type Facts []struct{ Term, Value string }
+
+// Add adds a fact unless its value is empty.
+func (f *Facts) Add(term, value string) {
+	if value != "" {
+		*f = append(*f, Facts{{term, value}}...)
+	}
+}
 
 // New starts the templates of a page whose own style sheet is given. They can use those of parts.html.
 func New(style string) *template.Template {

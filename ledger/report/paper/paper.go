@@ -1,14 +1,15 @@
 // Package paper fills forms of the trade from the record of goods: a transfer document
-// of the kind that a chain of custody asks for, the text of a warranty, and the two
-// self-certifications that the United States ask of importers of diamonds.
+// of the kind that a chain of custody asks for, the text of a warranty, and what the United
+// States and the European Union ask importers of diamonds to declare.
 //
-// What the ledger does not know is left as a blank line to be filled in by hand, and
+// What neither ledger nor caller knows is left as a blank line to be filled in by hand, and
 // never made up: names, addresses, invoice and certificate numbers, signatures. Where
 // the record does not bear out what a form says, the document says so above the place
 // for the signature. No form makes anything true; who signs it answers for it.
 package paper
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -29,10 +31,11 @@ const (
 	Warranty  Kind = "warranty"   // of diamonds, on an invoice or memo
 	USLoose   Kind = "us-loose"   // self-certification, loose diamonds
 	USJewelry Kind = "us-jewelry" // self-certification, jewelry and unsorted diamonds
+	EUOrigin  Kind = "eu-origin"  // due diligence statement on diamond origin
 )
 
 // Kinds lists all forms.
-var Kinds = []Kind{Transfer, Warranty, USLoose, USJewelry}
+var Kinds = []Kind{Transfer, Warranty, USLoose, USJewelry, EUOrigin}
 
 // The two statements are those of U.S. Customs and Border Protection, Cargo Systems
 // Messaging Service no. 59635420 of 28 February 2024: works of the United States
@@ -59,10 +62,13 @@ type Document struct {
 	Entries   uint64      `json:"entries"` // that the ledger had
 	Fields    []Field     `json:"fields"`
 	Lines     []Line      `json:"lines"`
-	Matrix    []MatrixRow `json:"matrix"` // transfer document: metals by kind of origin
-	Types     []Choice    `json:"types"`  // transfer document: what kind of transfer
+	Total     string      `json:"total,omitempty"` // mass of all lines
+	Matrix    []MatrixRow `json:"matrix"`          // transfer document: metals by kind of origin
+	Types     []Choice    `json:"types"`           // transfer document: what kind of transfer
 	Statement string      `json:"statement"`
 	Warnings  []string    `json:"warnings"` // what the record does not bear out
+
+	details Details
 }
 
 // Field is one thing to be said. An empty value is a blank to be filled in by hand.
@@ -100,21 +106,41 @@ type MatrixRow struct {
 // Parties names both ends; zero where not known.
 type Parties struct{ From, To ledger.PartyID }
 
+// Details is what a business adds to the record from its own books. All of it may be empty.
+type Details struct {
+	Parties
+	Self          ledger.PartyID // whose Letterhead it is
+	Letterhead    look.Letterhead
+	Names         map[ledger.PartyID]string
+	Customer      string // in place of To: somebody who is not on the ledger
+	Date, Invoice string
+	// InWords writes names in place of ids and codes, and calls items by their StockNumbers.
+	InWords      bool
+	StockNumbers map[ledger.ItemID]string
+}
+
 // Make fills a form for items of a graph. From is by default the one who holds the
 // first of them, To the one an open offer is made to.
 func Make(kind Kind, g *provenance.Graph, items []*provenance.Item, p Parties) (*Document, error) {
+	return Fill(kind, g, items, Details{Parties: p})
+}
+
+// Fill is Make with details that the ledger does not have.
+func Fill(kind Kind, g *provenance.Graph, items []*provenance.Item, details Details) (*Document, error) {
 	if len(items) == 0 {
 		return nil, fmt.Errorf("paper: no items")
 	}
-	p = p.of(items)
-	d := &Document{Kind: kind, Ledger: g.Name, Entries: g.Size}
+	details.Parties = details.of(items)
+	d := &Document{Kind: kind, Ledger: g.Name, Entries: g.Size, details: details}
 	switch kind {
 	case Transfer:
-		d.transfer(g, items, p)
+		d.transfer(g, items, details.Parties)
 	case Warranty:
-		d.warranty(g, items, p)
+		d.warranty(g, items, details.Parties)
 	case USLoose, USJewelry:
-		d.us(g, items)
+		d.us(items)
+	case EUOrigin:
+		d.eu(g, items)
 	default:
 		return nil, fmt.Errorf("paper: form %.40q, expected one of %v", kind, Kinds)
 	}
@@ -122,8 +148,9 @@ func Make(kind Kind, g *provenance.Graph, items []*provenance.Item, p Parties) (
 }
 
 func (p Parties) of(items []*provenance.Item) Parties {
-	if p.From == (ledger.PartyID{}) && items[0].Custody.Outside == nil {
-		p.From = items[0].Custody.Party
+	p.From = cmp.Or(p.From, items[0].Custody.Party)
+	if outside := items[0].Custody.Outside; outside != nil {
+		p.From = cmp.Or(p.From, outside.ReleasedBy)
 	}
 	if p.To == (ledger.PartyID{}) && len(items[0].Offers) > 0 {
 		p.To = items[0].Offers[len(items[0].Offers)-1].To
@@ -139,31 +166,45 @@ func (d *Document) blanks(labels ...string) {
 
 func (d *Document) fill(label, value string) { d.Fields = append(d.Fields, Field{label, value}) }
 
-// party gives what the ledger knows of one: its pseudonym and country.
-func (d *Document) party(g *provenance.Graph, role string, id ledger.PartyID) {
-	d.blanks(role+": company", role+": address")
-	if id == (ledger.PartyID{}) {
-		d.blanks(role + ": party of the ledger")
-		return
+// party gives what is known of one end: a customer by name, or else a party.
+func (d *Document) party(g *provenance.Graph, role string, id ledger.PartyID, customer string) {
+	business := look.Letterhead{Name: d.details.Names[id]}
+	if customer != "" {
+		id, business.Name = ledger.PartyID{}, customer
+	} else if id == d.details.Self && id != (ledger.PartyID{}) {
+		business = d.details.Letterhead
 	}
-	d.fill(role+": party of the ledger", id.String())
-	d.fill(role+": country of admission", g.Parties[id].Country)
+	d.fill(role+": company", business.Name)
+	d.fill(role+": address", business.Address)
+	switch {
+	case d.details.InWords:
+		d.fill(role+": country", telling.Country(g.Parties[id].Country))
+	case id == ledger.PartyID{}:
+		d.blanks(role + ": party of the ledger")
+	default:
+		d.fill(role+": party of the ledger", id.String())
+		d.fill(role+": country of admission", g.Parties[id].Country)
+	}
 }
 
 func (d *Document) transfer(g *provenance.Graph, items []*provenance.Item, p Parties) {
 	d.Title = "Chain of custody: transfer document"
-	d.blanks("Date", "Document number")
-	d.party(g, "Issuer", p.From)
+	d.fill("Date", d.details.Date)
+	d.blanks("Document number")
+	d.party(g, "Issuer", p.From, "")
 	d.blanks("Issuer: certificate number", "Issuer: certificate valid from", "Issuer: certificate valid to")
-	d.party(g, "Receiver", p.To)
-	d.blanks("Receiver: certificate number", "Receiver: certificate valid from", "Receiver: certificate valid to", "Responsible person", "Sales invoice number")
+	d.party(g, "Receiver", p.To, d.details.Customer)
+	d.blanks("Receiver: certificate number", "Receiver: certificate valid from", "Receiver: certificate valid to", "Responsible person")
+	d.fill("Sales invoice number", d.details.Invoice)
 	total := uint64(0)
 	for _, item := range items {
 		total += item.Matter.Mass
 	}
 	d.fill("Total weight", vocabulary.Format(total, custodyv1.Unit_UNIT_GRAM))
 	d.fill("Number of items", strconv.Itoa(len(items)))
-	d.lines(items, nil)
+	if parts := d.lines(items, nil); parts != total {
+		d.warn("the parts add up to %s; weighed as a whole, the goods have %s", telling.Weight(parts, 0), telling.Weight(total, 0))
+	}
 	d.matrix(items)
 	d.types(items)
 	d.Statement = conformityText
@@ -175,13 +216,14 @@ var metalKinds = []custodyv1.OriginKind{
 	custodyv1.OriginKind_ORIGIN_KIND_RECYCLED, custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED,
 }
 
-// matrix adds up the metals of a chain of custody by the kind of their origin.
+// matrix adds up all metals by the kind of their origin. A chain of custody covers the precious ones.
 func (d *Document) matrix(items []*provenance.Item) {
 	covered := []custodyv1.Metal{
 		custodyv1.Metal_METAL_GOLD, custodyv1.Metal_METAL_SILVER, custodyv1.Metal_METAL_PLATINUM, custodyv1.Metal_METAL_PALLADIUM,
 		custodyv1.Metal_METAL_RHODIUM, custodyv1.Metal_METAL_IRIDIUM, custodyv1.Metal_METAL_RUTHENIUM,
 	}
-	for _, metal := range covered {
+	precious := false
+	for metal := custodyv1.Metal_METAL_GOLD; metal <= custodyv1.Metal_METAL_OTHER; metal++ {
 		var sums [5]uint64
 		total := uint64(0)
 		for _, item := range items {
@@ -208,11 +250,12 @@ func (d *Document) matrix(items []*provenance.Item) {
 			return vocabulary.Format(sums[n], custodyv1.Unit_UNIT_GRAM)
 		}
 		d.Matrix = append(d.Matrix, MatrixRow{vocabulary.Word(metal), text(0), text(1), text(2), text(3), text(4)})
-		if sums[4] > 0 {
+		precious = precious || slices.Contains(covered, metal)
+		if sums[4] > 0 && slices.Contains(covered, metal) {
 			d.Warnings = append(d.Warnings, fmt.Sprintf("the origin of %s of %s is not known: no standard has a column for it", text(4), vocabulary.Word(metal)))
 		}
 	}
-	if len(d.Matrix) == 0 {
+	if !precious {
 		d.Warnings = append(d.Warnings, "there is no gold, silver or platinum metal in these goods: a chain of custody of metals does not cover them")
 	}
 }
@@ -244,17 +287,18 @@ func (d *Document) types(items []*provenance.Item) {
 
 func (d *Document) warranty(g *provenance.Graph, items []*provenance.Item, p Parties) {
 	d.Title = "Warranty of diamonds, for an invoice or memo"
-	d.blanks("Date", "Invoice or memo number")
-	d.party(g, "Seller", p.From)
+	d.fill("Date", d.details.Date)
+	d.fill("Invoice or memo number", d.details.Invoice)
+	d.party(g, "Seller", p.From, "")
 	d.blanks("Seller: number in the system of warranties")
-	d.party(g, "Buyer", p.To)
+	d.party(g, "Buyer", p.To, d.details.Customer)
 	d.lines(items, naturalDiamond)
 	if len(d.Lines) == 0 {
 		d.Warnings = append(d.Warnings, "there is no natural diamond in these goods: such a warranty is not for them")
 	}
 	for _, item := range items {
 		if !warranted(item) {
-			d.Warnings = append(d.Warnings, fmt.Sprintf("item %s: no warranty that the seller received for it, or for what it was made of, is on the record", item.ID))
+			d.Warnings = append(d.Warnings, fmt.Sprintf("item %s: no warranty that the seller received for it, or for what it was made of, is on the record", d.itemName(item)))
 		}
 	}
 	d.Statement = warrantyText
@@ -278,22 +322,30 @@ func warranted(item *provenance.Item) bool {
 	return produced
 }
 
-func (d *Document) us(g *provenance.Graph, items []*provenance.Item) {
+func (d *Document) us(items []*provenance.Item) {
 	d.Title, d.Statement = "Self-certification: loose diamonds (United States)", usLooseText
-	wanted := naturalDiamond
 	if d.Kind == USJewelry {
 		d.Title, d.Statement = "Self-certification: diamond jewelry and unsorted diamonds (United States)", usJewelryText
 	}
-	d.blanks("Company letterhead", "Date", "Entry number")
-	d.lines(items, wanted)
-	if len(d.Lines) == 0 {
-		d.Warnings = append(d.Warnings, "there is no natural diamond in these goods")
+	d.fill("Company letterhead", d.details.Letterhead.Name)
+	d.fill("Date", d.details.Date)
+	d.blanks("Entry number")
+	for _, item := range items {
+		if item.Matter.Form == custodyv1.Form_FORM_PIECE && d.Kind == USLoose {
+			d.warn("item %s is set: the other wording is for jewelry", d.itemName(item))
+		}
+	}
+	d.notRussian(items)
+	d.blanks("Name and function", "Signature")
+}
+
+// notRussian lists the natural diamonds for a statement that none is from Russia. The
+// statement names the country, so no screening rules can stand in for this.
+func (d *Document) notRussian(items []*provenance.Item) {
+	if d.lines(items, naturalDiamond) == 0 {
+		d.warn("there is no natural diamond in these goods")
 	}
 	for _, item := range items {
-		piece := item.Matter.Form == custodyv1.Form_FORM_PIECE
-		if piece && d.Kind == USLoose {
-			d.Warnings = append(d.Warnings, fmt.Sprintf("item %s is set: the other wording is for jewelry", item.ID))
-		}
 		for _, part := range item.Parts() {
 			if naturalDiamond(part) {
 				d.russian(part)
@@ -301,7 +353,6 @@ func (d *Document) us(g *provenance.Graph, items []*provenance.Item) {
 		}
 		d.outOfRussia(item)
 	}
-	d.blanks("Name and function", "Signature")
 }
 
 const russia = "RU"
@@ -309,21 +360,21 @@ const russia = "RU"
 // russian warns where the record does not bear out that a part is not of Russia.
 func (d *Document) russian(part provenance.Part) {
 	if len(part.Components) == 0 {
-		d.warn("%s: nothing is said of where it was mined", name(part))
+		d.warn("%s: nothing is said of where it was mined", d.name(part))
 	}
 	for _, c := range part.Components {
 		countries := strings.Fields(c.Countries)
 		switch {
 		case slices.Equal(countries, []string{russia}):
-			d.warn("%s: the record says that it was mined in Russia", name(part))
+			d.warn("%s: the record says that it was mined in Russia", d.name(part))
 		case slices.Contains(countries, russia):
-			d.warn("%s: may be mined in Russia; possible are %s", name(part), strings.Join(countries, ", "))
+			d.warn("%s: may be mined in Russia; possible are %s", d.name(part), d.countries(c, ", "))
 		case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN || len(countries) == 0:
-			d.warn("%s: where it was mined is not known", name(part))
+			d.warn("%s: where it was mined is not known", d.name(part))
 		case c.Disputed:
-			d.warn("%s: where it was mined is disputed", name(part))
+			d.warn("%s: where it was mined is disputed", d.name(part))
 		case c.Level <= custodyv1.Evidence_EVIDENCE_STATED:
-			d.warn("%s: that it was mined in %s is only stated", name(part), strings.Join(countries, " or "))
+			d.warn("%s: that it was mined in %s is only stated", d.name(part), d.countries(c, " or "))
 		}
 	}
 }
@@ -331,11 +382,14 @@ func (d *Document) russian(part provenance.Part) {
 func (d *Document) outOfRussia(item *provenance.Item) {
 	for _, at := range provenance.Upstream(item) {
 		if at.ExportedFrom == russia || at.CustomsOrigin == russia {
-			d.warn("item %s: the record names Russia as customs origin or country of export", at.ID)
+			d.warn("item %s: the record names Russia as customs origin or country of export", d.itemName(at))
+		}
+		if body, _ := at.MadeBy.Body.(*custodyv1.Transform); at.ProcessedIn == russia || body.GetCountry() == russia {
+			d.warn("item %s: the record says that it was worked on in Russia", d.itemName(at))
 		}
 		for _, e := range at.Events {
 			if b, ok := e.Body.(*custodyv1.BorderCross); ok && b.From == russia {
-				d.warn("item %s: entry %d takes it out of Russia", at.ID, e.Index)
+				d.warn("item %s: entry %d takes it out of Russia", d.itemName(at), e.Index)
 			}
 		}
 	}
@@ -349,67 +403,4 @@ func (d *Document) warn(format string, args ...any) {
 
 func naturalDiamond(part provenance.Part) bool {
 	return part.Matter.Material == custodyv1.Material_MATERIAL_DIAMOND && part.Matter.Nature == custodyv1.Nature_NATURE_NATURAL
-}
-
-func (d *Document) lines(items []*provenance.Item, wanted func(provenance.Part) bool) {
-	for _, item := range items {
-		for _, part := range item.Parts() {
-			if wanted == nil || wanted(part) {
-				d.Lines = append(d.Lines, line(part))
-			}
-		}
-	}
-}
-
-func line(part provenance.Part) Line {
-	m := part.Matter
-	l := Line{Item: name(part)}
-	if part.Line == 0 {
-		var numbers []string
-		for _, id := range part.Item.OutsideIDs {
-			if id.Struck == nil {
-				numbers = append(numbers, id.Issuer+" "+id.Number)
-			}
-		}
-		l.Numbers = strings.Join(numbers, ", ")
-	}
-	var metals []custodyv1.Metal
-	for _, c := range m.Composition {
-		metals = append(metals, c.Metal)
-	}
-	l.What = telling.Material(m, metals...)
-	l.Count = telling.Pieces(m)
-	l.Mass = telling.Weight(m.Mass, m.Material)
-	l.Origin = origin(part.Components)
-	return l
-}
-
-// origin says where a part is from, as the record has it.
-func origin(components []provenance.Component) string {
-	if len(components) == 0 {
-		return "not known"
-	}
-	var texts []string
-	for _, c := range components {
-		text := vocabulary.Word(c.Kind)
-		if c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN {
-			text = "not known"
-		} else {
-			if c.Countries != "" {
-				text += " in " + strings.ReplaceAll(c.Countries, " ", " or ")
-			}
-			text += " (" + vocabulary.Word(c.Level) + ")"
-		}
-		if !slices.Contains(texts, text) {
-			texts = append(texts, text)
-		}
-	}
-	return strings.Join(texts, "; ")
-}
-
-func name(part provenance.Part) string {
-	if part.Line > 0 {
-		return fmt.Sprintf("%s, line %d", part.Item.ID, part.Line)
-	}
-	return part.Item.ID.String()
 }

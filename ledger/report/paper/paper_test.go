@@ -186,7 +186,7 @@ func TestHTMLIsOnePageOfItsOwn(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := b.String()
-		for _, bad := range []string{"<script", "http", "src=", "<b>", "ZgotmplZ"} {
+		for _, bad := range []string{"<script", "://", "src=", "<b>", "ZgotmplZ"} {
 			if strings.Contains(got, bad) {
 				t.Errorf("%s: the page has %q", kind, bad)
 			}

@@ -2,7 +2,6 @@ package paper
 
 import (
 	"fmt"
-	"html/template"
 	"io"
 )
 
@@ -71,47 +70,3 @@ func fields(w io.Writer, fields []Field) {
 
 // signing gives where the fields begin that stand below the statement: the last two.
 func (d *Document) signing() int { return max(0, len(d.Fields)-2) }
-
-// HTML writes a page of its own that prints on A4 and Letter, without scripts and
-// without anything from elsewhere.
-func (d *Document) HTML(w io.Writer) error {
-	split := d.signing()
-	return page.Execute(w, map[string]any{
-		"D": d, "Above": d.Fields[:split], "Below": d.Fields[split:], "Warned": warned, "Foot": d.foot(),
-	})
-}
-
-var page = template.Must(template.New("paper").Parse(`<!DOCTYPE html>
-<html lang="en"><head><meta charset="utf-8"><title>{{.D.Title}}</title>
-<style>
-@page { margin: 18mm }
-body { font: 11pt/1.4 serif; color: #000; background: #fff; max-width: 180mm; margin: auto }
-h1 { font-size: 16pt }
-table { border-collapse: collapse; width: 100%; margin: 4mm 0 }
-td, th { text-align: left; vertical-align: top; padding: 1mm 2mm; border-bottom: 0.2mm solid #999; overflow-wrap: anywhere }
-thead { display: table-header-group }
-tr { break-inside: avoid }
-.blank { border-bottom: 0.3mm solid #000; min-width: 60mm; height: 7mm }
-.label { width: 40% }
-.warning { border: 0.6mm solid #b00000; padding: 2mm 4mm; break-inside: avoid }
-.foot { font-size: 9pt; color: #333 }
-</style></head><body>
-<h1>{{.D.Title}}</h1>
-<table>{{range .Above}}<tr><td class="label">{{.Label}}</td><td{{if not .Value}} class="blank"{{end}}>{{.Value}}</td></tr>
-{{end}}</table>
-{{if .D.Types}}<p>Type of transfer</p><ul style="list-style:none">{{range .D.Types}}<li>{{if .Ticked}}&#9746;{{else}}&#9744;{{end}} {{.Text}}</li>
-{{end}}</ul>{{end}}
-{{if .D.Lines}}<table><thead><tr><th>Item</th><th>Goods</th><th>Pieces</th><th>Mass</th><th>Numbers</th><th>Origin, as recorded</th></tr></thead>
-{{range .D.Lines}}<tr><td>{{.Item}}</td><td>{{.What}}</td><td>{{.Count}}</td><td>{{.Mass}}</td><td>{{.Numbers}}</td><td>{{.Origin}}</td></tr>
-{{end}}</table>{{end}}
-{{if .D.Matrix}}<table><thead><tr><th>Metal</th><th>Mined</th><th>By-product</th><th>Recycled</th><th>Grandfathered</th><th>Not known</th></tr></thead>
-{{range .D.Matrix}}<tr><td>{{.Metal}}</td><td>{{.Mined}}</td><td>{{.ByProduct}}</td><td>{{.Recycled}}</td><td>{{.Grandfathered}}</td><td>{{.LessIsKnown}}</td></tr>
-{{end}}</table>{{end}}
-<p>{{.D.Statement}}</p>
-{{if .D.Warnings}}<div class="warning"><p>{{.Warned}}</p><ul>{{range .D.Warnings}}<li>{{.}}</li>
-{{end}}</ul></div>{{end}}
-<table>{{range .Below}}<tr><td class="label">{{.Label}}</td><td{{if not .Value}} class="blank"{{end}}>{{.Value}}</td></tr>
-{{end}}</table>
-<p class="foot">{{.Foot}}</p>
-</body></html>
-`))

@@ -1,9 +1,12 @@
 // Builds elements. Strings only ever become text nodes, so that nothing in a file or link can be markup.
 
+/** Drops marks that reverse text, and keeps a number on one line with its unit. */
+const typeset = text => text.replace(/\p{Bidi_Control}/gu, '').replace(/(\d) (ct|g|k)\b/g, '$1\u00a0$2');
+
 /** `name` is a tag with classes, such as "p.soft". Children that are empty or false are left out. */
 export function el(name, ...children) {
   const [tag, ...classes] = name.split('.'), element = document.createElement(tag);
-  const plain = child => typeof child === 'string' ? child.replace(/\p{Bidi_Control}/gu, '') : child;
+  const plain = child => typeof child === 'string' ? typeset(child) : child;
   element.classList.add(...classes);
   element.append(...children.flat().filter(Boolean).map(plain));
   return element;

@@ -1,0 +1,190 @@
+// Package certificate prints what goes with a piece over the counter: its certificate and
+// its label. Neither proves anything; the QR code on them leads to the check that does.
+package certificate
+
+import (
+	"cmp"
+	_ "embed"
+	"fmt"
+	"html/template"
+	"io"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+var (
+	//go:embed certificate.html
+	markup string
+	//go:embed certificate.css
+	style string
+
+	templates = sync.OnceValue(func() *template.Template { return template.Must(look.New(style).Parse(markup)) })
+)
+
+// partsMax bounds the further parts that are named, so that a certificate stays one page.
+const partsMax = 4
+
+// Details is what the shop adds to the record. All but the link may be empty.
+type Details struct {
+	Letterhead  look.Letterhead
+	Name        string // of a piece, such as "ring"
+	StockNumber string
+	Photo       look.Picture
+	Buyer       string
+	Link        string
+	LinkExpires uint64 // unix milliseconds
+}
+
+// Certificate describes one item to its buyer.
+type Certificate struct {
+	Title    string   `json:"title"`
+	Sale     string   `json:"sale,omitempty"`
+	Origin   string   `json:"origin"`
+	Warnings []string `json:"warnings,omitempty"`
+	Link     string   `json:"link"`
+
+	item    *provenance.Item
+	details Details
+}
+
+// New makes the certificate of an item.
+func New(item *provenance.Item, d Details) *Certificate {
+	numbers := telling.Numbers(item)
+	title := append([]string{telling.Name(item, d.Name)}, numbers[:min(len(numbers), 1)]...)
+	return &Certificate{
+		Title: strings.Join(title, ", "), Sale: sale(item, d.Buyer), Origin: telling.OriginSentence(item),
+		Warnings: warnings(item), Link: d.Link, item: item, details: d,
+	}
+}
+
+func sale(item *provenance.Item, buyer string) string {
+	sold, on := item.Owner().Outside != nil, telling.Day(item.Spans[len(item.Spans)-1].From.RecordedAt)
+	switch {
+	case sold && buyer != "":
+		return "Sold on " + on + " to " + buyer
+	case sold:
+		return "Sold on " + on
+	case buyer != "":
+		return "For " + buyer
+	}
+	return ""
+}
+
+// warnings lists what a calm certificate must not hide.
+func warnings(item *provenance.Item) (list []string) {
+	for text, holds := range map[string]bool{
+		"This piece no longer exists on the ledger.":                         item.Status != rules.Live,
+		"It is reported lost or stolen.":                                     item.Lost || item.Stolen,
+		"It is reported damaged.":                                            item.Damaged,
+		"It is disputed or on hold.":                                         len(item.Disputes)+len(item.Holds) > 0,
+		"Another piece on the ledger has the same number.":                   item.Contested,
+		"A laboratory found stones of another kind in it, or in its parcel.": len(item.Findings()) > 0,
+	} {
+		if holds {
+			list = append(list, text)
+		}
+	}
+	for _, child := range item.Children {
+		list = append(list, warnings(child)...)
+	}
+	slices.Sort(list)
+	return slices.Compact(list)
+}
+
+// Text writes the certificate for a terminal.
+func (c *Certificate) Text(w io.Writer) {
+	for _, line := range slices.Concat([]string{c.Title, c.Sale, c.Origin}, c.Warnings, []string{c.Link}) {
+		if line != "" {
+			fmt.Fprintln(w, line)
+		}
+	}
+}
+
+// HTML writes one page for A4, Letter and phones that needs nothing else.
+func (c *Certificate) HTML(w io.Writer) error {
+	main := slices.Concat(telling.Stones(c.item), c.item.Parts())[0]
+	shape := telling.Description(main).GetShape()
+	pictures := slices.Compact([]look.Picture{look.Drawn(main.Matter, shape, ""), look.Drawn(main.Matter, shape, c.details.Name)})
+	if c.details.Photo != (look.Picture{}) {
+		pictures = []look.Picture{c.details.Photo}
+	}
+	_, site, _ := strings.Cut(c.Link, "//")
+	site, _, _ = strings.Cut(site, "/")
+	facts := Facts(c.item)
+	facts.Add("Our number", c.details.StockNumber)
+	return look.Render(w, templates(), "certificate", map[string]any{"C": c, "D": c.details, "Pictures": pictures, "Facts": facts, "Site": site})
+}
+
+// Facts describes an item: its main stone in full, then its other parts.
+func Facts(item *provenance.Item) (facts look.Facts) {
+	stones := telling.Stones(item)
+	if len(stones) > 0 {
+		facts = stoneFacts(stones[0])
+		facts.Add("Other stones", partNames(stones[1:]))
+	}
+	facts.Add("Treatment", treatments(stones))
+	facts.Add("Metal", partNames(telling.Metals(item)))
+	if item.Matter.Form == custodyv1.Form_FORM_PIECE || len(stones) == 0 {
+		facts.Add("Total weight", telling.TagWeight(item.Matter.Mass, 0))
+	}
+	facts.Add("Number", firstOf(telling.Numbers(item)))
+	return facts
+}
+
+func stoneFacts(stone provenance.Part) (facts look.Facts) {
+	m, d := stone.Matter, telling.Description(stone)
+	facts.Add("Stone", telling.Capital(vocabulary.Word(m.Nature)+" "+telling.Noun(m)))
+	facts.Add("Shape", telling.Capital(d.GetShape()))
+	facts.Add("Weight", telling.TagWeight(m.Mass, m.Material))
+	facts.Add("Colour", telling.Capital(d.GetColour()))
+	facts.Add("Clarity", d.GetClarity())
+	facts.Add("Cut", telling.Capital(d.GetCut()))
+	var sides []string
+	for _, um := range []uint32{d.GetLengthUm(), d.GetWidthUm(), d.GetHeightUm()} {
+		if um > 0 {
+			sides = append(sides, strings.TrimSuffix(fmt.Sprintf("%d.%03d", um/1000, um%1000), "0"))
+		}
+	}
+	if len(sides) > 0 {
+		facts.Add("Size", strings.Join(sides, " × ")+" mm")
+	}
+	return facts
+}
+
+// treatments names those of every stone: a buyer must be told of all.
+func treatments(stones []provenance.Part) string {
+	var list []string
+	for _, stone := range stones {
+		for _, code := range stone.Matter.Treatments {
+			treatment, _ := vocabulary.TreatmentOf(code)
+			list = append(list, telling.Noun(stone.Matter)+" "+treatment.Words)
+		}
+	}
+	slices.Sort(list)
+	return telling.Capital(strings.Join(slices.Compact(list), "; "))
+}
+
+// partNames names what is not natural first, so that it is not among what is left out.
+func partNames(parts []provenance.Part) string {
+	slices.SortStableFunc(parts, func(a, b provenance.Part) int { return cmp.Compare(b.Matter.Nature, a.Matter.Nature) })
+	var names []string
+	for _, part := range parts {
+		names = append(names, telling.PartName(part))
+	}
+	return telling.Capital(firstOf(names))
+}
+
+func firstOf(texts []string) string {
+	if len(texts) > partsMax {
+		return fmt.Sprintf("%s and %d more", strings.Join(texts[:partsMax], "; "), len(texts)-partsMax)
+	}
+	return strings.Join(texts, "; ")
+}

@@ -1,0 +1,66 @@
+package paper
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// euText is our own wording. The official template was not at hand; what it must declare
+// follows IDEX Online, "Stricter Rules to Outlaw Russian Diamonds", 23 December 2025, and
+// the report of Diamantbericht on the same statement.
+const euText = "DRAFT, in place of the official wording, which your customs office has: We declare that no diamond listed here, " +
+	"nor any part of one, was mined or worked in the Russian Federation, whatever was done to it elsewhere afterwards. " +
+	"We have taken reasonable steps to check the origin given here and to keep these diamonds apart from any whose origin is not known. " +
+	"We hold the evidence, and will show it to the authorities on request."
+
+// euFromMicrograms is 0.5 ct, from which on a polished diamond needs the statement.
+const euFromMicrograms = 100_000
+
+func (d *Document) eu(g *provenance.Graph, items []*provenance.Item) {
+	d.Title, d.Statement = "DRAFT: Due diligence statement on diamond origin (European Union)", euText
+	d.fill("Date", d.details.Date)
+	d.fill("Invoice number", d.details.Invoice)
+	d.blanks("Customs declaration")
+	d.fill("Evidence on record", evidenceOfOrigin(items))
+	importer, supplier := d.details.To, d.details.From
+	if importer == (ledger.PartyID{}) && d.details.Customer == "" { // nothing is on its way: the holder imports
+		importer, supplier = supplier, importer
+	}
+	d.party(g, "Importer", importer, d.details.Customer)
+	d.blanks("Importer: EORI number")
+	d.party(g, "Supplier", supplier, "")
+	d.notRussian(items)
+	for _, item := range items {
+		for _, part := range item.Parts() {
+			switch {
+			case !naturalDiamond(part):
+			case part.Matter.Stage == custodyv1.Stage_STAGE_ROUGH:
+				d.warn("%s: rough diamonds need a Kimberley certificate, not this statement", d.name(part))
+			case part.Matter.Mass < euFromMicrograms:
+				d.warn("%s: the statement is asked for from 0.5 ct on", d.name(part))
+			}
+		}
+	}
+	d.blanks("Name and function", "Signature")
+}
+
+// evidenceOfOrigin lists the documents that the origin of the natural diamonds rests on.
+func evidenceOfOrigin(items []*provenance.Item) string {
+	var documents []string
+	for _, item := range items {
+		for _, part := range slices.DeleteFunc(item.Parts(), func(p provenance.Part) bool { return !naturalDiamond(p) }) {
+			for _, c := range part.Components {
+				for _, a := range c.Papers() {
+					documents = append(documents, strings.TrimSpace(vocabulary.Word(a.Attest.Kind)+" "+a.Attest.Number))
+				}
+			}
+		}
+	}
+	slices.Sort(documents)
+	return strings.Join(slices.Compact(documents), ", ")
+}

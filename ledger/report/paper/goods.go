@@ -1,0 +1,102 @@
+package paper
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// lines lists the parts that are wanted, or all, and gives their mass.
+func (d *Document) lines(items []*provenance.Item, wanted func(provenance.Part) bool) (total uint64) {
+	for _, item := range items {
+		for _, part := range item.Parts() {
+			if wanted == nil || wanted(part) {
+				d.Lines = append(d.Lines, d.line(part))
+				total = provenance.Sum(total, part.Matter.Mass)
+				d.Total = d.weight(total)
+			}
+		}
+	}
+	return total
+}
+
+// weight writes all masses of a form in one unit, so that a reader can add them up.
+func (d *Document) weight(micrograms uint64) string {
+	if d.Kind == Transfer {
+		return telling.TagWeight(micrograms, custodyv1.Material_MATERIAL_METAL)
+	}
+	return telling.TagWeight(micrograms, custodyv1.Material_MATERIAL_DIAMOND)
+}
+
+func (d *Document) line(part provenance.Part) Line {
+	m := part.Matter
+	l := Line{Item: d.name(part)}
+	if part.Line == 0 {
+		l.Numbers = strings.Join(telling.Numbers(part.Item), ", ")
+	}
+	var metals []custodyv1.Metal
+	for _, c := range m.Composition {
+		metals = append(metals, c.Metal)
+	}
+	l.What = telling.Material(m, metals...)
+	l.Count = telling.Pieces(m)
+	l.Mass = telling.Weight(m.Mass, m.Material)
+	l.Origin = d.origin(part.Components)
+	if d.details.InWords {
+		l.What = telling.PartName(part)
+		l.Mass = d.weight(m.Mass)
+	}
+	return l
+}
+
+// origin says where a part is from, as the record has it.
+func (d *Document) origin(components []provenance.Component) string {
+	if len(components) == 0 {
+		return "not known"
+	}
+	var texts []string
+	for _, c := range components {
+		text := vocabulary.Word(c.Kind)
+		if c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN {
+			text = "not known"
+		} else {
+			if c.Countries != "" {
+				text += " in " + d.countries(c, " or ")
+			}
+			text += " (" + vocabulary.Word(c.Level) + ")"
+		}
+		if !slices.Contains(texts, text) {
+			texts = append(texts, text)
+		}
+	}
+	return strings.Join(texts, "; ")
+}
+
+func (d *Document) countries(c provenance.Component, separator string) string {
+	list := strings.Fields(c.Countries)
+	for i, code := range list {
+		list[i] = telling.Names{InWords: d.details.InWords}.Countries(code, "")
+	}
+	return strings.Join(list, separator)
+}
+
+func (d *Document) name(part provenance.Part) string {
+	if part.Line > 0 {
+		return fmt.Sprintf("%s, line %d", d.itemName(part.Item), part.Line)
+	}
+	return d.itemName(part.Item)
+}
+
+// itemName in words is the stock number, or else enough of the id to find the item.
+func (d *Document) itemName(item *provenance.Item) string {
+	if d.details.InWords {
+		return cmp.Or(d.details.StockNumbers[item.ID], item.ID.String()[:8])
+	}
+	return item.ID.String()
+}
