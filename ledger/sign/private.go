@@ -19,8 +19,9 @@ type PrivateKey struct {
 }
 
 type secret struct {
-	key    ed25519.PrivateKey
-	public PublicKey
+	key      ed25519.PrivateKey
+	public   PublicKey
+	delegate func(message []byte) Signature // signs in place of key
 }
 
 const redacted = "sign.PrivateKey(redacted)"
@@ -50,6 +51,9 @@ func GenerateKey(random io.Reader) (PrivateKey, error) {
 // Sign returns the RFC 8032 signature over message, the same for the same message every time. The caller has put a
 // domain tag or a DSSE payload type in front; see [Tag].
 func (k PrivateKey) Sign(message []byte) Signature {
+	if delegate := k.secret().delegate; delegate != nil {
+		return delegate(message)
+	}
 	return ed25519.Sign(k.secret().key, message)
 }
 
@@ -70,3 +74,10 @@ func (k PrivateKey) GoString() string { return redacted }
 
 // Format writes the same text for every verb, also for %x, %d and %p.
 func (k PrivateKey) Format(f fmt.State, _ rune) { io.WriteString(f, redacted) }
+
+// Delegate returns a key whose secret is held elsewhere, such as in an agent. Its Sign calls
+// sign, which gives nil if it fails. Its Seed panics.
+func Delegate(public PublicKey, sign func(message []byte) Signature) PrivateKey {
+	s := &secret{public: public, delegate: sign}
+	return PrivateKey{func() *secret { return s }}
+}

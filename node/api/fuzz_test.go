@@ -204,6 +204,8 @@ func call(ctx context.Context, ls *ledgerService, as *auditService, message prot
 		_, err = ls.ItemHistory(ctx, m)
 	case *custodyv1.ListItemsRequest:
 		_, err = ls.ListItems(ctx, m)
+	case *custodyv1.ListChangedRequest:
+		_, err = ls.ListChanged(ctx, m)
 	case *custodyv1.FindClaimRequest:
 		_, err = ls.FindClaim(ctx, m)
 	case *custodyv1.GetPartyRequest:

@@ -81,6 +81,9 @@ func TestRivalsLearnNothing(t *testing.T) {
 			&custodyv1.ListItemsRequest{By: &custodyv1.ListItemsRequest_OfferedTo{OfferedTo: partner[:]}, PageSize: 1000},
 			&custodyv1.ListItemsRequest{By: &custodyv1.ListItemsRequest_Had{Had: rival[:]}, PageSize: 1000},
 		},
+		custodyv1.LedgerService_ListChanged_FullMethodName: {
+			&custodyv1.ListChangedRequest{Party: self[:]}, &custodyv1.ListChangedRequest{Party: rival[:]},
+		},
 		custodyv1.LedgerService_GetParty_FullMethodName:  {&custodyv1.GetPartyRequest{Party: rival[:]}},
 		custodyv1.LedgerService_GetStatus_FullMethodName: {&custodyv1.GetStatusRequest{}},
 		custodyv1.LedgerService_Watch_FullMethodName: {
@@ -224,7 +227,7 @@ func answerOf(method string) proto.Message {
 }
 
 var answers = []proto.Message{
-	&custodyv1.GetItemResponse{}, &custodyv1.ItemHistoryResponse{}, &custodyv1.ListItemsResponse{}, &custodyv1.GetPartyResponse{},
+	&custodyv1.GetItemResponse{}, &custodyv1.ItemHistoryResponse{}, &custodyv1.ListItemsResponse{}, &custodyv1.GetPartyResponse{}, &custodyv1.ListChangedResponse{},
 	&custodyv1.GetBundleResponse{}, &custodyv1.WatchResponse{}, &custodyv1.GetStatusResponse{}, &custodyv1.EntriesResponse{},
 	&custodyv1.GetPolicyResponse{}, &custodyv1.GetPolicyProofResponse{}, &custodyv1.GetCheckpointResponse{}, &custodyv1.GetInclusionProofResponse{},
 }

@@ -30,6 +30,7 @@ var methods = map[string]method{
 	custodyv1.LedgerService_GetItem_FullMethodName:      {shows: access.Items},
 	custodyv1.LedgerService_ItemHistory_FullMethodName:  {shows: access.Items},
 	custodyv1.LedgerService_ListItems_FullMethodName:    {shows: access.Items},
+	custodyv1.LedgerService_ListChanged_FullMethodName:  {shows: access.Items},
 	custodyv1.LedgerService_FindClaim_FullMethodName:    {shows: access.Parties},
 	custodyv1.LedgerService_GetParty_FullMethodName:     {shows: access.Self},
 	custodyv1.LedgerService_GetBundle_FullMethodName:    {shows: access.Items, long: true},

@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"slices"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
@@ -252,14 +253,8 @@ type lister func(snapshot *store.Snapshot, after ledger.ItemID, limit int) ([]le
 // A party lists its own items only, whoever else exists.
 func listing(c caller, request *custodyv1.ListItemsRequest) (lister, [][]byte, *fault) {
 	byParty := func(by store.By, field string, party []byte) (lister, [][]byte, *fault) {
-		if f := fixed(party, len(ledger.PartyID{}), field, "a party id"); f != nil {
+		if f := mayList(c, field, party); f != nil {
 			return nil, nil, f
-		}
-		if c.kind != access.Reader && ledger.PartyID(party) != c.party {
-			return nil, nil, &fault{
-				code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, field: field,
-				message: "a party's items are listed to itself alone; name the party that you logged in as",
-			}
 		}
 		return func(snapshot *store.Snapshot, after ledger.ItemID, limit int) ([]ledger.ItemID, error) {
 			return snapshot.Items(by, ledger.PartyID(party), after, limit)
@@ -277,9 +272,44 @@ func listing(c caller, request *custodyv1.ListItemsRequest) (lister, [][]byte, *
 	case *custodyv1.ListItemsRequest_Had:
 		return byParty(store.ByHad, "had", by.Had)
 	case *custodyv1.ListItemsRequest_OutsideId:
-		return byOutsideID(by.OutsideId)
+		list, question, f := byOutsideID(by.OutsideId)
+		return visibleTo(c, list), question, f
 	}
 	return nil, nil, invalid(ledger.MissingField, "holder", "name one of holder, owner, registrant, offered_to, had and outside_id")
+}
+
+func mayList(c caller, field string, party []byte) *fault {
+	if f := fixed(party, len(ledger.PartyID{}), field, "a party id"); f != nil {
+		return f
+	}
+	if c.kind != access.Reader && ledger.PartyID(party) != c.party {
+		return &fault{
+			code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, field: field,
+			message: "a party's items are listed to itself alone; name the party that you logged in as",
+		}
+	}
+	return nil
+}
+
+// visibleTo leaves out others' items before a page is cut. Otherwise a page token would name
+// one, and tell of claims beyond the limit of FindClaim.
+func visibleTo(c caller, list lister) lister {
+	if c.kind == access.Reader {
+		return list
+	}
+	return func(snapshot *store.Snapshot, after ledger.ItemID, limit int) (visible []ledger.ItemID, err error) {
+		ids, err := list(snapshot, after, PageSizeMax+1)
+		for _, id := range ids {
+			sight, err := sightOfParty(snapshot, c, id)
+			if err != nil {
+				return nil, err
+			}
+			if sight.Any() && len(visible) < limit {
+				visible = append(visible, id)
+			}
+		}
+		return visible, err
+	}
 }
 
 func byOutsideID(id *custodyv1.OutsideId) (lister, [][]byte, *fault) {
@@ -322,7 +352,7 @@ func (s *ledgerService) GetParty(ctx context.Context, request *custodyv1.GetPart
 }
 
 // GetStatus describes the node.
-func (s *ledgerService) GetStatus(ctx context.Context, _ *custodyv1.GetStatusRequest) (*custodyv1.GetStatusResponse, error) {
+func (s *ledgerService) GetStatus(ctx context.Context, request *custodyv1.GetStatusRequest) (*custodyv1.GetStatusResponse, error) {
 	response := s.backend.Status()
 	s.describeFinal(ctx, response)
 	response.LedgerId = s.config.Ledger[:]
@@ -330,7 +360,20 @@ func (s *ledgerService) GetStatus(ctx context.Context, _ *custodyv1.GetStatusReq
 	response.RulesVersion = s.config.Genesis.RulesVersion
 	response.OpenReads, response.LocalReads = s.config.OpenReads, s.config.LocalReads
 	response.SoftwareVersion = s.config.SoftwareVersion
-	return response, nil
+	if !request.GetGenesis() {
+		return response, nil
+	}
+	return answer(response, s.with(ctx, stale, func(snapshot *store.Snapshot) error {
+		raw, err := snapshot.Entry(0)
+		if err != nil {
+			return err
+		}
+		first, err := ledger.DecodeEntry(raw)
+		if err == nil {
+			response.Genesis = slices.Clone(first.Genesis)
+		}
+		return err
+	}))
 }
 
 func answer[T any](response *T, err error) (*T, error) {

@@ -427,7 +427,7 @@ func TestReadPolicy(t *testing.T) {
 	open := connect(t, w.ServeOn(1, w.Backend, listen(), func(c *api.Config) { c.OpenReads = true }))
 	near := connect(t, w.Serve(2, w.Backend, nil))
 	closed := map[string]bool{
-		"GetItem": true, "ItemHistory": true, "ListItems": true, "GetParty": true, "Watch": true, "Entries": true,
+		"GetItem": true, "ItemHistory": true, "ListItems": true, "ListChanged": true, "GetParty": true, "Watch": true, "Entries": true,
 		"GetBundle": true, "GetAbsence": true, "FindClaim": true, "GetCheckpoint": false, "GetPolicy": false, "GetPolicyProof": false,
 		"Append": false, "AppendGroup": false, "AppendStream": false, "GetReceipt": false, "GetStatus": false,
 		"GetTreeHead": false, "GetInclusionProof": false, "GetConsistencyProof": false,

@@ -2963,6 +2963,121 @@ func (x *ListItemsResponse) GetReadAt() *ReadAt {
 	return nil
 }
 
+type ListChangedRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Party         []byte                 `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
+	FromIndex     uint64                 `protobuf:"varint,2,opt,name=from_index,json=fromIndex,proto3" json:"from_index,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListChangedRequest) Reset() {
+	*x = ListChangedRequest{}
+	mi := &file_custody_v1_ledger_proto_msgTypes[34]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListChangedRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListChangedRequest) ProtoMessage() {}
+
+func (x *ListChangedRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_ledger_proto_msgTypes[34]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListChangedRequest.ProtoReflect.Descriptor instead.
+func (*ListChangedRequest) Descriptor() ([]byte, []int) {
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{34}
+}
+
+func (x *ListChangedRequest) GetParty() []byte {
+	if x != nil {
+		return x.Party
+	}
+	return nil
+}
+
+func (x *ListChangedRequest) GetFromIndex() uint64 {
+	if x != nil {
+		return x.FromIndex
+	}
+	return 0
+}
+
+type ListChangedResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Items whose state changed as the party sees it, and items that it has or is
+	// offered whose outside id another item has claimed. An item may be repeated.
+	Items [][]byte `protobuf:"bytes,1,rep,name=items,proto3" json:"items,omitempty"`
+	// Where to go on; read_at.size if there is no more.
+	NextIndex     uint64  `protobuf:"varint,2,opt,name=next_index,json=nextIndex,proto3" json:"next_index,omitempty"`
+	ReadAt        *ReadAt `protobuf:"bytes,3,opt,name=read_at,json=readAt,proto3" json:"read_at,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListChangedResponse) Reset() {
+	*x = ListChangedResponse{}
+	mi := &file_custody_v1_ledger_proto_msgTypes[35]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListChangedResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListChangedResponse) ProtoMessage() {}
+
+func (x *ListChangedResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_ledger_proto_msgTypes[35]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListChangedResponse.ProtoReflect.Descriptor instead.
+func (*ListChangedResponse) Descriptor() ([]byte, []int) {
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{35}
+}
+
+func (x *ListChangedResponse) GetItems() [][]byte {
+	if x != nil {
+		return x.Items
+	}
+	return nil
+}
+
+func (x *ListChangedResponse) GetNextIndex() uint64 {
+	if x != nil {
+		return x.NextIndex
+	}
+	return 0
+}
+
+func (x *ListChangedResponse) GetReadAt() *ReadAt {
+	if x != nil {
+		return x.ReadAt
+	}
+	return nil
+}
+
 type FindClaimRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	OutsideId     *OutsideId             `protobuf:"bytes,1,opt,name=outside_id,json=outsideId,proto3" json:"outside_id,omitempty"`
@@ -2973,7 +3088,7 @@ type FindClaimRequest struct {
 
 func (x *FindClaimRequest) Reset() {
 	*x = FindClaimRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[34]
+	mi := &file_custody_v1_ledger_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2985,7 +3100,7 @@ func (x *FindClaimRequest) String() string {
 func (*FindClaimRequest) ProtoMessage() {}
 
 func (x *FindClaimRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[34]
+	mi := &file_custody_v1_ledger_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2998,7 +3113,7 @@ func (x *FindClaimRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindClaimRequest.ProtoReflect.Descriptor instead.
 func (*FindClaimRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{34}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *FindClaimRequest) GetOutsideId() *OutsideId {
@@ -3028,7 +3143,7 @@ type FindClaimResponse struct {
 
 func (x *FindClaimResponse) Reset() {
 	*x = FindClaimResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[35]
+	mi := &file_custody_v1_ledger_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3040,7 +3155,7 @@ func (x *FindClaimResponse) String() string {
 func (*FindClaimResponse) ProtoMessage() {}
 
 func (x *FindClaimResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[35]
+	mi := &file_custody_v1_ledger_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3053,7 +3168,7 @@ func (x *FindClaimResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindClaimResponse.ProtoReflect.Descriptor instead.
 func (*FindClaimResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{35}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *FindClaimResponse) GetClaims() uint32 {
@@ -3087,7 +3202,7 @@ type GetPartyRequest struct {
 
 func (x *GetPartyRequest) Reset() {
 	*x = GetPartyRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[36]
+	mi := &file_custody_v1_ledger_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3099,7 +3214,7 @@ func (x *GetPartyRequest) String() string {
 func (*GetPartyRequest) ProtoMessage() {}
 
 func (x *GetPartyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[36]
+	mi := &file_custody_v1_ledger_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3112,7 +3227,7 @@ func (x *GetPartyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPartyRequest.ProtoReflect.Descriptor instead.
 func (*GetPartyRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{36}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *GetPartyRequest) GetParty() []byte {
@@ -3139,7 +3254,7 @@ type GetPartyResponse struct {
 
 func (x *GetPartyResponse) Reset() {
 	*x = GetPartyResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[37]
+	mi := &file_custody_v1_ledger_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3151,7 +3266,7 @@ func (x *GetPartyResponse) String() string {
 func (*GetPartyResponse) ProtoMessage() {}
 
 func (x *GetPartyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[37]
+	mi := &file_custody_v1_ledger_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3164,7 +3279,7 @@ func (x *GetPartyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPartyResponse.ProtoReflect.Descriptor instead.
 func (*GetPartyResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{37}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *GetPartyResponse) GetParty() *PartyView {
@@ -3200,7 +3315,7 @@ type PartyView struct {
 
 func (x *PartyView) Reset() {
 	*x = PartyView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[38]
+	mi := &file_custody_v1_ledger_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3212,7 +3327,7 @@ func (x *PartyView) String() string {
 func (*PartyView) ProtoMessage() {}
 
 func (x *PartyView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[38]
+	mi := &file_custody_v1_ledger_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3225,7 +3340,7 @@ func (x *PartyView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartyView.ProtoReflect.Descriptor instead.
 func (*PartyView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{38}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *PartyView) GetParty() []byte {
@@ -3301,7 +3416,7 @@ type MembershipView struct {
 
 func (x *MembershipView) Reset() {
 	*x = MembershipView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[39]
+	mi := &file_custody_v1_ledger_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3313,7 +3428,7 @@ func (x *MembershipView) String() string {
 func (*MembershipView) ProtoMessage() {}
 
 func (x *MembershipView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[39]
+	mi := &file_custody_v1_ledger_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3326,7 +3441,7 @@ func (x *MembershipView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembershipView.ProtoReflect.Descriptor instead.
 func (*MembershipView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{39}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *MembershipView) GetAssociation() []byte {
@@ -3356,7 +3471,7 @@ type KeyView struct {
 
 func (x *KeyView) Reset() {
 	*x = KeyView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[40]
+	mi := &file_custody_v1_ledger_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3368,7 +3483,7 @@ func (x *KeyView) String() string {
 func (*KeyView) ProtoMessage() {}
 
 func (x *KeyView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[40]
+	mi := &file_custody_v1_ledger_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3381,7 +3496,7 @@ func (x *KeyView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyView.ProtoReflect.Descriptor instead.
 func (*KeyView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{40}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *KeyView) GetKey() []byte {
@@ -3433,7 +3548,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[41]
+	mi := &file_custody_v1_ledger_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3445,7 +3560,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[41]
+	mi := &file_custody_v1_ledger_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3458,7 +3573,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{41}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *WatchRequest) GetFromIndex() uint64 {
@@ -3491,7 +3606,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[42]
+	mi := &file_custody_v1_ledger_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3503,7 +3618,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[42]
+	mi := &file_custody_v1_ledger_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3516,7 +3631,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{42}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *WatchResponse) GetEntry() *RawEntry {
@@ -3527,14 +3642,16 @@ func (x *WatchResponse) GetEntry() *RawEntry {
 }
 
 type GetStatusRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Also give the genesis file.
+	Genesis       bool `protobuf:"varint,2,opt,name=genesis,proto3" json:"genesis,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *GetStatusRequest) Reset() {
 	*x = GetStatusRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[43]
+	mi := &file_custody_v1_ledger_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3546,7 +3663,7 @@ func (x *GetStatusRequest) String() string {
 func (*GetStatusRequest) ProtoMessage() {}
 
 func (x *GetStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[43]
+	mi := &file_custody_v1_ledger_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3559,7 +3676,14 @@ func (x *GetStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetStatusRequest.ProtoReflect.Descriptor instead.
 func (*GetStatusRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{43}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{45}
+}
+
+func (x *GetStatusRequest) GetGenesis() bool {
+	if x != nil {
+		return x.Genesis
+	}
+	return false
 }
 
 type GetStatusResponse struct {
@@ -3591,14 +3715,16 @@ type GetStatusResponse struct {
 	// What the node holds against others or the cluster; a sentence each.
 	Alarms []string `protobuf:"bytes,22,rep,name=alarms,proto3" json:"alarms,omitempty"`
 	// Every caller on the node's own machine reads everything.
-	LocalReads    bool `protobuf:"varint,23,opt,name=local_reads,json=localReads,proto3" json:"local_reads,omitempty"`
+	LocalReads bool `protobuf:"varint,23,opt,name=local_reads,json=localReads,proto3" json:"local_reads,omitempty"`
+	// The file, if asked for.
+	Genesis       []byte `protobuf:"bytes,24,opt,name=genesis,proto3" json:"genesis,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *GetStatusResponse) Reset() {
 	*x = GetStatusResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[44]
+	mi := &file_custody_v1_ledger_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3610,7 +3736,7 @@ func (x *GetStatusResponse) String() string {
 func (*GetStatusResponse) ProtoMessage() {}
 
 func (x *GetStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[44]
+	mi := &file_custody_v1_ledger_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3623,7 +3749,7 @@ func (x *GetStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetStatusResponse.ProtoReflect.Descriptor instead.
 func (*GetStatusResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{44}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *GetStatusResponse) GetNodeId() string {
@@ -3787,6 +3913,13 @@ func (x *GetStatusResponse) GetLocalReads() bool {
 	return false
 }
 
+func (x *GetStatusResponse) GetGenesis() []byte {
+	if x != nil {
+		return x.Genesis
+	}
+	return nil
+}
+
 type MemberStatus struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	NodeId   string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
@@ -3801,7 +3934,7 @@ type MemberStatus struct {
 
 func (x *MemberStatus) Reset() {
 	*x = MemberStatus{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[45]
+	mi := &file_custody_v1_ledger_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3813,7 +3946,7 @@ func (x *MemberStatus) String() string {
 func (*MemberStatus) ProtoMessage() {}
 
 func (x *MemberStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[45]
+	mi := &file_custody_v1_ledger_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3826,7 +3959,7 @@ func (x *MemberStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberStatus.ProtoReflect.Descriptor instead.
 func (*MemberStatus) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{45}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *MemberStatus) GetNodeId() string {
@@ -4078,6 +4211,15 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x11ListItemsResponse\x12*\n" +
 	"\x05items\x18\x01 \x03(\v2\x14.custody.v1.ItemViewR\x05items\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\fR\rnextPageToken\x12+\n" +
+	"\aread_at\x18\x03 \x01(\v2\x12.custody.v1.ReadAtR\x06readAt\"I\n" +
+	"\x12ListChangedRequest\x12\x14\n" +
+	"\x05party\x18\x01 \x01(\fR\x05party\x12\x1d\n" +
+	"\n" +
+	"from_index\x18\x02 \x01(\x04R\tfromIndex\"w\n" +
+	"\x13ListChangedResponse\x12\x14\n" +
+	"\x05items\x18\x01 \x03(\fR\x05items\x12\x1d\n" +
+	"\n" +
+	"next_index\x18\x02 \x01(\x04R\tnextIndex\x12+\n" +
 	"\aread_at\x18\x03 \x01(\v2\x12.custody.v1.ReadAtR\x06readAt\"\x83\x01\n" +
 	"\x10FindClaimRequest\x124\n" +
 	"\n" +
@@ -4119,8 +4261,9 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x04item\x18\x02 \x01(\fR\x04item\x12#\n" +
 	"\rconcerning_me\x18\x03 \x01(\bR\fconcerningMe\";\n" +
 	"\rWatchResponse\x12*\n" +
-	"\x05entry\x18\x01 \x01(\v2\x14.custody.v1.RawEntryR\x05entry\"\x12\n" +
-	"\x10GetStatusRequest\"\xbf\x06\n" +
+	"\x05entry\x18\x01 \x01(\v2\x14.custody.v1.RawEntryR\x05entry\",\n" +
+	"\x10GetStatusRequest\x12\x18\n" +
+	"\agenesis\x18\x02 \x01(\bR\agenesis\"\xd9\x06\n" +
 	"\x11GetStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x1b\n" +
 	"\tledger_id\x18\x02 \x01(\fR\bledgerId\x12\x1f\n" +
@@ -4150,7 +4293,8 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x0ffinal_cosigners\x18\x15 \x03(\tR\x0efinalCosigners\x12\x16\n" +
 	"\x06alarms\x18\x16 \x03(\tR\x06alarms\x12\x1f\n" +
 	"\vlocal_reads\x18\x17 \x01(\bR\n" +
-	"localReads\"\x81\x01\n" +
+	"localReads\x12\x18\n" +
+	"\agenesis\x18\x18 \x01(\fR\agenesis\"\x81\x01\n" +
 	"\fMemberStatus\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x1b\n" +
 	"\tserver_id\x18\x02 \x01(\tR\bserverId\x12\x14\n" +
@@ -4185,7 +4329,7 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x13NODE_STATE_FOLLOWER\x10\x02\x12\x18\n" +
 	"\x14NODE_STATE_CANDIDATE\x10\x03\x12\x1a\n" +
 	"\x16NODE_STATE_CATCHING_UP\x10\x04\x12\x18\n" +
-	"\x14NODE_STATE_READ_ONLY\x10\x052\xd6\a\n" +
+	"\x14NODE_STATE_READ_ONLY\x10\x052\xa6\b\n" +
 	"\rLedgerService\x12?\n" +
 	"\x06Append\x12\x19.custody.v1.AppendRequest\x1a\x1a.custody.v1.AppendResponse\x12N\n" +
 	"\vAppendGroup\x12\x1e.custody.v1.AppendGroupRequest\x1a\x1f.custody.v1.AppendGroupResponse\x12U\n" +
@@ -4194,7 +4338,8 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"GetReceipt\x12\x1d.custody.v1.GetReceiptRequest\x1a\x1e.custody.v1.GetReceiptResponse\x12B\n" +
 	"\aGetItem\x12\x1a.custody.v1.GetItemRequest\x1a\x1b.custody.v1.GetItemResponse\x12N\n" +
 	"\vItemHistory\x12\x1e.custody.v1.ItemHistoryRequest\x1a\x1f.custody.v1.ItemHistoryResponse\x12H\n" +
-	"\tListItems\x12\x1c.custody.v1.ListItemsRequest\x1a\x1d.custody.v1.ListItemsResponse\x12H\n" +
+	"\tListItems\x12\x1c.custody.v1.ListItemsRequest\x1a\x1d.custody.v1.ListItemsResponse\x12N\n" +
+	"\vListChanged\x12\x1e.custody.v1.ListChangedRequest\x1a\x1f.custody.v1.ListChangedResponse\x12H\n" +
 	"\tFindClaim\x12\x1c.custody.v1.FindClaimRequest\x1a\x1d.custody.v1.FindClaimResponse\x12E\n" +
 	"\bGetParty\x12\x1b.custody.v1.GetPartyRequest\x1a\x1c.custody.v1.GetPartyResponse\x12J\n" +
 	"\tGetBundle\x12\x1c.custody.v1.GetBundleRequest\x1a\x1d.custody.v1.GetBundleResponse0\x01\x12K\n" +
@@ -4216,7 +4361,7 @@ func file_custody_v1_ledger_proto_rawDescGZIP() []byte {
 }
 
 var file_custody_v1_ledger_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_custody_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 46)
+var file_custody_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 48)
 var file_custody_v1_ledger_proto_goTypes = []any{
 	(Wait)(0),                    // 0: custody.v1.Wait
 	(Outcome)(0),                 // 1: custody.v1.Outcome
@@ -4257,42 +4402,44 @@ var file_custody_v1_ledger_proto_goTypes = []any{
 	(*RawEntry)(nil),             // 36: custody.v1.RawEntry
 	(*ListItemsRequest)(nil),     // 37: custody.v1.ListItemsRequest
 	(*ListItemsResponse)(nil),    // 38: custody.v1.ListItemsResponse
-	(*FindClaimRequest)(nil),     // 39: custody.v1.FindClaimRequest
-	(*FindClaimResponse)(nil),    // 40: custody.v1.FindClaimResponse
-	(*GetPartyRequest)(nil),      // 41: custody.v1.GetPartyRequest
-	(*GetPartyResponse)(nil),     // 42: custody.v1.GetPartyResponse
-	(*PartyView)(nil),            // 43: custody.v1.PartyView
-	(*MembershipView)(nil),       // 44: custody.v1.MembershipView
-	(*KeyView)(nil),              // 45: custody.v1.KeyView
-	(*WatchRequest)(nil),         // 46: custody.v1.WatchRequest
-	(*WatchResponse)(nil),        // 47: custody.v1.WatchResponse
-	(*GetStatusRequest)(nil),     // 48: custody.v1.GetStatusRequest
-	(*GetStatusResponse)(nil),    // 49: custody.v1.GetStatusResponse
-	(*MemberStatus)(nil),         // 50: custody.v1.MemberStatus
-	(*SignedEvent)(nil),          // 51: custody.v1.SignedEvent
-	(*Opening)(nil),              // 52: custody.v1.Opening
-	(OutsideReason)(0),           // 53: custody.v1.OutsideReason
-	(Mode)(0),                    // 54: custody.v1.Mode
-	(*Portion)(nil),              // 55: custody.v1.Portion
-	(*ItemRegister)(nil),         // 56: custody.v1.ItemRegister
-	(*Output)(nil),               // 57: custody.v1.Output
-	(Material)(0),                // 58: custody.v1.Material
-	(Form)(0),                    // 59: custody.v1.Form
-	(Nature)(0),                  // 60: custody.v1.Nature
-	(Stage)(0),                   // 61: custody.v1.Stage
-	(MassBasis)(0),               // 62: custody.v1.MassBasis
-	(CountBasis)(0),              // 63: custody.v1.CountBasis
-	(*Constituent)(nil),          // 64: custody.v1.Constituent
-	(*Treatments)(nil),           // 65: custody.v1.Treatments
-	(*OriginComponent)(nil),      // 66: custody.v1.OriginComponent
-	(Model)(0),                   // 67: custody.v1.Model
-	(*BillLine)(nil),             // 68: custody.v1.BillLine
-	(*OutsideId)(nil),            // 69: custody.v1.OutsideId
-	(Role)(0),                    // 70: custody.v1.Role
+	(*ListChangedRequest)(nil),   // 39: custody.v1.ListChangedRequest
+	(*ListChangedResponse)(nil),  // 40: custody.v1.ListChangedResponse
+	(*FindClaimRequest)(nil),     // 41: custody.v1.FindClaimRequest
+	(*FindClaimResponse)(nil),    // 42: custody.v1.FindClaimResponse
+	(*GetPartyRequest)(nil),      // 43: custody.v1.GetPartyRequest
+	(*GetPartyResponse)(nil),     // 44: custody.v1.GetPartyResponse
+	(*PartyView)(nil),            // 45: custody.v1.PartyView
+	(*MembershipView)(nil),       // 46: custody.v1.MembershipView
+	(*KeyView)(nil),              // 47: custody.v1.KeyView
+	(*WatchRequest)(nil),         // 48: custody.v1.WatchRequest
+	(*WatchResponse)(nil),        // 49: custody.v1.WatchResponse
+	(*GetStatusRequest)(nil),     // 50: custody.v1.GetStatusRequest
+	(*GetStatusResponse)(nil),    // 51: custody.v1.GetStatusResponse
+	(*MemberStatus)(nil),         // 52: custody.v1.MemberStatus
+	(*SignedEvent)(nil),          // 53: custody.v1.SignedEvent
+	(*Opening)(nil),              // 54: custody.v1.Opening
+	(OutsideReason)(0),           // 55: custody.v1.OutsideReason
+	(Mode)(0),                    // 56: custody.v1.Mode
+	(*Portion)(nil),              // 57: custody.v1.Portion
+	(*ItemRegister)(nil),         // 58: custody.v1.ItemRegister
+	(*Output)(nil),               // 59: custody.v1.Output
+	(Material)(0),                // 60: custody.v1.Material
+	(Form)(0),                    // 61: custody.v1.Form
+	(Nature)(0),                  // 62: custody.v1.Nature
+	(Stage)(0),                   // 63: custody.v1.Stage
+	(MassBasis)(0),               // 64: custody.v1.MassBasis
+	(CountBasis)(0),              // 65: custody.v1.CountBasis
+	(*Constituent)(nil),          // 66: custody.v1.Constituent
+	(*Treatments)(nil),           // 67: custody.v1.Treatments
+	(*OriginComponent)(nil),      // 68: custody.v1.OriginComponent
+	(Model)(0),                   // 69: custody.v1.Model
+	(*BillLine)(nil),             // 70: custody.v1.BillLine
+	(*OutsideId)(nil),            // 71: custody.v1.OutsideId
+	(Role)(0),                    // 72: custody.v1.Role
 }
 var file_custody_v1_ledger_proto_depIdxs = []int32{
-	51, // 0: custody.v1.AppendRequest.event:type_name -> custody.v1.SignedEvent
-	52, // 1: custody.v1.AppendRequest.openings:type_name -> custody.v1.Opening
+	53, // 0: custody.v1.AppendRequest.event:type_name -> custody.v1.SignedEvent
+	54, // 1: custody.v1.AppendRequest.openings:type_name -> custody.v1.Opening
 	0,  // 2: custody.v1.AppendRequest.wait:type_name -> custody.v1.Wait
 	13, // 3: custody.v1.AppendResponse.receipt:type_name -> custody.v1.Receipt
 	9,  // 4: custody.v1.AppendResponse.promise:type_name -> custody.v1.Promise
@@ -4312,86 +4459,89 @@ var file_custody_v1_ledger_proto_depIdxs = []int32{
 	15, // 18: custody.v1.GetItemResponse.read_at:type_name -> custody.v1.ReadAt
 	20, // 19: custody.v1.GetItemResponse.final:type_name -> custody.v1.FinalStatement
 	36, // 20: custody.v1.GetItemResponse.registration:type_name -> custody.v1.RawEntry
-	51, // 21: custody.v1.GetItemResponse.last:type_name -> custody.v1.SignedEvent
+	53, // 21: custody.v1.GetItemResponse.last:type_name -> custody.v1.SignedEvent
 	21, // 22: custody.v1.FinalStatement.signatures:type_name -> custody.v1.NodeSignature
 	20, // 23: custody.v1.GetAbsenceResponse.absence:type_name -> custody.v1.FinalStatement
 	27, // 24: custody.v1.Holder.outside:type_name -> custody.v1.Outside
-	53, // 25: custody.v1.Outside.reason:type_name -> custody.v1.OutsideReason
-	54, // 26: custody.v1.OpenOffer.mode:type_name -> custody.v1.Mode
-	55, // 27: custody.v1.OpenOffer.part:type_name -> custody.v1.Portion
-	54, // 28: custody.v1.Term.mode:type_name -> custody.v1.Mode
+	55, // 25: custody.v1.Outside.reason:type_name -> custody.v1.OutsideReason
+	56, // 26: custody.v1.OpenOffer.mode:type_name -> custody.v1.Mode
+	57, // 27: custody.v1.OpenOffer.part:type_name -> custody.v1.Portion
+	56, // 28: custody.v1.Term.mode:type_name -> custody.v1.Mode
 	3,  // 29: custody.v1.ItemView.status:type_name -> custody.v1.ItemStatus
 	26, // 30: custody.v1.ItemView.custody:type_name -> custody.v1.Holder
 	32, // 31: custody.v1.ItemView.title:type_name -> custody.v1.Title
 	28, // 32: custody.v1.ItemView.open_offers:type_name -> custody.v1.OpenOffer
 	29, // 33: custody.v1.ItemView.terms:type_name -> custody.v1.Term
-	56, // 34: custody.v1.ItemView.registration:type_name -> custody.v1.ItemRegister
+	58, // 34: custody.v1.ItemView.registration:type_name -> custody.v1.ItemRegister
 	31, // 35: custody.v1.ItemView.matter:type_name -> custody.v1.MatterView
-	57, // 36: custody.v1.ItemView.output:type_name -> custody.v1.Output
-	58, // 37: custody.v1.MatterView.material:type_name -> custody.v1.Material
-	59, // 38: custody.v1.MatterView.form:type_name -> custody.v1.Form
-	60, // 39: custody.v1.MatterView.nature:type_name -> custody.v1.Nature
-	61, // 40: custody.v1.MatterView.stage:type_name -> custody.v1.Stage
-	62, // 41: custody.v1.MatterView.basis:type_name -> custody.v1.MassBasis
-	63, // 42: custody.v1.MatterView.count_basis:type_name -> custody.v1.CountBasis
-	64, // 43: custody.v1.MatterView.composition:type_name -> custody.v1.Constituent
-	65, // 44: custody.v1.MatterView.treatments:type_name -> custody.v1.Treatments
-	66, // 45: custody.v1.MatterView.origin:type_name -> custody.v1.OriginComponent
-	67, // 46: custody.v1.MatterView.model:type_name -> custody.v1.Model
-	68, // 47: custody.v1.MatterView.bill:type_name -> custody.v1.BillLine
+	59, // 36: custody.v1.ItemView.output:type_name -> custody.v1.Output
+	60, // 37: custody.v1.MatterView.material:type_name -> custody.v1.Material
+	61, // 38: custody.v1.MatterView.form:type_name -> custody.v1.Form
+	62, // 39: custody.v1.MatterView.nature:type_name -> custody.v1.Nature
+	63, // 40: custody.v1.MatterView.stage:type_name -> custody.v1.Stage
+	64, // 41: custody.v1.MatterView.basis:type_name -> custody.v1.MassBasis
+	65, // 42: custody.v1.MatterView.count_basis:type_name -> custody.v1.CountBasis
+	66, // 43: custody.v1.MatterView.composition:type_name -> custody.v1.Constituent
+	67, // 44: custody.v1.MatterView.treatments:type_name -> custody.v1.Treatments
+	68, // 45: custody.v1.MatterView.origin:type_name -> custody.v1.OriginComponent
+	69, // 46: custody.v1.MatterView.model:type_name -> custody.v1.Model
+	70, // 47: custody.v1.MatterView.bill:type_name -> custody.v1.BillLine
 	26, // 48: custody.v1.Title.managing_owner:type_name -> custody.v1.Holder
 	33, // 49: custody.v1.Title.shares:type_name -> custody.v1.TitleShare
 	26, // 50: custody.v1.TitleShare.owner:type_name -> custody.v1.Holder
 	14, // 51: custody.v1.ItemHistoryRequest.consistency:type_name -> custody.v1.Consistency
 	36, // 52: custody.v1.ItemHistoryResponse.entries:type_name -> custody.v1.RawEntry
 	15, // 53: custody.v1.ItemHistoryResponse.read_at:type_name -> custody.v1.ReadAt
-	69, // 54: custody.v1.ListItemsRequest.outside_id:type_name -> custody.v1.OutsideId
+	71, // 54: custody.v1.ListItemsRequest.outside_id:type_name -> custody.v1.OutsideId
 	14, // 55: custody.v1.ListItemsRequest.consistency:type_name -> custody.v1.Consistency
 	30, // 56: custody.v1.ListItemsResponse.items:type_name -> custody.v1.ItemView
 	15, // 57: custody.v1.ListItemsResponse.read_at:type_name -> custody.v1.ReadAt
-	69, // 58: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
-	14, // 59: custody.v1.FindClaimRequest.consistency:type_name -> custody.v1.Consistency
-	15, // 60: custody.v1.FindClaimResponse.read_at:type_name -> custody.v1.ReadAt
-	14, // 61: custody.v1.GetPartyRequest.consistency:type_name -> custody.v1.Consistency
-	43, // 62: custody.v1.GetPartyResponse.party:type_name -> custody.v1.PartyView
-	15, // 63: custody.v1.GetPartyResponse.read_at:type_name -> custody.v1.ReadAt
-	70, // 64: custody.v1.PartyView.role:type_name -> custody.v1.Role
-	44, // 65: custody.v1.PartyView.memberships:type_name -> custody.v1.MembershipView
-	45, // 66: custody.v1.PartyView.keys:type_name -> custody.v1.KeyView
-	36, // 67: custody.v1.WatchResponse.entry:type_name -> custody.v1.RawEntry
-	4,  // 68: custody.v1.GetStatusResponse.state:type_name -> custody.v1.NodeState
-	50, // 69: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
-	5,  // 70: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
-	7,  // 71: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
-	10, // 72: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
-	16, // 73: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
-	18, // 74: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
-	34, // 75: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
-	37, // 76: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
-	39, // 77: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
-	41, // 78: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
-	22, // 79: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
-	24, // 80: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
-	46, // 81: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
-	48, // 82: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
-	6,  // 83: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
-	8,  // 84: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
-	11, // 85: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
-	17, // 86: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
-	19, // 87: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
-	35, // 88: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
-	38, // 89: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
-	40, // 90: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
-	42, // 91: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
-	23, // 92: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
-	25, // 93: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
-	47, // 94: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
-	49, // 95: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
-	83, // [83:96] is the sub-list for method output_type
-	70, // [70:83] is the sub-list for method input_type
-	70, // [70:70] is the sub-list for extension type_name
-	70, // [70:70] is the sub-list for extension extendee
-	0,  // [0:70] is the sub-list for field type_name
+	15, // 58: custody.v1.ListChangedResponse.read_at:type_name -> custody.v1.ReadAt
+	71, // 59: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
+	14, // 60: custody.v1.FindClaimRequest.consistency:type_name -> custody.v1.Consistency
+	15, // 61: custody.v1.FindClaimResponse.read_at:type_name -> custody.v1.ReadAt
+	14, // 62: custody.v1.GetPartyRequest.consistency:type_name -> custody.v1.Consistency
+	45, // 63: custody.v1.GetPartyResponse.party:type_name -> custody.v1.PartyView
+	15, // 64: custody.v1.GetPartyResponse.read_at:type_name -> custody.v1.ReadAt
+	72, // 65: custody.v1.PartyView.role:type_name -> custody.v1.Role
+	46, // 66: custody.v1.PartyView.memberships:type_name -> custody.v1.MembershipView
+	47, // 67: custody.v1.PartyView.keys:type_name -> custody.v1.KeyView
+	36, // 68: custody.v1.WatchResponse.entry:type_name -> custody.v1.RawEntry
+	4,  // 69: custody.v1.GetStatusResponse.state:type_name -> custody.v1.NodeState
+	52, // 70: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
+	5,  // 71: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
+	7,  // 72: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
+	10, // 73: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
+	16, // 74: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
+	18, // 75: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
+	34, // 76: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
+	37, // 77: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
+	39, // 78: custody.v1.LedgerService.ListChanged:input_type -> custody.v1.ListChangedRequest
+	41, // 79: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
+	43, // 80: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
+	22, // 81: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
+	24, // 82: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
+	48, // 83: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
+	50, // 84: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
+	6,  // 85: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
+	8,  // 86: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
+	11, // 87: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
+	17, // 88: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
+	19, // 89: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
+	35, // 90: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
+	38, // 91: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
+	40, // 92: custody.v1.LedgerService.ListChanged:output_type -> custody.v1.ListChangedResponse
+	42, // 93: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
+	44, // 94: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
+	23, // 95: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
+	25, // 96: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
+	49, // 97: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
+	51, // 98: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
+	85, // [85:99] is the sub-list for method output_type
+	71, // [71:85] is the sub-list for method input_type
+	71, // [71:71] is the sub-list for extension type_name
+	71, // [71:71] is the sub-list for extension extendee
+	0,  // [0:71] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_ledger_proto_init() }
@@ -4423,7 +4573,7 @@ func file_custody_v1_ledger_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_ledger_proto_rawDesc), len(file_custody_v1_ledger_proto_rawDesc)),
 			NumEnums:      5,
-			NumMessages:   46,
+			NumMessages:   48,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -28,6 +28,7 @@ const (
 	LedgerService_GetItem_FullMethodName      = "/custody.v1.LedgerService/GetItem"
 	LedgerService_ItemHistory_FullMethodName  = "/custody.v1.LedgerService/ItemHistory"
 	LedgerService_ListItems_FullMethodName    = "/custody.v1.LedgerService/ListItems"
+	LedgerService_ListChanged_FullMethodName  = "/custody.v1.LedgerService/ListChanged"
 	LedgerService_FindClaim_FullMethodName    = "/custody.v1.LedgerService/FindClaim"
 	LedgerService_GetParty_FullMethodName     = "/custody.v1.LedgerService/GetParty"
 	LedgerService_GetBundle_FullMethodName    = "/custody.v1.LedgerService/GetBundle"
@@ -63,6 +64,9 @@ type LedgerServiceClient interface {
 	// ListItems lists the live items of a holder, an owner or a registrant, or
 	// those that claim an outside id.
 	ListItems(ctx context.Context, in *ListItemsRequest, opts ...grpc.CallOption) (*ListItemsResponse, error)
+	// ListChanged names a party's items that entries from an index on have changed,
+	// so that a copy of its stock stays current without listing all of it.
+	ListChanged(ctx context.Context, in *ListChangedRequest, opts ...grpc.CallOption) (*ListChangedResponse, error)
 	// FindClaim tells whether live items claim one outside id, such as a laboratory
 	// report, and which associations to ask about them. A party may ask a limited
 	// number of questions a day.
@@ -156,6 +160,16 @@ func (c *ledgerServiceClient) ListItems(ctx context.Context, in *ListItemsReques
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ListItemsResponse)
 	err := c.cc.Invoke(ctx, LedgerService_ListItems_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *ledgerServiceClient) ListChanged(ctx context.Context, in *ListChangedRequest, opts ...grpc.CallOption) (*ListChangedResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ListChangedResponse)
+	err := c.cc.Invoke(ctx, LedgerService_ListChanged_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -267,6 +281,9 @@ type LedgerServiceServer interface {
 	// ListItems lists the live items of a holder, an owner or a registrant, or
 	// those that claim an outside id.
 	ListItems(context.Context, *ListItemsRequest) (*ListItemsResponse, error)
+	// ListChanged names a party's items that entries from an index on have changed,
+	// so that a copy of its stock stays current without listing all of it.
+	ListChanged(context.Context, *ListChangedRequest) (*ListChangedResponse, error)
 	// FindClaim tells whether live items claim one outside id, such as a laboratory
 	// report, and which associations to ask about them. A party may ask a limited
 	// number of questions a day.
@@ -313,6 +330,9 @@ func (UnimplementedLedgerServiceServer) ItemHistory(context.Context, *ItemHistor
 }
 func (UnimplementedLedgerServiceServer) ListItems(context.Context, *ListItemsRequest) (*ListItemsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListItems not implemented")
+}
+func (UnimplementedLedgerServiceServer) ListChanged(context.Context, *ListChangedRequest) (*ListChangedResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ListChanged not implemented")
 }
 func (UnimplementedLedgerServiceServer) FindClaim(context.Context, *FindClaimRequest) (*FindClaimResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method FindClaim not implemented")
@@ -468,6 +488,24 @@ func _LedgerService_ListItems_Handler(srv interface{}, ctx context.Context, dec 
 	return interceptor(ctx, in, info, handler)
 }
 
+func _LedgerService_ListChanged_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListChangedRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServiceServer).ListChanged(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: LedgerService_ListChanged_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServiceServer).ListChanged(ctx, req.(*ListChangedRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _LedgerService_FindClaim_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(FindClaimRequest)
 	if err := dec(in); err != nil {
@@ -592,6 +630,10 @@ var LedgerService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListItems",
 			Handler:    _LedgerService_ListItems_Handler,
+		},
+		{
+			MethodName: "ListChanged",
+			Handler:    _LedgerService_ListChanged_Handler,
 		},
 		{
 			MethodName: "FindClaim",

@@ -1,0 +1,86 @@
+package api
+
+import (
+	"context"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/access"
+	"github.com/custodyledger/custodyledger/node/share"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// ListChanged reads one chunk of entries, and names the party's items that they changed.
+func (s *ledgerService) ListChanged(ctx context.Context, request *custodyv1.ListChangedRequest) (*custodyv1.ListChangedResponse, error) {
+	if f := mayList(callerOf(ctx), "party", request.Party); f != nil {
+		return nil, f
+	}
+	c := callerOf(ctx)
+	if c.kind == access.Reader {
+		c.kind, c.party = access.Member, ledger.PartyID(request.Party)
+	}
+	response := &custodyv1.ListChangedResponse{}
+	err := s.with(ctx, nil, func(snapshot *store.Snapshot) error {
+		response.ReadAt, response.NextIndex = s.readAt(snapshot), snapshot.Size()
+		if request.FromIndex >= snapshot.Size() {
+			return nil
+		}
+		entries, next, err := copyEntries(snapshot, request.FromIndex, snapshot.Size())
+		response.NextIndex = next
+		for _, e := range entries {
+			items, err := s.changedBy(snapshot, c, e)
+			if err != nil {
+				return err
+			}
+			response.Items = append(response.Items, items...)
+		}
+		return err
+	})
+	if err == nil && response.NextIndex < response.ReadAt.Size {
+		err = readTurn(ctx, s.config.Shares, false, chunkEntriesMax*share.EntryCost)
+	}
+	return answer(response, err)
+}
+
+func (s *ledgerService) changedBy(snapshot *store.Snapshot, c caller, e rawEntry) (items [][]byte, err error) {
+	event, err := eventOf(e.index, e.bytes, s.config.Genesis.RulesVersion)
+	if event == nil {
+		return nil, err
+	}
+	named := event.Touches()
+	for _, id := range claimedBy(event) {
+		claims, err := snapshot.OutsideClaims(rules.OutsideID{Kind: id.Kind, Issuer: id.Issuer, Number: id.Number}, ledger.ItemID{}, claimsShown)
+		if err != nil {
+			return nil, err
+		}
+		if len(claims) > 1 {
+			named = slices.Concat(named, claims)
+		}
+	}
+	for _, item := range named {
+		sight, err := sightOfParty(snapshot, c, item)
+		if err != nil {
+			return nil, err
+		}
+		if e.index <= sight.State {
+			items = append(items, item[:])
+		}
+	}
+	return items, nil
+}
+
+func claimedBy(event *ledger.Event) (ids []*custodyv1.OutsideId) {
+	switch body := event.Body.(type) {
+	case *custodyv1.ItemRegister:
+		return body.OutsideIds
+	case *custodyv1.Correct:
+		return body.OutsideIds
+	case *custodyv1.Transform:
+		for _, output := range body.Outputs {
+			ids = append(ids, output.OutsideIds...)
+		}
+	}
+	return ids
+}

@@ -1,0 +1,45 @@
+package client
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// FetchGenesis asks the addresses in turn for the genesis file with a fingerprint, as
+// ledger.LedgerID.Fingerprint writes it. Nobody is trusted, and told nothing: the fingerprint
+// proves the file. The error is *Unreachable.
+func FetchGenesis(ctx context.Context, fingerprint string, addresses []string) ([]byte, error) {
+	var causes []NodeError
+	for _, address := range addresses {
+		file, err := genesisAt(ctx, address)
+		if err == nil {
+			found := ledger.GenesisID(file).Fingerprint()
+			if found == fingerprint {
+				return file, nil
+			}
+			err = fmt.Errorf("its ledger has the fingerprint %s, expected %s", found, fingerprint)
+		}
+		causes = append(causes, NodeError{Node: address, Err: err})
+	}
+	return nil, &Unreachable{Causes: causes, Ended: contextEnd(ctx)}
+}
+
+func genesisAt(ctx context.Context, hostPort string) ([]byte, error) {
+	anybody := pinned(nil)
+	anybody.VerifyConnection = nil
+	conn, err := address{hostPort: hostPort}.connection(anybody, "")
+	if err != nil {
+		return nil, err
+	}
+	defer conn.Close()
+	ctx, cancel := context.WithTimeout(ctx, AttemptTimeoutDefault)
+	defer cancel()
+	status, err := custodyv1.NewLedgerServiceClient(conn).GetStatus(ctx, &custodyv1.GetStatusRequest{Genesis: true})
+	if err != nil {
+		return nil, classify(err).err()
+	}
+	return status.Genesis, nil
+}
