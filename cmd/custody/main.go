@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"os"
@@ -13,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/desk"
 	"github.com/custodyledger/custodyledger/cmd/custody/gov"
 	"github.com/custodyledger/custodyledger/cmd/custody/item"
 	"github.com/custodyledger/custodyledger/cmd/custody/join"
@@ -21,7 +23,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/party"
 	"github.com/custodyledger/custodyledger/cmd/custody/prove"
 	"github.com/custodyledger/custodyledger/cmd/custody/tell"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 func main() {
@@ -35,9 +36,11 @@ func main() {
 		Err:    os.Stderr,
 		Now:    time.Now,
 		Random: rand.Reader,
-		Prompt: keyfile.TerminalPrompt,
+		Prompt: cli.TerminalPrompt(ctx),
 		Env:    os.Getenv,
 	}
+	program, _ := os.Executable()
+	a.AgentCommand = []string{cmp.Or(program, os.Args[0]), "agent"}
 	code := a.Run(ctx, os.Args[1:], commands(a)...)
 	stop()
 	os.Exit(code)
@@ -46,24 +49,39 @@ func main() {
 // commands are all that the program has; what is below one of them, its package adds.
 func commands(a *cli.App) []*cobra.Command {
 	return []*cobra.Command{
-		join.Command(a),
-		party.Key(a),
+		cli.KeepsIDs(join.Command(a)),
+		cli.KeepsIDs(party.Key(a)),
+		party.Lock(a),
+		party.Unlock(a),
+		party.Agent(a),
 		party.Command(a),
 		party.Login(a),
-		party.Profile(a),
+		cli.KeepsIDs(party.Profile(a)),
 		party.Book(a),
 		item.Command(a),
-		item.Import(a),
+		cli.Everyday(item.Register(a)),
+		cli.Everyday(item.Void(a)),
+		item.TakeIn(a),
+		item.Public(a, item.Import(a)),
+		item.Discretion(),
+		desk.Label(a),
+		desk.Pay(a),
+		desk.Business(a),
+		desk.Card(a),
+		desk.Contact(a),
+		move.Sell(a),
+		move.Memo(a),
+		move.Return(a),
 		move.Send(a),
 		move.Receive(a),
 		move.Decline(a),
 		move.Withdraw(a),
 		move.Release(a),
 		move.Reenter(a),
-		item.Transform(a),
+		item.Public(a, item.Transform(a), "out"),
 		item.Reweigh(a),
-		item.Correct(a),
-		item.Attest(a),
+		item.Public(a, item.Correct(a), "is"),
+		item.Public(a, item.Attest(a)),
 		item.Border(a),
 		item.Share(a),
 		item.Reclaim(a),
@@ -73,6 +91,8 @@ func commands(a *cli.App) []*cobra.Command {
 		item.Hold(a),
 		item.Countersign(a),
 		prove.Disclose(a),
+		tell.Inbox(a),
+		tell.Find(a),
 		tell.Show(a),
 		tell.List(a),
 		tell.History(a),

@@ -143,14 +143,14 @@ func (d *day) trade() error {
 		return err
 	}
 	party := itemForm.FindString(out)
-	if out, err = d.types(d.anna, 0, "custody list --holder"); err != nil {
+	if out, err = d.types(d.anna, 0, "custody list --holder --ids"); err != nil {
 		return err
 	}
 	item := itemForm.FindString(out)
 	if _, err := d.types(d.anna, 0, fmt.Sprintf("custody send %s --to %s --mode sale", item, party)); err != nil {
 		return err
 	}
-	if out, err = d.types(d.ravi, 0, "custody list --offered"); err != nil {
+	if out, err = d.types(d.ravi, 0, "custody list --offered --ids"); err != nil {
 		return err
 	}
 	if !strings.Contains(out, item) {

@@ -61,25 +61,6 @@ func (b *Book) Restore(backup io.Reader, with age.Identity) error {
 	})
 }
 
-func (b *Book) merge(path string) error {
-	if _, err := b.db.Exec(`ATTACH ? AS other`, path); err != nil {
-		return b.failed(err)
-	}
-	var set string
-	for _, column := range []string{"stock", "price", "name", "customer", "details", "layout", "source"} {
-		set += fmt.Sprintf(`%[1]s = iif(excluded.%[1]s NOT IN ('', '{}') AND (%[1]s IN ('', '{}') OR excluded.changed_at > changed_at), excluded.%[1]s, %[1]s), `, column)
-	}
-	err := b.Update(func(t *Tx) error {
-		t.exec(`INSERT INTO main.items SELECT * FROM other.items WHERE true ON CONFLICT (item) DO UPDATE SET ` + set + `changed_at = max(changed_at, excluded.changed_at)`)
-		t.exec(`INSERT INTO main.openings SELECT * FROM other.openings EXCEPT SELECT * FROM main.openings`)
-		t.exec(`INSERT OR IGNORE INTO main.layouts SELECT * FROM other.layouts`)
-		t.exec(`INSERT OR IGNORE INTO main.migrated SELECT * FROM other.migrated`)
-		return nil
-	})
-	_, detachErr := b.db.Exec(`DETACH other`)
-	return errors.Join(err, detachErr)
-}
-
 // withTemporary gives use an empty file beside path that only its user can read.
 func withTemporary(path string, use func(*os.File) error) error {
 	file, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*")

@@ -1,6 +1,7 @@
 // Package book is the private book: what a business knows of its goods beyond the ledger, such
 // as own numbers, prices, names and the salts of its events. It is one SQLite file that only
-// its user can read; schema.sql describes the tables. Nothing in it is sent anywhere.
+// its user can read; schema.sql and shop.sql describe the tables.
+// Nothing in it is sent anywhere.
 package book
 
 import (
@@ -16,7 +17,8 @@ import (
 	"time"
 
 	"github.com/gofrs/flock"
-	_ "modernc.org/sqlite" // the driver, in pure Go
+	"modernc.org/sqlite"
+	sqlite3 "modernc.org/sqlite/lib" // the driver, in pure Go
 
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -24,7 +26,11 @@ import (
 //go:embed schema.sql
 var schema string
 
-const schemaVersion = 1
+//go:embed shop.sql
+var shopSchema string
+
+// migrations bring a book from each version to the next.
+var migrations = []string{schema, shopSchema}
 
 // Owner says whose book it is.
 type Owner struct {
@@ -41,8 +47,9 @@ func (o Owner) FileName() string { return fmt.Sprintf("book-%.8s-%.8s.sqlite", o
 // Book is an open private book. Several goroutines and processes may use one file at once.
 type Book struct {
 	Owner
-	Path string
-	db   *sql.DB
+	Path   string
+	db     *sql.DB
+	absent error // why there is no file
 }
 
 // Open opens a book, and makes it if it is not there. It refuses the book of another owner.
@@ -66,6 +73,20 @@ func Open(path string, owner Owner) (*Book, error) {
 	return b, nil
 }
 
+// Absent stands in for a book that cannot be opened, so that what needs none still works. It is
+// empty, and Update fails with why.
+func Absent(owner Owner, why error) (*Book, error) {
+	b, err := connect(":memory:")
+	if err != nil {
+		return nil, err
+	}
+	b.Owner, b.absent = owner, why
+	return b, b.transact(b.prepare)
+}
+
+// Absent tells whether the book only stands in for one.
+func (b *Book) Absent() bool { return b.absent != nil }
+
 // connect keeps SQLite's rollback journal: between commands the book is one file, and what
 // is deleted stays in no log.
 func connect(path string) (*Book, error) {
@@ -83,13 +104,17 @@ func (b *Book) prepare(t *Tx) error {
 	if err := t.tx.QueryRow(`PRAGMA user_version`).Scan(&version); err != nil {
 		return err
 	}
-	if version > schemaVersion {
+	if version < 0 || version > len(migrations) {
 		return errors.New("a newer version of this program wrote it; update the program")
 	}
+	for _, migration := range migrations[version:] {
+		if _, err := t.tx.Exec(migration); err != nil {
+			return err
+		}
+	}
 	if version == 0 {
-		_, err := t.tx.Exec(schema)
 		t.exec(`INSERT INTO owner VALUES (?, ?)`, b.Ledger.String(), b.Party.String())
-		return err
+		return nil
 	}
 	var id, party string
 	if err := t.tx.QueryRow(`SELECT ledger, party FROM owner`).Scan(&id, &party); err != nil {
@@ -111,6 +136,12 @@ func (b *Book) failed(err error) error {
 	return fmt.Errorf("private book %s: %w", b.Path, err)
 }
 
+// IsFull tells whether a change failed because the disk could not take it. The book is as before then.
+func IsFull(err error) bool {
+	failure, ok := errors.AsType[*sqlite.Error](err)
+	return ok && (failure.Code() == sqlite3.SQLITE_FULL || failure.Code() == sqlite3.SQLITE_IOERR_WRITE)
+}
+
 // Tx is a set of changes. After the first that fails the others do nothing, and Update reports it.
 type Tx struct {
 	tx       *sql.Tx
@@ -121,6 +152,13 @@ type Tx struct {
 // Update makes all changes or none; they are on disk when it returns. change must not call
 // the Book, and should not wait for the network, since other writers wait for it.
 func (b *Book) Update(change func(*Tx) error) error {
+	if b.absent != nil {
+		return b.absent
+	}
+	return b.transact(change)
+}
+
+func (b *Book) transact(change func(*Tx) error) error {
 	tx, err := b.db.Begin()
 	if err != nil {
 		return b.failed(err)
@@ -143,8 +181,8 @@ func (t *Tx) exec(query string, args ...any) {
 }
 
 // each scans every row of a query into the targets, and calls found.
-func (b *Book) each(query string, targets []any, found func() error) error {
-	rows, err := b.db.Query(query)
+func (b *Book) each(query string, targets []any, found func() error, args ...any) error {
+	rows, err := b.db.Query(query, args...)
 	if err != nil {
 		return b.failed(err)
 	}
@@ -155,6 +193,17 @@ func (b *Book) each(query string, targets []any, found func() error) error {
 		}
 	}
 	return b.failed(cmp.Or(err, rows.Err()))
+}
+
+// one scans the row of a query, and leaves the target as it is if there is none.
+func (b *Book) one(target any, query string, args ...any) error {
+	return b.each(query, []any{target}, func() error { return nil }, args...)
+}
+
+// Version differs whenever this or another process has changed the book.
+func (b *Book) Version() (version string, err error) {
+	err = b.one(&version, `SELECT data_version || ' ' || total_changes() FROM pragma_data_version`)
+	return version, err
 }
 
 // LockImports waits until no other import uses the book, and calls waiting first if one does.

@@ -31,12 +31,16 @@ func (b *Book) Mentions(name string) (found []Mention, err error) {
 	err = b.each(`SELECT 'customer', item, 'customer', customer, '' FROM items WHERE customer != ''
 		UNION ALL SELECT 'name', item, 'name', name, '' FROM items WHERE name != ''
 		UNION ALL SELECT 'details', item, key, value, key FROM items, json_each(details)
+		UNION ALL SELECT 'sales', item, 'sale', concat_ws(' ', customer, address, note, (SELECT group_concat(note, ' ') FROM payments WHERE sale = event)), event FROM sales
 		UNION ALL SELECT 'openings', item, field, value, event FROM openings WHERE field = 'counterparty'`,
 		[]any{&place, &m.Item, &m.Field, &m.Value, &key}, func() error {
 			if !names(m.Value, wanted) {
 				return nil
 			}
 			switch place {
+			case "sales":
+				m.Value = strings.TrimSpace(m.Value)
+				m.query, m.args = `UPDATE sales SET forgotten = 1 WHERE event = ?`, []any{key}
 			case "openings":
 				m.query, m.args = `DELETE FROM openings WHERE event = ? AND field = 'counterparty'`, []any{key}
 			case "details":
@@ -69,6 +73,8 @@ func (b *Book) Forget(mentions []Mention) error {
 		for _, m := range mentions {
 			t.exec(m.query, m.args...)
 		}
+		t.exec(`UPDATE notes SET value = '', changed_at = changed_at + 1 WHERE kind = 'name' AND subject IN (SELECT item FROM items WHERE name = '')`)
+		t.blankForgotten()
 		return nil
 	})
 	if err != nil {
@@ -76,6 +82,11 @@ func (b *Book) Forget(mentions []Mention) error {
 	}
 	_, err = b.db.Exec(`VACUUM`) // pages that were split may hold old copies
 	return b.failed(err)
+}
+
+func (t *Tx) blankForgotten() {
+	t.exec(`UPDATE main.sales SET customer = '', address = '', note = '' WHERE forgotten`)
+	t.exec(`UPDATE main.payments SET note = '' WHERE sale IN (SELECT event FROM main.sales WHERE forgotten)`)
 }
 
 // OldFiles lists the files that were taken in and are still there.

@@ -67,8 +67,17 @@ func (t *Tx) Add(i Item) {
 		i.ID.String(), i.Stock, i.Price, i.Name, i.Customer, cmp.Or(i.Details, "{}"), i.Layout, i.Source, string(i.State), i.Entry, i.Goods)
 }
 
+// datedColumns are those whose changes are kept as notes too, so that a merge loses neither a
+// price that one computer changed nor the name that another gave to the same item.
+var datedColumns = []string{"stock", "price", "name"}
+
 // SetPrivate changes what p says of an item. Empty fields, and details that p lacks, stay.
 func (t *Tx) SetPrivate(item ledger.ItemID, p Private) {
+	for i, value := range []string{p.Stock, p.Price, p.Name} {
+		if column := datedColumns[i]; value != "" {
+			t.exec(`INSERT INTO notes SELECT ?, item, ?2, `+now+` FROM items WHERE item = ?3 AND `+column+` != ?2`+replaceNote, column, value, item.String())
+		}
+	}
 	t.exec(`UPDATE items SET stock = coalesce(nullif(?, ''), stock), price = coalesce(nullif(?, ''), price), name = coalesce(nullif(?, ''), name),
 		customer = coalesce(nullif(?, ''), customer), details = json_patch(details, ?), layout = coalesce(nullif(?, ''), layout), changed_at = unixepoch() WHERE item = ?`,
 		p.Stock, p.Price, p.Name, p.Customer, cmp.Or(p.Details, "{}"), p.Layout, item.String())

@@ -1,6 +1,7 @@
 package book
 
 import (
+	"cmp"
 	"database/sql"
 	"encoding/hex"
 	"errors"
@@ -115,4 +116,14 @@ func IsBook(path string) bool {
 	defer file.Close()
 	head, _ := io.ReadAll(io.LimitReader(file, 16))
 	return string(head) == "SQLite format 3\x00"
+}
+
+// LastHiding gives the party's last event on an item that hides a value of a field.
+func (b *Book) LastHiding(item ledger.ItemID, field custodyv1.PrivateField) (ledger.EventID, error) {
+	var event string
+	err := b.one(&event, `SELECT event FROM openings WHERE item = ? AND field = ? ORDER BY rowid DESC LIMIT 1`, item.String(), words.Of(field))
+	if err != nil || event == "" {
+		return ledger.EventID{}, cmp.Or(err, fmt.Errorf("your private book has no sealed %s of %s; only who signed it can disclose it, so pass on the file that you got", words.Of(field), item))
+	}
+	return ledger.ParseEventID(event)
 }

@@ -124,11 +124,9 @@ func (r *refresh) ask(ctx context.Context, id ledger.ItemID, view *custodyv1.Ite
 		}
 		view = response.Item
 	}
-	goods := GoodsOf(view)
-	if view.LastIndex != view.RegisteredIndex && view.Status != custodyv1.ItemStatus_ITEM_STATUS_VOID {
-		if err := r.correct(ctx, id, goods); err != nil {
-			return Recorded{}, err
-		}
+	goods, _, err := CurrentGoods(ctx, r.client, view)
+	if err != nil {
+		return Recorded{}, err
 	}
 	encoded, err := proto.Marshal(goods)
 	return Recorded{State: r.stateOf(view), Entry: view.LastIndex, Goods: encoded}, err
@@ -145,31 +143,42 @@ func (r *refresh) stateOf(view *custodyv1.ItemView) State {
 	return Left
 }
 
-// correct applies the corrections in an item's history: a view has the description as first signed.
-func (r *refresh) correct(ctx context.Context, id ledger.ItemID, goods *custodyv1.ItemRegister) error {
-	for entry, err := range r.client.History(ctx, id, client.Linearizable) {
-		if _, partial := errors.AsType[*client.PartialHistory](err); partial {
+// CurrentGoods is GoodsOf with the corrections in the item's history, which it gives too unless
+// nothing has happened to the item: a view has the description as first signed.
+func CurrentGoods(ctx context.Context, c *client.Client, view *custodyv1.ItemView) (goods *custodyv1.ItemRegister, history []client.Entry, err error) {
+	goods = GoodsOf(view)
+	if view.LastIndex == view.RegisteredIndex {
+		return goods, nil, nil
+	}
+	for entry, err := range c.History(ctx, ledger.ItemID(view.Item), client.Linearizable) {
+		if err != nil && !errors.Is(err, client.ErrPartial) {
+			return goods, nil, err
+		}
+		if err != nil || entry.Index > view.LastIndex {
 			break
 		}
-		if err != nil {
-			return err
-		}
-		if body, ok := entry.Event.Body.(*custodyv1.Correct); ok {
-			if goods.Description = cmp.Or(body.Description, goods.Description); len(body.OutsideIds) > 0 {
-				goods.OutsideIds = body.OutsideIds
-			}
+		history = append(history, entry)
+		Correct(goods, entry.Event)
+	}
+	return goods, history, nil
+}
+
+// Correct applies an event to the description of goods, if it is a correction.
+func Correct(goods *custodyv1.ItemRegister, event *ledger.Event) {
+	if body, ok := event.Body.(*custodyv1.Correct); ok {
+		if goods.Description = cmp.Or(body.Description, goods.Description); len(body.OutsideIds) > 0 {
+			goods.OutsideIds = body.OutsideIds
 		}
 	}
-	return nil
 }
 
 // GoodsOf describes an item as a registration would, with today's weight and without corrections.
 func GoodsOf(view *custodyv1.ItemView) *custodyv1.ItemRegister {
 	m := view.Matter
 	return &custodyv1.ItemRegister{
-		Material: m.GetMaterial(), Form: m.GetForm(), Nature: m.GetNature(), Stage: m.GetStage(), Count: m.GetCount(),
+		Material: m.GetMaterial(), Form: m.GetForm(), Nature: m.GetNature(), Stage: m.GetStage(), Count: m.GetCount(), CountBasis: m.GetCountBasis(),
 		Mass:   &custodyv1.Mass{Micrograms: m.GetMicrograms(), Basis: m.GetBasis()},
-		Origin: m.GetOrigin(), Treatments: m.GetTreatments(), Composition: m.GetComposition(),
+		Origin: m.GetOrigin(), Treatments: m.GetTreatments(), Composition: m.GetComposition(), Bill: m.GetBill(),
 		// An item has a registration or an output, never both.
 		Description: cmp.Or(view.Registration.GetDescription(), view.Output.GetDescription(), &custodyv1.Description{Species: m.GetSpecies()}),
 		OutsideIds:  slices.Concat(view.Registration.GetOutsideIds(), view.Output.GetOutsideIds()),

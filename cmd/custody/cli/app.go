@@ -8,15 +8,20 @@
 package cli
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"io"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/profile"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/version"
 )
 
 // App is one run of the program: where it reads and writes, and the global
@@ -28,6 +33,10 @@ type App struct {
 	Random   io.Reader
 	Prompt   keyfile.Prompt
 	Env      func(string) string
+	// Asker, if set, is asked in place of a terminal.
+	Asker func(ctx context.Context, question, otherwise string) (string, error)
+	// AgentCommand runs agent.Serve. Without it no agent is started.
+	AgentCommand []string
 
 	// Profile is the business that is acted for; nil if the command line or the environment
 	// names files of its own.
@@ -41,6 +50,7 @@ type App struct {
 	PartyText      string
 	Output         string
 	Timeout        time.Duration
+	IDs, Discreet  bool
 
 	// Late is what a command that did its work and printed it ends with all the
 	// same: it is recorded, and not final in time.
@@ -49,14 +59,23 @@ type App struct {
 	// writes tells whether the command records events.
 	writes bool
 
-	clients    []*client.Client // those that look for nodes by themselves
-	opened     *keyfile.Key     // the key of openedPath; nil before its passphrase was asked
-	openedPath string
-	unchosen   error // why no profile was chosen, if there are some
+	clients  []*client.Client // those that look for nodes by themselves
+	key      chosenKey
+	unchosen error // why no profile was chosen, if there are some
+
+	ctx       context.Context // of Run
+	shop      *shop.Shop      // nil until it is needed
+	synced    bool
+	syncErr   error
+	naming    string          // see Everyday and KeepsIDs
+	typedName bool            // an argument was a name, not an id
+	items     []ledger.ItemID // that the arguments named
 }
 
 // Run executes one command line of the commands and gives the exit code.
 func (a *App) Run(ctx context.Context, args []string, commands ...*cobra.Command) int {
+	a.ctx = ctx
+	defer a.close()
 	root := a.root(commands...)
 	root.SetArgs(args)
 	root.SetIn(a.In)
@@ -73,6 +92,38 @@ func (a *App) Run(ctx context.Context, args []string, commands ...*cobra.Command
 	return ExitCode(err)
 }
 
+func (a *App) context() context.Context { return cmp.Or(a.ctx, context.Background()) }
+
+func (a *App) close() {
+	if a.closeKey(); a.shop != nil {
+		_ = errors.Join(a.shop.Book.Close(), a.shop.Client.Close()) // every change is on disk already
+		a.shop = nil
+	}
+}
+
+// prepare runs before every command.
+func (a *App) prepare(cmd *cobra.Command, _ []string) error {
+	a.writes = cmd.Annotations[recording] != ""
+	for above := cmd; above != nil && a.naming == ""; above = above.Parent() {
+		a.naming = above.Annotations[naming]
+	}
+	if a.Output != "text" && a.Output != "json" {
+		return Usage(cmd, "--output %q: expected text or json", a.Output)
+	}
+	return cmp.Or(checkFlags(cmd), a.chooseProfile())
+}
+
+// alone is 'custody' without a command: the inbox, or help where no business has joined.
+func (a *App) alone(root *cobra.Command, _ []string) error {
+	inbox, _, err := root.Find([]string{"inbox"})
+	if err != nil || inbox == root || a.unchosen == nil && (a.KeyPath == "" || a.GenesisPath == "") {
+		return root.Help()
+	}
+	a.naming = byName
+	inbox.SetContext(root.Context())
+	return inbox.RunE(inbox, nil)
+}
+
 func (a *App) root(commands ...*cobra.Command) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "custody",
@@ -80,21 +131,29 @@ func (a *App) root(commands ...*cobra.Command) *cobra.Command {
 		Long: `Record and verify who holds and who owns a stone, on a ledger that several
 trade associations run together. Everything you write is signed with your key.
 
+First steps:
+  custody join invitation.txt        join, with the letter from your association
+  custody import stock.xlsx          put your stock on the ledger
+  custody                            see what is waiting for you
+  custody receive 1                  take line 1 of that list
+  custody memo AL-101 --to "North Gems" --until 5d
+  custody sell AL-102 --to "A Customer" --price 4500EUR
+
+ITEM is your stock number, a report number, a line of the inbox or the start of an id.
+PARTY is a business's name in your address book, its card, or its id.
+
 Exit codes: 0 done, 1 wrong use or a local error, 2 refused by the ledger,
 3 no node could be reached, 4 outcome unknown, or recorded and not final in time
 (sending again is safe), 5 something does not verify.`,
-		SilenceUsage:  true,
-		SilenceErrors: true,
-		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
-			a.writes = cmd.Annotations[recording] != ""
-			if a.Output != "text" && a.Output != "json" {
-				return Usage(cmd, "--output %q: expected text or json", a.Output)
-			}
-			return a.chooseProfile()
-		},
+		Version:           version.Text(),
+		SilenceUsage:      true,
+		SilenceErrors:     true,
+		PersistentPreRunE: a.prepare,
+		Args:              noSuchCommand,
+		RunE:              a.alone,
 	}
-	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return Usage(cmd, "%v", err) })
+	root.SetFlagErrorFunc(flagError)
 	a.globalFlags(root.PersistentFlags())
-	root.AddCommand(commands...)
+	addWithHelp(root, commands)
 	return root
 }

@@ -21,12 +21,7 @@ func (a *App) bookPlaces() (owner book.Owner, paths []string, err error) {
 		return owner, nil, err
 	}
 	owner.Ledger = ledger.GenesisID(file)
-	if a.opened != nil { // its file may have been a pipe
-		owner.Party, err = a.actor(*a.opened)
-	} else {
-		owner.Party, err = a.PartyOf(nil)
-	}
-	if err != nil {
+	if owner.Party, err = a.PartyOf(nil); err != nil {
 		return owner, nil, err
 	}
 	if path := a.Env(BookVariable); path != "" {

@@ -1,12 +1,16 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Group makes a command that only holds others.
@@ -14,23 +18,30 @@ func Group(use, short string, commands ...*cobra.Command) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   use,
 		Short: short,
-		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) > 0 {
-				return Usage(cmd, "%s has no command %q", cmd.CommandPath(), args[0])
-			}
-			return nil
-		},
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+		Args:  noSuchCommand,
+		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(commands...)
 	return cmd
 }
 
-// Arguments demands exactly the arguments that the use line names.
+// Arguments demands the arguments that the use line names: [NAME] may be left out, NAME... repeated.
 func Arguments(names ...string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
-		if len(args) != len(names) {
-			return Usage(cmd, "%d arguments, expected %d: %s", len(args), len(names), strings.Join(names, " "))
+		least, most := len(names), len(names)
+		for _, name := range names {
+			if strings.HasPrefix(name, "[") {
+				least--
+			}
+			if strings.Contains(name, "...") {
+				most = len(args)
+			}
+		}
+		switch {
+		case len(args) < least:
+			return Usage(cmd, "%s, expected %d: %s", telling.Count(len(args), "argument"), least, strings.Join(names, " "))
+		case len(args) > most:
+			return Usage(cmd, "%s, expected %d: %s; put quotes around a name with spaces", telling.Count(len(args), "argument"), most, cmp.Or(strings.Join(names, " "), "only flags"))
 		}
 		return nil
 	}
@@ -85,4 +96,14 @@ func (e *usageError) Error() string { return e.text }
 // Usage is the error of a wrong command line; it names the command whose --help is of use.
 func Usage(cmd *cobra.Command, format string, args ...any) error {
 	return &usageError{command: cmd.CommandPath(), text: fmt.Sprintf(format, args...)}
+}
+
+// FlagAliases lets people type other likely names for one flag of a command.
+func FlagAliases(cmd *cobra.Command, name string, aliases ...string) {
+	cmd.Flags().SetNormalizeFunc(func(_ *pflag.FlagSet, typed string) pflag.NormalizedName {
+		if slices.Contains(aliases, typed) {
+			typed = name
+		}
+		return pflag.NormalizedName(typed)
+	})
 }

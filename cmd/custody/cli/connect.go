@@ -10,9 +10,10 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/version"
 )
 
-const userAgent = "custody"
+var userAgent = "custody/" + version.Release()
 
 // Client makes a client of the ledger. The caller closes it.
 func (a *App) Client() (*client.Client, error) { return a.ClientOf(a.Nodes) }
@@ -73,42 +74,25 @@ func nodeHere(genesis *ledger.Genesis) string {
 	return ""
 }
 
-// OpenKey asks for the passphrase and opens the key file, once a command.
-func (a *App) OpenKey() (keyfile.Key, error) {
-	if a.opened != nil && a.openedPath == a.KeyPath {
-		return *a.opened, nil
-	}
-	if a.KeyPath == "" {
-		return keyfile.Key{}, fmt.Errorf("no key: say --key FILE or set %s; 'custody key new' makes one", keyVariable)
-	}
-	key, err := openKeyFile(a.KeyPath, a.PassphrasePath, a.Prompt)
-	if err == nil {
-		a.opened, a.openedPath = &key, a.KeyPath
-	}
-	return key, err
-}
-
-func openKeyFile(path, passphrasePath string, prompt keyfile.Prompt) (keyfile.Key, error) {
-	file, err := keyfile.Read(path)
-	if err != nil {
-		return keyfile.Key{}, fmt.Errorf("key: %w", err)
-	}
-	passphrase, err := keyfile.Passphrase(passphrasePath, prompt)
-	if err != nil {
-		return keyfile.Key{}, fmt.Errorf("passphrase of %s: %w", path, err)
-	}
-	return file.Open(passphrase)
-}
-
 // actor gives the party to act for: the one of --party, else the key's.
 func (a *App) actor(key keyfile.Key) (ledger.PartyID, error) {
 	if a.PartyText != "" {
-		return ledger.ParsePartyID(a.PartyText)
+		return a.actingFor()
 	}
 	if key.Party == (ledger.PartyID{}) {
 		return ledger.PartyID{}, fmt.Errorf("key %s names no party: say --party ID, or have the key added with 'custody key add'", a.KeyPath)
 	}
 	return key.Party, nil
+}
+
+// actingFor reads --party. It chooses the address book, so only associations go by name.
+func (a *App) actingFor() (ledger.PartyID, error) {
+	if _, genesis, err := a.Genesis(); err == nil {
+		if association, _, err := FindAssociation(genesis, a.PartyText); err == nil {
+			return association.AssociationID(), nil
+		}
+	}
+	return ParseParty(a.PartyText)
 }
 
 // Session is what a command that writes needs.
@@ -149,18 +133,18 @@ func (a *App) author(id ledger.LedgerID, key keyfile.Key) (*client.Author, error
 func (a *App) PartyOf(args []string) (ledger.PartyID, error) {
 	switch {
 	case len(args) > 0:
-		return ParseParty(args[0])
+		return a.Party(args[0])
 	case a.PartyText != "":
-		return ParseParty(a.PartyText)
+		return a.actingFor()
 	case a.KeyPath == "":
-		return ledger.PartyID{}, fmt.Errorf("which party? Give its id, or say --key FILE or set %s for your own", keyVariable)
+		return ledger.PartyID{}, fmt.Errorf("which party? This computer has joined no ledger; run 'custody join' with your invitation, or say --key FILE or set %s", keyVariable)
 	}
-	file, err := keyfile.Read(a.KeyPath)
+	file, err := a.KeyFile()
 	if err != nil {
 		return ledger.PartyID{}, err
 	}
 	if file.Party == (ledger.PartyID{}) {
-		return ledger.PartyID{}, fmt.Errorf("key %s names no party; give the party id", a.KeyPath)
+		return ledger.PartyID{}, fmt.Errorf("key %s names no party: say --party ID, or have the key added with 'custody key add'", a.KeyPath)
 	}
 	return file.Party, nil
 }

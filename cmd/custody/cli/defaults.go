@@ -30,6 +30,8 @@ func (a *App) globalFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&a.PassphrasePath, "passphrase-file", "", "`file` with the passphrase of the key; default: ask [$"+keyfile.PassphraseFileVariable+"]")
 	flags.StringVar(&a.PartyText, "party", "", "party `id` to act for; default: the one in the key file")
 	flags.StringVarP(&a.Output, "output", "o", "text", "text or json")
+	flags.BoolVar(&a.IDs, "ids", false, "show ids in full instead of names")
+	flags.BoolVar(&a.Discreet, "discreet", false, "for remarkable goods: seal their description, and use your separate party id; see 'custody help discretion'")
 	flags.DurationVar(&a.Timeout, "timeout", client.PatienceDefault, "how long to go on trying when nodes do not answer")
 }
 

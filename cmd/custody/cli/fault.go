@@ -1,15 +1,20 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // fault is what is reported of an error, in JSON as it stands here.
@@ -23,7 +28,8 @@ type fault struct {
 	Event    string        `json:"event,omitempty"`
 	Index    *uint64       `json:"index,omitempty"`
 	Hint     string        `json:"hint,omitempty"` // what to do
-
+	// Happened says all that a person needs, where more is known than the reason.
+	Happened string `json:"happened,omitempty"`
 }
 
 // faultOf explains an error. writes tells whether the command would have recorded
@@ -59,6 +65,9 @@ func faultOf(err error, writes bool) fault {
 		f.Reason, f.Field, f.Node = refused.Reason, refused.Field, refused.Node
 		f.Message = refused.Message
 		f.Sentence = words.Sentence(refused.Reason)
+		if told, ok := errors.AsType[*shop.Refusal](err); ok {
+			f.Happened, f.Hint = told.What, told.Next
+		}
 		if refused.EarlierSendUnknown {
 			f.Hint = "An earlier send of the same event got no answer and may still be recorded; look again before you sign anything else."
 		}
@@ -67,9 +76,14 @@ func faultOf(err error, writes bool) fault {
 			f.Hint = strings.TrimSpace("Interrupted. " + nothing)
 			break
 		}
-		f.Hint = nothing + "Check that most nodes run and can be reached (--node), and that the genesis file is theirs; then try again."
+		f.Happened = "Your association's node does not answer, nor does any other; nothing is lost."
+		f.Hint = nothing + "Check your internet connection and try again."
 	case errors.Is(err, context.Canceled):
 		f.Message = "interrupted"
+	case errors.Is(err, keyfile.ErrPassphrase):
+		f.Hint = "Try again. If you have forgotten it, 'custody recover' makes a new key from the recovery key on paper ('custody key restore' is its first step alone)."
+	case book.IsFull(err):
+		f.Hint = nothing + "The disk is full. Your private book is as it was; free some space and run the command again."
 	}
 	if own := new(ExitError); errors.As(err, &own) && own.Hint != "" {
 		f.Hint = own.Hint
@@ -77,16 +91,68 @@ func faultOf(err error, writes bool) fault {
 	return f
 }
 
+// explain adds to faultOf what this run knows: the item's story, and whom to call.
+func (a *App) explain(err error) fault {
+	if len(a.items) == 1 && a.writes && errors.Is(err, client.ErrRefused) && a.shopIfAny() != nil {
+		err = a.shop.Explain(a.context(), a.items[0], err)
+	}
+	f := faultOf(err, a.writes)
+	if errors.Is(err, client.ErrUnreachable) && !errors.Is(err, context.Canceled) {
+		f.Hint += " If it stays so, call " + a.ownAssociation() + "; 'custody status' has the details."
+	}
+	if a.key.agent != nil && a.key.agent.Lost() {
+		f.Message, f.Hint = "your key was locked while the command ran", "Nothing is lost. Run it again: it asks for the passphrase."
+	}
+	return f
+}
+
+func (a *App) ownAssociation() string {
+	name := ""
+	if s := a.shopIfAny(); s != nil {
+		name, _ = s.Book.Note(book.Association, s.Book.Party.String())
+	}
+	if a.Profile != nil {
+		name = a.Profile.Association
+	}
+	_, genesis, err := a.Genesis()
+	if err != nil {
+		return "your association"
+	}
+	own, _, err := FindAssociation(genesis, name)
+	switch {
+	case err != nil:
+		return "your association (" + telling.List(associationNames(genesis), "or") + ")"
+	case a.shop == nil:
+		return own.Name
+	}
+	id := own.AssociationID()
+	return a.shop.WhomToCall(id[:])
+}
+
+// Explain words an error for a person: what happened, and what to do.
+func (a *App) Explain(err error) (what, next string) {
+	f := a.explain(err)
+	return a.Named(cmp.Or(f.Happened, f.Sentence, f.Message)), a.Named(f.Hint)
+}
+
 // report prints an error for a person or, with -o json, for a program.
 func (a *App) report(err error) {
-	f := faultOf(err, a.writes)
+	f := a.explain(err)
 	if a.Output == "json" {
 		WriteJSON(a.Err, struct {
 			Error fault `json:"error"`
 		}{f})
 		return
 	}
-	f.write(a.Err)
+	var text strings.Builder
+	if f.Happened != "" && !a.ShowsIDs() {
+		f = fault{Message: f.Happened, Hint: f.Hint}
+	}
+	f.write(&text)
+	fmt.Fprint(a.Err, a.Named(text.String()))
+	if !a.OldScript() {
+		fmt.Fprint(a.Err, words.Meanings(text.String(), "ledger", "private book"))
+	}
 }
 
 func (f fault) write(w io.Writer) {
@@ -104,7 +170,9 @@ func (f fault) write(w io.Writer) {
 		where = append(where, f.Message)
 		fmt.Fprintf(w, "  %s\n", strings.Join(where, ": "))
 	}
-	if f.Hint != "" {
-		fmt.Fprintf(w, "  %s\n", f.Hint)
+	for _, line := range []string{f.Happened, f.Hint} {
+		if line != "" {
+			fmt.Fprintf(w, "  %s\n", line)
+		}
 	}
 }

@@ -16,7 +16,7 @@ func (a *App) Genesis() (file []byte, genesis *ledger.Genesis, err error) {
 		if a.unchosen != nil {
 			return nil, nil, a.unchosen
 		}
-		return nil, nil, fmt.Errorf("no genesis file: say --genesis FILE or set %s; an association of the ledger gives it to you", GenesisVariable)
+		return nil, nil, fmt.Errorf("no genesis file: say --genesis FILE or set %s; an association of the ledger gives it to you, and 'custody join' fetches it by itself", GenesisVariable)
 	}
 	file, err = ReadLimited(a.GenesisPath, ledger.GenesisBytesMax)
 	if err != nil {
@@ -35,13 +35,17 @@ func FindAssociation(genesis *ledger.Genesis, text string) (ledger.Association, 
 		return known.Name == text || known.AssociationID().String() == strings.ToUpper(text)
 	})
 	if at < 0 {
-		var names []string
-		for _, known := range genesis.Associations {
-			names = append(names, known.Name)
-		}
+		names := words.Nearest(text, associationNames(genesis))
 		return ledger.Association{}, sign.PublicKey{}, fmt.Errorf("--association %q: the ledger's associations are %s", text, words.List(names, "and"))
 	}
 	association := genesis.Associations[at]
 	key, err := ledger.ParseKeyText(association.GovernanceKeys[0])
 	return association, key, err
+}
+
+func associationNames(genesis *ledger.Genesis) (names []string) {
+	for _, known := range genesis.Associations {
+		names = append(names, known.Name)
+	}
+	return names
 }

@@ -29,7 +29,7 @@ func (a *App) Login(id ledger.LedgerID, key keyfile.Key) (*tls.Certificate, time
 	party := key.Party
 	if a.PartyText != "" {
 		var err error
-		if party, err = ParseParty(a.PartyText); err != nil {
+		if party, err = a.actingFor(); err != nil {
 			return nil, time.Time{}, err
 		}
 	}
@@ -72,13 +72,13 @@ func (a *App) loginOf(id ledger.LedgerID, c **client.Client) func(context.Contex
 		if a.KeyPath == "" {
 			return nil, nil
 		}
-		file, err := keyfile.Read(a.KeyPath)
+		file, err := a.KeyFile()
 		if err != nil {
 			return nil, err
 		}
 		party := file.Party
 		if a.PartyText != "" {
-			if party, err = ParseParty(a.PartyText); err != nil {
+			if party, err = a.actingFor(); err != nil {
 				return nil, err
 			}
 		}
@@ -169,7 +169,10 @@ func (a *App) chooseProfile() error {
 	if err == nil {
 		var chosen *profile.Profile
 		if chosen, err = profile.Choose(folder, a.ProfileName); chosen != nil {
-			a.Profile = chosen
+			if a.Discreet {
+				chosen = chosen.Discreet(folder)
+			}
+			a.Profile, a.Discreet = chosen, a.Discreet || chosen.DiscreetOf != ""
 			a.GenesisPath = cmp.Or(a.GenesisPath, chosen.GenesisPath())
 			a.KeyPath = cmp.Or(a.KeyPath, chosen.KeyPath())
 		}

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"encoding/json"
+	"fmt"
 	"io"
 	"strings"
 )
@@ -18,7 +19,10 @@ func (a *App) Print(r Result) error {
 	}
 	var b strings.Builder
 	r.Text(&b)
-	_, err := io.WriteString(a.Out, b.String())
+	if a.writes && a.shop != nil && !a.ShowsIDs() && anyID.MatchString(b.String()) {
+		_ = a.shop.Sync(a.context()) // so that new items have names; their ids do otherwise
+	}
+	_, err := io.WriteString(a.Out, a.Named(b.String()))
 	return err
 }
 
@@ -29,3 +33,18 @@ func WriteJSON(w io.Writer, value any) error {
 	e.SetIndent("", "  ")
 	return e.Encode(value)
 }
+
+// Said is a result that is one sentence.
+type Said struct {
+	Done string `json:"done"`
+}
+
+func (s Said) Text(w io.Writer) { fmt.Fprintln(w, s.Done) }
+
+// Say prints a Said.
+func (a *App) Say(format string, args ...any) error {
+	return a.Print(Said{fmt.Sprintf(format, args...)})
+}
+
+// Warn tells of something that does not stop the command.
+func (a *App) Warn(err error) { fmt.Fprintf(a.Err, "Attention: %v\n", err) }

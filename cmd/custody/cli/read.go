@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -21,7 +22,7 @@ func ParseItem(text string) (ledger.ItemID, error) {
 
 // ParseParty reads an argument that is a party id; the error says where ids are found.
 func ParseParty(text string) (ledger.PartyID, error) {
-	id, err := ledger.ParsePartyID(text)
+	id, err := ledger.ParsePartyID(shop.Unspaced(text))
 	if err != nil {
 		return id, fmt.Errorf("%w; ask the party for its id, as 'custody key show' prints it", err)
 	}

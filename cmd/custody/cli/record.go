@@ -109,7 +109,7 @@ const recording = "records events"
 
 // Records says of a command that it records events: when no node could be reached,
 // it tells that nothing was recorded.
-func Records(cmd *cobra.Command) { cmd.Annotations = map[string]string{recording: "yes"} }
+func Records(cmd *cobra.Command) { annotate(cmd, recording, "yes") }
 
 // RecordsOne says of a command that it records one event, and gives it --wait.
 func (a *App) RecordsOne(cmd *cobra.Command) {

@@ -4,6 +4,8 @@
 //	mass=1.02ct stage=polished shape=round colour=E clarity=VS1 report=GIA:2141438167
 //	mass=4.2g alloy=gold750/silver125/copper125 form=part
 //
+// Metal needs no keys: gold 18k 4.2g.
+//
 // Keys lists the keys. What a line does not say is taken from the goods that it is
 // made of, or left out; nothing is guessed.
 package describe
@@ -19,6 +21,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/measure"
 	"github.com/custodyledger/custodyledger/cmd/custody/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -89,11 +92,19 @@ var keys = []key{
 	{"length", "millimetres", length(func(d *custodyv1.Description) *uint32 { return &d.LengthUm })},
 	{"width", "millimetres", length(func(d *custodyv1.Description) *uint32 { return &d.WidthUm })},
 	{"height", "millimetres", length(func(d *custodyv1.Description) *uint32 { return &d.HeightUm })},
+	{"depth", "percent", func(g *Goods, v string) (err error) {
+		g.description().DepthPermyriad, err = measure.Percent(v)
+		return err
+	}},
+	{"table", "percent", func(g *Goods, v string) (err error) {
+		g.description().TablePermyriad, err = measure.Percent(v)
+		return err
+	}},
 	{"growth", "how a lab-grown stone grew", func(g *Goods, v string) (err error) {
 		g.description().Growth, err = words.Parse[custodyv1.Growth](v)
 		return err
 	}},
-	{"alloy", "metals in parts of a thousand: gold750/silver125/copper125", readAlloy},
+	{"alloy", "metals in parts of a thousand: gold750/silver125; the rest counts as other metal", readAlloy},
 	{"fineness", "as stamped: 750 or 999.9", readFineness},
 	{"treatments", "AGTA codes with the year of the list: H+O@2020", readTreatments},
 	{"hs", "customs code of six digits", func(g *Goods, v string) error { g.HSCode = v; return nil }},
@@ -125,14 +136,22 @@ func Keys() string {
 // Parse reads a line. An error names the word at fault.
 func Parse(line string) (*Goods, error) {
 	g := &Goods{}
-	for word := range strings.FieldsSeq(line) {
+	fields, err := keyed(line)
+	if err != nil {
+		return nil, err
+	}
+	for _, word := range fields {
 		name, value, ok := strings.Cut(word, "=")
 		at := slices.IndexFunc(keys, func(k key) bool { return k.name == name })
 		switch {
 		case !ok || value == "":
 			return nil, fmt.Errorf("%q: expected key=value", word)
 		case at < 0:
-			return nil, fmt.Errorf("%q is none of the keys; they are:\n%s", name, Keys())
+			var names []string
+			for _, k := range keys {
+				names = append(names, k.name)
+			}
+			return nil, fmt.Errorf("%q is none of the keys: expected %s", name, telling.List(words.Nearest(name, names), "or"))
 		case slices.Contains(g.said, name):
 			return nil, fmt.Errorf("%q stands twice", name)
 		}
@@ -327,6 +346,9 @@ func readAlloy(g *Goods, v string) error {
 		}
 		g.Alloy = append(g.Alloy, Share{metal, permille})
 		total += permille
+	}
+	if total < 1000 && !slices.ContainsFunc(g.Alloy, func(s Share) bool { return s.Metal == custodyv1.Metal_METAL_OTHER }) {
+		g.Alloy, total = append(g.Alloy, Share{custodyv1.Metal_METAL_OTHER, 1000 - total}), 1000
 	}
 	if total != 1000 {
 		return fmt.Errorf("the parts add up to %d, expected 1000", total)

@@ -49,7 +49,7 @@ func TestRefused(t *testing.T) {
 		"mass=1.02kt":                  "unit",
 		"mass=0ct":                     "",
 		"count=0":                      "number of pieces",
-		"alloy=gold750":                "add up to 750",
+		"alloy=gold750/copper350":      "add up to 1100",
 		"alloy=gold500/gold500":        "twice",
 		"alloy=750gold":                "a metal and its parts",
 		"fineness=9.99.9":              "parts in a thousand",

@@ -37,5 +37,5 @@ func agree(a *cli.App, yes bool) error {
 	if yes {
 		return nil
 	}
-	return a.Confirm("Sign and send this? Type yes: ")
+	return a.Confirm("Sign and send this?")
 }

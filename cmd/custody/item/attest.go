@@ -37,7 +37,7 @@ well as such a paper can.`,
 			if err != nil {
 				return err
 			}
-			item, err := cli.ParseItem(args[0])
+			item, err := a.Item(args[0])
 			if err != nil {
 				return err
 			}

@@ -17,7 +17,7 @@ func attestWithdrawCommand(a *cli.App) *cobra.Command {
 		Short: "Take an attestation back, as who made it or as an association that sponsors them",
 		Args:  cli.Arguments("ITEM", "EVENT"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			item, err := cli.ParseItem(args[0])
+			item, err := a.Item(args[0])
 			if err != nil {
 				return err
 			}
@@ -27,14 +27,14 @@ func attestWithdrawCommand(a *cli.App) *cobra.Command {
 			}
 			body := &custodyv1.AttestWithdraw{Item: item[:], Attestation: event[:], Reason: reason}
 			if attestor != "" {
-				party, err := cli.ParseParty(attestor)
+				party, err := a.Party(attestor)
 				if err != nil {
 					return err
 				}
 				body.Attestor = party[:]
 			}
 			if attestor != "" {
-				party, err := cli.ParseParty(attestor)
+				party, err := a.Party(attestor)
 				if err != nil {
 					return err
 				}

@@ -61,7 +61,7 @@ func countersign(a *cli.App, cmd *cobra.Command, path string, yes bool) error {
 		return fmt.Errorf("%s: the event is for ledger %s, this is ledger %s", path, event.Ledger, s.LedgerID())
 	}
 	if !yes {
-		if err := a.Confirm("Sign this? Type yes: "); err != nil {
+		if err := a.Confirm("Sign this?"); err != nil {
 			return err
 		}
 	}

@@ -18,7 +18,7 @@ func Dispute(a *cli.App) *cobra.Command {
 		Short: "Dispute an item that you are or were concerned with; its title rests until a ruling",
 		Args:  cli.Arguments("ITEM"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			item, err := cli.ParseItem(args[0])
+			item, err := a.Item(args[0])
 			if err != nil {
 				return err
 			}

@@ -21,7 +21,7 @@ func Hold(a *cli.App) *cobra.Command {
 		Short: "Association: stop an item, together with a second association",
 		Args:  cli.Arguments("ITEM"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			item, err := cli.ParseItem(args[0])
+			item, err := a.Item(args[0])
 			if err != nil {
 				return err
 			}
@@ -50,7 +50,7 @@ func holdReleaseCommand(a *cli.App) *cobra.Command {
 		Short: "Association: end a hold, together with a second association",
 		Args:  cli.Arguments("ITEM", "EVENT"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			item, err := cli.ParseItem(args[0])
+			item, err := a.Item(args[0])
 			if err != nil {
 				return err
 			}

@@ -10,5 +10,5 @@ import (
 
 // Command is 'custody item'.
 func Command(a *cli.App) *cobra.Command {
-	return cli.Group("item", "Register a stone or a parcel, or take a registration back", registerCommand(a), voidCommand(a))
+	return cli.Group("item", "Register a stone or a parcel, or take a registration back", Register(a), Void(a))
 }

@@ -12,17 +12,18 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/describe"
 	"github.com/custodyledger/custodyledger/cmd/custody/measure"
 	"github.com/custodyledger/custodyledger/cmd/custody/readable"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/signing"
 	"github.com/custodyledger/custodyledger/cmd/custody/stock"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-func registerCommand(a *cli.App) *cobra.Command {
-	flags := &registerFlags{material: custodyv1.Material_MATERIAL_DIAMOND, basis: custodyv1.MassBasis_MASS_BASIS_STATED}
+// Register is 'custody register' and 'custody item register'.
+func Register(a *cli.App) *cobra.Command {
+	flags := &registerFlags{}
 	cmd := &cobra.Command{
-		Use:   "register --carat 1.01 --nature natural --acquired produced | --is 'mass=4.2g alloy=gold750/copper250' --acquired produced",
+		Use:   "register --carat 1.01 --nature natural --acquired produced | --is 'gold 18k 4.2g' --acquired produced",
 		Short: "Register goods that you hold and own: a stone, a parcel, metal, a piece",
 		Long: `Register one stone, or with --pieces a parcel of counted stones. You state that you
 hold and own the goods and that they are new to the ledger. What you do not say is
@@ -40,6 +41,15 @@ The words of --is and --bill:
 		Args: cli.Arguments(),
 		RunE: func(cmd *cobra.Command, _ []string) error { return register(cmd.Context(), a, flags) },
 	}
+	addRegisterFlags(a, cmd, flags)
+	cli.Choice(cmd, &flags.acquisition, "acquired", "how it came to you")
+	cli.Require(cmd, "acquired")
+	cmd.MarkFlagsOneRequired("is", "carat")
+	return cmd
+}
+
+func addRegisterFlags(a *cli.App, cmd *cobra.Command, flags *registerFlags) {
+	flags.material, flags.basis = custodyv1.Material_MATERIAL_DIAMOND, custodyv1.MassBasis_MASS_BASIS_STATED
 	f := cmd.Flags()
 	f.StringVar(&flags.is, "is", "", "a `line` that describes the goods, in place of the flags for stones")
 	f.StringArrayVar(&flags.bill, "bill", nil, "with --is form=piece: a `line` that describes a part; may be repeated")
@@ -58,35 +68,30 @@ The words of --is and --bill:
 	f.StringVar(&flags.height, "height", "", "height in millimetres")
 	f.StringVar(&flags.depth, "depth", "", "total depth in percent")
 	f.StringVar(&flags.table, "table", "", "table in percent")
-	f.StringVar(&flags.photo, "photo", "", "`file` of a photo; its SHA-256 is registered")
 	f.StringVar(&flags.lab, "lab", "", "laboratory or other issuer of --report and --inscription")
 	f.StringVar(&flags.report, "report", "", "number of its report")
 	f.StringVar(&flags.inscription, "inscription", "", "inscription on the stone")
 	f.StringVar(&flags.processedIn, "processed-in", "", "country where it was processed")
 	f.StringVar(&flags.customsOrigin, "customs-origin", "", "country of origin in the eyes of customs")
 	f.StringVar(&flags.exportedFrom, "exported-from", "", "country it was exported from")
-	f.StringVar(&flags.stock, "stock", "", "your stock number; only you can tell it from what is on the ledger")
-	f.StringVar(&flags.price, "price", "", "amount and currency, such as \"4500 USD\"; only a salted hash goes on the ledger")
-	signing.OpeningsFlag(cmd, &flags.openings)
+	signing.OpeningsFlag(cmd, &flags.action.Openings)
 	cli.Choice(cmd, &flags.material, "material", "what it is")
 	cli.Choice(cmd, &flags.nature, "nature", "how it came into being")
-	cli.Choice(cmd, &flags.acquisition, "acquired", "how it came to you, where the record begins")
 	cli.Choice(cmd, &flags.basis, "basis", "how the mass was found")
 	cli.Choice(cmd, &flags.ownership, "state-ownership", "share of states in the producer")
 	f.StringVar(&flags.asOf, "ownership-as-of", "", "the `day` on which --state-ownership was so, such as 2027-01-31")
 	cli.Choice(cmd, &flags.model, "model", "model of the chain of custody, ISO 22095")
-	cli.Require(cmd, "acquired")
-	cmd.MarkFlagsOneRequired("is", "carat")
+	flags.label.Add(cmd)
+	cli.FlagAliases(cmd, "colour", "color")
 	cmd.MarkFlagsRequiredTogether("carat", "nature")
 	cmd.MarkFlagsRequiredTogether("state-ownership", "ownership-as-of")
 	for _, ofStones := range []string{
 		"carat", "pieces", "material", "nature", "basis", "origin", "mine", "producer", "shape", "species", "colour", "clarity", "cut",
-		"length", "width", "height", "depth", "table", "photo", "lab", "report", "inscription",
+		"length", "width", "height", "depth", "table", "lab", "report", "inscription",
 	} {
 		cmd.MarkFlagsMutuallyExclusive("is", ofStones)
 	}
-	a.RecordsOne(cmd)
-	return cmd
+	flags.action.AddFlags(a, cmd)
 }
 
 type registerFlags struct {
@@ -101,52 +106,44 @@ type registerFlags struct {
 	model                                    custodyv1.Model
 	carat, origin, mine, producer, asOf      string
 	length, width, height, depth, table      string
-	lab, report, inscription, photo          string
+	lab, report, inscription                 string
 	processedIn, customsOrigin, exportedFrom string
-	stock, price, openings                   string
+	label                                    signing.LabelFlags
+	action                                   signing.Action
 	pieces                                   uint32
 	description                              custodyv1.Description
 }
 
-func register(ctx context.Context, a *cli.App, flags *registerFlags) error {
-	register, err := flags.registration()
+func register(ctx context.Context, a *cli.App, flags *registerFlags) (err error) {
+	r := shop.Registration{Discreet: a.Discreet}
+	if r.Goods, err = flags.registration(); err != nil {
+		return err
+	}
+	if r.Label, err = flags.label.Read(a); err != nil {
+		return err
+	}
+	s, err := a.OwnShop()
 	if err != nil {
 		return err
 	}
-	s, err := a.Session()
+	action, err := s.Register(ctx, r)
 	if err != nil {
 		return err
 	}
-	defer s.Close()
-	if flags.stock != "" {
-		if s.Key.ReferenceSecret == nil {
-			return errNoSecret(a.KeyPath)
+	if a.Discreet && a.Output != "json" {
+		explainDiscretion(a, action)
+	}
+	flags.action.Scripted = func(*shop.Action) string { return "Item %s is registered: " + readable.Goods(r.Goods) + "." }
+	flags.action.Recorded = func(done *shop.Done, w *cli.Written) {
+		if len(r.Goods.OutsideIds) == 0 {
+			return
 		}
-		reference := stock.StockReference(s.Key.ReferenceSecret, flags.stock)
-		register.Reference = reference[:]
+		w.ClaimedElsewhere = claimedElsewhere(ctx, s.Client, s.Book.Party, map[ledger.ItemID]int{done.Item: 0})
+		if action.Duplicates == nil || a.OldScript() {
+			warnOfClaims(a, "", w.ClaimedElsewhere)
+		}
 	}
-	openings, err := signing.Draw(s.Author, signing.Price(flags.price), signing.StockNumber(flags.stock))
-	if err != nil {
-		return err
-	}
-	event, err := s.Author.Register(register, openings...)
-	if err != nil {
-		return err
-	}
-	item := client.RegisteredItem(event)
-	if err := signing.KeepOpenings(a, flags.openings, event.ID(), item, openings); err != nil {
-		return err
-	}
-	w, err := a.Record(ctx, s.Client, event, fmt.Sprintf("Item %s is registered: %s.", item, readable.Goods(register)))
-	if err != nil {
-		return err
-	}
-	w.Item = item.String()
-	if len(register.OutsideIds) > 0 {
-		w.ClaimedElsewhere = claimedElsewhere(ctx, s.Client, s.Author.Party(), map[ledger.ItemID]int{item: 0})
-		warnOfClaims(a, "", w.ClaimedElsewhere)
-	}
-	return a.Print(w)
+	return flags.action.Perform(ctx, a, action)
 }
 
 // errNoSecret says that a key cannot make references. Only a key made from
@@ -279,8 +276,8 @@ func (f *registerFlags) describe() (*custodyv1.Description, error) {
 		}
 		*number.into = value
 	}
-	if f.photo != "" {
-		sum, err := hashFile(f.photo)
+	if f.label.Photo != "" {
+		sum, err := hashFile(f.label.Photo)
 		if err != nil {
 			return nil, fmt.Errorf("--photo: %w", err)
 		}

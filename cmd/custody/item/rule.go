@@ -24,7 +24,7 @@ func Rule(a *cli.App) *cobra.Command {
 laboratory does so alone, or two associations.`,
 		Args: cli.Arguments("ITEM"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			item, err := cli.ParseItem(args[0])
+			item, err := a.Item(args[0])
 			if err != nil {
 				return err
 			}

@@ -42,7 +42,7 @@ func share(ctx context.Context, a *cli.App, item string, owners []string, two si
 	body := &custodyv1.Share{}
 	for _, text := range owners {
 		partyText, partsText, _ := strings.Cut(text, "=")
-		party, err := cli.ParseParty(partyText)
+		party, err := a.Party(partyText)
 		if err != nil {
 			return err
 		}

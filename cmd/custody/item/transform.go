@@ -1,7 +1,9 @@
 package item
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
@@ -9,6 +11,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/describe"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/signing"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -40,6 +44,7 @@ difference is stated as one between scales instead; it may be small only.
 
 A line of --out or --add is made of key=value words:
 ` + describe.Keys(),
+		Example: "  custody transform assemble AL-103 --add 'gold 18k 4.2g' --stock R-1 --name ring --photo ring.jpg",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) < 2 {
 				return cli.Usage(cmd, "expected a process and one item or more")
@@ -57,12 +62,13 @@ A line of --out or --add is made of key=value words:
 	}
 	f := cmd.Flags()
 	f.StringArrayVar(&flags.out, "out", nil, "a `line` that describes what was made; may be repeated")
-	f.StringArrayVar(&flags.add, "add", nil, "a `line` that describes what was added and has no item, such as solder")
+	f.StringArrayVar(&flags.add, "add", nil, "a `line` that describes what was added and has no item, such as 'gold 18k 4.2g'")
 	f.StringSliceVar(&flags.remove, "remove", nil, "rework: `items` taken out of the piece")
 	f.StringArrayVar(&flags.file, "file", nil, "rework: `ITEM=MASS` of metal taken off a part")
 	f.StringVar(&flags.treatments, "treatments", "", "treat: AGTA `codes` with the year of their list, such as H+O@2020")
 	f.StringVar(&flags.country, "country", "", "where it was done, ISO 3166-1 `code`")
 	f.BoolVar(&flags.scales, "scales", false, "what does not add up is a difference between scales, not a loss")
+	flags.label.Add(cmd)
 	a.RecordsOne(cmd)
 	return cmd
 }
@@ -73,10 +79,15 @@ type transformed struct {
 	Process string   `json:"process"`
 	Outputs []string `json:"outputs,omitempty"`
 	Lost    []string `json:"lost,omitempty"`
+	brief   bool
 }
 
 func (r *transformed) Text(w io.Writer) {
-	r.Written.Text(w)
+	if r.brief && r.Final == nil {
+		fmt.Fprintln(w, r.Done)
+	} else {
+		r.Written.Text(w)
+	}
 	for _, item := range r.Outputs {
 		fmt.Fprintf(w, "  made   %s\n", item)
 	}
@@ -89,15 +100,21 @@ type transformFlags struct {
 	out, add, remove, file []string
 	treatments, country    string
 	scales                 bool
+	label                  signing.LabelFlags
 }
 
 func transform(ctx context.Context, a *cli.App, process custodyv1.Process, items []string, flags transformFlags) error {
-	s, err := a.Session()
+	if process == custodyv1.Process_PROCESS_ASSEMBLE && flags.out == nil {
+		flags.out = []string{"form=piece"}
+	}
+	if err := flags.check(); err != nil {
+		return err
+	}
+	s, err := a.OwnShop()
 	if err != nil {
 		return err
 	}
-	defer s.Close()
-	w := &workshop{ctx: ctx, client: s.Client, body: &custodyv1.Transform{Process: process, Country: flags.country}}
+	w := &workshop{ctx: ctx, app: a, client: s.Client, body: &custodyv1.Transform{Process: process, Country: flags.country}}
 	for _, read := range []func() error{
 		func() error { return w.take(items) },
 		func() error { return w.detach(flags.remove) },
@@ -111,7 +128,47 @@ func transform(ctx context.Context, a *cli.App, process custodyv1.Process, items
 			return err
 		}
 	}
-	d, err := s.Author.Draft(&custodyv1.Event{Body: &custodyv1.Event_Transform{Transform: w.body}}, nil)
+	label, err := flags.readLabel(a, process)
+	if err = cmp.Or(err, s.CheckLabel(ledger.ItemID{}, label)); err != nil {
+		return err
+	}
+	return w.record(s, label)
+}
+
+// check reads what needs no node: asking one may take the passphrase.
+func (f *transformFlags) check() error {
+	for _, text := range f.out {
+		if _, err := describe.Parse(text); err != nil {
+			return fmt.Errorf("--out %w", err)
+		}
+	}
+	if f.label != (signing.LabelFlags{}) && len(f.out) != 1 {
+		return errors.New("a stock number, name or picture is for one new item; use 'custody label' afterwards")
+	}
+	trial := &workshop{body: &custodyv1.Transform{}}
+	return cmp.Or(trial.join(f.add), trial.treat(f.treatments))
+}
+
+// readLabel asks what a new piece is called, unless a flag says anything of it.
+func (f *transformFlags) readLabel(a *cli.App, process custodyv1.Process) (_ shop.Label, err error) {
+	if l := &f.label; process == custodyv1.Process_PROCESS_ASSEMBLE && a.Interactive() && *l == (signing.LabelFlags{}) {
+		if l.Name, err = a.Ask("What is the piece called, such as solitaire ring? Enter skips this", ""); err == nil && l.Name != "" {
+			l.Stock, err = a.Ask("Its stock number ('custody label' adds size, model and picture)", "")
+		}
+		if err != nil {
+			return shop.Label{}, err
+		}
+	}
+	return f.label.Read(a)
+}
+
+func (w *workshop) record(s *shop.Shop, label shop.Label) error {
+	ctx, a, process := w.ctx, w.app, w.process()
+	signer, err := s.Signer()
+	if err != nil {
+		return err
+	}
+	d, err := signer.Author.Draft(&custodyv1.Event{Body: &custodyv1.Event_Transform{Transform: w.body}}, nil)
 	if err != nil {
 		return err
 	}
@@ -119,11 +176,14 @@ func transform(ctx context.Context, a *cli.App, process custodyv1.Process, items
 	if err != nil {
 		return err
 	}
+	if err := s.SetLabel(ledger.NewItemID(event.ID(), 0), label); err != nil {
+		return err
+	}
 	done, err := a.Record(ctx, s.Client, event, fmt.Sprintf("%s: %d in, %d out.", words.Of(process), len(w.inputs), len(w.body.Outputs)))
 	if err != nil {
 		return err
 	}
-	result := &transformed{Written: done, Process: words.Of(process), Lost: w.lost}
+	result := &transformed{Written: done, Process: words.Of(process), Lost: w.lost, brief: !a.ShowsIDs()}
 	for i := range w.body.Outputs {
 		result.Outputs = append(result.Outputs, ledger.NewItemID(event.ID(), uint32(i)).String())
 	}

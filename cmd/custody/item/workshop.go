@@ -19,6 +19,7 @@ import (
 // inputs and what the caller says of the outputs.
 type workshop struct {
 	ctx    context.Context
+	app    *cli.App
 	client *client.Client
 	body   *custodyv1.Transform
 	inputs []*custodyv1.ItemView
@@ -46,7 +47,7 @@ func (w *workshop) keepsParts() bool {
 }
 
 func (w *workshop) view(text string) (*custodyv1.ItemView, *custodyv1.ItemRef, error) {
-	id, err := cli.ParseItem(text)
+	id, err := w.app.Item(text)
 	if err != nil {
 		return nil, nil, err
 	}

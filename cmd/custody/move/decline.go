@@ -4,34 +4,31 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/signing"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
-	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Decline is 'custody decline'.
 func Decline(a *cli.App) *cobra.Command {
-	var reason custodyv1.DeclineReason
-	var on signing.BuildOn
+	reason := custodyv1.DeclineReason_DECLINE_REASON_NOT_WANTED
+	action := signing.Action{
+		Prefer:   []shop.State{shop.Waiting},
+		Scripted: func(*shop.Action) string { return "Item %s is declined (" + words.Of(reason) + ")." },
+	}
 	cmd := &cobra.Command{
-		Use:   "decline ITEM --reason not-wanted",
+		Use:   "decline ITEM...",
 		Short: "Decline an item that was sent to you",
-		Args:  cli.Arguments("ITEM"),
+		Args:  cli.Arguments("ITEM..."),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return signing.Move(cmd.Context(), a, args[0], on, signing.Movement{
-				Done:    "Item %s is declined (" + words.Of(reason) + ").",
-				Answers: toParty,
-				Respond: func(author *client.Author, ref ledger.ItemRef, to signing.Answered) (ledger.SignedEvent, error) {
-					return author.Decline(ref, to.Offer, reason)
-				},
+			return action.Run(cmd.Context(), a, args, func(s *shop.Shop, t shop.Target) (*shop.Action, error) {
+				return s.Decline(cmd.Context(), t, reason)
 			})
 		},
 	}
 	cli.Choice(cmd, &reason, "reason", "why")
-	cli.Require(cmd, "reason")
-	on.AddOffer(cmd)
-	a.RecordsOne(cmd)
-	return cmd
+	action.Add(cmd)
+	action.AddOffer(cmd)
+	return action.AddFlags(a, cmd)
 }

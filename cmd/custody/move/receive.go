@@ -5,48 +5,81 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/describe"
+	"github.com/custodyledger/custodyledger/cmd/custody/prove"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/signing"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/client"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
+
+type receiveFlags struct {
+	signing.Action
+	label                signing.LabelFlags
+	received, disclosure string
+}
 
 // Receive is 'custody receive'.
 func Receive(a *cli.App) *cobra.Command {
-	var on signing.BuildOn
-	var receivedText string
+	var flags receiveFlags
 	cmd := &cobra.Command{
-		Use:   "receive ITEM",
+		Use:   "receive ITEM...",
 		Short: "Receive an item that was sent to you, as a whole or what arrived of it",
 		Long: `Receive an item that was sent to you. With --received you say that not all of it
 arrived: what is missing becomes an item of its own that stays the sender's. What was
 sent as part of a parcel becomes an item of its own, all of that part unless
 --received says how much of it.`,
-		Args: cli.Arguments("ITEM"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			var received *custodyv1.Portion
-			if receivedText != "" {
-				var err error
-				if received, err = describe.Portion(receivedText); err != nil {
-					return cli.Usage(cmd, "--received %q: %v", receivedText, err)
-				}
-			}
-			return signing.Move(cmd.Context(), a, args[0], on, signing.Movement{
-				Done:      "Item %s is received.",
-				Answers:   toParty,
-				NeedsFrom: true,
-				Respond: func(author *client.Author, ref ledger.ItemRef, to signing.Answered) (ledger.SignedEvent, error) {
-					if received == nil {
-						received = to.Part
-					}
-					return author.AcceptPart(ref, to.Offer, to.From, received)
-				},
-			})
-		},
+		Example: "  custody receive 1 --stock AL-104",
+		Args:    cli.Arguments("ITEM..."),
+		RunE:    func(cmd *cobra.Command, args []string) error { return receive(a, cmd, args, &flags) },
 	}
-	on.AddOffer(cmd)
-	cmd.Flags().StringVar(&on.From, "from", "", "`party` id of the sender; default: as the ledger says")
-	cmd.Flags().StringVar(&receivedText, "received", "", "how much arrived, if not all: 2.5ct, or 2.5ct/10 with a count")
-	a.RecordsOne(cmd)
-	return cmd
+	flags.Add(cmd)
+	flags.AddOffer(cmd)
+	flags.label.Add(cmd)
+	cmd.Flags().StringVar(&flags.From, "from", "", "the `party` that must be the sender; its card also goes into your address book")
+	cmd.Flags().StringVar(&flags.received, "received", "", "how much arrived, if not all: 2.5ct, or 2.5ct/10 with a count")
+	cmd.Flags().StringVar(&flags.disclosure, "disclosure", "", "`file` from the sender that opens a sealed description")
+	return flags.AddFlags(a, cmd)
+}
+
+func receive(a *cli.App, cmd *cobra.Command, items []string, flags *receiveFlags) (err error) {
+	var receipt shop.Receipt
+	if len(items) > 1 && flags.received+flags.label.Stock+flags.disclosure != "" {
+		return cli.Usage(cmd, "--received, --stock and --disclosure are about one item; receive the items one by one")
+	}
+	if flags.received != "" {
+		if receipt.Part, err = describe.Portion(flags.received); err != nil {
+			return cli.Usage(cmd, "--received %q: %v", flags.received, err)
+		}
+	}
+	if receipt.Label, err = flags.label.Read(a); err != nil {
+		return err
+	}
+	flags.Prefer = []shop.State{shop.Waiting}
+	flags.Scripted = func(*shop.Action) string { return "Item %s is received." }
+	var last *shop.Action
+	err = flags.Run(cmd.Context(), a, items, func(s *shop.Shop, t shop.Target) (*shop.Action, error) {
+		if flags.disclosure != "" {
+			if err := prove.KeepDescription(s.Book, t.Item, flags.disclosure); err != nil {
+				return nil, err
+			}
+		}
+		last, err = s.Receive(cmd.Context(), t, receipt)
+		return last, err
+	})
+	if err == nil && !flags.Yes {
+		askName(a, last.Line.With)
+	}
+	return err
+}
+
+// askName fills the address book from trade. The goods have moved already, so nothing here fails.
+func askName(a *cli.App, partner ledger.PartyID) {
+	s, err := a.Shop()
+	if err != nil || !a.Interactive() || a.Asker != nil || a.ShowsIDs() || s.Contacts()[partner] != "" {
+		return
+	}
+	if name, _ := a.Ask("What is the name of the business "+s.PartyName(partner)+"? Enter skips this", ""); name != "" {
+		if err := s.AddContact(partner, name); err != nil {
+			a.Warn(err)
+		}
+	}
 }

@@ -5,43 +5,49 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/describe"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/signing"
-	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Reenter is 'custody reenter'.
 func Reenter(a *cli.App) *cobra.Command {
-	var on signing.BuildOn
-	var identity custodyv1.Identity
-	var massText string
-	var count uint32
+	action := signing.Action{Scripted: func(*shop.Action) string { return "Item %s is back with you." }}
+	var flags TakeBackFlags
 	cmd := &cobra.Command{
 		Use:   "reenter ITEM --identity examined [--mass 1.01ct]",
 		Short: "Say that an item you released is back with you, and how you recognised it",
 		Args:  cli.Arguments("ITEM"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			var mass *custodyv1.Mass
-			if massText != "" {
-				var err error
-				if mass, err = describe.Mass(massText, custodyv1.MassBasis_MASS_BASIS_WEIGHED); err != nil {
-					return cli.Usage(cmd, "--mass %q: %v", massText, err)
-				}
-			}
-			return signing.Move(cmd.Context(), a, args[0], on, signing.Movement{
-				Done: "Item %s is back with you.",
-				Sign: func(author *client.Author, ref ledger.ItemRef, _ *custodyv1.ItemView, _ []ledger.Opening) (ledger.SignedEvent, error) {
-					return author.Reenter(ref, identity, mass, count)
-				},
-			})
-		},
+		RunE:  func(cmd *cobra.Command, args []string) error { return flags.Run(a, cmd, args, &action) },
 	}
-	cli.Choice(cmd, &identity, "identity", "how it was recognised")
-	cmd.Flags().StringVar(&massText, "mass", "", "what the scales show now, with its unit")
-	cmd.Flags().Uint32Var(&count, "pieces", 0, "how many pieces were counted now")
+	flags.Add(cmd)
+	cmd.Flags().Uint32Var(&flags.Count, "pieces", 0, "how many pieces were counted now")
 	cli.Require(cmd, "identity")
-	on.Add(cmd)
-	a.RecordsOne(cmd)
-	return cmd
+	action.Add(cmd)
+	return action.AddFlags(a, cmd)
+}
+
+// TakeBackFlags are what reenter and take-in share.
+type TakeBackFlags struct {
+	shop.TakingIn
+	mass string
+}
+
+// Add adds --identity and --mass.
+func (f *TakeBackFlags) Add(cmd *cobra.Command) {
+	cli.Choice(cmd, &f.Identity, "identity", "how it was recognised")
+	cmd.Flags().StringVar(&f.mass, "mass", "", "what the scales show now, with its unit")
+}
+
+// Run takes the items back.
+func (f *TakeBackFlags) Run(a *cli.App, cmd *cobra.Command, items []string, action *signing.Action) (err error) {
+	if f.mass != "" {
+		if f.Mass, err = describe.Mass(f.mass, custodyv1.MassBasis_MASS_BASIS_WEIGHED); err != nil {
+			return cli.Usage(cmd, "--mass %q: %v", f.mass, err)
+		}
+	}
+	action.Prefer = []shop.State{shop.Gone, shop.Out}
+	return action.Run(cmd.Context(), a, items, func(s *shop.Shop, t shop.Target) (*shop.Action, error) {
+		return s.TakeIn(cmd.Context(), t, f.TakingIn)
+	})
 }

@@ -10,9 +10,10 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/describe"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/signing"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
-	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -38,39 +39,60 @@ stays where it is.
 --to may be left out for a return and for memo-to-sale. With --goods-left the
 goods are on their way already and the sending stays open until it is answered.
 With --part only so much of a parcel is sent: 2.5ct, or 2.5ct/10 for ten pieces.`,
-		Args: cli.Arguments("ITEM"),
-		RunE: func(cmd *cobra.Command, args []string) error { return send(cmd.Context(), a, args[0], flags) },
+		Example: `  custody send AL-101 --to "North Gems" --mode sale --price 5252EUR`,
+		Args:    cli.Arguments("ITEM"),
+		RunE:    func(cmd *cobra.Command, args []string) error { return send(cmd.Context(), a, args, flags) },
 	}
-	f := cmd.Flags()
-	f.StringVar(&flags.to, "to", "", "`party` id of the receiver")
-	f.StringVar(&flags.expires, "expires", "14d", "how long the receiver has for an answer: 14d, 36h, or a day such as 2027-01-31")
-	f.StringVar(&flags.until, "until", "", "last `day` of a memo, service or loan, such as 2027-01-31, or 60d")
-	f.StringVar(&flags.part, "part", "", "only this much of a parcel: 2.5ct, or 2.5ct/10 with a count")
-	f.StringVar(&flags.agent, "agent", "", "`party` id of an agent, who gets neither goods nor ownership")
-	f.BoolVar(&flags.mayMemoOn, "may-memo-on", false, "memo: the receiver may give the goods on memo itself")
-	f.BoolVar(&flags.goodsLeft, "goods-left", false, "the goods have left already")
-	f.StringVar(&flags.price, "price", "", "amount and currency, such as \"4500 USD\"; only a salted hash goes on the ledger")
-	signing.OpeningsFlag(cmd, &flags.openings)
+	flags.add(a, cmd)
+	flags.addTerms(cmd)
+	cmd.Flags().StringVar(&flags.agent, "agent", "", "a `party` that brokers the deal, and gets neither goods nor ownership")
+	signing.OpeningsFlag(cmd, &flags.Openings)
 	cli.Choice(cmd, &flags.mode, "mode", "how")
-	flags.on.Add(cmd)
 	cli.Require(cmd, "mode")
-	a.RecordsOne(cmd)
 	return cmd
 }
 
 type sendFlags struct {
-	to, expires, until, price, openings string
-	part, agent                         string
-	mode                                custodyv1.Mode
-	goodsLeft, mayMemoOn                bool
-	on                                  signing.BuildOn
+	signing.Action
+	to, expires, until, price string
+	part, agent               string
+	mode                      custodyv1.Mode
+	goodsLeft, mayMemoOn      bool
 }
 
-func send(ctx context.Context, a *cli.App, item string, flags sendFlags) error {
-	terms := client.OfferTerms{Mode: flags.mode, GoodsLeft: flags.goodsLeft, MayMemoOn: flags.mayMemoOn}
-	var err error
-	if terms.ExpiresAt, err = cli.Deadline(a.Now(), flags.expires); err != nil {
-		return fmt.Errorf("--expires %q: %w", flags.expires, err)
+func (flags *sendFlags) add(a *cli.App, cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.StringVar(&flags.to, "to", "", "the `party` that receives: its name, card or id")
+	f.StringVar(&flags.expires, "expires", "", "how long the receiver has for an answer: 36h, or a day such as 2027-01-31; default: 14d, or less if the term is shorter")
+	f.StringVar(&flags.part, "part", "", "only this much of a parcel: 2.5ct, or 2.5ct/10 with a count")
+	f.BoolVar(&flags.goodsLeft, "goods-left", false, "the goods have left already")
+	flags.Add(cmd)
+	flags.AddFlags(a, cmd)
+}
+
+func (flags *sendFlags) addTerms(cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.StringVar(&flags.until, "until", "", "last `day` of a memo, service or loan, such as 2027-01-31, or 5d")
+	f.BoolVar(&flags.mayMemoOn, "may-memo-on", false, "memo: the receiver may give the goods on memo itself")
+	f.StringVar(&flags.price, "price", "", "amount and currency, such as 4500EUR; only a salted hash goes on the ledger")
+}
+
+func send(ctx context.Context, a *cli.App, items []string, flags sendFlags) error {
+	terms := shop.Sending{OfferTerms: client.OfferTerms{Mode: flags.mode, GoodsLeft: flags.goodsLeft, MayMemoOn: flags.mayMemoOn}}
+	if err := flags.read(a, &terms); err != nil {
+		return err
+	}
+	flags.Scripted = func(sent *shop.Action) string {
+		return "Item %s is sent (" + words.Of(flags.mode) + "); the answer is due by " + telling.Moment(uint64(sent.Due.UnixMilli())) + "."
+	}
+	return flags.Run(ctx, a, items, func(s *shop.Shop, t shop.Target) (*shop.Action, error) { return s.Send(ctx, t, terms) })
+}
+
+func (flags *sendFlags) read(a *cli.App, terms *shop.Sending) (err error) {
+	if flags.expires != "" {
+		if terms.ExpiresAt, err = cli.Deadline(a.Now(), flags.expires); err != nil {
+			return fmt.Errorf("--expires %q: %w", flags.expires, err)
+		}
 	}
 	if flags.until != "" {
 		if terms.Until, err = cli.Deadline(a.Now(), flags.until); err != nil {
@@ -89,43 +111,15 @@ func send(ctx context.Context, a *cli.App, item string, flags sendFlags) error {
 		}
 	}
 	if flags.agent != "" {
-		if terms.Agent, err = cli.ParseParty(flags.agent); err != nil {
+		if terms.Agent, err = a.Party(flags.agent); err != nil {
 			return err
 		}
 	}
 	if flags.to != "" {
-		if terms.To, err = cli.ParseParty(flags.to); err != nil {
+		if terms.To, err = a.Party(flags.to); err != nil {
 			return err
 		}
 	}
-	return signing.Move(ctx, a, item, flags.on, signing.Movement{
-		Done:     "Item %s is sent (" + words.Of(flags.mode) + "); the answer is due by " + words.Time(uint64(terms.ExpiresAt.UnixMilli())) + ".",
-		Private:  []signing.Private{signing.Price(flags.price)},
-		Openings: flags.openings,
-		Sign: func(author *client.Author, ref ledger.ItemRef, view *custodyv1.ItemView, openings []ledger.Opening) (ledger.SignedEvent, error) {
-			terms := terms
-			if flags.to == "" {
-				var err error
-				if terms.To, err = otherSide(flags.mode, view); err != nil {
-					return ledger.SignedEvent{}, err
-				}
-			}
-			return author.Offer(ref, terms, openings...)
-		},
-	})
-}
-
-// otherSide finds the receiver that a mode leaves no choice of.
-func otherSide(mode custodyv1.Mode, view *custodyv1.ItemView) (ledger.PartyID, error) {
-	var party []byte
-	switch mode {
-	case custodyv1.Mode_MODE_RETURN:
-		party = view.GetTitle().GetManagingOwner().GetParty()
-	case custodyv1.Mode_MODE_MEMO_TO_SALE:
-		party = view.GetCustody().GetParty()
-	}
-	if len(party) != len(ledger.PartyID{}) {
-		return ledger.PartyID{}, errors.New("--to is missing: the party id of the receiver")
-	}
-	return ledger.PartyID(party), nil
+	terms.Price, err = a.Price(flags.price)
+	return err
 }

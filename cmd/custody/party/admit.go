@@ -121,7 +121,7 @@ func admitFile(a *cli.App, cmd *cobra.Command, path string, flags admitFlags) er
 		}
 	}
 	if !flags.yes {
-		if err := a.Confirm("Sign and send this? Type yes: "); err != nil {
+		if err := a.Confirm("Sign and send this?"); err != nil {
 			return err
 		}
 	}
@@ -200,7 +200,7 @@ func compared(a *cli.App, r *asked, flags admitFlags) error {
 	case !a.Interactive():
 		return errors.New("nobody is there to compare the words; say --words 'FOUR WORDS' as the dealer read them to you")
 	}
-	return a.Confirm("Did the dealer read these four words to you by telephone? Type yes to admit it: ")
+	return a.Confirm("Did the dealer read these four words to you by telephone?")
 }
 
 // readRequest reads a request that this association can sign with the key at

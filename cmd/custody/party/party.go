@@ -10,5 +10,6 @@ import (
 // Command is 'custody party'.
 func Command(a *cli.App) *cobra.Command {
 	return cli.Group("party", "Invite, admit, suspend, sponsor and show parties",
-		inviteCommand(a), requestsCommand(a), admitCommand(a), refuseCommand(a), requestCommand(a), suspendCommand(a), sponsorCommand(a), showCommand(a))
+		cli.KeepsIDs(inviteCommand(a)), requestsCommand(a), cli.KeepsIDs(admitCommand(a)), refuseCommand(a),
+		cli.KeepsIDs(requestCommand(a)), suspendCommand(a), sponsorCommand(a), cli.KeepsIDs(showCommand(a)))
 }

@@ -143,7 +143,7 @@ func requestAdmission(a *cli.App, cmd *cobra.Command, path string, flags request
 func firstKey(a *cli.App, flags newKeyFlags) (keyfile.Key, error) {
 	_, err := os.Lstat(a.KeyPath)
 	if err == nil {
-		key, err := a.OpenKey()
+		key, err := a.DecryptKey()
 		if err != nil {
 			return key, err
 		}

@@ -24,7 +24,7 @@ func sponsorCommand(a *cli.App) *cobra.Command {
 }
 
 func sponsorship(a *cli.App, cmd *cobra.Command, text, done string, sign func(*client.Author, ledger.PartyID) (ledger.SignedEvent, error)) error {
-	party, err := cli.ParseParty(text)
+	party, err := a.Party(text)
 	if err != nil {
 		return err
 	}

@@ -40,7 +40,7 @@ func Login(folder string, id ledger.LedgerID, party ledger.PartyID, key sign.Key
 	if err != nil {
 		return nil, err
 	}
-	if !ownAlone(info) {
+	if !OwnAlone(info) {
 		return nil, fmt.Errorf("the login %s %w: another user owns it or can read it; delete it, and 'custody login' makes a new one", path, ErrForeignFile)
 	}
 	b, err := os.ReadFile(path)

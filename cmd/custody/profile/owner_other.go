@@ -4,5 +4,5 @@ package profile
 
 import "io/fs"
 
-// ownAlone relies on the settings folder, which is the user's own here.
-func ownAlone(fs.FileInfo) bool { return true }
+// OwnAlone relies on the settings folder, which is the user's own here.
+func OwnAlone(fs.FileInfo) bool { return true }

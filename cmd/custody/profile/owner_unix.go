@@ -8,8 +8,8 @@ import (
 	"syscall"
 )
 
-// ownAlone tells whether a file belongs to this user, and nobody else can read it.
-func ownAlone(info fs.FileInfo) bool {
+// OwnAlone tells whether a file belongs to this user, and nobody else can read it.
+func OwnAlone(info fs.FileInfo) bool {
 	stat, ok := info.Sys().(*syscall.Stat_t)
 	return info.Mode().Perm()&0o077 == 0 && (!ok || int(stat.Uid) == os.Getuid())
 }

@@ -45,12 +45,14 @@ type Profile struct {
 	Dir         string
 	Party       ledger.PartyID // zero until the business is admitted
 	Association string         // by name, the one that admitted it
+	DiscreetOf  string         // the profile whose remarkable goods this one trades under a party id of its own
 }
 
 type stored struct {
 	Format      string `json:"format"`
 	Party       string `json:"party,omitempty"`
 	Association string `json:"association,omitempty"`
+	DiscreetOf  string `json:"discreet_of,omitempty"`
 }
 
 // Folder is the settings folder of this program, which need not exist.
@@ -70,6 +72,17 @@ func (p *Profile) GenesisPath() string { return filepath.Join(p.Dir, genesisFile
 
 // KeyPath is where the everyday key is.
 func (p *Profile) KeyPath() string { return filepath.Join(p.Dir, keyFile) }
+
+// Discreet gives the business's profile with a separate party id; p itself if it has none.
+func (p *Profile) Discreet(folder string) *Profile {
+	all, _ := List(folder) // p came from the same list
+	for _, other := range all {
+		if other.DiscreetOf == p.Name {
+			return other
+		}
+	}
+	return p
+}
 
 var nameForm = regexp.MustCompile(`^[\p{L}\p{N}][\p{L}\p{N}._-]{0,63}$`)
 
@@ -93,7 +106,7 @@ func Create(folder, name string, p Profile) (*Profile, error) {
 
 // Save writes what the profile says beside its files.
 func (p *Profile) Save() error {
-	s := stored{Format: format, Association: p.Association}
+	s := stored{Format: format, Association: p.Association, DiscreetOf: p.DiscreetOf}
 	if p.Party != (ledger.PartyID{}) {
 		s.Party = p.Party.String()
 	}
@@ -140,7 +153,7 @@ func read(dir string) (*Profile, error) {
 	if err := json.Unmarshal(b, &s); err != nil || s.Format != format {
 		return nil, fmt.Errorf("%s: not a profile of this program (format %q, expected %q)", path, s.Format, format)
 	}
-	p := &Profile{Name: filepath.Base(dir), Dir: dir, Association: s.Association}
+	p := &Profile{Name: filepath.Base(dir), Dir: dir, Association: s.Association, DiscreetOf: s.DiscreetOf}
 	if s.Party != "" {
 		if p.Party, err = ledger.ParsePartyID(s.Party); err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)

@@ -39,7 +39,7 @@ verify --bundle'.`,
 			if governance && upstream {
 				err = cli.Usage(cmd, "--governance is about no item, and --upstream about what items were made of")
 			} else if !governance {
-				items, err = verified.BundleItems(cmd, args, list, offer)
+				items, err = verified.BundleItems(a, cmd, args, list, offer)
 			} else if len(args) > 0 || list != "" || offer != "" {
 				err = cli.Usage(cmd, "--governance is about no item")
 			}

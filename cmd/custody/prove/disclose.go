@@ -26,7 +26,7 @@ func Disclose(a *cli.App) *cobra.Command {
 	var field custodyv1.PrivateField
 	var openings string
 	cmd := &cobra.Command{
-		Use:   "disclose EVENT FILE --field price",
+		Use:   "disclose ITEM|EVENT FILE --field price",
 		Short: "Show one private value of one of your events to whoever gets the file",
 		Long: `Write a file that shows one private value of one of your events, with what proves
 that the event is on the ledger. Whoever has it checks it with 'custody verify'; all
@@ -63,7 +63,7 @@ func (r *disclosed) Text(w io.Writer) {
 }
 
 func disclose(a *cli.App, cmd *cobra.Command, eventText, path string, field custodyv1.PrivateField, openings string) error {
-	id, err := ledger.ParseEventID(eventText)
+	id, err := eventMeant(a, eventText, field)
 	if err != nil {
 		return err
 	}

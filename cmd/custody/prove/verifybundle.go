@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/readable"
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
@@ -112,12 +113,14 @@ func newProvenItem(b *bundle.Report, i bundle.Item) (provenItem, error) {
 		return p, err
 	}
 	view.Matter = client.MatterView(i.Matter)
-	p.ItemReport = readable.NewItemReport(view)
+	goods := book.GoodsOf(view)
 	for _, e := range i.Events {
+		book.Correct(goods, e.Event)
 		p.History = append(p.History, readable.NewLine(client.Entry{
 			Entry: &ledger.Entry{Index: e.Index, RecordedAt: e.RecordedAt}, Bytes: e.Entry, Leaf: merkle.LeafHash(e.Entry), Event: e.Event,
 		}))
 	}
+	p.ItemReport = readable.NewItemReport(view, goods)
 	for _, h := range i.Holders() {
 		who := readable.Holder(&custodyv1.Holder{Who: &custodyv1.Holder_Party{Party: h.Party[:]}})
 		if h.Outside {

@@ -72,7 +72,7 @@ func EventText(body any) string {
 		return offerDeed(b)
 	case *custodyv1.Accept:
 		if b.Received != nil {
-			return "received " + portionText(b.Received) + " of it"
+			return "received " + Portion(b.Received) + " of it"
 		}
 		return "received it"
 	case *custodyv1.Decline:
@@ -133,7 +133,7 @@ func transformDeed(b *custodyv1.Transform) string {
 func offerDeed(b *custodyv1.Offer) string {
 	text := "sent it to " + Party(b.To) + " (" + words.Of(b.Mode) + "), answer due by " + words.Time(b.ExpiresAtMs)
 	if b.Part != nil {
-		text += ", of it " + portionText(b.Part)
+		text += ", of it " + Portion(b.Part)
 	}
 	if b.GoodsLeft {
 		text += ", the goods have left"

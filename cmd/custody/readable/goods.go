@@ -9,6 +9,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/measure"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -176,10 +179,30 @@ func ClaimsText(claims []*custodyv1.ClaimMade) string {
 	return strings.Join(texts, ", ")
 }
 
-func portionText(p *custodyv1.Portion) string {
+// Portion writes a part of a parcel.
+func Portion(p *custodyv1.Portion) string {
 	text := vocabulary.Format(p.GetMicrograms(), custodyv1.Unit_UNIT_CARAT)
 	if p.GetCount() > 0 {
 		text += fmt.Sprintf(", %d pieces", p.GetCount())
 	}
 	return text
+}
+
+// Name calls goods what a dealer would: oval diamond 0.72 ct F VS2.
+func Name(g GoodsLike) string {
+	m := matterOf(g)
+	if m.Form == custodyv1.Form_FORM_PIECE {
+		return telling.Goods(m) + " of " + telling.TagWeight(m.Mass, m.Material)
+	}
+	return telling.PartName(provenance.Part{Matter: m, Item: &provenance.Item{Described: provenance.Described{Description: g.GetDescription()}}})
+}
+
+func matterOf(g GoodsLike) (m rules.Matter) {
+	m.Material, m.Form, m.Nature, m.Stage = g.GetMaterial(), g.GetForm(), g.GetNature(), g.GetStage()
+	m.Species, m.Mass = g.GetDescription().GetSpecies(), g.GetMass().GetMicrograms()
+	m.Count, m.CountBasis = g.GetCount(), g.GetCountBasis()
+	for _, c := range g.GetComposition() {
+		m.Composition = append(m.Composition, rules.Constituent{Metal: c.Metal, Micrograms: c.Micrograms})
+	}
+	return m
 }

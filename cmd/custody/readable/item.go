@@ -76,58 +76,8 @@ type termReport struct {
 	Until uint64 `json:"until_ms,omitempty"`
 }
 
-// viewed is what an item is, after everything that happened to it. What only its
-// making said is taken from there.
-type viewed struct {
-	GoodsLike
-	matter *custodyv1.MatterView
-}
-
-func (v viewed) GetMass() *custodyv1.Mass {
-	basis := v.matter.GetBasis()
-	if basis == 0 {
-		basis = v.GoodsLike.GetMass().GetBasis()
-	}
-	return &custodyv1.Mass{Micrograms: v.matter.GetMicrograms(), Basis: basis}
-}
-
-func (v viewed) GetCount() uint32 { return v.matter.GetCount() }
-
-func (v viewed) GetComposition() []*custodyv1.Constituent {
-	if v.matter.GetForm() == 0 {
-		return v.GoodsLike.GetComposition()
-	}
-	return v.matter.GetComposition()
-}
-
-// whole is an item that an acceptance separated from another one: nothing but the
-// ledger describes it.
-type whole struct{ *custodyv1.MatterView }
-
-func (w whole) GetMass() *custodyv1.Mass {
-	return &custodyv1.Mass{Micrograms: w.GetMicrograms(), Basis: w.GetBasis()}
-}
-
-func (w whole) GetDescription() *custodyv1.Description {
-	if w.GetSpecies() == "" {
-		return nil
-	}
-	return &custodyv1.Description{Species: w.GetSpecies()}
-}
-
-func goodsOf(v *custodyv1.ItemView) GoodsLike {
-	switch {
-	case v.Registration != nil:
-		return viewed{v.Registration, v.Matter}
-	case v.Output != nil:
-		return viewed{v.Output, v.Matter}
-	}
-	return whole{v.Matter}
-}
-
-// NewItemReport describes an item; who vouches for it is for the caller to add.
-func NewItemReport(v *custodyv1.ItemView) *ItemReport {
-	what := goodsOf(v)
+// NewItemReport describes an item and what it is now; who vouches for it is for the caller to add.
+func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemReport {
 	r := &ItemReport{
 		Item: ledger.ItemID(v.Item).String(), Status: words.Of(v.Status),
 		Goods: Phrase(Goods(what)), Micrograms: v.Matter.GetMicrograms(), Pieces: v.Matter.GetCount(),
@@ -136,10 +86,8 @@ func NewItemReport(v *custodyv1.ItemView) *ItemReport {
 		Prev: ledger.EventID(v.Prev).String(), LastIndex: v.LastIndex,
 	}
 	components := v.Matter.GetOrigin()
-	outsideIDs := v.Output.GetOutsideIds()
 	if v.Registration != nil {
 		r.Begins, r.Reference = begins(v.Registration.Acquisition), fmt.Sprintf("%x", v.Registration.Reference)
-		outsideIDs = v.Registration.OutsideIds
 		if v.Matter.GetForm() == 0 {
 			components = v.Registration.Origin
 		}
@@ -150,7 +98,7 @@ func NewItemReport(v *custodyv1.ItemView) *ItemReport {
 	if what.GetForm() == custodyv1.Form_FORM_PIECE {
 		r.Origin = "of its parts"
 	}
-	for _, id := range outsideIDs {
+	for _, id := range what.OutsideIds {
 		r.OutsideIDs = append(r.OutsideIDs, outsideID{words.Of(id.Kind), id.Issuer, id.Number})
 	}
 	if shares := v.GetTitle().GetShares(); len(shares) > 1 {
@@ -170,24 +118,14 @@ func NewItemReport(v *custodyv1.ItemView) *ItemReport {
 	for _, line := range v.Matter.GetBill() {
 		r.Parts = append(r.Parts, Goods(line)+"; origin "+origins(line.Material, line.Origin))
 	}
-	for _, w := range []struct {
-		holds bool
-		text  string
-	}{
-		{v.Lost, "reported lost"}, {v.Stolen, "reported stolen"}, {v.Damaged, "reported damaged"},
-		{len(v.Disputes) > 0, "disputed: title and matter rest until a ruling"}, {len(v.Holds) > 0, "held for an authority: it does not move"},
-	} {
-		if w.holds {
-			r.Warnings = append(r.Warnings, w.text)
-		}
-	}
+	r.Warnings = Warnings(v)
 	for _, o := range v.OpenOffers {
 		sent := offerReport{
 			Event: ledger.EventID(o.EventId).String(), From: Party(o.From), To: Party(o.To), Mode: words.Of(o.Mode),
 			ExpiresAt: o.ExpiresAtMs, Expired: o.Expired, GoodsLeft: o.GoodsLeft, Declined: o.Declined, Until: o.UntilMs,
 		}
 		if o.Part != nil {
-			sent.Part = portionText(o.Part)
+			sent.Part = Portion(o.Part)
 		}
 		if len(o.Agent) > 0 {
 			sent.Agent = Party(o.Agent)
@@ -302,4 +240,20 @@ type Phrase string
 func (p Phrase) MarshalText() ([]byte, error) {
 	const grown = custodyv1.Nature_NATURE_LAB_GROWN
 	return []byte(strings.ReplaceAll(string(p), words.InFull(grown), words.Of(grown))), nil
+}
+
+// Warnings says what is wrong with an item.
+func Warnings(v *custodyv1.ItemView) (warnings []string) {
+	for _, w := range []struct {
+		holds bool
+		text  string
+	}{
+		{v.Lost, "reported lost"}, {v.Stolen, "reported stolen"}, {v.Damaged, "reported damaged"},
+		{len(v.Disputes) > 0, "disputed: title and matter rest until a ruling"}, {len(v.Holds) > 0, "held for an authority: it does not move"},
+	} {
+		if w.holds {
+			warnings = append(warnings, w.text)
+		}
+	}
+	return warnings
 }

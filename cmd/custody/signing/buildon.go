@@ -1,13 +1,11 @@
 package signing
 
 import (
-	"context"
-
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/client"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // BuildOn says what an event builds on, instead of what the ledger says now.
@@ -20,30 +18,22 @@ func (on *BuildOn) Add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&on.prev, "prev", "", "`event` id of the last event on the item that you know of; refused if something happened since")
 }
 
-// AddOffer adds --prev and --offer.
+// AddOffer adds --offer.
 func (on *BuildOn) AddOffer(cmd *cobra.Command) {
-	on.Add(cmd)
 	cmd.Flags().StringVar(&on.offer, "offer", "", "`event` id of the sending that you answer; default: the open one")
 }
 
-// reference gives the last event on the item: the one of the flag, else the one
-// that the ledger says.
-func (on BuildOn) reference(ctx context.Context, c *client.Client, item ledger.ItemID, needsOffer, needsFrom bool) (ledger.ItemRef, *custodyv1.ItemView, error) {
-	ref := ledger.ItemRef{Item: item}
-	if on.prev != "" && (on.offer != "" && !needsFrom || !needsOffer || on.From != "") {
-		prev, err := ledger.ParseEventID(on.prev)
-		ref.Prev = prev
-		return ref, nil, err
+// target reads the flags, and the argument that names the item.
+func (on BuildOn) target(a *cli.App, item string, prefer ...shop.State) (shop.Target, error) {
+	t, err := a.Target(item, prefer...)
+	if err == nil && on.prev != "" {
+		t.Prev, err = ledger.ParseEventID(on.prev)
 	}
-	response, err := c.GetItem(ctx, item, client.Linearizable)
-	if err != nil {
-		return ref, nil, err
+	if err == nil && on.offer != "" {
+		t.Offer, err = ledger.ParseEventID(on.offer)
 	}
-	ref.Prev = ledger.EventID(response.Item.Prev)
-	if on.prev != "" {
-		if ref.Prev, err = ledger.ParseEventID(on.prev); err != nil {
-			return ref, nil, err
-		}
+	if err == nil && on.From != "" {
+		t.From, err = a.Party(on.From)
 	}
-	return ref, response.Item, nil
+	return t, err
 }

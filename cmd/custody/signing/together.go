@@ -53,7 +53,7 @@ func Decide(ctx context.Context, a *cli.App, item ledger.ItemID, two TwoBodies, 
 // Together drafts an event on an item that other parties sign too.
 func Together(ctx context.Context, a *cli.App, itemText string, two TwoBodies, scopes ledger.Scopes,
 	event func(ref *custodyv1.ItemRef, view *custodyv1.ItemView, me ledger.PartyID) (*custodyv1.Event, []ledger.PartyID, error)) error {
-	item, err := cli.ParseItem(itemText)
+	item, err := a.Item(itemText)
 	if err != nil {
 		return err
 	}

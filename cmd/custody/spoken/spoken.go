@@ -15,6 +15,8 @@ import (
 	"unicode"
 
 	"github.com/tyler-smith/go-bip39/wordlists"
+
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 const (
@@ -48,4 +50,12 @@ func Same(words, typed string) bool {
 		}
 	}
 	return true
+}
+
+// Party gives eight words for a party id. Anybody can try out ids, so four would be too few.
+func Party(id ledger.PartyID) string {
+	var first, second [sha256.Size]byte
+	copy(first[:], id[:])
+	copy(second[:], id[len(id)/2:])
+	return Words(first) + " " + Words(second)
 }

@@ -24,7 +24,7 @@ your own entries and the item's papers if you have or had it on memo. The last l
 says what is missing.`,
 		Args: cli.Arguments("ITEM"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			item, err := cli.ParseItem(args[0])
+			item, err := a.Item(args[0])
 			if err != nil {
 				return err
 			}

@@ -1,85 +1,138 @@
 package tell
 
 import (
-	"context"
-	"fmt"
-	"io"
+	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/readable"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
+type listFlags struct {
+	held, owned, registered, offered, had bool
+	csv, xlsx, memo                       bool
+	of, with, state                       string
+	query                                 shop.Query
+}
+
 // List is 'custody list'.
 func List(a *cli.App) *cobra.Command {
-	var id string
-	var held, owned, registered, offered, had, csv, xlsx bool
+	var flags listFlags
 	cmd := &cobra.Command{
-		Use:   "list [--offered | --had | --owner | --registrant | --holder] [--of PARTY] [--csv | --xlsx] [FILE]",
-		Short: "List what you hold, what is offered to you, or what you had",
-		Long: `List the items that you hold or, with a flag, those that are offered to you
-(--offered), that you had and have no longer (--had), own (--owner) or registered
-(--registrant).
+		Use:   "list [WORDS...] | list --csv|--xlsx [FILE]",
+		Short: "List your stock, late items first, with totals",
+		Long: `List all that you hold or own: your number, the goods, report number, price and state.
+What is late comes first, then what is due. Words and flags narrow the list.
 
---csv and --xlsx write a table for a spreadsheet to FILE or to standard output: all
-that you hold or own, with your own numbers, prices and remarks, and who has it until when.
-
-You are the party of --key. --of names another one, for an association that asks its
-own node.`,
-		Args: func(cmd *cobra.Command, args []string) error {
-			if (csv || xlsx) && len(args) > 0 {
-				return cli.Arguments("FILE")(cmd, args)
-			}
-			return cli.Arguments()(cmd, args)
-		},
-		RunE: func(cmd *cobra.Command, file []string) error {
-			var args []string
-			if id != "" {
-				args = []string{id}
-			}
-			of, err := a.PartyOf(args)
-			if err != nil {
-				return err
-			}
-			query, by := client.ItemQuery{Holder: &of}, byHolder
-			switch {
-			case owned:
-				query, by = client.ItemQuery{Owner: &of}, byOwner
-			case registered:
-				query, by = client.ItemQuery{Registrant: &of}, byRegistrant
-			case offered:
-				query, by = client.ItemQuery{OfferedTo: &of}, byOffered
-			case had:
-				query, by = client.ItemQuery{Had: &of}, byHad
-			}
-			if !csv && !xlsx {
-				return list(cmd.Context(), a, query, by, of)
-			}
-			queries := []client.ItemQuery{query}
-			if by == byHolder && !held {
-				queries = append(queries, client.ItemQuery{Owner: &of})
-			}
-			return exportList(cmd.Context(), a, of, queries, xlsx, strings.Join(file, ""))
-		},
+--csv and --xlsx write a table for a spreadsheet to FILE or to standard output.
+--of names another party, for an association that asks its own node.`,
+		Example: "  custody list 0.7 oval\n  custody list --memo --with \"North Gems\"",
+		Args:    cobra.ArbitraryArgs,
+		RunE:    func(cmd *cobra.Command, args []string) error { return flags.run(a, cmd, args) },
 	}
 	f := cmd.Flags()
-	f.BoolVar(&held, "holder", false, "items that the party holds, as without any flag")
-	f.BoolVar(&owned, "owner", false, "items that the party owns")
-	f.BoolVar(&registered, "registrant", false, "items that the party registered")
-	f.BoolVar(&offered, "offered", false, "items that were sent to the party and wait for its answer")
-	f.BoolVar(&had, "had", false, "items that the party had and has no longer, each as it was then")
-	f.StringVar(&id, "of", "", "`party` id; default: that of --key")
-	f.BoolVar(&csv, "csv", false, "write CSV, with the separator and decimal mark of the last list that you imported")
-	f.BoolVar(&xlsx, "xlsx", false, "write an Excel workbook")
+	f.StringVar(&flags.query.Text, "search", "", "only items that have all these `words`")
+	f.StringVar(&flags.state, "state", "", "only items in this state: "+telling.List(stateWords(), "or"))
+	f.StringVar(&flags.with, "with", "", "only what is with, from or sent to this `party`")
+	f.BoolVar(&flags.memo, "memo", false, "only what is out with others; the same as --state out")
+	f.BoolVar(&flags.query.Late, "late", false, "only what is late")
+	f.BoolVar(&flags.query.Contested, "contested", false, "only what is contested, disputed, held, lost or stolen")
+	f.IntVar(&flags.query.Limit, "limit", 0, "show only so many lines; the totals count all")
+	f.BoolVar(&flags.held, "holder", false, "items that the party holds")
+	f.BoolVar(&flags.owned, "owner", false, "items that the party owns")
+	f.BoolVar(&flags.registered, "registrant", false, "items that the party registered")
+	f.BoolVar(&flags.offered, "offered", false, "items that were sent to the party and wait for its answer")
+	f.BoolVar(&flags.had, "had", false, "items that the party had and has no longer, each as it was then")
+	f.StringVar(&flags.of, "of", "", "the `party`; default: you")
+	f.BoolVar(&flags.csv, "csv", false, "write CSV, with the separator and decimal mark of the last list that you imported")
+	f.BoolVar(&flags.xlsx, "xlsx", false, "write an Excel workbook")
 	cmd.MarkFlagsMutuallyExclusive("csv", "xlsx")
+	cmd.MarkFlagsMutuallyExclusive("state", "memo")
 	cmd.MarkFlagsMutuallyExclusive("holder", "owner", "registrant", "offered", "had")
 	return cmd
+}
+
+func stateWords() (all []string) {
+	for _, state := range shop.States {
+		all = append(all, string(state))
+	}
+	return all
+}
+
+func (f *listFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	export, file := f.csv || f.xlsx, strings.Join(args, "")
+	if !export {
+		f.query.Text = words.Join(" ", append(args, f.query.Text)...)
+	} else if err := cmp.Or(cli.Arguments("[FILE]")(cmd, args), checkExport(a, f.xlsx, file)); err != nil {
+		return err
+	}
+	f.query.Brief = !export && a.Output != "json"
+	if err := f.readFilters(a, cmd); err != nil {
+		return err
+	}
+	of, err := a.PartyOf(nil)
+	if f.of != "" {
+		of, err = a.Party(f.of)
+	}
+	if err != nil {
+		return err
+	}
+	s, err := a.Shop()
+	if err != nil {
+		return err
+	}
+	var found *shop.Stock
+	query, by := f.ledgerQuery(&of)
+	if by != byStock {
+		found, err = s.Listed(cmd.Context(), query, f.query)
+	} else if _, err = a.SyncedShop(); err == nil {
+		found, err = s.Stock(f.query)
+	}
+	switch {
+	case err != nil:
+		return err
+	case export:
+		return exportList(a, s, of, found.Lines, f.xlsx, file)
+	}
+	return a.Print(newItemList(a, s, found, by, of))
+}
+
+func (f *listFlags) readFilters(a *cli.App, cmd *cobra.Command) (err error) {
+	if f.query.State = shop.State(f.state); f.memo {
+		f.query.State = shop.Out
+	}
+	if f.state != "" && !slices.Contains(shop.States, f.query.State) {
+		return cli.Usage(cmd, "--state %q: expected %s", f.state, telling.List(words.Nearest(f.state, stateWords()), "or"))
+	}
+	if f.with != "" {
+		f.query.With, err = a.Party(f.with)
+	}
+	return err
+}
+
+func (f *listFlags) ledgerQuery(of *ledger.PartyID) (query client.ItemQuery, by string) {
+	switch {
+	case f.owned:
+		return client.ItemQuery{Owner: of}, byOwner
+	case f.registered:
+		return client.ItemQuery{Registrant: of}, byRegistrant
+	case f.offered:
+		return client.ItemQuery{OfferedTo: of}, byOffered
+	case f.had:
+		return client.ItemQuery{Had: of}, byHad
+	case f.held || f.of != "":
+		return client.ItemQuery{Holder: of}, byHolder
+	}
+	return query, byStock
 }
 
 // What a list is by, as its JSON says.
@@ -89,33 +142,12 @@ const (
 	byRegistrant = "registrant"
 	byOffered    = "offered_to"
 	byHad        = "had"
+	byStock      = "stock"
+	bySearch     = "search"
 )
 
-// itemList is what list finds. With -o json it is one object.
-type itemList struct {
-	By    string                 `json:"by"`
-	Party string                 `json:"party"`
-	Items []*readable.ItemReport `json:"items"`
-}
-
-func (l *itemList) Text(w io.Writer) {
-	for _, r := range l.Items {
-		switch l.By {
-		case byOffered:
-			fmt.Fprintf(w, "%s  %s\n", r.Item, r.Goods)
-			for _, offer := range r.OffersTo(l.Party) {
-				fmt.Fprintf(w, "  %s\n", offer)
-			}
-			continue
-		case byHad:
-			fmt.Fprintf(w, "%s  %s\n  as you last saw it, at entry %d: held by %s, owned by %s\n", r.Item, r.Goods, r.LastIndex, r.Holder, r.Owner)
-			continue
-		}
-		fmt.Fprintf(w, "%s  %s%s\n", r.Item, r.Goods, stateText(r))
-	}
-	fmt.Fprintf(w, "%d items %s %s\n", len(l.Items), map[string]string{
-		byHolder: "held by", byOwner: "owned by", byRegistrant: "registered by", byOffered: "offered to", byHad: "that have left",
-	}[l.By], l.Party)
+var listTitles = map[string]string{
+	byHolder: "held by", byOwner: "owned by", byRegistrant: "registered by", byOffered: "offered to", byHad: "that have left",
 }
 
 // stateText says what is special about an item, each thing after a comma.
@@ -140,20 +172,4 @@ func stateText(r *readable.ItemReport) string {
 		state = ", " + r.Status
 	}
 	return state
-}
-
-func list(ctx context.Context, a *cli.App, query client.ItemQuery, by string, of ledger.PartyID) error {
-	c, err := a.Client()
-	if err != nil {
-		return err
-	}
-	defer c.Close()
-	l := &itemList{By: by, Party: of.String(), Items: []*readable.ItemReport{}}
-	for view, err := range c.ListItems(ctx, query, client.Linearizable) {
-		if err != nil {
-			return err
-		}
-		l.Items = append(l.Items, readable.NewItemReport(view))
-	}
-	return a.Print(l)
 }

@@ -27,16 +27,16 @@ func discreet(w *apitest.World, node int) *apitest.Server {
 	})
 }
 
-// shop is a computer with a key on which command lines run.
-type shop struct {
+// computer has a key, and is where command lines run.
+type computer struct {
 	t      *testing.T
 	folder string
 	global []string
 }
 
-func newShop(t *testing.T, w *apitest.World, party ledger.PartyID, key sign.PrivateKey, nodes ...*apitest.Server) shop {
+func newShop(t *testing.T, w *apitest.World, party ledger.PartyID, key sign.PrivateKey, nodes ...*apitest.Server) computer {
 	t.Helper()
-	s := shop{t: t, folder: t.TempDir()}
+	s := computer{t: t, folder: t.TempDir()}
 	const passphrase = "four stones in a row"
 	if err := keyfile.Create(s.path("shop.key"), keyfile.Key{Private: key, Party: party}, []byte(passphrase), keyfile.Options{WorkFactor: 4}); err != nil {
 		t.Fatal(err)
@@ -53,10 +53,10 @@ func newShop(t *testing.T, w *apitest.World, party ledger.PartyID, key sign.Priv
 	return s
 }
 
-func (s shop) path(name string) string { return filepath.Join(s.folder, name) }
+func (s computer) path(name string) string { return filepath.Join(s.folder, name) }
 
 // run runs a command line of this package.
-func (s shop) run(ctx context.Context, out io.Writer, args ...string) (code int, stderr string) {
+func (s computer) run(ctx context.Context, out io.Writer, args ...string) (code int, stderr string) {
 	var errs bytes.Buffer
 	a := &cli.App{In: strings.NewReader(""), Out: out, Err: &errs, Now: time.Now, Random: rand.Reader, Env: func(name string) string {
 		return map[string]string{profile.HomeVariable: s.folder}[name]
@@ -66,7 +66,7 @@ func (s shop) run(ctx context.Context, out io.Writer, args ...string) (code int,
 }
 
 // must runs a command line that has to end with a code, and gives what it wrote.
-func (s shop) must(code int, args ...string) (stdout, stderr string) {
+func (s computer) must(code int, args ...string) (stdout, stderr string) {
 	s.t.Helper()
 	var out bytes.Buffer
 	got, stderr := s.run(s.t.Context(), &out, args...)

@@ -3,15 +3,26 @@
 package tell
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/readable"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Show is 'custody show'.
@@ -28,7 +39,10 @@ of it is a node's word: enough associations have signed that this is its state, 
 their signatures are verified here.`,
 		Args: cli.Arguments("ITEM|PARTY"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			item, itemErr := ledger.ParseItemID(args[0])
+			if party, err := cli.ParseParty(args[0]); err == nil && !final {
+				return ShowParty(cmd.Context(), a, party)
+			}
+			item, itemErr := a.Item(args[0])
 			switch {
 			case itemErr == nil && final:
 				return showFinal(cmd.Context(), a, item)
@@ -37,9 +51,12 @@ their signatures are verified here.`,
 			case final:
 				return fmt.Errorf("%w; --final shows an item", itemErr)
 			}
-			party, err := ledger.ParsePartyID(args[0])
+			party, err := a.Party(args[0])
+			if !errors.Is(itemErr, shop.ErrUnknown) || errors.Is(err, shop.ErrUnknown) {
+				return itemErr
+			}
 			if err != nil {
-				return fmt.Errorf("%w; an item id or a party id is expected", itemErr)
+				return err
 			}
 			return ShowParty(cmd.Context(), a, party)
 		},
@@ -49,16 +66,18 @@ their signatures are verified here.`,
 }
 
 func showItem(ctx context.Context, a *cli.App, item ledger.ItemID) error {
-	c, err := a.Client()
+	s, err := a.Shop()
 	if err != nil {
 		return err
 	}
-	defer c.Close()
-	response, last, err := c.ProveItem(ctx, item, client.Linearizable)
+	response, last, err := s.Client.ProveItem(ctx, item, client.Linearizable)
 	if err != nil {
 		return err
 	}
-	r := readable.NewItemReport(response.Item)
+	r, err := newShownItem(ctx, s, response.Item)
+	if err != nil {
+		return err
+	}
 	r.AsOfIndex = response.AsOfIndex
 	at := readable.NewReadAt(response.ReadAt, response.Item.LastIndex)
 	r.ReadAt = &at
@@ -70,16 +89,70 @@ func showItem(ctx context.Context, a *cli.App, item ledger.ItemID) error {
 
 // showFinal shows an item as several associations state it.
 func showFinal(ctx context.Context, a *cli.App, item ledger.ItemID) error {
-	c, err := a.Client()
+	s, err := a.Shop()
 	if err != nil {
 		return err
 	}
-	defer c.Close()
-	stated, err := c.FinalItem(ctx, item)
+	stated, err := s.Client.FinalItem(ctx, item)
 	if err != nil {
 		return err
 	}
-	r := readable.NewItemReport(stated.Item)
+	r, err := newShownItem(ctx, s, stated.Item)
+	if err != nil {
+		return err
+	}
 	r.Stated = &readable.StatedAt{By: stated.By, Size: stated.Note.Size, Root: stated.Note.Root.String(), LedgerTime: stated.Statement.At}
 	return a.Print(r)
+}
+
+type shownItem struct {
+	listedItem
+	Duplicates []shop.Duplicate `json:"duplicates,omitempty"`
+	sales      []book.Sale
+}
+
+func newShownItem(ctx context.Context, s *shop.Shop, view *custodyv1.ItemView) (*shownItem, error) {
+	line, duplicates, err := s.Look(ctx, view)
+	if err != nil {
+		return nil, err
+	}
+	picture, _, pictureErr := s.Book.Picture(line.ID)
+	line.HasPicture = picture != nil
+	sales, err := s.Book.SalesOf(line.ID)
+	return &shownItem{listedItem{readable.NewItemReport(view, line.Goods), newLineReport(line, s.Contacts())}, duplicates, sales}, cmp.Or(pictureErr, err)
+}
+
+func (r *shownItem) Text(w io.Writer) {
+	r.ItemReport.Text(w)
+	for _, d := range r.Duplicates {
+		fmt.Fprintln(w, d.Text)
+	}
+	var private strings.Builder
+	line := func(name, value string) {
+		if value != "" {
+			fmt.Fprintf(&private, "  %-14s %s\n", words.OneLine(name), words.OneLine(value))
+		}
+	}
+	line("stock number", r.Stock)
+	line("name", r.Name)
+	line("price", r.Price)
+	for _, name := range slices.Sorted(maps.Keys(r.Details)) {
+		line(name, r.Details[name])
+	}
+	if r.Picture {
+		line("picture", "kept for your papers")
+	}
+	for _, sale := range r.sales {
+		line("sold", words.Join(", ", sale.At.Format(time.DateOnly), sale.Customer, sale.Price, sale.Note))
+		line("invoice", sale.Invoice)
+		for _, p := range sale.Payments {
+			line("paid", words.Join(", ", p.At.Format(time.DateOnly), p.Means, p.Amount, p.Note))
+		}
+		if !sale.TakenBack.IsZero() {
+			line("taken back", sale.TakenBack.Format(time.DateOnly))
+		}
+	}
+	if private.Len() > 0 {
+		fmt.Fprint(w, "In your private book\n", &private)
+	}
 }

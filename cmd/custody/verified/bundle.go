@@ -35,7 +35,7 @@ func Bundle(a *cli.App, cmd *cobra.Command, items []string, from BundleFlags) ([
 	if from.Offer != "" {
 		return nil, nil, cli.Usage(cmd, "a --bundle or an --offer: not both")
 	}
-	about, err := parseItems(items)
+	about, err := parseItems(a, items)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -59,10 +59,10 @@ func Bundle(a *cli.App, cmd *cobra.Command, items []string, from BundleFlags) ([
 	return file, g, err
 }
 
-func parseItems(items []string) ([]ledger.ItemID, error) {
+func parseItems(a *cli.App, items []string) ([]ledger.ItemID, error) {
 	var ids []ledger.ItemID
 	for _, text := range items {
-		id, err := cli.ParseItem(text)
+		id, err := a.Item(text)
 		if err != nil {
 			return nil, err
 		}
@@ -75,7 +75,7 @@ func fetchProof(a *cli.App, cmd *cobra.Command, items []string, from BundleFlags
 	if from.policy != "" {
 		return nil, nil, cli.Usage(cmd, "--policy goes with --bundle; what a node gives is held against the genesis")
 	}
-	ids, err := BundleItems(cmd, items, "", from.Offer)
+	ids, err := BundleItems(a, cmd, items, "", from.Offer)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -121,7 +121,7 @@ func ItemGraph(ctx context.Context, a *cli.App, items []string, path string) (*p
 		}
 		return provenance.OfBundle(report)
 	}
-	item, err := cli.ParseItem(items[0])
+	item, err := a.Item(items[0])
 	if err != nil {
 		return nil, err
 	}
@@ -137,7 +137,7 @@ func ItemGraph(ctx context.Context, a *cli.App, items []string, path string) (*p
 const listBytesMax = 1 << 20
 
 // BundleItems reads which items are meant: arguments, a list, or none with an offer.
-func BundleItems(cmd *cobra.Command, args []string, list, offer string) ([]ledger.ItemID, error) {
+func BundleItems(a *cli.App, cmd *cobra.Command, args []string, list, offer string) ([]ledger.ItemID, error) {
 	if list != "" {
 		b, err := cli.ReadLimited(list, listBytesMax)
 		if err != nil {
@@ -158,5 +158,5 @@ func BundleItems(cmd *cobra.Command, args []string, list, offer string) ([]ledge
 	case len(args) == 0 && offer == "":
 		return nil, cli.Usage(cmd, "name items, a --list of them, or an --offer")
 	}
-	return parseItems(args)
+	return parseItems(a, args)
 }

@@ -52,7 +52,7 @@ func Parse[E Enum](text string) (E, error) {
 			return E(value.Number()), nil
 		}
 	}
-	return zero, fmt.Errorf("%.40q is not one of %s", text, strings.Join(All[E](), ", "))
+	return zero, fmt.Errorf("%.40q is not one of %s", text, strings.Join(Nearest(wanted, All[E]()), ", "))
 }
 
 // All lists the words of a choice in the order of their numbers.

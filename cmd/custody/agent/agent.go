@@ -1,0 +1,202 @@
+// Package agent keeps a key open for a working day, as ssh-agent does.
+//
+// Each key has a process of its own behind a socket that only its user can reach. It signs
+// what it is sent and never gives the key out. It writes no file, so killing it loses nothing.
+// It ends on Lock, when its time is over, when the terminal session that started it ends,
+// after the computer has slept, and when its socket or the key file is removed.
+package agent
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"encoding/gob"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/profile"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// Lifetime is a working day.
+const Lifetime = 10 * time.Hour
+
+// patience bounds every exchange, so that a stopped agent stops no command.
+const patience = 5 * time.Second
+
+// handover is what a new agent reads from its standard input.
+type handover struct {
+	Seed            []byte
+	Socket, KeyPath string
+	Session         int // the process that it ends with
+	Greeting        greeting
+}
+
+// greeting opens every connection. Requests follow, each answered with a signature.
+type greeting struct {
+	Party  ledger.PartyID
+	Secret []byte
+	Until  time.Time
+}
+
+type request struct {
+	Message []byte
+	Lock    bool
+}
+
+// Agents are those of one user and settings folder.
+type Agents struct{ dir, prefix string }
+
+// Of finds where they listen: in the session's folder if there is one, which logging out removes.
+func Of(env func(string) string, settings string) Agents {
+	base := cmp.Or(env("XDG_RUNTIME_DIR"), os.TempDir())
+	if len(base) > 56 && runtime.GOOS != "windows" { // the path of a socket has about 100 bytes
+		base = "/tmp"
+	}
+	settings, _ = filepath.Abs(settings)
+	return Agents{filepath.Join(base, fmt.Sprintf("custody-%d", os.Getuid())), fmt.Sprintf("%.4x-", sha256.Sum256([]byte(settings)))}
+}
+
+func (as Agents) socket(key sign.PublicKey) string {
+	id := key.ID()
+	return filepath.Join(as.dir, as.prefix+hex.EncodeToString(id[:8]))
+}
+
+func (as Agents) checkDir() error {
+	info, err := os.Lstat(as.dir)
+	if err == nil && (!info.IsDir() || !profile.OwnAlone(info)) {
+		err = fmt.Errorf("other users can get into %s; delete it, or set XDG_RUNTIME_DIR to a folder of your own", as.dir)
+	}
+	return err
+}
+
+// Start runs a command that calls Serve, and hands it a key that was read from its file. It
+// replaces the key's agent, if there is one.
+func (as Agents) Start(command []string, key keyfile.Key, keyPath string, until time.Time) (err error) {
+	if err := errors.Join(os.MkdirAll(as.dir, 0o700), as.checkDir()); err != nil {
+		return err
+	}
+	h := handover{Seed: key.Private.Seed(), Socket: as.socket(key.Private.Public()), Session: SessionLeader()}
+	h.Greeting = greeting{key.Party, key.ReferenceSecret, until}
+	if h.KeyPath, err = filepath.Abs(keyPath); err != nil {
+		return err
+	}
+	var input bytes.Buffer
+	if err := gob.NewEncoder(&input).Encode(h); err != nil {
+		return err
+	}
+	lock(h.Socket)
+	process := exec.Command(command[0], command[1:]...)
+	process.Stdin, process.Dir, process.SysProcAttr = &input, as.dir, detached()
+	output, err := process.StdoutPipe()
+	if err == nil {
+		err = process.Start()
+	}
+	if err != nil {
+		return err
+	}
+	said, _ := bufio.NewReader(output).ReadString('\n')
+	go process.Wait() // a caller that lives long leaves no zombie
+	if said != ready {
+		return fmt.Errorf("the agent did not start (%s); try 'custody unlock' again", strings.TrimSpace(said))
+	}
+	return nil
+}
+
+// Lock ends all agents, and tells how many there were.
+func (as Agents) Lock() (count int) {
+	if as.checkDir() != nil {
+		return 0
+	}
+	entries, _ := os.ReadDir(as.dir)
+	for _, entry := range entries {
+		if strings.HasPrefix(entry.Name(), as.prefix) && lock(filepath.Join(as.dir, entry.Name())) {
+			count++
+		}
+	}
+	return count
+}
+
+// lock also removes the socket, which ends an agent that does not answer now.
+func lock(socket string) bool {
+	defer os.Remove(socket)
+	c, err := dial(socket)
+	if err != nil {
+		return false
+	}
+	defer c.Close()
+	c.ask(request{Lock: true})
+	return true
+}
+
+// Conn is a connection to an agent. It is safe for concurrent use.
+type Conn struct {
+	greeting
+	mu   sync.Mutex
+	conn net.Conn
+	out  *gob.Encoder
+	in   *gob.Decoder
+	lost atomic.Bool
+}
+
+// Open gives the key of a file if an agent holds it; else the Conn is nil. The key signs until
+// the Conn is closed, and has no Seed.
+func (as Agents) Open(file *keyfile.File) (keyfile.Key, *Conn) {
+	if as.checkDir() != nil {
+		return keyfile.Key{}, nil
+	}
+	c, err := dial(as.socket(file.Public))
+	if err != nil {
+		return keyfile.Key{}, nil
+	}
+	if c.Party != file.Party { // the file was rewritten
+		c.Close()
+		return keyfile.Key{}, nil
+	}
+	private := sign.Delegate(file.Public, func(message []byte) sign.Signature { return c.ask(request{Message: message}) })
+	return keyfile.Key{Private: private, Party: c.Party, ReferenceSecret: c.Secret}, c
+}
+
+func dial(socket string) (*Conn, error) {
+	conn, err := net.DialTimeout("unix", socket, patience)
+	if err != nil {
+		return nil, err
+	}
+	c := &Conn{conn: conn, out: gob.NewEncoder(conn), in: gob.NewDecoder(conn)}
+	if err := errors.Join(conn.SetDeadline(time.Now().Add(patience)), c.in.Decode(&c.greeting)); err != nil {
+		return nil, errors.Join(err, conn.Close())
+	}
+	return c, nil
+}
+
+func (c *Conn) ask(r request) (signature []byte) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.Lost() || c.conn.SetDeadline(time.Now().Add(patience)) != nil || c.out.Encode(r) != nil || c.in.Decode(&signature) != nil {
+		c.lost.Store(true)
+		return nil
+	}
+	return signature
+}
+
+// Alive asks whether the agent still signs.
+func (c *Conn) Alive() bool { return c.ask(request{}) != nil }
+
+// Lost tells whether a signature has failed because the agent ended.
+func (c *Conn) Lost() bool { return c.lost.Load() }
+
+// Close ends the connection, not the agent.
+func (c *Conn) Close() { _ = c.conn.Close() }

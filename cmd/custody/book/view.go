@@ -1,0 +1,170 @@
+package book
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Place sorts items, so that most questions read only a few of them.
+type Place string
+
+// The places.
+const (
+	Shelf   Place = "shelf"   // held and owned, with nothing open
+	Busy    Place = "busy"    // held or owned, and sent, lent, borrowed or in trouble
+	Offered Place = "offered" // sent to the party, which neither holds nor owns it
+	Gone    Place = "gone"    // sold, returned, set in a piece, used up or taken back
+)
+
+// Copy is the book's copy of what the ledger shows of an item.
+type Copy struct {
+	ID         ledger.ItemID
+	Entry      uint64 // the last one on the item
+	Place      Place
+	Contested  bool   // it, or a stone set in it
+	Stone      string // in a dealer's words
+	Report     string // "GIA 2141438171"; several with ", " between
+	Keywords   string // what else it can be found by
+	Micrograms uint64 // 0 for what is not sold by the carat
+	// View is the node's answer, and Goods the description as it is now. See Selection.Brief.
+	View  *custodyv1.ItemView
+	Goods *custodyv1.ItemRegister
+}
+
+// Row is all that the book has on an item.
+type Row struct {
+	Copy
+	Private
+	HasPicture bool
+}
+
+// Selection chooses rows.
+type Selection struct {
+	where string
+	args  []any
+	brief bool
+}
+
+// In selects the items in some places.
+func In(places ...Place) Selection { return oneOf("place", places) }
+
+// WithID selects items by id.
+func WithID(ids ...ledger.ItemID) Selection { return oneOf("v.item", ids) }
+
+func oneOf[T any](column string, values []T) Selection {
+	quoted := make([]string, len(values))
+	for i, value := range values {
+		quoted[i] = fmt.Sprintf(`"%v"`, value)
+	}
+	return Selection{where: column + ` IN (SELECT value FROM json_each(?))`, args: []any{"[" + strings.Join(quoted, ",") + "]"}}
+}
+
+// WithPrefix selects items by the start of their id.
+func WithPrefix(prefix string) Selection {
+	return Selection{where: `v.item BETWEEN ?1 AND ?1 || '~'`, args: []any{prefix}}
+}
+
+// WithStock selects items by their exact stock number.
+func WithStock(number string) Selection {
+	return Selection{where: `v.item IN (SELECT item FROM items WHERE stock = ?)`, args: []any{number}}
+}
+
+// WithReport selects items by a report number, with or without its laboratory and a space before it.
+func WithReport(number string) Selection {
+	return Selection{where: `v.item IN (SELECT item FROM views WHERE report > '' AND instr(report, ?1) AND instr(' ' || report || ',', ' ' || ?1 || ','))`, args: []any{number}}
+}
+
+// WithReference selects the items that were registered under a reference.
+func WithReference(reference ledger.Reference) Selection {
+	return Selection{where: `reference = ?`, args: []any{reference[:]}}
+}
+
+// Contested selects the party's items whose number another item has too.
+func Contested() Selection { return Selection{where: `place = 'busy' AND contested`} }
+
+// Brief leaves out View and Goods of items on the shelf, which is several times faster.
+func (s Selection) Brief() Selection {
+	s.brief = true
+	return s
+}
+
+// Rows gives the rows of a selection, in no order.
+func (b *Book) Rows(s Selection) (rows []*Row, err error) {
+	blobs := `view, v.goods`
+	if s.brief {
+		blobs = `iif(place = 'shelf', NULL, view), iif(place = 'shelf', NULL, v.goods)`
+	}
+	var r Row
+	var id string
+	var entry, micrograms int64
+	var view, goods []byte
+	err = b.each(`SELECT v.item, v.entry, place, contested, stone, report, keywords, micrograms, `+blobs+`,
+		coalesce(stock, ''), coalesce(price, ''), coalesce(name, ''), coalesce(customer, ''), coalesce(details, '{}'),
+		v.item IN (SELECT item FROM pictures) FROM views v LEFT JOIN items USING (item) WHERE `+s.where,
+		[]any{&id, &entry, (*string)(&r.Place), &r.Contested, &r.Stone, &r.Report, &r.Keywords, &micrograms, &view, &goods,
+			&r.Stock, &r.Price, &r.Name, &r.Customer, &r.Details, &r.HasPicture},
+		func() (err error) {
+			row := r
+			rows = append(rows, &row)
+			row.Entry, row.Micrograms = uint64(entry), uint64(micrograms)
+			if row.ID, err = ledger.ParseItemID(id); err != nil || view == nil {
+				return err
+			}
+			row.View, row.Goods = &custodyv1.ItemView{}, &custodyv1.ItemRegister{}
+			return errors.Join(proto.Unmarshal(view, row.View), proto.Unmarshal(goods, row.Goods))
+		}, s.args...)
+	return rows, err
+}
+
+// PrivateOf gives what the book knows of an item, whether or not the ledger was asked about it.
+func (b *Book) PrivateOf(item ledger.ItemID) (p Private, err error) {
+	err = b.each(`SELECT stock, price, name, customer, details FROM items WHERE item = ?`,
+		[]any{&p.Stock, &p.Price, &p.Name, &p.Customer, &p.Details}, func() error { return nil }, item.String())
+	return p, err
+}
+
+// Neighbours gives the ids just before and after an item's, which decide how short it can be written.
+func (b *Book) Neighbours(item ledger.ItemID) ([]string, error) {
+	var both string
+	err := b.one(&both, `SELECT concat((SELECT max(item) FROM views WHERE item < ?1), ' ', (SELECT min(item) FROM views WHERE item > ?1))`, item.String())
+	return strings.Fields(both), err
+}
+
+// Count gives the number of rows.
+func (b *Book) Count() (count uint64, err error) {
+	err = b.one(&count, `SELECT count(*) FROM views`)
+	return count, err
+}
+
+// Synced gives the size of the ledger that the copy is complete for; 0 if there is no copy.
+func (b *Book) Synced() (size uint64, err error) {
+	err = b.one(&size, `SELECT size FROM synced`)
+	return size, err
+}
+
+// UpdateCopy is Update for what the ledger can tell again. It works on an absent book too.
+func (b *Book) UpdateCopy(change func(*Tx) error) error { return b.transact(change) }
+
+// SetSynced notes that the copy is complete for a size of the ledger.
+func (t *Tx) SetSynced(size uint64) { t.exec(`UPDATE synced SET size = ?`, size) }
+
+// SetCopy keeps what was asked for at a size of the ledger, unless another process asked later.
+func (t *Tx) SetCopy(v Copy, size uint64) {
+	view, viewErr := proto.Marshal(v.View)
+	goods, goodsErr := proto.Marshal(v.Goods)
+	t.err = cmp.Or(t.err, viewErr, goodsErr)
+	t.exec(`INSERT OR REPLACE INTO views SELECT ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ? WHERE NOT EXISTS (SELECT 1 FROM views WHERE item = ?1 AND size > ?2)`,
+		v.ID.String(), size, v.Entry, string(v.Place), v.Contested, v.Stone, v.Report, v.Keywords, v.Micrograms, v.Goods.Reference, view, goods)
+}
+
+// AddPartner puts a party into the address book, without a name.
+func (t *Tx) AddPartner(party ledger.PartyID) {
+	t.exec(`INSERT OR IGNORE INTO notes VALUES (?, ?, '', 0)`, string(PartyName), party.String())
+}

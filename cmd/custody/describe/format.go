@@ -1,0 +1,34 @@
+package describe
+
+import (
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/measure"
+	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Format writes grades, measurements and numbers as Parse reads them. Species and photo are left out.
+func Format(d *custodyv1.Description, numbers []*custodyv1.OutsideId) string {
+	var said []string
+	say := func(key, value string) {
+		if strings.Trim(value, "0.") != "" {
+			said = append(said, key+"="+strings.ReplaceAll(value, " ", "_"))
+		}
+	}
+	say("shape", d.GetShape())
+	say("colour", d.GetColour())
+	say("clarity", d.GetClarity())
+	say("cut", d.GetCut())
+	say("length", measure.FormatMillimetres(d.GetLengthUm()))
+	say("width", measure.FormatMillimetres(d.GetWidthUm()))
+	say("height", measure.FormatMillimetres(d.GetHeightUm()))
+	say("depth", measure.FormatPercent(d.GetDepthPermyriad()))
+	say("table", measure.FormatPercent(d.GetTablePermyriad()))
+	say("growth", words.Of(d.GetGrowth()))
+	for _, id := range numbers {
+		kind := words.Of(id.Kind) // its last word is the key: laboratory-report, bar-serial
+		say(kind[strings.LastIndex(kind, "-")+1:], id.Issuer+":"+id.Number)
+	}
+	return strings.Join(said, " ")
+}

@@ -1,0 +1,89 @@
+package desk
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/spoken"
+)
+
+// Contact is 'custody contact'.
+func Contact(a *cli.App) *cobra.Command {
+	command := func(use, short string, run func(*cli.App, *shop.Shop, []string) error) *cobra.Command {
+		return &cobra.Command{
+			Use: use, Short: short, Args: cli.Arguments(strings.Fields(use)[1:]...),
+			RunE: func(_ *cobra.Command, args []string) error {
+				s, err := a.OwnShop()
+				if err != nil {
+					return err
+				}
+				return run(a, s, args)
+			},
+		}
+	}
+	cmd := cli.Group("contact", "Your address book; it never leaves your business",
+		command("list", "List the businesses that you know", listContacts),
+		command("add [NAME] CARD|FILE|PARTY", "Add the cards in a file or e-mail, or give a business a new name", addContact),
+		command("remove PARTY", "Forget a business's name", removeContact),
+	)
+	cmd.Aliases = []string{"contacts"}
+	return cli.Everyday(cmd)
+}
+
+type contacts struct {
+	Contacts []shop.Contact `json:"contacts"`
+	ids      bool
+}
+
+func (r contacts) Text(w io.Writer) {
+	for _, c := range r.Contacts {
+		fmt.Fprintln(w, c.Line(r.ids))
+	}
+}
+
+func listContacts(a *cli.App, s *shop.Shop, _ []string) error {
+	return a.Print(contacts{s.FindContacts(""), a.IDs})
+}
+
+func addContact(a *cli.App, s *shop.Shop, args []string) (err error) {
+	cards := cli.ReadCards(args[len(args)-1])
+	if len(args) == 2 {
+		if len(cards) != 1 {
+			cards = []shop.Card{{}}
+			cards[0].Party, err = a.Party(args[1])
+		}
+		if err == nil {
+			err = s.AddContact(cards[0].Party, args[0])
+		}
+	}
+	if err != nil || len(cards) == 0 {
+		return cmp.Or(err, fmt.Errorf("%.60q has no card: expected a line that begins with custody-card:, a file with one, or a name and a party id", args[0]))
+	}
+	var added []string
+	for _, c := range cards {
+		if err := s.AddCard(c); err != nil {
+			return err
+		}
+		added = append(added, fmt.Sprintf("%s is in your address book. To compare by telephone: %s", s.PartyName(c.Party), spoken.Party(c.Party)))
+	}
+	return a.Say("%s", strings.Join(added, "\n"))
+}
+
+func removeContact(a *cli.App, s *shop.Shop, args []string) error {
+	party, err := a.Party(args[0])
+	if err != nil {
+		return err
+	}
+	name := s.PartyName(party)
+	if err := cmp.Or(s.Book.SetNote(book.PartyName, party.String(), ""), s.Book.SetNote(book.Telephone, party.String(), "")); err != nil {
+		return err
+	}
+	return a.Say("%s is no longer in your address book.", name)
+}

@@ -1,0 +1,66 @@
+package desk
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
+)
+
+// Pay is 'custody pay'.
+func Pay(a *cli.App) *cobra.Command {
+	var note, day string
+	cmd := &cobra.Command{
+		Use:     "pay ITEM MEANS [AMOUNT]",
+		Short:   "Note a customer's payment for an item that you sold",
+		Long:    "Note a payment in your private book, linked to the last sale of an item. Without an amount\nit is the rest of the price. The means: " + strings.Join(shop.Means, ", ") + ".",
+		Example: "  custody pay R-1 cash 500EUR",
+		Args:    cli.Arguments("ITEM", "MEANS..."),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			payment, err := shop.ParsePayment(strings.Join(args[1:], " "))
+			if err != nil {
+				return err
+			}
+			if payment.Note = note; day != "" {
+				// Noon is the same day in most time zones.
+				if payment.At, err = time.Parse(time.DateTime, day+" 12:00:00"); err != nil {
+					return cli.Usage(cmd, "--on %q: expected a day such as 2027-01-31", day)
+				}
+			}
+			return pay(a, args[0], payment)
+		},
+	}
+	cmd.Flags().StringVar(&note, "note", "", "a remark on the payment")
+	cmd.Flags().StringVar(&day, "on", "", "the `day` of the payment; default: today")
+	return cli.Everyday(cmd)
+}
+
+func pay(a *cli.App, item string, payment book.Payment) error {
+	s, err := a.OwnShop()
+	if err != nil {
+		return err
+	}
+	t, err := a.Target(item, shop.Gone)
+	if err != nil {
+		return err
+	}
+	sales, err := s.Book.SalesOf(t.Item)
+	if len(sales) == 0 {
+		return cmp.Or(err, fmt.Errorf("your private book has no sale of %s; use 'custody sell' first, or 'custody book merge' if another computer sold it", t.Item))
+	}
+	sale, err := s.Pay(sales[len(sales)-1], payment)
+	if err != nil {
+		return err
+	}
+	rest := ""
+	if unpaid := shop.Unpaid(sale); unpaid != "" {
+		rest = " " + unpaid + " is still to be paid."
+	}
+	return a.Say("Noted %s (%s) for %s.%s", sale.Payments[len(sale.Payments)-1].Amount, payment.Means, t.Item, rest)
+}

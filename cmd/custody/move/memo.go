@@ -1,0 +1,50 @@
+package move
+
+import (
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Memo is 'custody memo'.
+func Memo(a *cli.App) *cobra.Command {
+	flags := sendFlags{mode: custodyv1.Mode_MODE_MEMO}
+	cmd := &cobra.Command{
+		Use:   "memo ITEM... --to PARTY --until 5d",
+		Short: "Send goods on memo to another member; they stay yours",
+		Long: `Send goods on memo to another member. They stay yours, and your inbox shows who has
+them until when. If the other buys them: 'custody send ITEM --mode memo-to-sale'.`,
+		Example: `  custody memo AL-101 AL-102 --to "North Gems" --until 5d`,
+		Args:    cli.Arguments("ITEM..."),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if _, err := strconv.Atoi(flags.until); err == nil {
+				flags.until += "d"
+			}
+			return send(cmd.Context(), a, args, flags)
+		},
+	}
+	flags.add(a, cmd)
+	flags.addTerms(cmd)
+	cli.FlagAliases(cmd, "until", "for", "days")
+	cli.Require(cmd, "to", "until")
+	return cli.Everyday(cmd)
+}
+
+// Return is 'custody return'.
+func Return(a *cli.App) *cobra.Command {
+	flags := sendFlags{mode: custodyv1.Mode_MODE_RETURN}
+	flags.Prefer = []shop.State{shop.Borrowed}
+	cmd := &cobra.Command{
+		Use:   "return ITEM...",
+		Short: "Send memo goods back to their owner",
+		Long:  "Send goods that you have on memo, for service or on loan back to their owner, or with\n--to to the business that you have them from.",
+		Args:  cli.Arguments("ITEM..."),
+		RunE:  func(cmd *cobra.Command, args []string) error { return send(cmd.Context(), a, args, flags) },
+	}
+	flags.add(a, cmd)
+	return cli.Everyday(cmd)
+}

@@ -1,0 +1,46 @@
+package shop
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Listed is Stock for one of a node's own lists, which may be of another party.
+func (s *Shop) Listed(ctx context.Context, list client.ItemQuery, q Query) (*Stock, error) {
+	views := map[ledger.ItemID]*custodyv1.ItemView{}
+	for view, err := range s.Client.ListItems(ctx, list, client.Linearizable) {
+		if err != nil {
+			return nil, err
+		}
+		views[itemOf(view.Item)] = view
+	}
+	found, err := fetchEach(ctx, slices.Collect(maps.Keys(views)), func(ctx context.Context, id ledger.ItemID) (*fetched, error) {
+		return s.fetch(ctx, id, views[id], 0)
+	})
+	if err != nil {
+		return nil, err
+	}
+	private := map[ledger.ItemID]book.Private{}
+	err = s.Book.Items(func(item book.Item) error {
+		private[item.ID] = item.Private
+		return nil
+	})
+	n, wanted := s.namer(), newSearch(q.Text)
+	var lines []*Line
+	for _, f := range found {
+		if l := n.line(&book.Row{Copy: f.Copy, Private: private[f.ID]}); q.admits(l) && (wanted == nil || wanted.finds(l, textOf(l))) {
+			l.Label = cmp.Or(words.OneLine(l.Stock), l.ID.String())
+			lines = append(lines, l)
+		}
+	}
+	slices.SortFunc(lines, Compare)
+	return &Stock{q.page(lines), Total(lines)}, err
+}

@@ -1,0 +1,72 @@
+// Package shop is a business's day without a terminal: what is waiting, what is in stock, what
+// a typed name stands for, and receiving, sending, selling and registering goods.
+//
+// Reading uses the private book's copy of the ledger, which Sync brings up to date. Writing has
+// two steps: a method such as Sell checks everything and gives an Action to show to a person,
+// and Sign records it. Only Sign needs the key.
+package shop
+
+import (
+	"bytes"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/book"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Shop is one party at work. It is safe for concurrent use, as far as its functions are.
+type Shop struct {
+	Book   *book.Book
+	Client *client.Client
+	Now    func() time.Time // times are written in its zone
+	// Signer opens the key.
+	Signer func() (Signer, error)
+	// Secret gives Signer.Secret if that takes no question, else nil. It may be nil.
+	Secret func() []byte
+
+	syncing sync.Mutex
+	synced  uint64 // guarded by syncing; ahead of the book's while nothing concerns the party
+	reading sync.Mutex
+	shelf   shelf // guarded by reading
+}
+
+// Signer is an open key.
+type Signer struct {
+	Author *client.Author
+	Secret []byte // hides stock numbers; nil if the key has none
+}
+
+func (s *Shop) isMe(party []byte) bool { return bytes.Equal(party, s.Book.Party[:]) }
+
+func (s *Shop) holds(v *custodyv1.ItemView) bool { return s.isMe(v.GetCustody().GetParty()) }
+
+func (s *Shop) owns(v *custodyv1.ItemView) bool {
+	return slices.ContainsFunc(v.GetTitle().GetShares(), func(share *custodyv1.TitleShare) bool { return s.isMe(share.GetOwner().GetParty()) })
+}
+
+// lent gives the term under which the party gave an item to another; nil if it did not.
+func (s *Shop) lent(v *custodyv1.ItemView) *custodyv1.Term {
+	for _, term := range v.GetTerms() {
+		if s.isMe(term.From) {
+			return term
+		}
+	}
+	return nil
+}
+
+// partyOf reads a node's bytes, which may have any length.
+func partyOf(b []byte) (id ledger.PartyID) {
+	copy(id[:], b)
+	return id
+}
+
+func itemOf(b []byte) ledger.ItemID { return ledger.ItemID(partyOf(b)) }
+
+func refusedFor(err error, reason ledger.Reason) bool {
+	return errors.Is(err, &client.Refused{Reason: reason})
+}

@@ -1,0 +1,68 @@
+package tell
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
+)
+
+// Find is 'custody find'.
+func Find(a *cli.App) *cobra.Command {
+	return cli.Everyday(&cobra.Command{
+		Use:   "find WORDS...",
+		Short: "Search your goods, past sales and address book by anything",
+		Long: `Search what you have, had and are offered by stock number, report number, weight, shape,
+grade, name, remark, partner, customer, invoice or the start of an id.
+
+Of a report number that is not yours you learn whether anybody has it on the ledger, and
+which association to call. A node answers 200 such questions a day; naming the
+laboratory makes it one question instead of three.`,
+		Example: "  custody find 0.7 oval\n  custody find GIA 2300000017",
+		Args:    cli.Arguments("WORDS..."),
+		RunE:    func(cmd *cobra.Command, args []string) error { return find(cmd.Context(), a, strings.Join(args, " ")) },
+	})
+}
+
+type searchResult struct {
+	*itemList
+	Parties []shop.Contact   `json:"parties"`
+	Claims  []shop.Duplicate `json:"claims,omitempty"`
+}
+
+func find(ctx context.Context, a *cli.App, text string) error {
+	s, err := a.SyncedShop()
+	if err != nil {
+		return err
+	}
+	found, err := s.Stock(shop.Query{Text: text, Past: true, Brief: a.Output != "json"})
+	if err != nil {
+		return err
+	}
+	r := &searchResult{itemList: newItemList(a, s, found, bySearch, s.Book.Party), Parties: s.FindContacts(text)}
+	if len(found.Lines)+len(r.Parties) == 0 {
+		if r.Claims, err = s.Claims(ctx, text); err != nil {
+			return err
+		}
+	}
+	return a.Print(r)
+}
+
+func (r *searchResult) Text(w io.Writer) {
+	for _, c := range r.Parties {
+		fmt.Fprintln(w, "In your address book:", c.Line(r.ids))
+	}
+	switch {
+	case len(r.lines) > 0:
+		r.itemList.Text(w)
+	case len(r.Claims) > 0:
+		fmt.Fprintln(w, r.Claims[0].Text)
+	case len(r.Parties) == 0:
+		fmt.Fprintln(w, "Nothing was found. Try fewer or shorter words.")
+	}
+}

@@ -1,0 +1,149 @@
+package tell
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/measure"
+	"github.com/custodyledger/custodyledger/cmd/custody/readable"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// lineReport is a shop.Line for programs.
+type lineReport struct {
+	Label    string            `json:"label"`
+	Stock    string            `json:"stock,omitempty"`
+	Name     string            `json:"name,omitempty"`
+	Stone    string            `json:"stone"`
+	Report   string            `json:"report,omitempty"`
+	Price    string            `json:"price,omitempty"`
+	Details  map[string]string `json:"details,omitempty"`
+	Picture  bool              `json:"has_picture,omitempty"`
+	State    shop.State        `json:"state"`
+	Standing string            `json:"standing"`
+	With     string            `json:"with,omitempty"`
+	WithName string            `json:"with_name,omitempty"`
+	Due      int64             `json:"due_ms,omitempty"`
+	Late     bool              `json:"late,omitempty"`
+}
+
+func newLineReport(l *shop.Line, names map[ledger.PartyID]string) lineReport {
+	r := lineReport{
+		Label: l.Label, Stock: l.Stock, Name: l.Name, Stone: l.Stone, Report: l.Report, Price: l.Price, Picture: l.HasPicture,
+		State: l.State, Standing: l.Standing(), WithName: names[l.With], Due: max(l.Due.UnixMilli(), 0), Late: l.Late,
+	}
+	_ = json.Unmarshal([]byte(l.Details), &r.Details) // empty for an item that the book does not have
+	if l.With != (ledger.PartyID{}) {
+		r.With = l.With.String()
+	}
+	return r
+}
+
+// listedItem is what the ledger and the private book say of an item.
+type listedItem struct {
+	*readable.ItemReport
+	lineReport
+}
+
+// itemList is what list and find give. With -o json it is one object.
+type itemList struct {
+	By     string       `json:"by"`
+	Party  string       `json:"party"`
+	Items  []listedItem `json:"items"`
+	Totals shop.Totals  `json:"totals"`
+
+	shop     *shop.Shop
+	lines    []*shop.Line
+	ids      bool
+	scripted bool // in the layout that scripts know
+}
+
+func newItemList(a *cli.App, s *shop.Shop, found *shop.Stock, by string, of ledger.PartyID) *itemList {
+	l := &itemList{By: by, Party: of.String(), Items: []listedItem{}, Totals: found.Totals, shop: s, lines: found.Lines, ids: a.IDs || of != s.Book.Party}
+	if l.scripted = a.ShowsIDs() && listTitles[by] != ""; l.scripted || a.Output == "json" {
+		names := s.Contacts()
+		for _, line := range l.lines {
+			l.Items = append(l.Items, listedItem{readable.NewItemReport(line.View, line.Goods), newLineReport(line, names)})
+		}
+	}
+	return l
+}
+
+func (l *itemList) Text(w io.Writer) {
+	if l.scripted {
+		l.scriptText(w)
+		return
+	}
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	if len(l.lines) > 0 {
+		fmt.Fprintln(table, "NUMBER\tGOODS\tREPORT\tPRICE\tSTATE")
+	}
+	for _, line := range l.lines {
+		what := line.What()
+		if line.HasPicture {
+			what += " [picture]"
+		}
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", numberOf(l.shop, line, l.ids), what, line.Report, words.OneLine(line.Price), standingOf(line, l.ids))
+	}
+	table.Flush()
+	fmt.Fprintln(w, totalsText(l.Totals, len(l.lines)))
+}
+
+func numberOf(s *shop.Shop, l *shop.Line, ids bool) string {
+	switch {
+	case ids:
+		return words.Join(" ", l.ID.String(), words.OneLine(l.Stock))
+	case l.Stock == "":
+		return s.ShortID(l.ID)
+	}
+	return l.Label
+}
+
+func standingOf(l *shop.Line, ids bool) string {
+	if ids && l.With != (ledger.PartyID{}) {
+		return l.Standing() + " (" + l.With.String() + ")"
+	}
+	return l.Standing()
+}
+
+func totalsText(t shop.Totals, shown int) string {
+	text := telling.Count(t.Count, "item")
+	if t.Micrograms > 0 {
+		text += ", " + measure.FormatCarats(t.Micrograms) + " ct"
+	}
+	if text = words.Join(", ", text, strings.Join(t.Prices, " + ")); t.Unpriced > 0 && len(t.Prices) > 0 {
+		text += fmt.Sprintf(" (%d without a price)", t.Unpriced)
+	}
+	if shown < t.Count {
+		text += fmt.Sprintf("; the first %d are shown", shown)
+	}
+	return text
+}
+
+func (l *itemList) scriptText(w io.Writer) {
+	for _, r := range l.Items {
+		switch l.By {
+		case byOffered:
+			fmt.Fprintf(w, "%s  %s\n", r.Item, r.Goods)
+			for _, offer := range r.OffersTo(l.Party) {
+				fmt.Fprintf(w, "  %s\n", offer)
+			}
+		case byHad:
+			fmt.Fprintf(w, "%s  %s\n  as you last saw it, at entry %d: held by %s, owned by %s\n", r.Item, r.Goods, r.LastIndex, r.Holder, r.Owner)
+		default:
+			standing := ""
+			if l.Party == l.shop.Book.Party.String() && r.Standing != "in stock" {
+				standing = r.Standing
+			}
+			fmt.Fprintf(w, "%s  %s\n", r.Item, words.OneLine(words.Join("; ", string(r.Goods)+stateText(r.ItemReport), r.Stock, r.Name, r.Report, r.Price, standing)))
+		}
+	}
+	fmt.Fprintf(w, "%d items %s %s\n", len(l.Items), listTitles[l.By], l.Party)
+}

@@ -1,0 +1,33 @@
+package words
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Join joins the parts that are not empty.
+func Join(separator string, parts ...string) string {
+	return strings.Join(slices.DeleteFunc(slices.Clone(parts), func(part string) bool { return part == "" }), separator)
+}
+
+// Some lists at most so many items, and counts the rest.
+func Some(items []string, most int, conjunction string) string {
+	if len(items) > most {
+		items = append(items[:most:most], fmt.Sprintf("%d more", len(items)-most))
+	}
+	return telling.List(items, conjunction)
+}
+
+var shellWord = regexp.MustCompile(`^[\pL\pN_./:=+-]+$`)
+
+// Quote writes an argument so that it can be pasted into a shell.
+func Quote(text string) string {
+	if shellWord.MatchString(text) {
+		return text
+	}
+	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+}
