@@ -45,6 +45,13 @@ local_reads: false
 # reaches client_listen.
 open_reads: false
 
+# true lets grpcurl work without the .proto files, and print the details of errors,
+# which it otherwise leaves in base64.
+reflection: false
+
+# true also serves raft's metrics under their old names, such as raft_commitTime.
+old_metric_names: false
+
 log:
   level: info
   format: json

@@ -40,6 +40,14 @@ local_reads: false                         # default true, with a warning
 open_reads: false                          # default false
 reflection: false                          # default false
 
+# true also serves raft's metrics under their old names, such as raft_commitTime.
+old_metric_names: false                    # default true
+
+# OpenTelemetry traces of client calls, over OTLP/HTTP. They name no party or item.
+tracing:
+  endpoint: http://127.0.0.1:4318          # default none: nothing is traced
+  sample_percent: 10                       # default 100
+
 log:
   level: warn                              # default info
   format: json                             # default text

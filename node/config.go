@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/url"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -72,9 +73,14 @@ type Config struct {
 	// Reflection lets gRPC clients list the services without the .proto files.
 	Reflection bool `yaml:"reflection"`
 
-	Log    LogConfig    `yaml:"log"`
-	Raft   RaftConfig   `yaml:"raft"`
-	Limits LimitsConfig `yaml:"limits"`
+	// OldMetricNames also serves raft's metrics under their names in mixed case. It is true
+	// where a configuration does not say, so that existing dashboards keep working.
+	OldMetricNames bool `yaml:"old_metric_names"`
+
+	Tracing TracingConfig `yaml:"tracing"`
+	Log     LogConfig     `yaml:"log"`
+	Raft    RaftConfig    `yaml:"raft"`
+	Limits  LimitsConfig  `yaml:"limits"`
 
 	localReadsSaid bool // the file says local_reads
 }
@@ -84,6 +90,14 @@ type WitnessConfig struct {
 	Name string `yaml:"name"` // for the node's log and metrics
 	VKey string `yaml:"vkey"` // its cosigner key, name+id+key
 	URL  string `yaml:"url"`  // its submission prefix, http or https
+}
+
+// TracingConfig says where OpenTelemetry traces go.
+type TracingConfig struct {
+	// Endpoint is the OTLP/HTTP address of a collector. Without one nothing is traced.
+	Endpoint string `yaml:"endpoint"`
+	// SamplePercent is the share of calls that is traced.
+	SamplePercent int `yaml:"sample_percent"`
 }
 
 // LogConfig says what is logged, on standard error.
@@ -129,9 +143,11 @@ type LimitsConfig struct {
 // DefaultConfig gives a configuration with everything that has a default.
 func DefaultConfig() Config {
 	return Config{
-		HTTPListen: "127.0.0.1:7403",
-		LocalReads: true,
-		Log:        LogConfig{Level: "info", Format: "text"},
+		HTTPListen:     "127.0.0.1:7403",
+		LocalReads:     true,
+		OldMetricNames: true,
+		Tracing:        TracingConfig{SamplePercent: 100},
+		Log:            LogConfig{Level: "info", Format: "text"},
 		Raft: RaftConfig{
 			HeartbeatTimeout: 500 * time.Millisecond,
 			WriteTimeout:     5 * time.Second,
@@ -229,6 +245,8 @@ func (c Config) problems() []problem {
 	}
 	require(len(c.Witnesses) <= cosign.WitnessesMax, "witnesses", "%d, at most %d", len(c.Witnesses), cosign.WitnessesMax)
 	list = append(list, witnessProblems(c.Witnesses)...)
+	require(c.Tracing.Endpoint == "" || isHTTPAddress(c.Tracing.Endpoint), "tracing.endpoint", "%.80q is not an address such as http://127.0.0.1:4318", c.Tracing.Endpoint)
+	between(require, "tracing.sample_percent", c.Tracing.SamplePercent, 1, 100)
 	var level slog.Level
 	require(level.UnmarshalText([]byte(c.Log.Level)) == nil, "log.level", "%.20q is not debug, info, warn or error", c.Log.Level)
 	require(c.Log.Format == "text" || c.Log.Format == "json", "log.format", "%.20q is not text or json", c.Log.Format)
@@ -294,6 +312,11 @@ func isListenAddress(s string) bool {
 func isDialAddress(s string) bool {
 	host, port, err := net.SplitHostPort(s)
 	return err == nil && host != "" && port != "0" && isPort(port)
+}
+
+func isHTTPAddress(s string) bool {
+	address, err := url.Parse(s)
+	return err == nil && address.Host != "" && (address.Scheme == "http" || address.Scheme == "https")
 }
 
 func isPort(s string) bool {

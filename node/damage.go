@@ -35,8 +35,8 @@ func (n *Node) scrub() {
 // openStore refuses a ledger in which an earlier run found damage: the node would
 // otherwise vote and lead until it reads that block again.
 func (n *Node) openStore() (err error) {
-	if found, err := keyfile.ReadLimited(filepath.Join(n.config.DataDir, damageFile), smallFileBytesMax); err == nil {
-		return fmt.Errorf("%w, as an earlier run found: %s", store.ErrCorrupt, strings.TrimSpace(string(found)))
+	if err := knownDamage(n.config.DataDir); err != nil {
+		return err
 	}
 	n.store, err = store.Open(filepath.Join(n.config.DataDir, ledgerFolder), store.Options{
 		CacheBytes: n.config.Limits.CacheBytes, Fatal: n.stopProcess, Log: n.logger,
@@ -51,6 +51,13 @@ func (n *Node) openStore() (err error) {
 	}
 	// What is left are files that Pebble read and could not make sense of.
 	return fmt.Errorf("%w: %w", store.ErrCorrupt, err)
+}
+
+func knownDamage(dataDir string) error {
+	if found, err := keyfile.ReadLimited(filepath.Join(dataDir, damageFile), smallFileBytesMax); err == nil {
+		return fmt.Errorf("%w, as an earlier run found: %s", store.ErrCorrupt, strings.TrimSpace(string(found)))
+	}
+	return nil
 }
 
 // rememberDamage notes in the data folder that the ledger is damaged, if err says so.

@@ -220,7 +220,7 @@ func TestFollowerCertificateBindsKeyNameAndExpiry(t *testing.T) {
 	}
 	other, err := ledger.DecodeGenesis(found(t).genesis)
 	must(t, err)
-	if _, err := LoadFollower(dir, other, time.Now()); err == nil {
+	if _, err := loadFollower(dir, other, time.Now()); err == nil {
 		t.Error("the follower is taken for one of another ledger")
 	}
 }

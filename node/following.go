@@ -19,30 +19,30 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// FollowerIdentity is the key of a read-only follower, and the node that signed it.
-type FollowerIdentity struct {
+// followerIdentity is the key of a read-only follower, and the node that signed it.
+type followerIdentity struct {
 	Name string
 	TLS  tls.Certificate
 	Node ledger.Node
 }
 
-// LoadFollower reads the identity folder of a read-only follower.
-func LoadFollower(dir string, genesis *ledger.Genesis, now time.Time) (FollowerIdentity, error) {
+// loadFollower reads the identity folder of a read-only follower.
+func loadFollower(dir string, genesis *ledger.Genesis, now time.Time) (followerIdentity, error) {
 	const renew = "make a new one at the node with `custodyd follower add`"
 	certificate, err := readTLS(dir)
 	if err != nil {
-		return FollowerIdentity{}, fmt.Errorf("identity folder %s: %w; %s", dir, err, renew)
+		return followerIdentity{}, fmt.Errorf("identity folder %s: %w; %s", dir, err, renew)
 	}
 	signer, err := delegation.Verify(certificate.Leaf, now)
 	if err != nil {
-		return FollowerIdentity{}, fmt.Errorf("identity folder %s: %w; %s", dir, err, renew)
+		return followerIdentity{}, fmt.Errorf("identity folder %s: %w; %s", dir, err, renew)
 	}
 	for _, node := range genesis.Nodes {
 		if key, err := keyHash(node); err == nil && key == signer {
-			return FollowerIdentity{Name: certificate.Leaf.Subject.CommonName, TLS: certificate, Node: node}, nil
+			return followerIdentity{Name: certificate.Leaf.Subject.CommonName, TLS: certificate, Node: node}, nil
 		}
 	}
-	return FollowerIdentity{}, fmt.Errorf("identity folder %s: no node of this genesis signed it; %s", dir, renew)
+	return followerIdentity{}, fmt.Errorf("identity folder %s: no node of this genesis signed it; %s", dir, renew)
 }
 
 // startFollower is Start for a read-only follower.
@@ -51,7 +51,7 @@ func startFollower(config Config, options Options) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	identity, err := LoadFollower(config.IdentityDir, genesis, options.Clock())
+	identity, err := loadFollower(config.IdentityDir, genesis, options.Clock())
 	if err != nil {
 		return nil, err
 	}
@@ -81,7 +81,7 @@ func prepareCopy(dir string, genesisFile []byte) error {
 	return putInPlace(building, ledgerDir)
 }
 
-func (n *Node) follow(identity FollowerIdentity, listeners listeners) (err error) {
+func (n *Node) follow(identity followerIdentity, listeners listeners) (err error) {
 	if n.source, err = client.DialNode(identity.Node, n.config.Follow, identity.TLS); err != nil {
 		return err
 	}

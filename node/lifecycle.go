@@ -73,6 +73,9 @@ func (n *Node) close() error {
 			cancel()
 		}
 	}
+	ctx, cancel := context.WithTimeout(context.Background(), callsPatience)
+	defer cancel()
+	n.tracer.Close(ctx)
 	if n.store != nil {
 		errs = append(errs, n.store.Close())
 	}

@@ -5,10 +5,8 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"net"
-	"os"
 	"path/filepath"
 	"sync"
 	"sync/atomic"
@@ -28,6 +26,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/peer"
 	"github.com/custodyledger/custodyledger/node/replica"
 	"github.com/custodyledger/custodyledger/node/share"
+	"github.com/custodyledger/custodyledger/node/tracing"
 	"github.com/custodyledger/custodyledger/node/version"
 	"github.com/custodyledger/custodyledger/node/web"
 )
@@ -93,6 +92,7 @@ type Node struct {
 
 	// Each is stopped by Close, in the reverse of this order.
 	store    *store.Store
+	tracer   *tracing.Tracer // nil: nothing is traced
 	web      *web.Server
 	metrics  *web.Server // nil: web serves them
 	port     *consensus.Peers
@@ -219,6 +219,11 @@ func (n *Node) open(options Options, serve func(listeners) error) error {
 	defer listeners.close() // those that nobody took
 	if err := n.registerMetrics(options.ProcessMetrics); err != nil {
 		return err
+	}
+	if c := n.config.Tracing; c.Endpoint != "" {
+		if n.tracer, err = tracing.New(c.Endpoint, float64(c.SamplePercent)/100, n.name, version.Release()); err != nil {
+			return err
+		}
 	}
 	if err := serve(listeners); err != nil {
 		return err
@@ -375,12 +380,11 @@ func (n *Node) startReplica(identity *Identity, folder server, options Options) 
 	if folder.Origin == originRejoined {
 		mode = consensus.ModeRejoin
 	}
-	raftDir := filepath.Join(n.config.DataDir, raftFolder)
-	if _, err := os.Stat(raftDir); errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%w: the folder %s is gone", consensus.ErrStateLost, raftDir)
+	if err := checkRaftFolder(n.config.DataDir); err != nil {
+		return err
 	}
 	r, err := replica.Start(replica.Config{
-		Server: n.server, Mode: mode, Store: n.store, RaftDir: raftDir,
+		Server: n.server, Mode: mode, Store: n.store, RaftDir: filepath.Join(n.config.DataDir, raftFolder),
 		Port: n.port, Peers: n.calls, Statement: identity.keys().Statement, MayLead: n.cosigner.MayLead, SaveEvidence: n.saveEvidence,
 		CheckSpace: n.disk.check, Clock: options.Clock, Metrics: metrics, Logger: countRepeats(n.logger),
 		HeartbeatTimeout: n.config.Raft.HeartbeatTimeout, WriteTimeout: n.config.Raft.WriteTimeout, ApplyTimeout: n.config.Raft.ApplyTimeout,
@@ -411,7 +415,7 @@ func (n *Node) apiConfig(certificate tls.Certificate) api.Config {
 		PartiesChangedAt: n.store.PartiesChangedAt, Reflection: n.config.Reflection, SoftwareVersion: version.Release(),
 		ConnectionsMax: n.config.Limits.ClientConnections, StreamsPerConnection: n.config.Limits.StreamsPerConnection,
 		ConnectionAge: n.config.Limits.ConnectionAge, Shares: n.shares,
-		Logger: n.logger, Metrics: n.registry, OnFault: n.noteFault,
+		Logger: n.logger, Metrics: n.registry, Tracer: n.tracer, OnFault: n.noteFault,
 	}
 }
 
@@ -464,7 +468,7 @@ func (n *Node) Addresses() Addresses { return n.addresses }
 func (n *Node) Replica() *replica.Replica { return n.replica.Load() }
 
 // Metrics gives the node's figures.
-func (n *Node) Metrics() prometheus.Gatherer { return n.registry }
+func (n *Node) Metrics() prometheus.Gatherer { return snakeCase(n.registry, n.config.OldMetricNames) }
 
 // NotReady gives the reasons why the node cannot serve; none if it can.
 func (n *Node) NotReady() []string {

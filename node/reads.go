@@ -7,8 +7,6 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/custodyledger/custodyledger/node/web"
 )
 
@@ -52,9 +50,9 @@ func (n *Node) serveHTTP(listeners listeners) {
 		Links: n.answerLink, Ledger: n.id,
 	}
 	if n.config.MetricsListen == "" {
-		public.Metrics = prometheus.Gatherer(n.registry)
+		public.Metrics = n.Metrics()
 	} else {
-		n.metrics = web.Serve(listeners.take("metrics"), web.Config{Metrics: n.registry, NotReady: n.NotReady, Logger: n.logger})
+		n.metrics = web.Serve(listeners.take("metrics"), web.Config{Metrics: n.Metrics(), NotReady: n.NotReady, Logger: n.logger})
 	}
 	n.web = web.Serve(listeners.take("http"), public)
 }

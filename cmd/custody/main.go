@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/desk"
 	"github.com/custodyledger/custodyledger/cmd/custody/gov"
+	"github.com/custodyledger/custodyledger/cmd/custody/interop"
 	"github.com/custodyledger/custodyledger/cmd/custody/item"
 	"github.com/custodyledger/custodyledger/cmd/custody/join"
 	"github.com/custodyledger/custodyledger/cmd/custody/move"
@@ -110,6 +111,8 @@ func commands(a *cli.App) []*cobra.Command {
 		tell.Lineage(a),
 		tell.Report(a),
 		prove.Policy(a),
+		interop.Certificate(a),
+		interop.ID(a),
 		gov.Command(a),
 		tell.Status(a),
 		nodeprogram.Bench(a),

@@ -91,8 +91,8 @@ func initKeysCommand() *cobra.Command {
 		Short: "Make further log, cosigner and statement keys for a change of keys",
 		Long: `Makes a further log, cosigner and statement key beside those in an identity
 folder and prints their public halves, for a policy that the association
-proposes. The node signs with them once that policy is in force; start it again
-after that, so that it may lead. Keep the old keys: they still tell the node
+proposes. A node reads its keys when it starts, so restart it before you propose
+them. It signs with them once that policy is in force. Keep the old keys: they still tell the node
 what it once signed.`,
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
@@ -102,6 +102,7 @@ what it once signed.`,
 			}
 			_, err = fmt.Fprintf(command.OutOrStdout(), "log_key       %s\ncosigner_key  %s\nstatement_key %s\n",
 				part.Node.LogKey, part.Node.CosignerKey, part.Node.StatementKey)
+			command.PrintErrln("If the node runs, start it again now, before you propose these keys: it does not know them yet.")
 			return err
 		},
 	}

@@ -3,11 +3,14 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
 	"syscall"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -66,6 +69,7 @@ Founding a ledger, once:
 		backupCommand(),
 		restoreCommand(),
 		statusCommand(),
+		doctorCommand(),
 		followerCommand(),
 		demoCommand(),
 		readDataCommand(),
@@ -93,4 +97,25 @@ func withConfig(command *cobra.Command, run func(*cobra.Command, node.Config, []
 		return run(command, config, args)
 	}
 	return command
+}
+
+func checkOutput(output string) error {
+	if output != "table" && output != "json" {
+		return fmt.Errorf("-o %s: expected table or json", output)
+	}
+	return nil
+}
+
+func checkPositive(flag string, d time.Duration) error {
+	if d <= 0 {
+		return fmt.Errorf("--%s %v: expected a duration above 0, such as 5s", flag, d)
+	}
+	return nil
+}
+
+func printJSON(w io.Writer, value any) error {
+	e := json.NewEncoder(w)
+	e.SetIndent("", "  ")
+	e.SetEscapeHTML(false)
+	return e.Encode(value)
 }

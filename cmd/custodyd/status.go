@@ -1,19 +1,20 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"iter"
-	"net"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/version"
@@ -21,9 +22,11 @@ import (
 )
 
 func statusCommand() *cobra.Command {
-	var configPath, genesisPath, output string
+	var request statusRequest
+	var configPath, genesisPath string
 	var addresses []string
-	var timeout time.Duration
+	var watch bool
+	var interval time.Duration
 	command := &cobra.Command{
 		Use:   "status",
 		Short: "Ask nodes how they are",
@@ -36,50 +39,62 @@ READS is who may read contents: members (each its own trade), beside them whoeve
 on the node's own machine (everything, by local_reads), or everybody (everything, by
 open_reads).`,
 		Args: cobra.NoArgs,
-		RunE: func(command *cobra.Command, _ []string) error {
-			if output != "table" && output != "json" {
-				return fmt.Errorf("-o %s: expected table or json", output)
+		RunE: func(command *cobra.Command, _ []string) (err error) {
+			if err := errors.Join(checkOutput(request.output), checkPositive("interval", interval)); err != nil {
+				return err
 			}
 			if (configPath == "") == (genesisPath == "") {
 				return fmt.Errorf("name the node by --config, or the ledger by --genesis")
 			}
-			questions, file, err := whomToAsk(configPath, genesisPath, addresses)
-			if err != nil {
+			if request.questions, request.genesis, err = whomToAsk(configPath, genesisPath, addresses); err != nil {
 				return err
 			}
-			ctx, cancel := context.WithTimeout(command.Context(), timeout)
-			defer cancel()
-			left := slowest
+			request.left = slowest
 			if command.Flags().Changed("timeout") {
-				left = timeout
+				request.left = request.timeout
 			}
-			show, end := inRows(command.OutOrStdout(), questions)
-			if output == "json" {
-				show, end = inJSON(command.OutOrStdout(), len(questions))
+			if watch {
+				return request.watch(command.Context(), command.OutOrStdout(), interval)
 			}
-			failed := false
-			for i, a := range askAll(ctx, file, questions, left) {
-				failed = failed || a.Error != ""
-				if err := show(i, a); err != nil {
-					return err
-				}
-			}
-			if err := end(); err != nil {
-				return err
-			}
-			if failed {
-				return errReported
-			}
-			return nil
+			return request.once(command.Context(), command.OutOrStdout())
 		},
 	}
 	flags := command.Flags()
 	flags.StringVarP(&configPath, "config", "c", "", "configuration of the node to ask, on this machine")
 	flags.StringVar(&genesisPath, "genesis", "", "genesis file of the ledger whose nodes to ask")
-	flags.StringSliceVar(&addresses, "address", nil, "id=host:port of a node, instead of the addresses in the genesis")
-	flags.StringVarP(&output, "output", "o", "table", "table or json")
-	flags.DurationVar(&timeout, "timeout", 5*time.Second, "how long to wait for an answer")
+	flags.StringSliceVar(&addresses, "address", nil, "id=host:port of a node or name=host:port of a follower, instead of the addresses in the genesis")
+	flags.StringVarP(&request.output, "output", "o", "table", "table or json")
+	flags.DurationVar(&request.timeout, "timeout", 5*time.Second, "how long to wait for an answer")
+	flags.BoolVarP(&watch, "watch", "w", false, "ask again and again until Ctrl-C; with -o json, one line each time")
+	flags.DurationVar(&interval, "interval", 2*time.Second, "pause between the questions of --watch")
 	return command
+}
+
+// statusRequest says whom to ask and how to print the answers.
+type statusRequest struct {
+	genesis   []byte
+	questions []question
+	output    string
+	timeout   time.Duration
+	left      time.Duration // what the others have after the first answer
+}
+
+// once prints each answer as it comes.
+func (s *statusRequest) once(ctx context.Context, w io.Writer) error {
+	show, end := inRows(w, s.questions)
+	if s.output == "json" {
+		show, end = inJSON(w, len(s.questions))
+	}
+	var unanswered error
+	for i, a := range s.askAll(ctx) {
+		if a.Error != "" {
+			unanswered = errReported
+		}
+		if err := show(i, a); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(end(), unanswered)
 }
 
 // slowest is how much later than the first answer one may come.
@@ -88,6 +103,15 @@ const slowest = time.Second
 // question names a node and where to ask it.
 type question struct{ node, address string }
 
+// pinned binds the address to the node's key. A follower has none in the genesis.
+func (q question) pinned(genesisFile []byte) string {
+	genesis, err := ledger.DecodeGenesis(genesisFile)
+	if err == nil && !slices.ContainsFunc(genesis.Nodes, func(n ledger.Node) bool { return n.ID == q.node }) {
+		return q.address
+	}
+	return q.node + "=" + q.address
+}
+
 func whomToAsk(configPath, genesisPath string, addresses []string) ([]question, []byte, error) {
 	var questions []question
 	if configPath != "" {
@@ -95,12 +119,12 @@ func whomToAsk(configPath, genesisPath string, addresses []string) ([]question, 
 		if err != nil {
 			return nil, nil, err
 		}
-		identity, err := node.LoadIdentity(config.IdentityDir)
+		setup, err := node.Inspect(config)
 		if err != nil {
 			return nil, nil, err
 		}
 		genesisPath = config.Genesis
-		questions = append(questions, question{identity.Part.Node.ID, local(config.ClientListen)})
+		questions = append(questions, question{setup.Name, node.LocalAddress(config.ClientListen)})
 	}
 	genesis, file, err := node.ReadGenesis(genesisPath)
 	if err != nil {
@@ -121,37 +145,27 @@ func whomToAsk(configPath, genesisPath string, addresses []string) ([]question, 
 	return questions, file, nil
 }
 
-// local is where a listen address is reached from the same machine.
-func local(listen string) string {
-	host, port, err := net.SplitHostPort(listen)
-	if err != nil {
-		return listen
-	}
-	if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
-		host = "localhost"
-	}
-	return net.JoinHostPort(host, port)
-}
-
 // answer is what one node says, in the form that -o json prints.
 type answer struct {
-	Node        string `json:"node"`
-	Address     string `json:"address"`
-	Error       string `json:"error,omitempty"`
-	State       string `json:"state,omitempty"`
-	Size        uint64 `json:"size,omitempty"`
-	Root        string `json:"root,omitempty"`
-	LedgerID    string `json:"ledger_id,omitempty"`
-	LedgerTime  string `json:"ledger_time,omitempty"`
-	Leader      string `json:"leader,omitempty"`
-	Term        uint64 `json:"raft_term,omitempty"`
-	Commit      uint64 `json:"raft_commit_index,omitempty"`
-	Applied     uint64 `json:"raft_applied_index,omitempty"`
-	CatchUpSize uint64 `json:"catch_up_target_size,omitempty"`
-	OpenReads   bool   `json:"open_reads"`
-	LocalReads  bool   `json:"local_reads"`
-	Version     string `json:"version,omitempty"`
-	ServerID    string `json:"server_id,omitempty"`
+	Node        string   `json:"node"`
+	Address     string   `json:"address"`
+	Error       string   `json:"error,omitempty"`
+	State       string   `json:"state,omitempty"`
+	Size        uint64   `json:"size,omitempty"`
+	FinalSize   uint64   `json:"final_size,omitempty"`
+	Alarms      []string `json:"alarms,omitempty"`
+	Root        string   `json:"root,omitempty"`
+	LedgerID    string   `json:"ledger_id,omitempty"`
+	LedgerTime  string   `json:"ledger_time,omitempty"`
+	Leader      string   `json:"leader,omitempty"`
+	Term        uint64   `json:"raft_term,omitempty"`
+	Commit      uint64   `json:"raft_commit_index,omitempty"`
+	Applied     uint64   `json:"raft_applied_index,omitempty"`
+	CatchUpSize uint64   `json:"catch_up_target_size,omitempty"`
+	OpenReads   bool     `json:"open_reads"`
+	LocalReads  bool     `json:"local_reads"`
+	Version     string   `json:"version,omitempty"`
+	ServerID    string   `json:"server_id,omitempty"`
 	Members     []struct {
 		Node     string `json:"node"`
 		ServerID string `json:"server_id"`
@@ -163,24 +177,26 @@ type answer struct {
 var errSlow = errors.New("others answered, and nothing came in time; --timeout 30s waits longer")
 
 // askAll asks all nodes at the same time and gives the place of each question and its
-// answer, as they come. After the first answer the others have so much time left.
-func askAll(ctx context.Context, genesis []byte, questions []question, left time.Duration) iter.Seq2[int, answer] {
+// answer, as they come.
+func (s *statusRequest) askAll(ctx context.Context) iter.Seq2[int, answer] {
 	return func(yield func(int, answer) bool) {
+		ctx, stop := context.WithTimeout(ctx, s.timeout)
+		defer stop()
 		ctx, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)
 		type numbered struct {
 			of int
 			answer
 		}
-		answers := make(chan numbered, len(questions))
-		for i, q := range questions {
-			go func() { answers <- numbered{i, ask(ctx, genesis, q)} }()
+		answers := make(chan numbered, len(s.questions))
+		for i, q := range s.questions {
+			go func() { answers <- numbered{i, ask(ctx, s.genesis, q)} }()
 		}
 		var end *time.Timer
-		for range questions {
+		for range s.questions {
 			a := <-answers
 			if a.Error == "" && end == nil {
-				end = time.AfterFunc(left, func() { cancel(errSlow) })
+				end = time.AfterFunc(s.left, func() { cancel(errSlow) })
 				defer end.Stop()
 			}
 			if !yield(a.of, a.answer) {
@@ -192,13 +208,16 @@ func askAll(ctx context.Context, genesis []byte, questions []question, left time
 
 func ask(ctx context.Context, genesis []byte, q question) answer {
 	a := answer{Node: q.node, Address: q.address}
-	c, err := client.New(client.Config{Genesis: genesis, Addresses: []string{q.node + "=" + q.address}, UserAgent: "custodyd/" + version.Release()})
+	c, err := client.New(client.Config{Genesis: genesis, Addresses: []string{q.pinned(genesis)}, UserAgent: "custodyd/" + version.Release()})
 	if err != nil {
 		a.Error = err.Error()
 		return a
 	}
 	defer c.Close()
 	status, err := c.Status(ctx)
+	if err == nil && status.NodeId != q.node {
+		err = fmt.Errorf("the genesis has no node %q, and it is %.40q that answers there", q.node, status.NodeId)
+	}
 	if errors.Is(err, errSlow) {
 		err = errSlow
 	}
@@ -216,7 +235,7 @@ func (a *answer) fill(s *custodyv1.GetStatusResponse) {
 	a.LedgerTime = time.UnixMilli(int64(s.LedgerTimeMs)).UTC().Format(time.RFC3339)
 	a.Leader, a.Term, a.Commit, a.Applied = s.LeaderNodeId, s.RaftTerm, s.RaftCommitIndex, s.RaftAppliedIndex
 	a.CatchUpSize, a.OpenReads, a.Version, a.ServerID = s.CatchUpTargetSize, s.OpenReads, s.SoftwareVersion, s.ServerId
-	a.LocalReads = s.LocalReads
+	a.LocalReads, a.FinalSize, a.Alarms = s.LocalReads, s.FinalSize, s.Alarms
 	for _, m := range s.Members {
 		a.Members = append(a.Members, struct {
 			Node     string `json:"node"`
@@ -238,12 +257,7 @@ func inJSON(w io.Writer, questions int) (show func(int, answer) error, end func(
 		answers[i] = a
 		return nil
 	}
-	return show, func() error {
-		e := json.NewEncoder(w)
-		e.SetIndent("", "  ")
-		e.SetEscapeHTML(false)
-		return e.Encode(answers)
-	}
+	return show, func() error { return printJSON(w, answers) }
 }
 
 // inRows prints each answer when it comes, below a head. How wide the columns are has to be
@@ -270,7 +284,11 @@ func inRows(w io.Writer, questions []question) (show func(int, answer) error, en
 			_, err := fmt.Fprintf(w, "%-*s  %-*s  no answer: %s\n", node, a.Node, address, a.Address, a.Error)
 			return err
 		}
-		return row(a.Node, a.Address, a.State, entriesText(a), fmt.Sprintf("%.12s…", a.Root), orNone(a.Leader), fmt.Sprint(a.Term), fmt.Sprint(a.voters()), a.reads(), a.Version)
+		err := row(a.Node, a.Address, a.State, entriesText(a), fmt.Sprintf("%.12s…", a.Root), orNone(a.Leader), fmt.Sprint(a.Term), fmt.Sprint(a.voters()), a.reads(), a.Version)
+		for _, alarm := range a.Alarms {
+			fmt.Fprintf(w, "  alarm: %q\n", alarm)
+		}
+		return err
 	}
 	return show, func() error { return nil }
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/tracing"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -167,6 +168,7 @@ func (s *ledgerService) acceptStreamed(requests []*custodyv1.AppendRequest) (*ac
 }
 
 func (s *ledgerService) verify(ctx context.Context, w *accepted) (ledger.Submission, *fault) {
+	defer tracing.Step(ctx, "verify signatures")()
 	verified, at, rejection, err := s.verifiers.verify(ctx, w.events)
 	if err != nil {
 		f, _ := worldly(err, false)
@@ -208,6 +210,7 @@ func (s *ledgerService) signedByCaller(ctx context.Context, events []ledger.Veri
 
 // submit has a write recorded, or says why not.
 func (s *ledgerService) submit(ctx context.Context, submission ledger.Submission) (receipts []*custodyv1.Receipt, f *fault) {
+	defer tracing.Step(ctx, "commit and apply")()
 	outcome, err := s.backend.Submit(ctx, submission)
 	defer func() { s.guard.calls.observeWrite(outcome.Receipts, f) }()
 	switch {

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
 	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/tracing"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -223,6 +224,7 @@ func (s *ledgerService) eventAt(snapshot *store.Snapshot, index uint64) (*ledger
 // makeBundle gathers statements of one final size, proves everything under it,
 // and verifies the file before anybody gets it.
 func (s *ledgerService) makeBundle(ctx context.Context, w *wanted) ([]byte, error) {
+	defer tracing.Step(ctx, "make the bundle")()
 	items := w.items
 	slices.SortFunc(items, func(a, b ledger.ItemID) int { return slices.Compare(a[:], b[:]) })
 	items = slices.Compact(items)

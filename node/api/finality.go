@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/tracing"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -55,6 +56,7 @@ func ahead(ctx context.Context) (context.Context, context.CancelFunc) {
 // the time of the call ends first, or the node stops: the events are recorded
 // all the same, and GetReceipt proves them later.
 func (s *ledgerService) proofs(ctx context.Context, receipts []*custodyv1.Receipt) []string {
+	defer tracing.Step(ctx, "wait until final")()
 	size := uint64(0)
 	for _, r := range receipts {
 		size = max(size, r.Index+1)

@@ -71,14 +71,16 @@ func (g *guard) stream(fullMethod, name string, handle func(*guardedStream) erro
 		Handler: func(_ any, inner grpc.ServerStream) (err error) {
 			started := time.Now()
 			defer func() { g.calls.observe(fullMethod, status.Code(err), time.Since(started)) }()
+			ctx, endSpan := g.config.Tracer.Call(inner.Context(), fullMethod)
+			defer func() { endSpan(err) }()
 			if c := connectionOf(inner.Context()); c != nil {
 				c.raw.called.Store(true)
 			}
-			caller, f := g.admit(inner.Context(), m, listed)
+			caller, f := g.admit(ctx, m, listed)
 			if f != nil {
 				return f
 			}
-			ctx := context.WithValue(inner.Context(), callerKey{}, caller)
+			ctx = context.WithValue(ctx, callerKey{}, caller)
 			if m.long {
 				c := clientOf(ctx, caller.party, true)
 				if !g.long.enter(c) {

@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"slices"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
@@ -359,6 +360,7 @@ func (s *ledgerService) GetStatus(ctx context.Context, request *custodyv1.GetSta
 	response.LedgerName = s.config.Genesis.Name
 	response.RulesVersion = s.config.Genesis.RulesVersion
 	response.OpenReads, response.LocalReads = s.config.OpenReads, s.config.LocalReads
+	response.TimeMs = uint64(time.Now().UnixMilli())
 	response.SoftwareVersion = s.config.SoftwareVersion
 	if !request.GetGenesis() {
 		return response, nil

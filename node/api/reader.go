@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/tracing"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -19,6 +20,7 @@ var stale = &custodyv1.Consistency{Level: &custodyv1.Consistency_Stale{Stale: tr
 // read gives a snapshot; the caller closes it. A size that the whole ledger
 // does not have is OUT_OF_RANGE, not something to wait for.
 func (r reader) read(ctx context.Context, consistency *custodyv1.Consistency) (*store.Snapshot, error) {
+	defer tracing.Step(ctx, "wait for a fresh snapshot")()
 	switch level := consistency.GetLevel().(type) {
 	case *custodyv1.Consistency_AtLeastSize:
 		return r.atLeast(ctx, level.AtLeastSize, "consistency.at_least_size")

@@ -25,6 +25,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/share"
+	"github.com/custodyledger/custodyledger/node/tracing"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -120,6 +121,7 @@ type Config struct {
 
 	Logger  *slog.Logger          // default: none
 	Metrics prometheus.Registerer // default: figures that nobody sees
+	Tracer  *tracing.Tracer       // default: no traces
 	// OnFault is told about a mistake of this program that was caught: the node
 	// should be taken out of use. Called from any goroutine. Default: nothing.
 	OnFault func(error)

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/share"
+	"github.com/custodyledger/custodyledger/node/tracing"
 )
 
 // addressOf gives the address that a caller is counted under: of IPv6 the network, since
@@ -40,6 +41,7 @@ func clientOf(ctx context.Context, party ledger.PartyID, stream bool) share.Clie
 // writeTurn waits until a write is within its client's share. It comes before the
 // signatures are verified, which is much of the work.
 func (s *ledgerService) writeTurn(ctx context.Context, w *accepted, stream bool) (done func(), f *fault) {
+	defer tracing.Step(ctx, "wait for a turn")()
 	if s.config.Shares == nil {
 		return func() {}, nil
 	}

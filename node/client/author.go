@@ -87,7 +87,14 @@ func RegisteredItem(registration ledger.SignedEvent) ledger.ItemID {
 
 // Register states that the party holds and owns goods new to the ledger. See
 // RegisteredItem for the item's id.
+//
+// A plain stone needs Material, Form, Nature, Stage, Mass with Micrograms and Basis,
+// Acquisition, and an Origin that sums to its mass; [Dealer.NaturalDiamond] fills them in.
+// If some are missing, the error is a *Refused that names them all.
 func (a *Author) Register(goods *custodyv1.ItemRegister, private ...ledger.Opening) (ledger.SignedEvent, error) {
+	if err := checkComplete(goods); err != nil {
+		return ledger.SignedEvent{}, err
+	}
 	return a.sign(&custodyv1.Event{Body: &custodyv1.Event_ItemRegister{ItemRegister: goods}}, private)
 }
 

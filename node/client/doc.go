@@ -1,4 +1,41 @@
-// Package client talks to the nodes of one custody ledger.
+// Package client talks to the nodes of one custody ledger. A whole program:
+//
+//	// Registers a stone, sends it and verifies the receipt: GENESIS KEY BUYER STOCK-NUMBER CARATS
+//	package main
+//
+//	import (
+//		"context"
+//		"fmt"
+//		"log"
+//		"os"
+//
+//		"github.com/custodyledger/custodyledger/ledger"
+//		"github.com/custodyledger/custodyledger/node/client"
+//	)
+//
+//	func main() {
+//		dealer := must(client.Open(os.Args[1], os.Args[2]))
+//		defer dealer.Close()
+//		sale := client.Sale(must(ledger.ParsePartyID(os.Args[3])))
+//		stone := must(dealer.Register(must(dealer.NaturalDiamond(os.Args[4], os.Args[5]))))
+//		must(dealer.Append(context.Background(), stone))
+//		offer := must(dealer.Offer(client.RegisteredRef(stone), sale))
+//		proof := must(dealer.Record(context.Background(), offer)) // verified against the genesis
+//		fmt.Println("item", client.RegisteredItem(stone), "is sent: entry", proof.Index, "is final")
+//	}
+//
+//	func must[T any](value T, err error) T {
+//		if err != nil {
+//			log.Fatal(err)
+//		}
+//		return value
+//	}
+//
+// [StockReference] and [Carats] compute as 'custody import' does. [RefOf] and [PartyOf] lead
+// from an item's view to the next event, and [CheckEvent] checks one without a node.
+// scripts/first has this program in TypeScript and Python too.
+//
+// # Connecting
 //
 // A [Client] starts from the genesis file and nothing else: it names the nodes,
 // their addresses and the TLS keys they must show, so that no certificate

@@ -305,28 +305,16 @@ func containsAddressInUse(log string) bool {
 // Name is the ledger's name.
 func (n *Net) Name() string { return n.options.Name }
 
-// Wait returns nil when ctx ends, and an error when a node that runs now ends
-// before.
-func (n *Net) Wait(ctx context.Context) error {
-	ended := make(chan *Node, len(n.nodes))
-	stop := make(chan struct{})
-	defer close(stop)
+// Wait returns nil when ctx ends, and an error when all nodes have ended before. The end
+// of some is what a ledger is there to survive.
+func (n *Net) Wait(ctx context.Context) (err error) {
 	for _, node := range n.nodes {
-		if !node.Running() {
-			continue
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-node.process.ended:
+			err = node.failure(node.process.outcome())
 		}
-		go func() {
-			select {
-			case <-node.process.ended:
-				ended <- node
-			case <-stop:
-			}
-		}()
 	}
-	select {
-	case <-ctx.Done():
-		return nil
-	case node := <-ended:
-		return node.failure(node.process.outcome())
-	}
+	return err
 }

@@ -1,12 +1,15 @@
 package prove
 
 import (
+	"fmt"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 )
 
@@ -45,11 +48,20 @@ genesis, or with --bundle the one in force in a bundle, which is verified first.
 			if err != nil {
 				return err
 			}
-			return a.Print(&policyReport{Policy: string(text)})
+			return a.Print(&policyReport{Policy: withNodeNames(string(text), policy)})
 		},
 	}
 	cmd.Flags().StringVar(&from, "bundle", "", "bundle `file` of the ledger, from which later changes of the policy are taken")
 	return cmd
+}
+
+// withNodeNames says whose each log key is: all have the name of the ledger.
+func withNodeNames(text string, policy ledger.Policy) string {
+	for _, node := range policy.Nodes {
+		line := "log " + policy.LogKey(node).String()
+		text = strings.Replace(text, line, fmt.Sprintf("# node %s of %s\n%s", node.ID, node.Association, line), 1)
+	}
+	return text
 }
 
 type policyReport struct {

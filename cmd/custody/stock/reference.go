@@ -1,10 +1,8 @@
 package stock
 
 import (
-	"crypto/hmac"
-	"crypto/sha256"
-
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -12,14 +10,12 @@ import (
 // the same identity and secret, and without the secret a sign of nothing. The ledger refuses
 // a second live registration under one reference.
 func Reference(secret []byte, identity string) ledger.Reference {
-	mac := hmac.New(sha256.New, secret)
-	mac.Write([]byte(identity))
-	return ledger.Reference(mac.Sum(nil))
+	return client.Reference(secret, identity)
 }
 
 // StockReference gives the reference of goods with a stock number.
 func StockReference(secret []byte, stock string) ledger.Reference {
-	return Reference(secret, "stock\n"+stock)
+	return client.StockReference(secret, stock)
 }
 
 // ReportOf gives the laboratory and number of the goods' first report, such as "GIA 2141438171", or "".

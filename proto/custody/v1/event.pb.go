@@ -3787,6 +3787,8 @@ func (x *OutsideId) GetNumber() string {
 }
 
 // ItemRegister: a party states that it holds and owns goods that are new to the ledger.
+// A plain stone needs material, form, nature, stage, mass (micrograms and basis), acquisition
+// and origin: if that is not known, one component of ORIGIN_KIND_UNKNOWN with the whole mass.
 type ItemRegister struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Material Material               `protobuf:"varint,1,opt,name=material,proto3,enum=custody.v1.Material" json:"material,omitempty"`

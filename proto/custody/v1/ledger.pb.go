@@ -3717,7 +3717,9 @@ type GetStatusResponse struct {
 	// Every caller on the node's own machine reads everything.
 	LocalReads bool `protobuf:"varint,23,opt,name=local_reads,json=localReads,proto3" json:"local_reads,omitempty"`
 	// The file, if asked for.
-	Genesis       []byte `protobuf:"bytes,24,opt,name=genesis,proto3" json:"genesis,omitempty"`
+	Genesis []byte `protobuf:"bytes,24,opt,name=genesis,proto3" json:"genesis,omitempty"`
+	// The clock of the answering node.
+	TimeMs        uint64 `protobuf:"varint,25,opt,name=time_ms,json=timeMs,proto3" json:"time_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3918,6 +3920,13 @@ func (x *GetStatusResponse) GetGenesis() []byte {
 		return x.Genesis
 	}
 	return nil
+}
+
+func (x *GetStatusResponse) GetTimeMs() uint64 {
+	if x != nil {
+		return x.TimeMs
+	}
+	return 0
 }
 
 type MemberStatus struct {
@@ -4263,7 +4272,7 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\rWatchResponse\x12*\n" +
 	"\x05entry\x18\x01 \x01(\v2\x14.custody.v1.RawEntryR\x05entry\",\n" +
 	"\x10GetStatusRequest\x12\x18\n" +
-	"\agenesis\x18\x02 \x01(\bR\agenesis\"\xd9\x06\n" +
+	"\agenesis\x18\x02 \x01(\bR\agenesis\"\xf2\x06\n" +
 	"\x11GetStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x1b\n" +
 	"\tledger_id\x18\x02 \x01(\fR\bledgerId\x12\x1f\n" +
@@ -4294,7 +4303,8 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x06alarms\x18\x16 \x03(\tR\x06alarms\x12\x1f\n" +
 	"\vlocal_reads\x18\x17 \x01(\bR\n" +
 	"localReads\x12\x18\n" +
-	"\agenesis\x18\x18 \x01(\fR\agenesis\"\x81\x01\n" +
+	"\agenesis\x18\x18 \x01(\fR\agenesis\x12\x17\n" +
+	"\atime_ms\x18\x19 \x01(\x04R\x06timeMs\"\x81\x01\n" +
 	"\fMemberStatus\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x1b\n" +
 	"\tserver_id\x18\x02 \x01(\tR\bserverId\x12\x14\n" +

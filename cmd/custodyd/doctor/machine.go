@@ -1,0 +1,195 @@
+package doctor
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node"
+)
+
+const (
+	// syncSlow is what a spinning disk takes. Every write waits for two syncs in a row.
+	syncSlow   = 10 * time.Millisecond
+	syncsCount = 21
+	bulkBytes  = 8 << 20
+	// renewAhead is how early the expiry of a follower's certificate is announced.
+	renewAhead = 30 * 24 * time.Hour
+)
+
+func (e *examination) checkReads() {
+	switch {
+	case e.config.OpenReads:
+		e.add("config", Warning, "everybody who reaches this node sees the trade of all members; set open_reads: false")
+	case e.config.LocalReads:
+		e.add("config", Warning, "every caller on this machine sees the trade of all members; set local_reads: false")
+	default:
+		e.add("config", OK, "members see only their own trade")
+	}
+}
+
+func (e *examination) checkFolder() {
+	if err := e.setup.CheckFolder(e.config); err != nil {
+		e.add("data", Problem, "%v", err)
+	} else {
+		e.add("data", OK, "no damage is known in %s", e.config.DataDir)
+	}
+}
+
+// checkDisk gives the time of the slowest sync.
+func (e *examination) checkDisk() time.Duration {
+	dir := nearestFolder(e.config.DataDir)
+	free, size, err := store.DiskSpace(dir)
+	reserve := min(uint64(e.config.Limits.DiskReserveBytes), size/4)
+	space := fmt.Sprintf("%d MiB of %d MiB are free under %s", free>>20, size>>20, dir)
+	switch {
+	case err != nil:
+		e.add("disk space", Problem, "%v; check that the disk is mounted", err)
+	case free < reserve+2*bulkBytes: // the test of speed would take what is left
+		e.add("disk space", Problem, "%s, too little to take entries; free some space, but delete nothing in the data folder", space)
+		return 0
+	case free < size/10:
+		e.add("disk space", Warning, "%s; free some space or enlarge the disk", space)
+	default:
+		e.add("disk space", OK, "%s", space)
+	}
+	syncs, bulk, err := timeWrites(dir)
+	if err != nil {
+		e.add("disk speed", Problem, "%v; run this as the node's user, and check the disk", err)
+		return 0
+	}
+	median, slowest := syncs[len(syncs)/2], syncs[len(syncs)-1]
+	speed := fmt.Sprintf("a sync takes %v (at most %v), writing %.0f MB/s", rounded(median), rounded(slowest), bulkBytes/1e6/bulk.Seconds())
+	if median > syncSlow {
+		e.add("disk speed", Warning, "%s; every write waits for this, so move the data folder to a local SSD", speed)
+	} else {
+		e.add("disk speed", OK, "%s", speed)
+	}
+	return slowest
+}
+
+// nearestFolder gives a folder, or the nearest above it that exists.
+func nearestFolder(dir string) string {
+	for filepath.Dir(dir) != dir {
+		if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
+			break
+		}
+		dir = filepath.Dir(dir)
+	}
+	return dir
+}
+
+// timeWrites gives the sorted times of small synced writes, and that of a large one.
+func timeWrites(dir string) (syncs []time.Duration, bulk time.Duration, err error) {
+	file, err := os.CreateTemp(dir, "doctor-*.tmp")
+	if err != nil {
+		return nil, 0, err
+	}
+	defer os.Remove(file.Name())
+	defer file.Close()
+	data := make([]byte, bulkBytes)
+	rand.Read(data) // some file systems compress
+	write := func(data []byte) (time.Duration, error) {
+		began := time.Now()
+		_, err := file.Write(data)
+		err = cmp.Or(err, file.Sync())
+		return time.Since(began), err
+	}
+	for range syncsCount {
+		took, err := write(data[:4<<10])
+		if err != nil {
+			return nil, 0, err
+		}
+		syncs = append(syncs, took)
+	}
+	slices.Sort(syncs)
+	bulk, err = write(data)
+	return syncs, bulk, err
+}
+
+func (e *examination) checkCertificates() {
+	e.checkKeyFiles()
+	if e.config.Follow != "" {
+		e.checkExpiry(e.setup.TLS.Leaf)
+		return
+	}
+	e.add("certificate", OK, "the TLS key of %s is the one in the genesis", e.setup.Name)
+	followers, err := node.Followers(e.config)
+	if err != nil {
+		e.add("certificate", Problem, "%v", err)
+	}
+	for _, follower := range followers {
+		e.checkExpiry(follower)
+	}
+}
+
+func (e *examination) checkKeyFiles() {
+	paths, _ := filepath.Glob(filepath.Join(e.config.IdentityDir, "*.key"))
+	for _, path := range paths {
+		if info, err := os.Stat(path); err == nil && info.Mode()&0o004 != 0 && runtime.GOOS != "windows" {
+			e.add("certificate", Warning, "other users may read a private key; run `chmod 600 %s`", path)
+		}
+	}
+}
+
+func (e *examination) checkExpiry(follower *x509.Certificate) {
+	valid := fmt.Sprintf("follower %s may copy until %s", follower.Subject.CommonName, follower.NotAfter.Format(time.DateOnly))
+	if time.Until(follower.NotAfter) < renewAhead {
+		e.add("certificate", Warning, "%s; give it a new identity with `custodyd follower add`", valid)
+	} else {
+		e.add("certificate", OK, "%s", valid)
+	}
+}
+
+// checkPorts demands that the ports are open while the node runs, and free while it does not.
+func (e *examination) checkPorts(ctx context.Context) {
+	own, err := e.ask(ctx, node.LocalAddress(e.config.ClientListen))
+	running := err == nil && own.NodeId == e.setup.Name
+	for _, port := range []struct{ key, address string }{
+		{"peer_listen", e.config.PeerListen}, {"client_listen", e.config.ClientListen},
+		{"http_listen", e.config.HTTPListen}, {"metrics_listen", e.config.MetricsListen},
+	} {
+		if port.address == "" || strings.HasSuffix(port.address, ":0") {
+			continue
+		}
+		listener, err := net.Listen("tcp", port.address)
+		if err == nil {
+			defer listener.Close() // so that a port that is named twice is found
+		}
+		switch {
+		case running && err == nil:
+			e.add("ports", Warning, "the node does not listen on %s %s; restart it after a change of configuration", port.key, port.address)
+		case running:
+			e.add("ports", OK, "%s %s is open", port.key, port.address)
+		case err != nil:
+			e.add("ports", Problem, "%s: %v; `ss -ltnp` names the program that has a port", port.key, err)
+		default:
+			e.add("ports", OK, "%s %s is free", port.key, port.address)
+		}
+	}
+	if !running {
+		e.add("node", Warning, "%s does not answer here; start it with `custodyd run`", e.setup.Name)
+		return
+	}
+	e.running = true
+	for _, alarm := range own.Alarms {
+		e.add("node", Problem, "%s; see deploy/RUNBOOK.md", alarm)
+	}
+	if own.LeaderNodeId == "" {
+		e.add("node", Problem, "%s knows no leader; bring back the nodes that are down", e.setup.Name)
+	} else if len(own.Alarms) == 0 {
+		e.add("node", OK, "%s runs with %d entries, %d of them final", e.setup.Name, own.Size, own.FinalSize)
+	}
+}
