@@ -1,4 +1,5 @@
-# Alerts of a node, for Prometheus; deploy/final.md and deploy/disk.md say what each asks of you.
+# Alerts of a node, for Prometheus; RUNBOOK.md says what each asks of you.
+# dashboard.json, for Grafana, shows the same metrics.
 
 groups:
   - name: custodyd
@@ -8,9 +9,9 @@ groups:
         annotations:
           summary: "Node {{ $labels.instance }} raises {{ $labels.kind }}"
       - alert: CustodyEvidence
-        expr: increase(custody_evidence_files_total[1h]) > 0
+        expr: custody_evidence_stored > 0 or increase(custody_evidence_files_total[1h]) > 0
         annotations:
-          summary: "Node {{ $labels.instance }} has written evidence: read it and copy it elsewhere"
+          summary: "Node {{ $labels.instance }} has written evidence: read it and move it to a safe place"
       - alert: CustodyNodeGone
         expr: up{job="custodyd"} == 0
         for: 2m

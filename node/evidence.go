@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -34,6 +36,15 @@ func openEvidence(dir string) (*evidence, error) {
 		return nil, fmt.Errorf("evidence folder: %w", err)
 	}
 	return &evidence{dir: dir}, nil
+}
+
+// metric counts the files. Unlike a counter, it shows what a node wrote just before it ended.
+func (e *evidence) metric() prometheus.Collector {
+	options := prometheus.GaugeOpts{Namespace: "custody", Name: "evidence_stored", Help: "Files in the evidence folder."}
+	return prometheus.NewGaugeFunc(options, func() float64 {
+		files, _ := os.ReadDir(e.dir)
+		return float64(len(files))
+	})
 }
 
 // keep writes a file that is not there yet; on disk on return.

@@ -32,6 +32,7 @@ func (n *Node) startCosigner(identity *Identity, file []byte, folder server, opt
 		return err
 	}
 	n.evidence = kept
+	n.registry.MustRegister(kept.metric())
 	n.cosigner, err = cosign.New(cosign.Config{
 		Node: n.server.Node, LedgerID: n.id, Genesis: n.genesis, GenesisFile: file,
 		Keys: identity.keys(), Ledger: ownLedger{n}, Peers: cosignCalls{n.calls, ownLedger{n}}, Snapshot: n.store.Snapshot,

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -23,6 +24,7 @@ type link struct {
 	quality   quality
 	busyUntil time.Time
 	resets    int
+	bytes     atomic.Int64 // carried so far
 }
 
 func (l *link) set(q quality) {
@@ -83,6 +85,7 @@ func (l *link) send(ctx context.Context, from net.Conn, packets chan<- packet) {
 		if err != nil {
 			return
 		}
+		l.bytes.Add(int64(n))
 		sent, arrival := l.schedule(n)
 		packets <- packet{append([]byte(nil), buffer[:n]...), arrival}
 		pass(ctx, time.Until(sent)-queue)

@@ -21,6 +21,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -75,12 +76,13 @@ func (o Options) withDefaults() Options {
 
 // Net is a founded ledger with its nodes.
 type Net struct {
-	options  Options
-	genesis  []byte
-	id       ledger.LedgerID
-	nodes    []*Node
-	launcher *launcher
-	closed   sync.Once
+	options   Options
+	genesis   []byte
+	id        ledger.LedgerID
+	nodes     []*Node
+	followers []*Node // read-only
+	launcher  *launcher
+	closed    sync.Once
 }
 
 // foundingTries bounds how often Run founds anew because a port was taken.
@@ -149,6 +151,23 @@ func (n *Net) add(member Member) error {
 	return nil
 }
 
+// AddFollower starts a read-only follower that reaches its node at an address, and waits
+// until it serves. It is not among Nodes, and ends with Close.
+func (n *Net) AddFollower(ctx context.Context, name string, source *Node, address string) (*Node, error) {
+	ports, err := hold(2)
+	if err != nil {
+		return nil, err
+	}
+	follower := &Node{Member: Member{Node: name}, net: n, ports: ports, ClientAddress: ports[0].address, HTTPAddress: ports[1].address}
+	n.followers = append(n.followers, follower)
+	_, err = n.custodyd(ctx, "follower", "add", name, "--config", source.ConfigPath(), "--dir", follower.Dir(),
+		"--follow", address, "--client-listen", follower.ClientAddress, "--http-listen", follower.HTTPAddress)
+	if err != nil {
+		return nil, err
+	}
+	return follower, follower.Restart(ctx)
+}
+
 // remove deletes what Found made, for a second try.
 func (n *Net) remove() error {
 	found, err := os.ReadDir(n.options.Dir)
@@ -184,7 +203,7 @@ func (n *Net) Start(ctx context.Context) error {
 // are gone. The files stay.
 func (n *Net) Close() {
 	n.closed.Do(func() {
-		for _, node := range n.nodes {
+		for _, node := range slices.Concat(n.nodes, n.followers) {
 			release(node.ports)
 			node.Kill()
 			if node.client != nil {

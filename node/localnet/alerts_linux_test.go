@@ -1,0 +1,166 @@
+package localnet_test
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/custodyledger/custodyledger/node/localnet"
+)
+
+// scrape gives a node's series as Prometheus would store them, histograms apart.
+func scrape(node *localnet.Node) map[string]string {
+	const labels = `job="custodyd",instance="node"`
+	page, up := get(node, "/metrics")
+	series := map[string]string{"up{" + labels + "}": map[bool]string{false: "0", true: "1"}[up]}
+	for _, m := range regexp.MustCompile(`(?m)^(custody_\w+)(?:\{(.*)\})? (\S+)$`).FindAllStringSubmatch(page, -1) {
+		if !strings.HasSuffix(m[1], "_bucket") {
+			series[m[1]+"{"+labels+","+m[2]+"}"] = m[3]
+		}
+	}
+	return series
+}
+
+// fires has promtool run deploy/alerts.yml over an hour of one scrape and two days of another.
+// The error is nil if exactly count of the alerts that match a pattern fire.
+func fires(t *testing.T, before, after map[string]string, pattern string, count int) error {
+	rules, _ := filepath.Abs(filepath.Join(repository, "deploy", "alerts.yml"))
+	test := fmt.Sprintf(`{rule_files: [%q], evaluation_interval: 4m, tests: [{interval: 4m,
+  promql_expr_test: [{eval_time: 49h, exp_samples: [{labels: '{}', value: %d}],
+    expr: 'count(count by (alertname) (count_over_time(ALERTS{alertstate="firing", alertname=~"%s"}[50h]))) or vector(0)'}],
+  input_series: [`, rules, count, pattern)
+	for series, value := range after {
+		test += fmt.Sprintf("{series: '%s', values: '%s+0x15 %s+0x720'},", series, cmp.Or(before[series], "0"), value)
+	}
+	path := filepath.Join(t.TempDir(), "test.yml")
+	return cmp.Or(os.WriteFile(path, []byte(test+"]}]}"), 0o600), runIn("", "promtool", "test", "rules", path))
+}
+
+// Each fault is real, and so are the metrics. Only the hours for which it lasts are simulated.
+func TestAlerts(t *testing.T) {
+	needOperations(t)
+	var node *localnet.Node
+	n := start(t, func(net *localnet.Net) {
+		node = net.Nodes()[0]
+		if err := errors.Join(mountSmall(t, node.DataDir(), 512<<20), node.Configure("old_metric_names: false\n")); err != nil {
+			t.Skipf("no small file system can be mounted here: %v", err)
+		}
+	})
+	n.ctx = t.Context()
+	n.finish(n.trade(300))
+	healthy := scrape(node)
+	n.must(fires(t, healthy, healthy, ".+", 0))
+	n.shell("set -o pipefail; curl -fsS http://" + node.HTTPAddress + "/metrics | promtool check metrics")
+	untested := regexp.MustCompile(`\bCustody\w+`).FindAllString(readFile(t, "deploy/alerts.yml"), -1)
+	expect := func(alerts ...string) {
+		t.Helper()
+		n.await(fmt.Sprint(alerts, " do not fire"), func() bool { return fires(t, healthy, scrape(node), strings.Join(alerts, "|"), len(alerts)) == nil })
+		untested = slices.DeleteFunc(untested, func(alert string) bool { return slices.Contains(alerts, alert) })
+	}
+
+	free := n.fill(node, 40<<20)
+	expect("CustodyDiskLow", "CustodyDiskFillingUp", "CustodyAlarm", "CustodyNodeNotReady")
+	free()
+
+	node.Kill()
+	expect("CustodyNodeGone")
+
+	node.Program = filepath.Join(t.TempDir(), "slow-disk")
+	slowly := "#!/bin/sh\nexec strace -D -f -o /dev/null -e trace=pread64 -e inject=pread64:delay_enter=50ms " + program(t, "custodyd") + ` "$@"`
+	n.must(errors.Join(os.WriteFile(node.Program, []byte(slowly), 0o700), node.Start()))
+	n.awaitPage(node, "/readyz", "ok")
+	expect("CustodyLedgerNotChecked")
+	node.Kill()
+	node.Program = ""
+	n.must(node.Restart(n.ctx))
+
+	// With the third node down neither history becomes final, so the node keeps running.
+	n.fork(node)
+	n.must(errors.Join(n.Nodes()[2].Stop(n.ctx), node.Restart(n.ctx)))
+	_, err := n.clientAt(n.Nodes()[1], false).Append(n.ctx, n.stone())
+	n.must(err)
+	expect("CustodyEvidence", "CustodyAlarm")
+
+	if len(untested) > 0 {
+		t.Errorf("no fault fires %v", untested)
+	}
+}
+
+func TestDoctorAndWatch(t *testing.T) {
+	c := startLinked(t)
+	node, other := c.Nodes()[0], c.Nodes()[1]
+	expect := func(healthy bool, patterns ...string) {
+		t.Helper()
+		output, err := node.Custodyd(c.ctx, "doctor", "--config", node.ConfigPath())
+		for _, pattern := range patterns {
+			if (err == nil) != healthy || !regexp.MustCompile(pattern).MatchString(output) {
+				t.Fatalf("expected %q, and success to be %t:\n%s", pattern, healthy, output)
+			}
+		}
+	}
+	expect(true, "ok +clock", "disk speed", "disk space", "ok +ports", "ok +peers", "ok +certificate", "ok +policy")
+
+	watched := c.background(program(t, "custodyd"), "status", "--watch", "--interval", "100ms", "--genesis", c.GenesisPath())
+	c.await("--watch shows no leader", func() bool { return strings.Contains(watched(), "leader") })
+	node.Kill()
+	c.await("--watch misses the end of a node", func() bool { return strings.Contains(watched(), "no answer") })
+
+	c.setLinks(quality{delay: 60 * time.Millisecond}, node)
+	expect(true, "warning +node", `set raft.heartbeat_timeout: \d+s`)
+
+	squatter, err := net.Listen("tcp", node.HTTPAddress)
+	c.must(err)
+	defer squatter.Close()
+	other.Kill()
+	c.must(node.Wipe())
+	expect(false, "problem +ports +http_listen", "problem +peers +"+other.Member.Node, "problem +data .*custodyd rejoin")
+
+	c.shell("cp " + other.IdentityDir() + "/tls.* " + node.IdentityDir())
+	expect(false, "problem +certificate")
+}
+
+// startLinked starts three nodes that reach each other through proxies, without a load.
+func startLinked(t *testing.T) *cluster {
+	c := &cluster{links: map[route]*link{}}
+	c.network = launch(t, func(ctx context.Context, program string) (*localnet.Net, error) {
+		return localnet.Found(ctx, localnet.Options{Dir: t.TempDir(), Program: program})
+	}, func(net *localnet.Net) {
+		c.network = &network{Net: net, t: t, ctx: t.Context()}
+		c.prepare()
+	})
+	c.ctx = t.Context()
+	c.admit()
+	return c
+}
+
+// background runs a program until the test ends, and gives a way to read what it has printed.
+func (n *network) background(line ...string) (printed func() string) {
+	log, err := os.Create(filepath.Join(n.t.TempDir(), "output"))
+	n.must(err)
+	command := exec.Command(line[0], line[1:]...)
+	command.Stdout, command.Stderr = log, log
+	n.must(errors.Join(command.Start(), log.Close()))
+	printed = func() string {
+		b, _ := os.ReadFile(log.Name())
+		return string(b)
+	}
+	n.t.Cleanup(func() {
+		_ = command.Process.Signal(syscall.SIGTERM)
+		_ = command.Wait()
+		if n.t.Failed() {
+			n.t.Logf("%s:\n%s", line[0], lastLines([]byte(printed()), 10))
+		}
+	})
+	return printed
+}

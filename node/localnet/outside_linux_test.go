@@ -1,0 +1,164 @@
+package localnet_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"net"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/localnet/trade"
+)
+
+// demo is a running 'custodyd demo', as programs outside this tree see it.
+type demo struct {
+	*network
+	dir string
+}
+
+func TestAgainstTheDemo(t *testing.T) {
+	needOperations(t)
+	dir := t.TempDir()
+	in := func(t *testing.T) demo { return demo{&network{t: t, ctx: t.Context()}, dir} }
+	printed := in(t).background(program(t, "custodyd"), "demo", "--dir", dir)
+	for _, progress := range []string{"\n5. ", "\n12. ", "Ctrl-C"} {
+		in(t).await("the demo does not get to "+progress, func() bool { return strings.Contains(printed(), progress) })
+	}
+	t.Run("dashboard", func(t *testing.T) { in(t).dashboard() })
+	for _, language := range []string{"Go", "TypeScript", "Python"} {
+		t.Run(language, func(t *testing.T) { in(t).firstProgram(language) })
+	}
+	t.Run("forged receipts", func(t *testing.T) { in(t).forgedReceipts() })
+}
+
+func (n *network) unusedAddress() string {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	n.must(err)
+	defer listener.Close()
+	return listener.Addr().String()
+}
+
+// dashboard asks a real Prometheus every query of deploy/dashboard.json.
+func (d demo) dashboard() {
+	var dashboard struct {
+		Panels []struct{ Targets []struct{ Expr string } }
+	}
+	d.must(json.Unmarshal([]byte(readFile(d.t, "deploy/dashboard.json")), &dashboard))
+	targets := strings.Fields(d.shell("sed -n 's/^http_listen://p' " + d.dir + "/nodes/*/custodyd.yaml"))
+	config := strings.NewReplacer("127.0.0.1:7403", strings.Join(targets, `", "`), "15s", "1s").Replace(readFile(d.t, "deploy/prometheus.yml"))
+	dir, prometheus := d.t.TempDir(), &localnet.Node{HTTPAddress: d.unusedAddress()}
+	d.must(os.WriteFile(dir+"/prometheus.yml", []byte(config), 0o600))
+	d.background("prometheus", "--config.file", dir+"/prometheus.yml", "--storage.tsdb.path", dir, "--web.listen-address", prometheus.HTTPAddress)
+	if len(dashboard.Panels) == 0 {
+		d.t.Fatal("the dashboard has no panels")
+	}
+	for _, panel := range dashboard.Panels {
+		for _, target := range panel.Targets {
+			d.await("no data for "+target.Expr, func() bool {
+				answer, _ := get(prometheus, "/api/v1/query?query="+url.QueryEscape(target.Expr))
+				return strings.Contains(answer, `"value"`) && !strings.Contains(answer, "NaN")
+			})
+		}
+	}
+}
+
+func (d demo) custody(dealer, arguments string) string {
+	return d.shell("custody "+arguments, "CUSTODY_GENESIS="+d.dir+"/nodes/genesis.json",
+		"CUSTODY_KEY="+d.dir+"/keys/"+dealer+".key", "CUSTODY_PASSPHRASE_FILE="+d.dir+"/passphrase")
+}
+
+func (d demo) firstProgram(language string) {
+	manual := commandsOf(d.t, "scripts/first/README.md")
+	output := d.shell(strings.Join(slices.Concat(manual[""], manual[language]), "\n"), "DEMO="+d.dir)
+	sent := regexp.MustCompile(`item (\w{33}) is sent: entry \d+ is final`).FindStringSubmatch(output)
+	if sent == nil {
+		d.t.Fatal(output)
+	}
+	// The same line of a stock list is the same stone to custody.
+	words := strings.Fields(manual[language][len(manual[language])-1])
+	list := filepath.Join(d.t.TempDir(), "stock.csv")
+	d.must(os.WriteFile(list, []byte("Stock #,Weight\n"+strings.Join(words[len(words)-2:], ",")+"\n"), 0o600))
+	if output := d.custody("corner-shop", "import "+list+" --nature natural"); !strings.Contains(output, "already there 1") {
+		d.t.Errorf("custody import does not know the stone again:\n%s", output)
+	}
+	d.custody("north-gems", "receive "+sent[1])
+}
+
+// forgedReceipts shows that the verifiers in TypeScript and Python refuse what they must.
+func (d demo) forgedReceipts() {
+	d.t.Setenv(keyfile.PassphraseFileVariable, d.dir+"/passphrase")
+	dealer, err := client.Open(d.dir+"/nodes/genesis.json", d.dir+"/keys/corner-shop.key")
+	d.must(err)
+	defer dealer.Close()
+	stone, err := dealer.Register(trade.Polished(140_000, nil))
+	d.must(err)
+	proof, err := dealer.Record(d.ctx, stone)
+	d.must(err)
+	genesis, err := dealer.Genesis().Encode()
+	d.must(err)
+	text := string(proof.Text)
+	cosignature := regexp.MustCompile(`(?m)^— \S+validator .*\n`)
+	for what, change := range map[string]string{
+		"":                    "PROOF=" + text,
+		"another event":       fmt.Sprintf("EVENT=%x00", stone.Event),
+		"another index":       "PROOF=" + strings.Replace(text, fmt.Sprint("index ", proof.Index), fmt.Sprint("index ", proof.Index-1), 1),
+		"one cosigner, twice": "PROOF=" + cosignature.ReplaceAllLiteralString(text, cosignature.FindString(text)),
+	} {
+		for _, script := range []string{verifyInPython, verifyInTypeScript} {
+			output, err := shell(d.t, script, "GENESIS="+string(genesis), "PROOF="+text,
+				fmt.Sprintf("EVENT=%x", stone.Event), fmt.Sprintf("SIGNATURE=%x", stone.Signatures[0]), change)
+			if (err == nil) != (what == "") {
+				d.t.Errorf("%.30s, forged with %q: %v\n%s", script, what, err, output)
+			}
+		}
+	}
+}
+
+const (
+	verifyInPython = `cd scripts/first/python; /usr/bin/python3 -c '
+import json, types, receipt; from os import environ as e
+signed = types.SimpleNamespace(event=bytes.fromhex(e["EVENT"]), signatures=[bytes.fromhex(e["SIGNATURE"])])
+receipt.verify_receipt(json.loads(e["GENESIS"]), signed, e["PROOF"])'`
+	verifyInTypeScript = `cd scripts/first/typescript; node --input-type=module -e '
+import {verifyReceipt} from "./generated/js/receipt.js"; const e = process.env
+verifyReceipt(JSON.parse(e.GENESIS), {event: Buffer.from(e.EVENT, "hex"), signatures: [Buffer.from(e.SIGNATURE, "hex")]}, e.PROOF)'`
+)
+
+// What a follower has served once, nginx serves without it.
+func TestCacheInFrontOfAFollower(t *testing.T) {
+	needOperations(t)
+	n := start(t, nil)
+	n.finalStone()
+	source := n.Nodes()[0]
+	follower, err := n.AddFollower(n.ctx, "reads-1", source, source.ClientAddress)
+	n.must(err)
+	dir, cache := t.TempDir(), &localnet.Node{HTTPAddress: n.unusedAddress()}
+	site := strings.NewReplacer("/var/lib/nginx", dir, "listen 80", "listen "+cache.HTTPAddress, "127.0.0.1:7403", follower.HTTPAddress).
+		Replace(readFile(t, "deploy/cache.nginx.conf"))
+	config := "daemon off; master_process off; pid nginx.pid; events {} http { access_log off; proxy_temp_path temp;\n" + site + "}"
+	n.must(os.WriteFile(dir+"/nginx.conf", []byte(config), 0o600))
+	n.background("nginx", "-e", "stderr", "-p", dir, "-c", "nginx.conf")
+	n.awaitPage(cache, "/checkpoint", n.Name()+"\n7\n")
+	for _, path := range []string{"/metrics", "/tile/entries/000.p/7"} {
+		if _, ok := get(cache, path); ok {
+			t.Errorf("the public gets %s", path)
+		}
+	}
+	for range 2 {
+		for _, path := range []string{"/tile/0/000.p/7"} {
+			want, _ := get(source, path)
+			if got, ok := get(cache, path); !ok || got != want {
+				t.Errorf("%s, follower runs: %t: %.100q", path, follower.Running(), got)
+			}
+		}
+		follower.Kill()
+	}
+}

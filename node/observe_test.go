@@ -1,0 +1,107 @@
+package node
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc/metadata"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+func TestTracesFollowAWriteAndNameNobody(t *testing.T) {
+	var mu sync.Mutex
+	var traces []byte
+	collector := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		mu.Lock()
+		defer mu.Unlock()
+		traces = append(append(traces, r.URL.Path...), body...)
+	}))
+	defer collector.Close()
+	c := found(t)
+	traced := c.members[0]
+	traced.config.Tracing.Endpoint = collector.URL
+	for _, m := range c.members {
+		c.start(m)
+	}
+	c.awaitReady(c.members...)
+	anna := c.dealer(traced, "anna")
+	at, _ := c.dealerAt(traced.config.ClientListen, anna, false)
+	const traceID = "a caller's trace"
+	ctx := metadata.AppendToOutgoingContext(t.Context(), "traceparent", fmt.Sprintf("00-%x-0000000000000001-01", traceID))
+	_, _, err := at.AppendFinal(ctx, c.registration(anna))
+	must(t, err)
+	unknown := client.RegisteredRef(c.registration(anna))
+	offer, err := anna.Offer(unknown, client.Sale(ledger.PartyID{1}))
+	must(t, err)
+	if _, err := at.Append(ctx, offer); err == nil {
+		t.Fatal("an offer of nothing is recorded")
+	}
+	c.stop(traced)
+	mu.Lock()
+	defer mu.Unlock()
+	for text, want := range map[string]bool{
+		"/v1/traces": true, traceID: true, "custody.v1.LedgerService/Append": true, "commit and apply": true, "wait until final": true,
+		anna.Party().String(): false, unknown.Item.String(): false,
+	} {
+		if bytes.Contains(traces, []byte(text)) != want {
+			t.Errorf("%q is in the traces: %t", text, !want)
+		}
+	}
+}
+
+func TestEveryRefusalToStartNamesACommand(t *testing.T) {
+	c, other := found(t), found(t)
+	good := c.members[0].config
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	defer taken.Close()
+	// spoil gives a copy of a folder in which one file has another content.
+	spoil := func(dir, file, content string) string {
+		spoiled := t.TempDir()
+		must(t, os.CopyFS(spoiled, os.DirFS(dir)))
+		must(t, os.WriteFile(filepath.Join(spoiled, file), []byte(content), 0o600))
+		return spoiled
+	}
+	for advice, change := range map[string]func(*Config){
+		"ss -ltnp":                   func(c *Config) { c.HTTPListen = taken.Addr().String() },
+		"custodyd init genesis":      func(c *Config) { c.Genesis += ".gone" },
+		"custodyd init fingerprint":  func(c *Config) { c.Genesis = other.members[0].config.Genesis },
+		"custodyd init found":        func(c *Config) { c.DataDir = t.TempDir() },
+		"correct data_dir":           func(c *Config) { c.DataDir = other.members[1].config.DataDir },
+		"custodyd rejoin":            func(c *Config) { c.DataDir = spoil(c.DataDir, serverFile, "{") },
+		"install that release again": func(c *Config) { c.DataDir = spoil(c.DataDir, serverFile, `{"format": "custody-data/v2", "new": 1}`) },
+		"restore your backup":        func(c *Config) { c.IdentityDir = spoil(c.IdentityDir, tlsKeyFile, "") },
+		"custodyd follower add":      func(c *Config) { c.Follow, c.PeerListen = c.ClientListen, "" },
+		"custodyd doctor":            func(c *Config) { c.PeerAddresses = map[string]string{"nobody": c.PeerListen} },
+	} {
+		config := good
+		change(&config)
+		if _, err := Start(config, Options{}); err == nil || !strings.Contains(err.Error(), advice) || !strings.Contains(err.Error(), "`custodyd ") {
+			t.Errorf("expected %q: %v", advice, err)
+		}
+	}
+}
+
+func TestOldMetricNamesAreKeptUnlessSwitchedOff(t *testing.T) {
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(prometheus.NewGauge(prometheus.GaugeOpts{Name: "raft_commitTime"}))
+	for keepOld, want := range map[bool]int{false: 1, DefaultConfig().OldMetricNames: 2} {
+		families, err := snakeCase(registry, keepOld).Gather()
+		if err != nil || len(families) != want || families[want-1].GetName() != "raft_commit_time" {
+			t.Errorf("%v, %v", families, err)
+		}
+	}
+}
