@@ -24,6 +24,21 @@ help: ## print this list
 build: ## build the static programs bin/custodyd and bin/custody
 	$(GO) build -trimpath -o bin/ ./cmd/custodyd ./cmd/custody
 
+.PHONY: release install-test operations-test sizing
+
+release: ## write archives, packages, images, SBOMs and checksums to bin/release; TARGETS=linux/amd64 for one, VERSION=v1.2.3 to name it
+	GO=$(GO) $(GO) run ./scripts/release -version '$(VERSION)' $(TARGETS)
+
+install-test: ## try archive, package, upgrade and image in a fresh Debian without Go; needs root; MIRROR=URL for its packages
+	@GO=$(GO) scripts/release/install-test.sh
+
+operations-test: ## try runbook, alerts, dashboard, cache, manifests and the first programs with the real tools; needs root
+	$(GO) test -count 1 -timeout 20m -v ./scripts/release -operations
+	$(GO) test -count 1 -timeout 20m -v ./node/localnet -run '^Test(Runbook|Alerts|AgainstTheDemo|CacheInFrontOfAFollower)$$' -operations
+
+sizing: ## measure what deploy/SIZING.md rests on, about 4 minutes; ONLY=Writes, Reads or Distance for one table
+	$(GO) test -count 1 -timeout 30m -v ./node/localnet -run '^TestSizing$(ONLY)' -sizing
+
 demo: build ## run the whole story on three nodes; ARGS=--exit stops at its end
 	bin/custodyd demo $(ARGS)
 

@@ -20,9 +20,9 @@ peer_listen: 0.0.0.0:7401
 # need none: an event's own signature is the permission.
 client_listen: 0.0.0.0:7402
 
-# Metrics, health, and the ledger as tiles (/checkpoint, /tile/...), without
-# encryption: keep it on loopback. Behind a proxy let only /checkpoint and /tile/
-# through.
+# Metrics, health, the ledger as tiles (/checkpoint, /tile/...) and the check page
+# (/C/...), without encryption: keep it on loopback. Behind a proxy let only
+# /checkpoint, /tile/ and /C/ through.
 http_listen: 127.0.0.1:7403
 
 # Your own people, clerks and auditors, who see the trade of all members: one line

@@ -73,7 +73,7 @@ type Config struct {
 	// Reflection lets gRPC clients list the services without the .proto files.
 	Reflection bool `yaml:"reflection"`
 
-	// OldMetricNames also serves raft's metrics under their names in mixed case. It is true
+	// OldMetricNames also serves raft's metrics under the names that raft gives them. It is true
 	// where a configuration does not say, so that existing dashboards keep working.
 	OldMetricNames bool `yaml:"old_metric_names"`
 

@@ -21,7 +21,7 @@ func initCommand() *cobra.Command {
 		Short: "Found a ledger: keys, genesis, data folder",
 		Args:  cobra.NoArgs,
 	}
-	command.AddCommand(initNodeCommand(), initKeysCommand(), initGenesisCommand(), initFingerprintCommand(), initFoundCommand())
+	command.AddCommand(initNodeCommand(), initPartCommand(), initKeysCommand(), initGenesisCommand(), initFingerprintCommand(), initFoundCommand())
 	return command
 }
 
@@ -82,6 +82,24 @@ association %s, party %s
 public part for the genesis: %s
 `, part.Node.ID, dir, part.Association.Name, part.Association.AssociationID(), filepath.Join(dir, "part.json"))
 	return err
+}
+
+func initPartCommand() *cobra.Command {
+	var dir string
+	command := &cobra.Command{
+		Use:   "part",
+		Short: "Print part.json, for a container that has no shell to copy it with",
+		Args:  cobra.NoArgs,
+		RunE: func(command *cobra.Command, _ []string) error {
+			identity, err := node.LoadIdentity(dir)
+			if err != nil {
+				return err
+			}
+			return printJSON(command.OutOrStdout(), identity.Part)
+		},
+	}
+	command.Flags().StringVar(&dir, "dir", "identity", "identity folder")
+	return command
 }
 
 func initKeysCommand() *cobra.Command {

@@ -29,9 +29,7 @@ func TestAgainstTheDemo(t *testing.T) {
 	dir := t.TempDir()
 	in := func(t *testing.T) demo { return demo{&network{t: t, ctx: t.Context()}, dir} }
 	printed := in(t).background(program(t, "custodyd"), "demo", "--dir", dir)
-	for _, progress := range []string{"\n5. ", "\n12. ", "Ctrl-C"} {
-		in(t).await("the demo does not get to "+progress, func() bool { return strings.Contains(printed(), progress) })
-	}
+	in(t).await("the demo does not get to its end", func() bool { return strings.Contains(printed(), "Ctrl-C") })
 	t.Run("dashboard", func(t *testing.T) { in(t).dashboard() })
 	for _, language := range []string{"Go", "TypeScript", "Python"} {
 		t.Run(language, func(t *testing.T) { in(t).firstProgram(language) })

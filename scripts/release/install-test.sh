@@ -1,0 +1,43 @@
+#!/usr/bin/env bash
+# Tries a release as its users get it: the archive, the package in a fresh Debian without Go,
+# and the image. Needs root, debootstrap, umoci, iproute2 and the git history.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+go=${GO:-go}
+previous=652f64c
+
+[ "$(id -u)" = 0 ] || { echo 'install-test: needs root, for chroot' >&2; exit 1; }
+for tool in debootstrap umoci ip; do
+	command -v $tool >/dev/null || { echo "install-test: $tool is missing; .ci/run lists the packages to install" >&2; exit 1; }
+done
+work=$(mktemp -d)
+trap 'rm -rf --one-file-system "$work"' EXIT
+root=$work/root
+target=linux/$("$go" env GOARCH)
+
+echo '== two builds give the same bytes'
+"$go" run ./scripts/release -out "$work/release" "$target"
+(umask 077 && TZ=Asia/Kolkata "$go" run ./scripts/release -out "$work/again" "$target" >/dev/null)
+(cd "$work/again" && sha256sum --check --quiet ../release/SHA256SUMS)
+
+echo '== a fresh Debian'
+unshare --mount debootstrap --variant=minbase --include=systemd,curl bookworm "$root" ${MIRROR:+"$MIRROR"} >"$work/log" 2>&1 ||
+	{ tail "$work/log"; exit 1; }
+mkdir -p "$root"/srv/{archive,previous} "$work"/{layout,source}
+cp "$work"/release/*.deb "$root/srv/custodyledger.deb"
+cp scripts/release/installed.sh "$root/srv"
+tar -xf "$work"/release/*.tar.gz --strip-components 1 -C "$root/srv/archive"
+tar -xf "$work"/release/*.oci.tar -C "$work/layout"
+umoci unpack --image "$work/layout:$(umoci list --layout "$work/layout")" "$root/srv/image"
+
+echo "== a build of $previous"
+git archive $previous | tar -x -C "$work/source"
+CGO_ENABLED=0 "$go" build -C "$work/source" -trimpath -buildvcs=false -o "$root/srv/previous" ./cmd/custody ./cmd/custodyd
+cp "$work"/source/deploy/{custodyd.service,association.yaml} "$root/srv/previous"
+
+# Namespaces of its own: the ports are free, and no process or mount outlives the test.
+unshare --net --pid --mount --fork --kill-child sh -ec '
+	ip link set lo up
+	mount -t proc proc "$1/proc"
+	exec chroot "$1" env -i HOME=/root PATH=/usr/local/bin:/usr/sbin:/usr/bin bash /srv/installed.sh "$2"' - "$root" "$(git rev-parse HEAD)"
+echo 'install-test: ok'
