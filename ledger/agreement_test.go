@@ -15,7 +15,8 @@ import (
 // TestTableAgreesWithProto holds the table of rules version 1 against the
 // generated descriptors, in both directions.
 func TestTableAgreesWithProto(t *testing.T) {
-	agree(t, "Event", eventV1, (&custodyv1.Event{}).ProtoReflect().Descriptor())
+	agree(t, "Motion", motionV2, (&custodyv1.Motion{}).ProtoReflect().Descriptor())
+	agree(t, "Event", eventV2, (&custodyv1.Event{}).ProtoReflect().Descriptor())
 }
 
 func agree(t *testing.T, path string, table *message, descriptor protoreflect.MessageDescriptor) {
@@ -142,7 +143,11 @@ func twinMessage(table *message, m protoreflect.Message) bool {
 			}
 		}
 	}
-	return set > 0 && (table.choiceFirst == 0 || body)
+	all := 0 // with those of later versions
+	for range m.Range {
+		all++
+	}
+	return set > 0 && set == all && (table.choiceFirst == 0 || body)
 }
 
 func twinValue(f *field, v protoreflect.Value) bool {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -83,4 +84,18 @@ func Sign(message *custodyv1.Event, keys ...sign.PrivateKey) (SignedEvent, error
 		}
 	}
 	return draft.Signed()
+}
+
+// EventOf gives an event that has a body, such as a *custodyv1.Offer, and nothing else. It
+// panics for a message that is no body.
+func EventOf(body proto.Message) *custodyv1.Event {
+	event := &custodyv1.Event{}
+	fields := event.ProtoReflect().Descriptor().Oneofs().ByName("body").Fields()
+	for i := range fields.Len() {
+		if field := fields.Get(i); field.Message() == body.ProtoReflect().Descriptor() {
+			event.ProtoReflect().Set(field, protoreflect.ValueOfMessage(body.ProtoReflect()))
+			return event
+		}
+	}
+	panic(fmt.Sprintf("ledger: %T is not the body of an event", body))
 }

@@ -23,7 +23,22 @@ const (
 	// KindHandover holds the final note from which an adopted policy is in force.
 	// No party signs it; anyone may read it.
 	KindHandover Kind = 4
+	// KindActivation holds the resolution from which new rules are in force.
+	KindActivation Kind = 5
+	// KindRecovery holds the resolution that begins a new Raft cluster. Kind 6 is kept for
+	// an event with an annex.
+	KindRecovery Kind = 7
 )
+
+// HasEvent tells whether entries of the kind hold one signed event.
+func (k Kind) HasEvent() bool { return k == KindEvent || k == KindGovernance }
+
+// Governs tells whether entries of the kind bear on members, policy or rules.
+func (k Kind) Governs() bool { return k != KindGenesis && k != KindEvent }
+
+// GovernanceLinks is how many links an entry of governance has under rules version 2
+// beyond those to parties. A handover has none.
+const GovernanceLinks = 2
 
 // NoLink stands for "no earlier entry" wherever an entry index is optional. It
 // is never written into an entry.
@@ -45,6 +60,7 @@ type Entry struct {
 	Links      []uint64
 	Signed     SignedEvent // KindEvent, KindGovernance
 	Genesis    []byte      // KindGenesis: the genesis file
+	Resolution []byte      // KindActivation, KindRecovery: as Resolution.Encode gives it
 
 	// KindHandover: a note that is final under the policy in force until here and
 	// covers the adoption of the next one, and the RFC 6962 consistency proof from
@@ -63,6 +79,7 @@ var ErrEntry = errors.New("not a valid entry")
 //	kinds event and governance: signatures u8, (length u16, bytes)... | length u32, event bytes
 //	kind genesis:               length u32, genesis file
 //	kind handover:              length u16, note | hashes u8, hash [32]...
+//	kinds activation, recovery: length u32, resolution
 func (e *Entry) Encode() ([]byte, error) {
 	b := make([]byte, 0, 160+8*len(e.Links)+66*len(e.Signed.Signatures)+len(e.Signed.Event)+len(e.Genesis)+len(e.Note)+32*len(e.Proof))
 	b = append(b, EntryVersion, byte(e.Kind))
@@ -75,12 +92,7 @@ func (e *Entry) Encode() ([]byte, error) {
 	}
 	switch e.Kind {
 	case KindEvent, KindGovernance:
-		b = append(b, byte(len(e.Signed.Signatures)))
-		for _, signature := range e.Signed.Signatures {
-			b = binary.BigEndian.AppendUint16(b, uint16(len(signature)))
-			b = append(b, signature...)
-		}
-		b = appendPayload(b, e.Signed.Event)
+		b = appendSigned(b, e.Signed)
 	case KindHandover:
 		if len(e.Proof) > HandoverProofMax {
 			return nil, fmt.Errorf("%w: a proof of %d hashes, at most %d", ErrEntry, len(e.Proof), HandoverProofMax)
@@ -91,6 +103,8 @@ func (e *Entry) Encode() ([]byte, error) {
 		for i := range e.Proof {
 			b = append(b, e.Proof[i][:]...)
 		}
+	case KindActivation, KindRecovery:
+		b = appendPayload(b, e.Resolution)
 	default:
 		b = appendPayload(b, e.Genesis)
 	}
@@ -98,6 +112,15 @@ func (e *Entry) Encode() ([]byte, error) {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrEntry, len(b), EntryBytesMax)
 	}
 	return b, nil
+}
+
+func appendSigned(b []byte, s SignedEvent) []byte {
+	b = append(b, byte(len(s.Signatures)))
+	for _, signature := range s.Signatures {
+		b = binary.BigEndian.AppendUint16(b, uint16(len(signature)))
+		b = append(b, signature...)
+	}
+	return appendPayload(b, s.Event)
 }
 
 func appendPayload(b, payload []byte) []byte {
@@ -131,15 +154,12 @@ func DecodeEntry(b []byte) (*Entry, error) {
 	}
 	switch e.Kind {
 	case KindEvent, KindGovernance:
-		signatures := int(r.uint8())
-		if signatures == 0 || signatures > SignersMax {
+		e.Signed = r.signed(room.signatures[:0])
+		if signatures := len(e.Signed.Signatures); signatures == 0 || signatures > SignersMax {
 			return nil, fmt.Errorf("%w: %d signatures, expected 1 to %d", ErrEntry, signatures, SignersMax)
 		}
-		e.Signed.Signatures = room.signatures[:0]
-		for range signatures {
-			e.Signed.Signatures = append(e.Signed.Signatures, r.take(int(r.uint16())))
-		}
-		e.Signed.Event = r.take(int(r.uint32()))
+	case KindActivation, KindRecovery:
+		e.Resolution = r.take(int(r.uint32()))
 	case KindGenesis:
 		e.Genesis = r.take(int(r.uint32()))
 	case KindHandover:
@@ -187,6 +207,14 @@ func (r *reader) take(n int) []byte {
 	taken := r.b[:n:n]
 	r.b = r.b[n:]
 	return taken
+}
+
+// signed reads what appendSigned writes, and appends its signatures to room.
+func (r *reader) signed(room [][]byte) SignedEvent {
+	for range r.uint8() {
+		room = append(room, r.take(int(r.uint16())))
+	}
+	return SignedEvent{Signatures: room, Event: r.take(int(r.uint32()))}
 }
 
 func (r *reader) uint8() uint8   { return uint8(r.unsigned(1)) }

@@ -60,6 +60,7 @@ type Event struct {
 	Body any
 
 	signingBytes []byte
+	version      uint32 // the oldest rules version whose table accepts it
 }
 
 // DecodeEvent decodes an event by the table of a rules version. A rejection
@@ -68,7 +69,8 @@ func DecodeEvent(rulesVersion uint32, signed SignedEvent) (*Event, *Rejection) {
 	if len(signed.Event) > EventBytesMax {
 		return nil, Reject(TooLarge, "the event has %d bytes, at most %d are permitted", len(signed.Event), EventBytesMax)
 	}
-	if rejection := eventFields(rulesVersion).check(signed.Event); rejection != nil {
+	version, rejection := firstVersion(signed.Event, rulesVersion)
+	if rejection != nil {
 		return nil, rejection
 	}
 	parts := splitEvent(signed.Event)
@@ -82,6 +84,7 @@ func DecodeEvent(rulesVersion uint32, signed SignedEvent) (*Event, *Rejection) {
 		Nonce:        Nonce(parts.nonce),
 		OccurredAt:   parts.occurredAt,
 		NotAfter:     parts.notAfter,
+		version:      version,
 		signingBytes: SigningBytes(signed.Event),
 	}
 	event.ID = sha256.Sum256(event.signingBytes)
@@ -239,7 +242,8 @@ func (e *Event) Makes() int {
 // Kind is the kind of entry that holds the event.
 func (e *Event) Kind() Kind {
 	switch e.Body.(type) {
-	case *custodyv1.PolicyPropose, *custodyv1.PolicyApprove:
+	case *custodyv1.PolicyPropose, *custodyv1.PolicyApprove, *custodyv1.MembersPropose, *custodyv1.ProposalWithdraw,
+		*custodyv1.NodeEndpoint, *custodyv1.GovernanceKeys, *custodyv1.Vote:
 		return KindGovernance
 	}
 	return KindEvent
@@ -262,6 +266,10 @@ func (e *Event) Parties() []PartyID {
 	case *custodyv1.PartySponsor:
 		name(b.Party)
 	case *custodyv1.PartySuspend:
+		name(b.Party)
+	case *custodyv1.PartyRecover:
+		name(b.Party, b.Succession.GetSuccessor())
+	case *custodyv1.PartyObject:
 		name(b.Party)
 	case *custodyv1.Offer:
 		name(b.To, b.Agent)

@@ -165,7 +165,7 @@ func TestScopes(t *testing.T) {
 			t.Errorf("%s: %d", scopes, got)
 		}
 	}
-	if len(scopeNames) != 7 || ScopesAll != 127 || ScopeAdminister != 64 {
+	if len(scopeNames) != 8 || ScopesAll != 127 || ScopeAdminister != 64 {
 		t.Error("a bit was moved")
 	}
 	for _, text := range []string{"", "receiv", "receive,", "all,receive", "RECEIVE"} {

@@ -11,8 +11,11 @@ import (
 // eventFields gives the table of Event in a rules version; nil for a version
 // that does not exist. The table, not the binary, says which fields exist.
 func eventFields(rulesVersion uint32) *message {
-	if rulesVersion == RulesVersion1 {
+	switch rulesVersion {
+	case RulesVersion1:
 		return eventV1
+	case RulesVersion2:
+		return eventV2
 	}
 	return nil
 }

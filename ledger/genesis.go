@@ -139,7 +139,7 @@ func (g *Genesis) validate() error {
 	v.require(g.Format == GenesisFormat, "format is %.40q, expected %q", g.Format, GenesisFormat)
 	v.require(ledgerName.MatchString(g.Name), "name %.110q: expected lower-case letters, digits, dots, slashes and hyphens", g.Name)
 	v.require(g.CreatedMs > 0 && g.CreatedMs <= timeMax, "created_ms %d is not a time", g.CreatedMs)
-	v.require(eventFields(g.RulesVersion) != nil, "rules_version %d is unknown to this program", g.RulesVersion)
+	v.require(g.RulesVersion == RulesVersion1, "rules_version %d is unknown to a genesis: a ledger begins with version 1, and votes for later ones", g.RulesVersion)
 	v.require(len(g.Associations) > 0 && len(g.Associations) <= AssociationsMax, "%d associations, expected 1 to %d", len(g.Associations), AssociationsMax)
 	v.require(len(g.Nodes) > 0 && len(g.Nodes) <= NodesMax, "%d nodes, expected 1 to %d", len(g.Nodes), NodesMax)
 	v.require(int(g.Quorum) > len(g.Nodes)/2 && int(g.Quorum) <= len(g.Nodes), "quorum %d: expected a majority of %d nodes, at most all", g.Quorum, len(g.Nodes))

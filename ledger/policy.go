@@ -6,11 +6,13 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // PolicyID names a policy: SHA-256 of TagPolicy, the quorum (u32) and, for every
 // node in the order of the genesis, the wire forms of its log, cosigner and
-// statement keys.
+// statement keys. From rules version 2 on it covers the whole table of members.
 type PolicyID [32]byte
 
 func (id PolicyID) String() string { return fmt.Sprintf("%x", id[:]) }
@@ -21,6 +23,8 @@ type Policy struct {
 	Origin string // the ledger's name
 	Quorum uint32 // associations that make a checkpoint final
 	Nodes  []PolicyNode
+	// Associations is nil under rules version 1, where the genesis has them; see Genesis.Members.
+	Associations []Member
 }
 
 // PolicyNode is one node and the keys it signs with. Each association has one.
@@ -30,6 +34,9 @@ type PolicyNode struct {
 	Log         sign.PublicKey
 	Cosigner    sign.PublicKey
 	Statement   sign.PublicKey
+	// Both are zero under rules version 1.
+	Duty custodyv1.Duty
+	Endpoint
 }
 
 // Policy gives the policy that the genesis founds.
@@ -54,6 +61,9 @@ func validatedKey(text string) sign.PublicKey {
 
 // ID names the policy.
 func (p Policy) ID() PolicyID {
+	if p.Associations != nil {
+		return p.tableID()
+	}
 	b := binary.BigEndian.AppendUint32(nil, p.Quorum)
 	for _, n := range p.Nodes {
 		b = append(b, n.Log.Bytes()...)

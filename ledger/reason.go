@@ -150,6 +150,17 @@ const (
 	UnknownProposal Reason = "UNKNOWN_PROPOSAL" // no such open proposal
 	AlreadyApproved Reason = "ALREADY_APPROVED" // nothing to change
 	HandoverInvalid Reason = "HANDOVER_INVALID" // a handover that the log does not bear out
+
+	// Rules version 2.
+	FormerMember      Reason = "FORMER_MEMBER"      // an association that has left acts
+	ChangeInvalid     Reason = "CHANGE_INVALID"     // a change that does not fit the table of members
+	QuotaUsed         Reason = "QUOTA_USED"         // too many open proposals, or events of governance in 30 days
+	ResolutionInvalid Reason = "RESOLUTION_INVALID" // a motion that does not fit the ledger, or a vote that is not for it
+	VotesMissing      Reason = "VOTES_MISSING"      // a resolution with too few votes
+	RulesUnknown      Reason = "RULES_UNKNOWN"      // the ledger follows rules that the program does not know
+	TakesNoGoods      Reason = "TAKES_NO_GOODS"     // new goods for an auditor, or for a party that has a successor
+	NoNotice          Reason = "NO_NOTICE"          // no open notice to replace these keys
+	NoticeRunning     Reason = "NOTICE_RUNNING"     // the time to object is not over
 )
 
 // Groups.
@@ -282,6 +293,15 @@ var Reasons = []Reason{
 	UnknownProposal,
 	AlreadyApproved,
 	HandoverInvalid,
+	FormerMember,
+	ChangeInvalid,
+	QuotaUsed,
+	ResolutionInvalid,
+	VotesMissing,
+	RulesUnknown,
+	TakesNoGoods,
+	NoNotice,
+	NoticeRunning,
 	GroupIncomplete,
 	GroupMixed,
 	GroupTooLarge,

@@ -15,12 +15,14 @@ const (
 	ScopeTransform                     // change of matter
 	ScopeAttest                        // attestations
 	ScopeAdminister                    // add and revoke keys
+	ScopeRead                          // log in and sign nothing; rules version 2. Every other scope reads too
 
+	// ScopesAll are all that sign.
 	ScopesAll = ScopeAdminister<<1 - 1
 )
 
 // scopeNames stands in the order of the bits.
-var scopeNames = []string{"register", "receive", "hand-over", "pass-title", "transform", "attest", "administer"}
+var scopeNames = []string{"register", "receive", "hand-over", "pass-title", "transform", "attest", "administer", "read"}
 
 // Has tells whether every scope of want is there.
 func (s Scopes) Has(want Scopes) bool { return s&want == want }

@@ -229,7 +229,7 @@ func (n *Node) open(options Options, serve func(listeners) error) error {
 		return err
 	}
 	n.running.Go(n.followReadiness)
-	n.every(restPause, n.store.Rest)
+	n.every(restPause, n.store.FlushIdle)
 	n.every(scrubPause, n.scrub)
 	n.running.Go(n.fillRights)
 	n.logger.Info("listening", "peers", n.addresses.Peer, "clients", n.addresses.Client, "http", n.addresses.HTTP)

@@ -55,7 +55,7 @@ func (a *auditRun) readHead(raw []byte, own bool) (*signedHead, *Finding) {
 	if note.Size == 0 {
 		return nil, find(0, kind, "%s covers no entry, not even the genesis", what)
 	}
-	if origin := a.State.genesis.Name; note.Origin != origin {
+	if origin := a.State.genesis.Name; !a.State.genesis.HasOrigin(note.Origin) {
 		return nil, find(note.Size-1, kind, "%s is of another log", what).against(origin, note.Origin)
 	}
 	return &signedHead{own: own, note: note}, nil
@@ -70,7 +70,7 @@ func (a *auditRun) judge(h *signedHead) {
 	case h.own:
 		h.judgeOwn(policy)
 	default:
-		h.judgeFinal(policy)
+		h.judgeFinal(policy, a.State.policy.Council != nil)
 	}
 	if h.wrong == nil {
 		a.words = append(a.words, wordsOf(policy, h.note)...)
@@ -81,7 +81,9 @@ func (h *signedHead) fail(kind Kind, format string, args ...any) {
 	h.wrong = find(h.note.Size-1, kind, format, args...)
 }
 
-func (h *signedHead) judgeFinal(policy ledger.Policy) {
+// judgeFinal permits lines by other keys under rules version 2, where the nodes of an
+// adopted policy sign before it is in force.
+func (h *signedHead) judgeFinal(policy ledger.Policy, otherKeys bool) {
 	final, err := policy.Checkpoint().Verify(h.note)
 	stray := stray(policy, h.note)
 	switch {
@@ -89,7 +91,7 @@ func (h *signedHead) judgeFinal(policy ledger.Policy) {
 		h.fail(CheckpointInvalid, "%v", err)
 	case err != nil:
 		h.fail(NotFinal, "under the policy in force at size %d: %v", h.note.Size, err)
-	case stray != "":
+	case stray != "" && !otherKeys:
 		h.fail(CheckpointInvalid, "a line in the name of %s is by a key that it does not have", stray)
 	default:
 		h.final = final

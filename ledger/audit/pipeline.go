@@ -78,8 +78,8 @@ func readRuns(ctx context.Context, source Source, from, to uint64, runs chan<- [
 	return err
 }
 
-// handsOver tells a handover by its kind byte: a run ends with it, so that no two
+// handsOver tells a handover or a recovery by its kind byte: a run ends with it, so that no two
 // policies come into force within one block.
 func handsOver(entry []byte) bool {
-	return len(entry) > 1 && ledger.Kind(entry[1]) == ledger.KindHandover
+	return len(entry) > 1 && (ledger.Kind(entry[1]) == ledger.KindHandover || ledger.Kind(entry[1]) == ledger.KindRecovery)
 }

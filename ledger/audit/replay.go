@@ -21,13 +21,13 @@ import (
 // earlier verifies a consistency proof from the TreeHead reached to the one
 // wanted before storing a block.
 type Replayer struct {
-	id           ledger.LedgerID
-	rulesVersion uint32
-	verifier     *sign.Verifier
-	head         ledger.Head
-	frontier     merkle.Frontier
-	pending      []item // after head, not given out yet; begins with a submission
-	failed       *Finding
+	id       ledger.LedgerID
+	genesis  *ledger.Genesis
+	verifier *sign.Verifier
+	head     ledger.Head
+	frontier merkle.Frontier
+	pending  []item // after head, not given out yet; begins with a submission
+	failed   *Finding
 }
 
 // TreeHead is the size and root of a ledger.
@@ -43,11 +43,11 @@ func NewReplayer(genesis *ledger.Genesis, id ledger.LedgerID, head ledger.Head, 
 		panic("audit: a replay starts at a head of at least one entry, with the frontier of its size")
 	}
 	return &Replayer{
-		id:           id,
-		rulesVersion: genesis.RulesVersion,
-		verifier:     sign.NewVerifier(sign.PreparedKeysDefault),
-		head:         head,
-		frontier:     *frontier,
+		id:       id,
+		genesis:  genesis,
+		verifier: sign.NewVerifier(sign.PreparedKeysDefault),
+		head:     head,
+		frontier: *frontier,
 	}
 }
 
@@ -129,19 +129,20 @@ func (r *Replayer) judge(view rules.View, confirmed, probed []item) (rules.Block
 
 // run judges entries behind a verified head, one submission after another.
 type run struct {
+	genesis   *ledger.Genesis
 	sequencer *rules.Sequencer
 	tree      merkle.Frontier // of what the sequencer has
 }
 
 func (r *Replayer) run(view rules.View) *run {
-	return &run{sequencer: rules.NewSequencer(r.id, r.rulesVersion, view, r.head), tree: r.frontier}
+	return &run{genesis: r.genesis, sequencer: rules.NewSequencer(r.id, r.genesis.RulesVersion, view, r.head), tree: r.frontier}
 }
 
-// judge runs the rules on one submission, or on one handover, and demands
+// judge runs the rules on one submission, or on one entry without an event, and demands
 // byte-equal entries.
 func (r *run) judge(items []item) (appended []rules.Sequenced, wrong *Finding) {
-	if items[0].handover() {
-		appended, wrong = r.judgeHandover(&items[0])
+	if items[0].withoutEvent() {
+		appended, wrong = r.judgeWithoutEvent(&items[0])
 	} else {
 		appended, wrong = judgeSubmission(r.sequencer, items)
 	}
@@ -151,9 +152,12 @@ func (r *run) judge(items []item) (appended []rules.Sequenced, wrong *Finding) {
 	return appended, wrong
 }
 
-func (r *run) judgeHandover(it *item) ([]rules.Sequenced, *Finding) {
+func (r *run) judgeWithoutEvent(it *item) ([]rules.Sequenced, *Finding) {
 	index := r.sequencer.Head().Size
-	appended, rejection := r.sequencer.Handover(it.entry.Note, it.entry.Proof, r.tree.Root(), it.entry.RecordedAt)
+	appended, rejection := r.sequencer.Redo(r.genesis, it.entry, new(r.tree.Root()))
+	if rejection != nil && it.entry.Kind != ledger.KindHandover {
+		return nil, refused(index, RuleBroken, rejection)
+	}
 	if rejection != nil {
 		return nil, refused(index, HandoverWrong, rejection)
 	}
@@ -215,7 +219,7 @@ func compare(want *rules.Sequenced, found *item) *Finding {
 		return nil
 	}
 	index := want.Entry.Index
-	if found.handover() {
+	if found.withoutEvent() {
 		return find(index, EntryDiffers, "the entry is not what the rules make of its note").against(want.Leaf, found.leaf)
 	}
 	if wrong := differingLinks(index, found.candidate.Event, want.Entry.Links, found.entry.Links); wrong != nil {
@@ -235,6 +239,8 @@ func differingLinks(index uint64, event *ledger.Event, want, found []uint64) *Fi
 		case link == found[i]:
 		case i < len(parties):
 			return find(index, LinkWrong, "back link %d does not name the last entry that changed the record of party %s", i, parties[i]).against(link, found[i])
+		case i >= len(parties)+len(items):
+			return find(index, LinkWrong, "back link %d does not name the entry of governance before", i).against(link, found[i])
 		default:
 			return find(index, LinkWrong, "back link %d does not name the previous entry on item %s", i, items[i-len(parties)]).against(link, found[i])
 		}

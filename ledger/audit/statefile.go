@@ -60,13 +60,21 @@ import (
 // takes for verified.
 const stateMagic = "custody-audit-state/v4\n"
 
+// councilMagic begins the state of a ledger under rules version 2. Each party is followed by
+// its standing; that, the policy's state and each policy are a u32 length and rules.Encode.
+const councilMagic = "custody-audit-state/v5\n"
+
 // ErrStateFile is wrapped by every error about the bytes of a state file.
 var ErrStateFile = errors.New("not a valid audit state file")
 
 // Save writes the state. The error is the writer's.
 func (s *State) Save(to io.Writer) error {
 	w := stateWriter{to: bufio.NewWriterSize(to, 1<<16), sum: sha256.New()}
-	w.text(stateMagic)
+	if w.council = s.policy.Council != nil; w.council {
+		w.text(councilMagic)
+	} else {
+		w.text(stateMagic)
+	}
 	w.uint32(len(s.file))
 	w.bytes(s.file)
 	w.uint64(s.head.Size)
@@ -120,10 +128,11 @@ func (s *State) Save(to io.Writer) error {
 }
 
 type stateWriter struct {
-	to  *bufio.Writer
-	sum hash.Hash
-	err error
-	buf [8]byte
+	to      *bufio.Writer
+	sum     hash.Hash
+	err     error
+	buf     [8]byte
+	council bool // the file begins with councilMagic
 }
 
 func (w *stateWriter) bytes(b []byte) {
@@ -176,6 +185,9 @@ func (w *stateWriter) party(p *rules.Party) {
 	w.uint16(len(p.Keys))
 	for _, id := range p.Keys {
 		w.bytes(id[:])
+	}
+	if w.council {
+		writeStored(w, p.Standing)
 	}
 }
 
@@ -321,10 +333,11 @@ func Load(from io.Reader) (*State, error) {
 // stateReader reads values; after the first error it gives zeros. What it
 // allocates is bounded by what it has read.
 type stateReader struct {
-	from *bufio.Reader
-	sum  hash.Hash
-	err  error
-	buf  [128]byte
+	from    *bufio.Reader
+	sum     hash.Hash
+	err     error
+	buf     [128]byte
+	council bool // the file begins with councilMagic
 }
 
 func (r *stateReader) fail(format string, args ...any) {
@@ -402,7 +415,8 @@ func (r *stateReader) each(count uint64, read func()) {
 }
 
 func (r *stateReader) state() *State {
-	if string(r.take(len(stateMagic))) != stateMagic {
+	magic := string(r.take(len(stateMagic)))
+	if r.council = magic == councilMagic; magic != stateMagic && !r.council {
 		r.fail("it does not begin with %q; another version of the program may have written it", stateMagic)
 		return nil
 	}
@@ -493,6 +507,9 @@ func (r *stateReader) party(s *State) {
 		p.Memberships = append(p.Memberships, rules.Membership{Association: r.id(), Suspended: r.flag()})
 	})
 	r.each(uint64(r.uint16()), func() { p.Keys = append(p.Keys, sign.KeyID(r.id())) })
+	if r.council {
+		p.Standing = readStored[rules.Standing](r)
+	}
 	if _, known := s.partyAt.find(p.ID); known {
 		r.fail("party %s stands twice", p.ID)
 	}

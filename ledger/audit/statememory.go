@@ -112,7 +112,7 @@ func (r *stateReader) note(s *State, noneAllowed bool) *checkpoint.Note {
 	switch {
 	case err != nil:
 		r.fail("%v", err)
-	case note.Origin != s.genesis.Name || note.Size == 0 || noneAllowed && note.Size > s.head.Size:
+	case !s.genesis.HasOrigin(note.Origin) || note.Size == 0 || noneAllowed && note.Size > s.head.Size:
 		r.fail("a checkpoint of log %.80q and size %d", note.Origin, note.Size)
 	}
 	if r.err != nil {

@@ -12,6 +12,10 @@ import (
 // associations are the genesis'.
 
 func (w *stateWriter) policyState(s *State) {
+	if w.council {
+		writeStored(w, s.policy)
+		return
+	}
 	w.policy(s.policy.InForce)
 	w.uint64(s.policy.Since)
 	if s.policy.Since > 0 {
@@ -29,6 +33,10 @@ func (w *stateWriter) policyState(s *State) {
 }
 
 func (w *stateWriter) policy(p ledger.Policy) {
+	if w.council {
+		writeStored(w, p)
+		return
+	}
 	w.uint32(int(p.Quorum))
 	for _, n := range p.Nodes {
 		w.nodeKeys(n)
@@ -61,6 +69,12 @@ func (r *stateReader) policyState(s *State) {
 	if r.err != nil {
 		return
 	}
+	if r.council {
+		if s.policy = readStored[rules.PolicyState](r); r.err == nil && s.policy.Council == nil {
+			r.fail("a policy of rules version 1 in the form of version 2")
+		}
+		return
+	}
 	s.policy = rules.PolicyState{InForce: r.policy(s), Since: r.index(s)}
 	if s.policy.Since > 0 {
 		s.policy.Previous = r.policy(s)
@@ -80,6 +94,9 @@ func (r *stateReader) policyState(s *State) {
 }
 
 func (r *stateReader) policy(s *State) ledger.Policy {
+	if r.council {
+		return readStored[ledger.Policy](r)
+	}
 	p := s.genesis.Policy()
 	p.Quorum = r.uint32()
 	if r.err == nil && (p.Quorum == 0 || int(p.Quorum) > len(p.Nodes)) {
@@ -132,4 +149,22 @@ func (r *stateReader) proposal(s *State) rules.PolicyProposal {
 		p.Event = s.events[p.Index]
 	}
 	return p
+}
+
+func writeStored[S rules.Stored](w *stateWriter, value S) {
+	b := rules.Encode(value)
+	w.uint32(len(b))
+	w.bytes(b)
+}
+
+func readStored[S rules.Stored](r *stateReader) S {
+	var b []byte
+	for length := int(r.uint32()); len(b) < length && r.err == nil; {
+		b = append(b, r.take(min(len(r.buf), length-len(b)))...)
+	}
+	value, err := rules.Decode[S](b)
+	if err != nil && r.err == nil {
+		r.fail("%v", err)
+	}
+	return value
 }

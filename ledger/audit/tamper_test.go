@@ -77,7 +77,7 @@ func TestEveryBit(t *testing.T) {
 			}
 			items := slices.Clone(verified.items)
 			items[uint64(i)-from] = shared.Verify([]Raw{{Entry: flip(w.entries[i], bit)}}).items[0]
-			r := &Replayer{id: w.id, rulesVersion: 1, verifier: shared.verifier, head: state.Head(), frontier: state.edge.tree}
+			r := &Replayer{id: w.id, verifier: shared.verifier, head: state.Head(), frontier: state.edge.tree}
 			head := w.head()
 			block, err := r.replay(state, &Verified{items}, &head)
 			finding, ok := err.(*Finding)

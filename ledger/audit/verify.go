@@ -37,7 +37,7 @@ type item struct {
 }
 
 // handover tells whether the item is an entry that no event stands in.
-func (it *item) handover() bool { return it.entry.Kind == ledger.KindHandover }
+func (it *item) withoutEvent() bool { return it.entry.Kind.Governs() && !it.entry.Kind.HasEvent() }
 
 // group gives the group that the item's event stands in, or nil.
 func (it *item) group() *ledger.Group {
@@ -79,7 +79,7 @@ func (r *Replayer) verifyRun(entries []Raw, items []item) {
 	owners := make([]int, 0, len(entries))
 	for i, raw := range entries {
 		items[i] = r.decode(raw)
-		if items[i].wrong == nil && !items[i].handover() {
+		if items[i].wrong == nil && !items[i].withoutEvent() {
 			events = append(events, items[i].candidate.Event)
 			owners = append(owners, i)
 		}
@@ -105,13 +105,15 @@ func (r *Replayer) decode(raw Raw) item {
 	case ledger.KindGenesis:
 		it.wrong = find(0, EntryUndecodable, "only entry 0 is a genesis").against(kindText(ledger.KindEvent), kindText(entry.Kind))
 		return it
+	case ledger.KindActivation, ledger.KindRecovery:
+		return it
 	case ledger.KindHandover:
 		if len(entry.Links) > 0 {
 			it.wrong = find(0, LinkWrong, "a handover has no links").against(0, len(entry.Links))
 		}
 		return it
 	}
-	event, rejection := ledger.DecodeEvent(r.rulesVersion, entry.Signed)
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, entry.Signed)
 	if rejection != nil {
 		it.wrong = refused(0, EventInvalid, rejection)
 		return it

@@ -26,10 +26,10 @@ type Subject struct {
 
 // Final is the checkpoint that a bundle is made under.
 type Final struct {
-	RulesVersion uint32
+	RulesVersion uint32 // not used: the entries say which version is in force
 	Note         *checkpoint.Note
 	Policy       ledger.Policy // in force there
-	// Governance lists every entry of kinds governance and handover below its size,
+	// Governance lists every entry whose kind governs below its size,
 	// in order.
 	Governance []uint64
 }
@@ -49,7 +49,7 @@ func Build(source Source, final Final, subjects []Subject) (*Bundle, error) {
 	}
 	slices.SortFunc(b.Subjects, func(x, y ledger.ItemID) int { return strings.Compare(string(x[:]), string(y[:])) })
 	b.Subjects = slices.Compact(b.Subjects)
-	if err := c.governance(final.RulesVersion, final.Governance); err != nil {
+	if err := c.governance(final.Governance); err != nil {
 		return nil, err
 	}
 	if err := c.collect(); err != nil {

@@ -1,20 +1,56 @@
 package bundle
 
 import (
+	"bytes"
 	"fmt"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
-	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// handover is one change of policy that took effect.
+// handover is one change of policy that took effect, by a handover or by a recovery.
 type handover struct {
-	index  uint64 // of the handover entry
-	note   *checkpoint.Note
+	index uint64 // of its entry
+	change
 	before ledger.Policy // in force until it
+}
+
+// change is what such an entry says of the ledger before it.
+type change struct {
+	note     *checkpoint.Note      // final under an earlier policy
+	head     checkpoint.Checkpoint // continues the note; the bundle proves that its own continues this
+	recovery *Recovery
+}
+
+// Recovery is a new beginning after most nodes were lost.
+type Recovery struct {
+	Index   uint64 // of its entry
+	At      uint64 // unix milliseconds
+	Cluster uint32
+	Lost    uint64 // entries that were final and did not survive
+}
+
+// changeOf reads a handover or a recovery that the rules have accepted.
+func changeOf(entry *ledger.Entry) (c change, err error) {
+	if entry.Kind == ledger.KindHandover {
+		if c.note, err = checkpoint.ParseNote(entry.Note); err == nil {
+			c.head = c.note.Checkpoint
+		}
+		return c, err
+	}
+	_, motion, _ := ledger.DecodeResolution(entry.Resolution)
+	record := motion.GetRecover()
+	if c.note, err = checkpoint.ParseNote(record.GetKeptNote()); err != nil {
+		return c, err
+	}
+	c.head = checkpoint.Checkpoint{Size: record.Size, Root: merkle.Hash(record.Root)}
+	c.recovery = &Recovery{Index: entry.Index, At: entry.RecordedAt, Cluster: record.Cluster}
+	if lost, err := checkpoint.ParseNote(record.LostNote); err == nil {
+		c.recovery.Lost = lost.Size - record.Size
+	}
+	return c, nil
 }
 
 // replayGovernance derives the policy in force at the note from the one of the
@@ -31,16 +67,18 @@ func (v *verifier) replayGovernance() error {
 		return err
 	}
 	for i, entry := range v.entries {
-		var err error
-		switch entry.Kind {
-		case ledger.KindGovernance:
-			err = v.replay(i)
-		case ledger.KindHandover:
-			err = v.handOver(i)
+		if !entry.Kind.Governs() {
+			continue
 		}
-		if err != nil {
+		replay := v.redo
+		if entry.Kind.HasEvent() {
+			replay = v.replay
+		}
+		if err := replay(i); err != nil {
 			return err
 		}
+		// From the activation on, every entry of governance belongs to every bundle.
+		v.needed[i] = v.needed[i] || v.state.Policy().Council != nil
 	}
 	v.policy = v.state.Policy().InForce
 	return v.handoverProofs()
@@ -52,7 +90,7 @@ func (v *verifier) handoverProofs() error {
 		return fail("the handovers", "there are %d consistency proofs for %d handover entries", n, len(v.handovers))
 	}
 	for i, h := range v.handovers {
-		if err := merkle.VerifyConsistency(h.note.Size, v.note.Size, h.note.Root, v.note.Root, v.bundle.Handovers[i]); err != nil {
+		if err := merkle.VerifyConsistency(h.head.Size, v.note.Size, h.head.Root, v.note.Root, v.bundle.Handovers[i]); err != nil {
 			return failed(fmt.Sprintf("the consistency proof of handover entry %d (%s of the file)", h.index, v.bundle.at.handovers[i]), err,
 				"the checkpoint of size %d is not proven to be part of the final one", h.note.Size)
 		}
@@ -60,34 +98,32 @@ func (v *verifier) handoverProofs() error {
 	return nil
 }
 
-// handOver brings the adopted policy into force. The handover's own proof, to the
-// ledger up to it, was for the nodes; the bundle has one to the final checkpoint.
-func (v *verifier) handOver(i int) error {
-	entry, state := v.entries[i], v.state.Policy()
-	next, ok := state.Next()
-	if !ok {
+// redo judges an entry without an event. A handover's own proof, to the ledger up to it,
+// was for the nodes; the bundle has one to the final checkpoint.
+func (v *verifier) redo(i int) error {
+	entry, before := v.entries[i], v.state.Policy()
+	if _, ok := before.Next(); !ok && entry.Kind == ledger.KindHandover {
 		return fail(v.where(i), "a handover, but the bundle shows no adopted policy: a proposal or an approval was left out")
 	}
-	note, err := checkpoint.ParseNote(entry.Note)
-	if err != nil {
-		return failed(v.where(i), err, "the checkpoint of the handover cannot be read")
+	sequencer := v.state.sequencerAt(v.ledger, entry)
+	appended, rejection := sequencer.Redo(v.genesis, entry, nil)
+	if rejection != nil {
+		return failed(v.where(i), rejection, "the rules refuse it")
 	}
-	if _, err := state.InForce.Checkpoint().Verify(note); err != nil {
-		return failed(v.where(i), err, "the checkpoint of the handover is not final under the policy before")
+	if !bytes.Equal(appended.Bytes, v.bundle.Entries[i].Bytes) {
+		return fail(v.where(i), "the rules give it other links, or another kind or time: something was left out")
 	}
-	switch {
-	case string(rules.HandoverNote(state.InForce, note)) != string(entry.Note):
-		return fail(v.where(i), "the checkpoint of the handover has lines that the policy before does not know")
-	case len(entry.Links) > 0:
-		return fail(v.where(i), "a handover has no links")
-	case !state.HandoverDue(note.Size) || note.Size > entry.Index:
-		return fail(v.where(i), "its checkpoint of size %d does not stand between the adoption in entry %d and itself", note.Size, state.AdoptedAt)
+	v.needed[i], v.governed[i] = true, sequencer.Changes()
+	v.state.Write(v.governed[i])
+	if before.Adopted != nil {
+		v.need(before.Adopted.Event)
 	}
-	v.need(state.Adopted.Event)
-	v.needed[i] = true
-	v.handovers = append(v.handovers, handover{index: entry.Index, note: note, before: state.InForce})
-	v.state.Write(rules.Changes{Policy: &rules.PolicyState{InForce: next, Since: entry.Index}})
-	return nil
+	if entry.Kind == ledger.KindActivation {
+		return nil
+	}
+	change, err := changeOf(entry)
+	v.handovers = append(v.handovers, handover{entry.Index, change, before.InForce})
+	return err
 }
 
 // need marks the proposal of an adopted policy and its approvals.
@@ -112,22 +148,30 @@ func proposalOf(event *ledger.Event) ledger.EventID {
 
 // governance chooses, of all entries of governance and handovers, those that made
 // the policy in force. What was adopted is what the last event before a handover
-// is about: after an adoption none is recorded until the handover.
-func (c *collector) governance(rulesVersion uint32, indexes []uint64) error {
+// is about: after an adoption none is recorded until the handover. From the
+// activation of rules version 2 on, it takes them all.
+func (c *collector) governance(indexes []uint64) error {
 	about := map[ledger.EventID][]uint64{}
 	var last ledger.EventID
+	activated := false
 	for _, index := range indexes {
 		entry, err := c.read(index)
 		if err != nil {
 			return err
 		}
+		if entry.Kind == ledger.KindHandover || entry.Kind == ledger.KindRecovery {
+			c.handovers = append(c.handovers, index)
+		}
+		if activated = activated || entry.Kind == ledger.KindActivation; activated {
+			c.open = append(c.open, index)
+			continue
+		}
 		if entry.Kind == ledger.KindHandover {
 			c.open = append(append(c.open, index), about[last]...)
-			c.handovers = append(c.handovers, index)
 			clear(about)
 			continue
 		}
-		event, rejection := ledger.DecodeEvent(rulesVersion, entry.Signed)
+		event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, entry.Signed)
 		if rejection != nil {
 			return fmt.Errorf("read entry %d: %w", index, rejection)
 		}
@@ -144,11 +188,11 @@ func (c *collector) proveHandovers(b *Bundle) error {
 		if err != nil {
 			return err
 		}
-		note, err := checkpoint.ParseNote(entry.Note)
+		change, err := changeOf(entry)
 		if err != nil {
 			return fmt.Errorf("read handover entry %d: %w", index, err)
 		}
-		proof, err := merkle.ConsistencyProof(c.source, note.Size, c.size)
+		proof, err := merkle.ConsistencyProof(c.source, change.head.Size, c.size)
 		if err != nil {
 			return fmt.Errorf("prove the handover of entry %d: %w", index, err)
 		}

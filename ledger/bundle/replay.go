@@ -1,6 +1,7 @@
 package bundle
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -8,13 +9,18 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 )
 
-// Replay gives an item as it was after an entry that names it, worked out from that
-// entry and what it builds on. The entries are the caller's own: neither signatures nor
-// proofs are checked.
+// Replay is ReplayUnder for a ledger under rules version 1.
 func Replay(entry func(index uint64) ([]byte, error), genesis *ledger.Genesis, id ledger.LedgerID, item ledger.ItemID, last uint64) (rules.Item, rules.Matter, error) {
+	return ReplayUnder(nil, entry, genesis, id, item, last)
+}
+
+// ReplayUnder gives an item as it was after an entry that names it, worked out from that
+// entry and what it builds on. The entries are the caller's own: neither signatures nor
+// proofs are checked. Governance lists the earlier entries whose kind governs.
+func ReplayUnder(governance []uint64, entry func(index uint64) ([]byte, error), genesis *ledger.Genesis, id ledger.LedgerID, item ledger.ItemID, last uint64) (rules.Item, rules.Matter, error) {
 	none := func(err error) (rules.Item, rules.Matter, error) { return rules.Item{}, rules.Matter{}, err }
 	c := collector{source: entriesOnly{entry: entry}, size: last + 1, entries: map[uint64][]byte{}, open: []uint64{last}}
-	if err := c.collect(); err != nil {
+	if err := cmp.Or(c.governance(governance), c.collect()); err != nil {
 		return none(err)
 	}
 	state := newState(genesis)
@@ -26,24 +32,31 @@ func Replay(entry func(index uint64) ([]byte, error), genesis *ledger.Genesis, i
 		if err != nil {
 			return none(fmt.Errorf("read entry %d: %w", index, err))
 		}
-		event, rejection := ledger.DecodeEvent(genesis.RulesVersion, e.Signed)
-		if rejection != nil {
-			return none(fmt.Errorf("read entry %d: %w", index, rejection))
-		}
-		head := ledger.Head{Size: index, LastLeaf: e.Prev, RecordedAt: e.RecordedAt}
-		sequencer := rules.NewSequencer(id, genesis.RulesVersion, state, head)
-		outcome, _ := sequencer.Append(ledger.Submission{{VerifiedEvent: ledger.VerifiedEvent{Event: event}}}, e.RecordedAt)
-		if outcome.Rejection != nil {
-			return none(fmt.Errorf("replay entry %d: %w", index, outcome.Rejection))
+		sequencer := state.sequencerAt(id, e)
+		if rejection := replayOwn(sequencer, genesis, e); rejection != nil {
+			return none(fmt.Errorf("replay entry %d: %w", index, rejection))
 		}
 		state.Write(sequencer.Changes())
-		state.Record(event.ID, index)
+		state.Record(e.Signed.ID(), index)
 	}
 	replayed, ok := state.Item(item)
 	if !ok {
 		return none(fmt.Errorf("entry %d does not lead to item %s", last, item))
 	}
 	return replayed, state.Matters[item], nil
+}
+
+func replayOwn(sequencer *rules.Sequencer, genesis *ledger.Genesis, e *ledger.Entry) *ledger.Rejection {
+	if !e.Kind.HasEvent() {
+		_, rejection := sequencer.Redo(genesis, e, nil)
+		return rejection
+	}
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, e.Signed)
+	if rejection != nil {
+		return rejection
+	}
+	outcome, _ := sequencer.Append(ledger.Submission{{VerifiedEvent: ledger.VerifiedEvent{Event: event}}}, e.RecordedAt)
+	return outcome.Rejection
 }
 
 // entriesOnly is a source of a collector that proves nothing.

@@ -25,6 +25,10 @@ type Report struct {
 	Cosigned   []Cosigned
 	// Handovers are the indexes of the entries by which the policy changed.
 	Handovers []uint64
+	// Recoveries are those of them that began a new cluster.
+	Recoveries []Recovery
+	// Governance is the rules version at Checkpoint and, from version 2 on, what is proposed.
+	Governance rules.PolicyState
 	// OfFile tells that what was trusted is a policy file that is none of Policies.
 	OfFile bool
 	// Trusted counts those of them that lie between the genesis or policy that was
@@ -94,7 +98,7 @@ type Event struct {
 func (v *verifier) report() (*Report, error) {
 	r := &Report{
 		Ledger: v.ledger, Genesis: v.genesis, Policy: v.policy, Checkpoint: v.note.Checkpoint,
-		Policies: v.policies(), OfFile: v.byFile,
+		Policies: v.policies(), OfFile: v.byFile, Governance: v.state.Policy(),
 		Trusted: v.trustedBy, Parties: v.state.Parties, Applied: v.applied,
 	}
 	for i, c := range v.final.Cosigned {
@@ -106,6 +110,9 @@ func (v *verifier) report() (*Report, error) {
 	}
 	for _, h := range v.handovers {
 		r.Handovers = append(r.Handovers, h.index)
+		if h.recovery != nil {
+			r.Recoveries = append(r.Recoveries, *h.recovery)
+		}
 	}
 	events := v.itemEvents()
 	for i, id := range v.bundle.Subjects {

@@ -41,3 +41,20 @@ func (s *state) Registration(ledger.PartyID, ledger.Reference) (ledger.ItemID, b
 // Paper implements rules.View. A bundle does not show what other items have drawn of
 // a paper and given back, so that every draw is judged as the first one.
 func (s *state) Paper(rules.PaperID) (rules.Paper, bool) { return rules.Paper{}, false }
+
+// sequencerAt gives one whose next entry takes the place of a recorded one.
+func (s *state) sequencerAt(id ledger.LedgerID, entry *ledger.Entry) *rules.Sequencer {
+	return rules.NewSequencer(id, ledger.RulesVersion1, s, ledger.Head{Size: entry.Index, LastLeaf: entry.Prev, RecordedAt: entry.RecordedAt})
+}
+
+// rewound gives the state of the genesis again. The keys that governance added stay taken,
+// since no dealer can have had one before.
+func (s *state) rewound(genesis *ledger.Genesis) *state {
+	first := newState(genesis)
+	for id, key := range s.Keys {
+		if key.Added > 0 {
+			first.Keys[id] = rules.Key{Public: key.Public}
+		}
+	}
+	return first
+}

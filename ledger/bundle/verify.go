@@ -20,7 +20,7 @@ func Verify(file []byte, trust Trust) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	v := &verifier{bundle: b, trust: trust, signatures: sign.NewVerifier(sign.PreparedKeysDefault)}
+	v := &verifier{bundle: b, trust: trust, governed: map[int]rules.Changes{}, signatures: sign.NewVerifier(sign.PreparedKeysDefault)}
 	for _, step := range []func() error{
 		v.readEntries, v.readNote, v.inclusion, v.readGenesis, v.replayGovernance, v.finality,
 		v.replayOthers, v.lineage, v.statements,
@@ -38,15 +38,16 @@ type verifier struct {
 	trust      Trust
 	signatures *sign.Verifier
 
-	genesis *ledger.Genesis
-	ledger  ledger.LedgerID
-	note    *checkpoint.Note
-	entries []*ledger.Entry
-	events  []ledger.VerifiedEvent // without an event for the genesis and for handovers
-	place   map[uint64]int         // of each entry, by its index
-	state   *state
-	needed  []bool // entries that prove something about the subjects
-	applied []Applied
+	genesis  *ledger.Genesis
+	ledger   ledger.LedgerID
+	note     *checkpoint.Note
+	entries  []*ledger.Entry
+	events   []ledger.VerifiedEvent // without an event for the genesis and for handovers
+	place    map[uint64]int         // of each entry, by its index
+	state    *state
+	needed   []bool // entries that prove something about the subjects
+	applied  []Applied
+	governed map[int]rules.Changes // by the entries of governance
 
 	policy     ledger.Policy // in force at the note
 	handovers  []handover
@@ -77,10 +78,10 @@ func (v *verifier) readGenesis() error {
 	if trusted := v.trust.ledger; trusted != nil && *trusted != v.ledger {
 		return fail(where, "the bundle is of ledger %s, the genesis file is of ledger %s", v.ledger, *trusted)
 	}
-	if v.note.Origin != v.genesis.Name {
+	if !v.genesis.HasOrigin(v.note.Origin) {
 		return fail(v.whereNote(), "it is of log %q, the genesis is of %q", v.note.Origin, v.genesis.Name)
 	}
-	if p := v.trust.policy; p != nil && p.Origin() != v.note.Origin {
+	if p := v.trust.policy; p != nil && !v.genesis.HasOrigin(p.Origin()) {
 		return fail(v.whereNote(), "it is of log %q, the policy file is of log %q", v.note.Origin, p.Origin())
 	}
 	v.state = newState(v.genesis)
@@ -156,7 +157,7 @@ func (v *verifier) trusted() error {
 		return nil
 	}
 	for i, h := range slices.Backward(v.handovers) {
-		if samePolicy(h.before, v.trust.policy) {
+		if samePolicy(h.before, v.trust.policy) && v.signedUnderTrust(v.handovers[:i+1]) {
 			v.trustedBy = len(v.handovers) - i
 			return nil
 		}
@@ -166,6 +167,15 @@ func (v *verifier) trusted() error {
 	}
 	v.byFile = true
 	return nil
+}
+
+// signedUnderTrust tells whether the trusted keys signed for this tree. A recovery names
+// keys that need not have signed anything, so a forger could name the trusted ones.
+func (v *verifier) signedUnderTrust(handovers []handover) bool {
+	return slices.ContainsFunc(handovers, func(h handover) bool {
+		_, err := v.trust.policy.Verify(h.note)
+		return err == nil
+	})
 }
 
 // checkLines demands that every line of the note is by a key of the policy in
@@ -212,7 +222,7 @@ func (v *verifier) readEvents(places []int) error {
 	for chunk := range slices.Chunk(places, verifyChunk) {
 		events := make([]*ledger.Event, len(chunk))
 		for n, i := range chunk {
-			event, rejection := ledger.DecodeEvent(v.genesis.RulesVersion, v.entries[i].Signed)
+			event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, v.entries[i].Signed)
 			if rejection != nil {
 				return failed(v.where(i), rejection, "its event cannot be read")
 			}
@@ -240,8 +250,11 @@ func (v *verifier) replayOthers() error {
 	if err := v.readEvents(places); err != nil {
 		return err
 	}
-	for _, i := range places {
-		if err := v.replay(i); err != nil {
+	v.state = v.state.rewound(v.genesis) // each event is judged among the members of its time
+	for i, entry := range v.entries {
+		if entry.Kind != ledger.KindEvent {
+			v.state.Write(v.governed[i])
+		} else if err := v.replay(i); err != nil {
 			return err
 		}
 	}
@@ -255,8 +268,7 @@ func (v *verifier) replay(i int) error {
 	if err := v.links(i); err != nil {
 		return err
 	}
-	head := ledger.Head{Size: entry.Index, LastLeaf: entry.Prev, RecordedAt: entry.RecordedAt}
-	sequencer := rules.NewSequencer(v.ledger, v.genesis.RulesVersion, v.state, head)
+	sequencer := v.state.sequencerAt(v.ledger, entry)
 	outcome, appended := sequencer.Append(ledger.Submission{{VerifiedEvent: event}}, entry.RecordedAt)
 	switch {
 	case outcome.Rejection != nil:
@@ -272,6 +284,8 @@ func (v *verifier) replay(i int) error {
 	if entry.Kind == ledger.KindEvent {
 		place := Event{Event: event.Event, Index: entry.Index, RecordedAt: entry.RecordedAt, Entry: v.bundle.Entries[i].Bytes}
 		v.applied = append(v.applied, Applied{place, changes})
+	} else {
+		v.governed[i] = changes
 	}
 	return nil
 }
@@ -299,6 +313,9 @@ func (v *verifier) links(i int) error {
 			return fail(v.where(i), "it names item %s, of whose making nothing is in the bundle", id)
 		}
 		names, want = append(names, "item "+id.String()), append(want, item.LastIndex)
+	}
+	if policy := v.state.Policy(); policy.Council != nil && entry.Kind == ledger.KindGovernance {
+		names, want = append(names, "governance", "the policy"), append(want, policy.Links()...)
 	}
 	if len(entry.Links) != len(want) {
 		return fail(v.where(i), "it has %d links where its event calls for %d", len(entry.Links), len(want))

@@ -84,7 +84,7 @@ func (c *twoChildren) fact() []string {
 	var facts []string
 	var events []*ledger.Event
 	for _, e := range c.Events {
-		event, rejection := ledger.DecodeEvent(ledger.RulesVersion1, e.signed())
+		event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, e.signed())
 		if rejection != nil {
 			continue
 		}
@@ -131,7 +131,7 @@ func (t *Trust) event(s ledger.SignedEvent) (*ledger.Event, error) {
 
 // decode gives an event whose form and signatures hold.
 func (t *Trust) decode(s ledger.SignedEvent) (*ledger.Event, *ledger.Rejection) {
-	event, rejection := ledger.DecodeEvent(t.genesis.RulesVersion, s)
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, s)
 	if rejection != nil {
 		return nil, rejection
 	}

@@ -194,6 +194,7 @@ func (t *Trust) judge(index uint64, b []byte) (judged, []fault) {
 		if len(entry.Links) > 0 {
 			add(FaultForm, "a handover with links")
 		}
+	case !entry.Kind.HasEvent(): // a resolution is judged by the state before it
 	default:
 		j.event = t.judgeEvent(entry, add)
 	}
@@ -226,7 +227,8 @@ func (t *Trust) judgeEvent(entry *ledger.Entry, add func(Fault, string, ...any))
 	if kind := event.Kind(); kind != entry.Kind {
 		add(FaultForm, "an entry of kind %d holds an event that belongs into kind %d", entry.Kind, kind)
 	}
-	if want := len(event.Parties()) + len(event.Names()); len(entry.Links) != want {
+	want := len(event.Parties()) + len(event.Names())
+	if len(entry.Links) != want && (entry.Kind != ledger.KindGovernance || len(entry.Links) != want+ledger.GovernanceLinks) {
 		add(FaultForm, "%d links, expected %d", len(entry.Links), want)
 	}
 	for _, link := range entry.Links {
@@ -269,7 +271,9 @@ func between(a, b judged) []fault {
 	if b.event != nil {
 		links := b.entry.Links
 		for i, party := range b.event.Parties() {
-			linkFault(add, a, b.index, links[i], a.changes(party), "party "+party.String())
+			// Whose record a handover or a resolution changes cannot be told from the entry alone.
+			perhaps := a.event == nil && a.index > 0 && links[i] == a.index
+			linkFault(add, a, b.index, links[i], perhaps || a.changes(party), "party "+party.String())
 		}
 		for i, item := range b.event.Names() {
 			linkFault(add, a, b.index, b.event.ItemLinks(links)[i], a.names(item), "item "+item.String())
@@ -320,7 +324,11 @@ func (j judged) changes(party ledger.PartyID) bool {
 		return ledger.PartyID(body.Party) == party
 	case *custodyv1.PartySuspend:
 		return ledger.PartyID(body.Party) == party
-	case *custodyv1.KeyAdd, *custodyv1.KeyRevoke:
+	case *custodyv1.PartyRecover:
+		return ledger.PartyID(body.Party) == party
+	case *custodyv1.PartyObject:
+		return ledger.PartyID(body.Party) == party
+	case *custodyv1.KeyAdd, *custodyv1.KeyRevoke, *custodyv1.GovernanceKeys:
 		return j.event.Party == party
 	}
 	return false

@@ -249,7 +249,7 @@ func (t *Trust) readHead(note *checkpoint.Note) (head, error) {
 // knowsOrigin tells whether a log is the trusted one, or one of them.
 func (t *Trust) knowsOrigin(origin string) bool {
 	if t.genesis != nil {
-		return t.genesis.Name == origin
+		return t.genesis.HasOrigin(origin)
 	}
 	for _, p := range t.files {
 		if slices.ContainsFunc(p.Logs, func(l checkpoint.LogLine) bool { return l.Key.Name == origin }) || len(p.Logs) == 0 {

@@ -218,7 +218,7 @@ func (g *genesisProof) extend(t *Trust) (*Trust, error) {
 	switch {
 	case !final:
 		return nil, unproven("the note over the genesis is not final under the trusted policy: %v", err)
-	case note.Origin != genesis.Name:
+	case !genesis.HasOrigin(note.Origin):
 		return nil, unproven("the genesis is that of log %s, its note of log %.100q", genesis.Name, note.Origin)
 	}
 	if err := merkle.VerifyInclusion(0, note.Size, merkle.LeafHash(entry), g.Proof, note.Root); err != nil {

@@ -119,7 +119,7 @@ func (s *signer) sign(by *Actor, body proto.Message, group *custodyv1.Group) led
 		return ledger.EventID{}
 	}
 	e := &custodyv1.Event{LedgerId: s.cast.ledger.ID[:], Party: by.ID[:], Nonce: randomBytes(s.random, 16), OccurredAtMs: s.now, NotAfterMs: s.now + 7*day, Group: group}
-	setBody(e, body)
+	e.Body = ledger.EventOf(body).Body
 	signed, err := ledger.Sign(e, by.Key)
 	if err != nil {
 		s.err = err

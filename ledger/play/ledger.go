@@ -59,7 +59,7 @@ func (l *Ledger) Papers() []rules.Paper { return slices.Collect(maps.Values(l.Me
 func (l *Ledger) Decode(signed ...ledger.SignedEvent) (ledger.Submission, *ledger.Rejection) {
 	events := make([]*ledger.Event, len(signed))
 	for i, s := range signed {
-		event, rejection := ledger.DecodeEvent(ledger.RulesVersion1, s)
+		event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, s)
 		if rejection != nil {
 			return nil, rejection
 		}

@@ -4,7 +4,6 @@ import (
 	"math/rand/v2"
 
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -198,7 +197,7 @@ func (w *World) sign(p *plan) []ledger.SignedEvent {
 		if release, ok := body.(*custodyv1.Release); ok && release.Reason != custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
 			e.Commitments = []*custodyv1.Commitment{{Field: custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY, Hash: randomBytes(w.random, 32)}}
 		}
-		setBody(e, body)
+		e.Body = ledger.EventOf(body).Body
 		if p.spoil != nil {
 			p.spoil(e)
 		}
@@ -209,21 +208,6 @@ func (w *World) sign(p *plan) []ledger.SignedEvent {
 		signed[i] = s
 	}
 	return signed
-}
-
-// bodies are the fields of an event by the message that stands in them.
-var bodies = func() map[protoreflect.FullName]protoreflect.FieldDescriptor {
-	fields := (&custodyv1.Event{}).ProtoReflect().Descriptor().Oneofs().ByName("body").Fields()
-	byName := map[protoreflect.FullName]protoreflect.FieldDescriptor{}
-	for i := range fields.Len() {
-		byName[fields.Get(i).Message().FullName()] = fields.Get(i)
-	}
-	return byName
-}()
-
-func setBody(e *custodyv1.Event, body proto.Message) {
-	m := body.ProtoReflect()
-	e.ProtoReflect().Set(bodies[m.Descriptor().FullName()], protoreflect.ValueOfMessage(m))
 }
 
 // refsOf gives the references to items that a body advances.

@@ -32,7 +32,9 @@ func (j *judge) acting(r rule) *ledger.Rejection {
 	case r.actor == association && !party.Association:
 		return ledger.RejectField(ledger.NotAssociation, "party", "party %s is not an association of this ledger", party.ID)
 	case r.actor == dealer && party.Association:
-		return ledger.RejectField(ledger.AssociationExcluded, "party", "associations admit and suspend; they hold no goods, and their keys stand in the genesis")
+		return ledger.RejectField(ledger.AssociationExcluded, "party", "associations admit and suspend; they hold no goods, and do not change keys as dealers do")
+	case party.Left > 0:
+		return ledger.RejectField(ledger.FormerMember, "party", "association %s left the ledger at %s", party.Name, date(party.Left))
 	}
 	j.party = party
 	return nil
@@ -115,6 +117,11 @@ func (j *judge) knownSigners(r rule) *ledger.Rejection {
 	return nil
 }
 
+// actingKey gives the key that signed for the acting party.
+func (j *judge) actingKey() Key {
+	return j.known[slices.IndexFunc(j.known, func(k Key) bool { return k.Party == j.party.ID })]
+}
+
 // mayAct judges the key of the acting party.
 func (j *judge) mayAct(scopes ledger.Scopes) *ledger.Rejection {
 	return j.signedFor(j.party.ID, scopes)
@@ -150,8 +157,11 @@ func (j *judge) countersigner(c countersigner) *ledger.Rejection {
 // sponsored refuses a party of which no sponsor stands, unless the event is
 // open to it.
 func (j *judge) sponsored(r rule) *ledger.Rejection {
-	if !r.suspended && j.party.Suspended() {
-		return ledger.RejectField(ledger.PartySuspended, "party", "every association that sponsored party %s has suspended it; it may return what it does not own, decline and withdraw", j.party.ID)
+	if !r.suspended && j.suspended(j.party) {
+		return ledger.RejectField(ledger.PartySuspended, "party", "every association that sponsored party %s has suspended it or has left; it may return what it does not own, decline and withdraw", j.party.ID)
+	}
+	if r.newGoods {
+		return takesGoods("party", j.party)
 	}
 	return nil
 }

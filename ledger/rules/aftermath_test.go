@@ -356,7 +356,7 @@ func TestWhatBlocksWhat(t *testing.T) {
 		},
 	}
 	for _, row := range rules.Obstacles() {
-		for at, action := range rules.Actions {
+		for at, action := range rules.BlockedActions {
 			if row.Reason == ledger.SetInPiece && action == "come back" {
 				continue // what is outside cannot be set
 			}

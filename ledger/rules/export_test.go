@@ -6,10 +6,10 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// Actions names the columns of the table of blocks, in the order of their bits.
-var Actions = []string{"move custody", "move title", "give back", "come back", "change of matter", "border", "incident", "destroyed"}
+// BlockedActions names the columns of the table of blocks, in the order of their bits.
+var BlockedActions = []string{"move custody", "move title", "give back", "come back", "change of matter", "border", "incident", "destroyed"}
 
-// Obstacle is a row of the table: its reason, and what it stops, as Actions.
+// Obstacle is a row of the table: its reason, and what it stops, as BlockedActions.
 type Obstacle struct {
 	Reason ledger.Reason
 	Stops  []bool
@@ -20,7 +20,7 @@ func Obstacles() []Obstacle {
 	var rows []Obstacle
 	for _, b := range blocks {
 		row := Obstacle{Reason: b.reason}
-		for i := range Actions {
+		for i := range BlockedActions {
 			row.Stops = append(row.Stops, b.stops&(1<<i) != 0)
 		}
 		rows = append(rows, row)
@@ -31,7 +31,7 @@ func Obstacles() []Obstacle {
 // BlocksTable is how DESIGN.md shows it.
 func BlocksTable() string {
 	var b strings.Builder
-	b.WriteString("| | " + strings.Join(Actions, " | ") + " |\n|---|" + strings.Repeat("---|", len(Actions)) + "\n")
+	b.WriteString("| | " + strings.Join(BlockedActions, " | ") + " |\n|---|" + strings.Repeat("---|", len(BlockedActions)) + "\n")
 	for _, row := range Obstacles() {
 		b.WriteString("| `" + string(row.Reason) + "` |")
 		for _, stops := range row.Stops {

@@ -167,6 +167,8 @@ func checkDescription(d *custodyv1.Description, material custodyv1.Material, nat
 		return ledger.RejectField(ledger.DescriptionInvalid, "description.species", "only gems and pearls have a species; leave it out")
 	case d.GetGrowth() != 0 && nature != custodyv1.Nature_NATURE_LAB_GROWN:
 		return ledger.RejectField(ledger.DescriptionInvalid, "description.growth", "only laboratory-grown goods say how they were grown")
+	case d.GetGrade() != 0 && (nature != custodyv1.Nature_NATURE_LAB_GROWN || material != custodyv1.Material_MATERIAL_DIAMOND):
+		return ledger.RejectField(ledger.DescriptionInvalid, "description.grade", "only laboratory-grown diamonds are graded premium or standard")
 	case species == "":
 		return nil
 	}
@@ -343,7 +345,11 @@ func checkOutsideIDs(ids []*custodyv1.OutsideId, material custodyv1.Material, fo
 				return ledger.RejectField(ledger.RepeatedField, "outside_ids", "the same outside id stands twice")
 			}
 		}
-		if err := vocabulary.CheckOutsideID(id.Kind, id.Issuer, id.Number); err != nil {
+		err := vocabulary.CheckOutsideID(id.Kind, id.Issuer, id.Number)
+		if id.Kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_SGTIN { // its characters depend on the version's table
+			err = vocabulary.CheckSGTIN(id.Issuer, id.Number)
+		}
+		if err != nil {
 			return ledger.RejectField(ledger.OutsideIDInvalid, "outside_ids", "%v", err)
 		}
 		switch id.Kind {

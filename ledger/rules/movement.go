@@ -137,8 +137,11 @@ func (j *judge) receiver(_ Item, o Offer) *ledger.Rejection {
 		return ledger.RejectField(ledger.UnknownParty, "offer.to", "party %s is not on this ledger; goods that go to somebody outside are released", o.To)
 	case to.Association:
 		return ledger.RejectField(ledger.AssociationExcluded, "offer.to", "party %s is an association; associations hold no goods", o.To)
-	case to.Suspended() && o.Mode != custodyv1.Mode_MODE_RETURN:
+	case j.suspended(to) && o.Mode != custodyv1.Mode_MODE_RETURN:
 		return ledger.RejectField(ledger.PartySuspended, "offer.to", "party %s is suspended by every sponsor and cannot receive", o.To)
+	}
+	if rejection := takesGoods("offer.to", to); rejection != nil && o.Mode != custodyv1.Mode_MODE_RETURN {
+		return rejection
 	}
 	if o.Agent == (ledger.PartyID{}) {
 		return nil
@@ -357,7 +360,7 @@ func (j *judge) acceptable(item Item, offer Offer) *ledger.Rejection {
 	if rejection := fits(item, offer, "accept.offer"); rejection != nil {
 		return rejection
 	}
-	if from, _ := j.state.Party(offer.From); offer.MovesTitle() && !offer.GoodsLeft && from.Suspended() {
+	if from, _ := j.state.Party(offer.From); offer.MovesTitle() && !offer.GoodsLeft && j.suspended(from) {
 		return ledger.RejectField(ledger.PartySuspended, "accept.offer", "every sponsor of party %s has suspended it since it made the offer; title cannot pass now", from.ID)
 	}
 	return j.unstopped(item, offer)

@@ -371,8 +371,8 @@ func (j *judge) attestWithdraw(body *custodyv1.AttestWithdraw) *ledger.Rejection
 }
 
 // answersFor tells whether the acting party is an association that sponsors a party,
-// or did until it suspended it.
+// did until it suspended it, or stands in for one that has left.
 func (j *judge) answersFor(id ledger.PartyID) bool {
 	party, _ := j.state.Party(id)
-	return slices.ContainsFunc(party.Memberships, func(m Membership) bool { return m.Association == j.party.ID })
+	return j.standsIn(j.party.ID, party) || slices.ContainsFunc(party.Memberships, func(m Membership) bool { return m.Association == j.party.ID })
 }

@@ -25,6 +25,8 @@ type PolicyState struct {
 	// adopted it; nil and 0 if none does.
 	Adopted   *PolicyProposal
 	AdoptedAt uint64
+	// Council takes the place of the three fields above from rules version 2 on; nil before.
+	Council *Council
 }
 
 // PolicyProposal is what an association wants to be different from the policy in
@@ -61,22 +63,30 @@ func (s PolicyState) For(size uint64) ledger.Policy {
 	return s.InForce
 }
 
-// Next gives the policy that is adopted and not in force yet.
+// Next gives the policy that is adopted and not in force yet. Ask At first
+// to leave out one that has lapsed.
 func (s PolicyState) Next() (ledger.Policy, bool) {
+	if c := s.Council; c != nil && c.Adopted != nil {
+		next, rejection := c.Adopted.Proposal.Actions.Policy(s.InForce)
+		return next, rejection == nil
+	}
 	if s.Adopted == nil {
 		return ledger.Policy{}, false
 	}
 	return s.Adopted.Policy(s.InForce), true
 }
 
-// HandoverDue tells whether a final checkpoint of a size brings the adopted
-// policy into force: it covers the entry that adopted it.
+// HandoverDue tells whether a final checkpoint of a size covers the entry that
+// adopted a policy.
 func (s PolicyState) HandoverDue(size uint64) bool {
+	if c := s.Council; c != nil {
+		return c.Adopted != nil && size > c.Adopted.Index
+	}
 	return s.Adopted != nil && size > s.AdoptedAt
 }
 
-// policyPropose: an association proposes what replaces the policy in force. Its
-// own open proposal falls.
+// policyPropose: an association proposes what replaces the policy in force. Under
+// rules version 1 its own open proposal falls.
 func (j *judge) policyPropose(body *custodyv1.PolicyPropose) *ledger.Rejection {
 	state := j.state.Policy()
 	if rejection := j.hasNode(state); rejection != nil {
@@ -102,6 +112,9 @@ func (j *judge) policyPropose(body *custodyv1.PolicyPropose) *ledger.Rejection {
 		node.Log, node.Cosigner, node.Statement = j.introduced[0], j.introduced[1], j.introduced[2]
 		proposal.Node = &node
 	}
+	if state.Council != nil {
+		return j.propose(state.At(j.now), actionsOfV1(proposal, state.InForce))
+	}
 	state.Proposals = slices.DeleteFunc(slices.Clone(state.Proposals), func(p PolicyProposal) bool { return p.Approvals[0] == j.party.ID })
 	state.Proposals = append(state.Proposals, proposal)
 	return j.putPolicy(state, len(state.Proposals)-1, "policy_propose")
@@ -112,6 +125,9 @@ func (j *judge) policyApprove(body *custodyv1.PolicyApprove) *ledger.Rejection {
 	state := j.state.Policy()
 	if rejection := j.hasNode(state); rejection != nil {
 		return rejection
+	}
+	if state.Council != nil {
+		return j.approve(state.At(j.now), ledger.EventID(body.Proposal))
 	}
 	at := slices.IndexFunc(state.Proposals, func(p PolicyProposal) bool { return p.Event == ledger.EventID(body.Proposal) })
 	switch {

@@ -663,10 +663,10 @@ func TestUnknownRulesVersionStops(t *testing.T) {
 	w := newWorld(t)
 	defer func() {
 		if recover() == nil {
-			t.Error("a sequencer guessed the rules of version 2")
+			t.Error("a sequencer guessed the rules of a later version")
 		}
 	}()
-	rules.NewSequencer(w.id, 2, w.state, w.head)
+	rules.NewSequencer(w.id, ledger.RulesVersionNewest+1, w.state, w.head)
 }
 
 func TestLiveKeysAreBounded(t *testing.T) {

@@ -25,26 +25,6 @@ type Sequencer struct {
 	indexes  slab[uint64]
 }
 
-// slab gives out slices without taking memory for each.
-type slab[V any] struct {
-	left []V
-	size int // how many to take memory for at a time; 0: as many as are asked for
-}
-
-// slabMax is the most values that a slab takes memory for at a time, if not more are
-// asked for.
-const slabMax = 512
-
-// take gives a slice of n zero values, which cannot grow into the next one.
-func (s *slab[V]) take(n int) []V {
-	if n > len(s.left) {
-		s.left = make([]V, max(n, min(slabMax, s.size)))
-	}
-	taken := s.left[:n:n]
-	s.left = s.left[n:]
-	return taken
-}
-
 // Sequenced is an entry that was appended. A handover has no candidate; its event
 // is nil.
 type Sequenced struct {
@@ -55,12 +35,13 @@ type Sequenced struct {
 }
 
 // NewSequencer starts at a ledger's head on the state of that size. Its size is
-// at least 1: the genesis is not sequenced.
+// at least 1: the genesis is not sequenced. The version is that of the genesis; the state
+// says which one is in force.
 func NewSequencer(id ledger.LedgerID, rulesVersion uint32, state View, head ledger.Head) *Sequencer {
-	if rulesVersion != ledger.RulesVersion1 {
+	if rulesVersion < ledger.RulesVersion1 || rulesVersion > ledger.RulesVersionNewest {
 		panic(fmt.Sprintf("rules: version %d is unknown to this program; it must not guess", rulesVersion))
 	}
-	return &Sequencer{ledger: id, rulesVersion: rulesVersion, state: newOverlay(state), head: head}
+	return &Sequencer{ledger: id, rulesVersion: state.Policy().RulesVersion(), state: newOverlay(state), head: head}
 }
 
 // Expect says how many events are to come, before the first of them: with it, memory is
@@ -74,6 +55,11 @@ func (s *Sequencer) Expect(events int) {
 // whole. A time before the last entry's is moved up to it. Receipts of
 // duplicates have their index only.
 func (s *Sequencer) Append(submission ledger.Submission, at uint64) (ledger.Outcome, []Sequenced) {
+	for i, candidate := range submission {
+		if rejection := candidate.CheckVersion(s.rulesVersion); rejection != nil {
+			return ledger.Outcome{Rejection: rejection, At: i}, nil
+		}
+	}
 	if outcome, known := s.known(submission); known {
 		return outcome, nil
 	}
@@ -100,7 +86,7 @@ func (s *Sequencer) Append(submission ledger.Submission, at uint64) (ledger.Outc
 	return outcome, appended
 }
 
-// known settles a submission that was recorded before, in whole or in part.
+// known answers a duplicate: a submission that was recorded before, in whole or in part.
 func (s *Sequencer) known(submission ledger.Submission) (ledger.Outcome, bool) {
 	var outcome ledger.Outcome
 	missing := 0
@@ -149,7 +135,7 @@ func (s *Sequencer) step(state *overlay, head ledger.Head, candidate ledger.Cand
 		return Sequenced{}, ledger.RejectField(ledger.WrongLedger, "ledger_id", "the event is signed for ledger %s, this is ledger %s", candidate.Ledger, s.ledger)
 	}
 	links := s.links(state, candidate)
-	j := judge{state: state, event: candidate.Event, index: head.Size, now: at}
+	j := judge{state: state, event: candidate.Event, index: head.Size, now: at, version: s.rulesVersion}
 	if rejection := j.apply(); rejection != nil {
 		return Sequenced{}, rejection
 	}
@@ -185,7 +171,43 @@ func (s *Sequencer) links(state View, candidate ledger.Candidate) []uint64 {
 			links = append(links, item.LastIndex)
 		}
 	}
+	if s.rulesVersion > ledger.RulesVersion1 && candidate.Kind() == ledger.KindGovernance {
+		links = append(links, state.Policy().Links()...)
+	}
 	return links
+}
+
+// judgeAt begins an entry without an event. What the judge writes counts only after finish.
+func (s *Sequencer) judgeAt(at uint64) *judge {
+	return &judge{state: newOverlay(s.state), index: s.head.Size, now: max(at, s.head.RecordedAt), version: s.rulesVersion}
+}
+
+// finish appends such an entry, unless it is too large.
+func (s *Sequencer) finish(j *judge, entry *ledger.Entry, tooLarge ledger.Reason) (Sequenced, *ledger.Rejection) {
+	entry.Index, entry.RecordedAt, entry.Prev = j.index, j.now, s.head.LastLeaf
+	b, err := entry.Encode()
+	if err != nil {
+		return Sequenced{}, ledger.Reject(tooLarge, "%v", err)
+	}
+	j.state.mergeInto(s.state)
+	s.rulesVersion = s.state.Policy().RulesVersion()
+	s.head = ledger.Head{Size: j.index + 1, LastLeaf: merkle.LeafHash(b), RecordedAt: j.now}
+	return Sequenced{Entry: entry, Bytes: b, Leaf: s.head.LastLeaf}, nil
+}
+
+// Redo judges a recorded handover, activation or recovery again; the caller compares the
+// bytes. Root is that of the ledger up to the entry. A caller that does not know it passes
+// nil, and proves by itself that the checkpoint which the entry names is of this ledger.
+func (s *Sequencer) Redo(genesis *ledger.Genesis, entry *ledger.Entry, root *merkle.Hash) (Sequenced, *ledger.Rejection) {
+	if entry.Kind == ledger.KindHandover {
+		return s.handover(entry.Note, entry.Proof, root, entry.RecordedAt)
+	}
+	if root == nil {
+		_, motion, _ := ledger.DecodeResolution(entry.Resolution) // Resolve reports a fault
+		root = new(merkle.Hash)
+		copy(root[:], motion.GetRecover().GetRoot())
+	}
+	return s.Resolve(genesis, entry.Resolution, *root, entry.RecordedAt)
 }
 
 // Head gives the head after everything appended so far.

@@ -37,13 +37,21 @@ type View interface {
 type Party struct {
 	ID          ledger.PartyID
 	Association bool
-	Name        string // associations only, from the genesis
+	Name        string // associations only
 	Country     string
 	Role        custodyv1.Role // dealers only
 	Admitted    uint64         // index of the entry
-	LastIndex   uint64         // index of the last entry that changed this record; 0, the genesis, for associations
+	LastIndex   uint64         // index of the last entry that changed this record
 	Memberships []Membership   // dealers only, ascending by association
 	Keys        []sign.KeyID   // its live keys, in order of addition
+	Standing
+}
+
+// Standing is what rules version 2 adds to a party's record; zero for most.
+type Standing struct {
+	Left      uint64         // associations: ledger time at which it ceased to be a member
+	Successor ledger.PartyID // dealers: who winds the business up
+	Notice    *Notice        // dealers: its keys are to be replaced
 }
 
 // Membership says that an association vouches for a party.
@@ -52,7 +60,8 @@ type Membership struct {
 	Suspended   bool
 }
 
-// Suspended tells whether no sponsor of a dealer stands.
+// Suspended tells whether every sponsor of a dealer has suspended it. SponsoredUntil
+// also counts sponsors that have left the ledger.
 func (p Party) Suspended() bool {
 	for _, m := range p.Memberships {
 		if !m.Suspended {

@@ -15,6 +15,7 @@ type rule struct {
 	scopes     ledger.Scopes // what the acting party's key must have, all of it
 	introduces []newKey      // keys that become the ledger's and sign too
 	suspended  bool          // open to a party of which no sponsor stands
+	newGoods   bool          // closed to a party that takes no goods
 	effect     func() *ledger.Rejection
 
 	countersigned []countersigner
@@ -45,7 +46,8 @@ const (
 	administer = ledger.ScopeAdminister
 )
 
-// rule gives the row of the event's body. This is the table of rules version 1.
+// rule gives the row of the event's body. A body that the version in force does not
+// have never gets here.
 func (j *judge) rule() rule {
 	switch b := j.event.Body.(type) {
 	case *custodyv1.PartyAdmit:
@@ -63,9 +65,25 @@ func (j *judge) rule() rule {
 		return rule{actor: association, scopes: administer, introduces: nodeKeys(b.Node), effect: effect(j.policyPropose, b)}
 	case *custodyv1.PolicyApprove:
 		return rule{actor: association, scopes: administer, effect: effect(j.policyApprove, b)}
+	case *custodyv1.MembersPropose:
+		return rule{actor: association, scopes: administer, introduces: proposedKeys(b), effect: effect(j.membersPropose, b)}
+	case *custodyv1.ProposalWithdraw:
+		return rule{actor: association, scopes: administer, effect: effect(j.proposalWithdraw, b)}
+	case *custodyv1.NodeEndpoint:
+		return rule{actor: association, scopes: administer, effect: effect(j.nodeEndpoint, b)}
+	case *custodyv1.GovernanceKeys: // by the recovery key, see governanceKeys
+		keys := given(newKey{"governance_keys.add", b.Add}, newKey{"governance_keys.recovery_key", b.RecoveryKey})
+		return rule{actor: association, introduces: keys, effect: effect(j.governanceKeys, b)}
+	case *custodyv1.Vote:
+		return rule{actor: association, scopes: administer, introduces: given(newKey{"vote.recovery_key", b.RecoveryKey}), effect: voteAlone}
+	case *custodyv1.PartyRecover:
+		keys := []newKey{{"party_recover.key", b.Key}, {"party_recover.recovery_key", b.RecoveryKey}}
+		return rule{actor: association, scopes: administer, introduces: keys, countersigned: successors(b), effect: effect(j.partyRecover, b)}
+	case *custodyv1.PartyObject: // scopes: any that signs, see partyObject
+		return rule{actor: either, suspended: true, effect: effect(j.partyObject, b)}
 
 	case *custodyv1.ItemRegister:
-		return rule{actor: dealer, scopes: register, effect: effect(j.itemRegister, b)}
+		return rule{actor: dealer, scopes: register, newGoods: true, effect: effect(j.itemRegister, b)}
 	case *custodyv1.ItemVoid:
 		return rule{actor: dealer, scopes: register, suspended: true, effect: effect(j.itemVoid, b)}
 	case *custodyv1.Transform:
@@ -138,6 +156,22 @@ func nodeKeys(node *custodyv1.NodeKeys) []newKey {
 	return []newKey{{path + "log_key", node.LogKey}, {path + "cosigner_key", node.CosignerKey}, {path + "statement_key", node.StatementKey}}
 }
 
+func proposedKeys(b *custodyv1.MembersPropose) []newKey {
+	return given(
+		newKey{"members_propose.add_association.governance_key", b.AddAssociation.GetGovernanceKey()},
+		newKey{"members_propose.add_association.recovery_key", b.AddAssociation.GetRecoveryKey()},
+		newKey{"members_propose.add_node.log_key", b.AddNode.GetLogKey()},
+		newKey{"members_propose.add_node.cosigner_key", b.AddNode.GetCosignerKey()},
+		newKey{"members_propose.add_node.statement_key", b.AddNode.GetStatementKey()},
+		newKey{"members_propose.recovery_key", b.RecoveryKey},
+	)
+}
+
+// given leaves out the keys of fields that are absent.
+func given(keys ...newKey) []newKey {
+	return without(keys, func(k newKey) bool { return len(k.wire) == 0 })
+}
+
 // offerScopes: handing over custody and passing title are separate rights.
 func offerScopes(mode custodyv1.Mode) ledger.Scopes {
 	offer := Offer{Mode: mode}
@@ -160,10 +194,11 @@ func releaseScopes(reason custodyv1.OutsideReason) ledger.Scopes {
 
 // judge applies one event to the state, or refuses it and changes nothing.
 type judge struct {
-	state *overlay
-	event *ledger.Event
-	index uint64 // of the entry the event would get
-	now   uint64 // ledger time, unix milliseconds
+	state   *overlay
+	event   *ledger.Event
+	index   uint64 // of the entry the event would get
+	now     uint64 // ledger time, unix milliseconds
+	version uint32 // of the rules in force
 
 	party      Party            // the acting party
 	introduced []sign.PublicKey // keys that the event introduces, in the order of its fields

@@ -131,7 +131,10 @@ func (j *judge) complete(item Item, title []Share, body *custodyv1.Share) *ledge
 func (j *judge) sponsoredPartners(item Item, title []Share, _ *custodyv1.Share) *ledger.Rejection {
 	for _, owner := range slices.Concat(title, item.Title) {
 		party, _ := j.state.Party(owner.Owner.Party)
-		if party.Suspended() && !keeps(party.ID, item.Title, title) {
+		if rejection := takesGoods("share.owners", party); rejection != nil && partOf(item.Title, party.ID) == 0 {
+			return rejection
+		}
+		if j.suspended(party) && !keeps(party.ID, item.Title, title) {
 			return ledger.RejectField(ledger.PartySuspended, "share.owners", "party %s is suspended by every sponsor; its share stays as it is", party.ID)
 		}
 	}
@@ -182,7 +185,7 @@ func (j *judge) reclaim(body *custodyv1.Reclaim) *ledger.Rejection {
 		return ledger.RejectField(ledger.NotOverdue, "reclaim.item", "the term of item %s has not ended, or has no end; ledger time is %s", item.ID, date(j.now))
 	}
 	holder, _ := j.state.Party(from)
-	if !vouches(holder, ledger.PartyID(body.Association)) {
+	if !j.vouches(ledger.PartyID(body.Association), holder) {
 		return ledger.RejectField(ledger.CountersignerInvalid, "reclaim.association", "the association does not sponsor the holder; one that does countersigns")
 	}
 	if rejection := free(item, giveBack); rejection != nil {
@@ -198,15 +201,6 @@ func (j *judge) reclaim(body *custodyv1.Reclaim) *ledger.Rejection {
 	item.Offers = others
 	j.put(overtaken(item))
 	return nil
-}
-
-// vouches tells whether an association sponsors a party. Of a party that every sponsor
-// has suspended, any of them answers: somebody has to, or nothing could be taken back
-// from it.
-func vouches(party Party, association ledger.PartyID) bool {
-	return slices.ContainsFunc(party.Memberships, func(m Membership) bool {
-		return m.Association == association && (!m.Suspended || party.Suspended())
-	})
 }
 
 // borderCross: the holder takes goods over a border. Rough natural diamonds go with a

@@ -119,3 +119,15 @@ func (id KeyID) Compare(other KeyID) int { return bytes.Compare(id[:], other[:])
 
 // String returns the id in lower-case hex.
 func (id KeyID) String() string { return hex.EncodeToString(id[:]) }
+
+// MarshalText gives the wire form in hexadecimal digits.
+func (k PublicKey) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, k.Bytes()), nil }
+
+// UnmarshalText reads what MarshalText gives.
+func (k *PublicKey) UnmarshalText(text []byte) error {
+	wire, err := hex.AppendDecode(nil, text)
+	if err == nil {
+		*k, err = ParsePublicKey(wire)
+	}
+	return err
+}

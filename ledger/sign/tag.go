@@ -35,6 +35,10 @@ const (
 	// TagPolicy begins the message whose hash is a policy id: quorum, then the keys of every node.
 	// Keeps policy ids apart from every other hash.
 	TagPolicy Tag = "custody/policy/v1\n"
+	// TagMembers begins the message whose hash is a policy id from rules version 2 on: the table of members.
+	TagMembers Tag = "custody/members/v1\n"
+	// TagMotion begins the message whose hash a vote names.
+	TagMotion Tag = "custody/motion/v1\n"
 	// TagBatch begins the transcript that the coefficients of a batch verification are derived from. It is never
 	// stored or sent.
 	TagBatch Tag = "custody/batch-verify/v1\n"

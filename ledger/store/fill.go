@@ -131,7 +131,7 @@ func (h *holdings) fill(l *losing, from, to uint64) error {
 		if entry.Kind != ledger.KindEvent {
 			return nil
 		}
-		event, rejection := ledger.DecodeEvent(h.rulesVersion, entry.Signed)
+		event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, entry.Signed)
 		if rejection != nil {
 			return corruptEntry(index, rejection, "its event cannot be decoded")
 		}

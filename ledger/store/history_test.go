@@ -182,7 +182,7 @@ func TestApplyWithoutRegistration(t *testing.T) {
 	}
 }
 
-// TestFormat5: a folder of the format before this one reads as it is, for an audit
+// TestFormat5: a folder that was raised from format 5 reads as it is, for an audit
 // without a change, and goes on as one of this format.
 func TestFormat5(t *testing.T) {
 	trade := storetest.NewTrade(picks(6))

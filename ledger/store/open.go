@@ -22,10 +22,9 @@ import (
 // to them cannot be told by a value's own version.
 const formatVersion = 7
 
-// formatReadable is the oldest version that can be read: 5 has keys that nobody asks
-// for any more, and before 7 an item without a key for outside ids had none. A folder
-// that is opened for writing is raised.
-const formatReadable = 5
+// formatCouncil is that of a ledger which has activated rules version 2, so that a program
+// which would misjudge it refuses the folder.
+const formatCouncil = 8
 
 // Create founds a ledger in a folder that is empty or does not exist; it is on
 // disk on return. A crash in the middle leaves a folder that Open refuses with
@@ -166,7 +165,7 @@ func (s *Store) found() error {
 	}
 	leaf := merkle.LeafHash(entry)
 	w := s.newWriter()
-	w.format()
+	w.format(formatVersion)
 	w.set(metaGenesis, s.genesisFile)
 	w.set(entryKey(0), entry)
 	w.tree(leaf)
@@ -178,8 +177,7 @@ func (s *Store) found() error {
 // load reads what a store keeps in memory and checks that it belongs together.
 func (s *Store) load() error {
 	r := reading{from: s.db}
-	format, err := r.format()
-	if err != nil {
+	if _, err := r.format(); err != nil {
 		return err
 	}
 	file, ok, err := r.bytes(metaGenesis, "the genesis")
@@ -214,10 +212,8 @@ func (s *Store) load() error {
 	}
 	s.signed.Store(signed)
 	s.state.Store(st)
-	if s.claimsFrom = st.head.Size; format == formatVersion {
-		if s.claimsFrom, _, err = r.number(metaClaims, "from where on claims have no key"); err != nil {
-			return err
-		}
+	if s.claimsFrom, _, err = r.number(metaClaims, "from where on claims have no key"); err != nil {
+		return err
 	}
 	rightsSize, err := r.rightsSize()
 	if err != nil {
@@ -230,19 +226,11 @@ func (s *Store) load() error {
 		return err
 	}
 	s.recent = newRecentEvents(latest, recentPerFilter)
-	if format == formatVersion || s.readOnly {
-		return nil
-	}
-	w := s.newWriter()
-	w.format()
-	var claimsFrom encoder
-	claimsFrom.number(s.claimsFrom)
-	w.set(metaClaims, claimsFrom.b)
-	return w.commit(durable)
+	return nil
 }
 
-func (w *writer) format() {
-	w.set(metaFormat, binary.BigEndian.AppendUint32(nil, formatVersion))
+func (w *writer) format(version uint32) {
+	w.set(metaFormat, binary.BigEndian.AppendUint32(nil, version))
 }
 
 func (r reading) format() (uint32, error) {
@@ -256,8 +244,8 @@ func (r reading) format() (uint32, error) {
 		return 0, corrupt(nil, "the format version has %d bytes", len(b))
 	}
 	version := binary.BigEndian.Uint32(b)
-	if version < formatReadable || version > formatVersion {
-		return 0, fmt.Errorf("%w: format %d, this program knows %d to %d", ErrNewerFormat, version, formatReadable, formatVersion)
+	if version < formatVersion || version > formatCouncil {
+		return 0, fmt.Errorf("%w: format %d, this program knows %d to %d", ErrNewerFormat, version, formatVersion, formatCouncil)
 	}
 	return version, nil
 }

@@ -1,14 +1,19 @@
 package store
 
 import (
+	"bytes"
+	"errors"
+	"sync/atomic"
+
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 )
 
 const (
-	policyVersion = 1
-	policyAdopted = 1 // the one proposal that stands is adopted
+	policyVersion  = 1
+	councilVersion = 2 // rules.Encode follows; from rules version 2 on
+	policyAdopted  = 1 // the one proposal that stands is adopted
 
 	policyNodeBytesMin     = 2 + 3*2
 	policyProposalBytesMin = 32 + 1 + 1 + 1 + 1 + partyBytes
@@ -23,6 +28,9 @@ const (
 // A policy is origin | quorum | nodes: count, node...
 // A node is id | association | log, cosigner, statement key: wire form u8 length + bytes.
 func encodePolicy(s rules.PolicyState) ([]byte, error) {
+	if s.Council != nil {
+		return append([]byte{councilVersion}, rules.Encode(s)...), nil
+	}
 	var e encoder
 	e.uint8(policyVersion)
 	e.uint8(bit(s.Adopted != nil, policyAdopted))
@@ -49,6 +57,13 @@ func encodePolicy(s rules.PolicyState) ([]byte, error) {
 }
 
 func decodePolicy(b []byte) (rules.PolicyState, error) {
+	if rest, ok := bytes.CutPrefix(b, []byte{councilVersion}); ok {
+		s, err := rules.Decode[rules.PolicyState](rest)
+		if err == nil && s.Council == nil {
+			err = errors.New("a policy of rules version 1 in the form of version 2")
+		}
+		return s, err
+	}
 	d := decoder{b: b}
 	d.version(policyVersion)
 	adopted := d.flags(policyAdopted) != 0
@@ -68,6 +83,25 @@ func decodePolicy(b []byte) (rules.PolicyState, error) {
 		s.AdoptedAt = d.number()
 	}
 	return s, d.end()
+}
+
+// policyCache keeps the policy that was decoded last: nearly every read asks for it.
+type policyCache struct{ last atomic.Pointer[decodedPolicy] }
+
+type decodedPolicy struct {
+	stored string
+	state  rules.PolicyState
+}
+
+func (c *policyCache) decode(b []byte) (rules.PolicyState, error) {
+	if last := c.last.Load(); last != nil && last.stored == string(b) {
+		return last.state, nil
+	}
+	state, err := decodePolicy(b)
+	if err == nil {
+		c.last.Store(&decodedPolicy{string(b), state})
+	}
+	return state, err
 }
 
 func (e *encoder) policy(p ledger.Policy) {

@@ -17,10 +17,10 @@ import (
 
 // reading reads stored values from the database or a snapshot of it.
 type reading struct {
-	from         pebble.Reader
-	rulesVersion uint32
-	claimsFrom   uint64    // as Store.claimsFrom
-	last         *lastRead // of a snapshot; nil where what is read may change
+	from       pebble.Reader
+	claimsFrom uint64 // as Store.claimsFrom
+	policies   *policyCache
+	last       *lastRead // of a snapshot; nil where what is read may change
 }
 
 // lastRead is what was read last: a view of an item asks for it and for the event that
@@ -173,7 +173,7 @@ func (r reading) event(index uint64) (*storedEvent, error) {
 	if err != nil {
 		return nil, err
 	}
-	event, rejection := ledger.DecodeEvent(r.rulesVersion, entry.Signed)
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, entry.Signed)
 	if rejection != nil {
 		return nil, corruptEntry(index, rejection, "its event cannot be decoded")
 	}
@@ -317,7 +317,7 @@ func (r reading) state() (*state, error) {
 func (r reading) policy() (rules.PolicyState, error) {
 	var policy rules.PolicyState
 	found, err := r.get(metaPolicy, "the policy", func(v []byte) (err error) {
-		policy, err = decodePolicy(v)
+		policy, err = r.policies.decode(v)
 		return err
 	})
 	if err == nil && !found {

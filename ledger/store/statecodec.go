@@ -16,7 +16,10 @@ const (
 	itemVersion  = 3
 )
 
-const partyAssociation = 1
+const (
+	partyAssociation = 1 << iota
+	partyStanding    // rules.Encode of it is the rest
+)
 
 // encodeParty writes
 //
@@ -26,7 +29,8 @@ const partyAssociation = 1
 func encodeParty(p rules.Party) ([]byte, error) {
 	e := encoder{b: make([]byte, 0, 16+len(p.Name)+21*len(p.Memberships)+20*len(p.Keys))}
 	e.uint8(partyVersion)
-	e.uint8(bit(p.Association, partyAssociation))
+	standing := p.Standing != rules.Standing{}
+	e.uint8(bit(p.Association, partyAssociation) | bit(standing, partyStanding))
 	e.text(p.Name)
 	e.text(p.Country)
 	e.enum(int32(p.Role))
@@ -41,6 +45,9 @@ func encodeParty(p rules.Party) ([]byte, error) {
 	for _, id := range p.Keys {
 		e.bytes(id[:])
 	}
+	if standing {
+		e.bytes(rules.Encode(p.Standing))
+	}
 	return e.b, e.err
 }
 
@@ -48,7 +55,8 @@ func decodeParty(id ledger.PartyID, b []byte) (rules.Party, error) {
 	d := decoder{b: b}
 	d.version(partyVersion)
 	p := rules.Party{ID: id}
-	p.Association = d.flags(partyAssociation) != 0
+	flags := d.flags(partyAssociation | partyStanding)
+	p.Association = flags&partyAssociation != 0
 	p.Name = d.text()
 	p.Country = d.text()
 	p.Role = custodyv1.Role(d.enum())
@@ -66,6 +74,12 @@ func decodeParty(id ledger.PartyID, b []byte) (rules.Party, error) {
 	}
 	for i := range p.Keys {
 		d.fill(p.Keys[i][:])
+	}
+	if flags&partyStanding != 0 {
+		var err error
+		if p.Standing, err = rules.Decode[rules.Standing](d.take(len(d.b))); err != nil || p.Standing == (rules.Standing{}) {
+			d.fail("its standing: %v", err)
+		}
 	}
 	return p, d.end()
 }

@@ -51,8 +51,9 @@ type Store struct {
 	signing sync.Mutex
 	signed  atomic.Pointer[SignedHead] // written under signing; nil before the first
 
-	state atomic.Pointer[state]
-	tree  *treeCache
+	state    atomic.Pointer[state]
+	tree     *treeCache
+	policies policyCache
 
 	rights         rights
 	partiesChanged atomic.Uint64 // as PartiesChangedAt; written under writing
@@ -80,7 +81,7 @@ type state struct {
 }
 
 func (s *Store) reading() reading {
-	return reading{from: s.db, rulesVersion: s.genesis.RulesVersion, claimsFrom: s.claimsFrom}
+	return reading{from: s.db, policies: &s.policies, claimsFrom: s.claimsFrom}
 }
 
 // Genesis gives the ledger's genesis and its file. Neither may be changed.

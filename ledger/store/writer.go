@@ -91,7 +91,10 @@ func (w *writer) block(entries []rules.Sequenced) {
 		if e.Candidate.Event != nil {
 			w.beside(e)
 		}
-		if e.Entry.Kind == ledger.KindGovernance || e.Entry.Kind == ledger.KindHandover {
+		if e.Entry.Kind == ledger.KindActivation {
+			w.format(formatCouncil)
+		}
+		if e.Entry.Kind.Governs() {
 			w.set(governanceKey(e.Entry.Index), nil)
 		}
 	}

@@ -47,15 +47,20 @@ func CheckOutsideID(kind custodyv1.OutsideIdKind, issuer, number string) error {
 		}
 		return nil
 	case custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_SGTIN:
-		if err := CheckGTIN(issuer); err != nil {
-			return fmt.Errorf("issuer %s: %w", issuer, err)
-		}
-		if len(number) > serialBytesMax {
-			return fmt.Errorf("number %s: a serial has at most %d characters, not %d", number, serialBytesMax, len(number))
-		}
-		return nil
+		return CheckSGTIN(issuer, number)
 	}
 	return fmt.Errorf("kind %d: no such kind of number", kind)
+}
+
+// CheckSGTIN judges a GTIN and the length of a serial, whatever its characters.
+func CheckSGTIN(issuer, number string) error {
+	if err := CheckGTIN(issuer); err != nil {
+		return fmt.Errorf("issuer %s: %w", issuer, err)
+	}
+	if len(number) > serialBytesMax {
+		return fmt.Errorf("number %s: a serial has at most %d characters, not %d", number, serialBytesMax, len(number))
+	}
+	return nil
 }
 
 func checkCode(field, s string) error {

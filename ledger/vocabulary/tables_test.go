@@ -141,13 +141,13 @@ func TestSpeciesGroup(t *testing.T) {
 }
 
 func TestEveryTreatmentCodeHasItsRow(t *testing.T) {
-	codes := wordsOf(t, "treatmentCodesV1")
+	codes := append(wordsOf(t, "treatmentCodesV1"), "S")
 	for _, code := range codes {
 		if row, ok := TreatmentOf(code); !ok || row.Words == "" || len(row.on) == 0 {
 			t.Errorf("%s has no complete row", code)
 		}
 	}
-	if len(codes) != len(treatments) || len(codes) != ledger.TreatmentsMax {
+	if len(codes) != len(treatments) || len(codes)-1 != ledger.TreatmentsMax { // N stands alone
 		t.Errorf("%d codes, %d rows, TreatmentsMax %d", len(codes), len(treatments), ledger.TreatmentsMax)
 	}
 	if !slices.IsSortedFunc(treatments, func(a, b Treatment) int { return strings.Compare(a.Code, b.Code) }) {

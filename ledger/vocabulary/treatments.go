@@ -62,6 +62,7 @@ var treatments = []Treatment{
 	{Code: "N", Words: "not treated", on: stonesPearls, natures: grownByItself},
 	{Code: "O", Words: "oiled or filled with resin", Care: true, Fades: true, Value: true, on: gemsPearls},
 	{Code: "R", Words: "irradiated", Fades: true, Value: true, on: stonesPearls},
+	{Code: "S", Words: "stabilised with a colourless bonding agent", Care: true, Value: true, on: gemsPearls}, // rules version 2
 	{Code: "SYN", Words: "laboratory-grown", Value: true, on: stones, natures: onlyLabGrown},
 	{Code: "U", Words: "coloured by diffusion", Care: true, Value: true, on: gems},
 	{Code: "W", Words: "waxed or oiled at the surface", Care: true, Fades: true, Value: true, on: gemsPearls},

@@ -78,6 +78,10 @@ var words = map[protoreflect.Name]string{
 	"ROLE_RETAILER":     "retailer",
 	"ROLE_LABORATORY":   "laboratory",
 	"ROLE_CARRIER":      "carrier",
+	"ROLE_AUDITOR":      "auditor",
+
+	"GRADE_PREMIUM":  "premium",
+	"GRADE_STANDARD": "standard",
 
 	"SUSPEND_REASON_MEMBERSHIP_ENDED": "membership ended",
 	"SUSPEND_REASON_UNDER_REVIEW":     "under review",

@@ -19,11 +19,10 @@ import (
 // auditService is AuditService.
 type auditService struct {
 	custodyv1.UnimplementedAuditServiceServer
-	shares       *share.Shares
-	reader       reader
-	signer       Signer // may be nil
-	rulesVersion uint32
-	trust        bundle.Trust // in the genesis
+	shares *share.Shares
+	reader reader
+	signer Signer       // may be nil
+	trust  bundle.Trust // in the genesis
 }
 
 // GetTreeHead gives the root of a size.
@@ -122,7 +121,7 @@ func (s *auditService) entries(ctx context.Context, from, to uint64) (chunk []ra
 		if err != nil || callerOf(ctx).sees(access.Log) {
 			return err
 		}
-		kept, err := concernsOf(callerOf(ctx), snapshot, chunk, s.rulesVersion)
+		kept, err := concernsOf(callerOf(ctx), snapshot, chunk)
 		if err == nil && len(kept) < len(chunk) {
 			return mayAsk(callerOf(ctx), access.Log)
 		}

@@ -214,7 +214,7 @@ func (s *ledgerService) eventAt(snapshot *store.Snapshot, index uint64) (*ledger
 	if err != nil {
 		return nil, damaged(index, err)
 	}
-	event, rejection := ledger.DecodeEvent(s.config.Genesis.RulesVersion, entry.Signed)
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, entry.Signed)
 	if rejection != nil {
 		return nil, damaged(index, rejection)
 	}
@@ -319,7 +319,7 @@ func (s *ledgerService) build(ctx context.Context, snapshot *store.Snapshot, raw
 		return nil, &fault{code: codes.Unavailable, reason: contract.ReasonMovedOn, retry: retrySoon, message: "the policy is changing; try again"}
 	}
 	b, err := bundle.Build(source{ctx, snapshot}, bundle.Final{
-		RulesVersion: s.config.Genesis.RulesVersion, Note: note, Policy: policy.InForce, Governance: governance,
+		Note: note, Policy: policy.InForce, Governance: governance,
 	}, subjects)
 	return b, tooLarge(err)
 }

@@ -146,6 +146,16 @@ var codeOf = map[ledger.Reason]codes.Code{
 	ledger.AlreadyApproved: codes.FailedPrecondition,
 	ledger.HandoverInvalid: codes.FailedPrecondition,
 
+	ledger.FormerMember:      codes.PermissionDenied,
+	ledger.ChangeInvalid:     codes.FailedPrecondition,
+	ledger.QuotaUsed:         codes.FailedPrecondition,
+	ledger.ResolutionInvalid: codes.FailedPrecondition,
+	ledger.VotesMissing:      codes.FailedPrecondition,
+	ledger.RulesUnknown:      codes.FailedPrecondition,
+	ledger.TakesNoGoods:      codes.FailedPrecondition,
+	ledger.NoNotice:          codes.FailedPrecondition,
+	ledger.NoticeRunning:     codes.FailedPrecondition,
+
 	ledger.GroupIncomplete: codes.InvalidArgument,
 	ledger.GroupMixed:      codes.FailedPrecondition,
 	ledger.GroupTooLarge:   codes.InvalidArgument,

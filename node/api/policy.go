@@ -53,7 +53,7 @@ func (s *auditService) GetPolicyProof(_ *custodyv1.GetPolicyProofRequest, stream
 			return err
 		}
 		b, err = bundle.Build(source{ctx, snapshot}, bundle.Final{
-			RulesVersion: s.rulesVersion, Note: note, Policy: snapshot.Policy().For(note.Size), Governance: governance,
+			Note: note, Policy: snapshot.Policy().For(note.Size), Governance: governance,
 		}, nil)
 		return tooLarge(err)
 	})

@@ -165,7 +165,7 @@ func (s *ledgerService) ItemHistory(ctx context.Context, request *custodyv1.Item
 				return false, nil
 			}
 			read++
-			if shown, err := callerOf(ctx).shows(sight, index, entry, s.config.Genesis.RulesVersion); err != nil || !shown {
+			if shown, err := callerOf(ctx).shows(sight, index, entry); err != nil || !shown {
 				return err == nil, err
 			}
 			bytes += len(entry)

@@ -226,7 +226,7 @@ func New(config Config, backend Backend) (*Server, error) {
 	s.service = &ledgerService{config: config, backend: backend, guard: s.guard, verifiers: s.verifiers, trust: trust}
 	custodyv1.RegisterLedgerServiceServer(s.guard, s.service)
 	custodyv1.RegisterAuditServiceServer(s.guard, &auditService{
-		reader: reader{backend}, shares: config.Shares, signer: config.Signer, rulesVersion: config.Genesis.RulesVersion, trust: trust,
+		reader: reader{backend}, shares: config.Shares, signer: config.Signer, trust: trust,
 	})
 	if config.Joining != nil {
 		custodyv1.RegisterJoinServiceServer(s.guard, config.Joining)

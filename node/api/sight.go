@@ -82,7 +82,11 @@ func (s *ledgerService) seenItem(snapshot *store.Snapshot, item rules.Item, sigh
 	if err != nil {
 		return seen{}, err
 	}
-	then, matter, err := bundle.Replay(snapshot.Entry, s.config.Genesis, s.config.Ledger, item.ID, last)
+	governance, err := snapshot.GovernanceEntries(last)
+	if err != nil {
+		return seen{}, err
+	}
+	then, matter, err := bundle.ReplayUnder(governance, snapshot.Entry, s.config.Genesis, s.config.Ledger, item.ID, last)
 	if err != nil {
 		return seen{}, fmt.Errorf("api: item %s as of entry %d: %w", item.ID, last, err)
 	}
@@ -112,11 +116,11 @@ func lastUpTo(snapshot *store.Snapshot, item rules.Item, index uint64) (uint64, 
 }
 
 // shows tells whether a sight includes an entry of an item's history.
-func (c caller) shows(sight access.Sight, index uint64, raw []byte, rulesVersion uint32) (bool, error) {
+func (c caller) shows(sight access.Sight, index uint64, raw []byte) (bool, error) {
 	if index <= sight.History || index > sight.State {
 		return index <= sight.History, nil
 	}
-	event, err := eventOf(index, raw, rulesVersion)
+	event, err := eventOf(index, raw)
 	return event != nil && c.showsEvent(sight, index, event), err
 }
 
@@ -138,7 +142,7 @@ func (c caller) takesPartIn(event *ledger.Event) bool {
 }
 
 // eventOf decodes the event of an entry; nil for one that holds none.
-func eventOf(index uint64, raw []byte, rulesVersion uint32) (*ledger.Event, error) {
+func eventOf(index uint64, raw []byte) (*ledger.Event, error) {
 	entry, err := ledger.DecodeEntry(raw)
 	if err != nil {
 		return nil, damaged(index, err)
@@ -146,7 +150,7 @@ func eventOf(index uint64, raw []byte, rulesVersion uint32) (*ledger.Event, erro
 	if entry.Kind != ledger.KindEvent && entry.Kind != ledger.KindGovernance {
 		return nil, nil
 	}
-	event, rejection := ledger.DecodeEvent(rulesVersion, entry.Signed)
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, entry.Signed)
 	if rejection != nil {
 		return nil, damaged(index, rejection)
 	}

@@ -110,7 +110,7 @@ func (s *ledgerService) chunk(ctx context.Context, from uint64, item *ledger.Ite
 	if item == nil {
 		entries, next, err = copyEntries(snapshot, from, snapshot.Size())
 		if err == nil && concerning {
-			entries, err = concernsOf(callerOf(ctx), snapshot, entries, s.config.Genesis.RulesVersion)
+			entries, err = concernsOf(callerOf(ctx), snapshot, entries)
 		}
 		return entries, next, err
 	}
@@ -125,7 +125,7 @@ func (s *ledgerService) chunk(ctx context.Context, from uint64, item *ledger.Ite
 			next = index
 			return false, nil
 		}
-		if shown, err := callerOf(ctx).shows(sight, index, entry, s.config.Genesis.RulesVersion); err != nil || !shown {
+		if shown, err := callerOf(ctx).shows(sight, index, entry); err != nil || !shown {
 			return err == nil, err
 		}
 		entries = append(entries, rawEntry{index, entry})
@@ -141,10 +141,10 @@ func (s *ledgerService) chunk(ctx context.Context, from uint64, item *ledger.Ite
 // concernsOf leaves those entries that a party signed or is named in, and those on items
 // as far as it sees them. An entry of its own that names other items is shown whole: the
 // party signed it.
-func concernsOf(c caller, snapshot *store.Snapshot, entries []rawEntry, rulesVersion uint32) ([]rawEntry, error) {
+func concernsOf(c caller, snapshot *store.Snapshot, entries []rawEntry) ([]rawEntry, error) {
 	var kept []rawEntry
 	for _, e := range entries {
-		event, err := eventOf(e.index, e.bytes, rulesVersion)
+		event, err := eventOf(e.index, e.bytes)
 		if err != nil {
 			return nil, err
 		}

@@ -44,10 +44,10 @@ func (c *Client) decodeEntry(n *node, raw *custodyv1.RawEntry) (Entry, error) {
 		}
 		return entry, nil
 	}
-	if decoded.Kind == ledger.KindHandover {
+	if !decoded.Kind.HasEvent() {
 		return entry, nil
 	}
-	event, rejection := ledger.DecodeEvent(c.genesis.RulesVersion, decoded.Signed)
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, decoded.Signed)
 	if rejection != nil {
 		tampered.What, tampered.Err = "an entry's event is not one of this ledger's rules version", rejection
 		return Entry{}, tampered

@@ -112,7 +112,7 @@ func (c *Client) ProveItem(ctx context.Context, item ledger.ItemID, consistency 
 func (c *Client) checkLast(ctx context.Context, n *node, response *custodyv1.GetItemResponse) (*Proof, error) {
 	view, signed := response.Item, ledger.SignedEvent{Event: response.Last.GetEvent(), Signatures: response.Last.GetSignatures()}
 	const what = "what is said to have happened last to the item"
-	event, rejection := ledger.DecodeEvent(c.genesis.RulesVersion, signed)
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, signed)
 	if rejection != nil {
 		return nil, n.report(view.LastIndex, what, rejection)
 	}

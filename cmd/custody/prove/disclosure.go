@@ -54,7 +54,7 @@ func parseDisclosure(b []byte) (d *disclosure, ok bool, err error) {
 // is on the ledger is for its proof to show.
 func (d *disclosure) check() (ledger.SignedEvent, *ledger.Event, error) {
 	signed := ledger.SignedEvent{Event: d.Signed, Signatures: d.Signatures}
-	event, rejection := ledger.DecodeEvent(ledger.RulesVersion1, signed)
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, signed)
 	if rejection != nil {
 		return signed, nil, fmt.Errorf("the event in it: %w", rejection)
 	}

@@ -206,7 +206,7 @@ func verifyOwn(ctx context.Context, c *client.Client, receipt ledger.Receipt) (c
 
 // saveEvent writes a signed event and its parts into a folder, which it makes.
 func saveEvent(dir string, signed ledger.SignedEvent) (files []string, err error) {
-	event, rejection := ledger.DecodeEvent(ledger.RulesVersion1, signed)
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, signed)
 	if rejection != nil {
 		return nil, rejection
 	}

@@ -72,7 +72,7 @@ func verifyProof(file []byte, signed ledger.SignedEvent, entry []byte, trust ver
 	if err != nil {
 		return nil, fmt.Errorf("with event %s: %w; the proof may be of another event", decoded.Signed.ID(), err)
 	}
-	event, rejection := ledger.DecodeEvent(ledger.RulesVersion1, decoded.Signed)
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, decoded.Signed)
 	if rejection != nil {
 		return nil, rejection
 	}

@@ -80,12 +80,12 @@ func readLog(ctx context.Context, file []byte, genesis *ledger.Genesis, source a
 		}
 		sequencer := rules.NewSequencer(state.LedgerID(), genesis.RulesVersion, state, state.Head())
 		var appended rules.Sequenced
-		if entry.Kind == ledger.KindHandover {
+		if !entry.Kind.HasEvent() {
 			var rejection *ledger.Rejection
-			if appended, rejection = sequencer.Handover(entry.Note, entry.Proof, state.TreeHead().Root, entry.RecordedAt); rejection != nil {
+			if appended, rejection = sequencer.Redo(genesis, entry, new(state.TreeHead().Root)); rejection != nil {
 				return rejection
 			}
-		} else if appended, err = appendEvent(sequencer, verifier, genesis.RulesVersion, entry); err != nil {
+		} else if appended, err = appendEvent(sequencer, verifier, entry); err != nil {
 			return err
 		}
 		if !bytes.Equal(appended.Bytes, raw) {
@@ -110,8 +110,8 @@ func readLog(ctx context.Context, file []byte, genesis *ledger.Genesis, source a
 
 // appendEvent judges one event. Those of a group stand one by one here: that the
 // group is whole, the audit saw.
-func appendEvent(sequencer *rules.Sequencer, verifier *sign.Verifier, rulesVersion uint32, entry *ledger.Entry) (rules.Sequenced, error) {
-	event, rejection := ledger.DecodeEvent(rulesVersion, entry.Signed)
+func appendEvent(sequencer *rules.Sequencer, verifier *sign.Verifier, entry *ledger.Entry) (rules.Sequenced, error) {
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, entry.Signed)
 	if rejection != nil {
 		return rules.Sequenced{}, rejection
 	}

@@ -144,6 +144,16 @@ var sentences = map[ledger.Reason]string{
 	ledger.AlreadyApproved: "Your association has approved that proposal already; there is nothing to change.",
 	ledger.HandoverInvalid: "The checkpoint does not bring an adopted policy into force.",
 
+	ledger.FormerMember:      "This association is no longer a member of the ledger; ask one that is.",
+	ledger.ChangeInvalid:     "The change does not fit today's members; see them with 'custody gov show'.",
+	ledger.QuotaUsed:         "The association has as many proposals or changes as it may; withdraw one, or wait.",
+	ledger.ResolutionInvalid: "What was voted on does not fit the ledger as it stands; make the file anew.",
+	ledger.VotesMissing:      "Too few associations have signed; pass the file on to another one.",
+	ledger.RulesUnknown:      "The ledger follows newer rules than this program knows; install the newer release.",
+	ledger.TakesNoGoods:      "This party takes no new goods: it is an auditor, or is being wound up.",
+	ledger.NoNotice:          "There is no open notice to replace these keys; the association gives notice first.",
+	ledger.NoticeRunning:     "The dealer may still object; try again when the notice has run out.",
+
 	// Groups.
 	ledger.GroupIncomplete: "Events that stand together must be sent together, all of them and in order; nothing was recorded.",
 	ledger.GroupMixed:      "Some events of the group are recorded already; sign the others as a new group.",

@@ -22,12 +22,12 @@ func ReplaceEntry(fs vfs.FS, dir string, index uint64, entry []byte) error {
 	})
 }
 
-// MakeFormat5 gives a closed ledger folder an older format, with keys that it had more: the
+// MakeFormat5 makes a closed folder look as one that was raised from format 5, with the keys left of it: the
 // entry of every event, every entry that names an item, and the outside ids that a
 // registration claims. It had what every item is made of, too.
 func (t *Twin) MakeFormat5(fs vfs.FS, dir string) error {
 	return Alter(fs, dir, func(b *pebble.Batch) error {
-		err := errors.Join(b.Set([]byte("mformat"), []byte{0, 0, 0, 5}, nil), b.Delete([]byte("mlatest"), nil), b.Delete([]byte("mclaims"), nil))
+		err := errors.Join(b.Set([]byte("mformat"), []byte{0, 0, 0, 7}, nil), b.Delete([]byte("mlatest"), nil), b.Set([]byte("mclaims"), binary.AppendUvarint(nil, t.Head.Size), nil))
 		for item := range t.Items {
 			key, ids := append([]byte{'y'}, item[:]...), t.Standing[item]
 			if len(ids) == 0 {

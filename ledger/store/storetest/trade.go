@@ -379,7 +379,7 @@ func (t *Trade) candidate(message *custodyv1.Event, openings []ledger.Opening, k
 	if err != nil {
 		panic(err)
 	}
-	event, rejection := ledger.DecodeEvent(ledger.RulesVersion1, signed)
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, signed)
 	if rejection != nil {
 		panic(rejection)
 	}

@@ -228,7 +228,7 @@ func (t *Twin) event(index uint64) *ledger.Event {
 		var event *ledger.Event
 		if entry := t.Entry(i); entry.Kind == ledger.KindEvent || entry.Kind == ledger.KindGovernance {
 			var rejection *ledger.Rejection
-			if event, rejection = ledger.DecodeEvent(ledger.RulesVersion1, entry.Signed); rejection != nil {
+			if event, rejection = ledger.DecodeEvent(ledger.RulesVersionNewest, entry.Signed); rejection != nil {
 				panic(rejection)
 			}
 		}

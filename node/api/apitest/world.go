@@ -340,7 +340,7 @@ func (w *World) Submission(events ...ledger.SignedEvent) ledger.Submission {
 	w.TB.Helper()
 	var submission ledger.Submission
 	for _, signed := range events {
-		event, rejection := ledger.DecodeEvent(w.Genesis.RulesVersion, signed)
+		event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, signed)
 		if rejection != nil {
 			w.TB.Fatal(rejection)
 		}

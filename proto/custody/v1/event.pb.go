@@ -105,6 +105,7 @@ const (
 	Role_ROLE_RETAILER     Role = 6
 	Role_ROLE_LABORATORY   Role = 7
 	Role_ROLE_CARRIER      Role = 8
+	Role_ROLE_AUDITOR      Role = 9 // rules version 2; holds no goods
 )
 
 // Enum value maps for Role.
@@ -119,6 +120,7 @@ var (
 		6: "ROLE_RETAILER",
 		7: "ROLE_LABORATORY",
 		8: "ROLE_CARRIER",
+		9: "ROLE_AUDITOR",
 	}
 	Role_value = map[string]int32{
 		"ROLE_UNSPECIFIED":  0,
@@ -130,6 +132,7 @@ var (
 		"ROLE_RETAILER":     6,
 		"ROLE_LABORATORY":   7,
 		"ROLE_CARRIER":      8,
+		"ROLE_AUDITOR":      9,
 	}
 )
 
@@ -1088,6 +1091,56 @@ func (StateOwnership) EnumDescriptor() ([]byte, []int) {
 	return file_custody_v1_event_proto_rawDescGZIP(), []int{17}
 }
 
+// Grade is the one word that some laboratories give in place of colour and clarity.
+type Grade int32
+
+const (
+	Grade_GRADE_UNSPECIFIED Grade = 0
+	Grade_GRADE_PREMIUM     Grade = 1
+	Grade_GRADE_STANDARD    Grade = 2
+)
+
+// Enum value maps for Grade.
+var (
+	Grade_name = map[int32]string{
+		0: "GRADE_UNSPECIFIED",
+		1: "GRADE_PREMIUM",
+		2: "GRADE_STANDARD",
+	}
+	Grade_value = map[string]int32{
+		"GRADE_UNSPECIFIED": 0,
+		"GRADE_PREMIUM":     1,
+		"GRADE_STANDARD":    2,
+	}
+)
+
+func (x Grade) Enum() *Grade {
+	p := new(Grade)
+	*p = x
+	return p
+}
+
+func (x Grade) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Grade) Descriptor() protoreflect.EnumDescriptor {
+	return file_custody_v1_event_proto_enumTypes[18].Descriptor()
+}
+
+func (Grade) Type() protoreflect.EnumType {
+	return &file_custody_v1_event_proto_enumTypes[18]
+}
+
+func (x Grade) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Grade.Descriptor instead.
+func (Grade) EnumDescriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{18}
+}
+
 type OutsideIdKind int32
 
 const (
@@ -1130,11 +1183,11 @@ func (x OutsideIdKind) String() string {
 }
 
 func (OutsideIdKind) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[18].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[19].Descriptor()
 }
 
 func (OutsideIdKind) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[18]
+	return &file_custody_v1_event_proto_enumTypes[19]
 }
 
 func (x OutsideIdKind) Number() protoreflect.EnumNumber {
@@ -1143,7 +1196,7 @@ func (x OutsideIdKind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use OutsideIdKind.Descriptor instead.
 func (OutsideIdKind) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{18}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{19}
 }
 
 type VoidReason int32
@@ -1179,11 +1232,11 @@ func (x VoidReason) String() string {
 }
 
 func (VoidReason) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[19].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[20].Descriptor()
 }
 
 func (VoidReason) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[19]
+	return &file_custody_v1_event_proto_enumTypes[20]
 }
 
 func (x VoidReason) Number() protoreflect.EnumNumber {
@@ -1192,7 +1245,7 @@ func (x VoidReason) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoidReason.Descriptor instead.
 func (VoidReason) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{19}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{20}
 }
 
 // Process names a change of matter.
@@ -1250,11 +1303,11 @@ func (x Process) String() string {
 }
 
 func (Process) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[20].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[21].Descriptor()
 }
 
 func (Process) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[20]
+	return &file_custody_v1_event_proto_enumTypes[21]
 }
 
 func (x Process) Number() protoreflect.EnumNumber {
@@ -1263,7 +1316,7 @@ func (x Process) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Process.Descriptor instead.
 func (Process) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{20}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{21}
 }
 
 type CorrectReason int32
@@ -1299,11 +1352,11 @@ func (x CorrectReason) String() string {
 }
 
 func (CorrectReason) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[21].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[22].Descriptor()
 }
 
 func (CorrectReason) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[21]
+	return &file_custody_v1_event_proto_enumTypes[22]
 }
 
 func (x CorrectReason) Number() protoreflect.EnumNumber {
@@ -1312,7 +1365,7 @@ func (x CorrectReason) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CorrectReason.Descriptor instead.
 func (CorrectReason) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{21}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{22}
 }
 
 type Mode int32
@@ -1366,11 +1419,11 @@ func (x Mode) String() string {
 }
 
 func (Mode) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[22].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[23].Descriptor()
 }
 
 func (Mode) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[22]
+	return &file_custody_v1_event_proto_enumTypes[23]
 }
 
 func (x Mode) Number() protoreflect.EnumNumber {
@@ -1379,7 +1432,7 @@ func (x Mode) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Mode.Descriptor instead.
 func (Mode) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{22}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{23}
 }
 
 type DeclineReason int32
@@ -1418,11 +1471,11 @@ func (x DeclineReason) String() string {
 }
 
 func (DeclineReason) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[23].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[24].Descriptor()
 }
 
 func (DeclineReason) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[23]
+	return &file_custody_v1_event_proto_enumTypes[24]
 }
 
 func (x DeclineReason) Number() protoreflect.EnumNumber {
@@ -1431,7 +1484,7 @@ func (x DeclineReason) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use DeclineReason.Descriptor instead.
 func (DeclineReason) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{23}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{24}
 }
 
 type OutsideReason int32
@@ -1479,11 +1532,11 @@ func (x OutsideReason) String() string {
 }
 
 func (OutsideReason) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[24].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[25].Descriptor()
 }
 
 func (OutsideReason) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[24]
+	return &file_custody_v1_event_proto_enumTypes[25]
 }
 
 func (x OutsideReason) Number() protoreflect.EnumNumber {
@@ -1492,7 +1545,7 @@ func (x OutsideReason) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use OutsideReason.Descriptor instead.
 func (OutsideReason) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{24}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{25}
 }
 
 // Identity is how goods that come back were recognised.
@@ -1535,11 +1588,11 @@ func (x Identity) String() string {
 }
 
 func (Identity) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[25].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[26].Descriptor()
 }
 
 func (Identity) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[25]
+	return &file_custody_v1_event_proto_enumTypes[26]
 }
 
 func (x Identity) Number() protoreflect.EnumNumber {
@@ -1548,7 +1601,7 @@ func (x Identity) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Identity.Descriptor instead.
 func (Identity) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{25}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{26}
 }
 
 type DocumentKind int32
@@ -1626,11 +1679,11 @@ func (x DocumentKind) String() string {
 }
 
 func (DocumentKind) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[26].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[27].Descriptor()
 }
 
 func (DocumentKind) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[26]
+	return &file_custody_v1_event_proto_enumTypes[27]
 }
 
 func (x DocumentKind) Number() protoreflect.EnumNumber {
@@ -1639,7 +1692,7 @@ func (x DocumentKind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use DocumentKind.Descriptor instead.
 func (DocumentKind) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{26}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{27}
 }
 
 type Claim int32
@@ -1696,11 +1749,11 @@ func (x Claim) String() string {
 }
 
 func (Claim) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[27].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[28].Descriptor()
 }
 
 func (Claim) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[27]
+	return &file_custody_v1_event_proto_enumTypes[28]
 }
 
 func (x Claim) Number() protoreflect.EnumNumber {
@@ -1709,7 +1762,7 @@ func (x Claim) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Claim.Descriptor instead.
 func (Claim) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{27}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{28}
 }
 
 type AttestWithdrawReason int32
@@ -1748,11 +1801,11 @@ func (x AttestWithdrawReason) String() string {
 }
 
 func (AttestWithdrawReason) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[28].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[29].Descriptor()
 }
 
 func (AttestWithdrawReason) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[28]
+	return &file_custody_v1_event_proto_enumTypes[29]
 }
 
 func (x AttestWithdrawReason) Number() protoreflect.EnumNumber {
@@ -1761,7 +1814,7 @@ func (x AttestWithdrawReason) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use AttestWithdrawReason.Descriptor instead.
 func (AttestWithdrawReason) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{28}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{29}
 }
 
 type DisputeGround int32
@@ -1806,11 +1859,11 @@ func (x DisputeGround) String() string {
 }
 
 func (DisputeGround) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[29].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[30].Descriptor()
 }
 
 func (DisputeGround) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[29]
+	return &file_custody_v1_event_proto_enumTypes[30]
 }
 
 func (x DisputeGround) Number() protoreflect.EnumNumber {
@@ -1819,7 +1872,7 @@ func (x DisputeGround) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use DisputeGround.Descriptor instead.
 func (DisputeGround) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{29}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{30}
 }
 
 type RulingOutcome int32
@@ -1858,11 +1911,11 @@ func (x RulingOutcome) String() string {
 }
 
 func (RulingOutcome) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[30].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[31].Descriptor()
 }
 
 func (RulingOutcome) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[30]
+	return &file_custody_v1_event_proto_enumTypes[31]
 }
 
 func (x RulingOutcome) Number() protoreflect.EnumNumber {
@@ -1871,7 +1924,7 @@ func (x RulingOutcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use RulingOutcome.Descriptor instead.
 func (RulingOutcome) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{30}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{31}
 }
 
 type HoldAuthority int32
@@ -1916,11 +1969,11 @@ func (x HoldAuthority) String() string {
 }
 
 func (HoldAuthority) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[31].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[32].Descriptor()
 }
 
 func (HoldAuthority) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[31]
+	return &file_custody_v1_event_proto_enumTypes[32]
 }
 
 func (x HoldAuthority) Number() protoreflect.EnumNumber {
@@ -1929,7 +1982,7 @@ func (x HoldAuthority) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use HoldAuthority.Descriptor instead.
 func (HoldAuthority) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{31}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{32}
 }
 
 type IncidentKind int32
@@ -1977,11 +2030,11 @@ func (x IncidentKind) String() string {
 }
 
 func (IncidentKind) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[32].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[33].Descriptor()
 }
 
 func (IncidentKind) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[32]
+	return &file_custody_v1_event_proto_enumTypes[33]
 }
 
 func (x IncidentKind) Number() protoreflect.EnumNumber {
@@ -1990,7 +2043,7 @@ func (x IncidentKind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use IncidentKind.Descriptor instead.
 func (IncidentKind) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{32}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{33}
 }
 
 // SignedEvent is what a client sends: the exact bytes of an Event and one
@@ -2075,6 +2128,13 @@ type Event struct {
 	//	*Event_KeyRevoke
 	//	*Event_PolicyPropose
 	//	*Event_PolicyApprove
+	//	*Event_MembersPropose
+	//	*Event_ProposalWithdraw
+	//	*Event_NodeEndpoint
+	//	*Event_GovernanceKeys
+	//	*Event_Vote
+	//	*Event_PartyRecover
+	//	*Event_PartyObject
 	//	*Event_ItemRegister
 	//	*Event_ItemVoid
 	//	*Event_Transform
@@ -2252,6 +2312,69 @@ func (x *Event) GetPolicyApprove() *PolicyApprove {
 	if x != nil {
 		if x, ok := x.Body.(*Event_PolicyApprove); ok {
 			return x.PolicyApprove
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetMembersPropose() *MembersPropose {
+	if x != nil {
+		if x, ok := x.Body.(*Event_MembersPropose); ok {
+			return x.MembersPropose
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetProposalWithdraw() *ProposalWithdraw {
+	if x != nil {
+		if x, ok := x.Body.(*Event_ProposalWithdraw); ok {
+			return x.ProposalWithdraw
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetNodeEndpoint() *NodeEndpoint {
+	if x != nil {
+		if x, ok := x.Body.(*Event_NodeEndpoint); ok {
+			return x.NodeEndpoint
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetGovernanceKeys() *GovernanceKeys {
+	if x != nil {
+		if x, ok := x.Body.(*Event_GovernanceKeys); ok {
+			return x.GovernanceKeys
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetVote() *Vote {
+	if x != nil {
+		if x, ok := x.Body.(*Event_Vote); ok {
+			return x.Vote
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetPartyRecover() *PartyRecover {
+	if x != nil {
+		if x, ok := x.Body.(*Event_PartyRecover); ok {
+			return x.PartyRecover
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetPartyObject() *PartyObject {
+	if x != nil {
+		if x, ok := x.Body.(*Event_PartyObject); ok {
+			return x.PartyObject
 		}
 	}
 	return nil
@@ -2478,6 +2601,35 @@ type Event_PolicyApprove struct {
 	PolicyApprove *PolicyApprove `protobuf:"bytes,22,opt,name=policy_approve,json=policyApprove,proto3,oneof"`
 }
 
+type Event_MembersPropose struct {
+	// 23 to 29 need rules version 2.
+	MembersPropose *MembersPropose `protobuf:"bytes,23,opt,name=members_propose,json=membersPropose,proto3,oneof"`
+}
+
+type Event_ProposalWithdraw struct {
+	ProposalWithdraw *ProposalWithdraw `protobuf:"bytes,24,opt,name=proposal_withdraw,json=proposalWithdraw,proto3,oneof"`
+}
+
+type Event_NodeEndpoint struct {
+	NodeEndpoint *NodeEndpoint `protobuf:"bytes,25,opt,name=node_endpoint,json=nodeEndpoint,proto3,oneof"`
+}
+
+type Event_GovernanceKeys struct {
+	GovernanceKeys *GovernanceKeys `protobuf:"bytes,26,opt,name=governance_keys,json=governanceKeys,proto3,oneof"`
+}
+
+type Event_Vote struct {
+	Vote *Vote `protobuf:"bytes,27,opt,name=vote,proto3,oneof"`
+}
+
+type Event_PartyRecover struct {
+	PartyRecover *PartyRecover `protobuf:"bytes,28,opt,name=party_recover,json=partyRecover,proto3,oneof"`
+}
+
+type Event_PartyObject struct {
+	PartyObject *PartyObject `protobuf:"bytes,29,opt,name=party_object,json=partyObject,proto3,oneof"`
+}
+
 type Event_ItemRegister struct {
 	ItemRegister *ItemRegister `protobuf:"bytes,32,opt,name=item_register,json=itemRegister,proto3,oneof"`
 }
@@ -2575,6 +2727,20 @@ func (*Event_KeyRevoke) isEvent_Body() {}
 func (*Event_PolicyPropose) isEvent_Body() {}
 
 func (*Event_PolicyApprove) isEvent_Body() {}
+
+func (*Event_MembersPropose) isEvent_Body() {}
+
+func (*Event_ProposalWithdraw) isEvent_Body() {}
+
+func (*Event_NodeEndpoint) isEvent_Body() {}
+
+func (*Event_GovernanceKeys) isEvent_Body() {}
+
+func (*Event_Vote) isEvent_Body() {}
+
+func (*Event_PartyRecover) isEvent_Body() {}
+
+func (*Event_PartyObject) isEvent_Body() {}
 
 func (*Event_ItemRegister) isEvent_Body() {}
 
@@ -3606,6 +3772,7 @@ type Description struct {
 	TablePermyriad uint32 `protobuf:"varint,10,opt,name=table_permyriad,json=tablePermyriad,proto3" json:"table_permyriad,omitempty"`
 	PhotoSha256    []byte `protobuf:"bytes,11,opt,name=photo_sha256,json=photoSha256,proto3" json:"photo_sha256,omitempty"`
 	Growth         Growth `protobuf:"varint,12,opt,name=growth,proto3,enum=custody.v1.Growth" json:"growth,omitempty"` // lab-grown only
+	Grade          Grade  `protobuf:"varint,13,opt,name=grade,proto3,enum=custody.v1.Grade" json:"grade,omitempty"`    // rules version 2; laboratory-grown diamonds only
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -3722,6 +3889,13 @@ func (x *Description) GetGrowth() Growth {
 		return x.Growth
 	}
 	return Growth_GROWTH_UNSPECIFIED
+}
+
+func (x *Description) GetGrade() Grade {
+	if x != nil {
+		return x.Grade
+	}
+	return Grade_GRADE_UNSPECIFIED
 }
 
 // OutsideId is a number that somebody else gave this item.
@@ -6249,12 +6423,12 @@ var File_custody_v1_event_proto protoreflect.FileDescriptor
 const file_custody_v1_event_proto_rawDesc = "" +
 	"\n" +
 	"\x16custody/v1/event.proto\x12\n" +
-	"custody.v1\"C\n" +
+	"custody.v1\x1a\x18custody/v1/members.proto\"C\n" +
 	"\vSignedEvent\x12\x14\n" +
 	"\x05event\x18\x01 \x01(\fR\x05event\x12\x1e\n" +
 	"\n" +
 	"signatures\x18\x02 \x03(\fR\n" +
-	"signatures\"\x86\x0e\n" +
+	"signatures\"\xc9\x11\n" +
 	"\x05Event\x12\x1b\n" +
 	"\tledger_id\x18\x01 \x01(\fR\bledgerId\x12\x14\n" +
 	"\x05party\x18\x02 \x01(\fR\x05party\x12\x18\n" +
@@ -6273,7 +6447,14 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\n" +
 	"key_revoke\x18\x14 \x01(\v2\x15.custody.v1.KeyRevokeH\x00R\tkeyRevoke\x12B\n" +
 	"\x0epolicy_propose\x18\x15 \x01(\v2\x19.custody.v1.PolicyProposeH\x00R\rpolicyPropose\x12B\n" +
-	"\x0epolicy_approve\x18\x16 \x01(\v2\x19.custody.v1.PolicyApproveH\x00R\rpolicyApprove\x12?\n" +
+	"\x0epolicy_approve\x18\x16 \x01(\v2\x19.custody.v1.PolicyApproveH\x00R\rpolicyApprove\x12E\n" +
+	"\x0fmembers_propose\x18\x17 \x01(\v2\x1a.custody.v1.MembersProposeH\x00R\x0emembersPropose\x12K\n" +
+	"\x11proposal_withdraw\x18\x18 \x01(\v2\x1c.custody.v1.ProposalWithdrawH\x00R\x10proposalWithdraw\x12?\n" +
+	"\rnode_endpoint\x18\x19 \x01(\v2\x18.custody.v1.NodeEndpointH\x00R\fnodeEndpoint\x12E\n" +
+	"\x0fgovernance_keys\x18\x1a \x01(\v2\x1a.custody.v1.GovernanceKeysH\x00R\x0egovernanceKeys\x12&\n" +
+	"\x04vote\x18\x1b \x01(\v2\x10.custody.v1.VoteH\x00R\x04vote\x12?\n" +
+	"\rparty_recover\x18\x1c \x01(\v2\x18.custody.v1.PartyRecoverH\x00R\fpartyRecover\x12<\n" +
+	"\fparty_object\x18\x1d \x01(\v2\x17.custody.v1.PartyObjectH\x00R\vpartyObject\x12?\n" +
 	"\ritem_register\x18  \x01(\v2\x18.custody.v1.ItemRegisterH\x00R\fitemRegister\x123\n" +
 	"\titem_void\x18! \x01(\v2\x14.custody.v1.ItemVoidH\x00R\bitemVoid\x125\n" +
 	"\ttransform\x18\" \x01(\v2\x15.custody.v1.TransformH\x00R\ttransform\x12/\n" +
@@ -6368,7 +6549,7 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\bproducer\x18\x06 \x01(\tR\bproducer\x12C\n" +
 	"\x0fstate_ownership\x18\a \x01(\x0e2\x1a.custody.v1.StateOwnershipR\x0estateOwnership\x12+\n" +
 	"\x12ownership_as_of_ms\x18\b \x01(\x04R\x0fownershipAsOfMs\x12'\n" +
-	"\x05metal\x18\t \x01(\x0e2\x11.custody.v1.MetalR\x05metalJ\x04\b\x04\x10\x05\"\xf7\x02\n" +
+	"\x05metal\x18\t \x01(\x0e2\x11.custody.v1.MetalR\x05metalJ\x04\b\x04\x10\x05\"\xa0\x03\n" +
 	"\vDescription\x12\x14\n" +
 	"\x05shape\x18\x01 \x01(\tR\x05shape\x12\x18\n" +
 	"\aspecies\x18\x02 \x01(\tR\aspecies\x12\x16\n" +
@@ -6382,7 +6563,8 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\x0ftable_permyriad\x18\n" +
 	" \x01(\rR\x0etablePermyriad\x12!\n" +
 	"\fphoto_sha256\x18\v \x01(\fR\vphotoSha256\x12*\n" +
-	"\x06growth\x18\f \x01(\x0e2\x12.custody.v1.GrowthR\x06growth\"j\n" +
+	"\x06growth\x18\f \x01(\x0e2\x12.custody.v1.GrowthR\x06growth\x12'\n" +
+	"\x05grade\x18\r \x01(\x0e2\x11.custody.v1.GradeR\x05grade\"j\n" +
 	"\tOutsideId\x12-\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x19.custody.v1.OutsideIdKindR\x04kind\x12\x16\n" +
 	"\x06issuer\x18\x02 \x01(\tR\x06issuer\x12\x16\n" +
@@ -6621,7 +6803,7 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\x19PRIVATE_FIELD_DESCRIPTION\x10\x05\x12\x1e\n" +
 	"\x1aPRIVATE_FIELD_STOCK_NUMBER\x10\x06\x12\x1d\n" +
 	"\x19PRIVATE_FIELD_MEMO_NUMBER\x10\a\x12\"\n" +
-	"\x1ePRIVATE_FIELD_REPORT_REFERENCE\x10\b*\xb1\x01\n" +
+	"\x1ePRIVATE_FIELD_REPORT_REFERENCE\x10\b*\xc3\x01\n" +
 	"\x04Role\x12\x14\n" +
 	"\x10ROLE_UNSPECIFIED\x10\x00\x12\x0e\n" +
 	"\n" +
@@ -6632,7 +6814,8 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\x11ROLE_MANUFACTURER\x10\x05\x12\x11\n" +
 	"\rROLE_RETAILER\x10\x06\x12\x13\n" +
 	"\x0fROLE_LABORATORY\x10\a\x12\x10\n" +
-	"\fROLE_CARRIER\x10\b*\x90\x01\n" +
+	"\fROLE_CARRIER\x10\b\x12\x10\n" +
+	"\fROLE_AUDITOR\x10\t*\x90\x01\n" +
 	"\rSuspendReason\x12\x1e\n" +
 	"\x1aSUSPEND_REASON_UNSPECIFIED\x10\x00\x12#\n" +
 	"\x1fSUSPEND_REASON_MEMBERSHIP_ENDED\x10\x01\x12\x1f\n" +
@@ -6751,7 +6934,11 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\x14STATE_OWNERSHIP_NONE\x10\x01\x12\x1c\n" +
 	"\x18STATE_OWNERSHIP_MINORITY\x10\x02\x12\x1c\n" +
 	"\x18STATE_OWNERSHIP_MAJORITY\x10\x03\x12\x1b\n" +
-	"\x17STATE_OWNERSHIP_UNKNOWN\x10\x04*\xcd\x01\n" +
+	"\x17STATE_OWNERSHIP_UNKNOWN\x10\x04*E\n" +
+	"\x05Grade\x12\x15\n" +
+	"\x11GRADE_UNSPECIFIED\x10\x00\x12\x11\n" +
+	"\rGRADE_PREMIUM\x10\x01\x12\x12\n" +
+	"\x0eGRADE_STANDARD\x10\x02*\xcd\x01\n" +
 	"\rOutsideIdKind\x12\x1f\n" +
 	"\x1bOUTSIDE_ID_KIND_UNSPECIFIED\x10\x00\x12%\n" +
 	"!OUTSIDE_ID_KIND_LABORATORY_REPORT\x10\x01\x12\x1f\n" +
@@ -6885,7 +7072,7 @@ func file_custody_v1_event_proto_rawDescGZIP() []byte {
 	return file_custody_v1_event_proto_rawDescData
 }
 
-var file_custody_v1_event_proto_enumTypes = make([]protoimpl.EnumInfo, 33)
+var file_custody_v1_event_proto_enumTypes = make([]protoimpl.EnumInfo, 34)
 var file_custody_v1_event_proto_msgTypes = make([]protoimpl.MessageInfo, 50)
 var file_custody_v1_event_proto_goTypes = []any{
 	(PrivateField)(0),         // 0: custody.v1.PrivateField
@@ -6906,208 +7093,224 @@ var file_custody_v1_event_proto_goTypes = []any{
 	(OriginKind)(0),           // 15: custody.v1.OriginKind
 	(Evidence)(0),             // 16: custody.v1.Evidence
 	(StateOwnership)(0),       // 17: custody.v1.StateOwnership
-	(OutsideIdKind)(0),        // 18: custody.v1.OutsideIdKind
-	(VoidReason)(0),           // 19: custody.v1.VoidReason
-	(Process)(0),              // 20: custody.v1.Process
-	(CorrectReason)(0),        // 21: custody.v1.CorrectReason
-	(Mode)(0),                 // 22: custody.v1.Mode
-	(DeclineReason)(0),        // 23: custody.v1.DeclineReason
-	(OutsideReason)(0),        // 24: custody.v1.OutsideReason
-	(Identity)(0),             // 25: custody.v1.Identity
-	(DocumentKind)(0),         // 26: custody.v1.DocumentKind
-	(Claim)(0),                // 27: custody.v1.Claim
-	(AttestWithdrawReason)(0), // 28: custody.v1.AttestWithdrawReason
-	(DisputeGround)(0),        // 29: custody.v1.DisputeGround
-	(RulingOutcome)(0),        // 30: custody.v1.RulingOutcome
-	(HoldAuthority)(0),        // 31: custody.v1.HoldAuthority
-	(IncidentKind)(0),         // 32: custody.v1.IncidentKind
-	(*SignedEvent)(nil),       // 33: custody.v1.SignedEvent
-	(*Event)(nil),             // 34: custody.v1.Event
-	(*Group)(nil),             // 35: custody.v1.Group
-	(*Commitment)(nil),        // 36: custody.v1.Commitment
-	(*Opening)(nil),           // 37: custody.v1.Opening
-	(*PartyAdmit)(nil),        // 38: custody.v1.PartyAdmit
-	(*PartySponsor)(nil),      // 39: custody.v1.PartySponsor
-	(*PartySuspend)(nil),      // 40: custody.v1.PartySuspend
-	(*KeyAdd)(nil),            // 41: custody.v1.KeyAdd
-	(*KeyRevoke)(nil),         // 42: custody.v1.KeyRevoke
-	(*PolicyPropose)(nil),     // 43: custody.v1.PolicyPropose
-	(*NodeKeys)(nil),          // 44: custody.v1.NodeKeys
-	(*PolicyApprove)(nil),     // 45: custody.v1.PolicyApprove
-	(*Constituent)(nil),       // 46: custody.v1.Constituent
-	(*Treatments)(nil),        // 47: custody.v1.Treatments
-	(*Mass)(nil),              // 48: custody.v1.Mass
-	(*Portion)(nil),           // 49: custody.v1.Portion
-	(*OriginComponent)(nil),   // 50: custody.v1.OriginComponent
-	(*Description)(nil),       // 51: custody.v1.Description
-	(*OutsideId)(nil),         // 52: custody.v1.OutsideId
-	(*ItemRegister)(nil),      // 53: custody.v1.ItemRegister
-	(*BillLine)(nil),          // 54: custody.v1.BillLine
-	(*ItemRef)(nil),           // 55: custody.v1.ItemRef
-	(*ItemVoid)(nil),          // 56: custody.v1.ItemVoid
-	(*Transform)(nil),         // 57: custody.v1.Transform
-	(*Output)(nil),            // 58: custody.v1.Output
-	(*Allocation)(nil),        // 59: custody.v1.Allocation
-	(*Balance)(nil),           // 60: custody.v1.Balance
-	(*Filing)(nil),            // 61: custody.v1.Filing
-	(*Reweigh)(nil),           // 62: custody.v1.Reweigh
-	(*Correct)(nil),           // 63: custody.v1.Correct
-	(*OriginCorrection)(nil),  // 64: custody.v1.OriginCorrection
-	(*Offer)(nil),             // 65: custody.v1.Offer
-	(*Accept)(nil),            // 66: custody.v1.Accept
-	(*Decline)(nil),           // 67: custody.v1.Decline
-	(*Withdraw)(nil),          // 68: custody.v1.Withdraw
-	(*Release)(nil),           // 69: custody.v1.Release
-	(*Reenter)(nil),           // 70: custody.v1.Reenter
-	(*Reclaim)(nil),           // 71: custody.v1.Reclaim
-	(*Share)(nil),             // 72: custody.v1.Share
-	(*TitlePart)(nil),         // 73: custody.v1.TitlePart
-	(*BorderCross)(nil),       // 74: custody.v1.BorderCross
-	(*Attest)(nil),            // 75: custody.v1.Attest
-	(*ClaimMade)(nil),         // 76: custody.v1.ClaimMade
-	(*AttestWithdraw)(nil),    // 77: custody.v1.AttestWithdraw
-	(*Dispute)(nil),           // 78: custody.v1.Dispute
-	(*Ruling)(nil),            // 79: custody.v1.Ruling
-	(*Hold)(nil),              // 80: custody.v1.Hold
-	(*HoldRelease)(nil),       // 81: custody.v1.HoldRelease
-	(*Incident)(nil),          // 82: custody.v1.Incident
+	(Grade)(0),                // 18: custody.v1.Grade
+	(OutsideIdKind)(0),        // 19: custody.v1.OutsideIdKind
+	(VoidReason)(0),           // 20: custody.v1.VoidReason
+	(Process)(0),              // 21: custody.v1.Process
+	(CorrectReason)(0),        // 22: custody.v1.CorrectReason
+	(Mode)(0),                 // 23: custody.v1.Mode
+	(DeclineReason)(0),        // 24: custody.v1.DeclineReason
+	(OutsideReason)(0),        // 25: custody.v1.OutsideReason
+	(Identity)(0),             // 26: custody.v1.Identity
+	(DocumentKind)(0),         // 27: custody.v1.DocumentKind
+	(Claim)(0),                // 28: custody.v1.Claim
+	(AttestWithdrawReason)(0), // 29: custody.v1.AttestWithdrawReason
+	(DisputeGround)(0),        // 30: custody.v1.DisputeGround
+	(RulingOutcome)(0),        // 31: custody.v1.RulingOutcome
+	(HoldAuthority)(0),        // 32: custody.v1.HoldAuthority
+	(IncidentKind)(0),         // 33: custody.v1.IncidentKind
+	(*SignedEvent)(nil),       // 34: custody.v1.SignedEvent
+	(*Event)(nil),             // 35: custody.v1.Event
+	(*Group)(nil),             // 36: custody.v1.Group
+	(*Commitment)(nil),        // 37: custody.v1.Commitment
+	(*Opening)(nil),           // 38: custody.v1.Opening
+	(*PartyAdmit)(nil),        // 39: custody.v1.PartyAdmit
+	(*PartySponsor)(nil),      // 40: custody.v1.PartySponsor
+	(*PartySuspend)(nil),      // 41: custody.v1.PartySuspend
+	(*KeyAdd)(nil),            // 42: custody.v1.KeyAdd
+	(*KeyRevoke)(nil),         // 43: custody.v1.KeyRevoke
+	(*PolicyPropose)(nil),     // 44: custody.v1.PolicyPropose
+	(*NodeKeys)(nil),          // 45: custody.v1.NodeKeys
+	(*PolicyApprove)(nil),     // 46: custody.v1.PolicyApprove
+	(*Constituent)(nil),       // 47: custody.v1.Constituent
+	(*Treatments)(nil),        // 48: custody.v1.Treatments
+	(*Mass)(nil),              // 49: custody.v1.Mass
+	(*Portion)(nil),           // 50: custody.v1.Portion
+	(*OriginComponent)(nil),   // 51: custody.v1.OriginComponent
+	(*Description)(nil),       // 52: custody.v1.Description
+	(*OutsideId)(nil),         // 53: custody.v1.OutsideId
+	(*ItemRegister)(nil),      // 54: custody.v1.ItemRegister
+	(*BillLine)(nil),          // 55: custody.v1.BillLine
+	(*ItemRef)(nil),           // 56: custody.v1.ItemRef
+	(*ItemVoid)(nil),          // 57: custody.v1.ItemVoid
+	(*Transform)(nil),         // 58: custody.v1.Transform
+	(*Output)(nil),            // 59: custody.v1.Output
+	(*Allocation)(nil),        // 60: custody.v1.Allocation
+	(*Balance)(nil),           // 61: custody.v1.Balance
+	(*Filing)(nil),            // 62: custody.v1.Filing
+	(*Reweigh)(nil),           // 63: custody.v1.Reweigh
+	(*Correct)(nil),           // 64: custody.v1.Correct
+	(*OriginCorrection)(nil),  // 65: custody.v1.OriginCorrection
+	(*Offer)(nil),             // 66: custody.v1.Offer
+	(*Accept)(nil),            // 67: custody.v1.Accept
+	(*Decline)(nil),           // 68: custody.v1.Decline
+	(*Withdraw)(nil),          // 69: custody.v1.Withdraw
+	(*Release)(nil),           // 70: custody.v1.Release
+	(*Reenter)(nil),           // 71: custody.v1.Reenter
+	(*Reclaim)(nil),           // 72: custody.v1.Reclaim
+	(*Share)(nil),             // 73: custody.v1.Share
+	(*TitlePart)(nil),         // 74: custody.v1.TitlePart
+	(*BorderCross)(nil),       // 75: custody.v1.BorderCross
+	(*Attest)(nil),            // 76: custody.v1.Attest
+	(*ClaimMade)(nil),         // 77: custody.v1.ClaimMade
+	(*AttestWithdraw)(nil),    // 78: custody.v1.AttestWithdraw
+	(*Dispute)(nil),           // 79: custody.v1.Dispute
+	(*Ruling)(nil),            // 80: custody.v1.Ruling
+	(*Hold)(nil),              // 81: custody.v1.Hold
+	(*HoldRelease)(nil),       // 82: custody.v1.HoldRelease
+	(*Incident)(nil),          // 83: custody.v1.Incident
+	(*MembersPropose)(nil),    // 84: custody.v1.MembersPropose
+	(*ProposalWithdraw)(nil),  // 85: custody.v1.ProposalWithdraw
+	(*NodeEndpoint)(nil),      // 86: custody.v1.NodeEndpoint
+	(*GovernanceKeys)(nil),    // 87: custody.v1.GovernanceKeys
+	(*Vote)(nil),              // 88: custody.v1.Vote
+	(*PartyRecover)(nil),      // 89: custody.v1.PartyRecover
+	(*PartyObject)(nil),       // 90: custody.v1.PartyObject
 }
 var file_custody_v1_event_proto_depIdxs = []int32{
-	35,  // 0: custody.v1.Event.group:type_name -> custody.v1.Group
-	36,  // 1: custody.v1.Event.commitments:type_name -> custody.v1.Commitment
-	38,  // 2: custody.v1.Event.party_admit:type_name -> custody.v1.PartyAdmit
-	39,  // 3: custody.v1.Event.party_sponsor:type_name -> custody.v1.PartySponsor
-	40,  // 4: custody.v1.Event.party_suspend:type_name -> custody.v1.PartySuspend
-	41,  // 5: custody.v1.Event.key_add:type_name -> custody.v1.KeyAdd
-	42,  // 6: custody.v1.Event.key_revoke:type_name -> custody.v1.KeyRevoke
-	43,  // 7: custody.v1.Event.policy_propose:type_name -> custody.v1.PolicyPropose
-	45,  // 8: custody.v1.Event.policy_approve:type_name -> custody.v1.PolicyApprove
-	53,  // 9: custody.v1.Event.item_register:type_name -> custody.v1.ItemRegister
-	56,  // 10: custody.v1.Event.item_void:type_name -> custody.v1.ItemVoid
-	57,  // 11: custody.v1.Event.transform:type_name -> custody.v1.Transform
-	62,  // 12: custody.v1.Event.reweigh:type_name -> custody.v1.Reweigh
-	63,  // 13: custody.v1.Event.correct:type_name -> custody.v1.Correct
-	65,  // 14: custody.v1.Event.offer:type_name -> custody.v1.Offer
-	66,  // 15: custody.v1.Event.accept:type_name -> custody.v1.Accept
-	67,  // 16: custody.v1.Event.decline:type_name -> custody.v1.Decline
-	68,  // 17: custody.v1.Event.withdraw:type_name -> custody.v1.Withdraw
-	69,  // 18: custody.v1.Event.release:type_name -> custody.v1.Release
-	70,  // 19: custody.v1.Event.reenter:type_name -> custody.v1.Reenter
-	71,  // 20: custody.v1.Event.reclaim:type_name -> custody.v1.Reclaim
-	72,  // 21: custody.v1.Event.share:type_name -> custody.v1.Share
-	74,  // 22: custody.v1.Event.border_cross:type_name -> custody.v1.BorderCross
-	75,  // 23: custody.v1.Event.attest:type_name -> custody.v1.Attest
-	77,  // 24: custody.v1.Event.attest_withdraw:type_name -> custody.v1.AttestWithdraw
-	78,  // 25: custody.v1.Event.dispute:type_name -> custody.v1.Dispute
-	79,  // 26: custody.v1.Event.ruling:type_name -> custody.v1.Ruling
-	80,  // 27: custody.v1.Event.hold:type_name -> custody.v1.Hold
-	81,  // 28: custody.v1.Event.hold_release:type_name -> custody.v1.HoldRelease
-	82,  // 29: custody.v1.Event.incident:type_name -> custody.v1.Incident
-	0,   // 30: custody.v1.Commitment.field:type_name -> custody.v1.PrivateField
-	0,   // 31: custody.v1.Opening.field:type_name -> custody.v1.PrivateField
-	1,   // 32: custody.v1.PartyAdmit.role:type_name -> custody.v1.Role
-	2,   // 33: custody.v1.PartySuspend.reason:type_name -> custody.v1.SuspendReason
-	3,   // 34: custody.v1.KeyRevoke.reason:type_name -> custody.v1.RevokeReason
-	44,  // 35: custody.v1.PolicyPropose.node:type_name -> custody.v1.NodeKeys
-	9,   // 36: custody.v1.Constituent.metal:type_name -> custody.v1.Metal
-	13,  // 37: custody.v1.Mass.basis:type_name -> custody.v1.MassBasis
-	12,  // 38: custody.v1.Mass.unit:type_name -> custody.v1.Unit
-	15,  // 39: custody.v1.OriginComponent.kind:type_name -> custody.v1.OriginKind
-	17,  // 40: custody.v1.OriginComponent.state_ownership:type_name -> custody.v1.StateOwnership
-	9,   // 41: custody.v1.OriginComponent.metal:type_name -> custody.v1.Metal
-	8,   // 42: custody.v1.Description.growth:type_name -> custody.v1.Growth
-	18,  // 43: custody.v1.OutsideId.kind:type_name -> custody.v1.OutsideIdKind
-	4,   // 44: custody.v1.ItemRegister.material:type_name -> custody.v1.Material
-	5,   // 45: custody.v1.ItemRegister.form:type_name -> custody.v1.Form
-	6,   // 46: custody.v1.ItemRegister.nature:type_name -> custody.v1.Nature
-	48,  // 47: custody.v1.ItemRegister.mass:type_name -> custody.v1.Mass
-	51,  // 48: custody.v1.ItemRegister.description:type_name -> custody.v1.Description
-	14,  // 49: custody.v1.ItemRegister.acquisition:type_name -> custody.v1.Acquisition
-	50,  // 50: custody.v1.ItemRegister.origin:type_name -> custody.v1.OriginComponent
-	52,  // 51: custody.v1.ItemRegister.outside_ids:type_name -> custody.v1.OutsideId
-	11,  // 52: custody.v1.ItemRegister.count_basis:type_name -> custody.v1.CountBasis
-	46,  // 53: custody.v1.ItemRegister.composition:type_name -> custody.v1.Constituent
-	7,   // 54: custody.v1.ItemRegister.stage:type_name -> custody.v1.Stage
-	47,  // 55: custody.v1.ItemRegister.treatments:type_name -> custody.v1.Treatments
-	10,  // 56: custody.v1.ItemRegister.model:type_name -> custody.v1.Model
-	54,  // 57: custody.v1.ItemRegister.bill:type_name -> custody.v1.BillLine
-	4,   // 58: custody.v1.BillLine.material:type_name -> custody.v1.Material
-	5,   // 59: custody.v1.BillLine.form:type_name -> custody.v1.Form
-	6,   // 60: custody.v1.BillLine.nature:type_name -> custody.v1.Nature
-	48,  // 61: custody.v1.BillLine.mass:type_name -> custody.v1.Mass
-	11,  // 62: custody.v1.BillLine.count_basis:type_name -> custody.v1.CountBasis
-	51,  // 63: custody.v1.BillLine.description:type_name -> custody.v1.Description
-	46,  // 64: custody.v1.BillLine.composition:type_name -> custody.v1.Constituent
-	7,   // 65: custody.v1.BillLine.stage:type_name -> custody.v1.Stage
-	47,  // 66: custody.v1.BillLine.treatments:type_name -> custody.v1.Treatments
-	50,  // 67: custody.v1.BillLine.origin:type_name -> custody.v1.OriginComponent
-	55,  // 68: custody.v1.ItemVoid.item:type_name -> custody.v1.ItemRef
-	19,  // 69: custody.v1.ItemVoid.reason:type_name -> custody.v1.VoidReason
-	20,  // 70: custody.v1.Transform.process:type_name -> custody.v1.Process
-	55,  // 71: custody.v1.Transform.inputs:type_name -> custody.v1.ItemRef
-	58,  // 72: custody.v1.Transform.outputs:type_name -> custody.v1.Output
-	60,  // 73: custody.v1.Transform.balances:type_name -> custody.v1.Balance
-	54,  // 74: custody.v1.Transform.additions:type_name -> custody.v1.BillLine
-	55,  // 75: custody.v1.Transform.removed:type_name -> custody.v1.ItemRef
-	61,  // 76: custody.v1.Transform.filings:type_name -> custody.v1.Filing
-	47,  // 77: custody.v1.Transform.treatments:type_name -> custody.v1.Treatments
-	4,   // 78: custody.v1.Output.material:type_name -> custody.v1.Material
-	5,   // 79: custody.v1.Output.form:type_name -> custody.v1.Form
-	6,   // 80: custody.v1.Output.nature:type_name -> custody.v1.Nature
-	48,  // 81: custody.v1.Output.mass:type_name -> custody.v1.Mass
-	11,  // 82: custody.v1.Output.count_basis:type_name -> custody.v1.CountBasis
-	51,  // 83: custody.v1.Output.description:type_name -> custody.v1.Description
-	46,  // 84: custody.v1.Output.composition:type_name -> custody.v1.Constituent
-	7,   // 85: custody.v1.Output.stage:type_name -> custody.v1.Stage
-	59,  // 86: custody.v1.Output.allocation:type_name -> custody.v1.Allocation
-	52,  // 87: custody.v1.Output.outside_ids:type_name -> custody.v1.OutsideId
-	4,   // 88: custody.v1.Balance.material:type_name -> custody.v1.Material
-	9,   // 89: custody.v1.Balance.metal:type_name -> custody.v1.Metal
-	55,  // 90: custody.v1.Filing.item:type_name -> custody.v1.ItemRef
-	55,  // 91: custody.v1.Reweigh.item:type_name -> custody.v1.ItemRef
-	48,  // 92: custody.v1.Reweigh.mass:type_name -> custody.v1.Mass
-	55,  // 93: custody.v1.Correct.item:type_name -> custody.v1.ItemRef
-	21,  // 94: custody.v1.Correct.reason:type_name -> custody.v1.CorrectReason
-	51,  // 95: custody.v1.Correct.description:type_name -> custody.v1.Description
-	52,  // 96: custody.v1.Correct.outside_ids:type_name -> custody.v1.OutsideId
-	64,  // 97: custody.v1.Correct.origin:type_name -> custody.v1.OriginCorrection
-	55,  // 98: custody.v1.Offer.item:type_name -> custody.v1.ItemRef
-	22,  // 99: custody.v1.Offer.mode:type_name -> custody.v1.Mode
-	49,  // 100: custody.v1.Offer.part:type_name -> custody.v1.Portion
-	55,  // 101: custody.v1.Accept.item:type_name -> custody.v1.ItemRef
-	49,  // 102: custody.v1.Accept.received:type_name -> custody.v1.Portion
-	55,  // 103: custody.v1.Decline.item:type_name -> custody.v1.ItemRef
-	23,  // 104: custody.v1.Decline.reason:type_name -> custody.v1.DeclineReason
-	55,  // 105: custody.v1.Withdraw.item:type_name -> custody.v1.ItemRef
-	55,  // 106: custody.v1.Release.item:type_name -> custody.v1.ItemRef
-	24,  // 107: custody.v1.Release.reason:type_name -> custody.v1.OutsideReason
-	55,  // 108: custody.v1.Reenter.item:type_name -> custody.v1.ItemRef
-	25,  // 109: custody.v1.Reenter.identity:type_name -> custody.v1.Identity
-	48,  // 110: custody.v1.Reenter.mass:type_name -> custody.v1.Mass
-	55,  // 111: custody.v1.Reclaim.item:type_name -> custody.v1.ItemRef
-	55,  // 112: custody.v1.Share.item:type_name -> custody.v1.ItemRef
-	73,  // 113: custody.v1.Share.owners:type_name -> custody.v1.TitlePart
-	55,  // 114: custody.v1.BorderCross.item:type_name -> custody.v1.ItemRef
-	26,  // 115: custody.v1.Attest.kind:type_name -> custody.v1.DocumentKind
-	76,  // 116: custody.v1.Attest.claims:type_name -> custody.v1.ClaimMade
-	49,  // 117: custody.v1.Attest.quantity:type_name -> custody.v1.Portion
-	49,  // 118: custody.v1.Attest.drawn:type_name -> custody.v1.Portion
-	6,   // 119: custody.v1.Attest.found_nature:type_name -> custody.v1.Nature
-	47,  // 120: custody.v1.Attest.treatments:type_name -> custody.v1.Treatments
-	27,  // 121: custody.v1.ClaimMade.claim:type_name -> custody.v1.Claim
-	16,  // 122: custody.v1.ClaimMade.level:type_name -> custody.v1.Evidence
-	28,  // 123: custody.v1.AttestWithdraw.reason:type_name -> custody.v1.AttestWithdrawReason
-	29,  // 124: custody.v1.Dispute.ground:type_name -> custody.v1.DisputeGround
-	52,  // 125: custody.v1.Ruling.outside_id:type_name -> custody.v1.OutsideId
-	30,  // 126: custody.v1.Ruling.outcome:type_name -> custody.v1.RulingOutcome
-	31,  // 127: custody.v1.Hold.authority:type_name -> custody.v1.HoldAuthority
-	55,  // 128: custody.v1.Incident.item:type_name -> custody.v1.ItemRef
-	32,  // 129: custody.v1.Incident.kind:type_name -> custody.v1.IncidentKind
-	130, // [130:130] is the sub-list for method output_type
-	130, // [130:130] is the sub-list for method input_type
-	130, // [130:130] is the sub-list for extension type_name
-	130, // [130:130] is the sub-list for extension extendee
-	0,   // [0:130] is the sub-list for field type_name
+	36,  // 0: custody.v1.Event.group:type_name -> custody.v1.Group
+	37,  // 1: custody.v1.Event.commitments:type_name -> custody.v1.Commitment
+	39,  // 2: custody.v1.Event.party_admit:type_name -> custody.v1.PartyAdmit
+	40,  // 3: custody.v1.Event.party_sponsor:type_name -> custody.v1.PartySponsor
+	41,  // 4: custody.v1.Event.party_suspend:type_name -> custody.v1.PartySuspend
+	42,  // 5: custody.v1.Event.key_add:type_name -> custody.v1.KeyAdd
+	43,  // 6: custody.v1.Event.key_revoke:type_name -> custody.v1.KeyRevoke
+	44,  // 7: custody.v1.Event.policy_propose:type_name -> custody.v1.PolicyPropose
+	46,  // 8: custody.v1.Event.policy_approve:type_name -> custody.v1.PolicyApprove
+	84,  // 9: custody.v1.Event.members_propose:type_name -> custody.v1.MembersPropose
+	85,  // 10: custody.v1.Event.proposal_withdraw:type_name -> custody.v1.ProposalWithdraw
+	86,  // 11: custody.v1.Event.node_endpoint:type_name -> custody.v1.NodeEndpoint
+	87,  // 12: custody.v1.Event.governance_keys:type_name -> custody.v1.GovernanceKeys
+	88,  // 13: custody.v1.Event.vote:type_name -> custody.v1.Vote
+	89,  // 14: custody.v1.Event.party_recover:type_name -> custody.v1.PartyRecover
+	90,  // 15: custody.v1.Event.party_object:type_name -> custody.v1.PartyObject
+	54,  // 16: custody.v1.Event.item_register:type_name -> custody.v1.ItemRegister
+	57,  // 17: custody.v1.Event.item_void:type_name -> custody.v1.ItemVoid
+	58,  // 18: custody.v1.Event.transform:type_name -> custody.v1.Transform
+	63,  // 19: custody.v1.Event.reweigh:type_name -> custody.v1.Reweigh
+	64,  // 20: custody.v1.Event.correct:type_name -> custody.v1.Correct
+	66,  // 21: custody.v1.Event.offer:type_name -> custody.v1.Offer
+	67,  // 22: custody.v1.Event.accept:type_name -> custody.v1.Accept
+	68,  // 23: custody.v1.Event.decline:type_name -> custody.v1.Decline
+	69,  // 24: custody.v1.Event.withdraw:type_name -> custody.v1.Withdraw
+	70,  // 25: custody.v1.Event.release:type_name -> custody.v1.Release
+	71,  // 26: custody.v1.Event.reenter:type_name -> custody.v1.Reenter
+	72,  // 27: custody.v1.Event.reclaim:type_name -> custody.v1.Reclaim
+	73,  // 28: custody.v1.Event.share:type_name -> custody.v1.Share
+	75,  // 29: custody.v1.Event.border_cross:type_name -> custody.v1.BorderCross
+	76,  // 30: custody.v1.Event.attest:type_name -> custody.v1.Attest
+	78,  // 31: custody.v1.Event.attest_withdraw:type_name -> custody.v1.AttestWithdraw
+	79,  // 32: custody.v1.Event.dispute:type_name -> custody.v1.Dispute
+	80,  // 33: custody.v1.Event.ruling:type_name -> custody.v1.Ruling
+	81,  // 34: custody.v1.Event.hold:type_name -> custody.v1.Hold
+	82,  // 35: custody.v1.Event.hold_release:type_name -> custody.v1.HoldRelease
+	83,  // 36: custody.v1.Event.incident:type_name -> custody.v1.Incident
+	0,   // 37: custody.v1.Commitment.field:type_name -> custody.v1.PrivateField
+	0,   // 38: custody.v1.Opening.field:type_name -> custody.v1.PrivateField
+	1,   // 39: custody.v1.PartyAdmit.role:type_name -> custody.v1.Role
+	2,   // 40: custody.v1.PartySuspend.reason:type_name -> custody.v1.SuspendReason
+	3,   // 41: custody.v1.KeyRevoke.reason:type_name -> custody.v1.RevokeReason
+	45,  // 42: custody.v1.PolicyPropose.node:type_name -> custody.v1.NodeKeys
+	9,   // 43: custody.v1.Constituent.metal:type_name -> custody.v1.Metal
+	13,  // 44: custody.v1.Mass.basis:type_name -> custody.v1.MassBasis
+	12,  // 45: custody.v1.Mass.unit:type_name -> custody.v1.Unit
+	15,  // 46: custody.v1.OriginComponent.kind:type_name -> custody.v1.OriginKind
+	17,  // 47: custody.v1.OriginComponent.state_ownership:type_name -> custody.v1.StateOwnership
+	9,   // 48: custody.v1.OriginComponent.metal:type_name -> custody.v1.Metal
+	8,   // 49: custody.v1.Description.growth:type_name -> custody.v1.Growth
+	18,  // 50: custody.v1.Description.grade:type_name -> custody.v1.Grade
+	19,  // 51: custody.v1.OutsideId.kind:type_name -> custody.v1.OutsideIdKind
+	4,   // 52: custody.v1.ItemRegister.material:type_name -> custody.v1.Material
+	5,   // 53: custody.v1.ItemRegister.form:type_name -> custody.v1.Form
+	6,   // 54: custody.v1.ItemRegister.nature:type_name -> custody.v1.Nature
+	49,  // 55: custody.v1.ItemRegister.mass:type_name -> custody.v1.Mass
+	52,  // 56: custody.v1.ItemRegister.description:type_name -> custody.v1.Description
+	14,  // 57: custody.v1.ItemRegister.acquisition:type_name -> custody.v1.Acquisition
+	51,  // 58: custody.v1.ItemRegister.origin:type_name -> custody.v1.OriginComponent
+	53,  // 59: custody.v1.ItemRegister.outside_ids:type_name -> custody.v1.OutsideId
+	11,  // 60: custody.v1.ItemRegister.count_basis:type_name -> custody.v1.CountBasis
+	47,  // 61: custody.v1.ItemRegister.composition:type_name -> custody.v1.Constituent
+	7,   // 62: custody.v1.ItemRegister.stage:type_name -> custody.v1.Stage
+	48,  // 63: custody.v1.ItemRegister.treatments:type_name -> custody.v1.Treatments
+	10,  // 64: custody.v1.ItemRegister.model:type_name -> custody.v1.Model
+	55,  // 65: custody.v1.ItemRegister.bill:type_name -> custody.v1.BillLine
+	4,   // 66: custody.v1.BillLine.material:type_name -> custody.v1.Material
+	5,   // 67: custody.v1.BillLine.form:type_name -> custody.v1.Form
+	6,   // 68: custody.v1.BillLine.nature:type_name -> custody.v1.Nature
+	49,  // 69: custody.v1.BillLine.mass:type_name -> custody.v1.Mass
+	11,  // 70: custody.v1.BillLine.count_basis:type_name -> custody.v1.CountBasis
+	52,  // 71: custody.v1.BillLine.description:type_name -> custody.v1.Description
+	47,  // 72: custody.v1.BillLine.composition:type_name -> custody.v1.Constituent
+	7,   // 73: custody.v1.BillLine.stage:type_name -> custody.v1.Stage
+	48,  // 74: custody.v1.BillLine.treatments:type_name -> custody.v1.Treatments
+	51,  // 75: custody.v1.BillLine.origin:type_name -> custody.v1.OriginComponent
+	56,  // 76: custody.v1.ItemVoid.item:type_name -> custody.v1.ItemRef
+	20,  // 77: custody.v1.ItemVoid.reason:type_name -> custody.v1.VoidReason
+	21,  // 78: custody.v1.Transform.process:type_name -> custody.v1.Process
+	56,  // 79: custody.v1.Transform.inputs:type_name -> custody.v1.ItemRef
+	59,  // 80: custody.v1.Transform.outputs:type_name -> custody.v1.Output
+	61,  // 81: custody.v1.Transform.balances:type_name -> custody.v1.Balance
+	55,  // 82: custody.v1.Transform.additions:type_name -> custody.v1.BillLine
+	56,  // 83: custody.v1.Transform.removed:type_name -> custody.v1.ItemRef
+	62,  // 84: custody.v1.Transform.filings:type_name -> custody.v1.Filing
+	48,  // 85: custody.v1.Transform.treatments:type_name -> custody.v1.Treatments
+	4,   // 86: custody.v1.Output.material:type_name -> custody.v1.Material
+	5,   // 87: custody.v1.Output.form:type_name -> custody.v1.Form
+	6,   // 88: custody.v1.Output.nature:type_name -> custody.v1.Nature
+	49,  // 89: custody.v1.Output.mass:type_name -> custody.v1.Mass
+	11,  // 90: custody.v1.Output.count_basis:type_name -> custody.v1.CountBasis
+	52,  // 91: custody.v1.Output.description:type_name -> custody.v1.Description
+	47,  // 92: custody.v1.Output.composition:type_name -> custody.v1.Constituent
+	7,   // 93: custody.v1.Output.stage:type_name -> custody.v1.Stage
+	60,  // 94: custody.v1.Output.allocation:type_name -> custody.v1.Allocation
+	53,  // 95: custody.v1.Output.outside_ids:type_name -> custody.v1.OutsideId
+	4,   // 96: custody.v1.Balance.material:type_name -> custody.v1.Material
+	9,   // 97: custody.v1.Balance.metal:type_name -> custody.v1.Metal
+	56,  // 98: custody.v1.Filing.item:type_name -> custody.v1.ItemRef
+	56,  // 99: custody.v1.Reweigh.item:type_name -> custody.v1.ItemRef
+	49,  // 100: custody.v1.Reweigh.mass:type_name -> custody.v1.Mass
+	56,  // 101: custody.v1.Correct.item:type_name -> custody.v1.ItemRef
+	22,  // 102: custody.v1.Correct.reason:type_name -> custody.v1.CorrectReason
+	52,  // 103: custody.v1.Correct.description:type_name -> custody.v1.Description
+	53,  // 104: custody.v1.Correct.outside_ids:type_name -> custody.v1.OutsideId
+	65,  // 105: custody.v1.Correct.origin:type_name -> custody.v1.OriginCorrection
+	56,  // 106: custody.v1.Offer.item:type_name -> custody.v1.ItemRef
+	23,  // 107: custody.v1.Offer.mode:type_name -> custody.v1.Mode
+	50,  // 108: custody.v1.Offer.part:type_name -> custody.v1.Portion
+	56,  // 109: custody.v1.Accept.item:type_name -> custody.v1.ItemRef
+	50,  // 110: custody.v1.Accept.received:type_name -> custody.v1.Portion
+	56,  // 111: custody.v1.Decline.item:type_name -> custody.v1.ItemRef
+	24,  // 112: custody.v1.Decline.reason:type_name -> custody.v1.DeclineReason
+	56,  // 113: custody.v1.Withdraw.item:type_name -> custody.v1.ItemRef
+	56,  // 114: custody.v1.Release.item:type_name -> custody.v1.ItemRef
+	25,  // 115: custody.v1.Release.reason:type_name -> custody.v1.OutsideReason
+	56,  // 116: custody.v1.Reenter.item:type_name -> custody.v1.ItemRef
+	26,  // 117: custody.v1.Reenter.identity:type_name -> custody.v1.Identity
+	49,  // 118: custody.v1.Reenter.mass:type_name -> custody.v1.Mass
+	56,  // 119: custody.v1.Reclaim.item:type_name -> custody.v1.ItemRef
+	56,  // 120: custody.v1.Share.item:type_name -> custody.v1.ItemRef
+	74,  // 121: custody.v1.Share.owners:type_name -> custody.v1.TitlePart
+	56,  // 122: custody.v1.BorderCross.item:type_name -> custody.v1.ItemRef
+	27,  // 123: custody.v1.Attest.kind:type_name -> custody.v1.DocumentKind
+	77,  // 124: custody.v1.Attest.claims:type_name -> custody.v1.ClaimMade
+	50,  // 125: custody.v1.Attest.quantity:type_name -> custody.v1.Portion
+	50,  // 126: custody.v1.Attest.drawn:type_name -> custody.v1.Portion
+	6,   // 127: custody.v1.Attest.found_nature:type_name -> custody.v1.Nature
+	48,  // 128: custody.v1.Attest.treatments:type_name -> custody.v1.Treatments
+	28,  // 129: custody.v1.ClaimMade.claim:type_name -> custody.v1.Claim
+	16,  // 130: custody.v1.ClaimMade.level:type_name -> custody.v1.Evidence
+	29,  // 131: custody.v1.AttestWithdraw.reason:type_name -> custody.v1.AttestWithdrawReason
+	30,  // 132: custody.v1.Dispute.ground:type_name -> custody.v1.DisputeGround
+	53,  // 133: custody.v1.Ruling.outside_id:type_name -> custody.v1.OutsideId
+	31,  // 134: custody.v1.Ruling.outcome:type_name -> custody.v1.RulingOutcome
+	32,  // 135: custody.v1.Hold.authority:type_name -> custody.v1.HoldAuthority
+	56,  // 136: custody.v1.Incident.item:type_name -> custody.v1.ItemRef
+	33,  // 137: custody.v1.Incident.kind:type_name -> custody.v1.IncidentKind
+	138, // [138:138] is the sub-list for method output_type
+	138, // [138:138] is the sub-list for method input_type
+	138, // [138:138] is the sub-list for extension type_name
+	138, // [138:138] is the sub-list for extension extendee
+	0,   // [0:138] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_event_proto_init() }
@@ -7115,6 +7318,7 @@ func file_custody_v1_event_proto_init() {
 	if File_custody_v1_event_proto != nil {
 		return
 	}
+	file_custody_v1_members_proto_init()
 	file_custody_v1_event_proto_msgTypes[1].OneofWrappers = []any{
 		(*Event_PartyAdmit)(nil),
 		(*Event_PartySponsor)(nil),
@@ -7123,6 +7327,13 @@ func file_custody_v1_event_proto_init() {
 		(*Event_KeyRevoke)(nil),
 		(*Event_PolicyPropose)(nil),
 		(*Event_PolicyApprove)(nil),
+		(*Event_MembersPropose)(nil),
+		(*Event_ProposalWithdraw)(nil),
+		(*Event_NodeEndpoint)(nil),
+		(*Event_GovernanceKeys)(nil),
+		(*Event_Vote)(nil),
+		(*Event_PartyRecover)(nil),
+		(*Event_PartyObject)(nil),
 		(*Event_ItemRegister)(nil),
 		(*Event_ItemVoid)(nil),
 		(*Event_Transform)(nil),
@@ -7150,7 +7361,7 @@ func file_custody_v1_event_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_event_proto_rawDesc), len(file_custody_v1_event_proto_rawDesc)),
-			NumEnums:      33,
+			NumEnums:      34,
 			NumMessages:   50,
 			NumExtensions: 0,
 			NumServices:   0,
