@@ -96,6 +96,8 @@ type Config struct {
 	// becomes leader and every second while it leads, and must not block. nil
 	// means that the node always may.
 	MayLead func() error
+	// Admission restricts whom raft talks to; nil restricts nobody.
+	Admission Admission
 	// CheckPointer judges a pointer that a leader sends, before it becomes the
 	// target: it must extend the last final checkpoint. nil accepts it; its
 	// entries are verified in any case. An error that wraps ErrDiverged ends the

@@ -43,7 +43,8 @@ func (n *Node) checkLeaderNow() {
 // the old leader, and cannot win itself if its log is shorter. So it is asked once more
 // when it must have noticed, which is sooner than raft's next round.
 func (g *gate) RequestPreVote(id raft.ServerID, to raft.ServerAddress, q *raft.RequestPreVoteRequest, a *raft.RequestPreVoteResponse) error {
-	ask := func() error { return g.answered(a, g.inner.(raft.WithPreVote).RequestPreVote(id, to, q, a)) }
+	send := func() error { return g.inner.(raft.WithPreVote).RequestPreVote(id, to, q, a) }
+	ask := func() error { return g.answered(a, g.call(id, q.Term, &a.Term, send)) }
 	if err := ask(); err != nil || a.Granted || a.Term >= q.Term {
 		return err
 	}

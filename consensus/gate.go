@@ -21,15 +21,16 @@ const termStepMax = 1 << 32
 // would take on trust, or panic on. A refusal is an answer to the peer; the
 // connection and this node go on.
 type gate struct {
-	inner   raft.Transport
-	cluster [32]byte
-	check   func(term uint64, command []byte) error
-	opens   func(openCommand) error // nil: any
-	durable func() uint64           // raft index up to which this node's log is on its disk
-	logger  *slog.Logger
-	self    atomic.Pointer[selfFunc] // nil before raft has started
-	answers *answers
-	refusal refusal
+	inner     raft.Transport
+	cluster   [32]byte
+	check     func(term uint64, command []byte) error
+	opens     func(openCommand) error // nil: any
+	durable   func() uint64           // raft index up to which this node's log is on its disk
+	logger    *slog.Logger
+	self      atomic.Pointer[selfFunc] // nil before raft has started
+	answers   *answers
+	refusal   refusal
+	admission Admission // that of Config
 
 	heartbeatTimeout time.Duration // that of Config
 
@@ -307,6 +308,9 @@ func (g *gate) endBeside() {
 }
 
 func (g *gate) AppendEntriesPipeline(id raft.ServerID, to raft.ServerAddress) (raft.AppendPipeline, error) {
+	if g.setAside(id) { // its answers are looked at one by one
+		return nil, raft.ErrPipelineReplicationNotSupported
+	}
 	inner, err := g.inner.AppendEntriesPipeline(id, to)
 	if err != nil {
 		return nil, err
@@ -334,6 +338,12 @@ type clamped struct {
 }
 
 func (c *clamped) AppendEntries(q *raft.AppendEntriesRequest, a *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
+	if c.gate.setAside(c.to) {
+		return nil, errSetAside
+	}
+	if err := c.gate.withhold(c.to, q.Entries...); err != nil {
+		return nil, err
+	}
 	q = c.gate.clamp(q)
 	now := time.Now()
 	paused := now.Sub(c.asked) >= commitTimeout
@@ -384,7 +394,7 @@ func (g *gate) clamp(q *raft.AppendEntriesRequest) *raft.AppendEntriesRequest {
 
 func (g *gate) AppendEntries(id raft.ServerID, to raft.ServerAddress, q *raft.AppendEntriesRequest, a *raft.AppendEntriesResponse) error {
 	sent := g.answers.now()
-	err := g.inner.AppendEntries(id, to, g.clamp(q), a)
+	err := g.call(id, q.Term, &a.Term, func() error { return g.inner.AppendEntries(id, to, g.clamp(q), a) }, q.Entries...)
 	if err == nil {
 		g.answers.hear(id, q, a, sent)
 	}
@@ -392,7 +402,7 @@ func (g *gate) AppendEntries(id raft.ServerID, to raft.ServerAddress, q *raft.Ap
 }
 
 func (g *gate) RequestVote(id raft.ServerID, to raft.ServerAddress, q *raft.RequestVoteRequest, a *raft.RequestVoteResponse) error {
-	return g.answered(a, g.inner.RequestVote(id, to, q, a))
+	return g.answered(a, g.call(id, q.Term, &a.Term, func() error { return g.inner.RequestVote(id, to, q, a) }))
 }
 
 // answered refuses an answer with a term that cannot be.
@@ -404,7 +414,7 @@ func (g *gate) answered(answer any, err error) error {
 }
 
 func (g *gate) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, q *raft.InstallSnapshotRequest, a *raft.InstallSnapshotResponse, data io.Reader) error {
-	return g.inner.InstallSnapshot(id, to, q, a, data)
+	return g.call(id, q.Term, &a.Term, func() error { return g.inner.InstallSnapshot(id, to, q, a, data) })
 }
 
 // TimeoutNow asks a successor to take over. raft refuses all commands until it
@@ -412,6 +422,12 @@ func (g *gate) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, q *raft.
 // without writes. A successor that hears of it later still stands for election, which
 // costs the cluster one more change of leader.
 func (g *gate) TimeoutNow(id raft.ServerID, to raft.ServerAddress, q *raft.TimeoutNowRequest, a *raft.TimeoutNowResponse) error {
+	if g.setAside(id) {
+		return errSetAside
+	}
+	if err := g.withhold(id); err != nil {
+		return err
+	}
 	answer, done := new(raft.TimeoutNowResponse), make(chan error, 1)
 	go func() { done <- g.inner.TimeoutNow(id, to, q, answer) }()
 	select {

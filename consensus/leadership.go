@@ -18,7 +18,7 @@ func (n *Node) leadershipLoop() {
 			end()
 			end = func() {}
 			if leading {
-				end = n.beginTenure()
+				end = n.beginLeading()
 			}
 		case <-n.ctx.Done():
 			end()
@@ -27,7 +27,7 @@ func (n *Node) leadershipLoop() {
 	}
 }
 
-func (n *Node) beginTenure() (end func()) {
+func (n *Node) beginLeading() (end func()) {
 	ctx, cancel := context.WithCancel(n.ctx)
 	done := make(chan struct{})
 	go func() {
@@ -77,17 +77,17 @@ func wait(ctx context.Context, pause time.Duration) {
 const (
 	// mayLeadPause is how often a leader asks whether it may still lead.
 	mayLeadPause = time.Second
-	// abdicationPauseMax is the longest time for which a node that may not lead
+	// stepDownPauseMax is the longest time for which a node that may not lead
 	// stays leader before it hands leadership on again.
-	abdicationPauseMax = 30 * time.Second
-	// abdicationsForgotten is how long a node remembers that it handed leadership on.
-	abdicationsForgotten = 10 * time.Minute
+	stepDownPauseMax = 30 * time.Second
+	// stepDownsForgotten is how long a node remembers that it handed leadership on.
+	stepDownsForgotten = 10 * time.Minute
 	// resumePause is how often a leader that could not hand on its office looks
 	// whether raft takes commands again.
 	resumePause = 10 * time.Millisecond
 )
 
-// unfit is what a node remembers between two tenures in which it may not lead.
+// unfit is what a node remembers between two terms in which it may not lead.
 // It belongs to the goroutine of runLeader.
 type unfit struct {
 	turns int       // how often in a row leadership was handed on
@@ -99,11 +99,11 @@ type unfit struct {
 // the first time, and ever longer since the last time while it comes back. If nobody may
 // lead, leadership would else go round without end.
 func (u *unfit) pause(now time.Time) time.Duration {
-	if u.turns == 0 || now.Sub(u.last) > abdicationsForgotten {
+	if u.turns == 0 || now.Sub(u.last) > stepDownsForgotten {
 		u.turns = 0
 		return 0
 	}
-	pause := abdicationPauseMax
+	pause := stepDownPauseMax
 	if shift := u.turns - 1; shift < 5 {
 		pause = time.Second << shift
 	}
@@ -141,7 +141,7 @@ func (n *Node) stepDown(ctx context.Context, reason error) {
 func (n *Node) successor() (raft.Server, bool) {
 	var others []raft.Server
 	for _, s := range n.members().Servers {
-		if s.Suffrage == raft.Voter && string(s.ID) != n.config.Server.String() {
+		if s.Suffrage == raft.Voter && string(s.ID) != n.config.Server.String() && !n.gate.setAside(s.ID) {
 			others = append(others, s)
 		}
 	}

@@ -96,7 +96,7 @@ func (n *Node) start() (err error) {
 		trans = c.Peers.raftTransport(c.Server, c.Cluster, n.logger)
 	}
 	n.gate = newGate(trans, c.Cluster, c.CheckCommand, n.fsm.mayOpen, n.log.Durable, n.logger)
-	n.gate.heartbeatTimeout = c.HeartbeatTimeout
+	n.gate.heartbeatTimeout, n.gate.admission = c.HeartbeatTimeout, c.Admission
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, n.gate.close())

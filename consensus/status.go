@@ -77,11 +77,7 @@ func (n *Node) Status() Status {
 	if err := n.config.MayLead(); err != nil {
 		s.MayNotLead = err.Error()
 	}
-	for _, m := range n.members().Servers {
-		if id, err := ParseServerID(string(m.ID)); err == nil {
-			s.Members = append(s.Members, Member{Server: id, Voter: m.Suffrage == raft.Voter})
-		}
-	}
+	s.Members = n.Members()
 	return s
 }
 
@@ -92,15 +88,12 @@ func (n *Node) Stats() map[string]string {
 	return stats
 }
 
-// admits reports whether a server's raft connection may be accepted. A server
-// that is not in the latest configuration is refused, unless that
-// configuration says nothing about this cluster as it is now: it is empty, or
-// it does not name this server itself, as after a rejoin.
-func (n *Node) admits(server ServerID) bool {
-	members := n.members()
-	if _, ok := memberOf(members, server); ok {
-		return true
+// Members lists the servers of the latest configuration.
+func (n *Node) Members() (members []Member) {
+	for _, m := range n.members().Servers {
+		if id, err := ParseServerID(string(m.ID)); err == nil {
+			members = append(members, Member{Server: id, Voter: m.Suffrage == raft.Voter})
+		}
 	}
-	_, self := memberOf(members, n.config.Server)
-	return !self
+	return members
 }

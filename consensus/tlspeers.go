@@ -44,7 +44,9 @@ type PeersConfig struct {
 	LedgerID [32]byte
 	// Certificate is the node's own key with a self-signed certificate.
 	Certificate tls.Certificate
-	// Keys are the pinned keys of all nodes, this one among them, by node id.
+	// Choose, if set, gives the key to show in place of Certificate, at each handshake.
+	Choose func() *tls.Certificate
+	// Keys are the pinned keys of all nodes by node id, until SetKeys.
 	Keys map[string]KeyHash
 	// Address gives the host:port of a node's peer port. It may be called at
 	// any time and may change its mind.
@@ -66,6 +68,7 @@ type Peers struct {
 	tls    *tls.Config
 	logger *slog.Logger
 	grpc   *acceptQueue
+	pins   pins
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -90,18 +93,22 @@ func ListenPeers(c PeersConfig) (*Peers, error) {
 	if c.dial == nil {
 		c.dial = new(net.Dialer).DialContext
 	}
+	if c.Choose == nil {
+		c.Choose = func() *tls.Certificate { return &c.Certificate }
+	}
 	p := &Peers{
+		pins:   pins{keys: c.Keys, conns: map[*pinnedConn]struct{}{}},
 		config: c, logger: c.Logger, slots: make(chan struct{}, handshakesMax),
 		grpc: newAcceptQueue(c.Listener.Addr()), open: make(map[*raftConn]string),
 	}
 	p.tls = &tls.Config{
 		MinVersion:             tls.VersionTLS13,
-		Certificates:           []tls.Certificate{c.Certificate},
+		GetCertificate:         func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return c.Choose(), nil },
 		NextProtos:             []string{protocolRaft, protocolGRPC},
 		ClientAuth:             tls.RequireAnyClientCert,
 		SessionTicketsDisabled: true,
 		VerifyConnection: func(s tls.ConnectionState) error {
-			_, err := p.nodeOf(s)
+			_, err := p.pins.identify(s, nil)
 			return err
 		},
 	}
@@ -129,7 +136,7 @@ func (c PeersConfig) validate() error {
 	}
 	own, err := leaf(c.Certificate)
 	require(err == nil, "Certificate: %v", err)
-	require(err != nil || c.Keys[c.Node] == HashKey(own), "the key of Certificate is not the one pinned for node %q", c.Node)
+	require(err != nil || c.Choose != nil || c.Keys[c.Node] == HashKey(own), "the key of Certificate is not the one pinned for node %q", c.Node)
 	return errors.Join(problems...)
 }
 
@@ -141,20 +148,6 @@ func leaf(c tls.Certificate) (*x509.Certificate, error) {
 		return nil, errors.New("there is none")
 	}
 	return x509.ParseCertificate(c.Certificate[0])
-}
-
-// nodeOf names the node at the other end by its key.
-func (p *Peers) nodeOf(s tls.ConnectionState) (string, error) {
-	if len(s.PeerCertificates) == 0 {
-		return "", errors.New("consensus: the other end showed no key")
-	}
-	key := HashKey(s.PeerCertificates[0])
-	for node, pinned := range p.config.Keys {
-		if pinned == key {
-			return node, nil
-		}
-	}
-	return "", fmt.Errorf("consensus: the key %x is not pinned", key)
 }
 
 // Addr is the address of the listener.
@@ -203,6 +196,7 @@ func (p *Peers) acceptLoop() {
 		go func() {
 			defer p.conns.Done()
 			defer func() { <-p.slots }()
+			conn := &pinnedConn{Conn: conn, pins: &p.pins}
 			if err := p.greet(conn); err != nil {
 				p.logger.Warn("refused a peer", "remote", conn.RemoteAddr().String(), "error", err)
 				conn.Close()
@@ -212,7 +206,7 @@ func (p *Peers) acceptLoop() {
 }
 
 // greet finds out who is at the other end and passes the connection on.
-func (p *Peers) greet(raw net.Conn) error {
+func (p *Peers) greet(raw *pinnedConn) error {
 	ctx, cancel := context.WithTimeout(p.ctx, handshakeTimeout)
 	defer cancel()
 	conn := tls.Server(raw, p.tls)
@@ -220,7 +214,7 @@ func (p *Peers) greet(raw net.Conn) error {
 		return err
 	}
 	state := conn.ConnectionState()
-	node, err := p.nodeOf(state)
+	node, err := p.pins.identify(state, raw)
 	if err != nil {
 		return err
 	}
@@ -244,7 +238,7 @@ func (p *Peers) DialGRPC(ctx context.Context, node string) (*PeerConn, error) {
 }
 
 func (p *Peers) dial(ctx context.Context, node, protocol string) (*tls.Conn, error) {
-	pinned, ok := p.config.Keys[node]
+	pinned, ok := p.pins.keyOf(node)
 	if !ok {
 		return nil, fmt.Errorf("consensus: no key is pinned for node %.70q", node)
 	}
@@ -252,13 +246,14 @@ func (p *Peers) dial(ctx context.Context, node, protocol string) (*tls.Conn, err
 	if err != nil {
 		return nil, fmt.Errorf("consensus: address of node %s: %w", node, err)
 	}
-	raw, err := p.config.dial(ctx, "tcp", address)
+	tcp, err := p.config.dial(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
 	}
+	raw := &pinnedConn{Conn: tcp, pins: &p.pins}
 	conn := tls.Client(raw, &tls.Config{
 		MinVersion:   tls.VersionTLS13,
-		Certificates: []tls.Certificate{p.config.Certificate},
+		Certificates: []tls.Certificate{*p.config.Choose()},
 		NextProtos:   []string{protocol},
 		// The pinned key takes the place of the certificate's name and dates.
 		InsecureSkipVerify: true,
@@ -269,7 +264,8 @@ func (p *Peers) dial(ctx context.Context, node, protocol string) (*tls.Conn, err
 			if s.NegotiatedProtocol != protocol {
 				return fmt.Errorf("consensus: node %s does not speak %s", node, protocol)
 			}
-			return nil
+			_, err := p.pins.identify(s, raw)
+			return err
 		},
 	})
 	if err := conn.HandshakeContext(ctx); err != nil {

@@ -151,3 +151,16 @@ func ParseEndpoint(e *custodyv1.NodeEndpoint) (Endpoint, error) {
 
 // IsAssociationName tells whether a genesis could have an association of this name.
 func IsAssociationName(name string) bool { return shortName.MatchString(name) }
+
+// Member gives a node of a genesis, or of a public part, as a row of the table of members.
+func (n Node) Member() (PolicyNode, error) {
+	raw := func(text string) []byte {
+		b, _ := hex.DecodeString(text) // too short if it is malformed
+		return b
+	}
+	return ParseNodeRecord(&custodyv1.NodeRecord{
+		Id: n.ID, Association: n.Association, Duty: custodyv1.Duty_DUTY_FULL,
+		Endpoint: &custodyv1.NodeEndpoint{PeerAddress: n.PeerAddress, ClientAddress: n.ClientAddress, TlsKeySha256: raw(n.TLSKeySHA256)},
+		LogKey:   raw(n.LogKey), CosignerKey: raw(n.CosignerKey), StatementKey: raw(n.StatementKey),
+	})
+}

@@ -1,6 +1,12 @@
 package ledger
 
 import (
+	"encoding/base64"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"strings"
+
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -60,6 +66,33 @@ func DecodeResolution(b []byte) (Resolution, *custodyv1.Motion, *Rejection) {
 	motion := &custodyv1.Motion{}
 	if err := unmarshalShared(r.Motion, motion); err != nil {
 		return Resolution{}, nil, Reject(Malformed, "the motion is not a protobuf message: %v", err)
+	}
+	return r, motion, nil
+}
+
+// A resolution goes from hand to hand as a PEM block, which survives being pasted into a mail.
+const (
+	resolutionBlock        = "CUSTODY RESOLUTION"
+	ResolutionFileBytesMax = 4 * ResolutionBytesMax
+)
+
+// File gives the text of the file.
+func (r Resolution) File() []byte {
+	return pem.EncodeToMemory(&pem.Block{Type: resolutionBlock, Bytes: r.Encode()})
+}
+
+// ParseResolutionFile reads what File gives, with any text around it and any line ends.
+func ParseResolutionFile(file []byte) (Resolution, *custodyv1.Motion, error) {
+	text := strings.ReplaceAll(string(file), "\x00", "") // as of UTF-16
+	_, text, _ = strings.Cut(text, "-----BEGIN "+resolutionBlock+"-----")
+	text, _, whole := strings.Cut(text, "-----END "+resolutionBlock+"-----")
+	b, err := base64.StdEncoding.DecodeString(strings.Join(strings.Fields(text), ""))
+	if !whole || err != nil {
+		return Resolution{}, nil, errors.New("expected a file from BEGIN to END " + resolutionBlock + "; ask for it again")
+	}
+	r, motion, rejection := DecodeResolution(b)
+	if rejection != nil {
+		return r, nil, fmt.Errorf("%w; ask for the file again", rejection)
 	}
 	return r, motion, nil
 }

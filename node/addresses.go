@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"maps"
 	"path/filepath"
 	"sync"
 	"time"
@@ -36,27 +37,25 @@ type spoken struct {
 }
 
 // addressBook knows where the nodes are reached: where the configuration says, else where
-// a node last said itself, else where the genesis says. A wrong address does no harm but
+// a node last said itself, else where the ledger says. A wrong address does no harm but
 // delay: whoever answers there must show the node's TLS key. It is safe for concurrent use.
 type addressBook struct {
-	path   string // what was learned survives a restart, when nodes may have moved
-	own    string
-	fixed  map[string]string // peer addresses of the configuration
-	clock  func() time.Time
-	logger *slog.Logger
+	path       string // what was learned survives a restart, when nodes may have moved
+	own        string
+	fixed      map[string]string // peer addresses of the configuration
+	configured spoken            // this node's own, where the configuration has them
+	clock      func() time.Time
+	logger     *slog.Logger
 
 	mu    sync.Mutex
-	nodes map[string]ledger.Node // of the genesis; never changes
-	heard map[string]spoken      // guarded by mu
+	nodes map[string]ledger.Endpoint // of the ledger; replaced under mu, never changed
+	heard map[string]spoken          // guarded by mu
 }
 
-func openAddressBook(c Config, node string, genesis *ledger.Genesis, clock func() time.Time, logger *slog.Logger) (*addressBook, error) {
+func openAddressBook(c Config, node string, nodes []ledger.PolicyNode, clock func() time.Time, logger *slog.Logger) (*addressBook, error) {
 	b := &addressBook{
 		path: filepath.Join(c.DataDir, addressesFile), own: node, fixed: c.PeerAddresses, clock: clock, logger: logger,
-		nodes: map[string]ledger.Node{}, heard: map[string]spoken{},
-	}
-	for _, n := range genesis.Nodes {
-		b.nodes[n.ID] = n
+		configured: spoken{Peer: c.PeerAddress, Client: c.ClientAddress}, heard: map[string]spoken{},
 	}
 	stored, err := keyfile.ReadLimited(b.path, smallFileBytesMax)
 	if err == nil {
@@ -66,9 +65,27 @@ func openAddressBook(c Config, node string, genesis *ledger.Genesis, clock func(
 		logger.Warn("where other nodes have moved to is not known any more; they will say so again", "error", err)
 		b.heard = map[string]spoken{}
 	}
-	own := b.nodes[node]
-	b.heard[node] = spoken{Peer: cmp.Or(c.PeerAddress, own.PeerAddress), Client: cmp.Or(c.ClientAddress, own.ClientAddress), Heard: clock(), itself: clock()}
+	b.follow(nodes)
 	return b, nil
+}
+
+// follow takes over today's members. An address that the ledger has changed beats what was heard.
+func (b *addressBook) follow(nodes []ledger.PolicyNode) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	before := b.nodes
+	b.nodes = map[string]ledger.Endpoint{}
+	for _, n := range nodes {
+		b.nodes[n.ID] = n.Endpoint
+	}
+	maps.DeleteFunc(b.heard, func(id string, _ spoken) bool {
+		now, member := b.nodes[id]
+		return !member || before != nil && (before[id].PeerAddress != now.PeerAddress || before[id].ClientAddress != now.ClientAddress)
+	})
+	own := b.nodes[b.own]
+	b.heard[b.own] = spoken{
+		Peer: cmp.Or(b.configured.Peer, own.PeerAddress), Client: cmp.Or(b.configured.Client, own.ClientAddress), Heard: b.clock(), itself: b.clock(),
+	}
 }
 
 // peer says where another node is reached by nodes.
@@ -84,7 +101,7 @@ func (b *addressBook) peer(id string) (string, error) {
 	if n, ok := b.nodes[id]; ok {
 		return n.PeerAddress, nil
 	}
-	return "", fmt.Errorf("the genesis has no node %s", id)
+	return "", fmt.Errorf("the ledger has no node %s", id)
 }
 
 // client says where a node is reached by clients.
@@ -112,11 +129,11 @@ func (b *addressBook) Addresses(caller string, own *custodyv1.NodeAddress) []*cu
 
 // note takes over where a node is, if that is newer than what is known.
 func (b *addressBook) note(id string, said spoken) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
 	if _, member := b.nodes[id]; !member || id == b.own || !isDialAddress(said.Peer) || !isDialAddress(said.Client) {
 		return
 	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
 	known, ok := b.heard[id]
 	if said.itself.IsZero() && (b.clock().Sub(known.itself) < ownWordCounts || !said.Heard.After(known.Heard)) {
 		return
@@ -144,7 +161,10 @@ func (b *addressBook) exchange(ctx context.Context, calls *peer.Client) {
 	defer tick.Stop()
 	for {
 		var asking sync.WaitGroup
-		for id := range b.nodes {
+		b.mu.Lock()
+		nodes := b.nodes
+		b.mu.Unlock()
+		for id := range nodes {
 			if id != b.own {
 				asking.Go(func() { b.exchangeWith(ctx, calls, id) })
 			}

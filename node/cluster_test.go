@@ -44,6 +44,7 @@ type cluster struct {
 type member struct {
 	config     Config
 	governance trade.Dealer
+	key        sign.PrivateKey // of governance
 	running    *Node
 }
 
@@ -84,6 +85,7 @@ func found(tb testing.TB) *cluster {
 		must(tb, err)
 		opened, err := key.Open(passphrase)
 		must(tb, err)
+		m.key = opened.Private
 		m.governance, err = trade.DealerOf(c.id, "guild", opened.Private)
 		must(tb, err)
 	}
@@ -184,7 +186,7 @@ func (c *cluster) awaitEqual() (size uint64, root merkle.Hash) {
 
 func (c *cluster) candidate(event ledger.SignedEvent, openings ...ledger.Opening) ledger.Candidate {
 	c.tb.Helper()
-	decoded, rejection := ledger.DecodeEvent(ledger.RulesVersion1, event)
+	decoded, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, event)
 	if rejection != nil {
 		c.tb.Fatal(rejection)
 	}

@@ -29,6 +29,9 @@ type Config struct {
 	IdentityDir string `yaml:"identity_dir"`
 	// Genesis is the genesis file, the same one on every node.
 	Genesis string `yaml:"genesis"`
+	// Members is a file from `custody gov export`, for a node that knows none of
+	// today's addresses. Default: none.
+	Members string `yaml:"members"`
 	// Follow makes this a read-only follower: it is the client address of the node that it
 	// copies from. `custodyd follower add` writes such a configuration.
 	Follow string `yaml:"follow"`
@@ -194,7 +197,7 @@ func (c *Config) resolvePaths(dir string) {
 	if c.Readers == "" {
 		c.Readers = readersFile
 	}
-	for _, p := range []*string{&c.DataDir, &c.IdentityDir, &c.Genesis, &c.Readers, &c.ClientSocket} {
+	for _, p := range []*string{&c.DataDir, &c.IdentityDir, &c.Genesis, &c.Members, &c.Readers, &c.ClientSocket} {
 		if *p != "" && !filepath.IsAbs(*p) {
 			*p = filepath.Join(dir, *p)
 		}

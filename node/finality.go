@@ -35,7 +35,7 @@ func (n *Node) startCosigner(identity *Identity, file []byte, folder server, opt
 	n.registry.MustRegister(kept.metric())
 	n.cosigner, err = cosign.New(cosign.Config{
 		Node: n.server.Node, LedgerID: n.id, Genesis: n.genesis, GenesisFile: file,
-		Keys: identity.keys(), Ledger: ownLedger{n}, Peers: cosignCalls{n.calls, ownLedger{n}}, Snapshot: n.store.Snapshot,
+		Keys: identity.keys(), Ledger: ownLedger{n}, Peers: cosignCalls{n.calls, ownLedger{n}}, Snapshot: n.store.Snapshot, Members: n.roster,
 		Rejoining: folder.Origin == originRejoined && !folder.Joined,
 		Witnesses: witnesses, Keep: kept.keep, Stop: n.stopProcess,
 		Clock: options.Clock, Logger: n.logger, Metrics: n.registry,
@@ -261,6 +261,22 @@ func (f forPeers) Rejoin(ctx context.Context, server consensus.ServerID) error {
 		return consensus.ErrCatchingUp
 	}
 	return r.Rejoin(ctx, server)
+}
+
+func (f forPeers) Greeting() (*custodyv1.GreetResponse, error) {
+	r, err := f.replica()
+	if err != nil {
+		return nil, err
+	}
+	return r.Greeting(), nil
+}
+
+func (f forPeers) Activate(ctx context.Context, resolution []byte, leaveBehind bool) (*ledger.Rejection, error) {
+	r := f.node.Replica()
+	if r == nil {
+		return nil, &consensus.NotLeaderError{}
+	}
+	return r.Activate(ctx, resolution, leaveBehind)
 }
 
 // described is the replica with what cosigning adds to its status.

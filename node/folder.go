@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -74,7 +73,7 @@ func Found(c Config) error {
 		return err
 	}
 	own, err := identity.inGenesis(genesis)
-	if err != nil {
+	if err = errors.Join(err, c.checkAgainst(genesis)); err != nil {
 		return err
 	}
 	s := server{Format: folderFormat, ServerID: own.ServerID(), LedgerID: ledger.GenesisID(file).String(), Origin: originFounded, Joined: true}
@@ -193,13 +192,14 @@ func RejoinContext(ctx context.Context, c Config, keepLedger bool, random io.Rea
 // From here on the first incarnation must not be used any more, whatever becomes of
 // the new one.
 func newIncarnation(c Config, identity *Identity, genesis *ledger.Genesis, file []byte, random io.Reader) (server, consensus.ServerID, error) {
-	own, err := identity.inGenesis(genesis)
-	if err != nil {
+	if err := checkMember(c, identity, genesis, file); err != nil {
 		return server{}, consensus.ServerID{}, err
 	}
-	if len(genesis.Nodes) == 1 {
-		return server{}, consensus.ServerID{}, errors.New("the ledger has no other node to rejoin")
-	}
+	return drawIncarnation(c, identity, file, random)
+}
+
+func drawIncarnation(c Config, identity *Identity, file []byte, random io.Reader) (server, consensus.ServerID, error) {
+	own := identity.Part.Node
 	id, err := consensus.NewServerID(own.ID, random)
 	if err != nil {
 		return server{}, consensus.ServerID{}, err
@@ -286,14 +286,5 @@ func loadMembership(c Config) (*Identity, *ledger.Genesis, []byte, error) {
 	if err := errors.Join(genesisErr, identityErr); err != nil {
 		return nil, nil, nil, err
 	}
-	return identity, genesis, file, c.checkAgainst(genesis)
-}
-
-// keyHash reads the pinned TLS key of a node in a validated genesis.
-func keyHash(n ledger.Node) (consensus.KeyHash, error) {
-	b, err := hex.DecodeString(n.TLSKeySHA256)
-	if err != nil || len(b) != len(consensus.KeyHash{}) {
-		return consensus.KeyHash{}, fmt.Errorf("genesis: node %s: tls_key_sha256 is malformed", n.ID)
-	}
-	return consensus.KeyHash(b), nil
+	return identity, genesis, file, nil
 }

@@ -2,6 +2,7 @@ package node
 
 import (
 	"crypto/tls"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -38,7 +39,7 @@ func loadFollower(dir string, genesis *ledger.Genesis, now time.Time) (followerI
 		return followerIdentity{}, fmt.Errorf("identity folder %s: %w; %s", dir, err, renew)
 	}
 	for _, node := range genesis.Nodes {
-		if key, err := keyHash(node); err == nil && key == signer {
+		if node.TLSKeySHA256 == hex.EncodeToString(signer[:]) {
 			return followerIdentity{Name: certificate.Leaf.Subject.CommonName, TLS: certificate, Node: node}, nil
 		}
 	}

@@ -55,6 +55,7 @@ type Part struct {
 type Identity struct {
 	Part      Part
 	TLS       tls.Certificate
+	LaterTLS  []tls.Certificate // for changes of the TLS key, oldest first
 	Log       sign.PrivateKey
 	Cosigner  sign.PrivateKey
 	Statement sign.PrivateKey
@@ -243,6 +244,9 @@ func loadIdentity(dir string) (*Identity, error) {
 	}
 	identity := &Identity{Part: part}
 	if identity.TLS, err = readTLS(dir); err != nil {
+		return nil, err
+	}
+	if identity.LaterTLS, err = readLaterTLS(dir); err != nil {
 		return nil, err
 	}
 	if identity.TLS.Leaf == nil {

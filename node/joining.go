@@ -13,14 +13,9 @@ import (
 
 // association gives the party that runs the node.
 func (n *Node) association() ledger.PartyID {
-	for _, member := range n.genesis.Nodes {
-		for _, association := range n.genesis.Associations {
-			if member.ID == n.server.Node && association.Name == member.Association {
-				return association.AssociationID()
-			}
-		}
-	}
-	return ledger.PartyID{}
+	own, _ := n.own()
+	member, _ := n.roster.State().InForce.Member(own.Association)
+	return member.ID
 }
 
 // openJoining reads the invitations. A node that cannot read them does everything else.

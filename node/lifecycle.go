@@ -150,7 +150,7 @@ func (n *Node) fillRights() {
 func (n *Node) join(folder server) {
 	logger := countRepeats(n.logger)
 	for n.ctx.Err() == nil {
-		for _, other := range n.genesis.Nodes {
+		for _, other := range n.roster.State().InForce.Nodes {
 			if other.ID == n.server.Node || n.ctx.Err() != nil {
 				continue
 			}

@@ -25,6 +25,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/follower"
 	"github.com/custodyledger/custodyledger/node/peer"
 	"github.com/custodyledger/custodyledger/node/replica"
+	"github.com/custodyledger/custodyledger/node/roster"
 	"github.com/custodyledger/custodyledger/node/share"
 	"github.com/custodyledger/custodyledger/node/tracing"
 	"github.com/custodyledger/custodyledger/node/version"
@@ -83,6 +84,9 @@ type Node struct {
 	id       ledger.LedgerID
 	genesis  *ledger.Genesis
 	server   consensus.ServerID
+	roster   *roster.Roster
+	cluster  uint32       // the number of the raft cluster that this process runs in
+	ledAt    atomic.Int64 // unix seconds at which a leader was last known
 	disk     *disk
 	scrubbed prometheus.Gauge
 	fatal    chan error  // capacity 1
@@ -157,13 +161,10 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-// startMember is Start for a node of the genesis.
+// startMember is Start for a member's node.
 func startMember(config Config, options Options) (*Node, error) {
 	identity, genesis, file, err := loadMembership(config)
 	if err != nil {
-		return nil, err
-	}
-	if _, err := identity.inGenesis(genesis); err != nil {
 		return nil, err
 	}
 	folder, server, err := openFolder(config.DataDir, identity.Part.Node.ID, ledger.GenesisID(file))
@@ -238,6 +239,14 @@ func (n *Node) open(options Options, serve func(listeners) error) error {
 
 func (n *Node) start(identity *Identity, file []byte, folder server, listeners listeners, options Options) (err error) {
 	n.logger.Info("raft", "server", n.server.String())
+	if err := n.openRoster(folder, options.Clock()); err != nil {
+		return err
+	}
+	_, err = identity.inGenesis(n.genesis)
+	if err = errors.Join(err, n.config.checkAgainst(n.genesis)); err != nil && folder.Joined && n.roster.State().Council == nil {
+		return err
+	}
+	n.ledAt.Store(time.Now().Unix())
 	n.serveHTTP(listeners)
 	if err := n.startPeers(identity, file, folder, listeners.take("peer"), options); err != nil {
 		return err
@@ -250,6 +259,8 @@ func (n *Node) start(identity *Identity, file []byte, folder server, listeners l
 		return err
 	}
 	n.cosigner.Run()
+	n.followMembers(options.Clock)
+	n.watchMembers(options.Clock)
 	if err := n.startAPI(identity, file, listeners.take("client"), options.Clock); err != nil {
 		return err
 	}
@@ -341,22 +352,15 @@ func (n *Node) registerMetrics(process bool) error {
 
 // startPeers begins to answer the other nodes, what needs no raft at first.
 func (n *Node) startPeers(identity *Identity, file []byte, folder server, listener net.Listener, options Options) error {
-	keys := map[string]consensus.KeyHash{}
-	for _, member := range n.genesis.Nodes {
-		key, err := keyHash(member)
-		if err != nil {
-			listener.Close()
-			return err
-		}
-		keys[member.ID] = key
-	}
+	nodes := n.roster.Nodes(options.Clock())
 	var err error
-	if n.book, err = openAddressBook(n.config, n.server.Node, n.genesis, options.Clock, n.logger); err != nil {
+	if n.book, err = openAddressBook(n.config, n.server.Node, nodes, options.Clock, n.logger); err != nil {
 		listener.Close()
 		return err
 	}
 	if n.port, err = consensus.ListenPeers(consensus.PeersConfig{
-		Node: n.server.Node, LedgerID: n.id, Certificate: identity.TLS, Keys: keys,
+		Node: n.server.Node, LedgerID: n.id, Certificate: identity.TLS, Keys: pinsOf(nodes),
+		Choose:  func() *tls.Certificate { return n.peerCertificate(identity) },
 		Address: n.book.peer, Listener: listener, Logger: countRepeats(n.logger),
 	}); err != nil {
 		listener.Close()
@@ -367,7 +371,7 @@ func (n *Node) startPeers(identity *Identity, file []byte, folder server, listen
 		return err
 	}
 	backend := forPeers{Cosigner: n.cosigner, ownLedger: ownLedger{n}, addressBook: n.book}
-	n.peers = peer.Serve(n.port.GRPC(), peer.ServerConfig{Backend: backend, Witness: backend, Genesis: n.genesis, Logger: n.logger})
+	n.peers = peer.Serve(n.port.GRPC(), peer.ServerConfig{Backend: backend, Witness: backend, Governor: backend, Logger: n.logger})
 	return nil
 }
 
@@ -385,7 +389,8 @@ func (n *Node) startReplica(identity *Identity, folder server, options Options) 
 	}
 	r, err := replica.Start(replica.Config{
 		Server: n.server, Mode: mode, Store: n.store, RaftDir: filepath.Join(n.config.DataDir, raftFolder),
-		Port: n.port, Peers: n.calls, Statement: identity.keys().Statement, MayLead: n.cosigner.MayLead, SaveEvidence: n.saveEvidence,
+		Port: n.port, Peers: n.calls, Governing: n.calls, Roster: n.roster,
+		Statement: identity.keys().Statement, MayLead: n.cosigner.MayLead, SaveEvidence: n.saveEvidence,
 		CheckSpace: n.disk.check, Clock: options.Clock, Metrics: metrics, Logger: countRepeats(n.logger),
 		HeartbeatTimeout: n.config.Raft.HeartbeatTimeout, WriteTimeout: n.config.Raft.WriteTimeout, ApplyTimeout: n.config.Raft.ApplyTimeout,
 		SubmissionsMax: n.config.Limits.SubmissionsInFlight, Recorded: n.shares.Recorded,
@@ -400,9 +405,10 @@ func (n *Node) startReplica(identity *Identity, folder server, options Options) 
 
 func (n *Node) startAPI(identity *Identity, genesis []byte, listener net.Listener, clock func() time.Time) error {
 	config := n.apiConfig(identity.TLS)
-	config.Association, config.Joining = n.association(), n.openJoining(genesis, clock)
+	config.Association, config.Joining = n.association, n.openJoining(genesis, clock)
 	config.Finality, config.WantFinal = n.Replica(), n.cosigner.Want
 	config.Signer, config.StatementSigner = n.cosigner, n.cosigner
+	config.Governor, config.Choose = n.Replica(), func() *tls.Certificate { return n.certificate(identity) }
 	config.IsFollower = n.config.isFollower
 	return n.serveAPI(config, diskAware{described{n.Replica(), n.cosigner, n.book}, n.disk}, listener)
 }
@@ -410,7 +416,7 @@ func (n *Node) startAPI(identity *Identity, genesis []byte, listener net.Listene
 // apiConfig is what the client ports of nodes and followers have alike.
 func (n *Node) apiConfig(certificate tls.Certificate) api.Config {
 	return api.Config{
-		Genesis: n.genesis, Ledger: n.id, Certificate: certificate,
+		Genesis: n.genesis, Ledger: n.id, Certificate: certificate, Governance: n.store.Governance,
 		OpenReads: n.config.OpenReads, LocalReads: n.config.LocalReads, Readers: newReaders(n.config.Readers, time.Now, n.logger),
 		PartiesChangedAt: n.store.PartiesChangedAt, Reflection: n.config.Reflection, SoftwareVersion: version.Release(),
 		ConnectionsMax: n.config.Limits.ClientConnections, StreamsPerConnection: n.config.Limits.StreamsPerConnection,
@@ -486,6 +492,9 @@ func (n *Node) NotReady() []string {
 		return reasons
 	}
 	if r := n.replica.Load(); r != nil {
+		if reason := n.notMember(); reason != "" {
+			reasons = append(reasons, reason)
+		}
 		return append(reasons, r.NotReady()...)
 	}
 	return append(reasons, "starting")

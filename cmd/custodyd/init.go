@@ -21,7 +21,7 @@ func initCommand() *cobra.Command {
 		Short: "Found a ledger: keys, genesis, data folder",
 		Args:  cobra.NoArgs,
 	}
-	command.AddCommand(initNodeCommand(), initPartCommand(), initKeysCommand(), initGenesisCommand(), initFingerprintCommand(), initFoundCommand())
+	command.AddCommand(initNodeCommand(), initPartCommand(), initKeysCommand(), initTLSCommand(), initGenesisCommand(), initFingerprintCommand(), initFoundCommand())
 	return command
 }
 

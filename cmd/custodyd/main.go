@@ -65,7 +65,9 @@ Founding a ledger, once:
 	root.AddCommand(
 		initCommand(),
 		runCommand(),
+		joinCommand(),
 		rejoinCommand(),
+		recoverCommand(),
 		backupCommand(),
 		restoreCommand(),
 		statusCommand(),

@@ -135,7 +135,7 @@ type run struct {
 }
 
 func (r *Replayer) run(view rules.View) *run {
-	return &run{genesis: r.genesis, sequencer: rules.NewSequencer(r.id, r.genesis.RulesVersion, view, r.head), tree: r.frontier}
+	return &run{genesis: r.genesis, sequencer: rules.NewSequencer(r.id, ledger.RulesVersion1, view, r.head), tree: r.frontier}
 }
 
 // judge runs the rules on one submission, or on one entry without an event, and demands

@@ -64,6 +64,13 @@ var Mappings = []Mapping{
 	{"KeyRevoke", "", noEvent, "", "", ""},
 	{"PolicyPropose", "", noEvent, "", "", ""},
 	{"PolicyApprove", "", noEvent, "", "", ""},
+	{"MembersPropose", "", noEvent, "", "", ""},
+	{"ProposalWithdraw", "", noEvent, "", "", ""},
+	{"NodeEndpoint", "", noEvent, "", "", ""},
+	{"GovernanceKeys", "", noEvent, "", "", ""},
+	{"Vote", "", noEvent, "", "", ""},
+	{"PartyRecover", "", noEvent, "", "", ""},
+	{"PartyObject", "", noEvent, "", "", ""},
 
 	{"ItemRegister", "", objectEvent, add, "commissioning", "active"},
 	{"ItemVoid", "", errorDeclared, "", "", ""},

@@ -197,3 +197,15 @@ func TestStoredForm(t *testing.T) {
 		t.Errorf("the stored form has changed: %s", got)
 	}
 }
+
+func TestNodeThatNeverStarts(t *testing.T) {
+	l, a, b, c := activated(t)
+	_, add := l.ProposeNewcomer(a, "d")
+	l.Want("", l.Approve(b, add))
+	l.Want(ledger.HandoverInvalid, l.HandOver(l.Policy().InForce.Nodes...))
+	l.Want(ledger.PolicyPending, l.Try(b, &custodyv1.ProposalWithdraw{Proposal: add[:]}))
+	l.Do(a, &custodyv1.ProposalWithdraw{Proposal: add[:]})
+	spare := l.NewNode("node-c2", c)
+	l.Want("", l.Approve(a, l.Do(c, &propose{AddNode: spare.Record(), RemoveNode: "node-c"}, l.Private(spare.Keys()...)...)))
+	l.Carry(l.Do(a, &propose{RemoveAssociation: c.Name}), b)
+}

@@ -146,3 +146,39 @@ func (j *judge) putCouncil(state PolicyState) {
 	state.Council.Last = j.index
 	j.state.putPolicy(state)
 }
+
+// Revision orders the states of governance of one ledger.
+type Revision struct {
+	Cluster uint32
+	Index   uint64 // of the last entry of governance or handover; 0 under rules version 1
+}
+
+// Revision says how new the state is.
+func (s PolicyState) Revision() Revision {
+	if s.Council == nil {
+		return Revision{Cluster: 1}
+	}
+	return Revision{s.Council.Cluster, max(s.Council.Last, s.Since)}
+}
+
+// After tells whether one is later than another.
+func (r Revision) After(other Revision) bool {
+	return r.Cluster > other.Cluster || r.Cluster == other.Cluster && r.Index > other.Index
+}
+
+// Nodes lists those in force, and then the one that an adopted proposal adds.
+func (s PolicyState) Nodes() []ledger.PolicyNode {
+	nodes := slices.Clone(s.InForce.Nodes)
+	if joining := s.Council.joining(); joining != nil {
+		nodes = append(nodes, *joining)
+	}
+	return nodes
+}
+
+// joining gives the node that an adopted proposal adds; nil if none, also of a nil Council.
+func (c *Council) joining() *ledger.PolicyNode {
+	if c == nil || c.Adopted == nil {
+		return nil
+	}
+	return c.Adopted.Proposal.Actions.AddNode
+}

@@ -62,14 +62,18 @@ func (s *Sequencer) handover(note []byte, proof []merkle.Hash, root *merkle.Hash
 }
 
 // HandoverNote gives what a handover records of a note that is final under the policy in
-// force. From rules version 2 on it must be final under the adopted policy too, so that the
-// ledger is never handed to nodes that cannot sign; the error says that it is not.
+// force. From rules version 2 on it must be final under the adopted policy too, and a node that
+// joins must have cosigned it, so that the ledger is never handed to nodes that cannot sign.
+// The error says what is missing.
 func (s PolicyState) HandoverNote(note *checkpoint.Note) ([]byte, error) {
 	next, ok := s.Next()
 	if !ok || s.Council == nil {
 		return HandoverNote(s.InForce, note), nil
 	}
 	_, err := next.Checkpoint().Verify(note)
+	if joining := s.Council.joining(); err == nil && joining != nil {
+		_, err = next.CosignerKey(*joining).Verify(note)
+	}
 	next.Nodes = slices.Concat(s.InForce.Nodes, next.Nodes)
 	return HandoverNote(next, note), err
 }

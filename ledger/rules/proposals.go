@@ -91,7 +91,8 @@ func (c *Council) end(proposal ledger.EventID) {
 // way of its handover.
 func (j *judge) adopt(state PolicyState, p Proposal) *ledger.Rejection {
 	c := state.Council
-	if c.Adopted != nil {
+	// A member must not put off its removal by a new node that it never starts.
+	if joining := c.joining(); c.Adopted != nil && (joining == nil || joining.Association != p.Actions.RemoveAssociation) {
 		return ledger.Reject(ledger.PolicyPending, "what entry %d adopted is not in force yet; cast the deciding vote after its handover, or after %s",
 			c.Adopted.Index, date(c.Adopted.Lapses))
 	}
@@ -118,7 +119,9 @@ func (j *judge) adopt(state PolicyState, p Proposal) *ledger.Rejection {
 func (j *judge) proposalWithdraw(body *custodyv1.ProposalWithdraw) *ledger.Rejection {
 	state := j.state.Policy().At(j.now)
 	p, rejection := state.Council.open(ledger.EventID(body.Proposal))
-	switch {
+	switch c := state.Council; {
+	case c.joining() != nil && c.Adopted.Proposal.Event == ledger.EventID(body.Proposal) && c.Adopted.Proposal.Proposer == j.party.ID:
+		c.Adopted = nil // the new node does not come, and holds up all other changes
 	case rejection != nil:
 		return rejection
 	case p.Proposer == j.party.ID:

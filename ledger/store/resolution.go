@@ -33,3 +33,12 @@ func (s *Store) ApplyResolution(position ledger.Position, at uint64, resolution 
 	w.position(position)
 	return rejection, w.commit(durable)
 }
+
+// TryResolution gives the refusal that ApplyResolution would give, and changes nothing.
+func (s *Store) TryResolution(at uint64, resolution []byte) (*ledger.Rejection, error) {
+	snapshot := s.Snapshot()
+	defer snapshot.Close()
+	sequencer := rules.NewSequencer(s.id, s.genesis.RulesVersion, snapshot, snapshot.Head())
+	_, rejection := sequencer.Resolve(s.genesis, resolution, snapshot.Root(), at)
+	return rejection, snapshot.Err()
+}

@@ -139,7 +139,7 @@ func (s *ledgerService) accept(requests []*custodyv1.AppendRequest) (*accepted, 
 			return nil, f
 		}
 		signed := ledger.SignedEvent{Event: request.Event.Event, Signatures: request.Event.Signatures}
-		event, rejection := ledger.DecodeEvent(s.config.Genesis.RulesVersion, signed)
+		event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, signed)
 		if rejection != nil {
 			return nil, refusal(rejection, i)
 		}

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// PursuitsMax is how many promised events a node goes on with at a time.
-	PursuitsMax = 1_024
+	// BackgroundWritesMax is how many promised events a node goes on with at a time.
+	BackgroundWritesMax = 1_024
 	// pursuitTimeMax is how long it goes on with one: as long as a promise gives.
 	pursuitTimeMax = time.Minute
 	// pursuitPause is how long it waits before it tries again.
@@ -57,7 +57,7 @@ func (s *ledgerService) promise(submission ledger.Submission, done func()) (*cus
 // ends when the promise does, when the server is asked to stop and a try failed,
 // or when Shutdown's time is up.
 func (s *ledgerService) writeInBackground(submission ledger.Submission) {
-	ctx, cancel := context.WithTimeout(s.guard.pursuing, pursuitTimeMax)
+	ctx, cancel := context.WithTimeout(s.guard.background, pursuitTimeMax)
 	defer cancel()
 	for {
 		_, f := s.submit(ctx, submission)

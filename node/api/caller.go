@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"google.golang.org/grpc/peer"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
@@ -113,8 +115,8 @@ func (g *guard) identifyClerk(ctx context.Context) (caller, *fault) {
 		}
 	}
 	found, f := g.judge(ctx, connectionOf(ctx))
-	own := found.kind == access.Member && found.party == g.config.Association
-	if f == nil && (found.kind == access.Reader || own) {
+	own := found.kind == access.Member && found.party == g.config.Association()
+	if f == nil && (found.kind == access.Reader && found.party == ledger.PartyID{} || own) {
 		found.kind = access.Clerk
 	}
 	return found, f
@@ -193,6 +195,9 @@ func (g *guard) judgeParty(ctx context.Context, claim *login.Claim, consistency 
 	if err == nil {
 		err = closing(snapshot, func() error {
 			found, f = callerWithKey(snapshot, claim.Party, claim.Key, claim.Verify)
+			if found.kind == access.Member && audits(snapshot, found.party, g.config.Association()) {
+				found.kind = access.Reader
+			}
 			return snapshot.Err()
 		})
 	}
@@ -222,10 +227,22 @@ func callerWithKey(snapshot *store.Snapshot, partyID ledger.PartyID, keyID sign.
 	if !ok {
 		return caller{}, badLogin(fmt.Sprintf("the ledger knows no party %s", partyID))
 	}
-	if party.Suspended() {
+	if suspended(snapshot, party) {
 		return caller{kind: access.Suspended, party: party.ID}, nil
 	}
 	return caller{kind: access.Member, party: party.ID}, nil
+}
+
+// suspended also counts a party whose associations have left, once its grace period is over.
+func suspended(snapshot *store.Snapshot, party rules.Party) bool {
+	return snapshot.Head().RecordedAt > rules.SponsoredUntil(snapshot, party)
+}
+
+// audits tells whether a party is an auditor that an association sponsors. It reads
+// everything at that association's node, and at no other.
+func audits(snapshot *store.Snapshot, id, association ledger.PartyID) bool {
+	party, _ := snapshot.Party(id)
+	return party.Role == custodyv1.Role_ROLE_AUDITOR && slices.Contains(party.Memberships, rules.Membership{Association: association})
 }
 
 func badLogin(why string) *fault {

@@ -45,7 +45,7 @@ func (s *ledgerService) ListChanged(ctx context.Context, request *custodyv1.List
 }
 
 func (s *ledgerService) changedBy(snapshot *store.Snapshot, c caller, e rawEntry) (items [][]byte, err error) {
-	event, err := eventOf(e.index, e.bytes, s.config.Genesis.RulesVersion)
+	event, err := eventOf(e.index, e.bytes)
 	if event == nil {
 		return nil, err
 	}

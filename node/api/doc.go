@@ -36,5 +36,5 @@
 //	sessions         one that ends streams whose caller's rights have changed
 //	AppendStream     one that reads, one a write in its window
 //	promise          one a promised event, until it is recorded or refused; at
-//	                 most a minute, and PursuitsMax of them
+//	                 most a minute, and BackgroundWritesMax of them
 package api

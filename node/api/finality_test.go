@@ -236,7 +236,7 @@ func TestPromisesAreBounded(t *testing.T) {
 	service := custodyv1.NewLedgerServiceClient(connect(t, speaking(w, backend)))
 	request := appendRequest(w.Register(w.Dealer()))
 	request.Wait = custodyv1.Wait_WAIT_RECEIVED
-	for i := range api.PursuitsMax {
+	for i := range api.BackgroundWritesMax {
 		if _, err := service.Append(t.Context(), request); err != nil {
 			t.Fatalf("promise %d: %v", i, err)
 		}

@@ -40,10 +40,10 @@ type guard struct {
 	stop context.Context
 	// handlers counts handlers that may outlive their call.
 	handlers sync.WaitGroup
-	// backgroundWrites has a place for each promised event; pursuing ends when no more
+	// backgroundWrites has a place for each promised event; background ends when no more
 	// time is left for them.
 	backgroundWrites chan struct{}
-	pursuing         context.Context
+	background       context.Context
 }
 
 // RegisterService registers a service behind the guard.
@@ -98,6 +98,9 @@ func (g *guard) stream(fullMethod, name string, handle func(*guardedStream) erro
 func (g *guard) admit(ctx context.Context, m method, listed bool) (caller, *fault) {
 	if !listed || m.shows == 0 {
 		return caller{}, &fault{code: codes.PermissionDenied, reason: contract.ReasonMethodClosed, message: "the method is not offered here"}
+	}
+	if f := g.knowsRules(ctx); f != nil && !m.anyRules {
+		return caller{}, f
 	}
 	if _, isCopy := g.reader.backend.(copied); isCopy && m.write {
 		return caller{}, readOnly()

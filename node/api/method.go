@@ -18,6 +18,8 @@ type method struct {
 	long bool
 	// followers: it is for the node's read-only followers alone.
 	followers bool
+	// anyRules: its answer means the same under every rules version.
+	anyRules bool
 }
 
 // methods is every method that is served, by its full name. What stands not
@@ -36,7 +38,7 @@ var methods = map[string]method{
 	custodyv1.LedgerService_GetBundle_FullMethodName:    {shows: access.Items, long: true},
 	custodyv1.LedgerService_GetAbsence_FullMethodName:   {shows: access.Self},
 	custodyv1.LedgerService_Watch_FullMethodName:        {shows: access.Items, long: true},
-	custodyv1.LedgerService_GetStatus_FullMethodName:    {shows: access.Public},
+	custodyv1.LedgerService_GetStatus_FullMethodName:    {shows: access.Public, anyRules: true},
 
 	custodyv1.AuditService_GetTreeHead_FullMethodName:         {shows: access.Public},
 	custodyv1.AuditService_GetCheckpoint_FullMethodName:       {shows: access.Public},
@@ -45,6 +47,10 @@ var methods = map[string]method{
 	custodyv1.AuditService_Entries_FullMethodName:             {shows: access.Items, long: true},
 	custodyv1.AuditService_GetInclusionProof_FullMethodName:   {shows: access.Public},
 	custodyv1.AuditService_GetConsistencyProof_FullMethodName: {shows: access.Public},
+
+	// Registered only with Config.Governor.
+	custodyv1.GovernanceService_GetProgress_FullMethodName:      {shows: access.Public, anyRules: true},
+	custodyv1.GovernanceService_SubmitResolution_FullMethodName: {shows: access.Public, write: true},
 
 	// Registered only with Config.Joining.
 	custodyv1.JoinService_GetInvitation_FullMethodName:    {shows: access.Public},
@@ -58,11 +64,11 @@ var methods = map[string]method{
 	custodyv1.FollowerService_Fetch_FullMethodName:         {shows: access.Log, followers: true},
 	custodyv1.FollowerService_GetStatements_FullMethodName: {shows: access.Log, followers: true},
 
-	healthv1.Health_Check_FullMethodName: {shows: access.Public},
-	healthv1.Health_List_FullMethodName:  {shows: access.Public},
-	healthv1.Health_Watch_FullMethodName: {shows: access.Public, long: true},
+	healthv1.Health_Check_FullMethodName: {shows: access.Public, anyRules: true},
+	healthv1.Health_List_FullMethodName:  {shows: access.Public, anyRules: true},
+	healthv1.Health_Watch_FullMethodName: {shows: access.Public, long: true, anyRules: true},
 
 	// Registered only with Config.Reflection.
-	reflectionv1.ServerReflection_ServerReflectionInfo_FullMethodName: {shows: access.Public, long: true},
-	"/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo":  {shows: access.Public, long: true},
+	reflectionv1.ServerReflection_ServerReflectionInfo_FullMethodName: {shows: access.Public, long: true, anyRules: true},
+	"/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo":  {shows: access.Public, long: true, anyRules: true},
 }

@@ -358,7 +358,7 @@ func (s *ledgerService) GetStatus(ctx context.Context, request *custodyv1.GetSta
 	s.describeFinal(ctx, response)
 	response.LedgerId = s.config.Ledger[:]
 	response.LedgerName = s.config.Genesis.Name
-	response.RulesVersion = s.config.Genesis.RulesVersion
+	response.RulesVersion = s.config.Governance().RulesVersion()
 	response.OpenReads, response.LocalReads = s.config.OpenReads, s.config.LocalReads
 	response.TimeMs = uint64(time.Now().UnixMilli())
 	response.SoftwareVersion = s.config.SoftwareVersion

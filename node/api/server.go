@@ -21,6 +21,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/contract"
@@ -79,6 +80,12 @@ type Config struct {
 	Ledger  ledger.LedgerID
 	// Certificate is the node's TLS key, which clients know from the genesis.
 	Certificate tls.Certificate
+	// Choose gives the key to show at a handshake. Default: Certificate.
+	Choose func() *tls.Certificate
+	// Governance gives the ledger's own state of governance. Default: rules version 1.
+	Governance func() rules.PolicyState
+	// Governor takes resolutions. Default: GovernanceService is not offered.
+	Governor Governor
 	// OpenReads answers everybody with contents. It shows every member's trade
 	// to whoever reaches the port.
 	OpenReads bool
@@ -92,7 +99,7 @@ type Config struct {
 	PartiesChangedAt func() uint64
 	// Association runs the node. Whoever shows a login by one of its keys is its clerk.
 	// Default: nobody is.
-	Association ledger.PartyID
+	Association func() ledger.PartyID
 	// Joining takes requests for admission. Default: it is not offered.
 	Joining custodyv1.JoinServiceServer
 	// IsFollower tells whether a caller's certificate is that of one of the node's read-only
@@ -160,6 +167,15 @@ func (c Config) withDefaults() Config {
 		var calls atomic.Uint64
 		c.PartiesChangedAt = func() uint64 { return calls.Add(1) }
 	}
+	if c.Association == nil {
+		c.Association = func() ledger.PartyID { return ledger.PartyID{} }
+	}
+	if c.Choose == nil {
+		c.Choose = func() *tls.Certificate { return &c.Certificate }
+	}
+	if c.Governance == nil {
+		c.Governance = func() rules.PolicyState { return rules.PolicyState{} }
+	}
 	if c.WantFinal == nil {
 		c.WantFinal = func(uint64) {}
 	}
@@ -216,9 +232,9 @@ func New(config Config, backend Backend) (*Server, error) {
 	}
 	s := &Server{config: config, health: health.NewServer()}
 	s.grpc = grpc.NewServer(options(config)...)
-	s.guard = &guard{server: s.grpc, config: config, reader: reader{backend}, calls: calls, long: longReads{free: config.LongReadsMax, held: map[share.Client]int{}}, backgroundWrites: make(chan struct{}, PursuitsMax)}
+	s.guard = &guard{server: s.grpc, config: config, reader: reader{backend}, calls: calls, long: longReads{free: config.LongReadsMax, held: map[share.Client]int{}}, backgroundWrites: make(chan struct{}, BackgroundWritesMax)}
 	s.guard.stop, s.stop = context.WithCancel(context.Background())
-	s.guard.pursuing, s.giveUp = context.WithCancel(context.Background())
+	s.guard.background, s.giveUp = context.WithCancel(context.Background())
 	s.guard.sessions = sessions{guard: s.guard, open: map[*session]struct{}{}}
 	s.guard.handlers.Go(func() { s.guard.sessions.run(s.guard.stop) })
 	s.verifiers = newVerifiers(s.guard, sign.NewVerifier(sign.PreparedKeysDefault))
@@ -228,6 +244,9 @@ func New(config Config, backend Backend) (*Server, error) {
 	custodyv1.RegisterAuditServiceServer(s.guard, &auditService{
 		reader: reader{backend}, shares: config.Shares, signer: config.Signer, trust: trust,
 	})
+	if config.Governor != nil {
+		custodyv1.RegisterGovernanceServiceServer(s.guard, &governanceService{governor: config.Governor, busy: make(chan struct{}, 1)})
+	}
 	if config.Joining != nil {
 		custodyv1.RegisterJoinServiceServer(s.guard, config.Joining)
 	}
@@ -254,7 +273,7 @@ func options(config Config) []grpc.ServerOption {
 	return []grpc.ServerOption{
 		grpc.Creds(withLogins{credentials.NewTLS(&tls.Config{
 			MinVersion:             tls.VersionTLS13,
-			Certificates:           []tls.Certificate{config.Certificate},
+			GetCertificate:         func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return config.Choose(), nil },
 			ClientAuth:             tls.RequestClientCert, // whose it is, the ledger says
 			SessionTicketsDisabled: true,
 		})}),

@@ -2,6 +2,7 @@ package api
 
 import (
 	"encoding/binary"
+	"math"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -104,8 +105,21 @@ func partyView(snapshot *store.Snapshot, party rules.Party) *custodyv1.PartyView
 		Name:          party.Name,
 		Country:       party.Country,
 		Role:          party.Role,
-		Suspended:     party.Suspended(),
+		Suspended:     suspended(snapshot, party),
+		LeftAtMs:      party.Left,
 		AdmittedIndex: party.Admitted,
+	}
+	if until := rules.SponsoredUntil(snapshot, party); until != math.MaxUint64 {
+		view.SponsoredUntilMs = until
+	}
+	if party.Successor != (ledger.PartyID{}) {
+		view.Successor = party.Successor[:]
+	}
+	if n := party.Notice; n.Open(snapshot.Head().RecordedAt) {
+		view.Notice = &custodyv1.NoticeView{Association: n.Association[:], KeyId: n.Key[:], DueMs: n.Due}
+		if n.Successor != (ledger.PartyID{}) {
+			view.Notice.Successor = n.Successor[:]
+		}
 	}
 	for _, m := range party.Memberships {
 		view.Memberships = append(view.Memberships, &custodyv1.MembershipView{Association: m.Association[:], Suspended: m.Suspended})

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc/credentials"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/contract"
 )
 
 // address is one place to connect to and the TLS keys that may answer there.
@@ -60,7 +61,7 @@ func (a address) connection(security *tls.Config, userAgent string, more ...grpc
 			return new(net.Dialer).DialContext(ctx, "unix", a.socket)
 		}))
 	}
-	return grpc.NewClient("passthrough:///"+target, options...)
+	return grpc.NewClient("passthrough:///"+target, append(options, contract.WithRulesVersion())...)
 }
 
 // parseAddresses gives the addresses in the order in which they are tried, and what

@@ -52,6 +52,7 @@ const (
 	ReasonNotTried         ledger.Reason = "NOT_TRIED"          // an earlier write of the same stream that it may build on has no outcome
 	ReasonSlowReader       ledger.Reason = "SLOW_READER"        // the caller did not take its answers
 	ReasonIdle             ledger.Reason = "IDLE"               // the caller sent nothing for too long
+	ReasonNodesBehind      ledger.Reason = "NODES_BEHIND"       // new rules wait for nodes that do not know them
 
 	// An invitation to join, and the request for admission that comes by it.
 	ReasonInvitationUnknown  ledger.Reason = "INVITATION_UNKNOWN"   // the node has none with that code or number

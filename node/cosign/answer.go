@@ -36,7 +36,7 @@ func (s *Cosigner) answer(ctx context.Context, caller string, raw []byte) (lines
 	if err != nil {
 		return nil, Malformed, err
 	}
-	if note.Origin != s.config.Genesis.Name || note.Size == 0 {
+	if !s.config.Genesis.HasOrigin(note.Origin) || note.Size == 0 {
 		return nil, Malformed, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, behindPatience)

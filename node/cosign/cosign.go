@@ -140,6 +140,8 @@ type Config struct {
 	Keys   Keys
 	Ledger Ledger
 	Peers  Peers
+	// Members says who the nodes are; default: those of the genesis.
+	Members Members
 	// Snapshot gives the ledger at one size, for statements.
 	Snapshot func() *store.Snapshot
 	// Rejoining says that this node lost what it had and is being taken in again:
@@ -214,7 +216,7 @@ func New(c Config) (*Cosigner, error) {
 		verifier: sign.NewVerifier(sign.PreparedKeysDefault),
 	}
 	s.alarms = newAlarms(m.alarms, c.Logger)
-	s.recall.init(c.Genesis, c.Node)
+	s.recall.init(s.otherIDs)
 	for _, w := range c.Witnesses {
 		client, err := newWitnessClient(w)
 		if err != nil {

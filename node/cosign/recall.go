@@ -39,31 +39,27 @@ const (
 // of them have said, and its ledger bears all of it out, it does not sign.
 type recall struct {
 	mu       sync.Mutex
-	others   []string
+	others   func() []string
 	answered map[string]bool
 	heads    map[string]checkpoint.Checkpoint // newest own head, by who holds it
 	sure     bool
 	since    time.Time // when this process began to ask
 }
 
-func (r *recall) init(genesis *ledger.Genesis, self string) {
+func (r *recall) init(others func() []string) {
 	r.since = time.Now()
 	r.answered, r.heads = map[string]bool{}, map[string]checkpoint.Checkpoint{}
-	for _, n := range genesis.Nodes {
-		if n.ID != self {
-			r.others = append(r.others, n.ID)
-		}
-	}
+	r.others = others
 }
 
 // enough tells whether those that have answered are, with this node, a majority
 // of all nodes: as many as have to be up for anything to be committed, so that
 // recall waits for no node that the cluster can do without.
-func (r *recall) enough() bool { return len(r.answered) >= (len(r.others)+1)/2 }
+func (r *recall) enough() bool { return len(r.answered) >= (len(r.others())+1)/2 }
 
 func (r *recall) missing() []string {
 	var missing []string
-	for _, node := range r.others {
+	for _, node := range r.others() {
 		if !r.answered[node] {
 			missing = append(missing, node)
 		}
@@ -138,7 +134,7 @@ func (s *Cosigner) noteRecall(node string, response *custodyv1.HeadsResponse) {
 	s.notBefore(at)
 	s.recall.mu.Lock()
 	defer s.recall.mu.Unlock()
-	if !slices.Contains(s.recall.others, node) {
+	if !slices.Contains(s.recall.others(), node) {
 		return
 	}
 	s.recall.answered[node] = true
@@ -155,7 +151,7 @@ func (s *Cosigner) ownHead(raw []byte) (head checkpoint.Checkpoint, at uint64, o
 		return head, 0, false
 	}
 	note, err := checkpoint.ParseNote(raw)
-	if err != nil || note.Origin != s.config.Genesis.Name {
+	if err != nil || !s.config.Genesis.HasOrigin(note.Origin) {
 		return head, 0, false
 	}
 	for _, private := range s.config.Keys.Cosigner {
@@ -170,7 +166,7 @@ func (s *Cosigner) ownHead(raw []byte) (head checkpoint.Checkpoint, at uint64, o
 // cosignerName is the same under every policy: a change of keys changes neither
 // the node nor its association.
 func (s *Cosigner) cosignerName() string {
-	policy := s.config.Genesis.Policy()
+	policy := ledger.Policy{Nodes: s.members().Nodes()}
 	n, _ := policy.Node(s.node)
 	return policy.CosignerKey(n).Name
 }

@@ -32,9 +32,10 @@ func roundResult(err error) string {
 
 // answered is what one node or witness gave in a round.
 type answered struct {
-	from  string
-	cosig *checkpoint.Signature // nil if it gave none that holds
-	log   *checkpoint.Signature
+	from    string
+	cosig   *checkpoint.Signature // nil if it gave none that holds
+	log     *checkpoint.Signature
+	adopted bool // by keys that are not in force yet
 }
 
 // round asks everybody to sign this node's head and has raft replicate what a
@@ -52,18 +53,26 @@ func (s *Cosigner) round(size uint64, root merkle.Hash, patience time.Duration) 
 	}
 	head := checkpoint.Checkpoint{Origin: keys.policy.Origin, Size: size, Root: root}
 	ask := &checkpoint.Note{Checkpoint: head, Signatures: own[:1]}
-	others := s.others(keys.policy)
-	answers := make(chan answered, len(others)+len(s.outside))
+	others, newcomers := s.others(keys.policy), s.newcomers(keys.policy)
+	expected := len(others) + len(newcomers) + len(s.outside)
+	answers := make(chan answered, expected)
 	asking, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	for _, n := range others {
 		s.running.Go(func() { answers <- s.ask(asking, keys.policy, n, ask) })
 	}
+	for _, n := range newcomers {
+		s.running.Go(func() {
+			a := s.ask(asking, keys.policy, n, ask)
+			a.adopted = true
+			answers <- a
+		})
+	}
 	for _, w := range s.outside {
 		s.running.Go(func() { answers <- s.askWitness(asking, w, ask) })
 	}
-	g := gathered{quorum: int(keys.policy.Quorum), cosigs: own[1:2], logs: own[:1]}
-	g.collect(ctx, answers, len(others)+len(s.outside), patience)
+	g := gathered{quorum: int(keys.policy.Quorum), cosigs: own[1:2:2], logs: own[:1:1], adopted: own[2:]}
+	g.collect(ctx, answers, expected, patience)
 	if patience == 0 {
 		stop(errNotNeeded)
 	}
@@ -84,6 +93,7 @@ type gathered struct {
 	cosigs    []checkpoint.Signature // of nodes
 	logs      []checkpoint.Signature
 	witnesses []checkpoint.Signature
+	adopted   []checkpoint.Signature // both lines of keys that are not in force yet
 }
 
 // collect takes answers until all are in, or for a moment longer than the quorum
@@ -110,6 +120,8 @@ func (g *gathered) collect(ctx context.Context, answers <-chan answered, expecte
 func (g *gathered) add(a answered) {
 	switch {
 	case a.cosig == nil:
+	case a.adopted:
+		g.adopted = append(g.adopted, *a.log, *a.cosig)
 	case a.log == nil:
 		g.witnesses = append(g.witnesses, *a.cosig)
 	default:
@@ -122,6 +134,7 @@ func (g *gathered) add(a answered) {
 func (g *gathered) note(head checkpoint.Checkpoint) *checkpoint.Note {
 	lines := append([]checkpoint.Signature{}, g.logs[0])
 	lines = append(lines, g.cosigs...)
+	lines = append(lines, g.adopted...)
 	lines = append(lines, g.witnesses...)
 	lines = append(lines, g.logs[1:]...)
 	return &checkpoint.Note{Checkpoint: head, Signatures: lines[:min(len(lines), checkpoint.SignaturesMax)]}

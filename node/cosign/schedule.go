@@ -60,12 +60,16 @@ func (s *Cosigner) lead() {
 			continue
 		}
 		_, waiting := s.wanted()
+		_, handingOver := s.adopted()
 		size, root := s.ledger.Head()
 		since := s.clock().Sub(last) // negative if the clock was set back
 		patience := restPatience
 		switch {
-		case since < 0, since >= idlePeriod, since >= roundPeriod && (extra || size > s.finalSize()):
+		case since < 0, since >= idlePeriod, since >= roundPeriod && (extra || handingOver || size > s.finalSize()):
 			last, extra = s.clock(), false
+			if handingOver { // it needs the new node, however far away that is
+				patience *= 3
+			}
 		case !waiting:
 			continue
 		case len(s.outside) == 0: // whoever names witnesses wants their lines in every receipt

@@ -3,6 +3,7 @@ package cosign
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
@@ -17,7 +18,7 @@ var errHeadOld = errors.New("cosign: a larger head was signed already")
 //
 // The error wraps errHeadOld or errNotSigning, or is that of the ledger.
 func (s *Cosigner) sign(size uint64, root merkle.Hash, beside ...checkpoint.Signature) ([]checkpoint.Signature, error) {
-	keys, err := s.signer()
+	signers, err := s.signers()
 	if err != nil {
 		s.alarms.raise(AlarmNotSigning, "", err.Error())
 		return nil, err
@@ -38,7 +39,11 @@ func (s *Cosigner) sign(size uint64, root merkle.Hash, beside ...checkpoint.Sign
 		return nil, err
 	}
 	s.signedAt = at
-	return s.lines(keys, size, root, beside), nil
+	var lines []checkpoint.Signature
+	for _, keys := range slices.Backward(signers) { // the own note is that of the first
+		lines = append(s.lines(keys, size, root, beside), lines...)
+	}
+	return lines, nil
 }
 
 // lines makes the two signatures and the own note. The caller holds signing and

@@ -159,7 +159,7 @@ func (s *Cosigner) headAt(snapshot *store.Snapshot, size uint64) (*statedHead, e
 	if err != nil {
 		return nil, err
 	}
-	head := &statedHead{checkpoint.Checkpoint{Origin: s.config.Genesis.Name, Size: size, Root: root}, at}
+	head := &statedHead{checkpoint.Checkpoint{Origin: snapshot.Policy().For(size).Origin, Size: size, Root: root}, at}
 	s.lastStated.Store(head)
 	return head, nil
 }

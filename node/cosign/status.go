@@ -34,7 +34,7 @@ func (s *Cosigner) Describe(response *custodyv1.GetStatusResponse) {
 		response.FinalReceivedMs = uint64(max(0, s.status.at.UnixMilli()))
 	}
 	s.status.mu.Unlock()
-	for _, n := range s.config.Genesis.Policy().Nodes {
+	for _, n := range s.members().InForce.Nodes {
 		if s.cosignedBy(n.ID, final) {
 			response.FinalCosigners = append(response.FinalCosigners, n.Association)
 		}

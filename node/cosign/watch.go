@@ -31,7 +31,7 @@ func (s *Cosigner) Heads(caller string) *custodyv1.HeadsResponse {
 // cosignedBy tells whether a final note, which was verified when it came, has
 // the line of a node.
 func (s *Cosigner) cosignedBy(node string, note *checkpoint.Note) bool {
-	policy := s.config.Genesis.Policy()
+	policy := s.members().InForce
 	n, ok := policy.Node(node)
 	if !ok {
 		return false
@@ -48,15 +48,9 @@ func (s *Cosigner) cosignedBy(node string, note *checkpoint.Note) bool {
 // watch asks the other nodes for their clock and heads, and judges how late
 // final is.
 func (s *Cosigner) watch() {
-	var others []string
-	for _, n := range s.config.Genesis.Nodes {
-		if n.ID != s.node {
-			others = append(others, n.ID)
-		}
-	}
 	period := time.Duration(0)
 	for s.pause(period) {
-		s.askHeads(s.ctx, others)
+		s.askHeads(s.ctx, s.otherIDs())
 		// Until enough have answered nothing is signed: ask again soon.
 		if period = headsPeriod; !s.recallEnough() {
 			period = recallAgain

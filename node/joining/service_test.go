@@ -59,7 +59,7 @@ func (o *office) start(t *testing.T) {
 		t.Fatal(err)
 	}
 	o.server = o.Serve(0, o.Backend, func(c *api.Config) {
-		c.Association, c.Joining, c.OpenReads = o.Genesis.Associations[0].AssociationID(), service, true
+		c.Association, c.Joining, c.OpenReads = o.Genesis.Associations[0].AssociationID, service, true
 		c.Readers = readers{o.reader.Public()}
 	})
 }

@@ -61,7 +61,7 @@ func (c *calls) decode(a *admission, messages []*custodyv1.AppendRequest) []*led
 	events := make([]*ledger.Event, len(messages))
 	for at, message := range messages {
 		signed := ledger.SignedEvent{Event: message.GetEvent().GetEvent(), Signatures: message.GetEvent().GetSignatures()}
-		event, rejection := ledger.DecodeEvent(c.rulesVersion, signed)
+		event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, signed)
 		if rejection != nil {
 			a.refuse(at, rejection)
 			return nil

@@ -114,7 +114,7 @@ func connected(t *testing.T, b *backend) (*Client, *Server, *storetest.Trade) {
 	t.Helper()
 	trade := storetest.NewTrade(storetest.Pseudorandom(11))
 	portA, portB := ports(t)
-	server := Serve(portB.GRPC(), ServerConfig{Backend: b, Genesis: trade.Genesis, Logger: slog.New(slog.DiscardHandler)})
+	server := Serve(portB.GRPC(), ServerConfig{Backend: b, Logger: slog.New(slog.DiscardHandler)})
 	t.Cleanup(server.Stop)
 	client := NewClient(portA)
 	t.Cleanup(func() { must(t, client.Close()) })

@@ -12,7 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
-	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -42,7 +41,7 @@ func TestRunWithAllOpenings(t *testing.T) {
 			const count = 1000
 			portA, portB := ports(t)
 			server := Serve(portB.GRPC(), ServerConfig{
-				Backend: &rich{entryBytes: entryBytes}, Genesis: storetest.NewTrade(storetest.Pseudorandom(11)).Genesis, Logger: slog.New(slog.DiscardHandler),
+				Backend: &rich{entryBytes: entryBytes}, Logger: slog.New(slog.DiscardHandler),
 			})
 			t.Cleanup(server.Stop)
 			client := NewClient(portA)

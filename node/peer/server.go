@@ -78,12 +78,12 @@ type Server struct {
 	serving sync.WaitGroup
 }
 
-// ServerConfig is what a Server is made of; all fields are required.
+// ServerConfig is what a Server is made of.
 type ServerConfig struct {
-	Backend Backend
-	Witness Witness
-	Genesis *ledger.Genesis
-	Logger  *slog.Logger
+	Backend  Backend
+	Witness  Witness
+	Governor Governor // nil: the node answers as a program that knows only rules version 1
+	Logger   *slog.Logger
 }
 
 // Serve answers on the gRPC connections of a peer port until Stop.
@@ -102,9 +102,12 @@ func Serve(listener net.Listener, c ServerConfig) *Server {
 		grpc.ReadBufferSize(64<<10),
 		grpc.WriteBufferSize(64<<10),
 	)}
-	calls := &calls{backend: c.Backend, witness: c.Witness, rulesVersion: c.Genesis.RulesVersion, logger: c.Logger, verifier: sign.NewVerifier(sign.PreparedKeysDefault)}
+	calls := &calls{backend: c.Backend, witness: c.Witness, logger: c.Logger, verifier: sign.NewVerifier(sign.PreparedKeysDefault)}
 	custodyv1.RegisterPeerServiceServer(s.grpc, calls)
 	custodyv1.RegisterAuditServiceServer(s.grpc, proofs{backend: c.Backend})
+	if c.Governor != nil {
+		custodyv1.RegisterPeerGovernanceServiceServer(s.grpc, governance{governor: c.Governor})
+	}
 	s.serving.Go(func() {
 		if err := s.grpc.Serve(listener); err != nil && !errors.Is(err, grpc.ErrServerStopped) {
 			c.Logger.Error("peer calls ended", "error", err)
@@ -122,11 +125,10 @@ func (s *Server) Stop() {
 // calls implements PeerService.
 type calls struct {
 	custodyv1.UnimplementedPeerServiceServer
-	backend      Backend
-	witness      Witness
-	rulesVersion uint32
-	verifier     *sign.Verifier
-	logger       *slog.Logger
+	backend  Backend
+	witness  Witness
+	verifier *sign.Verifier
+	logger   *slog.Logger
 }
 
 // Propose implements PeerService. Submissions are answered in any order.

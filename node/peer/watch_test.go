@@ -13,7 +13,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
-	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -48,9 +47,8 @@ func (echo) State(_ context.Context, request *custodyv1.StateRequest) (*custodyv
 }
 
 func TestNodesWatchEachOther(t *testing.T) {
-	trade := storetest.NewTrade(storetest.Pseudorandom(11))
 	portA, portB := ports(t)
-	server := Serve(portB.GRPC(), ServerConfig{Backend: &backend{}, Witness: echo{ProposalsMax + 1}, Genesis: trade.Genesis, Logger: slog.New(slog.DiscardHandler)})
+	server := Serve(portB.GRPC(), ServerConfig{Backend: &backend{}, Witness: echo{ProposalsMax + 1}, Logger: slog.New(slog.DiscardHandler)})
 	t.Cleanup(server.Stop)
 	client := NewClient(portA)
 	t.Cleanup(func() { must(t, client.Close()) })
@@ -100,9 +98,8 @@ func (slow) State(ctx context.Context, _ *custodyv1.StateRequest) (*custodyv1.St
 // TestStatementsLeaveRoom: however many statements clients ask for, of a node that
 // does not get to them, it is still asked to cosign.
 func TestStatementsLeaveRoom(t *testing.T) {
-	trade := storetest.NewTrade(storetest.Pseudorandom(11))
 	portA, portB := ports(t)
-	server := Serve(portB.GRPC(), ServerConfig{Backend: &backend{}, Witness: slow{}, Genesis: trade.Genesis, Logger: slog.New(slog.DiscardHandler)})
+	server := Serve(portB.GRPC(), ServerConfig{Backend: &backend{}, Witness: slow{}, Logger: slog.New(slog.DiscardHandler)})
 	t.Cleanup(server.Stop)
 	client := NewClient(portA)
 	t.Cleanup(func() { must(t, client.Close()) })

@@ -163,7 +163,7 @@ func benchWorld(b *testing.B, n int) (*machine, []ledger.SignedEvent, []ledger.S
 		b.Fatal(err)
 	}
 	return &machine{
-		store: s, rulesVersion: ledger.RulesVersion1, verifier: sign.NewVerifier(4096),
+		store: s, verifier: sign.NewVerifier(4096),
 		verified: newVerifiedCache(), metrics: metrics, applied: func() {}, evidence: func(string, []byte, []byte) {},
 	}, admissions, events[:n]
 }

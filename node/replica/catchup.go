@@ -26,7 +26,8 @@ type catchUp struct {
 	store   *store.Store
 	genesis *ledger.Genesis
 	peers   Peers
-	others  []string // node ids
+	members func() rules.PolicyState
+	self    string
 	metrics *Metrics
 	logger  *slog.Logger
 	grew    func() // called when the ledger's size has grown
@@ -37,13 +38,20 @@ type catchUp struct {
 }
 
 func newCatchUp(c Config, genesis *ledger.Genesis, grew func(), diverged func(*store.DivergedError) error) *catchUp {
-	u := &catchUp{store: c.Store, genesis: genesis, peers: c.Peers, metrics: c.Metrics, logger: c.Logger, grew: grew, diverged: diverged}
-	for _, n := range genesis.Nodes {
-		if n.ID != c.Server.Node {
-			u.others = append(u.others, n.ID)
+	return &catchUp{
+		store: c.Store, genesis: genesis, peers: c.Peers, members: c.Roster.State, self: c.Server.Node,
+		metrics: c.Metrics, logger: c.Logger, grew: grew, diverged: diverged,
+	}
+}
+
+// others lists today's other members.
+func (u *catchUp) others() (ids []string) {
+	for _, n := range u.members().InForce.Nodes {
+		if n.ID != u.self {
+			ids = append(ids, n.ID)
 		}
 	}
-	return u
+	return ids
 }
 
 // notJoinedError says that what a peer gave cannot be joined to this ledger.
@@ -63,8 +71,9 @@ func (e *notJoinedError) Unwrap() error { return e.err }
 func (u *catchUp) CatchUp(ctx context.Context, target ledger.Pointer) error {
 	var errs []error
 	notJoined := 0
-	for range u.others {
-		node := u.others[u.first%len(u.others)]
+	others := u.others()
+	for range others {
+		node := others[u.first%len(others)]
 		before, _ := u.store.Head()
 		err := u.from(ctx, node, target)
 		if err == nil {
@@ -85,7 +94,7 @@ func (u *catchUp) CatchUp(ctx context.Context, target ledger.Pointer) error {
 		}
 		u.first++
 	}
-	if notJoined > 0 && notJoined >= len(u.genesis.Nodes)/2+1 && !u.extendedByFinal(ctx, target) {
+	if notJoined > 0 && notJoined >= (len(others)+1)/2+1 && !u.extendedByFinal(ctx, target) {
 		size, root := u.store.Head()
 		u.metrics.catchUps.WithLabelValues("diverged").Inc()
 		return fmt.Errorf("%w: this ledger has %d entries and root %v, the cluster has %d and %v at raft entry %d: %w",
@@ -113,7 +122,7 @@ func (u *catchUp) extendedByFinal(ctx context.Context, target ledger.Pointer) bo
 	if note.Size < size {
 		return false
 	}
-	for _, node := range u.others {
+	for _, node := range u.others() {
 		proof, err := u.peers.Consistency(ctx, node, size, note.Size)
 		if err == nil && merkle.VerifyConsistency(size, note.Size, root, note.Root, proof) == nil {
 			u.logger.Error("a leader sent a pointer to another ledger than the one that is final", "raft_index", target.Index,

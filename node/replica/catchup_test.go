@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -138,18 +139,18 @@ func newBehind(t *testing.T, nodes int) *behind {
 		t.Fatal(err)
 	}
 	genesis, _ := m.store.Genesis()
-	copied := *genesis
-	copied.Nodes = nil
+	var members ledger.Policy
 	b := &behind{trade: trade, machine: m, ahead: ahead, target: target, sources: sources{}}
 	for i := range nodes {
 		id := string(rune('a' + i))
-		copied.Nodes = append(copied.Nodes, ledger.Node{ID: id})
+		members.Nodes = append(members.Nodes, ledger.PolicyNode{ID: id})
 		b.sources[id] = &source{machine: ahead, run: 16}
 	}
 	b.catchUp = newCatchUp(Config{
 		Server: consensus.ServerID{Node: "a"}, Store: m.store, Peers: b.sources,
 		Metrics: metrics, Logger: slog.New(slog.DiscardHandler),
-	}, &copied, func() {}, m.diverged)
+	}, genesis, func() {}, m.diverged)
+	b.catchUp.members = func() rules.PolicyState { return rules.PolicyState{InForce: members} }
 	return b
 }
 

@@ -23,6 +23,7 @@ import (
 //	    openings u8, each: field u32 | salt 32 | value length u16, bytes
 //	    event length u32, bytes
 //	kind 2, a final checkpoint: the signed note
+//	kind 3, the activation of new rules: the resolution
 //
 // Nothing trailing. The time of a command is that of its proposal. A command is
 // read by every node from its own raft log; what cannot be read is refused by
@@ -53,6 +54,7 @@ type commandKind byte
 const (
 	kindSubmissions commandKind = 1
 	kindFinal       commandKind = 2
+	kindActivation  commandKind = 3
 )
 
 // errCommandVersion stops the node: a command of a newer program is committed,
@@ -79,7 +81,11 @@ type command struct {
 	kind        commandKind
 	submissions [][]unverified // of kindSubmissions
 	note        []byte         // of kindFinal
+	resolution  []byte         // of kindActivation
 }
+
+// alone tells whether the command is judged on exactly what the ones before it left.
+func (c command) alone() bool { return c.kind == kindFinal || c.kind == kindActivation }
 
 // unverified is an event as a command carries it.
 type unverified struct {
@@ -155,7 +161,7 @@ func openCommand(b []byte) (opened, error) {
 	if r.err != nil {
 		return opened{}, r.err
 	}
-	if c.kind != kindSubmissions && c.kind != kindFinal {
+	if c.kind < kindSubmissions || c.kind > kindActivation {
 		return opened{}, fmt.Errorf("%w: kind %d", errCommandVersion, c.kind)
 	}
 	var err error
@@ -175,9 +181,12 @@ func decodeCommand(b []byte) (command, error) {
 	}
 	c := command{at: o.proposal.At, kind: o.kind}
 	r := commandReader{b: o.body}
-	if o.kind == kindFinal {
+	switch o.kind {
+	case kindFinal:
 		c.note = r.take(r.count(len(o.body), 1, checkpoint.NoteBytesMax, "bytes of a note"))
-	} else {
+	case kindActivation:
+		c.resolution = r.take(len(o.body))
+	default:
 		c.submissions = r.submissions()
 	}
 	if r.err == nil && len(r.b) > 0 {

@@ -118,7 +118,7 @@ func TestUnknownVersionIsNoRejection(t *testing.T) {
 	if _, err := decodeCommand(b); !errors.Is(err, errCommandVersion) || errors.Is(err, errCommand) {
 		t.Errorf("got %v", err)
 	}
-	b[0], b[1] = commandVersion, byte(kindFinal)+1
+	b[0], b[1] = commandVersion, byte(kindActivation)+1
 	if _, err := decodeCommand(b); !errors.Is(err, errCommandVersion) || errors.Is(err, errCommand) {
 		t.Errorf("unknown kind: %v", err)
 	}

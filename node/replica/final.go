@@ -33,24 +33,29 @@ func (r *Replica) ProposeFinal(ctx context.Context, note []byte) error {
 	if err := r.mayPropose(); err != nil {
 		return err
 	}
-	command, err := r.proposer.seal(r.clock(), kindFinal, append(r.proposer.body(len(note)), note...))
-	if err != nil {
+	switch a, err := r.proposeAlone(ctx, kindFinal, note); {
+	case err != nil:
 		return err
-	}
-	result, err := r.node.Propose(ctx, command)
-	if err != nil {
-		return err
-	}
-	a, ok := result.(*applied)
-	switch {
-	case !ok:
-		return unknown(fmt.Errorf("the machine answered with a %T", result))
 	case a.refused != nil:
 		return fmt.Errorf("%w: %s", ErrNoteRefused, a.refused.Message)
 	case a.final != nil && a.final.Refused != nil:
 		return fmt.Errorf("%w: %w", ErrNoteRefused, a.final.Refused)
 	}
 	return nil
+}
+
+// proposeAlone replicates one command, past the queue of submissions.
+func (r *Replica) proposeAlone(ctx context.Context, kind commandKind, body []byte) (*applied, error) {
+	command, err := r.proposer.seal(r.clock(), kind, append(r.proposer.body(len(body)), body...))
+	if err != nil {
+		return nil, err
+	}
+	result, err := r.node.Propose(ctx, command)
+	a, ok := result.(*applied)
+	if err == nil && !ok {
+		err = unknown(fmt.Errorf("the machine answered with a %T", result))
+	}
+	return a, err
 }
 
 // Final gives the last final checkpoint that this node has applied; ok is false
@@ -151,7 +156,7 @@ func (r *Replica) checkPointer(p ledger.Pointer) error {
 		return fmt.Errorf("%w: its final note: %w", errPointer, err)
 	}
 	switch {
-	case note.Origin != own.Origin || note.Size > p.Size || note.Size == p.Size && note.Root != p.Root:
+	case !r.genesis.HasOrigin(note.Origin) || note.Size > p.Size || note.Size == p.Size && note.Root != p.Root:
 		return fmt.Errorf("%w: of size %d, with the final note of %s", errPointer, p.Size, note.Checkpoint)
 	case note.Size < own.Size || note.Size == own.Size && note.Root != own.Root:
 		return fmt.Errorf("%w: its last final checkpoint is %s, here it is %s", errPointer, note.Checkpoint, own.Checkpoint)
@@ -159,6 +164,11 @@ func (r *Replica) checkPointer(p ledger.Pointer) error {
 	policy := r.store.Policy()
 	if _, err = policy.Checkpoint().Verify(note); err == nil {
 		return r.checkRoot(note, p.FinalNote)
+	}
+	if shown := r.roster.State(); shown.Council != nil {
+		if _, err := shown.For(note.Size).Checkpoint().Verify(note); err == nil {
+			return nil
+		}
 	}
 	cosigned := 0
 	for _, n := range policy.Nodes {

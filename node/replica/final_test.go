@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+	"github.com/custodyledger/custodyledger/node/roster"
 )
 
 // A final note in the middle of what is applied at once is judged on exactly
@@ -85,7 +86,8 @@ func TestQuorumForAnotherLedgerStopsTheMachine(t *testing.T) {
 func TestCheckPointer(t *testing.T) {
 	trade := storetest.NewTrade(storetest.Pseudorandom(33))
 	m := newMachine(t, trade)
-	r := &Replica{store: m.store, machine: m}
+	genesis, _ := m.store.Genesis()
+	r := &Replica{store: m.store, machine: m, genesis: genesis, roster: roster.New(m.store)}
 	var heads []checkpoint.Checkpoint // heads[i] is the ledger after raft entry i+1
 	for i := range uint64(6) {
 		applyAll(t, m, i+1, encodeAll(t, trade.Now, []ledger.Submission{trade.Admit()}))

@@ -20,15 +20,23 @@ import (
 // alike on every node; the only errors are a version that this node does not
 // know, a store that fails, and a quorum that signed another ledger than this.
 type machine struct {
-	store        *store.Store
-	rulesVersion uint32
-	verifier     *sign.Verifier
-	verified     *verifiedCache
-	metrics      *Metrics
-	applied      func()                    // called after each apply, when the ledger's size may have grown
-	recorded     func(ledger.PartyID, int) // see Config.Recorded
+	store    *store.Store
+	verifier *sign.Verifier
+	verified *verifiedCache
+	metrics  *Metrics
+	applied  func()                    // called after each apply, when the ledger's size may have grown
+	recorded func(ledger.PartyID, int) // see Config.Recorded
 	// evidence keeps both sides of a contradiction; see Config.SaveEvidence.
 	evidence func(kind string, own, final []byte)
+}
+
+// NewMachine gives what applies commands to a store without raft, for a recovery.
+func NewMachine(s *store.Store) consensus.Machine {
+	metrics, _ := NewMetrics(nil) // registers nothing
+	return &machine{
+		store: s, verifier: sign.NewVerifier(sign.PreparedKeysDefault), verified: newVerifiedCache(), metrics: metrics,
+		applied: func() {}, evidence: func(string, []byte, []byte) {},
+	}
 }
 
 // applied is the result of one command.
@@ -72,14 +80,13 @@ func (m *machine) Apply(position ledger.Position, commands []consensus.Command) 
 }
 
 // storeRuns stores commands in runs, each with the position of its own last
-// command: a final checkpoint is judged on exactly what the commands before it
-// left, so it makes a run of its own.
+// command: a final checkpoint or an activation makes a run of its own.
 func (m *machine) storeRuns(position ledger.Position, commands []consensus.Command, decoded []command, results []*applied) error {
 	judged := m.judge(decoded)
 	batches, stand := standing(decoded, judged)
 	for from, to := 0, 0; to < len(commands); from = to {
-		if to = from + 1; decoded[from].kind != kindFinal {
-			for to < len(commands) && decoded[to].kind != kindFinal {
+		if to = from + 1; !decoded[from].alone() {
+			for to < len(commands) && !decoded[to].alone() {
 				to++
 			}
 		}
@@ -87,8 +94,8 @@ func (m *machine) storeRuns(position ledger.Position, commands []consensus.Comma
 		if to < len(commands) {
 			at = ledger.Position{Cluster: position.Cluster, Index: commands[to-1].Index, Term: commands[to-1].Term}
 		}
-		if decoded[from].kind == kindFinal {
-			if err := m.storeFinal(at, decoded[from], results[from]); err != nil {
+		if decoded[from].alone() {
+			if err := m.storeAlone(at, decoded[from], results[from]); err != nil {
 				return err
 			}
 			continue
@@ -121,7 +128,10 @@ func (m *machine) report(submissions []ledger.Submission, outcomes []ledger.Outc
 	}
 }
 
-func (m *machine) storeFinal(at ledger.Position, c command, result *applied) error {
+func (m *machine) storeAlone(at ledger.Position, c command, result *applied) error {
+	if c.kind == kindActivation {
+		return m.storeActivation(at, c, result)
+	}
 	outcome, err := m.store.ApplyFinal(at, c.at, c.note)
 	var diverged *store.DivergedError
 	if errors.As(err, &diverged) {
@@ -212,7 +222,7 @@ func (m *machine) verifyShare(share []*pendingEvent) {
 	events := make([]*ledger.Event, 0, len(share))
 	owners := make([]*pendingEvent, 0, len(share))
 	for _, e := range share {
-		event, rejection := ledger.DecodeEvent(m.rulesVersion, e.signed)
+		event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, e.signed)
 		if rejection != nil {
 			e.rejection = rejection
 			continue

@@ -34,7 +34,7 @@ func newMachine(t *testing.T, trade *storetest.Trade) *machine {
 		t.Fatal(err)
 	}
 	return &machine{
-		store: s, rulesVersion: ledger.RulesVersion1, verifier: sign.NewVerifier(64),
+		store: s, verifier: sign.NewVerifier(64),
 		verified: newVerifiedCache(), metrics: metrics, applied: func() {}, evidence: func(string, []byte, []byte) {},
 	}
 }

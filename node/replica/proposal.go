@@ -146,13 +146,13 @@ func (g *proposalGate) check(term uint64, b []byte) error {
 // have: raft entries are older than the policy in force where a node is brought
 // up to date, and newer where a leader has applied a handover first.
 type statementKeys struct {
-	governance func() rules.PolicyState
+	governance []func() rules.PolicyState
 
 	mu    sync.Mutex
 	known map[string][]sign.PublicKey // by node id, newest first
 }
 
-func newStatementKeys(genesis ledger.Policy, governance func() rules.PolicyState) *statementKeys {
+func newStatementKeys(genesis ledger.Policy, governance ...func() rules.PolicyState) *statementKeys {
 	k := &statementKeys{governance: governance, known: make(map[string][]sign.PublicKey)}
 	k.add(genesis)
 	k.learn()
@@ -162,11 +162,13 @@ func newStatementKeys(genesis ledger.Policy, governance func() rules.PolicyState
 // learn adds the keys of the policy in force, of the one before, and of the one
 // that is adopted.
 func (k *statementKeys) learn() {
-	state := k.governance()
-	k.add(state.Previous)
-	k.add(state.InForce)
-	if next, ok := state.Next(); ok {
-		k.add(next)
+	for _, governance := range k.governance {
+		state := governance()
+		k.add(state.Previous)
+		k.add(state.InForce)
+		if next, ok := state.Next(); ok {
+			k.add(next)
+		}
 	}
 }
 
@@ -190,7 +192,7 @@ func (k *statementKeys) verify(verifier *sign.Verifier, node string, message []b
 	var last error
 	for again := range 2 {
 		keys := k.of(node)
-		if len(keys) == 0 {
+		if len(keys) == 0 && again > 0 {
 			return fmt.Errorf("%w: by %.40q, which is no node of this ledger", errProposal, node)
 		}
 		for _, key := range keys {

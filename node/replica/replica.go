@@ -9,14 +9,18 @@
 //	consensus.Node     raft and its loops
 //	consensus.Batcher  one that proposes, one for each command on its way
 //	leaderReads        one that asks the leader from where on a read is fresh
+//	followMembers      one that greets the other nodes, one that changes raft's servers
 package replica
 
 import (
+	"cmp"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -26,6 +30,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/roster"
 )
 
 // CommandAheadMax is how far ahead of this node's clock the time in a command
@@ -59,8 +64,12 @@ type Config struct {
 	RaftDir string
 	// Port is the peer port that raft runs over.
 	Port *consensus.Peers
-	// Peers calls the other nodes of the genesis.
+	// Peers calls the other nodes.
 	Peers Peers
+	// Governing does so about members and rules. Without it the node stays with rules version 1.
+	Governing Governing
+	// Roster says who the members are, and which cluster this is. Default: that of Store alone.
+	Roster *roster.Roster
 	// Statement are the statement keys that this node holds, at least one. The one
 	// that the policy in force has for the node signs what it proposes; while it is
 	// not among them the node does not lead.
@@ -133,6 +142,14 @@ type Replica struct {
 	policySince atomic.Uint64
 	mayLead     func() error
 	checkSpace  func() error
+
+	roster        *roster.Roster
+	governing     Governing
+	greetings     greetings
+	activating    atomic.Bool                    // an activation is in raft's log, or about to be
+	started       atomic.Pointer[consensus.Node] // node again, for what consensus calls while it starts
+	following     sync.WaitGroup
+	stopFollowing context.CancelFunc
 }
 
 // Start starts raft on what is on disk and returns; it does not wait for a
@@ -163,24 +180,28 @@ func Start(c Config) (*Replica, error) {
 	if len(c.Statement) == 0 || slices.ContainsFunc(c.Statement, sign.PrivateKey.IsZero) {
 		return nil, errors.New("replica: the statement key is missing")
 	}
+	if c.Roster == nil {
+		c.Roster = roster.New(c.Store)
+	}
 	genesis, _ := c.Store.Genesis()
 	size, _ := c.Store.Head()
 	final, _ := c.Store.Final()
 	r := &Replica{
 		store: c.Store, genesis: genesis, self: c.Server, peers: c.Peers, sizes: newSizes(size), finals: newSizes(final.Size), mayLead: c.MayLead,
-		proposals: newProposals(), keys: newStatementKeys(genesis.Policy(), c.Store.Governance),
+		proposals: newProposals(), keys: newStatementKeys(genesis.Policy(), c.Store.Governance, c.Roster.State),
+		roster: c.Roster, governing: c.Governing, greetings: greetings{of: map[string]greeting{}},
 		metrics: c.Metrics, clock: c.Clock, logger: c.Logger, checkSpace: c.CheckSpace,
 		slots: make(chan struct{}, c.SubmissionsMax), verifier: sign.NewVerifier(sign.PreparedKeysDefault),
 	}
 	r.machine = &machine{
-		store: c.Store, rulesVersion: genesis.RulesVersion, verifier: r.verifier,
+		store: c.Store, verifier: r.verifier,
 		verified: newVerifiedCache(), metrics: c.Metrics, applied: r.noteSize, recorded: c.Recorded, evidence: r.evidence(c.SaveEvidence),
 	}
 	founders, err := Founders(genesis)
 	if err != nil {
 		return nil, err
 	}
-	cluster := Cluster(c.Store.LedgerID())
+	cluster := ClusterNumber(c.Store.LedgerID(), c.Roster.State().Revision().Cluster)
 	r.proposer = &proposer{
 		cluster: cluster, node: c.Server.Node, held: slices.Clone(c.Statement), policy: c.Store.Policy,
 		term: func() uint64 { return r.node.Term() },
@@ -192,9 +213,10 @@ func Start(c Config) (*Replica, error) {
 		Ledger: c.Store, Machine: r.machine, Peers: c.Port,
 		CatchUp:      newCatchUp(c, genesis, r.noteSize, r.machine.diverged),
 		CheckCommand: gate.check,
+		Admission:    admission{r},
 		CheckPointer: r.checkPointer,
 		FinalNote:    r.finalNote,
-		MayLead:      r.mayHoldOffice,
+		MayLead:      r.fitToLead,
 		Fatal:        c.Fatal, Logger: c.Logger,
 		HeartbeatTimeout: c.HeartbeatTimeout, WriteTimeout: c.WriteTimeout, ApplyTimeout: c.ApplyTimeout,
 	}
@@ -212,12 +234,20 @@ func Start(c Config) (*Replica, error) {
 		return nil, errors.Join(err, r.node.Shutdown())
 	}
 	r.leader = newLeaderReads(r.readIndexFromLeader)
+	r.started.Store(r.node)
+	ctx, cancel := context.WithCancel(context.Background())
+	if r.stopFollowing = cancel; c.Governing != nil {
+		r.followMembers(ctx)
+	}
 	return r, nil
 }
 
 // Cluster gives the id of the raft cluster that founds a ledger.
-func Cluster(id ledger.LedgerID) [32]byte {
-	return sign.TagRaftCluster.Sum(id[:], make([]byte, 4))
+func Cluster(id ledger.LedgerID) [32]byte { return ClusterNumber(id, 1) }
+
+// ClusterNumber gives the id of a ledger's first, second or later raft cluster.
+func ClusterNumber(id ledger.LedgerID, number uint32) [32]byte {
+	return sign.TagRaftCluster.Sum(id[:], binary.BigEndian.AppendUint32(nil, number-1))
 }
 
 // Founders gives the servers that a genesis names.
@@ -236,15 +266,17 @@ func Founders(genesis *ledger.Genesis) ([]consensus.ServerID, error) {
 // Close hands leadership on, answers what is open as far as the cluster still
 // answers, and stops raft. Nothing is applied after it returned.
 func (r *Replica) Close() error {
+	r.stopFollowing()
+	r.following.Wait()
 	r.batcher.Close()
 	err := r.node.Shutdown()
 	r.leader.close()
 	return err
 }
 
-// mayHoldOffice is consensus.Config.MayLead.
-func (r *Replica) mayHoldOffice() error {
-	if err := r.proposer.mayPropose(); err != nil {
+// fitToLead is consensus.Config.MayLead.
+func (r *Replica) fitToLead() error {
+	if err := cmp.Or(r.proposer.mayPropose(), r.mayLeadAsMember()); err != nil {
 		return err
 	}
 	return r.mayLead()

@@ -24,7 +24,7 @@ func (r *Replica) Status() *custodyv1.GetStatusResponse {
 	root := snapshot.Root()
 	response := &custodyv1.GetStatusResponse{
 		NodeId: r.self.Node, ServerId: r.self.String(),
-		LedgerId: id[:], LedgerName: r.genesis.Name, RulesVersion: r.genesis.RulesVersion,
+		LedgerId: id[:], LedgerName: r.genesis.Name, RulesVersion: r.store.Governance().RulesVersion(),
 		Size: snapshot.Size(), Root: root[:], LedgerTimeMs: snapshot.Head().RecordedAt,
 		State: state(s), LeaderNodeId: s.Leader,
 		RaftTerm: s.Term, RaftCommitIndex: s.CommitIndex, RaftAppliedIndex: s.AppliedIndex,
@@ -138,8 +138,17 @@ var ErrOutOfRange = errors.New("replica: out of range")
 // The new server counts as caught up when it serves the entry that is the last
 // one here now: through its chain and tree an entry stands for all before it.
 func (r *Replica) Rejoin(ctx context.Context, server consensus.ServerID) error {
+	if err := r.mayVote(server.Node); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	var wanted *landmark
 	return r.node.Rejoin(ctx, server, func(ctx context.Context) (progress consensus.PeerProgress, err error) {
+		if err := r.mayVote(server.Node); err != nil {
+			cancel() // the members have changed meanwhile, and that change comes first
+			return progress, err
+		}
 		if wanted == nil {
 			if wanted, err = r.landmark(ctx); err != nil {
 				return progress, err

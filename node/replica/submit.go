@@ -86,7 +86,7 @@ func (r *Replica) mayPropose() error {
 	if err := r.checkSpace(); err != nil {
 		return err
 	}
-	if r.node.IsLeader() {
+	if r.node.IsLeader() && !r.stillAlone() {
 		return nil
 	}
 	if err := r.live(); err != nil {

@@ -33,7 +33,7 @@ func Text() string {
 	_, revision := recorded()
 	formats := []string{ledger.GenesisFormat, strings.TrimSpace(bundle.Magic), evidence.Format, keyfile.Format, NodeFormats}
 	return fmt.Sprintf("%s\ncommit:  %s\nrules:   %d\nformats: entry %d, %s\nbuilt:   %s %s/%s",
-		Release(), cmp.Or(commit, revision, "unknown"), ledger.RulesVersion1, ledger.EntryVersion,
+		Release(), cmp.Or(commit, revision, "unknown"), ledger.RulesVersionNewest, ledger.EntryVersion,
 		strings.Join(formats, ", "), runtime.Version(), runtime.GOOS, runtime.GOARCH)
 }
 

@@ -35,6 +35,7 @@ var rows = []string{
 	"node/version",
 	"node/tracing",
 	"node/access",
+	"node/roster",
 	"node/share",
 	"node/*",
 	"node",

@@ -2,29 +2,12 @@ package verified
 
 import (
 	"errors"
-	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/cli"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
 )
-
-// TestDamagedFolder: what a store says of its own files is a finding, at its entry if
-// it is about one.
-func TestDamagedFolder(t *testing.T) {
-	for _, c := range []struct {
-		entry int64
-		want  string
-	}{{7, "folder x: entry 7: data-damaged: "}, {store.NoEntry, "folder x: data-damaged: "}} {
-		err := damaged("x", &store.CorruptError{Entry: c.entry, What: "w"})
-		if cli.ExitCode(err) != cli.ExitTampered || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("exit code %d, %v; want %q", cli.ExitCode(err), err, c.want)
-		}
-	}
-}
 
 // TestClosedNodeIsUnread: a node that refuses its entries has no head for an audit until it
 // gives them, though everybody may ask for that.

@@ -196,5 +196,6 @@ var sentences = map[ledger.Reason]string{
 	client.ReasonRecorded:         "The event is on the ledger; 'custody receipt' shows where.",
 	client.ReasonTooEarly:         "The ledger's final time is not past that one yet; try again later.",
 	client.ReasonSlowReader:       "This program took the answers too slowly and the node hung up; try again.",
+	client.ReasonNodesBehind:      "Some nodes are not ready for the new rules; ask their associations to upgrade and start them.",
 	client.ReasonIdle:             "The node hung up because nothing was sent for too long; try again.",
 }

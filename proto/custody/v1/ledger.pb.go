@@ -3309,8 +3309,13 @@ type PartyView struct {
 	Suspended     bool       `protobuf:"varint,7,opt,name=suspended,proto3" json:"suspended,omitempty"`
 	Keys          []*KeyView `protobuf:"bytes,8,rep,name=keys,proto3" json:"keys,omitempty"` // live ones
 	AdmittedIndex uint64     `protobuf:"varint,9,opt,name=admitted_index,json=admittedIndex,proto3" json:"admitted_index,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	LeftAtMs      uint64     `protobuf:"varint,10,opt,name=left_at_ms,json=leftAtMs,proto3" json:"left_at_ms,omitempty"` // an association that is no longer a member
+	// Set if only associations that have left sponsor it: until when it may trade.
+	SponsoredUntilMs uint64      `protobuf:"varint,11,opt,name=sponsored_until_ms,json=sponsoredUntilMs,proto3" json:"sponsored_until_ms,omitempty"`
+	Successor        []byte      `protobuf:"bytes,12,opt,name=successor,proto3" json:"successor,omitempty"`
+	Notice           *NoticeView `protobuf:"bytes,13,opt,name=notice,proto3" json:"notice,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *PartyView) Reset() {
@@ -3406,6 +3411,103 @@ func (x *PartyView) GetAdmittedIndex() uint64 {
 	return 0
 }
 
+func (x *PartyView) GetLeftAtMs() uint64 {
+	if x != nil {
+		return x.LeftAtMs
+	}
+	return 0
+}
+
+func (x *PartyView) GetSponsoredUntilMs() uint64 {
+	if x != nil {
+		return x.SponsoredUntilMs
+	}
+	return 0
+}
+
+func (x *PartyView) GetSuccessor() []byte {
+	if x != nil {
+		return x.Successor
+	}
+	return nil
+}
+
+func (x *PartyView) GetNotice() *NoticeView {
+	if x != nil {
+		return x.Notice
+	}
+	return nil
+}
+
+// NoticeView: an association is going to replace all keys of the party, unless it objects.
+type NoticeView struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Association   []byte                 `protobuf:"bytes,1,opt,name=association,proto3" json:"association,omitempty"`
+	KeyId         []byte                 `protobuf:"bytes,2,opt,name=key_id,json=keyId,proto3" json:"key_id,omitempty"`
+	DueMs         uint64                 `protobuf:"varint,3,opt,name=due_ms,json=dueMs,proto3" json:"due_ms,omitempty"`
+	Successor     []byte                 `protobuf:"bytes,4,opt,name=successor,proto3" json:"successor,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NoticeView) Reset() {
+	*x = NoticeView{}
+	mi := &file_custody_v1_ledger_proto_msgTypes[41]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NoticeView) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NoticeView) ProtoMessage() {}
+
+func (x *NoticeView) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_ledger_proto_msgTypes[41]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NoticeView.ProtoReflect.Descriptor instead.
+func (*NoticeView) Descriptor() ([]byte, []int) {
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{41}
+}
+
+func (x *NoticeView) GetAssociation() []byte {
+	if x != nil {
+		return x.Association
+	}
+	return nil
+}
+
+func (x *NoticeView) GetKeyId() []byte {
+	if x != nil {
+		return x.KeyId
+	}
+	return nil
+}
+
+func (x *NoticeView) GetDueMs() uint64 {
+	if x != nil {
+		return x.DueMs
+	}
+	return 0
+}
+
+func (x *NoticeView) GetSuccessor() []byte {
+	if x != nil {
+		return x.Successor
+	}
+	return nil
+}
+
 type MembershipView struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Association   []byte                 `protobuf:"bytes,1,opt,name=association,proto3" json:"association,omitempty"`
@@ -3416,7 +3518,7 @@ type MembershipView struct {
 
 func (x *MembershipView) Reset() {
 	*x = MembershipView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[41]
+	mi := &file_custody_v1_ledger_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3428,7 +3530,7 @@ func (x *MembershipView) String() string {
 func (*MembershipView) ProtoMessage() {}
 
 func (x *MembershipView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[41]
+	mi := &file_custody_v1_ledger_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3441,7 +3543,7 @@ func (x *MembershipView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembershipView.ProtoReflect.Descriptor instead.
 func (*MembershipView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{41}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *MembershipView) GetAssociation() []byte {
@@ -3471,7 +3573,7 @@ type KeyView struct {
 
 func (x *KeyView) Reset() {
 	*x = KeyView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[42]
+	mi := &file_custody_v1_ledger_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3483,7 +3585,7 @@ func (x *KeyView) String() string {
 func (*KeyView) ProtoMessage() {}
 
 func (x *KeyView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[42]
+	mi := &file_custody_v1_ledger_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3496,7 +3598,7 @@ func (x *KeyView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyView.ProtoReflect.Descriptor instead.
 func (*KeyView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{42}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *KeyView) GetKey() []byte {
@@ -3548,7 +3650,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[43]
+	mi := &file_custody_v1_ledger_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3560,7 +3662,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[43]
+	mi := &file_custody_v1_ledger_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3573,7 +3675,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{43}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *WatchRequest) GetFromIndex() uint64 {
@@ -3606,7 +3708,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[44]
+	mi := &file_custody_v1_ledger_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3618,7 +3720,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[44]
+	mi := &file_custody_v1_ledger_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3631,7 +3733,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{44}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *WatchResponse) GetEntry() *RawEntry {
@@ -3651,7 +3753,7 @@ type GetStatusRequest struct {
 
 func (x *GetStatusRequest) Reset() {
 	*x = GetStatusRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[45]
+	mi := &file_custody_v1_ledger_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3663,7 +3765,7 @@ func (x *GetStatusRequest) String() string {
 func (*GetStatusRequest) ProtoMessage() {}
 
 func (x *GetStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[45]
+	mi := &file_custody_v1_ledger_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3676,7 +3778,7 @@ func (x *GetStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetStatusRequest.ProtoReflect.Descriptor instead.
 func (*GetStatusRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{45}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *GetStatusRequest) GetGenesis() bool {
@@ -3726,7 +3828,7 @@ type GetStatusResponse struct {
 
 func (x *GetStatusResponse) Reset() {
 	*x = GetStatusResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[46]
+	mi := &file_custody_v1_ledger_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3738,7 +3840,7 @@ func (x *GetStatusResponse) String() string {
 func (*GetStatusResponse) ProtoMessage() {}
 
 func (x *GetStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[46]
+	mi := &file_custody_v1_ledger_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3751,7 +3853,7 @@ func (x *GetStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetStatusResponse.ProtoReflect.Descriptor instead.
 func (*GetStatusResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{46}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *GetStatusResponse) GetNodeId() string {
@@ -3943,7 +4045,7 @@ type MemberStatus struct {
 
 func (x *MemberStatus) Reset() {
 	*x = MemberStatus{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[47]
+	mi := &file_custody_v1_ledger_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3955,7 +4057,7 @@ func (x *MemberStatus) String() string {
 func (*MemberStatus) ProtoMessage() {}
 
 func (x *MemberStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[47]
+	mi := &file_custody_v1_ledger_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3968,7 +4070,7 @@ func (x *MemberStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberStatus.ProtoReflect.Descriptor instead.
 func (*MemberStatus) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{47}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *MemberStatus) GetNodeId() string {
@@ -4243,7 +4345,7 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\vconsistency\x18\x02 \x01(\v2\x17.custody.v1.ConsistencyR\vconsistency\"l\n" +
 	"\x10GetPartyResponse\x12+\n" +
 	"\x05party\x18\x01 \x01(\v2\x15.custody.v1.PartyViewR\x05party\x12+\n" +
-	"\aread_at\x18\x02 \x01(\v2\x12.custody.v1.ReadAtR\x06readAt\"\xc3\x02\n" +
+	"\aread_at\x18\x02 \x01(\v2\x12.custody.v1.ReadAtR\x06readAt\"\xdd\x03\n" +
 	"\tPartyView\x12\x14\n" +
 	"\x05party\x18\x01 \x01(\fR\x05party\x12 \n" +
 	"\vassociation\x18\x02 \x01(\bR\vassociation\x12\x12\n" +
@@ -4253,7 +4355,19 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\vmemberships\x18\x06 \x03(\v2\x1a.custody.v1.MembershipViewR\vmemberships\x12\x1c\n" +
 	"\tsuspended\x18\a \x01(\bR\tsuspended\x12'\n" +
 	"\x04keys\x18\b \x03(\v2\x13.custody.v1.KeyViewR\x04keys\x12%\n" +
-	"\x0eadmitted_index\x18\t \x01(\x04R\radmittedIndex\"P\n" +
+	"\x0eadmitted_index\x18\t \x01(\x04R\radmittedIndex\x12\x1c\n" +
+	"\n" +
+	"left_at_ms\x18\n" +
+	" \x01(\x04R\bleftAtMs\x12,\n" +
+	"\x12sponsored_until_ms\x18\v \x01(\x04R\x10sponsoredUntilMs\x12\x1c\n" +
+	"\tsuccessor\x18\f \x01(\fR\tsuccessor\x12.\n" +
+	"\x06notice\x18\r \x01(\v2\x16.custody.v1.NoticeViewR\x06notice\"z\n" +
+	"\n" +
+	"NoticeView\x12 \n" +
+	"\vassociation\x18\x01 \x01(\fR\vassociation\x12\x15\n" +
+	"\x06key_id\x18\x02 \x01(\fR\x05keyId\x12\x15\n" +
+	"\x06due_ms\x18\x03 \x01(\x04R\x05dueMs\x12\x1c\n" +
+	"\tsuccessor\x18\x04 \x01(\fR\tsuccessor\"P\n" +
 	"\x0eMembershipView\x12 \n" +
 	"\vassociation\x18\x01 \x01(\fR\vassociation\x12\x1c\n" +
 	"\tsuspended\x18\x02 \x01(\bR\tsuspended\"\x87\x01\n" +
@@ -4371,7 +4485,7 @@ func file_custody_v1_ledger_proto_rawDescGZIP() []byte {
 }
 
 var file_custody_v1_ledger_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_custody_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 48)
+var file_custody_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 49)
 var file_custody_v1_ledger_proto_goTypes = []any{
 	(Wait)(0),                    // 0: custody.v1.Wait
 	(Outcome)(0),                 // 1: custody.v1.Outcome
@@ -4419,37 +4533,38 @@ var file_custody_v1_ledger_proto_goTypes = []any{
 	(*GetPartyRequest)(nil),      // 43: custody.v1.GetPartyRequest
 	(*GetPartyResponse)(nil),     // 44: custody.v1.GetPartyResponse
 	(*PartyView)(nil),            // 45: custody.v1.PartyView
-	(*MembershipView)(nil),       // 46: custody.v1.MembershipView
-	(*KeyView)(nil),              // 47: custody.v1.KeyView
-	(*WatchRequest)(nil),         // 48: custody.v1.WatchRequest
-	(*WatchResponse)(nil),        // 49: custody.v1.WatchResponse
-	(*GetStatusRequest)(nil),     // 50: custody.v1.GetStatusRequest
-	(*GetStatusResponse)(nil),    // 51: custody.v1.GetStatusResponse
-	(*MemberStatus)(nil),         // 52: custody.v1.MemberStatus
-	(*SignedEvent)(nil),          // 53: custody.v1.SignedEvent
-	(*Opening)(nil),              // 54: custody.v1.Opening
-	(OutsideReason)(0),           // 55: custody.v1.OutsideReason
-	(Mode)(0),                    // 56: custody.v1.Mode
-	(*Portion)(nil),              // 57: custody.v1.Portion
-	(*ItemRegister)(nil),         // 58: custody.v1.ItemRegister
-	(*Output)(nil),               // 59: custody.v1.Output
-	(Material)(0),                // 60: custody.v1.Material
-	(Form)(0),                    // 61: custody.v1.Form
-	(Nature)(0),                  // 62: custody.v1.Nature
-	(Stage)(0),                   // 63: custody.v1.Stage
-	(MassBasis)(0),               // 64: custody.v1.MassBasis
-	(CountBasis)(0),              // 65: custody.v1.CountBasis
-	(*Constituent)(nil),          // 66: custody.v1.Constituent
-	(*Treatments)(nil),           // 67: custody.v1.Treatments
-	(*OriginComponent)(nil),      // 68: custody.v1.OriginComponent
-	(Model)(0),                   // 69: custody.v1.Model
-	(*BillLine)(nil),             // 70: custody.v1.BillLine
-	(*OutsideId)(nil),            // 71: custody.v1.OutsideId
-	(Role)(0),                    // 72: custody.v1.Role
+	(*NoticeView)(nil),           // 46: custody.v1.NoticeView
+	(*MembershipView)(nil),       // 47: custody.v1.MembershipView
+	(*KeyView)(nil),              // 48: custody.v1.KeyView
+	(*WatchRequest)(nil),         // 49: custody.v1.WatchRequest
+	(*WatchResponse)(nil),        // 50: custody.v1.WatchResponse
+	(*GetStatusRequest)(nil),     // 51: custody.v1.GetStatusRequest
+	(*GetStatusResponse)(nil),    // 52: custody.v1.GetStatusResponse
+	(*MemberStatus)(nil),         // 53: custody.v1.MemberStatus
+	(*SignedEvent)(nil),          // 54: custody.v1.SignedEvent
+	(*Opening)(nil),              // 55: custody.v1.Opening
+	(OutsideReason)(0),           // 56: custody.v1.OutsideReason
+	(Mode)(0),                    // 57: custody.v1.Mode
+	(*Portion)(nil),              // 58: custody.v1.Portion
+	(*ItemRegister)(nil),         // 59: custody.v1.ItemRegister
+	(*Output)(nil),               // 60: custody.v1.Output
+	(Material)(0),                // 61: custody.v1.Material
+	(Form)(0),                    // 62: custody.v1.Form
+	(Nature)(0),                  // 63: custody.v1.Nature
+	(Stage)(0),                   // 64: custody.v1.Stage
+	(MassBasis)(0),               // 65: custody.v1.MassBasis
+	(CountBasis)(0),              // 66: custody.v1.CountBasis
+	(*Constituent)(nil),          // 67: custody.v1.Constituent
+	(*Treatments)(nil),           // 68: custody.v1.Treatments
+	(*OriginComponent)(nil),      // 69: custody.v1.OriginComponent
+	(Model)(0),                   // 70: custody.v1.Model
+	(*BillLine)(nil),             // 71: custody.v1.BillLine
+	(*OutsideId)(nil),            // 72: custody.v1.OutsideId
+	(Role)(0),                    // 73: custody.v1.Role
 }
 var file_custody_v1_ledger_proto_depIdxs = []int32{
-	53, // 0: custody.v1.AppendRequest.event:type_name -> custody.v1.SignedEvent
-	54, // 1: custody.v1.AppendRequest.openings:type_name -> custody.v1.Opening
+	54, // 0: custody.v1.AppendRequest.event:type_name -> custody.v1.SignedEvent
+	55, // 1: custody.v1.AppendRequest.openings:type_name -> custody.v1.Opening
 	0,  // 2: custody.v1.AppendRequest.wait:type_name -> custody.v1.Wait
 	13, // 3: custody.v1.AppendResponse.receipt:type_name -> custody.v1.Receipt
 	9,  // 4: custody.v1.AppendResponse.promise:type_name -> custody.v1.Promise
@@ -4469,89 +4584,90 @@ var file_custody_v1_ledger_proto_depIdxs = []int32{
 	15, // 18: custody.v1.GetItemResponse.read_at:type_name -> custody.v1.ReadAt
 	20, // 19: custody.v1.GetItemResponse.final:type_name -> custody.v1.FinalStatement
 	36, // 20: custody.v1.GetItemResponse.registration:type_name -> custody.v1.RawEntry
-	53, // 21: custody.v1.GetItemResponse.last:type_name -> custody.v1.SignedEvent
+	54, // 21: custody.v1.GetItemResponse.last:type_name -> custody.v1.SignedEvent
 	21, // 22: custody.v1.FinalStatement.signatures:type_name -> custody.v1.NodeSignature
 	20, // 23: custody.v1.GetAbsenceResponse.absence:type_name -> custody.v1.FinalStatement
 	27, // 24: custody.v1.Holder.outside:type_name -> custody.v1.Outside
-	55, // 25: custody.v1.Outside.reason:type_name -> custody.v1.OutsideReason
-	56, // 26: custody.v1.OpenOffer.mode:type_name -> custody.v1.Mode
-	57, // 27: custody.v1.OpenOffer.part:type_name -> custody.v1.Portion
-	56, // 28: custody.v1.Term.mode:type_name -> custody.v1.Mode
+	56, // 25: custody.v1.Outside.reason:type_name -> custody.v1.OutsideReason
+	57, // 26: custody.v1.OpenOffer.mode:type_name -> custody.v1.Mode
+	58, // 27: custody.v1.OpenOffer.part:type_name -> custody.v1.Portion
+	57, // 28: custody.v1.Term.mode:type_name -> custody.v1.Mode
 	3,  // 29: custody.v1.ItemView.status:type_name -> custody.v1.ItemStatus
 	26, // 30: custody.v1.ItemView.custody:type_name -> custody.v1.Holder
 	32, // 31: custody.v1.ItemView.title:type_name -> custody.v1.Title
 	28, // 32: custody.v1.ItemView.open_offers:type_name -> custody.v1.OpenOffer
 	29, // 33: custody.v1.ItemView.terms:type_name -> custody.v1.Term
-	58, // 34: custody.v1.ItemView.registration:type_name -> custody.v1.ItemRegister
+	59, // 34: custody.v1.ItemView.registration:type_name -> custody.v1.ItemRegister
 	31, // 35: custody.v1.ItemView.matter:type_name -> custody.v1.MatterView
-	59, // 36: custody.v1.ItemView.output:type_name -> custody.v1.Output
-	60, // 37: custody.v1.MatterView.material:type_name -> custody.v1.Material
-	61, // 38: custody.v1.MatterView.form:type_name -> custody.v1.Form
-	62, // 39: custody.v1.MatterView.nature:type_name -> custody.v1.Nature
-	63, // 40: custody.v1.MatterView.stage:type_name -> custody.v1.Stage
-	64, // 41: custody.v1.MatterView.basis:type_name -> custody.v1.MassBasis
-	65, // 42: custody.v1.MatterView.count_basis:type_name -> custody.v1.CountBasis
-	66, // 43: custody.v1.MatterView.composition:type_name -> custody.v1.Constituent
-	67, // 44: custody.v1.MatterView.treatments:type_name -> custody.v1.Treatments
-	68, // 45: custody.v1.MatterView.origin:type_name -> custody.v1.OriginComponent
-	69, // 46: custody.v1.MatterView.model:type_name -> custody.v1.Model
-	70, // 47: custody.v1.MatterView.bill:type_name -> custody.v1.BillLine
+	60, // 36: custody.v1.ItemView.output:type_name -> custody.v1.Output
+	61, // 37: custody.v1.MatterView.material:type_name -> custody.v1.Material
+	62, // 38: custody.v1.MatterView.form:type_name -> custody.v1.Form
+	63, // 39: custody.v1.MatterView.nature:type_name -> custody.v1.Nature
+	64, // 40: custody.v1.MatterView.stage:type_name -> custody.v1.Stage
+	65, // 41: custody.v1.MatterView.basis:type_name -> custody.v1.MassBasis
+	66, // 42: custody.v1.MatterView.count_basis:type_name -> custody.v1.CountBasis
+	67, // 43: custody.v1.MatterView.composition:type_name -> custody.v1.Constituent
+	68, // 44: custody.v1.MatterView.treatments:type_name -> custody.v1.Treatments
+	69, // 45: custody.v1.MatterView.origin:type_name -> custody.v1.OriginComponent
+	70, // 46: custody.v1.MatterView.model:type_name -> custody.v1.Model
+	71, // 47: custody.v1.MatterView.bill:type_name -> custody.v1.BillLine
 	26, // 48: custody.v1.Title.managing_owner:type_name -> custody.v1.Holder
 	33, // 49: custody.v1.Title.shares:type_name -> custody.v1.TitleShare
 	26, // 50: custody.v1.TitleShare.owner:type_name -> custody.v1.Holder
 	14, // 51: custody.v1.ItemHistoryRequest.consistency:type_name -> custody.v1.Consistency
 	36, // 52: custody.v1.ItemHistoryResponse.entries:type_name -> custody.v1.RawEntry
 	15, // 53: custody.v1.ItemHistoryResponse.read_at:type_name -> custody.v1.ReadAt
-	71, // 54: custody.v1.ListItemsRequest.outside_id:type_name -> custody.v1.OutsideId
+	72, // 54: custody.v1.ListItemsRequest.outside_id:type_name -> custody.v1.OutsideId
 	14, // 55: custody.v1.ListItemsRequest.consistency:type_name -> custody.v1.Consistency
 	30, // 56: custody.v1.ListItemsResponse.items:type_name -> custody.v1.ItemView
 	15, // 57: custody.v1.ListItemsResponse.read_at:type_name -> custody.v1.ReadAt
 	15, // 58: custody.v1.ListChangedResponse.read_at:type_name -> custody.v1.ReadAt
-	71, // 59: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
+	72, // 59: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
 	14, // 60: custody.v1.FindClaimRequest.consistency:type_name -> custody.v1.Consistency
 	15, // 61: custody.v1.FindClaimResponse.read_at:type_name -> custody.v1.ReadAt
 	14, // 62: custody.v1.GetPartyRequest.consistency:type_name -> custody.v1.Consistency
 	45, // 63: custody.v1.GetPartyResponse.party:type_name -> custody.v1.PartyView
 	15, // 64: custody.v1.GetPartyResponse.read_at:type_name -> custody.v1.ReadAt
-	72, // 65: custody.v1.PartyView.role:type_name -> custody.v1.Role
-	46, // 66: custody.v1.PartyView.memberships:type_name -> custody.v1.MembershipView
-	47, // 67: custody.v1.PartyView.keys:type_name -> custody.v1.KeyView
-	36, // 68: custody.v1.WatchResponse.entry:type_name -> custody.v1.RawEntry
-	4,  // 69: custody.v1.GetStatusResponse.state:type_name -> custody.v1.NodeState
-	52, // 70: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
-	5,  // 71: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
-	7,  // 72: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
-	10, // 73: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
-	16, // 74: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
-	18, // 75: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
-	34, // 76: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
-	37, // 77: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
-	39, // 78: custody.v1.LedgerService.ListChanged:input_type -> custody.v1.ListChangedRequest
-	41, // 79: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
-	43, // 80: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
-	22, // 81: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
-	24, // 82: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
-	48, // 83: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
-	50, // 84: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
-	6,  // 85: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
-	8,  // 86: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
-	11, // 87: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
-	17, // 88: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
-	19, // 89: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
-	35, // 90: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
-	38, // 91: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
-	40, // 92: custody.v1.LedgerService.ListChanged:output_type -> custody.v1.ListChangedResponse
-	42, // 93: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
-	44, // 94: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
-	23, // 95: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
-	25, // 96: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
-	49, // 97: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
-	51, // 98: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
-	85, // [85:99] is the sub-list for method output_type
-	71, // [71:85] is the sub-list for method input_type
-	71, // [71:71] is the sub-list for extension type_name
-	71, // [71:71] is the sub-list for extension extendee
-	0,  // [0:71] is the sub-list for field type_name
+	73, // 65: custody.v1.PartyView.role:type_name -> custody.v1.Role
+	47, // 66: custody.v1.PartyView.memberships:type_name -> custody.v1.MembershipView
+	48, // 67: custody.v1.PartyView.keys:type_name -> custody.v1.KeyView
+	46, // 68: custody.v1.PartyView.notice:type_name -> custody.v1.NoticeView
+	36, // 69: custody.v1.WatchResponse.entry:type_name -> custody.v1.RawEntry
+	4,  // 70: custody.v1.GetStatusResponse.state:type_name -> custody.v1.NodeState
+	53, // 71: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
+	5,  // 72: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
+	7,  // 73: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
+	10, // 74: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
+	16, // 75: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
+	18, // 76: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
+	34, // 77: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
+	37, // 78: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
+	39, // 79: custody.v1.LedgerService.ListChanged:input_type -> custody.v1.ListChangedRequest
+	41, // 80: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
+	43, // 81: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
+	22, // 82: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
+	24, // 83: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
+	49, // 84: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
+	51, // 85: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
+	6,  // 86: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
+	8,  // 87: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
+	11, // 88: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
+	17, // 89: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
+	19, // 90: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
+	35, // 91: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
+	38, // 92: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
+	40, // 93: custody.v1.LedgerService.ListChanged:output_type -> custody.v1.ListChangedResponse
+	42, // 94: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
+	44, // 95: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
+	23, // 96: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
+	25, // 97: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
+	50, // 98: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
+	52, // 99: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
+	86, // [86:100] is the sub-list for method output_type
+	72, // [72:86] is the sub-list for method input_type
+	72, // [72:72] is the sub-list for extension type_name
+	72, // [72:72] is the sub-list for extension extendee
+	0,  // [0:72] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_ledger_proto_init() }
@@ -4583,7 +4699,7 @@ func file_custody_v1_ledger_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_ledger_proto_rawDesc), len(file_custody_v1_ledger_proto_rawDesc)),
 			NumEnums:      5,
-			NumMessages:   48,
+			NumMessages:   49,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -1,0 +1,135 @@
+package main
+
+import (
+	"crypto/rand"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+func recoverCommand() *cobra.Command {
+	command := &cobra.Command{
+		Use:   "recover",
+		Short: "Begin anew after most nodes have lost their data",
+		Long: `Use this only when a majority of the nodes is gone for good. Stop all that are left.
+
+  each survivor        custodyd recover inspect
+  who lost a node      custodyd init node --governance-key ..., and sends its part.json
+  the best survivor    custodyd recover prepare --new part.json ... -o recovery.txt
+  most associations    custody gov sign recovery.txt, one after the other
+  every node           custodyd recover begin recovery.txt, then custodyd run`,
+		Args: cobra.NoArgs,
+	}
+	command.AddCommand(recoverInspectCommand(), recoverPrepareCommand(), recoverBeginCommand())
+	return command
+}
+
+// withConfig gives a command --config, and runs it with that configuration.
+func withConfig(command *cobra.Command, run func(*cobra.Command, node.Config, []string) error) *cobra.Command {
+	var path string
+	configFlag(command, &path)
+	command.RunE = func(command *cobra.Command, args []string) error {
+		config, err := node.LoadConfig(path)
+		if err != nil {
+			return err
+		}
+		return run(command, config, args)
+	}
+	return command
+}
+
+func recoverInspectCommand() *cobra.Command {
+	command := &cobra.Command{Use: "inspect", Short: "Say how far this node's raft log reaches", Args: cobra.NoArgs}
+	return withConfig(command, func(command *cobra.Command, config node.Config, _ []string) error {
+		_, genesis, err := node.ReadGenesis(config.Genesis)
+		if err != nil {
+			return err
+		}
+		survivor, err := node.InspectSurvivor(config.DataDir, ledger.GenesisID(genesis))
+		if err == nil {
+			fmt.Fprintf(command.OutOrStdout(), "%s\nThe survivor with the highest cluster, then term, then index prepares the recovery.\n", survivorText(survivor))
+		}
+		return err
+	})
+}
+
+func survivorText(s node.Survivor) string {
+	return fmt.Sprintf("%s: cluster %d, term %d, index %d, %d entries applied", s.Dir, s.Cluster, s.Last.Term, s.Last.Index, s.Size)
+}
+
+func recoverPrepareCommand() *cobra.Command {
+	var request node.RecoveryRequest
+	var parts []string
+	var out string
+	command := &cobra.Command{Use: "prepare", Short: "Gather what has survived, say what is missing, and write the record to sign", Args: cobra.NoArgs}
+	flags := command.Flags()
+	flags.StringArrayVar(&request.Folders, "data", nil, "copy of another survivor's data `folder`; the best raft log is taken")
+	flags.StringArrayVar(&request.Copies, "from", nil, "`folder` of an export or a backup")
+	flags.StringArrayVar(&request.Checkpoints, "checkpoint", nil, "receipt, bundle or checkpoint `file` that shows how much was final")
+	flags.StringArrayVar(&request.Keep, "keep", nil, "`id` of another node that still has its data and keys")
+	flags.StringArrayVar(&parts, "new", nil, "part.json `file` of a node with new keys")
+	flags.Uint32Var(&request.Quorum, "quorum", 0, "associations that make a checkpoint final from now on; default: a majority")
+	flags.StringVarP(&out, "out", "o", "recovery.txt", "`file` for the record")
+	return withConfig(command, func(command *cobra.Command, config node.Config, _ []string) error {
+		if _, err := os.Stat(out); err == nil {
+			return fmt.Errorf("%s is there already; delete it if nobody has signed it. Two signed records convict whoever signed both", out)
+		}
+		for _, path := range parts {
+			part, err := node.ReadPart(path)
+			if err != nil {
+				return err
+			}
+			request.New = append(request.New, part)
+		}
+		request.Now = time.Now()
+		plan, err := node.PrepareRecovery(command.Context(), config, request)
+		if err != nil {
+			return err
+		}
+		writePlan(command.OutOrStdout(), plan, out)
+		return keyfile.WriteNew(out, plan.Resolution.File(), 0o644)
+	})
+}
+
+func writePlan(w io.Writer, p *node.RecoveryPlan, file string) {
+	record, since := p.Record, p.LastEntry.UTC().Format(time.RFC3339)
+	fmt.Fprintf(w, "Taken from %s\n", survivorText(p.From))
+	if p.TailDropped {
+		fmt.Fprintln(w, "The end of its raft log contradicts what was committed later, and is left out.")
+	}
+	fmt.Fprintf(w, "Its raft log adds %d entries, exports and backups %d.\n", p.FromLog, p.FromCopies)
+	fmt.Fprintf(w, "Kept: %d entries, %d of them final, root %x\n", record.Size, p.FinalSize, record.Root)
+	if p.Lost > 0 {
+		fmt.Fprintf(w, "MISSING: %d final entries, %d to %d, recorded after %s. Look for an export or a backup that has them.\n",
+			p.Lost, record.Size, record.Size+p.Lost-1, since)
+	} else {
+		fmt.Fprintf(w, "Missing: whatever was recorded after %s. Nothing given shows that there is any; ask auditors and dealers for later receipts.\n", since)
+	}
+	fmt.Fprintf(w, "Cluster %d has a quorum of %d of these nodes:\n", record.Cluster, record.Quorum)
+	for _, n := range record.Nodes {
+		fmt.Fprintf(w, "  %s of %s at %s\n", n.Id, n.Association, n.Endpoint.PeerAddress)
+	}
+	if len(p.Without) > 0 {
+		fmt.Fprintf(w, "Left out: %s. Name them with --keep or --new if they go on.\n", strings.Join(p.Without, ", "))
+	}
+	fmt.Fprintf(w, "Next, %d associations sign: custody gov sign %s\n", p.Votes, file)
+}
+
+func recoverBeginCommand() *cobra.Command {
+	command := &cobra.Command{Use: "begin RECORD", Short: "Make this node's data folder for the cluster that a signed record begins", Args: cobra.ExactArgs(1)}
+	return withConfig(command, func(command *cobra.Command, config node.Config, args []string) error {
+		err := node.BeginRecovery(config, args[0], rand.Reader)
+		if err == nil {
+			fmt.Fprintf(command.OutOrStdout(), "data folder %s is ready; now start the node with `custodyd run`\n", config.DataDir)
+		}
+		return err
+	})
+}

@@ -1,0 +1,61 @@
+package consensus
+
+import (
+	"fmt"
+	"log/slog"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// Salvage is the raft log of a stopped server whose cluster has lost its majority for good.
+type Salvage struct{ disk *diskLog }
+
+// OpenSalvage opens the log in a folder. The caller closes it.
+func OpenSalvage(dir string) (*Salvage, error) {
+	disk, err := openDiskLog(dir, slog.New(slog.DiscardHandler), func(error) {})
+	return &Salvage{disk}, err
+}
+
+func (s *Salvage) Close() error { return s.disk.close() }
+
+// Last gives its last entry; zero if it has none.
+func (s *Salvage) Last() (EntryID, error) {
+	var l raft.Log
+	last, err := s.disk.logs.LastIndex()
+	if err == nil && last > 0 {
+		err = s.disk.logs.GetLog(last, &l)
+	}
+	return EntryID{Index: l.Index, Term: l.Term}, err
+}
+
+// Apply gives a machine every command after a position, committed or not: any of them may
+// have been acknowledged by a leader that is gone.
+func (s *Salvage) Apply(machine Machine, after ledger.Position) error {
+	last, err := s.Last()
+	for index := after.Index + 1; err == nil && index <= last.Index; index++ {
+		var l raft.Log
+		if err = s.disk.logs.GetLog(index, &l); err != nil {
+			return fmt.Errorf("raft entry %d: %w", index, err)
+		}
+		if l.Type != raft.LogCommand {
+			continue
+		}
+		c, decodeErr := decodeCommand(l.Data)
+		if err = decodeErr; err == nil && c.kind == kindBatch {
+			at := ledger.Position{Cluster: after.Cluster, Index: index, Term: l.Term}
+			_, err = machine.Apply(at, []Command{{Index: index, Term: l.Term, Data: c.batch}})
+		}
+	}
+	return err
+}
+
+// FirstPointer is where a cluster begins that one server founds on a ledger with entries.
+// The ledger takes it as its position and, with size, root and final note, as its pointer;
+// the server starts in ModeRejoin. Its log begins after the pointer, so every other server
+// is sent the pointer and verifies the ledger from entry 0.
+func FirstPointer(cluster [32]byte, founder ServerID) (ledger.Pointer, error) {
+	members, err := foundingMembers([]ServerID{founder}, founder)
+	return ledger.Pointer{Cluster: cluster, Index: 1, Term: 1, ConfigurationIndex: 1, Configuration: raft.EncodeConfiguration(members)}, err
+}

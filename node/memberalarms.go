@@ -1,0 +1,61 @@
+package node
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Kinds of alarms about members.
+const (
+	alarmMemberSilent = "member_silent"
+	alarmChangeStuck  = "change_stuck"
+	alarmNotMember    = "not_member"
+)
+
+const (
+	// silentAfter is longer than a restart takes.
+	silentAfter = 10 * time.Second
+	// stuckAfter is how long a change may wait for the same step.
+	stuckAfter = 10 * time.Minute
+)
+
+func isSilent(n *custodyv1.NodeProgress) bool { return n.SilentMs > uint64(silentAfter.Milliseconds()) }
+
+// watchMembers raises the alarms about members, at every node.
+func (n *Node) watchMembers(clock func() time.Time) {
+	var waitsFor []string
+	var since time.Time
+	n.every(time.Second, func() {
+		progress := n.Replica().Progress()
+		var silent []string
+		for _, node := range progress.Nodes {
+			if isSilent(node) {
+				last := clock().Add(-time.Duration(node.SilentMs) * time.Millisecond).UTC()
+				silent = append(silent, fmt.Sprintf("node %s has not answered since %s", node.NodeId, last.Format("2006-01-02 15:04 MST")))
+			} else if node.RulesVersion > 0 && node.RulesVersion < progress.RulesVersion {
+				silent = append(silent, fmt.Sprintf("node %s stands still until it is upgraded", node.NodeId))
+			}
+		}
+		if !slices.Equal(waitsFor, progress.WaitsFor) {
+			waitsFor, since = progress.WaitsFor, clock()
+		}
+		var stuck string
+		if len(waitsFor) > 0 && clock().Sub(since) > stuckAfter {
+			stuck = "a change of members is stuck: " + strings.Join(waitsFor, "; ")
+		}
+		n.cosigner.SetAlarm(alarmMemberSilent, strings.Join(silent, "; "))
+		n.cosigner.SetAlarm(alarmChangeStuck, stuck)
+		n.cosigner.SetAlarm(alarmNotMember, n.notMember())
+	})
+}
+
+func (n *Node) notMember() string {
+	if _, ok := n.own(); ok {
+		return ""
+	}
+	return "this node is not among today's members; stop it, and keep its data folder"
+}

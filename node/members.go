@@ -1,0 +1,214 @@
+package node
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/consensus"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/replica"
+	"github.com/custodyledger/custodyledger/node/roster"
+)
+
+// What a data folder remembers of members beside its ledger.
+const (
+	membersFile  = "members.bundle" // the newest proof that another node gave
+	recoveryFile = "recovery.txt"   // the recovery record that this folder was made for
+	ordersFile   = "orders.json"    // that set a leader aside
+)
+
+const (
+	membersPause = 20 * time.Millisecond
+	// fetchPause is how often a node without a leader asks whether the members have changed.
+	fetchPause   = time.Second
+	fetchTimeout = 3 * time.Second
+)
+
+// openRoster reads what is known of the members. A folder that has not joined yet asks first.
+func (n *Node) openRoster(folder server, now time.Time) error {
+	n.roster = roster.New(n.store)
+	own := func(name string) string { return filepath.Join(n.config.DataDir, name) }
+	if resolution, err := readResolution(own(recoveryFile)); err == nil {
+		if err := n.roster.Expect(resolution.Encode()); err != nil {
+			return fmt.Errorf("%s: %w", own(recoveryFile), err)
+		}
+	}
+	if proof, err := keyfile.ReadLimited(own(membersFile), bundle.BytesMax); err == nil {
+		n.learn(proof)
+	}
+	if n.config.Members != "" {
+		proof, err := keyfile.ReadLimited(n.config.Members, bundle.BytesMax)
+		if err == nil {
+			_, err = n.roster.Learn(proof)
+		}
+		if err != nil {
+			return fmt.Errorf("members: %s: %w; ask a member for a new file from `custody gov export`", n.config.Members, err)
+		}
+	}
+	if !folder.Joined {
+		n.fetchMembers()
+	}
+	var orders [][]byte
+	if b, err := os.ReadFile(own(ordersFile)); err == nil && json.Unmarshal(b, &orders) == nil {
+		for _, order := range orders {
+			_ = n.roster.Hold(order, now) // it may have ended
+		}
+	}
+	n.cluster = n.roster.State().Revision().Cluster
+	if at := n.store.Position(); folder.Joined && n.cluster > 1 && at.Cluster != replica.ClusterNumber(n.id, n.cluster) {
+		return n.newerCluster()
+	}
+	return nil
+}
+
+func (n *Node) newerCluster() error {
+	return fmt.Errorf("the associations have recovered the ledger as cluster %d, and this data folder is of an earlier one. "+
+		"Move %s away and keep it; if the node is still a member, run `custodyd rejoin`", n.roster.State().Revision().Cluster, n.config.DataDir)
+}
+
+// fetchMembers asks the other nodes for later members than this one knows.
+func (n *Node) fetchMembers() {
+	ctx, cancel := context.WithTimeout(n.ctx, fetchTimeout)
+	defer cancel()
+	state := n.roster.State()
+	for _, proof := range roster.Fetch(ctx, clientAddresses(state), state.Revision()) {
+		n.learn(proof)
+	}
+}
+
+func clientAddresses(state rules.PolicyState) (addresses []string) {
+	for _, node := range state.Nodes() {
+		addresses = append(addresses, node.ClientAddress)
+	}
+	return addresses
+}
+
+func (n *Node) learn(proof []byte) {
+	newer, err := n.roster.Learn(proof)
+	if newer {
+		err = keyfile.Write(filepath.Join(n.config.DataDir, membersFile), proof, 0o644)
+	}
+	if err != nil {
+		n.logger.Warn("a proof of the members was not taken over", "error", err)
+	}
+}
+
+// followMembers keeps pins, addresses and stored orders in step with the roster, and stops
+// a node that a recovery has left behind.
+func (n *Node) followMembers(clock func() time.Time) {
+	var admitted []ledger.PolicyNode
+	var orders [][]byte
+	n.every(membersPause, func() {
+		if nodes := n.Replica().Admitted(); !slices.Equal(nodes, admitted) {
+			admitted = nodes
+			n.book.follow(nodes)
+			n.port.SetKeys(pinsOf(nodes))
+		}
+		if held := n.roster.Orders(clock()); !slices.EqualFunc(held, orders, bytes.Equal) {
+			orders = held
+			n.saveOrders(held)
+		}
+		if n.Replica().Leader() != "" {
+			n.ledAt.Store(time.Now().Unix())
+		}
+	})
+	n.every(fetchPause, func() {
+		if n.leaderless() > 0 || slices.ContainsFunc(n.Replica().Progress().Nodes, isSilent) {
+			n.fetchMembers()
+		}
+		if n.roster.State().Revision().Cluster > n.cluster {
+			n.stopProcess(n.newerCluster())
+		}
+	})
+}
+
+// leaderless gives the whole seconds for which no leader has been known, beyond the first.
+func (n *Node) leaderless() int64 { return time.Now().Unix() - n.ledAt.Load() - 1 }
+
+func (n *Node) saveOrders(orders [][]byte) {
+	b, _ := json.Marshal(orders) // bytes always encode
+	if err := keyfile.Write(filepath.Join(n.config.DataDir, ordersFile), b, 0o644); err != nil {
+		n.logger.Warn("an order that sets a leader aside is not kept on disk", "error", err)
+	}
+}
+
+func pinsOf(nodes []ledger.PolicyNode) map[string]consensus.KeyHash {
+	keys := map[string]consensus.KeyHash{}
+	for _, node := range nodes {
+		keys[node.ID] = node.TLSKey
+	}
+	return keys
+}
+
+// own gives this node's row in the table of members, or in the adopted one.
+func (n *Node) own() (ledger.PolicyNode, bool) {
+	return ledger.Policy{Nodes: n.roster.State().Nodes()}.Node(n.server.Node)
+}
+
+// keyTurnSeconds is how long a node that finds no leader tries one of its TLS keys.
+const keyTurnSeconds = 5
+
+// peerCertificate is the key that the ledger names. A crash during a change of it can leave
+// the others with the key before or after, so a node that stays alone tries both in turn.
+func (n *Node) peerCertificate(identity *Identity) *tls.Certificate {
+	all := identity.certificates()
+	if turn := n.leaderless() / keyTurnSeconds; turn%2 == 1 && len(all) > 1 {
+		return &all[len(all)-1-int(turn/2%2)]
+	}
+	return n.certificate(identity)
+}
+
+func (n *Node) certificate(identity *Identity) *tls.Certificate {
+	own, _ := n.own()
+	return identity.certificate(own.TLSKey)
+}
+
+// checkMember demands of an identity that is not in the genesis that the members have voted for it.
+func checkMember(c Config, identity *Identity, genesis *ledger.Genesis, file []byte) error {
+	_, notFounder := identity.inGenesis(genesis)
+	if notFounder == nil && len(genesis.Nodes) > 1 {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), fetchTimeout)
+	defer cancel()
+	founders := rules.PolicyState{InForce: genesis.Members(genesis.Policy())}
+	proofs := roster.Fetch(ctx, clientAddresses(founders), founders.Revision())
+	if proof, err := keyfile.ReadLimited(c.Members, bundle.BytesMax); err == nil {
+		proofs = append(proofs, proof)
+	}
+	trust, _ := bundle.TrustGenesis(file) // it was decoded
+	for _, proof := range proofs {
+		report, err := bundle.Verify(proof, trust)
+		if err == nil && slices.ContainsFunc(report.Governance.Nodes(), identity.holds) {
+			return nil
+		}
+	}
+	if notFounder == nil {
+		return errors.New("the ledger has no other node to rejoin")
+	}
+	return fmt.Errorf("%w, and no node proves that the members have voted for this one; once they have, run `custodyd join` again. "+
+		"If all founders have moved, name a file from `custody gov export` under members in the configuration", notFounder)
+}
+
+func readResolution(path string) (ledger.Resolution, error) {
+	b, err := keyfile.ReadLimited(path, ledger.ResolutionFileBytesMax)
+	if err != nil {
+		return ledger.Resolution{}, err
+	}
+	resolution, _, err := ledger.ParseResolutionFile(b)
+	if err != nil {
+		err = fmt.Errorf("%s: %w", path, err)
+	}
+	return resolution, err
+}

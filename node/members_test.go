@@ -1,0 +1,256 @@
+package node
+
+import (
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/audit"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/contract"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+func newKey(tb testing.TB) sign.PrivateKey {
+	key, err := sign.GenerateKey(rand.Reader)
+	must(tb, err)
+	return key
+}
+
+func (c *cluster) identity(m *member) *Identity {
+	identity, err := LoadIdentity(m.config.IdentityDir)
+	must(c.tb, err)
+	return identity
+}
+
+// signAs signs an event with an association's governance key and further keys.
+func (c *cluster) signAs(m *member, body proto.Message, keys ...sign.PrivateKey) ledger.SignedEvent {
+	e, party, now := ledger.EventOf(body), ledger.NewPartyID(m.key.Public().ID()), time.Now()
+	e.LedgerId, e.Party, e.Nonce = c.id[:], party[:], []byte(rand.Text()[:16])
+	e.OccurredAtMs, e.NotAfterMs = uint64(now.UnixMilli()), uint64(now.Add(time.Hour).UnixMilli())
+	signed, err := ledger.Sign(e, append(keys, m.key)...)
+	must(c.tb, err)
+	return signed
+}
+
+// carry has the first voter propose and the others approve, all through the last one's node.
+func (c *cluster) carry(body proto.Message, keys []sign.PrivateKey, voters ...*member) {
+	c.tb.Helper()
+	proposal, at := c.signAs(voters[0], body, keys...), voters[len(voters)-1]
+	id := proposal.ID()
+	c.record(at, c.submission(proposal))
+	for _, m := range voters[1:] {
+		c.record(at, c.submission(c.signAs(m, &custodyv1.PolicyApprove{Proposal: id[:]})))
+	}
+}
+
+func (c *cluster) vote(r ledger.Resolution, withKeys bool, voters ...*member) ledger.Resolution {
+	id := r.MotionID()
+	for _, m := range voters {
+		if key := newKey(c.tb); withKeys {
+			r.Votes = append(r.Votes, c.signAs(m, &custodyv1.Vote{Motion: id[:], RecoveryKey: key.Public().Bytes()}, key))
+		} else {
+			r.Votes = append(r.Votes, c.signAs(m, &custodyv1.Vote{Motion: id[:]}))
+		}
+	}
+	return r
+}
+
+func (c *cluster) resolve(at *member, motion *custodyv1.Motion, leaveBehind bool, voters ...*member) (rejection *ledger.Rejection) {
+	r, err := ledger.NewResolution(motion)
+	must(c.tb, err)
+	signed := c.vote(r, motion.GetActivate() != nil, voters...).Encode()
+	eventually(c.tb, func() (err error) {
+		rejection, err = at.running.Replica().SubmitResolution(c.tb.Context(), signed, leaveBehind)
+		return err
+	})
+	return rejection
+}
+
+var version2 = &custodyv1.Motion{What: &custodyv1.Motion_Activate{Activate: &custodyv1.RulesRelease{Version: 2, Release: "v0.2.0"}}}
+
+func activated(t *testing.T) *cluster {
+	t.Parallel()
+	c := serve(t)
+	eventually(t, func() error {
+		if rejection := c.resolve(c.members[0], version2, false, c.members...); rejection != nil {
+			return rejection
+		}
+		return nil
+	})
+	return c
+}
+
+// newMachine makes a node of an association, without a data folder.
+func (c *cluster) newMachine(id, association string, key sign.PrivateKey) *member {
+	m := &member{config: c.members[0].config, key: key}
+	dir := filepath.Join(filepath.Dir(m.config.Genesis), rand.Text())
+	m.config.DataDir, m.config.IdentityDir = filepath.Join(dir, "data"), filepath.Join(dir, "identity")
+	m.config.PeerListen, m.config.ClientListen = freeAddress(c.tb), freeAddress(c.tb)
+	_, err := CreateIdentity(m.config.IdentityDir, IdentityRequest{
+		ID: id, Association: association, Country: "IN", PeerAddress: m.config.PeerListen, ClientAddress: m.config.ClientListen,
+		GovernanceKey: new(key.Public()), Random: rand.Reader, Now: time.Now(),
+	})
+	must(c.tb, err)
+	c.members = append(c.members, m)
+	return m
+}
+
+// bringIn votes a machine in, with the other actions of a proposal, and starts it.
+func (c *cluster) bringIn(m *member, body *custodyv1.MembersPropose, keys []sign.PrivateKey, voters ...*member) {
+	c.tb.Helper()
+	identity := c.identity(m)
+	row, err := identity.Part.Node.Member()
+	must(c.tb, err)
+	join := func() error { _, err := Rejoin(m.config, false, rand.Reader); return err }
+	if join() == nil {
+		c.tb.Fatal("a node joined that nobody voted for")
+	}
+	body.AddNode = row.Record()
+	c.carry(body, append(keys, identity.Log, identity.Cosigner, identity.Statement), voters...)
+	eventually(c.tb, join)
+	c.start(m)
+}
+
+func (c *cluster) addAssociation(number int, voters ...*member) *member {
+	c.tb.Helper()
+	name, recovery := fmt.Sprintf("guild-%d.example.org", number), newKey(c.tb)
+	m := c.newMachine(fmt.Sprint("node-", number), name, newKey(c.tb))
+	association := &custodyv1.NewAssociation{Name: name, Country: "IN", GovernanceKey: m.key.Public().Bytes(), RecoveryKey: recovery.Public().Bytes()}
+	c.bringIn(m, &custodyv1.MembersPropose{AddAssociation: association}, []sign.PrivateKey{m.key, recovery}, voters...)
+	return m
+}
+
+func (c *cluster) removal(m *member) proto.Message {
+	return &custodyv1.MembersPropose{RemoveAssociation: c.identity(m).Part.Association.Name}
+}
+
+// awaitSettled waits until some nodes agree on so many voters, nothing is under way, and all is final.
+func (c *cluster) awaitSettled(voters int, at ...*member) {
+	c.tb.Helper()
+	eventually(c.tb, func() error {
+		size, root := at[0].running.store.Head()
+		for _, m := range at {
+			p := m.running.Replica().Progress()
+			final, _ := m.running.store.Final()
+			if own, _ := m.running.store.Head(); len(p.Nodes) != voters || len(p.WaitsFor) > 0 || final.Root != root || own != size {
+				return fmt.Errorf("%s: %d of %d entries final, %v", m.id(), final.Size, size, p)
+			}
+		}
+		return nil
+	})
+}
+
+func TestActivationWaitsForAllNodes(t *testing.T) {
+	t.Parallel()
+	c := serve(t)
+	_, others := c.leader()
+	at, away := others[0], others[1]
+	c.stop(away)
+	for reason, voters := range map[ledger.Reason][]*member{ledger.VotesMissing: {at}, contract.ReasonNodesBehind: others} {
+		if got := c.resolve(at, version2, false, voters...); got == nil || got.Reason != reason {
+			t.Fatalf("%v, want %s", got, reason)
+		}
+	}
+	for range 2 {
+		if rejection := c.resolve(at, version2, true, others...); rejection != nil {
+			t.Fatal(rejection)
+		}
+	}
+	c.start(away)
+	c.awaitSettled(3, c.members...)
+}
+
+// A founder is away while the members change so much that it knows none of today's keys.
+func TestMembersComeAndGo(t *testing.T) {
+	c := activated(t)
+	a, b, away := c.members[0], c.members[1], c.members[2]
+	c.stop(away)
+	d := c.addAssociation(3, a, b)
+	c.awaitSettled(4, a, b, d)
+	e := c.addAssociation(4, a, b, d)
+	c.awaitSettled(5, a, b, d, e)
+	c.carry(c.removal(a), nil, b, d, e)
+	c.awaitSettled(4, b, d, e)
+	c.stop(a)
+	c.changeTLSKey(b)
+	c.awaitSettled(4, b, d, e)
+	c.start(away)
+	c.awaitSettled(4, away, b, d, e)
+	c.carry(c.removal(b), nil, away, d, e)
+	c.awaitSettled(3, away, d, e)
+}
+
+func (c *cluster) changeTLSKey(m *member) {
+	key, err := AddTLSKey(m.config.IdentityDir, rand.Reader)
+	must(c.tb, err)
+	c.stop(m)
+	c.start(m)
+	c.carry(&custodyv1.NodeEndpoint{PeerAddress: m.config.PeerListen, ClientAddress: m.config.ClientListen, TlsKeySha256: key[:]}, nil, m)
+}
+
+func TestExpelledLeaderGetsNothing(t *testing.T) {
+	c := activated(t)
+	target, rest := c.leader()
+	now := uint64(time.Now().UnixMilli())
+	order := &custodyv1.SetAside{NodeId: target.id(), FromMs: now, UntilMs: now + 3_600_000}
+	if rejection := c.resolve(rest[0], &custodyv1.Motion{What: &custodyv1.Motion_SetAside{SetAside: order}}, false, rest...); rejection != nil {
+		t.Fatal(rejection)
+	}
+	eventually(t, func() error {
+		if leader, _ := c.leader(); leader == target {
+			return errors.New("it still leads")
+		}
+		return nil
+	})
+	dealer := c.dealer(rest[0], "dealer")
+	c.awaitEqual() // set aside, it still gets entries
+	c.carry(c.removal(target), nil, rest...)
+	c.awaitSettled(2, rest...)
+	c.stone(rest[0], dealer)
+
+	c.stop(target)
+	must(t, os.RemoveAll(target.config.DataDir))
+	server, err := Rejoin(target.config, false, rand.Reader)
+	must(t, err)
+	c.start(target)
+	for _, m := range rest {
+		entries := target.running.calls.Entries(t.Context(), m.id(), 1, 2, func([]audit.Raw) error { return nil })
+		if entries == nil || target.running.calls.Rejoin(t.Context(), m.id(), server) == nil || m.running.Replica().Rejoin(t.Context(), server) == nil {
+			t.Errorf("%s serves the expelled node", m.id())
+		}
+	}
+	if target.running.Replica().Size() != 1 || target.running.notMember() == "" {
+		t.Errorf("%d entries, not ready because %q", target.running.Replica().Size(), target.running.NotReady())
+	}
+}
+
+// With two nodes, and then one, every step needs the very node that it changes.
+func TestChangesOfTheSmallestClusters(t *testing.T) {
+	c := activated(t)
+	a, b := c.members[0], c.members[1]
+	c.carry(c.removal(c.members[2]), nil, b, a)
+	c.awaitSettled(2, a, b)
+	_, err := AddNodeKeys(b.config.IdentityDir, rand.Reader)
+	must(t, err)
+	c.changeTLSKey(b)
+	more, base := c.identity(b).More, b.running.store.Policy().ID()
+	c.carry(&custodyv1.PolicyPropose{Base: base[:], Quorum: 2, Node: &custodyv1.NodeKeys{
+		NodeId: b.id(), LogKey: more.Log[0].Public().Bytes(), CosignerKey: more.Cosigner[0].Public().Bytes(), StatementKey: more.Statement[0].Public().Bytes(),
+	}}, slices.Concat(more.Log, more.Cosigner, more.Statement), b, a)
+	c.awaitSettled(2, a, b)
+	c.carry(c.removal(b), nil, b, a)
+	c.awaitSettled(1, a)
+	next := c.newMachine("node-0b", "guild-0.example.org", a.key)
+	c.bringIn(next, &custodyv1.MembersPropose{RemoveNode: a.id()}, nil, a)
+	eventually(t, func() error { return atLeast(int(next.running.Replica().Size()), int(a.running.Replica().Size())) })
+	c.awaitSettled(1, next)
+}

@@ -1,0 +1,249 @@
+package node
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/consensus"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/backup"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/replica"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// RecoveryRequest says what has survived the loss of most nodes, and who goes on.
+type RecoveryRequest struct {
+	Folders     []string // copies of other survivors' data folders
+	Copies      []string // exports and backups
+	Checkpoints []string // receipts, bundles or checkpoints, which show how much was final
+	Keep        []string // other nodes that still have their data, and keep their keys
+	New         []Part   // of nodes that lost their data
+	Quorum      uint32   // 0 for a majority
+	Now         time.Time
+}
+
+// RecoveryPlan is a record that is ready for votes, and what the voters should know.
+type RecoveryPlan struct {
+	Resolution  ledger.Resolution
+	Record      *custodyv1.RecoveryRecord
+	From        Survivor
+	TailDropped bool   // the end of its raft log was never committed, as a copy or checkpoint shows
+	FromLog     uint64 // entries that its raft log added
+	FromCopies  uint64
+	FinalSize   uint64
+	Lost        uint64 // final entries that nothing has
+	LastEntry   time.Time
+	Without     []string // nodes in force that the record leaves out
+	Votes       uint32   // needed
+}
+
+// recovered is where a recovery builds the next data folder.
+func (c Config) recovered() string { return c.DataDir + ".recovered" }
+
+// PrepareRecovery builds the longest ledger that can be found beside the node's data folder,
+// and the record that continues it. The survivors' ledgers stay as they are.
+func PrepareRecovery(ctx context.Context, c Config, request RecoveryRequest) (*RecoveryPlan, error) {
+	identity, _, file, err := loadMembership(c)
+	if err != nil {
+		return nil, err
+	}
+	var survivors []Survivor
+	for _, dir := range append([]string{c.DataDir}, request.Folders...) {
+		survivor, err := InspectSurvivor(dir, ledger.GenesisID(file))
+		if err != nil {
+			return nil, err
+		}
+		survivors = append(survivors, survivor)
+	}
+	plan := &RecoveryPlan{From: slices.MaxFunc(survivors, Survivor.compare)}
+	err = plan.make(ctx, c, identity.Part.Node.ID, request)
+	if errors.Is(err, errContradicted) && plan.From.usable {
+		plan.From.usable, plan.TailDropped = false, true
+		err = plan.make(ctx, c, identity.Part.Node.ID, request)
+	}
+	return plan, err
+}
+
+func (p *RecoveryPlan) make(ctx context.Context, c Config, own string, request RecoveryRequest) (err error) {
+	s, err := salvage(ctx, p.From, c.recovered())
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, s.Close()) }()
+	withLog, _ := s.Head()
+	for _, dir := range append(request.Copies, p.From.Dir) { // its own ends a catch-up that was under way
+		if err := s.extendFrom(ctx, dir); err != nil {
+			return fmt.Errorf("%s: %w", dir, err)
+		}
+	}
+	if err := p.describe(s, request); err != nil {
+		return err
+	}
+	p.FromLog, p.FromCopies = withLog-p.From.Size, p.Record.Size-withLog
+	if err := p.chooseNodes(s.Policy(), own, request); err != nil {
+		return err
+	}
+	if p.Resolution, err = ledger.NewResolution(&custodyv1.Motion{What: &custodyv1.Motion_Recover{Recover: p.Record}}); err != nil {
+		return err
+	}
+	if rejection, err := s.TryResolution(p.Record.AtMs, p.Resolution.Encode()); err != nil || rejection.Reason != ledger.VotesMissing {
+		return fmt.Errorf("the record would be refused: %w", cmp.Or(err, error(rejection)))
+	}
+	return backup.VerifyLedger(ctx, backup.Source{Label: c.recovered(), Store: s.Store}, nil)
+}
+
+// describe fills in what the record says of the ledger.
+func (p *RecoveryPlan) describe(s salvaged, request RecoveryRequest) error {
+	snapshot := s.Snapshot()
+	defer snapshot.Close()
+	state, root := s.Governance(), snapshot.Root()
+	final, ok := s.Final()
+	if state.Council == nil || !ok {
+		return errors.New("a recovery needs rules version 2, which this ledger had not activated; it can still be read with `custody export --data`")
+	}
+	p.FinalSize, p.Lost, p.Votes, p.LastEntry = final.Size, 0, state.InForce.Majority(), time.UnixMilli(int64(snapshot.Head().RecordedAt))
+	p.Record = &custodyv1.RecoveryRecord{
+		Cluster: state.Council.Cluster + 1, Size: snapshot.Size(), Root: root[:], AtMs: uint64(request.Now.UnixMilli()), KeptNote: final.Note,
+	}
+	for _, path := range request.Checkpoints {
+		note, err := s.readFinal(path)
+		if err != nil {
+			return fmt.Errorf("%s: %w", path, err)
+		}
+		if note.Size > p.Record.Size+p.Lost {
+			p.Record.LostNote, p.Lost = note.Encode(), note.Size-p.Record.Size
+		}
+	}
+	proof, err := merkle.ConsistencyProof(snapshot, final.Size, p.Record.Size)
+	for _, hash := range proof {
+		p.Record.KeptProof = append(p.Record.KeptProof, hash[:])
+	}
+	return err
+}
+
+// chooseNodes puts this node first: the first node of a record, and no other, begins its cluster.
+func (p *RecoveryPlan) chooseNodes(old ledger.Policy, own string, request RecoveryRequest) error {
+	nodes := map[string]ledger.PolicyNode{}
+	for _, id := range append([]string{own}, request.Keep...) {
+		nodes[id], _ = old.Node(id)
+	}
+	for _, part := range request.New {
+		node, err := part.Node.Member()
+		if was, _ := old.Node(node.ID); err == nil && was.Cosigner == node.Cosigner {
+			err = errors.New("these are its old keys; a node that lost its data makes new ones with `custodyd init node`")
+		}
+		if err != nil {
+			return fmt.Errorf("node %s: %w", part.Node.ID, err)
+		}
+		nodes[node.ID] = node
+	}
+	others := slices.DeleteFunc(slices.Sorted(maps.Keys(nodes)), func(id string) bool { return id == own })
+	for _, id := range append([]string{own}, others...) {
+		if nodes[id].ID == "" {
+			return fmt.Errorf("the ledger has no node %s whose keys could be kept; name its part.json with --new", id)
+		}
+		p.Record.Nodes = append(p.Record.Nodes, nodes[id].Record())
+	}
+	for _, node := range old.Nodes {
+		if _, ok := nodes[node.ID]; !ok {
+			p.Without = append(p.Without, node.ID)
+		}
+	}
+	p.Record.Quorum = cmp.Or(request.Quorum, uint32(len(nodes)/2+1))
+	return nil
+}
+
+// BeginRecovery gives a node the data folder of the cluster that a signed record begins. The
+// node that prepared the record has the ledger; the others fetch it when they run. A folder
+// that is there is moved aside and kept. It is safe to repeat.
+func BeginRecovery(c Config, recordPath string, random io.Reader) error {
+	identity, _, file, err := loadMembership(c)
+	if err != nil {
+		return err
+	}
+	resolution, err := readResolution(recordPath)
+	if err != nil {
+		return err
+	}
+	if begun, _ := readResolution(filepath.Join(c.DataDir, recoveryFile)); bytes.Equal(begun.Motion, resolution.Motion) {
+		return nil
+	}
+	_, motion, _ := ledger.DecodeResolution(resolution.Encode()) // it was read
+	record := motion.GetRecover()
+	place := slices.IndexFunc(record.GetNodes(), func(r *custodyv1.NodeRecord) bool {
+		node, err := ledger.ParseNodeRecord(r)
+		return err == nil && identity.holds(node)
+	})
+	if place < 0 || len(resolution.Votes) == 0 {
+		return fmt.Errorf("%s: expected a signed recovery record that names node %s with the keys in %s", recordPath, identity.Part.Node.ID, c.IdentityDir)
+	}
+	if old, err := store.Open(filepath.Join(c.DataDir, ledgerFolder), store.Options{ReadOnly: true}); errors.Is(err, store.ErrLocked) {
+		return errors.New("the node is running; stop it first")
+	} else if err == nil {
+		old.Close()
+	}
+	s, server, err := drawIncarnation(c, identity, file, random)
+	if err != nil {
+		return err
+	}
+	if s.Joined = place == 0; s.Joined {
+		err = beginCluster(c.recovered(), s, server, resolution, record)
+	} else if err = os.RemoveAll(c.recovered()); err == nil {
+		err = buildFolder(c.recovered(), file, s)
+	}
+	if err != nil {
+		return err
+	}
+	return takeRecovered(c, resolution, record.Cluster)
+}
+
+// beginCluster appends the record to the prepared ledger, and makes this server the only voter.
+func beginCluster(dir string, folder server, founder consensus.ServerID, resolution ledger.Resolution, record *custodyv1.RecoveryRecord) (err error) {
+	s, err := store.Open(filepath.Join(dir, ledgerFolder), store.Options{})
+	if err != nil {
+		return fmt.Errorf("%w; this node begins with the ledger that `custodyd recover prepare` built", err)
+	}
+	defer func() { err = errors.Join(err, s.Close()) }()
+	first, err := consensus.FirstPointer(replica.ClusterNumber(s.LedgerID(), record.Cluster), founder)
+	if err != nil {
+		return err
+	}
+	if s.Position() != first.Position() {
+		if rejection, err := s.TryResolution(record.AtMs, resolution.Encode()); rejection != nil || err != nil {
+			return fmt.Errorf("the record is refused: %w; associations sign it with `custody gov sign`", cmp.Or(err, error(rejection)))
+		}
+		if _, err := s.ApplyResolution(first.Position(), record.AtMs, resolution.Encode()); err != nil {
+			return err
+		}
+	}
+	first.Size, first.Root = s.Head()
+	first.FinalNote = record.KeptNote
+	if err := errors.Join(s.SyncPointer(first), os.RemoveAll(filepath.Join(dir, raftFolder))); err != nil {
+		return err
+	}
+	return folder.complete(dir, keyfile.Write)
+}
+
+func takeRecovered(c Config, resolution ledger.Resolution, cluster uint32) error {
+	if err := keyfile.Write(filepath.Join(c.recovered(), recoveryFile), resolution.File(), 0o644); err != nil {
+		return err
+	}
+	if absent(c.DataDir) != nil {
+		if err := os.Rename(c.DataDir, fmt.Sprintf("%s.before-cluster-%d", c.DataDir, cluster)); err != nil {
+			return err
+		}
+	}
+	return putInPlace(c.recovered(), c.DataDir)
+}

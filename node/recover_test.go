@@ -1,0 +1,96 @@
+package node
+
+import (
+	"crypto/rand"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/custodyledger/custodyledger/consensus"
+)
+
+func TestMostNodesLost(t *testing.T) {
+	for _, found := range []string{"an uncommitted tail", "a backup", "only a checkpoint"} {
+		t.Run(found, func(t *testing.T) { mostNodesLost(t, found) })
+	}
+}
+
+func mostNodesLost(t *testing.T, found string) {
+	c, dir := activated(t), t.TempDir()
+	dealer := c.dealer(c.members[0], "dealer")
+	c.awaitSettled(3, c.members...)
+	survivor, lost := c.leader()
+	c.stop(lost[0])
+	c.stop(lost[1])
+	// Unless it has stepped down already, the leader writes this into its log alone.
+	_, _, tailErr := survivor.running.Replica().Propose(t.Context(), c.submission(c.registration(dealer)))
+	size := survivor.running.Replica().Size()
+	c.stop(survivor)
+
+	request, wantSize, wantLost := RecoveryRequest{}, size, uint64(0)
+	if errors.Is(tailErr, consensus.ErrOutcomeUnknown) {
+		wantSize++
+	}
+	if found != "an uncommitted tail" {
+		c.start(lost[0])
+		c.start(lost[1])
+		c.stone(lost[0], dealer)
+		c.awaitSettled(3, lost...)
+		if path := filepath.Join(dir, "found"); found == "a backup" {
+			_, err := Backup(t.Context(), lost[0].config, path, nil)
+			must(t, err)
+			request.Copies, wantSize = []string{path}, size+1
+		} else {
+			final, _ := lost[0].running.store.Final()
+			must(t, os.WriteFile(path, final.Note, 0o600))
+			request.Checkpoints, wantSize, wantLost = []string{path}, size, 1
+		}
+	}
+	next := []*member{survivor}
+	for _, m := range lost {
+		c.stop(m)
+		old := c.identity(m).Part.Node
+		next = append(next, c.newMachine(old.ID, old.Association, m.key))
+		request.New = append(request.New, c.identity(next[len(next)-1]).Part)
+	}
+	request.Now = time.Now()
+	plan, err := PrepareRecovery(t.Context(), survivor.config, request)
+	must(t, err)
+	if plan.Record.Size != wantSize || plan.Lost != wantLost {
+		t.Fatalf("%+v, want %d kept and %d lost (the last write: %v)", plan, wantSize, wantLost, tailErr)
+	}
+
+	record := filepath.Join(dir, "recovery.txt")
+	must(t, os.WriteFile(record, c.vote(plan.Resolution, false, survivor).File(), 0o600))
+	if err := BeginRecovery(survivor.config, record, rand.Reader); err == nil {
+		t.Fatal("one vote of three began a cluster")
+	}
+	must(t, os.WriteFile(record, c.vote(plan.Resolution, false, lost...).File(), 0o600))
+	for _, m := range next {
+		for range 2 {
+			must(t, BeginRecovery(m.config, record, rand.Reader))
+		}
+		c.start(m)
+	}
+	c.stone(survivor, dealer)
+	c.awaitSettled(3, next...)
+	for _, m := range next {
+		c.stop(m)
+		c.start(m)
+	}
+	c.stone(next[1], dealer)
+	c.awaitSettled(3, next...)
+
+	c.start(lost[0]) // its disk was not lost after all
+	select {
+	case err = <-lost[0].running.Fatal():
+	case <-time.After(patience):
+	}
+	c.stop(lost[0])
+	if _, again := Start(lost[0].config, Options{}); err == nil || again == nil || !strings.Contains(again.Error(), "cluster 2") {
+		t.Errorf("a node of the old cluster: %v, and at its next start %v", err, again)
+	}
+}
