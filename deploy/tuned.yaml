@@ -4,6 +4,8 @@
 data_dir: /var/lib/custodyd/data
 identity_dir: /var/lib/custodyd/identity
 genesis: /etc/custodyd/genesis.json
+# A file from `custody gov export`, for a node that knows none of today's addresses.
+members: ""
 
 # Only at a read-only follower: the client address of its node. See followers.md.
 follow: ""

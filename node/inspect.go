@@ -57,7 +57,7 @@ func inspectMember(c Config) (Setup, error) {
 	if err != nil {
 		return Setup{}, err
 	}
-	book, err := openAddressBook(c, own.ID, genesis, time.Now, slog.New(slog.DiscardHandler))
+	book, err := openAddressBook(c, own.ID, genesis.Members(genesis.Policy()).Nodes, time.Now, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return Setup{}, err
 	}

@@ -370,7 +370,7 @@ func TestStartRefusesWhatDoesNotBelongTogether(t *testing.T) {
 			n.Close()
 			continue
 		}
-		if want := map[string]string{"needs another genesis": "names other keys", "keys of node": "names other keys"}[name]; want != "" {
+		if want := map[string]string{"needs another genesis": "belongs to ledger", "keys of node": "names other keys"}[name]; want != "" {
 			name = want
 		}
 		if !strings.Contains(err.Error(), name) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -82,7 +83,7 @@ func (n *Network) fate(from, to *Endpoint, bytes int) fate {
 	key := [2]string{from.id.Node, to.id.Node}
 	link := n.links[key]
 	f := fate{
-		cut: link.Cut, lost: n.random.IntN(100) < link.LossPercent,
+		cut: link.Cut || !from.knows(to) || !to.knows(from), lost: n.random.IntN(100) < link.LossPercent,
 		delay: latency + link.Delay + time.Duration(n.random.Int64N(int64(latency+link.Jitter))),
 	}
 	if link.BytesPerSecond > 0 {
@@ -100,7 +101,8 @@ type Endpoint struct {
 	network     *Network
 	id          consensus.ServerID
 	alive       context.Context
-	pausedUntil atomic.Int64 // unix nanoseconds
+	pinned      atomic.Pointer[[]string] // nil: everybody
+	pausedUntil atomic.Int64             // unix nanoseconds
 
 	requests  chan raft.RPC
 	heartbeat atomic.Pointer[func(raft.RPC)] // nil until raft runs
@@ -153,4 +155,12 @@ func Sleep(ctx context.Context, d time.Duration) bool {
 		}
 	}
 	return ctx.Err() == nil
+}
+
+// Pin has the process talk to these nodes only, as its TLS pins would.
+func (e *Endpoint) Pin(nodes []string) { e.pinned.Store(&nodes) }
+
+func (e *Endpoint) knows(other *Endpoint) bool {
+	pinned := e.pinned.Load()
+	return pinned == nil || slices.Contains(*pinned, other.id.Node)
 }

@@ -40,6 +40,7 @@ func (c *cluster) underLoad(r *rand.Rand, pause time.Duration, script func()) {
 	c.heal()
 	stop()
 	clients.Wait()
+	c.members, c.leaving = c.others(c.leaving), nil // it runs on, and must do no harm
 	c.recoverAndCheck()
 }
 
@@ -98,7 +99,7 @@ func (c *cluster) submit(m *member, event ledger.SignedEvent, openings ...ledger
 	if p == nil {
 		return false
 	}
-	decoded, _ := ledger.DecodeEvent(ledger.RulesVersion1, event)
+	decoded, _ := ledger.DecodeEvent(ledger.RulesVersionNewest, event)
 	verified, _ := ledger.Verify(verifier, []*ledger.Event{decoded})
 	ctx, cancel := p.beginRequest()
 	defer cancel()

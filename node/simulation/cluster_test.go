@@ -32,14 +32,16 @@ var sleep = consensustest.Sleep
 
 // cluster is the nodes of one ledger, their network, and what their clients were told.
 type cluster struct {
-	t       *testing.T
-	seed    uint64
-	ctx     context.Context // ends with the run, or at the first violation
-	end     context.CancelFunc
-	running sync.WaitGroup
-	network *consensustest.Network
-	members []*member
-	history *history
+	t        *testing.T
+	seed     uint64
+	ctx      context.Context // ends with the run, or at the first violation
+	end      context.CancelFunc
+	running  sync.WaitGroup
+	network  *consensustest.Network
+	members  []*member                 // changed between rounds only
+	leaving  *member                   // in this round; may be nil
+	machines atomic.Pointer[[]*member] // with those that have left
+	history  *history
 
 	genesis       *ledger.Genesis
 	genesisFile   []byte
@@ -76,6 +78,7 @@ func simulate(t *testing.T, seed uint64, nodes int, script func(*cluster)) {
 func newCluster(t *testing.T, seed uint64, nodes int) *cluster {
 	c := &cluster{t: t, seed: seed}
 	c.ctx, c.end = context.WithCancel(context.Background())
+	c.machines.Store(new([]*member))
 	c.history = newHistory(c.violation)
 	c.network = consensustest.NewNetwork(c.random("network"), func(err error) { c.violation("election: %v", err) })
 	r := c.random("sizes")
@@ -98,21 +101,33 @@ func newCluster(t *testing.T, seed uint64, nodes int) *cluster {
 }
 
 func (c *cluster) addFounder(i int, governance sign.PrivateKey) {
-	name := fmt.Sprintf("node-%c", 'a'+i)
-	log, cosigner, statement := newKey(), newKey(), newKey()
-	node := ledger.Node{
-		ID: name, Association: name + ".example.org", Incarnation: fmt.Sprintf("%016x", i+1), TLSKeySHA256: fmt.Sprintf("%064x", i+1),
-		PeerAddress: name + ".example.org:7000", ClientAddress: name + ".example.org:8000",
-		LogKey: ledger.KeyText(log.Public()), CosignerKey: ledger.KeyText(cosigner.Public()), StatementKey: ledger.KeyText(statement.Public()),
-	}
+	_, node := c.addMember(fmt.Sprintf("node-%c.example.org", 'a'+i), governance)
 	c.genesis.Nodes = append(c.genesis.Nodes, node)
 	c.genesis.Associations = append(c.genesis.Associations, ledger.Association{
 		Name: node.Association, Country: "BE", GovernanceKeys: []string{ledger.KeyText(governance.Public())},
 	})
-	c.members = append(c.members, &member{
+}
+
+// addMember makes the next machine, with keys in store for every change to come.
+func (c *cluster) addMember(association string, governance sign.PrivateKey) (*member, ledger.Node) {
+	i := len(*c.machines.Load())
+	name := fmt.Sprintf("node-%c", 'a'+i)
+	var keys cosign.Keys
+	for range 1 + changesOfSeed {
+		keys = cosign.Keys{Log: append(keys.Log, newKey()), Cosigner: append(keys.Cosigner, newKey()), Statement: append(keys.Statement, newKey())}
+	}
+	node := ledger.Node{
+		ID: name, Association: association, Incarnation: fmt.Sprintf("%016x", i+1), TLSKeySHA256: fmt.Sprintf("%064x", i+1),
+		PeerAddress: name + ".example.org:7000", ClientAddress: name + ".example.org:8000", LogKey: ledger.KeyText(keys.Log[0].Public()),
+		CosignerKey: ledger.KeyText(keys.Cosigner[0].Public()), StatementKey: ledger.KeyText(keys.Statement[0].Public()),
+	}
+	m := &member{
 		cluster: c, name: name, id: must(consensus.ParseServerID(node.ServerID())), mode: consensus.ModeFound, random: c.random(name),
-		keys: cosign.Keys{Log: []sign.PrivateKey{log}, Cosigner: []sign.PrivateKey{cosigner}, Statement: []sign.PrivateKey{statement}},
-	})
+		keys: keys, association: association, governance: governance,
+	}
+	c.members = append(c.members, m)
+	c.machines.Store(new(append(slices.Clone(*c.machines.Load()), m)))
+	return m, node
 }
 
 func (c *cluster) newLedgerDisk() *storetest.Crashable {

@@ -46,20 +46,30 @@ var faults = []fault{
 	{"lying disk", injection.lie, true},
 }
 
-// round injects up to four faults at overlapping times.
-func (c *cluster) round(number int) {
+// round injects up to four faults at overlapping times, while a change of members, if any, goes
+// on. Then no node loses its state: one change at a time is what raft survives.
+func (c *cluster) round(number int, change func()) {
 	r := c.random("round", number)
 	pause := pick[time.Duration](r, 30, 100, 200) * time.Millisecond * time.Duration(len(c.members))
 	c.underLoad(r, pause, func() {
 		var injections sync.WaitGroup
-		count, losing := pick(r, 1, 1, 2, 3, 4), false
+		count, losing := pick(r, 1, 1, 2, 3, 4), change != nil
 		for range count {
-			f, i := pick(r, faults...), injection{cluster: c, r: c.random(r.Uint64()), alone: count == 1}
+			f, i := pick(r, faults...), injection{cluster: c, r: c.random(r.Uint64()), alone: count == 1 && change == nil}
 			if f.losesState && losing {
 				continue
 			}
 			losing = losing || f.losesState
 			injections.Go(func() { i.run(f) })
+		}
+		if change != nil {
+			var healing sync.WaitGroup
+			defer healing.Wait()
+			healing.Go(func() {
+				injections.Wait()
+				c.heal()
+			})
+			change()
 		}
 		injections.Wait()
 		sleep(c.ctx, upTo(r, 500*time.Millisecond))

@@ -124,8 +124,10 @@ func (h *history) check(snapshot *store.Snapshot) {
 // stayed unknown never return.
 func (h *history) checkWrites(from int) (operations []porcupine.Operation) {
 	for index := uint64(from); index < uint64(len(h.entries)); index++ {
-		id := must(ledger.DecodeEntry(h.entries[index])).Signed.ID()
-		switch w := h.writes[id]; {
+		entry := must(ledger.DecodeEntry(h.entries[index]))
+		switch w := h.writes[entry.Signed.ID()]; {
+		case !entry.Kind.HasEvent(): // the nodes add it, at any time
+			operations = append(operations, porcupine.Operation{Return: math.MaxInt64, Input: uint64(1), Output: index})
 		case w == nil || w.notRefused == 0:
 			h.violation("refusals: entry %d is an event that was refused or never sent", index)
 		case w.index > 0:

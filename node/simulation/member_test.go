@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/consensus/consensustest"
+	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 	"github.com/custodyledger/custodyledger/node/cosign"
 )
@@ -20,6 +21,11 @@ type member struct {
 	name    string
 	keys    cosign.Keys
 	process atomic.Pointer[process] // the latest life
+
+	association string
+	governance  sign.PrivateKey
+	keysUsed    int         // which set of keys the ledger has
+	old         atomic.Bool // its next life knows only rules version 1
 
 	clockOffset atomic.Int64  // a time.Duration
 	logDelay    atomic.Int64  // a time.Duration, added to each write of raft
@@ -72,7 +78,7 @@ func (m *member) newLife() *process {
 		m.reincarnate()
 	}
 	c := m.cluster
-	p := &process{member: m, id: m.id, mode: m.mode, drive: m.drive, disk: m.disk, terminate: make(chan struct{}, 1)}
+	p := &process{member: m, oldProgram: m.old.Load(), id: m.id, mode: m.mode, drive: m.drive, disk: m.disk, terminate: make(chan struct{}, 1)}
 	p.ctx, p.cancel = context.WithCancelCause(c.ctx)
 	p.endpoint = c.network.Attach(p.ctx, p.id)
 	m.process.Store(p)

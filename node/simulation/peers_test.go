@@ -27,7 +27,7 @@ type peers struct{ from *process }
 func call[T any](ctx context.Context, from *process, node string, serve func(context.Context, *process) (T, error)) (none T, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	members := from.cluster.members
+	members := *from.cluster.machines.Load()
 	to := members[slices.IndexFunc(members, func(m *member) bool { return m.name == node })].process.Load()
 	if to == nil || from.endpoint.Send(ctx, to.endpoint, callBytes) != nil || !to.listening.Load() {
 		return none, &consensus.NotLeaderError{}

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 	"github.com/custodyledger/custodyledger/node/cosign"
 	"github.com/custodyledger/custodyledger/node/replica"
+	"github.com/custodyledger/custodyledger/node/roster"
 )
 
 const (
@@ -46,11 +47,13 @@ type process struct {
 	ledgerFull atomic.Bool
 	diskHangs  atomic.Bool
 
-	store     *store.Store
-	cosigner  *cosign.Cosigner
-	listening atomic.Bool // store and cosigner are set
-	replica   *replica.Replica
-	started   atomic.Bool // replica is set
+	oldProgram bool
+	roster     *roster.Roster
+	store      *store.Store
+	cosigner   *cosign.Cosigner
+	listening  atomic.Bool // store and cosigner are set
+	replica    *replica.Replica
+	started    atomic.Bool // replica is set
 }
 
 func (p *process) alive() bool { return p.ctx.Err() == nil }
@@ -90,11 +93,17 @@ func (p *process) start() (err error) {
 	if head, _ := p.store.SignedHead(); head.Size < p.signedSize.Load() {
 		p.violation("signed heads", fmt.Errorf("it signed size %d and remembers %d", p.signedSize.Load(), head.Size))
 	}
+	p.roster = roster.New(p.store)
+	var governing replica.Governing
+	if changesMembers(p.cluster.seed) && !p.oldProgram {
+		governing = peers{p}
+		p.pin(p.roster.Nodes(p.now()))
+	}
 	if err := p.startCosigner(); err != nil {
 		return err
 	}
 	p.replica, err = replica.Start(replica.Config{
-		Server: p.id, Mode: p.mode, Store: p.store, Peers: peers{p}, Statement: p.keys.Statement,
+		Server: p.id, Mode: p.mode, Store: p.store, Peers: peers{p}, Statement: p.keys.Statement, Governing: governing, Roster: p.roster,
 		MayLead: p.cosigner.MayLead, Clock: p.now, Fatal: p.fatal, Logger: p.logger(),
 	}.Adapt(p.adapt))
 	if err != nil {
@@ -102,13 +111,16 @@ func (p *process) start() (err error) {
 	}
 	p.started.Store(true)
 	p.cosigner.Run()
+	if governing != nil {
+		p.cluster.running.Go(p.followRoster)
+	}
 	return nil
 }
 
 func (p *process) startCosigner() (err error) {
 	p.cosigner, err = cosign.New(cosign.Config{
 		Node: p.name, LedgerID: p.store.LedgerID(), Genesis: p.cluster.genesis, GenesisFile: p.cluster.genesisFile,
-		Keys: p.keys, Ledger: cosignedLedger{p.store, p}, Peers: peers{p}, Snapshot: p.store.Snapshot,
+		Keys: p.keys, Ledger: cosignedLedger{p.store, p}, Peers: peers{p}, Snapshot: p.store.Snapshot, Members: p.roster,
 		Rejoining: p.joining.Load(), Stop: p.fatal, Clock: p.now, Logger: p.logger(),
 		Keep: func(name string, _ []byte) (bool, error) {
 			p.violation("signed heads", fmt.Errorf("it has evidence against an honest node: %s", name))
@@ -144,8 +156,8 @@ func (p *process) logger() *slog.Logger {
 // may be elected before it hears of its vote.
 func (p *process) join() {
 	for sleep(p.ctx, 200*time.Millisecond) {
-		for _, other := range p.cluster.others(p.member) {
-			if p.elected() || (peers{p}).rejoin(other.name) == nil {
+		for _, other := range p.roster.State().InForce.Nodes {
+			if p.elected() || other.ID != p.name && (peers{p}).rejoin(other.ID) == nil {
 				p.joining.Store(false)
 				return
 			}

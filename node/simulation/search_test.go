@@ -13,10 +13,11 @@ import (
 )
 
 var (
-	search = flag.Duration("search", 0, "try new seeds for this long")
-	seed   = flag.Uint64("seed", 0, "replay this seed; with -search, begin at it")
-	logs   = flag.Bool("logs", false, "print the logs of the nodes")
-	child  = flag.Bool("child", false, "exit as soon as the seed has passed; set by the search")
+	search  = flag.Duration("search", 0, "try new seeds for this long")
+	seed    = flag.Uint64("seed", 0, "replay this seed; with -search, begin at it")
+	changes = flag.Bool("changes", false, "with -search, try only seeds that change members")
+	logs    = flag.Bool("logs", false, "print the logs of the nodes")
+	child   = flag.Bool("child", false, "exit as soon as the seed has passed; set by the search")
 )
 
 const (
@@ -38,11 +39,16 @@ func TestSearch(t *testing.T) {
 	case raceDetector:
 		runSeed(t, 1)
 	default:
-		for _, seed := range []uint64{1, 2, 4} {
+		for _, seed := range []uint64{1, 2, 4, firstChangeSeed} {
 			t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { runSeed(t, seed) })
 		}
 	}
 }
+
+// From firstChangeSeed on, every odd seed changes members.
+const firstChangeSeed = 1_000_001
+
+func changesMembers(seed uint64) bool { return seed >= firstChangeSeed && seed%2 == 1 }
 
 func runSeed(t *testing.T, seed uint64) {
 	nodes := 3
@@ -50,8 +56,13 @@ func runSeed(t *testing.T, seed uint64) {
 		nodes = 5
 	}
 	simulate(t, seed, nodes, func(c *cluster) {
+		if changesMembers(seed) {
+			c.changeMembers()
+			c.round(roundsOfSeed, nil)
+			return
+		}
 		for round := range roundsOfSeed {
-			c.round(round)
+			c.round(round, nil)
 		}
 	})
 }
@@ -65,6 +76,9 @@ func searchFor(t *testing.T, length time.Duration) {
 	t.Logf("searching from seed %d for %v", first, length)
 	var sum totals
 	for seed := first; time.Now().Before(end); seed++ {
+		if *changes && !changesMembers(seed) {
+			continue
+		}
 		if violation, output := sum.try(must(os.Executable()), seed); violation != "" {
 			t.Errorf("seed %d: %s\n%s\nreplay: go test ./node/simulation -run '^TestSearch$' -seed %d -count 20 -failfast", seed, violation, output, seed)
 		}
