@@ -17,6 +17,11 @@
 // country is undetermined, however small the share. What a policy does not speak
 // of is clear, and the result says that no rule covers it.
 //
+// An example: a rule flags diamonds from RU of 0.5 ct or more. Of ten stones from RU that
+// weigh 3 ct together, the largest has between 0.3 ct (all alike) and 3 ct, which is a [Range].
+// The rule hits in part of that range: undetermined. If they weigh 6 ct, the largest has at
+// least 0.6 ct: flagged. If they weigh 0.4 ct: clear.
+//
 // A rule hits where all that narrows it holds (material, size, date ...), and any one
 // of the things that it lists (countries, producers ...), unless an exemption is shown.
 // An exemption has to be shown by the record; a possible one is none.

@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/goccy/go-yaml"
@@ -376,28 +377,15 @@ func (p *problems) day(where, s string) uint64 {
 // ParseDay reads a date such as 2024-03-01 as the beginning of that day, UTC, in
 // unix milliseconds.
 func ParseDay(s string) (uint64, error) {
-	var year, month, day int
-	if n, err := fmt.Sscanf(s, "%4d-%2d-%2d", &year, &month, &day); n != 3 || err != nil || len(s) != len("2006-01-02") || year < 1971 {
-		return 0, fmt.Errorf("%.40q, expected a day such as 2024-03-01, from 1971 on", s)
-	}
-	ms := daysSinceEpoch(year, month, day)
-	if month < 1 || month > 12 || day < 1 || day > 31 || Day(ms) != s {
+	day, err := time.Parse("2006-01-02", s)
+	if wrong, ok := errors.AsType[*time.ParseError](err); ok && strings.HasSuffix(wrong.Message, "out of range") {
 		return 0, fmt.Errorf("%.40q is no day of the calendar", s)
 	}
-	return ms, nil
-}
-
-func daysSinceEpoch(year, month, day int) uint64 {
-	// Days from civil, counted from a year that begins in March.
-	if month <= 2 {
-		year--
-		month += 12
+	if err != nil || day.Year() < 1971 {
+		return 0, fmt.Errorf("%.40q, expected a day such as 2024-03-01, from 1971 on", s)
 	}
-	days := 365*year + year/4 - year/100 + year/400 + (153*(month-3)+2)/5 + day - 1 - 719468
-	return uint64(days) * dayMillis
+	return uint64(day.UnixMilli()), nil
 }
-
-const dayMillis = 24 * 60 * 60 * 1000
 
 // Day writes the day of a time in unix milliseconds, UTC.
 func Day(ms uint64) string { return telling.Date(ms) }

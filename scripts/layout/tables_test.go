@@ -98,6 +98,6 @@ var harmless = []string{"net/netip"} // values only
 
 // timeAllowed is what pure packages may take from package time: durations are
 // constants of the rules and messages print a given time, the clock is not to be read.
-var timeAllowed = []string{"Duration", "Nanosecond", "Microsecond", "Millisecond", "Second", "Minute", "Hour", "UnixMilli", "RFC3339"}
+var timeAllowed = []string{"Duration", "Nanosecond", "Microsecond", "Millisecond", "Second", "Minute", "Hour", "UnixMilli", "Parse", "ParseError", "RFC3339"}
 
 var namesRefused = []string{"util", "utils", "common", "helper", "helpers"}
