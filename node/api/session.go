@@ -30,7 +30,9 @@ type session struct {
 // enter has a stream of a caller with a login ended when it must be; leave ends that.
 func (s *sessions) enter(ctx context.Context, caller caller, end context.CancelCauseFunc) (leave func()) {
 	shown := connectionOf(ctx)
-	if shown == nil || shown.claim == nil || caller.kind == access.Stranger {
+	// Where a caller reads without a login, one that it shows anyway gives no right that could end.
+	needsNone := caller.kind == access.Reader && (s.guard.config.OpenReads || s.guard.fromOperator(ctx))
+	if shown == nil || shown.claim == nil || caller.kind == access.Stranger || needsNone {
 		return func() {}
 	}
 	entered := &session{shown, caller, end}
