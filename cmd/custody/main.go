@@ -21,8 +21,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/join"
 	"github.com/custodyledger/custodyledger/cmd/custody/move"
 	"github.com/custodyledger/custodyledger/cmd/custody/nodeprogram"
+	"github.com/custodyledger/custodyledger/cmd/custody/page"
 	"github.com/custodyledger/custodyledger/cmd/custody/party"
 	"github.com/custodyledger/custodyledger/cmd/custody/prove"
+	"github.com/custodyledger/custodyledger/cmd/custody/sales"
 	"github.com/custodyledger/custodyledger/cmd/custody/tell"
 )
 
@@ -104,6 +106,10 @@ func commands(a *cli.App) []*cobra.Command {
 		prove.EPCIS(a),
 		tell.Screen(a),
 		tell.Paper(a),
+		tell.ShareLink(a),
+		tell.CheckPage(a),
+		sales.Command(a),
+		page.Command(a, commands),
 		tell.Reconcile(a),
 		tell.Stats(a),
 		prove.Bundle(a),

@@ -21,7 +21,8 @@ killed in the middle, which events are refused and why, how a ring comes from th
 mine to a consumer and what is in it, and how an audit finds one flipped byte. The
 same story is written as index.html.
 
-The nodes go on serving until Ctrl-C; with --exit they stop at the end. The
+At the end, two dealers' pages are open to click through.
+They and the nodes go on serving until Ctrl-C; with --exit they stop at the end. The
 program custody must lie beside this one. The exit status is 0 if every act held.`,
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {

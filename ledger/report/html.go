@@ -29,6 +29,10 @@ const rowsMax = 100
 var templates = sync.OnceValue(func() *template.Template {
 	return template.Must(look.New(style).Funcs(template.FuncMap{
 		"date": telling.Date, "inFull": vocabulary.InFull, "facts": Item.facts, "levels": levels,
+		"treatment": func(code string) string {
+			t, _ := vocabulary.TreatmentOf(code)
+			return t.Words
+		},
 		"first": func(rows reflect.Value) reflect.Value { return rows.Slice(0, min(rows.Len(), rowsMax)) },
 		"more":  func(n int) int { return max(n-rowsMax, 0) },
 	}).Parse(markup))

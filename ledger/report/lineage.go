@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -67,6 +68,9 @@ func NewLineage(g *provenance.Graph, item *provenance.Item, names map[ledger.Par
 	for n, i := range items {
 		place[i] = n
 		l.Nodes = append(l.Nodes, b.node(i))
+		if i != item && i.Piece == nil && i.Matter.Form != custodyv1.Form_FORM_PIECE { // as it was before parts were taken from it
+			l.Nodes[n].name = telling.PartName(provenance.Part{Item: i, Matter: i.Created})
+		}
 	}
 	for n, i := range items {
 		for _, in := range i.Inputs {
@@ -138,7 +142,8 @@ func (b *builder) node(i *provenance.Item) Node {
 func (b *builder) details(i *provenance.Item, parts []provenance.Part) []string {
 	names := b.names
 	names.InWords = true
-	details := []string{fmt.Sprintf("%s, %s, by %s", telling.Event(i.MadeBy), telling.Date(i.MadeBy.RecordedAt), names.Party(i.MadeBy.Party))}
+	how, _, _ := strings.Cut(telling.Event(i.MadeBy), ":")
+	details := []string{how + ", " + telling.Date(i.MadeBy.RecordedAt), names.Parties[i.MadeBy.Party]}
 	for _, p := range parts {
 		for _, c := range p.Components {
 			text := fmt.Sprintf("%s (%s)", names.Origin(c), telling.Level(c.Level))

@@ -24,6 +24,7 @@ const (
 )
 
 const drawingStyle = `.lineage { --paper: #fff; --box: #e9eff5; color: #14171a; background: var(--paper); font: 14px system-ui, sans-serif }
+.lineage:root { margin: 16px auto }
 .lineage text { fill: currentColor }
 .lineage rect { fill: var(--box) }
 .lineage path, .lineage .dotted { fill: none; stroke: currentColor; stroke-width: 1.5 }
@@ -47,7 +48,7 @@ func (l *Lineage) drawing(head string) string {
 		d.y += lineHeight
 		fmt.Fprintf(d, `<text x="1" y="%d">Dotted: not all of its origin is on record.</text>`, d.y-padding)
 	}
-	return fmt.Sprintf(`<svg xmlns="http://www.w3.org/2000/svg" class="lineage" viewBox="0 0 %d %d" width="%[1]d" role="img" aria-label="%[3]s">
+	return fmt.Sprintf(`<svg xmlns="http://www.w3.org/2000/svg" class="lineage" viewBox="0 0 %d %d" width="%[1]d" height="%[2]d" role="img" aria-label="%[3]s">
 <title>%[3]s</title>%s
 <style>%s</style>
 %s</svg>
@@ -68,7 +69,7 @@ func (d *drawing) tree(b *box, x int) {
 	name, title, dotted, details := b.text, b.text, false, []string(nil)
 	if b.node >= 0 {
 		n := &d.lineage.Nodes[b.node]
-		name, title = n.name, fmt.Sprintf("Item %s, %s", n.Item, n.Status)
+		name, title = n.name, fmt.Sprintf("Item %s, %s; %s, by %s", n.Item, n.Status, n.Made, n.Party)
 		dotted, details = n.Unknown, n.details
 	}
 	if d.drawn[b] {

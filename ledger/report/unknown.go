@@ -45,7 +45,7 @@ func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, beg
 			case len(countries) > 1:
 				list.add("%s may all be from %s: the record does not say which.", goods, b.names.Countries(c.Countries, "or from"))
 			}
-			if c.Level == custodyv1.Evidence_EVIDENCE_STATED && c.Kind != custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN {
+			if c.Level == custodyv1.Evidence_EVIDENCE_STATED && !b.names.InWords { // a page has a column for that
 				if len(c.Papers()) > 0 {
 					list.add("%s: its origin is stated only; papers bear out a part of what it was joined from.", goods)
 				} else {

@@ -157,6 +157,11 @@ func Numbers(item *provenance.Item) (numbers []string) {
 			numbers = addOnce(numbers, phrase(id.Issuer, id.Number))
 		}
 	}
+	for _, a := range item.Attestations { // a stone may have been graded after it was registered
+		if len(item.OutsideIDs) == 0 && a.Withdrawn == nil && a.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT {
+			numbers = addOnce(numbers, phrase(cmp.Or(a.Attest.Issuer, "report"), a.Attest.Number))
+		}
+	}
 	for _, child := range item.Children {
 		numbers = addOnce(numbers, Numbers(child)...)
 	}

@@ -3,6 +3,7 @@ package telling
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -28,7 +29,7 @@ func (n Names) Party(id ledger.PartyID) string {
 	}
 	if p, ok := n.Graph.Parties[id]; ok && n.InWords && !p.Association {
 		// The start of the id keeps two dealers of one country apart.
-		return fmt.Sprintf("a %s in %s (%.4s)", cmp.Or(declared(p.Role), "member"), Country(p.Country), id)
+		return fmt.Sprintf("a %s in %s (%.4s)", cmp.Or(declared(p.Role), "member"), inSentence(p.Country), id)
 	}
 	return cmp.Or(n.Graph.Associations[id], id.String())
 }
@@ -39,7 +40,7 @@ func (n Names) Holder(h rules.Holder) string {
 		return n.Party(h.Party)
 	}
 	if n.InWords && h.Outside.Reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
-		return "a private customer in " + Country(h.Outside.Country)
+		return "a private customer in " + inSentence(h.Outside.Country)
 	}
 	return fmt.Sprintf("somebody outside the ledger, in %s (%s)", n.Countries(h.Outside.Country, ""), vocabulary.Word(h.Outside.Reason))
 }
@@ -57,7 +58,7 @@ func (n Names) Countries(codes, conjunction string) string {
 	list := strings.Fields(codes)
 	for i, code := range list {
 		if n.InWords {
-			list[i] = Country(code)
+			list[i] = inSentence(code)
 		}
 	}
 	return List(list, conjunction)
@@ -83,3 +84,14 @@ func (n Names) Origin(c provenance.Component) string {
 
 // Level is the word for how well a claim is shown.
 func Level(e custodyv1.Evidence) string { return cmp.Or(declared(e), "unknown") }
+
+var takesArticle = regexp.MustCompile(`^United |^Netherlands|^Philippines|Republic$|Islands$`)
+
+// inSentence is Country with the article that some take: the United States.
+func inSentence(code string) string {
+	name := Country(code)
+	if takesArticle.MatchString(name) {
+		return "the " + name
+	}
+	return name
+}

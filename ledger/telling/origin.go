@@ -57,6 +57,9 @@ func groupByNoun(item *provenance.Item) (groups []nounGroup) {
 		g := nounGroup{noun: Noun(part.Matter), verb: "was"}
 		if isStone(part.Matter.Material) && part.Matter.Count > 1 {
 			g.verb = "were"
+			if slices.ContainsFunc(groups, func(single nounGroup) bool { return single.noun+"s" == g.noun }) {
+				g.noun = "other " + g.noun
+			}
 		}
 		at := slices.IndexFunc(groups, func(other nounGroup) bool { return other.noun == g.noun })
 		if at < 0 {

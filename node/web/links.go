@@ -21,6 +21,10 @@ const (
 	linkTimeout = 20 * time.Second
 
 	offlineName = "check.html"
+
+	// A cache shows an answer only to whoever has its link.
+	cacheAnswer = "public, max-age=5"
+	cachePage   = "public, max-age=300"
 )
 
 // Links answers a share link. The error is access.ErrNotShared, or the node cannot answer now.
@@ -49,9 +53,12 @@ func (p *linkPages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("X-Robots-Tag", "noindex")
 	switch name := r.URL.Path[len(ledger.ShareLinkPath):]; name {
 	case "", offlineName:
+		h.Set("Cache-Control", cachePage)
 		w.Write(check.Offline(p.config.Ledger))
 	case offlineName + ".sha256":
-		answer(w, http.StatusOK, fmt.Sprintf("%x  %s", sha256.Sum256(check.Offline(p.config.Ledger)), offlineName))
+		h.Set("Cache-Control", cachePage)
+		h.Set("Content-Type", "text/plain; charset=utf-8")
+		fmt.Fprintf(w, "%x  %s\n", sha256.Sum256(check.Offline(p.config.Ledger)), offlineName)
 	default:
 		if err := p.serveLink(r.Context(), w, name); errors.Is(err, access.ErrNotShared) {
 			w.WriteHeader(http.StatusNotFound)
@@ -81,14 +88,15 @@ func (p *linkPages) serveLink(ctx context.Context, w http.ResponseWriter, name s
 		return ctx.Err()
 	}
 	shared, err := p.config.Links(ctx, link)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case asFile:
+	}
+	w.Header().Set("Cache-Control", cacheAnswer)
+	if asFile {
 		w.Header().Set("Content-Type", "application/octet-stream")
 		w.Header().Set("Content-Disposition", `attachment; filename="piece.custody"`)
 		w.Write(shared.Bundle)
-	default:
+	} else {
 		w.Write(check.Linked(p.config.Ledger, token, shared.Bundle, shared.Alerts))
 	}
 	return nil

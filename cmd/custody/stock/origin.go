@@ -27,9 +27,24 @@ const separators = "/;,"
 var errOrigin = errors.New("unknown, recycled, grandfathered, lab-grown, or every possible mining country as ISO 3166-1 codes such as BW or BW/ZA")
 
 // ParseOrigin reads one word, unknown, recycled, grandfathered or lab-grown, or
-// the possible mining countries: BW, or BW/ZA where it may be either. Before
+// the possible mining countries: BW or Botswana, or BW/ZA where it may be either. Before
 // the countries may stand by-product. An error says what is expected.
 func ParseOrigin(text string) (*Origin, error) {
+	origin, err := parseOriginCodes(text)
+	if err == nil {
+		return origin, nil
+	}
+	names := strings.FieldsFunc(strings.ReplaceAll(text, " or ", "/"), func(r rune) bool { return strings.ContainsRune(separators, r) })
+	for i, name := range names {
+		var ok bool
+		if names[i], ok = country.Parse(name); !ok {
+			return nil, err
+		}
+	}
+	return parseOriginCodes(strings.Join(names, "/"))
+}
+
+func parseOriginCodes(text string) (*Origin, error) {
 	kind, rest := custodyv1.OriginKind_ORIGIN_KIND_MINED, text
 	if first, after, _ := strings.Cut(text, " "); len(first) > 2 && !strings.ContainsAny(first, separators) {
 		var err error

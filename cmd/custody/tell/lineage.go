@@ -30,7 +30,8 @@ what it was made of; it is taken from a bundle that is verified first.`,
 			}
 			l := report.NewLineage(g, g.Subjects[0], nil)
 			if svg != "" {
-				if err := writeTo(svg, l.SVG); err != nil {
+				p := readPrivate(a, g)
+				if err := writeTo(svg, p.lineage(a, g, g.Subjects[0]).SVG); err != nil {
 					return err
 				}
 			}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report"
 )
 
@@ -32,17 +33,13 @@ each substance stands by itself, and the headline is the weakest component.`,
 			if err != nil {
 				return err
 			}
-			r := report.New(g, report.Options{Title: title, Bundle: file, Attach: attach})
+			options := report.Options{Title: title, Bundle: file, Attach: attach}
 			if html != "" {
-				var lineages []*report.Lineage
-				for _, item := range g.Subjects[:min(len(g.Subjects), lineagesMax)] {
-					lineages = append(lineages, report.NewLineage(g, item, nil))
-				}
-				if err := writeTo(html, func(w io.Writer) error { return r.HTML(w, lineages...) }); err != nil {
+				if err := writeReport(a, g, options, html); err != nil {
 					return err
 				}
 			}
-			return a.Print(r)
+			return a.Print(report.New(g, options))
 		},
 	}
 	from.Add(cmd)
@@ -51,6 +48,17 @@ each substance stands by itself, and the headline is the weakest component.`,
 	cmd.Flags().BoolVar(&attach, "attach", false, "with --html: put the bundle into the page")
 	cmd.Flags().StringVar(&title, "title", "", "`text` to head it with; default: what it is about")
 	return cmd
+}
+
+func writeReport(a *cli.App, g *provenance.Graph, options report.Options, path string) error {
+	p := readPrivate(a, g)
+	options.InWords, options.Names = true, a.Names()
+	options.Pieces, options.Letterhead = p.pieces, p.letterhead
+	var lineages []*report.Lineage
+	for _, item := range g.Subjects[:min(len(g.Subjects), lineagesMax)] {
+		lineages = append(lineages, p.lineage(a, g, item))
+	}
+	return writeTo(path, func(w io.Writer) error { return report.New(g, options).HTML(w, lineages...) })
 }
 
 // writeTo writes what a function gives to a file that must not exist, whole.

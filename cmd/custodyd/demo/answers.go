@@ -52,7 +52,7 @@ func (p *play) answers(ctx context.Context, act *story.Act) error {
 	if err != nil {
 		return err
 	}
-	act.Sentence = "Whoever has the ring asks what is in it, and gets every part with its possible origins and how well each is borne out. The emerald's origin is unknown, in red; " +
+	act.Sentence = "Whoever has the ring asks what is in it, and gets every part with its possible origins and how well each is borne out. The emerald's origin is unknown; " +
 		"the melee may be from either country; the gold that is called recycled is undetermined, because no ledger can see what was melted."
 	act.Details = []story.Detail{
 		{Output: lineage},

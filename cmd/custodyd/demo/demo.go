@@ -15,6 +15,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"time"
 
@@ -56,6 +57,7 @@ type play struct {
 	chains       []trade.Chain  // what will happen to them, in the same order
 
 	ring         ring
+	pages        []*exec.Cmd // of custody open
 	trading      *trading
 	killed       *localnet.Node
 	seller       trade.Dealer                      // of the sale that becomes final
@@ -121,6 +123,9 @@ func emptyDir(dir string) (string, error) {
 func (p *play) path(name string) string { return filepath.Join(p.dir, name) }
 
 func (p *play) close() {
+	for _, page := range p.pages {
+		_ = errors.Join(page.Process.Kill(), page.Wait()) // Ctrl-C may have ended it already
+	}
 	if p.client != nil {
 		p.client.Close()
 	}
@@ -188,6 +193,9 @@ func (p *play) ending(ctx context.Context) error {
 	}
 	out := p.options.Out
 	fmt.Fprintf(out, "\nThe story as a page: %s\n", page)
+	if err := p.certify(ctx); err != nil {
+		return err
+	}
 	p.tellFiles()
 	summary := fmt.Sprintf("events %d, transfers %d, nodes %d, root %s, audit: ok",
 		p.final.Size-1, p.transfers, len(p.net.Nodes()), p.final.Root)
@@ -202,6 +210,9 @@ func (p *play) ending(ctx context.Context) error {
 	for _, command := range p.story.Commands {
 		fmt.Fprintf(out, "\n  # %s\n  %s\n", command.What, command.Line)
 	}
+	if err := p.openPages(ctx); err != nil {
+		return err
+	}
 	fmt.Fprintf(out, "\n%s\n", readyLine)
 	return p.serve(ctx)
 }
@@ -212,6 +223,8 @@ func (p *play) tellFiles() {
 		{"The stone's file", buyerDir + "/" + bundleFile},
 		{"The policy to verify it with", buyerDir + "/" + policyFile},
 		{"The ring's report, its lineage and its EPCIS file", ringDir},
+		{"The ring's certificate", ringCertificate},
+		{"The page that checks a file without a network", checkPage},
 		{"The evidence", p.convicting},
 		{"The whole ledger as files", exportDir},
 	} {

@@ -62,15 +62,26 @@ func custodyd(t *testing.T) string {
 	return filepath.Join(dir, "custodyd")
 }
 
+var playOnce = sync.OnceValues(func() ([]byte, error) {
+	return exec.Command(filepath.Join(builtIn, "custodyd"), "demo", "--exit", "--dir", filepath.Join(builtIn, "demo")).CombinedOutput()
+})
+
+// played gives the folder and output of one run with --exit, which tests share.
+func played(t *testing.T) (dir string, output []byte) {
+	t.Helper()
+	custodyd(t)
+	output, err := playOnce()
+	if err != nil {
+		t.Fatalf("%v\n%s", err, output)
+	}
+	return filepath.Join(builtIn, "demo"), output
+}
+
 var lastLine = regexp.MustCompile(`^events ([1-9][0-9]{4}), transfers ([1-9][0-9]{3}), nodes 3, root [0-9a-f]{64}, audit: ok$`)
 
 // The whole demo, as `make demo ARGS=--exit` runs it.
 func TestDemo(t *testing.T) {
-	dir := filepath.Join(t.TempDir(), "demo")
-	output, err := exec.Command(custodyd(t), "demo", "--exit", "--dir", dir).CombinedOutput()
-	if err != nil {
-		t.Fatalf("%v\n%s", err, output)
-	}
+	dir, output := played(t)
 	lines := strings.Split(strings.TrimSpace(string(output)), "\n")
 	if last := lines[len(lines)-1]; !lastLine.MatchString(last) {
 		t.Errorf("the last line is %q", last)
@@ -114,11 +125,13 @@ func TestDemoServes(t *testing.T) {
 	if err := command.Start(); err != nil {
 		t.Fatal(err)
 	}
-	script, err := commandsIn(output)
+	var said bytes.Buffer
+	script, err := commandsIn(io.TeeReader(output, &said))
 	if err != nil {
 		_ = command.Process.Kill()
 		t.Fatalf("%v\n%s", err, complaints.Bytes())
 	}
+	t.Run("pages", func(t *testing.T) { clickThrough(t, said.String()) })
 	if runtime.GOOS != "windows" {
 		shell := exec.Command("sh", "-e", "-c", script)
 		if printed, err := shell.CombinedOutput(); err != nil {

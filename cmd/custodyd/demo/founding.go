@@ -45,7 +45,7 @@ const demoWorkFactor = 10
 
 // founding starts the nodes.
 func (p *play) founding(ctx context.Context, act *story.Act) error {
-	net, err := localnet.Run(ctx, localnet.Options{Dir: p.path(nodesDir), Program: p.options.Custodyd})
+	net, err := localnet.Run(ctx, localnet.Options{Dir: p.path(nodesDir), Program: p.options.Custodyd, Settings: "old_metric_names: false\n"})
 	if err != nil {
 		return err
 	}

@@ -121,8 +121,14 @@ func (p *play) history(ctx context.Context, act *story.Act) error {
 		hands[row[4]] = true
 	}
 	act.Sentence = fmt.Sprintf("One stone's %d entries tell who held it and who owned it after each, through %d hands; links from entry to entry prove that none is left out.", len(entries), len(hands))
-	act.Details = []story.Detail{story.Text(fmt.Sprintf("Row %d of the spreadsheet, item %s.", longest+1, stone.Item)), {Table: table}}
+	act.Details = []story.Detail{story.Text("It is " + stoneName(longest) + "."), {Table: table}}
 	return nil
+}
+
+// stoneName calls the stone at a position of the spreadsheet what a dealer would.
+func stoneName(position int) string {
+	row := strings.Split(strings.Split(string(spreadsheet), "\n")[1+position], ",")
+	return fmt.Sprintf("the round %s ct %s %s (%s)", row[1], row[3], row[4], row[0])
 }
 
 // nameOf gives the made-up name of a party, or its id.

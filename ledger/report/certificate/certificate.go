@@ -58,6 +58,9 @@ type Certificate struct {
 // New makes the certificate of an item.
 func New(item *provenance.Item, d Details) *Certificate {
 	numbers := telling.Numbers(item)
+	if len(telling.Stones(item)) > 1 { // the title could not say which stone has the number
+		numbers = nil
+	}
 	title := append([]string{telling.Name(item, d.Name)}, numbers[:min(len(numbers), 1)]...)
 	return &Certificate{
 		Title: strings.Join(title, ", "), Sale: sale(item, d.Buyer), Origin: telling.OriginSentence(item),
@@ -131,7 +134,7 @@ func Facts(item *provenance.Item) (facts look.Facts) {
 		facts.Add("Other stones", partNames(stones[1:]))
 	}
 	facts.Add("Treatment", treatments(stones))
-	facts.Add("Metal", partNames(telling.Metals(item)))
+	facts.Add("Metal", metals(item))
 	if item.Matter.Form == custodyv1.Form_FORM_PIECE || len(stones) == 0 {
 		facts.Add("Total weight", telling.TagWeight(item.Matter.Mass, 0))
 	}
@@ -170,6 +173,23 @@ func treatments(stones []provenance.Part) string {
 	}
 	slices.Sort(list)
 	return telling.Capital(strings.Join(slices.Compact(list), "; "))
+}
+
+// metals adds up the parts of each alloy.
+func metals(item *provenance.Item) string {
+	var alloys []string
+	masses := map[string]uint64{}
+	for _, part := range telling.Metals(item) {
+		name := telling.AlloyName(part.Matter)
+		if masses[name] == 0 {
+			alloys = append(alloys, name)
+		}
+		masses[name] += part.Matter.Mass
+	}
+	for i, name := range alloys {
+		alloys[i] += ", " + telling.TagWeight(masses[name], custodyv1.Material_MATERIAL_METAL)
+	}
+	return telling.Capital(firstOf(alloys))
 }
 
 // partNames names what is not natural first, so that it is not among what is left out.

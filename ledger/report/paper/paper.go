@@ -130,6 +130,11 @@ func Fill(kind Kind, g *provenance.Graph, items []*provenance.Item, details Deta
 	if len(items) == 0 {
 		return nil, fmt.Errorf("paper: no items")
 	}
+	// A seller that has handed the goods over still issues the form.
+	held := func(span provenance.Span) bool { return span.Custody.Is(details.Self) }
+	if details.From == (ledger.PartyID{}) && !items[0].Custody.Is(details.Self) && slices.ContainsFunc(items[0].Spans, held) {
+		details.From, details.To = details.Self, cmp.Or(details.To, items[0].Custody.Party)
+	}
 	details.Parties = details.of(items)
 	d := &Document{Kind: kind, Ledger: g.Name, Entries: g.Size, details: details}
 	switch kind {

@@ -13,6 +13,7 @@ export function traceGoods(state) {
   for (const event of state.events.values()) {
     for (const item of event.made) item.inputs = event.named.slice(0, 1);
     goodsEffects[event.type]?.(event.named[0], event);
+    for (const item of event.made) item.whole = item.goods; // before parts are taken from it
   }
 }
 
@@ -145,6 +146,7 @@ const goodsEffects = {
   },
   attest({ goods }, { body, withdrawn }) {
     let level = levels.indexOf(body.claims.find(made => made.claim === 'origin')?.level);
+    if (body.kind === 'grading_report' && !withdrawn) goods.graded = { issuer: body.issuer ?? 'report', number: body.number };
     if (withdrawn || body.drawn?.micrograms < goods.mass) return;
     // A paper about a piece does not say which of its parts was examined.
     if (goods.bill.length > 1 || goods.children.length) level = Math.min(level, DOCUMENTED);

@@ -78,14 +78,14 @@ function mainInput({ events: [making], inputs }) {
   return inputs.filter(input => making.named.includes(input)).sort((a, b) => size(b) - size(a))[0];
 }
 
-function beginning({ goods }, { body, party, time }, record) {
+function beginning({ whole: goods }, { body, party, time }, record) {
   const who = partyName(party, record), text = `${day(time)}: ${nameOf(goods)}`;
   if (body.acquisition === 'produced') return el('li', el('h3', `Produced by ${who}`), el('p', text));
   return el('li.unknown', el('h3', `The record begins with ${who}`), el('p', `${text}, ${word('Acquisition', body.acquisition)}`));
 }
 
 function lineageOf(item, drawn, own) {
-  const again = drawn.has(item), { goods } = item, branches = [];
+  const again = drawn.has(item), goods = drawn.size && !item.within ? item.whole : item.goods, branches = [];
   const box = (of, note, name) => el('div', picture(of, name), el('p', capital(nameOf(of, name)), note && el('span.soft', note)));
   const known = of => of.form !== 'piece' && originLines(of).find(line => line !== 'Not known');
   drawn.add(item);

@@ -47,7 +47,7 @@ function demandIncluded({ subjects, entries }, note) {
 function readGenesis(entry, trust) {
   demand(entry?.kind === GENESIS && entry.index === 0, 'missing', "the ledger's first entry is missing");
   const ledger = hex(sha256(entry.content));
-  demand(trust.policy || ledger === trust.ledger, 'trust', `it is of ledger ${ledger}`);
+  demand(trust.policy || ledger === trust.ledger, 'trust', `it belongs to another ledger, whose id begins with ${ledger.slice(0, 12)}`);
   const genesis = JSON.parse(utf8(entry.content));
   demand(genesis.format === 'custody-genesis/v1' && genesis.rules_version === 1, 'form', 'the ledger has newer rules than this page');
   demand(entry.time === genesis.created_ms && !entry.links.length && /^0+$/.test(entry.prev), 'form', 'the first entry is malformed');

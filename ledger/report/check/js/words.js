@@ -5,7 +5,7 @@ import { countriesOf, isMined, levels, partsOf, weakest } from './goods.js';
 import { schema } from './schema.js';
 
 const regions = new Intl.DisplayNames('en', { type: 'region' });
-export const country = code => regions.of(code);
+export const country = code => regions.of(code).replace(/^(?=United |Netherlands|Philippines|.*(Republic|Islands)$)/, 'the ');
 export const word = (type, value) => schema.words[type][value];
 export const phrase = (...words) => words.filter(Boolean).join(' ');
 export const capital = text => text.charAt(0).toUpperCase() + text.slice(1);
@@ -14,7 +14,8 @@ export const day = ms => new Date(ms).toLocaleDateString('en-GB', { dateStyle: '
 
 export const isStone = goods => ['diamond', 'gem', 'pearl'].includes(goods.material);
 export const stonesOf = goods => partsOf(goods).filter(isStone).sort((a, b) => b.mass / (b.count || 1) - a.mass / (a.count || 1));
-export const numbersOf = goods => unique([goods, ...partsOf(goods)].flatMap(part => part.outside_ids).map(id => phrase(id.issuer, id.number)));
+const idsOf = part => part.outside_ids.length ? part.outside_ids : part.graded ?? [];
+export const numbersOf = goods => unique([goods, ...partsOf(goods)].flatMap(idsOf).map(id => phrase(id.issuer, id.number)));
 
 export function weight(goods) {
   const [unit, micrograms] = isStone(goods) ? ['ct', 200000] : ['g', 1000000];
@@ -59,19 +60,21 @@ export const sourcesOf = goods => goods.origin.filter(source => goods.material !
 export function originOf(sources) {
   const known = sources.filter(source => source.kind !== 'unknown'), countries = countriesOf(sources).map(country);
   const texts = unique(known.filter(source => !isMined(source)).map(source => word('OriginKind', source.kind)));
-  if (countries.length) texts.unshift(`${sources.every(isMined) ? '' : 'in part '}mined in ${listed(countries, 'disjunction')}`);
-  if (known.length < sources.length) return texts.length ? `${listed(texts)}; the rest is not on record` : '';
-  return `${listed(texts)}, ${word('Evidence', levels[weakest(known)])}`;
+  if (countries.length) texts.unshift(`mined in ${listed(countries, 'disjunction')}`);
+  if (!texts.length) return '';
+  const whole = known.length === sources.length, text = whole && texts.length === 1 ? texts[0] : listed(texts.map(way => `partly ${way}`));
+  return `${text}, ${word('Evidence', known.length ? levels[weakest(known)] : 'stated')}${whole ? '' : '; the rest is not on record'}`;
 }
 
 /** One line for each kind of stone and metal, and one for all that is unknown. */
 export function originLines(goods) {
-  const parts = partsOf(goods), names = unique(parts.map(noun));
+  const parts = unique([...stonesOf(goods), ...partsOf(goods)]), names = unique(parts.map(noun));
   const origins = names.map(name => originOf(parts.filter(part => noun(part) === name).flatMap(sourcesOf)));
   if (origins.every(origin => !origin)) return ['Not known'];
   if (names.length === 1) return [capital(origins[0])];
-  const unknown = names.filter((_, i) => !origins[i]);
-  const lines = names.map((name, i) => origins[i] && `${name}: ${origins[i]}`);
+  const labels = names.map(name => names.includes(name.slice(0, -1)) ? `other ${name}` : name);
+  const unknown = labels.filter((_, i) => !origins[i]);
+  const lines = labels.map((name, i) => origins[i] && `${name}: ${origins[i]}`);
   return [...lines, unknown.length && `${listed(unknown)}: not known`].filter(Boolean).map(capital);
 }
 

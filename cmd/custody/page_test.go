@@ -1,0 +1,406 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"image"
+	"image/png"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/xuri/excelize/v2"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/profile"
+	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/localnet/trade"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+const pagePassphrase = "made up for a test"
+
+// pageDealer is a business with a computer of its own, which asks its own association's node.
+type pageDealer struct {
+	t    *testing.T
+	home string
+	env  []string
+
+	Address string
+	Phone   string `json:"phone_address"`
+}
+
+func sure[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func pageLedger(t *testing.T, members int) *localnet.Net {
+	n := sure(localnet.Run(t.Context(), localnet.Options{
+		Dir: t.TempDir(), Program: filepath.Join(programs, "custodyd"), Members: localnet.MadeUp()[:members], ClosedReads: true,
+	}))
+	t.Cleanup(n.Close)
+	return n
+}
+
+func newPageDealer(t *testing.T, n *localnet.Net, at int, name string) *pageDealer {
+	node, dealer := n.Nodes()[at], sure(trade.NewDealer(n.LedgerID(), name))
+	admission, _, err := dealer.Admit(sure(trade.DealerOf(n.LedgerID(), node.Association, node.Governance)), "BE", custodyv1.Role_ROLE_RETAILER)
+	c := sure(n.NewClient(at))
+	defer c.Close()
+	sure(c.Append(t.Context(), sure(admission, err)))
+
+	d := &pageDealer{t: t, home: t.TempDir()}
+	d.env = []string{"HOME=" + d.home, "CUSTODY_HOME=" + d.home, "CUSTODY_NODE=" + node.ClientAddress}
+	joined := sure(profile.Create(d.home, "shop", profile.Profile{Party: dealer.Party(), Association: node.Association}))
+	sure(0, os.WriteFile(joined.GenesisPath(), n.Genesis(), 0o600))
+	key := keyfile.Key{Private: dealer.Key, Party: dealer.Party(), ReferenceSecret: make([]byte, keyfile.ReferenceSecretBytes)}
+	sure(0, keyfile.Create(joined.KeyPath(), key, []byte(pagePassphrase), keyfile.Options{WorkFactor: 10}))
+	sure(0, os.WriteFile(filepath.Join(d.home, "passphrase"), []byte(pagePassphrase), 0o600))
+	d.types("business", "--name", name, "--address", "1 Example Street, Antwerp")
+	d.types("login")
+	t.Cleanup(func() { d.types("lock") })
+	return d
+}
+
+func (d *pageDealer) command(args ...string) *exec.Cmd {
+	cmd := exec.Command(filepath.Join(programs, "custody"), args...)
+	cmd.Dir, cmd.Env = d.home, d.env
+	return cmd
+}
+
+func (d *pageDealer) types(args ...string) string {
+	d.t.Helper()
+	out, err := d.command(append(args, "--passphrase-file", "passphrase")...).CombinedOutput()
+	if err != nil {
+		d.t.Fatalf("custody %v: %v\n%s", args, err, out)
+	}
+	return strings.TrimSpace(string(out))
+}
+
+func (d *pageDealer) open(args ...string) {
+	cmd := d.command(append(args, "open", "--no-browser", "--lan=127.0.0.1", "-o", "json")...)
+	cmd.Stderr = os.Stderr
+	out := sure(cmd.StdoutPipe())
+	sure(0, cmd.Start())
+	d.t.Cleanup(func() {
+		if err := cmp.Or(cmd.Process.Signal(os.Interrupt), cmd.Wait()); err != nil {
+			d.t.Errorf("custody open after Ctrl-C: %v", err)
+		}
+	})
+	sure(0, json.NewDecoder(out).Decode(d))
+}
+
+// looksFor reloads the first page until news from the other dealer is on it.
+func (d *pageDealer) looksFor(b *browsertest.Browser, text string) {
+	d.t.Helper()
+	for end := time.Now().Add(time.Minute); time.Now().Before(end); {
+		if b.Open(d.Address); strings.Contains(b.Text(), text) {
+			return
+		}
+	}
+	b.Shows(text)
+}
+
+func pageGet(address string, headers ...string) (status int, body string) {
+	request := sure(http.NewRequest(http.MethodGet, address, nil))
+	for pair := range slices.Chunk(headers, 2) {
+		request.Header.Set(pair[0], pair[1])
+	}
+	request.Host = request.Header.Get("Host")
+	answer := sure(http.DefaultClient.Do(request))
+	defer answer.Body.Close()
+	return answer.StatusCode, string(sure(io.ReadAll(answer.Body)))
+}
+
+// shopDay is two rival dealers and the browser in which both click.
+type shopDay struct {
+	*browsertest.Browser
+	t             *testing.T
+	net           *localnet.Net
+	north, corner *pageDealer
+}
+
+// TestShopPage plays a day by clicks, and inspects each kind of page on the way.
+func TestShopPage(t *testing.T) {
+	d := &shopDay{Browser: browsertest.New(t), t: t, net: pageLedger(t, 3)}
+	d.north, d.corner = newPageDealer(t, d.net, 0, "North Gems"), newPageDealer(t, d.net, 1, "Corner Shop")
+	d.north.open()
+	d.corner.open("--passphrase-file=passphrase")
+	d.swapCards(d.north, d.corner)
+	d.swapCards(d.corner, d.north)
+	d.importList()
+	d.trade()
+	d.sellByPhone()
+	d.printCertificate()
+	d.salesRecords()
+	d.undo()
+	d.otherForms()
+	d.otherSites()
+}
+
+func (d *shopDay) swapCards(from, to *pageDealer) {
+	d.Open(from.Address)
+	d.Click("My card")
+	card := browsertest.Eval[string](d.Browser, `() => document.getElementById('card').value`)
+	d.Inspect("shop-card")
+	d.Open(to.Address)
+	d.Click("Add a dealer")
+	d.Fill("The dealer's card", card)
+	d.Click("Save")
+	d.Shows("Done")
+}
+
+func (d *shopDay) importList() {
+	d.Open(d.north.Address)
+	d.Click("Import a list")
+	d.Choose("Stock list", "made-up.csv", []byte(`Stock,Shape,Carat,Color,Clarity,Lab,Report No,Price,Origin
+NG-1,Oval,0.72,F,VS2,GIA,2300000017,3100 EUR,Botswana
+NG-2,Round,1.01,G,VS1,GIA,2300000025,6180 EUR,Canada
+<marquee>,Pear,0.50,H,SI1,,,900 EUR,
+`))
+	d.Click("Look at it")
+	d.Inspect("shop-question")
+	d.Click("natural")
+	d.Fill("Passphrase", pagePassphrase)
+	d.Click("Unlock")
+	d.Shows("Register 3 new lines?", "0.72")
+	d.Inspect("shop-import")
+	d.Click("Yes", "Back to today")
+	d.Shows("3 pieces here", "<marquee>")
+	d.Fill("Find", "0.7 oval")
+	d.Click("Find")
+	d.Hides("NG-2")
+	d.Inspect("shop-found")
+}
+
+// trade needs no JavaScript, and no second passphrase.
+func (d *shopDay) trade() {
+	d.Scripts(false)
+	defer d.Scripts(true)
+	d.Click("Oval", "Sell to a dealer")
+	d.Fill("Dealer", "Corner Shop")
+	d.Click("Sign and send", "Back to today", "Round", "Send on memo")
+	d.Fill("Dealer", "Corner Shop")
+	d.Fill("Due back", time.Now().AddDate(0, 0, 5).Format(time.DateOnly))
+	d.Click("Sign and send")
+
+	d.corner.looksFor(d.Browser, "Waiting for you 2 pieces")
+	d.Hides("Pear", "3100")
+	d.Inspect("shop-waiting")
+	d.Click("I have it", "Back to today", "I have it")
+	d.north.looksFor(d.Browser, "On memo with Corner Shop")
+	d.Inspect("shop-day")
+
+	d.Open(d.corner.Address)
+	d.Click("Round")
+	d.Shows("Only its owner can see its history")
+	d.Click("Return", "Sign and send")
+	d.north.looksFor(d.Browser, "as a return")
+	d.Click("I have it", "Back to today")
+	d.Shows("2 pieces here")
+}
+
+func (d *shopDay) sellByPhone() {
+	d.Open(d.corner.Phone)
+	d.Click("Oval")
+	d.Shows("mined in Botswana, as the supplier states", "North Gems")
+	d.Inspect("shop-stone")
+	d.Click("Sell")
+	for label, value := range map[string]string{"Price": "€10.400", "Customer": browsertest.Hostile, "Paid by": "cash", "Amount": "2000 EUR"} {
+		d.Fill(label, value)
+	}
+	d.Inspect("shop-sell")
+	d.Click("Continue")
+	d.Shows("Confirm it on the computer")
+
+	d.Open(d.corner.Address)
+	d.Click("Sell: ")
+	d.Inspect("shop-confirm")
+	asked := browsertest.Eval[[]string](d.Browser, `() => [document.forms[1].getAttribute('action'), document.forms[1].question.value]`)
+	d.Open(d.corner.Phone)
+	answer := browsertest.Eval[string](d.Browser, `async ([job, question]) =>
+		(await fetch(job, { method: 'POST', body: new URLSearchParams({ question, choice: 'yes' }) })).text()`, asked)
+	if !strings.Contains(answer, "A phone cannot confirm") {
+		d.t.Error("the phone has confirmed its own sale")
+	}
+	d.Open(d.corner.Address)
+	d.Shows("1 piece here")
+	d.Click("Phone")
+	d.Inspect("shop-phone")
+	d.Click("Today", "Sell: ", "Go ahead", "Yes")
+	d.Shows("Sold", "10400 EUR", browsertest.HostileShown)
+	d.Inspect("shop-done")
+}
+
+func (d *shopDay) printCertificate() {
+	var photo bytes.Buffer
+	sure(0, png.Encode(&photo, image.NewGray(image.Rect(0, 0, 900, 1600))))
+	d.Click("Oval", "Change name")
+	d.Choose("Photo", "made-up.png", photo.Bytes())
+	d.Click("Save", "Certificate", "Make it")
+	d.Inspect("shop-paper")
+	d.Click("Open")
+	d.Shows("Corner Shop", "1 Example Street", "Oval diamond 0.72 ct F VS2, GIA 2300000017", browsertest.HostileShown)
+	d.Print("shop-certificate", 1)
+
+	// The link names the shop's association, and a rival association's node answers it too.
+	link := browsertest.Eval[string](d.Browser, `() => document.querySelector('img') && document.querySelector('a').href`)
+	path, ok := strings.CutPrefix(link, "https://"+d.net.Nodes()[1].Association)
+	if !ok {
+		d.t.Fatalf("the certificate has no photo, or leads to %q", link)
+	}
+	d.Open("http://" + d.net.Nodes()[2].HTTPAddress + path)
+	d.Shows("Verified", "by Corner Shop", "A private customer in Belgium")
+	d.Hides("North Gems", "10400")
+}
+
+func (d *shopDay) salesRecords() {
+	d.Open(d.corner.Address)
+	d.Click("Sales", "Note a payment")
+	d.Fill("Paid by", "cash")
+	d.Fill("Amount", "--help")
+	d.Click("Save")
+	d.Shows("Not done", "not clear")
+	d.Inspect("shop-failed")
+	d.Fill("Amount", "1500 EUR")
+	d.Click("Save", "Sales")
+	d.Shows("in cash 3500 EUR", "6900 EUR open", "check the customer's identity", "due diligence")
+	d.Inspect("shop-sales")
+
+	_, table := pageGet(d.corner.Address + "sales?as=csv")
+	if typed := d.corner.types("sales", "--csv"); strings.TrimSpace(table) != typed || strings.Count(table, "'=1+1") != 2 || strings.Count(table, ",10400,") != 1 {
+		d.t.Errorf("the page gives\n%s\nand the command\n%s", table, typed)
+	}
+	_, table = pageGet(d.corner.Address + "sales?as=xlsx")
+	workbook := sure(excelize.OpenReader(strings.NewReader(table)))
+	if cell := sure(workbook.GetCellValue("Sheet1", "A2")); cell != browsertest.HostileShown || sure(workbook.GetCellFormula("Sheet1", "A2")) != "" {
+		d.t.Errorf("the workbook has the customer as %q, or as a formula", cell)
+	}
+}
+
+func (d *shopDay) undo() {
+	d.Click("GIA 2300000017", "Take back", "Sign", "Sell to a dealer")
+	d.Fill("Dealer", "North")
+	d.Click("Sign and send")
+	d.north.looksFor(d.Browser, "as a sale")
+	d.corner.types("withdraw", "2300000017")
+	d.corner.types("memo", "2300000017", "--to", "North", "--until", "3d")
+	d.Click("I have it") // to terms that have changed since they were shown
+	d.Shows("Not done")
+	d.Click("Today", "Not wanted", "Sign", "Today", "Add a stone")
+	for label, value := range map[string]string{
+		"Carat": "0.72", "Kind": "natural", "Shape": "cushion", "Laboratory": "GIA", "Report": "2300000017", "Mined in": "Botswana", "How": "trade-in",
+	} {
+		d.Fill(label, value)
+	}
+	d.Inspect("shop-register")
+	d.Click("Sign and add")
+	d.Shows("is on the ledger already")
+	d.Click("Yes", "Today")
+	d.Shows("Please check")
+	d.Click("Look at it", "Undo registering", "Continue", "Yes", "Today")
+	d.Hides("Please check", "Cushion")
+	d.Click("Lock the key", "Lock it", "Today", "Print labels", "Make them")
+	d.Fill("Passphrase", pagePassphrase)
+	d.Click("Unlock", "Open")
+	d.Shows("NG-2", "<marquee>")
+}
+
+// otherForms sends each form that the day has not needed, without a browser, and twice.
+func (d *shopDay) otherForms() {
+	var stone struct{ Item string }
+	sure(0, json.Unmarshal([]byte(d.north.types("memo", "NG-2", "--to", "Corner", "--until", "3d", "-o", "json")), &stone))
+	d.corner.types("receive", stone.Item)
+	d.north.types("inbox")
+	for _, line := range []string{
+		"label", "report", "transfer", "warranty", "eu-origin", "us-loose", "us-jewelry", "share until=2099-01-01", "memo-sold price=7000EUR",
+		"take-in carat=2&nature=laboratory-grown&material=gem&species=ruby&pieces=3", "take-in-metal is=gold+18k+4.2g&note=worn&photo=/no/such/file",
+		"business telephone=555-0100",
+	} {
+		form, values, _ := strings.Cut(line, " ")
+		for range 2 {
+			answer := sure(http.PostForm(d.north.Address+"do/"+form, sure(url.ParseQuery(values+"&item="+stone.Item))))
+			answer.Body.Close()
+			page := "aria-busy"
+			for strings.Contains(page, "aria-busy") {
+				_, page = pageGet(answer.Request.URL.String())
+			}
+			if _, shown, _ := strings.Cut(page, "<main"); !strings.Contains(shown, ">Done<") {
+				d.t.Errorf("%s: %.1200s", form, shown)
+			}
+		}
+	}
+	d.Open(d.north.Address)
+	d.Shows("3 pieces here")
+}
+
+// otherSites gives another site the secret address, and it still gets nothing.
+func (d *shopDay) otherSites() {
+	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintf(w, `<!DOCTYPE html><a href=%q>Read</a><form method="post" action="%[1]sdo/business">
+			<input name="name" value="Changed"><button>Write</button></form>`, d.corner.Address)
+	}))
+	defer other.Close()
+	for _, attempt := range []string{"Read", "Write"} {
+		d.Open(other.URL)
+		d.Click(attempt)
+		d.Shows("Other sites may not")
+	}
+	root := "http://" + sure(url.Parse(d.corner.Address)).Host
+	for _, request := range [][]string{
+		{root + "/"}, {root + "/sales"}, {root + sure(url.Parse(d.corner.Phone)).Path},
+		{d.corner.Address, "Host", "other.example.org"}, {d.corner.Address, "Origin", "null"},
+	} {
+		if status, body := pageGet(request[0], request[1:]...); status < 400 || strings.Contains(body, "Corner Shop") {
+			d.t.Errorf("%v: status %d", request, status)
+		}
+	}
+	d.Open(d.corner.Address + "item/nonsense")
+	d.Shows("Corner Shop", "no such page")
+	d.Inspect("shop-error")
+}
+
+// TestLargeStockPage logs how long the first page takes with 20,000 items, and demands that it does not grow with them.
+func TestLargeStockPage(t *testing.T) {
+	if os.Getenv("CUSTODY_LARGE_STOCK") == "" {
+		t.Skip("imports 20,000 stones; run 'make bench-page'")
+	}
+	b, d := browsertest.New(t), newPageDealer(t, pageLedger(t, 1), 0, "North Gems")
+	list := []byte("Stock,Shape,Carat,Price\n")
+	for i := range 20_000 {
+		list = fmt.Appendf(list, "NG-%d,Oval,%d.%02d,%d\n", i, 1+i%3, i%97, 1000+i)
+	}
+	sure(0, os.WriteFile(filepath.Join(d.home, "list.csv"), list, 0o600))
+	d.types("import", "list.csv", "--nature", "natural", "--currency", "EUR")
+	d.types("inbox")
+	started := time.Now()
+	d.open()
+	t.Logf("start of custody open: %v", time.Since(started))
+	measure := func(what, path string) {
+		b.Open(d.Address + path)
+		took := browsertest.Eval[[]float64](b, `() => performance.getEntriesByType('navigation').flatMap(n => [n.responseEnd, n.domComplete, n.decodedBodySize])`)
+		if t.Logf("%s: answered after %.0f ms, loaded after %.0f ms", what, took[0], took[1]); took[2] > 100_000 {
+			t.Errorf("%s has %.0f bytes", what, took[2])
+		}
+	}
+	measure("first page", "")
+	b.Shows("20000 pieces here")
+	measure("first page again", "")
+	measure("search", "stock?q=1.7+oval")
+	d.types("sell", "NG-7", "--yes")
+	measure("first page after a sale", "")
+}

@@ -1,0 +1,75 @@
+package sales
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+)
+
+// Command is 'custody sales'.
+func Command(a *cli.App) *cobra.Command {
+	var q Query
+	var asCSV, asWorkbook bool
+	cmd := &cobra.Command{
+		Use:   "sales [CUSTOMER]",
+		Short: "List your sales by customer, with means of payment and part payments",
+		Long: `List the sales in your private book by customer, each with its payments. Give part
+of a name, or an invoice number, to see one customer. No node is needed.
+
+Sales to one name, or on one invoice, are added up. You are told where they reach
+the amounts of the EU's anti-money-laundering rules, which apply from 10 July 2027.
+Your country may set lower ones; this is no legal advice.`,
+		Example: "  custody sales \"A Customer\"\n  custody sales --from 2027-07-10 --xlsx > sales.xlsx",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if out, ok := a.Out.(*os.File); asWorkbook && ok && term.IsTerminal(int(out.Fd())) {
+				return cli.Usage(cmd, "a workbook cannot be shown here; add > sales.xlsx")
+			}
+			q.Text = strings.Join(args, " ")
+			if last := strings.ToLower(filepath.Ext(q.Text)); last == ".csv" || last == ".xlsx" {
+				return cli.Usage(cmd, "%q is taken for a customer's name; to write a file, put > before it", q.Text)
+			}
+			return list(cmd.Context(), a, q, asCSV, asWorkbook)
+		},
+	}
+	cmd.Flags().StringVar(&q.From, "from", "", "first `day`, such as 2027-07-10")
+	cmd.Flags().StringVar(&q.To, "until", "", "last `day`")
+	cmd.Flags().BoolVar(&asCSV, "csv", false, "write CSV, a row for each payment")
+	cmd.Flags().BoolVar(&asWorkbook, "xlsx", false, "write an Excel workbook")
+	cmd.MarkFlagsMutuallyExclusive("csv", "xlsx")
+	return cli.Everyday(cmd)
+}
+
+// syncPatience is how long the list waits for news of sales that were taken back or left unconfirmed.
+const syncPatience = 5 * time.Second
+
+func list(ctx context.Context, a *cli.App, q Query, asCSV, asWorkbook bool) error {
+	s, err := a.OwnShop()
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, syncPatience)
+	defer cancel()
+	if s.Sync(ctx) != nil {
+		a.Warn(errors.New("no node answered, so a sale that was not confirmed yet may be missing; look again later"))
+	}
+	records, err := Read(s, q)
+	if err != nil {
+		return err
+	}
+	if !asCSV && !asWorkbook {
+		return a.Print(records)
+	}
+	table, err := records.Table(s.Book, asWorkbook)
+	if err == nil {
+		_, err = a.Out.Write(table)
+	}
+	return err
+}
