@@ -214,7 +214,7 @@ func (i injection) transferToSilentNodes() {
 	// After a clock jump, nodes decline to lead until they have compared clocks again.
 	calm := i.alone && !slices.ContainsFunc(i.serving(), func(p *process) bool { return len(p.cosigner.Alarms()) > 0 })
 	leader := i.leader()
-	i.separate(cut, i.others(leader)[:len(i.members)/2]...)
+	i.separate(cut, i.others(leader)[:(len(i.members)-1)/2]...)
 	i.transfer(leader)
 	sleep(i.ctx, time.Millisecond)
 	event := i.newStone()
