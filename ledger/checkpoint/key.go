@@ -164,5 +164,8 @@ func (k Key) verify(text, b []byte) (at uint64, err error) {
 		}
 		b = b[8:]
 	}
-	return at, sign.Verify(k.Public, k.message(text, at), b)
+	return at, verifier.Verify(k.Public, k.message(text, at), b)
 }
+
+// verifier keeps the few keys that sign checkpoints prepared. No verdict depends on what it has.
+var verifier = sign.NewVerifier(2 * SignaturesMax)

@@ -1,9 +1,10 @@
 package sign
 
 import (
-	"crypto/ed25519"
 	"fmt"
 	"io"
+
+	"github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 )
 
 // SeedSize is the length of a private key's seed in bytes (RFC 8032 calls the seed the private key).

@@ -26,6 +26,18 @@ func (e Entry) Names(item ledger.ItemID) bool {
 
 // decodeEntry reads an entry and checks what can be checked of it alone.
 func (c *Client) decodeEntry(n *node, raw *custodyv1.RawEntry) (Entry, error) {
+	entry, err := c.decodeUnsigned(n, raw)
+	if err != nil || entry.Event == nil {
+		return entry, err
+	}
+	if _, rejections := ledger.Verify(c.verifier, []*ledger.Event{entry.Event}); rejections[0] != nil {
+		return Entry{}, &Tampered{Node: n.address, Index: entry.Index, What: "a signature in an entry does not hold", Err: rejections[0]}
+	}
+	return entry, nil
+}
+
+// decodeUnsigned is decodeEntry without a look at the signatures.
+func (c *Client) decodeUnsigned(n *node, raw *custodyv1.RawEntry) (Entry, error) {
 	tampered := &Tampered{Node: n.address, Index: raw.GetIndex()}
 	decoded, err := ledger.DecodeEntry(raw.GetEntry())
 	if err != nil {
@@ -58,10 +70,6 @@ func (c *Client) decodeEntry(n *node, raw *custodyv1.RawEntry) (Entry, error) {
 	}
 	if event.Ledger != c.id {
 		tampered.What = fmt.Sprintf("an entry's event is signed for ledger %s", event.Ledger)
-		return Entry{}, tampered
-	}
-	if _, rejections := ledger.Verify(c.verifier, []*ledger.Event{event}); rejections[0] != nil {
-		tampered.What, tampered.Err = "a signature in an entry does not hold", rejections[0]
 		return Entry{}, tampered
 	}
 	entry.Event = event

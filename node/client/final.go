@@ -54,7 +54,8 @@ func (c *Client) finalItem(ctx context.Context, n *node, item ledger.ItemID, see
 	if stated, err = c.checkStated(ctx, n, item, response.Final, seen); err != nil {
 		return nil, err
 	}
-	registration, err := c.registrationOf(n, item, response.Registration)
+	// The stated id is a hash of this event, which ItemOf checks, so its signature adds nothing.
+	registration, err := c.decodeUnsigned(n, response.Registration)
 	if err != nil {
 		return nil, err
 	}
@@ -68,16 +69,6 @@ func (c *Client) finalItem(ctx context.Context, n *node, item ledger.ItemID, see
 		return nil, &Tampered{Node: n.address, Index: ledger.NoLink, What: "the item is shown otherwise than the associations state"}
 	}
 	return stated, nil
-}
-
-// registrationOf decodes an item's first entry. The item's id is made of its event,
-// so that nothing else can stand there.
-func (c *Client) registrationOf(n *node, item ledger.ItemID, raw *custodyv1.RawEntry) (Entry, error) {
-	page, err := c.historyPage(n, item, Entry{}, []*custodyv1.RawEntry{raw}, false)
-	if err != nil {
-		return Entry{}, err
-	}
-	return page[0], nil
 }
 
 // checkStated verifies a statement about an item under the policy in force.

@@ -164,21 +164,22 @@ type Config struct {
 // Cosigner is a node's part in making heads final. Its methods may be called
 // from any goroutine.
 type Cosigner struct {
-	config  Config
-	node    string
-	ledger  Ledger
-	peers   Peers
-	clock   func() time.Time
-	logger  *slog.Logger
-	metrics *metrics
-	alarms  *alarms
-	clocks  clocks
-	recall  recall
-	notes   notes
-	status  received
-	outside []*witnessClient
-	demand  demand
-	kept    keptStatements
+	config   Config
+	node     string
+	ledger   Ledger
+	peers    Peers
+	clock    func() time.Time
+	logger   *slog.Logger
+	metrics  *metrics
+	alarms   *alarms
+	clocks   clocks
+	recall   recall
+	notes    notes
+	status   received
+	outside  []*witnessClient
+	demand   demand
+	quickest []string // who filled the quorum in the last round; belongs to lead
+	kept     keptStatements
 
 	// signing is held over SignHead, so that what is signed is what was stored.
 	signing  sync.Mutex

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -59,7 +60,13 @@ func (s *Cosigner) round(size uint64, root merkle.Hash, patience time.Duration) 
 	asking, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	for _, n := range others {
-		s.running.Go(func() { answers <- s.ask(asking, keys.policy, n, ask) })
+		spare := patience == 0 && len(s.quickest) > 0 && !slices.Contains(s.quickest, n.ID)
+		s.running.Go(func() {
+			if spare && !outlasts(asking, sparePause) {
+				return
+			}
+			answers <- s.ask(asking, keys.policy, n, ask)
+		})
 	}
 	for _, n := range newcomers {
 		s.running.Go(func() {
@@ -77,6 +84,7 @@ func (s *Cosigner) round(size uint64, root merkle.Hash, patience time.Duration) 
 		stop(errNotNeeded)
 	}
 	stop(nil)
+	s.quickest = g.from[:min(len(g.from), g.quorum-1)]
 	if len(g.cosigs) < g.quorum {
 		return fmt.Errorf("%w: %d of %d signed size %d", errNoQuorum, len(g.cosigs), g.quorum, size)
 	}
@@ -87,9 +95,24 @@ func (s *Cosigner) round(size uint64, root merkle.Hash, patience time.Duration) 
 	return err
 }
 
+// sparePause is how long an extra round asks only the nodes that filled the quorum last
+// time. Each answer costs its node a write to disk.
+const sparePause = 20 * time.Millisecond
+
+// outlasts tells whether ctx goes on for a time.
+func outlasts(ctx context.Context, pause time.Duration) bool {
+	select {
+	case <-time.After(pause):
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
 // gathered are the signatures of a round.
 type gathered struct {
 	quorum    int
+	from      []string               // the other nodes that cosigned, in the order of their answers
 	cosigs    []checkpoint.Signature // of nodes
 	logs      []checkpoint.Signature
 	witnesses []checkpoint.Signature
@@ -125,6 +148,7 @@ func (g *gathered) add(a answered) {
 	case a.log == nil:
 		g.witnesses = append(g.witnesses, *a.cosig)
 	default:
+		g.from = append(g.from, a.from)
 		g.cosigs, g.logs = append(g.cosigs, *a.cosig), append(g.logs, *a.log)
 	}
 }
