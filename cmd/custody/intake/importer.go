@@ -50,8 +50,8 @@ type Refusal struct {
 	Message  string        `json:"message"`
 }
 
-// run is one import. One goroutine reads and signs, one sends, and Run's own settles; batches
-// pass between them, so a few are in memory however long the list is.
+// run is one import. One goroutine reads and signs, one stores, one sends, and Run's own settles;
+// batches pass between them, so a few are in memory however long the list is.
 type run struct {
 	*Importer
 	*Plan
@@ -66,6 +66,8 @@ type batch struct {
 	outgoing []*outgoing
 	known    []knownRow
 	answers  sync.WaitGroup
+	items    []book.Item // with openings, until they are stored
+	openings []book.Opening
 }
 
 type knownRow struct {
@@ -94,16 +96,26 @@ func (i *Importer) Run(ctx context.Context, plan *Plan) (Result, error) {
 	// Stopping lets what was sent get its answer.
 	going, stop := context.WithCancel(ctx)
 	defer stop()
-	signed, sent := make(chan *batch), make(chan *batch, 2)
-	var signErr, sendErr, settleErr error
+	signed, stored, sent := make(chan *batch), make(chan *batch), make(chan *batch, 2)
+	var signErr, storeErr, sendErr, settleErr error
 	go func() {
 		defer close(signed)
 		signErr = r.signAll(going, signed)
 	}()
 	go func() {
+		defer close(stored)
+		for b := range signed {
+			if storeErr = cmp.Or(storeErr, r.store(b)); storeErr != nil {
+				stop()
+				continue
+			}
+			stored <- b
+		}
+	}()
+	go func() {
 		defer close(sent)
 		var sequence uint64
-		for b := range signed {
+		for b := range stored {
 			if sendErr = cmp.Or(sendErr, r.send(going, stream, b, &sequence)); sendErr != nil {
 				stop()
 			}
@@ -117,7 +129,7 @@ func (i *Importer) Run(ctx context.Context, plan *Plan) (Result, error) {
 			stop()
 		}
 	}
-	return r.result, cmp.Or(settleErr, sendErr, signErr, ctx.Err())
+	return r.result, cmp.Or(settleErr, sendErr, storeErr, signErr, ctx.Err())
 }
 
 func (r *run) signAll(ctx context.Context, signed chan<- *batch) error {
@@ -149,19 +161,23 @@ func (r *run) signAll(ctx context.Context, signed chan<- *batch) error {
 	return flush()
 }
 
-// sign puts the salts and private values of a batch on disk, before any of it is sent.
 func (r *run) sign(b *batch) error {
-	var items []book.Item
-	var openings []book.Opening
 	for _, out := range b.outgoing {
 		values, err := r.signRow(out)
 		goods, encodeErr := proto.Marshal(out.Register)
 		if err = cmp.Or(err, encodeErr); err != nil {
 			return fmt.Errorf("%s: %w", out.Place, err)
 		}
-		items = append(items, book.Item{ID: out.item, Private: r.private(out.Row), Recorded: book.Recorded{State: book.Signed, Goods: goods}})
-		openings, out.Details = append(openings, book.Openings(out.event.ID(), out.item, values)...), nil
+		b.items = append(b.items, book.Item{ID: out.item, Private: r.private(out.Row), Recorded: book.Recorded{State: book.Signed, Goods: goods}})
+		b.openings, out.Details = append(b.openings, book.Openings(out.event.ID(), out.item, values)...), nil
 	}
+	return nil
+}
+
+// store puts the salts and private values of a batch on disk, before any of it is sent.
+func (r *run) store(b *batch) error {
+	items, openings := b.items, b.openings
+	b.items, b.openings = nil, nil
 	err := r.Book.Update(func(t *book.Tx) error {
 		for _, item := range items {
 			t.Add(item)

@@ -111,11 +111,20 @@ func Compare(list *stock.List, b *book.Book, secret []byte) (*Plan, error) {
 	}
 	p.matches = x.match(list)
 	layouts := map[string]bool{list.Layout: true}
-	for row, m := range p.rows {
+	for _, m := range p.matches {
 		if m.item == nil {
 			p.New++
+		}
+	}
+	left := len(p.matches) - p.New
+	for row, m := range p.rows {
+		if left == 0 {
+			break // the rest is new, and need not be read again
+		}
+		if m.item == nil {
 			continue
 		}
+		left--
 		if m.by != byLikeness {
 			layouts[m.item.Layout] = true
 		}
