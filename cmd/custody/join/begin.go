@@ -15,7 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/country"
 	"github.com/custodyledger/custodyledger/cmd/custody/invitation"
-	"github.com/custodyledger/custodyledger/cmd/custody/paper"
+	"github.com/custodyledger/custodyledger/cmd/custody/keypaper"
 	"github.com/custodyledger/custodyledger/cmd/custody/profile"
 	"github.com/custodyledger/custodyledger/cmd/custody/request"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -205,7 +205,7 @@ func (p *pending) make(a *cli.App, folder string, genesis *ledger.Genesis, assoc
 	if p.KeyFile, err = keyfile.Encode(key, passphrase, keyfile.Options{WorkFactor: f.workFactor}); err != nil {
 		return err
 	}
-	p.Recovery = paper.Encode(recovery)
+	p.Recovery = keypaper.Encode(recovery)
 	return nil
 }
 

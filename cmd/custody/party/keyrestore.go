@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/paper"
+	"github.com/custodyledger/custodyledger/cmd/custody/keypaper"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -47,5 +47,5 @@ func readPaper(a *cli.App) (sign.PrivateKey, error) {
 	if err != nil {
 		return sign.PrivateKey{}, err
 	}
-	return paper.Decode(string(text))
+	return keypaper.Decode(string(text))
 }

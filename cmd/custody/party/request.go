@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/paper"
+	"github.com/custodyledger/custodyledger/cmd/custody/keypaper"
 	"github.com/custodyledger/custodyledger/cmd/custody/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -133,7 +133,7 @@ func requestAdmission(a *cli.App, cmd *cobra.Command, path string, flags request
 	}
 	return a.Print(&requested{
 		Request: path, Party: checked.Party.String(), KeyFile: a.KeyPath, KeyID: ledger.KeyIDText(checked.First.ID()),
-		RecoveryKey: paper.Encode(recovery), RecoveryID: ledger.KeyIDText(recovery.Public().ID()),
+		RecoveryKey: keypaper.Encode(recovery), RecoveryID: ledger.KeyIDText(recovery.Public().ID()),
 		Association: association.Name, NotAfter: checked.NotAfter,
 	})
 }

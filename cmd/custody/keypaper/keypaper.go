@@ -1,10 +1,10 @@
-// Package paper writes a secret key so that a person can keep it on paper and
+// Package keypaper writes a secret key so that a person can keep it on paper and
 // type it in again.
 //
 // The text form is 56 digits of Crockford's base 32 in 14 groups of four: the
 // 32 bytes of the key's seed and the first three bytes of
 // SHA-256("custody/paper-key/v1\n" || seed), which tell a mistyped key.
-package paper
+package keypaper
 
 import (
 	"bytes"
