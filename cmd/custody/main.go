@@ -54,6 +54,8 @@ func commands(a *cli.App) []*cobra.Command {
 	return []*cobra.Command{
 		cli.KeepsIDs(join.Command(a)),
 		cli.KeepsIDs(party.Key(a)),
+		join.Recover(a),
+		join.Computer(a),
 		party.Lock(a),
 		party.Unlock(a),
 		party.Agent(a),

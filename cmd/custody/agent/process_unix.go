@@ -10,7 +10,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-func detached() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setsid: true} }
+// detached also keeps inherited descriptors from the agent, which would hold a caller's pipe,
+// terminal or lock for hours.
+func detached() *syscall.SysProcAttr {
+	const inheritedMax = 1024
+	for fd := 3; fd < inheritedMax; fd++ {
+		unix.CloseOnExec(fd)
+	}
+	return &syscall.SysProcAttr{Setsid: true}
+}
 
 // SessionLeader gives the process that stands for this terminal window, usually its shell.
 func SessionLeader() int {

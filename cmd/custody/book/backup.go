@@ -14,27 +14,41 @@ import (
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
-// Backup writes the book as of one moment to a new file, encrypted in the format of age.
+// Backup is Replace for a file that must be new.
 func (b *Book) Backup(path string, to age.Recipient) error {
+	if _, err := os.Lstat(path); err == nil {
+		return fmt.Errorf("%s: %w", path, fs.ErrExist)
+	}
+	return b.Replace(path, to)
+}
+
+// Replace is WriteCopy to a file, which is the old one or the new one whatever happens.
+func (b *Book) Replace(path string, to age.Recipient) error {
+	return withTemporary(path, func(sealed *os.File) error {
+		if err := b.WriteCopy(sealed, to); err != nil {
+			return err
+		}
+		return publish(sealed, path)
+	})
+}
+
+// WriteCopy writes the book as of one moment, encrypted in the format of age.
+func (b *Book) WriteCopy(sealed io.Writer, to age.Recipient) error {
 	return withTemporary(b.Path, func(plain *os.File) error {
 		if _, err := b.db.Exec(`VACUUM INTO ?`, plain.Name()); err != nil {
 			return b.failed(err)
 		}
-		return withTemporary(path, func(sealed *os.File) error {
-			w, err := age.Encrypt(sealed, to)
-			if err != nil {
-				return err
-			}
-			if _, err = io.Copy(w, plain); err != nil {
-				return err
-			}
-			if err := w.Close(); err != nil {
-				return err
-			}
-			return publish(sealed, path)
-		})
+		w, err := age.Encrypt(sealed, to)
+		if err != nil {
+			return err
+		}
+		_, err = io.Copy(w, plain)
+		return cmp.Or(err, w.Close())
 	})
 }
+
+// ErrLocked says that a copy was encrypted with something else.
+var ErrLocked = errors.New("wrong passphrase; give the one that your key had when the backup was made")
 
 // Restore adds to the book what a backup has and it lacks. Of an item that both have, the later
 // change counts, and an empty field never replaces a filled one.
@@ -42,7 +56,7 @@ func (b *Book) Restore(backup io.Reader, with age.Identity) error {
 	return withTemporary(b.Path, func(plain *os.File) error {
 		r, err := age.Decrypt(backup, with)
 		if _, wrong := errors.AsType[*age.NoIdentityMatchError](err); wrong {
-			return errors.New("wrong passphrase: a backup has the one that your key had when it was made")
+			return ErrLocked
 		}
 		if err == nil {
 			_, err = io.Copy(plain, r)
@@ -74,9 +88,6 @@ func withTemporary(path string, use func(*os.File) error) error {
 
 // publish renames rather than links: a backup may go to a USB stick, which has no links.
 func publish(file *os.File, path string) error {
-	if _, err := os.Lstat(path); err == nil {
-		return fmt.Errorf("%s: %w", path, fs.ErrExist)
-	}
 	if err := errors.Join(file.Sync(), file.Close()); err != nil {
 		return err
 	}

@@ -94,6 +94,12 @@ func (a *App) Run(ctx context.Context, args []string, commands ...*cobra.Command
 
 func (a *App) context() context.Context { return cmp.Or(a.ctx, context.Background()) }
 
+// Use has the rest of the command act for a profile that it has made.
+func (a *App) Use(p *profile.Profile) {
+	a.close()
+	a.Profile, a.GenesisPath, a.KeyPath, a.key = p, p.GenesisPath(), p.KeyPath(), chosenKey{}
+}
+
 func (a *App) close() {
 	if a.closeKey(); a.shop != nil {
 		_ = errors.Join(a.shop.Book.Close(), a.shop.Client.Close()) // every change is on disk already

@@ -20,6 +20,9 @@ const (
 // genesisHere is the genesis file that is found without being named, where no profile is.
 const genesisHere = "genesis.json"
 
+// GenesisSuffix, after the name of a key file, names the genesis that the key was made for.
+const GenesisSuffix = ".genesis"
+
 // globalFlags adds the flags that every command has. What is used where the command
 // line says nothing is decided here and nowhere else.
 func (a *App) globalFlags(flags *pflag.FlagSet) {

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"os"
 	"strings"
 	"time"
 
@@ -185,7 +184,9 @@ func (a *App) chooseProfile() error {
 	}
 	if a.Profile == nil {
 		a.unchosen = err
-		if _, err := os.Stat(genesisHere); err == nil {
+		if a.KeyPath != "" && isFile(a.KeyPath+GenesisSuffix) {
+			a.GenesisPath = a.KeyPath + GenesisSuffix
+		} else if isFile(genesisHere) {
 			a.GenesisPath = genesisHere
 		}
 	}

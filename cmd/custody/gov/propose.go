@@ -27,7 +27,14 @@ It is adopted with the approvals of as many associations as the policy in force
 asks for, and in force once a final checkpoint of that policy covers the adoption.
 A newer proposal of your association takes the place of its older one.`,
 		Args: cli.Arguments(),
-		RunE: func(cmd *cobra.Command, _ []string) error {
+		RunE: func(cmd *cobra.Command, _ []string) (err error) {
+			var keys *client.NodeKeys
+			if identity != "" {
+				keys = &client.NodeKeys{}
+				if keys.Node, keys.Log, keys.Cosigner, keys.Statement, err = nodekey.Latest(identity); err != nil {
+					return err
+				}
+			}
 			s, policy, err := governanceSession(cmd.Context(), a)
 			if err != nil {
 				return err
@@ -35,13 +42,6 @@ A newer proposal of your association takes the place of its older one.`,
 			defer s.Close()
 			if quorum == 0 {
 				quorum = policy.Quorum
-			}
-			var keys *client.NodeKeys
-			if identity != "" {
-				keys = &client.NodeKeys{}
-				if keys.Node, keys.Log, keys.Cosigner, keys.Statement, err = nodekey.Latest(identity); err != nil {
-					return err
-				}
 			}
 			fmt.Fprintf(a.Err, "This proposes, in the name of your association: quorum %d%s\n", quorum, keysText(keys))
 			if err := agree(a, yes); err != nil {

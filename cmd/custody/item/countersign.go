@@ -49,7 +49,7 @@ func countersign(a *cli.App, cmd *cobra.Command, path string, yes bool) error {
 	if err := proto.Unmarshal(d.Event, &message); err != nil {
 		return err
 	}
-	fmt.Fprintf(a.Err, "Party %s: %s. All that it says:\n\n", event.Party, readable.EventText(event.Body))
+	fmt.Fprintf(a.Err, "Party %s: %s. All that it says:\n\n", a.Named(event.Party.String()), a.Named(readable.EventText(event.Body)))
 	readable.EventFields(a.Err, &message)
 	fmt.Fprintln(a.Err)
 	s, err := a.Session()

@@ -1,6 +1,7 @@
 package join
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/keypaper"
 	"github.com/custodyledger/custodyledger/cmd/custody/profile"
 	"github.com/custodyledger/custodyledger/cmd/custody/request"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -63,6 +65,14 @@ func begin(ctx context.Context, a *cli.App, folder string, i *invitation.Invitat
 		return nil, err
 	}
 	p := &pending{Format: pendingFormat, Genesis: found.Genesis, path: pathOf(folder, i)}
+	for _, card := range f.cards {
+		p.Cards = append(p.Cards, card.String())
+	}
+	if a.Discreet {
+		if err := p.makeDiscreet(a, folder); err != nil {
+			return nil, err
+		}
+	}
 	if p.Link, err = i.Link(); err != nil {
 		return nil, err
 	}
@@ -71,7 +81,7 @@ func begin(ctx context.Context, a *cli.App, folder string, i *invitation.Invitat
 		return nil, err
 	}
 	for _, before := range known {
-		if before.request.LegalName.Value == name && before.invitation.Ledger == i.Ledger && before.invitation.Governance == i.Governance &&
+		if before.DiscreetOf == p.DiscreetOf && before.request.LegalName.Value == name && before.invitation.Ledger == i.Ledger && before.invitation.Governance == i.Governance &&
 			before.request.NotAfter > uint64(a.Now().Add(requestRenewed).UnixMilli()) {
 			return again(p, before)
 		}
@@ -83,6 +93,21 @@ func begin(ctx context.Context, a *cli.App, folder string, i *invitation.Invitat
 		return nil, err
 	}
 	return p, p.create()
+}
+
+// makeDiscreet has the new party be the chosen business's separate one, with the same address book.
+func (p *pending) makeDiscreet(a *cli.App, folder string) error {
+	if a.Profile == nil {
+		return errors.New("--discreet adds a separate party id to a business that has joined; join without it first, then ask for a second invitation")
+	}
+	p.DiscreetOf = cmp.Or(a.Profile.DiscreetOf, a.Profile.Name)
+	own, _ := a.PartyOf(nil)
+	for party, name := range a.Names() {
+		if party != own {
+			p.Cards = append(p.Cards, shop.Card{Party: party, Name: name}.String())
+		}
+	}
+	return stayChosen(folder)
 }
 
 // again has a new invitation bring a request that an earlier one did not, with the same keys
@@ -166,7 +191,11 @@ func who(a *cli.App, found *custodyv1.GetInvitationResponse, f flags) (name, cod
 // make draws the keys and signs the request.
 func (p *pending) make(a *cli.App, folder string, genesis *ledger.Genesis, association ledger.Association, name, code string, f flags) error {
 	var err error
-	if p.Profile, err = freeName(folder, name); err != nil {
+	called := name
+	if p.DiscreetOf != "" {
+		called = "discreet " + name
+	}
+	if p.Profile, err = freeName(folder, called); err != nil {
 		return err
 	}
 	if p.Sheet, err = freeSheet(f.sheet, p.Profile); err != nil {
@@ -205,7 +234,7 @@ func (p *pending) make(a *cli.App, folder string, genesis *ledger.Genesis, assoc
 	if p.KeyFile, err = keyfile.Encode(key, passphrase, keyfile.Options{WorkFactor: f.workFactor}); err != nil {
 		return err
 	}
-	p.Recovery = keypaper.Encode(recovery)
+	p.Recovery, p.key = keypaper.Encode(recovery), &key
 	return nil
 }
 

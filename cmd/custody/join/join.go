@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/invitation"
 	"github.com/custodyledger/custodyledger/cmd/custody/profile"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/spoken"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -26,6 +27,8 @@ import (
 
 type flags struct {
 	name, country, sheet string
+	code                 string
+	cards                []shop.Card // that came with the invitation
 	role                 custodyv1.Role
 	noWait               bool
 	workFactor           int
@@ -42,7 +45,9 @@ with the e-mail. You are asked for your legal name, your country and a new
 passphrase. Then your association compares four words with you by telephone, and
 admits you. No other command needs to know more.
 
-If you are interrupted, 'custody join' goes on, with the same keys.`,
+If you are interrupted, 'custody join' goes on, with the same keys.
+
+A second computer joins with the file that 'custody computer invite' wrote on the first.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error { return join(a, cmd, strings.Join(args, " "), f) },
 	}
@@ -50,10 +55,8 @@ If you are interrupted, 'custody join' goes on, with the same keys.`,
 	cmd.Flags().StringVar(&f.country, "country", "", "where you are registered, such as Belgium or BE")
 	cmd.Flags().StringVar(&f.sheet, "sheet", "", "`file` for your recovery sheet; default: recovery-NAME.txt in this folder")
 	cmd.Flags().BoolVar(&f.noWait, "no-wait", false, "do not wait until you are admitted")
-	cmd.Flags().IntVar(&f.workFactor, "work-factor", 0, "cost of opening the key; a small one protects nothing and is for tests")
-	if err := cmd.Flags().MarkHidden("work-factor"); err != nil {
-		panic(err)
-	}
+	cmd.Flags().StringVar(&f.code, "code", "", "for a second computer: the eight `words` that the first one showed; default: ask")
+	cli.WorkFactorFlag(cmd, &f.workFactor)
 	cli.Choice(cmd, &f.role, "role", "what you do in the trade")
 	return cmd
 }
@@ -63,6 +66,10 @@ func join(a *cli.App, cmd *cobra.Command, argument string, f flags) error {
 	if err != nil {
 		return err
 	}
+	if isSealed(argument) {
+		return joinComputer(a, folder, argument, f)
+	}
+	f.cards = cli.ReadCards(argument)
 	known, err := all(folder)
 	if err != nil {
 		return err
@@ -153,7 +160,8 @@ func (r *joined) Text(w io.Writer) {
 		if r.several {
 			fmt.Fprintf(w, "Several businesses use this computer; 'custody profile use %s' has commands act for this one.\n", r.Profile)
 		}
-		fmt.Fprintln(w, "Next: 'custody import LIST.csv' or 'custody item register' puts your stock on the ledger.")
+		fmt.Fprintln(w, "Next: 'custody import LIST.csv' or 'custody register' puts your stock on the ledger.")
+		fmt.Fprintln(w, "'custody card' prints a line for your partners, so that they can call you by name.")
 		return
 	}
 	fmt.Fprintf(w, `
@@ -182,7 +190,13 @@ func goOn(ctx context.Context, a *cli.App, folder string, p *pending, f flags) e
 	if err := showSheet(a, p); err != nil {
 		return err
 	}
-	a.Profile, a.GenesisPath, a.KeyPath = own, own.GenesisPath(), own.KeyPath()
+	a.Use(own)
+	if err := fillBook(a, p); err != nil {
+		return err
+	}
+	if p.key != nil {
+		a.KeepOpen(*p.key)
+	}
 	w, err := newWait(a, p)
 	if err != nil {
 		return err
@@ -219,7 +233,7 @@ func goOn(ctx context.Context, a *cli.App, folder string, p *pending, f flags) e
 		return err
 	}
 	others, err := profile.List(folder)
-	result.State, result.several = "admitted", len(others) > 1
+	result.State, result.several = "admitted", len(others) > 1 && p.DiscreetOf == ""
 	return errors.Join(err, a.Print(result))
 }
 

@@ -37,14 +37,17 @@ type pending struct {
 	NodeRandom []byte `json:"node_random,omitempty"`
 	// Recovery is the recovery key as it stands on paper, until the sheet was written and
 	// shown.
-	Recovery string `json:"recovery,omitempty"`
-	Sheet    string `json:"sheet"` // its file
+	Recovery   string   `json:"recovery,omitempty"`
+	Sheet      string   `json:"sheet"`                 // its file
+	Cards      []string `json:"cards,omitempty"`       // for the address book
+	DiscreetOf string   `json:"discreet_of,omitempty"` // see profile.Profile
 
 	path       string
 	invitation *invitation.Invitation
 	genesis    *ledger.Genesis
 	request    *request.Request
 	event      ledger.EventID
+	key        *keyfile.Key // open, in the run that made it
 }
 
 // pathOf is where a business that joins by an invitation is kept.

@@ -7,16 +7,18 @@ import (
 	"io/fs"
 	"os"
 	"slices"
+	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/profile"
-	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // settle makes the profile, or what is missing of it.
 func settle(folder string, p *pending) (*profile.Profile, error) {
-	own, err := profile.Create(folder, p.Profile, profile.Profile{Association: p.association()})
+	own, err := profile.Create(folder, p.Profile, profile.Profile{Association: p.association(), DiscreetOf: p.DiscreetOf})
 	if errors.Is(err, fs.ErrExist) {
 		var profiles []*profile.Profile
 		if profiles, err = profile.List(folder); err == nil {
@@ -40,29 +42,32 @@ func settle(folder string, p *pending) (*profile.Profile, error) {
 	return own, nil
 }
 
-// sheet is what a business keeps on paper.
-func (p *pending) sheet() string {
-	return fmt.Sprintf(`RECOVERY SHEET
+// fillBook notes the business's own name, and the cards that came with its invitation.
+func fillBook(a *cli.App, p *pending) error {
+	s, err := a.OwnShop()
+	if err != nil {
+		return err
+	}
+	if own, err := s.Book.Business(); err != nil || own.Name != "" { // done before
+		return err
+	}
+	for _, card := range shop.Cards(strings.Join(p.Cards, " ")) {
+		if card.Party == s.Book.Party {
+			continue
+		}
+		if err := s.AddCard(card); err != nil {
+			a.Warn(err)
+		}
+	}
+	return s.Book.SetBusiness(book.Business{Name: p.request.LegalName.Value, Country: p.request.Admit.Country})
+}
 
-Print this, or copy it by hand, and keep it where you keep your stones. It gives
-your business back to you when the computer or the passphrase is lost. Whoever has
-it can act as you: show it to nobody, your association included.
-
-  business       %s
-  recovery key   %s
-  party id       %s
-  ledger         %s
-                 %s
-  association    %s
-
-To use it, ask your association for the file genesis.json, and type in its folder:
-
-  custody key restore back.key --party %s
-  custody key new new.key
-  custody key add new.key --scopes all --key back.key
-
-The first one asks for the recovery key. new.key acts for you from then on.
-`, p.request.LegalName.Value, p.Recovery, p.request.Party, p.genesis.Name, ledger.GenesisID(p.Genesis).Fingerprint(), p.association(), p.request.Party)
+// stayChosen keeps commands acting for the business that they act for now, when it gets a second profile.
+func stayChosen(folder string) error {
+	if only, err := profile.Choose(folder, ""); err == nil && only != nil {
+		return profile.Use(folder, only.Name)
+	}
+	return nil
 }
 
 // showSheet writes the recovery sheet and shows it, and forgets the key on it after that.
@@ -70,7 +75,7 @@ func showSheet(a *cli.App, p *pending) error {
 	if p.Recovery == "" {
 		return nil
 	}
-	sheet := p.sheet()
+	sheet := NewSheet(p.request, p.Recovery, p.genesis, p.association(), p.invitation.Addresses...).String()
 	if err := keyfile.Write(p.Sheet, []byte(sheet), 0o600); err != nil {
 		return fmt.Errorf("the recovery sheet cannot be written; run 'custody join --sheet FILE' with another place: %w", err)
 	}

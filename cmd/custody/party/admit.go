@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/spoken"
@@ -35,11 +37,14 @@ from elsewhere, and admit it only if it reads the same four words to you: somebo
 else may have used its invitation.
 
 A request file, as 'custody party request' makes it, is admitted by its name.
-Compare the party id then: whoever could swap the file could swap the keys in it.`,
+Compare the eight words of its party id then: whoever could swap the file could swap the keys in it.`,
 		Args: cli.Arguments("NAME-OR-NUMBER"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if info, err := os.Stat(args[0]); err == nil && !info.IsDir() {
 				return admitFile(a, cmd, args[0], flags)
+			}
+			if filepath.Ext(args[0]) == ".request" {
+				return fmt.Errorf("there is no file %s; check its name and folder", args[0])
 			}
 			return admitAsked(a, cmd, args[0], flags)
 		},
@@ -53,15 +58,16 @@ Compare the party id then: whoever could swap the file could swap the keys in it
 
 // admission shows what the association is about to sign.
 type admission struct {
-	Party     string       `json:"party"`
-	LegalName string       `json:"legal_name"`
-	Country   string       `json:"country"`
-	Role      string       `json:"role"`
-	FirstKey  string       `json:"first_key"`
-	Scopes    string       `json:"scopes"`
-	Recovery  string       `json:"recovery_key"`
-	NotAfter  uint64       `json:"not_after_ms"`
-	Written   *cli.Written `json:"written,omitempty"`
+	Party      string       `json:"party"`
+	PartyWords string       `json:"party_words"`
+	LegalName  string       `json:"legal_name"`
+	Country    string       `json:"country"`
+	Role       string       `json:"role"`
+	FirstKey   string       `json:"first_key"`
+	Scopes     string       `json:"scopes"`
+	Recovery   string       `json:"recovery_key"`
+	NotAfter   uint64       `json:"not_after_ms"`
+	Written    *cli.Written `json:"written,omitempty"`
 
 	// Of a request that came by an invitation.
 	Number    uint64   `json:"number,omitempty"`
@@ -90,6 +96,8 @@ func (r *admission) Text(w io.Writer) {
 `, r.LegalName, r.Country, r.Role, r.Party, r.FirstKey, r.Scopes, r.Recovery, words.Time(r.NotAfter))
 	if r.Words != "" {
 		fmt.Fprintf(w, "  four words     %s\n\n", r.Words)
+	} else {
+		fmt.Fprintf(w, "  id in words    %s\n\n", r.PartyWords)
 	}
 	if len(r.Namesakes) > 0 {
 		fmt.Fprintf(w, "Request %s has the same name. Both can be admitted, if they are two businesses.\n\n", strings.Join(r.Namesakes, ", "))
@@ -100,17 +108,28 @@ func newAdmission(r *request.Request) *admission {
 	return &admission{
 		Party: r.Party.String(), LegalName: r.LegalName.Value, Country: r.Admit.Country, Role: words.Of(r.Admit.Role),
 		FirstKey: ledger.KeyIDText(r.First.ID()), Scopes: ledger.Scopes(r.Admit.Scopes).String(),
-		Recovery: ledger.KeyIDText(r.Recovery.ID()), NotAfter: r.NotAfter,
+		Recovery: ledger.KeyIDText(r.Recovery.ID()), NotAfter: r.NotAfter, PartyWords: spoken.Party(r.Party),
 	}
 }
 
 func admitFile(a *cli.App, cmd *cobra.Command, path string, flags admitFlags) error {
+	_, genesis, err := a.Genesis()
+	if err != nil {
+		return err
+	}
+	content, err := cli.ReadLimited(path, request.FileBytesMax)
+	if err != nil {
+		return err
+	}
+	if _, err := request.Decode(genesis.RulesVersion, content); err != nil { // before the passphrase
+		return fmt.Errorf("%s: %w", path, err)
+	}
 	s, err := a.Session()
 	if err != nil {
 		return err
 	}
 	defer s.Close()
-	r, err := readRequest(a, s, path)
+	r, err := checkRequest(s, path, content)
 	if err != nil {
 		return err
 	}
@@ -119,6 +138,9 @@ func admitFile(a *cli.App, cmd *cobra.Command, path string, flags admitFlags) er
 		if err := a.Print(shown); err != nil {
 			return err
 		}
+	}
+	if flags.words != "" && !spoken.Same(shown.PartyWords, flags.words) {
+		return &cli.ExitError{Code: cli.ExitTampered, Err: errors.New("the words differ from those of this request"), Hint: "Nothing was signed. Ask the dealer for the file again."}
 	}
 	if !flags.yes {
 		if err := a.Confirm("Sign and send this?"); err != nil {
@@ -149,6 +171,12 @@ func countersign(a *cli.App, cmd *cobra.Command, s *cli.Session, r *request.Requ
 		return err
 	}
 	shown.Written.Party = r.Party.String()
+	// Two members may have one name: it then fits both, and a command asks for the id.
+	if own, err := a.Shop(); err == nil && !own.Book.Absent() {
+		if err := own.Book.SetNote(book.PartyName, r.Party.String(), r.LegalName.Value); err != nil {
+			a.Warn(fmt.Errorf("the name is not in your address book: %w", err))
+		}
+	}
 	return nil
 }
 
@@ -201,16 +229,6 @@ func compared(a *cli.App, r *asked, flags admitFlags) error {
 		return errors.New("nobody is there to compare the words; say --words 'FOUR WORDS' as the dealer read them to you")
 	}
 	return a.Confirm("Did the dealer read these four words to you by telephone?")
-}
-
-// readRequest reads a request that this association can sign with the key at
-// hand.
-func readRequest(a *cli.App, s *cli.Session, path string) (*request.Request, error) {
-	b, err := cli.ReadLimited(path, request.FileBytesMax)
-	if err != nil {
-		return nil, err
-	}
-	return checkRequest(s, path, b)
 }
 
 // checkRequest reads a request from a place.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"strings"
 
@@ -32,6 +33,10 @@ func Book(a *cli.App) *cobra.Command {
 		bookCommand(a, "restore", "Add what a backup has to the book; nothing newer is lost", []string{"FILE"},
 			func(b *book.Book, _ *cobra.Command, args []string) (*bookResult, error) {
 				return restoreBook(a, b, args[0])
+			}),
+		bookCommand(a, "merge", "Merge the book with a shared copy on a stick or drive, both ways; makes the copy if it is not there", []string{"FILE"},
+			func(b *book.Book, _ *cobra.Command, args []string) (*bookResult, error) {
+				return mergeBook(a, b, args[0])
 			}),
 		forgetCommand(a),
 	)
@@ -67,10 +72,10 @@ func bookCommand(a *cli.App, name, short string, arguments []string, run func(*b
 }
 
 func backUpBook(a *cli.App, b *book.Book, path string) (*bookResult, error) {
-	if _, err := os.Lstat(path); err == nil {
-		return nil, fmt.Errorf("%s already exists; name a new file", path)
+	if err := cli.MustBeNew(path); err != nil {
+		return nil, err
 	}
-	key, err := keyfile.Read(a.KeyPath)
+	key, err := a.KeyFile()
 	if err != nil {
 		return nil, err
 	}
@@ -105,6 +110,34 @@ func restoreBook(a *cli.App, b *book.Book, path string) (*bookResult, error) {
 	return &bookResult{Done: "Your private book has all that is in " + path + ". If you deleted a customer since that backup, do so again."}, b.Restore(file, identity)
 }
 
+func mergeBook(a *cli.App, b *book.Book, path string) (*bookResult, error) {
+	file, err := os.Open(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		err = cli.MustBeNew(path)
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	key, err := a.OpenKey()
+	if err != nil {
+		return nil, err
+	}
+	shared := book.Shared(key.ReferenceSecret)
+	done := path + " was not there, and is now a copy of your private book. Only your business's keys open it."
+	if file != nil {
+		done = "Your private book and " + path + " now have all that either had."
+		err = errors.Join(b.Restore(file, shared), file.Close())
+	}
+	if errors.Is(err, book.ErrLocked) {
+		err = fmt.Errorf("%s is not a shared copy of this business; if 'custody book backup' wrote it, use 'custody book restore'", path)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &bookResult{Done: done + " Run the same on your other computers."}, b.Replace(path, shared)
+}
+
 func forgetCommand(a *cli.App) *cobra.Command {
 	var yes bool
 	cmd := bookCommand(a, "forget", "Delete a customer's name, and every remark that has it", []string{"NAME"}, func(b *book.Book, cmd *cobra.Command, args []string) (*bookResult, error) {
@@ -130,7 +163,7 @@ func forgetCommand(a *cli.App) *cobra.Command {
 
 func confirmForget(ctx context.Context, a *cli.App, mentions []book.Mention) error {
 	for _, m := range mentions {
-		fmt.Fprintf(a.Err, "item %s, %s: %q\n", m.Item, m.Field, m.Value)
+		fmt.Fprintf(a.Err, "item %s, %s: %q\n", a.Named(m.Item), m.Field, m.Value)
 	}
 	if !a.Interactive() {
 		return errors.New("nothing was deleted; say --yes to delete these values")

@@ -1,8 +1,8 @@
 package party
 
 import (
+	"cmp"
 	"context"
-
 	"fmt"
 	"io"
 	"os"
@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/country"
 	"github.com/custodyledger/custodyledger/cmd/custody/invitation"
 	"github.com/custodyledger/custodyledger/cmd/custody/members"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -26,6 +27,8 @@ import (
 type inviteFlags struct {
 	name, country, csv, out, address string
 	days                             int
+	introduce                        []string
+	telephone                        string
 	list                             members.Options
 }
 
@@ -41,6 +44,9 @@ LINK'. It is for one dealer and one use. 'custody party requests' lists who used
 written again with a link in every line, for your mail program.`,
 		Args: cli.Arguments(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if flags.days < 1 || flags.days > 90 {
+				return fmt.Errorf("--days %d: expected 1 to 90", flags.days)
+			}
 			if flags.csv != "" {
 				return inviteList(cmd.Context(), a, flags)
 			}
@@ -52,6 +58,8 @@ written again with a link in every line, for your mail program.`,
 	f.StringVar(&flags.country, "country", "", "the dealer's country, such as Belgium or BE; default: it is asked")
 	f.StringVar(&flags.csv, "csv", "", "list of members: invite everybody in this `file`")
 	f.StringVar(&flags.out, "out", "", "`file` to write to; default: none, or with --csv NAME-invitations.csv")
+	f.StringArrayVar(&flags.introduce, "introduce", nil, "a `member` who agrees to be in the dealer's address book: its name, or its card; may be repeated")
+	f.StringVar(&flags.telephone, "telephone", "", "the `number` that dealers call when your node is down; default: that of 'custody business'")
 	f.IntVar(&flags.days, "days", 14, "for how many days the invitation holds, at most 90")
 	f.StringVar(&flags.address, "address", "", "`host:port` where dealers reach your node; default: what your node tells")
 	f.StringVar(&flags.list.Encoding, "encoding", "", "with --csv: its `encoding`, such as windows-1252; default: Unicode")
@@ -173,11 +181,39 @@ func inviteList(ctx context.Context, a *cli.App, flags inviteFlags) error {
 	return a.Print(&invitedList{File: flags.out, Count: len(made), Expires: made[0].Expires})
 }
 
+// cards gives those that follow the link: the association's own, and those of members that it introduces.
+func (o *office) cards(a *cli.App, flags inviteFlags) (string, error) {
+	s, err := a.Shop()
+	if err != nil {
+		return "", err
+	}
+	own, err := s.Book.Business()
+	var cards []string
+	if telephone := cmp.Or(flags.telephone, own.Telephone); telephone != "" {
+		cards = append(cards, shop.Card{Party: o.Author.Party(), Name: o.association.Name, Telephone: telephone}.String())
+	}
+	for _, member := range flags.introduce {
+		given := cli.ReadCards(member)
+		if given == nil {
+			party, err := a.Party(member)
+			if err != nil {
+				return "", fmt.Errorf("--introduce: %w", err)
+			}
+			given = []shop.Card{{Party: party, Name: s.PartyName(party)}}
+		}
+		for _, card := range given {
+			cards = append(cards, card.String())
+		}
+	}
+	return strings.Join(cards, ","), err
+}
+
 // invite has the node keep an invitation for each member. The codes are drawn here, and the
 // node gets their hashes only.
 func (o *office) invite(ctx context.Context, a *cli.App, flags inviteFlags, to []members.Member) ([]*invited, error) {
-	if flags.days < 1 || flags.days > 90 {
-		return nil, fmt.Errorf("--days %d: expected 1 to 90", flags.days)
+	cards, err := o.cards(a, flags)
+	if err != nil {
+		return nil, err
 	}
 	i := invitation.Invitation{Ledger: o.LedgerID(), TLSKey: o.pin, Governance: o.governance, Addresses: []string{o.address}}
 	if flags.address != "" {
@@ -193,7 +229,7 @@ func (o *office) invite(ctx context.Context, a *cli.App, flags inviteFlags, to [
 			return nil, err
 		}
 		hash := client.InvitationCodeHash(i.Code[:])
-		made[at] = &invited{Name: m.Name, Link: link, association: o.association.Name}
+		made[at] = &invited{Name: m.Name, Link: words.Join(",", link, cards), association: o.association.Name}
 		kept[at] = &custodyv1.NewInvitation{CodeHash: hash[:], Name: m.Name, Country: m.Country}
 	}
 	response, err := o.kept.Invite(ctx, kept, time.Duration(flags.days)*24*time.Hour)

@@ -47,12 +47,7 @@ func (r *keyReport) Text(w io.Writer) {
 // newKeyFlags are the flags of commands that write a key file.
 type newKeyFlags struct{ workFactor int }
 
-func (f *newKeyFlags) add(cmd *cobra.Command) {
-	cmd.Flags().IntVar(&f.workFactor, "work-factor", 0, "cost of opening the file; a small one protects nothing and is for tests")
-	if err := cmd.Flags().MarkHidden("work-factor"); err != nil {
-		panic(err)
-	}
-}
+func (f *newKeyFlags) add(cmd *cobra.Command) { cli.WorkFactorFlag(cmd, &f.workFactor) }
 
 // newSecretKey draws a key with a secret for references to stock numbers.
 func newSecretKey(a *cli.App) (keyfile.Key, error) {

@@ -26,6 +26,9 @@ the clerk may do: ` + ledger.ScopesAll.String() + `.`,
 			if !ok {
 				return cli.Usage(cmd, "--scopes %q: expected %s or all, with commas between", scopesText, ledger.ScopesAll)
 			}
+			if _, err := cli.ReadKeyFile(args[0]); err != nil {
+				return err
+			}
 			s, err := a.Session()
 			if err != nil {
 				return err

@@ -14,6 +14,9 @@ func keyNewCommand(a *cli.App) *cobra.Command {
 		Long:  "Make a signing key in a file that only its passphrase opens. Nobody can restore\nthe passphrase. The key is on no ledger until 'party admit' or 'key add'.",
 		Args:  cli.Arguments("FILE"),
 		RunE: func(_ *cobra.Command, args []string) error {
+			if err := cli.MustBeNew(args[0]); err != nil {
+				return err
+			}
 			key, err := newSecretKey(a)
 			if err != nil {
 				return err

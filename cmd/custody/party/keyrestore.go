@@ -2,12 +2,14 @@ package party
 
 import (
 	"errors"
+	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/keypaper"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -22,16 +24,22 @@ func keyRestoreCommand(a *cli.App) *cobra.Command {
 		Long:  "Make a key file from the digits of a key on paper, read from standard input or\nasked for on a terminal. Say with --party whose key it is: the\nrecovery sheet has the id. Stock that the party registered is known again if\n'custody join' made the sheet.",
 		Args:  cli.Arguments("FILE"),
 		RunE: func(_ *cobra.Command, args []string) error {
+			var party ledger.PartyID
+			err := cli.MustBeNew(args[0])
+			if err == nil && a.PartyText != "" {
+				party, err = a.PartyOf(nil)
+			}
+			if err != nil {
+				return err
+			}
+			if a.Output != "json" {
+				fmt.Fprintln(a.Err, "A recovery key only manages other keys. To trade again in one step, use 'custody recover'.")
+			}
 			private, err := readPaper(a)
 			if err != nil {
 				return err
 			}
-			key := keyfile.Key{Private: private, ReferenceSecret: keyfile.ReferenceSecretOf(private)}
-			if a.PartyText != "" {
-				if key.Party, err = cli.ParseParty(a.PartyText); err != nil {
-					return err
-				}
-			}
+			key := keyfile.Key{Private: private, Party: party, ReferenceSecret: keyfile.ReferenceSecretOf(private)}
 			return writeKey(a, args[0], key, flags)
 		},
 	}

@@ -4,7 +4,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 func keyShowCommand(a *cli.App) *cobra.Command {
@@ -13,7 +12,7 @@ func keyShowCommand(a *cli.App) *cobra.Command {
 		Short: "Show what a key file says without its passphrase",
 		Args:  cli.Arguments("FILE"),
 		RunE: func(_ *cobra.Command, args []string) error {
-			file, err := keyfile.Read(args[0])
+			file, err := cli.ReadKeyFile(args[0])
 			if err != nil {
 				return err
 			}

@@ -1,6 +1,7 @@
 package party
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -9,9 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/join"
 	"github.com/custodyledger/custodyledger/cmd/custody/keypaper"
 	"github.com/custodyledger/custodyledger/cmd/custody/request"
+	"github.com/custodyledger/custodyledger/cmd/custody/spoken"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -56,6 +60,8 @@ type requested struct {
 	RecoveryID  string `json:"recovery_key_id"`
 	Association string `json:"association"`
 	NotAfter    uint64 `json:"not_after_ms"`
+	Words       string `json:"party_words"`
+	sheet       join.Sheet
 }
 
 func (r *requested) Text(w io.Writer) {
@@ -63,16 +69,20 @@ func (r *requested) Text(w io.Writer) {
 
     %s
 
-It gives your party back to you when every other key is lost or stolen.
+It gives your party back to you when every other key is lost or stolen. Copy these lines too,
+down to the nodes: 'custody recover' asks for them.
 
   party id       %s
-  first key      %s in %s
+%s  first key      %s in %s
   recovery key   %s
   request        %s
 
 Send the file %s to %s. It holds your legal name and
 no secret; it can be admitted until %s.
-`, r.RecoveryKey, r.Party, r.KeyID, r.KeyFile, r.RecoveryID, r.Request, r.Request, r.Association, words.Time(r.NotAfter))
+Read these words to it by telephone; they stand for your party id:
+
+    %s
+`, r.RecoveryKey, r.Party, r.sheet.Whereabouts(), r.KeyID, r.KeyFile, r.RecoveryID, r.Request, r.Request, r.Association, words.Time(r.NotAfter), r.Words)
 }
 
 type requestFlags struct {
@@ -103,11 +113,11 @@ func requestAdmission(a *cli.App, cmd *cobra.Command, path string, flags request
 	if _, err := os.Lstat(path); err == nil {
 		return fmt.Errorf("%s is there already; name another file", path)
 	}
-	key, err := firstKey(a, flags.newKeyFlags)
+	recovery, err := sign.GenerateKey(a.Random)
 	if err != nil {
 		return err
 	}
-	recovery, err := sign.GenerateKey(a.Random)
+	key, err := firstKey(a, keyfile.ReferenceSecretOf(recovery), flags.newKeyFlags)
 	if err != nil {
 		return err
 	}
@@ -131,44 +141,61 @@ func requestAdmission(a *cli.App, cmd *cobra.Command, path string, flags request
 	if err := keyfile.WriteNew(path, b, 0o644); err != nil {
 		return err
 	}
+	if err := rememberBusiness(a, checked, association.Name, genesisFile); err != nil {
+		a.Warn(fmt.Errorf("your name and ledger could not be noted for later commands: %w", err))
+	}
 	return a.Print(&requested{
+		Words: spoken.Party(checked.Party), sheet: join.NewSheet(checked, "", genesis, association.Name),
 		Request: path, Party: checked.Party.String(), KeyFile: a.KeyPath, KeyID: ledger.KeyIDText(checked.First.ID()),
 		RecoveryKey: keypaper.Encode(recovery), RecoveryID: ledger.KeyIDText(recovery.Public().ID()),
 		Association: association.Name, NotAfter: checked.NotAfter,
 	})
 }
 
-// firstKey makes the key file, or takes the one that is there. The key names
-// the party it founds from the start.
-func firstKey(a *cli.App, flags newKeyFlags) (keyfile.Key, error) {
-	_, err := os.Lstat(a.KeyPath)
-	if err == nil {
-		key, err := a.DecryptKey()
-		if err != nil {
-			return key, err
-		}
-		if own := ledger.NewPartyID(key.Private.Public().ID()); key.Party != (ledger.PartyID{}) && key.Party != own {
-			return key, fmt.Errorf("%s is a key of party %s already; name a new file", a.KeyPath, key.Party)
-		}
-		return claimKey(a, key, keyfile.Replace, keyfile.Passphrase, flags)
+// firstKey makes the key file, or takes the one that is there. The key names the party it founds
+// from the start, and a new party's secret is one that the recovery key gives back.
+func firstKey(a *cli.App, secret []byte, flags newKeyFlags) (key keyfile.Key, err error) {
+	var passphrase []byte
+	write := keyfile.Create
+	if _, err = os.Lstat(a.KeyPath); err == nil {
+		write = keyfile.Replace
+		key, passphrase, err = unclaimedKey(a)
+	} else if key.Private, err = sign.GenerateKey(a.Random); err == nil {
+		passphrase, err = keyfile.NewPassphrase(a.PassphrasePath, a.Prompt)
 	}
-	key, err := newSecretKey(a)
 	if err != nil {
 		return key, err
 	}
-	return claimKey(a, key, keyfile.Create, keyfile.NewPassphrase, flags)
+	if key.Party == (ledger.PartyID{}) {
+		key.Party, key.ReferenceSecret = ledger.NewPartyID(key.Private.Public().ID()), secret
+	}
+	return key, write(a.KeyPath, key, passphrase, keyfile.Options{WorkFactor: flags.workFactor})
 }
 
-func claimKey(a *cli.App,
-	key keyfile.Key,
-	write func(string, keyfile.Key, []byte, keyfile.Options) error,
-	ask func(string, keyfile.Prompt) ([]byte, error),
-	flags newKeyFlags,
-) (keyfile.Key, error) {
-	passphrase, err := ask(a.PassphrasePath, a.Prompt)
+func unclaimedKey(a *cli.App) (key keyfile.Key, passphrase []byte, err error) {
+	file, err := cli.ReadKeyFile(a.KeyPath)
 	if err != nil {
-		return key, err
+		return key, nil, err
 	}
-	key.Party = ledger.NewPartyID(key.Private.Public().ID())
-	return key, write(a.KeyPath, key, passphrase, keyfile.Options{WorkFactor: flags.workFactor})
+	if file.Party != (ledger.PartyID{}) && file.Party != ledger.NewPartyID(file.Public.ID()) {
+		return key, nil, fmt.Errorf("%s is a key of party %s already; name a new file", a.KeyPath, file.Party)
+	}
+	if passphrase, err = keyfile.Passphrase(a.PassphrasePath, a.Prompt); err == nil {
+		key, err = file.Open(passphrase)
+	}
+	return key, passphrase, err
+}
+
+// rememberBusiness does what a profile does for those who join by an invitation.
+func rememberBusiness(a *cli.App, r *request.Request, association string, genesis []byte) error {
+	b, err := a.Book()
+	if err != nil {
+		return err
+	}
+	defer b.Close()
+	return cmp.Or(
+		b.SetBusiness(book.Business{Name: r.LegalName.Value, Country: r.Admit.Country}),
+		b.SetNote(book.Association, r.Party.String(), association),
+		keyfile.Write(a.KeyPath+cli.GenesisSuffix, genesis, 0o644),
+	)
 }

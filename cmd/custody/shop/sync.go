@@ -39,12 +39,11 @@ func (s *Shop) Sync(ctx context.Context) error {
 	u := &update{Shop: s, stale: map[ledger.ItemID]*custodyv1.ItemView{}}
 	complete, err := u.findChanges(ctx, from)
 	switch {
-	case err != nil || complete && u.size == from:
-		return err
-	case complete:
-		err = u.findUnannounced(ctx)
-	default:
+	case err != nil:
+	case !complete:
 		err = u.listAll(ctx)
+	case u.size != from:
+		err = u.findUnannounced(ctx)
 	}
 	if err == nil && (len(u.stale) > 0 || !complete || u.size > saved+unsavedMax) {
 		err = u.save(ctx)
@@ -53,6 +52,13 @@ func (s *Shop) Sync(ctx context.Context) error {
 		s.synced = u.size
 	}
 	return err
+}
+
+// Synced gives the size of the ledger at the last Sync.
+func (s *Shop) Synced() uint64 {
+	s.syncing.Lock()
+	defer s.syncing.Unlock()
+	return s.synced
 }
 
 // update is one run of Sync.

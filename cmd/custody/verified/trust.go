@@ -36,7 +36,8 @@ func NewTrust(a *cli.App, policyPath string) (Trust, error) {
 		return Trust{policy: policy}, nil
 	}
 	if a.GenesisPath == "" {
-		return Trust{}, fmt.Errorf("nothing to verify with: say --policy FILE, or --genesis FILE or %s", cli.GenesisVariable)
+		return Trust{}, fmt.Errorf("nothing to verify with: say --policy FILE, or --genesis FILE or %s. The policy file names the associations whose signatures count; "+
+			"ask one of them for it ('custody policy' writes it), not the seller. Or scan the QR code on your certificate with a phone", cli.GenesisVariable)
 	}
 	file, genesis, err := a.Genesis()
 	if err != nil {

@@ -1,0 +1,293 @@
+package join
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/profile"
+	"github.com/custodyledger/custodyledger/cmd/custody/readable"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/login"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// recovery is one run of 'custody recover'. It may stop anywhere: the next run revokes the key
+// that this one added.
+type recovery struct {
+	*cli.App
+	keep       []string
+	yes        bool
+	workFactor int
+
+	sheet   Sheet
+	key     sign.PrivateKey // from the sheet
+	party   ledger.PartyID
+	genesis []byte
+	client  *client.Client
+}
+
+// Recover is 'custody recover'.
+func Recover(a *cli.App) *cobra.Command {
+	r := &recovery{App: a}
+	cmd := &cobra.Command{
+		Use:   "recover [SHEET]",
+		Short: "Trade again after a forgotten passphrase or a lost computer, with the recovery sheet",
+		Long: `Get your business back with the recovery sheet. Type in what it asks from the paper, or
+name a file with the sheet's text. You choose a new passphrase, this computer gets a new
+key, and all your other keys are revoked, so that a lost computer can neither sign nor read.
+The sheet stays valid.
+
+Your goods are on the ledger. Prices, names and pictures were in the private book: it
+stays if it is on this computer, and 'custody book merge FILE' brings a copy back.`,
+		Args: cli.Arguments("[SHEET]"),
+		RunE: func(cmd *cobra.Command, args []string) error { return r.run(cmd.Context(), args) },
+	}
+	cmd.Flags().StringSliceVar(&r.keep, "keep", nil, "`key` ids of computers that you still have, as 'custody computer list' shows them there")
+	cmd.Flags().BoolVarP(&r.yes, "yes", "y", false, "do not ask before revoking")
+	cli.WorkFactorFlag(cmd, &r.workFactor)
+	return cli.Everyday(cmd)
+}
+
+func (r *recovery) run(ctx context.Context, args []string) error {
+	if err := r.readSheet(args); err != nil {
+		return err
+	}
+	if err := r.findLedger(ctx); err != nil {
+		return err
+	}
+	if err := r.connect(); err != nil {
+		return err
+	}
+	defer r.client.Close()
+	view, lost, err := r.lostKeys(ctx)
+	if err != nil {
+		return err
+	}
+	if r.Interactive() && !r.yes {
+		if err := r.Confirm(fmt.Sprintf("This revokes %s of your business and makes a new one here. Go on?", telling.Count(len(lost), "key"))); err != nil {
+			return err
+		}
+	}
+	key, file, err := newKey(r.App, r.party, keyfile.ReferenceSecretOf(r.key), r.workFactor)
+	if err != nil {
+		return err
+	}
+	result := &recovered{Party: r.party.String(), Key: ledger.KeyIDText(key.Private.Public().ID())}
+	if result.Revoked, err = r.replaceKeys(ctx, key.Private); err == nil {
+		err = r.install(view, file, result)
+	}
+	if err != nil {
+		return &cli.ExitError{Code: cli.ExitCode(err), Err: err, Hint: "The recovery is not finished. Run 'custody recover' again; that is always safe."}
+	}
+	r.KeepOpen(key)
+	return r.Print(result)
+}
+
+// connect logs in with the recovery key, and keeps no login.
+func (r *recovery) connect() error {
+	certificate, err := login.New(ledger.GenesisID(r.genesis), r.party, r.key, r.Now().Add(time.Hour), r.Random)
+	if err != nil {
+		return err
+	}
+	genesis, err := ledger.DecodeGenesis(r.genesis)
+	if err != nil {
+		return err
+	}
+	addresses := r.Nodes
+	if len(addresses) == 0 {
+		addresses = withNodesOf(genesis, r.sheet.Nodes)
+	}
+	r.client, err = client.New(client.Config{
+		Genesis: r.genesis, Addresses: addresses, Patience: r.Timeout,
+		Login: func(context.Context) (*tls.Certificate, error) { return &certificate, nil },
+	})
+	return err
+}
+
+// lostKeys gives the keys to revoke.
+func (r *recovery) lostKeys(ctx context.Context) (view *custodyv1.PartyView, lost []sign.KeyID, err error) {
+	response, err := r.client.GetParty(ctx, r.party, client.Linearizable)
+	if err != nil && !errors.Is(err, &client.Refused{Reason: contract.ReasonLoginInvalid}) {
+		return nil, nil, err
+	}
+	fits, kept := false, 0
+	for _, k := range response.GetParty().GetKeys() {
+		var id sign.KeyID
+		switch copy(id[:], k.KeyId); {
+		case k.Recovery:
+			fits = id == r.key.Public().ID()
+		case slices.ContainsFunc(r.keep, func(typed string) bool { return namesKey(typed, id) }):
+			kept++
+		default:
+			lost = append(lost, id)
+		}
+	}
+	if !fits {
+		return nil, nil, &cli.ExitError{
+			Code: cli.ExitRefused, Err: errors.New("the ledger does not know this recovery key for this party id"),
+			Hint: "Check that both are from the same sheet, and that you were admitted. Otherwise call your association.",
+		}
+	}
+	if kept != len(r.keep) {
+		return nil, nil, errors.New("--keep names a key that your business does not have; 'custody computer list' on the other computer shows its key")
+	}
+	return response.Party, lost, nil
+}
+
+// revokeRoundsMax ends a race with a thief who goes on adding keys.
+const revokeRoundsMax = 10
+
+func (r *recovery) replaceKeys(ctx context.Context, key sign.PrivateKey) (revoked []string, err error) {
+	author, err := client.NewAuthor(client.AuthorConfig{Ledger: r.client.LedgerID(), Party: r.party, Key: r.key, Now: r.Now, Random: r.Random})
+	if err != nil {
+		return nil, err
+	}
+	for range revokeRoundsMax {
+		_, lost, err := r.lostKeys(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if len(lost) == 0 {
+			return revoked, r.addKey(ctx, author, key)
+		}
+		for _, id := range lost {
+			event, err := author.KeyRevoke(id, custodyv1.RevokeReason_REVOKE_REASON_LOST)
+			if err == nil {
+				_, err = r.client.Append(ctx, event)
+			}
+			if err != nil && !errors.Is(err, &client.Refused{Reason: ledger.KeyRevokedAlready}) {
+				return nil, err
+			}
+			revoked = append(revoked, ledger.KeyIDText(id))
+		}
+	}
+	return nil, errors.New("somebody keeps adding keys to your business; call your association at once")
+}
+
+func (r *recovery) addKey(ctx context.Context, author *client.Author, key sign.PrivateKey) error {
+	unsigned, err := author.KeyAdd(key.Public(), ledger.ScopesAll)
+	if err != nil {
+		return err
+	}
+	event, err := finish(unsigned, key)
+	if err != nil {
+		return err
+	}
+	if _, err = r.client.Append(ctx, event); err == nil {
+		_, _ = r.client.Status(ctx) // it tells where the nodes are now
+	}
+	return err
+}
+
+// install puts the key where commands will look for it, and sets the old file aside.
+func (r *recovery) install(view *custodyv1.PartyView, keyFile []byte, result *recovered) error {
+	if err := r.choosePlace(view); err != nil {
+		return err
+	}
+	if old, err := keyfile.Read(r.KeyPath); err == nil {
+		if err := os.Rename(r.KeyPath, fmt.Sprintf("%s.replaced-%.8s", r.KeyPath, ledger.KeyIDText(old.Public.ID()))); err != nil {
+			return err
+		}
+	}
+	if err := errors.Join(os.MkdirAll(filepath.Dir(r.KeyPath), 0o700), keyfile.Write(r.KeyPath, keyFile, 0o600)); err != nil {
+		return err
+	}
+	result.KeyFile, result.BookKept = r.KeyPath, r.BookPath() != ""
+	if result.BookKept {
+		return nil
+	}
+	b, err := r.Book()
+	if err != nil {
+		return err
+	}
+	defer b.Close()
+	return b.SetBusiness(book.Business{Name: r.sheet.Business, Country: view.Country})
+}
+
+// choosePlace keeps a key file that was named, unless it is another's; else it finds or makes the party's profile.
+func (r *recovery) choosePlace(view *custodyv1.PartyView) error {
+	if named := r.KeyPath; named != "" && r.Profile == nil && r.GenesisPath != "" {
+		if old, err := keyfile.Read(named); errors.Is(err, fs.ErrNotExist) || err == nil && old.Party == r.party {
+			return nil
+		}
+	}
+	folder, err := profile.Folder(r.Env)
+	if err != nil {
+		return err
+	}
+	profiles, err := profile.List(folder)
+	if err != nil {
+		return err
+	}
+	at := slices.IndexFunc(profiles, func(p *profile.Profile) bool {
+		old, err := keyfile.Read(p.KeyPath())
+		return p.Party == r.party || err == nil && old.Party == r.party
+	})
+	var own *profile.Profile
+	if at >= 0 {
+		own = profiles[at]
+	} else if own, err = newProfile(folder, r.sheet.Business, profile.Profile{Party: r.party, Association: r.sponsor(view)}, r.genesis); err != nil {
+		return err
+	}
+	r.Use(own)
+	nodes := profile.LoadNodes(folder, r.client.LedgerID())
+	nodes.Known = r.client.Learned()
+	err = errors.Join(profile.SaveNodes(folder, r.client.LedgerID(), nodes), endJoining(folder, r.party))
+	if err != nil || own.DiscreetOf != "" {
+		return err
+	}
+	return profile.Use(folder, own.Name)
+}
+
+// endJoining drops what 'custody join --no-wait' left, which has the old key.
+func endJoining(folder string, party ledger.PartyID) error {
+	joining, err := all(folder)
+	for _, p := range joining {
+		if p.request.Party == party {
+			err = os.Remove(p.path)
+		}
+	}
+	return err
+}
+
+func (r *recovery) sponsor(view *custodyv1.PartyView) string {
+	for _, m := range view.Memberships {
+		if association, _, err := cli.FindAssociation(r.client.Genesis(), readable.Party(m.Association)); err == nil {
+			return association.Name
+		}
+	}
+	return ""
+}
+
+type recovered struct {
+	Party    string   `json:"party"`
+	Key      string   `json:"key_id"`
+	KeyFile  string   `json:"key_file"`
+	Revoked  []string `json:"revoked"`
+	BookKept bool     `json:"book_kept"`
+}
+
+func (r *recovered) Text(w io.Writer) {
+	fmt.Fprintf(w, "You can trade again. Revoked: %s. The new key is in %s.\n", telling.Count(len(r.Revoked), "old key"), r.KeyFile)
+	if !r.BookKept {
+		fmt.Fprintln(w, "Prices and names were in your private book: 'custody book merge FILE' brings a copy back,\nand so does importing your stock list again.")
+	}
+	fmt.Fprintln(w, "Check with 'custody' and 'custody list' that nobody sent anything in your name. Put the sheet back in the safe.")
+}
