@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -173,6 +174,10 @@ func TestActivationWaitsForAllNodes(t *testing.T) {
 func TestMembersComeAndGo(t *testing.T) {
 	c := activated(t)
 	a, b, away := c.members[0], c.members[1], c.members[2]
+	longRunning, err := client.Dial(t.Context(), client.Config{Genesis: c.genesis})
+	must(t, err)
+	defer longRunning.Close()
+	dealer := c.dealer(a, "dealer")
 	c.stop(away)
 	d := c.addAssociation(3, a, b)
 	c.awaitSettled(4, a, b, d)
@@ -183,6 +188,10 @@ func TestMembersComeAndGo(t *testing.T) {
 	c.stop(a)
 	c.changeTLSKey(b)
 	c.awaitSettled(4, b, d, e)
+	eventually(t, func() error { // of what it knows, only the address of b is left
+		_, _, err := longRunning.AppendFinal(t.Context(), c.registration(dealer))
+		return err
+	})
 	c.start(away)
 	c.awaitSettled(4, away, b, d, e)
 	c.carry(c.removal(b), nil, away, d, e)

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"cmp"
 	"context"
 	"crypto/tls"
 	"fmt"
@@ -64,76 +63,67 @@ func (a address) connection(security *tls.Config, userAgent string, more ...grpc
 	return grpc.NewClient("passthrough:///"+target, append(options, contract.WithRulesVersion())...)
 }
 
-// parseAddresses gives the addresses in the order in which they are tried, and what
-// Client.Addresses lists.
-func parseAddresses(genesis *ledger.Genesis, config Config) (addresses []address, listed []string, err error) {
-	var anyNode []pin
-	ofNode := map[string]pin{}
-	for _, n := range genesis.Nodes {
-		p, err := parsePin(n.TLSKeySHA256)
-		if err != nil {
-			return nil, nil, fmt.Errorf("node %s of the genesis: %w", n.ID, err)
+// parseAddresses reads Config.Addresses. Their pins are left to addressesOf.
+func parseAddresses(texts []string, isNode func(id string) bool) (addresses []address, err error) {
+	for _, text := range texts {
+		a := address{hostPort: text}
+		if id, rest, bound := strings.Cut(text, "="); bound && !isSocket(text) {
+			if !isNode(id) {
+				return nil, fmt.Errorf("address %.100q: the genesis has no node %.40q; for a node that joined later, give host:port alone", text, id)
+			}
+			a = address{node: id, hostPort: rest}
 		}
-		ofNode[n.ID], anyNode = p, append(anyNode, p)
-	}
-	for _, text := range config.Addresses {
-		a, err := parseAddress(text, anyNode, ofNode)
-		if err != nil {
-			return nil, nil, err
+		if a.hostPort, a.socket = split(a.hostPort); a.socket == "" && !isHostPort(a.hostPort) {
+			return nil, fmt.Errorf("address %.100q is not host:port, id=host:port or unix:/path", text)
 		}
-		addresses, listed = append(addresses, a), append(listed, a.text())
+		addresses = append(addresses, a)
 	}
-	if len(config.Addresses) == 0 {
-		addresses = ofGenesis(genesis, config.Known, ofNode)
-		for _, a := range addresses[:len(genesis.Nodes)] {
-			listed = append(listed, a.text())
+	return addresses, nil
+}
+
+// addressesOf pins the given addresses to the keys of today's nodes. If none are given, it
+// gives one for each node, where it is known to be now, and then the recorded ones that differ.
+func addressesOf(nodes []ledger.PolicyNode, given []address, known map[string]string) []address {
+	addresses := slices.Clone(given)
+	if len(given) == 0 {
+		var recorded []address
+		for _, n := range nodes {
+			a := address{node: n.ID, hostPort: n.ClientAddress}
+			if at := known[n.ID]; isSound(at) && at != n.ClientAddress {
+				recorded = append(recorded, a)
+				a.hostPort = at
+			}
+			addresses = append(addresses, a)
+		}
+		addresses = append(addresses, recorded...)
+	}
+	for i, a := range addresses {
+		for _, n := range nodes {
+			if a.node == "" || a.node == n.ID {
+				addresses[i].pins = append(addresses[i].pins, n.TLSKey)
+			}
 		}
 	}
-	own := func(a address) bool {
-		return slices.ContainsFunc(genesis.Nodes, func(n ledger.Node) bool { return n.ID == a.node && n.Association == config.Association })
-	}
+	return addresses
+}
+
+// preferred puts one address first, and then those of one node.
+func preferred(addresses []address, text, node string) []address {
 	rank := func(a address) int {
 		switch {
-		case a.text() == config.Prefer:
+		case a.text() == text:
 			return 0
-		case own(a):
+		case a.node == node && node != "":
 			return 1
 		}
 		return 2
 	}
-	slices.SortStableFunc(addresses, func(a, b address) int { return cmp.Compare(rank(a), rank(b)) })
-	return addresses, listed, nil
+	slices.SortStableFunc(addresses, func(a, b address) int { return rank(a) - rank(b) })
+	return addresses
 }
 
-func parseAddress(text string, anyNode []pin, ofNode map[string]pin) (address, error) {
-	a := address{hostPort: text, pins: anyNode}
-	if id, rest, bound := strings.Cut(text, "="); bound && !isSocket(text) {
-		p, ok := ofNode[id]
-		if !ok {
-			return address{}, fmt.Errorf("address %.100q: the genesis has no node %.40q", text, id)
-		}
-		a = address{node: id, hostPort: rest, pins: []pin{p}}
-	}
-	if a.hostPort, a.socket = split(a.hostPort); a.socket == "" && !isHostPort(a.hostPort) {
-		return address{}, fmt.Errorf("address %.100q is not host:port, id=host:port or unix:/path", text)
-	}
-	return a, nil
-}
-
-// ofGenesis gives one address for each node, where it is known to be now, and after those
-// the ones of the genesis that differ.
-func ofGenesis(genesis *ledger.Genesis, known map[string]string, ofNode map[string]pin) []address {
-	var now, before []address
-	for _, n := range genesis.Nodes {
-		founding := address{node: n.ID, hostPort: n.ClientAddress, pins: []pin{ofNode[n.ID]}}
-		if at := known[n.ID]; isSound(at) && at != n.ClientAddress {
-			now = append(now, address{node: n.ID, hostPort: at, pins: founding.pins})
-			before = append(before, founding)
-		} else {
-			now = append(now, founding)
-		}
-	}
-	return append(now, before...)
+func (a address) equal(b address) bool {
+	return a.node == b.node && a.text() == b.text() && slices.Equal(a.pins, b.pins)
 }
 
 func isHostPort(s string) bool {

@@ -55,44 +55,46 @@ func (c *Client) begin(ctx context.Context, e callKind) int {
 		return last
 	case reading:
 		if knows := c.logins.place(); knows != nil {
-			return slices.Index(c.places, knows)
+			return slices.Index(c.places.all(), knows)
 		}
 		return last
 	case checking:
-		for i := range c.places {
-			if at := (last + i) % len(c.places); !c.sameNode(at, last) {
+		for i := range c.places.all() {
+			if at := (last + i) % len(c.places.all()); !c.sameNode(at, last) {
 				return at
 			}
 		}
 		return last
 	}
 	if c.leader.doubted() {
-		c.askLeader(ctx, c.places[last])
+		c.askLeader(ctx, c.places.all()[last])
 	}
 	return c.leader.index(last)
 }
 
 // sameNode tells whether two places are addresses of one node, as far as that is known.
 func (c *Client) sameNode(a, b int) bool {
-	return a == b || c.places[a].node != "" && c.places[a].node == c.places[b].node
+	return a == b || c.places.all()[a].node != "" && c.places.all()[a].node == c.places.all()[b].node
 }
 
 // order gives the indexes of all places as a call goes through them: the one it begins
 // at, and then from the one that answered last on. Those that gave no answer come last, and
 // before them the node that is checked on.
 func (c *Client) order(e callKind, begin int) []int {
-	order, last := make([]int, 0, len(c.places)), int(c.first.Load())
+	last, places := int(c.first.Load()), c.places.all()
+	order := make([]int, 0, len(places))
 	order = append(order, begin)
-	for i := range c.places {
-		if at := (last + i) % len(c.places); at != begin {
+	for i := range places {
+		if at := (last + i) % len(places); at != begin {
 			order = append(order, at)
 		}
 	}
-	if e != checking && !slices.ContainsFunc(c.places, (*place).isSilent) {
+	order = slices.DeleteFunc(order, func(at int) bool { return places[at].retired.Load() })
+	if e != checking && !slices.ContainsFunc(places, (*place).isSilent) {
 		return order
 	}
-	rank := make([]int, len(c.places))
-	for at, p := range c.places {
+	rank := make([]int, len(places))
+	for at, p := range places {
 		switch {
 		case p.isSilent():
 			rank[at] = 2
@@ -114,6 +116,7 @@ func (c *Client) with(ctx context.Context, e callKind, op func(context.Context, 
 		if finished, err := t.round(ctx, e, op); finished {
 			return t, err
 		}
+		t.lookForMembers(ctx)
 		t.rounds++
 		if !t.unknown && !t.reached && t.rounds >= roundsUnreached {
 			return t, t.ended(nil)
@@ -169,7 +172,7 @@ func (t *call) round(ctx context.Context, e callKind, op func(context.Context, *
 // answered has later calls begin at the node that answered. One that was asked to check on
 // another one does not take its place.
 func (c *Client) answered(f *found, e callKind, begin int) {
-	c.places[f.at].heard(true)
+	c.places.all()[f.at].heard(true)
 	if f.at != begin && e != checking {
 		c.first.Store(int32(f.at))
 	}
@@ -270,7 +273,7 @@ func (t *call) settle(event ledger.EventID, err error) error {
 // kept gives the promises that hold, in the order of the places.
 func (t *call) kept(event ledger.EventID) []SignedPromise {
 	var promises []SignedPromise
-	for _, p := range t.client.places {
+	for _, p := range t.client.places.all() {
 		if promise, err := t.client.checkPromise(event, t.promises[p]); err == nil {
 			promises = append(promises, promise)
 		}

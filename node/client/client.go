@@ -1,13 +1,13 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -41,10 +41,15 @@ type Config struct {
 	// Genesis is the genesis file, byte for byte. Required.
 	Genesis []byte
 	// Addresses are the nodes' client addresses, tried in this order: host:port,
-	// where any node of the genesis or a read-only follower may answer, or id=host:port, where only the
+	// where any member's node or a read-only follower may answer, or id=host:port, where only the
 	// node of that id may. unix:/path is a node's socket on this machine. Empty means
-	// those of the genesis.
+	// those of today's members.
 	Addresses []string
+	// Members is Members.Proof of an earlier client. Without it, the client starts from the
+	// founders, and finds today's members as long as one of the first addresses answers.
+	Members []byte
+	// MembersAsked is Client.MembersAsked of an earlier client.
+	MembersAsked time.Time
 	// Prefer is an address to begin at, such as the one that Client.Answered gave last
 	// time. One that is not among the addresses is passed over.
 	Prefer string
@@ -88,8 +93,8 @@ type Config struct {
 	// of the association that runs the follower. Without it, what a follower cannot prove
 	// is compared with a node that does not lead, which gets to see Login.
 	TrustFollowers bool
-	// Warn, if set, is told of a follower that is behind or contradicts a node. The call
-	// goes on with the node's answer. It may be called from any goroutine.
+	// Warn, if set, is told what ends no call: a follower that is behind or contradicts a node,
+	// a second history that was refused, a recovery of the ledger. It may be called from any goroutine.
 	Warn func(error)
 	// UserAgent is sent to the nodes, such as "custody/1.0".
 	UserAgent string
@@ -109,9 +114,11 @@ type Client struct {
 	lastJudged atomic.Pointer[judged]
 	headStart  time.Duration
 	logins     *logins
-	places     []*place
+	userAgent  string
+	warn       func(error)
+	members    members
+	places     places
 	referees   *referees
-	listed     []string     // addresses as the caller knows them
 	first      atomic.Int32 // index of the place that answered last
 	anyAnswer  atomic.Bool  // some place did
 	finalSeen  atomic.Uint64
@@ -132,10 +139,6 @@ func New(config Config) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	addresses, listed, err := parseAddresses(genesis, config)
-	if err != nil {
-		return nil, err
-	}
 	c := &Client{
 		genesis:   genesis,
 		id:        ledger.GenesisID(config.Genesis),
@@ -146,22 +149,24 @@ func New(config Config) (*Client, error) {
 		verifier:  sign.NewVerifier(sign.PreparedKeysDefault),
 		toLeader:  config.ToLeader,
 		leader:    newLeader(),
-		listed:    listed,
+		userAgent: config.UserAgent,
+		warn:      config.Warn,
 		learned:   map[string]string{},
 	}
 	c.policies.add(genesis.Policy(), 0)
 	c.finalSeen.Store(config.FinalSeen)
 	c.logins = newLogins(config.Login)
 	c.referees = &referees{
-		genesis: genesis, userAgent: config.UserAgent, trustFollowers: config.TrustFollowers, warn: config.Warn,
+		members: c.Members, userAgent: config.UserAgent, trustFollowers: config.TrustFollowers, warn: config.Warn,
 		conns: map[refereeKey]*grpc.ClientConn{},
 	}
-	for _, address := range addresses {
-		p := &place{address: address, userAgent: config.UserAgent, logins: c.logins, referees: c.referees}
-		c.places = append(c.places, p)
+	if err := c.startMembers(config); err != nil {
+		return nil, err
+	}
+	for _, p := range c.places.all() {
 		n, err := p.enter(nil)
 		if err != nil {
-			return nil, errors.Join(fmt.Errorf("address %s: %w", address.text(), err), c.Close())
+			return nil, errors.Join(fmt.Errorf("address %s: %w", p.text(), err), c.Close())
 		}
 		p.leave(n)
 	}
@@ -190,8 +195,9 @@ func Dial(ctx context.Context, config Config) (*Client, error) {
 
 // Close ends every connection. Calls that run end with an error.
 func (c *Client) Close() error {
+	c.members.stop()
 	errs := []error{c.referees.close()}
-	for _, p := range c.places {
+	for _, p := range c.places.all() {
 		errs = append(errs, p.close())
 	}
 	return errors.Join(errs...)
@@ -206,8 +212,14 @@ func (c *Client) Genesis() *ledger.Genesis { return c.genesis }
 func (c *Client) LedgerID() ledger.LedgerID { return c.id }
 
 // Addresses lists the nodes' addresses in the order of the configuration, or one for each
-// node of the genesis.
-func (c *Client) Addresses() []string { return slices.Clone(c.listed) }
+// of today's nodes.
+func (c *Client) Addresses() (listed []string) {
+	nodes, m := c.Members().InForce.Nodes, &c.members
+	for _, a := range addressesOf(nodes, m.given, m.known)[:cmp.Or(len(m.given), len(nodes))] {
+		listed = append(listed, a.text())
+	}
+	return listed
+}
 
 // Answered gives the address at which calls begin, because it answered last; "" before any
 // did. Config.Prefer takes it.
@@ -215,7 +227,8 @@ func (c *Client) Answered() string {
 	if !c.anyAnswer.Load() {
 		return ""
 	}
-	return c.places[c.first.Load()].text()
+	first := c.first.Load()
+	return c.places.all()[first].text()
 }
 
 // Learned gives the addresses at which nodes are reached now, by node id, as far as answers
@@ -231,7 +244,7 @@ func (c *Client) hearMembers(members []*custodyv1.MemberStatus) {
 	c.learnedMu.Lock()
 	defer c.learnedMu.Unlock()
 	for _, m := range members {
-		known := slices.ContainsFunc(c.genesis.Nodes, func(n ledger.Node) bool { return n.ID == m.NodeId })
+		_, known := c.Members().InForce.Node(m.NodeId)
 		if known && isSound(m.ClientAddress) {
 			c.learned[m.NodeId] = m.ClientAddress
 		}

@@ -28,9 +28,7 @@ func FetchGenesis(ctx context.Context, fingerprint string, addresses []string) (
 }
 
 func genesisAt(ctx context.Context, hostPort string) ([]byte, error) {
-	anybody := pinned(nil)
-	anybody.VerifyConnection = nil
-	conn, err := address{hostPort: hostPort}.connection(anybody, "")
+	conn, err := address{hostPort: hostPort}.connection(unpinned(), "")
 	if err != nil {
 		return nil, err
 	}

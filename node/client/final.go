@@ -232,7 +232,7 @@ func (c *Client) bundle(ctx context.Context, request *custodyv1.GetBundleRequest
 			if file, err = c.bundleFrom(ctx, n, request); err != nil {
 				return 0, err
 			}
-			if file, report, err = c.verifyBundle(n, file); err != nil {
+			if file, report, err = c.verifyBundle(ctx, n, file); err != nil {
 				return 0, err
 			}
 			unstated := slices.ContainsFunc(report.Items, func(i bundle.Item) bool { return i.Stated == nil })
@@ -270,8 +270,14 @@ func wholeBundle[R interface{ GetChunk() []byte }](n *node, receive func() (R, e
 	}
 }
 
-func (c *Client) verifyBundle(n *node, file []byte) ([]byte, *bundle.Report, error) {
+func (c *Client) verifyBundle(ctx context.Context, n *node, file []byte) ([]byte, *bundle.Report, error) {
+	if err := c.checkMember(ctx, n); err != nil {
+		return nil, nil, err
+	}
 	report, err := bundle.Verify(file, c.trust)
+	if err == nil {
+		err = c.checkHistory(file, report)
+	}
 	if err != nil {
 		return nil, nil, &Tampered{Node: n.address, Index: ledger.NoLink, What: "a bundle", Err: err}
 	}

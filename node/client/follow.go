@@ -28,6 +28,7 @@ func (c *Client) follow(ctx context.Context, progress func() uint64, run func(co
 			t.reached, t.rounds, t.delay = false, 0, retryDelayMin
 			continue
 		}
+		t.lookForMembers(ctx)
 		t.rounds++
 		switch {
 		case !t.reached && t.rounds >= roundsUnreached:

@@ -70,11 +70,13 @@ func (c *Client) policyBundle(ctx context.Context, n *node) ([]byte, *bundle.Rep
 	if err != nil {
 		return nil, nil, err
 	}
-	_, report, err := c.verifyBundle(n, file)
+	_, report, err := c.verifyBundle(ctx, n, file)
 	if err != nil {
 		return nil, nil, err
 	}
-	c.learn(report)
+	if err := c.adopt(membersOf(file, report), report); err != nil {
+		return nil, nil, n.report(ledger.NoLink, "the proof of members", err)
+	}
 	return file, report, nil
 }
 
@@ -86,6 +88,9 @@ var errNoKey = errors.New("not signed with a key of a policy that is known")
 // verifies once more if that is new to it. While the node cannot answer that, the error
 // is an *answerError.
 func (c *Client) learning(ctx context.Context, n *node, verify func() error) error {
+	if err := c.checkMember(ctx, n); err != nil {
+		return err
+	}
 	known := len(c.policies.all())
 	err := verify()
 	if !errors.Is(err, checkpoint.ErrNoQuorum) && !errors.Is(err, errNoKey) {
@@ -105,7 +110,7 @@ func (c *Client) learning(ctx context.Context, n *node, verify func() error) err
 // report is the error of an answer that does not hold, and err says why. Where a node
 // only could not answer what it takes to judge another answer, it is no accusation.
 func (n *node) report(index uint64, what string, err error) error {
-	if open := (*answerError)(nil); errors.As(err, &open) {
+	if open := (*answerError)(nil); errors.As(err, &open) || isTampered(err) {
 		return err
 	}
 	return &Tampered{Node: n.address, Index: index, What: what, Err: err}
@@ -123,4 +128,24 @@ func (c *Client) GetPolicy(ctx context.Context, consistency Consistency) (*custo
 		return err
 	})
 	return keep(response, err)
+}
+
+// Progress asks a node how far changes of members have come, and what they wait for.
+func (c *Client) Progress(ctx context.Context) (progress *custodyv1.GetProgressResponse, err error) {
+	_, err = c.with(ctx, asking, func(ctx context.Context, n *node) (err error) {
+		progress, err = custodyv1.NewGovernanceServiceClient(n.checked).GetProgress(ctx, &custodyv1.GetProgressRequest{})
+		return err
+	})
+	return keep(progress, err)
+}
+
+// SubmitResolution hands a node an activation, or an order to set a leader aside. It is safe
+// to repeat. leaveBehind activates although some nodes are not ready; they then stand still.
+func (c *Client) SubmitResolution(ctx context.Context, resolution []byte, leaveBehind bool) error {
+	request := &custodyv1.SubmitResolutionRequest{Resolution: resolution, LeaveBehind: leaveBehind}
+	_, err := c.with(ctx, asking, func(ctx context.Context, n *node) error {
+		_, err := custodyv1.NewGovernanceServiceClient(n.checked).SubmitResolution(ctx, request)
+		return err
+	})
+	return err
 }

@@ -88,8 +88,8 @@ func (c *Client) hearLeader(id string) bool {
 	if id == "" || !c.toLeader {
 		return false
 	}
-	for at, p := range c.places {
-		if p.node == id {
+	for at, p := range c.places.all() {
+		if p.node == id && !p.retired.Load() {
 			return c.leader.named(at)
 		}
 	}

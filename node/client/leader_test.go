@@ -64,13 +64,14 @@ func (n *naming) GetStatus(context.Context, *custodyv1.GetStatusRequest, ...grpc
 func TestLeaderIsNotBelievedForEver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		own := &naming{leader: "b"}
-		c := &Client{toLeader: true, leader: newLeader(), places: []*place{{address: address{node: "a"}}, {address: address{node: "b"}}, {address: address{node: "c"}}}}
+		c := &Client{toLeader: true, leader: newLeader()}
+		c.reach([]address{{node: "a"}, {node: "b"}, {node: "c"}})
 		conn, err := grpc.NewClient("passthrough:///a", grpc.WithTransportCredentials(insecure.NewCredentials()))
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer conn.Close()
-		c.places[0].open = []*node{{ledger: own, conn: conn, users: 1}}
+		c.places.all()[0].open = []*node{{ledger: own, conn: conn, users: 1}}
 		begins := func(want int, when string) {
 			t.Helper()
 			if at := c.begin(t.Context(), recording); at != want {

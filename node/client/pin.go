@@ -46,6 +46,13 @@ func pinned(pins []pin) *tls.Config {
 	}
 }
 
+// unpinned accepts any server, for public answers that prove themselves.
+func unpinned() *tls.Config {
+	anybody := pinned(nil)
+	anybody.VerifyConnection = nil
+	return anybody
+}
+
 // acceptFollowers also accepts a server whose key one of the pinned keys has signed, and
 // then stores that pin in source.
 func acceptFollowers(config *tls.Config, pins []pin, source *atomic.Pointer[pin]) {

@@ -20,12 +20,41 @@ import (
 // others.
 const silenceBelieved = time.Minute
 
+// places only grow, so that an index keeps its meaning while members change.
+type places struct{ list atomic.Pointer[[]*place] }
+
+func (p *places) all() []*place {
+	if list := p.list.Load(); list != nil {
+		return *list
+	}
+	return nil
+}
+
+// reach makes these the addresses that calls go to, and retires all others. The caller
+// holds members.mu, or is New.
+func (c *Client) reach(addresses []address) {
+	list := slices.Clone(c.places.all())
+	for _, a := range addresses {
+		if !slices.ContainsFunc(list, func(p *place) bool { return p.equal(a) }) {
+			list = append(list, &place{address: a, userAgent: c.userAgent, logins: c.logins, referees: c.referees})
+		}
+	}
+	c.places.list.Store(&list)
+	for _, p := range list {
+		p.retired.Store(!slices.ContainsFunc(addresses, p.equal))
+		p.mu.Lock()
+		p.sweep()
+		p.mu.Unlock()
+	}
+}
+
 // place is one address and the connections to it.
 type place struct {
 	address
 	userAgent string
 	logins    *logins
 	referees  *referees
+	retired   atomic.Bool  // its address or its keys are no longer a member's
 	silent    atomic.Int64 // when it gave no answer last, unix nanoseconds; 0 if it has answered since
 
 	mu     sync.Mutex
@@ -35,7 +64,7 @@ type place struct {
 
 // node is a connection to a place, as calls see it. It shows one login, or none.
 type node struct {
-	id      string // in the genesis; "" where any node may answer
+	id      string // "" where any node may answer
 	address string
 	ledger  custodyv1.LedgerServiceClient
 	audit   custodyv1.AuditServiceClient
@@ -81,7 +110,7 @@ func (p *place) leave(n *node) {
 }
 
 // sweep closes connections that nobody waits for any more: those that did not come up,
-// and those whose login is over. The caller holds mu.
+// those of a retired place, and those whose login is over. The caller holds mu.
 func (p *place) sweep() {
 	p.open = slices.DeleteFunc(p.open, func(n *node) bool {
 		if n.users > 0 {
@@ -89,7 +118,7 @@ func (p *place) sweep() {
 		}
 		state := n.conn.GetState()
 		useful := state == connectivity.Ready || state == connectivity.Idle
-		if useful && !(n.login != nil && n.login.over.Load()) {
+		if useful && !p.retired.Load() && !(n.login != nil && n.login.over.Load()) {
 			return false
 		}
 		_ = n.close()

@@ -29,8 +29,10 @@ func (u unproven) GetPolicyProof(context.Context, *custodyv1.GetPolicyProofReque
 // to prove the policy in force, is nothing held against the node.
 func TestNoAccusationWithoutAPolicy(t *testing.T) {
 	for code, accused := range map[codes.Code]bool{codes.Unavailable: false, codes.DeadlineExceeded: false, codes.PermissionDenied: true, codes.Unimplemented: true} {
-		n, asked := &node{address: "n", audit: unproven{code: code}}, 0
-		err := (&Client{}).learning(t.Context(), n, func() error { asked++; return checkpoint.ErrNoQuorum })
+		n, asked := &node{place: &place{}, address: "n", audit: unproven{code: code}}, 0
+		c := &Client{}
+		c.members.ctx = t.Context()
+		err := c.learning(t.Context(), n, func() error { asked++; return checkpoint.ErrNoQuorum })
 		if err = n.report(7, "a proof", err); isTampered(err) != accused || asked != 1 {
 			t.Errorf("%v: %v, asked %d times", code, err, asked)
 		}

@@ -17,9 +17,9 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// referees are the nodes of the genesis, as a client reaches them to check on followers.
+// referees are today's nodes, as a client reaches them to check on followers.
 type referees struct {
-	genesis        *ledger.Genesis
+	members        func() Members
 	userAgent      string
 	trustFollowers bool
 	warn           func(error)
@@ -32,6 +32,7 @@ type referees struct {
 
 type refereeKey struct {
 	address string
+	pin     pin
 	login   *login
 }
 
@@ -81,7 +82,7 @@ func (r *referees) ordered(ctx context.Context, follower *checkedConn) []address
 	for _, member := range said.GetMembers() {
 		known[member.NodeId] = member.ClientAddress
 	}
-	order, _, _ = parseAddresses(r.genesis, Config{Known: known}) // New has parsed this genesis
+	order = addressesOf(r.members().InForce.Nodes, nil, known)
 	rank := func(a address) int {
 		switch {
 		case a.node == said.GetLeaderNodeId():
@@ -98,11 +99,20 @@ func (r *referees) ordered(ctx context.Context, follower *checkedConn) []address
 	return order
 }
 
+// forget has the next call find the nodes anew.
+func (r *referees) forget() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.order = nil
+}
+
 func (r *referees) demote(node address) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	others := slices.DeleteFunc(slices.Clone(r.order), func(a address) bool { return a.node == node.node && a.text() == node.text() })
-	r.order = append(others, node)
+	if len(others) < len(r.order) {
+		r.order = append(others, node)
+	}
 }
 
 func (r *referees) conn(node address, shown *login) (*grpc.ClientConn, error) {
@@ -111,7 +121,7 @@ func (r *referees) conn(node address, shown *login) (*grpc.ClientConn, error) {
 	if r.closed {
 		return nil, status.Error(codes.Canceled, "the client is closed")
 	}
-	key := refereeKey{node.node + "=" + node.text(), shown}
+	key := refereeKey{node.text(), node.pins[0], shown}
 	if conn := r.conns[key]; conn != nil {
 		return conn, nil
 	}

@@ -54,7 +54,7 @@ func (s *search) next(ctx context.Context) (*found, error) {
 
 func (s *search) leave() {
 	if s.asked != nil {
-		s.client.places[s.asked.at].leave(s.asked.node)
+		s.client.places.all()[s.asked.at].leave(s.asked.node)
 		s.asked = nil
 	}
 }
@@ -105,7 +105,7 @@ func (s *search) find(ctx context.Context) (*found, error) {
 // start turns to the next place.
 func (s *search) start(ctx context.Context) (*found, error) {
 	at := s.left[0]
-	p := s.client.places[at]
+	p := s.client.places.all()[at]
 	var shown *login
 	if s.kind == reading && p.socket == "" { // whoever may open the socket is known
 		var err error
@@ -151,7 +151,7 @@ func (s *search) wait(f *found) {
 // be able to answer, those places are tried again. Which began before f gave no answer.
 func (s *search) giveUp(f *found) {
 	for _, w := range s.waiting {
-		p := s.client.places[w.at]
+		p := s.client.places.all()[w.at]
 		if w.since.Before(f.since) {
 			p.heard(false)
 		}
@@ -175,7 +175,7 @@ func (s *search) failed(f *found, reached bool) {
 		s.again = append(s.again, f.at)
 		s.repeat(f)
 	default:
-		s.client.places[f.at].heard(false)
+		s.client.places.all()[f.at].heard(false)
 	}
 }
 
@@ -186,7 +186,7 @@ func (s *search) end() {
 		s.cancel()
 	}
 	for _, w := range s.waiting {
-		s.client.places[w.at].leave(w.node)
+		s.client.places.all()[w.at].leave(w.node)
 	}
 	s.waiting = nil
 }

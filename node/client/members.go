@@ -1,0 +1,182 @@
+package client
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+)
+
+// Members is the newest state of governance that a client has proof of: associations, nodes
+// and rules version, and from version 2 on what is proposed. It must not be changed.
+type Members struct {
+	rules.PolicyState
+	// Parties has the records of the associations, former ones too; nil without a proof.
+	Parties    map[ledger.PartyID]rules.Party
+	Recoveries []bundle.Recovery
+	// Proof is a bundle that leads here from the genesis. It is nil under rules version 1,
+	// where the members are the founders.
+	Proof []byte
+
+	policies []bundle.InForce
+	entries  map[uint64][]byte // of the proof, by index
+}
+
+// ErrOtherHistory is wrapped by the refusal of a proof that holds by itself, and contradicts a
+// proven change of members. Former members who were once a quorum can sign one.
+var ErrOtherHistory = errors.New("it is of a second history, which former members may have signed; get a file of today's members from your association ('custody gov export')")
+
+// members is what a client knows of them.
+type members struct {
+	given []address         // Config.Addresses
+	known map[string]string // Config.Known
+
+	mu      sync.Mutex // held while current and the places change
+	current atomic.Pointer[Members]
+	// split is set when two histories were shown, and nothing known tells them apart.
+	split atomic.Pointer[Tampered]
+	surveys
+}
+
+func (c *Client) startMembers(config Config) (err error) {
+	start := &Members{PolicyState: rules.PolicyState{InForce: c.genesis.Members(c.genesis.Policy())}}
+	founders := start.InForce
+	if config.Members != nil {
+		report, err := bundle.Verify(config.Members, c.trust)
+		if err != nil {
+			return fmt.Errorf("the proof of members: %w", err)
+		}
+		c.learn(report)
+		if report.Governance.Council != nil {
+			start = membersOf(config.Members, report)
+		}
+	}
+	m := &c.members
+	m.given, err = parseAddresses(config.Addresses, func(id string) bool {
+		_, is := start.InForce.Node(id)
+		_, was := founders.Node(id)
+		return is || was
+	})
+	if err != nil {
+		return err
+	}
+	m.known, m.thorough = maps.Clone(config.Known), config.MembersAsked
+	m.ctx, m.cancel = context.WithCancel(context.Background())
+	m.current.Store(start)
+	own, _ := start.InForce.NodeOf(config.Association)
+	c.reach(preferred(addressesOf(start.InForce.Nodes, m.given, m.known), config.Prefer, own.ID))
+	return nil
+}
+
+func membersOf(proof []byte, report *bundle.Report) *Members {
+	m := &Members{
+		PolicyState: report.Governance, Parties: report.Parties, Recoveries: report.Recoveries, Proof: proof,
+		policies: report.Policies, entries: map[uint64][]byte{},
+	}
+	b, _ := bundle.Parse(proof) // it is verified
+	for _, e := range b.Entries {
+		entry, _ := ledger.DecodeEntry(e.Bytes)
+		m.entries[entry.Index] = e.Bytes
+	}
+	return m
+}
+
+// continues tells whether m has all that an earlier state has. A recovery may have lost the
+// last entries; it counts if the members of that state are the ones who signed it.
+func (m *Members) continues(earlier *Members) bool {
+	has := func(index uint64) bool { return index == 0 || bytes.Equal(m.entries[index], earlier.entries[index]) }
+	if has(max(earlier.Revision().Index, earlier.Since)) {
+		return true
+	}
+	for index, entry := range earlier.entries {
+		if !has(index) && changesGovernanceKeys(entry) {
+			return false // revoked keys may have signed the recovery
+		}
+	}
+	next := slices.IndexFunc(m.policies, func(p bundle.InForce) bool { return p.Since > earlier.Since })
+	return next >= 0 && has(earlier.Since) &&
+		slices.ContainsFunc(m.Recoveries, func(r bundle.Recovery) bool { return r.Index == m.policies[next].Since })
+}
+
+func changesGovernanceKeys(raw []byte) bool {
+	entry, _ := ledger.DecodeEntry(raw) // it is verified
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, entry.Signed)
+	if rejection != nil {
+		return false
+	}
+	_, changes := event.Body.(*custodyv1.GovernanceKeys)
+	return changes
+}
+
+// Members gives what the client knows now, and asks nobody. While it cannot tell which of
+// two histories is true, there is no Proof to keep.
+func (c *Client) Members() Members {
+	m := *c.members.current.Load()
+	if c.members.split.Load() != nil {
+		m.Proof = nil
+	}
+	return m
+}
+
+// TrustMembers verifies a proof of members, such as 'custody gov export' writes, and follows
+// it if it is newer than what the client knows.
+func (c *Client) TrustMembers(proof []byte) error {
+	report, err := bundle.Verify(proof, c.trust)
+	if err != nil {
+		return err
+	}
+	return c.adopt(membersOf(proof, report), report)
+}
+
+func (c *Client) adopt(next *Members, report *bundle.Report) error {
+	m := &c.members
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	before := m.current.Load()
+	if !next.continues(before) && !before.continues(next) {
+		return ErrOtherHistory
+	}
+	c.learn(report)
+	if !next.Revision().After(before.Revision()) || m.ctx.Err() != nil {
+		return nil
+	}
+	m.current.Store(next)
+	c.reach(addressesOf(next.InForce.Nodes, m.given, m.known))
+	c.referees.forget()
+	for _, r := range next.Recoveries {
+		if r.Cluster > before.Revision().Cluster {
+			c.finalSeen.Store(min(c.finalSeen.Load(), r.Index)) // sizes beyond it may be used again
+			c.warnf("the ledger lost most of its nodes and began anew at entry %d, without %d entries that were final; check receipts from that entry on with 'custody receipt'", r.Index, r.Lost)
+		}
+	}
+	return nil
+}
+
+// checkHistory refuses a bundle that contradicts the known members, or goes on without them.
+func (c *Client) checkHistory(file []byte, report *bundle.Report) error {
+	known := c.members.current.Load()
+	if known.Proof == nil {
+		return nil
+	}
+	shown := membersOf(file, report)
+	if shown.continues(known) || known.continues(shown) && report.Checkpoint.Size <= known.Revision().Index {
+		return nil
+	}
+	return ErrOtherHistory
+}
+
+func (c *Client) warnf(format string, args ...any) {
+	if c.warn != nil {
+		c.warn(fmt.Errorf(format, args...))
+	}
+}
