@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,12 +16,16 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/delegation"
+	"github.com/custodyledger/custodyledger/node/follower"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
 	"github.com/custodyledger/custodyledger/node/login"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -64,7 +69,7 @@ func (c *cluster) asFollower(f *member, node int) (*grpc.ClientConn, tls.Certifi
 	certificate, err := readTLS(f.config.IdentityDir)
 	must(c.tb, err)
 	m := c.members[node]
-	conn, err := client.DialNode(m.running.genesis.Nodes[node], m.config.ClientListen, certificate)
+	conn, err := client.DialNode(m.running.genesis.Nodes[node], certificate)
 	must(c.tb, err)
 	c.tb.Cleanup(func() { conn.Close() })
 	return conn, certificate
@@ -72,7 +77,7 @@ func (c *cluster) asFollower(f *member, node int) (*grpc.ClientConn, tls.Certifi
 
 func TestFollowerServesWhatItCopiesUntilItIsRemoved(t *testing.T) {
 	c, ctx := serve(t), t.Context()
-	source := c.members[0]
+	source, others := c.leader()
 	anna, rival := c.dealer(source, "anna"), c.dealer(source, "rival")
 	f := c.addFollower(source, "reads-1")
 	var item ledger.ItemID
@@ -107,8 +112,8 @@ func TestFollowerServesWhatItCopiesUntilItIsRemoved(t *testing.T) {
 	if _, err := bound.Status(ctx); !errors.Is(err, client.ErrUnreachable) {
 		t.Errorf("the follower passes for its node: %v", err)
 	}
-	c.addFollower(c.members[1], "reads-1")
-	conn, _ := c.asFollower(f, 1)
+	c.addFollower(others[0], "reads-1")
+	conn, _ := c.asFollower(f, slices.Index(c.members, others[0]))
 	if _, err := custodyv1.NewFollowerServiceClient(conn).Fetch(ctx, &custodyv1.FetchRequest{}); status.Code(err) != codes.PermissionDenied {
 		t.Errorf("another node, with a follower of the same name: %v", err)
 	}
@@ -123,6 +128,71 @@ func TestFollowerServesWhatItCopiesUntilItIsRemoved(t *testing.T) {
 	at, warnings := c.dealerAt(f.config.ClientListen, anna, false)
 	if _, err := at.GetItem(ctx, item, client.Linearizable); err != nil || !strings.Contains(warnings.String(), "is behind") {
 		t.Errorf("a read at a removed follower: %v, warned of %q", err, warnings)
+	}
+}
+
+func TestAPassOpensStatementsAndNothingElse(t *testing.T) {
+	c := serve(t)
+	conn, certificate := c.asFollower(c.addFollower(c.members[0], "reads-1"), 1)
+	_, sibling := c.asFollower(c.addFollower(c.members[0], "reads-2"), 1)
+	other := custodyv1.NewFollowerServiceClient(conn)
+	source, err := readTLS(c.members[0].config.IdentityDir)
+	must(t, err)
+	pass := func(signer, holder tls.Certificate, lasts time.Duration) string {
+		pass, err := delegation.NewPass(signer, holder.Leaf, time.Now().Add(lasts), rand.Reader)
+		must(t, err)
+		return string(pass)
+	}
+	for name, pass := range map[string]string{
+		"good": pass(source, certificate, time.Hour), "empty": "", "expired": pass(source, certificate, -time.Minute),
+		"borrowed": pass(source, sibling, time.Hour), "self-made": pass(certificate, certificate, time.Hour),
+	} {
+		ctx := metadata.AppendToOutgoingContext(t.Context(), contract.MetadataPass, pass)
+		_, stating := other.GetStatements(ctx, &custodyv1.GetStatementsRequest{})
+		_, fetching := other.Fetch(ctx, &custodyv1.FetchRequest{})
+		if (status.Code(stating) == codes.PermissionDenied) == (name == "good") || status.Code(fetching) != codes.PermissionDenied {
+			t.Errorf("%s pass: statements: %v; entries: %v", name, stating, fetching)
+		}
+	}
+}
+
+// changing is a node whose entries are changed on the way.
+type changing struct {
+	custodyv1.FollowerServiceClient
+	change func(*custodyv1.FetchResponse)
+}
+
+func (c changing) Fetch(ctx context.Context, r *custodyv1.FetchRequest, _ ...grpc.CallOption) (*custodyv1.FetchResponse, error) {
+	response, err := c.FollowerServiceClient.Fetch(ctx, r)
+	if err == nil {
+		c.change(response)
+	}
+	return response, err
+}
+
+func TestAFollowerDoesNotBelieveItsNode(t *testing.T) {
+	c := serve(t)
+	c.stone(c.members[0], c.dealer(c.members[0], "anna"))
+	conn, _ := c.asFollower(c.addFollower(c.members[0], "reads-1"), 0)
+	for what, change := range map[string]func(*custodyv1.FetchResponse){
+		"a changed event": func(r *custodyv1.FetchResponse) { r.Entries[1][len(r.Entries[1])-1] ^= 1 },
+		"swapped entries": func(r *custodyv1.FetchResponse) { slices.Reverse(r.Entries) },
+		"another root":    func(r *custodyv1.FetchResponse) { r.Root[0] ^= 1 },
+	} {
+		dir := t.TempDir()
+		must(t, store.Create(dir, c.genesis, store.Options{}))
+		copied, err := store.Open(dir, store.Options{})
+		must(t, err)
+		f := follower.New(follower.Config{
+			Store: copied, Source: changing{custodyv1.NewFollowerServiceClient(conn), change},
+			CheckSpace: func() error { return nil }, Logger: testLogger(t),
+		})
+		ctx, cancel := context.WithTimeout(t.Context(), patience)
+		if err := f.Run(ctx); !errors.Is(err, follower.ErrContradicted) || f.Behind() == nil {
+			t.Errorf("%s: %v", what, err)
+		}
+		cancel()
+		must(t, copied.Close())
 	}
 }
 

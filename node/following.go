@@ -82,14 +82,31 @@ func prepareCopy(dir string, genesisFile []byte) error {
 	return putInPlace(building, ledgerDir)
 }
 
+func (n *Node) newFollower(identity followerIdentity) (*follower.Follower, error) {
+	config := follower.Config{Name: identity.Name, Store: n.store, CheckSpace: n.disk.check, Logger: countRepeats(n.logger)}
+	for _, node := range n.genesis.Nodes {
+		isSource := node.ID == identity.Node.ID
+		if isSource {
+			node.ClientAddress = n.config.Follow
+		}
+		conn, err := client.DialNode(node, identity.TLS)
+		if err != nil {
+			return nil, err
+		}
+		n.nodes = append(n.nodes, conn)
+		if isSource {
+			config.Source = custodyv1.NewFollowerServiceClient(conn)
+		} else {
+			config.Others = append(config.Others, custodyv1.NewFollowerServiceClient(conn))
+		}
+	}
+	return follower.New(config), nil
+}
+
 func (n *Node) follow(identity followerIdentity, listeners listeners) (err error) {
-	if n.source, err = client.DialNode(identity.Node, n.config.Follow, identity.TLS); err != nil {
+	if n.follower, err = n.newFollower(identity); err != nil {
 		return err
 	}
-	n.follower = follower.New(follower.Config{
-		Name: identity.Name, Store: n.store, Source: custodyv1.NewFollowerServiceClient(n.source),
-		CheckSpace: n.disk.check, Logger: countRepeats(n.logger),
-	})
 	n.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Namespace: "custody", Name: "follower_complete_timestamp_seconds",
 		Help: "This read-only follower has every write that was acknowledged before this time.",

@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	model "github.com/prometheus/client_model/go"
+	"google.golang.org/protobuf/proto"
 )
 
 var wordBoundary = regexp.MustCompile(`([a-z0-9])([A-Z])`)
@@ -17,16 +18,32 @@ func snakeCase(from prometheus.Gatherer, keepOld bool) prometheus.Gatherer {
 	return prometheus.GathererFunc(func() (all []*model.MetricFamily, err error) {
 		families, err := from.Gather()
 		for _, family := range families {
-			name := strings.ToLower(wordBoundary.ReplaceAllString(family.GetName(), "${1}_$2"))
-			if family.GetType() == model.MetricType_COUNTER && !strings.HasSuffix(name, "_total") {
-				name += "_total"
+			if !strings.HasPrefix(family.GetName(), "raft_") {
+				all = append(all, family)
+				continue
 			}
-			all = append(all, &model.MetricFamily{Name: &name, Help: family.Help, Type: family.Type, Metric: family.Metric})
-			if keepOld && name != family.GetName() {
+			renamed := rename(family)
+			all = append(all, renamed)
+			if keepOld && renamed.GetName() != family.GetName() {
 				all = append(all, family)
 			}
 		}
 		slices.SortFunc(all, func(a, b *model.MetricFamily) int { return strings.Compare(a.GetName(), b.GetName()) })
 		return all, err
 	})
+}
+
+func rename(old *model.MetricFamily) *model.MetricFamily {
+	snake := func(name string) *string { return new(strings.ToLower(wordBoundary.ReplaceAllString(name, "${1}_$2"))) }
+	family := proto.CloneOf(old)
+	family.Name = snake(old.GetName())
+	if family.GetType() == model.MetricType_COUNTER {
+		*family.Name += "_total"
+	}
+	for _, metric := range family.Metric {
+		for _, label := range metric.Label {
+			label.Name = snake(label.GetName())
+		}
+	}
+	return family
 }

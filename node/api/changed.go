@@ -22,7 +22,7 @@ func (s *ledgerService) ListChanged(ctx context.Context, request *custodyv1.List
 		c.kind, c.party = access.Member, ledger.PartyID(request.Party)
 	}
 	response := &custodyv1.ListChangedResponse{}
-	err := s.with(ctx, nil, func(snapshot *store.Snapshot) error {
+	err := s.with(ctx, request.Consistency, func(snapshot *store.Snapshot) error {
 		response.ReadAt, response.NextIndex = s.readAt(snapshot), snapshot.Size()
 		if request.FromIndex >= snapshot.Size() {
 			return nil

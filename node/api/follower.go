@@ -1,19 +1,28 @@
 package api
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
+	"crypto/x509"
+	"encoding/hex"
 	"fmt"
+	"slices"
 	"time"
+
+	"google.golang.org/grpc/metadata"
 
 	"google.golang.org/grpc/codes"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/delegation"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 const (
+	passLifetime  = time.Minute
 	fetchWait     = time.Second
 	fetchBytesMax = 512 << 10 // and one chunk more
 	// statementsMax is the most that one bundle needs: the offers of a whole group.
@@ -34,14 +43,27 @@ func readOnly() *fault {
 }
 
 // admitFollower asks at every call, so that a follower that is removed stops at once.
-func (g *guard) admitFollower(ctx context.Context) *fault {
-	if c := connectionOf(ctx); c != nil && len(c.State.PeerCertificates) > 0 && g.config.IsFollower(c.State.PeerCertificates[0]) {
+func (g *guard) admitFollower(ctx context.Context, m method) *fault {
+	if shown := certificateOf(ctx); shown != nil && (m.pass && g.hasPass(ctx, shown) || g.config.IsFollower(shown)) {
 		return nil
 	}
 	return &fault{
 		code: codes.PermissionDenied, reason: contract.ReasonNotPermitted,
 		message: "the caller is not among this node's followers; its operator adds one with 'custodyd follower add'",
 	}
+}
+
+func certificateOf(ctx context.Context) *x509.Certificate {
+	if c := connectionOf(ctx); c != nil && len(c.State.PeerCertificates) > 0 {
+		return c.State.PeerCertificates[0]
+	}
+	return nil
+}
+
+func (g *guard) hasPass(ctx context.Context, shown *x509.Certificate) bool {
+	pass := cmp.Or(metadata.ValueFromIncomingContext(ctx, contract.MetadataPass)...)
+	signer, err := delegation.VerifyPass(shown, []byte(pass), time.Now())
+	return err == nil && slices.ContainsFunc(g.config.Genesis.Nodes, func(n ledger.Node) bool { return n.TLSKeySHA256 == hex.EncodeToString(signer[:]) })
 }
 
 // followerService is FollowerService.
@@ -80,6 +102,9 @@ func (s followerService) Fetch(ctx context.Context, request *custodyv1.FetchRequ
 		}
 		return nil
 	})
+	if err == nil && response.Status.GetState() == custodyv1.NodeState_NODE_STATE_LEADER {
+		response.Pass, err = delegation.NewPass(s.node.config.Certificate, certificateOf(ctx), time.Now().Add(passLifetime), rand.Reader)
+	}
 	return answer(response, err)
 }
 

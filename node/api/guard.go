@@ -106,7 +106,7 @@ func (g *guard) admit(ctx context.Context, m method, listed bool) (caller, *faul
 		return caller{}, readOnly()
 	}
 	if m.followers {
-		return caller{}, g.admitFollower(ctx)
+		return caller{}, g.admitFollower(ctx, m)
 	}
 	if m.shows == access.Public {
 		return caller{}, nil

@@ -18,6 +18,8 @@ type method struct {
 	long bool
 	// followers: it is for the node's read-only followers alone.
 	followers bool
+	// pass: and for those of other nodes that show a pass.
+	pass bool
 	// anyRules: its answer means the same under every rules version.
 	anyRules bool
 }
@@ -62,7 +64,7 @@ var methods = map[string]method{
 
 	// Registered only with Config.IsFollower.
 	custodyv1.FollowerService_Fetch_FullMethodName:         {shows: access.Log, followers: true},
-	custodyv1.FollowerService_GetStatements_FullMethodName: {shows: access.Log, followers: true},
+	custodyv1.FollowerService_GetStatements_FullMethodName: {shows: access.Log, followers: true, pass: true},
 
 	healthv1.Health_Check_FullMethodName: {shows: access.Public, anyRules: true},
 	healthv1.Health_List_FullMethodName:  {shows: access.Public, anyRules: true},

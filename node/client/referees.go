@@ -150,12 +150,12 @@ func (r *referees) close() error {
 
 // DialNode gives a plain gRPC connection to one node, whose TLS key it pins, and shows it a
 // certificate. Nothing is retried or verified. It connects at the first call.
-func DialNode(node ledger.Node, hostPort string, shown tls.Certificate) (*grpc.ClientConn, error) {
+func DialNode(node ledger.Node, shown tls.Certificate) (*grpc.ClientConn, error) {
 	key, err := parsePin(node.TLSKeySHA256)
 	if err != nil {
 		return nil, fmt.Errorf("node %s: %w", node.ID, err)
 	}
 	security := pinned([]pin{key})
 	security.Certificates = []tls.Certificate{shown}
-	return address{hostPort: hostPort}.connection(security, "", callOptions()...)
+	return address{hostPort: node.ClientAddress}.connection(security, "", callOptions()...)
 }

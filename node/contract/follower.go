@@ -12,3 +12,6 @@ const FollowerLagMax = 5 * time.Second
 // ErrBehind is wrapped by the refusal of a follower that may be older than that. Clients
 // get it as ReasonCatchingUp.
 var ErrBehind = errors.New("this read-only follower is behind")
+
+// MetadataPass is the gRPC metadata in which a follower shows its pass to another node.
+const MetadataPass = "follower-pass-bin"

@@ -13,6 +13,9 @@
 //	SHA-256 of the follower's SubjectPublicKeyInfo   32 bytes
 //	the certificate's notAfter, unix seconds         8 bytes, big-endian
 //	the follower's name                              the rest
+//
+// A pass is the node's word that it has not removed the follower: a near expiry in 8 bytes,
+// and the same signature with that expiry and the type application/vnd.custody.follower-pass.v1.
 package delegation
 
 import (
@@ -41,6 +44,7 @@ const (
 	// payloadType keeps these signatures apart from those of TLS 1.3 handshakes, whose
 	// messages begin with spaces.
 	payloadType = "application/vnd.custody.follower.v1"
+	passType    = "application/vnd.custody.follower-pass.v1"
 )
 
 // ErrNone says that a certificate does not claim to be a follower's.
@@ -58,7 +62,7 @@ func New(node tls.Certificate, name string, expires time.Time, random io.Reader)
 	if err != nil {
 		return tls.Certificate{}, err
 	}
-	signature, err := node.PrivateKey.(crypto.Signer).Sign(random, digest(public, expires, name), crypto.SHA256)
+	signature, err := node.PrivateKey.(crypto.Signer).Sign(random, digest(payloadType, public, expires, name), crypto.SHA256)
 	if err != nil {
 		return tls.Certificate{}, err
 	}
@@ -87,23 +91,42 @@ func Verify(certificate *x509.Certificate, now time.Time) (node [sha256.Size]byt
 	if len(certificate.URIs) != 1 || certificate.URIs[0].Scheme != scheme {
 		return node, ErrNone
 	}
+	_, encoded, _ := strings.Cut(certificate.URIs[0].Opaque, ".")
+	signature, _ := encoding.DecodeString(encoded) // what does not decode does not verify
+	return verify(payloadType, certificate, certificate.NotAfter, signature, now)
+}
+
+// NewPass signs a pass for a follower's certificate.
+func NewPass(node tls.Certificate, follower *x509.Certificate, expires time.Time, random io.Reader) ([]byte, error) {
+	signed := digest(passType, follower.RawSubjectPublicKeyInfo, expires, follower.Subject.CommonName)
+	signature, err := node.PrivateKey.(crypto.Signer).Sign(random, signed, crypto.SHA256)
+	return append(binary.BigEndian.AppendUint64(nil, uint64(expires.Unix())), signature...), err
+}
+
+// VerifyPass is Verify for a pass that was shown with a certificate.
+func VerifyPass(certificate *x509.Certificate, pass []byte, now time.Time) (node [sha256.Size]byte, err error) {
+	if len(certificate.URIs) != 1 || len(pass) < 8 {
+		return node, ErrNone
+	}
+	return verify(passType, certificate, time.Unix(int64(binary.BigEndian.Uint64(pass)), 0), pass[8:], now)
+}
+
+func verify(payloadType string, certificate *x509.Certificate, expires time.Time, signature []byte, now time.Time) (node [sha256.Size]byte, err error) {
 	name := certificate.Subject.CommonName
-	first, second, _ := strings.Cut(certificate.URIs[0].Opaque, ".")
-	public, publicErr := encoding.DecodeString(first)
-	signature, signatureErr := encoding.DecodeString(second)
-	parsed, parseErr := x509.ParsePKIXPublicKey(public)
+	encoded, _, _ := strings.Cut(certificate.URIs[0].Opaque, ".")
+	public, _ := encoding.DecodeString(encoded)
+	parsed, err := x509.ParsePKIXPublicKey(public)
 	key, ok := parsed.(*ecdsa.PublicKey)
-	if !ok || errors.Join(publicErr, signatureErr, parseErr) != nil ||
-		!ecdsa.VerifyASN1(key, digest(certificate.RawSubjectPublicKeyInfo, certificate.NotAfter, name), signature) {
+	if err != nil || !ok || !ecdsa.VerifyASN1(key, digest(payloadType, certificate.RawSubjectPublicKeyInfo, expires, name), signature) {
 		return node, fmt.Errorf("the certificate of follower %.40q is not signed by a node", name)
 	}
-	if now.After(certificate.NotAfter) {
-		return node, fmt.Errorf("the certificate of follower %.40q expired on %s", name, certificate.NotAfter.Format(time.DateOnly))
+	if now.After(expires) {
+		return node, fmt.Errorf("the certificate of follower %.40q expired on %s", name, expires.Format(time.DateOnly))
 	}
 	return sha256.Sum256(public), nil
 }
 
-func digest(public []byte, expires time.Time, name string) []byte {
+func digest(payloadType string, public []byte, expires time.Time, name string) []byte {
 	key := sha256.Sum256(public)
 	payload := append(binary.BigEndian.AppendUint64(key[:], uint64(expires.Unix())), name...)
 	sum := sha256.Sum256(sign.PAE(payloadType, payload))

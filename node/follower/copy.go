@@ -115,7 +115,8 @@ func (c *copier) fetch(ctx context.Context) (*custodyv1.FetchResponse, error) {
 		return nil, errors.New(status.Convert(err).Message())
 	}
 	if confirm {
-		c.confirmedAt, c.confirmedSize, c.source = began, response.Size, response.Status
+		c.confirmedAt, c.confirmedSize = began, response.Size
+		c.source, c.pass = response.Status, response.Pass
 	}
 	return response, nil
 }

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -25,6 +26,8 @@ type Config struct {
 	Name   string
 	Store  *store.Store
 	Source custodyv1.FollowerServiceClient
+	// Others are the other nodes. While Source leads, they are asked for statements.
+	Others []custodyv1.FollowerServiceClient
 	// CheckSpace fails while nothing more may be stored.
 	CheckSpace func() error
 	Logger     *slog.Logger
@@ -35,6 +38,7 @@ type Follower struct {
 	config     Config
 	store      *store.Store
 	statements statementCache
+	failedAt   []atomic.Int64 // when each of Config.Others last failed, unix seconds
 
 	mu       sync.Mutex
 	progress progress      // guarded by mu
@@ -46,12 +50,13 @@ type progress struct {
 	// complete: the copy has every write that was acknowledged before this time.
 	complete time.Time
 	source   *custodyv1.GetStatusResponse // nil before the first answer
+	pass     []byte                       // for the other nodes; nil unless the source leads
 	err      error                        // of the last fetch
 }
 
 // New makes a follower, which is behind until Run has caught up.
 func New(config Config) *Follower {
-	return &Follower{config: config, store: config.Store, changed: make(chan struct{})}
+	return &Follower{config: config, store: config.Store, failedAt: make([]atomic.Int64, len(config.Others)), changed: make(chan struct{})}
 }
 
 func (f *Follower) publish(p progress) {

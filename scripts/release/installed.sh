@@ -54,7 +54,7 @@ register() {
 head_of_ledger() { custodyd status --genesis /etc/custodyd/genesis.json -o json | grep -E '"(size|root|server_id)"'; }
 
 echo '== the archive'
-[ -z "$(command -v go)" ]
+if command -v go; then exit 1; fi
 archive/custody --version | grep "$commit"
 archive/custodyd --version | grep "$commit"
 

@@ -94,7 +94,10 @@ type FetchResponse struct {
 	// The last final checkpoint, a signed note; empty before the first.
 	Final []byte `protobuf:"bytes,4,opt,name=final,proto3" json:"final,omitempty"`
 	// With linearizable.
-	Status        *GetStatusResponse `protobuf:"bytes,5,opt,name=status,proto3" json:"status,omitempty"`
+	Status *GetStatusResponse `protobuf:"bytes,5,opt,name=status,proto3" json:"status,omitempty"`
+	// With linearizable, while the node leads: lets the follower ask the other nodes for
+	// statements for a minute.
+	Pass          []byte `protobuf:"bytes,6,opt,name=pass,proto3" json:"pass,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -160,6 +163,13 @@ func (x *FetchResponse) GetFinal() []byte {
 func (x *FetchResponse) GetStatus() *GetStatusResponse {
 	if x != nil {
 		return x.Status
+	}
+	return nil
+}
+
+func (x *FetchResponse) GetPass() []byte {
+	if x != nil {
+		return x.Pass
 	}
 	return nil
 }
@@ -280,13 +290,14 @@ const file_custody_v1_follower_proto_rawDesc = "" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\"\n" +
 	"\flinearizable\x18\x02 \x01(\bR\flinearizable\x12\x1d\n" +
 	"\n" +
-	"final_size\x18\x03 \x01(\x04R\tfinalSize\"\x9e\x01\n" +
+	"final_size\x18\x03 \x01(\x04R\tfinalSize\"\xb2\x01\n" +
 	"\rFetchResponse\x12\x18\n" +
 	"\aentries\x18\x01 \x03(\fR\aentries\x12\x12\n" +
 	"\x04size\x18\x02 \x01(\x04R\x04size\x12\x12\n" +
 	"\x04root\x18\x03 \x01(\fR\x04root\x12\x14\n" +
 	"\x05final\x18\x04 \x01(\fR\x05final\x125\n" +
-	"\x06status\x18\x05 \x01(\v2\x1d.custody.v1.GetStatusResponseR\x06status\"y\n" +
+	"\x06status\x18\x05 \x01(\v2\x1d.custody.v1.GetStatusResponseR\x06status\x12\x12\n" +
+	"\x04pass\x18\x06 \x01(\fR\x04pass\"y\n" +
 	"\x14GetStatementsRequest\x12\x12\n" +
 	"\x04size\x18\x01 \x01(\x04R\x04size\x12\x14\n" +
 	"\x05items\x18\x02 \x03(\fR\x05items\x127\n" +

@@ -2967,6 +2967,7 @@ type ListChangedRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Party         []byte                 `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
 	FromIndex     uint64                 `protobuf:"varint,2,opt,name=from_index,json=fromIndex,proto3" json:"from_index,omitempty"`
+	Consistency   *Consistency           `protobuf:"bytes,3,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3013,6 +3014,13 @@ func (x *ListChangedRequest) GetFromIndex() uint64 {
 		return x.FromIndex
 	}
 	return 0
+}
+
+func (x *ListChangedRequest) GetConsistency() *Consistency {
+	if x != nil {
+		return x.Consistency
+	}
+	return nil
 }
 
 type ListChangedResponse struct {
@@ -4322,11 +4330,12 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x11ListItemsResponse\x12*\n" +
 	"\x05items\x18\x01 \x03(\v2\x14.custody.v1.ItemViewR\x05items\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\fR\rnextPageToken\x12+\n" +
-	"\aread_at\x18\x03 \x01(\v2\x12.custody.v1.ReadAtR\x06readAt\"I\n" +
+	"\aread_at\x18\x03 \x01(\v2\x12.custody.v1.ReadAtR\x06readAt\"\x84\x01\n" +
 	"\x12ListChangedRequest\x12\x14\n" +
 	"\x05party\x18\x01 \x01(\fR\x05party\x12\x1d\n" +
 	"\n" +
-	"from_index\x18\x02 \x01(\x04R\tfromIndex\"w\n" +
+	"from_index\x18\x02 \x01(\x04R\tfromIndex\x129\n" +
+	"\vconsistency\x18\x03 \x01(\v2\x17.custody.v1.ConsistencyR\vconsistency\"w\n" +
 	"\x13ListChangedResponse\x12\x14\n" +
 	"\x05items\x18\x01 \x03(\fR\x05items\x12\x1d\n" +
 	"\n" +
@@ -4621,53 +4630,54 @@ var file_custody_v1_ledger_proto_depIdxs = []int32{
 	14, // 55: custody.v1.ListItemsRequest.consistency:type_name -> custody.v1.Consistency
 	30, // 56: custody.v1.ListItemsResponse.items:type_name -> custody.v1.ItemView
 	15, // 57: custody.v1.ListItemsResponse.read_at:type_name -> custody.v1.ReadAt
-	15, // 58: custody.v1.ListChangedResponse.read_at:type_name -> custody.v1.ReadAt
-	72, // 59: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
-	14, // 60: custody.v1.FindClaimRequest.consistency:type_name -> custody.v1.Consistency
-	15, // 61: custody.v1.FindClaimResponse.read_at:type_name -> custody.v1.ReadAt
-	14, // 62: custody.v1.GetPartyRequest.consistency:type_name -> custody.v1.Consistency
-	45, // 63: custody.v1.GetPartyResponse.party:type_name -> custody.v1.PartyView
-	15, // 64: custody.v1.GetPartyResponse.read_at:type_name -> custody.v1.ReadAt
-	73, // 65: custody.v1.PartyView.role:type_name -> custody.v1.Role
-	47, // 66: custody.v1.PartyView.memberships:type_name -> custody.v1.MembershipView
-	48, // 67: custody.v1.PartyView.keys:type_name -> custody.v1.KeyView
-	46, // 68: custody.v1.PartyView.notice:type_name -> custody.v1.NoticeView
-	36, // 69: custody.v1.WatchResponse.entry:type_name -> custody.v1.RawEntry
-	4,  // 70: custody.v1.GetStatusResponse.state:type_name -> custody.v1.NodeState
-	53, // 71: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
-	5,  // 72: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
-	7,  // 73: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
-	10, // 74: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
-	16, // 75: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
-	18, // 76: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
-	34, // 77: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
-	37, // 78: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
-	39, // 79: custody.v1.LedgerService.ListChanged:input_type -> custody.v1.ListChangedRequest
-	41, // 80: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
-	43, // 81: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
-	22, // 82: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
-	24, // 83: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
-	49, // 84: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
-	51, // 85: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
-	6,  // 86: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
-	8,  // 87: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
-	11, // 88: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
-	17, // 89: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
-	19, // 90: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
-	35, // 91: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
-	38, // 92: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
-	40, // 93: custody.v1.LedgerService.ListChanged:output_type -> custody.v1.ListChangedResponse
-	42, // 94: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
-	44, // 95: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
-	23, // 96: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
-	25, // 97: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
-	50, // 98: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
-	52, // 99: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
-	86, // [86:100] is the sub-list for method output_type
-	72, // [72:86] is the sub-list for method input_type
-	72, // [72:72] is the sub-list for extension type_name
-	72, // [72:72] is the sub-list for extension extendee
-	0,  // [0:72] is the sub-list for field type_name
+	14, // 58: custody.v1.ListChangedRequest.consistency:type_name -> custody.v1.Consistency
+	15, // 59: custody.v1.ListChangedResponse.read_at:type_name -> custody.v1.ReadAt
+	72, // 60: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
+	14, // 61: custody.v1.FindClaimRequest.consistency:type_name -> custody.v1.Consistency
+	15, // 62: custody.v1.FindClaimResponse.read_at:type_name -> custody.v1.ReadAt
+	14, // 63: custody.v1.GetPartyRequest.consistency:type_name -> custody.v1.Consistency
+	45, // 64: custody.v1.GetPartyResponse.party:type_name -> custody.v1.PartyView
+	15, // 65: custody.v1.GetPartyResponse.read_at:type_name -> custody.v1.ReadAt
+	73, // 66: custody.v1.PartyView.role:type_name -> custody.v1.Role
+	47, // 67: custody.v1.PartyView.memberships:type_name -> custody.v1.MembershipView
+	48, // 68: custody.v1.PartyView.keys:type_name -> custody.v1.KeyView
+	46, // 69: custody.v1.PartyView.notice:type_name -> custody.v1.NoticeView
+	36, // 70: custody.v1.WatchResponse.entry:type_name -> custody.v1.RawEntry
+	4,  // 71: custody.v1.GetStatusResponse.state:type_name -> custody.v1.NodeState
+	53, // 72: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
+	5,  // 73: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
+	7,  // 74: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
+	10, // 75: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
+	16, // 76: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
+	18, // 77: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
+	34, // 78: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
+	37, // 79: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
+	39, // 80: custody.v1.LedgerService.ListChanged:input_type -> custody.v1.ListChangedRequest
+	41, // 81: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
+	43, // 82: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
+	22, // 83: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
+	24, // 84: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
+	49, // 85: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
+	51, // 86: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
+	6,  // 87: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
+	8,  // 88: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
+	11, // 89: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
+	17, // 90: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
+	19, // 91: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
+	35, // 92: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
+	38, // 93: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
+	40, // 94: custody.v1.LedgerService.ListChanged:output_type -> custody.v1.ListChangedResponse
+	42, // 95: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
+	44, // 96: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
+	23, // 97: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
+	25, // 98: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
+	50, // 99: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
+	52, // 100: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
+	87, // [87:101] is the sub-list for method output_type
+	73, // [73:87] is the sub-list for method input_type
+	73, // [73:73] is the sub-list for extension type_name
+	73, // [73:73] is the sub-list for extension extendee
+	0,  // [0:73] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_ledger_proto_init() }
