@@ -11,7 +11,7 @@ import (
 
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/codes"
-	"go.opentelemetry.io/otel/exporters/otlp/otlptrace/otlptracehttp"
+	"go.opentelemetry.io/otel/exporters/otlp/otlptrace"
 	"go.opentelemetry.io/otel/propagation"
 	"go.opentelemetry.io/otel/sdk/resource"
 	sdk "go.opentelemetry.io/otel/sdk/trace"
@@ -38,7 +38,7 @@ func New(endpoint string, fraction float64, node, version string) (*Tracer, erro
 	if strings.Trim(address.Path, "/") == "" {
 		address.Path = "/v1/traces"
 	}
-	exporter, err := otlptracehttp.New(context.Background(), otlptracehttp.WithEndpointURL(address.String()))
+	exporter, err := otlptrace.New(context.Background(), collector(address.String()))
 	if err != nil {
 		return nil, err
 	}
