@@ -86,7 +86,7 @@ func (d *diskLog) withJournal(files *journalFiles, fileBytes int, logger *slog.L
 		return errors.Join(err, d.close())
 	}
 	if err := d.stable.Set(keyJournal, journalInUse); err != nil {
-		return nil, errors.Join(fmt.Errorf("consensus: mark the raft journal: %w", err), closeAll())
+		return nil, errors.Join(fmt.Errorf("consensus: mark the write-ahead log: %w", err), closeAll())
 	}
 	return &diskLog{logs: log, stable: d.stable, close: closeAll}, nil
 }
@@ -130,7 +130,7 @@ func findJournal(dir string, store raft.StableStore) (_ *journalFiles, err error
 	begun, err := store.Get(keyJournal)
 	switch {
 	case err != nil && !isNotFound(err):
-		return nil, fmt.Errorf("consensus: read the mark of the raft journal: %w", err)
+		return nil, fmt.Errorf("consensus: read the mark of the write-ahead log: %w", err)
 	case len(begun) == 0:
 		err = beginJournal(path)
 	default:
@@ -157,7 +157,7 @@ func beginJournal(path string) error {
 		err = syncDir(filepath.Dir(path))
 	}
 	if err != nil {
-		return fmt.Errorf("consensus: begin the raft journal: %w", err)
+		return fmt.Errorf("consensus: begin the write-ahead log: %w", err)
 	}
 	return nil
 }

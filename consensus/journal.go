@@ -53,7 +53,7 @@ func newJournaledLog(journal, store raft.LogStore, fileBytes int, fatal func(err
 		return nil, err
 	}
 	if first > last { // its list of files is newer than the file: the disk has dropped synced writes
-		return nil, fmt.Errorf("%w: the raft journal once had entry %d, and now ends at %d", ErrStateLost, first, last)
+		return nil, fmt.Errorf("%w: the write-ahead log once had entry %d, and now ends at %d", ErrStateLost, first, last)
 	}
 	_, stored, err := span(store)
 	if err != nil {

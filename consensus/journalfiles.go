@@ -64,7 +64,7 @@ func (l *boltList) Load(dir string) (types.PersistentState, error) {
 		return state, err
 	}
 	if err := writeRootsAgain(filepath.Join(dir, metadb.FileName)); err != nil {
-		return state, fmt.Errorf("consensus: write the raft journal's list of files again: %w", err)
+		return state, fmt.Errorf("consensus: write the write-ahead log's list of files again: %w", err)
 	}
 	return state, nil
 }
@@ -95,7 +95,7 @@ func (f *journalFiles) check(info types.SegmentInfo) error {
 	case errors.Is(err, os.ErrNotExist):
 		return fmt.Errorf("%w: %s is missing", ErrStateLost, path)
 	case err != nil:
-		return fmt.Errorf("consensus: read the raft journal: %w", err)
+		return fmt.Errorf("consensus: read the write-ahead log: %w", err)
 	case f.ours && len(file) < int(info.SizeLimit):
 		return fmt.Errorf("%w: %s is cut short", ErrStateLost, path)
 	}
@@ -129,7 +129,7 @@ func (f *journalFiles) checkList(next uint64) error {
 		path := filepath.Join(f.dir, segment.FileName(types.SegmentInfo{ID: id, BaseIndex: base}))
 		file, err := f.readFile(path)
 		if err != nil {
-			return fmt.Errorf("consensus: read the raft journal: %w", err)
+			return fmt.Errorf("consensus: read the write-ahead log: %w", err)
 		}
 		if readJournalFile(file).entries > 0 {
 			return fmt.Errorf("%w: %s does not name the newest file", ErrStateLost, filepath.Join(f.dir, metadb.FileName))

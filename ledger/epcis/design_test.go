@@ -11,9 +11,9 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// DESIGN.md prints the table of mappings as it is.
+// mapping.md prints the table of mappings as it is.
 func TestDesignPrintsTheTable(t *testing.T) {
-	b, err := os.ReadFile("DESIGN.md")
+	b, err := os.ReadFile("mapping.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -23,7 +23,7 @@ func TestDesignPrintsTheTable(t *testing.T) {
 		fmt.Fprintf(&want, "| %s | %s | %s | %s | %s | %s |\n", m.Body, m.When, m.Type, m.Action, m.BizStep, m.Disposition)
 	}
 	if !strings.Contains(string(b), "\n"+want.String()+"\n") {
-		t.Errorf("DESIGN.md does not hold this table:\n%s", want.String())
+		t.Errorf("mapping.md does not hold this table:\n%s", want.String())
 	}
 }
 

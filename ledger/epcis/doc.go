@@ -6,7 +6,7 @@
 // its Core Business Vocabulary (CBV) have a place for stands there; everything
 // else that an event says stands in extension fields of the namespace Namespace,
 // none of it private: what a ledger keeps as a salted hash is a salted hash here
-// too. DESIGN.md lists the URIs, the extension fields and the reasons.
+// too. mapping.md lists the URIs, the extension fields and the reasons.
 //
 // A document is not a proof. Its events name the ledger events and entries that
 // they were made from, and those are proven by a bundle.

@@ -54,7 +54,7 @@ const (
 	whenEnds      = "nothing else comes out"
 )
 
-// Mappings is the table of all bodies, in the order of event.proto. DESIGN.md
+// Mappings is the table of all bodies, in the order of event.proto. mapping.md
 // prints it.
 var Mappings = []Mapping{
 	{"PartyAdmit", "", masterData, "", "", ""},

@@ -87,7 +87,7 @@ func (c *headsDiffer) verify(t *Trust) (Verdict, error) {
 	v := Verdict{Origin: heads[0].note.Origin, Answerable: append(heads[0].accused(), heads[1].accused()...)}
 	v.prove("For size %d of log %s, root %s was signed by %s, and root %s by %s. A log has one root at each size: those who signed one of the two are wrong.",
 		heads[0].note.Size, v.Origin, heads[0].note.Root, names(heads[0].accused()), heads[1].note.Root, names(heads[1].accused()))
-	v.limit("which side is wrong; any receipt, final note or signed proposal from before that contradicts one side shows it")
+	v.limit("which side is wrong; any receipt, final note or signed command from before that contradicts one side shows it")
 	v.limit("that the wrong side lies: a damaged disk gives the same picture")
 	return v, nil
 }

@@ -267,7 +267,7 @@ func TestWithGenesis(t *testing.T) {
 	refuses(t, "a policy without logs, whose witnesses sign for any log", err, ErrUnproven, "not final")
 }
 
-// proposal is a node's signed proposal in term 3.
+// proposal is a node's signed command in term 3.
 func (w *world) proposal(node int, counter, variant uint64) Signed {
 	p := ledger.Proposal{Cluster: clusterID(w.id, 0), Node: w.policy.Nodes[node].ID, Term: 3, Counter: counter, At: start + variant}
 	return w.state(node, sign.ProposalPayloadType, p.Payload())

@@ -46,7 +46,7 @@ func (c *twoProposals) verify(t *Trust) (Verdict, error) {
 	case a.Counter == b.Counter:
 		v.prove("%s, leading in term %d, signed two different proposals with counter %d: %x and %x.", keys[0].owner.name, a.Term, a.Counter, a.ID(), b.ID())
 	case a.Counter+1 == b.Counter && b.Previous != a.ID():
-		v.prove("%s, leading in term %d, signed proposal %x with counter %d, and proposal %x with counter %d that names %x as the one before: two for counter %d.",
+		v.prove("%s, leading in term %d, signed command %x with counter %d, and command %x with counter %d that names %x as the one before: two for counter %d.",
 			keys[0].owner.name, a.Term, a.ID(), a.Counter, b.ID(), b.Counter, b.Previous, a.Counter)
 	default:
 		return Verdict{}, unproven("proposals %d and %d do not contradict each other", a.Counter, b.Counter)

@@ -15,7 +15,7 @@ type Coverage struct {
 	Material   custodyv1.Material
 	Metal      custodyv1.Metal // of a metal
 	Micrograms uint64
-	// ByLevel splits Micrograms by level of evidence; at index 0, unspecified, is what
+	// ByLevel splits Micrograms by level; at index 0, unspecified, is what
 	// is of unknown origin.
 	ByLevel [custodyv1.Evidence_EVIDENCE_SOURCE_MATCHED + 1]uint64
 }

@@ -28,7 +28,7 @@ func Obstacles() []Obstacle {
 	return rows
 }
 
-// BlocksTable is how DESIGN.md shows it.
+// BlocksTable is how events.md shows it.
 func BlocksTable() string {
 	var b strings.Builder
 	b.WriteString("| | " + strings.Join(BlockedActions, " | ") + " |\n|---|" + strings.Repeat("---|", len(BlockedActions)) + "\n")

@@ -26,7 +26,7 @@
 // of the things that it lists (countries, producers ...), unless an exemption is shown.
 // An exemption has to be shown by the record; a possible one is none.
 //
-// What is said below the level of evidence that a policy asks for counts against the
+// What is said below the level that a policy asks for counts against the
 // goods, never for them: {RU}, stated, is flagged where RU is listed, and {BW}, stated,
 // may be anything where documents are asked for. The same holds for "recycled" with
 // nothing behind it: a ledger cannot see what was in a crucible.

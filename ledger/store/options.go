@@ -53,7 +53,7 @@ const (
 
 // pebbleOptions tunes Pebble for one writer that appends in batches, point
 // reads of keys that mostly do not exist (a new event's id), and scans of keys
-// that lie together. The measurements are in DESIGN.md.
+// that lie together. DESIGN.md gives the reasons.
 func (o Options) pebbleOptions(f *failure) *pebble.Options {
 	p := &pebble.Options{
 		FS:                          o.FS,
@@ -77,7 +77,7 @@ func (o Options) pebbleOptions(f *failure) *pebble.Options {
 	// Two levels up to 10 GiB: what goes into the upper one rewrites it whole.
 	p.Experimental.LevelMultiplier = 40
 	// What is sold leaves a removal beside an addition, so that nearly every file of the
-	// index of parties counts as full of removals: Pebble compacted them over and over.
+	// index of parties counts as full of removals: Pebble would compact them over and over.
 	p.Experimental.TombstoneDenseCompactionThreshold = -1
 	p.TargetFileSizes[0] = 4 << 20
 	for i := range p.Levels {
@@ -91,9 +91,7 @@ func (o Options) pebbleOptions(f *failure) *pebble.Options {
 }
 
 // pebbleCacheBytes is the size of the cache as Pebble counts it: each table in
-// memory takes its own size away from it. With CacheBytes alone the two that there
-// are while one is written out left nothing of 64 MiB, and every lookup read the
-// filter and the index of every table from the disk again.
+// memory takes its own size away from it. There are two while one is written out.
 func (o Options) pebbleCacheBytes() int64 { return o.CacheBytes + 2*int64(o.MemTableBytes) }
 
 func (o Options) withDefaults() Options {

@@ -246,7 +246,7 @@ func DocumentOf(kind custodyv1.DocumentKind) (Document, bool) {
 	return Document{}, false
 }
 
-// Highest gives the highest level of evidence that a kind of paper can be for a claim;
+// Highest gives the highest level that a kind of paper can be for a claim;
 // unspecified if it cannot show it at all.
 func Highest(kind custodyv1.DocumentKind, claim custodyv1.Claim) custodyv1.Evidence {
 	d, _ := DocumentOf(kind)

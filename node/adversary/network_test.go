@@ -4,7 +4,7 @@
 // have, with the member's real keys; the other nodes are the real program, in this process, on loopback. What honest
 // parts a lie needs are taken from the real packages, so that the lie is the only thing that is wrong.
 //
-// The table of ledger/audit/DESIGN.md says for every lie who notices, and which test here shows it.
+// The table of ledger/audit/lies.md says for every lie who notices, and which test here shows it.
 package adversary
 
 import (

@@ -11,9 +11,9 @@ import (
 	"testing"
 )
 
-// Every row of the table in ledger/audit/DESIGN.md names a test of this package, and every test here stands in it.
+// Every row of the table in ledger/audit/lies.md names a test of this package, and every test here stands in it.
 func TestTable(t *testing.T) {
-	page, err := os.ReadFile("../../ledger/audit/DESIGN.md")
+	page, err := os.ReadFile("../../ledger/audit/lies.md")
 	if err != nil {
 		t.Fatal(err)
 	}

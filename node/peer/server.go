@@ -64,7 +64,7 @@ type Witness interface {
 	// Addresses notes where the caller says that it is reached, and gives where the
 	// others are.
 	Addresses(caller string, own *custodyv1.NodeAddress) []*custodyv1.NodeAddress
-	// Proposals gives the signed proposals of a leader as they reached this node,
+	// Proposals gives the signed commands of a leader as they reached this node,
 	// ascending by counter.
 	Proposals(node string, term, from uint64) []*custodyv1.SignedProposal
 	// State gives this node's statement. The error is a gRPC status.

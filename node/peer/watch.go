@@ -12,7 +12,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// ProposalsMax is the largest number of signed proposals in one answer.
+// ProposalsMax is the largest number of signed commands in one answer.
 const ProposalsMax = 1_000
 
 // errUnknownCaller is the answer to a connection without a node behind it.
@@ -119,7 +119,7 @@ func (c *Client) Addresses(ctx context.Context, node string, own *custodyv1.Node
 	return response.GetKnown(), err
 }
 
-// Proposals asks a node for a leader's signed proposals as they reached it, from
+// Proposals asks a node for a leader's signed commands as they reached it, from
 // a counter of a term on, at most ProposalsMax. Nothing in them is verified.
 func (c *Client) Proposals(ctx context.Context, node, leader string, term, from uint64) ([]*custodyv1.SignedProposal, error) {
 	service, err := c.service(node)

@@ -283,7 +283,7 @@ func TestKeysBeforeAHandoverStillHold(t *testing.T) {
 	}
 }
 
-// BenchmarkProposal is what signed proposals cost per raft entry: building and
+// BenchmarkProposal is what signed commands cost per raft entry: building and
 // signing at the leader, hashing and verifying at each other node.
 func BenchmarkProposal(b *testing.B) {
 	for _, size := range []int{512, consensus.BatchBytesTarget} {

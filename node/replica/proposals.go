@@ -12,7 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 )
 
-// ProposalsMax is how many signed proposals of each leader are kept in memory.
+// ProposalsMax is how many signed commands of each leader are kept in memory.
 const ProposalsMax = 8_192
 
 // SignedProposal is the signed head of a raft entry, without its content.
@@ -32,7 +32,7 @@ func (s SignedProposal) id() [32]byte {
 	return [32]byte(h.Sum(nil))
 }
 
-// proposals keeps the signed proposals that reached this node, so that nodes
+// proposals keeps the signed commands that reached this node, so that nodes
 // can compare what one leader sent to each. Two with one counter are both kept.
 // A leader can push out what it signed itself, and nothing of others.
 type proposals struct {
@@ -95,7 +95,7 @@ func (r *proposalRing) add(k keptProposal) {
 	r.next = (r.next + 1) % ProposalsMax
 }
 
-// list gives a leader's proposals of a term from a counter on, ascending by
+// list gives a leader's commands of a term from a counter on, ascending by
 // counter.
 func (p *proposals) list(node string, term, from uint64, limit int) []SignedProposal {
 	p.mu.Lock()
@@ -137,13 +137,13 @@ func (p *proposals) terms(node string, limit int) []uint64 {
 	return terms[:min(limit, len(terms))]
 }
 
-// ProposalTerms gives the last terms in which a leader's proposals reached this
+// ProposalTerms gives the last terms in which a leader's commands reached this
 // node, newest first, at most limit of them.
 func (r *Replica) ProposalTerms(node string, limit int) []uint64 {
 	return r.proposals.terms(node, limit)
 }
 
-// Proposals gives the signed proposals of a leader and term that reached this
+// Proposals gives the signed commands of a leader and term that reached this
 // node, its own among them, from a counter on, ascending by it and at most limit
 // of them. Where a leader signed two with one counter and both came here, both
 // are in the list. The result must not be changed.
