@@ -17,6 +17,7 @@ type Mention struct {
 	// The statement that deletes it.
 	query string
 	args  []any
+	note  Kind // that dates the value; see datedColumns
 }
 
 // Mentions finds a name as whole words, whatever its case and accents: among customers, names
@@ -37,6 +38,7 @@ func (b *Book) Mentions(name string) (found []Mention, err error) {
 			if !names(m.Value, wanted) {
 				return nil
 			}
+			m.note = map[string]Kind{"customer": "customer", "name": "name", "details": Kind("detail " + key)}[place]
 			switch place {
 			case "sales":
 				m.Value = strings.TrimSpace(m.Value)
@@ -71,9 +73,15 @@ func names(text string, name []string) bool {
 func (b *Book) Forget(mentions []Mention) error {
 	err := b.Update(func(t *Tx) error {
 		for _, m := range mentions {
+			// Empty notes keep a merge from bringing the values back.
+			if m.note != "" {
+				t.SetNote(m.note, m.Item, "")
+			}
+			if m.note == "customer" {
+				t.exec(`INSERT INTO notes SELECT 'detail ' || key, item, '', `+now+` FROM items, json_each(details) WHERE item = ?`+replaceNote, m.Item)
+			}
 			t.exec(m.query, m.args...)
 		}
-		t.exec(`UPDATE notes SET value = '', changed_at = changed_at + 1 WHERE kind = 'name' AND subject IN (SELECT item FROM items WHERE name = '')`)
 		t.blankForgotten()
 		return nil
 	})
@@ -85,6 +93,7 @@ func (b *Book) Forget(mentions []Mention) error {
 }
 
 func (t *Tx) blankForgotten() {
+	t.exec(`DELETE FROM main.openings WHERE field = 'counterparty' AND event IN (SELECT event FROM main.sales WHERE forgotten)`)
 	t.exec(`UPDATE main.sales SET customer = '', address = '', note = '' WHERE forgotten`)
 	t.exec(`UPDATE main.payments SET note = '' WHERE sale IN (SELECT event FROM main.sales WHERE forgotten)`)
 }

@@ -68,12 +68,16 @@ func (t *Tx) Add(i Item) {
 }
 
 // datedColumns are those whose changes are kept as notes too, so that a merge loses neither a
-// price that one computer changed nor the name that another gave to the same item.
-var datedColumns = []string{"stock", "price", "name"}
+// price that one computer changed nor the name that another gave to the same item. So are details.
+var datedColumns = []string{"stock", "price", "name", "customer"}
 
 // SetPrivate changes what p says of an item. Empty fields, and details that p lacks, stay.
 func (t *Tx) SetPrivate(item ledger.ItemID, p Private) {
-	for i, value := range []string{p.Stock, p.Price, p.Name} {
+	if p.Details != "" {
+		t.exec(`INSERT INTO notes SELECT 'detail ' || key, item, value, `+now+` FROM items, json_each(?)
+			WHERE item = ? AND value IS NOT details ->> ('$.' || json_quote(key))`+replaceNote, p.Details, item.String())
+	}
+	for i, value := range []string{p.Stock, p.Price, p.Name, p.Customer} {
 		if column := datedColumns[i]; value != "" {
 			t.exec(`INSERT INTO notes SELECT ?, item, ?2, `+now+` FROM items WHERE item = ?3 AND `+column+` != ?2`+replaceNote, column, value, item.String())
 		}

@@ -22,8 +22,8 @@ func (b *Book) merge(path string) error {
 		t.exec(`INSERT INTO main.notes SELECT * FROM other.notes` + fmt.Sprintf(laterCounts, "value"))
 		t.exec(`INSERT INTO main.pictures SELECT * FROM other.pictures` + fmt.Sprintf(laterCounts, "data"))
 		t.mergeItems()
-		t.mergeSales()
 		t.exec(`INSERT INTO main.openings SELECT * FROM other.openings EXCEPT SELECT * FROM main.openings`)
+		t.mergeSales()
 		t.exec(`INSERT OR IGNORE INTO main.layouts SELECT * FROM other.layouts`)
 		t.exec(`INSERT OR IGNORE INTO main.migrated SELECT * FROM other.migrated`)
 		return nil
@@ -41,6 +41,9 @@ func (t *Tx) mergeItems() {
 	for _, column := range datedColumns {
 		t.exec(`UPDATE main.items SET `+column+` = value FROM main.notes WHERE kind = ? AND subject = item`, column)
 	}
+	t.exec(`UPDATE main.items SET details = json_patch(details, patch) FROM (
+		SELECT subject, json_group_object(substr(kind, length('detail ') + 1), nullif(value, '')) AS patch
+		FROM main.notes WHERE kind GLOB 'detail *' GROUP BY subject) WHERE subject = item`)
 }
 
 func (t *Tx) mergeSales() {

@@ -41,22 +41,27 @@ func (b *Book) Note(kind Kind, subject string) (value string, err error) {
 	return value, err
 }
 
-// HasNotes tells whether there is any note of a kind.
-func (b *Book) HasNotes(kind Kind) (some bool, err error) {
-	err = b.one(&some, `SELECT EXISTS (SELECT 1 FROM notes WHERE kind = ?)`, string(kind))
-	return some, err
+// Notes gives all values of a kind, by subject.
+func (b *Book) Notes(kind Kind) (map[string]string, error) {
+	all := map[string]string{}
+	var subject, value string
+	return all, b.each(`SELECT subject, value FROM notes WHERE kind = ?`, []any{&subject, &value}, func() error {
+		all[subject] = value
+		return nil
+	}, string(kind))
 }
 
 // Contacts is the address book. It has the owner's own name too, and "" for a partner in trade
 // that has no name yet.
 func (b *Book) Contacts() (map[ledger.PartyID]string, error) {
 	contacts := map[ledger.PartyID]string{}
-	var id, name string
-	return contacts, b.each(`SELECT subject, value FROM notes WHERE kind = ?`, []any{&id, &name}, func() error {
-		party, err := ledger.ParsePartyID(id)
-		contacts[party] = name
-		return err
-	}, string(PartyName))
+	names, err := b.Notes(PartyName)
+	for id, name := range names {
+		if party, err := ledger.ParsePartyID(id); err == nil {
+			contacts[party] = name
+		}
+	}
+	return contacts, err
 }
 
 // Business is the owner's letterhead.

@@ -65,6 +65,7 @@ type App struct {
 
 	ctx       context.Context // of Run
 	shop      *shop.Shop      // nil until it is needed
+	command   string
 	synced    bool
 	syncErr   error
 	naming    string          // see Everyday and KeepsIDs
@@ -109,7 +110,7 @@ func (a *App) close() {
 
 // prepare runs before every command.
 func (a *App) prepare(cmd *cobra.Command, _ []string) error {
-	a.writes = cmd.Annotations[recording] != ""
+	a.command, a.writes = cmd.CommandPath(), cmd.Annotations[recording] != ""
 	for above := cmd; above != nil && a.naming == ""; above = above.Parent() {
 		a.naming = above.Annotations[naming]
 	}

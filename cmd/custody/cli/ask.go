@@ -67,7 +67,11 @@ func TerminalPrompt(ctx context.Context) keyfile.Prompt {
 		if state, err := term.GetState(terminal); err == nil {
 			defer term.Restore(terminal, state)
 		}
-		return until(ctx, func() ([]byte, error) { return keyfile.TerminalPrompt(question) })
+		answer, err := until(ctx, func() ([]byte, error) { return keyfile.TerminalPrompt(question) })
+		if ctx.Err() != nil {
+			fmt.Fprintln(os.Stderr)
+		}
+		return answer, err
 	}
 }
 

@@ -61,6 +61,9 @@ func (a *App) Book() (b *book.Book, err error) {
 			break
 		}
 	}
+	if book.IsFull(err) { // it is not damaged, and must not be moved away
+		return nil, err
+	}
 	if err != nil {
 		return nil, &ExitError{Code: ExitLocal, Err: err, Hint: "If the file is damaged, move it away and run 'custody book restore'. " + BookVariable + " names another place for it."}
 	}

@@ -9,12 +9,12 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/messages"
 	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // fault is what is reported of an error, in JSON as it stands here.
@@ -56,7 +56,7 @@ func faultOf(err error, writes bool) fault {
 			f.Index = &tampered.Index
 			f.Message = fmt.Sprintf("entry %d: %s", tampered.Index, f.Message)
 		}
-		f.Hint = "Keep this message, do not trust that node's answers, and ask another association's node: 'custody audit --node ...' finds out more."
+		f.Hint = messages.Step(client.ErrTampered.Error())
 	case errors.As(err, &unknown):
 		f.Reason, f.Event = client.ReasonOutcomeUnknown, unknown.Event.String()
 		f.Sentence = words.Sentence(f.Reason)
@@ -77,13 +77,12 @@ func faultOf(err error, writes bool) fault {
 			break
 		}
 		f.Happened = "Your association's node does not answer, nor does any other; nothing is lost."
-		f.Hint = nothing + "Check your internet connection and try again."
+		f.Hint = nothing + messages.Step(client.ErrUnreachable.Error())
 	case errors.Is(err, context.Canceled):
 		f.Message = "interrupted"
-	case errors.Is(err, keyfile.ErrPassphrase):
-		f.Hint = "Try again. If you have forgotten it, 'custody recover' makes a new key from the recovery key on paper ('custody key restore' is its first step alone)."
-	case book.IsFull(err):
-		f.Hint = nothing + "The disk is full. Your private book is as it was; free some space and run the command again."
+	}
+	if _, step := messages.Split(cmp.Or(f.Sentence, f.Message)); f.Hint == "" && step == "" {
+		f.Hint = messages.Step(cmp.Or(string(f.Reason), f.Message))
 	}
 	if own := new(ExitError); errors.As(err, &own) && own.Hint != "" {
 		f.Hint = own.Hint
@@ -100,7 +99,10 @@ func (a *App) explain(err error) fault {
 	if errors.Is(err, client.ErrUnreachable) && !errors.Is(err, context.Canceled) {
 		f.Hint += " If it stays so, call " + a.ownAssociation() + "; 'custody status' has the details."
 	}
-	if a.key.agent != nil && a.key.agent.Lost() {
+	if _, step := messages.Split(f.Message); f.Hint+f.Sentence+step == "" && f.Exit == ExitLocal && a.command != "" {
+		f.Hint = fmt.Sprintf("'%s --help' says how it is used.", a.command)
+	}
+	if a.key.agent != nil && a.key.agent.Lost() && f.Exit != ExitUnknown {
 		f.Message, f.Hint = "your key was locked while the command ran", "Nothing is lost. Run it again: it asks for the passphrase."
 	}
 	return f
@@ -147,6 +149,9 @@ func (a *App) report(err error) {
 	var text strings.Builder
 	if f.Happened != "" && !a.ShowsIDs() {
 		f = fault{Message: f.Happened, Hint: f.Hint}
+	}
+	if !a.OldScript() {
+		f.Node, f.Field = "", ""
 	}
 	f.write(&text)
 	fmt.Fprint(a.Err, a.Named(text.String()))

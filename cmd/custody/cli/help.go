@@ -22,6 +22,7 @@ var tasks = []struct{ title, commands string }{
 	{"When something goes wrong:", "status incident dispute reclaim countersign"},
 	{"Prove and check:", "report lineage bundle verify check-page disclose receipt absence screen reconcile epcis policy"},
 	{"For associations and auditors:", "party gov rule hold audit export stats bench"},
+	{"For programmers:", "id certificate"},
 }
 
 // Commands are listed in the order of tasks.

@@ -11,15 +11,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// ParseItem reads an argument that is an item id; the error says where ids are found.
-func ParseItem(text string) (ledger.ItemID, error) {
-	id, err := ledger.ParseItemID(text)
-	if err != nil {
-		return id, fmt.Errorf("%w; 'custody list' shows item ids", err)
-	}
-	return id, nil
-}
-
 // ParseParty reads an argument that is a party id; the error says where ids are found.
 func ParseParty(text string) (ledger.PartyID, error) {
 	id, err := ledger.ParsePartyID(shop.Unspaced(text))

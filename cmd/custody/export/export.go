@@ -198,7 +198,7 @@ func (f *folder) read(name string, bytesMax int64) ([]byte, error) {
 	defer file.Close()
 	b, err := io.ReadAll(io.LimitReader(file, bytesMax+1))
 	if err == nil && int64(len(b)) > bytesMax {
-		err = fmt.Errorf("%s has more than %d bytes", name, bytesMax)
+		err = fmt.Errorf("%s has more than %d bytes; check that this is the right folder", name, bytesMax)
 	}
 	return b, err
 }

@@ -44,7 +44,7 @@ func differences(row *stock.Row, k *known) (found []Difference) {
 	goods := k.goods()
 	for _, fact := range readable.Facts {
 		d := Difference{fact.Name, fact.Of(goods), fact.Of(row.Register), updateOf[fact.Name]}
-		if d.Now == "" || d.Now == d.Was {
+		if d.Now == "" || d.Now == d.Was || k.sealed && d.Update == Correct {
 			continue
 		}
 		if k.State != book.InStock || d.Update == Reweigh && !rules.WithinTolerance(k.traits.micrograms, row.Register.Mass.Micrograms) ||

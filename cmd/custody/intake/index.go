@@ -7,8 +7,11 @@ import (
 	"hash/maphash"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/custodyledger/custodyledger/cmd/custody/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/cell"
+	"github.com/custodyledger/custodyledger/cmd/custody/describe"
 	"github.com/custodyledger/custodyledger/cmd/custody/readable"
 	"github.com/custodyledger/custodyledger/cmd/custody/stock"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -31,16 +34,26 @@ type known struct {
 	notes   uint64 // see hashNotes
 	traits  traits
 	claimed bool // by a row
+	sealed  bool // its description is not on the ledger, and no list may put it there
 }
 
 func newIndex(b *book.Book, secret []byte) (*index, error) {
 	x := &index{secret: secret, byStock: map[string][]*known{}, byReport: map[string][]*known{}, byReference: map[ledger.Reference]*known{}}
+	sealed, err := b.Notes(book.Sealed)
+	if err != nil {
+		return nil, err
+	}
 	return x, b.Items(func(item book.Item) error {
 		goods, err := item.Decode()
 		if err != nil || item.State == book.Signed {
 			return err
 		}
-		k := &known{Item: item, report: stock.ReportOf(goods), notes: hashNotes(item.Private), traits: traitsOf(goods)}
+		line := sealed[item.ID.String()]
+		if said, err := describe.Parse(line); line != "" && err == nil {
+			goods.OutsideIds = said.OutsideIDs
+			proto.Merge(goods, &custodyv1.ItemRegister{Description: said.Description})
+		}
+		k := &known{Item: item, sealed: line != "", report: stock.ReportOf(goods), notes: hashNotes(item.Private), traits: traitsOf(goods)}
 		k.Name, k.Details = "", "" // they can be long, and the hash tells a change
 		x.items = append(x.items, k)
 		if key := stockKey(k.Stock); key != "" {

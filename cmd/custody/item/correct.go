@@ -88,11 +88,8 @@ func correct(ctx context.Context, a *cli.App, item string, flags correctFlags) e
 	return signing.Together(ctx, a, item, flags.two, ledger.ScopeReceive, func(ref *custodyv1.ItemRef, view *custodyv1.ItemView, _ ledger.PartyID) (*custodyv1.Event, []ledger.PartyID, error) {
 		body.Item, body.Holder = ref, view.GetCustody().GetParty()
 		if len(body.Holder) == 0 {
-			return nil, nil, errNothing
+			return nil, nil, errors.New("the item is with somebody outside the ledger, who cannot countersign; leave out --draft")
 		}
 		return &custodyv1.Event{Body: &custodyv1.Event_Correct{Correct: body}}, []ledger.PartyID{ledger.PartyID(body.Holder)}, nil
 	})
 }
-
-// errNothing says that a command that changes something was told nothing.
-var errNothing = errors.New("nothing is said to change")

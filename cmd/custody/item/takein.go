@@ -48,11 +48,29 @@ func takeBack(a *cli.App, cmd *cobra.Command, item []string, back *move.TakeBack
 	if back.Label, err = flags.label.Read(a); err != nil {
 		return err
 	}
-	err = back.Run(a, cmd, item, &flags.action)
+	if item[0], err = pieceOf(a, item[0]); err == nil {
+		err = back.Run(a, cmd, item, &flags.action)
+	}
 	refused, _ := errors.AsType[*client.Refused](err)
 	if errors.Is(err, shop.ErrUnknown) || refused != nil && slices.Contains([]ledger.Reason{ledger.ItemNotOutside, ledger.NotReleaser, contract.ReasonNotFound}, refused.Reason) {
 		return &cli.ExitError{Code: cli.ExitCode(err), Err: err, Hint: "Only what you sold to a customer can be taken back. Anything else is a trade-in: " +
 			"custody take-in --carat 0.50 --nature natural, or custody take-in --is 'gold 18k 4.2g'"}
 	}
 	return err
+}
+
+// pieceOf gives the id of what comes back: customers bring a ring with its stone's report.
+func pieceOf(a *cli.App, text string) (string, error) {
+	t, err := a.Target(text, shop.Gone, shop.Out)
+	if err != nil {
+		return "", err
+	}
+	s, err := a.OwnShop()
+	if err != nil {
+		return "", err
+	}
+	if line, _ := s.Item(t.Item); line != nil {
+		copy(t.Item[:], line.View.Within)
+	}
+	return t.Item.String(), nil
 }

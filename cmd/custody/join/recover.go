@@ -22,7 +22,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/login"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -41,6 +40,7 @@ type recovery struct {
 	party   ledger.PartyID
 	genesis []byte
 	client  *client.Client
+	author  *client.Author // with the recovery key
 }
 
 // Recover is 'custody recover'.
@@ -72,16 +72,8 @@ func (r *recovery) run(ctx context.Context, args []string) error {
 	if err := r.findLedger(ctx); err != nil {
 		return err
 	}
-	if err := r.connect(); err != nil {
-		return err
-	}
-	defer r.client.Close()
-	view, lost, err := r.lostKeys(ctx)
-	if err != nil {
-		return err
-	}
 	if r.Interactive() && !r.yes {
-		if err := r.Confirm(fmt.Sprintf("This revokes %s of your business and makes a new one here. Go on?", telling.Count(len(lost), "key"))); err != nil {
+		if err := r.Confirm("This makes a new key here, and revokes those of all your computers that --keep does not name. Go on?"); err != nil {
 			return err
 		}
 	}
@@ -89,8 +81,17 @@ func (r *recovery) run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+	if err := r.connect(key.Private); err != nil {
+		return err
+	}
+	defer r.client.Close()
+	if err := r.addKey(ctx, key.Private); err != nil {
+		return err
+	}
 	result := &recovered{Party: r.party.String(), Key: ledger.KeyIDText(key.Private.Public().ID())}
-	if result.Revoked, err = r.replaceKeys(ctx, key.Private); err == nil {
+	r.keep = append(r.keep, result.Key)
+	view, err := r.revokeOthers(ctx, result)
+	if err == nil {
 		err = r.install(view, file, result)
 	}
 	if err != nil {
@@ -100,9 +101,9 @@ func (r *recovery) run(ctx context.Context, args []string) error {
 	return r.Print(result)
 }
 
-// connect logs in with the recovery key, and keeps no login.
-func (r *recovery) connect() error {
-	certificate, err := login.New(ledger.GenesisID(r.genesis), r.party, r.key, r.Now().Add(time.Hour), r.Random)
+// connect logs in with the new key: nodes take no login of a recovery key.
+func (r *recovery) connect(key sign.PrivateKey) error {
+	certificate, err := login.New(ledger.GenesisID(r.genesis), r.party, key, r.Now().Add(time.Hour), r.Random)
 	if err != nil {
 		return err
 	}
@@ -124,29 +125,21 @@ func (r *recovery) connect() error {
 // lostKeys gives the keys to revoke.
 func (r *recovery) lostKeys(ctx context.Context) (view *custodyv1.PartyView, lost []sign.KeyID, err error) {
 	response, err := r.client.GetParty(ctx, r.party, client.Linearizable)
-	if err != nil && !errors.Is(err, &client.Refused{Reason: contract.ReasonLoginInvalid}) {
+	if err != nil {
 		return nil, nil, err
 	}
-	fits, kept := false, 0
-	for _, k := range response.GetParty().GetKeys() {
+	kept := 0
+	for _, k := range response.Party.Keys {
 		var id sign.KeyID
-		switch copy(id[:], k.KeyId); {
-		case k.Recovery:
-			fits = id == r.key.Public().ID()
-		case slices.ContainsFunc(r.keep, func(typed string) bool { return namesKey(typed, id) }):
+		copy(id[:], k.KeyId)
+		if slices.ContainsFunc(r.keep, func(typed string) bool { return namesKey(typed, id) }) {
 			kept++
-		default:
+		} else if !k.Recovery {
 			lost = append(lost, id)
 		}
 	}
-	if !fits {
-		return nil, nil, &cli.ExitError{
-			Code: cli.ExitRefused, Err: errors.New("the ledger does not know this recovery key for this party id"),
-			Hint: "Check that both are from the same sheet, and that you were admitted. Otherwise call your association.",
-		}
-	}
 	if kept != len(r.keep) {
-		return nil, nil, errors.New("--keep names a key that your business does not have; 'custody computer list' on the other computer shows its key")
+		return nil, nil, errors.New("a key that is to be kept is not one of your business; check --keep with 'custody computer list' on the other computer")
 	}
 	return response.Party, lost, nil
 }
@@ -154,35 +147,32 @@ func (r *recovery) lostKeys(ctx context.Context) (view *custodyv1.PartyView, los
 // revokeRoundsMax ends a race with a thief who goes on adding keys.
 const revokeRoundsMax = 10
 
-func (r *recovery) replaceKeys(ctx context.Context, key sign.PrivateKey) (revoked []string, err error) {
-	author, err := client.NewAuthor(client.AuthorConfig{Ledger: r.client.LedgerID(), Party: r.party, Key: r.key, Now: r.Now, Random: r.Random})
-	if err != nil {
-		return nil, err
-	}
+func (r *recovery) revokeOthers(ctx context.Context, result *recovered) (*custodyv1.PartyView, error) {
 	for range revokeRoundsMax {
-		_, lost, err := r.lostKeys(ctx)
-		if err != nil {
-			return nil, err
-		}
+		view, lost, err := r.lostKeys(ctx)
 		if len(lost) == 0 {
-			return revoked, r.addKey(ctx, author, key)
+			return view, err
 		}
 		for _, id := range lost {
-			event, err := author.KeyRevoke(id, custodyv1.RevokeReason_REVOKE_REASON_LOST)
+			event, err := r.author.KeyRevoke(id, custodyv1.RevokeReason_REVOKE_REASON_LOST)
 			if err == nil {
 				_, err = r.client.Append(ctx, event)
 			}
 			if err != nil && !errors.Is(err, &client.Refused{Reason: ledger.KeyRevokedAlready}) {
 				return nil, err
 			}
-			revoked = append(revoked, ledger.KeyIDText(id))
+			result.Revoked = append(result.Revoked, ledger.KeyIDText(id))
 		}
 	}
 	return nil, errors.New("somebody keeps adding keys to your business; call your association at once")
 }
 
-func (r *recovery) addKey(ctx context.Context, author *client.Author, key sign.PrivateKey) error {
-	unsigned, err := author.KeyAdd(key.Public(), ledger.ScopesAll)
+func (r *recovery) addKey(ctx context.Context, key sign.PrivateKey) (err error) {
+	r.author, err = client.NewAuthor(client.AuthorConfig{Ledger: r.client.LedgerID(), Party: r.party, Key: r.key, Now: r.Now, Random: r.Random})
+	if err != nil {
+		return err
+	}
+	unsigned, err := r.author.KeyAdd(key.Public(), ledger.ScopesAll)
 	if err != nil {
 		return err
 	}
@@ -192,6 +182,9 @@ func (r *recovery) addKey(ctx context.Context, author *client.Author, key sign.P
 	}
 	if _, err = r.client.Append(ctx, event); err == nil {
 		_, _ = r.client.Status(ctx) // it tells where the nodes are now
+	}
+	if errors.Is(err, client.ErrRefused) {
+		return &cli.ExitError{Code: cli.ExitRefused, Err: err, Hint: "Check that recovery key and party id are from the same sheet. If they are, call your association."}
 	}
 	return err
 }

@@ -183,7 +183,7 @@ func read(text string, separator rune, options Options) (*List, error) {
 	case name < 0:
 		return nil, errors.Join(append(problems, noHeader(l.header, options))...)
 	case len(problems) > problemsMax:
-		problems = append(problems[:problemsMax], fmt.Errorf("and %d more", len(problems)-problemsMax))
+		problems = append(problems[:problemsMax], fmt.Errorf("and %d more; correct these first", len(problems)-problemsMax))
 	case len(problems) == 0 && len(l.Members) == 0:
 		problems = append(problems, errors.New("there is nobody in the list, only a header"))
 	}

@@ -22,6 +22,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -84,12 +85,12 @@ func (p *Profile) Discreet(folder string) *Profile {
 	return p
 }
 
-var nameForm = regexp.MustCompile(`^[\p{L}\p{N}][\p{L}\p{N}._-]{0,63}$`)
+var nameForm = regexp.MustCompile(`^[\p{L}\p{N}][\p{L}\p{N}._-]*$`)
 
 // Create makes a profile's folder. An error wraps fs.ErrExist if the name is taken. A folder
 // that an interrupted Create left without a profile is gone on with.
 func Create(folder, name string, p Profile) (*Profile, error) {
-	if !nameForm.MatchString(name) {
+	if !nameForm.MatchString(name) || utf8.RuneCountInString(name) > 64 {
 		return nil, fmt.Errorf("%.70q cannot name a profile: expected 1 to 64 letters, digits, dots and hyphens, such as north-gems", name)
 	}
 	if err := os.MkdirAll(filepath.Join(folder, profilesDir), 0o700); err != nil {

@@ -167,7 +167,7 @@ func (s *Shop) onLedger(ctx context.Context, text string) (none ledger.ItemID, e
 		return none, err
 	}
 	if len(claims) > 0 {
-		return none, fmt.Errorf("%w among your goods. %s", ErrUnknown, claims[0].Text)
+		return none, fmt.Errorf("%w among your goods; check the number. %s", ErrUnknown, claims[0].Text)
 	}
 	rows, err := s.Book.Rows(everywhere)
 	var numbers []string

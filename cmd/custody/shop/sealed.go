@@ -33,7 +33,7 @@ func seal(goods *custodyv1.ItemRegister) (public *custodyv1.ItemRegister, sealed
 
 // unseal adds to goods what the book knows of them.
 func (s *Shop) unseal(item ledger.ItemID, goods *custodyv1.ItemRegister) error {
-	if len(goods.OutsideIds) > 0 || goods.Description.GetShape() != "" {
+	if len(goods.OutsideIds) > 0 || goods.Description.GetShape() != "" { // never sealed, or published since
 		return nil
 	}
 	sealed, err := s.Book.Note(book.Sealed, item.String())
@@ -51,8 +51,8 @@ func exposed(public *custodyv1.ItemRegister) string {
 
 // sealedDuplicates looks in the book where the ledger cannot help: the new number or an earlier one is sealed.
 func (s *Shop) sealedDuplicates(ctx context.Context, r Registration) ([]Duplicate, error) {
-	some, err := s.Book.HasNotes(book.Sealed)
-	if err != nil || len(r.Goods.OutsideIds) == 0 || !some && !r.Discreet {
+	sealed, err := s.Book.Notes(book.Sealed)
+	if err != nil || len(r.Goods.OutsideIds) == 0 || len(sealed) == 0 && !r.Discreet {
 		return nil, err
 	}
 	if err := s.Sync(ctx); err != nil {

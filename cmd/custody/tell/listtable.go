@@ -42,7 +42,7 @@ func checkExport(a *cli.App, workbook bool, path string) error {
 		return fmt.Errorf("%s already exists; name a new file", path)
 	}
 	if out, ok := a.Out.(*os.File); ok && workbook && path == "" && term.IsTerminal(int(out.Fd())) {
-		return errors.New("name the file to write: custody list --xlsx stock.xlsx")
+		return errors.New("a workbook cannot be shown here; name the file to write: custody list --xlsx stock.xlsx")
 	}
 	return nil
 }

@@ -108,6 +108,8 @@ func (n nodeReport) state() string {
 	switch {
 	case n.Target > 0:
 		return fmt.Sprintf("%s up to %d entries", n.State, n.Target)
+	case n.State == words.Of(custodyv1.NodeState_NODE_STATE_READ_ONLY):
+		return "read-only follower"
 	case n.State == "leader":
 		return n.State
 	case n.Leader == "":

@@ -1,6 +1,9 @@
 package words
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -9,6 +12,9 @@ import (
 // the event and what to do. It is empty for a reason that this program does
 // not know.
 func Sentence(reason ledger.Reason) string { return sentences[reason] }
+
+// Reasons lists those that have a sentence.
+func Reasons() []ledger.Reason { return slices.Sorted(maps.Keys(sentences)) }
 
 var sentences = map[ledger.Reason]string{
 	// Form.
