@@ -25,7 +25,7 @@ func (s *Salvage) Last() (EntryID, error) {
 	var l raft.Log
 	last, err := s.disk.logs.LastIndex()
 	if err == nil && last > 0 {
-		err = s.disk.logs.GetLog(last, &l)
+		err = readChecked(s.disk.logs, last, &l)
 	}
 	return EntryID{Index: l.Index, Term: l.Term}, err
 }
@@ -36,7 +36,7 @@ func (s *Salvage) Apply(machine Machine, after ledger.Position) error {
 	last, err := s.Last()
 	for index := after.Index + 1; err == nil && index <= last.Index; index++ {
 		var l raft.Log
-		if err = s.disk.logs.GetLog(index, &l); err != nil {
+		if err = readChecked(s.disk.logs, index, &l); err != nil {
 			return fmt.Errorf("raft entry %d: %w", index, err)
 		}
 		if l.Type != raft.LogCommand {
