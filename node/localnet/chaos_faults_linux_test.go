@@ -1,9 +1,12 @@
 package localnet_test
 
 import (
+	"errors"
+	"strings"
 	"syscall"
 	"time"
 
+	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
 
@@ -22,6 +25,7 @@ var faults = []fault{
 	{name: "kill-minority", inject: (*cluster).killMinority, mixed: true},
 	{name: "kill-all", inject: (*cluster).killAll, mixed: true},
 	{name: "swap-builds", inject: (*cluster).swapBuilds, missing: needsMixed, mixed: true},
+	{name: "activate", inject: (*cluster).activateBesideOldNodes, missing: needsMixed, mixed: true},
 	{name: "pause-leader", inject: (*cluster).pauseLeader},
 	{name: "pause-all", inject: (*cluster).pauseAll},
 	{name: "low-memory", inject: (*cluster).lowMemory},
@@ -256,4 +260,63 @@ func (c *cluster) longAbsence() {
 	c.writeBulk(8)
 	c.writePastTruncation()
 	c.start(node)
+}
+
+// activateBesideOldNodes tries to activate rules version 2 beside a majority of released nodes,
+// then beside one, as follower and as leader. Last it is done while that one is down, which
+// must stand still when it is back. The cluster ends with today's build everywhere.
+func (c *cluster) activateBesideOldNodes() {
+	votes, old, current := c.activation(), c.Nodes()[0], c.Nodes()[c.nodes-1]
+	install := func(released int) {
+		for i, node := range c.Nodes() {
+			program := ""
+			if i < released {
+				program = releasedProgram(c.t)
+			}
+			if node.Program != program {
+				c.kill(node)
+				node.Program = program
+				c.start(node)
+				c.settle()
+			}
+		}
+	}
+	refused := func() {
+		err := c.clientOf(current).SubmitResolution(c.ctx, votes, true)
+		if !errors.Is(err, client.ErrRefused) || !strings.Contains(err.Error(), "upgrade") {
+			c.t.Fatalf("activation beside a released node: %v", err)
+		}
+	}
+	install(c.nodes - 1)
+	refused()
+	install(1)
+	for _, leads := range []bool{false, true} {
+		c.await("the wrong build leads", func() bool {
+			leader := c.leader()
+			if (leader == old) == leads {
+				return true
+			}
+			c.must(leader.Stop(c.ctx))
+			c.start(leader)
+			c.settle()
+			return false
+		})
+		refused()
+	}
+	c.kill(old)
+	c.write()
+	before := c.history.reached(0)
+	c.must(c.clientOf(current).SubmitResolution(c.ctx, votes, true))
+	c.start(old)
+	for range 2 { // a new leader must know as much as the one that activated
+		c.hold(2*time.Second, 3*time.Second)
+		if _, ready := get(old, "/readyz"); ready || c.status(old).GetSize() >= before {
+			c.t.Errorf("the released node goes on: ready %t, %d entries", ready, c.status(old).GetSize())
+		}
+		c.kill(c.others(old)...)
+		c.start(c.others(old)...)
+		c.write()
+	}
+	install(0)
+	c.mixed = false
 }

@@ -29,7 +29,7 @@ func TestFaults(t *testing.T) {
 }
 
 // Under load every node is upgraded and downgraded, and each build leads the other. Each build
-// also arrives at the same ledger from the first entry on.
+// also arrives at the same ledger from the first entry on. Then the rules change.
 func TestUpgradeAndDowngrade(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t.Context(), t, setup{seed: 1, nodes: 3, mixed: true})
@@ -41,6 +41,7 @@ func TestUpgradeAndDowngrade(t *testing.T) {
 		c.replaceDisk(alone)
 		c.settle()
 	}
+	c.activateBesideOldNodes()
 	c.check()
 }
 

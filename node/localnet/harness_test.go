@@ -333,7 +333,7 @@ func (n *network) findAcknowledged(entries [][]byte) {
 		entry, err := ledger.DecodeEntry(b)
 		n.must(err)
 		id := entry.Signed.ID()
-		if other, twice := at[id]; twice {
+		if other, twice := at[id]; twice && entry.Kind.HasEvent() {
 			n.t.Errorf("event %s stands in entry %d and in entry %d", id, other, i+1)
 		}
 		at[id] = uint64(i) + 1

@@ -304,6 +304,7 @@ func releasedLedger(t *testing.T, commit string) {
 	n.must(err)
 	n.must(node.Restart(n.ctx))
 	n.verify()
+	r.activate(n)
 }
 
 // releasedKilled goes on after a crash in the middle of an import: with entries that
