@@ -6,11 +6,12 @@ import (
 	"fmt"
 	"hash/crc32"
 
+	"github.com/custodyledger/custodyledger/consensus/raftlog"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 )
 
 // CommandBytesMax is the largest command that Propose takes.
-const CommandBytesMax = 512 << 10
+const CommandBytesMax = raftlog.EntryBytesMax / 2
 
 // A raft entry's data:
 //

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/custodyledger/custodyledger/consensus/raftlog"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -145,7 +146,7 @@ type seams struct {
 	transport        raft.Transport
 	logs             raft.LogStore
 	stable           raft.StableStore
-	journal          *JournalSubstitutes
+	journal          *raftlog.Substitutes
 	shortTrailing    bool
 	shutdownPatience time.Duration
 }

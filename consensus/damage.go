@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/custodyledger/custodyledger/consensus/raftlog"
 )
 
 // The background check reads scrubStepBytes every scrubStepPause, 4 MiB a second, and
@@ -45,7 +47,7 @@ func entryChecksum(entry *raft.Log) []byte {
 // ErrStateLost.
 func readChecked(disk raft.LogStore, index uint64, entry *raft.Log) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true)) // bbolt follows damaged offsets out of its mapping
-	defer damaged("the raft log", &err)
+	defer raftlog.RecoverDamage("the raft log", &err)
 	*entry = raft.Log{}
 	if err = disk.GetLog(index, entry); errors.Is(err, raft.ErrLogNotFound) {
 		return err
@@ -54,7 +56,7 @@ func readChecked(disk raft.LogStore, index uint64, entry *raft.Log) (err error) 
 		err = checkEntry(index, entry)
 	}
 	if err != nil {
-		return damagedEntry(index, err)
+		return raftlog.DamagedEntry(index, err)
 	}
 	entry.Extensions = nil
 	return nil
@@ -79,14 +81,10 @@ func checkEntry(index uint64, entry *raft.Log) (err error) {
 	return err
 }
 
-func damagedEntry(index uint64, cause error) error {
-	return fmt.Errorf("%w: raft entry %d is damaged on this node's disk: %v", ErrStateLost, index, cause)
-}
-
 // checkLog reads every stored entry. After each scrubStepBytes it asks whether to go on.
 func checkLog(disk raft.LogStore, goOn func() bool) (err error) {
-	defer damaged("the raft log", &err)
-	first, last, err := span(disk)
+	defer raftlog.RecoverDamage("the raft log", &err)
+	first, last, err := raftlog.Span(disk)
 	if err != nil {
 		return err
 	}

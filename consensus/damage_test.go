@@ -9,7 +9,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hashicorp/go-hclog"
+	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
+
 	"github.com/hashicorp/raft"
+
+	"github.com/custodyledger/custodyledger/consensus/raftlog"
 )
 
 // flipInFile flips a bit in every copy of a word, in place, and reports whether there was one.
@@ -34,7 +39,7 @@ func flipInFile(t *testing.T, path, word string) (found bool) {
 // A leader finds a flipped bit in its real files although nobody asks for the entry. It
 // falls silent, does not start again, and says which entry it is and who has to be up.
 func TestDamagedNodeNeitherLeadsNorVotes(t *testing.T) {
-	for word, pattern := range map[string]string{"before": raftLogFile, "journaled": raftJournalDir + "/*.wal"} {
+	for word, pattern := range map[string]string{"before": raftlog.StoreFile, "journaled": raftlog.WALDir + "/*.wal"} {
 		t.Run(pattern, func(t *testing.T) {
 			overWires(t, func(t *testing.T, c *realCluster, _ *wires) {
 				ended := make(chan error, len(c.members))
@@ -87,32 +92,19 @@ func TestEveryFieldOfAStoredEntryIsChecked(t *testing.T) {
 
 func TestCheckPausesAndFindsAMissingEntry(t *testing.T) {
 	const perStep = scrubStepBytes / scrubEntryBytesMin
-	store := newMemDisk()
-	store.StoreLogs(withChecksums(commands(1, 5*perStep)))
-	delete(store.logs, 3*perStep+1)
+	dir := t.TempDir()
+	store, err := raftboltdb.NewBoltStore(filepath.Join(dir, raftlog.StoreFile))
+	if err == nil {
+		err = errors.Join(store.StoreLogs(withChecksums(commands(1, 5*perStep))), store.DeleteRange(3*perStep+1, 3*perStep+1), store.Close())
+	}
+	disk, openErr := raftlog.Open(dir, hclog.NewNullLogger(), func(err error) { t.Error(err) })
+	if err := errors.Join(err, openErr); err != nil {
+		t.Fatal(err)
+	}
+	defer disk.Close()
 	pauses := 0
-	err := checkLog(&journaledLog{journal: newMemDisk(), store: store}, func() bool { pauses++; return true })
+	err = checkLog(disk.Logs, func() bool { pauses++; return true })
 	if !errors.Is(err, ErrStateLost) || pauses != 3 {
 		t.Errorf("after %d pauses: %v", pauses, err)
-	}
-}
-
-// A disk that ignores fsync can leave a journal that ends before its own first entry.
-func TestJournalOlderThanItsList(t *testing.T) {
-	dir, left := t.TempDir(), t.TempDir()
-	log, err := openForTest(t, dir)
-	if err == nil {
-		err = log.logs.StoreLogs(commands(1, 3))
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	old, err := os.ReadFile(journalFilesIn(t, filepath.Join(dir, raftJournalDir))[0])
-	if err := errors.Join(err, log.logs.StoreLogs(commands(4, 9)), log.logs.DeleteRange(1, 6), os.CopyFS(left, os.DirFS(dir)), log.close()); err != nil {
-		t.Fatal(err)
-	}
-	edit(t, journalFilesIn(t, filepath.Join(left, raftJournalDir))[0], func([]byte) []byte { return old })
-	if _, err := openForTest(t, left); !errors.Is(err, ErrStateLost) {
-		t.Errorf("without entries 7 to 9: %v", err)
 	}
 }

@@ -3,6 +3,8 @@ package consensus
 import (
 	"errors"
 	"fmt"
+
+	"github.com/custodyledger/custodyledger/consensus/raftlog"
 )
 
 // NotLeaderError says that nothing was proposed: outcome none. The caller may
@@ -41,7 +43,7 @@ var (
 	// ErrStateLost: the raft log, its votes or the ledger beside it have
 	// forgotten what they once had on disk. Voting on would be unsafe: the
 	// node must rejoin under a new incarnation.
-	ErrStateLost = errors.New("consensus: durable state is missing; this server must rejoin under a new incarnation")
+	ErrStateLost = raftlog.ErrStateLost
 
 	// ErrRestartNeeded: a state that is safe and complete on disk but that
 	// the running raft cannot pick up. Starting the process again is the cure.

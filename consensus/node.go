@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/custodyledger/custodyledger/consensus/raftlog"
 )
 
 // Node is one member of a raft cluster that replicates a ledger. Its methods
@@ -20,7 +22,7 @@ type Node struct {
 	raft     *raft.Raft
 	fsm      *fsm
 	log      *raftLog
-	disk     *diskLog // under log
+	disk     *raftlog.Disk // under log
 	pointers *pointerStore
 	gate     *gate
 
@@ -67,16 +69,16 @@ func (n *Node) start() (err error) {
 	}
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, n.disk.close())
+			err = errors.Join(err, n.disk.Close())
 		}
 	}()
-	if err := checkLog(n.disk.logs, func() bool { return true }); err != nil {
+	if err := checkLog(n.disk.Logs, func() bool { return true }); err != nil {
 		return err
 	}
-	if n.log, err = newRaftLog(n.disk.logs, watchdog{limit: c.WriteTimeout, fatal: n.fatal}); err != nil {
+	if n.log, err = newRaftLog(n.disk.Logs, watchdog{limit: c.WriteTimeout, fatal: n.fatal}); err != nil {
 		return err
 	}
-	votes := &voteStore{StableStore: n.disk.stable, log: n.log}
+	votes := &voteStore{StableStore: n.disk.Stable, log: n.log}
 	n.pointers = &pointerStore{cluster: c.Cluster, ledger: c.Ledger, check: c.CheckPointer, fatal: n.fatal}
 	n.fsm = &fsm{
 		cluster: c.Cluster, ledger: c.Ledger, machine: c.Machine, log: n.log,
@@ -208,7 +210,7 @@ func (n *Node) Shutdown() error {
 	<-n.gate.done
 	n.loops.Wait()
 	n.log.Flush() // its error has ended the process
-	return errors.Join(err, n.disk.close())
+	return errors.Join(err, n.disk.Close())
 }
 
 // handOn asks another voter to become leader.

@@ -2,30 +2,31 @@ package consensus
 
 import (
 	"fmt"
-	"log/slog"
 
+	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
+	"github.com/custodyledger/custodyledger/consensus/raftlog"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // Salvage is the raft log of a stopped server whose cluster has lost its majority for good.
-type Salvage struct{ disk *diskLog }
+type Salvage struct{ disk *raftlog.Disk }
 
 // OpenSalvage opens the log in a folder. The caller closes it.
 func OpenSalvage(dir string) (*Salvage, error) {
-	disk, err := openDiskLog(dir, slog.New(slog.DiscardHandler), func(error) {})
+	disk, err := raftlog.Open(dir, hclog.NewNullLogger(), func(error) {})
 	return &Salvage{disk}, err
 }
 
-func (s *Salvage) Close() error { return s.disk.close() }
+func (s *Salvage) Close() error { return s.disk.Close() }
 
 // Last gives its last entry; zero if it has none.
 func (s *Salvage) Last() (EntryID, error) {
 	var l raft.Log
-	last, err := s.disk.logs.LastIndex()
+	last, err := s.disk.Logs.LastIndex()
 	if err == nil && last > 0 {
-		err = readChecked(s.disk.logs, last, &l)
+		err = readChecked(s.disk.Logs, last, &l)
 	}
 	return EntryID{Index: l.Index, Term: l.Term}, err
 }
@@ -36,7 +37,7 @@ func (s *Salvage) Apply(machine Machine, after ledger.Position) error {
 	last, err := s.Last()
 	for index := after.Index + 1; err == nil && index <= last.Index; index++ {
 		var l raft.Log
-		if err = readChecked(s.disk.logs, index, &l); err != nil {
+		if err = readChecked(s.disk.Logs, index, &l); err != nil {
 			return fmt.Errorf("raft entry %d: %w", index, err)
 		}
 		if l.Type != raft.LogCommand {

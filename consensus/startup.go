@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/custodyledger/custodyledger/consensus/raftlog"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -46,15 +47,11 @@ func decodeServerMark(b []byte) (serverMark, error) {
 	return serverMark{floor: binary.BigEndian.Uint64(b[1:9]), server: string(b[9:])}, nil
 }
 
-// isNotFound knows the answer of raft's stable stores to a missing key; raft
-// itself compares the text too.
-func isNotFound(err error) bool { return err != nil && err.Error() == "not found" }
-
 // prepare brings what is on disk into the state that raft may start from, or
 // refuses to. Nothing of raft runs yet.
 func prepare(c Config, log *raftLog, stable *voteStore, pointers *pointerStore, trans raft.Transport) error {
 	b, err := stable.Get(keyServer)
-	if err != nil && !isNotFound(err) {
+	if err != nil && !raftlog.IsNotFound(err) {
 		return fmt.Errorf("consensus: read the server mark: %w", err)
 	}
 	var mark serverMark
@@ -78,7 +75,7 @@ func prepare(c Config, log *raftLog, stable *voteStore, pointers *pointerStore, 
 		}
 	}
 	base, err := stable.GetUint64(keyBase)
-	if err != nil && !isNotFound(err) {
+	if err != nil && !raftlog.IsNotFound(err) {
 		return fmt.Errorf("consensus: read the base of the raft log: %w", err)
 	}
 	if base > 0 && base == current.Index {
@@ -192,7 +189,7 @@ func checkState(c Config, log *raftLog, stable *voteStore, mark serverMark, curr
 		return err
 	}
 	term, err := stable.GetUint64(keyRaftTerm)
-	if err != nil && !isNotFound(err) {
+	if err != nil && !raftlog.IsNotFound(err) {
 		return fmt.Errorf("consensus: read raft's term: %w", err)
 	}
 	at := c.Ledger.Position()

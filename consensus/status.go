@@ -5,6 +5,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/custodyledger/custodyledger/consensus/raftlog"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -67,7 +68,7 @@ func (n *Node) Status() Status {
 		CatchingUp: n.fsm.isCatchingUp(),
 	}
 	s.Refusing = n.gate.refusal.stuck(s.Term)
-	s.FirstIndex, s.LastIndex, _ = span(n.log.disk) // not n.log, which waits for pending writes
+	s.FirstIndex, s.LastIndex, _ = raftlog.Span(n.log.disk) // not n.log, which waits for pending writes
 	if p, ok := n.config.Ledger.Pointer(); ok {
 		s.PointerIndex = p.Index
 	}

@@ -2,7 +2,8 @@ package consensus
 
 import (
 	"github.com/hashicorp/raft"
-	"github.com/hashicorp/raft-wal/types"
+
+	"github.com/custodyledger/custodyledger/consensus/raftlog"
 )
 
 // Substitutes are what a test puts in place of raft's files and of the peer port.
@@ -12,17 +13,7 @@ type Substitutes struct {
 	Logs   raft.LogStore
 	Stable raft.StableStore
 	// Journal runs the real journal in front of Logs; nil leaves it out.
-	Journal *JournalSubstitutes
-}
-
-// JournalSubstitutes replace the journal's folder.
-type JournalSubstitutes struct {
-	List      types.MetaStore
-	Files     types.VFS
-	FileBytes int
-	// Delay wraps the journaled log to make it slow. The files cannot be: they are
-	// written under mutexes, where virtual time stands still.
-	Delay func(raft.LogStore) raft.LogStore
+	Journal *raftlog.Substitutes
 }
 
 // Substitute gives c with them, and lets TrailingLogs be less than
@@ -35,19 +26,10 @@ func (c Config) Substitute(s Substitutes) Config {
 }
 
 // openLog opens raft's files, or their substitutes.
-func (n *Node) openLog() (*diskLog, error) {
+func (n *Node) openLog() (*raftlog.Disk, error) {
 	s := n.config.seams
 	if s.logs == nil {
-		return openDiskLog(n.config.Dir, n.logger, n.fatal)
+		return raftlog.Open(n.config.Dir, raftLogger(n.logger), n.fatal)
 	}
-	store := &diskLog{logs: s.logs, stable: s.stable, close: func() error { return nil }}
-	if s.journal == nil {
-		return store, nil
-	}
-	files := &journalFiles{MetaStore: s.journal.List, VFS: s.journal.Files, dir: raftJournalDir, ours: true}
-	log, err := store.withJournal(files, s.journal.FileBytes, n.logger, n.fatal)
-	if err == nil {
-		log.logs = s.journal.Delay(log.logs)
-	}
-	return log, err
+	return raftlog.OpenOn(s.logs, s.stable, s.journal, raftLogger(n.logger), n.fatal)
 }

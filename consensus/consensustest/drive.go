@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 
 	"github.com/custodyledger/custodyledger/consensus"
+	"github.com/custodyledger/custodyledger/consensus/raftlog"
 )
 
 // Drive holds raft's files for one run of a process. The journal's files are bytes behind
@@ -63,7 +64,7 @@ func (d *Drive) Substitute(c consensus.Config, at *Endpoint, hooks Hooks) consen
 	d.hooks = hooks
 	return c.Substitute(consensus.Substitutes{
 		Transport: transport{at}, Logs: d.db, Stable: slowVotes{d.db, hooks.Wait},
-		Journal: &consensus.JournalSubstitutes{List: fileList{drive: d}, Files: folder{d}, FileBytes: d.fileBytes, Delay: d.opened},
+		Journal: &raftlog.Substitutes{List: fileList{drive: d}, Files: folder{d}, FileBytes: d.fileBytes, Delay: d.opened},
 	})
 }
 

@@ -24,12 +24,12 @@ var mistakes = []struct {
 	edits []mistaketest.Edit
 }{
 	{"F1 read index ahead of the leader's disk", edit("consensus/read.go", "commit := n.committed()", "commit := n.raft.CommitIndex()")},
-	{"F2 full journal file kept at start", edit("consensus/journal.go", "if err := j.empty(); err != nil {", "if _, err := j.move(); err != nil {")},
+	{"F2 full journal file kept at start", edit("consensus/raftlog/tiers.go", "if err := j.empty(); err != nil {", "if _, err := j.move(); err != nil {")},
 	{"F3 old answers confirm a read", edit("consensus/read.go", "if confirmed {", "if confirmed || true {")},
 	{"F4 refused request keeps its commit index", edit("consensus/gate.go", "part.LeaderCommitIndex = min(r.LeaderCommitIndex, last)", "")},
 	{"F7 transfer waits for a silent successor", edit("consensus/gate.go", "time.After(g.heartbeatTimeout)", "time.After(time.Hour)")},
-	{"F8 journal files not checked", edit("consensus/journalfiles.go", "f.check(info); err != nil", "f.check(info); false")},
-	{"no fsync of the journal", edit("consensus/journalfiles.go", "\treturn file, err\n}",
+	{"F8 journal files not checked", edit("consensus/raftlog/walfiles.go", "f.check(info); err != nil", "f.check(info); false")},
+	{"no fsync of the journal", edit("consensus/raftlog/walfiles.go", "\treturn file, err\n}",
 		"\treturn unsynced{file}, err\n}\ntype unsynced struct{ types.WritableFile }\nfunc (unsynced) Sync() error { return nil }")},
 	{"no fsync of a pointer", edit("ledger/store/position.go", "w.commit(durable)", "w.commit(!durable)")},
 	{"no fsync of a signed head", edit("ledger/store/heads.go", "batch.Commit(pebble.Sync)", "batch.Commit(pebble.NoSync)")},

@@ -1,4 +1,4 @@
-package consensus
+package raftlog
 
 import (
 	"errors"
@@ -9,30 +9,30 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// movesPerFile is how often entries move to the store while a journal file fills: every
-// 4 MiB. A crash leaves about as much in the journal, which the next start moves.
+// movesPerFile is how often entries move to the store while a WAL file fills: every
+// 4 MiB. A crash leaves about as much in the WAL, which the next start moves.
 const movesPerFile = 8
 
-// journaledLog is raft's log in two parts: the newest entries lie in a journal, to
+// tieredLog is raft's log in two parts: the newest entries lie in a WAL, to
 // which an append costs one fsync, all others in a store of pages (raft.db), to which
 // they move many at a time. Stored there one by one, an entry costs two fsyncs and
 // four times as long.
 //
-//  1. Every entry that StoreLogs was given is durable in the journal, in the store, or in both.
+//  1. Every entry that StoreLogs was given is durable in the WAL, in the store, or in both.
 //  2. No index between the first and the last is missing, at any moment of a crash.
-//  3. Where both have an index, they have the same entry; after newJournaledLog only
+//  3. Where both have an index, they have the same entry; after newTieredLog only
 //     while moving is held.
 //
 // It is safe for concurrent use, as far as raft asks for it: one StoreLogs at a time.
-type journaledLog struct {
-	journal   raft.LogStore
+type tieredLog struct {
+	ahead     raft.LogStore
 	store     raft.LogStore
 	fatal     func(error)
-	moveBytes int // how much gathers in the journal before it moves
+	moveBytes int // how much gathers in the WAL before it moves
 
 	// moving is held while entries leave a part, and while both are looked at together.
 	moving sync.Mutex
-	from   atomic.Uint64 // the journal is not asked for entries below it
+	from   atomic.Uint64 // the WAL is not asked for entries below it
 	fresh  atomic.Int64  // bytes stored since entries were moved last
 	ill    atomic.Bool   // a write has failed
 	due    chan struct{} // capacity 1: there is something to move
@@ -40,32 +40,32 @@ type journaledLog struct {
 	done   chan struct{}
 }
 
-// newJournaledLog moves what an earlier process left in the journal, and begins to move
+// newTieredLog moves what an earlier process left in the WAL, and begins to move
 // entries; Close ends that. The parts belong to the caller and must stay open until
 // then. fatal is told when entries cannot be moved.
-func newJournaledLog(journal, store raft.LogStore, fileBytes int, fatal func(error)) (*journaledLog, error) {
-	j := &journaledLog{
-		journal: journal, store: store, fatal: fatal, moveBytes: fileBytes / movesPerFile,
+func newTieredLog(ahead, store raft.LogStore, fileBytes int, fatal func(error)) (*tieredLog, error) {
+	j := &tieredLog{
+		ahead: ahead, store: store, fatal: fatal, moveBytes: fileBytes / movesPerFile,
 		due: make(chan struct{}, 1), stop: make(chan struct{}), done: make(chan struct{}),
 	}
-	first, last, err := span(journal)
+	first, last, err := Span(ahead)
 	if err != nil {
 		return nil, err
 	}
 	if first > last { // its list of files is newer than the file: the disk has dropped synced writes
 		return nil, fmt.Errorf("%w: the write-ahead log once had entry %d, and now ends at %d", ErrStateLost, first, last)
 	}
-	_, stored, err := span(store)
+	_, stored, err := Span(store)
 	if err != nil {
 		return nil, err
 	}
 	if stored > 0 && first > stored+1 {
-		return nil, fmt.Errorf("%w: raft entries %d to %d are neither in raft.db nor in the journal", ErrStateLost, stored+1, first-1)
+		return nil, fmt.Errorf("%w: raft entries %d to %d are neither in raft.db nor in the write-ahead log", ErrStateLost, stored+1, first-1)
 	}
 	if err := j.empty(); err != nil {
-		return nil, fmt.Errorf("consensus: move raft entries from the journal: %w", err)
+		return nil, fmt.Errorf("consensus: move raft entries from the write-ahead log: %w", err)
 	}
-	if _, stored, err = span(store); err != nil {
+	if _, stored, err = Span(store); err != nil {
 		return nil, err
 	}
 	j.from.Store(stored + 1)
@@ -73,10 +73,10 @@ func newJournaledLog(journal, store raft.LogStore, fileBytes int, fatal func(err
 	return j, nil
 }
 
-// Close moves everything that the journal has to the store. What is in the journal then
+// Close moves everything that the WAL has to the store. What is in the WAL then
 // can be damaged without harm. After an error the parts stay as they are: nobody knows
 // what an ill disk holds.
-func (j *journaledLog) Close() error {
+func (j *tieredLog) Close() error {
 	close(j.stop)
 	<-j.done
 	if j.ill.Load() {
@@ -85,7 +85,7 @@ func (j *journaledLog) Close() error {
 	return j.empty()
 }
 
-func (j *journaledLog) run() {
+func (j *tieredLog) run() {
 	defer close(j.done)
 	for {
 		select {
@@ -97,20 +97,20 @@ func (j *journaledLog) run() {
 			var err error
 			if more, err = j.move(); err != nil {
 				j.ill.Store(true)
-				j.fatal(fmt.Errorf("consensus: move raft entries from the journal: %w", err))
+				j.fatal(fmt.Errorf("consensus: move raft entries from the write-ahead log: %w", err))
 				return
 			}
 		}
 	}
 }
 
-// empty moves every entry to the store and has the journal begin a new file, also when
-// there is no entry. The journal's library (v0.4.2) marks a file as full before it begins
+// empty moves every entry to the store and has the WAL begin a new file, also when
+// there is no entry. The WAL's library (v0.4.2) marks a file as full before it begins
 // the next one. A crash between the two leaves a file that opens and takes no entry, ever.
-func (j *journaledLog) empty() error {
+func (j *tieredLog) empty() error {
 	j.moving.Lock()
 	defer j.moving.Unlock()
-	first, last, err := span(j.journal)
+	first, last, err := Span(j.ahead)
 	if err != nil {
 		return err
 	}
@@ -119,16 +119,16 @@ func (j *journaledLog) empty() error {
 			return err
 		}
 	}
-	return j.journal.DeleteRange(first, last)
+	return j.ahead.DeleteRange(first, last)
 }
 
-// move brings up to moveBytes of the oldest entries of the journal to the store. One
-// entry stays behind: an empty journal begins a new file.
-func (j *journaledLog) move() (more bool, err error) {
+// move brings up to moveBytes of the oldest entries of the WAL to the store. One
+// entry stays behind: an empty WAL begins a new file.
+func (j *tieredLog) move() (more bool, err error) {
 	j.moving.Lock()
 	defer j.moving.Unlock()
 	j.fresh.Store(0)
-	first, last, err := span(j.journal)
+	first, last, err := Span(j.ahead)
 	if err != nil || first == last {
 		return false, err
 	}
@@ -137,34 +137,34 @@ func (j *journaledLog) move() (more bool, err error) {
 		return false, err
 	}
 	j.from.Store(moved + 1)
-	return moved+1 < last, j.journal.DeleteRange(first, moved)
+	return moved+1 < last, j.ahead.DeleteRange(first, moved)
 }
 
-// copy stores the journal's entries from first on, up to last or moveBytes, and gives
+// copy stores the WAL's entries from first on, up to last or moveBytes, and gives
 // the index of the last one that it stored.
-func (j *journaledLog) copy(first, last uint64) (_ uint64, err error) {
-	defer damaged("the raft log", &err)
+func (j *tieredLog) copy(first, last uint64) (_ uint64, err error) {
+	defer RecoverDamage("the raft log", &err)
 	var logs []*raft.Log
 	for index, bytes := first, 0; index <= last && bytes < j.moveBytes; index++ {
 		entry := new(raft.Log)
-		if err := j.journal.GetLog(index, entry); err != nil {
-			return 0, damagedEntry(index, err)
+		if err := j.ahead.GetLog(index, entry); err != nil {
+			return 0, DamagedEntry(index, err)
 		}
 		if entry.Index != index { // it would replace another entry; other damage moves with its checksum
-			return 0, damagedEntry(index, checkEntry(index, entry))
+			return 0, DamagedEntry(index, fmt.Errorf("it reads as entry %d", entry.Index))
 		}
 		logs, bytes = append(logs, entry), bytes+len(entry.Data)
 	}
 	return first + uint64(len(logs)) - 1, j.store.StoreLogs(logs)
 }
 
-func (j *journaledLog) StoreLog(log *raft.Log) error { return j.StoreLogs([]*raft.Log{log}) }
+func (j *tieredLog) StoreLog(log *raft.Log) error { return j.StoreLogs([]*raft.Log{log}) }
 
-func (j *journaledLog) StoreLogs(logs []*raft.Log) error {
+func (j *tieredLog) StoreLogs(logs []*raft.Log) error {
 	if first := logs[0].Index; first < j.from.Load() {
 		j.from.Store(first) // entries that were moved already were removed as the newest
 	}
-	if err := j.journal.StoreLogs(logs); err != nil {
+	if err := j.ahead.StoreLogs(logs); err != nil {
 		j.ill.Store(true)
 		return err
 	}
@@ -173,21 +173,24 @@ func (j *journaledLog) StoreLogs(logs []*raft.Log) error {
 		bytes += len(l.Data)
 	}
 	if j.fresh.Add(int64(bytes)) >= int64(j.moveBytes) {
-		signal(j.due)
+		select {
+		case j.due <- struct{}{}:
+		default:
+		}
 	}
 	return nil
 }
 
 // GetLog returns raft.ErrLogNotFound only for an index outside the log. A read that
 // fails is repeated while nothing moves, since its file may just have been removed.
-func (j *journaledLog) GetLog(index uint64, log *raft.Log) error {
+func (j *tieredLog) GetLog(index uint64, log *raft.Log) error {
 	if j.read(index, log) == nil {
 		return nil
 	}
 	j.moving.Lock()
 	defer j.moving.Unlock()
-	for _, part := range []raft.LogStore{j.journal, j.store} {
-		first, last, err := span(part)
+	for _, part := range []raft.LogStore{j.ahead, j.store} {
+		first, last, err := Span(part)
 		if err != nil {
 			return err
 		}
@@ -202,56 +205,56 @@ func (j *journaledLog) GetLog(index uint64, log *raft.Log) error {
 	return raft.ErrLogNotFound
 }
 
-// read asks the journal first: an entry that moves is in the store before it leaves
-// the journal. The journal's library gives entries that were removed as the oldest
+// read asks the WAL first: an entry that moves is in the store before it leaves
+// the WAL. The WAL's library gives entries that were removed as the oldest
 // (v0.4.2), as long as their file has newer ones.
-func (j *journaledLog) read(index uint64, log *raft.Log) error {
+func (j *tieredLog) read(index uint64, log *raft.Log) error {
 	if index >= j.from.Load() {
-		if err := j.journal.GetLog(index, log); !errors.Is(err, raft.ErrLogNotFound) {
+		if err := j.ahead.GetLog(index, log); !errors.Is(err, raft.ErrLogNotFound) {
 			return err
 		}
 	}
 	return j.store.GetLog(index, log)
 }
 
-func (j *journaledLog) FirstIndex() (uint64, error) {
+func (j *tieredLog) FirstIndex() (uint64, error) {
 	j.moving.Lock()
 	defer j.moving.Unlock()
 	if first, err := j.store.FirstIndex(); first > 0 || err != nil {
 		return first, err
 	}
-	return j.journal.FirstIndex()
+	return j.ahead.FirstIndex()
 }
 
-func (j *journaledLog) LastIndex() (uint64, error) {
+func (j *tieredLog) LastIndex() (uint64, error) {
 	j.moving.Lock()
 	defer j.moving.Unlock()
-	if last, err := j.journal.LastIndex(); last > 0 || err != nil {
+	if last, err := j.ahead.LastIndex(); last > 0 || err != nil {
 		return last, err
 	}
 	return j.store.LastIndex()
 }
 
 // DeleteRange removes the newest entries, all, or the oldest. A crash on the way leaves
-// a log without a gap: the newest go from the journal first, the oldest from the store.
-func (j *journaledLog) DeleteRange(first, last uint64) error {
+// a log without a gap: the newest go from the WAL first, the oldest from the store.
+func (j *tieredLog) DeleteRange(first, last uint64) error {
 	j.moving.Lock()
 	defer j.moving.Unlock()
-	_, newest, err := span(j.journal)
+	_, newest, err := Span(j.ahead)
 	if err != nil {
 		return err
 	}
-	parts := []raft.LogStore{j.store, j.journal}
+	parts := []raft.LogStore{j.store, j.ahead}
 	if last >= newest {
-		parts = []raft.LogStore{j.journal, j.store}
+		parts = []raft.LogStore{j.ahead, j.store}
 	}
 	for _, part := range parts {
-		from, to, err := span(part)
+		from, to, err := Span(part)
 		if err != nil {
 			return err
 		}
 		if from, to = max(from, first), min(to, last); from > 0 && from <= to {
-			if part == j.journal && to < newest {
+			if part == j.ahead && to < newest {
 				j.from.Store(to + 1)
 			}
 			if err := part.DeleteRange(from, to); err != nil {
@@ -263,8 +266,8 @@ func (j *journaledLog) DeleteRange(first, last uint64) error {
 	return nil
 }
 
-// span gives the first and last index of a log; 0 and 0 of an empty one.
-func span(log raft.LogStore) (first, last uint64, err error) {
+// Span gives the first and last index of a log; 0 and 0 of an empty one.
+func Span(log raft.LogStore) (first, last uint64, err error) {
 	if first, err = log.FirstIndex(); err == nil {
 		last, err = log.LastIndex()
 	}

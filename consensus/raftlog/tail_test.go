@@ -1,4 +1,4 @@
-package consensus
+package raftlog
 
 import (
 	"bufio"
@@ -18,12 +18,12 @@ import (
 	"github.com/hashicorp/raft-wal/metadb"
 )
 
-// journalFilesIn names the files of a journal, the newest last.
-func journalFilesIn(t testing.TB, dir string) []string {
+// walFilesIn names the files of a WAL, the newest last.
+func walFilesIn(t testing.TB, dir string) []string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(dir, "*.wal"))
 	if err != nil || len(files) == 0 {
-		t.Fatalf("journal files in %s: %v, %v", dir, files, err)
+		t.Fatalf("write-ahead log files in %s: %v, %v", dir, files, err)
 	}
 	return files
 }
@@ -44,7 +44,7 @@ func TestJournalDamage(t *testing.T) {
 	const count = 20
 	flip := func(find func(file, word []byte) int) func(*testing.T, string) {
 		return func(t *testing.T, dir string) {
-			files := journalFilesIn(t, dir)
+			files := walFilesIn(t, dir)
 			edit(t, files[len(files)-1], func(b []byte) []byte {
 				if at := find(b, []byte("command")); at >= 0 {
 					b[at] ^= 1
@@ -60,8 +60,8 @@ func TestJournalDamage(t *testing.T) {
 			}
 		}
 	}
-	newest := func(t *testing.T, dir string) string { return slices.Max(journalFilesIn(t, dir)) }
-	for name, harm := range map[string]func(t *testing.T, journal string){
+	newest := func(t *testing.T, dir string) string { return slices.Max(walFilesIn(t, dir)) }
+	for name, harm := range map[string]func(t *testing.T, ahead string){
 		"the newest file is missing":      remove(newest),
 		"the list of files is missing":    remove(func(_ *testing.T, dir string) string { return filepath.Join(dir, metadb.FileName) }),
 		"one bit of the last entry flips": flip(bytes.LastIndex),
@@ -79,23 +79,23 @@ func TestJournalDamage(t *testing.T) {
 				t.Fatal(err)
 			}
 			for index := range uint64(count) {
-				if err := log.logs.StoreLogs(commands(index+1, index+1)); err != nil {
+				if err := log.Logs.StoreLogs(commands(index+1, index+1)); err != nil {
 					t.Fatal(err)
 				}
 			}
-			if err := errors.Join(os.CopyFS(killed, os.DirFS(ended)), log.close()); err != nil {
+			if err := errors.Join(os.CopyFS(killed, os.DirFS(ended)), log.Close()); err != nil {
 				t.Fatal(err)
 			}
 
-			harm(t, filepath.Join(killed, raftJournalDir))
+			harm(t, filepath.Join(killed, WALDir))
 			if log, err := openForTest(t, killed); !errors.Is(err, ErrStateLost) {
 				t.Errorf("after a kill: %v", err)
 				if err == nil {
-					t.Errorf("%d of %d entries are left", len(contents(t, log.logs)), count)
+					t.Errorf("%d of %d entries are left", len(contents(t, log.Logs)), count)
 				}
 			}
 
-			harm(t, filepath.Join(ended, raftJournalDir))
+			harm(t, filepath.Join(ended, WALDir))
 			log, err = openForTest(t, ended)
 			if errors.Is(err, ErrStateLost) {
 				return
@@ -103,21 +103,21 @@ func TestJournalDamage(t *testing.T) {
 			if err != nil {
 				t.Fatalf("after an orderly end: %v", err)
 			}
-			if got := len(contents(t, log.logs)); got != count {
+			if got := len(contents(t, log.Logs)); got != count {
 				t.Errorf("after an orderly end %d of %d entries are left", got, count)
 			}
-			if err := log.close(); err != nil {
+			if err := log.Close(); err != nil {
 				t.Error(err)
 			}
 		})
 	}
 }
 
-// writtenJournalFile gives what is written of a file of writes, and where the last one begins.
-func writtenJournalFile(t *testing.T, writes int) (file []byte, last int) {
+// writtenWALFile gives what is written of a file of writes, and where the last one begins.
+func writtenWALFile(t *testing.T, writes int) (file []byte, last int) {
 	t.Helper()
 	dir := t.TempDir()
-	journal, err := wal.Open(dir, wal.WithSegmentSize(64<<10))
+	ahead, err := wal.Open(dir, wal.WithSegmentSize(64<<10))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -125,23 +125,23 @@ func writtenJournalFile(t *testing.T, writes int) (file []byte, last int) {
 	for index := range uint64(writes) {
 		data := make([]byte, 700)
 		random.Read(data)
-		if err := journal.StoreLogs([]*raft.Log{{Index: 2*index + 1, Data: data}, {Index: 2*index + 2, Data: data[:300]}}); err != nil {
+		if err := ahead.StoreLogs([]*raft.Log{{Index: 2*index + 1, Data: data}, {Index: 2*index + 2, Data: data[:300]}}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := journal.Close(); err != nil {
+	if err := ahead.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if file, err = os.ReadFile(journalFilesIn(t, dir)[0]); err != nil {
+	if file, err = os.ReadFile(walFilesIn(t, dir)[0]); err != nil {
 		t.Fatal(err)
 	}
 	file = file[:len(bytes.TrimRight(file, "\x00"))+1024]
-	whole := readJournalFile(file)
+	whole := readWALFile(file)
 	if whole.damaged || whole.entries != 2*writes {
 		t.Fatalf("%+v of %d writes", whole, writes)
 	}
 	for at := whole.end - frameHeaderBytes; ; at -= 8 {
-		if read := readJournalFile(file[:at]); read.end < whole.end {
+		if read := readWALFile(file[:at]); read.end < whole.end {
 			return file, read.end
 		}
 	}
@@ -149,7 +149,7 @@ func writtenJournalFile(t *testing.T, writes int) (file []byte, last int) {
 
 // Whatever a power cut leaves of the last write, the file opens.
 func TestAnyPartOfTheLastWriteMayBeMissing(t *testing.T) {
-	whole, last := writtenJournalFile(t, 3)
+	whole, last := writtenWALFile(t, 3)
 	random := rand.New(rand.NewPCG(1, 1))
 	for _, unit := range []int{tornBytes, 512, 4096} {
 		for range 2000 {
@@ -159,7 +159,7 @@ func TestAnyPartOfTheLastWriteMayBeMissing(t *testing.T) {
 					clear(file[max(at, last):min(at+unit, len(file))])
 				}
 			}
-			read := readJournalFile(file)
+			read := readWALFile(file)
 			if read.damaged || read.followed || read.entries < 4 || read.entries < 6 && bytes.Equal(file, whole) {
 				t.Fatalf("units of %d bytes: %+v", unit, read)
 			}
@@ -169,9 +169,9 @@ func TestAnyPartOfTheLastWriteMayBeMissing(t *testing.T) {
 
 // No flipped bit of an entry is taken for a write that was cut off.
 func TestAnyFlippedBitOfAnEntryIsFound(t *testing.T) {
-	file, _ := writtenJournalFile(t, 3)
+	file, _ := writtenWALFile(t, 3)
 	entry := false
-	for at := journalHeaderBytes; at < len(bytes.TrimRight(file, "\x00")); {
+	for at := walHeaderBytes; at < len(bytes.TrimRight(file, "\x00")); {
 		next := at + frameHeaderBytes
 		if entry = file[at] == frameEntry; entry {
 			next += (int(file[at+4]) + int(file[at+5])<<8 + 7) &^ 7
@@ -179,7 +179,7 @@ func TestAnyFlippedBitOfAnEntryIsFound(t *testing.T) {
 		for i := at + frameHeaderBytes; i < next; i++ {
 			for bit := range 8 {
 				file[i] ^= 1 << bit
-				if read := readJournalFile(file); !read.damaged {
+				if read := readWALFile(file); !read.damaged {
 					t.Fatalf("byte %d, bit %d: %+v", i, bit, read)
 				}
 				file[i] ^= 1 << bit
@@ -227,12 +227,12 @@ func TestKilledWriter(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		contents(t, log.logs) // without a gap
-		first, last, err := span(log.logs)
+		contents(t, log.Logs) // without a gap
+		first, last, err := Span(log.Logs)
 		if err != nil || last < stored || stored == 0 {
 			t.Fatalf("the log ends at %d, %d was stored: %v", last, stored, err)
 		}
-		if err := errors.Join(log.logs.DeleteRange(first, last-1), log.close()); err != nil {
+		if err := errors.Join(log.Logs.DeleteRange(first, last-1), log.Close()); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -243,12 +243,32 @@ func writeUntilKilled(t *testing.T, dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, last, err := span(log.logs)
+	_, last, err := Span(log.Logs)
 	for ; err == nil; fmt.Println("stored", last) {
 		last++
-		if err := log.logs.StoreLogs([]*raft.Log{{Index: last, Term: 1, Data: []byte(strings.Repeat("x", 900<<10))}}); err != nil {
+		if err := log.Logs.StoreLogs([]*raft.Log{{Index: last, Term: 1, Data: []byte(strings.Repeat("x", 900<<10))}}); err != nil {
 			t.Fatal(err)
 		}
 	}
 	t.Fatal(err)
+}
+
+// A disk that ignores fsync can leave a WAL that ends before its own first entry.
+func TestJournalOlderThanItsList(t *testing.T) {
+	dir, left := t.TempDir(), t.TempDir()
+	log, err := openForTest(t, dir)
+	if err == nil {
+		err = log.Logs.StoreLogs(commands(1, 3))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	old, err := os.ReadFile(walFilesIn(t, filepath.Join(dir, WALDir))[0])
+	if err := errors.Join(err, log.Logs.StoreLogs(commands(4, 9)), log.Logs.DeleteRange(1, 6), os.CopyFS(left, os.DirFS(dir)), log.Close()); err != nil {
+		t.Fatal(err)
+	}
+	edit(t, walFilesIn(t, filepath.Join(left, WALDir))[0], func([]byte) []byte { return old })
+	if _, err := openForTest(t, left); !errors.Is(err, ErrStateLost) {
+		t.Errorf("without entries 7 to 9: %v", err)
+	}
 }

@@ -1,20 +1,20 @@
-package consensus
+package raftlog
 
 import (
 	"bytes"
 	"errors"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"testing"
 
+	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 	wal "github.com/hashicorp/raft-wal"
 	"github.com/hashicorp/raft-wal/metadb"
 	"github.com/hashicorp/raft-wal/types"
 )
 
-// cutIndex is the journal library's own list of files, until the power goes: then it
+// cutIndex is the WAL library's own list of files, until the power goes: then it
 // stays as it is, while the files have what was written to them before.
 type cutIndex struct {
 	metadb.BoltMetaDB
@@ -28,21 +28,21 @@ func (c *cutIndex) CommitState(state types.PersistentState) error {
 	return c.BoltMetaDB.CommitState(state)
 }
 
-// cutBeforeRotation brings a journal to the moment at which a file is marked as full and
+// cutBeforeRotation brings a WAL to the moment at which a file is marked as full and
 // no other one has begun, and gives the index of the last entry that it took.
 func cutBeforeRotation(t *testing.T, dir string, fileBytes, entryBytes int, cut func(*wal.WAL, uint64) error) uint64 {
 	t.Helper()
 	index := &cutIndex{}
-	journal, err := wal.Open(dir, wal.WithSegmentSize(fileBytes), wal.WithMetaStore(index), wal.WithLogger(raftLogger(slog.New(slog.DiscardHandler))))
+	ahead, err := wal.Open(dir, wal.WithSegmentSize(fileBytes), wal.WithMetaStore(index), wal.WithLogger(hclog.NewNullLogger()))
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, last, err := span(journal)
+	_, last, err := Span(ahead)
 	if err != nil {
 		t.Fatal(err)
 	}
 	store := func() error {
-		err := journal.StoreLogs([]*raft.Log{{Index: last + 1, Term: 1, Data: make([]byte, entryBytes)}})
+		err := ahead.StoreLogs([]*raft.Log{{Index: last + 1, Term: 1, Data: make([]byte, entryBytes)}})
 		if err == nil {
 			last++
 		}
@@ -54,7 +54,7 @@ func cutBeforeRotation(t *testing.T, dir string, fileBytes, entryBytes int, cut 
 		}
 	}
 	index.cut = true
-	if err := cut(journal, last); err != nil && !errors.Is(err, errPower) {
+	if err := cut(ahead, last); err != nil && !errors.Is(err, errPower) {
 		t.Fatal(err)
 	}
 	for err == nil { // until the file is full, or at once
@@ -63,7 +63,7 @@ func cutBeforeRotation(t *testing.T, dir string, fileBytes, entryBytes int, cut 
 	if !errors.Is(err, wal.ErrSealed) {
 		t.Fatal(err)
 	}
-	if err := journal.Close(); err != nil {
+	if err := ahead.Close(); err != nil {
 		t.Fatal(err)
 	}
 	return last
@@ -73,9 +73,9 @@ func cutBeforeRotation(t *testing.T, dir string, fileBytes, entryBytes int, cut 
 func fillUp(*wal.WAL, uint64) error { return nil }
 
 // removeNewest is what raft does when a leader has other entries.
-func removeNewest(journal *wal.WAL, last uint64) error { return journal.DeleteRange(last, last) }
+func removeNewest(ahead *wal.WAL, last uint64) error { return ahead.DeleteRange(last, last) }
 
-// A crash at any moment of a rotation leaves a journal that takes entries again, after
+// A crash at any moment of a rotation leaves a WAL that takes entries again, after
 // this start and after each later one.
 func TestPowerCutBetweenSealAndRotation(t *testing.T) {
 	for name, cut := range map[string]func(*wal.WAL, uint64) error{"full": fillUp, "newest removed": removeNewest} {
@@ -83,11 +83,11 @@ func TestPowerCutBetweenSealAndRotation(t *testing.T) {
 			dir, store := t.TempDir(), newMemDisk()
 			last := cutBeforeRotation(t, dir, 64<<10, 4<<10, cut)
 			for range 3 {
-				journal, err := wal.Open(dir, wal.WithSegmentSize(64<<10), wal.WithLogger(raftLogger(slog.New(slog.DiscardHandler))))
+				ahead, err := wal.Open(dir, wal.WithSegmentSize(64<<10), wal.WithLogger(hclog.NewNullLogger()))
 				if err != nil {
 					t.Fatal(err)
 				}
-				log, err := newJournaledLog(journal, store, journalFileBytes, func(err error) { t.Error(err) })
+				log, err := newTieredLog(ahead, store, walFileBytes, func(err error) { t.Error(err) })
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -98,7 +98,7 @@ func TestPowerCutBetweenSealAndRotation(t *testing.T) {
 					t.Errorf("the next entry: %v", err)
 				}
 				last++
-				if err := errors.Join(log.Close(), journal.Close()); err != nil {
+				if err := errors.Join(log.Close(), ahead.Close()); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -111,15 +111,15 @@ func TestPowerCutBetweenSealAndRotation(t *testing.T) {
 func TestPowerCutInTheWriteThatFillsAFile(t *testing.T) {
 	dir := t.TempDir()
 	open := func() *wal.WAL {
-		journal, err := wal.Open(dir, wal.WithSegmentSize(64<<10), wal.WithLogger(raftLogger(slog.New(slog.DiscardHandler))))
+		ahead, err := wal.Open(dir, wal.WithSegmentSize(64<<10), wal.WithLogger(hclog.NewNullLogger()))
 		if err != nil {
 			t.Fatal(err)
 		}
-		return journal
+		return ahead
 	}
-	journal := open()
+	ahead := open()
 	large := []*raft.Log{{Index: 1, Term: 1, Data: bytes.Repeat([]byte("lost"), 16<<10)}}
-	if err := errors.Join(journal.StoreLogs(large), journal.Close()); err != nil {
+	if err := errors.Join(ahead.StoreLogs(large), ahead.Close()); err != nil {
 		t.Fatal(err)
 	}
 	files, err := filepath.Glob(filepath.Join(dir, "*.wal"))
@@ -134,15 +134,15 @@ func TestPowerCutInTheWriteThatFillsAFile(t *testing.T) {
 	if err := os.WriteFile(files[0], file, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	journal = open()
-	log, err := newJournaledLog(journal, newMemDisk(), journalFileBytes, func(err error) { t.Error(err) })
+	ahead = open()
+	log, err := newTieredLog(ahead, newMemDisk(), walFileBytes, func(err error) { t.Error(err) })
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := log.StoreLogs(commands(1, 1)); err != nil {
 		t.Error(err)
 	}
-	if err := errors.Join(log.Close(), journal.Close()); err != nil {
+	if err := errors.Join(log.Close(), ahead.Close()); err != nil {
 		t.Fatal(err)
 	}
 }

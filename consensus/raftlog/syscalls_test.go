@@ -1,4 +1,4 @@
-package consensus
+package raftlog
 
 import (
 	"fmt"
@@ -54,8 +54,8 @@ func writeEveryFile(t *testing.T, dir string) {
 	}
 	log, err := openForTest(t, dir)
 	returned(err)
-	returned(log.logs.StoreLogs(commands(1, 5)))
-	returned(log.stable.SetUint64(keyRaftTerm, 2))
-	returned(log.logs.DeleteRange(4, 5))
-	returned(log.close())
+	returned(log.Logs.StoreLogs(commands(1, 5)))
+	returned(log.Stable.SetUint64([]byte("CurrentTerm"), 2))
+	returned(log.Logs.DeleteRange(4, 5))
+	returned(log.Close())
 }

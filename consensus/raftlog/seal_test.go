@@ -1,4 +1,4 @@
-package consensus
+package raftlog
 
 import (
 	"path/filepath"
@@ -7,7 +7,7 @@ import (
 	wal "github.com/hashicorp/raft-wal"
 )
 
-// A node whose journal had a full file and no next one when the power went stores what
+// A node whose WAL had a full file and no next one when the power went stores what
 // raft gives it, at this start and at each later one.
 func TestJournalAfterPowerCutAtRotation(t *testing.T) {
 	for name, cut := range map[string]func(*wal.WAL, uint64) error{"full": fillUp, "newest removed": removeNewest} {
@@ -17,23 +17,23 @@ func TestJournalAfterPowerCutAtRotation(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := log.close(); err != nil {
+			if err := log.Close(); err != nil {
 				t.Fatal(err)
 			}
-			last := cutBeforeRotation(t, filepath.Join(dir, raftJournalDir), journalFileBytes, 1<<20, cut)
+			last := cutBeforeRotation(t, filepath.Join(dir, WALDir), walFileBytes, 1<<20, cut)
 			for range 3 {
 				log, err := openForTest(t, dir)
 				if err != nil {
 					t.Fatal(err)
 				}
-				if got := len(contents(t, log.logs)); got != int(last) {
+				if got := len(contents(t, log.Logs)); got != int(last) {
 					t.Errorf("%d entries are left of %d", got, last)
 				}
-				if err := log.logs.StoreLogs(commands(last+1, last+1)); err != nil {
+				if err := log.Logs.StoreLogs(commands(last+1, last+1)); err != nil {
 					t.Errorf("the next entry: %v", err)
 				}
 				last++
-				if err := log.close(); err != nil {
+				if err := log.Close(); err != nil {
 					t.Fatal(err)
 				}
 			}

@@ -1,4 +1,4 @@
-package consensus
+package raftlog
 
 import (
 	"bytes"
@@ -19,8 +19,8 @@ import (
 // cachedDisk is a disk behind a page cache. After a failed fsync the cache has what the
 // disk has not, and nobody writes it by himself any more.
 type cachedDisk struct {
-	*memDisk // the cache
-	disk     *memDisk
+	memDisk // the cache
+	disk    memDisk
 }
 
 func (c cachedDisk) StoreLogs(logs []*raft.Log) error {
@@ -35,20 +35,20 @@ func (c cachedDisk) DeleteRange(first, last uint64) error {
 // the process before left in the page cache only.
 func TestStartWritesAgainWhatTheCacheHas(t *testing.T) {
 	for moved := range uint64(6) { // entries that raft.db seems to have
-		journal, store := cachedDisk{newMemDisk(), newMemDisk()}, cachedDisk{newMemDisk(), newMemDisk()}
-		err := errors.Join(journal.memDisk.StoreLogs(commands(1, 5)), journal.disk.StoreLogs(commands(1, 4)))
+		ahead, store := cachedDisk{newMemDisk(), newMemDisk()}, cachedDisk{newMemDisk(), newMemDisk()}
+		err := errors.Join(ahead.memDisk.StoreLogs(commands(1, 5)), ahead.disk.StoreLogs(commands(1, 4)))
 		if moved > 0 {
 			err = errors.Join(err, store.memDisk.StoreLogs(commands(1, moved)))
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
-		log, err := newJournaledLog(journal, store, journalFileBytes, func(err error) { t.Error(err) })
+		log, err := newTieredLog(ahead, store, walFileBytes, func(err error) { t.Error(err) })
 		if err != nil {
 			t.Fatal(err)
 		}
 		shown := contents(t, log)
-		left, err := newJournaledLog(journal.disk, store.disk, journalFileBytes, func(err error) { t.Error(err) })
+		left, err := newTieredLog(ahead.disk, store.disk, walFileBytes, func(err error) { t.Error(err) })
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -68,21 +68,21 @@ func TestStartWritesTheRootsFirst(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(log.logs.StoreLogs(commands(1, 300)), log.stable.SetUint64(keyRaftVoteTerm, 7), log.close()); err != nil {
+	if err := errors.Join(log.Logs.StoreLogs(commands(1, 300)), log.Stable.SetUint64([]byte("LastVoteTerm"), 7), log.Close()); err != nil {
 		t.Fatal(err)
 	}
-	journal := filepath.Join(dir, raftJournalDir)
+	ahead := filepath.Join(dir, WALDir)
 	for path, open := range map[string]func() error{
-		filepath.Join(dir, raftLogFile): func() error {
+		filepath.Join(dir, StoreFile): func() error {
 			store, err := openBolt(dir)
 			if err != nil {
 				return err
 			}
 			return store.Close()
 		},
-		filepath.Join(journal, metadb.FileName): func() error {
-			files := newJournalFiles(journal, false)
-			_, err := files.Load(journal)
+		filepath.Join(ahead, metadb.FileName): func() error {
+			files := newWALFiles(ahead, false)
+			_, err := files.Load(ahead)
 			return errors.Join(err, files.Close())
 		},
 	} {
@@ -146,17 +146,17 @@ func (n *namedFiles) OpenWriter(dir, name string) (types.WritableFile, error) {
 func TestNoEntryInAFileWithoutAName(t *testing.T) {
 	dir, names := t.TempDir(), &namedFiles{VFS: fs.New(), named: map[string]bool{}, t: t}
 	for next := uint64(1); next <= 40; {
-		files := newJournalFiles(dir, true)
+		files := newWALFiles(dir, true)
 		files.VFS = names
-		journal, err := wal.Open(dir, wal.WithSegmentSize(1<<10), wal.WithMetaStore(files), wal.WithSegmentFiler(segment.NewFiler(dir, files)))
+		ahead, err := wal.Open(dir, wal.WithSegmentSize(1<<10), wal.WithMetaStore(files), wal.WithSegmentFiler(segment.NewFiler(dir, files)))
 		if err != nil {
 			t.Fatal(err)
 		}
 		for stop := next + next%3; err == nil && next <= stop; next++ {
-			err = journal.StoreLogs([]*raft.Log{{Index: next, Data: make([]byte, 1<<10)}}) // fills a file
+			err = ahead.StoreLogs([]*raft.Log{{Index: next, Data: make([]byte, 1<<10)}}) // fills a file
 		}
 		// The library waits for the next file before it removes anything, here nothing.
-		if err := errors.Join(err, journal.DeleteRange(1<<20, 1<<20), journal.Close()); err != nil {
+		if err := errors.Join(err, ahead.DeleteRange(1<<20, 1<<20), ahead.Close()); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -1,14 +1,14 @@
-package consensus
+package raftlog
 
 import (
 	"bytes"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"time"
 
+	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	wal "github.com/hashicorp/raft-wal"
@@ -18,77 +18,77 @@ import (
 )
 
 const (
-	raftLogFile    = "raft.db"
-	raftJournalDir = "raft-journal"
+	StoreFile = "raft.db"
+	WALDir    = "raft-journal"
 
 	// raftLogLockWait bounds the wait for another process that holds the file.
 	raftLogLockWait = time.Second
 
-	// journalFileBytes is the size of a file of the journal, taken from the disk when
+	// walFileBytes is the size of a file of the WAL, taken from the disk when
 	// the file is begun. There are two while one of them is full and not moved yet.
-	journalFileBytes = 32 << 20
+	walFileBytes = 32 << 20
 )
 
-// keyJournal is set once the journal of this raft.db exists. A journal that is
+// keyWAL is set once the WAL of this raft.db exists. A WAL that is
 // missing after that has taken entries with it that were acknowledged.
-var keyJournal = []byte("custody/journal/v1")
+var keyWAL = []byte("custody/journal/v1")
 
-// What keyJournal says. Programs made before know only whether it is set, and so may go
+// What keyWAL says. Older programs know only whether it is set, and so may go
 // on with a folder after an orderly end.
 var (
-	journalAtRest = []byte{1} // empty since an orderly end, or written by a program made before
-	journalInUse  = []byte{2} // every file of it was made by journalFiles
+	walAtRest = []byte{1} // empty since an orderly end, or written by an older program
+	walInUse  = []byte{2} // every file of it was made by walFiles
 )
 
-// diskLog is raft's log, term and vote on this node's disk.
-type diskLog struct {
-	logs   raft.LogStore
-	stable raft.StableStore
-	close  func() error
+// Disk is raft's log, term and vote on this node's disk.
+type Disk struct {
+	Logs   raft.LogStore
+	Stable raft.StableStore
+	Close  func() error
 }
 
-// openDiskLog opens raft's log and votes in dir, each write fsynced. What is
+// Open opens raft's log and votes in dir, each write fsynced. What is
 // damaged comes back as ErrStateLost. fatal is told when entries cannot be moved
-// from the journal.
-func openDiskLog(dir string, logger *slog.Logger, fatal func(error)) (*diskLog, error) {
+// from the WAL.
+func Open(dir string, logger hclog.Logger, fatal func(error)) (*Disk, error) {
 	store, err := openBolt(dir)
 	if err != nil {
 		return nil, err
 	}
-	files, err := findJournal(dir, store)
+	files, err := findWAL(dir, store)
 	if err != nil {
 		return nil, errors.Join(err, store.Close())
 	}
-	bolt := &diskLog{logs: store, stable: store, close: store.Close}
-	return bolt.withJournal(files, journalFileBytes, logger, fatal)
+	bolt := &Disk{Logs: store, Stable: store, Close: store.Close}
+	return bolt.withWAL(files, walFileBytes, logger, fatal)
 }
 
-// withJournal puts a journal in front of d. It closes d if it fails.
-func (d *diskLog) withJournal(files *journalFiles, fileBytes int, logger *slog.Logger, fatal func(error)) (_ *diskLog, err error) {
-	defer damaged("the raft log", &err)
-	journal, err := wal.Open(files.dir, wal.WithSegmentSize(fileBytes), wal.WithLogger(raftLogger(logger)),
+// withWAL puts a WAL in front of d. It closes d if it fails.
+func (d *Disk) withWAL(files *walFiles, fileBytes int, logger hclog.Logger, fatal func(error)) (_ *Disk, err error) {
+	defer RecoverDamage("the raft log", &err)
+	ahead, err := wal.Open(files.dir, wal.WithSegmentSize(fileBytes), wal.WithLogger(logger),
 		wal.WithMetaStore(files), wal.WithSegmentFiler(segment.NewFiler(files.dir, files)))
 	if errors.Is(err, wal.ErrCorrupt) {
 		err = fmt.Errorf("%w: %w", ErrStateLost, err)
 	}
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("consensus: open %s: %w", files.dir, err), files.Close(), d.close())
+		return nil, errors.Join(fmt.Errorf("consensus: open %s: %w", files.dir, err), files.Close(), d.Close())
 	}
-	log, err := newJournaledLog(journal, d.logs, fileBytes, fatal)
+	log, err := newTieredLog(ahead, d.Logs, fileBytes, fatal)
 	if err != nil {
-		return nil, errors.Join(err, journal.Close(), d.close())
+		return nil, errors.Join(err, ahead.Close(), d.Close())
 	}
 	closeAll := func() error {
-		err := errors.Join(log.Close(), journal.Close())
+		err := errors.Join(log.Close(), ahead.Close())
 		if err == nil && !log.ill.Load() {
-			err = d.stable.Set(keyJournal, journalAtRest)
+			err = d.Stable.Set(keyWAL, walAtRest)
 		}
-		return errors.Join(err, d.close())
+		return errors.Join(err, d.Close())
 	}
-	if err := d.stable.Set(keyJournal, journalInUse); err != nil {
+	if err := d.Stable.Set(keyWAL, walInUse); err != nil {
 		return nil, errors.Join(fmt.Errorf("consensus: mark the write-ahead log: %w", err), closeAll())
 	}
-	return &diskLog{logs: log, stable: d.stable, close: closeAll}, nil
+	return &Disk{Logs: log, Stable: d.Stable, Close: closeAll}, nil
 }
 
 // openBolt opens raft.db. The library makes an empty commit then, which writes bbolt's
@@ -97,8 +97,8 @@ func (d *diskLog) withJournal(files *journalFiles, fileBytes int, logger *slog.L
 // (a vote, say) that is not on disk. Any other first commit could write to pages that
 // the root on disk still uses.
 func openBolt(dir string) (store *raftboltdb.BoltStore, err error) {
-	path := filepath.Join(dir, raftLogFile)
-	defer damaged(path, &err)
+	path := filepath.Join(dir, StoreFile)
+	defer RecoverDamage(path, &err)
 	store, err = raftboltdb.New(raftboltdb.Options{
 		Path: path,
 		BoltOptions: &bbolt.Options{
@@ -115,24 +115,16 @@ func openBolt(dir string) (store *raftboltdb.BoltStore, err error) {
 	return store, nil
 }
 
-// damaged makes an error of a panic: bbolt, which the journal uses too, reports some
-// damage that way.
-func damaged(path string, err *error) {
-	if p := recover(); p != nil {
-		*err = fmt.Errorf("%w: %s is damaged: %v", ErrStateLost, path, p)
-	}
-}
-
-// findJournal finds the journal that belongs to a store, or begins it.
-func findJournal(dir string, store raft.StableStore) (_ *journalFiles, err error) {
-	path := filepath.Join(dir, raftJournalDir)
-	defer damaged(path, &err)
-	begun, err := store.Get(keyJournal)
+// findWAL finds the WAL that belongs to a store, or begins it.
+func findWAL(dir string, store raft.StableStore) (_ *walFiles, err error) {
+	path := filepath.Join(dir, WALDir)
+	defer RecoverDamage(path, &err)
+	begun, err := store.Get(keyWAL)
 	switch {
-	case err != nil && !isNotFound(err):
+	case err != nil && !IsNotFound(err):
 		return nil, fmt.Errorf("consensus: read the mark of the write-ahead log: %w", err)
 	case len(begun) == 0:
-		err = beginJournal(path)
+		err = beginWAL(path)
 	default:
 		// Without this file the library would begin anew.
 		index := filepath.Join(path, metadb.FileName)
@@ -143,12 +135,12 @@ func findJournal(dir string, store raft.StableStore) (_ *journalFiles, err error
 	if err != nil {
 		return nil, err
 	}
-	return newJournalFiles(path, bytes.Equal(begun, journalInUse)), nil
+	return newWALFiles(path, bytes.Equal(begun, walInUse)), nil
 }
 
-// beginJournal makes an empty folder that stays after a power cut. What is there came
+// beginWAL makes an empty folder that stays after a power cut. What is there came
 // from a start that did not get as far as the mark.
-func beginJournal(path string) error {
+func beginWAL(path string) error {
 	err := os.RemoveAll(path)
 	if err == nil {
 		err = os.Mkdir(path, 0o700)
@@ -169,3 +161,7 @@ func syncDir(path string) error {
 	}
 	return errors.Join(dir.Sync(), dir.Close())
 }
+
+// IsNotFound knows the answer of raft's stable stores to a missing key; raft
+// itself compares the text too.
+func IsNotFound(err error) bool { return err != nil && err.Error() == "not found" }

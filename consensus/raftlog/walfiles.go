@@ -1,4 +1,4 @@
-package consensus
+package raftlog
 
 import (
 	"encoding/binary"
@@ -16,7 +16,7 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 )
 
-// journalFiles stands between the journal's library (raft-wal v0.4.2) and its folder.
+// walFiles stands between the WAL's library (raft-wal v0.4.2) and its folder.
 // The library begins a missing file anew, and takes damage for a write that a crash cut
 // off; both would make a shorter log of it, without a word. So here
 //
@@ -24,24 +24,24 @@ import (
 //  2. what the list names is checked before the library sees it.
 //
 // It has the library's list and its file system in one, as both take part in the first.
-type journalFiles struct {
+type walFiles struct {
 	types.MetaStore
 	types.VFS
 	dir string
 	// ours says that every file was made here, by a process that did not write to the
-	// file of another one. What programs made before have written may lack its newest
+	// file of another one. What older programs have written may lack its newest
 	// file, and have remains of an older write behind its last one.
 	ours bool
 	made uint64 // files with lower ids were made
 }
 
-func newJournalFiles(dir string, ours bool) *journalFiles {
-	return &journalFiles{MetaStore: &boltList{}, VFS: fs.New(), dir: dir, ours: ours}
+func newWALFiles(dir string, ours bool) *walFiles {
+	return &walFiles{MetaStore: &boltList{}, VFS: fs.New(), dir: dir, ours: ours}
 }
 
 // Load reads the list of files and checks them. What is damaged or missing is
 // ErrStateLost.
-func (f *journalFiles) Load(dir string) (types.PersistentState, error) {
+func (f *walFiles) Load(dir string) (types.PersistentState, error) {
 	state, err := f.MetaStore.Load(dir)
 	if err != nil {
 		return state, err
@@ -85,7 +85,7 @@ func writeRootsAgain(path string) error {
 	return errors.Join(err, file.Sync(), file.Close())
 }
 
-func (f *journalFiles) check(info types.SegmentInfo) error {
+func (f *walFiles) check(info types.SegmentInfo) error {
 	path := filepath.Join(f.dir, segment.FileName(info))
 	file, err := f.readFile(path)
 	full := !info.SealTime.IsZero()
@@ -99,14 +99,14 @@ func (f *journalFiles) check(info types.SegmentInfo) error {
 	case f.ours && len(file) < int(info.SizeLimit):
 		return fmt.Errorf("%w: %s is cut short", ErrStateLost, path)
 	}
-	read := readJournalFile(file)
+	read := readWALFile(file)
 	if read.followed || full && read.end <= int(info.IndexStart) || f.ours && !full && read.damaged {
 		return fmt.Errorf("%w: %s is damaged from raft entry %d on", ErrStateLost, path, info.BaseIndex+uint64(read.entries))
 	}
 	return nil
 }
 
-func (f *journalFiles) readFile(path string) ([]byte, error) {
+func (f *walFiles) readFile(path string) ([]byte, error) {
 	file, err := f.OpenReader(filepath.Split(path))
 	if err != nil {
 		return nil, err
@@ -117,7 +117,7 @@ func (f *journalFiles) readFile(path string) ([]byte, error) {
 
 // checkList refuses a list that is older than the files: bbolt falls back to the list
 // before when the newest one is damaged.
-func (f *journalFiles) checkList(next uint64) error {
+func (f *walFiles) checkList(next uint64) error {
 	files, err := segment.NewFiler(f.dir, f).List()
 	if err != nil {
 		return err
@@ -131,7 +131,7 @@ func (f *journalFiles) checkList(next uint64) error {
 		if err != nil {
 			return fmt.Errorf("consensus: read the write-ahead log: %w", err)
 		}
-		if readJournalFile(file).entries > 0 {
+		if readWALFile(file).entries > 0 {
 			return fmt.Errorf("%w: %s does not name the newest file", ErrStateLost, filepath.Join(f.dir, metadb.FileName))
 		}
 	}
@@ -139,7 +139,7 @@ func (f *journalFiles) checkList(next uint64) error {
 }
 
 // CommitState makes the file that a new list begins with, and then stores the list.
-func (f *journalFiles) CommitState(state types.PersistentState) error {
+func (f *walFiles) CommitState(state types.PersistentState) error {
 	if n := len(state.Segments); n > 0 && state.Segments[n-1].ID >= f.made {
 		info := state.Segments[n-1]
 		file, err := f.VFS.Create(f.dir, segment.FileName(info), uint64(info.SizeLimit))
@@ -158,7 +158,7 @@ func (f *journalFiles) CommitState(state types.PersistentState) error {
 }
 
 // Create opens the file that CommitState has made.
-func (f *journalFiles) Create(dir, name string, size uint64) (types.WritableFile, error) {
+func (f *walFiles) Create(dir, name string, size uint64) (types.WritableFile, error) {
 	file, err := f.VFS.OpenWriter(dir, name)
 	if errors.Is(err, os.ErrNotExist) {
 		return f.VFS.Create(dir, name, size)
@@ -166,51 +166,51 @@ func (f *journalFiles) Create(dir, name string, size uint64) (types.WritableFile
 	return file, err
 }
 
-// A journal file has a header and then frames, each of a header and, padded to 8 bytes,
+// A WAL file has a header and then frames, each of a header and, padded to 8 bytes,
 // its bytes. Every write ends with a frame that has the checksum of the whole write; the
 // first write begins with the file's header. What was never written to is zeros.
 //
 //	frame header: kind u8 | 0 u24 | length or checksum u32, little-endian
 const (
-	journalHeaderBytes = 32
-	frameHeaderBytes   = 8
+	walHeaderBytes   = 32
+	frameHeaderBytes = 8
 
 	frameEntry  = 1
 	frameIndex  = 2 // of a full file
 	frameCommit = 3
 
-	// entryFrameBytesMax is above the largest command with what raft notes beside it.
-	entryFrameBytesMax = 2 * CommandBytesMax
+	// EntryBytesMax bounds an entry with what raft notes beside it; a larger length is damage.
+	EntryBytesMax = 1 << 20
 
 	// tornBytes is what a disk writes as a whole, or not at all. Disks promise 512
 	// bytes, persistent memory less.
 	tornBytes = 64
 )
 
-// journalRead is how far the writes of a journal file are whole.
-type journalRead struct {
+// walRead is how far the writes of a WAL file are whole.
+type walRead struct {
 	end      int  // of the last whole write
 	entries  int  // in whole writes
 	damaged  bool // what comes next is no write that a crash cut off
 	followed bool // what comes next is damaged, as another write came after it
 }
 
-// readJournalFile tells damage from the last write before a crash, of which any part may
+// readWALFile tells damage from the last write before a crash, of which any part may
 // be missing. Missing parts are zeros, in units of tornBytes. So a header that is there
 // is right, and a write with a wrong checksum that lacks no such unit was whole once.
 //
 // What it cannot tell: whether the last write was cut off or damaged when its bytes have
 // tornBytes zeros in a row, or when a length in it is wrong and leads to zeros.
-func readJournalFile(file []byte) (read journalRead) {
+func readWALFile(file []byte) (read walRead) {
 	entries := 0
-	for at := journalHeaderBytes; at+frameHeaderBytes <= len(file); {
+	for at := walHeaderBytes; at+frameHeaderBytes <= len(file); {
 		header := binary.LittleEndian.Uint64(file[at:])
 		kind, value := uint32(header), int(header>>32)
 		next := at + frameHeaderBytes
 		switch {
 		case header == 0:
 			return read
-		case kind == frameEntry && value <= entryFrameBytesMax:
+		case kind == frameEntry && value <= EntryBytesMax:
 			entries++
 			at = next + (value+7)&^7
 		case kind == frameIndex:
@@ -218,7 +218,7 @@ func readJournalFile(file []byte) (read journalRead) {
 		case kind != frameCommit:
 			read.damaged = true
 			return read
-		case crc32.Checksum(file[read.end:at], castagnoli) != uint32(value):
+		case crc32.Checksum(file[read.end:at], crc32.MakeTable(crc32.Castagnoli)) != uint32(value):
 			read.followed = next+frameHeaderBytes <= len(file) && binary.LittleEndian.Uint64(file[next:]) != 0
 			read.damaged = read.followed || !torn(file, read.end, at)
 			return read

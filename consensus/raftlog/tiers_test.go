@@ -1,23 +1,23 @@
-package consensus
+package raftlog
 
 import (
 	"errors"
 	"fmt"
-	"log/slog"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"testing"
 
+	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 )
 
 var errPower = errors.New("the power is gone")
 
-// part is a log that is as strict as the journal's library, and loses its power after
+// part is a log that is as strict as the WAL's library, and loses its power after
 // so many writes.
 type part struct {
-	*memDisk
+	memDisk
 	writes *int // left, of all parts
 }
 
@@ -30,7 +30,7 @@ func (p part) begin() error {
 }
 
 func (p part) StoreLogs(logs []*raft.Log) error {
-	if _, last := p.bounds(); last > 0 && logs[0].Index > last+1 {
+	if _, last, _ := Span(p); last > 0 && logs[0].Index > last+1 {
 		return fmt.Errorf("entry %d after %d", logs[0].Index, last)
 	}
 	if err := p.begin(); err != nil {
@@ -40,7 +40,7 @@ func (p part) StoreLogs(logs []*raft.Log) error {
 }
 
 func (p part) DeleteRange(first, last uint64) error {
-	from, to := p.bounds()
+	from, to, _ := Span(p)
 	if first > from && last < to {
 		return fmt.Errorf("a hole from %d to %d in %d to %d", first, last, from, to)
 	}
@@ -53,7 +53,7 @@ func (p part) DeleteRange(first, last uint64) error {
 // contents reads a whole log and fails if an index is missing.
 func contents(t *testing.T, log raft.LogStore) map[uint64]string {
 	t.Helper()
-	first, last, err := span(log)
+	first, last, err := Span(log)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,15 +70,15 @@ func contents(t *testing.T, log raft.LogStore) map[uint64]string {
 
 // Whatever raft asks for, and wherever the power goes, what is left has no gap, nothing
 // that was neither there before nor after, and everything that was there before and after.
-func TestJournaledLogLosesNothing(t *testing.T) {
+func TestTieredLogLosesNothing(t *testing.T) {
 	for seed := range uint64(3000) {
 		random := rand.New(rand.NewPCG(seed, 1))
-		journal, store := newMemDisk(), newMemDisk()
+		ahead, store := newMemDisk(), newMemDisk()
 		model := map[uint64]string{}
 		next := uint64(1)
 		for range 4 {
 			writes := random.IntN(30)
-			log, err := newJournaledLog(part{journal, &writes}, part{store, &writes}, journalFileBytes, func(error) {})
+			log, err := newTieredLog(part{ahead, &writes}, part{store, &writes}, walFileBytes, func(error) {})
 			if err != nil && !errors.Is(err, errPower) {
 				t.Fatalf("seed %d: %v", seed, err)
 			}
@@ -96,7 +96,7 @@ func TestJournaledLogLosesNothing(t *testing.T) {
 				t.Fatalf("seed %d: %v", seed, err)
 			}
 			enough := 1 << 20
-			reopened, err := newJournaledLog(part{journal, &enough}, part{store, &enough}, journalFileBytes, func(err error) { t.Error(err) })
+			reopened, err := newTieredLog(part{ahead, &enough}, part{store, &enough}, walFileBytes, func(err error) { t.Error(err) })
 			if err != nil {
 				t.Fatalf("seed %d: %v", seed, err)
 			}
@@ -123,7 +123,7 @@ func TestJournaledLogLosesNothing(t *testing.T) {
 }
 
 // step does something that raft does, and gives what the log is to hold then.
-func step(random *rand.Rand, log *journaledLog, model map[uint64]string, next uint64) (map[uint64]string, uint64, error) {
+func step(random *rand.Rand, log *tieredLog, model map[uint64]string, next uint64) (map[uint64]string, uint64, error) {
 	first := next
 	for index := range model {
 		first = min(first, index)
@@ -163,24 +163,24 @@ func step(random *rand.Rand, log *journaledLog, model map[uint64]string, next ui
 	}
 }
 
-func TestJournaledLogWithAGap(t *testing.T) {
-	journal, store := newMemDisk(), newMemDisk()
-	if err := errors.Join(store.StoreLogs(commands(1, 3)), journal.StoreLogs(commands(5, 6))); err != nil {
+func TestTieredLogWithAGap(t *testing.T) {
+	ahead, store := newMemDisk(), newMemDisk()
+	if err := errors.Join(store.StoreLogs(commands(1, 3)), ahead.StoreLogs(commands(5, 6))); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := newJournaledLog(journal, store, journalFileBytes, func(err error) { t.Error(err) }); !errors.Is(err, ErrStateLost) {
+	if _, err := newTieredLog(ahead, store, walFileBytes, func(err error) { t.Error(err) }); !errors.Is(err, ErrStateLost) {
 		t.Errorf("without entry 4: %v", err)
 	}
 }
 
-func openForTest(t *testing.T, dir string) (*diskLog, error) {
+func openForTest(t *testing.T, dir string) (*Disk, error) {
 	t.Helper()
-	return openDiskLog(dir, slog.New(slog.DiscardHandler), func(err error) { t.Error(err) })
+	return Open(dir, hclog.NewNullLogger(), func(err error) { t.Error(err) })
 }
 
 func TestDiskLogIsThereAfterAReopen(t *testing.T) {
 	dir := t.TempDir()
-	store, err := openBolt(dir) // as programs made before wrote it
+	store, err := openBolt(dir) // as older programs wrote it
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -192,10 +192,10 @@ func TestDiskLogIsThereAfterAReopen(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := len(contents(t, log.logs)); got != int(3+4*round) {
+		if got := len(contents(t, log.Logs)); got != int(3+4*round) {
 			t.Fatalf("round %d: %d entries", round, got)
 		}
-		if err := errors.Join(log.logs.StoreLogs(commands(4+4*round, 7+4*round)), log.stable.SetUint64(keyRaftTerm, round), log.close()); err != nil {
+		if err := errors.Join(log.Logs.StoreLogs(commands(4+4*round, 7+4*round)), log.Stable.SetUint64([]byte("CurrentTerm"), round), log.Close()); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -206,15 +206,15 @@ func TestDiskLogHasNothingThatWasRemoved(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer log.close()
-	if err := errors.Join(log.logs.StoreLogs(commands(1, 300)), log.logs.DeleteRange(1, 100), log.logs.DeleteRange(290, 300)); err != nil {
+	defer log.Close()
+	if err := errors.Join(log.Logs.StoreLogs(commands(1, 300)), log.Logs.DeleteRange(1, 100), log.Logs.DeleteRange(290, 300)); err != nil {
 		t.Fatal(err)
 	}
-	if got := len(contents(t, log.logs)); got != 189 {
+	if got := len(contents(t, log.Logs)); got != 189 {
 		t.Errorf("%d entries are left of 101 to 289", got)
 	}
 	for index := range uint64(302) {
-		if err := log.logs.GetLog(index, new(raft.Log)); errors.Is(err, raft.ErrLogNotFound) == (index > 100 && index < 290) {
+		if err := log.Logs.GetLog(index, new(raft.Log)); errors.Is(err, raft.ErrLogNotFound) == (index > 100 && index < 290) {
 			t.Errorf("entry %d: %v", index, err)
 		}
 	}
@@ -228,17 +228,36 @@ func TestDiskLogWithoutItsJournal(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		journal := filepath.Join(dir, raftJournalDir)
-		if err := errors.Join(log.logs.StoreLogs(commands(1, 3)), log.close(), os.RemoveAll(journal)); err != nil {
+		ahead := filepath.Join(dir, WALDir)
+		if err := errors.Join(log.Logs.StoreLogs(commands(1, 3)), log.Close(), os.RemoveAll(ahead)); err != nil {
 			t.Fatal(err)
 		}
 		if emptied {
-			if err := os.Mkdir(journal, 0o700); err != nil {
+			if err := os.Mkdir(ahead, 0o700); err != nil {
 				t.Fatal(err)
 			}
 		}
 		if _, err := openForTest(t, dir); !errors.Is(err, ErrStateLost) {
-			t.Errorf("opened without its journal (emptied: %v): %v", emptied, err)
+			t.Errorf("opened without its write-ahead log (emptied: %v): %v", emptied, err)
 		}
 	}
+}
+
+func commands(from, to uint64) (logs []*raft.Log) {
+	for i := from; i <= to; i++ {
+		logs = append(logs, &raft.Log{Index: i, Term: 1, Type: raft.LogCommand, Data: fmt.Appendf(nil, "command %d", i)})
+	}
+	return logs
+}
+
+// memDisk is raft's store in memory, which miscounts when nothing is deleted from an empty log.
+type memDisk struct{ *raft.InmemStore }
+
+func newMemDisk() memDisk { return memDisk{raft.NewInmemStore()} }
+
+func (d memDisk) DeleteRange(first, last uint64) error {
+	if last == 0 {
+		return nil
+	}
+	return d.InmemStore.DeleteRange(first, last)
 }
