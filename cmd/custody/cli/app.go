@@ -52,10 +52,10 @@ type App struct {
 	Timeout        time.Duration
 	IDs, Discreet  bool
 
-	// Late is what a command that did its work and printed it ends with all the
-	// same: it is recorded, and not final in time.
-	Late      error
-	WaitFinal bool // --wait
+	// AfterOutput is what a command that did its work and printed it ends with all the
+	// same: it is not final in time, or the answer was an old one.
+	AfterOutput error
+	WaitFinal   bool // --wait
 	// writes tells whether the command records events.
 	writes bool
 
@@ -85,7 +85,7 @@ func (a *App) Run(ctx context.Context, args []string, commands ...*cobra.Command
 	err := root.ExecuteContext(ctx)
 	a.remember()
 	if err == nil {
-		err = a.Late
+		err = a.AfterOutput
 	}
 	if err != nil {
 		a.report(err)

@@ -66,7 +66,7 @@ func (f choiceFlag[E]) Type() string { return "word" }
 
 // Choice adds a flag that takes one of the words of an enum, with completion of them.
 func Choice[E words.Enum](cmd *cobra.Command, value *E, name, help string) {
-	cmd.Flags().Var(choiceFlag[E]{value}, name, help+": "+words.List(words.All[E](), "or"))
+	cmd.Flags().Var(choiceFlag[E]{value}, name, help+": "+telling.List(words.All[E](), "or"))
 	complete := func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 		return words.All[E](), cobra.ShellCompDirectiveNoFileComp
 	}

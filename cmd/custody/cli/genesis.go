@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Genesis reads the genesis file.
@@ -36,7 +37,7 @@ func FindAssociation(genesis *ledger.Genesis, text string) (ledger.Association, 
 	})
 	if at < 0 {
 		names := words.Nearest(text, associationNames(genesis))
-		return ledger.Association{}, sign.PublicKey{}, fmt.Errorf("--association %q: the ledger's associations are %s", text, words.List(names, "and"))
+		return ledger.Association{}, sign.PublicKey{}, fmt.Errorf("--association %q: the ledger's associations are %s", text, telling.List(names, "and"))
 	}
 	association := genesis.Associations[at]
 	key, err := ledger.ParseKeyText(association.GovernanceKeys[0])

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/readable"
-	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -60,7 +60,7 @@ func (r *Written) Text(w io.Writer) {
 	if r.Duplicate {
 		before = "before, "
 	}
-	fmt.Fprintf(w, "%s\n  event  %s\n  entry  %d, recorded %s%s, %s\n", r.Done, r.Event, r.Index, before, words.Time(r.RecordedAt), r.State)
+	fmt.Fprintf(w, "%s\n  event  %s\n  entry  %d, recorded %s%s, %s\n", r.Done, r.Event, r.Index, before, telling.Moment(r.RecordedAt), r.State)
 	if n := r.NewItem; n != nil {
 		fmt.Fprintf(w, "  new    item %s%s\n", n.Item, map[string]string{
 			"received": ": what you received; the rest stays with the sender",
@@ -135,7 +135,7 @@ func (a *App) Record(ctx context.Context, c *client.Client, event ledger.SignedE
 	if proof != nil {
 		w.State, w.Final = "final", readable.NewFinalAt(proof.Final)
 	} else {
-		a.Late = NotFinal(receipt.Event, a.Timeout)
+		a.AfterOutput = NotFinal(receipt.Event, a.Timeout)
 	}
 	return w, nil
 }

@@ -62,7 +62,7 @@ func (a *App) SyncedShop() (*shop.Shop, error) {
 	err = a.sync(s)
 	if size, _ := s.Book.Synced(); size > 0 && a.Output != "json" && a.context().Err() == nil && (errors.Is(err, client.ErrUnreachable) || book.IsFull(err)) {
 		a.Warn(errors.New("this is what your computer knew last; look again later"))
-		a.Late, err = err, nil
+		a.AfterOutput, err = err, nil
 	}
 	return s, err
 }

@@ -32,15 +32,6 @@ func Parse(text string) (code string, ok bool) {
 	return code, code != ""
 }
 
-// Name gives the English name of a code.
-func Name(code string) string {
-	region, err := language.ParseRegion(code)
-	if err != nil {
-		return code
-	}
-	return display.English.Regions().Name(region)
-}
-
 // english and elsewhere give codes by names in small letters.
 var (
 	english   = sync.OnceValue(func() map[string]string { return namesIn(language.English) })

@@ -12,7 +12,4 @@ func TestParse(t *testing.T) {
 			t.Errorf("%q: %q, %v; expected %q", text, got, ok, want)
 		}
 	}
-	if Name("BE") != "Belgium" || Name("??") != "??" {
-		t.Errorf("names: %s, %s", Name("BE"), Name("??"))
-	}
 }

@@ -10,16 +10,16 @@
 package draft
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
+
+	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
-	"google.golang.org/protobuf/proto"
 )
 
 // Format is the value of "format" in every draft.
@@ -54,13 +54,8 @@ func Encode(draft *ledger.Draft) ([]byte, error) {
 // read if the missing signatures were there.
 func Decode(rulesVersion uint32, b []byte) (*ledger.Draft, *ledger.Event, error) {
 	var f file
-	decoder := json.NewDecoder(bytes.NewReader(b))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(&f); err != nil {
+	if err := keyfile.StrictJSON(b, &f); err != nil {
 		return nil, nil, fmt.Errorf("%w: %w", ErrDraft, err)
-	}
-	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
-		return nil, nil, fmt.Errorf("%w: something follows its end", ErrDraft)
 	}
 	if f.Format != Format {
 		return nil, nil, fmt.Errorf("%w: format %q, expected %q", ErrDraft, f.Format, Format)

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/readable"
 	"github.com/custodyledger/custodyledger/cmd/custody/signing"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -48,7 +49,7 @@ well as such a paper can.`,
 	f := cmd.Flags()
 	cli.Choice(cmd, &flags.kind, "kind", "what paper it is")
 	f.StringVar(&flags.file, "file", "", "the paper as a `file`; its SHA-256 is recorded")
-	f.StringSliceVar(&flags.claims, "claims", nil, "what it bears out: "+words.List(words.All[custodyv1.Claim](), "and"))
+	f.StringSliceVar(&flags.claims, "claims", nil, "what it bears out: "+telling.List(words.All[custodyv1.Claim](), "and"))
 	f.BoolVar(&flags.own, "own", false, "you issue it yourself")
 	f.StringVar(&flags.issuer, "issuer", "", "`name` of who issued it")
 	f.StringVar(&flags.country, "country", "", "country of the authority that issued it")

@@ -47,7 +47,7 @@ type correctFlags struct {
 	line, processedIn, customsOrigin, exportedFrom, hs string
 	origins                                            []string
 	reason                                             custodyv1.CorrectReason
-	two                                                signing.TwoBodies
+	two                                                signing.Countersigning
 	on                                                 signing.BuildOn
 }
 

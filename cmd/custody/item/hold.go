@@ -15,7 +15,7 @@ import (
 func Hold(a *cli.App) *cobra.Command {
 	var authority custodyv1.HoldAuthority
 	var order string
-	var two signing.TwoBodies
+	var two signing.Countersigning
 	cmd := &cobra.Command{
 		Use:   "hold ITEM --authority court --order FILE --second ASSOCIATION --draft FILE",
 		Short: "Association: stop an item, together with a second association",
@@ -44,7 +44,7 @@ func Hold(a *cli.App) *cobra.Command {
 }
 
 func holdReleaseCommand(a *cli.App) *cobra.Command {
-	var two signing.TwoBodies
+	var two signing.Countersigning
 	cmd := &cobra.Command{
 		Use:   "release ITEM EVENT --second ASSOCIATION --draft FILE",
 		Short: "Association: end a hold, together with a second association",

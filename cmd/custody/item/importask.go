@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // readAndAsk reads the list again after each round of answers, since one may raise or settle others.
@@ -72,7 +73,7 @@ func (i *listImport) askAbout(ctx context.Context, q *stock.Question) (string, e
 
 func questionText(q *stock.Question) string {
 	if q.Key == stock.KeyWeight {
-		return fmt.Sprintf("%s Say --column 'carat=HEADER'; the list has %s.", q.Text, words.List(q.Choices, "and"))
+		return fmt.Sprintf("%s Say --column 'carat=HEADER'; the list has %s.", q.Text, telling.List(q.Choices, "and"))
 	}
 	var flags []string
 	for _, choice := range q.Choices[:min(len(q.Choices), 4)] {
@@ -81,7 +82,7 @@ func questionText(q *stock.Question) string {
 	if q.Open || len(flags) < len(q.Choices) {
 		flags = append(flags, "the like")
 	}
-	return q.Text + " Say " + words.List(flags, "or") + "."
+	return q.Text + " Say " + telling.List(flags, "or") + "."
 }
 
 var updateQuestions = map[intake.Update]string{
@@ -100,7 +101,7 @@ func (i *listImport) decide(ctx context.Context) (err error) {
 	for _, update := range intake.Updates {
 		wanted := slices.Contains(i.flags.updates, string(update)) || slices.Contains(i.flags.updates, "all")
 		if count := plan.Offered(update); count > 0 && i.asks && i.flags.updates == nil {
-			if wanted, err = i.app.Agrees(ctx, fmt.Sprintf(updateQuestions[update], words.Count(count, "line"))); err != nil {
+			if wanted, err = i.app.Agrees(ctx, fmt.Sprintf(updateQuestions[update], telling.Count(count, "line"))); err != nil {
 				return err
 			}
 		}
@@ -109,7 +110,7 @@ func (i *listImport) decide(ctx context.Context) (err error) {
 		}
 	}
 	if count := plan.ToRegister(); i.asks && count > 0 {
-		if yes, err := i.app.Agrees(ctx, fmt.Sprintf("Register %s? The ledger keeps them for good.", words.Count(count, "new line"))); !yes {
+		if yes, err := i.app.Agrees(ctx, fmt.Sprintf("Register %s? The ledger keeps them for good.", telling.Count(count, "new line"))); !yes {
 			return cmp.Or(err, errors.New("not confirmed; nothing was signed or sent"))
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -159,16 +158,7 @@ func writeMapping(path string, answers stock.Answers) error {
 // flagFor writes an answer as it can be pasted into a command line.
 func flagFor(key, value string) string {
 	if slices.Contains([]string{stock.KeyNature, stock.KeyCurrency, stock.KeySheet, stock.KeyEncoding}, key) {
-		return "--" + key + " " + shellQuote(value)
+		return "--" + key + " " + words.Quote(value)
 	}
-	return "--answer " + shellQuote(key+"="+value)
-}
-
-var shellSafe = regexp.MustCompile(`^[-\w.=:/]+$`)
-
-func shellQuote(text string) string {
-	if shellSafe.MatchString(text) {
-		return text
-	}
-	return "'" + strings.ReplaceAll(words.OneLine(text), "'", `'\''`) + "'"
+	return "--answer " + words.Quote(key+"="+value)
 }

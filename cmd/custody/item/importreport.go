@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/readable"
 	"github.com/custodyledger/custodyledger/cmd/custody/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // importReport is what was understood of a list, and what became of it.
@@ -151,7 +152,7 @@ func (r *importReport) warningText(warning *stock.Warning) string {
 	if more := warning.Count - len(places); more > 0 {
 		places = append(places, fmt.Sprintf("%d more", more))
 	}
-	return warning.Text + ": " + words.List(places, "and")
+	return warning.Text + ": " + telling.List(places, "and")
 }
 
 // groupedProblems cuts short only errors of one kind in one column, so that they hide no other.
@@ -228,7 +229,7 @@ func (r *importReport) Text(w io.Writer) {
 		fmt.Fprintln(w, "lines that may be another stone under an old stock number were not registered; --on-doubt new registers them")
 	}
 	if len(r.Migrated) > 0 {
-		fmt.Fprintf(w, "taken into your private book, and no longer needed: %s\n", words.List(r.Migrated, "and"))
+		fmt.Fprintf(w, "taken into your private book, and no longer needed: %s\n", telling.List(r.Migrated, "and"))
 	}
 	if r.Registered > 0 {
 		fmt.Fprintf(w, "stock numbers, prices and remarks are in your private book only, %s; save it with 'custody book backup FILE'\n", r.Book)

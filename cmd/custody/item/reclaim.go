@@ -14,7 +14,7 @@ import (
 // Reclaim is 'custody reclaim'.
 func Reclaim(a *cli.App) *cobra.Command {
 	var association string
-	var two signing.TwoBodies
+	var two signing.Countersigning
 	cmd := &cobra.Command{
 		Use:   "reclaim ITEM --association NAME --draft FILE",
 		Short: "Take custody of your goods back after their term; an association of the holder countersigns",

@@ -15,7 +15,7 @@ import (
 func Rule(a *cli.App) *cobra.Command {
 	var outcome custodyv1.RulingOutcome
 	var dispute, outside string
-	var two signing.TwoBodies
+	var two signing.Countersigning
 	cmd := &cobra.Command{
 		Use:   "rule ITEM --dispute EVENT --outcome upheld --second ASSOCIATION --draft FILE",
 		Short: "End a dispute, or say whether an outside id is the item's",

@@ -18,7 +18,7 @@ import (
 
 // Share is 'custody share'.
 func Share(a *cli.App) *cobra.Command {
-	var two signing.TwoBodies
+	var two signing.Countersigning
 	cmd := &cobra.Command{
 		Use:   "share ITEM PARTY=PARTS... --draft FILE",
 		Short: "Agree with partners who owns how much of an item",
@@ -38,7 +38,7 @@ who owns or will own signs: 'custody countersign' on the draft, one after the ot
 	return cmd
 }
 
-func share(ctx context.Context, a *cli.App, item string, owners []string, two signing.TwoBodies) error {
+func share(ctx context.Context, a *cli.App, item string, owners []string, two signing.Countersigning) error {
 	body := &custodyv1.Share{}
 	for _, text := range owners {
 		partyText, partsText, _ := strings.Cut(text, "=")

@@ -114,7 +114,7 @@ func transform(ctx context.Context, a *cli.App, process custodyv1.Process, items
 	if err != nil {
 		return err
 	}
-	w := &workshop{ctx: ctx, app: a, client: s.Client, body: &custodyv1.Transform{Process: process, Country: flags.country}}
+	w := &transformation{ctx: ctx, app: a, client: s.Client, body: &custodyv1.Transform{Process: process, Country: flags.country}}
 	for _, read := range []func() error{
 		func() error { return w.take(items) },
 		func() error { return w.detach(flags.remove) },
@@ -145,7 +145,7 @@ func (f *transformFlags) check() error {
 	if f.label != (signing.LabelFlags{}) && len(f.out) != 1 {
 		return errors.New("a stock number, name or picture is for one new item; use 'custody label' afterwards")
 	}
-	trial := &workshop{body: &custodyv1.Transform{}}
+	trial := &transformation{body: &custodyv1.Transform{}}
 	return cmp.Or(trial.join(f.add), trial.treat(f.treatments))
 }
 
@@ -162,7 +162,7 @@ func (f *transformFlags) readLabel(a *cli.App, process custodyv1.Process) (_ sho
 	return f.label.Read(a)
 }
 
-func (w *workshop) record(s *shop.Shop, label shop.Label) error {
+func (w *transformation) record(s *shop.Shop, label shop.Label) error {
 	ctx, a, process := w.ctx, w.app, w.process()
 	signer, err := s.Signer()
 	if err != nil {

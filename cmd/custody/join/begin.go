@@ -22,6 +22,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -176,7 +177,7 @@ func who(a *cli.App, found *custodyv1.GetInvitationResponse, f flags) (name, cod
 	}
 	if place == "" {
 		if place = found.Country; a.Interactive() {
-			if place, err = a.Ask("The country where you are registered", country.Name(found.Country)); err != nil {
+			if place, err = a.Ask("The country where you are registered", telling.Country(found.Country)); err != nil {
 				return "", "", err
 			}
 		}

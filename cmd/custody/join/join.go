@@ -20,7 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/profile"
 	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/spoken"
-	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -101,7 +101,7 @@ func only(cmd *cobra.Command, known []*pending) (*pending, error) {
 	for _, p := range known {
 		names = append(names, p.request.LegalName.Value)
 	}
-	return nil, cli.Usage(cmd, "several businesses are joining here: %s; give the invitation of the one that you mean", words.List(names, "and"))
+	return nil, cli.Usage(cmd, "several businesses are joining here: %s; give the invitation of the one that you mean", telling.List(names, "and"))
 }
 
 // invited goes on with the business of an invitation, or begins with a new one.

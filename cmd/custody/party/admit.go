@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/spoken"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -93,7 +94,7 @@ func (r *admission) Text(w io.Writer) {
   recovery key   %s
   valid until    %s
 
-`, r.LegalName, r.Country, r.Role, r.Party, r.FirstKey, r.Scopes, r.Recovery, words.Time(r.NotAfter))
+`, r.LegalName, r.Country, r.Role, r.Party, r.FirstKey, r.Scopes, r.Recovery, telling.Moment(r.NotAfter))
 	if r.Words != "" {
 		fmt.Fprintf(w, "  four words     %s\n\n", r.Words)
 	} else {

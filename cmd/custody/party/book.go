@@ -15,7 +15,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -154,8 +154,8 @@ func forgetCommand(a *cli.App) *cobra.Command {
 		if err != nil {
 			return nil, err
 		}
-		elsewhere := words.List(append([]string{"your backups", "your spreadsheets"}, old...), "and")
-		return &bookResult{Deleted: mentions, Done: fmt.Sprintf("Deleted %s. The name may still be in %s.", words.Count(len(mentions), "value"), elsewhere)}, b.Forget(mentions)
+		elsewhere := telling.List(append([]string{"your backups", "your spreadsheets"}, old...), "and")
+		return &bookResult{Deleted: mentions, Done: fmt.Sprintf("Deleted %s. The name may still be in %s.", telling.Count(len(mentions), "value"), elsewhere)}, b.Forget(mentions)
 	})
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask")
 	return cmd

@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/members"
 	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -79,7 +80,7 @@ type invited struct {
 }
 
 func (r *invited) Text(w io.Writer) {
-	fmt.Fprintf(w, "Invitation %d, until %s. Send this to the dealer:\n\n%s", r.Number, words.Time(r.Expires), r.letter())
+	fmt.Fprintf(w, "Invitation %d, until %s. Send this to the dealer:\n\n%s", r.Number, telling.Moment(r.Expires), r.letter())
 	if r.File != "" {
 		fmt.Fprintf(w, "\nThis is in the file %s too.\n", r.File)
 	}
@@ -140,7 +141,7 @@ type invitedList struct {
 }
 
 func (r *invitedList) Text(w io.Writer) {
-	fmt.Fprintf(w, "%d invitations, until %s, are in %s.\nSend each member the link in its own line, and nobody else's.\n", r.Count, words.Time(r.Expires), r.File)
+	fmt.Fprintf(w, "%d invitations, until %s, are in %s.\nSend each member the link in its own line, and nobody else's.\n", r.Count, telling.Moment(r.Expires), r.File)
 }
 
 func inviteList(ctx context.Context, a *cli.App, flags inviteFlags) error {
@@ -169,7 +170,7 @@ func inviteList(ctx context.Context, a *cli.App, flags inviteFlags) error {
 	}
 	rows := make([][]string, len(made))
 	for i, m := range made {
-		rows[i] = []string{strconv.FormatUint(m.Number, 10), words.Time(m.Expires), m.Link}
+		rows[i] = []string{strconv.FormatUint(m.Number, 10), telling.Moment(m.Expires), m.Link}
 	}
 	b, err := list.With([]string{"invitation", "valid until", "link"}, rows)
 	if err != nil {

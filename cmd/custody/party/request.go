@@ -16,9 +16,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/keypaper"
 	"github.com/custodyledger/custodyledger/cmd/custody/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/spoken"
-	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -82,7 +82,7 @@ no secret; it can be admitted until %s.
 Read these words to it by telephone; they stand for your party id:
 
     %s
-`, r.RecoveryKey, r.Party, r.sheet.Whereabouts(), r.KeyID, r.KeyFile, r.RecoveryID, r.Request, r.Request, r.Association, words.Time(r.NotAfter), r.Words)
+`, r.RecoveryKey, r.Party, r.sheet.Whereabouts(), r.KeyID, r.KeyFile, r.RecoveryID, r.Request, r.Request, r.Association, telling.Moment(r.NotAfter), r.Words)
 }
 
 type requestFlags struct {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -46,10 +47,10 @@ func (l *requestList) Text(w io.Writer) {
 		}
 		fmt.Fprintf(w, "%4d  %-9s  %s\n", r.Number, r.State, name)
 		if r.Words != "" {
-			fmt.Fprintf(w, "      %s   asked on %s\n", r.Words, words.Time(r.Requested))
+			fmt.Fprintf(w, "      %s   asked on %s\n", r.Words, telling.Moment(r.Requested))
 		}
 		if r.Requested == 0 {
-			fmt.Fprintf(w, "      invited until %s\n", words.Time(r.Expires))
+			fmt.Fprintf(w, "      invited until %s\n", telling.Moment(r.Expires))
 		}
 		if r.LegalName != "" && r.Invited != "" && !sameName(r.LegalName, r.Invited) {
 			fmt.Fprintf(w, "      invited as %s\n", r.Invited)

@@ -14,8 +14,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/readable"
-	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -86,7 +86,7 @@ type receiptReport struct {
 }
 
 func (r *receiptReport) Text(w io.Writer) {
-	fmt.Fprintf(w, "Event %s is recorded.\n  entry     %d, %s, %s\n  leaf      %s\n", r.Event, r.Index, words.Time(r.RecordedAt), r.State, r.LeafHash)
+	fmt.Fprintf(w, "Event %s is recorded.\n  entry     %d, %s, %s\n  leaf      %s\n", r.Event, r.Index, telling.Moment(r.RecordedAt), r.State, r.LeafHash)
 	if r.Proven {
 		fmt.Fprintf(w, "  verified  the entry holds the event and stands under root %s of %d entries\n", r.TreeRoot, r.TreeSize)
 	} else {
@@ -124,7 +124,7 @@ func showReceipt(ctx context.Context, a *cli.App, c *client.Client, query client
 	case state.Proof != nil:
 		r.State, r.Final = "final", readable.NewFinalAt(state.Proof.Final)
 	case query.WaitFinal:
-		a.Late = cli.NotFinal(query.Event, a.Timeout)
+		a.AfterOutput = cli.NotFinal(query.Event, a.Timeout)
 	}
 	if flags.proof != "" {
 		if state.Proof == nil {
@@ -238,9 +238,9 @@ func saveEvent(dir string, signed ledger.SignedEvent) (files []string, err error
 }
 
 func notRecorded(id ledger.EventID, state *client.ReceiptState) error {
-	err := fmt.Errorf("event %s is not recorded: none of %d entries up to ledger time %s holds it; it can still be recorded until its own not_after, after that never", id, state.At.Size, words.Time(state.At.LedgerTime))
+	err := fmt.Errorf("event %s is not recorded: none of %d entries up to ledger time %s holds it; it can still be recorded until its own not_after, after that never", id, state.At.Size, telling.Moment(state.At.LedgerTime))
 	if state.Status == custodyv1.ReceiptStatus_RECEIPT_STATUS_EXPIRED {
-		err = fmt.Errorf("event %s is not recorded and never will be: none of %d entries up to ledger time %s, which is past its not_after, holds it", id, state.At.Size, words.Time(state.At.LedgerTime))
+		err = fmt.Errorf("event %s is not recorded and never will be: none of %d entries up to ledger time %s, which is past its not_after, holds it", id, state.At.Size, telling.Moment(state.At.LedgerTime))
 	}
 	return &cli.ExitError{Code: cli.ExitRefused, Err: err}
 }

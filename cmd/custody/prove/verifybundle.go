@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -144,8 +145,8 @@ func (r *bundleReport) conclude(b *bundle.Report) {
 	stated := len(r.Items) > 0 && len(r.Items[0].StatedBy) > 0
 	if stated {
 		r.Proves = append(r.Proves, fmt.Sprintf("%s state that nothing followed on the items up to entry %d, recorded %s.",
-			words.List(r.Items[0].StatedBy, "and"), r.Size-1, words.Time(r.Items[0].StatedAt)))
-		r.NotShown = append(r.NotShown, fmt.Sprintf("Anything after entry %d, recorded %s: the items may have been sold since. Ask for a newer bundle.", r.Size-1, words.Time(r.Items[0].StatedAt)))
+			telling.List(r.Items[0].StatedBy, "and"), r.Size-1, telling.Moment(r.Items[0].StatedAt)))
+		r.NotShown = append(r.NotShown, fmt.Sprintf("Anything after entry %d, recorded %s: the items may have been sold since. Ask for a newer bundle.", r.Size-1, telling.Moment(r.Items[0].StatedAt)))
 	} else {
 		r.NotShown = append(r.NotShown,
 			"Nothing here shows that nothing followed: a later sale may have been left out. Ask for a bundle with statements.",
@@ -177,7 +178,7 @@ func (r *bundleReport) Text(w io.Writer) {
 	fmt.Fprintf(w, "The bundle verifies.\n\nLedger %s\n  id             %s\n", r.Name, r.Ledger)
 	fmt.Fprintf(w, "  checkpoint     %d entries, root %s\n", r.Size, r.Root)
 	for _, c := range r.Cosigned {
-		fmt.Fprintf(w, "  signed by      %s at %s\n", c.Association, words.Time(c.At))
+		fmt.Fprintf(w, "  signed by      %s at %s\n", c.Association, telling.Moment(c.At))
 	}
 	fmt.Fprintf(w, "  final with     %d associations\n", r.Quorum)
 	for _, index := range r.Changes {
@@ -188,14 +189,14 @@ func (r *bundleReport) Text(w io.Writer) {
 		i.Text(w)
 		fmt.Fprintln(w, "  what happened")
 		for _, l := range i.History {
-			fmt.Fprintf(w, "    entry %d, %s: %s %s\n", l.Index, words.Time(l.RecordedAt), l.Party, l.What)
+			fmt.Fprintf(w, "    entry %d, %s: %s %s\n", l.Index, telling.Moment(l.RecordedAt), l.Party, l.Text)
 		}
 		fmt.Fprintln(w, "  who held it")
 		for _, h := range i.Held {
-			fmt.Fprintf(w, "    from entry %d, %s: %s\n", h.From, words.Time(h.At), h.Holder)
+			fmt.Fprintf(w, "    from entry %d, %s: %s\n", h.From, telling.Moment(h.At), h.Holder)
 		}
 		if len(i.StatedBy) > 0 {
-			fmt.Fprintf(w, "  stated by      %s, at %d entries, %s\n", strings.Join(i.StatedBy, ", "), r.Size, words.Time(i.StatedAt))
+			fmt.Fprintf(w, "  stated by      %s, at %d entries, %s\n", strings.Join(i.StatedBy, ", "), r.Size, telling.Moment(i.StatedAt))
 		} else {
 			fmt.Fprintln(w, "  stated by      nobody: nothing here shows that nothing followed")
 		}

@@ -11,10 +11,10 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
-	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -78,7 +78,7 @@ func verifyProof(file []byte, signed ledger.SignedEvent, entry []byte, trust ver
 	}
 	r := &proofReport{
 		Kind: "proof", Name: final.Origin, Event: event.ID.String(), Index: decoded.Index, RecordedAt: decoded.RecordedAt, Size: final.Size,
-		Proves: []string{fmt.Sprintf("The event stands in ledger %s as entry %d, recorded %s.", final.Origin, decoded.Index, words.Time(decoded.RecordedAt))},
+		Proves: []string{fmt.Sprintf("The event stands in ledger %s as entry %d, recorded %s.", final.Origin, decoded.Index, telling.Moment(decoded.RecordedAt))},
 		NotShown: []string{
 			"What happened before and after it on the same item: a bundle shows that.",
 			"That whoever signed it was permitted to: the nodes have checked it, a bundle shows it.",
@@ -91,9 +91,9 @@ func verifyProof(file []byte, signed ledger.SignedEvent, entry []byte, trust ver
 }
 
 func (r *proofReport) Text(w io.Writer) {
-	fmt.Fprintf(w, "The proof verifies.\n\nEvent %s\n  entry          %d of ledger %s, recorded %s\n  checkpoint     %d entries\n", r.Event, r.Index, r.Name, words.Time(r.RecordedAt), r.Size)
+	fmt.Fprintf(w, "The proof verifies.\n\nEvent %s\n  entry          %d of ledger %s, recorded %s\n  checkpoint     %d entries\n", r.Event, r.Index, r.Name, telling.Moment(r.RecordedAt), r.Size)
 	for _, c := range r.Cosigned {
-		fmt.Fprintf(w, "  signed by      %s at %s\n", c.Association, words.Time(c.At))
+		fmt.Fprintf(w, "  signed by      %s at %s\n", c.Association, telling.Moment(c.At))
 	}
 	writeVerdict(w, r.Proves, r.NotShown)
 }

@@ -5,8 +5,8 @@ import (
 	"io"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -36,7 +36,7 @@ func (r ReadAt) Write(w io.Writer) {
 	if r.State == "final" {
 		state = fmt.Sprintf("final up to %d entries", r.FinalSize)
 	}
-	fmt.Fprintf(w, "  as of          %d entries, %s; %s: one node says so\n", r.Size, words.Time(r.LedgerTime), state)
+	fmt.Fprintf(w, "  as of          %d entries, %s; %s: one node says so\n", r.Size, telling.Moment(r.LedgerTime), state)
 }
 
 // ProvenAt is an event and the checkpoint under which it is proven. It is the last one that
@@ -55,7 +55,7 @@ type StatedAt struct {
 }
 
 func (s StatedAt) write(w io.Writer) {
-	fmt.Fprintf(w, "  as of          %d entries, %s; final, stated by %s; verified\n", s.Size, words.Time(s.LedgerTime), words.List(s.By, "and"))
+	fmt.Fprintf(w, "  as of          %d entries, %s; final, stated by %s; verified\n", s.Size, telling.Moment(s.LedgerTime), telling.List(s.By, "and"))
 }
 
 // FinalAt is the checkpoint that something is final under.

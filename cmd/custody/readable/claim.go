@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Claim is a number of an item, such as that of a laboratory report, that somebody else's
@@ -20,7 +20,7 @@ type Claim struct {
 func (c Claim) String() string {
 	call := "your association"
 	if len(c.Associations) > 0 {
-		call = words.List(c.Associations, "or")
+		call = telling.List(c.Associations, "or")
 	}
 	number := strings.TrimSpace(c.Issuer + " " + c.Number)
 	return fmt.Sprintf("somebody else has goods on the ledger with the same number (%s %s). Call %s about it.", c.Kind, number, call)

@@ -5,8 +5,11 @@ import (
 	"fmt"
 	"strings"
 
+	"google.golang.org/protobuf/reflect/protoreflect"
+
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -21,6 +24,7 @@ type Line struct {
 	Party      string   `json:"party"`
 	Keys       []string `json:"keys"`
 	What       string   `json:"what"`
+	Text       string   `json:"-"` // What, for people
 	LeafHash   string   `json:"leaf_hash"`
 	Entry      string   `json:"entry"` // as it was hashed, hexadecimal
 }
@@ -30,7 +34,7 @@ func NewLine(entry client.Entry) Line {
 	e := entry.Event
 	l := Line{
 		Index: entry.Index, RecordedAt: entry.RecordedAt, OccurredAt: e.OccurredAt, Event: e.ID.String(), Party: e.Party.String(),
-		What: EventText(e.Body), LeafHash: entry.Leaf.String(), Entry: hex.EncodeToString(entry.Bytes),
+		What: wording(words.Of).event(e.Body), Text: EventText(e.Body), LeafHash: entry.Leaf.String(), Entry: hex.EncodeToString(entry.Bytes),
 	}
 	for _, key := range e.Signers {
 		l.Keys = append(l.Keys, ledger.KeyIDText(key.ID()))
@@ -39,21 +43,26 @@ func NewLine(entry client.Entry) Line {
 }
 
 // EventText says what an event did, fit to stand after the party.
-func EventText(body any) string {
+func EventText(body any) string { return wording(vocabulary.Word).event(body) }
+
+// wording writes a choice: people read the vocabulary's words, and JSON has those that flags take.
+type wording func(protoreflect.Enum) string
+
+func (word wording) event(body any) string {
 	switch b := body.(type) {
 	case *custodyv1.PartyAdmit:
-		return "admitted a " + words.Of(b.Role) + " in " + b.Country + " to the ledger"
+		return "admitted a " + word(b.Role) + " in " + b.Country + " to the ledger"
 	case *custodyv1.PartySponsor:
 		return "stands for " + Party(b.Party) + " as a sponsor"
 	case *custodyv1.PartySuspend:
-		return "suspended " + Party(b.Party) + " (" + words.Of(b.Reason) + ")"
+		return "suspended " + Party(b.Party) + " (" + word(b.Reason) + ")"
 	case *custodyv1.KeyAdd:
 		return "added a key"
 	case *custodyv1.KeyRevoke:
 		if len(b.KeyId) == 20 {
-			return "revoked the key " + ledger.KeyIDText([20]byte(b.KeyId)) + " (" + words.Of(b.Reason) + ")"
+			return "revoked the key " + ledger.KeyIDText([20]byte(b.KeyId)) + " (" + word(b.Reason) + ")"
 		}
-		return "revoked a key (" + words.Of(b.Reason) + ")"
+		return "revoked a key (" + word(b.Reason) + ")"
 	case *custodyv1.PolicyPropose:
 		return "proposed whose signatures make entries final"
 	case *custodyv1.PolicyApprove:
@@ -61,28 +70,28 @@ func EventText(body any) string {
 	case *custodyv1.ItemRegister:
 		return "registered " + Goods(b) + "; " + begins(b.Acquisition) + "; origin " + origins(b.Material, b.Origin)
 	case *custodyv1.ItemVoid:
-		return "took the registration back (" + words.Of(b.Reason) + ")"
+		return "took the registration back (" + word(b.Reason) + ")"
 	case *custodyv1.Transform:
-		return transformDeed(b)
+		return word.transform(b)
 	case *custodyv1.Reweigh:
 		return "weighed it anew: " + vocabulary.Format(b.Mass.GetMicrograms(), custodyv1.Unit_UNIT_GRAM)
 	case *custodyv1.Correct:
-		return "corrected what was registered (" + words.Of(b.Reason) + ")"
+		return "corrected what was registered (" + word(b.Reason) + ")"
 	case *custodyv1.Offer:
-		return offerDeed(b)
+		return word.offer(b)
 	case *custodyv1.Accept:
 		if b.Received != nil {
 			return "received " + Portion(b.Received) + " of it"
 		}
 		return "received it"
 	case *custodyv1.Decline:
-		return "declined it (" + words.Of(b.Reason) + ")"
+		return "declined it (" + word(b.Reason) + ")"
 	case *custodyv1.Withdraw:
 		return "withdrew it"
 	case *custodyv1.Release:
-		return "released it (" + words.Of(b.Reason) + ") to somebody outside the ledger, in " + b.Country
+		return "released it (" + word(b.Reason) + ") to somebody outside the ledger, in " + b.Country
 	case *custodyv1.Reenter:
-		return "has it back from outside, recognised by: " + words.Of(b.Identity)
+		return "has it back from outside, recognised by: " + word(b.Identity)
 	case *custodyv1.Reclaim:
 		return "took custody back from " + Party(b.From) + " after the term, with the countersignature of " + Party(b.Association)
 	case *custodyv1.Share:
@@ -94,25 +103,25 @@ func EventText(body any) string {
 	case *custodyv1.BorderCross:
 		return "took it from " + b.From + " to " + b.To
 	case *custodyv1.Attest:
-		return attestDeed(b)
+		return word.attest(b)
 	case *custodyv1.AttestWithdraw:
-		return "took the attestation " + ledger.EventID(b.Attestation).String() + " back (" + words.Of(b.Reason) + ")"
+		return "took the attestation " + ledger.EventID(b.Attestation).String() + " back (" + word(b.Reason) + ")"
 	case *custodyv1.Dispute:
-		return "disputes its " + words.Of(b.Ground)
+		return "disputes its " + word(b.Ground)
 	case *custodyv1.Ruling:
-		return "ruled on it: " + words.Of(b.Outcome)
+		return "ruled on it: " + word(b.Outcome)
 	case *custodyv1.Hold:
-		return "holds it for an authority (" + words.Of(b.Authority) + ")"
+		return "holds it for an authority (" + word(b.Authority) + ")"
 	case *custodyv1.HoldRelease:
 		return "released the hold " + ledger.EventID(b.Hold).String()
 	case *custodyv1.Incident:
-		return "reported it " + words.Of(b.Kind)
+		return "reported it " + word(b.Kind)
 	}
 	return fmt.Sprintf("did something this program has no words for (%T)", body)
 }
 
-func transformDeed(b *custodyv1.Transform) string {
-	text := fmt.Sprintf("%s: %d in, %d out", words.Of(b.Process), len(b.Inputs), len(b.Outputs))
+func (word wording) transform(b *custodyv1.Transform) string {
+	text := fmt.Sprintf("%s: %d in, %d out", word(b.Process), len(b.Inputs), len(b.Outputs))
 	for _, o := range b.Outputs[:min(len(b.Outputs), 3)] {
 		text += "; " + Goods(o)
 	}
@@ -130,8 +139,8 @@ func transformDeed(b *custodyv1.Transform) string {
 	return text
 }
 
-func offerDeed(b *custodyv1.Offer) string {
-	text := "sent it to " + Party(b.To) + " (" + words.Of(b.Mode) + "), answer due by " + words.Time(b.ExpiresAtMs)
+func (word wording) offer(b *custodyv1.Offer) string {
+	text := "sent it to " + Party(b.To) + " (" + word(b.Mode) + "), answer due by " + telling.Moment(b.ExpiresAtMs)
 	if b.Part != nil {
 		text += ", of it " + Portion(b.Part)
 	}
@@ -139,7 +148,7 @@ func offerDeed(b *custodyv1.Offer) string {
 		text += ", the goods have left"
 	}
 	if b.UntilMs != 0 {
-		text += ", " + words.Of(b.Mode) + " until " + words.Time(b.UntilMs)
+		text += ", " + word(b.Mode) + " until " + telling.Moment(b.UntilMs)
 	}
 	if len(b.Agent) > 0 {
 		text += ", through " + Party(b.Agent)
@@ -147,8 +156,8 @@ func offerDeed(b *custodyv1.Offer) string {
 	return text
 }
 
-func attestDeed(b *custodyv1.Attest) string {
-	text := "attested a " + words.Of(b.Kind)
+func (word wording) attest(b *custodyv1.Attest) string {
+	text := "attested a " + word(b.Kind)
 	if b.Number != "" {
 		text += " " + b.Number
 	}
@@ -157,7 +166,7 @@ func attestDeed(b *custodyv1.Attest) string {
 	}
 	text += ": " + ClaimsText(b.Claims)
 	if len(b.Countries) > 0 {
-		text += ", mined in " + words.List(b.Countries, "or")
+		text += ", mined in " + telling.List(b.Countries, "or")
 	}
 	if b.FoundCount > 0 {
 		text += fmt.Sprintf(", found %d %s", b.FoundCount, words.InFull(b.FoundNature))

@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/country"
 	"github.com/custodyledger/custodyledger/cmd/custody/measure"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -75,7 +75,7 @@ func originCell(g *registration) string {
 	var parts []string
 	for _, o := range g.Origin {
 		for _, code := range o.Countries {
-			parts = append(parts, country.Name(code))
+			parts = append(parts, telling.Country(code))
 		}
 		saysNothing := o.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN || o.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN
 		if len(o.Countries) == 0 && (len(g.Origin) > 1 || !saysNothing) {
@@ -86,12 +86,8 @@ func originCell(g *registration) string {
 	return strings.Join(slices.Compact(parts), "/")
 }
 
-// Brief names goods as a dealer would: "round 1.01 ct G VS1 GIA 2141438171".
+// Brief is Name with the report number.
 func Brief(g *custodyv1.ItemRegister) string {
-	d, report := g.Description, firstID(g, reportID)
-	parts := []string{d.GetShape(), d.GetSpecies(), massText(g.Material, g.Mass.GetMicrograms()), d.GetColour(), d.GetClarity(), report.GetIssuer(), report.GetNumber()}
-	if g.Nature != custodyv1.Nature_NATURE_NATURAL {
-		parts = slices.Insert(parts, 0, words.InFull(g.Nature))
-	}
-	return words.OneLine(strings.Join(parts, " "))
+	report := firstID(g, reportID)
+	return words.OneLine(Name(g) + " " + report.GetIssuer() + " " + report.GetNumber())
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -61,7 +62,7 @@ func saidValue(w io.Writer, f protoreflect.FieldDescriptor, v protoreflect.Value
 		text = idText(f.Name(), v.Bytes())
 	case protoreflect.Uint64Kind:
 		if text = v.String(); strings.HasSuffix(string(f.Name()), "_ms") {
-			text = words.Time(v.Uint())
+			text = telling.Moment(v.Uint())
 		}
 	default:
 		text = v.String()

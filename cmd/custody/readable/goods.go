@@ -32,26 +32,13 @@ type GoodsLike interface {
 // Goods says in a few words what something is.
 func Goods(g GoodsLike) string {
 	d := g.GetDescription()
-	noun := words.Of(g.GetMaterial())
-	if d.GetSpecies() != "" {
-		noun = d.GetSpecies()
-	}
-	if alloy := alloy(g.GetComposition(), g.GetMass().GetMicrograms()); alloy != "" {
-		noun = alloy
-	}
-	parts := []string{strings.TrimSpace(strings.Join([]string{words.Of(g.GetStage()), words.InFull(g.GetNature()), noun}, " "))}
-	parts[0] = strings.Join(strings.Fields(parts[0]), " ")
-	about := ""
-	if g.GetCountBasis() == custodyv1.CountBasis_COUNT_BASIS_ESTIMATED {
-		about = "about "
-	}
+	m := matterOf(g)
+	parts := []string{material(m)}
 	switch form := g.GetForm(); {
 	case form == custodyv1.Form_FORM_COUNTED_PARCEL:
-		parts[0] = fmt.Sprintf("parcel of %s%d, %s", about, g.GetCount(), parts[0])
-	case form == custodyv1.Form_FORM_PIECE && g.GetCount() > 1:
-		parts[0] = fmt.Sprintf("%d equal pieces", g.GetCount())
+		parts[0] = fmt.Sprintf("parcel of %s, %s", telling.Pieces(m), parts[0])
 	case form == custodyv1.Form_FORM_PIECE:
-		parts[0] = "piece"
+		parts[0] = telling.Goods(m)
 	case form == custodyv1.Form_FORM_PART && g.GetCount() > 1:
 		parts[0] = fmt.Sprintf("%d equal parts, %s", g.GetCount(), parts[0])
 	case form != custodyv1.Form_FORM_SINGLE && form != 0:
@@ -101,13 +88,15 @@ func SubstanceText(material custodyv1.Material, metal custodyv1.Metal, microgram
 	return vocabulary.Format(micrograms, custodyv1.Unit_UNIT_CARAT) + " of " + words.Of(material)
 }
 
-// alloy names the metals of an alloy with their parts in a thousand; empty for none.
-func alloy(composition []*custodyv1.Constituent, micrograms uint64) string {
-	var parts []string
-	for _, c := range composition {
-		parts = append(parts, fmt.Sprintf("%s %d", words.Of(c.Metal), (c.Micrograms*1000+micrograms/2)/max(micrograms, 1)))
+// material is telling.Goods of one thing. Programs match "gold 1000" and a pearl's bare species in JSON.
+func material(m rules.Matter) string {
+	if m.Form = custodyv1.Form_FORM_SINGLE; m.Species != "" {
+		m.Material = custodyv1.Material_MATERIAL_GEM
 	}
-	return strings.Join(parts, "/")
+	if len(m.Composition) == 1 {
+		return telling.Goods(m) + " 1000"
+	}
+	return telling.Goods(m)
 }
 
 // origins says where goods came from, as it was stated or follows from what was: how
@@ -117,7 +106,7 @@ func origins(material custodyv1.Material, components []*custodyv1.OriginComponen
 	for _, o := range components {
 		text := words.InFull(o.Kind)
 		if len(o.Countries) > 0 {
-			text += " in " + words.List(o.Countries, "or")
+			text += " in " + telling.List(o.Countries, "or")
 		}
 		if o.Mine != "" {
 			text += ", mine " + o.Mine
@@ -126,7 +115,7 @@ func origins(material custodyv1.Material, components []*custodyv1.OriginComponen
 			text += ", producer " + o.Producer
 		}
 		if o.StateOwnership != 0 {
-			text += ", state ownership " + words.Of(o.StateOwnership) + " on " + words.Time(o.OwnershipAsOfMs)
+			text += ", state ownership " + words.Of(o.StateOwnership) + " on " + telling.Moment(o.OwnershipAsOfMs)
 		}
 		if o.Metal != 0 {
 			text = words.Of(o.Metal) + " " + text

@@ -7,6 +7,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -63,6 +65,7 @@ type offerReport struct {
 	Until     uint64 `json:"until_ms,omitempty"`
 	Part      string `json:"part,omitempty"`
 	Agent     string `json:"agent,omitempty"`
+	modeText  string
 }
 
 type shareReport struct {
@@ -121,7 +124,7 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 	r.Warnings = Warnings(v)
 	for _, o := range v.OpenOffers {
 		sent := offerReport{
-			Event: ledger.EventID(o.EventId).String(), From: Party(o.From), To: Party(o.To), Mode: words.Of(o.Mode),
+			Event: ledger.EventID(o.EventId).String(), From: Party(o.From), To: Party(o.To), Mode: words.Of(o.Mode), modeText: vocabulary.Word(o.Mode),
 			ExpiresAt: o.ExpiresAtMs, Expired: o.Expired, GoodsLeft: o.GoodsLeft, Declined: o.Declined, Until: o.UntilMs,
 		}
 		if o.Part != nil {
@@ -165,7 +168,7 @@ func (r *ItemReport) Text(w io.Writer) {
 	if r.MadeBy != "" {
 		begins, by = "made", "made"
 	}
-	fmt.Fprintf(w, "  %-14s %s; %s by %s, %s, entry %d\n", begins, r.Begins, by, r.RegisteredBy, words.Time(r.RegisteredAt), r.Registered)
+	fmt.Fprintf(w, "  %-14s %s; %s by %s, %s, entry %d\n", begins, r.Begins, by, r.RegisteredBy, telling.Moment(r.RegisteredAt), r.Registered)
 	if r.Within != "" {
 		fmt.Fprintf(w, "  set in         %s; it moves with that piece\n", r.Within)
 	}
@@ -173,7 +176,7 @@ func (r *ItemReport) Text(w io.Writer) {
 	for _, t := range r.Terms {
 		until := ""
 		if t.Until != 0 {
-			until = " until " + words.Time(t.Until)
+			until = " until " + telling.Moment(t.Until)
 		}
 		fmt.Fprintf(w, "  on %-11s from %s%s\n", t.Mode, t.From, until)
 	}
@@ -182,7 +185,7 @@ func (r *ItemReport) Text(w io.Writer) {
 		fmt.Fprintf(w, "  share          %d: %s\n", share.Parts, share.Owner)
 	}
 	for _, o := range r.Offers {
-		fmt.Fprintf(w, "  sent           to %s (%s), %s\n", o.To, o.Mode, o.state())
+		fmt.Fprintf(w, "  sent           to %s (%s), %s\n", o.To, o.modeText, o.state())
 	}
 	fmt.Fprintf(w, "  last event     %s, entry %d\n", r.Prev, r.LastIndex)
 	if r.Proven != nil {
@@ -203,7 +206,7 @@ func (r *ItemReport) Text(w io.Writer) {
 func (r *ItemReport) OffersTo(party string) (offers []string) {
 	for _, o := range r.Offers {
 		if o.To == party {
-			offers = append(offers, fmt.Sprintf("from %s (%s), %s", o.From, o.Mode, o.state()))
+			offers = append(offers, fmt.Sprintf("from %s (%s), %s", o.From, o.modeText, o.state()))
 		}
 	}
 	return offers
@@ -215,17 +218,17 @@ func (o offerReport) state() string {
 	case o.Declined:
 		text = "declined; open until the goods are back"
 	case o.Expired && o.GoodsLeft:
-		text = "not answered by " + words.Time(o.ExpiresAt) + "; open until the goods are back"
+		text = "not answered by " + telling.Moment(o.ExpiresAt) + "; open until the goods are back"
 	case o.Expired:
-		text = "lapsed at " + words.Time(o.ExpiresAt)
+		text = "lapsed at " + telling.Moment(o.ExpiresAt)
 	default:
-		text = "answer due by " + words.Time(o.ExpiresAt)
+		text = "answer due by " + telling.Moment(o.ExpiresAt)
 	}
 	if o.GoodsLeft {
 		text += "; the goods have left"
 	}
 	if o.Until != 0 {
-		text += "; " + o.Mode + " until " + words.Time(o.Until)
+		text += "; " + o.Mode + " until " + telling.Moment(o.Until)
 	}
 	if o.Part != "" {
 		text += "; of it " + o.Part

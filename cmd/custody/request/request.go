@@ -17,7 +17,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -25,6 +24,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -124,13 +124,8 @@ func Decode(rulesVersion uint32, b []byte) (*Request, error) {
 
 func decodeFile(b []byte) (file, error) {
 	var f file
-	d := json.NewDecoder(bytes.NewReader(b))
-	d.DisallowUnknownFields()
-	if err := d.Decode(&f); err != nil {
+	if err := keyfile.StrictJSON(b, &f); err != nil {
 		return f, err
-	}
-	if _, err := d.Token(); err != io.EOF {
-		return f, errors.New("something follows the JSON object")
 	}
 	if f.Format != Format {
 		return f, fmt.Errorf("format %.40q, expected %q", f.Format, Format)

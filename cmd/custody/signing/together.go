@@ -11,21 +11,21 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// TwoBodies are the flags of what two associations decide together.
-type TwoBodies struct {
+// Countersigning are the flags of what two associations decide together.
+type Countersigning struct {
 	second, Draft string
 	With          []string
 }
 
 // Add adds --second, --draft and --with.
-func (t *TwoBodies) Add(cmd *cobra.Command) {
+func (t *Countersigning) Add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&t.second, "second", "", "the other `association`: its name in the genesis, or its party id")
 	DraftFlags(cmd, &t.Draft, &t.With)
 }
 
 // Decide records what one association says about an item, or drafts it for the
 // second one.
-func Decide(ctx context.Context, a *cli.App, item ledger.ItemID, two TwoBodies, done string, event func(second []byte) *custodyv1.Event) error {
+func Decide(ctx context.Context, a *cli.App, item ledger.ItemID, two Countersigning, done string, event func(second []byte) *custodyv1.Event) error {
 	if two.second == "" {
 		return About(ctx, a, item, done, event(nil))
 	}
@@ -51,7 +51,7 @@ func Decide(ctx context.Context, a *cli.App, item ledger.ItemID, two TwoBodies, 
 }
 
 // Together drafts an event on an item that other parties sign too.
-func Together(ctx context.Context, a *cli.App, itemText string, two TwoBodies, scopes ledger.Scopes,
+func Together(ctx context.Context, a *cli.App, itemText string, two Countersigning, scopes ledger.Scopes,
 	event func(ref *custodyv1.ItemRef, view *custodyv1.ItemView, me ledger.PartyID) (*custodyv1.Event, []ledger.PartyID, error)) error {
 	item, err := a.Item(itemText)
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -71,7 +72,7 @@ func (a Answers) Validate() error {
 		case !known:
 			problems = append(problems, fmt.Errorf("%s=%s answers no question that a list can raise", key, value))
 		case choices != nil && !slices.Contains(choices, value):
-			problems = append(problems, fmt.Errorf("%s=%s: expected %s", key, value, words.List(choices, "or")))
+			problems = append(problems, fmt.Errorf("%s=%s: expected %s", key, value, telling.List(choices, "or")))
 		case key == KeyCurrency && !currencyCode.MatchString(value):
 			problems = append(problems, fmt.Errorf("currency %q: expected three letters such as USD", value))
 		}

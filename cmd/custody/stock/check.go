@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -78,7 +79,7 @@ func checkSense(r *custodyv1.ItemRegister) (columnName string, err error) {
 	composite := r.Nature == custodyv1.Nature_NATURE_COMPOSITE
 	switch {
 	case r.Nature == 0:
-		return "nature", fmt.Errorf("whether the goods are %s", words.List(words.All[custodyv1.Nature](), "or"))
+		return "nature", fmt.Errorf("whether the goods are %s", telling.List(words.All[custodyv1.Nature](), "or"))
 	case r.Material == custodyv1.Material_MATERIAL_GEM && species == "":
 		return "species", errors.New("the species of a gem, such as corundum or beryl")
 	case r.Material == custodyv1.Material_MATERIAL_DIAMOND && species != "":

@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cell"
 	"github.com/custodyledger/custodyledger/cmd/custody/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -154,7 +155,7 @@ func (l *List) checkNamedColumns() error {
 	for key, meaning := range l.answers {
 		header, named := strings.CutPrefix(key, columnPrefix)
 		if named && meaning != LeftOut && !slices.ContainsFunc(headers, func(h string) bool { return ColumnKey(h) == key }) {
-			return fmt.Errorf("column %s: the list has no header %q; it has %s", meaning, header, words.List(headers, "and"))
+			return fmt.Errorf("column %s: the list has no header %q; it has %s", meaning, header, telling.List(headers, "and"))
 		}
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/country"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -121,12 +122,12 @@ func (r *reading) plausible(c *column, text string, countries []string) bool {
 		case text == "NA":
 			r.askOrigin(c, "Namibia or an empty cell: NA may be either", code)
 		case asCode && meant != "" && (!isDiamond || !mines):
-			r.askOrigin(c, fmt.Sprintf("the country's name: %s is the ISO code of %s, but dealers write it for %s", code, country.Name(code), country.Name(meant)), meant, code)
+			r.askOrigin(c, fmt.Sprintf("the country's name: %s is the ISO code of %s, but dealers write it for %s", code, telling.Country(code), telling.Country(meant)), meant, code)
 		case !mines && !asCode:
-			r.askOrigin(c, "where it was mined, and "+country.Name(code)+" has no diamond mines", code)
+			r.askOrigin(c, "where it was mined, and "+telling.Country(code)+" has no diamond mines", code)
 		default:
 			if !mines || isDiamond && code == "IN" {
-				r.warn("registered as the mining country, though few or no diamonds are mined there", country.Name(code))
+				r.warn("registered as the mining country, though few or no diamonds are mined there", telling.Country(code))
 			}
 			continue
 		}
@@ -140,7 +141,7 @@ func (r *reading) askOrigin(c *column, expected string, codes ...string) {
 	q := &Question{Key: "origin:" + text, Text: fmt.Sprintf("Where were goods with %s %s mined?", c.text, quoted(text)), Open: true}
 	for _, code := range codes {
 		if code != "" {
-			q.Choices = append(q.Choices, country.Name(code))
+			q.Choices = append(q.Choices, telling.Country(code))
 		}
 	}
 	q.Choices = append(q.Choices, "unknown")

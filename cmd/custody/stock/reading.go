@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -194,7 +195,7 @@ func readChoice[E words.Enum](r *reading, name string, otherwise E) E {
 	return cmp.Or(value(r, name, func(text string) (E, error) {
 		v, err := words.Parse[E](text)
 		if err != nil {
-			err = errors.New(words.List(words.All[E](), "or"))
+			err = errors.New(telling.List(words.All[E](), "or"))
 		}
 		return v, err
 	}), otherwise)
@@ -220,7 +221,7 @@ func (r *reading) readWeight() {
 	style := c.style
 	if own, unit := r.cell("weight-unit"); unit != "" {
 		if style.Unit = cell.Unit(unit); !slices.Contains(weightUnits, style.Unit) {
-			r.fail(own, words.List(weightUnits, "or"))
+			r.fail(own, telling.List(weightUnits, "or"))
 			return
 		}
 	}

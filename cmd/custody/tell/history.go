@@ -9,7 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/readable"
-	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -79,7 +79,7 @@ func (h *historyReport) end(part client.PartialHistory) {
 func (h *historyReport) Text(w io.Writer) {
 	fmt.Fprintf(w, "Item %s\n", h.Item)
 	for _, l := range h.Entries {
-		fmt.Fprintf(w, "  entry %d  %s\n    %s\n    %s\n", l.Index, words.Time(l.RecordedAt), l.Party, l.What)
+		fmt.Fprintf(w, "  entry %d  %s\n    %s\n    %s\n", l.Index, telling.Moment(l.RecordedAt), l.Party, l.Text)
 	}
 	fmt.Fprintf(w, "%d entries: %s.\n", len(h.Entries), h.Verified)
 }

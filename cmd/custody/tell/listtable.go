@@ -21,7 +21,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -79,7 +78,7 @@ type exportedList struct {
 }
 
 func (e *exportedList) Text(w io.Writer) {
-	fmt.Fprintf(w, "%s has %s.\n", e.File, words.Count(e.Items, "item"))
+	fmt.Fprintf(w, "%s has %s.\n", e.File, telling.Count(e.Items, "item"))
 }
 
 // afterFacts are the columns between the goods and the details, as add fills them.

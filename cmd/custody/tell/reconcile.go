@@ -11,12 +11,12 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
-	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/reconcile"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -173,7 +173,7 @@ func (m madeFrom) text(w io.Writer) {
 	}
 	fmt.Fprintln(w, ".\nNot in it: goods that were destroyed, registrations that were taken back, and papers that you issued for goods that were not yours.")
 	if len(m.LeftOut) > 0 {
-		fmt.Fprintf(w, "Not in it either, because something was changed while others owned them: %s. An association can balance these.\n", words.List(m.LeftOut, "and"))
+		fmt.Fprintf(w, "Not in it either, because something was changed while others owned them: %s. An association can balance these.\n", telling.List(m.LeftOut, "and"))
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -82,7 +83,7 @@ func (n nodeReport) Text(w io.Writer) {
 		fmt.Fprintf(w, "node at %s: no answer: %s\n", n.Address, n.Problem)
 		return
 	}
-	fmt.Fprintf(w, "node %s at %s: %s, %d entries, %s\n  root %s\n  %s\n", n.Node, n.Address, n.state(), n.Size, words.Time(n.LedgerTime), n.Root, n.readers())
+	fmt.Fprintf(w, "node %s at %s: %s, %d entries, %s\n  root %s\n  %s\n", n.Node, n.Address, n.state(), n.Size, telling.Moment(n.LedgerTime), n.Root, n.readers())
 	if n.FinalSize > 0 {
 		fmt.Fprintf(w, "  final up to %d entries, cosigned by %s\n", n.FinalSize, strings.Join(n.Cosigners, ", "))
 	} else {

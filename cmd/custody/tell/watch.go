@@ -20,8 +20,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/readable"
 	"github.com/custodyledger/custodyledger/cmd/custody/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -257,13 +257,13 @@ const watchedItemsShown = 3
 func (l watched) text(me string) string {
 	about := ""
 	if n := len(l.Items); n > 0 {
-		about = "item " + words.List(l.Items[:min(n, watchedItemsShown)], "and") + ": "
+		about = "item " + telling.List(l.Items[:min(n, watchedItemsShown)], "and") + ": "
 		if n > watchedItemsShown {
 			about = fmt.Sprintf("items %s and %d more: ", strings.Join(l.Items[:watchedItemsShown], ", "), n-watchedItemsShown)
 		}
 	}
 	what := strings.ReplaceAll(l.Party+" "+l.What, me, "your party")
-	return fmt.Sprintf("%s, entry %d: %s%s", words.Time(l.RecordedAt), l.Index, about, what)
+	return fmt.Sprintf("%s, entry %d: %s%s", telling.Moment(l.RecordedAt), l.Index, about, what)
 }
 
 // loginOver adds what it means that a node refuses whom it knew before.

@@ -9,10 +9,10 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/readable"
-	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -41,7 +41,7 @@ func ItemBundle(ctx context.Context, c *client.Client, ids ...ledger.ItemID) ([]
 		return nil, nil, err
 	}
 	return nil, nil, &cli.ExitError{Code: cli.ExitRefused, Err: err, Hint: fmt.Sprintf(
-		"You have or had these goods without owning them. Ask the owner for the proof, a file that 'custody bundle ITEM -o FILE' writes: %s.", words.List(owners, "and"))}
+		"You have or had these goods without owning them. Ask the owner for the proof, a file that 'custody bundle ITEM -o FILE' writes: %s.", telling.List(owners, "and"))}
 }
 
 // upstreamProof gives a bundle of items with what is upstream of them, and its graph.

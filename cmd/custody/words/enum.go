@@ -4,9 +4,7 @@ package words
 
 import (
 	"fmt"
-	"slices"
 	"strings"
-	"time"
 	"unicode"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -75,29 +73,7 @@ func word(enum protoreflect.EnumDescriptor, value protoreflect.EnumValueDescript
 	return strings.ReplaceAll(strings.ToLower(strings.TrimPrefix(string(value.Name()), prefix)), "_", "-")
 }
 
-// Time writes unix milliseconds in UTC, to the second.
-func Time(ms uint64) string {
-	return time.UnixMilli(int64(ms)).UTC().Format("2006-01-02 15:04:05 UTC")
-}
-
-// List writes words as a person lists them: a, b and c.
-func List(items []string, conjunction string) string {
-	if len(items) < 2 {
-		return strings.Join(items, "")
-	}
-	last := len(items) - 1
-	return strings.Join(slices.Clone(items[:last]), ", ") + " " + conjunction + " " + items[last]
-}
-
 // OneLine makes text from a file safe to print: line breaks and control characters become single spaces.
 func OneLine(text string) string {
 	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) }), " ")
-}
-
-// Count writes a number with a noun whose plural ends in s: 1 line, 2 lines.
-func Count(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return fmt.Sprintf("%d %s", n, noun)
 }

@@ -29,5 +29,5 @@ func Quote(text string) string {
 	if shellWord.MatchString(text) {
 		return text
 	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+	return "'" + strings.ReplaceAll(OneLine(text), "'", `'\''`) + "'"
 }

@@ -82,11 +82,3 @@ func TestEnumsReadBack(t *testing.T) {
 		}
 	}
 }
-
-func TestList(t *testing.T) {
-	for want, items := range map[string][]string{"": nil, "a": {"a"}, "a or b": {"a", "b"}, "a, b or c": {"a", "b", "c"}} {
-		if got := List(items, "or"); got != want {
-			t.Errorf("got %q, want %q", got, want)
-		}
-	}
-}

@@ -15,9 +15,9 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// workshop puts a change of matter together from what the ledger says of the
+// transformation puts a change of matter together from what the ledger says of the
 // inputs and what the caller says of the outputs.
-type workshop struct {
+type transformation struct {
 	ctx    context.Context
 	app    *cli.App
 	client *client.Client
@@ -34,11 +34,11 @@ type substance struct {
 	micrograms uint64
 }
 
-func (w *workshop) process() custodyv1.Process { return w.body.Process }
+func (w *transformation) process() custodyv1.Process { return w.body.Process }
 
 // keepsParts tells whether the process joins or parts items and changes none of
 // them.
-func (w *workshop) keepsParts() bool {
+func (w *transformation) keepsParts() bool {
 	switch w.process() {
 	case custodyv1.Process_PROCESS_ASSEMBLE, custodyv1.Process_PROCESS_DISASSEMBLE, custodyv1.Process_PROCESS_REWORK:
 		return true
@@ -46,7 +46,7 @@ func (w *workshop) keepsParts() bool {
 	return false
 }
 
-func (w *workshop) view(text string) (*custodyv1.ItemView, *custodyv1.ItemRef, error) {
+func (w *transformation) view(text string) (*custodyv1.ItemView, *custodyv1.ItemRef, error) {
 	id, err := w.app.Item(text)
 	if err != nil {
 		return nil, nil, err
@@ -54,7 +54,7 @@ func (w *workshop) view(text string) (*custodyv1.ItemView, *custodyv1.ItemRef, e
 	return w.viewOf(id)
 }
 
-func (w *workshop) viewOf(id ledger.ItemID) (*custodyv1.ItemView, *custodyv1.ItemRef, error) {
+func (w *transformation) viewOf(id ledger.ItemID) (*custodyv1.ItemView, *custodyv1.ItemRef, error) {
 	response, err := w.client.GetItem(w.ctx, id, client.Linearizable)
 	if err != nil {
 		return nil, nil, err
@@ -62,7 +62,7 @@ func (w *workshop) viewOf(id ledger.ItemID) (*custodyv1.ItemView, *custodyv1.Ite
 	return response.Item, &custodyv1.ItemRef{Item: id[:], Prev: response.Item.Prev}, nil
 }
 
-func (w *workshop) take(items []string) error {
+func (w *transformation) take(items []string) error {
 	for _, text := range items {
 		view, ref, err := w.view(text)
 		if err != nil {
@@ -90,7 +90,7 @@ func (w *workshop) take(items []string) error {
 	return nil
 }
 
-func (w *workshop) detach(items []string) error {
+func (w *transformation) detach(items []string) error {
 	for _, text := range items {
 		_, ref, err := w.view(text)
 		if err != nil {
@@ -101,7 +101,7 @@ func (w *workshop) detach(items []string) error {
 	return nil
 }
 
-func (w *workshop) fileOff(lines []string) error {
+func (w *transformation) fileOff(lines []string) error {
 	for _, line := range lines {
 		item, massText, ok := strings.Cut(line, "=")
 		if !ok {
@@ -122,7 +122,7 @@ func (w *workshop) fileOff(lines []string) error {
 	return nil
 }
 
-func (w *workshop) join(lines []string) error {
+func (w *transformation) join(lines []string) error {
 	for _, text := range lines {
 		goods, err := describe.Parse(text)
 		if err != nil {
@@ -140,7 +140,7 @@ func (w *workshop) join(lines []string) error {
 	return nil
 }
 
-func (w *workshop) treat(text string) error {
+func (w *transformation) treat(text string) error {
 	if text == "" {
 		return nil
 	}
@@ -152,7 +152,7 @@ func (w *workshop) treat(text string) error {
 	return nil
 }
 
-func (w *workshop) make(lines []string) error {
+func (w *transformation) make(lines []string) error {
 	like := w.like()
 	for _, text := range lines {
 		goods, err := describe.Parse(text)
@@ -182,7 +182,7 @@ func (w *workshop) make(lines []string) error {
 
 // like is what outputs are like where their line says nothing else: the first input,
 // of metals with all that goes in blended.
-func (w *workshop) like() *custodyv1.MatterView {
+func (w *transformation) like() *custodyv1.MatterView {
 	first := w.inputs[0].Matter
 	like := &custodyv1.MatterView{Material: first.GetMaterial(), Nature: first.GetNature(), Stage: first.GetStage(), Species: first.GetSpecies()}
 	for _, s := range w.in {
@@ -196,7 +196,7 @@ func (w *workshop) like() *custodyv1.MatterView {
 
 // asPiece makes one piece of everything: its mass is that of its parts, unless the
 // line says how it was weighed.
-func (w *workshop) asPiece(goods *describe.Goods) {
+func (w *transformation) asPiece(goods *describe.Goods) {
 	goods.Form = custodyv1.Form_FORM_PIECE
 	if goods.Mass != nil {
 		return
@@ -211,7 +211,7 @@ func (w *workshop) asPiece(goods *describe.Goods) {
 }
 
 // ofBill takes what an output does not say from the line of the bill that it is.
-func (w *workshop) ofBill(goods *describe.Goods) (*custodyv1.MatterView, error) {
+func (w *transformation) ofBill(goods *describe.Goods) (*custodyv1.MatterView, error) {
 	bill := w.inputs[0].Matter.GetBill()
 	if goods.BillLine == 0 || int(goods.BillLine) > len(bill) {
 		return nil, fmt.Errorf("line=N is missing: which of the %d lines of the piece's bill this is", len(bill))
@@ -228,7 +228,7 @@ func (w *workshop) ofBill(goods *describe.Goods) (*custodyv1.MatterView, error) 
 }
 
 // balance states what does not come out as lost, or as a difference between scales.
-func (w *workshop) balance(scales bool) error {
+func (w *transformation) balance(scales bool) error {
 	if w.process() == custodyv1.Process_PROCESS_ASSEMBLE || w.process() == custodyv1.Process_PROCESS_TREAT {
 		return nil
 	}
