@@ -48,8 +48,11 @@ var provenStreams = []string{
 
 func (c *checkedConn) isFollower() bool { return c.source.Load() != nil }
 
-// needsCheck tells whether answers come from a follower that is not trusted.
-func (c *checkedConn) needsCheck() bool { return c.isFollower() && !c.nodes.trustFollowers }
+// needsCheck tells whether answers come from a follower that is not trusted. Whoever may
+// open its socket runs it, and has no login to show to a node.
+func (c *checkedConn) needsCheck() bool {
+	return c.isFollower() && !c.nodes.trustFollowers && !isSocket(c.address)
+}
 
 // Invoke implements grpc.ClientConnInterface.
 func (c *checkedConn) Invoke(ctx context.Context, method string, request, reply any, options ...grpc.CallOption) error {

@@ -76,7 +76,7 @@ func Sale(buyer ledger.PartyID) OfferTerms {
 // need no state, as of now. The error is a *Refused. Without one, a node may still refuse
 // the event for what the ledger holds.
 func CheckEvent(signed ledger.SignedEvent, now time.Time) error {
-	event, rejection := ledger.DecodeEvent(ledger.RulesVersion1, signed)
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, signed)
 	if rejection == nil {
 		_, rejections := ledger.Verify(sign.NewVerifier(ledger.SignersMax), []*ledger.Event{event})
 		rejection = cmp.Or(rejections...)

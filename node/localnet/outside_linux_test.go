@@ -151,7 +151,7 @@ func TestCacheInFrontOfAFollower(t *testing.T) {
 		}
 	}
 	for range 2 {
-		for _, path := range []string{"/tile/0/000.p/7"} {
+		for _, path := range []string{"/tile/0/000.p/7", "/C/check.html"} {
 			want, _ := get(source, path)
 			if got, ok := get(cache, path); !ok || got != want {
 				t.Errorf("%s, follower runs: %t: %.100q", path, follower.Running(), got)
