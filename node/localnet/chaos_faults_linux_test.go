@@ -81,7 +81,7 @@ func (c *cluster) signal(signal syscall.Signal, nodes ...*localnet.Node) {
 func (c *cluster) kill(nodes ...*localnet.Node) {
 	c.signal(syscall.SIGKILL, nodes...)
 	for _, node := range nodes {
-		c.must(node.WaitEnd(c.ctx))
+		c.await("a killed node still runs", func() bool { return !node.Running() })
 	}
 }
 

@@ -215,16 +215,6 @@ func (n *Node) Client() (*client.Client, error) {
 	return c, err
 }
 
-// WaitEnd waits until the node's process has ended by itself.
-func (n *Node) WaitEnd(ctx context.Context) error {
-	select {
-	case <-n.process.ended:
-		return nil
-	case <-ctx.Done():
-		return n.failure(fmt.Sprintf("still runs: %v", context.Cause(ctx)))
-	}
-}
-
 // LedgerDir holds the node's store.
 func (n *Node) LedgerDir() string { return filepath.Join(n.DataDir(), "ledger") }
 
