@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/strict"
 )
 
 // GenesisFormat is the first line of content in every genesis file.
@@ -94,9 +95,7 @@ func DecodeGenesis(file []byte) (*Genesis, error) {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrGenesis, len(file), GenesisBytesMax)
 	}
 	var g Genesis
-	decoder := json.NewDecoder(bytes.NewReader(file))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(&g); err != nil {
+	if err := strict.JSON(file, &g); err != nil {
 		return nil, fmt.Errorf("%w: %v", ErrGenesis, err)
 	}
 	if err := g.validate(); err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/ledger/strict"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -261,7 +262,7 @@ func openFolder(dir string, node string, id ledger.LedgerID) (server, consensus.
 		return server{}, consensus.ServerID{}, newerFolder(dir, fmt.Sprintf("%.40q", written.Format))
 	}
 	var s server
-	if err := keyfile.StrictJSON(b, &s); err != nil || s.Format != folderFormat || s.Origin != originFounded && s.Origin != originRejoined {
+	if err := strict.JSON(b, &s); err != nil || s.Format != folderFormat || s.Origin != originFounded && s.Origin != originRejoined {
 		return server{}, consensus.ServerID{}, fmt.Errorf("%s %w", filepath.Join(dir, serverFile), errForeignFolder)
 	}
 	server, err := consensus.ParseServerID(s.ServerID)

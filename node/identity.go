@@ -23,6 +23,7 @@ import (
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/strict"
 	"github.com/custodyledger/custodyledger/node/cosign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/nodekey"
@@ -297,7 +298,7 @@ func ReadPart(path string) (Part, error) {
 
 func decodePart(b []byte) (Part, error) {
 	var part Part
-	if err := keyfile.StrictJSON(b, &part); err != nil {
+	if err := strict.JSON(b, &part); err != nil {
 		return Part{}, fmt.Errorf("not a public part: %w", err)
 	}
 	if part.Format != partFormat {

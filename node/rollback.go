@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/custodyledger/custodyledger/ledger/strict"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -29,7 +30,7 @@ func (n *Node) watchRollback() {
 	path := filepath.Join(n.config.IdentityDir, signedFile)
 	var noted signedNote
 	b, err := keyfile.ReadLimited(path, smallFileBytesMax)
-	if err == nil && keyfile.StrictJSON(b, &noted) == nil && noted.ServerID == n.server.String() && !n.hasHead(noted) {
+	if err == nil && strict.JSON(b, &noted) == nil && noted.ServerID == n.server.String() && !n.hasHead(noted) {
 		n.cosigner.SetAlarm(alarmRolledBack, fmt.Sprintf("this node once signed a ledger of %d entries that its data folder does not have: "+
 			"the folder is an older copy, and entries may be lost. Stop the node and call the other associations", noted.Size))
 		return // the note stays, and with it the alarm

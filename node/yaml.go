@@ -9,16 +9,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/parser"
+
+	"github.com/custodyledger/custodyledger/ledger/strict"
 )
 
 // problemList gathers what is wrong with a file, with the line of each key.
 type problemList struct {
 	lines    map[string]int // line of every key that stands in the file
-	reading  int            // line of the key that is being read; 0 before the first
 	problems []located
 }
 
@@ -62,34 +61,12 @@ func (l *problemList) err(path string) error {
 // goes on after a problem, so that all of them are found at once.
 func decodeYAML(b []byte, config any) *problemList {
 	list := &problemList{lines: map[string]int{}}
-	list.read(b, config)
+	if document, problem := strict.ParseYAML(b, parser.AllowDuplicateMapKey()); problem != nil {
+		list.addAt(problem.Line, "", "%s", problem.Text)
+	} else if document != nil {
+		list.decodeStruct("", document, reflect.ValueOf(config).Elem())
+	}
 	return list
-}
-
-// read goes as far as it gets. The library panics on some text that is no YAML, which
-// here is a problem of the file like any other.
-func (l *problemList) read(b []byte, config any) {
-	defer func() {
-		if fault := recover(); fault != nil {
-			l.addAt(l.reading, "", "not YAML that can be read, from here on: %v", fault)
-		}
-	}()
-	tokens := lexer.Tokenize(strings.TrimPrefix(string(b), "\uFEFF")) // editors on Windows add a byte order mark
-	if line, err := checkYAMLLimits(tokens); err != nil {
-		l.addAt(line, "", "%v", err)
-		return
-	}
-	file, err := parser.Parse(tokens, 0, parser.AllowDuplicateMapKey())
-	if err != nil {
-		l.addAt(yamlLine(err), "", "not YAML: %s", yamlText(err))
-		return
-	}
-	if len(file.Docs) > 1 {
-		l.addAt(file.Docs[1].GetToken().Position.Line, "", "a second document; one is expected")
-	}
-	if len(file.Docs) > 0 && file.Docs[0].Body != nil {
-		l.decodeStruct("", file.Docs[0].Body, reflect.ValueOf(config).Elem())
-	}
 }
 
 func (l *problemList) decodeStruct(prefix string, node ast.Node, into reflect.Value) {
@@ -162,7 +139,7 @@ func (l *problemList) eachKey(prefix string, node ast.Node, visit func(key strin
 			l.addAt(line, key, "stands already in line %d", first)
 			continue
 		}
-		l.lines[key], l.reading = line, line
+		l.lines[key] = line
 		visit(key, at)
 	}
 }
@@ -172,30 +149,14 @@ func (l *problemList) decodeValue(key string, at *ast.MappingValueNode, into ref
 		l.addAt(l.lines[key], key, "has no value; leave the key out to get the default")
 		return
 	}
-	err := yaml.NodeToValue(at.Value, into.Addr().Interface(), yaml.Strict())
+	err := strict.DecodeYAML(at.Value, into.Addr().Interface())
 	switch {
 	case err == nil:
 	case into.Kind() == reflect.Bool: // goccy/go-yaml speaks of Go types
 		l.addAt(l.lines[key], key, "expected true or false, found %q", at.Value.String())
 	default:
-		l.addAt(l.lines[key], key, "%s", yamlText(err))
+		l.addAt(l.lines[key], key, "%s", err.Text)
 	}
-}
-
-func yamlText(err error) string {
-	var e yaml.Error
-	if errors.As(err, &e) {
-		return e.GetMessage()
-	}
-	return err.Error()
-}
-
-func yamlLine(err error) int {
-	var e yaml.Error
-	if errors.As(err, &e) && e.GetToken() != nil {
-		return e.GetToken().Position.Line
-	}
-	return 0
 }
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }

@@ -14,10 +14,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/strict"
 )
 
 // Format is the format of every file.
@@ -222,13 +222,8 @@ func Parse(b []byte) (*Evidence, error) {
 }
 
 func unmarshal(b []byte, into any) error {
-	decoder := json.NewDecoder(bytes.NewReader(b))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(into); err != nil {
+	if err := strict.JSON(b, into); err != nil {
 		return fmt.Errorf("%w: %v", ErrForm, err)
-	}
-	if _, err := decoder.Token(); err != io.EOF {
-		return fmt.Errorf("%w: something stands behind the end", ErrForm)
 	}
 	return nil
 }

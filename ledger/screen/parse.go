@@ -1,19 +1,17 @@
 package screen
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
 
-	"github.com/goccy/go-yaml"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/strict"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -21,9 +19,6 @@ import (
 
 // Format is the first key of a policy file.
 const Format = "custody-screen/1"
-
-// yamlDepthMax bounds nesting before the YAML library sees a file: it recurses.
-const yamlDepthMax = 16
 
 type policyFile struct {
 	Format          string        `yaml:"format"`
@@ -101,90 +96,20 @@ func ParsePolicy(b []byte) (*Policy, error) {
 	if !utf8.Valid(b) {
 		return nil, errors.New("the policy is not UTF-8 text")
 	}
-	if err := shallow(b); err != nil {
-		return nil, err
+	document, problem := strict.ParseYAML(b)
+	if problem == nil && document == nil {
+		return nil, errors.New("the policy is empty")
 	}
-	f, err := decode(b)
-	if err != nil {
-		return nil, err
+	var f policyFile
+	if problem == nil {
+		problem = strict.DecodeYAML(document, &f)
+	}
+	if problem != nil {
+		return nil, fmt.Errorf("the policy is not what is expected: %w", problem)
 	}
 	var p problems
 	policy := p.policy(f)
 	return policy, errors.Join(p...)
-}
-
-// decode reads one document into the keys of a policy and no others. The library
-// panics on some text that is no YAML (testdata has one), which here is an error like
-// any other: nothing is kept of what it read.
-func decode(b []byte) (f policyFile, err error) {
-	defer func() {
-		if fault := recover(); fault != nil {
-			err = fmt.Errorf("the policy is not YAML that can be read: %v", fault)
-		}
-	}()
-	d := yaml.NewDecoder(bytes.NewReader(b), yaml.Strict())
-	if err := d.Decode(&f); err != nil {
-		if errors.Is(err, io.EOF) {
-			return f, errors.New("the policy is empty")
-		}
-		return f, fmt.Errorf("the policy is not what is expected: %s", yamlText(err))
-	}
-	if err := d.Decode(new(any)); !errors.Is(err, io.EOF) {
-		return f, errors.New("the policy has a second document behind '---'; one is expected")
-	}
-	return f, nil
-}
-
-// shallow refuses what is nested deeper than any policy. Brackets in text count, too;
-// no text needs so many.
-func shallow(b []byte) error {
-	depth := 0
-	for n, line := range bytes.Split(b, []byte("\n")) {
-		if bytes.ContainsAny(line, "&*") && anchor(line) {
-			return fmt.Errorf("line %d: anchors and aliases are not read; write the value where it belongs", n+1)
-		}
-		dashes := bytes.Count(line, []byte("- ")) + bytes.Count(line, []byte("? "))
-		for _, c := range line {
-			switch c {
-			case '[', '{':
-				depth++
-			case ']', '}':
-				depth = max(0, depth-1)
-			}
-			if depth > yamlDepthMax {
-				return fmt.Errorf("line %d: nested deeper than %d", n+1, yamlDepthMax)
-			}
-		}
-		if dashes > yamlDepthMax {
-			return fmt.Errorf("line %d: nested deeper than %d", n+1, yamlDepthMax)
-		}
-	}
-	return nil
-}
-
-// anchor tells whether a value of the line begins with & or *.
-func anchor(line []byte) bool {
-	for i, c := range line {
-		if c != '&' && c != '*' {
-			continue
-		}
-		before := bytes.TrimRight(line[:i], " ")
-		if len(before) == 0 || bytes.ContainsAny(before[len(before)-1:], ":-[,{?") {
-			return true
-		}
-	}
-	return false
-}
-
-func yamlText(err error) string {
-	var e yaml.Error
-	if !errors.As(err, &e) {
-		return err.Error()
-	}
-	if t := e.GetToken(); t != nil && t.Position != nil {
-		return fmt.Sprintf("line %d: %s", t.Position.Line, e.GetMessage())
-	}
-	return e.GetMessage()
 }
 
 // problems gathers what is wrong with a policy.

@@ -32,8 +32,8 @@ func TestParsePolicyRefuses(t *testing.T) {
 		"more than all":         {head + "companies:\n- name: A\n  owners: [{name: B, percent: 60}, {name: C, percent: 41}]\nrules:\n- id: a\n  owners: [B]\n", "more than 100"},
 		"no party":              {head + "rules:\n- id: a\n  parties: [nonsense]\n", "parties"},
 		"alias":                 {head + "about: &a x\nrules:\n- id: a\n  mined_in: [RU]\n  because: *a\n", "anchors"},
-		"deep":                  {head + "rules: " + strings.Repeat("[", 500_000), "nested deeper"},
-		"deep block":            {head + "rules:\n" + strings.Repeat("- ", 500_000), "nested deeper"},
+		"deep":                  {head + "rules: " + strings.Repeat("[", 500_000), "levels deep"},
+		"deep block":            {head + "rules:\n" + strings.Repeat("- ", 500_000), "levels deep"},
 		"not text":              {head + "about: \xff\n", "UTF-8"},
 	} {
 		t.Run(name, func(t *testing.T) {

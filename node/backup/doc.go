@@ -16,6 +16,7 @@ import (
 	"io/fs"
 	"path/filepath"
 
+	"github.com/custodyledger/custodyledger/ledger/strict"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -61,7 +62,7 @@ func Read(dir string) (*Manifest, error) {
 		return nil, err
 	}
 	m := &Manifest{}
-	if err := keyfile.StrictJSON(b, m); err != nil || m.Format != Format {
+	if err := strict.JSON(b, m); err != nil || m.Format != Format {
 		return nil, fmt.Errorf("%s: %w: %s is not of format %s", dir, ErrNotBackup, manifestFile, Format)
 	}
 	return m, nil

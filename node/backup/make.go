@@ -132,13 +132,9 @@ func copyFile(from, to string) (n int64, err error) {
 		return 0, err
 	}
 	defer in.Close()
-	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
-		return 0, err
-	}
-	n, err = io.Copy(out, in)
-	if err == nil {
-		err = out.Sync()
-	}
-	return n, errors.Join(err, out.Close())
+	err = keyfile.StreamNew(to, 0o600, func(out io.Writer) (err error) {
+		n, err = io.Copy(out, in)
+		return err
+	})
+	return n, err
 }

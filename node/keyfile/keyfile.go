@@ -34,6 +34,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/strict"
 )
 
 // Format is the value of "format" in every key file.
@@ -242,7 +243,7 @@ func decode(b []byte) (*File, error) {
 		return nil, fmt.Errorf("%w: more than %d bytes", ErrNotKeyFile, FileBytesMax)
 	}
 	var o outer
-	if err := StrictJSON(b, &o); err != nil {
+	if err := strict.JSON(b, &o); err != nil {
 		return nil, fmt.Errorf("%w: %v", ErrNotKeyFile, err)
 	}
 	if o.Format != Format || o.Kind != kindEd25519 {
@@ -261,7 +262,7 @@ func decode(b []byte) (*File, error) {
 
 func decodeInner(plain []byte) (Key, error) {
 	var i inner
-	if err := StrictJSON(plain, &i); err != nil {
+	if err := strict.JSON(plain, &i); err != nil {
 		// The text of err could quote the secret.
 		return Key{}, errors.New("the encrypted part is not the JSON object it should be")
 	}
@@ -290,19 +291,6 @@ func decodeInner(plain []byte) (Key, error) {
 	return Key{Private: private, Party: party, ReferenceSecret: secret}, nil
 }
 
-// StrictJSON reads exactly one JSON object that has no field which into does not have.
-func StrictJSON(b []byte, into any) error {
-	d := json.NewDecoder(bytes.NewReader(b))
-	d.DisallowUnknownFields()
-	if err := d.Decode(into); err != nil {
-		return err
-	}
-	if _, err := d.Token(); err != io.EOF {
-		return errors.New("something follows the JSON object")
-	}
-	return nil
-}
-
 func partyText(party ledger.PartyID) string {
 	if party == (ledger.PartyID{}) {
 		return ""
@@ -316,3 +304,8 @@ func parseParty(text string) (ledger.PartyID, error) {
 	}
 	return ledger.ParsePartyID(text)
 }
+
+// StrictJSON reads exactly one JSON object that has no field which into does not have.
+//
+// Deprecated: use [strict.JSON].
+func StrictJSON(b []byte, into any) error { return strict.JSON(b, into) }

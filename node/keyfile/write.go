@@ -1,52 +1,80 @@
 package keyfile
 
 import (
+	"bufio"
+	"cmp"
+	"crypto/rand"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 )
 
 // WriteNew writes a file that must not exist yet: the error then wraps
 // fs.ErrExist. The file is complete or absent, also after a crash, and on disk
 // on return.
 func WriteNew(path string, data []byte, mode fs.FileMode) error {
-	return write(path, data, mode, func(from, to string) error {
-		if err := os.Link(from, to); err != nil {
-			return err
-		}
-		return os.Remove(from)
-	})
+	return write(path, mode, exactly(data, mode), link)
 }
 
 // Write is WriteNew for a file that may exist and is then replaced: after a
 // crash it is either the old one or the new one.
 func Write(path string, data []byte, mode fs.FileMode) error {
-	return write(path, data, mode, os.Rename)
+	return write(path, mode, exactly(data, mode), os.Rename)
 }
 
-func write(path string, data []byte, mode fs.FileMode, publish func(from, to string) error) (err error) {
+// StreamNew is WriteNew for what fill writes. The umask applies to mode.
+func StreamNew(path string, mode fs.FileMode, fill func(io.Writer) error) error {
+	return write(path, mode, buffered(fill), link)
+}
+
+// Stream is Write for what fill writes. The umask applies to mode.
+func Stream(path string, mode fs.FileMode, fill func(io.Writer) error) error {
+	return write(path, mode, buffered(fill), os.Rename)
+}
+
+func exactly(data []byte, mode fs.FileMode) func(*os.File) error {
+	return func(f *os.File) error {
+		_, err := f.Write(data)
+		return errors.Join(err, f.Chmod(mode))
+	}
+}
+
+func buffered(fill func(io.Writer) error) func(*os.File) error {
+	return func(f *os.File) error {
+		w := bufio.NewWriterSize(f, 64<<10)
+		return cmp.Or(fill(w), w.Flush())
+	}
+}
+
+func write(path string, mode fs.FileMode, fill func(*os.File) error, publish func(from, to string) error) error {
 	dir := filepath.Dir(path)
-	f, err := os.CreateTemp(dir, "."+filepath.Base(path)+".*")
+	f, err := os.OpenFile(filepath.Join(dir, "."+filepath.Base(path)+"."+rand.Text()[:10]), os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
 	if err != nil {
-		return err
+		return &fs.PathError{Op: "write", Path: path, Err: errors.Unwrap(err)}
 	}
-	defer func() {
-		if err != nil {
-			err = fmt.Errorf("write %s: %w", path, err)
-			os.Remove(f.Name())
-		}
-	}()
-	_, err = f.Write(data)
-	err = errors.Join(err, f.Chmod(mode), f.Sync(), f.Close())
+	if err = cmp.Or(fill(f), f.Sync(), f.Close()); err == nil {
+		err = publish(f.Name(), path)
+	}
 	if err != nil {
-		return err
-	}
-	if err := publish(f.Name(), path); err != nil {
-		return err
+		os.Remove(f.Name())
+		return fmt.Errorf("write %s: %w", path, err)
 	}
 	return SyncDir(dir)
+}
+
+// link renames without replacing. A USB stick has no links, so there it looks first.
+func link(from, to string) error {
+	if os.Link(from, to) == nil {
+		return os.Remove(from)
+	}
+	if _, err := os.Lstat(to); !errors.Is(err, fs.ErrNotExist) {
+		return cmp.Or(err, error(syscall.EEXIST))
+	}
+	return os.Rename(from, to)
 }
 
 // SyncDir makes the names in a folder durable: files created, renamed or

@@ -16,6 +16,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/strict"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -141,7 +142,7 @@ func read(path, use string) (sign.PrivateKey, error) {
 		return sign.PrivateKey{}, err
 	}
 	var f file
-	if err := keyfile.StrictJSON(b, &f); err != nil || f.Format != format || f.Kind != "ed25519" || f.Use != use {
+	if err := strict.JSON(b, &f); err != nil || f.Format != format || f.Kind != "ed25519" || f.Use != use {
 		return sign.PrivateKey{}, fmt.Errorf("%s: not a %s key of a node", path, use)
 	}
 	seed, err := hex.DecodeString(f.Seed)

@@ -9,6 +9,7 @@ var folders = []string{".ci", ".git", "cmd", "consensus", "deploy", "ledger", "n
 // that fits a package is its row.
 var rows = []string{
 	"proto/custody/v1",
+	"ledger/strict",
 	"ledger/sign",
 	"ledger/merkle",
 	"ledger/checkpoint",

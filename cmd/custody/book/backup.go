@@ -24,12 +24,7 @@ func (b *Book) Backup(path string, to age.Recipient) error {
 
 // Replace is WriteCopy to a file, which is the old one or the new one whatever happens.
 func (b *Book) Replace(path string, to age.Recipient) error {
-	return withTemporary(path, func(sealed *os.File) error {
-		if err := b.WriteCopy(sealed, to); err != nil {
-			return err
-		}
-		return publish(sealed, path)
-	})
+	return keyfile.Stream(path, 0o600, func(sealed io.Writer) error { return b.WriteCopy(sealed, to) })
 }
 
 // WriteCopy writes the book as of one moment, encrypted in the format of age.
@@ -84,15 +79,4 @@ func withTemporary(path string, use func(*os.File) error) error {
 	defer os.Remove(file.Name())
 	defer file.Close()
 	return use(file)
-}
-
-// publish renames rather than links: a backup may go to a USB stick, which has no links.
-func publish(file *os.File, path string) error {
-	if err := errors.Join(file.Sync(), file.Close()); err != nil {
-		return err
-	}
-	if err := os.Rename(file.Name(), path); err != nil {
-		return err
-	}
-	return keyfile.SyncDir(filepath.Dir(path))
 }

@@ -1,8 +1,8 @@
 package cli
 
 import (
-	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 
@@ -15,16 +15,11 @@ func ReadLimited(path string, bytesMax int64) ([]byte, error) {
 }
 
 // WriteNew writes a file that must not exist, whole or not at all.
-func WriteNew(path string, content []byte) (err error) {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
-	if err != nil {
+func WriteNew(path string, content []byte) error {
+	return keyfile.StreamNew(path, 0o644, func(w io.Writer) error {
+		_, err := w.Write(content)
 		return err
-	}
-	_, err = f.Write(content)
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-		err = errors.Join(err, os.Remove(path))
-	}
-	return err
+	})
 }
 
 // MustBeNew refuses a file that exists or cannot be made, before anything is asked or sent.

@@ -18,7 +18,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/ledger/strict"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -54,7 +54,7 @@ func Encode(draft *ledger.Draft) ([]byte, error) {
 // read if the missing signatures were there.
 func Decode(rulesVersion uint32, b []byte) (*ledger.Draft, *ledger.Event, error) {
 	var f file
-	if err := keyfile.StrictJSON(b, &f); err != nil {
+	if err := strict.JSON(b, &f); err != nil {
 		return nil, nil, fmt.Errorf("%w: %w", ErrDraft, err)
 	}
 	if f.Format != Format {

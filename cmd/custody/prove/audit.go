@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -96,7 +95,7 @@ func conclude(a *cli.App, flags auditFlags, report *audit.Report, state *audit.S
 		return err
 	}
 	if r.findings == 0 && r.read > 0 && flags.state != "" {
-		if err := saveState(flags.state, state); err != nil {
+		if err := keyfile.Stream(flags.state, 0o600, state.Save); err != nil {
 			return err
 		}
 		r.State = flags.state
@@ -132,27 +131,4 @@ func startState(a *cli.App, path string) (*audit.State, error) {
 		return nil, fmt.Errorf("saved state %s is of ledger %s, the genesis file is of ledger %s", path, state.LedgerID(), id)
 	}
 	return state, nil
-}
-
-// saveState replaces the state file, so that after a crash it is either the old
-// one or the new one.
-func saveState(path string, state *audit.State) (err error) {
-	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*")
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			os.Remove(f.Name())
-			err = fmt.Errorf("save the verified state: %w", err)
-		}
-	}()
-	w := bufio.NewWriterSize(f, 1<<20)
-	if err := errors.Join(state.Save(w), w.Flush(), f.Chmod(0o600), f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	if err := os.Rename(f.Name(), path); err != nil {
-		return err
-	}
-	return keyfile.SyncDir(filepath.Dir(path))
 }

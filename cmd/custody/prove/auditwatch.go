@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
 	"github.com/custodyledger/custodyledger/ledger/audit"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 const (
@@ -40,7 +41,7 @@ func watchAudit(ctx context.Context, a *cli.App, flags auditFlags, auditor *audi
 			return nil
 		}
 		saved = a.Now()
-		return saveState(flags.state, auditor.State)
+		return keyfile.Stream(flags.state, 0o600, auditor.State.Save)
 	})
 	progress.Bar.Done()
 	switch {
@@ -51,7 +52,7 @@ func watchAudit(ctx context.Context, a *cli.App, flags auditFlags, auditor *audi
 	case flags.state == "" || report != nil && len(report.Findings()) > 0:
 		return nil
 	}
-	return saveState(flags.state, auditor.State)
+	return keyfile.Stream(flags.state, 0o600, auditor.State.Save)
 }
 
 // watching prints what changes while an audit goes on.

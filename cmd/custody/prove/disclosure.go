@@ -1,17 +1,15 @@
 package prove
 
 import (
-	"bytes"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/strict"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -38,14 +36,9 @@ func parseDisclosure(b []byte) (d *disclosure, ok bool, err error) {
 	if json.Unmarshal(b, &head) != nil || head.Format != disclosureFormat {
 		return nil, false, nil
 	}
-	decoder := json.NewDecoder(bytes.NewReader(b))
-	decoder.DisallowUnknownFields()
 	d = &disclosure{}
-	if err := decoder.Decode(d); err != nil {
+	if err := strict.JSON(b, d); err != nil {
 		return nil, true, fmt.Errorf("not a valid disclosure: %w", err)
-	}
-	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
-		return nil, true, errors.New("not a valid disclosure: something follows its end")
 	}
 	return d, true, nil
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strconv"
 	"strings"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
 	"github.com/custodyledger/custodyledger/ledger/epcis"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // EPCIS is 'custody epcis'.
@@ -99,7 +99,7 @@ func runEPCIS(a *cli.App, cmd *cobra.Command, args []string, flags epcisFlags) e
 		w := bufio.NewWriter(a.Out)
 		return errors.Join(document.Encode(w), w.Flush())
 	}
-	if err := streamNew(flags.out, document.Encode); err != nil {
+	if err := keyfile.StreamNew(flags.out, 0o644, document.Encode); err != nil {
 		return err
 	}
 	return a.Print(&epcisWritten{File: flags.out, Events: document.Written(), Size: size})
@@ -117,17 +117,4 @@ func parseRange(text string) (from, to uint64, err error) {
 		return 0, 0, fmt.Errorf("--range %.60q: expected A:B, two indexes of entries with A below B", text)
 	}
 	return from, to, nil
-}
-
-// streamNew writes a file that must not exist, whole or not at all.
-func streamNew(path string, write func(io.Writer) error) (err error) {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
-	if err != nil {
-		return err
-	}
-	w := bufio.NewWriter(f)
-	if err = errors.Join(write(w), w.Flush(), f.Sync(), f.Close()); err != nil {
-		err = errors.Join(err, os.Remove(path))
-	}
-	return err
 }

@@ -23,8 +23,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/strict"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -124,7 +124,7 @@ func Decode(rulesVersion uint32, b []byte) (*Request, error) {
 
 func decodeFile(b []byte) (file, error) {
 	var f file
-	if err := keyfile.StrictJSON(b, &f); err != nil {
+	if err := strict.JSON(b, &f); err != nil {
 		return f, err
 	}
 	if f.Format != Format {
