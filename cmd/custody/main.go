@@ -104,6 +104,7 @@ func commands(a *cli.App) []*cobra.Command {
 		tell.Watch(a),
 		prove.Audit(a),
 		prove.Receipt(a),
+		prove.Absence(a),
 		prove.Export(a),
 		prove.EPCIS(a),
 		tell.Screen(a),

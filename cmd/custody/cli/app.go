@@ -88,6 +88,7 @@ func (a *App) Run(ctx context.Context, args []string, commands ...*cobra.Command
 		err = a.AfterOutput
 	}
 	if err != nil {
+		a.keepPromises(err)
 		a.report(err)
 	}
 	return ExitCode(err)

@@ -61,6 +61,9 @@ func faultOf(err error, writes bool) fault {
 		f.Reason, f.Event = client.ReasonOutcomeUnknown, unknown.Event.String()
 		f.Sentence = words.Sentence(f.Reason)
 		f.Hint = fmt.Sprintf("'custody receipt %s' says whether it was recorded.", unknown.Event)
+		if len(unknown.Promises) > 0 {
+			f.Hint += " A node has promised to see to it; if it never is, 'custody absence' with the same id makes the evidence."
+		}
 	case errors.As(err, &refused):
 		f.Reason, f.Field, f.Node = refused.Reason, refused.Field, refused.Node
 		f.Message = refused.Message
