@@ -71,9 +71,9 @@ func WithPrefix(prefix string) Selection {
 	return Selection{where: `v.item BETWEEN ?1 AND ?1 || '~'`, args: []any{prefix}}
 }
 
-// WithStock selects items by their exact stock number.
+// WithStock selects items by their stock number, in capitals or not.
 func WithStock(number string) Selection {
-	return Selection{where: `v.item IN (SELECT item FROM items WHERE stock = ?)`, args: []any{number}}
+	return Selection{where: `v.item IN (SELECT item FROM items WHERE stock = ? COLLATE NOCASE)`, args: []any{number}}
 }
 
 // WithReport selects items by a report number, with or without its laboratory and a space before it.

@@ -122,10 +122,14 @@ func (s *Shop) SignWith(ctx context.Context, a *Action, send func(ledger.SignedE
 	}
 	done.Receipt, err = send(event, openings)
 	// Neither write below is needed: Sync settles sales by the ledger.
-	if refused, ok := errors.AsType[*client.Refused](err); ok && !refused.EarlierSendUnknown && a.sale {
+	refused, _ := errors.AsType[*client.Refused](err)
+	if refused != nil && !refused.EarlierSendUnknown && a.sale {
 		_ = s.Book.Update(func(t *book.Tx) error { t.DropSale(event.ID()); return nil })
 	}
 	if err != nil {
+		if expected, ok := errors.AsType[*Refusal](a.Obstacle); ok && refused != nil && refused.Reason == expected.Reason {
+			return nil, &Refusal{refused, expected.What, expected.Next}
+		}
 		return nil, s.Explain(ctx, done.Item, err)
 	}
 	if a.sale {

@@ -148,6 +148,7 @@ const lapsedShown = 7 * 24 * time.Hour
 func (n namer) addOffer(l *Line, o *custodyv1.OpenOffer) {
 	due := time.UnixMilli(int64(o.ExpiresAtMs))
 	over := o.Expired || due.Before(n.now)
+	before := l.Status
 	terms := n.terms(o.Mode, time.UnixMilli(int64(o.UntilMs)), o.Part)
 	switch {
 	case over && !o.GoodsLeft:
@@ -166,6 +167,9 @@ func (n namer) addOffer(l *Line, o *custodyv1.OpenOffer) {
 	default:
 		l.State, l.With = Sent, partyOf(o.To)
 		l.Status = fmt.Sprintf("sent to %s %s; answer due by %s", n.party(l.With), terms, n.deadline(due))
+	}
+	if l.Late {
+		l.Status = before + "; now " + l.Status
 	}
 	copy(l.Offer[:], o.EventId)
 	l.Due, l.Late = due, l.Late || over

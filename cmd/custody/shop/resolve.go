@@ -84,7 +84,7 @@ func (s *Shop) byNumber(text string) ([]*book.Row, error) {
 	}
 	more, err := s.Book.Rows(book.WithReport(words.Join(" ", lab, report)))
 	for _, row := range more {
-		if row.Stock != number && len(row.View.Matter.GetChildren()) == 0 { // the stone's number is not the ring's
+		if !strings.EqualFold(row.Stock, number) && len(row.View.Matter.GetChildren()) == 0 { // the stone's number is not the ring's
 			rows = append(rows, row)
 		}
 	}

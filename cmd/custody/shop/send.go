@@ -48,12 +48,34 @@ func (s *Shop) Send(ctx context.Context, t Target, o Sending) (*Action, error) {
 	a.sign = func(by Signer, private []ledger.Opening) (ledger.SignedEvent, error) {
 		return by.Author.Offer(a.ref, o.OfferTerms, private...)
 	}
+	a.Obstacle = n.checkTerm(o, a.Line)
 	s.expect(ctx, a, ledger.NotHolder, Gone)
 	if o.Mode == custodyv1.Mode_MODE_RETURN { // giving goods back sells nothing twice
 		s.expect(ctx, a, ledger.OwnGoods, InStock, Out)
 		return a, nil
 	}
 	return s.findDuplicates(ctx, a)
+}
+
+// checkTerm tells apart what the ledger refuses under one reason.
+func (n namer) checkTerm(o Sending, l *Line) error {
+	refusal := func(what, next string) error {
+		return &Refusal{&client.Refused{Reason: ledger.MemoTermInvalid, Message: what}, what, next}
+	}
+	switch ends := "The goods would be due back by " + n.deadline(o.Until); {
+	case o.MayMemoOn && o.Mode != custodyv1.Mode_MODE_MEMO:
+		return refusal("Only memo goods may be given on.", "Leave out --may-memo-on.")
+	case o.Until.IsZero():
+	case o.Until.Before(n.now):
+		return refusal(ends+", which is in the past.", "Choose a later --until, such as 5d.")
+	case o.Until.Sub(n.now) > ledger.MemoTermMax:
+		return refusal(ends+", more than five years from now.", "Choose an earlier --until.")
+	case o.Until.Before(o.ExpiresAt):
+		return refusal(ends+", before the time for an answer is over.", "Leave out --expires.")
+	case l.State == Borrowed && !l.Due.IsZero() && o.Until.After(l.Due):
+		return refusal(ends+", but you have them "+l.Status+".", "Choose an earlier --until.")
+	}
+	return nil
 }
 
 func forPrice(price string) string {

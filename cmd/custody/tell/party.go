@@ -24,6 +24,7 @@ type partyReport struct {
 	Keys        []keyOnLedger      `json:"keys"`
 	Admitted    uint64             `json:"admitted_index"`
 	ReadAt      readable.ReadAt    `json:"read_at"`
+	named       bool               // ids are printed as names
 }
 
 type membershipReport struct {
@@ -49,11 +50,14 @@ func (r *partyReport) Text(w io.Writer) {
 		fmt.Fprintf(w, "Party %s\n  %-14s in %s\n", r.Party, r.Role, r.Country)
 	}
 	for _, m := range r.Sponsors {
+		if r.named && m.Name != "" {
+			m.Association = ""
+		}
 		state := ""
 		if m.Suspended {
 			state = ", suspended"
 		}
-		fmt.Fprintf(w, "  sponsor        %s %s%s\n", m.Association, m.Name, state)
+		fmt.Fprintf(w, "  sponsor        %s%s\n", words.Join(" ", m.Association, m.Name), state)
 	}
 	for _, k := range r.Keys {
 		state := "may: " + k.Scopes
@@ -76,7 +80,9 @@ func ShowParty(ctx context.Context, a *cli.App, id ledger.PartyID) error {
 	if err != nil {
 		return err
 	}
-	return a.Print(newPartyReport(c.Genesis(), response))
+	r := newPartyReport(c.Genesis(), response)
+	r.named = !a.ShowsIDs()
+	return a.Print(r)
 }
 
 func newPartyReport(genesis *ledger.Genesis, response *custodyv1.GetPartyResponse) *partyReport {

@@ -55,7 +55,7 @@ var sentences = map[ledger.Reason]string{
 	ledger.OccurredAhead:   "The event says that it happens in the future; check the clock of this computer.",
 	ledger.OccurredBehind:  "The event says that it happened before the last one on the item, or before there was an item; check the clock of this computer.",
 	ledger.ExpiryInvalid:   "The offer must end later than now and within a year; choose another --expires.",
-	ledger.MemoTermInvalid: "A memo, and nothing else, says when it ends, within five years; give --until with --mode memo only.",
+	ledger.MemoTermInvalid: "The term does not fit; choose an --until in the next five years, after --expires and within your own term, and use --may-memo-on for memos only.",
 
 	// Items and movement.
 	ledger.UnknownItem:        "That item is not on this ledger; check the item id.",
