@@ -1,6 +1,7 @@
 package join
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -52,7 +53,7 @@ func Recover(a *cli.App) *cobra.Command {
 		Long: `Get your business back with the recovery sheet. Type in what it asks from the paper, or
 name a file with the sheet's text. You choose a new passphrase, this computer gets a new
 key, and all your other keys are revoked, so that a lost computer can neither sign nor read.
-The sheet stays valid.
+The sheet stays valid. A separate party id has a sheet of its own: recover it second, with --discreet.
 
 Your goods are on the ledger. Prices, names and pictures were in the private book: it
 stays if it is on this computer, and 'custody book merge FILE' brings a copy back.`,
@@ -226,27 +227,30 @@ func (r *recovery) choosePlace(view *custodyv1.PartyView) error {
 		return err
 	}
 	profiles, err := profile.List(folder)
-	if err != nil {
+	if err = cmp.Or(err, stayChosen(folder)); err != nil {
 		return err
 	}
 	at := slices.IndexFunc(profiles, func(p *profile.Profile) bool {
 		old, err := keyfile.Read(p.KeyPath())
 		return p.Party == r.party || err == nil && old.Party == r.party
 	})
-	var own *profile.Profile
+	own := &profile.Profile{Party: r.party, Association: r.sponsor(view)}
+	if r.Discreet && r.Profile != nil {
+		own.DiscreetOf = cmp.Or(r.Profile.DiscreetOf, r.Profile.Name)
+	}
 	if at >= 0 {
 		own = profiles[at]
-	} else if own, err = newProfile(folder, r.sheet.Business, profile.Profile{Party: r.party, Association: r.sponsor(view)}, r.genesis); err != nil {
+	} else if own, err = newProfile(folder, r.sheet.Business, *own, r.genesis); err != nil {
 		return err
 	}
 	r.Use(own)
 	nodes := profile.LoadNodes(folder, r.client.LedgerID())
 	nodes.Known = r.client.Learned()
 	err = errors.Join(profile.SaveNodes(folder, r.client.LedgerID(), nodes), endJoining(folder, r.party))
-	if err != nil || own.DiscreetOf != "" {
+	if own.DiscreetOf != "" { // the usual party stays the chosen one
 		return err
 	}
-	return profile.Use(folder, own.Name)
+	return cmp.Or(err, profile.Use(folder, own.Name))
 }
 
 // endJoining drops what 'custody join --no-wait' left, which has the old key.

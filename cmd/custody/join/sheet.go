@@ -59,7 +59,7 @@ func (s Sheet) Whereabouts() string {
 // readSheet takes what it finds in a sheet that was saved or typed, in those of earlier versions,
 // and in what 'custody party request' prints.
 func readSheet(text string) Sheet {
-	text = strings.NewReplacer("\x00", "", "\r", "", "\ufeff", "").Replace(text)
+	text = strings.NewReplacer("\x00", "", "\r", "\n", "\ufeff", "").Replace(text)
 	find := func(pattern string) string {
 		if m := regexp.MustCompile(`(?im)` + pattern).FindStringSubmatch(text); m != nil {
 			return words.OneLine(m[1])
