@@ -2,9 +2,11 @@ package vocabulary
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -128,4 +130,20 @@ func numbered[E ~int32](values []E) string {
 		text = append(text, fmt.Sprint(int32(v)))
 	}
 	return strings.Join(text, ", ")
+}
+
+func TestSpecHasEveryCustomsCode(t *testing.T) {
+	source, sourceErr := os.ReadFile("hstable.go")
+	page, err := os.ReadFile("../CUSTOMS.md")
+	if err := errors.Join(sourceErr, err); err != nil {
+		t.Fatal(err)
+	}
+	rows := regexp.MustCompile(`(?m)^\t\{"(\d+)", "(.*)", (.*)\},$`).FindAllStringSubmatch(string(source), -1)
+	want := "|---|---|---|\n"
+	for _, row := range rows {
+		want += fmt.Sprintf("| %s | %s | `%s` |\n", row[1], row[2], strings.ReplaceAll(row[3], "...", ""))
+	}
+	if len(rows) != len(hsRows) || !strings.HasSuffix(string(page), want) {
+		t.Errorf("CUSTOMS.md should end with these %d rows:\n%s", len(hsRows), want)
+	}
 }
