@@ -12,7 +12,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 
@@ -56,11 +55,12 @@ func AddFollower(c Config, request FollowerRequest) (configPath string, err erro
 	if err != nil {
 		return "", err
 	}
-	own, err := identity.inGenesis(genesis)
+	members := c.knownMembers(file)
+	own, err := identity.among(members, genesis)
 	if err != nil {
 		return "", err
 	}
-	listed, err := c.unusedFollower(request.Name, genesis)
+	listed, err := c.unusedFollower(request.Name, members.InForce)
 	if err != nil {
 		return "", err
 	}
@@ -70,12 +70,18 @@ func AddFollower(c Config, request FollowerRequest) (configPath string, err erro
 	if _, err := ParseConfig("the follower's configuration", config); err != nil {
 		return "", err
 	}
-	certificate, err := delegation.New(identity.TLS, request.Name, request.Expires, request.Random)
+	certificate, err := delegation.New(*identity.certificate(own.TLSKey), request.Name, request.Expires, request.Random)
 	if err != nil {
 		return "", err
 	}
 	if err := writeFollower(configPath, config, file, certificate); err != nil {
 		return "", err
+	}
+	if members.Proof != nil { // so that it can start while its node is down
+		data := filepath.Join(request.Dir, "data")
+		if err := errors.Join(os.Mkdir(data, 0o700), keyfile.WriteNew(filepath.Join(data, membersFile), members.Proof, 0o644)); err != nil {
+			return "", err
+		}
 	}
 	// Readable by all, so that the node can read it even if root ran the command.
 	if err := os.MkdirAll(filepath.Dir(listed), 0o755); err != nil {
@@ -84,11 +90,11 @@ func AddFollower(c Config, request FollowerRequest) (configPath string, err erro
 	return configPath, keyfile.WriteNew(listed, certificatePEM(certificate.Leaf.Raw), 0o644)
 }
 
-func (c Config) unusedFollower(name string, genesis *ledger.Genesis) (path string, err error) {
+func (c Config) unusedFollower(name string, members ledger.Policy) (path string, err error) {
 	if path, err = c.followerFile(name); err != nil {
 		return "", err
 	}
-	if slices.ContainsFunc(genesis.Nodes, func(n ledger.Node) bool { return n.ID == name }) {
+	if _, taken := members.Node(name); taken {
 		return "", fmt.Errorf("%s is the name of a node; give the follower another one", name)
 	}
 	if _, err := os.Stat(path); err == nil {

@@ -2,7 +2,6 @@ package node
 
 import (
 	"crypto/tls"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -25,11 +24,14 @@ type followerIdentity struct {
 	Name string
 	TLS  tls.Certificate
 	Node ledger.Node
+
+	members client.Members
 }
 
 // loadFollower reads the identity folder of a read-only follower.
-func loadFollower(dir string, genesis *ledger.Genesis, now time.Time) (followerIdentity, error) {
+func loadFollower(c Config, genesis []byte, now time.Time) (followerIdentity, error) {
 	const renew = "make a new one at the node with `custodyd follower add`"
+	dir := c.IdentityDir
 	certificate, err := readTLS(dir)
 	if err != nil {
 		return followerIdentity{}, fmt.Errorf("identity folder %s: %w; %s", dir, err, renew)
@@ -38,12 +40,13 @@ func loadFollower(dir string, genesis *ledger.Genesis, now time.Time) (followerI
 	if err != nil {
 		return followerIdentity{}, fmt.Errorf("identity folder %s: %w; %s", dir, err, renew)
 	}
-	for _, node := range genesis.Nodes {
-		if node.TLSKeySHA256 == hex.EncodeToString(signer[:]) {
-			return followerIdentity{Name: certificate.Leaf.Subject.CommonName, TLS: certificate, Node: node}, nil
+	members := c.knownMembers(genesis)
+	for _, node := range members.InForce.Nodes {
+		if node.TLSKey == signer {
+			return followerIdentity{Name: certificate.Leaf.Subject.CommonName, TLS: certificate, Node: reachedAt(node), members: members}, nil
 		}
 	}
-	return followerIdentity{}, fmt.Errorf("identity folder %s: no node of this genesis signed it; %s", dir, renew)
+	return followerIdentity{}, fmt.Errorf("identity folder %s: no node of this ledger signed it with its present TLS key; %s", dir, renew)
 }
 
 // startFollower is Start for a read-only follower.
@@ -52,7 +55,7 @@ func startFollower(config Config, options Options) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	identity, err := loadFollower(config.IdentityDir, genesis, options.Clock())
+	identity, err := loadFollower(config, file, options.Clock())
 	if err != nil {
 		return nil, err
 	}
@@ -84,12 +87,12 @@ func prepareCopy(dir string, genesisFile []byte) error {
 
 func (n *Node) newFollower(identity followerIdentity) (*follower.Follower, error) {
 	config := follower.Config{Name: identity.Name, Store: n.store, CheckSpace: n.disk.check, Logger: countRepeats(n.logger)}
-	for _, node := range n.genesis.Nodes {
+	for _, node := range identity.members.InForce.Nodes {
 		isSource := node.ID == identity.Node.ID
 		if isSource {
 			node.ClientAddress = n.config.Follow
 		}
-		conn, err := client.DialNode(node, identity.TLS)
+		conn, err := client.DialNode(reachedAt(node), identity.TLS)
 		if err != nil {
 			return nil, err
 		}

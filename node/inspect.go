@@ -1,7 +1,10 @@
 package node
 
 import (
+	"cmp"
+	"context"
 	"crypto/tls"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,17 +12,22 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/cosign"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Setup is what the files of a node or a read-only follower say.
 type Setup struct {
 	Name        string // the node's id, or the follower's name
 	GenesisFile []byte
+	Members     []byte // their proof; nil under rules version 1
 	TLS         tls.Certificate
 	Keys        cosign.Keys // a follower has none
 	// Nodes have the addresses at which they are reached from here. A follower has its own
@@ -39,13 +47,13 @@ func Inspect(c Config) (Setup, error) {
 }
 
 func inspectFollower(c Config) (Setup, error) {
-	genesis, file, err := ReadGenesis(c.Genesis)
+	_, file, err := ReadGenesis(c.Genesis)
 	if err != nil {
 		return Setup{}, err
 	}
-	identity, err := loadFollower(c.IdentityDir, genesis, time.Now())
+	identity, err := loadFollower(c, file, time.Now())
 	identity.Node.ClientAddress = c.Follow
-	return Setup{Name: identity.Name, GenesisFile: file, TLS: identity.TLS, Nodes: []ledger.Node{identity.Node}}, err
+	return Setup{Name: identity.Name, GenesisFile: file, Members: identity.members.Proof, TLS: identity.TLS, Nodes: []ledger.Node{identity.Node}}, err
 }
 
 func inspectMember(c Config) (Setup, error) {
@@ -53,16 +61,18 @@ func inspectMember(c Config) (Setup, error) {
 	if err != nil {
 		return Setup{}, err
 	}
-	own, err := identity.inGenesis(genesis)
+	members := c.knownMembers(file)
+	own, err := identity.among(members, genesis)
 	if err != nil {
 		return Setup{}, err
 	}
-	book, err := openAddressBook(c, own.ID, genesis.Members(genesis.Policy()).Nodes, time.Now, slog.New(slog.DiscardHandler))
+	book, err := openAddressBook(c, own.ID, members.Nodes(), time.Now, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return Setup{}, err
 	}
-	setup := Setup{Name: own.ID, GenesisFile: file, TLS: identity.TLS, Keys: identity.keys()}
-	for _, n := range genesis.Nodes {
+	setup := Setup{Name: own.ID, GenesisFile: file, Members: members.Proof, TLS: *identity.certificate(own.TLSKey), Keys: identity.keys()}
+	for _, row := range members.InForce.Nodes {
+		n := reachedAt(row)
 		if n.PeerAddress, err = book.peer(n.ID); err != nil {
 			return Setup{}, err
 		}
@@ -70,6 +80,41 @@ func inspectMember(c Config) (Setup, error) {
 		setup.Nodes = append(setup.Nodes, n)
 	}
 	return setup, nil
+}
+
+// knownMembers gives the newest members that can be proven without opening the ledger: by the
+// node's files, and by the node itself if it runs.
+func (c Config) knownMembers(genesis []byte) client.Members {
+	known, _ := client.ReadMembers(genesis, nil) // it was decoded
+	take := func(m client.Members, err error) {
+		if err == nil && m.Succeeds(known) {
+			known = m
+		}
+	}
+	for _, path := range []string{filepath.Join(c.DataDir, membersFile), c.Members} {
+		if proof, err := keyfile.ReadLimited(path, bundle.BytesMax); err == nil {
+			take(client.ReadMembers(genesis, proof))
+		}
+	}
+	take(client.FindMembers(context.Background(), genesis, known.Proof, cmp.Or(c.Follow, LocalAddress(c.ClientListen))))
+	return known
+}
+
+// among finds the node's row in the table of members.
+func (i *Identity) among(members client.Members, genesis *ledger.Genesis) (ledger.PolicyNode, error) {
+	if _, err := i.inGenesis(genesis); err != nil && members.Proof == nil {
+		return ledger.PolicyNode{}, err
+	}
+	nodes := members.Nodes()
+	if at := slices.IndexFunc(nodes, i.holds); at >= 0 {
+		return nodes[at], nil
+	}
+	return ledger.PolicyNode{}, fmt.Errorf("node %s with these keys is not among today's members; `custody gov show` lists them", i.Part.Node.ID)
+}
+
+// reachedAt gives what it takes to call a node.
+func reachedAt(n ledger.PolicyNode) ledger.Node {
+	return ledger.Node{ID: n.ID, Association: n.Association, PeerAddress: n.PeerAddress, ClientAddress: n.ClientAddress, TLSKeySHA256: hex.EncodeToString(n.TLSKey[:])}
 }
 
 // CheckFolder finds what Start would refuse the data folder for, without opening the ledger.

@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/replica"
 	"github.com/custodyledger/custodyledger/node/roster"
@@ -23,7 +24,7 @@ import (
 
 // What a data folder remembers of members beside its ledger.
 const (
-	membersFile  = "members.bundle" // the newest proof that another node gave
+	membersFile  = "members.bundle" // the newest proof of members
 	recoveryFile = "recovery.txt"   // the recovery record that this folder was made for
 	ordersFile   = "orders.json"    // that set a leader aside
 )
@@ -123,6 +124,7 @@ func (n *Node) followMembers(clock func() time.Time) {
 			n.ledAt.Store(time.Now().Unix())
 		}
 	})
+	saved := rules.PolicyState{}.Revision()
 	n.every(fetchPause, func() {
 		if n.leaderless() > 0 || slices.ContainsFunc(n.Replica().Progress().Nodes, isSilent) {
 			n.fetchMembers()
@@ -130,7 +132,21 @@ func (n *Node) followMembers(clock func() time.Time) {
 		if n.roster.State().Revision().Cluster > n.cluster {
 			n.stopProcess(n.newerCluster())
 		}
+		if own := n.store.Governance().Revision(); own.After(saved) && own == n.roster.State().Revision() {
+			saved = n.saveMembers(saved)
+		}
 	})
+}
+
+// saveMembers keeps the node's own proof for `custodyd doctor`, which must not open the ledger.
+func (n *Node) saveMembers(saved rules.Revision) rules.Revision {
+	_, genesis := n.store.Genesis()
+	m, err := client.FindMembers(n.ctx, genesis, nil, LocalAddress(n.config.ClientListen))
+	if err != nil || !m.Revision().After(saved) || m.Revision() != n.roster.State().Revision() ||
+		keyfile.Write(filepath.Join(n.config.DataDir, membersFile), m.Proof, 0o644) != nil {
+		return saved
+	}
+	return m.Revision()
 }
 
 // leaderless gives the whole seconds for which no leader has been known, beyond the first.

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"iter"
-	"slices"
 	"strings"
 	"time"
 
@@ -46,7 +45,7 @@ open_reads).`,
 			if (configPath == "") == (genesisPath == "") {
 				return fmt.Errorf("name the node by --config, or the ledger by --genesis")
 			}
-			if request.questions, request.genesis, err = whomToAsk(configPath, genesisPath, addresses); err != nil {
+			if err := request.find(command.Context(), configPath, genesisPath, addresses); err != nil {
 				return err
 			}
 			request.left = slowest
@@ -62,7 +61,7 @@ open_reads).`,
 	flags := command.Flags()
 	flags.StringVarP(&configPath, "config", "c", "", "configuration of the node to ask, on this machine")
 	flags.StringVar(&genesisPath, "genesis", "", "genesis file of the ledger whose nodes to ask")
-	flags.StringSliceVar(&addresses, "address", nil, "id=host:port of a node or name=host:port of a follower, instead of the addresses in the genesis")
+	flags.StringSliceVar(&addresses, "address", nil, "id=host:port of a node or name=host:port of a follower, instead of the members' addresses")
 	flags.StringVarP(&request.output, "output", "o", "table", "table or json")
 	flags.DurationVar(&request.timeout, "timeout", 5*time.Second, "how long to wait for an answer")
 	flags.BoolVarP(&watch, "watch", "w", false, "ask again and again until Ctrl-C; with -o json, one line each time")
@@ -73,6 +72,7 @@ open_reads).`,
 // statusRequest says whom to ask and how to print the answers.
 type statusRequest struct {
 	genesis   []byte
+	members   client.Members
 	questions []question
 	output    string
 	timeout   time.Duration
@@ -103,46 +103,48 @@ const slowest = time.Second
 // question names a node and where to ask it.
 type question struct{ node, address string }
 
-// pinned binds the address to the node's key. A follower has none in the genesis.
-func (q question) pinned(genesisFile []byte) string {
-	genesis, err := ledger.DecodeGenesis(genesisFile)
-	if err == nil && !slices.ContainsFunc(genesis.Nodes, func(n ledger.Node) bool { return n.ID == q.node }) {
+// pinned binds the address to the node's key. A follower has none on the ledger.
+func (q question) pinned(members ledger.Policy) string {
+	if _, ok := members.Node(q.node); !ok {
 		return q.address
 	}
 	return q.node + "=" + q.address
 }
 
-func whomToAsk(configPath, genesisPath string, addresses []string) ([]question, []byte, error) {
-	var questions []question
+// find works out whom to ask, and by which keys they are known today.
+func (s *statusRequest) find(ctx context.Context, configPath, genesisPath string, addresses []string) (err error) {
 	if configPath != "" {
 		config, err := node.LoadConfig(configPath)
 		if err != nil {
-			return nil, nil, err
+			return err
 		}
 		setup, err := node.Inspect(config)
 		if err != nil {
-			return nil, nil, err
+			return err
 		}
-		genesisPath = config.Genesis
-		questions = append(questions, question{setup.Name, node.LocalAddress(config.ClientListen)})
+		genesisPath, s.members.Proof = config.Genesis, setup.Members
+		s.questions = append(s.questions, question{setup.Name, node.LocalAddress(config.ClientListen)})
 	}
-	genesis, file, err := node.ReadGenesis(genesisPath)
-	if err != nil {
-		return nil, nil, err
+	if _, s.genesis, err = node.ReadGenesis(genesisPath); err != nil {
+		return err
 	}
 	for _, text := range addresses {
 		id, address, ok := strings.Cut(text, "=")
 		if !ok {
-			return nil, nil, fmt.Errorf("--address %s: expected id=host:port", text)
+			return fmt.Errorf("--address %s: expected id=host:port", text)
 		}
-		questions = append(questions, question{id, address})
+		s.questions = append(s.questions, question{id, address})
 	}
-	if len(questions) == 0 {
-		for _, n := range genesis.Nodes {
-			questions = append(questions, question{n.ID, n.ClientAddress})
+	var named []string
+	for _, q := range s.questions {
+		named = append(named, q.address)
+	}
+	if s.members, err = client.FindMembers(ctx, s.genesis, s.members.Proof, named...); len(named) == 0 {
+		for _, n := range s.members.InForce.Nodes {
+			s.questions = append(s.questions, question{n.ID, n.ClientAddress})
 		}
 	}
-	return questions, file, nil
+	return err
 }
 
 // answer is what one node says, in the form that -o json prints.
@@ -190,7 +192,7 @@ func (s *statusRequest) askAll(ctx context.Context) iter.Seq2[int, answer] {
 		}
 		answers := make(chan numbered, len(s.questions))
 		for i, q := range s.questions {
-			go func() { answers <- numbered{i, ask(ctx, s.genesis, q)} }()
+			go func() { answers <- numbered{i, s.ask(ctx, q)} }()
 		}
 		var end *time.Timer
 		for range s.questions {
@@ -206,9 +208,9 @@ func (s *statusRequest) askAll(ctx context.Context) iter.Seq2[int, answer] {
 	}
 }
 
-func ask(ctx context.Context, genesis []byte, q question) answer {
+func (s *statusRequest) ask(ctx context.Context, q question) answer {
 	a := answer{Node: q.node, Address: q.address}
-	c, err := client.New(client.Config{Genesis: genesis, Addresses: []string{q.pinned(genesis)}, UserAgent: "custodyd/" + version.Release()})
+	c, err := client.New(client.Config{Genesis: s.genesis, Members: s.members.Proof, Addresses: []string{q.pinned(s.members.InForce)}, UserAgent: "custodyd/" + version.Release()})
 	if err != nil {
 		a.Error = err.Error()
 		return a

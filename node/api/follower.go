@@ -5,14 +5,12 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/x509"
-	"encoding/hex"
 	"fmt"
 	"slices"
 	"time"
 
-	"google.golang.org/grpc/metadata"
-
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/metadata"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
@@ -63,7 +61,8 @@ func certificateOf(ctx context.Context) *x509.Certificate {
 func (g *guard) hasPass(ctx context.Context, shown *x509.Certificate) bool {
 	pass := cmp.Or(metadata.ValueFromIncomingContext(ctx, contract.MetadataPass)...)
 	signer, err := delegation.VerifyPass(shown, []byte(pass), time.Now())
-	return err == nil && slices.ContainsFunc(g.config.Genesis.Nodes, func(n ledger.Node) bool { return n.TLSKeySHA256 == hex.EncodeToString(signer[:]) })
+	members := g.config.Genesis.Members(g.config.Governance().InForce)
+	return err == nil && slices.ContainsFunc(members.Nodes, func(n ledger.PolicyNode) bool { return n.TLSKey == signer })
 }
 
 // followerService is FollowerService.
@@ -103,7 +102,7 @@ func (s followerService) Fetch(ctx context.Context, request *custodyv1.FetchRequ
 		return nil
 	})
 	if err == nil && response.Status.GetState() == custodyv1.NodeState_NODE_STATE_LEADER {
-		response.Pass, err = delegation.NewPass(s.node.config.Certificate, certificateOf(ctx), time.Now().Add(passLifetime), rand.Reader)
+		response.Pass, err = delegation.NewPass(*s.node.config.Choose(), certificateOf(ctx), time.Now().Add(passLifetime), rand.Reader)
 	}
 	return answer(response, err)
 }

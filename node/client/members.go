@@ -21,6 +21,7 @@ import (
 // and rules version, and from version 2 on what is proposed. It must not be changed.
 type Members struct {
 	rules.PolicyState
+	Associations []Association // former ones last
 	// Parties has the records of the associations, former ones too; nil without a proof.
 	Parties    map[ledger.PartyID]rules.Party
 	Recoveries []bundle.Recovery
@@ -49,7 +50,7 @@ type members struct {
 }
 
 func (c *Client) startMembers(config Config) (err error) {
-	start := &Members{PolicyState: rules.PolicyState{InForce: c.genesis.Members(c.genesis.Policy())}}
+	start := &Members{PolicyState: rules.PolicyState{InForce: c.genesis.Members(c.genesis.Policy())}, Associations: foundersOf(c.genesis)}
 	founders := start.InForce
 	if config.Members != nil {
 		report, err := bundle.Verify(config.Members, c.trust)
@@ -59,6 +60,7 @@ func (c *Client) startMembers(config Config) (err error) {
 		c.learn(report)
 		if report.Governance.Council != nil {
 			start = membersOf(config.Members, report)
+			start.listAssociations(c.genesis)
 		}
 	}
 	m := &c.members
@@ -99,7 +101,7 @@ func (m *Members) continues(earlier *Members) bool {
 		return true
 	}
 	for index, entry := range earlier.entries {
-		if !has(index) && changesGovernanceKeys(entry) {
+		if _, changesKeys := bodyIn(entry).(*custodyv1.GovernanceKeys); changesKeys && !has(index) {
 			return false // revoked keys may have signed the recovery
 		}
 	}
@@ -108,14 +110,14 @@ func (m *Members) continues(earlier *Members) bool {
 		slices.ContainsFunc(m.Recoveries, func(r bundle.Recovery) bool { return r.Index == m.policies[next].Since })
 }
 
-func changesGovernanceKeys(raw []byte) bool {
+// bodyIn gives nil for an entry without an event.
+func bodyIn(raw []byte) any {
 	entry, _ := ledger.DecodeEntry(raw) // it is verified
 	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, entry.Signed)
 	if rejection != nil {
-		return false
+		return nil
 	}
-	_, changes := event.Body.(*custodyv1.GovernanceKeys)
-	return changes
+	return event.Body
 }
 
 // Members gives what the client knows now, and asks nobody. While it cannot tell which of
@@ -150,6 +152,7 @@ func (c *Client) adopt(next *Members, report *bundle.Report) error {
 	if !next.Revision().After(before.Revision()) || m.ctx.Err() != nil {
 		return nil
 	}
+	next.listAssociations(c.genesis)
 	m.current.Store(next)
 	c.reach(addressesOf(next.InForce.Nodes, m.given, m.known))
 	c.referees.forget()

@@ -57,6 +57,12 @@ func (c *Client) AskMembers(ctx context.Context) (Members, error) {
 	return c.Members(), err
 }
 
+// RecentMembers is AskMembers that asks at most once a minute, and seldom waits for slow nodes.
+func (c *Client) RecentMembers(ctx context.Context) (Members, error) {
+	err := c.awaitSurvey(ctx, surveyInterval, false)
+	return c.Members(), err
+}
+
 // lookForMembers follows a round in which no node could answer: they may have moved.
 func (t *call) lookForMembers(ctx context.Context) {
 	_ = t.client.awaitSurvey(ctx, surveyIntervalFailing, !t.reached) // two histories are reported where it matters

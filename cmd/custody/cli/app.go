@@ -59,7 +59,8 @@ type App struct {
 	// writes tells whether the command records events.
 	writes bool
 
-	clients  []*client.Client // those that look for nodes by themselves
+	clients  []madeClient
+	stored   client.Members // as last read from the disk
 	key      chosenKey
 	unchosen error // why no profile was chosen, if there are some
 

@@ -15,48 +15,58 @@ import (
 
 var userAgent = "custody/" + version.Release()
 
+// madeClient is one whose findings are remembered when the command ends.
+type madeClient struct {
+	*client.Client
+	genesis  []byte
+	searches bool // it was given no addresses
+}
+
 // Client makes a client of the ledger. The caller closes it.
 func (a *App) Client() (*client.Client, error) { return a.ClientOf(a.Nodes) }
 
-// ClientOf makes a client that asks these nodes, or those of the genesis if there are
+// ClientOf makes a client that asks these nodes, or today's members if there are
 // none. Every connection to a node is made here, but for those of the benchmarks to
 // ledgers of their own.
 func (a *App) ClientOf(nodes []string) (*client.Client, error) {
-	file, genesis, err := a.Genesis()
+	file, _, err := a.Genesis()
 	if err != nil {
 		return nil, err
 	}
 	if a.Timeout <= 0 {
 		return nil, fmt.Errorf("--timeout %v: expected a duration above 0, such as 30s", a.Timeout)
 	}
-	id := ledger.GenesisID(file)
+	id, members := ledger.GenesisID(file), a.MembersOf(file)
 	var c *client.Client
-	config := client.Config{Genesis: file, Addresses: nodes, Patience: a.Timeout, Login: a.loginOf(id, &c), UserAgent: userAgent}
+	config := client.Config{Genesis: file, Members: members.Proof, Addresses: nodes, Patience: a.Timeout, Login: a.loginOf(id, &c), UserAgent: userAgent}
 	config.Warn = func(err error) { fmt.Fprintf(a.Err, "warning: %v\n", err) }
 	if folder, err := profile.Folder(a.Env); err == nil {
 		last := profile.LoadNodes(folder, id)
-		config.FinalSeen = last.Final
+		config.MembersAsked = last.MembersAsked
+		if last.Recoveries >= len(members.Recoveries) {
+			config.FinalSeen = last.Final
+		}
 		if len(nodes) == 0 {
-			config.Prefer, config.Known = cmp.Or(nodeHere(genesis), a.lastAnswered(last)), last.Known
+			config.Prefer, config.Known = cmp.Or(nodeHere(members.InForce.Nodes), a.lastAnswered(last)), last.Known
 		}
 	}
 	if a.Profile != nil {
 		config.Association = a.Profile.Association
 	}
-	if c, err = client.New(config); err == nil && len(nodes) == 0 {
-		a.clients = append(a.clients, c)
+	if c, err = client.New(config); err == nil {
+		a.clients = append(a.clients, madeClient{c, file, len(nodes) == 0})
 	}
 	return c, err
 }
 
 // nodeHere gives the address of the node that runs on this machine: an association's own
 // people ask it first. It is empty where none does, or several do to try things out.
-func nodeHere(genesis *ledger.Genesis) string {
+func nodeHere(nodes []ledger.PolicyNode) string {
 	own, err := net.InterfaceAddrs()
 	if err != nil {
 		return ""
 	}
-	for _, node := range genesis.Nodes {
+	for _, node := range nodes {
 		host, _, err := net.SplitHostPort(node.ClientAddress)
 		if err != nil {
 			continue
@@ -87,10 +97,8 @@ func (a *App) actor(key keyfile.Key) (ledger.PartyID, error) {
 
 // actingFor reads --party. It chooses the address book, so only associations go by name.
 func (a *App) actingFor() (ledger.PartyID, error) {
-	if _, genesis, err := a.Genesis(); err == nil {
-		if association, _, err := FindAssociation(genesis, a.PartyText); err == nil {
-			return association.AssociationID(), nil
-		}
+	if association, ok := a.knownAssociation(a.PartyText); ok {
+		return association.ID, nil
 	}
 	return ParseParty(a.PartyText)
 }

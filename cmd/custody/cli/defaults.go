@@ -28,7 +28,7 @@ const GenesisSuffix = ".genesis"
 func (a *App) globalFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&a.ProfileName, "profile", a.Env(profileVariable), "`name` of the business on this computer to act for, as 'custody join' made it; default: the chosen or only one [$"+profileVariable+"]")
 	flags.StringVar(&a.GenesisPath, "genesis", a.Env(GenesisVariable), "genesis `file` of the ledger [$"+GenesisVariable+"]")
-	flags.StringArrayVar(&a.Nodes, "node", splitList(a.Env(nodeVariable)), "`host:port` or id=host:port of a node, may be repeated; default: those of the genesis [$"+nodeVariable+", commas between]")
+	flags.StringArrayVar(&a.Nodes, "node", splitList(a.Env(nodeVariable)), "`host:port` or id=host:port of a node, may be repeated; default: those of today's members [$"+nodeVariable+", commas between]")
 	flags.StringVar(&a.KeyPath, "key", a.Env(keyVariable), "key `file` to sign with [$"+keyVariable+"]")
 	flags.StringVar(&a.PassphrasePath, "passphrase-file", "", "`file` with the passphrase of the key; default: ask [$"+keyfile.PassphraseFileVariable+"]")
 	flags.StringVar(&a.PartyText, "party", "", "party `id` to act for; default: the one in the key file")

@@ -119,19 +119,18 @@ func (a *App) ownAssociation() string {
 	if a.Profile != nil {
 		name = a.Profile.Association
 	}
-	_, genesis, err := a.Genesis()
+	members, err := a.Members()
 	if err != nil {
 		return "your association"
 	}
-	own, _, err := FindAssociation(genesis, name)
+	own, ok := members.Association(name)
 	switch {
-	case err != nil:
-		return "your association (" + telling.List(associationNames(genesis), "or") + ")"
+	case !ok || own.Left > 0:
+		return "your association (" + telling.List(associationNames(members), "or") + ")"
 	case a.shop == nil:
 		return own.Name
 	}
-	id := own.AssociationID()
-	return a.shop.WhomToCall(id[:])
+	return a.shop.WhomToCall(own.ID[:])
 }
 
 // Explain words an error for a person: what happened, and what to do.

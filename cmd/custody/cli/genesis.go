@@ -2,13 +2,8 @@ package cli
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Genesis reads the genesis file.
@@ -27,26 +22,4 @@ func (a *App) Genesis() (file []byte, genesis *ledger.Genesis, err error) {
 		return nil, nil, fmt.Errorf("genesis %s: %w", a.GenesisPath, err)
 	}
 	return file, genesis, nil
-}
-
-// FindAssociation finds an association by name or id, and the key that it signs
-// admissions with.
-func FindAssociation(genesis *ledger.Genesis, text string) (ledger.Association, sign.PublicKey, error) {
-	at := slices.IndexFunc(genesis.Associations, func(known ledger.Association) bool {
-		return known.Name == text || known.AssociationID().String() == strings.ToUpper(text)
-	})
-	if at < 0 {
-		names := words.Nearest(text, associationNames(genesis))
-		return ledger.Association{}, sign.PublicKey{}, fmt.Errorf("--association %q: the ledger's associations are %s", text, telling.List(names, "and"))
-	}
-	association := genesis.Associations[at]
-	key, err := ledger.ParseKeyText(association.GovernanceKeys[0])
-	return association, key, err
-}
-
-func associationNames(genesis *ledger.Genesis) (names []string) {
-	for _, known := range genesis.Associations {
-		names = append(names, known.Name)
-	}
-	return names
 }

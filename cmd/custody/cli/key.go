@@ -132,11 +132,8 @@ func (a *App) KeepOpen(key keyfile.Key) {
 }
 
 func (a *App) isAssociation(party ledger.PartyID) bool {
-	_, genesis, err := a.Genesis()
-	if err == nil {
-		_, _, err = FindAssociation(genesis, party.String())
-	}
-	return err == nil
+	_, ok := a.knownAssociation(party.String())
+	return ok
 }
 
 // WorkFactorFlag adds the hidden --work-factor to a command that writes a key file.

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"reflect"
 	"strings"
 	"time"
 
@@ -135,27 +136,41 @@ func (a *App) lastAnswered(last profile.Nodes) string {
 	return last.Answered
 }
 
-// remember keeps where the nodes were reached, so that the next command finds them at once.
+// remember keeps the members and where their nodes were reached, so that the next command finds them at once.
 func (a *App) remember() {
 	folder, err := profile.Folder(a.Env)
 	if err != nil {
 		return
 	}
 	for _, c := range a.clients {
+		// Both are hints: without them the search takes longer.
+		_ = a.KeepMembers(c.genesis, c.Members())
 		before := profile.LoadNodes(folder, c.LedgerID())
-		now := profile.Nodes{Answered: c.Answered(), Known: c.Learned(), Final: max(before.Final, c.FinalSeen())}
-		current := now.Answered == before.Answered && a.lastAnswered(before) != ""
-		if now.Answered == "" || current && len(now.Known) == 0 && now.Final == before.Final {
-			continue
+		if now := a.nodesAfter(c, before); !reflect.DeepEqual(now, before) {
+			_ = profile.SaveNodes(folder, c.LedgerID(), now)
 		}
-		if now.Since = a.Now(); current {
-			now.Since = before.Since
-		}
-		if len(now.Known) == 0 {
-			now.Known = before.Known
-		}
-		_ = profile.SaveNodes(folder, c.LedgerID(), now) // a hint: without it the search takes longer
 	}
+}
+
+func (a *App) nodesAfter(c madeClient, n profile.Nodes) profile.Nodes {
+	if !c.searches || c.Answered() == "" {
+		return n
+	}
+	if c.Answered() != a.lastAnswered(n) {
+		n.Answered, n.Since = c.Answered(), a.Now()
+	}
+	if learned := c.Learned(); len(learned) > 0 {
+		n.Known = learned
+	}
+	if !c.MembersAsked().Equal(n.MembersAsked) {
+		n.MembersAsked = c.MembersAsked()
+	}
+	if recoveries := len(c.Members().Recoveries); recoveries > n.Recoveries {
+		n.Final, n.Recoveries = c.FinalSeen(), recoveries
+	} else if recoveries == n.Recoveries {
+		n.Final = max(n.Final, c.FinalSeen())
+	}
+	return n
 }
 
 // chooseProfile fills in what the command line and the environment leave open: from the

@@ -1,6 +1,7 @@
 package item
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -37,7 +38,7 @@ func claimedElsewhere(ctx context.Context, c *client.Client, party ledger.PartyI
 			}
 			claim := readable.Claim{Line: lines[ledger.ItemID(view.Item)], Kind: words.Of(id.Kind), Issuer: id.Issuer, Number: id.Number, Associations: []string{}}
 			for _, association := range found.Associations {
-				claim.Associations = append(claim.Associations, associationName(c.Genesis(), association))
+				claim.Associations = append(claim.Associations, associationName(c.Members(), association))
 			}
 			claims = append(claims, claim)
 		}
@@ -80,13 +81,9 @@ func ownClaims(ctx context.Context, c *client.Client, party ledger.PartyID, id *
 	return own
 }
 
-func associationName(genesis *ledger.Genesis, id []byte) string {
-	for _, a := range genesis.Associations {
-		if known := a.AssociationID(); string(known[:]) == string(id) {
-			return a.Name
-		}
-	}
-	return readable.Party(id)
+func associationName(members client.Members, id []byte) string {
+	known, _ := members.Association(readable.Party(id))
+	return cmp.Or(known.Name, readable.Party(id))
 }
 
 // warnOfClaims says on standard error what others claim too, a line each.

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/draft"
 	"github.com/custodyledger/custodyledger/cmd/custody/readable"
 	"github.com/custodyledger/custodyledger/cmd/custody/signing"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -37,11 +38,7 @@ func countersign(a *cli.App, cmd *cobra.Command, path string, yes bool) error {
 	if err != nil {
 		return err
 	}
-	_, genesis, err := a.Genesis()
-	if err != nil {
-		return err
-	}
-	d, event, err := draft.Decode(genesis.RulesVersion, b)
+	d, event, err := draft.Decode(ledger.RulesVersionNewest, b)
 	if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}

@@ -20,15 +20,11 @@ func Reclaim(a *cli.App) *cobra.Command {
 		Short: "Take custody of your goods back after their term; an association of the holder countersigns",
 		Args:  cli.Arguments("ITEM"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			_, genesis, err := a.Genesis()
+			found, err := a.Association(association)
 			if err != nil {
 				return err
 			}
-			found, _, err := cli.FindAssociation(genesis, association)
-			if err != nil {
-				return err
-			}
-			guild := found.AssociationID()
+			guild := found.ID
 			return signing.Together(cmd.Context(), a, args[0], two, ledger.ScopeAdminister, func(ref *custodyv1.ItemRef, view *custodyv1.ItemView, _ ledger.PartyID) (*custodyv1.Event, []ledger.PartyID, error) {
 				from := view.GetCustody().GetParty()
 				if len(from) == 0 {
@@ -39,7 +35,7 @@ func Reclaim(a *cli.App) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&association, "association", "", "an association that sponsors the holder: its name in the genesis, or its party id")
+	cmd.Flags().StringVar(&association, "association", "", "an association that sponsors the holder, or any if those have left: its name or party id")
 	signing.DraftFlags(cmd, &two.Draft, &two.With)
 	cli.Require(cmd, "association")
 	a.RecordsOne(cmd)

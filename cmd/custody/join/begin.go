@@ -56,7 +56,11 @@ func begin(ctx context.Context, a *cli.App, folder string, i *invitation.Invitat
 	if err != nil {
 		return nil, err
 	}
-	association, err := inviting(genesis, i)
+	members, err := a.FindMembers(found.Genesis, slices.Concat(i.Addresses, a.Nodes))
+	if err != nil {
+		return nil, err
+	}
+	association, err := inviting(members, i)
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +69,7 @@ func begin(ctx context.Context, a *cli.App, folder string, i *invitation.Invitat
 	if err != nil {
 		return nil, err
 	}
-	p := &pending{Format: pendingFormat, Genesis: found.Genesis, path: pathOf(folder, i)}
+	p := &pending{Format: pendingFormat, Genesis: found.Genesis, Association: association.Name, path: pathOf(folder, i)}
 	for _, card := range f.cards {
 		p.Cards = append(p.Cards, card.String())
 	}
@@ -87,7 +91,7 @@ func begin(ctx context.Context, a *cli.App, folder string, i *invitation.Invitat
 			return again(p, before)
 		}
 	}
-	if err := p.make(a, folder, genesis, association, name, code, f); err != nil {
+	if err := p.make(a, folder, association, name, code, f); err != nil {
 		return nil, err
 	}
 	if err := p.understand(); err != nil {
@@ -144,15 +148,13 @@ func day(ms uint64) string     { return time.UnixMilli(int64(ms)).UTC().Format(t
 func clock(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 UTC") }
 
 // inviting finds the association that runs the node of an invitation.
-func inviting(genesis *ledger.Genesis, i *invitation.Invitation) (ledger.Association, error) {
-	for _, n := range genesis.Nodes {
-		for _, a := range genesis.Associations {
-			if n.Association == a.Name && n.TLSKeySHA256 == fmt.Sprintf("%x", i.TLSKey) {
-				return a, nil
-			}
+func inviting(members client.Members, i *invitation.Invitation) (client.Association, error) {
+	for _, n := range members.InForce.Nodes {
+		if a, ok := members.Association(n.Association); ok && n.TLSKey == i.TLSKey {
+			return a, nil
 		}
 	}
-	return ledger.Association{}, errors.New("the ledger's genesis does not have the node of this invitation; tell your association")
+	return client.Association{}, errors.New("the node of this invitation is not a member's; tell your association")
 }
 
 // who finds out who joins: from flags, else by asking. Without a terminal the association's
@@ -190,7 +192,7 @@ func who(a *cli.App, found *custodyv1.GetInvitationResponse, f flags) (name, cod
 }
 
 // make draws the keys and signs the request.
-func (p *pending) make(a *cli.App, folder string, genesis *ledger.Genesis, association ledger.Association, name, code string, f flags) error {
+func (p *pending) make(a *cli.App, folder string, association client.Association, name, code string, f flags) error {
 	var err error
 	called := name
 	if p.DiscreetOf != "" {
@@ -222,8 +224,8 @@ func (p *pending) make(a *cli.App, folder string, genesis *ledger.Genesis, assoc
 	if err != nil {
 		return err
 	}
-	if p.Request, _, err = request.New(genesis.RulesVersion, client.AdmissionConfig{
-		Ledger: i.Ledger, Association: association.AssociationID(), Governance: i.Governance,
+	if p.Request, _, err = request.New(ledger.RulesVersionNewest, client.AdmissionConfig{
+		Ledger: i.Ledger, Association: association.ID, Governance: i.Governance,
 		Applicant: client.Applicant{
 			Key: first.Public(), Scopes: ledger.ScopesAll, RecoveryKey: recovery.Public(), Country: code, Role: f.role, LegalName: opening,
 		},

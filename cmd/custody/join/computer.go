@@ -56,7 +56,7 @@ func admitComputer(ctx context.Context, a *cli.App, s *shop.Shop, path string) e
 	if err != nil {
 		return err
 	}
-	d, event, err := draft.Decode(s.Client.Genesis().RulesVersion, answer)
+	d, event, err := draft.Decode(ledger.RulesVersionNewest, answer)
 	if err != nil {
 		return err
 	}

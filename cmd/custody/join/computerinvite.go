@@ -27,7 +27,7 @@ const computerInvitationValid = 7 * 24 * time.Hour
 // computerInvitation is what a second computer needs to make its key. It holds none.
 type computerInvitation struct {
 	Name, Association, DiscreetOf string
-	Genesis                       []byte
+	Genesis, Members              []byte
 	Nodes                         profile.Nodes
 	Party                         ledger.PartyID
 	Inviter                       string // the key that will countersign
@@ -124,7 +124,9 @@ func newComputerInvitation(a *cli.App, folder string, e expected) (*computerInvi
 		return nil, err
 	}
 	i.Book = copied.Bytes()
-	i.Genesis, _, err = a.Genesis()
+	if i.Genesis, _, err = a.Genesis(); err == nil {
+		i.Members = a.MembersOf(i.Genesis).Proof
+	}
 	return i, err
 }
 

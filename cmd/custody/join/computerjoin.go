@@ -84,7 +84,8 @@ func (i *computerInvitation) install(a *cli.App, folder string, keyFile []byte) 
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(keyfile.Write(own.KeyPath(), keyFile, 0o600), profile.SaveNodes(folder, ledger.GenesisID(i.Genesis), i.Nodes)); err != nil {
+	members, _ := client.ReadMembers(i.Genesis, i.Members) // without them it asks the founders
+	if err := errors.Join(keyfile.Write(own.KeyPath(), keyFile, 0o600), a.KeepMembers(i.Genesis, members), profile.SaveNodes(folder, ledger.GenesisID(i.Genesis), i.Nodes)); err != nil {
 		return err
 	}
 	a.Use(own)

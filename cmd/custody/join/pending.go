@@ -1,6 +1,7 @@
 package join
 
 import (
+	"cmp"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -25,13 +26,14 @@ const (
 // before anything else of it is, and everything else is made of it, as often as it takes: an
 // interruption at any point costs no key.
 type pending struct {
-	Format  string `json:"format"`
-	Link    string `json:"link"`
-	Profile string `json:"profile"` // name of the one that is made
-	Genesis []byte `json:"genesis"`
-	KeyFile []byte `json:"key_file"`
-	Request []byte `json:"request"`
-	Random  []byte `json:"random"` // the dealer's part of the words
+	Format      string `json:"format"`
+	Link        string `json:"link"`
+	Profile     string `json:"profile"` // name of the one that is made
+	Genesis     []byte `json:"genesis"`
+	Association string `json:"association,omitempty"`
+	KeyFile     []byte `json:"key_file"`
+	Request     []byte `json:"request"`
+	Random      []byte `json:"random"` // the dealer's part of the words
 	// NodeRandom is the node's part, as it was said first. Once a node knows the request, it
 	// could find other bytes that give the words it wants.
 	NodeRandom []byte `json:"node_random,omitempty"`
@@ -98,7 +100,7 @@ func (p *pending) understand() (err error) {
 		p.genesis, err = ledger.DecodeGenesis(p.Genesis)
 	}
 	if err == nil {
-		p.request, err = request.Decode(p.genesis.RulesVersion, p.Request)
+		p.request, err = request.Decode(ledger.RulesVersionNewest, p.Request)
 	}
 	if err == nil && (len(p.Random) != client.JoinRandomBytes || p.NodeRandom != nil && len(p.NodeRandom) != client.JoinRandomBytes) {
 		err = errors.New("its random bytes are not complete")
@@ -121,7 +123,7 @@ func (p *pending) association() string {
 			return a.Name
 		}
 	}
-	return p.request.Association.String()
+	return cmp.Or(p.Association, p.request.Association.String())
 }
 
 // all lists the businesses that are not admitted yet.

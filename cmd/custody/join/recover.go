@@ -108,16 +108,16 @@ func (r *recovery) connect(key sign.PrivateKey) error {
 	if err != nil {
 		return err
 	}
-	genesis, err := ledger.DecodeGenesis(r.genesis)
+	members, err := r.FindMembers(r.genesis, withNodesOf(r.MembersOf(r.genesis), slices.Concat(r.Nodes, r.sheet.Nodes)))
 	if err != nil {
 		return err
 	}
 	addresses := r.Nodes
 	if len(addresses) == 0 {
-		addresses = withNodesOf(genesis, r.sheet.Nodes)
+		addresses = withNodesOf(members, r.sheet.Nodes)
 	}
 	r.client, err = client.New(client.Config{
-		Genesis: r.genesis, Addresses: addresses, Patience: r.Timeout,
+		Genesis: r.genesis, Members: members.Proof, Addresses: addresses, Patience: r.Timeout,
 		Login: func(context.Context) (*tls.Certificate, error) { return &certificate, nil },
 	})
 	return err
@@ -266,7 +266,7 @@ func endJoining(folder string, party ledger.PartyID) error {
 
 func (r *recovery) sponsor(view *custodyv1.PartyView) string {
 	for _, m := range view.Memberships {
-		if association, _, err := cli.FindAssociation(r.client.Genesis(), readable.Party(m.Association)); err == nil {
+		if association, ok := r.client.Members().Association(readable.Party(m.Association)); ok {
 			return association.Name
 		}
 	}

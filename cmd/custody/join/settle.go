@@ -75,7 +75,7 @@ func showSheet(a *cli.App, p *pending) error {
 	if p.Recovery == "" {
 		return nil
 	}
-	sheet := NewSheet(p.request, p.Recovery, p.genesis, p.association(), p.invitation.Addresses...).String()
+	sheet := NewSheet(p.request, p.Recovery, p.genesis.Name, a.MembersOf(p.Genesis), p.association(), p.invitation.Addresses...).String()
 	if err := keyfile.Write(p.Sheet, []byte(sheet), 0o600); err != nil {
 		return fmt.Errorf("the recovery sheet cannot be written; run 'custody join --sheet FILE' with another place: %w", err)
 	}

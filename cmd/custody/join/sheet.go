@@ -10,7 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
-	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // Sheet is what a business keeps on paper: all that 'custody recover' needs.
@@ -21,13 +21,13 @@ type Sheet struct {
 	Nodes                []string // host:port
 }
 
-// NewSheet fills one in. Nodes are tried before those of the genesis.
-func NewSheet(r *request.Request, key string, genesis *ledger.Genesis, association string, nodes ...string) Sheet {
-	return Sheet{r.LegalName.Value, key, r.Party.String(), genesis.Name, r.Ledger.Fingerprint(), association, withNodesOf(genesis, nodes)}
+// NewSheet fills one in. Nodes are tried before those of the members.
+func NewSheet(r *request.Request, key, ledgerName string, members client.Members, association string, nodes ...string) Sheet {
+	return Sheet{r.LegalName.Value, key, r.Party.String(), ledgerName, r.Ledger.Fingerprint(), association, withNodesOf(members, nodes)}
 }
 
-func withNodesOf(genesis *ledger.Genesis, nodes []string) []string {
-	for _, node := range genesis.Nodes {
+func withNodesOf(members client.Members, nodes []string) []string {
+	for _, node := range members.InForce.Nodes {
 		if !slices.Contains(nodes, node.ClientAddress) {
 			nodes = append(slices.Clip(nodes), node.ClientAddress)
 		}

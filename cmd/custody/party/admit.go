@@ -114,15 +114,11 @@ func newAdmission(r *request.Request) *admission {
 }
 
 func admitFile(a *cli.App, cmd *cobra.Command, path string, flags admitFlags) error {
-	_, genesis, err := a.Genesis()
-	if err != nil {
-		return err
-	}
 	content, err := cli.ReadLimited(path, request.FileBytesMax)
 	if err != nil {
 		return err
 	}
-	if _, err := request.Decode(genesis.RulesVersion, content); err != nil { // before the passphrase
+	if _, err := request.Decode(ledger.RulesVersionNewest, content); err != nil { // before the passphrase
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	s, err := a.Session()
@@ -234,7 +230,7 @@ func compared(a *cli.App, r *asked, flags admitFlags) error {
 
 // checkRequest reads a request from a place.
 func checkRequest(s *cli.Session, path string, b []byte) (*request.Request, error) {
-	r, err := request.Decode(s.Genesis().RulesVersion, b)
+	r, err := request.Decode(ledger.RulesVersionNewest, b)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", path, err)

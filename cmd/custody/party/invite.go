@@ -216,7 +216,7 @@ func (o *office) invite(ctx context.Context, a *cli.App, flags inviteFlags, to [
 	if err != nil {
 		return nil, err
 	}
-	i := invitation.Invitation{Ledger: o.LedgerID(), TLSKey: o.pin, Governance: o.governance, Addresses: []string{o.address}}
+	i := invitation.Invitation{Ledger: o.LedgerID(), TLSKey: o.node.TLSKey, Governance: o.governance, Addresses: []string{o.address}}
 	if flags.address != "" {
 		i.Addresses = []string{flags.address}
 	}

@@ -2,8 +2,6 @@ package party
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"slices"
@@ -25,9 +23,8 @@ import (
 type office struct {
 	*cli.Session
 	kept        *client.JoinNode // what it keeps beside the ledger
-	association ledger.Association
-	node        ledger.Node
-	pin         [sha256.Size]byte
+	association client.Association
+	node        ledger.PolicyNode
 	address     string         // where dealers reach the node
 	governance  sign.PublicKey // the key that signs admissions
 }
@@ -38,7 +35,7 @@ func openOffice(ctx context.Context, a *cli.App) (*office, error) {
 		return nil, err
 	}
 	o := &office{Session: s}
-	if err = o.find(); err == nil {
+	if err = o.find(ctx); err == nil {
 		err = o.connect(ctx, a)
 	}
 	if err != nil {
@@ -65,40 +62,33 @@ func openRequests(ctx context.Context, a *cli.App) (*office, []*asked, error) {
 func (o *office) Close() { _ = errors.Join(o.kept.Close(), o.Session.Close()) }
 
 // find finds the association of the key, and its node.
-func (o *office) find() error {
-	genesis := o.Genesis()
-	at := slices.IndexFunc(genesis.Associations, func(a ledger.Association) bool { return a.AssociationID() == o.Author.Party() })
-	if at < 0 {
+func (o *office) find(ctx context.Context) error {
+	members, err := o.AskMembers(ctx)
+	if err != nil {
+		return err
+	}
+	var ok bool
+	if o.association, ok = members.Association(o.Author.Party().String()); !ok {
 		return errors.New("this needs a governance key of an association: say --key FILE; yours is a dealer's")
 	}
-	o.association, o.governance = genesis.Associations[at], o.Key.Private.Public()
-	if o.reads() {
-		var err error
-		if o.governance, err = ledger.ParseKeyText(o.association.GovernanceKeys[0]); err != nil {
-			return err
-		}
+	if o.node, ok = members.InForce.NodeOf(o.association.Name); !ok || o.association.Left > 0 {
+		return fmt.Errorf("%s has no node on this ledger, so nobody can join by it; ask another association", o.association.Name)
 	}
-	at = slices.IndexFunc(genesis.Nodes, func(n ledger.Node) bool { return n.Association == o.association.Name })
-	if at < 0 {
-		return fmt.Errorf("%s runs no node in the genesis, so nobody can join by it", o.association.Name)
+	if o.governance = o.Key.Private.Public(); o.reads() {
+		o.governance = o.association.Keys[0]
 	}
-	o.node = genesis.Nodes[at]
 	return nil
 }
 
 // reads tells whether the key is one of the node's list of readers: it may invite, list and
 // refuse, and admit nobody.
 func (o *office) reads() bool {
-	return o.Key.Party == (ledger.PartyID{}) && !slices.Contains(o.association.GovernanceKeys, ledger.KeyText(o.Key.Private.Public()))
+	return o.Key.Party == (ledger.PartyID{}) && !slices.Contains(o.association.Keys, o.Key.Private.Public())
 }
 
 // connect shows the node who is calling.
 func (o *office) connect(ctx context.Context, a *cli.App) error {
-	pin, err := hex.DecodeString(o.node.TLSKeySHA256)
-	if err != nil || len(pin) != sha256.Size {
-		return fmt.Errorf("the genesis has no TLS key of node %s", o.node.ID)
-	}
-	o.pin, o.address = [sha256.Size]byte(pin), o.node.ClientAddress
+	o.address = o.node.ClientAddress
 	if status, err := o.Status(ctx); err == nil { // nodes move; the others know where to
 		for _, member := range status.Members {
 			if member.NodeId == o.node.ID && member.ClientAddress != "" {
@@ -124,7 +114,7 @@ func (o *office) connect(ctx context.Context, a *cli.App) error {
 			addresses = append(addresses, hostPort)
 		}
 	}
-	o.kept, err = client.NewJoinNode(client.JoinConfig{TLSKey: o.pin, Addresses: addresses, Login: &certificate, Patience: a.Timeout, UserAgent: "custody"})
+	o.kept, err = client.NewJoinNode(client.JoinConfig{TLSKey: o.node.TLSKey, Addresses: addresses, Login: &certificate, Patience: a.Timeout, UserAgent: "custody"})
 	return err
 }
 

@@ -41,7 +41,7 @@ A key file that is there already and names no other party is used as it is.`,
 	f := cmd.Flags()
 	f.StringVar(&flags.name, "name", "", "your legal name, as in the trade register")
 	f.StringVar(&flags.country, "country", "", "where you are registered, ISO 3166-1 `code` such as BE")
-	f.StringVar(&flags.association, "association", "", "the association that admits you: its name in the genesis, or its party id")
+	f.StringVar(&flags.association, "association", "", "the association that admits you: its name or party id")
 	f.StringVar(&flags.scopes, "scopes", "all", "what the first key may do; must include administer")
 	f.DurationVar(&flags.validFor, "valid-for", 30*24*time.Hour, "how long the association has for its answer")
 	cli.Choice(cmd, &flags.role, "role", "what you do in the trade")
@@ -106,7 +106,7 @@ func requestAdmission(a *cli.App, cmd *cobra.Command, path string, flags request
 	if err != nil {
 		return err
 	}
-	association, governance, err := cli.FindAssociation(genesis, flags.association)
+	association, err := a.Association(flags.association)
 	if err != nil {
 		return err
 	}
@@ -125,10 +125,10 @@ func requestAdmission(a *cli.App, cmd *cobra.Command, path string, flags request
 	if err != nil {
 		return err
 	}
-	b, checked, err := request.New(genesis.RulesVersion, client.AdmissionConfig{
+	b, checked, err := request.New(ledger.RulesVersionNewest, client.AdmissionConfig{
 		Ledger:      ledger.GenesisID(genesisFile),
-		Association: association.AssociationID(),
-		Governance:  governance,
+		Association: association.ID,
+		Governance:  association.Keys[0],
 		Applicant: client.Applicant{
 			Key: key.Private.Public(), Scopes: scopes, RecoveryKey: recovery.Public(),
 			Country: flags.country, Role: flags.role, LegalName: name,
@@ -145,7 +145,7 @@ func requestAdmission(a *cli.App, cmd *cobra.Command, path string, flags request
 		a.Warn(fmt.Errorf("your name and ledger could not be noted for later commands: %w", err))
 	}
 	return a.Print(&requested{
-		Words: spoken.Party(checked.Party), sheet: join.NewSheet(checked, "", genesis, association.Name),
+		Words: spoken.Party(checked.Party), sheet: join.NewSheet(checked, "", genesis.Name, a.MembersOf(genesisFile), association.Name),
 		Request: path, Party: checked.Party.String(), KeyFile: a.KeyPath, KeyID: ledger.KeyIDText(checked.First.ID()),
 		RecoveryKey: keypaper.Encode(recovery), RecoveryID: ledger.KeyIDText(recovery.Public().ID()),
 		Association: association.Name, NotAfter: checked.NotAfter,

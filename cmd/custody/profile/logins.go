@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -60,11 +61,7 @@ func SaveLogin(folder string, id ledger.LedgerID, key sign.KeyID, certificate tl
 	if err != nil {
 		return err
 	}
-	path := loginPath(folder, id, key)
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return err
-	}
-	return keyfile.Write(path, slices.Concat(public, private), 0o600)
+	return saveInFolder(loginPath(folder, id, key), slices.Concat(public, private))
 }
 
 // Nodes is where the nodes of a ledger were reached last.
@@ -73,6 +70,9 @@ type Nodes struct {
 	Since    time.Time         `json:"since"`              // when it was found
 	Known    map[string]string `json:"known,omitempty"`    // node id to address, as the nodes said
 	Final    uint64            `json:"final,omitempty"`    // the largest size seen to be final
+	// Recoveries is how many were known then: after another one, Final no longer holds.
+	Recoveries   int       `json:"recoveries,omitempty"`
+	MembersAsked time.Time `json:"members_asked,omitzero"`
 }
 
 func nodesPath(folder string, id ledger.LedgerID) string {
@@ -95,9 +95,22 @@ func SaveNodes(folder string, id ledger.LedgerID, n Nodes) error {
 	if err != nil {
 		return err
 	}
-	path := nodesPath(folder, id)
+	return saveInFolder(nodesPath(folder, id), append(b, '\n'))
+}
+
+// MembersPath is the file with the newest proof of a ledger's members.
+func MembersPath(folder string, id ledger.LedgerID) string {
+	return strings.TrimSuffix(nodesPath(folder, id), ".json") + ".members"
+}
+
+// SaveMembers writes the file at MembersPath.
+func SaveMembers(folder string, id ledger.LedgerID, proof []byte) error {
+	return saveInFolder(MembersPath(folder, id), proof)
+}
+
+func saveInFolder(path string, content []byte) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	return keyfile.Write(path, append(b, '\n'), 0o600)
+	return keyfile.Write(path, content, 0o600)
 }

@@ -27,8 +27,8 @@ func (s *Shop) namer() namer { return namer{s, s.Contacts(), s.Now()} }
 // Contacts is the address book with the ledger's associations. A partner without a name has "".
 func (s *Shop) Contacts() map[ledger.PartyID]string {
 	names, _ := s.Book.Contacts() // ids stand in for names that cannot be read
-	for _, association := range s.Client.Genesis().Associations {
-		names[association.AssociationID()] = association.Name
+	for _, association := range s.Client.Members().Associations {
+		names[association.ID] = association.Name
 	}
 	return names
 }

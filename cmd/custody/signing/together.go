@@ -19,7 +19,7 @@ type Countersigning struct {
 
 // Add adds --second, --draft and --with.
 func (t *Countersigning) Add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&t.second, "second", "", "the other `association`: its name in the genesis, or its party id")
+	cmd.Flags().StringVar(&t.second, "second", "", "the other `association`: its name or party id")
 	DraftFlags(cmd, &t.Draft, &t.With)
 }
 
@@ -29,15 +29,11 @@ func Decide(ctx context.Context, a *cli.App, item ledger.ItemID, two Countersign
 	if two.second == "" {
 		return About(ctx, a, item, done, event(nil))
 	}
-	_, genesis, err := a.Genesis()
+	association, err := a.Association(two.second)
 	if err != nil {
 		return err
 	}
-	association, _, err := cli.FindAssociation(genesis, two.second)
-	if err != nil {
-		return err
-	}
-	second := association.AssociationID()
+	second := association.ID
 	s, err := a.Session()
 	if err != nil {
 		return err

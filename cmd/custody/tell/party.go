@@ -80,15 +80,19 @@ func ShowParty(ctx context.Context, a *cli.App, id ledger.PartyID) error {
 	if err != nil {
 		return err
 	}
-	r := newPartyReport(c.Genesis(), response)
+	members, err := c.RecentMembers(ctx)
+	if err != nil {
+		return err
+	}
+	r := newPartyReport(members, response)
 	r.named = !a.ShowsIDs()
 	return a.Print(r)
 }
 
-func newPartyReport(genesis *ledger.Genesis, response *custodyv1.GetPartyResponse) *partyReport {
+func newPartyReport(members client.Members, response *custodyv1.GetPartyResponse) *partyReport {
 	names := map[string]string{}
-	for _, association := range genesis.Associations {
-		names[association.AssociationID().String()] = association.Name
+	for _, association := range members.Associations {
+		names[association.ID.String()] = association.Name
 	}
 	v := response.Party
 	r := &partyReport{

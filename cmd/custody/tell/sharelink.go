@@ -132,7 +132,7 @@ func rememberSite(b *book.Book, text string) (string, error) {
 }
 
 func (l *linker) associationSite(ctx context.Context) (string, error) {
-	_, genesis, err := l.app.Genesis()
+	members, err := l.shop.Client.AskMembers(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -141,7 +141,7 @@ func (l *linker) associationSite(ctx context.Context) (string, error) {
 		return "", err
 	}
 	for _, m := range own.GetParty().GetMemberships() {
-		if association, _, err := cli.FindAssociation(genesis, readable.Party(m.Association)); err == nil && !m.Suspended {
+		if association, ok := members.Association(readable.Party(m.Association)); ok && association.Left == 0 && !m.Suspended {
 			return "https://" + association.Name, nil
 		}
 	}

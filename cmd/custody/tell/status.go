@@ -128,12 +128,13 @@ func status(ctx context.Context, a *cli.App, wait statusWait) error {
 	if err != nil {
 		return err
 	}
+	members, err := all.RecentMembers(ctx)
 	addresses := addresses(a, all)
-	if err := all.Close(); err != nil {
+	if err := errors.Join(err, all.Close()); err != nil {
 		return err
 	}
 	id := ledger.GenesisID(file)
-	r := &statusReport{Ledger: genesis.Name, LedgerID: id.String(), Fingerprint: id.Fingerprint(), Rules: genesis.RulesVersion, Nodes: make([]nodeReport, len(addresses))}
+	r := &statusReport{Ledger: genesis.Name, LedgerID: id.String(), Fingerprint: id.Fingerprint(), Rules: members.RulesVersion(), Nodes: make([]nodeReport, len(addresses))}
 	asText := a.Output != "json"
 	if asText {
 		if err := a.Print(r); err != nil {

@@ -43,7 +43,7 @@ type answer struct {
 }
 
 func (e *examination) connect(address string) (*client.Client, error) {
-	return client.New(client.Config{Genesis: e.setup.GenesisFile, Addresses: []string{address}, Patience: e.timeout})
+	return client.New(client.Config{Genesis: e.setup.GenesisFile, Members: e.setup.Members, Addresses: []string{address}, Patience: e.timeout})
 }
 
 // ask gives the quickest of a few answers, which tells the time best.
@@ -108,7 +108,7 @@ func (e *examination) pingPeer(ctx context.Context, n ledger.Node) (time.Duratio
 			return 0, fmt.Errorf("%s: %w", n.PeerAddress, err)
 		}
 		if key := sha256.Sum256(conn.ConnectionState().PeerCertificates[0].RawSubjectPublicKeyInfo); hex.EncodeToString(key[:]) != n.TLSKeySHA256 {
-			return 0, fmt.Errorf("%s shows another TLS key than the genesis has", n.PeerAddress)
+			return 0, fmt.Errorf("%s shows another TLS key than the ledger names", n.PeerAddress)
 		}
 	}
 	return slices.Min(times), nil
