@@ -69,7 +69,7 @@ func (c *cluster) asFollower(f *member, node int) (*grpc.ClientConn, tls.Certifi
 	certificate, err := readTLS(f.config.IdentityDir)
 	must(c.tb, err)
 	m := c.members[node]
-	conn, err := client.DialNode(m.running.genesis.Nodes[node], certificate)
+	conn, err := dialNode(m.running.genesis.Nodes[node], certificate)
 	must(c.tb, err)
 	c.tb.Cleanup(func() { conn.Close() })
 	return conn, certificate
@@ -288,9 +288,7 @@ func TestFollowerCertificateBindsKeyNameAndExpiry(t *testing.T) {
 	if _, err := delegation.Verify(certificate.Leaf, time.Now().Add(2*time.Hour)); err == nil {
 		t.Error("an expired certificate verifies")
 	}
-	other, err := ledger.DecodeGenesis(found(t).genesis)
-	must(t, err)
-	if _, err := loadFollower(dir, other, time.Now()); err == nil {
+	if _, err := loadFollower(dir, newestMembers(found(t).genesis, nil), time.Now()); err == nil {
 		t.Error("the follower is taken for one of another ledger")
 	}
 }

@@ -2,6 +2,7 @@ package node
 
 import (
 	"crypto/tls"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -10,10 +11,15 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/keepalive"
 
+	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/delegation"
 	"github.com/custodyledger/custodyledger/node/follower"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -25,13 +31,12 @@ type followerIdentity struct {
 	TLS  tls.Certificate
 	Node ledger.Node
 
-	members client.Members
+	members provenMembers
 }
 
 // loadFollower reads the identity folder of a read-only follower.
-func loadFollower(c Config, genesis []byte, now time.Time) (followerIdentity, error) {
+func loadFollower(dir string, members provenMembers, now time.Time) (followerIdentity, error) {
 	const renew = "make a new one at the node with `custodyd follower add`"
-	dir := c.IdentityDir
 	certificate, err := readTLS(dir)
 	if err != nil {
 		return followerIdentity{}, fmt.Errorf("identity folder %s: %w; %s", dir, err, renew)
@@ -40,7 +45,6 @@ func loadFollower(c Config, genesis []byte, now time.Time) (followerIdentity, er
 	if err != nil {
 		return followerIdentity{}, fmt.Errorf("identity folder %s: %w; %s", dir, err, renew)
 	}
-	members := c.knownMembers(genesis)
 	for _, node := range members.InForce.Nodes {
 		if node.TLSKey == signer {
 			return followerIdentity{Name: certificate.Leaf.Subject.CommonName, TLS: certificate, Node: reachedAt(node), members: members}, nil
@@ -55,7 +59,7 @@ func startFollower(config Config, options Options) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	identity, err := loadFollower(config, file, options.Clock())
+	identity, err := loadFollower(config.IdentityDir, config.knownMembers(file), options.Clock())
 	if err != nil {
 		return nil, err
 	}
@@ -92,7 +96,7 @@ func (n *Node) newFollower(identity followerIdentity) (*follower.Follower, error
 		if isSource {
 			node.ClientAddress = n.config.Follow
 		}
-		conn, err := client.DialNode(reachedAt(node), identity.TLS)
+		conn, err := dialNode(reachedAt(node), identity.TLS)
 		if err != nil {
 			return nil, err
 		}
@@ -104,6 +108,24 @@ func (n *Node) newFollower(identity followerIdentity) (*follower.Follower, error
 		}
 	}
 	return follower.New(config), nil
+}
+
+// dialNode pins a node's TLS key and shows it a certificate. It connects at the first call.
+func dialNode(node ledger.Node, shown tls.Certificate) (*grpc.ClientConn, error) {
+	security := &tls.Config{MinVersion: tls.VersionTLS13, InsecureSkipVerify: true, Certificates: []tls.Certificate{shown}}
+	security.VerifyConnection = func(state tls.ConnectionState) error {
+		if key := consensus.HashKey(state.PeerCertificates[0]); hex.EncodeToString(key[:]) != node.TLSKeySHA256 {
+			return fmt.Errorf("it shows another TLS key than %s had; if that has changed, add the follower anew", node.ID)
+		}
+		return nil
+	}
+	retry := backoff.DefaultConfig
+	retry.BaseDelay, retry.MaxDelay = 100*time.Millisecond, 500*time.Millisecond
+	return grpc.NewClient("passthrough:///"+node.ClientAddress,
+		grpc.WithTransportCredentials(credentials.NewTLS(security)), grpc.WithDisableServiceConfig(), contract.WithRulesVersion(),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(contract.AnswerBytesMax)),
+		grpc.WithConnectParams(grpc.ConnectParams{Backoff: retry, MinConnectTimeout: 5 * time.Second}),
+		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 30 * time.Second, Timeout: 10 * time.Second}))
 }
 
 func (n *Node) follow(identity followerIdentity, listeners listeners) (err error) {

@@ -18,9 +18,10 @@ import (
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/node/cosign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/roster"
 )
 
 // Setup is what the files of a node or a read-only follower say.
@@ -51,7 +52,7 @@ func inspectFollower(c Config) (Setup, error) {
 	if err != nil {
 		return Setup{}, err
 	}
-	identity, err := loadFollower(c, file, time.Now())
+	identity, err := loadFollower(c.IdentityDir, c.knownMembers(file), time.Now())
 	identity.Node.ClientAddress = c.Follow
 	return Setup{Name: identity.Name, GenesisFile: file, Members: identity.members.Proof, TLS: identity.TLS, Nodes: []ledger.Node{identity.Node}}, err
 }
@@ -82,26 +83,46 @@ func inspectMember(c Config) (Setup, error) {
 	return setup, nil
 }
 
+// provenMembers have a complete table, and no proof while they are the founders.
+type provenMembers struct {
+	rules.PolicyState
+	Proof []byte
+}
+
+// newestMembers passes over proofs that do not hold.
+func newestMembers(genesisFile []byte, proofs [][]byte) (m provenMembers) {
+	genesis, _ := ledger.DecodeGenesis(genesisFile) // the caller has decoded it
+	trust, _ := bundle.TrustGenesis(genesisFile)
+	m.InForce = genesis.Members(genesis.Policy())
+	for _, proof := range proofs {
+		if report, err := bundle.Verify(proof, trust); err == nil && report.Governance.Revision().After(m.Revision()) {
+			m = provenMembers{report.Governance, proof}
+		}
+	}
+	return m
+}
+
+// askOwnNode gives its proof of members, if it answers.
+func (c Config) askOwnNode(ctx context.Context) [][]byte {
+	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
+	defer cancel()
+	return roster.Fetch(ctx, []string{cmp.Or(c.Follow, LocalAddress(c.ClientListen))}, rules.PolicyState{}.Revision())
+}
+
 // knownMembers gives the newest members that can be proven without opening the ledger: by the
 // node's files, and by the node itself if it runs.
-func (c Config) knownMembers(genesis []byte) client.Members {
-	known, _ := client.ReadMembers(genesis, nil) // it was decoded
-	take := func(m client.Members, err error) {
-		if err == nil && m.Succeeds(known) {
-			known = m
-		}
-	}
+func (c Config) knownMembers(genesis []byte) provenMembers {
+	proofs := c.askOwnNode(context.Background())
 	for _, path := range []string{filepath.Join(c.DataDir, membersFile), c.Members} {
 		if proof, err := keyfile.ReadLimited(path, bundle.BytesMax); err == nil {
-			take(client.ReadMembers(genesis, proof))
+			proofs = append(proofs, proof)
 		}
 	}
-	take(client.FindMembers(context.Background(), genesis, known.Proof, cmp.Or(c.Follow, LocalAddress(c.ClientListen))))
-	return known
+	return newestMembers(genesis, proofs)
 }
 
 // among finds the node's row in the table of members.
-func (i *Identity) among(members client.Members, genesis *ledger.Genesis) (ledger.PolicyNode, error) {
+func (i *Identity) among(members provenMembers, genesis *ledger.Genesis) (ledger.PolicyNode, error) {
 	if _, err := i.inGenesis(genesis); err != nil && members.Proof == nil {
 		return ledger.PolicyNode{}, err
 	}

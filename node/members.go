@@ -16,7 +16,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/rules"
-	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/replica"
 	"github.com/custodyledger/custodyledger/node/roster"
@@ -141,8 +140,8 @@ func (n *Node) followMembers(clock func() time.Time) {
 // saveMembers keeps the node's own proof for `custodyd doctor`, which must not open the ledger.
 func (n *Node) saveMembers(saved rules.Revision) rules.Revision {
 	_, genesis := n.store.Genesis()
-	m, err := client.FindMembers(n.ctx, genesis, nil, LocalAddress(n.config.ClientListen))
-	if err != nil || !m.Revision().After(saved) || m.Revision() != n.roster.State().Revision() ||
+	m := newestMembers(genesis, n.config.askOwnNode(n.ctx))
+	if !m.Revision().After(saved) || m.Revision() != n.roster.State().Revision() ||
 		keyfile.Write(filepath.Join(n.config.DataDir, membersFile), m.Proof, 0o644) != nil {
 		return saved
 	}

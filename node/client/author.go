@@ -210,6 +210,11 @@ func (a *Author) PartySuspend(party ledger.PartyID, reason custodyv1.SuspendReas
 	return a.sign(&custodyv1.Event{Body: &custodyv1.Event_PartySuspend{PartySuspend: body}}, nil)
 }
 
+// PartyObject ends the notice that a party's keys are to be replaced.
+func (a *Author) PartyObject(party ledger.PartyID) (ledger.SignedEvent, error) {
+	return a.sign(ledger.EventOf(&custodyv1.PartyObject{Party: party[:]}), nil)
+}
+
 func (a *Author) sign(event *custodyv1.Event, private []ledger.Opening) (ledger.SignedEvent, error) {
 	draft, err := a.Draft(event, private)
 	if err != nil {

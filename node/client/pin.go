@@ -3,7 +3,6 @@ package client
 import (
 	"crypto/sha256"
 	"crypto/tls"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"slices"
@@ -15,14 +14,6 @@ import (
 
 // pin is the SHA-256 of a TLS key's SubjectPublicKeyInfo.
 type pin [sha256.Size]byte
-
-func parsePin(text string) (pin, error) {
-	b, err := hex.DecodeString(text)
-	if err != nil || len(b) != sha256.Size {
-		return pin{}, errors.New("its TLS key is not given as 64 hexadecimal digits")
-	}
-	return pin(b), nil
-}
 
 // pinned accepts a server that proves possession of one of the keys, by TLS
 // 1.3. Names, dates and issuers in its certificate mean nothing. Sessions are

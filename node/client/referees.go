@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"fmt"
 	"slices"
 	"sync"
 
@@ -13,7 +12,6 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -146,16 +144,4 @@ func (r *referees) close() error {
 	}
 	clear(r.conns)
 	return errors.Join(errs...)
-}
-
-// DialNode gives a plain gRPC connection to one node, whose TLS key it pins, and shows it a
-// certificate. Nothing is retried or verified. It connects at the first call.
-func DialNode(node ledger.Node, shown tls.Certificate) (*grpc.ClientConn, error) {
-	key, err := parsePin(node.TLSKeySHA256)
-	if err != nil {
-		return nil, fmt.Errorf("node %s: %w", node.ID, err)
-	}
-	security := pinned([]pin{key})
-	security.Certificates = []tls.Certificate{shown}
-	return address{hostPort: node.ClientAddress}.connection(security, "", callOptions()...)
 }

@@ -82,13 +82,24 @@ func Read(dir, use, public string) (first sign.PrivateKey, later []sign.PrivateK
 	return first, later, err
 }
 
-// Latest gives the node's id and the keys that were made for its latest change of keys.
-func Latest(dir string) (id string, log, cosigner, statement sign.PrivateKey, err error) {
-	var part struct{ Node ledger.Node }
+// Part is what PartFile says of a node and its association.
+type Part struct {
+	Association ledger.Association
+	Node        ledger.Node
+}
+
+// ReadPart reads the PartFile of a folder.
+func ReadPart(dir string) (part Part, _ error) {
 	b, err := keyfile.ReadLimited(filepath.Join(dir, PartFile), fileBytesMax)
 	if err == nil && json.Unmarshal(b, &part) != nil {
 		err = fmt.Errorf("%s: not a public part", filepath.Join(dir, PartFile))
 	}
+	return part, err
+}
+
+// Latest gives the node's id and the keys that were made for its latest change of keys.
+func Latest(dir string) (id string, log, cosigner, statement sign.PrivateKey, err error) {
+	part, err := ReadPart(dir)
 	newest, newestErr := newestSet(dir)
 	if err = cmp.Or(err, newestErr); err == nil && newest < 2 {
 		err = fmt.Errorf("%s holds no further keys; make them with `custodyd init keys --dir %s`", dir, dir)
