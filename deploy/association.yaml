@@ -12,7 +12,7 @@ identity_dir: /var/lib/custodyd/identity
 # The same file on every node. Compare the fingerprint that `custodyd run` logs.
 genesis: /etc/custodyd/genesis.json
 
-# The other nodes connect here. Both ends are held to the keys of the genesis.
+# The other nodes connect here. Both ends are held to the keys on the ledger.
 peer_listen: 0.0.0.0:7401
 
 # Dealers connect here, over TLS with this node's key. To read they show a login

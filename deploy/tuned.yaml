@@ -20,8 +20,8 @@ client_socket: /var/lib/custodyd/client.sock   # default client.sock in data_dir
 
 # Where the others and clients reach this node now, if not at the addresses in the
 # genesis: after a move, say. The node tells them; nobody else changes anything.
-peer_address: 192.0.2.5:7401              # default: that of the genesis
-client_address: 192.0.2.5:7402            # default: that of the genesis
+peer_address: 192.0.2.5:7401              # default: the one on the ledger
+client_address: 192.0.2.5:7402            # default: the one on the ledger
 
 # Where this node reaches the others, if not where they say: inside a private
 # network.

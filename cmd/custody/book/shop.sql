@@ -63,8 +63,11 @@ CREATE TABLE views (
 CREATE INDEX views_by_place ON views (place, contested);
 CREATE INDEX views_by_report ON views (report, item);
 
-CREATE TABLE synced (size INTEGER NOT NULL); -- views reflects all entries below it
-INSERT INTO synced VALUES (0);
+CREATE TABLE synced (
+  size       INTEGER NOT NULL, -- views reflects all entries below it
+  recoveries INTEGER NOT NULL  -- that the ledger was known to have had
+);
+INSERT INTO synced VALUES (0, 0);
 
 -- The numbers of the inbox, as each terminal window showed them last.
 CREATE TABLE inboxes (

@@ -149,6 +149,20 @@ func (b *Book) Synced() (size uint64, err error) {
 	return size, err
 }
 
+// NoteRecoveries has the whole copy asked for again if the ledger has had more recoveries than
+// when it was made: entries may be gone, and their indexes used again.
+func (b *Book) NoteRecoveries(count int) error {
+	var noted int
+	if err := b.one(&noted, `SELECT recoveries FROM synced`); err != nil || noted >= count {
+		return err
+	}
+	return b.UpdateCopy(func(t *Tx) error {
+		t.exec(`UPDATE views SET size = 0, entry = 0`)
+		t.exec(`UPDATE synced SET size = 0, recoveries = ?`, count)
+		return nil
+	})
+}
+
 // UpdateCopy is Update for what the ledger can tell again. It works on an absent book too.
 func (b *Book) UpdateCopy(change func(*Tx) error) error { return b.transact(change) }
 

@@ -107,3 +107,28 @@ func associationNames(m client.Members) (names []string) {
 	}
 	return names
 }
+
+// RulesVersion gives the version in force. It asks the nodes unless the newest is known to be.
+func (a *App) RulesVersion() uint32 {
+	m, _ := a.Members() // what is wrong with genesis or nodes shows when something is sent
+	if m.RulesVersion() < ledger.RulesVersionNewest {
+		m, _ = a.AskMembers()
+	}
+	return m.RulesVersion()
+}
+
+// NeedVersion2 refuses what a ledger under rules version 1 cannot record.
+func (a *App) NeedVersion2(what string) error {
+	if a.RulesVersion() >= ledger.RulesVersion2 {
+		return nil
+	}
+	c, err := a.Client()
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	if status, err := c.Status(a.context()); err != nil || status.RulesVersion >= ledger.RulesVersion2 {
+		return err
+	}
+	return fmt.Errorf("%s needs rules version 2, and this ledger follows version 1; ask the associations to vote for it with 'custody gov activate'", what)
+}

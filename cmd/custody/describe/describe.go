@@ -104,6 +104,10 @@ var keys = []key{
 		g.description().Growth, err = words.Parse[custodyv1.Growth](v)
 		return err
 	}},
+	{"grade", "of a lab-grown diamond: premium or standard", func(g *Goods, v string) (err error) {
+		g.description().Grade, err = words.Parse[custodyv1.Grade](v)
+		return err
+	}},
 	{"alloy", "metals in parts of a thousand: gold750/silver125; the rest counts as other metal", readAlloy},
 	{"fineness", "as stamped: 750 or 999.9", readFineness},
 	{"treatments", "AGTA codes with the year of the list: H+O@2020", readTreatments},
@@ -292,11 +296,12 @@ func number(kind custodyv1.OutsideIdKind) func(*Goods, string) error {
 		}
 		id := &custodyv1.OutsideId{Kind: kind, Issuer: issuer, Number: number}
 		stock.Number(id)
+		err := vocabulary.CheckOutsideID(kind, id.Issuer, id.Number)
 		// Case and signs are part of a serial (GS1 General Specifications, AI 21, character set 82).
-		if kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_SGTIN && id.Number != number {
-			return fmt.Errorf("the ledger stores serials of capital letters and digits only, and %s would name another object than %s; leave the SGTIN out", id.Number, number)
+		if kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_SGTIN {
+			id.Number, err = number, vocabulary.CheckSGTIN(id.Issuer, number)
 		}
-		if err := vocabulary.CheckOutsideID(kind, id.Issuer, id.Number); err != nil {
+		if err != nil {
 			return err
 		}
 		g.OutsideIDs = append(g.OutsideIDs, id)
@@ -375,10 +380,6 @@ func readTreatments(g *Goods, v string) error {
 		return errors.New("expected codes and the year of the list, such as H+O@2020")
 	}
 	g.Treatments = &custodyv1.Treatments{List: uint32(list), Codes: strings.Split(codes, "+")}
-	// Older AGTA lists have S, stabilised, for what is now I, impregnated.
-	if at := slices.Index(g.Treatments.Codes, "S"); at >= 0 {
-		g.Treatments.Codes[at] = "I"
-	}
 	slices.Sort(g.Treatments.Codes)
 	g.Treatments.Codes = slices.Compact(g.Treatments.Codes)
 	return nil

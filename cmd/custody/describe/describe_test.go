@@ -111,19 +111,11 @@ func FuzzParse(f *testing.F) {
 
 func TestSerialIsNeverChanged(t *testing.T) {
 	for _, serial := range []string{"abc1", "ABC-1", "A/1", "A.1"} {
-		if _, err := describe.Parse("sgtin=09506000134352:" + serial); err == nil || !strings.Contains(err.Error(), "another object") {
+		if g, err := describe.Parse("sgtin=09506000134352:" + serial); err != nil || g.OutsideIDs[0].Number != serial {
 			t.Errorf("%s: %v", serial, err)
 		}
 	}
 	if g, err := describe.Parse("sgtin=09506000134352:ABC1"); err != nil || g.OutsideIDs[0].Number != "ABC1" {
 		t.Errorf("%+v, %v", g, err)
-	}
-}
-
-func TestStabilisedIsImpregnated(t *testing.T) {
-	for _, codes := range []string{"S+O", "I+O+S"} {
-		if g, err := describe.Parse("treatments=" + codes + "@2004"); err != nil || strings.Join(g.Treatments.Codes, " ") != "I O" {
-			t.Errorf("%s: %+v, %v", codes, g, err)
-		}
 	}
 }

@@ -26,6 +26,7 @@ func Format(d *custodyv1.Description, numbers []*custodyv1.OutsideId) string {
 	say("depth", measure.FormatPercent(d.GetDepthPermyriad()))
 	say("table", measure.FormatPercent(d.GetTablePermyriad()))
 	say("growth", words.Of(d.GetGrowth()))
+	say("grade", words.Of(d.GetGrade()))
 	for _, id := range numbers {
 		kind := words.Of(id.Kind) // its last word is the key: laboratory-report, bar-serial
 		say(kind[strings.LastIndex(kind, "-")+1:], id.Issuer+":"+id.Number)

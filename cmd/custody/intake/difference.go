@@ -36,7 +36,7 @@ type Difference struct {
 
 // updateOf says how each fact is changed. The rules let no event change the others.
 var updateOf = map[string]Update{
-	"carat": Reweigh, "species": Correct, "shape": Correct, "colour": Correct, "clarity": Correct, "cut": Correct, "length": Correct, "width": Correct,
+	"carat": Reweigh, "species": Correct, "shape": Correct, "colour": Correct, "clarity": Correct, "cut": Correct, "grade": Correct, "length": Correct, "width": Correct,
 	"height": Correct, "depth %": Correct, "table %": Correct, "lab": Correct, "report": Correct, "inscription": Correct,
 }
 

@@ -35,6 +35,9 @@ well as such a paper can.`,
 		Args: cli.Arguments("ITEM"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			body, err := flags.body()
+			if err == nil {
+				err = fitRules(a, body)
+			}
 			if err != nil {
 				return err
 			}

@@ -79,6 +79,9 @@ func correct(ctx context.Context, a *cli.App, item string, flags correctFlags) e
 		}
 		body.Origin = append(body.Origin, &custodyv1.OriginCorrection{Component: uint32(n), Countries: origin.Countries})
 	}
+	if err := fitRules(a, body); err != nil {
+		return err
+	}
 	if flags.two.Draft == "" {
 		return signing.Say(ctx, a, item, flags.on, "What was registered of item %s is corrected.", func(ref *custodyv1.ItemRef) *custodyv1.Event {
 			body.Item = ref

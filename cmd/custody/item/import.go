@@ -11,6 +11,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -113,6 +114,7 @@ func (i *listImport) read(ctx context.Context, path string) error {
 	if err != nil {
 		return err
 	}
+	file.RulesVersion = sync.OnceValue(i.app.RulesVersion)
 	i.flags.splitIgnored(i.answers, file.Headers)
 	i.report = importReport{
 		File: path, SHA256: hex.EncodeToString(file.SHA256[:]), Answers: i.answers, complete: i.flags.rows,

@@ -77,6 +77,7 @@ func addRegisterFlags(a *cli.App, cmd *cobra.Command, flags *registerFlags) {
 	signing.OpeningsFlag(cmd, &flags.action.Openings)
 	cli.Choice(cmd, &flags.material, "material", "what it is")
 	cli.Choice(cmd, &flags.nature, "nature", "how it came into being")
+	cli.Choice(cmd, &flags.description.Grade, "grade", "overall grade of a laboratory-grown diamond")
 	cli.Choice(cmd, &flags.basis, "basis", "how the mass was found")
 	cli.Choice(cmd, &flags.ownership, "state-ownership", "share of states in the producer")
 	f.StringVar(&flags.asOf, "ownership-as-of", "", "the `day` on which --state-ownership was so, such as 2027-01-31")
@@ -86,7 +87,7 @@ func addRegisterFlags(a *cli.App, cmd *cobra.Command, flags *registerFlags) {
 	cmd.MarkFlagsRequiredTogether("carat", "nature")
 	cmd.MarkFlagsRequiredTogether("state-ownership", "ownership-as-of")
 	for _, ofStones := range []string{
-		"carat", "pieces", "material", "nature", "basis", "origin", "mine", "producer", "shape", "species", "colour", "clarity", "cut",
+		"carat", "pieces", "material", "nature", "basis", "origin", "mine", "producer", "shape", "species", "colour", "clarity", "cut", "grade",
 		"length", "width", "height", "depth", "table", "lab", "report", "inscription",
 	} {
 		cmd.MarkFlagsMutuallyExclusive("is", ofStones)
@@ -117,6 +118,9 @@ type registerFlags struct {
 func register(ctx context.Context, a *cli.App, flags *registerFlags) (err error) {
 	r := shop.Registration{Discreet: a.Discreet}
 	if r.Goods, err = flags.registration(); err != nil {
+		return err
+	}
+	if err := fitRules(a, r.Goods); err != nil {
 		return err
 	}
 	if r.Label, err = flags.label.Read(a); err != nil {

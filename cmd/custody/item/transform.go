@@ -128,6 +128,9 @@ func transform(ctx context.Context, a *cli.App, process custodyv1.Process, items
 			return err
 		}
 	}
+	if err := fitRules(a, w.body); err != nil {
+		return err
+	}
 	label, err := flags.readLabel(a, process)
 	if err = cmp.Or(err, s.CheckLabel(ledger.ItemID{}, label)); err != nil {
 		return err

@@ -60,6 +60,9 @@ func begin(ctx context.Context, a *cli.App, folder string, i *invitation.Invitat
 	if err != nil {
 		return nil, err
 	}
+	if f.role == custodyv1.Role_ROLE_AUDITOR && members.Council == nil {
+		return nil, errors.New("the role auditor needs rules version 2; ask the association to list you as a reader of its node instead")
+	}
 	association, err := inviting(members, i)
 	if err != nil {
 		return nil, err

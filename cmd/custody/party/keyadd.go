@@ -19,12 +19,18 @@ func keyAddCommand(a *cli.App) *cobra.Command {
 		Short: "Put a further key of your party on the ledger",
 		Long: `Put the key in FILE on the ledger as a further key of your party. --key signs and
 must be able to administer; the new key signs too. A clerk's key gets only what
-the clerk may do: ` + ledger.ScopesAll.String() + `.`,
+the clerk may do: ` + ledger.ScopesAll.String() + `.
+With the scope read alone, a key sees your trade and signs nothing.`,
 		Args: cli.Arguments("FILE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			scopes, ok := ledger.ParseScopes(scopesText)
 			if !ok {
 				return cli.Usage(cmd, "--scopes %q: expected %s or all, with commas between", scopesText, ledger.ScopesAll)
+			}
+			if scopes.Has(ledger.ScopeRead) {
+				if err := a.NeedVersion2("the scope read"); err != nil {
+					return err
+				}
 			}
 			if _, err := cli.ReadKeyFile(args[0]); err != nil {
 				return err

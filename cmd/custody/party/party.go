@@ -11,5 +11,6 @@ import (
 func Command(a *cli.App) *cobra.Command {
 	return cli.Group("party", "Invite, admit, suspend, sponsor and show parties",
 		cli.KeepsIDs(inviteCommand(a)), requestsCommand(a), cli.KeepsIDs(admitCommand(a)), refuseCommand(a),
-		cli.KeepsIDs(requestCommand(a)), suspendCommand(a), sponsorCommand(a), cli.KeepsIDs(showCommand(a)))
+		cli.KeepsIDs(requestCommand(a)), suspendCommand(a), sponsorCommand(a), cli.KeepsIDs(showCommand(a)),
+		recoverCommand(a), succeedCommand(a), objectCommand(a))
 }

@@ -106,6 +106,11 @@ func requestAdmission(a *cli.App, cmd *cobra.Command, path string, flags request
 	if err != nil {
 		return err
 	}
+	if flags.role == custodyv1.Role_ROLE_AUDITOR {
+		if err := a.NeedVersion2("the role auditor"); err != nil {
+			return err
+		}
+	}
 	association, err := a.Association(flags.association)
 	if err != nil {
 		return err

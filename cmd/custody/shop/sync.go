@@ -28,6 +28,9 @@ const (
 func (s *Shop) Sync(ctx context.Context) error {
 	s.syncing.Lock()
 	defer s.syncing.Unlock()
+	if err := s.Book.NoteRecoveries(len(s.Client.Members().Recoveries)); err != nil {
+		return err
+	}
 	saved, err := s.Book.Synced()
 	if err != nil {
 		return err

@@ -10,11 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/draft"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -33,9 +31,9 @@ func (r *drafted) Text(w io.Writer) {
 	fmt.Fprintln(w, "Whoever signs last sends it: 'custody countersign FILE'.")
 }
 
-// countersigners finds a key of each party that can sign with the scopes: the one
+// Countersigners finds a key of each party that can sign with the scopes: the one
 // of the caller's choice, else its first one that is no recovery key.
-func countersigners(ctx context.Context, c *client.Client, scopes ledger.Scopes, chosen []string, parties ...ledger.PartyID) ([]sign.PublicKey, error) {
+func Countersigners(ctx context.Context, c *client.Client, scopes ledger.Scopes, chosen []string, parties ...ledger.PartyID) ([]sign.PublicKey, error) {
 	var keys []sign.PublicKey
 	for _, party := range parties {
 		response, err := c.GetParty(ctx, party, client.Linearizable)
@@ -68,11 +66,7 @@ func Countersigned(a *cli.App, s *cli.Session, path string, event *custodyv1.Eve
 	if err != nil {
 		return err
 	}
-	b, err := draft.Encode(d)
-	if err != nil {
-		return err
-	}
-	if err := keyfile.WriteNew(path, b, 0o644); err != nil {
+	if err := WriteDraft(path, d); err != nil {
 		return err
 	}
 	return a.Print(NewDrafted(path, d))

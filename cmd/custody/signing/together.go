@@ -39,7 +39,7 @@ func Decide(ctx context.Context, a *cli.App, item ledger.ItemID, two Countersign
 		return err
 	}
 	defer s.Close()
-	keys, err := countersigners(ctx, s.Client, ledger.ScopeAdminister, two.With, second)
+	keys, err := Countersigners(ctx, s.Client, ledger.ScopeAdminister, two.With, second)
 	if err != nil {
 		return err
 	}
@@ -66,7 +66,7 @@ func Together(ctx context.Context, a *cli.App, itemText string, two Countersigni
 	if err != nil {
 		return err
 	}
-	keys, err := countersigners(ctx, s.Client, scopes, two.With, parties...)
+	keys, err := Countersigners(ctx, s.Client, scopes, two.With, parties...)
 	if err != nil {
 		return err
 	}

@@ -130,7 +130,7 @@ func checkForm(r *custodyv1.ItemRegister) (columnName string, err error) {
 	if err != nil {
 		return "", fmt.Errorf("what can be signed: %w", err)
 	}
-	_, rejection := ledger.DecodeEvent(ledger.RulesVersion1, ledger.SignedEvent{Event: draft.Event, Signatures: [][]byte{make([]byte, sign.SignatureSize)}})
+	_, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, ledger.SignedEvent{Event: draft.Event, Signatures: [][]byte{make([]byte, sign.SignatureSize)}})
 	if rejection == nil {
 		return "", nil
 	}

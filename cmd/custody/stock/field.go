@@ -38,6 +38,7 @@ var fields = []*field{
 	{name: "fancy-secondary", label: "second fancy colour"},
 	{name: "clarity", label: "clarity", fits: readBy(cell.Clarity)},
 	{name: "cut", label: "cut grade", fits: readBy(cell.Cut)},
+	{name: "grade", label: "premium or standard", fits: readBy(overallGrade)},
 	{name: "measurements", label: "length, width, height in mm", fits: isMeasurements},
 	{name: "x", label: "length in mm", fits: readBy(cell.Length)},
 	{name: "y", label: "width in mm", fits: readBy(cell.Length)},

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cell"
+	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -115,6 +117,34 @@ func (r *reading) readTreatments() {
 	case g.Nature == labGrown && (slices.Contains(codes, "HP") || codes[0] == "N"):
 		r.keepPrivately(r.column("treatment"), "of a laboratory-grown stone, this may say how it was grown")
 	default:
-		g.Treatments = &custodyv1.Treatments{List: treatmentList, Codes: codes}
+		g.Treatments = &custodyv1.Treatments{List: treatmentList, Codes: TreatmentCodes(codes, r.list.RulesVersion)}
+	}
+}
+
+// TreatmentCodes writes S, stabilised, as I, impregnated, under rules version 1, which has no S.
+func TreatmentCodes(codes []string, rulesVersion func() uint32) []string {
+	if at := slices.Index(codes, "S"); at >= 0 && rulesVersion() == ledger.RulesVersion1 {
+		codes[at] = "I"
+		slices.Sort(codes)
+	}
+	return slices.Compact(codes)
+}
+
+func overallGrade(text string) (custodyv1.Grade, error) {
+	return words.Parse[custodyv1.Grade](strings.ToLower(text))
+}
+
+func (r *reading) readOverallGrade() {
+	c, text := r.cell("grade")
+	if text == "" {
+		return
+	}
+	switch grade, err := overallGrade(text); {
+	case err != nil || r.Register.Material != diamond || r.Register.Nature != labGrown:
+		r.keepPrivately(c, "the ledger knows premium and standard, of laboratory-grown diamonds only")
+	case r.list.RulesVersion() == ledger.RulesVersion1:
+		r.keepPrivately(c, "this grade needs rules version 2")
+	default:
+		r.Register.Description.Grade = grade
 	}
 }

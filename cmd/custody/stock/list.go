@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cell"
 	"github.com/custodyledger/custodyledger/cmd/custody/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -34,6 +35,8 @@ type File struct {
 	// Layout is the same for all lists with these headers.
 	Layout  string
 	Headers []string
+	// RulesVersion is asked where a cell needs more than version 1, which Open assumes.
+	RulesVersion func() uint32
 
 	content []byte
 	sheets  []*sheet.Sheet
@@ -41,7 +44,7 @@ type File struct {
 
 // Open reads a file, whose content must not change afterwards.
 func Open(name string, content []byte, answers Answers) (*File, error) {
-	f := &File{Name: name, SHA256: sha256.Sum256(content), content: content}
+	f := &File{Name: name, SHA256: sha256.Sum256(content), content: content, RulesVersion: func() uint32 { return ledger.RulesVersion1 }}
 	if err := f.split(answers); err != nil {
 		return nil, err
 	}

@@ -55,6 +55,7 @@ func (r *reading) read() {
 	r.readPieces()
 	r.readKind()
 	r.readGrades()
+	r.readOverallGrade()
 	r.readMeasurements()
 	r.readReport()
 	r.readOrigin()

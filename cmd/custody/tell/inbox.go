@@ -25,16 +25,21 @@ func Inbox(a *cli.App) *cobra.Command {
 The next command takes a line's number, as in 'custody receive 1'. A number keeps its
 meaning until this window shows the inbox again, whatever arrives meanwhile.`,
 		Args: cli.Arguments(),
-		RunE: func(*cobra.Command, []string) error {
+		RunE: func(cmd *cobra.Command, _ []string) error {
 			s, err := a.SyncedShop()
 			if err != nil {
 				return err
+			}
+			r := &inbox{Lines: []inboxLine{}, shop: s, ids: a.IDs}
+			if s.Synced() > 0 { // a node answers
+				if r.Warnings, err = s.Warnings(cmd.Context()); err != nil {
+					a.Warn(err)
+				}
 			}
 			notices, err := s.Inbox()
 			if err != nil {
 				return err
 			}
-			r := &inbox{Lines: []inboxLine{}, shop: s, ids: a.IDs}
 			unnumbered := s.Number(agent.SessionLeader(), notices)
 			names := s.Contacts()
 			for i, notice := range notices {
@@ -48,9 +53,10 @@ meaning until this window shows the inbox again, whatever arrives meanwhile.`,
 }
 
 type inbox struct {
-	Lines []inboxLine `json:"inbox"`
-	shop  *shop.Shop
-	ids   bool
+	Lines    []inboxLine `json:"inbox"`
+	Warnings []string    `json:"warnings,omitempty"`
+	shop     *shop.Shop
+	ids      bool
 }
 
 type inboxLine struct {
@@ -82,7 +88,10 @@ var headings = map[shop.Kind]string{
 }
 
 func (r *inbox) Text(w io.Writer) {
-	if len(r.Lines) == 0 {
+	for _, warning := range r.Warnings {
+		fmt.Fprintln(w, "Attention:", warning)
+	}
+	if len(r.Lines)+len(r.Warnings) == 0 {
 		fmt.Fprintln(w, "Nothing is waiting for you. 'custody list' shows your stock, 'custody --help' what you can do.")
 	}
 	var unnamed ledger.PartyID

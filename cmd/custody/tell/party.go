@@ -1,6 +1,8 @@
 package tell
 
 import (
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
+
 	"context"
 	"fmt"
 	"io"
@@ -24,6 +26,7 @@ type partyReport struct {
 	Keys        []keyOnLedger      `json:"keys"`
 	Admitted    uint64             `json:"admitted_index"`
 	ReadAt      readable.ReadAt    `json:"read_at"`
+	Standing    []string           `json:"standing,omitempty"`
 	named       bool               // ids are printed as names
 }
 
@@ -58,6 +61,9 @@ func (r *partyReport) Text(w io.Writer) {
 			state = ", suspended"
 		}
 		fmt.Fprintf(w, "  sponsor        %s%s\n", words.Join(" ", m.Association, m.Name), state)
+	}
+	for _, sentence := range r.Standing {
+		fmt.Fprintln(w, " ", sentence)
 	}
 	for _, k := range r.Keys {
 		state := "may: " + k.Scopes
@@ -98,6 +104,7 @@ func newPartyReport(members client.Members, response *custodyv1.GetPartyResponse
 	r := &partyReport{
 		Party: readable.Party(v.Party), Association: v.Association, Name: v.Name, Country: v.Country, Role: words.Of(v.Role),
 		Suspended: v.Suspended, Admitted: v.AdmittedIndex, ReadAt: readable.NewReadAt(response.ReadAt, response.ReadAt.GetSize()-1),
+		Standing: shop.Standing(v, members),
 	}
 	for _, m := range v.Memberships {
 		id := readable.Party(m.Association)
