@@ -192,7 +192,7 @@ func (j *judge) incident(body *custodyv1.Incident) *ledger.Rejection {
 	if rejection != nil {
 		return rejection
 	}
-	owns := item.Owner().Is(j.party.ID)
+	owns := item.Owner().Is(j.party.ID) || j.reportsForBuyer(item, body.Kind)
 	if !owns && !item.Custody.Is(j.party.ID) {
 		return j.notHolder(item)
 	}
@@ -256,4 +256,15 @@ func StandingOf(state View, item Item) Status {
 		item = piece
 	}
 	return item.Status
+}
+
+// reportsForBuyer tells whether the acting party speaks for an owner outside the ledger, who
+// has no key. That is no new power: the seller could re-enter the item and report it as its own.
+func (j *judge) reportsForBuyer(item Item, kind custodyv1.IncidentKind) bool {
+	switch kind {
+	case custodyv1.IncidentKind_INCIDENT_KIND_LOST, custodyv1.IncidentKind_INCIDENT_KIND_STOLEN, custodyv1.IncidentKind_INCIDENT_KIND_RECOVERED:
+		buyer := item.Owner().Outside
+		return j.version >= ledger.RulesVersion2 && buyer != nil && buyer.ReleasedBy == j.party.ID
+	}
+	return false
 }

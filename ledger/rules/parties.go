@@ -95,8 +95,12 @@ func (j *judge) membership(field string, id []byte) (Party, int, *ledger.Rejecti
 // keyAdd: a party adds a key of its own. The new key signs too.
 func (j *judge) keyAdd(body *custodyv1.KeyAdd) *ledger.Rejection {
 	key, party := j.introduced[0], j.party
-	if len(party.Keys) >= partyKeysMax {
-		return ledger.RejectField(ledger.TooLarge, "key_add.key", "the party has %d live keys, no more are permitted; revoke one first", partyKeysMax)
+	limit := partyKeysMax
+	if j.version >= ledger.RulesVersion2 && j.known[0].Recovery {
+		limit += 8 // so that a thief cannot block a recovery by filling every slot
+	}
+	if len(party.Keys) >= limit {
+		return ledger.RejectField(ledger.TooLarge, "key_add.key", "the party has %d live keys, no more are permitted; revoke one first", len(party.Keys))
 	}
 	party.Keys = append(slices.Clone(party.Keys), key.ID())
 	j.putParty(party)
