@@ -1,6 +1,7 @@
 package play_test
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 
@@ -17,16 +18,18 @@ import (
 // or "" and then holds the state behind it.
 type twin struct {
 	parties map[ledger.PartyID]*twinParty
-	keys    map[sign.KeyID]ledger.PartyID
+	keys    map[sign.PublicKey]twinKey
 	items   map[ledger.ItemID]*twinItem
 	papers  map[twinPaperName]*twinPaper
 	attests map[ledger.EventID]*twinAttest
 	taken   map[twinReference]ledger.ItemID
+	twinMembers
 
-	e   *ledger.Event
-	who *twinParty
-	now uint64
-	dry bool // judge only
+	signer sign.PublicKey // of the acting party
+	e      *ledger.Event
+	who    *twinParty
+	now    uint64
+	dry    bool // judge only
 }
 
 type twinParty struct {
@@ -34,15 +37,9 @@ type twinParty struct {
 	association bool
 	role        custodyv1.Role
 	sponsors    map[ledger.PartyID]bool // to whether it stands
-}
-
-func (p *twinParty) suspended() bool {
-	for _, stands := range p.sponsors {
-		if stands {
-			return false
-		}
-	}
-	return !p.association
+	left        uint64
+	successor   ledger.PartyID
+	notice      twinNotice
 }
 
 type twinReference struct {
@@ -142,24 +139,26 @@ type twinAttest struct {
 
 func newTwin(c *play.Cast, state *play.Ledger) *twin {
 	t := &twin{
-		parties: map[ledger.PartyID]*twinParty{}, keys: map[sign.KeyID]ledger.PartyID{}, items: map[ledger.ItemID]*twinItem{},
+		parties: map[ledger.PartyID]*twinParty{}, keys: map[sign.PublicKey]twinKey{}, items: map[ledger.ItemID]*twinItem{},
 		papers: map[twinPaperName]*twinPaper{}, attests: map[ledger.EventID]*twinAttest{}, taken: map[twinReference]ledger.ItemID{},
 	}
 	for _, a := range c.Associations {
 		t.parties[a.ID] = &twinParty{id: a.ID, association: true}
-		t.keys[a.Key.Public().ID()] = a.ID
 	}
 	for _, p := range c.Parties {
 		known, _ := state.Party(p.ID)
 		t.parties[p.ID] = &twinParty{id: p.ID, role: p.Role, sponsors: map[ledger.PartyID]bool{known.Memberships[0].Association: true}}
-		t.keys[p.Key.Public().ID()] = p.ID
 	}
+	for _, k := range state.Keys {
+		t.keys[k.Public] = twinKey{party: k.Party, scopes: uint32(k.Scopes), recovery: k.Recovery}
+	}
+	t.twinMembers = twinMembers{ledger: state.ID, version: 1, policy: state.Policy().InForce, quotas: map[twinQuotaName]twinQuota{}}
 	return t
 }
 
 // judge predicts what becomes of a submission.
 func (t *twin) judge(s ledger.Submission, now uint64) ledger.Reason {
-	t.now = now
+	t.advance(now)
 	for _, dry := range []bool{true, false} {
 		if len(s) == 1 && dry {
 			continue
@@ -180,6 +179,9 @@ const (
 )
 
 func (t *twin) one() ledger.Reason {
+	if reason := t.knownFields(); reason != "" {
+		return reason
+	}
 	if t.now > t.e.NotAfter {
 		return ledger.EventExpired
 	}
@@ -189,6 +191,14 @@ func (t *twin) one() ledger.Reason {
 	if t.e.OccurredAt > t.now+5*minutes {
 		return ledger.OccurredAhead
 	}
+	if reason := t.authorized(); reason != "" {
+		return reason
+	}
+	return t.effect()
+}
+
+// authorized checks the acting party, the new keys and the signers.
+func (t *twin) authorized() ledger.Reason {
 	t.who = t.parties[t.e.Party]
 	if t.who == nil {
 		return ledger.UnknownParty
@@ -203,20 +213,28 @@ func (t *twin) one() ledger.Reason {
 			return ledger.AssociationExcluded
 		}
 	}
+	if t.who.left != 0 {
+		return ledger.FormerMember
+	}
+	if t.inUse(introduced(t.e.Body)) {
+		return ledger.KeyInUse
+	}
 	if reason := t.signed(); reason != "" {
 		return reason
 	}
-	if t.who.suspended() && !t.openToSuspended() {
+	if t.suspended(t.who) && !t.openToSuspended() {
 		return ledger.PartySuspended
 	}
-	return t.effect()
+	return ""
 }
 
 func (t *twin) kind() string {
 	switch t.e.Body.(type) {
-	case *custodyv1.PartySponsor, *custodyv1.PartySuspend, *custodyv1.Hold, *custodyv1.HoldRelease:
+	case *custodyv1.PartySponsor, *custodyv1.PartySuspend, *custodyv1.Hold, *custodyv1.HoldRelease, *custodyv1.PartyAdmit, *custodyv1.PartyRecover,
+		*custodyv1.PolicyPropose, *custodyv1.PolicyApprove, *custodyv1.MembersPropose, *custodyv1.ProposalWithdraw,
+		*custodyv1.NodeEndpoint, *custodyv1.GovernanceKeys, *custodyv1.Vote:
 		return "association"
-	case *custodyv1.AttestWithdraw, *custodyv1.Dispute, *custodyv1.Ruling:
+	case *custodyv1.AttestWithdraw, *custodyv1.Dispute, *custodyv1.Ruling, *custodyv1.PartyObject:
 		return "either"
 	}
 	return "dealer"
@@ -236,6 +254,12 @@ func (t *twin) cosigners() []cosigner {
 		return []cosigner{{ledger.PartyID(id), association}}
 	}
 	switch b := t.e.Body.(type) {
+	case *custodyv1.PartyRecover:
+		list := one(b.Succession.GetSuccessor(), false)
+		if b.Succession.GetAgreed() {
+			list = append(list, one(b.Party, false)...)
+		}
+		return list
 	case *custodyv1.Correct:
 		return one(b.Holder, false)
 	case *custodyv1.Reclaim:
@@ -264,13 +288,17 @@ func (t *twin) cosigners() []cosigner {
 }
 
 func (t *twin) signed() ledger.Reason {
-	others := t.cosigners()
-	if len(t.e.Signers) != 1+len(others) {
+	others, fresh := t.cosigners(), introduced(t.e.Body)
+	if len(t.e.Signers) != 1+len(others)+len(fresh) {
 		return ledger.WrongSigners
 	}
 	signers := map[ledger.PartyID]bool{}
 	for _, key := range t.e.Signers {
-		party, ok := t.keys[key.ID()]
+		if slices.Contains(fresh, key) {
+			continue
+		}
+		k, ok := t.keys[key]
+		party := k.party
 		if !ok {
 			return ledger.UnknownKey
 		}
@@ -280,10 +308,19 @@ func (t *twin) signed() ledger.Reason {
 		if signers[party] {
 			return ledger.WrongSigners
 		}
+		if k.revoked {
+			return ledger.KeyRevoked
+		}
+		if party == t.e.Party {
+			t.signer = key
+		}
 		signers[party] = true
 	}
 	if !signers[t.e.Party] {
 		return ledger.WrongSigners
+	}
+	if !t.scoped() {
+		return ledger.MissingScope
 	}
 	for _, c := range others {
 		p := t.parties[c.id]
@@ -305,7 +342,8 @@ func (t *twin) signed() ledger.Reason {
 
 func (t *twin) openToSuspended() bool {
 	switch b := t.e.Body.(type) {
-	case *custodyv1.ItemVoid, *custodyv1.Accept, *custodyv1.Decline, *custodyv1.Withdraw, *custodyv1.AttestWithdraw, *custodyv1.Dispute, *custodyv1.Ruling, *custodyv1.Incident:
+	case *custodyv1.ItemVoid, *custodyv1.Accept, *custodyv1.Decline, *custodyv1.Withdraw, *custodyv1.AttestWithdraw, *custodyv1.Dispute, *custodyv1.Ruling, *custodyv1.Incident,
+		*custodyv1.KeyAdd, *custodyv1.PartyObject:
 		return true
 	case *custodyv1.Offer:
 		return b.Mode == custodyv1.Mode_MODE_RETURN
@@ -320,6 +358,9 @@ func (t *twin) effect() ledger.Reason {
 	case *custodyv1.PartySuspend:
 		return t.suspend(b)
 	case *custodyv1.ItemRegister:
+		if t.who.takesNoGoods() {
+			return ledger.TakesNoGoods
+		}
 		return t.register(b)
 	case *custodyv1.ItemVoid:
 		return t.void()
@@ -361,6 +402,28 @@ func (t *twin) effect() ledger.Reason {
 		return t.holdRelease(b)
 	case *custodyv1.Incident:
 		return t.incident(b)
+	case *custodyv1.PartyAdmit:
+		return t.admit(b)
+	case *custodyv1.KeyAdd:
+		return t.addKey(b)
+	case *custodyv1.PartyRecover:
+		return t.recoverParty(b)
+	case *custodyv1.PartyObject:
+		return t.object(b)
+	case *custodyv1.PolicyPropose:
+		return t.proposePolicy(b)
+	case *custodyv1.MembersPropose:
+		return t.proposeMembers(b)
+	case *custodyv1.PolicyApprove:
+		return t.approve(b)
+	case *custodyv1.ProposalWithdraw:
+		return t.withdrawProposal(b)
+	case *custodyv1.NodeEndpoint:
+		return t.moveNode(b)
+	case *custodyv1.GovernanceKeys:
+		return t.changeKeys(b)
+	case *custodyv1.Vote:
+		return ledger.ResolutionInvalid
 	}
 	panic("the twin does not know this event")
 }
@@ -556,8 +619,10 @@ func (t *twin) offer(b *custodyv1.Offer) ledger.Reason {
 		return ledger.UnknownParty
 	case receiver.association:
 		return ledger.AssociationExcluded
-	case receiver.suspended() && mode != custodyv1.Mode_MODE_RETURN:
+	case t.suspended(receiver) && mode != custodyv1.Mode_MODE_RETURN:
 		return ledger.PartySuspended
+	case receiver.takesNoGoods() && mode != custodyv1.Mode_MODE_RETURN:
+		return ledger.TakesNoGoods
 	}
 	o := &twinOffer{id: t.e.ID, b: b, from: from, to: to, takesGoods: !titleOnly, takesTitle: takesTitle}
 	if b.Part != nil {
@@ -701,7 +766,7 @@ func (t *twin) accept(b *custodyv1.Accept) ledger.Reason {
 		return reason
 	case o.from != ledger.PartyID(b.From):
 		return ledger.NotOfferer
-	case o.b.Mode != custodyv1.Mode_MODE_RETURN && t.who.suspended():
+	case o.b.Mode != custodyv1.Mode_MODE_RETURN && t.suspended(t.who):
 		return ledger.PartySuspended
 	case t.lapsed(o):
 		return ledger.OfferExpired
@@ -711,7 +776,7 @@ func (t *twin) accept(b *custodyv1.Accept) ledger.Reason {
 	if reason := i.fits(o); reason != "" {
 		return reason
 	}
-	if o.takesTitle && !o.b.GoodsLeft && t.parties[o.from].suspended() {
+	if o.takesTitle && !o.b.GoodsLeft && t.suspended(t.parties[o.from]) {
 		return ledger.PartySuspended
 	}
 	if reason := i.blocked(o.wants()...); reason != "" {
@@ -948,8 +1013,7 @@ func (t *twin) reclaim(b *custodyv1.Reclaim) ledger.Reason {
 	if due == 0 || t.now <= due {
 		return ledger.NotOverdue
 	}
-	stands, member := t.parties[from].sponsors[ledger.PartyID(b.Association)]
-	if !member || !stands && !t.parties[from].suspended() {
+	if !t.vouches(ledger.PartyID(b.Association), t.parties[from]) {
 		return ledger.CountersignerInvalid
 	}
 	if reason := i.blocked("back"); reason != "" {
@@ -1020,11 +1084,17 @@ func (t *twin) share(b *custodyv1.Share) ledger.Reason {
 	for id := range everybody {
 		if !same(id) {
 			changed = true
-			suspended = suspended || t.parties[id].suspended()
+			suspended = suspended || t.suspended(t.parties[id])
 		}
 	}
 	if !changed {
 		return ledger.SharesInvalid
+	}
+	for _, o := range b.Owners {
+		p := t.parties[ledger.PartyID(o.Party)]
+		if reason := cmp.Or(when(i.part(p.id) == 0 && p.takesNoGoods(), ledger.TakesNoGoods), when(!same(p.id) && t.suspended(p), ledger.PartySuspended)); reason != "" {
+			return reason
+		}
 	}
 	if suspended {
 		return ledger.PartySuspended
@@ -1264,7 +1334,7 @@ func (t *twin) attestWithdraw(b *custodyv1.AttestWithdraw) ledger.Reason {
 	if a == nil || a.item != i.id {
 		return ledger.UnknownAttestation
 	}
-	_, sponsors := t.parties[a.by].sponsors[t.who.id]
+	sponsors := t.answers(t.who.id, t.parties[a.by])
 	named := len(b.Attestor) > 0
 	if named != (a.by != t.who.id) || named && a.by != ledger.PartyID(b.Attestor) || a.by != t.who.id && !sponsors {
 		return ledger.NotAttestor
@@ -1317,12 +1387,12 @@ func (t *twin) ruling(b *custodyv1.Ruling) ledger.Reason {
 		case settled:
 			return ledger.InvalidField
 		case t.who.association:
-			if len(b.Second) == 0 {
+			if t.lacksSecond(b.Second) {
 				return ledger.TwoBodiesRequired
 			}
 		case t.who.role != custodyv1.Role_ROLE_LABORATORY || !laboratorys:
 			return ledger.NotAssociation
-		case t.who.suspended():
+		case t.suspended(t.who):
 			return ledger.PartySuspended
 		}
 		at := slices.Index(i.claims, twinClaim{b.OutsideId.Kind, b.OutsideId.Issuer, b.OutsideId.Number})
@@ -1342,7 +1412,7 @@ func (t *twin) ruling(b *custodyv1.Ruling) ledger.Reason {
 		return ledger.NotConcerned
 	case !settled && !t.who.association:
 		return ledger.NotAssociation
-	case !settled && len(b.Second) == 0:
+	case !settled && t.lacksSecond(b.Second):
 		return ledger.TwoBodiesRequired
 	}
 	i.disputes = slices.Delete(slices.Clone(i.disputes), at, at+1)
@@ -1350,7 +1420,7 @@ func (t *twin) ruling(b *custodyv1.Ruling) ledger.Reason {
 }
 
 func (t *twin) hold(b *custodyv1.Hold) ledger.Reason {
-	if len(b.Second) == 0 {
+	if t.lacksSecond(b.Second) {
 		return ledger.TwoBodiesRequired
 	}
 	i, reason := t.subject(b.Item)
@@ -1368,7 +1438,7 @@ func (t *twin) hold(b *custodyv1.Hold) ledger.Reason {
 }
 
 func (t *twin) holdRelease(b *custodyv1.HoldRelease) ledger.Reason {
-	if len(b.Second) == 0 {
+	if t.lacksSecond(b.Second) {
 		return ledger.TwoBodiesRequired
 	}
 	i, reason := t.subject(b.Item)
@@ -1390,6 +1460,10 @@ func (t *twin) incident(b *custodyv1.Incident) ledger.Reason {
 	}
 	me := t.who.id
 	owns := i.owned(me)
+	switch b.Kind {
+	case custodyv1.IncidentKind_INCIDENT_KIND_LOST, custodyv1.IncidentKind_INCIDENT_KIND_STOLEN, custodyv1.IncidentKind_INCIDENT_KIND_RECOVERED:
+		owns = owns || t.version >= 2 && i.title[0].owner.outside() && i.releasedBy == me
+	}
 	if !owns && !i.held(me) {
 		return i.notHolder()
 	}
