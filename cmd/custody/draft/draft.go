@@ -31,21 +31,27 @@ const FileBytesMax = 128 << 10
 // ErrDraft is wrapped by every error about the content of a draft.
 var ErrDraft = errors.New("not a valid draft of an event")
 
-type file struct {
+// File is a draft as JSON. Files of other formats embed it.
+type File struct {
 	Format     string            `json:"format"`
 	Event      []byte            `json:"event"`
 	Signatures map[string][]byte `json:"signatures"`
 }
 
-// Encode writes a draft.
-func Encode(draft *ledger.Draft) ([]byte, error) {
-	f := file{Format: Format, Event: draft.Event, Signatures: map[string][]byte{}}
+// NewFile gives a draft with the signatures that it has.
+func NewFile(format string, draft *ledger.Draft) File {
+	f := File{Format: format, Event: draft.Event, Signatures: map[string][]byte{}}
 	for i, key := range draft.Signers {
 		if draft.Signatures[i] != nil {
 			f.Signatures[ledger.KeyIDText(key.ID())] = draft.Signatures[i]
 		}
 	}
-	b, err := json.MarshalIndent(f, "", "  ")
+	return f
+}
+
+// Encode writes a draft.
+func Encode(draft *ledger.Draft) ([]byte, error) {
+	b, err := json.MarshalIndent(NewFile(Format, draft), "", "  ")
 	return append(b, '\n'), err
 }
 
@@ -53,16 +59,25 @@ func Encode(draft *ledger.Draft) ([]byte, error) {
 // version, and every signature there is holds. It gives the event as it would be
 // read if the missing signatures were there.
 func Decode(rulesVersion uint32, b []byte) (*ledger.Draft, *ledger.Event, error) {
-	var f file
+	var f File
 	if err := strict.JSON(b, &f); err != nil {
 		return nil, nil, fmt.Errorf("%w: %w", ErrDraft, err)
 	}
 	if f.Format != Format {
 		return nil, nil, fmt.Errorf("%w: format %q, expected %q", ErrDraft, f.Format, Format)
 	}
+	draft, event, err := f.Open(rulesVersion)
+	if err != nil {
+		return nil, nil, fmt.Errorf("%w: %w", ErrDraft, err)
+	}
+	return draft, event, nil
+}
+
+// Open is Decode for a file that has been read.
+func (f File) Open(rulesVersion uint32) (*ledger.Draft, *ledger.Event, error) {
 	var message custodyv1.Event
 	if err := proto.Unmarshal(f.Event, &message); err != nil {
-		return nil, nil, fmt.Errorf("%w: %w", ErrDraft, err)
+		return nil, nil, fmt.Errorf("its event cannot be decoded: %w", err)
 	}
 	shaped := ledger.SignedEvent{Event: f.Event, Signatures: make([][]byte, len(message.Signers))}
 	for i := range shaped.Signatures {
@@ -70,7 +85,7 @@ func Decode(rulesVersion uint32, b []byte) (*ledger.Draft, *ledger.Event, error)
 	}
 	event, rejection := ledger.DecodeEvent(rulesVersion, shaped)
 	if rejection != nil {
-		return nil, nil, fmt.Errorf("%w: %w", ErrDraft, rejection)
+		return nil, nil, fmt.Errorf("its event is not acceptable: %w", rejection)
 	}
 	draft := &ledger.Draft{Event: f.Event, Signers: event.Signers, Signatures: make([][]byte, len(event.Signers))}
 	for i, key := range event.Signers {
@@ -80,13 +95,13 @@ func Decode(rulesVersion uint32, b []byte) (*ledger.Draft, *ledger.Event, error)
 			continue
 		}
 		if err := sign.Verify(key, ledger.SigningBytes(f.Event), signature); err != nil {
-			return nil, nil, fmt.Errorf("%w: the signature by key %s does not hold: %w", ErrDraft, id, err)
+			return nil, nil, fmt.Errorf("the signature by key %s does not hold: %w", id, err)
 		}
 		draft.Signatures[i] = signature
 		delete(f.Signatures, id)
 	}
 	for id := range f.Signatures {
-		return nil, nil, fmt.Errorf("%w: key %s is no signer of the event", ErrDraft, id)
+		return nil, nil, fmt.Errorf("key %s is no signer of the event; ask for the file again", id)
 	}
 	return draft, event, nil
 }

@@ -19,7 +19,7 @@ import (
 	"fmt"
 	"slices"
 
-	"google.golang.org/protobuf/proto"
+	"github.com/custodyledger/custodyledger/cmd/custody/draft"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -55,10 +55,8 @@ type Request struct {
 }
 
 type file struct {
-	Format     string            `json:"format"`
-	Event      []byte            `json:"event"`
-	Signatures map[string][]byte `json:"signatures"`
-	LegalName  legalName         `json:"legal_name"`
+	draft.File
+	LegalName legalName `json:"legal_name"`
 }
 
 type legalName struct {
@@ -84,18 +82,8 @@ func New(rulesVersion uint32, config client.AdmissionConfig, first, recovery sig
 }
 
 // Encode writes a request whose draft lacks the association's signature only.
-func Encode(draft *ledger.Draft, name ledger.Opening) ([]byte, error) {
-	f := file{
-		Format:     Format,
-		Event:      draft.Event,
-		Signatures: map[string][]byte{},
-		LegalName:  legalName{Salt: hex.EncodeToString(name.Salt[:]), Value: name.Value},
-	}
-	for i, key := range draft.Signers {
-		if draft.Signatures[i] != nil {
-			f.Signatures[ledger.KeyIDText(key.ID())] = draft.Signatures[i]
-		}
-	}
+func Encode(admission *ledger.Draft, name ledger.Opening) ([]byte, error) {
+	f := file{draft.NewFile(Format, admission), legalName{Salt: hex.EncodeToString(name.Salt[:]), Value: name.Value}}
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)
@@ -111,11 +99,11 @@ func Decode(rulesVersion uint32, b []byte) (*Request, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %v", ErrRequest, err)
 	}
-	event, err := f.decodeEvent(rulesVersion)
+	admission, event, err := f.Open(rulesVersion)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %v", ErrRequest, err)
 	}
-	r := &Request{Ledger: event.Ledger, Association: event.Party, NotAfter: event.NotAfter}
+	r := &Request{Draft: admission, Ledger: event.Ledger, Association: event.Party, NotAfter: event.NotAfter}
 	if err := r.take(f, event); err != nil {
 		return nil, fmt.Errorf("%w: %v", ErrRequest, err)
 	}
@@ -131,24 +119,6 @@ func decodeFile(b []byte) (file, error) {
 		return f, fmt.Errorf("format %.40q, expected %q", f.Format, Format)
 	}
 	return f, nil
-}
-
-// decodeEvent decodes the event as the ledger will, with the signature that is
-// still missing filled in by zeros.
-func (f file) decodeEvent(rulesVersion uint32) (*ledger.Event, error) {
-	var message custodyv1.Event
-	if len(f.Event) > ledger.EventBytesMax || proto.Unmarshal(f.Event, &message) != nil {
-		return nil, errors.New("its event cannot be decoded")
-	}
-	signed := ledger.SignedEvent{Event: f.Event}
-	for range message.Signers {
-		signed.Signatures = append(signed.Signatures, make([]byte, sign.SignatureSize))
-	}
-	event, rejection := ledger.DecodeEvent(rulesVersion, signed)
-	if rejection != nil {
-		return nil, fmt.Errorf("its event is not acceptable: %w", rejection)
-	}
-	return event, nil
 }
 
 func (r *Request) take(f file, event *ledger.Event) error {
@@ -170,9 +140,10 @@ func (r *Request) take(f file, event *ledger.Event) error {
 		return fmt.Errorf("%d keys are to sign; expected the first key, the recovery key and one of the association", len(event.Signers))
 	}
 	r.Governance = others[0]
-	r.Draft = &ledger.Draft{Event: event.Signed.Event, Signers: event.Signers, Signatures: make([][]byte, 3)}
-	if err := r.takeSignatures(f.Signatures); err != nil {
-		return err
+	for i, key := range r.Draft.Signers {
+		if missing := r.Draft.Signatures[i] == nil; missing != (key == r.Governance) {
+			return errors.New("wrong signatures, expected those of the first key and the recovery key")
+		}
 	}
 	return r.takeName(f.LegalName, event)
 }
@@ -186,25 +157,6 @@ func registrable(which string, wire []byte) (sign.PublicKey, error) {
 		return key, fmt.Errorf("its %s key cannot be registered: %w", which, err)
 	}
 	return key, nil
-}
-
-func (r *Request) takeSignatures(signatures map[string][]byte) error {
-	if len(signatures) != 2 {
-		return fmt.Errorf("%d signatures, expected those of the first key and the recovery key", len(signatures))
-	}
-	signing := ledger.SigningBytes(r.Draft.Event)
-	for i, key := range r.Draft.Signers {
-		if key == r.Governance {
-			continue
-		}
-		id := ledger.KeyIDText(key.ID())
-		signature := signatures[id]
-		if err := sign.Verify(key, signing, signature); err != nil {
-			return fmt.Errorf("the signature of key %s does not hold: %w; the event was changed after it was signed", id, err)
-		}
-		r.Draft.Signatures[i] = signature
-	}
-	return nil
 }
 
 func (r *Request) takeName(name legalName, event *ledger.Event) error {

@@ -108,7 +108,7 @@ func TestRequestsThatAreRefused(t *testing.T) {
 		"garbage event": {func(_ *testing.T, _ *parts, f map[string]any) { f["event"] = "/////w==" }, "cannot be decoded"},
 		"a signature missing": {func(_ *testing.T, p *parts, f map[string]any) {
 			delete(f["signatures"].(map[string]any), ledger.KeyIDText(p.recovery.Public().ID()))
-		}, "1 signatures"},
+		}, "wrong signatures"},
 		"signatures exchanged":  {exchangeSignatures, "does not hold"},
 		"changed event":         {changeCountry, "does not hold"},
 		"another kind of event": {otherEvent, "another kind of event than an admission"},
