@@ -422,19 +422,21 @@ func (t *twin) changeKeys(b *custodyv1.GovernanceKeys) ledger.Reason {
 // tally judges the votes on a motion, and gives each voter with the recovery key that it names.
 func (t *twin) tally(r ledger.Resolution, activation bool, needed uint32) (map[ledger.PartyID][]byte, ledger.Reason) {
 	id, voters := sha256.Sum256(append([]byte("custody/motion/v1\n"), r.Motion...)), map[ledger.PartyID][]byte{}
-	var keys []sign.PublicKey
 	for _, signed := range r.Votes {
 		t.e, _ = ledger.DecodeEvent(ledger.RulesVersion2, signed)
 		vote := t.e.Body.(*custodyv1.Vote)
 		_, again := voters[t.e.Party]
-		keys = append(keys, introduced(vote)...)
 		if reason := cmp.Or(when(t.e.Ledger != t.ledger, ledger.WrongLedger), when([32]byte(vote.Motion) != id, ledger.ResolutionInvalid),
 			when(again, ledger.AlreadyApproved), when(t.now > t.e.NotAfter, ledger.EventExpired),
 			when(activation != (vote.RecoveryKey != nil), ledger.ResolutionInvalid),
-			t.authorized(), when(t.inUse(keys), ledger.KeyInUse), when(!t.votes(t.e.Party), ledger.NoNode)); reason != "" {
+			t.authorized(), when(!t.votes(t.e.Party), ledger.NoNode)); reason != "" {
 			return nil, reason
 		}
 		voters[t.e.Party] = vote.RecoveryKey
+		for _, key := range introduced(vote) { // in use for the votes that follow
+			t.keys[key] = twinKey{party: t.e.Party}
+			defer delete(t.keys, key)
+		}
 	}
 	return voters, when(len(voters) < int(needed), ledger.VotesMissing)
 }
