@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
@@ -92,6 +93,7 @@ type (
 		Name         string   `json:"name"`
 		Event        string   `json:"event"`
 		Signatures   []string `json:"signatures"`
+		JSON         any      `json:"json"`
 		SigningBytes string   `json:"signing_bytes"`
 		EventID      string   `json:"event_id"`
 		Makes        []string `json:"creates_items,omitempty"`
@@ -153,6 +155,23 @@ type (
 		Proof []string `json:"proof"`
 	}
 )
+
+// eventJSON gives an event in protobuf's JSON mapping, from which the same bytes must follow.
+func eventJSON(t testing.TB, event []byte) json.RawMessage {
+	t.Helper()
+	var read, again custodyv1.Event
+	if err := proto.Unmarshal(event, &read); err != nil {
+		t.Fatal(err)
+	}
+	text := []byte(protojson.MarshalOptions{UseProtoNames: true}.Format(&read))
+	if err := protojson.Unmarshal(text, &again); err != nil {
+		t.Fatal(err)
+	}
+	if b, err := proto.Marshal(&again); err != nil || !bytes.Equal(b, event) {
+		t.Fatalf("%s gives other bytes: %v", text, err)
+	}
+	return text
+}
 
 func hexed(b []byte) string { return hex.EncodeToString(b) }
 
@@ -784,7 +803,7 @@ func makeEvents(t testing.TB, l *vectorLog) eventVectors {
 		if rejection != nil {
 			t.Fatal(rejection)
 		}
-		e := eventVector{Name: l.names[i], Event: hexed(signed.Event), Signatures: hexes(signed.Signatures), SigningBytes: hexed(ledger.SigningBytes(signed.Event)), EventID: event.ID.String()}
+		e := eventVector{Name: l.names[i], JSON: eventJSON(t, signed.Event), Event: hexed(signed.Event), Signatures: hexes(signed.Signatures), SigningBytes: hexed(ledger.SigningBytes(signed.Event)), EventID: event.ID.String()}
 		for _, item := range event.Outputs() {
 			e.Makes = append(e.Makes, hexed(item[:]))
 		}

@@ -112,3 +112,22 @@ func TestNewFieldsNeedVersion2(t *testing.T) {
 	serial.OutsideIds[0].Kind = custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT
 	l.Want(ledger.OutsideIDInvalid, l.Try(shop, serial))
 }
+
+func TestFullKeySlotsDoNotBlockTheRecoveryKey(t *testing.T) {
+	l := ledgertest.New(t, 3)
+	shop := l.Admit(l.Founders[0], custodyv1.Role_ROLE_RETAILER)
+	add := func(by *ledgertest.Actor) *ledger.Rejection {
+		key := l.NewKey()
+		return l.Try(by, &custodyv1.KeyAdd{Key: key.Public().Bytes(), Scopes: uint32(ledger.ScopesAll)}, key)
+	}
+	for range 62 {
+		l.Want("", add(shop))
+	}
+	l.Want(ledger.TooLarge, add(shop.With(shop.Recovery)))
+	l.Activate()
+	for range 8 {
+		l.Want(ledger.TooLarge, add(shop))
+		l.Want("", add(shop.With(shop.Recovery)))
+	}
+	l.Want(ledger.TooLarge, add(shop.With(shop.Recovery)))
+}

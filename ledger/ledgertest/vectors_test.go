@@ -1,0 +1,120 @@
+package ledgertest_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"flag"
+	"os"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/play"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+)
+
+var update = flag.Bool("update", false, "write the vectors of the rules and EXAMPLES.md anew")
+
+// vector is a line of a .jsonl file; see "Test vectors" in SPEC.md.
+type vector struct {
+	Genesis    string        `json:"genesis,omitempty"`
+	Name       string        `json:"name,omitempty"`
+	Reason     ledger.Reason `json:"reason,omitempty"`
+	At         uint64        `json:"at_ms,omitempty"`
+	Event      []byte        `json:"event,omitempty"`
+	Signatures [][]byte      `json:"signatures,omitempty"`
+	Handover   string        `json:"handover,omitempty"`
+	Resolution []byte        `json:"resolution,omitempty"`
+	Order      []byte        `json:"order,omitempty"`
+	Leaf       string        `json:"leaf,omitempty"`
+	Policy     string        `json:"policy_id,omitempty"`
+}
+
+const examplesHead = `# Examples of the rules
+
+One made-up ledger goes through section 14 of [SPEC.md](SPEC.md). Each row is an event, judged after the rows above it; its bytes are in
+[rules.jsonl](testdata/vectors/rules.jsonl). A, B and C are associations; Cutter (she), Dealer (he) and Shop (she) are parties. Masses are micrograms,
+and times milliseconds. An outcome is a refusal, or what changed: an item's mass, count, origin components in brackets, holder and, if different, owners with their parts.
+
+A test writes this page from [rules.txt](ledgertest/testdata/rules.txt): go test ./ledger/ledgertest -update
+`
+
+func reasonOf(r *ledger.Rejection) ledger.Reason {
+	if r == nil {
+		return ""
+	}
+	return r.Reason
+}
+
+func golden(t *testing.T, path string, content []byte) {
+	if *update && !t.Failed() {
+		if err := os.WriteFile(path, content, 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if kept, _ := os.ReadFile(path); !bytes.Equal(kept, content) {
+		t.Fatalf("%s is not what its script gives; if only the script has changed, run with -update", path)
+	}
+}
+
+func TestVectors(t *testing.T) {
+	for _, name := range []string{"rules", "goods", "members"} {
+		t.Run(name, func(t *testing.T) {
+			s := runScript(t, name)
+			var file []byte
+			for _, v := range s.vectors {
+				file = append(append(file, must(json.Marshal(v))...), '\n')
+			}
+			golden(t, "../testdata/vectors/"+name+".jsonl", file)
+			if name == "rules" {
+				golden(t, "../EXAMPLES.md", []byte(examplesHead+s.page.String()))
+			}
+			replay(t, file)
+		})
+	}
+}
+
+// replay judges a file of vectors as another implementation would, with nothing beside it.
+func replay(t *testing.T, file []byte) {
+	var vectors []vector
+	for line := range bytes.Lines(file) {
+		var v vector
+		if err := json.Unmarshal(line, &v); err != nil {
+			t.Fatal(err)
+		}
+		vectors = append(vectors, v)
+	}
+	genesis := must(ledger.DecodeGenesis([]byte(vectors[0].Genesis)))
+	l := must(play.NewLedger(genesis))
+	var tree merkle.Frontier
+	for _, v := range vectors[1:] {
+		if tree.Size() < l.Head.Size {
+			tree.Append(l.Head.LastLeaf, func(uint8, uint64, merkle.Hash) {})
+		}
+		got := v.apply(l, genesis, tree.Root())
+		if reasonOf(got) != v.Reason || v.Leaf != "" && v.Leaf != l.Head.LastLeaf.String() || v.Policy != "" && v.Policy != l.Policy().InForce.ID().String() {
+			t.Fatalf("%s: got %v with leaf %s, want %q with leaf %s", v.Name, got, l.Head.LastLeaf, v.Reason, v.Leaf)
+		}
+	}
+}
+
+func (v vector) apply(l *play.Ledger, genesis *ledger.Genesis, root merkle.Hash) (rejection *ledger.Rejection) {
+	s := rules.NewSequencer(l.ID, genesis.RulesVersion, l, l.Head)
+	switch {
+	case v.Event != nil:
+		submission, rejection := l.Decode(ledger.SignedEvent{Event: v.Event, Signatures: v.Signatures})
+		if rejection != nil {
+			return rejection
+		}
+		return l.Append(submission, v.At)
+	case v.Order != nil:
+		_, rejection = rules.CheckSetAside(l, l.ID, v.Order, v.At)
+	case v.Resolution != nil:
+		_, rejection = s.Resolve(genesis, v.Resolution, root, v.At)
+	default:
+		_, rejection = s.Handover([]byte(v.Handover), nil, root, v.At)
+	}
+	l.Write(s.Changes())
+	l.Head = s.Head()
+	return rejection
+}
