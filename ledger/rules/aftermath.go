@@ -186,7 +186,7 @@ func (j *judge) holdRelease(body *custodyv1.HoldRelease) *ledger.Rejection {
 // incident: the holder or the managing owner reports what befell an item.
 //
 // Only the owner says that it is no more, because nothing undoes that; and only the
-// owner says that it is no longer stolen, or whoever it was stolen by could.
+// owner says that it is no longer stolen; otherwise the thief could.
 func (j *judge) incident(body *custodyv1.Incident) *ledger.Rejection {
 	item, rejection := j.item()
 	if rejection != nil {

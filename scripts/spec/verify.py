@@ -5,7 +5,7 @@ Usage: verify.py DIRECTORY-OF-VECTORS
 
 It shares no code with the ledger and needs the standard library only. The field
 tables and word lists are read from SPEC.md itself. Exit status 0 if every vector
-agrees, 1 if one does not. bundle.py imports what it has of sections 2 to 7.
+agrees, 1 if one does not.
 """
 import base64
 import hashlib
