@@ -91,7 +91,7 @@ type Config struct {
 // WitnessConfig is one witness.
 type WitnessConfig struct {
 	Name string `yaml:"name"` // for the node's log and metrics
-	VKey string `yaml:"vkey"` // its cosigner key, name+id+key
+	VKey string `yaml:"vkey"` // its cosigner key (Ed25519 or ML-DSA-44), name+id+key
 	URL  string `yaml:"url"`  // its submission prefix, http or https
 }
 

@@ -21,7 +21,12 @@ const (
 	LogKey KeyType = 0x01
 	// CosignerKey signs the note text behind a time (tlog-cosignature 0x04).
 	CosignerKey KeyType = 0x04
+	// MLDSACosignerKey is an outside witness's ML-DSA-44 key (tlog-cosignature 0x06). It only verifies.
+	MLDSACosignerKey KeyType = 0x06
 )
+
+// Cosigns tells whether a key of this type is a witness's.
+func (t KeyType) Cosigns() bool { return t == CosignerKey || t == MLDSACosignerKey }
 
 // Errors of a signature line.
 var (
@@ -36,6 +41,7 @@ type Key struct {
 	Name   string
 	Type   KeyType
 	Public sign.PublicKey // Ed25519
+	mldsa  string         // in its place, for MLDSACosignerKey
 }
 
 // NewKey checks a key: its name must fit a signature line, and it must be one of
@@ -53,8 +59,13 @@ func NewKey(name string, keyType KeyType, public sign.PublicKey) (Key, error) {
 	return Key{Name: name, Type: keyType, Public: public}, nil
 }
 
-// raw is the 32 bytes of the public key.
-func (k Key) raw() []byte { return k.Public.Bytes()[1:] }
+// raw is the public key without its type.
+func (k Key) raw() []byte {
+	if k.Type == MLDSACosignerKey {
+		return []byte(k.mldsa)
+	}
+	return k.Public.Bytes()[1:]
+}
 
 // ID gives the first four bytes of SHA-256(name || "\n" || type || public key),
 // which a signature line carries.
@@ -71,34 +82,20 @@ func (k Key) String() string {
 	return fmt.Sprintf("%s+%08x+%s", k.Name, k.ID(), base64.StdEncoding.EncodeToString(typed))
 }
 
-// ParseKey reads a vkey of either type and checks that the key is fit to be
+// ParseKey reads a vkey of any type and checks that the key is fit to be
 // registered and that the key id is right.
 func ParseKey(vkey string) (Key, error) {
 	parts := strings.SplitN(vkey, "+", 3)
-	if len(vkey) > 1024 || len(parts) != 3 || len(parts[1]) != 8 {
+	if len(vkey) > 2048 || len(parts) != 3 || len(parts[1]) != 8 {
 		return Key{}, fmt.Errorf("%w: %.80q is not a vkey (name+id+key)", ErrMalformed, vkey)
 	}
 	id, err := strconv.ParseUint(parts[1], 16, 32)
 	if err != nil {
 		return Key{}, fmt.Errorf("%w: vkey %.80q: key id: %v", ErrMalformed, vkey, err)
 	}
-	typed, err := parseBase64(parts[2])
-	if err == nil && len(typed) != 33 {
-		err = fmt.Errorf("%d bytes, expected a type and an Ed25519 key of 32", len(typed))
-	}
+	k, err := parsePublic(parts[0], parts[2])
 	if err != nil {
 		return Key{}, fmt.Errorf("%w: vkey %.80q: %v", ErrMalformed, vkey, err)
-	}
-	public, err := sign.ParsePublicKey(append([]byte{byte(sign.Ed25519)}, typed[1:]...))
-	if err == nil {
-		err = public.CheckRegistrable()
-	}
-	if err != nil {
-		return Key{}, fmt.Errorf("%w: vkey %.80q: %v", ErrMalformed, vkey, err)
-	}
-	k, err := NewKey(parts[0], KeyType(typed[0]), public)
-	if err != nil {
-		return Key{}, err
 	}
 	if k.ID() != uint32(id) {
 		return Key{}, fmt.Errorf("%w: vkey %.80q: its key id should be %08x", ErrMalformed, vkey, k.ID())
@@ -107,6 +104,27 @@ func ParseKey(vkey string) (Key, error) {
 		return Key{}, fmt.Errorf("%w: vkey %.80q: its one form is %s", ErrMalformed, vkey, k)
 	}
 	return k, nil
+}
+
+// parsePublic reads the last part of a vkey.
+func parsePublic(name, text string) (Key, error) {
+	typed, err := parseBase64(text)
+	switch {
+	case err != nil:
+		return Key{}, err
+	case len(typed) > 0 && KeyType(typed[0]) == MLDSACosignerKey:
+		return newMLDSAKey(name, typed[1:])
+	case len(typed) != 33:
+		return Key{}, fmt.Errorf("%d bytes, expected a type and an Ed25519 key of 32", len(typed))
+	}
+	public, err := sign.ParsePublicKey(append([]byte{byte(sign.Ed25519)}, typed[1:]...))
+	if err == nil {
+		err = public.CheckRegistrable()
+	}
+	if err != nil {
+		return Key{}, err
+	}
+	return NewKey(name, KeyType(typed[0]), public)
 }
 
 // message gives what the key signs, for a cosigner at a time in unix seconds.
@@ -144,7 +162,7 @@ func (k Key) Verify(n *Note) (at uint64, err error) {
 			continue
 		}
 		found = true
-		if at, err = k.verify(n.Text(), s.Bytes); err != nil {
+		if at, err = k.verify(n.Checkpoint, s.Bytes); err != nil {
 			return 0, fmt.Errorf("%w: line of %s: %v", ErrSignature, k.Name, err)
 		}
 	}
@@ -154,8 +172,8 @@ func (k Key) Verify(n *Note) (at uint64, err error) {
 	return at, nil
 }
 
-func (k Key) verify(text, b []byte) (at uint64, err error) {
-	if k.Type == CosignerKey {
+func (k Key) verify(c Checkpoint, b []byte) (at uint64, err error) {
+	if k.Type.Cosigns() {
 		if len(b) < 8 {
 			return 0, fmt.Errorf("a cosignature of %d bytes", len(b))
 		}
@@ -164,7 +182,10 @@ func (k Key) verify(text, b []byte) (at uint64, err error) {
 		}
 		b = b[8:]
 	}
-	return at, verifier.Verify(k.Public, k.message(text, at), b)
+	if k.Type == MLDSACosignerKey {
+		return at, k.verifyMLDSA(c, at, b)
+	}
+	return at, verifier.Verify(k.Public, k.message(c.Text(), at), b)
 }
 
 // verifier keeps the few keys that sign checkpoints prepared. No verdict depends on what it has.

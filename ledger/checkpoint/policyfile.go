@@ -18,7 +18,7 @@ const (
 )
 
 // ParsePolicy reads a policy file (C2SP tlog-policy). Log keys are of type LogKey
-// and witness keys of type CosignerKey; others are refused. An error wraps
+// and witness keys of a type that cosigns; others are refused. An error wraps
 // ErrMalformed and names the line.
 func ParsePolicy(file []byte) (*Policy, error) {
 	if len(file) > PolicyBytesMax {
@@ -141,7 +141,7 @@ func (p *policyParser) quorum(items []string) error {
 
 func parseKeyOf(keyType KeyType, vkey string) (Key, error) {
 	key, err := ParseKey(vkey)
-	if err == nil && key.Type != keyType {
+	if err == nil && key.Type.Cosigns() != keyType.Cosigns() {
 		err = fmt.Errorf("vkey %.80q has type %#02x, expected %#02x", vkey, byte(key.Type), byte(keyType))
 	}
 	return key, err
@@ -171,7 +171,7 @@ func (p *Policy) admitWitness(w WitnessLine, names map[string]bool) error {
 		return fmt.Errorf("more than %d witnesses", PolicyLinesMax)
 	}
 	for _, other := range p.Witnesses {
-		if other.Key.Public == w.Key.Public {
+		if bytes.Equal(other.Key.raw(), w.Key.raw()) {
 			return fmt.Errorf("the key of witness %.60q is that of witness %.60q", w.Name, other.Name)
 		}
 	}

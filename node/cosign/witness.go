@@ -40,8 +40,8 @@ func ParseWitness(name, vkey, prefix string) (Witness, error) {
 	if err != nil {
 		return Witness{}, err
 	}
-	if key.Type != checkpoint.CosignerKey {
-		return Witness{}, errors.New("the vkey is that of a log, expected that of a cosigner (type 0x04)")
+	if !key.Type.Cosigns() {
+		return Witness{}, errors.New("the vkey is that of a log, expected that of a cosigner (type 0x04 or 0x06)")
 	}
 	u, err := url.Parse(prefix)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.RawQuery != "" || u.Fragment != "" || u.User != nil {
