@@ -63,6 +63,8 @@ const (
 	KindBadEntry Kind = "bad-entry"
 	// KindLateStamp: a leader's time on an event lies before another node received it.
 	KindLateStamp Kind = "late-stamp"
+	// KindTwoRecoveries: one association voted for two recovery records with one cluster number.
+	KindTwoRecoveries Kind = "two-recoveries"
 )
 
 // Evidence is one file: one kind of contradiction and what shows it. Only the
@@ -92,6 +94,7 @@ var contents = map[Kind]func() content{
 	KindTwoChildren:   func() content { return &twoChildren{} },
 	KindBadEntry:      func() content { return &badEntry{} },
 	KindLateStamp:     func() content { return &lateStamp{} },
+	KindTwoRecoveries: func() content { return &twoRecoveries{} },
 }
 
 // Kind says what the file shows.
@@ -125,7 +128,7 @@ type Verdict struct {
 
 // Accused is a node, a witness or the holder of a party's key.
 type Accused struct {
-	// Name is "node ID of ASSOCIATION", "witness NAME", "log NAME" or "key KEYID".
+	// Name is "node ID of ASSOCIATION", "witness NAME", "log NAME", "association NAME" or "key KEYID".
 	Name        string
 	Node        string // "" unless a node of a genesis or policy of the ledger
 	Association string

@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // oneOfEach makes evidence of every kind in which node n0 alone signed what
@@ -45,7 +47,25 @@ func (w *world) oneOfEach() []*Evidence {
 	add(TwoChildren(w.trust, w.event(party, offer(item, prev, ledger.PartyID{1}), key), w.event(party, offer(item, prev, ledger.PartyID{2}), key)))
 	add(BadEntry(w.trust, w.note(bad.end(), at, 0), bad.included(1)...))
 	add(LateStamp(w.trust, 0, late, body, event, promised))
+	add(TwoRecoveries(w.trust, w.recovery(0), w.recovery(1)))
 	return list
+}
+
+// recovery is a record that goes on with one node, and has the first association's vote.
+func (w *world) recovery(node int) ledger.Resolution {
+	r, err := ledger.NewResolution(&custodyv1.Motion{What: &custodyv1.Motion_Recover{Recover: &custodyv1.RecoveryRecord{
+		Cluster: 2, Size: 5, Root: w.id[:], AtMs: start, KeptNote: []byte("note"), Quorum: 1,
+		Nodes: []*custodyv1.NodeRecord{w.genesis.Members(w.policy).Nodes[node].Record()},
+	}}})
+	key, party := w.association(0)
+	vote := ledger.EventOf(&custodyv1.Vote{Motion: new(r.MotionID())[:]})
+	vote.LedgerId, vote.Party, vote.Nonce, vote.OccurredAtMs, vote.NotAfterMs = w.id[:], party[:], w.id[:16], start, start+1
+	signed, signErr := ledger.Sign(vote, key)
+	if err := errors.Join(err, signErr); err != nil {
+		w.t.Fatal(err)
+	}
+	r.Votes = append(r.Votes, signed)
+	return r
 }
 
 func TestEveryKindIsTested(t *testing.T) {
@@ -282,7 +302,7 @@ func FuzzVerify(f *testing.F) {
 			return
 		}
 		for _, a := range v.Convicted {
-			if a.Node != "n0" {
+			if a.Association != "a0.example.org" {
 				t.Fatalf("convicts %s, who did nothing", a.Name)
 			}
 		}

@@ -111,7 +111,7 @@ func (c *wentBack) verify(t *Trust) (Verdict, error) {
 	v := Verdict{Origin: first.note.Origin}
 	for _, s := range first.signers {
 		later, ok := second.signer(s.key.Key)
-		if s.key.Type != checkpoint.CosignerKey || !ok || later.at <= s.at {
+		if !s.key.Type.Cosigns() || s.at == 0 && s.key.Type == checkpoint.MLDSACosignerKey || !ok || later.at <= s.at {
 			continue
 		}
 		v.Convicted = append(v.Convicted, s.key.owner.accused(s.key.String()))
@@ -277,7 +277,7 @@ func bothSigned(s signer, other head) bool {
 
 func bothCosigned(s signer, other head) bool {
 	_, ok := other.signer(s.key.Key)
-	return ok && s.key.Type == checkpoint.CosignerKey
+	return ok && s.key.Type.Cosigns()
 }
 
 // reduce writes two notes with the lines of known keys only, and of those the ones

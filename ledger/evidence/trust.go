@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 )
 
@@ -20,6 +21,7 @@ type Trust struct {
 	files      []*checkpoint.Policy // policy files
 	keys       []headKey
 	statements []statementKey
+	voters     map[sign.PublicKey]voter // replaced, never changed
 }
 
 // owner is whoever holds keys. Two keys of one node have the same owner.
@@ -80,6 +82,9 @@ func (t *Trust) AddWitnesses(policy *checkpoint.Policy) {
 func (t *Trust) addGenesis(genesis *ledger.Genesis, file []byte) {
 	t.genesis, t.file, t.ledger = genesis, file, ledger.GenesisID(file)
 	t.addPolicy(genesis.Policy())
+	founding := rules.NewMemory()
+	founding.Write(rules.Genesis(genesis))
+	t.SetAssociations(founding.Parties, founding.Keys)
 }
 
 func (t *Trust) addPolicy(p ledger.Policy) {
