@@ -105,6 +105,7 @@ func commands(a *cli.App) []*cobra.Command {
 		prove.Audit(a),
 		prove.Receipt(a),
 		prove.Absence(a),
+		prove.TwoRecoveries(a),
 		prove.Export(a),
 		prove.EPCIS(a),
 		tell.Screen(a),

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -238,10 +239,12 @@ func (a *auditRun) claim(ctx context.Context, source Source, r *SourceReport) er
 	return nil
 }
 
-// fail notes a finding or the world's error.
+// fail notes a finding or the world's error. Newer rules are no fault of the source.
 func (r *SourceReport) fail(doing string, err error) {
 	var finding *Finding
-	if errors.As(err, &finding) {
+	if errors.As(err, &finding) && finding.Reason == ledger.RulesUnknown {
+		err = ledger.Reject(ledger.RulesUnknown, "%s", strings.TrimPrefix(finding.Message, string(ledger.RulesUnknown)+": "))
+	} else if finding != nil {
 		finding.Source = r.Name
 		r.Finding = finding
 		return

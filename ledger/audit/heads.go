@@ -68,7 +68,7 @@ func (a *auditRun) judge(h *signedHead) {
 	switch {
 	case h.note.Size < a.start.Size: // the policy of that size is not known any more
 	case h.own:
-		h.judgeOwn(policy)
+		h.judgeOwn(policy, a.State.policy.Council != nil)
 	default:
 		h.judgeFinal(policy, a.State.policy.Council != nil)
 	}
@@ -98,8 +98,9 @@ func (h *signedHead) judgeFinal(policy ledger.Policy, otherKeys bool) {
 	}
 }
 
-// judgeOwn demands the log line and the cosignature of one node.
-func (h *signedHead) judgeOwn(policy ledger.Policy) {
+// judgeOwn demands the log line and the cosignature of one node. With otherKeys, it may be
+// one that is about to join or has just left, whose lines stay unchecked.
+func (h *signedHead) judgeOwn(policy ledger.Policy, otherKeys bool) {
 	for _, n := range policy.Nodes {
 		_, logErr := policy.LogKey(n).Verify(h.note)
 		_, err := policy.CosignerKey(n).Verify(h.note)
@@ -114,7 +115,7 @@ func (h *signedHead) judgeOwn(policy ledger.Policy) {
 			h.node = n.ID
 		}
 	}
-	if h.node == "" {
+	if h.node == "" && !otherKeys {
 		h.fail(OwnHeadInvalid, "no node of the policy in force at size %d signed it with its log key", h.note.Size)
 	}
 }
@@ -176,7 +177,7 @@ func (a *auditRun) policyAt(size uint64) int {
 // Of two words of this audit the smaller one is wrong.
 func (a *auditRun) contradiction(w word) (kind Kind, other word, ok bool) {
 	for i, known := range slices.Concat(a.State.memory.words, a.words) {
-		if known.key != w.key {
+		if known.key != w.key || known.note.Origin != w.note.Origin {
 			continue
 		}
 		k, n := known.note, w.note

@@ -1,9 +1,11 @@
 package audit
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 )
@@ -62,6 +64,20 @@ func (s *State) Final() (final checkpoint.Checkpoint, ok bool) {
 		return checkpoint.Checkpoint{}, false
 	}
 	return s.memory.final.Checkpoint, true
+}
+
+// Under demands that a policy file vouches for the verified ledger: it is the first policy,
+// from which the audit has followed all others, or it finds the last final checkpoint final.
+// Outside witnesses that it demands have cosigned that checkpoint.
+func (s *State) Under(file *checkpoint.Policy) error {
+	if s.memory.final == nil {
+		return fmt.Errorf("%w: no source has a final checkpoint", checkpoint.ErrNoQuorum)
+	}
+	if members, outside := file.Split(ledger.QuorumGroup); bundle.SamePolicy(s.genesis.Policy(), members) {
+		return bundle.Witnessed(s.memory.final, outside)
+	}
+	_, err := file.Verify(s.memory.final)
+	return err
 }
 
 // base is the tree from which on every source is asked for its entries: that of

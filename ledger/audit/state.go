@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -50,7 +51,8 @@ type State struct {
 	registrations  []registrationRow
 	registrationAt *table[registrationKey]
 
-	policy rules.PolicyState
+	policy     rules.PolicyState
+	recoveries []bundle.Recovery
 }
 
 type keyRow struct {
@@ -169,6 +171,9 @@ func (s *State) Apply(block rules.Block) {
 			s.events = append(s.events, ledger.EventID{})
 		} else {
 			s.addEvent(e.Candidate.ID)
+		}
+		if e.Entry.Kind == ledger.KindRecovery {
+			s.recoveries = append(s.recoveries, bundle.RecoveryOf(e.Entry))
 		}
 		s.advance(e.Leaf, e.Entry.RecordedAt)
 	}

@@ -62,6 +62,7 @@ const stateMagic = "custody-audit-state/v4\n"
 
 // councilMagic begins the state of a ledger under rules version 2. Each party is followed by
 // its standing; that, the policy's state and each policy are a u32 length and rules.Encode.
+// The recoveries follow the policy's state.
 const councilMagic = "custody-audit-state/v5\n"
 
 // ErrStateFile is wrapped by every error about the bytes of a state file.

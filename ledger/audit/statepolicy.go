@@ -14,6 +14,7 @@ import (
 func (w *stateWriter) policyState(s *State) {
 	if w.council {
 		writeStored(w, s.policy)
+		w.recoveries(s)
 		return
 	}
 	w.policy(s.policy.InForce)
@@ -73,6 +74,7 @@ func (r *stateReader) policyState(s *State) {
 		if s.policy = readStored[rules.PolicyState](r); r.err == nil && s.policy.Council == nil {
 			r.fail("a policy of rules version 1 in the form of version 2")
 		}
+		r.recoveries(s)
 		return
 	}
 	s.policy = rules.PolicyState{InForce: r.policy(s), Since: r.index(s)}

@@ -34,6 +34,9 @@ func (w *window) inspect() {
 			break
 		}
 		if w.wrong = w.place(at); w.wrong != nil {
+			if at > 0 && w.items[at-1].entry.Kind == ledger.KindActivation {
+				w.probed = at // newer rules may have entries of another form
+			}
 			break
 		}
 		w.confirmed = w.complete

@@ -65,7 +65,7 @@ func Build(source Source, final Final, subjects []Subject) (*Bundle, error) {
 	return b, c.proveHandovers(b)
 }
 
-// boundLines keeps the lines of the policy's keys, in the order that Verify demands.
+// boundLines keeps the lines of the policy's keys and of outside witnesses, in the order that Verify demands.
 func boundLines(note *checkpoint.Note, policy ledger.Policy) []byte {
 	bound := checkpoint.Note{Checkpoint: note.Checkpoint}
 	for _, key := range policyKeys(policy) {
@@ -74,6 +74,11 @@ func boundLines(note *checkpoint.Note, policy ledger.Policy) []byte {
 				bound.Signatures = append(bound.Signatures, line)
 				break
 			}
+		}
+	}
+	for _, line := range note.Signatures {
+		if isOutside(line, policy) && len(line.AppendLine(bound.Encode())) <= NoteBytesMax {
+			bound.Add(line)
 		}
 	}
 	return bound.Encode()

@@ -26,10 +26,16 @@ type change struct {
 
 // Recovery is a new beginning after most nodes were lost.
 type Recovery struct {
-	Index   uint64 // of its entry
-	At      uint64 // unix milliseconds
-	Cluster uint32
-	Lost    uint64 // entries that were final and did not survive
+	Index   uint64 `json:"index"` // of its entry
+	At      uint64 `json:"at_ms"` // unix milliseconds
+	Cluster uint32 `json:"cluster"`
+	Lost    uint64 `json:"lost_entries"` // entries that were final and did not survive
+}
+
+// RecoveryOf reads an entry of kind KindRecovery that the rules have accepted.
+func RecoveryOf(entry *ledger.Entry) Recovery {
+	c, _ := changeOf(entry)
+	return *c.recovery
 }
 
 // changeOf reads a handover or a recovery that the rules have accepted.

@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -38,6 +39,12 @@ type Report struct {
 	Items   []Item
 	// Applied is every event of the bundle that is not of the governance, by index.
 	Applied []Applied
+	// Keys are those of Parties, revoked ones too.
+	Keys map[sign.KeyID]rules.Key
+	// Note is Checkpoint with its lines, of which those of outside witnesses may be unchecked.
+	Note *checkpoint.Note
+
+	marks []mark
 }
 
 // Applied is an event and everything that the rules wrote when they were re-run on
@@ -99,7 +106,7 @@ func (v *verifier) report() (*Report, error) {
 	r := &Report{
 		Ledger: v.ledger, Genesis: v.genesis, Policy: v.policy, Checkpoint: v.note.Checkpoint,
 		Policies: v.policies(), OfFile: v.byFile, Governance: v.state.Policy(),
-		Trusted: v.trustedBy, Parties: v.state.Parties, Applied: v.applied,
+		Trusted: v.trustedBy, Parties: v.state.Parties, Applied: v.applied, Keys: v.state.Keys, Note: v.note, marks: v.marks(),
 	}
 	for i, c := range v.final.Cosigned {
 		for _, n := range v.policy.Nodes {

@@ -45,10 +45,10 @@ func TrustPolicyFile(file []byte) (Trust, error) {
 	return TrustPolicy(policy)
 }
 
-// samePolicy tells whether a policy file is a policy of the ledger: the same log
+// SamePolicy tells whether a policy file is a policy of the ledger: the same log
 // keys, and a quorum of as many of the same cosigners. Names and URLs, and
 // witnesses that the quorum does not count, make no difference.
-func samePolicy(p ledger.Policy, file *checkpoint.Policy) bool {
+func SamePolicy(p ledger.Policy, file *checkpoint.Policy) bool {
 	own := p.Checkpoint()
 	at := slices.IndexFunc(file.Groups, func(g checkpoint.GroupLine) bool { return g.Name == file.Quorum })
 	if at < 0 || file.Groups[at].Threshold != int(p.Quorum) || len(file.Groups[at].Members) != len(own.Witnesses) || len(file.Logs) != len(own.Logs) {

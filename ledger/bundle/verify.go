@@ -14,7 +14,8 @@ import (
 
 // Verify checks everything in a bundle and says what it proves. The error is an
 // *Error that names the part of the file and what is wrong with it. Every bit of
-// the file matters: of a file that verifies, no other one proves the same.
+// the file matters: of a file that verifies, no other one proves the same. The exception
+// is the line of an outside witness that the trust does not demand.
 func Verify(file []byte, trust Trust) (*Report, error) {
 	b, err := Parse(file)
 	if err != nil {
@@ -93,6 +94,7 @@ func (v *verifier) readEntries() error {
 	v.place = make(map[uint64]int, len(v.bundle.Entries))
 	v.needed = make([]bool, len(v.bundle.Entries))
 	v.events = make([]ledger.VerifiedEvent, len(v.bundle.Entries))
+	activations := 0
 	for i, e := range v.bundle.Entries {
 		entry, err := ledger.DecodeEntry(e.Bytes)
 		if err != nil {
@@ -111,6 +113,11 @@ func (v *verifier) readEntries() error {
 			}
 		}
 		v.place[entry.Index] = i
+		if entry.Kind == ledger.KindActivation {
+			if activations++; activations == int(ledger.RulesVersionNewest) {
+				break // the rules stop at this entry, and what follows may have any form
+			}
+		}
 	}
 	return nil
 }
@@ -153,14 +160,8 @@ func (v *verifier) trusted() error {
 		v.trustedBy = len(v.handovers)
 		return nil
 	}
-	if samePolicy(v.policy, v.trust.policy) {
-		return nil
-	}
-	for i, h := range slices.Backward(v.handovers) {
-		if samePolicy(h.before, v.trust.policy) && v.signedUnderTrust(v.handovers[:i+1]) {
-			v.trustedBy = len(v.handovers) - i
-			return nil
-		}
+	if members, outside := v.trust.policy.Split(ledger.QuorumGroup); v.leadsOn(members) {
+		return Witnessed(v.note, outside)
 	}
 	if _, err := v.trust.policy.Verify(v.note); err != nil {
 		return failed(v.whereNote(), err, "it is not final under the policy file, which is neither the policy in force nor one before it")
@@ -169,21 +170,40 @@ func (v *verifier) trusted() error {
 	return nil
 }
 
-// signedUnderTrust tells whether the trusted keys signed for this tree. A recovery names
+// leadsOn tells whether a policy file is the one in force, or leads to it.
+func (v *verifier) leadsOn(file *checkpoint.Policy) bool {
+	if SamePolicy(v.policy, file) {
+		return true
+	}
+	for i, h := range slices.Backward(v.handovers) {
+		if SamePolicy(h.before, file) && signedUnder(file, v.handovers[:i+1]) {
+			v.trustedBy = len(v.handovers) - i
+			return true
+		}
+	}
+	return false
+}
+
+// signedUnder tells whether the trusted keys signed for this tree. A recovery names
 // keys that need not have signed anything, so a forger could name the trusted ones.
-func (v *verifier) signedUnderTrust(handovers []handover) bool {
+func signedUnder(file *checkpoint.Policy, handovers []handover) bool {
 	return slices.ContainsFunc(handovers, func(h handover) bool {
-		_, err := v.trust.policy.Verify(h.note)
+		_, err := file.Verify(h.note)
 		return err == nil
 	})
 }
 
 // checkLines demands that every line of the note is by a key of the policy in
 // force, node by node, the log's before the cosigner's. That each holds is for
-// the policy to say; a line that nobody checks could be changed.
+// the policy to say; a line that nobody checks could be changed. Only lines of
+// outside witnesses may follow.
 func (v *verifier) checkLines() error {
 	keys := policyKeys(v.policy)
 	for i, line := range v.note.Signatures {
+		if isOutside(line, v.policy) {
+			keys = nil
+			continue
+		}
 		at := slices.IndexFunc(keys, func(k checkpoint.Key) bool { return k.Name == line.Name && k.ID() == line.KeyID })
 		if at < 0 {
 			return fail(v.whereNote(), "signature line %d, of %.100q, is not by a key of the policy in force, or stands twice or out of order", i+1, line.Name)

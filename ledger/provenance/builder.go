@@ -32,13 +32,17 @@ func NewBuilder(id ledger.LedgerID, genesis *ledger.Genesis) *Builder {
 			items: map[ledger.ItemID]*Item{}, events: map[ledger.EventID]*Event{}, attestations: map[ledger.EventID]*Attestation{},
 		},
 	}
-	for _, p := range rules.Genesis(genesis).Parties {
+	b.putParties(rules.Genesis(genesis).Parties...)
+	return b
+}
+
+func (b *Builder) putParties(parties ...rules.Party) {
+	for _, p := range parties {
 		b.graph.Parties[p.ID] = p
 		if p.Association {
 			b.graph.Associations[p.ID] = p.Name
 		}
 	}
-	return b
 }
 
 // Apply adds the next event. Events come in the order of their indexes, and every
@@ -59,9 +63,7 @@ func (b *Builder) Apply(a Applied) error {
 	}
 	b.graph.Events = append(b.graph.Events, event)
 	b.graph.events[event.ID] = event
-	for _, p := range a.Changes.Parties {
-		b.graph.Parties[p.ID] = p
-	}
+	b.putParties(a.Changes.Parties...)
 	if err := b.make(event); err != nil {
 		return err
 	}

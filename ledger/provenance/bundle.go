@@ -20,6 +20,11 @@ func OfBundle(r *bundle.Report, about ...ledger.ItemID) (*Graph, error) {
 			return nil, err
 		}
 	}
+	for _, inForce := range r.Policies { // handovers make the records of associations, and are not in Applied
+		for _, member := range inForce.Associations {
+			b.putParties(r.Parties[member.ID])
+		}
+	}
 	reading := Reading{Size: r.Checkpoint.Size, Subjects: about}
 	for _, item := range r.Items {
 		if len(about) == 0 {

@@ -222,6 +222,7 @@ func described(i *provenance.Item) []Field {
 	add("species", d.GetSpecies())
 	add("colour", d.GetColour())
 	add("clarity", d.GetClarity())
+	add("grade", telling.Grade(d))
 	add("cut", d.GetCut())
 	var sides []string
 	for _, side := range []uint32{d.GetLengthUm(), d.GetWidthUm(), d.GetHeightUm()} {

@@ -61,7 +61,7 @@ func PartName(part provenance.Part) string {
 	case cut == "other":
 		cut = ""
 	}
-	return phrase(count, cut, nature, Noun(m), weight, d.GetColour(), d.GetClarity())
+	return phrase(count, cut, nature, Noun(m), weight, d.GetColour(), d.GetClarity(), Grade(d))
 }
 
 // TagWeight is Weight with at least two decimals, as on a price tag.

@@ -110,3 +110,11 @@ func alloy(m rules.Matter) string {
 
 // thousandths rounds to the nearest; a thousand times the largest mass fits 64 bits.
 func thousandths(part, whole uint64) uint64 { return (part*1000 + whole/2) / max(whole, 1) }
+
+// Grade gives "premium" or "standard" for a laboratory-grown diamond that has such a grade, and else "".
+func Grade(d *custodyv1.Description) string {
+	if d.GetGrade() == custodyv1.Grade_GRADE_UNSPECIFIED {
+		return ""
+	}
+	return vocabulary.Word(d.Grade)
+}

@@ -185,6 +185,8 @@ func (w *watch) check(n *node, entry Entry) error {
 	switch {
 	case entry.Index < w.next:
 		tampered.What = fmt.Sprintf("it comes after entry %d was given", w.next-1)
+	case w.mine && entry.Event == nil:
+		tampered.What = "it holds no event, so it concerns nobody"
 	case w.mine:
 		return nil
 	case w.item != nil && !entry.Names(*w.item):

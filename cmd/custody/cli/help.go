@@ -20,7 +20,7 @@ var tasks = []struct{ title, commands string }{
 	{"Make, change and correct goods:", "transform label void correct reweigh attest border share release reenter item"},
 	{"Your business, its keys and computers:", "business lock unlock recover computer book profile login key"},
 	{"When something goes wrong:", "status incident dispute reclaim countersign"},
-	{"Prove and check:", "report lineage bundle verify check-page disclose receipt absence screen reconcile epcis policy"},
+	{"Prove and check:", "report lineage bundle verify check-page disclose receipt absence two-recoveries screen reconcile epcis policy"},
 	{"For associations and auditors:", "party gov rule hold audit export stats bench"},
 	{"For programmers:", "id certificate"},
 }

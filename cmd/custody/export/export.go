@@ -37,6 +37,8 @@ var (
 	// ErrInconsistent: the ledger is not a continuation of what the folder holds,
 	// or its entries do not give the root of its own checkpoint.
 	ErrInconsistent = errors.New("the ledger contradicts itself")
+	// ErrRecovered: a recovery lies between the folder and the ledger, and lost entries of the older one.
+	ErrRecovered = errors.New("a recovery lost entries that were exported; keep the folder, and export into an empty one")
 )
 
 // Source gives entries, unverified.
@@ -67,7 +69,7 @@ type Result struct {
 
 // Run makes the folder hold everything under the checkpoint. A folder whose
 // checkpoint is larger already is left as it is. The error wraps ErrForeign,
-// ErrDamaged or ErrInconsistent, or is the source's or the file system's.
+// ErrDamaged, ErrInconsistent or ErrRecovered, or is the source's or the file system's.
 func Run(ctx context.Context, c Config) (Result, error) {
 	note, err := checkpoint.ParseNote(c.Note)
 	if err != nil {
@@ -87,6 +89,11 @@ func Run(ctx context.Context, c Config) (Result, error) {
 		return Result{}, fmt.Errorf("%s: %w", c.Folder, err)
 	}
 	result := Result{Before: before.Size, Size: before.Size, Root: before.Root}
+	if before.Size > 0 && before.Origin != note.Origin {
+		if err := f.survives(ctx, c.Source, min(before.Size, note.Size), before); err != nil {
+			return result, err
+		}
+	}
 	if before.Size >= note.Size {
 		return result, f.continues(note.Checkpoint, before)
 	}
@@ -136,7 +143,7 @@ func (f *folder) claim(genesis []byte, origin string) (checkpoint.Checkpoint, er
 	if err != nil {
 		return none, fmt.Errorf("%w: its checkpoint: %w", ErrDamaged, err)
 	}
-	if note.Origin != origin {
+	if g, err := ledger.DecodeGenesis(genesis); note.Origin != origin && (err != nil || !g.HasOrigin(note.Origin)) {
 		return none, fmt.Errorf("%w: its checkpoint is of log %s", ErrForeign, note.Origin)
 	}
 	computed, err := merkle.RootAt(f.reader(note.Size), note.Size)
@@ -178,6 +185,21 @@ func (f *folder) continues(head, before checkpoint.Checkpoint) error {
 		return fmt.Errorf("%w: at size %d the checkpoint has root %v, the folder has %v", ErrInconsistent, head.Size, head.Root, computed)
 	}
 	return nil
+}
+
+// survives demands that the source has the folder's entries up to a size. The last one
+// stands for all, since each names the one before.
+func (f *folder) survives(ctx context.Context, source Source, size uint64, before checkpoint.Checkpoint) error {
+	own, err := f.reader(before.Size).Hashes(0, size-1, size)
+	if err != nil {
+		return fmt.Errorf("%w: %w", ErrDamaged, err)
+	}
+	return source.Entries(ctx, size-1, size, func(_ uint64, entry []byte) error {
+		if merkle.LeafHash(entry) != own[0] {
+			return ErrRecovered
+		}
+		return nil
+	})
 }
 
 // reader reads the tree of a size from the folder's tiles.

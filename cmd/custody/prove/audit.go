@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -13,6 +14,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
+	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -28,7 +31,7 @@ root; then that root under the final checkpoint of each source, which as many
 associations must have cosigned as the policy of that time asks for, and under the
 head that each node signed by itself. Nothing a node says is trusted.
 
-Without --node, --data, --dir and --tiles every node of the genesis is audited.
+Without --node, --data, --dir and --tiles the nodes of today's members are audited.
 Several sources must hold the same ledger. --data reads the data folder of a node,
 or a copy of it, while no node runs on it; --dir a folder with tiles, as
 'custody export' writes it; --tiles the same from a server.
@@ -36,7 +39,11 @@ or a copy of it, while no node runs on it; --dir a folder with tiles, as
 With --state the audit goes on from a file that an earlier audit wrote, and writes
 it anew if nothing was found. A ledger or a checkpoint that does not continue what
 was verified then, or is older, is refused. Keep the file where nobody else can
-change it.
+change it. If a recovery has lost entries of it, the audit says so, begins at entry 0
+again, and keeps the old file beside the new one.
+
+With --policy the ledger must also be the one of that policy file, its first or today's, and
+have the outside witnesses that the file demands. --dir then needs no genesis file.
 
 With --evidence every finding that signatures prove is kept as a file, which
 'custody verify' checks offline.
@@ -55,6 +62,8 @@ Exit code 3: a source could not be read to its end; the others were audited.`,
 	cmd.Flags().StringVar(&flags.state, "state", "", "`file` with the state that an earlier audit verified")
 	cmd.Flags().StringVar(&flags.evidence, "evidence", "", "`folder` for evidence of what is found")
 	cmd.Flags().BoolVar(&flags.watch, "watch", false, "go on until something does not hold")
+	cmd.Flags().StringVar(&flags.policyPath, "policy", "", "policy `file` that the ledger is held against")
+	cmd.MarkFlagsMutuallyExclusive("policy", "watch")
 	return cmd
 }
 
@@ -63,14 +72,25 @@ type auditFlags struct {
 	state    string
 	evidence string
 	watch    bool
+
+	policyPath string
+	policy     *checkpoint.Policy // read from it
 }
 
-func runAudit(ctx context.Context, a *cli.App, flags auditFlags) error {
+func runAudit(ctx context.Context, a *cli.App, flags auditFlags) (err error) {
+	if flags.policyPath != "" {
+		if flags.policy, err = verified.ReadPolicy(flags.policyPath); err != nil {
+			return err
+		}
+		if a.GenesisPath == "" && len(flags.log.Dirs) > 0 {
+			a.GenesisPath = filepath.Join(flags.log.Dirs[0], tile.GenesisPath) // proven by the policy in the end
+		}
+	}
 	state, err := startState(a, flags.state)
 	if err != nil {
 		return err
 	}
-	sources, closeAll, err := verified.Sources(a, flags.log, state)
+	sources, closeAll, err := verified.Sources(ctx, a, flags.log, state)
 	if err != nil {
 		return err
 	}
@@ -81,11 +101,35 @@ func runAudit(ctx context.Context, a *cli.App, flags auditFlags) error {
 		return watchAudit(ctx, a, flags, auditor, &progress)
 	}
 	report, err := auditor.Run(ctx)
+	if err == nil {
+		report, err = acrossRecovery(ctx, a, flags, auditor, report)
+	}
 	progress.Bar.Done()
 	if err != nil {
 		return err
 	}
-	return conclude(a, flags, report, state)
+	return conclude(a, flags, report, auditor.State)
+}
+
+// acrossRecovery audits from the genesis again where findings may come of an earlier state.
+// If a recovery explains them, the auditor goes on from the new state, and its report is given.
+func acrossRecovery(ctx context.Context, a *cli.App, flags auditFlags, auditor *audit.Auditor, report *audit.Report) (*audit.Report, error) {
+	earlier, anew := auditor.State, *auditor
+	if len(report.Findings()) == 0 || report.From == 1 || earlier.Policy().Council == nil {
+		return report, nil
+	}
+	anew.State, _ = audit.Start(earlier.GenesisFile()) // it was started from before
+	again, err := anew.Run(ctx)
+	recovery, ok := anew.State.Supersedes(earlier)
+	if err != nil || !ok || len(again.Findings()) > 0 {
+		return report, err
+	}
+	fmt.Fprintf(a.Err, "warning: a recovery lost entries %d to %d, which an earlier audit verified\n", recovery.Index, earlier.Head().Size-1)
+	auditor.State = anew.State
+	if flags.state != "" {
+		err = keyfile.Stream(fmt.Sprintf("%s.cluster-%d", flags.state, recovery.Cluster-1), 0o600, earlier.Save)
+	}
+	return again, err
 }
 
 // conclude keeps state and evidence, prints the report and gives the verdict.
@@ -93,6 +137,14 @@ func conclude(a *cli.App, flags auditFlags, report *audit.Report, state *audit.S
 	r, err := newAuditReport(report, state, flags.evidence)
 	if err != nil {
 		return err
+	}
+	if r.findings == 0 && r.read > 0 && flags.policy != nil {
+		if err := state.Under(flags.policy); err != nil {
+			return &cli.ExitError{
+				Code: cli.ExitTampered, Err: fmt.Errorf("audit: the ledger does not hold under %s: %w", flags.policyPath, err),
+				Hint: "Check that the file is the first or the present policy of this ledger, and that the nodes use the witnesses that it demands.",
+			}
+		}
 	}
 	if r.findings == 0 && r.read > 0 && flags.state != "" {
 		if err := keyfile.Stream(flags.state, 0o600, state.Save); err != nil {

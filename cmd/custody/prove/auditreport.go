@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/readable"
+	"github.com/custodyledger/custodyledger/cmd/custody/verified"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
@@ -18,19 +20,20 @@ import (
 
 // auditReport is the verdict.
 type auditReport struct {
-	OK       bool            `json:"ok"`
-	Ledger   string          `json:"ledger_id"`
-	From     uint64          `json:"from"`
-	Size     uint64          `json:"size"`
-	Root     string          `json:"root"`
-	Final    *audit.TreeHead `json:"final,omitempty"` // the largest final checkpoint that is verified
-	Items    int             `json:"items"`
-	Sources  []sourceReport  `json:"sources"`
-	State    string          `json:"state_file,omitempty"`
-	findings int
-	read     int // sources that were read to their end
-	unread   error
-	kept     bool // evidence was to be kept
+	OK         bool                `json:"ok"`
+	Ledger     string              `json:"ledger_id"`
+	From       uint64              `json:"from"`
+	Size       uint64              `json:"size"`
+	Root       string              `json:"root"`
+	Final      *audit.TreeHead     `json:"final,omitempty"` // the largest final checkpoint that is verified
+	Items      int                 `json:"items"`
+	Sources    []sourceReport      `json:"sources"`
+	State      string              `json:"state_file,omitempty"`
+	Recoveries readable.Recoveries `json:"recoveries,omitempty"`
+	findings   int
+	read       int // sources that were read to their end
+	unread     error
+	kept       bool // evidence was to be kept
 }
 
 type sourceReport struct {
@@ -51,7 +54,7 @@ type sourceReport struct {
 func newAuditReport(report *audit.Report, state *audit.State, folder string) (*auditReport, error) {
 	r := &auditReport{
 		Ledger: report.Ledger.String(), From: report.From, Size: report.Head.Size, Root: report.Head.Root.String(),
-		Final: report.Final, Items: state.Items(), kept: folder != "",
+		Final: report.Final, Items: state.Items(), Recoveries: state.Recoveries(), kept: folder != "",
 	}
 	for _, s := range report.Sources {
 		line := sourceReport{Name: s.Name, Size: s.Head.Size, Root: s.Head.Root, Final: s.Final, Own: s.Own, Behind: s.Behind, Finding: s.Finding}
@@ -106,6 +109,7 @@ func (r *auditReport) Text(w io.Writer) {
 	for _, s := range r.Sources {
 		s.text(w, r.kept)
 	}
+	fmt.Fprint(w, r.Recoveries)
 	if r.findings == 0 && r.read > 0 {
 		verdict := "ok"
 		if r.unread != nil {
@@ -183,6 +187,9 @@ func (r *auditReport) verdict() error {
 	}
 	if r.unread == nil {
 		return nil
+	}
+	if newer := verified.NewerRules(r.unread); newer != nil {
+		return newer
 	}
 	hint := "Nothing was audited."
 	if r.read > 0 {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/readable"
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -34,7 +35,7 @@ func watchAudit(ctx context.Context, a *cli.App, flags auditFlags, auditor *audi
 		if len(report.Findings()) > 0 {
 			return nil
 		}
-		if err := w.show(report); err != nil {
+		if err := w.show(report, auditor.State.Recoveries()); err != nil {
 			return err
 		}
 		if flags.state == "" || a.Now().Sub(saved) < watchSaveEvery {
@@ -46,6 +47,12 @@ func watchAudit(ctx context.Context, a *cli.App, flags auditFlags, auditor *audi
 	progress.Bar.Done()
 	switch {
 	case err == nil: // a finding
+		if report, err = acrossRecovery(ctx, a, flags, auditor, report); err != nil {
+			return err
+		}
+		if len(report.Findings()) == 0 {
+			return watchAudit(ctx, a, flags, auditor, progress)
+		}
 		return conclude(a, flags, report, auditor.State)
 	case ctx.Err() == nil || !errors.Is(err, ctx.Err()):
 		return err
@@ -57,23 +64,26 @@ func watchAudit(ctx context.Context, a *cli.App, flags auditFlags, auditor *audi
 
 // watching prints what changes while an audit goes on.
 type watching struct {
-	app      *cli.App
-	final    audit.TreeHead    // printed last
-	problems map[string]string // of sources that cannot be read, by name
+	app        *cli.App
+	final      audit.TreeHead    // printed last
+	recoveries int               // printed so far
+	problems   map[string]string // of sources that cannot be read, by name
 }
 
 // watchLine is a new final checkpoint.
 type watchLine struct {
 	audit.TreeHead
-	Cosigned []audit.CosignedReport `json:"cosigned"`
-	Sources  []string               `json:"sources"` // that have it
+	Cosigned   []audit.CosignedReport `json:"cosigned"`
+	Sources    []string               `json:"sources"`              // that have it
+	Recoveries readable.Recoveries    `json:"recoveries,omitempty"` // since the line before
 }
 
 func (l watchLine) Text(w io.Writer) {
+	fmt.Fprint(w, l.Recoveries)
 	fmt.Fprintf(w, "final: %d entries, root %s, cosigned by %s; at %s\n", l.Size, l.Root, cosigners(&audit.SignedReport{Cosigned: l.Cosigned}), strings.Join(l.Sources, ", "))
 }
 
-func (v *watching) show(report *audit.Report) error {
+func (v *watching) show(report *audit.Report, recoveries readable.Recoveries) error {
 	for _, s := range report.Sources {
 		problem := ""
 		if s.Err != nil {
@@ -91,7 +101,8 @@ func (v *watching) show(report *audit.Report) error {
 		return nil
 	}
 	v.final = *report.Final
-	line := watchLine{TreeHead: v.final}
+	line := watchLine{TreeHead: v.final, Recoveries: recoveries[v.recoveries:]}
+	v.recoveries = len(recoveries)
 	for _, s := range report.Sources {
 		if s.Err == nil && s.Final != nil && s.Final.TreeHead == v.final {
 			line.Cosigned, line.Sources = s.Final.Cosigned, append(line.Sources, s.Name)

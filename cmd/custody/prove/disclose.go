@@ -81,7 +81,7 @@ func disclose(a *cli.App, cmd *cobra.Command, eventText, path string, field cust
 	case err != nil:
 		return err
 	case state.Receipt == nil:
-		return notRecorded(id, state)
+		return notRecorded(id, state, c.Members().Recoveries)
 	case state.Proof == nil:
 		return cli.NotFinal(id, a.Timeout)
 	case signed == nil:

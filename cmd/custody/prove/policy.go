@@ -11,20 +11,26 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 )
 
 // Policy is 'custody policy'.
 func Policy(a *cli.App) *cobra.Command {
 	var from string
+	var witnesses []string
 	cmd := &cobra.Command{
 		Use:   "policy",
 		Short: "Print whose signatures make a checkpoint final, as a policy file (C2SP tlog-policy)",
 		Long: `Print whose signatures make a checkpoint final, as a policy file (C2SP
 tlog-policy). It is all that 'custody verify' needs. The policy is the one of the
-genesis, or with --bundle the one in force in a bundle, which is verified first.`,
+genesis, or with --bundle the one in force in a bundle, which is verified first.
+An older policy file leads to the later ones.
+
+With --witness the file also demands that outside witness's cosignature, whoever the
+members are by then. Former members cannot sign a second history without it.`,
 		Args: cli.Arguments(),
 		RunE: func(*cobra.Command, []string) error {
-			file, genesis, err := a.Genesis()
+			_, genesis, err := a.Genesis()
 			if err != nil {
 				return err
 			}
@@ -34,17 +40,23 @@ genesis, or with --bundle the one in force in a bundle, which is verified first.
 				if err != nil {
 					return err
 				}
-				trust, err := bundle.TrustGenesis(file)
+				trust, err := verified.NewTrust(a, "")
 				if err != nil {
 					return err
 				}
-				report, err := bundle.Verify(b, trust)
+				report, err := trust.Verify(b)
 				if err != nil {
 					return verified.NotProven(from, err)
 				}
 				policy = report.Policy
 			}
-			text, err := policy.Checkpoint().Encode()
+			keys := make([]checkpoint.Key, len(witnesses))
+			for i, vkey := range witnesses {
+				if keys[i], err = checkpoint.ParseKey(vkey); err != nil {
+					return fmt.Errorf("--witness: %w", err)
+				}
+			}
+			text, err := policy.Checkpoint().Demanding(keys...).Encode()
 			if err != nil {
 				return err
 			}
@@ -52,6 +64,7 @@ genesis, or with --bundle the one in force in a bundle, which is verified first.
 		},
 	}
 	cmd.Flags().StringVar(&from, "bundle", "", "bundle `file` of the ledger, from which later changes of the policy are taken")
+	cmd.Flags().StringArrayVar(&witnesses, "witness", nil, "`vkey` of an outside witness to demand (Ed25519 or ML-DSA-44), may be repeated")
 	return cmd
 }
 

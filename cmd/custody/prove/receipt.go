@@ -1,6 +1,7 @@
 package prove
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -82,7 +83,8 @@ type receiptReport struct {
 	// ProofFile is where the proof was written to.
 	ProofFile string `json:"proof_file,omitempty"`
 	// Saved are the files of --save.
-	Saved []string `json:"saved,omitempty"`
+	Saved      []string            `json:"saved,omitempty"`
+	Recoveries readable.Recoveries `json:"recoveries,omitempty"`
 }
 
 func (r *receiptReport) Text(w io.Writer) {
@@ -101,6 +103,7 @@ func (r *receiptReport) Text(w io.Writer) {
 	for _, file := range r.Saved {
 		fmt.Fprintf(w, "  saved     %s\n", file)
 	}
+	fmt.Fprint(w, r.Recoveries)
 }
 
 type receiptFlags struct{ proof, save, notAfter string }
@@ -111,11 +114,12 @@ func showReceipt(ctx context.Context, a *cli.App, c *client.Client, query client
 		return err
 	}
 	if state.Receipt == nil {
-		return notRecorded(query.Event, state)
+		members, err := c.AskMembers(ctx) // a recovery may have lost it
+		return cmp.Or(err, notRecorded(query.Event, state, members.Recoveries))
 	}
 	r := &receiptReport{
 		Event: query.Event.String(), Recorded: true, Index: state.Receipt.Index, RecordedAt: state.Receipt.RecordedAt,
-		LeafHash: state.Receipt.Leaf.String(), State: "committed", TreeSize: state.At.Size,
+		LeafHash: state.Receipt.Leaf.String(), State: "committed", TreeSize: state.At.Size, Recoveries: c.Members().Recoveries,
 	}
 	if signed != nil {
 		r.Proven, r.TreeSize, r.TreeRoot = true, tree.Size, tree.Root.String()
@@ -237,10 +241,13 @@ func saveEvent(dir string, signed ledger.SignedEvent) (files []string, err error
 	return files, err
 }
 
-func notRecorded(id ledger.EventID, state *client.ReceiptState) error {
+func notRecorded(id ledger.EventID, state *client.ReceiptState, recoveries readable.Recoveries) error {
 	err := fmt.Errorf("event %s is not recorded: none of %d entries up to ledger time %s holds it; it can still be recorded until its own not_after, after that never", id, state.At.Size, telling.Moment(state.At.LedgerTime))
 	if state.Status == custodyv1.ReceiptStatus_RECEIPT_STATUS_EXPIRED {
 		err = fmt.Errorf("event %s is not recorded and never will be: none of %d entries up to ledger time %s, which is past its not_after, holds it", id, state.At.Size, telling.Moment(state.At.LedgerTime))
+	}
+	if len(recoveries) > 0 {
+		return &cli.ExitError{Code: cli.ExitRefused, Err: err, Hint: recoveries.String() + "If you have a receipt from before, keep it, tell your association, and record the event again."}
 	}
 	return &cli.ExitError{Code: cli.ExitRefused, Err: err}
 }

@@ -28,7 +28,11 @@ The keys of the associations may have changed since. A bundle shows that by itse
 the other files give --bundle too: any bundle of the ledger that is newer than the last
 change, such as 'custody bundle --governance -o FILE' writes. It is verified first, and leads
 from the genesis or the policy file to the policy that was in force at the file's
-checkpoint.`,
+checkpoint.
+
+Former members can sign a second history from the time when they were a quorum. The file is
+therefore held against --bundle ('custody gov export' writes today's members), and against
+the members that this computer knows.`,
 		Args: cli.Arguments("FILE"),
 		RunE: func(_ *cobra.Command, args []string) error {
 			file, err := cli.ReadLimited(args[0], bundle.BytesMax)

@@ -19,15 +19,11 @@ import (
 )
 
 func verifyBundle(file []byte, trust verified.Trust) (cli.Result, error) {
-	with, err := trust.Bundle()
+	report, err := trust.Verify(file)
 	if err != nil {
 		return nil, err
 	}
-	report, err := bundle.Verify(file, with)
-	if err != nil {
-		return nil, err
-	}
-	return newBundleReport(report)
+	return newBundleReport(report, trust)
 }
 
 type bundleReport struct {
@@ -43,6 +39,7 @@ type bundleReport struct {
 	Items    []provenItem  `json:"items"`
 	Proves   []string      `json:"proves"`
 	NotShown []string      `json:"does_not_prove"`
+	verified.Currency
 }
 
 type partyBehind struct {
@@ -68,7 +65,7 @@ type holderSpan struct {
 	At     uint64 `json:"from_ms"`
 }
 
-func newBundleReport(b *bundle.Report) (*bundleReport, error) {
+func newBundleReport(b *bundle.Report, trust verified.Trust) (*bundleReport, error) {
 	r := &bundleReport{
 		Kind: "bundle", Ledger: b.Ledger.String(), Name: b.Genesis.Name, Size: b.Checkpoint.Size, Root: b.Checkpoint.Root.String(),
 		Quorum: b.Policy.Quorum, Changes: b.Handovers,
@@ -76,14 +73,13 @@ func newBundleReport(b *bundle.Report) (*bundleReport, error) {
 	for _, c := range b.Cosigned {
 		r.Cosigned = append(r.Cosigned, cosignedBy{c.Association, c.Node, c.At * 1000})
 	}
-	names := map[ledger.PartyID]string{}
-	for _, a := range b.Genesis.Associations {
-		names[a.AssociationID()] = a.Name
-	}
 	for _, p := range b.Involved() {
 		behind := partyBehind{Party: p.ID.String(), Role: words.Of(p.Role), Country: p.Country, Admitted: p.Admitted}
 		for _, m := range p.Memberships {
-			name := names[m.Association]
+			name := b.Parties[m.Association].Name
+			if left := b.Parties[m.Association].Left; left != 0 {
+				name += " (left the ledger on " + telling.Day(left) + ")"
+			}
 			if m.Suspended {
 				name += " (suspended)"
 			}
@@ -98,6 +94,8 @@ func newBundleReport(b *bundle.Report) (*bundleReport, error) {
 		}
 		r.Items = append(r.Items, item)
 	}
+	currency, limit := trust.Currency(b.Recoveries)
+	r.Currency, r.NotShown = currency, []string{limit}
 	r.conclude(b)
 	return r, nil
 }
@@ -168,7 +166,7 @@ func (r *bundleReport) conclude(b *bundle.Report) {
 func (r *bundleReport) concludePolicy(b *bundle.Report) {
 	r.Proves = append(r.Proves,
 		fmt.Sprintf("After the first %d entries of ledger %s a checkpoint is final with the signatures of %d associations of %d, by the keys that 'custody policy --bundle FILE' prints.", r.Size, r.Name, r.Quorum, len(b.Policy.Nodes)),
-		fmt.Sprintf("The policy was changed %d times up to there, each time by as many associations as the policy before asked for.", len(r.Changes)))
+		fmt.Sprintf("The policy was changed %d times up to there, each time by as many associations as the policy before asked for.", len(r.Changes)-len(b.Recoveries)))
 	r.NotShown = append(r.NotShown,
 		fmt.Sprintf("A later change of the policy, after entry %d. Ask for a newer bundle.", r.Size-1),
 		"Anything about an item: it holds none.")
@@ -184,6 +182,7 @@ func (r *bundleReport) Text(w io.Writer) {
 	for _, index := range r.Changes {
 		fmt.Fprintf(w, "  policy changed by entry %d\n", index)
 	}
+	fmt.Fprint(w, r.Recoveries)
 	for _, i := range r.Items {
 		fmt.Fprintln(w)
 		i.Text(w)

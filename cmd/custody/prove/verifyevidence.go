@@ -14,6 +14,10 @@ func verifyEvidence(file []byte, trust verified.Trust) (cli.Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	return judgeEvidence(e, trust)
+}
+
+func judgeEvidence(e *evidence.Evidence, trust verified.Trust) (*evidenceReport, error) {
 	with, err := trust.Evidence()
 	if err != nil {
 		return nil, err
@@ -35,6 +39,7 @@ type evidenceReport struct {
 	Answerable []accused `json:"answerable,omitempty"`
 	Proves     []string  `json:"proves"`
 	NotShown   []string  `json:"does_not_prove"`
+	File       string    `json:"evidence_file,omitempty"` // where it was just written
 }
 
 type accused struct {
@@ -58,6 +63,9 @@ func (r *evidenceReport) Text(w io.Writer) {
 	}
 	for _, a := range r.Answerable {
 		fmt.Fprintf(w, "  has to explain %s\n", a.Name)
+	}
+	if r.File != "" {
+		fmt.Fprintf(w, "  saved in       %s\n", r.File)
 	}
 	writeVerdict(w, r.Proves, r.NotShown)
 }

@@ -45,6 +45,7 @@ type proofReport struct {
 	Cosigned   []cosignedBy `json:"cosigned"`
 	Proves     []string     `json:"proves"`
 	NotShown   []string     `json:"does_not_prove"`
+	verified.Currency
 }
 
 func verifyProof(file []byte, signed ledger.SignedEvent, entry []byte, trust verified.Trust) (*proofReport, error) {
@@ -76,12 +77,18 @@ func verifyProof(file []byte, signed ledger.SignedEvent, entry []byte, trust ver
 	if rejection != nil {
 		return nil, rejection
 	}
+	if err := trust.Survives(decoded.Index, final.Checkpoint); err != nil {
+		return nil, err
+	}
+	currency, limit := trust.Currency(nil)
 	r := &proofReport{
-		Kind: "proof", Name: final.Origin, Event: event.ID.String(), Index: decoded.Index, RecordedAt: decoded.RecordedAt, Size: final.Size,
+		Currency: currency,
+		Kind:     "proof", Name: final.Origin, Event: event.ID.String(), Index: decoded.Index, RecordedAt: decoded.RecordedAt, Size: final.Size,
 		Proves: []string{fmt.Sprintf("The event stands in ledger %s as entry %d, recorded %s.", final.Origin, decoded.Index, telling.Moment(decoded.RecordedAt))},
 		NotShown: []string{
 			"What happened before and after it on the same item: a bundle shows that.",
 			"That whoever signed it was permitted to: the nodes have checked it, a bundle shows it.",
+			limit,
 		},
 	}
 	for _, c := range final.Cosigned {
@@ -95,5 +102,6 @@ func (r *proofReport) Text(w io.Writer) {
 	for _, c := range r.Cosigned {
 		fmt.Fprintf(w, "  signed by      %s at %s\n", c.Association, telling.Moment(c.At))
 	}
+	fmt.Fprint(w, r.Recoveries)
 	writeVerdict(w, r.Proves, r.NotShown)
 }

@@ -117,7 +117,7 @@ func (word wording) event(body any) string {
 	case *custodyv1.Incident:
 		return "reported it " + word(b.Kind)
 	}
-	return fmt.Sprintf("did something this program has no words for (%T)", body)
+	return word.members(body)
 }
 
 func (word wording) transform(b *custodyv1.Transform) string {

@@ -35,6 +35,7 @@ var Facts = []Fact{
 	{"shape", false, func(g *registration) string { return g.Description.GetShape() }},
 	{"colour", false, func(g *registration) string { return g.Description.GetColour() }},
 	{"clarity", false, func(g *registration) string { return g.Description.GetClarity() }},
+	{"grade", false, func(g *registration) string { return telling.Grade(g.Description) }},
 	{"cut", false, func(g *registration) string { return g.Description.GetCut() }},
 	{"length", true, measured((*description).GetLengthUm, measure.FormatMillimetres)},
 	{"width", true, measured((*description).GetWidthUm, measure.FormatMillimetres)},

@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -76,6 +77,8 @@ func idText(field protoreflect.Name, b []byte) string {
 	switch {
 	case len(b) == len(ledger.ItemID{}) && field == "item":
 		return ledger.ItemID(b).String()
+	case len(b) == len(sign.KeyID{}) && field == "revoke":
+		return ledger.KeyIDText(sign.KeyID(b))
 	case len(b) == len(ledger.PartyID{}):
 		return ledger.PartyID(b).String()
 	}

@@ -45,7 +45,7 @@ func Goods(g GoodsLike) string {
 		parts[0] = words.Of(form) + ", " + parts[0]
 	}
 	parts = append(parts, fmt.Sprintf("%s (%s)", massText(g.GetMaterial(), g.GetMass().GetMicrograms()), words.Of(g.GetMass().GetBasis())))
-	for _, named := range []struct{ name, value string }{{"", d.GetShape()}, {"cut ", d.GetCut()}, {"colour ", d.GetColour()}, {"clarity ", d.GetClarity()}} {
+	for _, named := range []struct{ name, value string }{{"", d.GetShape()}, {"cut ", d.GetCut()}, {"colour ", d.GetColour()}, {"clarity ", d.GetClarity()}, {"grade ", telling.Grade(d)}} {
 		if named.value != "" {
 			parts = append(parts, named.name+named.value)
 		}

@@ -47,11 +47,7 @@ func Bundle(a *cli.App, cmd *cobra.Command, items []string, from BundleFlags) ([
 	if err != nil {
 		return nil, nil, err
 	}
-	with, err := trust.Bundle()
-	if err != nil {
-		return nil, nil, err
-	}
-	proved, err := bundle.Verify(file, with)
+	proved, err := trust.Verify(file)
 	if err != nil {
 		return nil, nil, NotProven(from.bundle, err)
 	}
@@ -103,19 +99,18 @@ func fetchProof(a *cli.App, cmd *cobra.Command, items []string, from BundleFlags
 // ItemGraph makes the graph of an item from a bundle that is fetched or read, and verified.
 func ItemGraph(ctx context.Context, a *cli.App, items []string, path string) (*provenance.Graph, error) {
 	if path != "" {
-		file, _, err := a.Genesis()
-		if err != nil {
+		if _, _, err := a.Genesis(); err != nil {
 			return nil, err
 		}
 		b, err := cli.ReadLimited(path, bundle.BytesMax)
 		if err != nil {
 			return nil, err
 		}
-		trust, err := bundle.TrustGenesis(file)
+		trust, err := NewTrust(a, "")
 		if err != nil {
 			return nil, err
 		}
-		report, err := bundle.Verify(b, trust)
+		report, err := trust.Verify(b)
 		if err != nil {
 			return nil, NotProven(path, err)
 		}

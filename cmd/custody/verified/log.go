@@ -4,6 +4,7 @@ package verified
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,7 +36,7 @@ func LogStates(ctx context.Context, a *cli.App, flags LogFlags, use func(provena
 	if err != nil {
 		return none, 0, err
 	}
-	sources, closeAll, err := Sources(a, flags, state)
+	sources, closeAll, err := Sources(ctx, a, flags, state)
 	if err != nil {
 		return none, 0, err
 	}
@@ -61,7 +62,7 @@ func LogStates(ctx context.Context, a *cli.App, flags LogFlags, use func(provena
 			break
 		}
 	}
-	return none, 0, &cli.ExitError{Code: cli.ExitUnreachable, Err: unread}
+	return none, 0, cmp.Or[error](NewerRules(unread), &cli.ExitError{Code: cli.ExitUnreachable, Err: unread})
 }
 
 // readLog runs the rules on the entries of a source once more, one event at a
@@ -73,6 +74,7 @@ func readLog(ctx context.Context, file []byte, genesis *ledger.Genesis, source a
 	}
 	verifier := sign.NewVerifier(sign.PreparedKeysDefault)
 	size := audited.Head().Size
+	var associations []rules.Party // changed by entries without an event, and given with the next event
 	err = source.Entries(ctx, 1, size, func(raw []byte) error {
 		entry, err := ledger.DecodeEntry(raw)
 		if err != nil {
@@ -94,8 +96,10 @@ func readLog(ctx context.Context, file []byte, genesis *ledger.Genesis, source a
 		changes := sequencer.Changes()
 		state.Apply(rules.Block{Entries: []rules.Sequenced{appended}, Changes: changes})
 		if appended.Candidate.Event == nil {
+			associations = append(associations, changes.Parties...)
 			return nil
 		}
+		changes.Parties, associations = append(associations, changes.Parties...), nil
 		return use(provenance.Applied{Event: appended.Candidate.Event, Index: entry.Index, RecordedAt: entry.RecordedAt, Changes: changes}, state)
 	})
 	if err != nil {

@@ -2,6 +2,7 @@ package verified
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
@@ -29,7 +30,7 @@ func (f *LogFlags) Add(cmd *cobra.Command) {
 
 // Sources opens the folders and connects to the servers and nodes that are to be
 // audited.
-func Sources(a *cli.App, flags LogFlags, state *audit.State) (sources []audit.Source, closeAll func(), err error) {
+func Sources(ctx context.Context, a *cli.App, flags LogFlags, state *audit.State) (sources []audit.Source, closeAll func(), err error) {
 	var closers []io.Closer
 	closeAll = func() {
 		for _, c := range closers {
@@ -68,8 +69,12 @@ func Sources(a *cli.App, flags LogFlags, state *audit.State) (sources []audit.So
 		if err != nil {
 			return nil, closeAll, err
 		}
-		addresses = all.Addresses()
 		closers = append(closers, all)
+		// Two histories are for the audit to examine.
+		if _, err := all.AskMembers(ctx); err != nil && !errors.Is(err, client.ErrOtherHistory) {
+			return nil, closeAll, err
+		}
+		addresses = all.Addresses()
 	}
 	for _, address := range addresses {
 		c, err := a.ClientOf([]string{address})

@@ -1,6 +1,7 @@
 package verified
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -9,31 +10,29 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
+	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // Trust is what somebody verifies with: a policy file or the genesis, and perhaps
 // how the policy changed.
 type Trust struct {
 	policy  *checkpoint.Policy
-	genesis []byte         // nil with a policy file that no bundle leads from
-	changes *bundle.Report // nil without a bundle
+	genesis []byte             // nil with a policy file that no bundle leads from
+	changes *bundle.Report     // of --bundle, or of the members that this computer knows; else nil
+	outside *checkpoint.Policy // witnesses that the policy file demands; else nil
+	since   uint64             // ledger time at which policy came into force; 0 if not known
+	app     *cli.App
 }
 
 // NewTrust reads the policy file, or the genesis if there is none.
 func NewTrust(a *cli.App, policyPath string) (Trust, error) {
 	if policyPath != "" {
-		b, err := cli.ReadLimited(policyPath, checkpoint.PolicyBytesMax)
+		policy, err := ReadPolicy(policyPath)
 		if err != nil {
-			return Trust{}, fmt.Errorf("policy: %w", err)
+			return Trust{}, err
 		}
-		policy, err := checkpoint.ParsePolicy(b)
-		if err != nil {
-			return Trust{}, fmt.Errorf("policy %s: %w", policyPath, err)
-		}
-		if policy.Origin() == "" {
-			return Trust{}, fmt.Errorf("policy %s names no log, and would trust any", policyPath)
-		}
-		return Trust{policy: policy}, nil
+		_, outside := policy.Split(ledger.QuorumGroup)
+		return Trust{policy: policy, outside: outside, app: a}, nil
 	}
 	if a.GenesisPath == "" {
 		return Trust{}, fmt.Errorf("nothing to verify with: say --policy FILE, or --genesis FILE or %s. The policy file names the associations whose signatures count; "+
@@ -43,7 +42,23 @@ func NewTrust(a *cli.App, policyPath string) (Trust, error) {
 	if err != nil {
 		return Trust{}, err
 	}
-	return Trust{policy: genesis.Policy().Checkpoint(), genesis: file}, nil
+	return Trust{policy: genesis.Policy().Checkpoint(), genesis: file, changes: storedMembers(a, file), since: genesis.CreatedMs, app: a}, nil
+}
+
+// ReadPolicy reads a policy file that names a log.
+func ReadPolicy(policyPath string) (*checkpoint.Policy, error) {
+	b, err := cli.ReadLimited(policyPath, checkpoint.PolicyBytesMax)
+	if err != nil {
+		return nil, fmt.Errorf("policy: %w", err)
+	}
+	policy, err := checkpoint.ParsePolicy(b)
+	if err != nil {
+		return nil, fmt.Errorf("policy %s: %w", policyPath, err)
+	}
+	if policy.Origin() == "" {
+		return nil, fmt.Errorf("policy %s names no log, and would trust any", policyPath)
+	}
+	return policy, nil
 }
 
 // Led verifies a bundle and trusts the policies that it leads to. A policy file that
@@ -53,14 +68,14 @@ func (t Trust) Led(bundlePath string) (Trust, error) {
 	if err != nil {
 		return t, fmt.Errorf("--bundle: %w", err)
 	}
-	with, err := t.Bundle()
+	given, err := t.Verify(file)
 	if err != nil {
-		return t, err
-	}
-	if t.changes, err = bundle.Verify(file, with); err != nil {
 		return t, NotProven(bundlePath, err)
 	}
-	if t.changes.OfFile {
+	if t.changes == nil || !t.changes.Governance.Revision().After(given.Governance.Revision()) {
+		t.changes = given
+	}
+	if given.OfFile {
 		return t, fmt.Errorf("--bundle %s: the policy file was never in force on ledger %s, so that nothing leads from it to another one: leave --bundle out, or say --genesis FILE instead of --policy", bundlePath, t.changes.Genesis.Name)
 	}
 	t.genesis, err = t.changes.Genesis.Encode()
@@ -76,7 +91,8 @@ func (t Trust) Judge(rawNote []byte) (*checkpoint.Policy, error) {
 	if err != nil {
 		return nil, err
 	}
-	return t.changes.For(note.Size).Checkpoint(), nil
+	policy, err := t.policyOf(note)
+	return policy, cmp.Or(err, bundle.Witnessed(note, t.outside))
 }
 
 // Bundle gives what bundles are held against.
@@ -92,13 +108,18 @@ func (t Trust) Evidence() (*evidence.Trust, error) {
 	if t.genesis == nil {
 		return evidence.FromPolicy(t.policy), nil
 	}
-	var later []ledger.Policy
-	if t.changes != nil {
-		for _, p := range t.changes.Policies[1:] {
-			later = append(later, p.Policy)
-		}
+	if t.changes == nil {
+		return evidence.FromGenesis(t.genesis)
 	}
-	return evidence.FromGenesis(t.genesis, later...)
+	var later []ledger.Policy
+	for _, p := range t.changes.Policies[1:] {
+		later = append(later, p.Policy)
+	}
+	trust, err := evidence.FromGenesis(t.genesis, later...)
+	if err == nil {
+		trust.SetAssociations(t.changes.Parties, t.changes.Keys)
+	}
+	return trust, err
 }
 
 // NotProven is the error of a file that does not verify with what is trusted. What
@@ -107,7 +128,7 @@ func (t Trust) NotProven(path string, err error) error {
 	failed := NotProven(path, err)
 	var own *cli.ExitError
 	switch {
-	case !errors.As(failed, &own) || errors.Is(err, evidence.ErrTrust):
+	case !errors.As(failed, &own) || own.Hint != provesNothing:
 	case t.changes != nil:
 		own.Hint += fmt.Sprintf(" If the keys of the associations changed after entry %d, where the bundle ends, give a newer one with --bundle.", t.changes.Checkpoint.Size-1)
 	case errors.Is(err, checkpoint.ErrNoQuorum) || errors.Is(err, evidence.ErrUnproven):
@@ -124,8 +145,28 @@ func NotProven(path string, err error) error {
 			Hint: "Hold it against the genesis of the ledger: --genesis FILE without --policy, or --bundle FILE, which holds it.",
 		}
 	}
-	return &cli.ExitError{
-		Err: fmt.Errorf("%s does not verify: %w", path, err), Code: cli.ExitTampered,
-		Hint: "It proves nothing. Keep the file and ask whoever gave it to you.",
+	if newer := NewerRules(fmt.Errorf("%s cannot be judged: %w", path, err)); newer != nil {
+		return newer
 	}
+	hint := provesNothing
+	switch {
+	case errors.Is(err, bundle.ErrOtherHistory):
+		hint = "Do not rely on it. Keep the file, and give it to your association."
+	case errors.Is(err, bundle.ErrLost):
+		hint = "Keep the file: it shows what was final then. Ask with 'custody receipt' whether the event was recorded again."
+	case errors.Is(err, bundle.ErrNotWitnessed):
+		hint = "Ask for a new file from a node that uses these witnesses. Bundles carry their signatures from rules version 2 on."
+	}
+	return &cli.ExitError{Err: fmt.Errorf("%s does not verify: %w", path, err), Code: cli.ExitTampered, Hint: hint}
+}
+
+const provesNothing = "It proves nothing. Keep the file and ask whoever gave it to you."
+
+// NewerRules gives the error to end with if err says that this program is too old, and else nil.
+func NewerRules(err error) error {
+	rejection, ok := errors.AsType[*ledger.Rejection](err)
+	if ok && rejection.Reason == ledger.RulesUnknown || errors.Is(err, &client.Refused{Reason: ledger.RulesUnknown}) {
+		return &cli.ExitError{Err: err, Code: cli.ExitRefused, Hint: "This program is too old to judge it. Get the newer release from your association, and try again."}
+	}
+	return nil
 }

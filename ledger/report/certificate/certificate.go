@@ -149,6 +149,7 @@ func stoneFacts(stone provenance.Part) (facts look.Facts) {
 	facts.Add("Weight", telling.TagWeight(m.Mass, m.Material))
 	facts.Add("Colour", telling.Capital(d.GetColour()))
 	facts.Add("Clarity", d.GetClarity())
+	facts.Add("Grade", telling.Grade(d))
 	facts.Add("Cut", telling.Capital(d.GetCut()))
 	var sides []string
 	for _, um := range []uint32{d.GetLengthUm(), d.GetWidthUm(), d.GetHeightUm()} {

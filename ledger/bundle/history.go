@@ -1,0 +1,96 @@
+package bundle
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/merkle"
+)
+
+// Errors of a bundle that holds by itself, and not beside what else is known.
+var (
+	ErrOtherHistory = errors.New("it is of a second history, which former members may have signed")
+	ErrLost         = errors.New("the ledger lost it in a recovery")
+)
+
+// mark is an entry that every later bundle of the same history has.
+type mark struct {
+	index, at uint64
+	leaf      merkle.Hash
+}
+
+func (v *verifier) marks() (marks []mark) {
+	activated := false
+	for i, e := range v.entries {
+		activated = activated || e.Kind == ledger.KindActivation
+		if !e.Kind.HasEvent() || activated && e.Kind.Governs() {
+			marks = append(marks, mark{e.Index, e.RecordedAt, merkle.LeafHash(v.bundle.Entries[i].Bytes)})
+		}
+	}
+	return marks
+}
+
+// TrustedSince gives the ledger time at which the trusted policy came into force; 0 with OfFile.
+func (r *Report) TrustedSince() uint64 {
+	if r.OfFile {
+		return 0
+	}
+	since := r.Policies[len(r.Policies)-1-r.Trusted].Since
+	return r.marks[slices.IndexFunc(r.marks, func(m mark) bool { return m.index == since })].at
+}
+
+// Losing finds the recovery that lost the last entries under a checkpoint.
+func (r *Report) Losing(c checkpoint.Checkpoint) (Recovery, bool) {
+	for _, recovery := range r.Recoveries {
+		if c.Size > recovery.Index && c.Size <= recovery.Index+recovery.Lost && c.Origin == r.For(recovery.Index).Origin {
+			return recovery, true
+		}
+	}
+	return Recovery{}, false
+}
+
+// Agrees holds a bundle against another one of its ledger, older or newer, that is known to be
+// true. The error wraps ErrOtherHistory or ErrLost. A second history that ends, by size and by
+// time, before the next entry of governance cannot be told from the true one.
+func (r *Report) Agrees(known *Report) error {
+	shared := 0
+	for shared < min(len(r.marks), len(known.marks)) && r.marks[shared] == known.marks[shared] {
+		shared++
+	}
+	index, at := r.last()
+	own, other := r.marks[shared:], known.marks[shared:]
+	if recovery, ok := known.Losing(r.Checkpoint); ok && len(other) > 0 && other[0].index == recovery.Index && (len(own) == 0 || own[0].index >= recovery.Index) {
+		if index < recovery.Index {
+			return nil
+		}
+		return fmt.Errorf("entry %d was final, but %w at entry %d", index, ErrLost, recovery.Index)
+	}
+	recovers := len(own) > 0 && slices.ContainsFunc(r.Recoveries, func(c Recovery) bool { return c.Index == own[0].index })
+	switch {
+	case len(other) > 0 && (other[0].index < r.Checkpoint.Size || other[0].at < at || len(own) > 0):
+		return fmt.Errorf("%w: it goes on without what the associations decided in entry %d", ErrOtherHistory, other[0].index)
+	case recovers: // which may have lost the end of what is known
+		return nil
+	case len(own) > 0 && own[0].index < known.Checkpoint.Size, r.Checkpoint.Size == known.Checkpoint.Size && r.Checkpoint.Root != known.Checkpoint.Root:
+		return fmt.Errorf("%w: it differs within the first %d entries", ErrOtherHistory, known.Checkpoint.Size)
+	}
+	return nil
+}
+
+// last gives the index of the last entry, and the latest ledger time that the bundle claims.
+func (r *Report) last() (index, at uint64) {
+	m := r.marks[len(r.marks)-1]
+	index, at = m.index, m.at
+	for _, a := range r.Applied {
+		index, at = max(index, a.Index), max(at, a.RecordedAt)
+	}
+	for _, item := range r.Items {
+		if item.Stated != nil {
+			at = max(at, item.Stated.At)
+		}
+	}
+	return index, at
+}
