@@ -18,6 +18,8 @@ func TestCheckPage(t *testing.T) {
 		"bundle vectors":    testBundleVectors,
 		"signature vectors": testSignatureVectors,
 		"random trade":      testRandomTrade,
+		"members":           testMembers,
+		"recovered":         testRecovered,
 		"files":             testFiles,
 		"links":             testLinks,
 	} {

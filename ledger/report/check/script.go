@@ -77,6 +77,7 @@ func schemaModule() string {
 		Karats:     telling.Karats,
 	}
 	s.addMessage(new(custodyv1.Event).ProtoReflect().Descriptor())
+	s.addMessage(new(custodyv1.Motion).ProtoReflect().Descriptor())
 	for _, t := range vocabulary.Treatments() {
 		s.Treatments[t.Code] = t.Words
 	}
@@ -94,7 +95,7 @@ func (s *schema) addMessage(message protoreflect.MessageDescriptor) protoreflect
 		} else if f.Enum() != nil {
 			kind = s.addEnum(f.Enum())
 		}
-		if f.ContainingOneof() != nil {
+		if f.ContainingOneof() != nil && message.Name() == "Event" {
 			s.Bodies = append(s.Bodies, f.Name())
 		}
 		fields[f.Number()] = field{f.Name(), kind, f.IsList()}

@@ -3,7 +3,7 @@ import { concat, demand, hex, same, unbase64, unhex, utf8 } from './bytes.js';
 import { signatureHolds } from './ed25519.js';
 import { sha256 } from './sha2.js';
 
-const LOG = 1, COSIGNER = 4;
+const LOG = 1, COSIGNER = 4, ML_DSA = 6;
 
 export function parseNote(bytes) {
   const match = /^(([^\n]+)\n(0|[1-9]\d{0,14})\n(\S{44})\n)\n((?:— [^\s+]+ \S+\n){1,100})$/.exec(utf8(bytes));
@@ -25,7 +25,7 @@ export const cosignerKey = node => noteKey(`${node.association}/custody-validato
 export const placeOfLine = (line, keys) => keys.findIndex(key => key.name === line.name && key.id === line.id);
 
 /** A ledger's policy in the shape of a policy file. Its keys have the order of a bundle's lines. */
-export function notePolicy(origin, { nodes, quorum }) {
+export function notePolicy({ origin, nodes, quorum }) {
   const keys = nodes.flatMap(node => [noteKey(origin, LOG, rawKey(node.log_key)), cosignerKey(node)]);
   return { origin, keys, quorum: { least: quorum, members: nodes.map(cosignerKey) } };
 }
@@ -33,8 +33,9 @@ export function notePolicy(origin, { nodes, quorum }) {
 function parseVerifierKey(text, type) {
   const [, name, id, encoded = ''] = /^([^+]+)\+([0-9a-f]{8})\+(.+)$/.exec(text) ?? [];
   const decoded = unbase64(encoded);
-  demand(decoded.length === 33 && decoded[0] === type, 'trust', 'the policy file has a key that cannot be read');
-  const key = noteKey(name, type, decoded.subarray(1));
+  const readable = decoded[0] === ML_DSA ? type === COSIGNER && decoded.length === 1313 : decoded[0] === type && decoded.length === 33;
+  demand(readable, 'trust', 'the policy file has a key that cannot be read');
+  const key = noteKey(name, decoded[0], decoded.subarray(1));
   demand(key.id === id, 'trust', 'the policy file has a key with a wrong id');
   return key;
 }
@@ -53,7 +54,7 @@ export function parsePolicyFile(text) {
       const members = [...new Set(rest)].map(member => named.get(member));
       const least = { any: 1, all: members.length }[value] ?? Number(value);
       demand(members.every(Boolean) && least >= 1, 'trust', 'the policy file has a group that cannot be read');
-      named.set(name, { least, members });
+      named.set(name, { name, least, members });
     } else if (keyword === 'quorum') {
       policy.quorum = named.get(name);
     } else {
@@ -70,6 +71,16 @@ export function filled(quorum, signers) {
   return quorum.members.filter(member => filled(member, signers)).length >= quorum.least;
 }
 
+/** Divides a policy file that demands outside witnesses beside the associations. */
+export function splitPolicy(policy) {
+  const { least, members = [] } = policy.quorum, own = members.find(member => member.members && member.name === 'associations');
+  if (!own || least !== members.length || least === 1) return { own: policy };
+  return { own: { ...policy, quorum: own }, outside: { least: least - 1, members: members.filter(member => member !== own) } };
+}
+
+/** A damaged line of a node still has its name or its key id, and is no outside witness's. */
+export const isOutside = ({ name, id }, { origin, keys }) => name !== origin && !name.endsWith('/custody-validator') && keys.every(key => key.id !== id);
+
 export function samePolicy(a, b) {
   const counted = ({ keys, quorum }) => [...keys.filter(key => key.type === LOG), ...quorum.members ?? []].map(key => key.text).sort();
   return a.quorum.least === b.quorum.least && same(counted(a), counted(b));
@@ -82,16 +93,27 @@ function lineHolds(note, { signature }, { type, key }) {
   return signatureHolds(key, concat(`cosignature/v1\ntime ${time}\n`, note.text), signature.subarray(8));
 }
 
+/** Demands that a note's lines fill a quorum, and gives the keys that signed it. */
+export async function demandCosigned(note, { keys, quorum }, lacking) {
+  const signers = [], unchecked = [];
+  for (const line of note.lines) {
+    const key = keys[placeOfLine(line, keys)];
+    if (key?.type === ML_DSA) {
+      unchecked.push(key);
+    } else if (key) {
+      demand(await lineHolds(note, line, key), 'quorum', 'a signature under the checkpoint does not hold');
+      signers.push(key);
+    }
+  }
+  demand(filled(quorum, [...signers, ...unchecked]), 'quorum', lacking);
+  demand(filled(quorum, signers), 'unable', "the policy file demands an ML-DSA-44 witness, which only 'custody verify' checks");
+  return signers;
+}
+
 /** Demands that a note is final, and gives the keys that signed it. */
 export async function demandFinal(note, policy) {
   demand(note.origin === policy.origin, 'trust', 'the checkpoint is of another ledger');
-  const signers = [];
-  for (const line of note.lines) {
-    const key = policy.keys[placeOfLine(line, policy.keys)];
-    if (!key) continue;
-    demand(await lineHolds(note, line, key), 'quorum', 'a signature under the checkpoint does not hold');
-    signers.push(key);
-  }
-  demand(signers.some(key => key.type === LOG) && filled(policy.quorum, signers), 'quorum', 'too few associations signed the checkpoint');
+  const lacking = 'too few associations signed the checkpoint', signers = await demandCosigned(note, policy, lacking);
+  demand(signers.some(key => key.type === LOG), 'quorum', lacking);
   return signers;
 }

@@ -25,7 +25,7 @@ export function applyToItems(state, event) {
     item.events.push(event);
     return item;
   });
-  itemEffects[event.type]?.(event.named[0], event);
+  itemEffects[event.type]?.(event.named[0], event, state);
   for (const item of event.made) state.items.set(item.id, item);
 }
 
@@ -127,8 +127,9 @@ const itemEffects = {
     demand(item.owners.every(owner => owners.includes(owner) || body.leaving.includes(owner)), 'rules', 'an owner did not agree');
     item.owners = owners;
   },
-  incident(item, { party, body: { kind } }) {
-    if (item.holder !== party || kind === 'destroyed' || kind === 'recovered' && item.stolen) demandOwner(item, party);
+  incident(item, { party, body: { kind } }, { council }) {
+    const forBuyer = council && releasedBy(item.owners[0], party) && ['lost', 'stolen', 'recovered'].includes(kind);
+    if (!forBuyer && (item.holder !== party || kind === 'destroyed' || kind === 'recovered' && item.stolen)) demandOwner(item, party);
     if (kind === 'recovered') item.lost = item.stolen = false;
     else if (kind === 'destroyed') item.status = kind;
     else if (kind === 'lost' || kind === 'stolen') item[kind] = true;

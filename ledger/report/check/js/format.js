@@ -3,7 +3,7 @@ import { Reader, concat, demand, hex, same, signingBytes, u32, unhex, utf8 } fro
 import { sha256 } from './sha2.js';
 import { schema } from './schema.js';
 
-export const GENESIS = 1, EVENT = 2, GOVERNANCE = 3, HANDOVER = 4;
+export const GENESIS = 1, EVENT = 2, GOVERNANCE = 3, HANDOVER = 4, ACTIVATION = 5, RECOVERY = 7;
 export const bundleBytesMax = 32 << 20;
 
 const shortId = (name, ...parts) => hex(sha256(`custody/${name}-id/v1\n`, ...parts).subarray(0, 20));
@@ -33,12 +33,13 @@ function parseEntry(bytes) {
   const entry = {
     bytes, kind: r.number(1), index: r.number(8), time: r.number(8), prev: r.hex(32), links: r.list(2, 517, () => r.number(8)),
   };
-  demand(version === 1 && entry.kind >= GENESIS && entry.kind <= HANDOVER, 'form', 'an entry is of an unknown kind');
+  // Newer rules may have other entries. The replay stops at their activation, before it refuses these.
+  if (version !== 1 || ![GENESIS, EVENT, GOVERNANCE, HANDOVER, ACTIVATION, RECOVERY].includes(entry.kind)) return { ...entry, kind: null };
   if (entry.kind === HANDOVER) {
     entry.content = r.sized(2);
     r.list(1, 65, () => r.take(32)); // the nodes' own proof; the bundle has one to its checkpoint
   } else {
-    if (entry.kind !== GENESIS) entry.signatures = r.list(1, 8, () => r.sized(2));
+    if (entry.kind === EVENT || entry.kind === GOVERNANCE) entry.signatures = r.list(1, 8, () => r.sized(2));
     entry.content = r.sized(4);
   }
   r.end();
@@ -51,6 +52,14 @@ export function parseEvent({ content, index, time }) {
   const types = schema.bodies.filter(name => event[name]);
   demand(types.length === 1, 'form', 'an event has not exactly one body');
   return { ...event, signed, id: hex(sha256(signed)), index, time, type: types[0], body: event[types[0]] };
+}
+
+/** Gives the motion of an activation or a recovery with its `id`, and its `votes` in the shape of entries. */
+export function parseResolution({ content, index, time }) {
+  const r = new Reader(content, 'a resolution'), motion = r.sized(4);
+  const votes = r.list(1, 64, () => ({ signatures: r.list(1, 8, () => r.sized(2)), content: r.sized(4), index, time }));
+  r.end();
+  return { ...parseMessage('Motion', motion), id: hex(sha256('custody/motion/v1\n', motion)), votes };
 }
 
 function varint(r) {

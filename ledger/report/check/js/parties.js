@@ -1,10 +1,12 @@
-// Parties, their keys and the policy: who may sign an event (SPEC.md sections 6 and 14).
-import { demand, hex, same, u32, unhex, unique } from './bytes.js';
+// Parties and their keys: who may sign an event (SPEC.md sections 6 and 14).
+import { demand, same, unique } from './bytes.js';
+import { rawKey } from './checkpoint.js';
 import { movesCustody, movesTitle, sellsOutside } from './custody.js';
-import { keyId, partyId } from './format.js';
-import { sha256 } from './sha2.js';
+import { signatureHolds } from './ed25519.js';
+import { keyId, parseEvent, partyId } from './format.js';
 
-const REGISTER = 1, RECEIVE = 2, HAND_OVER = 4, PASS_TITLE = 8, TRANSFORM = 16, ATTEST = 32, ADMINISTER = 64;
+const REGISTER = 1, RECEIVE = 2, HAND_OVER = 4, PASS_TITLE = 8, TRANSFORM = 16, ATTEST = 32, SIGNING = 127;
+export const ADMINISTER = 64, DAY = 86400000;
 
 const dealerScopes = {
   key_add: ADMINISTER, key_revoke: ADMINISTER, item_register: REGISTER, item_void: REGISTER, correct: REGISTER,
@@ -13,28 +15,46 @@ const dealerScopes = {
 };
 const associationEvents = [
   'party_admit', 'party_sponsor', 'party_suspend', 'policy_propose', 'policy_approve', 'hold', 'hold_release',
-  'attest_withdraw', 'dispute', 'ruling', 'key_add', 'key_revoke',
+  'attest_withdraw', 'dispute', 'ruling', 'members_propose', 'proposal_withdraw', 'node_endpoint', 'vote', 'party_recover',
 ];
 
 export function foundingState(ledger, genesis) {
   const state = {
-    ledger, parties: new Map(), keys: new Map(), items: new Map(), events: new Map(),
-    policy: { quorum: genesis.quorum, nodes: genesis.nodes }, proposals: new Map(), adopted: null,
+    ledger, genesis, parties: new Map(), keys: new Map(), items: new Map(), events: new Map(),
+    policy: { origin: genesis.name, quorum: genesis.quorum, nodes: genesis.nodes }, proposals: new Map(), adopted: null,
+    since: 0, council: null, // the entry that brought the policy into force, and the governance of rules version 2
   };
   for (const { name, country, governance_keys: keys } of genesis.associations) {
     const id = partyId(keys[0]);
     state.parties.set(id, { association: name, country, lastIndex: 0 });
     for (const key of keys) addKey(state, key, id, ADMINISTER);
   }
+  for (const key of genesis.nodes.flatMap(keysOfNode)) addKey(state, key);
   return state;
 }
 
-function addKey(state, key, party, scopes) {
+/** A key without a party signs no event, and is only kept from being used again. */
+export function addKey(state, key, party, scopes) {
   demand(!state.keys.has(keyId(key)), 'rules', 'it adds a key that is in use');
   state.keys.set(keyId(key), { party, scopes });
 }
 
+export const liveKeys = (state, party) => [...state.keys.values()].filter(key => key.party === party && !key.revoked);
+
+/** Revokes the chosen keys of a party, and notes that an entry changed its record. */
+export function revokeKeys(state, party, index, chosen) {
+  for (const key of liveKeys(state, party)) key.revoked = chosen(key);
+  state.parties.get(party).lastIndex = index;
+}
+
+/** An association's recovery key is its one key without a scope. */
+export function setRecoveryKey(state, association, index, key) {
+  revokeKeys(state, association, index, ({ scopes }) => scopes === 0);
+  addKey(state, key, association, 0);
+}
+
 function countersigners({ body }) {
+  if (body.succession) return [body.succession.successor, body.succession.agreed && body.party];
   return [body.association, ...body.owners?.map(owner => owner.party) ?? [], ...body.leaving ?? [], body.holder, body.second];
 }
 
@@ -47,49 +67,59 @@ export function partiesOf(event) {
 /** Gives nothing if such a party may not sign the event at all. */
 function scopesNeeded(state, { type, body, party }, signer) {
   if (state.parties.get(signer).association) return (signer !== party || associationEvents.includes(type)) && ADMINISTER;
-  if (signer !== party) return { correct: RECEIVE, share: PASS_TITLE }[type];
+  if (signer !== party) return { correct: RECEIVE, share: PASS_TITLE, party_recover: ADMINISTER }[type];
   if (type === 'release') return HAND_OVER | (sellsOutside(body) && PASS_TITLE);
   const offer = { offer: body, withdraw: state.events.get(body.offer)?.body }[type];
   return offer ? (movesCustody(offer) && HAND_OVER) | (movesTitle(offer) && PASS_TITLE) : dealerScopes[type];
 }
 
-const keysOfNode = node => node ? [node.log_key, node.cosigner_key, node.statement_key] : [];
+export const keysOfNode = node => node ? [node.log_key, node.cosigner_key, node.statement_key] : [];
 
+function maySign(state, event, { party, scopes }) {
+  if (event.type === 'governance_keys') return state.parties.get(party).association && scopes === 0;
+  if (event.type === 'party_object') return scopes & SIGNING;
+  const needed = scopesNeeded(state, event, party);
+  return needed && (scopes & needed) === needed;
+}
+
+export function introducedKeys({ type, body }) {
+  const { governance_key, recovery_key } = body.add_association ?? {};
+  const added = type === 'governance_keys' ? body.add : body.key;
+  return [added, body.recovery_key, governance_key, recovery_key, ...keysOfNode(body.node ?? body.add_node)].filter(Boolean);
+}
+
+/** Gives the event of an entry or a vote, if its signatures hold for this ledger and time. */
+export async function signedEvent(state, entry) {
+  const event = parseEvent(entry);
+  demand(event.signers.length === entry.signatures.length, 'signer', 'a signature is missing');
+  for (const [i, key] of event.signers.entries()) {
+    demand(await signatureHolds(rawKey(key), event.signed, entry.signatures[i]), 'changed', 'its signature does not hold');
+  }
+  demand(event.ledger_id === state.ledger, 'trust', 'it is signed for another ledger');
+  demand(!state.events.has(event.id) && entry.time <= event.not_after_ms, 'rules', 'it was recorded twice or too late');
+  return event;
+}
+
+/** Notes in the event the `actingKey` of its party. */
 export function demandSigners(state, event) {
-  const introduced = [event.body.key, event.body.recovery_key, ...keysOfNode(event.body.node)].filter(Boolean);
+  const introduced = introducedKeys(event);
+  demand(introduced.every(key => !state.keys.has(keyId(key))), 'rules', 'it adds a key that is in use');
   demand(introduced.every(key => event.signers.includes(key)), 'signer', 'a key that it introduces has not signed');
   const keys = event.signers.filter(key => !introduced.includes(key)).map(key => state.keys.get(keyId(key)));
   demand(keys.every(key => key && !key.revoked), 'signer', 'it is signed by an unknown or revoked key');
   const parties = unique([event.party, ...countersigners(event)].filter(Boolean));
   demand(same(keys.map(key => key.party).sort(), parties.sort()), 'signer', 'it is not signed by the parties that must sign it');
-  for (const key of keys) {
-    const needed = scopesNeeded(state, event, key.party);
-    demand(needed && (key.scopes & needed) === needed, 'signer', 'its key has no right to sign it');
-  }
+  demand(keys.every(key => maySign(state, event, key)), 'signer', 'its key has no right to sign it');
+  event.actingKey = keys.find(key => key.party === event.party);
 }
 
-const policyId = ({ quorum, nodes }) => hex(sha256('custody/policy/v1\n', u32(quorum), ...nodes.flatMap(keysOfNode).map(unhex)));
-
-function nodeOf(state, party) {
-  const node = state.policy.nodes.find(node => node.association === state.parties.get(party).association);
-  demand(node && !state.adopted, 'rules', 'this association cannot change the policy now');
-  return node;
-}
-
-function approve(state, event, id) {
-  const proposal = state.proposals.get(id), node = nodeOf(state, event.party);
-  demand(proposal && !proposal.approvals.has(node.id), 'missing', 'it approves a proposal that is not open');
-  proposal.approvals.set(node.id, event.index);
-  if (proposal.approvals.size < state.policy.quorum) return;
-  state.adopted = { ...proposal, index: event.index };
-  state.proposals.clear();
-}
+const noticeOpen = ({ notice }, time) => notice && time <= notice.due + 30 * DAY;
 
 function changeMembership(state, { body, index }) {
   state.parties.get(body.party).lastIndex = index;
 }
 
-/** What events do to parties, keys and the policy, by type. */
+/** What events do to parties and keys, by type. */
 export const partyEffects = {
   party_admit(state, { body, index }) {
     const id = partyId(body.key);
@@ -109,15 +139,20 @@ export const partyEffects = {
     key.revoked = true;
     state.parties.get(party).lastIndex = index;
   },
-  policy_propose(state, event) {
-    const { base, quorum, node: keys } = event.body, own = nodeOf(state, event.party);
-    const nodes = state.policy.nodes.map(node => node === own ? { ...node, ...keys } : node);
-    demand(base === policyId(state.policy), 'missing', 'it builds on a policy that is not in force');
-    demand(2 * quorum > nodes.length && quorum <= nodes.length, 'rules', 'it proposes an impossible quorum');
-    demand(!keys || keys.node_id === own.id, 'rules', "it proposes keys for another association's node");
-    for (const [id, open] of state.proposals) if (open.by === event.party) state.proposals.delete(id);
-    state.proposals.set(event.id, { by: event.party, policy: { quorum, nodes }, approvals: new Map() });
-    approve(state, event, event.id);
+  party_recover(state, { body, party: association, index, time }) {
+    const party = state.parties.get(body.party), names = [association, body.key, body.recovery_key, body.succession?.successor].join();
+    demand(!party.association, 'rules', 'it replaces the keys of an association');
+    const served = party.notice?.names === names && time >= party.notice.due && noticeOpen(party, time);
+    demand(!body.complete || body.succession?.agreed || served, 'rules', 'it replaces keys without due notice');
+    Object.assign(party, { lastIndex: index, notice: body.complete ? null : { names, due: time + 14 * DAY } });
+    if (!body.complete) return;
+    revokeKeys(state, body.party, index, () => true);
+    addKey(state, body.key, body.party, SIGNING);
+    addKey(state, body.recovery_key, body.party, ADMINISTER);
   },
-  policy_approve: (state, event) => approve(state, event, event.body.proposal),
+  party_object(state, { body, party: by, index, time }) {
+    const party = state.parties.get(body.party);
+    demand(noticeOpen(party, time) && (by === body.party || state.parties.get(by).association), 'rules', 'its signer has nothing to object to');
+    Object.assign(party, { lastIndex: index, notice: null });
+  },
 };

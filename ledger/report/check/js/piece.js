@@ -56,6 +56,7 @@ function firstFacts(item, record) {
     'Last sold': sale && `${day(sale.time)} by ${partyName(sale.accepted?.from ?? sale.party, record)}`,
     'Held by': `${capital(holder)}, as of ${asOf}`,
     'Confirmed by': `${state.confirmedBy.length} of ${state.policy.nodes.length} trade associations`,
+    'Ledger restored': state.recoveries.map(({ time, lost }) => `${day(time)}, after a breakdown. Entries lost: ${lost || 'none known'}.`).join(' '),
   });
 }
 

@@ -66,6 +66,7 @@ export function verdictView(items, since) {
 
 /** Nothing that a refused file claims is shown. */
 export function refusalView(error) {
+  if (error.kind === 'unable') return [band('open', 'alert', 'Not checked', `This page cannot judge the record. ${capital(error.message)}.`)];
   const steps = [
     'Do not buy, insure or clear the piece on this record.',
     'Scan the code on the paper once more, or ask the seller for a new record.',

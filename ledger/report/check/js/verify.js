@@ -1,11 +1,14 @@
 // Verifies a bundle (SPEC.md section 13). README.md says which rules are left to the associations' signatures.
-import { Refusal, demand, hex, same, signingBytes, unique, utf8 } from './bytes.js';
-import { cosignerKey, demandFinal, filled, notePolicy, parseNote, placeOfLine, rawKey, samePolicy } from './checkpoint.js';
+import { Refusal, demand, hex, same, signingBytes, utf8 } from './bytes.js';
+import { cosignerKey, demandCosigned, demandFinal, filled, isOutside, notePolicy, parseNote, placeOfLine, rawKey, samePolicy, splitPolicy } from './checkpoint.js';
 import { applyToItems, itemsOf } from './custody.js';
 import { signatureHolds } from './ed25519.js';
-import { GENESIS, GOVERNANCE, HANDOVER, parseBundle, parseEvent, parseStatement } from './format.js';
-import { consistent, included } from './merkle.js';
-import { demandSigners, foundingState, partiesOf, partyEffects } from './parties.js';
+import { ACTIVATION, EVENT, GENESIS, GOVERNANCE, HANDOVER, RECOVERY, parseBundle, parseStatement } from './format.js';
+import { activateRules, governanceLinks, handOver, recover } from './handover.js';
+import { dropExpired, memberEffects } from './members.js';
+import { included } from './merkle.js';
+import { demandSigners, foundingState, partiesOf, partyEffects, signedEvent } from './parties.js';
+import { policyEffects } from './policy.js';
 import { sha256 } from './sha2.js';
 
 const ascending = values => values.every((value, i) => i === 0 || values[i - 1] < value);
@@ -14,12 +17,12 @@ const ascending = values => values.every((value, i) => i === 0 || values[i - 1] 
 export async function verifyBundle(bytes, trust) {
   const bundle = parseBundle(bytes), note = parseNote(bundle.note);
   demandIncluded(bundle, note);
-  const state = { ...readGenesis(bundle.entries[0], trust), note, policiesBefore: [], needed: new Set([0]) };
-  const handovers = bundle.entries.filter(entry => entry.kind === HANDOVER);
+  const state = { ...readGenesis(bundle.entries[0], trust), note, handoverProofs: bundle.handovers, handovers: [], recoveries: [], needed: new Set([0]) };
+  const handovers = bundle.entries.filter(entry => entry.kind === HANDOVER || entry.kind === RECOVERY);
   demand(handovers.length === bundle.handovers.length, 'missing', 'a change of policy or its proof is missing');
   for (const entry of bundle.entries.slice(1)) {
     try {
-      await (entry.kind === HANDOVER ? handOver(state, entry, bundle.handovers.shift()) : replay(state, entry));
+      await replayEntry(state, entry);
     } catch (error) {
       throw new Refusal(error.kind ?? 'form', `entry ${entry.index}: ${error.message}`);
     }
@@ -54,49 +57,57 @@ function readGenesis(entry, trust) {
   return { ...foundingState(ledger, genesis), name: genesis.name };
 }
 
+async function replayEntry(state, entry) {
+  const step = { [EVENT]: replay, [GOVERNANCE]: replay, [HANDOVER]: handOver, [ACTIVATION]: activateRules, [RECOVERY]: recover }[entry.kind];
+  demand(step, 'form', 'it is of an unknown kind');
+  if (state.council) dropExpired(state, entry.time);
+  await step(state, entry);
+  if (state.council && entry.kind !== EVENT) state.needed.add(entry.index);
+}
+
 async function replay(state, entry) {
-  const event = parseEvent(entry);
-  demand(event.signers.length === entry.signatures.length, 'signer', 'a signature is missing');
-  for (const [i, key] of event.signers.entries()) {
-    demand(await signatureHolds(rawKey(key), event.signed, entry.signatures[i]), 'changed', 'its signature does not hold');
-  }
-  demand(event.ledger_id === state.ledger, 'trust', 'it is signed for another ledger');
-  demand(event.type.startsWith('policy_') === (entry.kind === GOVERNANCE), 'form', 'it is of the wrong kind');
-  demand(!state.events.has(event.id) && entry.time <= event.not_after_ms, 'rules', 'it was recorded twice or too late');
+  const event = await signedEvent(state, entry), { type } = event, { council } = state, governs = type in memberEffects;
+  demand(governs === (entry.kind === GOVERNANCE) && type !== 'vote', 'form', 'it is of the wrong kind');
+  const isNew = governs && !(type in policyEffects) || type === 'party_recover' || type === 'party_object';
+  demand(council || !isNew, 'missing', 'it needs rules that are not in force');
   const links = [
     ...partiesOf(event).map(id => state.parties.get(id)?.lastIndex),
     ...itemsOf(event).map(({ item }) => state.items.get(item)?.events.at(-1).index),
+    ...governs && council ? governanceLinks(state) : [],
   ];
   demand(same(links, entry.links), 'missing', 'it builds on an entry that was left out');
   demandSigners(state, event);
-  partyEffects[event.type]?.(state, event);
+  (partyEffects[type] ?? (council ? memberEffects : policyEffects)[type])?.(state, event);
+  if (governs && council) council.last = entry.index;
   applyToItems(state, event);
   state.events.set(event.id, event);
 }
 
-async function handOver(state, entry, proof) {
-  const { adopted } = state, note = parseNote(entry.content), before = notePolicy(state.name, state.policy);
-  demand(adopted, 'missing', 'a proposal or an approval was left out');
-  const signers = await demandFinal(note, before);
-  demand(unique(signers).length === note.lines.length && !entry.links.length, 'form', 'it has lines or links that do not belong');
-  demand(note.size > adopted.index && note.size <= entry.index, 'rules', 'its checkpoint does not cover the new policy');
-  demand(consistent(note, state.note, proof), 'changed', 'its checkpoint is of another history');
-  for (const index of [entry.index, ...adopted.approvals.values()]) state.needed.add(index);
-  state.policiesBefore.push(before);
-  state.policy = adopted.policy;
-  state.adopted = null;
-}
-
 async function demandTrusted(state, trust) {
-  const policy = notePolicy(state.name, state.policy);
-  const places = state.note.lines.map(line => placeOfLine(line, policy.keys));
+  const policy = notePolicy(state.policy), lines = [...state.note.lines];
+  while (state.council && lines.length && isOutside(lines.at(-1), policy)) lines.pop();
+  const places = lines.map(line => placeOfLine(line, policy.keys));
   demand(ascending([-1, ...places]), 'quorum', "the checkpoint has a stranger's signature, or one twice or out of order");
   const signers = await demandFinal(state.note, policy);
   state.confirmedBy = state.policy.nodes.filter(node => filled(cosignerKey(node), signers)).map(node => node.association);
-  if (trust.policy && ![policy, ...state.policiesBefore].some(known => samePolicy(known, trust.policy))) {
+  if (!trust.policy) return;
+  const { own, outside } = splitPolicy(trust.policy);
+  if (!samePolicy(policy, own) && !await leadsOn(state, own)) {
     await demandFinal(state.note, trust.policy);
     state.readersQuorum = trust.policy.quorum;
+  } else if (outside) {
+    await demandCosigned(state.note, { ...own, quorum: outside }, 'a witness that the policy file demands has not signed the checkpoint');
   }
+}
+
+/** An earlier policy leads on only if its keys signed for this tree: a forger's recovery can name any keys. */
+async function leadsOn({ handovers }, file) {
+  let signed = false;
+  for (const { before, note } of handovers) {
+    signed = signed || await demandFinal(note, file).catch(() => false);
+    if (signed && samePolicy(before, file)) return true;
+  }
+  return false;
 }
 
 function demandLineage({ subjects, needed }, entries) {

@@ -48,10 +48,10 @@ export function nameOf(goods, own) {
     return [kind, metal && alloyName(metal), stones[0] && nameOf(stones[0]), stones[1] && 'and other stones'].filter(Boolean).join(', ');
   }
   if (goods.material === 'metal') return phrase(alloyName(goods), weight(goods));
-  const { shape, colour, clarity } = goods.description;
+  const { shape, colour, clarity, grade } = goods.description;
   const cut = goods.stage === 'rough' ? 'rough' : { emerald: 'emerald-cut', rose: 'rose-cut', other: '' }[shape] ?? shape;
   const count = goods.count > 1 && phrase(goods.count_basis === 'estimated' && 'about', goods.count);
-  return phrase(count, cut, goods.nature !== 'natural' && word('Nature', goods.nature), noun(goods), weight(goods), colour, clarity);
+  return phrase(count, cut, goods.nature !== 'natural' && word('Nature', goods.nature), noun(goods), weight(goods), colour, clarity, grade);
 }
 
 /** The sources of goods; of an alloy, those of the metal that names it. */
