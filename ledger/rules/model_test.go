@@ -1,6 +1,7 @@
 package rules_test
 
 import (
+	"bytes"
 	"flag"
 	"fmt"
 	"os"
@@ -379,8 +380,15 @@ func unprovoked() (code int) {
 		ledger.OpeningMismatch, ledger.BadSignature, ledger.GroupIncomplete, ledger.GroupTooLarge,
 		ledger.TooManyOrigins, // joining finds room for all that there can be, see TestBoundedFindsRoom
 	}
+	// The tests of ledgertest replay these refusals of version 2.
+	vectors, err := os.ReadFile("../testdata/vectors/members.jsonl")
+	if err != nil {
+		fmt.Println(err)
+		return 1
+	}
 	for _, reason := range ledger.Reasons {
-		if !seen[reason] && !slices.Contains(notRules, reason) {
+		replayed := bytes.Contains(vectors, []byte(`"reason":"`+reason+`"`))
+		if !seen[reason] && !replayed && !slices.Contains(notRules, reason) {
 			fmt.Printf("no test provokes %s\n", reason)
 			code = 1
 		}
