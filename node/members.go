@@ -197,11 +197,12 @@ func checkMember(c Config, identity *Identity, genesis *ledger.Genesis, file []b
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), fetchTimeout)
 	defer cancel()
-	founders := rules.PolicyState{InForce: genesis.Members(genesis.Policy())}
-	proofs := roster.Fetch(ctx, clientAddresses(founders), founders.Revision())
+	var proofs [][]byte
 	if proof, err := keyfile.ReadLimited(c.Members, bundle.BytesMax); err == nil {
 		proofs = append(proofs, proof)
 	}
+	known := newestMembers(file, proofs)
+	proofs = append(proofs, roster.Fetch(ctx, clientAddresses(known.PolicyState), known.Revision())...)
 	trust, _ := bundle.TrustGenesis(file) // it was decoded
 	for _, proof := range proofs {
 		report, err := bundle.Verify(proof, trust)
@@ -212,7 +213,7 @@ func checkMember(c Config, identity *Identity, genesis *ledger.Genesis, file []b
 	if notFounder == nil {
 		return errors.New("the ledger has no other node to rejoin")
 	}
-	return fmt.Errorf("%w, and no node proves that the members have voted for this one; once they have, run `custodyd join` again. "+
+	return fmt.Errorf("%w. If this is a new node: nobody proves yet that the members have voted for it; once they have, run `custodyd join` again. "+
 		"If all founders have moved, name a file from `custody gov export` under members in the configuration", notFounder)
 }
 
