@@ -16,7 +16,7 @@ TOOLS        := bin/tools
 TOOL_SOURCES := scripts/tools/go.mod scripts/tools/go.sum $(wildcard scripts/tools/*/*.go)
 
 .DEFAULT_GOAL := help
-.PHONY: bench-page help build demo lan test test-packages chaos chaos-simulation chaos-processes mistakes check generate bench bench-growth fuzz histories clean
+.PHONY: bench-page help build demo lan members test test-packages chaos chaos-simulation chaos-processes mistakes check generate bench bench-growth fuzz histories clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -47,6 +47,12 @@ bench-page: ## time the shop's page with 20,000 items, and the check page; needs
 
 lan: build ## run a day's trade on seven machines, each a network namespace; needs root; STOCK=FILE for another list
 	$(GO) run ./scripts/lan bin $(or $(STOCK),scripts/lan/trade-headers.csv)
+
+members: build ## take a ledger of release 652f64c through deploy/members.md, under load, in network namespaces; needs root and git
+	rm -rf bin/.released && mkdir bin/.released && git archive 652f64c | tar -x -C bin/.released
+	cd bin/.released && $(GO) build -trimpath -buildvcs=false -o ../released/ ./cmd/custody ./cmd/custodyd
+	rm -rf bin/.released
+	$(GO) run ./scripts/lan members bin bin/released deploy/members.md
 
 test: ## run all tests, then those of RACE_PACKAGES with the race detector; beside them, 3 minutes of chaos-simulation
 	@$(MAKE) --no-print-directory -j 2 test-packages chaos-simulation DURATION=3m ARGS=

@@ -203,12 +203,15 @@ func (d *day) look() error {
 	if key == nil {
 		return errors.New("the new key does not say its public half")
 	}
-	line := fmt.Sprintf("readers:\n  - name: Auditor\n    key: %s\n    expires: %s\n", key[1], time.Now().AddDate(1, 0, 0).Format(time.DateOnly))
-	if err := d.guilds[2].write("readers.yaml", line); err != nil {
+	if err := d.guilds[2].write("readers.yaml", readersFile(key[1])); err != nil {
 		return err
 	}
 	_, err = d.types(d.auditor, 0, fmt.Sprintf("custody audit --key auditor.key --node node-c=%s:7402", d.guilds[2].address))
 	return err
+}
+
+func readersFile(key string) string {
+	return fmt.Sprintf("readers:\n  - name: Auditor\n    key: %s\n    expires: %s\n", key, time.Now().AddDate(1, 0, 0).Format(time.DateOnly))
 }
 
 // unplug takes the machine of Anna's association off the network.

@@ -2,6 +2,8 @@
 // compete and run a node each, two dealers, an auditor and a stranger. Every machine is a
 // network namespace, so that no caller is local. It prints what everybody types and sees.
 //
+// With "members" it follows the runbook for changes of members instead.
+//
 // Everybody in it is made up. It needs root, and says so where it cannot run.
 package main
 
@@ -11,20 +13,22 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
-	"path/filepath"
 	"syscall"
 )
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	if len(os.Args) != 3 {
-		fmt.Fprintln(os.Stderr, "usage: lan FOLDER-WITH-THE-PROGRAMS STOCK-LIST")
-		os.Exit(1)
-	}
-	programs, err := filepath.Abs(os.Args[1])
-	if err == nil {
-		err = run(ctx, programs, os.Args[2])
+	var err error
+	switch args := os.Args[1:]; {
+	case len(args) == 1 && args[0] == "load":
+		err = load(ctx)
+	case len(args) == 4 && args[0] == "members":
+		err = runMembers(ctx, args[1], args[2], args[3])
+	case len(args) == 2:
+		err = run(ctx, args[0], args[1])
+	default:
+		err = errors.New("usage: lan PROGRAMS STOCK-LIST, or lan members PROGRAMS RELEASED-PROGRAMS RUNBOOK")
 	}
 	switch {
 	case errors.Is(err, errNoNamespaces):
@@ -53,9 +57,6 @@ func run(ctx context.Context, programs, stock string) error {
 		{"anna", &d.anna}, {"ravi", &d.ravi}, {"auditor", &d.auditor}, {"stranger", &d.stranger},
 	} {
 		if *place.machine, err = n.add(place.name); err != nil {
-			return err
-		}
-		if err := (*place.machine).write("passphrase", "a passphrase of "+place.name+"\n"); err != nil {
 			return err
 		}
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,12 +23,13 @@ type network struct {
 
 // machine is one host: its address, its folder, and what runs on it.
 type machine struct {
-	name    string // as the transcript shows it
-	port    string // of the switch
-	address string
-	dir     string
-	network *network
-	running []*exec.Cmd
+	name     string // as the transcript shows it
+	port     string // of the switch
+	address  string
+	dir      string
+	network  *network
+	running  []*exec.Cmd
+	programs string // if not the network's
 
 	typed int // commands
 	took  time.Duration
@@ -37,6 +39,10 @@ type machine struct {
 var errNoNamespaces = errors.New("network namespaces cannot be made here")
 
 func newNetwork(programs string) (*network, error) {
+	programs, err := filepath.Abs(programs)
+	if err != nil {
+		return nil, err
+	}
 	dir, err := os.MkdirTemp("", "custody-lan-")
 	if err != nil {
 		return nil, err
@@ -74,6 +80,7 @@ func (n *network) add(name string) (*machine, error) {
 	in := func(args ...string) error { return ip(append([]string{"-n", namespace}, args...)...) }
 	for _, step := range []func() error{
 		func() error { return os.MkdirAll(m.dir, 0o700) },
+		func() error { return m.write("passphrase", m.passphrase()+"\n") },
 		func() error { return ip("netns", "add", namespace) },
 		func() error {
 			return n.inSwitch("link", "add", port, "type", "veth", "peer", "name", "eth0", "netns", namespace)
@@ -96,28 +103,40 @@ func (m *machine) unplug() error { return m.network.inSwitch("link", "set", m.po
 // close ends everything that was started, and takes the machines away.
 func (n *network) close() {
 	for _, m := range n.machines {
-		for _, running := range m.running {
-			_ = running.Process.Signal(os.Interrupt)
-		}
+		m.signal(os.Interrupt)
 	}
 	for _, m := range n.machines {
-		for _, running := range m.running {
-			ended := time.AfterFunc(15*time.Second, func() { _ = running.Process.Kill() })
-			_ = running.Wait()
-			ended.Stop()
-		}
+		m.wait()
 		_ = ip("netns", "delete", n.prefix+m.name)
 	}
 	_ = ip("netns", "delete", n.prefix+"switch")
 	_ = os.RemoveAll(n.dir)
 }
 
+func (m *machine) signal(s os.Signal) {
+	for _, running := range m.running {
+		_ = running.Process.Signal(s)
+	}
+}
+
+// wait returns when all that was started has ended, by force if it takes long.
+func (m *machine) wait() {
+	for _, running := range m.running {
+		ended := time.AfterFunc(15*time.Second, func() { _ = running.Process.Kill() })
+		_ = running.Wait()
+		ended.Stop()
+	}
+	m.running = nil
+}
+
+func (m *machine) passphrase() string { return "a passphrase for " + m.network.prefix }
+
 // command prepares a program to run on the machine, in its folder.
 func (m *machine) command(ctx context.Context, line string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "ip", "netns", "exec", m.network.prefix+m.name, "/bin/sh", "-c", "exec "+line)
 	cmd.Dir = m.dir
 	cmd.Env = []string{
-		"PATH=" + m.network.programs + ":" + os.Getenv("PATH"), "HOME=" + m.dir, "LANG=C.UTF-8",
+		"PATH=" + cmp.Or(m.programs, m.network.programs) + ":" + os.Getenv("PATH"), "HOME=" + m.dir, "LANG=C.UTF-8",
 		"CUSTODY_PASSPHRASE_FILE=" + filepath.Join(m.dir, "passphrase"),
 	}
 	return cmd
