@@ -4,6 +4,7 @@
 groups:
   - name: custodyd
     rules:
+      # Also a member that does not answer, and a change of members that is stuck: see members.md.
       - alert: CustodyAlarm
         expr: custody_alarms > 0
         annotations:

@@ -139,10 +139,16 @@ func (s *statusRequest) find(ctx context.Context, configPath, genesisPath string
 	for _, q := range s.questions {
 		named = append(named, q.address)
 	}
+	// A node that stays silent is for the table to report.
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
+	defer cancel()
 	if s.members, err = client.FindMembers(ctx, s.genesis, s.members.Proof, named...); len(named) == 0 {
 		for _, n := range s.members.InForce.Nodes {
 			s.questions = append(s.questions, question{n.ID, n.ClientAddress})
 		}
+	}
+	if errors.Is(err, context.DeadlineExceeded) {
+		return nil
 	}
 	return err
 }

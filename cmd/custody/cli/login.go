@@ -153,6 +153,9 @@ func (a *App) remember() {
 }
 
 func (a *App) nodesAfter(c madeClient, n profile.Nodes) profile.Nodes {
+	if asked := c.MembersAsked(); asked.After(n.MembersAsked) || n.MembersAsked.After(a.Now()) {
+		n.MembersAsked = asked
+	}
 	if !c.searches || c.Answered() == "" {
 		return n
 	}
@@ -161,9 +164,6 @@ func (a *App) nodesAfter(c madeClient, n profile.Nodes) profile.Nodes {
 	}
 	if learned := c.Learned(); len(learned) > 0 {
 		n.Known = learned
-	}
-	if !c.MembersAsked().Equal(n.MembersAsked) {
-		n.MembersAsked = c.MembersAsked()
 	}
 	if recoveries := len(c.Members().Recoveries); recoveries > n.Recoveries {
 		n.Final, n.Recoveries = c.FinalSeen(), recoveries

@@ -29,7 +29,7 @@ func (s *Shop) Warnings(ctx context.Context) ([]string, error) {
 	warnings := Standing(own.GetParty(), members)
 	for _, r := range members.Recoveries {
 		if s.Now().Sub(time.UnixMilli(int64(r.At))) < recoveryNews {
-			warnings = append(warnings, fmt.Sprintf("The ledger lost most of its nodes and began anew on %s. Check that your last trades before that are there.", telling.Day(r.At)))
+			warnings = append(warnings, fmt.Sprintf("The ledger lost most of its nodes and began anew at %s. Check that your last trades before that are there.", telling.Moment(r.At)))
 		}
 	}
 	return warnings, err
