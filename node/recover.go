@@ -15,7 +15,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -114,8 +116,12 @@ func (p *RecoveryPlan) describe(s salvaged, request RecoveryRequest) error {
 		return errors.New("a recovery needs rules version 2, which this ledger had not activated; it can still be read with `custody export --data`")
 	}
 	p.FinalSize, p.Lost, p.Votes, p.LastEntry = final.Size, 0, state.InForce.Majority(), time.UnixMilli(int64(snapshot.Head().RecordedAt))
+	kept, err := checkpoint.ParseNote(final.Note)
+	if err != nil {
+		return err
+	}
 	p.Record = &custodyv1.RecoveryRecord{
-		Cluster: state.Council.Cluster + 1, Size: snapshot.Size(), Root: root[:], AtMs: uint64(request.Now.UnixMilli()), KeptNote: final.Note,
+		Cluster: state.Council.Cluster + 1, Size: snapshot.Size(), Root: root[:], AtMs: uint64(request.Now.UnixMilli()), KeptNote: withShortLines(kept),
 	}
 	for _, path := range request.Checkpoints {
 		note, err := s.readFinal(path)
@@ -123,7 +129,7 @@ func (p *RecoveryPlan) describe(s salvaged, request RecoveryRequest) error {
 			return fmt.Errorf("%s: %w", path, err)
 		}
 		if note.Size > p.Record.Size+p.Lost {
-			p.Record.LostNote, p.Lost = note.Encode(), note.Size-p.Record.Size
+			p.Record.LostNote, p.Lost = withShortLines(note), note.Size-p.Record.Size
 		}
 	}
 	proof, err := merkle.ConsistencyProof(snapshot, final.Size, p.Record.Size)
@@ -246,4 +252,10 @@ func takeRecovered(c Config, resolution ledger.Resolution, cluster uint32) error
 		}
 	}
 	return putInPlace(c.recovered(), c.DataDir)
+}
+
+// withShortLines encodes a note without ML-DSA cosignatures, of which ten would overfill a record.
+func withShortLines(note *checkpoint.Note) []byte {
+	isLong := func(s checkpoint.Signature) bool { return len(s.Bytes) > 2*sign.SignatureSize }
+	return (&checkpoint.Note{Checkpoint: note.Checkpoint, Signatures: slices.DeleteFunc(slices.Clone(note.Signatures), isLong)}).Encode()
 }

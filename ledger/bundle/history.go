@@ -71,13 +71,22 @@ func (r *Report) Agrees(known *Report) error {
 	recovers := len(own) > 0 && slices.ContainsFunc(r.Recoveries, func(c Recovery) bool { return c.Index == own[0].index })
 	switch {
 	case len(other) > 0 && (other[0].index < r.Checkpoint.Size || other[0].at < at || len(own) > 0):
-		return fmt.Errorf("%w: it goes on without what the associations decided in entry %d", ErrOtherHistory, other[0].index)
+		return known.Bypassed(other[0].index)
 	case recovers: // which may have lost the end of what is known
 		return nil
 	case len(own) > 0 && own[0].index < known.Checkpoint.Size, r.Checkpoint.Size == known.Checkpoint.Size && r.Checkpoint.Root != known.Checkpoint.Root:
 		return fmt.Errorf("%w: it differs within the first %d entries", ErrOtherHistory, known.Checkpoint.Size)
 	}
 	return nil
+}
+
+// Bypassed is the error of a checkpoint that goes on without an entry of governance. Those who
+// signed a recovery may not have known of everything that was final.
+func (r *Report) Bypassed(index uint64) error {
+	if slices.ContainsFunc(r.Recoveries, func(c Recovery) bool { return c.Index == index }) {
+		return fmt.Errorf("either %w at entry %d, whose record does not name this loss, or %w", ErrLost, index, ErrOtherHistory)
+	}
+	return fmt.Errorf("%w: it goes on without what the associations decided in entry %d", ErrOtherHistory, index)
 }
 
 // last gives the index of the last entry, and the latest ledger time that the bundle claims.

@@ -103,6 +103,9 @@ func (c *badEntry) verify(t *Trust) (Verdict, error) {
 	v.prove("%s signed the head of size %d of log %s, which holds what no ledger may hold: %s. Whoever signs a head says that every rule was checked up to it.",
 		names(v.Convicted), h.note.Size, v.Origin, found[at].message)
 	v.limit("who put the entry there first, or that those who signed knew: a node that skipped its checks gives the same picture")
+	if c.Fault == FaultForm {
+		v.limit("anything, if the ledger followed newer rules than version %d by then", ledger.RulesVersionNewest)
+	}
 	v.limit("anything about the other entries")
 	return v, nil
 }

@@ -64,6 +64,11 @@ func (l *Ledger) HandOver(by ...ledger.PolicyNode) *ledger.Rejection {
 		by = slices.Concat(state.InForce.Nodes, next.Nodes)
 	}
 	note, _ := state.HandoverNote(l.Note(by...)) // the sequencer says what it lacks
+	return l.HandOverWith(note)
+}
+
+// HandOverWith records the handover with a note of all entries, as it is.
+func (l *Ledger) HandOverWith(note []byte) *ledger.Rejection {
 	s := l.sequencer()
 	appended, rejection := s.Handover(note, nil, l.Root(), l.Now)
 	return l.take(s, rejection, appended)

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/readable"
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
@@ -122,6 +123,9 @@ func acrossRecovery(ctx context.Context, a *cli.App, flags auditFlags, auditor *
 	again, err := anew.Run(ctx)
 	recovery, ok := anew.State.Supersedes(earlier)
 	if err != nil || !ok || len(again.Findings()) > 0 {
+		if later := anew.State.Recoveries(); len(later) > len(earlier.Recoveries()) {
+			fmt.Fprintf(a.Err, "%sIts record does not account for all that was verified before. Keep the saved state, and ask the associations.\n", readable.Recoveries(later[len(earlier.Recoveries()):]))
+		}
 		return report, err
 	}
 	fmt.Fprintf(a.Err, "warning: a recovery lost entries %d to %d, which an earlier audit verified\n", recovery.Index, earlier.Head().Size-1)

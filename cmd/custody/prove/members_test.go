@@ -8,14 +8,18 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/export"
+	"github.com/custodyledger/custodyledger/cmd/custody/verified"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -90,8 +94,10 @@ func TestEverybodySeesARecovery(t *testing.T) {
 	w.run(cli.ExitDone, "audit", "--dir", long, "--state", late)
 
 	silent := w.fork()
-	silent.Want("", silent.Resolve(w.Vote(w.Recovery(w.Note(), w.Policy().InForce.Nodes...), w.Founders...)))
-	w.run(cli.ExitTampered, "audit", "--dir", must(silent.export(t.TempDir())), "--state", late)
+	silent.Want("", silent.Resolve(w.Vote(w.Recovery(w.Note(), w.NewNode("new", w.Founders[0])), w.Founders...)))
+	demands(t, w.run(cli.ExitTampered, "audit", "--dir", must(silent.export(t.TempDir())), "--state", late), "began anew at entry 4")
+	demands(t, w.run(cli.ExitTampered, "verify", lost.bundle(gone), "--bundle", silent.bundle()), "does not name this loss")
+	demands(t, w.run(cli.ExitTampered, lost.verifyEntry(5, "--bundle", silent.bundle())...), "does not name this loss")
 
 	w.RecoverWithout(lost.Ledger)
 	must(w.export(short))
@@ -130,6 +136,15 @@ func TestSecondHistoryOfFormerMembers(t *testing.T) {
 	w.run(cli.ExitDone, "verify", members, "--policy", first, "--bundle", old)
 	w.run(cli.ExitDone, "verify", witnessed, "--policy", demanding)
 	w.run(cli.ExitTampered, w.verifyEntry(3, "--policy", demanding, "--bundle", witnessed)...)
+	// The members that a computer keeps count like --bundle.
+	home := t.TempDir()
+	app := &cli.App{Now: time.Now, Env: func(string) string { return home }}
+	must(0, app.KeepMembers(w.File, must(client.ReadMembers(w.File, must(os.ReadFile(members))))))
+	trust := must(verified.NewTrust(app, first))
+	if _, err := trust.Verify(must(os.ReadFile(second.bundle(second.stone())))); !errors.Is(err, bundle.ErrOtherHistory) {
+		t.Errorf("against the stored members: %v", err)
+	}
+
 	folder := must(w.export(t.TempDir()))
 	custody(t, cli.ExitDone, "audit", "--dir", folder, "--policy", first)
 	custody(t, cli.ExitTampered, "audit", "--dir", folder, "--policy", demanding)

@@ -3,6 +3,7 @@ package verified
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
@@ -52,9 +53,9 @@ func (t Trust) policyOf(note *checkpoint.Note) (*checkpoint.Policy, error) {
 	if _, err := policy.Verify(note); err == nil || t.changes.Governance.Council == nil {
 		return policy, nil
 	}
-	for _, index := range t.changes.Handovers {
+	for _, index := range slices.Backward(t.changes.Handovers) {
 		if _, err := t.changes.For(index).Checkpoint().Verify(note); err == nil && index < note.Size {
-			return nil, fmt.Errorf("its checkpoint is signed under the policy that entry %d ended: %w", index, bundle.ErrOtherHistory)
+			return nil, t.changes.Bypassed(index)
 		}
 	}
 	return policy, nil

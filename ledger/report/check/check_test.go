@@ -20,6 +20,7 @@ func TestCheckPage(t *testing.T) {
 		"random trade":      testRandomTrade,
 		"members":           testMembers,
 		"recovered":         testRecovered,
+		"rule vectors":      testRuleVectors,
 		"files":             testFiles,
 		"links":             testLinks,
 	} {
