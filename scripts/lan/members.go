@@ -125,10 +125,7 @@ func (l *life) step(what string, change func()) string {
 
 // audit trusts only what was known at the founding: the genesis, and the first policy file.
 func (l *life) audit() string {
-	l.do(l.auditor, "rm -f today.members")
-	l.do(l.auditor, "custody gov export today.members")
-	l.do(l.auditor, "custody verify today.members --policy mail/first-policy.txt")
-	line := "custody audit --key auditor.key"
+	line := "custody audit --policy mail/first-policy.txt --key auditor.key"
 	if len(l.members[0].running) == 0 {
 		line += " --node " + l.members[1].address + ":7402"
 	}
