@@ -125,7 +125,7 @@ func (n *Node) followMembers(clock func() time.Time) {
 	})
 	saved := rules.PolicyState{}.Revision()
 	n.every(fetchPause, func() {
-		if n.leaderless() > 0 || slices.ContainsFunc(n.Replica().Progress().Nodes, isSilent) {
+		if n.leaderless() > 0 || n.Replica().RefusesLeader() || slices.ContainsFunc(n.Replica().Progress().Nodes, isSilent) {
 			n.fetchMembers()
 		}
 		if n.roster.State().Revision().Cluster > n.cluster {

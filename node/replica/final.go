@@ -144,6 +144,7 @@ func (r *Replica) finalNote() []byte {
 // that this node does not know yet; then two nodes that it knows must have
 // cosigned it, so that no node alone can lead this one astray.
 func (r *Replica) checkPointer(p ledger.Pointer) error {
+	r.unknownKeys.Store(false)
 	own, ok := r.store.Final()
 	if !ok {
 		return nil
@@ -177,6 +178,7 @@ func (r *Replica) checkPointer(p ledger.Pointer) error {
 		}
 	}
 	if cosigned < min(2, len(policy.Nodes)) {
+		r.unknownKeys.Store(true)
 		return fmt.Errorf("%w: its final note: %w", errPointer, err)
 	}
 	return nil

@@ -162,3 +162,7 @@ func (r *Replica) rulesNeeded() uint32 {
 	}
 	return r.store.Governance().RulesVersion()
 }
+
+// RefusesLeader tells whether the node turns down its leader's pointer or entries. It may have
+// missed a change of keys, which only a proof of members can then teach it.
+func (r *Replica) RefusesLeader() bool { return r.unknownKeys.Load() || r.node.Status().Refusing != "" }

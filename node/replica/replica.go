@@ -146,6 +146,7 @@ type Replica struct {
 	roster        *roster.Roster
 	governing     Governing
 	greetings     greetings
+	unknownKeys   atomic.Bool                    // the note of the last pointer was signed by keys that this node does not know
 	activating    atomic.Bool                    // an activation is in raft's log, or about to be
 	started       atomic.Pointer[consensus.Node] // node again, for what consensus calls while it starts
 	following     sync.WaitGroup

@@ -135,11 +135,11 @@ func (c *cluster) awaitMembers(since uint64) {
 }
 
 // followRoster does what package node does for a real one: it pins today's members, and asks
-// for a proof of them while it knows no leader.
+// for a proof of them while it knows no leader, or refuses it.
 func (p *process) followRoster() {
 	for turn := 1; sleep(p.ctx, 50*time.Millisecond); turn++ {
 		p.pin(p.replica.Admitted())
-		if turn%20 != 0 || p.replica.Leader() != "" {
+		if turn%20 != 0 || p.replica.Leader() != "" && !p.replica.RefusesLeader() {
 			continue
 		}
 		for _, m := range *p.cluster.machines.Load() {
@@ -226,6 +226,28 @@ func TestOldProgramsStandStill(t *testing.T) {
 			}
 		}
 		install(old, false)
+		c.recoverAndCheck()
+	})
+}
+
+// A node misses a change of keys, and more entries than raft keeps. Of the two nodes that
+// cosigned the leader's pointer it knows only one.
+func TestAwayDuringAChangeOfKeys(t *testing.T) {
+	simulate(t, firstChangeSeed, 3, func(c *cluster) {
+		c.until("activation", func() bool { return c.activate(false) == "" })
+		c.recoverAndCheck()
+		away, target := c.members[0], c.members[1]
+		release := away.keepDown(errKilled)
+		body, keys := c.newNodeKeys(target)
+		c.carry(c.signAs(target, body, keys...), c.others(away), 0)
+		for range 2 {
+			c.converge(c.others(away))
+			for range c.trailingLogs + 2*c.pointerEntries {
+				c.record(c.newStone())
+			}
+			sleep(c.ctx, 5*time.Second)
+		}
+		release()
 		c.recoverAndCheck()
 	})
 }

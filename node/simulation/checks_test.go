@@ -48,8 +48,10 @@ func (c *cluster) converge(members []*member) (up []*process) {
 		// With logs as short as here, a follower whose answers were lost can be stuck until
 		// the leader's next pointer; see consensus.TrailingLogsMin.
 		if time.Now().After(nextWrite) {
-			c.submit(c.leader(), c.newStone())
-			nextWrite = time.Now().Add(time.Second)
+			c.record(c.newStone())
+			event = c.newStone() // a ledger is checked only once it has the last write
+			c.record(event)
+			nextWrite = time.Now().Add(2 * time.Second)
 		}
 		up = nil
 		for _, m := range members {
