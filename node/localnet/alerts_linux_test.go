@@ -73,7 +73,7 @@ func TestAlerts(t *testing.T) {
 	expect("CustodyDiskLow", "CustodyDiskFillingUp", "CustodyAlarm", "CustodyNodeNotReady")
 	free()
 
-	node.Kill()
+	n.must(node.Stop(n.ctx)) // after a kill, the start would read every raft entry from the slow disk
 	expect("CustodyNodeGone")
 
 	node.Program = filepath.Join(t.TempDir(), "slow-disk")

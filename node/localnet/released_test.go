@@ -155,6 +155,7 @@ func releasedFiles(t *testing.T, commit string) {
 		r.custody("policy"): "policy.txt",
 		r.custody("policy", "--bundle", "governance.custody"): "policy-new.txt",
 	} {
+		text = regexp.MustCompile(`(?m)^#.*\n`).ReplaceAllString(text, "") // every release skips comments
 		if want := r.read(file); text != want {
 			t.Errorf("the policy is\n%s\nexpected that of %s\n%s", text, file, want)
 		}
