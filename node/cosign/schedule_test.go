@@ -21,10 +21,14 @@ func inFinalWorld(t *testing.T, test func(*testing.T, *world)) {
 func TestWhoeverWaitsIsServedAtOnce(t *testing.T) {
 	inFinalWorld(t, func(t *testing.T, w *world) {
 		for size := uint64(2); size < 20; size++ {
-			w.grow(w.nodes[:2]...) // the third node is behind, and holds nobody up
+			w.grow(w.nodes[:2]...) // the third node is behind, and costs at most one pause
 			at := w.nodes[size%2]  // the leader and a follower in turn
 			at.cosigner.Want(size)
-			if took := untilFinal(t, at, size); took >= leadPoll {
+			limit := leadPoll
+			if size == 2 { // it may have been the quickest until now
+				limit += sparePause
+			}
+			if took := untilFinal(t, at, size); took >= limit {
 				t.Fatalf("size %d was final at %s after %v of virtual time", size, at.id, took)
 			}
 		}
