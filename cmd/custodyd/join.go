@@ -18,7 +18,7 @@ it is adopted. When the node runs, it fetches and verifies the whole ledger, and
 after that.`,
 		Args: cobra.NoArgs,
 	}
-	return configured(command, func(command *cobra.Command, config node.Config, _ []string) error {
+	return withConfig(command, func(command *cobra.Command, config node.Config, _ []string) error {
 		server, err := node.Rejoin(config, false, rand.Reader)
 		if err == nil {
 			fmt.Fprintf(command.OutOrStdout(), "data folder %s is made for server %s; now start the node with `custodyd run`\n", config.DataDir, server)

@@ -32,23 +32,9 @@ func recoverCommand() *cobra.Command {
 	return command
 }
 
-// configured gives a command --config, and runs it with that configuration.
-func configured(command *cobra.Command, run func(*cobra.Command, node.Config, []string) error) *cobra.Command {
-	var path string
-	configFlag(command, &path)
-	command.RunE = func(command *cobra.Command, args []string) error {
-		config, err := node.LoadConfig(path)
-		if err != nil {
-			return err
-		}
-		return run(command, config, args)
-	}
-	return command
-}
-
 func recoverInspectCommand() *cobra.Command {
 	command := &cobra.Command{Use: "inspect", Short: "Say how far this node's raft log reaches", Args: cobra.NoArgs}
-	return configured(command, func(command *cobra.Command, config node.Config, _ []string) error {
+	return withConfig(command, func(command *cobra.Command, config node.Config, _ []string) error {
 		_, genesis, err := node.ReadGenesis(config.Genesis)
 		if err != nil {
 			return err
@@ -78,7 +64,7 @@ func recoverPrepareCommand() *cobra.Command {
 	flags.StringArrayVar(&parts, "new", nil, "part.json `file` of a node with new keys")
 	flags.Uint32Var(&request.Quorum, "quorum", 0, "associations that make a checkpoint final from now on; default: a majority")
 	flags.StringVarP(&out, "out", "o", "recovery.txt", "`file` for the record")
-	return configured(command, func(command *cobra.Command, config node.Config, _ []string) error {
+	return withConfig(command, func(command *cobra.Command, config node.Config, _ []string) error {
 		if _, err := os.Stat(out); err == nil {
 			return fmt.Errorf("%s is there already; delete it if nobody has signed it. Two signed records convict whoever signed both", out)
 		}
@@ -125,7 +111,7 @@ func writePlan(w io.Writer, p *node.RecoveryPlan, file string) {
 
 func recoverBeginCommand() *cobra.Command {
 	command := &cobra.Command{Use: "begin RECORD", Short: "Make this node's data folder for the cluster that a signed record begins", Args: cobra.ExactArgs(1)}
-	return configured(command, func(command *cobra.Command, config node.Config, args []string) error {
+	return withConfig(command, func(command *cobra.Command, config node.Config, args []string) error {
 		err := node.BeginRecovery(config, args[0], rand.Reader)
 		if err == nil {
 			fmt.Fprintf(command.OutOrStdout(), "data folder %s is ready; now start the node with `custodyd run`\n", config.DataDir)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/profile"
+	"github.com/custodyledger/custodyledger/cmd/custody/verified"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -147,9 +148,5 @@ func provenPolicies(ctx context.Context, a *cli.App, c *client.Client) (*evidenc
 	if err != nil {
 		return nil, err
 	}
-	var later []ledger.Policy
-	for _, p := range report.Policies[1:] {
-		later = append(later, p.Policy)
-	}
-	return evidence.FromGenesis(genesis, later...)
+	return verified.EvidenceTrust(genesis, report)
 }

@@ -103,6 +103,15 @@ func (t Trust) Bundle() (bundle.Trust, error) {
 	return bundle.TrustPolicy(t.policy)
 }
 
+// EvidenceTrust trusts a genesis and every later policy that a bundle proves.
+func EvidenceTrust(genesis []byte, report *bundle.Report) (*evidence.Trust, error) {
+	var later []ledger.Policy
+	for _, p := range report.Policies[1:] {
+		later = append(later, p.Policy)
+	}
+	return evidence.FromGenesis(genesis, later...)
+}
+
 // Evidence gives what evidence is held against.
 func (t Trust) Evidence() (*evidence.Trust, error) {
 	if t.genesis == nil {
@@ -111,11 +120,7 @@ func (t Trust) Evidence() (*evidence.Trust, error) {
 	if t.changes == nil {
 		return evidence.FromGenesis(t.genesis)
 	}
-	var later []ledger.Policy
-	for _, p := range t.changes.Policies[1:] {
-		later = append(later, p.Policy)
-	}
-	trust, err := evidence.FromGenesis(t.genesis, later...)
+	trust, err := EvidenceTrust(t.genesis, t.changes)
 	if err == nil {
 		trust.SetAssociations(t.changes.Parties, t.changes.Keys)
 	}
