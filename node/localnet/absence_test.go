@@ -17,7 +17,6 @@ import (
 func TestAbsence(t *testing.T) {
 	n := start(t, nil)
 	dealer := &released{t: t, dir: t.TempDir()}
-	t.Setenv("CUSTODY_HOME", dealer.dir)
 	n.must(os.WriteFile(dealer.path("genesis.json"), n.Genesis(), 0o600))
 	identity, err := node.LoadIdentity(n.Nodes()[1].IdentityDir())
 	n.must(err)

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -53,7 +54,14 @@ func TestMain(m *testing.M) {
 	if parent := os.Getenv(parentVariable); parent != "" {
 		os.Exit(playParent(parent))
 	}
+	// What the programs remember stays out of the user's settings, and out of the next run.
+	home, err := os.MkdirTemp("", "custody-home-")
+	if err != nil {
+		log.Fatal(err)
+	}
+	os.Setenv("CUSTODY_HOME", home)
 	status := m.Run()
+	os.RemoveAll(home)
 	if builtIn != "" {
 		os.RemoveAll(builtIn)
 	}

@@ -68,6 +68,8 @@ func (r *released) exits(input string, arguments ...string) (code int, output, e
 	command := exec.Command(program(r.t, "custody"), arguments...)
 	command.Dir, command.Stdin, command.Stdout, command.Stderr = r.dir, strings.NewReader(input), &stdout, &stderr
 	command.Env = append(os.Environ(), "CUSTODY_GENESIS=genesis.json", "CUSTODY_PASSPHRASE_FILE=passphrase", "CUSTODY_NODE="+r.node)
+	// Each run goes on from the same ledger in its own way. A home that remembered another run would see a fork.
+	command.Env = append(command.Env, "CUSTODY_HOME="+r.dir)
 	err := command.Run()
 	if command.ProcessState == nil {
 		r.t.Fatal(err)
