@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/readable"
 	"github.com/custodyledger/custodyledger/cmd/custody/stock"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -112,7 +113,7 @@ func (x *index) reference(identity string, n uint32) ledger.Reference {
 	if n > 0 {
 		identity += fmt.Sprintf("\n%d", n)
 	}
-	return stock.Reference(x.secret, identity)
+	return client.Reference(x.secret, identity)
 }
 
 // numbered gives the items that have, or were registered under, a row's stock number.

@@ -8,27 +8,23 @@ package members
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/csv"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"unicode"
-	"unicode/utf8"
-
-	"golang.org/x/text/encoding/htmlindex"
-	utf16 "golang.org/x/text/encoding/unicode"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/country"
+	"github.com/custodyledger/custodyledger/cmd/custody/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/words"
 )
 
-// Limits of a list.
-const (
-	FileBytesMax = 16 << 20
-	// titleRowsMax is how many rows may stand above the header.
-	titleRowsMax = 10
-	problemsMax  = 20
-)
+// FileBytesMax is the size of the largest list.
+const FileBytesMax = 16 << 20
+
+const problemsMax = 20
 
 // Options say what a list does not.
 type Options struct {
@@ -49,7 +45,7 @@ type Member struct {
 type List struct {
 	Members   []Member
 	header    []string
-	separator rune
+	separator string
 }
 
 // Headers in small letters, as lists in the languages of the trade have them.
@@ -59,129 +55,41 @@ var (
 	countryHeaders = []string{"country", "country code", "land", "landcode", "ländercode", "pays", "code pays", "país", "pais", "paese", "nazione"}
 )
 
-// Read reads a list. The error has every problem, each with its line.
+// Read reads a list, of a workbook the first sheet. The error has every problem, each with its line.
 func Read(content []byte, options Options) (*List, error) {
-	text, err := decode(content, options.Encoding)
+	isHeader := func(text string) bool {
+		return find([]string{text}, options.NameColumn, nameHeaders) == 0 || find([]string{text}, options.CountryColumn, countryHeaders) == 0
+	}
+	sheets, err := sheet.Read(content, sheet.Format{Encoding: options.Encoding}, isHeader)
 	if err != nil {
 		return nil, err
 	}
-	var first error
-	for _, separator := range separators(text) {
-		l, err := read(text, separator, options)
-		if l != nil {
-			return l, err
-		}
-		if first == nil {
-			first = err
-		}
-	}
-	return nil, first
-}
-
-// decode gives the list in UTF-8 with line ends of LF.
-func decode(content []byte, encoding string) (string, error) {
+	s := sheets[0]
+	header, _ := s.Header(isHeader)
+	name, place := find(header.Cells, options.NameColumn, nameHeaders), find(header.Cells, options.CountryColumn, countryHeaders)
 	switch {
-	case len(bytes.TrimSpace(content)) == 0:
-		return "", errors.New("the list is empty")
-	case bytes.HasPrefix(content, []byte("PK\x03\x04")), bytes.HasPrefix(content, []byte("\xd0\xcf\x11\xe0")):
-		return "", errors.New(`this is a spreadsheet; save it as "CSV UTF-8" and give that file`)
-	case bytes.HasPrefix(content, []byte("\xff\xfe")), bytes.HasPrefix(content, []byte("\xfe\xff")):
-		decoded, err := utf16.UTF16(utf16.LittleEndian, utf16.ExpectBOM).NewDecoder().Bytes(content)
-		if err != nil {
-			return "", err
-		}
-		content = decoded
-	case encoding != "":
-		known, err := htmlindex.Get(encoding)
-		if err != nil {
-			return "", fmt.Errorf("--encoding %q is not known; common ones are windows-1252 (western Europe), windows-1250 and windows-1251", encoding)
-		}
-		if content, err = known.NewDecoder().Bytes(content); err != nil {
-			return "", err
-		}
-	}
-	content = bytes.TrimPrefix(content, []byte("\xef\xbb\xbf"))
-	if !utf8.Valid(content) {
-		return "", notUnicode(content)
-	}
-	if bytes.IndexByte(content, 0) >= 0 {
-		return "", errors.New(`this is not a text that can be read as a list; save it as "CSV UTF-8"`)
-	}
-	return strings.NewReplacer("\r\n", "\n", "\r", "\n", "\u00a0", " ").Replace(string(content)), nil
-}
-
-// notUnicode shows how the first line that is not in UTF-8 would read in the encoding that
-// is most common, for the reader to judge.
-func notUnicode(content []byte) error {
-	for number, line := range bytes.Split(content, []byte("\n")) {
-		if utf8.Valid(line) {
-			continue
-		}
-		western, _ := htmlindex.Get("windows-1252")
-		read, _ := western.NewDecoder().Bytes(bytes.TrimSpace(line))
-		return fmt.Errorf(`line %d: the list is not in UTF-8. If this line is right, say --encoding windows-1252: %.200q. Else save the list as "CSV UTF-8"`, number+1, read)
-	}
-	return nil
-}
-
-// separators lists the candidates, the likeliest first.
-func separators(text string) []rune {
-	if rest, ok := strings.CutPrefix(strings.ToLower(text), "sep="); ok && rest != "" { // Excel's own line
-		return []rune{rune(rest[0])}
-	}
-	head := strings.Join(strings.SplitN(text, "\n", titleRowsMax+1)[:min(titleRowsMax, strings.Count(text, "\n")+1)], "\n")
-	all := []rune{';', '\t', ',', '|'}
-	slices.SortStableFunc(all, func(a, b rune) int { return strings.Count(head, string(b)) - strings.Count(head, string(a)) })
-	return all
-}
-
-// read gives no list if the separator is not the list's.
-func read(text string, separator rune, options Options) (*List, error) {
-	r := csv.NewReader(strings.NewReader(text))
-	r.Comma, r.FieldsPerRecord, r.TrimLeadingSpace = separator, -1, separator != '\t'
-	l := &List{separator: separator}
-	name, place := -1, -1
-	var problems []error
-	for row := 0; ; row++ {
-		cells, err := r.Read()
-		if cells == nil {
-			if errors.Is(err, csv.ErrQuote) || errors.Is(err, csv.ErrBareQuote) {
-				problems = append(problems, fmt.Errorf("%w; a quotation mark is missing or too many", err))
-			}
-			break
-		}
-		line, _ := r.FieldPos(0)
-		for i := range cells {
-			cells[i] = strings.Join(strings.Fields(cells[i]), " ")
-		}
-		switch {
-		case strings.Join(cells, "") == "":
-			continue
-		case name < 0:
-			if row > titleRowsMax {
-				return nil, noHeader(l.header, options)
-			}
-			if l.header == nil || len(cells) > len(l.header) {
-				l.header = cells // the widest is the likeliest, should none fit
-			}
-			if name = find(cells, options.NameColumn, nameHeaders); name >= 0 {
-				l.header, place = cells, find(cells, options.CountryColumn, countryHeaders)
-				if options.CountryColumn != "" && place < 0 {
-					return nil, fmt.Errorf("the list has no column %q; it has %s", options.CountryColumn, strings.Join(cells, ", "))
-				}
-			}
-			continue
-		}
-		m, err := member(line, cells, name, place)
-		if err != nil {
-			problems = append(problems, err)
-			continue
-		}
-		l.Members = append(l.Members, m)
-	}
-	switch {
+	case header.Filled() == 0:
+		return nil, errors.New("the list is empty, or a quotation mark in its header is not closed")
+	case s.Unsure != "":
+		return nil, fmt.Errorf(`the list is not in UTF-8. If this is right, say --encoding %s: %q. Else save the list as "CSV UTF-8"`, s.Format.Encoding, s.Unsure)
 	case name < 0:
-		return nil, errors.Join(append(problems, noHeader(l.header, options))...)
+		return nil, noHeader(header.Cells, options.NameColumn)
+	case place < 0 && options.CountryColumn != "":
+		return nil, noHeader(header.Cells, options.CountryColumn)
+	}
+	l := &List{header: header.Cells, separator: s.Format.Separator}
+	var problems []error
+	for row := range s.Rows {
+		if row.Line <= header.Line {
+			continue
+		}
+		if m, err := member(row, name, place); err != nil {
+			problems = append(problems, err)
+		} else {
+			l.Members = append(l.Members, m)
+		}
+	}
+	switch {
 	case len(problems) > problemsMax:
 		problems = append(problems[:problemsMax], fmt.Errorf("and %d more; correct these first", len(problems)-problemsMax))
 	case len(problems) == 0 && len(l.Members) == 0:
@@ -190,9 +98,9 @@ func read(text string, separator rune, options Options) (*List, error) {
 	return l, errors.Join(problems...)
 }
 
-func noHeader(header []string, options Options) error {
-	if options.NameColumn != "" {
-		return fmt.Errorf("the list has no column %q; it has %s", options.NameColumn, strings.Join(header, ", "))
+func noHeader(header []string, named string) error {
+	if named != "" {
+		return fmt.Errorf("the list has no column %q; it has %s", named, strings.Join(header, ", "))
 	}
 	return fmt.Errorf("which column has the members' legal names? Say --name-column 'HEADER'; the list has %s", strings.Join(header, ", "))
 }
@@ -203,25 +111,28 @@ func find(cells []string, own string, known []string) int {
 		known = []string{strings.ToLower(own)}
 	}
 	for _, header := range known { // the first that is known is the best
-		if at := slices.IndexFunc(cells, func(cell string) bool { return strings.ToLower(strings.TrimRight(cell, ": *")) == header }); at >= 0 {
+		if at := slices.IndexFunc(cells, func(cell string) bool {
+			return strings.ToLower(strings.TrimRight(words.OneLine(cell), ": *")) == header
+		}); at >= 0 {
 			return at
 		}
 	}
 	return -1
 }
 
-func member(line int, cells []string, name, place int) (Member, error) {
-	m := Member{Line: line, cells: cells}
-	if name >= len(cells) || !strings.ContainsFunc(cells[name], unicode.IsLetter) && !strings.ContainsFunc(cells[name], unicode.IsDigit) {
-		return m, fmt.Errorf("line %d: the name is missing in %.100q", line, strings.TrimSpace(strings.Join(cells, " ")))
-	}
-	m.Name = cells[name]
-	if place < 0 || place >= len(cells) || cells[place] == "" {
+func member(row sheet.Row, name, place int) (Member, error) {
+	m := Member{Line: row.Line, Name: words.OneLine(row.Cell(name)), cells: row.Cells}
+	switch {
+	case row.Broken > 0:
+		return m, fmt.Errorf("line %d: a quotation mark is missing or too many; correct cell %d", m.Line, row.Broken)
+	case !strings.ContainsFunc(m.Name, unicode.IsLetter) && !strings.ContainsFunc(m.Name, unicode.IsDigit):
+		return m, fmt.Errorf("line %d: the name is missing in %.100q", m.Line, words.OneLine(strings.Join(row.Cells, " ")))
+	case place < 0 || row.Cell(place) == "":
 		return m, nil
 	}
-	code, ok := country.Parse(cells[place])
+	code, ok := country.Parse(words.OneLine(row.Cell(place)))
 	if !ok {
-		return m, fmt.Errorf("line %d (%s): %.60q is not a country that this program knows; write its English name or its two letters", line, m.Name, cells[place])
+		return m, fmt.Errorf("line %d (%s): %.60q is not a country that this program knows; write its English name or its two letters", m.Line, m.Name, row.Cell(place))
 	}
 	m.Country = code
 	return m, nil
@@ -233,7 +144,7 @@ func (l *List) With(headers []string, values [][]string) ([]byte, error) {
 	var b bytes.Buffer
 	b.WriteString("\ufeff")
 	w := csv.NewWriter(&b)
-	w.Comma, w.UseCRLF = l.separator, true
+	w.Comma, w.UseCRLF = rune(cmp.Or(l.separator, ",")[0]), true
 	width := len(l.header)
 	for _, m := range l.Members {
 		width = max(width, len(m.cells))

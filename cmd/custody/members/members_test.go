@@ -61,10 +61,10 @@ func TestRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                         "empty",
 		" \r\n":                    "empty",
-		"PK\x03\x04":               "spreadsheet",
+		"PK\x03\x04":               "damaged workbook",
 		"name,country\n":           "nobody in the list",
 		"id,mail\n1,a@example.org": "--name-column 'HEADER'; the list has id, mail",
-		"name\nSoci\xe9t\xe9\n":    `line 2: the list is not in UTF-8. If this line is right, say --encoding windows-1252: "Société"`,
+		"name\nSoci\xe9t\xe9\n":    `the list is not in UTF-8. If this is right, say --encoding windows-1252: "Société"`,
 		"name,country\n,BE\nA,Atlantis\nB,BE\nC,Utopia\n": "line 2: the name is missing in \"BE\"\nline 3 (A): \"Atlantis\" is not a country that this program knows; write its English name or its two letters\nline 5 (C): \"Utopia\"",
 		"name\nA\n```\n":               "line 3: the name is missing",
 		"name,country\nA,BE\n\"B,BE\n": "quotation mark",
@@ -76,7 +76,7 @@ func TestRefused(t *testing.T) {
 	if _, err := Read([]byte(plain), Options{NameColumn: "firm"}); err == nil || !strings.Contains(err.Error(), "it has Name, Country, E-mail") {
 		t.Errorf("a column that is not there: %v", err)
 	}
-	if _, err := Read([]byte(plain), Options{Encoding: "klingon"}); err == nil || !strings.Contains(err.Error(), "--encoding") {
+	if _, err := Read([]byte(plain+"\xe9"), Options{Encoding: "klingon"}); err == nil || !strings.Contains(err.Error(), `encoding "klingon"`) {
 		t.Errorf("an encoding that is not there: %v", err)
 	}
 }

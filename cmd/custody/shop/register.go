@@ -8,9 +8,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -69,7 +69,7 @@ func (by Signer) register(goods *custodyv1.ItemRegister, number string, private 
 		if by.Secret == nil {
 			return ledger.SignedEvent{}, errors.New("your key has no secret to hide stock numbers with; use a key made by 'custody join' or 'custody recover'")
 		}
-		reference := stock.StockReference(by.Secret, number)
+		reference := client.StockReference(by.Secret, number)
 		goods.Reference = reference[:]
 	}
 	return by.Author.Register(goods, private...)

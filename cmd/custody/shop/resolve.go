@@ -11,7 +11,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/cell"
-	"github.com/custodyledger/custodyledger/cmd/custody/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -97,7 +96,7 @@ func (s *Shop) byReference(text string) ([]*book.Row, error) {
 		return nil, nil
 	}
 	text = strings.TrimPrefix(text, "stock:")
-	rows, err := s.Book.Rows(book.WithReference(stock.StockReference(s.Secret(), text)))
+	rows, err := s.Book.Rows(book.WithReference(client.StockReference(s.Secret(), text)))
 	rows = slices.DeleteFunc(rows, func(row *book.Row) bool { return row.Stock != "" || !s.isMe(row.View.RegisteredBy) })
 	if len(rows) == 1 {
 		_ = s.SetLabel(rows[0].ID, Label{Stock: text}) // if not, it is found this way again

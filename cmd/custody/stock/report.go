@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode"
 
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+
 	"github.com/custodyledger/custodyledger/cmd/custody/cell"
 )
 
@@ -113,3 +115,13 @@ func (r *reading) inscription(report string) string {
 }
 
 var inscriptionForm = regexp.MustCompile(`^[A-Z0-9]{0,28}\d{3}[A-Z]?$`)
+
+// ReportOf gives the laboratory and number of the goods' first report, such as "GIA 2141438171", or "".
+func ReportOf(goods *custodyv1.ItemRegister) string {
+	for _, id := range goods.GetOutsideIds() {
+		if id.Kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT {
+			return id.Issuer + " " + id.Number
+		}
+	}
+	return ""
+}
