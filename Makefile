@@ -16,7 +16,7 @@ TOOLS        := bin/tools
 TOOL_SOURCES := scripts/tools/go.mod scripts/tools/go.sum $(wildcard scripts/tools/*/*.go)
 
 .DEFAULT_GOAL := help
-.PHONY: bench-page help build demo lan members test test-packages chaos chaos-simulation chaos-processes mistakes check generate bench bench-growth fuzz histories clean
+.PHONY: bench-import bench-page help build demo lan members test test-packages chaos chaos-simulation chaos-processes mistakes check generate bench bench-growth fuzz histories clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -44,6 +44,9 @@ demo: build ## run the whole story on three nodes; ARGS=--exit stops at its end
 
 bench-page: ## time the shop's page with 20,000 items, and the check page; needs Chromium
 	CUSTODY_LARGE_STOCK=1 go test -count=1 -p 1 -v -run 'TestLargeStockPage|TestCheckPage' ./cmd/custody ./cmd/custodyd/demo
+
+bench-import: ## time 'custody import' with up to 100,000 rows, beside the same rows signed beforehand; on Linux
+	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -run TestLargeImport ./cmd/custody
 
 lan: build ## run a day's trade on seven machines, each a network namespace; needs root; STOCK=FILE for another list
 	$(GO) run ./scripts/lan bin $(or $(STOCK),scripts/lan/trade-headers.csv)

@@ -23,6 +23,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/profile"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
@@ -33,9 +34,10 @@ const pagePassphrase = "made up for a test"
 
 // pageDealer is a business with a computer of its own, which asks its own association's node.
 type pageDealer struct {
-	t    *testing.T
-	home string
-	env  []string
+	t      *testing.T
+	home   string
+	env    []string
+	author *client.Author
 
 	Address string
 	Phone   string `json:"phone_address"`
@@ -63,7 +65,7 @@ func newPageDealer(t *testing.T, n *localnet.Net, at int, name string) *pageDeal
 	defer c.Close()
 	sure(c.Append(t.Context(), sure(admission, err)))
 
-	d := &pageDealer{t: t, home: t.TempDir()}
+	d := &pageDealer{t: t, home: t.TempDir(), author: dealer.Author}
 	d.env = []string{"HOME=" + d.home, "CUSTODY_HOME=" + d.home, "CUSTODY_NODE=" + node.ClientAddress}
 	joined := sure(profile.Create(d.home, "shop", profile.Profile{Party: dealer.Party(), Association: node.Association}))
 	sure(0, os.WriteFile(joined.GenesisPath(), n.Genesis(), 0o600))

@@ -56,6 +56,7 @@ type App struct {
 	// same: it is not final in time, or the answer was an old one.
 	AfterOutput error
 	WaitFinal   bool // --wait
+	ToLeader    bool // --to-leader
 	// writes tells whether the command records events.
 	writes bool
 

@@ -39,6 +39,7 @@ func (a *App) ClientOf(nodes []string) (*client.Client, error) {
 	id, members := ledger.GenesisID(file), a.MembersOf(file)
 	var c *client.Client
 	config := client.Config{Genesis: file, Members: members.Proof, Addresses: nodes, Patience: a.Timeout, Login: a.loginOf(id, &c), UserAgent: userAgent}
+	config.ToLeader = a.ToLeader
 	config.Warn = func(err error) { fmt.Fprintf(a.Err, "warning: %v\n", err) }
 	if folder, err := profile.Folder(a.Env); err == nil {
 		last := profile.LoadNodes(folder, id)

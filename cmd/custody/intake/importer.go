@@ -92,7 +92,7 @@ func (i *Importer) Run(ctx context.Context, plan *Plan) (Result, error) {
 		return Result{}, errors.New("the plan was made without the key")
 	}
 	r := &run{Importer: i, Plan: plan, equalCount: map[ledger.Reference]uint32{}, result: Result{Refused: []Refusal{}, Updated: map[Update]int{}}}
-	stream := i.Client.Stream(ctx, 0, r.deliver)
+	stream := i.Client.Stream(ctx, batchRows, r.deliver)
 	// Stopping lets what was sent get its answer.
 	going, stop := context.WithCancel(ctx)
 	defer stop()
@@ -219,7 +219,7 @@ func (r *run) freeReference(row *stock.Row) ledger.Reference {
 		if n > 0 {
 			reference = r.index.reference(id, n)
 		}
-		if r.index.byReference[reference] == nil {
+		if r.index.referenced(reference) == nil {
 			break
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"hash/maphash"
+	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
@@ -23,51 +24,91 @@ import (
 type index struct {
 	secret      []byte
 	items       []*known
-	byStock     map[string][]*known // by stockKey; a number may have been used again
-	byReport    map[string][]*known
-	byReference map[ledger.Reference]*known
+	byStock     lookup // by stockKey; a number may have been used again
+	byReport    lookup
+	byReference lookup
 }
 
-// known is an item of the book.
+// known is what is held of an item of the book. A large stock has them all in memory.
 type known struct {
-	book.Item
-	report  string
-	notes   uint64 // see hashNotes
-	traits  traits
-	claimed bool // by a row
-	sealed  bool // its description is not on the ledger, and no list may put it there
+	ID           ledger.ItemID
+	claimed      bool // by a row
+	sealed       bool // its description is not on the ledger, and no list may put it there
+	Stock, Price string
+	*standing
+	encoded                     []byte // its goods
+	stockKey, report, reference string
+	notes                       uint64 // see hashNotes
+	traits                      traits
+}
+
+// standing is shared by the many items that have the same.
+type standing struct {
+	State          book.State
+	Layout, Source string
 }
 
 func newIndex(b *book.Book, secret []byte) (*index, error) {
-	x := &index{secret: secret, byStock: map[string][]*known{}, byReport: map[string][]*known{}, byReference: map[ledger.Reference]*known{}}
 	sealed, err := b.Notes(book.Sealed)
 	if err != nil {
 		return nil, err
 	}
-	return x, b.Items(func(item book.Item) error {
+	x, shared := &index{secret: secret}, &standing{}
+	err = b.Items(func(item book.Item) error {
 		goods, err := item.Decode()
 		if err != nil || item.State == book.Signed {
 			return err
 		}
 		line := sealed[item.ID.String()]
-		if said, err := describe.Parse(line); line != "" && err == nil {
-			goods.OutsideIds = said.OutsideIDs
-			proto.Merge(goods, &custodyv1.ItemRegister{Description: said.Description})
+		if line != "" {
+			if said, err := describe.Parse(line); err == nil {
+				goods.OutsideIds = said.OutsideIDs
+				proto.Merge(goods, &custodyv1.ItemRegister{Description: said.Description})
+			}
 		}
-		k := &known{Item: item, sealed: line != "", report: stock.ReportOf(goods), notes: hashNotes(item.Private), traits: traitsOf(goods)}
-		k.Name, k.Details = "", "" // they can be long, and the hash tells a change
-		x.items = append(x.items, k)
-		if key := stockKey(k.Stock); key != "" {
-			x.byStock[key] = append(x.byStock[key], k)
+		if own := (standing{item.State, item.Layout, item.Source}); own != *shared {
+			shared = new(own)
 		}
-		if k.report != "" {
-			x.byReport[k.report] = append(x.byReport[k.report], k)
-		}
-		if len(goods.Reference) == len(ledger.Reference{}) {
-			x.byReference[ledger.Reference(goods.Reference)] = k
-		}
+		x.items = append(x.items, &known{
+			ID: item.ID, sealed: line != "", Stock: item.Stock, Price: item.Price, standing: shared, encoded: item.Goods,
+			stockKey: stockKey(item.Stock), report: stock.ReportOf(goods), reference: string(goods.Reference),
+			notes: hashNotes(item.Private), traits: traitsOf(goods),
+		})
 		return nil
 	})
+	x.byStock = newLookup(x.items, func(k *known) string { return k.stockKey })
+	x.byReport = newLookup(x.items, func(k *known) string { return k.report })
+	x.byReference = newLookup(x.items, func(k *known) string { return k.reference })
+	return x, err
+}
+
+// lookup has items sorted by a key, which takes a tenth of the memory of a map.
+type lookup struct {
+	items []*known
+	key   func(*known) string
+}
+
+func newLookup(items []*known, key func(*known) string) lookup {
+	items = slices.DeleteFunc(slices.Clone(items), func(k *known) bool { return key(k) == "" })
+	slices.SortStableFunc(items, func(a, b *known) int { return strings.Compare(key(a), key(b)) })
+	return lookup{items, key}
+}
+
+// find gives the items with a key, oldest first, or nil.
+func (l lookup) find(key string) (found []*known) {
+	at, _ := slices.BinarySearchFunc(l.items, key, func(k *known, key string) int { return strings.Compare(l.key(k), key) })
+	for ; at < len(l.items) && l.key(l.items[at]) == key; at++ {
+		found = append(found, l.items[at])
+	}
+	return found
+}
+
+// referenced gives the latest item that was registered under a reference, or nil.
+func (x *index) referenced(reference ledger.Reference) *known {
+	if found := x.byReference.find(string(reference[:])); found != nil {
+		return found[len(found)-1]
+	}
+	return nil
 }
 
 var seed = maphash.MakeSeed()
@@ -86,7 +127,7 @@ func stockKey(number string) string {
 }
 
 func (k *known) goods() *custodyv1.ItemRegister {
-	goods, _ := k.Decode() // newIndex has decoded it
+	goods, _ := book.Recorded{Goods: k.encoded}.Decode() // newIndex has decoded it
 	return goods
 }
 
@@ -120,12 +161,12 @@ func (x *index) reference(identity string, n uint32) ledger.Reference {
 func (x *index) numbered(row *stock.Row, list *stock.List) (exact, similar []*known) {
 	if row.Stock == "" { // earlier versions knew such a row by file and line
 		line := binary.BigEndian.AppendUint64(append([]byte("row\n"), list.SHA256[:]...), uint64(row.Line))
-		if k := x.byReference[x.reference(string(line), 0)]; k != nil {
+		if k := x.referenced(x.reference(string(line), 0)); k != nil {
 			exact = append(exact, k)
 		}
 		return exact, nil
 	}
-	for _, k := range x.byStock[stockKey(row.Stock)] {
+	for _, k := range x.byStock.find(stockKey(row.Stock)) {
 		if k.Stock == row.Stock {
 			exact = append(exact, k)
 		} else {
@@ -133,7 +174,7 @@ func (x *index) numbered(row *stock.Row, list *stock.List) (exact, similar []*kn
 		}
 	}
 	for n := uint32(0); ; n++ {
-		k := x.byReference[x.reference(identity(row), n)]
+		k := x.referenced(x.reference(identity(row), n))
 		if k == nil && n > 0 { // the first may be void
 			return exact, similar
 		}

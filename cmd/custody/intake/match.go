@@ -41,7 +41,7 @@ func (x *index) match(list *stock.List) []match {
 	m := &matcher{source: sourceOf(list)}
 	for row := range list.Rows() {
 		report := stock.ReportOf(row.Register)
-		r := &openRow{n: len(m.matches), traits: traitsOf(row.Register), price: row.Price, hasStock: row.Stock != "", hasReport: report != "", reported: x.byReport[report]}
+		r := &openRow{n: len(m.matches), traits: traitsOf(row.Register), price: row.Price, hasStock: row.Stock != "", hasReport: report != "", reported: x.byReport.find(report)}
 		r.exact, r.similar = x.numbered(row, list)
 		m.matches = append(m.matches, match{})
 		if !m.claim(r, r.exact, byStock, func(k *known) bool { return k.traits == r.traits && k.report == report }) {

@@ -15,15 +15,24 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// claimsWithin is how long a command looks for others' claims when its work is done.
-const claimsWithin = 5 * time.Second
+// When its work is done, a command looks for others' claims so long, and on so many new items.
+const (
+	claimsWithin   = 5 * time.Second
+	claimsItemsMax = 20_000
+)
+
+const claimsLeftOpen = "Not all report numbers were compared with those of other goods; 'custody inbox' shows any that are contested."
 
 // claimedElsewhere finds the numbers of new items that somebody else's item claims too.
 // The goods are recorded already, so that nothing here is an error: what cannot be found
 // out is left out. Nodes say of one's own items that they are contested, without counting
 // it as a question; only of those is it asked who else claims them. lines has the new items
 // with numbers, each with its line in a stock list or 0.
-func claimedElsewhere(ctx context.Context, c *client.Client, party ledger.PartyID, lines map[ledger.ItemID]int) []readable.Claim {
+func claimedElsewhere(ctx context.Context, a *cli.App, c *client.Client, party ledger.PartyID, lines map[ledger.ItemID]int) []readable.Claim {
+	if len(lines) > claimsItemsMax {
+		fmt.Fprintln(a.Err, claimsLeftOpen)
+		return nil
+	}
 	ctx, cancel := context.WithTimeout(ctx, claimsWithin)
 	defer cancel()
 	var claims []readable.Claim
@@ -31,6 +40,7 @@ func claimedElsewhere(ctx context.Context, c *client.Client, party ledger.PartyI
 		for _, id := range view.Registration.GetOutsideIds() {
 			found, err := c.FindClaim(ctx, id, client.Linearizable)
 			if err != nil { // a day's questions are used up, or the node does not answer any
+				fmt.Fprintln(a.Err, claimsLeftOpen)
 				return claims
 			}
 			if int(found.Claims) <= ownClaims(ctx, c, party, id) {
@@ -42,6 +52,9 @@ func claimedElsewhere(ctx context.Context, c *client.Client, party ledger.PartyI
 			}
 			claims = append(claims, claim)
 		}
+	}
+	if ctx.Err() != nil {
+		fmt.Fprintln(a.Err, claimsLeftOpen)
 	}
 	return claims
 }

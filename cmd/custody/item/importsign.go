@@ -110,7 +110,7 @@ func (i *listImport) send(ctx context.Context, s *cli.Session) (err error) {
 		if i.flags.items != "" {
 			items = append(items, listedItem{row.Line, strings.Clone(row.Stock), item})
 		}
-		if isNew && len(row.Register.OutsideIds) > 0 {
+		if isNew && len(row.Register.OutsideIds) > 0 && len(numbered) <= claimsItemsMax {
 			numbered[item] = row.Line
 		}
 	}
@@ -119,7 +119,7 @@ func (i *listImport) send(ctx context.Context, s *cli.Session) (err error) {
 	if err == nil && r.Updated[intake.Correct]+r.Updated[intake.Reweigh] > 0 {
 		err = i.book.Refresh(ctx, s.Client) // for the next --check
 	}
-	r.ClaimedElsewhere = claimedElsewhere(ctx, s.Client, s.Author.Party(), numbered)
+	r.ClaimedElsewhere = claimedElsewhere(ctx, i.app, s.Client, s.Author.Party(), numbered)
 	warnOfClaims(i.app, r.File, r.ClaimedElsewhere)
 	if i.flags.items != "" {
 		err = errors.Join(err, writeItems(i.flags.items, items))

@@ -142,7 +142,7 @@ func register(ctx context.Context, a *cli.App, flags *registerFlags) (err error)
 		if len(r.Goods.OutsideIds) == 0 {
 			return
 		}
-		w.ClaimedElsewhere = claimedElsewhere(ctx, s.Client, s.Book.Party, map[ledger.ItemID]int{done.Item: 0})
+		w.ClaimedElsewhere = claimedElsewhere(ctx, a, s.Client, s.Book.Party, map[ledger.ItemID]int{done.Item: 0})
 		if action.Duplicates == nil || a.OldScript() {
 			warnOfClaims(a, "", w.ClaimedElsewhere)
 		}

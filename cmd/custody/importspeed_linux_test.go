@@ -1,0 +1,125 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/stock"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/localnet"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// TestLargeImport measures; it asserts only that every row is registered once.
+func TestLargeImport(t *testing.T) {
+	if os.Getenv("CUSTODY_LARGE_STOCK") == "" {
+		t.Skip("imports 100,000 stones; run 'make bench-import'")
+	}
+	for _, count := range []int{25_000, 100_000} {
+		t.Run(fmt.Sprint(count), func(t *testing.T) {
+			d := importBesideStream(t, count, false)
+			d.measureImport(fmt.Sprintf("registered 0, already there %d", count), "list.csv")
+			d = &pageDealer{t: t, home: d.home, env: []string{"CUSTODY_HOME=" + t.TempDir()}} // without a book
+			sure(0, os.WriteFile(filepath.Join(d.home, "list.xlsx"), madeUpList(count, sheet.Format{Workbook: true}), 0o600))
+			for _, name := range []string{"list.csv", "list.xlsx"} {
+				d.measureImport(fmt.Sprintf("%d lines, 0 of them bad", count), name, "--check")
+			}
+		})
+	}
+	t.Run("a processor each", func(t *testing.T) { importBesideStream(t, 100_000, true) })
+}
+
+// importBesideStream has two new ledgers take the same rows. apart stands in for a dealer with
+// a computer of its own: the nodes share one processor, and the sender has another.
+func importBesideStream(t *testing.T, count int, apart bool) *pageDealer {
+	pin := func(pid int, processor string) {
+		sure(exec.Command("taskset", "--all-tasks", "--cpu-list", "--pid", processor, fmt.Sprint(pid)).Output())
+	}
+	found := func(t *testing.T) *localnet.Net {
+		if apart { // children inherit it
+			pin(os.Getpid(), "0")
+			defer pin(os.Getpid(), "1")
+		}
+		return pageLedger(t, 3)
+	}
+	list := madeUpList(count, sheet.Format{})
+	t.Run("signed beforehand", func(t *testing.T) { streamSigned(t, found(t), list) })
+	d := newPageDealer(t, found(t), 0, "North Gems")
+	sure(0, os.WriteFile(filepath.Join(d.home, "list.csv"), list, 0o600))
+	d.measureImport(fmt.Sprintf("registered %d, already there 0", count), "list.csv", "--to-leader")
+	return d
+}
+
+func madeUpList(count int, format sheet.Format) []byte {
+	var columns []sheet.Column
+	for header := range strings.SplitSeq("Stock #,Shape,Weight,Color,Clarity,Cut Grade,Lab,Certificate #,Depth %,Table %,Measurements,Total Price,Polish,Fluorescence,Comments", ",") {
+		columns = append(columns, sheet.Column{Header: header, Number: true})
+	}
+	rows := make([][]string, count)
+	for i := range rows {
+		rows[i] = strings.Split(fmt.Sprintf("NG-%d,BR,1.%02d,%c,VS%d,EX,GIA,%d,61.%d,57,6.%02dx6.%02dx4.01,%d,EX,Faint,box %d",
+			i, i%19, 'D'+i%7, 1+i%2, 5_001_000_000+i, i%10, 40+i%43, 40+i%47, 3_000+i%2_999, i/50), ",")
+	}
+	var file bytes.Buffer
+	sure(0, sheet.Write(&file, format, columns, rows))
+	return file.Bytes()
+}
+
+// streamSigned is the yardstick: how long the nodes need for the same rows when the sender has no work left.
+func streamSigned(t *testing.T, n *localnet.Net, content []byte) {
+	answers := stock.Answers{stock.KeyNature: "natural", stock.KeyCurrency: "USD"}
+	author := newPageDealer(t, n, 0, "North Gems").author
+	var events []ledger.SignedEvent
+	for row := range sure(sure(stock.Open("list.csv", content, answers)).Read(answers)).Rows() {
+		reference := client.StockReference(make([]byte, keyfile.ReferenceSecretBytes), row.Stock)
+		row.Register.Reference = reference[:]
+		price := sure(author.Private(custodyv1.PrivateField_PRIVATE_FIELD_PRICE, row.Price))
+		number := sure(author.Private(custodyv1.PrivateField_PRIVATE_FIELD_STOCK_NUMBER, row.Stock))
+		events = append(events, sure(author.Register(row.Register, price, number)))
+	}
+	c := sure(n.NewClient(0))
+	defer c.Close()
+	started := time.Now()
+	stream := c.Stream(t.Context(), 2_048, func(r client.Result) { sure(0, r.Err) })
+	for _, event := range events {
+		sure(stream.Send(client.Write{Event: event}))
+	}
+	sure(0, stream.Close())
+	t.Logf("signed beforehand: %.1f s", time.Since(started).Seconds())
+}
+
+func (d *pageDealer) measureImport(want string, args ...string) {
+	var out bytes.Buffer
+	cmd := d.command(append([]string{"import", "--nature", "natural", "--currency", "USD", "--passphrase-file", "passphrase"}, args...)...)
+	cmd.Stdout, cmd.Stderr = &out, &out
+	started := time.Now()
+	sure(0, cmd.Start())
+	peak := peakMemory(cmd.Process.Pid)
+	if err := cmd.Wait(); err != nil || !strings.Contains(out.String(), want) {
+		d.t.Fatalf("%v: %v, expected %q in\n%s", args, err, want, &out)
+	}
+	busy := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+	d.t.Logf("%v %s: %.1f s, %.1f s of processor time, %d MiB", args, want, time.Since(started).Seconds(), busy.Seconds(), peak>>10)
+}
+
+// peakMemory watches a process until it ends, and gives its highest resident size in KiB. The
+// figure of wait4 would include the memory of its parent.
+func peakMemory(pid int) (peak int) {
+	for range time.Tick(20 * time.Millisecond) {
+		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+		_, figure, _ := strings.Cut(string(status), "VmHWM:")
+		if _, err := fmt.Sscan(figure, &peak); err != nil {
+			break
+		}
+	}
+	return peak
+}
