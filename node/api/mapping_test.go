@@ -24,16 +24,13 @@ var forbidden = map[codes.Code]bool{codes.OK: true, codes.Unknown: true, codes.I
 
 func TestEveryReasonHasACode(t *testing.T) {
 	for _, reason := range ledger.Reasons {
-		code, ok := codeOf[reason]
-		if !ok {
+		code, sentence := reason.Explain()
+		if sentence == "" {
 			t.Errorf("%s has no gRPC code", reason)
 		}
 		if forbidden[code] || code == codes.Unavailable || code == codes.ResourceExhausted {
 			t.Errorf("%s: %v, but a refusal is final", reason, code)
 		}
-	}
-	if len(codeOf) != len(ledger.Reasons) {
-		t.Errorf("%d reasons have a code, %d exist", len(codeOf), len(ledger.Reasons))
 	}
 }
 
@@ -42,7 +39,7 @@ func TestRefusalOnTheWire(t *testing.T) {
 		r := ledger.RejectField(reason, "offer.to", "it is %s", "so")
 		s := status.Convert(refusal(r, 3))
 		info, field, retry := details(t, s)
-		if s.Code() != codeOf[reason] || info.Reason != string(reason) || info.Domain != client.ErrorDomain {
+		if code, _ := reason.Explain(); s.Code() != code || info.Reason != string(reason) || info.Domain != client.ErrorDomain {
 			t.Errorf("%s: %v %v", reason, s.Code(), info)
 		}
 		if info.Metadata[client.MetadataOutcome] != client.OutcomeValueNone || info.Metadata[client.MetadataEvent] != "3" {

@@ -1,6 +1,7 @@
 package words
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -11,160 +12,18 @@ import (
 // Sentence says in one sentence what a reason means for the person who sent
 // the event and what to do. It is empty for a reason that this program does
 // not know.
-func Sentence(reason ledger.Reason) string { return sentences[reason] }
+func Sentence(reason ledger.Reason) string {
+	_, sentence := reason.Explain()
+	return cmp.Or(sentence, nodeSentences[reason])
+}
 
 // Reasons lists those that have a sentence.
-func Reasons() []ledger.Reason { return slices.Sorted(maps.Keys(sentences)) }
+func Reasons() []ledger.Reason {
+	return slices.AppendSeq(slices.Clone(ledger.Reasons), maps.Keys(nodeSentences))
+}
 
-var sentences = map[ledger.Reason]string{
-	// Form.
-	ledger.Malformed:        "The bytes that were sent are not a signed event: they are damaged or cut short, so sign and send again.",
-	ledger.UnknownField:     "The event holds a field that this ledger's rules do not have; use a version of this program that fits the ledger.",
-	ledger.RepeatedField:    "Something that may stand once stands twice in the event; leave one of them out.",
-	ledger.NonCanonical:     "The event says a value in a second way of writing it, which no ledger accepts; sign it with this program.",
-	ledger.MissingField:     "Something that the event must say is missing; add it and sign again.",
-	ledger.InvalidField:     "A value in the event is outside its range; correct it and sign again.",
-	ledger.UnknownEventType: "This ledger's rules do not have that kind of event; use a version of this program that fits the ledger.",
-	ledger.TooLarge:         "The event is larger than the ledger permits; say less in it, or split it up.",
-	ledger.OpeningMismatch:  "A private value that came along is not the one the event commits to; send the value and salt that were signed.",
-
-	// Signature.
-	ledger.WrongLedger:         "The event is signed for another ledger; use the genesis file of this one and sign again.",
-	ledger.BadSignature:        "The signature does not fit the event: it was changed after signing, or another key signed it.",
-	ledger.BadKey:              "The new key is not fit to be registered; make one with 'custody key new'.",
-	ledger.UnknownKey:          "The key that signed is on no register of this ledger; have it admitted or added first.",
-	ledger.ForeignKey:          "The key that signed belongs to another party, which cannot act for this one.",
-	ledger.KeyRevoked:          "The key that signed has been revoked; sign with one of the party's other keys.",
-	ledger.MissingScope:        "The key that signed may not do this; use a key that has the scope, or have one added.",
-	ledger.WrongSigners:        "Too few or too many keys signed; the party's key signs, and every new key that the event brings in.",
-	ledger.KeyInUse:            "The new key is on the ledger already; a key belongs to one party and is added once, so make a new one.",
-	ledger.LastAdministerKey:   "This is the last key that can administer the party; add another one first.",
-	ledger.UnknownParty:        "That party is not on this ledger; check the party id, or have an association admit it.",
-	ledger.PartySuspended:      "The party is suspended by all its associations; it may return what it does not own, decline and withdraw, and nothing else.",
-	ledger.NotAssociation:      "Only an association of this ledger may do this; sign with its governance key.",
-	ledger.NotSponsor:          "Your association does not sponsor that party now, so there is nothing to suspend.",
-	ledger.AlreadySponsor:      "Your association sponsors that party already; there is nothing to change.",
-	ledger.AssociationExcluded: "Associations admit and suspend; they neither hold nor trade goods, and their keys stand in the genesis.",
-	ledger.MissingLegalName:    "The admission does not commit to the party's legal name; make the request with 'custody party request'.",
-	ledger.UnknownRevokedKey:   "The key to revoke is not a key of this party; 'custody party show' lists its keys.",
-	ledger.KeyRevokedAlready:   "That key has been revoked before; there is nothing to change.",
-
-	// Time.
-	ledger.EventExpired:    "The event came too late: it was to be recorded by an earlier time; nothing was recorded, so sign it again if it still holds.",
-	ledger.NotAfterTooFar:  "The event asks to be valid for more than 90 days; sign it with a shorter term.",
-	ledger.OccurredAhead:   "The event says that it happens in the future; check the clock of this computer.",
-	ledger.OccurredBehind:  "The event says that it happened before the last one on the item, or before there was an item; check the clock of this computer.",
-	ledger.ExpiryInvalid:   "The offer must end later than now and within a year; choose another --expires.",
-	ledger.MemoTermInvalid: "The term does not fit; choose an --until in the next five years, after --expires and within your own term, and use --may-memo-on for memos only.",
-
-	// Items and movement.
-	ledger.UnknownItem:        "That item is not on this ledger; check the item id.",
-	ledger.ItemVoided:         "The registration of that item was taken back; nothing can be done with it any more.",
-	ledger.StalePrev:          "Something happened to the item after you last looked; look at it again with 'custody show' and decide anew.",
-	ledger.ReferenceTaken:     "You have registered these goods already, under the same stock number or line of the same file.",
-	ledger.MassMismatch:       "The parts of the origin do not add up to the mass of the item; correct one of them.",
-	ledger.NatureMismatch:     "Nature, material and origin contradict each other; state only what fits together.",
-	ledger.CountInvalid:       "A single stone has no count, and a counted parcel has two pieces or more.",
-	ledger.DescriptionInvalid: "The description does not fit the material: a gem names its species, a diamond does not.",
-	ledger.CountryInvalid:     "A country is missing, does not belong there, or is no ISO 3166-1 code of two letters such as BW.",
-	ledger.NotHolder:          "You do not hold this item, so you can neither send it on nor change it.",
-	ledger.NotOwner:           "You do not own this item; goods that you have from others are returned, or bought first.",
-	ledger.OwnGoods:           "You own and hold this item yourself; use --mode sale or memo.",
-	ledger.ReceiverNotOwner:   "A return goes to the owner of the item; send it to that party.",
-	ledger.ReceiverNotHolder:  "Goods on memo are sold to the party that holds them; send the memo-to-sale to that party.",
-	ledger.SelfTransfer:       "Sender and receiver are the same party; send to another one.",
-	ledger.OfferOpen:          "The item has been sent already and the answer is open; withdraw that first, or wait for its answer.",
-	ledger.UnknownOffer:       "Nothing like that is open on the item any more; look at it again with 'custody show'.",
-	ledger.NotOffered:         "The item was sent to another party; only that party can receive or decline it.",
-	ledger.NotOfferer:         "Another party sent the item; only that party can withdraw it.",
-	ledger.OfferExpired:       "The time for an answer is over; ask the sender to send the item again.",
-	ledger.OfferDeclined:      "The item was declined before; the sender has to send it again.",
-	ledger.GoodsLeftInvalid:   "The receiver of a memo-to-sale has the goods already; leave out --goods-left.",
-	ledger.NotRegistrant:      "Another party registered the item; only that party can take the registration back.",
-	ledger.AlreadyOffered:     "The item was sent or released before; its registration can no longer be taken back.",
-	ledger.ItemOutside:        "The item is with somebody outside the ledger; the party that released it has to bring it back with 'custody reenter'.",
-	ledger.ItemNotOutside:     "The item is not outside the ledger; there is nothing to bring back.",
-	ledger.NotReleaser:        "Another party released the item; only that party can bring it back.",
-
-	// The whole trade.
-	ledger.SetInPiece:           "The item is set in a piece and moves with it; take it out with 'custody transform rework' or take the piece apart.",
-	ledger.ItemConsumed:         "A change of matter used the item up; go on with what was made of it.",
-	ledger.ItemDestroyed:        "The item was reported destroyed; nothing can happen to it any more.",
-	ledger.ItemStolen:           "The item is reported stolen; its owner reports it recovered before it moves.",
-	ledger.ItemLost:             "The item is reported lost; report it recovered before it moves.",
-	ledger.ItemHeld:             "An authority holds the item; it moves again when the associations release the hold.",
-	ledger.ItemDisputed:         "The item is disputed; its title and matter rest until somebody rules or the dispute is settled.",
-	ledger.OnMemo:               "The holder has the item on memo and may buy it; it comes back before others buy it.",
-	ledger.ReceiverIsHolder:     "The receiver holds the item already; sell it to them with --mode memo-to-sale.",
-	ledger.MayNotLend:           "You have the item under terms that do not let you give it on like this; return it first.",
-	ledger.PortionInvalid:       "The goods have no such part; say a mass below the whole, and a count where they are counted.",
-	ledger.NotOverdue:           "The term has not ended, or has no end; ask for the goods to be returned.",
-	ledger.NotLent:              "The holder has the item under no term that could have ended.",
-	ledger.CountersignerInvalid: "Another party has to countersign this; name the one that the message says.",
-	ledger.SharesInvalid:        "The new owners do not fit the title; name everybody who owns or leaves, each once.",
-	ledger.TitleDiffers:         "Goods of different owners or under different terms cannot be changed together; settle title first.",
-	ledger.MaterialMismatch:     "These goods cannot be joined, or made of each other; the message says what differs.",
-	ledger.FormInvalid:          "Goods of this material or process do not have that form.",
-	ledger.CompositionInvalid:   "The metals do not add up to the mass, or stand where there are none.",
-	ledger.FinenessInvalid:      "The fineness does not follow from the composition; check the decimal point.",
-	ledger.HSCodeInvalid:        "The customs code is not one for such goods; laboratory-grown stones, for one, have codes of their own.",
-	ledger.UnitMismatch:         "The mass as declared, in its unit, is not the mass in micrograms; check number and unit.",
-	ledger.TreatmentInvalid:     "The treatment contradicts what the goods are, or says nothing new.",
-	ledger.OutsideIDInvalid:     "That is no number of this kind; check it against the paper or the piece.",
-	ledger.ConservationViolated: "What comes out, is lost and differs does not add up to what went in; weigh and count again.",
-	ledger.LossTooLarge:         "More is lost than this process can lose; check the masses.",
-	ledger.DifferenceTooLarge:   "Scales do not differ by so much; what is missing was lost, or was never there.",
-	ledger.AllocationInvalid:    "The sorted goods would have origins that the parcel does not have, or more of one than there is.",
-	ledger.TooManyOrigins:       "One item cannot have so many origins; make several items of them.",
-	ledger.ProcessInvalid:       "This process does not have such inputs or outputs; 'custody transform --help' says what each has.",
-	ledger.NotPart:              "The item or line is not a part of this piece.",
-	ledger.CorrectionInvalid:    "Nothing would be corrected, or more would be claimed than before; corrections only make claims wider.",
-	ledger.BuiltOn:              "Somebody else has the item now and has relied on what it says; the holder countersigns a correction.",
-	ledger.PaperInvalid:         "A paper of this kind cannot look so; compare number, dates and quantity with it.",
-	ledger.PaperExpired:         "The paper is not valid now; get a new one.",
-	ledger.PaperSpent:           "The paper does not cover so much: other goods have drawn on it, or it lists less.",
-	ledger.PaperDiffers:         "A paper with this number is on the ledger with another content; one of the two is not genuine.",
-	ledger.PaperMismatch:        "The paper does not fit the item: another kind of goods, or other countries.",
-	ledger.ClaimTooStrong:       "A paper of this kind cannot show that so well; claim less.",
-	ledger.NotIssuer:            "You may not issue such papers yourself; name who did with --issuer.",
-	ledger.UnknownAttestation:   "The item has no attestation with this event id.",
-	ledger.AttestationWithdrawn: "The attestation was taken back before.",
-	ledger.NotAttestor:          "Somebody else attested this; they take it back, or an association that sponsors them.",
-	ledger.CertificateRequired:  "Rough diamonds cross a border with a Kimberley certificate; attest it and name the attestation.",
-	ledger.NotConcerned:         "You are no party of this item's record; an association can speak for you.",
-	ledger.TooManyOpen:          "As many are open as one item can have, or one of yours is open already.",
-	ledger.UnknownDispute:       "No open dispute about the item has this event id.",
-	ledger.UnknownHold:          "No open hold of the item has this event id.",
-	ledger.UnknownClaim:         "This number does not stand as the item's.",
-	ledger.TwoBodiesRequired:    "Two associations decide this together; name the second one with --second.",
-	ledger.IncidentInvalid:      "The item is so already, or there is nothing to take back.",
-
-	// Policy.
-	ledger.PolicyStale:     "The proposal is based on a policy that is not in force; look at the one that is and propose anew.",
-	ledger.PolicyPending:   "A new policy is adopted and comes into force with the next final checkpoint; propose again after that.",
-	ledger.PolicyUnchanged: "The policy in force says the same already; there is nothing to change.",
-	ledger.QuorumInvalid:   "A quorum is more than half of the nodes, and at most all of them.",
-	ledger.UnknownNode:     "Your association has no such node in the policy; it replaces the keys of its own node only.",
-	ledger.NoNode:          "Your association has no node in the policy, so it neither proposes nor approves one.",
-	ledger.UnknownProposal: "No such proposal is open: it was replaced, or another policy was adopted.",
-	ledger.AlreadyApproved: "Your association has approved that proposal already; there is nothing to change.",
-	ledger.HandoverInvalid: "The checkpoint does not bring an adopted policy into force.",
-
-	ledger.FormerMember:      "This association is no longer a member of the ledger; ask one that is.",
-	ledger.ChangeInvalid:     "The change does not fit today's members; see them with 'custody gov show'.",
-	ledger.QuotaUsed:         "The association has as many proposals or changes as it may; withdraw one, or wait.",
-	ledger.ResolutionInvalid: "What was voted on does not fit the ledger as it stands; make the file anew.",
-	ledger.VotesMissing:      "Too few associations have signed; pass the file on to another one.",
-	ledger.RulesUnknown:      "The ledger follows newer rules than this program knows; install the newer release.",
-	ledger.TakesNoGoods:      "This party takes no new goods: it is an auditor, or is being wound up.",
-	ledger.NoNotice:          "There is no open notice to replace these keys; the association gives notice first.",
-	ledger.NoticeRunning:     "The dealer may still object; try again when the notice has run out.",
-
-	// Groups.
-	ledger.GroupIncomplete: "Events that stand together must be sent together, all of them and in order; nothing was recorded.",
-	ledger.GroupMixed:      "Some events of the group are recorded already; sign the others as a new group.",
-	ledger.GroupTooLarge:   "The events that stand together are too many for one entry; make smaller groups.",
-
+// nodeSentences are for the reasons that nodes add to those of the rules.
+var nodeSentences = map[ledger.Reason]string{
 	// Joining.
 	client.ReasonInvitationUnknown:  "The association's node does not know this invitation; ask the association for a new one.",
 	client.ReasonInvitationUsed:     "This invitation was used already, for another request; if that was not you, call the association before anybody is admitted.",

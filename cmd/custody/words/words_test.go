@@ -29,8 +29,8 @@ func TestEveryReasonHasItsOwnSentence(t *testing.T) {
 		}
 		said[sentence] = reason
 	}
-	if len(sentences) != len(reasons) {
-		t.Errorf("%d sentences for %d reasons", len(sentences), len(reasons))
+	if len(Reasons()) != len(reasons) {
+		t.Errorf("%d sentences for %d reasons", len(Reasons()), len(reasons))
 	}
 }
 
