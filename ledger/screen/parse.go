@@ -8,8 +8,6 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"google.golang.org/protobuf/reflect/protoreflect"
-
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/strict"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -398,12 +396,7 @@ func (p *problems) parties(where string, ids []string) []ledger.PartyID {
 	return parties
 }
 
-type enum interface {
-	~int32
-	protoreflect.Enum
-}
-
-func word[E enum](p *problems, where, s string, absent E) E {
+func word[E vocabulary.Enum](p *problems, where, s string, absent E) E {
 	if s == "" {
 		return absent
 	}
@@ -414,7 +407,7 @@ func word[E enum](p *problems, where, s string, absent E) E {
 	return value
 }
 
-func wordList[E enum](p *problems, where string, list []string) []E {
+func wordList[E vocabulary.Enum](p *problems, where string, list []string) []E {
 	var values []E
 	for _, s := range p.list(where, list) {
 		if s == "" {
@@ -426,14 +419,10 @@ func wordList[E enum](p *problems, where string, list []string) []E {
 	return values
 }
 
-func choices[E enum]() string {
-	var zero E
+func choices[E vocabulary.Enum]() string {
 	var all []string
-	values := zero.Descriptor().Values()
-	for i := range values.Len() {
-		if n := values.Get(i).Number(); n != 0 {
-			all = append(all, vocabulary.Word(zero.Type().New(n)))
-		}
+	for _, choice := range vocabulary.Choices[E]() {
+		all = append(all, vocabulary.Word(choice))
 	}
 	return strings.Join(all, ", ")
 }

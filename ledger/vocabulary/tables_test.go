@@ -58,7 +58,7 @@ func TestEveryEnumValueHasItsWord(t *testing.T) {
 			if v.Number() == 0 {
 				continue
 			}
-			word := words[v.Name()]
+			word := wordOf(v)
 			delete(spare, v.Name())
 			switch {
 			case word == "":

@@ -5,7 +5,6 @@ package words
 import (
 	"fmt"
 	"strings"
-	"unicode"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
@@ -13,10 +12,7 @@ import (
 )
 
 // Enum is a choice of the ledger's protocol.
-type Enum interface {
-	~int32
-	protoreflect.Enum
-}
+type Enum = vocabulary.Enum
 
 // Of gives the word for a choice: NATURE_LAB_GROWN reads lab-grown. A number
 // that this program does not know reads as the number, the zero value as "".
@@ -36,44 +32,25 @@ func OfNumber(choice protoreflect.EnumDescriptor, number protoreflect.EnumNumber
 	if value == nil {
 		return fmt.Sprintf("%d", number)
 	}
-	return word(choice, value)
+	return vocabulary.Name(value)
 }
 
 // Parse finds the choice for a word that Of or InFull writes; case, spaces and
 // underscores for hyphens are forgiven. The error lists the words.
 func Parse[E Enum](text string) (E, error) {
-	var zero E
 	wanted := strings.NewReplacer(" ", "-", "_", "-").Replace(strings.ToLower(text))
-	values := zero.Descriptor().Values()
-	for i := range values.Len() {
-		if value := values.Get(i); value.Number() != 0 && vocabulary.InFull(word(zero.Descriptor(), value)) == vocabulary.InFull(wanted) {
-			return E(value.Number()), nil
+	for _, choice := range vocabulary.Choices[E]() {
+		if InFull(choice) == vocabulary.InFull(wanted) {
+			return choice, nil
 		}
 	}
-	return zero, fmt.Errorf("%.40q is not one of %s", text, strings.Join(Nearest(wanted, All[E]()), ", "))
+	return 0, fmt.Errorf("%.40q is not one of %s", text, strings.Join(Nearest(wanted, All[E]()), ", "))
 }
 
 // All lists the words of a choice in the order of their numbers.
-func All[E Enum]() []string {
-	var zero E
-	var all []string
-	values := zero.Descriptor().Values()
-	for i := range values.Len() {
-		if value := values.Get(i); value.Number() != 0 {
-			all = append(all, word(zero.Descriptor(), value))
-		}
+func All[E Enum]() (all []string) {
+	for _, choice := range vocabulary.Choices[E]() {
+		all = append(all, Of(choice))
 	}
 	return all
-}
-
-// word takes off the prefix that the values of an enum share, as in
-// NATURE_UNSPECIFIED.
-func word(enum protoreflect.EnumDescriptor, value protoreflect.EnumValueDescriptor) string {
-	prefix := strings.TrimSuffix(string(enum.Values().ByNumber(0).Name()), "UNSPECIFIED")
-	return strings.ReplaceAll(strings.ToLower(strings.TrimPrefix(string(value.Name()), prefix)), "_", "-")
-}
-
-// OneLine makes text from a file safe to print: line breaks and control characters become single spaces.
-func OneLine(text string) string {
-	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) }), " ")
 }

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -30,4 +31,9 @@ func Quote(text string) string {
 		return text
 	}
 	return "'" + strings.ReplaceAll(OneLine(text), "'", `'\''`) + "'"
+}
+
+// OneLine makes text from a file safe to print: line breaks and control characters become single spaces.
+func OneLine(text string) string {
+	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) }), " ")
 }
