@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -323,12 +324,12 @@ func sortGoods(lots []lot) (epcs []string, quantities []Quantity) {
 func quantityOf(material custodyv1.Material, micrograms uint64) (Decimal, string) {
 	switch material {
 	case custodyv1.Material_MATERIAL_DIAMOND, custodyv1.Material_MATERIAL_GEM, custodyv1.Material_MATERIAL_PEARL:
-		return Decimal(decimal(5*micrograms, 6)), "CTM"
+		return Decimal(decimal(5*micrograms, 6)), vocabulary.UnitCode(custodyv1.Unit_UNIT_CARAT)
 	}
 	if micrograms >= 1_000_000_000 {
 		return Decimal(decimal(micrograms, 9)), "KGM"
 	}
-	return Decimal(decimal(micrograms, 6)), "GRM"
+	return Decimal(decimal(micrograms, 6)), vocabulary.UnitCode(custodyv1.Unit_UNIT_GRAM)
 }
 
 // decimal writes n / 10^places without anything superfluous.

@@ -322,14 +322,7 @@ func (p *problems) permitted(where, s string) bool {
 
 // percent reads up to two decimals into hundredths.
 func (p *problems) percent(where, s string) uint64 {
-	whole, part, _ := strings.Cut(s, ".")
-	n, ok := uint64(0), whole != "" && len(whole) <= 3 && len(part) <= 2 && !strings.HasSuffix(s, ".")
-	for _, c := range whole + (part + "00")[:max(2, len(part))] {
-		if c < '0' || c > '9' {
-			ok = false
-		}
-		n = n*10 + uint64(c-'0')
-	}
+	n, ok := vocabulary.Exact(s, 100)
 	if !ok || n == 0 || n > 10000 {
 		p.add(where, "%.40q, expected a share above 0 and up to 100, with at most two decimals", s)
 		return 0

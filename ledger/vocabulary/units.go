@@ -72,6 +72,21 @@ func Micrograms(declared string, unit custodyv1.Unit) (uint64, error) {
 	return micrograms, nil
 }
 
+// Exact gives a decimal number times a factor, such as carats as micrograms. It never rounds: ok is
+// false unless the result is a whole number that fits. The number is written as for Micrograms,
+// but may have leading zeroes.
+func Exact(number string, factor uint32) (n uint64, ok bool) {
+	for len(number) > 1 && number[0] == '0' && number[1] != '.' {
+		number = number[1:]
+	}
+	digits, places, err := decimal(number)
+	w, rest := digits.times(uint64(factor)), uint64(0)
+	for ; places > 0 && rest == 0; places-- {
+		w, rest = w.over(10)
+	}
+	return w.low, err == nil && rest == 0 && w.high == 0
+}
+
 // wide is an integer below 2^128.
 type wide struct{ high, low uint64 }
 

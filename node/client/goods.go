@@ -5,7 +5,6 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"fmt"
-	"math/big"
 	"slices"
 	"strings"
 	"time"
@@ -26,7 +25,7 @@ func Carats(text string) (micrograms uint64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	if exact, _ := new(big.Rat).SetString(text); exact.Cmp(big.NewRat(int64(micrograms), 200_000)) != 0 {
+	if _, exact := vocabulary.Exact(text, 200_000); !exact {
 		return 0, fmt.Errorf("mass %s ct: expected steps of 0.000005 ct, which is one microgram", text)
 	}
 	return micrograms, nil

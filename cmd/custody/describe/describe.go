@@ -364,9 +364,8 @@ func readAlloy(g *Goods, v string) error {
 
 // readFineness reads parts in a thousand, with one decimal at most.
 func readFineness(g *Goods, v string) error {
-	whole, tenth, _ := strings.Cut(v, ".")
-	value, err := strconv.ParseUint(whole+(tenth + "0")[:1], 10, 32)
-	if err != nil || len(tenth) > 1 || value == 0 || value > 10_000 {
+	value, ok := vocabulary.Exact(strings.TrimSuffix(v, "."), 10)
+	if !ok || value == 0 || value > 10_000 {
 		return errors.New("expected parts in a thousand, such as 750 or 999.9")
 	}
 	g.Fineness = uint32(value)

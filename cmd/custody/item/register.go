@@ -231,7 +231,7 @@ func (f *registerFlags) stone() (*custodyv1.ItemRegister, error) {
 	}
 	var err error
 	if r.Mass.Micrograms, err = measure.Carats(f.carat); err != nil {
-		return nil, fmt.Errorf("--carat %q: expected %w", f.carat, err)
+		return nil, fmt.Errorf("--carat %q: %w", f.carat, err)
 	}
 	if r.Description, err = f.describe(); err != nil {
 		return nil, err
@@ -276,7 +276,7 @@ func (f *registerFlags) describe() (*custodyv1.Description, error) {
 		}
 		value, err := number.read(number.text)
 		if err != nil {
-			return nil, fmt.Errorf("%s %q: expected %w", number.name, number.text, err)
+			return nil, fmt.Errorf("%s %q: %w", number.name, number.text, err)
 		}
 		*number.into = value
 	}

@@ -8,9 +8,11 @@ package measure
 import (
 	"errors"
 	"fmt"
-	"math/bits"
+	"math"
 	"strconv"
 	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 )
 
 const (
@@ -20,42 +22,24 @@ const (
 	DigitsMax = 18
 )
 
-// ErrDecimal is wrapped by every error of a parser of this package. The text
-// of such an error says what was expected, fit to stand after "expected".
-var ErrDecimal = errors.New("not a number as expected")
+// ErrDecimal begins every error of this package; what was expected follows it.
+var ErrDecimal = errors.New("expected")
 
 // Carats reads carats, such as "1.01", as micrograms.
 func Carats(text string) (micrograms uint64, err error) {
-	return scaled(text, MicrogramsPerCarat, "carats as a decimal number above 0, such as 1.01, in steps of 0.000005 ct (one microgram)")
+	return scaled[uint64](text, MicrogramsPerCarat, math.MaxUint64, "carats as a decimal number above 0, such as 1.01, in steps of 0.000005 ct (one microgram)")
 }
 
 // Millimetres reads millimetres, such as "6.48", as micrometres.
 func Millimetres(text string) (micrometres uint32, err error) {
 	const expected = "millimetres as a decimal number above 0 and below 1000, such as 6.48, with at most 3 decimals"
-	um, err := scaled(text, 1_000, expected)
-	if err == nil && um >= 1_000_000 {
-		err = refuse(expected)
-	}
-	return uint32(um), err
+	return scaled[uint32](text, 1_000, 999_999, expected)
 }
 
 // Percent reads percents, such as "61.5", as parts in 10,000.
 func Percent(text string) (permyriad uint32, err error) {
 	const expected = "percent as a decimal number above 0 and below 1000, such as 61.5, with at most 2 decimals"
-	parts, err := scaled(text, 100, expected)
-	if err == nil && parts >= 100_000 {
-		err = refuse(expected)
-	}
-	return uint32(parts), err
-}
-
-// Amount checks that text is an amount of money, such as "326" or "326.50",
-// and gives it unchanged.
-func Amount(text string) (string, error) {
-	if _, ok := parse(text); !ok {
-		return "", refuse("an amount of money as a decimal number, such as 326 or 326.50, without a currency sign")
-	}
-	return text, nil
+	return scaled[uint32](text, 100, 99_999, expected)
 }
 
 // FormatCarats writes micrograms as carats, exactly and with at least two
@@ -81,58 +65,10 @@ func FormatPercent(permyriad uint32) string {
 	return strings.TrimSuffix(text, "0")
 }
 
-// decimal is coefficient / 10^places.
-type decimal struct {
-	coefficient uint64
-	places      int
+func scaled[N uint32 | uint64](text string, factor uint32, most N, expected string) (N, error) {
+	value, ok := vocabulary.Exact(text, factor)
+	if !ok || value == 0 || value > uint64(most) || len(strings.Replace(text, ".", "", 1)) > DigitsMax {
+		return 0, fmt.Errorf("%w %s", ErrDecimal, expected)
+	}
+	return N(value), nil
 }
-
-// parse reads digits, optionally a point and more digits: no sign, exponent,
-// comma, space or digit of another script.
-func parse(text string) (decimal, bool) {
-	whole, fraction, point := strings.Cut(text, ".")
-	if whole == "" || point && fraction == "" || len(whole)+len(fraction) > DigitsMax {
-		return decimal{}, false
-	}
-	digits := whole + fraction
-	for i := range len(digits) {
-		if digits[i] < '0' || digits[i] > '9' {
-			return decimal{}, false
-		}
-	}
-	coefficient, err := strconv.ParseUint(digits, 10, 64)
-	return decimal{coefficient, len(fraction)}, err == nil
-}
-
-// times gives the product with a whole number; ok only if it is a whole number
-// that fits.
-func (d decimal) times(factor uint64) (product uint64, ok bool) {
-	divisor := uint64(1)
-	for range d.places {
-		divisor *= 10
-	}
-	high, low := bits.Mul64(d.coefficient, factor)
-	if high >= divisor {
-		return 0, false
-	}
-	product, rest := bits.Div64(high, low, divisor)
-	return product, rest == 0
-}
-
-func scaled(text string, factor uint64, expected string) (uint64, error) {
-	d, ok := parse(text)
-	if !ok {
-		return 0, refuse(expected)
-	}
-	value, ok := d.times(factor)
-	if !ok || value == 0 {
-		return 0, refuse(expected)
-	}
-	return value, nil
-}
-
-type refusal string
-
-func refuse(expected string) error     { return refusal(expected) }
-func (r refusal) Error() string        { return string(r) }
-func (r refusal) Is(target error) bool { return target == ErrDecimal }

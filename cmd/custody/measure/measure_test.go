@@ -64,14 +64,6 @@ func TestMillimetresAndPercentStopAtTheirLimits(t *testing.T) {
 	}
 }
 
-func TestAmount(t *testing.T) {
-	for text, ok := range map[string]bool{"326": true, "0": true, "18823.50": true, "$326": false, "1,000": false, "": false} {
-		if _, err := Amount(text); (err == nil) != ok {
-			t.Errorf("Amount(%q): %v", text, err)
-		}
-	}
-}
-
 // What is written can be read back, and reading agrees with arbitrary
 // precision arithmetic.
 func TestAgainstRationals(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cell"
+	"github.com/custodyledger/custodyledger/cmd/custody/measure"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 )
 
@@ -55,8 +56,7 @@ func worth(price string, micrograms uint64) (cents uint64, currency string) {
 		return 0, ""
 	}
 	if perCarat {
-		const microgramsPerCarat = 200_000
-		cents = uint64(math.Round(float64(cents) * float64(micrograms) / microgramsPerCarat))
+		cents = uint64(math.Round(float64(cents) * float64(micrograms) / measure.MicrogramsPerCarat))
 	}
 	return cents, currency
 }
