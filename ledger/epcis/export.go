@@ -122,7 +122,7 @@ func upstream(items []*provenance.Item) func(*provenance.Event) bool {
 }
 
 // vocabularies give the master data of the parties and places that the events name.
-func vocabularies(g *provenance.Graph, selected func(*provenance.Event) bool) []vocabulary {
+func vocabularies(g *provenance.Graph, selected func(*provenance.Event) bool) []vocabularyList {
 	parties, countries := map[string]ledger.PartyID{}, map[string]bool{}
 	for _, e := range g.Events {
 		if !selected(e) {
@@ -150,12 +150,12 @@ func vocabularies(g *provenance.Graph, selected func(*provenance.Event) bool) []
 	for _, country := range slices.Sorted(maps.Keys(countries)) {
 		places = append(places, vocabularyElement{ID: countryURI(country), Attributes: []attribute{{cbvAttribute + "countryCode", country}}})
 	}
-	var list []vocabulary
+	var list []vocabularyList
 	if elements != nil {
-		list = append(list, vocabulary{Type: "urn:epcglobal:epcis:vtype:Party", Elements: elements})
+		list = append(list, vocabularyList{Type: "urn:epcglobal:epcis:vtype:Party", Elements: elements})
 	}
 	if places != nil {
-		list = append(list, vocabulary{Type: "urn:epcglobal:epcis:vtype:BusinessLocation", Elements: places})
+		list = append(list, vocabularyList{Type: "urn:epcglobal:epcis:vtype:BusinessLocation", Elements: places})
 	}
 	return list
 }

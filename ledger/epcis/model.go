@@ -26,12 +26,12 @@ type Document struct {
 	ID            string
 	CreationDate  string
 	Ledger        *object // extension: which ledger, read where
-	Vocabularies  []vocabulary
+	Vocabularies  []vocabularyList
 	Events        iter.Seq[*Event]
 	eventsWritten int
 }
 
-type vocabulary struct {
+type vocabularyList struct {
 	Type     string              `json:"type"`
 	Elements []vocabularyElement `json:"vocabularyElementList"`
 }
