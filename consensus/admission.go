@@ -41,33 +41,33 @@ func (n *Node) admits(server ServerID) bool {
 	return known || !self || a != nil && a.MembersChange() && (leader == "" || leader == server.Node)
 }
 
-func (g *gate) withhold(id raft.ServerID, entries ...*raft.Log) error {
-	if g.admission == nil {
+func (s *sender) withhold(id raft.ServerID, entries ...*raft.Log) error {
+	if s.admission == nil {
 		return nil
 	}
 	to, err := ParseServerID(string(id))
 	for _, l := range entries {
 		if l.Type == raft.LogCommand && err == nil {
 			c, _ := decodeCommand(l.Data) // the receiver refuses what does not decode
-			err = g.admission.Withhold(to, c.batch)
+			err = s.admission.Withhold(to, c.batch)
 		}
 	}
-	return cmp.Or(err, g.admission.Withhold(to, nil))
+	return cmp.Or(err, s.admission.Withhold(to, nil))
 }
 
-func (g *gate) setAside(id raft.ServerID) bool {
+func (s *sender) setAside(id raft.ServerID) bool {
 	node, _, _ := strings.Cut(string(id), ".")
-	return g.admission != nil && g.admission.SetAside(node)
+	return s.admission != nil && s.admission.SetAside(node)
 }
 
 // call sends one request, unless it is withheld. An answer of a server that is set aside
 // counts only if its term, which is read after the call, deposes nobody.
-func (g *gate) call(id raft.ServerID, term uint64, answerTerm *uint64, send func() error, entries ...*raft.Log) error {
-	err := g.withhold(id, entries...)
+func (s *sender) call(id raft.ServerID, term uint64, answerTerm *uint64, send func() error, entries ...*raft.Log) error {
+	err := s.withhold(id, entries...)
 	if err == nil {
 		err = send()
 	}
-	if err == nil && *answerTerm > term && g.setAside(id) {
+	if err == nil && *answerTerm > term && s.setAside(id) {
 		return errSetAside
 	}
 	return err

@@ -8,11 +8,10 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
-	"time"
 )
 
 type testItem struct {
-	data []byte
+	Item
 	fate chan testFate
 }
 
@@ -23,7 +22,9 @@ type testFate struct {
 }
 
 func newItem(data string) testItem {
-	return testItem{data: []byte(data), fate: make(chan testFate, 1)}
+	fate := make(chan testFate, 1)
+	deliver := func(result any, position int, err error) { fate <- testFate{result, position, err} }
+	return testItem{Item{Data: []byte(data + ";"), Deliver: deliver}, fate}
 }
 
 // fakeLine takes commands and answers them when told to.
@@ -54,37 +55,29 @@ func (l *fakeLine) answer(result any, err error) {
 	close(p.done)
 }
 
-func newTestBatcher(t *testing.T, line *fakeLine, adjust func(*BatcherConfig[testItem])) *Batcher[testItem] {
-	c := BatcherConfig[testItem]{
-		Begin: line.Begin,
-		Size:  func(i testItem) int { return len(i.data) + 1 },
-		Build: func(_ time.Time, items []testItem) ([]byte, error) {
-			var b []byte
-			for _, i := range items {
-				if bytes.Equal(i.data, []byte("poison")) {
-					return nil, errors.New("poison")
-				}
-				b = append(append(b, i.data...), ';')
+// testBatcher takes test items.
+type testBatcher struct{ *Batcher }
+
+func (b testBatcher) Submit(i testItem) error { return b.Batcher.Submit(i.Item) }
+
+func newTestBatcher(c BatcherConfig) testBatcher {
+	c.Build = func(items []Item) (command []byte, err error) {
+		for _, i := range items {
+			if string(i.Data) == "poison;" {
+				return nil, errors.New("poison")
 			}
-			return b, nil
-		},
-		Deliver: func(i testItem, result any, position int, err error) { i.fate <- testFate{result, position, err} },
+			command = append(command, i.Data...)
+		}
+		return command, nil
 	}
-	if adjust != nil {
-		adjust(&c)
-	}
-	b, err := NewBatcher(c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return b
+	return testBatcher{NewBatcher(c)}
 }
 
 // One item alone goes out at once; what comes meanwhile goes together.
 func TestBatcherAdapts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		line := new(fakeLine)
-		b := newTestBatcher(t, line, nil)
+		b := newTestBatcher(BatcherConfig{Begin: line.Begin})
 		defer b.Close()
 		var items []testItem
 		for i := range 5 {
@@ -120,7 +113,7 @@ func TestBatcherAdapts(t *testing.T) {
 func TestBatcherFillsAndPipelines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		line := new(fakeLine)
-		b := newTestBatcher(t, line, func(c *BatcherConfig[testItem]) { c.InFlight = 2 })
+		b := newTestBatcher(BatcherConfig{Begin: line.Begin, InFlight: 2})
 		defer b.Close()
 		half := string(make([]byte, BatchBytesTarget/2))
 		huge := string(make([]byte, 3*BatchBytesTarget))
@@ -158,7 +151,7 @@ func TestBatcherFillsAndPipelines(t *testing.T) {
 func TestBatcherLimitsAndErrors(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		line := new(fakeLine)
-		b := newTestBatcher(t, line, func(c *BatcherConfig[testItem]) { c.QueueItemsMax, c.Overhead = 2, 10 })
+		b := newTestBatcher(BatcherConfig{Begin: line.Begin, QueueItemsMax: 2, Overhead: 10})
 		fits := newItem(string(make([]byte, CommandBytesMax-11)))
 		if err := b.Submit(newItem(string(make([]byte, CommandBytesMax-10)))); !errors.Is(err, ErrTooLarge) {
 			t.Errorf("past a command: %v", err)
@@ -223,21 +216,7 @@ func TestBatcherOverCluster(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		m := c.leader()
-		b, err := NewBatcher(BatcherConfig[testItem]{
-			Begin: m.node.Begin,
-			Size:  func(i testItem) int { return len(i.data) + 1 },
-			Build: func(_ time.Time, items []testItem) ([]byte, error) {
-				var out []byte
-				for _, i := range items {
-					out = append(append(out, i.data...), ';')
-				}
-				return out, nil
-			},
-			Deliver: func(i testItem, result any, position int, err error) { i.fate <- testFate{result, position, err} },
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
+		b := newTestBatcher(BatcherConfig{Begin: m.node.Begin})
 		defer b.Close()
 		var items []testItem
 		for i := range 500 {
@@ -266,10 +245,12 @@ func TestBatcherOverCluster(t *testing.T) {
 func TestOwnersTakeTurns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		line := new(fakeLine)
-		b := newTestBatcher(t, line, func(c *BatcherConfig[testItem]) { c.Owner = func(i testItem) any { return i.data[0] } })
+		b := newTestBatcher(BatcherConfig{Begin: line.Begin})
 		defer b.Close()
 		for _, data := range []string{"a0", "a1", "a2", "a3", "b1", "b2", "c1"} {
-			if err := b.Submit(newItem(data)); err != nil {
+			item := newItem(data)
+			item.Owner[0] = data[0]
+			if err := b.Submit(item); err != nil {
 				t.Fatal(err)
 			}
 			synctest.Wait()

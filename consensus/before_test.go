@@ -3,7 +3,6 @@ package consensus
 import (
 	"bytes"
 	"errors"
-	"log/slog"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -72,8 +71,8 @@ func TestNoCommitAfterTheLastEntryOfARequest(t *testing.T) {
 	_, from := raft.NewInmemTransport("leader")
 	to, trans := raft.NewInmemTransport("follower")
 	from.Connect(to, trans)
-	g := newGate(trans, testCluster, nil, nil, func() uint64 { return 0 }, slog.New(slog.DiscardHandler))
-	defer func() { g.close(); <-g.done }()
+	g := testGate(trans)
+	defer func() { g.Close(); <-g.done }()
 	for _, q := range []struct{ entries, commit, want uint64 }{
 		{0, 3, 3}, {0, 5, 5}, {0, 6, 5}, {2, 6, 6}, {2, 7, 7}, {2, 8, 7}, {2, 1000, 7},
 	} {

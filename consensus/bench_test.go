@@ -78,7 +78,7 @@ func BenchmarkFailover(b *testing.B) {
 		c.settle()
 		old := c.leader()
 		b.StartTimer()
-		old.node.gate.close()
+		old.node.transport.Close()
 		for done := false; !done; time.Sleep(time.Millisecond) {
 			for _, m := range c.members {
 				if m == old || !m.node.IsLeader() {

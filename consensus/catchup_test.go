@@ -434,8 +434,7 @@ func TestAUselessPointerStopsNobody(t *testing.T) {
 			t.Fatal(m.fatal)
 		}
 		c.propose("y", 3)
-		astray := func() uint64 { return 999 }
-		m.node.pointers.last.Store(&astray)
+		m.node.pointers.view = viewOf(func() (uint64, bool) { return 1, true })
 		_ = offer()
 		if !errors.Is(m.fatal, ErrRestartNeeded) {
 			t.Errorf("raft is at 999, the disk is not: %v", m.fatal)

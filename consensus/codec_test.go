@@ -120,7 +120,7 @@ func (h *heartbeats) SetHeartbeatHandler(f func(raft.RPC)) { h.handler = f }
 // every other one beside it.
 func TestHeartbeatsBesideTheMainLoop(t *testing.T) {
 	for name, c := range map[string]struct {
-		self   selfFunc
+		self   fakeRaft
 		beside bool
 	}{
 		"a follower in the term":   {func() (uint64, bool) { return 4, true }, true},
@@ -130,10 +130,8 @@ func TestHeartbeatsBesideTheMainLoop(t *testing.T) {
 		"raft has not started yet": {nil, false},
 	} {
 		inner, beside := &heartbeats{}, false
-		g := &gate{inner: inner, out: make(chan raft.RPC, 1)}
-		if c.self != nil {
-			g.self.Store(&c.self)
-		}
+		g := &heartbeatRouter{gate: &gate{Transport: inner, out: make(chan raft.RPC, 1)}}
+		g.view = viewOf(c.self)
 		g.SetHeartbeatHandler(func(raft.RPC) { beside = true })
 		inner.handler(raft.RPC{Command: &raft.AppendEntriesRequest{Term: 4}})
 		if beside != c.beside || (len(g.out) == 0) != c.beside {
@@ -146,17 +144,16 @@ func TestHeartbeatsBesideTheMainLoop(t *testing.T) {
 // comes there any more: it would write to a log that is closed.
 func TestNoHeartbeatBesideAShutdown(t *testing.T) {
 	inner := &heartbeats{}
-	g := &gate{inner: inner, out: make(chan raft.RPC, 1)}
+	g := &heartbeatRouter{gate: &gate{Transport: inner, out: make(chan raft.RPC, 1)}}
 	judged, goOn := make(chan struct{}), make(chan struct{})
 	var looks atomic.Int32
-	self := selfFunc(func() (uint64, bool) {
+	g.view = viewOf(func() (uint64, bool) {
 		if looks.Add(1) == 2 { // the first is at the term alone
 			close(judged)
 			<-goOn
 		}
 		return 4, true
 	})
-	g.self.Store(&self)
 	answered := make(chan struct{})
 	g.SetHeartbeatHandler(func(raft.RPC) { close(answered) }) // a second one panics
 	heartbeat := raft.RPC{Command: &raft.AppendEntriesRequest{Term: 4}}
@@ -207,8 +204,7 @@ func TestGateRefuses(t *testing.T) {
 		}
 		return nil
 	}}
-	self := selfFunc(func() (uint64, bool) { return 3, true })
-	g.self.Store(&self)
+	g.view = viewOf(func() (uint64, bool) { return 3, true })
 	if _, err := g.admit(good()); err != nil {
 		t.Fatal(err)
 	}
@@ -246,10 +242,8 @@ func TestGateRefuses(t *testing.T) {
 			t.Errorf("%T with the last term was admitted", message)
 		}
 	}
-	for _, answer := range []any{&raft.RequestVoteResponse{Term: 1<<64 - 1}, &raft.RequestPreVoteResponse{Term: 1<<64 - 1}} {
-		if g.answered(answer, nil) == nil {
-			t.Errorf("%T with the last term was taken", answer)
-		}
+	if newSender(g, Config{}, nil).answered(new(uint64(1<<64-1)), nil) == nil {
+		t.Error("an answer with the last term was taken")
 	}
 	r := good()
 	r.Entries = append(r.Entries, &raft.Log{Index: 14, Term: 4, Type: raft.LogCommand, Data: encodeBatch([]byte("from 2099"))})

@@ -42,16 +42,16 @@ func (n *Node) checkLeaderNow() {
 // RequestPreVote implements raft.WithPreVote. A server refuses while it still believes in
 // the old leader, and cannot win itself if its log is shorter. So it is asked once more
 // when it must have noticed, which is sooner than raft's next round.
-func (g *gate) RequestPreVote(id raft.ServerID, to raft.ServerAddress, q *raft.RequestPreVoteRequest, a *raft.RequestPreVoteResponse) error {
-	send := func() error { return g.inner.(raft.WithPreVote).RequestPreVote(id, to, q, a) }
-	ask := func() error { return g.answered(a, g.call(id, q.Term, &a.Term, send)) }
+func (s *sender) RequestPreVote(id raft.ServerID, to raft.ServerAddress, q *raft.RequestPreVoteRequest, a *raft.RequestPreVoteResponse) error {
+	send := func() error { return s.Transport.(raft.WithPreVote).RequestPreVote(id, to, q, a) }
+	ask := func() error { return s.answered(&a.Term, s.call(id, q.Term, &a.Term, send)) }
 	if err := ask(); err != nil || a.Granted || a.Term >= q.Term {
 		return err
 	}
 	select {
-	case <-time.After(g.heartbeatTimeout * 3 / 5):
+	case <-time.After(s.heartbeatTimeout * 3 / 5):
 		return ask()
-	case <-g.stop:
+	case <-s.stop:
 		return nil
 	}
 }

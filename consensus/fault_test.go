@@ -328,7 +328,7 @@ func TestAFalseOpenStopsNobody(t *testing.T) {
 		pointerDue: make(chan struct{}, 1), membersDue: make(chan struct{}, 1), limits: pointerLimits{entries: 1000, bytes: 1 << 30},
 		dog: watchdog{limit: time.Minute, fatal: func(err error) { t.Error(err) }}, fatal: func(err error) { t.Error(err) }}
 	f.start()
-	g := &gate{cluster: testCluster, opens: f.mayOpen}
+	g := &gate{cluster: testCluster, opens: f.mayOpen, view: viewOf(nil)}
 	size, root := m.Head()
 	entry := func(index uint64, data []byte) *raft.Log {
 		return &raft.Log{Index: index, Term: 2, Type: raft.LogCommand, Data: data}

@@ -3,7 +3,6 @@ package consensus
 import (
 	"bytes"
 	"io"
-	"log/slog"
 	"testing"
 
 	"github.com/hashicorp/raft"
@@ -15,10 +14,8 @@ func TestRefusedPointerIsReadToItsEnd(t *testing.T) {
 	_, from := raft.NewInmemTransport("leader")
 	to, trans := raft.NewInmemTransport("follower")
 	from.Connect(to, trans)
-	g := newGate(trans, testCluster, nil, nil, func() uint64 { return 0 }, slog.New(slog.DiscardHandler))
-	defer func() { g.close(); <-g.done }()
-	self := selfFunc(func() (uint64, bool) { return 1, true })
-	g.self.Store(&self)
+	g := testGate(trans)
+	defer func() { g.Close(); <-g.done }()
 	install := func(term uint64, size int64, data io.Reader) error {
 		request := &raft.InstallSnapshotRequest{Term: term, Size: size, Configuration: []byte("no members")}
 		return from.InstallSnapshot("follower", to, request, new(raft.InstallSnapshotResponse), data)
@@ -55,4 +52,34 @@ func TestRefusedPointerIsReadToItsEnd(t *testing.T) {
 	if err := <-refused; err == nil {
 		t.Error("accepted without its data")
 	}
+}
+
+func testGate(inner raft.Transport) *gate {
+	return newGate(inner, Config{Cluster: testCluster}.withDefaults(), nil, viewOf(func() (uint64, bool) { return 1, true }))
+}
+
+// fakeRaft gives its term, and whether it follows or leads.
+type fakeRaft func() (term uint64, follower bool)
+
+func (f fakeRaft) LastIndex() uint64 { return 999 }
+
+func (f fakeRaft) CurrentTerm() uint64 {
+	term, _ := f()
+	return term
+}
+
+func (f fakeRaft) State() raft.RaftState {
+	if _, follower := f(); follower {
+		return raft.Follower
+	}
+	return raft.Leader
+}
+
+// viewOf nil is that of a raft that has not started.
+func viewOf(f fakeRaft) *raftView {
+	v := new(raftView)
+	if f != nil {
+		v.set(f)
+	}
+	return v
 }

@@ -38,7 +38,7 @@ func (n *Node) beginLeading() (end func()) {
 		cancel()
 		<-done
 		n.readyTerm.Store(0)
-		n.gate.answers.wake() // who waits for a confirmation gets none any more
+		n.transport.answers.wake() // who waits for a confirmation gets none any more
 	}
 }
 
@@ -141,7 +141,7 @@ func (n *Node) stepDown(ctx context.Context, reason error) {
 func (n *Node) successor() (raft.Server, bool) {
 	var others []raft.Server
 	for _, s := range n.members().Servers {
-		if s.Suffrage == raft.Voter && string(s.ID) != n.config.Server.String() && !n.gate.setAside(s.ID) {
+		if s.Suffrage == raft.Voter && string(s.ID) != n.config.Server.String() && !n.transport.setAside(s.ID) {
 			others = append(others, s)
 		}
 	}

@@ -43,29 +43,26 @@ func (n *Node) Rejoin(ctx context.Context, server ServerID, progress func(contex
 		return err
 	}
 	change := changes{n: n, term: n.raft.CurrentTerm()}
-	for _, s := range n.members().Servers {
-		id, err := ParseServerID(string(s.ID))
-		if err != nil || id.Node != server.Node || id == server {
-			continue
-		}
-		if err := change.await(ctx, func() raft.Future { return n.raft.RemoveServer(s.ID, 0, 0) }); err != nil {
-			return fmt.Errorf("remove server %s: %w", s.ID, err)
+	for _, m := range n.Members() {
+		if m.Server.Node == server.Node && m.Server != server {
+			if err := change.take(ctx, Step{StepRemove, m.Server}); err != nil {
+				return fmt.Errorf("remove server %s: %w", m.Server, err)
+			}
 		}
 	}
-	id, address := raft.ServerID(server.String()), raft.ServerAddress(server.String())
 	s, known := memberOf(n.members(), server)
 	if known && s.Suffrage == raft.Voter {
 		return nil
 	}
 	if !known {
-		if err := change.await(ctx, func() raft.Future { return n.raft.AddNonvoter(id, address, 0, 0) }); err != nil {
+		if err := change.take(ctx, Step{StepAdd, server}); err != nil {
 			return fmt.Errorf("add server %s: %w", server, err)
 		}
 	}
 	if err := n.awaitPeer(ctx, server, progress); err != nil {
 		return err
 	}
-	if err := change.await(ctx, func() raft.Future { return n.raft.AddVoter(id, address, 0, 0) }); err != nil {
+	if err := change.take(ctx, Step{StepPromote, server}); err != nil {
 		return fmt.Errorf("give server %s its vote: %w", server, err)
 	}
 	return nil

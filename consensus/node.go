@@ -17,14 +17,15 @@ import (
 // Node is one member of a raft cluster that replicates a ledger. Its methods
 // may be called from any goroutine.
 type Node struct {
-	config   Config
-	logger   *slog.Logger
-	raft     *raft.Raft
-	fsm      *fsm
-	log      *raftLog
-	disk     *raftlog.Disk // under log
-	pointers *pointerStore
-	gate     *gate
+	config    Config
+	logger    *slog.Logger
+	raft      *raft.Raft
+	fsm       *fsm
+	log       *raftLog
+	disk      *raftlog.Disk // under log
+	pointers  *pointerStore
+	transport *sender
+	view      raftView
 
 	ctx    context.Context // done when Shutdown begins
 	cancel context.CancelFunc
@@ -51,7 +52,8 @@ func Start(c Config) (*Node, error) {
 		return nil, err
 	}
 	c = c.withDefaults()
-	n := &Node{config: c, logger: c.Logger.With("server", c.Server.String())}
+	c.Logger = c.Logger.With("server", c.Server.String())
+	n := &Node{config: c, logger: c.Logger}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.proposals.limit(c.ProposalsMax, c.ProposalBytesMax)
 	n.reads.due = make(chan struct{}, 1)
@@ -75,20 +77,19 @@ func (n *Node) start() (err error) {
 	if err := checkLog(n.disk.Logs, func() bool { return true }); err != nil {
 		return err
 	}
-	if n.log, err = newRaftLog(n.disk.Logs, watchdog{limit: c.WriteTimeout, fatal: n.fatal}); err != nil {
+	if n.log, err = newRaftLog(n.disk.Logs, &n.view, watchdog{limit: c.WriteTimeout, fatal: n.fatal}); err != nil {
 		return err
 	}
 	votes := &voteStore{StableStore: n.disk.Stable, log: n.log}
-	n.pointers = &pointerStore{cluster: c.Cluster, ledger: c.Ledger, check: c.CheckPointer, fatal: n.fatal}
 	n.fsm = &fsm{
 		cluster: c.Cluster, ledger: c.Ledger, machine: c.Machine, log: n.log,
 		dog: watchdog{limit: c.ApplyTimeout, fatal: n.fatal}, fatal: n.fatal,
 		progress: newProgress(0), note: c.FinalNote, durable: n.log.WaitDurable,
 		limits:     pointerLimits{entries: c.PointerEntries, bytes: c.PointerBytes},
 		pointerDue: make(chan struct{}, 1), catchUpDue: make(chan struct{}, 1), membersDue: make(chan struct{}, 1),
+		remember: func(base uint64) error { return votes.SetUint64(keyBase, base) },
 	}
-	n.fsm.remember = func(base uint64) error { return votes.SetUint64(keyBase, base) }
-	n.pointers.fsm, n.pointers.log = n.fsm, n.log
+	n.pointers = &pointerStore{cluster: c.Cluster, ledger: c.Ledger, fsm: n.fsm, log: n.log, check: c.CheckPointer, fatal: n.fatal, view: &n.view}
 
 	trans := c.seams.transport
 	if trans == nil {
@@ -97,47 +98,33 @@ func (n *Node) start() (err error) {
 		}
 		trans = c.Peers.raftTransport(c.Server, c.Cluster, n.logger)
 	}
-	n.gate = newGate(trans, c.Cluster, c.CheckCommand, n.fsm.mayOpen, n.log.Durable, n.logger)
-	n.gate.heartbeatTimeout, n.gate.admission = c.HeartbeatTimeout, c.Admission
+	n.transport = newSender(newGate(trans, c, n.fsm.mayOpen, &n.view), c, n.log.Durable)
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, n.gate.close())
-			<-n.gate.done
+			err = errors.Join(err, n.transport.Close())
+			<-n.transport.done
 		}
 	}()
-	if err := prepare(c, n.log, votes, n.pointers, n.gate); err != nil {
+	if err := (startup{c, n.log, votes}).prepare(n.pointers, n.transport); err != nil {
 		return err
 	}
 	n.fsm.start()
-	if n.raft, err = raft.NewRaft(c.raftConfig(), n.fsm, n.log, votes, n.pointers, n.gate); err != nil {
+	if n.raft, err = raft.NewRaft(c.raftConfig(), n.fsm, n.log, votes, n.pointers, n.transport); err != nil {
 		return fmt.Errorf("consensus: start raft: %w", err)
 	}
-	leads := func() bool { return n.raft.State() == raft.Leader }
-	n.log.leads.Store(&leads)
-	self := selfFunc(func() (uint64, bool) { return n.raft.CurrentTerm(), n.raft.State() == raft.Follower })
-	n.gate.self.Store(&self)
-	last := n.raft.LastIndex
-	n.pointers.last.Store(&last)
+	n.view.set(n.raft)
 	if c.Peers != nil {
 		c.Peers.admitServers(n.admits)
 	}
 	catchUp := &catchingUp{fsm: n.fsm, log: n.log, source: c.CatchUp, logger: n.logger}
-	n.goLoop(func() { catchUp.run(n.ctx) })
-	n.goLoop(n.leadershipLoop)
-	n.goLoop(n.pointerLoop)
-	n.goLoop(n.readLoop)
-	n.goLoop(n.membersLoop)
-	n.goLoop(n.electionLoop)
-	n.goLoop(n.scrubLoop)
+	n.loops.Go(func() { catchUp.run(n.ctx) })
+	n.loops.Go(n.leadershipLoop)
+	n.loops.Go(n.pointerLoop)
+	n.loops.Go(n.readLoop)
+	n.loops.Go(n.membersLoop)
+	n.loops.Go(n.electionLoop)
+	n.loops.Go(n.scrubLoop)
 	return nil
-}
-
-func (n *Node) goLoop(f func()) {
-	n.loops.Add(1)
-	go func() {
-		defer n.loops.Done()
-		f()
-	}()
 }
 
 // fatal ends the node's part in the cluster at once and asks for the end of
@@ -148,8 +135,8 @@ func (n *Node) fatal(err error) {
 		err = n.config.explainRejoin(err)
 		n.logger.Error("this process must end", "error", err)
 		n.readyTerm.Store(0)
-		if n.gate != nil {
-			go n.gate.close()
+		if n.transport != nil {
+			go n.transport.Close()
 		}
 		n.config.Fatal(err)
 	})
@@ -204,10 +191,10 @@ func (n *Node) Shutdown() error {
 	if n.config.Peers != nil {
 		n.config.Peers.admitServers(nil)
 	}
-	n.gate.endBeside()
+	n.transport.endBeside()
 	err := n.raft.Shutdown().Error()
-	err = errors.Join(err, n.gate.close())
-	<-n.gate.done
+	err = errors.Join(err, n.transport.Close())
+	<-n.transport.done
 	n.loops.Wait()
 	n.log.Flush() // its error has ended the process
 	return errors.Join(err, n.disk.Close())

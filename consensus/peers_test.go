@@ -400,7 +400,7 @@ func (c *realCluster) leader() *realMember {
 	c.until("leader", func() bool {
 		for _, m := range c.members {
 			select {
-			case <-m.node.gate.stop:
+			case <-m.node.transport.stop:
 				continue
 			default:
 			}
@@ -448,7 +448,7 @@ func TestRealCluster(t *testing.T) {
 
 	// As after a fatal error: the process is still there and says nothing.
 	old := c.leader()
-	old.node.gate.close()
+	old.node.transport.Close()
 	c.until("another leader", func() bool { return c.leader() != old })
 	if err := old.node.Shutdown(); err != nil {
 		t.Fatal(err)

@@ -101,7 +101,7 @@ func TestIdleLeaderRepeatsLittle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		durable := uint64(9)
 		var sent counted
-		pipeline := &clamped{AppendPipeline: &sent, gate: &gate{durable: func() uint64 { return durable }, answers: newAnswers()},
+		pipeline := &clamped{AppendPipeline: &sent, sender: &sender{durable: func() uint64 { return durable }, answers: newAnswers()},
 			moments: make(map[*raft.AppendEntriesRequest]uint64)}
 		send := func(commit uint64, entries ...*raft.Log) {
 			if _, err := pipeline.AppendEntries(&raft.AppendEntriesRequest{PrevLogEntry: 10, LeaderCommitIndex: commit, Entries: entries}, nil); err != nil {

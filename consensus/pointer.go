@@ -7,10 +7,10 @@ import (
 	"io"
 	"reflect"
 	"sync"
-	"sync/atomic"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/custodyledger/custodyledger/consensus/raftlog"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 )
@@ -36,7 +36,7 @@ type pointerStore struct {
 	log     *raftLog
 	check   func(ledger.Pointer) error
 	fatal   func(error)
-	last    atomic.Pointer[func() uint64] // raft's own last index; nil before it has started
+	view    *raftView
 
 	mu       sync.Mutex
 	incoming map[string][]byte // received, not yet restored; at most one
@@ -199,16 +199,12 @@ func (s *pointerSink) checkReceived() error {
 // empty: its leader did not hear the answer, and offers it until it does.
 func (s *pointerStore) useful(p ledger.Pointer) error {
 	base := s.base()
-	last, err := s.log.LastIndex()
+	first, last, err := raftlog.Span(s.log)
 	if err != nil {
 		return err
 	}
 	if p.Index == base.Index && p.Term == base.Term && last == 0 {
 		return nil
-	}
-	first, err := s.log.FirstIndex()
-	if err != nil {
-		return err
 	}
 	held, err := s.log.holds(p.Index, p.Term)
 	if err != nil {
@@ -241,15 +237,15 @@ func (s *pointerStore) refused(index uint64, err error) error {
 // astray tells whether raft takes its log to end elsewhere than the disk says.
 // raft's main loop calls it, and nobody else writes either.
 func (s *pointerStore) astray() (inMemory, onDisk uint64, astray bool) {
-	last := s.last.Load()
-	if last == nil {
+	r, started := s.view.get()
+	if !started {
 		return 0, 0, false
 	}
 	onDisk, err := s.log.LastIndex()
 	if err != nil {
 		return 0, 0, false
 	}
-	inMemory, onDisk = (*last)(), max(onDisk, s.base().Index)
+	inMemory, onDisk = r.LastIndex(), max(onDisk, s.base().Index)
 	return inMemory, onDisk, inMemory != onDisk
 }
 

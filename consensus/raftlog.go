@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"sync/atomic"
 
 	"github.com/hashicorp/raft"
 
@@ -37,8 +36,8 @@ const logPlaceholder raft.LogType = 0xff
 type raftLog struct {
 	disk   raft.LogStore
 	dog    watchdog
-	leads  atomic.Pointer[func() bool] // whether this node is the leader; nil until raft runs
-	stored *progress                   // highest index that was ever stored
+	view   *raftView
+	stored *progress // highest index that was ever stored
 
 	mu      sync.Mutex
 	changed *sync.Cond      // pending, durable or err changed
@@ -49,12 +48,12 @@ type raftLog struct {
 	err     error           // the first failure
 }
 
-func newRaftLog(disk raft.LogStore, dog watchdog) (*raftLog, error) {
+func newRaftLog(disk raft.LogStore, view *raftView, dog watchdog) (*raftLog, error) {
 	last, err := disk.LastIndex()
 	if err != nil {
 		return nil, fmt.Errorf("consensus: read the raft log: %w", err)
 	}
-	l := &raftLog{disk: disk, dog: dog, stored: newProgress(last), durable: last}
+	l := &raftLog{disk: disk, view: view, dog: dog, stored: newProgress(last), durable: last}
 	l.changed = sync.NewCond(&l.mu)
 	return l, nil
 }
@@ -92,8 +91,8 @@ func (l *raftLog) StoreLogs(entries []*raft.Log) error {
 }
 
 func (l *raftLog) leading() bool {
-	leads := l.leads.Load()
-	return leads != nil && (*leads)()
+	r, started := l.view.get()
+	return started && r.State() == raft.Leader
 }
 
 // writePending writes until nothing is pending; entries that arrive meanwhile share the

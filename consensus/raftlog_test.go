@@ -30,13 +30,12 @@ type behindWorld struct {
 
 func newBehindWorld(t *testing.T) *behindWorld {
 	w := &behindWorld{T: t, disk: newMemDisk()}
+	view := viewOf(func() (uint64, bool) { return 1, !w.leading.Load() })
 	var err error
-	w.log, err = newRaftLog(w.disk, watchdog{limit: time.Minute, fatal: func(err error) { w.fatal.Store(&err) }})
+	w.log, err = newRaftLog(w.disk, view, watchdog{limit: time.Minute, fatal: func(err error) { w.fatal.Store(&err) }})
 	if err != nil {
 		t.Fatal(err)
 	}
-	leads := w.leading.Load
-	w.log.leads.Store(&leads)
 	return w
 }
 

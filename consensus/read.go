@@ -99,8 +99,8 @@ func (n *Node) learn(ctx context.Context, entry EntryID) {
 			return
 		}
 	}
-	n.gate.tell(ctx, &raft.AppendEntriesRequest{
-		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(leader), Addr: n.gate.EncodePeer(leader, address)},
+	n.transport.tell(ctx, &raft.AppendEntriesRequest{
+		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(leader), Addr: n.transport.EncodePeer(leader, address)},
 		Term:      entry.Term, PrevLogEntry: entry.Index, PrevLogTerm: entry.Term, LeaderCommitIndex: entry.Index,
 	})
 }
@@ -198,7 +198,7 @@ func (n *Node) confirmRead() (EntryID, error) {
 // in a term. raft's own question only has it send a heartbeat to everybody at once;
 // see [answers].
 func (n *Node) confirm(term uint64) error {
-	since := n.gate.answers.begin()
+	since := n.transport.answers.begin()
 	if err := n.await(n.ctx, func() raft.Future { return n.raft.VerifyLeader() }); err != nil {
 		if n.ctx.Err() != nil {
 			return ErrStopped
@@ -206,7 +206,7 @@ func (n *Node) confirm(term uint64) error {
 		return &NotLeaderError{}
 	}
 	for {
-		confirmed, changed := n.gate.answers.majority(n.members(), raft.ServerID(n.config.Server.String()), term, since)
+		confirmed, changed := n.transport.answers.majority(n.members(), raft.ServerID(n.config.Server.String()), term, since)
 		if err := n.leading(); err != nil {
 			return err
 		}

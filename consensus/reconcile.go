@@ -92,14 +92,18 @@ func (n *Node) Reconcile(ctx context.Context, seats func() []Seat) error {
 		return nil
 	}
 	n.logger.Info("raft follows the ledger", "step", string(step.Kind), "peer", step.Server.String())
+	return change.take(ctx, step)
+}
+
+func (c changes) take(ctx context.Context, step Step) error {
 	id, address := raft.ServerID(step.Server.String()), raft.ServerAddress(step.Server.String())
-	return change.await(ctx, func() raft.Future {
+	return c.await(ctx, func() raft.Future {
 		switch step.Kind {
 		case StepRemove:
-			return n.raft.RemoveServer(id, 0, 0)
+			return c.n.raft.RemoveServer(id, 0, 0)
 		case StepAdd:
-			return n.raft.AddNonvoter(id, address, 0, 0)
+			return c.n.raft.AddNonvoter(id, address, 0, 0)
 		}
-		return n.raft.AddVoter(id, address, 0, 0)
+		return c.n.raft.AddVoter(id, address, 0, 0)
 	})
 }

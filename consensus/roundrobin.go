@@ -1,15 +1,18 @@
 package consensus
 
+import "github.com/custodyledger/custodyledger/ledger"
+
 // roundRobin is a queue in which owners take turns. The zero value is empty.
-type roundRobin[T any] struct {
+type roundRobin struct {
 	count  int
-	owners []any // that have items, in the order of their turns
-	items  map[any][]T
+	owners []ledger.PartyID // that have items, in the order of their turns
+	items  map[ledger.PartyID][]Item
 }
 
-func (q *roundRobin[T]) push(owner any, item T) {
+func (q *roundRobin) push(item Item) {
+	owner := item.Owner
 	if q.items == nil {
-		q.items = map[any][]T{}
+		q.items = map[ledger.PartyID][]Item{}
 	}
 	items := q.items[owner]
 	if len(items) == 0 {
@@ -20,9 +23,9 @@ func (q *roundRobin[T]) push(owner any, item T) {
 }
 
 // peek gives what pop would; the queue must not be empty.
-func (q *roundRobin[T]) peek() T { return q.items[q.owners[0]][0] }
+func (q *roundRobin) peek() Item { return q.items[q.owners[0]][0] }
 
-func (q *roundRobin[T]) pop() T {
+func (q *roundRobin) pop() Item {
 	owner := q.owners[0]
 	items := q.items[owner]
 	q.owners = q.owners[1:]

@@ -78,12 +78,12 @@ func sendAll(t *testing.T, sizes []int, rate int, pipelined bool) {
 		})
 	}
 	last := uint64(len(sizes))
-	leader := newGate(transport(a), testCluster, nil, nil, func() uint64 { return last }, slog.New(slog.DiscardHandler))
+	leader := newSender(testGate(transport(a)), Config{}, func() uint64 { return last })
 	follower := transport(b)
 	stop := make(chan struct{})
 	defer func() {
 		close(stop)
-		leader.close()
+		leader.Close()
 		<-leader.done
 		follower.Close()
 		follower.CloseStreams()

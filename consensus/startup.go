@@ -47,10 +47,17 @@ func decodeServerMark(b []byte) (serverMark, error) {
 	return serverMark{floor: binary.BigEndian.Uint64(b[1:9]), server: string(b[9:])}, nil
 }
 
+// startup is a server before raft runs.
+type startup struct {
+	Config
+	log    *raftLog
+	stable *voteStore
+}
+
 // prepare brings what is on disk into the state that raft may start from, or
 // refuses to. Nothing of raft runs yet.
-func prepare(c Config, log *raftLog, stable *voteStore, pointers *pointerStore, trans raft.Transport) error {
-	b, err := stable.Get(keyServer)
+func (s startup) prepare(pointers *pointerStore, trans raft.Transport) error {
+	b, err := s.stable.Get(keyServer)
 	if err != nil && !raftlog.IsNotFound(err) {
 		return fmt.Errorf("consensus: read the server mark: %w", err)
 	}
@@ -60,63 +67,60 @@ func prepare(c Config, log *raftLog, stable *voteStore, pointers *pointerStore, 
 			return err
 		}
 	}
-	if len(b) == 0 || c.Mode == ModeRejoin && mark.server != c.Server.String() {
-		if mark, err = firstStart(c, log, stable, trans); err != nil {
+	if len(b) == 0 || s.Mode == ModeRejoin && mark.server != s.Server.String() {
+		if mark, err = s.firstStart(trans); err != nil {
 			return err
 		}
 	}
-	if mark.server != c.Server.String() {
-		return fmt.Errorf("%w: the raft log belongs to server %s, this is %s", ErrStateLost, mark.server, c.Server)
+	if mark.server != s.Server.String() {
+		return fmt.Errorf("%w: the raft log belongs to server %s, this is %s", ErrStateLost, mark.server, s.Server)
 	}
 	current, ok := pointers.current()
 	if ok {
-		if err := dropStaleLog(log, current); err != nil {
+		if err := dropStaleLog(s.log, current); err != nil {
 			return err
 		}
 	}
-	base, err := stable.GetUint64(keyBase)
+	base, err := s.stable.GetUint64(keyBase)
 	if err != nil && !raftlog.IsNotFound(err) {
 		return fmt.Errorf("consensus: read the base of the raft log: %w", err)
 	}
 	if base > 0 && base == current.Index {
-		log.follow(current.Position())
+		s.log.follow(current.Position())
 	}
-	return checkState(c, log, stable, mark, current, base)
+	return s.checkState(mark, current, base)
 }
 
 // firstStart founds or begins to rejoin. The mark is written last: until it
 // is there, whatever a crash, or an incarnation before, left in the raft log
 // is not used. A server id that has never run has never voted.
-func firstStart(c Config, log *raftLog, stable *voteStore, trans raft.Transport) (serverMark, error) {
-	mark := serverMark{server: c.Server.String()}
-	at := c.Ledger.Position()
-	if at.Cluster == c.Cluster {
-		mark.floor = at.Index
-	}
+func (s startup) firstStart(trans raft.Transport) (serverMark, error) {
+	at := s.Ledger.Position()
+	mark := serverMark{floor: s.inCluster(at).Index, server: s.Server.String()}
 	switch {
-	case c.Mode == ModeRun:
-		return mark, fmt.Errorf("%w: there is no raft log of server %s", ErrStateLost, c.Server)
-	case c.Mode == ModeFound && at.Cluster == c.Cluster:
+	case s.Mode == ModeRun:
+		return mark, fmt.Errorf("%w: there is no raft log of server %s", ErrStateLost, s.Server)
+	case s.Mode == ModeFound && at.Cluster == s.Cluster:
 		return mark, fmt.Errorf("%w: this ledger has followed the cluster to raft entry %d, its raft log is gone", ErrStateLost, at.Index)
 	}
-	if err := emptyLog(log); err != nil {
+	if err := emptyLog(s.log); err != nil {
 		return mark, err
 	}
 	for _, key := range [][]byte{keyRaftTerm, keyRaftVoteTerm, keyBase} {
-		if err := stable.SetUint64(key, 0); err != nil {
+		if err := s.stable.SetUint64(key, 0); err != nil {
 			return mark, err
 		}
 	}
-	if c.Mode == ModeFound {
-		members, err := foundingMembers(c.Founders, c.Server)
+	if s.Mode == ModeFound {
+		members, err := foundingMembers(s.Founders, s.Server)
 		if err != nil {
 			return mark, err
 		}
-		if err := raft.BootstrapCluster(c.raftConfig(), log, stable, raft.NewDiscardSnapshotStore(), trans, members); err != nil {
+		if err := raft.BootstrapCluster(s.raftConfig(), s.log, s.stable, raft.NewDiscardSnapshotStore(), trans, members); err != nil {
 			return mark, fmt.Errorf("consensus: found the cluster: %w", err)
 		}
 	}
-	return mark, stable.Set(keyServer, mark.encode())
+	return mark, s.stable.Set(keyServer, mark.encode())
 }
 
 // foundingMembers is the first raft configuration: the same bytes at every
@@ -141,11 +145,7 @@ func foundingMembers(founders []ServerID, self ServerID) (raft.Configuration, er
 }
 
 func emptyLog(log *raftLog) error {
-	first, err := log.FirstIndex()
-	if err != nil {
-		return err
-	}
-	last, err := log.LastIndex()
+	first, last, err := raftlog.Span(log)
 	if err != nil || last == 0 {
 		return err
 	}
@@ -157,76 +157,63 @@ func emptyLog(log *raftLog) error {
 // truncating leaves one; its entries below the target may never have been
 // committed.
 func dropStaleLog(log *raftLog, current ledger.Pointer) error {
-	first, err := log.FirstIndex()
-	if err != nil {
+	first, last, err := raftlog.Span(log)
+	if err != nil || last == 0 || first > current.Index { // checkState refuses a gap
 		return err
-	}
-	last, err := log.LastIndex()
-	if err != nil || last == 0 {
-		return err
-	}
-	if first > current.Index && first <= current.Index+1 {
-		return nil
 	}
 	if held, err := log.holds(current.Index, current.Term); held || err != nil {
 		return err
-	}
-	if first > current.Index+1 {
-		return nil // checkState refuses the gap
 	}
 	return log.DeleteRange(first, last)
 }
 
 // checkState refuses a state in which raft would apply twice, apply with a
 // gap, or vote without what it once promised.
-func checkState(c Config, log *raftLog, stable *voteStore, mark serverMark, current ledger.Pointer, base uint64) error {
-	first, err := log.FirstIndex()
+func (s startup) checkState(mark serverMark, current ledger.Pointer, base uint64) error {
+	first, last, err := raftlog.Span(s.log)
+	var newest raft.Log
+	if err == nil && last > 0 {
+		err = s.log.read(last, &newest)
+	}
 	if err != nil {
 		return err
 	}
-	last, err := log.LastIndex()
-	if err != nil {
-		return err
-	}
-	term, err := stable.GetUint64(keyRaftTerm)
+	term, err := s.stable.GetUint64(keyRaftTerm)
 	if err != nil && !raftlog.IsNotFound(err) {
 		return fmt.Errorf("consensus: read raft's term: %w", err)
 	}
-	at := c.Ledger.Position()
-	if at.Cluster != c.Cluster {
-		at = ledger.Position{}
-	}
-	var lastTerm uint64
-	if last > 0 {
-		var l raft.Log
-		if err := log.read(last, &l); err != nil {
-			return err
+	size, _ := s.Ledger.Head()
+	own, _ := s.Ledger.Pointer()
+	target, _ := s.Ledger.Target()
+	applied := s.inCluster(s.Ledger.Position())
+	reached := max(applied.Index, s.inCluster(target.Position()).Index)
+	for _, row := range []struct {
+		lost    bool
+		verdict string
+		a, b    uint64
+	}{
+		// The ledger is older than the raft log.
+		{own.Cluster == s.Cluster && size < own.Size, "the ledger has %d entries, its own pointer names %d", size, own.Size},
+		{base > max(applied.Index, current.Index), "the raft log was emptied for a pointer to %d, the ledger's names %d", base, current.Index},
+		{first > reached+1, "the raft log begins at %d, the ledger ends at raft entry %d", first, reached},
+		{first > current.Index+1, "the raft log begins at %d, the last pointer names %d", first, current.Index},
+		// The raft log is older than the ledger.
+		{max(last, current.Index, mark.floor) < applied.Index, "the ledger has applied raft entry %d, the raft log ends at %d", applied.Index, last},
+		// The votes are older than either.
+		{mark.floor < applied.Index && term < applied.Term || term < newest.Term,
+			"the raft term on disk is %d, entries of term %d are stored", term, max(applied.Term, newest.Term)},
+	} {
+		if row.lost {
+			return fmt.Errorf("%w: "+row.verdict, ErrStateLost, row.a, row.b)
 		}
-		lastTerm = l.Term
-	}
-	lost := func(format string, args ...any) error {
-		return fmt.Errorf("%w: "+format, append([]any{ErrStateLost}, args...)...)
-	}
-	target, _ := c.Ledger.Target()
-	if target.Cluster != c.Cluster {
-		target = ledger.Pointer{}
-	}
-	if own, ok := c.Ledger.Pointer(); ok && own.Cluster == c.Cluster {
-		if size, _ := c.Ledger.Head(); size < own.Size {
-			return lost("the ledger has %d entries, its own pointer names %d", size, own.Size)
-		}
-	}
-	switch {
-	case base > max(at.Index, current.Index):
-		return lost("the raft log was emptied for a pointer to %d, the ledger's names %d", base, current.Index)
-	case first > max(at.Index, target.Index)+1:
-		return lost("the raft log begins at %d, the ledger ends at raft entry %d", first, max(at.Index, target.Index))
-	case first > current.Index+1:
-		return lost("the raft log begins at %d, the last pointer names %d", first, current.Index)
-	case max(last, current.Index, mark.floor) < at.Index:
-		return lost("the ledger has applied raft entry %d, the raft log ends at %d", at.Index, last)
-	case mark.floor < at.Index && term < at.Term, term < lastTerm:
-		return lost("the raft term on disk is %d, entries of term %d are stored", term, max(at.Term, lastTerm))
 	}
 	return nil
+}
+
+// inCluster gives zero for a position in another raft cluster.
+func (s startup) inCluster(p ledger.Position) ledger.Position {
+	if p.Cluster != s.Cluster {
+		return ledger.Position{}
+	}
+	return p
 }

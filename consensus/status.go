@@ -67,7 +67,7 @@ func (n *Node) Status() Status {
 		CommitIndex: n.committed(), AppliedIndex: n.AppliedIndex(), Position: n.config.Ledger.Position(),
 		CatchingUp: n.fsm.isCatchingUp(),
 	}
-	s.Refusing = n.gate.refusal.stuck(s.Term)
+	s.Refusing = n.transport.refusal.stuck(s.Term)
 	s.FirstIndex, s.LastIndex, _ = raftlog.Span(n.log.disk) // not n.log, which waits for pending writes
 	if p, ok := n.config.Ledger.Pointer(); ok {
 		s.PointerIndex = p.Index

@@ -205,7 +205,7 @@ func TestSubmissionBytesLimit(t *testing.T) {
 	if _, err := decodeCommand(command); err != nil {
 		t.Error(err)
 	}
-	if _, rejection := newWaiting(sized(t, SubmissionBytesMax+1)); rejection == nil || rejection.Reason != ledger.GroupTooLarge {
+	if _, rejection := newItem(sized(t, SubmissionBytesMax+1)); rejection == nil || rejection.Reason != ledger.GroupTooLarge {
 		t.Errorf("past the limit: %v", rejection)
 	}
 	if _, err := decodeCommand(append(command, 0)); !errors.Is(err, errCommand) {

@@ -124,7 +124,7 @@ type Replica struct {
 	genesis   *ledger.Genesis
 	self      consensus.ServerID
 	node      *consensus.Node
-	batcher   *consensus.Batcher[*waiting]
+	batcher   *consensus.Batcher
 	machine   *machine
 	peers     Peers
 	sizes     *sizes
@@ -227,13 +227,7 @@ func Start(c Config) (*Replica, error) {
 	if r.node, err = consensus.Start(requireSpace(config, c.CheckSpace)); err != nil {
 		return nil, err
 	}
-	r.batcher, err = consensus.NewBatcher(consensus.BatcherConfig[*waiting]{
-		Begin: r.node.Begin, Size: (*waiting).size, Owner: (*waiting).owner, Overhead: commandHeaderBytes,
-		Build: r.buildCommand, Deliver: (*waiting).deliver, Clock: c.Clock,
-	})
-	if err != nil {
-		return nil, errors.Join(err, r.node.Shutdown())
-	}
+	r.batcher = consensus.NewBatcher(consensus.BatcherConfig{Begin: r.node.Begin, Build: r.buildCommand, Overhead: commandHeaderBytes})
 	r.leader = newLeaderReads(r.readIndexFromLeader)
 	r.started.Store(r.node)
 	ctx, cancel := context.WithCancel(context.Background())

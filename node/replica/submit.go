@@ -65,16 +65,18 @@ func (r *Replica) propose(ctx context.Context, submission ledger.Submission) (le
 	if err := r.mayPropose(); err != nil {
 		return ledger.Outcome{}, consensus.EntryID{}, err
 	}
-	w, rejection := newWaiting(submission)
+	done := make(chan fate, 1)
+	item, rejection := newItem(submission)
 	if rejection != nil {
 		return ledger.Outcome{Rejection: rejection}, consensus.EntryID{}, nil
 	}
+	item.Deliver = func(result any, position int, err error) { done <- fateOf(result, position, err) }
 	r.remember(submission)
-	if err := r.batcher.Submit(w); err != nil {
+	if err := r.batcher.Submit(item); err != nil {
 		return ledger.Outcome{}, consensus.EntryID{}, err
 	}
 	select {
-	case fate := <-w.fate:
+	case fate := <-done:
 		return fate.outcome, fate.entry, fate.err
 	case <-ctx.Done():
 		return ledger.Outcome{}, consensus.EntryID{}, unknown(context.Cause(ctx))
@@ -167,58 +169,45 @@ func unknown(cause error) error {
 	return fmt.Errorf("%w: %v", consensus.ErrOutcomeUnknown, cause)
 }
 
-// waiting is a submission on its way through the batcher.
-type waiting struct {
-	party   ledger.PartyID
-	encoded []byte
-	fate    chan fate // capacity 1: filled once
+func newItem(submission ledger.Submission) (item consensus.Item, _ *ledger.Rejection) {
+	var err error
+	if item.Data, err = encodeSubmission(submission); err != nil {
+		return item, ledger.RejectField(ledger.GroupTooLarge, "group", "the group is too large for one Raft entry of %d bytes; split it into smaller groups", CommandBytesMax)
+	}
+	if len(submission) > 0 {
+		item.Owner = submission[0].Party
+	}
+	return item, nil
 }
 
+// fate is what became of a submission in the batcher.
 type fate struct {
 	outcome ledger.Outcome
 	entry   consensus.EntryID
 	err     error
 }
 
-func newWaiting(submission ledger.Submission) (*waiting, *ledger.Rejection) {
-	encoded, err := encodeSubmission(submission)
-	if err != nil {
-		return nil, ledger.RejectField(ledger.GroupTooLarge, "group", "the group is too large for one Raft entry of %d bytes; split it into smaller groups", CommandBytesMax)
-	}
-	w := &waiting{encoded: encoded, fate: make(chan fate, 1)}
-	if len(submission) > 0 {
-		w.party = submission[0].Party
-	}
-	return w, nil
-}
-
-func (w *waiting) owner() any { return w.party }
-func (w *waiting) size() int  { return len(w.encoded) }
-
-// deliver is called once by the batcher.
-func (w *waiting) deliver(result any, position int, err error) {
-	if err != nil {
-		w.fate <- fate{err: err}
-		return
-	}
+func fateOf(result any, position int, err error) fate {
 	a, ok := result.(*applied)
 	switch {
+	case err != nil:
+		return fate{err: err}
 	case !ok:
-		w.fate <- fate{err: unknown(fmt.Errorf("the machine answered with a %T", result))}
+		return fate{err: unknown(fmt.Errorf("the machine answered with a %T", result))}
 	case a.refused != nil:
-		w.fate <- fate{outcome: ledger.Outcome{Rejection: a.refused}, entry: a.entry}
+		return fate{outcome: ledger.Outcome{Rejection: a.refused}, entry: a.entry}
 	default:
-		w.fate <- fate{outcome: a.outcomes[position], entry: a.entry}
+		return fate{outcome: a.outcomes[position], entry: a.entry}
 	}
 }
 
-func (r *Replica) buildCommand(now time.Time, items []*waiting) ([]byte, error) {
+func (r *Replica) buildCommand(items []consensus.Item) ([]byte, error) {
 	submissions, size := make([][]byte, len(items)), submissionsCountBytes
 	for i, item := range items {
-		submissions[i] = item.encoded
-		size += len(item.encoded)
+		submissions[i] = item.Data
+		size += len(item.Data)
 	}
-	return r.proposer.seal(now, kindSubmissions, appendSubmissions(r.proposer.body(size), submissions))
+	return r.proposer.seal(r.clock(), kindSubmissions, appendSubmissions(r.proposer.body(size), submissions))
 }
 
 // errorLabel is the outcome label of an error in the metrics.

@@ -27,7 +27,7 @@ var mistakes = []struct {
 	{"F2 full journal file kept at start", edit("consensus/raftlog/tiers.go", "if err := j.empty(); err != nil {", "if _, err := j.move(); err != nil {")},
 	{"F3 old answers confirm a read", edit("consensus/read.go", "if confirmed {", "if confirmed || true {")},
 	{"F4 refused request keeps its commit index", edit("consensus/gate.go", "part.LeaderCommitIndex = min(r.LeaderCommitIndex, last)", "")},
-	{"F7 transfer waits for a silent successor", edit("consensus/gate.go", "time.After(g.heartbeatTimeout)", "time.After(time.Hour)")},
+	{"F7 transfer waits for a silent successor", edit("consensus/sender.go", "time.After(s.heartbeatTimeout)", "time.After(time.Hour)")},
 	{"F8 journal files not checked", edit("consensus/raftlog/walfiles.go", "f.check(info); err != nil", "f.check(info); false")},
 	{"no fsync of the journal", edit("consensus/raftlog/walfiles.go", "\treturn file, err\n}",
 		"\treturn unsynced{file}, err\n}\ntype unsynced struct{ types.WritableFile }\nfunc (unsynced) Sync() error { return nil }")},
@@ -38,7 +38,7 @@ var mistakes = []struct {
 	{"position skipped after a catch-up", edit("consensus/catchup.go", "f.replayed = target.Index", "f.replayed = target.Index + 1")},
 	{"entries applied again after a restart", edit("consensus/fsm.go", "l.Index <= applied {", "l.Index <= applied && false {")},
 	{"leader applies before its disk", edit("consensus/fsm.go", "f.durable(logs[len(logs)-1].Index)", "f.durable(0)")},
-	{"commit index sent before the leader's disk", edit("consensus/gate.go", "q.LeaderCommitIndex, g.durable(),", "q.LeaderCommitIndex,")},
+	{"commit index sent before the leader's disk", edit("consensus/sender.go", "q.LeaderCommitIndex, s.durable(),", "q.LeaderCommitIndex,")},
 	{"unknown outcome reported as refused", edit("consensus/propose.go", "case errors.Is(err, raft.ErrNotLeader),",
 		"case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipLost),")},
 }

@@ -1,0 +1,156 @@
+package consensus
+
+import (
+	"fmt"
+	"io"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// sender is the transport that raft sees. It trims or withholds raft's own requests, and
+// notes who answers them.
+type sender struct {
+	*heartbeatRouter
+	durable          func() uint64 // raft index up to which this node's log is on its disk
+	answers          *answers
+	admission        Admission
+	heartbeatTimeout time.Duration
+}
+
+func newSender(g *gate, c Config, durable func() uint64) *sender {
+	return &sender{&heartbeatRouter{gate: g}, durable, newAnswers(), c.Admission, c.HeartbeatTimeout}
+}
+
+func (s *sender) AppendEntriesPipeline(id raft.ServerID, to raft.ServerAddress) (raft.AppendPipeline, error) {
+	if s.setAside(id) { // its answers are looked at one by one
+		return nil, raft.ErrPipelineReplicationNotSupported
+	}
+	inner, err := s.Transport.AppendEntriesPipeline(id, to)
+	if err != nil {
+		return nil, err
+	}
+	c := &clamped{AppendPipeline: inner, sender: s, to: id, moments: make(map[*raft.AppendEntriesRequest]uint64)}
+	return newPipeline(c, c.answered), nil
+}
+
+// clamped is a pipeline whose requests name only commits that stand on this
+// leader's disk. While there is nothing new, raft repeats its last request every
+// commitTimeout; most of these are left out, because they were most of the work of
+// an idle node. Some are sent: by their answers raft finds a follower that has
+// come back. So are those that come without a pause: a leader that hands on its
+// office waits with them for answers that are on their way (raft v1.7.3).
+type clamped struct {
+	raft.AppendPipeline
+	sender *sender
+	asked  time.Time // when the last request came from raft
+	told   uint64    // commit index of the last one that was sent
+	sent   time.Time
+
+	to      raft.ServerID
+	mu      sync.Mutex
+	moments map[*raft.AppendEntriesRequest]uint64 // when each request was sent that has no answer yet, see answers
+}
+
+func (c *clamped) AppendEntries(q *raft.AppendEntriesRequest, a *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
+	if c.sender.setAside(c.to) {
+		return nil, errSetAside
+	}
+	if err := c.sender.withhold(c.to, q.Entries...); err != nil {
+		return nil, err
+	}
+	q = c.sender.clamp(q)
+	now := time.Now()
+	paused := now.Sub(c.asked) >= commitTimeout
+	c.asked = now
+	if paused && len(q.Entries) == 0 && q.LeaderCommitIndex == c.told && now.Sub(c.sent) < repeatTimeout {
+		return nil, nil // raft looks at the error only
+	}
+	c.told, c.sent = q.LeaderCommitIndex, now
+	c.mu.Lock()
+	c.moments[q] = c.sender.answers.now()
+	c.mu.Unlock()
+	return c.AppendPipeline.AppendEntries(q, a)
+}
+
+// answered notes whom an answer came from. Heartbeats would do for reads, as long as
+// their connection works; raft keeps a leader whose followers answer on this one.
+func (c *clamped) answered(f raft.AppendFuture) {
+	c.mu.Lock()
+	sent := c.moments[f.Request()]
+	delete(c.moments, f.Request())
+	c.mu.Unlock()
+	c.sender.answers.hear(c.to, f.Request(), f.Response(), sent)
+}
+
+// clamp makes a request of this leader's raft fit to be sent.
+//
+// It cuts the entries to appendBytesTarget, in place: raft looks at them after the
+// call to see what is next, and what a follower has acknowledged.
+//
+// It lowers the commit index to what is on this leader's disk, because raft counts the
+// leader for entries whose write has not returned, and to the last entry that is left.
+func (s *sender) clamp(q *raft.AppendEntriesRequest) *raft.AppendEntriesRequest {
+	bytes := 0
+	for i, l := range q.Entries {
+		if bytes += len(l.Data); bytes > appendBytesTarget && i > 0 {
+			q.Entries = q.Entries[:i]
+			break
+		}
+	}
+	commit := min(q.LeaderCommitIndex, s.durable(), q.PrevLogEntry+uint64(len(q.Entries)))
+	if q.LeaderCommitIndex == commit {
+		return q
+	}
+	lowered := *q
+	lowered.LeaderCommitIndex = commit
+	return &lowered
+}
+
+func (s *sender) AppendEntries(id raft.ServerID, to raft.ServerAddress, q *raft.AppendEntriesRequest, a *raft.AppendEntriesResponse) error {
+	sent := s.answers.now()
+	err := s.call(id, q.Term, &a.Term, func() error { return s.Transport.AppendEntries(id, to, s.clamp(q), a) }, q.Entries...)
+	if err == nil {
+		s.answers.hear(id, q, a, sent)
+	}
+	return err
+}
+
+func (s *sender) RequestVote(id raft.ServerID, to raft.ServerAddress, q *raft.RequestVoteRequest, a *raft.RequestVoteResponse) error {
+	return s.answered(&a.Term, s.call(id, q.Term, &a.Term, func() error { return s.Transport.RequestVote(id, to, q, a) }))
+}
+
+// answered refuses an answer with a term that cannot be.
+func (s *sender) answered(term *uint64, err error) error {
+	if err != nil {
+		return err
+	}
+	return s.admitTerm(*term)
+}
+
+func (s *sender) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, q *raft.InstallSnapshotRequest, a *raft.InstallSnapshotResponse, data io.Reader) error {
+	return s.call(id, q.Term, &a.Term, func() error { return s.Transport.InstallSnapshot(id, to, q, a, data) })
+}
+
+// TimeoutNow asks a successor to take over. raft refuses all commands until it
+// returns, and a transport waits much longer for an answer than a cluster should go
+// without writes. A successor that hears of it later still stands for election, which
+// costs the cluster one more change of leader.
+func (s *sender) TimeoutNow(id raft.ServerID, to raft.ServerAddress, q *raft.TimeoutNowRequest, a *raft.TimeoutNowResponse) error {
+	if s.setAside(id) {
+		return errSetAside
+	}
+	if err := s.withhold(id); err != nil {
+		return err
+	}
+	answer, done := new(raft.TimeoutNowResponse), make(chan error, 1)
+	go func() { done <- s.Transport.TimeoutNow(id, to, q, answer) }()
+	select {
+	case err := <-done:
+		*a = *answer
+		return err
+	case <-time.After(s.heartbeatTimeout):
+		return fmt.Errorf("consensus: server %s has not taken over leadership in %v", id, s.heartbeatTimeout)
+	}
+}
