@@ -74,6 +74,8 @@ type Config struct {
 	// Founders are the servers that genesis names, all of them voters. Every
 	// founding node gives the same ones. ModeFound needs them.
 	Founders []ServerID
+	// Nodes gives a new list of today's members, for messages. It must not block, and may be nil.
+	Nodes func() []string
 
 	// Dir holds raft.db, the raft log and this server's votes. It must exist.
 	Dir string

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"time"
 
@@ -119,14 +120,13 @@ func (n *Node) scrubLoop() {
 // explainRejoin adds to ErrStateLost which nodes a rejoin depends on. Without them it
 // waits, because only they know what this node has forgotten.
 func (c Config) explainRejoin(err error) error {
-	var others []string
-	for _, s := range c.Founders {
-		if s.Node != c.Server.Node {
-			others = append(others, s.Node)
-		}
+	if !errors.Is(err, ErrStateLost) || c.Nodes == nil {
+		return err
 	}
-	needed := len(c.Founders)/2 + 1
-	if !errors.Is(err, ErrStateLost) || needed > len(others) {
+	nodes := c.Nodes()
+	needed := len(nodes)/2 + 1
+	others := slices.DeleteFunc(nodes, func(node string) bool { return node == c.Server.Node })
+	if needed > len(others) {
 		return err
 	}
 	return fmt.Errorf("%w. Writes and the rejoin need %d of the other nodes (%s) to be running: bring back any that are down",

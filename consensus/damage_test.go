@@ -43,7 +43,10 @@ func TestDamagedNodeNeitherLeadsNorVotes(t *testing.T) {
 		t.Run(pattern, func(t *testing.T) {
 			overWires(t, func(t *testing.T, c *realCluster, _ *wires) {
 				ended := make(chan error, len(c.members))
-				c.adjust = func(config *Config) { config.Fatal = func(err error) { ended <- err } }
+				c.adjust = func(config *Config) {
+					config.Fatal = func(err error) { ended <- err }
+					config.Nodes = func() []string { return []string{"joined", config.Server.Node, "later"} }
+				}
 				index := map[string]uint64{"before": c.leader().ledger.Position().Index}
 				for _, m := range c.members { // which moves all entries to raft.db
 					m.node.Shutdown()
@@ -61,7 +64,7 @@ func TestDamagedNodeNeitherLeadsNorVotes(t *testing.T) {
 				_, again := Start(c.config(sick, ModeRun))
 				for _, err := range []error{<-ended, again} {
 					if !errors.Is(err, ErrStateLost) || !strings.Contains(err.Error(), fmt.Sprintf("raft entry %d ", index[word])) ||
-						!strings.Contains(err.Error(), "need 2 of the other nodes") {
+						!strings.Contains(err.Error(), "need 2 of the other nodes (joined, later)") {
 						t.Errorf("entry %d is damaged: %v", index[word], err)
 					}
 				}

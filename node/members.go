@@ -87,6 +87,15 @@ func (n *Node) fetchMembers() {
 	}
 }
 
+// fetchKeys asks the other nodes for their proofs, in case this one has missed a change of keys.
+func (n *Node) fetchKeys() {
+	ctx, cancel := context.WithTimeout(n.ctx, fetchTimeout)
+	defer cancel()
+	for _, proof := range roster.FetchAll(ctx, clientAddresses(n.roster.State())) {
+		n.learn(proof)
+	}
+}
+
 func clientAddresses(state rules.PolicyState) (addresses []string) {
 	for _, node := range state.Nodes() {
 		addresses = append(addresses, node.ClientAddress)
@@ -125,7 +134,9 @@ func (n *Node) followMembers(clock func() time.Time) {
 	})
 	saved := rules.PolicyState{}.Revision()
 	n.every(fetchPause, func() {
-		if n.leaderless() > 0 || n.Replica().RefusesLeader() || slices.ContainsFunc(n.Replica().Progress().Nodes, isSilent) {
+		if refuses := n.Replica().RefusesLeader(); refuses && n.roster.State().Council == nil {
+			n.fetchKeys()
+		} else if refuses || n.leaderless() > 0 || slices.ContainsFunc(n.Replica().Progress().Nodes, isSilent) {
 			n.fetchMembers()
 		}
 		if n.roster.State().Revision().Cluster > n.cluster {

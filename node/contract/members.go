@@ -14,11 +14,16 @@ import (
 // FetchMembers gives a node's proof of members, if the node says that it knows later ones;
 // else nil. Nothing is verified here. The connection need not pin a key: the key may be the
 // very thing that has changed, and a proof stands by itself.
-func FetchMembers(ctx context.Context, conn grpc.ClientConnInterface, known rules.Revision) (proof []byte) {
+func FetchMembers(ctx context.Context, conn grpc.ClientConnInterface, known rules.Revision) []byte {
 	progress, err := custodyv1.NewGovernanceServiceClient(conn).GetProgress(ctx, &custodyv1.GetProgressRequest{})
 	if err != nil || !(rules.Revision{Cluster: progress.Cluster, Index: progress.ChangedIndex}).After(known) {
 		return nil
 	}
+	return FetchPolicyProof(ctx, conn)
+}
+
+// FetchPolicyProof gives a node's proof of its policy, unverified; nil if it gives none.
+func FetchPolicyProof(ctx context.Context, conn grpc.ClientConnInterface) (proof []byte) {
 	stream, err := custodyv1.NewAuditServiceClient(conn).GetPolicyProof(ctx, &custodyv1.GetPolicyProofRequest{})
 	for err == nil && len(proof) <= bundle.BytesMax {
 		var response *custodyv1.GetPolicyProofResponse

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 
 	"github.com/custodyledger/custodyledger/consensus"
@@ -26,7 +27,7 @@ type catchUp struct {
 	store   *store.Store
 	genesis *ledger.Genesis
 	peers   Peers
-	members func() rules.PolicyState
+	members func() []string
 	self    string
 	metrics *Metrics
 	logger  *slog.Logger
@@ -39,19 +40,14 @@ type catchUp struct {
 
 func newCatchUp(c Config, genesis *ledger.Genesis, grew func(), diverged func(*store.DivergedError) error) *catchUp {
 	return &catchUp{
-		store: c.Store, genesis: genesis, peers: c.Peers, members: c.Roster.State, self: c.Server.Node,
+		store: c.Store, genesis: genesis, peers: c.Peers, members: c.Roster.IDs, self: c.Server.Node,
 		metrics: c.Metrics, logger: c.Logger, grew: grew, diverged: diverged,
 	}
 }
 
 // others lists today's other members.
-func (u *catchUp) others() (ids []string) {
-	for _, n := range u.members().InForce.Nodes {
-		if n.ID != u.self {
-			ids = append(ids, n.ID)
-		}
-	}
-	return ids
+func (u *catchUp) others() []string {
+	return slices.DeleteFunc(u.members(), func(id string) bool { return id == u.self })
 }
 
 // notJoinedError says that what a peer gave cannot be joined to this ledger.

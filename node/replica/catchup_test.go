@@ -5,13 +5,13 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
-	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -139,18 +139,18 @@ func newBehind(t *testing.T, nodes int) *behind {
 		t.Fatal(err)
 	}
 	genesis, _ := m.store.Genesis()
-	var members ledger.Policy
+	var members []string
 	b := &behind{trade: trade, machine: m, ahead: ahead, target: target, sources: sources{}}
 	for i := range nodes {
 		id := string(rune('a' + i))
-		members.Nodes = append(members.Nodes, ledger.PolicyNode{ID: id})
+		members = append(members, id)
 		b.sources[id] = &source{machine: ahead, run: 16}
 	}
 	b.catchUp = newCatchUp(Config{
 		Server: consensus.ServerID{Node: "a"}, Store: m.store, Peers: b.sources,
 		Metrics: metrics, Logger: slog.New(slog.DiscardHandler),
 	}, genesis, func() {}, m.diverged)
-	b.catchUp.members = func() rules.PolicyState { return rules.PolicyState{InForce: members} }
+	b.catchUp.members = func() []string { return slices.Clone(members) }
 	return b
 }
 

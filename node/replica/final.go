@@ -141,8 +141,8 @@ func (r *Replica) finalNote() []byte {
 // checkPointer is consensus.Config.CheckPointer. What a pointer names must be
 // what this ledger was, or come after the last checkpoint that is final here,
 // as its own final note says. That note may have been made final under a policy
-// that this node does not know yet; then two nodes that it knows must have
-// cosigned it, so that no node alone can lead this one astray.
+// that this node does not know yet; then the roster must prove that policy, or two nodes
+// that it knows must have cosigned it, so that no node alone can lead this one astray.
 func (r *Replica) checkPointer(p ledger.Pointer) error {
 	r.unknownKeys.Store(false)
 	own, ok := r.store.Final()
@@ -166,10 +166,11 @@ func (r *Replica) checkPointer(p ledger.Pointer) error {
 	if _, err = policy.Checkpoint().Verify(note); err == nil {
 		return r.checkRoot(note, p.FinalNote)
 	}
-	if shown := r.roster.State(); shown.Council != nil {
-		if _, err := shown.For(note.Size).Checkpoint().Verify(note); err == nil {
-			return nil
-		}
+	if _, err := r.store.Governance().For(note.Size).Checkpoint().Verify(note); err == nil { // from before the last handover
+		return r.checkPast(ledger.Pointer{Size: note.Size, Root: note.Root})
+	}
+	if r.roster.ProvesFinal(note) {
+		return nil
 	}
 	cosigned := 0
 	for _, n := range policy.Nodes {

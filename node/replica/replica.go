@@ -210,7 +210,7 @@ func Start(c Config) (*Replica, error) {
 	}
 	gate := &proposalGate{cluster: cluster, keys: r.keys, seen: r.proposals, verifier: r.verifier, clock: c.Clock}
 	config := consensus.Config{
-		Server: c.Server, Cluster: cluster, Mode: c.Mode, Founders: founders, Dir: c.RaftDir,
+		Server: c.Server, Cluster: cluster, Mode: c.Mode, Founders: founders, Nodes: c.Roster.IDs, Dir: c.RaftDir,
 		Ledger: c.Store, Machine: r.machine, Peers: c.Port,
 		CatchUp:      newCatchUp(c, genesis, r.noteSize, r.machine.diverged),
 		CheckCommand: gate.check,

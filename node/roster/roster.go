@@ -15,6 +15,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 )
@@ -31,8 +32,9 @@ type Roster struct {
 
 // shown are members that the node's own ledger may not have reached.
 type shown struct {
-	state rules.PolicyState
-	last  []byte // the last entry of its proof; nil if it came from a recovery record
+	state    rules.PolicyState
+	policies []bundle.InForce // all that its proof leads through
+	last     []byte           // the last entry of its proof; nil if it came from a recovery record
 }
 
 // New gives the roster of a store.
@@ -45,16 +47,48 @@ func New(s *store.Store) *Roster {
 // State gives the newest state of governance, with a complete table of members.
 func (r *Roster) State() rules.PolicyState {
 	state := r.store.Governance()
-	if s := r.shown.Load(); s != nil && s.state.Revision().After(state.Revision()) {
-		return s.state
+	if s := r.shown.Load(); s != nil && Later(s.state, state) {
+		state = s.state
 	}
-	state.InForce = r.genesis.Members(state.InForce)
+	if state.Council == nil {
+		state.InForce = r.genesis.Members(state.InForce)
+	}
 	return state
+}
+
+// Later tells whether a state of governance comes after another. Rules version 1 has no
+// revisions, but its handovers change keys.
+func Later(state, than rules.PolicyState) bool {
+	return state.Revision().After(than.Revision()) || than.Council == nil && state.Since > than.Since
+}
+
+// ProvesFinal tells whether a note has the quorum of the policy that was shown for its size.
+func (r *Roster) ProvesFinal(note *checkpoint.Note) bool {
+	s := r.shown.Load()
+	if s == nil || !Later(s.state, r.store.Governance()) {
+		return false
+	}
+	policy := s.state.InForce
+	for _, p := range s.policies {
+		if p.Since < note.Size {
+			policy = p.Policy
+		}
+	}
+	_, err := policy.Checkpoint().Verify(note)
+	return err == nil
 }
 
 // Nodes lists the nodes in force, and then one that an adopted proposal adds.
 func (r *Roster) Nodes(now time.Time) []ledger.PolicyNode {
 	return r.State().At(uint64(now.UnixMilli())).Nodes()
+}
+
+// IDs lists the nodes in force.
+func (r *Roster) IDs() (ids []string) {
+	for _, n := range r.State().InForce.Nodes {
+		ids = append(ids, n.ID)
+	}
+	return ids
 }
 
 // ErrOtherHistory is wrapped by the refusal of a proof that holds, and leaves out a change that
@@ -69,7 +103,7 @@ func (r *Roster) Learn(proof []byte) (newer bool, err error) {
 	}
 	r.learning.Lock()
 	defer r.learning.Unlock()
-	if !report.Governance.Revision().After(r.State().Revision()) {
+	if !Later(report.Governance, r.State()) {
 		return false, nil
 	}
 	known, err := r.lastEntries()
@@ -83,7 +117,7 @@ func (r *Roster) Learn(proof []byte) (newer bool, err error) {
 	if !holds(known[0]) || !holds(known[1]) || len(b.Subjects) > 0 {
 		return false, ErrOtherHistory
 	}
-	r.shown.Store(&shown{report.Governance, b.Entries[len(b.Entries)-1].Bytes})
+	r.shown.Store(&shown{report.Governance, report.Policies, b.Entries[len(b.Entries)-1].Bytes})
 	return true, nil
 }
 

@@ -143,7 +143,7 @@ func (p *process) followRoster() {
 			continue
 		}
 		for _, m := range *p.cluster.machines.Load() {
-			if other := m.serving(); other != nil && other.store.Governance().Revision().After(p.roster.State().Revision()) {
+			if other := m.serving(); other != nil && roster.Later(other.store.Governance(), p.roster.State()) {
 				if _, err := p.roster.Learn(other.proof()); errors.Is(err, roster.ErrOtherHistory) {
 					p.violation("one order", err)
 				}
@@ -230,24 +230,34 @@ func TestOldProgramsStandStill(t *testing.T) {
 	})
 }
 
-// A node misses a change of keys, and more entries than raft keeps. Of the two nodes that
+// A node misses changes of keys, and more entries than raft keeps. Of the two nodes that
 // cosigned the leader's pointer it knows only one.
 func TestAwayDuringAChangeOfKeys(t *testing.T) {
-	simulate(t, firstChangeSeed, 3, func(c *cluster) {
-		c.until("activation", func() bool { return c.activate(false) == "" })
-		c.recoverAndCheck()
-		away, target := c.members[0], c.members[1]
-		release := away.keepDown(errKilled)
-		body, keys := c.newNodeKeys(target)
-		c.carry(c.signAs(target, body, keys...), c.others(away), 0)
-		for range 2 {
-			c.converge(c.others(away))
-			for range c.trailingLogs + 2*c.pointerEntries {
-				c.record(c.newStone())
-			}
-			sleep(c.ctx, 5*time.Second)
-		}
-		release()
-		c.recoverAndCheck()
-	})
+	for _, version := range []int{1, 2} {
+		t.Run(fmt.Sprint("rules version ", version), func(t *testing.T) {
+			simulate(t, firstChangeSeed, 3, func(c *cluster) {
+				c.until("activation", func() bool { return version == 1 || c.activate(false) == "" })
+				c.recoverAndCheck()
+				away := c.members[0]
+				release := away.keepDown(errKilled)
+				rotate := func(m *member) {
+					since := c.converge(c.others(away))[0].store.Governance().Since
+					body, keys := c.newNodeKeys(m)
+					c.carry(c.signAs(m, body, keys...), c.others(away), since)
+				}
+				rotate(c.members[1])
+				for range 2 {
+					c.converge(c.others(away))
+					for range c.trailingLogs + 2*c.pointerEntries {
+						c.record(c.newStone())
+					}
+					sleep(c.ctx, 5*time.Second)
+				}
+				rotate(c.members[2])
+				rotate(c.members[1])
+				release()
+				c.recoverAndCheck()
+			})
+		})
+	}
 }
