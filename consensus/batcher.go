@@ -108,12 +108,7 @@ func (b *Batcher) Close() {
 }
 
 func (b *Batcher) run() {
-	for {
-		select {
-		case <-b.wake:
-		case <-b.ctx.Done():
-			return
-		}
+	for signaled(b.ctx, b.wake) {
 		for b.ctx.Err() == nil && b.due() {
 			b.propose(b.take())
 		}

@@ -29,12 +29,7 @@ type catchingUp struct {
 }
 
 func (c *catchingUp) run(ctx context.Context) {
-	for {
-		select {
-		case <-c.fsm.catchUpDue:
-		case <-ctx.Done():
-			return
-		}
+	for signaled(ctx, c.fsm.catchUpDue) {
 		pause := catchUpPauseFirst
 		for ctx.Err() == nil {
 			more, err := c.step(ctx)
@@ -144,7 +139,7 @@ func (c *catchingUp) replay() (more bool, err error) {
 	}
 	if f.replayed >= f.seen {
 		f.mode.set(modeLive)
-		f.progress.advance(f.seen)
+		f.progress.Advance(f.seen)
 		c.logger.Info("live", "raft_index", f.seen)
 		return false, nil
 	}
@@ -164,6 +159,6 @@ func (c *catchingUp) replay() (more bool, err error) {
 		return false, err
 	}
 	f.replayed = last
-	f.progress.advance(last)
+	f.progress.Advance(last)
 	return true, nil
 }

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -47,7 +48,7 @@ type fsm struct {
 	machine  Machine
 	dog      watchdog // for one apply
 	fatal    func(error)
-	progress *progress
+	progress *Progress
 	limits   pointerLimits
 	note     func() []byte
 	log      *raftLog
@@ -105,7 +106,7 @@ func (f *fsm) start() {
 		applied = max(applied, p.Index)
 		f.seen = p.Index
 	}
-	f.progress.advance(applied)
+	f.progress.Advance(applied)
 }
 
 func (f *fsm) isLive() bool { return f.mode.is(modeLive) }
@@ -139,7 +140,7 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 			return results
 		}
 		if at := f.position().Index; f.seen >= at {
-			f.progress.advance(f.seen)
+			f.progress.Advance(f.seen)
 		}
 	}
 	f.signalPointer()
@@ -336,5 +337,15 @@ func signal(c chan struct{}) {
 	select {
 	case c <- struct{}{}:
 	default:
+	}
+}
+
+// signaled waits for a signal; false if ctx ends first.
+func signaled(ctx context.Context, due <-chan struct{}) bool {
+	select {
+	case <-due:
+		return true
+	case <-ctx.Done():
+		return false
 	}
 }

@@ -38,7 +38,7 @@ type Node struct {
 	proposals inFlight
 	unfit     unfit
 	futures   pending
-	reads     readRounds
+	reads     *ReadRounds
 	rejoining slowLock
 }
 
@@ -56,7 +56,7 @@ func Start(c Config) (*Node, error) {
 	n := &Node{config: c, logger: c.Logger}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.proposals.limit(c.ProposalsMax, c.ProposalBytesMax)
-	n.reads.due = make(chan struct{}, 1)
+	n.reads = NewReadRounds(n.ctx)
 	if err := n.start(); err != nil {
 		n.cancel()
 		return nil, c.explainRejoin(err)
@@ -84,7 +84,7 @@ func (n *Node) start() (err error) {
 	n.fsm = &fsm{
 		cluster: c.Cluster, ledger: c.Ledger, machine: c.Machine, log: n.log,
 		dog: watchdog{limit: c.ApplyTimeout, fatal: n.fatal}, fatal: n.fatal,
-		progress: newProgress(0), note: c.FinalNote, durable: n.log.WaitDurable,
+		progress: NewProgress(0), note: c.FinalNote, durable: n.log.WaitDurable,
 		limits:     pointerLimits{entries: c.PointerEntries, bytes: c.PointerBytes},
 		pointerDue: make(chan struct{}, 1), catchUpDue: make(chan struct{}, 1), membersDue: make(chan struct{}, 1),
 		remember: func(base uint64) error { return votes.SetUint64(keyBase, base) },
@@ -120,7 +120,7 @@ func (n *Node) start() (err error) {
 	n.loops.Go(func() { catchUp.run(n.ctx) })
 	n.loops.Go(n.leadershipLoop)
 	n.loops.Go(n.pointerLoop)
-	n.loops.Go(n.readLoop)
+	n.loops.Go(func() { n.reads.Run(n.confirmRead) })
 	n.loops.Go(n.membersLoop)
 	n.loops.Go(n.electionLoop)
 	n.loops.Go(n.scrubLoop)
@@ -145,12 +145,7 @@ func (n *Node) fatal(err error) {
 // pointerLoop takes a pointer whenever enough has been applied. raft then
 // truncates its log.
 func (n *Node) pointerLoop() {
-	for {
-		select {
-		case <-n.fsm.pointerDue:
-		case <-n.ctx.Done():
-			return
-		}
+	for signaled(n.ctx, n.fsm.pointerDue) {
 		if err := n.await(n.ctx, func() raft.Future { return n.raft.Snapshot() }); err != nil {
 			n.logger.Debug("no pointer now", "error", err)
 		}
@@ -159,12 +154,7 @@ func (n *Node) pointerLoop() {
 
 // membersLoop closes the connections of servers that are members no more.
 func (n *Node) membersLoop() {
-	for {
-		select {
-		case <-n.fsm.membersDue:
-		case <-n.ctx.Done():
-			return
-		}
+	for signaled(n.ctx, n.fsm.membersDue) {
 		if n.config.Peers != nil {
 			n.config.Peers.recheck()
 		}

@@ -292,7 +292,7 @@ func (f *fsm) savePointer(p ledger.Pointer) error {
 		return err
 	}
 	f.unsaved = 0
-	f.progress.advance(p.Index)
+	f.progress.Advance(p.Index)
 	return nil
 }
 

@@ -5,32 +5,32 @@ import (
 	"sync"
 )
 
-// progress is a raft index that grows, such as the one at or below which
-// everything is applied here, and a way to wait for it.
-type progress struct {
+// Progress is an index or size that grows, and a way to wait for it.
+type Progress struct {
 	mu      sync.Mutex
 	index   uint64
 	changed chan struct{} // closed and replaced when index grows
 }
 
-func newProgress(index uint64) *progress {
-	return &progress{index: index, changed: make(chan struct{})}
+// NewProgress begins at an index.
+func NewProgress(index uint64) *Progress {
+	return &Progress{index: index, changed: make(chan struct{})}
 }
 
-func (p *progress) load() uint64 {
+func (p *Progress) load() uint64 {
 	index, _ := p.now()
 	return index
 }
 
 // now gives the index and what is closed when it grows.
-func (p *progress) now() (index uint64, changed <-chan struct{}) {
+func (p *Progress) now() (index uint64, changed <-chan struct{}) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.index, p.changed
 }
 
-// advance moves index forward, never back.
-func (p *progress) advance(index uint64) {
+// Advance moves index forward, never back.
+func (p *Progress) Advance(index uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if index <= p.index {
@@ -41,8 +41,8 @@ func (p *progress) advance(index uint64) {
 	p.changed = make(chan struct{})
 }
 
-// wait returns nil once index is reached.
-func (p *progress) wait(ctx context.Context, index uint64, stopped <-chan struct{}) error {
+// Wait returns nil once index is reached, or ErrStopped when stopped is closed; that may be nil.
+func (p *Progress) Wait(ctx context.Context, index uint64, stopped <-chan struct{}) error {
 	for {
 		now, changed := p.now()
 		if now >= index {

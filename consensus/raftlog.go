@@ -37,7 +37,7 @@ type raftLog struct {
 	disk   raft.LogStore
 	dog    watchdog
 	view   *raftView
-	stored *progress // highest index that was ever stored
+	stored *Progress // highest index that was ever stored
 
 	mu      sync.Mutex
 	changed *sync.Cond      // pending, durable or err changed
@@ -53,7 +53,7 @@ func newRaftLog(disk raft.LogStore, view *raftView, dog watchdog) (*raftLog, err
 	if err != nil {
 		return nil, fmt.Errorf("consensus: read the raft log: %w", err)
 	}
-	l := &raftLog{disk: disk, view: view, dog: dog, stored: newProgress(last), durable: last}
+	l := &raftLog{disk: disk, view: view, dog: dog, stored: NewProgress(last), durable: last}
 	l.changed = sync.NewCond(&l.mu)
 	return l, nil
 }
@@ -86,7 +86,7 @@ func (l *raftLog) StoreLogs(entries []*raft.Log) error {
 	case !background:
 		l.awaitPending()
 	}
-	l.stored.advance(entries[len(entries)-1].Index)
+	l.stored.Advance(entries[len(entries)-1].Index)
 	return l.err
 }
 

@@ -3,7 +3,6 @@ package consensus
 import (
 	"context"
 	"fmt"
-	"sync"
 	"sync/atomic"
 
 	"github.com/hashicorp/raft"
@@ -31,15 +30,7 @@ func (n *Node) ReadIndex(ctx context.Context) (EntryID, error) {
 	if err := n.leading(); err != nil {
 		return EntryID{}, err
 	}
-	round := n.reads.join()
-	select {
-	case <-round.done:
-		return round.entry, round.err
-	case <-n.ctx.Done():
-		return EntryID{}, ErrStopped
-	case <-ctx.Done():
-		return EntryID{}, ctx.Err()
-	}
+	return n.reads.Wait(ctx)
 }
 
 // WaitApplied returns when this node has applied everything at or below a raft
@@ -52,7 +43,7 @@ func (n *Node) WaitApplied(ctx context.Context, index uint64) error {
 	if n.fsm.isCatchingUp() {
 		return ErrCatchingUp
 	}
-	return n.fsm.progress.wait(ctx, index, n.ctx.Done())
+	return n.fsm.progress.Wait(ctx, index, n.ctx.Done())
 }
 
 // EntryID names a raft entry: no two have the same index and term.
@@ -122,53 +113,6 @@ func raise(number *atomic.Uint64, to uint64) bool {
 // applied on this node.
 func (n *Node) AppliedIndex() uint64 { return n.fsm.progress.load() }
 
-// readRounds gathers the readers that one confirmation of leadership serves.
-type readRounds struct {
-	due  chan struct{} // capacity 1
-	mu   sync.Mutex
-	next *readRound
-}
-
-type readRound struct {
-	done  chan struct{} // closed when entry and err are set
-	entry EntryID
-	err   error
-}
-
-// join enters the round that has not begun: its commit index is read after
-// this call.
-func (r *readRounds) join() *readRound {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.next == nil {
-		r.next = &readRound{done: make(chan struct{})}
-		signal(r.due)
-	}
-	return r.next
-}
-
-func (r *readRounds) take() *readRound {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	round := r.next
-	r.next = nil
-	return round
-}
-
-func (n *Node) readLoop() {
-	for {
-		select {
-		case <-n.reads.due:
-		case <-n.ctx.Done():
-			return
-		}
-		if round := n.reads.take(); round != nil {
-			round.entry, round.err = n.confirmRead()
-			close(round.done)
-		}
-	}
-}
-
 // committed is the index up to which entries are committed and on this node's disk,
 // where a pointer stands for those before it. As leader it may be below raft's commit
 // index, which counts this node for writes that have not returned. What lies between
@@ -178,7 +122,7 @@ func (n *Node) committed() uint64 {
 	return min(n.raft.CommitIndex(), max(n.log.Durable(), n.pointers.base().Index))
 }
 
-func (n *Node) confirmRead() (EntryID, error) {
+func (n *Node) confirmRead(context.Context) (EntryID, error) {
 	term := n.raft.CurrentTerm()
 	if err := n.leading(); err != nil {
 		return EntryID{}, err

@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"context"
-	"strconv"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -185,14 +184,7 @@ func TestNothingLeavesBeforeTheLeadersDisk(t *testing.T) {
 				return asked
 			},
 			"the status": func() uint64 { return leader.node.Status().CommitIndex },
-			"raft's figures": func() uint64 {
-				index, err := strconv.ParseUint(leader.node.Stats()["commit_index"], 10, 64)
-				if err != nil {
-					t.Error(err)
-				}
-				return index
-			},
-			"applying": leader.node.AppliedIndex,
+			"applying":   leader.node.AppliedIndex,
 			"the ledger, of which heads and statements are made": func() uint64 { return leader.ledger.Position().Index },
 			"a pointer": func() uint64 {
 				leader.node.raft.Snapshot() // its answer waits for what is being applied

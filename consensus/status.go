@@ -1,7 +1,7 @@
 package consensus
 
 import (
-	"strconv"
+	"slices"
 
 	"github.com/hashicorp/raft"
 
@@ -50,14 +50,7 @@ type Status struct {
 }
 
 // Voter reports whether the server itself has a vote.
-func (s Status) Voter() bool {
-	for _, m := range s.Members {
-		if m.Server == s.Server {
-			return m.Voter
-		}
-	}
-	return false
-}
+func (s Status) Voter() bool { return slices.Contains(s.Members, Member{s.Server, true}) }
 
 // Status may be called at any time before Shutdown returns.
 func (n *Node) Status() Status {
@@ -80,13 +73,6 @@ func (n *Node) Status() Status {
 	}
 	s.Members = n.Members()
 	return s
-}
-
-// Stats returns raft's own figures, for a person to read.
-func (n *Node) Stats() map[string]string {
-	stats := n.raft.Stats()
-	stats["commit_index"] = strconv.FormatUint(n.committed(), 10)
-	return stats
 }
 
 // Members lists the servers of the latest configuration.

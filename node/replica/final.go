@@ -65,7 +65,7 @@ func (r *Replica) Final() (final store.Final, ok bool) { return r.store.Final() 
 // WaitFinal returns when a final checkpoint of at least a size is applied here,
 // and gives the last one.
 func (r *Replica) WaitFinal(ctx context.Context, size uint64) (store.Final, error) {
-	if err := r.finals.wait(ctx, size); err != nil {
+	if err := r.finals.Wait(ctx, size, nil); err != nil {
 		return store.Final{}, err
 	}
 	final, _ := r.store.Final()

@@ -84,7 +84,7 @@ func (r *Replica) greetAll(ctx context.Context) {
 		r.greetings.update(node.ID, func(g *greeting) {
 			if node.ID != r.self.Node && !g.asking && (time.Since(g.asked) >= greetPeriod || urgent && !g.caughtUp) {
 				g.asking, g.asked = true, time.Now()
-				r.following.Go(func() { r.greet(ctx, node.ID) })
+				r.loops.Go(func() { r.greet(ctx, node.ID) })
 			}
 		})
 	}

@@ -21,7 +21,7 @@ var ErrNotMember = errors.New("replica: the node is not among the members in for
 // followMembers has raft follow the ledger, never the other way round, until Close.
 func (r *Replica) followMembers(ctx context.Context) {
 	every := func(do func()) {
-		r.following.Go(func() {
+		r.loops.Go(func() {
 			for ctx.Err() == nil {
 				do()
 				select {

@@ -3,7 +3,6 @@ package replica
 import (
 	"context"
 	"errors"
-	"sync"
 	"time"
 
 	"github.com/custodyledger/custodyledger/consensus"
@@ -53,7 +52,7 @@ func (r *Replica) linearize(ctx context.Context) error {
 	entry, err := r.node.ReadIndex(ctx)
 	var elsewhere *consensus.NotLeaderError
 	if errors.As(err, &elsewhere) && elsewhere.Leader != "" && elsewhere.Leader != r.self.Node {
-		entry, err = r.leader.wait(ctx)
+		entry, err = r.leader.Wait(ctx)
 	}
 	if err != nil {
 		return err
@@ -66,12 +65,21 @@ func (r *Replica) ReadIndex(ctx context.Context) (consensus.EntryID, error) {
 	return r.node.ReadIndex(ctx)
 }
 
-func (r *Replica) readIndexFromLeader(ctx context.Context) (consensus.EntryID, error) {
-	leader := r.node.Leader()
-	if leader == "" || leader == r.self.Node {
-		return r.node.ReadIndex(ctx)
+// leaderReadTimeout bounds one question to the leader.
+const leaderReadTimeout = 2 * time.Second
+
+func (r *Replica) readIndexFromLeader(ctx context.Context) (entry consensus.EntryID, err error) {
+	ctx, cancel := context.WithTimeout(ctx, leaderReadTimeout)
+	defer cancel()
+	if leader := r.node.Leader(); leader == "" || leader == r.self.Node {
+		entry, err = r.node.ReadIndex(ctx)
+	} else {
+		entry, err = r.peers.ReadIndex(ctx, leader)
 	}
-	return r.peers.ReadIndex(ctx, leader)
+	if errors.Is(err, context.DeadlineExceeded) {
+		err = &consensus.NotLeaderError{}
+	}
+	return entry, err
 }
 
 // Applied gives the last raft entry that this node has applied.
@@ -96,119 +104,6 @@ func (r *Replica) Committed(ctx context.Context, node string, entry consensus.En
 const committedWait = 100 * time.Millisecond
 
 // WaitSize returns when the ledger has at least size entries.
-func (r *Replica) WaitSize(ctx context.Context, size uint64) error { return r.sizes.wait(ctx, size) }
-
-// sizes is the ledger's size and a way to wait for it.
-type sizes struct {
-	mu      sync.Mutex
-	size    uint64
-	changed chan struct{} // closed and replaced when size grows
-}
-
-func newSizes(size uint64) *sizes { return &sizes{size: size, changed: make(chan struct{})} }
-
-func (s *sizes) advance(size uint64) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if size <= s.size {
-		return
-	}
-	s.size = size
-	close(s.changed)
-	s.changed = make(chan struct{})
-}
-
-func (s *sizes) wait(ctx context.Context, size uint64) error {
-	for {
-		s.mu.Lock()
-		reached, changed := s.size >= size, s.changed
-		s.mu.Unlock()
-		if reached {
-			return nil
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
-}
-
-// leaderReadTimeout bounds one question to the leader. Readers wait as long as
-// their own context lets them, for question after question.
-const leaderReadTimeout = 2 * time.Second
-
-// leaderReads asks the leader for a read index on behalf of all readers that
-// wait at the same time. A reader is served only by a question that was asked
-// after it came.
-type leaderReads struct {
-	ask    func(context.Context) (consensus.EntryID, error)
-	ctx    context.Context
-	cancel context.CancelFunc
-	done   chan struct{}
-	due    chan struct{} // capacity 1
-
-	mu   sync.Mutex
-	next *leaderRound // nil while nobody waits for the next question
-}
-
-type leaderRound struct {
-	done  chan struct{} // closed when entry and err are set
-	entry consensus.EntryID
-	err   error
-}
-
-func newLeaderReads(ask func(context.Context) (consensus.EntryID, error)) *leaderReads {
-	l := &leaderReads{ask: ask, done: make(chan struct{}), due: make(chan struct{}, 1)}
-	l.ctx, l.cancel = context.WithCancel(context.Background())
-	go l.run()
-	return l
-}
-
-func (l *leaderReads) wait(ctx context.Context) (consensus.EntryID, error) {
-	l.mu.Lock()
-	if l.next == nil {
-		l.next = &leaderRound{done: make(chan struct{})}
-		select {
-		case l.due <- struct{}{}:
-		default:
-		}
-	}
-	round := l.next
-	l.mu.Unlock()
-	select {
-	case <-round.done:
-		return round.entry, round.err
-	case <-l.ctx.Done():
-		return consensus.EntryID{}, consensus.ErrStopped
-	case <-ctx.Done():
-		return consensus.EntryID{}, ctx.Err()
-	}
-}
-
-func (l *leaderReads) run() {
-	defer close(l.done)
-	for {
-		select {
-		case <-l.due:
-		case <-l.ctx.Done():
-			return
-		}
-		l.mu.Lock()
-		round := l.next
-		l.next = nil
-		l.mu.Unlock()
-		ctx, cancel := context.WithTimeout(l.ctx, leaderReadTimeout)
-		round.entry, round.err = l.ask(ctx)
-		cancel()
-		if errors.Is(round.err, context.DeadlineExceeded) {
-			round.err = &consensus.NotLeaderError{}
-		}
-		close(round.done)
-	}
-}
-
-func (l *leaderReads) close() {
-	l.cancel()
-	<-l.done
+func (r *Replica) WaitSize(ctx context.Context, size uint64) error {
+	return r.sizes.Wait(ctx, size, nil)
 }

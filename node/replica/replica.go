@@ -8,7 +8,7 @@
 //
 //	consensus.Node     raft and its loops
 //	consensus.Batcher  one that proposes, one for each command on its way
-//	leaderReads        one that asks the leader from where on a read is fresh
+//	ReadRounds         one that asks the leader from where on a read is fresh
 //	followMembers      one that greets the other nodes, one that changes raft's servers
 package replica
 
@@ -127,8 +127,8 @@ type Replica struct {
 	batcher   *consensus.Batcher
 	machine   *machine
 	peers     Peers
-	sizes     *sizes
-	leader    *leaderReads
+	sizes     *consensus.Progress
+	leader    *consensus.ReadRounds
 	metrics   *Metrics
 	clock     func() time.Time
 	logger    *slog.Logger
@@ -137,20 +137,20 @@ type Replica struct {
 	proposer  *proposer
 	proposals *proposals
 	keys      *statementKeys
-	finals    *sizes
+	finals    *consensus.Progress
 	// policySince is Since of the policy whose keys were learned last.
 	policySince atomic.Uint64
 	mayLead     func() error
 	checkSpace  func() error
 
-	roster        *roster.Roster
-	governing     Governing
-	greetings     greetings
-	unknownKeys   atomic.Bool                    // the note of the last pointer was signed by keys that this node does not know
-	activating    atomic.Bool                    // an activation is in raft's log, or about to be
-	started       atomic.Pointer[consensus.Node] // node again, for what consensus calls while it starts
-	following     sync.WaitGroup
-	stopFollowing context.CancelFunc
+	roster      *roster.Roster
+	governing   Governing
+	greetings   greetings
+	unknownKeys atomic.Bool                    // the note of the last pointer was signed by keys that this node does not know
+	activating  atomic.Bool                    // an activation is in raft's log, or about to be
+	started     atomic.Pointer[consensus.Node] // node again, for what consensus calls while it starts
+	loops       sync.WaitGroup
+	stopLoops   context.CancelFunc
 }
 
 // Start starts raft on what is on disk and returns; it does not wait for a
@@ -188,7 +188,8 @@ func Start(c Config) (*Replica, error) {
 	size, _ := c.Store.Head()
 	final, _ := c.Store.Final()
 	r := &Replica{
-		store: c.Store, genesis: genesis, self: c.Server, peers: c.Peers, sizes: newSizes(size), finals: newSizes(final.Size), mayLead: c.MayLead,
+		store: c.Store, genesis: genesis, self: c.Server, peers: c.Peers, mayLead: c.MayLead,
+		sizes: consensus.NewProgress(size), finals: consensus.NewProgress(final.Size),
 		proposals: newProposals(), keys: newStatementKeys(genesis.Policy(), c.Store.Governance, c.Roster.State),
 		roster: c.Roster, governing: c.Governing, greetings: greetings{of: map[string]greeting{}},
 		metrics: c.Metrics, clock: c.Clock, logger: c.Logger, checkSpace: c.CheckSpace,
@@ -228,10 +229,11 @@ func Start(c Config) (*Replica, error) {
 		return nil, err
 	}
 	r.batcher = consensus.NewBatcher(consensus.BatcherConfig{Begin: r.node.Begin, Build: r.buildCommand, Overhead: commandHeaderBytes})
-	r.leader = newLeaderReads(r.readIndexFromLeader)
 	r.started.Store(r.node)
 	ctx, cancel := context.WithCancel(context.Background())
-	if r.stopFollowing = cancel; c.Governing != nil {
+	r.leader = consensus.NewReadRounds(ctx)
+	r.loops.Go(func() { r.leader.Run(r.readIndexFromLeader) })
+	if r.stopLoops = cancel; c.Governing != nil {
 		r.followMembers(ctx)
 	}
 	return r, nil
@@ -261,12 +263,10 @@ func Founders(genesis *ledger.Genesis) ([]consensus.ServerID, error) {
 // Close hands leadership on, answers what is open as far as the cluster still
 // answers, and stops raft. Nothing is applied after it returned.
 func (r *Replica) Close() error {
-	r.stopFollowing()
-	r.following.Wait()
+	r.stopLoops()
+	r.loops.Wait()
 	r.batcher.Close()
-	err := r.node.Shutdown()
-	r.leader.close()
-	return err
+	return r.node.Shutdown()
 }
 
 // fitToLead is consensus.Config.MayLead.
@@ -286,9 +286,9 @@ func (r *Replica) evidence(save func(kind string, own, final []byte)) func(strin
 
 func (r *Replica) noteSize() {
 	size, _ := r.store.Head()
-	r.sizes.advance(size)
+	r.sizes.Advance(size)
 	if final, ok := r.store.Final(); ok {
-		r.finals.advance(final.Size)
+		r.finals.Advance(final.Size)
 	}
 	if since := r.store.Governance().Since; r.policySince.Swap(since) != since {
 		r.keys.learn()
