@@ -89,21 +89,12 @@ func (c *Client) append(ctx context.Context, writes []Write, send func(context.C
 	event := writes[0].Event.ID()
 	var refused *Refused
 	if errors.As(err, &refused) && refused.EarlierSendUnknown && len(writes) == 1 {
-		if receipt, found := c.recordedAfterAll(ctx, event); found {
-			return []ledger.Receipt{receipt}, nil
+		// The send that got no answer may have been recorded since.
+		if receipt, _, _ := c.Receipt(ctx, event, Linearizable); receipt != nil {
+			return []ledger.Receipt{*receipt}, nil
 		}
 	}
 	return nil, call.settle(event, err)
-}
-
-// recordedAfterAll looks once more for an event that was refused after a send
-// without an answer.
-func (c *Client) recordedAfterAll(ctx context.Context, event ledger.EventID) (ledger.Receipt, bool) {
-	receipt, _, err := c.Receipt(ctx, event, Linearizable)
-	if err != nil || receipt == nil {
-		return ledger.Receipt{}, false
-	}
-	return *receipt, true
 }
 
 // tooLarge is what a node would say of a request that it does not even read.
@@ -142,7 +133,7 @@ func (c *Client) Receipt(ctx context.Context, event ledger.EventID, consistency 
 
 func checkReceipts(n *node, writes []Write, messages []*custodyv1.Receipt) ([]ledger.Receipt, error) {
 	if len(messages) != len(writes) {
-		return nil, &Tampered{Node: n.address, Index: ledger.NoLink, What: fmt.Sprintf("%d receipts for %d events", len(messages), len(writes))}
+		return nil, n.tampered("%d receipts for %d events", len(messages), len(writes))
 	}
 	receipts := make([]ledger.Receipt, 0, len(writes))
 	for i, message := range messages {
@@ -157,20 +148,15 @@ func checkReceipts(n *node, writes []Write, messages []*custodyv1.Receipt) ([]le
 
 // checkReceipt reads a receipt and demands that it is one for the event.
 func checkReceipt(n *node, event ledger.EventID, message *custodyv1.Receipt) (ledger.Receipt, error) {
-	tampered := &Tampered{Node: n.address, Index: message.GetIndex()}
 	switch {
 	case message == nil:
-		tampered.Index, tampered.What = ledger.NoLink, "it has no receipt"
-		return ledger.Receipt{}, tampered
+		return ledger.Receipt{}, n.tampered("it has no receipt")
 	case string(message.EventId) != string(event[:]):
-		tampered.What = fmt.Sprintf("the receipt is for event %.64x, asked was %s", message.EventId, event)
-		return ledger.Receipt{}, tampered
+		return ledger.Receipt{}, n.tamperedAt(message.GetIndex(), "the receipt is for event %.64x, asked was %s", message.EventId, event)
 	case len(message.LeafHash) != merkle.HashSize:
-		tampered.What = fmt.Sprintf("the receipt's leaf hash has %d bytes", len(message.LeafHash))
-		return ledger.Receipt{}, tampered
+		return ledger.Receipt{}, n.tamperedAt(message.GetIndex(), "the receipt's leaf hash has %d bytes", len(message.LeafHash))
 	case message.Index == 0:
-		tampered.What = "the receipt puts an event in the place of the genesis"
-		return ledger.Receipt{}, tampered
+		return ledger.Receipt{}, n.tamperedAt(message.GetIndex(), "the receipt puts an event in the place of the genesis")
 	}
 	return ledger.Receipt{
 		Event:      event,

@@ -3,7 +3,6 @@ package client
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"time"
 
@@ -30,7 +29,7 @@ func (c *Client) TreeHead(ctx context.Context, size uint64, consistency Consiste
 		}
 		message := response.Head
 		if message.GetSize() == 0 || size != 0 && message.GetSize() != size || len(message.GetRoot()) != merkle.HashSize {
-			return &Tampered{Node: n.address, Index: ledger.NoLink, What: fmt.Sprintf("a tree head of size %d with a root of %d bytes, asked was size %d", message.GetSize(), len(message.GetRoot()), size)}
+			return n.tampered("a tree head of size %d with a root of %d bytes, asked was size %d", message.GetSize(), len(message.GetRoot()), size)
 		}
 		head = TreeHead{Size: message.Size, Root: merkle.Hash(message.Root), RecordedAt: message.TimeMs, Node: n.address}
 		return nil
@@ -75,7 +74,7 @@ func (c *Client) entries(ctx context.Context, from, to uint64, handle func(n *no
 				return nil
 			}
 			if errors.Is(err, io.EOF) {
-				return &Tampered{Node: n.address, Index: next, What: fmt.Sprintf("the stream of entries [%d, %d) ends here", from, to)}
+				return n.tamperedAt(next, "the stream of entries [%d, %d) ends here", from, to)
 			}
 			if err != nil && errors.Is(context.Cause(ctx), errSilent) {
 				return errSilent
@@ -85,7 +84,7 @@ func (c *Client) entries(ctx context.Context, from, to uint64, handle func(n *no
 			}
 			silence.Stop()
 			if response.From != next || uint64(len(response.Entries)) > to-next {
-				return &Tampered{Node: n.address, Index: response.From, What: fmt.Sprintf("%d entries from %d, due was %d of [%d, %d)", len(response.Entries), response.From, next, from, to)}
+				return n.tamperedAt(response.From, "%d entries from %d, due was %d of [%d, %d)", len(response.Entries), response.From, next, from, to)
 			}
 			for _, entry := range response.Entries {
 				if err := handle(n, next, entry); err != nil {
@@ -133,24 +132,19 @@ func (c *Client) Inclusion(ctx context.Context, index, size uint64, leaf merkle.
 		if err != nil {
 			return err
 		}
-		tampered := &Tampered{Node: n.address, Index: index}
 		path, ok := hashes(response.Proof)
 		root, rootOK := hash(response.Root)
 		got, leafOK := hash(response.LeafHash)
 		switch {
 		case !ok || !rootOK || !leafOK:
-			tampered.What = "an inclusion proof with a hash of the wrong length"
-			return tampered
+			return n.tamperedAt(index, "an inclusion proof with a hash of the wrong length")
 		case response.Index != index || size != 0 && response.Size != size:
-			tampered.What = fmt.Sprintf("a proof of index %d at size %d, asked was index %d at size %d", response.Index, response.Size, index, size)
-			return tampered
+			return n.tamperedAt(index, "a proof of index %d at size %d, asked was index %d at size %d", response.Index, response.Size, index, size)
 		case got != leaf:
-			tampered.What = fmt.Sprintf("leaf %v stands there, expected %v", got, leaf)
-			return tampered
+			return n.tamperedAt(index, "leaf %v stands there, expected %v", got, leaf)
 		}
 		if err := merkle.VerifyInclusion(index, response.Size, leaf, path, root); err != nil {
-			tampered.What, tampered.Err = "an inclusion proof does not hold", err
-			return tampered
+			return n.tamperedAt(index, "an inclusion proof does not hold").because(err)
 		}
 		proof = InclusionProof{Index: index, Size: response.Size, Root: root, Leaf: leaf, Path: path}
 		return nil
@@ -175,20 +169,16 @@ func (c *Client) Consistency(ctx context.Context, from uint64, rootFrom merkle.H
 		if err != nil {
 			return err
 		}
-		tampered := &Tampered{Node: n.address, Index: ledger.NoLink}
 		path, ok := hashes(response.Proof)
 		root, rootOK := hash(response.RootTo)
 		switch {
 		case !ok || !rootOK:
-			tampered.What = "a consistency proof with a hash of the wrong length"
-			return tampered
+			return n.tampered("a consistency proof with a hash of the wrong length")
 		case response.From != from || to != 0 && response.To != to:
-			tampered.What = fmt.Sprintf("a proof from size %d to size %d, asked was %d to %d", response.From, response.To, from, to)
-			return tampered
+			return n.tampered("a proof from size %d to size %d, asked was %d to %d", response.From, response.To, from, to)
 		}
 		if err := merkle.VerifyConsistency(from, response.To, rootFrom, root, path); err != nil {
-			tampered.What, tampered.Err = fmt.Sprintf("its ledger does not begin with the one of size %d and root %v", from, rootFrom), err
-			return tampered
+			return n.tampered("its ledger does not begin with the one of size %d and root %v", from, rootFrom).because(err)
 		}
 		proof = ConsistencyProof{From: from, To: response.To, RootFrom: rootFrom, RootTo: root, Path: path}
 		return nil
@@ -204,19 +194,16 @@ func (c *Client) VerifyReceipt(ctx context.Context, receipt ledger.Receipt) (Ent
 	if err != nil {
 		return Entry{}, InclusionProof{}, err
 	}
-	tampered := &Tampered{Node: from.address, Index: receipt.Index}
 	switch {
 	case entry.Event == nil || entry.Event.ID != receipt.Event:
-		tampered.What = fmt.Sprintf("the entry does not hold event %s", receipt.Event)
+		return Entry{}, InclusionProof{}, from.tamperedAt(receipt.Index, "the entry does not hold event %s", receipt.Event)
 	case entry.Leaf != receipt.Leaf:
-		tampered.What = fmt.Sprintf("the entry's leaf is %v, the receipt says %v", entry.Leaf, receipt.Leaf)
+		return Entry{}, InclusionProof{}, from.tamperedAt(receipt.Index, "the entry's leaf is %v, the receipt says %v", entry.Leaf, receipt.Leaf)
 	case entry.RecordedAt != receipt.RecordedAt:
-		tampered.What = fmt.Sprintf("the entry was recorded at %d, the receipt says %d", entry.RecordedAt, receipt.RecordedAt)
-	default:
-		proof, err := c.Inclusion(ctx, receipt.Index, 0, entry.Leaf)
-		return entry, proof, err
+		return Entry{}, InclusionProof{}, from.tamperedAt(receipt.Index, "the entry was recorded at %d, the receipt says %d", entry.RecordedAt, receipt.RecordedAt)
 	}
-	return Entry{}, InclusionProof{}, tampered
+	proof, err := c.Inclusion(ctx, receipt.Index, 0, entry.Leaf)
+	return entry, proof, err
 }
 
 func hash(b []byte) (merkle.Hash, bool) {

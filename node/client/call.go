@@ -48,9 +48,9 @@ const (
 )
 
 // begin gives the index of the place that a call begins at.
-func (c *Client) begin(ctx context.Context, e callKind) int {
+func (c *Client) begin(ctx context.Context, kind callKind) int {
 	last := int(c.first.Load())
-	switch e {
+	switch kind {
 	case asking, entrusting:
 		return last
 	case reading:
@@ -80,7 +80,7 @@ func (c *Client) sameNode(a, b int) bool {
 // order gives the indexes of all places as a call goes through them: the one it begins
 // at, and then from the one that answered last on. Those that gave no answer come last, and
 // before them the node that is checked on.
-func (c *Client) order(e callKind, begin int) []int {
+func (c *Client) order(kind callKind, begin int) []int {
 	last, places := int(c.first.Load()), c.places.all()
 	order := make([]int, 0, len(places))
 	order = append(order, begin)
@@ -90,7 +90,7 @@ func (c *Client) order(e callKind, begin int) []int {
 		}
 	}
 	order = slices.DeleteFunc(order, func(at int) bool { return places[at].retired.Load() })
-	if e != checking && !slices.ContainsFunc(places, (*place).isSilent) {
+	if kind != checking && !slices.ContainsFunc(places, (*place).isSilent) {
 		return order
 	}
 	rank := make([]int, len(places))
@@ -98,7 +98,7 @@ func (c *Client) order(e callKind, begin int) []int {
 		switch {
 		case p.isSilent():
 			rank[at] = 2
-		case e == checking && c.sameNode(at, last):
+		case kind == checking && c.sameNode(at, last):
 			rank[at] = 1
 		}
 	}
@@ -108,12 +108,12 @@ func (c *Client) order(e callKind, begin int) []int {
 
 // with calls op on one node after the other until it succeeds, is refused, or
 // time is up. Errors of op that are no status errors end the call as they are.
-func (c *Client) with(ctx context.Context, e callKind, op func(context.Context, *node) error) (*call, error) {
+func (c *Client) with(ctx context.Context, kind callKind, op func(context.Context, *node) error) (*call, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, c.patience, errPatience)
 	defer cancel()
 	t := c.newCall()
 	for {
-		if finished, err := t.round(ctx, e, op); finished {
+		if finished, err := t.round(ctx, kind, op); finished {
 			return t, err
 		}
 		t.lookForMembers(ctx)
@@ -128,10 +128,10 @@ func (c *Client) with(ctx context.Context, e callKind, op func(context.Context, 
 }
 
 // round tries every place once, and tells whether the call has its end.
-func (t *call) round(ctx context.Context, e callKind, op func(context.Context, *node) error) (finished bool, err error) {
+func (t *call) round(ctx context.Context, kind callKind, op func(context.Context, *node) error) (finished bool, err error) {
 	c := t.client
-	begin := c.begin(ctx, e)
-	s := c.search(e, begin)
+	begin := c.begin(ctx, kind)
+	s := c.search(kind, begin)
 	defer s.end()
 	for {
 		f, err := s.next(ctx)
@@ -143,7 +143,7 @@ func (t *call) round(ctx context.Context, e callKind, op func(context.Context, *
 		}
 		sent, err := t.attempt(ctx, f, op)
 		if err == nil {
-			c.answered(f, e, begin)
+			c.answered(f, kind, begin)
 			return true, nil
 		}
 		a, ours := t.classify(err)
@@ -157,8 +157,8 @@ func (t *call) round(ctx context.Context, e callKind, op func(context.Context, *
 		if ours || !a.retry {
 			return true, t.final(f.node, a, err, ours)
 		}
-		t.note(f.node, a, (e == recording || e == entrusting) && sent)
-		if ended := contextEnd(ctx); ended != nil {
+		t.note(f.node, a, (kind == recording || kind == entrusting) && sent)
+		if ended := context.Cause(ctx); ended != nil {
 			return true, t.ended(ended)
 		}
 		c.hearLeader(a.leader)
@@ -171,9 +171,9 @@ func (t *call) round(ctx context.Context, e callKind, op func(context.Context, *
 
 // answered has later calls begin at the node that answered. One that was asked to check on
 // another one does not take its place.
-func (c *Client) answered(f *found, e callKind, begin int) {
+func (c *Client) answered(f *found, kind callKind, begin int) {
 	c.places.all()[f.at].heard(true)
-	if f.at != begin && e != checking {
+	if f.at != begin && kind != checking {
 		c.first.Store(int32(f.at))
 	}
 	if !c.anyAnswer.Load() {
@@ -183,7 +183,7 @@ func (c *Client) answered(f *found, e callKind, begin int) {
 
 // lacking is the error of a call that could not even try a node.
 func (t *call) lacking(ctx context.Context, err error) error {
-	if ended := contextEnd(ctx); ended != nil {
+	if ended := context.Cause(ctx); ended != nil {
 		return t.ended(ended)
 	}
 	return err
@@ -251,10 +251,8 @@ func (t *call) ended(cause error) error { return &Unreachable{Causes: t.causes, 
 func (t *call) pause(ctx context.Context) error {
 	wait := t.delay/2 + rand.N(t.delay)
 	t.delay = min(2*t.delay, retryDelayMax)
-	timer := time.NewTimer(wait)
-	defer timer.Stop()
 	select {
-	case <-timer.C:
+	case <-time.After(wait):
 		return nil
 	case <-ctx.Done():
 		return context.Cause(ctx)

@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -27,11 +26,11 @@ func (c *Client) ListChanged(ctx context.Context, party ledger.PartyID, from uin
 		}
 		changes = &Changes{Next: response.NextIndex, Size: response.ReadAt.GetSize()}
 		if changes.Next <= from && changes.Next < changes.Size {
-			return &Tampered{Node: n.address, Index: ledger.NoLink, What: "a list of changes that does not advance"}
+			return n.tampered("a list of changes that does not advance")
 		}
 		for _, item := range response.Items {
 			if len(item) != len(ledger.ItemID{}) {
-				return &Tampered{Node: n.address, Index: ledger.NoLink, What: fmt.Sprintf("an item id of %d bytes", len(item))}
+				return n.tampered("an item id of %d bytes", len(item))
 			}
 			changes.Items = append(changes.Items, ledger.ItemID(item))
 		}

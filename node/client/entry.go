@@ -1,7 +1,6 @@
 package client
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -31,28 +30,24 @@ func (c *Client) decodeEntry(n *node, raw *custodyv1.RawEntry) (Entry, error) {
 		return entry, err
 	}
 	if _, rejections := ledger.Verify(c.verifier, []*ledger.Event{entry.Event}); rejections[0] != nil {
-		return Entry{}, &Tampered{Node: n.address, Index: entry.Index, What: "a signature in an entry does not hold", Err: rejections[0]}
+		return Entry{}, n.tamperedAt(entry.Index, "a signature in an entry does not hold").because(rejections[0])
 	}
 	return entry, nil
 }
 
 // decodeUnsigned is decodeEntry without a look at the signatures.
 func (c *Client) decodeUnsigned(n *node, raw *custodyv1.RawEntry) (Entry, error) {
-	tampered := &Tampered{Node: n.address, Index: raw.GetIndex()}
 	decoded, err := ledger.DecodeEntry(raw.GetEntry())
 	if err != nil {
-		tampered.What, tampered.Err = "an entry does not decode", err
-		return Entry{}, tampered
+		return Entry{}, n.tamperedAt(raw.GetIndex(), "an entry does not decode").because(err)
 	}
 	entry := Entry{Entry: decoded, Bytes: raw.Entry, Leaf: merkle.LeafHash(raw.Entry)}
 	if decoded.Index != raw.Index {
-		tampered.What = fmt.Sprintf("entry %d was sent as entry %d", decoded.Index, raw.Index)
-		return Entry{}, tampered
+		return Entry{}, n.tamperedAt(raw.GetIndex(), "entry %d was sent as entry %d", decoded.Index, raw.Index)
 	}
 	if decoded.Kind == ledger.KindGenesis {
 		if ledger.GenesisID(decoded.Genesis) != c.id || decoded.Index != 0 {
-			tampered.What = "an entry holds a genesis that is not this ledger's first"
-			return Entry{}, tampered
+			return Entry{}, n.tamperedAt(raw.GetIndex(), "an entry holds a genesis that is not this ledger's first")
 		}
 		return entry, nil
 	}
@@ -61,16 +56,13 @@ func (c *Client) decodeUnsigned(n *node, raw *custodyv1.RawEntry) (Entry, error)
 	}
 	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, decoded.Signed)
 	if rejection != nil {
-		tampered.What, tampered.Err = "an entry's event is not one of this ledger's rules version", rejection
-		return Entry{}, tampered
+		return Entry{}, n.tamperedAt(raw.GetIndex(), "an entry's event is not one of this ledger's rules version").because(rejection)
 	}
 	if decoded.Kind != event.Kind() {
-		tampered.What = fmt.Sprintf("an entry of kind %d holds an event of kind %d", decoded.Kind, event.Kind())
-		return Entry{}, tampered
+		return Entry{}, n.tamperedAt(raw.GetIndex(), "an entry of kind %d holds an event of kind %d", decoded.Kind, event.Kind())
 	}
 	if event.Ledger != c.id {
-		tampered.What = fmt.Sprintf("an entry's event is signed for ledger %s", event.Ledger)
-		return Entry{}, tampered
+		return Entry{}, n.tamperedAt(raw.GetIndex(), "an entry's event is signed for ledger %s", event.Ledger)
 	}
 	entry.Event = event
 	return entry, nil
@@ -79,37 +71,31 @@ func (c *Client) decodeUnsigned(n *node, raw *custodyv1.RawEntry) (Entry, error)
 // linked checks that an entry follows another one in an item's history: its
 // back link is that one's index, so that nothing between them names the item.
 func linked(n *node, item ledger.ItemID, previous, entry Entry) error {
-	tampered := &Tampered{Node: n.address, Index: entry.Index}
 	at, links := -1, []uint64(nil)
 	if entry.Event != nil {
 		at, links = slices.Index(entry.Event.Names(), item), entry.Event.ItemLinks(entry.Links)
 	}
 	switch {
 	case at < 0 || at >= len(links):
-		tampered.What = fmt.Sprintf("the entry does not move item %s", item)
+		return n.tamperedAt(entry.Index, "the entry does not move item %s", item)
 	case links[at] != previous.Index:
-		tampered.What = fmt.Sprintf("its link to the entry before on the item is %d, the entry before it in the answer is %d: something was left out or put in", links[at], previous.Index)
-	default:
-		return nil
+		return n.tamperedAt(entry.Index, "its link to the entry before on the item is %d, the entry before it in the answer is %d: something was left out or put in", links[at], previous.Index)
 	}
-	return tampered
+	return nil
 }
 
 // follows checks that an entry stands in an item's history behind another one, which is zero
 // if there is none, with others between them perhaps: its back link leads no further back.
 func follows(n *node, item ledger.ItemID, previous, entry Entry) error {
-	tampered := &Tampered{Node: n.address, Index: entry.Index}
 	if !entry.Names(item) {
-		tampered.What = fmt.Sprintf("the entry does not name item %s", item)
-		return tampered
+		return n.tamperedAt(entry.Index, "the entry does not name item %s", item)
 	}
 	if previous.Entry == nil {
 		return nil
 	}
 	at, links := slices.Index(entry.Event.Names(), item), entry.Event.ItemLinks(entry.Links)
 	if at < 0 || at >= len(links) || links[at] < previous.Index || entry.Index <= previous.Index {
-		tampered.What = fmt.Sprintf("the entry does not come after entry %d, behind which it was sent", previous.Index)
-		return tampered
+		return n.tamperedAt(entry.Index, "the entry does not come after entry %d, behind which it was sent", previous.Index)
 	}
 	return nil
 }

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"strconv"
@@ -140,6 +139,20 @@ func (e *Tampered) Is(target error) bool { return target == ErrTampered }
 
 func (e *Tampered) Unwrap() error { return e.Err }
 
+// tampered is the error of an answer that cannot be true; tamperedAt, of one about an entry.
+func (n *node) tampered(format string, args ...any) *Tampered {
+	return n.tamperedAt(ledger.NoLink, format, args...)
+}
+
+func (n *node) tamperedAt(index uint64, format string, args ...any) *Tampered {
+	return &Tampered{Node: n.address, Index: index, What: fmt.Sprintf(format, args...)}
+}
+
+func (e *Tampered) because(check error) *Tampered {
+	e.Err = check
+	return e
+}
+
 // answer is what a failed call means for the next step.
 type answer struct {
 	reason  ledger.Reason // empty: the node itself said nothing
@@ -245,11 +258,3 @@ func (a answer) err() error {
 type answerError struct{ answer answer }
 
 func (e *answerError) Error() string { return e.answer.err().Error() }
-
-// contextEnd tells whether an error is the end of the caller's own context.
-func contextEnd(ctx context.Context) error {
-	if ctx.Err() == nil {
-		return nil
-	}
-	return context.Cause(ctx)
-}

@@ -24,7 +24,7 @@ func FetchGenesis(ctx context.Context, fingerprint string, addresses []string) (
 		}
 		causes = append(causes, NodeError{Node: address, Err: err})
 	}
-	return nil, &Unreachable{Causes: causes, Ended: contextEnd(ctx)}
+	return nil, &Unreachable{Causes: causes, Ended: context.Cause(ctx)}
 }
 
 func genesisAt(ctx context.Context, hostPort string) ([]byte, error) {

@@ -60,25 +60,22 @@ func (c *Client) finalItem(ctx context.Context, n *node, item ledger.ItemID, see
 		return nil, err
 	}
 	if registration.Index != stated.Statement.Registered {
-		return nil, &Tampered{Node: n.address, Index: registration.Index, What: fmt.Sprintf("the registration of the item is stated to be entry %d", stated.Statement.Registered)}
+		return nil, n.tamperedAt(registration.Index, "the registration of the item is stated to be entry %d", stated.Statement.Registered)
 	}
 	if stated.Item, err = ItemOf(stated.Statement, registration.Event, registration.RecordedAt); err != nil {
-		return nil, &Tampered{Node: n.address, Index: registration.Index, What: "the item's first entry", Err: err}
+		return nil, n.tamperedAt(registration.Index, "the item's first entry").because(err)
 	}
 	if !proto.Equal(stated.Item, response.Item) {
-		return nil, &Tampered{Node: n.address, Index: ledger.NoLink, What: "the item is shown otherwise than the associations state"}
+		return nil, n.tampered("the item is shown otherwise than the associations state")
 	}
 	return stated, nil
 }
 
 // checkStated verifies a statement about an item under the policy in force.
 func (c *Client) checkStated(ctx context.Context, n *node, item ledger.ItemID, final *custodyv1.FinalStatement, seen uint64) (*Stated, error) {
-	tampered := func(what string, err error) error {
-		return &Tampered{Node: n.address, Index: ledger.NoLink, What: what, Err: err}
-	}
 	statement, err := ledger.ParseStatement(final.GetPayload())
 	if err != nil {
-		return nil, tampered("the statement", err)
+		return nil, n.tampered("the statement").because(err)
 	}
 	note, policy, by, err := c.checkFinal(ctx, n, sign.StatementPayloadType, final, seen)
 	if err != nil {
@@ -86,9 +83,9 @@ func (c *Client) checkStated(ctx context.Context, n *node, item ledger.ItemID, f
 	}
 	switch {
 	case statement.Ledger != c.id || statement.Item != item:
-		return nil, tampered(fmt.Sprintf("a statement on item %s of ledger %s", statement.Item, statement.Ledger), nil)
+		return nil, n.tampered("a statement on item %s of ledger %s", statement.Item, statement.Ledger)
 	case statement.Size != note.Size || statement.Root != note.Root:
-		return nil, tampered("a statement on another size or root than the checkpoint's", nil)
+		return nil, n.tampered("a statement on another size or root than the checkpoint's")
 	}
 	return &Stated{Statement: statement, Note: note, Policy: policy, By: by}, nil
 }
@@ -186,7 +183,7 @@ func (c *Client) Absent(ctx context.Context, event ledger.EventID, after uint64)
 		}
 		absence, err = ledger.ParseAbsence(final.Payload)
 		if err != nil || absence.Ledger != c.id || absence.Event != event || absence.At <= after || absence.Size != note.Size || absence.Root != note.Root {
-			return &Tampered{Node: n.address, Index: ledger.NoLink, What: "a statement about something else", Err: err}
+			return n.tampered("a statement about something else").because(err)
 		}
 		return nil
 	})
@@ -265,7 +262,7 @@ func wholeBundle[R interface{ GetChunk() []byte }](n *node, receive func() (R, e
 			return nil, err
 		}
 		if file = append(file, response.GetChunk()...); len(file) > bundle.BytesMax {
-			return nil, &Tampered{Node: n.address, Index: ledger.NoLink, What: fmt.Sprintf("a bundle of more than %d bytes", bundle.BytesMax)}
+			return nil, n.tampered("a bundle of more than %d bytes", bundle.BytesMax)
 		}
 	}
 }
@@ -279,7 +276,7 @@ func (c *Client) verifyBundle(ctx context.Context, n *node, file []byte) ([]byte
 		err = c.checkHistory(file, report)
 	}
 	if err != nil {
-		return nil, nil, &Tampered{Node: n.address, Index: ledger.NoLink, What: "a bundle", Err: err}
+		return nil, nil, n.tampered("a bundle").because(err)
 	}
 	return file, report, nil
 }

@@ -83,7 +83,7 @@ func (t *call) followRound(ctx context.Context, progress func() uint64, run func
 			return true, t.final(f.node, a, err, ours)
 		}
 		t.note(f.node, a, false)
-		if ended := contextEnd(ctx); ended != nil {
+		if ended := context.Cause(ctx); ended != nil {
 			return true, t.ended(ended)
 		}
 		if worked {

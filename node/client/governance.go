@@ -123,7 +123,7 @@ func (c *Client) GetPolicy(ctx context.Context, consistency Consistency) (*custo
 	_, err := c.with(ctx, asking, func(ctx context.Context, n *node) (err error) {
 		response, err = n.audit.GetPolicy(ctx, &custodyv1.GetPolicyRequest{Consistency: consistency.message()})
 		if err == nil && len(response.GetId()) != len(ledger.PolicyID{}) {
-			return &Tampered{Node: n.address, Index: ledger.NoLink, What: "a policy without an id"}
+			return n.tampered("a policy without an id")
 		}
 		return err
 	})

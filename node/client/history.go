@@ -34,7 +34,7 @@ func (c *Client) History(ctx context.Context, item ledger.ItemID, consistency Co
 				}
 				page, err = c.historyPage(n, item, last, response.Entries, part.Gaps || response.Partial)
 				if err == nil && response.AsOfIndex != 0 && len(page) > 0 && page[len(page)-1].Index > response.AsOfIndex {
-					err = &Tampered{Node: n.address, Index: page[len(page)-1].Index, What: fmt.Sprintf("the history is said to end at entry %d", response.AsOfIndex)}
+					err = n.tamperedAt(page[len(page)-1].Index, "the history is said to end at entry %d", response.AsOfIndex)
 				}
 				return err
 			})
@@ -99,7 +99,7 @@ func (c *Client) historyPage(n *node, item ledger.ItemID, last Entry, raw []*cus
 		} else if last.Entry != nil {
 			err = linked(n, item, last, entry)
 		} else if entry.Event == nil || !slices.Contains(entry.Event.Outputs(), item) {
-			err = &Tampered{Node: n.address, Index: entry.Index, What: fmt.Sprintf("the history of item %s does not begin with what made it", item)}
+			err = n.tamperedAt(entry.Index, "the history of item %s does not begin with what made it", item)
 		}
 		if err != nil {
 			return nil, err
@@ -181,22 +181,19 @@ func (w *watch) run(ctx context.Context, n *node) error {
 }
 
 func (w *watch) check(n *node, entry Entry) error {
-	tampered := &Tampered{Node: n.address, Index: entry.Index}
 	switch {
 	case entry.Index < w.next:
-		tampered.What = fmt.Sprintf("it comes after entry %d was given", w.next-1)
+		return n.tamperedAt(entry.Index, "it comes after entry %d was given", w.next-1)
 	case w.mine && entry.Event == nil:
-		tampered.What = "it holds no event, so it concerns nobody"
+		return n.tamperedAt(entry.Index, "it holds no event, so it concerns nobody")
 	case w.mine:
 		return nil
 	case w.item != nil && !entry.Names(*w.item):
-		tampered.What = "it does not name the item that is watched"
+		return n.tamperedAt(entry.Index, "it does not name the item that is watched")
 	case w.item == nil && entry.Index != w.next:
-		tampered.What = fmt.Sprintf("entry %d is missing before it", w.next)
+		return n.tamperedAt(entry.Index, "entry %d is missing before it", w.next)
 	case w.item == nil && w.last.Entry != nil && entry.Prev != w.last.Leaf:
-		tampered.What = "it does not hold the leaf hash of the entry before"
-	default:
-		return nil
+		return n.tamperedAt(entry.Index, "it does not hold the leaf hash of the entry before")
 	}
-	return tampered
+	return nil
 }

@@ -86,7 +86,7 @@ func (n *JoinNode) call(ctx context.Context, ask func(context.Context, custodyv1
 				return a.refused(n.addresses[i])
 			}
 			causes[i], reached = NodeError{Node: n.addresses[i], Err: a.err()}, reached || a.reached
-			if ended := contextEnd(ctx); ended != nil {
+			if ended := context.Cause(ctx); ended != nil {
 				return &Unreachable{Causes: causes[:i+1], Ended: ended}
 			}
 			conn.ResetConnectBackoff()

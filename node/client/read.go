@@ -74,10 +74,10 @@ func (c *Client) GetItem(ctx context.Context, item ledger.ItemID, consistency Co
 func checkItem(n *node, item ledger.ItemID, response *custodyv1.GetItemResponse) error {
 	view := response.Item
 	if string(view.GetItem()) != string(item[:]) {
-		return &Tampered{Node: n.address, Index: ledger.NoLink, What: fmt.Sprintf("item %.40x, asked was %x", view.GetItem(), item)}
+		return n.tampered("item %.40x, asked was %x", view.GetItem(), item)
 	}
 	if asOf := response.AsOfIndex; asOf != 0 && view.LastIndex > asOf {
-		return &Tampered{Node: n.address, Index: view.LastIndex, What: fmt.Sprintf("the entry changed the item after entry %d, as of which it is shown", asOf)}
+		return n.tamperedAt(view.LastIndex, "the entry changed the item after entry %d, as of which it is shown", asOf)
 	}
 	return checkItemView(n, view)
 }
@@ -140,7 +140,7 @@ func (c *Client) GetParty(ctx context.Context, party ledger.PartyID, consistency
 	_, err := c.with(ctx, reading, func(ctx context.Context, n *node) (err error) {
 		response, err = n.ledger.GetParty(ctx, &custodyv1.GetPartyRequest{Party: party[:], Consistency: consistency.message()})
 		if err == nil && string(response.Party.GetParty()) != string(party[:]) {
-			return &Tampered{Node: n.address, Index: ledger.NoLink, What: fmt.Sprintf("party %.40x, asked was %x", response.Party.GetParty(), party)}
+			return n.tampered("party %.40x, asked was %x", response.Party.GetParty(), party)
 		}
 		return err
 	})
@@ -154,7 +154,7 @@ func (c *Client) Status(ctx context.Context) (*custodyv1.GetStatusResponse, erro
 		response, err = n.ledger.GetStatus(ctx, &custodyv1.GetStatusRequest{})
 		c.hearLeader(response.GetLeaderNodeId())
 		if err == nil && string(response.LedgerId) != string(c.id[:]) {
-			return &Tampered{Node: n.address, Index: ledger.NoLink, What: fmt.Sprintf("it serves ledger %.64x, the genesis is of ledger %s", response.LedgerId, c.id)}
+			return n.tampered("it serves ledger %.64x, the genesis is of ledger %s", response.LedgerId, c.id)
 		}
 		c.hearMembers(response.GetMembers())
 		return err
@@ -174,7 +174,7 @@ func (c *Client) ServerCertificate(ctx context.Context) (id string, der []byte, 
 		}
 		shown, ok := server.AuthInfo.(credentials.TLSInfo)
 		if !ok || len(shown.State.PeerCertificates) == 0 {
-			return &Tampered{Node: n.address, Index: ledger.NoLink, What: "it showed no certificate"}
+			return n.tampered("it showed no certificate")
 		}
 		id, der = status.NodeId, shown.State.PeerCertificates[0].Raw
 		return nil
@@ -193,13 +193,13 @@ func keep[T any](response *T, err error) (*T, error) {
 func checkItemView(n *node, view *custodyv1.ItemView) error {
 	switch {
 	case len(view.GetItem()) != len(ledger.ItemID{}):
-		return &Tampered{Node: n.address, Index: ledger.NoLink, What: fmt.Sprintf("an item id of %d bytes", len(view.GetItem()))}
+		return n.tampered("an item id of %d bytes", len(view.GetItem()))
 	case len(view.Prev) != len(ledger.EventID{}):
-		return &Tampered{Node: n.address, Index: ledger.NoLink, What: fmt.Sprintf("a last event's id of %d bytes", len(view.Prev))}
+		return n.tampered("a last event's id of %d bytes", len(view.Prev))
 	}
 	for _, offer := range view.OpenOffers {
 		if len(offer.EventId) != len(ledger.EventID{}) {
-			return &Tampered{Node: n.address, Index: ledger.NoLink, What: fmt.Sprintf("an offer's id of %d bytes", len(offer.EventId))}
+			return n.tampered("an offer's id of %d bytes", len(offer.EventId))
 		}
 	}
 	return nil
@@ -287,7 +287,7 @@ func (c *Client) FindClaim(ctx context.Context, id *custodyv1.OutsideId, consist
 		}
 		for _, association := range response.Associations {
 			if len(association) != len(ledger.PartyID{}) {
-				return &Tampered{Node: n.address, Index: ledger.NoLink, What: fmt.Sprintf("an association's id of %d bytes", len(association))}
+				return n.tampered("an association's id of %d bytes", len(association))
 			}
 		}
 		return nil

@@ -140,16 +140,14 @@ func (c *Client) ReceiptState(ctx context.Context, query ReceiptQuery) (*Receipt
 	state, err := c.receiptState(ctx, query)
 	poll := receiptPollMin
 	for query.WaitFinal && err == nil && !state.settled() && !state.contradicts(query.recorded) && time.Until(until) > poll {
-		timer := time.NewTimer(poll)
-		poll = min(2*poll, receiptPollMax)
 		select {
-		case <-timer.C:
+		case <-time.After(poll):
+			poll = min(2*poll, receiptPollMax)
 		case <-ctx.Done():
-			timer.Stop()
 			return state, nil
 		}
 		next, again := c.receiptState(ctx, query)
-		if again != nil && contextEnd(ctx) != nil {
+		if again != nil && context.Cause(ctx) != nil {
 			return state, nil
 		}
 		state, err = next, again
@@ -188,23 +186,17 @@ func (c *Client) receiptState(ctx context.Context, query ReceiptQuery) (*Receipt
 // checkState reads an answer and demands that its parts fit each other.
 func (c *Client) checkState(ctx context.Context, n *node, query ReceiptQuery, response *custodyv1.GetReceiptResponse) (*ReceiptState, error) {
 	state := &ReceiptState{Status: response.Status, At: readAt(response.ReadAt)}
-	tampered := &Tampered{Node: n.address, Index: ledger.NoLink, What: fmt.Sprintf("a receipt of status %v that does not fit it", response.Status)}
-	recorded := response.Receipt != nil
+	recorded, fits := response.Receipt != nil, false
 	switch response.Status {
 	case custodyv1.ReceiptStatus_RECEIPT_STATUS_UNKNOWN:
-		if recorded {
-			return nil, tampered
-		}
+		fits = !recorded
 	case custodyv1.ReceiptStatus_RECEIPT_STATUS_EXPIRED:
-		if recorded || query.NotAfter == 0 || state.At.LedgerTime <= query.NotAfter {
-			return nil, tampered
-		}
+		fits = !recorded && query.NotAfter != 0 && state.At.LedgerTime > query.NotAfter
 	case custodyv1.ReceiptStatus_RECEIPT_STATUS_COMMITTED, custodyv1.ReceiptStatus_RECEIPT_STATUS_FINAL:
-		if !recorded {
-			return nil, tampered
-		}
-	default:
-		return nil, tampered
+		fits = recorded
+	}
+	if !fits {
+		return nil, n.tampered("a receipt of status %v that does not fit it", response.Status)
 	}
 	if !recorded {
 		return state, nil

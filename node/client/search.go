@@ -39,8 +39,8 @@ type found struct {
 	up    bool      // it was connected; if not, a call fails and tells why
 }
 
-func (c *Client) search(e callKind, begin int) *search {
-	return &search{client: c, kind: e, left: c.order(e, begin)}
+func (c *Client) search(kind callKind, begin int) *search {
+	return &search{client: c, kind: kind, left: c.order(kind, begin)}
 }
 
 // next gives the node to ask, until the next call or the end; nil when all were asked. An

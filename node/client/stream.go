@@ -196,7 +196,7 @@ func (s *Stream) round(t *call) (*call, error) {
 			return nil, a.refused(f.node.address)
 		}
 		t.note(f.node, a, false)
-		if ended := contextEnd(s.ctx); ended != nil {
+		if ended := context.Cause(s.ctx); ended != nil {
 			return nil, t.ended(ended)
 		}
 		c.leader.failed(f.at, a.reached || session.progress > 0)
