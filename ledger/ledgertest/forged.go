@@ -3,7 +3,6 @@ package ledgertest
 import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
-	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -24,8 +23,7 @@ func (l *Ledger) Force(e ledger.Entry) {
 	if e.Resolution != nil || e.Kind == ledger.KindGovernance && l.Policy().Council != nil {
 		e.Links = append(e.Links, l.Policy().Links()...)
 	}
-	l.Entries = append(l.Entries, must(e.Encode()))
-	l.Head = ledger.Head{Size: e.Index + 1, LastLeaf: merkle.LeafHash(l.Entries[e.Index]), RecordedAt: l.Now}
+	l.AddEntry(must(e.Encode()), l.Now)
 }
 
 // Outgrow has the first two founders bring rules into force that no program knows, and

@@ -7,30 +7,24 @@ import (
 	"encoding/hex"
 	"fmt"
 	"reflect"
-	"slices"
 	"testing"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Start is the ledger time of the founding.
-const Start = 1_800_000_000_000
+const Start = play.StartMs
 
 // Ledger is a rules.View, a bundle.Source and a merkle.Reader. The same calls give the same bytes.
 type Ledger struct {
-	*rules.Memory
-	Genesis  *ledger.Genesis
-	File     []byte
-	ID       ledger.LedgerID
-	Head     ledger.Head
-	Entries  [][]byte
+	*play.Ledger
 	Founders []*Actor
 	Now      uint64 // ledger time of the next entry
 
@@ -47,9 +41,9 @@ type Actor struct {
 }
 
 // New founds a ledger of associations a.example.org, b.example.org and so on, with nodes
-// node-a, node-b and so on, and a simple majority as its quorum.
-func New(t testing.TB, founders int) *Ledger {
-	l := &Ledger{Memory: rules.NewMemory(), Now: Start, t: t, counter: new(uint64), private: map[sign.PublicKey]sign.PrivateKey{}}
+// node-a, node-b and so on, and a simple majority as its quorum. Edits change that genesis.
+func New(t testing.TB, founders int, edits ...func(*ledger.Genesis)) *Ledger {
+	l := &Ledger{Now: Start, t: t, counter: new(uint64), private: map[sign.PublicKey]sign.PrivateKey{}}
 	g := &ledger.Genesis{Format: ledger.GenesisFormat, Name: "ledger.example.org/made-up", CreatedMs: Start, RulesVersion: ledger.RulesVersion1, Quorum: uint32(founders/2 + 1)}
 	for i := range founders {
 		a := l.NewActor(fmt.Sprintf("%c.example.org", 'a'+i))
@@ -62,11 +56,19 @@ func New(t testing.TB, founders int) *Ledger {
 			LogKey: ledger.KeyText(n.Log), CosignerKey: ledger.KeyText(n.Cosigner), StatementKey: ledger.KeyText(n.Statement),
 		})
 	}
-	l.Genesis, l.File = g, must(g.Encode())
-	l.ID, l.Entries = ledger.GenesisID(l.File), [][]byte{must(g.Entry(l.File).Encode())}
-	l.Head = ledger.Head{Size: 1, LastLeaf: merkle.LeafHash(l.Entries[0]), RecordedAt: Start}
-	l.Write(rules.Genesis(g))
+	for _, edit := range edits {
+		edit(g)
+	}
+	l.Ledger = must(play.NewLedger(g))
 	return l
+}
+
+// Loopback is the edit for tests that may dial the nodes: it keeps them on this machine.
+func Loopback(g *ledger.Genesis) {
+	for i := range g.Nodes {
+		g.Nodes[i].PeerAddress = fmt.Sprint("127.0.0.1:", 7000+i)
+		g.Nodes[i].ClientAddress = fmt.Sprint("127.0.0.1:", 8000+i)
+	}
 }
 
 func must[V any](value V, err error) V {
@@ -79,7 +81,7 @@ func must[V any](value V, err error) V {
 // Fork gives a ledger that goes on by itself from here.
 func (l *Ledger) Fork(t testing.TB) *Ledger {
 	fork := *l
-	fork.Memory, fork.Entries, fork.t = l.Clone(), slices.Clone(l.Entries), t
+	fork.Ledger, fork.t = l.Ledger.Fork(), t
 	return &fork
 }
 
@@ -129,16 +131,24 @@ func (l *Ledger) NewNode(id string, of *Actor) ledger.PolicyNode {
 	}
 }
 
-// Sign signs an event of any body with the actor's key and others. An admission gets the
-// commitment that it needs.
-func (l *Ledger) Sign(by *Actor, body proto.Message, others ...sign.PrivateKey) ledger.SignedEvent {
+// Event makes an event of any body, now. An admission or a release gets the commitment
+// that it needs.
+func (l *Ledger) Event(by ledger.PartyID, body proto.Message) *custodyv1.Event {
 	e := ledger.EventOf(body)
-	e.LedgerId, e.Party, e.Nonce = l.ID[:], by.ID[:], l.Unique(16)
+	e.LedgerId, e.Party, e.Nonce = l.ID[:], by[:], l.Unique(16)
 	e.OccurredAtMs, e.NotAfterMs = l.Now, l.Now+uint64(ledger.NotAfterDefault.Milliseconds())
 	if e.GetPartyAdmit() != nil {
 		e.Commitments = []*custodyv1.Commitment{{Field: custodyv1.PrivateField_PRIVATE_FIELD_LEGAL_NAME, Hash: l.Unique(32)}}
 	}
-	return must(ledger.Sign(e, append([]sign.PrivateKey{by.Key}, others...)...))
+	if r := e.GetRelease(); r != nil && r.Reason != custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
+		e.Commitments = []*custodyv1.Commitment{{Field: custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY, Hash: l.Unique(32)}}
+	}
+	return e
+}
+
+// Sign signs such an event with the actor's key and others.
+func (l *Ledger) Sign(by *Actor, body proto.Message, others ...sign.PrivateKey) ledger.SignedEvent {
+	return must(ledger.Sign(l.Event(by.ID, body), append([]sign.PrivateKey{by.Key}, others...)...))
 }
 
 // Append records an event that Sign gave, or refuses it.
@@ -147,7 +157,7 @@ func (l *Ledger) Append(signed ledger.SignedEvent) *ledger.Rejection {
 	if rejection != nil {
 		return rejection
 	}
-	s := l.sequencer()
+	s := l.Sequencer()
 	outcome, appended := s.Append(ledger.Submission{{VerifiedEvent: ledger.VerifiedEvent{Event: event}}}, l.Now)
 	return l.take(s, outcome.Rejection, appended...)
 }
@@ -173,10 +183,6 @@ func (l *Ledger) Want(reason ledger.Reason, got *ledger.Rejection) {
 	}
 }
 
-func (l *Ledger) sequencer() *rules.Sequencer {
-	return rules.NewSequencer(l.ID, l.Genesis.RulesVersion, l, l.Head)
-}
-
 func (l *Ledger) take(s *rules.Sequencer, rejection *ledger.Rejection, appended ...rules.Sequenced) *ledger.Rejection {
 	if rejection != nil {
 		if !reflect.ValueOf(s.Changes()).IsZero() {
@@ -184,13 +190,6 @@ func (l *Ledger) take(s *rules.Sequencer, rejection *ledger.Rejection, appended 
 		}
 		return rejection
 	}
-	for _, a := range appended {
-		l.Entries = append(l.Entries, a.Bytes)
-		if a.Entry.Kind.HasEvent() {
-			l.Record(a.Candidate.ID, a.Entry.Index)
-		}
-	}
-	l.Write(s.Changes())
-	l.Head = s.Head()
+	l.Commit(s, appended...)
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -46,7 +47,7 @@ func (l *Ledger) Vote(motion *custodyv1.Motion, voters ...*Actor) ledger.Resolut
 
 // Resolve records an activation or a recovery, or refuses it.
 func (l *Ledger) Resolve(r ledger.Resolution) *ledger.Rejection {
-	s := l.sequencer()
+	s := l.Sequencer()
 	appended, rejection := s.Resolve(l.Genesis, r.Encode(), l.Root(), l.Now)
 	return l.take(s, rejection, appended)
 }
@@ -69,7 +70,7 @@ func (l *Ledger) HandOver(by ...ledger.PolicyNode) *ledger.Rejection {
 
 // HandOverWith records the handover with a note of all entries, as it is.
 func (l *Ledger) HandOverWith(note []byte) *ledger.Rejection {
-	s := l.sequencer()
+	s := l.Sequencer()
 	appended, rejection := s.Handover(note, nil, l.Root(), l.Now)
 	return l.take(s, rejection, appended)
 }
@@ -101,9 +102,15 @@ func (l *Ledger) ProposeNewcomer(by *Actor, letter string) (*Actor, ledger.Event
 // ProposeNodeKeys proposes new keys for the association's own node, under either version.
 func (l *Ledger) ProposeNodeKeys(by *Actor) ledger.EventID {
 	l.t.Helper()
+	body, keys := l.NewNodeKeys(by)
+	return l.Do(by, body, keys...)
+}
+
+// NewNodeKeys gives that proposal unsigned, with the log, cosigner and statement key.
+func (l *Ledger) NewNodeKeys(by *Actor) (*custodyv1.PolicyPropose, []sign.PrivateKey) {
 	policy := l.Policy().InForce
 	old, _ := policy.NodeOf(by.Name)
 	base, n := policy.ID(), l.NewNode(old.ID, by)
 	keys := &custodyv1.NodeKeys{NodeId: n.ID, LogKey: n.Log.Bytes(), CosignerKey: n.Cosigner.Bytes(), StatementKey: n.Statement.Bytes()}
-	return l.Do(by, &custodyv1.PolicyPropose{Base: base[:], Quorum: policy.Quorum, Node: keys}, l.Private(n.Keys()...)...)
+	return &custodyv1.PolicyPropose{Base: base[:], Quorum: policy.Quorum, Node: keys}, l.Private(n.Keys()...)
 }

@@ -7,32 +7,17 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 )
 
-// Entry implements bundle.Source.
-func (l *Ledger) Entry(index uint64) ([]byte, error) { return l.Entries[index], nil }
-
-// Hashes implements merkle.Reader, slowly.
-func (l *Ledger) Hashes(level uint8, from, to uint64) (hashes []merkle.Hash, _ error) {
-	var tree merkle.Frontier
-	for _, entry := range l.Entries {
-		tree.Append(merkle.LeafHash(entry), func(of uint8, at uint64, h merkle.Hash) {
-			if of == level && at >= from && at < to {
-				hashes = append(hashes, h)
-			}
-		})
-	}
-	return hashes, nil
-}
-
-// Root gives the root over all entries.
-func (l *Ledger) Root() merkle.Hash { return must(merkle.RootAt(l, l.Head.Size)) }
-
 // Note gives a checkpoint of all entries, signed by some nodes; by default, by those in force.
 func (l *Ledger) Note(by ...ledger.PolicyNode) *checkpoint.Note {
-	policy := l.Policy().InForce
+	return l.NoteOf(l.Policy().InForce, l.Head.Size, l.Root(), by...)
+}
+
+// NoteOf is Note for any policy and head.
+func (l *Ledger) NoteOf(policy ledger.Policy, size uint64, root merkle.Hash, by ...ledger.PolicyNode) *checkpoint.Note {
 	if by == nil {
 		by = policy.Nodes
 	}
-	note := &checkpoint.Note{Checkpoint: checkpoint.Checkpoint{Origin: policy.Origin, Size: l.Head.Size, Root: l.Root()}}
+	note := &checkpoint.Note{Checkpoint: checkpoint.Checkpoint{Origin: policy.Origin, Size: size, Root: root}}
 	for _, n := range by {
 		note.Signatures = append(note.Signatures,
 			policy.LogKey(n).Sign(l.private[n.Log], note.Checkpoint, 0),

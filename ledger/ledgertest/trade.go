@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/play"
+	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -12,10 +14,28 @@ import (
 func (l *Ledger) Admit(by *Actor, role custodyv1.Role) *Actor {
 	l.t.Helper()
 	a := l.NewActor(fmt.Sprintf("dealer-%d.example.org", l.Head.Size))
-	l.Do(by, &custodyv1.PartyAdmit{
-		Key: a.Key.Public().Bytes(), RecoveryKey: a.Recovery.Public().Bytes(), Scopes: uint32(ledger.ScopesAll), Country: "BE", Role: role,
-	}, a.Key, a.Recovery)
+	l.Do(by, a.Admission(role, "BE"), a.Key, a.Recovery)
 	return a
+}
+
+// Admission is signed by an association and by both keys of the actor.
+func (a *Actor) Admission(role custodyv1.Role, country string) *custodyv1.PartyAdmit {
+	return &custodyv1.PartyAdmit{
+		Key: a.Key.Public().Bytes(), RecoveryKey: a.Recovery.Public().Bytes(), Scopes: uint32(ledger.ScopesAll), Country: country, Role: role,
+	}
+}
+
+// Cast admits the parties of a random trade, and gives their admissions.
+func (l *Ledger) Cast(seed uint64) (*play.Cast, []ledger.SignedEvent) {
+	var keys []sign.PrivateKey
+	for _, a := range l.Founders {
+		keys = append(keys, a.Key)
+	}
+	cast, admissions, err := play.NewCast(l.Genesis, keys, seed, l.Now)
+	for _, admission := range must(admissions, err) {
+		l.Want("", l.Append(admission))
+	}
+	return cast, admissions
 }
 
 // Stone is a polished natural diamond of one carat and unknown origin.

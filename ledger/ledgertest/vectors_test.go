@@ -102,7 +102,7 @@ func (v vector) apply(l *play.Ledger, genesis *ledger.Genesis, root merkle.Hash)
 	s := rules.NewSequencer(l.ID, genesis.RulesVersion, l, l.Head)
 	switch {
 	case v.Event != nil:
-		submission, rejection := l.Decode(ledger.SignedEvent{Event: v.Event, Signatures: v.Signatures})
+		submission, rejection := play.Decode(ledger.SignedEvent{Event: v.Event, Signatures: v.Signatures})
 		if rejection != nil {
 			return rejection
 		}

@@ -52,25 +52,6 @@ var people = []struct {
 	{"vault-road", custodyv1.Role_ROLE_CARRIER, "GB"},
 }
 
-// Genesis gives a made-up ledger of two associations and the keys that govern it.
-func Genesis(seed uint64) (*ledger.Genesis, []sign.PrivateKey, error) {
-	random := rand.New(rand.NewPCG(seed, 'g'))
-	g := &ledger.Genesis{Format: ledger.GenesisFormat, Name: "workload.example.org", CreatedMs: StartMs, RulesVersion: ledger.RulesVersion1, Quorum: 2}
-	var governance []sign.PrivateKey
-	for i, place := range []struct{ name, country string }{{"antwerp", "BE"}, {"mumbai", "IN"}} {
-		key := newKey(random)
-		governance = append(governance, key)
-		name := place.name + ".example.org"
-		g.Associations = append(g.Associations, ledger.Association{Name: name, Country: place.country, GovernanceKeys: []string{ledger.KeyText(key.Public())}})
-		g.Nodes = append(g.Nodes, ledger.Node{
-			ID: place.name, Association: name, PeerAddress: fmt.Sprintf("127.0.0.1:%d", 1+2*i), ClientAddress: fmt.Sprintf("127.0.0.1:%d", 2+2*i), Incarnation: fmt.Sprintf("%016x", i),
-			TLSKeySHA256: fmt.Sprintf("%064x", i),
-			LogKey:       ledger.KeyText(newKey(random).Public()), CosignerKey: ledger.KeyText(newKey(random).Public()), StatementKey: ledger.KeyText(newKey(random).Public()),
-		})
-	}
-	return g, governance, nil
-}
-
 // NewCast gives the parties of a ledger that the genesis founds. Governance has a key of
 // each association, in the order of the genesis; now is the ledger's time, from which
 // the worlds of the cast begin. The parties have to be admitted on the real ledger
@@ -112,7 +93,7 @@ func (c *Cast) admit(actor *Actor, random *rand.Rand) (ledger.SignedEvent, error
 	if err != nil {
 		return ledger.SignedEvent{}, err
 	}
-	submission, rejection := c.ledger.Decode(signed)
+	submission, rejection := Decode(signed)
 	if rejection == nil {
 		rejection = c.ledger.Append(submission, c.Start)
 	}

@@ -13,7 +13,7 @@ func TestChains(t *testing.T) {
 	l := play.New(c, play.Options{Mix: play.Plain}).Ledger
 	record := func(signed ...ledger.SignedEvent) {
 		t.Helper()
-		submission, rejection := l.Decode(signed...)
+		submission, rejection := play.Decode(signed...)
 		if rejection == nil {
 			rejection = l.Append(submission, play.StartMs+1)
 		}
@@ -42,7 +42,7 @@ func TestChains(t *testing.T) {
 			t.Errorf("a group of %d", n)
 		}
 	}
-	if got := len(l.Items()); got != 5+2+300+1000 {
+	if got := len(l.Order); got != 5+2+300+1000 {
 		t.Errorf("%d items", got)
 	}
 	for name, c := range map[string]struct {
@@ -70,7 +70,7 @@ func TestChains(t *testing.T) {
 			}
 		}
 	}
-	if got := len(l.Items()); got != 5+2+300+1000+5*(1+4)+5*(4+1) {
+	if got := len(l.Order); got != 5+2+300+1000+5*(1+4)+5*(4+1) {
 		t.Errorf("%d items", got)
 	}
 }

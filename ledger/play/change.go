@@ -80,6 +80,9 @@ func (w *World) cut() *plan {
 		if t.m.Nature != custodyv1.Nature_NATURE_NATURAL && t.m.Nature != custodyv1.Nature_NATURE_LAB_GROWN {
 			o.Stage = t.m.Stage
 		}
+		if w.chance(30) {
+			o.OutsideIds = w.report()
+		}
 		body.Outputs = append(body.Outputs, o)
 	}
 	body.Balances = []*custodyv1.Balance{{Material: t.m.Material, LossMicrograms: t.m.Mass - kept}}

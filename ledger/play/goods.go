@@ -129,7 +129,7 @@ func (w *World) loose() *custodyv1.ItemRegister {
 		r.Description = &custodyv1.Description{Colour: s.colour, Clarity: s.clarity}
 		if w.chance(60) {
 			w.number++
-			r.OutsideIds = []*custodyv1.OutsideId{{Kind: custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT, Issuer: "BENCHLAB", Number: fmt.Sprintf("%d", w.random.IntN(20))}}
+			r.OutsideIds = w.report()
 		}
 	}
 	if kind == custodyv1.OriginKind_ORIGIN_KIND_MINED && w.chance(25) {
@@ -140,6 +140,11 @@ func (w *World) loose() *custodyv1.ItemRegister {
 		w.secondOrigin(r, kind, diamondShares)
 	}
 	return r
+}
+
+// report is one of few numbers, so that several items claim the same.
+func (w *World) report() []*custodyv1.OutsideId {
+	return []*custodyv1.OutsideId{{Kind: custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT, Issuer: "BENCHLAB", Number: fmt.Sprint(w.random.IntN(20))}}
 }
 
 // metal is a bar, scrap, grain, findings, or a piece that is bought as such.

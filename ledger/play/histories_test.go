@@ -114,7 +114,7 @@ func history(c *play.Cast, seed uint64, seen map[ledger.Reason]int) (steps int, 
 			}
 		}
 	}
-	for _, id := range w.Ledger.Items() {
+	for _, id := range w.Ledger.Order {
 		if err := twin.same(w.Ledger, id); err != nil {
 			return length, fmt.Errorf("at the end: %w\n%s", err, told.String())
 		}
@@ -150,7 +150,7 @@ func (t *twin) same(l *play.Ledger, id ledger.ItemID) error {
 // samePapers asks whether what is spent of all papers is what stands of attestations.
 func (t *twin) samePapers(l *play.Ledger) error {
 	spent, drawn := uint64(0), uint64(0)
-	for _, p := range l.Papers() {
+	for _, p := range l.Papers {
 		spent += p.Spent.Micrograms
 	}
 	for _, a := range t.attests {
@@ -354,7 +354,7 @@ func (a *accounts) book(s play.Step) {
 func (a *accounts) check() error {
 	there := map[substance]int64{}
 	places := map[ledger.ItemID]ledger.ItemID{}
-	for _, id := range a.l.Items() {
+	for _, id := range a.l.Order {
 		i, _ := a.l.Item(id)
 		m, ok := a.l.Matter(id)
 		if !ok {
@@ -374,7 +374,7 @@ func (a *accounts) check() error {
 			return fmt.Errorf("item %s: %w", id, err)
 		}
 	}
-	for _, id := range a.l.Items() {
+	for _, id := range a.l.Order {
 		if i, _ := a.l.Item(id); i.Within != places[id] {
 			return fmt.Errorf("item %s says that it is in %s, it is in %s", id, i.Within, places[id])
 		}
@@ -386,7 +386,7 @@ func (a *accounts) check() error {
 			}
 		}
 	}
-	for _, p := range a.l.Papers() {
+	for _, p := range a.l.Papers {
 		if p.Spent.Micrograms > p.Quantity.Micrograms || p.Spent.Count > p.Quantity.Count {
 			return fmt.Errorf("paper %x: %v of %v is spent", p.ID, p.Spent, p.Quantity)
 		}

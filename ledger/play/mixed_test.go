@@ -91,13 +91,9 @@ func newFounding(t *testing.T, associations int) *founding {
 	for _, a := range l.Founders {
 		keys = append(keys, a.Key)
 	}
-	cast, admissions, err := play.NewCast(l.Genesis, keys, 1, l.Now)
-	if err != nil {
-		t.Fatal(err)
-	}
+	cast, _ := l.Cast(1)
 	f := &founding{genesis: l.Genesis, cast: cast, private: map[sign.PublicKey]sign.PrivateKey{}}
-	for i, p := range cast.Parties {
-		l.Want("", l.Append(admissions[i]))
+	for _, p := range cast.Parties {
 		keys = append(keys, p.Key, p.RecoveryKey())
 	}
 	for _, entry := range l.Entries {

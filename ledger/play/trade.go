@@ -29,7 +29,9 @@ func (w *World) offerOf(t thing, to *Actor, mode custodyv1.Mode) *custodyv1.Offe
 	return o
 }
 
-func (w *World) sell() *plan {
+func (w *World) sell() *plan { return w.offerOwn(custodyv1.Mode_MODE_SALE) }
+
+func (w *World) offerOwn(mode custodyv1.Mode) *plan {
 	t, ok := w.find(w.own)
 	if !ok || t.Custody.Outside != nil {
 		return nil
@@ -38,7 +40,7 @@ func (w *World) sell() *plan {
 	if !w.trusted(to) {
 		return nil
 	}
-	return &plan{by: t.holder(w), body: w.offerOf(t, to, custodyv1.Mode_MODE_SALE)}
+	return &plan{by: t.holder(w), body: w.offerOf(t, to, mode)}
 }
 
 // offered finds an item with an offer that can be answered.
@@ -133,15 +135,7 @@ func (w *World) lend() *plan {
 		}
 		return &plan{by: t.holder(w), body: body, want: Unsure}
 	}
-	t, ok := w.find(w.own)
-	if !ok || t.Custody.Outside != nil {
-		return nil
-	}
-	to := w.other(t.Custody.Party)
-	if !w.trusted(to) {
-		return nil
-	}
-	return &plan{by: t.holder(w), body: w.offerOf(t, to, mode)}
+	return w.offerOwn(mode)
 }
 
 func (w *World) giveBack() *plan {

@@ -345,6 +345,9 @@ func (c *twinChange) done(ends bool) ledger.Reason {
 			id: ledger.NewItemID(c.e.ID, uint32(n)), status: "live", registrant: c.who.id, last: c.e.ID, times: []uint64{c.e.OccurredAt}, holder: first.holder, releasedBy: first.releasedBy,
 			title: first.title, terms: first.terms, touched: true, damaged: damaged, m: m, parents: parents,
 		}
+		for _, id := range c.b.Outputs[n].OutsideIds {
+			made.claims = append(made.claims, twinClaim{id.Kind, id.Issuer, id.Number})
+		}
 		c.twin.items[made.id] = made
 	}
 	return ""

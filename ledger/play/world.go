@@ -2,6 +2,7 @@ package play
 
 import (
 	"math/rand/v2"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -36,14 +37,17 @@ type World struct {
 	options Options
 	random  *rand.Rand
 	now     uint64
-	deck    []action // each as often as its weight
-	number  uint64   // of papers and outside ids, so that each has its own
-	careful bool     // whether the action at hand looks before it acts
+	deck    []action        // each as often as its weight
+	number  uint64          // of papers and outside ids, so that each has its own
+	careful bool            // whether the action at hand looks before it acts
+	only    []ledger.ItemID // if not nil, the items that actions choose from
 }
 
 // New begins a history on the cast's ledger.
-func New(cast *Cast, o Options) *World {
-	w := &World{Cast: cast, Ledger: cast.ledger.clone(), options: o, random: rand.New(rand.NewPCG(o.Seed, 'w')), now: cast.Start}
+func New(cast *Cast, o Options) *World { return newWorld(cast, cast.ledger.Fork(), o) }
+
+func newWorld(cast *Cast, l *Ledger, o Options) *World {
+	w := &World{Cast: cast, Ledger: l, options: o, random: rand.New(rand.NewPCG(o.Seed, 'w')), now: cast.Start}
 	for _, d := range actions {
 		for range d.weight(o.Mix) {
 			w.deck = append(w.deck, d)
@@ -89,6 +93,34 @@ func (w *World) Next() Step {
 	if w.options.StepMs > 0 {
 		w.now += w.random.Uint64N(w.options.StepMs + 1)
 	}
+	step := w.draft()
+	step.Got = w.Ledger.Append(step.Submission, w.now)
+	return step
+}
+
+// Draft makes one step of four parties or more on a ledger that the caller keeps, at
+// c.Start or later, and records nothing. Items, if given, are the only ones that it touches.
+func (c *Cast) Draft(l *Ledger, o Options, items ...ledger.ItemID) Step {
+	w := newWorld(c, l, o)
+	w.number, w.only = l.Head.Size, items
+	return w.draft()
+}
+
+// DraftOn signs the first of the named actions that can be done with an item; nil if none.
+func (c *Cast) DraftOn(l *Ledger, seed uint64, item ledger.ItemID, names ...string) ledger.Submission {
+	w := newWorld(c, l, Options{Seed: seed})
+	w.number, w.only = l.Head.Size, []ledger.ItemID{item}
+	for _, name := range names {
+		at := slices.IndexFunc(actions, func(a action) bool { return a.name == name })
+		if p := actions[at].plan(w); p != nil {
+			step, _ := w.step(p)
+			return step.Submission
+		}
+	}
+	return nil
+}
+
+func (w *World) draft() Step {
 	for {
 		if step, ok := w.step(w.plan()); ok {
 			return step
@@ -96,14 +128,14 @@ func (w *World) Next() Step {
 	}
 }
 
-// step signs and records a plan. Who does not look may name an item twice, which is no
+// step signs a plan. Who does not look may name an item twice, which is no
 // event at all; then something else happens.
 func (w *World) step(p *plan) (Step, bool) {
 	if p.want == "" && w.chance(w.options.Mix.Mistakes/2) {
 		w.spoil(p)
 	}
 	step := Step{Action: p.action, At: w.now, Want: p.want, Signed: w.sign(p)}
-	submission, rejection := w.Ledger.Decode(step.Signed...)
+	submission, rejection := Decode(step.Signed...)
 	if rejection != nil && p.want == Unsure && rejection.Reason == ledger.RepeatedField {
 		return Step{}, false
 	}
@@ -111,7 +143,6 @@ func (w *World) step(p *plan) (Step, bool) {
 		panic("play: " + p.action + " does not decode: " + rejection.Error())
 	}
 	step.Submission = submission
-	step.Got = w.Ledger.Append(submission, w.now)
 	return step, true
 }
 
@@ -239,25 +270,18 @@ func (w *World) association() *Actor {
 // other gives a party that is none of the given ones.
 func (w *World) other(than ...ledger.PartyID) *Actor {
 	for {
-		p := w.party()
-		free := true
-		for _, id := range than {
-			free = free && p.ID != id
-		}
-		if free {
+		if p := w.party(); !slices.Contains(than, p.ID) {
 			return p
 		}
 	}
 }
 
-// withRole gives a party of a role.
-func (w *World) withRole(roles ...custodyv1.Role) *Actor {
+// withRole gives a party of a role, or any if none has it.
+func (w *World) withRole(role custodyv1.Role) *Actor {
+	fits := func(a *Actor) bool { return a.Role == role }
 	for {
-		p := w.party()
-		for _, r := range roles {
-			if p.Role == r {
-				return p
-			}
+		if p := w.party(); fits(p) || !slices.ContainsFunc(w.Cast.Parties, fits) {
+			return p
 		}
 	}
 }
@@ -281,11 +305,11 @@ type thing struct {
 }
 
 func (w *World) thing(id ledger.ItemID) thing {
-	return thing{w.Ledger.Memory.Items[id], w.Ledger.Matters[id]}
+	return thing{w.Ledger.Items[id], w.Ledger.Matters[id]}
 }
 
 func (w *World) ref(id ledger.ItemID) *custodyv1.ItemRef {
-	last := w.Ledger.Memory.Items[id].Last
+	last := w.Ledger.Items[id].Last
 	return &custodyv1.ItemRef{Item: id[:], Prev: last[:]}
 }
 
@@ -298,7 +322,10 @@ const probes = 64
 
 // find picks an item that fits; not ok if none is near.
 func (w *World) find(fits func(thing) bool) (thing, bool) {
-	all := w.Ledger.order
+	all := w.only
+	if all == nil {
+		all = w.Ledger.Order
+	}
 	if len(all) == 0 {
 		return thing{}, false
 	}
@@ -321,12 +348,7 @@ func (w *World) clear(t thing) bool {
 
 // standing tells whether an offer of the item can still be answered.
 func (w *World) standing(t thing) bool {
-	for _, o := range t.Offers {
-		if !o.Lapsed(w.now) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(t.Offers, func(o rules.Offer) bool { return !o.Lapsed(w.now) })
 }
 
 // trusted tells whether a party is sponsored, if the action at hand looks at all.

@@ -4,19 +4,13 @@ import (
 	"bytes"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/play"
 )
 
 func cast(t testing.TB) *play.Cast {
 	t.Helper()
-	g, governance, err := play.Genesis(1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	c, _, err := play.NewCast(g, governance, 1, play.StartMs)
-	if err != nil {
-		t.Fatal(err)
-	}
+	c, _ := ledgertest.New(t, 2).Cast(1)
 	return c
 }
 

@@ -227,7 +227,7 @@ func TestApplyFinal(t *testing.T) {
 		"a size to come":       trade.Note(size+1, root),
 		"a forged signature":   forged,
 		"an empty ledger":      trade.Note(0, merkle.EmptyRoot),
-		"a note of another":    bytes.Replace(trade.Note(steps[3].size, steps[3].root), []byte("store.example.org"), []byte("other.example.org"), 1),
+		"a note of another":    bytes.Replace(trade.Note(steps[3].size, steps[3].root), []byte("ledger.example.org"), []byte("other.example.org"), 1),
 		"another root, no two": trade.Note(steps[3].size, merkle.Hash{3}, 1),
 	} {
 		outcome, err := apply(note)

@@ -150,7 +150,7 @@ func TestLongTwin(t *testing.T) {
 	for id, want := range trade.Twin.Items {
 		got, ok := state.Item(id)
 		matter, known := state.Matter(id)
-		if !ok || !known || !reflect.DeepEqual(normalItem(got), normalItem(want)) || !reflect.DeepEqual(matter, trade.Twin.Matters[id]) {
+		if !ok || !known || !reflect.DeepEqual(normalItem(got), normalItem(want)) || !reflect.DeepEqual(matter, normalMatter(trade.Twin.Matters[id])) {
 			t.Fatalf("an audit has item %s as %+v of %+v, want %+v of %+v", id, got, matter, want, trade.Twin.Matters[id])
 		}
 		if !slices.Equal(state.Claims(id), trade.Twin.Standing[id]) {
@@ -209,7 +209,7 @@ func compareView(t tb, s *store.Store, twin *storetest.Twin) {
 	t.Helper()
 	err := s.View(func(view rules.View) {
 		for id, want := range twin.Matters {
-			if got, ok := view.Matter(id); !ok || !reflect.DeepEqual(got, want) {
+			if got, ok := view.Matter(id); !ok || !reflect.DeepEqual(normalMatter(got), normalMatter(want)) {
 				t.Fatalf("an apply finds %+v as the matter of %s, want %+v", got, id, want)
 			}
 			if got := view.Claims(id); !slices.Equal(got, twin.Standing[id]) {
@@ -272,7 +272,7 @@ func compareState(t tb, snapshot *store.Snapshot, twin *storetest.Twin) {
 		}
 	}
 	for id, want := range twin.Matters {
-		if got, ok := snapshot.Matter(id); !ok || !reflect.DeepEqual(got, want) {
+		if got, ok := snapshot.Matter(id); !ok || !reflect.DeepEqual(got, normalMatter(want)) {
 			t.Fatalf("matter of %s: %+v, want %+v", id, got, want)
 		}
 	}
@@ -358,6 +358,13 @@ func normalItem(i rules.Item) rules.Item {
 		i.Holds = nil
 	}
 	return i
+}
+
+func normalMatter(m rules.Matter) rules.Matter {
+	if len(m.Children) == 0 {
+		m.Children = nil
+	}
+	return m
 }
 
 func normalPolicy(p rules.PolicyState) rules.PolicyState {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -16,14 +17,7 @@ import (
 )
 
 func TestChecksWithoutANodeNeverRefuseWhatTheLedgerTakes(t *testing.T) {
-	genesis, governance, err := play.Genesis(1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	cast, _, err := play.NewCast(genesis, governance, 1, play.StartMs)
-	if err != nil {
-		t.Fatal(err)
-	}
+	cast, _ := ledgertest.New(t, 2).Cast(1)
 	author, caught := madeUpDealer(t), 0
 	for seed := range uint64(20) {
 		world := play.New(cast, play.Options{Seed: seed, Mix: play.Everything, StepMs: 3_600_000})
@@ -51,12 +45,8 @@ func TestChecksWithoutANodeNeverRefuseWhatTheLedgerTakes(t *testing.T) {
 
 func madeUpDealer(t *testing.T) *client.Dealer {
 	t.Helper()
-	genesis, keys, err := play.Genesis(1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	file, _ := genesis.Encode()
-	dealer, err := client.NewDealer(client.Config{Genesis: file}, keyfile.Key{Private: keys[0], Party: ledger.PartyID{1}, ReferenceSecret: []byte{1}})
+	l := ledgertest.New(t, 2, ledgertest.Loopback)
+	dealer, err := client.NewDealer(client.Config{Genesis: l.File}, keyfile.Key{Private: l.Founders[0].Key, Party: ledger.PartyID{1}, ReferenceSecret: []byte{1}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
@@ -114,21 +115,13 @@ func benchmarkMachine(b *testing.B, verified bool) {
 // dealers, and n events to apply after them: neighbours are of different stones.
 func benchWorld(b *testing.B, n int) (*machine, []ledger.SignedEvent, []ledger.SignedEvent) {
 	b.Helper()
-	g, governance, err := play.Genesis(1)
-	if err != nil {
-		b.Fatal(err)
-	}
-	file, err := g.Encode()
-	if err != nil {
-		b.Fatal(err)
-	}
+	l := ledgertest.New(b, 2)
+	file := l.File
+	var err error
 	var admissions, events []ledger.SignedEvent
 	var casts []*play.Cast
 	for seed := range uint64(benchCasts) {
-		cast, admitted, err := play.NewCast(g, governance, seed, play.StartMs)
-		if err != nil {
-			b.Fatal(err)
-		}
+		cast, admitted := l.Cast(seed)
 		casts, admissions = append(casts, cast), append(admissions, admitted...)
 	}
 	for seed := uint64(0); len(events) < n; {

@@ -95,7 +95,7 @@ func TestAuditOfForkedExports(t *testing.T) {
 	args := []string{"audit", "--genesis", genesis, "--dir", one.folder, "--tiles", server.URL, "--state", state, "--evidence", files}
 
 	var out bytes.Buffer
-	if code, stderr := commandLine(t.Context(), &out, args...); code != cli.ExitDone || !strings.Contains(out.String(), "audit: ok: entries 0 to 2 verified") || !strings.Contains(out.String(), "final: 3 entries, cosigned by node-0, node-1") {
+	if code, stderr := commandLine(t.Context(), &out, args...); code != cli.ExitDone || !strings.Contains(out.String(), "audit: ok: entries 0 to 2 verified") || !strings.Contains(out.String(), "final: 3 entries, cosigned by node-a, node-b") {
 		t.Fatalf("%d, %s%s", code, &out, stderr)
 	}
 	if _, err := os.Stat(files); err == nil {
@@ -120,7 +120,7 @@ func TestAuditOfForkedExports(t *testing.T) {
 		t.Fatalf("evidence in %q", found.Evidence)
 	}
 	out.Reset()
-	if code, stderr := commandLine(t.Context(), &out, "verify", found.Evidence, "--genesis", genesis); code != cli.ExitDone || !strings.Contains(out.String(), "node-0") {
+	if code, stderr := commandLine(t.Context(), &out, "verify", found.Evidence, "--genesis", genesis); code != cli.ExitDone || !strings.Contains(out.String(), "node-a") {
 		t.Fatalf("%d, %s%s", code, &out, stderr)
 	}
 	out.Reset()
@@ -172,7 +172,7 @@ func TestWatchingAudit(t *testing.T) {
 	}
 	ctx, interrupt := context.WithCancel(t.Context())
 	go watch(ctx)
-	if line := <-out.lines; !strings.HasPrefix(line, "final: 3 entries, root ") || !strings.Contains(line, "cosigned by node-0, node-1; at folder") {
+	if line := <-out.lines; !strings.HasPrefix(line, "final: 3 entries, root ") || !strings.Contains(line, "cosigned by node-a, node-b; at folder") {
 		t.Fatal(line)
 	}
 	for _, h := range []*history{one, other} {

@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -171,6 +172,12 @@ func TestNewerRulesAreNoForgery(t *testing.T) {
 	demands(t, w.run(cli.ExitRefused, "verify", w.bundle()), "install release v3.0.0")
 	for _, kind := range []byte{3, 6} {
 		w.Ledger.Entries[w.Head.Size-1][1] = kind
+		rehashed := must(play.NewLedger(w.Genesis))
+		for _, entry := range w.Ledger.Entries[1:] {
+			rehashed.AddEntry(entry, w.Now)
+		}
+		rehashed.Memory = w.Memory
+		w.Ledger.Ledger = rehashed
 		demands(t, w.run(cli.ExitRefused, "audit", "--dir", must(w.export(t.TempDir()))), "install release v3.0.0")
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
@@ -101,23 +102,22 @@ func testSignatureVectors(t *testing.T, b *browsertest.Browser) {
 
 // randomTrade gives the genesis and entries of a history with every kind of event, and what Go makes of them.
 func randomTrade(t *testing.T, seed uint64) (entries [][]byte, graph *provenance.Graph) {
-	genesis, governance, err := play.Genesis(seed)
-	cast, admissions, err := play.NewCast(must(genesis, err), governance, seed, genesis.CreatedMs)
-	world := play.New(must(cast, err), play.Options{Seed: seed, Mix: play.Everything, StepMs: 3_600_000})
+	founded := ledgertest.New(t, 2)
+	genesis := founded.Genesis
+	cast, admissions := founded.Cast(seed)
+	world := play.New(cast, play.Options{Seed: seed, Mix: play.Everything, StepMs: 3_600_000})
 	l := must(play.NewLedger(genesis))
 	builder := provenance.NewBuilder(l.ID, genesis)
 	record := func(events []ledger.SignedEvent, now uint64) {
 		for _, signed := range events {
 			event, _ := ledger.DecodeEvent(genesis.RulesVersion, signed)
-			sequencer := rules.NewSequencer(l.ID, genesis.RulesVersion, l, l.Head)
+			sequencer := l.Sequencer()
 			_, appended := sequencer.Append(ledger.Submission{{VerifiedEvent: ledger.VerifiedEvent{Event: event}}}, now)
 			applied := provenance.Applied{Event: event, Index: l.Head.Size, RecordedAt: now, Changes: sequencer.Changes()}
 			if err := builder.Apply(applied); err != nil || len(appended) != 1 {
 				t.Fatalf("entry %d is not recorded: %v", applied.Index, err)
 			}
-			l.Write(applied.Changes)
-			l.Record(event.ID, applied.Index)
-			l.Head = sequencer.Head()
+			l.Commit(sequencer, appended...)
 			entries = append(entries, appended[0].Bytes)
 		}
 	}

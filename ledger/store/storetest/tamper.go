@@ -44,8 +44,7 @@ func (t *Twin) MakeFormat5(fs vfs.FS, dir string) error {
 		for id, index := range t.Events {
 			err = errors.Join(err, b.Set(append([]byte{'v'}, id[:]...), binary.AppendUvarint(nil, index), nil))
 		}
-		for index := range t.Entries {
-			event := t.event(uint64(index))
+		for index, event := range t.decoded {
 			if event == nil {
 				continue
 			}

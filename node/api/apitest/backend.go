@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 	"github.com/custodyledger/custodyledger/node/api"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -25,7 +26,7 @@ type Backend struct {
 
 func newBackend(tb testing.TB, genesis []byte) *Backend {
 	tb.Helper()
-	opts := memoryOptions()
+	opts := storetest.NewCrashable().Options()
 	if err := store.Create("ledger", genesis, opts); err != nil {
 		tb.Fatal(err)
 	}

@@ -5,17 +5,21 @@ import (
 	"sync"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 	"github.com/custodyledger/custodyledger/node/api"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // NodeKeys are what one node signs with.
-type NodeKeys struct{ Log, Cosigner, Statement sign.PrivateKey }
+type NodeKeys = storetest.NodeKeys
 
 // Note signs a head with the log and cosigner keys of the nodes at some
 // positions of the genesis; of all if none is named.
@@ -28,10 +32,7 @@ func (w *World) Note(size uint64, root merkle.Hash, nodes ...int) []byte {
 	}
 	note := &checkpoint.Note{Checkpoint: checkpoint.Checkpoint{Origin: w.Genesis.Name, Size: size, Root: root}}
 	for _, i := range nodes {
-		n := policy.Nodes[i]
-		note.Signatures = append(note.Signatures,
-			policy.LogKey(n).Sign(w.Nodes[i].Log, note.Checkpoint, 0),
-			policy.CosignerKey(n).Sign(w.Nodes[i].Cosigner, note.Checkpoint, Start/1000))
+		note.Signatures = append(note.Signatures, w.Nodes[i].Sign(policy, policy.Nodes[i].ID, note.Checkpoint, Start/1000)...)
 	}
 	return note.Encode()
 }
@@ -69,16 +70,16 @@ func (w *World) Rekey(node int) {
 	w.TB.Helper()
 	keys := NodeKeys{Log: w.Key(), Cosigner: w.Key(), Statement: w.Key()}
 	base := w.Backend.Store.Policy().ID()
-	proposal := w.governed(node, &custodyv1.Event{Body: &custodyv1.Event_PolicyPropose{PolicyPropose: &custodyv1.PolicyPropose{
+	proposal := w.governed(node, &custodyv1.PolicyPropose{
 		Base: base[:], Quorum: w.Backend.Store.Policy().Quorum,
 		Node: &custodyv1.NodeKeys{
 			NodeId: w.Genesis.Nodes[node].ID, LogKey: keys.Log.Public().Bytes(),
 			CosignerKey: keys.Cosigner.Public().Bytes(), StatementKey: keys.Statement.Public().Bytes(),
 		},
-	}}}, keys.Log, keys.Cosigner, keys.Statement)
+	}, keys.Log, keys.Cosigner, keys.Statement)
 	w.Record(proposal)
 	id := proposal.ID()
-	w.Record(w.governed((node+1)%len(w.Nodes), &custodyv1.Event{Body: &custodyv1.Event_PolicyApprove{PolicyApprove: &custodyv1.PolicyApprove{Proposal: id[:]}}}))
+	w.Record(w.governed((node+1)%len(w.Nodes), &custodyv1.PolicyApprove{Proposal: id[:]}))
 	w.Finalize()
 	if w.Backend.Store.Policy().ID() == base {
 		w.TB.Fatal("the policy was not handed over")
@@ -87,26 +88,12 @@ func (w *World) Rekey(node int) {
 }
 
 // governed signs an event of an association with its governance key and others.
-func (w *World) governed(association int, event *custodyv1.Event, others ...sign.PrivateKey) ledger.SignedEvent {
-	w.TB.Helper()
-	party, now := w.Genesis.Associations[association].AssociationID(), w.Backend.Time()
-	event.LedgerId, event.Party, event.Nonce = w.Ledger[:], party[:], make([]byte, 16)
-	event.OccurredAtMs, event.NotAfterMs = now, now+uint64(ledger.NotAfterDefault.Milliseconds())
-	keys := append([]sign.PrivateKey{w.Governance[association]}, others...)
-	var public []sign.PublicKey
-	for _, key := range keys {
-		public = append(public, key.Public())
-	}
-	draft, err := ledger.NewDraft(event, public...)
-	if err != nil {
-		w.TB.Fatal(err)
-	}
-	for _, key := range keys {
-		if err := draft.Sign(key); err != nil {
-			w.TB.Fatal(err)
-		}
-	}
-	return w.Signed(draft.Signed())
+func (w *World) governed(association int, body proto.Message, others ...sign.PrivateKey) ledger.SignedEvent {
+	by := &ledgertest.Actor{ID: w.Association(association).Party(), Key: w.Governance[association]}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.founded.Now = w.Backend.Time()
+	return w.founded.Sign(by, body, others...)
 }
 
 // ApplyFinal makes a note the last final one.

@@ -10,7 +10,6 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/hex"
-	"fmt"
 	"io"
 	"math/big"
 	mathrand "math/rand/v2"
@@ -20,8 +19,9 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -30,7 +30,7 @@ import (
 )
 
 // Start is the ledger time of the founding, in unix milliseconds.
-const Start = 1_800_000_000_000
+const Start = ledgertest.Start
 
 // nodeNames are the made-up associations that run the nodes.
 var nodeNames = []string{"antwerp", "mumbai", "dubai"}
@@ -48,7 +48,7 @@ type World struct {
 
 	mu      sync.Mutex
 	random  *mathrand.ChaCha8
-	keys    int
+	founded *ledgertest.Ledger                 // makes keys and signs; records nothing; guarded by mu
 	parties map[ledger.PartyID]sign.PrivateKey // the first key of each author; guarded by mu
 	backups map[ledger.PartyID]sign.PrivateKey // the recovery keys of applicants; guarded by mu
 }
@@ -57,28 +57,22 @@ type World struct {
 func New(tb testing.TB) *World {
 	tb.Helper()
 	w := &World{TB: tb, random: mathrand.NewChaCha8(sha256.Sum256([]byte(tb.Name()))), parties: map[ledger.PartyID]sign.PrivateKey{}, backups: map[ledger.PartyID]sign.PrivateKey{}}
-	g := &ledger.Genesis{Format: ledger.GenesisFormat, Name: "ledger.example.org/test", CreatedMs: Start, RulesVersion: ledger.RulesVersion1, Quorum: 2}
-	for i, name := range nodeNames {
-		certificate, pin := newCertificate(tb)
-		w.certificate = append(w.certificate, certificate)
-		governance := w.Key()
-		w.Governance = append(w.Governance, governance)
-		g.Associations = append(g.Associations, ledger.Association{Name: name + ".example.org", Country: "BE", GovernanceKeys: []string{ledger.KeyText(governance.Public())}})
-		keys := NodeKeys{Log: w.Key(), Cosigner: w.Key(), Statement: w.Key()}
-		w.Nodes = append(w.Nodes, keys)
-		g.Nodes = append(g.Nodes, ledger.Node{
-			ID: name, Association: name + ".example.org", Incarnation: "0123456789abcdef",
-			PeerAddress: fmt.Sprintf("127.0.0.1:%d", 7000+i), ClientAddress: fmt.Sprintf("127.0.0.1:%d", 8000+i),
-			TLSKeySHA256: pin,
-			LogKey:       ledger.KeyText(keys.Log.Public()), CosignerKey: ledger.KeyText(keys.Cosigner.Public()), StatementKey: ledger.KeyText(keys.Statement.Public()),
-		})
+	l := ledgertest.New(tb, len(nodeNames), func(g *ledger.Genesis) {
+		g.Name = "ledger.example.org/test"
+		for i, name := range nodeNames {
+			certificate, pin := newCertificate(tb)
+			w.certificate = append(w.certificate, certificate)
+			n := &g.Nodes[i]
+			n.ID, n.Association, n.TLSKeySHA256 = name, name+".example.org", pin
+			g.Associations[i].Name = n.Association
+		}
+	}, ledgertest.Loopback)
+	for i, a := range l.Founders {
+		w.Governance = append(w.Governance, a.Key)
+		w.Nodes = append(w.Nodes, storetest.KeysOf(l, i))
 	}
-	file, err := g.Encode()
-	if err != nil {
-		tb.Fatal(err)
-	}
-	w.Genesis, w.File, w.Ledger = g, file, ledger.GenesisID(file)
-	w.Backend = newBackend(tb, file)
+	w.founded, w.Genesis, w.File, w.Ledger = l, l.Genesis, l.File, l.ID
+	w.Backend = newBackend(tb, l.File)
 	return w
 }
 
@@ -114,14 +108,9 @@ func (r lockedReader) Read(p []byte) (int, error) {
 
 // Key makes the next key of the world.
 func (w *World) Key() sign.PrivateKey {
-	w.TB.Helper()
-	w.keys++
-	seed := sha256.Sum256(fmt.Appendf(nil, "%s key %d", w.TB.Name(), w.keys))
-	key, err := sign.NewPrivateKey(seed[:])
-	if err != nil {
-		w.TB.Fatal(err)
-	}
-	return key
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.founded.NewKey()
 }
 
 // Server is a running server of one node of the world.
@@ -257,27 +246,8 @@ func (w *World) Dealer() *client.Author {
 func (w *World) Applicant() (*client.Author, ledger.SignedEvent) {
 	w.TB.Helper()
 	key, recovery := w.Key(), w.Key()
-	association := w.Association(0)
-	name, err := association.Private(custodyv1.PrivateField_PRIVATE_FIELD_LEGAL_NAME, "Example Diamonds")
-	if err != nil {
-		w.TB.Fatal(err)
-	}
-	draft, err := association.PartyAdmit(client.Applicant{
-		Key: key.Public(), Scopes: ledger.ScopesAll, RecoveryKey: recovery.Public(),
-		Country: "BE", Role: custodyv1.Role_ROLE_DEALER, LegalName: name,
-	})
-	if err != nil {
-		w.TB.Fatal(err)
-	}
-	for _, k := range []sign.PrivateKey{key, recovery} {
-		if err := draft.Sign(k); err != nil {
-			w.TB.Fatal(err)
-		}
-	}
-	signed, err := draft.Signed()
-	if err != nil {
-		w.TB.Fatal(err)
-	}
+	admission := (&ledgertest.Actor{Key: key, Recovery: recovery}).Admission(custodyv1.Role_ROLE_DEALER, "BE")
+	signed := w.governed(0, admission, key, recovery)
 	party := ledger.NewPartyID(key.Public().ID())
 	w.mu.Lock()
 	w.backups[party] = recovery
@@ -287,18 +257,9 @@ func (w *World) Applicant() (*client.Author, ledger.SignedEvent) {
 
 // Stone is a registration that the rules accept.
 func Stone(outside ...*custodyv1.OutsideId) *custodyv1.ItemRegister {
-	return &custodyv1.ItemRegister{
-		Material:    custodyv1.Material_MATERIAL_DIAMOND,
-		Form:        custodyv1.Form_FORM_SINGLE,
-		Nature:      custodyv1.Nature_NATURE_NATURAL,
-		Stage:       custodyv1.Stage_STAGE_POLISHED,
-		Mass:        &custodyv1.Mass{Micrograms: 200_000, Basis: custodyv1.MassBasis_MASS_BASIS_WEIGHED},
-		Acquisition: custodyv1.Acquisition_ACQUISITION_STOCK_BEFORE_JOINING,
-		Origin: []*custodyv1.OriginComponent{{
-			Micrograms: 200_000, Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN,
-		}},
-		OutsideIds: outside,
-	}
+	stone := ledgertest.Stone()
+	stone.OutsideIds = outside
+	return stone
 }
 
 // Register signs a stone's registration.
@@ -338,23 +299,12 @@ func (w *World) Record(events ...ledger.SignedEvent) []ledger.Receipt {
 // Submission decodes and verifies events.
 func (w *World) Submission(events ...ledger.SignedEvent) ledger.Submission {
 	w.TB.Helper()
-	var submission ledger.Submission
-	for _, signed := range events {
-		event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, signed)
-		if rejection != nil {
-			w.TB.Fatal(rejection)
-		}
-		verified, rejections := ledger.Verify(sign.NewVerifier(16), []*ledger.Event{event})
-		if rejections[0] != nil {
-			w.TB.Fatal(rejections[0])
-		}
-		submission = append(submission, ledger.Candidate{VerifiedEvent: verified[0]})
+	submission, rejection := play.Decode(events...)
+	if rejection != nil {
+		w.TB.Fatal(rejection)
 	}
 	return submission
 }
-
-// options of a store that no test outlives.
-func memoryOptions() store.Options { return storetest.NewCrashable().Options() }
 
 // Certificate gives the TLS key of the node at a position of the genesis.
 func (w *World) Certificate(node int) tls.Certificate { return w.certificate[node] }
