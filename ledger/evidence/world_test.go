@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -28,32 +29,25 @@ type world struct {
 	policy  ledger.Policy
 	trust   *Trust // the genesis
 	files   *Trust // the policy file only
-	private map[sign.PublicKey]sign.PrivateKey
-	seed    uint64
+	keys    *ledgertest.Ledger
 	nonce   uint64
 }
 
 func newWorld(t testing.TB, name string) *world {
 	t.Helper()
-	w := &world{t: t, private: map[sign.PublicKey]sign.PrivateKey{}}
-	w.seed = uint64(len(name)) << 32
-	g := &ledger.Genesis{Format: ledger.GenesisFormat, Name: name, CreatedMs: start, RulesVersion: 1, Quorum: 2}
-	for i := range 3 {
-		association := fmt.Sprintf("a%d.example.org", i)
-		governance := ledger.KeyText(w.newKey().Public())
-		g.Associations = append(g.Associations, ledger.Association{Name: association, Country: "BE", GovernanceKeys: []string{governance}})
-		g.Nodes = append(g.Nodes, ledger.Node{
-			ID: fmt.Sprintf("n%d", i), Association: association, PeerAddress: "127.0.0.1:1", ClientAddress: "127.0.0.1:2",
-			Incarnation: "0123456789abcdef", TLSKeySHA256: fmt.Sprintf("%064x", i+1),
-			LogKey: ledger.KeyText(w.newKey().Public()), CosignerKey: ledger.KeyText(w.newKey().Public()), StatementKey: ledger.KeyText(w.newKey().Public()),
-		})
-	}
-	file, err := g.Encode()
-	if err != nil {
-		t.Fatal(err)
-	}
-	w.genesis, w.file, w.id, w.policy = g, file, ledger.GenesisID(file), g.Policy()
-	if w.trust, err = FromGenesis(file); err != nil {
+	l := ledgertest.New(t, 6, func(g *ledger.Genesis) {
+		if name == "other.example.org" { // shares no key
+			g.Associations, g.Nodes = g.Associations[3:], g.Nodes[3:]
+		}
+		g.Name, g.Quorum, g.Associations, g.Nodes = name, 2, g.Associations[:3], g.Nodes[:3]
+		for i := range g.Nodes {
+			g.Associations[i].Name = fmt.Sprintf("a%d.example.org", i)
+			g.Nodes[i].ID, g.Nodes[i].Association = fmt.Sprint("n", i), g.Associations[i].Name
+		}
+	})
+	w := &world{t: t, keys: l, genesis: l.Genesis, file: l.File, id: l.ID, policy: l.Genesis.Policy()}
+	var err error
+	if w.trust, err = FromGenesis(l.File); err != nil {
 		t.Fatal(err)
 	}
 	policyFile, err := w.policy.Checkpoint().Encode()
@@ -68,17 +62,7 @@ func newWorld(t testing.TB, name string) *world {
 	return w
 }
 
-func (w *world) newKey() sign.PrivateKey {
-	w.seed++
-	var seed [32]byte
-	binary.BigEndian.PutUint64(seed[:], w.seed)
-	key, err := sign.NewPrivateKey(seed[:])
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	w.private[key.Public()] = key
-	return key
-}
+func (w *world) newKey() sign.PrivateKey { return w.keys.NewKey() }
 
 // association gives the governance key and the party id of an association.
 func (w *world) association(i int) (sign.PrivateKey, ledger.PartyID) {
@@ -87,18 +71,18 @@ func (w *world) association(i int) (sign.PrivateKey, ledger.PartyID) {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	return w.private[key], a.AssociationID()
+	return w.keys.Private(key)[0], a.AssociationID()
 }
 
 // log, cosig give one line of a node under a head.
 func (w *world) log(node int, c checkpoint.Checkpoint) checkpoint.Signature {
 	n := w.policy.Nodes[node]
-	return w.policy.LogKey(n).Sign(w.private[n.Log], c, 0)
+	return w.policy.LogKey(n).Sign(w.keys.Private(n.Log)[0], c, 0)
 }
 
 func (w *world) cosig(node int, c checkpoint.Checkpoint, at uint64) checkpoint.Signature {
 	n := w.policy.Nodes[node]
-	return w.policy.CosignerKey(n).Sign(w.private[n.Cosigner], c, at)
+	return w.policy.CosignerKey(n).Sign(w.keys.Private(n.Cosigner)[0], c, at)
 }
 
 // note is signed with both keys of each node.
@@ -112,7 +96,7 @@ func (w *world) note(c checkpoint.Checkpoint, at uint64, nodes ...int) *checkpoi
 
 // state signs a payload with a node's statement key.
 func (w *world) state(node int, payloadType string, payload []byte) Signed {
-	key := w.private[w.policy.Nodes[node].Statement]
+	key := w.keys.Private(w.policy.Nodes[node].Statement)[0]
 	return Signed{Payload: payload, Signature: key.Sign(sign.PAE(payloadType, payload))}
 }
 

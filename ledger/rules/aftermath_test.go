@@ -1,7 +1,6 @@
 package rules_test
 
 import (
-	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -57,9 +56,9 @@ func TestIncidents(t *testing.T) {
 	refuse(ledger.NotHolder, c, stole)
 	refuse(ledger.IncidentInvalid, a, recovered)
 	refuse(ledger.IncidentInvalid, a, repaired)
-	last := w.state.Items[item].Last
+	last := w.Items[item].Last
 	report(b, lose)
-	if w.state.Items[item].Last == last {
+	if w.Items[item].Last == last {
 		t.Error("an incident does not advance the item")
 	}
 	refuse(ledger.IncidentInvalid, a, lose)
@@ -69,7 +68,7 @@ func TestIncidents(t *testing.T) {
 	refuse(ledger.IncidentInvalid, b, stole)
 	refuse(ledger.NotOwner, b, recovered) // what is said to be stolen is recovered by its owner
 	report(a, recovered)
-	if i := w.state.Items[item]; i.Lost || i.Stolen {
+	if i := w.Items[item]; i.Lost || i.Stolen {
 		t.Errorf("recovered: %+v", i)
 	}
 	report(b, damaged)
@@ -79,7 +78,7 @@ func TestIncidents(t *testing.T) {
 	refuse(ledger.NotOwner, b, destroyed)
 	w.do(b.id, w.offerOf(item, a, returning), b.key)
 	report(a, destroyed)
-	if i := w.state.Items[item]; i.Status != rules.Destroyed || len(i.Offers) != 0 || !i.Damaged {
+	if i := w.Items[item]; i.Status != rules.Destroyed || len(i.Offers) != 0 || !i.Damaged {
 		t.Errorf("destroyed: %+v", i)
 	}
 	refuse(ledger.ItemDestroyed, a, recovered)
@@ -111,13 +110,13 @@ func TestADestroyedPieceTakesItsPartsWithIt(t *testing.T) {
 	}
 	inner := set(child)
 	outer := set(inner)
-	standing := func() rules.Status { return rules.StandingOf(w.state, w.state.Items[child]) }
+	standing := func() rules.Status { return rules.StandingOf(w.Memory, w.Items[child]) }
 	if standing() != rules.Live {
 		t.Errorf("status %d in a live piece", standing())
 	}
 	w.refuses(ledger.SetInPiece, a, w.incident(child, destroyed))
 	w.do(a.id, w.incident(outer, destroyed), a.key)
-	if w.state.Items[child].Status != rules.Live || standing() != rules.Destroyed {
+	if w.Items[child].Status != rules.Live || standing() != rules.Destroyed {
 		t.Errorf("status %d in a destroyed piece", standing())
 	}
 	w.refuses(ledger.SetInPiece, a, w.offerOf(child, w.dealer(), sale))
@@ -133,7 +132,7 @@ func TestDisputes(t *testing.T) {
 	c.hand(item, a, lender, sale)
 	c.lend(item, lender, b, memo)
 	c.do(b.id, func() *custodyv1.Offer { o := c.offerOf(item, offered, memo); return o }(), b.key)
-	before := c.state.Items[item].Last
+	before := c.Items[item].Last
 	c.refuses(ledger.NotConcerned, stranger, disputeOf(item))
 	c.refuses(ledger.UnknownItem, a, disputeOf(ledger.ItemID{1}))
 	clerk := c.clerk(a, ledger.ScopesAll&^ledger.ScopeAttest)
@@ -143,7 +142,7 @@ func TestDisputes(t *testing.T) {
 		opened[party] = c.do(party.id, disputeOf(item), party.key)
 		c.refuses(ledger.TooManyOpen, party, disputeOf(item))
 	}
-	if c.state.Items[item].Last != before {
+	if c.Items[item].Last != before {
 		t.Error("a dispute advanced the item")
 	}
 	ruling := func(dispute ledger.EventID, outcome custodyv1.RulingOutcome, second *actor) *custodyv1.Ruling {
@@ -179,8 +178,8 @@ func TestDisputes(t *testing.T) {
 	c.do(one.id, body(), one.key, two.key)
 	c.do(two.id, ruling(opened[lender], upheld, c.observer), two.key, c.observer.key)
 	c.do(offered.id, ruling(opened[offered], settled, nil), offered.key)
-	if len(c.state.Items[item].Disputes) != 0 || c.state.Items[item].Last != before {
-		t.Errorf("item %+v", c.state.Items[item])
+	if len(c.Items[item].Disputes) != 0 || c.Items[item].Last != before {
+		t.Errorf("item %+v", c.Items[item])
 	}
 }
 
@@ -190,33 +189,13 @@ func TestALapsedOfferGivesNoSay(t *testing.T) {
 	a, b := w.dealer(), w.dealer()
 	item := w.stone(a)
 	w.do(a.id, w.offerOf(item, b, sale), a.key)
-	w.now += 1001
+	w.Now += 1001
 	w.refuses(ledger.NotConcerned, b, disputeOf(item))
 }
 
-// A world of many associations, of which one has a node.
-func manyAssociations(t *testing.T, n int) (*world, []*actor) {
-	w := emptyWorld(t)
-	g := &ledger.Genesis{Format: ledger.GenesisFormat, Name: "rules.example.org/many", CreatedMs: start, RulesVersion: 1, Quorum: 1}
-	var associations []*actor
-	for i := range n {
-		a := &actor{key: w.newKey()}
-		a.id = ledger.NewPartyID(a.key.Public().ID())
-		associations = append(associations, a)
-		g.Associations = append(g.Associations, ledger.Association{Name: fmt.Sprintf("body-%d.example.org", i), Country: "BE", GovernanceKeys: []string{ledger.KeyText(a.key.Public())}})
-	}
-	g.Nodes = []ledger.Node{{
-		ID: "a", Association: "body-0.example.org", PeerAddress: "127.0.0.1:1", ClientAddress: "127.0.0.1:2", Incarnation: "0123456789abcdef",
-		TLSKeySHA256: fmt.Sprintf("%064x", 1),
-		LogKey:       ledger.KeyText(w.newKey().Public()), CosignerKey: ledger.KeyText(w.newKey().Public()), StatementKey: ledger.KeyText(w.newKey().Public()),
-	}}
-	w.found(g)
-	w.antwerp = associations[0]
-	return w, associations
-}
-
 func TestOpenDisputesAndHoldsAreBounded(t *testing.T) {
-	w, associations := manyAssociations(t, ledger.DisputesMax)
+	w := found(t, ledger.DisputesMax, 1, 1)
+	associations := w.founders
 	a := w.dealer()
 	item := w.stone(a)
 	for _, body := range associations {
@@ -235,7 +214,7 @@ func TestHolds(t *testing.T) {
 	c.antwerp = one
 	a, b := c.dealer(), c.dealer()
 	item := c.stone(a)
-	before := c.state.Items[item].Last
+	before := c.Items[item].Last
 	c.refuses(ledger.NotAssociation, a, holdOf(item, nil))
 	c.refuses(ledger.TwoBodiesRequired, one, holdOf(item, nil))
 	c.refuses(ledger.WrongSigners, one, holdOf(item, two))
@@ -244,7 +223,7 @@ func TestHolds(t *testing.T) {
 	c.refuse(ledger.NotAssociation, c.event(one.id, holdOf(item, a)), one.key, a.key)
 	c.refuse(ledger.UnknownItem, c.event(one.id, holdOf(ledger.ItemID{1}, two)), one.key, two.key)
 	hold := c.do(one.id, holdOf(item, two), one.key, two.key)
-	if c.state.Items[item].Last != before {
+	if c.Items[item].Last != before {
 		t.Error("a hold advanced the item")
 	}
 	c.refuses(ledger.ItemHeld, a, c.offerOf(item, b, sale))
@@ -288,22 +267,22 @@ func TestRulingsOnOutsideIDs(t *testing.T) {
 		}
 		return r
 	}
-	before := c.state.Items[copied].Last
+	before := c.Items[copied].Last
 	c.refuses(ledger.NotAssociation, a, ruling(item, number, upheld, nil))
 	c.refuses(ledger.NotAssociation, lab, ruling(bar, serial, upheld, nil))
 	c.refuses(ledger.InvalidField, lab, ruling(item, number, settled, nil))
 	c.refuses(ledger.TwoBodiesRequired, one, ruling(item, number, upheld, nil))
 	c.refuses(ledger.UnknownClaim, lab, ruling(bar, number, upheld, nil))
 	c.do(lab.id, ruling(item, number, dismissed, nil), lab.key)
-	if len(c.state.Claims(item)) != 2 {
-		t.Errorf("claims %+v after a dismissal", c.state.Claims(item))
+	if len(c.Claims(item)) != 2 {
+		t.Errorf("claims %+v after a dismissal", c.Claims(item))
 	}
 	c.do(lab.id, ruling(copied, number, upheld, nil), lab.key)
 	c.do(one.id, ruling(copied, mark, upheld, two), one.key, two.key)
 	c.do(one.id, ruling(bar, serial, upheld, two), one.key, two.key)
 	c.refuses(ledger.UnknownClaim, lab, ruling(copied, number, dismissed, nil))
-	if len(c.state.Claims(item)) != 2 || len(c.state.Claims(copied)) != 0 || len(c.state.Claims(bar)) != 0 || c.state.Items[copied].Last != before {
-		t.Errorf("claims %+v and %+v", c.state.Claims(item), c.state.Claims(copied))
+	if len(c.Claims(item)) != 2 || len(c.Claims(copied)) != 0 || len(c.Claims(bar)) != 0 || c.Items[copied].Last != before {
+		t.Errorf("claims %+v and %+v", c.Claims(item), c.Claims(copied))
 	}
 	c.do(one.id, &custodyv1.PartySuspend{Party: lab.id[:], Reason: 3}, one.key)
 	c.refuses(ledger.PartySuspended, lab, ruling(item, number, upheld, nil))

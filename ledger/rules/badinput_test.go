@@ -389,13 +389,13 @@ func TestOneNumberOnTwoStones(t *testing.T) {
 	body := stone()
 	body.OutsideIds = []*custodyv1.OutsideId{{Kind: custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT, Issuer: "LAB", Number: "7"}}
 	first, second := w.register(a, body), w.register(b, body)
-	if w.state.Claims(first)[0] != w.state.Claims(second)[0] {
+	if w.Claims(first)[0] != w.Claims(second)[0] {
 		t.Error("one of the claims is missing")
 	}
 	// A recut stone is another one: the number stays with what it was given to.
 	out := polished(40_000)
 	recut := w.changes(a, &custodyv1.Transform{Process: cut, Inputs: w.refs(first), Outputs: []*custodyv1.Output{out}, Balances: []*custodyv1.Balance{lost(diamonds, 0, 6_000)}})
-	if claims := w.state.Claims(recut[0]); len(claims) != 0 {
+	if claims := w.Claims(recut[0]); len(claims) != 0 {
 		t.Errorf("a recut stone inherits %v", claims)
 	}
 }

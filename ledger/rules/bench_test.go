@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -33,9 +32,10 @@ func BenchmarkSequence(b *testing.B) {
 	}
 	b.ReportAllocs()
 	for b.Loop() {
-		s := rules.NewSequencer(w.id, 1, w.state, w.head)
+		s := w.Sequencer()
+		s.Expect(len(batch))
 		for _, c := range batch {
-			if outcome, _ := s.Append(ledger.Submission{c}, w.now); outcome.Rejection != nil {
+			if outcome, _ := s.Append(ledger.Submission{c}, w.Now); outcome.Rejection != nil {
 				b.Fatal(outcome.Rejection)
 			}
 		}
@@ -73,8 +73,8 @@ func BenchmarkApply(b *testing.B) {
 		b.Run(bench.name, func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				s := rules.NewSequencer(w.id, 1, w.state, w.head)
-				if outcome, _ := s.Append(ledger.Submission{bench.candidate}, w.now); outcome.Rejection != nil {
+				s := w.Sequencer()
+				if outcome, _ := s.Append(ledger.Submission{bench.candidate}, w.Now); outcome.Rejection != nil {
 					b.Fatal(outcome.Rejection)
 				}
 			}

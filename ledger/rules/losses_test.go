@@ -24,8 +24,8 @@ func TestLossesWithinAGroup(t *testing.T) {
 	bought := grouped(0, w.accept(item, offer))
 	sold := grouped(1, &custodyv1.Release{Item: &custodyv1.ItemRef{Item: item[:], Prev: bought.ID[:]}, Reason: custodyv1.OutsideReason_OUTSIDE_REASON_SOLD, Country: "US"})
 
-	s := rules.NewSequencer(w.id, 1, w.state, w.head)
-	outcome, appended := s.Append(ledger.Submission{bought, sold}, w.now)
+	s := w.Sequencer()
+	outcome, appended := s.Append(ledger.Submission{bought, sold}, w.Now)
 	if outcome.Rejection != nil {
 		t.Fatal(outcome.Rejection)
 	}

@@ -204,12 +204,12 @@ func TestRandomHistoriesAgainstTheTwin(t *testing.T) {
 			m.stones = append(m.stones, &twinStone{id: w.stone(people[0])})
 		}
 		for _, s := range m.stones {
-			s.last = w.state.Items[s.id].Last
+			s.last = w.Items[s.id].Last
 			s.by, s.holder, s.owner, s.releasedBy = 0, 0, 0, outside
 		}
 		for range rapid.IntRange(1, 60).Draw(rt, "steps") {
-			w.now += rapid.Uint64Range(0, 400).Draw(rt, "wait")
-			m.now = w.now
+			w.Now += rapid.Uint64Range(0, 400).Draw(rt, "wait")
+			m.now = w.Now
 			s := rapid.SampledFrom(m.stones).Draw(rt, "stone")
 			who := rapid.IntRange(0, 2).Draw(rt, "who")
 			stale := rapid.IntRange(0, 9).Draw(rt, "stale") == 0
@@ -337,7 +337,7 @@ func draw(rt *rapid.T, m *twin, s *twinStone, who int, stale bool, ref *custodyv
 // agree compares the ledger's registers of a stone with the twin's and checks
 // the invariants of rules.Item.
 func agree(rt *rapid.T, w *world, s *twinStone, people []*actor) {
-	item := w.state.Items[s.id]
+	item := w.Items[s.id]
 	same := func(register string, h rules.Holder, want int) {
 		if want == outside && h.Outside == nil || want != outside && !h.Is(people[want].id) {
 			rt.Fatalf("%s of the ledger %+v, of the twin %d", register, h, want)
@@ -350,7 +350,7 @@ func agree(rt *rapid.T, w *world, s *twinStone, people []*actor) {
 	}
 	custody, title := 0, 0
 	for _, o := range item.Offers {
-		if o.Lapsed(w.now) {
+		if o.Lapsed(w.Now) {
 			continue
 		}
 		if o.MovesCustody() {

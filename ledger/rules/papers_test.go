@@ -21,7 +21,7 @@ const (
 // partyOf admits a dealer with a role.
 func (w *world) partyOf(role custodyv1.Role) *actor {
 	w.t.Helper()
-	a := &actor{key: w.newKey(), recovery: w.newKey()}
+	a := &actor{key: w.NewKey(), recovery: w.NewKey()}
 	a.id = ledger.NewPartyID(a.key.Public().ID())
 	body := admission(a)
 	body.Role = role
@@ -66,8 +66,8 @@ func TestAttest(t *testing.T) {
 		"certificate":                     {"", a, w.certificate(rocks, "BW1", 2_400_000, 2_400_000), nil},
 		"certificate of two countries":    {"", a, twoCountries("BW2"), nil},
 		"certificate of the EU":           {"", a, twoCountries("EU3"), nil},
-		"certificate expired":             {ledger.PaperExpired, a, w.certificate(rocks, "BW4", 1, 1), func(p *custodyv1.Attest) { p.IssuedMs, p.ExpiresMs = 1, w.now-1 }},
-		"certificate that ends now":       {"", a, w.certificate(rocks, "BW5", 1, 1), func(p *custodyv1.Attest) { p.ExpiresMs = w.now }},
+		"certificate expired":             {ledger.PaperExpired, a, w.certificate(rocks, "BW4", 1, 1), func(p *custodyv1.Attest) { p.IssuedMs, p.ExpiresMs = 1, w.Now-1 }},
+		"certificate that ends now":       {"", a, w.certificate(rocks, "BW5", 1, 1), func(p *custodyv1.Attest) { p.ExpiresMs = w.Now }},
 		"certificate, wrong prefix":       {ledger.PaperInvalid, a, w.certificate(rocks, "BW6", 1, 1), func(p *custodyv1.Attest) { p.Country = "RU" }},
 		"certificate, no country":         {ledger.MissingField, a, w.certificate(rocks, "BW7", 1, 1), func(p *custodyv1.Attest) { p.Country = "" }},
 		"certificate, no expiry":          {ledger.MissingField, a, w.certificate(rocks, "BW8", 1, 1), func(p *custodyv1.Attest) { p.ExpiresMs = 0 }},
@@ -83,7 +83,7 @@ func TestAttest(t *testing.T) {
 		"a country for an unknown origin": {ledger.PaperMismatch, a, w.certificate(nowhere, "BW17", 1, 1), nil},
 		"certificate of its own":          {ledger.NotIssuer, a, w.certificate(rocks, "BW18", 1, 1), func(p *custodyv1.Attest) { p.Own, p.Issuer = true, "" }},
 		"issued tomorrow": {ledger.PaperInvalid, a, w.certificate(rocks, "BW19", 1, 1), func(p *custodyv1.Attest) {
-			p.IssuedMs, p.ExpiresMs = w.now+ms(ledger.OccurredAheadMax)+1, w.now+1_000_000_000
+			p.IssuedMs, p.ExpiresMs = w.Now+ms(ledger.OccurredAheadMax)+1, w.Now+1_000_000_000
 		}},
 		"issued after its end":         {ledger.PaperInvalid, a, w.certificate(rocks, "BW20", 1, 1), func(p *custodyv1.Attest) { p.IssuedMs = p.ExpiresMs }},
 		"issued in no country":         {ledger.CountryInvalid, a, w.certificate(rocks, "XX21", 1, 1), nil},
@@ -138,14 +138,14 @@ func TestAttest(t *testing.T) {
 		"found in an invoice":       {ledger.PaperInvalid, a, w.invoice(melee), func(p *custodyv1.Attest) { p.FoundCount, p.FoundNature = 2, 2 }},
 		"warranty":                  {"", a, w.invoice(diamond), func(p *custodyv1.Attest) { p.Kind, p.Claims = warranty, []*custodyv1.ClaimMade{claim(9, 1)} }},
 		"warranty no longer current": {ledger.PaperExpired, a, w.invoice(diamond), func(p *custodyv1.Attest) {
-			p.Kind, p.Claims, p.ExpiresMs = warranty, []*custodyv1.ClaimMade{claim(9, 1)}, w.now-1
+			p.Kind, p.Claims, p.ExpiresMs = warranty, []*custodyv1.ClaimMade{claim(9, 1)}, w.Now-1
 		}},
 		"warranty of a bar": {ledger.PaperMismatch, a, w.invoice(bar), func(p *custodyv1.Attest) { p.Kind, p.Claims = warranty, []*custodyv1.ClaimMade{claim(9, 1)} }},
 		"transfer document": {"", a, w.invoice(bar), func(p *custodyv1.Attest) {
 			p.Kind, p.Number, p.Claims = transfer, "T1", []*custodyv1.ClaimMade{claim(9, 2)}
 		}},
 		"transfer document past its dates": {ledger.PaperExpired, a, w.invoice(bar), func(p *custodyv1.Attest) {
-			p.Kind, p.Number, p.Claims, p.ExpiresMs = transfer, "T1", []*custodyv1.ClaimMade{claim(9, 2)}, w.now-1
+			p.Kind, p.Number, p.Claims, p.ExpiresMs = transfer, "T1", []*custodyv1.ClaimMade{claim(9, 2)}, w.Now-1
 		}},
 		"location without a date": {ledger.MissingField, a, w.invoice(bar), func(p *custodyv1.Attest) { p.Kind, p.Claims = location, []*custodyv1.ClaimMade{claim(8, 1)} }},
 		"its producer": {"", a, w.invoice(produced), func(p *custodyv1.Attest) {
@@ -168,12 +168,12 @@ func TestAttest(t *testing.T) {
 				return
 			}
 			item := ledger.ItemID(c.paper.Item)
-			before := w.state.Items[item].Last
+			before := w.Items[item].Last
 			event := w.do(c.by.id, c.paper, c.by.key)
-			if after := w.state.Items[item]; after.Last != before || after.LastIndex != uint64(len(w.entries)-1) {
+			if after := w.Items[item]; after.Last != before || after.LastIndex != uint64(len(w.Entries)-1) {
 				t.Errorf("item %+v after an attestation", after)
 			}
-			if _, ok := w.state.Attestations[event]; !ok {
+			if _, ok := w.Attestations[event]; !ok {
 				t.Error("no attestation")
 			}
 		})
@@ -251,11 +251,11 @@ func TestWhoTakesAnAttestationBack(t *testing.T) {
 	w.refuse(ledger.MissingScope, w.event(lab.id, withdraw(item)), clerk)
 	w.refuse(ledger.ForeignKey, w.event(lab.id, withdraw(item)), w.antwerp.key)
 	w.do(w.antwerp.id, &custodyv1.PartySuspend{Party: lab.id[:], Reason: 3}, w.antwerp.key)
-	before := w.state.Items[item].Last
+	before := w.Items[item].Last
 	w.do(w.antwerp.id, named(lab), w.antwerp.key)
 	w.refuses(ledger.AttestationWithdrawn, lab, withdraw(item))
 	w.refuses(ledger.AttestationWithdrawn, w.antwerp, named(lab))
-	if w.state.Items[item].Last != before {
+	if w.Items[item].Last != before {
 		t.Error("a withdrawal advanced the item")
 	}
 }
@@ -358,7 +358,7 @@ func TestPapersAgainstTwin(t *testing.T) {
 				}
 			}
 			spent := map[uint64]bool{}
-			for _, p := range w.state.Papers {
+			for _, p := range w.Papers {
 				if p.Spent.Micrograms > p.Quantity.Micrograms {
 					rt.Fatalf("paper %+v", p)
 				}
@@ -372,7 +372,7 @@ func TestPapersAgainstTwin(t *testing.T) {
 					}
 				}
 				if total > 0 && !spent[total] {
-					rt.Fatalf("%d drawn of paper %s, the ledger has %v", total, number, w.state.Papers)
+					rt.Fatalf("%d drawn of paper %s, the ledger has %v", total, number, w.Papers)
 				}
 			}
 		}

@@ -1,7 +1,6 @@
 package rules_test
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 
@@ -10,7 +9,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
-	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -31,37 +29,23 @@ type member struct {
 }
 
 func newCouncil(t testing.TB, count, quorum int) *council {
-	c := &council{world: emptyWorld(t)}
-	g := &ledger.Genesis{Format: ledger.GenesisFormat, Name: "rules.example.org/council", CreatedMs: start, RulesVersion: 1, Quorum: uint32(quorum)}
-	found := func(name string) *actor {
-		a := &actor{key: c.newKey()}
-		a.id = ledger.NewPartyID(a.key.Public().ID())
-		g.Associations = append(g.Associations, ledger.Association{Name: name, Country: "BE", GovernanceKeys: []string{ledger.KeyText(a.key.Public())}})
-		return a
+	c := &council{world: found(t, count+1, count, quorum)}
+	for i, n := range c.Policy().InForce.Nodes {
+		keys := c.Private(n.Log, n.Cosigner)
+		c.members = append(c.members, &member{actor: c.founders[i], node: n.ID, log: keys[0], cosigner: keys[1]})
 	}
-	for i := range count {
-		name := fmt.Sprintf("member-%d.example.org", i)
-		m := &member{actor: found(name), node: fmt.Sprintf("node-%d", i), log: c.newKey(), cosigner: c.newKey()}
-		c.members = append(c.members, m)
-		g.Nodes = append(g.Nodes, ledger.Node{
-			ID: m.node, Association: name, PeerAddress: "127.0.0.1:1", ClientAddress: "127.0.0.1:2",
-			Incarnation: fmt.Sprintf("%016x", i), TLSKeySHA256: fmt.Sprintf("%064x", i),
-			LogKey: ledger.KeyText(m.log.Public()), CosignerKey: ledger.KeyText(m.cosigner.Public()), StatementKey: ledger.KeyText(c.newKey().Public()),
-		})
-	}
-	c.observer = found("observer.example.org")
-	c.found(g)
+	c.observer = c.founders[count]
 	return c
 }
 
 // keys makes new ones for a node.
 func (c *council) keys(node string) (*custodyv1.NodeKeys, []sign.PrivateKey) {
-	keys := []sign.PrivateKey{c.newKey(), c.newKey(), c.newKey()}
+	keys := []sign.PrivateKey{c.NewKey(), c.NewKey(), c.NewKey()}
 	return &custodyv1.NodeKeys{NodeId: node, LogKey: keys[0].Public().Bytes(), CosignerKey: keys[1].Public().Bytes(), StatementKey: keys[2].Public().Bytes()}, keys
 }
 
 func (c *council) propose(quorum int, node *custodyv1.NodeKeys) *custodyv1.PolicyPropose {
-	base := c.state.Policy().InForce.ID()
+	base := c.Policy().InForce.ID()
 	return &custodyv1.PolicyPropose{Base: base[:], Quorum: uint32(quorum), Node: node}
 }
 
@@ -71,7 +55,7 @@ func (c *council) approve(proposal ledger.EventID) *custodyv1.PolicyApprove {
 
 func (c *council) leaves() []merkle.Hash {
 	var leaves []merkle.Hash
-	for _, e := range c.entries {
+	for _, e := range c.Entries {
 		leaves = append(leaves, merkle.LeafHash(e))
 	}
 	return leaves
@@ -87,7 +71,7 @@ func (c *council) rootAt(size int) merkle.Hash {
 
 // note gives a checkpoint signed by some members' nodes.
 func (c *council) note(size int, members ...*member) *checkpoint.Note {
-	policy := c.state.Policy().InForce
+	policy := c.Policy().InForce
 	n := &checkpoint.Note{Checkpoint: checkpoint.Checkpoint{Origin: policy.Origin, Size: uint64(size), Root: c.rootAt(size)}}
 	for _, m := range members {
 		node, _ := policy.Node(m.node)
@@ -104,16 +88,16 @@ func (r leafReader) Hashes(_ uint8, from, to uint64) ([]merkle.Hash, error) { re
 func (c *council) handOver(note *checkpoint.Note) *ledger.Rejection {
 	c.t.Helper()
 	var proof []merkle.Hash
-	if note.Size > 0 && note.Size <= c.head.Size {
+	if note.Size > 0 && note.Size <= c.Head.Size {
 		var err error
-		if proof, err = merkle.ConsistencyProof(leafReader(c.leaves()), note.Size, c.head.Size); err != nil {
+		if proof, err = merkle.ConsistencyProof(leafReader(c.leaves()), note.Size, c.Head.Size); err != nil {
 			c.t.Fatal(err)
 		}
 	}
-	s := rules.NewSequencer(c.id, 1, c.state, c.head)
-	appended, rejection := s.Handover(note.Encode(), proof, c.rootAt(len(c.entries)), c.now)
+	s := c.Sequencer()
+	appended, rejection := s.Handover(note.Encode(), proof, c.rootAt(len(c.Entries)), c.Now)
 	if rejection != nil {
-		if s.Head() != c.head || s.Changes().Policy != nil {
+		if s.Head() != c.Head || s.Changes().Policy != nil {
 			c.t.Fatalf("refused with %v but something changed", rejection)
 		}
 		seen[rejection.Reason] = true
@@ -122,9 +106,7 @@ func (c *council) handOver(note *checkpoint.Note) *ledger.Rejection {
 	if entry, err := ledger.DecodeEntry(appended.Bytes); err != nil || entry.Kind != ledger.KindHandover || len(entry.Links) > 0 || merkle.LeafHash(appended.Bytes) != appended.Leaf {
 		c.t.Fatalf("%+v, %v", entry, err)
 	}
-	c.entries = append(c.entries, appended.Bytes)
-	c.state.Write(s.Changes())
-	c.head = s.Head()
+	c.Commit(s, appended)
 	return nil
 }
 
@@ -138,32 +120,32 @@ func (c *council) refuseHandover(note *checkpoint.Note) {
 func TestPolicyIsProposedApprovedAndHandedOver(t *testing.T) {
 	c := newCouncil(t, 3, 2)
 	a, b, d := c.members[0], c.members[1], c.members[2]
-	first := c.state.Policy().InForce
+	first := c.Policy().InForce
 	node, keys := c.keys(a.node)
 	proposal := c.do(a.id, c.propose(3, node), append(keys, a.key)...)
-	if p := c.state.Policy(); len(p.Proposals) != 1 || p.Adopted != nil || p.HandoverDue(1<<62) {
+	if p := c.Policy(); len(p.Proposals) != 1 || p.Adopted != nil || p.HandoverDue(1<<62) {
 		t.Fatalf("%+v", p)
 	}
-	if entry, err := ledger.DecodeEntry(c.entries[len(c.entries)-1]); err != nil || entry.Kind != ledger.KindGovernance || !slices.Equal(entry.Links, []uint64{0}) {
+	if entry, err := ledger.DecodeEntry(c.Entries[len(c.Entries)-1]); err != nil || entry.Kind != ledger.KindGovernance || !slices.Equal(entry.Links, []uint64{0}) {
 		t.Fatalf("%+v, %v", entry, err)
 	}
-	c.refuseHandover(c.note(len(c.entries), a, b))
-	size := len(c.entries)
+	c.refuseHandover(c.note(len(c.Entries), a, b))
+	size := len(c.Entries)
 	c.do(b.id, c.approve(proposal), b.key)
-	adopted := len(c.entries) - 1
-	if p := c.state.Policy(); len(p.Proposals) != 0 || p.Adopted == nil || p.AdoptedAt != uint64(adopted) || p.InForce.ID() != first.ID() {
+	adopted := len(c.Entries) - 1
+	if p := c.Policy(); len(p.Proposals) != 0 || p.Adopted == nil || p.AdoptedAt != uint64(adopted) || p.InForce.ID() != first.ID() {
 		t.Fatalf("%+v", p)
 	}
 	c.refuseHandover(c.note(size, a, b))
 	c.refuseHandover(c.note(adopted+1, a))
 	c.refuseHandover(c.note(adopted+1, a, a))
-	c.now++
+	c.Now++
 	c.member0Admits()
 	if rejection := c.handOver(c.note(adopted+1, b, d)); rejection != nil {
 		t.Fatal(rejection)
 	}
-	p := c.state.Policy()
-	at := uint64(len(c.entries) - 1)
+	p := c.Policy()
+	at := uint64(len(c.Entries) - 1)
 	if p.InForce.Quorum != 3 || p.Since != at || p.Adopted != nil || p.InForce.Nodes[0].Cosigner != keys[1].Public() || p.InForce.Nodes[1] != first.Nodes[1] {
 		t.Fatalf("%+v", p)
 	}
@@ -171,20 +153,20 @@ func TestPolicyIsProposedApprovedAndHandedOver(t *testing.T) {
 		t.Error("a checkpoint is judged by the wrong policy")
 	}
 	a.log, a.cosigner = keys[0], keys[1]
-	c.refuseHandover(c.note(len(c.entries), a, b, d))
+	c.refuseHandover(c.note(len(c.Entries), a, b, d))
 
 	// The next one needs three, with the new keys.
 	next := c.do(b.id, c.propose(2, nil), b.key)
 	c.do(a.id, c.approve(next), a.key)
-	if c.state.Policy().Adopted != nil {
+	if c.Policy().Adopted != nil {
 		t.Fatal("adopted by two of three")
 	}
 	c.do(d.id, c.approve(next), d.key)
-	c.refuseHandover(c.note(len(c.entries), a, b))
-	if rejection := c.handOver(c.note(len(c.entries), a, b, d)); rejection != nil {
+	c.refuseHandover(c.note(len(c.Entries), a, b))
+	if rejection := c.handOver(c.note(len(c.Entries), a, b, d)); rejection != nil {
 		t.Fatal(rejection)
 	}
-	if got := c.state.Policy().InForce.Quorum; got != 2 {
+	if got := c.Policy().InForce.Quorum; got != 2 {
 		t.Errorf("quorum %d", got)
 	}
 }
@@ -208,13 +190,13 @@ func TestPolicyEventsRefused(t *testing.T) {
 		c.refuse(ledger.QuorumInvalid, c.event(a.id, c.propose(quorum, nil)), a.key)
 	}
 	c.refuse(ledger.PolicyUnchanged, c.event(a.id, c.propose(3, nil)), a.key)
-	node, keys := c.keys("node-9")
+	node, keys := c.keys("node-j")
 	c.refuse(ledger.UnknownNode, c.event(a.id, c.propose(3, node)), append(keys, a.key)...)
 	node.NodeId = b.node
 	c.refuse(ledger.UnknownNode, c.event(a.id, c.propose(3, node)), append(keys, a.key)...)
 	node.NodeId = a.node
 	c.refuse(ledger.WrongSigners, c.event(a.id, c.propose(3, node)), a.key)
-	c.refuse(ledger.WrongSigners, c.event(a.id, c.propose(3, node)), a.key, keys[0], keys[1], c.newKey())
+	c.refuse(ledger.WrongSigners, c.event(a.id, c.propose(3, node)), a.key, keys[0], keys[1], c.NewKey())
 	for _, used := range []sign.PrivateKey{a.log, b.log, b.cosigner, b.key, dealer.key} {
 		other, otherKeys := c.keys(a.node)
 		other.CosignerKey, otherKeys[1] = used.Public().Bytes(), used
@@ -239,7 +221,7 @@ func TestPolicyEventsRefused(t *testing.T) {
 	c.refuse(ledger.UnknownProposal, c.event(d.id, c.approve(proposal)), d.key)
 	c.do(b.id, c.approve(other), b.key)
 	c.do(b.id, c.approve(again), b.key)
-	if p := c.state.Policy(); len(p.Proposals) != 2 || p.Adopted != nil {
+	if p := c.Policy(); len(p.Proposals) != 2 || p.Adopted != nil {
 		t.Fatalf("%+v", p)
 	}
 	c.do(e.id, c.approve(again), e.key)
@@ -286,13 +268,13 @@ func TestPolicyAgainstTwin(t *testing.T) {
 		waitsAt := 0
 		vote := func(o *open, who int) {
 			if o.votes[who] = true; len(o.votes) >= quorum {
-				waits, waitsAt, standing = o, len(c.entries)-1, nil
+				waits, waitsAt, standing = o, len(c.Entries)-1, nil
 			}
 		}
 		for range rapid.IntRange(1, 25).Draw(rt, "steps") {
 			who := rapid.IntRange(0, count-1).Draw(rt, "who")
 			m := c.members[who]
-			c.now += rapid.Uint64Range(0, 2).Draw(rt, "later")
+			c.Now += rapid.Uint64Range(0, 2).Draw(rt, "later")
 			switch rapid.IntRange(0, 3).Draw(rt, "what") {
 			case 0:
 				wanted := rapid.IntRange(0, count+1).Draw(rt, "wanted")
@@ -322,7 +304,7 @@ func TestPolicyAgainstTwin(t *testing.T) {
 					vote(o, who)
 				}
 			default:
-				size := rapid.IntRange(1, len(c.entries)).Draw(rt, "size")
+				size := rapid.IntRange(1, len(c.Entries)).Draw(rt, "size")
 				signers := rapid.SliceOfNDistinct(rapid.IntRange(0, count-1), 1, count, rapid.ID[int]).Draw(rt, "signers")
 				var members []*member
 				for _, i := range signers {
@@ -337,7 +319,7 @@ func TestPolicyAgainstTwin(t *testing.T) {
 					quorum, waits = waits.quorum, nil
 				}
 			}
-			p := c.state.Policy()
+			p := c.Policy()
 			if int(p.InForce.Quorum) != quorum || (p.Adopted != nil) != (waits != nil) || len(p.Proposals) != len(standing) {
 				rt.Fatalf("%+v", p)
 			}

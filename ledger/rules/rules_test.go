@@ -24,7 +24,7 @@ func TestCustodyAndTitleDiffer(t *testing.T) {
 	item := w.stone(a)
 	w.hand(item, a, b, memo)
 	w.holds(item, b, a)
-	if len(w.state.Items[item].Terms) != 1 {
+	if len(w.Items[item].Terms) != 1 {
 		t.Error("memo goods without a term")
 	}
 	w.refuse(ledger.NotOwner, w.event(b.id, w.offerOf(item, c, sale)), b.key)
@@ -39,7 +39,7 @@ func TestCustodyAndTitleDiffer(t *testing.T) {
 	w.hand(item, a, b, memo)
 	w.hand(item, a, b, memoToSale)
 	w.holds(item, b, b)
-	if len(w.state.Items[item].Terms) != 0 {
+	if len(w.Items[item].Terms) != 0 {
 		t.Error("bought goods keep a memo term")
 	}
 	w.hand(item, b, c, sale)
@@ -69,7 +69,7 @@ func TestResendGivesTheSameReceipt(t *testing.T) {
 	a := w.dealer()
 	c := w.candidate(w.event(a.id, stone()), a.key)
 	first := w.submit(c)
-	w.now += uint64(ledger.NotAfterDefault/time.Millisecond) + 1
+	w.Now += uint64(ledger.NotAfterDefault/time.Millisecond) + 1
 	again := w.submit(c)
 	if again.Rejection != nil || !again.Receipts[0].Duplicate || again.Receipts[0].Index != first.Receipts[0].Index {
 		t.Fatalf("first %+v, again %+v", first, again)
@@ -125,7 +125,7 @@ func TestOffersLapseUnlessTheGoodsLeft(t *testing.T) {
 	a, b := w.dealer(), w.dealer()
 	item := w.stone(a)
 	offer := w.do(a.id, w.offerOf(item, b, sale), a.key)
-	w.now += 1001
+	w.Now += 1001
 	accept := w.accept(item, offer)
 	w.refuse(ledger.OfferExpired, w.event(b.id, accept), b.key)
 	w.refuse(ledger.OfferExpired, w.event(a.id, &custodyv1.Withdraw{Item: w.on(item), Offer: offer[:]}), a.key)
@@ -134,7 +134,7 @@ func TestOffersLapseUnlessTheGoodsLeft(t *testing.T) {
 	left := w.offerOf(item, b, sale) // the lapsed one does not stand in its way
 	left.GoodsLeft = true
 	offer = w.do(a.id, left, a.key)
-	w.now += 1001
+	w.Now += 1001
 	w.refuse(ledger.OfferOpen, w.event(a.id, w.offerOf(item, b, memo)), a.key)
 	w.do(b.id, &custodyv1.Decline{Item: w.on(item), Offer: offer[:], Reason: 3}, b.key)
 	w.refuse(ledger.OfferDeclined, w.event(b.id, &custodyv1.Decline{Item: w.on(item), Offer: offer[:], Reason: 1}), b.key)
@@ -146,7 +146,7 @@ func TestOffersLapseUnlessTheGoodsLeft(t *testing.T) {
 	late := w.offerOf(item, a, sale)
 	late.GoodsLeft = true
 	offer = w.do(b.id, late, b.key)
-	w.now += 1001 // the goods arrive after the offer's term
+	w.Now += 1001 // the goods arrive after the offer's term
 	w.do(a.id, w.accept(item, offer), a.key)
 	w.holds(item, a, a)
 	w.hand(item, a, b, sale)
@@ -169,13 +169,13 @@ func TestTermsOfAnOffer(t *testing.T) {
 		{ledger.SelfTransfer, func(o *custodyv1.Offer) { o.To = a.id[:] }},
 		{ledger.UnknownParty, func(o *custodyv1.Offer) { o.To = make([]byte, 20) }},
 		{ledger.AssociationExcluded, func(o *custodyv1.Offer) { o.To = w.antwerp.id[:] }},
-		{ledger.ExpiryInvalid, func(o *custodyv1.Offer) { o.ExpiresAtMs = w.now }},
-		{ledger.ExpiryInvalid, func(o *custodyv1.Offer) { o.ExpiresAtMs = w.now + ms(ledger.OfferTermMax) + 1 }},
-		{ledger.MemoTermInvalid, func(o *custodyv1.Offer) { o.UntilMs = w.now + 1 }},
+		{ledger.ExpiryInvalid, func(o *custodyv1.Offer) { o.ExpiresAtMs = w.Now }},
+		{ledger.ExpiryInvalid, func(o *custodyv1.Offer) { o.ExpiresAtMs = w.Now + ms(ledger.OfferTermMax) + 1 }},
+		{ledger.MemoTermInvalid, func(o *custodyv1.Offer) { o.UntilMs = w.Now + 1 }},
 		{ledger.MemoTermInvalid, func(o *custodyv1.Offer) { o.Mode = memo }},
-		{ledger.MemoTermInvalid, func(o *custodyv1.Offer) { o.Mode = memo; o.UntilMs = w.now }},
+		{ledger.MemoTermInvalid, func(o *custodyv1.Offer) { o.Mode = memo; o.UntilMs = w.Now }},
 		{ledger.MemoTermInvalid, func(o *custodyv1.Offer) { o.Mode = memo; o.UntilMs = o.ExpiresAtMs - 1 }},
-		{ledger.MemoTermInvalid, func(o *custodyv1.Offer) { o.Mode = memo; o.UntilMs = w.now + ms(ledger.MemoTermMax) + 1 }},
+		{ledger.MemoTermInvalid, func(o *custodyv1.Offer) { o.Mode = memo; o.UntilMs = w.Now + ms(ledger.MemoTermMax) + 1 }},
 		{ledger.GoodsLeftInvalid, func(o *custodyv1.Offer) { o.Mode = memoToSale; o.GoodsLeft = true }},
 		{ledger.UnknownItem, func(o *custodyv1.Offer) { o.Item.Item = make([]byte, 20) }},
 		{ledger.StalePrev, func(o *custodyv1.Offer) { o.Item.Prev = make([]byte, 32) }},
@@ -185,8 +185,8 @@ func TestTermsOfAnOffer(t *testing.T) {
 		w.refuse(c.reason, w.event(a.id, offer), a.key)
 	}
 	longest := w.offerOf(item, b, memo)
-	longest.ExpiresAtMs = w.now + ms(ledger.OfferTermMax)
-	longest.UntilMs = w.now + ms(ledger.MemoTermMax)
+	longest.ExpiresAtMs = w.Now + ms(ledger.OfferTermMax)
+	longest.UntilMs = w.Now + ms(ledger.MemoTermMax)
 	w.do(a.id, longest, a.key)
 }
 
@@ -221,7 +221,7 @@ func TestReleaseAndReenter(t *testing.T) {
 	w.do(a.id, &custodyv1.Withdraw{Item: w.on(item), Offer: offer[:]}, a.key)
 
 	w.do(a.id, release(onMemo), a.key)
-	if i := w.state.Items[item]; i.Custody.Outside == nil || !i.Owner().Is(a.id) {
+	if i := w.Items[item]; i.Custody.Outside == nil || !i.Owner().Is(a.id) {
 		t.Fatalf("memo outside: custody %+v title %+v", i.Custody, i.Title)
 	}
 	w.refuse(ledger.ItemOutside, w.event(a.id, w.offerOf(item, b, sale)), a.key)
@@ -232,7 +232,7 @@ func TestReleaseAndReenter(t *testing.T) {
 	w.holds(item, a, a)
 	w.do(a.id, release(onMemo), a.key)
 	w.do(a.id, release(sold), a.key) // sold to whoever had it on memo
-	if i := w.state.Items[item]; i.Owner().Outside == nil {
+	if i := w.Items[item]; i.Owner().Outside == nil {
 		t.Fatalf("sold outside: title %+v", i.Title)
 	}
 	w.do(a.id, &custodyv1.Reenter{Item: w.on(item), Identity: custodyv1.Identity_IDENTITY_STATED}, a.key)
@@ -349,17 +349,17 @@ func TestKeysAndScopes(t *testing.T) {
 	w := newWorld(t)
 	a, b := w.dealer(), w.dealer()
 	item := w.stone(a)
-	clerk := w.newKey()
+	clerk := w.NewKey()
 	add := &custodyv1.KeyAdd{Key: clerk.Public().Bytes(), Scopes: uint32(ledger.ScopeReceive | ledger.ScopeRegister)}
 	w.refuse(ledger.WrongSigners, w.event(a.id, add), a.key)
-	w.refuse(ledger.WrongSigners, w.event(a.id, add), a.key, w.newKey())
+	w.refuse(ledger.WrongSigners, w.event(a.id, add), a.key, w.NewKey())
 	w.refuse(ledger.WrongSigners, w.event(a.id, add), a.key, clerk, b.key)
 	w.do(a.id, add, a.key, clerk)
 	w.refuse(ledger.KeyInUse, w.event(b.id, &custodyv1.KeyAdd{Key: clerk.Public().Bytes(), Scopes: 1}), b.key, clerk)
 	w.refuse(ledger.MissingScope, w.event(a.id, w.offerOf(item, b, sale)), clerk)
 	w.refuse(ledger.MissingScope, w.event(a.id, w.offerOf(item, b, sale)), a.recovery)
 	w.refuse(ledger.ForeignKey, w.event(a.id, w.offerOf(item, b, sale)), b.key)
-	w.refuse(ledger.UnknownKey, w.event(a.id, w.offerOf(item, b, sale)), w.newKey())
+	w.refuse(ledger.UnknownKey, w.event(a.id, w.offerOf(item, b, sale)), w.NewKey())
 	w.refuse(ledger.WrongSigners, w.event(a.id, w.offerOf(item, b, sale)), a.key, b.key)
 	w.refuse(ledger.UnknownParty, w.event(ledger.PartyID{1}, stone()), a.key)
 	w.do(a.id, stone(), clerk)
@@ -371,7 +371,7 @@ func TestKeysAndScopes(t *testing.T) {
 	w.refuse(ledger.KeyRevokedAlready, w.event(a.id, &custodyv1.KeyRevoke{KeyId: clerkID[:], Reason: 1}), a.key)
 	mainID, recoveryID := a.key.Public().ID(), a.recovery.Public().ID()
 	w.do(a.id, &custodyv1.KeyRevoke{KeyId: mainID[:], Reason: 2}, a.recovery)
-	planted := w.newKey()
+	planted := w.NewKey()
 	w.do(b.id, &custodyv1.KeyAdd{Key: planted.Public().Bytes(), Scopes: uint32(ledger.ScopesAll)}, b.key, planted) // by a thief
 	lifeline := b.recovery.Public().ID()
 	w.refuse(ledger.MissingScope, w.event(b.id, &custodyv1.KeyRevoke{KeyId: lifeline[:], Reason: 1}), planted)
@@ -390,18 +390,18 @@ func TestAssociationsCannotImpersonateTheirDealers(t *testing.T) {
 	w := newWorld(t)
 	a, b := w.dealer(), w.dealer()
 	item := w.stone(a)
-	planted := w.newKey()
+	planted := w.NewKey()
 	add := &custodyv1.KeyAdd{Key: planted.Public().Bytes(), Scopes: uint32(ledger.ScopesAll)}
 	w.refuse(ledger.ForeignKey, w.event(a.id, add), w.antwerp.key, planted)
 	w.refuse(ledger.AssociationExcluded, w.event(w.antwerp.id, add), w.antwerp.key, planted)
 	w.refuse(ledger.ForeignKey, w.event(a.id, w.offerOf(item, b, sale)), w.antwerp.key)
-	w.refuse(ledger.NotAssociation, w.event(a.id, admission(&actor{key: planted, recovery: w.newKey()})), a.key, planted)
+	w.refuse(ledger.NotAssociation, w.event(a.id, admission(&actor{key: planted, recovery: w.NewKey()})), a.key, planted)
 }
 
 func TestAdmission(t *testing.T) {
 	w := newWorld(t)
 	admit := func(change func(*custodyv1.PartyAdmit)) (*custodyv1.Event, []sign.PrivateKey) {
-		a := &actor{key: w.newKey(), recovery: w.newKey()}
+		a := &actor{key: w.NewKey(), recovery: w.NewKey()}
 		body := admission(a)
 		change(body)
 		return w.event(w.antwerp.id, body), []sign.PrivateKey{w.antwerp.key, a.key, a.recovery}
@@ -459,7 +459,7 @@ func TestSuspensionBlocksWhenNoSponsorStands(t *testing.T) {
 }
 
 func (w *world) itemOf(offer ledger.EventID) ledger.ItemID {
-	for id, item := range w.state.Items {
+	for id, item := range w.Items {
 		if item.Last == offer {
 			return id
 		}
@@ -476,21 +476,21 @@ func TestTimes(t *testing.T) {
 		change(e)
 		return e
 	}
-	w.refuse(ledger.EventExpired, edge(func(e *custodyv1.Event) { e.NotAfterMs = w.now - 1 }), a.key)
-	w.refuse(ledger.NotAfterTooFar, edge(func(e *custodyv1.Event) { e.NotAfterMs = w.now + ms(ledger.NotAfterMax) + 1 }), a.key)
-	w.refuse(ledger.OccurredAhead, edge(func(e *custodyv1.Event) { e.OccurredAtMs = w.now + ms(ledger.OccurredAheadMax) + 1 }), a.key)
+	w.refuse(ledger.EventExpired, edge(func(e *custodyv1.Event) { e.NotAfterMs = w.Now - 1 }), a.key)
+	w.refuse(ledger.NotAfterTooFar, edge(func(e *custodyv1.Event) { e.NotAfterMs = w.Now + ms(ledger.NotAfterMax) + 1 }), a.key)
+	w.refuse(ledger.OccurredAhead, edge(func(e *custodyv1.Event) { e.OccurredAtMs = w.Now + ms(ledger.OccurredAheadMax) + 1 }), a.key)
 	for _, change := range []func(*custodyv1.Event){
-		func(e *custodyv1.Event) { e.NotAfterMs = w.now },
-		func(e *custodyv1.Event) { e.NotAfterMs = w.now + ms(ledger.NotAfterMax) },
-		func(e *custodyv1.Event) { e.OccurredAtMs = w.now + ms(ledger.OccurredAheadMax) },
+		func(e *custodyv1.Event) { e.NotAfterMs = w.Now },
+		func(e *custodyv1.Event) { e.NotAfterMs = w.Now + ms(ledger.NotAfterMax) },
+		func(e *custodyv1.Event) { e.OccurredAtMs = w.Now + ms(ledger.OccurredAheadMax) },
 		func(e *custodyv1.Event) { e.OccurredAtMs = 1 },
 	} {
 		if outcome := w.submit(w.candidate(edge(change), a.key)); outcome.Rejection != nil {
 			t.Error(outcome.Rejection)
 		}
 	}
-	last := w.head.RecordedAt
-	w.now -= 60_000 // a leader whose clock is behind
+	last := w.Head.RecordedAt
+	w.Now -= 60_000 // a leader whose clock is behind
 	c := w.candidate(w.event(a.id, stone()), a.key)
 	if outcome := w.submit(c); outcome.Receipts[0].RecordedAt != last {
 		t.Errorf("time ran from %d to %d", last, outcome.Receipts[0].RecordedAt)
@@ -514,7 +514,7 @@ func TestTimesOfAnItem(t *testing.T) {
 			t.Fatal(outcome.Rejection)
 		}
 	}
-	born := w.now - 90*24*3600*1000
+	born := w.Now - 90*24*3600*1000
 	first := w.candidate(at(a, stone(), born), a.key)
 	if outcome := w.submit(first); outcome.Rejection != nil {
 		t.Fatal(outcome.Rejection)
@@ -527,22 +527,21 @@ func TestTimesOfAnItem(t *testing.T) {
 	record(at(a, dispute, born-skew), a)
 
 	damaged := &custodyv1.Incident{Item: w.on(item), Kind: custodyv1.IncidentKind_INCIDENT_KIND_DAMAGED}
-	record(at(a, damaged, w.now), a)
+	record(at(a, damaged, w.Now), a)
 	repaired := func() *custodyv1.Incident {
 		return &custodyv1.Incident{Item: w.on(item), Kind: custodyv1.IncidentKind_INCIDENT_KIND_REPAIRED}
 	}
-	w.refuse(ledger.OccurredBehind, at(a, repaired(), w.now-skew-1), a.key)
-	record(at(a, repaired(), w.now-skew), a)
+	w.refuse(ledger.OccurredBehind, at(a, repaired(), w.Now-skew-1), a.key)
+	record(at(a, repaired(), w.Now-skew), a)
 	damaged.Item = w.on(item) // clocks that are off do not add up
-	w.refuse(ledger.OccurredBehind, at(a, damaged, w.now-skew-1), a.key)
+	w.refuse(ledger.OccurredBehind, at(a, damaged, w.Now-skew-1), a.key)
 }
 
 func TestGroupsStandTogether(t *testing.T) {
 	w := newWorld(t)
 	a := w.dealer()
 	group := func(count uint32, spoil int) []ledger.Candidate {
-		w.nonce++
-		id := bytes.Repeat([]byte{byte(w.nonce)}, 16)
+		id := w.Unique(16)
 		var candidates []ledger.Candidate
 		for i := range count {
 			body := stone()
@@ -555,9 +554,9 @@ func TestGroupsStandTogether(t *testing.T) {
 		}
 		return candidates
 	}
-	before := w.head
+	before := w.Head
 	outcome := w.submit(group(3, 2)...)
-	if outcome.Rejection == nil || outcome.At != 2 || w.head != before {
+	if outcome.Rejection == nil || outcome.At != 2 || w.Head != before {
 		t.Fatalf("half a group: %+v", outcome)
 	}
 	whole := group(3, -1)
@@ -581,7 +580,7 @@ func TestPartyLinks(t *testing.T) {
 	changed := map[ledger.PartyID]uint64{}
 	check := func(parties ...ledger.PartyID) {
 		t.Helper()
-		entry, err := ledger.DecodeEntry(w.entries[len(w.entries)-1])
+		entry, err := ledger.DecodeEntry(w.Entries[len(w.Entries)-1])
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -594,7 +593,7 @@ func TestPartyLinks(t *testing.T) {
 			}
 		}
 	}
-	changes := func(party ledger.PartyID) { changed[party] = uint64(len(w.entries) - 1) }
+	changes := func(party ledger.PartyID) { changed[party] = uint64(len(w.Entries) - 1) }
 	a := w.dealer()
 	check(w.antwerp.id)
 	changes(a.id)
@@ -606,7 +605,7 @@ func TestPartyLinks(t *testing.T) {
 	w.do(w.mumbai.id, &custodyv1.PartySponsor{Party: b.id[:]}, w.mumbai.key)
 	check(w.mumbai.id, b.id)
 	changes(b.id)
-	clerk := w.newKey()
+	clerk := w.NewKey()
 	w.do(a.id, &custodyv1.KeyAdd{Key: clerk.Public().Bytes(), Scopes: uint32(ledger.ScopesAll)}, a.key, clerk)
 	check(a.id)
 	changes(a.id)
@@ -633,7 +632,7 @@ func TestLinksNameThePreviousEntryOfTheItem(t *testing.T) {
 	w.hand(other, a, b, sale)
 	w.hand(item, b, a, sale)
 	last := map[ledger.ItemID]uint64{}
-	for i, raw := range w.entries[1:] {
+	for i, raw := range w.Entries[1:] {
 		entry, err := ledger.DecodeEntry(raw)
 		if err != nil {
 			t.Fatal(err)
@@ -666,14 +665,14 @@ func TestUnknownRulesVersionStops(t *testing.T) {
 			t.Error("a sequencer guessed the rules of a later version")
 		}
 	}()
-	rules.NewSequencer(w.id, ledger.RulesVersionNewest+1, w.state, w.head)
+	rules.NewSequencer(w.ID, ledger.RulesVersionNewest+1, w.Memory, w.Head)
 }
 
 func TestLiveKeysAreBounded(t *testing.T) {
 	w := newWorld(t)
 	a := w.dealer()
 	add := func() (*custodyv1.KeyAdd, sign.PrivateKey) {
-		key := w.newKey()
+		key := w.NewKey()
 		return &custodyv1.KeyAdd{Key: key.Public().Bytes(), Scopes: uint32(ledger.ScopeReceive)}, key
 	}
 	var last sign.PrivateKey

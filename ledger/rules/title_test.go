@@ -17,7 +17,7 @@ func part(a *actor, parts uint32) *custodyv1.TitlePart {
 // clerk adds a key with some scopes to a party.
 func (w *world) clerk(a *actor, scopes ledger.Scopes) sign.PrivateKey {
 	w.t.Helper()
-	key := w.newKey()
+	key := w.NewKey()
 	w.do(a.id, &custodyv1.KeyAdd{Key: key.Public().Bytes(), Scopes: uint32(scopes)}, a.key, key)
 	return key
 }
@@ -48,7 +48,7 @@ func TestPartnersShareTheTitle(t *testing.T) {
 	w.refuse(ledger.MissingScope, w.event(b.id, share(nil, part(b, 1), part(a, 1))), weak, a.key)
 	refuse(ledger.NotOwner, b, both(), a.key)
 	refuse(ledger.AssociationExcluded, a, share(nil, part(a, 1), part(w.antwerp, 1)), w.antwerp.key)
-	refuse(ledger.UnknownKey, a, share(nil, part(a, 1), part(&actor{}, 1)), w.newKey())
+	refuse(ledger.UnknownKey, a, share(nil, part(a, 1), part(&actor{}, 1)), w.NewKey())
 	refuse(ledger.SharesInvalid, a, share(nil, part(a, 5)))                            // nothing changes
 	refuse(ledger.SharesInvalid, a, share(nil, part(a, 5), part(a, 1)))                // twice
 	refuse(ledger.SharesInvalid, a, share([]*actor{a}, part(a, 1)))                    // leaves and stays
@@ -82,7 +82,7 @@ func TestPartnersShareTheTitle(t *testing.T) {
 	w.do(a.id, share(nil, part(b, 1), part(a, 1)), a.key, b.key) // with the holder
 	w.registers(item)
 	w.holds(item, b, b)
-	if terms := w.state.Items[item].Terms; len(terms) != 0 {
+	if terms := w.Items[item].Terms; len(terms) != 0 {
 		t.Errorf("terms of its own goods: %+v", terms)
 	}
 
@@ -130,15 +130,15 @@ func TestReclaim(t *testing.T) {
 	}
 	refuse(ledger.OwnGoods, a, reclaim(a, w.antwerp), w.antwerp.key)
 	w.lend(item, a, b, memo)
-	until := w.state.Items[item].Terms[0].Until
+	until := w.Items[item].Terms[0].Until
 	w.lend(item, b, c, memo)
 	refuse(ledger.WrongSigners, a, reclaim(c, w.antwerp))
 	refuse(ledger.ForeignKey, a, reclaim(c, w.antwerp), w.mumbai.key)
 	refuse(ledger.NotAssociation, a, reclaim(c, b), b.key)
 	refuse(ledger.NotOverdue, a, reclaim(c, w.antwerp), w.antwerp.key)
-	w.now = until
+	w.Now = until
 	refuse(ledger.NotOverdue, a, reclaim(c, w.antwerp), w.antwerp.key)
-	w.now++
+	w.Now++
 	refuse(ledger.NotHolder, a, reclaim(b, w.antwerp), w.antwerp.key)
 	refuse(ledger.NotOwner, b, reclaim(c, w.antwerp), w.antwerp.key)
 	refuse(ledger.CountersignerInvalid, a, reclaim(c, w.mumbai), w.mumbai.key)
@@ -154,7 +154,7 @@ func TestReclaim(t *testing.T) {
 
 	// Who is suspended by all answers to any of its sponsors; who is not, to those that stand.
 	w.hand(item, a, b, service)
-	w.now += 5001
+	w.Now += 5001
 	w.do(w.mumbai.id, &custodyv1.PartySponsor{Party: b.id[:]}, w.mumbai.key)
 	w.do(w.antwerp.id, &custodyv1.PartySuspend{Party: b.id[:], Reason: 3}, w.antwerp.key)
 	refuse(ledger.CountersignerInvalid, a, reclaim(b, w.antwerp), w.antwerp.key)
@@ -163,7 +163,7 @@ func TestReclaim(t *testing.T) {
 	w.holds(item, a, a)
 
 	w.hand(item, a, c, carrier) // without an end
-	w.now += 1_000_000_000
+	w.Now += 1_000_000_000
 	refuse(ledger.NotOverdue, a, reclaim(c, w.antwerp), w.antwerp.key)
 	w.hand(item, c, a, returning)
 	w.do(a.id, &custodyv1.Release{Item: w.on(item), Reason: custodyv1.OutsideReason_OUTSIDE_REASON_LOAN, Country: "US"}, a.key)
@@ -184,9 +184,9 @@ func TestBorders(t *testing.T) {
 		}
 		return body
 	}
-	last := w.state.Items[item].Last
+	last := w.Items[item].Last
 	w.do(a.id, crossing(item, ledger.EventID{}), a.key)
-	if w.state.Items[item].Last == last {
+	if w.Items[item].Last == last {
 		t.Error("a crossing does not advance the item")
 	}
 	same, nowhere, wrong := crossing(item, ledger.EventID{}), crossing(item, ledger.EventID{}), crossing(item, ledger.EventID{})
@@ -214,7 +214,7 @@ func TestBorders(t *testing.T) {
 	w.do(a.id, &custodyv1.AttestWithdraw{Item: rocks[:], Attestation: certificate[:], Reason: 1}, a.key)
 	w.refuses(ledger.AttestationWithdrawn, a, crossing(rocks, certificate))
 	certificate = w.do(a.id, w.certificate(rocks, "BW1", 2_000_000, 2_000_000), a.key)
-	w.now += 10_001
+	w.Now += 10_001
 	w.refuses(ledger.PaperExpired, a, crossing(rocks, certificate))
 
 	ring := w.changes(a, &custodyv1.Transform{Process: assemble, Inputs: w.refs(item), Outputs: []*custodyv1.Output{{Form: custodyv1.Form_FORM_PIECE, Mass: massOf(46_000)}}})[0]
@@ -230,7 +230,7 @@ func TestBorders(t *testing.T) {
 func (w *world) certificate(item ledger.ItemID, number string, quantity, drawn uint64) *custodyv1.Attest {
 	return &custodyv1.Attest{
 		Item: item[:], Kind: custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE, Issuer: "Made up authority",
-		Country: number[:2], Number: number, DocumentSha256: bytes.Repeat([]byte{7}, 32), IssuedMs: w.now - 1, ExpiresMs: w.now + 10_000,
+		Country: number[:2], Number: number, DocumentSha256: bytes.Repeat([]byte{7}, 32), IssuedMs: w.Now - 1, ExpiresMs: w.Now + 10_000,
 		Claims:    []*custodyv1.ClaimMade{{Claim: custodyv1.Claim_CLAIM_MASS, Level: 2}, {Claim: custodyv1.Claim_CLAIM_ORIGIN, Level: 2}},
 		Countries: slices.Clone([]string{number[:2]}),
 		Quantity:  &custodyv1.Portion{Micrograms: quantity}, Drawn: &custodyv1.Portion{Micrograms: drawn},

@@ -1,29 +1,23 @@
 package rules_test
 
 import (
-	"encoding/binary"
 	"regexp"
 	"testing"
-	"time"
+
+	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/merkle"
-	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // world is a ledger without a node: rules, state and a clock that a test sets.
 type world struct {
-	t        testing.TB
-	id       ledger.LedgerID
-	state    *rules.Memory
-	head     ledger.Head
-	entries  [][]byte
-	now      uint64
-	nonce    uint64
-	seed     uint64
-	verifier *sign.Verifier
+	t testing.TB
+	*ledgertest.Ledger
+	founders []*actor
 	antwerp  *actor
 	mumbai   *actor
 }
@@ -35,129 +29,25 @@ type actor struct {
 	recovery sign.PrivateKey
 }
 
-const start = 1_800_000_000_000
+const start = ledgertest.Start
 
-func emptyWorld(t testing.TB) *world {
-	return &world{t: t, now: start, verifier: sign.NewVerifier(64), state: rules.NewMemory()}
-}
+func newWorld(t testing.TB) *world { return found(t, 2, 1, 1) }
 
-func newWorld(t testing.TB) *world {
-	w := emptyWorld(t)
-	g := &ledger.Genesis{Format: ledger.GenesisFormat, Name: "rules.example.org", CreatedMs: start, RulesVersion: 1, Quorum: 1}
-	for _, name := range []string{"antwerp.example.org", "mumbai.example.org"} {
-		a := &actor{key: w.newKey()}
-		a.id = ledger.NewPartyID(a.key.Public().ID())
-		g.Associations = append(g.Associations, ledger.Association{Name: name, Country: "BE", GovernanceKeys: []string{ledger.KeyText(a.key.Public())}})
-		if w.antwerp == nil {
-			w.antwerp = a
-		} else {
-			w.mumbai = a
-		}
+// found makes a world of two associations or more, of which the first have nodes.
+func found(t testing.TB, associations, nodes, quorum int) *world {
+	w := &world{t: t, Ledger: ledgertest.New(t, associations, func(g *ledger.Genesis) {
+		g.Nodes, g.Quorum = g.Nodes[:nodes], uint32(quorum)
+	})}
+	for _, a := range w.Founders {
+		w.founders = append(w.founders, &actor{id: a.ID, key: a.Key})
 	}
-	g.Nodes = []ledger.Node{{
-		ID: "a", Association: "antwerp.example.org", PeerAddress: "127.0.0.1:1", ClientAddress: "127.0.0.1:2", Incarnation: "0123456789abcdef",
-		TLSKeySHA256: "00000000000000000000000000000000000000000000000000000000000000aa",
-		LogKey:       ledger.KeyText(w.newKey().Public()), CosignerKey: ledger.KeyText(w.newKey().Public()), StatementKey: ledger.KeyText(w.newKey().Public()),
-	}}
-	w.found(g)
+	w.antwerp, w.mumbai = w.founders[0], w.founders[1]
 	return w
-}
-
-// found writes entry 0.
-func (w *world) found(g *ledger.Genesis) {
-	file, err := g.Encode()
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	w.id = ledger.GenesisID(file)
-	w.state.Write(rules.Genesis(g))
-	entry, err := g.Entry(file).Encode()
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	w.entries = append(w.entries, entry)
-	w.head = ledger.Head{Size: 1, LastLeaf: merkle.LeafHash(entry), RecordedAt: start}
-}
-
-func (w *world) newKey() sign.PrivateKey {
-	w.seed++
-	var seed [32]byte
-	binary.BigEndian.PutUint64(seed[:], w.seed)
-	key, err := sign.NewPrivateKey(seed[:])
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	return key
 }
 
 // event fills an envelope around a body.
 func (w *world) event(party ledger.PartyID, body any) *custodyv1.Event {
-	w.nonce++
-	nonce := binary.BigEndian.AppendUint64(make([]byte, 8), w.nonce)
-	e := &custodyv1.Event{LedgerId: w.id[:], Party: party[:], Nonce: nonce, OccurredAtMs: w.now, NotAfterMs: w.now + uint64(ledger.NotAfterDefault/time.Millisecond)}
-	switch b := body.(type) {
-	case *custodyv1.PartyAdmit:
-		e.Body = &custodyv1.Event_PartyAdmit{PartyAdmit: b}
-		e.Commitments = []*custodyv1.Commitment{{Field: custodyv1.PrivateField_PRIVATE_FIELD_LEGAL_NAME, Hash: make([]byte, 32)}}
-	case *custodyv1.PartySponsor:
-		e.Body = &custodyv1.Event_PartySponsor{PartySponsor: b}
-	case *custodyv1.PartySuspend:
-		e.Body = &custodyv1.Event_PartySuspend{PartySuspend: b}
-	case *custodyv1.KeyAdd:
-		e.Body = &custodyv1.Event_KeyAdd{KeyAdd: b}
-	case *custodyv1.KeyRevoke:
-		e.Body = &custodyv1.Event_KeyRevoke{KeyRevoke: b}
-	case *custodyv1.PolicyPropose:
-		e.Body = &custodyv1.Event_PolicyPropose{PolicyPropose: b}
-	case *custodyv1.PolicyApprove:
-		e.Body = &custodyv1.Event_PolicyApprove{PolicyApprove: b}
-	case *custodyv1.ItemRegister:
-		e.Body = &custodyv1.Event_ItemRegister{ItemRegister: b}
-	case *custodyv1.ItemVoid:
-		e.Body = &custodyv1.Event_ItemVoid{ItemVoid: b}
-	case *custodyv1.Offer:
-		e.Body = &custodyv1.Event_Offer{Offer: b}
-	case *custodyv1.Accept:
-		e.Body = &custodyv1.Event_Accept{Accept: b}
-	case *custodyv1.Decline:
-		e.Body = &custodyv1.Event_Decline{Decline: b}
-	case *custodyv1.Withdraw:
-		e.Body = &custodyv1.Event_Withdraw{Withdraw: b}
-	case *custodyv1.Release:
-		e.Commitments = []*custodyv1.Commitment{{Field: custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY, Hash: make([]byte, 32)}}
-		e.Body = &custodyv1.Event_Release{Release: b}
-	case *custodyv1.Reenter:
-		e.Body = &custodyv1.Event_Reenter{Reenter: b}
-	case *custodyv1.Transform:
-		e.Body = &custodyv1.Event_Transform{Transform: b}
-	case *custodyv1.Reweigh:
-		e.Body = &custodyv1.Event_Reweigh{Reweigh: b}
-	case *custodyv1.Correct:
-		e.Body = &custodyv1.Event_Correct{Correct: b}
-	case *custodyv1.Reclaim:
-		e.Body = &custodyv1.Event_Reclaim{Reclaim: b}
-	case *custodyv1.Share:
-		e.Body = &custodyv1.Event_Share{Share: b}
-	case *custodyv1.BorderCross:
-		e.Body = &custodyv1.Event_BorderCross{BorderCross: b}
-	case *custodyv1.Attest:
-		e.Body = &custodyv1.Event_Attest{Attest: b}
-	case *custodyv1.AttestWithdraw:
-		e.Body = &custodyv1.Event_AttestWithdraw{AttestWithdraw: b}
-	case *custodyv1.Dispute:
-		e.Body = &custodyv1.Event_Dispute{Dispute: b}
-	case *custodyv1.Ruling:
-		e.Body = &custodyv1.Event_Ruling{Ruling: b}
-	case *custodyv1.Hold:
-		e.Body = &custodyv1.Event_Hold{Hold: b}
-	case *custodyv1.HoldRelease:
-		e.Body = &custodyv1.Event_HoldRelease{HoldRelease: b}
-	case *custodyv1.Incident:
-		e.Body = &custodyv1.Event_Incident{Incident: b}
-	default:
-		w.t.Fatalf("no event for %T", body)
-	}
-	return e
+	return w.Event(party, body.(proto.Message))
 }
 
 // candidate signs, decodes and verifies an event.
@@ -167,30 +57,20 @@ func (w *world) candidate(message *custodyv1.Event, keys ...sign.PrivateKey) led
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	event, rejection := ledger.DecodeEvent(1, signed)
-	if rejection != nil {
-		w.t.Fatal(rejection)
-	}
-	verified, rejections := ledger.Verify(w.verifier, []*ledger.Event{event})
-	if rejections[0] != nil {
-		w.t.Fatal(rejections[0])
-	}
-	return ledger.Candidate{VerifiedEvent: verified[0]}
+	submission, rejection := play.Decode(signed)
+	w.Want("", rejection)
+	w.Want("", submission[0].CheckVersion(ledger.RulesVersion1))
+	return submission[0]
 }
 
 // submit records candidates as one submission.
 func (w *world) submit(candidates ...ledger.Candidate) ledger.Outcome {
-	s := rules.NewSequencer(w.id, 1, w.state, w.head)
-	outcome, appended := s.Append(candidates, w.now)
-	if outcome.Rejection != nil && (len(appended) > 0 || s.Head() != w.head || len(s.Changes().Items)+len(s.Changes().Parties)+len(s.Changes().Keys) > 0) {
+	s := w.Sequencer()
+	outcome, appended := s.Append(candidates, w.Now)
+	if outcome.Rejection != nil && (len(appended) > 0 || s.Head() != w.Head || len(s.Changes().Items)+len(s.Changes().Parties)+len(s.Changes().Keys) > 0) {
 		w.t.Fatalf("refused with %v but something changed", outcome.Rejection)
 	}
-	for _, a := range appended {
-		w.state.Record(a.Candidate.ID, a.Entry.Index)
-		w.entries = append(w.entries, a.Bytes)
-	}
-	w.state.Write(s.Changes())
-	w.head = s.Head()
+	w.Commit(s, appended...)
 	return outcome
 }
 
@@ -229,7 +109,7 @@ var seen = map[ledger.Reason]bool{}
 // dealer admits a party.
 func (w *world) dealer() *actor {
 	w.t.Helper()
-	a := &actor{key: w.newKey(), recovery: w.newKey()}
+	a := &actor{key: w.NewKey(), recovery: w.NewKey()}
 	a.id = ledger.NewPartyID(a.key.Public().ID())
 	w.do(w.antwerp.id, admission(a), w.antwerp.key, a.key, a.recovery)
 	return a
@@ -258,14 +138,14 @@ func (w *world) stone(owner *actor) ledger.ItemID {
 
 // on names an item with its last event.
 func (w *world) on(item ledger.ItemID) *custodyv1.ItemRef {
-	last := w.state.Items[item].Last
+	last := w.Items[item].Last
 	return &custodyv1.ItemRef{Item: item[:], Prev: last[:]}
 }
 
 func (w *world) offerOf(item ledger.ItemID, to *actor, mode custodyv1.Mode) *custodyv1.Offer {
-	o := &custodyv1.Offer{Item: w.on(item), To: to.id[:], Mode: mode, ExpiresAtMs: w.now + 1000}
+	o := &custodyv1.Offer{Item: w.on(item), To: to.id[:], Mode: mode, ExpiresAtMs: w.Now + 1000}
 	if mode == custodyv1.Mode_MODE_MEMO || mode == custodyv1.Mode_MODE_SERVICE || mode == custodyv1.Mode_MODE_LOAN {
-		o.UntilMs = w.now + 5000
+		o.UntilMs = w.Now + 5000
 	}
 	return o
 }
@@ -273,7 +153,7 @@ func (w *world) offerOf(item ledger.ItemID, to *actor, mode custodyv1.Mode) *cus
 // accept answers an offer that was made of an item, now or earlier.
 func (w *world) accept(item ledger.ItemID, offer ledger.EventID) *custodyv1.Accept {
 	var from ledger.PartyID
-	for _, o := range w.state.Items[item].Offers {
+	for _, o := range w.Items[item].Offers {
 		if o.Event == offer {
 			from = o.From
 		}
@@ -290,7 +170,7 @@ func (w *world) hand(item ledger.ItemID, from, to *actor, mode custodyv1.Mode) {
 
 func (w *world) holds(item ledger.ItemID, holder, owner *actor) {
 	w.t.Helper()
-	i := w.state.Items[item]
+	i := w.Items[item]
 	if !i.Custody.Is(holder.id) || !i.Owner().Is(owner.id) {
 		w.t.Fatalf("custody %+v title %+v, want holder %s owner %s", i.Custody, i.Title, holder.id, owner.id)
 	}
