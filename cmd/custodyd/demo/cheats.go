@@ -22,21 +22,15 @@ type cheat struct {
 }
 
 // cheats tries four that a rule stops, and one that no ledger can see.
-func (p *play) cheats(ctx context.Context, act *story.Act) error {
-	attempts, err := p.prepareCheats(ctx)
-	if err != nil {
-		return err
-	}
+func (p *play) cheats(ctx context.Context, act *story.Act) {
+	attempts := p.prepareCheats(ctx)
 	table := &story.Table{Columns: []string{"cheat", "reason", "rule"}}
 	for _, c := range attempts {
-		output, err := p.custody(ctx, exitRefused, append(c.command, "--key", keyPath(c.by))...)
-		if err != nil {
-			return err
-		}
+		output := p.custody(ctx, exitRefused, append(c.command, "--key", keyPath(c.by))...)
 		sentence, _, _ := strings.Cut(strings.TrimPrefix(output.Text, "custody: "), "\n")
 		sentence, found := strings.CutSuffix(sentence, " ["+string(c.reason)+"]")
 		if !found {
-			return fmt.Errorf("%s: expected %s, got\n%s", c.attempt, c.reason, output.Text)
+			failf("%s: expected %s, got\n%s", c.attempt, c.reason, output.Text)
 		}
 		table.Rows = append(table.Rows, []string{c.attempt, string(c.reason), sentence})
 	}
@@ -46,24 +40,14 @@ func (p *play) cheats(ctx context.Context, act *story.Act) error {
 		{Table: table},
 		story.Text("In this story the 2 g of gold called recycled were mined in a country under sanctions. Nothing on the ledger tells, and the next act does not claim that it does."),
 	}
-	return nil
 }
 
 // prepareCheats registers what the cheats are made with.
-func (p *play) prepareCheats(ctx context.Context) ([]cheat, error) {
+func (p *play) prepareCheats(ctx context.Context) []cheat {
 	miner, seller := p.ring.guests[mine], p.dealers[meleeDealer]
-	rough, err := p.registers(ctx, miner, "produced", "mass=9ct material=diamond nature=natural stage=rough origin=BW")
-	if err != nil {
-		return nil, err
-	}
-	grown, err := p.registers(ctx, seller, "bought-from-non-member", "mass=0.5ct count=50 material=diamond nature=lab-grown stage=polished")
-	if err != nil {
-		return nil, err
-	}
-	mixed, err := p.mix(ctx, seller)
-	if err != nil {
-		return nil, err
-	}
+	rough := p.registers(ctx, miner, "produced", "mass=9ct material=diamond nature=natural stage=rough origin=BW")
+	grown := p.registers(ctx, seller, "bought-from-non-member", "mass=0.5ct count=50 material=diamond nature=lab-grown stage=polished")
+	mixed := p.mix(ctx, seller)
 	return []cheat{
 		{"the ring's diamond is sold once more, by the mine", miner, ledger.NotHolder,
 			[]string{"send", p.ring.stone, "--to", seller.Party().String(), "--mode", "sale"}},
@@ -72,22 +56,16 @@ func (p *play) prepareCheats(ctx context.Context) ([]cheat, error) {
 			[]string{"transform", "merge", p.ring.melee, grown, "--out", "mass=1.9ct count=155"}},
 		{"1 ct from BW mixed with 1 ct from RU comes out as 1.9 ct from BW", seller, ledger.AllocationInvalid,
 			[]string{"transform", "split", mixed, "--out", "mass=1.9ct form=bulk from=1:1.9ct", "--out", "mass=0.1ct form=bulk from=2:0.1ct"}},
-	}, nil
+	}
 }
 
 // mix merges melee of two countries.
-func (p *play) mix(ctx context.Context, seller trade.Dealer) (string, error) {
+func (p *play) mix(ctx context.Context, seller trade.Dealer) string {
 	var items []string
 	for _, country := range []string{"BW", "RU"} {
-		item, err := p.registers(ctx, seller, "bought-from-non-member", "mass=1ct form=bulk material=diamond nature=natural stage=polished origin="+country)
-		if err != nil {
-			return "", err
-		}
+		item := p.registers(ctx, seller, "bought-from-non-member", "mass=1ct form=bulk material=diamond nature=natural stage=polished origin="+country)
 		items = append(items, item)
 	}
-	merged, err := p.types(ctx, seller, "transform", "merge", items[0], items[1], "--out", "mass=2ct form=bulk")
-	if err != nil {
-		return "", err
-	}
-	return merged.Outputs[0], nil
+	merged := p.types(ctx, seller, "transform", "merge", items[0], items[1], "--out", "mass=2ct form=bulk")
+	return merged.Outputs[0]
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"os/exec"
 	"strings"
@@ -15,12 +14,12 @@ import (
 
 // custody runs the program custody in the demo's folder, as somebody at a
 // keyboard would, and fails unless it exits with a status.
-func (p *play) custody(ctx context.Context, status int, arguments ...string) (*story.Output, error) {
+func (p *play) custody(ctx context.Context, status int, arguments ...string) *story.Output {
 	return p.run(ctx, ".", append(os.Environ(), p.environment()...), status, arguments...)
 }
 
 // run runs the program custody in a folder of the demo, with an environment.
-func (p *play) run(ctx context.Context, folder string, environment []string, status int, arguments ...string) (*story.Output, error) {
+func (p *play) run(ctx context.Context, folder string, environment []string, status int, arguments ...string) *story.Output {
 	var printed bytes.Buffer
 	command := exec.CommandContext(ctx, p.options.Custody, arguments...)
 	command.Dir = p.path(folder)
@@ -34,12 +33,12 @@ func (p *play) run(ctx context.Context, folder string, environment []string, sta
 	}
 	var exit *exec.ExitError
 	if err != nil && !errors.As(err, &exit) {
-		return nil, fmt.Errorf("%s: %w", output.Command, err)
+		failf("%s: %w", output.Command, err)
 	}
 	if output.Status != status {
-		return nil, fmt.Errorf("%s: exit status %d, expected %d:\n%s", output.Command, output.Status, status, output.Text)
+		failf("%s: exit status %d, expected %d:\n%s", output.Command, output.Status, status, output.Text)
 	}
-	return output, nil
+	return output
 }
 
 // environment says to the program custody which ledger is meant and where the

@@ -99,7 +99,7 @@ func Run(ctx context.Context, options Options) error {
 	case err != nil:
 		return fmt.Errorf("%w\n(everything lies in %s)", err, p.dir)
 	}
-	return p.ending(ctx)
+	return attempt(func() { p.ending(ctx) })
 }
 
 func emptyDir(dir string) (string, error) {
@@ -122,6 +122,8 @@ func emptyDir(dir string) (string, error) {
 // path gives a file of the demo.
 func (p *play) path(name string) string { return filepath.Join(p.dir, name) }
 
+func (p *play) write(name string, content []byte) { check(os.WriteFile(p.path(name), content, 0o600)) }
+
 func (p *play) close() {
 	for _, page := range p.pages {
 		_ = errors.Join(page.Process.Kill(), page.Wait()) // Ctrl-C may have ended it already
@@ -138,7 +140,7 @@ func (p *play) close() {
 func (p *play) acts(ctx context.Context) error {
 	for number, act := range []struct {
 		title string
-		play  func(context.Context, *story.Act) error
+		play  func(context.Context, *story.Act)
 	}{
 		{"Three associations found a ledger", p.founding},
 		{"Five dealers are admitted", p.admission},
@@ -167,11 +169,11 @@ func (p *play) acts(ctx context.Context) error {
 	return nil
 }
 
-func (p *play) act(ctx context.Context, number int, title string, perform func(context.Context, *story.Act) error) error {
+func (p *play) act(ctx context.Context, number int, title string, perform func(context.Context, *story.Act)) error {
 	p.told.Begin(number, title)
 	act := story.Act{Number: number, Title: title}
 	begun := time.Now()
-	if err := perform(ctx, &act); err != nil {
+	if err := attempt(func() { perform(ctx, &act) }); err != nil {
 		return err
 	}
 	act.Took = time.Since(begun)
@@ -182,39 +184,31 @@ func (p *play) act(ctx context.Context, number int, title string, perform func(c
 
 // ending writes the page and says the last line. Without Options.Exit the nodes
 // serve until ctx ends or one of them stops by itself.
-func (p *play) ending(ctx context.Context) error {
+func (p *play) ending(ctx context.Context) {
 	p.facts()
 	if !p.options.Exit {
 		p.story.Commands = p.commands()
 	}
 	page := p.path("index.html")
-	if err := p.writePage(page); err != nil {
-		return err
-	}
+	p.writePage(page)
 	out := p.options.Out
 	fmt.Fprintf(out, "\nThe story as a page: %s\n", page)
-	if err := p.certify(ctx); err != nil {
-		return err
-	}
+	p.certify(ctx)
 	p.tellFiles()
 	summary := fmt.Sprintf("events %d, transfers %d, nodes %d, root %s, audit: ok",
 		p.final.Size-1, p.transfers, len(p.net.Nodes()), p.final.Root)
 	if p.options.Exit {
-		if err := p.net.Stop(ctx); err != nil {
-			return err
-		}
+		check(p.net.Stop(ctx))
 		fmt.Fprintln(out, summary)
-		return nil
+		return
 	}
 	fmt.Fprintf(out, "%s\n\nThe nodes go on serving. Talk to them:\n", summary)
 	for _, command := range p.story.Commands {
 		fmt.Fprintf(out, "\n  # %s\n  %s\n", command.What, command.Line)
 	}
-	if err := p.openPages(ctx); err != nil {
-		return err
-	}
+	p.openPages(ctx)
 	fmt.Fprintf(out, "\n%s\n", readyLine)
-	return p.serve(ctx)
+	p.serve(ctx)
 }
 
 // tellFiles says where the files lie that prove something to others.
@@ -234,21 +228,16 @@ func (p *play) tellFiles() {
 
 const readyLine = "Press Ctrl-C to stop them."
 
-func (p *play) writePage(path string) error {
-	f, err := os.Create(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(p.story.WritePage(f), f.Close())
+func (p *play) writePage(path string) {
+	f := must(os.Create(path))
+	check(errors.Join(p.story.WritePage(f), f.Close()))
 }
 
 // serve waits for the end and then stops the nodes.
-func (p *play) serve(ctx context.Context) error {
-	if err := p.net.Wait(ctx); err != nil {
-		return err
-	}
+func (p *play) serve(ctx context.Context) {
+	check(p.net.Wait(ctx))
 	fmt.Fprintln(p.options.Out, "Stopping.")
-	return p.net.Stop(context.WithoutCancel(ctx))
+	check(p.net.Stop(context.WithoutCancel(ctx)))
 }
 
 func (p *play) facts() {

@@ -2,7 +2,6 @@ package demo
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -27,44 +26,22 @@ const (
 
 // finality sells the stone whose history is told once more and waits until the
 // sale is final. Before that the seller fetches a file about it.
-func (p *play) finality(ctx context.Context, act *story.Act) error {
+func (p *play) finality(ctx context.Context, act *story.Act) {
 	for _, name := range []string{sellerDir, buyerDir} {
-		if err := os.Mkdir(p.path(name), 0o700); err != nil {
-			return err
-		}
+		check(os.Mkdir(p.path(name), 0o700))
 	}
-	stone, seller, err := p.stoneAndOwner(ctx, p.stones[longest].Item)
-	if err != nil {
-		return err
-	}
+	stone, seller := p.stoneAndOwner(ctx, p.stones[longest].Item)
 	p.seller = seller
-	if _, err := p.waitFinal(ctx, client.ReceiptQuery{Event: stone.Prev}); err != nil {
-		return err
-	}
-	if _, err := p.custody(ctx, 0, "bundle", stone.Item.String(), "-o", sellerDir+"/"+bundleFile); err != nil {
-		return err
-	}
+	p.waitFinal(ctx, client.ReceiptQuery{Event: stone.Prev})
+	p.custody(ctx, 0, "bundle", stone.Item.String(), "-o", sellerDir+"/"+bundleFile)
 	buyer := p.dealers[shop]
-	if _, err := p.sendOn(ctx, &stone, seller, buyer); err != nil {
-		return err
-	}
-	accept, err := buyer.Accept(stone.ItemRef, stone.Offer, seller.Party())
-	if err != nil {
-		return err
-	}
-	if err := p.append(ctx, accept); err != nil {
-		return err
-	}
+	check(p.append(ctx, must(stone.Send(seller, buyer, custodyv1.Mode_MODE_SALE))))
+	accept := must(buyer.Accept(stone.ItemRef, stone.Offer, seller.Party()))
+	check(p.append(ctx, accept))
 	committed := time.Now()
-	final, err := p.waitFinal(ctx, client.ReceiptQuery{Event: accept.ID(), Signed: &accept})
-	if err != nil {
-		return err
-	}
+	final := p.waitFinal(ctx, client.ReceiptQuery{Event: accept.ID(), Signed: &accept})
 	took := time.Since(committed)
-	receipt, err := p.custody(ctx, 0, "receipt", accept.ID().String(), "--proof", buyerDir+"/"+proofFile)
-	if err != nil {
-		return err
-	}
+	receipt := p.custody(ctx, 0, "receipt", accept.ID().String(), "--proof", buyerDir+"/"+proofFile)
 	act.Sentence = fmt.Sprintf("%s sells the stone to %s; the sale is final %s after it was recorded, when %s had signed one checkpoint over it.",
 		p.nameOf(seller.Party()), p.nameOf(buyer.Party()), story.Seconds(took), strings.Join(p.cosigners(final), ", "))
 	act.Details = []story.Detail{
@@ -72,44 +49,28 @@ func (p *play) finality(ctx context.Context, act *story.Act) error {
 			"and signed what the whole ledger comes to. None can take that back without signing a contradiction, and a contradiction is proof against it."),
 		{Output: receipt},
 	}
-	return nil
 }
 
 // stoneAndOwner gives an item as it stands, and the dealer who has it.
-func (p *play) stoneAndOwner(ctx context.Context, item ledger.ItemID) (trade.Stone, trade.Dealer, error) {
-	response, err := p.client.GetItem(ctx, item, client.Linearizable)
-	if err != nil {
-		return trade.Stone{}, trade.Dealer{}, err
-	}
+func (p *play) stoneAndOwner(ctx context.Context, item ledger.ItemID) (trade.Stone, trade.Dealer) {
+	response := must(p.client.GetItem(ctx, item, client.Linearizable))
 	view := response.Item
 	for _, dealer := range p.dealers {
 		if party := dealer.Party(); string(view.Custody.GetParty()) == string(party[:]) {
-			return trade.Stone{ItemRef: ledger.ItemRef{Item: item, Prev: ledger.EventID(view.Prev)}}, dealer, nil
+			return trade.Stone{ItemRef: ledger.ItemRef{Item: item, Prev: ledger.EventID(view.Prev)}}, dealer
 		}
 	}
-	return trade.Stone{}, trade.Dealer{}, fmt.Errorf("no dealer of the story holds item %s", item)
-}
-
-// sendOn offers a stone for sale; the stone moves on.
-func (p *play) sendOn(ctx context.Context, stone *trade.Stone, from, to trade.Dealer) (ledger.EventID, error) {
-	event, err := stone.Send(from, to, custodyv1.Mode_MODE_SALE)
-	if err != nil {
-		return ledger.EventID{}, err
-	}
-	return event.ID(), p.append(ctx, event)
+	panic(failure{fmt.Errorf("no dealer of the story holds item %s", item)})
 }
 
 // waitFinal gives the checkpoint that an event is final under, verified.
-func (p *play) waitFinal(ctx context.Context, query client.ReceiptQuery) (*checkpoint.Final, error) {
+func (p *play) waitFinal(ctx context.Context, query client.ReceiptQuery) *checkpoint.Final {
 	query.WaitFinal = true
-	state, err := p.client.ReceiptState(ctx, query)
-	if err != nil {
-		return nil, err
-	}
+	state := must(p.client.ReceiptState(ctx, query))
 	if state.Proof == nil {
-		return nil, errors.New("an event did not become final")
+		failf("an event did not become final")
 	}
-	return state.Proof.Final, nil
+	return state.Proof.Final
 }
 
 // cosigners names the associations that signed a checkpoint.

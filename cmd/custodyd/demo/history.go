@@ -64,14 +64,6 @@ func (h *history) step(event *ledger.Event) string {
 		return "declines it"
 	case *custodyv1.Withdraw:
 		return "withdraws the offer"
-	case *custodyv1.Release:
-		h.holder = "outside, " + body.Country
-		return "releases it to somebody outside the ledger"
-	case *custodyv1.Reenter:
-		h.holder = by
-		return "brings it back"
-	case *custodyv1.ItemVoid:
-		return "takes the registration back"
 	}
 	return fmt.Sprintf("%T", event.Body)
 }
@@ -103,17 +95,15 @@ func describe(body *custodyv1.ItemRegister) string {
 }
 
 // history tells the whole way of the stone that went through the most hands.
-func (p *play) history(ctx context.Context, act *story.Act) error {
+func (p *play) history(ctx context.Context, act *story.Act) {
 	stone := p.stones[longest]
 	var entries []client.Entry
 	for entry, err := range p.client.History(ctx, stone.Item, client.Linearizable) {
-		if err != nil {
-			return err
-		}
+		check(err)
 		entries = append(entries, entry)
 	}
 	if want := 1 + 2*len(routes[longest]); len(entries) < want {
-		return fmt.Errorf("the history of item %s has %d entries, expected %d or more", stone.Item, len(entries), want)
+		failf("the history of item %s has %d entries, expected %d or more", stone.Item, len(entries), want)
 	}
 	hands := map[string]bool{}
 	table := historyTable("Times are UTC, of the ledger. The price and the legal names are not in it: only salted hashes of them are.", p.nameOf, entries)
@@ -122,7 +112,6 @@ func (p *play) history(ctx context.Context, act *story.Act) error {
 	}
 	act.Sentence = fmt.Sprintf("One stone's %d entries tell who held it and who owned it after each, through %d hands; links from entry to entry prove that none is left out.", len(entries), len(hands))
 	act.Details = []story.Detail{story.Text("It is " + stoneName(longest) + "."), {Table: table}}
-	return nil
 }
 
 // stoneName calls the stone at a position of the spreadsheet what a dealer would.

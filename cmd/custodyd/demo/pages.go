@@ -22,13 +22,10 @@ const (
 const supplier = 1
 
 // typesAll has a dealer of the cast type command lines.
-func (p *play) typesAll(ctx context.Context, dealer int, lines ...[]string) error {
+func (p *play) typesAll(ctx context.Context, dealer int, lines ...[]string) {
 	for _, line := range lines {
-		if _, err := p.custody(ctx, 0, append(line, "--key", keyPath(p.dealers[dealer]))...); err != nil {
-			return err
-		}
+		p.custody(ctx, 0, append(line, "--key", keyPath(p.dealers[dealer]))...)
 	}
-	return nil
 }
 
 // businessName makes "Corner Shop" of corner-shop.example.org.
@@ -48,8 +45,8 @@ func (p *play) letterhead(dealer int) []string {
 func (p *play) site() string { return "http://" + p.net.Nodes()[0].HTTPAddress }
 
 // certify writes what the ring's buyer gets. It records nothing.
-func (p *play) certify(ctx context.Context) error {
-	return p.typesAll(ctx, shop,
+func (p *play) certify(ctx context.Context) {
+	p.typesAll(ctx, shop,
 		p.letterhead(shop),
 		[]string{"label", p.ring.piece, "--name", "ring", "--stock", "R-1"},
 		[]string{"paper", "certificate", p.ring.piece, "--html", ringCertificate, "--site", p.site()},
@@ -58,7 +55,7 @@ func (p *play) certify(ctx context.Context) error {
 }
 
 // beginDay gives shop and supplier something to answer, something on memo, and a sale.
-func (p *play) beginDay(ctx context.Context) error {
+func (p *play) beginDay(ctx context.Context) {
 	for _, dealer := range []int{shop, supplier} {
 		lines := [][]string{p.letterhead(dealer)}
 		for other := range p.dealers {
@@ -66,9 +63,7 @@ func (p *play) beginDay(ctx context.Context) error {
 				lines = append(lines, []string{"contact", "add", p.businessName(other), p.dealers[other].Party().String()})
 			}
 		}
-		if err := p.typesAll(ctx, dealer, lines...); err != nil {
-			return err
-		}
+		p.typesAll(ctx, dealer, lines...)
 	}
 	const stone = "register --nature natural --acquired stock-before-joining --lab EXAMPLE "
 	for _, step := range []struct {
@@ -86,41 +81,29 @@ func (p *play) beginDay(ctx context.Context) error {
 		{supplier, "receive 2300000033"},
 		{shop, "sell CS-B --to Example-Customer --price 6400EUR --invoice 214 --paid cash:3200EUR --yes"},
 	} {
-		if err := p.typesAll(ctx, step.dealer, strings.Fields(step.line)); err != nil {
-			return err
-		}
+		p.typesAll(ctx, step.dealer, strings.Fields(step.line))
 	}
-	return nil
 }
 
 // openPages runs 'custody open' for shop and supplier until close, and prints the addresses.
-func (p *play) openPages(ctx context.Context) error {
-	if err := p.beginDay(ctx); err != nil {
-		return err
-	}
+func (p *play) openPages(ctx context.Context) {
+	p.beginDay(ctx)
 	fmt.Fprint(p.options.Out, "\nOr click through a made-up day in your browser:\n\n")
 	for _, dealer := range []int{supplier, shop} {
-		address, err := p.openPage(ctx, dealer)
-		if err != nil {
-			return fmt.Errorf("custody open: %w", err)
-		}
+		address := p.openPage(ctx, dealer)
 		fmt.Fprintf(p.options.Out, "The page of %s: %s\n", p.businessName(dealer), address)
 	}
-	return nil
 }
 
-func (p *play) openPage(ctx context.Context, dealer int) (address string, err error) {
+func (p *play) openPage(ctx context.Context, dealer int) (address string) {
 	command := exec.CommandContext(ctx, p.options.Custody, "open", "--no-browser", "-o", "json", "--key", p.path(keyPath(p.dealers[dealer])))
 	command.Dir, command.Env, command.Stderr = p.dir, append(os.Environ(), p.environment()...), os.Stderr
-	printed, err := command.StdoutPipe()
-	if err != nil {
-		return "", err
-	}
-	if err := command.Start(); err != nil {
-		return "", err
-	}
+	printed := must(command.StdoutPipe())
+	check(command.Start())
 	p.pages = append(p.pages, command)
 	var page struct{ Address string }
-	err = json.NewDecoder(printed).Decode(&page)
-	return page.Address, err
+	if err := json.NewDecoder(printed).Decode(&page); err != nil {
+		failf("custody open: %w", err)
+	}
+	return page.Address
 }

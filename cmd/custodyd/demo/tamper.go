@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custodyd/demo/story"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -30,31 +29,15 @@ type forgery struct {
 
 // tamper changes one byte of one entry in a copy of a node's data and has the
 // copy audited.
-func (p *play) tamper(ctx context.Context, act *story.Act) error {
+func (p *play) tamper(ctx context.Context, act *story.Act) {
 	node := p.net.Nodes()[len(p.net.Nodes())-1]
 	const honest, forged = "copy", "copy-with-a-flipped-byte"
-	if err := p.copyData(ctx, node, p.path(honest)); err != nil {
-		return err
-	}
-	f, err := p.chooseForgery(ctx)
-	if err != nil {
-		return err
-	}
-	before, after, err := p.forge(p.path(honest+"/ledger"), p.path(forged+"/ledger"), f)
-	if err != nil {
-		return fmt.Errorf("change a byte in the copy: %w", err)
-	}
-	good, err := p.custody(ctx, 0, "audit", "--data", honest)
-	if err != nil {
-		return err
-	}
-	bad, err := p.custody(ctx, exitTampered, "audit", "--data", forged)
-	if err != nil {
-		return err
-	}
-	if !strings.Contains(bad.Text, fmt.Sprintf("entry %d:", f.index)) {
-		return fmt.Errorf("the audit of the changed copy does not name entry %d:\n%s", f.index, bad.Text)
-	}
+	p.copyData(ctx, node, p.path(honest))
+	f := p.chooseForgery(ctx)
+	before, after := p.forge(p.path(honest+"/ledger"), p.path(forged+"/ledger"), f)
+	good := p.custody(ctx, 0, "audit", "--data", honest)
+	bad := p.custody(ctx, exitTampered, "audit", "--data", forged)
+	mustSay(bad, fmt.Sprintf("entry %d:", f.index))
 	act.Sentence = fmt.Sprintf("In a copy of %s's data one byte of entry %d is changed, %s, and the audit of the copy names entry %d.",
 		node.Member.Node, f.index, f.what, f.index)
 	act.Details = []story.Detail{
@@ -64,32 +47,23 @@ func (p *play) tamper(ctx context.Context, act *story.Act) error {
 			f.at, f.index, before, after)),
 		{Output: bad},
 	}
-	return nil
 }
 
 // copyData stops a node, copies its ledger and starts it again, so that the
 // copy is of one moment.
-func (p *play) copyData(ctx context.Context, node *localnet.Node, to string) error {
-	if err := node.Stop(ctx); err != nil {
-		return err
-	}
-	if err := os.CopyFS(to, os.DirFS(node.DataDir())); err != nil {
-		return err
-	}
-	if err := node.Restart(ctx); err != nil {
-		return err
-	}
-	return node.WaitSize(ctx, p.final.Size)
+func (p *play) copyData(ctx context.Context, node *localnet.Node, to string) {
+	check(node.Stop(ctx))
+	check(os.CopyFS(to, os.DirFS(node.DataDir())))
+	check(node.Restart(ctx))
+	check(node.WaitSize(ctx, p.final.Size))
 }
 
 // chooseForgery picks the last sale of the stone whose history was told: the
 // byte to change is in the id of the buyer.
-func (p *play) chooseForgery(ctx context.Context) (forgery, error) {
+func (p *play) chooseForgery(ctx context.Context) forgery {
 	var f forgery
 	for entry, err := range p.client.History(ctx, p.stones[longest].Item, client.Linearizable) {
-		if err != nil {
-			return f, err
-		}
+		check(err)
 		offer, ok := entry.Event.Body.(*custodyv1.Offer)
 		if !ok || offer.Mode != custodyv1.Mode_MODE_SALE {
 			continue
@@ -101,40 +75,26 @@ func (p *play) chooseForgery(ctx context.Context) (forgery, error) {
 		}
 	}
 	if f.index == 0 {
-		return f, errors.New("no sale of the stone was found")
+		failf("no sale of the stone was found")
 	}
-	return f, nil
+	return f
 }
 
 // forge writes a copy of a ledger with one byte changed. Index, tree and head
 // of the copy are those of the honest ledger, as a liar would have them.
-func (p *play) forge(from, to string, f forgery) (before, after byte, err error) {
-	honest, err := store.Open(from, store.Options{ReadOnly: true})
-	if err != nil {
-		return 0, 0, err
-	}
+func (p *play) forge(from, to string, f forgery) (before, after byte) {
+	honest := must(store.Open(from, store.Options{ReadOnly: true}))
 	defer honest.Close()
-	if err := os.Mkdir(filepath.Dir(to), 0o700); err != nil {
-		return 0, 0, err
-	}
-	if err := store.Create(to, p.net.Genesis(), store.Options{}); err != nil {
-		return 0, 0, err
-	}
-	forged, err := store.Open(to, store.Options{})
-	if err != nil {
-		return 0, 0, err
-	}
-	defer func() { err = errors.Join(err, forged.Close()) }()
+	check(os.Mkdir(filepath.Dir(to), 0o700))
+	check(store.Create(to, p.net.Genesis(), store.Options{}))
+	forged := must(store.Open(to, store.Options{}))
+	defer func() { check(forged.Close()) }()
 	snapshot := honest.Snapshot()
 	defer snapshot.Close()
-	if err := forged.SetTarget(targetOf(honest, snapshot)); err != nil {
-		return 0, 0, err
-	}
-	before, after, err = p.replayForged(snapshot, forged, f)
-	if err != nil {
-		return 0, 0, err
-	}
-	return before, after, forged.AdoptTarget()
+	check(forged.SetTarget(targetOf(honest, snapshot)))
+	before, after = p.replayForged(snapshot, forged, f)
+	check(forged.AdoptTarget())
+	return before, after
 }
 
 // targetOf names the end of a ledger as a catch-up does.
@@ -149,29 +109,18 @@ func targetOf(s *store.Store, snapshot *store.Snapshot) ledger.Pointer {
 
 // replayForged runs a ledger through the rules and appends what they give to
 // the forged store, but for the one byte.
-func (p *play) replayForged(snapshot *store.Snapshot, forged *store.Store, f forgery) (before, after byte, err error) {
-	state, err := audit.Start(p.net.Genesis())
-	if err != nil {
-		return 0, 0, err
-	}
+func (p *play) replayForged(snapshot *store.Snapshot, forged *store.Store, f forgery) (before, after byte) {
+	state := must(audit.Start(p.net.Genesis()))
 	replayer := state.Replayer()
 	var raw []audit.Raw
-	err = snapshot.Entries(1, snapshot.Size(), func(_ uint64, entry []byte) error {
+	err := snapshot.Entries(1, snapshot.Size(), func(_ uint64, entry []byte) error {
 		raw = append(raw, audit.Raw{Entry: bytes.Clone(entry)})
 		return nil
 	})
-	if err != nil {
-		return 0, 0, err
-	}
-	confirmed, err := replayer.Replay(state, replayer.Verify(raw))
-	if err != nil {
-		return 0, 0, err
-	}
+	check(err)
+	confirmed := must(replayer.Replay(state, replayer.Verify(raw)))
 	state.Apply(confirmed)
-	rest, err := replayer.Finish(state, audit.TreeHead{Size: snapshot.Size(), Root: snapshot.Root()})
-	if err != nil {
-		return 0, 0, err
-	}
+	rest := must(replayer.Finish(state, audit.TreeHead{Size: snapshot.Size(), Root: snapshot.Root()}))
 	for i := range confirmed.Entries {
 		if e := &confirmed.Entries[i]; e.Entry.Index == f.index {
 			e.Bytes = bytes.Clone(e.Bytes)
@@ -180,5 +129,6 @@ func (p *play) replayForged(snapshot *store.Snapshot, forged *store.Store, f for
 			after = e.Bytes[f.at]
 		}
 	}
-	return before, after, errors.Join(forged.Append(confirmed), forged.Append(rest))
+	check(errors.Join(forged.Append(confirmed), forged.Append(rest)))
+	return before, after
 }

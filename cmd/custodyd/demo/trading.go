@@ -10,6 +10,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/custodyledger/custodyledger/cmd/custodyd/demo/story"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -45,37 +47,37 @@ func (t *trading) acknowledged(at time.Time) {
 
 // wait returns when count events are acknowledged. It fails if the load ends
 // before that.
-func (t *trading) wait(ctx context.Context, count int) error {
+func (t *trading) wait(ctx context.Context, count int) {
 	for {
 		t.mu.Lock()
 		have, changed := len(t.at), t.changed
 		t.mu.Unlock()
 		if have >= count {
-			return nil
+			return
 		}
 		select {
 		case <-changed:
 		case <-t.ended:
-			return errors.Join(t.err, fmt.Errorf("the trade ended after %d acknowledged events, expected %d", have, count))
+			check(errors.Join(t.err, fmt.Errorf("the trade ended after %d acknowledged events, expected %d", have, count)))
 		case <-ctx.Done():
-			return context.Cause(ctx)
+			check(context.Cause(ctx))
 		}
 	}
 }
 
 // gap is the longest time without an acknowledgement that contains a moment.
 // The load must have ended.
-func (t *trading) gap(moment time.Time) (time.Duration, error) {
+func (t *trading) gap(moment time.Time) time.Duration {
 	next, _ := slices.BinarySearchFunc(t.at, moment, time.Time.Compare)
 	if next == 0 || next == len(t.at) {
-		return 0, errors.New("no event was acknowledged before the kill, or none after it")
+		failf("no event was acknowledged before the kill, or none after it")
 	}
 	longest := t.at[next].Sub(t.at[next-1])
 	// What was on its way when the leader died may still arrive just after.
 	for i := next + 1; i < len(t.at) && t.at[i-1].Sub(moment) < 500*time.Millisecond; i++ {
 		longest = max(longest, t.at[i].Sub(t.at[i-1]))
 	}
-	return longest, nil
+	return longest
 }
 
 const chartSlice = 50 * time.Millisecond
@@ -98,81 +100,57 @@ func (t *trading) chart() *story.Chart {
 
 // readStones finds the item of every row of the spreadsheet, and the last event
 // on it.
-func (p *play) readStones(ctx context.Context) error {
+func (p *play) readStones(ctx context.Context) {
 	registrant := p.dealers[shop].Party()
 	last := map[ledger.ItemID]ledger.EventID{}
 	for view, err := range p.client.ListItems(ctx, client.ItemQuery{Registrant: &registrant}, client.Linearizable) {
-		if err != nil {
-			return err
-		}
+		check(err)
 		last[ledger.ItemID(view.Item)] = ledger.EventID(view.Prev)
 	}
-	f, err := os.Open(p.path(itemsFile))
-	if err != nil {
-		return err
-	}
+	f := must(os.Open(p.path(itemsFile)))
 	defer f.Close()
-	rows, err := csv.NewReader(f).ReadAll()
-	if err != nil {
-		return err
-	}
+	rows := must(csv.NewReader(f).ReadAll())
 	for _, row := range rows[1:] {
-		item, err := ledger.ParseItemID(row[2])
-		if err != nil {
-			return err
-		}
+		item := must(ledger.ParseItemID(row[2]))
 		prev, ok := last[item]
 		if !ok {
-			return fmt.Errorf("item %s of the spreadsheet is not on the ledger", item)
+			failf("item %s of the spreadsheet is not on the ledger", item)
 		}
 		p.stones = append(p.stones, trade.Stone{ItemRef: ledger.ItemRef{Item: item, Prev: prev}})
 	}
 	if len(p.stones) != stonesCount {
-		return fmt.Errorf("the ledger has %d stones of the shop, expected %d", len(p.stones), stonesCount)
+		failf("the ledger has %d stones of the shop, expected %d", len(p.stones), stonesCount)
 	}
-	return nil
 }
 
 // signRoutes signs everything that will happen to every stone.
-func (p *play) signRoutes() error {
+func (p *play) signRoutes() {
 	p.chains = make([]trade.Chain, travellers)
-	errs := make([]error, travellers)
-	var done sync.WaitGroup
-	const workers = 4
-	for w := range workers {
-		done.Go(func() {
-			for i := w; i < travellers; i += workers {
-				events, err := p.stones[i].Travel(p.dealers, routeOf(i))
-				p.chains[i], errs[i] = trade.Writes(events...), err
-			}
+	var signers errgroup.Group
+	for i := range travellers {
+		signers.Go(func() error {
+			events, err := p.stones[i].Travel(p.dealers, routeOf(i))
+			p.chains[i] = trade.Writes(events...)
+			return err
 		})
 	}
-	done.Wait()
-	return errors.Join(errs...)
+	check(signers.Wait())
 }
 
 // trade starts the load and comes back when part of it is acknowledged.
-func (p *play) trade(ctx context.Context, act *story.Act) error {
-	if err := p.readStones(ctx); err != nil {
-		return err
-	}
+func (p *play) trade(ctx context.Context, act *story.Act) {
+	p.readStones(ctx)
 	signing := time.Now()
-	if err := p.signRoutes(); err != nil {
-		return err
-	}
+	p.signRoutes()
 	signed := time.Since(signing)
 	t := &trading{ended: make(chan struct{}), changed: make(chan struct{})}
 	for _, chain := range p.chains {
 		t.total += len(chain)
 	}
-	if err := p.startTrade(ctx, t); err != nil {
-		return err
-	}
+	p.startTrade(ctx, t)
 	p.trading = t
 	before := t.total * 2 / 5
-	if err := t.wait(ctx, before); err != nil {
-		return err
-	}
+	t.wait(ctx, before)
 	took := time.Since(t.begun)
 	act.Sentence = fmt.Sprintf("%s stones are sold, sent on memo, returned and converted through four hands and more; "+
 		"the first %s of %s signed events are recorded in %s, %s a second.",
@@ -182,17 +160,13 @@ func (p *play) trade(ctx context.Context, act *story.Act) error {
 			"and is sent without waiting, over one stream to each node.", story.Seconds(signed))),
 		{Table: p.routesTable()},
 	}
-	return nil
 }
 
 // startTrade sends every chain, over one stream to each node.
-func (p *play) startTrade(ctx context.Context, t *trading) error {
+func (p *play) startTrade(ctx context.Context, t *trading) {
 	var clients []*client.Client
 	for i := range p.net.Nodes() {
-		c, err := p.net.NewClient(i)
-		if err != nil {
-			return err
-		}
+		c := must(p.net.NewClient(i))
 		clients = append(clients, c)
 	}
 	t.begun = time.Now()
@@ -206,7 +180,6 @@ func (p *play) startTrade(ctx context.Context, t *trading) error {
 			c.Close()
 		}
 	}()
-	return nil
 }
 
 // routesTable counts what is on its way.
@@ -233,36 +206,25 @@ func (p *play) routesTable() *story.Table {
 }
 
 // kill ends the leader's process while the load runs, and waits for the load.
-func (p *play) kill(ctx context.Context, act *story.Act) error {
-	leader, err := p.net.Leader(ctx)
-	if err != nil {
-		return err
-	}
+func (p *play) kill(ctx context.Context, act *story.Act) {
+	leader := must(p.net.Leader(ctx))
 	pid := leader.PID()
 	killed := time.Now()
 	leader.Kill()
 	p.killed = leader
 	p.trading.mark(killed, "leader killed")
-	next, err := p.net.Leader(ctx)
-	if err != nil {
-		return err
-	}
+	next := must(p.net.Leader(ctx))
 	p.trading.mark(time.Now(), "new leader known")
 	select {
 	case <-p.trading.ended:
 	case <-ctx.Done():
-		return context.Cause(ctx)
+		check(context.Cause(ctx))
 	}
-	if err := p.trading.err; err != nil {
-		return err
-	}
+	check(p.trading.err)
 	if have := len(p.trading.at); have != p.trading.total {
-		return fmt.Errorf("%d of %d events were acknowledged", have, p.trading.total)
+		failf("%d of %d events were acknowledged", have, p.trading.total)
 	}
-	gap, err := p.trading.gap(killed)
-	if err != nil {
-		return err
-	}
+	gap := p.trading.gap(killed)
 	took := p.trading.at[len(p.trading.at)-1].Sub(p.trading.begun)
 	act.Sentence = fmt.Sprintf("kill -9 ends %s, the leader: for %s nothing is written, then %s leads and the two others carry on to the last event.",
 		leader.Member.Node, story.Seconds(gap), next.Member.Node)
@@ -272,31 +234,20 @@ func (p *play) kill(ctx context.Context, act *story.Act) error {
 			pid, story.Count(p.trading.total), story.Seconds(took), story.Count(int(float64(p.trading.total)/took.Seconds())))),
 		{Chart: p.trading.chart()},
 	}
-	return nil
 }
 
 // comeBack starts the killed node again and holds all nodes against each other
 // and against everything that was acknowledged.
-func (p *play) comeBack(ctx context.Context, act *story.Act) error {
+func (p *play) comeBack(ctx context.Context, act *story.Act) {
 	begun := time.Now()
-	if err := p.killed.Restart(ctx); err != nil {
-		return err
-	}
+	check(p.killed.Restart(ctx))
 	ready := time.Since(begun)
-	head, err := p.client.TreeHead(ctx, 0, client.Linearizable)
-	if err != nil {
-		return err
-	}
-	if err := p.killed.WaitSize(ctx, head.Size); err != nil {
-		return err
-	}
+	head := must(p.client.TreeHead(ctx, 0, client.Linearizable))
+	check(p.killed.WaitSize(ctx, head.Size))
 	caughtUp := time.Since(begun)
-	if err := p.compare(ctx, head); err != nil {
-		return err
-	}
+	p.compare(ctx, head)
 	act.Sentence = fmt.Sprintf("%s starts again and has caught up after %s; all %s acknowledged events stand once, at the same place, byte for byte alike on all three nodes.",
 		p.killed.Member.Node, story.Seconds(caughtUp), story.Count(len(p.acknowledged)))
 	act.Details = []story.Detail{story.Text(fmt.Sprintf(
 		"It served again after %s. Then all %s entries of every node were read and compared, and every receipt was looked up.", story.Seconds(ready), story.Count(head.Size)))}
-	return nil
 }
