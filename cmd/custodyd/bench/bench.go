@@ -92,7 +92,7 @@ func Run(ctx context.Context, config Config) (*Report, error) {
 	}
 	if config.Logins {
 		b.net.Close()
-		if report.Logins, err = logins(ctx, config); err != nil {
+		if report.Logins, err = logins(ctx, config, dir); err != nil {
 			return nil, err
 		}
 	}
@@ -123,10 +123,9 @@ type bencher struct {
 
 // found makes a ledger, starts its nodes and admits who signs. The caller closes its net.
 func found(ctx context.Context, config Config, options localnet.Options) (*bencher, error) {
-	program := options.Program
 	net, err := localnet.Run(ctx, options)
 	if err != nil {
-		return nil, fmt.Errorf("start a ledger of %s to measure: %w", program, err)
+		return nil, fmt.Errorf("start a ledger of %s to measure: %w", options.Program, err)
 	}
 	b := &bencher{config: config, net: net, fastest: map[string]float64{}}
 	if err := b.admit(ctx); err != nil {
@@ -178,6 +177,14 @@ type load struct {
 	rounds []round
 }
 
+// pair gives the load and, if there is one, that of etcd.
+func (l *load) pair() []*load {
+	if l.etcd == nil {
+		return []*load{l}
+	}
+	return []*load{l, l.etcd}
+}
+
 // The names of loads that the table of bars asks for.
 const (
 	nameUnary    = "append, one event a call"
@@ -194,38 +201,25 @@ const (
 	nameGet      = "etcd: get, linearizable"
 )
 
-func (b *bencher) loads(etcd *peer) []*load {
-	beside := func(name, order string, clients int) *load {
-		if etcd == nil {
-			return nil
-		}
-		return &load{name: name, clients: clients, run: etcd.load(order, b)}
-	}
-	var loads []*load
-	each := func(name string, run func(context.Context, int) (round, error), etcdName, order string) {
-		for _, clients := range b.config.Clients {
-			l := &load{name: name, clients: clients, run: run}
-			if order != "" {
-				l.etcd = beside(etcdName, order, clients)
-			}
-			loads = append(loads, l)
+func (b *bencher) loads(etcd *peer) (loads []*load) {
+	add := func(name string, run func(context.Context, int) (round, error), clients ...int) {
+		for _, n := range clients {
+			loads = append(loads, &load{name: name, clients: n, run: run, etcd: etcd.beside(name, n, b)})
 		}
 	}
-	each(nameUnary, b.unary, namePut, "put")
-	each(nameStreamed, b.streamed, "", "")
-	loads = append(loads, &load{name: nameMix, clients: 16, run: b.mix})
-	for _, clients := range b.config.Clients[:min(2, len(b.config.Clients))] {
-		loads = append(loads, &load{name: nameFinal, clients: clients, run: b.final})
-	}
-	each(nameRead, b.reads, nameGet, "get")
-	for _, clients := range b.config.Clients[len(b.config.Clients)/2 : len(b.config.Clients)/2+1] {
-		loads = append(loads,
-			&load{name: nameProven, clients: clients, run: b.proven},
-			&load{name: nameProof, clients: clients, run: b.proofs},
-			&load{name: nameStated, clients: clients, run: b.stated},
-			&load{name: nameKept, clients: clients, run: b.statedAgain})
-	}
-	return append(loads, &load{name: nameAudit, clients: 1, run: b.audit})
+	all := b.config.Clients
+	middle := all[len(all)/2]
+	add(nameUnary, b.unary, all...)
+	add(nameStreamed, b.streamed, all...)
+	add(nameMix, b.mix, 16)
+	add(nameFinal, b.final, all[:min(2, len(all))]...)
+	add(nameRead, b.repeat(b.read), all...)
+	add(nameProven, b.repeat(b.proven), middle)
+	add(nameProof, b.repeat(b.proof), middle)
+	add(nameStated, b.repeat(b.stated), middle)
+	add(nameKept, b.repeat(b.statedAgain), middle)
+	add(nameAudit, b.audit, 1)
+	return loads
 }
 
 // warmUpMost bounds how long a load is warmed up.
@@ -239,8 +233,8 @@ func (b *bencher) warmUp(ctx context.Context, loads []*load) error {
 	defer func() { b.config.Round = length }()
 	b.config.Round = min(length, warmUpMost)
 	for _, l := range loads {
-		for _, one := range []*load{l, l.etcd} {
-			if one == nil || one.name == nameAudit {
+		for _, one := range l.pair() {
+			if one.name == nameAudit {
 				continue
 			}
 			if _, err := b.run(ctx, one); err != nil {
@@ -271,12 +265,10 @@ func (b *bencher) measure(ctx context.Context, etcd *peer, report *Report) error
 		if strings.Contains(l.name, b.config.Only) {
 			loads = append(loads, l)
 		}
-		if !slices.Contains(names, l.name) {
-			names = append(names, l.name)
-		}
+		names = append(names, l.name)
 	}
 	if len(loads) == 0 {
-		return fmt.Errorf("no load has %q in its name; there are: %s", b.config.Only, strings.Join(names, "; "))
+		return fmt.Errorf("no load has %q in its name; there are: %s", b.config.Only, strings.Join(slices.Compact(names), "; "))
 	}
 	if err := b.warmUp(ctx, all); err != nil {
 		return err
@@ -284,10 +276,7 @@ func (b *bencher) measure(ctx context.Context, etcd *peer, report *Report) error
 	for n := range b.config.Rounds {
 		for _, l := range loads {
 			b.config.Step(fmt.Sprintf("round %d of %d: %s, %d clients", n+1, b.config.Rounds, l.name, l.clients))
-			pair := []*load{l}
-			if l.etcd != nil {
-				pair = append(pair, l.etcd)
-			}
+			pair := l.pair()
 			if n%2 == 1 {
 				slices.Reverse(pair)
 			}
@@ -302,9 +291,8 @@ func (b *bencher) measure(ctx context.Context, etcd *peer, report *Report) error
 	}
 	report.EventBytes = b.eventBytes
 	for _, l := range loads {
-		report.Rows = append(report.Rows, summarize(l.name, l.clients, l.rounds))
-		if l.etcd != nil {
-			report.Rows = append(report.Rows, summarize(l.etcd.name, l.clients, l.etcd.rounds))
+		for _, one := range l.pair() {
+			report.Rows = append(report.Rows, summarize(one.name, one.clients, one.rounds))
 		}
 	}
 	report.Comparisons = compare(loads)

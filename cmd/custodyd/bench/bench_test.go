@@ -29,8 +29,8 @@ func TestSummaryIsTheMedianOfTheRounds(t *testing.T) {
 
 func TestTallyCountsEventsAndTimesWrites(t *testing.T) {
 	var y tally
-	y.add([]time.Duration{3 * ms, 1 * ms}, 299, 1)
-	y.add([]time.Duration{2 * ms}, 0, 0)
+	y.add([]time.Duration{3 * ms, 1 * ms}, round{done: 299, failed: 1})
+	y.add([]time.Duration{2 * ms}, round{})
 	want := round{took: time.Second, done: 302, failed: 1, p50: 2 * ms, p99: 3 * ms}
 	if r := y.round(time.Second); r != want {
 		t.Errorf("round %+v, want %+v", r, want)
@@ -222,10 +222,10 @@ func TestBarsHoldAtTheBar(t *testing.T) {
 }
 
 func TestOverloadKeepsWhatIsAccepted(t *testing.T) {
-	second := func(accepted, refused int) pressedRound {
-		return pressedRound{took: time.Second, accepted: make([]time.Duration, accepted), refused: refused, longest: time.Duration(refused) * ms}
+	second := func(accepted, refused int) round {
+		return round{took: time.Second, done: accepted, refused: refused, longest: time.Duration(refused) * ms}
 	}
-	o := newOverload(64, 640, []pressedRound{second(100, 0), second(200, 0), second(100, 0)}, []pressedRound{second(80, 5), second(100, 9), second(100, 7)})
+	o := newOverload(64, 640, []round{second(100, 0), second(200, 0), second(100, 0)}, []round{second(80, 5), second(100, 9), second(100, 7)})
 	if o.Kept != (Spread{0.8, 0.5, 1}) || o.Pressed.Refused != 7 || o.Pressed.Accepted != 100 || o.Pressed.MaxMs != 9 || o.Saturated.Clients != 64 {
 		t.Errorf("%+v", o)
 	}
@@ -240,7 +240,7 @@ func TestReportNamesWhatItWasMeasuredOn(t *testing.T) {
 	r.Versions = Versions{Commit: "abc", Go: "go1", Raft: "raft 1", Log: "log 2", Pebble: "v2"}
 	r.CPUs, r.Nodes, r.Fsync, r.EventBytes, r.RoundMs = 2, 3, true, 400, 2000
 	r.Etcd = &Etcd{Etcd: "3.7.3", Raft: "v3", Go: "go1", Nodes: 3}
-	r.Overload = newOverload(64, 640, []pressedRound{{took: time.Second, accepted: []time.Duration{ms}}}, []pressedRound{{took: time.Second, accepted: []time.Duration{ms}}})
+	r.Overload = newOverload(64, 640, []round{{took: time.Second, done: 1}}, []round{{took: time.Second, done: 1}})
 	r.Logins = []Cost{newCost("append", 1, []round{at(9)}, []round{at(10)})}
 	var table bytes.Buffer
 	r.Text(&table)

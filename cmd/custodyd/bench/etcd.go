@@ -77,19 +77,20 @@ func (p *peer) close() error {
 	return p.command.Wait()
 }
 
-// load gives a load of etcd, with values as large as the ledger's events.
-func (p *peer) load(name string, b *bencher) func(context.Context, int) (round, error) {
-	return func(ctx context.Context, clients int) (round, error) {
-		return p.measure(order{Load: name, Clients: clients, RoundMs: b.config.Round.Milliseconds(), ValueBytes: b.eventBytes})
+// beside gives etcd's counterpart of a load, with values as large as the ledger's events;
+// nil if it has none, or without etcd.
+func (p *peer) beside(ours string, clients int, b *bencher) *load {
+	theirs, ok := map[string]struct{ name, order string }{nameUnary: {namePut, "put"}, nameRead: {nameGet, "get"}}[ours]
+	if p == nil || !ok {
+		return nil
 	}
+	return &load{name: theirs.name, clients: clients, run: func(context.Context, int) (round, error) {
+		return p.measure(order{Load: theirs.order, Clients: clients, RoundMs: b.config.Round.Milliseconds(), ValueBytes: b.eventBytes})
+	}}
 }
 
 func (p *peer) measure(o order) (round, error) {
-	line, err := json.Marshal(o)
-	if err != nil {
-		return round{}, err
-	}
-	if _, err := p.orders.Write(append(line, '\n')); err != nil {
+	if err := json.NewEncoder(p.orders).Encode(o); err != nil {
 		return round{}, fmt.Errorf("order a load of etcd: %w", err)
 	}
 	var a answer

@@ -19,8 +19,8 @@ func compare(loads []*load) []Comparison {
 	var comparisons []Comparison
 	best := map[string]*load{}
 	for _, l := range loads {
-		for _, one := range []*load{l, l.etcd} {
-			if one != nil && (best[one.name] == nil || one.rate() > best[one.name].rate()) {
+		for _, one := range l.pair() {
+			if best[one.name] == nil || one.rate() > best[one.name].rate() {
 				best[one.name] = one
 			}
 		}
@@ -47,26 +47,13 @@ func compare(loads []*load) []Comparison {
 }
 
 // rate is the median of the rounds.
-func (l *load) rate() float64 {
-	var rates []float64
-	for _, r := range l.rounds {
-		rates = append(rates, r.rate())
-	}
-	return median(rates)
-}
+func (l *load) rate() float64 { return spreadOf(l.rounds, round.rate).Median }
 
 func newComparison(ours, etcd *load, clients int) Comparison {
 	c := Comparison{Name: ours.name, Etcd: etcd.name, Clients: clients}
-	var rates, p50s []float64
-	for i := range ours.rounds {
-		rates = append(rates, ours.rounds[i].rate()/etcd.rounds[i].rate())
-		if clients != 0 {
-			p50s = append(p50s, float64(ours.rounds[i].p50)/float64(etcd.rounds[i].p50))
-		}
-	}
-	c.Rate = spread(rates)
+	c.Rate = ratios(ours.rounds, etcd.rounds, round.rate)
 	if clients != 0 {
-		c.P50 = spread(p50s)
+		c.P50 = ratios(ours.rounds, etcd.rounds, round.p50Ms)
 	}
 	return c
 }

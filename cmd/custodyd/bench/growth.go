@@ -2,7 +2,6 @@ package bench
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -127,8 +126,8 @@ func (g *grower) point(ctx context.Context, at uint64) (ended bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	memory := watchMemory(g.full.pids())
-	defer memory.end()
+	peakMemory := watchMemory(g.full.pids())
+	defer peakMemory()
 	var p Point
 	if at > size {
 		g.config.Step(fmt.Sprintf("fill from %d to %d entries", size, at))
@@ -145,7 +144,7 @@ func (g *grower) point(ctx context.Context, at uint64) (ended bool, err error) {
 		return false, err
 	}
 	p.Appends = summarizeAppends(rounds)
-	p.AnonymousBytes = memory.end()
+	p.AnonymousBytes = peakMemory()
 	if err := g.inspect(ctx, &p); err != nil {
 		return false, err
 	}
@@ -242,5 +241,3 @@ func (g *grower) restarts(ctx context.Context) error {
 	_, err = g.full.agreed(ctx, size)
 	return err
 }
-
-var errDiffer = errors.New("the nodes do not agree")

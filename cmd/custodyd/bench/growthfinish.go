@@ -29,27 +29,17 @@ func (g *grower) compare(ctx context.Context) error {
 	}
 	defer empty.net.Close()
 	both := [2]*bencher{g.full, empty}
-	var rounds [2][]round
 	for _, m := range both {
 		if _, err := m.tradeFor(ctx, warmUpMost); err != nil {
 			return err
 		}
 	}
-	for n := range compareRounds {
-		order := []int{0, 1}
-		if n%2 == 1 {
-			slices.Reverse(order)
-		}
-		for _, which := range order {
-			if err := rest(ctx, slices.Concat(g.full.pids(), empty.pids())); err != nil {
-				return err
-			}
-			r, err := both[which].tradeFor(ctx, compareLonger*g.config.Round)
-			if err != nil {
-				return err
-			}
-			rounds[which] = append(rounds[which], r)
-		}
+	rounds, err := alternate(compareRounds, func(_, side int) (round, error) {
+		rest(ctx, slices.Concat(g.full.pids(), empty.pids()))
+		return both[side].tradeFor(ctx, compareLonger*g.config.Round)
+	})
+	if err != nil {
+		return err
 	}
 	c := newSlowdown(rounds[0], rounds[1])
 	if c.EmptySize, err = empty.size(ctx); err != nil {
@@ -84,8 +74,8 @@ func (g *grower) rejoin(ctx context.Context) error {
 	if err := node.Start(); err != nil {
 		return err
 	}
-	memory := watchMemory([]int{node.PID()})
-	defer memory.end()
+	peakMemory := watchMemory([]int{node.PID()})
+	defer peakMemory()
 	before := cpuTime(g.full.pids())
 	if err := node.WaitSize(ctx, size); err != nil {
 		return err
@@ -93,7 +83,7 @@ func (g *grower) rejoin(ctx context.Context) error {
 	took := time.Since(begin)
 	r := &Rejoin{Entries: size, TookMs: milliseconds(took), PerSecond: float64(size) / took.Seconds()}
 	r.CPUMicroseconds = perEntry(cpuTime(g.full.pids())-before, size)
-	r.AnonymousBytes = memory.end()
+	r.AnonymousBytes = peakMemory()
 	if err := node.WaitReady(ctx); err != nil {
 		return err
 	}

@@ -83,10 +83,7 @@ func (b *bencher) settled(ctx context.Context) (uint64, error) {
 func (b *bencher) restart(ctx context.Context, node *localnet.Node) (took, cpu time.Duration, err error) {
 	node.Kill()
 	begin := time.Now()
-	if err := node.Start(); err != nil {
-		return 0, 0, err
-	}
-	if err := node.WaitReady(ctx); err != nil {
+	if err := node.Restart(ctx); err != nil {
 		return 0, 0, err
 	}
 	// A client of before would wait before it dials again.
@@ -116,7 +113,7 @@ func (b *bencher) agreed(ctx context.Context, size uint64) (string, error) {
 		case i == 0:
 			root = head.Root
 		case head.Root != root:
-			return "", fmt.Errorf("%w: at %d entries %s has root %s, %s has %s", errDiffer, size, b.net.Nodes()[0].Member.Node, root, node.Member.Node, head.Root)
+			return "", fmt.Errorf("the nodes do not agree: at %d entries %s has root %s, %s has %s", size, b.net.Nodes()[0].Member.Node, root, node.Member.Node, head.Root)
 		}
 	}
 	return root.String(), nil

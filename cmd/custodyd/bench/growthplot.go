@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"bufio"
 	"fmt"
 	"io"
 	"math"
@@ -42,30 +43,18 @@ func (r *Growth) SVG(w io.Writer) error {
 	}
 	rows := (len(panels) + panelsInRow - 1) / panelsInRow
 	width, height := panelsInRow*panelWidth, headHeight+float64(rows)*panelHeight
-	d := &drawing{w: w}
-	d.printf(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %.0f %.0f" width="%.0f" height="%.0f" role="img" aria-labelledby="growth-title growth-text" font-family="system-ui, 'Helvetica Neue', Arial, sans-serif" font-size="11">`+"\n", width, height, width, height)
-	d.printf("<title id=\"growth-title\">What grows with the ledger</title>\n")
-	d.printf("<desc id=\"growth-text\">%d panels over the number of entries, on a logarithmic scale. Dashed red lines are the bars.</desc>\n", len(panels))
-	d.printf("<rect width=\"%.0f\" height=\"%.0f\" fill=\"#ffffff\"/>\n", width, height)
-	d.printf("<text x=\"%.0f\" y=\"20\" font-size=\"14\" font-weight=\"600\">What grows with the ledger</text>\n", panelLeft)
-	d.printf("<text x=\"%.0f\" y=\"36\" fill=\"#5b6068\">%d nodes on %d cores, fsync and TLS on, commit %.12s; dashed: the bar</text>\n", panelLeft, r.Nodes, r.CPUs, r.Commit)
+	d := bufio.NewWriter(w)
+	fmt.Fprintf(d, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %.0f %.0f" width="%.0f" height="%.0f" role="img" aria-labelledby="growth-title growth-text" font-family="system-ui, 'Helvetica Neue', Arial, sans-serif" font-size="11">`+"\n", width, height, width, height)
+	fmt.Fprintf(d, "<title id=\"growth-title\">What grows with the ledger</title>\n")
+	fmt.Fprintf(d, "<desc id=\"growth-text\">%d panels over the number of entries, on a logarithmic scale. Dashed red lines are the bars.</desc>\n", len(panels))
+	fmt.Fprintf(d, "<rect width=\"%.0f\" height=\"%.0f\" fill=\"#ffffff\"/>\n", width, height)
+	fmt.Fprintf(d, "<text x=\"%.0f\" y=\"20\" font-size=\"14\" font-weight=\"600\">What grows with the ledger</text>\n", panelLeft)
+	fmt.Fprintf(d, "<text x=\"%.0f\" y=\"36\" fill=\"#5b6068\">%d nodes on %d cores, fsync and TLS on, commit %.12s; dashed: the bar</text>\n", panelLeft, r.Nodes, r.CPUs, r.Commit)
 	for i, p := range panels {
-		d.panel(p, r.Points, float64(i%panelsInRow)*panelWidth, headHeight+float64(i/panelsInRow)*panelHeight)
+		p.draw(d, r.Points, float64(i%panelsInRow)*panelWidth, headHeight+float64(i/panelsInRow)*panelHeight)
 	}
-	d.printf("</svg>\n")
-	return d.err
-}
-
-// drawing writes and keeps the first error.
-type drawing struct {
-	w   io.Writer
-	err error
-}
-
-func (d *drawing) printf(format string, values ...any) {
-	if d.err == nil {
-		_, d.err = fmt.Fprintf(d.w, format, values...)
-	}
+	fmt.Fprintf(d, "</svg>\n")
+	return d.Flush()
 }
 
 // scale maps sizes and values to pixels.
@@ -113,29 +102,29 @@ func niceStep(value float64) float64 {
 	return 10 * power
 }
 
-func (d *drawing) panel(p panel, points []Point, x, y float64) {
+func (p panel) draw(d io.Writer, points []Point, x, y float64) {
 	s := newScale(p, points, x, y)
-	d.printf("<text x=\"%.1f\" y=\"%.1f\" font-weight=\"600\">%s</text>\n", s.left, s.top-10, p.title)
+	fmt.Fprintf(d, "<text x=\"%.1f\" y=\"%.1f\" font-weight=\"600\">%s</text>\n", s.left, s.top-10, p.title)
 	for i := range gridLines + 1 {
 		value := s.most * float64(i) / gridLines
-		d.printf("<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"#e3e5e8\"/>\n", s.left, s.y(value), s.left+s.width, s.y(value))
-		d.printf("<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"end\" fill=\"#5b6068\">%s</text>\n", s.left-6, s.y(value)+4, short(value))
+		fmt.Fprintf(d, "<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"#e3e5e8\"/>\n", s.left, s.y(value), s.left+s.width, s.y(value))
+		fmt.Fprintf(d, "<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"end\" fill=\"#5b6068\">%s</text>\n", s.left-6, s.y(value)+4, short(value))
 	}
 	for power := s.first; power <= s.last; power++ {
 		entries := math.Pow(10, power)
-		d.printf("<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"#8a8f98\"/>\n", s.x(entries), s.y(0), s.x(entries), s.y(0)+4)
-		d.printf("<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"middle\" fill=\"#5b6068\">%s</text>\n", s.x(entries), s.y(0)+17, short(entries))
+		fmt.Fprintf(d, "<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"#8a8f98\"/>\n", s.x(entries), s.y(0), s.x(entries), s.y(0)+4)
+		fmt.Fprintf(d, "<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"middle\" fill=\"#5b6068\">%s</text>\n", s.x(entries), s.y(0)+17, short(entries))
 	}
 	if p.bar > 0 {
-		d.printf("<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"#b3261e\" stroke-dasharray=\"5 4\"/>\n", s.left, s.y(p.bar), s.left+s.width, s.y(p.bar))
+		fmt.Fprintf(d, "<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"#b3261e\" stroke-dasharray=\"5 4\"/>\n", s.left, s.y(p.bar), s.left+s.width, s.y(p.bar))
 	}
 	var line []string
 	for _, point := range points {
 		line = append(line, fmt.Sprintf("%.1f,%.1f", s.x(float64(point.Entries)), s.y(p.value(point))))
 	}
-	d.printf("<polyline points=\"%s\" fill=\"none\" stroke=\"#1f5fa8\" stroke-width=\"1.6\"/>\n", strings.Join(line, " "))
+	fmt.Fprintf(d, "<polyline points=\"%s\" fill=\"none\" stroke=\"#1f5fa8\" stroke-width=\"1.6\"/>\n", strings.Join(line, " "))
 	for _, point := range points {
-		d.printf("<circle cx=\"%.1f\" cy=\"%.1f\" r=\"2.6\" fill=\"#1f5fa8\"><title>%s entries: %s</title></circle>\n", s.x(float64(point.Entries)), s.y(p.value(point)), count(point.Entries), short(p.value(point)))
+		fmt.Fprintf(d, "<circle cx=\"%.1f\" cy=\"%.1f\" r=\"2.6\" fill=\"#1f5fa8\"><title>%s entries: %s</title></circle>\n", s.x(float64(point.Entries)), s.y(p.value(point)), count(point.Entries), short(p.value(point)))
 	}
 }
 

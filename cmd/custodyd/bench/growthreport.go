@@ -1,7 +1,6 @@
 package bench
 
 import (
-	"slices"
 	"time"
 )
 
@@ -112,30 +111,17 @@ func perEntry(cpu time.Duration, entries uint64) float64 {
 func (r round) cpuPerEntry() float64 { return perEntry(r.cpu, uint64(r.done)) }
 
 func summarizeAppends(rounds []round) Appends {
-	var cpus []float64
-	for _, r := range rounds {
-		cpus = append(cpus, r.cpuPerEntry())
-	}
 	row := summarize("", tradersCount, rounds)
 	return Appends{
 		Rounds: row.Rounds, Done: row.Done, PerSecond: row.Rate, PerSecondMin: row.RateMin, PerSecondMax: row.RateMax,
-		P50Ms: row.P50Ms, P99Ms: row.P99Ms, CPUMicroseconds: median(cpus),
+		P50Ms: row.P50Ms, P99Ms: row.P99Ms, CPUMicroseconds: spreadOf(rounds, round.cpuPerEntry).Median,
 	}
 }
 
 func newSlowdown(full, empty []round) *Slowdown {
-	c := &Slowdown{Full: summarizeAppends(full), Empty: summarizeAppends(empty)}
-	var rates, cpus []float64
-	for i := range full {
-		if rate := empty[i].rate(); rate > 0 {
-			rates = append(rates, full[i].rate()/rate)
-		}
-		if cpu := empty[i].cpuPerEntry(); cpu > 0 {
-			cpus = append(cpus, full[i].cpuPerEntry()/cpu)
-		}
+	rate := ratios(full, empty, round.rate)
+	return &Slowdown{
+		Full: summarizeAppends(full), Empty: summarizeAppends(empty),
+		Ratio: rate.Median, RatioMin: rate.Lowest, RatioMax: rate.Highest, CPURatio: ratios(full, empty, round.cpuPerEntry).Median,
 	}
-	if c.CPURatio = median(cpus); len(rates) > 0 {
-		c.Ratio, c.RatioMin, c.RatioMax = median(rates), slices.Min(rates), slices.Max(rates)
-	}
-	return c
 }

@@ -3,6 +3,7 @@ package bench
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 )
@@ -96,19 +97,12 @@ func table(w io.Writer, rows [][]string) {
 		rule[i] = strings.Repeat("-", width)
 	}
 	fmt.Fprintln(w)
-	for n, row := range rows {
-		line(w, row, widths)
-		if n == 0 {
-			line(w, rule, widths)
+	for _, row := range slices.Insert(rows, 1, rule) {
+		for i, cell := range row {
+			fmt.Fprintf(w, "| %-*s ", widths[i], cell)
 		}
+		fmt.Fprintln(w, "|")
 	}
-}
-
-func line(w io.Writer, cells []string, widths []int) {
-	for i, cell := range cells {
-		fmt.Fprintf(w, "| %s%s ", cell, strings.Repeat(" ", widths[i]-len([]rune(cell))))
-	}
-	fmt.Fprintln(w, "|")
 }
 
 // count writes a number with a comma every three digits.

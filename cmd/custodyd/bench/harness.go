@@ -39,7 +39,7 @@ func (b *bencher) calls(ctx context.Context, clients int, call func(context.Cont
 			}
 			latencies = append(latencies, time.Since(sent))
 		}
-		t.add(latencies, 0, failed)
+		t.add(latencies, round{failed: failed})
 		return ctx.Err()
 	})
 	return t.round(time.Since(begin)), err
@@ -71,7 +71,7 @@ func (b *bencher) streams(ctx context.Context, clients int, feed feed) (round, e
 			return err == nil
 		})
 		err = errors.Join(err, stream.Close())
-		t.add(flight.latencies, flight.more, flight.failed)
+		t.add(flight.latencies, round{done: flight.more, failed: flight.failed})
 		return err
 	})
 	r := t.round(time.Since(begin))
@@ -139,6 +139,17 @@ func parallel(ctx context.Context, n int, run func(worker int) error) error {
 	}
 	group.Wait()
 	return errors.Join(errs...)
+}
+
+// onAllCores makes so many values.
+func onAllCores[V any](ctx context.Context, count int, one func(i int) (V, error)) ([]V, error) {
+	values := make([]V, count)
+	return values, parallel(ctx, runtime.NumCPU(), func(worker int) (err error) {
+		for i := worker; i < count && err == nil; i += runtime.NumCPU() {
+			values[i], err = one(i)
+		}
+		return err
+	})
 }
 
 // connect makes clients spread over the nodes, the leader first, as those of etcd

@@ -62,6 +62,13 @@ func (b *bencher) final(ctx context.Context, clients int) (round, error) {
 	})
 }
 
+// repeat makes a load of one kind of read.
+func (b *bencher) repeat(read func(context.Context, *client.Client) error) func(context.Context, int) (round, error) {
+	return func(ctx context.Context, clients int) (round, error) {
+		return b.calls(ctx, clients, func(ctx context.Context, c *client.Client) (bool, error) { return true, read(ctx, c) })
+	}
+}
+
 // item gives an item to read. Something has happened to every other one since it was
 // registered.
 func (b *bencher) item(c *client.Client) ledger.ItemID {
@@ -74,61 +81,51 @@ func (b *bencher) item(c *client.Client) ledger.ItemID {
 	return client.RegisteredItem(b.recorded.any())
 }
 
-// reads asks for items that were registered before, linearizably.
-func (b *bencher) reads(ctx context.Context, clients int) (round, error) {
-	return b.calls(ctx, clients, func(ctx context.Context, c *client.Client) (bool, error) {
-		_, err := c.GetItem(ctx, b.item(c), client.Linearizable)
-		return true, err
-	})
+// read asks for items that were registered before, linearizably.
+func (b *bencher) read(ctx context.Context, c *client.Client) error {
+	_, err := c.GetItem(ctx, b.item(c), client.Linearizable)
+	return err
 }
 
 // proven asks for items linearizably, and verifies the proof that what last happened to
 // each is in the tree of a final checkpoint.
-func (b *bencher) proven(ctx context.Context, clients int) (round, error) {
-	return b.calls(ctx, clients, func(ctx context.Context, c *client.Client) (bool, error) {
-		_, last, err := c.ProveItem(ctx, b.item(c), client.Linearizable)
-		if err == nil && last == nil {
-			err = errors.New("it has no proof")
-		}
-		return true, err
-	})
+func (b *bencher) proven(ctx context.Context, c *client.Client) error {
+	_, last, err := c.ProveItem(ctx, b.item(c), client.Linearizable)
+	if err == nil && last == nil {
+		err = errors.New("it has no proof")
+	}
+	return err
 }
 
-// proofs asks where events stand, linearizably, and verifies the proof that each is
+// proof asks where events stand, linearizably, and verifies the proof that each is
 // in the tree of a final checkpoint.
-func (b *bencher) proofs(ctx context.Context, clients int) (round, error) {
-	return b.calls(ctx, clients, func(ctx context.Context, c *client.Client) (bool, error) {
-		event := b.recorded.any()
-		state, err := c.ReceiptState(ctx, client.ReceiptQuery{Event: event.ID(), Signed: &event})
-		if err == nil && state.Proof == nil {
-			err = errors.New("it has no proof")
-		}
-		return true, err
-	})
+func (b *bencher) proof(ctx context.Context, c *client.Client) error {
+	event := b.recorded.any()
+	state, err := c.ReceiptState(ctx, client.ReceiptQuery{Event: event.ID(), Signed: &event})
+	if err == nil && state.Proof == nil {
+		err = errors.New("it has no proof")
+	}
+	return err
 }
 
 // stated asks for items under a final checkpoint, and verifies what several
 // associations state of them and how each item came into being.
-func (b *bencher) stated(ctx context.Context, clients int) (round, error) {
-	return b.calls(ctx, clients, func(ctx context.Context, c *client.Client) (bool, error) {
-		_, err := c.FinalItem(ctx, b.item(c))
-		return true, err
-	})
+func (b *bencher) stated(ctx context.Context, c *client.Client) error {
+	_, err := c.FinalItem(ctx, b.item(c))
+	return err
 }
 
 // againItems is how many items of a sample statedAgain asks for: a shop's window.
 const againItems = 200
 
 // statedAgain is stated for few items, so that nodes have kept most of the statements.
-func (b *bencher) statedAgain(ctx context.Context, clients int) (round, error) {
-	return b.calls(ctx, clients, func(ctx context.Context, c *client.Client) (bool, error) {
-		from := &b.recorded
-		if b.stocks != nil {
-			from = b.stocks.of(c)
-		}
-		_, err := c.FinalItem(ctx, client.RegisteredItem(from.among(againItems)))
-		return true, err
-	})
+func (b *bencher) statedAgain(ctx context.Context, c *client.Client) error {
+	from := &b.recorded
+	if b.stocks != nil {
+		from = b.stocks.of(c)
+	}
+	_, err := c.FinalItem(ctx, client.RegisteredItem(from.among(againItems)))
+	return err
 }
 
 // streamed appends over one stream a client.

@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"crypto/tls"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -84,15 +83,26 @@ func (s *stocks) add(event ledger.SignedEvent) {
 	}
 }
 
+// Cost is the rate of one load with a feature, beside its rate without.
+type Cost struct {
+	With    Row `json:"with"`
+	Without Row `json:"without"`
+	// Ratio is the median over the rounds of the two rates of a round.
+	Ratio Spread `json:"ratio"`
+}
+
+// costRounds is how often the two are measured in turn: their difference is
+// smaller than what a shared machine does to one round.
+const costRounds = 15
+
+func newCost(name string, clients int, with, without []round) Cost {
+	return Cost{With: summarize(name, clients, with), Without: summarize(name, clients, without), Ratio: ratios(with, without, round.rate)}
+}
+
 // logins measures every load on two ledgers in turn, one whose callers show logins and one
 // whose nodes answer everybody on their own machine. Only audits and the trade's mix are
 // the same on both: an auditor logs in once, and a write needs no login.
-func logins(ctx context.Context, config Config) ([]Cost, error) {
-	dir, err := os.MkdirTemp("", "custody-bench-logins-")
-	if err != nil {
-		return nil, err
-	}
-	defer os.RemoveAll(dir)
+func logins(ctx context.Context, config Config, dir string) (costs []Cost, err error) {
 	var both [2]*bencher
 	for i, closed := range []bool{true, false} {
 		options := localnet.Options{Dir: filepath.Join(dir, fmt.Sprint(i)), Program: config.Program, ClosedReads: closed}
@@ -104,24 +114,24 @@ func logins(ctx context.Context, config Config) ([]Cost, error) {
 			return nil, err
 		}
 	}
-	var costs []Cost
-	with, without := both[0].loads(nil), both[1].loads(nil)
+	loads := [2][]*load{both[0].loads(nil), both[1].loads(nil)}
 	for _, b := range both {
 		if _, err := b.unary(ctx, 64); err != nil { // something to read
 			return nil, err
 		}
 	}
-	for i, l := range with {
+	for i, l := range loads[0] {
 		if l.name == nameAudit || l.name == nameMix || !strings.Contains(l.name, config.Only) {
 			continue
 		}
-		cost, err := inPairs(config, "logins", l.name, l.clients,
-			func() (round, error) { return both[0].run(ctx, l) },
-			func() (round, error) { return both[1].run(ctx, without[i]) })
+		rounds, err := alternate(costRounds, func(n, side int) (round, error) {
+			config.Step(fmt.Sprintf("logins, round %d of %d: %s, %d clients", n+1, costRounds, l.name, l.clients))
+			return both[side].run(ctx, loads[side][i])
+		})
 		if err != nil {
 			return nil, err
 		}
-		costs = append(costs, cost)
+		costs = append(costs, newCost(l.name, l.clients, rounds[0], rounds[1]))
 	}
 	return costs, nil
 }

@@ -3,7 +3,6 @@ package bench
 import (
 	"context"
 	"fmt"
-	"runtime"
 	"sync/atomic"
 	"time"
 
@@ -38,10 +37,7 @@ type told struct {
 
 // admitCast admits the parties of the trade's mix.
 func (b *bencher) admitCast(ctx context.Context, c *client.Client) error {
-	genesis, err := ledger.DecodeGenesis(b.net.Genesis())
-	if err != nil {
-		return err
-	}
+	genesis := c.Genesis()
 	var governance []sign.PrivateKey
 	for _, association := range genesis.Associations {
 		for _, node := range b.net.Nodes() {
@@ -65,20 +61,10 @@ func (b *bencher) admitCast(ctx context.Context, c *client.Client) error {
 
 // tell signs the next so many stories of the mix, on all cores.
 func (b *bencher) tell(ctx context.Context, count int) ([]told, error) {
-	stories := make([]told, count)
 	first := b.stories
 	b.stories += uint64(count)
 	now := uint64(time.Now().UnixMilli())
-	err := parallel(ctx, runtime.NumCPU(), func(worker int) error {
-		for i := worker; i < count; i += runtime.NumCPU() {
-			var err error
-			if stories[i], err = tellOne(b.cast, first+uint64(i), now); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-	return stories, err
+	return onAllCores(ctx, count, func(i int) (told, error) { return tellOne(b.cast, first+uint64(i), now) })
 }
 
 // tellOne signs the story of a number; numbers have nothing to do with each other.

@@ -5,8 +5,6 @@ import (
 	"crypto/tls"
 	"fmt"
 	"runtime"
-	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -16,7 +14,6 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/status"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -50,35 +47,17 @@ const (
 	overloadConnections = 96
 )
 
-// pressedRound is one round of one number of clients.
-type pressedRound struct {
-	took            time.Duration
-	accepted        []time.Duration
-	refused, failed int
-	longest         time.Duration
-}
-
-func (p pressedRound) rate() float64 { return float64(len(p.accepted)) / p.took.Seconds() }
-
 // overload measures the number of clients that gave the best rate of one event a
 // call, and ten times as many, in turn.
 func (b *bencher) overload(ctx context.Context, rows []Row) (*Overload, error) {
 	clients, best := saturating(rows)
 	counts := []int{clients, overloadFactor * clients}
-	rounds := make([][]pressedRound, len(counts))
-	for n := range b.config.Rounds {
-		turn := []int{0, 1}
-		if n%2 == 1 {
-			slices.Reverse(turn)
-		}
-		for _, at := range turn {
-			b.config.Step(fmt.Sprintf("round %d of %d: overload, %d clients", n+1, b.config.Rounds, counts[at]))
-			r, err := b.press(ctx, counts[at], best)
-			if err != nil {
-				return nil, fmt.Errorf("overload, %d clients: %w", counts[at], err)
-			}
-			rounds[at] = append(rounds[at], r)
-		}
+	rounds, err := alternate(b.config.Rounds, func(n, side int) (round, error) {
+		b.config.Step(fmt.Sprintf("round %d of %d: overload, %d clients", n+1, b.config.Rounds, counts[side]))
+		return b.press(ctx, counts[side], best)
+	})
+	if err != nil {
+		return nil, fmt.Errorf("overload: %w", err)
 	}
 	return newOverload(counts[0], counts[1], rounds[0], rounds[1]), nil
 }
@@ -93,68 +72,57 @@ func saturating(rows []Row) (clients int, rate float64) {
 	return clients, rate
 }
 
-func newOverload(saturating, overloading int, saturated, pressed []pressedRound) *Overload {
-	o := &Overload{Saturated: summarizePressed(saturating, saturated), Pressed: summarizePressed(overloading, pressed)}
-	var kept []float64
-	for i := range pressed {
-		kept = append(kept, pressed[i].rate()/saturated[i].rate())
+func newOverload(saturating, overloading int, saturated, pressed []round) *Overload {
+	return &Overload{
+		Saturated: summarizePressed(saturating, saturated), Pressed: summarizePressed(overloading, pressed),
+		Kept: ratios(pressed, saturated, round.rate),
 	}
-	o.Kept = spread(kept)
-	return o
 }
 
-func summarizePressed(clients int, rounds []pressedRound) Pressed {
-	p := Pressed{Clients: clients}
-	var accepted, refused, p50s, p99s []float64
-	for _, r := range rounds {
-		slices.Sort(r.accepted)
-		accepted = append(accepted, r.rate())
-		refused = append(refused, float64(r.refused)/r.took.Seconds())
-		p50s = append(p50s, milliseconds(quantile(r.accepted, 0.50)))
-		p99s = append(p99s, milliseconds(quantile(r.accepted, 0.99)))
-		p.Failed += r.failed
-		p.MaxMs = max(p.MaxMs, milliseconds(r.longest))
+func summarizePressed(clients int, rounds []round) Pressed {
+	row := summarize("", clients, rounds)
+	return Pressed{
+		Clients: clients, Accepted: row.Rate, Failed: row.Failed, P50Ms: row.P50Ms, P99Ms: row.P99Ms,
+		Refused: spreadOf(rounds, func(r round) float64 { return float64(r.refused) / r.took.Seconds() }).Median,
+		MaxMs:   spreadOf(rounds, func(r round) float64 { return milliseconds(r.longest) }).Highest,
 	}
-	p.Accepted, p.Refused, p.P50Ms, p.P99Ms = median(accepted), median(refused), median(p50s), median(p99s)
-	return p
 }
 
 // press has clients send without the patience that the project's client has, so
 // that every answer of a node is seen.
-func (b *bencher) press(ctx context.Context, clients int, rate float64) (pressedRound, error) {
-	requests, err := b.requests(ctx, clients+int(2*rate*b.config.Round.Seconds()))
+func (b *bencher) press(ctx context.Context, clients int, rate float64) (round, error) {
+	events, err := b.sign(ctx, clients+int(2*rate*b.config.Round.Seconds()))
 	if err != nil {
-		return pressedRound{}, err
+		return round{}, err
+	}
+	requests := make([]*custodyv1.AppendRequest, len(events))
+	for i, e := range events {
+		requests[i] = &custodyv1.AppendRequest{Event: &custodyv1.SignedEvent{Event: e.Event, Signatures: e.Signatures}}
 	}
 	services, closeThem, err := b.rawServices(ctx)
 	if err != nil {
-		return pressedRound{}, err
+		return round{}, err
 	}
 	defer closeThem()
 	var next atomic.Int64
-	var mu sync.Mutex
-	var all pressedRound
+	var t tally
 	runtime.GC()
 	begin := time.Now()
 	err = parallel(ctx, clients, func(worker int) error {
-		mine := pressOne(ctx, services[worker%len(services)], begin.Add(b.config.Round), func() *custodyv1.AppendRequest {
+		accepted, mine := pressOne(ctx, services[worker%len(services)], begin.Add(b.config.Round), func() *custodyv1.AppendRequest {
 			if at := int(next.Add(1)) - 1; at < len(requests) {
 				return requests[at]
 			}
 			return nil
 		})
-		mu.Lock()
-		defer mu.Unlock()
-		all.accepted = append(all.accepted, mine.accepted...)
-		all.refused, all.failed, all.longest = all.refused+mine.refused, all.failed+mine.failed, max(all.longest, mine.longest)
+		t.add(accepted, mine)
 		return ctx.Err()
 	})
-	all.took = time.Since(begin)
-	return all, err
+	return t.round(time.Since(begin)), err
 }
 
 // pressOne sends one event after the other, and a refused one again.
-func pressOne(ctx context.Context, service custodyv1.LedgerServiceClient, end time.Time, more func() *custodyv1.AppendRequest) (r pressedRound) {
+func pressOne(ctx context.Context, service custodyv1.LedgerServiceClient, end time.Time, more func() *custodyv1.AppendRequest) (accepted []time.Duration, r round) {
 	request := more()
 	for request != nil && time.Now().Before(end) && ctx.Err() == nil {
 		sent := time.Now()
@@ -163,7 +131,7 @@ func pressOne(ctx context.Context, service custodyv1.LedgerServiceClient, end ti
 		r.longest = max(r.longest, took)
 		switch status.Code(err) {
 		case codes.OK:
-			r.accepted = append(r.accepted, took)
+			accepted = append(accepted, took)
 			request = more()
 		case codes.ResourceExhausted:
 			r.refused++
@@ -173,7 +141,7 @@ func pressOne(ctx context.Context, service custodyv1.LedgerServiceClient, end ti
 			request = more()
 		}
 	}
-	return r
+	return accepted, r
 }
 
 // retryHint is how long a node asks to be left alone.
@@ -187,28 +155,10 @@ func retryHint(err error) time.Duration {
 }
 
 func wait(ctx context.Context, d time.Duration) {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
 	select {
-	case <-timer.C:
+	case <-time.After(d):
 	case <-ctx.Done():
 	}
-}
-
-func (b *bencher) requests(ctx context.Context, count int) ([]*custodyv1.AppendRequest, error) {
-	events, err := b.sign(ctx, count)
-	if err != nil {
-		return nil, err
-	}
-	requests := make([]*custodyv1.AppendRequest, len(events))
-	for i, event := range events {
-		requests[i] = request(event)
-	}
-	return requests, nil
-}
-
-func request(event ledger.SignedEvent) *custodyv1.AppendRequest {
-	return &custodyv1.AppendRequest{Event: &custodyv1.SignedEvent{Event: event.Event, Signatures: event.Signatures}}
 }
 
 // rawServices connects to the nodes in turn, the leader first.

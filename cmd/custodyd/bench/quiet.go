@@ -94,9 +94,9 @@ func (b *bencher) quiet(ctx context.Context, workers int, flood func(context.Con
 	for ; len(events) > 0 && time.Since(begin) < b.quietLength(); events = events[1:] {
 		sent := time.Now()
 		if _, err := connections[0].Append(ctx, events[0]); err != nil {
-			t.add(nil, 0, 1)
+			t.add(nil, round{failed: 1})
 		} else {
-			t.add([]time.Duration{time.Since(sent)}, 0, 0)
+			t.add([]time.Duration{time.Since(sent)}, round{})
 		}
 		wait(ctx, quietPause)
 	}

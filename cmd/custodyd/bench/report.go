@@ -3,7 +3,6 @@ package bench
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 )
@@ -46,17 +45,13 @@ type Row struct {
 
 func summarize(name string, clients int, rounds []round) Row {
 	row := Row{Name: name, Clients: clients, Rounds: len(rounds)}
-	var rates, p50s, p99s []float64
 	for _, r := range rounds {
 		row.Done += r.done
 		row.Failed += r.failed
-		rates = append(rates, r.rate())
-		p50s = append(p50s, milliseconds(r.p50))
-		p99s = append(p99s, milliseconds(r.p99))
 	}
-	slices.Sort(rates)
-	row.Rate, row.RateMin, row.RateMax = median(rates), rates[0], rates[len(rates)-1]
-	row.P50Ms, row.P99Ms = median(p50s), median(p99s)
+	rate := spreadOf(rounds, round.rate)
+	row.Rate, row.RateMin, row.RateMax = rate.Median, rate.Lowest, rate.Highest
+	row.P50Ms, row.P99Ms = spreadOf(rounds, round.p50Ms).Median, spreadOf(rounds, round.p99Ms).Median
 	return row
 }
 
@@ -123,15 +118,12 @@ func (r *Report) kills(w io.Writer) {
 }
 
 func (r *Report) costs(w io.Writer) {
-	costTable(w, "what login certificates cost: rates with and without, in turn", r.Logins)
-}
-
-func costTable(w io.Writer, title string, costs []Cost) {
-	if len(costs) == 0 {
+	if len(r.Logins) == 0 {
 		return
 	}
-	heading(w, title, "%-36s %8s %12s %12s %8s %19s", "load", "clients", "with", "without", "ratio", "(lowest–highest)")
-	for _, c := range costs {
+	heading(w, "what login certificates cost: rates with and without, in turn",
+		"%-36s %8s %12s %12s %8s %19s", "load", "clients", "with", "without", "ratio", "(lowest–highest)")
+	for _, c := range r.Logins {
 		fmt.Fprintf(w, "%-36s %8d %12.0f %12.0f %8.3f %19s\n", c.With.Name, c.With.Clients, c.With.Rate, c.Without.Rate, c.Ratio.Median, c.Ratio.span("%.3f"))
 	}
 }

@@ -54,57 +54,35 @@ const (
 
 // rest waits until processes take less than half a core together: two idle ledgers with
 // their checkpoints take a fifth.
-func rest(ctx context.Context, pids []int) error {
-	tick := time.NewTicker(restInterval)
-	defer tick.Stop()
-	for began, before := time.Now(), cpuTime(pids); time.Since(began) < restMax; {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return context.Cause(ctx)
+func rest(ctx context.Context, pids []int) {
+	for began := time.Now(); time.Since(began) < restMax; {
+		before := cpuTime(pids)
+		wait(ctx, restInterval)
+		if cpuTime(pids)-before < restInterval/2 {
+			return
 		}
-		now := cpuTime(pids)
-		if now-before < restInterval/2 {
-			return nil
-		}
-		before = now
 	}
-	return nil
 }
 
 // memoryInterval is the distance between two looks at a process.
 const memoryInterval = 200 * time.Millisecond
 
-// memoryWatch looks again and again at how much anonymous memory processes have.
-type memoryWatch struct {
-	stop chan struct{}
-	done sync.WaitGroup
-	once sync.Once
-	peak uint64 // of the largest process; owned by the goroutine until done
-}
-
-func watchMemory(pids []int) *memoryWatch {
-	w := &memoryWatch{stop: make(chan struct{})}
-	w.done.Go(func() {
-		tick := time.NewTicker(memoryInterval)
-		defer tick.Stop()
-		for {
+// watchMemory looks again and again at the anonymous memory of processes. The function that
+// it returns ends that, and gives the most that one of them had; it may be called again.
+func watchMemory(pids []int) func() uint64 {
+	ctx, stop := context.WithCancel(context.Background())
+	var watcher sync.WaitGroup
+	var peak uint64
+	watcher.Go(func() {
+		for ; ctx.Err() == nil; wait(ctx, memoryInterval) {
 			for _, pid := range pids {
-				w.peak = max(w.peak, anonymousMemory(pid))
-			}
-			select {
-			case <-tick.C:
-			case <-w.stop:
-				return
+				peak = max(peak, anonymousMemory(pid))
 			}
 		}
 	})
-	return w
-}
-
-// end gives the most that one of the processes had. It may be called again.
-func (w *memoryWatch) end() uint64 {
-	w.once.Do(func() { close(w.stop) })
-	w.done.Wait()
-	return w.peak
+	return func() uint64 {
+		stop()
+		watcher.Wait()
+		return peak
+	}
 }

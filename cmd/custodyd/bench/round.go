@@ -12,34 +12,53 @@ type round struct {
 	took     time.Duration
 	done     int
 	failed   int
+	refused  int           // under overload only
+	longest  time.Duration // of any answer; under overload only
 	cpu      time.Duration // of all nodes; of streams only
 	p50, p99 time.Duration // 0 where single calls were not timed
 }
 
-func (r round) rate() float64 { return float64(r.done) / r.took.Seconds() }
+func (r round) rate() float64  { return float64(r.done) / r.took.Seconds() }
+func (r round) p50Ms() float64 { return milliseconds(r.p50) }
+func (r round) p99Ms() float64 { return milliseconds(r.p99) }
+
+// alternate measures two sides in turn, so many times each: A B, B A, A B, …
+func alternate(times int, measure func(n, side int) (round, error)) (rounds [2][]round, _ error) {
+	for n := range times {
+		for _, side := range []int{n % 2, 1 - n%2} {
+			r, err := measure(n, side)
+			if err != nil {
+				return rounds, err
+			}
+			rounds[side] = append(rounds[side], r)
+		}
+	}
+	return rounds, nil
+}
 
 // tally collects what the goroutines of one round did.
 type tally struct {
 	mu        sync.Mutex
 	latencies []time.Duration
-	more      int // done beyond one a latency
-	failed    int
+	sum       round
 }
 
-func (t *tally) add(latencies []time.Duration, more, failed int) {
+// add takes the latencies of what was done, and counts of everything else.
+func (t *tally) add(latencies []time.Duration, more round) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.latencies = append(t.latencies, latencies...)
-	t.more += more
-	t.failed += failed
+	t.sum.done += len(latencies) + more.done
+	t.sum.failed += more.failed
+	t.sum.refused += more.refused
+	t.sum.longest = max(t.sum.longest, more.longest)
 }
 
 func (t *tally) round(took time.Duration) round {
 	slices.Sort(t.latencies)
-	return round{
-		took: took, done: len(t.latencies) + t.more, failed: t.failed,
-		p50: quantile(t.latencies, 0.50), p99: quantile(t.latencies, 0.99),
-	}
+	t.sum.took = took
+	t.sum.p50, t.sum.p99 = quantile(t.latencies, 0.50), quantile(t.latencies, 0.99)
+	return t.sum
 }
 
 // quantile gives the least of sorted durations that so large a part of them does
@@ -53,23 +72,37 @@ func quantile(sorted []time.Duration, q float64) time.Duration {
 
 func milliseconds(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
 
-// median sorts the values; 0 of none.
-func median(values []float64) float64 {
-	if len(values) == 0 {
-		return 0
-	}
-	slices.Sort(values)
-	return values[len(values)/2]
-}
-
-// Spread is the median of a ratio over the rounds, with the lowest and highest.
+// Spread is the median of a figure over the rounds, with the lowest and highest.
 type Spread struct {
 	Median  float64 `json:"median"`
 	Lowest  float64 `json:"lowest"`
 	Highest float64 `json:"highest"`
 }
 
-// spread sorts the values, of which there is at least one.
+// spread sorts the values; all is 0 of none.
 func spread(values []float64) Spread {
-	return Spread{Median: median(values), Lowest: values[0], Highest: values[len(values)-1]}
+	if len(values) == 0 {
+		return Spread{}
+	}
+	slices.Sort(values)
+	return Spread{Median: values[len(values)/2], Lowest: values[0], Highest: values[len(values)-1]}
+}
+
+func spreadOf(rounds []round, figure func(round) float64) Spread {
+	var values []float64
+	for _, r := range rounds {
+		values = append(values, figure(r))
+	}
+	return spread(values)
+}
+
+// ratios divides a figure by that of a base, round by round, where the base has it.
+func ratios(rounds, base []round, figure func(round) float64) Spread {
+	var values []float64
+	for i, r := range rounds {
+		if below := figure(base[i]); below > 0 {
+			values = append(values, figure(r)/below)
+		}
+	}
+	return spread(values)
 }

@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"runtime"
-	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
@@ -42,18 +40,9 @@ func (b *bencher) sign(ctx context.Context, count int) ([]ledger.SignedEvent, er
 }
 
 func (b *bencher) signAs(ctx context.Context, dealers []trade.Dealer, count int) ([]ledger.SignedEvent, error) {
-	events := make([]ledger.SignedEvent, count)
-	err := parallel(ctx, runtime.NumCPU(), func(worker int) error {
-		random := rand.New(rand.NewPCG(uint64(worker), uint64(time.Now().UnixNano())))
-		for i := worker; i < count; i += runtime.NumCPU() {
-			dealer := dealers[random.IntN(len(dealers))]
-			event, err := dealer.Register(stone(random))
-			if err != nil {
-				return err
-			}
-			events[i] = event
-		}
-		return nil
+	events, err := onAllCores(ctx, count, func(int) (ledger.SignedEvent, error) {
+		random := rand.New(rand.NewPCG(rand.Uint64(), 0))
+		return dealers[random.IntN(len(dealers))].Register(stone(random))
 	})
 	if err == nil && count > 0 {
 		b.eventBytes = bytesOf(events[0])

@@ -77,7 +77,7 @@ func (l *trader) deal() ([]ledger.SignedEvent, error) {
 
 func (l *trader) register() ([]ledger.SignedEvent, error) {
 	by := l.random.IntN(len(l.dealers))
-	event, err := l.dealers[by].Register(l.goods())
+	event, err := l.dealers[by].Register(stone(l.random))
 	if err != nil {
 		return nil, err
 	}
@@ -136,18 +136,4 @@ func (l *trader) private(by trade.Dealer) ([]ledger.Opening, error) {
 		openings = append(openings, opening)
 	}
 	return openings, nil
-}
-
-// goods is a polished diamond with everything that a dealer would say of it.
-func (l *trader) goods() *custodyv1.ItemRegister {
-	micrograms := 40_000 + uint64(l.random.IntN(400_000))
-	goods := trade.Polished(micrograms, &custodyv1.Description{
-		Shape: "round", Colour: "G", Clarity: "VS2", Cut: "Premium",
-		LengthUm: 4000 + uint32(l.random.IntN(3000)), WidthUm: 4000 + uint32(l.random.IntN(3000)), HeightUm: 2500 + uint32(l.random.IntN(1500)),
-		DepthPermyriad: 6150, TablePermyriad: 5800,
-	})
-	goods.OutsideIds = []*custodyv1.OutsideId{{
-		Kind: custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT, Issuer: "LAB", Number: fmt.Sprintf("%016X", l.random.Uint64()),
-	}}
-	return goods
 }
