@@ -45,7 +45,7 @@ type node struct {
 
 // start makes keys and folders, runs three nodes and waits until a write is
 // recorded.
-func start(ctx context.Context, program string) (c *cluster, err error) {
+func start(ctx context.Context, program string) (_ *cluster, err error) {
 	if _, err := os.Stat(program); err != nil {
 		return nil, fmt.Errorf("the etcd server: %w; make bench builds it", err)
 	}
@@ -53,20 +53,13 @@ func start(ctx context.Context, program string) (c *cluster, err error) {
 	if err != nil {
 		return nil, err
 	}
-	c = &cluster{program: program, dir: dir}
+	c := &cluster{program: program, dir: dir}
 	defer func() {
 		if err != nil {
 			c.close()
 		}
 	}()
-	k, err := newKeys(dir)
-	if err != nil {
-		return nil, err
-	}
-	if err := k.certify("client"); err != nil {
-		return nil, err
-	}
-	if c.client, err = k.client("client"); err != nil {
+	if c.client, err = newKey(dir); err != nil {
 		return nil, err
 	}
 	urls, err := freeURLs(2 * nodesCount)
@@ -76,33 +69,31 @@ func start(ctx context.Context, program string) (c *cluster, err error) {
 	var members []string
 	for i := range nodesCount {
 		n := &node{name: fmt.Sprintf("etcd%d", i), clientURL: urls[2*i], peerURL: urls[2*i+1]}
-		if err := k.certify(n.name); err != nil {
-			return nil, err
-		}
 		c.nodes = append(c.nodes, n)
 		members = append(members, n.name+"="+n.peerURL)
 	}
 	for _, n := range c.nodes {
-		if err := n.start(program, dir, k, strings.Join(members, ",")); err != nil {
+		if err := n.start(program, dir, strings.Join(members, ",")); err != nil {
 			return nil, err
 		}
 	}
 	return c, c.waitReady(ctx)
 }
 
-func (n *node) start(program, dir string, k *keys, members string) error {
+func (n *node) start(program, dir, members string) error {
 	log, err := os.Create(filepath.Join(dir, n.name+".log"))
 	if err != nil {
 		return err
 	}
 	defer log.Close() // the process has its own
+	certificate, key := filepath.Join(dir, certificateFile), filepath.Join(dir, keyFile)
 	n.command = exec.Command(program,
 		"--name", n.name, "--data-dir", filepath.Join(dir, n.name),
 		"--listen-client-urls", n.clientURL, "--advertise-client-urls", n.clientURL,
 		"--listen-peer-urls", n.peerURL, "--initial-advertise-peer-urls", n.peerURL,
 		"--initial-cluster", members, "--initial-cluster-state", "new", "--initial-cluster-token", filepath.Base(dir),
-		"--client-cert-auth", "--trusted-ca-file", k.authorityPath(), "--cert-file", k.certificatePath(n.name), "--key-file", k.keyPath(n.name),
-		"--peer-client-cert-auth", "--peer-trusted-ca-file", k.authorityPath(), "--peer-cert-file", k.certificatePath(n.name), "--peer-key-file", k.keyPath(n.name),
+		"--client-cert-auth", "--trusted-ca-file", certificate, "--cert-file", certificate, "--key-file", key,
+		"--peer-client-cert-auth", "--peer-trusted-ca-file", certificate, "--peer-cert-file", certificate, "--peer-key-file", key,
 		"--log-level", "warn",
 	)
 	n.command.Stdout, n.command.Stderr = log, log

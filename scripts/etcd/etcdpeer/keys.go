@@ -8,87 +8,42 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
-	"math/big"
+	"errors"
 	"net"
 	"os"
 	"path/filepath"
 	"time"
 )
 
-// keys is an authority made for one run and what it certified: ECDSA on P-256,
-// as the ledger's nodes have.
-type keys struct {
-	dir       string
-	authority *x509.Certificate
-	key       *ecdsa.PrivateKey
-}
+// Files in the folder of a run.
+const certificateFile, keyFile = "certificate.pem", "key.pem"
 
-func newKeys(dir string) (*keys, error) {
-	k := &keys{dir: dir}
-	var err error
-	if k.key, err = ecdsa.GenerateKey(elliptic.P256(), rand.Reader); err != nil {
-		return nil, err
-	}
-	template := certificate("authority of one run")
-	template.IsCA, template.BasicConstraintsValid, template.KeyUsage = true, true, x509.KeyUsageCertSign
-	der, err := x509.CreateCertificate(rand.Reader, template, template, k.key.Public(), k.key)
-	if err != nil {
-		return nil, err
-	}
-	if k.authority, err = x509.ParseCertificate(der); err != nil {
-		return nil, err
-	}
-	return k, writePEM(k.authorityPath(), "CERTIFICATE", der)
-}
-
-func (k *keys) authorityPath() string            { return filepath.Join(k.dir, "authority.pem") }
-func (k *keys) certificatePath(of string) string { return filepath.Join(k.dir, of+".pem") }
-func (k *keys) keyPath(of string) string         { return filepath.Join(k.dir, of+".key") }
-
-// certify makes a key and a certificate for one end of a connection; every one is
-// good for both ends, as etcd's nodes need it.
-func (k *keys) certify(name string) error {
+// newKey writes the one key of a run, ECDSA on P-256 as the ledger's nodes have, and gives
+// what a client connects with. Every end of a connection shows and trusts its certificate.
+func newKey(dir string) (*tls.Config, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	template := certificate(name)
-	template.KeyUsage = x509.KeyUsageDigitalSignature
-	template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}
-	template.IPAddresses = []net.IP{net.IPv4(127, 0, 0, 1)}
-	der, err := x509.CreateCertificate(rand.Reader, template, k.authority, key.Public(), k.key)
+	template := &x509.Certificate{
+		Subject: pkix.Name{CommonName: "etcdpeer"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
+		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(24 * time.Hour),
+	}
+	public, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	private, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
-		return err
-	}
-	if err := writePEM(k.certificatePath(name), "CERTIFICATE", der); err != nil {
-		return err
-	}
-	return writePEM(k.keyPath(name), "PRIVATE KEY", private)
-}
-
-// client is what a client connects with.
-func (k *keys) client(name string) (*tls.Config, error) {
-	pair, err := tls.LoadX509KeyPair(k.certificatePath(name), k.keyPath(name))
-	if err != nil {
 		return nil, err
 	}
-	roots := x509.NewCertPool()
-	roots.AddCert(k.authority)
-	return &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: roots, Certificates: []tls.Certificate{pair}}, nil
-}
-
-func certificate(name string) *x509.Certificate {
-	serial, _ := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 120)) // rand.Reader does not fail
-	return &x509.Certificate{
-		SerialNumber: serial, Subject: pkix.Name{CommonName: name},
-		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(24 * time.Hour),
+	certificate := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: public})
+	config := &tls.Config{
+		MinVersion: tls.VersionTLS13, RootCAs: x509.NewCertPool(),
+		Certificates: []tls.Certificate{{Certificate: [][]byte{public}, PrivateKey: key}},
 	}
-}
-
-func writePEM(path, kind string, der []byte) error {
-	return os.WriteFile(path, pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}), 0o600)
+	config.RootCAs.AppendCertsFromPEM(certificate)
+	return config, errors.Join(
+		os.WriteFile(filepath.Join(dir, certificateFile), certificate, 0o600),
+		os.WriteFile(filepath.Join(dir, keyFile), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private}), 0o600))
 }

@@ -1,6 +1,9 @@
 package main
 
 import (
+	"crypto/tls"
+	"crypto/x509"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -60,20 +63,18 @@ func TestKeysAreDistinctAndOfOneSize(t *testing.T) {
 	}
 }
 
-// Every node and client gets a certificate that the authority of the run signed.
-func TestKeysOfARun(t *testing.T) {
-	k, err := newKeys(t.TempDir())
+// A client trusts what the nodes read from the folder.
+func TestKeyOfARun(t *testing.T) {
+	dir := t.TempDir()
+	config, err := newKey(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := k.certify("client"); err != nil {
-		t.Fatal(err)
-	}
-	config, err := k.client("client")
+	pair, err := tls.LoadX509KeyPair(filepath.Join(dir, certificateFile), filepath.Join(dir, keyFile))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := config.Certificates[0].Leaf.CheckSignatureFrom(k.authority); err != nil {
+	if _, err := pair.Leaf.Verify(x509.VerifyOptions{Roots: config.RootCAs, DNSName: "127.0.0.1"}); err != nil {
 		t.Error(err)
 	}
 }
