@@ -117,11 +117,7 @@ func (a *auditRun) twoWords(trust *evidence.Trust, r *SourceReport) (*evidence.E
 func (a *auditRun) notes() []*checkpoint.Note {
 	var notes []*checkpoint.Note
 	for i := range a.report.Sources {
-		for _, h := range a.report.Sources[i].heads {
-			if h.wrong == nil {
-				notes = append(notes, h.note)
-			}
-		}
+		notes = append(notes, validNotes(&a.report.Sources[i])...)
 	}
 	return append(notes, a.remembered()...)
 }
@@ -149,8 +145,7 @@ func (a *auditRun) forkOf(ctx context.Context, trust *evidence.Trust, source Sou
 			right = append(right, validNotes(other)...)
 		}
 	}
-	var best *evidence.Evidence
-	convicted, why := -1, errors.New(notCovered)
+	var forks [][2]sighting
 	for _, index := range indexes {
 		theirs, err := a.sightings(ctx, source, []uint64{index}, validNotes(r))
 		if err != nil {
@@ -162,15 +157,23 @@ func (a *auditRun) forkOf(ctx context.Context, trust *evidence.Trust, source Sou
 		}
 		for _, x := range ours {
 			for _, y := range theirs {
-				e, err := evidence.Forked(trust, index, x.side(), y.side())
-				if err != nil {
-					why = err
-					continue
-				}
-				if verdict, err := e.Verify(trust); err == nil && len(verdict.Convicted) > convicted {
-					best, convicted = e, len(verdict.Convicted)
-				}
+				forks = append(forks, [2]sighting{x, y})
 			}
+		}
+	}
+	return strongest(trust, forks)
+}
+
+// strongest gives the evidence of the fork that convicts the most signers.
+func strongest(trust *evidence.Trust, forks [][2]sighting) (*evidence.Evidence, error) {
+	var best *evidence.Evidence
+	convicted, why := -1, errors.New(notCovered)
+	for _, f := range forks {
+		e, err := evidence.Forked(trust, f[0].entries[0].Index, f[0].side(), f[1].side())
+		if err != nil {
+			why = err
+		} else if verdict, err := e.Verify(trust); err == nil && len(verdict.Convicted) > convicted {
+			best, convicted = e, len(verdict.Convicted)
 		}
 	}
 	if best == nil {
@@ -299,42 +302,58 @@ func (a *auditRun) sightings(ctx context.Context, source Source, indexes []uint6
 	if slices.Min(indexes) < start.Size() {
 		start = new(merkle.Frontier)
 	}
-	found := make([]evidence.Included, len(indexes))
-	trails := make([]*merkle.Trail, len(indexes))
-	for i, index := range indexes {
-		found[i].Index = index
-		var err error
-		if trails[i], err = merkle.NewTrail(start, index); err != nil {
-			return nil, err
-		}
-	}
-	var seen []sighting
-	size := start.Size()
-	err := a.entries(ctx, source, size, to, func(entry []byte) error {
-		leaf := merkle.LeafHash(entry)
-		for i := range trails {
-			if size == indexes[i] {
-				found[i].Entry = entry
-			}
-			trails[i].Append(leaf)
-		}
-		size++
-		for _, n := range notes {
-			if n.Size == size && size > last && n.Root == trails[0].Root() {
-				s := sighting{note: n, entries: slices.Clone(found)}
-				for i := range trails {
-					var err error
-					if s.entries[i].Proof, err = trails[i].Proof(); err != nil {
-						return err
-					}
-				}
-				seen = append(seen, s)
-			}
-		}
-		return nil
-	})
+	p, err := newProver(start, indexes, notes)
 	if err != nil {
+		return nil, err
+	}
+	if err := a.entries(ctx, source, start.Size(), to, p.add); err != nil {
 		return nil, fmt.Errorf("read %s again for evidence: %w", source.Name(), err)
 	}
-	return seen, nil
+	return p.seen, nil
+}
+
+// prover is shown a ledger entry by entry, and proves some entries under each note that fits.
+type prover struct {
+	size   uint64
+	notes  []*checkpoint.Note
+	wanted []evidence.Included // ascending
+	trails []*merkle.Trail     // of wanted
+	seen   []sighting
+}
+
+func newProver(start *merkle.Frontier, indexes []uint64, notes []*checkpoint.Note) (*prover, error) {
+	p := &prover{size: start.Size(), notes: notes}
+	for _, index := range indexes {
+		trail, err := merkle.NewTrail(start, index)
+		if err != nil {
+			return nil, err
+		}
+		p.wanted = append(p.wanted, evidence.Included{Index: index})
+		p.trails = append(p.trails, trail)
+	}
+	return p, nil
+}
+
+func (p *prover) add(entry []byte) (err error) {
+	leaf := merkle.LeafHash(entry)
+	for i, trail := range p.trails {
+		if p.wanted[i].Index == p.size {
+			p.wanted[i].Entry = entry
+		}
+		trail.Append(leaf)
+	}
+	p.size++
+	for _, n := range p.notes {
+		if n.Size != p.size || n.Size <= p.wanted[len(p.wanted)-1].Index || n.Root != p.trails[0].Root() {
+			continue
+		}
+		s := sighting{note: n, entries: slices.Clone(p.wanted)}
+		for i, trail := range p.trails {
+			if s.entries[i].Proof, err = trail.Proof(); err != nil {
+				return err
+			}
+		}
+		p.seen = append(p.seen, s)
+	}
+	return nil
 }
