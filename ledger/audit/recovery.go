@@ -20,7 +20,7 @@ func (s *State) Supersedes(earlier *State) (bundle.Recovery, bool) {
 	r := s.recoveries[n]
 	final, _ := earlier.Final()
 	return r, r.Index < earlier.head.Size && earlier.policy.Revision().Index < r.Index && (r.Lost > 0 || final.Size <= r.Index) &&
-		slices.Equal(s.events[:r.Index], earlier.events[:r.Index])
+		slices.Equal(s.events.rows[:r.Index], earlier.events.rows[:r.Index])
 }
 
 // recoveries follow the policy in a state file: index, time and loss of each cluster but the first.

@@ -424,7 +424,7 @@ func TestBadEntryEvidence(t *testing.T) {
 	}
 }
 
-func (w *world) lastItem() ledger.ItemID { return w.state.items[len(w.state.items)-1].id }
+func (w *world) lastItem() ledger.ItemID { return w.state.items.rows[len(w.state.items.rows)-1].id }
 
 // TestUnreachableSource: the others are judged, and the state is theirs.
 func TestUnreachableSource(t *testing.T) {

@@ -27,29 +27,18 @@ type State struct {
 	edge    edge
 	memory  memory
 
-	events  []ledger.EventID // by entry index; zero for the genesis and handovers
-	eventAt *table[ledger.EventID]
+	events        *table[ledger.EventID, ledger.EventID] // by entry index; zero for entries without one
+	parties       *table[ledger.PartyID, rules.Party]
+	keys          *table[sign.KeyID, keyRow]
+	items         *table[ledger.ItemID, itemRow]
+	attestations  *table[ledger.EventID, rules.Attestation]
+	papers        *table[rules.PaperID, rules.Paper]
+	registrations *table[registrationKey, registrationRow]
 
-	parties []rules.Party
-	partyAt *table[ledger.PartyID]
-
-	keys  []keyRow
-	keyAt *table[sign.KeyID]
-
-	items  []itemRow
-	itemAt *table[ledger.ItemID]
 	// What few items have, by row of the item.
 	offers map[uint32][]rules.Offer
 	marks  map[uint32]marks
 	claims map[uint32][]rules.OutsideID
-
-	attestations  []rules.Attestation
-	attestationAt *table[ledger.EventID]
-	papers        []rules.Paper
-	paperAt       *table[rules.PaperID]
-
-	registrations  []registrationRow
-	registrationAt *table[registrationKey]
 
 	policy     rules.PolicyState
 	recoveries []bundle.Recovery
@@ -121,7 +110,7 @@ func Start(genesisFile []byte) (*State, error) {
 		return nil, err
 	}
 	s := newState(genesisFile, genesis)
-	s.events = append(s.events, ledger.EventID{})
+	s.addEvent(ledger.EventID{})
 	s.put(rules.Genesis(genesis))
 	s.advance(merkle.LeafHash(b), entry.RecordedAt)
 	return s, nil
@@ -129,13 +118,13 @@ func Start(genesisFile []byte) (*State, error) {
 
 func newState(file []byte, genesis *ledger.Genesis) *State {
 	s := &State{file: file, genesis: genesis, id: ledger.GenesisID(file), offers: map[uint32][]rules.Offer{}, marks: map[uint32]marks{}, claims: map[uint32][]rules.OutsideID{}}
-	s.eventAt = newTable(func(row uint32) ledger.EventID { return s.events[row] })
-	s.partyAt = newTable(func(row uint32) ledger.PartyID { return s.parties[row].ID })
-	s.keyAt = newTable(func(row uint32) sign.KeyID { return s.keys[row].id })
-	s.itemAt = newTable(func(row uint32) ledger.ItemID { return s.items[row].id })
-	s.attestationAt = newTable(func(row uint32) ledger.EventID { return s.attestations[row].Event })
-	s.paperAt = newTable(func(row uint32) rules.PaperID { return s.papers[row].ID })
-	s.registrationAt = newTable(func(row uint32) registrationKey { return s.registrations[row].registrationKey })
+	s.events = newTable(func(row *ledger.EventID) ledger.EventID { return *row })
+	s.parties = newTable(func(row *rules.Party) ledger.PartyID { return row.ID })
+	s.keys = newTable(func(row *keyRow) sign.KeyID { return row.id })
+	s.items = newTable(func(row *itemRow) ledger.ItemID { return row.id })
+	s.attestations = newTable(func(row *rules.Attestation) ledger.EventID { return row.Event })
+	s.papers = newTable(func(row *rules.Paper) rules.PaperID { return row.ID })
+	s.registrations = newTable(func(row *registrationRow) registrationKey { return row.registrationKey })
 	return s
 }
 
@@ -152,7 +141,7 @@ func (s *State) Head() ledger.Head { return s.head }
 func (s *State) TreeHead() TreeHead { return TreeHead{Size: s.head.Size, Root: s.edge.tree.Root()} }
 
 // Items is the number of items, voided ones included.
-func (s *State) Items() int { return len(s.items) }
+func (s *State) Items() int { return len(s.items.rows) }
 
 // Replayer continues the ledger behind this state.
 func (s *State) Replayer() *Replayer {
@@ -168,7 +157,7 @@ func (s *State) Apply(block rules.Block) {
 			panic(fmt.Sprintf("audit: a block with entry %d was applied to a state of size %d", e.Entry.Index, s.head.Size))
 		}
 		if e.Candidate.Event == nil {
-			s.events = append(s.events, ledger.EventID{})
+			s.addEvent(ledger.EventID{})
 		} else {
 			s.addEvent(e.Candidate.ID)
 		}
@@ -180,9 +169,13 @@ func (s *State) Apply(block rules.Block) {
 	s.put(block.Changes)
 }
 
+// addEvent notes the event of the next entry. Zero, for none, gets a row that no key finds.
 func (s *State) addEvent(id ledger.EventID) {
-	s.events = append(s.events, id)
-	s.eventAt.add(uint32(len(s.events) - 1))
+	if id == (ledger.EventID{}) {
+		s.events.rows = append(s.events.rows, id)
+	} else {
+		s.events.put(id, id)
+	}
 }
 
 func (s *State) advance(leaf merkle.Hash, recordedAt uint64) {
@@ -192,74 +185,50 @@ func (s *State) advance(leaf merkle.Hash, recordedAt uint64) {
 
 func (s *State) put(changes rules.Changes) {
 	for _, p := range changes.Parties {
-		s.putParty(p)
+		s.parties.put(p.ID, p)
 	}
 	for _, k := range changes.Keys {
-		s.putKey(k)
+		s.keys.put(k.Public.ID(), keyRow{k.Public.ID(), k})
 	}
 	for _, i := range changes.Items {
 		s.putItem(i)
 	}
 	for _, m := range changes.Matters {
-		s.items[s.itemRow(m.Item)].matter = pack(m)
+		s.items.rows[s.items.row(m.Item)].matter = pack(m)
 	}
 	for _, a := range changes.Attestations {
-		s.putAttestation(a)
+		s.attestations.put(a.Event, a)
 	}
 	for _, p := range changes.Papers {
-		s.putPaper(p)
+		s.papers.put(p.ID, p)
 	}
 	for _, c := range changes.Claims {
 		s.putClaim(c)
 	}
 	for _, r := range changes.Registrations {
-		s.putRegistration(r)
+		key := registrationKey{s.parties.row(r.Party), r.Reference}
+		s.registrations.put(key, registrationRow{key, s.items.row(r.Item)})
 	}
 	if changes.Policy != nil {
 		s.policy = *changes.Policy
 	}
 }
 
-func (s *State) putParty(p rules.Party) {
-	if row, ok := s.partyAt.find(p.ID); ok {
-		s.parties[row] = p
-		return
-	}
-	s.parties = append(s.parties, p)
-	s.partyAt.add(uint32(len(s.parties) - 1))
-}
-
-func (s *State) putKey(k rules.Key) {
-	id := k.Public.ID()
-	if row, ok := s.keyAt.find(id); ok {
-		s.keys[row].key = k
-		return
-	}
-	s.keys = append(s.keys, keyRow{id, k})
-	s.keyAt.add(uint32(len(s.keys) - 1))
-}
-
 func (s *State) putItem(i rules.Item) {
-	row, known := s.itemAt.find(i.ID)
+	row, known := s.items.find(i.ID)
 	if !known {
-		row = uint32(len(s.items))
-		s.items = append(s.items, itemRow{id: i.ID})
-		s.itemAt.add(row)
+		row, _ = s.items.put(i.ID, itemRow{id: i.ID})
 	}
-	last, ok := s.EventIndex(i.Last)
-	if !ok {
-		panic(fmt.Sprintf("audit: the last event %s on item %s is not in the ledger", i.Last, i.ID))
-	}
-	s.items[row] = itemRow{
+	s.items.rows[row] = itemRow{
 		id:         i.ID,
-		registrant: s.partyRow(i.Registrant),
+		registrant: s.parties.row(i.Registrant),
 		custody:    s.holderRow(i.Custody),
 		owner:      s.holderRow(i.Owner()),
-		matter:     s.items[row].matter,
+		matter:     s.items.rows[row].matter,
 		status:     i.Status,
 		offered:    i.Offered,
 		registered: i.Registered,
-		last:       last,
+		last:       uint64(s.events.row(i.Last)),
 		lastIndex:  i.LastIndex,
 		born:       i.Born,
 		occurred:   i.Occurred,
@@ -280,26 +249,8 @@ func (s *State) putItem(i rules.Item) {
 	}
 }
 
-func (s *State) putAttestation(a rules.Attestation) {
-	if row, ok := s.attestationAt.find(a.Event); ok {
-		s.attestations[row] = a
-		return
-	}
-	s.attestations = append(s.attestations, a)
-	s.attestationAt.add(uint32(len(s.attestations) - 1))
-}
-
-func (s *State) putPaper(p rules.Paper) {
-	if row, ok := s.paperAt.find(p.ID); ok {
-		s.papers[row] = p
-		return
-	}
-	s.papers = append(s.papers, p)
-	s.paperAt.add(uint32(len(s.papers) - 1))
-}
-
 func (s *State) putClaim(c rules.Claim) {
-	row := s.itemRow(c.Item)
+	row := s.items.row(c.Item)
 	ids := s.claims[row]
 	switch at := slices.Index(ids, c.ID); {
 	case c.Stands && at < 0:
@@ -314,81 +265,42 @@ func (s *State) putClaim(c rules.Claim) {
 	s.claims[row] = ids
 }
 
-func (s *State) itemRow(id ledger.ItemID) uint32 {
-	row, ok := s.itemAt.find(id)
-	if !ok {
-		panic(fmt.Sprintf("audit: item %s is not in the ledger", id))
-	}
-	return row
-}
-
-func (s *State) putRegistration(r rules.Registration) {
-	item, ok := s.itemAt.find(r.Item)
-	if !ok {
-		panic(fmt.Sprintf("audit: a registration of item %s that is not in the ledger", r.Item))
-	}
-	key := registrationKey{s.partyRow(r.Party), r.Reference}
-	if row, ok := s.registrationAt.find(key); ok {
-		s.registrations[row].item = item
-		return
-	}
-	s.registrations = append(s.registrations, registrationRow{key, item})
-	s.registrationAt.add(uint32(len(s.registrations) - 1))
-}
-
-func (s *State) partyRow(id ledger.PartyID) uint32 {
-	row, ok := s.partyAt.find(id)
-	if !ok {
-		panic(fmt.Sprintf("audit: party %s is not in the ledger", id))
-	}
-	return row
-}
-
 func (s *State) holderRow(h rules.Holder) holderRow {
 	if h.Outside != nil {
 		return holderRow{outside: h.Outside}
 	}
-	return holderRow{party: s.partyRow(h.Party)}
+	return holderRow{party: s.parties.row(h.Party)}
 }
 
 func (s *State) holder(h holderRow) rules.Holder {
 	if h.outside != nil {
 		return rules.Holder{Outside: h.outside}
 	}
-	return rules.Inside(s.parties[h.party].ID)
+	return rules.Inside(s.parties.rows[h.party].ID)
 }
 
 // Party implements rules.View.
-func (s *State) Party(id ledger.PartyID) (rules.Party, bool) {
-	row, ok := s.partyAt.find(id)
-	if !ok {
-		return rules.Party{}, false
-	}
-	return s.parties[row], true
-}
+func (s *State) Party(id ledger.PartyID) (rules.Party, bool) { return s.parties.get(id) }
 
 // Key implements rules.View.
 func (s *State) Key(id sign.KeyID) (rules.Key, bool) {
-	row, ok := s.keyAt.find(id)
-	if !ok {
-		return rules.Key{}, false
-	}
-	return s.keys[row].key, true
+	row, ok := s.keys.get(id)
+	return row.key, ok
 }
 
 // Item implements rules.View.
 func (s *State) Item(id ledger.ItemID) (rules.Item, bool) {
-	row, ok := s.itemAt.find(id)
+	row, ok := s.items.find(id)
 	if !ok {
 		return rules.Item{}, false
 	}
-	i, m := &s.items[row], s.marks[row]
+	i, m := &s.items.rows[row], s.marks[row]
 	return rules.Item{
 		ID:         i.id,
 		Status:     i.status,
-		Registrant: s.parties[i.registrant].ID,
+		Registrant: s.parties.rows[i.registrant].ID,
 		Registered: i.registered,
-		Last:       s.events[i.last],
+		Last:       s.events.rows[i.last],
 		LastIndex:  i.lastIndex,
 		Born:       i.born,
 		Occurred:   i.occurred,
@@ -410,12 +322,12 @@ func (s *State) title(row uint32) []rules.Share {
 	if shares := s.marks[row].title; len(shares) > 0 {
 		return shares
 	}
-	return rules.Sole(s.holder(s.items[row].owner))
+	return rules.Sole(s.holder(s.items.rows[row].owner))
 }
 
 // Claims implements rules.View.
 func (s *State) Claims(id ledger.ItemID) []rules.OutsideID {
-	row, ok := s.itemAt.find(id)
+	row, ok := s.items.find(id)
 	if !ok {
 		return nil
 	}
@@ -424,11 +336,11 @@ func (s *State) Claims(id ledger.ItemID) []rules.OutsideID {
 
 // Matter implements rules.View.
 func (s *State) Matter(id ledger.ItemID) (rules.Matter, bool) {
-	row, ok := s.itemAt.find(id)
+	row, ok := s.items.find(id)
 	if !ok {
 		return rules.Matter{}, false
 	}
-	m, err := s.items[row].matter.unpack(id)
+	m, err := s.items.rows[row].matter.unpack(id)
 	if err != nil {
 		panic(fmt.Sprintf("audit: item %s: %v", id, err)) // what pack gave, or Load has checked
 	}
@@ -437,38 +349,28 @@ func (s *State) Matter(id ledger.ItemID) (rules.Matter, bool) {
 
 // Attestation implements rules.View.
 func (s *State) Attestation(id ledger.EventID) (rules.Attestation, bool) {
-	row, ok := s.attestationAt.find(id)
-	if !ok {
-		return rules.Attestation{}, false
-	}
-	return s.attestations[row], true
+	return s.attestations.get(id)
 }
 
 // Paper implements rules.View.
-func (s *State) Paper(id rules.PaperID) (rules.Paper, bool) {
-	row, ok := s.paperAt.find(id)
-	if !ok {
-		return rules.Paper{}, false
-	}
-	return s.papers[row], true
-}
+func (s *State) Paper(id rules.PaperID) (rules.Paper, bool) { return s.papers.get(id) }
 
 // Registration implements rules.View.
 func (s *State) Registration(party ledger.PartyID, reference ledger.Reference) (ledger.ItemID, bool) {
-	partyRow, ok := s.partyAt.find(party)
+	partyRow, ok := s.parties.find(party)
 	if !ok {
 		return ledger.ItemID{}, false
 	}
-	row, ok := s.registrationAt.find(registrationKey{partyRow, reference})
+	row, ok := s.registrations.find(registrationKey{partyRow, reference})
 	if !ok {
 		return ledger.ItemID{}, false
 	}
-	return s.items[s.registrations[row].item].id, true
+	return s.items.rows[s.registrations.rows[row].item].id, true
 }
 
 // EventIndex implements rules.View.
 func (s *State) EventIndex(id ledger.EventID) (uint64, bool) {
-	row, ok := s.eventAt.find(id)
+	row, ok := s.events.find(id)
 	return uint64(row), ok
 }
 

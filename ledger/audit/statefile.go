@@ -70,85 +70,81 @@ var ErrStateFile = errors.New("not a valid audit state file")
 
 // Save writes the state. The error is the writer's.
 func (s *State) Save(to io.Writer) error {
-	w := stateWriter{to: bufio.NewWriterSize(to, 1<<16), sum: sha256.New()}
+	sum := sha256.New()
+	w := stateWriter{to: bufio.NewWriterSize(io.MultiWriter(to, sum), 1<<16)}
 	if w.council = s.policy.Council != nil; w.council {
 		w.text(councilMagic)
 	} else {
 		w.text(stateMagic)
 	}
-	w.uint32(len(s.file))
-	w.bytes(s.file)
+	w.blob(s.file)
 	w.uint64(s.head.Size)
 	w.bytes(s.head.LastLeaf[:])
 	w.uint64(s.head.RecordedAt)
 	root := s.edge.tree.Root()
 	w.bytes(root[:])
 	w.rows(&s.edge)
-	for i := range s.events {
-		w.bytes(s.events[i][:])
+	for i := range s.events.rows {
+		w.bytes(s.events.rows[i][:])
 	}
-	w.uint32(len(s.parties))
-	for i := range s.parties {
-		w.party(&s.parties[i])
+	w.uint32(len(s.parties.rows))
+	for i := range s.parties.rows {
+		w.party(&s.parties.rows[i])
 	}
-	w.uint32(len(s.keys))
-	for i := range s.keys {
-		w.key(s, &s.keys[i].key)
+	w.uint32(len(s.keys.rows))
+	for i := range s.keys.rows {
+		w.key(s, &s.keys.rows[i].key)
 	}
-	w.uint32(len(s.items))
-	for row := range s.items {
+	w.uint32(len(s.items.rows))
+	for row := range s.items.rows {
 		w.item(s, uint32(row))
 	}
-	w.uint32(len(s.attestations))
-	for i := range s.attestations {
-		w.attestation(s, &s.attestations[i])
+	w.uint32(len(s.attestations.rows))
+	for i := range s.attestations.rows {
+		w.attestation(s, &s.attestations.rows[i])
 	}
-	w.uint32(len(s.papers))
-	for i := range s.papers {
-		p := &s.papers[i]
+	w.uint32(len(s.papers.rows))
+	for i := range s.papers.rows {
+		p := &s.papers.rows[i]
 		w.bytes(p.ID[:])
 		w.bytes(p.Document[:])
 		w.portion(p.Quantity)
 		w.portion(p.Spent)
 	}
-	w.uint32(len(s.registrations))
-	for i := range s.registrations {
-		r := &s.registrations[i]
+	w.uint32(len(s.registrations.rows))
+	for i := range s.registrations.rows {
+		r := &s.registrations.rows[i]
 		w.uint32(int(r.party))
 		w.bytes(r.reference[:])
 		w.uint32(int(r.item))
 	}
 	w.policyState(s)
 	w.memory(&s.memory)
-	sum := w.sum.Sum(nil)
-	w.bytes(sum)
-	if w.err != nil {
-		return w.err
+	if err := w.to.Flush(); err != nil {
+		return err
 	}
-	return w.to.Flush()
+	_, err := to.Write(sum.Sum(nil))
+	return err
 }
 
 type stateWriter struct {
-	to      *bufio.Writer
-	sum     hash.Hash
-	err     error
+	to      *bufio.Writer // keeps the first error
 	buf     [8]byte
 	council bool // the file begins with councilMagic
 }
 
-func (w *stateWriter) bytes(b []byte) {
-	if w.err != nil {
-		return
-	}
-	w.sum.Write(b)
-	_, w.err = w.to.Write(b)
-}
+func (w *stateWriter) bytes(b []byte) { w.to.Write(b) }
 
 func (w *stateWriter) text(s string) { w.bytes([]byte(s)) }
 
 func (w *stateWriter) short(s string) {
 	w.uint16(len(s))
 	w.text(s)
+}
+
+func (w *stateWriter) blob(b []byte) {
+	w.uint32(len(b))
+	w.bytes(b)
 }
 
 func (w *stateWriter) uint8(v uint8) { w.bytes(append(w.buf[:0], v)) }
@@ -188,15 +184,13 @@ func (w *stateWriter) party(p *rules.Party) {
 		w.bytes(id[:])
 	}
 	if w.council {
-		writeStored(w, p.Standing)
+		w.blob(rules.Encode(p.Standing))
 	}
 }
 
 func (w *stateWriter) key(s *State, k *rules.Key) {
-	wire := k.Public.Bytes()
-	w.uint16(len(wire))
-	w.bytes(wire)
-	w.uint32(int(s.partyRow(k.Party)))
+	w.short(string(k.Public.Bytes()))
+	w.uint32(int(s.parties.row(k.Party)))
 	w.uint32(int(k.Scopes))
 	w.flag(k.Recovery)
 	w.uint64(k.Added)
@@ -204,7 +198,7 @@ func (w *stateWriter) key(s *State, k *rules.Key) {
 }
 
 func (w *stateWriter) item(s *State, row uint32) {
-	i := &s.items[row]
+	i := &s.items.rows[row]
 	w.bytes(i.id[:])
 	w.uint8(uint8(i.status))
 	w.uint32(int(i.registrant))
@@ -224,7 +218,7 @@ func (w *stateWriter) item(s *State, row uint32) {
 	w.uint8(uint8(len(m.terms)))
 	for _, t := range m.terms {
 		w.uint32(int(t.Mode))
-		w.uint32(int(s.partyRow(t.From)))
+		w.uint32(int(s.parties.row(t.From)))
 		w.uint64(t.Until)
 		w.flag(t.MayMemoOn)
 	}
@@ -240,7 +234,7 @@ func (w *stateWriter) item(s *State, row uint32) {
 	w.uint8(uint8(len(m.disputes)))
 	for _, d := range m.disputes {
 		w.uint64(s.indexOf(d.Event))
-		w.uint32(int(s.partyRow(d.Party)))
+		w.uint32(int(s.parties.row(d.Party)))
 		w.uint32(int(d.Ground))
 	}
 	w.uint8(uint8(len(m.holds)))
@@ -254,14 +248,13 @@ func (w *stateWriter) item(s *State, row uint32) {
 		w.short(id.Issuer)
 		w.short(id.Number)
 	}
-	w.uint32(len(i.matter))
-	w.text(string(i.matter))
+	w.blob([]byte(i.matter))
 }
 
 func (w *stateWriter) offer(s *State, o rules.Offer) {
 	w.uint64(o.Index)
-	w.uint32(int(s.partyRow(o.From)))
-	w.uint32(int(s.partyRow(o.To)))
+	w.uint32(int(s.parties.row(o.From)))
+	w.uint32(int(s.parties.row(o.To)))
 	w.uint32(int(o.Mode))
 	w.uint64(o.ExpiresAt)
 	w.flag(o.GoodsLeft)
@@ -272,7 +265,7 @@ func (w *stateWriter) offer(s *State, o rules.Offer) {
 	agent := o.Agent != ledger.PartyID{}
 	w.flag(agent)
 	if agent {
-		w.uint32(int(s.partyRow(o.Agent)))
+		w.uint32(int(s.parties.row(o.Agent)))
 	}
 }
 
@@ -283,8 +276,8 @@ func (w *stateWriter) portion(p rules.Portion) {
 
 func (w *stateWriter) attestation(s *State, a *rules.Attestation) {
 	w.uint64(s.indexOf(a.Event))
-	w.uint32(int(s.itemRow(a.Item)))
-	w.uint32(int(s.partyRow(a.Party)))
+	w.uint32(int(s.items.row(a.Item)))
+	w.uint32(int(s.parties.row(a.Party)))
 	w.uint32(int(a.Kind))
 	w.bytes(a.Paper[:])
 	w.portion(a.Drawn)
@@ -293,13 +286,7 @@ func (w *stateWriter) attestation(s *State, a *rules.Attestation) {
 }
 
 // indexOf gives the index of an event that the ledger holds.
-func (s *State) indexOf(id ledger.EventID) uint64 {
-	index, ok := s.EventIndex(id)
-	if !ok {
-		panic(fmt.Sprintf("audit: event %s is not in the ledger", id))
-	}
-	return index
-}
+func (s *State) indexOf(id ledger.EventID) uint64 { return uint64(s.events.row(id)) }
 
 func (w *stateWriter) holder(s *State, h holderRow) {
 	w.flag(h.outside != nil)
@@ -310,7 +297,7 @@ func (w *stateWriter) holder(s *State, h holderRow) {
 	w.uint32(int(h.outside.Reason))
 	w.short(h.outside.Country)
 	w.uint64(h.outside.Since)
-	w.uint32(int(s.partyRow(h.outside.ReleasedBy)))
+	w.uint32(int(s.parties.row(h.outside.ReleasedBy)))
 }
 
 // Load reads what Save wrote, to the end of from, and nothing else. The error
@@ -389,13 +376,36 @@ func (r *stateReader) enum() int32 {
 	return int32(v)
 }
 
-func (r *stateReader) short() string {
-	n := int(r.uint16())
-	if n > len(r.buf) {
-		r.fail("a text has %d bytes", n)
-		return ""
+// bytes reads a length that the file gave. It takes memory only as the bytes come.
+func (r *stateReader) bytes(length, most uint32) (b []byte) {
+	if length > most {
+		r.fail("a field has %d bytes, at most %d", length, most)
 	}
-	return string(r.take(n))
+	for uint32(len(b)) < length && r.err == nil {
+		b = append(b, r.take(int(min(uint32(len(r.buf)), length-uint32(len(b)))))...)
+	}
+	return b
+}
+
+func (r *stateReader) short() string           { return string(r.bytes(uint32(r.uint16()), 128)) }
+func (r *stateReader) blob(most uint32) []byte { return r.bytes(r.uint32(), most) }
+
+func (r *stateReader) publicKey() sign.PublicKey {
+	key, err := sign.ParsePublicKey([]byte(r.short()))
+	if err != nil {
+		r.fail("key: %v", err)
+	}
+	return key
+}
+
+// insert adds a row that must be new, unless reading has failed.
+func insert[K comparable, V any](r *stateReader, t *table[K, V], key K, value V) {
+	if r.err != nil {
+		return
+	}
+	if _, known := t.put(key, value); known {
+		r.fail("%T %[1]v stands twice", key)
+	}
 }
 
 // row reads a number that must be less than count.
@@ -439,18 +449,7 @@ func (r *stateReader) state() *State {
 }
 
 func (r *stateReader) genesis() *State {
-	length := r.uint32()
-	if length > ledger.GenesisBytesMax {
-		r.fail("a genesis of %d bytes", length)
-		return nil
-	}
-	file := make([]byte, 0, length)
-	for len(file) < int(length) && r.err == nil {
-		file = append(file, r.take(min(len(r.buf), int(length)-len(file)))...)
-	}
-	if r.err != nil {
-		return nil
-	}
+	file := r.blob(ledger.GenesisBytesMax)
 	genesis, err := ledger.DecodeGenesis(file)
 	if err != nil {
 		r.fail("%v", err)
@@ -465,18 +464,7 @@ func (r *stateReader) tree(s *State) {
 	if r.err == nil && (s.head.Size == 0 || s.head.Size > math.MaxUint32) {
 		r.fail("a ledger of %d entries", s.head.Size)
 	}
-	for level := range s.edge.rows {
-		for range rowLen(s.head.Size, level) {
-			s.edge.rows[level] = append(s.edge.rows[level], r.hash())
-		}
-	}
-	if r.err != nil {
-		return
-	}
-	if err := s.edge.rebuild(s.head.Size); err != nil {
-		r.fail("%v", err)
-		return
-	}
+	s.edge = *r.edge(s.head.Size)
 	if s.edge.tree.Root() != root {
 		r.fail("its tree does not have the root it says")
 	}
@@ -491,12 +479,8 @@ func (r *stateReader) event(s *State) {
 		return
 	}
 	none := id == ledger.EventID{}
-	if _, known := s.eventAt.find(id); known || len(s.events) == 0 && !none {
-		r.fail("event %s stands at entry %d", id, len(s.events))
-		return
-	}
-	if none {
-		s.events = append(s.events, id)
+	if _, known := s.events.find(id); known || len(s.events.rows) == 0 && !none {
+		r.fail("event %s stands at entry %d", id, len(s.events.rows))
 		return
 	}
 	s.addEvent(id)
@@ -511,32 +495,12 @@ func (r *stateReader) party(s *State) {
 	if r.council {
 		p.Standing = readStored[rules.Standing](r)
 	}
-	if _, known := s.partyAt.find(p.ID); known {
-		r.fail("party %s stands twice", p.ID)
-	}
-	if r.err == nil {
-		s.putParty(p)
-	}
+	insert(r, s.parties, p.ID, p)
 }
 
 func (r *stateReader) key(s *State) {
-	wire := []byte(r.short())
-	party := r.row(len(s.parties))
-	k := rules.Key{Scopes: ledger.Scopes(r.uint32()), Recovery: r.flag(), Added: r.uint64(), Revoked: r.uint64()}
-	if r.err != nil {
-		return
-	}
-	var err error
-	if k.Public, err = sign.ParsePublicKey(wire); err != nil {
-		r.fail("key: %v", err)
-		return
-	}
-	k.Party = s.parties[party].ID
-	if _, known := s.keyAt.find(k.Public.ID()); known {
-		r.fail("key %s stands twice", ledger.KeyIDText(k.Public.ID()))
-		return
-	}
-	s.putKey(k)
+	k := rules.Key{Public: r.publicKey(), Party: r.partyID(s), Scopes: ledger.Scopes(r.uint32()), Recovery: r.flag(), Added: r.uint64(), Revoked: r.uint64()}
+	insert(r, s.keys, k.Public.ID(), keyRow{k.Public.ID(), k})
 }
 
 // index reads the index of an entry that the state covers.
@@ -550,7 +514,7 @@ func (r *stateReader) index(s *State) uint64 {
 }
 
 func (r *stateReader) item(s *State) {
-	i := itemRow{id: r.id(), status: rules.Status(r.uint8()), registrant: r.row(len(s.parties)), registered: r.index(s)}
+	i := itemRow{id: r.id(), status: rules.Status(r.uint8()), registrant: r.row(len(s.parties.rows)), registered: r.index(s)}
 	i.last, i.lastIndex = r.index(s), r.index(s)
 	i.born, i.occurred = r.uint64(), r.uint64()
 	i.custody, i.offered = r.holder(s), r.flag()
@@ -578,15 +542,12 @@ func (r *stateReader) item(s *State) {
 	r.each(uint64(r.uint8()), func() {
 		claims = append(claims, rules.OutsideID{Kind: custodyv1.OutsideIdKind(r.enum()), Issuer: r.short(), Number: r.short()})
 	})
-	i.matter = r.packed()
+	i.matter = packed(r.blob(math.MaxUint32))
 	if i.status < rules.Live || i.status > rules.Destroyed {
 		r.fail("an item has status %d", i.status)
 	}
 	if len(m.title) == 0 {
 		r.fail("nobody owns item %s", i.id)
-	}
-	if _, known := s.itemAt.find(i.id); known {
-		r.fail("item %s stands twice", i.id)
 	}
 	if _, err := i.matter.unpack(i.id); err != nil {
 		r.fail("item %s: %v", i.id, err)
@@ -597,9 +558,8 @@ func (r *stateReader) item(s *State) {
 	if len(m.title) == 1 && m.title[0].Parts == 1 {
 		m.title = nil
 	}
-	row := uint32(len(s.items))
-	s.items = append(s.items, i)
-	s.itemAt.add(row)
+	row := uint32(len(s.items.rows))
+	insert(r, s.items, i.id, i)
 	if !m.none() {
 		s.marks[row] = m
 	}
@@ -611,23 +571,13 @@ func (r *stateReader) item(s *State) {
 	}
 }
 
-// packed reads matter.
-func (r *stateReader) packed() packed {
-	length := int(r.uint32())
-	var b []byte
-	for len(b) < length && r.err == nil {
-		b = append(b, r.take(min(len(r.buf), length-len(b)))...)
-	}
-	return packed(b)
-}
-
 // partyID reads the row of a party.
 func (r *stateReader) partyID(s *State) ledger.PartyID {
-	row := r.row(len(s.parties))
+	row := r.row(len(s.parties.rows))
 	if r.err != nil {
 		return ledger.PartyID{}
 	}
-	return s.parties[row].ID
+	return s.parties.rows[row].ID
 }
 
 // eventID reads the index of an event.
@@ -636,10 +586,10 @@ func (r *stateReader) eventID(s *State) ledger.EventID {
 	if r.err != nil {
 		return ledger.EventID{}
 	}
-	if s.events[index] == (ledger.EventID{}) {
+	if s.events.rows[index] == (ledger.EventID{}) {
 		r.fail("entry %d is named as an event", index)
 	}
-	return s.events[index]
+	return s.events.rows[index]
 }
 
 func (r *stateReader) held(s *State, h holderRow) rules.Holder {
@@ -654,70 +604,45 @@ func (r *stateReader) portion() rules.Portion {
 }
 
 func (r *stateReader) attestation(s *State) {
-	a := rules.Attestation{Index: r.index(s)}
-	item := r.row(len(s.items))
+	a := rules.Attestation{Event: r.eventID(s)}
+	item := r.row(len(s.items.rows))
 	a.Party, a.Kind = r.partyID(s), custodyv1.DocumentKind(r.enum())
 	a.Paper, a.Drawn, a.Expires, a.Withdrawn = r.hash(), r.portion(), r.uint64(), r.flag()
-	if r.err != nil {
-		return
+	if r.err == nil {
+		a.Index, a.Item = s.indexOf(a.Event), s.items.rows[item].id
+		insert(r, s.attestations, a.Event, a)
 	}
-	a.Event, a.Item = s.events[a.Index], s.items[item].id
-	if _, known := s.attestationAt.find(a.Event); known || a.Event == (ledger.EventID{}) {
-		r.fail("entry %d is no attestation, or stands twice", a.Index)
-		return
-	}
-	s.putAttestation(a)
 }
 
 func (r *stateReader) paper(s *State) {
 	p := rules.Paper{ID: r.hash(), Document: r.hash(), Quantity: r.portion(), Spent: r.portion()}
-	if r.err != nil {
-		return
-	}
-	if _, known := s.paperAt.find(p.ID); known {
-		r.fail("paper %x stands twice", p.ID)
-		return
-	}
-	s.putPaper(p)
+	insert(r, s.papers, p.ID, p)
 }
 
 func (r *stateReader) holder(s *State) holderRow {
 	if !r.flag() {
-		return holderRow{party: r.row(len(s.parties))}
+		return holderRow{party: r.row(len(s.parties.rows))}
 	}
-	outside := &rules.Outside{Reason: custodyv1.OutsideReason(r.enum()), Country: r.short(), Since: r.index(s)}
-	if by := r.row(len(s.parties)); r.err == nil {
-		outside.ReleasedBy = s.parties[by].ID
-	}
+	outside := &rules.Outside{Reason: custodyv1.OutsideReason(r.enum()), Country: r.short(), Since: r.index(s), ReleasedBy: r.partyID(s)}
 	return holderRow{outside: outside}
 }
 
 func (r *stateReader) offer(s *State) rules.Offer {
-	o := rules.Offer{Index: r.index(s)}
-	from, to := r.row(len(s.parties)), r.row(len(s.parties))
-	o.Mode, o.ExpiresAt = custodyv1.Mode(r.enum()), r.uint64()
+	o := rules.Offer{Index: r.index(s), From: r.partyID(s), To: r.partyID(s), Mode: custodyv1.Mode(r.enum()), ExpiresAt: r.uint64()}
 	o.GoodsLeft, o.Declined, o.MayMemoOn, o.Until, o.Part = r.flag(), r.flag(), r.flag(), r.uint64(), r.portion()
 	if r.flag() {
 		o.Agent = r.partyID(s)
 	}
 	if r.err == nil {
-		o.Event, o.From, o.To = s.events[o.Index], s.parties[from].ID, s.parties[to].ID
+		o.Event = s.events.rows[o.Index]
 	}
 	return o
 }
 
 func (r *stateReader) registration(s *State) {
 	var row registrationRow
-	row.party = r.row(len(s.parties))
+	row.party = r.row(len(s.parties.rows))
 	copy(row.reference[:], r.take(len(row.reference)))
-	row.item = r.row(len(s.items))
-	if r.err != nil {
-		return
-	}
-	if _, known := s.registrationAt.find(row.registrationKey); known {
-		r.fail("a registration stands twice")
-		return
-	}
-	s.registrations = append(s.registrations, row)
-	s.registrationAt.add(uint32(len(s.registrations) - 1))
+	row.item = r.row(len(s.items.rows))
+	insert(r, s.registrations, row.registrationKey, row)
 }

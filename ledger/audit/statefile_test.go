@@ -127,8 +127,8 @@ func FuzzLoad(f *testing.F) {
 		if !bytes.Equal(saved(t, state), file) {
 			t.Fatal("a second form of the same state")
 		}
-		for i := range state.items {
-			if _, ok := state.Item(state.items[i].id); !ok {
+		for i := range state.items.rows {
+			if _, ok := state.Item(state.items.rows[i].id); !ok {
 				t.Fatal("an item that is not found")
 			}
 		}
@@ -161,14 +161,14 @@ func TestEdge(t *testing.T) {
 
 func TestTable(t *testing.T) {
 	var rows []ledger.EventID
-	table := newTable(func(row uint32) ledger.EventID { return rows[row] })
+	table := newTable(func(row *ledger.EventID) ledger.EventID { return *row })
 	for i := range 5000 {
 		id := ledger.EventID{byte(i), byte(i >> 8)}
 		if _, ok := table.find(id); ok {
 			t.Fatalf("row %d is there before it was added", i)
 		}
 		rows = append(rows, id)
-		table.add(uint32(i))
+		table.put(id, id)
 		for _, k := range []int{0, i / 2, i} {
 			if row, ok := table.find(rows[k]); !ok || row != uint32(k) {
 				t.Fatalf("row %d of %d: %d, %v", k, i, row, ok)

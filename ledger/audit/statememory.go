@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
-	"github.com/custodyledger/custodyledger/ledger/sign"
 )
 
 // The part of the state file about signed heads, see stateMagic.
@@ -13,7 +12,7 @@ func (w *stateWriter) memory(m *memory) {
 	if m.final == nil {
 		w.uint32(0)
 	} else {
-		w.note(m.final)
+		w.blob(m.final.Encode())
 		w.rows(m.tree)
 		w.uint16(len(m.policies))
 		for _, p := range m.policies {
@@ -24,17 +23,9 @@ func (w *stateWriter) memory(m *memory) {
 	w.uint16(len(m.words))
 	for _, word := range m.words {
 		w.short(word.key.Name)
-		wire := word.key.Public.Bytes()
-		w.uint16(len(wire))
-		w.bytes(wire)
-		w.note(word.note)
+		w.short(string(word.key.Public.Bytes()))
+		w.blob(word.note.Encode())
 	}
-}
-
-func (w *stateWriter) note(n *checkpoint.Note) {
-	b := n.Encode()
-	w.uint32(len(b))
-	w.bytes(b)
 }
 
 func (w *stateWriter) rows(e *edge) {
@@ -93,19 +84,8 @@ func (r *stateReader) edge(size uint64) *edge {
 // note reads a note of this ledger that covers no more than the state; none, a
 // length of 0, only where that is allowed.
 func (r *stateReader) note(s *State, noneAllowed bool) *checkpoint.Note {
-	length := int(r.uint32())
-	if length == 0 && noneAllowed || r.err != nil {
-		return nil
-	}
-	if length > checkpoint.NoteBytesMax {
-		r.fail("a note of %d bytes", length)
-		return nil
-	}
-	b := make([]byte, 0, length)
-	for len(b) < length && r.err == nil {
-		b = append(b, r.take(min(len(r.buf), length-len(b)))...)
-	}
-	if r.err != nil {
+	b := r.blob(checkpoint.NoteBytesMax)
+	if len(b) == 0 && noneAllowed {
 		return nil
 	}
 	note, err := checkpoint.ParseNote(b)
@@ -123,15 +103,10 @@ func (r *stateReader) note(s *State, noneAllowed bool) *checkpoint.Note {
 
 // word reads a cosigner's signature, and verifies it.
 func (r *stateReader) word(s *State) {
-	name := r.long()
-	wire := []byte(r.short())
+	name := string(r.bytes(uint32(r.uint16()), 256))
+	public := r.publicKey()
 	note := r.note(s, false)
 	if r.err != nil {
-		return
-	}
-	public, err := sign.ParsePublicKey(wire)
-	if err != nil {
-		r.fail("key of a cosigner: %v", err)
 		return
 	}
 	key, err := checkpoint.NewKey(name, checkpoint.CosignerKey, public)
@@ -149,15 +124,4 @@ func (r *stateReader) word(s *State) {
 		return
 	}
 	s.memory.words = append(s.memory.words, word{key: key, at: at, note: note})
-}
-
-// long reads a text that may be longer than a short one, up to a key's name.
-func (r *stateReader) long() string {
-	n := int(r.uint16())
-	if n > 2*len(r.buf) {
-		r.fail("a text has %d bytes", n)
-		return ""
-	}
-	b := append([]byte(nil), r.take(min(n, len(r.buf)))...)
-	return string(append(b, r.take(n-len(b))...))
 }

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"math"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -13,7 +14,7 @@ import (
 
 func (w *stateWriter) policyState(s *State) {
 	if w.council {
-		writeStored(w, s.policy)
+		w.blob(rules.Encode(s.policy))
 		w.recoveries(s)
 		return
 	}
@@ -35,7 +36,7 @@ func (w *stateWriter) policyState(s *State) {
 
 func (w *stateWriter) policy(p ledger.Policy) {
 	if w.council {
-		writeStored(w, p)
+		w.blob(rules.Encode(p))
 		return
 	}
 	w.uint32(int(p.Quorum))
@@ -46,9 +47,7 @@ func (w *stateWriter) policy(p ledger.Policy) {
 
 func (w *stateWriter) nodeKeys(n ledger.PolicyNode) {
 	for _, key := range []sign.PublicKey{n.Log, n.Cosigner, n.Statement} {
-		wire := key.Bytes()
-		w.uint16(len(wire))
-		w.bytes(wire)
+		w.short(string(key.Bytes()))
 	}
 }
 
@@ -62,7 +61,7 @@ func (w *stateWriter) proposal(s *State, p *rules.PolicyProposal) {
 	}
 	w.uint8(uint8(len(p.Approvals)))
 	for _, id := range p.Approvals {
-		w.uint32(int(s.partyRow(id)))
+		w.uint32(int(s.parties.row(id)))
 	}
 }
 
@@ -111,18 +110,7 @@ func (r *stateReader) policy(s *State) ledger.Policy {
 }
 
 func (r *stateReader) nodeKeys(n *ledger.PolicyNode) {
-	for _, key := range []*sign.PublicKey{&n.Log, &n.Cosigner, &n.Statement} {
-		wire := []byte(r.short())
-		if r.err != nil {
-			return
-		}
-		public, err := sign.ParsePublicKey(wire)
-		if err != nil {
-			r.fail("key of a node: %v", err)
-			return
-		}
-		*key = public
-	}
+	n.Log, n.Cosigner, n.Statement = r.publicKey(), r.publicKey(), r.publicKey()
 }
 
 func (r *stateReader) proposal(s *State) rules.PolicyProposal {
@@ -139,33 +127,19 @@ func (r *stateReader) proposal(s *State) rules.PolicyProposal {
 		r.nodeKeys(&node)
 		p.Node = &node
 	}
-	r.each(uint64(r.uint8()), func() {
-		if row := r.row(len(s.parties)); r.err == nil {
-			p.Approvals = append(p.Approvals, s.parties[row].ID)
-		}
-	})
+	r.each(uint64(r.uint8()), func() { p.Approvals = append(p.Approvals, r.partyID(s)) })
 	if r.err == nil && len(p.Approvals) == 0 {
 		r.fail("a proposal that nobody made")
 	}
 	if r.err == nil {
-		p.Event = s.events[p.Index]
+		p.Event = s.events.rows[p.Index]
 	}
 	return p
 }
 
-func writeStored[S rules.Stored](w *stateWriter, value S) {
-	b := rules.Encode(value)
-	w.uint32(len(b))
-	w.bytes(b)
-}
-
 func readStored[S rules.Stored](r *stateReader) S {
-	var b []byte
-	for length := int(r.uint32()); len(b) < length && r.err == nil; {
-		b = append(b, r.take(min(len(r.buf), length-len(b)))...)
-	}
-	value, err := rules.Decode[S](b)
-	if err != nil && r.err == nil {
+	value, err := rules.Decode[S](r.blob(math.MaxUint32))
+	if err != nil {
 		r.fail("%v", err)
 	}
 	return value

@@ -138,7 +138,7 @@ func TestEveryByteOfAFolder(t *testing.T) {
 // started is Start without reading the genesis file again.
 func (w *world) started() *State {
 	s := newState(w.file, w.state.genesis)
-	s.events = append(s.events, ledger.EventID{})
+	s.addEvent(ledger.EventID{})
 	s.put(rules.Genesis(s.genesis))
 	s.advance(merkle.LeafHash(w.entries[0]), s.genesis.CreatedMs)
 	return s

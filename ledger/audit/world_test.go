@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -116,21 +117,9 @@ func (w *world) event(party string, group *custodyv1.Group, body func(*custodyv1
 
 func candidates(t testing.TB, events ...ledger.SignedEvent) ledger.Submission {
 	t.Helper()
-	var decoded []*ledger.Event
-	for _, signed := range events {
-		event, rejection := ledger.DecodeEvent(1, signed)
-		if rejection != nil {
-			t.Fatal(rejection)
-		}
-		decoded = append(decoded, event)
-	}
-	verified, rejections := ledger.Verify(sign.NewVerifier(16), decoded)
-	var submission ledger.Submission
-	for i := range verified {
-		if rejections[i] != nil {
-			t.Fatal(rejections[i])
-		}
-		submission = append(submission, ledger.Candidate{VerifiedEvent: verified[i]})
+	submission, rejection := play.Decode(events...)
+	if rejection != nil {
+		t.Fatal(rejection)
 	}
 	return submission
 }
