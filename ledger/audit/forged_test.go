@@ -197,6 +197,7 @@ func TestSourcesOfManyLengths(t *testing.T) {
 // TestAnyRuns: however a ledger is cut into runs, the blocks and the finding
 // are the same.
 func TestAnyRuns(t *testing.T) {
+	sequential(t)
 	w := story(t)
 	ledgers := [][][]byte{w.entries[1:]}
 	for i := 1; i < len(w.entries); i++ {

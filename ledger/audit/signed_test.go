@@ -495,6 +495,7 @@ func TestFollow(t *testing.T) {
 
 // TestDamagedMemory flips every byte of a state file that remembers signed heads.
 func TestDamagedMemory(t *testing.T) {
+	sequential(t)
 	w := small(t)
 	state, err := Start(w.file)
 	if err != nil {

@@ -79,6 +79,7 @@ func TestStateRefusesOtherLedgers(t *testing.T) {
 
 // TestDamagedStateFile flips every byte and cuts at every length.
 func TestDamagedStateFile(t *testing.T) {
+	sequential(t)
 	w := newWorld(t)
 	w.admit("north", "asha")
 	w.register("asha", 1)

@@ -59,6 +59,7 @@ func raws(entries [][]byte) []Raw {
 // the last, and every seventh of the others. The finding must name the entry that
 // was changed.
 func TestEveryBit(t *testing.T) {
+	sequential(t)
 	w := story(t)
 	states, of := prefixes(w)
 	kinds := map[Kind]int{}
@@ -69,7 +70,7 @@ func TestEveryBit(t *testing.T) {
 		verified := shared.Verify(raws(w.entries[from:]))
 		last := i == len(w.entries)-1 // nothing chains to it: only the root tells
 		for bit := range 8 * len(w.entries[i]) {
-			if (testing.Short() || raceDetector) && bit%13 != 0 && !last {
+			if testing.Short() && bit%13 != 0 && !last {
 				continue
 			}
 			if w.goodsFrom > 0 && i >= w.goodsFrom && bit%7 != 0 && !last { // larger events, and replays of all that goes before
@@ -166,7 +167,7 @@ func TestDroppedSwappedAndRepeated(t *testing.T) {
 		if i < n-1 {
 			w.wants(t, fmt.Sprintf("entry %d twice", i), w.audit(twice), uint64(i+1), OutOfPlace)
 		}
-		for k := i + 1; k < n; k++ {
+		for k := i + 1; k < n; k += stride() {
 			swapped := w.source("copy")
 			swapped.entries[i], swapped.entries[k] = swapped.entries[k], swapped.entries[i]
 			w.wants(t, fmt.Sprintf("entries %d and %d swapped", i, k), w.audit(swapped), uint64(i), OutOfPlace)
@@ -177,7 +178,7 @@ func TestDroppedSwappedAndRepeated(t *testing.T) {
 func TestForgedHeads(t *testing.T) {
 	w := story(t)
 	n := uint64(len(w.entries))
-	for bit := range 256 {
+	for bit := 0; bit < 256; bit += stride() {
 		forged := w.source("copy")
 		forged.head.Root[bit/8] ^= 1 << (bit % 8)
 		w.wants(t, "root", w.audit(forged), n-1, RootDiffers)
@@ -205,7 +206,7 @@ func TestForgedHeads(t *testing.T) {
 
 func TestAnotherGenesis(t *testing.T) {
 	w := story(t)
-	for bit := range 8 * len(w.entries[0]) {
+	for bit := 0; bit < 8*len(w.entries[0]); bit += stride() {
 		if bit%7 != 0 && bit > 800 {
 			continue
 		}

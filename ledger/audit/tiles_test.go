@@ -96,10 +96,6 @@ func TestEveryByteOfAFolder(t *testing.T) {
 		t.Fatalf("%+v", report.Findings())
 	}
 	source := w.folder(folder)
-	step := 1
-	if testing.Short() || raceDetector {
-		step = 17
-	}
 	kinds := map[Kind]int{}
 	files := 0
 	err := filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
@@ -111,7 +107,7 @@ func TestEveryByteOfAFolder(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		for at := 0; at < len(whole); at += step {
+		for at := 0; at < len(whole); at += stride() {
 			if err := os.WriteFile(path, flip(whole, 8*at+at%8), 0o600); err != nil {
 				return err
 			}

@@ -344,3 +344,19 @@ func flip(b []byte, bit int) []byte {
 	flipped[bit/8] ^= 1 << (bit % 8)
 	return flipped
 }
+
+// sequential marks a long test in which the race detector has nothing to watch that
+// other tests do not show it.
+func sequential(t *testing.T) {
+	if raceDetector {
+		t.Skip("runs without the race detector")
+	}
+}
+
+// stride is how far a test steps through its cases: a sample is enough for the race detector.
+func stride() int {
+	if testing.Short() || raceDetector {
+		return 17
+	}
+	return 1
+}

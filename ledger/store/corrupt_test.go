@@ -38,6 +38,7 @@ func onDisk(t *testing.T, trade *storetest.Trade, steps []step) string {
 // error; of an entry that cannot be read the error names the index, and all
 // entries before it are right.
 func TestFlippedByte(t *testing.T) {
+	sequential(t)
 	trade := storetest.NewTrade(picks(6))
 	steps := script(trade, 12, 12)
 	dir := onDisk(t, trade, steps)

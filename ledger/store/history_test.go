@@ -34,6 +34,7 @@ func traded(t *testing.T) (trade *storetest.Trade, disk *storetest.Crashable, s 
 // TestLongHistory: an item of hundreds of entries is read in pages of any size from
 // anywhere, and a page costs what is near it: damage far behind it is not met.
 func TestLongHistory(t *testing.T) {
+	sequential(t)
 	const entries = 300
 	trade, disk, s, apply := traded(t)
 	registered := trade.Register(trade.Dealers[0])

@@ -41,6 +41,7 @@ func applyAll(t tb, s *store.Store, applies [][]store.Batch) {
 // TestRights: what is offered to whom and who had what until when, however many times an
 // item changes hands in one apply.
 func TestRights(t *testing.T) {
+	sequential(t)
 	rapid.Check(t, func(t *rapid.T) {
 		trade := storetest.NewTrade(picks(rapid.Uint64().Draw(t, "seed")))
 		s := found(t, trade, storetest.NewCrashable().Options())

@@ -32,6 +32,16 @@ type tb interface {
 	Fatalf(string, ...any)
 }
 
+var raceDetector bool // set in race_test.go
+
+// sequential marks a long test in which the race detector has nothing to watch that
+// other tests do not show it.
+func sequential(t *testing.T) {
+	if raceDetector {
+		t.Skip("runs without the race detector")
+	}
+}
+
 // found creates and opens a ledger.
 func found(t tb, trade *storetest.Trade, opts store.Options) *store.Store {
 	t.Helper()
@@ -128,6 +138,7 @@ func TestTwin(t *testing.T) {
 // TestLongTwin: a trade long enough to set stones, draw on papers, strike numbers and
 // destroy pieces; then the store, its twin and an audit have the same state.
 func TestLongTwin(t *testing.T) {
+	sequential(t)
 	trade := storetest.NewTrade(picks(5))
 	s := found(t, trade, storetest.NewCrashable().Options())
 	defer closeStore(t, s)
