@@ -35,6 +35,9 @@ type Auditor struct {
 	Sources []Source
 	// Progress is called now and then from the goroutine of Run; may be nil.
 	Progress func(Progress)
+	// Apply, if set, stands in for State.Apply: it gets each verified block once, in
+	// order, and must apply it to State.
+	Apply func(rules.Block)
 }
 
 // Report is the outcome of an audit.
@@ -412,7 +415,11 @@ func (a *auditRun) apply(ctx context.Context, block rules.Block, w *walk) (err e
 			a.trees[w.edge.tree.Size()] = w.edge.clone()
 		}
 	}
-	a.State.Apply(block)
+	if a.Apply != nil {
+		a.Apply(block)
+	} else {
+		a.State.Apply(block)
+	}
 	if now := a.State.Policy(); now.Since != a.policies[len(a.policies)-1].since {
 		a.policies = append(a.policies, policySince{now.Since, now.InForce})
 	}
