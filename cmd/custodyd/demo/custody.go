@@ -45,7 +45,11 @@ func (p *play) run(ctx context.Context, folder string, environment []string, sta
 // passphrase of the demo's keys lies.
 func (p *play) environment() []string {
 	return []string{
+		p.home(homeDir),
 		"CUSTODY_GENESIS=" + genesisPath,
 		keyfile.PassphraseFileVariable + "=" + passphraseFile,
 	}
 }
+
+// home keeps custody away from the profiles and logins of whoever runs the demo.
+func (p *play) home(folder string) string { return "CUSTODY_HOME=" + p.path(folder) }

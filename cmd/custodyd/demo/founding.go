@@ -30,6 +30,7 @@ const travellers = 980
 const (
 	nodesDir       = "nodes"
 	genesisPath    = "nodes/genesis.json"
+	homeDir        = "home"
 	keysDir        = "keys"
 	passphraseFile = "passphrase"
 	stonesFile     = "stones.csv"

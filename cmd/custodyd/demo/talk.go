@@ -9,8 +9,8 @@ import (
 // commands are lines that work as they stand while the nodes run.
 func (p *play) commands() []story.Command {
 	custody := p.options.Custody
-	environment := fmt.Sprintf("export CUSTODY_GENESIS=%s CUSTODY_KEY=%s CUSTODY_PASSPHRASE_FILE=%s",
-		p.path(genesisPath), p.path(keyPath(p.dealers[shop])), p.path(passphraseFile))
+	environment := fmt.Sprintf("export CUSTODY_GENESIS=%s CUSTODY_KEY=%s CUSTODY_PASSPHRASE_FILE=%s %s",
+		p.path(genesisPath), p.path(keyPath(p.dealers[shop])), p.path(passphraseFile), p.home(homeDir))
 	other, stone := p.dealers[1].Party(), p.stones[len(p.stones)-1].Item
 	policy := p.path(buyerDir + "/" + policyFile)
 	return []story.Command{
