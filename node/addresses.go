@@ -52,7 +52,7 @@ type addressBook struct {
 	heard map[string]spoken          // guarded by mu
 }
 
-func openAddressBook(c Config, node string, nodes []ledger.PolicyNode, clock func() time.Time, logger *slog.Logger) (*addressBook, error) {
+func openAddressBook(c Config, node string, nodes []ledger.PolicyNode, clock func() time.Time, logger *slog.Logger) *addressBook {
 	b := &addressBook{
 		path: filepath.Join(c.DataDir, addressesFile), own: node, fixed: c.PeerAddresses, clock: clock, logger: logger,
 		configured: spoken{Peer: c.PeerAddress, Client: c.ClientAddress}, heard: map[string]spoken{},
@@ -66,7 +66,7 @@ func openAddressBook(c Config, node string, nodes []ledger.PolicyNode, clock fun
 		b.heard = map[string]spoken{}
 	}
 	b.follow(nodes)
-	return b, nil
+	return b
 }
 
 // follow takes over today's members. An address that the ledger has changed beats what was heard.
@@ -155,27 +155,18 @@ func (b *addressBook) note(id string, said spoken) {
 	}
 }
 
-// exchange tells the others where this node is, and hears where they are, until ctx ends.
+// exchange tells the others where this node is, and hears where they are.
 func (b *addressBook) exchange(ctx context.Context, calls *peer.Client) {
-	tick := time.NewTicker(addressesPeriod)
-	defer tick.Stop()
-	for {
-		var asking sync.WaitGroup
-		b.mu.Lock()
-		nodes := b.nodes
-		b.mu.Unlock()
-		for id := range nodes {
-			if id != b.own {
-				asking.Go(func() { b.exchangeWith(ctx, calls, id) })
-			}
-		}
-		asking.Wait()
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return
+	var asking sync.WaitGroup
+	b.mu.Lock()
+	nodes := b.nodes
+	b.mu.Unlock()
+	for id := range nodes {
+		if id != b.own {
+			asking.Go(func() { b.exchangeWith(ctx, calls, id) })
 		}
 	}
+	asking.Wait()
 }
 
 func (b *addressBook) exchangeWith(ctx context.Context, calls *peer.Client, id string) {

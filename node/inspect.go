@@ -67,10 +67,7 @@ func inspectMember(c Config) (Setup, error) {
 	if err != nil {
 		return Setup{}, err
 	}
-	book, err := openAddressBook(c, own.ID, members.Nodes(), time.Now, slog.New(slog.DiscardHandler))
-	if err != nil {
-		return Setup{}, err
-	}
+	book := openAddressBook(c, own.ID, members.Nodes(), time.Now, slog.New(slog.DiscardHandler))
 	setup := Setup{Name: own.ID, GenesisFile: file, Members: members.Proof, TLS: *identity.certificate(own.TLSKey), Keys: identity.keys()}
 	for _, row := range members.InForce.Nodes {
 		n := reachedAt(row)

@@ -85,21 +85,15 @@ func (n *Node) close() error {
 // followReadiness tells grpc.health.v1 what /readyz says, and the log what
 // changes.
 func (n *Node) followReadiness() {
-	ticker := time.NewTicker(readinessPause)
-	defer ticker.Stop()
 	var last []string
-	for first := true; ; first = false {
+	for first := true; n.ctx.Err() == nil; first = false {
 		reasons := n.NotReady()
 		if first || !slices.Equal(reasons, last) {
 			n.api.SetServing(len(reasons) == 0)
 			n.logger.Info("readiness", "ready", len(reasons) == 0, "reasons", reasons, "leader", n.leader())
 			last = reasons
 		}
-		select {
-		case <-ticker.C:
-		case <-n.ctx.Done():
-			return
-		}
+		n.sleep(readinessPause)
 	}
 }
 

@@ -268,7 +268,7 @@ func (n *Node) start(identity *Identity, file []byte, folder server, listeners l
 		n.logger.Warn("backups can be made only while this node is stopped", "error", err)
 	}
 	n.every(healthPause, n.checkHealth)
-	n.running.Go(func() { n.book.exchange(n.ctx, n.calls) })
+	n.every(addressesPeriod, func() { n.book.exchange(n.ctx, n.calls) })
 	if !folder.Joined {
 		n.running.Go(func() { n.join(folder) })
 	}
@@ -353,11 +353,8 @@ func (n *Node) registerMetrics(process bool) error {
 // startPeers begins to answer the other nodes, what needs no raft at first.
 func (n *Node) startPeers(identity *Identity, file []byte, folder server, listener net.Listener, options Options) error {
 	nodes := n.roster.Nodes(options.Clock())
+	n.book = openAddressBook(n.config, n.server.Node, nodes, options.Clock, n.logger)
 	var err error
-	if n.book, err = openAddressBook(n.config, n.server.Node, nodes, options.Clock, n.logger); err != nil {
-		listener.Close()
-		return err
-	}
 	if n.port, err = consensus.ListenPeers(consensus.PeersConfig{
 		Node: n.server.Node, LedgerID: n.id, Certificate: identity.TLS, Keys: pinsOf(nodes),
 		Choose:  func() *tls.Certificate { return n.peerCertificate(identity) },

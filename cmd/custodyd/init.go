@@ -217,7 +217,6 @@ func quorumMeans(quorum uint32, nodes int) string {
 }
 
 func initFoundCommand() *cobra.Command {
-	var configPath string
 	command := &cobra.Command{
 		Use:   "found",
 		Short: "Make the data folder of a founding node, once",
@@ -225,24 +224,17 @@ func initFoundCommand() *cobra.Command {
 node that lost its data folder has forgotten what it voted for, and must come
 back with 'custodyd rejoin'.`,
 		Args: cobra.NoArgs,
-		RunE: func(command *cobra.Command, _ []string) error {
-			config, err := node.LoadConfig(configPath)
-			if err != nil {
-				return err
-			}
-			if err := node.Found(config); err != nil {
-				return err
-			}
-			fmt.Fprintf(command.OutOrStdout(), "data folder %s is founded\nnow start the node: custodyd run --config %s\n", config.DataDir, configPath)
-			return nil
-		},
 	}
-	configFlag(command, &configPath)
-	return command
+	return withConfig(command, func(command *cobra.Command, config node.Config, _ []string) error {
+		if err := node.Found(config); err != nil {
+			return err
+		}
+		fmt.Fprintf(command.OutOrStdout(), "data folder %s is founded\n", config.DataDir)
+		return startOrAdvise(command, false)
+	})
 }
 
 func rejoinCommand() *cobra.Command {
-	var configPath string
 	var keepLedger, runAfter bool
 	command := &cobra.Command{
 		Use:   "rejoin",
@@ -256,26 +248,15 @@ The cluster needs a majority without this node.
 With --keep-ledger the ledger in the data folder is verified and kept, and only
 the raft log is begun anew; the old one is kept beside it.`,
 		Args: cobra.NoArgs,
-		RunE: func(command *cobra.Command, _ []string) error {
-			config, err := node.LoadConfig(configPath)
-			if err != nil {
-				return err
-			}
-			server, err := node.RejoinContext(command.Context(), config, keepLedger, rand.Reader, tenths(command.ErrOrStderr(), "checked", "entries"))
-			if err != nil {
-				return err
-			}
-			out := command.OutOrStdout()
-			fmt.Fprintf(out, "data folder %s is made for server %s\n", config.DataDir, server)
-			if runAfter {
-				return serve(command.Context(), configPath)
-			}
-			fmt.Fprintf(out, "now start the node: custodyd run --config %s\n", configPath)
-			return nil
-		},
 	}
-	configFlag(command, &configPath)
 	command.Flags().BoolVar(&keepLedger, "keep-ledger", false, "keep the ledger in the data folder, begin only the raft log anew")
 	command.Flags().BoolVar(&runAfter, "run", false, "run the node at once")
-	return command
+	return withConfig(command, func(command *cobra.Command, config node.Config, _ []string) error {
+		server, err := node.RejoinContext(command.Context(), config, keepLedger, rand.Reader, tenths(command.ErrOrStderr(), "checked", "entries"))
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(command.OutOrStdout(), "data folder %s is made for server %s\n", config.DataDir, server)
+		return startOrAdvise(command, runAfter)
+	})
 }

@@ -34,6 +34,16 @@ disk failing or its ledger differing from the others' ends itself.`,
 	return command
 }
 
+// startOrAdvise ends a command that has made a data folder.
+func startOrAdvise(command *cobra.Command, start bool) error {
+	path := command.Flag("config").Value.String()
+	if start {
+		return serve(command.Context(), path)
+	}
+	fmt.Fprintf(command.OutOrStdout(), "now start the node: custodyd run --config %s\n", path)
+	return nil
+}
+
 // memorySoftMax is where garbage is collected before a node's memory grows on. What
 // a node holds of a large ledger, mostly Pebble's cache and tables in memory, is about
 // half of it and does not grow; left alone, the garbage may be as much again.
