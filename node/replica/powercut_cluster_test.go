@@ -577,7 +577,7 @@ func (c *cluster) count(add func(*counts)) {
 func (c *cluster) until(what string, ok func() bool) {
 	c.t.Helper()
 	deadline := time.Now().Add(patience)
-	for !ok() {
+	for looked := false; !ok(); {
 		if c.t.Failed() {
 			c.t.FailNow()
 		}
@@ -588,23 +588,36 @@ func (c *cluster) until(what string, ok func() bool) {
 			c.t.Fatalf("no %s in %v", what, patience)
 		}
 		<-time.After(5 * time.Millisecond)
-		c.restartFailed()
+		overdue := !looked && time.Until(deadline) < patience/2
+		looked = looked || overdue
+		c.restartFailed(overdue)
 	}
 }
 
-// restartFailed starts nodes again that ask for it, and the leader with them: a
+// holdsPointer tells whether a follower lags, and already has what its leader's pointer names.
+func (c *cluster) holdsPointer(p *process) bool {
+	own := p.replica.node.Status()
+	leader := c.at(own.Leader)
+	if leader == nil {
+		return false
+	}
+	ahead := leader.replica.node.Status()
+	return ahead.PointerIndex <= own.LastIndex && own.LastIndex < ahead.LastIndex
+}
+
+// restartFailed starts nodes again that ask for it or are stuck, and the leader with them: a
 // leader that lost a follower's answers and has truncated what they were about
 // offers its pointer until another term. It takes more entries without an
 // answer than trailingLogs; with consensus.TrailingLogsMin there are never so
 // many on their way.
-func (c *cluster) restartFailed() {
+func (c *cluster) restartFailed(overdue bool) {
 	c.t.Helper()
 	var again []*member
 	for _, p := range c.running() {
 		c.mu.Lock()
 		failed := p.fatal != nil
 		c.mu.Unlock()
-		if failed {
+		if failed || overdue && c.holdsPointer(p) {
 			again = append(again, p.member)
 		}
 	}
