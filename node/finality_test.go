@@ -170,6 +170,7 @@ func TestAnOldCopyOfAFolderDoesNotRun(t *testing.T) {
 	c.stop(m)
 	must(t, os.RemoveAll(m.config.DataDir))
 	must(t, os.CopyFS(m.config.DataDir, os.DirFS(old)))
+	must(t, os.Remove(filepath.Join(m.config.IdentityDir, signedFile))) // so that only the others know
 
 	n, err := Start(m.config, Options{Logger: testLogger(t), RecallPatience: 5 * time.Second})
 	if err == nil {

@@ -4,10 +4,9 @@ import "time"
 
 // Kinds of alarms, beside those of package cosign.
 const (
-	alarmDiskLow    = "disk_low"
-	alarmDiskFull   = "disk_full"
-	alarmStuck      = "stuck"
-	alarmRolledBack = "rolled_back"
+	alarmDiskLow  = "disk_low"
+	alarmDiskFull = "disk_full"
+	alarmStuck    = "stuck"
 )
 
 // healthPause is short enough that the fastest load takes only a small part of the disk's

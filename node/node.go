@@ -246,6 +246,9 @@ func (n *Node) start(identity *Identity, file []byte, folder server, listeners l
 	if err = errors.Join(err, n.config.checkAgainst(n.genesis)); err != nil && folder.Joined && n.roster.State().Council == nil {
 		return err
 	}
+	if err := n.refuseRollback(); err != nil {
+		return err
+	}
 	n.ledAt.Store(time.Now().Unix())
 	n.serveHTTP(listeners)
 	if err := n.startPeers(identity, file, folder, listeners.take("peer"), options); err != nil {
@@ -254,7 +257,6 @@ func (n *Node) start(identity *Identity, file []byte, folder server, listeners l
 	if err := n.recall(options); err != nil {
 		return err
 	}
-	n.watchRollback()
 	if err := n.startReplica(identity, folder, options); err != nil {
 		return err
 	}

@@ -4,16 +4,18 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/strict"
+	"github.com/custodyledger/custodyledger/node/cosign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 const (
 	// signedFile lies in the identity folder, so that it outlives a restore of the data folder.
 	signedFile  = "signed.json"
-	signedPause = 10 * time.Second
+	signedPause = time.Second
 )
 
 // signedNote is the content of signedFile: a head that a server has signed.
@@ -21,22 +23,28 @@ type signedNote struct {
 	ServerID string `json:"server_id"`
 	Size     uint64 `json:"size"`
 	Root     string `json:"root"`
+	// Former are the servers that this node was before. Unlike a new one, they must have the head too.
+	Former []string `json:"former,omitempty"`
 }
 
-// watchRollback notices a data folder that was replaced by an older copy even if that was done
-// to all nodes, so that none can tell another. It raises an alarm rather than refuse the start:
-// there would be no node left to rejoin. It must be called before raft adds to the ledger.
-func (n *Node) watchRollback() {
+// refuseRollback notices a data folder that was replaced by an older copy even if that was done
+// to all nodes, so that none can tell another. It must be called before raft adds to the ledger.
+func (n *Node) refuseRollback() error {
 	path := filepath.Join(n.config.IdentityDir, signedFile)
 	var noted signedNote
-	b, err := keyfile.ReadLimited(path, smallFileBytesMax)
-	if err == nil && strict.JSON(b, &noted) == nil && noted.ServerID == n.server.String() && !n.hasHead(noted) {
-		n.cosigner.SetAlarm(alarmRolledBack, fmt.Sprintf("this node once signed a ledger of %d entries that its data folder does not have: "+
-			"the folder is an older copy, and entries may be lost. Stop the node and call the other associations", noted.Size))
-		return // the note stays, and with it the alarm
+	if b, err := keyfile.ReadLimited(path, smallFileBytesMax); err != nil || strict.JSON(b, &noted) != nil {
+		noted = signedNote{}
 	}
-	n.cosigner.SetAlarm(alarmRolledBack, "")
+	own := n.server.String()
+	if (noted.ServerID == own || slices.Contains(noted.Former, own)) && !n.hasHead(noted) {
+		return fmt.Errorf("%w: %s names %d entries. Call the other associations. If most nodes have the newer ledger, move the data folder away, "+
+			"keep it, and run `custodyd rejoin`. If not, leave it in place and see `custodyd recover --help`", cosign.ErrRolledBack, path, noted.Size)
+	}
+	if noted.ServerID != own && noted.ServerID != "" {
+		noted.Former = append(noted.Former, noted.ServerID)
+	}
 	n.running.Go(func() { n.noteSigned(path, noted) })
+	return nil
 }
 
 func (n *Node) hasHead(noted signedNote) bool {
@@ -54,8 +62,8 @@ func (n *Node) noteSigned(path string, noted signedNote) {
 	for n.ctx.Err() == nil {
 		n.sleep(signedPause)
 		head, ok := n.store.SignedHead()
-		next := signedNote{ServerID: n.server.String(), Size: head.Size, Root: head.Root.String()}
-		if !ok || next == noted {
+		next := signedNote{ServerID: n.server.String(), Size: head.Size, Root: head.Root.String(), Former: noted.Former}
+		if !ok || next.ServerID == noted.ServerID && next.Root == noted.Root {
 			continue
 		}
 		b, err := encodeJSON(next)

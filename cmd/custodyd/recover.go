@@ -25,7 +25,10 @@ func recoverCommand() *cobra.Command {
   who lost a node      custodyd init node --governance-key ..., and sends its part.json
   the best survivor    custodyd recover prepare --new part.json ... -o recovery.txt
   most associations    custody gov sign recovery.txt, one after the other
-  every node           custodyd recover begin recovery.txt, then custodyd run`,
+  every node           custodyd recover begin recovery.txt, then custodyd run
+
+If all that is left are old copies, prepare with --keep for the other nodes, and with
+--checkpoint for the latest receipt that anybody has. A recovery needs rules version 2.`,
 		Args: cobra.NoArgs,
 	}
 	command.AddCommand(recoverInspectCommand(), recoverPrepareCommand(), recoverBeginCommand())

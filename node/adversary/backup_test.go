@@ -2,6 +2,7 @@ package adversary
 
 import (
 	"errors"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -28,11 +29,15 @@ func (n *network) backUp(note *checkpoint.Note) backup {
 	return b
 }
 
-// restore puts the copies in the place of the folders of nodes, which do not run.
+// restore puts the copies in the place of the folders of nodes, which do not run. As after
+// an image of the whole machine, the identity folder knows nothing newer.
 func (b backup) restore(members ...*member) {
 	b.Helper()
 	for _, m := range members {
 		b.restoreFolder(m.config.DataDir, filepath.Join(b.dir, m.id))
+		if err := os.RemoveAll(filepath.Join(m.config.IdentityDir, "signed.json")); err != nil {
+			b.Fatal(err)
+		}
 	}
 }
 

@@ -152,8 +152,8 @@ func (n *network) copyData(node *localnet.Node) (restore func()) {
 	}
 }
 
-// When all data folders are put back from old copies, the nodes say so before anything is
-// written, and still do when the ledger has outgrown the lost one.
+// When all data folders are put back from old copies, no node starts, not even one that has
+// rejoined since the copy was made.
 func TestRollbackOfAllIsNotSilent(t *testing.T) {
 	n := start(t, nil)
 	n.must(n.Stop(n.ctx))
@@ -161,13 +161,11 @@ func TestRollbackOfAllIsNotSilent(t *testing.T) {
 	for _, node := range n.Nodes() {
 		restores = append(restores, n.copyData(node))
 	}
-	startWithAlarms := func(count string) {
-		n.must(n.Start(n.ctx))
-		for _, node := range n.Nodes() {
-			n.awaitPage(node, "/metrics", `custody_alarms{kind="rolled_back"} `+count)
-		}
-	}
-	startWithAlarms("0")
+	n.must(n.Start(n.ctx))
+	rejoined := n.followers()[0]
+	n.must(rejoined.Stop(n.ctx))
+	n.must(rejoined.Wipe())
+	n.must(rejoined.Rejoin(n.ctx))
 	n.finish(n.trade(1))
 	for _, node := range n.Nodes() {
 		n.await("a node signs nothing new", func() bool {
@@ -183,8 +181,9 @@ func TestRollbackOfAllIsNotSilent(t *testing.T) {
 	for _, restore := range restores {
 		restore()
 	}
-	startWithAlarms("1")
-	n.finish(n.trade(10))
-	n.must(n.Stop(n.ctx))
-	startWithAlarms("1")
+	for range 2 {
+		for _, node := range n.Nodes() {
+			n.refused(node, "custodyd recover", "run", "--config", node.ConfigPath())
+		}
+	}
 }
