@@ -131,6 +131,32 @@ func TestFollowerServesWhatItCopiesUntilItIsRemoved(t *testing.T) {
 	}
 }
 
+// A running follower verifies the signatures of a newcomer, and asks it in place of its leading source.
+func TestFollowerKeepsUpWithMembers(t *testing.T) {
+	c := activated(t)
+	source, others := c.leader()
+	anna, f := c.dealer(source, "anna"), c.addFollower(source, "reads-1")
+	c.start(f)
+	c.awaitReady(f)
+	c.carry(c.removal(others[0]), nil, others[1], source)
+	c.awaitSettled(2, source, others[1])
+	next := c.newMachine("node-3", c.identity(others[1]).Part.Association.Name, others[1].key)
+	c.bringIn(next, &custodyv1.MembersPropose{RemoveNode: others[1].id()}, nil, others[1], source)
+	c.awaitSettled(2, source, next)
+	eventually(t, func() error {
+		_ = next.running.Replica().HandOn(t.Context()) // if it leads
+		registration := c.registration(anna)
+		receipt := c.record(source, c.submission(registration))
+		if _, err := f.running.follower.Statements(t.Context(), receipt.Index+1, client.RegisteredItem(registration)); err != nil {
+			return err
+		}
+		if metrics, _ := next.running.Metrics().Gather(); !strings.Contains(fmt.Sprint(metrics), "GetStatements") {
+			return errors.New("the newcomer was not asked")
+		}
+		return nil
+	})
+}
+
 func TestAPassOpensStatementsAndNothingElse(t *testing.T) {
 	c := serve(t)
 	conn, certificate := c.asFollower(c.addFollower(c.members[0], "reads-1"), 1)

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -89,25 +90,28 @@ func prepareCopy(dir string, genesisFile []byte) error {
 	return putInPlace(building, ledgerDir)
 }
 
-func (n *Node) newFollower(identity followerIdentity) (*follower.Follower, error) {
-	config := follower.Config{Name: identity.Name, Store: n.store, CheckSpace: n.disk.check, Logger: countRepeats(n.logger)}
-	for _, node := range identity.members.InForce.Nodes {
-		isSource := node.ID == identity.Node.ID
-		if isSource {
-			node.ClientAddress = n.config.Follow
+// followOthers keeps the follower connected to the other nodes that its copy names, until it stops.
+func (n *Node) followOthers(identity followerIdentity) {
+	members := func() []ledger.PolicyNode { return n.genesis.Members(n.store.Policy()).Nodes }
+	for n.ctx.Err() == nil {
+		nodes := members()
+		var conns []*grpc.ClientConn
+		for _, node := range nodes {
+			if node.ID == identity.Node.ID {
+				continue
+			}
+			if conn, err := dialNode(reachedAt(node), identity.TLS); err == nil { // else the source answers
+				conns = append(conns, conn)
+			}
 		}
-		conn, err := dialNode(reachedAt(node), identity.TLS)
-		if err != nil {
-			return nil, err
+		n.follower.SetOthers(conns)
+		for n.ctx.Err() == nil && slices.Equal(nodes, members()) {
+			n.sleep(healthPause)
 		}
-		n.nodes = append(n.nodes, conn)
-		if isSource {
-			config.Source = custodyv1.NewFollowerServiceClient(conn)
-		} else {
-			config.Others = append(config.Others, custodyv1.NewFollowerServiceClient(conn))
+		for _, conn := range conns {
+			conn.Close()
 		}
 	}
-	return follower.New(config), nil
 }
 
 // dialNode pins a node's TLS key and shows it a certificate. It connects at the first call.
@@ -129,9 +133,14 @@ func dialNode(node ledger.Node, shown tls.Certificate) (*grpc.ClientConn, error)
 }
 
 func (n *Node) follow(identity followerIdentity, listeners listeners) (err error) {
-	if n.follower, err = n.newFollower(identity); err != nil {
+	identity.Node.ClientAddress = n.config.Follow
+	if n.source, err = dialNode(identity.Node, identity.TLS); err != nil {
 		return err
 	}
+	n.follower = follower.New(follower.Config{
+		Name: identity.Name, Store: n.store, Source: custodyv1.NewFollowerServiceClient(n.source), CheckSpace: n.disk.check, Logger: countRepeats(n.logger),
+	})
+	n.running.Go(func() { n.followOthers(identity) })
 	n.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Namespace: "custody", Name: "follower_complete_timestamp_seconds",
 		Help: "This read-only follower has every write that was acknowledged before this time.",

@@ -45,8 +45,8 @@ func (n *Node) close() error {
 	}
 	n.running.Wait()
 	var errs []error
-	for _, conn := range n.nodes {
-		errs = append(errs, conn.Close())
+	if n.source != nil {
+		errs = append(errs, n.source.Close())
 	}
 	if n.backups != nil {
 		errs = append(errs, n.backups.Close())

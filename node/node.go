@@ -112,7 +112,7 @@ type Node struct {
 	backups  *backup.Server             // nil: none can be made while the node runs
 
 	// A read-only follower has these in place of peers, cosigner and replica.
-	nodes    []*grpc.ClientConn
+	source   *grpc.ClientConn
 	follower *follower.Follower
 
 	running   sync.WaitGroup // the goroutines of the node itself

@@ -26,8 +26,6 @@ type Config struct {
 	Name   string
 	Store  *store.Store
 	Source custodyv1.FollowerServiceClient
-	// Others are the other nodes. While Source leads, they are asked for statements.
-	Others []custodyv1.FollowerServiceClient
 	// CheckSpace fails while nothing more may be stored.
 	CheckSpace func() error
 	Logger     *slog.Logger
@@ -38,7 +36,7 @@ type Follower struct {
 	config     Config
 	store      *store.Store
 	statements statementCache
-	failedAt   []atomic.Int64 // when each of Config.Others last failed, unix seconds
+	others     atomic.Pointer[[]other]
 
 	mu       sync.Mutex
 	progress progress      // guarded by mu
@@ -56,7 +54,9 @@ type progress struct {
 
 // New makes a follower, which is behind until Run has caught up.
 func New(config Config) *Follower {
-	return &Follower{config: config, store: config.Store, failedAt: make([]atomic.Int64, len(config.Others)), changed: make(chan struct{})}
+	f := &Follower{config: config, store: config.Store, changed: make(chan struct{})}
+	f.SetOthers(nil)
+	return f
 }
 
 func (f *Follower) publish(p progress) {

@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -51,18 +53,33 @@ func (f *Follower) Statements(ctx context.Context, size uint64, items ...ledger.
 	return statements, err
 }
 
+// other is a node that is not the source.
+type other struct {
+	custodyv1.FollowerServiceClient
+	failedAt *atomic.Int64 // unix seconds
+}
+
+// SetOthers names today's other nodes. While the source leads, they are asked for statements.
+func (f *Follower) SetOthers(nodes []*grpc.ClientConn) {
+	var others []other
+	for _, conn := range nodes {
+		others = append(others, other{custodyv1.NewFollowerServiceClient(conn), new(atomic.Int64)})
+	}
+	f.others.Store(&others)
+}
+
 // stateElsewhere spares a source that leads.
 func (f *Follower) stateElsewhere(ctx context.Context, request *custodyv1.GetStatementsRequest) ([]*custodyv1.FinalStatement, uint64, error) {
 	p, _ := f.current()
-	for i, other := range f.config.Others {
-		if p.pass == nil || time.Since(time.Unix(f.failedAt[i].Load(), 0)) < otherPause {
+	for _, other := range *f.others.Load() {
+		if p.pass == nil || time.Since(time.Unix(other.failedAt.Load(), 0)) < otherPause {
 			continue
 		}
 		limited, cancel := context.WithTimeout(metadata.AppendToOutgoingContext(ctx, contract.MetadataPass, string(p.pass)), otherPatience)
 		statements, size, err := f.state(limited, other, request)
 		cancel()
 		if err != nil && ctx.Err() == nil {
-			f.failedAt[i].Store(time.Now().Unix())
+			other.failedAt.Store(time.Now().Unix())
 		}
 		return statements, size, err
 	}
