@@ -121,6 +121,7 @@ func (n *Node) followMembers(clock func() time.Time) {
 	n.every(membersPause, func() {
 		if nodes := n.Replica().Admitted(); !slices.Equal(nodes, admitted) {
 			admitted = nodes
+			n.reloadTLS()
 			n.book.follow(nodes)
 			n.port.SetKeys(pinsOf(nodes))
 		}
@@ -134,6 +135,9 @@ func (n *Node) followMembers(clock func() time.Time) {
 	})
 	saved := rules.PolicyState{}.Revision()
 	n.every(fetchPause, func() {
+		if n.leaderless() > 0 {
+			n.reloadTLS() // the others may know of a new key before this node does
+		}
 		if refuses := n.Replica().RefusesLeader(); refuses && n.roster.State().Council == nil {
 			n.fetchKeys()
 		} else if refuses || n.leaderless() > 0 || slices.ContainsFunc(n.Replica().Progress().Nodes, isSilent) {
@@ -187,17 +191,28 @@ const keyTurnSeconds = 5
 
 // peerCertificate is the key that the ledger names. A crash during a change of it can leave
 // the others with the key before or after, so a node that stays alone tries both in turn.
-func (n *Node) peerCertificate(identity *Identity) *tls.Certificate {
-	all := identity.certificates()
+func (n *Node) peerCertificate() *tls.Certificate {
+	all := n.identity.Load().certificates()
 	if turn := n.leaderless() / keyTurnSeconds; turn%2 == 1 && len(all) > 1 {
 		return &all[len(all)-1-int(turn/2%2)]
 	}
-	return n.certificate(identity)
+	return n.certificate()
 }
 
-func (n *Node) certificate(identity *Identity) *tls.Certificate {
+func (n *Node) certificate() *tls.Certificate {
 	own, _ := n.own()
-	return identity.certificate(own.TLSKey)
+	return n.identity.Load().certificate(own.TLSKey)
+}
+
+// reloadTLS takes up the keys that AddTLSKey has made since the start. One that is half
+// written is found the next time.
+func (n *Node) reloadTLS() {
+	known := n.identity.Load()
+	if later, err := readLaterTLS(n.config.IdentityDir); err == nil && len(later) > len(known.LaterTLS) {
+		next := *known
+		next.LaterTLS = later
+		n.identity.CompareAndSwap(known, &next)
+	}
 }
 
 // checkMember demands of an identity that is not in the genesis that the members have voted for it.

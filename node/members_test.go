@@ -1,9 +1,11 @@
 package node
 
 import (
+	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,11 +14,15 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
+	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/peer"
+	"github.com/custodyledger/custodyledger/node/replica"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -201,9 +207,110 @@ func TestMembersComeAndGo(t *testing.T) {
 func (c *cluster) changeTLSKey(m *member) {
 	key, err := AddTLSKey(m.config.IdentityDir, rand.Reader)
 	must(c.tb, err)
-	c.stop(m)
-	c.start(m)
 	c.carry(&custodyv1.NodeEndpoint{PeerAddress: m.config.PeerListen, ClientAddress: m.config.ClientListen, TlsKeySha256: key[:]}, nil, m)
+}
+
+// callsAs calls the peer ports of the founders with a member's first TLS key, knowing only the genesis.
+func (c *cluster) callsAs(m *member) *peer.Client {
+	genesis, err := ledger.DecodeGenesis(c.genesis)
+	must(c.tb, err)
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(c.tb, err)
+	founders, identity := genesis.Members(genesis.Policy()), c.identity(m)
+	port, err := consensus.ListenPeers(consensus.PeersConfig{
+		Node: identity.Part.Node.ID, LedgerID: c.id, Certificate: identity.TLS, Keys: pinsOf(founders.Nodes), Listener: listener,
+		Address: func(id string) (string, error) { node, _ := founders.Node(id); return node.PeerAddress, nil },
+	})
+	must(c.tb, err)
+	calls := peer.NewClient(port)
+	c.tb.Cleanup(func() { calls.Close(); port.Close() })
+	return calls
+}
+
+// awaitAccess waits until a node gives entries and heads to a caller, or neither.
+func (c *cluster) awaitAccess(calls *peer.Client, at *member, want bool) {
+	c.tb.Helper()
+	eventually(c.tb, func() error {
+		entries := calls.Entries(c.tb.Context(), at.id(), 0, 1, func([]audit.Raw) error { return nil })
+		if _, heads := calls.Heads(c.tb.Context(), at.id()); (entries == nil) != want || (heads == nil) != want {
+			return fmt.Errorf("at %s: entries: %v; heads: %v", at.id(), entries, heads)
+		}
+		return nil
+	})
+}
+
+// No node is restarted, and a connection that was open under an old key is cut.
+func TestTLSKeysChangeWhileNodesRun(t *testing.T) {
+	c := activated(t)
+	leader, others := c.leader()
+	dealer := c.dealer(leader, "dealer")
+	for _, m := range []*member{leader, others[0]} {
+		old := c.callsAs(m)
+		c.awaitAccess(old, others[1], true)
+		c.changeTLSKey(m)
+		c.awaitAccess(old, others[1], false)
+		c.stone(m, dealer)
+		c.awaitSettled(3, c.members...)
+	}
+}
+
+// The expelled node keeps its data, its keys and its connections, and never hears of the vote.
+func TestExpelledNodeCountsForNothing(t *testing.T) {
+	c := activated(t)
+	dealer := c.dealer(c.members[0], "dealer")
+	c.awaitSettled(3, c.members...)
+	target, rest := c.members[2], c.members[:2]
+	calls, founders, server := c.callsAs(target), target.running.store.Policy(), target.running.server
+	had := target.running.Replica().Size()
+	c.stop(target)
+	for _, m := range rest {
+		c.awaitAccess(calls, m, true)
+	}
+	c.carry(c.removal(target), nil, rest...)
+	c.awaitSettled(2, rest...)
+	for _, m := range rest {
+		c.awaitAccess(calls, m, false)
+	}
+	c.start(target)
+	c.stone(rest[0], dealer)
+	c.awaitSettled(2, rest...)
+
+	// With one member it would have been a quorum. A later time makes a note the newer one.
+	propose := func(signers ...*member) (err error) {
+		head := checkpoint.Checkpoint{Origin: founders.Origin}
+		head.Size, head.Root = rest[0].running.store.Head()
+		note := &checkpoint.Note{Checkpoint: head}
+		for _, m := range signers {
+			node, _ := founders.Node(m.id())
+			note.Signatures = append(note.Signatures, founders.LogKey(node).Sign(c.identity(m).Log, head, 0),
+				founders.CosignerKey(node).Sign(c.identity(m).Cosigner, head, uint64(time.Now().Unix()+2)))
+		}
+		eventually(t, func() error {
+			leader, _ := c.leader()
+			if err = leader.running.Replica().ProposeFinal(t.Context(), note.Encode()); errors.Is(err, replica.ErrNoteRefused) {
+				return nil
+			}
+			return err
+		})
+		return err
+	}
+	if propose(rest[0], target) == nil {
+		t.Error("its cosignature counts")
+	}
+	must(t, propose(rest...))
+	if refused := c.submit(rest[0], c.submission(c.signAs(target, c.removal(rest[0])))).Rejection; refused == nil || refused.Reason != ledger.FormerMember {
+		t.Errorf("its proposal: %v", refused)
+	}
+
+	c.stop(rest[1])
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+	defer cancel()
+	if _, err := rest[0].running.Replica().Submit(ctx, c.submission(c.registration(dealer))); err == nil || isVoter(rest[0], server) {
+		t.Error("it makes a majority with one member")
+	}
+	if size := target.running.Replica().Size(); size != had {
+		t.Errorf("it had %d entries and has %d", had, size)
+	}
 }
 
 func TestExpelledLeaderGetsNothing(t *testing.T) {
@@ -250,6 +357,8 @@ func TestChangesOfTheSmallestClusters(t *testing.T) {
 	c.awaitSettled(2, a, b)
 	_, err := AddNodeKeys(b.config.IdentityDir, rand.Reader)
 	must(t, err)
+	c.stop(b)
+	c.start(b)
 	c.changeTLSKey(b)
 	more, base := c.identity(b).More, b.running.store.Policy().ID()
 	c.carry(&custodyv1.PolicyPropose{Base: base[:], Quorum: 2, Node: &custodyv1.NodeKeys{

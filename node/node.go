@@ -84,6 +84,7 @@ type Node struct {
 	id       ledger.LedgerID
 	genesis  *ledger.Genesis
 	server   consensus.ServerID
+	identity atomic.Pointer[Identity] // replaced when it gains a TLS key
 	roster   *roster.Roster
 	cluster  uint32       // the number of the raft cluster that this process runs in
 	ledAt    atomic.Int64 // unix seconds at which a leader was last known
@@ -173,6 +174,7 @@ func startMember(config Config, options Options) (*Node, error) {
 	}
 	n := newNode(config, options, server.Node, genesis, file)
 	n.server = server
+	n.identity.Store(identity)
 	return n.launch(options, func(listeners listeners) error { return n.start(identity, file, folder, listeners, options) })
 }
 
@@ -359,7 +361,7 @@ func (n *Node) startPeers(identity *Identity, file []byte, folder server, listen
 	var err error
 	if n.port, err = consensus.ListenPeers(consensus.PeersConfig{
 		Node: n.server.Node, LedgerID: n.id, Certificate: identity.TLS, Keys: pinsOf(nodes),
-		Choose:  func() *tls.Certificate { return n.peerCertificate(identity) },
+		Choose:  n.peerCertificate,
 		Address: n.book.peer, Listener: listener, Logger: countRepeats(n.logger),
 	}); err != nil {
 		listener.Close()
@@ -407,7 +409,7 @@ func (n *Node) startAPI(identity *Identity, genesis []byte, listener net.Listene
 	config.Association, config.Joining = n.association, n.openJoining(genesis, clock)
 	config.Finality, config.WantFinal = n.Replica(), n.cosigner.Want
 	config.Signer, config.StatementSigner = n.cosigner, n.cosigner
-	config.Governor, config.Choose = n.Replica(), func() *tls.Certificate { return n.certificate(identity) }
+	config.Governor, config.Choose = n.Replica(), n.certificate
 	config.IsFollower = n.config.isFollower
 	return n.serveAPI(config, diskAware{described{n.Replica(), n.cosigner, n.book}, n.disk}, listener)
 }

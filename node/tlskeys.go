@@ -14,7 +14,7 @@ import (
 )
 
 // AddTLSKey makes the next TLS key in an identity folder, in tls-2/, tls-3/ and so on,
-// and gives its hash. After a restart, the node shows it once the ledger names it.
+// and gives its hash. The node shows it once the ledger names it.
 func AddTLSKey(dir string, random io.Reader) (consensus.KeyHash, error) {
 	identity, err := LoadIdentity(dir)
 	if err != nil {

@@ -36,7 +36,7 @@ func initTLSCommand() *cobra.Command {
 		RunE: func(command *cobra.Command, _ []string) error {
 			key, err := node.AddTLSKey(dir, rand.Reader)
 			if err == nil {
-				fmt.Fprintf(command.OutOrStdout(), "tls_key_sha256 %x\nStart the node again, and then run: custody gov move --tls-key %[1]x\n", key)
+				fmt.Fprintf(command.OutOrStdout(), "tls_key_sha256 %x\nNext, run: custody gov move --tls-key %[1]x\n", key)
 			}
 			return err
 		},
