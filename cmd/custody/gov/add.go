@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/nodekey"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -131,7 +132,7 @@ func addCommand(a *cli.App) *cobra.Command {
 		Short: "Propose the association or node that applied with 'custody gov apply'",
 		Args:  cli.Arguments("FILE"),
 	}, func(t *act, args []string) error {
-		file, err := cli.ReadLimited(args[0], draft.FileBytesMax)
+		file, err := keyfile.ReadLimited(args[0], draft.FileBytesMax)
 		if err != nil {
 			return err
 		}
@@ -177,6 +178,9 @@ func replaceCommand(a *cli.App) *cobra.Command {
 		m, err := t.readMachine(*identity)
 		if err != nil {
 			return err
+		}
+		if own := t.Name(t.own.ID); m.Association.Name != own {
+			return fmt.Errorf("%s is a node of %s, and this key signs for %s; use that association's key, or 'custody gov apply'", m.Node.ID, m.Association.Name, own)
 		}
 		return t.propose(m.body, m.keys...)
 	})

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 func exportCommand(a *cli.App) *cobra.Command {
@@ -57,7 +58,7 @@ func importCommand(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			proof, err := cli.ReadLimited(args[0], bundle.BytesMax)
+			proof, err := keyfile.ReadLimited(args[0], bundle.BytesMax)
 			if err != nil {
 				return err
 			}

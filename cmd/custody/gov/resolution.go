@@ -67,7 +67,7 @@ func readBallot(a *cli.App, path string) (*ballot, error) {
 	if err != nil {
 		return nil, err
 	}
-	file, err := cli.ReadLimited(path, ledger.ResolutionFileBytesMax)
+	file, err := keyfile.ReadLimited(path, ledger.ResolutionFileBytesMax)
 	if err != nil {
 		return nil, err
 	}

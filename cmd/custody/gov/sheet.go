@@ -84,7 +84,7 @@ func (t *act) openRecoveryKey(path string) error {
 
 func readSheet(a *cli.App, path string) ([]byte, error) {
 	if path != "" {
-		return cli.ReadLimited(path, sheetBytesMax)
+		return keyfile.ReadLimited(path, sheetBytesMax)
 	}
 	text, err := a.Prompt("The recovery key on the sheet: ")
 	if errors.Is(err, keyfile.ErrNoTerminal) {
