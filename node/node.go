@@ -265,7 +265,7 @@ func (n *Node) start(identity *Identity, file []byte, folder server, listeners l
 	n.cosigner.Run()
 	n.followMembers(options.Clock)
 	n.watchMembers(options.Clock)
-	if err := n.startAPI(identity, file, listeners.take("client"), options.Clock); err != nil {
+	if err := n.startAPI(identity, file, folder, listeners.take("client"), options.Clock); err != nil {
 		return err
 	}
 	if n.backups, err = backup.Serve(n.config.DataDir, n.store, n.logger); err != nil {
@@ -404,14 +404,18 @@ func (n *Node) startReplica(identity *Identity, folder server, options Options) 
 	return nil
 }
 
-func (n *Node) startAPI(identity *Identity, genesis []byte, listener net.Listener, clock func() time.Time) error {
+func (n *Node) startAPI(identity *Identity, genesis []byte, folder server, listener net.Listener, clock func() time.Time) error {
 	config := n.apiConfig(identity.TLS)
 	config.Association, config.Joining = n.association, n.openJoining(genesis, clock)
 	config.Finality, config.WantFinal = n.Replica(), n.cosigner.Want
 	config.Signer, config.StatementSigner = n.cosigner, n.cosigner
 	config.Governor, config.Choose = n.Replica(), n.certificate
 	config.IsFollower = n.config.isFollower
-	return n.serveAPI(config, diskAware{described{n.Replica(), n.cosigner, n.book}, n.disk}, listener)
+	backend := diskAware{described{n.Replica(), n.cosigner, n.book}, n.disk}
+	if !folder.Joined {
+		return n.serveAPI(config, newcomer{backend}, listener)
+	}
+	return n.serveAPI(config, backend, listener)
 }
 
 // apiConfig is what the client ports of nodes and followers have alike.

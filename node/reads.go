@@ -1,13 +1,17 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"io/fs"
 	"net"
 	"os"
 	"path/filepath"
 
+	"github.com/custodyledger/custodyledger/consensus"
+	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/web"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // warnOfOpenReads says who sees more than its own trade without showing a login.
@@ -18,6 +22,18 @@ func (n *Node) warnOfOpenReads() {
 	if n.config.LocalReads && !n.config.localReadsSaid {
 		n.logger.Warn("every caller on this machine sees the trade of all members, and through a proxy on it everybody; set local_reads: false, and use logins or the socket, or local_reads: true if that is what you want")
 	}
+}
+
+// newcomer serves no reads until it has something from the cluster. An auditor would take its
+// empty ledger for one that has shrunk.
+type newcomer struct{ diskAware }
+
+// Read implements api.Backend.
+func (b newcomer) Read(ctx context.Context, consistency *custodyv1.Consistency) (*store.Snapshot, error) {
+	if b.Applied().Index == 0 {
+		return nil, consensus.ErrCatchingUp
+	}
+	return b.diskAware.Read(ctx, consistency)
 }
 
 // socket is where the operator's socket is.
