@@ -1,6 +1,7 @@
 package node
 
 import (
+	"crypto/rand"
 	"os"
 	"sync"
 	"testing"
@@ -19,8 +20,13 @@ func TestNodeLeftBehindTheRaftLogCatchesUp(t *testing.T) {
 	dealer := c.dealer(c.members[0], "Dealer")
 	leader, others := c.leader()
 	behind := others[0]
-	c.awaitEqual()
+	c.awaitSettled(3, c.members...)
 	c.stop(behind)
+	_, err := AddNodeKeys(others[1].config.IdentityDir, rand.Reader)
+	must(t, err)
+	c.stop(others[1])
+	c.start(others[1])
+	c.changeNodeKeys(others[1], leader) // which it misses too
 	const pointers = 2 * 1024
 	var load sync.WaitGroup
 	for range 3 {

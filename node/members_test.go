@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -360,10 +361,7 @@ func TestChangesOfTheSmallestClusters(t *testing.T) {
 	c.stop(b)
 	c.start(b)
 	c.changeTLSKey(b)
-	more, base := c.identity(b).More, b.running.store.Policy().ID()
-	c.carry(&custodyv1.PolicyPropose{Base: base[:], Quorum: 2, Node: &custodyv1.NodeKeys{
-		NodeId: b.id(), LogKey: more.Log[0].Public().Bytes(), CosignerKey: more.Cosigner[0].Public().Bytes(), StatementKey: more.Statement[0].Public().Bytes(),
-	}}, slices.Concat(more.Log, more.Cosigner, more.Statement), b, a)
+	c.changeNodeKeys(b, a)
 	c.awaitSettled(2, a, b)
 	c.carry(c.removal(b), nil, b, a)
 	c.awaitSettled(1, a)
@@ -371,4 +369,110 @@ func TestChangesOfTheSmallestClusters(t *testing.T) {
 	c.bringIn(next, &custodyv1.MembersPropose{RemoveNode: a.id()}, nil, a)
 	eventually(t, func() error { return atLeast(int(next.running.Replica().Size()), int(a.running.Replica().Size())) })
 	c.awaitSettled(1, next)
+}
+
+// changeNodeKeys votes in the second keys of a node.
+func (c *cluster) changeNodeKeys(m, approver *member) {
+	more, base := c.identity(m).More, m.running.store.Policy().ID()
+	c.carry(&custodyv1.PolicyPropose{Base: base[:], Quorum: 2, Node: &custodyv1.NodeKeys{
+		NodeId: m.id(), LogKey: more.Log[0].Public().Bytes(), CosignerKey: more.Cosigner[0].Public().Bytes(), StatementKey: more.Statement[0].Public().Bytes(),
+	}}, slices.Concat(more.Log, more.Cosigner, more.Statement), m, approver)
+}
+
+// Under rules version 1 no node says that keys have changed. A node that missed it believes the
+// new keys only with a proof, and then only as a quorum.
+func TestMissedKeysAreLearnedFromAProof(t *testing.T) {
+	t.Parallel()
+	c := found(t)
+	a, b := c.members[0], c.members[1]
+	_, err := AddNodeKeys(b.config.IdentityDir, rand.Reader)
+	must(t, err)
+	c.start(a)
+	c.start(b)
+	c.changeNodeKeys(b, a)
+	c.awaitSettled(3, a, b)
+	final, _ := a.running.store.Final()
+	note, err := checkpoint.ParseNote(final.Note)
+	must(t, err)
+
+	away := c.members[2]
+	away.config.PeerListen = freeAddress(t) // raft does not reach it
+	away.config.PeerAddress = c.identity(away).Part.Node.PeerAddress
+	c.start(away)
+	known := away.running.roster
+	if known.ProvesFinal(note) {
+		t.Error("new keys count without a proof")
+	}
+	eventually(t, func() error {
+		if away.running.fetchKeys(); !known.ProvesFinal(note) {
+			return errors.New("the new keys do not count")
+		}
+		return nil
+	})
+	note.Signatures = slices.DeleteFunc(note.Signatures, func(s checkpoint.Signature) bool { return strings.HasPrefix(s.Name, "guild-0") })
+	if known.ProvesFinal(note) {
+		t.Error("one node makes a checkpoint final")
+	}
+}
+
+// Each mistake is refused with its reason, and neither ledger nor raft changes.
+func TestMistakesOfAnAdministrator(t *testing.T) {
+	c := activated(t)
+	a, b := c.members[0], c.members[1]
+	c.awaitSettled(3, c.members...)
+	identity := c.identity(c.newMachine("node-3", "guild-0.example.org", a.key))
+	row, err := identity.Part.Node.Member()
+	must(t, err)
+	keys := []sign.PrivateKey{identity.Log, identity.Cosigner, identity.Statement}
+	replace := func(change func(*ledger.PolicyNode)) *custodyv1.MembersPropose {
+		next := row
+		change(&next)
+		return &custodyv1.MembersPropose{RemoveNode: a.id(), AddNode: next.Record()}
+	}
+	refused := func(what string, want ledger.Reason, body proto.Message, keys ...sign.PrivateKey) {
+		size := a.running.Replica().Size()
+		if got := c.submit(a, c.submission(c.signAs(a, body, keys...))).Rejection; got == nil || got.Reason != want || a.running.Replica().Size() != size {
+			t.Errorf("%s: %v, want %s", what, got, want)
+		}
+	}
+	taken, _ := a.running.store.Policy().Node(b.id())
+	refused("another node's id", ledger.ChangeInvalid, replace(func(n *ledger.PolicyNode) { n.ID = taken.ID }), keys...)
+	refused("the same id again", ledger.ChangeInvalid, replace(func(n *ledger.PolicyNode) { n.ID = a.id() }), keys...)
+	refused("another node's address", ledger.ChangeInvalid, replace(func(n *ledger.PolicyNode) { n.PeerAddress = taken.PeerAddress }), keys...)
+	refused("another node's TLS key", ledger.ChangeInvalid, replace(func(n *ledger.PolicyNode) { n.TLSKey = taken.TLSKey }), keys...)
+	refused("a second node", ledger.ChangeInvalid, &custodyv1.MembersPropose{AddNode: row.Record()}, keys...)
+	refused("swapped addresses", ledger.ChangeInvalid, taken.Record().Endpoint)
+	refused("an unknown node", ledger.UnknownNode, &custodyv1.MembersPropose{RemoveNode: "node-9"})
+	refused("a quorum of a minority", ledger.QuorumInvalid, &custodyv1.MembersPropose{Quorum: 1})
+
+	// A node that never starts costs no vote, and holds up other changes until it is withdrawn.
+	never, second := c.signAs(a, replace(func(*ledger.PolicyNode) {}), keys...), c.signAs(b, c.removal(c.members[2]))
+	neverID, secondID := never.ID(), second.ID()
+	for _, event := range []ledger.SignedEvent{never, second, c.signAs(b, &custodyv1.PolicyApprove{Proposal: neverID[:]})} {
+		c.record(a, c.submission(event))
+	}
+	c.stop(c.members[2])
+	c.dealer(a, "dealer")
+	refused("two changes at once", ledger.PolicyPending, &custodyv1.PolicyApprove{Proposal: secondID[:]})
+	c.carry(&custodyv1.ProposalWithdraw{Proposal: neverID[:]}, nil, a)
+	c.awaitSettled(3, a, b)
+	c.carry(&custodyv1.PolicyApprove{Proposal: secondID[:]}, nil, a)
+	c.awaitSettled(2, a, b)
+	c.carry(c.removal(b), nil, b, a)
+	c.awaitSettled(1, a)
+	refused("the last node", ledger.ChangeInvalid, c.removal(a))
+}
+
+// A machine is lost with its disk and its keys.
+func TestLostMachineIsReplaced(t *testing.T) {
+	c := activated(t)
+	lost, rest := c.leader()
+	dealer, old := c.dealer(lost, "dealer"), c.identity(lost).Part.Node
+	c.stop(lost)
+	next := c.newMachine("node-3", old.Association, lost.key)
+	c.bringIn(next, &custodyv1.MembersPropose{RemoveNode: old.ID}, nil, lost, rest[0])
+	c.awaitSettled(3, rest[0], rest[1], next)
+	c.stop(rest[1]) // so that its vote and its cosignature are needed
+	c.stone(next, dealer)
+	c.awaitSettled(3, next, rest[0])
 }

@@ -26,7 +26,7 @@ func needsSmallDisks(c *cluster) string {
 }
 
 func needsStrace(c *cluster) string {
-	detach, err := strace(c.Nodes()[0], "trace=none")
+	detach, err := strace(c.Nodes()[0], "-etrace=none")
 	if err != nil {
 		return fmt.Sprintf("strace, and the right to attach it (%v)", err)
 	}
@@ -35,14 +35,12 @@ func needsStrace(c *cluster) string {
 }
 
 // strace attaches strace to a node, and returns when it is in effect.
-func strace(node *localnet.Node, expressions ...string) (detach func(), err error) {
+func strace(node *localnet.Node, options ...string) (detach func(), err error) {
 	if !node.Running() {
 		return nil, errors.New("the node has ended")
 	}
 	command := exec.Command("strace", "-f", "-o", os.DevNull, "-p", strconv.Itoa(node.PID()))
-	for _, expression := range expressions {
-		command.Args = append(command.Args, "-e", expression)
-	}
+	command.Args = append(command.Args, options...)
 	messages, err := command.StderrPipe()
 	if err != nil {
 		return nil, err
@@ -64,7 +62,7 @@ func strace(node *localnet.Node, expressions ...string) (detach func(), err erro
 
 // tamperWithSyncs delays or fails a node's fsync calls; how is in the syntax of strace's inject.
 func (c *cluster) tamperWithSyncs(node *localnet.Node, how string) (undo func()) {
-	undo, err := strace(node, "trace=fsync,fdatasync", "inject=fsync,fdatasync:"+how)
+	undo, err := strace(node, "-etrace=fsync,fdatasync", "-einject=fsync,fdatasync:"+how)
 	c.must(err)
 	return undo
 }

@@ -3,9 +3,12 @@ package localnet_test
 import (
 	"bytes"
 	"context"
+	"errors"
 	"flag"
+	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -186,4 +189,38 @@ func TestRollbackOfAllIsNotSilent(t *testing.T) {
 			n.refused(node, "custodyd recover", "run", "--config", node.ConfigPath())
 		}
 	}
+}
+
+// The ledger's disk fails just when a node takes over the leader's pointer.
+func TestFailedRestoreEndsTheProcess(t *testing.T) {
+	n := start(t, nil)
+	node := n.Nodes()[0]
+	if missing := needsStrace(&cluster{network: n}); missing != "" {
+		t.Skip("needs ", missing)
+	}
+	node.Kill()
+	n.writePastTruncation()
+	for _, other := range n.Nodes()[1:] {
+		n.must(other.Stop(n.ctx))
+	}
+	n.must(node.Wipe())
+	_, err := node.Custodyd(n.ctx, "rejoin", "--config", node.ConfigPath())
+	n.must(errors.Join(err, os.Remove(node.LogPath()), node.Start()))
+	n.waitForLog(node, "msg=listening")
+	options := []string{"-etrace=fsync,fdatasync", "-einject=fsync,fdatasync:error=EIO"}
+	for _, path := range n.ledgerFiles(node, "*.log") {
+		options = append(options, "-P", path)
+	}
+	detach, err := strace(node, options...)
+	n.must(err)
+	defer detach()
+	for _, other := range n.Nodes()[1:] {
+		n.must(other.Start())
+	}
+	n.endedSaying(node, "Check the disk")
+	if err := node.WaitReady(n.ctx); !strings.Contains(fmt.Sprint(err), "exit status 1") || n.logHas(node, "ready=true") || !n.logHas(node, "copied to local snapshot") {
+		t.Errorf("expected a node that got a pointer, was never ready and ended with status 1: %v", err)
+	}
+	n.must(n.Start(n.ctx))
+	n.verify()
 }

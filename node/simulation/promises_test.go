@@ -3,6 +3,7 @@ package simulation
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"syscall"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/consensus/consensustest"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // scenario runs a script on three nodes under load. All checks of the search apply too.
@@ -241,4 +243,53 @@ func TestTwoRejoinsAtOnce(t *testing.T) {
 			c.t.Errorf("the members are %v", members)
 		}
 	})
+}
+
+// However long the majority was away, every node can say within 10 s of its return what became
+// of a write whose outcome was unknown, and the answer stands.
+func TestUnknownOutcomeIsSettledInTenSeconds(t *testing.T) {
+	simulate(t, 1, 3, func(c *cluster) {
+		for _, away := range []time.Duration{0, 3 * time.Second, time.Minute} {
+			for _, cut := range []func(leader *member){
+				func(m *member) { c.separate(lossy, m) },                      // the others go on without the write
+				func(m *member) { c.setLinks(c.others(m), c.members, lossy) }, // they store it, and nobody hears of that
+			} {
+				leader, event := c.leader(), c.newStone()
+				cut(leader)
+				if c.submit(leader, event) {
+					c.violation("a write was acknowledged without a majority")
+				}
+				sleep(c.ctx, away)
+				c.network.Heal()
+				healed, answers := time.Now(), map[bool]int{}
+				for _, m := range c.members {
+					answers[c.isRecorded(m, event.ID())]++
+				}
+				c.atMost(fmt.Sprint("the answer after ", away), time.Since(healed), 10*time.Second)
+				c.recoverAndCheck()
+				if answers[leader.serving().hasFinal(event.ID())] != len(c.members) {
+					c.violation("the answers %v did not stand", answers)
+				}
+			}
+		}
+	})
+}
+
+// isRecorded asks a node until it gives a linearizable answer.
+func (c *cluster) isRecorded(m *member, event ledger.EventID) (found bool) {
+	c.until("answer", func() bool {
+		p := m.serving()
+		if p == nil {
+			return false
+		}
+		ctx, cancel := p.beginRequest()
+		defer cancel()
+		snapshot, err := p.replica.Read(ctx, nil)
+		if err == nil {
+			defer snapshot.Close()
+			_, found, err = snapshot.Receipt(event)
+		}
+		return err == nil
+	})
+	return found
 }
