@@ -58,6 +58,7 @@ func runTests(m *testing.M) int {
 //	                           closed: with local_reads: false, so that every caller
 //	                           sees its own trade only
 //	stopnetwork                ends the nodes as an operator does
+//	startnetwork [NUMBER...]   starts them again; waits until they are ready, unless some are named
 //	exits CODE PROGRAM ARG...  runs a program and demands its exit code
 //	succeeds PROGRAM ARG...    runs a program again and again until it exits with 0
 //	get NAME PATH              sets a variable from the JSON in the last standard output
@@ -87,7 +88,7 @@ func TestScripts(t *testing.T) {
 			return os.WriteFile(filepath.Join(env.WorkDir, "passphrase"), []byte("four stones in a row\n"), 0o600)
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
-			"ports": scriptPorts, "ready": scriptReady, "network": scriptNetwork, "stopnetwork": scriptStopNetwork,
+			"ports": scriptPorts, "ready": scriptReady, "network": scriptNetwork, "stopnetwork": scriptStopNetwork, "startnetwork": scriptStartNetwork,
 			"exits": scriptExits, "succeeds": scriptSucceeds, "get": scriptGet, "size": scriptSize, "stones": scriptStones,
 			"flip": scriptFlip, "drop": scriptDrop, "editfile": scriptEditFile, "cutlines": scriptCutLines, "copytree": scriptCopyTree, "expand": scriptExpand,
 		},
@@ -175,6 +176,20 @@ func scriptStopNetwork(ts *testscript.TestScript, _ bool, args []string) {
 	number, err := strconv.Atoi(args[0])
 	ts.Check(err)
 	ts.Check(net.Nodes()[number-1].Stop(ctx))
+}
+
+func scriptStartNetwork(ts *testscript.TestScript, _ bool, args []string) {
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	net := ts.Value(networkKey{}).(*running)
+	if len(args) == 0 {
+		ts.Check(net.Start(ctx))
+	}
+	for _, arg := range args {
+		number, err := strconv.Atoi(arg)
+		ts.Check(err)
+		ts.Check(net.Nodes()[number-1].Start())
+	}
 }
 
 func scriptExits(ts *testscript.TestScript, _ bool, args []string) {

@@ -99,7 +99,9 @@ func runAudit(ctx context.Context, a *cli.App, flags auditFlags) (err error) {
 	progress := verified.Progress{App: a}
 	auditor := &audit.Auditor{State: state, Sources: sources, Progress: progress.Show}
 	if flags.watch {
-		return watchAudit(ctx, a, flags, auditor, &progress)
+		nodes := newTodaysNodes(a, flags.log, state)
+		defer func() { nodes.close() }()
+		return watchAudit(ctx, a, flags, auditor, nodes, &progress)
 	}
 	report, err := auditor.Run(ctx)
 	if err == nil {

@@ -24,7 +24,7 @@ const (
 )
 
 // watchAudit follows the sources. An interrupt ends it in order.
-func watchAudit(ctx context.Context, a *cli.App, flags auditFlags, auditor *audit.Auditor, progress *verified.Progress) error {
+func watchAudit(ctx context.Context, a *cli.App, flags auditFlags, auditor *audit.Auditor, nodes *todaysNodes, progress *verified.Progress) error {
 	again := time.NewTicker(watchEvery)
 	defer again.Stop()
 	w := watching{app: a, problems: map[string]string{}}
@@ -36,6 +36,9 @@ func watchAudit(ctx context.Context, a *cli.App, flags auditFlags, auditor *audi
 			return nil
 		}
 		if err := w.show(report, auditor.State.Recoveries()); err != nil {
+			return err
+		}
+		if err := nodes.update(ctx, auditor); err != nil {
 			return err
 		}
 		if flags.state == "" || a.Now().Sub(saved) < watchSaveEvery {
@@ -51,7 +54,7 @@ func watchAudit(ctx context.Context, a *cli.App, flags auditFlags, auditor *audi
 			return err
 		}
 		if len(report.Findings()) == 0 {
-			return watchAudit(ctx, a, flags, auditor, progress)
+			return watchAudit(ctx, a, flags, auditor, nodes, progress)
 		}
 		return conclude(a, flags, report, auditor.State)
 	case ctx.Err() == nil || !errors.Is(err, ctx.Err()):
