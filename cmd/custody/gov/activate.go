@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/version"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -67,7 +68,11 @@ func (t *act) activateAdopted(leaveBehind bool) error {
 	if err != nil {
 		return err
 	}
-	return t.activate(r, next.Version, leaveBehind)
+	err = t.activate(r, next.Version, leaveBehind)
+	if errors.Is(err, &client.Refused{Reason: ledger.RulesUnknown}) { // whose own words say that they are in force
+		return &cli.ExitError{Code: cli.ExitRefused, Err: fmt.Errorf("rules version %d was not activated, because the leading node does not know it; install release %s or later on all nodes first", next.Version, next.Name)}
+	}
+	return err
 }
 
 func (t *act) activate(r ledger.Resolution, next uint32, leaveBehind bool) error {
