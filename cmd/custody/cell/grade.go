@@ -21,7 +21,8 @@ var (
 func Shape(text string) (string, error) {
 	words := Words(text)
 	// A short code counts only when it stands alone: in "Heart BR", BR is brilliant and not round.
-	if shapes().byKey[Key(text)] == "" && slices.ContainsFunc(words, func(w string) bool { return len(w) <= 2 && w != "sq" }) {
+	modified := len(words) == 2 && len(words[0]) == 2 && strings.HasPrefix(words[1], "mod") // CU MOD
+	if !modified && shapes().byKey[Key(text)] == "" && slices.ContainsFunc(words, func(w string) bool { return len(w) <= 2 && w != "sq" }) {
 		return "", unknownWord{shapes(), text, "a shape"}
 	}
 	found, err := shapes().read(text, "a shape")

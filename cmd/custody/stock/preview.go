@@ -96,6 +96,9 @@ func (l *List) describeColumns() {
 			} else if c.field != nil {
 				column.Meaning, column.Label = c.field.name, c.field.label
 			}
+			if column.Meaning == "" && t.column("report") == nil && c.mayHoldReports() {
+				l.Preview.warn(Place{}, fmt.Sprintf("%s is left off the ledger; if it has the laboratory's report numbers, say --column %s", c.text, words.Quote("report="+c.text)), "")
+			}
 			if column.Meaning == "carat" && t.column("weight-unit") == nil {
 				column.Label += " in " + cmp.Or(c.unit, "ct")
 			}

@@ -3,6 +3,7 @@ package stock
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -86,6 +87,12 @@ func (r *reading) lab() (lab, number string) {
 	}
 	r.warn("a laboratory that this program does not know; it is registered as written", lab)
 	return lab, ""
+}
+
+// mayHoldReports is a hint and no decision: the number may be that of a Kimberley Process
+// certificate, or of a matching stone.
+func (c *column) mayHoldReports() bool {
+	return (strings.Contains(c.key, "cert") || strings.Contains(c.key, "report")) && !strings.Contains(c.key, "date") && slices.ContainsFunc(c.samples, isReport)
 }
 
 // labInHeader gives the laboratory of a header such as "GIA No".

@@ -204,10 +204,25 @@ func (r *reading) checkOdd() {
 			r.warn("an unlikely depth or table", measure.FormatPercent(permyriad)+" %")
 		}
 	}
+	r.checkSingle()
 	if r.cells.Hidden {
 		r.warn("hidden or filtered out in the workbook, and read all the same", "")
 	}
 	if r.Stock == "" && r.column("stock") != nil {
 		r.warn("no stock number", "")
+	}
+}
+
+// checkSingle warns of a pair or parcel that would be registered as one stone.
+func (r *reading) checkSingle() {
+	for _, c := range r.columns {
+		text := r.cells.Cell(c.index)
+		if r.Register.Count > 1 || len(text) >= nameBytesMax || c.ignored || c.field != nil && c.field.name != "name" && c.field.name != "carat" {
+			continue
+		}
+		if several, _ := c.several.read(text, func(text string) (bool, error) { return cell.Several(text), nil }); several {
+			r.warn("read as one stone, but a cell speaks of several; a pair or parcel needs a column pieces", quoted(text))
+			return
+		}
 	}
 }

@@ -56,9 +56,10 @@ type column struct {
 	style       cell.Style
 	replaced    map[string]string // by the dealer's answers
 
-	words memo[string]
-	kinds memo[cell.Kind]
-	empty memo[bool]
+	words   memo[string]
+	kinds   memo[cell.Kind]
+	empty   memo[bool]
+	several memo[bool]
 }
 
 // memo remembers how cells were read: a column has the same few words again and again.
