@@ -10,7 +10,6 @@ package cli
 import (
 	"cmp"
 	"context"
-	"errors"
 	"io"
 	"time"
 
@@ -96,7 +95,8 @@ func (a *App) Run(ctx context.Context, args []string, commands ...*cobra.Command
 	return ExitCode(err)
 }
 
-func (a *App) context() context.Context { return cmp.Or(a.ctx, context.Background()) }
+// Context ends when the command is interrupted.
+func (a *App) Context() context.Context { return cmp.Or(a.ctx, context.Background()) }
 
 // Use has the rest of the command act for a profile that it has made.
 func (a *App) Use(p *profile.Profile) {
@@ -105,8 +105,12 @@ func (a *App) Use(p *profile.Profile) {
 }
 
 func (a *App) close() {
-	if a.closeKey(); a.shop != nil {
-		_ = errors.Join(a.shop.Book.Close(), a.shop.Client.Close()) // every change is on disk already
+	a.closeKey()
+	for _, c := range a.clients {
+		c.Close()
+	}
+	if a.shop != nil {
+		_ = a.shop.Book.Close() // every change is on disk already
 		a.shop = nil
 	}
 }
@@ -164,6 +168,7 @@ Exit codes: 0 done, 1 wrong use or a local error, 2 refused by the ledger,
 	}
 	root.SetFlagErrorFunc(flagError)
 	a.globalFlags(root.PersistentFlags())
+	demandArguments(commands)
 	addWithHelp(root, commands)
 	return root
 }

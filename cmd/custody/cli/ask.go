@@ -23,7 +23,7 @@ func (a *App) Interactive() bool {
 // Ask asks a person for one line. An empty one is otherwise, which the question shows. Ctrl-C
 // ends it; nothing may be asked after it has failed.
 func (a *App) Ask(question, otherwise string) (string, error) {
-	return a.AskUntil(a.context(), question, otherwise)
+	return a.AskUntil(a.Context(), question, otherwise)
 }
 
 // AskUntil is Ask that ends with ctx.
@@ -93,7 +93,7 @@ func (a *App) Confirm(question string) error {
 	if !a.Interactive() {
 		return errors.New("nobody is there to confirm; say --yes once you have read what it signs")
 	}
-	if yes, err := a.Agrees(a.context(), question); !yes {
+	if yes, err := a.Agrees(a.Context(), question); !yes {
 		return cmp.Or(err, errors.New("not confirmed, so nothing was signed or sent; run the command again if you change your mind"))
 	}
 	return nil

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/profile"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -28,7 +27,7 @@ func (a *App) bookPlaces() (owner book.Owner, paths []string, err error) {
 		return owner, []string{path}, nil
 	}
 	paths = []string{filepath.Join(filepath.Dir(a.KeyPath), owner.FileName())}
-	if folder, err := profile.Folder(a.Env); err == nil {
+	if folder, err := a.Home(); err == nil {
 		paths = append(paths, filepath.Join(folder, owner.FileName()))
 	}
 	return owner, paths, nil

@@ -25,7 +25,36 @@ func Group(use, short string, commands ...*cobra.Command) *cobra.Command {
 	return cmd
 }
 
-// Arguments demands the arguments that the use line names: [NAME] may be left out, NAME... repeated.
+// demandArguments gives each command without Args those that its use line names before any flag.
+func demandArguments(commands []*cobra.Command) {
+	for _, cmd := range commands {
+		if cmd.Args == nil && !cmd.DisableFlagParsing {
+			use, _, _ := strings.Cut(strings.ReplaceAll(cmd.Use, "[-", "-"), " -")
+			cmd.Args = Arguments(strings.Fields(use)[1:]...)
+		}
+		demandArguments(cmd.Commands())
+	}
+}
+
+// With makes the RunE of a command that begins by opening something, such as App.OwnShop.
+func With[T any](open func() (T, error), run func(*cobra.Command, T, []string) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error {
+		opened, err := open()
+		if err != nil {
+			return err
+		}
+		return run(cmd, opened, args)
+	}
+}
+
+// On makes the RunE of a command that begins by reading its first argument, such as with App.Item.
+func On[T any](read func(string) (T, error), run func(*cobra.Command, T, []string) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error {
+		return With(func() (T, error) { return read(args[0]) }, run)(cmd, args)
+	}
+}
+
+// Arguments demands arguments by name: [NAME] may be left out, NAME... repeated.
 func Arguments(names ...string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		least, most := len(names), len(names)

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"net"
 
@@ -15,14 +14,14 @@ import (
 
 var userAgent = "custody/" + version.Release()
 
-// madeClient is one whose findings are remembered when the command ends.
+// madeClient is closed when the command ends, and what it learned is remembered.
 type madeClient struct {
 	*client.Client
 	genesis  []byte
 	searches bool // it was given no addresses
 }
 
-// Client makes a client of the ledger. The caller closes it.
+// Client makes a client of the ledger, which lasts until the command ends.
 func (a *App) Client() (*client.Client, error) { return a.ClientOf(a.Nodes) }
 
 // ClientOf makes a client that asks these nodes, or today's members if there are
@@ -41,7 +40,7 @@ func (a *App) ClientOf(nodes []string) (*client.Client, error) {
 	config := client.Config{Genesis: file, Members: members.Proof, Addresses: nodes, Patience: a.Timeout, Login: a.loginOf(id, &c), UserAgent: userAgent}
 	config.ToLeader = a.ToLeader
 	config.Warn = func(err error) { fmt.Fprintf(a.Err, "warning: %v\n", err) }
-	if folder, err := profile.Folder(a.Env); err == nil {
+	if folder, err := a.Home(); err == nil {
 		last := profile.LoadNodes(folder, id)
 		config.MembersAsked = last.MembersAsked
 		if last.Recoveries >= len(members.Recoveries) {
@@ -111,7 +110,7 @@ type Session struct {
 	Key    keyfile.Key
 }
 
-// Session opens key and client. The caller closes it.
+// Session opens key and client.
 func (a *App) Session() (*Session, error) {
 	c, err := a.Client()
 	if err != nil {
@@ -119,11 +118,11 @@ func (a *App) Session() (*Session, error) {
 	}
 	key, err := a.OpenKey()
 	if err != nil {
-		return nil, errors.Join(err, c.Close())
+		return nil, err
 	}
 	author, err := a.author(c.LedgerID(), key)
 	if err != nil {
-		return nil, errors.Join(err, c.Close())
+		return nil, err
 	}
 	a.keepLogin(c.LedgerID(), key)
 	return &Session{Client: c, Author: author, Key: key}, nil

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/profile"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -41,3 +42,6 @@ func (a *App) globalFlags(flags *pflag.FlagSet) {
 func splitList(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' })
 }
+
+// Home gives the settings folder, which need not exist.
+func (a *App) Home() (string, error) { return profile.Folder(a.Env) }

@@ -96,7 +96,7 @@ func faultOf(err error, writes bool) fault {
 // explain adds to faultOf what this run knows: the item's story, and whom to call.
 func (a *App) explain(err error) fault {
 	if len(a.items) == 1 && a.writes && errors.Is(err, client.ErrRefused) && a.shopIfAny() != nil {
-		err = a.shop.Explain(a.context(), a.items[0], err)
+		err = a.shop.Explain(a.Context(), a.items[0], err)
 	}
 	f := faultOf(err, a.writes)
 	if errors.Is(err, client.ErrUnreachable) && !errors.Is(err, context.Canceled) {

@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/agent"
-	"github.com/custodyledger/custodyledger/cmd/custody/profile"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -55,7 +54,7 @@ func ReadKeyFile(path string) (*keyfile.File, error) {
 
 // Agents are those that hold this user's keys.
 func (a *App) Agents() agent.Agents {
-	folder, _ := profile.Folder(a.Env) // it only keeps their names apart
+	folder, _ := a.Home() // it only keeps their names apart
 	return agent.Of(a.Env, folder)
 }
 

@@ -38,7 +38,7 @@ func (a *App) Login(id ledger.LedgerID, key keyfile.Key) (*tls.Certificate, time
 	if err != nil {
 		return nil, end, err
 	}
-	folder, err := profile.Folder(a.Env)
+	folder, err := a.Home()
 	if err == nil {
 		err = profile.SaveLogin(folder, id, key.Private.Public().ID(), made)
 	}
@@ -56,7 +56,7 @@ func (a *App) keepLogin(id ledger.LedgerID, key keyfile.Key) {
 }
 
 func (a *App) storedLogin(id ledger.LedgerID, party ledger.PartyID, key sign.PublicKey, at time.Time) (*tls.Certificate, error) {
-	folder, err := profile.Folder(a.Env)
+	folder, err := a.Home()
 	if err != nil {
 		return nil, nil // there is no place for one
 	}
@@ -138,7 +138,7 @@ func (a *App) lastAnswered(last profile.Nodes) string {
 
 // remember keeps the members and where their nodes were reached, so that the next command finds them at once.
 func (a *App) remember() {
-	folder, err := profile.Folder(a.Env)
+	folder, err := a.Home()
 	if err != nil {
 		return
 	}
@@ -179,7 +179,7 @@ func (a *App) chooseProfile() error {
 	if a.GenesisPath != "" && a.ProfileName == "" {
 		return nil
 	}
-	folder, err := profile.Folder(a.Env)
+	folder, err := a.Home()
 	if err == nil {
 		var chosen *profile.Profile
 		if chosen, err = profile.Choose(folder, a.ProfileName); chosen != nil {

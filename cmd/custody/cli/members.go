@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Members gives the newest members that this computer has proof of, and asks nobody.
@@ -34,8 +35,8 @@ func (a *App) MembersOf(genesis []byte) client.Members {
 
 func (a *App) storedMembers(genesis []byte) client.Members {
 	var proof []byte
-	if folder, err := profile.Folder(a.Env); err == nil {
-		proof, _ = ReadLimited(profile.MembersPath(folder, ledger.GenesisID(genesis)), bundle.BytesMax)
+	if folder, err := a.Home(); err == nil {
+		proof, _ = keyfile.ReadLimited(profile.MembersPath(folder, ledger.GenesisID(genesis)), bundle.BytesMax)
 	}
 	if len(proof) > 0 && bytes.Equal(proof, a.stored.Proof) {
 		return a.stored
@@ -52,7 +53,7 @@ func (a *App) KeepMembers(genesis []byte, m client.Members) error {
 	if m.Proof == nil || !m.Succeeds(a.storedMembers(genesis)) {
 		return nil
 	}
-	folder, err := profile.Folder(a.Env)
+	folder, err := a.Home()
 	if err != nil {
 		return err
 	}
@@ -65,13 +66,12 @@ func (a *App) AskMembers() (client.Members, error) {
 	if err != nil {
 		return client.Members{}, err
 	}
-	defer c.Close()
-	return c.AskMembers(a.context())
+	return c.AskMembers(a.Context())
 }
 
 // FindMembers is AskMembers for a ledger that this computer has not joined yet.
 func (a *App) FindMembers(genesis []byte, addresses []string) (client.Members, error) {
-	m, err := client.FindMembers(a.context(), genesis, a.MembersOf(genesis).Proof, addresses...)
+	m, err := client.FindMembers(a.Context(), genesis, a.MembersOf(genesis).Proof, addresses...)
 	if err != nil {
 		return m, err
 	}
@@ -126,8 +126,7 @@ func (a *App) NeedVersion2(what string) error {
 	if err != nil {
 		return err
 	}
-	defer c.Close()
-	if status, err := c.Status(a.context()); err != nil || status.RulesVersion >= ledger.RulesVersion2 {
+	if status, err := c.Status(a.Context()); err != nil || status.RulesVersion >= ledger.RulesVersion2 {
 		return err
 	}
 	return fmt.Errorf("%s needs rules version 2, and this ledger follows version 1; ask the associations to vote for it with 'custody gov activate'", what)

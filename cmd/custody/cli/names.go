@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 const (
@@ -91,7 +92,7 @@ func (a *App) Target(text string, prefer ...shop.State) (t shop.Target, err erro
 	if syncErr != nil && !errors.Is(syncErr, client.ErrUnreachable) {
 		return t, syncErr
 	}
-	if t, err = s.ResolveTarget(a.context(), agent.SessionLeader(), text, prefer...); err != nil {
+	if t, err = s.ResolveTarget(a.Context(), agent.SessionLeader(), text, prefer...); err != nil {
 		err = cmp.Or(syncErr, err)
 	}
 	return t, err
@@ -120,7 +121,7 @@ func (a *App) Party(text string) (ledger.PartyID, error) {
 // ReadCards gives the cards in an argument, or in the file that it names.
 func ReadCards(argument string) []shop.Card {
 	if isFile(argument) {
-		content, _ := ReadLimited(argument, 1<<20) // what cannot be read has none
+		content, _ := keyfile.ReadLimited(argument, 1<<20) // what cannot be read has none
 		argument = string(content)
 	}
 	return shop.Cards(argument)

@@ -16,7 +16,7 @@ func (a *App) keepPromises(failure error) {
 		return
 	}
 	for _, p := range unknown.Promises {
-		folder, err := profile.Folder(a.Env)
+		folder, err := a.Home()
 		if err == nil {
 			err = profile.SavePromise(folder, unknown.Event, profile.Promise{Payload: p.Payload, Signature: p.Signature})
 		}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -11,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/spf13/cobra"
 )
 
 // Shop gives the chosen party's shop, which lasts until the command ends. Without a party, or a
@@ -30,7 +32,7 @@ func (a *App) Shop() (*shop.Shop, error) {
 		}
 		party, _ := a.PartyOf(nil)
 		if b, err = book.Absent(book.Owner{Ledger: c.LedgerID(), Party: party}, err); err != nil {
-			return nil, errors.Join(err, c.Close())
+			return nil, err
 		}
 	}
 	a.shop = &shop.Shop{Book: b, Client: c, Now: a.Now, Signer: a.signer, Secret: sync.OnceValue(func() []byte {
@@ -60,7 +62,7 @@ func (a *App) SyncedShop() (*shop.Shop, error) {
 		return nil, err
 	}
 	err = a.sync(s)
-	if size, _ := s.Book.Synced(); size > 0 && a.Output != "json" && a.context().Err() == nil && (errors.Is(err, client.ErrUnreachable) || book.IsFull(err)) {
+	if size, _ := s.Book.Synced(); size > 0 && a.Output != "json" && a.Context().Err() == nil && (errors.Is(err, client.ErrUnreachable) || book.IsFull(err)) {
 		a.Warn(errors.New("this is what your computer knew last; look again later"))
 		a.AfterOutput, err = err, nil
 	}
@@ -70,7 +72,7 @@ func (a *App) SyncedShop() (*shop.Shop, error) {
 // sync asks once a command.
 func (a *App) sync(s *shop.Shop) error {
 	if !a.synced && s.Book.Party != (ledger.PartyID{}) {
-		a.synced, a.syncErr = true, s.Sync(a.context())
+		a.synced, a.syncErr = true, s.Sync(a.Context())
 	}
 	return a.syncErr
 }
@@ -111,4 +113,11 @@ func (a *App) Price(text string) (string, error) {
 		return text, nil
 	}
 	return price, err
+}
+
+// ShopCommand makes a command without flags that works in the party's own shop.
+func (a *App) ShopCommand(use, short string, run func(context.Context, *App, *shop.Shop, []string) error) *cobra.Command {
+	return &cobra.Command{Use: use, Short: short, RunE: With(a.OwnShop, func(cmd *cobra.Command, s *shop.Shop, args []string) error {
+		return run(cmd.Context(), a, s, args)
+	})}
 }

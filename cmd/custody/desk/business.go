@@ -21,12 +21,7 @@ func Business(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "business [--name NAME] [--address ADDRESS] [--telephone NUMBER]",
 		Short: "Show or change your own name and address, for papers and your card",
-		Args:  cli.Arguments(),
-		RunE: func(*cobra.Command, []string) error {
-			b, err := a.Book()
-			if err != nil {
-				return err
-			}
+		RunE: cli.With(a.Book, func(_ *cobra.Command, b *book.Book, _ []string) error {
 			defer b.Close()
 			if err := b.SetBusiness(change); err != nil {
 				return err
@@ -36,7 +31,7 @@ func Business(a *cli.App) *cobra.Command {
 				return err
 			}
 			return a.Print(letterhead(own))
-		},
+		}),
 	}
 	cmd.Flags().StringVar(&change.Name, "name", "", "your name on papers")
 	cmd.Flags().StringVar(&change.Address, "address", "", "street and town")
@@ -58,12 +53,7 @@ func Card(a *cli.App) *cobra.Command {
 		Long: `Print your business card, or write it to FILE. It has your name, telephone number and
 party id. Send it to partners, or put it under your e-mails. A partner gives it once in
 place of your name, or to 'custody contact add'.`,
-		Args: cli.Arguments("[FILE]"),
-		RunE: func(_ *cobra.Command, args []string) error {
-			b, err := a.Book()
-			if err != nil {
-				return err
-			}
+		RunE: cli.With(a.Book, func(_ *cobra.Command, b *book.Book, args []string) error {
 			defer b.Close()
 			own, err := b.Business()
 			if own.Name == "" {
@@ -76,7 +66,7 @@ place of your name, or to 'custody contact add'.`,
 				}
 			}
 			return a.Print(r)
-		},
+		}),
 	})
 }
 

@@ -2,6 +2,7 @@ package desk
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"strings"
@@ -16,22 +17,10 @@ import (
 
 // Contact is 'custody contact'.
 func Contact(a *cli.App) *cobra.Command {
-	command := func(use, short string, run func(*cli.App, *shop.Shop, []string) error) *cobra.Command {
-		return &cobra.Command{
-			Use: use, Short: short, Args: cli.Arguments(strings.Fields(use)[1:]...),
-			RunE: func(_ *cobra.Command, args []string) error {
-				s, err := a.OwnShop()
-				if err != nil {
-					return err
-				}
-				return run(a, s, args)
-			},
-		}
-	}
 	cmd := cli.Group("contact", "Your address book; it never leaves your business",
-		command("list", "List the businesses that you know", listContacts),
-		command("add [NAME] CARD|FILE|PARTY", "Add the cards in a file or e-mail, or give a business a new name", addContact),
-		command("remove PARTY", "Forget a business's name", removeContact),
+		a.ShopCommand("list", "List the businesses that you know", listContacts),
+		a.ShopCommand("add [NAME] CARD|FILE|PARTY", "Add the cards in a file or e-mail, or give a business a new name", addContact),
+		a.ShopCommand("remove PARTY", "Forget a business's name", removeContact),
 	)
 	cmd.Aliases = []string{"contacts"}
 	return cli.Everyday(cmd)
@@ -48,11 +37,11 @@ func (r contacts) Text(w io.Writer) {
 	}
 }
 
-func listContacts(a *cli.App, s *shop.Shop, _ []string) error {
+func listContacts(_ context.Context, a *cli.App, s *shop.Shop, _ []string) error {
 	return a.Print(contacts{s.FindContacts(""), a.IDs})
 }
 
-func addContact(a *cli.App, s *shop.Shop, args []string) (err error) {
+func addContact(_ context.Context, a *cli.App, s *shop.Shop, args []string) (err error) {
 	cards := cli.ReadCards(args[len(args)-1])
 	if len(args) == 2 {
 		if len(cards) != 1 {
@@ -76,7 +65,7 @@ func addContact(a *cli.App, s *shop.Shop, args []string) (err error) {
 	return a.Say("%s", strings.Join(added, "\n"))
 }
 
-func removeContact(a *cli.App, s *shop.Shop, args []string) error {
+func removeContact(_ context.Context, a *cli.App, s *shop.Shop, args []string) error {
 	party, err := a.Party(args[0])
 	if err != nil {
 		return err

@@ -18,7 +18,6 @@ func Label(a *cli.App) *cobra.Command {
 		Use:     "label ITEM",
 		Short:   "Give an item your own number, name, price or picture; nothing is signed",
 		Example: "  custody label R-1 --name 'solitaire ring' --size 54 --photo ring.jpg",
-		Args:    cli.Arguments("ITEM"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			label, err := flags.Read(a)
 			if err != nil || label.Empty() {

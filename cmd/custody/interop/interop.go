@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // Certificate is 'custody certificate'.
@@ -27,13 +28,7 @@ func Certificate(a *cli.App) *cobra.Command {
 the genesis. Other programs take it as their only certificate authority, and the
 name in its first line as the server's name. --node chooses a node or a follower.`,
 		Example: "  custody certificate --node 192.0.2.1:7402 > node.crt",
-		Args:    cli.Arguments(),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := a.Client()
-			if err != nil {
-				return err
-			}
-			defer c.Close()
+		RunE: cli.With(a.Client, func(cmd *cobra.Command, c *client.Client, _ []string) error {
 			_, der, err := c.ServerCertificate(cmd.Context())
 			if err != nil {
 				return err
@@ -47,7 +42,7 @@ name in its first line as the server's name. --node chooses a node or a follower
 				KeySHA256: fmt.Sprintf("%x", sha256.Sum256(parsed.RawSubjectPublicKeyInfo)),
 				PEM:       string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})),
 			})
-		},
+		}),
 	}
 }
 
@@ -70,7 +65,6 @@ func ID(a *cli.App) *cobra.Command {
 		Long: `Convert an id of an item, party, key or event between its usual form, base64 and
 hexadecimal. Bytes do not say what they are the id of, so each possible kind is printed.`,
 		Example: "  custody id QK71AASVY1P6XRCYAHTYA6RED972DBP74",
-		Args:    cli.Arguments("ID"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			forms, ok := formsOf(args[0])
 			if !ok {

@@ -32,7 +32,6 @@ ledger: a grading report shows identity, never origin.
 
 A claim may say how well it is borne out, as in origin:documented; else it is as
 well as such a paper can.`,
-		Args: cli.Arguments("ITEM"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			body, err := flags.body()
 			if err == nil {

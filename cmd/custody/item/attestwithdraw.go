@@ -15,12 +15,7 @@ func attestWithdrawCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "withdraw ITEM EVENT --reason retracted",
 		Short: "Take an attestation back, as who made it or as an association that sponsors them",
-		Args:  cli.Arguments("ITEM", "EVENT"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			item, err := a.Item(args[0])
-			if err != nil {
-				return err
-			}
+		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, args []string) error {
 			event, err := ledger.ParseEventID(args[1])
 			if err != nil {
 				return err
@@ -42,7 +37,7 @@ func attestWithdrawCommand(a *cli.App) *cobra.Command {
 			}
 			return signing.About(cmd.Context(), a, item, "An attestation of item %s is taken back; whatever relied on it shows that.",
 				&custodyv1.Event{Body: &custodyv1.Event_AttestWithdraw{AttestWithdraw: body}})
-		},
+		}),
 	}
 	cli.Choice(cmd, &reason, "reason", "why")
 	cmd.Flags().StringVar(&attestor, "attestor", "", "association: `party` id of who attested it")

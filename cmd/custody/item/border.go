@@ -16,7 +16,6 @@ func Border(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "border ITEM --from BW --to BE [--certificate EVENT]",
 		Short: "Say that an item crosses a border; rough diamonds with their Kimberley certificate",
-		Args:  cli.Arguments("ITEM"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			body := &custodyv1.BorderCross{From: from, To: to, HsCode: hs}
 			if certificate != "" {

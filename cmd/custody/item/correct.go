@@ -26,7 +26,6 @@ func Correct(a *cli.App) *cobra.Command {
 		Long: `Correct what you registered. What you give replaces what was there. An origin can
 only be corrected to less certain: more possible countries, or unknown. Where
 somebody else holds the item by now, that party countersigns (--draft).`,
-		Args: cli.Arguments("ITEM"),
 		RunE: func(cmd *cobra.Command, args []string) error { return correct(cmd.Context(), a, args[0], flags) },
 	}
 	f := cmd.Flags()

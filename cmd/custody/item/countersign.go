@@ -25,7 +25,6 @@ func Countersign(a *cli.App) *cobra.Command {
 		Long: `Show an event that another party drafted and signed, sign it with your key, and,
 if yours was the last signature that it needs, send it. Else it is written back
 for the next one. Read what it says: your signature is your word.`,
-		Args: cli.Arguments("FILE"),
 		RunE: func(cmd *cobra.Command, args []string) error { return countersign(a, cmd, args[0], yes) },
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "sign without asking")
@@ -34,7 +33,7 @@ for the next one. Read what it says: your signature is your word.`,
 }
 
 func countersign(a *cli.App, cmd *cobra.Command, path string, yes bool) error {
-	b, err := cli.ReadLimited(path, draft.FileBytesMax)
+	b, err := keyfile.ReadLimited(path, draft.FileBytesMax)
 	if err != nil {
 		return err
 	}
@@ -53,7 +52,6 @@ func countersign(a *cli.App, cmd *cobra.Command, path string, yes bool) error {
 	if err != nil {
 		return err
 	}
-	defer s.Close()
 	if event.Ledger != s.LedgerID() {
 		return fmt.Errorf("%s: the event is for ledger %s, this is ledger %s", path, event.Ledger, s.LedgerID())
 	}

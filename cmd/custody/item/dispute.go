@@ -16,12 +16,7 @@ func Dispute(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "dispute ITEM --ground title",
 		Short: "Dispute an item that you are or were concerned with; its title rests until a ruling",
-		Args:  cli.Arguments("ITEM"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			item, err := a.Item(args[0])
-			if err != nil {
-				return err
-			}
+		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, _ []string) error {
 			body := &custodyv1.Dispute{Item: item[:], Ground: ground}
 			if event != "" {
 				id, err := ledger.ParseEventID(event)
@@ -31,12 +26,13 @@ func Dispute(a *cli.App) *cobra.Command {
 				body.Event = id[:]
 			}
 			if file != "" {
+				var err error
 				if body.EvidenceSha256, err = hashFile(file); err != nil {
 					return err
 				}
 			}
 			return signing.About(cmd.Context(), a, item, "Item %s is disputed; its title and matter rest until a ruling.", &custodyv1.Event{Body: &custodyv1.Event_Dispute{Dispute: body}})
-		},
+		}),
 	}
 	cli.Choice(cmd, &ground, "ground", "about what")
 	cmd.Flags().StringVar(&event, "event", "", "the `event` that is disputed, if it is one")

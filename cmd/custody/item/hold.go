@@ -19,12 +19,7 @@ func Hold(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "hold ITEM --authority court --order FILE --second ASSOCIATION --draft FILE",
 		Short: "Association: stop an item, together with a second association",
-		Args:  cli.Arguments("ITEM"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			item, err := a.Item(args[0])
-			if err != nil {
-				return err
-			}
+		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, _ []string) error {
 			sum, err := hashFile(order)
 			if err != nil {
 				return fmt.Errorf("--order: %w", err)
@@ -32,7 +27,7 @@ func Hold(a *cli.App) *cobra.Command {
 			return signing.Decide(cmd.Context(), a, item, two, "Item %s is held.", func(second []byte) *custodyv1.Event {
 				return &custodyv1.Event{Body: &custodyv1.Event_Hold{Hold: &custodyv1.Hold{Item: item[:], Authority: authority, OrderSha256: sum, Second: second}}}
 			})
-		},
+		}),
 	}
 	cli.Choice(cmd, &authority, "authority", "who orders it")
 	cmd.Flags().StringVar(&order, "order", "", "the order as a `file`; its SHA-256 is recorded")
@@ -48,12 +43,7 @@ func holdReleaseCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "release ITEM EVENT --second ASSOCIATION --draft FILE",
 		Short: "Association: end a hold, together with a second association",
-		Args:  cli.Arguments("ITEM", "EVENT"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			item, err := a.Item(args[0])
-			if err != nil {
-				return err
-			}
+		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, args []string) error {
 			hold, err := ledger.ParseEventID(args[1])
 			if err != nil {
 				return err
@@ -61,7 +51,7 @@ func holdReleaseCommand(a *cli.App) *cobra.Command {
 			return signing.Decide(cmd.Context(), a, item, two, "A hold on item %s is released.", func(second []byte) *custodyv1.Event {
 				return &custodyv1.Event{Body: &custodyv1.Event_HoldRelease{HoldRelease: &custodyv1.HoldRelease{Item: item[:], Hold: hold[:], Second: second}}}
 			})
-		},
+		}),
 	}
 	two.Add(cmd)
 	a.RecordsOne(cmd)

@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/stock"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Import is 'custody import'.
@@ -107,7 +108,7 @@ func (i *listImport) show(part func(io.Writer)) {
 }
 
 func (i *listImport) read(ctx context.Context, path string) error {
-	content, err := cli.ReadLimited(path, stock.FileBytesMax)
+	content, err := keyfile.ReadLimited(path, stock.FileBytesMax)
 	if err != nil {
 		return err
 	}

@@ -136,7 +136,7 @@ func readMapping(path string) (stock.Answers, error) {
 	if path == "" {
 		return answers, nil
 	}
-	content, err := cli.ReadLimited(path, 1<<20)
+	content, err := keyfile.ReadLimited(path, 1<<20)
 	if err == nil && (json.Unmarshal(content, &answers) != nil || answers == nil) {
 		err = fmt.Errorf("--mapping %s: expected a JSON object of texts, as --save-mapping writes it", path)
 	}

@@ -18,7 +18,6 @@ func Reclaim(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "reclaim ITEM --association NAME --draft FILE",
 		Short: "Take custody of your goods back after their term; an association of the holder countersigns",
-		Args:  cli.Arguments("ITEM"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			found, err := a.Association(association)
 			if err != nil {

@@ -38,7 +38,6 @@ With --stock running the same command again registers nothing twice.
 
 The words of --is and --bill:
 ` + describe.Keys(),
-		Args: cli.Arguments(),
 		RunE: func(cmd *cobra.Command, _ []string) error { return register(cmd.Context(), a, flags) },
 	}
 	addRegisterFlags(a, cmd, flags)

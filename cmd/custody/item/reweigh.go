@@ -17,7 +17,6 @@ func Reweigh(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "reweigh ITEM --mass 1.01ct",
 		Short: "Say what your scales show; what is known of the origin keeps its totals",
-		Args:  cli.Arguments("ITEM"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			mass, err := describe.Mass(massText, custodyv1.MassBasis_MASS_BASIS_WEIGHED)
 			if err != nil {

@@ -22,12 +22,7 @@ func Rule(a *cli.App) *cobra.Command {
 		Long: `End a dispute: who opened it settles it alone; else two associations rule. With
 --outside-id say whether a number that several items claim is this one's: a
 laboratory does so alone, or two associations.`,
-		Args: cli.Arguments("ITEM"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			item, err := a.Item(args[0])
-			if err != nil {
-				return err
-			}
+		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, _ []string) error {
 			body := &custodyv1.Ruling{Item: item[:], Outcome: outcome}
 			switch {
 			case (dispute == "") == (outside == ""):
@@ -49,7 +44,7 @@ laboratory does so alone, or two associations.`,
 				body.Second = second
 				return &custodyv1.Event{Body: &custodyv1.Event_Ruling{Ruling: body}}
 			})
-		},
+		}),
 	}
 	cmd.Flags().StringVar(&dispute, "dispute", "", "`event` id of the dispute")
 	cmd.Flags().StringVar(&outside, "outside-id", "", "such as report=GIA:2141438167")

@@ -25,12 +25,6 @@ func Share(a *cli.App) *cobra.Command {
 		Long: `Agree with partners who owns how much of an item: all owners that there will be,
 each with its parts of the sum, the managing owner, who signs sales, first. Everybody
 who owns or will own signs: 'custody countersign' on the draft, one after the other.`,
-		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) < 2 {
-				return cli.Usage(cmd, "expected an item and one owner or more, PARTY=PARTS")
-			}
-			return nil
-		},
 		RunE: func(cmd *cobra.Command, args []string) error { return share(cmd.Context(), a, args[0], args[1:], two) },
 	}
 	signing.DraftFlags(cmd, &two.Draft, &two.With)

@@ -45,12 +45,6 @@ difference is stated as one between scales instead; it may be small only.
 A line of --out or --add is made of key=value words:
 ` + describe.Keys(),
 		Example: "  custody transform assemble AL-103 --add 'gold 18k 4.2g' --stock R-1 --name ring --photo ring.jpg",
-		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) < 2 {
-				return cli.Usage(cmd, "expected a process and one item or more")
-			}
-			return nil
-		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			process, err := words.Parse[custodyv1.Process](args[0])
 			if err != nil {

@@ -16,7 +16,6 @@ func Void(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "void ITEM",
 		Short: "Take back your own registration, before the item was ever sent or sold",
-		Args:  cli.Arguments("ITEM"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return action.Run(cmd.Context(), a, args, func(s *shop.Shop, t shop.Target) (*shop.Action, error) {
 				return s.Void(cmd.Context(), t, reason)

@@ -17,7 +17,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/draft"
-	"github.com/custodyledger/custodyledger/cmd/custody/profile"
 	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -29,29 +28,18 @@ import (
 
 // Computer is 'custody computer'.
 func Computer(a *cli.App) *cobra.Command {
-	command := func(use, short string, run func(context.Context, *cli.App, *shop.Shop, string) error) *cobra.Command {
-		return &cobra.Command{
-			Use: use, Short: short, Args: cli.Arguments(strings.Fields(use)[1:]...),
-			RunE: func(cmd *cobra.Command, args []string) error {
-				s, err := a.OwnShop()
-				if err != nil {
-					return err
-				}
-				return run(cmd.Context(), a, s, strings.Join(args, ""))
-			},
-		}
-	}
 	cmd := cli.Group("computer", "Let a second computer or a clerk in, with its own key and rights",
 		inviteComputerCommand(a),
-		command("admit FILE", "Let an invited computer in, by the answer that 'custody join' wrote there", admitComputer),
-		command("list", "List the keys that sign for your business", listComputers),
-		command("remove NAME", "Revoke the key of a computer or a clerk", removeComputer),
+		a.ShopCommand("admit FILE", "Let an invited computer in, by the answer that 'custody join' wrote there", admitComputer),
+		a.ShopCommand("list", "List the keys that sign for your business", listComputers),
+		a.ShopCommand("remove NAME", "Revoke the key of a computer or a clerk", removeComputer),
 	)
 	cmd.Aliases = []string{"clerk"}
 	return cli.Everyday(cmd)
 }
 
-func admitComputer(ctx context.Context, a *cli.App, s *shop.Shop, path string) error {
+func admitComputer(ctx context.Context, a *cli.App, s *shop.Shop, args []string) error {
+	path := args[0]
 	e, kept, answer, err := findExpected(a, path)
 	if err != nil {
 		return err
@@ -82,7 +70,7 @@ func admitComputer(ctx context.Context, a *cli.App, s *shop.Shop, path string) e
 
 // findExpected finds the open invitation whose code opens an answer, and the file that it is kept in.
 func findExpected(a *cli.App, path string) (e expected, kept string, answer []byte, err error) {
-	folder, err := profile.Folder(a.Env)
+	folder, err := a.Home()
 	if err != nil {
 		return e, "", nil, err
 	}
@@ -135,7 +123,7 @@ func readComputers(ctx context.Context, a *cli.App, s *shop.Shop) (all computers
 	return all, err
 }
 
-func listComputers(ctx context.Context, a *cli.App, s *shop.Shop, _ string) error {
+func listComputers(ctx context.Context, a *cli.App, s *shop.Shop, _ []string) error {
 	all, err := readComputers(ctx, a, s)
 	if err != nil {
 		return err
@@ -143,7 +131,8 @@ func listComputers(ctx context.Context, a *cli.App, s *shop.Shop, _ string) erro
 	return a.Print(all)
 }
 
-func removeComputer(ctx context.Context, a *cli.App, s *shop.Shop, name string) error {
+func removeComputer(ctx context.Context, a *cli.App, s *shop.Shop, args []string) error {
+	name := args[0]
 	all, err := readComputers(ctx, a, s)
 	all = slices.DeleteFunc(all, func(c computer) bool {
 		return c.This || name == "" || !strings.EqualFold(c.Name, name) && !namesKey(name, c.id)

@@ -58,7 +58,6 @@ func inviteComputerCommand(a *cli.App) *cobra.Command {
 		Use:     "invite NAME FILE",
 		Short:   "Write an invitation for a second computer or a clerk, with a copy of your private book",
 		Example: "  custody computer invite Counter counter.invitation --may counter",
-		Args:    cli.Arguments("NAME", "FILE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			scopes, _ := ledger.ParseScopes(may)
 			if scopes = cmp.Or(rights[may], scopes); scopes == 0 {
@@ -76,7 +75,7 @@ func inviteComputerCommand(a *cli.App) *cobra.Command {
 }
 
 func inviteComputer(a *cli.App, e expected, path string) error {
-	folder, err := profile.Folder(a.Env)
+	folder, err := a.Home()
 	if err != nil {
 		return err
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/spoken"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -62,7 +63,7 @@ A second computer joins with the file that 'custody computer invite' wrote on th
 }
 
 func join(a *cli.App, cmd *cobra.Command, argument string, f flags) error {
-	folder, err := profile.Folder(a.Env)
+	folder, err := a.Home()
 	if err != nil {
 		return err
 	}
@@ -124,7 +125,7 @@ func readInvitation(argument string) (*invitation.Invitation, error) {
 	if !errors.Is(err, invitation.ErrNone) {
 		return i, err
 	}
-	text, fileErr := cli.ReadLimited(argument, invitation.TextBytesMax)
+	text, fileErr := keyfile.ReadLimited(argument, invitation.TextBytesMax)
 	switch {
 	case errors.Is(fileErr, os.ErrNotExist):
 		return nil, fmt.Errorf("%.80q is neither an invitation, whose link begins with custody-join:, nor a file", argument)
@@ -201,7 +202,7 @@ func goOn(ctx context.Context, a *cli.App, folder string, p *pending, f flags) e
 	if err != nil {
 		return err
 	}
-	defer w.close()
+	defer w.node.Close()
 	admitted, err := w.admitted(ctx)
 	if err != nil && !errors.Is(err, client.ErrUnreachable) {
 		return err

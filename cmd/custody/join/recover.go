@@ -57,7 +57,6 @@ The sheet stays valid. A separate party id has a sheet of its own: recover it se
 
 Your goods are on the ledger. Prices, names and pictures were in the private book: it
 stays if it is on this computer, and 'custody book merge FILE' brings a copy back.`,
-		Args: cli.Arguments("[SHEET]"),
 		RunE: func(cmd *cobra.Command, args []string) error { return r.run(cmd.Context(), args) },
 	}
 	cmd.Flags().StringSliceVar(&r.keep, "keep", nil, "`key` ids of computers that you still have, as 'custody computer list' shows them there")
@@ -222,7 +221,7 @@ func (r *recovery) choosePlace(view *custodyv1.PartyView) error {
 			return nil
 		}
 	}
-	folder, err := profile.Folder(r.Env)
+	folder, err := r.Home()
 	if err != nil {
 		return err
 	}

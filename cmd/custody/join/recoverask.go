@@ -22,7 +22,7 @@ const sheetBytesMax = 64 << 10
 func (r *recovery) readSheet(args []string) (err error) {
 	var text []byte
 	if len(args) == 1 {
-		text, err = cli.ReadLimited(args[0], sheetBytesMax)
+		text, err = keyfile.ReadLimited(args[0], sheetBytesMax)
 	} else if !r.Interactive() {
 		text, err = io.ReadAll(io.LimitReader(r.In, sheetBytesMax))
 	}

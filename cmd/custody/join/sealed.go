@@ -11,7 +11,6 @@ import (
 	"filippo.io/age"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cell"
-	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -57,7 +56,7 @@ func writeSealed(path, code string, value any) error {
 }
 
 func readSealed(path, code string, into any) error {
-	sealed, err := cli.ReadLimited(path, sealedBytesMax)
+	sealed, err := keyfile.ReadLimited(path, sealedBytesMax)
 	if err != nil {
 		return err
 	}

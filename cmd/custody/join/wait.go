@@ -30,13 +30,8 @@ func newWait(a *cli.App, p *pending) (*wait, error) {
 		return nil, err
 	}
 	n, err := nodeOf(a, p.invitation)
-	if err != nil {
-		return nil, errors.Join(err, c.Close())
-	}
-	return &wait{p, c, n}, nil
+	return &wait{p, c, n}, err
 }
-
-func (w *wait) close() { _ = errors.Join(w.ledger.Close(), w.node.Close()) }
 
 func (w *wait) admitted(ctx context.Context) (bool, error) {
 	receipt, _, err := w.ledger.Receipt(ctx, w.pending.event, client.Linearizable)
@@ -46,11 +41,9 @@ func (w *wait) admitted(ctx context.Context) (bool, error) {
 // until returns when the business is admitted. Nodes that do not answer are waited for.
 func (w *wait) until(ctx context.Context) error {
 	for pause := pollMin; ; pause = min(pause*5/4, pollMax) {
-		timer := time.NewTimer(pause)
 		select {
-		case <-timer.C:
+		case <-time.After(pause):
 		case <-ctx.Done():
-			timer.Stop()
 			return context.Cause(ctx)
 		}
 		admitted, err := w.admitted(ctx)

@@ -20,7 +20,6 @@ func Decline(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "decline ITEM...",
 		Short: "Decline an item that was sent to you",
-		Args:  cli.Arguments("ITEM..."),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return action.Run(cmd.Context(), a, args, func(s *shop.Shop, t shop.Target) (*shop.Action, error) {
 				return s.Decline(cmd.Context(), t, reason)

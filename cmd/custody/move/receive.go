@@ -28,7 +28,6 @@ arrived: what is missing becomes an item of its own that stays the sender's. Wha
 sent as part of a parcel becomes an item of its own, all of that part unless
 --received says how much of it.`,
 		Example: "  custody receive 1 --stock AL-104",
-		Args:    cli.Arguments("ITEM..."),
 		RunE:    func(cmd *cobra.Command, args []string) error { return receive(a, cmd, args, &flags) },
 	}
 	flags.Add(cmd)

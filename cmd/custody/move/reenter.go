@@ -17,7 +17,6 @@ func Reenter(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "reenter ITEM --identity examined [--mass 1.01ct]",
 		Short: "Say that an item you released is back with you, and how you recognised it",
-		Args:  cli.Arguments("ITEM"),
 		RunE:  func(cmd *cobra.Command, args []string) error { return flags.Run(a, cmd, args, &action) },
 	}
 	flags.Add(cmd)

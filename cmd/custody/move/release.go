@@ -24,7 +24,6 @@ func Release(a *cli.App) *cobra.Command {
 memo, for service, to a carrier or on loan. The ledger gets a salted hash of the name;
 of a consumer it gets nothing, and --to is left out: 'custody sell' keeps such a name.
 Only you can bring the item back with 'custody take-in'; the gap stays visible.`,
-		Args: cli.Arguments("ITEM"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if consumer := reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER; consumer != (flags.Customer == "") {
 				return cli.Usage(cmd, "expected --to with the name of who has the goods now; of a consumer it is left out, or use 'custody sell'")

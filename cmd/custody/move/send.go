@@ -40,7 +40,6 @@ stays where it is.
 goods are on their way already and the sending stays open until it is answered.
 With --part only so much of a parcel is sent: 2.5ct, or 2.5ct/10 for ten pieces.`,
 		Example: `  custody send AL-101 --to "North Gems" --mode sale --price 5252EUR`,
-		Args:    cli.Arguments("ITEM"),
 		RunE:    func(cmd *cobra.Command, args []string) error { return send(cmd.Context(), a, args, flags) },
 	}
 	flags.add(a, cmd)

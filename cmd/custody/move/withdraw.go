@@ -18,7 +18,6 @@ func Withdraw(a *cli.App) *cobra.Command {
 		Use:   "withdraw ITEM...",
 		Short: "Take back an item that you sent and that is not received yet",
 		Long:  "Take back an item that you sent and that is not received yet. If the goods had\nleft already, you state that you have them back.",
-		Args:  cli.Arguments("ITEM..."),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return action.Run(cmd.Context(), a, args, func(s *shop.Shop, t shop.Target) (*shop.Action, error) {
 				return s.Withdraw(cmd.Context(), t)

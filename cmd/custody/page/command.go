@@ -42,7 +42,6 @@ address is new each time and works like a password. Your key never leaves the co
 
 With --lan, a QR code lets your phone in over the shop's Wi-Fi. The phone can look and
 prepare; whatever is signed or changed, you confirm on this computer.`,
-		Args: cli.Arguments(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return open(cmd.Context(), a, o, newRunner(a, cmd.InheritedFlags(), commands))
 		},

@@ -18,8 +18,6 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
-
-	"github.com/custodyledger/custodyledger/cmd/custody/profile"
 )
 
 // anyLAN is --lan without an address.
@@ -30,7 +28,7 @@ func (s *server) listenForPhone(chosen string, port uint16) error {
 	if err != nil {
 		return err
 	}
-	folder, err := profile.Folder(s.app.Env)
+	folder, err := s.app.Home()
 	if err != nil {
 		return err
 	}

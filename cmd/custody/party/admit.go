@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -39,7 +40,6 @@ else may have used its invitation.
 
 A request file, as 'custody party request' makes it, is admitted by its name.
 Compare the eight words of its party id then: whoever could swap the file could swap the keys in it.`,
-		Args: cli.Arguments("NAME-OR-NUMBER"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if info, err := os.Stat(args[0]); err == nil && !info.IsDir() {
 				return admitFile(a, cmd, args[0], flags)
@@ -114,7 +114,7 @@ func newAdmission(r *request.Request) *admission {
 }
 
 func admitFile(a *cli.App, cmd *cobra.Command, path string, flags admitFlags) error {
-	content, err := cli.ReadLimited(path, request.FileBytesMax)
+	content, err := keyfile.ReadLimited(path, request.FileBytesMax)
 	if err != nil {
 		return err
 	}
@@ -125,7 +125,6 @@ func admitFile(a *cli.App, cmd *cobra.Command, path string, flags admitFlags) er
 	if err != nil {
 		return err
 	}
-	defer s.Close()
 	r, err := checkRequest(s, path, content)
 	if err != nil {
 		return err

@@ -2,7 +2,6 @@ package party
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -22,22 +21,12 @@ import (
 // Book is 'custody book'.
 func Book(a *cli.App) *cobra.Command {
 	return cli.Group("book", "Your private book: stock numbers, prices, names and remarks, on this computer only",
-		bookCommand(a, "path", "Say where the book is: an SQLite file that other programs can open", nil,
-			func(b *book.Book, _ *cobra.Command, _ []string) (*bookResult, error) {
-				return &bookResult{Done: b.Path}, nil
-			}),
-		bookCommand(a, "backup", "Write a copy, encrypted with the passphrase of your key; 'age -d' opens it too", []string{"FILE"},
-			func(b *book.Book, _ *cobra.Command, args []string) (*bookResult, error) {
-				return backUpBook(a, b, args[0])
-			}),
-		bookCommand(a, "restore", "Add what a backup has to the book; nothing newer is lost", []string{"FILE"},
-			func(b *book.Book, _ *cobra.Command, args []string) (*bookResult, error) {
-				return restoreBook(a, b, args[0])
-			}),
-		bookCommand(a, "merge", "Merge the book with a shared copy on a stick or drive, both ways; makes the copy if it is not there", []string{"FILE"},
-			func(b *book.Book, _ *cobra.Command, args []string) (*bookResult, error) {
-				return mergeBook(a, b, args[0])
-			}),
+		bookCommand(a, "path", "Say where the book is: an SQLite file that other programs can open", func(_ *cli.App, b *book.Book, _ string) (*bookResult, error) {
+			return &bookResult{Done: b.Path}, nil
+		}),
+		bookCommand(a, "backup FILE", "Write a copy, encrypted with the passphrase of your key; 'age -d' opens it too", backUpBook),
+		bookCommand(a, "restore FILE", "Add what a backup has to the book; nothing newer is lost", restoreBook),
+		bookCommand(a, "merge FILE", "Merge the book with a shared copy on a stick or drive, both ways; makes the copy if it is not there", mergeBook),
 		forgetCommand(a),
 	)
 }
@@ -50,24 +39,19 @@ type bookResult struct {
 
 func (r *bookResult) Text(w io.Writer) { fmt.Fprintln(w, r.Done) }
 
-func bookCommand(a *cli.App, name, short string, arguments []string, run func(*book.Book, *cobra.Command, []string) (*bookResult, error)) *cobra.Command {
+func bookCommand(a *cli.App, use, short string, run func(*cli.App, *book.Book, string) (*bookResult, error)) *cobra.Command {
 	return &cobra.Command{
-		Use:   strings.Join(append([]string{name}, arguments...), " "),
+		Use:   use,
 		Short: short,
-		Args:  cli.Arguments(arguments...),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			b, err := a.Book()
-			if err != nil {
-				return err
-			}
+		RunE: cli.With(a.Book, func(_ *cobra.Command, b *book.Book, args []string) error {
 			defer b.Close()
-			result, err := run(b, cmd, args)
+			result, err := run(a, b, strings.Join(args, ""))
 			if err != nil {
 				return err
 			}
 			result.Book = b.Path
 			return a.Print(result)
-		},
+		}),
 	}
 }
 
@@ -140,13 +124,13 @@ func mergeBook(a *cli.App, b *book.Book, path string) (*bookResult, error) {
 
 func forgetCommand(a *cli.App) *cobra.Command {
 	var yes bool
-	cmd := bookCommand(a, "forget", "Delete a customer's name, and every remark that has it", []string{"NAME"}, func(b *book.Book, cmd *cobra.Command, args []string) (*bookResult, error) {
-		mentions, err := b.Mentions(args[0])
+	cmd := bookCommand(a, "forget NAME", "Delete a customer's name, and every remark that has it", func(a *cli.App, b *book.Book, name string) (*bookResult, error) {
+		mentions, err := b.Mentions(name)
 		if err != nil || len(mentions) == 0 {
-			return &bookResult{Done: fmt.Sprintf("Your private book does not name %q.", args[0])}, err
+			return &bookResult{Done: fmt.Sprintf("Your private book does not name %q.", name)}, err
 		}
 		if !yes {
-			if err := confirmForget(cmd.Context(), a, mentions); err != nil {
+			if err := confirmForget(a, mentions); err != nil {
 				return nil, err
 			}
 		}
@@ -161,14 +145,14 @@ func forgetCommand(a *cli.App) *cobra.Command {
 	return cmd
 }
 
-func confirmForget(ctx context.Context, a *cli.App, mentions []book.Mention) error {
+func confirmForget(a *cli.App, mentions []book.Mention) error {
 	for _, m := range mentions {
 		fmt.Fprintf(a.Err, "item %s, %s: %q\n", a.Named(m.Item), m.Field, m.Value)
 	}
 	if !a.Interactive() {
 		return errors.New("nothing was deleted; say --yes to delete these values")
 	}
-	if yes, err := a.Agrees(ctx, "Delete these for good?"); !yes {
+	if yes, err := a.Agrees(a.Context(), "Delete these for good?"); !yes {
 		return cmp.Or(err, errors.New("nothing was deleted"))
 	}
 	return nil

@@ -43,7 +43,6 @@ LINK'. It is for one dealer and one use. 'custody party requests' lists who used
 
 --csv takes a list of members with a header, such as name, country and e-mail. It is
 written again with a link in every line, for your mail program.`,
-		Args: cli.Arguments(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if flags.days < 1 || flags.days > 90 {
 				return fmt.Errorf("--days %d: expected 1 to 90", flags.days)
@@ -151,7 +150,7 @@ func inviteList(ctx context.Context, a *cli.App, flags inviteFlags) error {
 	if err := notThere(flags.out); err != nil {
 		return err
 	}
-	content, err := cli.ReadLimited(flags.csv, members.FileBytesMax)
+	content, err := keyfile.ReadLimited(flags.csv, members.FileBytesMax)
 	if err != nil {
 		return err
 	}

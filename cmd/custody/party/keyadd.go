@@ -21,7 +21,6 @@ func keyAddCommand(a *cli.App) *cobra.Command {
 must be able to administer; the new key signs too. A clerk's key gets only what
 the clerk may do: ` + ledger.ScopesAll.String() + `.
 With the scope read alone, a key sees your trade and signs nothing.`,
-		Args: cli.Arguments("FILE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			scopes, ok := ledger.ParseScopes(scopesText)
 			if !ok {
@@ -39,7 +38,6 @@ With the scope read alone, a key sees your trade and signs nothing.`,
 			if err != nil {
 				return err
 			}
-			defer s.Close()
 			added, err := adoptKey(a, s, args[0], newPassphrasePath, flags)
 			if err != nil {
 				return err

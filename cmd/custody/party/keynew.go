@@ -12,7 +12,6 @@ func keyNewCommand(a *cli.App) *cobra.Command {
 		Use:   "new FILE",
 		Short: "Make a signing key in an encrypted file",
 		Long:  "Make a signing key in a file that only its passphrase opens. Nobody can restore\nthe passphrase. The key is on no ledger until 'party admit' or 'key add'.",
-		Args:  cli.Arguments("FILE"),
 		RunE: func(_ *cobra.Command, args []string) error {
 			if err := cli.MustBeNew(args[0]); err != nil {
 				return err

@@ -22,7 +22,6 @@ func keyRestoreCommand(a *cli.App) *cobra.Command {
 		Use:   "restore FILE",
 		Short: "Make a key file from a key on paper, such as the recovery key",
 		Long:  "Make a key file from the digits of a key on paper, read from standard input or\nasked for on a terminal. Say with --party whose key it is: the\nrecovery sheet has the id. Stock that the party registered is known again if\n'custody join' made the sheet.",
-		Args:  cli.Arguments("FILE"),
 		RunE: func(_ *cobra.Command, args []string) error {
 			var party ledger.PartyID
 			err := cli.MustBeNew(args[0])

@@ -16,7 +16,6 @@ func keyRevokeCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "revoke KEY_ID --reason lost",
 		Short: "Revoke a key of your party, from now on",
-		Args:  cli.Arguments("KEY_ID"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			id, err := ledger.ParseKeyID(args[0])
 			if err != nil {
@@ -26,7 +25,6 @@ func keyRevokeCommand(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			defer s.Close()
 			event, err := s.Author.KeyRevoke(id, reason)
 			if err != nil {
 				return err

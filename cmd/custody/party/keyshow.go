@@ -4,19 +4,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 func keyShowCommand(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "show FILE",
 		Short: "Show what a key file says without its passphrase",
-		Args:  cli.Arguments("FILE"),
-		RunE: func(_ *cobra.Command, args []string) error {
-			file, err := cli.ReadKeyFile(args[0])
-			if err != nil {
-				return err
-			}
+		RunE: cli.On(cli.ReadKeyFile, func(_ *cobra.Command, file *keyfile.File, args []string) error {
 			return a.Print(newKeyReport(args[0], file.Public, file.Party))
-		},
+		}),
 	}
 }

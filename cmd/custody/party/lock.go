@@ -22,7 +22,6 @@ or close the window in which you typed the passphrase, and when the computer sle
 
 Until then, every program that runs under your user name can sign for you.
 CUSTODY_AGENT=off has each command ask instead.`,
-		Args: cli.Arguments(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if lifetime <= 0 || lifetime > 24*time.Hour {
 				return cli.Usage(cmd, "--for %v: expected at most 24h, such as 30m or 8h", lifetime)
@@ -47,7 +46,6 @@ func Lock(a *cli.App) *cobra.Command {
 	return cli.Everyday(&cobra.Command{
 		Use:   "lock",
 		Short: "Lock your keys: the next signature asks for the passphrase",
-		Args:  cli.Arguments(),
 		RunE: func(*cobra.Command, []string) error {
 			if a.Agents().Lock() == 0 {
 				return a.Say("No key was unlocked.")

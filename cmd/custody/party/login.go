@@ -55,13 +55,7 @@ that open the key log in by themselves.
 
 --export writes the certificate, its key and the certificate of a node as PEM files, for
 grpcurl and other programs.`,
-		Args: cli.Arguments(),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := a.Client()
-			if err != nil {
-				return err
-			}
-			defer c.Close()
+		RunE: cli.With(a.Client, func(cmd *cobra.Command, c *client.Client, _ []string) error {
 			key, err := a.OpenKey()
 			if err != nil {
 				return err
@@ -84,7 +78,7 @@ grpcurl and other programs.`,
 				}
 			}
 			return a.Print(result)
-		},
+		}),
 	}
 	cmd.Flags().StringVar(&export, "export", "", "`folder` to write login.crt, login.key and node.crt to")
 	return cmd

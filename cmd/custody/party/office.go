@@ -35,13 +35,10 @@ func openOffice(ctx context.Context, a *cli.App) (*office, error) {
 		return nil, err
 	}
 	o := &office{Session: s}
-	if err = o.find(ctx); err == nil {
-		err = o.connect(ctx, a)
+	if err := o.find(ctx); err != nil {
+		return nil, err
 	}
-	if err != nil {
-		return nil, errors.Join(err, s.Close())
-	}
-	return o, nil
+	return o, o.connect(ctx, a)
 }
 
 // openRequests opens the office with all that the node keeps.
@@ -58,8 +55,8 @@ func openRequests(ctx context.Context, a *cli.App) (*office, []*asked, error) {
 	return o, kept, nil
 }
 
-// Close ends both connections.
-func (o *office) Close() { _ = errors.Join(o.kept.Close(), o.Session.Close()) }
+// Close ends the connection to the association's node.
+func (o *office) Close() { _ = o.kept.Close() }
 
 // find finds the association of the key, and its node.
 func (o *office) find(ctx context.Context) error {

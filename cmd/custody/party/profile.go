@@ -38,12 +38,8 @@ func (r profilesResult) Text(w io.Writer) {
 func Profile(a *cli.App) *cobra.Command {
 	cmd := cli.Group("profile", "The businesses that use this computer",
 		&cobra.Command{
-			Use: "list", Short: "List the businesses that use this computer", Args: cli.Arguments(),
-			RunE: func(*cobra.Command, []string) error {
-				folder, err := profile.Folder(a.Env)
-				if err != nil {
-					return err
-				}
+			Use: "list", Short: "List the businesses that use this computer",
+			RunE: cli.With(a.Home, func(_ *cobra.Command, folder string, _ []string) error {
 				all, err := profile.List(folder)
 				if err != nil {
 					return err
@@ -57,17 +53,13 @@ func Profile(a *cli.App) *cobra.Command {
 					result = append(result, r)
 				}
 				return a.Print(result)
-			},
+			}),
 		},
 		&cobra.Command{
-			Use: "use NAME", Short: "Choose the business that commands act for where they name none", Args: cli.Arguments("NAME"),
-			RunE: func(_ *cobra.Command, args []string) error {
-				folder, err := profile.Folder(a.Env)
-				if err != nil {
-					return err
-				}
+			Use: "use NAME", Short: "Choose the business that commands act for where they name none",
+			RunE: cli.With(a.Home, func(_ *cobra.Command, folder string, args []string) error {
 				return profile.Use(folder, args[0])
-			},
+			}),
 		},
 	)
 	return cmd

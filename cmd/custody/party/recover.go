@@ -49,14 +49,9 @@ and countersigns the first, which gives notice. If nobody objects within 14 days
 countersigns the second, and your new key replaces all old ones.
 
 If you still have your recovery sheet, 'custody recover' works at once.`,
-		Args: cli.Arguments("PARTY"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			party, err := a.Party(args[0])
-			if err != nil {
-				return err
-			}
+		RunE: cli.On(a.Party, func(cmd *cobra.Command, party ledger.PartyID, _ []string) error {
 			return t.request(cmd, party)
-		},
+		}),
 	})
 }
 
@@ -68,17 +63,11 @@ func succeedCommand(a *cli.App) *cobra.Command {
 		Long: `Ask to become the successor of a business. You get a key of that party, with which you send
 its goods on; it takes no new ones. Its association countersigns, with 14 days' notice
 unless the business agrees.`,
-		Args: cli.Arguments("PARTY"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			party, err := a.Party(args[0])
-			if err != nil {
-				return err
-			}
+		RunE: cli.On(a.Party, func(cmd *cobra.Command, party ledger.PartyID, _ []string) error {
 			s, err := a.Session()
 			if err != nil {
 				return err
 			}
-			defer s.Close()
 			if succession.Agreed {
 				if t.awaited, err = signing.Countersigners(cmd.Context(), s.Client, ledger.ScopeAdminister, t.with, party); err != nil {
 					return err
@@ -87,7 +76,7 @@ unless the business agrees.`,
 			own := s.Author.Party()
 			succession.Successor, t.body.Succession, t.keys = own[:], succession, []sign.PrivateKey{s.Key.Private}
 			return t.request(cmd, party)
-		},
+		}),
 	}
 	cli.Choice(cmd, &succession.Ground, "ground", "why")
 	cmd.Flags().BoolVar(&succession.Agreed, "agreed", false, "the business countersigns too, so that no notice is needed")
@@ -149,7 +138,6 @@ func objectCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "object [PARTY]",
 		Short: "Stop a replacement of your keys that you did not ask for; an association names the party",
-		Args:  cli.Arguments("[PARTY]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			party, err := a.PartyOf(args)
 			if err = cmp.Or(err, a.NeedVersion2(cmd.CommandPath())); err != nil {
@@ -159,7 +147,6 @@ func objectCommand(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			defer s.Close()
 			event, err := s.Author.PartyObject(party)
 			if err != nil {
 				return err

@@ -35,7 +35,6 @@ ledger admits you by. The ledger gets only a salted hash of your legal name; the
 association that you send the request to reads it.
 
 A key file that is there already and names no other party is used as it is.`,
-		Args: cli.Arguments("FILE"),
 		RunE: func(cmd *cobra.Command, args []string) error { return requestAdmission(a, cmd, args[0], flags) },
 	}
 	f := cmd.Flags()

@@ -72,7 +72,6 @@ func requestsCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "requests --key GOVERNANCE_KEY",
 		Short: "Association: list who asks to be admitted, with the words to compare",
-		Args:  cli.Arguments(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			o, kept, err := openRequests(cmd.Context(), a)
 			if err != nil {
@@ -113,7 +112,6 @@ func refuseCommand(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "refuse NAME-OR-NUMBER --key GOVERNANCE_KEY",
 		Short: "Association: refuse a request, or take an invitation back",
-		Args:  cli.Arguments("NAME-OR-NUMBER"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o, kept, err := openRequests(cmd.Context(), a)
 			if err != nil {

@@ -12,12 +12,6 @@ func showCommand(a *cli.App) *cobra.Command {
 		Use:   "show [PARTY]",
 		Short: "Show a party, its sponsors and its keys",
 		Long:  "Show a party, its sponsors and its keys. Without an id, the party of --key.",
-		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) > 1 {
-				return cli.Usage(cmd, "%d arguments, expected one party id or none", len(args))
-			}
-			return nil
-		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			party, err := a.PartyOf(args)
 			if err != nil {

@@ -14,7 +14,6 @@ func sponsorCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sponsor PARTY",
 		Short: "Association: sponsor a party, or lift your suspension of it",
-		Args:  cli.Arguments("PARTY"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return sponsorship(a, cmd, args[0], "is sponsored by your association", (*client.Author).PartySponsor)
 		},
@@ -32,7 +31,6 @@ func sponsorship(a *cli.App, cmd *cobra.Command, text, done string, sign func(*c
 	if err != nil {
 		return err
 	}
-	defer s.Close()
 	event, err := sign(s.Author, party)
 	if err != nil {
 		return err

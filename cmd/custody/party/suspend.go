@@ -18,7 +18,6 @@ func suspendCommand(a *cli.App) *cobra.Command {
 		Use:   "suspend PARTY --reason under-review",
 		Short: "Association: suspend your sponsorship of a party",
 		Long:  "Suspend your sponsorship of a party. It blocks the party only if no other\nassociation sponsors it; it may still return what it does not own.",
-		Args:  cli.Arguments("PARTY"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return sponsorship(a, cmd, args[0], fmt.Sprintf("is suspended by your association (%s)", words.Of(reason)), func(author *client.Author, party ledger.PartyID) (ledger.SignedEvent, error) {
 				return author.PartySuspend(party, reason)

@@ -36,12 +36,7 @@ an evidence file for each promise. Give it to your association; 'custody verify'
 
 The node that promised must answer for it: the rules may have refused the event, or the
 leader may have dropped it.`,
-		Args: cli.Arguments("EVENT_ID"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			event, err := ledger.ParseEventID(args[0])
-			if err != nil {
-				return err
-			}
+		RunE: cli.On(ledger.ParseEventID, func(cmd *cobra.Command, event ledger.EventID, _ []string) error {
 			found, err := brokenPromises(cmd.Context(), a, event)
 			if err != nil {
 				return err
@@ -59,7 +54,7 @@ leader may have dropped it.`,
 				result.Files = append(result.Files, path)
 			}
 			return a.Print(result)
-		},
+		}),
 	}
 	cmd.Flags().StringVar(&dir, "evidence", ".", "`folder` to write the evidence to")
 	return cmd
@@ -76,7 +71,7 @@ func (r *absenceResult) Text(w io.Writer) {
 
 // keptPromises gives those about an event, and the last of their deadlines.
 func keptPromises(a *cli.App, event ledger.EventID) (promises []profile.Promise, deadline uint64, err error) {
-	folder, err := profile.Folder(a.Env)
+	folder, err := a.Home()
 	if err == nil {
 		promises, err = profile.LoadPromises(folder, event)
 	}
@@ -99,7 +94,6 @@ func brokenPromises(ctx context.Context, a *cli.App, event ledger.EventID) (foun
 	if err != nil {
 		return nil, err
 	}
-	defer c.Close()
 	if err := checkOverdue(ctx, c, event, deadline); err != nil {
 		return nil, err
 	}

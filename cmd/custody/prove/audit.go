@@ -54,7 +54,6 @@ final checkpoint, and ends with exit code 5 at the first finding.
 
 Exit code 5: something does not hold; the index and what it is are named.
 Exit code 3: a source could not be read to its end; the others were audited.`,
-		Args: cli.Arguments(),
 		RunE: func(cmd *cobra.Command, _ []string) error { return runAudit(cmd.Context(), a, flags) },
 	}
 	cmd.Flags().StringArrayVar(&flags.log.Data, "data", nil, "data `folder` of a node, may be repeated")

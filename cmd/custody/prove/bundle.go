@@ -30,6 +30,7 @@ what was said of them later, such as a paper that was taken back.
 With --governance the file is about no item: it shows how the keys and the quorum of the
 associations changed since the founding, for 'custody policy --bundle' and 'custody
 verify --bundle'.`,
+		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if asJSON {
 				a.Output = "json"
@@ -53,7 +54,6 @@ verify --bundle'.`,
 			if err != nil {
 				return err
 			}
-			defer c.Close()
 			var file []byte
 			var report *bundle.Report
 			beyond := 0

@@ -7,13 +7,14 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // KeepDescription puts a disclosed description into a partner's book. It needs no proof: the
 // item's id is made from the very event that commits to the description.
 func KeepDescription(b *book.Book, item ledger.ItemID, path string) error {
-	content, err := cli.ReadLimited(path, 1<<20)
+	content, err := keyfile.ReadLimited(path, 1<<20)
 	if err != nil {
 		return err
 	}

@@ -75,7 +75,6 @@ func disclose(a *cli.App, cmd *cobra.Command, eventText, path string, field cust
 	if err != nil {
 		return err
 	}
-	defer c.Close()
 	state, signed, _, err := receiptOf(cmd.Context(), c, client.ReceiptQuery{Event: id, WaitFinal: true})
 	switch {
 	case err != nil:

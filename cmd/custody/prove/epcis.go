@@ -31,6 +31,7 @@ or with --bundle from a file, without any node.
 With --range the entries from A up to but not including B. What an entry changes is
 known only from those before it, so the whole log is read from entry 0 and audited
 first: from all nodes, or from --dir, --data or --tiles as 'custody audit' does.`,
+		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error { return runEPCIS(a, cmd, args, flags) },
 	}
 	cmd.Flags().StringVar(&flags.entries, "range", "", "`A:B`, entries from A up to but not including B")

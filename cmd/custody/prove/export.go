@@ -30,7 +30,6 @@ newest tiles do not fit its checkpoint, or that holds another history, is refuse
 older tiles are taken as they are: 'custody audit --dir DIR' verifies all of them. An
 export that broke off is gone on with. The entries hold every member's trade: keep the
 folder accordingly.`,
-		Args: cli.Arguments("DIR"),
 		RunE: func(cmd *cobra.Command, args []string) error { return runExport(cmd.Context(), a, args[0], data) },
 	}
 	cmd.Flags().StringVar(&data, "data", "", "take it from the data `folder` of a node that is not running, instead of from a node")
@@ -65,7 +64,6 @@ func runExport(ctx context.Context, a *cli.App, folder, data string) error {
 	if err != nil {
 		return err
 	}
-	defer c.Close()
 	if data == "" {
 		err = fromNode(ctx, c, &config)
 	} else {

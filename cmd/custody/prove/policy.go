@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Policy is 'custody policy'.
@@ -28,7 +29,6 @@ An older policy file leads to the later ones.
 
 With --witness the file also demands that outside witness's cosignature, whoever the
 members are by then. Former members cannot sign a second history without it.`,
-		Args: cli.Arguments(),
 		RunE: func(*cobra.Command, []string) error {
 			_, genesis, err := a.Genesis()
 			if err != nil {
@@ -36,7 +36,7 @@ members are by then. Former members cannot sign a second history without it.`,
 			}
 			policy := genesis.Policy()
 			if from != "" {
-				b, err := cli.ReadLimited(from, bundle.BytesMax)
+				b, err := keyfile.ReadLimited(from, bundle.BytesMax)
 				if err != nil {
 					return err
 				}

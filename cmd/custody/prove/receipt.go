@@ -36,12 +36,7 @@ convinces whoever has the ledger's policy and the event, without any node:
 'custody verify sale.tlog-proof --event DIR/event.pb'. --save keeps the event for
 that, and its parts, so that OpenSSL can check the signatures (ledger/SPEC.md,
 section 3).`,
-		Args: cli.Arguments("EVENT_ID"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			id, err := ledger.ParseEventID(args[0])
-			if err != nil {
-				return err
-			}
+		RunE: cli.On(ledger.ParseEventID, func(cmd *cobra.Command, id ledger.EventID, _ []string) error {
 			query := client.ReceiptQuery{Event: id, WaitFinal: a.WaitFinal}
 			if flags.notAfter != "" {
 				at, err := cli.Deadline(a.Now(), flags.notAfter)
@@ -54,9 +49,8 @@ section 3).`,
 			if err != nil {
 				return err
 			}
-			defer c.Close()
 			return showReceipt(cmd.Context(), a, c, query, flags)
-		},
+		}),
 	}
 	a.Waits(cmd, "what to wait for: committed, or final")
 	cmd.Flags().StringVar(&flags.proof, "proof", "", "`file` to write the proof to, such as sale.tlog-proof; the event must be final")

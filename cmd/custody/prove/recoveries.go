@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // TwoRecoveries is 'custody two-recoveries'.
@@ -24,7 +25,6 @@ func TwoRecoveries(a *cli.App) *cobra.Command {
 		Long: `Make evidence against the associations that signed two different recovery records with
 one cluster number. Each file is a signed record, or a bundle that holds one, such as
 'custody gov export' writes. No node is asked. 'custody verify' checks the evidence.`,
-		Args: cli.Arguments("FILE", "FILE"),
 		RunE: func(_ *cobra.Command, args []string) error {
 			trust, err := verified.NewTrust(a, "")
 			if err == nil && members != "" {
@@ -69,7 +69,7 @@ func twoRecoveries(trust verified.Trust, firstPath, secondPath string) (*evidenc
 
 // readRecoveries gives the records in a file by cluster number, unverified.
 func readRecoveries(path string) (map[uint32]ledger.Resolution, error) {
-	file, err := cli.ReadLimited(path, bundle.BytesMax)
+	file, err := keyfile.ReadLimited(path, bundle.BytesMax)
 	if err != nil {
 		return nil, err
 	}

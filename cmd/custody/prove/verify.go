@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Verify is 'custody verify'.
@@ -33,9 +34,8 @@ checkpoint.
 Former members can sign a second history from the time when they were a quorum. The file is
 therefore held against --bundle ('custody gov export' writes today's members), and against
 the members that this computer knows.`,
-		Args: cli.Arguments("FILE"),
 		RunE: func(_ *cobra.Command, args []string) error {
-			file, err := cli.ReadLimited(args[0], bundle.BytesMax)
+			file, err := keyfile.ReadLimited(args[0], bundle.BytesMax)
 			if err != nil {
 				return err
 			}

@@ -9,18 +9,18 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // readEvent reads a signed event, or an entry in hexadecimal digits.
 func readEvent(path string) (signed ledger.SignedEvent, entry []byte, err error) {
-	b, err := cli.ReadLimited(path, 2*ledger.EntryBytesMax+2)
+	b, err := keyfile.ReadLimited(path, 2*ledger.EntryBytesMax+2)
 	if err != nil {
 		return signed, nil, fmt.Errorf("event: %w", err)
 	}

@@ -28,6 +28,7 @@ Sales to one name, or on one invoice, are added up. You are told where they reac
 the amounts of the EU's anti-money-laundering rules, which apply from 10 July 2027.
 Your country may set lower ones; this is no legal advice.`,
 		Example: "  custody sales \"A Customer\"\n  custody sales --from 2027-07-10 --xlsx > sales.xlsx",
+		Args:    cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if out, ok := a.Out.(*os.File); asWorkbook && ok && term.IsTerminal(int(out.Fd())) {
 				return cli.Usage(cmd, "a workbook cannot be shown here; add > sales.xlsx")

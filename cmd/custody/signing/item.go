@@ -40,7 +40,6 @@ func About(ctx context.Context, a *cli.App, item ledger.ItemID, done string, eve
 	if err != nil {
 		return err
 	}
-	defer s.Close()
 	d, err := s.Author.Draft(event, nil)
 	if err != nil {
 		return err

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // LabelFlags fill the private book's record of an item.
@@ -42,7 +43,7 @@ func (l *LabelFlags) Read(a *cli.App) (label shop.Label, err error) {
 	if label.Price, err = a.Price(l.Price); err != nil || l.Photo == "" {
 		return label, err
 	}
-	picture, err := cli.ReadLimited(l.Photo, book.PictureBytesMax)
+	picture, err := keyfile.ReadLimited(l.Photo, book.PictureBytesMax)
 	if err = cmp.Or(err, book.CheckPicture(picture)); err == nil {
 		label.Picture = picture
 		return label, nil

@@ -38,7 +38,6 @@ func Decide(ctx context.Context, a *cli.App, item ledger.ItemID, two Countersign
 	if err != nil {
 		return err
 	}
-	defer s.Close()
 	keys, err := Countersigners(ctx, s.Client, ledger.ScopeAdminister, two.With, second)
 	if err != nil {
 		return err
@@ -57,7 +56,6 @@ func Together(ctx context.Context, a *cli.App, itemText string, two Countersigni
 	if err != nil {
 		return err
 	}
-	defer s.Close()
 	response, err := s.GetItem(ctx, item, client.Linearizable)
 	if err != nil {
 		return err

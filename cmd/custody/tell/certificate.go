@@ -25,7 +25,6 @@ print it or save it as PDF. Its QR code is a link as 'custody share-link' makes 
 
 Your name and address come from 'custody business'. The photo, and a word for the
 piece such as "ring", come from 'custody label'.`,
-		Args: cli.Arguments("ITEM"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			links, g, err := flags.forItem(cmd.Context(), a, args[0])
 			if err != nil {

@@ -20,7 +20,6 @@ func CheckPage(a *cli.App) *cobra.Command {
 		Long: `Write the page behind the QR codes as one file, and print its SHA-256. Whoever opens it
 and drops a bundle on it has the browser verify the bundle; no node is asked or trusted.
 Every node of the same version serves the same file as /C/check.html.`,
-		Args: cli.Arguments("FILE"),
 		RunE: func(_ *cobra.Command, args []string) error {
 			genesis, _, err := a.Genesis()
 			if err != nil {

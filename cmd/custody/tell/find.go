@@ -24,7 +24,6 @@ Of a report number that is not yours you learn whether anybody has it on the led
 which association to call. A node answers 200 such questions a day; naming the
 laboratory makes it one question instead of three.`,
 		Example: "  custody find 0.7 oval\n  custody find GIA 2300000017",
-		Args:    cli.Arguments("WORDS..."),
 		RunE:    func(cmd *cobra.Command, args []string) error { return find(cmd.Context(), a, strings.Join(args, " ")) },
 	})
 }

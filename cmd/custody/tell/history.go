@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/readable"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -22,17 +23,11 @@ func History(a *cli.App) *cobra.Command {
 it if you own the item or are offered it, all until you lost it if you owned it, and
 your own entries and the item's papers if you have or had it on memo. The last line
 says what is missing.`,
-		Args: cli.Arguments("ITEM"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			item, err := a.Item(args[0])
-			if err != nil {
-				return err
-			}
+		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, _ []string) error {
 			c, err := a.Client()
 			if err != nil {
 				return err
 			}
-			defer c.Close()
 			h := &historyReport{Item: item.String(), Entries: []readable.Line{}}
 			var part client.PartialHistory
 			for entry, err := range c.History(cmd.Context(), item, client.Linearizable) {
@@ -47,7 +42,7 @@ says what is missing.`,
 			}
 			h.end(part)
 			return a.Print(h)
-		},
+		}),
 	}
 }
 

@@ -24,12 +24,7 @@ func Inbox(a *cli.App) *cobra.Command {
 
 The next command takes a line's number, as in 'custody receive 1'. A number keeps its
 meaning until this window shows the inbox again, whatever arrives meanwhile.`,
-		Args: cli.Arguments(),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			s, err := a.SyncedShop()
-			if err != nil {
-				return err
-			}
+		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *shop.Shop, _ []string) (err error) {
 			r := &inbox{Lines: []inboxLine{}, shop: s, ids: a.IDs}
 			if s.Synced() > 0 { // a node answers
 				if r.Warnings, err = s.Warnings(cmd.Context()); err != nil {
@@ -48,7 +43,7 @@ meaning until this window shows the inbox again, whatever arrives meanwhile.`,
 				}
 			}
 			return cmp.Or(a.Print(r), unnumbered)
-		},
+		}),
 	})
 }
 

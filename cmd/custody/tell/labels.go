@@ -24,6 +24,7 @@ func labelsCommand(a *cli.App) *cobra.Command {
 		Short: "A sheet of labels with QR codes, for some items or all your stock",
 		Long: `Write labels for A4 sheets of 3 by 7, each 63.5 by 38.1 mm: stock number, stone, report
 number, and a QR code with a link as 'custody share-link' makes it.`,
+		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			links, err := flags.linker(cmd.Context(), a)
 			if err != nil {

@@ -22,7 +22,6 @@ func Lineage(a *cli.App) *cobra.Command {
 		Long: `Show everything that an item was made of, back to where its record begins, as a
 tree, as a drawing (--svg FILE) or as data (-o json). What stands below an item is
 what it was made of; it is taken from a bundle that is verified first.`,
-		Args: cli.Arguments("ITEM"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			_, g, err := verified.Bundle(a, cmd, args, from)
 			if err != nil {

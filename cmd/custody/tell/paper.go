@@ -37,6 +37,7 @@ Whoever signs answers for it; a wording that is marked DRAFT is our own, in plac
 the official text.
 
 The goods are an item, fetched and verified, or all items of a bundle.`,
+		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 || !slices.Contains(paper.Kinds, paper.Kind(args[0])) {
 				return cli.Usage(cmd, "name a form: transfer, warranty, us-loose or us-jewelry; or eu-origin, certificate or labels")
@@ -55,7 +56,6 @@ The goods are an item, fetched and verified, or all items of a bundle.`,
 			return fillPaper(a, paper.Kind(args[0]), g, details, html)
 		},
 		ValidArgs: []string{"transfer", "warranty", "us-loose", "us-jewelry", "eu-origin"},
-		Args:      cobra.ArbitraryArgs,
 	}
 	cmd.Flags().StringVar(&bundlePath, "bundle", "", "bundle `file` to take the items from")
 	cmd.Flags().StringVar(&html, "html", "", "`file` for a page that prints; it must not exist yet")

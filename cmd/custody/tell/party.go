@@ -81,7 +81,6 @@ func ShowParty(ctx context.Context, a *cli.App, id ledger.PartyID) error {
 	if err != nil {
 		return err
 	}
-	defer c.Close()
 	response, err := c.GetParty(ctx, id, client.Linearizable)
 	if err != nil {
 		return err

@@ -38,12 +38,6 @@ Where the whole log may be read it is, and is audited first: from all nodes, or 
 proofs of everything that it has and had. The output says which.
 
 Exit code 5: there are findings.`,
-		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) > 1 {
-				return cli.Usage(cmd, "%d arguments, expected one PARTY, or none for your own books", len(args))
-			}
-			return nil
-		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			party, err := a.PartyOf(args)
 			if err != nil {
@@ -82,7 +76,6 @@ func reconcileParty(ctx context.Context, a *cli.App, flags verified.LogFlags, pa
 	if err != nil {
 		return reconcileResult{}, err
 	}
-	defer c.Close()
 	err = c.Entries(ctx, 0, 1, func(uint64, []byte) error { return nil })
 	if !errors.Is(err, &client.Refused{Reason: client.ReasonNotPermitted}) {
 		return reconcileLog(ctx, a, flags, party, period)

@@ -28,6 +28,7 @@ Everything is taken from a bundle, freshly fetched or read from a file, that is
 verified first. With --html the report is written as one file that prints on A4 and
 Letter and needs no network; --attach puts the bundle into it. No figure is blended:
 each substance stands by itself, and the headline is the weakest component.`,
+		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			file, g, err := verified.Bundle(a, cmd, args, from)
 			if err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Screen is 'custody screen'.
@@ -33,6 +34,7 @@ rule in force for these goods when they moved?
 
 What comes out is a reading of the record in the light of a file, and no legal
 advice. The exit code is 0 whatever the verdict is: it stands in the output.`,
+		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if policyPath == "" {
 				return cli.Usage(cmd, "say which rules: --policy FILE; deploy/policies has examples")
@@ -40,7 +42,7 @@ advice. The exit code is 0 whatever the verdict is: it stands in the output.`,
 			if (len(args) == 1) == (bundlePath != "") || len(args) > 1 {
 				return cli.Usage(cmd, "name an ITEM or a --bundle: one of them")
 			}
-			b, err := cli.ReadLimited(policyPath, screen.PolicyBytesMax)
+			b, err := keyfile.ReadLimited(policyPath, screen.PolicyBytesMax)
 			if err != nil {
 				return fmt.Errorf("policy: %w", err)
 			}

@@ -40,7 +40,6 @@ stolen or disputed since. It has your name, but no price and nobody else's name.
 
 Nothing is recorded, and nobody keeps a list of links. So a link cannot be taken
 back: it works until its last day, or until the key that signed it is revoked.`,
-		Args: cli.Arguments("ITEM"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			links, g, err := flags.forItem(cmd.Context(), a, args[0])
 			if err != nil {

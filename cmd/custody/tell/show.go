@@ -37,7 +37,6 @@ you had is shown as it was when you lost it.
 With --final an item is shown as it is under the last final checkpoint, and nothing
 of it is a node's word: enough associations have signed that this is its state, and
 their signatures are verified here.`,
-		Args: cli.Arguments("ITEM|PARTY"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if party, err := cli.ParseParty(args[0]); err == nil && !final {
 				return ShowParty(cmd.Context(), a, party)

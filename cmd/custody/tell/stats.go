@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/volume"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Stats is 'custody stats'.
@@ -29,11 +30,10 @@ country, material, year, mined, unit; deploy/policies/mined-example.csv is made 
 
 The whole log is read and audited first: from all nodes, or from --dir, --data or
 --tiles as 'custody audit' does.`,
-		Args: cli.Arguments(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var reference volume.Reference
 			if referencePath != "" {
-				b, err := cli.ReadLimited(referencePath, referenceBytesMax)
+				b, err := keyfile.ReadLimited(referencePath, referenceBytesMax)
 				if err == nil {
 					reference, err = volume.ParseReference(bytes.NewReader(b))
 				}

@@ -27,7 +27,6 @@ func Status(a *cli.App) *cobra.Command {
 		Long: `Show the ledger and what each node says of itself, who may read its contents among
 it. All nodes are asked at the same time, and each is shown when it answers. When one
 has, the others have a second left, or --timeout if you say it.`,
-		Args: cli.Arguments(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			wait := statusWait{first: 5 * time.Second, others: time.Second}
 			if cmd.Flags().Changed("timeout") {
@@ -130,7 +129,7 @@ func status(ctx context.Context, a *cli.App, wait statusWait) error {
 	}
 	members, err := all.RecentMembers(ctx)
 	addresses := addresses(a, all)
-	if err := errors.Join(err, all.Close()); err != nil {
+	if err != nil {
 		return err
 	}
 	id := ledger.GenesisID(file)
@@ -203,13 +202,12 @@ func addresses(a *cli.App, c *client.Client) []string {
 	return c.Addresses()
 }
 
-// ask asks a node through a client, which it closes; err says why there is none.
+// ask asks a node through a client; err says why there is none.
 func ask(ctx context.Context, c *client.Client, err error, address string) nodeReport {
 	n := nodeReport{Address: address}
 	var s *custodyv1.GetStatusResponse
 	if err == nil {
 		s, err = c.Status(ctx)
-		c.Close()
 	}
 	if err != nil {
 		n.err, n.Problem = err, err.Error()

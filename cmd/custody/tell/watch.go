@@ -39,7 +39,6 @@ late or contested or leaves the inbox. With -o json each line is one object.
 standard input, and CUSTODY_TEXT, CUSTODY_ITEM and CUSTODY_KIND (waiting, late, contested,
 out, borrowed, sent or other) in its environment.`,
 		Example: `  custody watch --exec 'notify-send "$CUSTODY_TEXT"'`,
-		Args:    cli.Arguments(),
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			if w.shop, err = a.OwnShop(); err != nil {
 				return err

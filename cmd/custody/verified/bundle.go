@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // BundleFlags says where a verified bundle comes from: a file, or a node.
@@ -39,7 +40,7 @@ func Bundle(a *cli.App, cmd *cobra.Command, items []string, from BundleFlags) ([
 	if err != nil {
 		return nil, nil, err
 	}
-	file, err := cli.ReadLimited(from.bundle, bundle.BytesMax)
+	file, err := keyfile.ReadLimited(from.bundle, bundle.BytesMax)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -79,7 +80,6 @@ func fetchProof(a *cli.App, cmd *cobra.Command, items []string, from BundleFlags
 	if err != nil {
 		return nil, nil, err
 	}
-	defer c.Close()
 	if from.Offer != "" {
 		offer, err := ledger.ParseEventID(from.Offer)
 		if err != nil {
@@ -102,7 +102,7 @@ func ItemGraph(ctx context.Context, a *cli.App, items []string, path string) (*p
 		if _, _, err := a.Genesis(); err != nil {
 			return nil, err
 		}
-		b, err := cli.ReadLimited(path, bundle.BytesMax)
+		b, err := keyfile.ReadLimited(path, bundle.BytesMax)
 		if err != nil {
 			return nil, err
 		}
@@ -124,7 +124,6 @@ func ItemGraph(ctx context.Context, a *cli.App, items []string, path string) (*p
 	if err != nil {
 		return nil, err
 	}
-	defer c.Close()
 	_, g, err := upstreamProof(ctx, c, []ledger.ItemID{item})
 	return g, err
 }
@@ -134,7 +133,7 @@ const listBytesMax = 1 << 20
 // BundleItems reads which items are meant: arguments, a list, or none with an offer.
 func BundleItems(a *cli.App, cmd *cobra.Command, args []string, list, offer string) ([]ledger.ItemID, error) {
 	if list != "" {
-		b, err := cli.ReadLimited(list, listBytesMax)
+		b, err := keyfile.ReadLimited(list, listBytesMax)
 		if err != nil {
 			return nil, fmt.Errorf("list: %w", err)
 		}

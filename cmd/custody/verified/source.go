@@ -69,7 +69,6 @@ func Sources(ctx context.Context, a *cli.App, flags LogFlags, state *audit.State
 		if err != nil {
 			return nil, closeAll, err
 		}
-		closers = append(closers, all)
 		// Two histories are for the audit to examine.
 		if _, err := all.AskMembers(ctx); err != nil && !errors.Is(err, client.ErrOtherHistory) {
 			return nil, closeAll, err
@@ -81,7 +80,7 @@ func Sources(ctx context.Context, a *cli.App, flags LogFlags, state *audit.State
 		if err != nil {
 			return nil, closeAll, err
 		}
-		sources, closers = append(sources, &nodeSource{client: c, address: address}), append(closers, c)
+		sources = append(sources, &nodeSource{client: c, address: address})
 	}
 	return sources, closeAll, nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Trust is what somebody verifies with: a policy file or the genesis, and perhaps
@@ -47,7 +48,7 @@ func NewTrust(a *cli.App, policyPath string) (Trust, error) {
 
 // ReadPolicy reads a policy file that names a log.
 func ReadPolicy(policyPath string) (*checkpoint.Policy, error) {
-	b, err := cli.ReadLimited(policyPath, checkpoint.PolicyBytesMax)
+	b, err := keyfile.ReadLimited(policyPath, checkpoint.PolicyBytesMax)
 	if err != nil {
 		return nil, fmt.Errorf("policy: %w", err)
 	}
@@ -64,7 +65,7 @@ func ReadPolicy(policyPath string) (*checkpoint.Policy, error) {
 // Led verifies a bundle and trusts the policies that it leads to. A policy file that
 // was never in force stands for itself: it may ask for more than the ledger's own.
 func (t Trust) Led(bundlePath string) (Trust, error) {
-	file, err := cli.ReadLimited(bundlePath, bundle.BytesMax)
+	file, err := keyfile.ReadLimited(bundlePath, bundle.BytesMax)
 	if err != nil {
 		return t, fmt.Errorf("--bundle: %w", err)
 	}
