@@ -3,13 +3,10 @@ package cli
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -76,44 +73,6 @@ func Arguments(names ...string) cobra.PositionalArgs {
 	}
 }
 
-// choiceFlag is a flag that takes one of the words of an enum.
-type choiceFlag[E words.Enum] struct{ value *E }
-
-func (f choiceFlag[E]) String() string {
-	if f.value == nil {
-		return ""
-	}
-	return words.Of(*f.value)
-}
-
-func (f choiceFlag[E]) Set(text string) (err error) {
-	*f.value, err = words.Parse[E](text)
-	return err
-}
-
-func (f choiceFlag[E]) Type() string { return "word" }
-
-// Choice adds a flag that takes one of the words of an enum, with completion of them.
-func Choice[E words.Enum](cmd *cobra.Command, value *E, name, help string) {
-	cmd.Flags().Var(choiceFlag[E]{value}, name, help+": "+telling.List(words.All[E](), "or"))
-	complete := func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-		return words.All[E](), cobra.ShellCompDirectiveNoFileComp
-	}
-	if err := cmd.RegisterFlagCompletionFunc(name, complete); err != nil {
-		panic(err)
-	}
-}
-
-// Require says of flags of the command that it does not run without them. It panics
-// if there is no such flag.
-func Require(cmd *cobra.Command, flags ...string) {
-	for _, name := range flags {
-		if err := cmd.MarkFlagRequired(name); err != nil {
-			panic(err)
-		}
-	}
-}
-
 // usageError is a wrong command line.
 type usageError struct {
 	command string
@@ -125,14 +84,4 @@ func (e *usageError) Error() string { return e.text }
 // Usage is the error of a wrong command line; it names the command whose --help is of use.
 func Usage(cmd *cobra.Command, format string, args ...any) error {
 	return &usageError{command: cmd.CommandPath(), text: fmt.Sprintf(format, args...)}
-}
-
-// FlagAliases lets people type other likely names for one flag of a command.
-func FlagAliases(cmd *cobra.Command, name string, aliases ...string) {
-	cmd.Flags().SetNormalizeFunc(func(_ *pflag.FlagSet, typed string) pflag.NormalizedName {
-		if slices.Contains(aliases, typed) {
-			typed = name
-		}
-		return pflag.NormalizedName(typed)
-	})
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"io"
 	"os"
@@ -31,4 +32,16 @@ func MustBeNew(path string) error {
 		return fmt.Errorf("there is no folder %s; make it, or name another place", filepath.Dir(path))
 	}
 	return nil
+}
+
+// HashFile gives the SHA-256 of a file.
+func HashFile(path string) ([]byte, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	h := sha256.New()
+	_, err = io.Copy(h, f)
+	return h.Sum(nil), err
 }

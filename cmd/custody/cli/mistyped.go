@@ -60,7 +60,7 @@ var lastFlags = regexp.MustCompile(`\[([^\]]*)\][^\[]*$`)
 func checkFlags(cmd *cobra.Command) error {
 	var missing []string
 	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
-		if flag.Annotations[cobra.BashCompOneRequiredFlag] != nil && !flag.Changed && !cmd.DisableFlagParsing {
+		if isRequired(flag) && !flag.Changed && !cmd.DisableFlagParsing {
 			missing = append(missing, flag.Name)
 		}
 	})

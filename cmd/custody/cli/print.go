@@ -26,6 +26,14 @@ func (a *App) Print(r Result) error {
 	return err
 }
 
+// Show prints the result of a call, unless that failed.
+func (a *App) Show(r Result, err error) error {
+	if err != nil {
+		return err
+	}
+	return a.Print(r)
+}
+
 // WriteJSON writes a value as people and programs can read it.
 func WriteJSON(w io.Writer, value any) error {
 	e := json.NewEncoder(w)

@@ -39,3 +39,21 @@ func Deadline(now time.Time, text string) (time.Time, error) {
 	}
 	return time.Time{}, errors.New("expected a term such as 14d or 36h, a day such as 2027-01-31, or a time such as 2027-01-31T18:00:00Z")
 }
+
+// Deadline is the function of that name, from now on.
+func (a *App) Deadline(text string) (time.Time, error) { return Deadline(a.Now(), text) }
+
+// Day reads a date as the start of that day in UTC, in unix milliseconds.
+func Day(text string) (uint64, error) {
+	day, err := time.Parse(time.DateOnly, text)
+	if err != nil {
+		return 0, errors.New("expected a day such as 2027-01-31")
+	}
+	return uint64(day.UnixMilli()), nil
+}
+
+// EventBytes reads an event id for a field of another event.
+func EventBytes(text string) ([]byte, error) {
+	id, err := ledger.ParseEventID(text)
+	return id[:], err
+}

@@ -4,12 +4,15 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/readable"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -96,12 +99,7 @@ func (waitFlag) Type() string { return "word" }
 // Waits adds --wait.
 func (a *App) Waits(cmd *cobra.Command, help string) {
 	cmd.Flags().Var(waitFlag{&a.WaitFinal}, "wait", help)
-	complete := func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-		return []string{"committed", "final"}, cobra.ShellCompDirectiveNoFileComp
-	}
-	if err := cmd.RegisterFlagCompletionFunc("wait", complete); err != nil {
-		panic(err)
-	}
+	complete(cmd, "wait", "committed", "final")
 }
 
 // recording marks the commands that record events.
@@ -151,9 +149,41 @@ func NotFinal(event ledger.EventID, waited time.Duration) error {
 
 // Append sends an event and prints what was done.
 func (a *App) Append(ctx context.Context, c *client.Client, event ledger.SignedEvent, done string, openings ...ledger.Opening) error {
-	w, err := a.Record(ctx, c, event, done, openings...)
+	return a.Show(a.Record(ctx, c, event, done, openings...))
+}
+
+// Sign signs an event with the chosen key, and with others that are at hand.
+func (s *Session) Sign(body proto.Message, others ...sign.PrivateKey) (ledger.SignedEvent, error) {
+	d, err := Draft(s.Author, body, others)
 	if err != nil {
-		return err
+		return ledger.SignedEvent{}, err
 	}
-	return a.Print(w)
+	return d.Signed()
+}
+
+// Draft has an author and the keys at hand sign an event. Awaited keys sign later.
+func Draft(author *client.Author, body proto.Message, atHand []sign.PrivateKey, awaited ...sign.PublicKey) (*ledger.Draft, error) {
+	for _, key := range atHand {
+		awaited = append(slices.Clip(awaited), key.Public())
+	}
+	d, err := author.Draft(ledger.EventOf(body), nil, awaited...)
+	for _, key := range atHand {
+		if err == nil {
+			err = d.Sign(key)
+		}
+	}
+	return d, err
+}
+
+// Submit is Session.Sign, then Record.
+func (a *App) Submit(body proto.Message, done string, others ...sign.PrivateKey) (*Written, error) {
+	s, err := a.Session()
+	if err != nil {
+		return nil, err
+	}
+	event, err := s.Sign(body, others...)
+	if err != nil {
+		return nil, err
+	}
+	return a.Record(a.Context(), s.Client, event, done)
 }

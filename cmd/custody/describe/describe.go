@@ -11,6 +11,7 @@
 package describe
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math/bits"
@@ -89,28 +90,16 @@ var keys = []key{
 	{"colour", "colour grade or word", text(func(d *custodyv1.Description) *string { return &d.Colour })},
 	{"clarity", "clarity grade", text(func(d *custodyv1.Description) *string { return &d.Clarity })},
 	{"cut", "cut grade", text(func(d *custodyv1.Description) *string { return &d.Cut })},
-	{"length", "millimetres", length(func(d *custodyv1.Description) *uint32 { return &d.LengthUm })},
-	{"width", "millimetres", length(func(d *custodyv1.Description) *uint32 { return &d.WidthUm })},
-	{"height", "millimetres", length(func(d *custodyv1.Description) *uint32 { return &d.HeightUm })},
-	{"depth", "percent", func(g *Goods, v string) (err error) {
-		g.description().DepthPermyriad, err = measure.Percent(v)
-		return err
-	}},
-	{"table", "percent", func(g *Goods, v string) (err error) {
-		g.description().TablePermyriad, err = measure.Percent(v)
-		return err
-	}},
-	{"growth", "how a lab-grown stone grew", func(g *Goods, v string) (err error) {
-		g.description().Growth, err = words.Parse[custodyv1.Growth](v)
-		return err
-	}},
-	{"grade", "of a lab-grown diamond: premium or standard", func(g *Goods, v string) (err error) {
-		g.description().Grade, err = words.Parse[custodyv1.Grade](v)
-		return err
-	}},
+	{"length", "millimetres", measured(measure.Millimetres, func(d *custodyv1.Description) *uint32 { return &d.LengthUm })},
+	{"width", "millimetres", measured(measure.Millimetres, func(d *custodyv1.Description) *uint32 { return &d.WidthUm })},
+	{"height", "millimetres", measured(measure.Millimetres, func(d *custodyv1.Description) *uint32 { return &d.HeightUm })},
+	{"depth", "percent", measured(measure.Percent, func(d *custodyv1.Description) *uint32 { return &d.DepthPermyriad })},
+	{"table", "percent", measured(measure.Percent, func(d *custodyv1.Description) *uint32 { return &d.TablePermyriad })},
+	{"growth", "how a lab-grown stone grew", enum(func(g *Goods) *custodyv1.Growth { return &g.description().Growth })},
+	{"grade", "of a lab-grown diamond: premium or standard", enum(func(g *Goods) *custodyv1.Grade { return &g.description().Grade })},
 	{"alloy", "metals in parts of a thousand: gold750/silver125; the rest counts as other metal", readAlloy},
 	{"fineness", "as stamped: 750 or 999.9", readFineness},
-	{"treatments", "AGTA codes with the year of the list: H+O@2020", readTreatments},
+	{"treatments", "AGTA codes with the year of the list: H+O@2020", func(g *Goods, v string) (err error) { g.Treatments, err = Treatments(v); return err }},
 	{"hs", "customs code of six digits", func(g *Goods, v string) error { g.HSCode = v; return nil }},
 	{"report", "ISSUER:NUMBER of a laboratory report", number(custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT)},
 	{"inscription", "ISSUER:NUMBER on the stone", number(custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_INSCRIPTION)},
@@ -200,19 +189,20 @@ func Mass(text string, basis custodyv1.MassBasis) (*custodyv1.Mass, error) {
 	return &custodyv1.Mass{Micrograms: micrograms, Basis: basis, Declared: text[:at], Unit: unit}, nil
 }
 
-// basis is what is taken where nothing is said: what people state without a scale
-// they say so.
+// Weighed is Mass for what a scale showed.
+func Weighed(text string) (*custodyv1.Mass, error) {
+	return Mass(text, custodyv1.MassBasis_MASS_BASIS_WEIGHED)
+}
+
+// basis is weighed unless the line says otherwise.
 func basis(g *Goods) custodyv1.MassBasis {
-	if g.Mass.GetBasis() != 0 {
-		return g.Mass.Basis
-	}
-	return custodyv1.MassBasis_MASS_BASIS_WEIGHED
+	return cmp.Or(g.Mass.GetBasis(), custodyv1.MassBasis_MASS_BASIS_WEIGHED)
 }
 
 // Portion reads a part of goods: a mass, and behind a slash a count: 2.5ct/10.
 func Portion(text string) (*custodyv1.Portion, error) {
 	massText, countText, counted := strings.Cut(text, "/")
-	mass, err := Mass(massText, custodyv1.MassBasis_MASS_BASIS_WEIGHED)
+	mass, err := Weighed(massText)
 	if err != nil {
 		return nil, err
 	}
@@ -281,9 +271,9 @@ func text(field func(*custodyv1.Description) *string) func(*Goods, string) error
 	}
 }
 
-func length(field func(*custodyv1.Description) *uint32) func(*Goods, string) error {
+func measured(read func(string) (uint32, error), field func(*custodyv1.Description) *uint32) func(*Goods, string) error {
 	return func(g *Goods, v string) (err error) {
-		*field(g.description()), err = measure.Millimetres(v)
+		*field(g.description()), err = read(v)
 		return err
 	}
 }
@@ -372,16 +362,14 @@ func readFineness(g *Goods, v string) error {
 	return nil
 }
 
-func readTreatments(g *Goods, v string) error {
+// Treatments reads AGTA codes with the year of their list: H+O@2020.
+func Treatments(v string) (*custodyv1.Treatments, error) {
 	codes, year, ok := strings.Cut(v, "@")
 	list, err := strconv.ParseUint(year, 10, 32)
 	if !ok || err != nil {
-		return errors.New("expected codes and the year of the list, such as H+O@2020")
+		return nil, errors.New("expected codes and the year of the list, such as H+O@2020")
 	}
-	g.Treatments = &custodyv1.Treatments{List: uint32(list), Codes: strings.Split(codes, "+")}
-	slices.Sort(g.Treatments.Codes)
-	g.Treatments.Codes = slices.Compact(g.Treatments.Codes)
-	return nil
+	return &custodyv1.Treatments{List: uint32(list), Codes: slices.Compact(slices.Sorted(strings.SplitSeq(codes, "+")))}, nil
 }
 
 // readOrigin reads one origin, or several with their masses.
@@ -400,7 +388,7 @@ func readOrigin(g *Goods, v string) error {
 		if err != nil {
 			return fmt.Errorf("%q: expected %w", text, err)
 		}
-		mass, err := Mass(massText, custodyv1.MassBasis_MASS_BASIS_WEIGHED)
+		mass, err := Weighed(massText)
 		if err != nil {
 			return fmt.Errorf("%q: %w", part, err)
 		}
@@ -416,7 +404,7 @@ func readAllocation(g *Goods, v string) error {
 		if err != nil || n == 0 {
 			return fmt.Errorf("%q: expected the number of an origin component, a colon and a mass", part)
 		}
-		mass, err := Mass(massText, custodyv1.MassBasis_MASS_BASIS_WEIGHED)
+		mass, err := Weighed(massText)
 		if err != nil {
 			return err
 		}

@@ -15,7 +15,8 @@ import (
 
 // Pay is 'custody pay'.
 func Pay(a *cli.App) *cobra.Command {
-	var note, day string
+	var note string
+	var day uint64
 	cmd := &cobra.Command{
 		Use:     "pay ITEM MEANS [AMOUNT]",
 		Short:   "Note a customer's payment for an item that you sold",
@@ -27,17 +28,15 @@ func Pay(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if payment.Note = note; day != "" {
-				// Noon is the same day in most time zones.
-				if payment.At, err = time.Parse(time.DateTime, day+" 12:00:00"); err != nil {
-					return cli.Usage(cmd, "--on %q: expected a day such as 2027-01-31", day)
-				}
+			payment.Note = note
+			if day != 0 {
+				payment.At = time.UnixMilli(int64(day)).UTC().Add(12 * time.Hour) // noon is the same day in most time zones
 			}
 			return pay(a, args[0], payment)
 		},
 	}
 	cmd.Flags().StringVar(&note, "note", "", "a remark on the payment")
-	cmd.Flags().StringVar(&day, "on", "", "the `day` of the payment; default: today")
+	cli.Parsed(cmd, &day, cli.Day, "on", "the `day` of the payment; default: today")
 	return cli.Everyday(cmd)
 }
 

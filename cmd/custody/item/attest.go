@@ -21,7 +21,8 @@ import (
 
 // Attest is 'custody attest'.
 func Attest(a *cli.App) *cobra.Command {
-	var flags attestFlags
+	body := &custodyv1.Attest{}
+	var claims []string
 	cmd := &cobra.Command{
 		Use:   "attest ITEM --kind kimberley-certificate --file FILE --claims origin,mass",
 		Short: "Say that there is a paper about an item, and what it bears out",
@@ -33,11 +34,15 @@ ledger: a grading report shows identity, never origin.
 A claim may say how well it is borne out, as in origin:documented; else it is as
 well as such a paper can.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			body, err := flags.body()
-			if err == nil {
-				err = fitRules(a, body)
+			for _, text := range claims {
+				claim, err := readClaim(text, body)
+				if err != nil {
+					return err
+				}
+				body.Claims = append(body.Claims, claim)
 			}
-			if err != nil {
+			slices.SortFunc(body.Claims, func(x, y *custodyv1.ClaimMade) int { return cmp.Compare(x.Claim, y.Claim) })
+			if err := fitRules(a, body); err != nil {
 				return err
 			}
 			item, err := a.Item(args[0])
@@ -45,117 +50,54 @@ well as such a paper can.`,
 				return err
 			}
 			body.Item = item[:]
-			return signing.About(cmd.Context(), a, item, "A "+words.Of(flags.kind)+" about item %s is attested: "+readable.ClaimsText(body.Claims)+".", &custodyv1.Event{Body: &custodyv1.Event_Attest{Attest: body}})
+			return signing.About(a, item, "A "+words.Of(body.Kind)+" about item %s is attested: "+readable.ClaimsText(body.Claims)+".", body)
 		},
 	}
 	f := cmd.Flags()
-	cli.Choice(cmd, &flags.kind, "kind", "what paper it is")
-	f.StringVar(&flags.file, "file", "", "the paper as a `file`; its SHA-256 is recorded")
-	f.StringSliceVar(&flags.claims, "claims", nil, "what it bears out: "+telling.List(words.All[custodyv1.Claim](), "and"))
-	f.BoolVar(&flags.own, "own", false, "you issue it yourself")
-	f.StringVar(&flags.issuer, "issuer", "", "`name` of who issued it")
-	f.StringVar(&flags.country, "country", "", "country of the authority that issued it")
-	f.StringVar(&flags.number, "number", "", "its number, capital letters and digits")
-	f.StringVar(&flags.issued, "issued", "", "`day` of issue")
-	f.StringVar(&flags.expires, "expires", "", "last `day` on which it is valid")
-	f.StringVar(&flags.countries, "countries", "", "claim origin: every mining country that it names, BW/ZA")
-	f.StringVar(&flags.producer, "producer", "", "claim producer: whom it names")
-	f.StringVar(&flags.quantity, "quantity", "", "all that it covers, such as 10ct or 10ct/300")
-	f.StringVar(&flags.drawn, "drawn", "", "how much of that this item takes")
-	f.Uint32Var(&flags.foundCount, "found", 0, "so many pieces were found to be of another nature")
-	cli.Choice(cmd, &flags.found, "found-nature", "of which nature those are")
-	f.StringVar(&flags.treatments, "treatments", "", "claim treatment: AGTA `codes` found, H+O@2020")
+	cli.Choice(cmd, &body.Kind, "kind", "what paper it is")
+	cli.Parsed(cmd, &body.DocumentSha256, cli.HashFile, "file", "the paper as a `file`; its SHA-256 is recorded")
+	f.StringSliceVar(&claims, "claims", nil, "what it bears out: "+telling.List(words.All[custodyv1.Claim](), "and"))
+	f.BoolVar(&body.Own, "own", false, "you issue it yourself")
+	f.StringVar(&body.Issuer, "issuer", "", "`name` of who issued it")
+	f.StringVar(&body.Country, "country", "", "country of the authority that issued it")
+	f.StringVar(&body.Number, "number", "", "its number, capital letters and digits")
+	cli.Parsed(cmd, &body.IssuedMs, cli.Day, "issued", "`day` of issue")
+	cli.Parsed(cmd, &body.ExpiresMs, endOfDay, "expires", "last `day` on which it is valid")
+	cli.Parsed(cmd, &body.Countries, countries, "countries", "claim origin: every mining country that it names, BW/ZA")
+	f.StringVar(&body.Producer, "producer", "", "claim producer: whom it names")
+	cli.Parsed(cmd, &body.Quantity, describe.Portion, "quantity", "all that it covers, such as 10ct or 10ct/300")
+	cli.Parsed(cmd, &body.Drawn, describe.Portion, "drawn", "how much of that this item takes")
+	f.Uint32Var(&body.FoundCount, "found", 0, "so many pieces were found to be of another nature")
+	cli.Choice(cmd, &body.FoundNature, "found-nature", "of which nature those are")
+	cli.Parsed(cmd, &body.Treatments, describe.Treatments, "treatments", "claim treatment: AGTA `codes` found, H+O@2020")
 	cli.Require(cmd, "kind", "file", "claims")
 	cmd.AddCommand(attestWithdrawCommand(a))
 	a.RecordsOne(cmd)
 	return cmd
 }
 
-type attestFlags struct {
-	kind                                 custodyv1.DocumentKind
-	found                                custodyv1.Nature
-	file, issuer, country, number        string
-	issued, expires, countries, producer string
-	quantity, drawn, treatments          string
-	claims                               []string
-	foundCount                           uint32
-	own                                  bool
+func endOfDay(text string) (uint64, error) {
+	start, err := cli.Day(text)
+	return start + uint64(24*time.Hour/time.Millisecond) - 1, err
 }
 
-func (f *attestFlags) body() (*custodyv1.Attest, error) {
-	sum, err := hashFile(f.file)
-	if err != nil {
-		return nil, fmt.Errorf("--file: %w", err)
-	}
-	b := &custodyv1.Attest{
-		Kind: f.kind, Own: f.own, Issuer: f.issuer, Country: f.country, Number: f.number, DocumentSha256: sum,
-		Producer: f.producer, FoundCount: f.foundCount, FoundNature: f.found,
-	}
-	for _, text := range f.claims {
-		claim, err := f.claim(text)
-		if err != nil {
-			return nil, err
-		}
-		b.Claims = append(b.Claims, claim)
-	}
-	slices.SortFunc(b.Claims, func(x, y *custodyv1.ClaimMade) int { return cmp.Compare(x.Claim, y.Claim) })
-	if f.countries != "" {
-		b.Countries = strings.Split(f.countries, "/")
-		slices.Sort(b.Countries)
-	}
-	for _, day := range []struct {
-		name, text string
-		end        bool
-		into       *uint64
-	}{{"--issued", f.issued, false, &b.IssuedMs}, {"--expires", f.expires, true, &b.ExpiresMs}} {
-		if day.text == "" {
-			continue
-		}
-		at, err := time.Parse(time.DateOnly, day.text)
-		if err != nil {
-			return nil, fmt.Errorf("%s %q: expected a day such as 2027-01-31", day.name, day.text)
-		}
-		if day.end {
-			at = at.Add(24*time.Hour - time.Millisecond)
-		}
-		*day.into = uint64(at.UnixMilli())
-	}
-	for _, portion := range []struct {
-		name, text string
-		into       **custodyv1.Portion
-	}{{"--quantity", f.quantity, &b.Quantity}, {"--drawn", f.drawn, &b.Drawn}} {
-		if portion.text == "" {
-			continue
-		}
-		if *portion.into, err = describe.Portion(portion.text); err != nil {
-			return nil, fmt.Errorf("%s %q: %w", portion.name, portion.text, err)
-		}
-	}
-	if f.treatments != "" {
-		goods, err := describe.Parse("treatments=" + f.treatments)
-		if err != nil {
-			return nil, err
-		}
-		b.Treatments = goods.Treatments
-	}
-	return b, nil
-}
+func countries(text string) ([]string, error) { return slices.Sorted(strings.SplitSeq(text, "/")), nil }
 
-// claim reads claim or claim:level.
-func (f *attestFlags) claim(text string) (*custodyv1.ClaimMade, error) {
+// readClaim reads claim or claim:level.
+func readClaim(text string, body *custodyv1.Attest) (*custodyv1.ClaimMade, error) {
 	name, levelText, said := strings.Cut(text, ":")
 	claim, err := words.Parse[custodyv1.Claim](name)
 	if err != nil {
 		return nil, fmt.Errorf("--claims: %w", err)
 	}
-	level := vocabulary.HighestOf(f.kind, claim, f.own)
+	level := vocabulary.HighestOf(body.Kind, claim, body.Own)
 	if said {
 		if level, err = words.Parse[custodyv1.Evidence](levelText); err != nil {
 			return nil, fmt.Errorf("--claims: %w", err)
 		}
 	}
 	if level == 0 {
-		return nil, fmt.Errorf("--claims %s: a %s cannot bear that out", text, words.Of(f.kind))
+		return nil, fmt.Errorf("--claims %s: a %s cannot bear that out", text, words.Of(body.Kind))
 	}
 	return &custodyv1.ClaimMade{Claim: claim, Level: level}, nil
 }

@@ -28,15 +28,8 @@ func attestWithdrawCommand(a *cli.App) *cobra.Command {
 				}
 				body.Attestor = party[:]
 			}
-			if attestor != "" {
-				party, err := a.Party(attestor)
-				if err != nil {
-					return err
-				}
-				body.Attestor = party[:]
-			}
-			return signing.About(cmd.Context(), a, item, "An attestation of item %s is taken back; whatever relied on it shows that.",
-				&custodyv1.Event{Body: &custodyv1.Event_AttestWithdraw{AttestWithdraw: body}})
+			return signing.About(a, item, "An attestation of item %s is taken back; whatever relied on it shows that.",
+				body)
 		}),
 	}
 	cli.Choice(cmd, &reason, "reason", "why")

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/describe"
@@ -82,16 +83,16 @@ func correct(ctx context.Context, a *cli.App, item string, flags correctFlags) e
 		return err
 	}
 	if flags.two.Draft == "" {
-		return signing.Say(ctx, a, item, flags.on, "What was registered of item %s is corrected.", func(ref *custodyv1.ItemRef) *custodyv1.Event {
+		return signing.Say(ctx, a, item, flags.on, "What was registered of item %s is corrected.", func(ref *custodyv1.ItemRef) proto.Message {
 			body.Item = ref
-			return &custodyv1.Event{Body: &custodyv1.Event_Correct{Correct: body}}
+			return body
 		})
 	}
-	return signing.Together(ctx, a, item, flags.two, ledger.ScopeReceive, func(ref *custodyv1.ItemRef, view *custodyv1.ItemView, _ ledger.PartyID) (*custodyv1.Event, []ledger.PartyID, error) {
+	return signing.Together(ctx, a, item, flags.two, ledger.ScopeReceive, func(ref *custodyv1.ItemRef, view *custodyv1.ItemView, _ ledger.PartyID) (proto.Message, []ledger.PartyID, error) {
 		body.Item, body.Holder = ref, view.GetCustody().GetParty()
 		if len(body.Holder) == 0 {
 			return nil, nil, errors.New("the item is with somebody outside the ledger, who cannot countersign; leave out --draft")
 		}
-		return &custodyv1.Event{Body: &custodyv1.Event_Correct{Correct: body}}, []ledger.PartyID{ledger.PartyID(body.Holder)}, nil
+		return body, []ledger.PartyID{ledger.PartyID(body.Holder)}, nil
 	})
 }

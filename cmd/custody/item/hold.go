@@ -1,9 +1,8 @@
 package item
 
 import (
-	"fmt"
-
 	"github.com/spf13/cobra"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/signing"
@@ -14,23 +13,19 @@ import (
 // Hold is 'custody hold'.
 func Hold(a *cli.App) *cobra.Command {
 	var authority custodyv1.HoldAuthority
-	var order string
+	var order []byte
 	var two signing.Countersigning
 	cmd := &cobra.Command{
 		Use:   "hold ITEM --authority court --order FILE --second ASSOCIATION --draft FILE",
 		Short: "Association: stop an item, together with a second association",
 		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, _ []string) error {
-			sum, err := hashFile(order)
-			if err != nil {
-				return fmt.Errorf("--order: %w", err)
-			}
-			return signing.Decide(cmd.Context(), a, item, two, "Item %s is held.", func(second []byte) *custodyv1.Event {
-				return &custodyv1.Event{Body: &custodyv1.Event_Hold{Hold: &custodyv1.Hold{Item: item[:], Authority: authority, OrderSha256: sum, Second: second}}}
+			return signing.Decide(a, item, two, "Item %s is held.", func(second []byte) proto.Message {
+				return &custodyv1.Hold{Item: item[:], Authority: authority, OrderSha256: order, Second: second}
 			})
 		}),
 	}
 	cli.Choice(cmd, &authority, "authority", "who orders it")
-	cmd.Flags().StringVar(&order, "order", "", "the order as a `file`; its SHA-256 is recorded")
+	cli.Parsed(cmd, &order, cli.HashFile, "order", "the order as a `file`; its SHA-256 is recorded")
 	cli.Require(cmd, "authority", "order")
 	two.Add(cmd)
 	cmd.AddCommand(holdReleaseCommand(a))
@@ -48,8 +43,8 @@ func holdReleaseCommand(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return signing.Decide(cmd.Context(), a, item, two, "A hold on item %s is released.", func(second []byte) *custodyv1.Event {
-				return &custodyv1.Event{Body: &custodyv1.Event_HoldRelease{HoldRelease: &custodyv1.HoldRelease{Item: item[:], Hold: hold[:], Second: second}}}
+			return signing.Decide(a, item, two, "A hold on item %s is released.", func(second []byte) proto.Message {
+				return &custodyv1.HoldRelease{Item: item[:], Hold: hold[:], Second: second}
 			})
 		}),
 	}

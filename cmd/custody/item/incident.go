@@ -2,6 +2,7 @@ package item
 
 import (
 	"github.com/spf13/cobra"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/signing"
@@ -23,8 +24,8 @@ func Incident(a *cli.App) *cobra.Command {
 			if err != nil {
 				return cli.Usage(cmd, "%v", err)
 			}
-			return signing.Say(cmd.Context(), a, args[0], on, "Item %s is reported "+words.Of(kind)+".", func(ref *custodyv1.ItemRef) *custodyv1.Event {
-				return &custodyv1.Event{Body: &custodyv1.Event_Incident{Incident: &custodyv1.Incident{Item: ref, Kind: kind}}}
+			return signing.Say(cmd.Context(), a, args[0], on, "Item %s is reported "+words.Of(kind)+".", func(ref *custodyv1.ItemRef) proto.Message {
+				return &custodyv1.Incident{Item: ref, Kind: kind}
 			})
 		},
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/spf13/cobra"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/signing"
@@ -24,13 +25,13 @@ func Reclaim(a *cli.App) *cobra.Command {
 				return err
 			}
 			guild := found.ID
-			return signing.Together(cmd.Context(), a, args[0], two, ledger.ScopeAdminister, func(ref *custodyv1.ItemRef, view *custodyv1.ItemView, _ ledger.PartyID) (*custodyv1.Event, []ledger.PartyID, error) {
+			return signing.Together(cmd.Context(), a, args[0], two, ledger.ScopeAdminister, func(ref *custodyv1.ItemRef, view *custodyv1.ItemView, _ ledger.PartyID) (proto.Message, []ledger.PartyID, error) {
 				from := view.GetCustody().GetParty()
 				if len(from) == 0 {
 					return nil, nil, errors.New("the item is outside the ledger; 'custody reenter' brings it back")
 				}
 				body := &custodyv1.Reclaim{Item: ref, From: from, Association: guild[:]}
-				return &custodyv1.Event{Body: &custodyv1.Event_Reclaim{Reclaim: body}}, []ledger.PartyID{guild}, nil
+				return body, []ledger.PartyID{guild}, nil
 			})
 		},
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -62,11 +61,11 @@ func addRegisterFlags(a *cli.App, cmd *cobra.Command, flags *registerFlags) {
 	f.StringVar(&flags.description.Colour, "colour", "", "colour grade or word")
 	f.StringVar(&flags.description.Clarity, "clarity", "", "clarity grade")
 	f.StringVar(&flags.description.Cut, "cut", "", "cut grade")
-	f.StringVar(&flags.length, "length", "", "length in millimetres")
-	f.StringVar(&flags.width, "width", "", "width in millimetres")
-	f.StringVar(&flags.height, "height", "", "height in millimetres")
-	f.StringVar(&flags.depth, "depth", "", "total depth in percent")
-	f.StringVar(&flags.table, "table", "", "table in percent")
+	cli.Parsed(cmd, &flags.description.LengthUm, measure.Millimetres, "length", "length in millimetres")
+	cli.Parsed(cmd, &flags.description.WidthUm, measure.Millimetres, "width", "width in millimetres")
+	cli.Parsed(cmd, &flags.description.HeightUm, measure.Millimetres, "height", "height in millimetres")
+	cli.Parsed(cmd, &flags.description.DepthPermyriad, measure.Percent, "depth", "total depth in percent")
+	cli.Parsed(cmd, &flags.description.TablePermyriad, measure.Percent, "table", "table in percent")
 	f.StringVar(&flags.lab, "lab", "", "laboratory or other issuer of --report and --inscription")
 	f.StringVar(&flags.report, "report", "", "number of its report")
 	f.StringVar(&flags.inscription, "inscription", "", "inscription on the stone")
@@ -79,7 +78,7 @@ func addRegisterFlags(a *cli.App, cmd *cobra.Command, flags *registerFlags) {
 	cli.Choice(cmd, &flags.description.Grade, "grade", "overall grade of a laboratory-grown diamond")
 	cli.Choice(cmd, &flags.basis, "basis", "how the mass was found")
 	cli.Choice(cmd, &flags.ownership, "state-ownership", "share of states in the producer")
-	f.StringVar(&flags.asOf, "ownership-as-of", "", "the `day` on which --state-ownership was so, such as 2027-01-31")
+	cli.Parsed(cmd, &flags.asOf, cli.Day, "ownership-as-of", "the `day` on which --state-ownership was so, such as 2027-01-31")
 	cli.Choice(cmd, &flags.model, "model", "model of the chain of custody, ISO 22095")
 	flags.label.Add(cmd)
 	cli.FlagAliases(cmd, "colour", "color")
@@ -104,8 +103,8 @@ type registerFlags struct {
 	is                                       string
 	bill                                     []string
 	model                                    custodyv1.Model
-	carat, origin, mine, producer, asOf      string
-	length, width, height, depth, table      string
+	carat, origin, mine, producer            string
+	asOf                                     uint64
 	lab, report, inscription                 string
 	processedIn, customsOrigin, exportedFrom string
 	label                                    signing.LabelFlags
@@ -171,15 +170,8 @@ func (f *registerFlags) registration() (*custodyv1.ItemRegister, error) {
 		return nil, err
 	}
 	r.ProcessedIn, r.CustomsOrigin, r.ExportedFrom, r.Model = f.processedIn, f.customsOrigin, f.exportedFrom, f.model
-	if f.ownership == 0 {
-		return r, nil
-	}
-	day, err := time.Parse(time.DateOnly, f.asOf)
-	if err != nil {
-		return nil, fmt.Errorf("--ownership-as-of %q: expected a day such as 2027-01-31", f.asOf)
-	}
 	for _, component := range r.Origin {
-		component.StateOwnership, component.OwnershipAsOfMs = f.ownership, uint64(day.UnixMilli())
+		component.StateOwnership, component.OwnershipAsOfMs = f.ownership, f.asOf
 	}
 	return r, nil
 }
@@ -259,28 +251,8 @@ func (f *registerFlags) stone() (*custodyv1.ItemRegister, error) {
 
 func (f *registerFlags) describe() (*custodyv1.Description, error) {
 	d := &f.description
-	for _, number := range []struct {
-		name, text string
-		read       func(string) (uint32, error)
-		into       *uint32
-	}{
-		{"--length", f.length, measure.Millimetres, &d.LengthUm},
-		{"--width", f.width, measure.Millimetres, &d.WidthUm},
-		{"--height", f.height, measure.Millimetres, &d.HeightUm},
-		{"--depth", f.depth, measure.Percent, &d.DepthPermyriad},
-		{"--table", f.table, measure.Percent, &d.TablePermyriad},
-	} {
-		if number.text == "" {
-			continue
-		}
-		value, err := number.read(number.text)
-		if err != nil {
-			return nil, fmt.Errorf("%s %q: %w", number.name, number.text, err)
-		}
-		*number.into = value
-	}
 	if f.label.Photo != "" {
-		sum, err := hashFile(f.label.Photo)
+		sum, err := cli.HashFile(f.label.Photo)
 		if err != nil {
 			return nil, fmt.Errorf("--photo: %w", err)
 		}

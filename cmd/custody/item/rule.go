@@ -1,7 +1,10 @@
 package item
 
 import (
+	"errors"
+
 	"github.com/spf13/cobra"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/describe"
@@ -13,8 +16,7 @@ import (
 
 // Rule is 'custody rule'.
 func Rule(a *cli.App) *cobra.Command {
-	var outcome custodyv1.RulingOutcome
-	var dispute, outside string
+	body := &custodyv1.Ruling{}
 	var two signing.Countersigning
 	cmd := &cobra.Command{
 		Use:   "rule ITEM --dispute EVENT --outcome upheld --second ASSOCIATION --draft FILE",
@@ -23,34 +25,29 @@ func Rule(a *cli.App) *cobra.Command {
 --outside-id say whether a number that several items claim is this one's: a
 laboratory does so alone, or two associations.`,
 		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, _ []string) error {
-			body := &custodyv1.Ruling{Item: item[:], Outcome: outcome}
-			switch {
-			case (dispute == "") == (outside == ""):
+			if (body.Dispute == nil) == (body.OutsideId == nil) {
 				return cli.Usage(cmd, "expected --dispute or --outside-id")
-			case dispute != "":
-				id, err := ledger.ParseEventID(dispute)
-				if err != nil {
-					return err
-				}
-				body.Dispute = id[:]
-			default:
-				goods, err := describe.Parse(outside)
-				if err != nil || len(goods.OutsideIDs) != 1 {
-					return cli.Usage(cmd, "--outside-id %q: expected one such as report=GIA:2141438167 (%v)", outside, err)
-				}
-				body.OutsideId = goods.OutsideIDs[0]
 			}
-			return signing.Decide(cmd.Context(), a, item, two, "It is ruled on item %s ("+words.Of(outcome)+").", func(second []byte) *custodyv1.Event {
+			body.Item = item[:]
+			return signing.Decide(a, item, two, "It is ruled on item %s ("+words.Of(body.Outcome)+").", func(second []byte) proto.Message {
 				body.Second = second
-				return &custodyv1.Event{Body: &custodyv1.Event_Ruling{Ruling: body}}
+				return body
 			})
 		}),
 	}
-	cmd.Flags().StringVar(&dispute, "dispute", "", "`event` id of the dispute")
-	cmd.Flags().StringVar(&outside, "outside-id", "", "such as report=GIA:2141438167")
-	cli.Choice(cmd, &outcome, "outcome", "how it ends")
+	cli.Parsed(cmd, &body.Dispute, cli.EventBytes, "dispute", "`event` id of the dispute")
+	cli.Parsed(cmd, &body.OutsideId, outsideID, "outside-id", "such as report=GIA:2141438167")
+	cli.Choice(cmd, &body.Outcome, "outcome", "how it ends")
 	cli.Require(cmd, "outcome")
 	two.Add(cmd)
 	a.RecordsOne(cmd)
 	return cmd
+}
+
+func outsideID(text string) (*custodyv1.OutsideId, error) {
+	goods, err := describe.Parse(text)
+	if err != nil || len(goods.OutsideIDs) != 1 {
+		return nil, errors.Join(errors.New("expected one such as report=GIA:2141438167"), err)
+	}
+	return goods.OutsideIDs[0], nil
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/signing"
@@ -46,7 +47,7 @@ func share(ctx context.Context, a *cli.App, item string, owners []string, two si
 		}
 		body.Owners = append(body.Owners, &custodyv1.TitlePart{Party: party[:], Parts: uint32(parts)})
 	}
-	return signing.Together(ctx, a, item, two, ledger.ScopeReceive|ledger.ScopePassTitle, func(ref *custodyv1.ItemRef, view *custodyv1.ItemView, me ledger.PartyID) (*custodyv1.Event, []ledger.PartyID, error) {
+	return signing.Together(ctx, a, item, two, ledger.ScopeReceive|ledger.ScopePassTitle, func(ref *custodyv1.ItemRef, view *custodyv1.ItemView, me ledger.PartyID) (proto.Message, []ledger.PartyID, error) {
 		body.Item = ref
 		stays := func(party []byte) bool {
 			return slices.ContainsFunc(body.Owners, func(o *custodyv1.TitlePart) bool { return bytes.Equal(o.Party, party) })
@@ -59,15 +60,11 @@ func share(ctx context.Context, a *cli.App, item string, owners []string, two si
 		slices.SortFunc(body.Leaving, bytes.Compare)
 		var others []ledger.PartyID
 		for _, o := range body.Owners {
-			if id := ledger.PartyID(o.Party); id != me {
-				others = append(others, id)
-			}
+			others = append(others, ledger.PartyID(o.Party))
 		}
 		for _, party := range body.Leaving {
-			if id := ledger.PartyID(party); id != me {
-				others = append(others, id)
-			}
+			others = append(others, ledger.PartyID(party))
 		}
-		return &custodyv1.Event{Body: &custodyv1.Event_Share{Share: body}}, others, nil
+		return body, slices.DeleteFunc(others, func(id ledger.PartyID) bool { return id == me }), nil
 	})
 }

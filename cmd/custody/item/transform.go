@@ -59,7 +59,7 @@ A line of --out or --add is made of key=value words:
 	f.StringArrayVar(&flags.add, "add", nil, "a `line` that describes what was added and has no item, such as 'gold 18k 4.2g'")
 	f.StringSliceVar(&flags.remove, "remove", nil, "rework: `items` taken out of the piece")
 	f.StringArrayVar(&flags.file, "file", nil, "rework: `ITEM=MASS` of metal taken off a part")
-	f.StringVar(&flags.treatments, "treatments", "", "treat: AGTA `codes` with the year of their list, such as H+O@2020")
+	cli.Parsed(cmd, &flags.treatments, describe.Treatments, "treatments", "treat: AGTA `codes` with the year of their list, such as H+O@2020")
 	f.StringVar(&flags.country, "country", "", "where it was done, ISO 3166-1 `code`")
 	f.BoolVar(&flags.scales, "scales", false, "what does not add up is a difference between scales, not a loss")
 	flags.label.Add(cmd)
@@ -92,7 +92,8 @@ func (r *transformed) Text(w io.Writer) {
 
 type transformFlags struct {
 	out, add, remove, file []string
-	treatments, country    string
+	treatments             *custodyv1.Treatments
+	country                string
 	scales                 bool
 	label                  signing.LabelFlags
 }
@@ -108,13 +109,12 @@ func transform(ctx context.Context, a *cli.App, process custodyv1.Process, items
 	if err != nil {
 		return err
 	}
-	w := &transformation{ctx: ctx, app: a, client: s.Client, body: &custodyv1.Transform{Process: process, Country: flags.country}}
+	w := &transformation{ctx: ctx, app: a, client: s.Client, body: &custodyv1.Transform{Process: process, Country: flags.country, Treatments: flags.treatments}}
 	for _, read := range []func() error{
 		func() error { return w.take(items) },
 		func() error { return w.detach(flags.remove) },
 		func() error { return w.fileOff(flags.file) },
 		func() error { return w.join(flags.add) },
-		func() error { return w.treat(flags.treatments) },
 		func() error { return w.make(flags.out) },
 		func() error { return w.balance(flags.scales) },
 	} {
@@ -143,7 +143,7 @@ func (f *transformFlags) check() error {
 		return errors.New("a stock number, name or picture is for one new item; use 'custody label' afterwards")
 	}
 	trial := &transformation{body: &custodyv1.Transform{}}
-	return cmp.Or(trial.join(f.add), trial.treat(f.treatments))
+	return trial.join(f.add)
 }
 
 // readLabel asks what a new piece is called, unless a flag says anything of it.
@@ -161,15 +161,11 @@ func (f *transformFlags) readLabel(a *cli.App, process custodyv1.Process) (_ sho
 
 func (w *transformation) record(s *shop.Shop, label shop.Label) error {
 	ctx, a, process := w.ctx, w.app, w.process()
-	signer, err := s.Signer()
+	session, err := a.Session()
 	if err != nil {
 		return err
 	}
-	d, err := signer.Author.Draft(&custodyv1.Event{Body: &custodyv1.Event_Transform{Transform: w.body}}, nil)
-	if err != nil {
-		return err
-	}
-	event, err := d.Signed()
+	event, err := session.Sign(w.body)
 	if err != nil {
 		return err
 	}

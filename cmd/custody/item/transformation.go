@@ -111,7 +111,7 @@ func (w *transformation) fileOff(lines []string) error {
 		if err != nil {
 			return err
 		}
-		mass, err := describe.Mass(massText, custodyv1.MassBasis_MASS_BASIS_WEIGHED)
+		mass, err := describe.Weighed(massText)
 		if err != nil {
 			return fmt.Errorf("--file %q: %w", line, err)
 		}
@@ -137,18 +137,6 @@ func (w *transformation) join(lines []string) error {
 			w.in = add(w.in, substances(line.Material, line.Mass.Micrograms, line.Composition)...)
 		}
 	}
-	return nil
-}
-
-func (w *transformation) treat(text string) error {
-	if text == "" {
-		return nil
-	}
-	goods, err := describe.Parse("treatments=" + text)
-	if err != nil {
-		return err
-	}
-	w.body.Treatments = goods.Treatments
 	return nil
 }
 

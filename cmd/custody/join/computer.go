@@ -124,11 +124,7 @@ func readComputers(ctx context.Context, a *cli.App, s *shop.Shop) (all computers
 }
 
 func listComputers(ctx context.Context, a *cli.App, s *shop.Shop, _ []string) error {
-	all, err := readComputers(ctx, a, s)
-	if err != nil {
-		return err
-	}
-	return a.Print(all)
+	return a.Show(readComputers(ctx, a, s))
 }
 
 func removeComputer(ctx context.Context, a *cli.App, s *shop.Shop, args []string) error {
@@ -140,15 +136,7 @@ func removeComputer(ctx context.Context, a *cli.App, s *shop.Shop, args []string
 	if err != nil || len(all) != 1 {
 		return cmp.Or(err, fmt.Errorf("%q fits %s; give a name or key of 'custody computer list'", name, telling.Count(len(all), "other computer")))
 	}
-	signer, err := s.Signer()
-	if err != nil {
-		return err
-	}
-	event, err := signer.Author.KeyRevoke(all[0].id, custodyv1.RevokeReason_REVOKE_REASON_LEFT)
-	if err == nil {
-		_, err = s.Client.Append(ctx, event)
-	}
-	if err != nil {
+	if _, err := a.Submit(&custodyv1.KeyRevoke{KeyId: all[0].id[:], Reason: custodyv1.RevokeReason_REVOKE_REASON_LEFT}, ""); err != nil {
 		return err
 	}
 	return a.Say("%s can no longer sign or read for you. It still has its copy of the private book.", name)

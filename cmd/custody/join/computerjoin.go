@@ -69,7 +69,7 @@ func (i *computerInvitation) answer(a *cli.App, key keyfile.Key) ([]byte, error)
 		return nil, err
 	}
 	body := &custodyv1.KeyAdd{Key: key.Private.Public().Bytes(), Scopes: uint32(i.Scopes)}
-	d, err := author.Draft(&custodyv1.Event{Body: &custodyv1.Event_KeyAdd{KeyAdd: body}}, nil, inviter)
+	d, err := author.Draft(ledger.EventOf(body), nil, inviter)
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package move
 
 import (
 	"strconv"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -19,15 +20,15 @@ func Memo(a *cli.App) *cobra.Command {
 		Long: `Send goods on memo to another member. They stay yours, and your inbox shows who has
 them until when. If the other buys them: 'custody send ITEM --mode memo-to-sale'.`,
 		Example: `  custody memo AL-101 AL-102 --to "North Gems" --until 5d`,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if _, err := strconv.Atoi(flags.until); err == nil {
-				flags.until += "d"
-			}
-			return send(cmd.Context(), a, args, flags)
-		},
+		RunE:    func(cmd *cobra.Command, args []string) error { return send(cmd.Context(), a, args, flags) },
 	}
 	flags.add(a, cmd)
-	flags.addTerms(cmd)
+	flags.addTerms(cmd, func(text string) (time.Time, error) {
+		if _, err := strconv.Atoi(text); err == nil { // --days 5
+			text += "d"
+		}
+		return a.Deadline(text)
+	})
 	cli.FlagAliases(cmd, "until", "for", "days")
 	cli.Require(cmd, "to", "until")
 	return cli.Everyday(cmd)

@@ -9,12 +9,14 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/signing"
 	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 type receiveFlags struct {
 	signing.Action
-	label                signing.LabelFlags
-	received, disclosure string
+	label      signing.LabelFlags
+	received   *custodyv1.Portion
+	disclosure string
 }
 
 // Receive is 'custody receive'.
@@ -34,20 +36,15 @@ sent as part of a parcel becomes an item of its own, all of that part unless
 	flags.AddOffer(cmd)
 	flags.label.Add(cmd)
 	cmd.Flags().StringVar(&flags.From, "from", "", "the `party` that must be the sender; its card also goes into your address book")
-	cmd.Flags().StringVar(&flags.received, "received", "", "how much arrived, if not all: 2.5ct, or 2.5ct/10 with a count")
+	cli.Parsed(cmd, &flags.received, describe.Portion, "received", "how much arrived, if not all: 2.5ct, or 2.5ct/10 with a count")
 	cmd.Flags().StringVar(&flags.disclosure, "disclosure", "", "`file` from the sender that opens a sealed description")
 	return flags.AddFlags(a, cmd)
 }
 
 func receive(a *cli.App, cmd *cobra.Command, items []string, flags *receiveFlags) (err error) {
-	var receipt shop.Receipt
-	if len(items) > 1 && flags.received+flags.label.Stock+flags.disclosure != "" {
+	receipt := shop.Receipt{Part: flags.received}
+	if len(items) > 1 && (flags.received != nil || flags.label.Stock+flags.disclosure != "") {
 		return cli.Usage(cmd, "--received, --stock and --disclosure are about one item; receive the items one by one")
-	}
-	if flags.received != "" {
-		if receipt.Part, err = describe.Portion(flags.received); err != nil {
-			return cli.Usage(cmd, "--received %q: %v", flags.received, err)
-		}
 	}
 	if receipt.Label, err = flags.label.Read(a); err != nil {
 		return err

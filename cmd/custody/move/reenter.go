@@ -7,7 +7,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/describe"
 	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/signing"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Reenter is 'custody reenter'.
@@ -27,24 +26,16 @@ func Reenter(a *cli.App) *cobra.Command {
 }
 
 // TakeBackFlags are what reenter and take-in share.
-type TakeBackFlags struct {
-	shop.TakingIn
-	mass string
-}
+type TakeBackFlags struct{ shop.TakingIn }
 
 // Add adds --identity and --mass.
 func (f *TakeBackFlags) Add(cmd *cobra.Command) {
 	cli.Choice(cmd, &f.Identity, "identity", "how it was recognised")
-	cmd.Flags().StringVar(&f.mass, "mass", "", "what the scales show now, with its unit")
+	cli.Parsed(cmd, &f.Mass, describe.Weighed, "mass", "what the scales show now, with its unit")
 }
 
 // Run takes the items back.
-func (f *TakeBackFlags) Run(a *cli.App, cmd *cobra.Command, items []string, action *signing.Action) (err error) {
-	if f.mass != "" {
-		if f.Mass, err = describe.Mass(f.mass, custodyv1.MassBasis_MASS_BASIS_WEIGHED); err != nil {
-			return cli.Usage(cmd, "--mass %q: %v", f.mass, err)
-		}
-	}
+func (f *TakeBackFlags) Run(a *cli.App, cmd *cobra.Command, items []string, action *signing.Action) error {
 	action.Prefer = []shop.State{shop.Gone, shop.Out}
 	return action.Run(cmd.Context(), a, items, func(s *shop.Shop, t shop.Target) (*shop.Action, error) {
 		return s.TakeIn(cmd.Context(), t, f.TakingIn)

@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -14,7 +16,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/signing"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
-	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -43,7 +44,7 @@ With --part only so much of a parcel is sent: 2.5ct, or 2.5ct/10 for ten pieces.
 		RunE:    func(cmd *cobra.Command, args []string) error { return send(cmd.Context(), a, args, flags) },
 	}
 	flags.add(a, cmd)
-	flags.addTerms(cmd)
+	flags.addTerms(cmd, a.Deadline)
 	cmd.Flags().StringVar(&flags.agent, "agent", "", "a `party` that brokers the deal, and gets neither goods nor ownership")
 	signing.OpeningsFlag(cmd, &flags.Openings)
 	cli.Choice(cmd, &flags.mode, "mode", "how")
@@ -53,31 +54,31 @@ With --part only so much of a parcel is sent: 2.5ct, or 2.5ct/10 for ten pieces.
 
 type sendFlags struct {
 	signing.Action
-	to, expires, until, price string
-	part, agent               string
-	mode                      custodyv1.Mode
-	goodsLeft, mayMemoOn      bool
+	terms     shop.Sending
+	to, agent string
+	mode      custodyv1.Mode
 }
 
 func (flags *sendFlags) add(a *cli.App, cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&flags.to, "to", "", "the `party` that receives: its name, card or id")
-	f.StringVar(&flags.expires, "expires", "", "how long the receiver has for an answer: 36h, or a day such as 2027-01-31; default: 14d, or less if the term is shorter")
-	f.StringVar(&flags.part, "part", "", "only this much of a parcel: 2.5ct, or 2.5ct/10 with a count")
-	f.BoolVar(&flags.goodsLeft, "goods-left", false, "the goods have left already")
+	cli.Parsed(cmd, &flags.terms.ExpiresAt, a.Deadline, "expires", "how long the receiver has for an answer: 36h, or a day such as 2027-01-31; default: 14d, or less if the term is shorter")
+	cli.Parsed(cmd, &flags.terms.Part, describe.Portion, "part", "only this much of a parcel: 2.5ct, or 2.5ct/10 with a count")
+	f.BoolVar(&flags.terms.GoodsLeft, "goods-left", false, "the goods have left already")
 	flags.Add(cmd)
 	flags.AddFlags(a, cmd)
 }
 
-func (flags *sendFlags) addTerms(cmd *cobra.Command) {
+func (flags *sendFlags) addTerms(cmd *cobra.Command, until func(string) (time.Time, error)) {
 	f := cmd.Flags()
-	f.StringVar(&flags.until, "until", "", "last `day` of a memo, service or loan, such as 2027-01-31, or 5d")
-	f.BoolVar(&flags.mayMemoOn, "may-memo-on", false, "memo: the receiver may give the goods on memo itself")
-	f.StringVar(&flags.price, "price", "", "amount and currency, such as 4500EUR; only a salted hash goes on the ledger")
+	cli.Parsed(cmd, &flags.terms.Until, until, "until", "last `day` of a memo, service or loan, such as 2027-01-31, or 5d")
+	f.BoolVar(&flags.terms.MayMemoOn, "may-memo-on", false, "memo: the receiver may give the goods on memo itself")
+	f.StringVar(&flags.terms.Price, "price", "", "amount and currency, such as 4500EUR; only a salted hash goes on the ledger")
 }
 
 func send(ctx context.Context, a *cli.App, items []string, flags sendFlags) error {
-	terms := shop.Sending{OfferTerms: client.OfferTerms{Mode: flags.mode, GoodsLeft: flags.goodsLeft, MayMemoOn: flags.mayMemoOn}}
+	terms := flags.terms
+	terms.Mode = flags.mode
 	if err := flags.read(a, &terms); err != nil {
 		return err
 	}
@@ -88,26 +89,12 @@ func send(ctx context.Context, a *cli.App, items []string, flags sendFlags) erro
 }
 
 func (flags *sendFlags) read(a *cli.App, terms *shop.Sending) (err error) {
-	if flags.expires != "" {
-		if terms.ExpiresAt, err = cli.Deadline(a.Now(), flags.expires); err != nil {
-			return fmt.Errorf("--expires %q: %w", flags.expires, err)
-		}
-	}
-	if flags.until != "" {
-		if terms.Until, err = cli.Deadline(a.Now(), flags.until); err != nil {
-			return fmt.Errorf("--until %q: %w", flags.until, err)
-		}
-	}
-	switch lent := flags.mode; {
-	case flags.until == "" && (lent == custodyv1.Mode_MODE_MEMO || lent == custodyv1.Mode_MODE_SERVICE || lent == custodyv1.Mode_MODE_LOAN):
-		return fmt.Errorf("a %s needs --until: the last day on which the receiver may keep the goods", words.Of(lent))
-	case flags.until != "" && lent != custodyv1.Mode_MODE_MEMO && lent != custodyv1.Mode_MODE_SERVICE && lent != custodyv1.Mode_MODE_LOAN && lent != custodyv1.Mode_MODE_CARRIER:
+	needsTerm := slices.Contains([]custodyv1.Mode{custodyv1.Mode_MODE_MEMO, custodyv1.Mode_MODE_SERVICE, custodyv1.Mode_MODE_LOAN}, terms.Mode)
+	switch {
+	case needsTerm && terms.Until.IsZero():
+		return fmt.Errorf("a %s needs --until: the last day on which the receiver may keep the goods", words.Of(terms.Mode))
+	case !needsTerm && !terms.Until.IsZero() && terms.Mode != custodyv1.Mode_MODE_CARRIER:
 		return errors.New("--until is for memo, service, loan and carrier only")
-	}
-	if flags.part != "" {
-		if terms.Part, err = describe.Portion(flags.part); err != nil {
-			return fmt.Errorf("--part %q: %w", flags.part, err)
-		}
 	}
 	if flags.agent != "" {
 		if terms.Agent, err = a.Party(flags.agent); err != nil {
@@ -119,6 +106,6 @@ func (flags *sendFlags) read(a *cli.App, terms *shop.Sending) (err error) {
 			return err
 		}
 	}
-	terms.Price, err = a.Price(flags.price)
+	terms.Price, err = a.Price(terms.Price)
 	return err
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func keyAddCommand(a *cli.App) *cobra.Command {
@@ -42,18 +43,8 @@ With the scope read alone, a key sees your trade and signs nothing.`,
 			if err != nil {
 				return err
 			}
-			draft, err := s.Author.KeyAdd(added.Public(), scopes)
-			if err == nil {
-				err = draft.Sign(added)
-			}
-			if err != nil {
-				return err
-			}
-			event, err := draft.Signed()
-			if err != nil {
-				return err
-			}
-			return a.Append(cmd.Context(), s.Client, event, fmt.Sprintf("Key %s of party %s may now: %s.", ledger.KeyIDText(added.Public().ID()), s.Author.Party(), scopes))
+			done := fmt.Sprintf("Key %s of party %s may now: %s.", ledger.KeyIDText(added.Public().ID()), s.Author.Party(), scopes)
+			return a.Show(a.Submit(&custodyv1.KeyAdd{Key: added.Public().Bytes(), Scopes: uint32(scopes)}, done, added))
 		},
 	}
 	cmd.Flags().StringVar(&scopesText, "scopes", "", "what the key may do, with commas between")

@@ -21,15 +21,12 @@ func keyRevokeCommand(a *cli.App) *cobra.Command {
 			if err != nil {
 				return fmt.Errorf("%w; 'custody party show' lists the keys of a party", err)
 			}
-			s, err := a.Session()
+			party, err := a.PartyOf(nil)
 			if err != nil {
 				return err
 			}
-			event, err := s.Author.KeyRevoke(id, reason)
-			if err != nil {
-				return err
-			}
-			return a.Append(cmd.Context(), s.Client, event, fmt.Sprintf("Key %s of party %s is revoked (%s). What it signed before stands.", ledger.KeyIDText(id), s.Author.Party(), words.Of(reason)))
+			done := fmt.Sprintf("Key %s of party %s is revoked (%s). What it signed before stands.", ledger.KeyIDText(id), party, words.Of(reason))
+			return a.Show(a.Submit(&custodyv1.KeyRevoke{KeyId: id[:], Reason: reason}, done))
 		},
 	}
 	cli.Choice(cmd, &reason, "reason", "why")

@@ -143,15 +143,7 @@ func objectCommand(a *cli.App) *cobra.Command {
 			if err = cmp.Or(err, a.NeedVersion2(cmd.CommandPath())); err != nil {
 				return err
 			}
-			s, err := a.Session()
-			if err != nil {
-				return err
-			}
-			event, err := s.Author.PartyObject(party)
-			if err != nil {
-				return err
-			}
-			return a.Append(cmd.Context(), s.Client, event, "The notice has ended, and the keys stay as they are.")
+			return a.Show(a.Submit(&custodyv1.PartyObject{Party: party[:]}, "The notice has ended, and the keys stay as they are."))
 		},
 	}
 	a.RecordsOne(cmd)

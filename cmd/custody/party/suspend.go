@@ -8,7 +8,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -18,11 +17,10 @@ func suspendCommand(a *cli.App) *cobra.Command {
 		Use:   "suspend PARTY --reason under-review",
 		Short: "Association: suspend your sponsorship of a party",
 		Long:  "Suspend your sponsorship of a party. It blocks the party only if no other\nassociation sponsors it; it may still return what it does not own.",
-		RunE: func(cmd *cobra.Command, args []string) error {
-			return sponsorship(a, cmd, args[0], fmt.Sprintf("is suspended by your association (%s)", words.Of(reason)), func(author *client.Author, party ledger.PartyID) (ledger.SignedEvent, error) {
-				return author.PartySuspend(party, reason)
-			})
-		},
+		RunE: cli.On(a.Party, func(_ *cobra.Command, party ledger.PartyID, _ []string) error {
+			done := fmt.Sprintf("Party %s is suspended by your association (%s).", party, words.Of(reason))
+			return a.Show(a.Submit(&custodyv1.PartySuspend{Party: party[:], Reason: reason}, done))
+		}),
 	}
 	cli.Choice(cmd, &reason, "reason", "why")
 	cli.Require(cmd, "reason")

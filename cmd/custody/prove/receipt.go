@@ -25,6 +25,7 @@ import (
 // Receipt is 'custody receipt'.
 func Receipt(a *cli.App) *cobra.Command {
 	var flags receiptFlags
+	var notAfter time.Time
 	cmd := &cobra.Command{
 		Use:   "receipt EVENT_ID",
 		Short: "Say whether an event is recorded and final, and prove it",
@@ -37,14 +38,7 @@ convinces whoever has the ledger's policy and the event, without any node:
 that, and its parts, so that OpenSSL can check the signatures (ledger/SPEC.md,
 section 3).`,
 		RunE: cli.On(ledger.ParseEventID, func(cmd *cobra.Command, id ledger.EventID, _ []string) error {
-			query := client.ReceiptQuery{Event: id, WaitFinal: a.WaitFinal}
-			if flags.notAfter != "" {
-				at, err := cli.Deadline(a.Now(), flags.notAfter)
-				if err != nil {
-					return fmt.Errorf("--not-after %q: %w", flags.notAfter, err)
-				}
-				query.NotAfter = uint64(at.UnixMilli())
-			}
+			query := client.ReceiptQuery{Event: id, WaitFinal: a.WaitFinal, NotAfter: uint64(max(notAfter.UnixMilli(), 0))}
 			c, err := a.Client()
 			if err != nil {
 				return err
@@ -55,7 +49,7 @@ section 3).`,
 	a.Waits(cmd, "what to wait for: committed, or final")
 	cmd.Flags().StringVar(&flags.proof, "proof", "", "`file` to write the proof to, such as sale.tlog-proof; the event must be final")
 	cmd.Flags().StringVar(&flags.save, "save", "", "`folder` to write the signed event to: event.pb, event.bin, and key.bin and signature.bin of each signer")
-	cmd.Flags().StringVar(&flags.notAfter, "not-after", "", "`time` after which the event may not be recorded, as it says itself, such as 2027-01-31T18:00:00Z")
+	cli.Parsed(cmd, &notAfter, a.Deadline, "not-after", "`time` after which the event may not be recorded, as it says itself, such as 2027-01-31T18:00:00Z")
 	return cmd
 }
 
@@ -100,7 +94,7 @@ func (r *receiptReport) Text(w io.Writer) {
 	fmt.Fprint(w, r.Recoveries)
 }
 
-type receiptFlags struct{ proof, save, notAfter string }
+type receiptFlags struct{ proof, save string }
 
 func showReceipt(ctx context.Context, a *cli.App, c *client.Client, query client.ReceiptQuery, flags receiptFlags) error {
 	state, signed, tree, err := receiptOf(ctx, c, query)

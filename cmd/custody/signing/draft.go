@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -58,11 +59,16 @@ func Countersigners(ctx context.Context, c *client.Client, scopes ledger.Scopes,
 
 // Countersigned drafts an event that other parties sign too, and writes it to a
 // file for them.
-func Countersigned(a *cli.App, s *cli.Session, path string, event *custodyv1.Event, keys []sign.PublicKey, openings ...ledger.Opening) error {
+func Countersigned(a *cli.App, s *cli.Session, two Countersigning, event proto.Message, scopes ledger.Scopes, parties ...ledger.PartyID) error {
+	keys, err := Countersigners(a.Context(), s.Client, scopes, two.With, parties...)
+	if err != nil {
+		return err
+	}
+	path := two.Draft
 	if path == "" {
 		return errors.New("others have to sign this event: say --draft FILE, where it waits for them")
 	}
-	d, err := s.Author.Draft(event, openings, keys...)
+	d, err := s.Author.Draft(ledger.EventOf(event), nil, keys...)
 	if err != nil {
 		return err
 	}

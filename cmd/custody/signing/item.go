@@ -6,6 +6,8 @@ import (
 	"context"
 	"fmt"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -14,7 +16,7 @@ import (
 
 // Say signs and records an event that advances one item and needs no other
 // signature.
-func Say(ctx context.Context, a *cli.App, itemText string, on BuildOn, done string, event func(*custodyv1.ItemRef) *custodyv1.Event) error {
+func Say(ctx context.Context, a *cli.App, itemText string, on BuildOn, done string, event func(*custodyv1.ItemRef) proto.Message) error {
 	t, err := on.target(a, itemText)
 	if err != nil {
 		return err
@@ -31,24 +33,12 @@ func Say(ctx context.Context, a *cli.App, itemText string, on BuildOn, done stri
 		}
 		ref.Prev = response.Item.Prev
 	}
-	return About(ctx, a, t.Item, done, event(ref))
+	return About(a, t.Item, done, event(ref))
 }
 
 // About signs and records an event that says something about an item.
-func About(ctx context.Context, a *cli.App, item ledger.ItemID, done string, event *custodyv1.Event) error {
-	s, err := a.Session()
-	if err != nil {
-		return err
-	}
-	d, err := s.Author.Draft(event, nil)
-	if err != nil {
-		return err
-	}
-	signed, err := d.Signed()
-	if err != nil {
-		return err
-	}
-	w, err := a.Record(ctx, s.Client, signed, fmt.Sprintf(done, item))
+func About(a *cli.App, item ledger.ItemID, done string, event proto.Message) error {
+	w, err := a.Submit(event, fmt.Sprintf(done, item))
 	if err != nil {
 		return err
 	}

@@ -30,16 +30,7 @@ func Compose(a *cli.App, party ledger.PartyID, body proto.Message, keys []sign.P
 	if err != nil {
 		return nil, err
 	}
-	for _, key := range keys[1:] {
-		awaited = append(slices.Clip(awaited), key.Public())
-	}
-	d, err := author.Draft(ledger.EventOf(body), nil, awaited...)
-	for _, key := range keys[1:] {
-		if err == nil {
-			err = d.Sign(key)
-		}
-	}
-	return d, err
+	return cli.Draft(author, body, keys[1:], awaited...)
 }
 
 // WriteDraft puts a draft into a new file.

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/spf13/cobra"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -25,29 +26,24 @@ func (t *Countersigning) Add(cmd *cobra.Command) {
 
 // Decide records what one association says about an item, or drafts it for the
 // second one.
-func Decide(ctx context.Context, a *cli.App, item ledger.ItemID, two Countersigning, done string, event func(second []byte) *custodyv1.Event) error {
+func Decide(a *cli.App, item ledger.ItemID, two Countersigning, done string, event func(second []byte) proto.Message) error {
 	if two.second == "" {
-		return About(ctx, a, item, done, event(nil))
+		return About(a, item, done, event(nil))
 	}
 	association, err := a.Association(two.second)
 	if err != nil {
 		return err
 	}
-	second := association.ID
 	s, err := a.Session()
 	if err != nil {
 		return err
 	}
-	keys, err := Countersigners(ctx, s.Client, ledger.ScopeAdminister, two.With, second)
-	if err != nil {
-		return err
-	}
-	return Countersigned(a, s, two.Draft, event(second[:]), keys)
+	return Countersigned(a, s, two, event(association.ID[:]), ledger.ScopeAdminister, association.ID)
 }
 
 // Together drafts an event on an item that other parties sign too.
 func Together(ctx context.Context, a *cli.App, itemText string, two Countersigning, scopes ledger.Scopes,
-	event func(ref *custodyv1.ItemRef, view *custodyv1.ItemView, me ledger.PartyID) (*custodyv1.Event, []ledger.PartyID, error)) error {
+	event func(ref *custodyv1.ItemRef, view *custodyv1.ItemView, me ledger.PartyID) (proto.Message, []ledger.PartyID, error)) error {
 	item, err := a.Item(itemText)
 	if err != nil {
 		return err
@@ -64,9 +60,5 @@ func Together(ctx context.Context, a *cli.App, itemText string, two Countersigni
 	if err != nil {
 		return err
 	}
-	keys, err := Countersigners(ctx, s.Client, scopes, two.With, parties...)
-	if err != nil {
-		return err
-	}
-	return Countersigned(a, s, two.Draft, made, keys)
+	return Countersigned(a, s, two, made, scopes, parties...)
 }

@@ -23,7 +23,7 @@ import (
 // Reconcile is 'custody reconcile'.
 func Reconcile(a *cli.App) *cobra.Command {
 	var flags verified.LogFlags
-	var from, until string
+	var period reconcile.Period
 	cmd := &cobra.Command{
 		Use:   "reconcile [PARTY]",
 		Short: "Balance what came into a party's hands against what went out, by substance and paper",
@@ -43,9 +43,8 @@ Exit code 5: there are findings.`,
 			if err != nil {
 				return err
 			}
-			period, err := parsePeriod(cmd, from, until)
-			if err != nil {
-				return err
+			if period.Until != 0 && period.Until <= period.From {
+				return cli.Usage(cmd, "--until %s is not after --from %s", telling.Date(period.Until), telling.Date(period.From))
 			}
 			r, err := reconcileParty(cmd.Context(), a, flags, party, period)
 			if err != nil {
@@ -60,8 +59,8 @@ Exit code 5: there are findings.`,
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&from, "from", "", "first `day` of the period, such as 2026-01-01; default: the beginning of the ledger")
-	cmd.Flags().StringVar(&until, "until", "", "`day` after the last one of the period; default: its end")
+	cli.Parsed(cmd, &period.From, screen.ParseDay, "from", "first `day` of the period, such as 2026-01-01; default: the beginning of the ledger")
+	cli.Parsed(cmd, &period.Until, screen.ParseDay, "until", "`day` after the last one of the period; default: its end")
 	flags.Add(cmd)
 	return cmd
 }
@@ -185,21 +184,4 @@ func (r reconcileResult) MarshalJSON() ([]byte, error) {
 		*reconcile.Report
 		MadeFrom madeFrom `json:"made_from"`
 	}{r.Report(), r.from})
-}
-
-func parsePeriod(cmd *cobra.Command, from, until string) (period reconcile.Period, err error) {
-	if from != "" {
-		if period.From, err = screen.ParseDay(from); err != nil {
-			return period, cli.Usage(cmd, "--from %v", err)
-		}
-	}
-	if until != "" {
-		if period.Until, err = screen.ParseDay(until); err != nil {
-			return period, cli.Usage(cmd, "--until %v", err)
-		}
-		if period.Until <= period.From {
-			return period, cli.Usage(cmd, "--until %s is not after --from %s", until, from)
-		}
-	}
-	return period, nil
 }

@@ -14,7 +14,8 @@ import (
 
 // Screen is 'custody screen'.
 func Screen(a *cli.App) *cobra.Command {
-	var policyPath, bundlePath, asOf string
+	var policyPath, bundlePath string
+	var asOf uint64
 	var moves bool
 	cmd := &cobra.Command{
 		Use:   "screen ITEM --policy FILE | --bundle FILE --policy FILE",
@@ -50,12 +51,6 @@ advice. The exit code is 0 whatever the verdict is: it stands in the output.`,
 			if err != nil {
 				return fmt.Errorf("policy %s:\n%w", policyPath, err)
 			}
-			at := uint64(0)
-			if asOf != "" {
-				if at, err = screen.ParseDay(asOf); err != nil {
-					return cli.Usage(cmd, "--as-of %v", err)
-				}
-			}
 			g, err := verified.ItemGraph(cmd.Context(), a, args, bundlePath)
 			if err != nil {
 				return err
@@ -67,14 +62,14 @@ advice. The exit code is 0 whatever the verdict is: it stands in the output.`,
 				if moves {
 					moved = screener.Moves(g, item)
 				}
-				screened.Items = append(screened.Items, screen.NewReport(policy, screener.Item(g, item, at), moved))
+				screened.Items = append(screened.Items, screen.NewReport(policy, screener.Item(g, item, asOf), moved))
 			}
 			return a.Print(screened)
 		},
 	}
 	cmd.Flags().StringVar(&policyPath, "policy", "", "`file` with the rules")
 	cmd.Flags().StringVar(&bundlePath, "bundle", "", "bundle `file` to take the items from")
-	cmd.Flags().StringVar(&asOf, "as-of", "", "`day` to screen for, such as 2024-09-01; default: the policy's, else the time of the record")
+	cli.Parsed(cmd, &asOf, screen.ParseDay, "as-of", "`day` to screen for, such as 2024-09-01; default: the policy's, else the time of the record")
 	cmd.Flags().BoolVar(&moves, "moves", false, "give a verdict for every movement too")
 	return cmd
 }

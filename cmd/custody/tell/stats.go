@@ -3,7 +3,6 @@ package tell
 import (
 	"bytes"
 	"encoding/json"
-	"io"
 
 	"github.com/spf13/cobra"
 
@@ -17,7 +16,7 @@ import (
 // Stats is 'custody stats'.
 func Stats(a *cli.App) *cobra.Command {
 	var flags verified.LogFlags
-	var referencePath string
+	var reference volume.Reference
 	cmd := &cobra.Command{
 		Use:   "stats [--reference FILE]",
 		Short: "Count what was registered, by material, country and year, against what was mined",
@@ -31,16 +30,6 @@ country, material, year, mined, unit; deploy/policies/mined-example.csv is made 
 The whole log is read and audited first: from all nodes, or from --dir, --data or
 --tiles as 'custody audit' does.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			var reference volume.Reference
-			if referencePath != "" {
-				b, err := keyfile.ReadLimited(referencePath, referenceBytesMax)
-				if err == nil {
-					reference, err = volume.ParseReference(bytes.NewReader(b))
-				}
-				if err != nil {
-					return err
-				}
-			}
 			counter := volume.NewCounter()
 			_, _, err := verified.Log(cmd.Context(), a, flags, func(applied provenance.Applied) error {
 				counter.Apply(applied)
@@ -52,7 +41,7 @@ The whole log is read and audited first: from all nodes, or from --dir, --data o
 			return a.Print(statsResult{counter.Table(reference)})
 		},
 	}
-	cmd.Flags().StringVar(&referencePath, "reference", "", "`file` with what was mined")
+	cli.Parsed(cmd, &reference, readReference, "reference", "`file` with what was mined")
 	flags.Add(cmd)
 	return cmd
 }
@@ -61,7 +50,13 @@ type statsResult struct{ *volume.Table }
 
 func (r statsResult) MarshalJSON() ([]byte, error) { return json.Marshal(r.Report()) }
 
-func (r statsResult) Text(w io.Writer) { r.Table.Text(w) }
-
 // referenceBytesMax bounds a reference table.
 const referenceBytesMax = 16 << 20
+
+func readReference(path string) (volume.Reference, error) {
+	b, err := keyfile.ReadLimited(path, referenceBytesMax)
+	if err != nil {
+		return nil, err
+	}
+	return volume.ParseReference(bytes.NewReader(b))
+}
