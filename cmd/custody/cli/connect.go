@@ -84,19 +84,12 @@ func nodeHere(nodes []ledger.PolicyNode) string {
 	return ""
 }
 
-// actor gives the party to act for: the one of --party, else the key's.
-func (a *App) actor(key keyfile.Key) (ledger.PartyID, error) {
-	if a.PartyText != "" {
-		return a.actingFor()
+// actingFor gives the party of --party, or else the key's own. It chooses the address book, so only
+// associations go by name.
+func (a *App) actingFor(own ledger.PartyID) (ledger.PartyID, error) {
+	if a.PartyText == "" {
+		return own, nil
 	}
-	if key.Party == (ledger.PartyID{}) {
-		return ledger.PartyID{}, fmt.Errorf("key %s names no party: say --party ID, or have the key added with 'custody key add'", a.KeyPath)
-	}
-	return key.Party, nil
-}
-
-// actingFor reads --party. It chooses the address book, so only associations go by name.
-func (a *App) actingFor() (ledger.PartyID, error) {
 	if association, ok := a.knownAssociation(a.PartyText); ok {
 		return association.ID, nil
 	}
@@ -116,24 +109,21 @@ func (a *App) Session() (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
+	return a.sessionWith(c)
+}
+
+func (a *App) sessionWith(c *client.Client) (*Session, error) {
 	key, err := a.OpenKey()
 	if err != nil {
 		return nil, err
 	}
-	author, err := a.author(c.LedgerID(), key)
+	party, err := a.PartyOf(nil)
 	if err != nil {
 		return nil, err
 	}
 	a.keepLogin(c.LedgerID(), key)
-	return &Session{Client: c, Author: author, Key: key}, nil
-}
-
-func (a *App) author(id ledger.LedgerID, key keyfile.Key) (*client.Author, error) {
-	party, err := a.actor(key)
-	if err != nil {
-		return nil, err
-	}
-	return client.NewAuthor(client.AuthorConfig{Ledger: id, Party: party, Key: key.Private, Now: a.Now, Random: a.Random})
+	author, err := client.NewAuthor(client.AuthorConfig{Ledger: c.LedgerID(), Party: party, Key: key.Private, Now: a.Now, Random: a.Random})
+	return &Session{Client: c, Author: author, Key: key}, err
 }
 
 // PartyOf gives the party of an argument, or the one of --party or --key, for
@@ -143,7 +133,7 @@ func (a *App) PartyOf(args []string) (ledger.PartyID, error) {
 	case len(args) > 0:
 		return a.Party(args[0])
 	case a.PartyText != "":
-		return a.actingFor()
+		return a.actingFor(ledger.PartyID{})
 	case a.KeyPath == "":
 		return ledger.PartyID{}, fmt.Errorf("which party? This computer has joined no ledger; run 'custody join' with your invitation, or say --key FILE or set %s", keyVariable)
 	}

@@ -140,3 +140,12 @@ func WorkFactorFlag(cmd *cobra.Command, factor *int) {
 	cmd.Flags().IntVar(factor, "work-factor", 0, "cost of opening the key; a small one protects nothing and is for tests")
 	cmd.Flags().Lookup("work-factor").Hidden = true
 }
+
+// CreateKeyFile writes a key to a new file, under a new passphrase.
+func (a *App) CreateKeyFile(path string, key keyfile.Key, workFactor int) error {
+	passphrase, err := keyfile.NewPassphrase(a.PassphrasePath, a.Prompt)
+	if err != nil {
+		return err
+	}
+	return keyfile.Create(path, key, passphrase, keyfile.Options{WorkFactor: workFactor})
+}

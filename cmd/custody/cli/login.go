@@ -26,12 +26,9 @@ const renewBefore = login.Lifetime / 2
 
 // Login makes a login of the chosen key and keeps it for other commands.
 func (a *App) Login(id ledger.LedgerID, key keyfile.Key) (*tls.Certificate, time.Time, error) {
-	party := key.Party
-	if a.PartyText != "" {
-		var err error
-		if party, err = a.actingFor(); err != nil {
-			return nil, time.Time{}, err
-		}
+	party, err := a.actingFor(key.Party)
+	if err != nil {
+		return nil, time.Time{}, err
 	}
 	end := a.Now().Add(login.Lifetime)
 	made, err := login.New(id, party, key.Private, end, a.Random)
@@ -76,11 +73,9 @@ func (a *App) loginOf(id ledger.LedgerID, c **client.Client) func(context.Contex
 		if err != nil {
 			return nil, err
 		}
-		party := file.Party
-		if a.PartyText != "" {
-			if party, err = a.actingFor(); err != nil {
-				return nil, err
-			}
+		party, err := a.actingFor(file.Party)
+		if err != nil {
+			return nil, err
 		}
 		if !refused { // a node that refused the stored one is not shown it again
 			refused = true

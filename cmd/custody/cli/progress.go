@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"io"
 	"os"
 	"time"
 
@@ -18,12 +17,8 @@ func (a *App) NewBar(total uint64, what string) Bar {
 	if !ok || a.Output == "json" || !term.IsTerminal(int(file.Fd())) {
 		return Bar{}
 	}
-	return Bar{drawnBar(file, total, what)}
-}
-
-func drawnBar(w io.Writer, total uint64, what string) *progressbar.ProgressBar {
-	return progressbar.NewOptions64(int64(total),
-		progressbar.OptionSetWriter(w),
+	return Bar{progressbar.NewOptions64(int64(total),
+		progressbar.OptionSetWriter(file),
 		progressbar.OptionSetDescription(what),
 		progressbar.OptionSetWidth(30),
 		progressbar.OptionShowCount(),
@@ -31,7 +26,7 @@ func drawnBar(w io.Writer, total uint64, what string) *progressbar.ProgressBar {
 		progressbar.OptionThrottle(100*time.Millisecond),
 		progressbar.OptionClearOnFinish(),
 		progressbar.OptionFullWidth(),
-	)
+	)}
 }
 
 // Set shows how much is done.

@@ -7,12 +7,13 @@ import (
 	"maps"
 	"sync"
 
+	"github.com/spf13/cobra"
+
 	"github.com/custodyledger/custodyledger/cmd/custody/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
-	"github.com/spf13/cobra"
 )
 
 // Shop gives the chosen party's shop, which lasts until the command ends. Without a party, or a
@@ -78,13 +79,11 @@ func (a *App) sync(s *shop.Shop) error {
 }
 
 func (a *App) signer() (shop.Signer, error) {
-	key, err := a.OpenKey()
+	s, err := a.sessionWith(a.shop.Client)
 	if err != nil {
 		return shop.Signer{}, err
 	}
-	author, err := a.author(a.shop.Book.Ledger, key)
-	a.keepLogin(a.shop.Book.Ledger, key)
-	return shop.Signer{Author: author, Secret: key.ReferenceSecret}, err
+	return shop.Signer{Author: s.Author, Secret: s.Key.ReferenceSecret}, nil
 }
 
 // shopIfAny is the shop if a book exists: naming things makes none.

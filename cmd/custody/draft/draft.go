@@ -63,10 +63,7 @@ func Decode(rulesVersion uint32, b []byte) (*ledger.Draft, *ledger.Event, error)
 	if err := strict.JSON(b, &f); err != nil {
 		return nil, nil, fmt.Errorf("%w: %w", ErrDraft, err)
 	}
-	if f.Format != Format {
-		return nil, nil, fmt.Errorf("%w: format %q, expected %q", ErrDraft, f.Format, Format)
-	}
-	draft, event, err := f.Open(rulesVersion)
+	draft, event, err := f.Open(Format, rulesVersion)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%w: %w", ErrDraft, err)
 	}
@@ -74,7 +71,10 @@ func Decode(rulesVersion uint32, b []byte) (*ledger.Draft, *ledger.Event, error)
 }
 
 // Open is Decode for a file that has been read.
-func (f File) Open(rulesVersion uint32) (*ledger.Draft, *ledger.Event, error) {
+func (f File) Open(format string, rulesVersion uint32) (*ledger.Draft, *ledger.Event, error) {
+	if f.Format != format {
+		return nil, nil, fmt.Errorf("format %.40q, expected %q", f.Format, format)
+	}
 	var message custodyv1.Event
 	if err := proto.Unmarshal(f.Event, &message); err != nil {
 		return nil, nil, fmt.Errorf("its event cannot be decoded: %w", err)

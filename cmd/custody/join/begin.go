@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/profile"
 	"github.com/custodyledger/custodyledger/cmd/custody/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -72,7 +73,7 @@ func begin(ctx context.Context, a *cli.App, folder string, i *invitation.Invitat
 	if err != nil {
 		return nil, err
 	}
-	p := &pending{Format: pendingFormat, Genesis: found.Genesis, Association: association.Name, path: pathOf(folder, i)}
+	p := &pending{Format: pendingFormat, Genesis: found.Genesis, Association: association.Name, path: pathOf(folder, i), invitation: i}
 	for _, card := range f.cards {
 		p.Cards = append(p.Cards, card.String())
 	}
@@ -140,14 +141,13 @@ func check(now time.Time, found *custodyv1.GetInvitationResponse) error {
 	case found.State != custodyv1.InvitationState_INVITATION_STATE_OPEN:
 		return errors.New("this invitation was used already, on another computer or by another user of this one; if that was not you, call your association before it admits anybody, and ask it for a new one")
 	case found.NowMs > found.ExpiresMs:
-		return fmt.Errorf("this invitation ended on %s; ask your association for a new one", day(found.ExpiresMs))
+		return fmt.Errorf("this invitation ended on %s; ask your association for a new one", telling.Date(found.ExpiresMs))
 	case now.Sub(node).Abs() > clockTolerance:
 		return fmt.Errorf("the clock of this computer says %s, and that of your association's node %s; set the right time and time zone, and run this again", clock(now), clock(node))
 	}
 	return nil
 }
 
-func day(ms uint64) string     { return time.UnixMilli(int64(ms)).UTC().Format(time.DateOnly) }
 func clock(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 UTC") }
 
 // inviting finds the association that runs the node of an invitation.
@@ -164,12 +164,7 @@ func inviting(members client.Members, i *invitation.Invitation) (client.Associat
 // word stands in.
 func who(a *cli.App, found *custodyv1.GetInvitationResponse, f flags) (name, code string, err error) {
 	name, place := f.name, f.country
-	found.Name = strings.Map(func(r rune) rune { // it goes to a terminal
-		if !unicode.IsPrint(r) {
-			return -1
-		}
-		return r
-	}, found.Name)
+	found.Name = words.OneLine(found.Name) // it goes to a terminal
 	if name == "" {
 		if name = found.Name; a.Interactive() {
 			if name, err = a.Ask("Your legal name, as in the trade register", found.Name); err != nil {
@@ -219,21 +214,12 @@ func (p *pending) make(a *cli.App, folder string, association client.Association
 	if err != nil {
 		return err
 	}
-	opening, err := client.NewOpening(a.Random, custodyv1.PrivateField_PRIVATE_FIELD_LEGAL_NAME, name)
-	if err != nil {
-		return err
-	}
-	i, err := invitation.Read(p.Link)
-	if err != nil {
-		return err
-	}
-	if p.Request, _, err = request.New(ledger.RulesVersionNewest, client.AdmissionConfig{
+	i := p.invitation
+	if p.Request, _, err = request.New(client.AdmissionConfig{
 		Ledger: i.Ledger, Association: association.ID, Governance: i.Governance,
-		Applicant: client.Applicant{
-			Key: first.Public(), Scopes: ledger.ScopesAll, RecoveryKey: recovery.Public(), Country: code, Role: f.role, LegalName: opening,
-		},
-		Now: a.Now(), Random: a.Random, NotAfter: requestValidFor,
-	}, first, recovery); err != nil {
+		Applicant: client.Applicant{Scopes: ledger.ScopesAll, Country: code, Role: f.role},
+		Now:       a.Now(), Random: a.Random, NotAfter: requestValidFor,
+	}, name, first, recovery); err != nil {
 		return err
 	}
 	key := keyfile.Key{Private: first, Party: ledger.NewPartyID(first.Public().ID()), ReferenceSecret: keyfile.ReferenceSecretOf(recovery)}

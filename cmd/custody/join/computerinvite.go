@@ -3,11 +3,8 @@ package join
 import (
 	"bytes"
 	"cmp"
-	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"time"
 
@@ -19,7 +16,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/spoken"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 const computerInvitationValid = 7 * 24 * time.Hour
@@ -88,11 +84,7 @@ func inviteComputer(a *cli.App, e expected, path string) error {
 		return err
 	}
 	e.Code = spoken.Party(random)
-	kept, err := json.Marshal(e)
-	if err = cmp.Or(err, os.MkdirAll(expectedDir(folder), 0o700)); err != nil {
-		return err
-	}
-	if err := keyfile.Write(filepath.Join(expectedDir(folder), fmt.Sprintf("%.8x.json", sha256.Sum256(kept))), kept, 0o600); err != nil {
+	if err := profile.SaveRecord(expectedDir(folder), e); err != nil {
 		return err
 	}
 	if err := writeSealed(path, e.Code, i); err != nil {

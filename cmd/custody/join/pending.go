@@ -129,10 +129,7 @@ func (p *pending) association() string {
 // all lists the businesses that are not admitted yet.
 func all(folder string) ([]*pending, error) {
 	entries, err := os.ReadDir(filepath.Join(folder, pendingDir))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	var found []*pending

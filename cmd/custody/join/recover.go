@@ -9,7 +9,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -199,7 +198,7 @@ func (r *recovery) install(view *custodyv1.PartyView, keyFile []byte, result *re
 			return err
 		}
 	}
-	if err := errors.Join(os.MkdirAll(filepath.Dir(r.KeyPath), 0o700), keyfile.Write(r.KeyPath, keyFile, 0o600)); err != nil {
+	if err := profile.SaveFile(r.KeyPath, keyFile); err != nil {
 		return err
 	}
 	result.KeyFile, result.BookKept = r.KeyPath, r.BookPath() != ""

@@ -1,7 +1,6 @@
 package page
 
 import (
-	"cmp"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -14,10 +13,11 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/profile"
 )
 
 // anyLAN is --lan without an address.
@@ -79,7 +79,7 @@ func ownCertificate(path string, address netip.Addr, now time.Time) (tls.Certifi
 	if err != nil {
 		return kept, err
 	}
-	if err := cmp.Or(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, file, 0o600)); err != nil {
+	if err := profile.SaveFile(path, file); err != nil {
 		return kept, err
 	}
 	return tls.X509KeyPair(file, file)

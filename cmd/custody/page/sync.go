@@ -80,9 +80,6 @@ func (s *server) graph(ctx context.Context, id ledger.ItemID) (*provenance.Graph
 		return nil, client.ErrUnreachable
 	}
 	defer s.copy.endTurn()
-	proof, err := verified.UpstreamBundle(ctx, s.shop.Client, []ledger.ItemID{id})
-	if err != nil {
-		return nil, err
-	}
-	return provenance.OfBundle(proof.Report, id)
+	_, g, err := verified.UpstreamGraph(ctx, s.shop.Client, id)
+	return g, err
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -102,7 +101,7 @@ func inviteOne(ctx context.Context, a *cli.App, cmd *cobra.Command, flags invite
 			return cli.Usage(cmd, "--country %q: expected a country, such as Belgium or BE", flags.country)
 		}
 	}
-	if err := notThere(flags.out); err != nil {
+	if err := cli.MustBeNew(flags.out); err != nil {
 		return err
 	}
 	o, err := openOffice(ctx, a)
@@ -122,17 +121,6 @@ func inviteOne(ctx context.Context, a *cli.App, cmd *cobra.Command, flags invite
 	return a.Print(made[0])
 }
 
-// notThere refuses a file that exists before anything is asked or sent.
-func notThere(path string) error {
-	if path == "" {
-		return nil
-	}
-	if _, err := os.Lstat(path); err == nil {
-		return fmt.Errorf("%s is there already; name another file with --out", path)
-	}
-	return nil
-}
-
 type invitedList struct {
 	File    string `json:"file"`
 	Count   int    `json:"count"`
@@ -147,7 +135,7 @@ func inviteList(ctx context.Context, a *cli.App, flags inviteFlags) error {
 	if flags.out == "" {
 		flags.out = strings.TrimSuffix(flags.csv, filepath.Ext(flags.csv)) + "-invitations.csv"
 	}
-	if err := notThere(flags.out); err != nil {
+	if err := cli.MustBeNew(flags.out); err != nil {
 		return err
 	}
 	content, err := keyfile.ReadLimited(flags.csv, members.FileBytesMax)

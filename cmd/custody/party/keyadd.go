@@ -1,6 +1,7 @@
 package party
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -14,7 +15,7 @@ import (
 
 func keyAddCommand(a *cli.App) *cobra.Command {
 	var scopesText, newPassphrasePath string
-	var flags newKeyFlags
+	var workFactor int
 	cmd := &cobra.Command{
 		Use:   "add FILE --scopes register,receive",
 		Short: "Put a further key of your party on the ledger",
@@ -32,14 +33,15 @@ With the scope read alone, a key sees your trade and signs nothing.`,
 					return err
 				}
 			}
-			if _, err := cli.ReadKeyFile(args[0]); err != nil {
+			file, err := cli.ReadKeyFile(args[0])
+			if err != nil {
 				return err
 			}
 			s, err := a.Session()
 			if err != nil {
 				return err
 			}
-			added, err := adoptKey(a, s, args[0], newPassphrasePath, flags)
+			added, err := adoptKey(a, s, file, args[0], newPassphrasePath, workFactor)
 			if err != nil {
 				return err
 			}
@@ -50,7 +52,7 @@ With the scope read alone, a key sees your trade and signs nothing.`,
 	cmd.Flags().StringVar(&scopesText, "scopes", "", "what the key may do, with commas between")
 	cmd.Flags().StringVar(&newPassphrasePath, "new-passphrase-file", "", "`file` with the passphrase of the key that is added; default: as for --key")
 	cli.Require(cmd, "scopes")
-	flags.add(cmd)
+	cli.WorkFactorFlag(cmd, &workFactor)
 	a.RecordsOne(cmd)
 	return cmd
 }
@@ -58,15 +60,8 @@ With the scope read alone, a key sees your trade and signs nothing.`,
 // adoptKey opens the key file that is to be added and notes in it the party and
 // the secret that the party's references are made with, so that an import gives
 // the same references whichever of the party's keys signs.
-func adoptKey(a *cli.App, s *cli.Session, path, passphrasePath string, flags newKeyFlags) (sign.PrivateKey, error) {
-	file, err := keyfile.Read(path)
-	if err != nil {
-		return sign.PrivateKey{}, err
-	}
-	if passphrasePath == "" {
-		passphrasePath = a.PassphrasePath
-	}
-	passphrase, err := keyfile.Passphrase(passphrasePath, a.Prompt)
+func adoptKey(a *cli.App, s *cli.Session, file *keyfile.File, path, passphrasePath string, workFactor int) (sign.PrivateKey, error) {
+	passphrase, err := keyfile.Passphrase(cmp.Or(passphrasePath, a.PassphrasePath), a.Prompt)
 	if err != nil {
 		return sign.PrivateKey{}, fmt.Errorf("passphrase of %s: %w", path, err)
 	}
@@ -81,5 +76,5 @@ func adoptKey(a *cli.App, s *cli.Session, path, passphrasePath string, flags new
 	if s.Key.ReferenceSecret != nil {
 		key.ReferenceSecret = s.Key.ReferenceSecret
 	}
-	return key.Private, keyfile.Replace(path, key, passphrase, keyfile.Options{WorkFactor: flags.workFactor})
+	return key.Private, keyfile.Replace(path, key, passphrase, keyfile.Options{WorkFactor: workFactor})
 }

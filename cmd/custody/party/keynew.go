@@ -1,28 +1,34 @@
 package party
 
 import (
+	"io"
+
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/signing"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 func keyNewCommand(a *cli.App) *cobra.Command {
-	var flags newKeyFlags
+	var workFactor int
 	cmd := &cobra.Command{
 		Use:   "new FILE",
 		Short: "Make a signing key in an encrypted file",
 		Long:  "Make a signing key in a file that only its passphrase opens. Nobody can restore\nthe passphrase. The key is on no ledger until 'party admit' or 'key add'.",
 		RunE: func(_ *cobra.Command, args []string) error {
-			if err := cli.MustBeNew(args[0]); err != nil {
+			secret := make([]byte, keyfile.ReferenceSecretBytes)
+			if _, err := io.ReadFull(a.Random, secret); err != nil {
 				return err
 			}
-			key, err := newSecretKey(a)
+			key, err := signing.NewKeyFile(a, args[0], keyfile.Key{ReferenceSecret: secret}, workFactor)
 			if err != nil {
 				return err
 			}
-			return writeKey(a, args[0], key, flags)
+			return a.Print(newKeyReport(args[0], key.Public(), ledger.PartyID{}))
 		},
 	}
-	flags.add(cmd)
+	cli.WorkFactorFlag(cmd, &workFactor)
 	return cmd
 }

@@ -17,7 +17,7 @@ import (
 // keyRestoreCommand is the way back from paper: a recovery key is of use only
 // if it can be typed in again.
 func keyRestoreCommand(a *cli.App) *cobra.Command {
-	var flags newKeyFlags
+	var workFactor int
 	cmd := &cobra.Command{
 		Use:   "restore FILE",
 		Short: "Make a key file from a key on paper, such as the recovery key",
@@ -39,10 +39,13 @@ func keyRestoreCommand(a *cli.App) *cobra.Command {
 				return err
 			}
 			key := keyfile.Key{Private: private, Party: party, ReferenceSecret: keyfile.ReferenceSecretOf(private)}
-			return writeKey(a, args[0], key, flags)
+			if err := a.CreateKeyFile(args[0], key, workFactor); err != nil {
+				return err
+			}
+			return a.Print(newKeyReport(args[0], private.Public(), party))
 		},
 	}
-	flags.add(cmd)
+	cli.WorkFactorFlag(cmd, &workFactor)
 	return cmd
 }
 

@@ -23,7 +23,7 @@ type takeover struct {
 	*cli.App
 	association, draft, newKey string
 	with                       []string
-	newKeyFlags
+	workFactor                 int
 
 	body    custodyv1.PartyRecover
 	keys    []sign.PrivateKey
@@ -34,7 +34,7 @@ func (t *takeover) addFlags(cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().StringVar(&t.association, "association", "", "`name` of an association that sponsors the party, or of any if those have left")
 	cmd.Flags().StringVar(&t.newKey, "new-key", "", "new `file` for the party's new key")
 	signing.DraftFlags(cmd, &t.draft, &t.with)
-	t.newKeyFlags.add(cmd)
+	cli.WorkFactorFlag(cmd, &t.workFactor)
 	cli.Require(cmd, "association", "new-key", "draft")
 	return cli.KeepsIDs(cmd)
 }

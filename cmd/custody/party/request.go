@@ -45,7 +45,7 @@ A key file that is there already and names no other party is used as it is.`,
 	f.DurationVar(&flags.validFor, "valid-for", 30*24*time.Hour, "how long the association has for its answer")
 	cli.Choice(cmd, &flags.role, "role", "what you do in the trade")
 	cli.Require(cmd, "name", "country", "association")
-	flags.add(cmd)
+	cli.WorkFactorFlag(cmd, &flags.workFactor)
 	return cmd
 }
 
@@ -88,7 +88,7 @@ type requestFlags struct {
 	name, country, scopes, association string
 	role                               custodyv1.Role
 	validFor                           time.Duration
-	newKeyFlags
+	workFactor                         int
 }
 
 func requestAdmission(a *cli.App, cmd *cobra.Command, path string, flags requestFlags) error {
@@ -114,31 +114,24 @@ func requestAdmission(a *cli.App, cmd *cobra.Command, path string, flags request
 	if err != nil {
 		return err
 	}
-	if _, err := os.Lstat(path); err == nil {
-		return fmt.Errorf("%s is there already; name another file", path)
+	if err := cli.MustBeNew(path); err != nil {
+		return err
 	}
 	recovery, err := sign.GenerateKey(a.Random)
 	if err != nil {
 		return err
 	}
-	key, err := firstKey(a, keyfile.ReferenceSecretOf(recovery), flags.newKeyFlags)
+	key, err := firstKey(a, keyfile.ReferenceSecretOf(recovery), flags.workFactor)
 	if err != nil {
 		return err
 	}
-	name, err := client.NewOpening(a.Random, custodyv1.PrivateField_PRIVATE_FIELD_LEGAL_NAME, strings.TrimSpace(flags.name))
-	if err != nil {
-		return err
-	}
-	b, checked, err := request.New(ledger.RulesVersionNewest, client.AdmissionConfig{
+	b, checked, err := request.New(client.AdmissionConfig{
 		Ledger:      ledger.GenesisID(genesisFile),
 		Association: association.ID,
 		Governance:  association.Keys[0],
-		Applicant: client.Applicant{
-			Key: key.Private.Public(), Scopes: scopes, RecoveryKey: recovery.Public(),
-			Country: flags.country, Role: flags.role, LegalName: name,
-		},
-		Now: a.Now(), Random: a.Random, NotAfter: flags.validFor,
-	}, key.Private, recovery)
+		Applicant:   client.Applicant{Scopes: scopes, Country: flags.country, Role: flags.role},
+		Now:         a.Now(), Random: a.Random, NotAfter: flags.validFor,
+	}, strings.TrimSpace(flags.name), key.Private, recovery)
 	if err != nil {
 		return err
 	}
@@ -158,7 +151,7 @@ func requestAdmission(a *cli.App, cmd *cobra.Command, path string, flags request
 
 // firstKey makes the key file, or takes the one that is there. The key names the party it founds
 // from the start, and a new party's secret is one that the recovery key gives back.
-func firstKey(a *cli.App, secret []byte, flags newKeyFlags) (key keyfile.Key, err error) {
+func firstKey(a *cli.App, secret []byte, workFactor int) (key keyfile.Key, err error) {
 	var passphrase []byte
 	write := keyfile.Create
 	if _, err = os.Lstat(a.KeyPath); err == nil {
@@ -173,7 +166,7 @@ func firstKey(a *cli.App, secret []byte, flags newKeyFlags) (key keyfile.Key, er
 	if key.Party == (ledger.PartyID{}) {
 		key.Party, key.ReferenceSecret = ledger.NewPartyID(key.Private.Public().ID()), secret
 	}
-	return key, write(a.KeyPath, key, passphrase, keyfile.Options{WorkFactor: flags.workFactor})
+	return key, write(a.KeyPath, key, passphrase, keyfile.Options{WorkFactor: workFactor})
 }
 
 func unclaimedKey(a *cli.App) (key keyfile.Key, passphrase []byte, err error) {

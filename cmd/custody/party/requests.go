@@ -1,6 +1,7 @@
 package party
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -38,13 +39,7 @@ func (l *requestList) Text(w io.Writer) {
 		return
 	}
 	for _, r := range l.Requests {
-		name := r.LegalName
-		if name == "" {
-			name = r.Invited
-		}
-		if r.Country != "" {
-			name = strings.TrimPrefix(name+", "+r.Country, ", ")
-		}
+		name := words.Join(", ", cmp.Or(r.LegalName, r.Invited), r.Country)
 		fmt.Fprintf(w, "%4d  %-9s  %s\n", r.Number, r.State, name)
 		if r.Words != "" {
 			fmt.Fprintf(w, "      %s   asked on %s\n", r.Words, telling.Moment(r.Requested))

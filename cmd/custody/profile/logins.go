@@ -1,6 +1,7 @@
 package profile
 
 import (
+	"crypto/sha256"
 	"crypto/tls"
 	"encoding/hex"
 	"encoding/json"
@@ -61,7 +62,7 @@ func SaveLogin(folder string, id ledger.LedgerID, key sign.KeyID, certificate tl
 	if err != nil {
 		return err
 	}
-	return saveInFolder(loginPath(folder, id, key), slices.Concat(public, private))
+	return SaveFile(loginPath(folder, id, key), slices.Concat(public, private))
 }
 
 // Nodes is where the nodes of a ledger were reached last.
@@ -91,11 +92,7 @@ func LoadNodes(folder string, id ledger.LedgerID) (n Nodes) {
 
 // SaveNodes stores where the nodes of a ledger were reached.
 func SaveNodes(folder string, id ledger.LedgerID, n Nodes) error {
-	b, err := json.MarshalIndent(n, "", "  ")
-	if err != nil {
-		return err
-	}
-	return saveInFolder(nodesPath(folder, id), append(b, '\n'))
+	return saveJSON(nodesPath(folder, id), n)
 }
 
 // MembersPath is the file with the newest proof of a ledger's members.
@@ -105,10 +102,24 @@ func MembersPath(folder string, id ledger.LedgerID) string {
 
 // SaveMembers writes the file at MembersPath.
 func SaveMembers(folder string, id ledger.LedgerID, proof []byte) error {
-	return saveInFolder(MembersPath(folder, id), proof)
+	return SaveFile(MembersPath(folder, id), proof)
 }
 
-func saveInFolder(path string, content []byte) error {
+func saveJSON(path string, value any) error {
+	b, err := json.MarshalIndent(value, "", "  ")
+	if err != nil {
+		return err
+	}
+	return SaveFile(path, append(b, '\n'))
+}
+
+// SaveRecord keeps a value as JSON in a folder of such files, named after its content.
+func SaveRecord(dir string, value any) error {
+	return saveJSON(filepath.Join(dir, fmt.Sprintf("%.8x.json", sha256.Sum256(fmt.Append(nil, value)))), value)
+}
+
+// SaveFile writes a file that only this user can read, and makes its folder if need be.
+func SaveFile(path string, content []byte) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}

@@ -111,20 +111,13 @@ func (p *Profile) Save() error {
 	if p.Party != (ledger.PartyID{}) {
 		s.Party = p.Party.String()
 	}
-	b, err := json.MarshalIndent(s, "", "  ")
-	if err != nil {
-		return err
-	}
-	return keyfile.Write(filepath.Join(p.Dir, profileFile), append(b, '\n'), 0o600)
+	return saveJSON(filepath.Join(p.Dir, profileFile), s)
 }
 
 // List gives all profiles by name; none if there is no folder.
 func List(folder string) ([]*Profile, error) {
 	entries, err := os.ReadDir(filepath.Join(folder, profilesDir))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	var all []*Profile

@@ -2,8 +2,6 @@ package profile
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"io/fs"
 	"os"
@@ -11,7 +9,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/strict"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Promise is a node's signed word that an event is recorded or refused by a deadline.
@@ -26,12 +23,7 @@ func promisesDir(folder string, event ledger.EventID) string {
 
 // SavePromise keeps a promise beside others about the same event.
 func SavePromise(folder string, event ledger.EventID, p Promise) error {
-	b, err := json.Marshal(p)
-	dir := promisesDir(folder, event)
-	if err := cmp.Or(err, os.MkdirAll(dir, 0o700)); err != nil {
-		return err
-	}
-	return keyfile.Write(filepath.Join(dir, fmt.Sprintf("%.8x.json", sha256.Sum256(b))), b, 0o600)
+	return SaveRecord(promisesDir(folder, event), p)
 }
 
 // LoadPromises gives those that were kept about an event, unverified.

@@ -5,8 +5,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -18,7 +16,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/evidence"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Absence is 'custody absence'.
@@ -43,12 +40,8 @@ leader may have dropped it.`,
 			}
 			result := &absenceResult{Event: event.String()}
 			for _, e := range found {
-				path := filepath.Join(dir, e.Name())
-				file, err := e.Encode()
-				if err := cmp.Or(err, os.MkdirAll(dir, 0o755)); err != nil {
-					return err
-				}
-				if err := keyfile.Write(path, file, 0o644); err != nil {
+				path, err := keepEvidence(dir, e)
+				if err != nil {
 					return err
 				}
 				result.Files = append(result.Files, path)

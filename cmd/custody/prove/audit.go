@@ -56,9 +56,7 @@ Exit code 5: something does not hold; the index and what it is are named.
 Exit code 3: a source could not be read to its end; the others were audited.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return runAudit(cmd.Context(), a, flags) },
 	}
-	cmd.Flags().StringArrayVar(&flags.log.Data, "data", nil, "data `folder` of a node, may be repeated")
-	cmd.Flags().StringArrayVar(&flags.log.Dirs, "dir", nil, "`folder` with tiles, may be repeated")
-	cmd.Flags().StringArrayVar(&flags.log.Tiles, "tiles", nil, "`URL` below which a server has tiles, may be repeated")
+	flags.log.Add(cmd)
 	cmd.Flags().StringVar(&flags.state, "state", "", "`file` with the state that an earlier audit verified")
 	cmd.Flags().StringVar(&flags.evidence, "evidence", "", "`folder` for evidence of what is found")
 	cmd.Flags().BoolVar(&flags.watch, "watch", false, "go on until something does not hold")

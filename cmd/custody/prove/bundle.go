@@ -63,21 +63,13 @@ verify --bundle'.`,
 			case offer == "":
 				file, report, err = verified.ItemBundle(cmd.Context(), c, items...)
 			default:
-				id, parseErr := ledger.ParseEventID(offer)
-				if parseErr != nil {
-					return parseErr
-				}
-				file, report, err = c.OfferBundle(cmd.Context(), id)
+				file, report, err = verified.OfferBundle(cmd.Context(), c, offer)
 			}
 			if err != nil {
 				return err
 			}
 			if upstream {
-				var subjects []ledger.ItemID
-				for _, i := range report.Items {
-					subjects = append(subjects, i.ID)
-				}
-				with, err := verified.UpstreamBundle(cmd.Context(), c, subjects)
+				with, err := verified.UpstreamBundle(cmd.Context(), c, verified.Subjects(report))
 				if err != nil {
 					return err
 				}

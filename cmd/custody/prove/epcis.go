@@ -90,7 +90,7 @@ func runEPCIS(a *cli.App, cmd *cobra.Command, args []string, flags epcisFlags) e
 		}
 		document, size = epcis.OfRange(g, from, to), g.Size
 	} else {
-		g, err := verified.ItemGraph(cmd.Context(), a, args, flags.bundle)
+		g, err := verified.ItemGraph(a, cmd, args, flags.bundle)
 		if err != nil {
 			return err
 		}

@@ -10,9 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Policy is 'custody policy'.
@@ -36,17 +34,9 @@ members are by then. Former members cannot sign a second history without it.`,
 			}
 			policy := genesis.Policy()
 			if from != "" {
-				b, err := keyfile.ReadLimited(from, bundle.BytesMax)
+				_, report, err := verified.ReadBundle(a, from, "")
 				if err != nil {
 					return err
-				}
-				trust, err := verified.NewTrust(a, "")
-				if err != nil {
-					return err
-				}
-				report, err := trust.Verify(b)
-				if err != nil {
-					return verified.NotProven(from, err)
 				}
 				policy = report.Policy
 			}

@@ -66,7 +66,7 @@ the members that this computer knows.`,
 				if readErr != nil {
 					return readErr
 				}
-				r, err = asResult(verifyProof(file, signed, entry, trust))
+				r, err = verifyProof(file, signed, entry, trust)
 			default:
 				return verified.NotProven(args[0], fmt.Errorf("it is neither a bundle, nor evidence, nor a proof: it begins with %.20q", file[:min(len(file), 20)]))
 			}
@@ -80,14 +80,6 @@ the members that this computer knows.`,
 	cmd.Flags().StringVar(&bundlePath, "bundle", "", "bundle `file` of the ledger that shows how its policy changed")
 	cmd.Flags().StringVar(&eventPath, "event", "", "for a proof: `file` with the signed event (a SignedEvent message), or its entry as 'custody history -o json' prints it")
 	return cmd
-}
-
-// asResult keeps a missing report from looking like one.
-func asResult(r *proofReport, err error) (cli.Result, error) {
-	if err != nil {
-		return nil, err
-	}
-	return r, nil
 }
 
 type cosignedBy struct {

@@ -15,7 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func verifyBundle(file []byte, trust verified.Trust) (cli.Result, error) {
@@ -121,7 +120,7 @@ func newProvenItem(b *bundle.Report, i bundle.Item) (provenItem, error) {
 	}
 	p.ItemReport = readable.NewItemReport(view, goods)
 	for _, h := range i.Holders() {
-		who := readable.Holder(&custodyv1.Holder{Who: &custodyv1.Holder_Party{Party: h.Party[:]}})
+		who := h.Party.String()
 		if h.Outside {
 			who = "somebody outside the ledger"
 		}

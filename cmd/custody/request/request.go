@@ -64,8 +64,13 @@ type legalName struct {
 	Value string `json:"value"`
 }
 
-// New makes the request of an applicant, signed with its two keys.
-func New(rulesVersion uint32, config client.AdmissionConfig, first, recovery sign.PrivateKey) ([]byte, *Request, error) {
+// New makes the request of an applicant, signed with its two keys. It adds those and the legal name to config.
+func New(config client.AdmissionConfig, name string, first, recovery sign.PrivateKey) (b []byte, r *Request, err error) {
+	config.Applicant.Key, config.Applicant.RecoveryKey = first.Public(), recovery.Public()
+	config.Applicant.LegalName, err = client.NewOpening(config.Random, custodyv1.PrivateField_PRIVATE_FIELD_LEGAL_NAME, name)
+	if err != nil {
+		return nil, nil, err
+	}
 	draft, err := client.NewAdmission(config)
 	if err != nil {
 		return nil, nil, err
@@ -73,11 +78,10 @@ func New(rulesVersion uint32, config client.AdmissionConfig, first, recovery sig
 	if err := errors.Join(draft.Sign(first), draft.Sign(recovery)); err != nil {
 		return nil, nil, err
 	}
-	b, err := Encode(draft, config.Applicant.LegalName)
-	if err != nil {
+	if b, err = Encode(draft, config.Applicant.LegalName); err != nil {
 		return nil, nil, err
 	}
-	r, err := Decode(rulesVersion, b)
+	r, err = Decode(ledger.RulesVersionNewest, b)
 	return b, r, err
 }
 
@@ -95,30 +99,24 @@ func Encode(admission *ledger.Draft, name ledger.Opening) ([]byte, error) {
 // Decode reads a request and checks everything that can be checked without the
 // ledger.
 func Decode(rulesVersion uint32, b []byte) (*Request, error) {
-	f, err := decodeFile(b)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %v", ErrRequest, err)
-	}
-	admission, event, err := f.Open(rulesVersion)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %v", ErrRequest, err)
-	}
-	r := &Request{Draft: admission, Ledger: event.Ledger, Association: event.Party, NotAfter: event.NotAfter}
-	if err := r.take(f, event); err != nil {
+	r := &Request{}
+	if err := r.decode(rulesVersion, b); err != nil {
 		return nil, fmt.Errorf("%w: %v", ErrRequest, err)
 	}
 	return r, nil
 }
 
-func decodeFile(b []byte) (file, error) {
+func (r *Request) decode(rulesVersion uint32, b []byte) error {
 	var f file
 	if err := strict.JSON(b, &f); err != nil {
-		return f, err
+		return err
 	}
-	if f.Format != Format {
-		return f, fmt.Errorf("format %.40q, expected %q", f.Format, Format)
+	admission, event, err := f.Open(Format, rulesVersion)
+	if err != nil {
+		return err
 	}
-	return f, nil
+	*r = Request{Draft: admission, Ledger: event.Ledger, Association: event.Party, NotAfter: event.NotAfter}
+	return r.take(f, event)
 }
 
 func (r *Request) take(f file, event *ledger.Event) error {

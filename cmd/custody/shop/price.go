@@ -60,3 +60,6 @@ func worth(price string, micrograms uint64) (cents uint64, currency string) {
 	}
 	return cents, currency
 }
+
+// Cents reads an amount in the form of ParsePrice. Of any other text the currency is "".
+func Cents(price string) (cents uint64, currency string) { return worth(price, 0) }

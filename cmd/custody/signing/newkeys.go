@@ -50,16 +50,12 @@ func GovernanceKey(association client.Association, chosen []string) sign.PublicK
 }
 
 // NewKeyFile draws the private half of a key, and writes it to a new file under a new passphrase.
-func NewKeyFile(a *cli.App, path string, key keyfile.Key, workFactor int) (sign.PrivateKey, error) {
+func NewKeyFile(a *cli.App, path string, key keyfile.Key, workFactor int) (_ sign.PrivateKey, err error) {
 	if err := cli.MustBeNew(path); err != nil {
-		return key.Private, err
-	}
-	passphrase, err := keyfile.NewPassphrase(a.PassphrasePath, a.Prompt)
-	if err != nil {
 		return key.Private, err
 	}
 	if key.Private, err = sign.GenerateKey(a.Random); err != nil {
 		return key.Private, err
 	}
-	return key.Private, keyfile.Create(path, key, passphrase, keyfile.Options{WorkFactor: workFactor})
+	return key.Private, a.CreateKeyFile(path, key, workFactor)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 func certificateCommand(a *cli.App) *cobra.Command {
@@ -26,13 +27,13 @@ print it or save it as PDF. Its QR code is a link as 'custody share-link' makes 
 Your name and address come from 'custody business'. The photo, and a word for the
 piece such as "ring", come from 'custody label'.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			links, g, err := flags.forItem(cmd.Context(), a, args[0])
+			links, g, err := flags.forItem(a, cmd, args[0])
 			if err != nil {
 				return err
 			}
 			c, err := links.certificate(g, words.OneLine(buyer))
 			if err == nil && html != "" {
-				err = writeTo(html, c.HTML)
+				err = keyfile.StreamNew(html, 0o644, c.HTML)
 			}
 			if err != nil {
 				return err

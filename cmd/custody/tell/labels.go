@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // labelsMax is fifty sheets; browsers are slow to print more.
@@ -42,7 +43,7 @@ number, and a QR code with a link as 'custody share-link' makes it.`,
 					return err
 				}
 			}
-			if err := writeTo(html, func(w io.Writer) error { return certificate.Labels(w, labels) }); err != nil {
+			if err := keyfile.StreamNew(html, 0o644, func(w io.Writer) error { return certificate.Labels(w, labels) }); err != nil {
 				return err
 			}
 			return a.Print(labelsResult{labels})

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
 	"github.com/custodyledger/custodyledger/ledger/report"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Lineage is 'custody lineage'.
@@ -30,7 +31,7 @@ what it was made of; it is taken from a bundle that is verified first.`,
 			l := report.NewLineage(g, g.Subjects[0], nil)
 			if svg != "" {
 				p := readPrivate(a, g)
-				if err := writeTo(svg, p.lineage(a, g, g.Subjects[0]).SVG); err != nil {
+				if err := keyfile.StreamNew(svg, 0o644, p.lineage(a, g, g.Subjects[0]).SVG); err != nil {
 					return err
 				}
 			}

@@ -12,7 +12,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"golang.org/x/term"
 
@@ -23,6 +22,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/stock"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -37,13 +37,10 @@ type stockTable struct {
 }
 
 func checkExport(a *cli.App, workbook bool, path string) error {
-	if _, err := os.Lstat(path); err == nil {
-		return fmt.Errorf("%s already exists; name a new file", path)
-	}
 	if out, ok := a.Out.(*os.File); ok && workbook && path == "" && term.IsTerminal(int(out.Fd())) {
 		return errors.New("a workbook cannot be shown here; name the file to write: custody list --xlsx stock.xlsx")
 	}
-	return nil
+	return cli.MustBeNew(path)
 }
 
 // exportList writes lines, oldest first, to a new file or to standard output.
@@ -62,11 +59,7 @@ func exportList(a *cli.App, s *shop.Shop, of ledger.PartyID, lines []*shop.Line,
 	if path == "" {
 		return t.write(a.Out)
 	}
-	var content bytes.Buffer
-	if err := t.write(&content); err != nil {
-		return err
-	}
-	if err := keyfile.Write(path, content.Bytes(), 0o600); err != nil {
+	if err := keyfile.Stream(path, 0o600, t.write); err != nil {
 		return err
 	}
 	return a.Print(&exportedList{path, len(t.rows)})
@@ -123,15 +116,14 @@ func day(ms uint64) string {
 	if ms == 0 {
 		return ""
 	}
-	return time.UnixMilli(int64(ms)).UTC().Format(time.DateOnly)
+	return telling.Date(ms)
 }
 
 func (t *stockTable) who(holder *custodyv1.Holder) string {
 	if bytes.Equal(holder.GetParty(), t.party[:]) {
 		return "own"
 	}
-	var party ledger.PartyID
-	copy(party[:], holder.GetParty())
+	party, _ := client.PartyOf(holder)
 	if outside := holder.GetOutside(); outside != nil {
 		return "a non-member in " + telling.Country(outside.Country)
 	}

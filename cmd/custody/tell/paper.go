@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/paper"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Paper is 'custody paper'.
@@ -49,7 +50,7 @@ The goods are an item, fetched and verified, or all items of a bundle.`,
 			if err != nil {
 				return err
 			}
-			g, err := verified.ItemGraph(cmd.Context(), a, args[1:], bundlePath)
+			g, err := verified.ItemGraph(a, cmd, args[1:], bundlePath)
 			if err != nil {
 				return err
 			}
@@ -94,7 +95,7 @@ func fillPaper(a *cli.App, kind paper.Kind, g *provenance.Graph, d paper.Details
 		if err != nil {
 			return err
 		}
-		if err := writeTo(html, page.HTML); err != nil {
+		if err := keyfile.StreamNew(html, 0o644, page.HTML); err != nil {
 			return err
 		}
 	}

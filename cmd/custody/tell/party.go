@@ -95,10 +95,6 @@ func ShowParty(ctx context.Context, a *cli.App, id ledger.PartyID) error {
 }
 
 func newPartyReport(members client.Members, response *custodyv1.GetPartyResponse) *partyReport {
-	names := map[string]string{}
-	for _, association := range members.Associations {
-		names[association.ID.String()] = association.Name
-	}
 	v := response.Party
 	r := &partyReport{
 		Party: readable.Party(v.Party), Association: v.Association, Name: v.Name, Country: v.Country, Role: words.Of(v.Role),
@@ -107,7 +103,8 @@ func newPartyReport(members client.Members, response *custodyv1.GetPartyResponse
 	}
 	for _, m := range v.Memberships {
 		id := readable.Party(m.Association)
-		r.Sponsors = append(r.Sponsors, membershipReport{id, names[id], m.Suspended})
+		sponsor, _ := members.Association(id)
+		r.Sponsors = append(r.Sponsors, membershipReport{id, sponsor.Name, m.Suspended})
 	}
 	for _, k := range v.Keys {
 		key := keyOnLedger{Scopes: ledger.Scopes(k.Scopes).String(), Recovery: k.Recovery, Added: k.AddedIndex}

@@ -2,7 +2,6 @@ package tell
 
 import (
 	"io"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Report is 'custody report'.
@@ -59,16 +59,7 @@ func writeReport(a *cli.App, g *provenance.Graph, options report.Options, path s
 	for _, item := range g.Subjects[:min(len(g.Subjects), lineagesMax)] {
 		lineages = append(lineages, p.lineage(a, g, item))
 	}
-	return writeTo(path, func(w io.Writer) error { return report.New(g, options).HTML(w, lineages...) })
-}
-
-// writeTo writes what a function gives to a file that must not exist, whole.
-func writeTo(path string, write func(io.Writer) error) error {
-	var b strings.Builder
-	if err := write(&b); err != nil {
-		return err
-	}
-	return cli.WriteNew(path, []byte(b.String()))
+	return keyfile.StreamNew(path, 0o644, func(w io.Writer) error { return report.New(g, options).HTML(w, lineages...) })
 }
 
 // lineagesMax is the number of drawings in one page.

@@ -51,7 +51,7 @@ advice. The exit code is 0 whatever the verdict is: it stands in the output.`,
 			if err != nil {
 				return fmt.Errorf("policy %s:\n%w", policyPath, err)
 			}
-			g, err := verified.ItemGraph(cmd.Context(), a, args, bundlePath)
+			g, err := verified.ItemGraph(a, cmd, args, bundlePath)
 			if err != nil {
 				return err
 			}

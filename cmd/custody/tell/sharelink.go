@@ -41,7 +41,7 @@ stolen or disputed since. It has your name, but no price and nobody else's name.
 Nothing is recorded, and nobody keeps a list of links. So a link cannot be taken
 back: it works until its last day, or until the key that signed it is revoked.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			links, g, err := flags.forItem(cmd.Context(), a, args[0])
+			links, g, err := flags.forItem(a, cmd, args[0])
 			if err != nil {
 				return err
 			}
@@ -99,12 +99,12 @@ func (f *linkFlags) linker(ctx context.Context, a *cli.App) (l *linker, err erro
 }
 
 // forItem also gives the item's graph, and refuses an item whose link would show nothing.
-func (f *linkFlags) forItem(ctx context.Context, a *cli.App, item string) (*linker, *provenance.Graph, error) {
-	l, err := f.linker(ctx, a)
+func (f *linkFlags) forItem(a *cli.App, cmd *cobra.Command, item string) (*linker, *provenance.Graph, error) {
+	l, err := f.linker(cmd.Context(), a)
 	if err != nil {
 		return nil, nil, err
 	}
-	g, err := verified.ItemGraph(ctx, a, []string{item}, "")
+	g, err := verified.ItemGraph(a, cmd, []string{item}, "")
 	if err != nil {
 		return nil, nil, err
 	}

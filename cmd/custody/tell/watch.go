@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/readable"
 	"github.com/custodyledger/custodyledger/cmd/custody/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -255,11 +256,8 @@ const watchedItemsShown = 3
 
 func (l watched) text(me string) string {
 	about := ""
-	if n := len(l.Items); n > 0 {
-		about = "item " + telling.List(l.Items[:min(n, watchedItemsShown)], "and") + ": "
-		if n > watchedItemsShown {
-			about = fmt.Sprintf("items %s and %d more: ", strings.Join(l.Items[:watchedItemsShown], ", "), n-watchedItemsShown)
-		}
+	if len(l.Items) > 0 {
+		about = "item " + words.Some(l.Items, watchedItemsShown, "and") + ": "
 	}
 	what := strings.ReplaceAll(l.Party+" "+l.What, me, "your party")
 	return fmt.Sprintf("%s, entry %d: %s%s", telling.Moment(l.RecordedAt), l.Index, about, what)

@@ -1,8 +1,7 @@
 package verified
 
 import (
-	"bufio"
-	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -40,20 +40,27 @@ func Bundle(a *cli.App, cmd *cobra.Command, items []string, from BundleFlags) ([
 	if err != nil {
 		return nil, nil, err
 	}
-	file, err := keyfile.ReadLimited(from.bundle, bundle.BytesMax)
+	file, proved, err := ReadBundle(a, from.bundle, from.policy)
 	if err != nil {
 		return nil, nil, err
 	}
-	trust, err := NewTrust(a, from.policy)
-	if err != nil {
+
+	g, err := provenance.OfBundle(proved, about...)
+	return file, g, err
+}
+
+// ReadBundle verifies a file against a policy file, or against the genesis if that is "".
+func ReadBundle(a *cli.App, path, policyPath string) ([]byte, *bundle.Report, error) {
+	file, readErr := keyfile.ReadLimited(path, bundle.BytesMax)
+	trust, err := NewTrust(a, policyPath)
+	if err := cmp.Or(readErr, err); err != nil {
 		return nil, nil, err
 	}
 	proved, err := trust.Verify(file)
 	if err != nil {
-		return nil, nil, NotProven(from.bundle, err)
+		return nil, nil, NotProven(path, err)
 	}
-	g, err := provenance.OfBundle(proved, about...)
-	return file, g, err
+	return file, proved, nil
 }
 
 func parseItems(a *cli.App, items []string) ([]ledger.ItemID, error) {
@@ -81,51 +88,39 @@ func fetchProof(a *cli.App, cmd *cobra.Command, items []string, from BundleFlags
 		return nil, nil, err
 	}
 	if from.Offer != "" {
-		offer, err := ledger.ParseEventID(from.Offer)
+		_, proved, err := OfferBundle(cmd.Context(), c, from.Offer)
 		if err != nil {
 			return nil, nil, err
 		}
-		_, proved, err := c.OfferBundle(cmd.Context(), offer)
-		if err != nil {
-			return nil, nil, err
-		}
-		for _, i := range proved.Items {
-			ids = append(ids, i.ID)
-		}
+		ids = Subjects(proved)
 	}
-	return upstreamProof(cmd.Context(), c, ids)
+	return UpstreamGraph(cmd.Context(), c, ids...)
 }
 
-// ItemGraph makes the graph of an item from a bundle that is fetched or read, and verified.
-func ItemGraph(ctx context.Context, a *cli.App, items []string, path string) (*provenance.Graph, error) {
-	if path != "" {
-		if _, _, err := a.Genesis(); err != nil {
-			return nil, err
-		}
-		b, err := keyfile.ReadLimited(path, bundle.BytesMax)
-		if err != nil {
-			return nil, err
-		}
-		trust, err := NewTrust(a, "")
-		if err != nil {
-			return nil, err
-		}
-		report, err := trust.Verify(b)
-		if err != nil {
-			return nil, NotProven(path, err)
-		}
-		return provenance.OfBundle(report)
-	}
-	item, err := a.Item(items[0])
-	if err != nil {
+// ItemGraph is the graph of Bundle, for a command that has no policy file and takes no offer.
+func ItemGraph(a *cli.App, cmd *cobra.Command, items []string, path string) (*provenance.Graph, error) {
+	if _, _, err := a.Genesis(); err != nil {
 		return nil, err
 	}
-	c, err := a.Client()
-	if err != nil {
-		return nil, err
-	}
-	_, g, err := upstreamProof(ctx, c, []ledger.ItemID{item})
+	_, g, err := Bundle(a, cmd, items, BundleFlags{bundle: path})
 	return g, err
+}
+
+// OfferBundle fetches a bundle of the items of an offer, by its id as typed.
+func OfferBundle(ctx context.Context, c *client.Client, offer string) ([]byte, *bundle.Report, error) {
+	id, err := ledger.ParseEventID(offer)
+	if err != nil {
+		return nil, nil, err
+	}
+	return c.OfferBundle(ctx, id)
+}
+
+// Subjects lists the items that a bundle is about.
+func Subjects(proved *bundle.Report) (ids []ledger.ItemID) {
+	for _, item := range proved.Items {
+		ids = append(ids, item.ID)
+	}
+	return ids
 }
 
 const listBytesMax = 1 << 20
@@ -137,9 +132,8 @@ func BundleItems(a *cli.App, cmd *cobra.Command, args []string, list, offer stri
 		if err != nil {
 			return nil, fmt.Errorf("list: %w", err)
 		}
-		lines := bufio.NewScanner(bytes.NewReader(b))
-		for lines.Scan() {
-			if text := strings.TrimSpace(lines.Text()); text != "" {
+		for line := range strings.Lines(string(b)) {
+			if text := strings.TrimSpace(line); text != "" {
 				args = append(args, text)
 			}
 		}

@@ -23,9 +23,9 @@ type LogFlags struct {
 
 // Add adds --data, --dir and --tiles.
 func (f *LogFlags) Add(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVar(&f.Data, "data", nil, "data `folder` of a node that is not running")
-	cmd.Flags().StringArrayVar(&f.Dirs, "dir", nil, "`folder` that 'custody export' wrote")
-	cmd.Flags().StringArrayVar(&f.Tiles, "tiles", nil, "`URL` below which a server has tiles")
+	cmd.Flags().StringArrayVar(&f.Data, "data", nil, "data `folder` of a node that is not running; may be repeated")
+	cmd.Flags().StringArrayVar(&f.Dirs, "dir", nil, "`folder` that 'custody export' wrote; may be repeated")
+	cmd.Flags().StringArrayVar(&f.Tiles, "tiles", nil, "`URL` below which a server has tiles; may be repeated")
 }
 
 // Sources opens the folders and connects to the servers and nodes that are to be

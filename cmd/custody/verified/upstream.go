@@ -44,8 +44,8 @@ func ItemBundle(ctx context.Context, c *client.Client, ids ...ledger.ItemID) ([]
 		"You have or had these goods without owning them. Ask the owner for the proof, a file that 'custody bundle ITEM -o FILE' writes: %s.", telling.List(owners, "and"))}
 }
 
-// upstreamProof gives a bundle of items with what is upstream of them, and its graph.
-func upstreamProof(ctx context.Context, c *client.Client, ids []ledger.ItemID) ([]byte, *provenance.Graph, error) {
+// UpstreamGraph gives a bundle of items with what is upstream of them, and its graph.
+func UpstreamGraph(ctx context.Context, c *client.Client, ids ...ledger.ItemID) ([]byte, *provenance.Graph, error) {
 	with, err := UpstreamBundle(ctx, c, ids)
 	if err != nil {
 		return nil, nil, err
