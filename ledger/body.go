@@ -126,32 +126,8 @@ func unmarshalShared(b []byte, message proto.Message) error {
 // items appends the items that a body advances.
 func items(body any, refs []ItemRef) []ItemRef {
 	switch b := body.(type) {
-	case *custodyv1.ItemVoid:
-		return addItem(refs, b.Item)
-	case *custodyv1.Reweigh:
-		return addItem(refs, b.Item)
-	case *custodyv1.Correct:
-		return addItem(refs, b.Item)
-	case *custodyv1.Offer:
-		return addItem(refs, b.Item)
-	case *custodyv1.Accept:
-		return addItem(refs, b.Item)
-	case *custodyv1.Decline:
-		return addItem(refs, b.Item)
-	case *custodyv1.Withdraw:
-		return addItem(refs, b.Item)
-	case *custodyv1.Release:
-		return addItem(refs, b.Item)
-	case *custodyv1.Reenter:
-		return addItem(refs, b.Item)
-	case *custodyv1.Reclaim:
-		return addItem(refs, b.Item)
-	case *custodyv1.Share:
-		return addItem(refs, b.Item)
-	case *custodyv1.BorderCross:
-		return addItem(refs, b.Item)
-	case *custodyv1.Incident:
-		return addItem(refs, b.Item)
+	case interface{ GetItem() *custodyv1.ItemRef }:
+		return addItem(refs, b.GetItem())
 	case *custodyv1.Transform:
 		return transformItems(b)
 	}

@@ -20,3 +20,6 @@ const countries = " " +
 func IsCountry(code string) bool {
 	return len(code) == 2 && code[0] >= 'A' && strings.Contains(countries, " "+code+" ")
 }
+
+// Countries lists the codes in alphabetical order.
+func Countries() []string { return strings.Fields(countries) }

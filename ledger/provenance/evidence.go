@@ -84,13 +84,13 @@ func (c Claim) Papers() []*Attestation { return c.ground.collect() }
 func (g *Graph) weigh() {
 	var w weigher
 	for _, v := range g.versions {
-		v.components = w.carry(v, v.matter.Origin, w.inflow(v))
+		v.components = v.carry(v.matter.Origin, w.inflow(v))
 		for n, line := range v.matter.Bill {
 			var inflow []Component
 			for _, from := range v.from {
 				inflow = append(inflow, from.bill(n+1)...)
 			}
-			v.lines = append(v.lines, w.carry(v, line.Origin, mixOf(inflow)))
+			v.lines = append(v.lines, v.carry(line.Origin, mixOf(inflow)))
 		}
 		v.raise()
 		v.claim()
@@ -207,7 +207,7 @@ func (b *blend) add(c Component) {
 }
 
 // carry gives components the evidence of what went into them.
-func (w *weigher) carry(v *version, origin []rules.Component, in *mix) []Component {
+func (v *version) carry(origin []rules.Component, in *mix) []Component {
 	components := make([]Component, len(origin))
 	for n, c := range origin {
 		components[n] = v.component(c, n+1, in)

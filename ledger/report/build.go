@@ -130,21 +130,15 @@ func (b *builder) item(i *provenance.Item, parts []provenance.Part) Item {
 	if i.Declared != nil && i.Declared.Declared != "" {
 		r.Mass.Declared = i.Declared.Declared + " " + vocabulary.UnitWord(i.Declared.Unit)
 	}
-	if m.Material != 0 {
-		r.Material = vocabulary.Word(m.Material)
-	}
+	r.Material = telling.Declared(m.Material)
 	if m.Nature != 0 {
 		r.Nature = vocabulary.Value(m.Nature)
 	}
-	if m.Stage != 0 {
-		r.Stage = vocabulary.Word(m.Stage)
-	}
+	r.Stage = telling.Declared(m.Stage)
 	if m.Count > 0 {
 		r.CountBasis = vocabulary.Word(m.CountBasis)
 	}
-	if m.Model != 0 {
-		r.Model = vocabulary.Word(m.Model)
-	}
+	r.Model = telling.Declared(m.Model)
 	for _, id := range i.OutsideIDs {
 		r.OutsideIDs = append(r.OutsideIDs, Number{Kind: vocabulary.Word(id.Kind), Issuer: id.Issuer, Number: id.Number, Struck: id.Struck != nil})
 	}
@@ -224,18 +218,8 @@ func described(i *provenance.Item) []Field {
 	add("clarity", d.GetClarity())
 	add("grade", telling.Grade(d))
 	add("cut", d.GetCut())
-	var sides []string
-	for _, side := range []uint32{d.GetLengthUm(), d.GetWidthUm(), d.GetHeightUm()} {
-		if side > 0 {
-			sides = append(sides, fmt.Sprintf("%d.%03d", side/1000, side%1000))
-		}
-	}
-	if len(sides) > 0 {
-		add("size", strings.Join(sides, " × ")+" mm")
-	}
-	if d.GetGrowth() != 0 {
-		add("growth", vocabulary.Word(d.GetGrowth()))
-	}
+	add("size", telling.Size(d, " × ", func(um uint32) string { return fmt.Sprintf("%d.%03d", um/1000, um%1000) }))
+	add("growth", telling.Declared(d.GetGrowth()))
 	if i.Fineness > 0 {
 		add("fineness", fmt.Sprintf("%d.%d", i.Fineness/10, i.Fineness%10))
 	}
@@ -282,15 +266,11 @@ func (b *builder) component(c provenance.Component, material custodyv1.Material)
 	if c.Opinion != c.Countries {
 		r.Opinion = strings.Fields(c.Opinion)
 	}
-	if c.Metal != 0 {
-		r.Metal = vocabulary.Word(c.Metal)
-	}
+	r.Metal = telling.Declared(c.Metal)
 	if c.Producer != "" {
 		r.ProducerEvidence = telling.Level(c.ProducerLevel)
 	}
-	if c.StateOwnership != 0 {
-		r.Ownership = vocabulary.Word(c.StateOwnership)
-	}
+	r.Ownership = telling.Declared(c.StateOwnership)
 	return r
 }
 

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -38,11 +39,7 @@ func (r *Report) Text(w io.Writer) {
 	if len(r.Totals.Countries) > 0 {
 		p("\nBy mining country\n")
 		for _, c := range r.Totals.Countries {
-			country := c.Country
-			if country == "" {
-				country = "unknown"
-			}
-			p("  %-10s %-8s only from there %s, may be from there %s\n", c.Substance, country, c.OnlyText, c.MayText)
+			p("  %-10s %-8s only from there %s, may be from there %s\n", c.Substance, cmp.Or(c.Country, "unknown"), c.OnlyText, c.MayText)
 		}
 	}
 	p("\nThe record begins\n")
@@ -99,11 +96,7 @@ func (i Item) text(w io.Writer) {
 	for _, part := range i.Parts[:min(len(i.Parts), rowsMax)] {
 		p("  - %s, %s\n", part.What, part.Mass.Text)
 		for _, c := range part.Components {
-			metal := ""
-			if c.Metal != "" {
-				metal = c.Metal + " "
-			}
-			p("      %s %s%s (%s)", c.Mass.Text, metal, c.Text, c.Evidence)
+			p("      %s %s (%s)", c.Mass.Text, strings.TrimSpace(c.Metal+" "+c.Text), c.Evidence)
 			if len(c.Papers) > 0 {
 				p(", papers of entries %s", strings.Trim(fmt.Sprint(c.Papers[:min(len(c.Papers), 5)]), "[]"))
 			}

@@ -98,16 +98,5 @@ func countries(parts []provenance.Part) []Country {
 
 // materialName names a material with its nature and stage.
 func materialName(m rules.Matter) string {
-	var words []string
-	if m.Stage != 0 {
-		words = append(words, vocabulary.Word(m.Stage))
-	}
-	if m.Nature != 0 {
-		words = append(words, vocabulary.Word(m.Nature))
-	}
-	name := telling.Substance(m.Material, 0)
-	if m.Species != "" {
-		name = m.Species
-	}
-	return strings.Join(append(words, name), " ")
+	return strings.TrimSpace(telling.Declared(m.Stage) + " " + telling.Material(rules.Matter{Nature: m.Nature, Species: m.Species, Material: m.Material}))
 }

@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -64,12 +65,7 @@ func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, beg
 	for _, begin := range begins {
 		elsewhere[begin.How]++
 	}
-	hows := make([]string, 0, len(elsewhere))
-	for how := range elsewhere {
-		hows = append(hows, how)
-	}
-	slices.Sort(hows)
-	for _, how := range hows {
+	for _, how := range slices.Sorted(maps.Keys(elsewhere)) {
 		if how != vocabulary.Word(custodyv1.Acquisition_ACQUISITION_PRODUCED) {
 			list.add("The record of %s begins with how it came to who registered it: %s. Who had it before is not recorded.", telling.Count(elsewhere[how], "item"), how)
 		}

@@ -410,14 +410,4 @@ func (s *Screener) doubts(f *Facts) []Doubt {
 	return doubts
 }
 
-var allCountries = func() []string {
-	var all []string
-	for a := 'A'; a <= 'Z'; a++ {
-		for b := 'A'; b <= 'Z'; b++ {
-			if code := string([]rune{a, b}); ledger.IsCountry(code) {
-				all = append(all, code)
-			}
-		}
-	}
-	return all
-}()
+var allCountries = ledger.Countries()

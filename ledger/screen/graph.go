@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -42,12 +43,7 @@ type Moved struct {
 // Item screens an item of a graph as of a time in unix milliseconds; 0: the day of the
 // policy, or if it names none the time that the graph was read at.
 func (s *Screener) Item(g *provenance.Graph, item *provenance.Item, asOf uint64) Result {
-	if asOf == 0 {
-		asOf = s.policy.AsOf
-	}
-	if asOf == 0 {
-		asOf = g.Time
-	}
+	asOf = cmp.Or(asOf, s.policy.AsOf, g.Time)
 	return s.parts(g, item, item.Parts(), Range{asOf, asOf}, false)
 }
 
@@ -183,7 +179,7 @@ func (r *reader) facts(part provenance.Part, c provenance.Component, when Range)
 // stones the largest is no less than the n-th part, and no more than all.
 func largest(m rules.Matter, c provenance.Component) Range {
 	switch {
-	case m.Material != custodyv1.Material_MATERIAL_DIAMOND && m.Material != custodyv1.Material_MATERIAL_GEM && m.Material != custodyv1.Material_MATERIAL_PEARL:
+	case !telling.IsStone(m.Material):
 		return Range{}
 	case m.Form == custodyv1.Form_FORM_SINGLE:
 		return Range{m.Mass, m.Mass}

@@ -50,7 +50,7 @@ func PartName(part provenance.Part) string {
 		count = Pieces(m)
 	}
 	if m.Nature != custodyv1.Nature_NATURE_NATURAL {
-		nature = declared(m.Nature)
+		nature = Declared(m.Nature)
 	}
 	cut := d.GetShape()
 	switch {
@@ -80,7 +80,7 @@ func Noun(m rules.Matter) string {
 		return m.Species + " stones"
 	case m.Material == custodyv1.Material_MATERIAL_GEM:
 		return m.Species
-	case isStone(m.Material) && m.Count > 1:
+	case IsStone(m.Material) && m.Count > 1:
 		return phrase(m.Species, vocabulary.Word(m.Material)+"s")
 	}
 	return phrase(m.Species, vocabulary.Word(m.Material))
@@ -113,7 +113,7 @@ func mainMetal(m rules.Matter) (main rules.Constituent) {
 
 // Stones lists the stones and pearls of an item, the largest first.
 func Stones(item *provenance.Item) []provenance.Part {
-	parts := slices.DeleteFunc(item.Parts(), func(p provenance.Part) bool { return !isStone(p.Matter.Material) })
+	parts := slices.DeleteFunc(item.Parts(), func(p provenance.Part) bool { return !IsStone(p.Matter.Material) })
 	each := func(p provenance.Part) uint64 { return p.Matter.Mass / uint64(max(p.Matter.Count, 1)) }
 	slices.SortStableFunc(parts, func(a, b provenance.Part) int { return cmp.Compare(each(b), each(a)) })
 	return parts

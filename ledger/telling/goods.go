@@ -17,13 +17,19 @@ func Weight(micrograms uint64, m custodyv1.Material) string {
 	if micrograms == 0 || micrograms > ledger.MassMicrogramsMax {
 		return strconv.FormatUint(micrograms/1_000_000, 10) + " g"
 	}
-	if isStone(m) {
-		return vocabulary.Format(micrograms, custodyv1.Unit_UNIT_CARAT)
-	}
-	return vocabulary.Format(micrograms, custodyv1.Unit_UNIT_GRAM)
+	return vocabulary.Format(micrograms, Unit(m))
 }
 
-func isStone(m custodyv1.Material) bool {
+// Unit is what the trade weighs a material in.
+func Unit(m custodyv1.Material) custodyv1.Unit {
+	if IsStone(m) {
+		return custodyv1.Unit_UNIT_CARAT
+	}
+	return custodyv1.Unit_UNIT_GRAM
+}
+
+// IsStone is true of diamonds, gems and pearls.
+func IsStone(m custodyv1.Material) bool {
 	return m == custodyv1.Material_MATERIAL_DIAMOND || m == custodyv1.Material_MATERIAL_GEM || m == custodyv1.Material_MATERIAL_PEARL
 }
 
@@ -31,7 +37,7 @@ func isStone(m custodyv1.Material) bool {
 func Goods(m rules.Matter) string {
 	switch {
 	case m.Form != custodyv1.Form_FORM_PIECE:
-		return phrase(form(m), declared(m.Stage), declared(m.Nature), noun(m))
+		return phrase(form(m), Declared(m.Stage), Declared(m.Nature), noun(m))
 	case m.Count > 1:
 		return fmt.Sprintf("%d equal pieces", m.Count)
 	}
@@ -43,14 +49,14 @@ func Goods(m rules.Matter) string {
 func Material(m rules.Matter, metals ...custodyv1.Metal) string {
 	var names []string
 	for _, metal := range metals {
-		names = append(names, declared(metal))
+		names = append(names, Declared(metal))
 	}
-	return phrase(declared(m.Nature), declared(m.Stage), cmp.Or(phrase(names...), m.Species, vocabulary.Word(m.Material)))
+	return phrase(Declared(m.Nature), Declared(m.Stage), cmp.Or(phrase(names...), m.Species, vocabulary.Word(m.Material)))
 }
 
 // Substance names a metal, or else a material.
 func Substance(m custodyv1.Material, metal custodyv1.Metal) string {
-	return cmp.Or(declared(metal), vocabulary.Word(m))
+	return cmp.Or(Declared(metal), vocabulary.Word(m))
 }
 
 // Pieces writes how many things the goods are: 12, about 300, or "" if nobody counted.
@@ -112,9 +118,47 @@ func alloy(m rules.Matter) string {
 func thousandths(part, whole uint64) uint64 { return (part*1000 + whole/2) / max(whole, 1) }
 
 // Grade gives "premium" or "standard" for a laboratory-grown diamond that has such a grade, and else "".
-func Grade(d *custodyv1.Description) string {
-	if d.GetGrade() == custodyv1.Grade_GRADE_UNSPECIFIED {
+func Grade(d *custodyv1.Description) string { return Declared(d.GetGrade()) }
+
+// Millimetres writes micrometres with at least two decimals.
+func Millimetres(um uint32) string {
+	return strings.TrimSuffix(fmt.Sprintf("%d.%03d", um/1000, um%1000), "0")
+}
+
+// Size writes the sides of a stone that were measured, with a sign between them; "" if none was.
+func Size(d *custodyv1.Description, by string, side func(um uint32) string) string {
+	var sides []string
+	for _, um := range []uint32{d.GetLengthUm(), d.GetWidthUm(), d.GetHeightUm()} {
+		if um > 0 {
+			sides = append(sides, side(um))
+		}
+	}
+	if sides == nil {
 		return ""
 	}
-	return vocabulary.Word(d.Grade)
+	return strings.Join(sides, by) + " mm"
+}
+
+// Described is what a registration, an output and a line of a bill have alike.
+type Described interface {
+	GetMaterial() custodyv1.Material
+	GetForm() custodyv1.Form
+	GetNature() custodyv1.Nature
+	GetStage() custodyv1.Stage
+	GetMass() *custodyv1.Mass
+	GetCount() uint32
+	GetCountBasis() custodyv1.CountBasis
+	GetComposition() []*custodyv1.Constituent
+	GetDescription() *custodyv1.Description
+}
+
+// MatterOf gives what such goods consist of, without their origin.
+func MatterOf(g Described) (m rules.Matter) {
+	m.Material, m.Form, m.Nature, m.Stage = g.GetMaterial(), g.GetForm(), g.GetNature(), g.GetStage()
+	m.Species, m.Mass = g.GetDescription().GetSpecies(), g.GetMass().GetMicrograms()
+	m.Count, m.CountBasis = g.GetCount(), g.GetCountBasis()
+	for _, c := range g.GetComposition() {
+		m.Composition = append(m.Composition, rules.Constituent{Metal: c.Metal, Micrograms: c.Micrograms})
+	}
+	return m
 }

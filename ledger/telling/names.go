@@ -29,7 +29,7 @@ func (n Names) Party(id ledger.PartyID) string {
 	}
 	if p, ok := n.Graph.Parties[id]; ok && n.InWords && !p.Association {
 		// The start of the id keeps two dealers of one country apart.
-		return fmt.Sprintf("a %s in %s (%.4s)", cmp.Or(declared(p.Role), "member"), inSentence(p.Country), id)
+		return fmt.Sprintf("a %s in %s (%.4s)", cmp.Or(Declared(p.Role), "member"), inSentence(p.Country), id)
 	}
 	return cmp.Or(n.Graph.Associations[id], id.String())
 }
@@ -83,7 +83,7 @@ func (n Names) Origin(c provenance.Component) string {
 }
 
 // Level is the word for how well a claim is shown.
-func Level(e custodyv1.Evidence) string { return cmp.Or(declared(e), "unknown") }
+func Level(e custodyv1.Evidence) string { return cmp.Or(Declared(e), "unknown") }
 
 var takesArticle = regexp.MustCompile(`^United |^Netherlands|^Philippines|Republic$|Islands$`)
 

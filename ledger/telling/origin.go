@@ -55,7 +55,7 @@ func groupByNoun(item *provenance.Item) (groups []nounGroup) {
 	}
 	for _, part := range parts {
 		g := nounGroup{noun: Noun(part.Matter), verb: "was"}
-		if isStone(part.Matter.Material) && part.Matter.Count > 1 {
+		if IsStone(part.Matter.Material) && part.Matter.Count > 1 {
 			g.verb = "were"
 			if slices.ContainsFunc(groups, func(single nounGroup) bool { return single.noun+"s" == g.noun }) {
 				g.noun = "other " + g.noun

@@ -60,8 +60,8 @@ func phrase(words ...string) string {
 	return strings.Join(strings.Fields(strings.Join(words, " ")), " ")
 }
 
-// declared is the word for a choice, or "" if none was made.
-func declared(choice protoreflect.Enum) string {
+// Declared is the word for a choice, or "" if none was made.
+func Declared(choice protoreflect.Enum) string {
 	if choice.Number() == 0 {
 		return ""
 	}

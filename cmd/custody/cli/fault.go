@@ -167,15 +167,7 @@ func (f fault) write(w io.Writer) {
 		fmt.Fprintf(w, "custody: %s\n", f.Message)
 	} else {
 		fmt.Fprintf(w, "custody: %s [%s]\n", f.Sentence, f.Reason)
-		var where []string
-		if f.Node != "" {
-			where = append(where, "node "+f.Node)
-		}
-		if f.Field != "" {
-			where = append(where, "at "+f.Field)
-		}
-		where = append(where, f.Message)
-		fmt.Fprintf(w, "  %s\n", strings.Join(where, ": "))
+		fmt.Fprintf(w, "  %s\n", words.Join(": ", words.After("node ", f.Node), words.After("at ", f.Field), f.Message))
 	}
 	for _, line := range []string{f.Happened, f.Hint} {
 		if line != "" {

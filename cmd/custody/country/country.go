@@ -55,13 +55,8 @@ func namesIn(tag language.Tag) map[string]string {
 	if namer == nil {
 		return found
 	}
-	for first := 'A'; first <= 'Z'; first++ {
-		for second := 'A'; second <= 'Z'; second++ {
-			code := string([]rune{first, second})
-			if region, err := language.ParseRegion(code); err == nil && ledger.IsCountry(code) {
-				found[strings.ToLower(namer.Name(region))] = code
-			}
-		}
+	for _, code := range ledger.Countries() {
+		found[strings.ToLower(namer.Name(language.MustParseRegion(code)))] = code
 	}
 	return found
 }

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 )
 
@@ -54,10 +55,7 @@ func FormatCarats(micrograms uint64) string {
 }
 
 // FormatMillimetres writes micrometres as millimetres with at least two decimals.
-func FormatMillimetres(micrometres uint32) string {
-	text := fmt.Sprintf("%d.%03d", micrometres/1_000, micrometres%1_000)
-	return strings.TrimSuffix(text, "0")
-}
+func FormatMillimetres(micrometres uint32) string { return telling.Millimetres(micrometres) }
 
 // FormatPercent writes parts in 10,000 as percents with at least one decimal.
 func FormatPercent(permyriad uint32) string {

@@ -68,7 +68,7 @@ func (word wording) event(body any) string {
 	case *custodyv1.PolicyApprove:
 		return "approved whose signatures make entries final"
 	case *custodyv1.ItemRegister:
-		return "registered " + Goods(b) + "; " + begins(b.Acquisition) + "; origin " + origins(b.Material, b.Origin)
+		return "registered " + Goods(b) + "; " + telling.Declared(b.Acquisition) + "; origin " + origins(b.Material, b.Origin)
 	case *custodyv1.ItemVoid:
 		return "took the registration back (" + word(b.Reason) + ")"
 	case *custodyv1.Transform:
@@ -157,17 +157,8 @@ func (word wording) offer(b *custodyv1.Offer) string {
 }
 
 func (word wording) attest(b *custodyv1.Attest) string {
-	text := "attested a " + word(b.Kind)
-	if b.Number != "" {
-		text += " " + b.Number
-	}
-	if b.Issuer != "" {
-		text += " of " + b.Issuer
-	}
-	text += ": " + ClaimsText(b.Claims)
-	if len(b.Countries) > 0 {
-		text += ", mined in " + telling.List(b.Countries, "or")
-	}
+	text := words.Join(" ", "attested a", word(b.Kind), b.Number, words.After("of ", b.Issuer))
+	text += ": " + ClaimsText(b.Claims) + words.After(", mined in ", telling.List(b.Countries, "or"))
 	if b.FoundCount > 0 {
 		text += fmt.Sprintf(", found %d %s", b.FoundCount, words.InFull(b.FoundNature))
 	}

@@ -16,23 +16,10 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// GoodsLike is what a registration, an output and a line of a bill have alike.
-type GoodsLike interface {
-	GetMaterial() custodyv1.Material
-	GetForm() custodyv1.Form
-	GetNature() custodyv1.Nature
-	GetStage() custodyv1.Stage
-	GetMass() *custodyv1.Mass
-	GetCount() uint32
-	GetCountBasis() custodyv1.CountBasis
-	GetComposition() []*custodyv1.Constituent
-	GetDescription() *custodyv1.Description
-}
-
 // Goods says in a few words what something is.
-func Goods(g GoodsLike) string {
+func Goods(g telling.Described) string {
 	d := g.GetDescription()
-	m := matterOf(g)
+	m := telling.MatterOf(g)
 	parts := []string{material(m)}
 	switch form := g.GetForm(); {
 	case form == custodyv1.Form_FORM_COUNTED_PARCEL:
@@ -45,20 +32,8 @@ func Goods(g GoodsLike) string {
 		parts[0] = words.Of(form) + ", " + parts[0]
 	}
 	parts = append(parts, fmt.Sprintf("%s (%s)", massText(g.GetMaterial(), g.GetMass().GetMicrograms()), words.Of(g.GetMass().GetBasis())))
-	for _, named := range []struct{ name, value string }{{"", d.GetShape()}, {"cut ", d.GetCut()}, {"colour ", d.GetColour()}, {"clarity ", d.GetClarity()}, {"grade ", telling.Grade(d)}} {
-		if named.value != "" {
-			parts = append(parts, named.name+named.value)
-		}
-	}
-	var lengths []string
-	for _, um := range []uint32{d.GetLengthUm(), d.GetWidthUm(), d.GetHeightUm()} {
-		if um != 0 {
-			lengths = append(lengths, measure.FormatMillimetres(um))
-		}
-	}
-	if len(lengths) > 0 {
-		parts = append(parts, strings.Join(lengths, " x ")+" mm")
-	}
+	parts = append(parts, d.GetShape(), words.After("cut ", d.GetCut()), words.After("colour ", d.GetColour()),
+		words.After("clarity ", d.GetClarity()), words.After("grade ", telling.Grade(d)), telling.Size(d, " x ", telling.Millimetres))
 	for _, part := range []struct {
 		name  string
 		value uint32
@@ -67,14 +42,13 @@ func Goods(g GoodsLike) string {
 			parts = append(parts, fmt.Sprintf("%s %s %%", part.name, measure.FormatPercent(part.value)))
 		}
 	}
-	return strings.Join(parts, ", ")
+	return words.Join(", ", parts...)
 }
 
 // massText prints a mass in the unit that its trade uses: carats for stones and
 // pearls, grams for all else.
 func massText(material custodyv1.Material, micrograms uint64) string {
-	switch material {
-	case custodyv1.Material_MATERIAL_DIAMOND, custodyv1.Material_MATERIAL_GEM, custodyv1.Material_MATERIAL_PEARL:
+	if telling.IsStone(material) {
 		return measure.FormatCarats(micrograms) + " ct"
 	}
 	return vocabulary.Format(micrograms, custodyv1.Unit_UNIT_GRAM)
@@ -104,21 +78,10 @@ func material(m rules.Matter) string {
 func origins(material custodyv1.Material, components []*custodyv1.OriginComponent) string {
 	var parts []string
 	for _, o := range components {
-		text := words.InFull(o.Kind)
-		if len(o.Countries) > 0 {
-			text += " in " + telling.List(o.Countries, "or")
-		}
-		if o.Mine != "" {
-			text += ", mine " + o.Mine
-		}
-		if o.Producer != "" {
-			text += ", producer " + o.Producer
-		}
+		text := words.Join(" ", words.Of(o.Metal), words.InFull(o.Kind), words.After("in ", telling.List(o.Countries, "or")))
+		text += words.After(", mine ", o.Mine) + words.After(", producer ", o.Producer)
 		if o.StateOwnership != 0 {
 			text += ", state ownership " + words.Of(o.StateOwnership) + " on " + telling.Moment(o.OwnershipAsOfMs)
-		}
-		if o.Metal != 0 {
-			text = words.Of(o.Metal) + " " + text
 		}
 		if len(components) > 1 {
 			text = massText(material, o.Micrograms) + " " + text
@@ -126,21 +89,6 @@ func origins(material custodyv1.Material, components []*custodyv1.OriginComponen
 		parts = append(parts, text+" (stated)")
 	}
 	return strings.Join(parts, "; ")
-}
-
-// begins says how the goods came to whoever registered them.
-func begins(a custodyv1.Acquisition) string {
-	switch a {
-	case custodyv1.Acquisition_ACQUISITION_PRODUCED:
-		return "produced"
-	case custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER:
-		return "bought from a non-member"
-	case custodyv1.Acquisition_ACQUISITION_STOCK_BEFORE_JOINING:
-		return "stock held before joining"
-	case custodyv1.Acquisition_ACQUISITION_TRADE_IN:
-		return "trade-in"
-	}
-	return words.Of(a)
 }
 
 // Party prints a party id given as bytes by a node.
@@ -178,20 +126,10 @@ func Portion(p *custodyv1.Portion) string {
 }
 
 // Name calls goods what a dealer would: oval diamond 0.72 ct F VS2.
-func Name(g GoodsLike) string {
-	m := matterOf(g)
+func Name(g telling.Described) string {
+	m := telling.MatterOf(g)
 	if m.Form == custodyv1.Form_FORM_PIECE {
 		return telling.Goods(m) + " of " + telling.TagWeight(m.Mass, m.Material)
 	}
 	return telling.PartName(provenance.Part{Matter: m, Item: &provenance.Item{Described: provenance.Described{Description: g.GetDescription()}}})
-}
-
-func matterOf(g GoodsLike) (m rules.Matter) {
-	m.Material, m.Form, m.Nature, m.Stage = g.GetMaterial(), g.GetForm(), g.GetNature(), g.GetStage()
-	m.Species, m.Mass = g.GetDescription().GetSpecies(), g.GetMass().GetMicrograms()
-	m.Count, m.CountBasis = g.GetCount(), g.GetCountBasis()
-	for _, c := range g.GetComposition() {
-		m.Composition = append(m.Composition, rules.Constituent{Metal: c.Metal, Micrograms: c.Micrograms})
-	}
-	return m
 }

@@ -90,7 +90,7 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 	}
 	components := v.Matter.GetOrigin()
 	if v.Registration != nil {
-		r.Begins, r.Reference = begins(v.Registration.Acquisition), fmt.Sprintf("%x", v.Registration.Reference)
+		r.Begins, r.Reference = telling.Declared(v.Registration.Acquisition), fmt.Sprintf("%x", v.Registration.Reference)
 		if v.Matter.GetForm() == 0 {
 			components = v.Registration.Origin
 		}
@@ -230,10 +230,7 @@ func (o offerReport) state() string {
 	if o.Until != 0 {
 		text += "; " + o.Mode + " until " + telling.Moment(o.Until)
 	}
-	if o.Part != "" {
-		text += "; of it " + o.Part
-	}
-	return text
+	return text + words.After("; of it ", o.Part)
 }
 
 // Phrase is text about goods that programs match too: in JSON it keeps the short form lab-grown.
@@ -246,17 +243,9 @@ func (p Phrase) MarshalText() ([]byte, error) {
 }
 
 // Warnings says what is wrong with an item.
-func Warnings(v *custodyv1.ItemView) (warnings []string) {
-	for _, w := range []struct {
-		holds bool
-		text  string
-	}{
-		{v.Lost, "reported lost"}, {v.Stolen, "reported stolen"}, {v.Damaged, "reported damaged"},
-		{len(v.Disputes) > 0, "disputed: title and matter rest until a ruling"}, {len(v.Holds) > 0, "held for an authority: it does not move"},
-	} {
-		if w.holds {
-			warnings = append(warnings, w.text)
-		}
-	}
-	return warnings
+func Warnings(v *custodyv1.ItemView) []string {
+	return applying(
+		clause{v.Lost, "reported lost"}, clause{v.Stolen, "reported stolen"}, clause{v.Damaged, "reported damaged"},
+		clause{len(v.Disputes) > 0, "disputed: title and matter rest until a ruling"},
+		clause{len(v.Holds) > 0, "held for an authority: it does not move"})
 }

@@ -66,12 +66,13 @@ type clause struct {
 	text    string
 }
 
-func clauses(all ...clause) string {
-	var texts []string
+func clauses(all ...clause) string { return telling.List(applying(all...), "and") }
+
+func applying(all ...clause) (texts []string) {
 	for _, c := range all {
 		if c.applies {
 			texts = append(texts, c.text)
 		}
 	}
-	return telling.List(texts, "and")
+	return texts
 }

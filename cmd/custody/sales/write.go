@@ -41,19 +41,12 @@ func (r *Records) Text(w io.Writer) {
 
 // Summary gives the number of sales and their sums.
 func (c *Customer) Summary() string {
-	return words.Join(", ", telling.Count(len(c.Sales), "sale"), telling.List(c.Total, "and"), after("in cash ", telling.List(c.Cash, "and")))
+	return words.Join(", ", telling.Count(len(c.Sales), "sale"), telling.List(c.Total, "and"), words.After("in cash ", telling.List(c.Cash, "and")))
 }
 
 // Remarks gives what is noted beside goods, price and payments.
 func (s Sale) Remarks() string {
-	return words.Join("; ", after("invoice ", s.Invoice), s.Address, s.Note, after("taken back ", s.TakenBack))
-}
-
-func after(label, value string) string {
-	if value == "" {
-		return ""
-	}
-	return label + value
+	return words.Join("; ", words.After("invoice ", s.Invoice), s.Address, s.Note, words.After("taken back ", s.TakenBack))
 }
 
 var columns = []sheet.Column{

@@ -115,7 +115,7 @@ func (f *fetched) describe() {
 		parts = append(parts, readable.Name(line))
 	}
 	f.Stone = readable.Name(g)
-	if strings.HasSuffix(telling.Weight(g.Mass.GetMicrograms(), g.Material), "ct") {
+	if telling.IsStone(g.Material) {
 		f.Micrograms = g.Mass.GetMicrograms()
 	}
 	if keywords = append(keywords, parts...); len(parts) > 0 {

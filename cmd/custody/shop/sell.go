@@ -85,7 +85,7 @@ func (s *Shop) addSale(a *Action, to Sale) error {
 			return err
 		}
 	}
-	a.say("Sell", "Sold", "to", cmp.Or(words.OneLine(to.Customer), "a customer"), forPrice(to.Price))
+	a.say("Sell", "Sold", "to", cmp.Or(words.OneLine(to.Customer), "a customer"), words.After("for ", words.OneLine(to.Price)))
 	if s.Book.Absent() && to.Customer == "" && !to.hasDetails() {
 		return nil // there is nothing to lose
 	}

@@ -41,7 +41,7 @@ func (s *Shop) Send(ctx context.Context, t Target, o Sending) (*Action, error) {
 			o.ExpiresAt = o.Until.Add(-min(term/10, time.Minute))
 		}
 	}
-	a.say("Send", "Sent", "to", n.party(o.To), n.terms(o.Mode, o.Until, o.Part), forPrice(o.Price))
+	a.say("Send", "Sent", "to", n.party(o.To), n.terms(o.Mode, o.Until, o.Part), words.After("for ", words.OneLine(o.Price)))
 	a.done += " The answer is due by " + n.deadline(o.ExpiresAt) + "."
 	a.Due = o.ExpiresAt
 	a.private[custodyv1.PrivateField_PRIVATE_FIELD_PRICE] = o.Price
@@ -76,13 +76,6 @@ func (n namer) checkTerm(o Sending, l *Line) error {
 		return refusal(ends+", but you have them "+l.Status+".", "Choose an earlier --until.")
 	}
 	return nil
-}
-
-func forPrice(price string) string {
-	if price == "" {
-		return ""
-	}
-	return "for " + words.OneLine(price)
 }
 
 // otherSide gives the receiver where a mode leaves no choice.

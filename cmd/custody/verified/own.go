@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -246,14 +247,12 @@ func (g *gathering) shownMatters(ctx context.Context, id ledger.ItemID) (matters
 
 // matterOf reads of a view what books weigh.
 func matterOf(id ledger.ItemID, view *custodyv1.MatterView) rules.Matter {
-	m := rules.Matter{
-		Item: id, Material: view.GetMaterial(), Form: view.GetForm(), Mass: view.GetMicrograms(), Count: view.GetCount(),
-		Composition: constituents(view.GetComposition()),
+	m := rules.Matter{Item: id, Material: view.GetMaterial(), Form: view.GetForm(), Mass: view.GetMicrograms(), Count: view.GetCount()}
+	for _, c := range view.GetComposition() {
+		m.Composition = append(m.Composition, rules.Constituent{Metal: c.Metal, Micrograms: c.Micrograms})
 	}
 	for _, line := range view.GetBill() {
-		m.Bill = append(m.Bill, rules.Matter{
-			Material: line.Material, Form: line.Form, Mass: line.Mass.GetMicrograms(), Count: line.Count, Composition: constituents(line.Composition),
-		})
+		m.Bill = append(m.Bill, telling.MatterOf(line))
 	}
 	for _, child := range view.GetChildren() {
 		if len(child) == len(ledger.ItemID{}) {
@@ -261,11 +260,4 @@ func matterOf(id ledger.ItemID, view *custodyv1.MatterView) rules.Matter {
 		}
 	}
 	return m
-}
-
-func constituents(list []*custodyv1.Constituent) (metals []rules.Constituent) {
-	for _, c := range list {
-		metals = append(metals, rules.Constituent{Metal: c.Metal, Micrograms: c.Micrograms})
-	}
-	return metals
 }

@@ -37,3 +37,11 @@ func Quote(text string) string {
 func OneLine(text string) string {
 	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) }), " ")
 }
+
+// After puts a label before a value, unless that is empty.
+func After(label, value string) string {
+	if value == "" {
+		return ""
+	}
+	return label + value
+}

@@ -151,15 +151,7 @@ func stoneFacts(stone provenance.Part) (facts look.Facts) {
 	facts.Add("Clarity", d.GetClarity())
 	facts.Add("Grade", telling.Grade(d))
 	facts.Add("Cut", telling.Capital(d.GetCut()))
-	var sides []string
-	for _, um := range []uint32{d.GetLengthUm(), d.GetWidthUm(), d.GetHeightUm()} {
-		if um > 0 {
-			sides = append(sides, strings.TrimSuffix(fmt.Sprintf("%d.%03d", um/1000, um%1000), "0"))
-		}
-	}
-	if len(sides) > 0 {
-		facts.Add("Size", strings.Join(sides, " × ")+" mm")
-	}
+	facts.Add("Size", telling.Size(d, " × ", telling.Millimetres))
 	return facts
 }
 

@@ -257,11 +257,11 @@ func (d *Document) matrix(items []*provenance.Item) {
 		d.Matrix = append(d.Matrix, MatrixRow{vocabulary.Word(metal), text(0), text(1), text(2), text(3), text(4)})
 		precious = precious || slices.Contains(covered, metal)
 		if sums[4] > 0 && slices.Contains(covered, metal) {
-			d.Warnings = append(d.Warnings, fmt.Sprintf("the origin of %s of %s is not known: no standard has a column for it", text(4), vocabulary.Word(metal)))
+			d.warn("the origin of %s of %s is not known: no standard has a column for it", text(4), vocabulary.Word(metal))
 		}
 	}
 	if !precious {
-		d.Warnings = append(d.Warnings, "there is no gold, silver or platinum metal in these goods: a chain of custody of metals does not cover them")
+		d.warn("there is no gold, silver or platinum metal in these goods: a chain of custody of metals does not cover them")
 	}
 }
 
@@ -299,11 +299,11 @@ func (d *Document) warranty(g *provenance.Graph, items []*provenance.Item, p Par
 	d.party(g, "Buyer", p.To, d.details.Customer)
 	d.lines(items, naturalDiamond)
 	if len(d.Lines) == 0 {
-		d.Warnings = append(d.Warnings, "there is no natural diamond in these goods: such a warranty is not for them")
+		d.warn("there is no natural diamond in these goods: such a warranty is not for them")
 	}
 	for _, item := range items {
 		if !warranted(item) {
-			d.Warnings = append(d.Warnings, fmt.Sprintf("item %s: no warranty that the seller received for it, or for what it was made of, is on the record", d.itemName(item)))
+			d.warn("item %s: no warranty that the seller received for it, or for what it was made of, is on the record", d.itemName(item))
 		}
 	}
 	d.Statement = warrantyText

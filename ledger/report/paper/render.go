@@ -1,6 +1,7 @@
 package paper
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 )
@@ -60,11 +61,7 @@ func (d *Document) Text(w io.Writer) {
 
 func fields(w io.Writer, fields []Field) {
 	for _, f := range fields {
-		value := f.Value
-		if value == "" {
-			value = blank
-		}
-		fmt.Fprintf(w, "%-45s %s\n", f.Label, value)
+		fmt.Fprintf(w, "%-45s %s\n", f.Label, cmp.Or(f.Value, blank))
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -293,13 +294,7 @@ func (b *Book) transform(a provenance.Applied, body *custodyv1.Transform, delta 
 	rest := maps.Clone(delta)
 	for _, line := range body.Additions {
 		added := amounts{}
-		if line.Material == custodyv1.Material_MATERIAL_METAL {
-			for _, c := range line.Composition {
-				added[Substance{line.Material, c.Metal}] += int64(c.Micrograms)
-			}
-		} else {
-			added[Substance{Material: line.Material}] += int64(line.Mass.GetMicrograms())
-		}
+		weigh(added, telling.MatterOf(line))
 		for s, m := range added {
 			b.account(s).Added += uint64(m)
 		}

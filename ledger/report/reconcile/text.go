@@ -5,24 +5,15 @@ import (
 	"io"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-func (s Substance) String() string {
-	if s.Metal != 0 {
-		return vocabulary.Word(s.Metal)
-	}
-	return vocabulary.Word(s.Material)
-}
+func (s Substance) String() string { return telling.Substance(s.Material, s.Metal) }
 
 // mass writes what a person weighs a substance in.
 func (s Substance) mass(micrograms uint64) string {
-	unit := custodyv1.Unit_UNIT_CARAT
-	if s.Material == custodyv1.Material_MATERIAL_METAL || s.Material == custodyv1.Material_MATERIAL_OTHER {
-		unit = custodyv1.Unit_UNIT_GRAM
-	}
-	return vocabulary.Format(micrograms, unit)
+	return vocabulary.Format(micrograms, telling.Unit(s.Material))
 }
 
 // Text writes the statement for a terminal.

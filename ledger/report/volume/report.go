@@ -1,5 +1,7 @@
 package volume
 
+import "github.com/custodyledger/custodyledger/ledger/telling"
+
 // Report is a table as programs read it, masses in micrograms.
 type Report struct {
 	PartiesMin int            `json:"parties_min"`
@@ -30,14 +32,14 @@ type ReportMarked struct {
 func (t *Table) Report() *Report {
 	r := &Report{PartiesMin: PartiesMin, Rows: []ReportRow{}, Findings: []ReportMarked{}}
 	for _, row := range t.Rows {
-		out := ReportRow{Material: substance(row.Material, row.Metal), Countries: row.Countries, Year: row.Year, Produced: row.Produced, LeftOut: row.Suppressed}
+		out := ReportRow{Material: telling.Substance(row.Material, row.Metal), Countries: row.Countries, Year: row.Year, Produced: row.Produced, LeftOut: row.Suppressed}
 		if !row.Suppressed {
 			out.Micrograms = &row.Micrograms
 		}
 		r.Rows = append(r.Rows, out)
 	}
 	for _, f := range t.Findings {
-		r.Findings = append(r.Findings, ReportMarked{substance(f.Material, f.Metal), f.Country, f.Year, f.Mined, f.String()})
+		r.Findings = append(r.Findings, ReportMarked{telling.Substance(f.Material, f.Metal), f.Country, f.Year, f.Mined, f.String()})
 	}
 	return r
 }

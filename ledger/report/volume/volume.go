@@ -30,6 +30,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -149,7 +150,7 @@ type Finding struct {
 
 func (f Finding) String() string {
 	return fmt.Sprintf("more %s of %s was registered as produced in %d than the %s that the reference table has as mined there",
-		substance(f.Material, f.Metal), f.Country, f.Year, mass(f.Material, f.Mined))
+		telling.Substance(f.Material, f.Metal), f.Country, f.Year, mass(f.Material, f.Mined))
 }
 
 // Table is what is published.
@@ -288,17 +289,14 @@ func parseRow(row []string) (Mined, uint64, error) {
 func (t *Table) Text(w io.Writer) {
 	fmt.Fprintf(w, "%-12s %-16s %-6s %-10s %s\n", "material", "countries", "year", "how", "registered")
 	for _, r := range t.Rows {
-		countries, how, amount := r.Countries, "otherwise", mass(r.Material, r.Micrograms)
-		if countries == "" {
-			countries = "unknown"
-		}
+		countries, how, amount := cmp.Or(r.Countries, "unknown"), "otherwise", mass(r.Material, r.Micrograms)
 		if r.Produced {
 			how = "produced"
 		}
 		if r.Suppressed {
 			amount = fmt.Sprintf("left out: fewer than %d parties", PartiesMin)
 		}
-		fmt.Fprintf(w, "%-12s %-16s %-6d %-10s %s\n", substance(r.Material, r.Metal), countries, r.Year, how, amount)
+		fmt.Fprintf(w, "%-12s %-16s %-6d %-10s %s\n", telling.Substance(r.Material, r.Metal), countries, r.Year, how, amount)
 	}
 	for _, f := range t.Findings {
 		fmt.Fprintf(w, "FINDING: %s\n", f)
@@ -308,16 +306,6 @@ func (t *Table) Text(w io.Writer) {
 	}
 }
 
-func substance(material custodyv1.Material, metal custodyv1.Metal) string {
-	if metal != 0 {
-		return vocabulary.Word(metal)
-	}
-	return vocabulary.Word(material)
-}
-
 func mass(material custodyv1.Material, micrograms uint64) string {
-	if material == custodyv1.Material_MATERIAL_METAL || material == custodyv1.Material_MATERIAL_OTHER {
-		return vocabulary.Format(micrograms, custodyv1.Unit_UNIT_GRAM)
-	}
-	return vocabulary.Format(micrograms, custodyv1.Unit_UNIT_CARAT)
+	return vocabulary.Format(micrograms, telling.Unit(material))
 }
