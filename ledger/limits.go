@@ -1,7 +1,5 @@
 package ledger
 
-import "time"
-
 // Limits of the format. Each holds inclusively and is tested at the limit and
 // one past it.
 const (
@@ -57,16 +55,4 @@ const (
 	MassMicrogramsMax = 9_000_000_000_000_000
 	// PiecesMax is the largest count of a parcel.
 	PiecesMax = 1_000_000_000
-
-	// NotAfterMax is how far past its recorded time an event's not_after may lie.
-	NotAfterMax = 90 * 24 * time.Hour
-	// NotAfterDefault is what clients put in unless told otherwise.
-	NotAfterDefault = 7 * 24 * time.Hour
-	// OccurredAheadMax is how far an event's own time may run ahead of the ledger's,
-	// and so how far one on an item may lie behind the one before it.
-	OccurredAheadMax = 5 * time.Minute
-	// OfferTermMax is how far past its recorded time an offer may expire.
-	OfferTermMax = 366 * 24 * time.Hour
-	// MemoTermMax is how far past its recorded time a memo may end.
-	MemoTermMax = 5 * 366 * 24 * time.Hour
 )

@@ -33,13 +33,13 @@ func values[E interface {
 // wordsOf reads a list of words out of the table of fields, which keeps it to itself.
 func wordsOf(t *testing.T, name string) []string {
 	t.Helper()
-	source, err := os.ReadFile("../fields.go")
+	source, err := os.ReadFile("../shapesandgrades.go")
 	if err != nil {
 		t.Fatal(err)
 	}
 	found := regexp.MustCompile(`\b` + name + `\s*= "([^"]*)"`).FindSubmatch(source)
 	if found == nil {
-		t.Fatalf("../fields.go has no %s", name)
+		t.Fatalf("../shapesandgrades.go has no %s", name)
 	}
 	return strings.Fields(string(found[1]))
 }

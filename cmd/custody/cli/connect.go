@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"net"
+	"reflect"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/profile"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -145,4 +147,53 @@ func (a *App) PartyOf(args []string) (ledger.PartyID, error) {
 		return ledger.PartyID{}, fmt.Errorf("key %s names no party: say --party ID, or have the key added with 'custody key add'", a.KeyPath)
 	}
 	return file.Party, nil
+}
+
+// answeredCounts is for how long commands begin at the node that answered last. Then the
+// one of the own association is tried first again, which may be back: another one learns
+// who asks.
+const answeredCounts = 10 * time.Minute
+
+func (a *App) lastAnswered(last profile.Nodes) string {
+	if age := a.Now().Sub(last.Since); age < 0 || age > answeredCounts {
+		return ""
+	}
+	return last.Answered
+}
+
+// remember keeps the members and where their nodes were reached, so that the next command finds them at once.
+func (a *App) remember() {
+	folder, err := a.Home()
+	if err != nil {
+		return
+	}
+	for _, c := range a.clients {
+		// Both are hints: without them the search takes longer.
+		_ = a.KeepMembers(c.genesis, c.Members())
+		before := profile.LoadNodes(folder, c.LedgerID())
+		if now := a.nodesAfter(c, before); !reflect.DeepEqual(now, before) {
+			_ = profile.SaveNodes(folder, c.LedgerID(), now)
+		}
+	}
+}
+
+func (a *App) nodesAfter(c madeClient, n profile.Nodes) profile.Nodes {
+	if asked := c.MembersAsked(); asked.After(n.MembersAsked) || n.MembersAsked.After(a.Now()) {
+		n.MembersAsked = asked
+	}
+	if !c.searches || c.Answered() == "" {
+		return n
+	}
+	if c.Answered() != a.lastAnswered(n) {
+		n.Answered, n.Since = c.Answered(), a.Now()
+	}
+	if learned := c.Learned(); len(learned) > 0 {
+		n.Known = learned
+	}
+	if recoveries := len(c.Members().Recoveries); recoveries > n.Recoveries {
+		n.Final, n.Recoveries = c.FinalSeen(), recoveries
+	} else if recoveries == n.Recoveries {
+		n.Final = max(n.Final, c.FinalSeen())
+	}
+	return n
 }

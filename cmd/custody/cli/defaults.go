@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"cmp"
+	"fmt"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -45,3 +47,38 @@ func splitList(text string) []string {
 
 // Home gives the settings folder, which need not exist.
 func (a *App) Home() (string, error) { return profile.Folder(a.Env) }
+
+// chooseProfile fills in what the command line and the environment leave open: from the
+// chosen profile, or the genesis file in the current folder.
+func (a *App) chooseProfile() error {
+	if a.GenesisPath != "" && a.ProfileName == "" {
+		return nil
+	}
+	folder, err := a.Home()
+	if err == nil {
+		var chosen *profile.Profile
+		if chosen, err = profile.Choose(folder, a.ProfileName); chosen != nil {
+			if a.Discreet {
+				chosen = chosen.Discreet(folder)
+			}
+			a.Profile, a.Discreet = chosen, a.Discreet || chosen.DiscreetOf != ""
+			a.GenesisPath = cmp.Or(a.GenesisPath, chosen.GenesisPath())
+			a.KeyPath = cmp.Or(a.KeyPath, chosen.KeyPath())
+		}
+	}
+	if a.ProfileName != "" {
+		if err != nil {
+			return fmt.Errorf("--profile: %w", err)
+		}
+		return nil
+	}
+	if a.Profile == nil {
+		a.unchosen = err
+		if a.KeyPath != "" && isFile(a.KeyPath+GenesisSuffix) {
+			a.GenesisPath = a.KeyPath + GenesisSuffix
+		} else if isFile(genesisHere) {
+			a.GenesisPath = genesisHere
+		}
+	}
+	return nil
+}

@@ -1,14 +1,11 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
-	"fmt"
 	"net"
 	"net/netip"
-	"reflect"
 	"strings"
 	"time"
 
@@ -117,88 +114,4 @@ func isLocal(address string) bool {
 	}
 	at, err := netip.ParseAddr(host)
 	return host == "localhost" || err == nil && at.IsLoopback()
-}
-
-// answeredCounts is for how long commands begin at the node that answered last. Then the
-// one of the own association is tried first again, which may be back: another one learns
-// who asks.
-const answeredCounts = 10 * time.Minute
-
-func (a *App) lastAnswered(last profile.Nodes) string {
-	if age := a.Now().Sub(last.Since); age < 0 || age > answeredCounts {
-		return ""
-	}
-	return last.Answered
-}
-
-// remember keeps the members and where their nodes were reached, so that the next command finds them at once.
-func (a *App) remember() {
-	folder, err := a.Home()
-	if err != nil {
-		return
-	}
-	for _, c := range a.clients {
-		// Both are hints: without them the search takes longer.
-		_ = a.KeepMembers(c.genesis, c.Members())
-		before := profile.LoadNodes(folder, c.LedgerID())
-		if now := a.nodesAfter(c, before); !reflect.DeepEqual(now, before) {
-			_ = profile.SaveNodes(folder, c.LedgerID(), now)
-		}
-	}
-}
-
-func (a *App) nodesAfter(c madeClient, n profile.Nodes) profile.Nodes {
-	if asked := c.MembersAsked(); asked.After(n.MembersAsked) || n.MembersAsked.After(a.Now()) {
-		n.MembersAsked = asked
-	}
-	if !c.searches || c.Answered() == "" {
-		return n
-	}
-	if c.Answered() != a.lastAnswered(n) {
-		n.Answered, n.Since = c.Answered(), a.Now()
-	}
-	if learned := c.Learned(); len(learned) > 0 {
-		n.Known = learned
-	}
-	if recoveries := len(c.Members().Recoveries); recoveries > n.Recoveries {
-		n.Final, n.Recoveries = c.FinalSeen(), recoveries
-	} else if recoveries == n.Recoveries {
-		n.Final = max(n.Final, c.FinalSeen())
-	}
-	return n
-}
-
-// chooseProfile fills in what the command line and the environment leave open: from the
-// chosen profile, or the genesis file in the current folder.
-func (a *App) chooseProfile() error {
-	if a.GenesisPath != "" && a.ProfileName == "" {
-		return nil
-	}
-	folder, err := a.Home()
-	if err == nil {
-		var chosen *profile.Profile
-		if chosen, err = profile.Choose(folder, a.ProfileName); chosen != nil {
-			if a.Discreet {
-				chosen = chosen.Discreet(folder)
-			}
-			a.Profile, a.Discreet = chosen, a.Discreet || chosen.DiscreetOf != ""
-			a.GenesisPath = cmp.Or(a.GenesisPath, chosen.GenesisPath())
-			a.KeyPath = cmp.Or(a.KeyPath, chosen.KeyPath())
-		}
-	}
-	if a.ProfileName != "" {
-		if err != nil {
-			return fmt.Errorf("--profile: %w", err)
-		}
-		return nil
-	}
-	if a.Profile == nil {
-		a.unchosen = err
-		if a.KeyPath != "" && isFile(a.KeyPath+GenesisSuffix) {
-			a.GenesisPath = a.KeyPath + GenesisSuffix
-		} else if isFile(genesisHere) {
-			a.GenesisPath = genesisHere
-		}
-	}
-	return nil
 }

@@ -2,13 +2,8 @@ package page
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
-	"io"
-	"net/http"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -17,9 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 )
-
-// valueBytesMax bounds what is typed into one field.
-const valueBytesMax = 4 << 10
 
 // filled is a form with what was entered.
 type filled struct {
@@ -72,40 +64,6 @@ func (v *visit) showForm() error {
 		return err
 	}
 	return v.render("form", f.Title, f)
-}
-
-// posted reads a form that was sent, and the content of its file, of which it has at most one.
-func (v *visit) posted() (f filled, upload []byte, err error) {
-	if err := v.r.ParseMultipartForm(requestBytesMax); err != nil && !errors.Is(err, http.ErrNotMultipart) {
-		return f, nil, fmt.Errorf("the form did not arrive whole (%w); try again, with a smaller file if it has one", err)
-	}
-	if f, err = v.blank(v.r.PathValue("form"), v.r.PostFormValue("item")); err != nil {
-		return f, nil, err
-	}
-	f.Values = map[string]string{"prev": v.r.PostFormValue("prev")}
-	for _, field := range f.Fields {
-		value := words.OneLine(v.r.PostFormValue(field.Name))
-		if field.Type == "file" { // never a path on this computer
-			value, upload, err = v.uploaded(field.Name)
-		}
-		if err != nil || len(value) > valueBytesMax {
-			return f, nil, cmp.Or(err, fmt.Errorf("%s is too long: expected at most %d bytes", field.Label, valueBytesMax))
-		}
-		f.Values[field.Name] = value
-	}
-	return f, upload, nil
-}
-
-var notInFileName = regexp.MustCompile(`[^\pL\pN ._-]|^\.+`)
-
-func (v *visit) uploaded(field string) (name string, content []byte, err error) {
-	file, header, err := v.r.FormFile(field)
-	if err != nil {
-		return "", nil, nil // none was chosen
-	}
-	defer file.Close()
-	content, err = io.ReadAll(file)
-	return notInFileName.ReplaceAllString(header.Filename, "_"), content, err
 }
 
 // Entered lists what a person at the computer confirms.

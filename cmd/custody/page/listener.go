@@ -10,16 +10,10 @@ import (
 	"net/netip"
 	"strings"
 	"sync/atomic"
-
-	"github.com/custodyledger/custodyledger/cmd/custody/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/stock"
 )
 
-const (
-	pagePolicy = "default-src 'none'; style-src 'unsafe-inline'; img-src 'self' data:; script-src 'self'; connect-src 'self'; " +
-		"frame-src 'self'; form-action 'self'; base-uri 'self'; frame-ancestors 'self'"
-	requestBytesMax = max(stock.FileBytesMax, book.PictureBytesMax) + 1<<20
-)
+const pagePolicy = "default-src 'none'; style-src 'unsafe-inline'; img-src 'self' data:; script-src 'self'; connect-src 'self'; " +
+	"frame-src 'self'; form-action 'self'; base-uri 'self'; frame-ancestors 'self'"
 
 // entrance is one listener with its secret: the computer's, or the phone's. The secret is the
 // start of every path. A cookie would also go to every other port of this computer.
@@ -66,7 +60,7 @@ func (e *entrance) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case !e.fromOwnPage(r):
 		http.Error(w, "Other sites may not open this page. Paste its address into the address bar.", http.StatusForbidden)
 	case startsWith(r.URL.Path, e.base):
-		r.Body = http.MaxBytesReader(w, r.Body, requestBytesMax)
+		r.Body = http.MaxBytesReader(w, r.Body, uploadBytesMax)
 		e.routes.ServeHTTP(w, r)
 	case startsWith(r.URL.Path+"/", e.base), startsWith(r.URL.Path, e.ticket) && !e.redeemed.Swap(true):
 		http.Redirect(w, r, e.base, http.StatusSeeOther)
