@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"image"
@@ -19,6 +20,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/xuri/excelize/v2"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/profile"
@@ -405,4 +407,16 @@ func TestLargeStockPage(t *testing.T) {
 	measure("search", "stock?q=1.7+oval")
 	d.types("sell", "NG-7", "--yes")
 	measure("first page after a sale", "")
+}
+
+// scriptPageShows waits until the first page has a text. The file has what 'custody open' printed.
+func scriptPageShows(ts *testscript.TestScript, _ bool, args []string) {
+	await(ts, "the page to show "+args[1], func(context.Context) bool {
+		var d pageDealer
+		if printed, _ := os.ReadFile(ts.MkAbs(args[0])); json.Unmarshal(printed, &d) != nil {
+			return false
+		}
+		_, body := pageGet(d.Address)
+		return strings.Contains(body, args[1])
+	})
 }

@@ -70,6 +70,7 @@ func runTests(m *testing.M) int {
 //	editfile FILE OLD NEW      replaces text in a file
 //	copytree FROM TO           copies a folder
 //	cutlines FILE N            keeps the first N lines of a file
+//	pageshows FILE TEXT        waits for a text on the page whose address is in the file
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	dir, err := filepath.Abs("testdata")
@@ -91,6 +92,7 @@ func TestScripts(t *testing.T) {
 			"ports": scriptPorts, "ready": scriptReady, "network": scriptNetwork, "stopnetwork": scriptStopNetwork, "startnetwork": scriptStartNetwork,
 			"exits": scriptExits, "succeeds": scriptSucceeds, "get": scriptGet, "size": scriptSize, "stones": scriptStones,
 			"flip": scriptFlip, "drop": scriptDrop, "editfile": scriptEditFile, "cutlines": scriptCutLines, "copytree": scriptCopyTree, "expand": scriptExpand,
+			"pageshows": scriptPageShows,
 		},
 	})
 }

@@ -28,8 +28,9 @@ type ledgerCopy struct {
 }
 
 type copyState struct {
-	At      time.Time // of the last sync that worked
-	Problem string    // of the last sync
+	At       time.Time // of the last sync that worked
+	Problem  string    // of the last sync
+	Warnings []string  // about the business itself, as in the inbox
 }
 
 func (c *ledgerCopy) state() copyState {
@@ -60,10 +61,15 @@ func (s *server) sync(patience time.Duration) {
 	s.running.Go(func() {
 		defer done()
 		defer s.copy.endTurn()
-		state := copyState{At: s.shop.Now()}
+		state := s.copy.state()
 		if err := s.shop.Sync(s.ctx); err != nil {
 			what, next := s.app.Explain(err)
-			state = copyState{s.copy.state().At, what + " " + next}
+			state.Problem = what + " " + next
+		} else {
+			state.At, state.Problem = s.shop.Now(), ""
+			if warnings, err := s.shop.Warnings(s.ctx); err == nil { // else the last ones stay
+				state.Warnings = warnings
+			}
 		}
 		s.copy.mu.Lock()
 		defer s.copy.mu.Unlock()

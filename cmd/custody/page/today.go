@@ -59,7 +59,7 @@ func (v *visit) readDay() (d day, err error) {
 		return d, err
 	}
 	version := sha256.New()
-	fmt.Fprint(version, len(d.Jobs), d.Stock.Totals, v.copy.state().Problem == "")
+	fmt.Fprint(version, len(d.Jobs), d.Stock.Totals, v.copy.state().Problem == "", v.copy.state().Warnings)
 	for _, n := range notices {
 		fmt.Fprint(version, n.Entry, n.Text)
 	}
