@@ -89,7 +89,7 @@ func reconcileLog(ctx context.Context, a *cli.App, flags verified.LogFlags, part
 	known := false
 	var matters reconcile.Matters // at the end of the log
 	book := reconcile.NewBook(party, period)
-	_, _, err := verified.LogStates(ctx, a, flags, func(applied provenance.Applied, state rules.View) error {
+	_, err := verified.Log(ctx, a, flags, func(applied provenance.Applied, state rules.View) error {
 		if !known {
 			_, known = state.Party(party)
 		}

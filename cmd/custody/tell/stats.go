@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/verified"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/volume"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -31,7 +32,7 @@ The whole log is read and audited first: from all nodes, or from --dir, --data o
 --tiles as 'custody audit' does.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			counter := volume.NewCounter()
-			_, _, err := verified.Log(cmd.Context(), a, flags, func(applied provenance.Applied) error {
+			_, err := verified.Log(cmd.Context(), a, flags, func(applied provenance.Applied, _ rules.View) error {
 				counter.Apply(applied)
 				return nil
 			})

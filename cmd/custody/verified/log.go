@@ -3,7 +3,6 @@
 package verified
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -14,45 +13,37 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
-	"github.com/custodyledger/custodyledger/ledger/sign"
 )
 
-// Log audits sources and then gives every event of the log, from entry 0 on,
-// with what the rules wrote for it. It ends with the size and ledger time that was
-// read, or with what does not hold; nothing that was given before an error counts.
-func Log(ctx context.Context, a *cli.App, flags LogFlags, use func(provenance.Applied) error) (audit.TreeHead, uint64, error) {
-	return LogStates(ctx, a, flags, func(applied provenance.Applied, _ rules.View) error { return use(applied) })
-}
-
-// LogStates gives beside every event the state after it, which changes with the
-// next one.
-func LogStates(ctx context.Context, a *cli.App, flags LogFlags, use func(provenance.Applied, rules.View) error) (audit.TreeHead, uint64, error) {
-	none := audit.TreeHead{}
+// Log audits sources, and meanwhile gives every event with what the rules wrote for it and the
+// state after it. It ends with the audited state; nothing that was given before an error counts.
+func Log(ctx context.Context, a *cli.App, flags LogFlags, use func(provenance.Applied, rules.View) error) (*audit.State, error) {
 	file, genesis, err := a.Genesis()
 	if err != nil {
-		return none, 0, err
+		return nil, err
 	}
 	state, err := audit.Start(file)
 	if err != nil {
-		return none, 0, err
+		return nil, err
 	}
 	sources, closeAll, err := Sources(ctx, a, flags, state)
 	if err != nil {
-		return none, 0, err
+		return nil, err
 	}
 	defer closeAll()
 	progress := Progress{App: a}
-	report, err := (&audit.Auditor{State: state, Sources: sources, Progress: progress.Show}).Run(ctx)
+	events := &eventReader{genesis: genesis, state: state, use: use}
+	report, err := (&audit.Auditor{State: state, Sources: sources, Progress: progress.Show, Apply: events.apply}).Run(ctx)
 	progress.Bar.Done()
 	if err != nil {
-		return none, 0, err
+		return nil, err
 	}
 	if findings := report.Findings(); len(findings) > 0 {
-		return none, 0, &cli.ExitError{Code: cli.ExitTampered, Err: findings[0], Hint: "'custody audit' finds out more."}
+		return nil, &cli.ExitError{Code: cli.ExitTampered, Err: findings[0], Hint: "'custody audit' finds out more."}
 	}
-	for n, source := range report.Sources {
+	for _, source := range report.Sources {
 		if source.Err == nil && source.Head.Size == state.Head().Size {
-			return readLog(ctx, file, genesis, sources[n], state, use)
+			return state, events.err
 		}
 	}
 	unread := errors.New("no source could be read to its end")
@@ -62,75 +53,37 @@ func LogStates(ctx context.Context, a *cli.App, flags LogFlags, use func(provena
 			break
 		}
 	}
-	return none, 0, cmp.Or[error](NewerRules(unread), &cli.ExitError{Code: cli.ExitUnreachable, Err: unread})
+	return nil, cmp.Or[error](NewerRules(unread), &cli.ExitError{Code: cli.ExitUnreachable, Err: unread})
 }
 
-// readLog runs the rules on the entries of a source once more, one event at a
-// time, and demands the head that was audited.
-func readLog(ctx context.Context, file []byte, genesis *ledger.Genesis, source audit.Source, audited *audit.State, use func(provenance.Applied, rules.View) error) (audit.TreeHead, uint64, error) {
-	state, err := audit.Start(file)
-	if err != nil {
-		return audit.TreeHead{}, 0, err
-	}
-	verifier := sign.NewVerifier(sign.PreparedKeysDefault)
-	size := audited.Head().Size
-	var associations []rules.Party // changed by entries without an event, and given with the next event
-	err = source.Entries(ctx, 1, size, func(raw []byte) error {
-		entry, err := ledger.DecodeEntry(raw)
-		if err != nil {
-			return err
-		}
-		sequencer := rules.NewSequencer(state.LedgerID(), genesis.RulesVersion, state, state.Head())
-		var appended rules.Sequenced
-		if !entry.Kind.HasEvent() {
-			var rejection *ledger.Rejection
-			if appended, rejection = sequencer.Redo(genesis, entry, new(state.TreeHead().Root)); rejection != nil {
-				return rejection
-			}
-		} else if appended, err = appendEvent(sequencer, verifier, entry); err != nil {
-			return err
-		}
-		if !bytes.Equal(appended.Bytes, raw) {
-			return errors.New("the rules give another entry for its event")
+// eventReader applies verified blocks one entry at a time, since a block has only the sum of their changes.
+type eventReader struct {
+	genesis      *ledger.Genesis
+	state        *audit.State
+	use          func(provenance.Applied, rules.View) error
+	associations []rules.Party // changed by entries without an event, and given with the next event
+	err          error         // the first one
+}
+
+func (r *eventReader) apply(block rules.Block) {
+	for i, e := range block.Entries {
+		sequencer := rules.NewSequencer(r.state.LedgerID(), r.genesis.RulesVersion, r.state, r.state.Head())
+		if e.Candidate.Event == nil {
+			sequencer.Redo(r.genesis, e.Entry, new(r.state.TreeHead().Root))
+		} else {
+			sequencer.Append(ledger.Submission{e.Candidate}, e.Entry.RecordedAt)
 		}
 		changes := sequencer.Changes()
-		state.Apply(rules.Block{Entries: []rules.Sequenced{appended}, Changes: changes})
-		if appended.Candidate.Event == nil {
-			associations = append(associations, changes.Parties...)
-			return nil
+		if sequencer.Head().LastLeaf != e.Leaf {
+			r.err = cmp.Or(r.err, errors.New("the rules give another entry for its event"))
 		}
-		changes.Parties, associations = append(associations, changes.Parties...), nil
-		return use(provenance.Applied{Event: appended.Candidate.Event, Index: entry.Index, RecordedAt: entry.RecordedAt, Changes: changes}, state)
-	})
-	if err != nil {
-		return audit.TreeHead{}, 0, fmt.Errorf("%s, entry %d: %w", source.Name(), state.Head().Size, err)
+		r.state.Apply(rules.Block{Entries: block.Entries[i : i+1], Changes: changes})
+		r.associations = append(r.associations, changes.Parties...)
+		if e.Candidate.Event != nil && r.err == nil {
+			changes.Parties, r.associations = r.associations, nil
+			r.err = r.use(provenance.Applied{Event: e.Candidate.Event, Index: e.Entry.Index, RecordedAt: e.Entry.RecordedAt, Changes: changes}, r.state)
+		}
 	}
-	if head := state.TreeHead(); head != audited.TreeHead() {
-		return audit.TreeHead{}, 0, &cli.ExitError{Code: cli.ExitTampered, Err: fmt.Errorf("%s gave other entries than when it was audited: size %d and root %s, audited were %d and %s",
-			source.Name(), head.Size, head.Root, size, audited.TreeHead().Root)}
-	}
-	return state.TreeHead(), state.Head().RecordedAt, nil
-}
-
-// appendEvent judges one event. Those of a group stand one by one here: that the
-// group is whole, the audit saw.
-func appendEvent(sequencer *rules.Sequencer, verifier *sign.Verifier, entry *ledger.Entry) (rules.Sequenced, error) {
-	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, entry.Signed)
-	if rejection != nil {
-		return rules.Sequenced{}, rejection
-	}
-	verified, rejections := ledger.Verify(verifier, []*ledger.Event{event})
-	if rejections[0] != nil {
-		return rules.Sequenced{}, rejections[0]
-	}
-	outcome, appended := sequencer.Append(ledger.Submission{{VerifiedEvent: verified[0]}}, entry.RecordedAt)
-	switch {
-	case outcome.Rejection != nil:
-		return rules.Sequenced{}, outcome.Rejection
-	case len(appended) != 1:
-		return rules.Sequenced{}, errors.New("its event is recorded already")
-	}
-	return appended[0], nil
 }
 
 // LogGraph makes the graph of a whole log, audited.
@@ -140,9 +93,9 @@ func LogGraph(ctx context.Context, a *cli.App, flags LogFlags) (*provenance.Grap
 		return nil, err
 	}
 	builder := provenance.NewBuilder(ledger.GenesisID(file), genesis)
-	head, at, err := Log(ctx, a, flags, builder.Apply)
+	state, err := Log(ctx, a, flags, func(applied provenance.Applied, _ rules.View) error { return builder.Apply(applied) })
 	if err != nil {
 		return nil, err
 	}
-	return builder.Graph(provenance.Reading{Size: head.Size, Time: at, Whole: true})
+	return builder.Graph(provenance.Reading{Size: state.Head().Size, Time: state.Head().RecordedAt, Whole: true})
 }
