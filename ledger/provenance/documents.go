@@ -31,9 +31,9 @@ func (v *version) raise() {
 	}
 }
 
-func disputed(item *Item, ground custodyv1.DisputeGround) bool {
+func disputed(item *Item, support custodyv1.DisputeGround) bool {
 	for _, d := range item.Disputes {
-		if d.Ground == ground {
+		if d.Ground == support {
 			return true
 		}
 	}
@@ -59,12 +59,12 @@ func (v *version) raiseOn(components []Component, most custodyv1.Evidence) {
 				c.examine(a, origin)
 				if names(a.Attest.Countries, c.Countries) && c.Kind != unknown {
 					c.Level = max(c.Level, origin)
-					c.ground.papers = append(c.ground.papers, a)
+					c.support.papers = append(c.support.papers, a)
 				}
 			}
 			if producer != unspecified && c.Producer != "" && c.Producer == a.Attest.Producer {
 				c.ProducerLevel = max(c.ProducerLevel, producer)
-				c.ground.papers = append(c.ground.papers, a)
+				c.support.papers = append(c.support.papers, a)
 			}
 		}
 	}
@@ -131,8 +131,8 @@ func (v *version) claim() {
 				if c.said != in.said {
 					c.said = ""
 				}
-				if in.ground != nil {
-					c.grounded(v).from = append(c.ground.from, in.ground)
+				if in.support != nil {
+					c.grounded(v).from = append(c.support.from, in.support)
 				}
 			}
 		}
@@ -150,11 +150,11 @@ func (v *version) claim() {
 	v.contradict()
 }
 
-func (c *Claim) grounded(v *version) *ground {
-	if c.ground == nil {
-		c.ground = &ground{at: v}
+func (c *Claim) grounded(v *version) *support {
+	if c.support == nil {
+		c.support = &support{at: v}
 	}
-	return c.ground
+	return c.support
 }
 
 func (c *Claim) raise(v *version, a *Attestation, level custodyv1.Evidence) {
@@ -177,7 +177,7 @@ func (c *Claim) raise(v *version, a *Attestation, level custodyv1.Evidence) {
 	if !a.Finding() || c.Claim != custodyv1.Claim_CLAIM_NATURE {
 		c.Level = max(c.Level, level)
 	}
-	c.grounded(v).papers = append(c.ground.papers, a)
+	c.grounded(v).papers = append(c.support.papers, a)
 }
 
 // contradict marks what open disputes are about.
@@ -185,11 +185,11 @@ func (v *version) contradict() {
 	if v != v.item.current() {
 		return
 	}
-	for ground, claim := range map[custodyv1.DisputeGround]custodyv1.Claim{
+	for support, claim := range map[custodyv1.DisputeGround]custodyv1.Claim{
 		custodyv1.DisputeGround_DISPUTE_GROUND_IDENTITY: custodyv1.Claim_CLAIM_IDENTITY,
 		custodyv1.DisputeGround_DISPUTE_GROUND_NATURE:   custodyv1.Claim_CLAIM_NATURE,
 	} {
-		if disputed(v.item, ground) {
+		if disputed(v.item, support) {
 			v.claims[claim].Disputed = true
 		}
 	}

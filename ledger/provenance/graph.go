@@ -162,7 +162,7 @@ type Component struct {
 	// between two; of an unknown origin it is all there is.
 	Opinion string
 
-	ground *ground
+	support *support
 }
 
 // Claim is what papers say of an item other than its origin.
@@ -171,8 +171,8 @@ type Claim struct {
 	Level    custodyv1.Evidence
 	Disputed bool // papers contradict each other, or an open dispute is about it
 
-	said   string // by the last examining paper
-	ground *ground
+	said    string // by the last examining paper
+	support *support
 }
 
 // Part is goods that have an origin of their own: an item, or a line of a piece's

@@ -17,21 +17,25 @@ const (
 	claimsCount = custodyv1.Claim_CLAIM_CONFORMITY + 1
 )
 
-// ground is what the evidence for something rests on: papers about one version of
-// an item, and the grounds of what went into it.
-type ground struct {
+// support is a node of the tree that a level rests on: the documents about one version of an
+// item, above the supports of what went into it.
+//
+// Melt two bars of gold from one source, one documented and one only stated. Their components
+// form a mix, in which those of the same source form a blend with the lower level: stated. The
+// new bar's support leads through that blend to both bars, so Papers still finds the document.
+type support struct {
 	at     *version // nil of a blend
 	papers []*Attestation
-	from   []*ground
+	from   []*support
 }
 
-// walk visits a ground and all below it, each once.
-func (g *ground) walk(visit func(*ground)) {
+// walk visits a support and all below it, each once.
+func (g *support) walk(visit func(*support)) {
 	if g == nil {
 		return
 	}
-	seen := map[*ground]bool{g: true}
-	open := []*ground{g}
+	seen := map[*support]bool{g: true}
+	open := []*support{g}
 	for len(open) > 0 {
 		at := open[len(open)-1]
 		open = open[:len(open)-1]
@@ -45,9 +49,9 @@ func (g *ground) walk(visit func(*ground)) {
 	}
 }
 
-func (g *ground) collect() []*Attestation {
+func (g *support) collect() []*Attestation {
 	var papers []*Attestation
-	g.walk(func(at *ground) { papers = append(papers, at.papers...) })
+	g.walk(func(at *support) { papers = append(papers, at.papers...) })
 	return ordered(papers)
 }
 
@@ -60,14 +64,14 @@ func ordered(papers []*Attestation) []*Attestation {
 // Papers lists the attestations that stand and that the component's evidence rests
 // on, here and upstream, by index. Some may have expired. Where the level is
 // stated although there are some, they bear out a part of what was joined.
-func (c Component) Papers() []*Attestation { return c.ground.collect() }
+func (c Component) Papers() []*Attestation { return c.support.collect() }
 
 // Path lists the items through which the component came, by their first entry:
 // from where it begins to the one that it is a component of.
 func (c Component) Path() []*Item {
 	seen := map[*Item]bool{}
 	var path []*Item
-	c.ground.walk(func(at *ground) {
+	c.support.walk(func(at *support) {
 		if at.at != nil && !seen[at.at.item] {
 			seen[at.at.item] = true
 			path = append(path, at.at.item)
@@ -78,11 +82,11 @@ func (c Component) Path() []*Item {
 }
 
 // Papers lists the attestations that the claim rests on, by index.
-func (c Claim) Papers() []*Attestation { return c.ground.collect() }
+func (c Claim) Papers() []*Attestation { return c.support.collect() }
 
 // weigh works out evidence, version by version in the order of their making.
 func (g *Graph) weigh() {
-	var w weigher
+	var w inflowCache
 	for _, v := range g.versions {
 		v.components = v.carry(v.matter.Origin, w.inflow(v))
 		for n, line := range v.matter.Bill {
@@ -109,16 +113,16 @@ func (g *Graph) weigh() {
 	}
 }
 
-// weigher keeps what went into the last change of matter, of which all outputs are
+// inflowCache keeps what went into the last change of matter, of which all outputs are
 // made: 250 bars melted into 250 are looked at once.
-type weigher struct {
+type inflowCache struct {
 	event *Event
 	flow  flow
 	mix   *mix
 }
 
 // inflow gives what went into a version.
-func (w *weigher) inflow(v *version) *mix {
+func (w *inflowCache) inflow(v *version) *mix {
 	shared := v.flow == flowPart || v.flow == flowSorted || v.flow == flowJoined || v.flow == flowWorked
 	if shared && w.event == v.event && w.flow == v.flow {
 		return w.mix
@@ -187,7 +191,7 @@ type blend struct {
 	disputed        bool
 	sorted          bool
 	corrected       bool
-	ground          ground
+	support         support
 }
 
 func (b *blend) add(c Component) {
@@ -203,7 +207,7 @@ func (b *blend) add(c Component) {
 	b.disputed = b.disputed || c.Disputed
 	b.sorted = b.sorted || c.Sorted
 	b.corrected = b.corrected || c.Corrected
-	b.ground.from = append(b.ground.from, c.ground)
+	b.support.from = append(b.support.from, c.support)
 }
 
 // carry gives components the evidence of what went into them.
@@ -216,7 +220,7 @@ func (v *version) carry(origin []rules.Component, in *mix) []Component {
 }
 
 func (v *version) component(c rules.Component, number int, in *mix) Component {
-	made := Component{Component: c, Number: number, ground: &ground{at: v}}
+	made := Component{Component: c, Number: number, support: &support{at: v}}
 	made.Level, made.ProducerLevel = said(c.Source)
 	b := v.blend(c, in)
 	if b == nil || b.count == 0 {
@@ -227,7 +231,7 @@ func (v *version) component(c rules.Component, number int, in *mix) Component {
 		made.ProducerLevel = max(b.producer, stated)
 	}
 	made.Opinion, made.Disputed, made.Sorted, made.Corrected = b.opinion, b.disputed, b.sorted, b.corrected
-	made.ground.from = []*ground{&b.ground}
+	made.support.from = []*support{&b.support}
 	switch {
 	case v.flow == flowSorted && len(in.components) > 1:
 		made.Sorted = true

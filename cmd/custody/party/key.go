@@ -18,8 +18,8 @@ func Key(a *cli.App) *cobra.Command {
 		keyNewCommand(a), keyShowCommand(a), keyRestoreCommand(a), keyAddCommand(a), keyRevokeCommand(a))
 }
 
-// keyReport describes a key file.
-type keyReport struct {
+// keyResult describes a key file.
+type keyResult struct {
 	File      string `json:"file"`
 	KeyID     string `json:"key_id"`
 	PublicKey string `json:"public_key"`
@@ -28,14 +28,14 @@ type keyReport struct {
 	FirstParty string `json:"party_as_first_key"`
 }
 
-func newKeyReport(path string, key sign.PublicKey, party ledger.PartyID) *keyReport {
-	r := &keyReport{File: path, KeyID: ledger.KeyIDText(key.ID()), PublicKey: ledger.KeyText(key), FirstParty: ledger.NewPartyID(key.ID()).String()}
+func newKeyResult(path string, key sign.PublicKey, party ledger.PartyID) *keyResult {
+	r := &keyResult{File: path, KeyID: ledger.KeyIDText(key.ID()), PublicKey: ledger.KeyText(key), FirstParty: ledger.NewPartyID(key.ID()).String()}
 	if party != (ledger.PartyID{}) {
 		r.Party = party.String()
 	}
 	return r
 }
 
-func (r *keyReport) Text(w io.Writer) {
+func (r *keyResult) Text(w io.Writer) {
 	fmt.Fprintf(w, "key file    %s\nkey id      %s\npublic key  %s\nparty       %s\n", r.File, r.KeyID, r.PublicKey, cmp.Or(r.Party, "none yet"))
 }

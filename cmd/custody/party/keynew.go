@@ -26,7 +26,7 @@ func keyNewCommand(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.Print(newKeyReport(args[0], key.Public(), ledger.PartyID{}))
+			return a.Print(newKeyResult(args[0], key.Public(), ledger.PartyID{}))
 		},
 	}
 	cli.WorkFactorFlag(cmd, &workFactor)

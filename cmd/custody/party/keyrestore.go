@@ -42,7 +42,7 @@ func keyRestoreCommand(a *cli.App) *cobra.Command {
 			if err := a.CreateKeyFile(args[0], key, workFactor); err != nil {
 				return err
 			}
-			return a.Print(newKeyReport(args[0], private.Public(), party))
+			return a.Print(newKeyResult(args[0], private.Public(), party))
 		},
 	}
 	cli.WorkFactorFlag(cmd, &workFactor)

@@ -12,7 +12,7 @@ func keyShowCommand(a *cli.App) *cobra.Command {
 		Use:   "show FILE",
 		Short: "Show what a key file says without its passphrase",
 		RunE: cli.On(cli.ReadKeyFile, func(_ *cobra.Command, file *keyfile.File, args []string) error {
-			return a.Print(newKeyReport(args[0], file.Public, file.Party))
+			return a.Print(newKeyResult(args[0], file.Public, file.Party))
 		}),
 	}
 }

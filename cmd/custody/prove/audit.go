@@ -137,7 +137,7 @@ func acrossRecovery(ctx context.Context, a *cli.App, flags auditFlags, auditor *
 
 // conclude keeps state and evidence, prints the report and gives the verdict.
 func conclude(a *cli.App, flags auditFlags, report *audit.Report, state *audit.State) error {
-	r, err := newAuditReport(report, state, flags.evidence)
+	r, err := newAuditResult(report, state, flags.evidence)
 	if err != nil {
 		return err
 	}

@@ -108,7 +108,7 @@ func TestAuditOfForkedExports(t *testing.T) {
 	other.final()
 	out.Reset()
 	code, stderr := commandLine(t.Context(), &out, append(args, "-o", "json")...)
-	var report auditReport
+	var report auditResult
 	if err := json.Unmarshal(out.Bytes(), &report); err != nil {
 		t.Fatal(err)
 	}
@@ -208,19 +208,19 @@ func TestAuditVerdict(t *testing.T) {
 	finding := &audit.Finding{Source: "folder x", Index: 5, Kind: audit.ChainBroken, Message: "m"}
 	unreachable := &client.Unreachable{Causes: []client.NodeError{{Node: "host:1", Err: errors.New("connection refused")}}}
 	for _, c := range []struct {
-		report auditReport
+		report auditResult
 		code   int
 		want   string
 	}{
-		{auditReport{findings: 1, Sources: []sourceReport{{Finding: finding}}}, cli.ExitTampered, "folder x: entry 5: chain-broken: m"},
-		{auditReport{unread: unreachable}, cli.ExitUnreachable, "audit: not finished"},
+		{auditResult{findings: 1, Sources: []sourceResult{{Finding: finding}}}, cli.ExitTampered, "folder x: entry 5: chain-broken: m"},
+		{auditResult{unread: unreachable}, cli.ExitUnreachable, "audit: not finished"},
 	} {
 		err := c.report.verdict()
 		if cli.ExitCode(err) != c.code || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("exit code %d, %v; want %d and %q", cli.ExitCode(err), err, c.code, c.want)
 		}
 	}
-	if err := (&auditReport{OK: true}).verdict(); err != nil {
+	if err := (&auditResult{OK: true}).verdict(); err != nil {
 		t.Error(err)
 	}
 }

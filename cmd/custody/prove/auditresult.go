@@ -18,8 +18,8 @@ import (
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
-// auditReport is the verdict.
-type auditReport struct {
+// auditResult is the verdict.
+type auditResult struct {
 	OK         bool                `json:"ok"`
 	Ledger     string              `json:"ledger_id"`
 	From       uint64              `json:"from"`
@@ -27,7 +27,7 @@ type auditReport struct {
 	Root       string              `json:"root"`
 	Final      *audit.TreeHead     `json:"final,omitempty"` // the largest final checkpoint that is verified
 	Items      int                 `json:"items"`
-	Sources    []sourceReport      `json:"sources"`
+	Sources    []sourceResult      `json:"sources"`
 	State      string              `json:"state_file,omitempty"`
 	Recoveries readable.Recoveries `json:"recoveries,omitempty"`
 	findings   int
@@ -36,7 +36,7 @@ type auditReport struct {
 	kept       bool // evidence was to be kept
 }
 
-type sourceReport struct {
+type sourceResult struct {
 	Name    string              `json:"name"`
 	Size    uint64              `json:"size"`
 	Root    merkle.Hash         `json:"root"`
@@ -49,15 +49,15 @@ type sourceReport struct {
 	Problem  string `json:"problem,omitempty"`
 }
 
-// newAuditReport puts the report into words, and evidence into a folder unless
+// newAuditResult puts the report into words, and evidence into a folder unless
 // that is "".
-func newAuditReport(report *audit.Report, state *audit.State, folder string) (*auditReport, error) {
-	r := &auditReport{
+func newAuditResult(report *audit.Report, state *audit.State, folder string) (*auditResult, error) {
+	r := &auditResult{
 		Ledger: report.Ledger.String(), From: report.From, Size: report.Head.Size, Root: report.Head.Root.String(),
 		Final: report.Final, Items: state.Items(), Recoveries: state.Recoveries(), kept: folder != "",
 	}
 	for _, s := range report.Sources {
-		line := sourceReport{Name: s.Name, Size: s.Head.Size, Root: s.Head.Root, Final: s.Final, Own: s.Own, Behind: s.Behind, Finding: s.Finding}
+		line := sourceResult{Name: s.Name, Size: s.Head.Size, Root: s.Head.Root, Final: s.Final, Own: s.Own, Behind: s.Behind, Finding: s.Finding}
 		var tampered *client.Tampered
 		if errors.As(s.Err, &tampered) && line.Finding == nil {
 			line.Finding = &audit.Finding{Source: s.Name, Index: tampered.Index, Kind: answerContradicts, Message: tampered.Error()}
@@ -105,7 +105,7 @@ func keepEvidence(folder string, e *evidence.Evidence) (string, error) {
 	return path, nil
 }
 
-func (r *auditReport) Text(w io.Writer) {
+func (r *auditResult) Text(w io.Writer) {
 	for _, s := range r.Sources {
 		s.text(w, r.kept)
 	}
@@ -125,7 +125,7 @@ func (r *auditReport) Text(w io.Writer) {
 	}
 }
 
-func (s sourceReport) text(w io.Writer, kept bool) {
+func (s sourceResult) text(w io.Writer, kept bool) {
 	switch {
 	case s.Finding != nil:
 		fmt.Fprintf(w, "%s: does not hold\n", s.Name)
@@ -164,7 +164,7 @@ func cosigners(final *audit.SignedReport) string {
 
 // verified says which entries this audit went through. The genesis is the one
 // of the file, so that an audit from it begins with entry 0.
-func (r *auditReport) verified() string {
+func (r *auditResult) verified() string {
 	switch {
 	case r.From == 1:
 		return fmt.Sprintf("entries 0 to %d verified", r.Size-1)
@@ -175,7 +175,7 @@ func (r *auditReport) verified() string {
 }
 
 // verdict gives the findings as an error, which decides the exit code.
-func (r *auditReport) verdict() error {
+func (r *auditResult) verdict() error {
 	if r.findings > 0 {
 		var all []error
 		for _, s := range r.Sources {

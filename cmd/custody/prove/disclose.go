@@ -50,7 +50,7 @@ type disclosed struct {
 	Field string       `json:"field"`
 	Value string       `json:"value"`
 	File  string       `json:"file,omitempty"`
-	Proof *proofReport `json:"proof,omitempty"`
+	Proof *proofResult `json:"proof,omitempty"`
 }
 
 func (r *disclosed) Text(w io.Writer) {

@@ -36,7 +36,7 @@ folder accordingly.`,
 	return cmd
 }
 
-type exportReport struct {
+type exportResult struct {
 	Folder string `json:"folder"`
 	// Before and Size are of the folder's checkpoint, before and now.
 	Before uint64 `json:"before"`
@@ -46,7 +46,7 @@ type exportReport struct {
 	Bytes  int64  `json:"bytes_written"`
 }
 
-func (r *exportReport) Text(w io.Writer) {
+func (r *exportResult) Text(w io.Writer) {
 	if r.Before == r.Size {
 		fmt.Fprintf(w, "Folder %s holds %d entries already, all that is final there; nothing was written.\n", r.Folder, r.Size)
 		return
@@ -96,7 +96,7 @@ func runExport(ctx context.Context, a *cli.App, folder, data string) error {
 	case err != nil:
 		return err
 	}
-	return a.Print(&exportReport{Folder: folder, Before: result.Before, Size: result.Size, Root: result.Root.String(), Files: result.Files, Bytes: result.Bytes})
+	return a.Print(&exportResult{Folder: folder, Before: result.Before, Size: result.Size, Root: result.Root.String(), Files: result.Files, Bytes: result.Bytes})
 }
 
 // fromNode exports what a node has, under a checkpoint that was verified.

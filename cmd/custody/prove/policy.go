@@ -50,7 +50,7 @@ members are by then. Former members cannot sign a second history without it.`,
 			if err != nil {
 				return err
 			}
-			return a.Print(&policyReport{Policy: withNodeNames(string(text), policy)})
+			return a.Print(&policyResult{Policy: withNodeNames(string(text), policy)})
 		},
 	}
 	cmd.Flags().StringVar(&from, "bundle", "", "bundle `file` of the ledger, from which later changes of the policy are taken")
@@ -67,8 +67,8 @@ func withNodeNames(text string, policy ledger.Policy) string {
 	return text
 }
 
-type policyReport struct {
+type policyResult struct {
 	Policy string `json:"policy"`
 }
 
-func (r *policyReport) Text(w io.Writer) { io.WriteString(w, r.Policy) }
+func (r *policyResult) Text(w io.Writer) { io.WriteString(w, r.Policy) }

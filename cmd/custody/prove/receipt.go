@@ -53,8 +53,8 @@ section 3).`,
 	return cmd
 }
 
-// receiptReport is where an event stands.
-type receiptReport struct {
+// receiptResult is where an event stands.
+type receiptResult struct {
 	Event      string `json:"event"`
 	Recorded   bool   `json:"recorded"`
 	Index      uint64 `json:"index,omitempty"`
@@ -75,7 +75,7 @@ type receiptReport struct {
 	Recoveries readable.Recoveries `json:"recoveries,omitempty"`
 }
 
-func (r *receiptReport) Text(w io.Writer) {
+func (r *receiptResult) Text(w io.Writer) {
 	fmt.Fprintf(w, "Event %s is recorded.\n  entry     %d, %s, %s\n  leaf      %s\n", r.Event, r.Index, telling.Moment(r.RecordedAt), r.State, r.LeafHash)
 	if r.Proven {
 		fmt.Fprintf(w, "  verified  the entry holds the event and stands under root %s of %d entries\n", r.TreeRoot, r.TreeSize)
@@ -105,7 +105,7 @@ func showReceipt(ctx context.Context, a *cli.App, c *client.Client, query client
 		members, err := c.AskMembers(ctx) // a recovery may have lost it
 		return cmp.Or(err, notRecorded(query.Event, state, members.Recoveries))
 	}
-	r := &receiptReport{
+	r := &receiptResult{
 		Event: query.Event.String(), Recorded: true, Index: state.Receipt.Index, RecordedAt: state.Receipt.RecordedAt,
 		LeafHash: state.Receipt.Leaf.String(), State: "committed", TreeSize: state.At.Size, Recoveries: c.Members().Recoveries,
 	}

@@ -22,10 +22,10 @@ func verifyBundle(file []byte, trust verified.Trust) (cli.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	return newBundleReport(report, trust)
+	return newBundleResult(report, trust)
 }
 
-type bundleReport struct {
+type bundleResult struct {
 	Kind     string        `json:"kind"`
 	Ledger   string        `json:"ledger"`
 	Name     string        `json:"ledger_name"`
@@ -64,8 +64,8 @@ type holderSpan struct {
 	At     uint64 `json:"from_ms"`
 }
 
-func newBundleReport(b *bundle.Report, trust verified.Trust) (*bundleReport, error) {
-	r := &bundleReport{
+func newBundleResult(b *bundle.Report, trust verified.Trust) (*bundleResult, error) {
+	r := &bundleResult{
 		Kind: "bundle", Ledger: b.Ledger.String(), Name: b.Genesis.Name, Size: b.Checkpoint.Size, Root: b.Checkpoint.Root.String(),
 		Quorum: b.Policy.Quorum, Changes: b.Handovers,
 	}
@@ -130,7 +130,7 @@ func newProvenItem(b *bundle.Report, i bundle.Item) (provenItem, error) {
 }
 
 // conclude says what is proven and what is not, in sentences.
-func (r *bundleReport) conclude(b *bundle.Report) {
+func (r *bundleResult) conclude(b *bundle.Report) {
 	if len(r.Items) == 0 {
 		r.concludePolicy(b)
 		return
@@ -162,7 +162,7 @@ func (r *bundleReport) conclude(b *bundle.Report) {
 }
 
 // concludePolicy is conclude for a bundle of the policy alone.
-func (r *bundleReport) concludePolicy(b *bundle.Report) {
+func (r *bundleResult) concludePolicy(b *bundle.Report) {
 	r.Proves = append(r.Proves,
 		fmt.Sprintf("After the first %d entries of ledger %s a checkpoint is final with the signatures of %d associations of %d, by the keys that 'custody policy --bundle FILE' prints.", r.Size, r.Name, r.Quorum, len(b.Policy.Nodes)),
 		fmt.Sprintf("The policy was changed %d times up to there, each time by as many associations as the policy before asked for.", len(r.Changes)-len(b.Recoveries)))
@@ -171,7 +171,7 @@ func (r *bundleReport) concludePolicy(b *bundle.Report) {
 		"Anything about an item: it holds none.")
 }
 
-func (r *bundleReport) Text(w io.Writer) {
+func (r *bundleResult) Text(w io.Writer) {
 	fmt.Fprintf(w, "The bundle verifies.\n\nLedger %s\n  id             %s\n", r.Name, r.Ledger)
 	fmt.Fprintf(w, "  checkpoint     %d entries, root %s\n", r.Size, r.Root)
 	for _, c := range r.Cosigned {

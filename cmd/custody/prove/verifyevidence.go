@@ -17,7 +17,7 @@ func verifyEvidence(file []byte, trust verified.Trust) (cli.Result, error) {
 	return judgeEvidence(e, trust)
 }
 
-func judgeEvidence(e *evidence.Evidence, trust verified.Trust) (*evidenceReport, error) {
+func judgeEvidence(e *evidence.Evidence, trust verified.Trust) (*evidenceResult, error) {
 	with, err := trust.Evidence()
 	if err != nil {
 		return nil, err
@@ -26,13 +26,13 @@ func judgeEvidence(e *evidence.Evidence, trust verified.Trust) (*evidenceReport,
 	if err != nil {
 		return nil, err
 	}
-	return &evidenceReport{
+	return &evidenceResult{
 		Kind: "evidence", Evidence: string(v.Kind), Convicted: newAccused(v.Convicted), Answerable: newAccused(v.Answerable),
 		Proves: v.Proves, NotShown: v.DoesNotProve,
 	}, nil
 }
 
-type evidenceReport struct {
+type evidenceResult struct {
 	Kind       string    `json:"kind"`
 	Evidence   string    `json:"evidence"`
 	Convicted  []accused `json:"convicted"`
@@ -56,7 +56,7 @@ func newAccused(from []evidence.Accused) []accused {
 	return to
 }
 
-func (r *evidenceReport) Text(w io.Writer) {
+func (r *evidenceResult) Text(w io.Writer) {
 	fmt.Fprintf(w, "The evidence holds: %s.\n", r.Evidence)
 	for _, a := range r.Convicted {
 		fmt.Fprintf(w, "  convicted      %s\n", a.Name)

@@ -35,7 +35,7 @@ func readEvent(path string) (signed ledger.SignedEvent, entry []byte, err error)
 	return ledger.SignedEvent{Event: message.Event, Signatures: message.Signatures}, nil, nil
 }
 
-type proofReport struct {
+type proofResult struct {
 	Kind       string       `json:"kind"`
 	Name       string       `json:"ledger_name"`
 	Event      string       `json:"event"`
@@ -48,7 +48,7 @@ type proofReport struct {
 	verified.Currency
 }
 
-func verifyProof(file []byte, signed ledger.SignedEvent, entry []byte, trust verified.Trust) (*proofReport, error) {
+func verifyProof(file []byte, signed ledger.SignedEvent, entry []byte, trust verified.Trust) (*proofResult, error) {
 	proof, err := checkpoint.ParseProof(file)
 	if err != nil {
 		return nil, err
@@ -81,7 +81,7 @@ func verifyProof(file []byte, signed ledger.SignedEvent, entry []byte, trust ver
 		return nil, err
 	}
 	currency, limit := trust.Currency(nil)
-	r := &proofReport{
+	r := &proofResult{
 		Currency: currency,
 		Kind:     "proof", Name: final.Origin, Event: event.ID.String(), Index: decoded.Index, RecordedAt: decoded.RecordedAt, Size: final.Size,
 		Proves: []string{fmt.Sprintf("The event stands in ledger %s as entry %d, recorded %s.", final.Origin, decoded.Index, telling.Moment(decoded.RecordedAt))},
@@ -97,7 +97,7 @@ func verifyProof(file []byte, signed ledger.SignedEvent, entry []byte, trust ver
 	return r, nil
 }
 
-func (r *proofReport) Text(w io.Writer) {
+func (r *proofResult) Text(w io.Writer) {
 	fmt.Fprintf(w, "The proof verifies.\n\nEvent %s\n  entry          %d of ledger %s, recorded %s\n  checkpoint     %d entries\n", r.Event, r.Index, r.Name, telling.Moment(r.RecordedAt), r.Size)
 	for _, c := range r.Cosigned {
 		fmt.Fprintf(w, "  signed by      %s at %s\n", c.Association, telling.Moment(c.At))

@@ -28,7 +28,7 @@ says what is missing.`,
 			if err != nil {
 				return err
 			}
-			h := &historyReport{Item: item.String(), Entries: []readable.Line{}}
+			h := &historyResult{Item: item.String(), Entries: []readable.Line{}}
 			var part client.PartialHistory
 			for entry, err := range c.History(cmd.Context(), item, client.Linearizable) {
 				if shown := (*client.PartialHistory)(nil); errors.As(err, &shown) {
@@ -46,10 +46,10 @@ says what is missing.`,
 	}
 }
 
-// historyReport is the life of an item, or the part of it that the reader may see. Every
+// historyResult is the life of an item, or the part of it that the reader may see. Every
 // entry was verified: its signatures hold and, unless Gaps says otherwise, each links to the
 // one before, so that nothing between the first and the last is missing.
-type historyReport struct {
+type historyResult struct {
 	Item     string          `json:"item"`
 	Entries  []readable.Line `json:"entries"`
 	Verified string          `json:"verified"`
@@ -60,7 +60,7 @@ type historyReport struct {
 }
 
 // end says what was verified, and what is missing.
-func (h *historyReport) end(part client.PartialHistory) {
+func (h *historyResult) end(part client.PartialHistory) {
 	h.Gaps, h.AsOfIndex = part.Gaps, part.AsOf
 	h.Verified = "every signature holds, and each entry links to the one before"
 	if part.Gaps {
@@ -71,7 +71,7 @@ func (h *historyReport) end(part client.PartialHistory) {
 	}
 }
 
-func (h *historyReport) Text(w io.Writer) {
+func (h *historyResult) Text(w io.Writer) {
 	fmt.Fprintf(w, "Item %s\n", h.Item)
 	for _, l := range h.Entries {
 		fmt.Fprintf(w, "  entry %d  %s\n    %s\n    %s\n", l.Index, telling.Moment(l.RecordedAt), l.Party, l.Text)

@@ -60,12 +60,12 @@ type inboxLine struct {
 	Item   string    `json:"item"`
 	Offer  string    `json:"offer,omitempty"`
 	Alerts []string  `json:"alerts,omitempty"`
-	lineReport
+	lineResult
 	line *shop.Line
 }
 
 func newInboxLine(n shop.Notice, names map[ledger.PartyID]string) inboxLine {
-	l := inboxLine{Kind: n.Kind, Item: n.ID.String(), Alerts: n.Alerts, lineReport: newLineReport(n.Line, names), line: n.Line}
+	l := inboxLine{Kind: n.Kind, Item: n.ID.String(), Alerts: n.Alerts, lineResult: newLineResult(n.Line, names), line: n.Line}
 	if n.Offer != (ledger.EventID{}) {
 		l.Offer = n.Offer.String()
 	}

@@ -16,8 +16,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-// lineReport is a shop.Line for programs.
-type lineReport struct {
+// lineResult is a shop.Line for programs.
+type lineResult struct {
 	Label    string            `json:"label"`
 	Stock    string            `json:"stock,omitempty"`
 	Name     string            `json:"name,omitempty"`
@@ -34,8 +34,8 @@ type lineReport struct {
 	Late     bool              `json:"late,omitempty"`
 }
 
-func newLineReport(l *shop.Line, names map[ledger.PartyID]string) lineReport {
-	r := lineReport{
+func newLineResult(l *shop.Line, names map[ledger.PartyID]string) lineResult {
+	r := lineResult{
 		Label: l.Label, Stock: l.Stock, Name: l.Name, Stone: l.Stone, Report: l.Report, Price: l.Price, Picture: l.HasPicture,
 		State: l.State, Standing: l.Standing(), WithName: names[l.With], Due: max(l.Due.UnixMilli(), 0), Late: l.Late,
 	}
@@ -49,7 +49,7 @@ func newLineReport(l *shop.Line, names map[ledger.PartyID]string) lineReport {
 // listedItem is what the ledger and the private book say of an item.
 type listedItem struct {
 	*readable.ItemReport
-	lineReport
+	lineResult
 }
 
 // itemList is what list and find give. With -o json it is one object.
@@ -70,7 +70,7 @@ func newItemList(a *cli.App, s *shop.Shop, found *shop.Stock, by string, of ledg
 	if l.scripted = a.ShowsIDs() && listTitles[by] != ""; l.scripted || a.Output == "json" {
 		names := s.Contacts()
 		for _, line := range l.lines {
-			l.Items = append(l.Items, listedItem{readable.NewItemReport(line.View, line.Goods), newLineReport(line, names)})
+			l.Items = append(l.Items, listedItem{readable.NewItemReport(line.View, line.Goods), newLineResult(line, names)})
 		}
 	}
 	return l

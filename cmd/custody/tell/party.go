@@ -15,14 +15,14 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-type partyReport struct {
+type partyResult struct {
 	Party       string             `json:"party"`
 	Association bool               `json:"association,omitempty"`
 	Name        string             `json:"name,omitempty"`
 	Country     string             `json:"country"`
 	Role        string             `json:"role,omitempty"`
 	Suspended   bool               `json:"suspended"`
-	Sponsors    []membershipReport `json:"sponsors,omitempty"`
+	Sponsors    []membershipResult `json:"sponsors,omitempty"`
 	Keys        []keyOnLedger      `json:"keys"`
 	Admitted    uint64             `json:"admitted_index"`
 	ReadAt      readable.ReadAt    `json:"read_at"`
@@ -30,7 +30,7 @@ type partyReport struct {
 	named       bool               // ids are printed as names
 }
 
-type membershipReport struct {
+type membershipResult struct {
 	Association string `json:"association"`
 	Name        string `json:"name,omitempty"`
 	Suspended   bool   `json:"suspended"`
@@ -43,7 +43,7 @@ type keyOnLedger struct {
 	Added    uint64 `json:"added_index"`
 }
 
-func (r *partyReport) Text(w io.Writer) {
+func (r *partyResult) Text(w io.Writer) {
 	switch {
 	case r.Association:
 		fmt.Fprintf(w, "Association %s\n  name           %s, %s\n", r.Party, r.Name, r.Country)
@@ -89,14 +89,14 @@ func ShowParty(ctx context.Context, a *cli.App, id ledger.PartyID) error {
 	if err != nil {
 		return err
 	}
-	r := newPartyReport(members, response)
+	r := newPartyResult(members, response)
 	r.named = !a.ShowsIDs()
 	return a.Print(r)
 }
 
-func newPartyReport(members client.Members, response *custodyv1.GetPartyResponse) *partyReport {
+func newPartyResult(members client.Members, response *custodyv1.GetPartyResponse) *partyResult {
 	v := response.Party
-	r := &partyReport{
+	r := &partyResult{
 		Party: readable.Party(v.Party), Association: v.Association, Name: v.Name, Country: v.Country, Role: words.Of(v.Role),
 		Suspended: v.Suspended, Admitted: v.AdmittedIndex, ReadAt: readable.NewReadAt(response.ReadAt, response.ReadAt.GetSize()-1),
 		Standing: shop.Standing(v, members),
@@ -104,7 +104,7 @@ func newPartyReport(members client.Members, response *custodyv1.GetPartyResponse
 	for _, m := range v.Memberships {
 		id := readable.Party(m.Association)
 		sponsor, _ := members.Association(id)
-		r.Sponsors = append(r.Sponsors, membershipReport{id, sponsor.Name, m.Suspended})
+		r.Sponsors = append(r.Sponsors, membershipResult{id, sponsor.Name, m.Suspended})
 	}
 	for _, k := range v.Keys {
 		key := keyOnLedger{Scopes: ledger.Scopes(k.Scopes).String(), Recovery: k.Recovery, Added: k.AddedIndex}

@@ -118,7 +118,7 @@ func newShownItem(ctx context.Context, s *shop.Shop, view *custodyv1.ItemView) (
 	picture, _, pictureErr := s.Book.Picture(line.ID)
 	line.HasPicture = picture != nil
 	sales, err := s.Book.SalesOf(line.ID)
-	return &shownItem{listedItem{readable.NewItemReport(view, line.Goods), newLineReport(line, s.Contacts())}, duplicates, sales}, cmp.Or(pictureErr, err)
+	return &shownItem{listedItem{readable.NewItemReport(view, line.Goods), newLineResult(line, s.Contacts())}, duplicates, sales}, cmp.Or(pictureErr, err)
 }
 
 func (r *shownItem) Text(w io.Writer) {

@@ -40,16 +40,16 @@ has, the others have a second left, or --timeout if you say it.`,
 // statusWait is how long the first answer may take, and how much later the others may come.
 type statusWait struct{ first, others time.Duration }
 
-type statusReport struct {
+type statusResult struct {
 	Ledger      string       `json:"ledger"`
 	LedgerID    string       `json:"ledger_id"`
 	Fingerprint string       `json:"fingerprint"`
 	Rules       uint32       `json:"rules_version"`
-	Nodes       []nodeReport `json:"nodes"`
+	Nodes       []nodeResult `json:"nodes"`
 }
 
-// nodeReport is what one node says of itself, or why it says nothing.
-type nodeReport struct {
+// nodeResult is what one node says of itself, or why it says nothing.
+type nodeResult struct {
 	Address    string `json:"address"`
 	Node       string `json:"node,omitempty"`
 	State      string `json:"state,omitempty"`
@@ -73,11 +73,11 @@ type nodeReport struct {
 }
 
 // Text writes what is known before any node was asked.
-func (r *statusReport) Text(w io.Writer) {
+func (r *statusResult) Text(w io.Writer) {
 	fmt.Fprintf(w, "Ledger %s, rules version %d\n  id           %s\n  fingerprint  %s\n", r.Ledger, r.Rules, r.LedgerID, r.Fingerprint)
 }
 
-func (n nodeReport) Text(w io.Writer) {
+func (n nodeResult) Text(w io.Writer) {
 	if n.err != nil {
 		fmt.Fprintf(w, "node at %s: no answer: %s\n", n.Address, n.Problem)
 		return
@@ -94,7 +94,7 @@ func (n nodeReport) Text(w io.Writer) {
 }
 
 // readers says who may read what.
-func (n nodeReport) readers() string {
+func (n nodeResult) readers() string {
 	switch {
 	case n.OpenReads:
 		return "everybody sees all trade here, without logging in"
@@ -104,7 +104,7 @@ func (n nodeReport) readers() string {
 	return "each member sees its own trade"
 }
 
-func (n nodeReport) state() string {
+func (n nodeResult) state() string {
 	switch {
 	case n.Target > 0:
 		return fmt.Sprintf("%s up to %d entries", n.State, n.Target)
@@ -133,7 +133,7 @@ func status(ctx context.Context, a *cli.App, wait statusWait) error {
 		return err
 	}
 	id := ledger.GenesisID(file)
-	r := &statusReport{Ledger: genesis.Name, LedgerID: id.String(), Fingerprint: id.Fingerprint(), Rules: members.RulesVersion(), Nodes: make([]nodeReport, len(addresses))}
+	r := &statusResult{Ledger: genesis.Name, LedgerID: id.String(), Fingerprint: id.Fingerprint(), Rules: members.RulesVersion(), Nodes: make([]nodeResult, len(addresses))}
 	asText := a.Output != "json"
 	if asText {
 		if err := a.Print(r); err != nil {
@@ -165,13 +165,13 @@ var errSlow = errors.New("nothing came in time; --timeout 30s waits longer")
 
 // askAll asks the nodes at the same time and gives each one's place in the list and its
 // answer, as they come.
-func askAll(ctx context.Context, a *cli.App, addresses []string, wait statusWait) iter.Seq2[int, nodeReport] {
-	return func(yield func(int, nodeReport) bool) {
+func askAll(ctx context.Context, a *cli.App, addresses []string, wait statusWait) iter.Seq2[int, nodeResult] {
+	return func(yield func(int, nodeResult) bool) {
 		ctx, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)
 		type answer struct {
 			from int
-			nodeReport
+			nodeResult
 		}
 		answers := make(chan answer, len(addresses))
 		for i, address := range addresses {
@@ -187,7 +187,7 @@ func askAll(ctx context.Context, a *cli.App, addresses []string, wait statusWait
 				answered = true
 				end.Reset(wait.others)
 			}
-			if !yield(n.from, n.nodeReport) {
+			if !yield(n.from, n.nodeResult) {
 				return
 			}
 		}
@@ -203,8 +203,8 @@ func addresses(a *cli.App, c *client.Client) []string {
 }
 
 // ask asks a node through a client; err says why there is none.
-func ask(ctx context.Context, c *client.Client, err error, address string) nodeReport {
-	n := nodeReport{Address: address}
+func ask(ctx context.Context, c *client.Client, err error, address string) nodeResult {
+	n := nodeResult{Address: address}
 	var s *custodyv1.GetStatusResponse
 	if err == nil {
 		s, err = c.Status(ctx)

@@ -51,11 +51,11 @@ func TestStatusReaders(t *testing.T) {
 	open := w.Serve(1, w.Backend, func(c *api.Config) { c.OpenReads = true })
 	shop := newShop(t, w, dealer.Party(), w.KeyOf(dealer.Party()), w.Serve(0, w.Backend, nil), open, discreet(w, 2))
 	stdout, _ := shop.must(cli.ExitDone, "status", "-o", "json")
-	var r statusReport
+	var r statusResult
 	if err := json.Unmarshal([]byte(stdout), &r); err != nil {
 		t.Fatal(err)
 	}
-	for i, want := range []nodeReport{{LocalReads: true}, {LocalReads: true, OpenReads: true}, {}} {
+	for i, want := range []nodeResult{{LocalReads: true}, {LocalReads: true, OpenReads: true}, {}} {
 		if got := r.Nodes[i]; !strings.HasPrefix(got.Address, w.Genesis.Nodes[i].ID) || got.OpenReads != want.OpenReads || got.LocalReads != want.LocalReads {
 			t.Errorf("node %d says %+v", i, got)
 		}
