@@ -8,7 +8,7 @@ import (
 )
 
 // NotLeaderError says that nothing was proposed: outcome none. The caller may
-// send the same proposal to the leader.
+// send the same command to the leader.
 type NotLeaderError struct {
 	// Leader is the node id of the leader, or empty while none is known.
 	Leader string
@@ -22,13 +22,13 @@ func (e *NotLeaderError) Error() string {
 }
 
 var (
-	// ErrOutcomeUnknown: the proposal may or may not be committed, now or
+	// ErrOutcomeUnknown: the command may or may not be committed, now or
 	// later. Only the ledger itself can tell, by the event's id.
-	ErrOutcomeUnknown = errors.New("consensus: the outcome of the proposal is unknown")
+	ErrOutcomeUnknown = errors.New("consensus: the outcome of the command is unknown")
 
-	// ErrOverloaded: a limit on proposals in flight is reached and nothing was
+	// ErrOverloaded: a limit on commands in flight is reached and nothing was
 	// proposed: outcome none.
-	ErrOverloaded = errors.New("consensus: too many proposals in flight")
+	ErrOverloaded = errors.New("consensus: too many commands in flight")
 
 	// ErrTooLarge: the command is longer than CommandBytesMax: outcome none.
 	ErrTooLarge = errors.New("consensus: command is too large")

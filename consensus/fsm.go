@@ -22,7 +22,7 @@ const (
 	modeBroken                   // dropped: the process is about to end
 )
 
-// errNoted is the result of a proposal that was committed while its proposer
+// errNoted is the result of a command that was committed while its proposer
 // was catching up: it will be applied, the result is not known here.
 var errNoted = fmt.Errorf("%w: committed, not applied yet", ErrOutcomeUnknown)
 

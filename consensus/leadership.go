@@ -208,7 +208,7 @@ func (n *Node) Term() uint64 { return n.raft.CurrentTerm() }
 func (n *Node) IsLeader() bool { return n.proposing() == nil }
 
 // HandOn gives leadership to another voter, for maintenance. Meanwhile this node
-// takes no proposals. After an error it leads on, if it can, and takes them again;
+// takes no commands. After an error it leads on, if it can, and takes them again;
 // when ctx ends first, that comes later.
 func (n *Node) HandOn(ctx context.Context) error {
 	if n.raft.State() != raft.Leader {

@@ -176,7 +176,7 @@ func (n *Node) Shutdown() error {
 	n.cancel()
 	n.readyTerm.Store(0)
 	if !n.futures.drain(n.config.seams.shutdownPatience) {
-		n.logger.Warn("shutting down while proposals are open")
+		n.logger.Warn("shutting down while commands are open")
 	}
 	if n.config.Peers != nil {
 		n.config.Peers.admitServers(nil)

@@ -71,7 +71,7 @@ func (n *Node) begin(entry []byte, after func()) (*Proposal, error) {
 	return p, nil
 }
 
-// Wait returns the proposal's result, or ErrOutcomeUnknown when ctx ends
+// Wait returns the command's result, or ErrOutcomeUnknown when ctx ends
 // first. It may be called more than once.
 func (p *Proposal) Wait(ctx context.Context) (any, error) {
 	select {

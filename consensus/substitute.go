@@ -12,7 +12,7 @@ type Substitutes struct {
 	// Logs and Stable replace raft.db.
 	Logs   raft.LogStore
 	Stable raft.StableStore
-	// Journal runs the real journal in front of Logs; nil leaves it out.
+	// Journal runs the real write-ahead log in front of Logs; nil leaves it out.
 	Journal *raftlog.Substitutes
 }
 

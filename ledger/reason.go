@@ -11,7 +11,7 @@ type Reason string
 const (
 	Malformed        Reason = "MALFORMED"          // not a protobuf message, or cut short
 	UnknownField     Reason = "UNKNOWN_FIELD"      // a field that the rules version does not have
-	RepeatedField    Reason = "REPEATED_FIELD"     // a field that may stand once stands twice
+	RepeatedField    Reason = "REPEATED_FIELD"     // a field that may appear once appears twice
 	NonCanonical     Reason = "NON_CANONICAL"      // a second way to write the same value
 	MissingField     Reason = "MISSING_FIELD"      // a required field is absent
 	InvalidField     Reason = "INVALID_FIELD"      // a value outside its range
@@ -84,7 +84,7 @@ const (
 	NotReleaser        Reason = "NOT_RELEASER"        // another party released it
 )
 
-// The whole trade: matter, papers and what comes after.
+// The whole trade: matter, documents and what comes after.
 const (
 	SetInPiece           Reason = "SET_IN_PIECE"          // it moves with the piece that it is set in
 	ItemConsumed         Reason = "ITEM_CONSUMED"         // a change of matter used it up
@@ -119,13 +119,13 @@ const (
 	NotPart              Reason = "NOT_PART"              // not a part of the piece
 	CorrectionInvalid    Reason = "CORRECTION_INVALID"    // nothing to correct, or not wider than before
 	BuiltOn              Reason = "BUILT_ON"              // others have built on it
-	PaperInvalid         Reason = "PAPER_INVALID"         // a paper of this kind cannot look so
-	PaperExpired         Reason = "PAPER_EXPIRED"         // the paper is not valid now
-	PaperSpent           Reason = "PAPER_SPENT"           // the paper covers less than that
-	PaperDiffers         Reason = "PAPER_DIFFERS"         // another paper has this number
-	PaperMismatch        Reason = "PAPER_MISMATCH"        // the paper does not fit the item
-	ClaimTooStrong       Reason = "CLAIM_TOO_STRONG"      // a paper of this kind cannot show that
-	NotIssuer            Reason = "NOT_ISSUER"            // the party may not issue such papers
+	PaperInvalid         Reason = "PAPER_INVALID"         // a document of this kind cannot have these details
+	PaperExpired         Reason = "PAPER_EXPIRED"         // the document is not valid now
+	PaperSpent           Reason = "PAPER_SPENT"           // the document covers less than that
+	PaperDiffers         Reason = "PAPER_DIFFERS"         // another document has this number
+	PaperMismatch        Reason = "PAPER_MISMATCH"        // the document does not fit the item
+	ClaimTooStrong       Reason = "CLAIM_TOO_STRONG"      // a document of this kind cannot show that
+	NotIssuer            Reason = "NOT_ISSUER"            // the party may not issue such documents
 	UnknownAttestation   Reason = "UNKNOWN_ATTESTATION"   // no such attestation of the item
 	AttestationWithdrawn Reason = "ATTESTATION_WITHDRAWN" // taken back before
 	NotAttestor          Reason = "NOT_ATTESTOR"          // somebody else attested it
@@ -136,7 +136,7 @@ const (
 	UnknownHold          Reason = "UNKNOWN_HOLD"          // no such open hold
 	UnknownClaim         Reason = "UNKNOWN_CLAIM"         // the outside id is not the item's
 	TwoBodiesRequired    Reason = "TWO_BODIES_REQUIRED"   // two associations decide this
-	IncidentInvalid      Reason = "INCIDENT_INVALID"      // nothing that can befall the item now
+	IncidentInvalid      Reason = "INCIDENT_INVALID"      // nothing that can happen to the item now
 )
 
 // Policy.

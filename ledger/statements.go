@@ -24,7 +24,7 @@ type Proposal struct {
 	Node     string   // the leader
 	Term     uint64   // raft term in which it was proposed, or an earlier one
 	Counter  uint64   // 1, 2, … within a term of this leader
-	Previous [32]byte // ID of the proposal with Counter-1; zero before the first
+	Previous [32]byte // ID of the signed command with Counter-1; zero before the first
 	At       uint64   // the leader's clock, unix milliseconds
 	Body     [32]byte // SHA-256 of the content
 }
@@ -42,7 +42,7 @@ func (p Proposal) Payload() []byte {
 	return append(b, p.Body[:]...)
 }
 
-// ID is SHA-256 of the signing bytes; the next proposal names it.
+// ID is SHA-256 of the signing bytes; the next signed command names it.
 func (p Proposal) ID() [32]byte {
 	return sha256.Sum256(sign.PAE(sign.ProposalPayloadType, p.Payload()))
 }

@@ -14,7 +14,7 @@ import (
 
 const (
 	// diskReserveBytesDefault has room for what a node still writes after it has stopped
-	// taking entries: a new journal file, the tables in memory and a compaction.
+	// taking entries: a new write-ahead log file, the tables in memory and a compaction.
 	diskReserveBytesDefault = 128 << 20
 	// diskWarningReserves is how many times the reserve is left when the warning comes.
 	diskWarningReserves = 8

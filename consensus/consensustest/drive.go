@@ -16,7 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/consensus/raftlog"
 )
 
-// Drive holds raft's files for one run of a process. The journal's files are bytes behind
+// Drive holds raft's files for one run of a process. The write-ahead log's files are bytes behind
 // a page cache; the two bbolt files take whole writes only. It is safe for concurrent use.
 type Drive struct {
 	db        *disk // raft.db; its locks and its power are those of the whole drive
@@ -42,7 +42,7 @@ type Hooks struct {
 	Forgot func(error)
 }
 
-// SyncMode is what an fsync of a journal file does.
+// SyncMode is what an fsync of a write-ahead log file does.
 type SyncMode int32
 
 // The sync modes.
@@ -52,7 +52,7 @@ const (
 	SyncLies           // reports success and writes nothing
 )
 
-// NewDrive returns an empty drive whose journal files have the given size.
+// NewDrive returns an empty drive whose write-ahead log files have the given size.
 func NewDrive(fileBytes int) *Drive {
 	d := &Drive{fileBytes: fileBytes, files: map[string]*file{}}
 	d.db = newDisk(new(sync.RWMutex), func(Write, bool) { d.hooks.Write() })
@@ -99,7 +99,7 @@ func (d *Drive) Crash(powerCut bool, random *rand.Rand, also func()) *Drive {
 	return next
 }
 
-// FlipInJournal flips a bit of the newest entry, if the journal still has it.
+// FlipInJournal flips a bit of the newest entry, if the write-ahead log still has it.
 func (d *Drive) FlipInJournal(random *rand.Rand) {
 	d.db.changed(func() {
 		for _, f := range d.files {
@@ -129,7 +129,7 @@ func (d *Drive) FlipInDatabase(random *rand.Rand) {
 	})
 }
 
-// RemoveNewestFile deletes the journal's newest file.
+// RemoveNewestFile deletes the write-ahead log's newest file.
 func (d *Drive) RemoveNewestFile() {
 	d.db.changed(func() {
 		if len(d.files) > 0 {

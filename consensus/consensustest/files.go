@@ -15,7 +15,7 @@ import (
 // sectorBytes is what a disk writes as a whole.
 const sectorBytes = 512
 
-// file is a journal file. Its fields are guarded by the drive's lock.
+// file is a write-ahead log file. Its fields are guarded by the drive's lock.
 type file struct {
 	drive          *Drive
 	cached, synced []byte
@@ -81,7 +81,7 @@ func (f *file) ReadAt(b []byte, offset int64) (int, error) {
 
 func (f *file) Close() error { return nil }
 
-// folder is the journal's folder.
+// folder is the write-ahead log's folder.
 type folder struct{ *Drive }
 
 func (d folder) ListDir(string) ([]string, error) {
@@ -121,7 +121,7 @@ type fileList struct {
 	drive           *Drive
 }
 
-// Load empties a folder without a list, as the product does before it begins a journal.
+// Load empties a folder without a list, as the product does before it begins a write-ahead log.
 func (l fileList) Load(string) (types.PersistentState, error) {
 	if l.drive.list.NextSegmentID == 0 {
 		l.drive.db.changed(func() { clear(l.drive.files) })

@@ -1,4 +1,4 @@
-# EXAMPLE, no legal advice. The countries show how a list is written; the companies
+# EXAMPLE, not legal advice. The countries show how a list is written; the companies
 # are made up and the list says nothing about anybody.
 format: custody-screen/1
 name: "Example: a list of countries, owners and a state's companies"

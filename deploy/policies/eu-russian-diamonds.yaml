@@ -1,4 +1,4 @@
-# EXAMPLE, no legal advice. Read the regulation, and ask somebody who knows it, before
+# EXAMPLE, not legal advice. Read the regulation, and ask somebody who knows it, before
 # you rely on it.
 #
 # Source: Regulation (EU) 833/2014, Article 3p, consolidated text of 2025-07-20. The 14th

@@ -1,4 +1,4 @@
-# EXAMPLE, no legal advice. Read the orders of the authority, and ask somebody who
+# EXAMPLE, not legal advice. Read the orders of the authority, and ask somebody who
 # knows them, before you rely on it.
 #
 #   custody screen ITEM --policy us-russian-diamonds.yaml --as-of 2024-09-01

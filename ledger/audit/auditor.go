@@ -96,7 +96,7 @@ const (
 	runBytes   = 8 << 20
 )
 
-// Run audits every source. What is wrong with a source stands in the report;
+// Run audits every source. What is wrong with a source stands in the result;
 // the error is only that nothing was audited: no source, or the context is
 // done, or a fault of Auditor.State.
 //
@@ -135,7 +135,7 @@ func (a *Auditor) Run(ctx context.Context) (*Report, error) {
 }
 
 // Follow runs the audit once and then again at every tick, and calls each with
-// every report, until a report has a finding, which it gives, or the context is
+// every result, until a result has a finding, which it gives, or the context is
 // done, which is its error. A source that cannot be read is tried again at the
 // next tick.
 func (a *Auditor) Follow(ctx context.Context, ticks <-chan time.Time, each func(*Report) error) (*Report, error) {

@@ -17,7 +17,7 @@ import (
 // it changes.
 //
 //  1. It is the state after exactly Head().Size entries, all of them verified.
-//  2. Parties, keys, items, attestations, papers and registrations stand in the order in which the
+//  2. Parties, keys, items, attestations, documents and registrations stand in the order in which the
 //     ledger first named them, so that a ledger has one state file.
 type State struct {
 	file    []byte

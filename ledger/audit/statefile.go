@@ -42,9 +42,9 @@ import (
 //	                   u32 length, matter, see packed
 //	  a holder is      0 u8 | party u32 row, or
 //	                   1 u8 | reason u32 | country | since u64 | released by u32 row
-//	u32 attestations:  index u64 | item u32 row | party u32 row | kind u32 | paper [32]
+//	u32 attestations:  index u64 | item u32 row | party u32 row | kind u32 | document [32]
 //	                   | drawn: micrograms u64, count u32 | expires u64 | withdrawn u8
-//	u32 papers:        id [32] | document [32] | quantity | spent: micrograms u64, count u32 each
+//	u32 documents:        id [32] | SHA-256 [32] | quantity | spent: micrograms u64, count u32 each
 //	u32 registrations: party u32 row | reference [16] | item u32 row
 //	policy in force | its handover u64, 0 for the first | policy before, where that is not 0
 //	adopted at u64, 0 for none | u16 proposals: index u64 | quorum u32 | u8 nodes, 0 or 1: node u8 row | keys | u8 approvals: party u32 row

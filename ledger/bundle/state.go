@@ -9,7 +9,7 @@ import (
 // their whole record, because every link is followed.
 //
 // It lacks what other items know: a reference that the registrant used before, a
-// key that another party has, what others have drawn of a paper. Those refusals the
+// key that another party has, what others have drawn of a document. Those refusals the
 // nodes alone can give: the rules here accept all that they accepted there.
 type state struct {
 	*rules.Memory
@@ -39,7 +39,7 @@ func (s *state) Registration(ledger.PartyID, ledger.Reference) (ledger.ItemID, b
 }
 
 // Paper implements rules.View. A bundle does not show what other items have drawn of
-// a paper and given back, so that every draw is judged as the first one.
+// a document and given back, so that every draw is judged as the first one.
 func (s *state) Paper(rules.PaperID) (rules.Paper, bool) { return rules.Paper{}, false }
 
 // sequencerAt gives one whose next entry takes the place of a recorded one.

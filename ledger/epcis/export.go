@@ -17,7 +17,7 @@ import (
 
 // OfItems makes the document of items and everything upstream of them: all that
 // was said of them, of what they were made of up to the event that made them of
-// it, and papers on that which were taken back later. Encode it as often as
+// it, and documents on that which were taken back later. Encode it as often as
 // wanted; the graph must not change meanwhile.
 func OfItems(g *provenance.Graph, items ...*provenance.Item) *Document {
 	name := ledgerURI(g.Ledger)

@@ -136,7 +136,7 @@ func row(body, when string) Mapping {
 	panic("epcis: no mapping for " + body + " " + when)
 }
 
-// transactionType says under which type of CBV a paper stands among the business
+// transactionType says under which type of CBV a document stands among the business
 // transactions.
 func transactionType(kind custodyv1.DocumentKind) string {
 	switch kind {

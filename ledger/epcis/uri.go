@@ -58,7 +58,7 @@ func digitalLink(id *custodyv1.OutsideId) string {
 	return "https://id.gs1.org/01/" + escape(id.Issuer) + "/21/" + escape(id.Number)
 }
 
-// paperURI names a paper by what is printed on it.
+// paperURI names a document by what is printed on it.
 func paperURI(a *custodyv1.Attest, attestor ledger.PartyID, event ledger.EventID) string {
 	issuer := escape(a.Issuer)
 	if a.Own {
@@ -66,7 +66,7 @@ func paperURI(a *custodyv1.Attest, attestor ledger.PartyID, event ledger.EventID
 	}
 	number := escape(a.Number)
 	if number == "" {
-		number = event.String() // a paper without a number is known by who attested it
+		number = event.String() // a document without a number is known by who attested it
 	}
 	return scheme + "paper:" + enumText(a.Kind) + ":" + a.Country + ":" + issuer + ":" + number
 }

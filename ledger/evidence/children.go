@@ -33,7 +33,7 @@ func (e eventJSON) signed() ledger.SignedEvent {
 	return ledger.SignedEvent{Event: e.Event, Signatures: byteList(e.Signatures)}
 }
 
-// framed gives the event's bytes as a proposal's content holds them, behind their
+// framed gives the event's bytes as a signed command's content holds them, behind their
 // length. Nothing else in a content can hold the bytes of an event: signatures and
 // salts are too short, opened values are text.
 func (e eventJSON) framed() []byte {

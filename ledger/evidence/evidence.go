@@ -51,7 +51,7 @@ const (
 	KindWentBack Kind = "went-back"
 	// KindForked: two signed heads hold different entries at one index.
 	KindForked Kind = "forked"
-	// KindTwoProposals: one leader signed two proposals for one counter.
+	// KindTwoProposals: one leader signed two commands for one counter.
 	KindTwoProposals Kind = "two-proposals"
 	// KindBrokenPromise: an event that a node promised to see settled is not in the
 	// ledger past the deadline.

@@ -10,7 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 )
 
-// TwoProposals makes evidence of two proposals of one leader in one term of which
+// TwoProposals makes evidence of two signed commands of one leader in one term of which
 // at most one can stand: both have one counter, or the second one follows the
 // first by its counter and names another one as its previous. Cluster is the number
 // of the raft cluster, 0 for the founding one.
@@ -25,7 +25,7 @@ type twoProposals struct {
 
 func (c *twoProposals) verify(t *Trust) (Verdict, error) {
 	if len(c.Proposals) != 2 {
-		return Verdict{}, unproven("%d proposals, expected 2", len(c.Proposals))
+		return Verdict{}, unproven("%d signed commands, expected 2", len(c.Proposals))
 	}
 	var p [2]ledger.Proposal
 	var keys [2]statementKey
@@ -42,9 +42,9 @@ func (c *twoProposals) verify(t *Trust) (Verdict, error) {
 	var v Verdict
 	switch {
 	case a == b:
-		return Verdict{}, unproven("the proposals are the same")
+		return Verdict{}, unproven("the signed commands are the same")
 	case a.Counter == b.Counter:
-		v.prove("%s, leading in term %d, signed two different proposals with counter %d: %x and %x.", keys[0].owner.name, a.Term, a.Counter, a.ID(), b.ID())
+		v.prove("%s, leading in term %d, signed two different commands with counter %d: %x and %x.", keys[0].owner.name, a.Term, a.Counter, a.ID(), b.ID())
 	case a.Counter+1 == b.Counter && b.Previous != a.ID():
 		v.prove("%s, leading in term %d, signed command %x with counter %d, and command %x with counter %d that names %x as the one before: two for counter %d.",
 			keys[0].owner.name, a.Term, a.ID(), a.Counter, b.ID(), b.Counter, b.Previous, a.Counter)
@@ -56,7 +56,7 @@ func (c *twoProposals) verify(t *Trust) (Verdict, error) {
 		accused.Keys = append(accused.Keys, ledger.KeyText(keys[1].public))
 	}
 	v.Convicted = []Accused{accused}
-	v.limit("which of the two proposals was recorded, or that either was")
+	v.limit("which of the two signed commands was recorded, or that either was")
 	v.limit("whether the association meant it: a stolen key or a node run twice on two copies of its data gives the same picture")
 	return v, nil
 }
@@ -70,7 +70,7 @@ func (c *twoProposals) fact() []string {
 	return nil
 }
 
-// proposal reads a proposal of this ledger's cluster and checks who signed it.
+// proposal reads a signed command of this ledger's cluster and checks who signed it.
 func (t *Trust) proposal(cluster uint32, s Signed) (ledger.Proposal, statementKey, error) {
 	if err := t.needGenesis(); err != nil {
 		return ledger.Proposal{}, statementKey{}, err
@@ -80,7 +80,7 @@ func (t *Trust) proposal(cluster uint32, s Signed) (ledger.Proposal, statementKe
 		return p, statementKey{}, unproven("%v", err)
 	}
 	if p.Cluster != sign.TagRaftCluster.Sum(t.ledger[:], binary.BigEndian.AppendUint32(nil, cluster)) {
-		return p, statementKey{}, unproven("the proposal is not of raft cluster %d of ledger %s", cluster, t.ledger)
+		return p, statementKey{}, unproven("the signed command is not of raft cluster %d of ledger %s", cluster, t.ledger)
 	}
 	key, err := t.stated(p.Node, sign.ProposalPayloadType, s)
 	return p, key, err
@@ -92,7 +92,7 @@ const LateStampMs = 60_000
 
 // LateStamp makes evidence of a leader whose time on an event lies more than
 // LateStampMs before another node promised that it had received it. Content is what
-// the proposal's body is the hash of, its first byte, the kind, included.
+// the signed command's body is the hash of, its first byte, the kind, included.
 func LateStamp(trust *Trust, cluster uint32, proposal Signed, content []byte, event ledger.SignedEvent, promise Signed) (*Evidence, error) {
 	return build(trust, KindLateStamp, &lateStamp{
 		Cluster: cluster, Proposal: proposal.json(), Body: content, Event: eventOf(event), Promise: promise.json(),
@@ -125,15 +125,15 @@ func (c *lateStamp) verify(t *Trust) (Verdict, error) {
 	}
 	switch {
 	case sha256.Sum256(c.Body) != proposal.Body:
-		return Verdict{}, unproven("the content is not what the proposal was signed for")
+		return Verdict{}, unproven("the content is not what the command was signed for")
 	case len(c.Body) == 0 || c.Body[0] != submissionsKind || !bytes.Contains(c.Body, c.Event.framed()):
-		return Verdict{}, unproven("event %s does not stand in the proposal", event.ID)
+		return Verdict{}, unproven("event %s does not stand in the signed command", event.ID)
 	case promise.Event != event.ID:
-		return Verdict{}, unproven("the promise is for event %s, the proposal holds event %s", promise.Event, event.ID)
+		return Verdict{}, unproven("the promise is for event %s, the signed command holds event %s", promise.Event, event.ID)
 	case promise.Node == proposal.Node:
 		return Verdict{}, unproven("node %s promised and proposed; it takes two clocks", promise.Node)
 	case promise.ReceivedAt <= proposal.At || promise.ReceivedAt-proposal.At <= LateStampMs:
-		return Verdict{}, unproven("the promise says %d ms, the proposal %d ms; it must be more than %d ms earlier", promise.ReceivedAt, proposal.At, LateStampMs)
+		return Verdict{}, unproven("the promise says %d ms, the signed command %d ms; it must be more than %d ms earlier", promise.ReceivedAt, proposal.At, LateStampMs)
 	}
 	v := Verdict{Answerable: []Accused{leader.accused(), promiser.accused()}}
 	v.prove("%s stamped event %s with %d ms of unix time, and %s signed that it received it at %d ms, %d ms later.",

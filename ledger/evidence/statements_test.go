@@ -219,7 +219,7 @@ func TestLateStamp(t *testing.T) {
 	}{
 		"within bounds":           {plain, body, event, promise(1, LateStampMs, event.ID()), "more than 60000 ms"},
 		"received before":         {proposal(func(p *ledger.Proposal) { p.At += 999_999 }), body, event, promise(1, 0, event.ID()), "more than 60000 ms"},
-		"another body":            {plain, body[1:], event, promise(1, 99_999, event.ID()), "not what the proposal was signed for"},
+		"another body":            {plain, body[1:], event, promise(1, 99_999, event.ID()), "not what the command was signed for"},
 		"an event not in it":      {plain, body, other, promise(1, 99_999, other.ID()), "does not stand in"},
 		"promise for another":     {plain, body, event, promise(1, 99_999, other.ID()), "the promise is for event"},
 		"the leader's promise":    {plain, body, event, promise(0, 99_999, event.ID()), "two clocks"},

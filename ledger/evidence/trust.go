@@ -35,7 +35,7 @@ type headKey struct {
 	owner owner
 }
 
-// statementKey signs proposals, promises and absences.
+// statementKey signs commands, promises and absences.
 type statementKey struct {
 	public sign.PublicKey
 	owner  owner

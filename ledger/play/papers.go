@@ -51,7 +51,7 @@ func (w *World) attest() *plan {
 	w.number++
 	if roughNatural(t.m) && w.chance(70) {
 		number := fmt.Sprint(w.number)
-		if w.chance(40) { // one paper for several parcels
+		if w.chance(40) { // one document for several parcels
 			return &plan{by: by, want: Unsure, body: w.certificate(t, "SHARED", 20_000_000, t.m.Mass)}
 		}
 		return &plan{by: by, want: Unsure, body: w.certificate(t, number, t.m.Mass, t.m.Mass)}

@@ -38,7 +38,7 @@ type World struct {
 	random  *rand.Rand
 	now     uint64
 	deck    []action        // each as often as its weight
-	number  uint64          // of papers and outside ids, so that each has its own
+	number  uint64          // of documents and outside ids, so that each has its own
 	careful bool            // whether the action at hand looks before it acts
 	only    []ledger.ItemID // if not nil, the items that actions choose from
 }

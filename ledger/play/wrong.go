@@ -156,7 +156,7 @@ func wrongs() []action {
 		{name: "sold by who has it on memo", plan: (*World).sellMemo},
 		{name: "moved while set", plan: (*World).moveSet},
 		{name: "accepted by a stranger", plan: (*World).acceptForeign},
-		{name: "12 ct on a 10 ct paper", plan: (*World).overspend},
+		{name: "12 ct on a 10 ct document", plan: (*World).overspend},
 		onItem("weighed by a stranger", ledger.NotHolder, func(w *World, t thing) (*Actor, proto.Message) {
 			by := w.other(t.Custody.Party)
 			if !w.trusted(by) {

@@ -81,7 +81,7 @@ func (b *Builder) Apply(a Applied) error {
 func (b *Builder) make(event *Event) error {
 	for position, id := range event.Outputs() {
 		if b.graph.items[id] != nil {
-			return fmt.Errorf("provenance: entry %d makes item %s, which is there already", event.Index, id)
+			return fmt.Errorf("provenance: entry %d makes item %s, which already exists", event.Index, id)
 		}
 		item := &Item{MadeBy: event, Position: position, Events: []*Event{event}}
 		b.graph.items[id] = item
@@ -229,7 +229,7 @@ type Reading struct {
 	Subjects []ledger.ItemID
 }
 
-// Graph works out evidence and gives what was built. The builder is of no use
+// Graph works out levels and gives what was built. The builder is of no use
 // afterwards.
 func (b *Builder) Graph(r Reading) (*Graph, error) {
 	g := &b.graph

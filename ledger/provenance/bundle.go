@@ -10,7 +10,7 @@ import (
 // them, of the last entry.
 //
 // A bundle has what was said of its own subjects up to its checkpoint, and what was
-// said of items upstream only up to where something was made of them. To see papers
+// said of items upstream only up to where something was made of them. To see documents
 // that were taken back since, have everything upstream among the subjects of the
 // bundle, and give here the items that are meant.
 func OfBundle(r *bundle.Report, about ...ledger.ItemID) (*Graph, error) {

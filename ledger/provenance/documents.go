@@ -8,10 +8,10 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// raise lets the papers about this version bear out its origin and producers.
+// raise lets the documents about this version bear out its origin and producers.
 func (v *version) raise() {
 	v.raiseOn(v.components, custodyv1.Evidence_EVIDENCE_SOURCE_MATCHED)
-	// A paper about a piece does not say which of its parts it is about.
+	// A document about a piece does not say which of its parts it is about.
 	most := custodyv1.Evidence_EVIDENCE_SOURCE_MATCHED
 	if len(v.lines) > 1 || len(v.matter.Children) > 0 {
 		most = documented
@@ -83,7 +83,7 @@ func (c *Component) examine(a *Attestation, level custodyv1.Evidence) {
 	c.Opinion = opinion
 }
 
-// names tells whether a paper's countries include all possible ones of a component.
+// names tells whether a document's countries include all possible ones of a component.
 func names(paper []string, countries string) bool {
 	for country := range strings.FieldsSeq(countries) {
 		if !slices.Contains(paper, country) {
@@ -93,13 +93,13 @@ func names(paper []string, countries string) bool {
 	return true
 }
 
-// covers tells whether what was drawn of a paper is all of the goods. A paper
+// covers tells whether what was drawn of a document is all of the goods. A document
 // without a quantity is about the item.
 func (v *version) covers(drawn *custodyv1.Portion) bool {
 	return drawn.GetMicrograms() == 0 || drawn.Micrograms >= min(v.matter.Mass, v.matter.Book())
 }
 
-// partial tells whether papers that each cover a part cover the goods together, and
+// partial tells whether documents that each cover a part cover the goods together, and
 // gives the least level among them.
 func (v *version) partial() (all bool, level custodyv1.Evidence) {
 	sum := uint64(0)

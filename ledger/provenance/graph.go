@@ -75,9 +75,9 @@ type Item struct {
 	// since.
 	Stated   bool
 	StatedBy []string
-	Origin   []Component // of Matter.Origin, in its order, with their evidence
+	Origin   []Component // of Matter.Origin, in its order, with their levels
 	Lines    []Part      // of Matter.Bill, in its order
-	Claims   []Claim     // other than of origin and producer that a paper raised, ascending
+	Claims   []Claim     // other than of origin and producer that a document raised, ascending
 
 	versions []*version
 }
@@ -118,7 +118,7 @@ type OutsideID struct {
 	Struck *Event // the ruling by which it is not the item's; nil if it stands
 }
 
-// Attestation is a paper that somebody attested about an item.
+// Attestation is a document that somebody attested about an item.
 type Attestation struct {
 	*Event
 	Attest    *custodyv1.Attest
@@ -128,8 +128,8 @@ type Attestation struct {
 	Expired   bool // by Graph.Time
 }
 
-// Level gives how well the paper bears out a claim; unspecified if it does not make
-// it. It says so of a withdrawn paper too.
+// Level gives how well the document bears out a claim; unspecified if it does not make
+// it. It says so of a withdrawn document too.
 func (a *Attestation) Level(claim custodyv1.Claim) custodyv1.Evidence {
 	for _, c := range a.Attest.Claims {
 		if c.Claim == claim {
@@ -139,10 +139,10 @@ func (a *Attestation) Level(claim custodyv1.Claim) custodyv1.Evidence {
 	return custodyv1.Evidence_EVIDENCE_UNSPECIFIED
 }
 
-// Finding tells whether the paper found pieces of another nature.
+// Finding tells whether the document found pieces of another nature.
 func (a *Attestation) Finding() bool { return a.Attest.FoundCount > 0 }
 
-// Component is a part of goods and where it came from, with its evidence.
+// Component is a part of goods and where it came from, with its level.
 type Component struct {
 	rules.Component
 	Number int // in its matter, from 1
@@ -151,27 +151,27 @@ type Component struct {
 	Level custodyv1.Evidence
 	// ProducerLevel is unspecified if no producer is named.
 	ProducerLevel custodyv1.Evidence
-	// Disputed: papers about it or what went into it name different countries, or an
+	// Disputed: documents about it or what went into it name different countries, or an
 	// open dispute is about its origin.
 	Disputed bool
 	// Sorted: a sorter's word is among what Level rests on.
 	Sorted bool
-	// Corrected: it was widened by a correction since the papers upstream.
+	// Corrected: it was widened by a correction since the documents upstream.
 	Corrected bool
-	// Opinion lists the countries that the last examining paper names, with a space
+	// Opinion lists the countries that the last examining document names, with a space
 	// between two; of an unknown origin it is all there is.
 	Opinion string
 
 	support *support
 }
 
-// Claim is what papers say of an item other than its origin.
+// Claim is what documents say of an item other than its origin.
 type Claim struct {
 	Claim    custodyv1.Claim
 	Level    custodyv1.Evidence
-	Disputed bool // papers contradict each other, or an open dispute is about it
+	Disputed bool // documents contradict each other, or an open dispute is about it
 
-	said    string // by the last examining paper
+	said    string // by the last examining document
 	support *support
 }
 

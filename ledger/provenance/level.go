@@ -61,7 +61,7 @@ func ordered(papers []*Attestation) []*Attestation {
 	return slices.Compact(papers)
 }
 
-// Papers lists the attestations that stand and that the component's evidence rests
+// Papers lists the attestations that stand and that the component's level rests
 // on, here and upstream, by index. Some may have expired. Where the level is
 // stated although there are some, they bear out a part of what was joined.
 func (c Component) Papers() []*Attestation { return c.support.collect() }
@@ -84,7 +84,7 @@ func (c Component) Path() []*Item {
 // Papers lists the attestations that the claim rests on, by index.
 func (c Claim) Papers() []*Attestation { return c.support.collect() }
 
-// weigh works out evidence, version by version in the order of their making.
+// weigh works out levels, version by version in the order of their making.
 func (g *Graph) weigh() {
 	var w inflowCache
 	for _, v := range g.versions {
@@ -210,7 +210,7 @@ func (b *blend) add(c Component) {
 	b.support.from = append(b.support.from, c.support)
 }
 
-// carry gives components the evidence of what went into them.
+// carry gives components the level of what went into them.
 func (v *version) carry(origin []rules.Component, in *mix) []Component {
 	components := make([]Component, len(origin))
 	for n, c := range origin {
@@ -285,7 +285,7 @@ func (v *version) widened(in *mix) map[rules.Source]bool {
 	return touched
 }
 
-// said gives the evidence of what is only said.
+// said gives the level of what is only said.
 func said(s rules.Source) (level, producer custodyv1.Evidence) {
 	if s.Producer != "" {
 		producer = stated

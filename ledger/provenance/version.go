@@ -6,7 +6,7 @@ import (
 )
 
 // version is what an item was made of between two changes of its matter. Matter,
-// and evidence with it, flows from version to version and never back.
+// and levels with it, flows from version to version and never back.
 type version struct {
 	item   *Item
 	event  *Event // that made it

@@ -78,10 +78,10 @@ func (n *Node) write(w io.Writer, prefix, below string, again bool) error {
 		text += fmt.Sprintf("%s     origin %s\n", below, origin)
 	}
 	if n.Evidence != "" {
-		text += fmt.Sprintf("%s     weakest evidence: %s\n", below, n.Evidence)
+		text += fmt.Sprintf("%s     weakest level: %s\n", below, n.Evidence)
 	}
 	if n.Withdrawn > 0 {
-		text += fmt.Sprintf("%s     ! papers withdrawn: %d\n", below, n.Withdrawn)
+		text += fmt.Sprintf("%s     ! documents withdrawn: %d\n", below, n.Withdrawn)
 	}
 	if n.Findings > 0 {
 		text += fmt.Sprintf("%s     ! examinations that found something else: %d\n", below, n.Findings)

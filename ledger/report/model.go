@@ -174,7 +174,7 @@ type Component struct {
 	Text             string   `json:"text"`
 }
 
-// Paper is a paper that somebody attested.
+// Paper is a document that somebody attested.
 type Paper struct {
 	Index      uint64   `json:"index"`
 	Event      string   `json:"event"`
@@ -196,7 +196,7 @@ type Paper struct {
 	Found      string   `json:"found_nature,omitempty"`
 }
 
-// Claim is what papers bear out beside the origin.
+// Claim is what documents bear out beside the origin.
 type Claim struct {
 	Claim    string   `json:"claim"`
 	Evidence string   `json:"evidence"`
@@ -253,7 +253,7 @@ type Lost struct {
 	Permille  uint64 `json:"permille,omitempty"` // of what went in, where that is known
 }
 
-// Flag is something that a reader should look at. It is no verdict.
+// Flag is something that a reader should look at. It is not a verdict.
 type Flag struct {
 	Code string `json:"code"`
 	Item string `json:"item,omitempty"`

@@ -219,7 +219,7 @@ func TestWithdrawnPaperShows(t *testing.T) {
 		}
 	}
 	var tree strings.Builder
-	if err := report.NewLineage(g, ring, nil).Tree(&tree, 0); err != nil || !strings.Contains(tree.String(), "papers withdrawn: 1") {
+	if err := report.NewLineage(g, ring, nil).Tree(&tree, 0); err != nil || !strings.Contains(tree.String(), "documents withdrawn: 1") {
 		t.Errorf("the tree does not show it: %v", err)
 	}
 }
@@ -286,7 +286,7 @@ func TestText(t *testing.T) {
 	w := newWorld(t)
 	var b strings.Builder
 	report.New(w.graph, report.Options{}).Text(&b)
-	for _, text := range []string{"weakest evidence  unknown", "Not known", "may be from there", "made without a bundle"} {
+	for _, text := range []string{"weakest level     unknown", "Not known", "may be from there", "made without a bundle"} {
 		if !strings.Contains(b.String(), text) {
 			t.Errorf("no %q in\n%s", text, b.String())
 		}

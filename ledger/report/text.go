@@ -15,7 +15,7 @@ func (r *Report) Text(w io.Writer) {
 	p := func(format string, args ...any) { fmt.Fprintf(w, format, args...) }
 	p("%s\n", r.Title)
 	p("  ledger            %s, %d entries, %s\n", r.LedgerName, r.Size, telling.Moment(r.Time))
-	p("  weakest evidence  %s\n", r.Weakest)
+	p("  weakest level     %s\n", r.Weakest)
 	p("  made of           %d items, themselves included; the record begins in %d places\n", r.Upstream, len(r.Begins))
 	for _, c := range r.Coverage {
 		p("  %-17s %s: weakest %s%s\n", c.Substance, c.Text, c.Weakest, levels(c))
@@ -98,7 +98,7 @@ func (i Item) text(w io.Writer) {
 		for _, c := range part.Components {
 			p("      %s %s (%s)", c.Mass.Text, strings.TrimSpace(c.Metal+" "+c.Text), c.Evidence)
 			if len(c.Papers) > 0 {
-				p(", papers of entries %s", strings.Trim(fmt.Sprint(c.Papers[:min(len(c.Papers), 5)]), "[]"))
+				p(", documents of entries %s", strings.Trim(fmt.Sprint(c.Papers[:min(len(c.Papers), 5)]), "[]"))
 			}
 			p("\n")
 		}

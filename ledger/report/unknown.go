@@ -48,9 +48,9 @@ func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, beg
 			}
 			if c.Level == custodyv1.Evidence_EVIDENCE_STATED && !b.names.InWords { // a page has a column for that
 				if len(c.Papers()) > 0 {
-					list.add("%s: its origin is stated only; papers bear out a part of what it was joined from.", goods)
+					list.add("%s: its origin is stated only; documents bear out a part of what it was joined from.", goods)
 				} else {
-					list.add("%s: its origin is stated only; no paper that stands bears it out.", goods)
+					list.add("%s: its origin is stated only; no valid document supports it.", goods)
 				}
 			}
 			if c.Disputed {
@@ -67,7 +67,7 @@ func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, beg
 	}
 	for _, how := range slices.Sorted(maps.Keys(elsewhere)) {
 		if how != vocabulary.Word(custodyv1.Acquisition_ACQUISITION_PRODUCED) {
-			list.add("The record of %s begins with how it came to who registered it: %s. Who had it before is not recorded.", telling.Count(elsewhere[how], "item"), how)
+			list.add("The record of %s begins with how the registrant got it: %s. Who had it before is not recorded.", telling.Count(elsewhere[how], "item"), how)
 		}
 	}
 	return list.list()
@@ -107,14 +107,14 @@ func (s *sentences) list() []string {
 func notShown(stated, proven bool, open int) []string {
 	list := []string{
 		"Whether the object that somebody has in hand is the one that the ledger is about.",
-		"Whether what was registered was true: the ledger shows who said it, when, and with which papers.",
-		"The contents of papers: they are named by their hashes.",
+		"Whether what was registered was true: the ledger shows who said it, when, and with which documents.",
+		"The contents of documents: they are named by their hashes.",
 	}
 	if !stated {
 		list = append(list, "Whether something happened since the last entry: no association states it here.")
 	}
 	if open > 0 {
-		list = append(list, fmt.Sprintf("What was said of %s upstream since it was last worked on, such as a paper taken back: the bundle does not have it.", telling.Count(open, "item")))
+		list = append(list, fmt.Sprintf("What was said of %s upstream since it was last worked on, such as a document taken back: the bundle does not have it.", telling.Count(open, "item")))
 	}
 	if !proven {
 		list = append(list, "Proof: this report was made without a bundle.")

@@ -15,9 +15,9 @@ const (
 	FlagCutLoss        = "cut-loss"         // more than cutLossPermille was lost by cutting
 	FlagNoKnownOutput  = "no-known-output"  // a mining country that is not known to mine this
 	FlagCustomsOrigin  = "customs-origin"   // the mining country may have been copied from customs
-	FlagWithdrawn      = "withdrawn-paper"  // a paper that something relied on was withdrawn
+	FlagWithdrawn      = "withdrawn-paper"  // a document that something relied on was withdrawn
 	FlagFinding        = "finding"          // pieces of another nature were found
-	FlagExpired        = "expired-paper"    // a paper that something rests on has expired
+	FlagExpired        = "expired-paper"    // a document that something rests on has expired
 	FlagContested      = "contested-number" // another live item claims the same outside id
 	FlagIdentityStated = "identity-stated"  // goods came back and were recognised by nothing
 	FlagDisputed       = "disputed"         // an origin or another claim is disputed

@@ -77,7 +77,7 @@ func (m Matter) Book() uint64 {
 // Portion is the whole of it.
 func (m Matter) Portion() Portion { return Portion{Micrograms: m.Mass, Count: m.Count} }
 
-// PaperID names a paper: SHA-256 of its kind, issuer, country and number.
+// PaperID names a document: SHA-256 of its kind, issuer, country and number.
 type PaperID [32]byte
 
 // Paper is an outside document with a quantity, of which attestations draw.
@@ -95,7 +95,7 @@ type Attestation struct {
 	Item      ledger.ItemID
 	Party     ledger.PartyID
 	Kind      custodyv1.DocumentKind
-	Paper     PaperID // zero if the paper has no quantity
+	Paper     PaperID // zero if the document has no quantity
 	Drawn     Portion
 	Expires   uint64 // unix milliseconds; 0 for never
 	Withdrawn bool

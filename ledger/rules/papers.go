@@ -17,7 +17,7 @@ const (
 	claimProducer  = custodyv1.Claim_CLAIM_PRODUCER
 )
 
-// attest: somebody has a paper about an item. It does not advance the item, and it
+// attest: somebody has a document about an item. It does not advance the item, and it
 // says nothing about what the item is: who reads works that out.
 func (j *judge) attest(body *custodyv1.Attest) *ledger.Rejection {
 	document, ok := vocabulary.DocumentOf(body.Kind)
@@ -54,7 +54,7 @@ func (j *judge) attest(body *custodyv1.Attest) *ledger.Rejection {
 	return nil
 }
 
-// checkIssuer: a party issues its own papers as its role permits, or has a copy of
+// checkIssuer: a party issues its own documents as its role permits, or has a copy of
 // somebody else's.
 func (j *judge) checkIssuer(body *custodyv1.Attest, document vocabulary.Document) *ledger.Rejection {
 	switch {
@@ -68,7 +68,7 @@ func (j *judge) checkIssuer(body *custodyv1.Attest, document vocabulary.Document
 	return nil
 }
 
-// checkPaper asks what a paper of this kind has and has not.
+// checkPaper asks what a document of this kind has and has not.
 func checkPaper(body *custodyv1.Attest, document vocabulary.Document) *ledger.Rejection {
 	for _, f := range []struct {
 		field   string
@@ -120,7 +120,7 @@ func (j *judge) checkPaperTimes(body *custodyv1.Attest, _ vocabulary.Document) *
 	return nil
 }
 
-// checkClaims: a paper shows what its kind can show, and what a claim is about stands
+// checkClaims: a document shows what its kind can show, and what a claim is about stands
 // beside that claim only.
 func checkClaims(body *custodyv1.Attest, _ vocabulary.Document) *ledger.Rejection {
 	for i, c := range body.Claims {
@@ -170,7 +170,7 @@ func checkFound(body *custodyv1.Attest, document vocabulary.Document) *ledger.Re
 	return nil
 }
 
-// checkPaperGoods: papers are about some goods and not about others.
+// checkPaperGoods: documents are about some goods and not about others.
 func checkPaperGoods(body *custodyv1.Attest, matter Matter) *ledger.Rejection {
 	if err := vocabulary.CheckDocument(body.Kind, matter.Material, matter.Nature, matter.Stage); err != nil {
 		return ledger.RejectField(ledger.PaperMismatch, "attest.kind", "%v", err)
@@ -193,7 +193,7 @@ func pieces(m Matter) (count uint32, known bool) {
 	return m.Count, m.Count != 0
 }
 
-// checkDrawn: an item takes no more of a paper than it is itself.
+// checkDrawn: an item takes no more of a document than it is itself.
 func checkDrawn(body *custodyv1.Attest, matter Matter) *ledger.Rejection {
 	if body.Drawn == nil {
 		return nil
@@ -211,7 +211,7 @@ func checkDrawn(body *custodyv1.Attest, matter Matter) *ledger.Rejection {
 	return nil
 }
 
-// checkCountriesShown: a paper about origin names the countries that the item states,
+// checkCountriesShown: a document about origin names the countries that the item states,
 // all of them and no other, where the item states any.
 func (j *judge) checkCountriesShown(body *custodyv1.Attest, matter Matter) *ledger.Rejection {
 	if !claims(body, claimOrigin) {
@@ -258,7 +258,7 @@ func (j *judge) countriesOf(matter Matter) (countries []string, whole bool) {
 	return slices.Compact(countries), true
 }
 
-// checkProducerShown: where the item names producers, the paper names one of them.
+// checkProducerShown: where the item names producers, the document names one of them.
 func checkProducerShown(body *custodyv1.Attest, matter Matter) *ledger.Rejection {
 	named := false
 	for _, c := range matter.Origin {
@@ -289,8 +289,8 @@ func checkFoundIn(body *custodyv1.Attest, matter Matter) *ledger.Rejection {
 	return nil
 }
 
-// paperID names the paper. A party that issues it itself is known by its id, so that
-// nobody else can use up the numbers of its papers.
+// paperID names the document. A party that issues it itself is known by its id, so that
+// nobody else can use up the numbers of its documents.
 func (j *judge) paperID(body *custodyv1.Attest) PaperID {
 	h := sha256.New()
 	h.Write([]byte("custody paper v1\n"))
@@ -311,7 +311,7 @@ func (j *judge) paperID(body *custodyv1.Attest) PaperID {
 	return PaperID(h.Sum(nil))
 }
 
-// draw takes an attestation's part of its paper. Who attests first says what the paper
+// draw takes an attestation's part of its document. Who attests first says what the document
 // is; once everything drawn was given back, that is open again, so that a false first
 // statement does not spoil a number for ever.
 func (j *judge) draw(a Attestation, body *custodyv1.Attest) *ledger.Rejection {
@@ -333,7 +333,7 @@ func (j *judge) draw(a Attestation, body *custodyv1.Attest) *ledger.Rejection {
 }
 
 // attestWithdraw: who attested takes it back, or an association that sponsors it. What
-// was drawn of a paper can be drawn again.
+// was drawn of a document can be drawn again.
 func (j *judge) attestWithdraw(body *custodyv1.AttestWithdraw) *ledger.Rejection {
 	if rejection := j.maySpeak(); rejection != nil {
 		return rejection
@@ -359,7 +359,7 @@ func (j *judge) attestWithdraw(body *custodyv1.AttestWithdraw) *ledger.Rejection
 	j.state.putAttestation(a)
 	if a.Paper != (PaperID{}) {
 		// Who re-runs the rules on a bundle does not know what else was drawn, and gives
-		// no paper.
+		// no document.
 		if paper, ok := j.state.Paper(a.Paper); ok {
 			paper.Spent.Micrograms -= min(paper.Spent.Micrograms, a.Drawn.Micrograms)
 			paper.Spent.Count -= min(paper.Spent.Count, a.Drawn.Count)

@@ -258,7 +258,7 @@ func (j *judge) checkCrossingHS(code string, matter Matter) *ledger.Rejection {
 const kimberley = custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE
 
 // certified asks for the certificate of goods that need one; a certificate of others is
-// refused, because no such paper is about them.
+// refused, because no such document is about them.
 func (j *judge) certified(matter Matter, id []byte) *ledger.Rejection {
 	const field = "border_cross.certificate"
 	needed := vocabulary.CheckDocument(kimberley, matter.Material, matter.Nature, matter.Stage) == nil

@@ -7,7 +7,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Verdict is what a policy comes to. The greater is the worse.
+// Verdict is what a rule file comes to. The greater is the worse.
 type Verdict uint8
 
 const (
@@ -24,7 +24,7 @@ func (v Verdict) MarshalText() ([]byte, error) { return []byte(v.String()), nil 
 // possibility is one way in which things may be.
 type possibility struct {
 	country  string // "" for none
-	producer string // plain; "" for one that the policy does not name
+	producer string // plain; "" for one that the rule file does not name
 	owned    custodyv1.StateOwnership
 	stone    uint64
 	when     uint64
@@ -49,14 +49,14 @@ type judged struct {
 	narrowed answer // maybe where the nature is open; never no
 }
 
-// Screener holds goods against one policy. Safe for concurrent use.
+// Screener checks goods against one rule file. Safe for concurrent use.
 type Screener struct {
 	policy *Policy
 	had    []ownership
 	named  []map[string]bool
 }
 
-// NewScreener prepares a policy.
+// NewScreener prepares a rule file.
 func NewScreener(p *Policy) *Screener {
 	s := &Screener{policy: p}
 	for i := range p.Rules {
@@ -92,7 +92,7 @@ func (s *Screener) Judge(f *Facts) (Verdict, []Reason) {
 	return verdict, s.reasons(f, rules, doubts, face, widened, stones, times)
 }
 
-// Covers tells whether any rule of the policy is about such goods at all.
+// Covers tells whether any rule is about such goods at all.
 func (s *Screener) Covers(f *Facts) bool {
 	rules := s.covering(f)
 	return covered(rules, s.stones(f, rules), s.times(f, rules))
@@ -327,7 +327,7 @@ func (s *Screener) anything(f *Facts) box {
 	return box{countries: countries, producers: s.anybody(), owned: anyOwnership}
 }
 
-// anybody lists every producer that the policy names, and one that it does not.
+// anybody lists every producer that the rule file names, and one that it does not.
 func (s *Screener) anybody() []string {
 	names := []string{""}
 	for _, c := range s.policy.Companies {
@@ -374,7 +374,7 @@ func parts(r Range, bounds []uint64) []uint64 {
 }
 
 // classed keeps one of all countries, and one of all producers, that every rule
-// answers alike for, so that a policy with long lists is judged quickly.
+// answers alike for, so that a rule file with long lists is judged quickly.
 func (s *Screener) classed(b box, rules []judged, stones, times []uint64) box {
 	b.stones, b.times = stones, times
 	b.countries = classes(b.countries, rules, (*judged).country)

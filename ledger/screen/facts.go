@@ -5,7 +5,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Facts are what a record says of one component, as far as policies ask.
+// Facts are what a record says of one component, as far as rule files ask.
 type Facts struct {
 	Material custodyv1.Material
 	Metal    custodyv1.Metal
@@ -39,7 +39,7 @@ type Facts struct {
 
 	// Begun is when the last of the registrations behind it was recorded.
 	Begun uint64
-	// Shown tells whether papers locate all of it as an exemption asks; nil if none do.
+	// Shown tells whether documents locate all of it as an exemption asks; nil if none do.
 	Shown func(Located) bool
 }
 

@@ -33,7 +33,7 @@ type ComponentResult struct {
 	Reasons   []Reason
 }
 
-// Moved is the verdict on an item at one of its movements: whether the policy hit it
+// Moved is the verdict on an item at one of its movements: whether the rule file hit it
 // when it moved, judged by what is known today.
 type Moved struct {
 	Step   Step
@@ -41,7 +41,7 @@ type Moved struct {
 }
 
 // Item screens an item of a graph as of a time in unix milliseconds; 0: the day of the
-// policy, or if it names none the time that the graph was read at.
+// rule file, or if it names none the time that the graph was read at.
 func (s *Screener) Item(g *provenance.Graph, item *provenance.Item, asOf uint64) Result {
 	asOf = cmp.Or(asOf, s.policy.AsOf, g.Time)
 	return s.parts(g, item, item.Parts(), Range{asOf, asOf}, false)
@@ -268,7 +268,7 @@ func (r *reader) item(p *past, at *provenance.Item) {
 	for _, e := range at.Events {
 		if b, ok := e.Body.(*custodyv1.Reenter); ok && b.Identity < r.policy.Reentry {
 			p.doubts = append(p.doubts, Doubt{
-				fmt.Sprintf("it was outside the ledger and came back with its identity %s; the policy asks for %s", vocabulary.Word(b.Identity), vocabulary.Word(r.policy.Reentry)), step(at, e, "came back"),
+				fmt.Sprintf("it was outside the ledger and came back with its identity %s; the rule file asks for %s", vocabulary.Word(b.Identity), vocabulary.Word(r.policy.Reentry)), step(at, e, "came back"),
 			})
 		}
 	}
@@ -326,7 +326,7 @@ func (r *reader) places(p *past, at *provenance.Item) {
 	}
 }
 
-// located tells whether papers show where all of an item was: one about it, or about
+// located tells whether documents show where all of an item was: one about it, or about
 // everything that it was made of, without a way around.
 func located(item *provenance.Item, l Located) bool {
 	seen := map[*provenance.Item]bool{}
@@ -348,8 +348,8 @@ func located(item *provenance.Item, l Located) bool {
 	return true
 }
 
-// shows tells whether a paper locates goods as asked. Of a statement of location its
-// country says where they were and its date when; other papers have their issuer's.
+// shows tells whether a document locates goods as asked. Of a statement of location its
+// country says where they were and its date when; other documents have their issuer's.
 func shows(a *provenance.Attestation, l Located) bool {
 	level := a.Level(custodyv1.Claim_CLAIM_LOCATION)
 	if a.Withdrawn != nil || a.Attest.Kind != custodyv1.DocumentKind_DOCUMENT_KIND_LOCATION_AT_DATE || level == 0 || level < l.Evidence {

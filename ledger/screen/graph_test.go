@@ -225,7 +225,7 @@ func TestReportNamesEntriesAndItems(t *testing.T) {
 	s := shipped(t, "us-russian-diamonds.yaml")
 	var b strings.Builder
 	NewReport(s.policy, s.Item(g, g.Item(stone), at(t, "2025-01-01").Low), nil).Text(&b)
-	for _, want := range []string{"FLAGGED", "rule us-half-ct: mined in RU", "entry 1: " + stone.String() + " registered", "no legal advice"} {
+	for _, want := range []string{"FLAGGED", "rule us-half-ct: mined in RU", "entry 1: " + stone.String() + " registered", "not legal advice"} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("%q is missing in\n%s", want, b.String())
 		}

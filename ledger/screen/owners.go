@@ -9,11 +9,11 @@ const (
 	yes
 )
 
-// ownership answers, for each company that a policy knows, whether one of the listed
+// ownership answers, for each company that a rule file knows, whether one of the listed
 // owners has it, directly or through companies that they have. A company is had by
 // the listed if their shares in it come to the threshold; shares that nobody states
 // may be theirs. An owner that is named, not listed and has no row of its own is taken
-// for one that the policy's author knows. What a policy does not name at all has
+// for one that the rule file's author knows. What a rule file does not name at all has
 // owners that nobody knows.
 type ownership map[string]answer
 

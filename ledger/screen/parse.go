@@ -15,7 +15,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Format is the first key of a policy file.
+// Format is the first key of a rule file.
 const Format = "custody-screen/1"
 
 type policyFile struct {
@@ -83,34 +83,34 @@ type locatedFile struct {
 	Dates    string   `yaml:"dates"`
 }
 
-// ParsePolicy reads a policy file. It is strict: an unknown or repeated key, a second
+// ParsePolicy reads a rule file. It is strict: an unknown or repeated key, a second
 // document, a word or a country code that does not exist is an error, because a
 // rule that was misspelt would let everything pass. The error has a line for every
 // problem that was found.
 func ParsePolicy(b []byte) (*Policy, error) {
 	if len(b) > PolicyBytesMax {
-		return nil, fmt.Errorf("the policy has %d bytes, at most %d are read", len(b), PolicyBytesMax)
+		return nil, fmt.Errorf("the rule file has %d bytes, at most %d are read", len(b), PolicyBytesMax)
 	}
 	if !utf8.Valid(b) {
-		return nil, errors.New("the policy is not UTF-8 text")
+		return nil, errors.New("the rule file is not UTF-8 text")
 	}
 	document, problem := strict.ParseYAML(b)
 	if problem == nil && document == nil {
-		return nil, errors.New("the policy is empty")
+		return nil, errors.New("the rule file is empty")
 	}
 	var f policyFile
 	if problem == nil {
 		problem = strict.DecodeYAML(document, &f)
 	}
 	if problem != nil {
-		return nil, fmt.Errorf("the policy is not what is expected: %w", problem)
+		return nil, fmt.Errorf("the rule file is not what is expected: %w", problem)
 	}
 	var p problems
 	policy := p.policy(f)
 	return policy, errors.Join(p...)
 }
 
-// problems gathers what is wrong with a policy.
+// problems gathers what is wrong with a rule file.
 type problems []error
 
 func (p *problems) add(where, format string, args ...any) {
@@ -143,7 +143,7 @@ func (p *problems) policy(f policyFile) *Policy {
 		where := fmt.Sprintf("companies.%d", i)
 		company := p.company(where, c)
 		if key := plain(company.Name); names[key] {
-			p.add(where, "%q stands twice", company.Name)
+			p.add(where, "%q appears twice", company.Name)
 		} else {
 			names[key] = true
 		}
@@ -175,7 +175,7 @@ func (p *problems) company(where string, c companyFile) Company {
 func (p *problems) rules(policy *Policy, rules []ruleFile) {
 	switch {
 	case len(rules) == 0:
-		p.add("rules", "none; a policy without rules would find everything clear")
+		p.add("rules", "none; a rule file without rules would find everything clear")
 	case len(rules) > RulesMax:
 		p.add("rules", "%d, at most %d", len(rules), RulesMax)
 		return
@@ -185,7 +185,7 @@ func (p *problems) rules(policy *Policy, rules []ruleFile) {
 		where := fmt.Sprintf("rules.%d", i)
 		rule := p.rule(where, f)
 		if ids[rule.ID] {
-			p.add(where+".id", "%q stands twice", rule.ID)
+			p.add(where+".id", "%q appears twice", rule.ID)
 		}
 		ids[rule.ID] = true
 		policy.Rules = append(policy.Rules, rule)
@@ -395,7 +395,7 @@ func word[E vocabulary.Enum](p *problems, where, s string, absent E) E {
 	}
 	value, ok := vocabulary.ParseWord[E](s)
 	if !ok {
-		p.add(where, "%.40q is no word that is known here; expected %s", s, choices[E]())
+		p.add(where, "%.40q is not a known word; expected %s", s, choices[E]())
 	}
 	return value
 }

@@ -21,7 +21,7 @@ func TestParsePolicyRefuses(t *testing.T) {
 		"lower case country":    {head + "rules:\n- id: a\n  mined_in: [ru]\n", "ru"},
 		"nothing to look for":   {head + "rules:\n- id: a\n  materials: [diamond]\n", "lists nothing"},
 		"no such material":      {rule + "  materials: [diamonds]\n", "diamonds"},
-		"same id":               {rule + "- id: a\n  mined_in: [BW]\n", "stands twice"},
+		"same id":               {rule + "- id: a\n  mined_in: [BW]\n", "appears twice"},
 		"no id":                 {head + "rules:\n- mined_in: [RU]\n", "id: missing"},
 		"no such day":           {rule + "  from: 2023-02-29\n", "no day"},
 		"ends before it begins": {rule + "  from: 2024-02-02\n  until: 2024-02-02\n", "not after"},

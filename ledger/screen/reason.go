@@ -13,7 +13,7 @@ import (
 // Reason says why a component is not clear.
 type Reason struct {
 	Rule    string // its id; "" for a doubt
-	Because string // as the policy says
+	Because string // as the rule file says
 	Verdict Verdict
 	Texts   []string
 	Steps   []Step // where in the record it comes from
@@ -85,9 +85,9 @@ func (s *Screener) weak(f *Facts) string {
 	case f.Kind == custodyv1.OriginKind_ORIGIN_KIND_RECYCLED && f.Level < max(s.policy.Evidence, s.policy.Recycled):
 		return "it is said to be recycled, with nothing behind it; no ledger can see what was melted, so it may come from any mine"
 	case f.Level < s.policy.Evidence:
-		return fmt.Sprintf("the origin is only %s, the policy asks for %s", telling.Level(f.Level), vocabulary.Word(s.policy.Evidence))
+		return fmt.Sprintf("the origin is only %s, the rule file asks for %s", telling.Level(f.Level), vocabulary.Word(s.policy.Evidence))
 	}
-	return fmt.Sprintf("the producer is only %s, the policy asks for %s", telling.Level(f.ProducerLevel), vocabulary.Word(s.policy.Evidence))
+	return fmt.Sprintf("the producer is only %s, the rule file asks for %s", telling.Level(f.ProducerLevel), vocabulary.Word(s.policy.Evidence))
 }
 
 func (j *judged) countryText(f *Facts, face box, r *Reason) {
@@ -133,7 +133,7 @@ func (j *judged) producerText(f *Facts, face box, r *Reason) {
 	case got == yes:
 		r.Texts = append(r.Texts, fmt.Sprintf("produced by %s, which a listed owner has", f.Producer))
 	default:
-		r.Texts = append(r.Texts, fmt.Sprintf("produced by %s, of which the policy does not know all owners", f.Producer))
+		r.Texts = append(r.Texts, fmt.Sprintf("produced by %s, of which the rule file does not know all owners", f.Producer))
 	}
 }
 

@@ -5,7 +5,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Limits of a policy file.
+// Limits of a rule file.
 const (
 	PolicyBytesMax = 1 << 20
 	RulesMax       = 64
@@ -40,7 +40,7 @@ type Policy struct {
 }
 
 // Company is a producer, or an owner of one, and who owns it as far as the author of
-// the policy knows. Names are compared without regard to case and spacing.
+// the rule file knows. Names are compared without regard to case and spacing.
 type Company struct {
 	Name   string
 	Owners []Owner
@@ -97,7 +97,7 @@ const (
 
 // Exemption is what takes goods out of a rule; all that is set must hold.
 type Exemption struct {
-	// Located: by papers of at least the level, all that is in the goods was, at a time
+	// Located: by documents of at least the level, all that is in the goods was, at a time
 	// before Before, in a country outside NotIn.
 	Located *Located
 	// Grandfathered: their origin is so, at this level or better.
@@ -112,7 +112,7 @@ type Located struct {
 	NotIn    []string
 	Before   uint64 // unix milliseconds
 	Evidence custodyv1.Evidence
-	// Signed believes the day that a paper is dated; otherwise it counts from its entry
+	// Signed believes the day that a document is dated; otherwise it counts from its entry
 	// on, because a statement that is recorded afterwards can be dated at will.
 	Signed bool
 }

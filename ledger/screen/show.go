@@ -56,8 +56,8 @@ type ReportMove struct {
 	Parts   []ReportComponent `json:"components"`
 }
 
-// note stands under every report.
-const note = "This shows what the record says in the light of a policy file. It is no legal advice, and a record shows nothing about an object that somebody swapped."
+// note stands under every result.
+const note = "This shows what the record says in the light of a rule file. It is not legal advice, and a record shows nothing about an object that somebody swapped."
 
 // NewReport writes a result, and those of movements if there are any.
 func NewReport(p *Policy, r Result, moves []Moved) *Report {
@@ -87,9 +87,9 @@ func components(r Result) []ReportComponent {
 	return list
 }
 
-// Text writes the report for a terminal.
+// Text writes the result for a terminal.
 func (r *Report) Text(w io.Writer) {
-	fmt.Fprintf(w, "%s: %s\n  policy: %s\n  as of:  %s\n", r.Item, strings.ToUpper(r.Verdict.String()), r.Policy, r.AsOf)
+	fmt.Fprintf(w, "%s: %s\n  rules:  %s\n  as of:  %s\n", r.Item, strings.ToUpper(r.Verdict.String()), r.Policy, r.AsOf)
 	for _, c := range r.Components {
 		c.text(w, "  ")
 	}
@@ -114,7 +114,7 @@ func (c ReportComponent) text(w io.Writer, indent string) {
 	}
 	covered := ""
 	if !c.Covered {
-		covered = " (no rule of the policy is about it)"
+		covered = " (no rule is about it)"
 	}
 	fmt.Fprintf(w, "%s%-13s%s, %s%s\n", indent, c.Verdict, c.What, where, covered)
 	for _, reason := range c.Reasons {

@@ -176,8 +176,8 @@ func TestShippedPoliciesSayThatTheyAreExamples(t *testing.T) {
 			t.Fatal(err)
 		}
 		s := shipped(t, filepath.Base(file))
-		if !strings.HasPrefix(s.policy.Name, "Example") || !strings.Contains(string(b), "no legal advice") {
-			t.Errorf("%s does not say that it is an example and no legal advice", file)
+		if !strings.HasPrefix(s.policy.Name, "Example") || !strings.Contains(string(b), "not legal advice") {
+			t.Errorf("%s does not say that it is an example and not legal advice", file)
 		}
 	}
 }

@@ -24,7 +24,7 @@ const (
 	prefixReference    = 'r' // party, reference -> item
 	prefixMatter       = 'c' // item -> what it is made of, unless its registration says just that
 	prefixAttestation  = 'a' // event id -> attestation
-	prefixPaper        = 'q' // paper -> paper
+	prefixPaper        = 'q' // document -> document
 	prefixOutsideClaim = 'x' // outside id, item -> nothing: it stands as the live item's
 	prefixOutsideIDs   = 'y' // item -> the outside ids that stand as its, unless they are those that its registration claims
 	prefixGovernance   = 'g' // index -> nothing: the entry is of governance, or a handover

@@ -14,7 +14,7 @@ const (
 
 const (
 	attestationWithdrawn = 1 << iota
-	attestationOfPaper   // paper and what was drawn of it follow
+	attestationOfPaper   // document and what was drawn of it follow
 	attestationExpires
 	attestationFlags = 1<<iota - 1
 )
@@ -22,7 +22,7 @@ const (
 // encodeAttestation writes
 //
 //	version u8 = 1 | flags u8 | index | item 20 | party 20 | kind u8
-//	paper 32, drawn: micrograms, count | expires
+//	document 32, drawn: micrograms, count | expires
 func encodeAttestation(a rules.Attestation) ([]byte, error) {
 	paper := a.Paper != rules.PaperID{} || a.Drawn != rules.Portion{}
 	e := encoder{b: make([]byte, 0, 104)}
@@ -53,7 +53,7 @@ func decodeAttestation(id ledger.EventID, b []byte) (rules.Attestation, error) {
 	if flags&attestationOfPaper != 0 {
 		d.fill(a.Paper[:])
 		if a.Drawn = d.portion(); a.Paper == (rules.PaperID{}) && a.Drawn == (rules.Portion{}) {
-			d.fail("an empty paper")
+			d.fail("an empty document")
 		}
 	}
 	if flags&attestationExpires != 0 {

@@ -9,7 +9,7 @@ import (
 // cachedMax is how many parties, and how many keys, the writer keeps decoded.
 const cachedMax = 8192
 
-// papersCachedMax is how many papers it keeps: a shipment draws on one again and again.
+// papersCachedMax is how many documents it keeps: a shipment draws on one again and again.
 const papersCachedMax = 1024
 
 // itemsCachedMax is how many items it keeps, about 400 bytes each: what was just offered
@@ -30,7 +30,7 @@ func newStateCache() stateCache {
 	}
 }
 
-// stateCache keeps parties, keys, papers and what items were last, and made of, as they are after
+// stateCache keeps parties, keys, documents and what items were last, and made of, as they are after
 // the last batch: nearly every event reads the same few. It is guarded by Store.writing.
 // What a pointer leads to is never changed.
 type stateCache struct {

@@ -91,7 +91,7 @@ func (v *view) Attestation(id ledger.EventID) (a rules.Attestation, ok bool) {
 
 // Paper implements rules.View.
 func (v *view) Paper(id rules.PaperID) (p rules.Paper, ok bool) {
-	ok, err := v.get(paperKey(id), "a paper", func(b []byte) (err error) {
+	ok, err := v.get(paperKey(id), "a document", func(b []byte) (err error) {
 		p, err = decodePaper(id, b)
 		return err
 	})

@@ -1,5 +1,5 @@
 // Package vocabulary has what the trade knows by heart: units of mass, customs
-// codes, species, treatments, what a paper can show, numbers that others give,
+// codes, species, treatments, what a document can show, numbers that others give,
 // where diamonds and gold are mined, and the words for all of it.
 //
 // Everything here is a table or a small function of its arguments, the same on

@@ -32,14 +32,14 @@ func (n Need) String() string {
 func (n Need) Check(present bool) error {
 	switch {
 	case n == Required && !present:
-		return fmt.Errorf("missing; a paper of this kind has it")
+		return fmt.Errorf("missing; a document of this kind has it")
 	case n == Refused && present:
-		return fmt.Errorf("a paper of this kind has none; leave it out")
+		return fmt.Errorf("a document of this kind has none; leave it out")
 	}
 	return nil
 }
 
-// Issuer says who may issue a kind of paper as a party of the ledger itself. Whoever
+// Issuer says who may issue a kind of document as a party of the ledger itself. Whoever
 // is not on the ledger can issue any: somebody attests a copy of it.
 type Issuer uint8
 
@@ -77,11 +77,11 @@ func (i Issuer) String() string {
 	return "no party of the ledger; its copy is attested"
 }
 
-// Document is what a kind of paper looks like and what it can show.
+// Document is what a kind of document looks like and what it can show.
 type Document struct {
 	Kind   custodyv1.DocumentKind
 	Issuer Issuer
-	// A paper with a quantity is drawn down, and has a number to be known by: Quantity
+	// A document with a quantity is drawn down, and has a number to be known by: Quantity
 	// stands beside Number only.
 	Number, Country, Quantity, Issued, Expiry Need
 	// Finds tells whether it may report pieces of another nature than the item says.
@@ -112,7 +112,7 @@ const (
 	conformity = custodyv1.Claim_CLAIM_CONFORMITY
 )
 
-// What papers can be about. A piece has no material of its own.
+// What documents can be about. A piece has no material of its own.
 func anything(custodyv1.Material, custodyv1.Nature, custodyv1.Stage) bool { return true }
 
 func roughNaturalDiamonds(m custodyv1.Material, n custodyv1.Nature, s custodyv1.Stage) bool {
@@ -236,7 +236,7 @@ var documents = []Document{
 	},
 }
 
-// DocumentOf gives the row of a kind of paper.
+// DocumentOf gives the row of a kind of document.
 func DocumentOf(kind custodyv1.DocumentKind) (Document, bool) {
 	for _, d := range documents {
 		if d.Kind == kind {
@@ -246,14 +246,14 @@ func DocumentOf(kind custodyv1.DocumentKind) (Document, bool) {
 	return Document{}, false
 }
 
-// Highest gives the highest level that a kind of paper can be for a claim;
+// Highest gives the highest level that a kind of document can be for a claim;
 // unspecified if it cannot show it at all.
 func Highest(kind custodyv1.DocumentKind, claim custodyv1.Claim) custodyv1.Evidence {
 	d, _ := DocumentOf(kind)
 	return d.shows[claim]
 }
 
-// HighestOf is Highest for a party that attests it: who issued the paper itself (own)
+// HighestOf is Highest for a party that attests it: who issued the document itself (own)
 // may go up to that; who has a copy of somebody else's, at most up to documented.
 func HighestOf(kind custodyv1.DocumentKind, claim custodyv1.Claim, own bool) custodyv1.Evidence {
 	level := Highest(kind, claim)
@@ -263,7 +263,7 @@ func HighestOf(kind custodyv1.DocumentKind, claim custodyv1.Claim, own bool) cus
 	return level
 }
 
-// CheckDocument refuses a paper about goods that such papers are never about. A piece
+// CheckDocument refuses a document about goods that such documents are never about. A piece
 // has material, nature and stage unspecified.
 func CheckDocument(kind custodyv1.DocumentKind, material custodyv1.Material, nature custodyv1.Nature, stage custodyv1.Stage) error {
 	d, ok := DocumentOf(kind)

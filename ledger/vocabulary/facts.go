@@ -4,7 +4,7 @@ import "strings"
 
 // Where things are mined, for flags in reports. A list never refuses anything: mines
 // open, and a list of years ago does not know them. A country outside a list is a
-// question to ask about the paper, not an answer.
+// question to ask about the document, not an answer.
 
 // diamondCountries have mined natural diamonds: those that reported output to the
 // Kimberley Process in any year of its statistics from 2004 to 2023, as far as they

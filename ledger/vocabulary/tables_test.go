@@ -31,15 +31,15 @@ func values[E interface {
 }
 
 // wordsOf reads a list of words out of the table of fields, which keeps it to itself.
-func wordsOf(t *testing.T, name string) []string {
+func wordsOf(t *testing.T, file, name string) []string {
 	t.Helper()
-	source, err := os.ReadFile("../shapesandgrades.go")
+	source, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
 	found := regexp.MustCompile(`\b` + name + `\s*= "([^"]*)"`).FindSubmatch(source)
 	if found == nil {
-		t.Fatalf("../shapesandgrades.go has no %s", name)
+		t.Fatalf("%s has no %s", file, name)
 	}
 	return strings.Fields(string(found[1]))
 }
@@ -109,7 +109,7 @@ func TestParseWord(t *testing.T) {
 }
 
 func TestEverySpeciesHasItsGroup(t *testing.T) {
-	species := wordsOf(t, "speciesV1")
+	species := wordsOf(t, "../shapesandgrades.go", "speciesV1")
 	for _, word := range species {
 		if group := SpeciesGroup(word); group == "" {
 			t.Errorf("%s has no group", word)
@@ -141,7 +141,7 @@ func TestSpeciesGroup(t *testing.T) {
 }
 
 func TestEveryTreatmentCodeHasItsRow(t *testing.T) {
-	codes := append(wordsOf(t, "treatmentCodesV1"), "S")
+	codes := append(wordsOf(t, "../fields.go", "treatmentCodesV1"), "S")
 	for _, code := range codes {
 		if row, ok := TreatmentOf(code); !ok || row.Words == "" || len(row.on) == 0 {
 			t.Errorf("%s has no complete row", code)

@@ -64,7 +64,7 @@ type extent uint8
 
 const (
 	none  extent = iota
-	own          // the caller's own entries, and the item's papers
+	own          // the caller's own entries, and the item's documents
 	until        // everything up to and including the entry Until
 	all          // everything
 )
@@ -95,7 +95,7 @@ const Now = math.MaxUint64
 
 // Sight is how much of something a caller sees. Each field is the index of the last
 // entry that counts: 0 for none, Now for all. Between History and State, the caller sees
-// its own entries and the item's papers.
+// its own entries and the item's documents.
 type Sight struct {
 	State   uint64
 	History uint64

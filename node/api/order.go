@@ -35,7 +35,7 @@ func touchedParty(id []byte) touched {
 	return t
 }
 
-// touchedPaper is every paper with a number, whoever issued it.
+// touchedPaper is every document with a number, whoever issued it.
 func touchedPaper(number string) touched {
 	t := touched{kind: touchesPaper}
 	copy(t.id[:], number)

@@ -51,7 +51,7 @@ func (a *Author) PolicyApprove(proposal ledger.EventID) (ledger.SignedEvent, err
 
 // PolicyBundle fetches a bundle of no items, which leads from the genesis to the
 // policy in force at the last final checkpoint, and verifies it. From then on the
-// client trusts that policy. A node may keep newer changes back: the report says at
+// client trusts that policy. A node may keep newer changes back: the result says at
 // which size the policy was in force.
 func (c *Client) PolicyBundle(ctx context.Context) (file []byte, report *bundle.Report, err error) {
 	_, err = c.with(ctx, asking, func(ctx context.Context, n *node) (err error) {

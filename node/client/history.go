@@ -59,7 +59,7 @@ func (c *Client) History(ctx context.Context, item ledger.ItemID, consistency Co
 // no failure: the entries before it are all that the caller may see.
 type PartialHistory struct {
 	// Gaps: others' entries may lie before, between and after those that were given, which
-	// are the caller's own and the item's papers.
+	// are the caller's own and the item's documents.
 	Gaps bool
 	// AsOf is the entry by which the caller lost the item; later ones are not given. 0: the
 	// history goes up to now.

@@ -108,7 +108,7 @@ func (c *Client) ProveItem(ctx context.Context, item ledger.ItemID, consistency 
 }
 
 // checkLast verifies the proof of an item's last entry. Its event is the one that the next
-// one is to follow, unless it is of a kind that none has to: a paper, a dispute, a ruling.
+// one is to follow, unless it is of a kind that none has to: a document, a dispute, a ruling.
 func (c *Client) checkLast(ctx context.Context, n *node, response *custodyv1.GetItemResponse) (*Proof, error) {
 	view, signed := response.Item, ledger.SignedEvent{Event: response.Last.GetEvent(), Signatures: response.Last.GetSignatures()}
 	const what = "what is said to have happened last to the item"

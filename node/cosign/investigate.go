@@ -14,7 +14,7 @@ import (
 const (
 	// proposalsPages bounds what one node is asked for in one investigation.
 	proposalsPages = 9
-	// proposalsPage is the number of proposals in a full answer.
+	// proposalsPage is the number of signed commands in a full answer.
 	proposalsPage = 1_000
 	// proposalsTerms is how many terms of one leader are compared: those in which
 	// it proposed, however far terms have gone since.
@@ -55,7 +55,7 @@ func (s *Cosigner) investigate() {
 }
 
 // lookInto keeps the two heads, and asks the other nodes for what convicts: the
-// suspect's signature under another head of that size, or two proposals for one
+// suspect's signature under another head of that size, or two signed commands for one
 // counter.
 func (s *Cosigner) lookInto(c differing) {
 	trust, err := s.trust()
@@ -169,7 +169,7 @@ func (s *Cosigner) wentBack(node string, now *checkpoint.Note) {
 	}
 }
 
-// compareProposals looks for two proposals of one leader that cannot both stand,
+// compareProposals looks for two signed commands of one leader that cannot both stand,
 // among what reached this node and the others.
 func (s *Cosigner) compareProposals(ctx context.Context, trust *evidence.Trust, policy ledger.Policy, leader string) {
 	for _, term := range s.ledger.ProposalTerms(leader, proposalsTerms) {
@@ -192,7 +192,7 @@ func (s *Cosigner) compareProposals(ctx context.Context, trust *evidence.Trust, 
 	}
 }
 
-// proposalSet are proposals of one leader and term; nothing about them is
+// proposalSet are signed commands of one leader and term; nothing about them is
 // verified.
 type proposalSet struct {
 	byCounter map[uint64][]evidence.Signed

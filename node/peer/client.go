@@ -25,7 +25,7 @@ const (
 	// messageBytesMax is above the largest message between nodes: a submission
 	// of one command, or a run of entries, with what protobuf adds.
 	messageBytesMax = 1 << 20
-	// submissionBytesMax leaves room for what a proposal has beside its submission. A
+	// submissionBytesMax leaves room for what a forwarded write has beside its submission. A
 	// longer submission fits no command by far.
 	submissionBytesMax = messageBytesMax - 32
 

@@ -32,7 +32,7 @@ type proposeStream struct {
 	queue chan *proposal
 	ended chan struct{} // closed when nothing is taken from queue any more
 
-	// putting is held for reading while a proposal is put into queue, so that
+	// putting is held for reading while a forwarded write is put into queue, so that
 	// abandon finds every one that went in.
 	putting sync.RWMutex
 
@@ -61,7 +61,7 @@ func (s *proposeStream) run(ctx context.Context, client custodyv1.PeerServiceCli
 	s.abandon()
 }
 
-// put queues a proposal; ok is false when the stream has ended without it.
+// put queues a forwarded write; ok is false when the stream has ended without it.
 func (s *proposeStream) put(ctx context.Context, p *proposal) (ok bool, err error) {
 	s.putting.RLock()
 	defer s.putting.RUnlock()
@@ -115,7 +115,7 @@ func (s *proposeStream) receive(stream grpc.BidiStreamingClient[custodyv1.Propos
 	}
 }
 
-// abandon gives every proposal that has no answer its error.
+// abandon gives every forwarded write that has no answer its error.
 func (s *proposeStream) abandon() {
 	s.mu.Lock()
 	sent := s.sent

@@ -131,7 +131,7 @@ func (c *Client) Proposals(ctx context.Context, node, leader string, term, from 
 		return nil, err
 	}
 	if len(response.Proposals) > ProposalsMax {
-		return nil, fmt.Errorf("peer: node %s gave %d proposals, at most %d", node, len(response.Proposals), ProposalsMax)
+		return nil, fmt.Errorf("peer: node %s gave %d signed commands, at most %d", node, len(response.Proposals), ProposalsMax)
 	}
 	return response.Proposals, nil
 }

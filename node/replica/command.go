@@ -13,9 +13,9 @@ import (
 )
 
 // A command is what one raft entry carries: a body, and in front of it the
-// proposal by which its leader signed it. Integers are big-endian.
+// header by which its leader signed it. Integers are big-endian.
 //
-//	version u8 = 2 | kind u8 | proposal u16 length + bytes (ledger.Proposal) | signature 64 | body
+//	version u8 = 2 | kind u8 | header u16 length + bytes (ledger.Proposal) | signature 64 | body
 //
 //	kind 1, submissions that arrived together: submissions u16, each:
 //	  events u16, each:
@@ -25,13 +25,13 @@ import (
 //	kind 2, a final checkpoint: the signed note
 //	kind 3, the activation of new rules: the resolution
 //
-// Nothing trailing. The time of a command is that of its proposal. A command is
+// Nothing trailing. The time of a command is that of its header. A command is
 // read by every node from its own raft log; what cannot be read is refused by
 // all of them alike.
 const (
 	commandVersion = 2
 
-	// proposalBytesMax is the payload of a proposal by a node with the longest id.
+	// proposalBytesMax is the payload of a header by a node with the longest id.
 	proposalBytesMax = 32 + 1 + 32 + 8 + 8 + 32 + 8 + 32
 	// commandHeaderBytes is the most that stands before the first submission.
 	commandHeaderBytes = 1 + 1 + 2 + proposalBytesMax + sign.SignatureSize + submissionsCountBytes
@@ -65,7 +65,7 @@ var errCommandVersion = errors.New("replica: a command has a version or kind tha
 // makes a rejection.
 var errCommand = errors.New("replica: not a valid command")
 
-// opened is a command whose proposal was read, and whose body was not. Nothing
+// opened is a command whose header was read, and whose body was not. Nothing
 // about it is verified. It shares memory with what was read.
 type opened struct {
 	kind     commandKind
@@ -101,7 +101,7 @@ func appendCommandHeader(b []byte, signed SignedProposal, kind commandKind) []by
 	return append(b, signed.Signature...)
 }
 
-// commandHeaderSize is how much appendCommandHeader appends for a proposal by a
+// commandHeaderSize is how much appendCommandHeader appends for a header by a
 // node.
 func commandHeaderSize(node string) int {
 	return 1 + 1 + 2 + len(ledger.Proposal{Node: node}.Payload()) + sign.SignatureSize
@@ -155,7 +155,7 @@ func openCommand(b []byte) (opened, error) {
 	}
 	r := commandReader{b: b[1:]}
 	c := opened{kind: commandKind(r.uint8())}
-	c.signed.Payload = r.take(r.count(r.uint16(), 1, proposalBytesMax, "bytes of a proposal"))
+	c.signed.Payload = r.take(r.count(r.uint16(), 1, proposalBytesMax, "bytes of a header"))
 	c.signed.Signature = r.take(sign.SignatureSize)
 	c.body = r.b
 	if r.err != nil {

@@ -41,7 +41,7 @@ func NewMetrics(to prometheus.Registerer) (*Metrics, error) {
 		submit:      prometheus.NewHistogram(histogram("submit_seconds", "From a submission to its answer.", seconds)),
 		apply:       prometheus.NewHistogram(histogram("apply_seconds", "Verifying, judging and storing what one apply holds.", seconds)),
 		applyEvents: prometheus.NewHistogram(histogram("apply_events", "Events in one apply.", prometheus.ExponentialBuckets(1, 2, 14))),
-		verified:    prometheus.NewCounterVec(counter("apply_signatures_total", "Events in applies, by when this node verified them: before the proposal or in apply."), []string{"verified"}),
+		verified:    prometheus.NewCounterVec(counter("apply_signatures_total", "Events in applies, by when this node verified them: before proposing or in apply."), []string{"verified"}),
 		reads:       prometheus.NewHistogramVec(histogram("read_wait_seconds", "Until a read may begin, by consistency.", seconds), []string{"consistency"}),
 		caughtUp:    prometheus.NewCounter(counter("catch_up_entries_total", "Entries fetched from peers and verified.")),
 		catchUps:    prometheus.NewCounterVec(counter("catch_ups_total", "Attempts to catch up, by result."), []string{"result"}),

@@ -16,9 +16,9 @@ import (
 
 // errProposal is wrapped by every error about a command that another leader
 // proposed and that this node does not store for it.
-var errProposal = errors.New("replica: not a proposal that this node stores")
+var errProposal = errors.New("replica: not a signed command that this node stores")
 
-// proposer makes the signed commands of this node. It never signs two proposals
+// proposer makes the signed commands of this node. It never signs two commands
 // with the same term and counter: raft makes a node leader only in a term that
 // is above all that the node, in this process or an earlier one, has seen.
 type proposer struct {
@@ -30,8 +30,8 @@ type proposer struct {
 	keep    func(SignedProposal, ledger.Proposal)
 
 	mu       sync.Mutex
-	last     uint64   // term of the last proposal
-	counter  uint64   // of the last proposal
+	last     uint64   // term of the last signed command
+	counter  uint64   // of the last signed command
 	previous [32]byte // its ID
 }
 
@@ -94,7 +94,7 @@ func (p *proposer) seal(now time.Time, kind commandKind, body []byte) ([]byte, e
 	return command, nil
 }
 
-// bodyHash is what a proposal names its content by.
+// bodyHash is what a signed command names its content by.
 func bodyHash(kind commandKind, body []byte) [32]byte {
 	h := sha256.New()
 	h.Write([]byte{byte(kind)})

@@ -40,7 +40,7 @@ type proposals struct {
 	leaders map[string]*proposalRing
 }
 
-// proposalRing has the last ProposalsMax proposals of one leader.
+// proposalRing has the last ProposalsMax signed commands of one leader.
 type proposalRing struct {
 	kept []keptProposal
 	next int // where the next one goes, once kept is full
@@ -55,7 +55,7 @@ type keptProposal struct {
 
 func newProposals() *proposals { return &proposals{leaders: make(map[string]*proposalRing)} }
 
-// has says whether exactly this proposal is kept: its signature holds.
+// has says whether exactly this signed command is kept: its signature holds.
 func (p *proposals) has(node string, s SignedProposal) bool {
 	id := s.id()
 	p.mu.Lock()
@@ -120,7 +120,7 @@ func (p *proposals) list(node string, term, from uint64, limit int) []SignedProp
 	return list
 }
 
-// terms gives the last terms of a leader of which proposals are kept, newest
+// terms gives the last terms of a leader of which signed commands are kept, newest
 // first, at most limit of them.
 func (p *proposals) terms(node string, limit int) []uint64 {
 	p.mu.Lock()

@@ -14,7 +14,7 @@ const PictureBytesMax = 20 << 20
 // CheckPicture refuses what a browser could not show, or might run as a script.
 func CheckPicture(data []byte) error {
 	if len(data) > PictureBytesMax || !strings.HasPrefix(http.DetectContentType(data), "image/") {
-		return errors.New("this is not a picture that papers can show; save it as JPEG, PNG or WebP of at most 20 MB")
+		return errors.New("this is not a picture that printouts can show; save it as JPEG, PNG or WebP of at most 20 MB")
 	}
 	return nil
 }

@@ -60,7 +60,7 @@ func (a *App) KeepMembers(genesis []byte, m client.Members) error {
 	return profile.SaveMembers(folder, ledger.GenesisID(genesis), m.Proof)
 }
 
-// AskMembers is Members after asking the nodes. It is no error if none answers.
+// AskMembers is Members after asking the nodes. It is not an error if none answers.
 func (a *App) AskMembers() (client.Members, error) {
 	c, err := a.Client()
 	if err != nil {

@@ -146,7 +146,7 @@ func Parse(line string) (*Goods, error) {
 			}
 			return nil, fmt.Errorf("%q is none of the keys: expected %s", name, telling.List(words.Nearest(name, names), "or"))
 		case slices.Contains(g.said, name):
-			return nil, fmt.Errorf("%q stands twice", name)
+			return nil, fmt.Errorf("%q appears twice", name)
 		}
 		g.said = append(g.said, name)
 		if err := keys[at].read(g, value); err != nil {
@@ -337,7 +337,7 @@ func readAlloy(g *Goods, v string) error {
 			return fmt.Errorf("%q: expected 1 to 1000 parts", part)
 		}
 		if slices.ContainsFunc(g.Alloy, func(s Share) bool { return s.Metal == metal }) {
-			return fmt.Errorf("%s stands twice", words.Of(metal))
+			return fmt.Errorf("%s appears twice", words.Of(metal))
 		}
 		g.Alloy = append(g.Alloy, Share{metal, permille})
 		total += permille

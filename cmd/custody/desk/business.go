@@ -20,7 +20,7 @@ func Business(a *cli.App) *cobra.Command {
 	var change book.Business
 	cmd := &cobra.Command{
 		Use:   "business [--name NAME] [--address ADDRESS] [--telephone NUMBER]",
-		Short: "Show or change your own name and address, for papers and your card",
+		Short: "Show or change your own name and address, for printouts and your card",
 		RunE: cli.With(a.Book, func(_ *cobra.Command, b *book.Book, _ []string) error {
 			defer b.Close()
 			if err := b.SetBusiness(change); err != nil {
@@ -33,7 +33,7 @@ func Business(a *cli.App) *cobra.Command {
 			return a.Print(letterhead(own))
 		}),
 	}
-	cmd.Flags().StringVar(&change.Name, "name", "", "your name on papers")
+	cmd.Flags().StringVar(&change.Name, "name", "", "your name on printouts")
 	cmd.Flags().StringVar(&change.Address, "address", "", "street and town")
 	cmd.Flags().StringVar(&change.Telephone, "telephone", "", "your telephone `number`")
 	return cli.Everyday(cmd)

@@ -25,14 +25,14 @@ func Attest(a *cli.App) *cobra.Command {
 	var claims []string
 	cmd := &cobra.Command{
 		Use:   "attest ITEM --kind kimberley-certificate --file FILE --claims origin,mass",
-		Short: "Say that there is a paper about an item, and what it bears out",
-		Long: `Say that there is a paper about an item. The ledger gets the SHA-256 of the file and
-what you say of it, never the file. A copy of somebody else's paper names its issuer;
-your own says --own. What a paper can bear out, and how well, is a table of the
+		Short: "Say that there is a document about an item, and what it bears out",
+		Long: `Say that there is a document about an item. The ledger gets the SHA-256 of the file and
+what you say of it, never the file. A copy of somebody else's document names its issuer;
+your own says --own. What a document can bear out, and how well, is a table of the
 ledger: a grading report shows identity, never origin.
 
-A claim may say how well it is borne out, as in origin:documented; else it is as
-well as such a paper can.`,
+A claim may say how well it is borne out, as in origin:documented; otherwise it is as
+well as such a document can.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			for _, text := range claims {
 				claim, err := readClaim(text, body)
@@ -54,11 +54,11 @@ well as such a paper can.`,
 		},
 	}
 	f := cmd.Flags()
-	cli.Choice(cmd, &body.Kind, "kind", "what paper it is")
-	cli.Parsed(cmd, &body.DocumentSha256, cli.HashFile, "file", "the paper as a `file`; its SHA-256 is recorded")
+	cli.Choice(cmd, &body.Kind, "kind", "what document it is")
+	cli.Parsed(cmd, &body.DocumentSha256, cli.HashFile, "file", "the document as a `file`; its SHA-256 is recorded")
 	f.StringSliceVar(&claims, "claims", nil, "what it bears out: "+telling.List(words.All[custodyv1.Claim](), "and"))
 	f.BoolVar(&body.Own, "own", false, "you issue it yourself")
-	f.StringVar(&body.Issuer, "issuer", "", "`name` of who issued it")
+	f.StringVar(&body.Issuer, "issuer", "", "`name` of whoever issued it")
 	f.StringVar(&body.Country, "country", "", "country of the authority that issued it")
 	f.StringVar(&body.Number, "number", "", "its number, capital letters and digits")
 	cli.Parsed(cmd, &body.IssuedMs, cli.Day, "issued", "`day` of issue")
@@ -67,7 +67,7 @@ well as such a paper can.`,
 	f.StringVar(&body.Producer, "producer", "", "claim producer: whom it names")
 	cli.Parsed(cmd, &body.Quantity, describe.Portion, "quantity", "all that it covers, such as 10ct or 10ct/300")
 	cli.Parsed(cmd, &body.Drawn, describe.Portion, "drawn", "how much of that this item takes")
-	f.Uint32Var(&body.FoundCount, "found", 0, "so many pieces were found to be of another nature")
+	f.Uint32Var(&body.FoundCount, "found", 0, "number of pieces found to be of another nature")
 	cli.Choice(cmd, &body.FoundNature, "found-nature", "of which nature those are")
 	cli.Parsed(cmd, &body.Treatments, describe.Treatments, "treatments", "claim treatment: AGTA `codes` found, H+O@2020")
 	cli.Require(cmd, "kind", "file", "claims")

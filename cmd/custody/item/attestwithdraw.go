@@ -14,7 +14,7 @@ func attestWithdrawCommand(a *cli.App) *cobra.Command {
 	var attestor string
 	cmd := &cobra.Command{
 		Use:   "withdraw ITEM EVENT --reason retracted",
-		Short: "Take an attestation back, as who made it or as an association that sponsors them",
+		Short: "Take an attestation back, as its author or as an association that sponsors them",
 		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, args []string) error {
 			event, err := ledger.ParseEventID(args[1])
 			if err != nil {
@@ -33,7 +33,7 @@ func attestWithdrawCommand(a *cli.App) *cobra.Command {
 		}),
 	}
 	cli.Choice(cmd, &reason, "reason", "why")
-	cmd.Flags().StringVar(&attestor, "attestor", "", "association: `party` id of who attested it")
+	cmd.Flags().StringVar(&attestor, "attestor", "", "association: `party` id of whoever attested it")
 	a.RecordsOne(cmd)
 	return cmd
 }

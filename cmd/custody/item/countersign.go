@@ -23,7 +23,7 @@ func Countersign(a *cli.App) *cobra.Command {
 		Use:   "countersign FILE",
 		Short: "Sign an event that another party drafted, and send it when all have signed",
 		Long: `Show an event that another party drafted and signed, sign it with your key, and,
-if yours was the last signature that it needs, send it. Else it is written back
+if yours was the last signature that it needs, send it. Otherwise it is written back
 for the next one. Read what it says: your signature is your word.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return countersign(a, cmd, args[0], yes) },
 	}

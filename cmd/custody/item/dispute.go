@@ -14,10 +14,10 @@ func Dispute(a *cli.App) *cobra.Command {
 	body := &custodyv1.Dispute{}
 	cmd := &cobra.Command{
 		Use:   "dispute ITEM --ground title",
-		Short: "Dispute an item that you are or were concerned with; its title rests until a ruling",
+		Short: "Dispute an item whose record you appear in; its title is frozen until a ruling",
 		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, _ []string) error {
 			body.Item = item[:]
-			return signing.About(a, item, "Item %s is disputed; its title and matter rest until a ruling.", body)
+			return signing.About(a, item, "Item %s is disputed; it cannot be sold or altered until a ruling.", body)
 		}),
 	}
 	cli.Choice(cmd, &body.Ground, "ground", "about what")

@@ -44,7 +44,7 @@ func (f *importFlags) add(cmd *cobra.Command) {
 	s.BoolVar(&f.askAgain, "ask-again", false, "do not use the answers given for the last list with these headers")
 	s.StringVar(&f.currency, "currency", "", "of prices that do not say it, such as USD")
 	s.StringVar(&f.sheet, "sheet", "", "`name` of the sheet to read, or all")
-	s.StringVar(&f.separator, "separator", "", "what stands between columns, \"tab\" for a tab; default: found out")
+	s.StringVar(&f.separator, "separator", "", "what separates the columns, \"tab\" for a tab; default: found out")
 	s.StringVar(&f.encoding, "encoding", "", "of a text that is not Unicode, such as windows-1251; default: found out")
 	s.StringArrayVar(&f.columns, "column", nil, "`NAME=HEADER`: what a column means, as in 'carat=Net Wt'")
 	s.StringArrayVar(&f.ignore, "ignore-column", nil, "`HEADER` of a column that is neither read nor kept")

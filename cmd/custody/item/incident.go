@@ -15,8 +15,8 @@ func Incident(a *cli.App) *cobra.Command {
 	var on signing.BuildOn
 	cmd := &cobra.Command{
 		Use:       "incident ITEM lost|stolen|recovered|damaged|repaired|destroyed",
-		Short:     "Report what befell an item that you hold or own",
-		Long:      "Report what befell an item that you hold or own. What is lost or stolen moves no\nmore until it is reported recovered; what is destroyed is gone for good.",
+		Short:     "Report what happened to an item that you hold or own",
+		Long:      "Report what happened to an item that you hold or own. What is lost or stolen moves no\nmore until it is reported recovered; what is destroyed is gone for good.",
 		Args:      cli.Arguments("ITEM", "WHAT"),
 		ValidArgs: words.All[custodyv1.IncidentKind](),
 		RunE: func(cmd *cobra.Command, args []string) error {

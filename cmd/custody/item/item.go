@@ -1,5 +1,5 @@
 // Package item holds the commands that record something of goods: registrations, changes
-// of matter, papers, disputes and holds.
+// of matter, documents, disputes and holds.
 package item
 
 import (

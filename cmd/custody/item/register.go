@@ -149,7 +149,7 @@ func register(ctx context.Context, a *cli.App, flags *registerFlags) (err error)
 }
 
 // errNoSecret says that a key cannot make references. Only a key made from
-// paper has no secret.
+// a printed key has no secret.
 func errNoSecret(path string) error {
 	return fmt.Errorf("key %s has no secret to hide stock numbers with; use a key made by 'custody party request', or added by 'custody key add' with such a key", path)
 }

@@ -19,7 +19,7 @@ func Reweigh(a *cli.App) *cobra.Command {
 		Use:   "reweigh ITEM --mass 1.01ct",
 		Short: "Say what your scales show; what is known of the origin keeps its totals",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return signing.Say(cmd.Context(), a, args[0], on, "Item %s is weighed anew.", func(ref *custodyv1.ItemRef) proto.Message {
+			return signing.Say(cmd.Context(), a, args[0], on, "Item %s is weighed again.", func(ref *custodyv1.ItemRef) proto.Message {
 				return &custodyv1.Reweigh{Item: ref, Mass: mass, Count: count}
 			})
 		},

@@ -21,7 +21,7 @@ func Rule(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rule ITEM --dispute EVENT --outcome upheld --second ASSOCIATION --draft FILE",
 		Short: "End a dispute, or say whether an outside id is the item's",
-		Long: `End a dispute: who opened it settles it alone; else two associations rule. With
+		Long: `End a dispute: whoever opened it can settle it alone; otherwise two associations rule. With
 --outside-id say whether a number that several items claim is this one's: a
 laboratory does so alone, or two associations.`,
 		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, _ []string) error {
@@ -29,7 +29,7 @@ laboratory does so alone, or two associations.`,
 				return cli.Usage(cmd, "expected --dispute or --outside-id")
 			}
 			body.Item = item[:]
-			return signing.Decide(a, item, two, "It is ruled on item %s ("+words.Of(body.Outcome)+").", func(second []byte) proto.Message {
+			return signing.Decide(a, item, two, "The ruling on item %s is recorded ("+words.Of(body.Outcome)+").", func(second []byte) proto.Message {
 				body.Second = second
 				return body
 			})

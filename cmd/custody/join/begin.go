@@ -256,7 +256,7 @@ func freeName(folder, legal string) (string, error) {
 func freeSheet(path, name string) (string, error) {
 	taken := func(path string) bool { _, err := os.Lstat(path); return err == nil }
 	if path != "" && taken(path) {
-		return "", fmt.Errorf("--sheet: %s is there already; name another file", path)
+		return "", fmt.Errorf("--sheet: %s already exists; name another file", path)
 	}
 	if path == "" {
 		path = free("recovery-"+name, func(name string) bool { return taken(name + ".txt") }) + ".txt"

@@ -52,7 +52,7 @@ func admitComputer(ctx context.Context, a *cli.App, s *shop.Shop, args []string)
 	body, _ := event.Body.(*custodyv1.KeyAdd)
 	added, err := sign.ParsePublicKey(body.GetKey())
 	if err != nil || ledger.Scopes(body.Scopes) != e.Scopes || event.Party != s.Book.Party || event.Ledger != s.Book.Ledger {
-		return fmt.Errorf("%s asks for something else than you invited to, so nothing was signed; make a new invitation", path)
+		return fmt.Errorf("%s asks for more than the invitation allows, so nothing was signed; make a new invitation", path)
 	}
 	key, err := a.OpenKey()
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
-// newKey draws a further key of a party, and gives its file under a new passphrase.
+// newKey draws another key of a party, and gives its file under a new passphrase.
 func newKey(a *cli.App, party ledger.PartyID, secret []byte, workFactor int) (key keyfile.Key, file []byte, err error) {
 	passphrase, err := keyfile.NewPassphrase(a.PassphrasePath, a.Prompt)
 	if err != nil {

@@ -49,7 +49,7 @@ func Recover(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "recover [SHEET]",
 		Short: "Trade again after a forgotten passphrase or a lost computer, with the recovery sheet",
-		Long: `Get your business back with the recovery sheet. Type in what it asks from the paper, or
+		Long: `Get your business back with the recovery sheet. Type in what it asks for from the sheet, or
 name a file with the sheet's text. You choose a new passphrase, this computer gets a new
 key, and all your other keys are revoked, so that a lost computer can neither sign nor read.
 The sheet stays valid. A separate party id has a sheet of its own: recover it second, with --discreet.
@@ -213,7 +213,7 @@ func (r *recovery) install(view *custodyv1.PartyView, keyFile []byte, result *re
 	return b.SetBusiness(book.Business{Name: r.sheet.Business, Country: view.Country})
 }
 
-// choosePlace keeps a key file that was named, unless it is another's; else it finds or makes the party's profile.
+// choosePlace keeps a key file that was named, unless it is another's; otherwise it finds or makes the party's profile.
 func (r *recovery) choosePlace(view *custodyv1.PartyView) error {
 	if named := r.KeyPath; named != "" && r.Profile == nil && r.GenesisPath != "" {
 		if old, err := keyfile.Read(named); errors.Is(err, fs.ErrNotExist) || err == nil && old.Party == r.party {

@@ -45,11 +45,11 @@ func Encode(key sign.PrivateKey) string {
 func Decode(text string) (sign.PrivateKey, error) {
 	clean := strings.NewReplacer("-", "", " ", "", "\n", "", "\r", "", "\t", "", "O", "0", "I", "1", "L", "1").Replace(strings.ToUpper(text))
 	if len(clean) != digits {
-		return sign.PrivateKey{}, fmt.Errorf("a key on paper has %d digits in %d groups, got %d digits", digits, digits/groupSize, len(clean))
+		return sign.PrivateKey{}, fmt.Errorf("a printed key has %d digits in %d groups, got %d digits", digits, digits/groupSize, len(clean))
 	}
 	b, err := alphabet.DecodeString(clean)
 	if err != nil {
-		return sign.PrivateKey{}, errors.New("a key on paper has digits 0 to 9 and letters A to Z without U only")
+		return sign.PrivateKey{}, errors.New("a printed key has digits 0 to 9 and letters A to Z without U only")
 	}
 	seed, sum := b[:sign.SeedSize], b[sign.SeedSize:]
 	if !bytes.Equal(sum, check(seed)) {

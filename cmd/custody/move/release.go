@@ -26,7 +26,7 @@ of a consumer it gets nothing, and --to is left out: 'custody sell' keeps such a
 Only you can bring the item back with 'custody take-in'; the gap stays visible.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if consumer := reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER; consumer != (flags.Customer == "") {
-				return cli.Usage(cmd, "expected --to with the name of who has the goods now; of a consumer it is left out, or use 'custody sell'")
+				return cli.Usage(cmd, "expected --to with the name of whoever has the goods now; of a consumer it is left out, or use 'custody sell'")
 			}
 			return flags.run(a, cmd, args, reason)
 		},

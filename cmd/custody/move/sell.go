@@ -47,7 +47,7 @@ type saleFlags struct {
 
 func (f *saleFlags) add(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&f.Customer, "to", "", "`name` of who has the goods now")
+	flags.StringVar(&f.Customer, "to", "", "`name` of whoever has the goods now")
 	flags.StringVar(&f.Address, "address", "", "the buyer's address")
 	flags.StringVar(&f.Country, "country", "", "where the goods go, such as France or FR")
 	flags.StringVar(&f.Price, "price", "", "amount and currency, such as 4500EUR")

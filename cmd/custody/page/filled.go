@@ -76,7 +76,7 @@ func (f filled) Entered() (facts look.Facts) {
 
 const paperFile = "paper.html"
 
-// commandLine puts an uploaded file into folder, where a paper is written too. No value can
+// commandLine puts an uploaded file into folder, where a printout is written too. No value can
 // become a flag: each stands behind its own flag's "=", or behind "--".
 func (f filled) commandLine(folder string, upload []byte) ([]string, error) {
 	flags, arguments := strings.Fields(f.command), []string{"--"}

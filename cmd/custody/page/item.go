@@ -59,7 +59,7 @@ func (v *visit) showItem() error {
 	case err == nil:
 		p.addRecord(g, telling.Names{Parties: v.shop.Contacts(), Graph: g, InWords: true})
 	case errors.Is(err, &client.Refused{Reason: contract.ReasonNotPermitted}):
-		p.Missing = "Only its owner can see its history and print its papers."
+		p.Missing = "Only its owner can see its history and print its printouts."
 	case errors.Is(err, client.ErrUnreachable) || errors.Is(err, context.DeadlineExceeded):
 		p.Missing = "Its history cannot be shown, because no node answers just now."
 	default:

@@ -190,7 +190,7 @@ func admitAsked(a *cli.App, cmd *cobra.Command, name string, flags admitFlags) e
 	case r.problem != nil:
 		return r.problem
 	case r.request == nil:
-		return fmt.Errorf("invitation %d was not used yet: nobody asks to be admitted by it", r.Number)
+		return fmt.Errorf("invitation %d has not been used yet: nobody asks to be admitted by it", r.Number)
 	}
 	shown := newAdmission(r.request)
 	shown.Words, shown.Number, shown.Namesakes = r.words, r.Number, namesakes(kept, r)
@@ -217,7 +217,7 @@ func compared(a *cli.App, r *asked, flags admitFlags) error {
 	case flags.words != "" && !spoken.Same(r.words, flags.words):
 		return &cli.ExitError{
 			Code: cli.ExitTampered, Err: fmt.Errorf("the words differ: the request here has %q", r.words),
-			Hint: "Nothing was signed. If the dealer read its words again and they are others, somebody else sent this request: 'custody party refuse', and invite the dealer anew.",
+			Hint: "Nothing was signed. If the dealer read its words again and they still differ, somebody else sent this request: 'custody party refuse', and invite the dealer again.",
 		}
 	case flags.words != "":
 		return nil

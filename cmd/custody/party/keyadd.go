@@ -18,8 +18,8 @@ func keyAddCommand(a *cli.App) *cobra.Command {
 	var workFactor int
 	cmd := &cobra.Command{
 		Use:   "add FILE --scopes register,receive",
-		Short: "Put a further key of your party on the ledger",
-		Long: `Put the key in FILE on the ledger as a further key of your party. --key signs and
+		Short: "Put another key of your party on the ledger",
+		Long: `Put the key in FILE on the ledger as another key of your party. --key signs and
 must be able to administer; the new key signs too. A clerk's key gets only what
 the clerk may do: ` + ledger.ScopesAll.String() + `.
 With the scope read alone, a key sees your trade and signs nothing.`,

@@ -20,8 +20,8 @@ func keyRestoreCommand(a *cli.App) *cobra.Command {
 	var workFactor int
 	cmd := &cobra.Command{
 		Use:   "restore FILE",
-		Short: "Make a key file from a key on paper, such as the recovery key",
-		Long:  "Make a key file from the digits of a key on paper, read from standard input or\nasked for on a terminal. Say with --party whose key it is: the\nrecovery sheet has the id. Stock that the party registered is known again if\n'custody join' made the sheet.",
+		Short: "Make a key file from a printed key, such as the recovery key",
+		Long:  "Make a key file from the digits of a printed key, read from standard input or\nasked for on a terminal. Say with --party whose key it is: the\nrecovery sheet has the id. Stock that the party registered is known again if\n'custody join' made the sheet.",
 		RunE: func(_ *cobra.Command, args []string) error {
 			var party ledger.PartyID
 			err := cli.MustBeNew(args[0])
@@ -50,7 +50,7 @@ func keyRestoreCommand(a *cli.App) *cobra.Command {
 }
 
 func readPaper(a *cli.App) (sign.PrivateKey, error) {
-	text, err := a.Prompt("The digits on the paper: ")
+	text, err := a.Prompt("The digits of the printed key: ")
 	if errors.Is(err, keyfile.ErrNoTerminal) {
 		text, err = io.ReadAll(io.LimitReader(a.In, 1024))
 	}

@@ -50,7 +50,7 @@ func Login(a *cli.App) *cobra.Command {
 		Long: `Log in for a day, so that reading asks for no passphrase.
 
 The key signs a login certificate, which stays in this program's settings folder. A node
-holds it against the ledger at every question: it ends when the key is revoked. Commands
+checks it against the ledger at every question: it ends when the key is revoked. Commands
 that open the key log in by themselves.
 
 --export writes the certificate, its key and the certificate of a node as PEM files, for

@@ -34,7 +34,7 @@ func requestCommand(a *cli.App) *cobra.Command {
 ledger admits you by. The ledger gets only a salted hash of your legal name; the
 association that you send the request to reads it.
 
-A key file that is there already and names no other party is used as it is.`,
+A key file that already exists and names no other party is used as it is.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return requestAdmission(a, cmd, args[0], flags) },
 	}
 	f := cmd.Flags()

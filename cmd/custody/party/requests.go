@@ -35,7 +35,7 @@ type requestList struct {
 
 func (l *requestList) Text(w io.Writer) {
 	if len(l.Requests) == 0 {
-		fmt.Fprintln(w, map[bool]string{false: "Nobody waits to be admitted. 'custody party requests --all' lists invitations too.", true: "There are no invitations. 'custody party invite' makes one."}[l.all])
+		fmt.Fprintln(w, map[bool]string{false: "Nobody is waiting to be admitted. 'custody party requests --all' lists invitations too.", true: "There are no invitations. 'custody party invite' makes one."}[l.all])
 		return
 	}
 	for _, r := range l.Requests {
@@ -82,7 +82,7 @@ func requestsCommand(a *cli.App) *cobra.Command {
 			return a.Print(list)
 		},
 	}
-	cmd.Flags().BoolVar(&all, "all", false, "also those that were admitted or refused, and invitations that nobody used yet")
+	cmd.Flags().BoolVar(&all, "all", false, "also those that were admitted or refused, and invitations that nobody has used yet")
 	return cmd
 }
 

@@ -88,7 +88,7 @@ func (p *Profile) Discreet(folder string) *Profile {
 var nameForm = regexp.MustCompile(`^[\p{L}\p{N}][\p{L}\p{N}._-]*$`)
 
 // Create makes a profile's folder. An error wraps fs.ErrExist if the name is taken. A folder
-// that an interrupted Create left without a profile is gone on with.
+// that an interrupted Create left without a profile is reused.
 func Create(folder, name string, p Profile) (*Profile, error) {
 	if !nameForm.MatchString(name) || utf8.RuneCountInString(name) > 64 {
 		return nil, fmt.Errorf("%.70q cannot name a profile: expected 1 to 64 letters, digits, dots and hyphens, such as north-gems", name)

@@ -38,7 +38,7 @@ or a copy of it, while no node runs on it; --dir a folder with tiles, as
 'custody export' writes it; --tiles the same from a server.
 
 With --state the audit goes on from a file that an earlier audit wrote, and writes
-it anew if nothing was found. A ledger or a checkpoint that does not continue what
+it again if nothing was found. A ledger or a checkpoint that does not continue what
 was verified then, or is older, is refused. Keep the file where nobody else can
 change it. If a recovery has lost entries of it, the audit says so, begins at entry 0
 again, and keeps the old file beside the new one.
@@ -60,7 +60,7 @@ Exit code 3: a source could not be read to its end; the others were audited.`,
 	cmd.Flags().StringVar(&flags.state, "state", "", "`file` with the state that an earlier audit verified")
 	cmd.Flags().StringVar(&flags.evidence, "evidence", "", "`folder` for evidence of what is found")
 	cmd.Flags().BoolVar(&flags.watch, "watch", false, "go on until something does not hold")
-	cmd.Flags().StringVar(&flags.policyPath, "policy", "", "policy `file` that the ledger is held against")
+	cmd.Flags().StringVar(&flags.policyPath, "policy", "", "policy `file` that the ledger is checked against")
 	cmd.MarkFlagsMutuallyExclusive("policy", "watch")
 	return cmd
 }
@@ -112,7 +112,7 @@ func runAudit(ctx context.Context, a *cli.App, flags auditFlags) (err error) {
 }
 
 // acrossRecovery audits from the genesis again where findings may come of an earlier state.
-// If a recovery explains them, the auditor goes on from the new state, and its report is given.
+// If a recovery explains them, the auditor goes on from the new state, and its result is given.
 func acrossRecovery(ctx context.Context, a *cli.App, flags auditFlags, auditor *audit.Auditor, report *audit.Report) (*audit.Report, error) {
 	earlier, anew := auditor.State, *auditor
 	if len(report.Findings()) == 0 || report.From == 1 || earlier.Policy().Council == nil {
@@ -135,7 +135,7 @@ func acrossRecovery(ctx context.Context, a *cli.App, flags auditFlags, auditor *
 	return again, err
 }
 
-// conclude keeps state and evidence, prints the report and gives the verdict.
+// conclude keeps state and evidence, prints the result and gives the verdict.
 func conclude(a *cli.App, flags auditFlags, report *audit.Report, state *audit.State) error {
 	r, err := newAuditResult(report, state, flags.evidence)
 	if err != nil {

@@ -49,7 +49,7 @@ type sourceResult struct {
 	Problem  string `json:"problem,omitempty"`
 }
 
-// newAuditResult puts the report into words, and evidence into a folder unless
+// newAuditResult puts the result into words, and evidence into a folder unless
 // that is "".
 func newAuditResult(report *audit.Report, state *audit.State, folder string) (*auditResult, error) {
 	r := &auditResult{

@@ -24,8 +24,8 @@ them back to their registration, every party and key behind these, and what
 several associations state about them now.
 
 What an item was made of is in it up to the event that used it up. With --upstream the
-file is about these items too, 100 in all, those with papers first: then it also shows
-what was said of them later, such as a paper that was taken back.
+file is about these items too, 100 in all, those with documents first: then it also shows
+what was said of them later, such as a document that was taken back.
 
 With --governance the file is about no item: it shows how the keys and the quorum of the
 associations changed since the founding, for 'custody policy --bundle' and 'custody
@@ -97,7 +97,7 @@ verify --bundle'.`,
 	return cmd
 }
 
-// bundleWritten says what stands in a file that was written.
+// bundleWritten says what is in a file that was written.
 type bundleWritten struct {
 	File       string   `json:"file"`
 	Bytes      int      `json:"bytes"`

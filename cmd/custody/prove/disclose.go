@@ -55,7 +55,7 @@ type disclosed struct {
 
 func (r *disclosed) Text(w io.Writer) {
 	if r.File != "" {
-		fmt.Fprintf(w, "%s shows the %s of event %s: %q. Whoever has the file can show it on.\n", r.File, r.Field, r.Event, r.Value)
+		fmt.Fprintf(w, "%s shows the %s of event %s: %q. Whoever has the file can pass it on.\n", r.File, r.Field, r.Event, r.Value)
 		return
 	}
 	fmt.Fprintf(w, "The %s that party %s committed to is %q.\n  event  %s\n", r.Field, r.Party, r.Value, r.Event)

@@ -41,7 +41,7 @@ first: from all nodes, or from --dir, --data or --tiles as 'custody audit' does.
 	return cmd
 }
 
-// epcisWritten says what stands in a file that was written.
+// epcisWritten says what is in a file that was written.
 type epcisWritten struct {
 	File   string `json:"file"`
 	Events int    `json:"events"`

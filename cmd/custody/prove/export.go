@@ -23,12 +23,12 @@ func Export(a *cli.App) *cobra.Command {
 		Short: "Write the whole final ledger as files, or extend such a folder",
 		Long: `Write everything up to the last final checkpoint as files: the genesis, the
 checkpoint, and the tiles of C2SP tlog-tiles with all hashes and entries. The tree is
-computed anew from the entries and must give the signed root, or nothing counts.
+computed again from the entries and must give the signed root, or nothing counts.
 
 A folder that was exported before is extended; one that is of another ledger, whose
 newest tiles do not fit its checkpoint, or that holds another history, is refused. The
 older tiles are taken as they are: 'custody audit --dir DIR' verifies all of them. An
-export that broke off is gone on with. The entries hold every member's trade: keep the
+interrupted export is resumed. The entries hold every member's trade: keep the
 folder accordingly.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return runExport(cmd.Context(), a, args[0], data) },
 	}

@@ -22,7 +22,7 @@ func Verify(a *cli.App) *cobra.Command {
 		Use:   "verify FILE",
 		Short: "Verify a bundle, an evidence file, a disclosed value or a proof of an event, without any node",
 		Long: `Verify a bundle, an evidence file, a disclosed private value, or a .tlog-proof of an
-event, without any node. The content of the file says which it is. It is held against a policy file
+event, without any node. The content of the file says which it is. It is checked against a policy file
 ('custody policy' prints one), or against the genesis of the ledger.
 
 The keys of the associations may have changed since. A bundle shows that by itself. For
@@ -32,7 +32,7 @@ from the genesis or the policy file to the policy that was in force at the file'
 checkpoint.
 
 Former members can sign a second history from the time when they were a quorum. The file is
-therefore held against --bundle ('custody gov export' writes today's members), and against
+therefore checked against --bundle ('custody gov export' writes today's members), and against
 the members that this computer knows.`,
 		RunE: func(_ *cobra.Command, args []string) error {
 			file, err := keyfile.ReadLimited(args[0], bundle.BytesMax)

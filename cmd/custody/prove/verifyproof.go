@@ -84,7 +84,7 @@ func verifyProof(file []byte, signed ledger.SignedEvent, entry []byte, trust ver
 	r := &proofResult{
 		Currency: currency,
 		Kind:     "proof", Name: final.Origin, Event: event.ID.String(), Index: decoded.Index, RecordedAt: decoded.RecordedAt, Size: final.Size,
-		Proves: []string{fmt.Sprintf("The event stands in ledger %s as entry %d, recorded %s.", final.Origin, decoded.Index, telling.Moment(decoded.RecordedAt))},
+		Proves: []string{fmt.Sprintf("The event is in ledger %s as entry %d, recorded %s.", final.Origin, decoded.Index, telling.Moment(decoded.RecordedAt))},
 		NotShown: []string{
 			"What happened before and after it on the same item: a bundle shows that.",
 			"That whoever signed it was permitted to: the nodes have checked it, a bundle shows it.",

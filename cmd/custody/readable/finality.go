@@ -40,7 +40,7 @@ func (r ReadAt) Write(w io.Writer) {
 }
 
 // ProvenAt is an event and the checkpoint under which it is proven. It is the last one that
-// names the item, as a node says; that may be a paper or a ruling, which nothing has to follow.
+// names the item, as a node says; that may be a document or a ruling, which nothing has to follow.
 type ProvenAt struct {
 	Event string `json:"event"`
 	*FinalAt

@@ -74,7 +74,7 @@ func material(m rules.Matter) string {
 }
 
 // origins says where goods came from, as it was stated or follows from what was: how
-// well papers bear it out is for 'custody report' to say.
+// well documents bear it out is for 'custody report' to say.
 func origins(material custodyv1.Material, components []*custodyv1.OriginComponent) string {
 	var parts []string
 	for _, o := range components {

@@ -26,7 +26,7 @@ of a name, or an invoice number, to see one customer. No node is needed.
 
 Sales to one name, or on one invoice, are added up. You are told where they reach
 the amounts of the EU's anti-money-laundering rules, which apply from 10 July 2027.
-Your country may set lower ones; this is no legal advice.`,
+Your country may set lower ones; this is not legal advice.`,
 		Example: "  custody sales \"A Customer\"\n  custody sales --from 2027-07-10 --xlsx > sales.xlsx",
 		Args:    cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {

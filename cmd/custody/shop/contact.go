@@ -20,7 +20,7 @@ import (
 //
 //	custody-card:PARTY:North+Gems:%2B32+3+555+0100
 //
-// Like a card of paper it proves nothing, so it never replaces a name that the book has.
+// Like a printed card it proves nothing, so it never replaces a name that the book has.
 type Card struct {
 	Party           ledger.PartyID
 	Name, Telephone string

@@ -28,7 +28,7 @@ func (l *LabelFlags) Add(cmd *cobra.Command) {
 	f.StringVar(&l.Stock, "stock", "", "your stock `number` for it")
 	f.StringVar(&l.Name, "name", "", "what you call it, such as 'solitaire ring'; stays on this computer")
 	f.StringVar(&l.Price, "price", "", "your price, such as 4500EUR; nobody else can read it")
-	f.StringVar(&l.Photo, "photo", "", "`file` with a picture for your lists and papers")
+	f.StringVar(&l.Photo, "photo", "", "`file` with a picture for your lists and printouts")
 	f.StringVar(&l.Size, "size", "", "size of a ring or length of a chain; stays on this computer")
 	f.StringVar(&l.Note, "note", "", "a remark; stays on this computer")
 	if f.Lookup("model") == nil {

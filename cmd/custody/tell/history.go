@@ -21,7 +21,7 @@ func History(a *cli.App) *cobra.Command {
 		Short: "Show and verify everything that happened to an item",
 		Long: `Show and verify everything that happened to an item, as far as you may see it: all of
 it if you own the item or are offered it, all until you lost it if you owned it, and
-your own entries and the item's papers if you have or had it on memo. The last line
+your own entries and the item's documents if you have or had it on memo. The last line
 says what is missing.`,
 		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, _ []string) error {
 			c, err := a.Client()
@@ -64,7 +64,7 @@ func (h *historyResult) end(part client.PartialHistory) {
 	h.Gaps, h.AsOfIndex = part.Gaps, part.AsOf
 	h.Verified = "every signature holds, and each entry links to the one before"
 	if part.Gaps {
-		h.Verified = "every signature holds. These are your own entries and the item's papers; what others did may be missing, and the owner can show it"
+		h.Verified = "every signature holds. These are your own entries and the item's documents; what others did may be missing, and the owner can show it"
 	}
 	if part.AsOf != 0 {
 		h.Verified += fmt.Sprintf(". You lost the item by entry %d; what came later is missing", part.AsOf)

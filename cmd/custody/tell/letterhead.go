@@ -14,7 +14,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// private is what the private book adds to a paper.
+// private is what the private book adds to a printout.
 type private struct {
 	self         ledger.PartyID
 	letterhead   look.Letterhead
@@ -23,7 +23,7 @@ type private struct {
 	sale         book.Sale // of the first subject, if a customer has it
 }
 
-// readPrivate looks up the subjects of a graph and their parts. Without a book, a paper has blanks.
+// readPrivate looks up the subjects of a graph and their parts. Without a book, a printout has blanks.
 func readPrivate(a *cli.App, g *provenance.Graph) private {
 	p := private{pieces: map[ledger.ItemID]string{}, stockNumbers: map[ledger.ItemID]string{}}
 	if a.BookPath() == "" || len(g.Subjects) == 0 {

@@ -21,7 +21,7 @@ func Lineage(a *cli.App) *cobra.Command {
 		Use:   "lineage ITEM [--bundle FILE]",
 		Short: "Show everything that an item was made of, back to where its record begins",
 		Long: `Show everything that an item was made of, back to where its record begins, as a
-tree, as a drawing (--svg FILE) or as data (-o json). What stands below an item is
+tree, as a drawing (--svg FILE) or as data (-o json). What appears below an item is
 what it was made of; it is taken from a bundle that is verified first.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			_, g, err := verified.Bundle(a, cmd, args, from)

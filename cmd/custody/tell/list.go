@@ -46,7 +46,7 @@ What is late comes first, then what is due. Words and flags narrow the list.
 	f.BoolVar(&flags.memo, "memo", false, "only what is out with others; the same as --state out")
 	f.BoolVar(&flags.query.Late, "late", false, "only what is late")
 	f.BoolVar(&flags.query.Contested, "contested", false, "only what is contested, disputed, held, lost or stolen")
-	f.IntVar(&flags.query.Limit, "limit", 0, "show only so many lines; the totals count all")
+	f.IntVar(&flags.query.Limit, "limit", 0, "show at most this many lines; the totals count all")
 	f.BoolVar(&flags.held, "holder", false, "items that the party holds")
 	f.BoolVar(&flags.owned, "owner", false, "items that the party owns")
 	f.BoolVar(&flags.registered, "registrant", false, "items that the party registered")

@@ -26,9 +26,9 @@ func Reconcile(a *cli.App) *cobra.Command {
 	var period reconcile.Period
 	cmd := &cobra.Command{
 		Use:   "reconcile [PARTY]",
-		Short: "Balance what came into a party's hands against what went out, by substance and paper",
+		Short: "Balance what came into a party's hands against what went out, by substance and document",
 		Long: `Balance what came into a party's hands against what went out and what is left, by
-substance and by kind of paper, over a period of ledger time. It must come out
+substance and by kind of document, over a period of ledger time. It must come out
 exactly; whatever an entry changes and does not explain is a finding, and so are
 warranties for more than was received with one or produced. Without PARTY the books
 are your own.
@@ -163,7 +163,7 @@ func (m madeFrom) text(w io.Writer) {
 	if m.Shown > 0 {
 		fmt.Fprintf(w, ", and of %d that you have or had without owning them, as the node shows them", m.Shown)
 	}
-	fmt.Fprintln(w, ".\nNot in it: goods that were destroyed, registrations that were taken back, and papers that you issued for goods that were not yours.")
+	fmt.Fprintln(w, ".\nNot in it: goods that were destroyed, registrations that were taken back, and documents that you issued for goods that were not yours.")
 	if len(m.LeftOut) > 0 {
 		fmt.Fprintf(w, "Not in it either, because something was changed while others owned them: %s. An association can balance these.\n", telling.List(m.LeftOut, "and"))
 	}

@@ -19,8 +19,8 @@ func Screen(a *cli.App) *cobra.Command {
 	var moves bool
 	cmd := &cobra.Command{
 		Use:   "screen ITEM --policy FILE | --bundle FILE --policy FILE",
-		Short: "Hold an item against a policy: clear, flagged or undetermined, and by what",
-		Long: `Hold an item, and each of its components, against a policy: a file of rules about
+		Short: "Check an item against screening rules: clear, flagged or undetermined, and by what",
+		Long: `Check an item, and each of its components, against a file of screening rules about
 countries, parties, producers and their owners, materials and sizes, at a date.
 deploy/policies has examples and the list of keys.
 
@@ -33,8 +33,8 @@ The item's record is fetched and verified, or with --bundle taken from a file,
 without any node. With --moves the answer is given for every movement too: was the
 rule in force for these goods when they moved?
 
-What comes out is a reading of the record in the light of a file, and no legal
-advice. The exit code is 0 whatever the verdict is: it stands in the output.`,
+What comes out is a reading of the record in the light of a file, not legal
+advice. The exit code is 0 whatever the verdict is: it is in the output.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if policyPath == "" {
@@ -45,11 +45,11 @@ advice. The exit code is 0 whatever the verdict is: it stands in the output.`,
 			}
 			b, err := keyfile.ReadLimited(policyPath, screen.PolicyBytesMax)
 			if err != nil {
-				return fmt.Errorf("policy: %w", err)
+				return fmt.Errorf("rule file: %w", err)
 			}
 			policy, err := screen.ParsePolicy(b)
 			if err != nil {
-				return fmt.Errorf("policy %s:\n%w", policyPath, err)
+				return fmt.Errorf("rule file %s:\n%w", policyPath, err)
 			}
 			g, err := verified.ItemGraph(a, cmd, args, bundlePath)
 			if err != nil {
@@ -69,7 +69,7 @@ advice. The exit code is 0 whatever the verdict is: it stands in the output.`,
 	}
 	cmd.Flags().StringVar(&policyPath, "policy", "", "`file` with the rules")
 	cmd.Flags().StringVar(&bundlePath, "bundle", "", "bundle `file` to take the items from")
-	cli.Parsed(cmd, &asOf, screen.ParseDay, "as-of", "`day` to screen for, such as 2024-09-01; default: the policy's, else the time of the record")
+	cli.Parsed(cmd, &asOf, screen.ParseDay, "as-of", "`day` to screen for, such as 2024-09-01; default: the rule file's, else the time of the record")
 	cmd.Flags().BoolVar(&moves, "moves", false, "give a verdict for every movement too")
 	return cmd
 }

@@ -139,7 +139,7 @@ func (r *shownItem) Text(w io.Writer) {
 		line(name, r.Details[name])
 	}
 	if r.Picture {
-		line("picture", "kept for your papers")
+		line("picture", "kept for your printouts")
 	}
 	for _, sale := range r.sales {
 		line("sold", words.Join(", ", sale.At.Format(time.DateOnly), sale.Customer, sale.Price, sale.Note))

@@ -21,8 +21,8 @@ func Stats(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "stats [--reference FILE]",
 		Short: "Count what was registered, by material, country and year, against what was mined",
-		Long: `Count what was registered, by material, possible mining countries and year, and hold
-it against a table of what was mined. More than that is a finding.
+		Long: `Count what was registered, by material, possible mining countries and year, and compare
+it with a table of what was mined. More than that is a finding.
 
 A cell of fewer than five parties is left out, and there are no totals, so that none
 can be worked out from the others. --reference is a file of comma-separated values:

@@ -24,8 +24,8 @@ func Status(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "status",
 		Short: "Show the ledger and what each node says of itself",
-		Long: `Show the ledger and what each node says of itself, who may read its contents among
-it. All nodes are asked at the same time, and each is shown when it answers. When one
+		Long: `Show the ledger and what each node says of itself, including who may read its
+contents. All nodes are asked at the same time, and each is shown when it answers. When one
 has, the others have a second left, or --timeout if you say it.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			wait := statusWait{first: 5 * time.Second, others: time.Second}

@@ -77,7 +77,7 @@ func parseItems(a *cli.App, items []string) ([]ledger.ItemID, error) {
 
 func fetchProof(a *cli.App, cmd *cobra.Command, items []string, from BundleFlags) ([]byte, *provenance.Graph, error) {
 	if from.policy != "" {
-		return nil, nil, cli.Usage(cmd, "--policy goes with --bundle; what a node gives is held against the genesis")
+		return nil, nil, cli.Usage(cmd, "--policy goes with --bundle; what a node gives is checked against the genesis")
 	}
 	ids, err := BundleItems(a, cmd, items, "", from.Offer)
 	if err != nil {

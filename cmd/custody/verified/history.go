@@ -23,7 +23,7 @@ func storedMembers(a *cli.App, genesis []byte) *bundle.Report {
 	return report
 }
 
-// Verify verifies a bundle, and holds it against the newest members that are known. With a
+// Verify verifies a bundle, and checks it against the newest members that are known. With a
 // policy file, only the bundle says which ledger this is, so the trust learns from it.
 func (t *Trust) Verify(file []byte) (*bundle.Report, error) {
 	with, err := t.Bundle()

@@ -148,7 +148,7 @@ func (g *gathering) prove(ctx context.Context, items []ledger.ItemID) error {
 
 func (g *gathering) add(report *bundle.Report) {
 	g.size = min(g.size, report.Checkpoint.Size)
-	for _, item := range report.Items { // what is set in it has papers of its own, and is in no list
+	for _, item := range report.Items { // what is set in it has documents of its own, and is in no list
 		g.ask(item.Matter.Children)
 	}
 	for _, a := range report.Applied {
@@ -179,7 +179,7 @@ func (g *gathering) show(ctx context.Context, id ledger.ItemID) error {
 		}
 		applied.Changes.Matters = matters
 	}
-	for _, part := range matters[1:] { // what is set in it moves with it, and has papers of its own
+	for _, part := range matters[1:] { // what is set in it moves with it, and has documents of its own
 		papers, err := g.unproven(ctx, part.Item)
 		if err != nil {
 			return err

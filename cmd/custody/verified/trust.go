@@ -96,7 +96,7 @@ func (t Trust) Judge(rawNote []byte) (*checkpoint.Policy, error) {
 	return policy, cmp.Or(err, bundle.Witnessed(note, t.outside))
 }
 
-// Bundle gives what bundles are held against.
+// Bundle gives what bundles are checked against.
 func (t Trust) Bundle() (bundle.Trust, error) {
 	if t.genesis != nil {
 		return bundle.TrustGenesis(t.genesis)
@@ -113,7 +113,7 @@ func EvidenceTrust(genesis []byte, report *bundle.Report) (*evidence.Trust, erro
 	return evidence.FromGenesis(genesis, later...)
 }
 
-// Evidence gives what evidence is held against.
+// Evidence gives what evidence is checked against.
 func (t Trust) Evidence() (*evidence.Trust, error) {
 	if t.genesis == nil {
 		return evidence.FromPolicy(t.policy), nil
@@ -148,7 +148,7 @@ func NotProven(path string, err error) error {
 	if errors.Is(err, evidence.ErrTrust) {
 		return &cli.ExitError{
 			Err: fmt.Errorf("%s cannot be judged: %w", path, err), Code: cli.ExitTampered,
-			Hint: "Hold it against the genesis of the ledger: --genesis FILE without --policy, or --bundle FILE, which holds it.",
+			Hint: "Check it against the genesis of the ledger: --genesis FILE without --policy, or --bundle FILE, which holds it.",
 		}
 	}
 	if newer := NewerRules(fmt.Errorf("%s cannot be judged: %w", path, err)); newer != nil {

@@ -64,7 +64,7 @@ type WithUpstream struct {
 // UpstreamBundle fetches a bundle of items together with what is upstream of them as
 // subjects of their own. A bundle of the items alone ends, for what they were made
 // of, where that was used up, and does not show what was taken back later. Where
-// there is more than nodes give in one bundle, items with papers go first, and a
+// there is more than nodes give in one bundle, items with documents go first, and a
 // report says of how many it knows no more.
 func UpstreamBundle(ctx context.Context, c *client.Client, ids []ledger.ItemID) (WithUpstream, error) {
 	file, proved, err := ItemBundle(ctx, c, ids...)

@@ -63,7 +63,7 @@ func (p *play) makeRing(ctx context.Context, act *story.Act) {
 	}
 }
 
-// invite admits the guests and writes the made-up papers.
+// invite admits the guests and writes the made-up documents.
 func (p *play) invite(ctx context.Context) {
 	for _, guest := range guests {
 		dealer, _ := p.admit(ctx, guest)

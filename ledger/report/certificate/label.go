@@ -10,7 +10,7 @@ import (
 // labelsPerSheet fits the common A4 sheet of 3 by 7 labels, each 63.5 by 38.1 mm.
 const labelsPerSheet = 21
 
-// Label is what is stuck on the paper or box of one item.
+// Label is what is stuck on the packet or box of one item.
 type Label struct {
 	StockNumber string `json:"stock_number,omitempty"`
 	Name        string `json:"name"`

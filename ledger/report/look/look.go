@@ -1,4 +1,4 @@
-// Package look is what all pages and papers share: the style sheet, the letterhead, the
+// Package look is what all pages and printouts share: the style sheet, the letterhead, the
 // drawings of cuts and QR codes. A page carries all of it within itself.
 package look
 
@@ -21,7 +21,7 @@ var (
 	parts string
 )
 
-// Letterhead is the business that issues a paper. Without a name, a paper has none.
+// Letterhead is the business that issues a printout. Without a name, a printout has none.
 type Letterhead struct {
 	Name, Address, Telephone string
 }

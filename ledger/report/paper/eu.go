@@ -26,7 +26,7 @@ func (d *Document) eu(g *provenance.Graph, items []*provenance.Item) {
 	d.fill("Date", d.details.Date)
 	d.fill("Invoice number", d.details.Invoice)
 	d.blanks("Customs declaration")
-	d.fill("Evidence on record", evidenceOfOrigin(items))
+	d.fill("Documents on record", evidenceOfOrigin(items))
 	importer, supplier := d.details.To, d.details.From
 	if importer == (ledger.PartyID{}) && d.details.Customer == "" { // nothing is on its way: the holder imports
 		importer, supplier = supplier, importer

@@ -5,7 +5,7 @@
 // What neither ledger nor caller knows is left as a blank line to be filled in by hand, and
 // never made up: names, addresses, invoice and certificate numbers, signatures. Where
 // the record does not bear out what a form says, the document says so above the place
-// for the signature. No form makes anything true; who signs it answers for it.
+// for the signature. No form makes anything true; whoever signs it answers for it.
 package paper
 
 import (

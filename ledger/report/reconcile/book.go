@@ -1,10 +1,10 @@
 // Package reconcile keeps one party's books from the outside: what came into its
-// hands, what went out, and what must be left, by substance and by paper, from a log
+// hands, what went out, and what must be left, by substance and by document, from a log
 // that was verified. Every entry that changes what the party has is accounted for by
 // what that entry says; whatever is left over is a finding.
 //
 // It streams. What it keeps grows with what the party has, with the goods it has
-// outside, and with the papers about goods that may still come to it.
+// outside, and with the documents about goods that may still come to it.
 package reconcile
 
 import (

@@ -12,7 +12,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// PaperLine is what papers of one kind say of one substance, in micrograms: of goods
+// PaperLine is what documents of one kind say of one substance, in micrograms: of goods
 // that the party received with one, and of goods that it issued one for.
 type PaperLine struct {
 	Kind custodyv1.DocumentKind
@@ -29,7 +29,7 @@ type paperKey struct {
 	Substance
 }
 
-// attested is a paper about goods.
+// attested is a document about goods.
 type attested struct {
 	kind    custodyv1.DocumentKind
 	by      ledger.PartyID
@@ -37,7 +37,7 @@ type attested struct {
 	amounts amounts
 }
 
-// papers counts every paper once: as issued, where the party issued it; as received,
+// papers counts every document once: as issued, where the party issued it; as received,
 // where it is about goods that the party had or got.
 type papers struct {
 	about   map[ledger.ItemID]map[ledger.EventID]attested // live goods that the party may still get
@@ -149,7 +149,7 @@ func (p *papers) count(b *Book, event ledger.EventID, paper attested, sign int) 
 	}
 }
 
-// lines gives the papers by kind, and finds warranties that nothing covers: more of a
+// lines gives the documents by kind, and finds warranties that nothing covers: more of a
 // substance warranted than was received with a warranty or produced.
 func (p *papers) lines(b *Book) []PaperLine {
 	var lines []PaperLine

@@ -39,7 +39,7 @@ func (s *Statement) Text(w io.Writer) {
 		}
 	}
 	for _, p := range s.Papers {
-		fmt.Fprintf(w, "%s, %s: %d papers, received with %s, issued %s; before: received %s, issued %s\n", vocabulary.Word(p.Kind), p.Substance,
+		fmt.Fprintf(w, "%s, %s: %d documents, received with %s, issued %s; before: received %s, issued %s\n", vocabulary.Word(p.Kind), p.Substance,
 			p.Papers, p.mass(p.Received), p.mass(p.Issued), p.mass(p.ReceivedBefore), p.mass(p.IssuedBefore))
 	}
 	for _, f := range s.Findings {

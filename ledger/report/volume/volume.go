@@ -1,5 +1,5 @@
 // Package volume counts what was registered on a ledger, by substance, possible
-// mining countries and year, and holds it against a table of what was mined.
+// mining countries and year, and checks it against a table of what was mined.
 //
 // # What is published
 //
@@ -247,7 +247,7 @@ func ParseReference(r io.Reader) (Reference, error) {
 			return nil, fmt.Errorf("reference table: line %d: %w", line, err)
 		}
 		if _, twice := reference[key]; twice {
-			return nil, fmt.Errorf("reference table: line %d: %s of %s in %d stands twice", line, row[1], row[0], key.Year)
+			return nil, fmt.Errorf("reference table: line %d: %s of %s in %d appears twice", line, row[1], row[0], key.Year)
 		}
 		if len(reference) == ReferenceRowsMax {
 			return nil, fmt.Errorf("reference table: more than %d rows", ReferenceRowsMax)

@@ -1699,7 +1699,7 @@ type Claim int32
 
 const (
 	Claim_CLAIM_UNSPECIFIED Claim = 0
-	Claim_CLAIM_IDENTITY    Claim = 1 // this is the item that the paper describes
+	Claim_CLAIM_IDENTITY    Claim = 1 // this is the item that the document describes
 	Claim_CLAIM_MASS        Claim = 2
 	Claim_CLAIM_NATURE      Claim = 3
 	Claim_CLAIM_TREATMENT   Claim = 4
@@ -5792,7 +5792,7 @@ func (x *BorderCross) GetHsCode() string {
 	return ""
 }
 
-// Attest: somebody has a paper about an item. It does not move the item.
+// Attest: somebody has a document about an item. It does not move the item.
 type Attest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Item  []byte                 `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"` // 20 bytes; no prev, so that nobody can stall an item
@@ -5808,7 +5808,7 @@ type Attest struct {
 	Claims         []*ClaimMade `protobuf:"bytes,10,rep,name=claims,proto3" json:"claims,omitempty"`       // ascending by claim
 	Countries      []string     `protobuf:"bytes,11,rep,name=countries,proto3" json:"countries,omitempty"` // claim origin: the possible countries that it names
 	Producer       string       `protobuf:"bytes,12,opt,name=producer,proto3" json:"producer,omitempty"`   // claim producer
-	Quantity       *Portion     `protobuf:"bytes,13,opt,name=quantity,proto3" json:"quantity,omitempty"`   // all that the paper covers
+	Quantity       *Portion     `protobuf:"bytes,13,opt,name=quantity,proto3" json:"quantity,omitempty"`   // all that the document covers
 	Drawn          *Portion     `protobuf:"bytes,14,opt,name=drawn,proto3" json:"drawn,omitempty"`         // how much of that this item takes
 	// Found on examination: so many pieces that are of another nature than the item says.
 	FoundCount    uint32      `protobuf:"varint,15,opt,name=found_count,json=foundCount,proto3" json:"found_count,omitempty"`
@@ -5967,7 +5967,7 @@ func (x *Attest) GetTreatments() *Treatments {
 	return nil
 }
 
-// ClaimMade is one claim that a paper bears out.
+// ClaimMade is one claim that a document bears out.
 type ClaimMade struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Claim         Claim                  `protobuf:"varint,1,opt,name=claim,proto3,enum=custody.v1.Claim" json:"claim,omitempty"`

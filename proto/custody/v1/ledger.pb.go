@@ -2604,7 +2604,7 @@ type ItemHistoryResponse struct {
 	Entries       []*RawEntry            `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"`
 	NextPageToken []byte                 `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
 	ReadAt        *ReadAt                `protobuf:"bytes,3,opt,name=read_at,json=readAt,proto3" json:"read_at,omitempty"`
-	// Only the caller's own entries and the item's papers are given: others may lie
+	// Only the caller's own entries and the item's documents are given: others may lie
 	// between them.
 	Partial bool `protobuf:"varint,4,opt,name=partial,proto3" json:"partial,omitempty"`
 	// As in GetItemResponse: later entries are not given.

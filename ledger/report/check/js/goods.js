@@ -1,5 +1,5 @@
 // What the items of a verified bundle are and where they came from. Unlike ledger/provenance it does not follow how much
-// came from each source, so in doubt it names more countries and a lower level of evidence, never fewer or a higher one.
+// came from each source, so in doubt it names more countries and a lower level, never fewer or a higher one.
 import { sum, unique } from './bytes.js';
 
 export const levels = ['unknown', 'stated', 'documented', 'examined', 'source_matched'];
@@ -148,7 +148,7 @@ const goodsEffects = {
     let level = levels.indexOf(body.claims.find(made => made.claim === 'origin')?.level);
     if (body.kind === 'grading_report' && !withdrawn) goods.graded = { issuer: body.issuer ?? 'report', number: body.number };
     if (withdrawn || body.drawn?.micrograms < goods.mass) return;
-    // A paper about a piece does not say which of its parts was examined.
+    // A document about a piece does not say which of its parts was examined.
     if (goods.bill.length > 1 || goods.children.length) level = Math.min(level, DOCUMENTED);
     const named = source => source.countries.every(country => body.countries.includes(country));
     for (const part of [goods, ...goods.bill]) {
