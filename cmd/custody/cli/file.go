@@ -10,11 +10,6 @@ import (
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
-// ReadLimited reads a file that must not be longer than a limit.
-func ReadLimited(path string, bytesMax int64) ([]byte, error) {
-	return keyfile.ReadLimited(path, bytesMax)
-}
-
 // WriteNew writes a file that must not exist, whole or not at all.
 func WriteNew(path string, content []byte) error {
 	return keyfile.StreamNew(path, 0o644, func(w io.Writer) error {

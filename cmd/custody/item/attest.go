@@ -25,14 +25,14 @@ func Attest(a *cli.App) *cobra.Command {
 	var claims []string
 	cmd := &cobra.Command{
 		Use:   "attest ITEM --kind kimberley-certificate --file FILE --claims origin,mass",
-		Short: "Say that there is a document about an item, and what it bears out",
-		Long: `Say that there is a document about an item. The ledger gets the SHA-256 of the file and
-what you say of it, never the file. A copy of somebody else's document names its issuer;
-your own says --own. What a document can bear out, and how well, is a table of the
-ledger: a grading report shows identity, never origin.
+		Short: "Record a document about an item, and the claims that it supports",
+		Long: `Record that a document about an item exists. The ledger gets the file's SHA-256 and what
+you say about it, never the file. Name its issuer with --issuer, or use --own if you
+issued it. Each kind of document supports only certain claims: a grading report shows
+identity, never origin.
 
-A claim may say how well it is borne out, as in origin:documented; otherwise it is as
-well as such a document can.`,
+A claim may name its level, as in origin:documented. The default is the highest level
+that this kind of document allows.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			for _, text := range claims {
 				claim, err := readClaim(text, body)
@@ -54,7 +54,7 @@ well as such a document can.`,
 		},
 	}
 	f := cmd.Flags()
-	cli.Choice(cmd, &body.Kind, "kind", "what document it is")
+	cli.Choice(cmd, &body.Kind, "kind", "the kind of document")
 	cli.Parsed(cmd, &body.DocumentSha256, cli.HashFile, "file", "the document as a `file`; its SHA-256 is recorded")
 	f.StringSliceVar(&claims, "claims", nil, "what it bears out: "+telling.List(words.All[custodyv1.Claim](), "and"))
 	f.BoolVar(&body.Own, "own", false, "you issue it yourself")
@@ -68,7 +68,7 @@ well as such a document can.`,
 	cli.Parsed(cmd, &body.Quantity, describe.Portion, "quantity", "all that it covers, such as 10ct or 10ct/300")
 	cli.Parsed(cmd, &body.Drawn, describe.Portion, "drawn", "how much of that this item takes")
 	f.Uint32Var(&body.FoundCount, "found", 0, "number of pieces found to be of another nature")
-	cli.Choice(cmd, &body.FoundNature, "found-nature", "of which nature those are")
+	cli.Choice(cmd, &body.FoundNature, "found-nature", "the nature of those pieces")
 	cli.Parsed(cmd, &body.Treatments, describe.Treatments, "treatments", "claim treatment: AGTA `codes` found, H+O@2020")
 	cli.Require(cmd, "kind", "file", "claims")
 	cmd.AddCommand(attestWithdrawCommand(a))

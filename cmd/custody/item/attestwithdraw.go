@@ -15,7 +15,7 @@ func attestWithdrawCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "withdraw ITEM EVENT --reason retracted",
 		Short: "Take an attestation back, as its author or as an association that sponsors them",
-		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, args []string) error {
+		RunE: cli.On(a.Item, func(_ *cobra.Command, item ledger.ItemID, args []string) error {
 			event, err := ledger.ParseEventID(args[1])
 			if err != nil {
 				return err

@@ -15,7 +15,7 @@ func Dispute(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "dispute ITEM --ground title",
 		Short: "Dispute an item whose record you appear in; its title is frozen until a ruling",
-		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, _ []string) error {
+		RunE: cli.On(a.Item, func(_ *cobra.Command, item ledger.ItemID, _ []string) error {
 			body.Item = item[:]
 			return signing.About(a, item, "Item %s is disputed; it cannot be sold or altered until a ruling.", body)
 		}),

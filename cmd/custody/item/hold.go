@@ -18,7 +18,7 @@ func Hold(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "hold ITEM --authority court --order FILE --second ASSOCIATION --draft FILE",
 		Short: "Association: stop an item, together with a second association",
-		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, _ []string) error {
+		RunE: cli.On(a.Item, func(_ *cobra.Command, item ledger.ItemID, _ []string) error {
 			return signing.Decide(a, item, two, "Item %s is held.", func(second []byte) proto.Message {
 				return &custodyv1.Hold{Item: item[:], Authority: authority, OrderSha256: order, Second: second}
 			})
@@ -38,7 +38,7 @@ func holdReleaseCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "release ITEM EVENT --second ASSOCIATION --draft FILE",
 		Short: "Association: end a hold, together with a second association",
-		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, args []string) error {
+		RunE: cli.On(a.Item, func(_ *cobra.Command, item ledger.ItemID, args []string) error {
 			hold, err := ledger.ParseEventID(args[1])
 			if err != nil {
 				return err

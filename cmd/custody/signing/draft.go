@@ -60,22 +60,21 @@ func Countersigners(ctx context.Context, c *client.Client, scopes ledger.Scopes,
 // Countersigned drafts an event that other parties sign too, and writes it to a
 // file for them.
 func Countersigned(a *cli.App, s *cli.Session, two Countersigning, event proto.Message, scopes ledger.Scopes, parties ...ledger.PartyID) error {
+	if two.Draft == "" {
+		return errors.New("others have to sign this event: say --draft FILE, where it waits for them")
+	}
 	keys, err := Countersigners(a.Context(), s.Client, scopes, two.With, parties...)
 	if err != nil {
 		return err
-	}
-	path := two.Draft
-	if path == "" {
-		return errors.New("others have to sign this event: say --draft FILE, where it waits for them")
 	}
 	d, err := s.Author.Draft(ledger.EventOf(event), nil, keys...)
 	if err != nil {
 		return err
 	}
-	if err := WriteDraft(path, d); err != nil {
+	if err := WriteDraft(two.Draft, d); err != nil {
 		return err
 	}
-	return a.Print(NewDrafted(path, d))
+	return a.Print(NewDrafted(two.Draft, d))
 }
 
 // NewDrafted says in which file a draft waits, and for which keys.
