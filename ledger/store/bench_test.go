@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // stock makes signed registrations of one dealer's stones, about 400 bytes each.
@@ -74,7 +75,7 @@ func BenchmarkSales(b *testing.B) {
 	trade, registrations, _ := stock(b, b.N/2+1)
 	var sales []ledger.Submission
 	for _, r := range registrations[2:] {
-		sales = append(sales, trade.Sale(r, trade.Dealers[0], trade.Dealers[1])...)
+		sales = append(sales, sale(trade, r, trade.Dealers[0], trade.Dealers[1])...)
 	}
 	dir := b.TempDir() + "/ledger"
 	if err := store.Create(dir, trade.File, store.Options{}); err != nil {
@@ -160,4 +161,18 @@ func BenchmarkProof(b *testing.B) {
 	if err := s.Close(); err != nil {
 		b.Fatal(err)
 	}
+}
+
+// sale gives the offer and the acceptance by which a stone that was just registered is
+// sold. It looks at no twin.
+func sale(t *storetest.Trade, registered ledger.Submission, seller, buyer *storetest.Actor) []ledger.Submission {
+	made := registered[0].ID
+	item := ledger.NewItemID(made, 0)
+	offer := t.Sign(seller, &custodyv1.Offer{
+		Item: &custodyv1.ItemRef{Item: item[:], Prev: made[:]}, To: buyer.ID[:], Mode: custodyv1.Mode_MODE_SALE, ExpiresAtMs: t.Now + 10_000,
+	})
+	offered := offer[0].ID
+	return []ledger.Submission{offer, t.Sign(buyer, &custodyv1.Accept{
+		Item: &custodyv1.ItemRef{Item: item[:], Prev: offered[:]}, Offer: offered[:], From: seller.ID[:],
+	})}
 }

@@ -29,7 +29,7 @@ func TestCheckpoint(t *testing.T) {
 	}
 	note()
 	for i := range len(steps) - 1 {
-		if _, err := play(s, steps[i:i+2]); err != nil {
+		if _, err := perform(s, steps[i:i+2]); err != nil {
 			t.Fatal(err)
 		}
 		note()
@@ -102,7 +102,7 @@ func TestCheckpointFailures(t *testing.T) {
 		}
 		failed++
 		if done < len(steps)-1 {
-			if _, err := play(s, steps[done:done+2]); err != nil {
+			if _, err := perform(s, steps[done:done+2]); err != nil {
 				t.Fatalf("after a copy failed: %v", err)
 			}
 			done++

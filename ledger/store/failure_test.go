@@ -54,7 +54,7 @@ func TestWriteFailures(t *testing.T) {
 		opts.Fatal = func(error) { told.Add(1) }
 		s := found(t, trade, opts)
 		f.on.Store(true)
-		durable, err := play(s, steps)
+		durable, err := perform(s, steps)
 		closed := s.Close()
 		f.on.Store(false)
 		if failed := err != nil || closed != nil; failed != (told.Load() > 0) && nth%7 == 0 {
@@ -84,8 +84,8 @@ func TestWriteFailures(t *testing.T) {
 	t.Logf("%d writes failed in turn", failures)
 }
 
-// play applies steps, with a pointer after every fourth, until one fails.
-func play(s *store.Store, steps []step) (durable int, err error) {
+// perform applies steps, with a pointer after every fourth, until one fails.
+func perform(s *store.Store, steps []step) (durable int, err error) {
 	for i, st := range steps[1:] {
 		if _, err := s.Apply(st.position, st.batches); err != nil {
 			return durable, err
@@ -107,7 +107,7 @@ func TestOpenOnAFullDisk(t *testing.T) {
 	steps := script(trade, 4, 4)
 	disk := storetest.NewCrashable()
 	s := found(t, trade, disk.Options())
-	durable, err := play(s, steps)
+	durable, err := perform(s, steps)
 	if err != nil {
 		t.Fatal(err)
 	}

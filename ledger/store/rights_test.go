@@ -10,9 +10,24 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/play"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 )
+
+// handsItems is how many items hand keeps going round.
+const handsItems = 10
+
+// hand makes up a submission by which one of a few items changes hands, in any way that
+// the rules know, or is about to. Hand it to Apply of the twin, as those of Next.
+func hand(t *storetest.Trade) ledger.Submission {
+	items := t.Twin.ItemsWhere(func(i rules.Item) bool {
+		return i.Status == rules.Live && !i.Set()
+	})
+	mix := play.Mix{Register: 1, Sales: 20, Lending: 16, Parts: 3, Outside: 2, Splits: 1, Pieces: 18}
+	return t.Play(play.Options{Mix: mix, StepMs: 1}, items[:min(len(items), handsItems)]...)
+}
 
 // hands makes up applies in which few items change hands often, several times in one.
 func hands(trade *storetest.Trade, applies, submissions int) [][]store.Batch {
@@ -20,7 +35,7 @@ func hands(trade *storetest.Trade, applies, submissions int) [][]store.Batch {
 	for range applies {
 		var batches []store.Batch
 		for range submissions {
-			s := trade.Hand()
+			s := hand(trade)
 			trade.Twin.Apply(trade.Now, s)
 			batches = append(batches, store.Batch{At: trade.Now, Submissions: []ledger.Submission{s}})
 		}
@@ -160,7 +175,7 @@ func second[V any](_ V, err error) error { return err }
 // beside. What is left must lead to the same rights.
 func TestCrashDuringFill(t *testing.T) {
 	trade := storetest.NewTrade(picks(22))
-	steps := scriptOf(trade, 14, 25, trade.Hand)
+	steps := scriptOf(trade, 14, 25, func() ledger.Submission { return hand(trade) })
 	disk := storetest.NewCrashable()
 	cuts := &cuts{disk: disk}
 	opts := strict(t, disk)
