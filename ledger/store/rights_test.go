@@ -105,6 +105,7 @@ func (c complaints) Handle(_ context.Context, r slog.Record) error {
 // TestFillRights: older programs, which do not know of rights, write to a folder in turn
 // with this one, which is stopped again and again while it fills in what is missing.
 func TestFillRights(t *testing.T) {
+	sequential(t)
 	rapid.Check(t, func(t *rapid.T) {
 		trade := storetest.NewTrade(picks(rapid.Uint64().Draw(t, "seed")))
 		opts := strict(t, storetest.NewCrashable())
@@ -145,7 +146,11 @@ func TestFillRightsBeside(t *testing.T) {
 	defer closeStore(t, s)
 	store.BeOlder(s)
 	store.FillBy(s, 3)
-	before, beside := hands(trade, 20, 30), hands(trade, 400, 2)
+	size := 20
+	if raceDetector {
+		size = 3
+	}
+	before, beside := hands(trade, size, 30), hands(trade, 20*size, 2)
 	applyAll(t, s, before)
 	old := s.Snapshot()
 	filled := make(chan error, 1)
@@ -174,6 +179,7 @@ func second[V any](_ V, err error) error { return err }
 // TestCrashDuringFill cuts the disk off before every write of a fill that others append
 // beside. What is left must lead to the same rights.
 func TestCrashDuringFill(t *testing.T) {
+	sequential(t)
 	trade := storetest.NewTrade(picks(22))
 	steps := scriptOf(trade, 14, 25, func() ledger.Submission { return hand(trade) })
 	disk := storetest.NewCrashable()

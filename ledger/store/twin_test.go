@@ -506,6 +506,9 @@ func compareItemEntries(t tb, snapshot *store.Snapshot, item ledger.ItemID, want
 	if got := from(0, len(want)+1); !slices.Equal(got, want) {
 		t.Fatalf("entries of item %s: %v, want %v", item, got, want)
 	}
+	if raceDetector { // Pebble then takes a stack trace at every read of a table
+		return
+	}
 	for i, index := range want {
 		if got := from(index, 1); !slices.Equal(got, want[i:i+1]) {
 			t.Fatalf("entries of item %s from %d: %v", item, index, got)
