@@ -29,8 +29,6 @@ type actor struct {
 	recovery sign.PrivateKey
 }
 
-const start = ledgertest.Start
-
 func newWorld(t testing.TB) *world { return found(t, 2, 1, 1) }
 
 // found makes a world of two associations or more, of which the first have nodes.
