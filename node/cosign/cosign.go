@@ -33,6 +33,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -66,13 +67,13 @@ const (
 
 // Refusals of Cosign. They are stable.
 const (
-	HeadDiffers = "HEAD_DIFFERS" // this node has another root at that size
-	HeadOld     = "HEAD_OLD"     // this node has signed, or seen final, a larger head
-	NotLeader   = "NOT_LEADER"   // the caller is not the leader that this node knows
-	CatchingUp  = "CATCHING_UP"  // this node starts, or lacks entries that raft has truncated
-	Behind      = "BEHIND"       // this node has not applied that size in time
-	NotSigning  = "NOT_SIGNING"  // this node holds no key in force, or is not sure yet what it once signed
-	Malformed   = "MALFORMED"    // not a checkpoint of this ledger with the caller's log signature
+	HeadDiffers = "HEAD_DIFFERS"                    // this node has another root at that size
+	HeadOld     = "HEAD_OLD"                        // this node has signed, or seen final, a larger head
+	NotLeader   = "NOT_LEADER"                      // the caller is not the leader that this node knows
+	CatchingUp  = string(contract.ReasonCatchingUp) // this node starts, or lacks entries that raft has truncated
+	Behind      = "BEHIND"                          // this node has not applied that size in time
+	NotSigning  = string(contract.ReasonNotSigning) // this node holds no key in force, or is not sure yet what it once signed
+	Malformed   = "MALFORMED"                       // not a checkpoint of this ledger with the caller's log signature
 )
 
 // Ledger is this node's own ledger under raft.

@@ -16,27 +16,19 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Reasons why a node states nothing. They travel in google.rpc.ErrorInfo between
-// nodes and to clients.
+// Reasons why a node states nothing. They travel in google.rpc.ErrorInfo between nodes and to clients.
 const (
-	// NotFinal: the ledger has no final checkpoint of that size yet, or the node
-	// does not have it.
-	NotFinal = "NOT_FINAL"
-	// MovedOn: the size is out of date; ask again.
-	MovedOn = "MOVED_ON"
-	// ItemMoved: an event on the item is recorded and not final yet.
-	ItemMoved = "ITEM_MOVED"
-	// NotFound: there is no such item at that size.
-	NotFound = "NOT_FOUND"
-	// Recorded: the event is in the ledger at that size, or will be at the next.
-	Recorded = "RECORDED"
-	// TooEarly: the time of the last final checkpoint is not past the one asked for.
-	TooEarly = "TOO_EARLY"
-	// NoQuorum: too few nodes stated the same at one size.
-	NoQuorum = "NO_QUORUM"
+	NotFinal  = string(contract.ReasonNotFinal)
+	MovedOn   = string(contract.ReasonMovedOn)
+	ItemMoved = string(contract.ReasonItemMoved)
+	NotFound  = string(contract.ReasonNotFound)
+	Recorded  = string(contract.ReasonRecorded)
+	TooEarly  = string(contract.ReasonTooEarly)
+	NoQuorum  = string(contract.ReasonNoQuorum)
 )
 
 const (
@@ -47,14 +39,13 @@ const (
 	// after the ledger has grown. Checkpoints follow each other faster than statements are
 	// gathered, so that the last one alone would not do.
 	stateAgeMax = time.Minute
-	errorDomain = "custodyledger"
 )
 
 // unstated is the error of a statement that is not made: FAILED_PRECONDITION,
 // NOT_FOUND or UNAVAILABLE with a reason.
 func unstated(code codes.Code, reason, format string, args ...any) error {
 	s := status.Newf(code, format, args...)
-	if detailed, err := s.WithDetails(&errdetails.ErrorInfo{Reason: reason, Domain: errorDomain}); err == nil {
+	if detailed, err := s.WithDetails(&errdetails.ErrorInfo{Reason: reason, Domain: contract.ErrorDomain}); err == nil {
 		s = detailed
 	}
 	return s.Err()
@@ -63,7 +54,7 @@ func unstated(code codes.Code, reason, format string, args ...any) error {
 // ReasonOf gives the reason of an error of State, Statements or Absence, or "".
 func ReasonOf(err error) string {
 	for _, detail := range status.Convert(err).Details() {
-		if info, ok := detail.(*errdetails.ErrorInfo); ok && info.Domain == errorDomain {
+		if info, ok := detail.(*errdetails.ErrorInfo); ok && info.Domain == contract.ErrorDomain {
 			return info.Reason
 		}
 	}
