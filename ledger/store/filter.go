@@ -8,7 +8,7 @@ import (
 
 // pointFilter is a filter of the keys that may be asked for and not be there. Those that
 // are only scanned, or asked for where they must be, take no room in it: with them it
-// was more than twice as large, and outgrew the cache of a large ledger.
+// would outgrow the cache of a large ledger.
 type pointFilter struct{ pebble.FilterPolicy }
 
 // unfiltered are the prefixes of such keys.

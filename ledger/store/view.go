@@ -37,24 +37,24 @@ func (v *view) recoverPoisoned() {
 	}
 }
 
-// Party implements rules.View.
-func (v *view) Party(id ledger.PartyID) (p rules.Party, ok bool) {
-	ok, err := v.get(partyKey(id), "a party", func(b []byte) (err error) {
-		p, err = decodeParty(id, b)
+// lookUp reads and decodes the state of an id.
+func lookUp[ID, T any](v *view, key []byte, what string, id ID, decode func(ID, []byte) (T, error)) (value T, ok bool) {
+	ok, err := v.get(key, what, func(b []byte) (err error) {
+		value, err = decode(id, b)
 		return err
 	})
 	v.fail(err)
-	return p, ok && err == nil
+	return value, ok && err == nil
+}
+
+// Party implements rules.View.
+func (v *view) Party(id ledger.PartyID) (rules.Party, bool) {
+	return lookUp(v, partyKey(id), "a party", id, decodeParty)
 }
 
 // Key implements rules.View.
-func (v *view) Key(id sign.KeyID) (k rules.Key, ok bool) {
-	ok, err := v.get(keyKey(id), "a key", func(b []byte) (err error) {
-		k, err = decodeKey(id, b)
-		return err
-	})
-	v.fail(err)
-	return k, ok && err == nil
+func (v *view) Key(id sign.KeyID) (rules.Key, bool) {
+	return lookUp(v, keyKey(id), "a key", id, decodeKey)
 }
 
 // Item implements rules.View.
@@ -80,23 +80,13 @@ func (v *view) matterOf(item rules.Item) (rules.Matter, bool) {
 }
 
 // Attestation implements rules.View.
-func (v *view) Attestation(id ledger.EventID) (a rules.Attestation, ok bool) {
-	ok, err := v.get(attestationKey(id), "an attestation", func(b []byte) (err error) {
-		a, err = decodeAttestation(id, b)
-		return err
-	})
-	v.fail(err)
-	return a, ok && err == nil
+func (v *view) Attestation(id ledger.EventID) (rules.Attestation, bool) {
+	return lookUp(v, attestationKey(id), "an attestation", id, decodeAttestation)
 }
 
 // Paper implements rules.View.
-func (v *view) Paper(id rules.PaperID) (p rules.Paper, ok bool) {
-	ok, err := v.get(paperKey(id), "a document", func(b []byte) (err error) {
-		p, err = decodePaper(id, b)
-		return err
-	})
-	v.fail(err)
-	return p, ok && err == nil
+func (v *view) Paper(id rules.PaperID) (rules.Paper, bool) {
+	return lookUp(v, paperKey(id), "a document", id, decodePaper)
 }
 
 // Claims implements rules.View.
