@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cell"
 	"github.com/custodyledger/custodyledger/cmd/custody/measure"
@@ -52,7 +53,7 @@ func (r *reading) isNote() bool {
 	if r.Register.Mass.Micrograms != 0 || r.cells.Filled() != 1 || len(r.columns) == 1 {
 		return false
 	}
-	text := strings.Join(r.cells.Cells, "")
+	text := strings.ReplaceAll(strings.Join(r.cells.Cells, ""), "\u00a0", " ")
 	return !strings.ContainsAny(text, "0123456789") || strings.Contains(text, " ") && !strings.ContainsAny(text, ";\t|") && strings.Count(text, ",") == strings.Count(text, ", ")
 }
 
@@ -60,7 +61,8 @@ func (r *reading) isNote() bool {
 func (v *review) notStock(r *reading) string {
 	weight := r.Register.Mass.Micrograms
 	isSum := v.rowsCount > 1 && weight > 0 && (weight == v.total || weight == v.subtotal)
-	numbered := strings.ContainsAny(r.Stock, "0123456789") && !strings.Contains(r.Stock, " ")
+	numbered := strings.ContainsAny(r.Stock, "0123456789") && !strings.ContainsFunc(r.Stock, unicode.IsSpace)
+	counts := strings.TrimRightFunc(cell.Key(r.Stock), unicode.IsLetter) == strconv.Itoa(v.rowsCount) // "3", "3pcs"
 	switch c := r.column("carat"); {
 	case strings.EqualFold(words.OneLine(r.cells.Cell(c.index)), c.text):
 		if slices.ContainsFunc(r.columns, func(c *column) bool { return !strings.EqualFold(words.OneLine(r.cells.Cell(c.index)), c.text) }) {
@@ -71,7 +73,7 @@ func (v *review) notStock(r *reading) string {
 		return "a heading or note"
 	case !numbered && cell.Total(r.Stock),
 		(!numbered && !r.described() || isSum && (!numbered || !r.described())) && slices.ContainsFunc(r.cells.Cells, cell.Total),
-		isSum && (!numbered || r.Stock == strconv.Itoa(v.rowsCount)) && v.isBare(r):
+		isSum && (!numbered || counts) && v.isBare(r):
 		v.subtotal = 0
 		return "a total"
 	case isSum && r.Stock == "" && v.numberedCount == v.rowsCount:

@@ -269,6 +269,9 @@ func TestAssumptionsYieldToTheRow(t *testing.T) {
 func TestRowsThatAreNoStones(t *testing.T) {
 	const two, rows = "sku,shape,ct\nA1,oval,1\nA2,oval,2\n", "A1 1.00 oval | A2 2.00 oval"
 	checkAll(t, []expectation{
+		{"stock,ct,shape\nA1,1,oval\nA2,2,oval\n7\u00a0Pcs,3,", "A1 1.00 oval | A2 2.00 oval", "a total"},
+		{"stock,ct,shape\nA1,1,oval\nA2,2,oval\n2pcs,3,", "A1 1.00 oval | A2 2.00 oval", "a total"},
+		{"stock,ct,shape\nA1,1,oval\nValid\u00a0until\u00a02027,,", "A1 1.00 oval", "a heading or note"},
 		{two + ",,3", rows, "a total"},
 		{two + "2 stones,,3", rows, "a total"},
 		{two + "2,,3", rows, "a total"},
