@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"sync"
 
+	"golang.org/x/sync/errgroup"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/book"
@@ -50,8 +51,8 @@ type Refusal struct {
 	Message  string        `json:"message"`
 }
 
-// run is one import. One goroutine reads and signs, one stores, one sends, and Run's own settles;
-// batches pass between them, so a few are in memory however long the list is.
+// run is one import. One goroutine reads and signs, one stores, one sends, one for each batch proves,
+// and Run's own settles. Batches pass between them, so a few are in memory however long the list is.
 type run struct {
 	*Importer
 	*Plan
@@ -66,7 +67,8 @@ type batch struct {
 	outgoing []*outgoing
 	known    []knownRow
 	answers  sync.WaitGroup
-	items    []book.Item // with openings, until they are stored
+	proving  errgroup.Group // ends after the last answer
+	items    []book.Item    // with openings, until they are stored
 	openings []book.Opening
 }
 
@@ -96,6 +98,9 @@ func (i *Importer) Run(ctx context.Context, plan *Plan) (Result, error) {
 	// Stopping lets what was sent get its answer.
 	going, stop := context.WithCancel(ctx)
 	defer stop()
+	// Once a batch has failed to settle, nodes are not asked for more proofs.
+	healthy, fail := context.WithCancel(ctx)
+	defer fail()
 	signed, stored, sent := make(chan *batch), make(chan *batch), make(chan *batch, 2)
 	var signErr, storeErr, sendErr, settleErr error
 	go func() {
@@ -119,13 +124,17 @@ func (i *Importer) Run(ctx context.Context, plan *Plan) (Result, error) {
 			if sendErr = cmp.Or(sendErr, r.send(going, stream, b, &sequence)); sendErr != nil {
 				stop()
 			}
+			b.proving.Go(func() error {
+				b.answers.Wait()
+				return r.prove(healthy, b.outgoing)
+			})
 			sent <- b
 		}
 		sendErr = cmp.Or(stream.Close(), sendErr)
 	}()
 	for b := range sent {
-		b.answers.Wait()
 		if settleErr = cmp.Or(settleErr, r.settle(ctx, b, settleErr == nil)); settleErr != nil {
+			fail()
 			stop()
 		}
 	}

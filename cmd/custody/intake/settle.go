@@ -13,12 +13,10 @@ import (
 )
 
 // settle counts what became of a batch, and notes it in the book. Once the run has failed,
-// nodes are not waited for again.
+// no update is sent.
 func (r *run) settle(ctx context.Context, b *batch, healthy bool) (err error) {
-	if healthy {
-		if err = r.prove(ctx, b.outgoing); err == nil {
-			err = r.update(ctx, b.known)
-		}
+	if err = b.proving.Wait(); err == nil && healthy {
+		err = r.update(ctx, b.known)
 	}
 	settled := map[ledger.ItemID]book.Recorded{}
 	for _, out := range b.outgoing {
