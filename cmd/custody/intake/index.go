@@ -82,7 +82,7 @@ func newIndex(b *book.Book, secret []byte) (*index, error) {
 	return x, err
 }
 
-// lookup has items sorted by a key, which takes a tenth of the memory of a map.
+// lookup has items sorted by a key, which takes less memory than a map.
 type lookup struct {
 	items []*known
 	key   func(*known) string

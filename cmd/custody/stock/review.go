@@ -62,7 +62,6 @@ func (v *review) notStock(r *reading) string {
 	weight := r.Register.Mass.Micrograms
 	isSum := v.rowsCount > 1 && weight > 0 && (weight == v.total || weight == v.subtotal)
 	numbered := strings.ContainsAny(r.Stock, "0123456789") && !strings.ContainsFunc(r.Stock, unicode.IsSpace)
-	counts := strings.TrimRightFunc(cell.Key(r.Stock), unicode.IsLetter) == strconv.Itoa(v.rowsCount) // "3", "3pcs"
 	switch c := r.column("carat"); {
 	case strings.EqualFold(words.OneLine(r.cells.Cell(c.index)), c.text):
 		if slices.ContainsFunc(r.columns, func(c *column) bool { return !strings.EqualFold(words.OneLine(r.cells.Cell(c.index)), c.text) }) {
@@ -73,7 +72,7 @@ func (v *review) notStock(r *reading) string {
 		return "a heading or note"
 	case !numbered && cell.Total(r.Stock),
 		(!numbered && !r.described() || isSum && (!numbered || !r.described())) && slices.ContainsFunc(r.cells.Cells, cell.Total),
-		isSum && (!numbered || counts) && v.isBare(r):
+		isSum && (!numbered || v.countsRows(r.Stock)) && v.isBare(r):
 		v.subtotal = 0
 		return "a total"
 	case isSum && r.Stock == "" && v.numberedCount == v.rowsCount:
@@ -83,6 +82,11 @@ func (v *review) notStock(r *reading) string {
 	}
 	v.total, v.subtotal = v.total+weight, v.subtotal+weight
 	return r.skip
+}
+
+// countsRows tells whether a cell has the number of rows above it: "3", "3pcs".
+func (v *review) countsRows(text string) bool {
+	return strings.TrimRightFunc(cell.Key(text), unicode.IsLetter) == strconv.Itoa(v.rowsCount)
 }
 
 // isBare tells whether a row lacks all that marks the rows above it as stones.
@@ -217,9 +221,12 @@ func (r *reading) checkOdd() {
 
 // checkSingle warns of a pair or parcel that would be registered as one stone.
 func (r *reading) checkSingle() {
+	if r.Register.Count > 1 {
+		return
+	}
 	for _, c := range r.columns {
 		text := r.cells.Cell(c.index)
-		if r.Register.Count > 1 || len(text) >= nameBytesMax || c.ignored || c.field != nil && c.field.name != "name" && c.field.name != "carat" {
+		if len(text) >= nameBytesMax || c.ignored || c.field != nil && c.field.name != "name" && c.field.name != "carat" {
 			continue
 		}
 		if several, _ := c.several.read(text, func(text string) (bool, error) { return cell.Several(text), nil }); several {
