@@ -29,7 +29,7 @@ func (f *LogFlags) Add(cmd *cobra.Command) {
 }
 
 // Sources opens the folders and connects to the servers and nodes that are to be
-// audited.
+// audited. closeAll ends the connections too: a watching audit opens new ones when members change.
 func Sources(ctx context.Context, a *cli.App, flags LogFlags, state *audit.State) (sources []audit.Source, closeAll func(), err error) {
 	var closers []io.Closer
 	closeAll = func() {
@@ -69,6 +69,7 @@ func Sources(ctx context.Context, a *cli.App, flags LogFlags, state *audit.State
 		if err != nil {
 			return nil, closeAll, err
 		}
+		closers = append(closers, all)
 		// Two histories are for the audit to examine.
 		if _, err := all.AskMembers(ctx); err != nil && !errors.Is(err, client.ErrOtherHistory) {
 			return nil, closeAll, err
@@ -80,7 +81,7 @@ func Sources(ctx context.Context, a *cli.App, flags LogFlags, state *audit.State
 		if err != nil {
 			return nil, closeAll, err
 		}
-		sources = append(sources, &nodeSource{client: c, address: address})
+		sources, closers = append(sources, &nodeSource{client: c, address: address}), append(closers, c)
 	}
 	return sources, closeAll, nil
 }
