@@ -21,6 +21,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -213,6 +214,16 @@ func (c *cluster) submit(m *member, submission ledger.Submission) ledger.Outcome
 		return err
 	})
 	return outcome
+}
+
+// read asks for a linearizable read again until it is served: an election may come at any time.
+func (c *cluster) read(m *member) (snapshot *store.Snapshot) {
+	c.tb.Helper()
+	eventually(c.tb, func() (err error) {
+		snapshot, err = m.running.Replica().Read(c.tb.Context(), nil)
+		return err
+	})
+	return snapshot
 }
 
 // record demands that a submission stands.

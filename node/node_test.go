@@ -32,8 +32,7 @@ func TestEveryNodeTakesSubmissionsAndReads(t *testing.T) {
 
 	// A linearizable read at any node sees what was acknowledged at another.
 	for _, m := range c.members {
-		snapshot, err := m.running.Replica().Read(t.Context(), nil)
-		must(t, err)
+		snapshot := c.read(m)
 		item, ok := snapshot.Item(stone.Item)
 		if !ok || len(item.Offers) != 1 {
 			t.Errorf("%s reads %+v", m.id(), item)
@@ -166,8 +165,7 @@ func TestSubmissionsSurviveTheLossOfTheLeader(t *testing.T) {
 	c.awaitReady(leader)
 	size, _ := c.awaitEqual()
 	for _, m := range c.members {
-		snapshot, err := m.running.Replica().Read(t.Context(), nil)
-		must(t, err)
+		snapshot := c.read(m)
 		for id, want := range acknowledged {
 			got, ok, err := snapshot.Receipt(id)
 			want.Duplicate = false

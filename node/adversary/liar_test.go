@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -185,51 +186,65 @@ type reign struct {
 // seize makes the liar the leader of followers, until the end of the test or stepDown.
 func (l *liar) seize(followers ...*member) *reign {
 	l.Helper()
-	r := &reign{liar: l, stop: make(chan struct{})}
-	var term uint64
+	r := &reign{liar: l}
+	l.Cleanup(r.stepDown)
+	l.eventually(func() error { // while a slow disk stores the term, they may elect another
+		r.stepDown()
+		if err := r.beginTerm(followers); err != nil {
+			return err
+		}
+		return r.findLastEntry(followers)
+	})
+	return r
+}
+
+// beginTerm starts the heartbeats of a term that no election under way will reach.
+func (r *reign) beginTerm(followers []*member) error {
 	for _, f := range followers {
-		answer, err := l.impostor.Append(f.server, consensustest.Request{Term: 1})
-		l.must(err)
-		term = max(term, answer.Term)
-	}
-	r.term = term + 10 // an election that is on its way does not reach it
-	for range 2 {      // what was being stored when the new term came is there the second time
-		r.last = math.MaxUint64
-		for _, f := range followers {
-			answer, err := l.impostor.Append(f.server, consensustest.Request{Term: r.term})
-			l.must(err)
-			if !answer.Success {
-				l.Fatalf("%s answers %+v", f.id, answer)
-			}
-			r.last = min(r.last, answer.Last) // what only one of them has is not committed
+		answer, err := r.impostor.Append(f.server, consensustest.Request{Term: 1})
+		if err != nil {
+			return err
 		}
+		r.term = max(r.term, answer.Term+10)
 	}
-	for r.prev = 1; ; r.prev++ {
-		answer, err := l.impostor.Append(followers[0].server, consensustest.Request{Term: r.term, PrevIndex: r.last, PrevTerm: r.prev})
-		l.must(err)
-		if answer.Success {
-			break
-		}
-		if r.prev > r.term {
-			l.Fatalf("the term of raft entry %d cannot be found", r.last)
-		}
-	}
+	r.stop = make(chan struct{})
 	for _, f := range followers {
 		r.beats.Go(func() {
-			ticker := time.NewTicker(50 * time.Millisecond)
-			defer ticker.Stop()
-			for {
-				l.impostor.Append(f.server, consensustest.Request{Term: r.term})
+			for tick := time.Tick(50 * time.Millisecond); ; {
+				r.impostor.Append(f.server, consensustest.Request{Term: r.term})
 				select {
-				case <-ticker.C:
+				case <-tick:
 				case <-r.stop:
 					return
 				}
 			}
 		})
 	}
-	l.Cleanup(r.stepDown)
-	return r
+	return nil
+}
+
+// findLastEntry sets last and prev. It fails if a follower has left the term.
+func (r *reign) findLastEntry(followers []*member) error {
+	for range 2 { // what was being stored when the new term came is there the second time
+		r.last = math.MaxUint64
+		for _, f := range followers {
+			answer, err := r.impostor.Append(f.server, consensustest.Request{Term: r.term})
+			if err != nil || !answer.Success {
+				return fmt.Errorf("%s answers %+v, %v", f.id, answer, err)
+			}
+			r.last = min(r.last, answer.Last) // what only one of them has is not committed
+		}
+	}
+	lacks := func(f *member) bool {
+		answer, err := r.impostor.Append(f.server, consensustest.Request{Term: r.term, PrevIndex: r.last, PrevTerm: r.prev})
+		return err != nil || !answer.Success
+	}
+	for r.prev = 1; r.prev < r.term; r.prev++ {
+		if !slices.ContainsFunc(followers, lacks) {
+			return nil
+		}
+	}
+	return fmt.Errorf("the term of raft entry %d cannot be found", r.last)
 }
 
 // stepDown lets the others elect a leader.
