@@ -108,14 +108,17 @@ func TestAppendWaits(t *testing.T) {
 func TestFinalComesTooLate(t *testing.T) {
 	w := apitest.New(t)
 	service := custodyv1.NewLedgerServiceClient(connect(t, speaking(w, w.Backend)))
-	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-	defer cancel()
 	request := appendRequest(w.Register(w.Dealer()))
 	request.Wait = custodyv1.Wait_WAIT_FINAL
-	response, err := service.Append(ctx, request)
-	if err != nil || response.Proof != "" || response.Receipt == nil {
-		t.Fatalf("%v, %v", response, err)
-	}
+	apitest.WithDeadlines(t, time.Second, func(limit time.Duration) error {
+		ctx, cancel := context.WithTimeout(t.Context(), limit)
+		defer cancel()
+		response, err := service.Append(ctx, request)
+		if err == nil && (response.Proof != "" || response.Receipt == nil) {
+			t.Fatal(response)
+		}
+		return err
+	})
 	nobody := custodyv1.NewLedgerServiceClient(connect(t, w.Serve(1, w.Backend, nil)))
 	if response, err := nobody.Append(t.Context(), request); err != nil || response.Proof != "" || !response.Receipt.GetDuplicate() {
 		t.Errorf("a node that does not know of final: %v, %v", response, err)
@@ -193,10 +196,18 @@ func TestUnknownOutcomeCarriesPromise(t *testing.T) {
 				return lost
 			}}
 			service := custodyv1.NewLedgerServiceClient(connect(t, speaking(w, follower{hooked})))
-			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
-			defer cancel()
-			signed := w.Register(w.Dealer())
-			_, err := service.Append(ctx, appendRequest(signed))
+			var signed ledger.SignedEvent
+			var err error
+			apitest.WithDeadlines(t, time.Second, func(limit time.Duration) error {
+				signed = w.Register(w.Dealer())
+				once.Store(false)
+				ctx, cancel := context.WithTimeout(t.Context(), limit)
+				defer cancel()
+				if _, err = service.Append(ctx, appendRequest(signed)); len(status.Convert(err).Details()) == 0 {
+					return fmt.Errorf("no answer of the node: %v", err)
+				}
+				return nil
+			})
 			if p := problemOf(t, err); p.code != codes.Unavailable && p.code != codes.DeadlineExceeded {
 				t.Fatalf("%+v", p)
 			}

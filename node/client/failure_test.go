@@ -3,6 +3,7 @@ package client_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"strings"
 	"sync/atomic"
@@ -190,18 +191,15 @@ func TestNoLeaderIsTriedAgain(t *testing.T) {
 func TestNoLeaderForGoodIsUnreachable(t *testing.T) {
 	w := apitest.New(t)
 	backend := &apitest.Hooked{Backend: w.Backend, Before: func(context.Context, ledger.Submission) error { return &consensus.NotLeaderError{} }}
-	c := w.Client(func(c *client.Config) { c.Patience = 300 * time.Millisecond }, w.Serve(0, backend, nil))
-	event := w.Register(w.Dealer())
-	for {
-		_, err := c.Append(t.Context(), event)
-		if errors.Is(err, client.ErrOutcomeUnknown) {
-			continue // patience ended while a node was being asked: rightly unknown, ask again
-		}
+	server, event := w.Serve(0, backend, nil), w.Register(w.Dealer())
+	apitest.WithDeadlines(t, 300*time.Millisecond, func(limit time.Duration) error {
+		// If patience ends while the node is being asked, the outcome is rightly unknown.
+		_, err := w.Client(func(c *client.Config) { c.Patience = limit }, server).Append(t.Context(), event)
 		if !errors.Is(err, client.ErrUnreachable) || !strings.Contains(err.Error(), "NO_LEADER") {
-			t.Errorf("%v", err)
+			return fmt.Errorf("got %v", err)
 		}
-		return
-	}
+		return nil
+	})
 }
 
 func TestUnknownIsSettledByTheSameAgain(t *testing.T) {
@@ -229,18 +227,21 @@ func TestOutcomeUnknown(t *testing.T) {
 	event := w.Register(w.Dealer())
 	backend := &apitest.Hooked{Backend: w.Backend, After: func(context.Context, ledger.Submission) error { return consensus.ErrOutcomeUnknown }}
 	server := w.Serve(0, backend, nil)
-	c := w.Client(func(c *client.Config) { c.Patience = 100 * time.Millisecond }, server)
-	_, err := c.Append(t.Context(), event)
 	var unknown *client.OutcomeUnknown
-	if !errors.As(err, &unknown) || !errors.Is(err, client.ErrOutcomeUnknown) || unknown.Event != event.ID() {
-		t.Fatalf("%v", err)
-	}
-	if receipt, _, err := c.Receipt(t.Context(), event.ID(), client.Linearizable); err != nil || receipt == nil {
-		t.Errorf("its receipt: %v, %v", receipt, err)
-	}
+	apitest.WithDeadlines(t, 200*time.Millisecond, func(limit time.Duration) error {
+		_, err := w.Client(func(c *client.Config) { c.Patience = limit }, server).Append(t.Context(), event)
+		if !errors.As(err, &unknown) || !errors.Is(err, client.ErrOutcomeUnknown) || unknown.Event != event.ID() {
+			return fmt.Errorf("got %v", err)
+		}
+		if receipt, _, err := w.Client(nil, server).Receipt(t.Context(), event.ID(), client.Linearizable); err != nil || receipt == nil {
+			return fmt.Errorf("its receipt: %v, %v", receipt, err)
+		}
+		return nil
+	})
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cause := errors.New("the user pressed a key")
-	backend.After = func(context.Context, ledger.Submission) error { cancel(cause); return consensus.ErrOutcomeUnknown }
+	cancelling := &apitest.Hooked{Backend: w.Backend, After: func(context.Context, ledger.Submission) error { cancel(cause); return consensus.ErrOutcomeUnknown }}
+	c := w.Client(nil, w.Serve(0, cancelling, nil))
 	if _, err := c.Append(ctx, w.Register(w.Dealer())); !errors.As(err, &unknown) || !errors.Is(err, cause) {
 		t.Errorf("cancelled: %v", err)
 	}

@@ -95,17 +95,20 @@ func TestProofsUnderAKnownNote(t *testing.T) {
 // missing is the proof only.
 func TestFinalComesTooLate(t *testing.T) {
 	w := apitest.New(t)
-	c := w.Client(func(c *client.Config) { c.Patience, c.AttemptTimeout = 5*time.Second, 4*time.Second }, speaking(w, 0, w.Backend))
-	dealer := w.Dealer()
-	signed := w.Register(dealer)
-	receipt, proof, err := c.AppendFinal(t.Context(), signed)
-	if err != nil || proof != nil || receipt.Index == 0 {
-		t.Fatalf("%+v, %+v, %v", receipt, proof, err)
-	}
-	state, err := c.ReceiptState(t.Context(), client.ReceiptQuery{Event: signed.ID(), WaitFinal: true})
-	if err != nil || state.Status != custodyv1.ReceiptStatus_RECEIPT_STATUS_COMMITTED || state.Proof != nil {
-		t.Fatalf("%+v, %v", state, err)
-	}
+	server, signed := speaking(w, 0, w.Backend), w.Register(w.Dealer())
+	apitest.WithDeadlines(t, time.Second, func(limit time.Duration) error {
+		c := w.Client(func(c *client.Config) { c.Patience, c.AttemptTimeout = limit*5/4, limit }, server)
+		receipt, proof, err := c.AppendFinal(t.Context(), signed)
+		if err != nil {
+			return err
+		}
+		state, err := c.ReceiptState(t.Context(), client.ReceiptQuery{Event: signed.ID(), WaitFinal: true})
+		if proof != nil || receipt.Index == 0 || err == nil && (state.Status != custodyv1.ReceiptStatus_RECEIPT_STATUS_COMMITTED || state.Proof != nil) {
+			t.Fatalf("%+v, %+v, %+v", receipt, proof, state)
+		}
+		return err
+	})
+	c := w.Client(nil, server)
 	done := make(chan *client.ReceiptState, 1)
 	go func() {
 		state, err := c.ReceiptState(t.Context(), client.ReceiptQuery{Event: signed.ID(), Signed: &signed, WaitFinal: true})
@@ -179,13 +182,15 @@ func TestPromisesOfNodes(t *testing.T) {
 		}
 		return consensus.ErrOutcomeUnknown
 	}}}
-	both := w.Client(func(c *client.Config) { c.Patience = time.Second }, speaking(w, 0, lost), speaking(w, 2, lost))
-	another := w.Register(w.Dealer())
-	_, err = both.Append(t.Context(), another)
-	var unknown *client.OutcomeUnknown
-	if !errors.As(err, &unknown) || len(unknown.Promises) != 2 || unknown.Promises[0].Node != "antwerp" || unknown.Promises[1].Node != "dubai" {
-		t.Errorf("%v", err)
-	}
+	one, other := speaking(w, 0, lost), speaking(w, 2, lost)
+	apitest.WithDeadlines(t, time.Second, func(limit time.Duration) error {
+		_, err := w.Client(func(c *client.Config) { c.Patience = limit }, one, other).Append(t.Context(), w.Register(w.Dealer()))
+		var unknown *client.OutcomeUnknown
+		if !errors.As(err, &unknown) || len(unknown.Promises) != 2 || unknown.Promises[0].Node != "antwerp" || unknown.Promises[1].Node != "dubai" {
+			return fmt.Errorf("not the promises of both nodes: %v", err)
+		}
+		return nil
+	})
 	release.Store(true)
 }
 
