@@ -22,6 +22,7 @@ require (
 	github.com/hashicorp/raft-wal v0.4.2
 	github.com/hdevalence/ed25519consensus v0.2.0
 	github.com/oasisprotocol/curve25519-voi v0.0.0-20230904125328-1f23a7beb09a
+	github.com/orisano/gosax v1.1.4
 	github.com/piglig/go-qr v1.1.0
 	github.com/piprate/json-gold v0.9.1
 	github.com/pkg/browser v0.0.0-20240102092130-5ac0b6a4141c

@@ -1,0 +1,110 @@
+package sheet
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/xuri/excelize/v2"
+)
+
+// cellEnd joins the cells of a row in memory.
+const cellEnd = "\x00"
+
+type packedRow struct {
+	line   int
+	hidden bool
+	cells  string
+}
+
+type packedRows []packedRow
+
+func (p packedRows) all(yield func(Row) bool) {
+	for _, row := range p {
+		if !yield(Row{Line: row.line, Hidden: row.hidden, Cells: strings.Split(row.cells, cellEnd)}) {
+			return
+		}
+	}
+}
+
+func (w *workbook) readRows(part string) (rows packedRows, err error) {
+	if part == "" { // a sheet of macros
+		return nil, nil
+	}
+	var cells []string
+	line := 0
+	err = w.walk(part, func(x *xmlReader) {
+		stated, _ := strconv.Atoi(x.attribute("r"))
+		hidden, _ := strconv.ParseBool(x.attribute("hidden"))
+		if stated != 0 && stated <= line {
+			x.fail(fmt.Errorf("row %d stands after row %d", stated, line))
+		}
+		line = cmp.Or(stated, line+1)
+		if cells = w.readCells(x, cells[:0]); len(cells) > 0 && x.err == nil {
+			rows = append(rows, packedRow{line, hidden, strings.Join(cells, cellEnd)})
+		}
+	}, "sheetData", "row")
+	return rows, err
+}
+
+// readCells appends the cells of the current row, up to the last that is not empty.
+func (w *workbook) readCells(x *xmlReader, cells []string) []string {
+	column := 0
+	x.each(func() {
+		if column = cmp.Or(columnOf(x.attribute("r")), column+1); column > excelize.MaxColumns {
+			x.fail(errXML)
+			return
+		}
+		text := trim(strings.ReplaceAll(w.readCell(x), cellEnd, ""))
+		if text == "" {
+			return
+		}
+		gap := max(column-len(cells), 0)
+		cells = append(cells, make([]string, gap)...)
+		cells[column-1] = text
+		// A few bytes can name a long shared string, or a column far to the right.
+		if w.unpacked += uint64(gap + len(text)); w.unpacked >= unpackedBytesMax {
+			x.fail(errTooLarge)
+		}
+	}, "c")
+	return cells
+}
+
+// columnOf gives 28 for the cell AB7, and 0 for one without a name.
+func columnOf(cell string) (column int) {
+	for _, letter := range strings.ToUpper(cell) {
+		if letter >= 'A' && letter <= 'Z' && column <= excelize.MaxColumns {
+			column = column*26 + int(letter-'A') + 1
+		}
+	}
+	return column
+}
+
+func (w *workbook) readCell(x *xmlReader) (text string) {
+	kind := x.attribute("t")
+	style, _ := strconv.Atoi(cmp.Or(x.attribute("s"), "0"))
+	for parent := x.depth(); x.child(parent); {
+		switch string(x.name()) {
+		case "v":
+			text = x.text()
+		case "is":
+			text, kind = x.richText(), "inlineStr"
+		}
+	}
+	switch {
+	case text == "":
+	case kind == "s":
+		index, err := strconv.Atoi(strings.TrimSpace(text))
+		if err == nil && index >= 0 && index < len(w.strings) {
+			return w.strings[index]
+		}
+		x.fail(errors.New("the text of a cell is missing"))
+	case kind == "" || kind == "n":
+		meant, err := w.formats.read(styledNumber{style, text})
+		x.fail(err)
+		return meant
+	}
+	return text
+}
