@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/cosign"
+	"github.com/custodyledger/custodyledger/node/localnet/trade"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -153,20 +155,7 @@ func TestAnOldCopyOfAFolderDoesNotRun(t *testing.T) {
 	must(t, os.CopyFS(old, os.DirFS(m.config.DataDir)))
 	c.start(m)
 	c.awaitReady(m)
-	for range 3 {
-		c.stone(m, dealer)
-	}
-	size, _ := c.awaitEqual()
-	c.awaitFinal(size, c.members...)
-	// It has signed the end of the ledger.
-	eventually(t, func() error {
-		if head, ok := m.running.store.SignedHead(); !ok || head.Size < size {
-			return errors.New("not signed yet")
-		}
-		return nil
-	})
-	c.stone(m, dealer) // so that the leader's last round is over
-	c.awaitFinal(size+1, c.members...)
+	c.awaitCosigned(m, dealer)
 	c.stop(m)
 	must(t, os.RemoveAll(m.config.DataDir))
 	must(t, os.CopyFS(m.config.DataDir, os.DirFS(old)))
@@ -186,11 +175,21 @@ func TestAnOldCopyOfAFolderDoesNotRun(t *testing.T) {
 	must(t, err)
 	c.start(m)
 	c.awaitReady(m)
-	c.stone(m, dealer)
-	c.awaitFinal(size+2, c.members...)
-	eventually(t, func() error { // and it signs again
-		if head, ok := m.running.store.SignedHead(); !ok || head.Size < size+1 {
-			return fmt.Errorf("signed %v; alarms %q", head, m.running.cosigner.Alarms())
+	c.awaitCosigned(m, dealer)
+}
+
+// awaitCosigned writes until a new final checkpoint has a member's signature. One write may
+// not do, because a round goes on without a node that is slow.
+func (c *cluster) awaitCosigned(m *member, dealer trade.Dealer) {
+	c.tb.Helper()
+	genesis, err := ledger.DecodeGenesis(c.genesis)
+	must(c.tb, err)
+	own, _ := genesis.Policy().Node(m.id())
+	eventually(c.tb, func() error {
+		c.awaitFinal(c.record(m, c.submission(c.registration(dealer))).Index+1, c.members...)
+		status := &custodyv1.GetStatusResponse{}
+		if m.running.cosigner.Describe(status); !slices.Contains(status.FinalCosigners, own.Association) {
+			return fmt.Errorf("signed by %v; alarms %q", status.FinalCosigners, m.running.cosigner.Alarms())
 		}
 		return nil
 	})
