@@ -65,7 +65,6 @@ type pendingWrite struct {
 	bytes    int
 	sentOnce bool     // on any connection: its outcome may be unknown
 	refused  *Refused // held until everything before it is settled
-	settled  bool
 }
 
 // Stream starts a bulk load. window is how many writes may wait for an answer,
@@ -419,36 +418,28 @@ func (s *Stream) take(n *node, response *custodyv1.AppendStreamResponse) (settle
 		return s.settle(), true, nil
 	}
 	receipts, err := checkReceipts(n, p.writes, response.Receipts)
-	p.settled = true
+	s.remove(at)
 	return append([]Result{{Sequence: p.request.Sequence, Receipts: receipts, Err: err}}, s.settle()...), true, nil
 }
 
-// settle removes what is settled, and gives the refusals before which nothing
-// is open any more. The caller holds mu.
-func (s *Stream) settle() []Result {
-	var results []Result
-	open := false
-	kept := s.pending[:0]
-	unsent := s.unsent
-	for i, p := range s.pending {
-		if !p.settled && !open && p.refused != nil {
-			results = append(results, Result{Sequence: p.request.Sequence, Err: p.refused})
-			p.settled = true
-		}
-		if !p.settled {
-			kept, open = append(kept, p), true
-			continue
-		}
-		s.bytes -= p.bytes
-		if i < unsent {
-			s.unsent--
-		}
+// settle removes and gives the refusals before which nothing is open any more. The caller holds mu.
+func (s *Stream) settle() (results []Result) {
+	for len(s.pending) > 0 && s.pending[0].refused != nil {
+		results = append(results, Result{Sequence: s.pending[0].request.Sequence, Err: s.pending[0].refused})
+		s.remove(0)
 	}
-	clear(s.pending[len(kept):])
-	s.pending = kept
 	s.since = time.Now()
 	s.room.Broadcast()
 	return results
+}
+
+// remove forgets a write that was sent. Most answers are for the oldest, so the gap is closed
+// from the front. The caller holds mu.
+func (s *Stream) remove(at int) {
+	s.bytes -= s.pending[at].bytes
+	s.unsent--
+	copy(s.pending[1:], s.pending[:at])
+	s.pending[0], s.pending = nil, s.pending[1:]
 }
 
 // silence calls end when an answer is due and none comes for a time.
