@@ -66,3 +66,19 @@ func TestWantingTheImpossibleCostsLittle(t *testing.T) {
 		}
 	})
 }
+
+// A node that comes back with an old folder must hear what it signed, also from a follower
+// whose last final note was made without it.
+func TestFollowerRemembersWhoSigned(t *testing.T) {
+	inFinalWorld(t, func(t *testing.T, w *world) {
+		follower, gone := w.nodes[1], w.nodes[2]
+		w.grow(w.nodes...)
+		untilFinal(t, follower, 2)
+		w.setCut(gone.id, true)
+		w.grow(w.nodes[:2]...)
+		untilFinal(t, follower, 3)
+		if yours := follower.cosigner.Heads(gone.id).Yours; yours == nil || parsed(yours).Size != 2 {
+			t.Errorf("it signed size 2, and is told %q", yours)
+		}
+	})
+}

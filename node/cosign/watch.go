@@ -55,7 +55,6 @@ func (s *Cosigner) watch() {
 		if period = headsPeriod; !s.recallEnough() {
 			period = recallAgain
 		}
-		s.noteFinal()
 		_ = s.MayLead()
 		if size, _ := s.ledger.Head(); s.ledger.Live() == nil {
 			_ = s.mayRecall(size)
@@ -133,11 +132,7 @@ func (s *Cosigner) compare(node string, note *checkpoint.Note) (contradicts bool
 // noteFinal keeps what the last final note says about others, so that they are
 // told after a restart what they once signed even when raft has moved on, and the
 // time of this node's own line.
-func (s *Cosigner) noteFinal() {
-	final, _, err := s.final()
-	if err != nil || final == nil {
-		return
-	}
+func (s *Cosigner) noteFinal(final *checkpoint.Note) {
 	policy, err := s.ledger.Policy()
 	if err != nil {
 		return
@@ -194,6 +189,7 @@ func (m *measurement) look(now time.Time) {
 	final, _, err := s.final()
 	if err == nil && final != nil && final != m.note {
 		m.final, m.note, m.finalAt = final.Size, final, now
+		s.noteFinal(final)
 		s.status.note(final, s.clock())
 		s.metrics.finalSize.Set(float64(final.Size))
 		for len(m.grown) > 0 && m.grown[0].size <= final.Size {
