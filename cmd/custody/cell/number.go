@@ -55,6 +55,9 @@ func Unit(word string) string { return units().byKey[Key(word)] }
 
 // split separates a number from the signs and words around it.
 func split(text string) (number, around string) {
+	if isPlain(text) {
+		return text, ""
+	}
 	if strings.ContainsFunc(text, func(r rune) bool { return r > unicode.MaxASCII }) {
 		if at := strings.IndexFunc(text, func(r rune) bool { return unicode.Is(unicode.No, r) }); at > 0 {
 			text = text[:at] + " " + text[at:] // 1½ is not 11/2
@@ -75,7 +78,18 @@ func split(text string) (number, around string) {
 const digits = "0123456789"
 
 func isDigits(text string) bool {
-	return !strings.ContainsFunc(text, func(r rune) bool { return r < '0' || r > '9' })
+	for _, c := range []byte(text) {
+		if c < '0' || c > '9' {
+			return false
+		}
+	}
+	return true
+}
+
+// isPlain tells whether a number reads the same in every style, as most do: 57 or 6.48, but not 1.250.
+func isPlain(text string) bool {
+	whole, decimals, hasPoint := strings.Cut(text, ".")
+	return whole != "" && isDigits(whole) && (!hasPoint || decimals != "" && len(decimals) != 3 && isDigits(decimals))
 }
 
 // MarkShown gives the decimal mark that a cell proves, and how many digits follow it.
@@ -90,6 +104,9 @@ func MarkShown(text string) (mark Marks, places int) {
 
 // plain rewrites a number as digits with at most one point.
 func plain(number string, style Style) (string, error) {
+	if isPlain(number) {
+		return number, nil
+	}
 	if strings.ContainsAny(number, "Ee") && exponent.MatchString(number) {
 		value, err := strconv.ParseFloat(strings.Replace(number, ",", ".", 1), 64)
 		return strconv.FormatFloat(value, 'f', -1, 64), err

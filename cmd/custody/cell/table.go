@@ -98,7 +98,20 @@ func Words(text string) []string {
 }
 
 // Key is what remains of a spelling without case, accents, spaces and signs.
-func Key(text string) string { return strings.Join(Words(text), "") }
+func Key(text string) string {
+	key := make([]byte, 0, 32)
+	for _, c := range []byte(text) {
+		switch {
+		case c > unicode.MaxASCII: // few cells need Unicode's tables
+			return strings.Join(Words(text), "")
+		case c >= 'A' && c <= 'Z':
+			key = append(key, c-'A'+'a')
+		case c >= 'a' && c <= 'z', c >= '0' && c <= '9':
+			key = append(key, c)
+		}
+	}
+	return string(key)
+}
 
 // scan finds the spellings among words, the longest first, and counts the words left over.
 func (t *table) scan(words []string) (meanings []string, unknown int) {
