@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 
 	"golang.org/x/sync/errgroup"
 	"google.golang.org/protobuf/proto"
@@ -28,10 +29,8 @@ func (b *Book) Refresh(ctx context.Context, c *client.Client) error {
 		r.marks[i.ID] = mark{entry: i.Entry, signed: i.State == Signed, left: i.State == Left}
 		return nil
 	})
-	for _, query := range []client.ItemQuery{{Registrant: &b.Party}, {Owner: &b.Party}, {Holder: &b.Party}} {
-		if err == nil {
-			err = r.list(ctx, query)
-		}
+	if err == nil {
+		err = r.listAll(ctx)
 	}
 	for id, m := range r.marks {
 		if err == nil && !m.listed && !m.left {
@@ -47,8 +46,10 @@ func (b *Book) Refresh(ctx context.Context, c *client.Client) error {
 type refresh struct {
 	*Book
 	client *client.Client
-	marks  map[ledger.ItemID]mark
-	stale  []*staleItem
+
+	mu    sync.Mutex // guards the rest while the lists are read
+	marks map[ledger.ItemID]mark
+	stale []*staleItem
 }
 
 // mark is the little that is held of every item.
@@ -63,22 +64,34 @@ type staleItem struct {
 	now  Recorded
 }
 
-func (r *refresh) list(ctx context.Context, query client.ItemQuery) error {
-	for view, err := range r.client.ListItems(ctx, query, client.Linearizable) {
-		if err != nil {
-			return err
-		}
-		id := ledger.ItemID(view.Item)
-		before := r.marks[id]
-		r.marks[id] = mark{listed: true}
-		if before.listed || before.entry == view.LastIndex && before.left == (r.stateOf(view) == Left) {
-			continue
-		}
-		if err := r.queue(ctx, id, view); err != nil {
-			return err
-		}
+func (r *refresh) listAll(ctx context.Context) error {
+	lists, ctx := errgroup.WithContext(ctx)
+	for _, query := range []client.ItemQuery{{Registrant: &r.Party}, {Owner: &r.Party}, {Holder: &r.Party}} {
+		lists.Go(func() error {
+			for view, err := range r.client.ListItems(ctx, query, client.Linearizable) {
+				if err == nil {
+					err = r.listed(ctx, view)
+				}
+				if err != nil {
+					return err
+				}
+			}
+			return nil
+		})
 	}
-	return nil
+	return lists.Wait()
+}
+
+func (r *refresh) listed(ctx context.Context, view *custodyv1.ItemView) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	id := ledger.ItemID(view.Item)
+	before := r.marks[id]
+	r.marks[id] = mark{listed: true}
+	if before.listed || before.entry == view.LastIndex && before.left == (r.stateOf(view) == Left) {
+		return nil
+	}
+	return r.queue(ctx, id, view)
 }
 
 func (r *refresh) queue(ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView) error {

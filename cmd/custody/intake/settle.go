@@ -18,13 +18,13 @@ func (r *run) settle(ctx context.Context, b *batch, healthy bool) (err error) {
 	if err = b.proving.Wait(); err == nil && healthy {
 		err = r.update(ctx, b.known)
 	}
-	settled := map[ledger.ItemID]book.Recorded{}
+	var settled []book.Item // in the order of the book, so that few pages are touched at a time
 	for _, out := range b.outgoing {
 		refused, isRefused := errors.AsType[*client.Refused](out.answer.Err)
 		switch {
 		case out.proven:
 			r.result.Registered++
-			settled[out.item] = book.Recorded{State: book.InStock, Entry: out.answer.Receipts[0].Index}
+			settled = append(settled, book.Item{ID: out.item, Recorded: book.Recorded{State: book.InStock, Entry: out.receipt().Index}})
 			r.done(out.Row, out.item, true)
 		case errors.Is(out.answer.Err, client.ErrTampered):
 			err = out.answer.Err
@@ -36,13 +36,13 @@ func (r *run) settle(ctx context.Context, b *batch, healthy bool) (err error) {
 		case isRefused:
 			err = cmp.Or(err, r.refuse(out.Row, refused))
 		default: // never sent
-			settled[out.item] = book.Recorded{State: book.Void}
+			settled = append(settled, book.Item{ID: out.item, Recorded: book.Recorded{State: book.Void}})
 			err = cmp.Or(err, out.answer.Err)
 		}
 	}
 	return cmp.Or(err, r.Book.Update(func(t *book.Tx) error {
-		for item, recorded := range settled {
-			t.SetRecorded(item, recorded)
+		for _, item := range settled {
+			t.SetState(item.ID, item.State, item.Entry)
 		}
 		return nil
 	}))
