@@ -15,14 +15,11 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/profile"
@@ -36,6 +33,9 @@ const Lifetime = 10 * time.Hour
 
 // patience bounds every exchange, so that a stopped agent stops no command.
 const patience = 5 * time.Second
+
+// bufferBytes holds the requests of one round trip.
+const bufferBytes = 32 << 10
 
 // handover is what a new agent reads from its standard input.
 type handover struct {
@@ -141,62 +141,3 @@ func lock(socket string) bool {
 	c.ask(request{Lock: true})
 	return true
 }
-
-// Conn is a connection to an agent. It is safe for concurrent use.
-type Conn struct {
-	greeting
-	mu   sync.Mutex
-	conn net.Conn
-	out  *gob.Encoder
-	in   *gob.Decoder
-	lost atomic.Bool
-}
-
-// Open gives the key of a file if an agent holds it; else the Conn is nil. The key signs until
-// the Conn is closed, and has no Seed.
-func (as Agents) Open(file *keyfile.File) (keyfile.Key, *Conn) {
-	if as.checkDir() != nil {
-		return keyfile.Key{}, nil
-	}
-	c, err := dial(as.socket(file.Public))
-	if err != nil {
-		return keyfile.Key{}, nil
-	}
-	if c.Party != file.Party { // the file was rewritten
-		c.Close()
-		return keyfile.Key{}, nil
-	}
-	private := sign.Delegate(file.Public, func(message []byte) sign.Signature { return c.ask(request{Message: message}) })
-	return keyfile.Key{Private: private, Party: c.Party, ReferenceSecret: c.Secret}, c
-}
-
-func dial(socket string) (*Conn, error) {
-	conn, err := net.DialTimeout("unix", socket, patience)
-	if err != nil {
-		return nil, err
-	}
-	c := &Conn{conn: conn, out: gob.NewEncoder(conn), in: gob.NewDecoder(conn)}
-	if err := errors.Join(conn.SetDeadline(time.Now().Add(patience)), c.in.Decode(&c.greeting)); err != nil {
-		return nil, errors.Join(err, conn.Close())
-	}
-	return c, nil
-}
-
-func (c *Conn) ask(r request) (signature []byte) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.Lost() || c.conn.SetDeadline(time.Now().Add(patience)) != nil || c.out.Encode(r) != nil || c.in.Decode(&signature) != nil {
-		c.lost.Store(true)
-		return nil
-	}
-	return signature
-}
-
-// Alive asks whether the agent still signs.
-func (c *Conn) Alive() bool { return c.ask(request{}) != nil }
-
-// Lost tells whether a signature has failed because the agent ended.
-func (c *Conn) Lost() bool { return c.lost.Load() }
-
-// Close ends the connection, not the agent.
-func (c *Conn) Close() { _ = c.conn.Close() }

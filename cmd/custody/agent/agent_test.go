@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"sync"
 	"testing"
 	"time"
 
@@ -52,6 +53,15 @@ func TestAgentSignsUntilItEnds(t *testing.T) {
 		if conn == nil || !bytes.Equal(key.Private.Sign([]byte(how)), private.Sign([]byte(how))) {
 			t.Fatal("the agent does not sign")
 		}
+		var signers sync.WaitGroup
+		for i := range 3 * pipelineMax {
+			signers.Go(func() {
+				if message := make([]byte, i*100); !bytes.Equal(key.Private.Sign(message), private.Sign(message)) {
+					t.Errorf("signer %d did not get its own signature", i)
+				}
+			})
+		}
+		signers.Wait()
 		end()
 		for deadline := time.Now().Add(time.Minute); conn.Alive() && time.Now().Before(deadline); {
 			<-time.After(10 * time.Millisecond)

@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"bufio"
 	"context"
 	"encoding/gob"
 	"errors"
@@ -86,11 +87,12 @@ func (s *server) close(listener net.Listener) {
 
 func (s *server) answer(ctx context.Context, conn net.Conn) {
 	defer conn.Close()
-	in, out := gob.NewDecoder(conn), gob.NewEncoder(conn)
+	requests, answers := bufio.NewReaderSize(conn, bufferBytes), bufio.NewWriter(conn)
+	in, out := gob.NewDecoder(requests), gob.NewEncoder(answers)
 	if !s.inTime(ctx) || !s.inPlace() || out.Encode(s.Greeting) != nil {
 		return
 	}
-	for {
+	for requests.Buffered() > 0 || answers.Flush() == nil {
 		var r request
 		err := in.Decode(&r)
 		if r.Lock {

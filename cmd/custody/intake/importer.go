@@ -3,19 +3,15 @@ package intake
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"sync"
 
 	"golang.org/x/sync/errgroup"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/stock"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // batchRows is how many rows are signed and put on disk at a time.
@@ -24,7 +20,7 @@ const batchRows = 2_048
 // Importer carries out plans for one party.
 type Importer struct {
 	Client *client.Client
-	Author *client.Author
+	Author *client.Author // is used concurrently
 	Book   *book.Book
 	// OpeningsFile, if set, gets a copy of the openings.
 	OpeningsFile string
@@ -51,7 +47,7 @@ type Refusal struct {
 	Message  string        `json:"message"`
 }
 
-// run is one import. One goroutine reads and signs, one stores, one sends, one for each batch proves,
+// run is one import. One goroutine reads and has rows signed, one stores, one sends, one for each batch proves,
 // and Run's own settles. Batches pass between them, so a few are in memory however long the list is.
 type run struct {
 	*Importer
@@ -82,6 +78,7 @@ type outgoing struct {
 	*stock.Row
 	batch  *batch
 	event  ledger.SignedEvent
+	values []ledger.Opening // until the batch has them
 	item   ledger.ItemID
 	answer client.Result // zero if it was never sent
 	proven bool
@@ -141,48 +138,6 @@ func (i *Importer) Run(ctx context.Context, plan *Plan) (Result, error) {
 	return r.result, cmp.Or(settleErr, sendErr, storeErr, signErr, ctx.Err())
 }
 
-func (r *run) signAll(ctx context.Context, signed chan<- *batch) error {
-	b := &batch{}
-	flush := func() error {
-		err := r.sign(b)
-		if err == nil {
-			signed <- b
-		}
-		b = &batch{}
-		return err
-	}
-	for row, m := range r.rows {
-		switch {
-		case ctx.Err() != nil:
-			return nil
-		case m.item == nil || m.change != nil && m.change.Decision == Another:
-			b.outgoing = append(b.outgoing, &outgoing{Row: row, batch: b})
-		default:
-			b.known = append(b.known, knownRow{row, m})
-		}
-		if len(b.outgoing)+len(b.known) < batchRows {
-			continue
-		}
-		if err := flush(); err != nil {
-			return err
-		}
-	}
-	return flush()
-}
-
-func (r *run) sign(b *batch) error {
-	for _, out := range b.outgoing {
-		values, err := r.signRow(out)
-		goods, encodeErr := proto.Marshal(out.Register)
-		if err = cmp.Or(err, encodeErr); err != nil {
-			return fmt.Errorf("%s: %w", out.Place, err)
-		}
-		b.items = append(b.items, book.Item{ID: out.item, Private: r.private(out.Row), Recorded: book.Recorded{State: book.Signed, Goods: goods}})
-		b.openings, out.Details = append(b.openings, book.Openings(out.event.ID(), out.item, values)...), nil
-	}
-	return nil
-}
-
 // store puts the salts and private values of a batch on disk, before any of it is sent.
 func (r *run) store(b *batch) error {
 	items, openings := b.items, b.openings
@@ -200,47 +155,6 @@ func (r *run) store(b *batch) error {
 		err = book.AppendOpenings(r.OpeningsFile, openings)
 	}
 	return err
-}
-
-func (r *run) signRow(out *outgoing) (values []ledger.Opening, err error) {
-	for _, v := range []ledger.Opening{{Field: custodyv1.PrivateField_PRIVATE_FIELD_PRICE, Value: out.Price}, {Field: custodyv1.PrivateField_PRIVATE_FIELD_STOCK_NUMBER, Value: out.Stock}} {
-		if v.Value == "" {
-			continue
-		}
-		if v, err = r.Author.Private(v.Field, v.Value); err != nil {
-			return nil, err
-		}
-		values = append(values, v)
-	}
-	reference := r.freeReference(out.Row)
-	out.Register.Reference = reference[:]
-	out.event, err = r.Author.Register(out.Register, values...)
-	out.item = client.RegisteredItem(out.event)
-	return values, err
-}
-
-// freeReference gives the first reference of a row's identity that no item has.
-func (r *run) freeReference(row *stock.Row) ledger.Reference {
-	id := identity(row)
-	first := r.index.reference(id, 0)
-	reference, n := first, r.equalCount[first]
-	for ; ; n++ {
-		if n > 0 {
-			reference = r.index.reference(id, n)
-		}
-		if r.index.referenced(reference) == nil {
-			break
-		}
-	}
-	if row.Stock == "" { // a stock number stands once in a list
-		r.equalCount[first] = n + 1
-	}
-	return reference
-}
-
-func (r *run) private(row *stock.Row) book.Private {
-	details, _ := json.Marshal(row.Details) // strings always encode
-	return book.Private{Stock: row.Stock, Price: row.Price, Name: row.Name, Customer: row.Customer, Details: string(details), Layout: r.list.Layout, Source: sourceOf(r.list)}
 }
 
 func (r *run) send(ctx context.Context, stream *client.Stream, b *batch, sequence *uint64) error {
