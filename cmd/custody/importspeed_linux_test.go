@@ -55,6 +55,7 @@ func importBesideStream(t *testing.T, count int, apart bool) *pageDealer {
 	t.Run("signed beforehand", func(t *testing.T) { streamSigned(t, found(t), list) })
 	d := newPageDealer(t, found(t), 0, "North Gems")
 	sure(0, os.WriteFile(filepath.Join(d.home, "list.csv"), list, 0o600))
+	d.types("unlock") // at a terminal, the agent signs
 	d.measureImport(fmt.Sprintf("registered %d, already there 0", count), "list.csv", "--to-leader")
 	return d
 }
@@ -98,17 +99,33 @@ func streamSigned(t *testing.T, n *localnet.Net, content []byte) {
 }
 
 func (d *pageDealer) measureImport(want string, args ...string) {
-	var out bytes.Buffer
+	var out importOutput
 	cmd := d.command(append([]string{"import", "--nature", "natural", "--currency", "USD", "--passphrase-file", "passphrase"}, args...)...)
 	cmd.Stdout, cmd.Stderr = &out, &out
 	started := time.Now()
 	sure(0, cmd.Start())
 	peak := peakMemory(cmd.Process.Pid)
-	if err := cmd.Wait(); err != nil || !strings.Contains(out.String(), want) {
-		d.t.Fatalf("%v: %v, expected %q in\n%s", args, err, want, &out)
+	if err := cmd.Wait(); err != nil || !strings.Contains(out.text, want) {
+		d.t.Fatalf("%v: %v, expected %q in\n%s", args, err, want, out.text)
 	}
 	busy := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 	d.t.Logf("%v %s: %.1f s, %.1f s of processor time, %d MiB", args, want, time.Since(started).Seconds(), busy.Seconds(), peak>>10)
+	if !out.planned.IsZero() {
+		d.t.Logf("  after check and comparison: %.1f s", time.Since(out.planned).Seconds())
+	}
+}
+
+// importOutput notes when the plan is printed, after which signing begins.
+type importOutput struct {
+	text    string
+	planned time.Time
+}
+
+func (o *importOutput) Write(b []byte) (int, error) {
+	if o.text += string(b); o.planned.IsZero() && strings.Contains(o.text, ", unchanged ") {
+		o.planned = time.Now()
+	}
+	return len(b), nil
 }
 
 // peakMemory watches a process until it ends, and gives its highest resident size in KiB. The
