@@ -171,7 +171,12 @@ func (b *bencher) connect(ctx context.Context, count int) ([]*client.Client, err
 		}
 		b.stocks.assign(c, i)
 		clients = append(clients, c)
-		if _, err := c.Status(ctx); err != nil {
+		// A client's first proof has it ask all nodes for the members. After that it has every
+		// connection, so that no handshake is timed, as none of etcd's is.
+		if _, err = c.Status(ctx); err == nil {
+			_, _, err = c.Final(ctx)
+		}
+		if err != nil {
 			closeAll(clients)
 			return nil, err
 		}
