@@ -254,8 +254,11 @@ func TestALyingFollowerIsNoticedAndOverruled(t *testing.T) {
 	_, err := honest.FinalItem(ctx, item)
 	must(t, err)
 	final := &custodyv1.Consistency{Level: &custodyv1.Consistency_Final{Final: true}}
-	old, err := node.GetItem(ctx, &custodyv1.GetItemRequest{Item: item[:], Consistency: final})
-	must(t, err)
+	var old *custodyv1.GetItemResponse
+	eventually(t, func() (err error) {
+		old, err = node.GetItem(ctx, &custodyv1.GetItemRequest{Item: item[:], Consistency: final})
+		return err
+	})
 	offer, err := stone.Send(anna, ravi, custodyv1.Mode_MODE_SALE)
 	must(t, err)
 	receipt := c.record(source, c.submission(offer))

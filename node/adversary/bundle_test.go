@@ -2,6 +2,8 @@ package adversary
 
 import (
 	"context"
+	"errors"
+	"io"
 	"slices"
 	"testing"
 
@@ -13,19 +15,17 @@ import (
 // bundleOf fetches the bundle of an item from a node, as anybody would hand it on.
 func (n *network) bundleOf(m *member, item ledger.ItemID) []byte {
 	n.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-	stream, err := custodyv1.NewLedgerServiceClient(m.conn).GetBundle(ctx, &custodyv1.GetBundleRequest{Items: [][]byte{item[:]}})
-	n.must(err)
-	var file []byte
-	for {
-		chunk, err := stream.Recv()
-		if err != nil && len(file) > 0 {
-			return file
+	return answered(n, func(ctx context.Context) (file []byte, err error) {
+		stream, err := custodyv1.NewLedgerServiceClient(m.conn).GetBundle(ctx, &custodyv1.GetBundleRequest{Items: [][]byte{item[:]}})
+		for err == nil {
+			chunk := &custodyv1.GetBundleResponse{}
+			if err = stream.RecvMsg(chunk); errors.Is(err, io.EOF) {
+				return file, nil
+			}
+			file = append(file, chunk.Chunk...)
 		}
-		n.must(err)
-		file = append(file, chunk.Chunk...)
-	}
+		return nil, err
+	})
 }
 
 // A seller's bundle that leaves the later sale out: made of the bundle from after the sale, it does not verify, because

@@ -132,23 +132,21 @@ func (n *network) convictBadEntry(l *liar, forged *forgery, fault evidence.Fault
 // promised has a node promise an event, which it then forwards to whoever leads.
 func (n *network) promised(m *member, event ledger.SignedEvent) evidence.Signed {
 	n.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-	response, err := custodyv1.NewLedgerServiceClient(m.conn).Append(ctx, &custodyv1.AppendRequest{
-		Event: &custodyv1.SignedEvent{Event: event.Event, Signatures: event.Signatures},
-		Wait:  custodyv1.Wait_WAIT_RECEIVED,
+	response := answered(n, func(ctx context.Context) (*custodyv1.AppendResponse, error) {
+		return custodyv1.NewLedgerServiceClient(m.conn).Append(ctx, &custodyv1.AppendRequest{
+			Event: &custodyv1.SignedEvent{Event: event.Event, Signatures: event.Signatures},
+			Wait:  custodyv1.Wait_WAIT_RECEIVED,
+		})
 	})
-	n.must(err)
 	return evidence.Signed{Payload: response.Promise.GetPayload(), Signature: response.Promise.GetSignature()}
 }
 
 // absent has the ledger state that an event is not in it past a time.
 func (n *network) absent(m *member, event ledger.EventID, after uint64) (payload []byte, signatures []evidence.NodeSignature) {
 	n.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-	response, err := custodyv1.NewLedgerServiceClient(m.conn).GetAbsence(ctx, &custodyv1.GetAbsenceRequest{EventId: event[:], AfterMs: after})
-	n.must(err)
+	response := answered(n, func(ctx context.Context) (*custodyv1.GetAbsenceResponse, error) {
+		return custodyv1.NewLedgerServiceClient(m.conn).GetAbsence(ctx, &custodyv1.GetAbsenceRequest{EventId: event[:], AfterMs: after})
+	})
 	for _, s := range response.Absence.Signatures {
 		signatures = append(signatures, evidence.NodeSignature{Node: s.NodeId, Signature: s.Signature})
 	}

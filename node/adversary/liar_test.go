@@ -247,6 +247,18 @@ func (r *reign) findLastEntry(followers []*member) error {
 	return fmt.Errorf("the term of raft entry %d cannot be found", r.last)
 }
 
+// askCosign asks again while a follower has missed the heartbeats.
+func (r *reign) askCosign(m *member, note *checkpoint.Note) (response *custodyv1.CosignResponse) {
+	r.Helper()
+	r.eventually(func() error {
+		if response = r.liar.askCosign(m, note); response.Refusal == notLeader {
+			return fmt.Errorf("%s does not take the liar for its leader", m.id)
+		}
+		return nil
+	})
+	return response
+}
+
 // stepDown lets the others elect a leader.
 func (r *reign) stepDown() {
 	if r.stop == nil {

@@ -272,20 +272,18 @@ func (n *network) settle() uint64 {
 
 func (n *network) status(m *member) *custodyv1.GetStatusResponse {
 	n.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-	status, err := custodyv1.NewLedgerServiceClient(m.conn).GetStatus(ctx, &custodyv1.GetStatusRequest{})
-	n.must(err)
+	status := answered(n, func(ctx context.Context) (*custodyv1.GetStatusResponse, error) {
+		return custodyv1.NewLedgerServiceClient(m.conn).GetStatus(ctx, &custodyv1.GetStatusRequest{})
+	})
 	return status
 }
 
 // checkpoints are the last final checkpoint of a node and the last head that it signed; nil before there is one.
 func (n *network) checkpoints(m *member) (final, own *checkpoint.Note) {
 	n.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-	response, err := custodyv1.NewAuditServiceClient(m.conn).GetCheckpoint(ctx, &custodyv1.GetCheckpointRequest{})
-	n.must(err)
+	response := answered(n, func(ctx context.Context) (*custodyv1.GetCheckpointResponse, error) {
+		return custodyv1.NewAuditServiceClient(m.conn).GetCheckpoint(ctx, &custodyv1.GetCheckpointRequest{})
+	})
 	return n.note(response.Final), n.note(response.Own)
 }
 
@@ -474,6 +472,18 @@ func (n *network) eventually(condition func() error) {
 			n.Fatalf("does not come true: %v", err)
 		}
 	}
+}
+
+// answered repeats a call until it succeeds, as a client would: an election may come at any time.
+func answered[T any](n *network, call func(context.Context) (T, error)) (answer T) {
+	n.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	n.eventually(func() (err error) {
+		answer, err = call(ctx)
+		return err
+	})
+	return answer
 }
 
 // ports goes round through a range below that which the kernel gives to outgoing connections, so that networks side by
