@@ -241,12 +241,12 @@ func (c *cluster) flapLinks() {
 	}
 }
 
-// catchUpOverSlowLink has a follower miss more than its link carries within raft's timeout.
+// catchUpOverSlowLink has a follower miss more than its link carries within raft's timeout,
+// by so much that the sockets' buffers cannot hold the rest.
 func (c *cluster) catchUpOverSlowLink() {
 	defer c.healLinks()
 	node := c.follower()
-	c.kill(node)
-	c.writeBulk(45)
+	c.missBulk(node, 70)
 	c.setLinks(slowLink, node)
 	c.start(node)
 	c.settle()
@@ -256,8 +256,7 @@ func (c *cluster) catchUpOverSlowLink() {
 // verify entries, the largest kind among them.
 func (c *cluster) longAbsence() {
 	node := c.follower()
-	c.kill(node)
-	c.writeBulk(8)
+	c.missBulk(node, 8)
 	c.writePastTruncation()
 	c.start(node)
 }

@@ -160,9 +160,11 @@ func (c *cluster) write() {
 	c.must(c.record(c.client, client.Write{Event: c.newStone()}))
 }
 
-// writeBulk records large groups. The paced load rests, so that no small entries lie between them.
-func (c *cluster) writeBulk(groups int) {
+// missBulk kills a node and records large groups. The paced load rests: small entries before or
+// between them would spread them over several of raft's requests.
+func (c *cluster) missBulk(node *localnet.Node, groups int) {
 	c.stopLoad()
+	c.kill(node)
 	for range groups {
 		c.must(c.record(c.client, c.privateGroup()...))
 	}
