@@ -93,8 +93,3 @@ func (t *Tx) SetRecorded(item ledger.ItemID, r Recorded) {
 		ON CONFLICT (item) DO UPDATE SET state = excluded.state, entry = excluded.entry, goods = coalesce(excluded.goods, goods)`,
 		item.String(), string(r.State), r.Entry, r.Goods)
 }
-
-// SetState notes what became of an item that the book has.
-func (t *Tx) SetState(item ledger.ItemID, state State, entry uint64) {
-	t.exec(`UPDATE items SET state = ?, entry = ? WHERE item = ?`, string(state), int64(entry), item.String())
-}

@@ -42,7 +42,7 @@ func (r *run) settle(ctx context.Context, b *batch, healthy bool) (err error) {
 	}
 	return cmp.Or(err, r.Book.Update(func(t *book.Tx) error {
 		for _, item := range settled {
-			t.SetState(item.ID, item.State, item.Entry)
+			t.SetRecorded(item.ID, item.Recorded)
 		}
 		return nil
 	}))
