@@ -272,18 +272,20 @@ func (n *network) settle() uint64 {
 
 func (n *network) status(m *member) *custodyv1.GetStatusResponse {
 	n.Helper()
-	status := answered(n, func(ctx context.Context) (*custodyv1.GetStatusResponse, error) {
-		return custodyv1.NewLedgerServiceClient(m.conn).GetStatus(ctx, &custodyv1.GetStatusRequest{})
-	})
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	status, err := custodyv1.NewLedgerServiceClient(m.conn).GetStatus(ctx, &custodyv1.GetStatusRequest{})
+	n.must(err)
 	return status
 }
 
 // checkpoints are the last final checkpoint of a node and the last head that it signed; nil before there is one.
 func (n *network) checkpoints(m *member) (final, own *checkpoint.Note) {
 	n.Helper()
-	response := answered(n, func(ctx context.Context) (*custodyv1.GetCheckpointResponse, error) {
-		return custodyv1.NewAuditServiceClient(m.conn).GetCheckpoint(ctx, &custodyv1.GetCheckpointRequest{})
-	})
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	response, err := custodyv1.NewAuditServiceClient(m.conn).GetCheckpoint(ctx, &custodyv1.GetCheckpointRequest{})
+	n.must(err)
 	return n.note(response.Final), n.note(response.Own)
 }
 
