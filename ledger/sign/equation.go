@@ -5,6 +5,7 @@ import (
 	"crypto/sha512"
 	"encoding/binary"
 	"slices"
+	"sync/atomic"
 
 	"github.com/oasisprotocol/curve25519-voi/curve"
 	"github.com/oasisprotocol/curve25519-voi/curve/scalar"
@@ -13,6 +14,9 @@ import (
 // preparedKey is -A with its table of multiples.
 type preparedKey struct {
 	negA curve.ExpandedEdwardsPoint
+
+	singles atomic.Uint32         // signatures that held one by one while it had no table
+	table   atomic.Pointer[table] // of a key that has many of those; else nil
 }
 
 // newPreparedKey returns nil if the key is no point.
@@ -65,7 +69,13 @@ func (c *claim) decide(key *preparedKey) Failure {
 	}
 	var s scalar.Scalar
 	setWords(&s, c.s[:])
-	if !difference.ExpandedTripleScalarMulBasepointVartime(&c.k, &key.negA, &s, &r).IsSmallOrder() {
+	if table := key.table.Load(); table != nil {
+		table.addMultiple(difference.Neg(&r), &c.k)
+		baseTable().addMultiple(&difference, &s)
+	} else {
+		difference.ExpandedTripleScalarMulBasepointVartime(&c.k, &key.negA, &s, &r)
+	}
+	if !difference.IsSmallOrder() {
 		return ErrEquation
 	}
 	return 0

@@ -17,6 +17,7 @@ type Verifier struct {
 	// Two generations, both under mu: recent takes every key that is asked for, and becomes older when it holds half
 	// of keysMax; what was older and not asked for since is forgotten.
 	recent, older map[PublicKey]*preparedKey
+	tabled        []*preparedKey // under mu: those with a table, the oldest first
 }
 
 // NewVerifier returns a verifier that keeps at most keysMax prepared keys; below 2 it keeps none.
@@ -34,10 +35,34 @@ func (v *Verifier) Verify(key PublicKey, message []byte, sig Signature) error {
 	}
 	var c claim
 	c.set(&key, message, sig)
-	if f := c.decide(v.prepare(&key)); f != 0 {
+	prepared := v.prepare(&key)
+	if f := c.decide(prepared); f != 0 {
 		return f
 	}
+	v.count(prepared)
 	return nil
+}
+
+const (
+	// tableAfter is after how many single signatures a key gets a table, which costs as much as a dozen.
+	tableAfter = 64
+	// tablesMax is enough for the keys of the nodes that fill a quorum.
+	tablesMax = 16
+)
+
+// count notes a single signature by a key, and makes its table in place of the oldest when it is due.
+func (v *Verifier) count(key *preparedKey) {
+	if key.table.Load() != nil || key.singles.Add(1) != tableAfter {
+		return
+	}
+	key.table.Store(newTable(key.negA.Point()))
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if v.tabled = append(v.tabled, key); len(v.tabled) > tablesMax {
+		v.tabled[0].table.Store(nil)
+		v.tabled[0].singles.Store(0)
+		v.tabled = v.tabled[1:]
+	}
 }
 
 // prepare returns the prepared form of an Ed25519 key, or nil if the key is no point.

@@ -16,7 +16,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
-	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -108,7 +107,6 @@ type Client struct {
 	trust    bundle.Trust // in the genesis
 	patience time.Duration
 	attempt  time.Duration
-	verifier *sign.Verifier
 	policies policies
 	// lastJudged is nil before the first.
 	lastJudged atomic.Pointer[judged]
@@ -146,7 +144,6 @@ func New(config Config) (*Client, error) {
 		patience:  positive(config.Patience, PatienceDefault),
 		attempt:   positive(config.AttemptTimeout, AttemptTimeoutDefault),
 		headStart: positive(config.HeadStart, HeadStartDefault),
-		verifier:  sign.NewVerifier(sign.PreparedKeysDefault),
 		toLeader:  config.ToLeader,
 		leader:    newLeader(),
 		userAgent: config.UserAgent,

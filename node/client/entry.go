@@ -5,6 +5,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -29,7 +30,7 @@ func (c *Client) decodeEntry(n *node, raw *custodyv1.RawEntry) (Entry, error) {
 	if err != nil || entry.Event == nil {
 		return entry, err
 	}
-	if _, rejections := ledger.Verify(c.verifier, []*ledger.Event{entry.Event}); rejections[0] != nil {
+	if _, rejections := ledger.Verify(verifier, []*ledger.Event{entry.Event}); rejections[0] != nil {
 		return Entry{}, n.tamperedAt(entry.Index, "a signature in an entry does not hold").because(rejections[0])
 	}
 	return entry, nil
@@ -99,3 +100,6 @@ func follows(n *node, item ledger.ItemID, previous, entry Entry) error {
 	}
 	return nil
 }
+
+// verifier keeps keys prepared for all clients of a program. It keeps no verdict.
+var verifier = sign.NewVerifier(sign.PreparedKeysDefault)

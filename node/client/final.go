@@ -154,7 +154,7 @@ func (c *Client) verifyStated(policy ledger.Policy, payloadType string, final *c
 		case slices.Contains(by, signer.Association):
 			return nil, fmt.Errorf("%s signed twice", signer.Association)
 		}
-		if err := c.verifier.Verify(signer.Statement, signed, s.Signature); err != nil {
+		if err := verifier.Verify(signer.Statement, signed, s.Signature); err != nil {
 			return nil, fmt.Errorf("the signature of %s: %w", signer.Association, err)
 		}
 		by = append(by, signer.Association)
