@@ -66,11 +66,6 @@ func (c *calls) Proposals(_ context.Context, request *custodyv1.ProposalsRequest
 	return &custodyv1.ProposalsResponse{Proposals: proposals[:min(len(proposals), ProposalsMax)]}, nil
 }
 
-// State implements PeerService.
-func (c *calls) State(ctx context.Context, request *custodyv1.StateRequest) (*custodyv1.StateResponse, error) {
-	return c.witness.State(ctx, request)
-}
-
 func (c *Client) service(node string) (custodyv1.PeerServiceClient, error) {
 	conn, err := c.conn(node)
 	if err != nil {
@@ -134,21 +129,4 @@ func (c *Client) Proposals(ctx context.Context, node, leader string, term, from 
 		return nil, fmt.Errorf("peer: node %s gave %d signed commands, at most %d", node, len(response.Proposals), ProposalsMax)
 	}
 	return response.Proposals, nil
-}
-
-// State asks a node for its statement, after those that it is asked for already.
-// The error is a gRPC status. Nothing in the answer is verified.
-func (c *Client) State(ctx context.Context, node string, request *custodyv1.StateRequest) (*custodyv1.StateResponse, error) {
-	places := c.statingAt(node)
-	select {
-	case places <- struct{}{}:
-		defer func() { <-places }()
-	case <-ctx.Done():
-		return nil, status.FromContextError(ctx.Err()).Err()
-	}
-	service, err := c.service(node)
-	if err != nil {
-		return nil, err
-	}
-	return service.State(ctx, request)
 }

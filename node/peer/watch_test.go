@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -88,9 +89,13 @@ func TestNodesWatchEachOther(t *testing.T) {
 }
 
 // slow states nothing until its caller gives up.
-type slow struct{ echo }
+type slow struct {
+	echo
+	asked *atomic.Int32
+}
 
-func (slow) State(ctx context.Context, _ *custodyv1.StateRequest) (*custodyv1.StateResponse, error) {
+func (s slow) State(ctx context.Context, _ *custodyv1.StateRequest) (*custodyv1.StateResponse, error) {
+	s.asked.Add(1)
 	<-ctx.Done()
 	return nil, status.FromContextError(ctx.Err()).Err()
 }
@@ -99,7 +104,8 @@ func (slow) State(ctx context.Context, _ *custodyv1.StateRequest) (*custodyv1.St
 // does not get to them, it is still asked to cosign.
 func TestStatementsLeaveRoom(t *testing.T) {
 	portA, portB := ports(t)
-	server := Serve(portB.GRPC(), ServerConfig{Backend: &backend{}, Witness: slow{}, Logger: slog.New(slog.DiscardHandler)})
+	var reached atomic.Int32
+	server := Serve(portB.GRPC(), ServerConfig{Backend: &backend{}, Witness: slow{asked: &reached}, Logger: slog.New(slog.DiscardHandler)})
 	t.Cleanup(server.Stop)
 	client := NewClient(portA)
 	t.Cleanup(func() { must(t, client.Close()) })
@@ -109,13 +115,13 @@ func TestStatementsLeaveRoom(t *testing.T) {
 		asked.Add(1)
 		asking.Go(func() {
 			asked.Done()
-			if _, err := client.State(stating, "b", &custodyv1.StateRequest{}); status.Code(err) != codes.Canceled {
-				t.Errorf("%v", err)
+			if _, err := client.State(stating, "b", &custodyv1.StateRequest{}); err == nil {
+				t.Error("a statement that nobody made")
 			}
 		})
 	}
 	asked.Wait()
-	for len(client.statingAt("b")) < cap(client.statingAt("b")) {
+	for reached.Load() < statesAtOnce {
 		runtime.Gosched()
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)

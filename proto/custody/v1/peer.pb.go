@@ -1261,6 +1261,94 @@ func (*StateRequest_Item) isStateRequest_Of() {}
 
 func (*StateRequest_AbsentEvent) isStateRequest_Of() {}
 
+type StatesRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Requests      []*StateRequest        `protobuf:"bytes,1,rep,name=requests,proto3" json:"requests,omitempty"` // at most 32
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StatesRequest) Reset() {
+	*x = StatesRequest{}
+	mi := &file_custody_v1_peer_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StatesRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StatesRequest) ProtoMessage() {}
+
+func (x *StatesRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_peer_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StatesRequest.ProtoReflect.Descriptor instead.
+func (*StatesRequest) Descriptor() ([]byte, []int) {
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *StatesRequest) GetRequests() []*StateRequest {
+	if x != nil {
+		return x.Requests
+	}
+	return nil
+}
+
+type StatesResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Responses     []*StateResponse       `protobuf:"bytes,1,rep,name=responses,proto3" json:"responses,omitempty"` // in the same order; empty where the node states nothing
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StatesResponse) Reset() {
+	*x = StatesResponse{}
+	mi := &file_custody_v1_peer_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StatesResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StatesResponse) ProtoMessage() {}
+
+func (x *StatesResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_peer_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StatesResponse.ProtoReflect.Descriptor instead.
+func (*StatesResponse) Descriptor() ([]byte, []int) {
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *StatesResponse) GetResponses() []*StateResponse {
+	if x != nil {
+		return x.Responses
+	}
+	return nil
+}
+
 type StateResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Payload       []byte                 `protobuf:"bytes,1,opt,name=payload,proto3" json:"payload,omitempty"` // see SPEC.md
@@ -1271,7 +1359,7 @@ type StateResponse struct {
 
 func (x *StateResponse) Reset() {
 	*x = StateResponse{}
-	mi := &file_custody_v1_peer_proto_msgTypes[23]
+	mi := &file_custody_v1_peer_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1283,7 +1371,7 @@ func (x *StateResponse) String() string {
 func (*StateResponse) ProtoMessage() {}
 
 func (x *StateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[23]
+	mi := &file_custody_v1_peer_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1296,7 +1384,7 @@ func (x *StateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateResponse.ProtoReflect.Descriptor instead.
 func (*StateResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{23}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *StateResponse) GetPayload() []byte {
@@ -1394,10 +1482,14 @@ const file_custody_v1_peer_proto_rawDesc = "" +
 	"\x04size\x18\x01 \x01(\x04R\x04size\x12\x14\n" +
 	"\x04item\x18\x02 \x01(\fH\x00R\x04item\x12#\n" +
 	"\fabsent_event\x18\x03 \x01(\fH\x00R\vabsentEventB\x04\n" +
-	"\x02of\"G\n" +
+	"\x02of\"E\n" +
+	"\rStatesRequest\x124\n" +
+	"\brequests\x18\x01 \x03(\v2\x18.custody.v1.StateRequestR\brequests\"I\n" +
+	"\x0eStatesResponse\x127\n" +
+	"\tresponses\x18\x01 \x03(\v2\x19.custody.v1.StateResponseR\tresponses\"G\n" +
 	"\rStateResponse\x12\x18\n" +
 	"\apayload\x18\x01 \x01(\fR\apayload\x12\x1c\n" +
-	"\tsignature\x18\x02 \x01(\fR\tsignature2\xca\x05\n" +
+	"\tsignature\x18\x02 \x01(\fR\tsignature2\x8b\x06\n" +
 	"\vPeerService\x12F\n" +
 	"\aPropose\x12\x1a.custody.v1.ProposeRequest\x1a\x1b.custody.v1.ProposeResponse(\x010\x01\x12H\n" +
 	"\tReadIndex\x12\x1c.custody.v1.ReadIndexRequest\x1a\x1d.custody.v1.ReadIndexResponse\x12P\n" +
@@ -1406,7 +1498,8 @@ const file_custody_v1_peer_proto_rawDesc = "" +
 	"\bFinalize\x12\x1b.custody.v1.FinalizeRequest\x1a\x1c.custody.v1.FinalizeResponse\x12<\n" +
 	"\x05Heads\x12\x18.custody.v1.HeadsRequest\x1a\x19.custody.v1.HeadsResponse\x12H\n" +
 	"\tProposals\x12\x1c.custody.v1.ProposalsRequest\x1a\x1d.custody.v1.ProposalsResponse\x12<\n" +
-	"\x05State\x12\x18.custody.v1.StateRequest\x1a\x19.custody.v1.StateResponse\x12H\n" +
+	"\x05State\x12\x18.custody.v1.StateRequest\x1a\x19.custody.v1.StateResponse\x12?\n" +
+	"\x06States\x12\x19.custody.v1.StatesRequest\x1a\x1a.custody.v1.StatesResponse\x12H\n" +
 	"\tAddresses\x12\x1c.custody.v1.AddressesRequest\x1a\x1d.custody.v1.AddressesResponse\x12?\n" +
 	"\x06Rejoin\x12\x19.custody.v1.RejoinRequest\x1a\x1a.custody.v1.RejoinResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
 
@@ -1422,7 +1515,7 @@ func file_custody_v1_peer_proto_rawDescGZIP() []byte {
 	return file_custody_v1_peer_proto_rawDescData
 }
 
-var file_custody_v1_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
+var file_custody_v1_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
 var file_custody_v1_peer_proto_goTypes = []any{
 	(*Submission)(nil),          // 0: custody.v1.Submission
 	(*ProposeRequest)(nil),      // 1: custody.v1.ProposeRequest
@@ -1447,47 +1540,53 @@ var file_custody_v1_peer_proto_goTypes = []any{
 	(*ProposalsResponse)(nil),   // 20: custody.v1.ProposalsResponse
 	(*SignedProposal)(nil),      // 21: custody.v1.SignedProposal
 	(*StateRequest)(nil),        // 22: custody.v1.StateRequest
-	(*StateResponse)(nil),       // 23: custody.v1.StateResponse
-	(*AppendRequest)(nil),       // 24: custody.v1.AppendRequest
-	(*Receipt)(nil),             // 25: custody.v1.Receipt
-	(*Failure)(nil),             // 26: custody.v1.Failure
-	(*Opening)(nil),             // 27: custody.v1.Opening
+	(*StatesRequest)(nil),       // 23: custody.v1.StatesRequest
+	(*StatesResponse)(nil),      // 24: custody.v1.StatesResponse
+	(*StateResponse)(nil),       // 25: custody.v1.StateResponse
+	(*AppendRequest)(nil),       // 26: custody.v1.AppendRequest
+	(*Receipt)(nil),             // 27: custody.v1.Receipt
+	(*Failure)(nil),             // 28: custody.v1.Failure
+	(*Opening)(nil),             // 29: custody.v1.Opening
 }
 var file_custody_v1_peer_proto_depIdxs = []int32{
-	24, // 0: custody.v1.Submission.events:type_name -> custody.v1.AppendRequest
+	26, // 0: custody.v1.Submission.events:type_name -> custody.v1.AppendRequest
 	0,  // 1: custody.v1.ProposeRequest.submission:type_name -> custody.v1.Submission
-	25, // 2: custody.v1.ProposeResponse.receipts:type_name -> custody.v1.Receipt
-	26, // 3: custody.v1.ProposeResponse.failure:type_name -> custody.v1.Failure
+	27, // 2: custody.v1.ProposeResponse.receipts:type_name -> custody.v1.Receipt
+	28, // 3: custody.v1.ProposeResponse.failure:type_name -> custody.v1.Failure
 	7,  // 4: custody.v1.PeerEntriesResponse.entries:type_name -> custody.v1.PeerEntry
-	27, // 5: custody.v1.PeerEntry.openings:type_name -> custody.v1.Opening
+	29, // 5: custody.v1.PeerEntry.openings:type_name -> custody.v1.Opening
 	18, // 6: custody.v1.AddressesRequest.own:type_name -> custody.v1.NodeAddress
 	18, // 7: custody.v1.AddressesResponse.known:type_name -> custody.v1.NodeAddress
 	21, // 8: custody.v1.ProposalsResponse.proposals:type_name -> custody.v1.SignedProposal
-	1,  // 9: custody.v1.PeerService.Propose:input_type -> custody.v1.ProposeRequest
-	3,  // 10: custody.v1.PeerService.ReadIndex:input_type -> custody.v1.ReadIndexRequest
-	5,  // 11: custody.v1.PeerService.PeerEntries:input_type -> custody.v1.PeerEntriesRequest
-	10, // 12: custody.v1.PeerService.Cosign:input_type -> custody.v1.CosignRequest
-	12, // 13: custody.v1.PeerService.Finalize:input_type -> custody.v1.FinalizeRequest
-	14, // 14: custody.v1.PeerService.Heads:input_type -> custody.v1.HeadsRequest
-	19, // 15: custody.v1.PeerService.Proposals:input_type -> custody.v1.ProposalsRequest
-	22, // 16: custody.v1.PeerService.State:input_type -> custody.v1.StateRequest
-	16, // 17: custody.v1.PeerService.Addresses:input_type -> custody.v1.AddressesRequest
-	8,  // 18: custody.v1.PeerService.Rejoin:input_type -> custody.v1.RejoinRequest
-	2,  // 19: custody.v1.PeerService.Propose:output_type -> custody.v1.ProposeResponse
-	4,  // 20: custody.v1.PeerService.ReadIndex:output_type -> custody.v1.ReadIndexResponse
-	6,  // 21: custody.v1.PeerService.PeerEntries:output_type -> custody.v1.PeerEntriesResponse
-	11, // 22: custody.v1.PeerService.Cosign:output_type -> custody.v1.CosignResponse
-	13, // 23: custody.v1.PeerService.Finalize:output_type -> custody.v1.FinalizeResponse
-	15, // 24: custody.v1.PeerService.Heads:output_type -> custody.v1.HeadsResponse
-	20, // 25: custody.v1.PeerService.Proposals:output_type -> custody.v1.ProposalsResponse
-	23, // 26: custody.v1.PeerService.State:output_type -> custody.v1.StateResponse
-	17, // 27: custody.v1.PeerService.Addresses:output_type -> custody.v1.AddressesResponse
-	9,  // 28: custody.v1.PeerService.Rejoin:output_type -> custody.v1.RejoinResponse
-	19, // [19:29] is the sub-list for method output_type
-	9,  // [9:19] is the sub-list for method input_type
-	9,  // [9:9] is the sub-list for extension type_name
-	9,  // [9:9] is the sub-list for extension extendee
-	0,  // [0:9] is the sub-list for field type_name
+	22, // 9: custody.v1.StatesRequest.requests:type_name -> custody.v1.StateRequest
+	25, // 10: custody.v1.StatesResponse.responses:type_name -> custody.v1.StateResponse
+	1,  // 11: custody.v1.PeerService.Propose:input_type -> custody.v1.ProposeRequest
+	3,  // 12: custody.v1.PeerService.ReadIndex:input_type -> custody.v1.ReadIndexRequest
+	5,  // 13: custody.v1.PeerService.PeerEntries:input_type -> custody.v1.PeerEntriesRequest
+	10, // 14: custody.v1.PeerService.Cosign:input_type -> custody.v1.CosignRequest
+	12, // 15: custody.v1.PeerService.Finalize:input_type -> custody.v1.FinalizeRequest
+	14, // 16: custody.v1.PeerService.Heads:input_type -> custody.v1.HeadsRequest
+	19, // 17: custody.v1.PeerService.Proposals:input_type -> custody.v1.ProposalsRequest
+	22, // 18: custody.v1.PeerService.State:input_type -> custody.v1.StateRequest
+	23, // 19: custody.v1.PeerService.States:input_type -> custody.v1.StatesRequest
+	16, // 20: custody.v1.PeerService.Addresses:input_type -> custody.v1.AddressesRequest
+	8,  // 21: custody.v1.PeerService.Rejoin:input_type -> custody.v1.RejoinRequest
+	2,  // 22: custody.v1.PeerService.Propose:output_type -> custody.v1.ProposeResponse
+	4,  // 23: custody.v1.PeerService.ReadIndex:output_type -> custody.v1.ReadIndexResponse
+	6,  // 24: custody.v1.PeerService.PeerEntries:output_type -> custody.v1.PeerEntriesResponse
+	11, // 25: custody.v1.PeerService.Cosign:output_type -> custody.v1.CosignResponse
+	13, // 26: custody.v1.PeerService.Finalize:output_type -> custody.v1.FinalizeResponse
+	15, // 27: custody.v1.PeerService.Heads:output_type -> custody.v1.HeadsResponse
+	20, // 28: custody.v1.PeerService.Proposals:output_type -> custody.v1.ProposalsResponse
+	25, // 29: custody.v1.PeerService.State:output_type -> custody.v1.StateResponse
+	24, // 30: custody.v1.PeerService.States:output_type -> custody.v1.StatesResponse
+	17, // 31: custody.v1.PeerService.Addresses:output_type -> custody.v1.AddressesResponse
+	9,  // 32: custody.v1.PeerService.Rejoin:output_type -> custody.v1.RejoinResponse
+	22, // [22:33] is the sub-list for method output_type
+	11, // [11:22] is the sub-list for method input_type
+	11, // [11:11] is the sub-list for extension type_name
+	11, // [11:11] is the sub-list for extension extendee
+	0,  // [0:11] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_peer_proto_init() }
@@ -1507,7 +1606,7 @@ func file_custody_v1_peer_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_peer_proto_rawDesc), len(file_custody_v1_peer_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   24,
+			NumMessages:   26,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

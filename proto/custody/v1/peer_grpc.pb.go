@@ -29,6 +29,7 @@ const (
 	PeerService_Heads_FullMethodName       = "/custody.v1.PeerService/Heads"
 	PeerService_Proposals_FullMethodName   = "/custody.v1.PeerService/Proposals"
 	PeerService_State_FullMethodName       = "/custody.v1.PeerService/State"
+	PeerService_States_FullMethodName      = "/custody.v1.PeerService/States"
 	PeerService_Addresses_FullMethodName   = "/custody.v1.PeerService/Addresses"
 	PeerService_Rejoin_FullMethodName      = "/custody.v1.PeerService/Rejoin"
 )
@@ -56,6 +57,8 @@ type PeerServiceClient interface {
 	Proposals(ctx context.Context, in *ProposalsRequest, opts ...grpc.CallOption) (*ProposalsResponse, error)
 	// State asks a node for its statement about an item or an absent event at a final size.
 	State(ctx context.Context, in *StateRequest, opts ...grpc.CallOption) (*StateResponse, error)
+	// States is State for several at once.
+	States(ctx context.Context, in *StatesRequest, opts ...grpc.CallOption) (*StatesResponse, error)
 	// Addresses tells a node where the caller is reached now, and asks it where the
 	// others are.
 	Addresses(ctx context.Context, in *AddressesRequest, opts ...grpc.CallOption) (*AddressesResponse, error)
@@ -163,6 +166,16 @@ func (c *peerServiceClient) State(ctx context.Context, in *StateRequest, opts ..
 	return out, nil
 }
 
+func (c *peerServiceClient) States(ctx context.Context, in *StatesRequest, opts ...grpc.CallOption) (*StatesResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(StatesResponse)
+	err := c.cc.Invoke(ctx, PeerService_States_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *peerServiceClient) Addresses(ctx context.Context, in *AddressesRequest, opts ...grpc.CallOption) (*AddressesResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(AddressesResponse)
@@ -206,6 +219,8 @@ type PeerServiceServer interface {
 	Proposals(context.Context, *ProposalsRequest) (*ProposalsResponse, error)
 	// State asks a node for its statement about an item or an absent event at a final size.
 	State(context.Context, *StateRequest) (*StateResponse, error)
+	// States is State for several at once.
+	States(context.Context, *StatesRequest) (*StatesResponse, error)
 	// Addresses tells a node where the caller is reached now, and asks it where the
 	// others are.
 	Addresses(context.Context, *AddressesRequest) (*AddressesResponse, error)
@@ -244,6 +259,9 @@ func (UnimplementedPeerServiceServer) Proposals(context.Context, *ProposalsReque
 }
 func (UnimplementedPeerServiceServer) State(context.Context, *StateRequest) (*StateResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method State not implemented")
+}
+func (UnimplementedPeerServiceServer) States(context.Context, *StatesRequest) (*StatesResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method States not implemented")
 }
 func (UnimplementedPeerServiceServer) Addresses(context.Context, *AddressesRequest) (*AddressesResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Addresses not implemented")
@@ -398,6 +416,24 @@ func _PeerService_State_Handler(srv interface{}, ctx context.Context, dec func(i
 	return interceptor(ctx, in, info, handler)
 }
 
+func _PeerService_States_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(StatesRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(PeerServiceServer).States(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: PeerService_States_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(PeerServiceServer).States(ctx, req.(*StatesRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _PeerService_Addresses_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(AddressesRequest)
 	if err := dec(in); err != nil {
@@ -464,6 +500,10 @@ var PeerService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "State",
 			Handler:    _PeerService_State_Handler,
+		},
+		{
+			MethodName: "States",
+			Handler:    _PeerService_States_Handler,
 		},
 		{
 			MethodName: "Addresses",
