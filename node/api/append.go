@@ -90,7 +90,7 @@ func (s *ledgerService) AppendGroup(ctx context.Context, request *custodyv1.Appe
 func (s *ledgerService) check(ctx context.Context, requests []*custodyv1.AppendRequest) (submission ledger.Submission, done func(), f *fault) {
 	w, f := s.accept(requests)
 	if f == nil {
-		done, f = s.writeTurn(ctx, w, false)
+		done, f = s.writeTurn(ctx, w, nil)
 	}
 	if f == nil {
 		if submission, f = s.verify(ctx, w); f != nil {

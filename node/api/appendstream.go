@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/share"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -74,6 +75,7 @@ type batchStream struct {
 	ctx     context.Context
 	order   *order // of the goroutine that reads
 	window  *window
+	share   share.Stream
 	answers chan bulkAnswer // never full: the window is as large
 	stopped atomic.Bool     // take no more
 }
@@ -124,7 +126,7 @@ func (b *batchStream) begin(request *custodyv1.AppendStreamRequest, bytes int) {
 func (b *batchStream) admit(request *custodyv1.AppendStreamRequest) (w *accepted, done func(), f *fault) {
 	defer b.catch(&f)
 	if w, f = b.service.acceptStreamed(request.Events); f == nil {
-		done, f = b.service.writeTurn(b.ctx, w, true)
+		done, f = b.service.writeTurn(b.ctx, w, &b.share)
 	}
 	return w, done, f
 }

@@ -39,13 +39,18 @@ func clientOf(ctx context.Context, party ledger.PartyID, stream bool) share.Clie
 }
 
 // writeTurn waits until a write is within its client's share. It comes before the
-// signatures are verified, which is much of the work.
-func (s *ledgerService) writeTurn(ctx context.Context, w *accepted, stream bool) (done func(), f *fault) {
+// signatures are verified, which is much of the work. stream is nil for a call.
+func (s *ledgerService) writeTurn(ctx context.Context, w *accepted, stream *share.Stream) (done func(), f *fault) {
 	defer tracing.Step(ctx, "wait for a turn")()
 	if s.config.Shares == nil {
 		return func() {}, nil
 	}
-	done, err := s.config.Shares.Write(ctx, clientOf(ctx, s.payer(ctx, w.events[0]), stream), len(w.events))
+	var err error
+	if c := clientOf(ctx, s.payer(ctx, w.events[0]), stream != nil); c.Stream {
+		done, err = s.config.Shares.WriteOn(ctx, stream, c, w.events[0].ID, len(w.events))
+	} else {
+		done, err = s.config.Shares.Write(ctx, c, len(w.events))
+	}
 	if err != nil {
 		f, _ = worldly(err, false)
 	}

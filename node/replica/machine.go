@@ -24,8 +24,8 @@ type machine struct {
 	verifier *sign.Verifier
 	verified *verifiedCache
 	metrics  *Metrics
-	applied  func()                    // called after each apply, when the ledger's size may have grown
-	recorded func(ledger.PartyID, int) // see Config.Recorded
+	applied  func()                                    // called after each apply, when the ledger's size may have grown
+	recorded func(ledger.PartyID, ledger.EventID, int) // see Config.Recorded
 	// evidence keeps both sides of a contradiction; see Config.SaveEvidence.
 	evidence func(kind string, own, final []byte)
 }
@@ -123,7 +123,7 @@ func (m *machine) report(submissions []ledger.Submission, outcomes []ledger.Outc
 	}
 	for i, outcome := range outcomes {
 		if len(outcome.Receipts) > 0 && !outcome.Receipts[0].Duplicate {
-			m.recorded(submissions[i][0].Party, len(submissions[i]))
+			m.recorded(submissions[i][0].Party, submissions[i][0].ID, len(submissions[i]))
 		}
 	}
 }

@@ -89,7 +89,7 @@ type Config struct {
 
 	// Recorded is told of each submission that is recorded, after it is stored. It must not
 	// block. May be nil.
-	Recorded func(party ledger.PartyID, events int)
+	Recorded func(party ledger.PartyID, first ledger.EventID, events int)
 
 	// Clock is what this node stamps commands with when it leads, and holds
 	// other leaders' commands against; default time.Now.

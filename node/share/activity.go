@@ -31,14 +31,14 @@ type sighting struct {
 
 // Recorded is told of each party's events that the ledger records, whichever node took
 // them. That is how a node knows of the other nodes' clients.
-func (s *Shares) Recorded(party ledger.PartyID, events int) {
+func (s *Shares) Recorded(party ledger.PartyID, first ledger.EventID, events int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	a, now := &s.activity, time.Now()
 	s.sweep(now)
 	level := owed(a.due[party], now)
 	a.due[party] = now.Add(min(level+seconds(float64(events)/(ordinaryPart*s.rate)), presence))
-	if level > burst {
+	if level > burst || s.streamed[first].isBulk(now) {
 		return
 	}
 	a.rate = a.rateAt(now) + 1

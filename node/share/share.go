@@ -42,9 +42,10 @@ type Shares struct {
 	mu       sync.Mutex
 	activity activity
 	writers  map[Client]*writer
-	open     int                  // writes of all writers
-	busy     int                  // writers with an open write
-	readers  map[Client]time.Time // until when each has used up its share
+	open     int                        // writes of all writers
+	busy     int                        // writers with an open write
+	readers  map[Client]time.Time       // until when each has used up its share
+	streamed map[ledger.EventID]*Stream // open writes of streams, by their first event
 	swept    time.Time
 }
 
@@ -56,6 +57,7 @@ func New(rate, places int) *Shares {
 		crowded:  places / 3, // a leader needs the rest for what other nodes forward
 		activity: activity{due: map[ledger.PartyID]time.Time{}},
 		writers:  map[Client]*writer{},
+		streamed: map[ledger.EventID]*Stream{},
 		readers:  map[Client]time.Time{},
 	}
 }

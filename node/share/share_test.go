@@ -2,6 +2,7 @@ package share
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"sync"
 	"sync/atomic"
@@ -51,7 +52,7 @@ func flood(s *Shares, c Client) load {
 		done, err := s.Write(ctx, c, 1)
 		if err == nil {
 			<-time.After(10 * time.Millisecond)
-			s.Recorded(c.Party, 1)
+			s.Recorded(c.Party, ledger.EventID{}, 1)
 			done()
 		}
 		return err
@@ -61,7 +62,7 @@ func flood(s *Shares, c Client) load {
 // elsewhere writes once a second through another node.
 func elsewhere(s *Shares) load {
 	return load{1, func(context.Context) error {
-		s.Recorded(ledger.PartyID{99}, 1)
+		s.Recorded(ledger.PartyID{99}, ledger.EventID{}, 1)
 		<-time.After(time.Second)
 		return nil
 	}}
@@ -150,5 +151,38 @@ func TestLongReadsDivideOneShare(t *testing.T) {
 		rates := together(reader(1, 40), reader(2, 1), elsewhere(s))
 		near(t, "forty streams", rates[0], RateDefault/2)
 		near(t, "one stream", rates[1], RateDefault/2)
+	})
+}
+
+// upload is a flood over one stream, in which every fiftieth event is by a second party.
+func upload(s *Shares, party byte) load {
+	var stream Stream
+	var sent atomic.Uint64
+	return load{RateDefault / 10, func(ctx context.Context) error {
+		c, id, n := streamOf(party), ledger.EventID{party}, sent.Add(1)
+		if binary.BigEndian.PutUint64(id[1:], n); n%50 == 0 {
+			c = streamOf(party + 1)
+		}
+		done, err := s.WriteOn(ctx, &stream, c, id, 1)
+		if err == nil {
+			<-time.After(10 * time.Millisecond)
+			s.Recorded(c.Party, id, 1)
+			done()
+		}
+		return err
+	}}
+}
+
+func TestAnUploadOfSeveralPartiesDoesNotHoldItselfBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := New(RateDefault, 8192)
+		bulk, quiet := upload(s, 1), upload(s, 3)
+		quiet.workers = 1
+		near(t, "alone", together(bulk)[0], 10*RateDefault)
+		near(t, "beside a quiet stream", together(bulk, quiet)[0], RateDefault+100)
+		near(t, "after that has left", together(bulk)[0], 10*RateDefault)
+		if len(s.streamed) != 0 {
+			t.Errorf("%d writes are remembered after their end", len(s.streamed))
+		}
 	})
 }

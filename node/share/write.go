@@ -27,14 +27,24 @@ type writer struct {
 // write has its outcome. The error is that of ctx, or ErrExceeded. A stream is never
 // refused: it waits with one write, and flow control holds back the rest.
 func (s *Shares) Write(ctx context.Context, c Client, events int) (done func(), err error) {
+	w, _, err := s.take(ctx, c, events)
+	if err != nil {
+		return nil, err
+	}
+	return func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.end(w)
+	}, nil
+}
+
+// take opens a write when it is the client's turn.
+func (s *Shares) take(ctx context.Context, c Client, events int) (w *writer, waited bool, err error) {
 	w, begun, err := s.arrive(c, events)
 	if err == nil && !begun {
 		err = s.wait(ctx, c, w, events)
 	}
-	if err != nil {
-		return nil, err
-	}
-	return func() { s.end(w) }, nil
+	return w, !begun, err
 }
 
 // arrive begins a write, or counts it as waiting.
@@ -111,9 +121,8 @@ func (s *Shares) wait(ctx context.Context, c Client, w *writer, events int) erro
 	}
 }
 
+// end closes a write. The caller holds mu.
 func (s *Shares) end(w *writer) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	s.open--
 	if w.open--; w.open == 0 {
 		s.busy--
