@@ -236,7 +236,7 @@ func (s *Store) rootAt(size uint64) (merkle.Hash, error) {
 	if head := s.state.Load().head; head.Size == size {
 		return head.Root, nil
 	}
-	return merkle.RootAt(s.reading(), size)
+	return merkle.RootAt(cachedTree{s.reading(), s.tree}, size)
 }
 
 // adoptFinal takes over the last final checkpoint of a target that the ledger
@@ -391,10 +391,13 @@ func decodeFinal(b []byte, known *Final) (Final, error) {
 	return Final{Checkpoint: note.Checkpoint, Note: raw}, nil
 }
 
-func (r reading) final(known *Final) (*Final, error) {
+func (r reading) final(last *Final) (*Final, error) {
+	if r.known != nil {
+		return r.known.final, nil
+	}
 	var final Final
 	found, err := r.get(metaFinal, "the last final checkpoint", func(v []byte) (err error) {
-		final, err = decodeFinal(v, known)
+		final, err = decodeFinal(v, last)
 		return err
 	})
 	if err != nil || !found {

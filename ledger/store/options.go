@@ -37,8 +37,8 @@ type Options struct {
 
 // Defaults of Options.
 const (
-	CacheBytesDefault    = 64 << 20
-	MemTableBytesDefault = 16 << 20
+	CacheBytesDefault    = 48 << 20
+	MemTableBytesDefault = 32 << 20
 )
 
 // pebbleFormat is the format of Pebble's own files. It may be raised, never
@@ -46,9 +46,9 @@ const (
 const pebbleFormat = pebble.FormatTableFormatV6
 
 const (
-	blockBytes      = 16 << 10
+	blockBytes      = 4 << 10
 	bloomBitsPerKey = 10
-	openFilesMax    = 512
+	openFilesMax    = 1024
 )
 
 // pebbleOptions tunes Pebble for one writer that appends in batches, point
@@ -56,7 +56,7 @@ const (
 // that lie together. DESIGN.md gives the reasons.
 func (o Options) pebbleOptions(f *failure) *pebble.Options {
 	p := &pebble.Options{
-		FS:                          o.FS,
+		FS:                          bufferedFS{o.FS},
 		ReadOnly:                    o.ReadOnly,
 		FormatMajorVersion:          pebbleFormat,
 		Logger:                      f,
@@ -65,7 +65,7 @@ func (o Options) pebbleOptions(f *failure) *pebble.Options {
 		MemTableStopWritesThreshold: 4,
 		L0CompactionThreshold:       16, // half of it is how many tables are written out before they go down together
 		L0StopWritesThreshold:       48,
-		LBaseMaxBytes:               256 << 20,
+		LBaseMaxBytes:               64 << 20,
 		MaxOpenFiles:                openFilesMax,
 		BytesPerSync:                1 << 20,
 		WALBytesPerSync:             1 << 20,
@@ -74,11 +74,12 @@ func (o Options) pebbleOptions(f *failure) *pebble.Options {
 	// Reads never start a compaction: an iterator that closes would wait for
 	// Pebble's lock.
 	p.Experimental.ReadSamplingMultiplier = -1
-	// Two levels up to 10 GiB: what goes into the upper one rewrites it whole.
+	// Two levels up to 2.5 GiB, three up to 100.
 	p.Experimental.LevelMultiplier = 40
 	// What is sold leaves a removal beside an addition, so that nearly every file of the
 	// index of parties counts as full of removals: Pebble would compact them over and over.
 	p.Experimental.TombstoneDenseCompactionThreshold = -1
+	p.Experimental.SpanPolicyFunc = spanOf
 	p.TargetFileSizes[0] = 4 << 20
 	for i := range p.Levels {
 		l := &p.Levels[i]
@@ -88,6 +89,17 @@ func (o Options) pebbleOptions(f *failure) *pebble.Options {
 		l.Compression = func() *sstable.CompressionProfile { return block.FastCompression }
 	}
 	return p
+}
+
+// spanOf gives entries and tree hashes files of their own. They are written in order, so
+// that such a file sinks through the levels without being rewritten with its neighbours.
+func spanOf(key []byte) (_ pebble.SpanPolicy, end []byte, _ error) {
+	for _, border := range []byte{prefixEntry, prefixEntry + 1, prefixTree, prefixTree + 1} {
+		if len(key) == 0 || key[0] < border {
+			return pebble.SpanPolicy{}, []byte{border}, nil
+		}
+	}
+	return pebble.SpanPolicy{}, nil, nil
 }
 
 // pebbleCacheBytes is the size of the cache as Pebble counts it: each table in

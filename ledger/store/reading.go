@@ -21,6 +21,7 @@ type reading struct {
 	claimsFrom uint64 // as Store.claimsFrom
 	policies   *policyCache
 	last       *lastRead // of a snapshot; nil where what is read may change
+	known      *state    // what from holds; nil where it must be read
 }
 
 // lastRead is what was read last: a view of an item asks for it and for the event that
@@ -277,6 +278,9 @@ func (r reading) Hashes(level uint8, from, to uint64) ([]merkle.Hash, error) {
 }
 
 func (r reading) stored() (storedHead, error) {
+	if r.known != nil {
+		return r.known.head, nil
+	}
 	var head storedHead
 	found, err := r.get(metaHead, "the head", func(v []byte) (err error) {
 		head, err = decodeHead(v)
@@ -315,6 +319,9 @@ func (r reading) state() (*state, error) {
 }
 
 func (r reading) policy() (rules.PolicyState, error) {
+	if r.known != nil {
+		return r.known.policy, nil
+	}
 	var policy rules.PolicyState
 	found, err := r.get(metaPolicy, "the policy", func(v []byte) (err error) {
 		policy, err = r.policies.decode(v)

@@ -51,9 +51,13 @@ func (s *Store) Snapshot() *Snapshot {
 	}
 	s.snapshots.Add(1)
 	snapshot.rights = s.rights.complete.Load() // before the snapshot is taken, which then has all of it
+	settled := s.settled.Load()
 	snapshot.taken = s.db.NewSnapshot()
 	snapshot.reading = s.reading()
 	snapshot.from, snapshot.last = snapshot.taken, new(lastRead)
+	if s.settled.Load() == settled { // no batch came between
+		snapshot.known = settled
+	}
 	snapshot.head, err = snapshot.stored()
 	snapshot.fail(err)
 	return snapshot

@@ -52,6 +52,7 @@ type Store struct {
 	signed  atomic.Pointer[SignedHead] // written under signing; nil before the first
 
 	state    atomic.Pointer[state]
+	settled  atomic.Pointer[state] // state, but nil while a batch goes in, and before the first
 	tree     *treeCache
 	policies policyCache
 

@@ -46,3 +46,14 @@ func (c *treeCache) row(r reading, level uint8, from, to uint64) (*merkle.Row, e
 	c.mu.Unlock()
 	return row, nil
 }
+
+// cachedTree is the tree of the database itself, read through the cache.
+type cachedTree struct {
+	reading
+	cache *treeCache
+}
+
+// Row implements merkle.RowReader.
+func (t cachedTree) Row(level uint8, from, to uint64) (*merkle.Row, error) {
+	return t.cache.row(t.reading, level, from, to)
+}

@@ -353,6 +353,7 @@ func (w *writer) commit(d durability) error {
 	if d == durable {
 		options = pebble.Sync
 	}
+	w.store.settled.Store(nil)
 	err := w.store.failure.guard(func() error {
 		if err := w.batch.Commit(options); err != nil {
 			return err
@@ -368,7 +369,9 @@ func (w *writer) commit(d durability) error {
 		w.store.partiesChanged.Store(changed)
 	}
 	w.store.frontier = w.frontier
-	w.store.state.Store(&w.next)
+	next := w.next // a copy, or snapshots would keep the whole writer
+	w.store.state.Store(&next)
+	w.store.settled.Store(&next)
 	return nil
 }
 
