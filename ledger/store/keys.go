@@ -146,7 +146,8 @@ func ofPartyAndItem(prefix byte, party ledger.PartyID, item ledger.ItemID) []byt
 }
 
 func referenceKey(party ledger.PartyID, reference ledger.Reference) []byte {
-	return append(append([]byte{prefixReference}, party[:]...), reference[:]...)
+	key := make([]byte, 0, 1+partyBytes+len(reference))
+	return append(append(append(key, prefixReference), party[:]...), reference[:]...)
 }
 
 // outsideIDPrefix is what the claims of one outside id begin with and no other

@@ -29,11 +29,8 @@ type recentEvents struct {
 // second. An event may have happened, by its own time, ledger.OccurredAheadMax after it
 // is recorded: with such events about, less would be of no use.
 const (
-	recentFilters    = 4
-	recentPerFilter  = 1 << 20
-	filterBitsEach   = 16
-	filterProbes     = 6
-	filterBlockWords = 8 // of one cache line, in which all bits of an event lie
+	recentFilters   = 4
+	recentPerFilter = 1 << 20
 )
 
 // newRecentEvents remembers nothing of a ledger whose events that make an item have own
@@ -76,13 +73,12 @@ func (r *recentEvents) begin() {
 	if len(r.filters) == recentFilters {
 		oldest := r.filters[0]
 		r.forgotten = max(r.forgotten, oldest.latest)
-		next.words = oldest.words
-		clear(next.words)
+		next.ids = oldest.ids
+		clear(next.ids)
 		r.filters = slices.Delete(r.filters, 0, 1)
 	}
-	if next.words == nil {
-		blocks := max(1, r.perEach*filterBitsEach/64/filterBlockWords)
-		next.words = make([]uint64, blocks*filterBlockWords)
+	if next.ids == nil {
+		next.ids = newBlockedBloom(r.perEach)
 	}
 	r.filters = append(r.filters, next)
 }
@@ -93,7 +89,7 @@ func (r *recentEvents) isNew(event *ledger.Event) bool {
 		return false
 	}
 	for i := range r.filters {
-		if r.filters[i].may(event.ID) {
+		if r.filters[i].ids.may(event.ID) {
 			return false
 		}
 	}
@@ -121,48 +117,14 @@ func (w *writer) latest(size, latest uint64) {
 	w.set(metaLatest, binary.BigEndian.AppendUint64(value, latest))
 }
 
-// eventFilter is a Bloom filter in blocks of a cache line (Putze, Sanders and Singler,
-// "Cache-, Hash- and Space-Efficient Bloom Filters", 2007). Ids are hashes, of which it
-// takes parts.
 type eventFilter struct {
 	latest uint64 // highest own time of its events
 	count  int
-	words  []uint64
+	ids    blockedBloom
 }
 
 func (f *eventFilter) put(event *ledger.Event) {
-	block := f.block(event.ID)
-	for bit := range f.bits(event.ID) {
-		block[bit/64] |= 1 << (bit % 64)
-	}
+	f.ids.put(event.ID)
 	f.latest = max(f.latest, event.OccurredAt)
 	f.count++
-}
-
-func (f *eventFilter) may(id ledger.EventID) bool {
-	block := f.block(id)
-	for bit := range f.bits(id) {
-		if block[bit/64]&(1<<(bit%64)) == 0 {
-			return false
-		}
-	}
-	return true
-}
-
-func (f *eventFilter) block(id ledger.EventID) []uint64 {
-	blocks := uint64(len(f.words) / filterBlockWords)
-	at := binary.BigEndian.Uint64(id[:]) % blocks * filterBlockWords
-	return f.words[at : at+filterBlockWords]
-}
-
-// bits gives the places of an id's bits in its block, 9 bits of the id each.
-func (f *eventFilter) bits(id ledger.EventID) func(yield func(uint64) bool) {
-	return func(yield func(uint64) bool) {
-		for h, i := binary.BigEndian.Uint64(id[8:]), 0; i < filterProbes; i++ {
-			if !yield(h % (filterBlockWords * 64)) {
-				return
-			}
-			h >>= 9
-		}
-	}
 }

@@ -39,6 +39,8 @@ type stateCache struct {
 	parties generations[ledger.PartyID, rules.Party]
 	keys    generations[sign.KeyID, rules.Key]
 	papers  generations[rules.PaperID, rules.Paper]
+
+	references usedReferences
 }
 
 // put takes over what a batch that is in has changed.
@@ -54,6 +56,9 @@ func (c *stateCache) put(changes rules.Changes) {
 	}
 	for _, m := range changes.Matters {
 		c.matters.put(m.Item, &m)
+	}
+	for _, r := range changes.Registrations {
+		c.references.put(referenceKey(r.Party, r.Reference))
 	}
 	for _, p := range changes.Papers {
 		c.papers.put(p.ID, p)

@@ -139,6 +139,7 @@ type applyView struct {
 	// unused are references that are not in the ledger: each is asked for twice, when
 	// an event is looked for and when it is judged.
 	unused map[registration]struct{}
+	learnt bool // the filter of references has had its step
 	// fresh are events that are in no entry.
 	fresh map[ledger.EventID]struct{}
 }
@@ -242,6 +243,13 @@ func (v *applyView) Claims(id ledger.ItemID) []rules.OutsideID {
 func (v *applyView) Registration(party ledger.PartyID, reference ledger.Reference) (ledger.ItemID, bool) {
 	asked := registration{party, reference}
 	if _, unused := v.unused[asked]; unused {
+		return ledger.ItemID{}, false
+	}
+	if !v.learnt {
+		v.learnt = true
+		v.fail(v.cache.references.learn(v.reading, referencesStep))
+	}
+	if v.cache.references.isNew(referenceKey(party, reference)) {
 		return ledger.ItemID{}, false
 	}
 	item, ok := v.view.Registration(party, reference)
