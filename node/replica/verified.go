@@ -73,5 +73,6 @@ func same(a, b ledger.SignedEvent) bool {
 	return bytes.Equal(a.Event, b.Event) && slices.EqualFunc(a.Signatures, b.Signatures, bytes.Equal)
 }
 
-// verifyShareMin is how many events are worth a goroutine of their own.
-const verifyShareMin = 16
+// verifyShareMin is how many events are worth a goroutine of their own. In small batches a
+// signature costs twice as much.
+const verifyShareMin = 128
