@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -26,7 +27,7 @@ func TestLargeImport(t *testing.T) {
 	}
 	for _, count := range []int{25_000, 100_000} {
 		t.Run(fmt.Sprint(count), func(t *testing.T) {
-			d := importBesideStream(t, count, false)
+			d, _ := importBesideStream(t, count, false)
 			d.measureImport(fmt.Sprintf("registered 0, already there %d", count), "list.csv")
 			d = &pageDealer{t: t, home: d.home, env: []string{"CUSTODY_HOME=" + t.TempDir()}} // without a book
 			sure(0, os.WriteFile(filepath.Join(d.home, "list.xlsx"), madeUpList(count, sheet.Format{Workbook: true}), 0o600))
@@ -35,12 +36,20 @@ func TestLargeImport(t *testing.T) {
 			}
 		})
 	}
-	t.Run("a processor each", func(t *testing.T) { importBesideStream(t, 100_000, true) })
+	var paces []float64
+	for range 3 {
+		t.Run("a processor each", func(t *testing.T) {
+			_, pace := importBesideStream(t, 100_000, true)
+			paces = append(paces, pace)
+		})
+	}
+	slices.Sort(paces)
+	t.Logf("with a processor each, the import has %.2f of the nodes' pace", paces)
 }
 
 // importBesideStream has two new ledgers take the same rows. apart stands in for a dealer with
 // a computer of its own: the nodes share one processor, and the sender has another.
-func importBesideStream(t *testing.T, count int, apart bool) *pageDealer {
+func importBesideStream(t *testing.T, count int, apart bool) (d *pageDealer, pace float64) {
 	pin := func(pid int, processor string) {
 		sure(exec.Command("taskset", "--all-tasks", "--cpu-list", "--pid", processor, fmt.Sprint(pid)).Output())
 	}
@@ -52,12 +61,13 @@ func importBesideStream(t *testing.T, count int, apart bool) *pageDealer {
 		return pageLedger(t, 3)
 	}
 	list := madeUpList(count, sheet.Format{})
-	t.Run("signed beforehand", func(t *testing.T) { streamSigned(t, found(t), list) })
-	d := newPageDealer(t, found(t), 0, "North Gems")
+	var yardstick time.Duration
+	t.Run("signed beforehand", func(t *testing.T) { yardstick = streamSigned(t, found(t), list) })
+	d = newPageDealer(t, found(t), 0, "North Gems")
 	sure(0, os.WriteFile(filepath.Join(d.home, "list.csv"), list, 0o600))
 	d.types("unlock") // at a terminal, the agent signs
-	d.measureImport(fmt.Sprintf("registered %d, already there 0", count), "list.csv", "--to-leader")
-	return d
+	took := d.measureImport(fmt.Sprintf("registered %d, already there 0", count), "list.csv", "--to-leader")
+	return d, yardstick.Seconds() / took.Seconds()
 }
 
 func madeUpList(count int, format sheet.Format) []byte {
@@ -76,7 +86,7 @@ func madeUpList(count int, format sheet.Format) []byte {
 }
 
 // streamSigned is the yardstick: how long the nodes need for the same rows when the sender has no work left.
-func streamSigned(t *testing.T, n *localnet.Net, content []byte) {
+func streamSigned(t *testing.T, n *localnet.Net, content []byte) time.Duration {
 	answers := stock.Answers{stock.KeyNature: "natural", stock.KeyCurrency: "USD"}
 	author := newPageDealer(t, n, 0, "North Gems").author
 	var events []ledger.SignedEvent
@@ -89,17 +99,35 @@ func streamSigned(t *testing.T, n *localnet.Net, content []byte) {
 	}
 	c := sure(n.NewClient(0))
 	defer c.Close()
-	started := time.Now()
+	stop := stopwatch(t, "signed beforehand")
 	stream := c.Stream(t.Context(), 2_048, func(r client.Result) { sure(0, r.Err) })
 	for _, event := range events {
 		sure(stream.Send(client.Write{Event: event}))
 	}
 	sure(0, stream.Close())
-	t.Logf("signed beforehand: %.1f s", time.Since(started).Seconds())
+	return stop()
 }
 
-func (d *pageDealer) measureImport(want string, args ...string) {
-	var out importOutput
+// stopwatch also logs how long processor 0 was idle. Where only nodes run on it, that bounds
+// how long they waited for the sender, however the machine's speed drifts.
+func stopwatch(t *testing.T, what string) (stop func() time.Duration) {
+	idle := func() float64 {
+		_, line, _ := strings.Cut(string(sure(os.ReadFile("/proc/stat"))), "cpu0")
+		var busy, idle, disk float64
+		sure(fmt.Sscan(line, &busy, &busy, &busy, &idle, &disk))
+		return (idle + disk) / 100
+	}
+	started, before := time.Now(), idle()
+	return func() time.Duration {
+		took := time.Since(started)
+		t.Logf("%s: %.1f s, processor 0 idle for %.1f s", what, took.Seconds(), idle()-before)
+		return took
+	}
+}
+
+// measureImport gives the time from the plan to the end; 0 without a plan.
+func (d *pageDealer) measureImport(want string, args ...string) time.Duration {
+	out := importOutput{t: d.t}
 	cmd := d.command(append([]string{"import", "--nature", "natural", "--currency", "USD", "--passphrase-file", "passphrase"}, args...)...)
 	cmd.Stdout, cmd.Stderr = &out, &out
 	started := time.Now()
@@ -110,20 +138,22 @@ func (d *pageDealer) measureImport(want string, args ...string) {
 	}
 	busy := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 	d.t.Logf("%v %s: %.1f s, %.1f s of processor time, %d MiB", args, want, time.Since(started).Seconds(), busy.Seconds(), peak>>10)
-	if !out.planned.IsZero() {
-		d.t.Logf("  after check and comparison: %.1f s", time.Since(out.planned).Seconds())
+	if out.stop == nil {
+		return 0
 	}
+	return out.stop()
 }
 
 // importOutput notes when the plan is printed, after which signing begins.
 type importOutput struct {
-	text    string
-	planned time.Time
+	text string
+	t    *testing.T
+	stop func() time.Duration
 }
 
 func (o *importOutput) Write(b []byte) (int, error) {
-	if o.text += string(b); o.planned.IsZero() && strings.Contains(o.text, ", unchanged ") {
-		o.planned = time.Now()
+	if o.text += string(b); o.stop == nil && strings.Contains(o.text, ", unchanged ") {
+		o.stop = stopwatch(o.t, "  after check and comparison")
 	}
 	return len(b), nil
 }

@@ -146,6 +146,7 @@ func IsFull(err error) bool {
 type Tx struct {
 	tx       *sql.Tx
 	prepared map[string]*sql.Stmt
+	began    int64 // unix seconds; SQLite would make a system call for each row
 	err      error
 }
 
@@ -164,7 +165,7 @@ func (b *Book) transact(change func(*Tx) error) error {
 		return b.failed(err)
 	}
 	defer tx.Rollback() // nothing after a commit
-	t := &Tx{tx: tx, prepared: map[string]*sql.Stmt{}}
+	t := &Tx{tx: tx, began: time.Now().Unix(), prepared: map[string]*sql.Stmt{}}
 	if err := change(t); err != nil || t.err != nil {
 		return b.failed(cmp.Or(err, t.err))
 	}

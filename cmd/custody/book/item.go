@@ -63,8 +63,8 @@ func (b *Book) Items(found func(Item) error) error {
 
 // Add notes an item, unless the book has it.
 func (t *Tx) Add(i Item) {
-	t.exec(`INSERT OR IGNORE INTO items (item, stock, price, name, customer, details, layout, source, state, entry, goods) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
-		i.ID.String(), i.Stock, i.Price, i.Name, i.Customer, cmp.Or(i.Details, "{}"), i.Layout, i.Source, string(i.State), i.Entry, i.Goods)
+	t.exec(`INSERT OR IGNORE INTO items (item, stock, price, name, customer, details, layout, source, state, entry, goods, changed_at) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+		i.ID.String(), i.Stock, i.Price, i.Name, i.Customer, cmp.Or(i.Details, "{}"), i.Layout, i.Source, string(i.State), i.Entry, i.Goods, t.began)
 }
 
 // datedColumns are those whose changes are kept as notes too, so that a merge loses neither a
@@ -89,7 +89,7 @@ func (t *Tx) SetPrivate(item ledger.ItemID, p Private) {
 
 // SetRecorded notes what the ledger says of an item. Without goods, those of the book stay.
 func (t *Tx) SetRecorded(item ledger.ItemID, r Recorded) {
-	t.exec(`INSERT INTO items (item, state, entry, goods) VALUES (?, ?, ?, ?)
+	t.exec(`INSERT INTO items (item, state, entry, goods, changed_at) VALUES (?, ?, ?, ?, ?)
 		ON CONFLICT (item) DO UPDATE SET state = excluded.state, entry = excluded.entry, goods = coalesce(excluded.goods, goods)`,
-		item.String(), string(r.State), r.Entry, r.Goods)
+		item.String(), string(r.State), r.Entry, r.Goods, t.began)
 }
