@@ -40,6 +40,9 @@ func (t *table) addMultiple(sum *curve.EdwardsPoint, s *scalar.Scalar) {
 	if err := s.ToBytes(bytes[:scalar.ScalarSize]); err != nil {
 		panic("sign: scalar of a fixed length refused")
 	}
+	// Fetched first, so that their cache misses overlap.
+	var terms [digits]curve.EdwardsPoint
+	var signed [digits]int
 	carry := 0
 	for i := range t {
 		bit := i * digitBits
@@ -47,11 +50,14 @@ func (t *table) addMultiple(sum *curve.EdwardsPoint, s *scalar.Scalar) {
 		if carry = 0; digit > digitMax {
 			digit, carry = digit-2*digitMax, 1
 		}
+		signed[i], terms[i] = digit, t[i][max(digit, -digit, 1)-1]
+	}
+	for i, digit := range signed {
 		switch {
 		case digit > 0:
-			sum.Add(sum, &t[i][digit-1])
+			sum.Add(sum, &terms[i])
 		case digit < 0:
-			sum.Sub(sum, &t[i][-digit-1])
+			sum.Sub(sum, &terms[i])
 		}
 	}
 }
