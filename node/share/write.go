@@ -12,6 +12,9 @@ const (
 	openMax = 1024
 	// WaitingMax is how many of a client's calls may wait for their turn.
 	WaitingMax = 256
+	// holdMin lets held writes go several at a time. One by one they would keep a raft entry
+	// on its way at all times, for which everybody else has to wait.
+	holdMin = 20 * time.Millisecond
 )
 
 // writer is a client that writes. The numbers are under Shares.mu.
@@ -81,7 +84,7 @@ func (s *Shares) begin(c Client, w *writer, events int, now time.Time) time.Dura
 	if !single && s.activity.competes(c, now) {
 		debt := owed(w.due, now)
 		if debt > burst {
-			return min(debt-burst, burst)
+			return min(max(debt-burst, holdMin), burst)
 		}
 		w.due = now.Add(debt + s.cost(float64(events), now))
 	}
