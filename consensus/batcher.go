@@ -59,6 +59,7 @@ type Batcher struct {
 	bytes   int // of queue
 	flying  int // commands on their way
 	stopped bool
+	idle    chan struct{} // closed when nothing is queued or on its way any more; nil then
 }
 
 // NewBatcher starts a batcher; Close ends it.
@@ -88,10 +89,28 @@ func (b *Batcher) Submit(item Item) error {
 	case b.queue.count >= b.config.QueueItemsMax || b.bytes+size > b.config.QueueBytesMax:
 		return ErrOverloaded
 	}
+	if b.idle == nil {
+		b.idle = make(chan struct{})
+	}
 	b.queue.push(item)
 	b.bytes += size
 	signal(b.wake)
 	return nil
+}
+
+// Drain returns when no item is queued or on its way, or ctx or the batcher ends.
+func (b *Batcher) Drain(ctx context.Context) {
+	b.mu.Lock()
+	idle := b.idle
+	b.mu.Unlock()
+	if idle == nil {
+		return
+	}
+	select {
+	case <-idle:
+	case <-ctx.Done():
+	case <-b.ctx.Done():
+	}
 }
 
 // Close delivers ErrStopped to what is queued, and ErrOutcomeUnknown to what
@@ -119,6 +138,10 @@ func (b *Batcher) run() {
 func (b *Batcher) due() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	if b.idle != nil && b.queue.count+b.flying == 0 {
+		close(b.idle)
+		b.idle = nil
+	}
 	switch {
 	case b.queue.count == 0 || b.flying >= b.config.InFlight:
 		return false

@@ -83,6 +83,9 @@ func (r *Replica) propose(ctx context.Context, submission ledger.Submission) (le
 	}
 }
 
+// Drain returns when this node has no write on its way through raft, or ctx ends.
+func (r *Replica) Drain(ctx context.Context) { r.batcher.Drain(ctx) }
+
 // mayPropose spares a node that does not lead the way through the queue.
 func (r *Replica) mayPropose() error {
 	if err := r.checkSpace(); err != nil {
