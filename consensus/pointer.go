@@ -292,6 +292,11 @@ func (f *fsm) savePointer(p ledger.Pointer) error {
 		return err
 	}
 	f.unsaved = 0
+	select {
+	case <-f.pointerDue: // asked for while this one was being made
+	default:
+	}
+	f.signalPointer()
 	f.progress.Advance(p.Index)
 	return nil
 }
