@@ -22,6 +22,11 @@ const (
 	scrubStepBytes = 256 << 10
 	scrubStepPause = time.Second / 16
 	scrubRest      = 30 * time.Second
+	// newestSteps, 64 MiB, is as far back as a start and most passes read. Older entries are
+	// seldom needed, and reading them all takes seconds.
+	newestSteps = 256
+	// wholeEvery is which passes read everything, from the first on: one in an hour.
+	wholeEvery = 64
 	// scrubEntryBytesMin is what a small entry counts for: reading it costs a page.
 	scrubEntryBytesMin = 4 << 10
 )
@@ -82,20 +87,20 @@ func checkEntry(index uint64, entry *raft.Log) (err error) {
 	return err
 }
 
-// checkLog reads every stored entry. After each scrubStepBytes it asks whether to go on.
-func checkLog(disk raft.LogStore, goOn func() bool) (err error) {
+// checkLog reads the stored entries, newest first. After each scrubStepBytes it asks whether to go on.
+func checkLog(disk raft.LogStore, goOn func(steps int) bool) (err error) {
 	defer raftlog.RecoverDamage("the raft log", &err)
 	first, last, err := raftlog.Span(disk)
 	if err != nil {
 		return err
 	}
-	for index, read := first, 0; index <= last && first > 0; index++ {
+	for index, read, steps := last, 0, 0; index >= first && first > 0; index-- {
 		var entry raft.Log
 		if err := readChecked(disk, index, &entry); err != nil && !errors.Is(err, raft.ErrLogNotFound) {
 			return err
 		}
 		for read += max(len(entry.Data), scrubEntryBytesMin); read >= scrubStepBytes; read -= scrubStepBytes {
-			if !goOn() {
+			if steps++; !goOn(steps) {
 				return nil
 			}
 		}
@@ -109,8 +114,10 @@ func (n *Node) scrubLoop() {
 		wait(n.ctx, d)
 		return n.ctx.Err() == nil
 	}
-	for pause(scrubRest) {
-		err := checkLog(n.log.disk, func() bool { return pause(scrubStepPause) })
+	for pass := 0; pause(scrubRest); pass++ {
+		err := checkLog(n.log.disk, func(steps int) bool {
+			return (pass%wholeEvery == 0 || steps < newestSteps) && pause(scrubStepPause)
+		})
 		if n.log.failed("check the raft log", err) != nil {
 			return
 		}

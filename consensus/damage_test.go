@@ -98,15 +98,18 @@ func TestCheckPausesAndFindsAMissingEntry(t *testing.T) {
 	dir := t.TempDir()
 	store, err := raftboltdb.NewBoltStore(filepath.Join(dir, raftlog.StoreFile))
 	if err == nil {
-		err = errors.Join(store.StoreLogs(withChecksums(commands(1, 5*perStep))), store.DeleteRange(3*perStep+1, 3*perStep+1), store.Close())
+		err = errors.Join(store.StoreLogs(withChecksums(commands(1, 5*perStep))), store.DeleteRange(2*perStep, 2*perStep), store.Close())
 	}
 	disk, openErr := raftlog.Open(dir, hclog.NewNullLogger(), func(err error) { t.Error(err) })
 	if err := errors.Join(err, openErr); err != nil {
 		t.Fatal(err)
 	}
 	defer disk.Close()
+	if err := checkLog(disk.Logs, func(steps int) bool { return steps < 3 }); err != nil {
+		t.Errorf("the newest three steps: %v", err)
+	}
 	pauses := 0
-	err = checkLog(disk.Logs, func() bool { pauses++; return true })
+	err = checkLog(disk.Logs, func(int) bool { pauses++; return true })
 	if !errors.Is(err, ErrStateLost) || pauses != 3 {
 		t.Errorf("after %d pauses: %v", pauses, err)
 	}
