@@ -68,7 +68,11 @@ func (s *Store) scrubTable(ctx context.Context, path string, bytesPerSecond int6
 	if err != nil {
 		return err
 	}
-	readable, err := sstable.NewSimpleReadable(&pacedFile{File: file, ctx: ctx, bytesPerSecond: bytesPerSecond})
+	info, err := file.Stat()
+	if err != nil {
+		return errors.Join(err, file.Close())
+	}
+	readable, err := sstable.NewSimpleReadable(&pacedFile{File: file, ctx: ctx, bytesPerSecond: bytesPerSecond, left: info.Size()})
 	if err != nil {
 		return errors.Join(err, file.Close())
 	}
@@ -81,17 +85,24 @@ func (s *Store) scrubTable(ctx context.Context, path string, bytesPerSecond int6
 	return errors.Join(reader.ValidateBlockChecksums(), reader.Close())
 }
 
-// pacedFile waits before each read for as long as its bytes take at the given rate.
+// paceBytes is how much is read between two pauses: waking up costs more than a block.
+const paceBytes = 256 << 10
+
+// pacedFile waits before it reads for as long as the bytes take at the given rate.
 type pacedFile struct {
 	vfs.File
 	ctx            context.Context
 	bytesPerSecond int64
+	left           int64 // bytes of the file that were not waited for
+	paid           int64 // bytes that were waited for and not read
 }
 
 func (f *pacedFile) ReadAt(p []byte, offset int64) (int, error) {
-	if f.bytesPerSecond > 0 {
+	if f.paid -= int64(len(p)); f.paid < 0 && f.bytesPerSecond > 0 {
+		step := max(-f.paid, min(paceBytes, f.left))
+		f.paid, f.left = f.paid+step, f.left-step
 		select {
-		case <-time.After(time.Duration(len(p)) * time.Second / time.Duration(f.bytesPerSecond)):
+		case <-time.After(time.Duration(step) * time.Second / time.Duration(f.bytesPerSecond)):
 		case <-f.ctx.Done():
 			return 0, f.ctx.Err()
 		}
