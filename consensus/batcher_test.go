@@ -8,6 +8,8 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
+
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 type testItem struct {
@@ -75,7 +77,7 @@ func newTestBatcher(c BatcherConfig) testBatcher {
 
 // One item alone goes out at once; what comes meanwhile goes together.
 func TestBatcherAdapts(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		line := new(fakeLine)
 		b := newTestBatcher(BatcherConfig{Begin: line.Begin})
 		defer b.Close()
@@ -111,7 +113,7 @@ func TestBatcherAdapts(t *testing.T) {
 // Full batches leave while others are on their way, up to InFlight; an item is
 // never split, and one that is larger than the target goes alone.
 func TestBatcherFillsAndPipelines(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		line := new(fakeLine)
 		b := newTestBatcher(BatcherConfig{Begin: line.Begin, InFlight: 2})
 		defer b.Close()
@@ -149,7 +151,7 @@ func TestBatcherFillsAndPipelines(t *testing.T) {
 }
 
 func TestBatcherLimitsAndErrors(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		line := new(fakeLine)
 		b := newTestBatcher(BatcherConfig{Begin: line.Begin, QueueItemsMax: 2, Overhead: 10})
 		fits := newItem(string(make([]byte, CommandBytesMax-11)))
@@ -212,7 +214,7 @@ func TestBatcherLimitsAndErrors(t *testing.T) {
 // Through a real cluster: every item's fate is told once, and what was
 // acknowledged is in the ledger, batch by batch.
 func TestBatcherOverCluster(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		m := c.leader()
@@ -243,7 +245,7 @@ func TestBatcherOverCluster(t *testing.T) {
 }
 
 func TestOwnersTakeTurns(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		line := new(fakeLine)
 		b := newTestBatcher(BatcherConfig{Begin: line.Begin})
 		defer b.Close()
@@ -264,7 +266,7 @@ func TestOwnersTakeTurns(t *testing.T) {
 }
 
 func TestDrainWaitsForTheLastItem(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		line := new(fakeLine)
 		b := newTestBatcher(BatcherConfig{Begin: line.Begin})
 		defer b.Close()

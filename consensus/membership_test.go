@@ -4,8 +4,9 @@ import (
 	"context"
 	"errors"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 func progressOf(m *member) func(context.Context) (PeerProgress, error) {
@@ -48,7 +49,7 @@ func (c *cluster) rejoin(m *member) {
 func TestRejoinAfterWipe(t *testing.T) {
 	for name, adjust := range map[string]func(*Config){"from the log": nil, "past truncation": shortLogs} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			racetest.Bubble(t, func(t *testing.T) {
 				c := newCluster(t, 3, adjust)
 				defer c.close()
 				c.propose("before", 60)
@@ -82,7 +83,7 @@ func TestRejoinAfterWipe(t *testing.T) {
 func TestRejoinWithKeptLedger(t *testing.T) {
 	for name, adjust := range map[string]func(*Config){"from the log": nil, "past truncation": shortLogs} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			racetest.Bubble(t, func(t *testing.T) {
 				c := newCluster(t, 3, adjust)
 				defer c.close()
 				c.propose("before", 60)
@@ -106,7 +107,7 @@ func TestRejoinWithKeptLedger(t *testing.T) {
 }
 
 func TestRejoinRefusals(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		c.propose("x", 3)

@@ -6,12 +6,14 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // A follower that is told of a commit applies it at once; it does not wait for the
 // leader's next request.
 func TestWaitCommittedNeedsNoRequest(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		c.propose("before", 5)
@@ -40,7 +42,7 @@ func TestWaitCommittedNeedsNoRequest(t *testing.T) {
 // What was said about another entry, another term, or by nobody in particular
 // commits nothing.
 func TestWaitCommittedBelievesNothingElse(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		c.propose("before", 5)
@@ -106,7 +108,7 @@ func (c *cluster) hangDisk(m *member) (lift func()) {
 // A follower reads through a leader whose own disk has not the newest command yet.
 // It gets to see nothing that the leader may still lose.
 func TestReadThroughFollowerBeforeLeadersDisk(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		c.propose("before", 10)
@@ -155,7 +157,7 @@ func TestReadThroughFollowerBeforeLeadersDisk(t *testing.T) {
 // By no way does an index leave a leader, or show on it, before its own disk has the
 // entry; by each it does afterwards. DESIGN.md has the list.
 func TestNothingLeavesBeforeTheLeadersDisk(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		c.propose("before", 10)

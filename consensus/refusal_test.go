@@ -5,11 +5,12 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
+
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 func TestStatusOfAStuckFollower(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		var refusing atomic.Value
 		c := newCluster(t, 3, func(cfg *Config) {
 			cfg.CheckCommand = func(uint64, []byte) error {

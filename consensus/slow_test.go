@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // slowLayer is a stream layer whose connections carry so many bytes a second.
@@ -61,7 +63,7 @@ func TestAppendOverSlowLines(t *testing.T) {
 	for name, rate := range map[string]int{"10 Mbit/s": 10_000_000 / 8, "1 Mbit/s": 1_000_000 / 8} {
 		for _, pipelined := range []bool{false, true} {
 			t.Run(name+map[bool]string{true: ", pipelined"}[pipelined], func(t *testing.T) {
-				synctest.Test(t, func(t *testing.T) { sendAll(t, sizes, rate, pipelined) })
+				racetest.Bubble(t, func(t *testing.T) { sendAll(t, sizes, rate, pipelined) })
 			})
 		}
 	}

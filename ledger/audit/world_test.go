@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/play"
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -348,14 +349,14 @@ func flip(b []byte, bit int) []byte {
 // sequential marks a long test in which the race detector has nothing to watch that
 // other tests do not show it.
 func sequential(t *testing.T) {
-	if raceDetector {
+	if racetest.Enabled {
 		t.Skip("runs without the race detector")
 	}
 }
 
 // stride is how far a test steps through its cases: a sample is enough for the race detector.
 func stride() int {
-	if testing.Short() || raceDetector {
+	if testing.Short() || racetest.Enabled {
 		return 17
 	}
 	return 1

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -175,7 +176,7 @@ func everyBit(t *testing.T, w *world, file []byte) {
 		t.Fatal(err)
 	}
 	step := 1
-	if testing.Short() || underRace {
+	if testing.Short() || racetest.Enabled {
 		step = 61
 	}
 	var next atomic.Int64

@@ -7,7 +7,6 @@ import "flag"
 // The race detector makes one random trade take ten times as long, and one
 // goroutine does most of it: a sample is enough under it.
 func init() {
-	raceDetector = true
 	if err := flag.Set("rapid.checks", "3"); err != nil {
 		panic(err)
 	}

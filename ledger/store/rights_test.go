@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/play"
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
@@ -147,7 +148,7 @@ func TestFillRightsBeside(t *testing.T) {
 	store.BeOlder(s)
 	store.FillBy(s, 3)
 	size := 20
-	if raceDetector {
+	if racetest.Enabled {
 		size = 3
 	}
 	before, beside := hands(trade, size, 30), hands(trade, 20*size, 2)

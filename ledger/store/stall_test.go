@@ -7,6 +7,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // slowDisk does not get on with writing tables out until it is told to.
@@ -25,7 +27,7 @@ func (d slowDisk) Create(name string, category vfs.DiskWriteCategory) (vfs.File,
 // TestRestWaitsForItself: a store that rests on a slow disk begins nothing more until what
 // it began is out. Each table more would take one of four places, and then appends wait.
 func TestRestWaitsForItself(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		disk := slowDisk{vfs.NewMem(), make(chan struct{})}
 		opts := Options{FS: disk, MemTableBytes: 512 << 10}.withDefaults()
 		if err := opts.FS.MkdirAll("ledger", 0o755); err != nil {

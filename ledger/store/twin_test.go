@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
@@ -32,12 +33,10 @@ type tb interface {
 	Fatalf(string, ...any)
 }
 
-var raceDetector bool // set in race_test.go
-
 // sequential marks a long test in which the race detector has nothing to watch that
 // other tests do not show it.
 func sequential(t *testing.T) {
-	if raceDetector {
+	if racetest.Enabled {
 		t.Skip("runs without the race detector")
 	}
 }
@@ -506,7 +505,7 @@ func compareItemEntries(t tb, snapshot *store.Snapshot, item ledger.ItemID, want
 	if got := from(0, len(want)+1); !slices.Equal(got, want) {
 		t.Fatalf("entries of item %s: %v, want %v", item, got, want)
 	}
-	if raceDetector { // Pebble then takes a stack trace at every read of a table
+	if racetest.Enabled { // Pebble then takes a stack trace at every read of a table
 		return
 	}
 	for i, index := range want {

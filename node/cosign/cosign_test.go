@@ -6,19 +6,19 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func TestThreeNodesReachFinal(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()
@@ -49,7 +49,7 @@ func TestThreeNodesReachFinal(t *testing.T) {
 }
 
 func TestFinalWithOneNodeDown(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()
@@ -82,7 +82,7 @@ func TestFinalWithOneNodeDown(t *testing.T) {
 }
 
 func TestLeaderChangeChangesOnlyWhoAsks(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()
@@ -109,7 +109,7 @@ func checkSigned(t testing.TB, n *testNode) {
 }
 
 func TestIdleLedgerIsSignedAnewEveryFiveMinutes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()
@@ -149,7 +149,7 @@ func cosignedAt(t testing.TB, n *testNode) uint64 {
 }
 
 func TestAClockSetBackDoesNotMakeANodeLookGuilty(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		var back atomic.Int64
 		clock := func() time.Time { return time.Now().Add(-time.Duration(back.Load())) }
@@ -188,7 +188,7 @@ func asking(w *world, id string, size uint64, root merkle.Hash) []byte {
 }
 
 func TestALyingRequesterChangesNothing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()
@@ -260,7 +260,7 @@ func rootAt(t testing.TB, n *testNode, size uint64) merkle.Hash {
 }
 
 func TestTwoHeadsConvictTheLeader(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()
@@ -290,7 +290,7 @@ func TestTwoHeadsConvictTheLeader(t *testing.T) {
 }
 
 func TestANodeThatDiffersIsNoticedAndTheOthersGoOn(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.nodes[2].forked = 1
 		w.run(w.nodes...)
@@ -313,7 +313,7 @@ func TestANodeThatDiffersIsNoticedAndTheOthersGoOn(t *testing.T) {
 }
 
 func TestTwoProposalsConvictTheLeader(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		liar := w.nodes[0]
 		propose := func(counter uint64, body byte) *custodyv1.SignedProposal {
@@ -339,7 +339,7 @@ func liarLedger(w *world) []byte {
 }
 
 func TestANodeThatWentBackIsConvicted(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()
@@ -362,7 +362,7 @@ func TestANodeThatWentBackIsConvicted(t *testing.T) {
 }
 
 func TestRolledBackNodeRefusesToRun(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()
@@ -411,7 +411,7 @@ func TestRecallWaitsForNoNodeThatTheClusterCanDoWithout(t *testing.T) {
 		quorum      uint32
 	}{{3, 1, 2}, {5, 2, 3}, {4, 1, 3}} {
 		t.Run(fmt.Sprintf("%d of %d down", c.down, c.nodes), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			racetest.Bubble(t, func(t *testing.T) {
 				w := newWorld(t, c.nodes, c.quorum)
 				defer w.close()
 				up := w.nodes[:c.nodes-c.down]
@@ -453,7 +453,7 @@ func TestRecallWaitsForNoNodeThatTheClusterCanDoWithout(t *testing.T) {
 
 // The answers that come after those that were enough count as well.
 func TestALateRecallStopsSigning(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()
@@ -480,7 +480,7 @@ func TestALateRecallStopsSigning(t *testing.T) {
 }
 
 func TestNothingIsSignedBeforeEnoughHaveSaidWhatWasSigned(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.setCut("node-0", true)
 		w.setCut("node-2", true)
@@ -512,7 +512,7 @@ func TestNothingIsSignedBeforeEnoughHaveSaidWhatWasSigned(t *testing.T) {
 }
 
 func TestAClockThatIsOffDoesNotLead(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		ahead := make([]atomic.Int64, 3)
 		for i, n := range w.nodes {
@@ -598,7 +598,7 @@ func TestAlarmsAreBounded(t *testing.T) {
 }
 
 func TestOneNodeAloneReachesFinal(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		w := newWorld(t, 1, 1)
 		w.run(w.nodes...)
 		defer w.close()

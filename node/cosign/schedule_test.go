@@ -3,13 +3,14 @@ package cosign
 import (
 	"math"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // inFinalWorld runs a test on three nodes whose first regular round has just ended.
 func inFinalWorld(t *testing.T, test func(*testing.T, *world)) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()

@@ -18,6 +18,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
@@ -140,7 +141,8 @@ func skipUnlessWholeNodes(t testing.TB) {
 	if testing.Short() {
 		t.Skip("runs whole nodes; left out with -short")
 	}
-	if raceDetector && t.Name() != "TestKill/the_leader" {
+	// The programs are built without the race detector: one test is enough for what runs in this process.
+	if racetest.Enabled && t.Name() != "TestKill/the_leader" {
 		t.Skip("the nodes run without the race detector; one test of this kind is enough with it")
 	}
 }

@@ -10,11 +10,13 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // Nodes do not outlive a program that was killed.
 func TestNodesEndWithTheirParent(t *testing.T) {
-	if testing.Short() || raceDetector {
+	if testing.Short() || racetest.Enabled {
 		t.Skip("runs whole nodes; left out with -short and with the race detector")
 	}
 	parent := exec.Command(os.Args[0])

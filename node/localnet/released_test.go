@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/releasedtest"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node"
@@ -42,7 +43,7 @@ type released struct {
 
 func unpack(t testing.TB, commit, archive string) *released {
 	t.Helper()
-	if testing.Short() || raceDetector {
+	if testing.Short() || racetest.Enabled {
 		t.Skip("runs whole programs; left out with -short and with the race detector")
 	}
 	dir := dataFolder(t)

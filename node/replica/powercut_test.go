@@ -6,12 +6,13 @@ import (
 	"os"
 	"strconv"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 const (
-	// Environment variables that ask for more seeds than seedsDefault, and for
+	// Environment variables that ask for more seeds than the default, and for
 	// another first one.
 	powerCutSeeds = "CUSTODY_POWERCUT_SEEDS"
 	powerCutFirst = "CUSTODY_POWERCUT_FIRST"
@@ -69,11 +70,15 @@ func scenarios() []scenario {
 // log. Afterwards nothing that was acknowledged is missing, nothing stands
 // twice, and all nodes are equal and hold in an audit.
 func TestPowerCut(t *testing.T) {
+	seedsDefault := 30 // enough for every scenario
+	if racetest.Enabled {
+		seedsDefault = 8
+	}
 	seeds, first := number(t, powerCutSeeds, seedsDefault), number(t, powerCutFirst, 0)
 	for seed := first; seed < first+seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
-			synctest.Test(t, func(t *testing.T) { powerCuts(t, uint64(seed)) })
+			racetest.Bubble(t, func(t *testing.T) { powerCuts(t, uint64(seed)) })
 		})
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // All of these run in virtual time.
@@ -76,7 +77,7 @@ func near(t *testing.T, what string, got, want float64) {
 }
 
 func TestAFloodIsHeldToItsShareOnlyWhileOthersWrite(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		s := New(RateDefault, 8192)
 		a, b := flood(s, streamOf(1)), flood(s, Client{Party: ledger.PartyID{2}})
 		near(t, "alone", together(a)[0], 10*RateDefault)
@@ -93,7 +94,7 @@ func TestAFloodIsHeldToItsShareOnlyWhileOthersWrite(t *testing.T) {
 }
 
 func TestASaleIsNotHeldUpByTheShopsOwnImport(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		s := New(RateDefault, 8192)
 		counter := flood(s, Client{Party: ledger.PartyID{1}})
 		counter.workers = 1
@@ -104,7 +105,7 @@ func TestASaleIsNotHeldUpByTheShopsOwnImport(t *testing.T) {
 }
 
 func TestPlacesAreLeftForANewcomer(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		const places = 8192
 		s := New(RateDefault, places)
 		var hoarders []load
@@ -122,7 +123,7 @@ func TestPlacesAreLeftForANewcomer(t *testing.T) {
 }
 
 func TestTooManyWaitingCallsAreRefused(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		s := New(RateDefault, 8192)
 		var refused atomic.Int64
 		for range openMax + WaitingMax + 1 {
@@ -139,7 +140,7 @@ func TestTooManyWaitingCallsAreRefused(t *testing.T) {
 }
 
 func TestLongReadsDivideOneShare(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		s := New(RateDefault, 8192)
 		reader := func(party byte, streams int) load {
 			return load{streams, func(ctx context.Context) error {
@@ -174,7 +175,7 @@ func upload(s *Shares, party byte) load {
 }
 
 func TestAnUploadOfSeveralPartiesDoesNotHoldItselfBack(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
 		s := New(RateDefault, 8192)
 		bulk, quiet := upload(s, 1), upload(s, 3)
 		quiet.workers = 1

@@ -12,6 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus/consensustest"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // scenario runs a script on three nodes under load. All checks of the search apply too.
@@ -20,7 +21,7 @@ func scenario(t *testing.T, script func(*cluster)) {
 }
 
 func skipUnderRace(t *testing.T) {
-	if raceDetector {
+	if racetest.Enabled {
 		t.Skip("too long for the race detector, which sees the same code in TestSearch")
 	}
 }

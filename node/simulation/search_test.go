@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 var (
@@ -36,7 +38,7 @@ func TestSearch(t *testing.T) {
 		searchFor(t, *search)
 	case *seed > 0:
 		runSeed(t, *seed)
-	case raceDetector:
+	case racetest.Enabled:
 		runSeed(t, 1)
 	default:
 		for _, seed := range []uint64{1, 2, 4, firstChangeSeed} {

@@ -19,4 +19,5 @@
 //  6. The packages that every node must run alike see no clock, randomness,
 //     file or network. They may take an io.Reader, and name durations.
 //  7. No cgo: the programs are static. No package named util, common or helpers.
+//  8. Tests in virtual time start with racetest.Bubble, which says why.
 package layout

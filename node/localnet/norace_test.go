@@ -1,5 +1,0 @@
-//go:build !race
-
-package localnet_test
-
-const raceDetector = false
