@@ -47,8 +47,8 @@ type Config struct {
 	Round time.Duration
 	// Kills is how often the leader is killed.
 	Kills int
-	// Only is a part of the names of the loads to measure; "" measures all. With it,
-	// neither overload nor kills are measured.
+	// Only is a part of the names of the loads to measure, or several parts with "|"
+	// between them; "" measures all. With it, neither overload nor kills are measured.
 	Only string
 	// Step is told what begins; may be nil.
 	Step func(string)
@@ -259,18 +259,22 @@ func (b *bencher) run(ctx context.Context, l *load) (round, error) {
 
 func (b *bencher) measure(ctx context.Context, etcd *peer, report *Report) error {
 	all := append(b.loads(etcd), b.quietLoads()...)
-	var loads []*load
+	var loads, warm []*load
 	var names []string
 	for _, l := range all {
-		if strings.Contains(l.name, b.config.Only) {
+		chosen := slices.ContainsFunc(strings.Split(b.config.Only, "|"), func(part string) bool { return strings.Contains(l.name, part) })
+		if chosen {
 			loads = append(loads, l)
+		}
+		if chosen || l.name == nameUnary || l.name == nameMix { // these two make the items that are read
+			warm = append(warm, l)
 		}
 		names = append(names, l.name)
 	}
 	if len(loads) == 0 {
 		return fmt.Errorf("no load has %q in its name; there are: %s", b.config.Only, strings.Join(slices.Compact(names), "; "))
 	}
-	if err := b.warmUp(ctx, all); err != nil {
+	if err := b.warmUp(ctx, warm); err != nil {
 		return err
 	}
 	for n := range b.config.Rounds {

@@ -55,7 +55,7 @@ three nodes of etcd run beside them and are loaded in turn.`,
 	flags.IntVar(&config.Rounds, "rounds", 5, "how often everything is measured, in turn")
 	flags.DurationVar(&config.Round, "round", 2*time.Second, "how long one measurement lasts")
 	flags.IntVar(&config.Kills, "kills", 10, "how often the leader is killed")
-	flags.StringVar(&config.Only, "only", "", "measure only the loads with this in their names, and neither overload nor kills (`text`)")
+	flags.StringVar(&config.Only, "only", "", "measure only the loads with this in their names ('a|b' for either), and neither overload nor kills (`text`)")
 	flags.BoolVar(&quick, "quick", false, "a short form that shows that everything runs, not how fast")
 	flags.StringVar(&config.Etcd, "etcd", "", "also measure etcd, in turn, by this program of scripts/etcd (`file`)")
 	flags.String("plain", "", "")
