@@ -187,3 +187,29 @@ func TestAnUploadOfSeveralPartiesDoesNotHoldItselfBack(t *testing.T) {
 		}
 	})
 }
+
+func TestHeldWritesLeaveRaftIdleMostOfTheTime(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
+		s, c := New(RateDefault, 8192), streamOf(1)
+		var mu sync.Mutex
+		begun := map[time.Time]bool{}
+		const commit = 3 * time.Millisecond // longer than one event takes of a share
+		bulk := load{100, func(ctx context.Context) error {
+			done, err := s.Write(ctx, c, 1)
+			if err == nil {
+				mu.Lock()
+				begun[time.Now()] = true
+				mu.Unlock()
+				<-time.After(commit)
+				done()
+			}
+			return err
+		}}
+		start := time.Now()
+		s.Recorded(ledger.PartyID{99}, ledger.EventID{}, 1)
+		near(t, "the flood", together(bulk, elsewhere(s))[0], RateDefault)
+		if busy := time.Duration(len(begun)) * commit; busy > time.Since(start)/4 {
+			t.Errorf("its writes were on their way for %v of %v", busy, time.Since(start))
+		}
+	})
+}

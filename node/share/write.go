@@ -76,7 +76,7 @@ func (s *Shares) arrive(c Client, events int) (w *writer, begun bool, err error)
 // begin opens a write, or says how long to wait at most before the next try. The caller
 // holds mu.
 func (s *Shares) begin(c Client, w *writer, events int, now time.Time) time.Duration {
-	if w.open >= openMax || w.open > 0 && s.open >= s.crowded && w.open >= s.crowded/s.busy {
+	if s.full(w) {
 		return burst
 	}
 	// One event after the other is no bulk work, however fast the answers come.
@@ -96,6 +96,11 @@ func (s *Shares) begin(c Client, w *writer, events int, now time.Time) time.Dura
 	return 0
 }
 
+// full tells whether a writer has all the open writes that it may have. The caller holds mu.
+func (s *Shares) full(w *writer) bool {
+	return w.open >= openMax || w.open > 0 && s.open >= s.crowded && w.open >= s.crowded/s.busy
+}
+
 func (s *Shares) wait(ctx context.Context, c Client, w *writer, events int) error {
 	defer func() {
 		s.mu.Lock()
@@ -110,6 +115,11 @@ func (s *Shares) wait(ctx context.Context, c Client, w *writer, events int) erro
 	}
 	for {
 		s.mu.Lock()
+		// Who waits for its share is not woken when a write ends: each would let the next one go, singly.
+		var freed <-chan struct{}
+		if s.full(w) {
+			freed = w.freed
+		}
 		pause := s.begin(c, w, events, time.Now())
 		s.mu.Unlock()
 		if pause == 0 {
@@ -117,7 +127,7 @@ func (s *Shares) wait(ctx context.Context, c Client, w *writer, events int) erro
 		}
 		select {
 		case <-time.After(pause):
-		case <-w.freed:
+		case <-freed:
 		case <-ctx.Done():
 			return ctx.Err()
 		}
