@@ -199,6 +199,12 @@ func (c cosignCalls) Cosign(ctx context.Context, node string, note []byte) (*cus
 	return c.Client.Cosign(ctx, node, note, r.Applied())
 }
 
+func (c cosignCalls) PrepareCosign(ctx context.Context, node string, size uint64) {
+	if r := c.own.node.Replica(); r != nil {
+		c.Client.PrepareCosign(ctx, node, size, r.Applied())
+	}
+}
+
 func (c cosignCalls) Finalize(ctx context.Context, leader string, size uint64) error {
 	entry, err := c.Client.Finalize(ctx, leader, size)
 	if err == nil {

@@ -25,6 +25,25 @@ func (s *Cosigner) Cosign(ctx context.Context, caller string, raw []byte) *custo
 	return response
 }
 
+// PrepareCosign stores this node's own head of a size that the leader is about to ask for,
+// so that the two do not wait for their disks one after the other. It signs nothing, and
+// passes over whatever Cosign would refuse or wait for.
+func (s *Cosigner) PrepareCosign(caller string, size uint64) {
+	if applied, _ := s.ledger.Head(); s.ledger.Live() != nil || s.ledger.Leader() != caller || size > applied || size <= s.finalSize() {
+		return
+	}
+	if _, err := s.signers(); err != nil || s.mayRecall(size) != nil {
+		return
+	}
+	root, err := s.ledger.RootAt(size)
+	if err != nil {
+		return
+	}
+	s.signing.Lock()
+	defer s.signing.Unlock()
+	_ = s.record(size, root) // Cosign tries again
+}
+
 func (s *Cosigner) answer(ctx context.Context, caller string, raw []byte) (lines []checkpoint.Signature, refusal string, err error) {
 	if err := s.ledger.Live(); err != nil {
 		return nil, CatchingUp, err

@@ -126,6 +126,8 @@ type Ledger interface {
 // Peers calls the other nodes.
 type Peers interface {
 	Cosign(ctx context.Context, node string, note []byte) (*custodyv1.CosignResponse, error)
+	// PrepareCosign may fail unseen.
+	PrepareCosign(ctx context.Context, node string, size uint64)
 	// Finalize has the leader call Want, and returns when the size is final there.
 	Finalize(ctx context.Context, leader string, size uint64) error
 	Heads(ctx context.Context, node string) (*custodyv1.HeadsResponse, error)

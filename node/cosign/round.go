@@ -48,6 +48,11 @@ func (s *Cosigner) round(size uint64, root merkle.Hash, patience time.Duration) 
 	if err != nil {
 		return err
 	}
+	if patience == 0 {
+		for _, node := range s.quickest {
+			s.running.Go(func() { s.peers.PrepareCosign(ctx, node, size) })
+		}
+	}
 	own, err := s.sign(size, root)
 	if err != nil {
 		return err

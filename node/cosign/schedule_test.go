@@ -1,6 +1,7 @@
 package cosign
 
 import (
+	"bytes"
 	"math"
 	"testing"
 	"time"
@@ -80,6 +81,26 @@ func TestFollowerRemembersWhoSigned(t *testing.T) {
 		untilFinal(t, follower, 3)
 		if yours := follower.cosigner.Heads(gone.id).Yours; yours == nil || parsed(yours).Size != 2 {
 			t.Errorf("it signed size 2, and is told %q", yours)
+		}
+	})
+}
+
+func TestOnlyTheLeaderHasANodePrepareItsOwnHead(t *testing.T) {
+	inFinalWorld(t, func(t *testing.T, w *world) {
+		follower := w.nodes[1]
+		w.grow(follower)
+		own := follower.cosigner.OwnNote()
+		for _, c := range []struct {
+			caller       string
+			size, stored uint64
+		}{{"node-2", 2, 1}, {"node-0", 0, 1}, {"node-0", 3, 1}, {"node-0", math.MaxUint64, 1}, {"node-0", 2, 2}, {"node-0", 1, 2}} {
+			follower.cosigner.PrepareCosign(c.caller, c.size)
+			if _, signed := follower.state(); signed.Size != c.stored || signed.Root != rootAt(t, follower, c.stored) {
+				t.Errorf("%s announced size %d: stored is %v, expected its own head of size %d", c.caller, c.size, signed, c.stored)
+			}
+		}
+		if !bytes.Equal(follower.cosigner.OwnNote(), own) {
+			t.Error("it signed without being asked")
 		}
 	})
 }

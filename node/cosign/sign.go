@@ -29,21 +29,28 @@ func (s *Cosigner) sign(size uint64, root merkle.Hash, beside ...checkpoint.Sign
 	}
 	s.signing.Lock()
 	defer s.signing.Unlock()
-	if last, ok := s.ledger.SignedHead(); ok && size < last.Size {
-		return nil, fmt.Errorf("%w: %d, this one has %d", errHeadOld, last.Size, size)
-	}
-	// A clock that was set back must not make a larger head look older than a
-	// smaller one: that is what convicts a node which went back.
-	at, err := s.ledger.SignHead(size, root, max(s.signedAt, uint64(max(0, s.clock().Unix()))))
-	if err != nil {
+	if err := s.record(size, root); err != nil {
 		return nil, err
 	}
-	s.signedAt = at
 	var lines []checkpoint.Signature
 	for _, keys := range slices.Backward(signers) { // the own note is that of the first
 		lines = append(s.lines(keys, size, root, beside), lines...)
 	}
 	return lines, nil
+}
+
+// record stores a head as the last one signed. The caller holds signing.
+func (s *Cosigner) record(size uint64, root merkle.Hash) error {
+	if last, ok := s.ledger.SignedHead(); ok && size < last.Size {
+		return fmt.Errorf("%w: %d, this one has %d", errHeadOld, last.Size, size)
+	}
+	// A clock that was set back must not make a larger head look older than a
+	// smaller one: that is what convicts a node which went back.
+	at, err := s.ledger.SignHead(size, root, max(s.signedAt, uint64(max(0, s.clock().Unix()))))
+	if err == nil {
+		s.signedAt = at
+	}
+	return err
 }
 
 // lines makes the two signatures and the own note. The caller holds signing and

@@ -473,6 +473,12 @@ func (c calls) Cosign(ctx context.Context, node string, note []byte) (*custodyv1
 	return to.cosigner.Cosign(ctx, c.from.id, note), nil
 }
 
+func (c calls) PrepareCosign(_ context.Context, node string, size uint64) {
+	if to, err := c.reach(node); err == nil {
+		to.cosigner.PrepareCosign(c.from.id, size)
+	}
+}
+
 func (c calls) Finalize(ctx context.Context, leader string, size uint64) error {
 	to, err := c.reach(leader)
 	if err != nil {

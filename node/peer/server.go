@@ -59,6 +59,8 @@ type Backend interface {
 type Witness interface {
 	// Cosign answers a leader that asks for signatures under its head.
 	Cosign(ctx context.Context, caller string, note []byte) *custodyv1.CosignResponse
+	// PrepareCosign is told by a leader which size it is about to ask for.
+	PrepareCosign(caller string, size uint64)
 	// Heads gives this node's time and the heads that it knows.
 	Heads(caller string) *custodyv1.HeadsResponse
 	// Addresses notes where the caller says that it is reached, and gives where the

@@ -33,6 +33,17 @@ func (c *calls) Cosign(ctx context.Context, request *custodyv1.CosignRequest) (*
 	return c.witness.Cosign(ctx, caller, request.Note), nil
 }
 
+// PrepareCosign implements PeerService.
+func (c *calls) PrepareCosign(ctx context.Context, request *custodyv1.PrepareCosignRequest) (*custodyv1.PrepareCosignResponse, error) {
+	caller, ok := callerOf(ctx)
+	if !ok {
+		return nil, errUnknownCaller()
+	}
+	c.backend.Committed(ctx, caller, consensus.EntryID{Index: request.RaftIndex, Term: request.RaftTerm})
+	c.witness.PrepareCosign(caller, request.Size)
+	return &custodyv1.PrepareCosignResponse{}, nil
+}
+
 // Finalize implements PeerService.
 func (c *calls) Finalize(ctx context.Context, request *custodyv1.FinalizeRequest) (*custodyv1.FinalizeResponse, error) {
 	entry, err := c.backend.Finalize(ctx, request.Size)
@@ -82,6 +93,13 @@ func (c *Client) Cosign(ctx context.Context, node string, note []byte, applied c
 		return nil, err
 	}
 	return service.Cosign(ctx, &custodyv1.CosignRequest{Note: note, RaftIndex: applied.Index, RaftTerm: applied.Term})
+}
+
+// PrepareCosign tells a node what Cosign is about to ask. Older nodes do not know the call.
+func (c *Client) PrepareCosign(ctx context.Context, node string, size uint64, applied consensus.EntryID) {
+	if service, err := c.service(node); err == nil {
+		_, _ = service.PrepareCosign(ctx, &custodyv1.PrepareCosignRequest{Size: size, RaftIndex: applied.Index, RaftTerm: applied.Term})
+	}
 }
 
 // Finalize asks the leader to make a size final now, and gives a raft entry by which it is.

@@ -20,6 +20,8 @@ import (
 // echo answers with what it was asked.
 type echo struct{ proposals int }
 
+func (echo) PrepareCosign(string, uint64) {}
+
 func (echo) Cosign(_ context.Context, caller string, note []byte) *custodyv1.CosignResponse {
 	return &custodyv1.CosignResponse{Refusal: caller, Own: note}
 }

@@ -122,6 +122,13 @@ func (p peers) Cosign(ctx context.Context, node string, note []byte) (*custodyv1
 	})
 }
 
+func (p peers) PrepareCosign(ctx context.Context, node string, size uint64) {
+	_, _ = call(ctx, p.from, node, func(_ context.Context, to *process) (any, error) {
+		to.cosigner.PrepareCosign(p.from.name, size)
+		return nil, nil
+	})
+}
+
 func (p peers) Heads(ctx context.Context, node string) (*custodyv1.HeadsResponse, error) {
 	return call(ctx, p.from, node, func(_ context.Context, to *process) (*custodyv1.HeadsResponse, error) {
 		return to.cosigner.Heads(p.from.name), nil

@@ -586,6 +586,103 @@ func (x *CosignRequest) GetRaftTerm() uint64 {
 	return 0
 }
 
+type PrepareCosignRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Size  uint64                 `protobuf:"varint,1,opt,name=size,proto3" json:"size,omitempty"`
+	// As in CosignRequest.
+	RaftIndex     uint64 `protobuf:"varint,2,opt,name=raft_index,json=raftIndex,proto3" json:"raft_index,omitempty"`
+	RaftTerm      uint64 `protobuf:"varint,3,opt,name=raft_term,json=raftTerm,proto3" json:"raft_term,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PrepareCosignRequest) Reset() {
+	*x = PrepareCosignRequest{}
+	mi := &file_custody_v1_peer_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PrepareCosignRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PrepareCosignRequest) ProtoMessage() {}
+
+func (x *PrepareCosignRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_peer_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PrepareCosignRequest.ProtoReflect.Descriptor instead.
+func (*PrepareCosignRequest) Descriptor() ([]byte, []int) {
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *PrepareCosignRequest) GetSize() uint64 {
+	if x != nil {
+		return x.Size
+	}
+	return 0
+}
+
+func (x *PrepareCosignRequest) GetRaftIndex() uint64 {
+	if x != nil {
+		return x.RaftIndex
+	}
+	return 0
+}
+
+func (x *PrepareCosignRequest) GetRaftTerm() uint64 {
+	if x != nil {
+		return x.RaftTerm
+	}
+	return 0
+}
+
+type PrepareCosignResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PrepareCosignResponse) Reset() {
+	*x = PrepareCosignResponse{}
+	mi := &file_custody_v1_peer_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PrepareCosignResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PrepareCosignResponse) ProtoMessage() {}
+
+func (x *PrepareCosignResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_peer_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PrepareCosignResponse.ProtoReflect.Descriptor instead.
+func (*PrepareCosignResponse) Descriptor() ([]byte, []int) {
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{12}
+}
+
 type CosignResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The log signature and cosignature lines of the answering node; empty if it refused.
@@ -601,7 +698,7 @@ type CosignResponse struct {
 
 func (x *CosignResponse) Reset() {
 	*x = CosignResponse{}
-	mi := &file_custody_v1_peer_proto_msgTypes[11]
+	mi := &file_custody_v1_peer_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -613,7 +710,7 @@ func (x *CosignResponse) String() string {
 func (*CosignResponse) ProtoMessage() {}
 
 func (x *CosignResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[11]
+	mi := &file_custody_v1_peer_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -626,7 +723,7 @@ func (x *CosignResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CosignResponse.ProtoReflect.Descriptor instead.
 func (*CosignResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{11}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *CosignResponse) GetLines() []byte {
@@ -659,7 +756,7 @@ type FinalizeRequest struct {
 
 func (x *FinalizeRequest) Reset() {
 	*x = FinalizeRequest{}
-	mi := &file_custody_v1_peer_proto_msgTypes[12]
+	mi := &file_custody_v1_peer_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -671,7 +768,7 @@ func (x *FinalizeRequest) String() string {
 func (*FinalizeRequest) ProtoMessage() {}
 
 func (x *FinalizeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[12]
+	mi := &file_custody_v1_peer_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -684,7 +781,7 @@ func (x *FinalizeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FinalizeRequest.ProtoReflect.Descriptor instead.
 func (*FinalizeRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{12}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *FinalizeRequest) GetSize() uint64 {
@@ -705,7 +802,7 @@ type FinalizeResponse struct {
 
 func (x *FinalizeResponse) Reset() {
 	*x = FinalizeResponse{}
-	mi := &file_custody_v1_peer_proto_msgTypes[13]
+	mi := &file_custody_v1_peer_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -717,7 +814,7 @@ func (x *FinalizeResponse) String() string {
 func (*FinalizeResponse) ProtoMessage() {}
 
 func (x *FinalizeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[13]
+	mi := &file_custody_v1_peer_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -730,7 +827,7 @@ func (x *FinalizeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FinalizeResponse.ProtoReflect.Descriptor instead.
 func (*FinalizeResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{13}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *FinalizeResponse) GetRaftIndex() uint64 {
@@ -755,7 +852,7 @@ type HeadsRequest struct {
 
 func (x *HeadsRequest) Reset() {
 	*x = HeadsRequest{}
-	mi := &file_custody_v1_peer_proto_msgTypes[14]
+	mi := &file_custody_v1_peer_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -767,7 +864,7 @@ func (x *HeadsRequest) String() string {
 func (*HeadsRequest) ProtoMessage() {}
 
 func (x *HeadsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[14]
+	mi := &file_custody_v1_peer_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -780,7 +877,7 @@ func (x *HeadsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadsRequest.ProtoReflect.Descriptor instead.
 func (*HeadsRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{14}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{16}
 }
 
 type HeadsResponse struct {
@@ -798,7 +895,7 @@ type HeadsResponse struct {
 
 func (x *HeadsResponse) Reset() {
 	*x = HeadsResponse{}
-	mi := &file_custody_v1_peer_proto_msgTypes[15]
+	mi := &file_custody_v1_peer_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -810,7 +907,7 @@ func (x *HeadsResponse) String() string {
 func (*HeadsResponse) ProtoMessage() {}
 
 func (x *HeadsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[15]
+	mi := &file_custody_v1_peer_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -823,7 +920,7 @@ func (x *HeadsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadsResponse.ProtoReflect.Descriptor instead.
 func (*HeadsResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{15}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *HeadsResponse) GetNowMs() uint64 {
@@ -864,7 +961,7 @@ type AddressesRequest struct {
 
 func (x *AddressesRequest) Reset() {
 	*x = AddressesRequest{}
-	mi := &file_custody_v1_peer_proto_msgTypes[16]
+	mi := &file_custody_v1_peer_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -876,7 +973,7 @@ func (x *AddressesRequest) String() string {
 func (*AddressesRequest) ProtoMessage() {}
 
 func (x *AddressesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[16]
+	mi := &file_custody_v1_peer_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -889,7 +986,7 @@ func (x *AddressesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddressesRequest.ProtoReflect.Descriptor instead.
 func (*AddressesRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{16}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *AddressesRequest) GetOwn() *NodeAddress {
@@ -910,7 +1007,7 @@ type AddressesResponse struct {
 
 func (x *AddressesResponse) Reset() {
 	*x = AddressesResponse{}
-	mi := &file_custody_v1_peer_proto_msgTypes[17]
+	mi := &file_custody_v1_peer_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -922,7 +1019,7 @@ func (x *AddressesResponse) String() string {
 func (*AddressesResponse) ProtoMessage() {}
 
 func (x *AddressesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[17]
+	mi := &file_custody_v1_peer_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -935,7 +1032,7 @@ func (x *AddressesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddressesResponse.ProtoReflect.Descriptor instead.
 func (*AddressesResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{17}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *AddressesResponse) GetKnown() []*NodeAddress {
@@ -958,7 +1055,7 @@ type NodeAddress struct {
 
 func (x *NodeAddress) Reset() {
 	*x = NodeAddress{}
-	mi := &file_custody_v1_peer_proto_msgTypes[18]
+	mi := &file_custody_v1_peer_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -970,7 +1067,7 @@ func (x *NodeAddress) String() string {
 func (*NodeAddress) ProtoMessage() {}
 
 func (x *NodeAddress) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[18]
+	mi := &file_custody_v1_peer_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -983,7 +1080,7 @@ func (x *NodeAddress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeAddress.ProtoReflect.Descriptor instead.
 func (*NodeAddress) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{18}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *NodeAddress) GetNodeId() string {
@@ -1025,7 +1122,7 @@ type ProposalsRequest struct {
 
 func (x *ProposalsRequest) Reset() {
 	*x = ProposalsRequest{}
-	mi := &file_custody_v1_peer_proto_msgTypes[19]
+	mi := &file_custody_v1_peer_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1037,7 +1134,7 @@ func (x *ProposalsRequest) String() string {
 func (*ProposalsRequest) ProtoMessage() {}
 
 func (x *ProposalsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[19]
+	mi := &file_custody_v1_peer_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1050,7 +1147,7 @@ func (x *ProposalsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProposalsRequest.ProtoReflect.Descriptor instead.
 func (*ProposalsRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{19}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ProposalsRequest) GetNodeId() string {
@@ -1083,7 +1180,7 @@ type ProposalsResponse struct {
 
 func (x *ProposalsResponse) Reset() {
 	*x = ProposalsResponse{}
-	mi := &file_custody_v1_peer_proto_msgTypes[20]
+	mi := &file_custody_v1_peer_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1095,7 +1192,7 @@ func (x *ProposalsResponse) String() string {
 func (*ProposalsResponse) ProtoMessage() {}
 
 func (x *ProposalsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[20]
+	mi := &file_custody_v1_peer_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1108,7 +1205,7 @@ func (x *ProposalsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProposalsResponse.ProtoReflect.Descriptor instead.
 func (*ProposalsResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{20}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ProposalsResponse) GetProposals() []*SignedProposal {
@@ -1129,7 +1226,7 @@ type SignedProposal struct {
 
 func (x *SignedProposal) Reset() {
 	*x = SignedProposal{}
-	mi := &file_custody_v1_peer_proto_msgTypes[21]
+	mi := &file_custody_v1_peer_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1141,7 +1238,7 @@ func (x *SignedProposal) String() string {
 func (*SignedProposal) ProtoMessage() {}
 
 func (x *SignedProposal) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[21]
+	mi := &file_custody_v1_peer_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1154,7 +1251,7 @@ func (x *SignedProposal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedProposal.ProtoReflect.Descriptor instead.
 func (*SignedProposal) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{21}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *SignedProposal) GetPayload() []byte {
@@ -1185,7 +1282,7 @@ type StateRequest struct {
 
 func (x *StateRequest) Reset() {
 	*x = StateRequest{}
-	mi := &file_custody_v1_peer_proto_msgTypes[22]
+	mi := &file_custody_v1_peer_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1197,7 +1294,7 @@ func (x *StateRequest) String() string {
 func (*StateRequest) ProtoMessage() {}
 
 func (x *StateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[22]
+	mi := &file_custody_v1_peer_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1210,7 +1307,7 @@ func (x *StateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateRequest.ProtoReflect.Descriptor instead.
 func (*StateRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{22}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *StateRequest) GetSize() uint64 {
@@ -1270,7 +1367,7 @@ type StatesRequest struct {
 
 func (x *StatesRequest) Reset() {
 	*x = StatesRequest{}
-	mi := &file_custody_v1_peer_proto_msgTypes[23]
+	mi := &file_custody_v1_peer_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1282,7 +1379,7 @@ func (x *StatesRequest) String() string {
 func (*StatesRequest) ProtoMessage() {}
 
 func (x *StatesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[23]
+	mi := &file_custody_v1_peer_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1295,7 +1392,7 @@ func (x *StatesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatesRequest.ProtoReflect.Descriptor instead.
 func (*StatesRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{23}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *StatesRequest) GetRequests() []*StateRequest {
@@ -1314,7 +1411,7 @@ type StatesResponse struct {
 
 func (x *StatesResponse) Reset() {
 	*x = StatesResponse{}
-	mi := &file_custody_v1_peer_proto_msgTypes[24]
+	mi := &file_custody_v1_peer_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1326,7 +1423,7 @@ func (x *StatesResponse) String() string {
 func (*StatesResponse) ProtoMessage() {}
 
 func (x *StatesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[24]
+	mi := &file_custody_v1_peer_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1339,7 +1436,7 @@ func (x *StatesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatesResponse.ProtoReflect.Descriptor instead.
 func (*StatesResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{24}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *StatesResponse) GetResponses() []*StateResponse {
@@ -1359,7 +1456,7 @@ type StateResponse struct {
 
 func (x *StateResponse) Reset() {
 	*x = StateResponse{}
-	mi := &file_custody_v1_peer_proto_msgTypes[25]
+	mi := &file_custody_v1_peer_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1371,7 +1468,7 @@ func (x *StateResponse) String() string {
 func (*StateResponse) ProtoMessage() {}
 
 func (x *StateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[25]
+	mi := &file_custody_v1_peer_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1384,7 +1481,7 @@ func (x *StateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateResponse.ProtoReflect.Descriptor instead.
 func (*StateResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{25}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *StateResponse) GetPayload() []byte {
@@ -1443,7 +1540,13 @@ const file_custody_v1_peer_proto_rawDesc = "" +
 	"\x04note\x18\x01 \x01(\fR\x04note\x12\x1d\n" +
 	"\n" +
 	"raft_index\x18\x02 \x01(\x04R\traftIndex\x12\x1b\n" +
-	"\traft_term\x18\x03 \x01(\x04R\braftTerm\"R\n" +
+	"\traft_term\x18\x03 \x01(\x04R\braftTerm\"f\n" +
+	"\x14PrepareCosignRequest\x12\x12\n" +
+	"\x04size\x18\x01 \x01(\x04R\x04size\x12\x1d\n" +
+	"\n" +
+	"raft_index\x18\x02 \x01(\x04R\traftIndex\x12\x1b\n" +
+	"\traft_term\x18\x03 \x01(\x04R\braftTerm\"\x17\n" +
+	"\x15PrepareCosignResponse\"R\n" +
 	"\x0eCosignResponse\x12\x14\n" +
 	"\x05lines\x18\x01 \x01(\fR\x05lines\x12\x18\n" +
 	"\arefusal\x18\x02 \x01(\tR\arefusal\x12\x10\n" +
@@ -1489,12 +1592,13 @@ const file_custody_v1_peer_proto_rawDesc = "" +
 	"\tresponses\x18\x01 \x03(\v2\x19.custody.v1.StateResponseR\tresponses\"G\n" +
 	"\rStateResponse\x12\x18\n" +
 	"\apayload\x18\x01 \x01(\fR\apayload\x12\x1c\n" +
-	"\tsignature\x18\x02 \x01(\fR\tsignature2\x8b\x06\n" +
+	"\tsignature\x18\x02 \x01(\fR\tsignature2\xe1\x06\n" +
 	"\vPeerService\x12F\n" +
 	"\aPropose\x12\x1a.custody.v1.ProposeRequest\x1a\x1b.custody.v1.ProposeResponse(\x010\x01\x12H\n" +
 	"\tReadIndex\x12\x1c.custody.v1.ReadIndexRequest\x1a\x1d.custody.v1.ReadIndexResponse\x12P\n" +
 	"\vPeerEntries\x12\x1e.custody.v1.PeerEntriesRequest\x1a\x1f.custody.v1.PeerEntriesResponse0\x01\x12?\n" +
-	"\x06Cosign\x12\x19.custody.v1.CosignRequest\x1a\x1a.custody.v1.CosignResponse\x12E\n" +
+	"\x06Cosign\x12\x19.custody.v1.CosignRequest\x1a\x1a.custody.v1.CosignResponse\x12T\n" +
+	"\rPrepareCosign\x12 .custody.v1.PrepareCosignRequest\x1a!.custody.v1.PrepareCosignResponse\x12E\n" +
 	"\bFinalize\x12\x1b.custody.v1.FinalizeRequest\x1a\x1c.custody.v1.FinalizeResponse\x12<\n" +
 	"\x05Heads\x12\x18.custody.v1.HeadsRequest\x1a\x19.custody.v1.HeadsResponse\x12H\n" +
 	"\tProposals\x12\x1c.custody.v1.ProposalsRequest\x1a\x1d.custody.v1.ProposalsResponse\x12<\n" +
@@ -1515,75 +1619,79 @@ func file_custody_v1_peer_proto_rawDescGZIP() []byte {
 	return file_custody_v1_peer_proto_rawDescData
 }
 
-var file_custody_v1_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
+var file_custody_v1_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 28)
 var file_custody_v1_peer_proto_goTypes = []any{
-	(*Submission)(nil),          // 0: custody.v1.Submission
-	(*ProposeRequest)(nil),      // 1: custody.v1.ProposeRequest
-	(*ProposeResponse)(nil),     // 2: custody.v1.ProposeResponse
-	(*ReadIndexRequest)(nil),    // 3: custody.v1.ReadIndexRequest
-	(*ReadIndexResponse)(nil),   // 4: custody.v1.ReadIndexResponse
-	(*PeerEntriesRequest)(nil),  // 5: custody.v1.PeerEntriesRequest
-	(*PeerEntriesResponse)(nil), // 6: custody.v1.PeerEntriesResponse
-	(*PeerEntry)(nil),           // 7: custody.v1.PeerEntry
-	(*RejoinRequest)(nil),       // 8: custody.v1.RejoinRequest
-	(*RejoinResponse)(nil),      // 9: custody.v1.RejoinResponse
-	(*CosignRequest)(nil),       // 10: custody.v1.CosignRequest
-	(*CosignResponse)(nil),      // 11: custody.v1.CosignResponse
-	(*FinalizeRequest)(nil),     // 12: custody.v1.FinalizeRequest
-	(*FinalizeResponse)(nil),    // 13: custody.v1.FinalizeResponse
-	(*HeadsRequest)(nil),        // 14: custody.v1.HeadsRequest
-	(*HeadsResponse)(nil),       // 15: custody.v1.HeadsResponse
-	(*AddressesRequest)(nil),    // 16: custody.v1.AddressesRequest
-	(*AddressesResponse)(nil),   // 17: custody.v1.AddressesResponse
-	(*NodeAddress)(nil),         // 18: custody.v1.NodeAddress
-	(*ProposalsRequest)(nil),    // 19: custody.v1.ProposalsRequest
-	(*ProposalsResponse)(nil),   // 20: custody.v1.ProposalsResponse
-	(*SignedProposal)(nil),      // 21: custody.v1.SignedProposal
-	(*StateRequest)(nil),        // 22: custody.v1.StateRequest
-	(*StatesRequest)(nil),       // 23: custody.v1.StatesRequest
-	(*StatesResponse)(nil),      // 24: custody.v1.StatesResponse
-	(*StateResponse)(nil),       // 25: custody.v1.StateResponse
-	(*AppendRequest)(nil),       // 26: custody.v1.AppendRequest
-	(*Receipt)(nil),             // 27: custody.v1.Receipt
-	(*Failure)(nil),             // 28: custody.v1.Failure
-	(*Opening)(nil),             // 29: custody.v1.Opening
+	(*Submission)(nil),            // 0: custody.v1.Submission
+	(*ProposeRequest)(nil),        // 1: custody.v1.ProposeRequest
+	(*ProposeResponse)(nil),       // 2: custody.v1.ProposeResponse
+	(*ReadIndexRequest)(nil),      // 3: custody.v1.ReadIndexRequest
+	(*ReadIndexResponse)(nil),     // 4: custody.v1.ReadIndexResponse
+	(*PeerEntriesRequest)(nil),    // 5: custody.v1.PeerEntriesRequest
+	(*PeerEntriesResponse)(nil),   // 6: custody.v1.PeerEntriesResponse
+	(*PeerEntry)(nil),             // 7: custody.v1.PeerEntry
+	(*RejoinRequest)(nil),         // 8: custody.v1.RejoinRequest
+	(*RejoinResponse)(nil),        // 9: custody.v1.RejoinResponse
+	(*CosignRequest)(nil),         // 10: custody.v1.CosignRequest
+	(*PrepareCosignRequest)(nil),  // 11: custody.v1.PrepareCosignRequest
+	(*PrepareCosignResponse)(nil), // 12: custody.v1.PrepareCosignResponse
+	(*CosignResponse)(nil),        // 13: custody.v1.CosignResponse
+	(*FinalizeRequest)(nil),       // 14: custody.v1.FinalizeRequest
+	(*FinalizeResponse)(nil),      // 15: custody.v1.FinalizeResponse
+	(*HeadsRequest)(nil),          // 16: custody.v1.HeadsRequest
+	(*HeadsResponse)(nil),         // 17: custody.v1.HeadsResponse
+	(*AddressesRequest)(nil),      // 18: custody.v1.AddressesRequest
+	(*AddressesResponse)(nil),     // 19: custody.v1.AddressesResponse
+	(*NodeAddress)(nil),           // 20: custody.v1.NodeAddress
+	(*ProposalsRequest)(nil),      // 21: custody.v1.ProposalsRequest
+	(*ProposalsResponse)(nil),     // 22: custody.v1.ProposalsResponse
+	(*SignedProposal)(nil),        // 23: custody.v1.SignedProposal
+	(*StateRequest)(nil),          // 24: custody.v1.StateRequest
+	(*StatesRequest)(nil),         // 25: custody.v1.StatesRequest
+	(*StatesResponse)(nil),        // 26: custody.v1.StatesResponse
+	(*StateResponse)(nil),         // 27: custody.v1.StateResponse
+	(*AppendRequest)(nil),         // 28: custody.v1.AppendRequest
+	(*Receipt)(nil),               // 29: custody.v1.Receipt
+	(*Failure)(nil),               // 30: custody.v1.Failure
+	(*Opening)(nil),               // 31: custody.v1.Opening
 }
 var file_custody_v1_peer_proto_depIdxs = []int32{
-	26, // 0: custody.v1.Submission.events:type_name -> custody.v1.AppendRequest
+	28, // 0: custody.v1.Submission.events:type_name -> custody.v1.AppendRequest
 	0,  // 1: custody.v1.ProposeRequest.submission:type_name -> custody.v1.Submission
-	27, // 2: custody.v1.ProposeResponse.receipts:type_name -> custody.v1.Receipt
-	28, // 3: custody.v1.ProposeResponse.failure:type_name -> custody.v1.Failure
+	29, // 2: custody.v1.ProposeResponse.receipts:type_name -> custody.v1.Receipt
+	30, // 3: custody.v1.ProposeResponse.failure:type_name -> custody.v1.Failure
 	7,  // 4: custody.v1.PeerEntriesResponse.entries:type_name -> custody.v1.PeerEntry
-	29, // 5: custody.v1.PeerEntry.openings:type_name -> custody.v1.Opening
-	18, // 6: custody.v1.AddressesRequest.own:type_name -> custody.v1.NodeAddress
-	18, // 7: custody.v1.AddressesResponse.known:type_name -> custody.v1.NodeAddress
-	21, // 8: custody.v1.ProposalsResponse.proposals:type_name -> custody.v1.SignedProposal
-	22, // 9: custody.v1.StatesRequest.requests:type_name -> custody.v1.StateRequest
-	25, // 10: custody.v1.StatesResponse.responses:type_name -> custody.v1.StateResponse
+	31, // 5: custody.v1.PeerEntry.openings:type_name -> custody.v1.Opening
+	20, // 6: custody.v1.AddressesRequest.own:type_name -> custody.v1.NodeAddress
+	20, // 7: custody.v1.AddressesResponse.known:type_name -> custody.v1.NodeAddress
+	23, // 8: custody.v1.ProposalsResponse.proposals:type_name -> custody.v1.SignedProposal
+	24, // 9: custody.v1.StatesRequest.requests:type_name -> custody.v1.StateRequest
+	27, // 10: custody.v1.StatesResponse.responses:type_name -> custody.v1.StateResponse
 	1,  // 11: custody.v1.PeerService.Propose:input_type -> custody.v1.ProposeRequest
 	3,  // 12: custody.v1.PeerService.ReadIndex:input_type -> custody.v1.ReadIndexRequest
 	5,  // 13: custody.v1.PeerService.PeerEntries:input_type -> custody.v1.PeerEntriesRequest
 	10, // 14: custody.v1.PeerService.Cosign:input_type -> custody.v1.CosignRequest
-	12, // 15: custody.v1.PeerService.Finalize:input_type -> custody.v1.FinalizeRequest
-	14, // 16: custody.v1.PeerService.Heads:input_type -> custody.v1.HeadsRequest
-	19, // 17: custody.v1.PeerService.Proposals:input_type -> custody.v1.ProposalsRequest
-	22, // 18: custody.v1.PeerService.State:input_type -> custody.v1.StateRequest
-	23, // 19: custody.v1.PeerService.States:input_type -> custody.v1.StatesRequest
-	16, // 20: custody.v1.PeerService.Addresses:input_type -> custody.v1.AddressesRequest
-	8,  // 21: custody.v1.PeerService.Rejoin:input_type -> custody.v1.RejoinRequest
-	2,  // 22: custody.v1.PeerService.Propose:output_type -> custody.v1.ProposeResponse
-	4,  // 23: custody.v1.PeerService.ReadIndex:output_type -> custody.v1.ReadIndexResponse
-	6,  // 24: custody.v1.PeerService.PeerEntries:output_type -> custody.v1.PeerEntriesResponse
-	11, // 25: custody.v1.PeerService.Cosign:output_type -> custody.v1.CosignResponse
-	13, // 26: custody.v1.PeerService.Finalize:output_type -> custody.v1.FinalizeResponse
-	15, // 27: custody.v1.PeerService.Heads:output_type -> custody.v1.HeadsResponse
-	20, // 28: custody.v1.PeerService.Proposals:output_type -> custody.v1.ProposalsResponse
-	25, // 29: custody.v1.PeerService.State:output_type -> custody.v1.StateResponse
-	24, // 30: custody.v1.PeerService.States:output_type -> custody.v1.StatesResponse
-	17, // 31: custody.v1.PeerService.Addresses:output_type -> custody.v1.AddressesResponse
-	9,  // 32: custody.v1.PeerService.Rejoin:output_type -> custody.v1.RejoinResponse
-	22, // [22:33] is the sub-list for method output_type
-	11, // [11:22] is the sub-list for method input_type
+	11, // 15: custody.v1.PeerService.PrepareCosign:input_type -> custody.v1.PrepareCosignRequest
+	14, // 16: custody.v1.PeerService.Finalize:input_type -> custody.v1.FinalizeRequest
+	16, // 17: custody.v1.PeerService.Heads:input_type -> custody.v1.HeadsRequest
+	21, // 18: custody.v1.PeerService.Proposals:input_type -> custody.v1.ProposalsRequest
+	24, // 19: custody.v1.PeerService.State:input_type -> custody.v1.StateRequest
+	25, // 20: custody.v1.PeerService.States:input_type -> custody.v1.StatesRequest
+	18, // 21: custody.v1.PeerService.Addresses:input_type -> custody.v1.AddressesRequest
+	8,  // 22: custody.v1.PeerService.Rejoin:input_type -> custody.v1.RejoinRequest
+	2,  // 23: custody.v1.PeerService.Propose:output_type -> custody.v1.ProposeResponse
+	4,  // 24: custody.v1.PeerService.ReadIndex:output_type -> custody.v1.ReadIndexResponse
+	6,  // 25: custody.v1.PeerService.PeerEntries:output_type -> custody.v1.PeerEntriesResponse
+	13, // 26: custody.v1.PeerService.Cosign:output_type -> custody.v1.CosignResponse
+	12, // 27: custody.v1.PeerService.PrepareCosign:output_type -> custody.v1.PrepareCosignResponse
+	15, // 28: custody.v1.PeerService.Finalize:output_type -> custody.v1.FinalizeResponse
+	17, // 29: custody.v1.PeerService.Heads:output_type -> custody.v1.HeadsResponse
+	22, // 30: custody.v1.PeerService.Proposals:output_type -> custody.v1.ProposalsResponse
+	27, // 31: custody.v1.PeerService.State:output_type -> custody.v1.StateResponse
+	26, // 32: custody.v1.PeerService.States:output_type -> custody.v1.StatesResponse
+	19, // 33: custody.v1.PeerService.Addresses:output_type -> custody.v1.AddressesResponse
+	9,  // 34: custody.v1.PeerService.Rejoin:output_type -> custody.v1.RejoinResponse
+	23, // [23:35] is the sub-list for method output_type
+	11, // [11:23] is the sub-list for method input_type
 	11, // [11:11] is the sub-list for extension type_name
 	11, // [11:11] is the sub-list for extension extendee
 	0,  // [0:11] is the sub-list for field type_name
@@ -1596,7 +1704,7 @@ func file_custody_v1_peer_proto_init() {
 	}
 	file_custody_v1_event_proto_init()
 	file_custody_v1_ledger_proto_init()
-	file_custody_v1_peer_proto_msgTypes[22].OneofWrappers = []any{
+	file_custody_v1_peer_proto_msgTypes[24].OneofWrappers = []any{
 		(*StateRequest_Item)(nil),
 		(*StateRequest_AbsentEvent)(nil),
 	}
@@ -1606,7 +1714,7 @@ func file_custody_v1_peer_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_peer_proto_rawDesc), len(file_custody_v1_peer_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   26,
+			NumMessages:   28,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -21,17 +21,18 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	PeerService_Propose_FullMethodName     = "/custody.v1.PeerService/Propose"
-	PeerService_ReadIndex_FullMethodName   = "/custody.v1.PeerService/ReadIndex"
-	PeerService_PeerEntries_FullMethodName = "/custody.v1.PeerService/PeerEntries"
-	PeerService_Cosign_FullMethodName      = "/custody.v1.PeerService/Cosign"
-	PeerService_Finalize_FullMethodName    = "/custody.v1.PeerService/Finalize"
-	PeerService_Heads_FullMethodName       = "/custody.v1.PeerService/Heads"
-	PeerService_Proposals_FullMethodName   = "/custody.v1.PeerService/Proposals"
-	PeerService_State_FullMethodName       = "/custody.v1.PeerService/State"
-	PeerService_States_FullMethodName      = "/custody.v1.PeerService/States"
-	PeerService_Addresses_FullMethodName   = "/custody.v1.PeerService/Addresses"
-	PeerService_Rejoin_FullMethodName      = "/custody.v1.PeerService/Rejoin"
+	PeerService_Propose_FullMethodName       = "/custody.v1.PeerService/Propose"
+	PeerService_ReadIndex_FullMethodName     = "/custody.v1.PeerService/ReadIndex"
+	PeerService_PeerEntries_FullMethodName   = "/custody.v1.PeerService/PeerEntries"
+	PeerService_Cosign_FullMethodName        = "/custody.v1.PeerService/Cosign"
+	PeerService_PrepareCosign_FullMethodName = "/custody.v1.PeerService/PrepareCosign"
+	PeerService_Finalize_FullMethodName      = "/custody.v1.PeerService/Finalize"
+	PeerService_Heads_FullMethodName         = "/custody.v1.PeerService/Heads"
+	PeerService_Proposals_FullMethodName     = "/custody.v1.PeerService/Proposals"
+	PeerService_State_FullMethodName         = "/custody.v1.PeerService/State"
+	PeerService_States_FullMethodName        = "/custody.v1.PeerService/States"
+	PeerService_Addresses_FullMethodName     = "/custody.v1.PeerService/Addresses"
+	PeerService_Rejoin_FullMethodName        = "/custody.v1.PeerService/Rejoin"
 )
 
 // PeerServiceClient is the client API for PeerService service.
@@ -48,6 +49,9 @@ type PeerServiceClient interface {
 	PeerEntries(ctx context.Context, in *PeerEntriesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[PeerEntriesResponse], error)
 	// Cosign asks a node to sign the head of the caller, the leader.
 	Cosign(ctx context.Context, in *CosignRequest, opts ...grpc.CallOption) (*CosignResponse, error)
+	// PrepareCosign tells a node that Cosign is about to ask for a size, so that it writes its
+	// head to disk while the leader does. Nothing depends on it.
+	PrepareCosign(ctx context.Context, in *PrepareCosignRequest, opts ...grpc.CallOption) (*PrepareCosignResponse, error)
 	// Finalize tells the leader that somebody waits for a size to be final, and is
 	// answered when it is.
 	Finalize(ctx context.Context, in *FinalizeRequest, opts ...grpc.CallOption) (*FinalizeResponse, error)
@@ -120,6 +124,16 @@ func (c *peerServiceClient) Cosign(ctx context.Context, in *CosignRequest, opts 
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(CosignResponse)
 	err := c.cc.Invoke(ctx, PeerService_Cosign_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *peerServiceClient) PrepareCosign(ctx context.Context, in *PrepareCosignRequest, opts ...grpc.CallOption) (*PrepareCosignResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(PrepareCosignResponse)
+	err := c.cc.Invoke(ctx, PeerService_PrepareCosign_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -210,6 +224,9 @@ type PeerServiceServer interface {
 	PeerEntries(*PeerEntriesRequest, grpc.ServerStreamingServer[PeerEntriesResponse]) error
 	// Cosign asks a node to sign the head of the caller, the leader.
 	Cosign(context.Context, *CosignRequest) (*CosignResponse, error)
+	// PrepareCosign tells a node that Cosign is about to ask for a size, so that it writes its
+	// head to disk while the leader does. Nothing depends on it.
+	PrepareCosign(context.Context, *PrepareCosignRequest) (*PrepareCosignResponse, error)
 	// Finalize tells the leader that somebody waits for a size to be final, and is
 	// answered when it is.
 	Finalize(context.Context, *FinalizeRequest) (*FinalizeResponse, error)
@@ -247,6 +264,9 @@ func (UnimplementedPeerServiceServer) PeerEntries(*PeerEntriesRequest, grpc.Serv
 }
 func (UnimplementedPeerServiceServer) Cosign(context.Context, *CosignRequest) (*CosignResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Cosign not implemented")
+}
+func (UnimplementedPeerServiceServer) PrepareCosign(context.Context, *PrepareCosignRequest) (*PrepareCosignResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method PrepareCosign not implemented")
 }
 func (UnimplementedPeerServiceServer) Finalize(context.Context, *FinalizeRequest) (*FinalizeResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Finalize not implemented")
@@ -340,6 +360,24 @@ func _PeerService_Cosign_Handler(srv interface{}, ctx context.Context, dec func(
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(PeerServiceServer).Cosign(ctx, req.(*CosignRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _PeerService_PrepareCosign_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(PrepareCosignRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(PeerServiceServer).PrepareCosign(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: PeerService_PrepareCosign_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(PeerServiceServer).PrepareCosign(ctx, req.(*PrepareCosignRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -484,6 +522,10 @@ var PeerService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Cosign",
 			Handler:    _PeerService_Cosign_Handler,
+		},
+		{
+			MethodName: "PrepareCosign",
+			Handler:    _PeerService_PrepareCosign_Handler,
 		},
 		{
 			MethodName: "Finalize",
