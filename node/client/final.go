@@ -1,6 +1,7 @@
 package client
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -65,10 +66,17 @@ func (c *Client) finalItem(ctx context.Context, n *node, item ledger.ItemID, see
 	if stated.Item, err = ItemOf(stated.Statement, registration.Event, registration.RecordedAt); err != nil {
 		return nil, n.tamperedAt(registration.Index, "the item's first entry").because(err)
 	}
-	if !proto.Equal(stated.Item, response.Item) {
+	if !sameView(stated.Item, response.Item) {
 		return nil, n.tampered("the item is shown otherwise than the associations state")
 	}
 	return stated, nil
+}
+
+// sameView is proto.Equal, which costs several times as much as comparing encodings.
+func sameView(a, b *custodyv1.ItemView) bool {
+	x, errA := proto.Marshal(a)
+	y, errB := proto.Marshal(b)
+	return errA == nil && errB == nil && bytes.Equal(x, y) || proto.Equal(a, b)
 }
 
 // checkStated verifies a statement about an item under the policy in force.
