@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -46,7 +47,8 @@ type BatcherConfig struct {
 
 // Batcher gathers items into commands. When nothing is on its way an item goes
 // out at once, alone; while a command is on its way items gather until there
-// are BatchBytesTarget of them or a command returns.
+// are BatchBytesTarget of them or a command returns. Only one owner's bulk work
+// holds up nobody else.
 type Batcher struct {
 	config BatcherConfig
 	ctx    context.Context
@@ -58,8 +60,16 @@ type Batcher struct {
 	queue   roundRobin
 	bytes   int // of queue
 	flying  int // commands on their way
+	last    sent
 	stopped bool
 	idle    chan struct{} // closed when nothing is queued or on its way any more; nil then
+}
+
+// sent describes the items of a command.
+type sent struct {
+	owner   ledger.PartyID // of the first
+	several bool
+	mixed   bool // of several owners
 }
 
 // NewBatcher starts a batcher; Close ends it.
@@ -145,10 +155,17 @@ func (b *Batcher) due() bool {
 	switch {
 	case b.queue.count == 0 || b.flying >= b.config.InFlight:
 		return false
-	case b.flying == 0:
+	case b.flying == 0, b.flying == 1 && b.behindBulk():
 		return true
 	}
 	return b.bytes >= BatchBytesTarget || b.queue.count >= BatchItemsMax
+}
+
+// behindBulk tells whether somebody waits for the last command although it is all of another
+// owner, who has more than one item open. The caller holds mu.
+func (b *Batcher) behindBulk() bool {
+	own := len(b.queue.items[b.last.owner])
+	return !b.last.mixed && (b.last.several || own > 0) && b.queue.count > own
 }
 
 // take removes the items of the next command from the queue: up to the target,
@@ -183,6 +200,10 @@ func (b *Batcher) propose(items []Item) {
 	}
 	b.mu.Lock()
 	b.flying++
+	b.last = sent{
+		owner: items[0].Owner, several: len(items) > 1,
+		mixed: slices.ContainsFunc(items, func(i Item) bool { return i.Owner != items[0].Owner }),
+	}
 	b.mu.Unlock()
 	b.waits.Go(func() {
 		result, err := proposal.Wait(b.ctx)

@@ -110,6 +110,37 @@ func TestBatcherAdapts(t *testing.T) {
 	})
 }
 
+func TestBulkWorkHoldsUpNobodyElse(t *testing.T) {
+	// A letter is an item of that owner, and a dot the answer to a command.
+	for steps, want := range map[string]string{
+		"ab":     "[a;]",
+		"aaa":    "[a;]",
+		"aab":    "[a; a;b;]",
+		"aaa.b":  "[a; a;a; b;]",
+		"aaa.bc": "[a; a;a; b;]",
+		"abc.d":  "[a; b;c;]",
+	} {
+		racetest.Bubble(t, func(t *testing.T) {
+			line := new(fakeLine)
+			b := newTestBatcher(BatcherConfig{Begin: line.Begin})
+			defer b.Close()
+			for _, step := range steps {
+				item := newItem(string(step))
+				item.Owner[0] = byte(step)
+				if step == '.' {
+					line.answer(nil, nil)
+				} else if err := b.Submit(item); err != nil {
+					t.Fatal(err)
+				}
+				synctest.Wait()
+			}
+			if got := fmt.Sprintf("%s", line.commands); got != want {
+				t.Errorf("after %s: %s, want %s", steps, got, want)
+			}
+		})
+	}
+}
+
 // Full batches leave while others are on their way, up to InFlight; an item is
 // never split, and one that is larger than the target goes alone.
 func TestBatcherFillsAndPipelines(t *testing.T) {
