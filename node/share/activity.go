@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	// presence is how long after an ordinary write its author counts as present.
-	presence = 2 * time.Second
+	// Presence is how long after an ordinary write its author counts as present.
+	Presence = 2 * time.Second
 	// ordinaryPart of a share is an ordinary pace. It is less than the whole, or two clients
 	// that are held to their shares would go on holding each other.
 	ordinaryPart = 0.9
@@ -37,7 +37,7 @@ func (s *Shares) Recorded(party ledger.PartyID, first ledger.EventID, events int
 	a, now := &s.activity, time.Now()
 	s.sweep(now)
 	level := owed(a.due[party], now)
-	a.due[party] = now.Add(min(level+seconds(float64(events)/(ordinaryPart*s.rate)), presence))
+	a.due[party] = now.Add(min(level+seconds(float64(events)/(ordinaryPart*s.rate)), Presence))
 	if level > burst || s.streamed[first].isBulk(now) {
 		return
 	}
@@ -58,5 +58,5 @@ func (a *activity) competes(c Client, now time.Time) bool {
 	if seen.party == c.Party {
 		seen = a.other
 	}
-	return now.Sub(seen.at) < presence || c.Stream && now.Sub(a.called) < presence
+	return now.Sub(seen.at) < Presence || c.Stream && now.Sub(a.called) < Presence
 }

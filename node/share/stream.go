@@ -40,4 +40,4 @@ func (s *Shares) WriteOn(ctx context.Context, stream *Stream, c Client, first le
 }
 
 // isBulk may be asked of nil.
-func (s *Stream) isBulk(now time.Time) bool { return s != nil && now.Sub(s.bulk) < presence }
+func (s *Stream) isBulk(now time.Time) bool { return s != nil && now.Sub(s.bulk) < Presence }

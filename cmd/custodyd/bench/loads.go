@@ -130,7 +130,7 @@ func (b *bencher) statedAgain(ctx context.Context, c *client.Client) error {
 
 // streamed appends over one stream a client.
 func (b *bencher) streamed(ctx context.Context, clients int) (round, error) {
-	events, err := b.pool(ctx, nameStreamed, clients)
+	events, err := b.sign(ctx, clients+int(b.config.Round.Seconds()*b.expected(nameStreamed, eventsPerSecondMax)))
 	if err != nil {
 		return round{}, err
 	}

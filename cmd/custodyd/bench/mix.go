@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/share"
 )
 
 // The trade's mix: out of 20 stories 14 are of one stone and its sales, three of a
@@ -102,11 +103,14 @@ const mixEvents = mixChains*(1+2*mixSales) + mixSplits*(2+2*mixParts) + mixMerge
 // mix appends stories over one stream a client. A stream has several stories going
 // on at a time and sends their writes in turn, without waiting for answers.
 func (b *bencher) mix(ctx context.Context, clients int) (round, error) {
+	alone := time.Now().Add(share.Presence)
 	events := b.config.Round.Seconds() * b.expected(nameMix, eventsPerSecondMax)
 	stories, err := b.tell(ctx, mixStories*(1+int(events)/mixEvents))
 	if err != nil {
 		return round{}, err
 	}
+	// Else its few parties are held to their shares, for the sake of the load before.
+	wait(ctx, time.Until(alone))
 	var next atomic.Int64
 	begun := make([]bool, len(stories))
 	r, err := b.streams(ctx, clients, func(_ int, begin time.Time, send func(...client.Write) bool) error {
