@@ -18,15 +18,35 @@ const (
 // activity says who writes at an ordinary pace. It is under Shares.mu.
 type activity struct {
 	due map[ledger.PartyID]time.Time // a leaky bucket of each party's recorded events
-	// last is the newest ordinary write, other the newest of any other party.
-	last, other sighting
-	rate        float64   // of ordinary events a second, a moving average as of last
-	called      time.Time // when a party last made one write by itself at this node
+	// Writes on this node's streams are kept apart: a stream may turn out to be bulk work.
+	streamed, rest sightings
+	rate           float64 // of ordinary events a second, a moving average
+	rateAsOf       time.Time
+	called         time.Time // when a party last made one write by itself at this node
 }
 
+// sightings are the newest ordinary write, and the newest of any other party.
+type sightings struct{ last, other sighting }
+
 type sighting struct {
-	party ledger.PartyID
-	at    time.Time
+	party  ledger.PartyID
+	at     time.Time
+	stream *Stream // nil unless it came on one, at this node
+}
+
+func (s *sightings) add(seen sighting) {
+	if s.last.party != seen.party {
+		s.other = s.last
+	}
+	s.last = seen
+}
+
+// besides tells whether another party than this one is present.
+func (s *sightings) besides(party ledger.PartyID, now time.Time) bool {
+	counts := func(seen sighting) bool {
+		return seen.party != party && now.Sub(seen.at) < Presence && !seen.stream.isBulk(now)
+	}
+	return counts(s.last) || counts(s.other)
 }
 
 // Recorded is told of each party's events that the ledger records, whichever node took
@@ -38,25 +58,23 @@ func (s *Shares) Recorded(party ledger.PartyID, first ledger.EventID, events int
 	s.sweep(now)
 	level := owed(a.due[party], now)
 	a.due[party] = now.Add(min(level+seconds(float64(events)/(ordinaryPart*s.rate)), Presence))
-	if level > burst || s.streamed[first].isBulk(now) {
+	seen := sighting{party, now, s.streamed[first]}
+	if level > burst || seen.stream.isBulk(now) {
 		return
 	}
-	a.rate = a.rateAt(now) + 1
-	if a.last.party != party {
-		a.other = a.last
+	a.rate, a.rateAsOf = a.rateAt(now)+1, now
+	if seen.stream != nil {
+		a.streamed.add(seen)
+	} else {
+		a.rest.add(seen)
 	}
-	a.last = sighting{party, now}
 }
 
 func (a *activity) rateAt(now time.Time) float64 {
-	return a.rate * math.Exp(-now.Sub(a.last.at).Seconds())
+	return a.rate * math.Exp(-now.Sub(a.rateAsOf).Seconds())
 }
 
 // competes tells whether somebody is present whom a client could slow.
 func (a *activity) competes(c Client, now time.Time) bool {
-	seen := a.last
-	if seen.party == c.Party {
-		seen = a.other
-	}
-	return now.Sub(seen.at) < Presence || c.Stream && now.Sub(a.called) < Presence
+	return a.rest.besides(c.Party, now) || a.streamed.besides(c.Party, now) || c.Stream && now.Sub(a.called) < Presence
 }

@@ -213,3 +213,32 @@ func TestHeldWritesLeaveRaftIdleMostOfTheTime(t *testing.T) {
 		}
 	})
 }
+
+func TestAnUploadThatBeginsSlowlyIsNobodysReasonToWait(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
+		s, upload := New(RateDefault, 8192), new(Stream)
+		send := func(party, event byte) {
+			if _, err := s.WriteOn(t.Context(), upload, streamOf(party), ledger.EventID{event}, 1); err != nil {
+				t.Fatal(err)
+			}
+		}
+		held := func() bool { return s.activity.competes(streamOf(7), time.Now()) }
+		for party := range byte(2) {
+			send(1+party, party)
+			s.Recorded(ledger.PartyID{1 + party}, ledger.EventID{party}, 1)
+		}
+		if !held() {
+			t.Error("a stream of single writes does not count as present")
+		}
+		for event := range byte(backlog) {
+			send(1, 10+event)
+		}
+		if held() {
+			t.Error("the first writes of an upload count as present")
+		}
+		s.Recorded(ledger.PartyID{99}, ledger.EventID{99}, 1)
+		if !held() {
+			t.Error("a write at another node does not count beside an upload")
+		}
+	})
+}
