@@ -125,19 +125,24 @@ func (s *Cosigner) gather(ctx context.Context, final store.Final, request *custo
 // collect gives the signatures of a quorum under a payload, this node's first; fewer if
 // all nodes were asked and too few gave one.
 func (s *Cosigner) collect(ctx context.Context, policy ledger.Policy, request *custodyv1.StateRequest, payload []byte, payloadType string) (signatures []*custodyv1.NodeSignature) {
+	signed := sign.PAE(payloadType, payload)
 	if keys, err := s.config.Keys.under(policy, s.node); err == nil {
-		signatures = append(signatures, &custodyv1.NodeSignature{NodeId: s.node, Signature: keys.statement.Sign(sign.PAE(payloadType, payload))})
+		signatures = append(signatures, &custodyv1.NodeSignature{NodeId: s.node, Signature: keys.statement.Sign(signed)})
 	}
 	ctx, cancel := context.WithTimeout(ctx, statePatience+time.Second)
 	defer cancel()
 	others := s.askOrder(policy)
-	answers := make(chan *custodyv1.NodeSignature, len(others))
+	type answer struct {
+		from      ledger.PolicyNode
+		signature []byte
+	}
+	answers := make(chan answer, len(others))
 	waiting := 0
 	ask := func() {
 		n := others[0]
 		others = others[1:]
 		waiting++
-		go func() { answers <- s.askState(ctx, n, request, payload, payloadType) }()
+		go func() { answers <- answer{n, s.askState(ctx, n.ID, request, payload)} }()
 	}
 	hedge := time.NewTimer(stateHedge)
 	defer hedge.Stop()
@@ -149,10 +154,11 @@ func (s *Cosigner) collect(ctx context.Context, policy ledger.Policy, request *c
 			break
 		}
 		select {
-		case signature := <-answers:
+		case a := <-answers:
 			waiting--
-			if signature != nil {
-				signatures = append(signatures, signature)
+			// Verified here, because a new goroutine would first have to grow its stack.
+			if a.signature != nil && s.holds(a.from, signed, a.signature) {
+				signatures = append(signatures, &custodyv1.NodeSignature{NodeId: a.from.ID, Signature: a.signature})
 			}
 		case <-hedge.C:
 			s.slow.Add(1)
@@ -184,19 +190,24 @@ func (s *Cosigner) askOrder(policy ledger.Policy) []ledger.PolicyNode {
 	return slices.Concat(others[first:], others[:first])
 }
 
-// askState gives a node's signature over the payload, nil unless it holds.
-func (s *Cosigner) askState(ctx context.Context, n ledger.PolicyNode, request *custodyv1.StateRequest, payload []byte, payloadType string) *custodyv1.NodeSignature {
-	response, err := s.peers.State(ctx, n.ID, request)
-	if err == nil && string(response.Payload) != string(payload) {
-		s.logger.Warn("a node states something else than this one", "node", n.ID, "size", request.Size)
+// askState gives what a node sends as its signature over the payload, or nil.
+func (s *Cosigner) askState(ctx context.Context, node string, request *custodyv1.StateRequest, payload []byte) []byte {
+	response, err := s.peers.State(ctx, node, request)
+	switch {
+	case err != nil:
+		s.logger.Debug("no statement", "node", node, "error", err)
+		return nil
+	case string(response.Payload) != string(payload):
+		s.logger.Warn("a node states something else than this one", "node", node, "size", request.Size)
 		return nil
 	}
-	if err == nil {
-		err = s.verifier.Verify(n.Statement, sign.PAE(payloadType, payload), response.Signature)
-	}
+	return response.Signature
+}
+
+func (s *Cosigner) holds(n ledger.PolicyNode, signed, signature []byte) bool {
+	err := s.verifier.Verify(n.Statement, signed, signature)
 	if err != nil {
 		s.logger.Debug("no statement", "node", n.ID, "error", err)
-		return nil
 	}
-	return &custodyv1.NodeSignature{NodeId: n.ID, Signature: response.Signature}
+	return err == nil
 }
