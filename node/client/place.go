@@ -176,6 +176,10 @@ func (p *place) dial(shown *login) (*node, error) {
 	return n, nil
 }
 
+// windowBytes is fixed, because gRPC sizes a window by sending a ping after nearly every
+// small answer. It lets an audit have 20 MB a second at a round trip of 200 ms.
+const windowBytes = 4 << 20
+
 func callOptions() []grpc.DialOption {
 	return []grpc.DialOption{
 		grpc.WithConnectParams(grpc.ConnectParams{
@@ -183,6 +187,8 @@ func callOptions() []grpc.DialOption {
 			MinConnectTimeout: 5 * time.Second,
 		}),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 30 * time.Second, Timeout: 10 * time.Second}),
+		grpc.WithStaticStreamWindowSize(windowBytes),
+		grpc.WithStaticConnWindowSize(2 * windowBytes),
 		grpc.WithStatsHandler(sentRecorder{}),
 	}
 }

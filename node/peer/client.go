@@ -106,6 +106,8 @@ func (c *Client) connLocked(node string) (*grpc.ClientConn, error) {
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveTime, Timeout: keepaliveTimeout}),
 		grpc.WithDisableServiceConfig(),
 		grpc.WithDisableRetry(),
+		grpc.WithStaticStreamWindowSize(windowBytes),
+		grpc.WithStaticConnWindowSize(2*windowBytes),
 		grpc.WithReadBufferSize(64<<10),
 		grpc.WithWriteBufferSize(64<<10),
 	)

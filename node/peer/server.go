@@ -73,6 +73,10 @@ type Witness interface {
 	State(ctx context.Context, request *custodyv1.StateRequest) (*custodyv1.StateResponse, error)
 }
 
+// windowBytes is fixed, because gRPC sizes a window by sending a ping after nearly every
+// small message. It lets a catch-up have 10 MB a second at a round trip of 200 ms.
+const windowBytes = 2 << 20
+
 // Server answers the other nodes of the ledger.
 type Server struct {
 	grpc *grpc.Server
@@ -101,6 +105,8 @@ func Serve(listener net.Listener, c ServerConfig) *Server {
 		grpc.ConnectionTimeout(10*time.Second),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: keepaliveTime / 2, PermitWithoutStream: true}),
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: keepaliveTime, Timeout: keepaliveTimeout}),
+		grpc.StaticStreamWindowSize(windowBytes),
+		grpc.StaticConnWindowSize(2*windowBytes),
 		grpc.ReadBufferSize(64<<10),
 		grpc.WriteBufferSize(64<<10),
 	)}
