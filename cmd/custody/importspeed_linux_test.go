@@ -65,7 +65,8 @@ func importBesideStream(t *testing.T, count int, apart bool) (d *pageDealer, pac
 	t.Run("signed beforehand", func(t *testing.T) { yardstick = streamSigned(t, found(t), list) })
 	d = newPageDealer(t, found(t), 0, "North Gems")
 	sure(0, os.WriteFile(filepath.Join(d.home, "list.csv"), list, 0o600))
-	d.types("unlock") // at a terminal, the agent signs
+	d.env = append(d.env, "CUSTODY_NODE=") // with one node named, --to-leader has no choice
+	d.types("unlock")                      // at a terminal, the agent signs
 	took := d.measureImport(fmt.Sprintf("registered %d, already there 0", count), "list.csv", "--to-leader")
 	return d, yardstick.Seconds() / took.Seconds()
 }
