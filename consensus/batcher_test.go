@@ -280,7 +280,7 @@ func TestOwnersTakeTurns(t *testing.T) {
 		line := new(fakeLine)
 		b := newTestBatcher(BatcherConfig{Begin: line.Begin})
 		defer b.Close()
-		for _, data := range []string{"a0", "a1", "a2", "a3", "b1", "b2", "c1"} {
+		for _, data := range []string{"z0", "a1", "a2", "a3", "b1", "b2", "c1"} {
 			item := newItem(data)
 			item.Owner[0] = data[0]
 			if err := b.Submit(item); err != nil {
@@ -290,7 +290,7 @@ func TestOwnersTakeTurns(t *testing.T) {
 		}
 		line.answer(nil, nil)
 		synctest.Wait()
-		if got := fmt.Sprintf("%s", line.commands); got != "[a0; a1;b1;c1;a2;b2;a3;]" {
+		if got := fmt.Sprintf("%s", line.commands); got != "[z0; a1;b1;c1;a2;b2;a3;]" {
 			t.Error(got)
 		}
 	})
