@@ -17,7 +17,7 @@ import (
 
 // unary appends one event a call, each client one call at a time.
 func (b *bencher) unary(ctx context.Context, clients int) (round, error) {
-	events, err := b.pool(ctx, nameUnary, clients)
+	events, err := b.pool(ctx, nameUnary, clients, eventsPerClientMax)
 	if err != nil {
 		return round{}, err
 	}
@@ -44,7 +44,7 @@ func (b *bencher) unary(ctx context.Context, clients int) (round, error) {
 // final appends one event a call, each client one call at a time, and waits for
 // the proof under a final checkpoint, which it verifies.
 func (b *bencher) final(ctx context.Context, clients int) (round, error) {
-	events, err := b.pool(ctx, nameFinal, clients)
+	events, err := b.pool(ctx, nameFinal, clients, eventsPerClientMax)
 	if err != nil {
 		return round{}, err
 	}
@@ -130,7 +130,7 @@ func (b *bencher) statedAgain(ctx context.Context, c *client.Client) error {
 
 // streamed appends over one stream a client.
 func (b *bencher) streamed(ctx context.Context, clients int) (round, error) {
-	events, err := b.sign(ctx, clients+int(b.config.Round.Seconds()*b.expected(nameStreamed, eventsPerSecondMax)))
+	events, err := b.pool(ctx, nameStreamed, clients, eventsPerSecondMax)
 	if err != nil {
 		return round{}, err
 	}

@@ -19,9 +19,10 @@ const (
 	poolReserve = 1.4
 )
 
-// pool signs what one round of a load may use, before its clock starts.
-func (b *bencher) pool(ctx context.Context, name string, clients int) ([]ledger.SignedEvent, error) {
-	return b.sign(ctx, clients+int(b.config.Round.Seconds()*b.expected(name, float64(eventsPerClientMax*clients))))
+// pool signs what one round of a load may use, before its clock starts. No client
+// records more than perClient events a second.
+func (b *bencher) pool(ctx context.Context, name string, clients, perClient int) ([]ledger.SignedEvent, error) {
+	return b.sign(ctx, clients+int(b.config.Round.Seconds()*b.expected(name, float64(perClient*clients))))
 }
 
 // expected is the rate that a load will stay under: at first a bound, then what it
