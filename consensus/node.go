@@ -93,7 +93,7 @@ func (n *Node) start() (err error) {
 
 	trans := c.seams.transport
 	if trans == nil {
-		if err := c.Peers.refuseClone(c.Server, c.Cluster); err != nil {
+		if err := (startup{c, n.log, votes}).refuseClone(); err != nil {
 			return err
 		}
 		trans = c.Peers.raftTransport(c.Server, c.Cluster, n.logger)

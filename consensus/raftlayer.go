@@ -18,8 +18,6 @@ import (
 const (
 	raftConnPool   = 3
 	raftRPCTimeout = 10 * time.Second
-	// cloneTimeout delays the start of a node that cannot reach its own address.
-	cloneTimeout = time.Second
 )
 
 // raftLayer is raft's stream layer on a peer port: it accepts and opens raft
@@ -29,6 +27,7 @@ type raftLayer struct {
 	peers   *Peers
 	server  ServerID
 	cluster [32]byte
+	address func(node string) (string, error)
 
 	mu     sync.Mutex
 	dialed map[*dialedConn]struct{}
@@ -38,7 +37,7 @@ type raftLayer struct {
 func newRaftLayer(p *Peers, server ServerID, cluster [32]byte) *raftLayer {
 	return &raftLayer{
 		acceptQueue: newAcceptQueue(raftAddr(server)), peers: p, server: server, cluster: cluster,
-		dialed: make(map[*dialedConn]struct{}),
+		address: p.config.Address, dialed: make(map[*dialedConn]struct{}),
 	}
 }
 
@@ -47,18 +46,6 @@ type raftAddr ServerID
 
 func (a raftAddr) Network() string { return protocolRaft }
 func (a raftAddr) String() string  { return ServerID(a).String() }
-
-// refuseClone fails if the server is already running at its node's address. Raft does not
-// run here yet, so whoever welcomes the call is another process.
-func (p *Peers) refuseClone(server ServerID, cluster [32]byte) error {
-	conn, err := newRaftLayer(p, server, cluster).connect(server, cloneTimeout)
-	if err != nil {
-		return nil
-	}
-	defer conn.Close()
-	return fmt.Errorf("consensus: server %s is already running at %s, and this data folder is a copy of its own. "+
-		"Two copies would vote twice. To move the node, stop it first, then copy its folder", server, conn.RemoteAddr())
-}
 
 func (p *Peers) raftTransport(server ServerID, cluster [32]byte, logger *slog.Logger) raft.Transport {
 	layer := newRaftLayer(p, server, cluster)
@@ -118,7 +105,7 @@ func (l *raftLayer) Dial(address raft.ServerAddress, timeout time.Duration) (net
 func (l *raftLayer) connect(to ServerID, timeout time.Duration) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(l.peers.ctx, timeout)
 	defer cancel()
-	conn, err := l.peers.dial(ctx, to.Node, protocolRaft)
+	conn, err := l.peers.dial(ctx, to.Node, protocolRaft, l.address)
 	if err != nil {
 		return nil, err
 	}

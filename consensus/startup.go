@@ -22,6 +22,9 @@ var (
 	// was emptied. An empty log tells nothing; with this, a ledger that has
 	// lost the pointer is found out.
 	keyBase = []byte("custody/base/v1")
+	// keyAddress holds the node's own peer address at its last start. It tells
+	// a copy of the folder where to look for its original.
+	keyAddress = []byte("custody/address/v1")
 )
 
 // serverMark is written once, when a server first starts: a raft log without

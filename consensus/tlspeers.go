@@ -230,19 +230,19 @@ func (p *Peers) greet(raw *pinnedConn) error {
 // DialGRPC opens a connection for peer gRPC to a node. It fails unless the
 // other end holds the key pinned for that node.
 func (p *Peers) DialGRPC(ctx context.Context, node string) (*PeerConn, error) {
-	conn, err := p.dial(ctx, node, protocolGRPC)
+	conn, err := p.dial(ctx, node, protocolGRPC, p.config.Address)
 	if err != nil {
 		return nil, err
 	}
 	return &PeerConn{Conn: conn, node: node}, nil
 }
 
-func (p *Peers) dial(ctx context.Context, node, protocol string) (*tls.Conn, error) {
+func (p *Peers) dial(ctx context.Context, node, protocol string, addressOf func(node string) (string, error)) (*tls.Conn, error) {
 	pinned, ok := p.pins.keyOf(node)
 	if !ok {
 		return nil, fmt.Errorf("consensus: no key is pinned for node %.70q", node)
 	}
-	address, err := p.config.Address(node)
+	address, err := addressOf(node)
 	if err != nil {
 		return nil, fmt.Errorf("consensus: address of node %s: %w", node, err)
 	}

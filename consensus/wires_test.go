@@ -160,22 +160,67 @@ func TestSwappedAddresses(t *testing.T) {
 	})
 }
 
+// copyOf puts a member's folder on another machine. With ownAddress, the copy is configured
+// with that machine's address and not with the original's.
+func (c *realCluster) copyOf(original *realMember, ownAddress bool) *realMember {
+	c.t.Helper()
+	config := c.net.config(original.id.Node)
+	if known := config.Address; ownAddress {
+		config.Address = func(node string) (string, error) {
+			if node == config.Node {
+				return config.Listener.Addr().String(), nil
+			}
+			return known(node)
+		}
+	}
+	peers, err := ListenPeers(config)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	c.t.Cleanup(func() { peers.Close() })
+	synctest.Wait()
+	copied := &realMember{id: original.id, dir: c.t.TempDir(), ledger: original.ledger.reopen(), peers: peers}
+	if err := os.CopyFS(copied.dir, os.DirFS(original.dir)); err != nil {
+		c.t.Fatal(err)
+	}
+	return copied
+}
+
+// refuses tries twice: a refused start must not make the copy forget where its original is.
+func (c *realCluster) refuses(clone *realMember) {
+	c.t.Helper()
+	for range 2 {
+		node, err := Start(c.config(clone, ModeRun))
+		if err == nil {
+			node.Shutdown()
+		}
+		if err == nil || !strings.Contains(err.Error(), "already running") {
+			c.t.Fatalf("the start of a clone: %v", err)
+		}
+	}
+}
+
 func TestCloneOnAnotherMachineIsRefused(t *testing.T) {
-	overWires(t, func(t *testing.T, c *realCluster, _ *wires) {
-		original := c.members[0]
-		peers, err := ListenPeers(c.net.config(original.id.Node))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer peers.Close()
-		synctest.Wait()
-		clone := &realMember{id: original.id, dir: t.TempDir(), ledger: original.ledger.reopen(), peers: peers}
-		if err := os.CopyFS(clone.dir, os.DirFS(original.dir)); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := Start(c.config(clone, ModeRun)); err == nil || !strings.Contains(err.Error(), "already running") {
-			t.Fatalf("the start of a clone: %v", err)
-		}
-		c.replicate("after")
+	for name, ownAddress := range map[string]bool{"with the original's address": false, "with its own address": true} {
+		t.Run(name, func(t *testing.T) {
+			overWires(t, func(_ *testing.T, c *realCluster, _ *wires) {
+				c.refuses(c.copyOf(c.members[0], ownAddress))
+				c.replicate("after")
+			})
+		})
+	}
+}
+
+func TestMovedNodeStartsAndItsCloneDoesNot(t *testing.T) {
+	overWires(t, func(_ *testing.T, c *realCluster, _ *wires) {
+		c.members[0].node.Shutdown()
+		moved := c.copyOf(c.members[0], true)
+		c.net.mu.Lock()
+		c.net.addresses[moved.id.Node] = moved.peers.Addr().String()
+		c.net.mu.Unlock()
+		c.members[0] = moved
+		c.start(moved, ModeRun)
+		c.replicate("moved")
+		c.refuses(c.copyOf(moved, true))
 	})
 }

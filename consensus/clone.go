@@ -1,0 +1,48 @@
+package consensus
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/custodyledger/custodyledger/consensus/raftlog"
+)
+
+// cloneTimeout delays the start of a node for each of its own addresses that it cannot reach.
+const cloneTimeout = time.Second
+
+// refuseClone fails if the server is already running, at its node's address or at the one
+// with which this folder was last started. If not, the folder remembers today's.
+func (s startup) refuseClone() error {
+	address, err := s.Peers.config.Address(s.Server.Node)
+	if err != nil {
+		address = "" // a node may run without knowing its own
+	}
+	last, err := s.stable.Get(keyAddress)
+	if err != nil && !raftlog.IsNotFound(err) {
+		return fmt.Errorf("consensus: read the address of the last start: %w", err)
+	}
+	if err := s.refuseCloneAt(string(last)); err != nil || address == string(last) {
+		return err
+	}
+	if err := s.refuseCloneAt(address); err != nil {
+		return err
+	}
+	return s.stable.Set(keyAddress, []byte(address))
+}
+
+// refuseCloneAt calls the server itself. Raft does not run here yet, so whoever welcomes the
+// call is another process.
+func (s startup) refuseCloneAt(address string) error {
+	if address == "" {
+		return nil
+	}
+	layer := newRaftLayer(s.Peers, s.Server, s.Cluster)
+	layer.address = func(string) (string, error) { return address, nil }
+	conn, err := layer.connect(s.Server, cloneTimeout)
+	if err != nil {
+		return nil
+	}
+	defer conn.Close()
+	return fmt.Errorf("consensus: server %s is already running at %s, and this data folder is a copy of its own. "+
+		"Two copies would vote twice. To move the node, stop it first, then copy its folder", s.Server, conn.RemoteAddr())
+}
