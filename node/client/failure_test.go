@@ -10,6 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api"
@@ -401,3 +404,27 @@ func (l far) Accept() (net.Conn, error) {
 type farConn struct{ net.Conn }
 
 func (farConn) RemoteAddr() net.Addr { return &net.TCPAddr{IP: net.IPv4(192, 0, 2, 1), Port: 4711} }
+
+// What gRPC answers before a node's code runs has no reason and states no outcome. Its code
+// tells whether the write can have been recorded.
+func TestOutcomeOfWhatGRPCAnswersItself(t *testing.T) {
+	w := apitest.New(t)
+	event, node := w.Register(w.Dealer()), serveKnowing(t, w, 0, nil)
+	c := w.Client(nil, &node.Server)
+	for code, reason := range map[codes.Code]ledger.Reason{codes.ResourceExhausted: ledger.TooLarge, codes.Unimplemented: client.ReasonMethodClosed} {
+		for _, before := range []codes.Code{codes.OK, codes.Internal} {
+			var answered atomic.Bool
+			node.refuses(func(string) error {
+				if before != codes.OK && !answered.Swap(true) {
+					return status.Error(before, "no reason")
+				}
+				return status.Error(code, "no reason")
+			})
+			_, err := c.Append(t.Context(), event)
+			var refused *client.Refused
+			if !errors.As(err, &refused) || refused.Reason != reason || refused.EarlierSendUnknown != (before != codes.OK) {
+				t.Errorf("%v after %v: %#v", code, before, err)
+			}
+		}
+	}
+}
