@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -12,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc/metadata"
@@ -102,6 +104,57 @@ func TestOldMetricNamesAreKeptUnlessSwitchedOff(t *testing.T) {
 		families, err := snakeCase(registry, keepOld).Gather()
 		if err != nil || len(families) != want || families[want-1].GetName() != "raft_commit_time" {
 			t.Errorf("%v, %v", families, err)
+		}
+	}
+}
+
+// Logs go to whoever runs the machine, so at no level do they tell who trades what.
+func TestLogsNameNobody(t *testing.T) {
+	file, err := os.Create(filepath.Join(t.TempDir(), "log"))
+	must(t, err)
+	defer file.Close()
+	logger := slog.New(slog.NewTextHandler(file, &slog.HandlerOptions{Level: slog.LevelDebug}))
+	c := found(t)
+	for _, m := range c.members {
+		m.running, err = Start(m.config, Options{Logger: logger, RecallPatience: 100 * time.Millisecond})
+		must(t, err)
+	}
+	c.awaitReady(c.members...)
+	_, followers := c.leader()
+	seller, buyer := c.dealer(followers[0], "seller.example.org"), c.dealer(followers[0], "buyer.example.org")
+	at, _ := c.dealerAt(followers[0].config.ClientListen, seller, false)
+	registration := c.registration(seller)
+	stone := client.RegisteredRef(registration)
+	_, err = at.Append(t.Context(), registration)
+	must(t, err)
+	for _, stands := range []bool{true, false} { // the second offer is a double sale
+		offer, err := seller.Offer(stone, client.Sale(buyer.Party()))
+		must(t, err)
+		if _, _, err := at.AppendFinal(t.Context(), offer); (err == nil) != stands {
+			t.Fatalf("an offer that stands (%t): %v", stands, err)
+		}
+	}
+	_, err = at.GetItem(t.Context(), stone.Item, client.Linearizable)
+	must(t, err)
+	for _, m := range c.members {
+		c.stop(m)
+	}
+	log, err := os.ReadFile(file.Name())
+	must(t, err)
+	if !bytes.Contains(log, []byte("level=DEBUG")) {
+		t.Errorf("the log lacks its lowest level:\n%s", log)
+	}
+	secrets := []string{seller.Name, buyer.Name}
+	for _, id := range []fmt.Stringer{seller.Party(), buyer.Party(), stone.Item} {
+		secrets = append(secrets, id.String())
+	}
+	sellerID, buyerID := seller.Party(), buyer.Party()
+	for _, id := range [][]byte{sellerID[:], buyerID[:], stone.Item[:]} {
+		secrets = append(secrets, fmt.Sprintf("%x", id[:8]))
+	}
+	for _, secret := range secrets {
+		if bytes.Contains(log, []byte(secret)) {
+			t.Errorf("the log has %q", secret)
 		}
 	}
 }
