@@ -23,6 +23,8 @@ type Overload struct {
 	Pressed   Pressed `json:"overloaded"`
 	// Kept is the accepted rate under overload over that of saturation, by round.
 	Kept Spread `json:"kept"`
+	// AnonymousBytes is the most memory that a node had meanwhile; 0 where the system does not tell.
+	AnonymousBytes uint64 `json:"anonymous_bytes"`
 }
 
 // Pressed is one number of clients, each of which sends one event a call without
@@ -52,6 +54,8 @@ const (
 func (b *bencher) overload(ctx context.Context, rows []Row) (*Overload, error) {
 	clients, best := saturating(rows)
 	counts := []int{clients, overloadFactor * clients}
+	peakMemory := watchMemory(b.pids())
+	defer peakMemory()
 	rounds, err := alternate(b.config.Rounds, func(n, side int) (round, error) {
 		b.config.Step(fmt.Sprintf("round %d of %d: overload, %d clients", n+1, b.config.Rounds, counts[side]))
 		return b.press(ctx, counts[side], best)
@@ -59,7 +63,9 @@ func (b *bencher) overload(ctx context.Context, rows []Row) (*Overload, error) {
 	if err != nil {
 		return nil, fmt.Errorf("overload: %w", err)
 	}
-	return newOverload(counts[0], counts[1], rounds[0], rounds[1]), nil
+	o := newOverload(counts[0], counts[1], rounds[0], rounds[1])
+	o.AnonymousBytes = peakMemory()
+	return o, nil
 }
 
 // saturating finds the clients of one event a call with the best rate.

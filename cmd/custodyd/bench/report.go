@@ -109,6 +109,9 @@ func (r *Report) overload(w io.Writer) {
 		fmt.Fprintf(w, "%8d %12.0f %12.0f %8d %10.1f %10.1f %10.1f\n", p.Clients, p.Accepted, p.Refused, p.Failed, p.P50Ms, p.P99Ms, p.MaxMs)
 	}
 	fmt.Fprintf(w, "accepted rate kept: %.2f %s\n", r.Overload.Kept.Median, r.Overload.Kept.span("%.2f"))
+	if most := r.Overload.AnonymousBytes; most > 0 {
+		fmt.Fprintf(w, "most anonymous memory of a node: %d MiB\n", most>>20)
+	}
 }
 
 func (r *Report) kills(w io.Writer) {
