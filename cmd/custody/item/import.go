@@ -48,8 +48,8 @@ Headers are recognised as the trade writes them. For others, --column takes:
 			if err = cmp.Or(err, statedErr); err != nil {
 				return cli.Usage(cmd, "%v", err)
 			}
-			if a.ToLeader && len(a.Nodes) > 0 {
-				fmt.Fprintln(a.Err, "warning: --to-leader chooses only among the nodes of --node or CUSTODY_NODE; name them all, or none")
+			if a.ToLeader && len(a.Nodes) == 1 && !flags.check {
+				fmt.Fprintln(a.Err, "warning: --to-leader has no choice, because --node or CUSTODY_NODE names one node; name them all, or none")
 			}
 			i := &listImport{app: a, flags: flags, answers: answers, asks: a.Interactive() && a.Output == "text" && !flags.yes}
 			return i.run(cmd.Context(), args[0])
