@@ -77,7 +77,9 @@ limits:
   # nodes again after one of them was down.
   connection_age: 30m                      # default 2h
   # Memory for reading. More makes reads of old entries faster, nothing else.
-  cache_bytes: 268435456                   # default 50331648
+  cache_bytes: 268435456                   # default 33554432
+  # Items that are kept in memory, 118 bytes each. Raise it if more than a million change hands.
+  item_cache_bytes: 268435456              # default 134217728
   # With less free space the node takes no entries and answers DISK_FULL; it warns
   # at eight times as much. At most a quarter of the disk is reserved.
   disk_reserve_bytes: 1073741824           # default 134217728

@@ -138,6 +138,8 @@ type LimitsConfig struct {
 	ConnectionAge time.Duration `yaml:"connection_age"`
 	// CacheBytes is how much memory the store keeps for reading.
 	CacheBytes int64 `yaml:"cache_bytes"`
+	// ItemCacheBytes is how much more it may keep of items.
+	ItemCacheBytes int64 `yaml:"item_cache_bytes"`
 	// DiskReserveBytes is the free space under DataDir below which the node takes no
 	// entries, capped at a quarter of the disk. With 0 it writes until a write fails.
 	DiskReserveBytes int64 `yaml:"disk_reserve_bytes"`
@@ -163,6 +165,7 @@ func DefaultConfig() Config {
 			SubmissionsInFlight:  8_192,
 			ConnectionAge:        2 * time.Hour,
 			CacheBytes:           store.CacheBytesDefault,
+			ItemCacheBytes:       store.ItemCacheBytesDefault,
 			DiskReserveBytes:     diskReserveBytesDefault,
 		},
 	}
@@ -262,6 +265,7 @@ func (c Config) problems() []problem {
 	between(require, "limits.share_events_per_second", c.Limits.ShareEventsPerSecond, 250, 1<<20)
 	between(require, "limits.connection_age", c.Limits.ConnectionAge, time.Minute, 30*24*time.Hour)
 	between(require, "limits.cache_bytes", c.Limits.CacheBytes, 1<<20, 1<<40)
+	between(require, "limits.item_cache_bytes", c.Limits.ItemCacheBytes, 1<<20, 1<<40)
 	between(require, "limits.disk_reserve_bytes", c.Limits.DiskReserveBytes, 0, 1<<40)
 	return list
 }

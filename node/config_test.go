@@ -44,6 +44,7 @@ limits:
   submissions_in_flight: 64
   connection_age: 30m
   cache_bytes: 1048576
+  item_cache_bytes: 2097152
 `
 
 func TestConfigTakesEveryKey(t *testing.T) {
@@ -66,7 +67,7 @@ func TestConfigTakesEveryKey(t *testing.T) {
 	if got.Raft != (RaftConfig{750 * time.Millisecond, 6 * time.Second, 30 * time.Second}) {
 		t.Errorf("raft: %+v", got.Raft)
 	}
-	if got.Limits != (LimitsConfig{100, 10, 64, share.RateDefault, 30 * time.Minute, 1 << 20, diskReserveBytesDefault}) {
+	if got.Limits != (LimitsConfig{100, 10, 64, share.RateDefault, 30 * time.Minute, 1 << 20, 2 << 20, diskReserveBytesDefault}) {
 		t.Errorf("limits: %+v", got.Limits)
 	}
 }
@@ -163,6 +164,7 @@ func TestConfigLimits(t *testing.T) {
 		"limits.client_connections":     func(c *Config, past int) { c.Limits.ClientConnections = 1 - past },
 		"limits.submissions_in_flight":  func(c *Config, past int) { c.Limits.SubmissionsInFlight = 1<<20 + past },
 		"limits.connection_age":         func(c *Config, past int) { c.Limits.ConnectionAge = time.Minute - time.Duration(past) },
+		"limits.item_cache_bytes":       func(c *Config, past int) { c.Limits.ItemCacheBytes = 1<<20 - int64(past) },
 		"limits.cache_bytes":            func(c *Config, past int) { c.Limits.CacheBytes = 1<<20 - int64(past) },
 	} {
 		atLimit, past := base, base

@@ -39,7 +39,7 @@ func (n *Node) openStore() (err error) {
 		return err
 	}
 	n.store, err = store.Open(filepath.Join(n.config.DataDir, ledgerFolder), store.Options{
-		CacheBytes: n.config.Limits.CacheBytes, Fatal: n.stopProcess, Log: n.logger,
+		CacheBytes: n.config.Limits.CacheBytes, ItemCacheBytes: n.config.Limits.ItemCacheBytes, Fatal: n.stopProcess, Log: n.logger,
 	})
 	if errors.Is(err, store.ErrNewerFormat) {
 		return newerFolder(n.config.DataDir, strings.TrimPrefix(err.Error(), store.ErrNewerFormat.Error()+": "))

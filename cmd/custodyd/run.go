@@ -45,9 +45,9 @@ func startOrAdvise(command *cobra.Command, start bool) error {
 }
 
 // memorySoftMax is where garbage is collected before a node's memory grows on. What
-// a node holds of a large ledger, mostly Pebble's cache and tables in memory, is about
-// half of it and does not grow; left alone, the garbage may be as much again.
-const memorySoftMax = 448 << 20
+// a node holds of a large ledger, mostly the store's caches and tables in memory, is about
+// two thirds of it and does not grow; left alone, the garbage may be as much again.
+const memorySoftMax = 480 << 20
 
 // limitMemory sets it, unless the runtime's own variable says something else. It is no
 // wall: a node that needs more gets more.

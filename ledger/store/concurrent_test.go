@@ -6,6 +6,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
@@ -71,4 +72,32 @@ func readSnapshot(s *store.Store, twin *storetest.Twin, roots map[uint64]merkle.
 		}
 	}
 	return snapshot.Err()
+}
+
+// TestSnapshotsKeepTheirItems reads every item in old and new snapshots in turn, which
+// share one cache.
+func TestSnapshotsKeepTheirItems(t *testing.T) {
+	trade := storetest.NewTrade(picks(12))
+	s := found(t, trade, storetest.NewCrashable().Options())
+	defer closeStore(t, s)
+	taken := map[*store.Snapshot]map[ledger.ItemID]ledger.EventID{}
+	for index := range uint64(40) {
+		submissions := []ledger.Submission{trade.Next(), trade.Next(), trade.Next(), trade.Next()}
+		trade.Twin.Apply(trade.Now, submissions...)
+		if _, err := s.Apply(at(index+1), []store.Batch{{At: trade.Now, Submissions: submissions}}); err != nil {
+			t.Fatal(err)
+		}
+		last := map[ledger.ItemID]ledger.EventID{}
+		items := trade.Twin.ItemsWhere(func(i rules.Item) bool { last[i.ID] = i.Last; return true })
+		newest := s.Snapshot()
+		defer newest.Close()
+		taken[newest] = last
+		for snapshot, want := range taken {
+			for _, id := range items {
+				if item, _ := snapshot.Item(id); item.Last != want[id] {
+					t.Fatalf("at size %d of %d, item %s ends with %s, expected %s", snapshot.Size(), newest.Size(), id, item.Last, want[id])
+				}
+			}
+		}
+	}
 }

@@ -23,6 +23,9 @@ type Options struct {
 	// memory fills and another one is written out; 0 means CacheBytesDefault. With
 	// one table alone it takes as much more as that table has.
 	CacheBytes int64
+	// ItemCacheBytes bounds the cache of items, of which each takes 118 bytes; 0 means
+	// ItemCacheBytesDefault.
+	ItemCacheBytes int64
 	// MemTableBytes is the size of one table in memory, of which there may be
 	// four; 0 means MemTableBytesDefault.
 	MemTableBytes uint64
@@ -37,8 +40,9 @@ type Options struct {
 
 // Defaults of Options.
 const (
-	CacheBytesDefault    = 48 << 20
-	MemTableBytesDefault = 32 << 20
+	CacheBytesDefault     = 32 << 20
+	ItemCacheBytesDefault = 128 << 20
+	MemTableBytesDefault  = 32 << 20
 )
 
 // pebbleFormat is the format of Pebble's own files. It may be raised, never
@@ -112,6 +116,9 @@ func (o Options) withDefaults() Options {
 	}
 	if o.CacheBytes == 0 {
 		o.CacheBytes = CacheBytesDefault
+	}
+	if o.ItemCacheBytes == 0 {
+		o.ItemCacheBytes = ItemCacheBytesDefault
 	}
 	if o.MemTableBytes == 0 {
 		o.MemTableBytes = MemTableBytesDefault

@@ -22,6 +22,8 @@ type reading struct {
 	policies   *policyCache
 	last       *lastRead // of a snapshot; nil where what is read may change
 	known      *state    // what from holds; nil where it must be read
+	items      *itemCache
+	size       uint64 // from has at least so many entries; a snapshot has no more
 }
 
 // lastRead is what was read last: a view of an item asks for it and for the event that
@@ -191,13 +193,26 @@ func (r reading) item(id ledger.ItemID) (i rules.Item, found bool, err error) {
 			return *i, true, nil
 		}
 	}
-	found, err = r.get(itemKey(id), "an item", func(b []byte) (err error) {
+	i, found, err = r.storedItem(id)
+	if r.last != nil && found && err == nil {
+		last := i
+		r.last.item.Store(&last)
+	}
+	return i, found, err
+}
+
+func (r reading) storedItem(id ledger.ItemID) (i rules.Item, found bool, err error) {
+	var buffer [itemSlotBytes]byte
+	if b := r.items.get(id, r.size, &buffer); b != nil {
 		i, err = decodeItem(id, b)
+		return i, true, err
+	}
+	found, err = r.get(itemKey(id), "an item", func(b []byte) (err error) {
+		if i, err = decodeItem(id, b); err == nil {
+			r.items.keep(id, r.size, b)
+		}
 		return err
 	})
-	if r.last != nil && found && err == nil {
-		r.last.item.Store(&i)
-	}
 	return i, found, err
 }
 

@@ -59,6 +59,7 @@ func (s *Store) Snapshot() *Snapshot {
 		snapshot.known = settled
 	}
 	snapshot.head, err = snapshot.stored()
+	snapshot.size = snapshot.head.Size
 	snapshot.fail(err)
 	return snapshot
 }

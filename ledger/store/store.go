@@ -54,6 +54,7 @@ type Store struct {
 	state    atomic.Pointer[state]
 	settled  atomic.Pointer[state] // state, but nil while a batch goes in, and before the first
 	tree     *treeCache
+	items    *itemCache
 	policies policyCache
 
 	rights         rights
@@ -82,7 +83,7 @@ type state struct {
 }
 
 func (s *Store) reading() reading {
-	return reading{from: s.db, policies: &s.policies, claimsFrom: s.claimsFrom}
+	return reading{from: s.db, policies: &s.policies, claimsFrom: s.claimsFrom, items: s.items, size: s.state.Load().head.Size}
 }
 
 // Genesis gives the ledger's genesis and its file. Neither may be changed.

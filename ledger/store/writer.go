@@ -33,6 +33,7 @@ type writer struct {
 	next     state
 	entries  []rules.Sequenced
 	changed  rules.Changes
+	items    [][]byte // changed.Items as they are stored
 	err      error
 }
 
@@ -128,6 +129,7 @@ func (w *writer) changes(c rules.Changes) {
 		before, existed := w.before(i)
 		value, err := encodeItem(i)
 		w.put(itemKey(i.ID), value, err)
+		w.items = append(w.items, value)
 		w.itemIndexes(before, existed, i)
 		w.offers(before, i)
 	}
@@ -352,6 +354,9 @@ func (w *writer) commit(d durability) error {
 	options := pebble.NoSync
 	if d == durable {
 		options = pebble.Sync
+	}
+	for i, item := range w.changed.Items {
+		w.store.items.change(item.ID, w.next.head.Size, w.items[i])
 	}
 	w.store.settled.Store(nil)
 	err := w.store.failure.guard(func() error {

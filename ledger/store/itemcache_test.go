@@ -1,0 +1,74 @@
+package store
+
+import (
+	"bytes"
+	"math/rand/v2"
+	"testing"
+	"unsafe"
+
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// TestCachedItemsAreThoseOfTheReadersSize lets readers of old sizes ask and fill while items
+// change, grow too large and are pushed out.
+func TestCachedItemsAreThoseOfTheReadersSize(t *testing.T) {
+	source := rand.NewChaCha8([32]byte{})
+	random := rand.New(source)
+	ids := make([]ledger.ItemID, 200)
+	for i := range ids[1:] { // the last stays zero, as in a free slot
+		source.Read(ids[i][:])
+		ids[i][0], ids[i][1] = ids[i][0]%4, ids[i][1]%2
+	}
+	cache := newItemCache(int64(5 * 256 * itemSetBytes))
+	ledgers := [][][]byte{make([][]byte, len(ids))} // by size, then by item
+	hits := 0
+	for range 3_000 {
+		i, now := random.IntN(len(ids)), append([][]byte(nil), ledgers[len(ledgers)-1]...)
+		now[i] = make([]byte, itemSlotBytes-8+random.IntN(10))
+		source.Read(now[i])
+		cache.change(ids[i], uint64(len(ledgers)), now[i])
+		ledgers = append(ledgers, now)
+		for range 20 {
+			i, size := random.IntN(len(ids)), max(0, len(ledgers)-1-random.IntN(6))
+			want := ledgers[size][i]
+			switch got := cache.get(ids[i], uint64(size), new([itemSlotBytes]byte)); {
+			case got == nil && want != nil:
+				cache.keep(ids[i], uint64(size), want)
+			case got != nil && (want == nil || !bytes.Equal(got, want)):
+				t.Fatalf("item %d at size %d of %d is %x, expected %x", i, size, len(ledgers)-1, got, want)
+			case got != nil:
+				hits++
+			}
+		}
+	}
+	if hits < 10_000 {
+		t.Errorf("only %d of 60,000 reads were answered", hits)
+	}
+}
+
+func TestItemCacheGrowsToItsBoundAndKeepsWhatIsUsed(t *testing.T) {
+	const bound = 4 << 20
+	cache, source := newItemCache(bound), rand.NewChaCha8([32]byte{})
+	taken := func() (n int) {
+		for i := range cache.shards {
+			n += len(cache.shards[i].sets) * int(unsafe.Sizeof(itemSet{}))
+		}
+		return n
+	}
+	used := ledger.ItemID{1}
+	cache.keep(used, 1, []byte("used"))
+	for n := range 200_000 {
+		var id ledger.ItemID
+		source.Read(id[:])
+		cache.keep(id, 1, id[:])
+		if cache.get(used, 1, new([itemSlotBytes]byte)) == nil {
+			t.Fatalf("an item in use was forgotten after %d others", n)
+		}
+		if n == 1_000 && taken() > bound/8 {
+			t.Errorf("%d items take %d bytes", n, taken())
+		}
+	}
+	if taken() > bound || taken() < bound*9/10 {
+		t.Errorf("a full cache takes %d bytes of %d", taken(), bound)
+	}
+}
