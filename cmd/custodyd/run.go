@@ -6,7 +6,6 @@ import (
 	"io"
 	"log/slog"
 	"os"
-	"runtime/debug"
 
 	"github.com/spf13/cobra"
 
@@ -44,26 +43,13 @@ func startOrAdvise(command *cobra.Command, start bool) error {
 	return nil
 }
 
-// memorySoftMax is where garbage is collected before a node's memory grows on. What
-// a node holds of a large ledger, mostly the store's caches and tables in memory, is about
-// two thirds of it and does not grow; left alone, the garbage may be as much again.
-const memorySoftMax = 480 << 20
-
-// limitMemory sets it, unless the runtime's own variable says something else. It is no
-// wall: a node that needs more gets more.
-func limitMemory(env func(string) string) {
-	if env("GOMEMLIMIT") == "" {
-		debug.SetMemoryLimit(memorySoftMax)
-	}
-}
-
 // serve runs a node or a read-only follower until ctx ends.
 func serve(ctx context.Context, configPath string) error {
 	config, err := node.LoadConfig(configPath)
 	if err != nil {
 		return fmt.Errorf("%w\nCorrect the file, and check it with `custodyd doctor --config %s`", err, configPath)
 	}
-	limitMemory(os.Getenv)
+	go limitMemory(ctx, os.Getenv)
 	logger := newLogger(config.Log, os.Stderr)
 	logger.Info("starting", "version", version.Release(), "config", configPath)
 	err = node.Run(ctx, config, node.Options{Logger: logger, ProcessMetrics: true})
