@@ -91,9 +91,10 @@ func (n *Node) start() (err error) {
 	}
 	n.pointers = &pointerStore{cluster: c.Cluster, ledger: c.Ledger, fsm: n.fsm, log: n.log, check: c.CheckPointer, fatal: n.fatal, view: &n.view}
 
+	starting := startup{c, n.log, votes}
 	trans := c.seams.transport
 	if trans == nil {
-		if err := (startup{c, n.log, votes}).refuseClone(); err != nil {
+		if err := starting.refuseClone(); err != nil {
 			return err
 		}
 		trans = c.Peers.raftTransport(c.Server, c.Cluster, n.logger)
@@ -105,7 +106,7 @@ func (n *Node) start() (err error) {
 			<-n.transport.done
 		}
 	}()
-	if err := (startup{c, n.log, votes}).prepare(n.pointers, n.transport); err != nil {
+	if err := starting.prepare(n.pointers, n.transport); err != nil {
 		return err
 	}
 	n.fsm.start()
