@@ -15,8 +15,8 @@ import (
 type preparedKey struct {
 	negA curve.ExpandedEdwardsPoint
 
-	singles atomic.Uint32         // signatures that held one by one while it had no table
-	table   atomic.Pointer[table] // of a key that has many of those; else nil
+	singles atomic.Uint32                               // signatures that held one by one while it had no table
+	table   atomic.Pointer[curve.EdwardsBasepointTable] // of a key that has many of those, to spare them their doublings; else nil
 }
 
 // newPreparedKey returns nil if the key is no point.
@@ -70,8 +70,9 @@ func (c *claim) decide(key *preparedKey) Failure {
 	var s scalar.Scalar
 	setWords(&s, c.s[:])
 	if table := key.table.Load(); table != nil {
-		table.addMultiple(difference.Neg(&r), &c.k)
-		baseTable().addMultiple(&difference, &s)
+		var ofKey curve.EdwardsPoint
+		difference.MulBasepoint(curve.ED25519_BASEPOINT_TABLE, &s)
+		difference.Add(&difference, ofKey.MulBasepoint(table, &c.k)).Sub(&difference, &r)
 	} else {
 		difference.ExpandedTripleScalarMulBasepointVartime(&c.k, &key.negA, &s, &r)
 	}

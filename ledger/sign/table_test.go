@@ -3,32 +3,8 @@ package sign
 import (
 	"testing"
 
-	"github.com/oasisprotocol/curve25519-voi/curve"
-	"github.com/oasisprotocol/curve25519-voi/curve/scalar"
 	"pgregory.net/rapid"
 )
-
-func TestTableMultipliesAsTheLibraryDoes(t *testing.T) {
-	same := func(s *scalar.Scalar) bool {
-		got := curve.NewEdwardsPoint()
-		baseTable().addMultiple(got, s)
-		return got.Equal(curve.NewEdwardsPoint().MulBasepoint(curve.ED25519_BASEPOINT_TABLE, s)) == 1
-	}
-	// Around a power of two, carries run through all digits.
-	one := scalar.NewFromUint64(1)
-	for bit, power := 0, scalar.NewFromUint64(1); bit <= 252; bit++ {
-		if !same(power) || !same(scalar.New().Sub(power, one)) || !same(scalar.New().Add(power, one)) || !same(scalar.New().Neg(power)) {
-			t.Errorf("wrong near 2^%d", bit)
-		}
-		power.Add(power, power)
-	}
-	rapid.Check(t, func(rt *rapid.T) {
-		var s scalar.Scalar
-		if setWords(&s, rapid.SliceOfN(rapid.Uint64(), 1, 8).Draw(rt, "words")); !same(&s) {
-			rt.Fatal("another product")
-		}
-	})
-}
 
 func TestATableChangesNoVerdict(t *testing.T) {
 	tabled := NewVerifier(PreparedKeysDefault)

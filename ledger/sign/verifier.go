@@ -1,6 +1,10 @@
 package sign
 
-import "sync"
+import (
+	"sync"
+
+	"github.com/oasisprotocol/curve25519-voi/curve"
+)
 
 // PreparedKeysDefault is how many prepared keys a [Verifier] keeps when its owner has no reason for another number:
 // about 1.6 KiB each.
@@ -55,7 +59,7 @@ func (v *Verifier) count(key *preparedKey) {
 	if key.table.Load() != nil || key.singles.Add(1) != tableAfter {
 		return
 	}
-	key.table.Store(newTable(key.negA.Point()))
+	key.table.Store(curve.NewEdwardsBasepointTable(key.negA.Point()))
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.tabled = append(v.tabled, key); len(v.tabled) > tablesMax {
