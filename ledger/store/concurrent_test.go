@@ -2,6 +2,7 @@ package store_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"sync"
 	"testing"
@@ -14,7 +15,7 @@ import (
 )
 
 // TestConcurrentReaders reads snapshots while entries are applied. Each must be
-// the state after one of the applies.
+// the state after one of the applies, and after none older than the last that had returned.
 func TestConcurrentReaders(t *testing.T) {
 	trade := storetest.NewTrade(picks(12))
 	steps := script(trade, 40, 8)
@@ -46,6 +47,9 @@ func TestConcurrentReaders(t *testing.T) {
 		if _, err := s.Apply(st.position, st.batches); err != nil {
 			t.Fatal(err)
 		}
+		if err := readSnapshot(s, trade.Twin, roots); err != nil {
+			t.Error(err)
+		}
 	}
 	close(done)
 	readers.Wait()
@@ -53,9 +57,13 @@ func TestConcurrentReaders(t *testing.T) {
 }
 
 func readSnapshot(s *store.Store, twin *storetest.Twin, roots map[uint64]merkle.Hash) error {
+	before, _ := s.Head()
 	snapshot := s.Snapshot()
 	defer snapshot.Close()
 	size := snapshot.Size()
+	if size < before {
+		return fmt.Errorf("a snapshot of size %d, taken of a ledger of %d", size, before)
+	}
 	if want, ok := roots[size]; !ok || snapshot.Root() != want {
 		return fmt.Errorf("a snapshot of size %d has root %s", size, snapshot.Root())
 	}
@@ -72,6 +80,33 @@ func readSnapshot(s *store.Store, twin *storetest.Twin, roots map[uint64]merkle.
 		}
 	}
 	return snapshot.Err()
+}
+
+// TestASnapshotOutlivesThoseItSharesWith closes its neighbours, twice each, and lets the ledger grow.
+func TestASnapshotOutlivesThoseItSharesWith(t *testing.T) {
+	trade := storetest.NewTrade(picks(12))
+	steps := script(trade, 12, 8)
+	s := found(t, trade, storetest.NewCrashable().Options())
+	defer closeStore(t, s) // Pebble refuses to close while a snapshot of its own is open
+	for _, st := range steps[1:] {
+		first, kept, last := s.Snapshot(), s.Snapshot(), s.Snapshot()
+		defer kept.Close()
+		if err := errors.Join(first.Close(), first.Close()); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := s.Apply(st.position, st.batches); err != nil {
+			t.Fatal(err)
+		}
+		if err := errors.Join(last.Close(), last.Close()); err != nil {
+			t.Fatal(err)
+		}
+		if entry, err := kept.Entry(kept.Size() - 1); err != nil || !bytes.Equal(entry, trade.Twin.Entries[kept.Size()-1]) {
+			t.Fatalf("last entry of %d: %v", kept.Size(), err)
+		}
+	}
+	if err := s.Snapshot().Close(); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // TestSnapshotsKeepTheirItems reads every item in old and new snapshots in turn, which

@@ -29,8 +29,8 @@ type reading struct {
 // lastRead is what was read last: a view of an item asks for it and for the event that
 // made it several times.
 type lastRead struct {
-	item  atomic.Pointer[rules.Item]
-	event atomic.Pointer[storedEvent]
+	item   atomic.Pointer[rules.Item]
+	events *[sharedEvents]atomic.Pointer[storedEvent]
 }
 
 // storedEvent is an entry that holds an event.
@@ -168,7 +168,7 @@ func (r reading) decoded(index uint64) ([]byte, *ledger.Entry, error) {
 // event reads an entry that must hold an event.
 func (r reading) event(index uint64) (*storedEvent, error) {
 	if r.last != nil {
-		if e := r.last.event.Load(); e != nil && e.entry.Index == index {
+		if e := r.last.events[index%sharedEvents].Load(); e != nil && e.entry.Index == index {
 			return e, nil
 		}
 	}
@@ -182,7 +182,7 @@ func (r reading) event(index uint64) (*storedEvent, error) {
 	}
 	e := &storedEvent{bytes: b, entry: entry, event: event}
 	if r.last != nil {
-		r.last.event.Store(e)
+		r.last.events[index%sharedEvents].Store(e)
 	}
 	return e, nil
 }

@@ -27,7 +27,7 @@ const (
 type Snapshot struct {
 	view
 	store *Store
-	taken *pebble.Snapshot // nil when the store could not give one
+	taken *sharedSnapshot // nil when the store could not give one
 	head  storedHead
 	// rights tells whether it is known what is offered to whom and who had what.
 	rights bool
@@ -51,13 +51,10 @@ func (s *Store) Snapshot() *Snapshot {
 	}
 	s.snapshots.Add(1)
 	snapshot.rights = s.rights.complete.Load() // before the snapshot is taken, which then has all of it
-	settled := s.settled.Load()
-	snapshot.taken = s.db.NewSnapshot()
+	snapshot.taken = s.sharing.take(s.db)
 	snapshot.reading = s.reading()
-	snapshot.from, snapshot.last = snapshot.taken, new(lastRead)
-	if s.settled.Load() == settled { // no batch came between
-		snapshot.known = settled
-	}
+	snapshot.from, snapshot.known = snapshot.taken.Snapshot, snapshot.taken.known
+	snapshot.last = &lastRead{events: &snapshot.taken.events}
 	snapshot.head, err = snapshot.stored()
 	snapshot.size = snapshot.head.Size
 	snapshot.fail(err)
@@ -68,10 +65,13 @@ func (s *Store) Snapshot() *Snapshot {
 func (s *Snapshot) Close() error {
 	var err error
 	s.close.Do(func() {
-		if s.taken != nil {
-			err = s.store.failure.guard(s.taken.Close)
-			s.store.snapshots.Add(-1)
+		if s.taken == nil {
+			return
 		}
+		if s.taken.isLast() {
+			err = s.store.failure.guard(s.taken.Close)
+		}
+		s.store.snapshots.Add(-1)
 	})
 	return err
 }

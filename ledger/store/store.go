@@ -9,6 +9,7 @@
 package store
 
 import (
+	"errors"
 	"sync"
 	"sync/atomic"
 
@@ -52,7 +53,7 @@ type Store struct {
 	signed  atomic.Pointer[SignedHead] // written under signing; nil before the first
 
 	state    atomic.Pointer[state]
-	settled  atomic.Pointer[state] // state, but nil while a batch goes in, and before the first
+	sharing  sharing
 	tree     *treeCache
 	items    *itemCache
 	policies policyCache
@@ -146,7 +147,7 @@ func (s *Store) Close() error {
 	if !s.readOnly && err == nil {
 		err = s.failure.guard(s.db.Flush)
 	}
-	if closeErr := s.failure.guard(s.db.Close); err == nil {
+	if closeErr := s.failure.guard(func() error { return errors.Join(s.sharing.end(), s.db.Close()) }); err == nil {
 		err = closeErr
 	}
 	if !s.failure.isHalted() {

@@ -358,8 +358,10 @@ func (w *writer) commit(d durability) error {
 	for i, item := range w.changed.Items {
 		w.store.items.change(item.ID, w.next.head.Size, w.items[i])
 	}
-	w.store.settled.Store(nil)
 	err := w.store.failure.guard(func() error {
+		if err := w.store.sharing.end(); err != nil {
+			return err
+		}
 		if err := w.batch.Commit(options); err != nil {
 			return err
 		}
@@ -376,7 +378,7 @@ func (w *writer) commit(d durability) error {
 	w.store.frontier = w.frontier
 	next := w.next // a copy, or snapshots would keep the whole writer
 	w.store.state.Store(&next)
-	w.store.settled.Store(&next)
+	w.store.sharing.begin(&next)
 	return nil
 }
 
