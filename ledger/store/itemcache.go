@@ -10,17 +10,17 @@ import (
 
 const (
 	itemWays = 8
-	// itemSlotBytes hold an item with one owner who has it. Larger ones, as with an open offer, are not kept.
-	itemSlotBytes = 95
+	// itemSlotBytes hold a packed item with one owner who has it. Larger ones, as with an open offer, are not kept.
+	itemSlotBytes = 62
 	itemSetBytes  = itemWays * (2 + itemBytes + 1 + itemSlotBytes)
 )
 
-// itemCache keeps items as they are stored. Pebble's cache keeps whole blocks, and of one
+// itemCache keeps items as bytes. Pebble's cache keeps whole blocks, and of one
 // block of random ids hardly a second item is asked for. This one is set-associative, forgets
 // what was used least recently, and has no pointers for the garbage collector to follow.
 //
 // It has each item as it is after the last batch, and answers only a reader of a size for
-// which that is right. Safe for concurrent use. A nil one keeps nothing.
+// which that is right. Safe for concurrent use.
 type itemCache struct {
 	setsMax int // of a shard
 	shards  [256]itemShard
@@ -57,9 +57,6 @@ func newItemCache(bytes int64) *itemCache {
 
 // get copies an item, as it is in the ledger of a size, into buffer. It gives nil if it is not kept.
 func (c *itemCache) get(id ledger.ItemID, size uint64, buffer *[itemSlotBytes]byte) []byte {
-	if c == nil {
-		return nil
-	}
 	shard := &c.shards[id[0]]
 	shard.mu.Lock()
 	defer shard.mu.Unlock()
@@ -81,9 +78,6 @@ func (c *itemCache) get(id ledger.ItemID, size uint64, buffer *[itemSlotBytes]by
 
 // keep takes an item that was read in the ledger of a size, unless it may have changed since.
 func (c *itemCache) keep(id ledger.ItemID, size uint64, value []byte) {
-	if c == nil {
-		return
-	}
 	shard := &c.shards[id[0]]
 	shard.mu.Lock()
 	defer shard.mu.Unlock()

@@ -76,6 +76,13 @@ func encodeItem(i rules.Item) ([]byte, error) {
 	return e.b, e.err
 }
 
+// itemHeadBytes stand before the registrant of an encoded item.
+const itemHeadBytes = 3
+
+// endsWithParty tells by the head of an encoded item that its last field is the custody, which
+// ends with the party that has it or that released it.
+func endsWithParty(head []byte) bool { return head[2]&^itemOffered == itemOwnedByHolder }
+
 // hasOffers tells of an encoded item whether it has open offers.
 func hasOffers(b []byte) bool { return len(b) > 2 && b[2]&itemHasOffers != 0 }
 

@@ -101,7 +101,7 @@ func openPebble(dir string, opts Options, adapt func(*pebble.Options)) (*Store, 
 	}
 	p.Cache = pebble.NewCache(opts.pebbleCacheBytes())
 	s := &Store{dir: dir, failure: f, readOnly: opts.ReadOnly, cache: p.Cache, cached: newStateCache(), tree: newTreeCache(), flushBytes: opts.MemTableBytes / flushPart}
-	s.items = newItemCache(opts.ItemCacheBytes)
+	s.items = newPackedItems(opts.ItemCacheBytes)
 	s.rights.step = fillStep
 	disk := &failStopFS{FS: p.FS, failure: f}
 	p.FS, s.disk = disk, disk

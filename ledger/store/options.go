@@ -23,7 +23,7 @@ type Options struct {
 	// memory fills and another one is written out; 0 means CacheBytesDefault. With
 	// one table alone it takes as much more as that table has.
 	CacheBytes int64
-	// ItemCacheBytes bounds the cache of items, of which each takes 118 bytes; 0 means
+	// ItemCacheBytes bounds the cache of items, of which each takes 85 bytes; 0 means
 	// ItemCacheBytesDefault.
 	ItemCacheBytes int64
 	// MemTableBytes is the size of one table in memory, of which there may be

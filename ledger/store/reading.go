@@ -22,7 +22,7 @@ type reading struct {
 	policies   *policyCache
 	last       *lastRead // of a snapshot; nil where what is read may change
 	known      *state    // what from holds; nil where it must be read
-	items      *itemCache
+	items      *packedItems
 	size       uint64 // from has at least so many entries; a snapshot has no more
 }
 
@@ -202,7 +202,7 @@ func (r reading) item(id ledger.ItemID) (i rules.Item, found bool, err error) {
 }
 
 func (r reading) storedItem(id ledger.ItemID) (i rules.Item, found bool, err error) {
-	var buffer [itemSlotBytes]byte
+	var buffer [unpackedBytesMax]byte
 	if b := r.items.get(id, r.size, &buffer); b != nil {
 		i, err = decodeItem(id, b)
 		return i, true, err

@@ -55,7 +55,7 @@ type Store struct {
 	state    atomic.Pointer[state]
 	sharing  sharing
 	tree     *treeCache
-	items    *itemCache
+	items    *packedItems
 	policies policyCache
 
 	rights         rights
