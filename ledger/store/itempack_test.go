@@ -27,7 +27,7 @@ func changed(t interface{ Fatalf(string, ...any) }, items *packedItems, item rul
 }
 
 func TestPackedItemsComeBackAsTheyAreStored(t *testing.T) {
-	items, kept := newPackedItems(1<<20), 0
+	items := newPackedItems(1 << 20)
 	rapid.Check(t, func(t *rapid.T) {
 		// One id, ever less to it: no earlier state may be left where one does not fit.
 		item := drawItem(t)
@@ -36,15 +36,13 @@ func TestPackedItemsComeBackAsTheyAreStored(t *testing.T) {
 		item.Registered, item.LastIndex, item.Born, item.Occurred = 1, 2, 3, 4
 		for _, holder := range []rules.Holder{drawHolder(t), rules.Inside(item.Registrant), drawHolder(t)} {
 			item.Custody, item.Title = holder, rules.Sole(holder)
-			if changed(t, items, item) {
-				kept++
+			plain := holder.Outside == nil && !item.Lost && !item.Stolen && !item.Damaged
+			if !changed(t, items, item) && plain {
+				t.Fatalf("an item with one owner who has it, and no flag, is not kept: %+v", item)
 			}
 			item.Lost, item.Stolen, item.Damaged = false, false, false
 		}
 	})
-	if kept < 100 {
-		t.Errorf("only %d items were kept", kept)
-	}
 }
 
 func TestASoldStoneIsKeptWhileItsPartiesHaveNumbers(t *testing.T) {
