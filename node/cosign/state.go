@@ -66,11 +66,8 @@ func ReasonOf(err error) string {
 // for a size that it does not have yet. The error is a gRPC status; ReasonOf
 // gives its reason.
 func (s *Cosigner) State(ctx context.Context, request *custodyv1.StateRequest) (*custodyv1.StateResponse, error) {
-	if request.Size > s.finalSize() { // a timer costs a tenth of a signature
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, statePatience)
-		defer cancel()
-	}
+	ctx, cancel := context.WithTimeout(ctx, statePatience)
+	defer cancel()
 	if err := s.awaitFinal(ctx, request.Size); err != nil {
 		return nil, err
 	}
