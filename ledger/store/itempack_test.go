@@ -13,10 +13,10 @@ import (
 )
 
 // changed puts an item into the cache and tells whether it is kept. What is kept must be what was stored.
-func changed(t interface{ Fatalf(string, ...any) }, items *packedItems, item rules.Item) (kept bool) {
+func changed(t rapid.TB, items *packedItems, item rules.Item) (kept bool) {
 	stored, err := encodeItem(item)
 	if err != nil {
-		t.Fatalf("%v", err)
+		t.Fatal(err)
 	}
 	items.change(item.ID, 1, stored)
 	got := items.get(item.ID, 1, new([unpackedBytesMax]byte))

@@ -20,8 +20,8 @@ type sharedSnapshot struct {
 	events [sharedEvents]atomic.Pointer[storedEvent]
 }
 
-// isLast ends one use, and tells whether the caller must close the snapshot.
-func (s *sharedSnapshot) isLast() bool { return s.users.Add(-1) == 0 }
+// release ends one use. If it was the last, the caller must close the snapshot.
+func (s *sharedSnapshot) release() (last bool) { return s.users.Add(-1) == 0 }
 
 // sharing keeps the snapshot of the last batch, of which it is one of the users. Safe for concurrent use.
 type sharing struct {
@@ -61,7 +61,7 @@ func (s *sharing) end() error {
 	kept := s.kept
 	s.kept, s.settled = nil, nil
 	s.mu.Unlock()
-	if kept != nil && kept.isLast() {
+	if kept != nil && kept.release() {
 		return kept.Close()
 	}
 	return nil

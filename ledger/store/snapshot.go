@@ -68,7 +68,7 @@ func (s *Snapshot) Close() error {
 		if s.taken == nil {
 			return
 		}
-		if s.taken.isLast() {
+		if s.taken.release() {
 			err = s.store.failure.guard(s.taken.Close)
 		}
 		s.store.snapshots.Add(-1)
