@@ -173,7 +173,12 @@ func TestRunbook(t *testing.T) {
 	// Without a third node, nothing is final unless this one signs with its new keys.
 	o.must(o.Nodes()[2].Stop(o.ctx))
 	item := o.finalStone()
-	if _, report, err := o.clientAt(follower, true).Bundle(o.ctx, item); err != nil || len(report.Handovers) != 1 {
+	head, err := o.client.TreeHead(o.ctx, 0, client.Linearizable)
+	o.must(err)
+	reader := o.clientAt(follower, true)
+	_, err = reader.TreeHead(o.ctx, 0, client.AtLeastSize(head.Size)) // a follower's reads are not linearizable
+	o.must(err)
+	if _, report, err := reader.Bundle(o.ctx, item); err != nil || len(report.Handovers) != 1 {
 		t.Fatalf("a follower's bundle after the change of keys: %v, %v", report, err)
 	}
 	o.must(o.Nodes()[2].Restart(o.ctx))
