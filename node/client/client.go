@@ -110,6 +110,7 @@ type Client struct {
 	policies policies
 	// lastJudged is nil before the first.
 	lastJudged atomic.Pointer[judged]
+	judging    sync.Mutex // the answers of one round come together, all under the same note
 	headStart  time.Duration
 	logins     *logins
 	userAgent  string

@@ -76,6 +76,10 @@ type judged struct {
 	verdicts []verdict // those that find it final, the newest first; at least one
 }
 
+func (j *judged) is(raw []byte, policies []known) bool {
+	return j != nil && j.trusted == len(policies) && bytes.Equal(j.raw, raw)
+}
+
 type verdict struct {
 	policy ledger.Policy
 	final  *checkpoint.Final
@@ -85,7 +89,12 @@ type verdict struct {
 // policy that knows the signers says, before what one says that does not.
 func (c *Client) judge(raw []byte) (*judged, error) {
 	policies := c.policies.all()
-	if last := c.lastJudged.Load(); last != nil && last.trusted == len(policies) && bytes.Equal(last.raw, raw) {
+	if last := c.lastJudged.Load(); last.is(raw, policies) {
+		return last, nil
+	}
+	c.judging.Lock()
+	defer c.judging.Unlock()
+	if last := c.lastJudged.Load(); last.is(raw, policies) {
 		return last, nil
 	}
 	note, err := checkpoint.ParseNote(raw)
