@@ -22,6 +22,10 @@ type Item struct {
 	Data []byte
 	// Owners take turns, and each one's items keep their order.
 	Owner ledger.PartyID
+	// Deferrable says that the caller waits for a further step after the command, at whose end
+	// Release is called. From one command with such an item until then the next ones gather,
+	// unless they fill a command or can go with an item that is not deferrable.
+	Deferrable bool
 	// Deliver gets the result of the item's command and its position there, or an error of
 	// Build or Propose. It is called exactly once for an accepted item and must not block.
 	Deliver func(result any, position int, err error)
@@ -56,13 +60,13 @@ type Batcher struct {
 	wake   chan struct{} // capacity 1: the queue or the commands in flight changed
 	waits  sync.WaitGroup
 
-	mu      sync.Mutex
-	queue   roundRobin
-	bytes   int // of queue
-	flying  int // commands on their way
-	last    sent
-	stopped bool
-	idle    chan struct{} // closed when nothing is queued or on its way any more; nil then
+	mu       sync.Mutex
+	queue    roundRobin
+	bytes    int // of queue
+	flying   int // commands on their way
+	last     sent
+	stopped  bool
+	deferral deferral
 }
 
 // sent describes the items of a command.
@@ -99,28 +103,25 @@ func (b *Batcher) Submit(item Item) error {
 	case b.queue.count >= b.config.QueueItemsMax || b.bytes+size > b.config.QueueBytesMax:
 		return ErrOverloaded
 	}
-	if b.idle == nil {
-		b.idle = make(chan struct{})
-	}
 	b.queue.push(item)
 	b.bytes += size
+	b.deferral.arrive(b.queue.deferrable)
 	signal(b.wake)
 	return nil
 }
 
-// Drain returns when no item is queued or on its way, or ctx or the batcher ends.
-func (b *Batcher) Drain(ctx context.Context) {
+// Release says that the step which callers of deferrable items wait for has ended.
+func (b *Batcher) Release() {
 	b.mu.Lock()
-	idle := b.idle
-	b.mu.Unlock()
-	if idle == nil {
-		return
-	}
-	select {
-	case <-idle:
-	case <-ctx.Done():
-	case <-b.ctx.Done():
-	}
+	defer b.mu.Unlock()
+	b.deferral.release(b.queue.deferrable)
+}
+
+func (b *Batcher) endDeferral() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.deferral.end()
+	signal(b.wake)
 }
 
 // Close delivers ErrStopped to what is queued, and ErrOutcomeUnknown to what
@@ -134,6 +135,7 @@ func (b *Batcher) Close() {
 	for items := b.take(); len(items) > 0; items = b.take() {
 		deliver(items, nil, ErrStopped)
 	}
+	b.endDeferral()
 }
 
 func (b *Batcher) run() {
@@ -148,14 +150,11 @@ func (b *Batcher) run() {
 func (b *Batcher) due() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.idle != nil && b.queue.count+b.flying == 0 {
-		close(b.idle)
-		b.idle = nil
-	}
+	deferred := b.deferral.active() && b.queue.deferrable == b.queue.count
 	switch {
 	case b.queue.count == 0 || b.flying >= b.config.InFlight:
 		return false
-	case b.flying == 0, b.flying == 1 && b.behindBulk():
+	case !deferred && (b.flying == 0 || b.flying == 1 && b.behindBulk()):
 		return true
 	}
 	return b.bytes >= BatchBytesTarget || b.queue.count >= BatchItemsMax
@@ -174,7 +173,7 @@ func (b *Batcher) take() []Item {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	var items []Item
-	bytes := 0
+	bytes, deferrable := 0, b.queue.deferrable
 	for b.queue.count > 0 && len(items) < BatchItemsMax {
 		size := len(b.queue.peek().Data)
 		if len(items) > 0 && bytes+size+b.config.Overhead > BatchBytesTarget {
@@ -184,6 +183,7 @@ func (b *Batcher) take() []Item {
 		items = append(items, b.queue.pop())
 	}
 	b.bytes -= bytes
+	b.deferral.send(deferrable-b.queue.deferrable, b.endDeferral)
 	return items
 }
 

@@ -295,30 +295,3 @@ func TestOwnersTakeTurns(t *testing.T) {
 		}
 	})
 }
-
-func TestDrainWaitsForTheLastItem(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
-		line := new(fakeLine)
-		b := newTestBatcher(BatcherConfig{Begin: line.Begin})
-		defer b.Close()
-		b.Drain(t.Context())
-		for _, data := range []string{"poison", "on its way", "queued"} {
-			if err := b.Submit(newItem(data)); err != nil {
-				t.Fatal(err)
-			}
-			synctest.Wait()
-		}
-		drained := make(chan bool, 1)
-		go func() {
-			b.Drain(t.Context())
-			drained <- true
-		}()
-		for answered := range 2 {
-			if synctest.Wait(); len(drained) > 0 {
-				t.Fatalf("drained after %d of 2 commands", answered)
-			}
-			line.answer(nil, nil)
-		}
-		<-drained
-	})
-}

@@ -4,9 +4,10 @@ import "github.com/custodyledger/custodyledger/ledger"
 
 // roundRobin is a queue in which owners take turns. The zero value is empty.
 type roundRobin struct {
-	count  int
-	owners []ledger.PartyID // that have items, in the order of their turns
-	items  map[ledger.PartyID][]Item
+	count      int
+	deferrable int              // of count
+	owners     []ledger.PartyID // that have items, in the order of their turns
+	items      map[ledger.PartyID][]Item
 }
 
 func (q *roundRobin) push(item Item) {
@@ -20,6 +21,9 @@ func (q *roundRobin) push(item Item) {
 	}
 	q.items[owner] = append(items, item)
 	q.count++
+	if item.Deferrable {
+		q.deferrable++
+	}
 }
 
 // peek gives what pop would; the queue must not be empty.
@@ -30,6 +34,9 @@ func (q *roundRobin) pop() Item {
 	items := q.items[owner]
 	q.owners = q.owners[1:]
 	q.count--
+	if items[0].Deferrable {
+		q.deferrable--
+	}
 	if len(items) == 1 {
 		delete(q.items, owner)
 	} else {

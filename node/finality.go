@@ -142,12 +142,6 @@ func (l ownLedger) Leader() string {
 	return ""
 }
 
-func (l ownLedger) Drain(ctx context.Context) {
-	if r := l.node.Replica(); r != nil {
-		r.Drain(ctx)
-	}
-}
-
 func (l ownLedger) Leading() bool {
 	r := l.node.Replica()
 	if r == nil {

@@ -45,7 +45,7 @@ func (s *ledgerService) Append(ctx context.Context, request *custodyv1.AppendReq
 		return &custodyv1.AppendResponse{Promise: promise}, nil
 	}
 	defer done()
-	receipts, f := s.record(ctx, submission)
+	receipts, f := s.record(contract.WithFinal(ctx, request.Wait == custodyv1.Wait_WAIT_FINAL), submission)
 	if f != nil {
 		return nil, f
 	}
@@ -74,7 +74,7 @@ func (s *ledgerService) AppendGroup(ctx context.Context, request *custodyv1.Appe
 		return nil, f
 	}
 	defer done()
-	receipts, f := s.record(ctx, submission)
+	receipts, f := s.record(contract.WithFinal(ctx, request.Wait == custodyv1.Wait_WAIT_FINAL), submission)
 	if f != nil {
 		return nil, f
 	}

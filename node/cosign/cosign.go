@@ -47,9 +47,6 @@ const (
 	roundTimeout = 5 * time.Second
 	// restPatience is how long a regular round that has its quorum waits for the rest.
 	restPatience = 200 * time.Millisecond
-	// drainPatience is how long a round waits to cover the writes that are on their way:
-	// another round costs as much as dozens of them.
-	drainPatience = 15 * time.Millisecond
 	// retryPause follows a round, or a request for one, that failed.
 	retryPause = 200 * time.Millisecond
 	// behindPatience is how long a node that was asked waits until it has applied
@@ -110,8 +107,6 @@ type Ledger interface {
 	Leader() string
 	// Leading tells whether this node is the leader and ready to propose.
 	Leading() bool
-	// Drain returns when this node has no write on its way through raft, or ctx ends.
-	Drain(ctx context.Context)
 	// ProposeFinal has raft replicate a final note; it returns when this node has
 	// applied it, or with why it does not stand.
 	ProposeFinal(ctx context.Context, note []byte) error

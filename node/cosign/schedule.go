@@ -60,11 +60,6 @@ func (s *Cosigner) lead() {
 			continue
 		}
 		_, waiting := s.wanted()
-		if waiting {
-			ctx, cancel := context.WithTimeout(s.ctx, drainPatience)
-			s.ledger.Drain(ctx)
-			cancel()
-		}
 		_, handingOver := s.adopted()
 		size, root := s.ledger.Head()
 		since := s.clock().Sub(last) // negative if the clock was set back

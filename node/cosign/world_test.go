@@ -341,8 +341,6 @@ func (n *testNode) Leader() string {
 
 func (n *testNode) Leading() bool { return n.Leader() == n.id && !n.world.isCut(n.id) }
 
-func (*testNode) Drain(context.Context) {}
-
 func (n *testNode) ProposalTerms(node string, limit int) []uint64 {
 	n.mu.Lock()
 	defer n.mu.Unlock()

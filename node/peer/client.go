@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -212,7 +213,7 @@ func (c *Client) Rejoin(ctx context.Context, node string, server consensus.Serve
 // Propose has a node propose a submission, if it is the leader. All submissions
 // to one node share one stream.
 func (c *Client) Propose(ctx context.Context, node string, submission ledger.Submission) (ledger.Outcome, consensus.EntryID, error) {
-	p := &proposal{message: submissionMessage(submission), answered: make(chan struct{})}
+	p := &proposal{message: submissionMessage(submission), final: contract.WaitsForFinal(ctx), answered: make(chan struct{})}
 	if proto.Size(p.message) > submissionBytesMax {
 		// Sent, it would end the stream for everybody.
 		return ledger.Outcome{Rejection: ledger.RejectField(ledger.GroupTooLarge, "group",

@@ -23,6 +23,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+	"github.com/custodyledger/custodyledger/node/contract"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -369,5 +370,21 @@ func TestANodeRejoinsForItselfOnly(t *testing.T) {
 	}
 	if len(asked) != 1 || asked[0] != own {
 		t.Errorf("asked for %v", asked)
+	}
+}
+
+func TestTheLeaderLearnsWhoWaitsForFinal(t *testing.T) {
+	told := make(chan bool, 1)
+	client, _, trade := connected(t, &backend{propose: func(ctx context.Context, _ ledger.Submission) (ledger.Outcome, consensus.EntryID, error) {
+		told <- contract.WaitsForFinal(ctx)
+		return ledger.Outcome{}, consensus.EntryID{}, consensus.ErrOverloaded
+	}})
+	for _, waits := range []bool{true, false} {
+		if _, _, err := client.Propose(contract.WithFinal(t.Context(), waits), "b", trade.Admit()); !errors.Is(err, consensus.ErrOverloaded) {
+			t.Fatal(err)
+		}
+		if got := <-told; got != waits {
+			t.Errorf("the leader is told %t, want %t", got, waits)
+		}
 	}
 }

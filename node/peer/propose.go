@@ -18,6 +18,7 @@ const proposalsQueued = 256
 // proposal is a submission on its way to another node.
 type proposal struct {
 	message  *custodyv1.Submission
+	final    bool          // its caller waits for final
 	answered chan struct{} // closed when response or err is set
 	response *custodyv1.ProposeResponse
 	err      error
@@ -91,7 +92,7 @@ func (s *proposeStream) send(ctx context.Context, stream grpc.BidiStreamingClien
 		s.mu.Lock()
 		s.sent[sequence] = p
 		s.mu.Unlock()
-		if err := stream.Send(&custodyv1.ProposeRequest{Sequence: sequence, Submission: p.message}); err != nil {
+		if err := stream.Send(&custodyv1.ProposeRequest{Sequence: sequence, Submission: p.message, WaitsForFinal: p.final}); err != nil {
 			return
 		}
 	}

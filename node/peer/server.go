@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -190,14 +191,14 @@ func (c *calls) work(ctx context.Context, requests <-chan *custodyv1.ProposeRequ
 	slots := make(chan struct{}, proposalsOpenMax)
 	for request := range requests {
 		run := gatherRun(request, requests)
-		for _, admitted := range c.admit(run) {
+		for i, admitted := range c.admit(run) {
 			if admitted.rejection != nil {
 				responses <- responseOf(admitted.sequence, ledger.Outcome{Rejection: admitted.rejection, At: admitted.at}, consensus.EntryID{}, nil)
 				continue
 			}
 			slots <- struct{}{}
 			open.Go(func() {
-				outcome, entry, err := c.backend.Propose(ctx, admitted.submission)
+				outcome, entry, err := c.backend.Propose(contract.WithFinal(ctx, run[i].WaitsForFinal), admitted.submission)
 				responses <- responseOf(admitted.sequence, outcome, entry, err)
 				<-slots
 			})

@@ -33,6 +33,7 @@ func (r *Replica) ProposeFinal(ctx context.Context, note []byte) error {
 	if err := r.mayPropose(); err != nil {
 		return err
 	}
+	defer r.batcher.Release() // the round that writers waited for is over
 	switch a, err := r.proposeAlone(ctx, kindFinal, note); {
 	case err != nil:
 		return err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/contract"
 )
 
 // Submit has a submission recorded, or refused, and returns when this node has
@@ -71,6 +72,7 @@ func (r *Replica) propose(ctx context.Context, submission ledger.Submission) (le
 		return ledger.Outcome{Rejection: rejection}, consensus.EntryID{}, nil
 	}
 	item.Deliver = func(result any, position int, err error) { done <- fateOf(result, position, err) }
+	item.Deferrable = contract.WaitsForFinal(ctx)
 	r.remember(submission)
 	if err := r.batcher.Submit(item); err != nil {
 		return ledger.Outcome{}, consensus.EntryID{}, err
@@ -82,9 +84,6 @@ func (r *Replica) propose(ctx context.Context, submission ledger.Submission) (le
 		return ledger.Outcome{}, consensus.EntryID{}, unknown(context.Cause(ctx))
 	}
 }
-
-// Drain returns when this node has no write on its way through raft, or ctx ends.
-func (r *Replica) Drain(ctx context.Context) { r.batcher.Drain(ctx) }
 
 // mayPropose spares a node that does not lead the way through the queue.
 func (r *Replica) mayPropose() error {

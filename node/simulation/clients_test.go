@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -104,7 +105,7 @@ func (c *cluster) submit(m *member, event ledger.SignedEvent, openings ...ledger
 	ctx, cancel := p.beginRequest()
 	defer cancel()
 	c.history.sent(event.ID())
-	outcome, err := p.replica.Submit(ctx, ledger.Submission{{VerifiedEvent: verified[0], Openings: openings}})
+	outcome, err := p.replica.Submit(contract.WithFinal(ctx, event.ID()[0]%4 == 0), ledger.Submission{{VerifiedEvent: verified[0], Openings: openings}})
 	switch {
 	case !p.alive() || errors.Is(err, consensus.ErrOutcomeUnknown):
 	case err != nil || outcome.Rejection != nil:

@@ -112,8 +112,6 @@ func (l cosignedLedger) ProposeFinal(ctx context.Context, note []byte) error {
 	return l.p.replica.ProposeFinal(ctx, note)
 }
 
-func (l cosignedLedger) Drain(ctx context.Context) { l.p.replica.Drain(ctx) }
-
 // Proposals serve the investigation of a fork, at which a run has already failed.
 func (cosignedLedger) Proposals(string, uint64, uint64) []*custodyv1.SignedProposal { return nil }
 func (cosignedLedger) ProposalTerms(string, int) []uint64                           { return nil }

@@ -69,9 +69,11 @@ func (x *Submission) GetEvents() []*AppendRequest {
 }
 
 type ProposeRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Sequence      uint64                 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
-	Submission    *Submission            `protobuf:"bytes,2,opt,name=submission,proto3" json:"submission,omitempty"`
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	Sequence   uint64                 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	Submission *Submission            `protobuf:"bytes,2,opt,name=submission,proto3" json:"submission,omitempty"`
+	// The caller waits for final, so that the leader may keep the submission for the next round of cosigning.
+	WaitsForFinal bool `protobuf:"varint,3,opt,name=waits_for_final,json=waitsForFinal,proto3" json:"waits_for_final,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -118,6 +120,13 @@ func (x *ProposeRequest) GetSubmission() *Submission {
 		return x.Submission
 	}
 	return nil
+}
+
+func (x *ProposeRequest) GetWaitsForFinal() bool {
+	if x != nil {
+		return x.WaitsForFinal
+	}
+	return false
 }
 
 type ProposeResponse struct {
@@ -1506,12 +1515,13 @@ const file_custody_v1_peer_proto_rawDesc = "" +
 	"custody.v1\x1a\x16custody/v1/event.proto\x1a\x17custody/v1/ledger.proto\"?\n" +
 	"\n" +
 	"Submission\x121\n" +
-	"\x06events\x18\x01 \x03(\v2\x19.custody.v1.AppendRequestR\x06events\"d\n" +
+	"\x06events\x18\x01 \x03(\v2\x19.custody.v1.AppendRequestR\x06events\"\x8c\x01\n" +
 	"\x0eProposeRequest\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x126\n" +
 	"\n" +
 	"submission\x18\x02 \x01(\v2\x16.custody.v1.SubmissionR\n" +
-	"submission\"\xc9\x01\n" +
+	"submission\x12&\n" +
+	"\x0fwaits_for_final\x18\x03 \x01(\bR\rwaitsForFinal\"\xc9\x01\n" +
 	"\x0fProposeResponse\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12/\n" +
 	"\breceipts\x18\x02 \x03(\v2\x13.custody.v1.ReceiptR\breceipts\x12-\n" +

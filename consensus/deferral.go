@@ -1,0 +1,52 @@
+package consensus
+
+import "time"
+
+const (
+	// deferMax ends a deferral that no Release ends: the step may fail, or never begin.
+	deferMax = 50 * time.Millisecond
+	// Callers who were just answered tend to come again. Release waits returnEach for each,
+	// about what it takes to answer one and to check its next event, and returnMax at most.
+	returnEach = 400 * time.Microsecond
+	returnMax  = 20 * time.Millisecond
+)
+
+// deferral is the time from a command with deferrable items to the next one. The step that
+// follows such a command costs as much as dozens of items, so that the more share it the
+// better. The zero value defers nothing.
+type deferral struct {
+	timer    *time.Timer // ends it
+	sent     int         // deferrable items that have gone out since it began
+	expected int         // how many in the queue end it; 0 before Release
+}
+
+func (d *deferral) active() bool { return d.timer != nil }
+
+// send counts items that go out, and begins a deferral if there is none. expire must end it.
+func (d *deferral) send(count int, expire func()) {
+	if d.sent += count; count > 0 && !d.active() {
+		d.timer = time.AfterFunc(deferMax, expire)
+	}
+}
+
+// release begins the wait for as many items as were sent, beside those that are queued.
+func (d *deferral) release(queued int) {
+	if d.active() && d.expected == 0 {
+		d.expected = queued + d.sent
+		d.timer.Reset(min(time.Duration(d.sent)*returnEach, returnMax))
+	}
+}
+
+// arrive ends the deferral if all that it expects are queued.
+func (d *deferral) arrive(queued int) {
+	if d.expected > 0 && queued >= d.expected {
+		d.end()
+	}
+}
+
+func (d *deferral) end() {
+	if d.active() {
+		d.timer.Stop()
+	}
+	*d = deferral{}
+}
