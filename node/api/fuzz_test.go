@@ -118,7 +118,7 @@ func TestEveryCallWithDamagedBytes(t *testing.T) {
 		}
 	}
 	random := rand.NewChaCha8([32]byte{})
-	for i := range 32_000 {
+	for i := range 1_000_000 {
 		noise := make([]byte, i%67)
 		_, _ = random.Read(noise)
 		check(t, uint8(i), noise)
