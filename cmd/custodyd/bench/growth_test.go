@@ -51,7 +51,7 @@ func TestGrowthOfASmallLedger(t *testing.T) {
 	switch c, j, a := report.Compared, report.Rejoin, report.Audit; {
 	case c == nil || j == nil || a == nil:
 		t.Fatalf("not all was measured: %+v", report)
-	case c.FullSize < last.Size+uint64(c.Full.Done) || c.EmptySize < uint64(c.Empty.Done):
+	case c.FullSize < last.Size+uint64(c.Full.Done) || compareLedgers*c.EmptySize < uint64(c.Empty.Done):
 		t.Errorf("compared: %+v", c)
 	case j.Entries < c.FullSize || a.Entries < j.Entries:
 		t.Errorf("%d entries, %d after a rejoin, %d in the audit", c.FullSize, j.Entries, a.Entries)

@@ -2,6 +2,9 @@ package bench
 
 import (
 	"context"
+	"fmt"
+	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"time"
@@ -13,43 +16,59 @@ const (
 	// compareRounds is how often the full ledger and an empty one are measured in turn.
 	// What a shared machine does to one round is more than the difference between them.
 	compareRounds = 7
+	// compareLedgers is how many empty ledgers take part, one after the other: one alone would
+	// not stay empty for enough rounds.
+	compareLedgers = 2
 	// compareLonger is how many rounds of elsewhere such a round lasts: what a store does
 	// now and then belongs to the rate of its ledger.
 	compareLonger = 3
 )
 
-// compare measures the full ledger and one that was just founded in turn: A B, B A, …
-// Both rest before each round, so that what one of them put off takes nothing from the
-// other.
-func (g *grower) compare(ctx context.Context) error {
-	g.config.Step("compare with an empty ledger")
-	empty, err := g.found(ctx, "empty")
-	if err != nil {
-		return err
-	}
-	defer empty.net.Close()
-	both := [2]*bencher{g.full, empty}
-	for _, m := range both {
-		if _, err := m.tradeFor(ctx, warmUpMost); err != nil {
+// compare measures the full ledger and empty ones in turn.
+func (g *grower) compare(ctx context.Context) (err error) {
+	var full, empty []round
+	var emptySize uint64
+	for n := range compareLedgers {
+		g.config.Step(fmt.Sprintf("compare with empty ledger %d of %d", n+1, compareLedgers))
+		rounds, size, err := g.besideEmpty(ctx, fmt.Sprint("empty-", n))
+		if err != nil {
 			return err
 		}
+		full, empty, emptySize = append(full, rounds[0]...), append(empty, rounds[1]...), max(emptySize, size)
 	}
-	rounds, err := alternate(compareRounds, func(_, side int) (round, error) {
-		rest(ctx, slices.Concat(g.full.pids(), empty.pids()))
-		return both[side].tradeFor(ctx, compareLonger*g.config.Round)
-	})
-	if err != nil {
-		return err
-	}
-	c := newSlowdown(rounds[0], rounds[1])
-	if c.EmptySize, err = empty.size(ctx); err != nil {
-		return err
-	}
+	c := newSlowdown(full, empty)
+	c.EmptySize = emptySize
 	if c.FullSize, err = g.full.size(ctx); err != nil {
 		return err
 	}
 	g.report.Compared = c
 	return nil
+}
+
+// besideEmpty measures the full ledger and one that it founds in turn: A B, B A, … Both rest
+// before each round, so that what one of them put off takes nothing from the other. size is
+// that of the new ledger at the end.
+func (g *grower) besideEmpty(ctx context.Context, name string) (rounds [2][]round, size uint64, _ error) {
+	empty, err := g.found(ctx, name)
+	if err != nil {
+		return rounds, 0, err
+	}
+	defer os.RemoveAll(filepath.Join(g.dir, name))
+	defer empty.net.Close()
+	both := [2]*bencher{g.full, empty}
+	for _, m := range both {
+		if _, err := m.tradeFor(ctx, warmUpMost); err != nil {
+			return rounds, 0, err
+		}
+	}
+	rounds, err = alternate(compareRounds, func(_, side int) (round, error) {
+		rest(ctx, slices.Concat(g.full.pids(), empty.pids()))
+		return both[side].tradeFor(ctx, compareLonger*g.config.Round)
+	})
+	if err == nil {
+		size, err = empty.size(ctx)
+	}
+	return rounds, size, err
 }
 
 // rejoin takes the disk of a follower away and times its way back.

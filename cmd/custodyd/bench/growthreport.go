@@ -76,7 +76,7 @@ type Slowdown struct {
 	Full      Appends `json:"full"`
 	Empty     Appends `json:"empty"`
 	FullSize  uint64  `json:"full_size"`  // at the end
-	EmptySize uint64  `json:"empty_size"` // at the end: "empty" was its beginning
+	EmptySize uint64  `json:"empty_size"` // of the largest, at its end: "empty" was its beginning
 	// Ratio is the median over the rounds of the two rates of a round; CPURatio that of
 	// the CPU time an entry.
 	Ratio    float64 `json:"ratio"`
