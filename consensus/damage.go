@@ -16,17 +16,17 @@ import (
 	"github.com/custodyledger/custodyledger/consensus/raftlog"
 )
 
-// The background check reads scrubStepBytes every scrubStepPause, 4 MiB a second, and
-// rests between passes. A log of the greatest size takes under six minutes.
+// The background check reads scrubStepBytes every scrubStepPause, 1 MiB a second, and
+// rests between passes. A log of the greatest size takes 22 minutes.
 const (
 	scrubStepBytes = 256 << 10
-	scrubStepPause = time.Second / 16
+	scrubStepPause = time.Second / 4
 	scrubRest      = 30 * time.Second
 	// newestSteps, 64 MiB, is as far back as a start and most passes read. Older entries are
 	// seldom needed, and reading them all takes seconds.
 	newestSteps = 256
-	// wholeEvery is which passes read everything, from the first on: one in an hour.
-	wholeEvery = 64
+	// wholeEvery is which passes read everything, from the first on: about one in an hour.
+	wholeEvery = 32
 	// scrubEntryBytesMin is what a small entry counts for: reading it costs a page.
 	scrubEntryBytesMin = 4 << 10
 )
