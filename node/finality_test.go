@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -176,6 +177,37 @@ func TestAnOldCopyOfAFolderDoesNotRun(t *testing.T) {
 	c.start(m)
 	c.awaitReady(m)
 	c.awaitCosigned(m, dealer)
+}
+
+// While the original is down, nothing tells a copy from a node that has moved.
+func TestACopyStopsWhenItsOriginalIsBack(t *testing.T) {
+	c := serve(t)
+	dealer := c.dealer(c.members[0], "Dealer")
+	_, others := c.leader()
+	original := others[0]
+	c.stop(original)
+	copied := &member{config: original.config}
+	copied.config.DataDir, copied.config.IdentityDir = t.TempDir(), t.TempDir()
+	copied.config.PeerListen, copied.config.ClientListen, copied.config.HTTPListen = freeAddress(t), freeAddress(t), freeAddress(t)
+	for to, from := range map[string]string{copied.config.DataDir: original.config.DataDir, copied.config.IdentityDir: original.config.IdentityDir} {
+		must(t, exec.Command("cp", "-a", from+"/.", to).Run()) // with the modes of the keys
+	}
+	c.start(copied)
+	defer copied.running.Close()
+	c.start(original)
+	eventually(t, func() error {
+		select {
+		case err := <-copied.running.Fatal():
+			if !strings.Contains(err.Error(), "already running on another machine") {
+				t.Errorf("the copy stops with: %v", err)
+			}
+			return nil
+		default:
+			return errors.New("the copy runs on")
+		}
+	})
+	c.awaitReady(original)
+	c.awaitCosigned(original, dealer)
 }
 
 // awaitCosigned writes until a new final checkpoint has a member's signature. One write may

@@ -35,6 +35,9 @@ type greeting struct {
 	caughtUp bool
 	answers  bool
 	heard    time.Time // or when it was first asked
+	process  uint64
+	answered uint64 // greetings, by that process
+	clone    clone  // of this node
 
 	asked  time.Time
 	asking bool
@@ -68,7 +71,7 @@ func (g *greetings) update(node string, change func(*greeting)) {
 func (r *Replica) Greeting() *custodyv1.GreetResponse {
 	response := &custodyv1.GreetResponse{
 		ServerId: r.self.String(), RulesVersion: ledger.RulesVersionNewest, RulesInForce: r.store.Governance().RulesVersion(),
-		Orders: r.roster.Orders(r.clock()),
+		Orders: r.roster.Orders(r.clock()), Process: r.process, Reached: r.greeted(),
 	}
 	if r.live() == nil {
 		response.AppliedIndex = r.node.AppliedIndex()
@@ -100,7 +103,7 @@ func (r *Replica) greet(ctx context.Context, node string) {
 			return // this node gave up, which says nothing of the other
 		}
 		g.asking, g.answers, g.caughtUp = false, err == nil, err == nil && response.AppliedIndex >= max(g.mark, 1)
-		g.mark = applied
+		g.mark, g.clone = applied, r.cloneIn(response, g.clone)
 		if err != nil {
 			// It may come back as an older program, unless its folder would refuse one.
 			g.knows = g.inForce
@@ -110,7 +113,14 @@ func (r *Replica) greet(ctx context.Context, node string) {
 		if g.server, err = consensus.ParseServerID(response.ServerId); err != nil || g.server.Node != node {
 			g.server = consensus.ServerID{}
 		}
+		if g.process != response.Process {
+			g.process, g.answered = response.Process, 0
+		}
+		g.answered++
 	})
+	if err := r.refuseClone(); err != nil {
+		r.fatal(err)
+	}
 	orders := response.GetOrders()
 	for _, order := range orders[:min(len(orders), roster.OrdersMax)] {
 		_ = r.roster.Hold(order, r.clock()) // what does not hold here is that node's affair

@@ -19,6 +19,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -146,6 +147,8 @@ type Replica struct {
 	roster      *roster.Roster
 	governing   Governing
 	greetings   greetings
+	process     uint64 // tells this process from a clone
+	fatal       func(error)
 	unknownKeys atomic.Bool                    // the note of the last pointer was signed by keys that this node does not know
 	activating  atomic.Bool                    // an activation is in raft's log, or about to be
 	started     atomic.Pointer[consensus.Node] // node again, for what consensus calls while it starts
@@ -181,17 +184,22 @@ func Start(c Config) (*Replica, error) {
 	if len(c.Statement) == 0 || slices.ContainsFunc(c.Statement, sign.PrivateKey.IsZero) {
 		return nil, errors.New("replica: the statement key is missing")
 	}
+	if c.Fatal == nil {
+		return nil, errors.New("replica: Fatal is missing")
+	}
 	if c.Roster == nil {
 		c.Roster = roster.New(c.Store)
 	}
 	genesis, _ := c.Store.Genesis()
 	size, _ := c.Store.Head()
 	final, _ := c.Store.Final()
+	var ending sync.Once
 	r := &Replica{
 		store: c.Store, genesis: genesis, self: c.Server, peers: c.Peers, mayLead: c.MayLead,
 		sizes: consensus.NewProgress(size), finals: consensus.NewProgress(final.Size),
 		proposals: newProposals(), keys: newStatementKeys(genesis.Policy(), c.Store.Governance, c.Roster.State),
 		roster: c.Roster, governing: c.Governing, greetings: greetings{of: map[string]greeting{}},
+		process: rand.Uint64(), fatal: func(err error) { ending.Do(func() { c.Fatal(err) }) },
 		metrics: c.Metrics, clock: c.Clock, logger: c.Logger, checkSpace: c.CheckSpace,
 		slots: make(chan struct{}, c.SubmissionsMax), verifier: sign.NewVerifier(sign.PreparedKeysDefault),
 	}
@@ -219,7 +227,7 @@ func Start(c Config) (*Replica, error) {
 		CheckPointer: r.checkPointer,
 		FinalNote:    r.finalNote,
 		MayLead:      r.fitToLead,
-		Fatal:        c.Fatal, Logger: c.Logger,
+		Fatal:        r.fatal, Logger: c.Logger,
 		HeartbeatTimeout: c.HeartbeatTimeout, WriteTimeout: c.WriteTimeout, ApplyTimeout: c.ApplyTimeout,
 	}
 	if c.adapt != nil {

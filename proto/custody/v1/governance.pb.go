@@ -399,6 +399,8 @@ type GreetResponse struct {
 	RulesInForce  uint32                 `protobuf:"varint,3,opt,name=rules_in_force,json=rulesInForce,proto3" json:"rules_in_force,omitempty"`
 	AppliedIndex  uint64                 `protobuf:"varint,4,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"` // 0 while it catches up
 	Orders        [][]byte               `protobuf:"bytes,5,rep,name=orders,proto3" json:"orders,omitempty"`                                  // resolutions that set a leader aside
+	Process       uint64                 `protobuf:"fixed64,6,opt,name=process,proto3" json:"process,omitempty"`                              // random, and new at each start
+	Reached       []*Reached             `protobuf:"bytes,7,rep,name=reached,proto3" json:"reached,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -468,6 +470,81 @@ func (x *GreetResponse) GetOrders() [][]byte {
 	return nil
 }
 
+func (x *GreetResponse) GetProcess() uint64 {
+	if x != nil {
+		return x.Process
+	}
+	return 0
+}
+
+func (x *GreetResponse) GetReached() []*Reached {
+	if x != nil {
+		return x.Reached
+	}
+	return nil
+}
+
+// A server that answers a node's greetings. By it, a copy of a data folder learns of the other.
+type Reached struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	ServerId      string                 `protobuf:"bytes,1,opt,name=server_id,json=serverId,proto3" json:"server_id,omitempty"`
+	Process       uint64                 `protobuf:"fixed64,2,opt,name=process,proto3" json:"process,omitempty"`
+	Answers       uint64                 `protobuf:"varint,3,opt,name=answers,proto3" json:"answers,omitempty"` // of that process so far
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Reached) Reset() {
+	*x = Reached{}
+	mi := &file_custody_v1_governance_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Reached) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Reached) ProtoMessage() {}
+
+func (x *Reached) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_governance_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Reached.ProtoReflect.Descriptor instead.
+func (*Reached) Descriptor() ([]byte, []int) {
+	return file_custody_v1_governance_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *Reached) GetServerId() string {
+	if x != nil {
+		return x.ServerId
+	}
+	return ""
+}
+
+func (x *Reached) GetProcess() uint64 {
+	if x != nil {
+		return x.Process
+	}
+	return 0
+}
+
+func (x *Reached) GetAnswers() uint64 {
+	if x != nil {
+		return x.Answers
+	}
+	return 0
+}
+
 type ActivateRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Resolution    []byte                 `protobuf:"bytes,1,opt,name=resolution,proto3" json:"resolution,omitempty"`
@@ -478,7 +555,7 @@ type ActivateRequest struct {
 
 func (x *ActivateRequest) Reset() {
 	*x = ActivateRequest{}
-	mi := &file_custody_v1_governance_proto_msgTypes[7]
+	mi := &file_custody_v1_governance_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -490,7 +567,7 @@ func (x *ActivateRequest) String() string {
 func (*ActivateRequest) ProtoMessage() {}
 
 func (x *ActivateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_governance_proto_msgTypes[7]
+	mi := &file_custody_v1_governance_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -503,7 +580,7 @@ func (x *ActivateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivateRequest.ProtoReflect.Descriptor instead.
 func (*ActivateRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_governance_proto_rawDescGZIP(), []int{7}
+	return file_custody_v1_governance_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *ActivateRequest) GetResolution() []byte {
@@ -530,7 +607,7 @@ type ActivateResponse struct {
 
 func (x *ActivateResponse) Reset() {
 	*x = ActivateResponse{}
-	mi := &file_custody_v1_governance_proto_msgTypes[8]
+	mi := &file_custody_v1_governance_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -542,7 +619,7 @@ func (x *ActivateResponse) String() string {
 func (*ActivateResponse) ProtoMessage() {}
 
 func (x *ActivateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_governance_proto_msgTypes[8]
+	mi := &file_custody_v1_governance_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -555,7 +632,7 @@ func (x *ActivateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivateResponse.ProtoReflect.Descriptor instead.
 func (*ActivateResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_governance_proto_rawDescGZIP(), []int{8}
+	return file_custody_v1_governance_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *ActivateResponse) GetReason() string {
@@ -597,13 +674,19 @@ const file_custody_v1_governance_proto_rawDesc = "" +
 	"resolution\x12!\n" +
 	"\fleave_behind\x18\x02 \x01(\bR\vleaveBehind\"\x1a\n" +
 	"\x18SubmitResolutionResponse\"\x0e\n" +
-	"\fGreetRequest\"\xb4\x01\n" +
+	"\fGreetRequest\"\xfd\x01\n" +
 	"\rGreetResponse\x12\x1b\n" +
 	"\tserver_id\x18\x01 \x01(\tR\bserverId\x12#\n" +
 	"\rrules_version\x18\x02 \x01(\rR\frulesVersion\x12$\n" +
 	"\x0erules_in_force\x18\x03 \x01(\rR\frulesInForce\x12#\n" +
 	"\rapplied_index\x18\x04 \x01(\x04R\fappliedIndex\x12\x16\n" +
-	"\x06orders\x18\x05 \x03(\fR\x06orders\"T\n" +
+	"\x06orders\x18\x05 \x03(\fR\x06orders\x12\x18\n" +
+	"\aprocess\x18\x06 \x01(\x06R\aprocess\x12-\n" +
+	"\areached\x18\a \x03(\v2\x13.custody.v1.ReachedR\areached\"Z\n" +
+	"\aReached\x12\x1b\n" +
+	"\tserver_id\x18\x01 \x01(\tR\bserverId\x12\x18\n" +
+	"\aprocess\x18\x02 \x01(\x06R\aprocess\x12\x18\n" +
+	"\aanswers\x18\x03 \x01(\x04R\aanswers\"T\n" +
 	"\x0fActivateRequest\x12\x1e\n" +
 	"\n" +
 	"resolution\x18\x01 \x01(\fR\n" +
@@ -638,7 +721,7 @@ func file_custody_v1_governance_proto_rawDescGZIP() []byte {
 }
 
 var file_custody_v1_governance_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_custody_v1_governance_proto_msgTypes = make([]protoimpl.MessageInfo, 9)
+var file_custody_v1_governance_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
 var file_custody_v1_governance_proto_goTypes = []any{
 	(NodeStage)(0),                   // 0: custody.v1.NodeStage
 	(*GetProgressRequest)(nil),       // 1: custody.v1.GetProgressRequest
@@ -648,25 +731,27 @@ var file_custody_v1_governance_proto_goTypes = []any{
 	(*SubmitResolutionResponse)(nil), // 5: custody.v1.SubmitResolutionResponse
 	(*GreetRequest)(nil),             // 6: custody.v1.GreetRequest
 	(*GreetResponse)(nil),            // 7: custody.v1.GreetResponse
-	(*ActivateRequest)(nil),          // 8: custody.v1.ActivateRequest
-	(*ActivateResponse)(nil),         // 9: custody.v1.ActivateResponse
+	(*Reached)(nil),                  // 8: custody.v1.Reached
+	(*ActivateRequest)(nil),          // 9: custody.v1.ActivateRequest
+	(*ActivateResponse)(nil),         // 10: custody.v1.ActivateResponse
 }
 var file_custody_v1_governance_proto_depIdxs = []int32{
-	3, // 0: custody.v1.GetProgressResponse.nodes:type_name -> custody.v1.NodeProgress
-	0, // 1: custody.v1.NodeProgress.stage:type_name -> custody.v1.NodeStage
-	1, // 2: custody.v1.GovernanceService.GetProgress:input_type -> custody.v1.GetProgressRequest
-	4, // 3: custody.v1.GovernanceService.SubmitResolution:input_type -> custody.v1.SubmitResolutionRequest
-	6, // 4: custody.v1.PeerGovernanceService.Greet:input_type -> custody.v1.GreetRequest
-	8, // 5: custody.v1.PeerGovernanceService.Activate:input_type -> custody.v1.ActivateRequest
-	2, // 6: custody.v1.GovernanceService.GetProgress:output_type -> custody.v1.GetProgressResponse
-	5, // 7: custody.v1.GovernanceService.SubmitResolution:output_type -> custody.v1.SubmitResolutionResponse
-	7, // 8: custody.v1.PeerGovernanceService.Greet:output_type -> custody.v1.GreetResponse
-	9, // 9: custody.v1.PeerGovernanceService.Activate:output_type -> custody.v1.ActivateResponse
-	6, // [6:10] is the sub-list for method output_type
-	2, // [2:6] is the sub-list for method input_type
-	2, // [2:2] is the sub-list for extension type_name
-	2, // [2:2] is the sub-list for extension extendee
-	0, // [0:2] is the sub-list for field type_name
+	3,  // 0: custody.v1.GetProgressResponse.nodes:type_name -> custody.v1.NodeProgress
+	0,  // 1: custody.v1.NodeProgress.stage:type_name -> custody.v1.NodeStage
+	8,  // 2: custody.v1.GreetResponse.reached:type_name -> custody.v1.Reached
+	1,  // 3: custody.v1.GovernanceService.GetProgress:input_type -> custody.v1.GetProgressRequest
+	4,  // 4: custody.v1.GovernanceService.SubmitResolution:input_type -> custody.v1.SubmitResolutionRequest
+	6,  // 5: custody.v1.PeerGovernanceService.Greet:input_type -> custody.v1.GreetRequest
+	9,  // 6: custody.v1.PeerGovernanceService.Activate:input_type -> custody.v1.ActivateRequest
+	2,  // 7: custody.v1.GovernanceService.GetProgress:output_type -> custody.v1.GetProgressResponse
+	5,  // 8: custody.v1.GovernanceService.SubmitResolution:output_type -> custody.v1.SubmitResolutionResponse
+	7,  // 9: custody.v1.PeerGovernanceService.Greet:output_type -> custody.v1.GreetResponse
+	10, // 10: custody.v1.PeerGovernanceService.Activate:output_type -> custody.v1.ActivateResponse
+	7,  // [7:11] is the sub-list for method output_type
+	3,  // [3:7] is the sub-list for method input_type
+	3,  // [3:3] is the sub-list for extension type_name
+	3,  // [3:3] is the sub-list for extension extendee
+	0,  // [0:3] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_governance_proto_init() }
@@ -680,7 +765,7 @@ func file_custody_v1_governance_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_governance_proto_rawDesc), len(file_custody_v1_governance_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   9,
+			NumMessages:   10,
 			NumExtensions: 0,
 			NumServices:   2,
 		},
