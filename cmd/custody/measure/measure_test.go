@@ -3,6 +3,7 @@ package measure
 import (
 	"errors"
 	"math/big"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -38,8 +39,9 @@ func TestCarats(t *testing.T) {
 		{"1_0", 0},
 		{"1.0.0", 0},
 		{"١", 0},
-		{"0000000000000000001", 0}, // 19 digits
-		{"999999999999999999", 0},  // does not fit
+		{"0000000000000000001", 0},  // 19 digits
+		{"999999999999999999", 0},   // does not fit
+		{"000000000000.0000100", 0}, // 19 digits too
 	} {
 		got, err := Carats(c.text)
 		if got != c.micrograms || (err == nil) != (c.micrograms > 0) {
@@ -85,7 +87,7 @@ func TestAgainstRationals(t *testing.T) {
 		exact, _ := new(big.Rat).SetString(text)
 		exact.Mul(exact, big.NewRat(MicrogramsPerCarat, 1))
 		want := exact.Num()
-		fits := exact.IsInt() && want.IsUint64() && want.Sign() > 0
+		fits := exact.IsInt() && want.IsUint64() && want.Sign() > 0 && len(text)-strings.Count(text, ".") <= DigitsMax
 		got, err := Carats(text)
 		if (err == nil) != fits || fits && got != want.Uint64() {
 			t.Fatalf("Carats(%q) = %d, %v; want %s", text, got, err, exact)
