@@ -54,7 +54,7 @@ func (l *slowLayer) Dial(raft.ServerAddress, time.Duration) (net.Conn, error) {
 // A follower that was away during a bulk load gets all of it over a slow line: as many
 // of the longest batches as raft puts into one request, and as large a single command
 // as there is.
-func TestAppendOverSlowLines(t *testing.T) {
+func TestAppendOverTenMegabits(t *testing.T) {
 	var sizes []int
 	for range maxAppendEntries {
 		sizes = append(sizes, BatchBytesTarget)
