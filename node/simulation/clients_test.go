@@ -52,8 +52,9 @@ func (c *cluster) trade(m *member, r *rand.Rand) {
 		return
 	}
 	registration := c.newStone()
-	recorded := c.submit(m, registration)
-	switch r.IntN(8) {
+	next := r.IntN(8)
+	recorded := c.submitWaiting(m, next == 2, registration)
+	switch next {
 	case 0, 1:
 		c.submit(pick(r, c.members...), registration)
 	case 2:
@@ -96,6 +97,11 @@ func (c *cluster) record(event ledger.SignedEvent, openings ...ledger.Opening) t
 
 // submit sends an event once, and reports whether it was acknowledged.
 func (c *cluster) submit(m *member, event ledger.SignedEvent, openings ...ledger.Opening) bool {
+	return c.submitWaiting(m, false, event, openings...)
+}
+
+// submitWaiting is submit for a client that may say that it will wait for final.
+func (c *cluster) submitWaiting(m *member, final bool, event ledger.SignedEvent, openings ...ledger.Opening) bool {
 	p := m.serving()
 	if p == nil {
 		return false
@@ -105,7 +111,7 @@ func (c *cluster) submit(m *member, event ledger.SignedEvent, openings ...ledger
 	ctx, cancel := p.beginRequest()
 	defer cancel()
 	c.history.sent(event.ID())
-	outcome, err := p.replica.Submit(contract.WithFinal(ctx, event.ID()[0]%4 == 0), ledger.Submission{{VerifiedEvent: verified[0], Openings: openings}})
+	outcome, err := p.replica.Submit(contract.WithFinal(ctx, final), ledger.Submission{{VerifiedEvent: verified[0], Openings: openings}})
 	switch {
 	case !p.alive() || errors.Is(err, consensus.ErrOutcomeUnknown):
 	case err != nil || outcome.Rejection != nil:
