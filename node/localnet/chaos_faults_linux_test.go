@@ -281,6 +281,14 @@ func (c *cluster) activateBesideOldNodes() {
 		}
 	}
 	refused := func() {
+		// Until the leader has dialed a node anew, that counts as down, and may be left behind.
+		c.await("the leader does not reach a released node", func() bool {
+			err := c.clientOf(current).SubmitResolution(c.ctx, votes, false)
+			if err == nil {
+				c.t.Fatal("activation beside a released node")
+			}
+			return strings.Contains(err.Error(), "upgrade it")
+		})
 		err := c.clientOf(current).SubmitResolution(c.ctx, votes, true)
 		if !errors.Is(err, client.ErrRefused) || !strings.Contains(err.Error(), "upgrade") {
 			c.t.Fatalf("activation beside a released node: %v", err)
@@ -295,7 +303,14 @@ func (c *cluster) activateBesideOldNodes() {
 			if (leader == old) == leads {
 				return true
 			}
-			c.must(leader.Stop(c.ctx))
+			// A leader that hands on its office may choose the same successor for ever. Nodes that
+			// have missed a write cannot win an election.
+			behind := c.others(leader, old)[:(c.nodes-1)/2]
+			c.kill(behind...)
+			c.write()
+			c.kill(leader)
+			c.start(behind...)
+			c.leader()
 			c.start(leader)
 			c.settle()
 			return false
