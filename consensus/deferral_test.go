@@ -47,8 +47,11 @@ func (d deferring) submit(deferrable bool, data ...string) (last testItem) {
 func (d deferring) sent(want ...string) {
 	d.t.Helper()
 	synctest.Wait()
+	d.line.mu.Lock()
 	commands := d.line.commands
-	if d.line.commands = nil; fmt.Sprintf("%s", commands) != fmt.Sprint(want) {
+	d.line.commands = nil
+	d.line.mu.Unlock()
+	if fmt.Sprintf("%s", commands) != fmt.Sprint(want) {
 		d.t.Fatalf("sent %.80s, want %.80s", commands, want)
 	}
 	for range commands {
