@@ -20,17 +20,17 @@ func TestKill(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			n := start(t, nil)
+			victims := tt.victims(n)
 			load := n.trade(500)
 			n.waitFor(load.events/3, load)
-			victims := tt.victims(n)
 			var killed sync.WaitGroup
 			for _, node := range victims {
 				killed.Go(node.Kill)
 			}
 			killed.Wait()
 			if len(victims) == 1 {
-				// The two others carry on before it is back.
-				n.waitFor(n.count()+load.events/10, load)
+				// The two others carry on before it is back. The first load may be over by now.
+				n.finish(n.trade(50))
 			}
 			for _, node := range victims {
 				n.must(node.Start())
