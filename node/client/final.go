@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/sigqueue"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -150,10 +151,14 @@ func (c *Client) verifyTrusted(payloadType string, final *custodyv1.FinalStateme
 	return nil, ledger.Policy{}, nil, fmt.Errorf("%w: %w", checkpoint.ErrNoQuorum, err)
 }
 
+// statementSignatures is shared by all clients of a program, as its verifier is.
+var statementSignatures = sigqueue.New(verifier)
+
 // verifyStated verifies the signatures of a payload under a policy and names the
 // associations that made them.
 func (c *Client) verifyStated(policy ledger.Policy, payloadType string, final *custodyv1.FinalStatement) (by []string, err error) {
 	signed := sign.PAE(payloadType, final.Payload)
+	var claims []sigqueue.Claim
 	for _, s := range final.Signatures {
 		signer, ok := policy.Node(s.NodeId)
 		switch {
@@ -162,10 +167,13 @@ func (c *Client) verifyStated(policy ledger.Policy, payloadType string, final *c
 		case slices.Contains(by, signer.Association):
 			return nil, fmt.Errorf("%s signed twice", signer.Association)
 		}
-		if err := verifier.Verify(signer.Statement, signed, s.Signature); err != nil {
-			return nil, fmt.Errorf("the signature of %s: %w", signer.Association, err)
-		}
+		claims = append(claims, sigqueue.Claim{Key: signer.Statement, Message: signed, Signature: s.Signature})
 		by = append(by, signer.Association)
+	}
+	for i, err := range statementSignatures.Verify(claims...) {
+		if err != nil {
+			return nil, fmt.Errorf("the signature of %s: %w", by[i], err)
+		}
 	}
 	if len(by) < int(policy.Quorum) {
 		return nil, fmt.Errorf("%d associations signed it, the policy asks for %d", len(by), policy.Quorum)

@@ -34,6 +34,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/sigqueue"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -189,7 +190,7 @@ type Cosigner struct {
 	signedAt uint64 // under signing: unix seconds, no cosignature is dated before
 
 	lastStated atomic.Pointer[statedHead]
-	verifier   *sign.Verifier
+	signatures *sigqueue.Queue
 	slow       atomic.Uint32 // how often a node that was asked for a statement was slow
 
 	cases   chan differing // investigations to come
@@ -217,7 +218,7 @@ func New(c Config) (*Cosigner, error) {
 	s := &Cosigner{
 		config: c, node: c.Node, ledger: c.Ledger, peers: c.Peers, clock: c.Clock, logger: c.Logger,
 		metrics: m, cases: make(chan differing, 1), demand: demand{lead: make(chan struct{}, 1), relay: make(chan struct{}, 1)},
-		verifier: sign.NewVerifier(sign.PreparedKeysDefault),
+		signatures: sigqueue.New(sign.NewVerifier(sign.PreparedKeysDefault)),
 	}
 	s.alarms = newAlarms(m.alarms, c.Logger)
 	s.recall.init(s.otherIDs)

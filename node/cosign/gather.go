@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/sigqueue"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -205,7 +206,7 @@ func (s *Cosigner) askState(ctx context.Context, node string, request *custodyv1
 }
 
 func (s *Cosigner) holds(n ledger.PolicyNode, signed, signature []byte) bool {
-	err := s.verifier.Verify(n.Statement, signed, signature)
+	err := s.signatures.Verify(sigqueue.Claim{Key: n.Statement, Message: signed, Signature: signature})[0]
 	if err != nil {
 		s.logger.Debug("no statement", "node", n.ID, "error", err)
 	}

@@ -27,6 +27,7 @@ var rows = []string{
 	"ledger/store",
 	"ledger/audit",
 	"consensus",
+	"node/sigqueue",
 	"node/contract",
 	"node/login",
 	"node/delegation",
