@@ -13,3 +13,6 @@ func BeOlder(s *Store) {
 
 // FillBy sets how many items or entries one step of FillRights looks at.
 func FillBy(s *Store, step int) { s.rights.step = step }
+
+// LearnBy sets how many claims one call of LearnClaims reads.
+func LearnBy(s *Store, step int) { s.claims.step = step }

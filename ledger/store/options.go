@@ -84,7 +84,8 @@ func (o Options) pebbleOptions(f *failure) *pebble.Options {
 	// index of parties counts as full of removals: Pebble would compact them over and over.
 	p.Experimental.TombstoneDenseCompactionThreshold = -1
 	p.Experimental.SpanPolicyFunc = spanOf
-	p.TargetFileSizes[0] = 4 << 20
+	p.TargetFileSizes[0] = 8 << 20
+	p.FlushSplitBytes = 8 << 20
 	for i := range p.Levels {
 		l := &p.Levels[i]
 		l.BlockSize = blockBytes
@@ -93,17 +94,6 @@ func (o Options) pebbleOptions(f *failure) *pebble.Options {
 		l.Compression = func() *sstable.CompressionProfile { return block.FastCompression }
 	}
 	return p
-}
-
-// spanOf gives entries and tree hashes files of their own. They are written in order, so
-// that such a file sinks through the levels without being rewritten with its neighbours.
-func spanOf(key []byte) (_ pebble.SpanPolicy, end []byte, _ error) {
-	for _, border := range []byte{prefixEntry, prefixEntry + 1, prefixTree, prefixTree + 1} {
-		if len(key) == 0 || key[0] < border {
-			return pebble.SpanPolicy{}, []byte{border}, nil
-		}
-	}
-	return pebble.SpanPolicy{}, nil, nil
 }
 
 // pebbleCacheBytes is the size of the cache as Pebble counts it: each table in

@@ -31,7 +31,9 @@ type Snapshot struct {
 	head  storedHead
 	// rights tells whether it is known what is offered to whom and who had what.
 	rights bool
-	close  sync.Once
+	// claimsKnown tells whether the store's filter has all claims of this snapshot.
+	claimsKnown bool
+	close       sync.Once
 }
 
 // Snapshot takes a snapshot. It always gives one; on a store that failed or is
@@ -50,7 +52,8 @@ func (s *Store) Snapshot() *Snapshot {
 		return snapshot
 	}
 	s.snapshots.Add(1)
-	snapshot.rights = s.rights.complete.Load() // before the snapshot is taken, which then has all of it
+	snapshot.rights = s.rights.complete.Load()      // before the snapshot is taken, which then has all of it
+	snapshot.claimsKnown = s.claims.complete.Load() // likewise
 	snapshot.taken = s.sharing.take(s.db)
 	snapshot.reading = s.reading()
 	snapshot.from, snapshot.known = snapshot.taken.Snapshot, snapshot.taken.known
@@ -318,6 +321,9 @@ func (s *Snapshot) Contested(item rules.Item) (bool, error) {
 		return false, err
 	}
 	for _, id := range ids {
+		if !s.MayBeShared(id) {
+			continue
+		}
 		claims, err := s.OutsideClaims(id, ledger.ItemID{}, 2)
 		if err != nil || len(claims) > 1 {
 			return err == nil, err

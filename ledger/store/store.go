@@ -37,6 +37,7 @@ type Store struct {
 	disk     *failStopFS
 	cache    *pebble.Cache
 	failure  *failure
+	mover    *mover
 	readOnly bool
 
 	genesis     *ledger.Genesis
@@ -58,6 +59,7 @@ type Store struct {
 	items    *packedItems
 	policies policyCache
 
+	claims         claimFilter
 	rights         rights
 	partiesChanged atomic.Uint64 // as PartiesChangedAt; written under writing
 
@@ -143,6 +145,7 @@ func (s *Store) Close() error {
 		return ErrBusy
 	}
 	s.closed = true
+	s.mover.stop()
 	err := s.failure.err()
 	if !s.readOnly && err == nil {
 		err = s.failure.guard(s.db.Flush)

@@ -130,6 +130,7 @@ func TestTwin(t *testing.T) {
 			compare(t, s, trade.Twin)
 			closeStore(t, s)
 			s = open(t, opts)
+			s.LearnClaims()
 		}
 	})
 }
@@ -141,6 +142,7 @@ func TestLongTwin(t *testing.T) {
 	trade := storetest.NewTrade(picks(5))
 	s := found(t, trade, storetest.NewCrashable().Options())
 	defer closeStore(t, s)
+	s.LearnClaims()
 	for index := range uint64(60) {
 		var batches []store.Batch
 		var want [][]ledger.Outcome

@@ -291,7 +291,9 @@ func (w *writer) claims(item rules.Item, existed, wasLive bool, changed []rules.
 	}
 	for _, id := range stand {
 		if isLive && !(wasLive && slices.Contains(stood, id)) {
-			w.set(w.claimKey(id, item.ID), nil)
+			key := w.claimKey(id, item.ID)
+			w.store.claims.put(key)
+			w.set(key, nil)
 		}
 	}
 }
@@ -370,6 +372,7 @@ func (w *writer) commit(d durability) error {
 	if err != nil {
 		return w.store.failure.set(fmt.Errorf("store: write a batch: %w", err))
 	}
+	w.store.mover.start(w.store.db, w.store.failure)
 	w.store.recent.record(w.entries)
 	w.store.cached.put(w.changed)
 	if changed := partiesChangedBy(w.changed); changed > 0 {

@@ -66,8 +66,11 @@ func ReasonOf(err error) string {
 // for a size that it does not have yet. The error is a gRPC status; ReasonOf
 // gives its reason.
 func (s *Cosigner) State(ctx context.Context, request *custodyv1.StateRequest) (*custodyv1.StateResponse, error) {
-	ctx, cancel := context.WithTimeout(ctx, statePatience)
-	defer cancel()
+	if s.finalSize() < request.Size { // a timer is not worth its price for the many that do not wait
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, statePatience)
+		defer cancel()
+	}
 	if err := s.awaitFinal(ctx, request.Size); err != nil {
 		return nil, err
 	}
@@ -200,6 +203,9 @@ func contested(snapshot *store.Snapshot, item rules.Item, size uint64) (bool, er
 		return false, err
 	}
 	for _, id := range ids {
+		if !snapshot.MayBeShared(id) {
+			continue
+		}
 		claims, err := snapshot.OutsideClaims(id, ledger.ItemID{}, store.PageMax)
 		if err != nil {
 			return false, err
