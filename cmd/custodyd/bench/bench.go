@@ -173,7 +173,9 @@ type load struct {
 	clients int
 	run     func(ctx context.Context, clients int) (round, error)
 	// etcd is what is measured beside it; may be nil.
-	etcd   *load
+	etcd *load
+	// base is the load of ours in whose turn it is measured, if that is measured too; may be nil.
+	base   *load
 	rounds []round
 }
 
@@ -219,7 +221,46 @@ func (b *bencher) loads(etcd *peer) (loads []*load) {
 	add(nameStated, b.repeat(b.stated), middle)
 	add(nameKept, b.repeat(b.statedAgain), middle)
 	add(nameAudit, b.audit, 1)
+	for _, l := range loads {
+		l.base = named(loads, bases[l.name], l.clients)
+	}
 	return loads
+}
+
+// bases are the loads that final writes and final reads are held against. What the machine does
+// to a round lasts for seconds, and so does what a store has put off: only neighbours compare.
+var bases = map[string]string{nameFinal: nameUnary, nameStated: nameRead}
+
+// named gives nil if there is no such load.
+func named(loads []*load, name string, clients int) *load {
+	for _, l := range loads {
+		if l.name == name && l.clients == clients {
+			return l
+		}
+	}
+	return nil
+}
+
+// turns groups the loads that run one right after the other, every other round backwards.
+// Those that are compared are neighbours: final writes of committed ones, final reads of etcd's.
+func turns(loads []*load) (turns [][]*load) {
+	for _, l := range loads {
+		if slices.Contains(loads, l.base) {
+			continue
+		}
+		turn := l.pair()
+		for _, other := range loads {
+			switch {
+			case other.base != l:
+			case other.name == nameFinal:
+				turn = slices.Insert(turn, 0, other)
+			default:
+				turn = append(turn, other)
+			}
+		}
+		turns = append(turns, turn)
+	}
+	return turns
 }
 
 // warmUpMost bounds how long a load is warmed up.
@@ -278,13 +319,12 @@ func (b *bencher) measure(ctx context.Context, etcd *peer, report *Report) error
 		return err
 	}
 	for n := range b.config.Rounds {
-		for _, l := range loads {
-			b.config.Step(fmt.Sprintf("round %d of %d: %s, %d clients", n+1, b.config.Rounds, l.name, l.clients))
-			pair := l.pair()
+		for _, turn := range turns(loads) {
 			if n%2 == 1 {
-				slices.Reverse(pair)
+				slices.Reverse(turn)
 			}
-			for _, one := range pair {
+			for _, one := range turn {
+				b.config.Step(fmt.Sprintf("round %d of %d: %s, %d clients", n+1, b.config.Rounds, one.name, one.clients))
 				r, err := b.run(ctx, one)
 				if err != nil {
 					return err
@@ -299,7 +339,7 @@ func (b *bencher) measure(ctx context.Context, etcd *peer, report *Report) error
 			report.Rows = append(report.Rows, summarize(one.name, one.clients, one.rounds))
 		}
 	}
-	report.Comparisons = compare(loads)
+	report.Comparisons, report.Finals = compare(loads), finals(loads)
 	if b.config.Only != "" {
 		return nil
 	}

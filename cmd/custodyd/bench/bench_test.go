@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -142,7 +143,7 @@ func beside() []*load {
 }
 
 func reportOf(loads []*load) *Report {
-	r := &Report{Comparisons: compare(loads), Kills: &Kills{Count: 10, P95Ms: 3000}}
+	r := &Report{Comparisons: compare(loads), Finals: finals(loads), Kills: &Kills{Count: 10, P95Ms: 3000}}
 	for _, l := range loads {
 		r.Rows = append(r.Rows, summarize(l.name, l.clients, l.rounds))
 	}
@@ -187,6 +188,31 @@ func TestFiguresStandBesideTheirBars(t *testing.T) {
 		if f.Verdict == NotMeasured && f.Note == "" {
 			t.Errorf("%q is not measured and does not say why", f.Name)
 		}
+	}
+}
+
+func TestComparedLoadsRunSideBySide(t *testing.T) {
+	b := &bencher{config: Config{Clients: []int{1, 64, 256, 1000}}}
+	loads := b.loads(&peer{})
+	order := slices.Concat(turns(loads)...)
+	for _, l := range loads {
+		for _, one := range l.pair() {
+			if at := slices.Index(order, one); at < 0 || slices.Contains(order[at+1:], one) {
+				t.Errorf("%s, %d clients, does not run exactly once a round", one.name, one.clients)
+			}
+		}
+	}
+	committed, reads := named(loads, nameUnary, 64), named(loads, nameRead, 256)
+	for _, pair := range [][2]*load{
+		{named(loads, nameFinal, 64), committed}, {committed, committed.etcd},
+		{reads, reads.etcd}, {reads.etcd, named(loads, nameStated, 256)},
+	} {
+		if slices.Index(order, pair[0])+1 != slices.Index(order, pair[1]) {
+			t.Errorf("%s is not followed by %s", pair[0].name, pair[1].name)
+		}
+	}
+	if alone := turns([]*load{named(loads, nameFinal, 64)}); len(alone) != 1 {
+		t.Errorf("a load that is chosen without its base runs %d times", len(alone))
 	}
 }
 

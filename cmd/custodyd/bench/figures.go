@@ -58,6 +58,22 @@ func newComparison(ours, etcd *load, clients int) Comparison {
 	return c
 }
 
+// Final is the load of final writes over that of committed ones, round by round.
+type Final struct {
+	Clients int    `json:"clients"`
+	Rate    Spread `json:"rate"`
+	P50     Spread `json:"p50"`
+}
+
+func finals(loads []*load) (finals []Final) {
+	for _, l := range loads {
+		if committed := named(loads, nameUnary, l.clients); l.name == nameFinal && committed != nil {
+			finals = append(finals, Final{l.clients, ratios(l.rounds, committed.rounds, round.rate), ratios(l.rounds, committed.rounds, round.p50Ms)})
+		}
+	}
+	return finals
+}
+
 // Verdict says whether a figure reaches its bar.
 type Verdict string
 
@@ -107,8 +123,8 @@ func figures(r *Report) []Figure {
 		r.ratio("receipt with proof, linearizable", nameProof, r.clientsOf(nameProof), 1, 2),
 		r.ratio("item read as a quorum states it, final", nameStated, r.clientsOf(nameStated), 0.8, 1.2),
 		r.ratio("the same, of items that were read before", nameKept, r.clientsOf(nameKept), 0.8, 1.2),
-		r.over(Figure{Name: "final over committed write, 1 client: p50", Bar: 4, Further: 2, AtMost: true}, nameFinal, nameUnary, 1, func(r Row) float64 { return r.P50Ms }),
-		r.over(Figure{Name: "final over committed writes, 64 clients: rate", Bar: 0.5, Further: 0.8}, nameFinal, nameUnary, 64, func(r Row) float64 { return r.Rate }),
+		r.final(Figure{Name: "final over committed write, 1 client: p50", Bar: 4, Further: 2, AtMost: true}, 1, func(f Final) Spread { return f.P50 }),
+		r.final(Figure{Name: "final over committed writes, 64 clients: rate", Bar: 0.5, Further: 0.8}, 64, func(f Final) Spread { return f.Rate }),
 		r.over(Figure{Name: "p99 beside a client at ten times its share", Bar: 2, Further: 1.2, AtMost: true}, nameQuietWrites, nameQuiet, 1, func(r Row) float64 { return r.P99Ms }),
 		r.auditRate(),
 		Figure{Name: "append rate at 10 M entries over that of an empty ledger", Bar: 0.85, Further: 1, Unit: "×", Verdict: NotMeasured, Note: noteGrowth},
@@ -129,6 +145,17 @@ func unaryBars(clients int) (bar, further float64) {
 		return 1.3, 2
 	}
 	return 1.6, 2.5
+}
+
+// final judges a value of final writes over that of committed ones.
+func (r *Report) final(f Figure, clients int, value func(Final) Spread) Figure {
+	f.Unit = "×"
+	for _, final := range r.Finals {
+		if final.Clients == clients {
+			return f.judge(value(final).Median)
+		}
+	}
+	return f.leftOut("its loads did not run")
 }
 
 // over judges a value of one of our loads over that of another with as many clients.

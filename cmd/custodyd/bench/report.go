@@ -22,6 +22,7 @@ type Report struct {
 	EtcdLeftOut string       `json:"etcd_left_out,omitempty"`
 	Rows        []Row        `json:"rows"`
 	Comparisons []Comparison `json:"comparisons"`
+	Finals      []Final      `json:"finals"`
 	Overload    *Overload    `json:"overload"`
 	Kills       *Kills       `json:"kills"`
 	Logins      []Cost       `json:"logins,omitempty"`
@@ -65,7 +66,7 @@ func (r *Report) Text(w io.Writer) {
 	} else {
 		fmt.Fprintf(w, "etcd is left out: %s\n", r.EtcdLeftOut)
 	}
-	for _, part := range []func(io.Writer){r.rows, r.comparisons, r.overload, r.kills, r.costs, r.figures} {
+	for _, part := range []func(io.Writer){r.rows, r.comparisons, r.finals, r.overload, r.kills, r.costs, r.figures} {
 		part(w)
 	}
 }
@@ -97,6 +98,16 @@ func (r *Report) comparisons(w io.Writer) {
 			clients, p50 = "best", "–"
 		}
 		fmt.Fprintf(w, "%-36s %-26s %8s %8.2f %19s %10s\n", c.Name, c.Etcd, clients, c.Rate.Median, c.Rate.span("%.2f"), p50)
+	}
+}
+
+func (r *Report) finals(w io.Writer) {
+	if len(r.Finals) == 0 {
+		return
+	}
+	heading(w, "final writes over committed ones, round by round", "%8s %8s %19s %10s %19s", "clients", "rate", "(lowest–highest)", "p50", "(lowest–highest)")
+	for _, f := range r.Finals {
+		fmt.Fprintf(w, "%8d %8.2f %19s %10.2f %19s\n", f.Clients, f.Rate.Median, f.Rate.span("%.2f"), f.P50.Median, f.P50.span("%.2f"))
 	}
 }
 
