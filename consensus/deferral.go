@@ -4,17 +4,20 @@ import "time"
 
 const (
 	// deferMax ends a deferral that no Release ends: the step may fail, or never begin.
-	deferMax = 50 * time.Millisecond
-	// Callers who were just answered tend to come again. Release waits returnEach for each,
-	// about what it takes to answer one and to check its next event, and returnMax at most.
-	returnEach = 400 * time.Microsecond
-	returnMax  = 20 * time.Millisecond
+	deferMax = 100 * time.Millisecond
+	// Callers who were just answered tend to come again. Release waits for them returnSteps
+	// times as long as the step took, which is what a latecomer loses and grows on a slow
+	// machine; but at most returnEach for each, and returnMax in all.
+	returnSteps = 2
+	returnEach  = time.Millisecond
+	returnMax   = 50 * time.Millisecond
 )
 
 // deferral is the time from a command with deferrable items to the next one. The step that
 // follows such a command costs as much as dozens of items, so that the more share it the
 // better. The zero value defers nothing.
 type deferral struct {
+	began    time.Time
 	timer    *time.Timer // ends it
 	sent     int         // deferrable items that have gone out since it began
 	expected int         // how many in the queue end it; 0 before Release
@@ -25,7 +28,7 @@ func (d *deferral) active() bool { return d.timer != nil }
 // send counts items that go out, and begins a deferral if there is none. expire must end it.
 func (d *deferral) send(count int, expire func()) {
 	if d.sent += count; count > 0 && !d.active() {
-		d.timer = time.AfterFunc(deferMax, expire)
+		d.began, d.timer = time.Now(), time.AfterFunc(deferMax, expire)
 	}
 }
 
@@ -33,7 +36,7 @@ func (d *deferral) send(count int, expire func()) {
 func (d *deferral) release(queued int) {
 	if d.active() && d.expected == 0 {
 		d.expected = queued + d.sent
-		d.timer.Reset(min(time.Duration(d.sent)*returnEach, returnMax))
+		d.timer.Reset(min(returnSteps*time.Since(d.began), time.Duration(d.sent)*returnEach, returnMax))
 	}
 }
 

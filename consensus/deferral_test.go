@@ -3,6 +3,7 @@ package consensus
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -11,7 +12,10 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
-// deferring is a batcher whose first command, "0", was deferrable and is answered.
+// step is how long the step after a command takes, by the virtual clock.
+const step = returnEach
+
+// deferring is a batcher whose first command, "0", was deferrable and was answered a step ago.
 type deferring struct {
 	testBatcher
 	t    *testing.T
@@ -26,6 +30,7 @@ func whileDeferring(t *testing.T, name string, test func(deferring)) {
 			defer d.Close()
 			d.submit(true, "0")
 			d.sent("0;")
+			time.Sleep(step)
 			test(d)
 		})
 	})
@@ -74,6 +79,7 @@ func TestDeferral(t *testing.T) {
 		d.sent()
 		d.submit(true, "0")
 		d.sent("1;2;0;")
+		time.Sleep(step)
 		d.Release()
 		d.submit(true, "1", "2")
 		d.sent()
@@ -88,9 +94,24 @@ func TestDeferral(t *testing.T) {
 		}
 		d.sent("1;")
 	})
+	for took, want := range map[time.Duration]time.Duration{step: returnSteps * step, 10 * step: returnSteps * 10 * step, deferMax - step: returnMax} {
+		whileDeferring(t, fmt.Sprintf("after a step of %v many are waited for %v", took, want), func(d deferring) {
+			many := slices.Repeat([]string{"x"}, 64)
+			d.submit(true, many...)
+			d.submit(false, "a")
+			d.sent(strings.Repeat("x;", len(many)) + "a;")
+			time.Sleep(took - step)
+			d.Release()
+			d.submit(true, "1")
+			time.Sleep(want - time.Nanosecond)
+			d.sent()
+			time.Sleep(time.Nanosecond)
+			d.sent("1;")
+		})
+	}
 	whileDeferring(t, "a step that never ends holds nothing for long", func(d deferring) {
 		d.submit(true, "1")
-		time.Sleep(deferMax - time.Nanosecond)
+		time.Sleep(deferMax - step - time.Nanosecond)
 		d.sent()
 		time.Sleep(time.Nanosecond)
 		d.sent("1;")
