@@ -60,19 +60,11 @@ func (s *Store) LearnClaims() {
 	}
 	snapshot := s.Snapshot()
 	defer snapshot.Close()
-	var next []byte
-	left := c.step
-	err := snapshot.scan(c.next, []byte{prefixOutsideClaim + 1}, "claims of outside ids", func(key, _ []byte) (bool, error) {
-		if left--; left < 0 {
-			next = bytes.Clone(key)
-			return false, nil
-		}
-		c.put(key)
-		return true, nil
-	})
+	end := []byte{prefixOutsideClaim + 1}
+	next, err := snapshot.scanKeys(c.next, end, c.step, "claims of outside ids", c.put)
 	if err == nil {
 		c.next = next
-		c.complete.Store(next == nil)
+		c.complete.Store(bytes.Equal(next, end))
 	}
 }
 

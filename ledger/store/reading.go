@@ -359,3 +359,18 @@ func (r reading) pointer(key []byte, what string) (*ledger.Pointer, error) {
 	}
 	return &pointer, nil
 }
+
+// scanKeys hands use at most count keys of [lower, upper), and gives the key to go on from:
+// upper if none is left.
+func (r reading) scanKeys(lower, upper []byte, count int, what string, use func(key []byte)) (next []byte, err error) {
+	next = upper
+	err = r.scan(lower, upper, what, func(key, _ []byte) (bool, error) {
+		if count--; count < 0 {
+			next = bytes.Clone(key)
+			return false, nil
+		}
+		use(key)
+		return true, nil
+	})
+	return next, err
+}

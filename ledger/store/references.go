@@ -41,16 +41,7 @@ func (u *usedReferences) learn(r reading, count int) error {
 	if u.next[0] != prefixReference {
 		return nil
 	}
-	end := []byte{prefixReference + 1}
-	next := end
-	err := r.scan(u.next, end, "references", func(key, _ []byte) (bool, error) {
-		if count--; count < 0 {
-			next = bytes.Clone(key)
-			return false, nil
-		}
-		u.put(key)
-		return true, nil
-	})
+	next, err := r.scanKeys(u.next, []byte{prefixReference + 1}, count, "references", u.put)
 	if err == nil {
 		u.next = next
 	}
