@@ -52,7 +52,8 @@ type BatcherConfig struct {
 // Batcher gathers items into commands. When nothing is on its way an item goes
 // out at once, alone; while a command is on its way items gather until there
 // are BatchBytesTarget of them or a command returns. Only one owner's bulk work
-// holds up nobody else.
+// holds up nobody else. After the command of a crowd, the next one waits a moment
+// for those who were answered.
 type Batcher struct {
 	config BatcherConfig
 	ctx    context.Context
@@ -67,6 +68,7 @@ type Batcher struct {
 	last     sent
 	stopped  bool
 	deferral deferral
+	linger   linger
 }
 
 // sent describes the items of a command.
@@ -106,6 +108,7 @@ func (b *Batcher) Submit(item Item) error {
 	b.queue.push(item)
 	b.bytes += size
 	b.deferral.arrive(b.queue.deferrable)
+	b.linger.arrive(b.queue.count)
 	signal(b.wake)
 	return nil
 }
@@ -124,6 +127,13 @@ func (b *Batcher) endDeferral() {
 	signal(b.wake)
 }
 
+func (b *Batcher) endLinger() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.linger.runOut()
+	signal(b.wake)
+}
+
 // Close delivers ErrStopped to what is queued, and ErrOutcomeUnknown to what
 // is on its way, and returns when all of it is delivered.
 func (b *Batcher) Close() {
@@ -136,6 +146,7 @@ func (b *Batcher) Close() {
 		deliver(items, nil, ErrStopped)
 	}
 	b.endDeferral()
+	b.endLinger()
 }
 
 func (b *Batcher) run() {
@@ -150,7 +161,7 @@ func (b *Batcher) run() {
 func (b *Batcher) due() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	deferred := b.deferral.active() && b.queue.deferrable == b.queue.count
+	deferred := b.linger.active() || b.deferral.active() && b.queue.deferrable == b.queue.count
 	switch {
 	case b.queue.count == 0 || b.flying >= b.config.InFlight:
 		return false
@@ -200,6 +211,7 @@ func (b *Batcher) propose(items []Item) {
 	}
 	b.mu.Lock()
 	b.flying++
+	lingers := b.linger.send(items)
 	b.last = sent{
 		owner: items[0].Owner, several: len(items) > 1,
 		mixed: slices.ContainsFunc(items, func(i Item) bool { return i.Owner != items[0].Owner }),
@@ -208,7 +220,9 @@ func (b *Batcher) propose(items []Item) {
 	b.waits.Go(func() {
 		result, err := proposal.Wait(b.ctx)
 		b.mu.Lock()
-		b.flying--
+		if b.flying--; b.flying == 0 && lingers && err == nil {
+			b.linger.begin(b.queue.count+len(items), b.endLinger)
+		}
 		b.mu.Unlock()
 		signal(b.wake)
 		deliver(items, result, err)

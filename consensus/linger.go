@@ -1,0 +1,77 @@
+package consensus
+
+import (
+	"time"
+
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+const (
+	// crowdOver is up to how many items a command is not worth a wait: for so few it saves
+	// no more than it costs.
+	crowdOver = 64
+	// lingerMax is about what two cores take to answer a full command and read as much again.
+	lingerMax = 50 * time.Millisecond
+)
+
+// linger is the wait after the command of a crowd. Those who were just answered tend to come
+// again, and would be spread over several commands, each of which costs every node a sync and
+// a batch of signatures. The zero value waits for nobody.
+type linger struct {
+	timer    *time.Timer // ends it
+	expected int         // how many in the queue end it
+	// inVain says that the last wait ran out. What has gathered in it looks like a crowd, so
+	// that a steady flow of callers who never come again would be kept waiting for ever.
+	inVain bool
+}
+
+func (l *linger) active() bool { return l.timer != nil }
+
+// send ends the wait, and tells whether another one is to follow the command of these items.
+func (l *linger) send(items []Item) bool {
+	inVain := l.inVain
+	l.end()
+	return !inVain && isCrowd(items)
+}
+
+// begin waits until so many are queued. expire must call runOut.
+func (l *linger) begin(expected int, expire func()) {
+	l.end()
+	l.expected, l.timer = expected, time.AfterFunc(lingerMax, expire)
+}
+
+// arrive ends the wait if all that it expects are queued.
+func (l *linger) arrive(queued int) {
+	if l.active() && queued >= l.expected {
+		l.end()
+	}
+}
+
+func (l *linger) runOut() {
+	if l.active() {
+		l.end()
+		l.inVain = true
+	}
+}
+
+func (l *linger) end() {
+	if l.active() {
+		l.timer.Stop()
+	}
+	*l = linger{}
+}
+
+// isCrowd tells whether the items of a command are many, wait for no further step, and are not
+// mostly one owner's bulk work, for which nobody else is to wait.
+func isCrowd(items []Item) bool {
+	if len(items) <= crowdOver {
+		return false
+	}
+	counts := map[ledger.PartyID]int{}
+	for _, item := range items {
+		if counts[item.Owner]++; item.Deferrable || counts[item.Owner] > len(items)/2 {
+			return false
+		}
+	}
+	return true
+}
