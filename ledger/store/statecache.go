@@ -84,8 +84,12 @@ func (g *generations[K, V]) get(key K) (V, bool) {
 }
 
 func (g *generations[K, V]) put(key K, value V) {
-	if g.recent == nil || len(g.recent) >= g.max/2 {
-		g.recent, g.older = make(map[K]V), g.recent
+	if len(g.recent) >= g.max/2 {
+		g.recent, g.older = g.older, g.recent
+		clear(g.recent) // a new map would grow, and move what it has, a dozen times
+	}
+	if g.recent == nil {
+		g.recent = make(map[K]V)
 	}
 	g.recent[key] = value
 }
