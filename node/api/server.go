@@ -70,7 +70,7 @@ const (
 	connectionWindowBytes = 2 << 20
 	// streamWorkers keep their stacks from call to call: a new goroutine grows its own
 	// several times, a tenth of the cost of a read. Past them each call gets a new one.
-	streamWorkers = 128
+	streamWorkers = 384
 )
 
 // Config is what a Server is made of. Fields without a stated default are

@@ -75,4 +75,4 @@ func same(a, b ledger.SignedEvent) bool {
 
 // verifyShareMin is how many events are worth a goroutine of their own. In small batches a
 // signature costs twice as much.
-const verifyShareMin = 128
+const verifyShareMin = 256
