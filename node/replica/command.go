@@ -119,7 +119,11 @@ func appendSubmissions(b []byte, submissions [][]byte) []byte {
 // encodeSubmission fails only for a submission that is longer than
 // SubmissionBytesMax; everything else was checked when it was verified.
 func encodeSubmission(submission ledger.Submission) ([]byte, error) {
-	b := binary.BigEndian.AppendUint16(nil, uint16(len(submission)))
+	size := 2 // enough without openings
+	for _, candidate := range submission {
+		size += 6 + len(candidate.Signed.Signatures)*(2+sign.SignatureSize) + len(candidate.Signed.Event)
+	}
+	b := binary.BigEndian.AppendUint16(make([]byte, 0, size), uint16(len(submission)))
 	for _, candidate := range submission {
 		b = append(b, byte(len(candidate.Signed.Signatures)))
 		for _, signature := range candidate.Signed.Signatures {

@@ -205,7 +205,7 @@ func (m *machine) verifyAll(events []pendingEvent) {
 		unknown = append(unknown, e)
 	}
 	m.metrics.observeVerified(len(events)-len(unknown), len(unknown))
-	shares := min(runtime.GOMAXPROCS(0), (len(unknown)+verifyShareMin-1)/verifyShareMin)
+	shares := min(runtime.GOMAXPROCS(0), len(unknown)/verifyShareMin)
 	if shares <= 1 {
 		m.verifyShare(unknown)
 		return

@@ -74,5 +74,5 @@ func same(a, b ledger.SignedEvent) bool {
 }
 
 // verifyShareMin is how many events are worth a goroutine of their own. In small batches a
-// signature costs twice as much.
-const verifyShareMin = 256
+// signature costs twice as much. A node that falls behind gets more at a time, and takes more cores.
+const verifyShareMin = 512
