@@ -242,3 +242,24 @@ func TestAnUploadThatBeginsSlowlyIsNobodysReasonToWait(t *testing.T) {
 		}
 	})
 }
+
+// A stream is bulk work from the moment it is held, not only when it may go on.
+func TestAHeldUploadIsNobodysReasonToWait(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
+		s := New(RateDefault, 8192)
+		send := func(stream *Stream, party byte, events int) {
+			if _, err := s.WriteOn(t.Context(), stream, streamOf(party), ledger.EventID{party}, events); err != nil {
+				t.Error(err)
+			}
+		}
+		slow := new(Stream)
+		send(slow, 1, 1)
+		s.Recorded(ledger.PartyID{1}, ledger.EventID{1}, 1)
+		send(new(Stream), 2, 10*RateDefault)
+		begun := time.Now()
+		send(slow, 2, 1)
+		if held := time.Since(begun); held > burst {
+			t.Errorf("an upload was held for %v, for the sake of its own first write", held)
+		}
+	})
+}

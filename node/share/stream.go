@@ -20,13 +20,17 @@ type Stream struct {
 
 // WriteOn is Write for the next write of a stream, which begins with event first.
 func (s *Shares) WriteOn(ctx context.Context, stream *Stream, c Client, first ledger.EventID, events int) (done func(), err error) {
-	w, waited, err := s.take(ctx, c, events)
+	w, err := s.take(ctx, c, events, func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		stream.bulk = time.Now()
+	})
 	if err != nil {
 		return nil, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if stream.open++; waited || stream.open+events > backlog {
+	if stream.open++; stream.open+events > backlog {
 		stream.bulk = time.Now()
 	}
 	s.streamed[first] = stream

@@ -30,7 +30,7 @@ type writer struct {
 // write has its outcome. The error is that of ctx, or ErrExceeded. A stream is never
 // refused: it waits with one write, and flow control holds back the rest.
 func (s *Shares) Write(ctx context.Context, c Client, events int) (done func(), err error) {
-	w, _, err := s.take(ctx, c, events)
+	w, err := s.take(ctx, c, events, func() {})
 	if err != nil {
 		return nil, err
 	}
@@ -41,13 +41,15 @@ func (s *Shares) Write(ctx context.Context, c Client, events int) (done func(), 
 	}, nil
 }
 
-// take opens a write when it is the client's turn.
-func (s *Shares) take(ctx context.Context, c Client, events int) (w *writer, waited bool, err error) {
+// take opens a write when it is the client's turn. It calls held before and after a wait.
+func (s *Shares) take(ctx context.Context, c Client, events int, held func()) (*writer, error) {
 	w, begun, err := s.arrive(c, events)
 	if err == nil && !begun {
+		held()
 		err = s.wait(ctx, c, w, events)
+		held()
 	}
-	return w, !begun, err
+	return w, err
 }
 
 // arrive begins a write, or counts it as waiting.
