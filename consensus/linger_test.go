@@ -15,16 +15,15 @@ import (
 const crowd = crowdOver + 1
 
 // submitAs queues so many items "x", of owners who take turns.
-func (d deferring) submitAs(owners, count int, deferrable bool) (last testItem) {
+func (d deferring) submitAs(owners, count int, deferrable bool) {
 	for i := range count {
-		last = newItem("x")
-		last.Owner, last.Deferrable = ledger.PartyID{byte(i % owners)}, deferrable
-		if err := d.Submit(last); err != nil {
+		item := newItem("x")
+		item.Owner, item.Deferrable = ledger.PartyID{byte(i % owners)}, deferrable
+		if err := d.Submit(item); err != nil {
 			d.t.Fatal(err)
 		}
 		synctest.Wait()
 	}
-	return last
 }
 
 func commandOf(count int) string { return strings.Repeat("x;", count) }
