@@ -38,11 +38,42 @@ type claimKey struct {
 // newOverlay makes no map before something is put in it: most overlays see one event.
 func newOverlay(under View) *overlay { return &overlay{under: under} }
 
-// expect makes room for what so many events may well change.
-func (o *overlay) expect(events int) {
-	o.items, o.events = make(map[ledger.ItemID]int, events), make(map[ledger.EventID]uint64, events)
-	o.changes.Items = make([]Item, 0, events)
-	o.eventOrder = make([]ledger.EventID, 0, events)
+// reset makes an overlay without changes on another view, in the memory that it has.
+func (o *overlay) reset(under View) {
+	c := &o.changes
+	o.under, c.Policy = under, nil
+	empty(&o.parties, &c.Parties)
+	empty(&o.keys, &c.Keys)
+	empty(&o.items, &c.Items)
+	empty(&o.matters, &c.Matters)
+	empty(&o.attestations, &c.Attestations)
+	empty(&o.papers, &c.Papers)
+	empty(&o.claims, &c.Claims)
+	empty(&o.registrations, &c.Registrations)
+	empty(&o.events, &o.eventOrder)
+	c.Losses = emptied(c.Losses)
+}
+
+const (
+	// keptMax is for how many changes of a kind an overlay keeps memory.
+	keptMax = 4096
+	// keptPart of that memory must have been used: to clear a map takes as long as it is large.
+	keptPart = 16
+)
+
+func empty[K comparable, P, V any](at *map[K]P, values *[]V) {
+	if *values = emptied(*values); *values == nil {
+		*at = nil
+	}
+	clear(*at)
+}
+
+func emptied[V any](values []V) []V {
+	if len(values) > keptMax || len(values) > 0 && len(values) < cap(values)/keptPart {
+		return nil
+	}
+	clear(values)
+	return values[:0]
 }
 
 func (o *overlay) Party(id ledger.PartyID) (Party, bool) {

@@ -17,6 +17,9 @@ type Sequencer struct {
 	state        *overlay
 	head         ledger.Head
 
+	group overlay // on state, of the group that is judged
+	judge judge   // of the event that is judged
+
 	// Memory for what is given out, taken for many events at a time. What is given
 	// out is a part of it that nothing else is.
 	receipts slab[ledger.Receipt]
@@ -44,10 +47,17 @@ func NewSequencer(id ledger.LedgerID, rulesVersion uint32, state View, head ledg
 	return &Sequencer{ledger: id, rulesVersion: state.Policy().RulesVersion(), state: newOverlay(state), head: head}
 }
 
-// Expect says how many events are to come, before the first of them: with it, memory is
-// taken once. Others may come.
+// Restart makes the sequencer a new one of the same ledger, at a head on the state of that
+// size. It uses the memory of its Changes again, whose lists are void from here on; the
+// values that were copied out of them, entries and receipts stay as they are.
+func (s *Sequencer) Restart(state View, head ledger.Head) {
+	s.rulesVersion, s.head = state.Policy().RulesVersion(), head
+	s.state.reset(state)
+}
+
+// Expect says how many events are to come, before the first of them: with it, memory for
+// their entries and receipts is taken once. Others may come.
 func (s *Sequencer) Expect(events int) {
-	s.state.expect(events)
 	s.receipts.size, s.appended.size, s.entries.size, s.indexes.size = events, events, events, 3*events
 }
 
@@ -66,7 +76,8 @@ func (s *Sequencer) Append(submission ledger.Submission, at uint64) (ledger.Outc
 	at = max(at, s.head.RecordedAt)
 	state, head := s.state, s.head
 	if len(submission) > 1 {
-		state = newOverlay(s.state)
+		state = &s.group
+		state.reset(s.state)
 	}
 	outcome := ledger.Outcome{Receipts: s.receipts.take(len(submission))[:0]}
 	appended := s.appended.take(len(submission))[:0]
@@ -135,8 +146,8 @@ func (s *Sequencer) step(state *overlay, head ledger.Head, candidate ledger.Cand
 		return Sequenced{}, ledger.RejectField(ledger.WrongLedger, "ledger_id", "the event is signed for ledger %s, this is ledger %s", candidate.Ledger, s.ledger)
 	}
 	links := s.links(state, candidate)
-	j := judge{state: state, event: candidate.Event, index: head.Size, now: at, version: s.rulesVersion}
-	if rejection := j.apply(); rejection != nil {
+	s.judge = judge{state: state, event: candidate.Event, index: head.Size, now: at, version: s.rulesVersion, known: s.judge.known[:0]}
+	if rejection := s.judge.apply(); rejection != nil {
 		return Sequenced{}, rejection
 	}
 	entry := &s.entries.take(1)[0]
