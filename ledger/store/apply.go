@@ -74,7 +74,7 @@ func (s *Store) mayApply(position ledger.Position, batches []Batch) error {
 func (w *writer) sequence(batches []Batch) (outcomes [][]ledger.Outcome) {
 	defer w.view.recoverPoisoned()
 	head := w.next.head.Head
-	sequencer := rules.NewSequencer(w.store.id, w.store.genesis.RulesVersion, w.view, head)
+	sequencer := w.sequencer()
 	outcomes = make([][]ledger.Outcome, len(batches))
 	events := 0
 	for _, batch := range batches {
@@ -108,6 +108,16 @@ func (w *writer) sequence(batches []Batch) (outcomes [][]ledger.Outcome) {
 		w.head(sequencer.Head())
 	}
 	return outcomes
+}
+
+// sequencer gives the store's one, at the writer's head.
+func (w *writer) sequencer() *rules.Sequencer {
+	s := w.store
+	if s.sequencer == nil {
+		s.sequencer = rules.NewSequencer(s.id, s.genesis.RulesVersion, w.view, w.next.head.Head)
+	}
+	s.sequencer.Restart(w.view, w.next.head.Head)
+	return s.sequencer
 }
 
 // completeReceipts fills in what the sequencer leaves out of the receipts of

@@ -43,8 +43,9 @@ type stateCache struct {
 	references usedReferences
 }
 
-// put takes over what a batch that is in has changed.
-func (c *stateCache) put(changes rules.Changes) {
+// put takes over what a batch that is in has changed; first is the index of its first entry.
+// It leaves out the items that the batch made and did not move: most of them rest for long.
+func (c *stateCache) put(changes rules.Changes, first uint64) {
 	for _, p := range changes.Parties {
 		c.parties.put(p.ID, p)
 	}
@@ -52,7 +53,10 @@ func (c *stateCache) put(changes rules.Changes) {
 		c.keys.put(k.Public.ID(), k)
 	}
 	for _, i := range changes.Items {
-		c.items.put(i.ID, &i)
+		if i.Registered < first || i.LastIndex != i.Registered {
+			kept := i
+			c.items.put(i.ID, &kept)
+		}
 	}
 	for _, m := range changes.Matters {
 		c.matters.put(m.Item, &m)

@@ -45,10 +45,11 @@ type Store struct {
 	id          ledger.LedgerID
 	claimsFrom  uint64 // registrations before it have a key for the outside ids that they claim
 
-	writing  sync.Mutex
-	frontier *merkle.Frontier // under writing
-	cached   stateCache       // under writing
-	recent   recentEvents     // under writing
+	writing   sync.Mutex
+	frontier  *merkle.Frontier // under writing
+	cached    stateCache       // under writing
+	recent    recentEvents     // under writing
+	sequencer *rules.Sequencer // under writing; kept for its memory, nil before the first apply
 
 	signing sync.Mutex
 	signed  atomic.Pointer[SignedHead] // written under signing; nil before the first

@@ -155,26 +155,35 @@ func (w *writer) changes(c rules.Changes) {
 	}
 }
 
+// newItem is an item that the writer's entries register.
+type newItem struct {
+	body      *custodyv1.ItemRegister
+	untouched bool // none of them names it: all that body says holds
+}
+
 // registered gives the registrations of those changed items that the writer's entries
 // register.
-func (w *writer) registered(c rules.Changes) map[ledger.ItemID]*custodyv1.ItemRegister {
-	registered := make(map[ledger.ItemID]*custodyv1.ItemRegister, len(c.Matters))
+func (w *writer) registered(c rules.Changes) map[ledger.ItemID]newItem {
+	registered := make(map[ledger.ItemID]newItem, len(c.Matters))
 	for _, item := range c.Items {
 		if item.Registered < w.first() {
 			continue
 		}
 		if body, ok := w.entries[item.Registered-w.first()].Candidate.Body.(*custodyv1.ItemRegister); ok {
-			registered[item.ID] = body
+			registered[item.ID] = newItem{body, item.LastIndex == item.Registered}
 		}
 	}
 	return registered
 }
 
 // matters writes what items are made of, unless their registrations say just that.
-func (w *writer) matters(c rules.Changes, registered map[ledger.ItemID]*custodyv1.ItemRegister) {
+func (w *writer) matters(c rules.Changes, registered map[ledger.ItemID]newItem) {
 	for _, m := range c.Matters {
+		if registered[m.Item].untouched {
+			continue
+		}
 		value, err := encodeMatter(m)
-		if body, ok := registered[m.Item]; ok {
+		if body := registered[m.Item].body; body != nil {
 			said, err := encodeMatter(rules.Registered(m.Item, body))
 			if err == nil && bytes.Equal(value, said) {
 				continue
@@ -228,7 +237,7 @@ func (w *writer) itemIndexes(before rules.Item, existed bool, after rules.Item) 
 
 // outsideIDs writes which outside ids stand as whose, and which live items are found by
 // them: the index changes where a claim does, and where an item comes to its end.
-func (w *writer) outsideIDs(c rules.Changes, registered map[ledger.ItemID]*custodyv1.ItemRegister) {
+func (w *writer) outsideIDs(c rules.Changes, registered map[ledger.ItemID]newItem) {
 	claims := make(map[ledger.ItemID][]rules.Claim, len(c.Claims))
 	for _, claim := range c.Claims {
 		claims[claim.Item] = append(claims[claim.Item], claim)
@@ -239,7 +248,7 @@ func (w *writer) outsideIDs(c rules.Changes, registered map[ledger.ItemID]*custo
 		if len(claims[item.ID]) == 0 && wasLive == isLive {
 			continue
 		}
-		w.claims(item, existed, wasLive, claims[item.ID], registered[item.ID])
+		w.claims(item, existed, wasLive, claims[item.ID], registered[item.ID].body)
 		delete(claims, item.ID)
 	}
 	for _, claim := range c.Claims { // of items that did not change themselves
@@ -374,7 +383,7 @@ func (w *writer) commit(d durability) error {
 	}
 	w.store.mover.start(w.store.db, w.store.failure)
 	w.store.recent.record(w.entries)
-	w.store.cached.put(w.changed)
+	w.store.cached.put(w.changed, w.first())
 	if changed := partiesChangedBy(w.changed); changed > 0 {
 		w.store.partiesChanged.Store(changed)
 	}
