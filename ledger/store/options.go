@@ -78,13 +78,19 @@ func (o Options) pebbleOptions(f *failure) *pebble.Options {
 	// Reads never start a compaction: an iterator that closes would wait for
 	// Pebble's lock.
 	p.Experimental.ReadSamplingMultiplier = -1
-	// Two levels up to 2.5 GiB, three up to 100.
-	p.Experimental.LevelMultiplier = 40
+	// Three levels from 0.6 GiB on, four from 4.6. Ordered keys sink at once, so the levels
+	// above the last hold random ones alone, a sixth of the ledger.
+	p.Experimental.LevelMultiplier = 8
 	// What is sold leaves a removal beside an addition, so that nearly every file of the
 	// index of parties counts as full of removals: Pebble would compact them over and over.
 	p.Experimental.TombstoneDenseCompactionThreshold = -1
 	p.Experimental.SpanPolicyFunc = spanOf
-	p.TargetFileSizes[0] = 8 << 20
+	// L0 and the base level have the larger files. A compaction rewrites whole files of the
+	// level below, also those that it only touches.
+	for i := range p.TargetFileSizes {
+		p.TargetFileSizes[i] = 4 << 20
+	}
+	p.TargetFileSizes[0], p.TargetFileSizes[1] = 8<<20, 8<<20
 	p.FlushSplitBytes = 8 << 20
 	for i := range p.Levels {
 		l := &p.Levels[i]
