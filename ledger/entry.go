@@ -81,7 +81,7 @@ var ErrEntry = errors.New("not a valid entry")
 //	kind handover:              length u16, note | hashes u8, hash [32]...
 //	kinds activation, recovery: length u32, resolution
 func (e *Entry) Encode() ([]byte, error) {
-	b := make([]byte, 0, 160+8*len(e.Links)+66*len(e.Signed.Signatures)+len(e.Signed.Event)+len(e.Genesis)+len(e.Note)+32*len(e.Proof))
+	b := make([]byte, 0, 64+8*len(e.Links)+66*len(e.Signed.Signatures)+len(e.Signed.Event)+len(e.Genesis)+len(e.Note)+32*len(e.Proof))
 	b = append(b, EntryVersion, byte(e.Kind))
 	b = binary.BigEndian.AppendUint64(b, e.Index)
 	b = binary.BigEndian.AppendUint64(b, e.RecordedAt)

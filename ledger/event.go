@@ -17,7 +17,13 @@ type SignedEvent struct {
 }
 
 // ID gives the event's id: SHA-256 of the signing bytes, never of a signature.
-func (s SignedEvent) ID() EventID { return sha256.Sum256(SigningBytes(s.Event)) }
+func (s SignedEvent) ID() EventID {
+	var buffer [usualSigningBytes]byte
+	return sha256.Sum256(sign.AppendPAE(buffer[:0], sign.EventPayloadType, s.Event))
+}
+
+// usualSigningBytes hold the signing bytes of most events.
+const usualSigningBytes = 768
 
 // SigningBytes gives what a signer signs: DSSE's pre-authentication encoding of
 // the event bytes.
@@ -59,8 +65,7 @@ type Event struct {
 	// *custodyv1.Offer. Byte fields of fixed length have that length.
 	Body any
 
-	signingBytes []byte
-	version      uint32 // the oldest rules version whose table accepts it
+	version uint32 // the oldest rules version whose table accepts it
 }
 
 // DecodeEvent decodes an event by the table of a rules version. A rejection
@@ -77,17 +82,16 @@ func DecodeEvent(rulesVersion uint32, signed SignedEvent) (*Event, *Rejection) {
 	room := &eventRoom{}
 	event := &room.Event
 	*event = Event{
-		Signed:       signed,
-		Ledger:       LedgerID(parts.ledger),
-		Party:        PartyID(parts.party),
-		Signers:      room.signers[:0],
-		Nonce:        Nonce(parts.nonce),
-		OccurredAt:   parts.occurredAt,
-		NotAfter:     parts.notAfter,
-		version:      version,
-		signingBytes: SigningBytes(signed.Event),
+		Signed:     signed,
+		ID:         signed.ID(),
+		Ledger:     LedgerID(parts.ledger),
+		Party:      PartyID(parts.party),
+		Signers:    room.signers[:0],
+		Nonce:      Nonce(parts.nonce),
+		OccurredAt: parts.occurredAt,
+		NotAfter:   parts.notAfter,
+		version:    version,
 	}
-	event.ID = sha256.Sum256(event.signingBytes)
 	var err error
 	if event.Body, err = decodeBody(parts.bodyNumber, parts.body); err != nil {
 		return nil, Reject(Malformed, "the event is not a protobuf message: %v", err)
@@ -176,8 +180,13 @@ func (e *Event) setGroup(b []byte) *Rejection {
 }
 
 func (e *Event) setCommitments(commitments [][]byte) *Rejection {
+	if len(commitments) == 0 {
+		return nil
+	}
+	e.Commitments = make([]Commitment, 0, len(commitments))
+	var c custodyv1.Commitment
 	for i, b := range commitments {
-		var c custodyv1.Commitment
+		c.Reset()
 		if err := unmarshalShared(b, &c); err != nil {
 			return RejectField(Malformed, "commitments", "not a protobuf message: %v", err)
 		}

@@ -34,15 +34,17 @@ func Verify(verifier *sign.Verifier, events []*Event) (verified []VerifiedEvent,
 func verdicts(verifier *sign.Verifier, events []*Event) []error {
 	if len(events) == 1 && len(events[0].Signers) == 1 {
 		event := events[0]
-		if err := verifier.Verify(event.Signers[0], event.signingBytes, event.Signed.Signatures[0]); err != nil {
+		if err := verifier.Verify(event.Signers[0], SigningBytes(event.Signed.Event), event.Signed.Signatures[0]); err != nil {
 			return []error{err}
 		}
 		return nil
 	}
 	batch := verifier.NewBatch()
+	message := make([]byte, 0, usualSigningBytes)
 	for _, event := range events {
+		message = sign.AppendPAE(message[:0], sign.EventPayloadType, event.Signed.Event)
 		for s, key := range event.Signers {
-			batch.Add(key, event.signingBytes, event.Signed.Signatures[s])
+			batch.Add(key, message, event.Signed.Signatures[s])
 		}
 	}
 	_, verdicts := batch.Verify()

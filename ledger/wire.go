@@ -198,10 +198,11 @@ func (f *field) checkValue(value []byte) *Rejection {
 		return Reject(TooLarge, "%d bytes, at most %d", len(value), f.max)
 	}
 	if f.shape == shapeString {
-		if rejection := checkString(string(value), f.alphabet); rejection != nil {
+		s := string(value)
+		if rejection := checkString(s, f.alphabet); rejection != nil {
 			return rejection
 		}
-		return f.checkWords(string(value))
+		return f.checkWords(s)
 	}
 	return nil
 }

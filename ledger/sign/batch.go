@@ -22,6 +22,7 @@ type Batch struct {
 	equation   equation
 	positions  []int // for each claim of the equation, index into failures
 	transcript hash.Hash
+	line       [sha512.Size + SignatureSize/2]byte // workspace of record
 }
 
 // NewBatch returns an empty batch that uses the verifier's prepared keys. It takes about 3 MiB when it is full; using
@@ -109,10 +110,9 @@ func (b *Batch) claim(key *PublicKey, message []byte, sig Signature) Failure {
 
 // record binds the coefficients to everything that the equation depends on: the digest is that of R, key and message.
 func (b *Batch) record(digest *[sha512.Size]byte, sig Signature) {
-	var message [sha512.Size + SignatureSize/2]byte
-	copy(message[:], digest[:])
-	copy(message[sha512.Size:], sig[SignatureSize/2:])
-	b.transcript.Write(message[:])
+	copy(b.line[:], digest[:])
+	copy(b.line[sha512.Size:], sig[SignatureSize/2:])
+	b.transcript.Write(b.line[:])
 }
 
 // settle decides the signatures of the equation under construction and begins the next one.
