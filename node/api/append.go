@@ -93,7 +93,7 @@ func (s *ledgerService) check(ctx context.Context, requests []*custodyv1.AppendR
 		done, f = s.writeTurn(ctx, w, nil)
 	}
 	if f == nil {
-		if submission, f = s.verify(ctx, w); f != nil {
+		if submission, f = s.verify(ctx, s.verifiers.calls, w); f != nil {
 			done()
 		}
 	}
@@ -167,9 +167,9 @@ func (s *ledgerService) acceptStreamed(requests []*custodyv1.AppendRequest) (*ac
 	return s.accept(requests)
 }
 
-func (s *ledgerService) verify(ctx context.Context, w *accepted) (ledger.Submission, *fault) {
+func (s *ledgerService) verify(ctx context.Context, queue verifyQueue, w *accepted) (ledger.Submission, *fault) {
 	defer tracing.Step(ctx, "verify signatures")()
-	verified, at, rejection, err := s.verifiers.verify(ctx, w.events)
+	verified, at, rejection, err := queue.verify(ctx, w.events)
 	if err != nil {
 		f, _ := worldly(err, false)
 		return nil, f

@@ -142,7 +142,7 @@ func (b *batchStream) catch(f **fault) {
 // record verifies a write, waits for its turn and has it recorded.
 func (b *batchStream) record(slot *queueSlot, w *accepted) (receipts []*custodyv1.Receipt, f *fault) {
 	defer b.catch(&f)
-	submission, f := b.service.verify(b.ctx, w)
+	submission, f := b.service.verify(b.ctx, b.service.verifiers.streams, w)
 	for _, earlier := range slot.after {
 		select {
 		case <-earlier.done:

@@ -9,19 +9,26 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 )
 
-// verifyTogetherMax is how many events go into one batch: past it a batch gains
-// little, and its first event waits for its last.
-const verifyTogetherMax = 256
+// How many events go into one batch. Its first event waits for its last, which a
+// call minds and a stream does not.
+const (
+	callsTogetherMax   = 256
+	streamsTogetherMax = 1024
+)
 
 // verifiers check the signatures of what several calls bring at the same time
-// in one batch, which halves the work.
+// in one batch, which halves the work. Streams have a queue of their own, with one
+// worker: their batches are larger for it, and no call waits behind them.
 type verifiers struct {
-	guard    *guard
-	verifier *sign.Verifier
-	jobs     chan *verification
-	stop     chan struct{}
-	workers  sync.WaitGroup
+	guard          *guard
+	verifier       *sign.Verifier
+	calls, streams verifyQueue
+	stop           chan struct{}
+	workers        sync.WaitGroup
 }
+
+// verifyQueue holds what waits to be verified. Its capacity is the size of a batch.
+type verifyQueue chan *verification
 
 // verification is one call's events. The worker that took it fills the rest
 // before it closes done.
@@ -34,10 +41,12 @@ type verification struct {
 }
 
 func newVerifiers(guard *guard, verifier *sign.Verifier) *verifiers {
-	v := &verifiers{guard: guard, verifier: verifier, jobs: make(chan *verification, 256), stop: make(chan struct{})}
+	v := &verifiers{guard: guard, verifier: verifier, stop: make(chan struct{})}
+	v.calls, v.streams = make(verifyQueue, callsTogetherMax), make(verifyQueue, streamsTogetherMax)
 	for range runtime.GOMAXPROCS(0) {
-		v.workers.Go(v.work)
+		v.workers.Go(func() { v.work(v.calls) })
 	}
+	v.workers.Go(func() { v.work(v.streams) })
 	return v
 }
 
@@ -49,10 +58,10 @@ func (v *verifiers) close() {
 
 // verify checks every signature of the events of one call. The rejection is
 // that of the event at position at.
-func (v *verifiers) verify(ctx context.Context, events []*ledger.Event) (verified []ledger.VerifiedEvent, at int, rejection *ledger.Rejection, err error) {
+func (q verifyQueue) verify(ctx context.Context, events []*ledger.Event) (verified []ledger.VerifiedEvent, at int, rejection *ledger.Rejection, err error) {
 	job := &verification{events: events, done: make(chan struct{})}
 	select {
-	case v.jobs <- job:
+	case q <- job:
 	case <-ctx.Done():
 		return nil, 0, nil, ctx.Err()
 	}
@@ -72,11 +81,11 @@ func (v *verifiers) verify(ctx context.Context, events []*ledger.Event) (verifie
 	return job.verified, 0, nil, nil
 }
 
-func (v *verifiers) work() {
+func (v *verifiers) work(q verifyQueue) {
 	for {
 		select {
-		case job := <-v.jobs:
-			v.together(v.gather(job))
+		case job := <-q:
+			v.together(q.gather(job))
 		case <-v.stop:
 			return
 		}
@@ -86,11 +95,11 @@ func (v *verifiers) work() {
 // gather takes what else is waiting. Calls that are about to hand in an event are let
 // run first: a worker that begins at once mostly finds one event, which costs twice of
 // what it costs in a batch. Where nobody is, it begins at once.
-func (v *verifiers) gather(first *verification) []*verification {
+func (q verifyQueue) gather(first *verification) []*verification {
 	jobs, events := []*verification{first}, len(first.events)
-	for waited := false; events < verifyTogetherMax; {
+	for waited := false; events < cap(q); {
 		select {
-		case job := <-v.jobs:
+		case job := <-q:
 			jobs, events, waited = append(jobs, job), events+len(job.events), false
 		default:
 			if waited {
