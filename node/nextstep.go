@@ -49,8 +49,7 @@ func (c Config) nextStep(err error) string {
 	case isDamage(err), errors.Is(err, store.ErrNotFounded), errors.Is(err, errForeignFolder), errors.Is(err, cosign.ErrRolledBack):
 		return fmt.Sprintf("Move the data folder %s away and keep it, then %s", c.DataDir, refill)
 	case errors.Is(err, consensus.ErrStateLost):
-		return "Come back with `custodyd rejoin`; with --keep-ledger if only the raft log is lost. " +
-			"That needs a majority of the nodes without this one, so bring back any that are down"
+		return "Come back with `custodyd rejoin`; with --keep-ledger if only the raft log is lost"
 	case errors.Is(err, consensus.ErrRestartNeeded):
 		return "Nothing is damaged: " + start
 	}
