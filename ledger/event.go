@@ -19,7 +19,7 @@ type SignedEvent struct {
 // ID gives the event's id: SHA-256 of the signing bytes, never of a signature.
 func (s SignedEvent) ID() EventID {
 	var buffer [usualSigningBytes]byte
-	return sha256.Sum256(sign.AppendPAE(buffer[:0], sign.EventPayloadType, s.Event))
+	return sha256.Sum256(appendSigningBytes(buffer[:0], s.Event))
 }
 
 // usualSigningBytes hold the signing bytes of most events.
@@ -28,6 +28,10 @@ const usualSigningBytes = 768
 // SigningBytes gives what a signer signs: DSSE's pre-authentication encoding of
 // the event bytes.
 func SigningBytes(event []byte) []byte { return sign.PAE(sign.EventPayloadType, event) }
+
+func appendSigningBytes(b, event []byte) []byte {
+	return sign.AppendPAE(b, sign.EventPayloadType, event)
+}
 
 // Group says which group an event stands in and where.
 type Group struct {

@@ -42,7 +42,7 @@ func verdicts(verifier *sign.Verifier, events []*Event) []error {
 	batch := verifier.NewBatch()
 	message := make([]byte, 0, usualSigningBytes)
 	for _, event := range events {
-		message = sign.AppendPAE(message[:0], sign.EventPayloadType, event.Signed.Event)
+		message = appendSigningBytes(message[:0], event.Signed.Event)
 		for s, key := range event.Signers {
 			batch.Add(key, message, event.Signed.Signatures[s])
 		}
