@@ -78,8 +78,8 @@ func (o Options) pebbleOptions(f *failure) *pebble.Options {
 	// Reads never start a compaction: an iterator that closes would wait for
 	// Pebble's lock.
 	p.Experimental.ReadSamplingMultiplier = -1
-	// Three levels from 0.6 GiB on, four from 4.6. Ordered keys sink at once, so the levels
-	// above the last hold random ones alone, a sixth of the ledger.
+	// Three levels from 0.6 GiB on, four from 4.6. Only the random keys, a sixth of the
+	// ledger, are rewritten on their way down; close levels keep each such merge small.
 	p.Experimental.LevelMultiplier = 8
 	// What is sold leaves a removal beside an addition, so that nearly every file of the
 	// index of parties counts as full of removals: Pebble would compact them over and over.
