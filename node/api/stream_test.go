@@ -76,19 +76,26 @@ func TestStreamKeepsChainsInOrder(t *testing.T) {
 		prev, from, to = accept.ID(), to, from
 	}
 	overtaken := make(chan struct{})
-	backend := &apitest.Hooked{Backend: w.Backend, Before: func(ctx context.Context, s ledger.Submission) error {
-		switch s[0].ID {
-		case unrelated.ID():
-			close(overtaken)
-		case admission1.ID():
+	backend := &apitest.Hooked{
+		Backend: w.Backend,
+		Before: func(ctx context.Context, s ledger.Submission) error {
+			if s[0].ID != admission1.ID() {
+				return nil
+			}
 			select {
 			case <-overtaken:
+				return nil
 			case <-ctx.Done():
 				return ctx.Err()
 			}
-		}
-		return nil
-	}}
+		},
+		After: func(_ context.Context, s ledger.Submission) error {
+			if s[0].ID == unrelated.ID() { // only now does it have its place in the ledger
+				close(overtaken)
+			}
+			return nil
+		},
+	}
 	stream := openStream(t, connect(t, w.Serve(0, backend, nil)))
 	for i, event := range chain {
 		send(t, stream, uint64(i), event)
