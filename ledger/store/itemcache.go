@@ -9,7 +9,9 @@ import (
 )
 
 const (
-	itemWays = 8
+	// itemWays is how many items share a set. With few, a crowded set forgets items that are
+	// in use while the one beside it has room. The tags of 32 fill one line of the processor's cache.
+	itemWays = 32
 	// itemSlotBytes hold a packed item with one owner who has it. Larger ones, as with an open offer, are not kept.
 	itemSlotBytes = 62
 	itemSetBytes  = itemWays * (2 + itemBytes + 1 + itemSlotBytes)

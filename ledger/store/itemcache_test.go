@@ -14,12 +14,13 @@ import (
 func TestCachedItemsAreThoseOfTheReadersSize(t *testing.T) {
 	source := rand.NewChaCha8([32]byte{})
 	random := rand.New(source)
-	ids := make([]ledger.ItemID, 200)
-	for i := range ids[1:] { // the last stays zero, as in a free slot
+	const sets = 2
+	ids := make([]ledger.ItemID, 5*sets*itemWays) // more than the four shards that they fall into hold
+	for i := range ids[1:] {                      // the last stays zero, as in a free slot
 		source.Read(ids[i][:])
 		ids[i][0], ids[i][1] = ids[i][0]%4, ids[i][1]%2
 	}
-	cache := newItemCache(int64(5 * 256 * itemSetBytes))
+	cache := newItemCache(int64(sets * 256 * itemSetBytes))
 	ledgers := [][][]byte{make([][]byte, len(ids))} // by size, then by item
 	hits := 0
 	for range 3_000 {
@@ -47,7 +48,7 @@ func TestCachedItemsAreThoseOfTheReadersSize(t *testing.T) {
 }
 
 func TestItemCacheGrowsToItsBoundAndKeepsWhatIsUsed(t *testing.T) {
-	const bound = 4 << 20
+	const bound = 8 << 20
 	cache, source := newItemCache(bound), rand.NewChaCha8([32]byte{})
 	taken := func() (n int) {
 		for i := range cache.shards {
@@ -70,5 +71,25 @@ func TestItemCacheGrowsToItsBoundAndKeepsWhatIsUsed(t *testing.T) {
 	}
 	if taken() > bound || taken() < bound*9/10 {
 		t.Errorf("a full cache takes %d bytes of %d", taken(), bound)
+	}
+}
+
+// TestItemCacheKeepsWhatFitsIt: items that take four fifths of the cache hardly push each other out.
+func TestItemCacheKeepsWhatFitsIt(t *testing.T) {
+	const slots = 256 * 320
+	cache, source := newItemCache(int64(slots*itemSetBytes/itemWays)), rand.NewChaCha8([32]byte{})
+	ids := make([]ledger.ItemID, slots*4/5)
+	for i := range ids {
+		source.Read(ids[i][:])
+		cache.keep(ids[i], 1, ids[i][:])
+	}
+	forgotten := 0
+	for _, id := range ids {
+		if cache.get(id, 1, new([itemSlotBytes]byte)) == nil {
+			forgotten++
+		}
+	}
+	if forgotten > len(ids)/50 {
+		t.Errorf("%d of %d items were forgotten, expected one in fifty at most", forgotten, len(ids))
 	}
 }
