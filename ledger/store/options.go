@@ -50,7 +50,10 @@ const (
 const pebbleFormat = pebble.FormatTableFormatV6
 
 const (
-	blockBytes      = 4 << 10
+	// Entries keep the blocks that they get in L0. Only what is merged gets the larger ones.
+	blockBytes       = 4 << 10
+	mergedBlockBytes = 16 << 10
+
 	bloomBitsPerKey = 10
 	openFilesMax    = 1024
 )
@@ -94,11 +97,12 @@ func (o Options) pebbleOptions(f *failure) *pebble.Options {
 	p.FlushSplitBytes = 8 << 20
 	for i := range p.Levels {
 		l := &p.Levels[i]
-		l.BlockSize = blockBytes
+		l.BlockSize = mergedBlockBytes
 		l.IndexBlockSize = 64 << 10
 		l.FilterPolicy = pointFilter{bloom.FilterPolicy(bloomBitsPerKey)}
 		l.Compression = func() *sstable.CompressionProfile { return block.FastCompression }
 	}
+	p.Levels[0].BlockSize = blockBytes
 	return p
 }
 
