@@ -21,7 +21,7 @@ func (s *Store) FlushIdle() {
 	}
 	begun := make(chan (<-chan struct{}), 1)
 	err := s.failure.guard(func() error {
-		if s.db.Metrics().WAL.Size < s.flushBytes {
+		if !s.isWorthFlushing() {
 			return nil
 		}
 		out, err := s.db.AsyncFlush()
@@ -34,6 +34,14 @@ func (s *Store) FlushIdle() {
 	case len(begun) > 0:
 		s.flushed = <-begun
 	}
+}
+
+// isWorthFlushing asks for one part more with each table that lies in L0 already. Pebble counts
+// those, however small, to start a compaction that rewrites the whole base level: pauses alone
+// must not bring that about.
+func (s *Store) isWorthFlushing() bool {
+	m := s.db.Metrics()
+	return m.WAL.Size >= s.flushBytes*uint64(1+m.Levels[0].Sublevels)
 }
 
 // isWriting tells that no entry comes because one waits for the disk, or that what FlushIdle

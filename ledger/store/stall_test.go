@@ -24,20 +24,27 @@ func (d slowDisk) Create(name string, category vfs.DiskWriteCategory) (vfs.File,
 	return d.FS.Create(name, category)
 }
 
+// bareStore is Pebble with small tables in memory, and no ledger in it.
+func bareStore(t *testing.T, disk vfs.FS) *Store {
+	t.Helper()
+	opts := Options{FS: disk, MemTableBytes: 512 << 10}.withDefaults()
+	if err := opts.FS.MkdirAll("ledger", 0o755); err != nil {
+		t.Fatal(err)
+	}
+	s, err := openPebble("ledger", opts, func(p *pebble.Options) { p.ErrorIfExists = true })
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.state.Store(&state{})
+	return s
+}
+
 // TestRestWaitsForItself: a store that rests on a slow disk begins nothing more until what
 // it began is out. Each table more would take one of four places, and then appends wait.
 func TestRestWaitsForItself(t *testing.T) {
 	racetest.Bubble(t, func(t *testing.T) {
 		disk := slowDisk{vfs.NewMem(), make(chan struct{})}
-		opts := Options{FS: disk, MemTableBytes: 512 << 10}.withDefaults()
-		if err := opts.FS.MkdirAll("ledger", 0o755); err != nil {
-			t.Fatal(err)
-		}
-		s, err := openPebble("ledger", opts, func(p *pebble.Options) { p.ErrorIfExists = true })
-		if err != nil {
-			t.Fatal(err)
-		}
-		s.state.Store(&state{})
+		s := bareStore(t, disk)
 		if err := s.db.Set([]byte("z"), make([]byte, s.flushBytes), pebble.NoSync); err != nil {
 			t.Fatal(err)
 		}
@@ -52,6 +59,27 @@ func TestRestWaitsForItself(t *testing.T) {
 		synctest.Wait()
 		if n := s.db.Metrics().MemTable.Count; n != 1 {
 			t.Errorf("%d tables in memory after one was written out", n)
+		}
+		if err := s.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+// TestPausesStartNoCompaction writes as much as three tables in memory hold, with a pause after
+// every little. Without pauses that is too little for a compaction, and so it must be with them.
+func TestPausesStartNoCompaction(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
+		s := bareStore(t, vfs.NewMem())
+		for range 3 * flushPart {
+			if err := s.db.Set([]byte("z"), make([]byte, s.flushBytes), pebble.NoSync); err != nil {
+				t.Fatal(err)
+			}
+			s.FlushIdle()
+			synctest.Wait()
+		}
+		if m := s.db.Metrics(); m.Compact.Count > 0 || m.Flush.Count < 4 {
+			t.Errorf("%d compactions after %d tables, expected none after at least 4", m.Compact.Count, m.Flush.Count)
 		}
 		if err := s.Close(); err != nil {
 			t.Error(err)

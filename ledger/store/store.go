@@ -67,7 +67,7 @@ type Store struct {
 	copying sync.Mutex // one copy at a time
 	filling sync.Mutex // one FillRights at a time
 
-	flushBytes uint64          // of Pebble's log, from which on FlushIdle writes
+	flushBytes uint64          // of Pebble's log, from which on FlushIdle writes into an empty L0
 	idleAt     uint64          // number of entries at the last FlushIdle
 	flushed    <-chan struct{} // closed when what the last FlushIdle wrote is out; nil before the first
 
