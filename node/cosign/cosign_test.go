@@ -282,10 +282,10 @@ func TestTwoHeadsConvictTheLeader(t *testing.T) {
 		}
 		// Final all the same, with the two that agree.
 		untilFinal(t, w.nodes[2], 2)
-		alarms := strings.Join(w.nodes[2].cosigner.Alarms(), "\n")
-		if !strings.Contains(alarms, AlarmConvicted) || !strings.Contains(alarms, AlarmHeadDiffers) {
-			t.Errorf("alarms: %q", alarms)
-		}
+		until(t, func() bool { // the alarm follows the evidence
+			alarms := strings.Join(w.nodes[2].cosigner.Alarms(), "\n")
+			return strings.Contains(alarms, AlarmConvicted) && strings.Contains(alarms, AlarmHeadDiffers)
+		})
 	})
 }
 
