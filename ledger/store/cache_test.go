@@ -12,14 +12,7 @@ import (
 // TestTheCacheIsNotTheMemoryTables: tables in memory as large as the cache leave
 // it what it is for. What was read once is not read from the disk again.
 func TestTheCacheIsNotTheMemoryTables(t *testing.T) {
-	opts := Options{FS: vfs.NewMem(), CacheBytes: 8 << 20, MemTableBytes: 8 << 20}.withDefaults()
-	if err := opts.FS.MkdirAll("ledger", 0o755); err != nil {
-		t.Fatal(err)
-	}
-	s, err := openPebble("ledger", opts, func(p *pebble.Options) { p.ErrorIfExists = true })
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := bareStore(t, Options{FS: vfs.NewMem(), CacheBytes: 8 << 20, MemTableBytes: 8 << 20})
 	defer func() {
 		if err := s.Close(); err != nil {
 			t.Error(err)

@@ -13,14 +13,13 @@ import (
 // Entries and leaves are written once: their files leave L0 as they are, and the rest stays there.
 func TestOrderedFilesAreMovedNotRewritten(t *testing.T) {
 	const flushes, each = 4, 1000
-	s, err := openPebble("", Options{FS: vfs.NewMem(), MemTableBytes: 512 << 10}.withDefaults(), func(*pebble.Options) {})
+	s := bareStore(t, Options{FS: vfs.NewMem(), MemTableBytes: 512 << 10})
 	check := func(err error) {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	check(err)
 	defer s.Close()
 	value := func(index uint64) []byte {
 		hash := sha256.Sum256(fmt.Append(nil, index))

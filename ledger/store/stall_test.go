@@ -24,10 +24,10 @@ func (d slowDisk) Create(name string, category vfs.DiskWriteCategory) (vfs.File,
 	return d.FS.Create(name, category)
 }
 
-// bareStore is Pebble with small tables in memory, and no ledger in it.
-func bareStore(t *testing.T, disk vfs.FS) *Store {
+// bareStore is Pebble with no ledger in it.
+func bareStore(t *testing.T, opts Options) *Store {
 	t.Helper()
-	opts := Options{FS: disk, MemTableBytes: 512 << 10}.withDefaults()
+	opts = opts.withDefaults()
 	if err := opts.FS.MkdirAll("ledger", 0o755); err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +44,7 @@ func bareStore(t *testing.T, disk vfs.FS) *Store {
 func TestRestWaitsForItself(t *testing.T) {
 	racetest.Bubble(t, func(t *testing.T) {
 		disk := slowDisk{vfs.NewMem(), make(chan struct{})}
-		s := bareStore(t, disk)
+		s := bareStore(t, Options{FS: disk, MemTableBytes: 512 << 10})
 		if err := s.db.Set([]byte("z"), make([]byte, s.flushBytes), pebble.NoSync); err != nil {
 			t.Fatal(err)
 		}
@@ -70,7 +70,7 @@ func TestRestWaitsForItself(t *testing.T) {
 // every little. Without pauses that is too little for a compaction, and so it must be with them.
 func TestPausesStartNoCompaction(t *testing.T) {
 	racetest.Bubble(t, func(t *testing.T) {
-		s := bareStore(t, vfs.NewMem())
+		s := bareStore(t, Options{FS: vfs.NewMem(), MemTableBytes: 512 << 10})
 		for range 3 * flushPart {
 			if err := s.db.Set([]byte("z"), make([]byte, s.flushBytes), pebble.NoSync); err != nil {
 				t.Fatal(err)
