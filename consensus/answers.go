@@ -73,6 +73,14 @@ func (a *answers) wakeLocked() {
 	a.changed = make(chan struct{})
 }
 
+// heard reports whether a server has accepted a request of a term that was sent since a moment.
+func (a *answers) heard(by raft.ServerID, term, since uint64) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	sent, answered := a.sent[by]
+	return answered && a.term == term && sent >= since
+}
+
 // majority reports whether a majority of the voters, of which self is one if it has
 // a vote, has accepted a request of a term that was sent since a moment. changed is
 // closed when that may be otherwise.

@@ -129,7 +129,7 @@ func (n *Node) stepDown(ctx context.Context, reason error) {
 		n.logger.Error("this node may not lead, and there is nobody else", "error", reason)
 		return
 	}
-	err := n.await(ctx, func() raft.Future { return n.raft.LeadershipTransferToServer(successor.ID, successor.Address) })
+	err := n.await(ctx, func() raft.Future { return n.transfer(&successor) })
 	if n.unfit.turns > len(n.members().Servers) {
 		n.logger.Error("this node may not lead, and leadership keeps coming back: is there a node that may?", "error", reason, "turns", n.unfit.turns)
 	} else {
@@ -139,12 +139,7 @@ func (n *Node) stepDown(ctx context.Context, reason error) {
 
 // successor is the voter whose turn it is.
 func (n *Node) successor() (raft.Server, bool) {
-	var others []raft.Server
-	for _, s := range n.members().Servers {
-		if s.Suffrage == raft.Voter && string(s.ID) != n.config.Server.String() && !n.transport.setAside(s.ID) {
-			others = append(others, s)
-		}
-	}
+	others := n.otherVoters()
 	if len(others) == 0 {
 		return raft.Server{}, false
 	}
@@ -152,9 +147,19 @@ func (n *Node) successor() (raft.Server, bool) {
 	return others[n.unfit.next%len(others)], true
 }
 
+// otherVoters are those that may take over leadership.
+func (n *Node) otherVoters() (others []raft.Server) {
+	for _, s := range n.members().Servers {
+		if s.Suffrage == raft.Voter && string(s.ID) != n.config.Server.String() && !n.transport.setAside(s.ID) {
+			others = append(others, s)
+		}
+	}
+	return others
+}
+
 func (n *Node) becomeLeader(ctx context.Context) bool {
 	if n.fsm.isCatchingUp() {
-		err := n.await(ctx, func() raft.Future { return n.raft.LeadershipTransfer() })
+		err := n.await(ctx, func() raft.Future { return n.transfer(nil) })
 		n.logger.Info("leader while catching up: leadership handed on", "error", err)
 		return false
 	}
@@ -221,7 +226,7 @@ func (n *Node) HandOn(ctx context.Context) error {
 	done := make(chan error, 1)
 	go func() {
 		defer n.futures.done()
-		err := n.raft.LeadershipTransfer().Error()
+		err := n.transfer(nil).Error()
 		if err != nil {
 			n.resume()
 		}

@@ -31,15 +31,16 @@ type Node struct {
 	cancel context.CancelFunc
 	loops  sync.WaitGroup
 
-	fatalOnce sync.Once
-	readyTerm atomic.Uint64 // term in which this node, as leader, has applied all of its predecessors; 0 when not
-	handingOn atomic.Int32  // calls of HandOn during which raft may refuse commands
-	learned   atomic.Uint64 // highest index that learn has told raft of
-	proposals inFlight
-	unfit     unfit
-	futures   pending
-	reads     *ReadRounds
-	rejoining slowLock
+	fatalOnce    sync.Once
+	readyTerm    atomic.Uint64 // term in which this node, as leader, has applied all of its predecessors; 0 when not
+	handingOn    atomic.Int32  // calls of HandOn during which raft may refuse commands
+	transferTerm atomic.Uint64 // the last term in which raft was asked for a transfer
+	learned      atomic.Uint64 // highest index that learn has told raft of
+	proposals    inFlight
+	unfit        unfit
+	futures      pending
+	reads        *ReadRounds
+	rejoining    slowLock
 }
 
 // Start checks what is on disk, starts raft and returns; it does not wait for
@@ -193,7 +194,7 @@ func (n *Node) Shutdown() error {
 
 // handOn asks another voter to become leader.
 func (n *Node) handOn() error {
-	f := n.raft.LeadershipTransfer()
+	f := n.transfer(nil)
 	done := make(chan error, 1)
 	n.futures.add()
 	go func() {

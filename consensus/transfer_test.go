@@ -2,6 +2,8 @@ package consensus
 
 import (
 	"errors"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -78,6 +80,48 @@ func TestHandOnPassesByAStoppedNode(t *testing.T) {
 		}
 		c.until("the other one to lead", func() bool { return successor.node.IsLeader() })
 		c.isolate(stopped, false)
+		c.audit()
+	})
+}
+
+// stuckLine passes heartbeats, and holds entries for one server until the end of the test.
+type stuckLine struct {
+	*raft.InmemTransport
+	stuck *atomic.Value // raft.ServerID
+	end   chan struct{}
+}
+
+func (s stuckLine) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (raft.AppendPipeline, error) {
+	return nil, raft.ErrPipelineReplicationNotSupported
+}
+
+func (s stuckLine) AppendEntries(id raft.ServerID, to raft.ServerAddress, q *raft.AppendEntriesRequest, a *raft.AppendEntriesResponse) error {
+	if len(q.Entries) > 0 && s.stuck.Load() == id {
+		<-s.end
+	}
+	return s.InmemTransport.AppendEntries(id, to, q, a)
+}
+
+// However often leadership is offered to a server that gets no entries, the others go on writing.
+func TestRepeatedTransferToAStuckNode(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
+		stuck, end := new(atomic.Value), make(chan struct{})
+		c := newCluster(t, 3, func(cfg *Config) {
+			cfg.seams.transport = stuckLine{cfg.seams.transport.(*raft.InmemTransport), stuck, end}
+		})
+		defer c.close()
+		release := sync.OnceFunc(func() { close(end) })
+		defer release()
+		leader := c.leader()
+		heir := leader.node.otherVoters()[0]
+		stuck.Store(heir.ID)
+		c.propose("before", 5)
+		for range 3 {
+			_ = leader.node.transfer(&heir).Error() // it cannot succeed
+			<-time.After(resumePause)               // of virtual time
+		}
+		c.until("a write", func() bool { return c.proposeOnce(c.leader(), "after") })
+		release()
 		c.audit()
 	})
 }
