@@ -77,6 +77,10 @@ func (a *answers) wakeLocked() {
 func (a *answers) heard(by raft.ServerID, term, since uint64) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	return a.heardLocked(by, term, since)
+}
+
+func (a *answers) heardLocked(by raft.ServerID, term, since uint64) bool {
 	sent, answered := a.sent[by]
 	return answered && a.term == term && sent >= since
 }
@@ -93,7 +97,7 @@ func (a *answers) majority(members raft.Configuration, self raft.ServerID, term,
 			continue
 		}
 		voters++
-		if sent, answered := a.sent[s.ID]; s.ID == self || answered && a.term == term && sent >= since {
+		if s.ID == self || a.heardLocked(s.ID, term, since) {
 			follow++
 		}
 	}
