@@ -127,12 +127,23 @@ func TestTraderSignsChains(t *testing.T) {
 
 func TestComparisonIsOfTheRoundsOfATurn(t *testing.T) {
 	at := func(n int, cpu time.Duration) round { return round{took: time.Second, done: n, cpu: cpu} }
-	c := newSlowdown([]round{at(90, 180), at(300, 300), at(50, 0)}, []round{at(100, 100), at(200, 200), at(100, 0)})
+	c := newSlowdown([]round{at(90, 180), at(300, 300), at(50, 0)}, []round{at(100, 100), at(200, 200), at(100, 0)}, 2)
 	if c.Ratio != 0.9 || c.RatioMin != 0.5 || c.RatioMax != 1.5 || c.Full.PerSecond != 90 || c.Empty.PerSecond != 100 {
 		t.Errorf("%+v", c)
 	}
-	if c := newSlowdown([]round{at(1, 0)}, []round{at(0, 0)}); c.Ratio != 0 {
+	if c := newSlowdown([]round{at(1, 0)}, []round{at(0, 0)}, 2); c.Ratio != 0 || c.SustainedRatio != 0 {
 		t.Errorf("against nothing: %+v", c) // a number that JSON can hold
+	}
+}
+
+func TestSustainedRateCountsWhatAMedianHides(t *testing.T) {
+	even := round{took: time.Second, done: 100}
+	slow, late := even, even
+	slow.done, late.putOff = 25, 2*time.Second
+	for name, odd := range map[string]round{"a slow round": slow, "work put off": late} {
+		if c := newSlowdown([]round{even, odd, even}, []round{even, even, even}, 2); c.Ratio != 1 || c.SustainedRatio != 0.75 {
+			t.Errorf("%s: median %v, sustained %v; expected 1 and 0.75", name, c.Ratio, c.SustainedRatio)
+		}
 	}
 }
 
@@ -146,7 +157,7 @@ func full() *Growth {
 			Appends: Appends{PerSecond: 9000 + 100*random.Float64(), P99Ms: 40},
 		})
 	}
-	r.Compared = &Slowdown{Ratio: 0.8, FullSize: 4_100_000, EmptySize: 100_000}
+	r.Compared = &Slowdown{Ratio: 0.8, SustainedRatio: 0.9, FullSize: 4_100_000, EmptySize: 100_000}
 	r.Rejoin = &Rejoin{Entries: 4_100_000, TookMs: 100_000, PerSecond: 41_000}
 	r.Audit = &Audit{Entries: 4_100_000, TookMs: 50_000, PerSecond: 82_000}
 	return r
@@ -163,7 +174,7 @@ func TestTextSaysWhatHoldsAndHowFarItCame(t *testing.T) {
 			t.Errorf("no %q in\n%s", want, b.String())
 		}
 	}
-	if bars := full().bars(); len(bars) != 5 || bars[0].holds || !bars[1].holds || !bars[4].holds {
+	if bars := full().bars(); len(bars) != 6 || bars[0].holds || !bars[1].holds || !bars[2].holds || !bars[5].holds {
 		t.Errorf("bars %+v", bars)
 	}
 	b.Reset()
@@ -171,7 +182,7 @@ func TestTextSaysWhatHoldsAndHowFarItCame(t *testing.T) {
 }
 
 func TestBarsHoldAtTheBarAndNotPast(t *testing.T) {
-	r := &Growth{Compared: &Slowdown{Ratio: barRatio}, Points: []Point{{
+	r := &Growth{Compared: &Slowdown{Ratio: barRatio, SustainedRatio: barRatio}, Points: []Point{{
 		Size: 1, EventBytes: 100, LedgerBytes: 100 * barDisk, RaftBytes: barRaftBytes, RestartMs: barRestartMs, AnonymousBytes: barAnonymous,
 	}}}
 	for _, b := range r.bars() {
@@ -181,6 +192,7 @@ func TestBarsHoldAtTheBarAndNotPast(t *testing.T) {
 	}
 	p := &r.Points[0]
 	r.Compared.Ratio -= 0.001
+	r.Compared.SustainedRatio -= 0.001
 	p.LedgerBytes, p.RaftBytes, p.RestartMs, p.AnonymousBytes = p.LedgerBytes+1, p.RaftBytes+1, p.RestartMs+1, p.AnonymousBytes+1
 	for _, b := range r.bars() {
 		if b.holds {

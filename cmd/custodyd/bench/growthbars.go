@@ -22,7 +22,8 @@ type bar struct {
 func (r *Growth) bars() []bar {
 	var bars []bar
 	if c := r.Compared; c != nil {
-		bars = append(bars, bar{"append rate against an empty ledger", "≥ 0.85", format("%.2f (%.2f–%.2f)", c.Ratio, c.RatioMin, c.RatioMax), c.Ratio >= barRatio})
+		bars = append(bars, bar{"append rate against an empty ledger", "≥ 0.85", format("%.2f (%.2f–%.2f)", c.Ratio, c.RatioMin, c.RatioMax), c.Ratio >= barRatio},
+			bar{"the same over all rounds, with work put off", "≥ 0.85", format("%.2f", c.SustainedRatio), c.SustainedRatio >= barRatio})
 	}
 	if len(r.Points) == 0 {
 		return bars

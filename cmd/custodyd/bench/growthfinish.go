@@ -36,7 +36,7 @@ func (g *grower) compare(ctx context.Context) (err error) {
 		}
 		full, empty, emptySize = append(full, rounds[0]...), append(empty, rounds[1]...), max(emptySize, size)
 	}
-	c := newSlowdown(full, empty)
+	c := newSlowdown(full, empty, g.report.CPUs)
 	c.EmptySize = emptySize
 	if c.FullSize, err = g.full.size(ctx); err != nil {
 		return err
@@ -46,8 +46,8 @@ func (g *grower) compare(ctx context.Context) (err error) {
 }
 
 // besideEmpty measures the full ledger and one that it founds in turn: A B, B A, … Both rest
-// before each round, so that what one of them put off takes nothing from the other. size is
-// that of the new ledger at the end.
+// between the rounds, so that what one of them put off is counted for it and takes nothing from
+// the other. size is that of the new ledger at the end.
 func (g *grower) besideEmpty(ctx context.Context, name string) (rounds [2][]round, size uint64, _ error) {
 	empty, err := g.found(ctx, name)
 	if err != nil {
@@ -61,9 +61,14 @@ func (g *grower) besideEmpty(ctx context.Context, name string) (rounds [2][]roun
 			return rounds, 0, err
 		}
 	}
+	all := slices.Concat(g.full.pids(), empty.pids())
+	rest(ctx, all)
 	rounds, err = alternate(compareRounds, func(_, side int) (round, error) {
-		rest(ctx, slices.Concat(g.full.pids(), empty.pids()))
-		return both[side].tradeFor(ctx, compareLonger*g.config.Round)
+		r, err := both[side].tradeFor(ctx, compareLonger*g.config.Round)
+		ended := cpuTime(both[side].pids())
+		rest(ctx, all)
+		r.putOff = cpuTime(both[side].pids()) - ended
+		return r, err
 	})
 	if err == nil {
 		size, err = empty.size(ctx)

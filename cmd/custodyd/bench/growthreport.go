@@ -83,6 +83,9 @@ type Slowdown struct {
 	RatioMin float64 `json:"ratio_min"`
 	RatioMax float64 `json:"ratio_max"`
 	CPURatio float64 `json:"cpu_ratio"`
+	// SustainedRatio is that of the rates over all rounds, with what the nodes did after each.
+	// Compaction comes in a few bursts, which a median does not see.
+	SustainedRatio float64 `json:"sustained_ratio"`
 }
 
 // Rejoin is the way back of a node that lost its disk.
@@ -118,10 +121,21 @@ func summarizeAppends(rounds []round) Appends {
 	}
 }
 
-func newSlowdown(full, empty []round) *Slowdown {
+// sustained is all rounds as one, which lasts as much longer as all cores need for what was put off.
+func sustained(rounds []round, cores int) []round {
+	var all round
+	for _, r := range rounds {
+		all.done += r.done
+		all.took += r.took + r.putOff/time.Duration(cores)
+	}
+	return []round{all}
+}
+
+func newSlowdown(full, empty []round, cores int) *Slowdown {
 	rate := ratios(full, empty, round.rate)
 	return &Slowdown{
 		Full: summarizeAppends(full), Empty: summarizeAppends(empty),
 		Ratio: rate.Median, RatioMin: rate.Lowest, RatioMax: rate.Highest, CPURatio: ratios(full, empty, round.cpuPerEntry).Median,
+		SustainedRatio: ratios(sustained(full, cores), sustained(empty, cores), round.rate).Median,
 	}
 }

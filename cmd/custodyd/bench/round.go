@@ -15,6 +15,7 @@ type round struct {
 	refused  int           // under overload only
 	longest  time.Duration // of any answer; under overload only
 	cpu      time.Duration // of all nodes; of streams only
+	putOff   time.Duration // CPU time of all nodes from its end until they rest; of compared ledgers only
 	p50, p99 time.Duration // 0 where single calls were not timed
 }
 
