@@ -79,7 +79,7 @@ limits:
   # Memory for reading. More makes reads of old entries faster, nothing else.
   cache_bytes: 268435456                   # default 33554432
   # Items that are kept in memory, 85 bytes each. Raise it if more than a million change hands.
-  item_cache_bytes: 268435456              # default 134217728
+  item_cache_bytes: 268435456              # default 167772160
   # With less free space the node takes no entries and answers DISK_FULL; it warns
   # at eight times as much. At most a quarter of the disk is reserved.
   disk_reserve_bytes: 1073741824           # default 134217728

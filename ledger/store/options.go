@@ -41,7 +41,7 @@ type Options struct {
 // Defaults of Options.
 const (
 	CacheBytesDefault     = 32 << 20
-	ItemCacheBytesDefault = 128 << 20
+	ItemCacheBytesDefault = 160 << 20
 	MemTableBytesDefault  = 32 << 20
 )
 
