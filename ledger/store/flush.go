@@ -36,12 +36,12 @@ func (s *Store) FlushIdle() {
 	}
 }
 
-// isWorthFlushing asks for one part more with each table that lies in L0 already. Pebble counts
+// isWorthFlushing asks for more with each table that lies in L0 already, up to a full one. Pebble counts
 // those, however small, to start a compaction that rewrites the whole base level: pauses alone
 // must not bring that about.
 func (s *Store) isWorthFlushing() bool {
 	m := s.db.Metrics()
-	return m.WAL.Size >= s.flushBytes*uint64(1+m.Levels[0].Sublevels)
+	return m.WAL.Size >= s.flushBytes+s.flushBytes*flushPart*uint64(m.Levels[0].Sublevels)/l0Tables
 }
 
 // isWriting tells that no entry comes because one waits for the disk, or that what FlushIdle

@@ -54,6 +54,9 @@ const (
 	blockBytes       = 4 << 10
 	mergedBlockBytes = 16 << 10
 
+	// l0Tables is how many tables in memory are written out before they go down together.
+	l0Tables = 24
+
 	bloomBitsPerKey = 10
 	openFilesMax    = 1024
 )
@@ -70,8 +73,8 @@ func (o Options) pebbleOptions(f *failure) *pebble.Options {
 		EventListener:               f.listener(o.ReadOnly),
 		MemTableSize:                o.MemTableBytes,
 		MemTableStopWritesThreshold: 4,
-		L0CompactionThreshold:       16, // half of it is how many tables are written out before they go down together
-		L0StopWritesThreshold:       48,
+		L0CompactionThreshold:       2 * l0Tables, // Pebble counts each twice
+		L0StopWritesThreshold:       3 * l0Tables,
 		LBaseMaxBytes:               64 << 20,
 		MaxOpenFiles:                openFilesMax,
 		BytesPerSync:                1 << 20,

@@ -66,20 +66,20 @@ func TestRestWaitsForItself(t *testing.T) {
 	})
 }
 
-// TestPausesStartNoCompaction writes as much as three tables in memory hold, with a pause after
+// TestPausesStartNoCompaction writes a third of what L0 takes, with a pause after
 // every little. Without pauses that is too little for a compaction, and so it must be with them.
 func TestPausesStartNoCompaction(t *testing.T) {
 	racetest.Bubble(t, func(t *testing.T) {
 		s := bareStore(t, Options{FS: vfs.NewMem(), MemTableBytes: 512 << 10})
-		for range 3 * flushPart {
+		for range l0Tables / 3 * flushPart {
 			if err := s.db.Set([]byte("z"), make([]byte, s.flushBytes), pebble.NoSync); err != nil {
 				t.Fatal(err)
 			}
 			s.FlushIdle()
 			synctest.Wait()
 		}
-		if m := s.db.Metrics(); m.Compact.Count > 0 || m.Flush.Count < 4 {
-			t.Errorf("%d compactions after %d tables, expected none after at least 4", m.Compact.Count, m.Flush.Count)
+		if m := s.db.Metrics(); m.Compact.Count > 0 || m.Flush.Count < l0Tables/2 {
+			t.Errorf("%d compactions after %d tables, expected none after at least %d", m.Compact.Count, m.Flush.Count, l0Tables/2)
 		}
 		if err := s.Close(); err != nil {
 			t.Error(err)
