@@ -15,9 +15,8 @@ import (
 // served and commits applied without reading a file. At 128 KiB an entry it is 16 MiB.
 const logCacheEntries = 128
 
-// logPlaceholder is the type of an entry of which only index and term are known. It
-// never leaves this node: a leader first asks for the entry before it, which is not
-// there, and every gate refuses it.
+// logPlaceholder is the type of an entry of which only index and term are known. A
+// leader does not send it, and every gate refuses it.
 const logPlaceholder raft.LogType = 0xff
 
 // raftLog is the log as raft sees it.
@@ -185,6 +184,8 @@ func (l *raftLog) await(index uint64) {
 //
 // For the index of the last pointer it gets the term: raft asks only the log, and a
 // follower whose first entry after a pointer conflicts would refuse everything for ever.
+// A leader finds no entry before that one, and sends its pointer. Before entry 1, which is
+// a pointer in a recovered cluster, it does not look: there it must find nothing.
 //
 // For an unreadable entry it gets an empty command, because its panic at an error would
 // hide the message with which the process is ending. A failed log stores and applies
@@ -196,6 +197,9 @@ func (l *raftLog) GetLog(index uint64, entry *raft.Log) error {
 			*entry = raft.Log{Index: index, Type: raft.LogCommand}
 		}
 		return nil
+	}
+	if index == 1 && l.leading() {
+		return err
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -10,15 +10,29 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/consensus"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func TestMostNodesLost(t *testing.T) {
 	for _, found := range []string{"an uncommitted tail", "a backup", "only a checkpoint"} {
-		t.Run(found, func(t *testing.T) { mostNodesLost(t, found) })
+		t.Run(found, func(t *testing.T) { mostNodesLost(t, found, func([]*member) {}) })
 	}
 }
 
-func mostNodesLost(t *testing.T, found string) {
+// The second node took over the cluster's first pointer, and has to pass it on as leader.
+func TestLastNodeOfARecoveryComesToAnotherLeader(t *testing.T) {
+	mostNodesLost(t, "a backup", func(running []*member) {
+		eventually(t, func() error {
+			if running[1].running.Replica().Status().State == custodyv1.NodeState_NODE_STATE_LEADER {
+				return nil
+			}
+			return errors.Join(errors.New("the survivor leads"), running[0].running.Replica().HandOn(t.Context()))
+		})
+	})
+}
+
+// mostNodesLost calls beforeLast when two nodes of the recovered cluster have been started.
+func mostNodesLost(t *testing.T, found string, beforeLast func(running []*member)) {
 	c, dir := activated(t), t.TempDir()
 	dealer := c.dealer(c.members[0], "dealer")
 	c.awaitSettled(3, c.members...)
@@ -69,7 +83,10 @@ func mostNodesLost(t *testing.T, found string) {
 		t.Fatal("one vote of three began a cluster")
 	}
 	must(t, os.WriteFile(record, c.vote(plan.Resolution, false, lost...).File(), 0o600))
-	for _, m := range next {
+	for i, m := range next {
+		if i == len(next)-1 {
+			beforeLast(next[:i])
+		}
 		for range 2 {
 			must(t, BeginRecovery(m.config, record, rand.Reader))
 		}
