@@ -276,6 +276,11 @@ func (f *fsm) savePointer(p ledger.Pointer) error {
 	if last, ok := f.ledger.Pointer(); ok && last.Cluster == f.cluster && last.Index >= p.Index {
 		return fmt.Errorf("consensus: pointer to %d after one to %d", p.Index, last.Index)
 	}
+	if p.Index > f.seen {
+		// raft hands no barrier and no leader's first entry to a follower. On a quiet ledger,
+		// its reads would wait for this index without end. The next apply asks again.
+		return fmt.Errorf("consensus: no pointer to %d before the next command", p.Index)
+	}
 	done := f.dog.watch("a pointer")
 	var err error
 	if f.position().Index < p.Index {

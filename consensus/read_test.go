@@ -227,3 +227,38 @@ func TestNothingLeavesBeforeTheLeadersDisk(t *testing.T) {
 		c.audit()
 	})
 }
+
+// raft hands a follower no barrier, and a quiet ledger brings nothing after it. Whatever the
+// leader names, to a reader or as the mark for a server without a vote, must be reached all the same.
+func TestFollowersReachWhatFollowsAPointerAtABarrier(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
+		c := newCluster(t, 3, nil)
+		defer c.close()
+		c.propose("before", 5)
+		c.settle()
+		leader := c.leader()
+		if err := leader.node.raft.Barrier(0).Error(); err != nil {
+			t.Fatal(err)
+		}
+		t.Log("the pointer:", leader.node.raft.Snapshot().Error())
+		entry, err := leader.node.ReadIndex(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range c.others(leader) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			if err := m.node.WaitCommitted(ctx, entry); err != nil {
+				t.Errorf("a read at %s waits for entry %d: %v", m.id, entry.Index, err)
+			}
+			if err := m.node.WaitApplied(ctx, leader.node.AppliedIndex()); err != nil {
+				t.Errorf("%s does not apply as much as its leader: %v", m.id, err)
+			}
+		}
+		c.propose("after", 1)
+		if err := leader.node.raft.Snapshot().Error(); err != nil {
+			t.Errorf("no pointer after the next command: %v", err)
+		}
+		c.audit()
+	})
+}
