@@ -6,16 +6,23 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 )
 
-// rowsMax is how many rows of at most 256 tree hashes are kept, up to 16 KiB each.
-const rowsMax = 4096
+const (
+	// rowHashes is how many tree hashes a full row has. It takes 16 KiB.
+	rowHashes = 256
+	// fullRowsMax is how many full rows are kept.
+	fullRowsMax = 4096
+	// edgeRowsMax is how many shorter ones are. They are the right edge of a tree of one size,
+	// so each checkpoint brings new ones, and hardly anybody asks for those of older ones.
+	edgeRowsMax = 128
+)
 
 // treeCache keeps rows of the tree with the roots over them. What is written never
 // changes, so that a row is right for every ledger that has it. Proofs read the rows
 // of the upper levels, and those at the end of the last final checkpoint, again and
 // again; those of level 0 as long as what they prove is new. Safe for concurrent use.
 type treeCache struct {
-	mu   sync.Mutex
-	rows generations[rowID, *merkle.Row] // under mu
+	mu         sync.Mutex
+	full, edge generations[rowID, *merkle.Row] // under mu
 }
 
 type rowID struct {
@@ -24,14 +31,17 @@ type rowID struct {
 }
 
 func newTreeCache() *treeCache {
-	return &treeCache{rows: generations[rowID, *merkle.Row]{max: rowsMax}}
+	return &treeCache{full: generations[rowID, *merkle.Row]{max: fullRowsMax}, edge: generations[rowID, *merkle.Row]{max: edgeRowsMax}}
 }
 
 // row reads through the cache.
 func (c *treeCache) row(r reading, level uint8, from, to uint64) (*merkle.Row, error) {
-	id := rowID{level, from, to}
+	id, rows := rowID{level, from, to}, &c.full
+	if to-from < rowHashes {
+		rows = &c.edge
+	}
 	c.mu.Lock()
-	row, ok := c.rows.get(id)
+	row, ok := rows.get(id)
 	c.mu.Unlock()
 	if ok {
 		return row, nil
@@ -42,7 +52,7 @@ func (c *treeCache) row(r reading, level uint8, from, to uint64) (*merkle.Row, e
 	}
 	row = merkle.NewRow(hashes)
 	c.mu.Lock()
-	c.rows.put(id, row)
+	rows.put(id, row)
 	c.mu.Unlock()
 	return row, nil
 }
