@@ -73,9 +73,10 @@ chaos-simulation: ## search for faults of the core in virtual time, for DURATION
 chaos-processes: ## inject faults into real nodes for DURATION, on Linux; ARGS='-faults kill-leader' times failovers alone
 	$(GO) test ./node/localnet -count 1 -timeout 0 -v -run '^TestChaos$$' -chaos $(DURATION) $(ARGS)
 
-mistakes: ## show that both searches find mistakes that are put in on purpose
+mistakes: ## show that both searches, and the tests of the promises, find mistakes that are put in on purpose
 	$(GO) test ./node/simulation -count 1 -timeout 0 -v -run '^TestMistakes$$' -mistakes
 	$(GO) test ./node/localnet -count 1 -timeout 0 -v -run '^TestMistakes$$' -mistakes
+	$(GO) test ./node/mistaketest -count 1 -timeout 0 -v -mistakes
 
 check: $(TOOLS)/.built ## format, vet, staticcheck, generated code, import order, dependencies
 	@GO=$(GO) TOOLS=$(TOOLS) scripts/check.sh

@@ -1,5 +1,5 @@
-// Package mistaketest builds this module with a deliberate mistake, to show that a search
-// for faults finds it. The go command's -overlay flag swaps the edited files in, so the
+// Package mistaketest builds this module with a deliberate mistake, to show that a test
+// finds it. The go command's -overlay flag swaps the edited files in, so the
 // product has no switches and the working tree is not touched.
 package mistaketest
 

@@ -1,0 +1,161 @@
+package mistaketest
+
+import (
+	"bytes"
+	"flag"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+var withMistakes = flag.Bool("mistakes", false, "break one promise after another, and run the test that guards it")
+
+// promise is something that the core promises, the test that guards it, and a mistake that breaks it.
+type promise struct {
+	name    string
+	test    string // package folder, a dot, and the name of the test or of one of its subtests
+	mistake Edit
+}
+
+var (
+	noLogFsync = Edit{"consensus/raftlog/walfiles.go", "\treturn file, err\n}",
+		"\treturn unsynced{file}, err\n}\ntype unsynced struct{ types.WritableFile }\nfunc (unsynced) Sync() error { return nil }"}
+	noPreVote = Edit{"consensus/config.go", "rc.NoLegacyTelemetry = true", "rc.PreVoteDisabled = true"}
+)
+
+var promises = []promise{
+	// Order and durability.
+	{"an acknowledged write outlives a power cut", "node/simulation.TestPowerCutRightAfterAcknowledgement", noLogFsync},
+	{"the real files are synced", "consensus/raftlog.TestRealFilesAreSynced", noLogFsync},
+	{"a crash at any write loses nothing", "node/simulation.TestCrashAtTheNthWrite",
+		Edit{"consensus/fsm.go", "l.Index <= applied {", "l.Index <= applied && false {"}},
+	{"a crash between two log files stops no writes", "consensus/raftlog.TestPowerCutBetweenSealAndRotation",
+		Edit{"consensus/raftlog/tiers.go", "if err := j.empty(); err != nil {", "if _, err := j.move(); err != nil {"}},
+	{"no follower is ahead of the leader's disk", "consensus.TestReadThroughFollowerBeforeLeadersDisk",
+		Edit{"consensus/read.go", "commit := n.committed()", "commit := n.raft.CommitIndex()"}},
+	{"a refused entry commits nothing", "consensus.TestRefusedEntryCommitsWhatNobodyCommitted",
+		Edit{"consensus/gate.go", "part.LeaderCommitIndex = min(r.LeaderCommitIndex, last)", ""}},
+	{"a deposed leader serves no read", "consensus.TestVerifyLeaderByAnOldAnswer",
+		Edit{"consensus/read.go", "if confirmed {", "if confirmed || true {"}},
+	{"an unknown outcome is not called a refusal", "consensus.TestCutOffLeader",
+		Edit{"consensus/propose.go", "case errors.Is(err, raft.ErrNotLeader),", "case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipLost),"}},
+	{"an unknown outcome is settled in ten seconds", "node/simulation.TestUnknownOutcomeIsSettledInTenSeconds",
+		Edit{"consensus/config.go", "rc.ElectionTimeout = c.HeartbeatTimeout", "rc.ElectionTimeout = 22 * c.HeartbeatTimeout"}},
+	{"what gRPC refuses has an outcome", "node/client.TestOutcomeOfWhatGRPCAnswersItself",
+		Edit{"node/client/errors.go", "case codes.ResourceExhausted, codes.Unimplemented, codes.InvalidArgument,", "case codes.ResourceExhausted, codes.InvalidArgument,"}},
+	{"old copies of all data folders do not start", "node/localnet.TestRollbackOfAllIsNotSilent",
+		Edit{"node/rollback.go", "&& !n.hasHead(noted) {", "&& false {"}},
+	{"a client believes no old state", "node/client.TestOldStateIsNotBelieved",
+		Edit{"node/client/final.go", "if size < seen {", "if false {"}},
+
+	// Disks.
+	{"a leader whose disk hangs stops", "node/simulation.TestLeaderWithAFaultyDiskStops/hangs",
+		Edit{"consensus/watchdog.go", "timer.Reset(w.limit / watchdogTicks)", "timer.Reset(w.limit / 2)"}},
+	{"a slow disk stops nobody", "node/simulation.TestLastingFaults/slow_disk",
+		Edit{"consensus/watchdog.go", "left := watchdogTicks", "left := watchdogTicks; w.limit /= 100"}},
+	{"a node refuses writes before its disk is full", "node/localnet.TestFaults/low-disk",
+		Edit{"node/disk.go", "if !d.full.Load() {", "if true {"}},
+	{"a failed restore stops the node", "node/simulation.TestFailedRestoreStopsTheNode",
+		Edit{"consensus/fsm.go", `f.fatal(fmt.Errorf("consensus: take over a pointer: %w", err))`, ""}},
+	{"a node with a damaged log neither leads nor votes", "consensus.TestDamagedNodeNeitherLeadsNorVotes",
+		Edit{"consensus/damage.go", "if !bytes.Equal(entry.Extensions, entryChecksum(entry)) {", "if bytes.Equal(entry.Extensions, nil) {"}},
+	{"a lost log file is noticed", "consensus/raftlog.TestJournalDamage",
+		Edit{"consensus/raftlog/walfiles.go", "f.check(info); err != nil", "f.check(info); false"}},
+	{"damage that nobody reads is found", "node/localnet.TestDamagedLedger",
+		Edit{"ledger/store/scrub.go", "reader.ValidateBlockChecksums(), ", ""}},
+	{"a new disk gets all private values", "node/peer.TestRunWithAllOpenings",
+		Edit{"node/peer/server.go", "bytes += proto.Size(next)", "bytes += min(len(entry), proto.Size(next))"}},
+
+	// Networks and processes.
+	{"writes resume soon after a leader dies", "node/simulation.TestWritesResumeAfterLeaderKills",
+		Edit{"consensus/config.go", "rc := raft.DefaultConfig()", "rc := raft.DefaultConfig(); c.HeartbeatTimeout *= 3"}},
+	{"a one-way cut starts no elections", "node/simulation.TestLastingFaults/cut_to_a_follower", noPreVote},
+	{"a bridge starts no elections", "node/simulation.TestLastingFaults/bridge", noPreVote},
+	{"a ring starts no elections", "node/simulation.TestRing", noPreVote},
+	{"a flapping link starts few elections", "node/simulation.TestFlappingLink", noPreVote},
+	{"delay and jitter start few elections", "node/simulation.TestLastingFaults/50_to_300",
+		Edit{"consensus/config.go", "rc.LeaderLeaseTimeout = c.HeartbeatTimeout", "rc.LeaderLeaseTimeout = c.HeartbeatTimeout / 5"}},
+	{"a follower on a slow line catches up", "consensus.TestAppendOverTenMegabits",
+		Edit{"consensus/config.go", "appendBytesTarget = 1 << 20", "appendBytesTarget = 1 << 30"}},
+	{"half-open connections are replaced", "consensus.TestBrokenConnectionsAreReplaced",
+		Edit{"consensus/dialed.go", "silenceMax = 2 * time.Second", "silenceMax = time.Hour"}},
+	{"a paused process goes on", "consensus.TestPausedProcessGoesOn",
+		Edit{"consensus/watchdog.go", "watchdogTicks = 10", "watchdogTicks = 1"}},
+	{"a clone on another machine does not start", "consensus.TestCloneOnAnotherMachineIsRefused",
+		Edit{"consensus/clone.go", `if address == "" {`, "if true {"}},
+	{"a node can be downgraded", "node/localnet.TestUpgradeAndDowngrade",
+		Edit{"ledger/store/heads.go", "signedHeadVersion = 2", "signedHeadVersion = 3"}},
+
+	// Floods and bad input.
+	{"bulk work is held to its share", "node/share.TestAFloodIsHeldToItsShareOnlyWhileOthersWrite",
+		Edit{"node/share/write.go", "if debt > burst {", "if false {"}},
+	{"a flood is refused before memory runs out", "node/localnet.TestAFloodIsRefusedBeforeMemoryRunsOut",
+		Edit{"node/share/write.go", "case w.waiting >= WaitingMax && !c.Stream:", "case false:"}},
+	{"idle connections shut nobody out", "node/api.TestIdleConnectionsShutNobodyOut",
+		Edit{"node/api/listener.go", "idle >= 0 {", "false {"}},
+	{"one address cannot take every place", "node/api.TestOneAddressCannotTakeEveryPlace",
+		Edit{"node/api/listener.go", "if len(conns) > len(most) {", "if false {"}},
+	{"nothing compressed is unpacked", "node/api.TestWhatNeverBecomesACall",
+		Edit{"node/api/frame.go", `"google.golang.org/grpc/mem"`, `"google.golang.org/grpc/mem"; _ "google.golang.org/grpc/encoding/gzip"`}},
+	{"no request crashes a node", "node/api.TestEveryCallWithDamagedBytes",
+		Edit{"node/api/decode.go", "switch len(value) {", "switch min(size, len(value)*size) {"}},
+	{"a recorded event keeps its receipt", "node/api.TestARecordedEventKeepsItsReceiptAfterItsKeyIsRevoked",
+		Edit{"ledger/rules/sequencer.go", "if !s.isNew(candidate.Event) {", "if false {"}},
+
+	// Callers.
+	{"a revoked key ends its streams", "node/api.TestRevokedKeyEndsItsStreams",
+		Edit{"node/api/session.go", "open.end(f)", ""}},
+	{"a login that has ended is refused", "node/api.TestLogins",
+		Edit{"node/api/caller.go", "shown.claim.Check(time.Now()); err != nil", "shown.claim.Check(time.Now()); false"}},
+	{"a party does not read the log", "node/api.TestRivalsLearnNothing",
+		Edit{"node/access/table.go", "{Public, Self, Parties, Items},", "{Public, Self, Parties, Items, Log},"}},
+	{"a party sends only its own events", "node/api.TestSignedByCaller",
+		Edit{"node/api/append.go", "if !c.takesPartIn(event.Event) {", "if !c.takesPartIn(event.Event) && false {"}},
+}
+
+// TestPromises tests the tests: each must fail when its promise is broken. Without -mistakes
+// it only checks that the test is there and that the mistake fits the code.
+func TestPromises(t *testing.T) {
+	root := Root(t)
+	for _, p := range promises {
+		t.Run(p.name, func(t *testing.T) {
+			folder, test, _ := strings.Cut(p.test, ".")
+			function, _, _ := strings.Cut(test, "/")
+			if !declares(t, filepath.Join(root, folder), function) {
+				t.Fatalf("%s has no %s; name the test that guards this promise", folder, function)
+			}
+			overlay := Overlay(t, p.mistake)
+			if !*withMistakes {
+				t.Skip("the edit fits the code; -mistakes runs the test with it")
+			}
+			// GOFLAGS also reaches the programs that a test builds.
+			run := exec.Command("go", "test", "-count=1", "-vet=off", "-v", "-run=^"+test, "./"+folder)
+			run.Dir, run.Env = root, append(os.Environ(), "GOFLAGS="+os.Getenv("GOFLAGS")+" "+overlay)
+			output, _ := run.CombinedOutput()
+			switch name := regexp.QuoteMeta(test); {
+			case regexp.MustCompile(`--- SKIP: ` + name).Match(output):
+				t.Skipf("%s cannot run here:\n%s", test, output)
+			case !regexp.MustCompile(`--- FAIL: ` + name).Match(output):
+				t.Errorf("%s did not notice:\n%s", test, output)
+			default:
+				t.Logf("%s noticed: %.200s", test, regexp.MustCompile(`(?m)\w+_test.go:\d+: .*|VIOLATION.*|panic: .*`).Find(output))
+			}
+		})
+	}
+}
+
+// declares tells whether the tests in a folder have a function.
+func declares(t *testing.T, folder, function string) bool {
+	files, err := filepath.Glob(filepath.Join(folder, "*_test.go"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return slices.ContainsFunc(files, func(file string) bool {
+		source, err := os.ReadFile(file)
+		return err == nil && bytes.Contains(source, []byte("\nfunc "+function+"("))
+	})
+}
