@@ -39,7 +39,11 @@ func TestHandOnToAStoppedNode(t *testing.T) {
 			begun := time.Now()
 			handed := make(chan error, 1)
 			go func() { handed <- leader.node.HandOn(t.Context()) }()
-			<-asked
+			select {
+			case <-asked:
+			case <-time.After(time.Minute): // of virtual time
+				t.Fatal("the successor was not asked")
+			}
 			if _, leading := leader.node.Leading(); leading || leader.node.IsLeader() || leader.node.Status().Ready {
 				t.Error("it says that it takes proposals while raft refuses them")
 			}
