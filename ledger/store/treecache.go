@@ -7,9 +7,7 @@ import (
 )
 
 const (
-	// rowHashes is how many tree hashes a full row has. It takes 16 KiB.
-	rowHashes = 256
-	// fullRowsMax is how many full rows are kept.
+	// fullRowsMax is how many full rows, of hashesMax hashes and 16 KiB, are kept.
 	fullRowsMax = 4096
 	// edgeRowsMax is how many shorter ones are. They are the right edge of a tree of one size,
 	// so each checkpoint brings new ones, and hardly anybody asks for those of older ones.
@@ -37,7 +35,7 @@ func newTreeCache() *treeCache {
 // row reads through the cache.
 func (c *treeCache) row(r reading, level uint8, from, to uint64) (*merkle.Row, error) {
 	id, rows := rowID{level, from, to}, &c.full
-	if to-from < rowHashes {
+	if to-from < hashesMax {
 		rows = &c.edge
 	}
 	c.mu.Lock()

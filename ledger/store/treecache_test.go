@@ -16,7 +16,7 @@ func TestRootsOfManySizesLeaveLittleInTheCache(t *testing.T) {
 	defer s.Close()
 	var frontier merkle.Frontier
 	var full *merkle.Row
-	for size := uint64(1); size <= rowHashes+2*fullRowsMax; size++ {
+	for size := uint64(1); size <= hashesMax+2*fullRowsMax; size++ {
 		frontier.Append(merkle.LeafHash(entryKey(size)), func(level uint8, at uint64, h merkle.Hash) {
 			if err := s.db.Set(treeKey(level, at), h[:], pebble.NoSync); err != nil {
 				t.Fatal(err)
@@ -25,14 +25,14 @@ func TestRootsOfManySizesLeaveLittleInTheCache(t *testing.T) {
 		if root, err := s.rootAt(size); err != nil || root != frontier.Root() {
 			t.Fatalf("size %d has root %s, expected %s: %v", size, root, frontier.Root(), err)
 		}
-		if size == rowHashes {
-			full, _ = s.tree.row(s.reading(), 0, 0, rowHashes)
+		if size == hashesMax {
+			full, _ = s.tree.row(s.reading(), 0, 0, hashesMax)
 		}
 	}
 	if kept := len(s.tree.edge.recent) + len(s.tree.edge.older); kept > edgeRowsMax {
 		t.Errorf("%d rows of edges are kept, expected at most %d", kept, edgeRowsMax)
 	}
-	if again, err := s.tree.row(s.reading(), 0, 0, rowHashes); err != nil || again != full {
+	if again, err := s.tree.row(s.reading(), 0, 0, hashesMax); err != nil || again != full {
 		t.Errorf("a full row was read again: %v", err)
 	}
 }
