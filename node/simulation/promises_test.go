@@ -39,7 +39,7 @@ func (c *cluster) writeFor(length, bound time.Duration) (terms uint64) {
 	for end := time.Now().Add(length); time.Now().Before(end) && sleep(c.ctx, time.Second); {
 		c.atMost("a write", c.record(c.newStone()), bound)
 	}
-	return max(c.term(), before) - before // no node may be left to name a term
+	return c.term() - before
 }
 
 func (c *cluster) term() (highest uint64) {
