@@ -21,17 +21,17 @@ var mistakes = []struct {
 }{
 	{
 		"the watchdog counts a pause",
-		mistaketest.Edit{File: "consensus/watchdog.go", Old: "watchdogTicks = 10", New: "watchdogTicks = 1"},
+		mistaketest.WatchdogCountsPause,
 		"pause-all", `(?s)violation: node \w+ has ended by itself.*has not returned in 5s`,
 	},
 	{
 		"append requests of any size",
-		mistaketest.Edit{File: "consensus/config.go", Old: "appendBytesTarget = 1 << 20", New: "appendBytesTarget = 1 << 30"},
+		mistaketest.UnboundedAppends,
 		"slow-link", `(?s)violation: node \w+ does not catch up.*i/o timeout`,
 	},
 	{
 		"private values are not counted",
-		mistaketest.Edit{File: "node/peer/server.go", Old: "bytes += proto.Size(next)", New: "bytes += min(len(entry), proto.Size(next))"},
+		mistaketest.OpeningsUncounted,
 		"long-absence", `(?s)violation: node \w+ does not catch up.*larger than max`,
 	},
 }

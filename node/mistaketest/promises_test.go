@@ -21,28 +21,18 @@ type promise struct {
 	mistake Edit
 }
 
-var (
-	noLogFsync = Edit{"consensus/raftlog/walfiles.go", "\treturn file, err\n}",
-		"\treturn unsynced{file}, err\n}\ntype unsynced struct{ types.WritableFile }\nfunc (unsynced) Sync() error { return nil }"}
-	noPreVote = Edit{"consensus/config.go", "rc.NoLegacyTelemetry = true", "rc.PreVoteDisabled = true"}
-)
+var noPreVote = Edit{"consensus/config.go", "rc.NoLegacyTelemetry = true", "rc.PreVoteDisabled = true"}
 
 var promises = []promise{
 	// Order and durability.
-	{"an acknowledged write outlives a power cut", "node/simulation.TestPowerCutRightAfterAcknowledgement", noLogFsync},
-	{"the real files are synced", "consensus/raftlog.TestRealFilesAreSynced", noLogFsync},
-	{"a crash at any write loses nothing", "node/simulation.TestCrashAtTheNthWrite",
-		Edit{"consensus/fsm.go", "l.Index <= applied {", "l.Index <= applied && false {"}},
-	{"a crash between two log files stops no writes", "consensus/raftlog.TestPowerCutBetweenSealAndRotation",
-		Edit{"consensus/raftlog/tiers.go", "if err := j.empty(); err != nil {", "if _, err := j.move(); err != nil {"}},
-	{"no follower is ahead of the leader's disk", "consensus.TestReadThroughFollowerBeforeLeadersDisk",
-		Edit{"consensus/read.go", "commit := n.committed()", "commit := n.raft.CommitIndex()"}},
-	{"a refused entry commits nothing", "consensus.TestRefusedEntryCommitsWhatNobodyCommitted",
-		Edit{"consensus/gate.go", "part.LeaderCommitIndex = min(r.LeaderCommitIndex, last)", ""}},
-	{"a deposed leader serves no read", "consensus.TestVerifyLeaderByAnOldAnswer",
-		Edit{"consensus/read.go", "if confirmed {", "if confirmed || true {"}},
-	{"an unknown outcome is not called a refusal", "consensus.TestCutOffLeader",
-		Edit{"consensus/propose.go", "case errors.Is(err, raft.ErrNotLeader),", "case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipLost),"}},
+	{"an acknowledged write outlives a power cut", "node/simulation.TestPowerCutRightAfterAcknowledgement", NoLogFsync},
+	{"the real files are synced", "consensus/raftlog.TestRealFilesAreSynced", NoLogFsync},
+	{"a crash at any write loses nothing", "node/simulation.TestCrashAtTheNthWrite", AppliedTwice},
+	{"a crash between two log files stops no writes", "consensus/raftlog.TestPowerCutBetweenSealAndRotation", FullLogFileKept},
+	{"no follower is ahead of the leader's disk", "consensus.TestReadThroughFollowerBeforeLeadersDisk", ReadAheadOfDisk},
+	{"a refused entry commits nothing", "consensus.TestRefusedEntryCommitsWhatNobodyCommitted", RefusalKeepsCommit},
+	{"a deposed leader serves no read", "consensus.TestVerifyLeaderByAnOldAnswer", OldAnswersConfirm},
+	{"an unknown outcome is not called a refusal", "consensus.TestCutOffLeader", UnknownAsRefused},
 	{"an unknown outcome is settled in ten seconds", "node/simulation.TestUnknownOutcomeIsSettledInTenSeconds",
 		Edit{"consensus/config.go", "rc.ElectionTimeout = c.HeartbeatTimeout", "rc.ElectionTimeout = 22 * c.HeartbeatTimeout"}},
 	{"what gRPC refuses has an outcome", "node/client.TestOutcomeOfWhatGRPCAnswersItself",
@@ -63,12 +53,10 @@ var promises = []promise{
 		Edit{"consensus/fsm.go", `f.fatal(fmt.Errorf("consensus: take over a pointer: %w", err))`, ""}},
 	{"a node with a damaged log neither leads nor votes", "consensus.TestDamagedNodeNeitherLeadsNorVotes",
 		Edit{"consensus/damage.go", "if !bytes.Equal(entry.Extensions, entryChecksum(entry)) {", "if bytes.Equal(entry.Extensions, nil) {"}},
-	{"a lost log file is noticed", "consensus/raftlog.TestJournalDamage",
-		Edit{"consensus/raftlog/walfiles.go", "f.check(info); err != nil", "f.check(info); false"}},
+	{"a lost log file is noticed", "consensus/raftlog.TestJournalDamage", LogFilesUnchecked},
 	{"damage that nobody reads is found", "node/localnet.TestDamagedLedger",
 		Edit{"ledger/store/scrub.go", "reader.ValidateBlockChecksums(), ", ""}},
-	{"a new disk gets all private values", "node/peer.TestRunWithAllOpenings",
-		Edit{"node/peer/server.go", "bytes += proto.Size(next)", "bytes += min(len(entry), proto.Size(next))"}},
+	{"a new disk gets all private values", "node/peer.TestRunWithAllOpenings", OpeningsUncounted},
 
 	// Networks and processes.
 	{"writes resume soon after a leader dies", "node/simulation.TestWritesResumeAfterLeaderKills",
@@ -79,12 +67,10 @@ var promises = []promise{
 	{"a flapping link starts few elections", "node/simulation.TestFlappingLink", noPreVote},
 	{"delay and jitter start few elections", "node/simulation.TestLastingFaults/50_to_300",
 		Edit{"consensus/config.go", "rc.LeaderLeaseTimeout = c.HeartbeatTimeout", "rc.LeaderLeaseTimeout = c.HeartbeatTimeout / 5"}},
-	{"a follower on a slow line catches up", "consensus.TestAppendOverTenMegabits",
-		Edit{"consensus/config.go", "appendBytesTarget = 1 << 20", "appendBytesTarget = 1 << 30"}},
+	{"a follower on a slow line catches up", "consensus.TestAppendOverTenMegabits", UnboundedAppends},
 	{"half-open connections are replaced", "consensus.TestBrokenConnectionsAreReplaced",
 		Edit{"consensus/dialed.go", "silenceMax = 2 * time.Second", "silenceMax = time.Hour"}},
-	{"a paused process goes on", "consensus.TestPausedProcessGoesOn",
-		Edit{"consensus/watchdog.go", "watchdogTicks = 10", "watchdogTicks = 1"}},
+	{"a paused process goes on", "consensus.TestPausedProcessGoesOn", WatchdogCountsPause},
 	{"a clone on another machine does not start", "consensus.TestCloneOnAnotherMachineIsRefused",
 		Edit{"consensus/clone.go", `if address == "" {`, "if true {"}},
 	{"a node can be downgraded", "node/localnet.TestUpgradeAndDowngrade",

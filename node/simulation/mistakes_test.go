@@ -14,40 +14,38 @@ var withMistakes = flag.Bool("mistakes", false, "build the core with one mistake
 // mistakeSeedsMax is after how many seeds a mistake counts as not found.
 const mistakeSeedsMax = 300
 
-func edit(file, old, new string) []mistaketest.Edit {
-	return []mistaketest.Edit{{File: file, Old: old, New: new}}
+func edit(file, old, new string) mistaketest.Edit {
+	return mistaketest.Edit{File: file, Old: old, New: new}
 }
 
 // The first six undo the fixes of faults that a released version had.
 var mistakes = []struct {
-	name  string
-	edits []mistaketest.Edit
+	name string
+	edit mistaketest.Edit
 }{
-	{"F1 read index ahead of the leader's disk", edit("consensus/read.go", "commit := n.committed()", "commit := n.raft.CommitIndex()")},
-	{"F2 full journal file kept at start", edit("consensus/raftlog/tiers.go", "if err := j.empty(); err != nil {", "if _, err := j.move(); err != nil {")},
-	{"F3 old answers confirm a read", edit("consensus/read.go", "if confirmed {", "if confirmed || true {")},
-	{"F4 refused request keeps its commit index", edit("consensus/gate.go", "part.LeaderCommitIndex = min(r.LeaderCommitIndex, last)", "")},
+	{"F1 read index ahead of the leader's disk", mistaketest.ReadAheadOfDisk},
+	{"F2 full journal file kept at start", mistaketest.FullLogFileKept},
+	{"F3 old answers confirm a read", mistaketest.OldAnswersConfirm},
+	{"F4 refused request keeps its commit index", mistaketest.RefusalKeepsCommit},
 	{"F7 transfer waits for a silent successor", edit("consensus/sender.go", "time.After(s.heartbeatTimeout)", "time.After(time.Hour)")},
-	{"F8 journal files not checked", edit("consensus/raftlog/walfiles.go", "f.check(info); err != nil", "f.check(info); false")},
-	{"no fsync of the journal", edit("consensus/raftlog/walfiles.go", "\treturn file, err\n}",
-		"\treturn unsynced{file}, err\n}\ntype unsynced struct{ types.WritableFile }\nfunc (unsynced) Sync() error { return nil }")},
+	{"F8 journal files not checked", mistaketest.LogFilesUnchecked},
+	{"no fsync of the journal", mistaketest.NoLogFsync},
 	{"no fsync of a pointer", edit("ledger/store/position.go", "w.commit(durable)", "w.commit(!durable)")},
 	{"no fsync of a signed head", edit("ledger/store/heads.go", "batch.Commit(pebble.Sync)", "batch.Commit(pebble.NoSync)")},
 	{"term not stored", edit("consensus/votes.go", "return v.StableStore.SetUint64(key, value)", "return nil")},
 	{"stale read at a follower", edit("node/replica/read.go", "return r.node.WaitCommitted(ctx, entry)", "_ = entry\nreturn nil")},
 	{"position skipped after a catch-up", edit("consensus/catchup.go", "f.replayed = target.Index", "f.replayed = target.Index + 1")},
-	{"entries applied again after a restart", edit("consensus/fsm.go", "l.Index <= applied {", "l.Index <= applied && false {")},
+	{"entries applied again after a restart", mistaketest.AppliedTwice},
 	{"leader applies before its disk", edit("consensus/fsm.go", "f.durable(logs[len(logs)-1].Index)", "f.durable(0)")},
 	{"commit index sent before the leader's disk", edit("consensus/sender.go", "q.LeaderCommitIndex, s.durable(),", "q.LeaderCommitIndex,")},
-	{"unknown outcome reported as refused", edit("consensus/propose.go", "case errors.Is(err, raft.ErrNotLeader),",
-		"case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipLost),")},
+	{"unknown outcome reported as refused", mistaketest.UnknownAsRefused},
 }
 
 // TestMistakes tests the search. It prints the figures for the table in DESIGN.md.
 func TestMistakes(t *testing.T) {
 	for _, mistake := range mistakes {
 		t.Run(mistake.name, func(t *testing.T) {
-			overlay := mistaketest.Overlay(t, mistake.edits...)
+			overlay := mistaketest.Overlay(t, mistake.edit)
 			if !*withMistakes {
 				t.Skip("the edit fits the code; -mistakes searches for it")
 			}
