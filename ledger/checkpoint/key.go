@@ -185,8 +185,5 @@ func (k Key) verify(c Checkpoint, b []byte) (at uint64, err error) {
 	if k.Type == MLDSACosignerKey {
 		return at, k.verifyMLDSA(c, at, b)
 	}
-	return at, verifier.Verify(k.Public, k.message(c.Text(), at), b)
+	return at, verifySignature(k.Public, k.message(c.Text(), at), b)
 }
-
-// verifier keeps the few keys that sign checkpoints prepared. No verdict depends on what it has.
-var verifier = sign.NewVerifier(2 * SignaturesMax)
