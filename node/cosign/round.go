@@ -49,9 +49,7 @@ func (s *Cosigner) round(size uint64, root merkle.Hash, patience time.Duration) 
 		return err
 	}
 	if patience == 0 {
-		for _, node := range s.quickest {
-			s.running.Go(func() { s.peers.PrepareCosign(ctx, node, size) })
-		}
+		s.prepare(size)
 	}
 	own, err := s.sign(size, root)
 	if err != nil {
@@ -59,6 +57,9 @@ func (s *Cosigner) round(size uint64, root merkle.Hash, patience time.Duration) 
 	}
 	head := checkpoint.Checkpoint{Origin: keys.policy.Origin, Size: size, Root: root}
 	ask := &checkpoint.Note{Checkpoint: head, Signatures: own[:1]}
+	if patience == 0 {
+		s.running.Go(func() { s.warmUp(keys.policy, &checkpoint.Note{Checkpoint: head, Signatures: own}) })
+	}
 	others, newcomers := s.others(keys.policy), s.newcomers(keys.policy)
 	expected := len(others) + len(newcomers) + len(s.outside)
 	answers := make(chan answered, expected)
@@ -94,10 +95,34 @@ func (s *Cosigner) round(size uint64, root merkle.Hash, patience time.Duration) 
 		return fmt.Errorf("%w: %d of %d signed size %d", errNoQuorum, len(g.cosigs), g.quorum, size)
 	}
 	err = s.ledger.ProposeFinal(ctx, g.note(head).Encode())
+	if err == nil && patience == 0 {
+		// Else they learn that the note is committed with the next write, and its round
+		// waits while they store the note.
+		s.prepare(size)
+	}
 	if final, _, finalErr := s.final(); finalErr == nil && final != nil && final.Size >= size {
 		return nil // also if another round has made this size final
 	}
 	return err
+}
+
+// prepare tells the nodes that filled the last quorum what this one has applied, and has them
+// store their head of a size unless it is final. Nobody waits for it.
+func (s *Cosigner) prepare(size uint64) {
+	for _, node := range s.quickest {
+		s.running.Go(func() {
+			ctx, cancel := context.WithTimeout(s.ctx, roundTimeout)
+			defer cancel()
+			s.peers.PrepareCosign(ctx, node, size)
+		})
+	}
+}
+
+// warmUp uses the wait for the others' signatures to fill two caches that a seller would wait
+// for: ProposeFinal verifies the own lines too, and each receipt needs the tree's right edge.
+func (s *Cosigner) warmUp(policy ledger.Policy, own *checkpoint.Note) {
+	_, _ = policy.Checkpoint().Verify(own)
+	_, _ = s.ledger.Consistency(max(own.Size-1, 1), own.Size)
 }
 
 // sparePause is how long an extra round asks only the nodes that filled the quorum last

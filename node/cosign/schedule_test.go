@@ -47,6 +47,20 @@ func TestWhoeverWaitsIsServedAtOnce(t *testing.T) {
 	})
 }
 
+func TestWhoSignedIsToldThatTheNoteIsCommitted(t *testing.T) {
+	inFinalWorld(t, func(t *testing.T, w *world) {
+		leader, follower := w.nodes[0], w.nodes[1]
+		w.setCut(w.nodes[2].id, true)
+		w.grow(leader, follower)
+		leader.cosigner.Want(2)
+		untilFinal(t, leader, 2)
+		pass(leadPoll)
+		if told := follower.toldFinal.Load(); told != 2 {
+			t.Errorf("the leader's last call came when size %d was final, expected 2", told)
+		}
+	})
+}
+
 func TestWantingTheImpossibleCostsLittle(t *testing.T) {
 	inFinalWorld(t, func(t *testing.T, w *world) {
 		before := w.asked()

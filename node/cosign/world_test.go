@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -42,7 +43,9 @@ type testNode struct {
 	id       string
 	keys     Keys
 	cosigner *Cosigner
-	clock    func() time.Time
+	// toldFinal is what was final at the caller of the last PrepareCosign.
+	toldFinal atomic.Uint64
+	clock     func() time.Time
 
 	mu        sync.Mutex
 	size      uint64
@@ -473,6 +476,7 @@ func (c calls) Cosign(ctx context.Context, node string, note []byte) (*custodyv1
 
 func (c calls) PrepareCosign(_ context.Context, node string, size uint64) {
 	if to, err := c.reach(node); err == nil {
+		to.toldFinal.Store(c.from.cosigner.finalSize())
 		to.cosigner.PrepareCosign(c.from.id, size)
 	}
 }
