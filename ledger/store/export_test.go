@@ -16,3 +16,9 @@ func FillBy(s *Store, step int) { s.rights.step = step }
 
 // LearnBy sets how many claims one call of LearnClaims reads.
 func LearnBy(s *Store, step int) { s.claims.step = step }
+
+// IsCached tells whether a read of an item is answered without Pebble.
+func IsCached(s *Store, id ledger.ItemID) bool {
+	size, _ := s.Head()
+	return s.items.get(id, size, new([unpackedBytesMax]byte)) != nil
+}

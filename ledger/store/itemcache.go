@@ -14,7 +14,8 @@ const (
 	itemWays = 32
 	// itemSlotBytes hold a packed item with one owner who has it. Larger ones, as with an open offer, are not kept.
 	itemSlotBytes = 62
-	itemSetBytes  = itemWays * (2 + itemBytes + 1 + itemSlotBytes)
+	itemSetBytes  = 1 + itemWays*(2+itemBytes+1+itemSlotBytes)
+	itemShards    = 256
 )
 
 // itemCache keeps items as bytes. Pebble's cache keeps whole blocks, and of one
@@ -25,19 +26,23 @@ const (
 // which that is right. Safe for concurrent use.
 type itemCache struct {
 	setsMax int // of a shard
-	shards  [256]itemShard
+	shards  [itemShards]itemShard
 }
 
 // itemShard has the items whose ids begin with one byte. It grows with them, so that a small
-// ledger takes little memory.
+// ledger takes little memory. Once it cannot grow, an item goes to the emptier of two sets:
+// with one, the first sets are crowded while a fifth of the room is free.
 type itemShard struct {
 	mu      sync.Mutex
 	changed uint64 // size of the ledger after the last batch that changed one of its items
 	count   int
 	sets    []itemSet
+	grown   bool                   // it has as many sets as it may
+	newer   map[ledger.ItemID]bool // during a shardLoad: what has changed since it began
 }
 
 type itemSet struct {
+	taken uint8             // ways that were ever used; the others are last
 	ways  [itemWays]itemWay // the most recently used first
 	slots [itemWays]itemSlot
 }
@@ -65,8 +70,7 @@ func (c *itemCache) get(id ledger.ItemID, size uint64, buffer *[itemSlotBytes]by
 	if shard.changed > size || len(shard.sets) == 0 {
 		return nil
 	}
-	set := shard.setOf(id)
-	way := set.find(id)
+	set, way := shard.find(id)
 	if way < 0 {
 		return nil
 	}
@@ -95,27 +99,44 @@ func (c *itemCache) change(id ledger.ItemID, size uint64, value []byte) {
 	shard.mu.Lock()
 	defer shard.mu.Unlock()
 	shard.changed = size
+	if shard.newer != nil {
+		shard.newer[id] = true
+	}
 	shard.put(id, value, c.setsMax)
 }
 
-func (s *itemShard) setOf(id ledger.ItemID) *itemSet {
-	return &s.sets[binary.BigEndian.Uint32(id[2:])%uint32(len(s.sets))]
+// find gives the set and way of an item, or the set that would take it and -1.
+func (s *itemShard) find(id ledger.ItemID) (_ *itemSet, way int) {
+	first := s.setOf(id[2:])
+	if way = first.find(id); way >= 0 || !s.grown {
+		return first, way
+	}
+	second := s.setOf(id[6:])
+	if way = second.find(id); way >= 0 || second.taken < first.taken {
+		return second, way
+	}
+	return first, -1
+}
+
+func (s *itemShard) setOf(random []byte) *itemSet {
+	return &s.sets[binary.BigEndian.Uint32(random)%uint32(len(s.sets))]
 }
 
 func (s *itemShard) put(id ledger.ItemID, value []byte, setsMax int) {
 	if len(s.sets) < setsMax && s.count >= len(s.sets)*itemWays*2/3 {
-		s.grow(min(max(1, 2*len(s.sets)), setsMax))
+		sets := min(max(1, 2*len(s.sets)), setsMax)
+		s.grown = sets == setsMax
+		s.grow(sets)
 	}
 	if len(value) > itemSlotBytes {
 		value = nil
 	}
-	set := s.setOf(id)
-	way := set.find(id)
+	set, way := s.find(id)
 	if way < 0 && value == nil {
 		return
 	}
 	if way < 0 {
-		way = itemWays - 1
+		way, set.taken = itemWays-1, min(set.taken+1, itemWays)
 	}
 	slot := set.use(way)
 	s.count += min(len(value), 1) - min(int(slot.size), 1)

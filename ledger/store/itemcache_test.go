@@ -74,11 +74,11 @@ func TestItemCacheGrowsToItsBoundAndKeepsWhatIsUsed(t *testing.T) {
 	}
 }
 
-// TestItemCacheKeepsWhatFitsIt: items that take four fifths of the cache hardly push each other out.
+// TestItemCacheKeepsWhatFitsIt: items that take nineteen twentieths of the cache hardly push each other out.
 func TestItemCacheKeepsWhatFitsIt(t *testing.T) {
 	const slots = 256 * 320
 	cache, source := newItemCache(int64(slots*itemSetBytes/itemWays)), rand.NewChaCha8([32]byte{})
-	ids := make([]ledger.ItemID, slots*4/5)
+	ids := make([]ledger.ItemID, slots*19/20)
 	for i := range ids {
 		source.Read(ids[i][:])
 		cache.keep(ids[i], 1, ids[i][:])
@@ -89,7 +89,50 @@ func TestItemCacheKeepsWhatFitsIt(t *testing.T) {
 			forgotten++
 		}
 	}
-	if forgotten > len(ids)/50 {
-		t.Errorf("%d of %d items were forgotten, expected one in fifty at most", forgotten, len(ids))
+	if forgotten > len(ids)/100 {
+		t.Errorf("%d of %d items were forgotten, expected one in a hundred at most", forgotten, len(ids))
+	}
+}
+
+// TestLoadingBringsNoOldItemBack changes items after the snapshot of a load, so that the cache
+// has them, has pushed them out, or cannot keep them.
+func TestLoadingBringsNoOldItemBack(t *testing.T) {
+	id, source := ledger.ItemID{0, 1}, rand.NewChaCha8([32]byte{})
+	for name, c := range map[string]struct {
+		now    []byte
+		others int
+	}{"kept": {[]byte("new"), 0}, "too large": {make([]byte, itemSlotBytes+1), 0}, "pushed out": {[]byte("new"), itemWays}} {
+		cache := newItemCache(int64(4 * itemShards * itemSetBytes))
+		load := cache.beginLoad(0)
+		cache.change(id, 2, c.now)
+		for range c.others { // of the same sets
+			other := id
+			source.Read(other[10:])
+			cache.change(other, 2, []byte("other"))
+		}
+		if !load.put(id, []byte("old")) {
+			t.Fatalf("%s: no room", name)
+		}
+		load.end()
+		if got := cache.get(id, 2, new([itemSlotBytes]byte)); got != nil && !bytes.Equal(got, c.now) {
+			t.Errorf("%s: the item is %q", name, got)
+		}
+	}
+}
+
+func TestLoadingLeavesWhatIsUsed(t *testing.T) {
+	const sets = 64
+	cache, source := newItemCache(int64(sets*itemShards*itemSetBytes)), rand.NewChaCha8([32]byte{})
+	used := ledger.ItemID{0, 1}
+	cache.keep(used, 1, []byte("used"))
+	load := cache.beginLoad(0)
+	defer load.end()
+	for n, id := 0, (ledger.ItemID{}); load.put(id, id[:]); n++ {
+		if source.Read(id[1:]); n > sets*itemWays {
+			t.Fatalf("%d items were taken for %d slots", n, sets*itemWays)
+		}
+	}
+	if cache.get(used, 1, new([itemSlotBytes]byte)) == nil {
+		t.Error("the item that was in use was pushed out")
 	}
 }

@@ -60,6 +60,7 @@ type Store struct {
 	items    *packedItems
 	policies policyCache
 
+	loadedShards   int // of the cache of items; LoadItems alone uses it
 	claims         claimFilter
 	rights         rights
 	partiesChanged atomic.Uint64 // as PartiesChangedAt; written under writing

@@ -121,6 +121,7 @@ func TestTwin(t *testing.T) {
 			if rapid.IntRange(0, 9).Draw(t, "reopen") == 0 {
 				closeStore(t, s)
 				s = open(t, opts)
+				s.LoadItems()
 			}
 		}
 		for range 2 {
