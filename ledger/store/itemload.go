@@ -23,13 +23,14 @@ func (s *Store) loadShard(first byte) (read int) {
 	s.writing.Unlock()
 	defer load.end()
 	defer snapshot.Close()
-	_ = snapshot.scan([]byte{prefixItem, first}, []byte{prefixItem + 1}, "items", func(key, value []byte) (bool, error) {
-		if len(key) != 1+itemBytes || key[1] != first {
+	prefix := []byte{prefixItem, first}
+	_ = snapshot.scan(prefix, after(prefix), "items", func(key, value []byte) (bool, error) {
+		if len(key) != 1+itemBytes {
 			return false, nil
 		}
 		read++
 		id := ledger.ItemID(key[1:])
-		if _, err := decodeItem(id, value); err != nil {
+		if _, err := decodeItem(id, value); err != nil { // pack trusts the form
 			return false, err
 		}
 		var buffer [unpackedBytesMax]byte
