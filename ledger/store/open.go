@@ -106,11 +106,15 @@ func openPebble(dir string, opts Options, adapt func(*pebble.Options)) (*Store, 
 	s.claims.step, s.claims.next = claimsStep, []byte{prefixOutsideClaim}
 	s.mover = newMover(opts.MemTableBytes)
 	p.EventListener.FlushEnd = s.mover.flushed
+	compactions := newScheduler()
+	p.Experimental.CompactionScheduler = compactions
 	disk := &failStopFS{FS: p.FS, failure: f}
 	p.FS, s.disk = disk, disk
 	err = f.guard(func() error {
 		var err error
-		s.db, err = pebble.Open(dir, p)
+		if s.db, err = pebble.Open(dir, p); err == nil {
+			compactions.start()
+		}
 		return err
 	})
 	if lock != nil && !f.isHalted() {
