@@ -55,7 +55,7 @@ const (
 	mergedBlockBytes = 16 << 10
 
 	// l0Tables is how many tables in memory are written out before they go down together.
-	l0Tables = 24
+	l0Tables = 48
 
 	bloomBitsPerKey = 10
 	openFilesMax    = 1024
@@ -75,7 +75,7 @@ func (o Options) pebbleOptions(f *failure) *pebble.Options {
 		MemTableStopWritesThreshold: 4,
 		L0CompactionThreshold:       2 * l0Tables, // Pebble counts each twice
 		L0StopWritesThreshold:       3 * l0Tables,
-		LBaseMaxBytes:               64 << 20,
+		LBaseMaxBytes:               128 << 20,
 		MaxOpenFiles:                openFilesMax,
 		BytesPerSync:                1 << 20,
 		WALBytesPerSync:             1 << 20,
@@ -84,9 +84,9 @@ func (o Options) pebbleOptions(f *failure) *pebble.Options {
 	// Reads never start a compaction: an iterator that closes would wait for
 	// Pebble's lock.
 	p.Experimental.ReadSamplingMultiplier = -1
-	// Three levels from 0.6 GiB on, four from 4.6. Only the random keys, a sixth of the
+	// Three levels from 0.9 GiB on, four from 5.4. Only the random keys, a sixth of the
 	// ledger, are rewritten on their way down; close levels keep each such merge small.
-	p.Experimental.LevelMultiplier = 8
+	p.Experimental.LevelMultiplier = 6
 	// What is sold leaves a removal beside an addition, so that nearly every file of the
 	// index of parties counts as full of removals: Pebble would compact them over and over.
 	p.Experimental.TombstoneDenseCompactionThreshold = -1
