@@ -17,8 +17,9 @@ const (
 	// What a shared machine does to one round is more than the difference between them.
 	compareRounds = 7
 	// compareLedgers is how many empty ledgers take part, one after the other: one alone would
-	// not stay empty for enough rounds.
-	compareLedgers = 2
+	// not stay empty for enough rounds. Together they let the full ledger grow by about as much as
+	// lies between two of its large compactions; with less, a run may see none of them.
+	compareLedgers = 4
 	// compareLonger is how many rounds of elsewhere such a round lasts: what a store does
 	// now and then belongs to the rate of its ledger.
 	compareLonger = 3
