@@ -46,7 +46,8 @@ const (
 )
 
 // pebbleFormat is the format of Pebble's own files. It may be raised, never
-// lowered; Pebble upgrades a folder when it opens it.
+// lowered; Pebble upgrades a folder when it opens it. An upgrade that needs a
+// compaction would wait for ever, because scheduler allows none inside Open.
 const pebbleFormat = pebble.FormatTableFormatV6
 
 const (

@@ -8,7 +8,6 @@ import (
 
 // scheduler lets as many compactions run as Pebble asks for, but none before start. Pebble's Open
 // waits for those that begin while it writes out the replayed log, and the largest take seconds.
-// Raising pebbleFormat may need a compaction inside Open, which would wait here for ever.
 //
 // A compaction that is refused waits for start or for the end of one that runs; both call grant.
 type scheduler struct {
