@@ -57,7 +57,7 @@ func gone(sight access.Sight) *fault {
 
 // finalItem gives an item as several associations state it at the last final
 // size. Nothing in the view comes from this node's own, newer state.
-func (s *ledgerService) finalItem(ctx context.Context, id ledger.ItemID) (*custodyv1.GetItemResponse, error) {
+func (s *ledgerService) finalItem(ctx context.Context, id ledger.ItemID, withoutView bool) (*custodyv1.GetItemResponse, error) {
 	if s.config.StatementSigner == nil {
 		return nil, noStatements()
 	}
@@ -88,7 +88,12 @@ func (s *ledgerService) finalItem(ctx context.Context, id ledger.ItemID) (*custo
 	if err != nil {
 		return nil, fmt.Errorf("api: this node's own statement on item %s: %w", id, err)
 	}
-	view, err := contract.ItemOf(statement, event, registration.RecordedAt)
+	var view *custodyv1.ItemView
+	if withoutView { // a damaged entry is still reported as that, lest the client call it a lie
+		err = contract.MadeBy(&custodyv1.ItemView{Item: id[:]}, event)
+	} else {
+		view, err = contract.ItemOf(statement, event, registration.RecordedAt)
+	}
 	if err != nil {
 		return nil, damaged(registration.Index, err)
 	}

@@ -72,7 +72,7 @@ func (s *ledgerService) GetItem(ctx context.Context, request *custodyv1.GetItemR
 		return nil, f
 	}
 	if request.Consistency.GetFinal() {
-		return s.finalItem(ctx, ledger.ItemID(request.Item))
+		return s.finalItem(ctx, ledger.ItemID(request.Item), request.WithoutView)
 	}
 	response := &custodyv1.GetItemResponse{}
 	err := s.with(ctx, request.Consistency, func(snapshot *store.Snapshot) error {

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -29,9 +28,8 @@ type Stated struct {
 }
 
 // FinalItem gives an item's state under a final checkpoint and verifies it: the
-// checkpoint, the statements of as many associations as the policy asks for, that
-// the view says what they state, and that the registration is the item's own.
-// No node is trusted.
+// checkpoint, the statements of as many associations as the policy asks for, and that
+// the registration is the item's own. The view is derived from these. No node is trusted.
 func (c *Client) FinalItem(ctx context.Context, item ledger.ItemID) (*Stated, error) {
 	var stated *Stated
 	seen := c.FinalSeen()
@@ -47,9 +45,14 @@ func (c *Client) FinalItem(ctx context.Context, item ledger.ItemID) (*Stated, er
 }
 
 func (c *Client) finalItem(ctx context.Context, n *node, item ledger.ItemID, seen uint64) (stated *Stated, err error) {
-	response, err := n.ledger.GetItem(ctx, &custodyv1.GetItemRequest{
-		Item: item[:], Consistency: &custodyv1.Consistency{Level: &custodyv1.Consistency_Final{Final: true}},
-	})
+	request := &custodyv1.GetItemRequest{
+		Item: item[:], Consistency: &custodyv1.Consistency{Level: &custodyv1.Consistency_Final{Final: true}}, WithoutView: true,
+	}
+	response, err := n.ledger.GetItem(ctx, request)
+	if err != nil && classify(err).reason == ledger.UnknownField { // the node is of a version that always sends the view
+		request.WithoutView = false
+		response, err = n.ledger.GetItem(ctx, request)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -67,17 +70,10 @@ func (c *Client) finalItem(ctx context.Context, n *node, item ledger.ItemID, see
 	if stated.Item, err = ItemOf(stated.Statement, registration.Event, registration.RecordedAt); err != nil {
 		return nil, n.tamperedAt(registration.Index, "the item's first entry").because(err)
 	}
-	if !sameView(stated.Item, response.Item) {
+	if response.Item != nil && !proto.Equal(stated.Item, response.Item) {
 		return nil, n.tampered("the item is shown otherwise than the associations state")
 	}
 	return stated, nil
-}
-
-// sameView is proto.Equal, which costs several times as much as comparing encodings.
-func sameView(a, b *custodyv1.ItemView) bool {
-	x, errA := proto.Marshal(a)
-	y, errB := proto.Marshal(b)
-	return errA == nil && errB == nil && bytes.Equal(x, y) || proto.Equal(a, b)
 }
 
 // checkStated verifies a statement about an item under the policy in force.

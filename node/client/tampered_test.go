@@ -63,8 +63,8 @@ func (l *liar) GetReceipt(ctx context.Context, r *custodyv1.GetReceiptRequest) (
 }
 
 func (l *liar) GetItem(ctx context.Context, r *custodyv1.GetItemRequest) (*custodyv1.GetItemResponse, error) {
-	if l.old.Load() && r.Proof { // a field that it does not know
-		r.Proof = false
+	if l.old.Load() && (r.Proof || r.WithoutView) { // fields that it does not know
+		r.Proof, r.WithoutView = false, false
 		r.ProtoReflect().SetUnknown(protowire.AppendVarint(protowire.AppendTag(nil, 99, protowire.VarintType), 1))
 	}
 	answer, err := l.ledger.GetItem(ctx, r)
@@ -402,7 +402,10 @@ func TestLiesAboutFinalItems(t *testing.T) {
 		"a bit of the registration":         func(m *custodyv1.GetItemResponse) { flip(m.Registration.Entry) },
 		"the registration of another item":  func(m *custodyv1.GetItemResponse) { m.Registration = entryOf(t, w, other) },
 		"the registration in another place": func(m *custodyv1.GetItemResponse) { m.Registration.Index++ },
-		"a view that is not as stated":      func(m *custodyv1.GetItemResponse) { m.Item.Lost = true },
+		"a view that is not as stated": func(m *custodyv1.GetItemResponse) {
+			m.Item = proto.CloneOf(honest.Item)
+			m.Item.Lost = true
+		},
 	} {
 		l.tells(func(m proto.Message) {
 			if m, ok := m.(*custodyv1.GetItemResponse); ok {
@@ -418,6 +421,30 @@ func TestLiesAboutFinalItems(t *testing.T) {
 	again, err := c.FinalItem(t.Context(), item)
 	if err != nil || !proto.Equal(again.Item, honest.Item) || !slices.Equal(again.By, honest.By) {
 		t.Errorf("told the truth again: %+v, %v", again, err)
+	}
+}
+
+// A node of today leaves the view out, an older one sends it; the caller gets the same.
+func TestFinalItemOfAnOlderNode(t *testing.T) {
+	w := apitest.New(t)
+	registration := w.Register(w.Dealer())
+	w.Record(registration)
+	w.Finalize()
+	c, l := startLiar(t, w)
+	var sent *custodyv1.ItemView
+	l.tells(func(m proto.Message) {
+		if m, ok := m.(*custodyv1.GetItemResponse); ok {
+			sent = m.GetItem()
+		}
+	})
+	derived, err := c.FinalItem(t.Context(), client.RegisteredItem(registration))
+	if err != nil || sent != nil {
+		t.Fatalf("the view %v was sent: %v", sent, err)
+	}
+	l.old.Store(true)
+	again, err := c.FinalItem(t.Context(), client.RegisteredItem(registration))
+	if err != nil || !proto.Equal(sent, derived.Item) || !proto.Equal(again.Item, derived.Item) {
+		t.Errorf("sent %v, derived %v: %v", sent, derived.Item, err)
 	}
 }
 

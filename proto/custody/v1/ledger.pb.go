@@ -1205,7 +1205,10 @@ type GetItemRequest struct {
 	Consistency *Consistency           `protobuf:"bytes,2,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	// Also prove the entry that last names the item. Not with consistency final,
 	// which proves the whole state.
-	Proof         bool `protobuf:"varint,3,opt,name=proof,proto3" json:"proof,omitempty"`
+	Proof bool `protobuf:"varint,3,opt,name=proof,proto3" json:"proof,omitempty"`
+	// With consistency final, leave `item` out of the answer: who verifies what is
+	// stated derives the view from it and the registration. Without effect otherwise.
+	WithoutView   bool `protobuf:"varint,4,opt,name=without_view,json=withoutView,proto3" json:"without_view,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1257,6 +1260,13 @@ func (x *GetItemRequest) GetConsistency() *Consistency {
 func (x *GetItemRequest) GetProof() bool {
 	if x != nil {
 		return x.Proof
+	}
+	return false
+}
+
+func (x *GetItemRequest) GetWithoutView() bool {
+	if x != nil {
+		return x.WithoutView
 	}
 	return false
 }
@@ -4174,11 +4184,12 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\areceipt\x18\x01 \x01(\v2\x13.custody.v1.ReceiptR\areceipt\x12+\n" +
 	"\aread_at\x18\x02 \x01(\v2\x12.custody.v1.ReadAtR\x06readAt\x121\n" +
 	"\x06status\x18\x03 \x01(\x0e2\x19.custody.v1.ReceiptStatusR\x06status\x12\x14\n" +
-	"\x05proof\x18\x04 \x01(\tR\x05proof\"u\n" +
+	"\x05proof\x18\x04 \x01(\tR\x05proof\"\x98\x01\n" +
 	"\x0eGetItemRequest\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\fR\x04item\x129\n" +
 	"\vconsistency\x18\x02 \x01(\v2\x17.custody.v1.ConsistencyR\vconsistency\x12\x14\n" +
-	"\x05proof\x18\x03 \x01(\bR\x05proof\"\xb7\x02\n" +
+	"\x05proof\x18\x03 \x01(\bR\x05proof\x12!\n" +
+	"\fwithout_view\x18\x04 \x01(\bR\vwithoutView\"\xb7\x02\n" +
 	"\x0fGetItemResponse\x12(\n" +
 	"\x04item\x18\x01 \x01(\v2\x14.custody.v1.ItemViewR\x04item\x12+\n" +
 	"\aread_at\x18\x02 \x01(\v2\x12.custody.v1.ReadAtR\x06readAt\x120\n" +
