@@ -128,7 +128,8 @@ type Peers interface {
 	Finalize(ctx context.Context, leader string, size uint64) error
 	Heads(ctx context.Context, node string) (*custodyv1.HeadsResponse, error)
 	Proposals(ctx context.Context, node, leader string, term, from uint64) ([]*custodyv1.SignedProposal, error)
-	State(ctx context.Context, node string, request *custodyv1.StateRequest) (*custodyv1.StateResponse, error)
+	// AskState does not wait, and calls answered at most once.
+	AskState(ctx context.Context, node string, request *custodyv1.StateRequest, answered func(*custodyv1.StateResponse, error))
 }
 
 // Config is what a Cosigner is made of. Fields without a stated default are

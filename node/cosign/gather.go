@@ -19,6 +19,8 @@ const (
 	// stateHedge is how long the nodes that were asked for a statement have, before
 	// one more is asked.
 	stateHedge = 200 * time.Millisecond
+	// stateHedgesMax ends the wait for statements, a second after that of the asked nodes for a final size.
+	stateHedgesMax = int((statePatience + time.Second) / stateHedge)
 	// stateTries is how often statements are gathered anew when the ledger moves on.
 	stateTries = 4
 	// statingAtOnce bounds the statements of one call that are gathered together.
@@ -130,24 +132,18 @@ func (s *Cosigner) collect(ctx context.Context, policy ledger.Policy, request *c
 	if keys, err := s.config.Keys.under(policy, s.node); err == nil {
 		signatures = append(signatures, &custodyv1.NodeSignature{NodeId: s.node, Signature: keys.statement.Sign(signed)})
 	}
-	ctx, cancel := context.WithTimeout(ctx, statePatience+time.Second)
-	defer cancel()
 	others := s.askOrder(policy)
-	type answer struct {
-		from      ledger.PolicyNode
-		signature []byte
-	}
-	answers := make(chan answer, len(others))
+	answers := make(chan stateAnswer, len(others))
 	waiting := 0
 	ask := func() {
 		n := others[0]
 		others = others[1:]
 		waiting++
-		go func() { answers <- answer{n, s.askState(ctx, n.ID, request, payload)} }()
+		s.peers.AskState(ctx, n.ID, request, func(response *custodyv1.StateResponse, err error) { answers <- stateAnswer{n, response, err} })
 	}
 	hedge := time.NewTimer(stateHedge)
 	defer hedge.Stop()
-	for len(signatures) < int(policy.Quorum) {
+	for hedges := 0; len(signatures) < int(policy.Quorum) && hedges < stateHedgesMax; {
 		for len(others) > 0 && len(signatures)+waiting < int(policy.Quorum) {
 			ask()
 		}
@@ -157,16 +153,19 @@ func (s *Cosigner) collect(ctx context.Context, policy ledger.Policy, request *c
 		select {
 		case a := <-answers:
 			waiting--
-			// Verified here, because a new goroutine would first have to grow its stack.
-			if a.signature != nil && s.holds(a.from, signed, a.signature) {
-				signatures = append(signatures, &custodyv1.NodeSignature{NodeId: a.from.ID, Signature: a.signature})
+			if s.agrees(a, request, payload) && s.holds(a.from, signed, a.response.Signature) {
+				signatures = append(signatures, &custodyv1.NodeSignature{NodeId: a.from.ID, Signature: a.response.Signature})
 			}
 		case <-hedge.C:
-			s.slow.Add(1)
+			if hedges++; hedges == 1 || len(others) > 0 {
+				s.slow.Add(1)
+			}
 			if len(others) > 0 {
 				ask()
-				hedge.Reset(stateHedge)
 			}
+			hedge.Reset(stateHedge)
+		case <-ctx.Done():
+			return signatures
 		}
 	}
 	return signatures
@@ -175,37 +174,48 @@ func (s *Cosigner) collect(ctx context.Context, policy ledger.Policy, request *c
 // askOrder gives the other nodes in the order in which they are asked: from the next of the
 // policy on and the busy leader last, until one is slow. No more are asked than the quorum needs, because each
 // statement costs a signature and two verifications.
-func (s *Cosigner) askOrder(policy ledger.Policy) []ledger.PolicyNode {
-	others := s.others(policy)
-	if len(others) == 0 {
-		return nil
-	}
+func (s *Cosigner) askOrder(policy ledger.Policy) []*ledger.PolicyNode {
 	own := slices.IndexFunc(policy.Nodes, func(n ledger.PolicyNode) bool { return n.ID == s.node })
-	next := max(own, 0) % len(others)
-	others = slices.Concat(others[next:], others[:next])
 	leader := s.ledger.Leader()
-	if at := slices.IndexFunc(others, func(n ledger.PolicyNode) bool { return n.ID == leader }); at >= 0 {
-		others = slices.Concat(others[:at], others[at+1:], others[at:at+1])
+	others := make([]*ledger.PolicyNode, 0, 2*len(policy.Nodes))
+	var last []*ledger.PolicyNode
+	for i := range policy.Nodes {
+		switch n := &policy.Nodes[(own+1+i)%len(policy.Nodes)]; n.ID {
+		case s.node:
+		case leader:
+			last = append(last, n)
+		default:
+			others = append(others, n)
+		}
+	}
+	if others = append(others, last...); len(others) == 0 {
+		return nil
 	}
 	first := int(s.slow.Load()) % len(others)
-	return slices.Concat(others[first:], others[:first])
+	return append(others[first:], others[:first]...)
 }
 
-// askState gives what a node sends as its signature over the payload, or nil.
-func (s *Cosigner) askState(ctx context.Context, node string, request *custodyv1.StateRequest, payload []byte) []byte {
-	response, err := s.peers.State(ctx, node, request)
+// stateAnswer is what came of asking a node for its statement.
+type stateAnswer struct {
+	from     *ledger.PolicyNode
+	response *custodyv1.StateResponse
+	err      error
+}
+
+// agrees tells whether a node has answered with the payload.
+func (s *Cosigner) agrees(a stateAnswer, request *custodyv1.StateRequest, payload []byte) bool {
 	switch {
-	case err != nil:
-		s.logger.Debug("no statement", "node", node, "error", err)
-		return nil
-	case string(response.Payload) != string(payload):
-		s.logger.Warn("a node states something else than this one", "node", node, "size", request.Size)
-		return nil
+	case a.err != nil:
+		s.logger.Debug("no statement", "node", a.from.ID, "error", a.err)
+		return false
+	case string(a.response.Payload) != string(payload):
+		s.logger.Warn("a node states something else than this one", "node", a.from.ID, "size", request.Size)
+		return false
 	}
-	return response.Signature
+	return true
 }
 
-func (s *Cosigner) holds(n ledger.PolicyNode, signed, signature []byte) bool {
+func (s *Cosigner) holds(n *ledger.PolicyNode, signed, signature []byte) bool {
 	err := s.signatures.Verify(sigqueue.Claim{Key: n.Statement, Message: signed, Signature: signature})[0]
 	if err != nil {
 		s.logger.Debug("no statement", "node", n.ID, "error", err)

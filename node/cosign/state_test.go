@@ -26,20 +26,18 @@ type stating struct {
 	asked []string
 }
 
-func (p *stating) State(ctx context.Context, node string, request *custodyv1.StateRequest) (*custodyv1.StateResponse, error) {
+func (p *stating) AskState(_ context.Context, node string, request *custodyv1.StateRequest, answered func(*custodyv1.StateResponse, error)) {
 	p.mu.Lock()
 	p.asked = append(p.asked, node)
 	p.mu.Unlock()
 	switch {
 	case slices.Contains(p.down, node):
-		return nil, errors.New("connection refused")
-	case slices.Contains(p.mute, node):
-		<-ctx.Done()
-		return nil, ctx.Err()
+		answered(nil, errors.New("connection refused"))
+	case !slices.Contains(p.mute, node):
+		payload := request.GetItem()
+		key := p.world.node(node).keys.Statement[0]
+		answered(&custodyv1.StateResponse{Payload: payload, Signature: key.Sign(sign.PAE(sign.StatementPayloadType, payload))}, nil)
 	}
-	payload := request.GetItem()
-	key := p.world.node(node).keys.Statement[0]
-	return &custodyv1.StateResponse{Payload: payload, Signature: key.Sign(sign.PAE(sign.StatementPayloadType, payload))}, nil
 }
 
 // TestStatementsAskNoMoreThanTheQuorum: a quorum's signatures come from as few nodes as

@@ -506,12 +506,13 @@ func (c calls) Proposals(_ context.Context, node, leader string, term, from uint
 	return to.Proposals(leader, term, from), nil
 }
 
-func (c calls) State(ctx context.Context, node string, request *custodyv1.StateRequest) (*custodyv1.StateResponse, error) {
+func (c calls) AskState(ctx context.Context, node string, request *custodyv1.StateRequest, answered func(*custodyv1.StateResponse, error)) {
 	to, err := c.reach(node)
 	if err != nil {
-		return nil, err
+		answered(nil, err)
+		return
 	}
-	return to.cosigner.State(ctx, request)
+	go func() { answered(to.cosigner.State(ctx, request)) }()
 }
 
 func (n *testNode) finalNow() uint64 {

@@ -8,7 +8,6 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/custodyledger/custodyledger/consensus"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -18,6 +17,8 @@ const (
 	// statesAtOnce is how many such calls go to a node at a time. Clients ask for statements,
 	// and cosigning and reads share the streams of the connection.
 	statesAtOnce = 2
+	// questionsQueued is how many questions wait for a node without a goroutine of their own.
+	questionsQueued = 1024
 	// statesPatience is longer than a node waits for a final size.
 	statesPatience = 3 * time.Second
 )
@@ -43,43 +44,42 @@ func (c *calls) States(ctx context.Context, request *custodyv1.StatesRequest) (*
 	return response, nil
 }
 
-// question is one request for a statement. Who took it sets the answer, then closes done.
+// question is one request for a statement.
 type question struct {
+	ctx      context.Context // of who asks
 	request  *custodyv1.StateRequest
-	response *custodyv1.StateResponse
-	err      error
-	done     chan struct{}
+	answered func(*custodyv1.StateResponse, error)
 }
 
-// State asks a node for its statement, in one call with others that wait: a call costs more
-// than a statement. Nothing in the answer is verified.
-func (c *Client) State(ctx context.Context, node string, request *custodyv1.StateRequest) (*custodyv1.StateResponse, error) {
+// AskState asks a node for its statement, in one call with others that wait: a call costs more
+// than a statement. It does not wait. It calls answered, which must not wait either, once; but
+// perhaps never if ctx ends or the client is closed. Nothing in the answer is verified.
+func (c *Client) AskState(ctx context.Context, node string, request *custodyv1.StateRequest, answered func(*custodyv1.StateResponse, error)) {
 	queue, err := c.questionsFor(node)
 	if err != nil {
-		return nil, err
+		answered(nil, err)
+		return
 	}
-	q := &question{request: request, done: make(chan struct{})}
-	for {
-		select {
-		case queue <- q:
-			queue = nil
-		case <-q.done:
-			return q.response, q.err
-		case <-ctx.Done():
-			return nil, status.FromContextError(ctx.Err()).Err()
-		case <-c.ctx.Done():
-			return nil, consensus.ErrStopped
-		}
+	q := &question{ctx, request, answered}
+	select {
+	case queue <- q:
+	default:
+		go func() {
+			select {
+			case queue <- q:
+			case <-ctx.Done():
+			case <-c.ctx.Done():
+			}
+		}()
 	}
 }
 
-// questionsFor has no buffer, so that a question leaves with a caller who gives up.
 func (c *Client) questionsFor(node string) (chan<- *question, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	conn, err := c.connLocked(node)
 	if err == nil && c.questions[node] == nil {
-		queue := make(chan *question)
+		queue := make(chan *question, questionsQueued)
 		c.questions[node] = queue
 		for range statesAtOnce {
 			c.running.Go(func() { askAll(c.ctx, custodyv1.NewPeerServiceClient(conn), queue) })
@@ -92,7 +92,9 @@ func askAll(ctx context.Context, service custodyv1.PeerServiceClient, queue <-ch
 	for {
 		select {
 		case first := <-queue:
-			ask(ctx, service, withWaiting(first, queue))
+			if first.ctx.Err() == nil {
+				ask(ctx, service, withWaiting(first, queue))
+			}
 		case <-ctx.Done():
 			return
 		}
@@ -104,7 +106,9 @@ func withWaiting(first *question, queue <-chan *question) []*question {
 	for len(questions) < statesMax {
 		select {
 		case q := <-queue:
-			questions = append(questions, q)
+			if q.ctx.Err() == nil {
+				questions = append(questions, q)
+			}
 		default:
 			return questions
 		}
@@ -127,13 +131,12 @@ func ask(ctx context.Context, service custodyv1.PeerServiceClient, questions []*
 	for i, q := range questions {
 		switch {
 		case err != nil:
-			q.err = err
+			q.answered(nil, err)
 		case i >= len(response.Responses) || len(response.Responses[i].Payload) == 0:
-			q.err = status.Error(codes.FailedPrecondition, "the node states nothing")
+			q.answered(nil, status.Error(codes.FailedPrecondition, "the node states nothing"))
 		default:
-			q.response = response.Responses[i]
+			q.answered(response.Responses[i], nil)
 		}
-		close(q.done)
 	}
 }
 
@@ -143,8 +146,7 @@ func askEach(ctx context.Context, service custodyv1.PeerServiceClient, questions
 	group.SetLimit(streamsMax / 4 / statesAtOnce)
 	for _, q := range questions {
 		group.Go(func() error {
-			q.response, q.err = service.State(ctx, q.request)
-			close(q.done)
+			q.answered(service.State(ctx, q.request))
 			return nil
 		})
 	}

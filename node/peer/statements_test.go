@@ -2,6 +2,9 @@ package peer
 
 import (
 	"context"
+	"log/slog"
+	"strings"
+	"sync"
 	"testing"
 
 	"google.golang.org/grpc"
@@ -37,19 +40,62 @@ func TestEachQuestionGetsItsOwnStatement(t *testing.T) {
 		"no node":         {func(*response, error) (*response, error) { return nil, status.Error(codes.Unavailable, "") }, "---"},
 	} {
 		var questions []*question
-		for _, item := range [][]byte{[]byte("a"), nil, []byte("c")} {
-			questions = append(questions, &question{request: &custodyv1.StateRequest{Of: &custodyv1.StateRequest_Item{Item: item}}, done: make(chan struct{})})
+		answers := make([]string, 3)
+		for i, item := range [][]byte{[]byte("a"), nil, []byte("c")} {
+			request := &custodyv1.StateRequest{Of: &custodyv1.StateRequest_Item{Item: item}}
+			questions = append(questions, &question{t.Context(), request, func(response *custodyv1.StateResponse, err error) {
+				if answers[i] += string(response.GetPayload()); err != nil {
+					answers[i] += "-"
+				}
+			}})
 		}
 		ask(t.Context(), stating{states: c.states}, questions)
-		got := ""
-		for _, q := range questions {
-			if <-q.done; q.err != nil {
-				got += "-"
-			}
-			got += string(q.response.GetPayload())
-		}
+		got := strings.Join(answers, "")
 		if got != c.want {
 			t.Errorf("%s: %q, expected %q", name, got, c.want)
 		}
 	}
+}
+
+// state waits for the answer to one question.
+func state(t *testing.T, c *Client, request *custodyv1.StateRequest) (response *custodyv1.StateResponse, err error) {
+	done := make(chan struct{})
+	c.AskState(t.Context(), "b", request, func(r *custodyv1.StateResponse, e error) {
+		response, err = r, e
+		close(done)
+	})
+	<-done
+	return response, err
+}
+
+// held states nothing until it is let go.
+type held struct {
+	echo
+	until chan struct{}
+}
+
+func (h held) State(ctx context.Context, request *custodyv1.StateRequest) (*custodyv1.StateResponse, error) {
+	<-h.until
+	return h.echo.State(ctx, request)
+}
+
+// More questions than the queue holds are all answered, but for those whose caller has left.
+func TestQuestionsBeyondTheQueue(t *testing.T) {
+	portA, portB := ports(t)
+	witness := held{until: make(chan struct{})}
+	server := Serve(portB.GRPC(), ServerConfig{Backend: &backend{}, Witness: witness, Logger: slog.New(slog.DiscardHandler)})
+	t.Cleanup(server.Stop)
+	client := NewClient(portA)
+	t.Cleanup(func() { must(t, client.Close()) })
+	left, leave := context.WithCancel(t.Context())
+	leave()
+	request := &custodyv1.StateRequest{Of: &custodyv1.StateRequest_Item{Item: []byte("item")}}
+	var open sync.WaitGroup
+	for range 2 * questionsQueued {
+		client.AskState(left, "b", request, func(*custodyv1.StateResponse, error) { t.Error("a node was asked for who had left") })
+		open.Add(1)
+		client.AskState(t.Context(), "b", request, func(*custodyv1.StateResponse, error) { open.Done() })
+	}
+	close(witness.until)
+	open.Wait()
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"log/slog"
 	"runtime"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -80,12 +79,12 @@ func TestNodesWatchEachOther(t *testing.T) {
 	if len(proposals) != ProposalsMax || string(proposals[0].Payload) != "leader" || string(proposals[0].Signature) != "\x03\x05" {
 		t.Errorf("%d proposals", len(proposals))
 	}
-	stated, err := client.State(t.Context(), "b", &custodyv1.StateRequest{Of: &custodyv1.StateRequest_Item{Item: []byte("item")}})
+	stated, err := state(t, client, &custodyv1.StateRequest{Of: &custodyv1.StateRequest_Item{Item: []byte("item")}})
 	must(t, err)
 	if string(stated.Payload) != "item" {
 		t.Errorf("%v", stated)
 	}
-	if _, err := client.State(t.Context(), "b", &custodyv1.StateRequest{}); status.Code(err) != codes.FailedPrecondition {
+	if _, err := state(t, client, &custodyv1.StateRequest{}); status.Code(err) != codes.FailedPrecondition {
 		t.Errorf("%v", err)
 	}
 }
@@ -111,18 +110,13 @@ func TestStatementsLeaveRoom(t *testing.T) {
 	t.Cleanup(server.Stop)
 	client := NewClient(portA)
 	t.Cleanup(func() { must(t, client.Close()) })
-	stating, stop := context.WithCancel(t.Context())
-	var asking, asked sync.WaitGroup
 	for range 4 * streamsMax {
-		asked.Add(1)
-		asking.Go(func() {
-			asked.Done()
-			if _, err := client.State(stating, "b", &custodyv1.StateRequest{}); err == nil {
+		client.AskState(t.Context(), "b", &custodyv1.StateRequest{}, func(_ *custodyv1.StateResponse, err error) {
+			if err == nil {
 				t.Error("a statement that nobody made")
 			}
 		})
 	}
-	asked.Wait()
 	for reached.Load() < statesAtOnce {
 		runtime.Gosched()
 	}
@@ -133,6 +127,4 @@ func TestStatementsLeaveRoom(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	stop()
-	asking.Wait()
 }

@@ -135,10 +135,14 @@ func (p peers) Heads(ctx context.Context, node string) (*custodyv1.HeadsResponse
 	})
 }
 
-func (p peers) State(ctx context.Context, node string, request *custodyv1.StateRequest) (*custodyv1.StateResponse, error) {
-	return call(ctx, p.from, node, func(ctx context.Context, to *process) (*custodyv1.StateResponse, error) {
-		return to.cosigner.State(ctx, request)
-	})
+func (p peers) AskState(ctx context.Context, node string, request *custodyv1.StateRequest, answered func(*custodyv1.StateResponse, error)) {
+	go func() {
+		ctx, cancel := context.WithTimeout(ctx, 3*time.Second) // as a real call has
+		defer cancel()
+		answered(call(ctx, p.from, node, func(ctx context.Context, to *process) (*custodyv1.StateResponse, error) {
+			return to.cosigner.State(ctx, request)
+		}))
+	}()
 }
 
 func (peers) Proposals(context.Context, string, string, uint64, uint64) ([]*custodyv1.SignedProposal, error) {
