@@ -14,8 +14,11 @@ func BeOlder(s *Store) {
 // FillBy sets how many items or entries one step of FillRights looks at.
 func FillBy(s *Store, step int) { s.rights.step = step }
 
-// LearnBy sets how many claims one call of LearnClaims reads.
-func LearnBy(s *Store, step int) { s.claims.step = step }
+// LearnBy sets how many keys one call of LearnClaims or LearnItemKeys reads.
+func LearnBy(s *Store, step int) { s.claims.step, s.itemKeys.step = step, step }
+
+// LacksMatter tells whether the store knows without Pebble that an item's matter has no key.
+func LacksMatter(s *Store, id ledger.ItemID) bool { return s.itemKeys.lacks(matterKey(id)) }
 
 // IsCached tells whether a read of an item is answered without Pebble.
 func IsCached(s *Store, id ledger.ItemID) bool {

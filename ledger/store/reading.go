@@ -23,7 +23,8 @@ type reading struct {
 	last       *lastRead // of a snapshot; nil where what is read may change
 	known      *state    // what from holds; nil where it must be read
 	items      *packedItems
-	size       uint64 // from has at least so many entries; a snapshot has no more
+	itemKeys   *itemKeyFilter // may be nil
+	size       uint64         // from has at least so many entries; a snapshot has no more
 }
 
 // lastRead is what was read last: a view of an item asks for it and for the event that
@@ -56,6 +57,14 @@ func (r reading) get(key []byte, what string, use func(value []byte) error) (fou
 		err = readError(closeErr, what)
 	}
 	return true, err
+}
+
+// getItemKey is get for the keys that itemKeyFilter knows.
+func (r reading) getItemKey(key []byte, what string, use func(value []byte) error) (found bool, err error) {
+	if r.itemKeys.lacks(key) {
+		return false, nil
+	}
+	return r.get(key, what, use)
 }
 
 func readError(err error, what string) error {
@@ -116,7 +125,7 @@ func (r reading) matter(item rules.Item) (m rules.Matter, err error) {
 	if body != nil {
 		return rules.Registered(item.ID, body), nil
 	}
-	found, err := r.get(matterKey(item.ID), "the matter of an item", func(b []byte) (err error) {
+	found, err := r.getItemKey(matterKey(item.ID), "the matter of an item", func(b []byte) (err error) {
 		m, err = decodeMatter(item.ID, b)
 		return err
 	})
@@ -222,7 +231,7 @@ func (r reading) outsideIDs(item rules.Item) (ids []rules.OutsideID, err error) 
 	if body, err := r.asRegistered(item); body != nil || err != nil {
 		return rules.Claimed(body), err
 	}
-	found, err := r.get(outsideIDsKey(item.ID), "the outside ids of an item", func(b []byte) (err error) {
+	found, err := r.getItemKey(outsideIDsKey(item.ID), "the outside ids of an item", func(b []byte) (err error) {
 		ids, err = decodeOutsideIDs(b)
 		return err
 	})

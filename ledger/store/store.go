@@ -62,6 +62,7 @@ type Store struct {
 
 	loadedShards   int // of the cache of items; LoadItems alone uses it
 	claims         claimFilter
+	itemKeys       itemKeyFilter
 	rights         rights
 	partiesChanged atomic.Uint64 // as PartiesChangedAt; written under writing
 
@@ -88,7 +89,7 @@ type state struct {
 }
 
 func (s *Store) reading() reading {
-	return reading{from: s.db, policies: &s.policies, claimsFrom: s.claimsFrom, items: s.items, size: s.state.Load().head.Size}
+	return reading{from: s.db, policies: &s.policies, claimsFrom: s.claimsFrom, items: s.items, itemKeys: &s.itemKeys, size: s.state.Load().head.Size}
 }
 
 // Genesis gives the ledger's genesis and its file. Neither may be changed.

@@ -132,6 +132,7 @@ func TestTwin(t *testing.T) {
 			closeStore(t, s)
 			s = open(t, opts)
 			s.LearnClaims()
+			s.LearnItemKeys()
 		}
 	})
 }
@@ -144,6 +145,7 @@ func TestLongTwin(t *testing.T) {
 	s := found(t, trade, storetest.NewCrashable().Options())
 	defer closeStore(t, s)
 	s.LearnClaims()
+	s.LearnItemKeys()
 	for index := range uint64(60) {
 		var batches []store.Batch
 		var want [][]ledger.Outcome

@@ -189,8 +189,14 @@ func (w *writer) matters(c rules.Changes, registered map[ledger.ItemID]newItem) 
 				continue
 			}
 		}
-		w.put(matterKey(m.Item), value, err)
+		w.putItemKey(matterKey(m.Item), value, err)
 	}
+}
+
+// putItemKey is put for the keys that itemKeyFilter knows.
+func (w *writer) putItemKey(key, value []byte, err error) {
+	w.store.itemKeys.put(key)
+	w.put(key, value, err)
 }
 
 // first is the index of the writer's first entry.
@@ -290,7 +296,7 @@ func (w *writer) claims(item rules.Item, existed, wasLive bool, changed []rules.
 	}
 	if !existed && registered == nil || !slices.Equal(known, stand) {
 		value, err := encodeOutsideIDs(stand)
-		w.put(outsideIDsKey(item.ID), value, err)
+		w.putItemKey(outsideIDsKey(item.ID), value, err)
 	}
 	isLive := item.Status == rules.Live
 	for _, id := range stood {
