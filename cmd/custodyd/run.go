@@ -50,7 +50,6 @@ func serve(ctx context.Context, configPath string) error {
 		return fmt.Errorf("%w\nCorrect the file, and check it with `custodyd doctor --config %s`", err, configPath)
 	}
 	relaxTimers()
-	preferHugePages(os.Getenv)
 	go limitMemory(ctx, os.Getenv)
 	logger := newLogger(config.Log, os.Stderr)
 	logger.Info("starting", "version", version.Release(), "config", configPath)
