@@ -59,8 +59,8 @@ func (s *Store) LearnItemKeys() {
 	}
 	snapshot := s.Snapshot()
 	defer snapshot.Close()
-	for _, prefix := range []byte{prefixMatter, prefixOutsideIDs} {
-		if len(f.next) == 0 || f.next[0] < prefix {
+	for _, prefix := range []byte{prefixMatter, prefixOutsideIDs} { // in the order of keys
+		if f.next[0] < prefix {
 			f.next = []byte{prefix}
 		}
 		if f.next[0] > prefix {

@@ -103,7 +103,7 @@ func openPebble(dir string, opts Options, adapt func(*pebble.Options)) (*Store, 
 	s := &Store{dir: dir, failure: f, readOnly: opts.ReadOnly, cache: p.Cache, cached: newStateCache(), tree: newTreeCache(), flushBytes: opts.MemTableBytes / flushPart}
 	s.items = newPackedItems(opts.ItemCacheBytes)
 	s.rights.step = fillStep
-	s.itemKeys.step = itemKeysStep
+	s.itemKeys.step, s.itemKeys.next = itemKeysStep, []byte{prefixMatter}
 	s.claims.step, s.claims.next = claimsStep, []byte{prefixOutsideClaim}
 	s.mover = newMover(opts.MemTableBytes)
 	p.EventListener.FlushEnd = s.mover.flushed

@@ -126,7 +126,7 @@ func (s *Cosigner) gather(ctx context.Context, final store.Final, request *custo
 }
 
 // collect gives the signatures of a quorum under a payload, this node's first; fewer if
-// all nodes were asked and too few gave one.
+// all nodes were asked and too few gave one, after stateHedgesMax hedges, or when ctx ends.
 func (s *Cosigner) collect(ctx context.Context, policy ledger.Policy, request *custodyv1.StateRequest, payload []byte, payloadType string) (signatures []*custodyv1.NodeSignature) {
 	signed := sign.PAE(payloadType, payload)
 	if keys, err := s.config.Keys.under(policy, s.node); err == nil {
@@ -177,7 +177,7 @@ func (s *Cosigner) collect(ctx context.Context, policy ledger.Policy, request *c
 func (s *Cosigner) askOrder(policy ledger.Policy) []*ledger.PolicyNode {
 	own := slices.IndexFunc(policy.Nodes, func(n ledger.PolicyNode) bool { return n.ID == s.node })
 	leader := s.ledger.Leader()
-	others := make([]*ledger.PolicyNode, 0, 2*len(policy.Nodes))
+	others := make([]*ledger.PolicyNode, 0, 2*len(policy.Nodes)) // with room for the rotation at the end
 	var last []*ledger.PolicyNode
 	for i := range policy.Nodes {
 		switch n := &policy.Nodes[(own+1+i)%len(policy.Nodes)]; n.ID {
