@@ -221,7 +221,7 @@ func (b *Batcher) propose(items []Item) {
 		result, err := proposal.Wait(b.ctx)
 		b.mu.Lock()
 		if b.flying--; b.flying == 0 && lingers && err == nil {
-			b.linger.begin(b.queue.count+len(items), b.endLinger)
+			b.linger.begin(b.queue.count, len(items), b.endLinger)
 		}
 		b.mu.Unlock()
 		signal(b.wake)

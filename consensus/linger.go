@@ -9,7 +9,10 @@ import (
 const (
 	// crowdOver is up to how many items a command is not worth a wait: for so few it saves
 	// no more than it costs.
-	crowdOver = 64
+	crowdOver = 16
+	// lingerEach is the longest wait for each caller who was answered, so that a small crowd
+	// that stays away costs the others little.
+	lingerEach = time.Millisecond
 	// lingerMax is about what two cores take to answer a full command and read as much again.
 	lingerMax = 50 * time.Millisecond
 )
@@ -34,10 +37,11 @@ func (l *linger) send(items []Item) bool {
 	return !inVain && isCrowd(items)
 }
 
-// begin waits until so many are queued. expire must call runOut.
-func (l *linger) begin(expected int, expire func()) {
+// begin waits until as many as were answered have joined those queued. expire must call runOut.
+func (l *linger) begin(queued, answered int, expire func()) {
 	l.end()
-	l.expected, l.timer = expected, time.AfterFunc(lingerMax, expire)
+	l.expected = queued + answered
+	l.timer = time.AfterFunc(min(lingerMax, time.Duration(answered)*lingerEach), expire)
 }
 
 // arrive ends the wait if all that it expects are queued.

@@ -68,14 +68,16 @@ func TestLinger(t *testing.T) {
 		d.submitAs(1, 1, false)
 		d.sent(commandOf(crowd + 2))
 	})
-	afterCommand(t, "a crowd that stays away holds others for a moment", crowd, crowd, func(d deferring) {
-		d.submit(false, "a")
-		time.Sleep(lingerMax - time.Nanosecond)
-		d.sent()
-		time.Sleep(time.Nanosecond)
-		d.sent("a;")
-		goesAtOnce(d)
-	})
+	for size, wait := range map[int]time.Duration{crowd: crowd * lingerEach, 200: lingerMax} {
+		afterCommand(t, fmt.Sprintf("a crowd of %d that stays away holds others for %v", size, wait), size, size, func(d deferring) {
+			d.submit(false, "a")
+			time.Sleep(wait - time.Nanosecond)
+			d.sent()
+			time.Sleep(time.Nanosecond)
+			d.sent("a;")
+			goesAtOnce(d)
+		})
+	}
 	afterCommand(t, "what gathered in a wait that ran out starts no further one", 4, 2*crowd, func(d deferring) {
 		d.submitAs(crowd, crowd, false)
 		time.Sleep(lingerMax)
