@@ -47,6 +47,7 @@ type clamped struct {
 	asked  time.Time // when the last request came from raft
 	told   uint64    // commit index of the last one that was sent
 	sent   time.Time
+	pace   commitPace
 
 	to      raft.ServerID
 	mu      sync.Mutex
@@ -60,8 +61,8 @@ func (c *clamped) AppendEntries(q *raft.AppendEntriesRequest, a *raft.AppendEntr
 	if err := c.sender.withhold(c.to, q.Entries...); err != nil {
 		return nil, err
 	}
-	q = c.sender.clamp(q)
 	now := time.Now()
+	q = c.pace.limit(c.sender.clamp(q), now)
 	paused := now.Sub(c.asked) >= commitTimeout
 	c.asked = now
 	if paused && len(q.Entries) == 0 && q.LeaderCommitIndex == c.told && now.Sub(c.sent) < repeatTimeout {
@@ -99,8 +100,12 @@ func (s *sender) clamp(q *raft.AppendEntriesRequest) *raft.AppendEntriesRequest 
 			break
 		}
 	}
-	commit := min(q.LeaderCommitIndex, s.durable(), q.PrevLogEntry+uint64(len(q.Entries)))
-	if q.LeaderCommitIndex == commit {
+	return committedUpTo(q, min(s.durable(), q.PrevLogEntry+uint64(len(q.Entries))))
+}
+
+// committedUpTo is a request that names no commit above an index. raft's own is left as it is.
+func committedUpTo(q *raft.AppendEntriesRequest, commit uint64) *raft.AppendEntriesRequest {
+	if q.LeaderCommitIndex <= commit {
 		return q
 	}
 	lowered := *q
