@@ -15,6 +15,8 @@ const (
 	lingerEach = time.Millisecond
 	// lingerMax is about what two cores take to answer a full command and read as much again.
 	lingerMax = 50 * time.Millisecond
+	// refillsMax is how many waits it takes, with room to spare, until all of a crowd share one command.
+	refillsMax = 4
 )
 
 // linger is the wait after the command of a crowd. Those who were just answered tend to come
@@ -26,20 +28,32 @@ type linger struct {
 	// inVain says that the last wait ran out. What has gathered in it looks like a crowd, so
 	// that a steady flow of callers who never come again would be kept waiting for ever.
 	inVain bool
+	// refills counts the commands in a row during which another crowd has queued. Callers who
+	// share a command leave nobody to do so; a steady flow does, and is not waited for.
+	refills int
 }
 
 func (l *linger) active() bool { return l.timer != nil }
 
 // send ends the wait, and tells whether another one is to follow the command of these items.
 func (l *linger) send(items []Item) bool {
-	inVain := l.inVain
+	inVain, crowd := l.inVain, isCrowd(items)
 	l.end()
-	return !inVain && isCrowd(items)
+	if !crowd {
+		l.refills = 0
+	}
+	return !inVain && crowd
 }
 
 // begin waits until as many as were answered have joined those queued. expire must call runOut.
 func (l *linger) begin(queued, answered int, expire func()) {
 	l.end()
+	if l.refills++; queued <= crowdOver {
+		l.refills = 0
+	}
+	if l.refills > refillsMax {
+		return
+	}
 	l.expected = queued + answered
 	l.timer = time.AfterFunc(min(lingerMax, time.Duration(answered)*lingerEach), expire)
 }
@@ -62,7 +76,7 @@ func (l *linger) end() {
 	if l.active() {
 		l.timer.Stop()
 	}
-	*l = linger{}
+	*l = linger{refills: l.refills}
 }
 
 // isCrowd tells whether the items of a command are many, wait for no further step, and are not

@@ -105,9 +105,10 @@ func TestLinger(t *testing.T) {
 }
 
 // One burst must not slow a steady flow for good. What comes while a command is on its way is
-// expected too, so that each wait is longer than the last, until one runs out.
+// expected too, so that each wait is longer than the last, until one runs out or
+// the flow shows itself by bringing a crowd during every command.
 func TestLingerEndsUnderASteadyFlow(t *testing.T) {
-	for _, rate := range []int{1, 2, 5, 20} {
+	for _, rate := range []int{1, 2, 5, 20, 100} {
 		afterCommand(t, fmt.Sprint(rate, " a millisecond"), crowd, crowd, func(d deferring) {
 			flown := 0 // arrivals since the command went out; it takes a millisecond
 			for i := range 2000 * rate {
