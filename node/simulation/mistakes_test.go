@@ -37,7 +37,7 @@ var mistakes = []struct {
 	{"position skipped after a catch-up", edit("consensus/catchup.go", "f.replayed = target.Index", "f.replayed = target.Index + 1")},
 	{"entries applied again after a restart", mistaketest.AppliedTwice},
 	{"leader applies before its disk", edit("consensus/fsm.go", "f.durable(logs[len(logs)-1].Index)", "f.durable(0)")},
-	{"commit index sent before the leader's disk", edit("consensus/sender.go", "q.LeaderCommitIndex, s.durable(),", "q.LeaderCommitIndex,")},
+	{"commit index sent before the leader's disk", edit("consensus/sender.go", "min(s.durable(), ", "min(")},
 	{"unknown outcome reported as refused", mistaketest.UnknownAsRefused},
 }
 
