@@ -179,7 +179,7 @@ func (l ownLedger) Proposals(node string, term, from uint64) []*custodyv1.Signed
 }
 
 // cosignCalls are the calls of cosigning. They carry what the leader has applied: raft
-// would tell followers up to 10 ms later, twice for each final write.
+// would tell followers up to 10 ms later (60 under load), twice for each final write.
 type cosignCalls struct {
 	*peer.Client
 	own ownLedger
