@@ -247,6 +247,20 @@ func TestBarsHoldAtTheBar(t *testing.T) {
 	}
 }
 
+// A count alone does not tell a lost leader from a fault of the benchmark.
+func TestOverloadSaysWhyACallFailed(t *testing.T) {
+	var calls tally
+	calls.add(nil, round{failed: 1, failure: "no leader"})
+	calls.add(nil, round{done: 1})
+	good := round{took: time.Second, done: 1}
+	r := Report{Overload: newOverload(64, 640, []round{good, good}, []round{calls.round(time.Second), good})}
+	var text strings.Builder
+	r.overload(&text)
+	if strings.Count(text.String(), "one that failed") != 1 || !strings.Contains(text.String(), "no leader") {
+		t.Errorf("expected the one failure:\n%s", &text)
+	}
+}
+
 func TestOverloadKeepsWhatIsAccepted(t *testing.T) {
 	second := func(accepted, refused int) round {
 		return round{took: time.Second, done: accepted, refused: refused, longest: time.Duration(refused) * ms}

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"fmt"
@@ -35,11 +36,12 @@ type Pressed struct {
 	Accepted float64 `json:"accepted_per_second"`
 	// Refused were answered RESOURCE_EXHAUSTED: nothing of them was recorded.
 	Refused float64 `json:"refused_per_second"`
-	// Failed had any other outcome, in all rounds.
-	Failed int     `json:"failed"`
-	P50Ms  float64 `json:"p50_ms"` // of what was accepted
-	P99Ms  float64 `json:"p99_ms"`
-	MaxMs  float64 `json:"max_ms"` // of anything
+	// Failed had any other outcome, in all rounds; Failure is what one of them was answered.
+	Failed  int     `json:"failed"`
+	Failure string  `json:"failure,omitempty"`
+	P50Ms   float64 `json:"p50_ms"` // of what was accepted
+	P99Ms   float64 `json:"p99_ms"`
+	MaxMs   float64 `json:"max_ms"` // of anything
 }
 
 const (
@@ -87,8 +89,12 @@ func newOverload(saturating, overloading int, saturated, pressed []round) *Overl
 
 func summarizePressed(clients int, rounds []round) Pressed {
 	row := summarize("", clients, rounds)
+	var failure string
+	for _, r := range rounds {
+		failure = cmp.Or(failure, r.failure)
+	}
 	return Pressed{
-		Clients: clients, Accepted: row.Rate, Failed: row.Failed, P50Ms: row.P50Ms, P99Ms: row.P99Ms,
+		Clients: clients, Accepted: row.Rate, Failed: row.Failed, Failure: failure, P50Ms: row.P50Ms, P99Ms: row.P99Ms,
 		Refused: spreadOf(rounds, func(r round) float64 { return float64(r.refused) / r.took.Seconds() }).Median,
 		MaxMs:   spreadOf(rounds, func(r round) float64 { return milliseconds(r.longest) }).Highest,
 	}
@@ -144,6 +150,7 @@ func pressOne(ctx context.Context, service custodyv1.LedgerServiceClient, end ti
 			wait(ctx, retryHint(err))
 		default:
 			r.failed++
+			r.failure = status.Convert(err).Message()
 			request = more()
 		}
 	}

@@ -118,6 +118,9 @@ func (r *Report) overload(w io.Writer) {
 	heading(w, "overload: one event a call, no client waits for another", "%8s %12s %12s %8s %10s %10s %10s", "clients", "accepted/s", "refused/s", "failed", "p50 ms", "p99 ms", "longest ms")
 	for _, p := range []Pressed{r.Overload.Saturated, r.Overload.Pressed} {
 		fmt.Fprintf(w, "%8d %12.0f %12.0f %8d %10.1f %10.1f %10.1f\n", p.Clients, p.Accepted, p.Refused, p.Failed, p.P50Ms, p.P99Ms, p.MaxMs)
+		if p.Failure != "" {
+			fmt.Fprintf(w, "%8s one that failed: %s\n", "", p.Failure)
+		}
 	}
 	fmt.Fprintf(w, "accepted rate kept: %.2f %s\n", r.Overload.Kept.Median, r.Overload.Kept.span("%.2f"))
 	if most := r.Overload.AnonymousBytes; most > 0 {

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"sync"
@@ -13,6 +14,7 @@ type round struct {
 	done     int
 	failed   int
 	refused  int           // under overload only
+	failure  string        // what one of the failed was answered; under overload only
 	longest  time.Duration // of any answer; under overload only
 	cpu      time.Duration // of all nodes; of streams only
 	putOff   time.Duration // CPU time of all nodes from its end until they rest; of compared ledgers only
@@ -51,6 +53,7 @@ func (t *tally) add(latencies []time.Duration, more round) {
 	t.latencies = append(t.latencies, latencies...)
 	t.sum.done += len(latencies) + more.done
 	t.sum.failed += more.failed
+	t.sum.failure = cmp.Or(t.sum.failure, more.failure)
 	t.sum.refused += more.refused
 	t.sum.longest = max(t.sum.longest, more.longest)
 }
