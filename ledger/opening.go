@@ -44,7 +44,7 @@ func DecodeOpenings(event *Event, messages []*custodyv1.Opening) ([]Opening, *Re
 		if len(m.GetValue()) == 0 || len(m.GetValue()) > OpeningValueBytesMax {
 			return nil, RejectField(InvalidField, "openings.value", "%d bytes, expected 1 to %d", len(m.GetValue()), OpeningValueBytesMax)
 		}
-		if rejection := checkString(m.Value, properName); rejection != nil {
+		if rejection := checkString([]byte(m.Value), properName); rejection != nil {
 			rejection.Field = "openings.value"
 			return nil, rejection
 		}

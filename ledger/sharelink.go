@@ -74,7 +74,7 @@ func (l *ShareLink) Verify(id LedgerID) error {
 
 func (l *ShareLink) checkNames() error {
 	for _, name := range []string{l.Shop, l.Piece} {
-		if len(name) > ShareLinkNameBytesMax || name != "" && checkString(name, properName) != nil {
+		if len(name) > ShareLinkNameBytesMax || name != "" && checkString([]byte(name), properName) != nil {
 			return fmt.Errorf("name %.80q in a share link: expected one line of at most %d bytes", name, ShareLinkNameBytesMax)
 		}
 	}

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"bytes"
 	"math/bits"
 	"strings"
 	"unicode/utf8"
@@ -33,6 +34,8 @@ type field struct {
 	words    string // space on both sides of each: what a string is made of; empty for anything
 	first    byte   // what the bytes begin with; 0 for anything
 	message  *message
+
+	terms map[string]bool // what index makes of words
 }
 
 // message is the table of one message: its fields in ascending order.
@@ -60,6 +63,10 @@ func (m *message) index() *message {
 		m.at[f.number] = uint8(i + 1)
 		if f.required {
 			m.required |= 1 << f.number
+		}
+		f.terms = map[string]bool{}
+		for word := range strings.FieldsSeq(f.words) {
+			f.terms[word] = true
 		}
 		if f.message != nil {
 			f.message.index()
@@ -197,37 +204,36 @@ func (f *field) checkValue(value []byte) *Rejection {
 	case f.size == 0 && uint64(len(value)) > f.max:
 		return Reject(TooLarge, "%d bytes, at most %d", len(value), f.max)
 	}
-	if f.shape == shapeString {
-		s := string(value)
-		if rejection := checkString(s, f.alphabet); rejection != nil {
-			return rejection
-		}
-		return f.checkWords(s)
+	if f.shape != shapeString {
+		return nil
 	}
-	return nil
+	if rejection := checkString(value, f.alphabet); rejection != nil {
+		return rejection
+	}
+	return f.checkWords(value)
 }
 
-func checkString(s string, alphabet func(rune) bool) *Rejection {
-	if !utf8.ValidString(s) {
+func checkString(s []byte, alphabet func(rune) bool) *Rejection {
+	if !utf8.Valid(s) {
 		return Reject(InvalidField, "not UTF-8: %.40q", s)
 	}
-	for _, r := range s {
+	for _, r := range string(s) {
 		if !alphabet(r) {
 			return Reject(InvalidField, "the character %q may not stand here: %.40q", r, s)
 		}
 	}
-	if s[0] == ' ' || s[len(s)-1] == ' ' || strings.Contains(s, "  ") {
+	if s[0] == ' ' || s[len(s)-1] == ' ' || bytes.Contains(s, []byte("  ")) {
 		return Reject(InvalidField, "a space may not stand at the beginning, at the end or beside another: %.40q", s)
 	}
 	return nil
 }
 
-func (f *field) checkWords(s string) *Rejection {
+func (f *field) checkWords(s []byte) *Rejection {
 	if f.words == "" {
 		return nil
 	}
-	for word := range strings.SplitSeq(s, " ") {
-		if !strings.Contains(f.words, " "+word+" ") {
+	for word := range bytes.SplitSeq(s, []byte(" ")) {
+		if !f.terms[string(word)] {
 			return Reject(InvalidField, "%.40q is not among the words for this field", word)
 		}
 	}
@@ -250,6 +256,9 @@ func consumeTag(b []byte) (protowire.Number, protowire.Type, int) {
 // consumeVarint reads a varint written in the fewest bytes; n is negative
 // otherwise.
 func consumeVarint(b []byte) (v uint64, n int) {
+	if len(b) > 0 && b[0] < 0x80 { // nearly every tag and length
+		return uint64(b[0]), 1
+	}
 	v, n = protowire.ConsumeVarint(b)
 	if n < 0 || n != protowire.SizeVarint(v) {
 		return 0, -1
