@@ -21,6 +21,7 @@ type ledgerService struct {
 	backend   Backend
 	guard     *guard
 	verifiers *verifiers
+	workers   *workers     // record the writes of streams
 	trust     bundle.Trust // in the genesis
 	questions questions    // about outside ids
 	// keyParties has the party of each key of the ledger that has signed here. It never changes.
@@ -93,7 +94,7 @@ func (s *ledgerService) check(ctx context.Context, requests []*custodyv1.AppendR
 		done, f = s.writeTurn(ctx, w, nil)
 	}
 	if f == nil {
-		if submission, f = s.verify(ctx, s.verifiers.calls, w); f != nil {
+		if submission, f = s.verify(ctx, w); f != nil {
 			done()
 		}
 	}
@@ -167,19 +168,32 @@ func (s *ledgerService) acceptStreamed(requests []*custodyv1.AppendRequest) (*ac
 	return s.accept(requests)
 }
 
-func (s *ledgerService) verify(ctx context.Context, queue verifyQueue, w *accepted) (ledger.Submission, *fault) {
-	defer tracing.Step(ctx, "verify signatures")()
-	verified, at, rejection, err := queue.verify(ctx, w.events)
+func (s *ledgerService) verify(ctx context.Context, w *accepted) (ledger.Submission, *fault) {
+	defer tracing.Step(ctx, verifyStep)()
+	job, err := s.verifiers.calls.verify(ctx, w.events)
 	if err != nil {
 		f, _ := worldly(err, false)
 		return nil, f
 	}
-	if rejection != nil {
-		if c := connectionOf(ctx); c != nil {
-			c.forged.Store(true)
-		}
-		return nil, refusal(rejection, at)
+	return s.submission(ctx, w, job)
+}
+
+const verifyStep = "verify signatures"
+
+// submission gives a write whose verification is done, unless that refuses it.
+func (s *ledgerService) submission(ctx context.Context, w *accepted, job *verification) (ledger.Submission, *fault) {
+	if job.fault != nil {
+		return nil, job.fault
 	}
+	for at, rejection := range job.rejections {
+		if rejection != nil {
+			if c := connectionOf(ctx); c != nil {
+				c.forged.Store(true)
+			}
+			return nil, refusal(rejection, at)
+		}
+	}
+	verified := job.verified
 	if f := s.signedByCaller(ctx, verified); f != nil {
 		return nil, f
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/share"
+	"github.com/custodyledger/custodyledger/node/tracing"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -113,13 +114,24 @@ func (b *batchStream) begin(request *custodyv1.AppendStreamRequest, bytes int) {
 		return
 	}
 	slot := b.order.take(w.events)
-	b.service.guard.handlers.Go(func() {
-		receipts, f := b.record(slot, w)
+	b.service.guard.handlers.Add(1)
+	end := func(receipts []*custodyv1.Receipt, f *fault) {
+		defer b.service.guard.handlers.Done()
 		done()
 		slot.lost = f != nil && (f.unknown || f.retry > 0)
 		close(slot.done)
 		b.answer(request.Sequence, bytes, receipts, f)
-	})
+	}
+	// A write takes a goroutine only once it is verified.
+	job, endStep := &verification{events: w.events}, tracing.Step(b.ctx, verifyStep)
+	job.done = func() {
+		endStep()
+		b.service.workers.run(func() { end(b.record(slot, w, job)) })
+	}
+	if err := b.service.verifiers.streams.put(b.ctx, job); err != nil {
+		job.fault, _ = worldly(err, false)
+		job.done()
+	}
 }
 
 // admit checks the form of a write, and waits until it is within the client's share.
@@ -139,10 +151,14 @@ func (b *batchStream) catch(f **fault) {
 	}
 }
 
-// record verifies a write, waits for its turn and has it recorded.
-func (b *batchStream) record(slot *queueSlot, w *accepted) (receipts []*custodyv1.Receipt, f *fault) {
+// record waits for the turn of a write whose verification is done, and has it recorded.
+func (b *batchStream) record(slot *queueSlot, w *accepted, job *verification) (receipts []*custodyv1.Receipt, f *fault) {
 	defer b.catch(&f)
-	submission, f := b.service.verify(b.ctx, b.service.verifiers.streams, w)
+	if err := b.ctx.Err(); err != nil {
+		f, _ := worldly(err, false)
+		return nil, f
+	}
+	submission, f := b.service.submission(b.ctx, w, job)
 	for _, earlier := range slot.after {
 		select {
 		case <-earlier.done:

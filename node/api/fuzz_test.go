@@ -139,7 +139,8 @@ func callChecker(f testing.TB, seed func(which uint8, request []byte)) func(*tes
 	g := &guard{config: config, reader: reader{still{s}}, calls: calls, stop: stop}
 	v := newVerifiers(g, sign.NewVerifier(16))
 	f.Cleanup(v.close)
-	ls := &ledgerService{config: config, backend: still{s}, guard: g, verifiers: v}
+	ls := &ledgerService{config: config, backend: still{s}, guard: g, verifiers: v, workers: newWorkers()}
+	f.Cleanup(ls.workers.close)
 	as := &auditService{reader: reader{still{s}}}
 
 	types := requests(f)

@@ -239,7 +239,7 @@ func New(config Config, backend Backend) (*Server, error) {
 	s.guard.handlers.Go(func() { s.guard.sessions.run(s.guard.stop) })
 	s.verifiers = newVerifiers(s.guard, sign.NewVerifier(sign.PreparedKeysDefault))
 
-	s.service = &ledgerService{config: config, backend: backend, guard: s.guard, verifiers: s.verifiers, trust: trust}
+	s.service = &ledgerService{config: config, backend: backend, guard: s.guard, verifiers: s.verifiers, workers: newWorkers(), trust: trust}
 	custodyv1.RegisterLedgerServiceServer(s.guard, s.service)
 	custodyv1.RegisterAuditServiceServer(s.guard, &auditService{
 		reader: reader{backend}, shares: config.Shares, signer: config.Signer, trust: trust,
@@ -346,4 +346,5 @@ func (s *Server) end(ctx context.Context) {
 	ended()
 	s.giveUp()
 	s.verifiers.close()
+	s.service.workers.close()
 }

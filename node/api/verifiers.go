@@ -30,14 +30,14 @@ type verifiers struct {
 // verifyQueue holds what waits to be verified. Its capacity is the size of a batch.
 type verifyQueue chan *verification
 
-// verification is one call's events. The worker that took it fills the rest
-// before it closes done.
+// verification is the events of one write. The worker that took it fills in the rest, and
+// then calls done, which must not block.
 type verification struct {
 	events     []*ledger.Event
+	done       func()
 	verified   []ledger.VerifiedEvent
 	rejections []*ledger.Rejection
 	fault      *fault
-	done       chan struct{}
 }
 
 func newVerifiers(guard *guard, verifier *sign.Verifier) *verifiers {
@@ -56,29 +56,34 @@ func (v *verifiers) close() {
 	v.workers.Wait()
 }
 
-// verify checks every signature of the events of one call. The rejection is
-// that of the event at position at.
-func (q verifyQueue) verify(ctx context.Context, events []*ledger.Event) (verified []ledger.VerifiedEvent, at int, rejection *ledger.Rejection, err error) {
-	job := &verification{events: events, done: make(chan struct{})}
+// put waits for room in the queue. After an error, which is that of ctx, done is not called.
+func (q verifyQueue) put(ctx context.Context, job *verification) error {
+	select {
+	case q <- job: // without the lock of ctx, which all writes of a stream share
+		return nil
+	default:
+	}
 	select {
 	case q <- job:
+		return nil
 	case <-ctx.Done():
-		return nil, 0, nil, ctx.Err()
+		return ctx.Err()
+	}
+}
+
+// verify checks every signature of the events of one call. The error is that of ctx.
+func (q verifyQueue) verify(ctx context.Context, events []*ledger.Event) (*verification, error) {
+	done := make(chan struct{})
+	job := &verification{events: events, done: func() { close(done) }}
+	if err := q.put(ctx, job); err != nil {
+		return nil, err
 	}
 	select {
-	case <-job.done:
+	case <-done:
+		return job, nil
 	case <-ctx.Done():
-		return nil, 0, nil, ctx.Err()
+		return nil, ctx.Err()
 	}
-	if job.fault != nil {
-		return nil, 0, nil, job.fault
-	}
-	for i, r := range job.rejections {
-		if r != nil {
-			return nil, i, r, nil
-		}
-	}
-	return job.verified, 0, nil, nil
 }
 
 func (v *verifiers) work(q verifyQueue) {
@@ -124,7 +129,7 @@ func (v *verifiers) together(jobs []*verification) {
 			job.verified, verified = verified[:n:n], verified[n:]
 			job.rejections, rejections = rejections[:n:n], rejections[n:]
 		}
-		close(job.done)
+		job.done()
 	}
 }
 
