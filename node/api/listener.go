@@ -14,6 +14,7 @@ import (
 // queue would only hide that the node is full.
 type limited struct {
 	net.Listener
+	intake intake
 
 	mu   sync.Mutex
 	free int
@@ -21,7 +22,7 @@ type limited struct {
 }
 
 func newLimited(listener net.Listener, connectionsMax int) *limited {
-	return &limited{Listener: listener, free: connectionsMax, open: map[netip.Addr][]*limitedConn{}}
+	return &limited{Listener: listener, intake: intake{runnable: runnableGoroutines}, free: connectionsMax, open: map[netip.Addr][]*limitedConn{}}
 }
 
 func (l *limited) Accept() (net.Conn, error) {
@@ -80,6 +81,12 @@ type limitedConn struct {
 	listener *limited
 	address  netip.Addr
 	called   atomic.Bool
+}
+
+func (c *limitedConn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	c.listener.intake.admit(n)
+	return n, err
 }
 
 func (c *limitedConn) Close() error {
