@@ -64,9 +64,11 @@ func (m *message) index() *message {
 		if f.required {
 			m.required |= 1 << f.number
 		}
-		f.terms = map[string]bool{}
-		for word := range strings.FieldsSeq(f.words) {
-			f.terms[word] = true
+		if f.words != "" {
+			f.terms = map[string]bool{}
+			for word := range strings.FieldsSeq(f.words) {
+				f.terms[word] = true
+			}
 		}
 		if f.message != nil {
 			f.message.index()
