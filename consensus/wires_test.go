@@ -14,6 +14,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
@@ -134,6 +136,25 @@ func TestBrokenConnectionsAreReplaced(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The second transfer of a term is made without raft (see transfer), so only the real
+// transport shows that its request is understood.
+func TestRepeatedTransferOverTLS(t *testing.T) {
+	overWires(t, func(t *testing.T, c *realCluster, _ *wires) {
+		leader := c.leader()
+		if leader.node.transfer(&raft.Server{ID: "nobody", Address: "nobody"}).Error() == nil {
+			t.Fatal("the first transfer was to fail")
+		}
+		leader.node.resume()
+		if err := leader.node.HandOn(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		if c.leader() == leader {
+			t.Error("the same node leads")
+		}
+		c.replicate("after")
+	})
 }
 
 // A node is who holds its key, so nobody is counted under another's address.

@@ -9,8 +9,10 @@ import (
 	"errors"
 	"io"
 	"net"
+	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -92,6 +94,44 @@ func TestOthersAreServedDuringAFloodOfFrames(t *testing.T) {
 				}
 			}
 			serves(t, connect(t, server))
+		})
+	}
+}
+
+// Pings and endless headers belong to no call, so no share bounds what they cost.
+func TestAFloodThatIsNoCallLosesItsConnection(t *testing.T) {
+	const path = custodyv1.LedgerService_GetStatus_FullMethodName
+	var padding bytes.Buffer
+	noError(t, hpack.NewEncoder(&padding).WriteField(hpack.HeaderField{Name: "padding", Value: strings.Repeat("x", 1000), Sensitive: true}))
+	// Errors of writing are left out: the node may hang up at any frame.
+	for name, flood := range map[string]func(*http2.Framer){
+		"pings": func(f *http2.Framer) {
+			for range 40 {
+				_ = f.WritePing(false, [8]byte{})
+			}
+		},
+		"headers": func(f *http2.Framer) {
+			h := headers(1, path)
+			h.EndHeaders = false
+			_ = f.WriteHeaders(h)
+			for left := 200; left >= 0; left-- {
+				_ = f.WriteContinuation(1, left == 0, padding.Bytes())
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := apitest.New(t)
+			f := frames(t, w.Serve(0, w.Backend, nil))
+			flood(f)
+			for {
+				frame, err := f.ReadFrame()
+				if errors.Is(err, os.ErrDeadlineExceeded) {
+					t.Fatal("the node keeps the connection")
+				}
+				if _, told := frame.(*http2.GoAwayFrame); told || err != nil {
+					return
+				}
+			}
 		})
 	}
 }
