@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/merkle"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -61,6 +62,7 @@ func (s *Cosigner) answer(ctx context.Context, caller string, raw []byte) (lines
 	ctx, cancel := context.WithTimeout(ctx, behindPatience)
 	defer cancel()
 	if err := s.ledger.WaitSize(ctx, note.Size); err != nil {
+		s.postpone(caller, raw)
 		return nil, Behind, err
 	}
 	policy, err := s.ledger.Policy()
@@ -76,11 +78,7 @@ func (s *Cosigner) answer(ctx context.Context, caller string, raw []byte) (lines
 		return nil, NotSigning, err
 	}
 	if root != asked.Root {
-		// What this node has at that size goes with the refusal, signed, if it may
-		// still be signed: both ends keep both.
-		_, err := s.sign(asked.Size, root)
-		s.differs(caller, asked)
-		return nil, HeadDiffers, err
+		return nil, HeadDiffers, s.contradict(caller, asked, root)
 	}
 	if final, _, err := s.final(); err != nil || final != nil && asked.Size < final.Size {
 		return nil, HeadOld, err
@@ -93,4 +91,12 @@ func (s *Cosigner) answer(ctx context.Context, caller string, raw []byte) (lines
 		return nil, NotSigning, err
 	}
 	return lines, "", nil
+}
+
+// contradict sets this node's root against a leader's head of the same size. It is signed if it
+// may still be, and goes to the leader as the own note: both ends keep both.
+func (s *Cosigner) contradict(leader string, asked *checkpoint.Note, root merkle.Hash) error {
+	_, err := s.sign(asked.Size, root)
+	s.differs(leader, asked)
+	return err
 }

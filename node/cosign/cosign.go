@@ -180,6 +180,7 @@ type Cosigner struct {
 	clocks   clocks
 	recall   recall
 	notes    notes
+	ahead    ahead
 	status   received
 	outside  []*witnessClient
 	demand   demand

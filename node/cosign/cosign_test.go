@@ -312,6 +312,38 @@ func TestANodeThatDiffersIsNoticedAndTheOthersGoOn(t *testing.T) {
 	})
 }
 
+// A leader with an entry of its own asks a quiet ledger only for sizes that nobody else has yet.
+func TestALeaderWithOneEntryMoreIsNoticed(t *testing.T) {
+	for name, forked := range map[string]uint64{"a slow follower is no fork": 0, "a fork": 1} {
+		t.Run(name, func(t *testing.T) {
+			racetest.Bubble(t, func(t *testing.T) {
+				w := newWorld(t, 3, 2)
+				leader := w.nodes[0]
+				leader.forked = forked
+				w.run(w.nodes...)
+				defer w.close()
+				w.grow(leader)
+				for range 3 {
+					pass(2 * headsPeriod)
+					w.commit()
+					leader.apply()
+					pass(roundTimeout) // the question for the last size is over
+					for _, n := range w.nodes[1:] {
+						n.applyUpTo(uint64(len(w.log)) - 1)
+					}
+				}
+				pass(2 * headsPeriod)
+				for _, n := range w.nodes {
+					if kept := len(n.files()) > 0; kept != (forked > 0) {
+						t.Errorf("%s keeps evidence: %t", n.id, kept)
+					}
+					checkSigned(t, n)
+				}
+			})
+		})
+	}
+}
+
 func TestTwoProposalsConvictTheLeader(t *testing.T) {
 	racetest.Bubble(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)

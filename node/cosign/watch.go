@@ -58,6 +58,7 @@ func (s *Cosigner) watch() {
 		_ = s.MayLead()
 		if size, _ := s.ledger.Head(); s.ledger.Live() == nil {
 			_ = s.mayRecall(size)
+			s.judgePostponed(size)
 		}
 	}
 }

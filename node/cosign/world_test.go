@@ -141,6 +141,10 @@ func (n *testNode) apply() {
 	n.world.mu.Lock()
 	size := uint64(len(n.world.log))
 	n.world.mu.Unlock()
+	n.applyUpTo(size)
+}
+
+func (n *testNode) applyUpTo(size uint64) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.size = size
