@@ -88,12 +88,41 @@ func TestAlerts(t *testing.T) {
 	// With the third node down neither history becomes final, so the node keeps running.
 	n.fork(node)
 	n.must(errors.Join(n.Nodes()[2].Stop(n.ctx), node.Restart(n.ctx)))
-	_, err := n.clientAt(n.Nodes()[1], false).Append(n.ctx, n.stone())
-	n.must(err)
+	n.writeUntilEvidence(node)
 	expect("CustodyEvidence", "CustodyAlarm")
 
 	if len(untested) > 0 {
 		t.Errorf("no fault fires %v", untested)
+	}
+}
+
+// writeUntilEvidence has a forked node find out, whether it leads or not. Only the leader
+// answers a write: the other node passes on no receipt that its own ledger contradicts.
+func (n *network) writeUntilEvidence(forked *localnet.Node) {
+	n.t.Helper()
+	n.await("the forked node keeps no evidence", func() bool {
+		ctx, cancel := context.WithTimeout(n.ctx, time.Second)
+		defer cancel()
+		leader, err := n.leader().Client()
+		n.must(err)
+		_, _ = leader.Append(ctx, n.stone()) // the leader may have changed
+		files, _ := filepath.Glob(filepath.Join(forked.DataDir(), "evidence", "*.json"))
+		return len(files) > 0
+	})
+}
+
+func TestForkIsNoticedWhoeverLeads(t *testing.T) {
+	for name, leads := range map[string]bool{"the forked node": true, "the other": false} {
+		t.Run(name, func(t *testing.T) {
+			n := start(t, nil)
+			forked := n.Nodes()[0]
+			n.fork(forked)
+			n.must(errors.Join(n.Nodes()[2].Stop(n.ctx), forked.Restart(n.ctx)))
+			for leader := n.leader(); (leader == forked) != leads; leader = n.leader() {
+				n.must(errors.Join(leader.Stop(n.ctx), leader.Restart(n.ctx)))
+			}
+			n.writeUntilEvidence(forked)
+		})
 	}
 }
 
