@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
@@ -104,6 +106,42 @@ func TestRejoinWithKeptLedger(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The new log begins right after the kept ledger's own pointer. A leader that did not hear the
+// answer to its first entries sends them again, also to the node's next life.
+func TestKeptLedgerTakesItsFirstEntriesAgain(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
+		c := newCluster(t, 3, func(c *Config) { c.PointerEntries = 64 })
+		defer c.close()
+		c.propose("before", 70)
+		c.settle()
+		kept := c.others(c.leader())[0]
+		c.until("a pointer", func() bool { _, ok := kept.ledger.Pointer(); return ok })
+		c.stop(kept)
+		kept.id, kept.disk = testServer(kept.id.Node, 9), newMemDisk()
+		c.start(kept, ModeRejoin)
+		c.rejoin(kept)
+		c.crash(kept)
+		c.start(kept, ModeRun)
+
+		pointer, _ := kept.ledger.Pointer()
+		if first, err := kept.node.log.FirstIndex(); err != nil || first != pointer.Index+1 {
+			t.Fatalf("the log begins at %d, the pointer names %d: %v", first, pointer.Index, err)
+		}
+		leader := c.leader()
+		again := &raft.AppendEntriesRequest{
+			RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(leader.id.String()), Addr: []byte(leader.id.String())},
+			Term:      leader.node.raft.CurrentTerm(), PrevLogEntry: pointer.Index, PrevLogTerm: pointer.Term, Entries: []*raft.Log{{}},
+		}
+		if err := leader.node.log.read(pointer.Index+1, again.Entries[0]); err != nil {
+			t.Fatal(err)
+		}
+		var answer raft.AppendEntriesResponse
+		if err := leader.trans.AppendEntries(raft.ServerID(kept.id.String()), kept.trans.LocalAddr(), again, &answer); err != nil || !answer.Success {
+			t.Errorf("the entry after the pointer is refused: %+v, %v", answer, err)
+		}
+	})
 }
 
 func TestRejoinRefusals(t *testing.T) {

@@ -43,7 +43,7 @@ type raftLog struct {
 	recent  []*raft.Log     // the newest entries, in order and without a gap
 	pending int             // how many at the end of recent are not on disk yet
 	durable uint64          // index of the last entry that was written
-	base    ledger.Position // of the pointer that was last taken over
+	base    ledger.Position // of the pointer at the start, or of one taken over since
 	err     error           // the first failure
 }
 
@@ -258,7 +258,8 @@ func (l *raftLog) DeleteRange(first, last uint64) error {
 	return l.write("truncate the raft log", func() error { return l.disk.DeleteRange(first, last) })
 }
 
-// follow says that the log goes on after a pointer that was taken over.
+// follow names a pointer whose entry the log may lack: one that was taken over, or the own one
+// of a ledger that was kept in a rejoin.
 func (l *raftLog) follow(base ledger.Position) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

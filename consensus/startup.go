@@ -83,13 +83,11 @@ func (s startup) prepare(pointers *pointerStore, trans raft.Transport) error {
 		if err := dropStaleLog(s.log, current); err != nil {
 			return err
 		}
+		s.log.follow(current.Position())
 	}
 	base, err := s.stable.GetUint64(keyBase)
 	if err != nil && !raftlog.IsNotFound(err) {
 		return fmt.Errorf("consensus: read the base of the raft log: %w", err)
-	}
-	if base > 0 && base == current.Index {
-		s.log.follow(current.Position())
 	}
 	return s.checkState(mark, current, base)
 }
