@@ -52,8 +52,8 @@ type fsm struct {
 	limits   pointerLimits
 	note     func() []byte
 	log      *raftLog
-	durable  func(index uint64) error // waits for an entry to be on this node's disk
-	remember func(base uint64) error  // writes beside the raft log what it is about to be emptied for
+	durable  func(index uint64) error         // waits for an entry to be on this node's disk
+	remember func(base ledger.Position) error // writes beside the raft log what it is about to be emptied for
 
 	pointerDue chan struct{} // capacity 1: enough has been applied for a new pointer
 	catchUpDue chan struct{} // capacity 1: there is a target
@@ -303,7 +303,7 @@ func (f *fsm) setTarget(b []byte) error {
 	if err != nil {
 		return err
 	}
-	if err := f.remember(target.Index); err != nil {
+	if err := f.remember(target.Position()); err != nil {
 		return err
 	}
 	f.log.follow(target.Position())

@@ -108,40 +108,59 @@ func TestRejoinWithKeptLedger(t *testing.T) {
 	}
 }
 
-// The new log begins right after the kept ledger's own pointer. A leader that did not hear the
-// answer to its first entries sends them again, also to the node's next life.
-func TestKeptLedgerTakesItsFirstEntriesAgain(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
-		c := newCluster(t, 3, func(c *Config) { c.PointerEntries = 64 })
-		defer c.close()
-		c.propose("before", 70)
-		c.settle()
-		kept := c.others(c.leader())[0]
-		c.until("a pointer", func() bool { _, ok := kept.ledger.Pointer(); return ok })
-		c.stop(kept)
-		kept.id, kept.disk = testServer(kept.id.Node, 9), newMemDisk()
-		c.start(kept, ModeRejoin)
-		c.rejoin(kept)
-		c.crash(kept)
-		c.start(kept, ModeRun)
+// A new log begins right after a pointer. A leader that did not hear the answer to its first
+// entries sends them again, also to the node's next life, which may have a newer pointer.
+func TestNewLogTakesItsFirstEntriesAgain(t *testing.T) {
+	for _, row := range []struct {
+		name        string
+		away, after int // commands
+	}{
+		{"own pointer", 0, 0},
+		{"own pointer and a newer one", 0, 70},
+		{"the leader's pointer", 500, 0},
+		{"the leader's pointer and a newer one", 500, 70},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			racetest.Bubble(t, func(t *testing.T) {
+				c := newCluster(t, 3, func(c *Config) { c.PointerEntries, c.TrailingLogs = 64, 200 })
+				defer c.close()
+				c.propose("before", 70)
+				c.settle()
+				kept := c.others(c.leader())[0]
+				c.until("a pointer", func() bool { _, ok := kept.ledger.Pointer(); return ok })
+				c.stop(kept)
+				c.propose("while it is away", row.away)
+				kept.id, kept.disk = testServer(kept.id.Node, 9), newMemDisk()
+				c.start(kept, ModeRejoin)
+				c.rejoin(kept)
+				c.propose("after", 1+row.after)
+				c.settle()
+				c.crash(kept)
+				c.start(kept, ModeRun)
+				first, err := kept.node.log.FirstIndex()
+				if pointer, _ := kept.ledger.Pointer(); err != nil || row.after > 0 && pointer.Index < first {
+					t.Fatalf("the log begins at %d, the pointer names %d: %v", first, pointer.Index, err)
+				}
+				if answer, err := sendAgain(c.leader(), kept, first); err != nil || !answer.Success {
+					t.Errorf("entry %d is refused: %v", first, err)
+				}
+			})
+		})
+	}
+}
 
-		pointer, _ := kept.ledger.Pointer()
-		if first, err := kept.node.log.FirstIndex(); err != nil || first != pointer.Index+1 {
-			t.Fatalf("the log begins at %d, the pointer names %d: %v", first, pointer.Index, err)
-		}
-		leader := c.leader()
-		again := &raft.AppendEntriesRequest{
-			RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(leader.id.String()), Addr: []byte(leader.id.String())},
-			Term:      leader.node.raft.CurrentTerm(), PrevLogEntry: pointer.Index, PrevLogTerm: pointer.Term, Entries: []*raft.Log{{}},
-		}
-		if err := leader.node.log.read(pointer.Index+1, again.Entries[0]); err != nil {
-			t.Fatal(err)
-		}
-		var answer raft.AppendEntriesResponse
-		if err := leader.trans.AppendEntries(raft.ServerID(kept.id.String()), kept.trans.LocalAddr(), again, &answer); err != nil || !answer.Success {
-			t.Errorf("the entry after the pointer is refused: %+v, %v", answer, err)
-		}
-	})
+// sendAgain sends one entry of a leader's log as its raft would.
+func sendAgain(leader, to *member, index uint64) (answer raft.AppendEntriesResponse, err error) {
+	var before, entry raft.Log
+	if err := errors.Join(leader.node.log.read(index-1, &before), leader.node.log.read(index, &entry)); err != nil {
+		return answer, err
+	}
+	id := []byte(leader.id.String())
+	err = leader.trans.AppendEntries(raft.ServerID(to.id.String()), to.trans.LocalAddr(), &raft.AppendEntriesRequest{
+		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: id, Addr: id},
+		Term:      leader.node.raft.CurrentTerm(), PrevLogEntry: before.Index, PrevLogTerm: before.Term, Entries: []*raft.Log{&entry},
+	}, &answer)
+	return answer, err
 }
 
 func TestRejoinRefusals(t *testing.T) {

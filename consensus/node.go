@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/custodyledger/custodyledger/consensus/raftlog"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // Node is one member of a raft cluster that replicates a ledger. Its methods
@@ -88,7 +89,9 @@ func (n *Node) start() (err error) {
 		progress: NewProgress(0), note: c.FinalNote, durable: n.log.WaitDurable,
 		limits:     pointerLimits{entries: c.PointerEntries, bytes: c.PointerBytes},
 		pointerDue: make(chan struct{}, 1), catchUpDue: make(chan struct{}, 1), membersDue: make(chan struct{}, 1),
-		remember: func(base uint64) error { return votes.SetUint64(keyBase, base) },
+		remember: func(base ledger.Position) error {
+			return errors.Join(votes.SetUint64(keyBase, base.Index), storeLogStart(votes, base))
+		},
 	}
 	n.pointers = &pointerStore{cluster: c.Cluster, ledger: c.Ledger, fsm: n.fsm, log: n.log, check: c.CheckPointer, fatal: n.fatal, view: &n.view}
 

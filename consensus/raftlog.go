@@ -43,7 +43,7 @@ type raftLog struct {
 	recent  []*raft.Log     // the newest entries, in order and without a gap
 	pending int             // how many at the end of recent are not on disk yet
 	durable uint64          // index of the last entry that was written
-	base    ledger.Position // of the pointer at the start, or of one taken over since
+	base    ledger.Position // of the pointer that the log began after
 	err     error           // the first failure
 }
 

@@ -83,13 +83,15 @@ func (s startup) prepare(pointers *pointerStore, trans raft.Transport) error {
 		if err := dropStaleLog(s.log, current); err != nil {
 			return err
 		}
-		s.log.follow(current.Position())
 	}
 	base, err := s.stable.GetUint64(keyBase)
 	if err != nil && !raftlog.IsNotFound(err) {
 		return fmt.Errorf("consensus: read the base of the raft log: %w", err)
 	}
-	return s.checkState(mark, current, base)
+	if err := s.checkState(mark, current, base); err != nil || !ok {
+		return err
+	}
+	return s.resumeLog(current.Position())
 }
 
 // firstStart founds or begins to rejoin. The mark is written last: until it
