@@ -1,7 +1,6 @@
 package consensus
 
 import (
-	"encoding/binary"
 	"fmt"
 
 	"github.com/hashicorp/raft"
@@ -10,13 +9,17 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// keyLogStart holds index u64 | term u64 of the pointer after which the raft log began. A leader
+// keyLogStart holds the position of the pointer after which the raft log began. A leader
 // that missed the answer to the first entries names that entry again, and raft looks for its
 // term in the log alone. The ledger may have a newer pointer by then.
 var keyLogStart = []byte("custody/log-start/v1")
 
 func storeLogStart(stable raft.StableStore, p ledger.Position) error {
-	return stable.Set(keyLogStart, binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, p.Index), p.Term))
+	b, err := p.AppendBinary(nil)
+	if err != nil {
+		return err
+	}
+	return stable.Set(keyLogStart, b)
 }
 
 // resumeLog tells the log which pointer it begins after. Once its first entries are removed,
@@ -26,10 +29,7 @@ func (s startup) resumeLog(current ledger.Position) error {
 	if err != nil && !raftlog.IsNotFound(err) {
 		return fmt.Errorf("consensus: read the start of the raft log: %w", err)
 	}
-	var stored ledger.Position
-	if len(b) == 16 {
-		stored = ledger.Position{Cluster: s.Cluster, Index: binary.BigEndian.Uint64(b), Term: binary.BigEndian.Uint64(b[8:])}
-	}
+	stored, _ := ledger.ParsePosition(b) // zero in the folder of an older program
 	first, last, err := raftlog.Span(s.log)
 	switch {
 	case err != nil:
