@@ -1,7 +1,6 @@
 package cosign
 
 import (
-	"maps"
 	"sync"
 
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
@@ -29,9 +28,13 @@ func (a *ahead) add(leader string, note *checkpoint.Note) {
 func (a *ahead) take(size uint64) map[string]*checkpoint.Note {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	reached := maps.Clone(a.heads)
-	maps.DeleteFunc(reached, func(_ string, note *checkpoint.Note) bool { return note.Size > size })
-	maps.DeleteFunc(a.heads, func(_ string, note *checkpoint.Note) bool { return note.Size <= size })
+	reached := map[string]*checkpoint.Note{}
+	for leader, note := range a.heads {
+		if note.Size <= size {
+			reached[leader] = note
+			delete(a.heads, leader)
+		}
+	}
 	return reached
 }
 
