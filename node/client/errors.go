@@ -248,8 +248,12 @@ func (a answer) refused(node string) *Refused {
 
 // err is what the node, or the library, said in words.
 func (a answer) err() error {
-	if a.reason == "" {
+	switch a.reason {
+	case "":
 		return errors.New(a.message)
+	case ReasonOutcomeUnknown:
+		// The node's message is advice, which OutcomeUnknown gives once for all nodes.
+		return fmt.Errorf("%s: the node could not confirm the event", a.reason)
 	}
 	return fmt.Errorf("%s: %s", a.reason, a.message)
 }

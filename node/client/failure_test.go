@@ -236,6 +236,9 @@ func TestOutcomeUnknown(t *testing.T) {
 		if !errors.As(err, &unknown) || !errors.Is(err, client.ErrOutcomeUnknown) || unknown.Event != event.ID() {
 			return fmt.Errorf("got %v", err)
 		}
+		if strings.Count(err.Error(), "send the same event again") != 1 {
+			t.Errorf("want the advice once: %v", err)
+		}
 		if receipt, _, err := w.Client(nil, server).Receipt(t.Context(), event.ID(), client.Linearizable); err != nil || receipt == nil {
 			return fmt.Errorf("its receipt: %v, %v", receipt, err)
 		}
