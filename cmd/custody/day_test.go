@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
 // desktop is a computer of its own on which a person types into a terminal.
@@ -33,7 +34,7 @@ type desktop struct {
 
 func newDesktop(t *testing.T, env ...string) *desktop {
 	d := &desktop{t: t, dir: t.TempDir()}
-	d.env = append(env, "CUSTODY_HOME="+d.dir, "PATH="+programs+":"+os.Getenv("PATH"))
+	d.env = append(env, "CUSTODY_HOME="+d.dir, "PATH="+programtest.Dir(t)+":"+os.Getenv("PATH"))
 	t.Cleanup(func() { d.types("custody lock") })
 	return d
 }
@@ -120,7 +121,7 @@ var fullID = regexp.MustCompile(`\b[0-9A-Z]{33}\b`)
 
 // newOffice runs three nodes, and gives the desk of the first association.
 func newOffice(t *testing.T) *desktop {
-	n, err := localnet.Run(t.Context(), localnet.Options{Dir: filepath.Join(t.TempDir(), "n"), Program: filepath.Join(programs, "custodyd"), ClosedReads: true})
+	n, err := localnet.Run(t.Context(), localnet.Options{Dir: filepath.Join(t.TempDir(), "n"), Program: programtest.Path(t, "custodyd"), ClosedReads: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -28,6 +28,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -54,7 +55,7 @@ func sure[T any](value T, err error) T {
 
 func pageLedger(t *testing.T, members int) *localnet.Net {
 	n := sure(localnet.Run(t.Context(), localnet.Options{
-		Dir: t.TempDir(), Program: filepath.Join(programs, "custodyd"), Members: localnet.MadeUp()[:members], ClosedReads: true,
+		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:members], ClosedReads: true,
 	}))
 	t.Cleanup(n.Close)
 	return n
@@ -81,7 +82,7 @@ func newPageDealer(t *testing.T, n *localnet.Net, at int, name string) *pageDeal
 }
 
 func (d *pageDealer) command(args ...string) *exec.Cmd {
-	cmd := exec.Command(filepath.Join(programs, "custody"), args...)
+	cmd := exec.Command(programtest.Path(d.t, "custody"), args...)
 	cmd.Dir, cmd.Env = d.home, d.env
 	return cmd
 }

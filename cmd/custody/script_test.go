@@ -24,29 +24,10 @@ import (
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
-// programs is the folder with custody and custodyd, built once.
-var programs string
-
-func TestMain(m *testing.M) { os.Exit(runTests(m)) }
-
-func runTests(m *testing.M) int {
-	dir, err := os.MkdirTemp("", "custody-programs-")
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 1
-	}
-	defer os.RemoveAll(dir)
-	build := exec.Command("go", "build", "-o", dir+string(filepath.Separator), "./cmd/custody", "./cmd/custodyd")
-	build.Dir = filepath.Join("..", "..")
-	if output, err := build.CombinedOutput(); err != nil {
-		fmt.Fprintf(os.Stderr, "go build: %v\n%s", err, output)
-		return 1
-	}
-	programs = dir
-	return m.Run()
-}
+func TestMain(m *testing.M) { os.Exit(programtest.Run(m)) }
 
 // The scripts run the programs as people do, against custodyd processes.
 // Their own commands:
@@ -77,12 +58,14 @@ func TestScripts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	programs := programtest.Dir(t)
 	testscript.Run(t, testscript.Params{
 		Dir:                 filepath.Join("testdata", "script"),
 		RequireExplicitExec: true,
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("PATH", programs+string(filepath.ListSeparator)+env.Getenv("PATH"))
 			env.Setenv("CUSTODY_PASSPHRASE_FILE", filepath.Join(env.WorkDir, "passphrase"))
+			env.Setenv("PROGRAMS", programs)
 			env.Setenv("STOCK", dir)
 			env.Setenv("POLICIES", filepath.Join(dir, "..", "..", "..", "deploy", "policies"))
 			env.Values[networkKey{}] = new(running)
@@ -151,7 +134,7 @@ const testPassphrase = "four stones in a row"
 func scriptNetwork(ts *testscript.TestScript, _ bool, args []string) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	n, err := localnet.Run(ctx, localnet.Options{Dir: ts.MkAbs("network"), Program: filepath.Join(programs, "custodyd"), ClosedReads: slices.Equal(args, []string{"closed"})})
+	n, err := localnet.Run(ctx, localnet.Options{Dir: ts.MkAbs("network"), Program: filepath.Join(ts.Getenv("PROGRAMS"), "custodyd"), ClosedReads: slices.Equal(args, []string{"closed"})})
 	ts.Check(err)
 	ts.Defer(n.Close)
 	ts.Value(networkKey{}).(*running).Net = n

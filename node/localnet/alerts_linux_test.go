@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
 // scrape gives a node's series as Prometheus would store them, histograms apart.
@@ -77,7 +78,7 @@ func TestAlerts(t *testing.T) {
 	expect("CustodyNodeGone")
 
 	node.Program = filepath.Join(t.TempDir(), "slow-disk")
-	slowly := "#!/bin/sh\nexec strace -D -f -o /dev/null -e trace=pread64 -e inject=pread64:delay_enter=50ms " + program(t, "custodyd") + ` "$@"`
+	slowly := "#!/bin/sh\nexec strace -D -f -o /dev/null -e trace=pread64 -e inject=pread64:delay_enter=50ms " + programtest.Path(t, "custodyd") + ` "$@"`
 	n.must(errors.Join(os.WriteFile(node.Program, []byte(slowly), 0o700), node.Start()))
 	n.awaitPage(node, "/readyz", "ok")
 	expect("CustodyLedgerNotChecked")
@@ -140,7 +141,7 @@ func TestDoctorAndWatch(t *testing.T) {
 	}
 	expect(true, "ok +clock", "disk speed", "disk space", "ok +ports", "ok +peers", "ok +certificate", "ok +policy")
 
-	watched := c.background(program(t, "custodyd"), "status", "--watch", "--interval", "100ms", "--genesis", c.GenesisPath())
+	watched := c.background(programtest.Path(t, "custodyd"), "status", "--watch", "--interval", "100ms", "--genesis", c.GenesisPath())
 	c.await("--watch shows no leader", func() bool { return strings.Contains(watched(), "leader") })
 	node.Kill()
 	c.await("--watch misses the end of a node", func() bool { return strings.Contains(watched(), "no answer") })

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -99,16 +100,22 @@ func (c *cluster) prepare() {
 // releasedCommit is the release that today's build must run beside.
 const releasedCommit = "652f64c"
 
-var buildReleased = sync.OnceValue(func() error {
-	archive := filepath.Join(builtIn, "released.tar")
+// releasedBuild is done once for all tests.
+var releasedBuild struct {
+	sync.Once
+	err error
+}
+
+func buildReleased(dir string) error {
+	archive := filepath.Join(dir, "released.tar")
 	if err := runIn(repository, "git", "archive", "--prefix", "released/", "--output", archive, releasedCommit); err != nil {
 		return err
 	}
-	if err := runIn(builtIn, "tar", "-xf", archive); err != nil {
+	if err := runIn(dir, "tar", "-xf", archive); err != nil {
 		return err
 	}
-	return runIn(filepath.Join(builtIn, "released"), "go", "build", "-trimpath", "-buildvcs=false", "./cmd/custodyd")
-})
+	return runIn(filepath.Join(dir, "released"), "go", "build", "-trimpath", "-buildvcs=false", "./cmd/custodyd")
+}
 
 // releasedProgram builds the released custodyd from the repository's history.
 func releasedProgram(t testing.TB) string {
@@ -117,11 +124,12 @@ func releasedProgram(t testing.TB) string {
 	if runIn(repository, "git", "cat-file", "-e", releasedCommit) != nil {
 		t.Skipf("mixed builds need git, and commit %s in the history", releasedCommit)
 	}
-	program(t, "custodyd") // makes builtIn
-	if err := buildReleased(); err != nil {
-		t.Fatal(err)
+	dir := programtest.Dir(t)
+	releasedBuild.Do(func() { releasedBuild.err = buildReleased(dir) })
+	if releasedBuild.err != nil {
+		t.Fatal(releasedBuild.err)
 	}
-	return filepath.Join(builtIn, "released", "custodyd")
+	return filepath.Join(dir, "released", "custodyd")
 }
 
 // keepLogs saves the logs of a run that failed, and shows how they end.

@@ -15,6 +15,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
 var (
@@ -33,7 +35,7 @@ func TestChaos(t *testing.T) {
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	chosen := chooseFaults(t, *chaosFaults)
-	program(t, "custodyd")
+	programtest.Dir(t)
 	s := &search{until: time.Now().Add(*chaosTime), injected: map[string]int{}}
 	for seed := cmp.Or(*chaosSeed, 1+rand.Uint64N(1e9)); len(s.seeds) == 0 || time.Now().Before(s.until) && ctx.Err() == nil; seed++ {
 		s.seeds = append(s.seeds, seed)

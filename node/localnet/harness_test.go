@@ -21,20 +21,10 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
-
-// programs is the folder with the programs of this tree, built once for all
-// tests of the package.
-var programs = sync.OnceValues(func() (string, error) {
-	dir, err := os.MkdirTemp("", "custody-programs-")
-	if err != nil {
-		return "", err
-	}
-	builtIn = dir
-	return dir, runIn(repository, "go", "build", "-o", dir+string(filepath.Separator), "./cmd/custodyd", "./cmd/custody")
-})
 
 var repository = filepath.Join("..", "..")
 
@@ -48,9 +38,6 @@ func runIn(dir string, line ...string) error {
 	return nil
 }
 
-// builtIn is what programs made, for TestMain to remove.
-var builtIn string
-
 func TestMain(m *testing.M) {
 	if parent := os.Getenv(parentVariable); parent != "" {
 		os.Exit(playParent(parent))
@@ -61,26 +48,9 @@ func TestMain(m *testing.M) {
 		log.Fatal(err)
 	}
 	os.Setenv("CUSTODY_HOME", home)
-	status := m.Run()
+	status := programtest.Run(m)
 	os.RemoveAll(home)
-	if builtIn != "" {
-		os.RemoveAll(builtIn)
-	}
 	os.Exit(status)
-}
-
-// program gives the path of a program of this tree.
-func program(t testing.TB, name string) string {
-	t.Helper()
-	dir, err := programs()
-	if err != nil {
-		t.Fatal(err)
-	}
-	// Reading the sources makes the result of a test depend on them.
-	if _, err := os.ReadDir(filepath.Join(repository, "cmd", name)); err != nil {
-		t.Fatal(err)
-	}
-	return filepath.Join(dir, name)
 }
 
 // network is three nodes in processes of their own, and five dealers.
@@ -114,7 +84,7 @@ func start(t testing.TB, prepare func(*localnet.Net)) *network {
 func launch(t testing.TB, found func(ctx context.Context, program string) (*localnet.Net, error), prepare func(*localnet.Net)) *network {
 	t.Helper()
 	skipUnlessWholeNodes(t)
-	custodyd := program(t, "custodyd")
+	custodyd := programtest.Path(t, "custodyd")
 	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	t.Cleanup(cancel)
 	net, err := found(ctx, custodyd)
@@ -365,7 +335,7 @@ func (n *network) audit(size uint64) {
 	for _, node := range n.Nodes() {
 		arguments = append(arguments, "--node", node.Member.Node+"="+node.ClientAddress)
 	}
-	output, err := exec.CommandContext(n.ctx, program(n.t, "custody"), append(arguments, "-o", "json")...).Output()
+	output, err := exec.CommandContext(n.ctx, programtest.Path(n.t, "custody"), append(arguments, "-o", "json")...).Output()
 	var verdict struct {
 		OK   bool   `json:"ok"`
 		Size uint64 `json:"size"`

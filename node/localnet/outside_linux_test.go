@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
 )
 
@@ -28,7 +29,7 @@ func TestAgainstTheDemo(t *testing.T) {
 	needOperations(t)
 	dir := t.TempDir()
 	in := func(t *testing.T) demo { return demo{&network{t: t, ctx: t.Context()}, dir} }
-	printed := in(t).background(program(t, "custodyd"), "demo", "--dir", dir)
+	printed := in(t).background(programtest.Path(t, "custodyd"), "demo", "--dir", dir)
 	in(t).await("the demo does not get to its end", func() bool { return strings.Contains(printed(), "Ctrl-C") })
 	t.Run("dashboard", func(t *testing.T) { in(t).dashboard() })
 	for _, language := range []string{"Go", "TypeScript", "Python"} {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/racetest"
+	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
 // Nodes do not outlive a program that was killed.
@@ -20,7 +21,7 @@ func TestNodesEndWithTheirParent(t *testing.T) {
 		t.Skip("runs whole nodes; left out with -short and with the race detector")
 	}
 	parent := exec.Command(os.Args[0])
-	parent.Env = append(os.Environ(), parentVariable+"="+dataFolder(t), parentVariable+"_PROGRAM="+program(t, "custodyd"))
+	parent.Env = append(os.Environ(), parentVariable+"="+dataFolder(t), parentVariable+"_PROGRAM="+programtest.Path(t, "custodyd"))
 	output, err := parent.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)

@@ -22,6 +22,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
 // What a released version wrote opens for ever, and says the same as then.
@@ -66,7 +67,7 @@ func (r *released) read(name string) string {
 func (r *released) exits(input string, arguments ...string) (code int, output, errors string) {
 	r.t.Helper()
 	var stdout, stderr strings.Builder
-	command := exec.Command(program(r.t, "custody"), arguments...)
+	command := exec.Command(programtest.Path(r.t, "custody"), arguments...)
 	command.Dir, command.Stdin, command.Stdout, command.Stderr = r.dir, strings.NewReader(input), &stdout, &stderr
 	command.Env = append(os.Environ(), "CUSTODY_GENESIS=genesis.json", "CUSTODY_PASSPHRASE_FILE=passphrase", "CUSTODY_NODE="+r.node)
 	// Each run goes on from the same ledger in its own way. A home that remembered another run would see a fork.

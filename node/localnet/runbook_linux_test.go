@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -63,7 +64,7 @@ func shell(t testing.TB, script string, environment ...string) (string, error) {
 	defer cancel()
 	command := exec.CommandContext(ctx, "bash", "-ec", script)
 	command.Dir, command.WaitDelay = repository, time.Second
-	path := "PATH=" + filepath.Dir(program(t, "custody")) + ":" + os.Getenv("PATH")
+	path := "PATH=" + programtest.Dir(t) + ":" + os.Getenv("PATH")
 	command.Env = slices.Concat(os.Environ(), []string{path, "CUSTODY_HOME=" + t.TempDir()}, environment)
 	output, err := command.CombinedOutput()
 	return string(output), err

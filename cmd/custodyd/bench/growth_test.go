@@ -7,7 +7,6 @@ import (
 	"io"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,8 +15,11 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
 )
+
+func TestMain(m *testing.M) { os.Exit(programtest.Run(m)) }
 
 // TestGrowthOfASmallLedger goes the whole way with a few entries: what is asserted
 // is what was recorded, never how fast.
@@ -26,13 +28,9 @@ func TestGrowthOfASmallLedger(t *testing.T) {
 		t.Skip("starts two ledgers of three nodes")
 	}
 	dir := t.TempDir()
-	build := exec.Command("go", "build", "-o", dir, "..")
-	if output, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("go build: %v\n%s", err, output)
-	}
 	told := 0
 	report, err := Grow(t.Context(), GrowthConfig{
-		Config: Config{Program: filepath.Join(dir, "custodyd"), Rounds: 1, Round: 50 * time.Millisecond},
+		Config: Config{Program: programtest.Path(t, "custodyd"), Rounds: 1, Round: 50 * time.Millisecond},
 		Dir:    dir, Points: []uint64{200, 2_000},
 		Measured: func(*Growth) error { told++; return nil },
 	})

@@ -14,34 +14,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
-// programs is a folder with the two programs side by side, as the demo wants
-// them, built once.
-var programs = sync.OnceValues(func() (string, error) {
-	dir, err := os.MkdirTemp("", "custody-programs-")
-	if err != nil {
-		return "", err
-	}
-	builtIn = dir
-	command := exec.Command("go", "build", "-o", dir+string(filepath.Separator), "./cmd/custodyd", "./cmd/custody")
-	command.Dir = filepath.Join("..", "..", "..")
-	if output, err := command.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("go build: %w\n%s", err, output)
-	}
-	return dir, nil
-})
-
-// builtIn is what programs made, for TestMain to remove.
-var builtIn string
-
-func TestMain(m *testing.M) {
-	status := m.Run()
-	if builtIn != "" {
-		os.RemoveAll(builtIn)
-	}
-	os.Exit(status)
-}
+func TestMain(m *testing.M) { os.Exit(programtest.Run(m)) }
 
 // custodyd gives the path of the program.
 func custodyd(t *testing.T) string {
@@ -49,32 +26,27 @@ func custodyd(t *testing.T) string {
 	if testing.Short() {
 		t.Skip("runs whole nodes; left out with -short")
 	}
-	dir, err := programs()
-	if err != nil {
-		t.Fatal(err)
-	}
-	// Reading the sources makes the result of a test depend on them.
-	for _, name := range []string{"custody", "custodyd"} {
-		if _, err := os.ReadDir(filepath.Join("..", "..", name)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	return filepath.Join(dir, "custodyd")
+	return programtest.Path(t, "custodyd")
 }
 
-var playOnce = sync.OnceValues(func() ([]byte, error) {
-	return exec.Command(filepath.Join(builtIn, "custodyd"), "demo", "--exit", "--dir", filepath.Join(builtIn, "demo")).CombinedOutput()
-})
+// sharedRun is played once for all tests.
+var sharedRun struct {
+	sync.Once
+	output []byte
+	err    error
+}
 
 // played gives the folder and output of one run with --exit, which tests share.
 func played(t *testing.T) (dir string, output []byte) {
 	t.Helper()
-	custodyd(t)
-	output, err := playOnce()
-	if err != nil {
-		t.Fatalf("%v\n%s", err, output)
+	program, dir := custodyd(t), filepath.Join(programtest.Dir(t), "demo")
+	sharedRun.Do(func() {
+		sharedRun.output, sharedRun.err = exec.Command(program, "demo", "--exit", "--dir", dir).CombinedOutput()
+	})
+	if sharedRun.err != nil {
+		t.Fatalf("%v\n%s", sharedRun.err, sharedRun.output)
 	}
-	return filepath.Join(builtIn, "demo"), output
+	return dir, sharedRun.output
 }
 
 var lastLine = regexp.MustCompile(`^events ([1-9][0-9]{4}), transfers ([1-9][0-9]{3}), nodes 3, root [0-9a-f]{64}, audit: ok$`)
