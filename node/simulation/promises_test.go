@@ -250,7 +250,8 @@ func TestTwoRejoinsAtOnce(t *testing.T) {
 // of a write whose outcome was unknown, and the answer stands.
 func TestUnknownOutcomeIsSettledInTenSeconds(t *testing.T) {
 	simulate(t, 1, 3, func(c *cluster) {
-		for _, away := range []time.Duration{0, 3 * time.Second, time.Minute} {
+		// A second is the worst: every node has just asked for votes in vain.
+		for _, away := range []time.Duration{0, time.Second, 3 * time.Second, time.Minute} {
 			for _, cut := range []func(leader *member){
 				func(m *member) { c.separate(lossy, m) },                      // the others go on without the write
 				func(m *member) { c.setLinks(c.others(m), c.members, lossy) }, // they store it, and nobody hears of that
