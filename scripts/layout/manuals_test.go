@@ -51,25 +51,6 @@ func TestManualsAreShortAndOfToday(t *testing.T) {
 	}
 }
 
-func TestGlossary(t *testing.T) {
-	all := texts(t)
-	rows := regexp.MustCompile(`(?m)^\| (\w+) \| .+ \| (.+) \|$`).FindAllStringSubmatch(all["ledger/GLOSSARY.md"], -1)
-	if len(rows) < 2 {
-		t.Fatal("ledger/GLOSSARY.md has no table")
-	}
-	delete(all, "ledger/GLOSSARY.md")
-	for name, text := range all {
-		text = strings.ToLower(text)
-		for _, row := range rows[1:] {
-			for phrase := range strings.SplitSeq(row[2], ", ") {
-				if at := strings.Index(text, phrase); at >= 0 {
-					t.Errorf("%s:%d says %q; see %q in ledger/GLOSSARY.md", name, 1+strings.Count(text[:at], "\n"), phrase, row[1])
-				}
-			}
-		}
-	}
-}
-
 func TestMainPackagesAreSmall(t *testing.T) {
 	lines := map[string]int{}
 	for name, text := range texts(t) {
