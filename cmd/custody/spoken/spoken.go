@@ -1,7 +1,7 @@
 // Package spoken makes four words of a hash, for two people who compare it by telephone.
 //
 // Each word stands for 11 bits. The words are the English list of BIP-39 by Marek Palatinus,
-// Pavol Rusnak, Aaron Voisine and Sean Bowe, from github.com/tyler-smith/go-bip39: 2,048
+// Pavol Rusnak, Aaron Voisine and Sean Bowe (MIT License): 2,048
 // short words that already differ in their first four letters.
 //
 // Four words are 44 bits, which is enough only where nobody can try inputs until the words
@@ -10,11 +10,10 @@ package spoken
 
 import (
 	"crypto/sha256"
+	_ "embed"
 	"encoding/binary"
 	"strings"
 	"unicode"
-
-	"github.com/tyler-smith/go-bip39/wordlists"
 
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -26,12 +25,17 @@ const (
 	distinct = 4
 )
 
+//go:embed english.txt
+var english string
+
+var wordList = strings.Fields(english)
+
 // Words gives the words of a hash, with spaces between.
 func Words(hash [sha256.Size]byte) string {
 	bits := binary.BigEndian.Uint64(hash[:])
 	said := make([]string, words)
 	for i := range said {
-		said[i] = wordlists.English[bits>>(64-wordBits)]
+		said[i] = wordList[bits>>(64-wordBits)]
 		bits <<= wordBits
 	}
 	return strings.Join(said, " ")

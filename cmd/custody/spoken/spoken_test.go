@@ -1,9 +1,10 @@
 package spoken
 
 import (
+	"crypto/sha256"
+	"fmt"
+	"strings"
 	"testing"
-
-	"github.com/tyler-smith/go-bip39/wordlists"
 )
 
 func TestWords(t *testing.T) {
@@ -25,7 +26,7 @@ func TestWords(t *testing.T) {
 // TestListIsDistinct holds the list to what Same relies on.
 func TestListIsDistinct(t *testing.T) {
 	seen := map[string]bool{}
-	for _, word := range wordlists.English {
+	for _, word := range wordList {
 		start := word[:min(len(word), distinct)]
 		if seen[start] {
 			t.Errorf("two words begin with %s", start)
@@ -47,5 +48,13 @@ func TestSame(t *testing.T) {
 		if Same(words, typed) != same {
 			t.Errorf("%q: expected %v", typed, same)
 		}
+	}
+}
+
+// Both sides of a telephone call must see the same words, whichever release they run.
+func TestListIsBIP39(t *testing.T) {
+	const want = "2f5eed53a4727b4bf8880d8f3f199efc90e58503646d9ff8eff3a2ed3b24dbda"
+	if got := fmt.Sprintf("%x", sha256.Sum256([]byte(strings.Join(wordList, "\n")+"\n"))); got != want {
+		t.Errorf("SHA-256 of the list = %s, want %s", got, want)
 	}
 }
