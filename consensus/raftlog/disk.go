@@ -15,6 +15,8 @@ import (
 	"github.com/hashicorp/raft-wal/metadb"
 	"github.com/hashicorp/raft-wal/segment"
 	"go.etcd.io/bbolt"
+
+	"github.com/custodyledger/custodyledger/ledger/durable"
 )
 
 const (
@@ -146,20 +148,12 @@ func beginWAL(path string) error {
 		err = os.Mkdir(path, 0o700)
 	}
 	if err == nil {
-		err = syncDir(filepath.Dir(path))
+		err = durable.SyncDir(filepath.Dir(path))
 	}
 	if err != nil {
 		return fmt.Errorf("consensus: begin the write-ahead log: %w", err)
 	}
 	return nil
-}
-
-func syncDir(path string) error {
-	dir, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
 }
 
 // IsNotFound knows the answer of raft's stable stores to a missing key; raft

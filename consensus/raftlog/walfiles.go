@@ -36,7 +36,7 @@ type walFiles struct {
 }
 
 func newWALFiles(dir string, ours bool) *walFiles {
-	return &walFiles{MetaStore: &boltList{}, VFS: fs.New(), dir: dir, ours: ours}
+	return &walFiles{MetaStore: &boltList{}, VFS: portableFS{fs.New()}, dir: dir, ours: ours}
 }
 
 // Load reads the list of files and checks them. What is damaged or missing is
@@ -60,6 +60,9 @@ type boltList struct{ metadb.BoltMetaDB }
 
 func (l *boltList) Load(dir string) (types.PersistentState, error) {
 	state, err := l.BoltMetaDB.Load(dir)
+	if isRefusedDirSync(err, dir) { // the last step of creating the list
+		state, err = l.BoltMetaDB.Load(dir)
+	}
 	if err != nil {
 		return state, err
 	}

@@ -11,6 +11,8 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
+
+	"github.com/custodyledger/custodyledger/ledger/durable"
 )
 
 // WriteNew writes a file that must not exist yet: the error then wraps
@@ -23,7 +25,7 @@ func WriteNew(path string, data []byte, mode fs.FileMode) error {
 // Write is WriteNew for a file that may exist and is then replaced: after a
 // crash it is either the old one or the new one.
 func Write(path string, data []byte, mode fs.FileMode) error {
-	return write(path, mode, exactly(data, mode), os.Rename)
+	return write(path, mode, exactly(data, mode), durable.Rename)
 }
 
 // StreamNew is WriteNew for what fill writes. The umask applies to mode.
@@ -33,7 +35,7 @@ func StreamNew(path string, mode fs.FileMode, fill func(io.Writer) error) error 
 
 // Stream is Write for what fill writes. The umask applies to mode.
 func Stream(path string, mode fs.FileMode, fill func(io.Writer) error) error {
-	return write(path, mode, buffered(fill), os.Rename)
+	return write(path, mode, buffered(fill), durable.Rename)
 }
 
 func exactly(data []byte, mode fs.FileMode) func(*os.File) error {
@@ -69,20 +71,14 @@ func write(path string, mode fs.FileMode, fill func(*os.File) error, publish fun
 // link renames without replacing. A USB stick has no links, so there it looks first.
 func link(from, to string) error {
 	if os.Link(from, to) == nil {
-		return os.Remove(from)
+		return durable.RemoveAll(from)
 	}
 	if _, err := os.Lstat(to); !errors.Is(err, fs.ErrNotExist) {
 		return cmp.Or(err, error(syscall.EEXIST))
 	}
-	return os.Rename(from, to)
+	return durable.Rename(from, to)
 }
 
 // SyncDir makes the names in a folder durable: files created, renamed or
-// removed in it before the call.
-func SyncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
-}
+// removed in it before the call. It does nothing on Windows.
+func SyncDir(dir string) error { return durable.SyncDir(dir) }

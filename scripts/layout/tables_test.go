@@ -10,6 +10,7 @@ var folders = []string{".ci", ".git", "cmd", "consensus", "deploy", "docs", "led
 var rows = []string{
 	"proto/custody/v1",
 	"ledger/strict",
+	"ledger/durable",
 	"ledger/sign",
 	"ledger/merkle",
 	"ledger/checkpoint",
@@ -79,7 +80,7 @@ var fences = []fence{
 	{library: "github.com/transparency-dev/merkle", testsOnly: true},
 	{library: "filippo.io/torchwood", testsOnly: true},
 	{library: "github.com/anishathalye/porcupine", testsOnly: true},
-	{library: "github.com/rogpeppe/go-internal", testsOnly: true},
+	{library: "github.com/rogpeppe/go-internal/testscript", testsOnly: true},
 	{library: "go.uber.org/goleak", testsOnly: true},
 	{library: "github.com/santhosh-tekuri/jsonschema/v6", testsOnly: true},
 	{library: "github.com/piprate/json-gold", testsOnly: true},

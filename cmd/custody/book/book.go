@@ -90,7 +90,9 @@ func (b *Book) Absent() bool { return b.absent != nil }
 // connect keeps SQLite's rollback journal: between commands the book is one file, and what
 // is deleted stays in no log.
 func connect(path string) (*Book, error) {
-	const options = "?mode=rw&_txlock=immediate&_pragma=busy_timeout(60000)&_pragma=synchronous(extra)&_pragma=secure_delete(on)&_pragma=cache_size(-12000)"
+	const options = "?mode=rw&_txlock=immediate&_pragma=busy_timeout(60000)&_pragma=synchronous(extra)" +
+		"&_pragma=fullfsync(on)" + // without it, macOS leaves a commit in the drive's cache
+		"&_pragma=secure_delete(on)&_pragma=cache_size(-12000)"
 	db, err := sql.Open("sqlite", "file:"+url.PathEscape(path)+options)
 	if err != nil {
 		return nil, err

@@ -21,9 +21,11 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"path/filepath"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/durable"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
 )
@@ -258,11 +260,7 @@ func (f *folder) write(name string, b []byte) error {
 // sync makes the names of everything that was written last.
 func (f *folder) sync() error {
 	for name := range f.touched {
-		dir, err := f.root.Open(name)
-		if err != nil {
-			return err
-		}
-		if err := errors.Join(dir.Sync(), dir.Close()); err != nil {
+		if err := durable.SyncDir(filepath.Join(f.root.Name(), name)); err != nil {
 			return err
 		}
 	}
