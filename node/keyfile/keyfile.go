@@ -146,6 +146,9 @@ func Read(path string) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
+	if len(b) <= FileBytesMax {
+		b = DecodeText(b)
+	}
 	file, err := decode(b)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
@@ -156,11 +159,10 @@ func Read(path string) (*File, error) {
 
 // Open decrypts the key. The error wraps ErrPassphrase or ErrNotKeyFile.
 func (f *File) Open(passphrase []byte) (Key, error) {
-	identity, err := age.NewScryptIdentity(string(passphrase))
+	identity, err := Identity(passphrase)
 	if err != nil {
 		return Key{}, fmt.Errorf("%s: %w: it is empty", f.path, ErrPassphrase)
 	}
-	identity.SetMaxWorkFactor(workFactorMax)
 	r, err := age.Decrypt(armor.NewReader(bytes.NewReader([]byte(f.encrypted))), identity)
 	if err != nil {
 		var wrong *age.NoIdentityMatchError
@@ -212,7 +214,7 @@ func Encode(key Key, passphrase []byte, options Options) ([]byte, error) {
 }
 
 func encrypt(plain, passphrase []byte, options Options) (string, error) {
-	recipient, err := age.NewScryptRecipient(string(passphrase))
+	recipient, err := Recipient(passphrase)
 	if err != nil {
 		return "", errors.New("the passphrase is empty; a key is never stored without one")
 	}

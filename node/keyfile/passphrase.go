@@ -95,6 +95,9 @@ func fromFile(flag string) (passphrase []byte, found bool, err error) {
 		return nil, false, fmt.Errorf("passphrase file: %w", err)
 	}
 	line, rest, _ := bytes.Cut(b, []byte("\n"))
+	if len(rest) > 0 && len(b) <= passphraseBytesMax && hasByteOrderMark(b) { // UTF-16 cannot be cut at a byte
+		line, rest, _ = bytes.Cut(DecodeText(b), []byte("\n"))
+	}
 	line = bytes.TrimSuffix(line, []byte("\r"))
 	if len(rest) > 0 || len(line) > passphraseBytesMax {
 		return nil, false, fmt.Errorf("passphrase file %s: expected one line of at most %d bytes", path, passphraseBytesMax)

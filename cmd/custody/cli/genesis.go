@@ -15,7 +15,7 @@ func (a *App) Genesis() (file []byte, genesis *ledger.Genesis, err error) {
 		}
 		return nil, nil, fmt.Errorf("no genesis file: say --genesis FILE or set %s; an association of the ledger gives it to you, and 'custody join' fetches it by itself", GenesisVariable)
 	}
-	file, err = keyfile.ReadLimited(a.GenesisPath, ledger.GenesisBytesMax)
+	file, err = keyfile.ReadText(a.GenesisPath, ledger.GenesisBytesMax)
 	if err != nil {
 		return nil, nil, fmt.Errorf("genesis: %w", err)
 	}

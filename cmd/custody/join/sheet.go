@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Sheet is what a business keeps on paper: all that 'custody recover' needs.
@@ -59,7 +60,7 @@ func (s Sheet) Whereabouts() string {
 // readSheet takes what it finds in a sheet that was saved or typed, in those of earlier versions,
 // and in what 'custody party request' prints.
 func readSheet(text string) Sheet {
-	text = strings.NewReplacer("\x00", "", "\r", "\n", "\ufeff", "").Replace(text)
+	text = string(keyfile.DecodeText([]byte(text)))
 	find := func(pattern string) string {
 		if m := regexp.MustCompile(`(?im)` + pattern).FindStringSubmatch(text); m != nil {
 			return words.OneLine(m[1])

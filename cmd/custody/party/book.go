@@ -9,7 +9,6 @@ import (
 	"os"
 	"strings"
 
-	"filippo.io/age"
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/book"
@@ -70,7 +69,7 @@ func backUpBook(a *cli.App, b *book.Book, path string) (*bookResult, error) {
 	if err != nil {
 		return nil, err
 	}
-	recipient, err := age.NewScryptRecipient(string(passphrase))
+	recipient, err := keyfile.Recipient(passphrase)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +86,7 @@ func restoreBook(a *cli.App, b *book.Book, path string) (*bookResult, error) {
 	if err != nil {
 		return nil, err
 	}
-	identity, err := age.NewScryptIdentity(string(passphrase))
+	identity, err := keyfile.Identity(passphrase)
 	if err != nil {
 		return nil, err
 	}

@@ -57,5 +57,5 @@ func readPaper(a *cli.App) (sign.PrivateKey, error) {
 	if err != nil {
 		return sign.PrivateKey{}, err
 	}
-	return keypaper.Decode(string(text))
+	return keypaper.Decode(string(keyfile.DecodeText(text)))
 }

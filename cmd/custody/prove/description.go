@@ -14,7 +14,7 @@ import (
 // KeepDescription puts a disclosed description into a partner's book. It needs no proof: the
 // item's id is made from the very event that commits to the description.
 func KeepDescription(b *book.Book, item ledger.ItemID, path string) error {
-	content, err := keyfile.ReadLimited(path, 1<<20)
+	content, err := keyfile.ReadText(path, 1<<20)
 	if err != nil {
 		return err
 	}

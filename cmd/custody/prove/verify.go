@@ -46,6 +46,9 @@ the members that this computer knows.`,
 			if err != nil {
 				return err
 			}
+			if !bytes.HasPrefix(file, []byte("custody-bundle/")) { // all other proofs are text
+				file = keyfile.DecodeText(file)
+			}
 			var r cli.Result
 			switch {
 			case bytes.HasPrefix(file, []byte("custody-bundle/")):

@@ -1,0 +1,47 @@
+package keyfile
+
+import (
+	"bytes"
+
+	"golang.org/x/text/encoding/unicode"
+)
+
+// ReadText is like ReadLimited for a text file that an editor, a mail program or a shell
+// may have saved again. It returns the content as DecodeText does.
+func ReadText(path string, bytesMax int64) ([]byte, error) {
+	b, err := ReadLimited(path, bytesMax)
+	if err != nil {
+		return nil, err
+	}
+	return DecodeText(b), nil
+}
+
+// DecodeText converts UTF-16 to UTF-8, drops a byte order mark, and turns all line ends into LF.
+// It leaves other bytes alone, so text that the programs wrote comes back byte for byte.
+func DecodeText(b []byte) []byte {
+	if order, ok := utf16Order(b); ok {
+		// The decoder replaces invalid input and does not fail.
+		b, _ = unicode.UTF16(order, unicode.IgnoreBOM).NewDecoder().Bytes(b[:len(b)&^1])
+	}
+	b = bytes.TrimLeft(b, "\ufeff")
+	if bytes.IndexByte(b, '\r') < 0 {
+		return b
+	}
+	for _, end := range []string{"\r\r\n", "\r\n", "\r"} {
+		b = bytes.ReplaceAll(b, []byte(end), []byte("\n"))
+	}
+	return b
+}
+
+// utf16Order detects UTF-16 by its byte order mark, or by two leading Latin characters.
+func utf16Order(b []byte) (order unicode.Endianness, ok bool) {
+	zeroAt := func(i int) bool { return len(b) >= 4 && b[i] == 0 && b[i+2] == 0 && b[1-i] != 0 }
+	if bytes.HasPrefix(b, []byte("\xff\xfe")) || zeroAt(1) {
+		return unicode.LittleEndian, true
+	}
+	return unicode.BigEndian, bytes.HasPrefix(b, []byte("\xfe\xff")) || zeroAt(0)
+}
+
+func hasByteOrderMark(b []byte) bool {
+	return bytes.HasPrefix(b, []byte("\ufeff")) || bytes.HasPrefix(b, []byte("\xff\xfe")) || bytes.HasPrefix(b, []byte("\xfe\xff"))
+}
