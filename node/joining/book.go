@@ -41,6 +41,8 @@ type invitation struct {
 	Invited  uint64 `json:"invited_ms"`
 	Expires  uint64 `json:"expires_ms"`
 
+	Role custodyv1.Role `json:"role,omitempty"`
+
 	State        custodyv1.InvitationState `json:"state"`
 	Commitment   []byte                    `json:"commitment,omitempty"`
 	NodeRandom   []byte                    `json:"node_random,omitempty"`

@@ -44,7 +44,7 @@ func (s *Service) Invite(_ context.Context, r *custodyv1.InviteRequest) (*custod
 			number, next = next, next+1
 			known[string(n.CodeHash)] = number
 			fresh = append(fresh, invitation{
-				Number: number, CodeHash: n.CodeHash, Name: n.Name, Country: n.Country,
+				Number: number, CodeHash: n.CodeHash, Name: n.Name, Country: n.Country, Role: n.Role,
 				Invited: now, Expires: response.ExpiresMs, State: custodyv1.InvitationState_INVITATION_STATE_OPEN,
 			})
 		}
@@ -69,6 +69,9 @@ func check(at string, n *custodyv1.NewInvitation) error {
 	}
 	if n.Country != "" && !ledger.IsCountry(n.Country) {
 		return refuse(codes.InvalidArgument, contract.ReasonInvalidArgument, at+".country", "a country is an ISO 3166-1 code of two letters such as BE")
+	}
+	if _, known := custodyv1.Role_name[int32(n.Role)]; !known {
+		return refuse(codes.InvalidArgument, contract.ReasonInvalidArgument, at+".role", "this node does not know the role")
 	}
 	return nil
 }
@@ -99,7 +102,7 @@ func (s *Service) ListInvitations(_ context.Context, r *custodyv1.ListInvitation
 			return nil, err
 		}
 		response.Invitations = append(response.Invitations, &custodyv1.Invitation{
-			Number: i.Number, State: i.State, Name: i.Name, Country: i.Country,
+			Number: i.Number, State: i.State, Name: i.Name, Country: i.Country, Role: i.Role,
 			InvitedMs: i.Invited, ExpiresMs: i.Expires, RequestedMs: i.Requested,
 			Request: request, DealerRandom: i.DealerRandom, NodeRandom: i.NodeRandom,
 		})

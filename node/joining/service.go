@@ -75,7 +75,7 @@ func (s *Service) GetInvitation(_ context.Context, r *custodyv1.GetInvitationReq
 		return nil, err
 	}
 	i := s.book.Invitations[at]
-	response := &custodyv1.GetInvitationResponse{State: i.State, NowMs: s.now(), ExpiresMs: i.Expires, Name: i.Name, Country: i.Country}
+	response := &custodyv1.GetInvitationResponse{State: i.State, NowMs: s.now(), ExpiresMs: i.Expires, Name: i.Name, Country: i.Country, Role: i.Role}
 	if r.Genesis {
 		response.Genesis = s.config.Genesis
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/agent"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/email"
 	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -121,7 +122,7 @@ func (a *App) Party(text string) (ledger.PartyID, error) {
 // ReadCards gives the cards in an argument, or in the file that it names.
 func ReadCards(argument string) []shop.Card {
 	if isFile(argument) {
-		content, _ := keyfile.ReadLimited(argument, 1<<20) // what cannot be read has none
+		content, _ := keyfile.ReadLimited(argument, email.BytesMax) // what cannot be read has none
 		argument = string(content)
 	}
 	return shop.Cards(argument)

@@ -94,9 +94,17 @@ func (a *App) shopIfAny() *shop.Shop {
 	return a.shop
 }
 
-// Names gives the address book, with the party's own name; nil if there is none, or with --ids.
+// Names returns the Contacts for display: none with --ids. Checks use Contacts.
 func (a *App) Names() map[ledger.PartyID]string {
-	if a.IDs || a.shopIfAny() == nil {
+	if a.IDs {
+		return nil
+	}
+	return a.Contacts()
+}
+
+// Contacts returns the address book, with the party's own name, or nil if there is none.
+func (a *App) Contacts() map[ledger.PartyID]string {
+	if a.shopIfAny() == nil {
 		return nil
 	}
 	names, _ := a.shop.Book.Contacts() // ids stand in

@@ -29,13 +29,11 @@ import (
 	"net"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/email"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
 )
-
-// TextBytesMax is the longest text in which a link is looked for: an e-mail that was saved.
-const TextBytesMax = 1 << 20
 
 const (
 	marker     = "custody-join"
@@ -99,9 +97,8 @@ func check(b []byte) []byte {
 // Read finds the first whole link in a text, such as an e-mail. The error wraps ErrNone or
 // ErrDamaged.
 func Read(text string) (*Invitation, error) {
-	// UTF-16 has zeros between the characters, and quoted-printable mail "=" at line ends.
-	text = strings.NewReplacer("\x00", "", "=\r\n", "", "=\n", "").Replace(text)
-	lower, first := strings.ToLower(text), ErrNone
+	lower := strings.ToLower(email.Text([]byte(text)))
+	first := ErrNone
 	for {
 		_, rest, found := strings.Cut(lower, marker)
 		if !found {

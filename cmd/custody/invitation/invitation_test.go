@@ -1,6 +1,7 @@
 package invitation
 
 import (
+	"encoding/base64"
 	"errors"
 	"reflect"
 	"strings"
@@ -42,7 +43,9 @@ func TestMail(t *testing.T) {
 	for name, text := range map[string]string{
 		"plain": link, "dot": link + ".", "brackets": "<" + link + ">", "quotes": `"` + link + `",`, "capitals": strings.ToUpper(link),
 		"lines": wrap("\r\n"), "quoted": wrap("\n> "), "spaces": wrap("  "), "quoted-printable": wrap("=\r\n"), "UTF-16": wide.String(),
-		"letter":  "Dear member,\n\ncustody join " + link + "\n\nKind regards\nGuild A",
+		"letter": "Dear member,\n\ncustody join " + link + "\n\nKind regards\nGuild A",
+		"br":     wrap("<br>\n"), "wbr": wrap("<wbr>"), "quoted HTML": wrap("<br>&gt;&nbsp;"),
+		"base64":  "Content-Transfer-Encoding: base64\n\n" + base64.StdEncoding.EncodeToString([]byte(link)),
 		"escaped": strings.Replace(link, ":", "%3A", 1),
 		"a word":  "custody-join is a link:\n" + link,
 		"twice":   link[:len(link)-9] + "\n\n" + link,

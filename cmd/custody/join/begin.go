@@ -61,8 +61,13 @@ func begin(ctx context.Context, a *cli.App, folder string, i *invitation.Invitat
 	if err != nil {
 		return nil, err
 	}
+	chosen := cmp.Or(f.role, found.Role)
+	f.role = cmp.Or(chosen, custodyv1.Role_ROLE_DEALER)
 	if f.role == custodyv1.Role_ROLE_AUDITOR && members.Council == nil {
 		return nil, errors.New("the role auditor needs rules version 2; ask the association to list you as a reader of its node instead")
+	}
+	if !invitation.Admits(found.Role, f.role) {
+		return nil, fmt.Errorf("this invitation is not for the role %s; leave out --role, or ask the association for one that is", words.Of(f.role))
 	}
 	association, err := inviting(members, i)
 	if err != nil {
@@ -91,7 +96,7 @@ func begin(ctx context.Context, a *cli.App, folder string, i *invitation.Invitat
 	}
 	for _, before := range known {
 		if before.DiscreetOf == p.DiscreetOf && before.request.LegalName.Value == name && before.invitation.Ledger == i.Ledger && before.invitation.Governance == i.Governance &&
-			before.request.NotAfter > uint64(a.Now().Add(requestRenewed).UnixMilli()) {
+			invitation.Admits(chosen, before.request.Admit.Role) && before.request.NotAfter > uint64(a.Now().Add(requestRenewed).UnixMilli()) {
 			return again(p, before)
 		}
 	}
@@ -111,7 +116,7 @@ func (p *pending) makeDiscreet(a *cli.App, folder string) error {
 	}
 	p.DiscreetOf = cmp.Or(a.Profile.DiscreetOf, a.Profile.Name)
 	own, _ := a.PartyOf(nil)
-	for party, name := range a.Names() {
+	for party, name := range a.Contacts() {
 		if party != own {
 			p.Cards = append(p.Cards, shop.Card{Party: party, Name: name}.String())
 		}

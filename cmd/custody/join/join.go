@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/email"
 	"github.com/custodyledger/custodyledger/cmd/custody/invitation"
 	"github.com/custodyledger/custodyledger/cmd/custody/profile"
 	"github.com/custodyledger/custodyledger/cmd/custody/shop"
@@ -37,7 +38,7 @@ type flags struct {
 
 // Command is 'custody join'.
 func Command(a *cli.App) *cobra.Command {
-	f := flags{role: custodyv1.Role_ROLE_DEALER}
+	var f flags
 	cmd := &cobra.Command{
 		Use:   "join [LINK or FILE]",
 		Short: "Join a ledger with the invitation that your association sent",
@@ -58,7 +59,7 @@ A second computer joins with the file that 'custody computer invite' wrote on th
 	cmd.Flags().BoolVar(&f.noWait, "no-wait", false, "do not wait until you are admitted")
 	cmd.Flags().StringVar(&f.code, "code", "", "for a second computer: the eight `words` that the first one showed; default: ask")
 	cli.WorkFactorFlag(cmd, &f.workFactor)
-	cli.Choice(cmd, &f.role, "role", "what you do in the trade")
+	cli.Choice(cmd, &f.role, "role", "what you do in the trade, by default as invited or else dealer")
 	return cmd
 }
 
@@ -125,7 +126,7 @@ func readInvitation(argument string) (*invitation.Invitation, error) {
 	if !errors.Is(err, invitation.ErrNone) {
 		return i, err
 	}
-	text, fileErr := keyfile.ReadLimited(argument, invitation.TextBytesMax)
+	text, fileErr := keyfile.ReadLimited(argument, email.BytesMax)
 	switch {
 	case errors.Is(fileErr, os.ErrNotExist):
 		return nil, fmt.Errorf("%.80q is neither an invitation, whose link begins with custody-join:, nor a file", argument)

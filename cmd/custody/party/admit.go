@@ -24,6 +24,7 @@ import (
 type admitFlags struct {
 	yes, shareName bool
 	words          string
+	role           custodyv1.Role
 }
 
 func admitCommand(a *cli.App) *cobra.Command {
@@ -53,6 +54,7 @@ Compare the eight words of its party id then: whoever could swap the file could 
 	cmd.Flags().BoolVar(&flags.yes, "yes", false, "of a request file: do not ask before signing")
 	cmd.Flags().StringVar(&flags.words, "words", "", "the four `words` as the dealer said them; without them you are asked")
 	cmd.Flags().BoolVar(&flags.shareName, "share-name", false, "let every association's node keep the legal name; otherwise only you know it")
+	cli.Choice(cmd, &flags.role, "role", "refuse a request for any other role than this")
 	a.RecordsOne(cmd)
 	return cmd
 }
@@ -114,7 +116,7 @@ func newAdmission(r *request.Request) *admission {
 }
 
 func admitFile(a *cli.App, cmd *cobra.Command, path string, flags admitFlags) error {
-	content, err := keyfile.ReadLimited(path, request.FileBytesMax)
+	content, err := keyfile.ReadText(path, request.FileBytesMax)
 	if err != nil {
 		return err
 	}
@@ -143,14 +145,20 @@ func admitFile(a *cli.App, cmd *cobra.Command, path string, flags admitFlags) er
 			return err
 		}
 	}
-	if err := countersign(a, cmd, s, r, shown, flags.shareName); err != nil {
+	if err := countersign(a, cmd, s, r, shown, flags); err != nil {
 		return err
 	}
 	return a.Print(shown)
 }
 
 // countersign signs and sends what was shown.
-func countersign(a *cli.App, cmd *cobra.Command, s *cli.Session, r *request.Request, shown *admission, shareName bool) error {
+func countersign(a *cli.App, cmd *cobra.Command, s *cli.Session, r *request.Request, shown *admission, flags admitFlags) error {
+	if err := checkExpectedRole(flags.role, r.Admit.Role); err != nil {
+		return err
+	}
+	if err := a.ConfirmRole(r.Admit.Role); err != nil {
+		return err
+	}
 	if err := r.Draft.Sign(s.Key.Private); err != nil {
 		return err
 	}
@@ -159,7 +167,7 @@ func countersign(a *cli.App, cmd *cobra.Command, s *cli.Session, r *request.Requ
 		return err
 	}
 	var openings []ledger.Opening
-	if shareName {
+	if flags.shareName {
 		openings = append(openings, r.LegalName)
 	}
 	shown.Written, err = a.Record(cmd.Context(), s.Client, event, fmt.Sprintf("Party %s is admitted.", r.Party), openings...)
@@ -202,7 +210,7 @@ func admitAsked(a *cli.App, cmd *cobra.Command, name string, flags admitFlags) e
 	if err := compared(a, r, flags); err != nil {
 		return err
 	}
-	if err := countersign(a, cmd, o.Session, r.request, shown, flags.shareName); err != nil {
+	if err := countersign(a, cmd, o.Session, r.request, shown, flags); err != nil {
 		return err
 	}
 	if err := o.kept.Settle(cmd.Context(), r.Number, custodyv1.InvitationState_INVITATION_STATE_ADMITTED); err != nil {

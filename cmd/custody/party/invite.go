@@ -29,6 +29,7 @@ type inviteFlags struct {
 	days                             int
 	introduce                        []string
 	telephone                        string
+	role                             custodyv1.Role
 	list                             members.Options
 }
 
@@ -41,10 +42,21 @@ func inviteCommand(a *cli.App) *cobra.Command {
 LINK'. It is for one dealer and one use. 'custody party requests' lists who used one.
 
 --csv takes a list of members with a header, such as name, country and e-mail. It is
-written again with a link in every line, for your mail program.`,
+written again with a link in every line, for your mail program.
+
+The dealer chooses its role unless --role fixes it. Only an invitation with
+--role auditor admits an auditor, who can read the trade of all members.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if flags.days < 1 || flags.days > 90 {
 				return fmt.Errorf("--days %d: expected 1 to 90", flags.days)
+			}
+			if flags.role == custodyv1.Role_ROLE_AUDITOR {
+				if err := a.NeedVersion2("the role auditor"); err != nil {
+					return err
+				}
+			}
+			if err := a.ConfirmRole(flags.role); err != nil {
+				return err
 			}
 			if flags.csv != "" {
 				return inviteList(cmd.Context(), a, flags)
@@ -64,6 +76,7 @@ written again with a link in every line, for your mail program.`,
 	f.StringVar(&flags.list.Encoding, "encoding", "", "with --csv: its `encoding`, such as windows-1252; default: Unicode")
 	f.StringVar(&flags.list.NameColumn, "name-column", "", "with --csv: `header` of the column with the legal names; default: found by itself")
 	f.StringVar(&flags.list.CountryColumn, "country-column", "", "with --csv: `header` of the column with the countries; default: found by itself")
+	cli.Choice(cmd, &flags.role, "role", "admit only in this role")
 	return cmd
 }
 
@@ -218,10 +231,13 @@ func (o *office) invite(ctx context.Context, a *cli.App, flags inviteFlags, to [
 		}
 		hash := client.InvitationCodeHash(i.Code[:])
 		made[at] = &invited{Name: m.Name, Link: words.Join(",", link, cards), association: o.association.Name}
-		kept[at] = &custodyv1.NewInvitation{CodeHash: hash[:], Name: m.Name, Country: m.Country}
+		kept[at] = &custodyv1.NewInvitation{CodeHash: hash[:], Name: m.Name, Country: m.Country, Role: flags.role}
 	}
 	response, err := o.kept.Invite(ctx, kept, time.Duration(flags.days)*24*time.Hour)
 	if err != nil {
+		return nil, err
+	}
+	if err := o.checkRoleStored(ctx, i.Code[:], flags.role); err != nil {
 		return nil, err
 	}
 	for at, number := range response.Numbers {

@@ -145,6 +145,9 @@ func (o *office) read(i *custodyv1.Invitation) *asked {
 	}
 	r.words = spoken.Words(client.JoinHash(i.Request, [client.JoinRandomBytes]byte(i.DealerRandom), [client.JoinRandomBytes]byte(i.NodeRandom)))
 	r.request, r.problem = checkRequest(o.Session, fmt.Sprintf("request %d", i.Number), i.Request)
+	if r.problem == nil {
+		r.problem = r.checkRole()
+	}
 	return r
 }
 

@@ -20,6 +20,7 @@ type requestLine struct {
 	LegalName string   `json:"legal_name,omitempty"`
 	Invited   string   `json:"invited_as,omitempty"`
 	Country   string   `json:"country,omitempty"`
+	Role      string   `json:"role,omitempty"`
 	Words     string   `json:"words,omitempty"`
 	Party     string   `json:"party,omitempty"`
 	Requested uint64   `json:"requested_ms,omitempty"`
@@ -39,7 +40,7 @@ func (l *requestList) Text(w io.Writer) {
 		return
 	}
 	for _, r := range l.Requests {
-		name := words.Join(", ", cmp.Or(r.LegalName, r.Invited), r.Country)
+		name := words.Join(", ", cmp.Or(r.LegalName, r.Invited), r.Country, r.Role)
 		fmt.Fprintf(w, "%4d  %-9s  %s\n", r.Number, r.State, name)
 		if r.Words != "" {
 			fmt.Fprintf(w, "      %s   asked on %s\n", r.Words, telling.Moment(r.Requested))
@@ -88,6 +89,9 @@ func requestsCommand(a *cli.App) *cobra.Command {
 
 func lineOf(all []*asked, r *asked) requestLine {
 	line := requestLine{Number: r.Number, State: words.Of(r.State), Invited: r.Name, Country: r.Country, Requested: r.RequestedMs, Expires: r.ExpiresMs}
+	if r.Role != custodyv1.Role_ROLE_UNSPECIFIED {
+		line.Role = words.Of(r.Role)
+	}
 	if r.RequestedMs == 0 {
 		return line
 	}
@@ -100,6 +104,10 @@ func lineOf(all []*asked, r *asked) requestLine {
 		return line
 	}
 	line.LegalName, line.Country, line.Party = r.request.LegalName.Value, r.request.Admit.Country, r.request.Party.String()
+	line.Role = words.Of(r.request.Admit.Role)
+	if r.problem != nil && r.State == custodyv1.InvitationState_INVITATION_STATE_REQUESTED {
+		line.Problem = r.problem.Error()
+	}
 	return line
 }
 

@@ -51,7 +51,7 @@ func (r *exportResult) Text(w io.Writer) {
 		fmt.Fprintf(w, "Folder %s holds %d entries already, all that is final there; nothing was written.\n", r.Folder, r.Size)
 		return
 	}
-	fmt.Fprintf(w, "Folder %s holds the %d final entries, %d of them new.\n  root   %s\n  files  %d written, %d bytes\nAny web server can serve it; 'custody audit' verifies it without a node.\n", r.Folder, r.Size, r.Size-r.Before, r.Root, r.Files, r.Bytes)
+	fmt.Fprintf(w, "Folder %s holds the %d final entries, %d of them new.\n  root   %s\n  files  %d written, %d bytes\n'custody audit' verifies it without a node. It shows the trade of all members: give it only to those who may see that.\n", r.Folder, r.Size, r.Size-r.Before, r.Root, r.Files, r.Bytes)
 }
 
 func runExport(ctx context.Context, a *cli.App, folder, data string) error {

@@ -142,7 +142,8 @@ type GetInvitationResponse struct {
 	// Whom the association invited, as far as it said.
 	Name          string `protobuf:"bytes,4,opt,name=name,proto3" json:"name,omitempty"`
 	Country       string `protobuf:"bytes,5,opt,name=country,proto3" json:"country,omitempty"`
-	Genesis       []byte `protobuf:"bytes,6,opt,name=genesis,proto3" json:"genesis,omitempty"` // the file, if asked for
+	Genesis       []byte `protobuf:"bytes,6,opt,name=genesis,proto3" json:"genesis,omitempty"`                 // the file, if asked for
+	Role          Role   `protobuf:"varint,7,opt,name=role,proto3,enum=custody.v1.Role" json:"role,omitempty"` // see NewInvitation
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -217,6 +218,13 @@ func (x *GetInvitationResponse) GetGenesis() []byte {
 		return x.Genesis
 	}
 	return nil
+}
+
+func (x *GetInvitationResponse) GetRole() Role {
+	if x != nil {
+		return x.Role
+	}
+	return Role_ROLE_UNSPECIFIED
 }
 
 type BindInvitationRequest struct {
@@ -464,10 +472,12 @@ func (x *InviteRequest) GetValidForMs() uint64 {
 }
 
 type NewInvitation struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	CodeHash      []byte                 `protobuf:"bytes,1,opt,name=code_hash,json=codeHash,proto3" json:"code_hash,omitempty"` // SHA-256 over tag and code: the node never has the code itself before it is used
-	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
-	Country       string                 `protobuf:"bytes,3,opt,name=country,proto3" json:"country,omitempty"`
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	CodeHash []byte                 `protobuf:"bytes,1,opt,name=code_hash,json=codeHash,proto3" json:"code_hash,omitempty"` // SHA-256 over tag and code: the node never has the code itself before it is used
+	Name     string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	Country  string                 `protobuf:"bytes,3,opt,name=country,proto3" json:"country,omitempty"`
+	// The only role that the association will admit. Unspecified: any but auditor.
+	Role          Role `protobuf:"varint,4,opt,name=role,proto3,enum=custody.v1.Role" json:"role,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -521,6 +531,13 @@ func (x *NewInvitation) GetCountry() string {
 		return x.Country
 	}
 	return ""
+}
+
+func (x *NewInvitation) GetRole() Role {
+	if x != nil {
+		return x.Role
+	}
+	return Role_ROLE_UNSPECIFIED
 }
 
 type InviteResponse struct {
@@ -684,6 +701,7 @@ type Invitation struct {
 	Request       []byte `protobuf:"bytes,8,opt,name=request,proto3" json:"request,omitempty"`
 	DealerRandom  []byte `protobuf:"bytes,9,opt,name=dealer_random,json=dealerRandom,proto3" json:"dealer_random,omitempty"`
 	NodeRandom    []byte `protobuf:"bytes,10,opt,name=node_random,json=nodeRandom,proto3" json:"node_random,omitempty"`
+	Role          Role   `protobuf:"varint,11,opt,name=role,proto3,enum=custody.v1.Role" json:"role,omitempty"` // see NewInvitation
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -788,6 +806,13 @@ func (x *Invitation) GetNodeRandom() []byte {
 	return nil
 }
 
+func (x *Invitation) GetRole() Role {
+	if x != nil {
+		return x.Role
+	}
+	return Role_ROLE_UNSPECIFIED
+}
+
 type SettleInvitationRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
@@ -881,10 +906,10 @@ var File_custody_v1_join_proto protoreflect.FileDescriptor
 const file_custody_v1_join_proto_rawDesc = "" +
 	"\n" +
 	"\x15custody/v1/join.proto\x12\n" +
-	"custody.v1\"D\n" +
+	"custody.v1\x1a\x16custody/v1/event.proto\"D\n" +
 	"\x14GetInvitationRequest\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\fR\x04code\x12\x18\n" +
-	"\agenesis\x18\x02 \x01(\bR\agenesis\"\xc8\x01\n" +
+	"\agenesis\x18\x02 \x01(\bR\agenesis\"\xee\x01\n" +
 	"\x15GetInvitationResponse\x121\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x1b.custody.v1.InvitationStateR\x05state\x12\x15\n" +
 	"\x06now_ms\x18\x02 \x01(\x04R\x05nowMs\x12\x1d\n" +
@@ -892,7 +917,8 @@ const file_custody_v1_join_proto_rawDesc = "" +
 	"expires_ms\x18\x03 \x01(\x04R\texpiresMs\x12\x12\n" +
 	"\x04name\x18\x04 \x01(\tR\x04name\x12\x18\n" +
 	"\acountry\x18\x05 \x01(\tR\acountry\x12\x18\n" +
-	"\agenesis\x18\x06 \x01(\fR\agenesis\"K\n" +
+	"\agenesis\x18\x06 \x01(\fR\agenesis\x12$\n" +
+	"\x04role\x18\a \x01(\x0e2\x10.custody.v1.RoleR\x04role\"K\n" +
 	"\x15BindInvitationRequest\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\fR\x04code\x12\x1e\n" +
 	"\n" +
@@ -909,11 +935,12 @@ const file_custody_v1_join_proto_rawDesc = "" +
 	"\rInviteRequest\x12;\n" +
 	"\vinvitations\x18\x01 \x03(\v2\x19.custody.v1.NewInvitationR\vinvitations\x12 \n" +
 	"\fvalid_for_ms\x18\x02 \x01(\x04R\n" +
-	"validForMs\"Z\n" +
+	"validForMs\"\x80\x01\n" +
 	"\rNewInvitation\x12\x1b\n" +
 	"\tcode_hash\x18\x01 \x01(\fR\bcodeHash\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x18\n" +
-	"\acountry\x18\x03 \x01(\tR\acountry\"I\n" +
+	"\acountry\x18\x03 \x01(\tR\acountry\x12$\n" +
+	"\x04role\x18\x04 \x01(\x0e2\x10.custody.v1.RoleR\x04role\"I\n" +
 	"\x0eInviteResponse\x12\x1d\n" +
 	"\n" +
 	"expires_ms\x18\x01 \x01(\x04R\texpiresMs\x12\x18\n" +
@@ -922,7 +949,7 @@ const file_custody_v1_join_proto_rawDesc = "" +
 	"\fafter_number\x18\x01 \x01(\x04R\vafterNumber\"g\n" +
 	"\x17ListInvitationsResponse\x128\n" +
 	"\vinvitations\x18\x01 \x03(\v2\x16.custody.v1.InvitationR\vinvitations\x12\x12\n" +
-	"\x04more\x18\x02 \x01(\bR\x04more\"\xc6\x02\n" +
+	"\x04more\x18\x02 \x01(\bR\x04more\"\xec\x02\n" +
 	"\n" +
 	"Invitation\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x121\n" +
@@ -938,7 +965,8 @@ const file_custody_v1_join_proto_rawDesc = "" +
 	"\rdealer_random\x18\t \x01(\fR\fdealerRandom\x12\x1f\n" +
 	"\vnode_random\x18\n" +
 	" \x01(\fR\n" +
-	"nodeRandom\"d\n" +
+	"nodeRandom\x12$\n" +
+	"\x04role\x18\v \x01(\x0e2\x10.custody.v1.RoleR\x04role\"d\n" +
 	"\x17SettleInvitationRequest\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x121\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x1b.custody.v1.InvitationStateR\x05state\"\x1a\n" +
@@ -988,30 +1016,34 @@ var file_custody_v1_join_proto_goTypes = []any{
 	(*Invitation)(nil),               // 12: custody.v1.Invitation
 	(*SettleInvitationRequest)(nil),  // 13: custody.v1.SettleInvitationRequest
 	(*SettleInvitationResponse)(nil), // 14: custody.v1.SettleInvitationResponse
+	(Role)(0),                        // 15: custody.v1.Role
 }
 var file_custody_v1_join_proto_depIdxs = []int32{
 	0,  // 0: custody.v1.GetInvitationResponse.state:type_name -> custody.v1.InvitationState
-	8,  // 1: custody.v1.InviteRequest.invitations:type_name -> custody.v1.NewInvitation
-	12, // 2: custody.v1.ListInvitationsResponse.invitations:type_name -> custody.v1.Invitation
-	0,  // 3: custody.v1.Invitation.state:type_name -> custody.v1.InvitationState
-	0,  // 4: custody.v1.SettleInvitationRequest.state:type_name -> custody.v1.InvitationState
-	1,  // 5: custody.v1.JoinService.GetInvitation:input_type -> custody.v1.GetInvitationRequest
-	3,  // 6: custody.v1.JoinService.BindInvitation:input_type -> custody.v1.BindInvitationRequest
-	5,  // 7: custody.v1.JoinService.UseInvitation:input_type -> custody.v1.UseInvitationRequest
-	7,  // 8: custody.v1.JoinService.Invite:input_type -> custody.v1.InviteRequest
-	10, // 9: custody.v1.JoinService.ListInvitations:input_type -> custody.v1.ListInvitationsRequest
-	13, // 10: custody.v1.JoinService.SettleInvitation:input_type -> custody.v1.SettleInvitationRequest
-	2,  // 11: custody.v1.JoinService.GetInvitation:output_type -> custody.v1.GetInvitationResponse
-	4,  // 12: custody.v1.JoinService.BindInvitation:output_type -> custody.v1.BindInvitationResponse
-	6,  // 13: custody.v1.JoinService.UseInvitation:output_type -> custody.v1.UseInvitationResponse
-	9,  // 14: custody.v1.JoinService.Invite:output_type -> custody.v1.InviteResponse
-	11, // 15: custody.v1.JoinService.ListInvitations:output_type -> custody.v1.ListInvitationsResponse
-	14, // 16: custody.v1.JoinService.SettleInvitation:output_type -> custody.v1.SettleInvitationResponse
-	11, // [11:17] is the sub-list for method output_type
-	5,  // [5:11] is the sub-list for method input_type
-	5,  // [5:5] is the sub-list for extension type_name
-	5,  // [5:5] is the sub-list for extension extendee
-	0,  // [0:5] is the sub-list for field type_name
+	15, // 1: custody.v1.GetInvitationResponse.role:type_name -> custody.v1.Role
+	8,  // 2: custody.v1.InviteRequest.invitations:type_name -> custody.v1.NewInvitation
+	15, // 3: custody.v1.NewInvitation.role:type_name -> custody.v1.Role
+	12, // 4: custody.v1.ListInvitationsResponse.invitations:type_name -> custody.v1.Invitation
+	0,  // 5: custody.v1.Invitation.state:type_name -> custody.v1.InvitationState
+	15, // 6: custody.v1.Invitation.role:type_name -> custody.v1.Role
+	0,  // 7: custody.v1.SettleInvitationRequest.state:type_name -> custody.v1.InvitationState
+	1,  // 8: custody.v1.JoinService.GetInvitation:input_type -> custody.v1.GetInvitationRequest
+	3,  // 9: custody.v1.JoinService.BindInvitation:input_type -> custody.v1.BindInvitationRequest
+	5,  // 10: custody.v1.JoinService.UseInvitation:input_type -> custody.v1.UseInvitationRequest
+	7,  // 11: custody.v1.JoinService.Invite:input_type -> custody.v1.InviteRequest
+	10, // 12: custody.v1.JoinService.ListInvitations:input_type -> custody.v1.ListInvitationsRequest
+	13, // 13: custody.v1.JoinService.SettleInvitation:input_type -> custody.v1.SettleInvitationRequest
+	2,  // 14: custody.v1.JoinService.GetInvitation:output_type -> custody.v1.GetInvitationResponse
+	4,  // 15: custody.v1.JoinService.BindInvitation:output_type -> custody.v1.BindInvitationResponse
+	6,  // 16: custody.v1.JoinService.UseInvitation:output_type -> custody.v1.UseInvitationResponse
+	9,  // 17: custody.v1.JoinService.Invite:output_type -> custody.v1.InviteResponse
+	11, // 18: custody.v1.JoinService.ListInvitations:output_type -> custody.v1.ListInvitationsResponse
+	14, // 19: custody.v1.JoinService.SettleInvitation:output_type -> custody.v1.SettleInvitationResponse
+	14, // [14:20] is the sub-list for method output_type
+	8,  // [8:14] is the sub-list for method input_type
+	8,  // [8:8] is the sub-list for extension type_name
+	8,  // [8:8] is the sub-list for extension extendee
+	0,  // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_join_proto_init() }
@@ -1019,6 +1051,7 @@ func file_custody_v1_join_proto_init() {
 	if File_custody_v1_join_proto != nil {
 		return
 	}
+	file_custody_v1_event_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
