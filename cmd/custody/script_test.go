@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+	"golang.org/x/text/encoding/unicode"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
@@ -49,6 +50,7 @@ func TestMain(m *testing.M) { os.Exit(programtest.Run(m)) }
 //	drop DIR INDEX             deletes an entry there
 //	expand FILE...             replaces $NAME in files by variables
 //	editfile FILE OLD NEW      replaces text in a file
+//	utf16 FILE...              saves text files again as Windows PowerShell does
 //	copytree FROM TO           copies a folder
 //	cutlines FILE N            keeps the first N lines of a file
 //	pageshows FILE TEXT        waits for a text on the page whose address is in the file
@@ -75,7 +77,7 @@ func TestScripts(t *testing.T) {
 			"ports": scriptPorts, "ready": scriptReady, "network": scriptNetwork, "stopnetwork": scriptStopNetwork, "startnetwork": scriptStartNetwork,
 			"exits": scriptExits, "succeeds": scriptSucceeds, "get": scriptGet, "size": scriptSize, "stones": scriptStones,
 			"flip": scriptFlip, "drop": scriptDrop, "editfile": scriptEditFile, "cutlines": scriptCutLines, "copytree": scriptCopyTree, "expand": scriptExpand,
-			"pageshows": scriptPageShows,
+			"pageshows": scriptPageShows, "utf16": scriptUTF16,
 		},
 	})
 }
@@ -300,4 +302,15 @@ func scriptCutLines(ts *testscript.TestScript, _ bool, args []string) {
 // scriptCopyTree copies a folder.
 func scriptCopyTree(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(os.CopyFS(ts.MkAbs(args[1]), os.DirFS(ts.MkAbs(args[0]))))
+}
+
+func scriptUTF16(ts *testscript.TestScript, _ bool, args []string) {
+	for _, name := range args {
+		ts.Check(os.WriteFile(ts.MkAbs(name), []byte(utf16Text(ts.ReadFile(name))), 0o600))
+	}
+}
+
+// utf16Text returns text as a redirection in Windows PowerShell writes it.
+func utf16Text(text string) string {
+	return sure(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(strings.ReplaceAll(text, "\n", "\r\n")))
 }

@@ -27,7 +27,7 @@ func Certificate(a *cli.App) *cobra.Command {
 		Long: `Print the TLS certificate of the node that answers, after checking its key against
 the genesis. Other programs take it as their only certificate authority, and the
 name in its first line as the server's name. --node chooses a node or a follower.`,
-		Example: "  custody certificate --node 192.0.2.1:7402 > node.crt",
+		Example: "  custody certificate --node 192.0.2.1:7402 --out node.crt",
 		RunE: cli.With(a.Client, func(cmd *cobra.Command, c *client.Client, _ []string) error {
 			_, der, err := c.ServerCertificate(cmd.Context())
 			if err != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,7 +20,7 @@ func Command(a *cli.App) *cobra.Command {
 	var q Query
 	var asCSV, asWorkbook bool
 	cmd := &cobra.Command{
-		Use:   "sales [CUSTOMER]",
+		Use:   "sales [CUSTOMER] [--csv|--xlsx [FILE]]",
 		Short: "List your sales by customer, with means of payment and part payments",
 		Long: `List the sales in your private book by customer, each with its payments. Give part
 of a name, or an invoice number, to see one customer. No node is needed.
@@ -27,15 +28,20 @@ of a name, or an invoice number, to see one customer. No node is needed.
 Sales to one name, or on one invoice, are added up. You are told where they reach
 the amounts of the EU's anti-money-laundering rules, which apply from 10 July 2027.
 Your country may set lower ones; this is not legal advice.`,
-		Example: "  custody sales \"A Customer\"\n  custody sales --from 2027-07-10 --xlsx > sales.xlsx",
+		Example: "  custody sales \"A Customer\"\n  custody sales --from 2027-07-10 --xlsx sales.xlsx",
 		Args:    cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if out, ok := a.Out.(*os.File); asWorkbook && ok && term.IsTerminal(int(out.Fd())) {
-				return cli.Usage(cmd, "a workbook cannot be shown here; add > sales.xlsx")
+			file, customer := cutFileName(args)
+			q.Text = strings.Join(customer, " ")
+			if file != "" {
+				isWorkbook := strings.EqualFold(filepath.Ext(file), ".xlsx")
+				if isWorkbook && asCSV || !isWorkbook && asWorkbook {
+					return cli.Usage(cmd, "%s has the ending of the other format; use .csv with --csv, and .xlsx with --xlsx", file)
+				}
+				return a.OutputTo(file, func() error { return list(cmd.Context(), a, q, !isWorkbook, isWorkbook) })
 			}
-			q.Text = strings.Join(args, " ")
-			if last := strings.ToLower(filepath.Ext(q.Text)); last == ".csv" || last == ".xlsx" {
-				return cli.Usage(cmd, "%q is taken for a customer's name; to write a file, put > before it", q.Text)
+			if out, ok := a.Out.(*os.File); asWorkbook && ok && term.IsTerminal(int(out.Fd())) {
+				return cli.Usage(cmd, "a workbook cannot be shown here; name the file to write: custody sales --xlsx sales.xlsx")
 			}
 			return list(cmd.Context(), a, q, asCSV, asWorkbook)
 		},
@@ -46,6 +52,16 @@ Your country may set lower ones; this is not legal advice.`,
 	cmd.Flags().BoolVar(&asWorkbook, "xlsx", false, "write an Excel workbook")
 	cmd.MarkFlagsMutuallyExclusive("csv", "xlsx")
 	return cli.Everyday(cmd)
+}
+
+// cutFileName separates the first argument that ends in .csv or .xlsx from the others.
+func cutFileName(args []string) (file string, rest []string) {
+	for i, arg := range args {
+		if ending := strings.ToLower(filepath.Ext(arg)); ending == ".csv" || ending == ".xlsx" {
+			return arg, slices.Concat(args[:i], args[i+1:])
+		}
+	}
+	return "", args
 }
 
 // syncPatience is how long the list waits for news of sales that were taken back or left unconfirmed.
