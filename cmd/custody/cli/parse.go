@@ -43,6 +43,20 @@ func Deadline(now time.Time, text string) (time.Time, error) {
 // Deadline is the function of that name, from now on.
 func (a *App) Deadline(text string) (time.Time, error) { return Deadline(a.Now(), text) }
 
+// DueDate is like Deadline, but a term in days means the end of its last day, as if the date had
+// been typed. The ledger lets goods be worked on together only if their terms are equal.
+func DueDate(now time.Time, text string) (time.Time, error) {
+	due, err := Deadline(now, text)
+	if err != nil || !strings.HasSuffix(text, "d") {
+		return due, err
+	}
+	days := int(due.Sub(now) / (24 * time.Hour))
+	return Deadline(now, now.AddDate(0, 0, days).Format(time.DateOnly))
+}
+
+// DueDate calls the function DueDate with the current time.
+func (a *App) DueDate(text string) (time.Time, error) { return DueDate(a.Now(), text) }
+
 // Day reads a date as the start of that day in UTC, in unix milliseconds.
 func Day(text string) (uint64, error) {
 	day, err := time.Parse(time.DateOnly, text)

@@ -24,3 +24,15 @@ func TestDeadline(t *testing.T) {
 		}
 	}
 }
+
+func TestDueDateIsTheSameAllDay(t *testing.T) {
+	for offset := -11; offset <= 14; offset++ {
+		for hour := range 24 {
+			now := time.Date(2026, 12, 29, hour, 59, hour, 0, time.FixedZone("", offset*3600))
+			want, _ := DueDate(now, "2026-12-30")
+			if got, err := DueDate(now, "1d"); err != nil || !got.Equal(want) || !got.After(now) {
+				t.Errorf("1d from %v = %v, %v; want %v", now, got, err, want)
+			}
+		}
+	}
+}

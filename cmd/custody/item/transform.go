@@ -1,11 +1,13 @@
 package item
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -15,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/signing"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -174,11 +177,41 @@ func (w *transformation) record(s *shop.Shop, label shop.Label) error {
 	}
 	done, err := a.Record(ctx, s.Client, event, fmt.Sprintf("%s: %d in, %d out.", words.Of(process), len(w.inputs), len(w.body.Outputs)))
 	if err != nil {
-		return err
+		return w.explainDueDates(err)
 	}
 	result := &transformed{Written: done, Process: words.Of(process), Lost: w.lost, brief: !a.ShowsIDs()}
 	for i := range w.body.Outputs {
 		result.Outputs = append(result.Outputs, ledger.NewItemID(event.ID(), uint32(i)).String())
 	}
 	return a.Print(result)
+}
+
+// explainDueDates says what to do if the ledger refused one sender's goods because their terms end at different times.
+func (w *transformation) explainDueDates(err error) error {
+	refused, ok := errors.AsType[*client.Refused](err)
+	if !ok || refused.Reason != ledger.TitleDiffers {
+		return err
+	}
+	term := lastTerm(w.inputs[0])
+	for _, input := range w.inputs[1:] {
+		other := lastTerm(input)
+		if term == nil || other == nil || !bytes.Equal(term.From, other.From) || term.UntilMs == other.UntilMs {
+			continue
+		}
+		due := time.UnixMilli(int64(max(term.UntilMs, other.UntilMs))).UTC().Format(time.DateOnly)
+		return &shop.Refusal{
+			Refused: refused,
+			What:    "These goods are due back at different times, and one piece can have only one due date.",
+			Next:    "Record their return with 'custody return', and ask the owner to send them all again with --until " + due + ".",
+		}
+	}
+	return err
+}
+
+func lastTerm(view *custodyv1.ItemView) *custodyv1.Term {
+	terms := view.GetTerms()
+	if len(terms) == 0 {
+		return nil
+	}
+	return terms[len(terms)-1]
 }

@@ -27,7 +27,7 @@ them until when. If the other buys them: 'custody send ITEM --mode memo-to-sale'
 		if _, err := strconv.Atoi(text); err == nil { // --days 5
 			text += "d"
 		}
-		return a.Deadline(text)
+		return a.DueDate(text)
 	})
 	cli.FlagAliases(cmd, "until", "for", "days")
 	cli.Require(cmd, "to", "until")

@@ -26,7 +26,7 @@ which country: yours, unless you say another. All else goes into your private bo
 To sell to another member, use 'custody send ITEM --to NAME --mode sale'.`,
 		Example: `  custody sell R-1 --to "A Customer" --price 4500EUR --invoice 2027-014 --paid "cash 500EUR" --paid card`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			for party, name := range a.Names() {
+			for party, name := range a.Contacts() {
 				if (cell.Key(name) == cell.Key(flags.Customer) || party.String() == flags.Customer) && !flags.Yes {
 					return fmt.Errorf("%s is a member, and would not get the item this way; use 'custody send --mode sale', or say --yes if this is a private customer", name)
 				}

@@ -44,7 +44,7 @@ With --part only so much of a parcel is sent: 2.5ct, or 2.5ct/10 for ten pieces.
 		RunE:    func(cmd *cobra.Command, args []string) error { return send(cmd.Context(), a, args, flags) },
 	}
 	flags.add(a, cmd)
-	flags.addTerms(cmd, a.Deadline)
+	flags.addTerms(cmd, a.DueDate)
 	cmd.Flags().StringVar(&flags.agent, "agent", "", "a `party` that brokers the deal, and gets neither goods nor ownership")
 	signing.OpeningsFlag(cmd, &flags.Openings)
 	cli.Choice(cmd, &flags.mode, "mode", "how")
