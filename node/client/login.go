@@ -131,7 +131,12 @@ func (l *logins) place() *place {
 // renews tells whether a node that refuses a login may have taken it before: then the same
 // node is shown a new one. began is when the call did.
 func (l *logins) renews(n *node, a answer, began time.Time) bool {
-	if n.login == nil || a.reason != ReasonLoginEnded && a.reason != ReasonLoginInvalid {
+	if n.login == nil {
+		return false
+	}
+	// A source that had no login, because its key was locked, may have one by now.
+	missing := a.reason == ReasonReadsClosed && len(n.login.certificate.Certificate) == 0
+	if !missing && a.reason != ReasonLoginEnded && a.reason != ReasonLoginInvalid {
 		return false
 	}
 	n.login.over.Store(true)

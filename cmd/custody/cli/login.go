@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -39,6 +40,13 @@ func (a *App) Login(id ledger.LedgerID, key keyfile.Key) (*tls.Certificate, time
 	return &made, end, err
 }
 
+// RenewLogin stores a new login for key, if a ledger is chosen and the stored one ends soon.
+func (a *App) RenewLogin(key keyfile.Key) {
+	if genesis, _, err := a.Genesis(); err == nil {
+		a.keepLogin(ledger.GenesisID(genesis), key)
+	}
+}
+
 // keepLogin renews the stored login while the key is open. A computer on which nothing can
 // be stored works as well, and asks for the passphrase more often.
 func (a *App) keepLogin(id ledger.LedgerID, key keyfile.Key) {
@@ -61,7 +69,8 @@ func (a *App) storedLogin(id ledger.LedgerID, party ledger.PartyID, key sign.Pub
 // login of the chosen key, or a new one if the passphrase can be had. Where a node answers
 // this computer, or everybody, nobody is asked for a passphrase.
 func (a *App) loginOf(id ledger.LedgerID, c **client.Client) func(context.Context) (*tls.Certificate, error) {
-	refused := false
+	first := true
+	var shown []byte // the last certificate returned; another call means that a node refused it
 	return func(ctx context.Context) (*tls.Certificate, error) {
 		if a.KeyPath == "" {
 			return nil, nil
@@ -74,11 +83,18 @@ func (a *App) loginOf(id ledger.LedgerID, c **client.Client) func(context.Contex
 		if err != nil {
 			return nil, err
 		}
-		if !refused { // a node that refused the stored one is not shown it again
-			refused = true
-			if stored, err := a.storedLogin(id, party, file.Public, a.Now()); err != nil || stored != nil {
-				return stored, err
-			}
+		// Another command may have stored a new login since the last call.
+		stored, err := a.storedLogin(id, party, file.Public, a.Now())
+		if err != nil {
+			return nil, err
+		}
+		if stored != nil && !bytes.Equal(stored.Certificate[0], shown) {
+			first = false
+			shown = stored.Certificate[0]
+			return stored, nil
+		}
+		if first {
+			first = false
 			if needsNoLogin(ctx, *c) {
 				return nil, nil
 			}
@@ -92,6 +108,7 @@ func (a *App) loginOf(id ledger.LedgerID, c **client.Client) func(context.Contex
 		}
 		made, _, err := a.Login(id, key)
 		if made != nil {
+			shown = made.Certificate[0]
 			err = nil // it counts though it could not be stored
 		}
 		_, _ = (*c).Status(ctx) // once a day: it tells where the nodes are now

@@ -2,6 +2,7 @@ package page
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
@@ -28,9 +29,10 @@ type ledgerCopy struct {
 }
 
 type copyState struct {
-	At       time.Time // of the last sync that worked
-	Problem  string    // of the last sync
-	Warnings []string  // about the business itself, as in the inbox
+	At        time.Time // of the last sync that worked
+	Problem   string    // of the last sync
+	LoggedOut bool      // the last sync failed for lack of a login
+	Warnings  []string  // about the business itself, as in the inbox
 }
 
 func (c *ledgerCopy) state() copyState {
@@ -62,7 +64,9 @@ func (s *server) sync(patience time.Duration) {
 		defer done()
 		defer s.copy.endTurn()
 		state := s.copy.state()
-		if err := s.shop.Sync(s.ctx); err != nil {
+		err := s.shop.Sync(s.ctx)
+		state.LoggedOut = isLoggedOut(err)
+		if err != nil {
 			what, next := s.app.Explain(err)
 			state.Problem = what + " " + next
 		} else {
@@ -76,6 +80,11 @@ func (s *server) sync(patience time.Duration) {
 		s.copy.known = state
 	})
 	<-ctx.Done()
+}
+
+func isLoggedOut(err error) bool {
+	refused, ok := errors.AsType[*client.Refused](err)
+	return ok && refused.Reason == client.ReasonReadsClosed
 }
 
 // graph gives the verified record of an item.

@@ -30,6 +30,7 @@ CUSTODY_AGENT=off has each command ask instead.`,
 			if err != nil {
 				return err
 			}
+			a.RenewLogin(key)
 			until := a.Now().Add(lifetime)
 			if err := a.Agents().Start(a.AgentCommand, key, a.KeyPath, until); err != nil {
 				return err
