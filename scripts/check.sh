@@ -34,23 +34,11 @@ module() {
 		"$go" mod verify && tidy)
 }
 
-# Clients of the last release must go on working.
-protos() {
-	local released=652f64c64e300dd0ff840e9c3c5508a7885e306d buf=(buf)
-	command -v buf >/dev/null || buf=("$go" run github.com/bufbuild/buf/cmd/buf@v1.75.0)
-	"${buf[@]}" lint proto || return 1
-	if ! git cat-file -e $released 2>/dev/null; then
-		echo "check: the protos are not compared with those of $released, which is not in the history"
-		return
-	fi
-	git archive $released:proto | "${buf[@]}" breaking proto --against '-#format=tar'
-}
-
 step 'gofmt' formatted
 step 'go vet' "$go" vet ./...
 step 'staticcheck' "$tools/staticcheck" ./...
 step 'generated code is current' "$tools/protogen" -root proto -plugins "$tools" -check
-step 'the protos break no client' protos
+step 'protos and Go API match the releases' scripts/compatible.sh
 step 'layout and import order' "$go" test -count=1 ./scripts/layout
 step 'go mod verify' "$go" mod verify
 step 'go mod tidy' tidy

@@ -1,0 +1,39 @@
+#!/usr/bin/env bash
+# Fails if the protos or the promised Go packages would break a user of a release.
+# The tools are expected in $TOOLS, as 'make check' builds them.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+releases=(652f64c 4e1d08d)
+go=${GO:-go}
+apidiff=$PWD/${TOOLS:-bin/tools}/apidiff
+buf=(buf)
+command -v buf >/dev/null || buf=("$go" run github.com/bufbuild/buf/cmd/buf@v1.75.0)
+
+"${buf[@]}" lint proto
+for release in "${releases[@]}"; do
+	if ! git cat-file -e "$release" 2>/dev/null; then
+		echo "not compared: release $release is not in the history"
+		[ -z "${CI:-}" ]
+		exit
+	fi
+	git archive "$release:proto" | "${buf[@]}" breaking proto --against '-#format=tar'
+done
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+git archive "${releases[-1]}" go.mod go.sum consensus ledger node proto | tar -x -C "$work"
+
+# A new RPC adds a method to the generated interfaces. Servers embed the Unimplemented type, so it breaks none.
+added_rpc='^- [A-Za-z]+Service(Client|Server)\.[A-Za-z]+: added$'
+packages=$(cd "$work" && "$go" list ./proto/... ./ledger/... ./node/client ./node/keyfile | grep -Ev 'test$|/internal/')
+status=0
+for package in $packages; do
+	(cd "$work" && "$apidiff" -w api "$package")
+	changes=$("$apidiff" -incompatible "$work/api" "$package")
+	if grep -Ev "$added_rpc|^$" <<<"$changes"; then
+		echo "$package: the changes above break users of ${releases[-1]}"
+		status=1
+	fi
+done
+exit $status
