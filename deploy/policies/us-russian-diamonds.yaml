@@ -4,7 +4,8 @@
 #   custody screen ITEM --policy us-russian-diamonds.yaml --as-of 2024-09-01
 #   custody screen ITEM --policy us-russian-diamonds.yaml --moves
 #
-# Sources: OFAC's two determinations of 2024-02-08 under Executive Order 14068, and General
+# Sources: Executive Order 14068 of 2022-03-11, section 1(a)(i) (87 FR 14381);
+# OFAC's two determinations of 2024-02-08 under Executive Order 14068, and General
 # Licenses 103 and 104 of 2024-08-23 (CBP message CSMS 61912001). "Non-industrial diamonds"
 # are HTS 7102.31 and 7102.39, that is, loose stones (Jewelers Vigilance Committee,
 # 2022-03-15); jewelry has its own determination.
@@ -14,7 +15,7 @@ about: >
   Loose non-industrial natural diamonds mined in Russia, also where they were cut elsewhere,
   of 1.0 ct and more from 1 March 2024, of 0.5 ct and more from
   1 September 2024. Diamond jewelry of Russian customs origin, or exported from Russia,
-  from 1 March 2024.
+  from 1 March 2024. Loose non-industrial diamonds of Russian origin, of any size, from 11 March 2022.
 
 # Say "documented" to believe no country that only somebody says.
 evidence: stated
@@ -86,3 +87,25 @@ rules:
   mined_in: [RU]
   exported_from: [RU]
   silence: permitted
+
+# The order itself has no size limit. A stone that was cut in another country is a product of that country.
+- id: us-origin
+  because: non-industrial diamonds of Russian origin, whatever the size
+  from: 2022-03-11
+  materials: [diamond]
+  natures: [natural]
+  not_hs: ["710221", "710229"]
+  set: loose
+  customs_origin: [RU]
+  processed_in: [RU]
+  silence: permitted-if-mined-elsewhere
+
+- id: us-rough
+  because: rough mined in Russia is of Russian origin, whatever the size
+  from: 2022-03-11
+  materials: [diamond]
+  natures: [natural]
+  stages: [rough]
+  not_hs: ["710210", "710221", "710229"]
+  set: loose
+  mined_in: [RU]

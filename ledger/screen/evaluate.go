@@ -47,13 +47,18 @@ type judged struct {
 	named    map[string]bool
 	parties  answer // of parties and places, once and for all
 	narrowed answer // maybe where the nature is open; never no
+
+	statedProducer string // plain
+	statedListed   answer // whether Rule.Producers has it, under any spelling
+	originOpen     bool   // the mining country may still be the customs origin
 }
 
 // Screener checks goods against one rule file. Safe for concurrent use.
 type Screener struct {
-	policy *Policy
-	had    []ownership
-	named  []map[string]bool
+	policy    *Policy
+	had       []ownership
+	named     []map[string]bool
+	producers []nameList
 }
 
 // NewScreener prepares a rule file.
@@ -66,6 +71,7 @@ func NewScreener(p *Policy) *Screener {
 			named[plain(n)] = true
 		}
 		s.named = append(s.named, named)
+		s.producers = append(s.producers, parseNames(p.Rules[i].Producers))
 	}
 	return s
 }
@@ -120,7 +126,11 @@ func (s *Screener) covering(f *Facts) []judged {
 		if narrowed == no || r.exempts(f) {
 			continue
 		}
-		rules = append(rules, judged{Rule: r, had: s.had[i], named: s.named[i], parties: r.aside(f), narrowed: narrowed})
+		rules = append(rules, judged{
+			Rule: r, had: s.had[i], named: s.named[i], parties: r.aside(f), narrowed: narrowed,
+			statedProducer: plain(f.Producer), statedListed: s.producers[i].match(f.Producer),
+			originOpen: r.SilenceOpenIfMined && f.Silent[CustomsOrigin] && f.Silent[ProcessedIn],
+		})
 	}
 	return rules
 }
@@ -209,6 +219,9 @@ func (j *judged) country(c string) answer {
 	if slices.Contains(j.MinedIn, c) || c != "" && len(j.MinedOutside) > 0 && !slices.Contains(j.MinedOutside, c) {
 		return yes
 	}
+	if j.originOpen && slices.Contains(j.CustomsOrigin, c) {
+		return maybe
+	}
 	return no
 }
 
@@ -216,10 +229,14 @@ func (j *judged) producer(name string) answer {
 	if j.named[name] {
 		return yes
 	}
-	if len(j.Owners) == 0 || name == nobody {
-		return no
+	listed := no
+	if name == j.statedProducer {
+		listed = j.statedListed
 	}
-	return j.had.of(name)
+	if len(j.Owners) == 0 || name == nobody {
+		return listed
+	}
+	return max(listed, j.had.of(name))
 }
 
 func (j *judged) state(owned custodyv1.StateOwnership) answer {

@@ -170,7 +170,7 @@ func TestMoves(t *testing.T) {
 	m.give(gem, bert, 0) // 0.3 ct
 	g := m.graph(gem)
 	var got []string
-	for _, move := range shipped(t, "us-russian-diamonds.yaml").Moves(g, g.Item(gem)) {
+	for _, move := range usSizeRules(t).Moves(g, g.Item(gem)) {
 		got = append(got, move.Result.Verdict.String())
 	}
 	if want := []string{"clear", "clear", "undetermined", "flagged", "clear"}; !slices.Equal(got, want) {
@@ -197,7 +197,7 @@ func TestLocated(t *testing.T) {
 	parcel := m.change(custodyv1.Process_PROCESS_MERGE, 600_000, custodyv1.Form_FORM_BULK, []rules.Component{{Source: m.matter[one].Origin[0].Source, Micrograms: 600_000}}, one, two)
 	g := m.graph(one, two, three, parcel)
 	asOf := at(t, "2025-01-01").Low
-	s := shipped(t, "us-russian-diamonds.yaml")
+	s := usSizeRules(t)
 	for name, c := range map[string]struct {
 		item  ledger.ItemID
 		clear bool
@@ -230,4 +230,12 @@ func TestReportNamesEntriesAndItems(t *testing.T) {
 			t.Errorf("%q is missing in\n%s", want, b.String())
 		}
 	}
+}
+
+// usSizeRules returns the US rules that begin in 2024 and have exemptions. Russian rough is banned without them.
+func usSizeRules(t *testing.T) *Screener {
+	t.Helper()
+	p := shipped(t, "us-russian-diamonds.yaml").policy
+	p.Rules = slices.DeleteFunc(p.Rules, func(r Rule) bool { return r.SizeFrom == 0 })
+	return NewScreener(p)
 }

@@ -15,27 +15,40 @@ const (
 // may be theirs. An owner that is named, not listed and has no row of its own is taken
 // for one that the rule file's author knows. What a rule file does not name at all has
 // owners that nobody knows.
-type ownership map[string]answer
+//
+// Another spelling of a name counts against goods, and never for them.
+type ownership struct {
+	keys  map[string]string // companyName.key, by the plain names of the rule file
+	byKey map[string]answer
+}
 
 func (p *Policy) ownership(listed []string) ownership {
-	had := ownership{}
-	for _, c := range p.Companies {
-		had[plain(c.Name)] = no
-		for _, o := range c.Owners {
-			had[plain(o.Name)] = no
+	had := ownership{keys: map[string]string{}, byKey: map[string]answer{}}
+	for _, name := range listed {
+		had.byKey[had.add(name)] = yes
+	}
+	list := parseNames(listed)
+	add := func(name string) {
+		if _, known := had.keys[plain(name)]; !known {
+			key := had.add(name)
+			had.byKey[key] = max(had.byKey[key], list.match(name))
 		}
 	}
-	for _, name := range listed {
-		had[plain(name)] = yes
+	for _, c := range p.Companies {
+		add(c.Name)
+		for _, o := range c.Owners {
+			add(o.Name)
+		}
 	}
 	// Answers only grow, so this ends; what is possible is worked out with what is
 	// certain, from below.
 	for changed := true; changed; {
 		changed = false
 		for _, c := range p.Companies {
-			key := plain(c.Name)
-			if got := p.owned(c, had); got > had[key] {
-				had[key], changed = got, true
+			key := had.keys[plain(c.Name)]
+			if got := p.owned(c, had); got > had.byKey[key] {
+				had.byKey[key] = got
+				changed = true
 			}
 		}
 	}
@@ -65,8 +78,15 @@ func (p *Policy) owned(c Company, had ownership) answer {
 
 // of answers for a name.
 func (o ownership) of(name string) answer {
-	if got, known := o[plain(name)]; known {
-		return got
+	if key, known := o.keys[plain(name)]; known {
+		return o.byKey[key]
 	}
-	return maybe
+	return max(maybe, o.byKey[parseName(name).key])
+}
+
+// add makes a name known, and returns its key.
+func (o ownership) add(name string) string {
+	key := parseName(name).key
+	o.keys[plain(name)] = key
+	return key
 }

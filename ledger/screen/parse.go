@@ -211,9 +211,10 @@ func (p *problems) rule(where string, f ruleFile) Rule {
 		Producers: p.names(at("producers"), f.Producers), Owners: p.names(at("owners"), f.Owners),
 		Parties: p.parties(at("parties"), f.Parties), PartyCountries: p.countries(at("party_countries"), f.PartyCountries),
 		ExportedFrom: p.countries(at("exported_from"), f.ExportedFrom), ProcessedIn: p.countries(at("processed_in"), f.ProcessedIn),
-		CustomsOrigin:    p.countries(at("customs_origin"), f.CustomsOrigin),
-		SilencePermitted: p.permitted(at("silence"), f.Silence),
+		CustomsOrigin:      p.countries(at("customs_origin"), f.CustomsOrigin),
+		SilenceOpenIfMined: f.Silence == "permitted-if-mined-elsewhere",
 	}
+	r.SilencePermitted = r.SilenceOpenIfMined || p.permitted(at("silence"), f.Silence)
 	switch f.Set {
 	case "":
 	case "loose":

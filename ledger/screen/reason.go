@@ -91,6 +91,11 @@ func (s *Screener) weak(f *Facts) string {
 }
 
 func (j *judged) countryText(f *Facts, face box, r *Reason) {
+	if at := slices.IndexFunc(face.countries, func(c string) bool { return j.country(c) == maybe }); at >= 0 {
+		r.Texts = append(r.Texts, "its customs origin may be "+face.countries[at]+
+			": the record shows neither that it was mined elsewhere nor where it was worked on")
+		r.Origin = true
+	}
 	if len(j.MinedIn)+len(j.MinedOutside) == 0 {
 		return
 	}
@@ -128,10 +133,12 @@ func (j *judged) producerText(f *Facts, face box, r *Reason) {
 	switch {
 	case f.Producer == "":
 		r.Texts = append(r.Texts, "the first producer is not known and may be one that the rule lists")
-	case j.named[plain(f.Producer)]:
+	case j.named[j.statedProducer] || j.statedListed == yes:
 		r.Texts = append(r.Texts, fmt.Sprintf("produced by %s", f.Producer))
 	case got == yes:
 		r.Texts = append(r.Texts, fmt.Sprintf("produced by %s, which a listed owner has", f.Producer))
+	case j.statedListed == maybe:
+		r.Texts = append(r.Texts, fmt.Sprintf("produced by %s, which resembles a name that the rule lists", f.Producer))
 	default:
 		r.Texts = append(r.Texts, fmt.Sprintf("produced by %s, of which the rule file does not know all owners", f.Producer))
 	}

@@ -83,7 +83,10 @@ type Rule struct {
 	// SilencePermitted: what a record does not say of parties and of places other than
 	// the mining country does not count. Otherwise it leaves them open.
 	SilencePermitted bool
-	Exempt           []Exemption
+	// SilenceOpenIfMined limits SilencePermitted: goods mined in a country of CustomsOrigin stay
+	// open until the record names a customs origin or a country where they were worked on.
+	SilenceOpenIfMined bool
+	Exempt             []Exemption
 }
 
 // Setting says whether a rule is about loose goods, set ones, or both.
