@@ -35,7 +35,7 @@ func Shape(text string) (string, error) {
 	return strings.Join(found, " "), err
 }
 
-var letterGrade = regexp.MustCompile(`^([D-Z])(?:( ?(?:[-/–—,]|TO) ?| |)([D-Z]))?(?: RANGE| COLOU?R)?( ?[-+]|[ ,(]+\pL{3}.*)?$`)
+var letterGrade = regexp.MustCompile(`^([D-Z])(?:( ?(?:[-/–—,]|TO) ?| |)([D-Z]))?(?: RANGE| COLOU?R)?( ?[-+]|[- ,(]+\pL{3}.*)?$`)
 
 // Colour reads a grade from D to Z, a range of them, or a colour in words. A range is given
 // as all the grades in it: "D E F".

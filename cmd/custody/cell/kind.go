@@ -41,6 +41,9 @@ func ReadKind(text string) (Kind, error) {
 	return k, nil
 }
 
+// GrownCode reports whether a cell is just a short form of laboratory-grown, such as "LG".
+func GrownCode(text string) bool { return natureCodes().byKey[Key(text)] == "lab-grown" }
+
 // negated finds "not natural" and "no CVD", and passes "natural, no heat".
 func negated(text string) bool {
 	all := Words(text)

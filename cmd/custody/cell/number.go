@@ -50,7 +50,7 @@ var (
 	lookalike = strings.NewReplacer("’", "'", "⁄", "/", "٫", ".", "−", "-")
 )
 
-// Unit gives the unit that a word names: ct, pt, g, mm or pcs; else "".
+// Unit gives the unit that a word names: ct, pt, g, momme, mm or pcs; else "".
 func Unit(word string) string { return units().byKey[Key(word)] }
 
 // split separates a number from the signs and words around it.
@@ -145,9 +145,9 @@ func scaled(number string, style Style, factor float64) (product uint64, exact b
 	return uint64(math.Round(value)), math.Abs(value-math.Round(value)) <= value*1e-7, nil
 }
 
-var microgramsPer = map[string]float64{"ct": measure.MicrogramsPerCarat, "pt": measure.MicrogramsPerCarat / 100, "g": 1e6}
+var microgramsPer = map[string]float64{"ct": measure.MicrogramsPerCarat, "pt": measure.MicrogramsPerCarat / 100, "g": 1e6, "momme": 3.75e6}
 
-// Weight reads carats, points or grams.
+// Weight reads carats, points, grams or momme.
 func Weight(text string, style Style) (micrograms uint64, err error) {
 	number, around := split(text)
 	unit := cmp.Or(style.Unit, "ct")

@@ -43,12 +43,8 @@ type table struct {
 // load reads a table when it is first used. A meaning is a spelling of itself.
 func load(name string) func() *table {
 	return sync.OnceValue(func() *table {
-		text, err := files.ReadFile("tables/" + name + ".txt")
-		if err != nil {
-			panic(err)
-		}
 		t := &table{byKey: map[string]string{}}
-		for meaning, spellings := range Entries(string(text)) {
+		for meaning, spellings := range Entries(tableText(name)) {
 			if meaning != filler && meaning != noWord && !slices.Contains(t.meanings, meaning) {
 				t.meanings, spellings = append(t.meanings, meaning), append(spellings, meaning)
 			}
@@ -62,6 +58,14 @@ func load(name string) func() *table {
 		delete(t.byKey, "")
 		return t
 	})
+}
+
+func tableText(name string) string {
+	text, err := files.ReadFile("tables/" + name + ".txt")
+	if err != nil {
+		panic(err)
+	}
+	return string(text)
 }
 
 // Entries reads lines of the form "meaning: spelling, spelling". Those that begin with # are comments.

@@ -15,6 +15,14 @@ func TestTablesLoad(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, entry := range entries {
+		if strings.HasSuffix(entry.Name(), "topics.txt") {
+			for topic := range Entries(tableText(strings.TrimSuffix(entry.Name(), ".txt"))) {
+				if topicNames[topic] == 0 && topic != filler {
+					t.Errorf("%s is no topic", topic)
+				}
+			}
+			continue
+		}
 		if len(load(strings.TrimSuffix(entry.Name(), ".txt"))().meanings) == 0 {
 			t.Errorf("%s is empty", entry.Name())
 		}

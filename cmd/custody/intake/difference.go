@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/book"
@@ -9,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/stock"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Update is a way to bring an item in line with its row.
@@ -53,6 +55,10 @@ func differences(row *stock.Row, k *known) (found []Difference) {
 		}
 		found = append(found, d)
 	}
+	// Polished may be only the default, so the reverse is no difference.
+	if row.Register.Stage == custodyv1.Stage_STAGE_ROUGH && goods.Stage == custodyv1.Stage_STAGE_POLISHED {
+		found = append(found, Difference{Field: "stage", Was: "polished", Now: "rough"})
+	}
 	if row.Price != "" && k.Price != "" && !samePrice(k.Price, row.Price) {
 		found = append(found, Difference{"price", k.Price, row.Price, Reprice})
 	}
@@ -60,6 +66,24 @@ func differences(row *stock.Row, k *known) (found []Difference) {
 		found = append(found, Difference{"stock number", k.Stock, row.Stock, Renumber})
 	}
 	return found
+}
+
+// Shortfall is what has left a parcel since it was registered.
+type Shortfall struct {
+	Pieces     uint32 `json:"pieces"`
+	Micrograms uint64 `json:"micrograms"`
+}
+
+// shortfall returns nil unless the row is the known parcel with fewer stones and less weight.
+func shortfall(row *stock.Row, k *known, found []Difference) *Shortfall {
+	was := k.goods()
+	count := max(row.Register.Count, 1)
+	mass := row.Register.Mass.Micrograms
+	others := slices.DeleteFunc(slices.Clone(found), func(d Difference) bool { return d.Field == "pieces" || d.Field == "carat" })
+	if k.State != book.InStock || count >= was.Count || mass >= was.Mass.GetMicrograms() || isAnotherStone(others) {
+		return nil
+	}
+	return &Shortfall{was.Count - count, was.Mass.Micrograms - mass}
 }
 
 // samePrice allows for earlier versions, which kept "326.5 USD" as it was typed.
@@ -74,7 +98,7 @@ func isAnotherStone(found []Difference) bool {
 	count := 0
 	for _, d := range found {
 		switch {
-		case d.Was == "" || d.Update == Reprice || d.Update == Renumber || d.Field == "origin" || d.Field == "treatment":
+		case d.Was == "" || d.Update == Reprice || d.Update == Renumber || d.Field == "origin" || d.Field == "treatment" || d.Field == "stage":
 		case d.Update == "":
 			return true
 		case d.Field == "shape" || d.Field == "report":

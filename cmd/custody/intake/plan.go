@@ -49,6 +49,8 @@ type Change struct {
 	// Doubt says why the row may be another stone. Nothing is done with it without a Decision.
 	Doubt    string   `json:"doubt,omitempty"`
 	Decision Decision `json:"decision,omitempty"`
+	// Shortfall is set if the row is what remains of a parcel.
+	Shortfall *Shortfall `json:"shortfall,omitempty"`
 }
 
 // Decision settles a doubt.
@@ -77,6 +79,14 @@ func (p *Plan) ToRegister() int {
 	}
 	return count
 }
+
+// MayRegister reports whether any row is new, or may be decided to be.
+func (p *Plan) MayRegister() bool {
+	return p.New > 0 || slices.ContainsFunc(p.Changes(), func(c *Change) bool { return c.Doubt != "" })
+}
+
+// IsFirst reports whether the book knows no goods yet.
+func (p *Plan) IsFirst() bool { return len(p.index.items) == 0 }
 
 // Offered counts the rows that an update would change.
 func (p *Plan) Offered(update Update) (count int) {
@@ -163,6 +173,9 @@ func (p *Plan) compare(row *stock.Row, m *match) {
 	}
 	c := &Change{Place: row.Place, Entry: k.entry(), Differences: found}
 	c.Stock, m.change = row.Stock, c
+	if m.by == byStock {
+		c.Shortfall = shortfall(row, k, found)
+	}
 	switch {
 	case m.by == byLikeness:
 		c.Doubt = "it resembles an item that is not otherwise in this list"
@@ -173,7 +186,7 @@ func (p *Plan) compare(row *stock.Row, m *match) {
 		return
 	case m.by == byTakenReport:
 		c.Differences = []Difference{{Field: "report", Was: "on " + cmp.Or(k.Stock, c.Item) + ", which another line of this list is", Now: k.report}}
-	case m.by == byStock && isAnotherStone(found):
+	case m.by == byStock && c.Shortfall == nil && isAnotherStone(found):
 		c.Doubt = "its stock number may have been given to another stone"
 	case isAnotherStone(found): // under one report; nothing of such a row is believed
 		for i := range found {

@@ -31,7 +31,9 @@ func Import(a *cli.App) *cobra.Command {
 		Long: `Register the stones and parcels of a stock list: a CSV or other text table, or an
 .xlsx workbook. You see what was understood, and are asked what the list does not
 say, before anything is signed. Without a terminal nothing is asked: look first
-with --check.
+with --check. Lines then count as your own polished diamonds, held before joining,
+and a column that may say otherwise refuses the list until a flag answers for it.
+Finished jewelry and metal cannot be imported yet.
 
 Import the next list in the same way. No stone is registered twice; you are told
 what is new, changed or gone. An import that was stopped goes on with the same command.
@@ -75,7 +77,9 @@ type listImport struct {
 	flags   *importFlags
 	asks    bool // a person is there to answer
 	answers stock.Answers
-	book    *book.Book // nil until there is one
+	asked   map[string]*stock.Question // by key
+	passed  map[string]bool            // keys of questions left unanswered
+	book    *book.Book                 // nil until there is one
 	list    *stock.List
 	report  importReport
 }
@@ -94,6 +98,9 @@ func (i *listImport) run(ctx context.Context, path string) (err error) {
 		i.report.Checked = true
 		if err == nil && i.book != nil {
 			err = i.compare(nil)
+		}
+		if err == nil {
+			i.show(i.report.writeAssumptions)
 		}
 	} else {
 		err = i.register(ctx)
@@ -122,7 +129,7 @@ func (i *listImport) read(ctx context.Context, path string) error {
 	file.RulesVersion = sync.OnceValue(i.app.RulesVersion)
 	i.flags.splitIgnored(i.answers, file.Headers)
 	i.report = importReport{
-		File: path, SHA256: hex.EncodeToString(file.SHA256[:]), Answers: i.answers, complete: i.flags.rows,
+		File: path, SHA256: hex.EncodeToString(file.SHA256[:]), Answers: i.answers, complete: i.flags.rows, asks: i.asks,
 		Plan: &intake.Plan{Changed: []*intake.Change{}}, Result: intake.Result{Refused: []intake.Refusal{}},
 	}
 	if err := i.recall(file.Layout); err != nil {
@@ -148,6 +155,13 @@ func (i *listImport) recall(layout string) (err error) {
 		return err
 	}
 	last, err := i.book.Answers(layout)
+	if i.asks {
+		delete(last, stock.KeyAcquired) // it changes from list to list
+	}
+	if i.answers[stock.KeyMaterial]+i.answers[stock.KeySpecies] != "" {
+		delete(last, stock.KeyMaterial)
+		delete(last, stock.KeySpecies)
+	}
 	for _, key := range slices.Sorted(maps.Keys(last)) {
 		if _, stated := i.answers[key]; stated || key == stock.KeySeparator {
 			continue
@@ -163,7 +177,9 @@ func (i *listImport) recall(layout string) (err error) {
 func (i *listImport) refusal() error {
 	p := i.list.Preview
 	var reasons []string
-	if p.BadCount > 0 && i.flags.onBadLine == "refuse" {
+	if p.Jewelry > 0 && p.BadCount == p.Lines {
+		reasons = append(reasons, "finished jewelry and metal cannot be imported yet; nothing was sent")
+	} else if p.BadCount > 0 && i.flags.onBadLine == "refuse" {
 		reasons = append(reasons, fmt.Sprintf("%d bad lines; nothing was sent. Correct them, or send the others with --on-bad-line skip", p.BadCount))
 	} else if p.Blocked {
 		reasons = append(reasons, "it cannot be read for certain; nothing was sent")

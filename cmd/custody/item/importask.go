@@ -17,39 +17,80 @@ import (
 
 // readAndAsk reads the list again after each round of answers, since one may raise or settle others.
 func (i *listImport) readAndAsk(ctx context.Context, file *stock.File) (err error) {
-	passed, asked := map[string]bool{}, map[string]*stock.Question{}
+	i.passed = map[string]bool{}
+	i.asked = map[string]*stock.Question{}
 	for again := true; again; {
 		if i.list, err = file.Read(i.answers); err != nil || !i.asks {
 			return err
 		}
-		again = false
-		for _, q := range i.list.Preview.Questions {
-			if passed[q.Key] {
-				continue
-			}
-			if before := asked[q.Key]; before != nil {
-				fmt.Fprintf(i.app.Err, "%q was not understood.\n", i.answers[q.Key])
-				delete(i.answers, q.Key)
-				q, again = before, true
-			}
-			asked[q.Key] = q
-			answer, err := i.askAbout(ctx, q)
-			if err != nil {
-				return err
-			}
-			if passed[q.Key] = answer == ""; answer != "" {
-				i.answers[q.Key], again = answer, true
-			}
+		again, err = i.askRound(ctx, i.list.Preview.Questions)
+		if err == nil && !again && i.refusal() == nil {
+			again, err = i.askAssumptions(ctx)
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// askRound asks the questions that were not passed, and reports whether the answers changed.
+func (i *listImport) askRound(ctx context.Context, questions []*stock.Question) (changed bool, err error) {
+	for _, q := range questions {
+		if i.passed[q.Key] {
+			continue
+		}
+		if before := i.asked[q.Key]; before != nil {
+			fmt.Fprintf(i.app.Err, "%q was not understood.\n", i.answers[q.Key])
+			delete(i.answers, q.Key)
+			q = before
+			changed = true
+		}
+		i.asked[q.Key] = q
+		answer, err := i.askAbout(ctx, q)
+		if err != nil {
+			return false, err
+		}
+		if answer == "" {
+			i.passed[q.Key] = true
+			continue
+		}
+		i.answers[q.Key] = answer
+		changed = true
+		if q.Header != "" || q.Key == stock.KeySpecies { // the remaining questions may no longer apply
+			break
+		}
+	}
+	return changed, nil
+}
+
+// askAssumptions asks about what the list gives no evidence for, if it has anything to register.
+func (i *listImport) askAssumptions(ctx context.Context) (changed bool, err error) {
+	var questions []*stock.Question
+	for _, a := range i.list.Preview.Assumptions {
+		if a.Question != nil && !i.passed[a.Question.Key] {
+			questions = append(questions, a.Question)
+		}
+	}
+	first := true
+	if i.book != nil && len(questions) > 0 {
+		plan, err := intake.Compare(i.list, i.book, nil)
+		if err != nil || !plan.MayRegister() {
+			return false, err
+		}
+		first = plan.IsFirst()
+	}
+	if first && !i.list.HasPurchases() { // a member's first list is the stock that it joined with
+		questions = slices.DeleteFunc(questions, func(q *stock.Question) bool { return q.Key == stock.KeyAcquired })
+	}
+	return i.askRound(ctx, questions)
 }
 
 // askAbout gives "" if the dealer passes.
 func (i *listImport) askAbout(ctx context.Context, q *stock.Question) (string, error) {
 	fmt.Fprintln(i.app.Err, q.Text)
 	for n, choice := range q.Choices {
-		fmt.Fprintf(i.app.Err, "  %d  %s\n", n+1, words.OneLine(choice))
+		fmt.Fprintf(i.app.Err, "  %d  %s\n", n+1, words.OneLine(q.Label(choice)))
 	}
 	prompt := "Number"
 	if q.Open {
@@ -61,7 +102,7 @@ func (i *listImport) askAbout(ctx context.Context, q *stock.Question) (string, e
 			return "", err
 		}
 		for n, choice := range q.Choices {
-			if answer == strconv.Itoa(n+1) || strings.EqualFold(answer, choice) {
+			if answer == strconv.Itoa(n+1) || strings.EqualFold(answer, choice) || strings.EqualFold(answer, q.Label(choice)) {
 				return choice, nil
 			}
 		}
@@ -76,8 +117,8 @@ func questionText(q *stock.Question) string {
 		return fmt.Sprintf("%s Say --column 'carat=HEADER'; the list has %s.", q.Text, telling.List(q.Choices, "and"))
 	}
 	var flags []string
-	for _, choice := range q.Choices[:min(len(q.Choices), 4)] {
-		flags = append(flags, flagFor(q.Key, choice))
+	for _, choice := range q.Choices[:min(len(q.Choices), 8)] {
+		flags = append(flags, flagFor(q, choice))
 	}
 	if q.Open || len(flags) < len(q.Choices) {
 		flags = append(flags, "the like")
@@ -108,6 +149,9 @@ func (i *listImport) decide(ctx context.Context) (err error) {
 		if wanted {
 			plan.Updates = append(plan.Updates, update)
 		}
+	}
+	if plan.ToRegister() > 0 {
+		i.show(i.report.writeAssumptions)
 	}
 	if count := plan.ToRegister(); i.asks && count > 0 {
 		if yes, err := i.app.Agrees(ctx, fmt.Sprintf("Register %s? The ledger keeps them for good.", telling.Count(count, "new line"))); !yes {

@@ -25,6 +25,8 @@ import (
 type importFlags struct {
 	nature      custodyv1.Nature
 	material    custodyv1.Material
+	stage       custodyv1.Stage
+	species     string
 	acquisition custodyv1.Acquisition
 	basis       custodyv1.MassBasis
 
@@ -59,6 +61,8 @@ func (f *importFlags) add(cmd *cobra.Command) {
 	signing.OpeningsFlag(cmd, &f.openings)
 	cli.Choice(cmd, &f.nature, "nature", "of lines that do not say it")
 	cli.Choice(cmd, &f.material, "material", "of lines that do not say it (default diamond)")
+	s.StringVar(&f.species, "species", "", "kind of stone of lines that do not say it, such as sapphire")
+	cli.Choice(cmd, &f.stage, "stage", "of lines that do not say it (default polished)")
 	cli.Choice(cmd, &f.acquisition, "acquired", "how the goods came to you, for lines that do not say it (default stock-before-joining)")
 	cli.Choice(cmd, &f.basis, "basis", "how the mass was found, for lines that do not say it (default stated)")
 }
@@ -91,6 +95,7 @@ func (f *importFlags) stated() (stock.Answers, error) {
 	}
 	for key, value := range map[string]string{
 		stock.KeyNature: words.InFull(f.nature), stock.KeyMaterial: words.Of(f.material), stock.KeyAcquired: words.Of(f.acquisition), stock.KeyBasis: words.Of(f.basis),
+		stock.KeyStage: words.Of(f.stage), stock.KeySpecies: f.species,
 		stock.KeyCurrency: f.currency, stock.KeySeparator: f.separator, stock.KeyEncoding: f.encoding, stock.KeySheet: f.sheet,
 	} {
 		if value != "" {
@@ -156,9 +161,18 @@ func writeMapping(path string, answers stock.Answers) error {
 }
 
 // flagFor writes an answer as it can be pasted into a command line.
-func flagFor(key, value string) string {
-	if slices.Contains([]string{stock.KeyNature, stock.KeyCurrency, stock.KeySheet, stock.KeyEncoding}, key) {
-		return "--" + key + " " + words.Quote(value)
+func flagFor(q *stock.Question, value string) string {
+	switch {
+	case q.Header != "":
+		return "--column " + words.Quote(value+"="+q.Header)
+	case q.Key == stock.KeySpecies && value == "diamond":
+		return "--material diamond"
+	case slices.Contains(keysWithFlags, q.Key):
+		return "--" + q.Key + " " + words.Quote(value)
 	}
-	return "--answer " + words.Quote(key+"="+value)
+	return "--answer " + words.Quote(q.Key+"="+value)
+}
+
+var keysWithFlags = []string{
+	stock.KeyNature, stock.KeyCurrency, stock.KeySheet, stock.KeyEncoding, stock.KeySpecies, stock.KeyStage, stock.KeyAcquired,
 }

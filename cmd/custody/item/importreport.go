@@ -35,6 +35,7 @@ type importReport struct {
 	Journal  string `json:"journal,omitempty"`
 	Openings string `json:"openings,omitempty"`
 
+	asks      bool // a person answers questions, and needs no flags
 	complete  bool // no part of the text is cut short
 	hasMemory bool // the book has answers that the command line does not
 }
@@ -62,6 +63,10 @@ func (r *importReport) take(list *stock.List) {
 				shown.Goods[fact.Name] = value
 			}
 		}
+		if stage := words.Of(row.Register.Stage); stage != "" {
+			shown.Goods["stage"] = stage
+		}
+		shown.Goods["acquired"] = words.Of(row.Register.Acquisition)
 		if r.Rows = append(r.Rows, shown); len(r.Rows) == examplesShown && !r.complete {
 			break
 		}
@@ -69,7 +74,8 @@ func (r *importReport) take(list *stock.List) {
 }
 
 func (s shownRow) String() string {
-	parts := []string{words.OneLine(s.Stock + " " + s.Goods["nature"] + " " + cmp.Or(s.Goods["species"], s.Goods["material"]) + " " + s.Goods["carat"] + " ct")}
+	rough := strings.TrimPrefix(s.Goods["stage"], "polished")
+	parts := []string{words.OneLine(s.Stock + " " + rough + " " + s.Goods["nature"] + " " + cmp.Or(s.Goods["species"], s.Goods["material"]) + " " + s.Goods["carat"] + " ct")}
 	for _, fact := range readable.Facts {
 		if value := s.Goods[fact.Name]; value != "" && value != "1" && !slices.Contains([]string{"nature", "species", "material", "carat"}, fact.Name) {
 			parts = append(parts, fact.Name+" "+value)
@@ -104,6 +110,20 @@ func (r *importReport) writeList(w io.Writer) {
 	optional := slices.DeleteFunc(slices.Clone(r.Questions), func(q *stock.Question) bool { return !q.Optional })
 	writeSection(w, r, "Open, and not needed for the import:", optional, questionText)
 	fmt.Fprintf(w, "%s: %d lines, %d of them bad; the good ones: %d pieces, %s ct\n", r.File, r.Lines, r.BadCount, r.Pieces, measure.FormatCarats(r.Micrograms))
+}
+
+var assumptionFlags = map[string]string{
+	stock.KeyMaterial: "--species", stock.KeyStage: "--stage", stock.KeyUnit: "--answer unit=g", stock.KeyAcquired: "--acquired",
+}
+
+func (r *importReport) writeAssumptions(w io.Writer) {
+	writeSection(w, &importReport{complete: true}, "\nAssumed, and signed for the lines that are new:", r.Assumptions, func(a stock.Assumption) string {
+		why := a.Why
+		if a.Question != nil && !r.asks {
+			why += "; " + assumptionFlags[a.About] + " changes it"
+		}
+		return fmt.Sprintf("%s: %s (%s)", a.Value, telling.Count(a.Lines, "line"), why)
+	})
 }
 
 func (r *importReport) writeColumns(w io.Writer) {
@@ -196,6 +216,10 @@ func changeText(c *intake.Change) string {
 	text := words.OneLine(fmt.Sprintf("%s %s", c.Place, c.Stock)) + ": " + words.OneLine(cmp.Or(strings.Join(parts, ", "), "no difference"))
 	if c.Doubt != "" {
 		text += fmt.Sprintf("\n    %s: %s, item %s", c.Doubt, c.Goods, c.Item)
+	}
+	if gone := c.Shortfall; gone != nil {
+		advice = fmt.Sprintf("\n    %s, %s ct have left the parcel: sold, set or lost? Take them out with 'custody transform split %s', then record what became of them",
+			telling.Count(int(gone.Pieces), "stone"), measure.FormatCarats(gone.Micrograms), c.Item)
 	}
 	return text + advice
 }

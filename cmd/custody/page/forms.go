@@ -114,9 +114,11 @@ var forms = []*form{
 	{Name: "take-in-metal", Title: "Take in metal", Button: "Sign and add", command: "take-in", Note: keptForGood,
 		Fields: []field{{Name: "is", Label: "Metal and weight", Example: "gold 18k 4.2g", Required: true, Wide: true}, number, price, photo, note}},
 	{Name: "import", Title: "Import a list", Button: "Look at it", command: "import",
-		Note: "You see what was understood before anything is signed. No stone is registered twice.",
+		Note: "For loose stones and parcels that you own. You see what was understood and assumed before anything is signed. No stone is registered twice.",
 		Fields: []field{
 			{Name: "list", Label: "Stock list, as CSV or Excel file", Type: "file", Required: true, Wide: true, argument: true},
+			{Name: "acquired", Label: "How the new goods came to you", Choices: acquired.Choices, Wide: true},
+			{Name: "ask-again", Label: "Ask again what you answered for the last such list", Choices: []string{"false", "true"}, Wide: true},
 			{Name: "on-bad-line", Label: "With bad lines: refuse the list, or skip them", Choices: []string{"refuse", "skip"}, Wide: true},
 		}},
 
@@ -174,5 +176,5 @@ func (*itemPage) Papers() []*form {
 
 // Shown is how a choice reads.
 func (field) Shown(choice string) string {
-	return strings.NewReplacer("laboratory-", "laboratory-", "non-", "non-", "trade-", "trade-", "-", " ").Replace(choice)
+	return strings.NewReplacer("false", "no", "true", "yes", "laboratory-", "laboratory-", "non-", "non-", "trade-", "trade-", "-", " ").Replace(choice)
 }

@@ -21,22 +21,27 @@ import (
 //	MEANING.decimal  point or comma
 type Answers map[string]string
 
-// Keys of answers. The first six hold for rows that do not say it themselves.
+// Keys of answers. The first eight hold for rows that do not say it themselves.
 const (
 	KeyNature    = "nature"
 	KeyCurrency  = "currency"
 	KeyMaterial  = "material"
+	KeySpecies   = "species" // a kind of stone, which may be diamond
+	KeyStage     = "stage"
 	KeyAcquired  = "acquired"
 	KeyBasis     = "basis"
 	KeyLab       = "lab"
 	KeySeparator = "separator"
 	KeyEncoding  = "encoding"
-	KeySheet     = "sheet"    // a name, or all
-	KeyHeading   = "heading"  // the nature of rows under a title that mentions laboratory-grown goods
-	KeyPrice     = "price"    // total or per-carat
-	KeyQuantity  = "quantity" // whether the weight is of all or of each
-	KeyUnit      = "unit"     // of weights
-	KeyWeight    = "weight"   // the header of the column of weights
+	KeySheet     = "sheet"     // a name, or all
+	KeyHeading   = "heading"   // the nature of rows under a title that mentions laboratory-grown goods
+	KeyOwner     = "owner"     // own or not-own, of rows under a title that speaks of memo or consignment
+	KeyTreatment = "treatment" // of rows under a title that speaks of treatment
+	KeyPearls    = "pearls"    // the nature of kinds of pearl that are usually cultured
+	KeyPrice     = "price"     // total or per-carat
+	KeyQuantity  = "quantity"  // whether the weight is of all or of each
+	KeyUnit      = "unit"      // of weights
+	KeyWeight    = "weight"    // the header of the column of weights
 )
 
 // LeftOut is the meaning of a column that is neither read nor kept.
@@ -56,6 +61,7 @@ func (a Answers) Validate() error {
 		KeyNature: natures, KeyHeading: natures, KeyMaterial: words.All[custodyv1.Material](),
 		KeyAcquired: words.All[custodyv1.Acquisition](), KeyBasis: words.All[custodyv1.MassBasis](),
 		KeyPrice: {"total", "per-carat"}, KeyQuantity: {"all", "each"}, KeyUnit: weightUnits,
+		KeyStage: askStage.Choices, KeyOwner: ownerChoices, KeyPearls: askPearls.Choices, KeySpecies: nil, KeyTreatment: nil,
 		KeyCurrency: nil, KeyLab: nil, KeySeparator: nil, KeyEncoding: nil, KeySheet: nil, KeyWeight: nil,
 	}
 	var problems []error
@@ -73,6 +79,10 @@ func (a Answers) Validate() error {
 			problems = append(problems, fmt.Errorf("%s=%s answers no question that a list can raise", key, value))
 		case choices != nil && !slices.Contains(choices, value):
 			problems = append(problems, fmt.Errorf("%s=%s: expected %s", key, value, telling.List(choices, "or")))
+		case key == KeyMaterial && value == "metal":
+			problems = append(problems, fmt.Errorf("material metal: expected %s", loose))
+		case key == KeySpecies && !isStoneName(value):
+			problems = append(problems, fmt.Errorf("species %q: expected one kind of stone, such as sapphire, or other", value))
 		case key == KeyCurrency && !currencyCode.MatchString(value):
 			problems = append(problems, fmt.Errorf("currency %q: expected three letters such as USD", value))
 		}
@@ -80,7 +90,7 @@ func (a Answers) Validate() error {
 	return errors.Join(problems...)
 }
 
-var weightUnits = []string{"ct", "g", "pt"}
+var weightUnits = []string{"ct", "g", "pt", "momme"}
 
 var currencyCode = regexp.MustCompile(`^[A-Za-z]{3}$`)
 
@@ -99,6 +109,20 @@ type Question struct {
 	Open bool `json:"open,omitempty"`
 	// Optional says that the list can be imported without an answer.
 	Optional bool `json:"optional,omitempty"`
+	// Header names the column, if the question is what a column means.
+	Header string `json:"header,omitempty"`
+	// Labels has plain words for choices that need them.
+	Labels map[string]string `json:"labels,omitempty"`
+}
+
+// Label returns a choice as people read it.
+func (q *Question) Label(choice string) string { return cmp.Or(q.Labels[choice], choice) }
+
+// because returns a copy of the question that begins with a reason.
+func (q *Question) because(reason string) *Question {
+	with := *q
+	with.Text = reason + " " + q.Text
+	return &with
 }
 
 // Problem says what is wrong with a list, where, and what was expected.

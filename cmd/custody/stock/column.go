@@ -38,6 +38,9 @@ func (t *table) decideColumns() {
 		t.hasGems = t.hasGems || c.share(func(s string) bool { return cell.Mentions(s).Species != "" }) > 0
 	}
 	t.hasGrown = slices.ContainsFunc(slices.Concat(t.byField["nature"], t.byField["kind"]), func(c *column) bool { return c.share(isGrown) > 0 })
+	t.namesGems = t.column("name") != nil && t.column("name").share(namesOtherStone) > 0
+	t.hasRoughHeader = t.hasHeader(cell.Stage)
+	t.hasDiamonds = t.column("color") != nil && t.column("color").share(isDiamondColour) >= 50
 	t.checkAbove()
 	t.checkEncoding()
 }
@@ -58,10 +61,10 @@ func (t *table) checkEncoding() {
 
 // stated gives what the dealer said that a column means.
 func (t *table) stated(c *column) string {
-	if c.text != "" && strings.EqualFold(t.list.answers[KeyWeight], c.text) {
+	if strings.EqualFold(t.list.answers[KeyWeight], c.name()) {
 		return "carat"
 	}
-	return t.list.answers[ColumnKey(c.text)]
+	return cmp.Or(t.list.answers[ColumnKey(c.name())], t.list.answers[ColumnKey(c.text)])
 }
 
 // share gives the percentage of sampled cells that fit.
@@ -86,16 +89,37 @@ func (t *table) decide(c *column) {
 	if c.weak || len(c.candidates) > 1 && c.filled > 0 {
 		c.why = "by its cells"
 	}
+	isFlag := c.share(isYesNo) == 100
 	switch {
+	case isFlag && (c.field == nil || c.means("lab")) && labWord.MatchString(c.key): // grown in one, or graded by one
+		c.candidate = candidate{}
+		c.topics |= cell.Growth
+	case c.field == nil && c.topics.Has(cell.Metal) && c.topics.Has(cell.Grams|cell.Jewelry|cell.OtherUnit):
+		c.field = fieldNamed("mounting")
+	case c.field == nil && isFlag && c.topics == cell.Treatment:
+		c.field = fieldNamed("treatment")
+	case c.field == nil && !c.isAside() && c.share(isStage) == 100 && c.share(mentionsRough) > 0:
+		c.field = fieldNamed("stage")
+	case c.field == nil && c.mayMean("species") && t.material != diamond && c.share(c.hasUnknownWord) >= 50:
+		c.field = fieldNamed("species") // unknown names are asked about
 	case c.field != nil && (c.field.name == "report" || c.field.name == "lab") && c.share(cell.Link) > 50,
 		c.field != nil && c.key == "report" && c.share(isYesNo) == 100:
 		c.candidate, c.why = candidate{}, "by its cells"
 	case c.field == nil && c.share(isKindOnly) == 100:
 		c.candidate, c.why = candidate{field: fieldNamed("kind")}, "by its cells"
+	case c.key == "shade" || c.key == "tinge": // LG is light green there
 	case c.field == nil && c.filled*10 >= t.rowsCount*8 && c.share(isNatureOnly) == 100 && c.share(isGrown) > 0:
 		c.candidate, c.why = candidate{field: fieldNamed("nature")}, "by its cells"
 	}
 }
+
+var labWord = regexp.MustCompile(`^(is)?lab(o|or|orato.*|stone|dia.*)?(yn|flag)?$`)
+
+func (c *column) mayMean(name string) bool {
+	return slices.ContainsFunc(c.candidates, func(option candidate) bool { return option.field.name == name })
+}
+
+func mentionsRough(text string) bool { return cell.TopicsOf(text).Has(cell.Stage) }
 
 func isNatureOnly(text string) bool { return len(cell.Words(text)) <= 2 && isNature(text) }
 
@@ -126,11 +150,16 @@ func (t *table) fit(c *column, option candidate) int {
 		return -1
 	case name == "carat" && strings.HasPrefix(c.key, "kara") && c.share(isGoldKarat) == 100:
 		return -1
+	case name == "clarity" && c.key == "purity" && c.share(fineness.MatchString) >= 50:
+		c.topics |= cell.Metal
+		return -1
 	case name == "in-stock" && option.weak && !t.isQuantity(c):
 		return -1
 	}
 	return c.share(option.field.fits)
 }
+
+var fineness = regexp.MustCompile(`^(0?\.)?\d{3}|^\d\d? ?[Kk]`)
 
 func isGoldKarat(text string) bool {
 	return slices.Contains([]string{"9", "10", "14", "18", "22", "24"}, strings.TrimRight(text, "KkTt "))
@@ -172,12 +201,16 @@ func (t *table) keepBest(f *field) {
 	switch {
 	case tie && f.name == "carat" && best.text != next.text && next.unit != "g" && best.rank > 0:
 		t.askWeight("Two columns have weights, and they differ.", []string{best.text, next.text})
+	case f.name == "stock" && best.weak: // id and _id
 	case tie && best.rank == next.rank && best.currency == next.currency && best.unit == next.unit:
 		t.refuse(&Problem{Line: t.headerLine, Column: next.index + 1, Got: quoted(next.text),
 			Expected: fmt.Sprintf("the column %s once; column %d is it already, so rename or leave out one of them", f.name, best.index+1)})
 	}
 	for _, c := range rivals[1:] {
 		c.candidate, c.why = candidate{}, fmt.Sprintf("%s is read instead", best.text)
+		if !best.means("name", "material") {
+			c.topics |= cell.Aside
+		}
 	}
 	t.byField[f.name] = rivals[:1]
 }
@@ -202,7 +235,13 @@ func (t *table) checkWeightColumn() {
 		t.askWeight(fmt.Sprintf("No header in line %d is known to mean carats; if that is not the header line, add one.", t.headerLine), t.headers())
 		return
 	}
+	t.foreign = !englishWeight.MatchString(c.key) || c.key == "carati"
 	c.unit = cmp.Or(t.list.answers[KeyUnit], c.unit)
+	if c.topics.Has(cell.Metal | cell.Jewelry) {
+		t.refuse(&Problem{Line: t.headerLine, Column: c.index + 1, Header: c.text, Got: "a weight of metal", Expected: loose})
+	} else if c.unit == "" && (c.topics.Has(cell.OtherUnit) || c.candidates == nil && unitInHeader.MatchString(c.text)) {
+		t.list.Preview.block(askUnit.because(fmt.Sprintf("%q may name a unit that is not known; if so, convert the column first.", c.text)))
+	}
 	if c.key == "size" && c.weak && t.column("species") != nil && t.column("measurements") == nil && t.column("x") == nil {
 		t.askWeight("Of coloured stones, "+c.text+" may be millimetres.", t.headers())
 	}
@@ -211,6 +250,8 @@ func (t *table) checkWeightColumn() {
 			Text: c.text + " is often a web shop's shipping weight. If it is the weight of the stones, in which unit?"})
 	}
 }
+
+var unitInHeader = regexp.MustCompile(`[(\[（]|(?i: (in|en) )`)
 
 var priceFields = []string{"total-price", "price", "price-per-carat"}
 

@@ -50,7 +50,8 @@ var fields = []*field{
 	{name: "price-per-carat", label: "price per carat (private)", fits: isPrice},
 	{name: "currency", label: "currency"},
 	{name: "origin", label: "mining country", fits: readBy(cell.Countries)},
-	{name: "treatment", label: "treatments"},
+	{name: "treatment", label: "treatments", many: true},
+	{name: "stage", label: "rough or polished", fits: func(s string) bool { return isYesNo(s) || isStage(s) }, many: true},
 	{name: "lab", label: "laboratory", fits: isLab},
 	{name: "report", label: "report number", fits: isReport, many: true},
 	{name: "inscription", label: "inscription", fits: isReport},
@@ -59,11 +60,13 @@ var fields = []*field{
 	{name: "weight-unit", label: "unit of the weight", fits: func(s string) bool { return slices.Contains(weightUnits, cell.Unit(s)) }},
 	{name: "quantity", label: "quantity", fits: readBy(cell.Count)},
 	{name: "in-stock", label: "quantity in stock", fits: readBy(cell.Count)},
-	{name: "status", label: "status; sold rows are skipped", many: true},
+	{name: "status", label: "status; rows that are sold or not yours are skipped", many: true},
+	{name: "owner", label: "whose the goods are", many: true},
 	{name: "name", label: "name (private)"},
-	{name: "mounting", label: "marks finished jewelry", many: true},
+	{name: "mounting", label: "marks finished jewelry or metal", many: true},
 	{name: "customer", label: "customer (private)"},
 	{name: "discount", label: "discount (private)"},
+	{name: "note", label: "just a note (private)", many: true},
 }
 
 // Columns lists what a column can mean.
@@ -100,6 +103,8 @@ func isPrice(text string) bool {
 	_, err := cell.Price(text, anyStyle)
 	return err == nil
 }
+
+var isStage = readBy(cell.StageWord)
 
 func isKind(text string) bool { return len(text) > 1 && readBy(cell.ReadKind)(text) }
 

@@ -28,14 +28,23 @@ func (r *reading) readGrades() {
 // word reads a cell by a table of words. Coloured stones have no scale of grades, so an
 // unknown word is no typing error there.
 func (r *reading) word(name string, read func(string) (string, error)) string {
-	c, text := r.cell(name)
+	c, _ := r.cell(name)
+	if c == nil {
+		return ""
+	}
+	return r.wordIn(c, read)
+}
+
+func (r *reading) wordIn(c *column, read func(string) (string, error)) string {
+	name := c.field.name
+	text := r.text(c)
 	if text == "" {
 		return ""
 	}
 	word, err := c.words.read(text, read)
 	switch {
 	case err == nil || errors.Is(err, cell.ErrNoWord):
-	case r.Register.Material != diamond && name != "treatment":
+	case r.Register.Material != diamond && name != "treatment", name == "cut" && !isWeight(text): // houses have their own cut grades
 		err = cell.ErrNoWord
 	default:
 		q := &Question{Key: name + ":" + text, Choices: []string{"none"}, Open: true, Text: fmt.Sprintf("What does %s mean in %s?", quoted(text), c.text)}
@@ -104,21 +113,6 @@ func (r *reading) hue() (hue string) {
 		hue = r.word("fancy-color", cell.Hue)
 	}
 	return hue
-}
-
-// treatmentList is the year that registrations name for the AGTA codes of ledger/vocabulary.
-const treatmentList = 2024
-
-func (r *reading) readTreatments() {
-	codes := strings.Fields(r.word("treatment", cell.Treatments))
-	g := r.Register
-	switch {
-	case len(codes) == 0:
-	case g.Nature == labGrown && (slices.Contains(codes, "HP") || codes[0] == "N"):
-		r.keepPrivately(r.column("treatment"), "of a laboratory-grown stone, this may say how it was grown")
-	default:
-		g.Treatments = &custodyv1.Treatments{List: treatmentList, Codes: TreatmentCodes(codes, r.list.RulesVersion)}
-	}
 }
 
 // TreatmentCodes writes S, stabilised, as I, impregnated, under rules version 1, which has no S.

@@ -50,6 +50,7 @@ type header struct {
 	candidates []candidate
 	unit       string // as cell.Unit gives it, or %
 	currency   string // sign or code
+	topics     cell.Topics
 }
 
 const headerBytesMax = 120

@@ -3,6 +3,8 @@ package stock
 import (
 	"cmp"
 	"errors"
+	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -15,36 +17,107 @@ var (
 	natures    = []string{"natural", "laboratory-grown"}
 	askNature  = &Question{Key: KeyNature, Text: "The list does not say whether the goods are natural or laboratory-grown. Which are they?", Choices: natures, Open: true}
 	askHeading = &Question{Key: KeyHeading, Text: "A title or sheet name mentions laboratory-grown goods. What are the rows under it?", Choices: natures}
+	askPearls  = &Question{Key: KeyPearls, Text: "Pearls of these kinds are nearly always cultured. Which are yours?", Choices: []string{"cultured", "natural"}}
+	askStone   = &Question{
+		Key: KeySpecies, Text: "Which stones are these, where their row does not say?",
+		Choices: []string{"diamond", "sapphire", "ruby", "emerald"}, Open: true,
+	}
+	farmedPearls = []string{"akoya", "south-sea", "tahitian", "freshwater"}
 )
-
-const loose = "a loose stone or parcel; register finished jewelry with 'custody item register --is'"
 
 // readKind settles material, species and nature. What the row says comes before the dealer's
 // answers, and an answer is not applied to a row that hints at something else.
 func (r *reading) readKind() {
-	said := r.statedKind()
+	said := r.withName(r.statedKind())
+	r.said = said
 	g := r.Register
 	g.Material, g.Nature, g.Description.Species, g.Description.Growth = said.Material, said.Nature, said.Species, said.Growth
 	if said.Rough {
 		g.Stage = custodyv1.Stage_STAGE_ROUGH
 	}
-	if c, text := r.cell("mounting"); text != "" && !said.Jewelry {
-		r.fail(c, loose)
+	if c, text := r.cell("mounting"); text != "" && (isYes(text) || !isYesNo(text)) {
+		r.failJewelry(c)
 	}
 	if g.Material == 0 && g.Description.Species != "" {
-		g.Material = cmp.Or(r.material, custodyv1.Material_MATERIAL_GEM)
+		g.Material = cmp.Or(r.material, gem)
 	}
-	if g.Material == 0 {
-		if g.Material = cmp.Or(r.material, diamond); r.material == 0 && len(r.problems) == 0 {
-			r.checkDiamond()
-		}
+	if g.Material == 0 || g.Material == gem && g.Description.Species == "" {
+		r.assumeStone()
 	}
 	if g.Nature == 0 {
-		if g.Nature = r.assumedNature(); g.Nature == natural && g.Material == custodyv1.Material_MATERIAL_PEARL {
-			r.warn("read as a natural pearl; most are cultured, which a column nature can say", "")
+		g.Nature = r.assumedNature()
+		if g.Nature == natural && g.Material == custodyv1.Material_MATERIAL_PEARL {
+			r.checkPearl()
+		}
+		if r.nature != 0 {
+			r.assume(KeyNature, words.InFull(g.Nature), asAnswered, nil)
 		}
 	}
 	r.checkMentions(said)
+}
+
+func (r *reading) checkPearl() {
+	r.Register.Nature = choice(r.list.answers, KeyPearls, natural)
+	farmed := slices.ContainsFunc(farmedPearls, func(name string) bool { return strings.Contains(r.Register.Description.Species, name) })
+	switch {
+	case r.list.answers[KeyPearls] != "":
+	case farmed:
+		r.blocking = append(r.blocking, askPearls)
+	default:
+		r.warn("read as a natural pearl; most are cultured, which a column nature can say", "")
+	}
+}
+
+// withName adds the species of a name such as "Blue Sapphire Oval", if every word of it is understood.
+// Emerald is left out, because it is a shape too.
+func (r *reading) withName(said cell.Kind) cell.Kind {
+	c, text := r.cell("name")
+	if text == "" || said.Species != "" || r.material == diamond || r.gradedAsDiamond() {
+		return said
+	}
+	kind, _ := c.kinds.read(text, mentions)
+	with := said.With(cell.Kind{Material: kind.Material, Species: kind.Species})
+	if kind.Material == 0 || kind.Species == "" || kind.Species == "emerald" || kind.Mixed || with.Mixed || c.hasUnknownWord(text) {
+		return said
+	}
+	r.assume(KeyMaterial, kind.Species, "by their names", nil)
+	return with
+}
+
+// assumeStone settles material and species of a row that names no stone.
+func (r *reading) assumeStone() {
+	g := r.Register
+	g.Material = cmp.Or(g.Material, r.material, r.stone.Material)
+	g.Description.Species = r.stone.Species
+	switch {
+	case r.stone.Species != "" && r.stone.Species != "other" && r.said.Material == 0 && r.hasLetterGrade():
+		r.fail(r.column("color"), "the colour of a "+r.stone.Species+", as you said; name each row's stone in a column species")
+	case r.stone.Species != "":
+		g.Material = cmp.Or(g.Material, gem)
+		r.assume(KeyMaterial, r.stone.Species, asAnswered, nil)
+	case g.Material == gem:
+		r.questions = append(r.questions, askStone)
+	case g.Material != 0:
+		r.assume(KeyMaterial, words.Of(g.Material), asAnswered, nil)
+	default:
+		g.Material = diamond
+		if len(r.problems) == 0 {
+			r.checkDiamond()
+		}
+	}
+}
+
+func namesOtherStone(text string) bool { return isOtherStone(cell.Mentions(text)) }
+
+// isOtherStone reports whether a kind is certainly no diamond. Emerald is a shape too.
+func isOtherStone(kind cell.Kind) bool {
+	return kind.Material == custodyv1.Material_MATERIAL_PEARL || kind.Species != "" && kind.Species != "emerald"
+}
+
+// isStoneName reports whether a text names one kind of stone and says nothing else that would be signed.
+func isStoneName(text string) bool {
+	kind, err := cell.ReadKind(text)
+	return err == nil && kind == cell.Kind{Material: kind.Material, Species: kind.Species} && kind != cell.Kind{Material: gem}
 }
 
 // statedKind gathers the columns that are there to say what the goods are.
@@ -53,14 +126,20 @@ func (r *reading) statedKind() (said cell.Kind) {
 		for _, c := range r.byField[name] {
 			text, _ := r.raw(c)
 			kind, err := c.kinds.read(text, c.readKind)
-			if !r.accept(c, err) {
+			if err != nil && namesJewelry(text) {
+				r.failJewelry(c)
 				continue
 			}
+			if err != nil && !errors.Is(err, cell.ErrNoWord) {
+				r.askKind(c, err)
+				continue
+			}
+			r.accept(c, err)
 			if kind.Species == "other" {
 				r.accept(c, cell.ErrNoWord)
 			}
-			if kind.Jewelry && !said.Jewelry {
-				r.fail(c, loose)
+			if kind.Jewelry {
+				r.failJewelry(c)
 			}
 			if with := said.With(kind); with.Mixed {
 				r.fail(c, "the same kind of goods as in the row's other cells")
@@ -70,6 +149,14 @@ func (r *reading) statedKind() (said cell.Kind) {
 		}
 	}
 	return said
+}
+
+func (r *reading) askKind(c *column, err error) {
+	if c.means("species", "material") {
+		r.askCell(c, err.Error(), "other gem", "other laboratory-grown gem", "diamond")
+	} else {
+		r.askCell(c, err.Error(), natures...)
+	}
 }
 
 func (c *column) readKind(text string) (cell.Kind, error) {
@@ -120,24 +207,73 @@ func (r *reading) assumedNature() custodyv1.Nature {
 
 // gradedAsDiamond tells whether the row has a colour that only diamonds are given.
 func (r *reading) gradedAsDiamond() bool {
+	_, fancy := r.cell("fancy-color")
+	return fancy != "" || r.hasLetterGrade() || strings.HasPrefix(r.plainColour(), "fancy")
+}
+
+func (r *reading) hasLetterGrade() bool { return cell.IsLetterGrade(r.plainColour()) }
+
+func (r *reading) plainColour() string {
 	c, text := r.cell("color")
-	if _, fancy := r.cell("fancy-color"); fancy != "" || text == "" {
-		return fancy != ""
+	if text == "" {
+		return ""
 	}
 	colour, _ := c.words.read(text, cell.Colour)
+	return colour
+}
+
+func isDiamondColour(text string) bool {
+	colour, _ := cell.Colour(text)
 	return cell.IsLetterGrade(colour) || strings.HasPrefix(colour, "fancy")
 }
 
 // checkDiamond doubts that a row is a diamond just because it names no kind of stone.
 func (r *reading) checkDiamond() {
 	c, colour := r.cell("color")
+	_, name := r.cell("name")
 	switch {
 	case r.gradedAsDiamond():
+		r.assume(KeyMaterial, "diamond", "by their colour grades", nil)
 	case r.hasGems || r.heading.Species != "":
-		r.fail(cmp.Or(r.column("species"), r.column("kind")), "the kind of stone in a column species, since the list has other stones than diamonds")
-	case colour != "":
-		r.warn("read as a diamond, though the colour is no grade; for other stones add a column species", c.text+" "+quoted(colour))
+		r.ask(cmp.Or(r.column("species"), r.column("kind")), "the kind of stone in a column species, since the list has other stones than diamonds", askStone)
+	case cell.Mentions(name).Material == diamond:
+		r.assume(KeyMaterial, "diamond", "by their names", nil)
+	default:
+		r.guessedDiamond = true
+		r.assume(KeyMaterial, "diamond", unsaid, askStone)
+		if reason := r.againstDiamond(); reason != "" {
+			r.blocking = append(r.blocking, askStone.because(reason))
+		} else if colour != "" {
+			r.warn("read as a diamond, though the colour is no grade; for other stones add a column species", c.text+" "+quoted(colour))
+		}
 	}
+}
+
+// againstDiamond returns what makes the default unlikely for a row, or "".
+func (r *reading) againstDiamond() string {
+	_, colour := r.cell("color")
+	_, shape := r.cell("shape")
+	_, treatment := r.cell("treatment")
+	codes, _ := cell.Treatments(treatment)
+	unit := r.column("carat").unit
+	switch {
+	case colour != "" && !r.hasDiamonds && !r.hasFancyIntensity():
+		return fmt.Sprintf("The colour %s is no grade of diamonds.", quoted(colour))
+	case codes == "H" || strings.Contains(cell.Key(treatment), "heat") || strings.Contains(cell.Key(shape), "cab"):
+		return "Diamonds are seldom heated or cut as cabochons."
+	case unit == "momme", unit == "g" && r.Register.Mass.Micrograms >= 1e6:
+		return "Diamonds are seldom weighed in " + askUnit.Label(unit) + "."
+	case r.namesGems:
+		return "The list has other stones than diamonds."
+	case isOtherStone(r.list.named) && !r.hasDiamonds:
+		return "The file's name speaks of other stones than diamonds."
+	}
+	return ""
+}
+
+func (r *reading) hasFancyIntensity() bool {
+	_, intensity := r.cell("fancy-intensity")
+	return strings.HasPrefix(cell.Key(intensity), "f") && isIntensity(intensity)
 }
 
 // checkMentions holds names, remarks and other free text against what was assumed of the row.
@@ -152,10 +288,9 @@ func (r *reading) checkMentions(said cell.Kind) {
 		if isName && kind.Rough && len(text) < nameBytesMax && r.Register.Material != custodyv1.Material_MATERIAL_PEARL {
 			r.Register.Stage = custodyv1.Stage_STAGE_ROUGH
 		}
-		const otherwise = "; if the cell is not about this stone, leave its column out"
 		switch {
 		case kind.Nature > natural && said.Nature == 0 && r.Register.Nature == natural && (!kind.Mixed || len(text) < nameBytesMax):
-			r.fail(c, "natural goods, as you said, but this says "+words.InFull(kind.Nature)+": add a column nature"+otherwise)
+			r.ask(c, "natural goods, as you said, but this says "+words.InFull(kind.Nature)+": add a column nature", c.question(notNatural, text))
 		case kind.Nature > natural && r.Register.Nature == natural:
 			r.warn("listed as natural, but another cell says "+words.InFull(kind.Nature), quoted(text))
 		case c.field == nil && r.Register.Nature == natural && strings.Contains(text, "HPHT"):
@@ -164,9 +299,10 @@ func (r *reading) checkMentions(said cell.Kind) {
 		case isName && kind.Nature == natural && r.Register.Nature == labGrown:
 			r.warn("read as laboratory-grown, but its name says natural", quoted(text))
 		case kind.Jewelry && (isName || len(cell.Words(text)) == 1) && !said.Jewelry && len(text) < nameBytesMax && !strings.Contains(strings.ToLower(text), "loose"):
-			r.fail(c, loose+otherwise)
-		case kind.Species != "" && said.Material == 0 && said.Species == "" && r.material == 0 && kind.Material != diamond && (kind.Species == "other" && isName || !r.gradedAsDiamond()):
-			r.fail(c, "a diamond, or the kind of stone in a column species"+otherwise)
+			r.failJewelry(c)
+		case kind.Species != "" && said.Material == 0 && said.Species == "" && (r.material == 0 || r.material == gem) && kind.Species != r.stone.Species &&
+			kind.Material != diamond && (kind.Species == "other" && isName || !r.gradedAsDiamond()):
+			r.ask(c, "the kind of stone in a column species", c.question(namesStone, text))
 		default:
 			continue
 		}

@@ -89,6 +89,7 @@ type List struct {
 	Preview *Preview
 
 	answers Answers
+	named   cell.Kind // what the file's name mentions
 	tables  []*table
 	// notGoods has the rows that are bad or were skipped.
 	notGoods map[Place]bool
@@ -100,6 +101,7 @@ func (f *File) Read(answers Answers) (*List, error) {
 		return nil, err
 	}
 	l := &List{File: f, answers: maps.Clone(answers), notGoods: map[Place]bool{}, Preview: &Preview{Bad: []*Problem{}}}
+	l.named = cell.Mentions(filepath.Base(f.Name))
 	l.chooseTables()
 	for _, t := range l.tables {
 		t.decideColumns()
@@ -109,8 +111,18 @@ func (f *File) Read(answers Answers) (*List, error) {
 	}
 	if !l.Preview.Blocked {
 		l.checkRows()
+	} else if len(l.tables) == 1 {
+		l.tables[0].refuseJewelry()
 	}
-	if l.answers[KeyNature] == "natural" && cell.Mentions(filepath.Base(f.Name)).Nature == labGrown {
+	if l.Preview.Blocked {
+		l.Preview.Assumptions = nil
+	}
+	// What a column means may settle the other questions.
+	slices.SortStableFunc(l.Preview.Questions, func(a, b *Question) int { return falseFirst(a.Header == "", b.Header == "") })
+	if l.HasPurchases() && l.answers[KeyAcquired] == "" {
+		l.Preview.warn(Place{}, "the list speaks of purchases; for goods bought since you joined, say --acquired bought-from-non-member", "")
+	}
+	if l.answers[KeyNature] == "natural" && l.named.Nature == labGrown {
 		l.Preview.warn(Place{}, "you said natural, but the file's name says laboratory-grown", "")
 	}
 	l.describeColumns()

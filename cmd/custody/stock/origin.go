@@ -106,6 +106,8 @@ func (r *reading) statedOrigin(c *column) *Origin {
 		r.askOrigin(c, err.Error(), cell.TradeCode(text))
 	case r.Register.Nature == labGrown && origin.Countries != nil:
 		r.keepPrivately(c, "laboratory-grown goods have no mining country")
+	case r.Register.Nature == custodyv1.Nature_NATURE_CULTURED && origin.Countries != nil:
+		r.keepPrivately(c, "cultured pearls have no mining country")
 	case answered || r.plausible(c, text, origin.Countries):
 		return origin
 	}

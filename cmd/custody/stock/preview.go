@@ -21,12 +21,15 @@ type Preview struct {
 
 	Lines      int    `json:"lines"` // good and bad ones
 	BadCount   int    `json:"bad_count"`
-	Skipped    int    `json:"skipped"` // totals, notes and sold goods
+	Jewelry    int    `json:"jewelry,omitempty"` // rows refused as jewelry or metal
+	Skipped    int    `json:"skipped"`           // totals, notes and sold goods
 	Pieces     uint64 `json:"pieces"`
 	Micrograms uint64 `json:"micrograms"`
 	// Bad has every fault of every bad line.
 	Bad      []*Problem `json:"bad_lines"`
 	Warnings []*Warning `json:"warnings,omitempty"`
+	// Assumptions are about the good lines.
+	Assumptions []Assumption `json:"assumptions,omitempty"`
 }
 
 // Column says what a column was taken for.
@@ -71,7 +74,7 @@ func (p *Preview) warn(place Place, text, found string) {
 }
 
 func (p *Preview) ask(q *Question) {
-	aboutCell := strings.Contains(q.Key, ":")
+	aboutCell := strings.Contains(q.Key, ":") && q.Header == ""
 	if (!aboutCell || len(p.Questions) < questionsMax) && !slices.ContainsFunc(p.Questions, func(other *Question) bool { return strings.EqualFold(other.Key, q.Key) }) {
 		p.Questions = append(p.Questions, q)
 	}
@@ -90,13 +93,13 @@ func (l *List) describeColumns() {
 			if c.text == "" && c.filled == 0 {
 				continue
 			}
-			column := Column{Sheet: t.sheet.Name, Header: cmp.Or(c.text, fmt.Sprintf("column %d", c.index+1)), Why: c.why, Examples: c.examples()}
+			column := Column{Sheet: t.sheet.Name, Header: c.name(), Why: c.why, Examples: c.examples()}
 			if c.ignored {
 				column.Meaning = LeftOut
 			} else if c.field != nil {
 				column.Meaning, column.Label = c.field.name, c.field.label
 			}
-			if column.Meaning == "" && t.column("report") == nil && c.mayHoldReports() {
+			if column.Meaning == "" && t.column("report") == nil && c.mayHoldReports() && !c.topics.Has(cell.Stage) {
 				l.Preview.warn(Place{}, fmt.Sprintf("%s is left off the ledger; if it has the laboratory's report numbers, say --column %s", c.text, words.Quote("report="+c.text)), "")
 			}
 			if column.Meaning == "carat" && t.column("weight-unit") == nil {

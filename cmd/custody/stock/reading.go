@@ -21,6 +21,7 @@ import (
 
 const (
 	diamond  = custodyv1.Material_MATERIAL_DIAMOND
+	gem      = custodyv1.Material_MATERIAL_GEM
 	natural  = custodyv1.Nature_NATURE_NATURAL
 	labGrown = custodyv1.Nature_NATURE_LAB_GROWN
 )
@@ -29,8 +30,15 @@ const (
 type reading struct {
 	*table
 	Row
-	cells   sheet.Row
-	heading cell.Kind // what a title above the row mentions
+	cells       sheet.Row
+	heading     cell.Kind // what a title above the row mentions
+	titleTopics cell.Topics
+
+	said           cell.Kind // by the row's own cells
+	guessedDiamond bool      // neither the row nor the dealer gives a reason for it
+	statedStage    bool
+	jewelry        *column // shows that the row is jewelry or metal
+	assumptions    []Assumption
 
 	each      bool   // weight and price were listed for each of several stones
 	skip      string // why the row is no stock
@@ -63,11 +71,11 @@ func (r *reading) read() {
 	r.readPrice()
 	_, r.Name = r.cell("name")
 	_, r.Customer = r.cell("customer")
-	for _, c := range r.byField["status"] {
-		if cell.Sold(r.text(c)) {
-			r.skip = "sold"
-		}
+	r.readStage()
+	if len(r.problems) == 0 {
+		r.checkUnread()
 	}
+	r.readOwner()
 	setStage(r.Register)
 	if proto.Size(r.Register.Description) == 0 {
 		r.Register.Description = nil
@@ -231,6 +239,8 @@ func (r *reading) readWeight() {
 	}
 }
 
+var totalWeight = regexp.MustCompile(`^tot|^gesamt|total$|^(lot|parcel)`)
+
 // readPieces makes a counted parcel of a row of several stones.
 func (r *reading) readPieces() {
 	count := value(r, "pieces", cell.Count)
@@ -246,6 +256,8 @@ func (r *reading) readPieces() {
 		switch answer := r.list.answers[KeyQuantity]; {
 		case count > 1:
 			r.fail(c, fmt.Sprintf("1 or %d, as the row says elsewhere; give each parcel its own row", count))
+		case answer == "" && name == "in-stock" && totalWeight.MatchString(r.column("carat").key):
+			r.warn("several in stock: they become one parcel of the total weight", c.text+" "+r.text(c))
 		case answer == "each", answer == "" && name == "in-stock": // a shop describes one of what it sells
 			r.each = true
 			r.Register.Mass.Micrograms = min(r.Register.Mass.Micrograms, ledger.MassMicrogramsMax/uint64(quantity)+1) * uint64(quantity)
@@ -270,8 +282,15 @@ func (r *reading) readMeasurements() {
 		}
 		return all, err
 	})
+	length := func(text string) (uint32, error) {
+		micrometres, err := cell.Length(text)
+		if err != nil && r.Register.Count > 1 {
+			err = cell.ErrNoWord // the sizes of several stones
+		}
+		return micrometres, err
+	}
 	for i, into := range []*uint32{&d.LengthUm, &d.WidthUm, &d.HeightUm} {
-		*into = cmp.Or(value(r, "xyz"[i:i+1], cell.Length), all[i])
+		*into = cmp.Or(value(r, "xyz"[i:i+1], length), all[i])
 	}
 	// A round stone is given by diameter and height too.
 	if d.Shape == "round" && d.HeightUm == 0 && all[1] == d.WidthUm && all[1] > 0 && (d.WidthUm*10 < d.LengthUm*9 || d.LengthUm*10 < d.WidthUm*9) {
@@ -290,7 +309,7 @@ func (r *reading) withDetails() *Row {
 		if text == "" || c.ignored {
 			continue
 		}
-		if c.field == nil || c.field.name == "status" || c.field.name == "discount" || c.field.name == "price-per-carat" || slices.Contains(r.partly, c) {
+		if c.field == nil || c.means("status", "owner", "note", "discount", "price-per-carat") || slices.Contains(r.partly, c) {
 			key := strings.TrimSuffix(c.text, AsListed)
 			if key == "" || row.Details[key] != "" {
 				key = strings.TrimSpace(fmt.Sprintf("%s column %d", key, c.index+1))

@@ -110,6 +110,7 @@ func (v *review) check(r *reading) {
 	if r.Register.Mass.Micrograms == 0 && r.isHeader() {
 		v.Preview.Blocked = true
 		r.problems, r.questions = nil, nil
+		r.jewelry = nil
 		r.fail(nil, oneTable).Got = "another header"
 	}
 	if len(r.problems) == 0 && v.mayBeTotal(r) {
@@ -168,6 +169,16 @@ func (r *reading) checkRules() {
 func (v *review) file(r *reading) {
 	p := v.Preview
 	p.Lines++
+	if r.jewelry != nil { // no answer would get the row in
+		p.Jewelry++
+		r.blocking = nil
+		r.questions = nil
+		r.problems = slices.DeleteFunc(r.problems, func(p *Problem) bool { return !strings.HasPrefix(p.Expected, loose) })
+	}
+	if slices.ContainsFunc(r.blocking, func(q *Question) bool { return q.Key == KeySpecies }) {
+		r.problems = nil // they hold for a diamond only
+		r.questions = nil
+	}
 	for _, q := range r.blocking {
 		p.block(q)
 	}
@@ -180,6 +191,10 @@ func (v *review) file(r *reading) {
 		return
 	}
 	r.checkOdd()
+	r.assumeDefaults()
+	for _, a := range r.assumptions {
+		p.count(a)
+	}
 	for _, w := range r.warnings {
 		p.warn(r.Place, w[0], w[1])
 	}

@@ -40,6 +40,9 @@ func rowsOf(l *List) string {
 	var rows []string
 	for row := range l.Rows() {
 		parts := []string{row.Stock}
+		if row.Register.Stage == custodyv1.Stage_STAGE_ROUGH {
+			parts = append(parts, "rough")
+		}
 		for _, fact := range readable.Facts {
 			if value := fact.Of(row.Register); value != "diamond" && value != "natural" && value != "1" && value != "gem" {
 				if strings.HasSuffix(fact.Name, "%") && value != "" {
@@ -226,11 +229,11 @@ func TestNumbers(t *testing.T) {
 func TestWords(t *testing.T) {
 	checkAll(t, []expectation{
 		{"ct,color,clarity,cut\n1,D-F,VS1-2,3EX\n1,gh,p1,G-VG\n1,FY,VS-SI,v.good\n1,N,N,N", "1.00 D E F VS1 VS2 Excellent | 1.00 G H I1 | 1.00 fancy yellow VS1 VS2 SI1 SI2 Very Good | 1.00 N", ""},
-		{"ct,color\n1,Very Light Pink", "1.00 pink", "no word"},
+		{"ct,color\n1,Very Light Pink @material=diamond", "1.00 pink", "no word"},
 		{"ct,shape,price\nx1,rund1,y1", "", `line 2, column 2 (shape): found "rund1", expected a shape; did you mean round? list.csv, line 2, column 3`},
 		{"ct,shape\n1,R", "", "asks shape:R[round radiant]"},
 		{"ct,shape\n1,R @shape:r=round", "1.00 round", ""},
-		{"ct,color\n1,E for Anna", "", "a colour"},
+		{"ct,color\n1,E for Anna @material=diamond", "", "a colour"},
 		{"ct,origin\n1,SL\n1,BW/ZA\n1,by-product CA\n1,recycled", "1.00 Sierra Leone | 1.00 Botswana/South Africa | 1.00 Canada | 1.00 recycled", ""},
 		{"ct,origin\n1,SA\n1,Belgium\n1,NA", "", "asks origin:SA[South Africa"},
 		{"ct,gem,origin\n1,ruby,MO @origin:MO=Mozambique", "ruby 1.00 Mozambique", ""},
@@ -254,7 +257,7 @@ func TestAssumptionsYieldToTheRow(t *testing.T) {
 		{"ct,Xyz\n1,LG\n2,Natural", "laboratory-grown 1.00 | 2.00", ""},
 		{"Lab Grown stock\nct,shape\n1,oval", "", "asks heading"},
 		{"ct,shape\n1,oval\nLab grown:\n2,oval @heading=laboratory-grown", "1.00 oval | laboratory-grown 2.00 oval", ""},
-		{"ct,Description\n1,Blue Sapphire\n1,Emerald cut\n1,Gold ring", "1.00", "kind of stone"},
+		{"ct,Description\n1,Blue Sapphire\n1,Emerald cut\n1,Gold ring", "", "asks species"},
 		{"ct,color,Name\n1,D,Moissanite round", "", "laboratory-grown"},
 		{"ct,gem,Name\n1,ruby,Created Red Ruby\n1,ruby,Lab Ruby", "", "laboratory-grown"},
 		{"ct,Natural\n1,Yes\n2,No", "1.00", "if it is not natural"},
@@ -262,7 +265,7 @@ func TestAssumptionsYieldToTheRow(t *testing.T) {
 		{"ct,Group\n1,Rings", "", "finished jewelry"},
 		{"ct,gem\n1,ruby\n2,", "ruby 1.00", "kind of stone"},
 		{"ct,Metal\n1,18k gold", "", "finished jewelry"},
-		{"ct,Status\n1,Sold\n2,Memo", "2.00", "skipped: sold"},
+		{"ct,Status\n1,Sold\n2,Memo @status:Memo=own", "2.00", "skipped: sold"},
 	})
 }
 

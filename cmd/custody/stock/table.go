@@ -17,24 +17,30 @@ const samplesMax = 200
 
 // table is one sheet of a list.
 type table struct {
-	list       *List
-	sheet      *sheet.Sheet
-	title      string      // the sheet's name and all above the header
-	above      []sheet.Row // the header
-	headerLine int         // of the header's last row
-	narrowest  int         // cells of the shortest row
-	rowsCount  int
-	columns    []*column
-	byField    map[string][]*column
-	decimal    cell.Marks // that its weights, measurements and prices show
-	hasGrown   bool       // a column says so of some rows
-	hasGems    bool
+	list           *List
+	sheet          *sheet.Sheet
+	title          string      // the sheet's name and all above the header
+	above          []sheet.Row // the header
+	headerLine     int         // of the header's last row
+	narrowest      int         // cells of the shortest row
+	rowsCount      int
+	columns        []*column
+	byField        map[string][]*column
+	decimal        cell.Marks // that its weights, measurements and prices show
+	hasGrown       bool       // a column says so of some rows
+	hasGems        bool
+	hasDiamonds    bool // most of its colours are those of diamonds
+	namesGems      bool // in the names of some rows
+	hasRoughHeader bool
+	foreign        bool // the header of its weights is not English
 	// priceUnsure says that nothing shows whether the column price is per carat.
 	priceUnsure bool
 
 	// What holds where a row does not say.
 	nature      custodyv1.Nature
 	material    custodyv1.Material
+	stone       cell.Kind
+	stage       custodyv1.Stage
 	acquisition custodyv1.Acquisition
 	basis       custodyv1.MassBasis
 }
@@ -56,10 +62,25 @@ type column struct {
 	style       cell.Style
 	replaced    map[string]string // by the dealer's answers
 
-	words   memo[string]
-	kinds   memo[cell.Kind]
-	empty   memo[bool]
-	several memo[bool]
+	words      memo[string]
+	kinds      memo[cell.Kind]
+	empty      memo[bool]
+	several    memo[bool]
+	unknown    memo[bool]
+	cellTopics memo[cell.Topics]
+}
+
+// name returns the header, or the position of a column that has none.
+func (c *column) name() string {
+	if c.text == "" {
+		return fmt.Sprintf("column %d", c.index+1)
+	}
+	return c.text
+}
+
+// means reports whether the column has one of the meanings.
+func (c *column) means(names ...string) bool {
+	return c.field != nil && slices.Contains(names, c.field.name)
 }
 
 // memo remembers how cells were read: a column has the same few words again and again.
@@ -100,11 +121,14 @@ func newTable(l *List, s *sheet.Sheet) *table {
 		list: l, sheet: s, title: s.Name, headerLine: top.Line, byField: map[string][]*column{},
 		nature:      choice[custodyv1.Nature](l.answers, KeyNature, 0),
 		material:    choice[custodyv1.Material](l.answers, KeyMaterial, 0),
+		stone:       cell.Mentions(l.answers[KeySpecies]),
+		stage:       choice[custodyv1.Stage](l.answers, KeyStage, 0),
 		acquisition: choice(l.answers, KeyAcquired, custodyv1.Acquisition_ACQUISITION_STOCK_BEFORE_JOINING),
 		basis:       choice(l.answers, KeyBasis, custodyv1.MassBasis_MASS_BASIS_STATED),
 	}
 	for i, text := range top.Cells {
 		t.columns = append(t.columns, &column{header: readHeader(text), index: i, text: words.OneLine(text)})
+		t.columns[i].topics = cell.HeaderTopics(text)
 	}
 	for row := range s.Rows {
 		switch {
@@ -139,6 +163,7 @@ func (t *table) addUnits(row sheet.Row) {
 			if with.candidates == nil && (with.unit != c.unit || with.unit == cell.Unit(unit) && with.unit != "" || cell.Unit(unit) == "pcs") {
 				with.candidates = c.candidates // "Carat" above "ct"
 			}
+			with.topics = cell.HeaderTopics(c.text + " " + unit)
 			c.header = with
 		}
 	}
@@ -165,8 +190,8 @@ func (t *table) mayHaveWeights() bool {
 
 func (t *table) headers() (texts []string) {
 	for _, c := range t.columns {
-		if c.text != "" {
-			texts = append(texts, c.text)
+		if c.text != "" || c.filled > 0 {
+			texts = append(texts, c.name())
 		}
 	}
 	return texts
@@ -192,9 +217,21 @@ func (t *table) rows(yield func(sheet.Row) bool) {
 // readings reads each row under the heading that was last above it.
 func (t *table) readings(yield func(*reading) bool) {
 	heading := cell.Mentions(t.title)
+	title := cell.TopicsOf(t.title)
+	var section cell.Topics
+	var piece *column // showed the row above to be jewelry
 	for row := range t.rows {
 		r := &reading{table: t, cells: row, heading: heading, Row: Row{Place: Place{t.sheet.Name, row.Line}}}
-		if r.read(); r.isNote() {
+		r.titleTopics = title | section
+		r.read()
+		if piece != nil && r.Stock == "" && r.cells.Cell(0) == "" { // a further part of that piece
+			r.failJewelry(piece)
+		}
+		piece = r.jewelry
+		if r.isNote() {
+			if !isShape(row) {
+				section = cell.TopicsOf(strings.Join(row.Cells, " "))
+			}
 			if kind := cell.Mentions(strings.Join(row.Cells, " ")); kind.Nature != 0 || kind.Material != 0 && !isShape(row) {
 				kind.Nature = cmp.Or(kind.Nature, heading.Nature)
 				heading = kind
