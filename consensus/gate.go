@@ -25,6 +25,7 @@ type gate struct {
 	cluster [32]byte
 	check   func(term uint64, command []byte) error
 	opens   func(openCommand) error // nil: any
+	rewrite func(request any) any   // see Node.admitCandidate
 	view    *raftView
 	logger  *slog.Logger
 	refusal refusal
@@ -35,10 +36,10 @@ type gate struct {
 	done chan struct{}
 }
 
-func newGate(inner raft.Transport, c Config, opens func(openCommand) error, view *raftView) *gate {
+func newGate(inner raft.Transport, c Config, opens func(openCommand) error, rewrite func(any) any, view *raftView) *gate {
 	g := &gate{
 		Transport: inner, cluster: c.Cluster, check: c.CheckCommand, opens: opens, view: view, logger: c.Logger,
-		out: make(chan raft.RPC), stop: make(chan struct{}), done: make(chan struct{}),
+		rewrite: rewrite, out: make(chan raft.RPC), stop: make(chan struct{}), done: make(chan struct{}),
 	}
 	go g.run()
 	return g
@@ -54,6 +55,8 @@ func (g *gate) run() {
 			if err == nil {
 				if r, ok := rpc.Command.(*raft.AppendEntriesRequest); ok {
 					rpc.Command = firstOf(r, len(r.Entries))
+				} else {
+					rpc.Command = g.rewrite(rpc.Command)
 				}
 				if !g.pass(rpc) {
 					return

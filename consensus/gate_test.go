@@ -55,7 +55,7 @@ func TestRefusedPointerIsReadToItsEnd(t *testing.T) {
 }
 
 func testGate(inner raft.Transport) *gate {
-	return newGate(inner, Config{Cluster: testCluster}.withDefaults(), nil, viewOf(func() (uint64, bool) { return 1, true }))
+	return newGate(inner, Config{Cluster: testCluster}.withDefaults(), nil, new(Node).admitCandidate, viewOf(func() (uint64, bool) { return 1, true }))
 }
 
 // fakeRaft gives its term, and whether it follows or leads.

@@ -103,7 +103,7 @@ func (n *Node) start() (err error) {
 		}
 		trans = c.Peers.raftTransport(c.Server, c.Cluster, n.logger)
 	}
-	n.transport = newSender(newGate(trans, c, n.fsm.mayOpen, &n.view), c, n.log.Durable)
+	n.transport = newSender(newGate(trans, c, n.fsm.mayOpen, n.admitCandidate, &n.view), c, n.log.Durable)
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, n.transport.Close())
