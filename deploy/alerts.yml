@@ -5,6 +5,7 @@ groups:
   - name: custodyd
     rules:
       # Also a member that does not answer, and a change of members that is stuck: see members.md.
+      # Also a witness that is slow or down (kind witness): see final.md.
       - alert: CustodyAlarm
         expr: custody_alarms > 0
         annotations:

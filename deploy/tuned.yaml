@@ -31,11 +31,12 @@ peer_addresses:
 
 # Cosigners outside the ledger (C2SP tlog-witness) that this node asks, when it
 # leads, to sign every checkpoint. They must know the log keys of all nodes, since
-# whichever leads asks. One that is slow or down holds nothing up.
+# whichever leads asks. A checkpoint waits up to witness_wait for them.
 witnesses:                                 # default none
   - name: w1
     vkey: witness.example.org/w1+00a3b999+BMVt9UU2pqZ+Sl/3LdKwM1MOeNOHFP/kn04L+8vVJWXP
     url: https://witness.example.org/
+witness_wait: 1s                           # default 200ms, at most 5s
 
 readers: readers.yaml                      # default readers.yaml beside this file
 local_reads: false                         # default true, with a warning

@@ -62,6 +62,9 @@ type Config struct {
 	// signatures join the note if they come in time. They must know the log keys of
 	// all nodes.
 	Witnesses []WitnessConfig `yaml:"witnesses"`
+	// WitnessWait is how long a checkpoint that has its quorum waits for the witnesses. One that
+	// hangs delays every final write by this much.
+	WitnessWait time.Duration `yaml:"witness_wait"`
 
 	// Readers is the file that lists the association's own people, who see everything.
 	// Default: readers.yaml beside the configuration.
@@ -151,6 +154,7 @@ func DefaultConfig() Config {
 		HTTPListen:     "127.0.0.1:7403",
 		LocalReads:     true,
 		OldMetricNames: true,
+		WitnessWait:    cosign.WitnessWaitDefault,
 		Tracing:        TracingConfig{SamplePercent: 100},
 		Log:            LogConfig{Level: "info", Format: "text"},
 		Raft: RaftConfig{
@@ -250,6 +254,7 @@ func (c Config) problems() []problem {
 		require(isDialAddress(address), "peer_addresses."+node, "%.80q is not host:port", address)
 	}
 	require(len(c.Witnesses) <= cosign.WitnessesMax, "witnesses", "%d, at most %d", len(c.Witnesses), cosign.WitnessesMax)
+	between(require, "witness_wait", c.WitnessWait, time.Millisecond, cosign.WitnessWaitMax)
 	list = append(list, witnessProblems(c.Witnesses)...)
 	require(c.Tracing.Endpoint == "" || isHTTPAddress(c.Tracing.Endpoint), "tracing.endpoint", "%.80q is not an address such as http://127.0.0.1:4318", c.Tracing.Endpoint)
 	between(require, "tracing.sample_percent", c.Tracing.SamplePercent, 1, 100)

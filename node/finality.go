@@ -37,7 +37,7 @@ func (n *Node) startCosigner(identity *Identity, file []byte, folder server, opt
 		Node: n.server.Node, LedgerID: n.id, Genesis: n.genesis, GenesisFile: file,
 		Keys: identity.keys(), Ledger: ownLedger{n}, Peers: cosignCalls{n.calls, ownLedger{n}}, Snapshot: n.store.Snapshot, Members: n.roster,
 		Rejoining: folder.Origin == originRejoined && !folder.Joined,
-		Witnesses: witnesses, Keep: kept.keep, Stop: n.stopProcess,
+		Witnesses: witnesses, WitnessWait: n.config.WitnessWait, Keep: kept.keep, Stop: n.stopProcess,
 		Clock: options.Clock, Logger: n.logger, Metrics: n.registry,
 	})
 	return err

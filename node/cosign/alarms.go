@@ -18,6 +18,7 @@ const (
 	AlarmRecall      = "recall"       // this node does not know yet what it once signed
 	AlarmNotSigning  = "not_signing"  // this node holds no key in force
 	AlarmEvidence    = "evidence"     // an evidence file could not be kept
+	AlarmWitness     = "witness"      // the last final checkpoint lacks the line of a configured witness
 )
 
 // alarmsMax bounds the alarms that stand at a time. There are a few a node; a
@@ -37,7 +38,7 @@ type alarms struct {
 type alarmKey struct{ kind, subject string }
 
 func newAlarms(gauge *prometheus.GaugeVec, logger *slog.Logger) *alarms {
-	for _, kind := range []string{AlarmHeadDiffers, AlarmConvicted, AlarmClock, AlarmLate, AlarmRecall, AlarmNotSigning, AlarmEvidence} {
+	for _, kind := range []string{AlarmHeadDiffers, AlarmConvicted, AlarmClock, AlarmLate, AlarmRecall, AlarmNotSigning, AlarmEvidence, AlarmWitness} {
 		gauge.WithLabelValues(kind).Set(0)
 	}
 	return &alarms{gauge: gauge, logger: logger, stand: map[alarmKey]string{}}

@@ -154,6 +154,8 @@ type Config struct {
 	Rejoining bool
 	// Witnesses outside the ledger are asked for a cosignature too.
 	Witnesses []Witness
+	// WitnessWait is how long a round waits for them once it has its quorum; default WitnessWaitDefault.
+	WitnessWait time.Duration
 	// Keep stores an evidence file, unless one of that name is there already:
 	// fresh is false then. It bounds their number.
 	Keep func(name string, b []byte) (fresh bool, err error)
@@ -206,6 +208,9 @@ type Cosigner struct {
 func New(c Config) (*Cosigner, error) {
 	if c.Clock == nil {
 		c.Clock = time.Now
+	}
+	if c.WitnessWait == 0 {
+		c.WitnessWait = WitnessWaitDefault
 	}
 	if c.Stop == nil {
 		c.Stop = func(error) {}

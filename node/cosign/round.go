@@ -42,7 +42,7 @@ type answered struct {
 // round asks everybody to sign this node's head and has raft replicate what a
 // quorum signed. With a quorum it waits for the rest as long as it has patience.
 func (s *Cosigner) round(size uint64, root merkle.Hash, patience time.Duration) error {
-	ctx, cancel := context.WithTimeout(s.ctx, roundTimeout)
+	ctx, cancel := context.WithTimeout(s.ctx, roundTimeout+s.config.WitnessWait)
 	defer cancel()
 	keys, err := s.signer()
 	if err != nil {
@@ -61,7 +61,7 @@ func (s *Cosigner) round(size uint64, root merkle.Hash, patience time.Duration) 
 		s.running.Go(func() { s.warmUp(keys.policy, &checkpoint.Note{Checkpoint: head, Signatures: own}) })
 	}
 	others, newcomers := s.others(keys.policy), s.newcomers(keys.policy)
-	expected := len(others) + len(newcomers) + len(s.outside)
+	expected := len(others) + len(newcomers)
 	answers := make(chan answered, expected)
 	asking, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -81,11 +81,13 @@ func (s *Cosigner) round(size uint64, root merkle.Hash, patience time.Duration) 
 			answers <- a
 		})
 	}
+	witnessed := make(chan answered, len(s.outside))
 	for _, w := range s.outside {
-		s.running.Go(func() { answers <- s.askWitness(asking, w, ask) })
+		s.running.Go(func() { witnessed <- s.askWitness(asking, w, ask) })
 	}
 	g := gathered{quorum: int(keys.policy.Quorum), cosigs: own[1:2:2], logs: own[:1:1], adopted: own[2:]}
 	g.collect(ctx, answers, expected, patience)
+	g.collectWitnesses(ctx, witnessed, len(s.outside), s.config.WitnessWait)
 	if patience == 0 {
 		stop(errNotNeeded)
 	}
@@ -142,6 +144,7 @@ func outlasts(ctx context.Context, pause time.Duration) bool {
 // gathered are the signatures of a round.
 type gathered struct {
 	quorum    int
+	quorumAt  time.Time              // when collect began to wait for the rest; zero if it did not
 	from      []string               // the other nodes that cosigned, in the order of their answers
 	cosigs    []checkpoint.Signature // of nodes
 	logs      []checkpoint.Signature
@@ -155,6 +158,7 @@ func (g *gathered) collect(ctx context.Context, answers <-chan answered, expecte
 	var enough <-chan time.Time
 	for range expected {
 		if len(g.cosigs) >= g.quorum && enough == nil {
+			g.quorumAt = time.Now()
 			timer := time.NewTimer(patience)
 			defer timer.Stop()
 			enough = timer.C
@@ -165,6 +169,29 @@ func (g *gathered) collect(ctx context.Context, answers <-chan answered, expecte
 		case <-enough:
 			return
 		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// collectWitnesses follows collect. It takes the answers that arrive within wait of the quorum.
+func (g *gathered) collectWitnesses(ctx context.Context, answers <-chan answered, expected int, wait time.Duration) {
+	if expected == 0 || len(g.cosigs) < g.quorum {
+		return
+	}
+	if !g.quorumAt.IsZero() {
+		wait -= time.Since(g.quorumAt)
+	}
+	ctx, cancel := context.WithTimeout(ctx, wait)
+	defer cancel()
+	for range expected {
+		select {
+		case a := <-answers:
+			g.add(a)
+		case <-ctx.Done():
+			for len(answers) > 0 {
+				g.add(<-answers)
+			}
 			return
 		}
 	}

@@ -191,6 +191,7 @@ func (m *measurement) look(now time.Time) {
 	if err == nil && final != nil && final != m.note {
 		m.final, m.note, m.finalAt = final.Size, final, now
 		s.noteFinal(final)
+		s.checkWitnesses(final)
 		s.status.note(final, s.clock())
 		s.metrics.finalSize.Set(float64(final.Size))
 		for len(m.grown) > 0 && m.grown[0].size <= final.Size {

@@ -20,7 +20,10 @@ const (
 	// WitnessesMax is the number of outside witnesses that a node may ask. Their
 	// lines must fit a note beside those of the nodes.
 	WitnessesMax = 16
-	// witnessTimeout bounds one request to a witness; a round waits less.
+	// WitnessWaitDefault and WitnessWaitMax are the default and the limit of Config.WitnessWait.
+	WitnessWaitDefault = 200 * time.Millisecond
+	WitnessWaitMax     = witnessTimeout
+	// witnessTimeout bounds one request to a witness.
 	witnessTimeout = 5 * time.Second
 	// witnessAnswerBytesMax is how much of a witness's answer is read.
 	witnessAnswerBytesMax = 32 << 10
@@ -77,28 +80,46 @@ func newWitnessClient(w Witness) (*witnessClient, error) {
 
 func (w *witnessClient) close() { w.http.CloseIdleConnections() }
 
-// askWitness asks an outside witness for its line under the head of a round.
-func (s *Cosigner) askWitness(ctx context.Context, w *witnessClient, note *checkpoint.Note) answered {
+// askWitness asks an outside witness for its line under the head of a round. The request outlives
+// the round: the witness stores the size anyway, and without its answer the next round would need two.
+func (s *Cosigner) askWitness(round context.Context, w *witnessClient, note *checkpoint.Note) answered {
 	a := answered{from: w.Name}
-	result := "cosigned"
 	select {
 	case w.busy <- struct{}{}:
-		line, err := w.cosign(ctx, note, s.ledger.Consistency)
-		<-w.busy
-		if err == nil {
-			a.cosig = &line
-			break
-		}
+		defer func() { <-w.busy }()
+	case <-round.Done():
+		s.metrics.witnessed.WithLabelValues(w.Name, "busy").Inc()
+		return a
+	}
+	began := time.Now()
+	line, err := w.cosign(s.ctx, note, s.ledger.Consistency)
+	result := "cosigned"
+	switch {
+	case err != nil:
 		result = "failed"
-		if ctx.Err() != nil {
-			result = "late"
-		}
 		s.logger.Info("not witnessed", "witness", w.Name, "error", err)
+	case round.Err() != nil:
+		result = "late"
+		s.logger.Info("not witnessed", "witness", w.Name, "took", time.Since(began), "witness_wait", s.config.WitnessWait)
 	default:
-		result = "busy"
+		a.cosig = &line
 	}
 	s.metrics.witnessed.WithLabelValues(w.Name, result).Inc()
 	return a
+}
+
+// checkWitnesses raises an alarm for each witness whose line a final note lacks. Every node can
+// tell that, whichever leads.
+func (s *Cosigner) checkWitnesses(final *checkpoint.Note) {
+	for _, w := range s.outside {
+		if _, err := w.Key.Verify(final); err == nil {
+			s.alarms.clear(AlarmWitness, w.Name)
+			continue
+		}
+		s.alarms.raise(AlarmWitness, w.Name, fmt.Sprintf("the last final checkpoint lacks the signature of witness %s, "+
+			"so policies that require it refuse new proofs. The leader's log says why; "+
+			"if the witness is slow, raise witness_wait (now %v) on every node", w.Name, s.config.WitnessWait))
+	}
 }
 
 // conflict is a witness's answer 409: the size that it cosigned last.
