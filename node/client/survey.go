@@ -63,6 +63,32 @@ func (c *Client) RecentMembers(ctx context.Context) (Members, error) {
 	return c.Members(), err
 }
 
+// RefreshMembers asks the node that answered last whether the members have changed, and only then
+// all nodes. A program calls it before it stores Members, so that it knows new nodes before the old
+// ones are gone. It does nothing if no node has answered, or all were asked within a minute.
+func (c *Client) RefreshMembers(ctx context.Context) error {
+	if !c.anyAnswer.Load() || c.members.recent() {
+		return nil
+	}
+	first := c.first.Load()
+	p := c.places.all()[first]
+	n, err := p.enter(nil)
+	if err != nil {
+		return err
+	}
+	defer p.leave(n)
+	if !contract.HasLaterMembers(ctx, n.conn, c.Members().Revision()) {
+		return nil
+	}
+	return c.awaitSurvey(ctx, 0, true)
+}
+
+func (s *surveys) recent() bool {
+	s.surveyMu.Lock()
+	defer s.surveyMu.Unlock()
+	return time.Since(s.began) < surveyInterval
+}
+
 // lookForMembers follows a round in which no node could answer: they may have moved.
 func (t *call) lookForMembers(ctx context.Context) {
 	_ = t.client.awaitSurvey(ctx, surveyIntervalFailing, !t.reached) // two histories are reported where it matters

@@ -15,11 +15,16 @@ import (
 // else nil. Nothing is verified here. The connection need not pin a key: the key may be the
 // very thing that has changed, and a proof stands by itself.
 func FetchMembers(ctx context.Context, conn grpc.ClientConnInterface, known rules.Revision) []byte {
-	progress, err := custodyv1.NewGovernanceServiceClient(conn).GetProgress(ctx, &custodyv1.GetProgressRequest{})
-	if err != nil || !(rules.Revision{Cluster: progress.Cluster, Index: progress.ChangedIndex}).After(known) {
+	if !HasLaterMembers(ctx, conn, known) {
 		return nil
 	}
 	return FetchPolicyProof(ctx, conn)
+}
+
+// HasLaterMembers reports whether a node says that it knows later members.
+func HasLaterMembers(ctx context.Context, conn grpc.ClientConnInterface, known rules.Revision) bool {
+	progress, err := custodyv1.NewGovernanceServiceClient(conn).GetProgress(ctx, &custodyv1.GetProgressRequest{})
+	return err == nil && rules.Revision{Cluster: progress.Cluster, Index: progress.ChangedIndex}.After(known)
 }
 
 // FetchPolicyProof gives a node's proof of its policy, unverified; nil if it gives none.

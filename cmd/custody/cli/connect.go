@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"net"
 	"reflect"
@@ -161,13 +162,19 @@ func (a *App) lastAnswered(last profile.Nodes) string {
 	return last.Answered
 }
 
+// refreshTimeout bounds the question for new members at the end of a command.
+const refreshTimeout = 3 * time.Second
+
 // remember keeps the members and where their nodes were reached, so that the next command finds them at once.
 func (a *App) remember() {
 	folder, err := a.Home()
 	if err != nil {
 		return
 	}
+	ctx, cancel := context.WithTimeout(a.Context(), refreshTimeout)
+	defer cancel()
 	for _, c := range a.clients {
+		_ = c.RefreshMembers(ctx) // the next command asks again
 		// Both are hints: without them the search takes longer.
 		_ = a.KeepMembers(c.genesis, c.Members())
 		before := profile.LoadNodes(folder, c.LedgerID())

@@ -100,7 +100,8 @@ func (a *App) explain(err error) fault {
 	}
 	f := faultOf(err, a.writes)
 	if errors.Is(err, client.ErrUnreachable) && !errors.Is(err, context.Canceled) {
-		f.Hint += " If it stays so, call " + a.ownAssociation() + "; 'custody status' has the details."
+		f.Hint += " If it stays so, call " + a.ownAssociation() + "; 'custody status' has the details." +
+			" If its addresses have changed, ask it for a file of today's members, and run 'custody gov import FILE'."
 	}
 	if _, step := messages.Split(f.Message); f.Hint+f.Sentence+step == "" && f.Exit == ExitLocal && a.command != "" {
 		f.Hint = fmt.Sprintf("'%s --help' says how it is used.", a.command)
