@@ -114,6 +114,9 @@ func (s startup) firstStart(trans raft.Transport) (serverMark, error) {
 			return mark, err
 		}
 	}
+	if err := s.resumeTerm(); err != nil {
+		return mark, err
+	}
 	if s.Mode == ModeFound {
 		members, err := foundingMembers(s.Founders, s.Server)
 		if err != nil {
@@ -124,6 +127,20 @@ func (s startup) firstStart(trans raft.Transport) (serverMark, error) {
 		}
 	}
 	return mark, s.stable.Set(keyServer, mark.encode())
+}
+
+// resumeTerm gives a new server the term of a pointer that names it; see FirstPointer. It elects itself,
+// and its entries must not have a lower term than the pointer.
+func (s startup) resumeTerm() error {
+	pointer, ok := s.Ledger.Pointer()
+	if !ok || pointer.Cluster != s.Cluster {
+		return nil
+	}
+	members, err := decodeMembers(pointer.Configuration)
+	if _, named := memberOf(members, s.Server); !named {
+		return err
+	}
+	return s.stable.SetUint64(keyRaftTerm, pointer.Term)
 }
 
 // foundingMembers is the first raft configuration: the same bytes at every

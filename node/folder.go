@@ -78,69 +78,56 @@ func Found(c Config) error {
 		return err
 	}
 	s := server{Format: folderFormat, ServerID: own.ServerID(), LedgerID: ledger.GenesisID(file).String(), Origin: originFounded, Joined: true}
-	marker, building := filepath.Join(c.IdentityDir, foundedFile), c.DataDir+".founding"
-	switch _, err := os.Stat(marker); {
-	case err == nil:
-		return finishFounding(building, c.DataDir)
-	case !errors.Is(err, fs.ErrNotExist):
+	marker := filepath.Join(c.IdentityDir, foundedFile)
+	staging := filepath.Join(c.DataDir, foundingFolder)
+	released := c.DataDir + foundingFolder // where releases up to 4e1d08d built it
+	switch _, err := os.Stat(staging); {
+	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return err
-	}
-	if err := absent(c.DataDir); err != nil {
-		return err
-	}
-	// Nothing has run on what an earlier attempt left behind.
-	if err := os.RemoveAll(building); err != nil {
-		return err
-	}
-	if err := buildFolder(building, file, s); err != nil {
-		return err
-	}
-	if err := keyfile.WriteNew(marker, []byte(s.ServerID+"\n"), 0o644); err != nil {
-		return err
-	}
-	return finishFounding(building, c.DataDir)
-}
-
-// finishFounding puts the complete folder in its place. It is also what a
-// founding that was interrupted after its marker goes on with.
-func finishFounding(building, dir string) error {
-	if _, err := os.Stat(building); errors.Is(err, fs.ErrNotExist) {
+	case exists(filepath.Join(c.DataDir, installingFolder)):
+		return finishInstall(c.DataDir)
+	case exists(marker) && (!exists(staging) && !exists(released) || readSigned(c.IdentityDir).Size > 0):
 		return errors.New("this node was founded before; a second data folder would vote again under the same name. If the first one is lost, use `custodyd rejoin`")
 	}
-	return putInPlace(building, dir)
+	if err := requireEmpty(c.DataDir, "Move it away first"); err != nil {
+		return err
+	}
+	// A staging folder shows that nothing has voted yet. With the marker, it is complete.
+	if !exists(marker) || exists(released) {
+		if _, err := buildFolder(c.DataDir, foundingFolder, file, s); err != nil {
+			return err
+		}
+	}
+	if exists(released) {
+		if err := errors.Join(os.RemoveAll(released), keyfile.SyncDir(filepath.Dir(released))); err != nil {
+			return err
+		}
+	}
+	if err := markFounded(c, identity); err != nil {
+		return err
+	}
+	return install(staging)
 }
 
-// putInPlace gives a complete folder its name, where nothing or an empty folder is.
-func putInPlace(building, dir string) error {
-	if err := absent(dir); err != nil {
-		return err
+// markFounded notes in the identity folder that the first incarnation must not be used again.
+func markFounded(c Config, identity *Identity) error {
+	err := keyfile.WriteNew(filepath.Join(c.IdentityDir, foundedFile), []byte(identity.Part.Node.ServerID()+"\n"), 0o644)
+	if errors.Is(err, fs.ErrExist) {
+		return nil
 	}
-	if err := os.Remove(dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	if err := os.Rename(building, dir); err != nil {
-		return err
-	}
-	return keyfile.SyncDir(filepath.Dir(dir))
+	return err
 }
 
-// absent accepts a folder that is missing or empty.
-func absent(dir string) error {
-	if err := backup.Absent(dir); err != nil {
-		return fmt.Errorf("data folder %w", err)
+// buildFolder returns a staging folder with a ledger that has only its genesis.
+func buildFolder(dir, name string, genesisFile []byte, s server) (string, error) {
+	staging, err := newStaging(dir, name)
+	if err != nil {
+		return "", err
 	}
-	return nil
-}
-
-// buildFolder makes a complete data folder where nothing is.
-func buildFolder(dir string, genesisFile []byte, s server) error {
-	if err := emptyFolder(dir, 0o700); err != nil {
-		return err
+	if err := store.Create(filepath.Join(staging, ledgerFolder), genesisFile, store.Options{}); err != nil {
+		return "", err
 	}
-	if err := store.Create(filepath.Join(dir, ledgerFolder), genesisFile, store.Options{}); err != nil {
-		return err
-	}
-	return s.complete(dir, keyfile.WriteNew)
+	return staging, s.complete(staging, keyfile.WriteNew)
 }
 
 // complete adds to a folder with a ledger an empty raft log and, last, whose folder it is.
@@ -164,49 +151,62 @@ func (s server) write(dir string, write func(string, []byte, fs.FileMode) error)
 // verifying it, and forgets the raft log and its votes. The folder must not
 // be in use. The cluster takes the new server in when it runs.
 func Rejoin(c Config, keepLedger bool, random io.Reader) (consensus.ServerID, error) {
-	return RejoinContext(context.Background(), c, keepLedger, random, nil)
+	comeback, err := RejoinContext(context.Background(), c, keepLedger, random, nil)
+	return comeback.Server, err
 }
 
 // RejoinContext is Rejoin with a way to cancel and to follow the verification. checking may be nil.
-func RejoinContext(ctx context.Context, c Config, keepLedger bool, random io.Reader, checking backup.Progress) (consensus.ServerID, error) {
+func RejoinContext(ctx context.Context, c Config, keepLedger bool, random io.Reader, checking backup.Progress) (Comeback, error) {
 	identity, genesis, file, err := loadMembership(c)
 	if err != nil {
-		return consensus.ServerID{}, err
+		return Comeback{}, err
 	}
-	s, id, err := newIncarnation(c, identity, genesis, file, random)
+	members := c.findMembers(ctx, file)
+	if err := members.checkMember(identity, genesis); err != nil {
+		return Comeback{}, err
+	}
+	if recoverable := keepLedger && members.Council != nil; members.only(identity) && !recoverable {
+		return Comeback{}, errOnlyNode
+	}
+	s, id, err := drawIncarnation(c, identity, file, random)
 	if err != nil {
-		return consensus.ServerID{}, err
+		return Comeback{}, err
 	}
+	comeback := Comeback{Server: id, Advice: members.rejoinAdvice()}
 	if keepLedger {
-		if err := verifyKept(ctx, c.DataDir, file, checking); err != nil {
-			return consensus.ServerID{}, c.withNextStep(fmt.Errorf("the ledger cannot be kept: %w", err))
+		if err := finishInstall(c.DataDir); err != nil {
+			return Comeback{}, err
 		}
-		return id, renewFolder(c.DataDir, s)
+		if err := verifyKept(ctx, c.DataDir, file, checking); err != nil {
+			return Comeback{}, c.withNextStep(fmt.Errorf("the ledger cannot be kept: %w", err))
+		}
+		return comeback, renewFolder(c.DataDir, s)
 	}
-	if err := absent(c.DataDir); err != nil {
-		return consensus.ServerID{}, fmt.Errorf("%w. Move it away, or keep its ledger with --keep-ledger", err)
+	if err := requireEmpty(c.DataDir, "Move it away, or keep its ledger with --keep-ledger"); err != nil {
+		return Comeback{}, err
 	}
-	return id, buildFolder(c.DataDir, file, s)
+	staging, err := buildFolder(c.DataDir, buildingFolder, file, s)
+	if err != nil {
+		return Comeback{}, err
+	}
+	if err := members.save(staging); err != nil {
+		return Comeback{}, err
+	}
+	return comeback, install(staging)
 }
 
-// newIncarnation draws the server that takes the place of the one that lost its votes.
+// drawIncarnation draws the server that takes the place of the one that lost its votes.
 // From here on the first incarnation must not be used any more, whatever becomes of
 // the new one.
-func newIncarnation(c Config, identity *Identity, genesis *ledger.Genesis, file []byte, random io.Reader) (server, consensus.ServerID, error) {
-	if err := checkMember(c, identity, genesis, file); err != nil {
-		return server{}, consensus.ServerID{}, err
-	}
-	return drawIncarnation(c, identity, file, random)
-}
-
 func drawIncarnation(c Config, identity *Identity, file []byte, random io.Reader) (server, consensus.ServerID, error) {
-	own := identity.Part.Node
-	id, err := consensus.NewServerID(own.ID, random)
-	if err != nil {
-		return server{}, consensus.ServerID{}, err
+	id, err := consensus.NewServerID(identity.Part.Node.ID, random)
+	if err == nil {
+		err = os.RemoveAll(filepath.Join(c.DataDir, foundingFolder))
 	}
-	marker := filepath.Join(c.IdentityDir, foundedFile)
-	if err := keyfile.WriteNew(marker, []byte(own.ServerID()+"\n"), 0o644); err != nil && !errors.Is(err, fs.ErrExist) {
+	if err == nil {
+		err = markFounded(c, identity)
+	}
+	if err != nil {
 		return server{}, consensus.ServerID{}, err
 	}
 	return server{Format: folderFormat, ServerID: id.String(), LedgerID: ledger.GenesisID(file).String(), Origin: originRejoined}, id, nil

@@ -87,7 +87,7 @@ func prepareCopy(dir string, genesisFile []byte) error {
 	if err := store.Create(building, genesisFile, store.Options{}); err != nil {
 		return err
 	}
-	return putInPlace(building, ledgerDir)
+	return renameSynced(building, ledgerDir)
 }
 
 // followOthers keeps the follower connected to the other nodes that its copy names, until it stops.

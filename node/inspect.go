@@ -20,7 +20,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/node/cosign"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/roster"
 )
 
@@ -109,14 +108,12 @@ func (c Config) askOwnNode(ctx context.Context) [][]byte {
 // knownMembers gives the newest members that can be proven without opening the ledger: by the
 // node's files, and by the node itself if it runs.
 func (c Config) knownMembers(genesis []byte) provenMembers {
-	proofs := c.askOwnNode(context.Background())
-	for _, path := range []string{filepath.Join(c.DataDir, membersFile), c.Members} {
-		if proof, err := keyfile.ReadLimited(path, bundle.BytesMax); err == nil {
-			proofs = append(proofs, proof)
-		}
-	}
-	return newestMembers(genesis, proofs)
+	return newestMembers(genesis, append(c.askOwnNode(context.Background()), c.storedProofs()...))
 }
+
+// MembersProof returns the newest proof of members that the node or its readable files have for a
+// valid genesis file; nil if there is none. It needs no access to the node's keys.
+func (c Config) MembersProof(genesis []byte) []byte { return c.knownMembers(genesis).Proof }
 
 // among finds the node's row in the table of members.
 func (i *Identity) among(members provenMembers, genesis *ledger.Genesis) (ledger.PolicyNode, error) {

@@ -170,7 +170,8 @@ func (n *Node) joinAt(other string, logger *slog.Logger) bool {
 		n.logger.Info("the cluster has taken this server in", "server", n.server.String(), "leader", other)
 		return true
 	case n.ctx.Err() == nil:
-		logger.Info("not taken in yet; that needs a leader and a majority of the nodes without this one, so bring back any that are down", "asked", other, "error", err)
+		logger.Info("not taken in yet; that needs a leader and a majority of the nodes without this one, so bring back any that are down. "+
+			"If no majority still has its data, see `custodyd recover --help`", "asked", other, "error", err)
 	}
 	return false
 }

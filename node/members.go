@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/tls"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -153,12 +152,15 @@ func (n *Node) followMembers(clock func() time.Time) {
 }
 
 // saveMembers keeps the node's own proof for `custodyd doctor`, which must not open the ledger.
+// The copy in the identity folder outlives the data folder, and tells `custodyd rejoin` whom to ask.
 func (n *Node) saveMembers(saved rules.Revision) rules.Revision {
 	_, genesis := n.store.Genesis()
 	m := newestMembers(genesis, n.config.askOwnNode(n.ctx))
-	if !m.Revision().After(saved) || m.Revision() != n.roster.State().Revision() ||
-		keyfile.Write(filepath.Join(n.config.DataDir, membersFile), m.Proof, 0o644) != nil {
+	if !m.Revision().After(saved) || m.Revision() != n.roster.State().Revision() || m.save(n.config.DataDir) != nil {
 		return saved
+	}
+	if err := m.save(n.config.IdentityDir); err != nil {
+		n.logger.Warn("the members cannot be noted in the identity folder", "error", err)
 	}
 	return m.Revision()
 }
@@ -213,34 +215,6 @@ func (n *Node) reloadTLS() {
 		next.LaterTLS = later
 		n.identity.CompareAndSwap(known, &next)
 	}
-}
-
-// checkMember demands of an identity that is not in the genesis that the members have voted for it.
-func checkMember(c Config, identity *Identity, genesis *ledger.Genesis, file []byte) error {
-	_, notFounder := identity.inGenesis(genesis)
-	if notFounder == nil && len(genesis.Nodes) > 1 {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), fetchTimeout)
-	defer cancel()
-	var proofs [][]byte
-	if proof, err := keyfile.ReadLimited(c.Members, bundle.BytesMax); err == nil {
-		proofs = append(proofs, proof)
-	}
-	known := newestMembers(file, proofs)
-	proofs = append(proofs, roster.Fetch(ctx, clientAddresses(known.PolicyState), known.Revision())...)
-	trust, _ := bundle.TrustGenesis(file) // it was decoded
-	for _, proof := range proofs {
-		report, err := bundle.Verify(proof, trust)
-		if err == nil && slices.ContainsFunc(report.Governance.Nodes(), identity.holds) {
-			return nil
-		}
-	}
-	if notFounder == nil {
-		return errors.New("the ledger has no other node to rejoin")
-	}
-	return fmt.Errorf("%w. If this is a new node: nobody proves yet that the members have voted for it; once they have, run `custodyd join` again. "+
-		"If all founders have moved, name a file from `custody gov export` under members in the configuration", notFounder)
 }
 
 func readResolution(path string) (ledger.Resolution, error) {

@@ -168,6 +168,9 @@ func startMember(config Config, options Options) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := finishInstall(config.DataDir); err != nil {
+		return nil, err
+	}
 	folder, server, err := openFolder(config.DataDir, identity.Part.Node.ID, ledger.GenesisID(file))
 	if err != nil {
 		return nil, err

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -52,13 +53,16 @@ type RecoveryPlan struct {
 }
 
 // recovered is where a recovery builds the next data folder.
-func (c Config) recovered() string { return c.DataDir + ".recovered" }
+func (c Config) recovered() string { return filepath.Join(c.DataDir, recoveredFolder) }
 
-// PrepareRecovery builds the longest ledger that can be found beside the node's data folder,
+// PrepareRecovery builds the longest ledger that can be found inside the node's data folder,
 // and the record that continues it. The survivors' ledgers stay as they are.
 func PrepareRecovery(ctx context.Context, c Config, request RecoveryRequest) (*RecoveryPlan, error) {
 	identity, _, file, err := loadMembership(c)
 	if err != nil {
+		return nil, err
+	}
+	if err := restoreIfLost(ctx, c, identity.Part.Node.ID, request.Copies); err != nil {
 		return nil, err
 	}
 	var survivors []Survivor
@@ -76,6 +80,20 @@ func PrepareRecovery(ctx context.Context, c Config, request RecoveryRequest) (*R
 		err = plan.make(ctx, c, identity.Part.Node.ID, request)
 	}
 	return plan, err
+}
+
+// restoreIfLost gives a node without a ledger that of its own backup, if one is among the copies.
+func restoreIfLost(ctx context.Context, c Config, own string, copies []string) error {
+	if err := finishInstall(c.DataDir); err != nil || exists(filepath.Join(c.DataDir, ledgerFolder)) {
+		return err
+	}
+	for _, dir := range copies {
+		if m, err := backup.Read(dir); err == nil && m.Node == own {
+			_, _, err := Restore(ctx, c, RestoreRequest{From: dir, Random: rand.Reader, forRecovery: true})
+			return err
+		}
+	}
+	return fmt.Errorf("%s holds no ledger; name a backup of node %s with --from, or prepare at a node that has one", c.DataDir, own)
 }
 
 func (p *RecoveryPlan) make(ctx context.Context, c Config, own string, request RecoveryRequest) (err error) {
@@ -183,6 +201,9 @@ func BeginRecovery(c Config, recordPath string, random io.Reader) error {
 	if err != nil {
 		return err
 	}
+	if err := finishInstall(c.DataDir); err != nil {
+		return err
+	}
 	if begun, _ := readResolution(filepath.Join(c.DataDir, recoveryFile)); bytes.Equal(begun.Motion, resolution.Motion) {
 		return nil
 	}
@@ -205,14 +226,32 @@ func BeginRecovery(c Config, recordPath string, random io.Reader) error {
 		return err
 	}
 	if s.Joined = place == 0; s.Joined {
-		err = beginCluster(c.recovered(), s, server, resolution, record)
-	} else if err = os.RemoveAll(c.recovered()); err == nil {
-		err = buildFolder(c.recovered(), file, s)
+		if err = adoptPrepared(c); err == nil {
+			err = beginCluster(c.recovered(), s, server, resolution, record)
+		}
+	} else {
+		_, err = buildFolder(c.DataDir, recoveredFolder, file, s)
 	}
 	if err != nil {
 		return err
 	}
 	return takeRecovered(c, resolution, record.Cluster)
+}
+
+// adoptPrepared takes over a ledger that release 4e1d08d prepared beside the data folder.
+func adoptPrepared(c Config) error {
+	released := c.DataDir + recoveredFolder
+	if exists(c.recovered()) || !exists(released) {
+		return nil
+	}
+	staging, err := RestoreRequest{From: released}.copyTo(context.Background(), c.DataDir)
+	if err != nil {
+		return err
+	}
+	if err := renameSynced(staging, c.recovered()); err != nil {
+		return err
+	}
+	return os.RemoveAll(released)
 }
 
 // beginCluster appends the record to the prepared ledger, and makes this server the only voter.
@@ -246,12 +285,10 @@ func takeRecovered(c Config, resolution ledger.Resolution, cluster uint32) error
 	if err := keyfile.Write(filepath.Join(c.recovered(), recoveryFile), resolution.File(), 0o644); err != nil {
 		return err
 	}
-	if absent(c.DataDir) != nil {
-		if err := os.Rename(c.DataDir, fmt.Sprintf("%s.before-cluster-%d", c.DataDir, cluster)); err != nil {
-			return err
-		}
+	if err := retire(c.DataDir, fmt.Sprint("cluster-", cluster)); err != nil {
+		return err
 	}
-	return putInPlace(c.recovered(), c.DataDir)
+	return install(c.recovered())
 }
 
 // withShortLines encodes a note without ML-DSA cosignatures, of which ten would overfill a record.

@@ -2,14 +2,17 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 
 	"github.com/custodyledger/custodyledger/consensus"
+	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/replica"
 )
 
 // Backup copies the node's ledger, whether the node runs or not, to a folder that must
@@ -22,46 +25,155 @@ func Backup(ctx context.Context, c Config, to string, progress backup.Progress) 
 	return backup.Make(ctx, c.DataDir, to, identity.Part.Node.ID, progress)
 }
 
+// RestoreRequest says which backup to put back.
+type RestoreRequest struct {
+	From string
+	// AcceptLoss lets a ledger's only node go on from a backup that lacks entries which it has signed.
+	// It then signs a second history, which the holder of a later checkpoint can prove.
+	AcceptLoss        bool
+	Random            io.Reader
+	Checking, Copying backup.Progress // may be nil
+
+	forRecovery bool // the node gets no vote, even if it is the only one
+}
+
 // Restore makes a data folder from a backup that this node has made, with a new
 // incarnation as Rejoin does: raft's votes are not in a backup. The backup is verified
 // before anything is written, as an auditor would. The cluster takes the new server in
-// when it runs, and gives it what came after the backup.
-func Restore(ctx context.Context, c Config, from string, random io.Reader, checking, copying backup.Progress) (consensus.ServerID, *backup.Manifest, error) {
-	var none consensus.ServerID
+// when it runs, and gives it what came after the backup. A ledger's only node votes at once.
+func Restore(ctx context.Context, c Config, request RestoreRequest) (Comeback, *backup.Manifest, error) {
 	identity, genesis, file, err := loadMembership(c)
 	if err != nil {
-		return none, nil, err
+		return Comeback{}, nil, err
 	}
-	if err := absent(c.DataDir); err != nil {
-		return none, nil, fmt.Errorf("%w. Move it away first", err)
+	if err := requireEmpty(c.DataDir, "Move it away first"); err != nil {
+		return Comeback{}, nil, err
 	}
-	m, err := backup.Read(from)
+	m, err := backup.Read(request.From)
 	if err != nil {
-		return none, nil, err
+		return Comeback{}, nil, err
 	}
 	if own := identity.Part.Node.ID; m.Node != own {
-		return none, nil, fmt.Errorf("%s was made by node %s, this is node %s: a ledger remembers what its node signed, and what dealers showed to it alone. "+
-			"A node without a backup of its own comes back with `custodyd rejoin`", from, m.Node, own)
+		return Comeback{}, nil, fmt.Errorf("%s was made by node %s, this is node %s: a ledger remembers what its node signed, and what dealers showed to it alone. "+
+			"A node without a backup of its own comes back with `custodyd rejoin`", request.From, m.Node, own)
 	}
-	if m, err = backup.Verify(ctx, from, file, checking); err != nil {
-		return none, nil, err
+	if m, err = backup.Verify(ctx, request.From, file, request.Checking); err != nil {
+		return Comeback{}, nil, err
 	}
-	building := c.DataDir + ".restoring"
-	if err := os.RemoveAll(building); err != nil {
-		return none, nil, err
+	members, alone, err := request.plan(ctx, c, identity)
+	if err == nil {
+		err = members.checkMember(identity, genesis)
 	}
-	if _, err := backup.CopyFolder(ctx, filepath.Join(from, ledgerFolder), filepath.Join(building, ledgerFolder), copying); err != nil {
-		return none, nil, err
-	}
-	if err := backup.CopyRequests(from, building); err != nil {
-		return none, nil, err
-	}
-	s, id, err := newIncarnation(c, identity, genesis, file, random)
 	if err != nil {
-		return none, nil, err
+		return Comeback{}, nil, err
 	}
-	if err := s.complete(building, keyfile.WriteNew); err != nil {
-		return none, nil, err
+	folder, id, err := drawIncarnation(c, identity, file, request.Random)
+	if err != nil {
+		return Comeback{}, nil, err
 	}
-	return id, m, putInPlace(building, c.DataDir)
+	staging, err := request.copyTo(ctx, c.DataDir)
+	if err != nil {
+		return Comeback{}, nil, err
+	}
+	comeback := Comeback{Server: id, Advice: members.rejoinAdvice()}
+	if alone {
+		folder.Joined = true
+		comeback.Advice = aloneAdvice
+		err = resumeAlone(staging, id)
+	} else {
+		err = members.save(staging)
+	}
+	if err == nil {
+		err = folder.complete(staging, keyfile.WriteNew)
+	}
+	if err != nil {
+		return Comeback{}, nil, err
+	}
+	return comeback, m, install(staging)
+}
+
+const aloneAdvice = "This is the only node that the backup knows, so whatever was recorded after the backup is lost. " +
+	"If there was such trade, or other nodes have joined since, read Restore in deploy/RUNBOOK.md before you start it."
+
+// plan returns today's members, and whether the node goes on alone from the backup.
+func (r RestoreRequest) plan(ctx context.Context, c Config, identity *Identity) (members provenMembers, alone bool, err error) {
+	s, err := backup.Open(r.From)
+	if err != nil {
+		return members, false, err
+	}
+	defer s.Close()
+	proof, err := proveMembers(s)
+	if err != nil {
+		return members, false, err
+	}
+	_, genesis := s.Genesis()
+	members = c.findMembers(ctx, genesis, proof)
+	backedUp := provenMembers{PolicyState: s.Governance()} // with changes that were not final yet
+	if r.forRecovery || !members.only(identity) || !backedUp.only(identity) {
+		return members, false, nil
+	}
+	if members.Revision().Cluster > backedUp.Revision().Cluster {
+		return members, false, fmt.Errorf("%s was made before the ledger's last recovery; name a later backup", r.From)
+	}
+	signed := readSigned(c.IdentityDir)
+	switch {
+	case signed.Size == 0 || signed.isIn(s) || r.AcceptLoss:
+		return members, true, nil
+	case c.Members != "" && backedUp.Council != nil: // the way to a recovery with release 4e1d08d
+		return members, false, nil
+	}
+	return members, false, r.lossError(s, signed)
+}
+
+func (r RestoreRequest) lossError(s *store.Store, signed signedNote) error {
+	var recovery string
+	if s.Governance().Council != nil {
+		recovery = fmt.Sprintf("\n  To record the loss, run `custodyd recover prepare --from %s`, "+
+			"with --checkpoint for the latest receipt that anybody has.", r.From)
+	}
+	size, _ := s.Head()
+	return fmt.Errorf("the backup lacks entries that this node has signed (it has %d, the node signed %d), "+
+		"and no other node is known to have them; nothing was changed. Name a later backup if there is one."+
+		"\n  If other nodes have joined since, %s.%s"+
+		"\n  To go on without a record of the loss, add --accept-loss. Whoever kept a later receipt can then prove "+
+		"that this node signed two histories", size, signed.Size, nameMembers, recovery)
+}
+
+// copyTo returns a staging folder with the content of the backup.
+func (r RestoreRequest) copyTo(ctx context.Context, dataDir string) (string, error) {
+	staging, err := newStaging(dataDir, buildingFolder)
+	if err != nil {
+		return "", err
+	}
+	_, err = backup.CopyFolder(ctx, filepath.Join(r.From, ledgerFolder), filepath.Join(staging, ledgerFolder), r.Copying)
+	if err == nil {
+		err = backup.CopyRequests(r.From, staging)
+	}
+	if err != nil {
+		return "", errors.Join(err, os.RemoveAll(staging)) // it may have filled the disk
+	}
+	return staging, nil
+}
+
+// resumeAlone makes a server the only voter of the ledger in a folder, by a pointer after its position.
+func resumeAlone(dir string, id consensus.ServerID) (err error) {
+	s, err := store.Open(filepath.Join(dir, ledgerFolder), store.Options{})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, s.Close()) }()
+	pointer, err := consensus.FirstPointer(replica.ClusterNumber(s.LedgerID(), s.Governance().Revision().Cluster), id)
+	if err != nil {
+		return err
+	}
+	final, _ := s.Final()
+	pointer.Index = s.Position().Index + 1
+	pointer.Term = s.Position().Term + 1
+	pointer.ConfigurationIndex = pointer.Index
+	pointer.Size, pointer.Root = s.Head()
+	pointer.FinalNote = final.Note
+	if _, err := s.Apply(pointer.Position(), nil); err != nil {
+		return err
+	}
+	return s.SyncPointer(pointer)
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/strict"
 	"github.com/custodyledger/custodyledger/node/cosign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -31,10 +33,7 @@ type signedNote struct {
 // to all nodes, so that none can tell another. It must be called before raft adds to the ledger.
 func (n *Node) refuseRollback() error {
 	path := filepath.Join(n.config.IdentityDir, signedFile)
-	var noted signedNote
-	if b, err := keyfile.ReadLimited(path, smallFileBytesMax); err != nil || strict.JSON(b, &noted) != nil {
-		noted = signedNote{}
-	}
+	noted := readSigned(n.config.IdentityDir)
 	own := n.server.String()
 	if (noted.ServerID == own || slices.Contains(noted.Former, own)) && !n.hasHead(noted) {
 		return fmt.Errorf("%w: %s names %d entries. Call the other associations. If most nodes have the newer ledger, move the data folder away, "+
@@ -47,11 +46,24 @@ func (n *Node) refuseRollback() error {
 	return nil
 }
 
-func (n *Node) hasHead(noted signedNote) bool {
-	if size, _ := n.store.Head(); size < noted.Size {
+// readSigned returns zero if the note is missing or unreadable.
+func readSigned(identityDir string) (noted signedNote) {
+	b, err := keyfile.ReadLimited(filepath.Join(identityDir, signedFile), smallFileBytesMax)
+	if err != nil || strict.JSON(b, &noted) != nil {
+		return signedNote{}
+	}
+	return noted
+}
+
+func (n *Node) hasHead(noted signedNote) bool { return noted.isIn(n.store) }
+
+func (noted signedNote) isIn(s *store.Store) bool {
+	snapshot := s.Snapshot()
+	defer snapshot.Close()
+	if snapshot.Size() < noted.Size {
 		return false
 	}
-	root, err := ownLedger{n}.RootAt(noted.Size)
+	root, err := merkle.RootAt(snapshot, noted.Size)
 	return err == nil && root.String() == noted.Root
 }
 

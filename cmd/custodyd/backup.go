@@ -37,7 +37,7 @@ Keys and raft's votes are not in it. Copy the identity folder apart, encrypted.
 }
 
 func restoreCommand() *cobra.Command {
-	var from string
+	request := node.RestoreRequest{Random: rand.Reader}
 	var runAfter bool
 	command := &cobra.Command{
 		Use:   "restore",
@@ -46,19 +46,26 @@ func restoreCommand() *cobra.Command {
 rule and hash in it is checked first. As after 'rejoin' the node has a new
 incarnation: when it runs, it asks the leader to put the new server in the place
 of the old one, fetches what came after the backup, and gets its vote back. The
-cluster needs a majority without this node.`,
+cluster needs a majority without this node; if there is none, see 'recover'.
+
+The only node of a ledger goes on from the backup by itself. It refuses a backup
+that lacks entries which it is known to have signed, and names the ways out.`,
 		Args: cobra.NoArgs,
 	}
-	command.Flags().StringVar(&from, "from", "", "folder of the backup")
+	command.Flags().StringVar(&request.From, "from", "", "folder of the backup")
 	command.MarkFlagRequired("from")
+	command.Flags().BoolVar(&request.AcceptLoss, "accept-loss", false,
+		"for a ledger's only node: go on although signed entries are missing, which forks its history")
 	command.Flags().BoolVar(&runAfter, "run", false, "run the node at once")
 	return withConfig(command, func(command *cobra.Command, config node.Config, _ []string) error {
-		server, m, err := node.Restore(command.Context(), config, from, rand.Reader,
-			tenths(command.ErrOrStderr(), "checked", "entries"), tenths(command.ErrOrStderr(), "copied", "bytes"))
+		request.Checking = tenths(command.ErrOrStderr(), "checked", "entries")
+		request.Copying = tenths(command.ErrOrStderr(), "copied", "bytes")
+		comeback, m, err := node.Restore(command.Context(), config, request)
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(command.OutOrStdout(), "data folder %s is made for server %s, with %d entries of the backup\n", config.DataDir, server, m.Size)
+		fmt.Fprintf(command.OutOrStdout(), "data folder %s is made for server %s, with %d entries of the backup\n", config.DataDir, comeback.Server, m.Size)
+		fmt.Fprintln(command.OutOrStdout(), comeback.Advice)
 		return startOrAdvise(command, runAfter)
 	})
 }

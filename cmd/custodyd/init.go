@@ -252,11 +252,11 @@ the raft log is begun anew; the old one is kept beside it.`,
 	command.Flags().BoolVar(&keepLedger, "keep-ledger", false, "keep the ledger in the data folder, begin only the raft log anew")
 	command.Flags().BoolVar(&runAfter, "run", false, "run the node at once")
 	return withConfig(command, func(command *cobra.Command, config node.Config, _ []string) error {
-		server, err := node.RejoinContext(command.Context(), config, keepLedger, rand.Reader, tenths(command.ErrOrStderr(), "checked", "entries"))
+		comeback, err := node.RejoinContext(command.Context(), config, keepLedger, rand.Reader, tenths(command.ErrOrStderr(), "checked", "entries"))
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(command.OutOrStdout(), "data folder %s is made for server %s\n", config.DataDir, server)
+		fmt.Fprintf(command.OutOrStdout(), "data folder %s is made for server %s\n%s\n", config.DataDir, comeback.Server, comeback.Advice)
 		return startOrAdvise(command, runAfter)
 	})
 }

@@ -27,8 +27,9 @@ func recoverCommand() *cobra.Command {
   most associations    custody gov sign recovery.txt, one after the other
   every node           custodyd recover begin recovery.txt, then custodyd run
 
-If all that is left are old copies, prepare with --keep for the other nodes, and with
---checkpoint for the latest receipt that anybody has. A recovery needs rules version 2.`,
+If all that is left are backups or old copies, prepare with --from for each backup, --keep
+for the other nodes, and --checkpoint for the latest receipt that anybody has. A node that
+was restored from its backup counts as a survivor. A recovery needs rules version 2.`,
 		Args: cobra.NoArgs,
 	}
 	command.AddCommand(recoverInspectCommand(), recoverPrepareCommand(), recoverBeginCommand())
@@ -110,6 +111,7 @@ func writePlan(w io.Writer, p *node.RecoveryPlan, file string) {
 		fmt.Fprintf(w, "Left out: %s. Name them with --keep or --new if they go on.\n", strings.Join(p.Without, ", "))
 	}
 	fmt.Fprintf(w, "Next, %d associations sign: custody gov sign %s\n", p.Votes, file)
+	fmt.Fprintf(w, "Then, at every node: custodyd recover begin %s --config FILE\n", file)
 }
 
 func recoverBeginCommand() *cobra.Command {

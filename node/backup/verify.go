@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
@@ -25,18 +24,11 @@ func Verify(ctx context.Context, dir string, genesisFile []byte, progress Progre
 	if id := ledger.GenesisID(genesisFile); m.Ledger != id.String() {
 		return nil, fmt.Errorf("%s is of ledger %.16s… (%s), the genesis file of %.16s…", dir, m.Ledger, m.LedgerName, id)
 	}
-	s, err := store.Open(filepath.Join(dir, LedgerFolder), store.Options{ReadOnly: true})
-	if errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrNotFounded) {
-		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
-	}
+	s, err := Open(dir)
 	if err != nil {
 		return nil, err
 	}
 	defer s.Close()
-	if has := describe(s, m.Node, m.Bytes); *has != *m {
-		return nil, fmt.Errorf("%w: the ledger in %s has %d entries with root %s, %d of them final; its %s says %d with root %s, %d of them final",
-			ErrDamaged, dir, has.Size, has.Root, has.FinalSize, manifestFile, m.Size, m.Root, m.FinalSize)
-	}
 	if err := VerifyLedger(ctx, Source{"backup " + dir, s}, progress); errors.Is(err, store.ErrCorrupt) {
 		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
 	} else if err != nil {

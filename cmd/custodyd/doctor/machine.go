@@ -188,7 +188,8 @@ func (e *examination) checkPorts(ctx context.Context) {
 		e.add("node", Problem, "%s; see deploy/RUNBOOK.md", alarm)
 	}
 	if own.LeaderNodeId == "" {
-		e.add("node", Problem, "%s knows no leader; bring back the nodes that are down", e.setup.Name)
+		e.add("node", Problem, "%s knows no leader; bring back the nodes that are down. If none is, "+
+			"see \"No leader\" in deploy/RUNBOOK.md: after most have lost their data, it takes `custodyd recover`", e.setup.Name)
 	} else if len(own.Alarms) == 0 {
 		e.add("node", OK, "%s runs with %d entries, %d of them final", e.setup.Name, own.Size, own.FinalSize)
 	}
