@@ -2,15 +2,15 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"encoding/gob"
 	"errors"
-	"os"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/contract"
 )
@@ -25,16 +25,13 @@ func readDataCommand() *cobra.Command {
 		Hidden: true,
 		Args:   cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return readData(args[0], gob.NewDecoder(cmd.InOrStdin()), gob.NewEncoder(cmd.OutOrStdout()))
+			return readData(cmd.Context(), args[0], gob.NewDecoder(cmd.InOrStdin()), gob.NewEncoder(cmd.OutOrStdout()))
 		},
 	}
 }
 
-func readData(path string, in *gob.Decoder, out *gob.Encoder) error {
-	if info, err := os.Stat(filepath.Join(path, backup.LedgerFolder)); err == nil && info.IsDir() {
-		path = filepath.Join(path, backup.LedgerFolder)
-	}
-	s, err := store.Open(path, store.Options{ReadOnly: true})
+func readData(ctx context.Context, path string, in *gob.Decoder, out *gob.Encoder) error {
+	s, err := node.OpenData(ctx, path)
 	if err != nil {
 		return out.Encode(contract.FolderSummary{Fault: folderFault(err)})
 	}
@@ -80,6 +77,10 @@ func folderFault(err error) *contract.FolderFault {
 		return nil
 	}
 	fault := &contract.FolderFault{Message: err.Error(), Damaged: errors.Is(err, store.ErrCorrupt), Entry: store.NoEntry}
+	if errors.Is(err, backup.ErrDamaged) {
+		fault.Damaged = true
+		fault.Message += ". Make a new backup, or use another one"
+	}
 	if errors.Is(err, store.ErrLocked) {
 		fault.Message = "a node is running on it; audit the node with --node, or stop it, or audit a copy"
 	}

@@ -34,7 +34,7 @@ func (p *play) tamper(ctx context.Context, act *story.Act) {
 	const honest, forged = "copy", "copy-with-a-flipped-byte"
 	p.copyData(ctx, node, p.path(honest))
 	f := p.chooseForgery(ctx)
-	before, after := p.forge(p.path(honest+"/ledger"), p.path(forged+"/ledger"), f)
+	before, after := p.forge(p.path(honest+"/ledger"), p.path(forged), f)
 	good := p.custody(ctx, 0, "audit", "--data", honest)
 	bad := p.custody(ctx, exitTampered, "audit", "--data", forged)
 	mustSay(bad, fmt.Sprintf("entry %d:", f.index))
