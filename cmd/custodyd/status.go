@@ -34,6 +34,10 @@ it asks the node of that configuration on this machine; with --genesis all nodes
 the ledger, or those of --address. It exits with 1 if one of them does not answer.
 When one has answered, the others have a second left, or --timeout if you say it.
 
+With --all it asks all members that the named nodes know. --genesis finds today's
+members through the founders, and through the node whose custodyd.yaml is beside the
+genesis file or in the working folder.
+
 READS is who may read contents: members (each its own trade), beside them whoever is
 on the node's own machine (everything, by local_reads), or everybody (everything, by
 open_reads).`,
@@ -55,13 +59,14 @@ open_reads).`,
 			if watch {
 				return request.watch(command.Context(), command.OutOrStdout(), interval)
 			}
-			return request.once(command.Context(), command.OutOrStdout())
+			return request.once(command.Context(), command.OutOrStdout(), command.ErrOrStderr())
 		},
 	}
 	flags := command.Flags()
 	flags.StringVarP(&configPath, "config", "c", "", "configuration of the node to ask, on this machine")
 	flags.StringVar(&genesisPath, "genesis", "", "genesis file of the ledger whose nodes to ask")
 	flags.StringSliceVar(&addresses, "address", nil, "id=host:port of a node or name=host:port of a follower, instead of the members' addresses")
+	flags.BoolVar(&request.all, "all", false, "ask all members that the nodes of --config or --address know")
 	flags.StringVarP(&request.output, "output", "o", "table", "table or json")
 	flags.DurationVar(&request.timeout, "timeout", 5*time.Second, "how long to wait for an answer")
 	flags.BoolVarP(&watch, "watch", "w", false, "ask again and again until Ctrl-C; with -o json, one line each time")
@@ -74,25 +79,31 @@ type statusRequest struct {
 	genesis   []byte
 	members   client.Members
 	questions []question
+	all       bool // ask every member
 	output    string
 	timeout   time.Duration
 	left      time.Duration // what the others have after the first answer
 }
 
 // once prints each answer as it comes.
-func (s *statusRequest) once(ctx context.Context, w io.Writer) error {
+func (s *statusRequest) once(ctx context.Context, w, advice io.Writer) error {
 	show, end := inRows(w, s.questions)
 	if s.output == "json" {
 		show, end = inJSON(w, len(s.questions))
 	}
 	var unanswered error
+	silent := 0
 	for i, a := range s.askAll(ctx) {
 		if a.Error != "" {
 			unanswered = errReported
+			silent++
 		}
 		if err := show(i, a); err != nil {
 			return err
 		}
+	}
+	if s.all && silent == len(s.questions) && s.output != "json" {
+		fmt.Fprintln(advice, movedAdvice)
 	}
 	return cmp.Or(end(), unanswered)
 }
@@ -128,6 +139,9 @@ func (s *statusRequest) find(ctx context.Context, configPath, genesisPath string
 	if _, s.genesis, err = node.ReadGenesis(genesisPath); err != nil {
 		return err
 	}
+	if configPath == "" {
+		s.members.Proof = localMembers(genesisPath, s.genesis)
+	}
 	for _, text := range addresses {
 		id, address, ok := strings.Cut(text, "=")
 		if !ok {
@@ -142,7 +156,9 @@ func (s *statusRequest) find(ctx context.Context, configPath, genesisPath string
 	// A node that stays silent is for the table to report.
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
-	if s.members, err = client.FindMembers(ctx, s.genesis, s.members.Proof, named...); len(named) == 0 {
+	s.all = s.all || len(named) == 0
+	if s.members, err = client.FindMembers(ctx, s.genesis, s.members.Proof, named...); s.all {
+		s.questions = nil
 		for _, n := range s.members.InForce.Nodes {
 			s.questions = append(s.questions, question{n.ID, n.ClientAddress})
 		}
