@@ -237,6 +237,7 @@ func (n *Node) open(options Options, serve func(listeners) error) error {
 	n.running.Go(n.followReadiness)
 	n.every(restPause, n.store.FlushIdle)
 	n.every(restPause, n.store.LearnClaims)
+	n.every(restPause, n.store.IndexThefts)
 	n.every(restPause, n.store.LearnItemKeys)
 	n.every(restPause, n.store.LoadItems)
 	n.every(scrubPause, n.scrub)

@@ -86,6 +86,9 @@ func endsWithParty(head []byte) bool { return head[2]&^itemOffered == itemOwnedB
 // hasOffers tells of an encoded item whether it has open offers.
 func hasOffers(b []byte) bool { return len(b) > 2 && b[2]&itemHasOffers != 0 }
 
+// hasMoreFlags reports whether an encoded item is set, lost, stolen, damaged, disputed or held.
+func hasMoreFlags(b []byte) bool { return len(b) > 2 && b[2]&itemHasMore != 0 }
+
 func decodeItem(id ledger.ItemID, b []byte) (rules.Item, error) {
 	d := decoder{b: b}
 	d.version(itemVersion)

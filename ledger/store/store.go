@@ -62,6 +62,7 @@ type Store struct {
 
 	loadedShards   int // of the cache of items; LoadItems alone uses it
 	claims         claimFilter
+	thefts         theftIndex
 	itemKeys       itemKeyFilter
 	rights         rights
 	partiesChanged atomic.Uint64 // as PartiesChangedAt; written under writing

@@ -117,6 +117,7 @@ func (w *writer) beside(e rules.Sequenced) {
 // changes writes new states and moves the index entries of items.
 func (w *writer) changes(c rules.Changes) {
 	w.changed = c
+	w.store.thefts.mark(c)
 	for _, p := range c.Parties {
 		value, err := encodeParty(p)
 		w.put(partyKey(p.ID), value, err)

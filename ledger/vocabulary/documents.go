@@ -289,3 +289,9 @@ func goodsWords(material custodyv1.Material, nature custodyv1.Nature, stage cust
 	}
 	return strings.Join(append(words, Word(material)), " ")
 }
+
+// IsCommercial reports whether businesses issue a kind of document to each other, so that it names a supplier.
+func IsCommercial(kind custodyv1.DocumentKind) bool {
+	document, _ := DocumentOf(kind)
+	return document.Issuer == Anybody
+}

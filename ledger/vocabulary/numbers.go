@@ -3,6 +3,7 @@ package vocabulary
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -115,4 +116,17 @@ func GS1CheckDigit(digits string) (byte, error) {
 		sum += weight * int(digits[i]-'0')
 	}
 	return byte('0' + (10-sum%10)%10), nil
+}
+
+// EquivalentKinds returns the kinds under which one number may be recorded: a laboratory inscribes the number of
+// its report on the stone.
+func EquivalentKinds(kind custodyv1.OutsideIdKind) []custodyv1.OutsideIdKind {
+	laboratory := []custodyv1.OutsideIdKind{
+		custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT,
+		custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_INSCRIPTION,
+	}
+	if slices.Contains(laboratory, kind) {
+		return laboratory
+	}
+	return []custodyv1.OutsideIdKind{kind}
 }
