@@ -19,13 +19,23 @@ type Shared struct {
 }
 
 // Alerts lists which of "disputed", "held", "lost" and "stolen" hold now for an item, the
-// piece it is set in, or anything else set in that piece.
+// piece it is set in, or anything else set in that piece. It adds "stolen-number" if stolen goods
+// had one of their numbers first, and "claimed-first" if only later claims contest them.
 //
 // They are for whoever may have the item proven, and all that a former owner learns of the
 // time after its sale: not who, not when. Without them a certificate would vouch for stolen goods.
-func Alerts(snapshot *store.Snapshot, item rules.Item, sight Sight) []string {
+func Alerts(snapshot *store.Snapshot, item rules.Item, sight Sight) ([]string, error) {
 	if sight.History == 0 {
-		return nil
+		return nil, nil
+	}
+	piece := Outermost(snapshot, item)
+	stolen, err := snapshot.StolenNumbers(piece)
+	if err != nil {
+		return nil, err
+	}
+	first, err := snapshot.ClaimedFirst(piece)
+	if err != nil {
+		return nil, err
 	}
 	var alerts []string
 	raise := func(alert string, holds bool) {
@@ -33,7 +43,9 @@ func Alerts(snapshot *store.Snapshot, item rules.Item, sight Sight) []string {
 			alerts = append(alerts, alert)
 		}
 	}
-	for open := []ledger.ItemID{outermost(snapshot, item).ID}; len(open) > 0; open = open[1:] {
+	raise("stolen-number", len(stolen) > 0)
+	raise("claimed-first", first && sight.Whole())
+	for open := []ledger.ItemID{piece.ID}; len(open) > 0; open = open[1:] {
 		part, _ := snapshot.Item(open[0])
 		raise("disputed", len(part.Disputes) > 0)
 		raise("held", len(part.Holds) > 0)
@@ -44,5 +56,5 @@ func Alerts(snapshot *store.Snapshot, item rules.Item, sight Sight) []string {
 		}
 	}
 	slices.Sort(alerts)
-	return slices.Compact(alerts)
+	return slices.Compact(alerts), nil
 }

@@ -19,6 +19,7 @@ type Ledger interface {
 	Had(ledger.PartyID, ledger.ItemID) (store.Had, error)
 	ItemEntries(item ledger.ItemID, from uint64, use func(index uint64, entry []byte) (more bool, err error)) error
 	Event(index uint64) ([]byte, *ledger.Entry, *ledger.Event, error)
+	EventIndex(ledger.EventID) (uint64, bool)
 	Head() ledger.Head
 }
 
@@ -40,7 +41,12 @@ func Standings(l Ledger, party ledger.PartyID, id ledger.ItemID) ([]Standing, er
 // set in, whose custody and title count. Of who sees everything now, the past is not
 // looked up.
 func direct(l Ledger, party ledger.PartyID, item rules.Item) ([]Standing, error) {
-	standings := present(l.Head().RecordedAt, party, outermost(l, item))
+	piece := Outermost(l, item)
+	standings := present(l.Head().RecordedAt, party, piece)
+	if SoldBy(piece, party) { // nobody else can have advanced it since
+		last, _ := l.EventIndex(piece.Last)
+		standings = append(standings, Standing{Seller, piece.Owner().Outside.Since}, Standing{Reporter, last})
+	}
 	if slices.ContainsFunc(standings, func(s Standing) bool { return items[s.Relation].history == all }) {
 		return standings, nil
 	}
@@ -55,8 +61,14 @@ func direct(l Ledger, party ledger.PartyID, item rules.Item) ([]Standing, error)
 	}
 }
 
-// outermost gives the piece that an item is set in, or the item.
-func outermost(l Ledger, item rules.Item) rules.Item {
+// SoldBy reports whether an item belongs to a non-member who bought it from a party.
+func SoldBy(item rules.Item, party ledger.PartyID) bool {
+	buyer := item.Owner().Outside
+	return buyer != nil && buyer.ReleasedBy == party
+}
+
+// Outermost returns the piece that an item is set in, or the item.
+func Outermost(l Ledger, item rules.Item) rules.Item {
 	for item.Set() {
 		piece, ok := l.Item(item.Within)
 		if !ok {
@@ -78,6 +90,9 @@ func present(now uint64, party ledger.PartyID, item rules.Item) []Standing {
 	is(Owner, slices.ContainsFunc(item.Title, func(s rules.Share) bool { return s.Owner.Is(party) }))
 	is(Holder, item.Custody.Is(party))
 	is(Holder, slices.ContainsFunc(item.Terms, func(t rules.Term) bool { return t.From == party }))
+	if outside := item.Custody.Outside; outside != nil && item.Owner().Outside == nil {
+		is(Holder, outside.ReleasedBy == party) // it alone can bring the item back
+	}
 	for _, offer := range item.Offers {
 		if offer.Expired(now) && !offer.GoodsLeft {
 			continue

@@ -57,6 +57,8 @@ const (
 	FormerOwner                         // lost it by the entry Until
 	FormerHolder                        // the same, without title
 	DownstreamOwner                     // owns or owned what was made of it by the entry Until
+	Seller                              // sold it by the entry Until to its present owner, who is no member
+	Reporter                            // the same party, which reports loss and theft for that owner; Until is its last event
 )
 
 // extent is how much of something is shown.
@@ -64,7 +66,7 @@ type extent uint8
 
 const (
 	none  extent = iota
-	own          // the caller's own entries, and the item's documents
+	own          // the caller's own entries, and documents that name no supplier
 	until        // everything up to and including the entry Until
 	all          // everything
 )
@@ -82,6 +84,8 @@ var items = map[Relation]struct {
 	FormerOwner:     {until, until, false},
 	FormerHolder:    {until, own, false},
 	DownstreamOwner: {until, until, false},
+	Seller:          {until, until, true},
+	Reporter:        {until, own, true},
 }
 
 // Standing is one relation of a caller to an item.
@@ -95,7 +99,7 @@ const Now = math.MaxUint64
 
 // Sight is how much of something a caller sees. Each field is the index of the last
 // entry that counts: 0 for none, Now for all. Between History and State, the caller sees
-// its own entries and the item's documents.
+// its own entries and documents that name no supplier.
 type Sight struct {
 	State   uint64
 	History uint64

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
 	"github.com/custodyledger/custodyledger/node/contract"
@@ -158,6 +159,11 @@ func (w *wanted) add(ctx context.Context, snapshot *store.Snapshot, id ledger.It
 	if f := mayProve(sight); f != nil {
 		return f
 	}
+	return w.addSeen(snapshot, item, sight)
+}
+
+// addSeen is add for a sight that includes some history.
+func (w *wanted) addSeen(snapshot *store.Snapshot, item rules.Item, sight access.Sight) (err error) {
 	last := item.LastIndex
 	if sight.History < last {
 		if last, err = lastUpTo(snapshot, item, sight.History); err != nil {
@@ -168,7 +174,7 @@ func (w *wanted) add(ctx context.Context, snapshot *store.Snapshot, id ledger.It
 		if w.lost == nil {
 			w.lost = map[ledger.ItemID]uint64{}
 		}
-		w.lost[id] = last
+		w.lost[item.ID] = last
 	}
 	w.least = max(w.least, last+1)
 	return nil

@@ -59,6 +59,14 @@ func (s *ledgerService) changedBy(snapshot *store.Snapshot, c caller, e rawEntry
 			named = slices.Concat(named, claims)
 		}
 	}
+	if incident, _ := event.Body.(*custodyv1.Incident); incident.GetKind() == custodyv1.IncidentKind_INCIDENT_KIND_STOLEN {
+		stolen, _ := snapshot.Item(named[0])
+		claims, err := snapshot.SharingNumbers(stolen, claimsShown)
+		if err != nil {
+			return nil, err
+		}
+		named = slices.Concat(named, claims)
+	}
 	for _, item := range named {
 		sight, err := sightOfParty(snapshot, c, item)
 		if err != nil {

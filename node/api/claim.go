@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
 	"github.com/custodyledger/custodyledger/node/contract"
@@ -25,10 +26,10 @@ const claimsShown = 16
 
 // FindClaim tells whether an outside id is claimed, and whom to call about it.
 func (s *ledgerService) FindClaim(ctx context.Context, request *custodyv1.FindClaimRequest) (*custodyv1.FindClaimResponse, error) {
-	list, _, f := byOutsideID(request.OutsideId)
-	if f != nil {
+	if _, _, f := byOutsideID(request.OutsideId); f != nil {
 		return nil, f
 	}
+	number := rules.OutsideID{Kind: request.OutsideId.Kind, Issuer: request.OutsideId.Issuer, Number: request.OutsideId.Number}
 	if c := callerOf(ctx); c.kind != access.Reader && !s.questions.take(c.party, time.Now()) {
 		return nil, &fault{
 			code: codes.ResourceExhausted, reason: contract.ReasonTooManyQuestions,
@@ -38,11 +39,19 @@ func (s *ledgerService) FindClaim(ctx context.Context, request *custodyv1.FindCl
 	response := &custodyv1.FindClaimResponse{}
 	err := s.with(ctx, request.Consistency, func(snapshot *store.Snapshot) error {
 		response.ReadAt = s.readAt(snapshot)
-		items, err := list(snapshot, ledger.ItemID{}, claimsShown)
+		items, err := snapshot.NumberClaims(number, claimsShown)
 		if err != nil {
 			return err
 		}
-		response.Claims = uint32(len(items))
+		stolen, found, err := snapshot.StolenWith(number)
+		if err != nil {
+			return err
+		}
+		if found && !slices.Contains(items, stolen) {
+			items = append(items, stolen)
+		}
+		response.Stolen = found
+		response.Claims = uint32(min(len(items), claimsShown))
 		for _, id := range items {
 			for _, association := range answerable(snapshot, id) {
 				if !slices.ContainsFunc(response.Associations, func(b []byte) bool { return string(b) == string(association[:]) }) {
@@ -62,7 +71,7 @@ func answerable(snapshot *store.Snapshot, id ledger.ItemID) []ledger.PartyID {
 	if !ok {
 		return nil
 	}
-	owner := item.Owner()
+	owner := access.Outermost(snapshot, item).Owner()
 	party := owner.Party
 	if owner.Outside != nil {
 		party = owner.Outside.ReleasedBy

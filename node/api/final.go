@@ -73,6 +73,16 @@ func (s *ledgerService) finalItem(ctx context.Context, id ledger.ItemID, without
 		if sight.State != access.Now {
 			return gone(sight)
 		}
+		known, err := viewer{callerOf(ctx), snapshot, id, sight}.knowsMakers(item)
+		if err != nil {
+			return err
+		}
+		if !known {
+			return &fault{
+				code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, field: "consistency.final",
+				message: "the proof names businesses that had the item before its owner; ask without final, or ask the owner for a bundle",
+			}
+		}
 		least = max(snapshot.Policy().Since, item.LastIndex) + 1
 		raw, registration, event, err = snapshot.Event(item.Registered)
 		return err

@@ -24,7 +24,7 @@ func (s *ledgerService) with(ctx context.Context, consistency *custodyv1.Consist
 	if err != nil {
 		return err
 	}
-	err = use(snapshot)
+	err = retryIfFilling(use(snapshot))
 	if broken := snapshot.Err(); broken != nil {
 		err = broken
 	}
@@ -86,10 +86,14 @@ func (s *ledgerService) GetItem(ctx context.Context, request *custodyv1.GetItemR
 			return err
 		}
 		response.AsOfIndex = shown.until
-		if response.Item, err = itemView(snapshot, shown); err == nil && request.Proof {
-			err = proveLast(snapshot, shown.Item, response)
+		v := viewer{callerOf(ctx), snapshot, item.ID, sight}
+		if response.Item, err = s.viewFor(v, shown); err != nil || !request.Proof {
+			return err
 		}
-		return err
+		if visible, err := v.shows(shown.LastIndex); err != nil || !visible {
+			return err
+		}
+		return proveLast(snapshot, shown.Item, response)
 	})
 	return answer(response, err)
 }
@@ -155,6 +159,7 @@ func (s *ledgerService) ItemHistory(ctx context.Context, request *custodyv1.Item
 		if sight.State < state.LastIndex {
 			response.AsOfIndex = sight.State
 		}
+		v := viewer{callerOf(ctx), snapshot, item, sight}
 		bytes, read := 0, 0
 		return snapshot.ItemEntries(item, indexOf(position), func(index uint64, entry []byte) (bool, error) {
 			if index > sight.State {
@@ -165,7 +170,7 @@ func (s *ledgerService) ItemHistory(ctx context.Context, request *custodyv1.Item
 				return false, nil
 			}
 			read++
-			if shown, err := callerOf(ctx).shows(sight, index, entry); err != nil || !shown {
+			if shown, err := v.shows(index); err != nil || !shown {
 				return err == nil, err
 			}
 			bytes += len(entry)
@@ -243,7 +248,7 @@ func (s *ledgerService) listed(ctx context.Context, snapshot *store.Snapshot, id
 	if err != nil || shown.Status != rules.Live { // the index of registrants keeps voided ones
 		return nil, err
 	}
-	return itemView(snapshot, shown)
+	return s.viewFor(viewer{callerOf(ctx), snapshot, id, sight}, shown)
 }
 
 type lister func(snapshot *store.Snapshot, after ledger.ItemID, limit int) ([]ledger.ItemID, error)

@@ -2,15 +2,13 @@ package api
 
 import (
 	"context"
-	"errors"
 	"time"
 
-	"google.golang.org/grpc/codes"
-
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // AnswerLink gives what a share link shows, by the code that answers its signer's own
@@ -26,12 +24,10 @@ func (s *Server) AnswerLink(ctx context.Context, link ledger.ShareLink) (*access
 	var w wanted
 	var shared access.Shared
 	err := s.service.with(ctx, nil, func(snapshot *store.Snapshot) (err error) {
-		shared.Alerts, err = s.service.addLinked(ctx, snapshot, link, &w)
+		shared.Alerts, err = s.service.addLinked(snapshot, link, &w)
 		return err
 	})
 	switch {
-	case hidden(err):
-		return nil, access.ErrNotShared
 	case err != nil:
 		return nil, err
 	case s.config.StatementSigner == nil:
@@ -42,37 +38,95 @@ func (s *Server) AnswerLink(ctx context.Context, link ledger.ShareLink) (*access
 	return answer(&shared, err)
 }
 
-// addLinked wants the item of a link and what is set in it, as the link's signer sees them.
-func (s *ledgerService) addLinked(ctx context.Context, snapshot *store.Snapshot, link ledger.ShareLink, w *wanted) (alerts []string, err error) {
-	key, _ := snapshot.Key(link.Key.ID())
-	verified := func(sign.PublicKey) error { return nil } // by AnswerLink, before it cost a read
-	signer, f := callerWithKey(snapshot, key.Party, link.Key.ID(), verified)
-	if f != nil {
+// addLinked adds the item of a link and what is set in it, and returns today's alerts.
+func (s *ledgerService) addLinked(snapshot *store.Snapshot, link ledger.ShareLink, w *wanted) ([]string, error) {
+	key, known := snapshot.Key(link.Key.ID())
+	item, exists := snapshot.Item(link.Item)
+	if !known || !exists || key.Recovery || key.Scopes == 0 {
 		return nil, access.ErrNotShared
 	}
-	ctx = context.WithValue(ctx, callerKey{}, signer)
-	item, sight, err := itemFor(ctx, snapshot, link.Item[:], "item")
+	sight, err := s.linkSight(snapshot, key, item)
 	if err != nil {
 		return nil, err
 	}
-	piece, err := s.seenItem(snapshot, item, sight)
+	if sight.History == 0 {
+		return nil, access.ErrNotShared
+	}
+	piece, err := s.seenItem(snapshot, item, upTo(sight.History))
 	if err != nil {
 		return nil, err
 	}
 	w.least = snapshot.Policy().Since + 1
 	ids := append([]ledger.ItemID{item.ID}, piece.matter.Children...)
 	for _, id := range ids[:min(len(ids), bundleItemsMax)] {
-		if err := w.add(ctx, snapshot, id); err == nil {
-			w.items = append(w.items, id)
-		} else if id == item.ID || !hidden(err) {
+		part, _ := snapshot.Item(id)
+		if id != item.ID && piece.Status == rules.Consumed {
+			break // its parts have gone their own ways
+		}
+		if err := w.addSeen(snapshot, part, sight); err != nil {
 			return nil, err
 		}
+		w.items = append(w.items, id)
 	}
-	return access.Alerts(snapshot, item, sight), nil
+	return access.Alerts(snapshot, item, sight)
 }
 
-// hidden tells whether an error says that the caller may not have something.
-func hidden(err error) bool {
-	f, ok := errors.AsType[*fault](err)
-	return ok && (f.code == codes.NotFound || f.code == codes.PermissionDenied)
+// linkSight returns how much of an item the links of a key show. Once the key or the membership has ended, that is
+// only what the party had sold to a consumer by then: a link has no signing time, so anything more would let a
+// former clerk publish the stock.
+func (s *ledgerService) linkSight(snapshot *store.Snapshot, key rules.Key, item rules.Item) (access.Sight, error) {
+	party, _ := snapshot.Party(key.Party)
+	if key.Live() && !suspended(snapshot, party) {
+		return sightOfParty(snapshot, caller{kind: access.Member, party: party.ID}, item.ID)
+	}
+	// A suspended party cannot sell, so only a revocation sets a limit.
+	sale, err := s.consumerSale(snapshot, party.ID, item, min(key.Revoked, snapshot.Size()))
+	if err != nil || sale == 0 || key.Live() {
+		return upTo(sale), err
+	}
+	event, err := s.eventAt(snapshot, key.Revoked)
+	if err != nil {
+		return access.Sight{}, err
+	}
+	revocation, _ := event.Body.(*custodyv1.KeyRevoke) // nil if an association replaced the keys
+	if revocation.GetReason() == custodyv1.RevokeReason_REVOKE_REASON_COMPROMISED {
+		return access.Sight{}, nil
+	}
+	return upTo(sale), nil
 }
+
+// consumerSale returns the index of the last entry before end by which a party sold an item to a consumer, alone
+// or in the piece that it was set in at end. It returns 0 if there is none.
+func (s *ledgerService) consumerSale(snapshot *store.Snapshot, party ledger.PartyID, item rules.Item, end uint64) (uint64, error) {
+	var sale, transformed uint64
+	err := snapshot.ItemEntries(item.ID, 0, func(index uint64, entry []byte) (bool, error) {
+		event, err := eventOf(index, entry)
+		if event == nil || index >= end {
+			return false, err
+		}
+		switch body := event.Body.(type) {
+		case *custodyv1.Release:
+			if event.Party == party && body.Reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
+				sale = index
+			}
+		case *custodyv1.Transform:
+			transformed = index
+		}
+		return true, nil
+	})
+	if err != nil || transformed <= sale {
+		return sale, err
+	}
+	then, err := s.seenItem(snapshot, item, upTo(transformed))
+	if err != nil || !then.Set() {
+		return sale, err
+	}
+	piece, _ := snapshot.Item(then.Within)
+	withPiece, err := s.consumerSale(snapshot, party, piece, end)
+	if withPiece > transformed {
+		return withPiece, err
+	}
+	return sale, err
+}
+
+func upTo(index uint64) access.Sight { return access.Sight{State: index, History: index} }

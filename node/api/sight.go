@@ -14,7 +14,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
 	"github.com/custodyledger/custodyledger/node/contract"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // sightOf says what the caller sees of an item. Of one that does not exist nobody sees
@@ -35,13 +34,21 @@ func sightOfParty(snapshot *store.Snapshot, c caller, item ledger.ItemID) (acces
 	if err == nil {
 		err = snapshot.Err()
 	}
-	if errors.Is(err, store.ErrFilling) {
-		return access.Sight{}, &fault{
-			code: codes.Unavailable, reason: contract.ReasonCatchingUp, retry: retryCatchUp,
-			message: "the node is still finding out who had what before it was upgraded; ask another node, or try again",
-		}
+	if err != nil {
+		return access.Sight{}, retryIfFilling(err)
 	}
-	return access.Decide(c.kind, access.Items, standings...), err
+	return access.Decide(c.kind, access.Items, standings...), nil
+}
+
+// retryIfFilling turns store.ErrFilling into a fault that clients retry, and returns any other error unchanged.
+func retryIfFilling(err error) error {
+	if !errors.Is(err, store.ErrFilling) {
+		return err
+	}
+	return &fault{
+		code: codes.Unavailable, reason: contract.ReasonCatchingUp, retry: retryCatchUp,
+		message: "the node is still finding out who had what before it was upgraded; ask another node, or try again",
+	}
 }
 
 // mayProve refuses a caller who may not have the whole history of an item that it sees.
@@ -113,27 +120,6 @@ func lastUpTo(snapshot *store.Snapshot, item rules.Item, index uint64) (uint64, 
 		return found <= index, nil
 	})
 	return last, err
-}
-
-// shows tells whether a sight includes an entry of an item's history.
-func (c caller) shows(sight access.Sight, index uint64, raw []byte) (bool, error) {
-	if index <= sight.History || index > sight.State {
-		return index <= sight.History, nil
-	}
-	event, err := eventOf(index, raw)
-	return event != nil && c.showsEvent(sight, index, event), err
-}
-
-// showsEvent is shows for the event of an entry.
-func (c caller) showsEvent(sight access.Sight, index uint64, event *ledger.Event) bool {
-	if index <= sight.History || index > sight.State {
-		return index <= sight.History
-	}
-	switch event.Body.(type) {
-	case *custodyv1.Attest, *custodyv1.AttestWithdraw:
-		return true
-	}
-	return c.takesPartIn(event)
 }
 
 // takesPartIn tells whether an event is the caller's own, or names it.

@@ -118,6 +118,7 @@ func (s *ledgerService) chunk(ctx context.Context, from uint64, item *ledger.Ite
 	if err != nil {
 		return nil, 0, err
 	}
+	v := viewer{callerOf(ctx), snapshot, *item, sight}
 	size := 0
 	next = snapshot.Size()
 	err = snapshot.ItemEntries(*item, from, func(index uint64, entry []byte) (bool, error) {
@@ -125,7 +126,7 @@ func (s *ledgerService) chunk(ctx context.Context, from uint64, item *ledger.Ite
 			next = index
 			return false, nil
 		}
-		if shown, err := callerOf(ctx).shows(sight, index, entry); err != nil || !shown {
+		if shown, err := v.shows(index); err != nil || !shown {
 			return err == nil, err
 		}
 		entries = append(entries, rawEntry{index, entry})
@@ -160,7 +161,9 @@ func concernsOf(c caller, snapshot *store.Snapshot, entries []rawEntry) ([]rawEn
 			if err != nil {
 				return nil, err
 			}
-			shown = c.showsEvent(sight, e.index, event)
+			if shown, err = (viewer{c, snapshot, item, sight}).shows(e.index); err != nil {
+				return nil, err
+			}
 		}
 		if shown {
 			kept = append(kept, e)

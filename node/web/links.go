@@ -62,12 +62,14 @@ func (p *linkPages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	default:
 		if err := p.serveLink(r.Context(), w, name); errors.Is(err, access.ErrNotShared) {
 			w.WriteHeader(http.StatusNotFound)
-			w.Write(check.Notice("This link shows nothing", "It has expired, was ended by the seller, or is incomplete. Ask the seller for a new one."))
+			w.Write(check.Notice("This link shows nothing", "It has expired, was ended by the seller, or is incomplete. "+
+				"Ask the seller for a new one, or ask the seller's trade association."))
 		} else if err != nil {
 			p.config.Logger.Debug("a share link was not answered", "error", err)
 			h.Set("Retry-After", "60")
 			w.WriteHeader(http.StatusServiceUnavailable)
-			w.Write(check.Notice("Please try again in a minute", "The ledger cannot answer just now. That says nothing about the piece."))
+			w.Write(check.Notice("Please try again in a minute", "The ledger cannot answer just now. That says nothing about the piece. "+
+				"If this lasts, the same link works with the web address of any other association of this ledger."))
 		}
 	}
 }

@@ -2063,9 +2063,10 @@ type ItemView struct {
 	Contested bool `protobuf:"varint,10,opt,name=contested,proto3" json:"contested,omitempty"`
 	// The registration as signed: where the record begins. Absent for an item that a
 	// change of matter or an acceptance made.
-	Registration   *ItemRegister `protobuf:"bytes,11,opt,name=registration,proto3" json:"registration,omitempty"`
-	RegisteredBy   []byte        `protobuf:"bytes,12,opt,name=registered_by,json=registeredBy,proto3" json:"registered_by,omitempty"`
-	RegisteredAtMs uint64        `protobuf:"varint,13,opt,name=registered_at_ms,json=registeredAtMs,proto3" json:"registered_at_ms,omitempty"`
+	Registration *ItemRegister `protobuf:"bytes,11,opt,name=registration,proto3" json:"registration,omitempty"`
+	// Empty, as is created_by, where it would tell a holder without title of an earlier business.
+	RegisteredBy   []byte `protobuf:"bytes,12,opt,name=registered_by,json=registeredBy,proto3" json:"registered_by,omitempty"`
+	RegisteredAtMs uint64 `protobuf:"varint,13,opt,name=registered_at_ms,json=registeredAtMs,proto3" json:"registered_at_ms,omitempty"`
 	// What it is now.
 	Matter *MatterView `protobuf:"bytes,14,opt,name=matter,proto3" json:"matter,omitempty"`
 	// The output as signed, of an item that a change of matter made.
@@ -2078,7 +2079,10 @@ type ItemView struct {
 	Disputes [][]byte `protobuf:"bytes,20,rep,name=disputes,proto3" json:"disputes,omitempty"` // event ids of open ones
 	Holds    [][]byte `protobuf:"bytes,21,rep,name=holds,proto3" json:"holds,omitempty"`
 	// Event id of what made the item: a registration, a change of matter or an acceptance.
-	CreatedBy     []byte `protobuf:"bytes,22,opt,name=created_by,json=createdBy,proto3" json:"created_by,omitempty"`
+	CreatedBy []byte `protobuf:"bytes,22,opt,name=created_by,json=createdBy,proto3" json:"created_by,omitempty"`
+	// Numbers of the item and of what is set in it that goods now reported stolen had first.
+	// The answering node's word; absent with consistency final.
+	StolenNumbers []*OutsideId `protobuf:"bytes,23,rep,name=stolen_numbers,json=stolenNumbers,proto3" json:"stolen_numbers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2263,6 +2267,13 @@ func (x *ItemView) GetHolds() [][]byte {
 func (x *ItemView) GetCreatedBy() []byte {
 	if x != nil {
 		return x.CreatedBy
+	}
+	return nil
+}
+
+func (x *ItemView) GetStolenNumbers() []*OutsideId {
+	if x != nil {
+		return x.StolenNumbers
 	}
 	return nil
 }
@@ -3151,10 +3162,13 @@ func (x *FindClaimRequest) GetConsistency() *Consistency {
 type FindClaimResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Live items that claim it: none, one, or, if they contradict each other, more.
+	// A report and an inscription with the same issuer and number count as one id.
 	Claims uint32 `protobuf:"varint,1,opt,name=claims,proto3" json:"claims,omitempty"`
 	// Party ids of the associations that admitted their owners.
-	Associations  [][]byte `protobuf:"bytes,2,rep,name=associations,proto3" json:"associations,omitempty"`
-	ReadAt        *ReadAt  `protobuf:"bytes,3,opt,name=read_at,json=readAt,proto3" json:"read_at,omitempty"`
+	Associations [][]byte `protobuf:"bytes,2,rep,name=associations,proto3" json:"associations,omitempty"`
+	ReadAt       *ReadAt  `protobuf:"bytes,3,opt,name=read_at,json=readAt,proto3" json:"read_at,omitempty"`
+	// Goods with this number, or with a filed report of this number, are reported stolen.
+	Stolen        bool `protobuf:"varint,4,opt,name=stolen,proto3" json:"stolen,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3208,6 +3222,13 @@ func (x *FindClaimResponse) GetReadAt() *ReadAt {
 		return x.ReadAt
 	}
 	return nil
+}
+
+func (x *FindClaimResponse) GetStolen() bool {
+	if x != nil {
+		return x.Stolen
+	}
+	return false
 }
 
 type GetPartyRequest struct {
@@ -4248,7 +4269,7 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x04mode\x18\x01 \x01(\x0e2\x10.custody.v1.ModeR\x04mode\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\fR\x04from\x12\x19\n" +
 	"\buntil_ms\x18\x03 \x01(\x04R\auntilMs\x12\x1e\n" +
-	"\vmay_memo_on\x18\x04 \x01(\bR\tmayMemoOn\"\x99\x06\n" +
+	"\vmay_memo_on\x18\x04 \x01(\bR\tmayMemoOn\"\xd7\x06\n" +
 	"\bItemView\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\fR\x04item\x12.\n" +
 	"\x06status\x18\x02 \x01(\x0e2\x16.custody.v1.ItemStatusR\x06status\x12\x12\n" +
@@ -4275,7 +4296,8 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\bdisputes\x18\x14 \x03(\fR\bdisputes\x12\x14\n" +
 	"\x05holds\x18\x15 \x03(\fR\x05holds\x12\x1d\n" +
 	"\n" +
-	"created_by\x18\x16 \x01(\fR\tcreatedBy\"\xa9\x05\n" +
+	"created_by\x18\x16 \x01(\fR\tcreatedBy\x12<\n" +
+	"\x0estolen_numbers\x18\x17 \x03(\v2\x15.custody.v1.OutsideIdR\rstolenNumbers\"\xa9\x05\n" +
 	"\n" +
 	"MatterView\x120\n" +
 	"\bmaterial\x18\x01 \x01(\x0e2\x14.custody.v1.MaterialR\bmaterial\x12$\n" +
@@ -4355,11 +4377,12 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x10FindClaimRequest\x124\n" +
 	"\n" +
 	"outside_id\x18\x01 \x01(\v2\x15.custody.v1.OutsideIdR\toutsideId\x129\n" +
-	"\vconsistency\x18\x02 \x01(\v2\x17.custody.v1.ConsistencyR\vconsistency\"|\n" +
+	"\vconsistency\x18\x02 \x01(\v2\x17.custody.v1.ConsistencyR\vconsistency\"\x94\x01\n" +
 	"\x11FindClaimResponse\x12\x16\n" +
 	"\x06claims\x18\x01 \x01(\rR\x06claims\x12\"\n" +
 	"\fassociations\x18\x02 \x03(\fR\fassociations\x12+\n" +
-	"\aread_at\x18\x03 \x01(\v2\x12.custody.v1.ReadAtR\x06readAt\"b\n" +
+	"\aread_at\x18\x03 \x01(\v2\x12.custody.v1.ReadAtR\x06readAt\x12\x16\n" +
+	"\x06stolen\x18\x04 \x01(\bR\x06stolen\"b\n" +
 	"\x0fGetPartyRequest\x12\x14\n" +
 	"\x05party\x18\x01 \x01(\fR\x05party\x129\n" +
 	"\vconsistency\x18\x02 \x01(\v2\x17.custody.v1.ConsistencyR\vconsistency\"l\n" +
@@ -4568,18 +4591,18 @@ var file_custody_v1_ledger_proto_goTypes = []any{
 	(*Portion)(nil),              // 58: custody.v1.Portion
 	(*ItemRegister)(nil),         // 59: custody.v1.ItemRegister
 	(*Output)(nil),               // 60: custody.v1.Output
-	(Material)(0),                // 61: custody.v1.Material
-	(Form)(0),                    // 62: custody.v1.Form
-	(Nature)(0),                  // 63: custody.v1.Nature
-	(Stage)(0),                   // 64: custody.v1.Stage
-	(MassBasis)(0),               // 65: custody.v1.MassBasis
-	(CountBasis)(0),              // 66: custody.v1.CountBasis
-	(*Constituent)(nil),          // 67: custody.v1.Constituent
-	(*Treatments)(nil),           // 68: custody.v1.Treatments
-	(*OriginComponent)(nil),      // 69: custody.v1.OriginComponent
-	(Model)(0),                   // 70: custody.v1.Model
-	(*BillLine)(nil),             // 71: custody.v1.BillLine
-	(*OutsideId)(nil),            // 72: custody.v1.OutsideId
+	(*OutsideId)(nil),            // 61: custody.v1.OutsideId
+	(Material)(0),                // 62: custody.v1.Material
+	(Form)(0),                    // 63: custody.v1.Form
+	(Nature)(0),                  // 64: custody.v1.Nature
+	(Stage)(0),                   // 65: custody.v1.Stage
+	(MassBasis)(0),               // 66: custody.v1.MassBasis
+	(CountBasis)(0),              // 67: custody.v1.CountBasis
+	(*Constituent)(nil),          // 68: custody.v1.Constituent
+	(*Treatments)(nil),           // 69: custody.v1.Treatments
+	(*OriginComponent)(nil),      // 70: custody.v1.OriginComponent
+	(Model)(0),                   // 71: custody.v1.Model
+	(*BillLine)(nil),             // 72: custody.v1.BillLine
 	(Role)(0),                    // 73: custody.v1.Role
 }
 var file_custody_v1_ledger_proto_depIdxs = []int32{
@@ -4620,75 +4643,76 @@ var file_custody_v1_ledger_proto_depIdxs = []int32{
 	59, // 34: custody.v1.ItemView.registration:type_name -> custody.v1.ItemRegister
 	31, // 35: custody.v1.ItemView.matter:type_name -> custody.v1.MatterView
 	60, // 36: custody.v1.ItemView.output:type_name -> custody.v1.Output
-	61, // 37: custody.v1.MatterView.material:type_name -> custody.v1.Material
-	62, // 38: custody.v1.MatterView.form:type_name -> custody.v1.Form
-	63, // 39: custody.v1.MatterView.nature:type_name -> custody.v1.Nature
-	64, // 40: custody.v1.MatterView.stage:type_name -> custody.v1.Stage
-	65, // 41: custody.v1.MatterView.basis:type_name -> custody.v1.MassBasis
-	66, // 42: custody.v1.MatterView.count_basis:type_name -> custody.v1.CountBasis
-	67, // 43: custody.v1.MatterView.composition:type_name -> custody.v1.Constituent
-	68, // 44: custody.v1.MatterView.treatments:type_name -> custody.v1.Treatments
-	69, // 45: custody.v1.MatterView.origin:type_name -> custody.v1.OriginComponent
-	70, // 46: custody.v1.MatterView.model:type_name -> custody.v1.Model
-	71, // 47: custody.v1.MatterView.bill:type_name -> custody.v1.BillLine
-	26, // 48: custody.v1.Title.managing_owner:type_name -> custody.v1.Holder
-	33, // 49: custody.v1.Title.shares:type_name -> custody.v1.TitleShare
-	26, // 50: custody.v1.TitleShare.owner:type_name -> custody.v1.Holder
-	14, // 51: custody.v1.ItemHistoryRequest.consistency:type_name -> custody.v1.Consistency
-	36, // 52: custody.v1.ItemHistoryResponse.entries:type_name -> custody.v1.RawEntry
-	15, // 53: custody.v1.ItemHistoryResponse.read_at:type_name -> custody.v1.ReadAt
-	72, // 54: custody.v1.ListItemsRequest.outside_id:type_name -> custody.v1.OutsideId
-	14, // 55: custody.v1.ListItemsRequest.consistency:type_name -> custody.v1.Consistency
-	30, // 56: custody.v1.ListItemsResponse.items:type_name -> custody.v1.ItemView
-	15, // 57: custody.v1.ListItemsResponse.read_at:type_name -> custody.v1.ReadAt
-	14, // 58: custody.v1.ListChangedRequest.consistency:type_name -> custody.v1.Consistency
-	15, // 59: custody.v1.ListChangedResponse.read_at:type_name -> custody.v1.ReadAt
-	72, // 60: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
-	14, // 61: custody.v1.FindClaimRequest.consistency:type_name -> custody.v1.Consistency
-	15, // 62: custody.v1.FindClaimResponse.read_at:type_name -> custody.v1.ReadAt
-	14, // 63: custody.v1.GetPartyRequest.consistency:type_name -> custody.v1.Consistency
-	45, // 64: custody.v1.GetPartyResponse.party:type_name -> custody.v1.PartyView
-	15, // 65: custody.v1.GetPartyResponse.read_at:type_name -> custody.v1.ReadAt
-	73, // 66: custody.v1.PartyView.role:type_name -> custody.v1.Role
-	47, // 67: custody.v1.PartyView.memberships:type_name -> custody.v1.MembershipView
-	48, // 68: custody.v1.PartyView.keys:type_name -> custody.v1.KeyView
-	46, // 69: custody.v1.PartyView.notice:type_name -> custody.v1.NoticeView
-	36, // 70: custody.v1.WatchResponse.entry:type_name -> custody.v1.RawEntry
-	4,  // 71: custody.v1.GetStatusResponse.state:type_name -> custody.v1.NodeState
-	53, // 72: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
-	5,  // 73: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
-	7,  // 74: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
-	10, // 75: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
-	16, // 76: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
-	18, // 77: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
-	34, // 78: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
-	37, // 79: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
-	39, // 80: custody.v1.LedgerService.ListChanged:input_type -> custody.v1.ListChangedRequest
-	41, // 81: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
-	43, // 82: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
-	22, // 83: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
-	24, // 84: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
-	49, // 85: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
-	51, // 86: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
-	6,  // 87: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
-	8,  // 88: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
-	11, // 89: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
-	17, // 90: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
-	19, // 91: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
-	35, // 92: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
-	38, // 93: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
-	40, // 94: custody.v1.LedgerService.ListChanged:output_type -> custody.v1.ListChangedResponse
-	42, // 95: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
-	44, // 96: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
-	23, // 97: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
-	25, // 98: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
-	50, // 99: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
-	52, // 100: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
-	87, // [87:101] is the sub-list for method output_type
-	73, // [73:87] is the sub-list for method input_type
-	73, // [73:73] is the sub-list for extension type_name
-	73, // [73:73] is the sub-list for extension extendee
-	0,  // [0:73] is the sub-list for field type_name
+	61, // 37: custody.v1.ItemView.stolen_numbers:type_name -> custody.v1.OutsideId
+	62, // 38: custody.v1.MatterView.material:type_name -> custody.v1.Material
+	63, // 39: custody.v1.MatterView.form:type_name -> custody.v1.Form
+	64, // 40: custody.v1.MatterView.nature:type_name -> custody.v1.Nature
+	65, // 41: custody.v1.MatterView.stage:type_name -> custody.v1.Stage
+	66, // 42: custody.v1.MatterView.basis:type_name -> custody.v1.MassBasis
+	67, // 43: custody.v1.MatterView.count_basis:type_name -> custody.v1.CountBasis
+	68, // 44: custody.v1.MatterView.composition:type_name -> custody.v1.Constituent
+	69, // 45: custody.v1.MatterView.treatments:type_name -> custody.v1.Treatments
+	70, // 46: custody.v1.MatterView.origin:type_name -> custody.v1.OriginComponent
+	71, // 47: custody.v1.MatterView.model:type_name -> custody.v1.Model
+	72, // 48: custody.v1.MatterView.bill:type_name -> custody.v1.BillLine
+	26, // 49: custody.v1.Title.managing_owner:type_name -> custody.v1.Holder
+	33, // 50: custody.v1.Title.shares:type_name -> custody.v1.TitleShare
+	26, // 51: custody.v1.TitleShare.owner:type_name -> custody.v1.Holder
+	14, // 52: custody.v1.ItemHistoryRequest.consistency:type_name -> custody.v1.Consistency
+	36, // 53: custody.v1.ItemHistoryResponse.entries:type_name -> custody.v1.RawEntry
+	15, // 54: custody.v1.ItemHistoryResponse.read_at:type_name -> custody.v1.ReadAt
+	61, // 55: custody.v1.ListItemsRequest.outside_id:type_name -> custody.v1.OutsideId
+	14, // 56: custody.v1.ListItemsRequest.consistency:type_name -> custody.v1.Consistency
+	30, // 57: custody.v1.ListItemsResponse.items:type_name -> custody.v1.ItemView
+	15, // 58: custody.v1.ListItemsResponse.read_at:type_name -> custody.v1.ReadAt
+	14, // 59: custody.v1.ListChangedRequest.consistency:type_name -> custody.v1.Consistency
+	15, // 60: custody.v1.ListChangedResponse.read_at:type_name -> custody.v1.ReadAt
+	61, // 61: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
+	14, // 62: custody.v1.FindClaimRequest.consistency:type_name -> custody.v1.Consistency
+	15, // 63: custody.v1.FindClaimResponse.read_at:type_name -> custody.v1.ReadAt
+	14, // 64: custody.v1.GetPartyRequest.consistency:type_name -> custody.v1.Consistency
+	45, // 65: custody.v1.GetPartyResponse.party:type_name -> custody.v1.PartyView
+	15, // 66: custody.v1.GetPartyResponse.read_at:type_name -> custody.v1.ReadAt
+	73, // 67: custody.v1.PartyView.role:type_name -> custody.v1.Role
+	47, // 68: custody.v1.PartyView.memberships:type_name -> custody.v1.MembershipView
+	48, // 69: custody.v1.PartyView.keys:type_name -> custody.v1.KeyView
+	46, // 70: custody.v1.PartyView.notice:type_name -> custody.v1.NoticeView
+	36, // 71: custody.v1.WatchResponse.entry:type_name -> custody.v1.RawEntry
+	4,  // 72: custody.v1.GetStatusResponse.state:type_name -> custody.v1.NodeState
+	53, // 73: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
+	5,  // 74: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
+	7,  // 75: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
+	10, // 76: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
+	16, // 77: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
+	18, // 78: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
+	34, // 79: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
+	37, // 80: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
+	39, // 81: custody.v1.LedgerService.ListChanged:input_type -> custody.v1.ListChangedRequest
+	41, // 82: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
+	43, // 83: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
+	22, // 84: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
+	24, // 85: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
+	49, // 86: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
+	51, // 87: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
+	6,  // 88: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
+	8,  // 89: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
+	11, // 90: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
+	17, // 91: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
+	19, // 92: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
+	35, // 93: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
+	38, // 94: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
+	40, // 95: custody.v1.LedgerService.ListChanged:output_type -> custody.v1.ListChangedResponse
+	42, // 96: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
+	44, // 97: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
+	23, // 98: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
+	25, // 99: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
+	50, // 100: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
+	52, // 101: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
+	88, // [88:102] is the sub-list for method output_type
+	74, // [74:88] is the sub-list for method input_type
+	74, // [74:74] is the sub-list for extension type_name
+	74, // [74:74] is the sub-list for extension extendee
+	0,  // [0:74] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_ledger_proto_init() }

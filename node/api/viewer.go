@@ -1,0 +1,161 @@
+package api
+
+import (
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	"github.com/custodyledger/custodyledger/node/access"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// viewer is a caller that looks at one item. Beyond the history that its sight includes, it learns of no business
+// but its partners: a holder without title who saw the owner's supplier could buy there directly.
+type viewer struct {
+	caller
+	snapshot *store.Snapshot
+	item     ledger.ItemID
+	sight    access.Sight
+}
+
+// shows reports whether the viewer may see an entry of the item's history.
+func (v viewer) shows(index uint64) (bool, error) {
+	if index <= v.sight.History || index > v.sight.State {
+		return index <= v.sight.History, nil
+	}
+	_, _, event, err := v.snapshot.Event(index)
+	if err != nil || v.takesPartIn(event) {
+		return err == nil, err
+	}
+	switch body := event.Body.(type) {
+	case *custodyv1.Attest:
+		return v.showsDocument(event.Party, body)
+	case *custodyv1.AttestWithdraw:
+		if filed, ok := v.snapshot.Attestation(ledger.EventID(body.Attestation)); ok {
+			return v.shows(filed.Index)
+		}
+	}
+	return false, v.snapshot.Err()
+}
+
+func (v viewer) showsDocument(filer ledger.PartyID, body *custodyv1.Attest) (bool, error) {
+	item, _ := v.snapshot.Item(v.item)
+	document, _ := vocabulary.DocumentOf(body.Kind)
+	switch {
+	case v.soldOutside(): // where the customer takes the piece is not the seller's business
+		return false, nil
+	case !body.Own && (vocabulary.IsCommercial(body.Kind) || document.Issuer == vocabulary.Miner):
+		return false, nil
+	case body.Own && document.Issuer == vocabulary.Laboratory && filer != item.Registrant:
+		return true, nil
+	}
+	return v.knows(filer)
+}
+
+// soldOutside reports whether the item belongs to a non-member who bought it from the viewer.
+func (v viewer) soldOutside() bool {
+	item, ok := v.snapshot.Item(v.item)
+	return ok && access.SoldBy(access.Outermost(v.snapshot, item), v.party)
+}
+
+// knows reports whether all parties are the viewer's partners: those who hold, own or lent the item, or, once the
+// viewer has given it up, those who took part in that.
+func (v viewer) knows(parties ...ledger.PartyID) (bool, error) {
+	var partners []ledger.PartyID
+	if v.sight.State == access.Now {
+		item, _ := v.snapshot.Item(v.item)
+		partners = partiesOf(access.Outermost(v.snapshot, item))
+	} else {
+		_, _, event, err := v.snapshot.Event(v.sight.State)
+		if err != nil {
+			return false, err
+		}
+		partners = event.Parties()
+	}
+	unknown := func(p ledger.PartyID) bool { return p != v.party && !slices.Contains(partners, p) }
+	return !slices.ContainsFunc(parties, unknown), v.snapshot.Err()
+}
+
+func partiesOf(item rules.Item) []ledger.PartyID {
+	parties := []ledger.PartyID{item.Custody.Party}
+	for _, share := range item.Title {
+		parties = append(parties, share.Owner.Party)
+	}
+	for _, term := range item.Terms {
+		parties = append(parties, term.From)
+	}
+	return parties
+}
+
+// knowsMakers reports whether the viewer may learn who registered or made the item, and who set it in a piece.
+func (v viewer) knowsMakers(item rules.Item) (bool, error) {
+	var parties []ledger.PartyID
+	if item.Registered > v.sight.History {
+		_, _, made, err := v.snapshot.Event(item.Registered)
+		if err != nil {
+			return false, err
+		}
+		parties = append(made.Parties(), item.Registrant)
+	}
+	if v.missedSetting(item) {
+		parties = append(parties, partiesOf(item)...)
+	}
+	if parties == nil {
+		return true, nil
+	}
+	return v.knows(parties...)
+}
+
+// missedSetting reports whether an item was set in a piece outside the history that the viewer sees. Its state
+// still names who held and owned it at that time.
+func (v viewer) missedSetting(item rules.Item) bool {
+	if !item.Set() || item.LastIndex <= v.sight.History {
+		return false
+	}
+	set, ok := v.snapshot.EventIndex(item.Last)
+	return !ok || set > v.sight.History
+}
+
+// viewFor returns the view of an item without the businesses that the viewer may not learn of.
+func (s *ledgerService) viewFor(v viewer, item seen) (*custodyv1.ItemView, error) {
+	if v.missedSetting(item.Item) {
+		piece, err := s.seenPiece(v, item)
+		if err != nil {
+			return nil, err
+		}
+		item.Custody = piece.Custody
+		item.Title = piece.Title
+		item.Terms = piece.Terms
+	}
+	view, err := itemView(v.snapshot, item)
+	if err != nil {
+		return nil, err
+	}
+	known, err := v.knowsMakers(item.Item)
+	if err != nil {
+		return nil, err
+	}
+	if !known && item.Registrant != v.party {
+		view.RegisteredBy = nil
+		view.CreatedBy = nil
+	}
+	if item.until != 0 && !v.soldOutside() {
+		return view, nil
+	}
+	stolen, err := v.snapshot.StolenNumbers(item.Item)
+	for _, id := range stolen[:min(len(stolen), claimsShown)] {
+		view.StolenNumbers = append(view.StolenNumbers, &custodyv1.OutsideId{Kind: id.Kind, Issuer: id.Issuer, Number: id.Number})
+	}
+	return view, err
+}
+
+// seenPiece returns the outermost piece around an item, as the viewer sees it.
+func (s *ledgerService) seenPiece(v viewer, item seen) (_ seen, err error) {
+	for err == nil && item.Set() {
+		piece, _ := v.snapshot.Item(item.Within)
+		item, err = s.seenItem(v.snapshot, piece, v.sight)
+	}
+	return item, err
+}
