@@ -76,6 +76,16 @@ func testLinks(t *testing.T, b *browsertest.Browser) {
 	b.Shows("Verified", "Ring, 18 k gold, oval diamond 0.72 ct F VS2", "by Corner Shop, Belgium", "A private customer in Belgium", "GIA 2300000017")
 	b.Inspect("check")
 
+	open(link, w.ID, "stolen-number")
+	b.Shows("Number reported stolen")
+	b.Hides("Verified", "Not reported")
+	b.Inspect("check-stolen-number")
+
+	open(link, w.ID, "claimed-first")
+	b.Shows("this one had it first")
+	b.Hides("Verified", "Do not buy")
+	b.Inspect("check-claimed-first")
+
 	link.Shop, link.Piece = browsertest.HostileShown, browsertest.HostileShown
 	open(link, w.ID, "held", "lost")
 	b.Shows("Reported lost and on hold", browsertest.HostileShown)

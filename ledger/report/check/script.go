@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
@@ -59,6 +60,7 @@ type schema struct {
 	Words      map[protoreflect.Name]map[string]string                  `json:"words"`
 	Treatments map[string]string                                        `json:"treatments"`
 	Karats     map[uint64]int                                           `json:"karats"`
+	Commercial []string                                                 `json:"commercial"` // kinds of documents
 }
 
 type field struct {
@@ -81,6 +83,12 @@ func schemaModule() string {
 	for _, t := range vocabulary.Treatments() {
 		s.Treatments[t.Code] = t.Words
 	}
+	for kind, name := range s.Enums["DocumentKind"] {
+		if vocabulary.IsCommercial(custodyv1.DocumentKind(kind)) {
+			s.Commercial = append(s.Commercial, name)
+		}
+	}
+	slices.Sort(s.Commercial)
 	encoded, _ := json.Marshal(s) // of strings and numbers
 	return fmt.Sprintf("const schema = %s;\n", encoded)
 }

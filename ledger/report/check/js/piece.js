@@ -6,7 +6,7 @@ import { partsOf, upstreamOf } from './goods.js';
 import { schema } from './schema.js';
 import { alertHeadings, alertsOf, confirmedAt } from './verdict.js';
 import { capital, country, day, isStone, listed, nameOf, noun, numbersOf, originLines, outsiderName, phrase } from './words.js';
-import { stepOf, stonesOf, weight, word } from './words.js';
+import { shownPaper, stepOf, stonesOf, weight, word } from './words.js';
 
 const drawnMax = 40;
 
@@ -107,8 +107,8 @@ function vouchers(item, record) {
     el('ul.vouch',
       voucher(listed(state.confirmedBy), 'Trade associations. Each keeps the whole ledger, and confirmed this record.'),
       papers.slice(0, drawnMax).map(({ body, party }) => voucher(
-        body.issuer ?? capital(partyName(party, record)),
-        capital(phrase(word('DocumentKind', body.kind), body.number, body.issuer && `(a copy, filed by ${partyName(party, record)})`)))),
+        capital(shownPaper(body).issuer ?? partyName(party, record)),
+        capital(phrase(word('DocumentKind', body.kind), shownPaper(body).number, body.issuer && `(a copy, filed by ${partyName(party, record)})`)))),
       link?.shop && voucher(link.shop, 'Signed this link, under a name of its own choosing.')),
     el('details', el('summary', 'For customs, insurers and auditors'), facts({
       'Tariff': goods.hs_code && `HS ${goods.hs_code.slice(0, 4)}.${goods.hs_code.slice(4)}`,

@@ -7,6 +7,7 @@ import { capital, day, listed } from './words.js';
 /** Heading and clause of each alert, the gravest first. */
 const alertWords = {
   stolen: ['Reported stolen', 'the piece is reported stolen'],
+  'stolen-number': ['Number reported stolen', 'goods that had the same number first are reported stolen'],
   lost: ['Reported lost', 'the piece is reported lost'],
   held: ['On hold', 'an authority has put the piece on hold'],
   disputed: ['Disputed', 'there is an open dispute about the piece'],
@@ -36,7 +37,7 @@ export function alertsOf(item, since = []) {
   }
   const raised = [...together].flatMap(part => [
     part.status, part.stolen && 'stolen', part.lost && 'lost', part.holds.size && 'held', part.disputes.size && 'disputed',
-    part.contested && 'contested',
+    part.contested && !since.includes('claimed-first') && 'contested',
   ]);
   if (upstreamOf(item).some(({ events }) => events.some(event => event.body.found_count && !event.withdrawn))) raised.push('finding');
   return Object.keys(alertWords).filter(alert => raised.includes(alert) || since.includes(alert));
@@ -56,6 +57,10 @@ export function verdictView(items, since) {
   if (alerts.length) {
     const advice = 'Do not buy, insure or clear it before you have asked the association.';
     return band('no', 'alert', alerts[0][0], `The record is genuine, but ${listed(alerts.map(([, clause]) => clause))}. ${advice}`);
+  }
+  if (since?.includes('claimed-first')) {
+    const text = 'This record is genuine. Another record has the same number; this web site says that this one had it first.';
+    return band('open', 'alert', 'Number used twice', `${text} Have a jeweler compare the piece with its report.`);
   }
   if (since) return band('yes', 'yes', 'Verified', 'This record is genuine. Your own device has just checked it.');
   if (items.every(confirmedAt)) {

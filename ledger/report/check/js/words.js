@@ -17,6 +17,13 @@ export const stonesOf = goods => partsOf(goods).filter(isStone).sort((a, b) => b
 const idsOf = part => part.outside_ids.length ? part.outside_ids : part.graded ?? [];
 export const numbersOf = goods => unique([goods, ...partsOf(goods)].flatMap(idsOf).map(id => phrase(id.issuer, id.number)));
 
+/**
+ * Returns the issuer and number that a customer reads. Those of a commercial document would name a supplier.
+ * @param {{kind: string, issuer?: string, number?: string}} paper
+ * @returns {{issuer?: string, number?: string}}
+ */
+export const shownPaper = paper => schema.commercial.includes(paper.kind) ? { issuer: paper.issuer && 'a supplier' } : paper;
+
 export function weight(goods) {
   const [unit, micrograms] = isStone(goods) ? ['ct', 200000] : ['g', 1000000];
   return `${(goods.mass / micrograms).toFixed(6).replace(/0{1,4}$/, '')} ${unit}`;
@@ -94,7 +101,7 @@ export function stepOf({ type, body, accepted, withdrawn }, who) {
     case 'release': return `${sellsOutside(body) ? 'Sold to' : modeWords[body.reason]} ${outsiderName(body)}`;
     case 'reenter': case 'reclaim': return `Back with ${who}`;
     case 'border_cross': return `Taken from ${country(body.from)} to ${country(body.to)}`;
-    case 'attest': return capital(`${word('DocumentKind', body.kind)} of ${body.issuer ?? who}${withdrawn ? ', since withdrawn' : ''}`);
+    case 'attest': return capital(`${word('DocumentKind', body.kind)} of ${shownPaper(body).issuer ?? who}${withdrawn ? ', since withdrawn' : ''}`);
     case 'correct': return `Record corrected by ${who}`;
     case 'incident': return `Reported ${word('IncidentKind', body.kind)}`;
     case 'dispute': return capital(`${word('DisputeGround', body.ground)} disputed`);
