@@ -226,7 +226,8 @@ func computerIsLost(lost *desktop, sheet string) {
 	}
 	fresh := newDesktop(lost.t)
 	fresh.types("custody recover --work-factor 4", "the recovery key: => 1234", "the recovery key:"+on("recovery key"), "party id:"+on("party id"),
-		"fingerprint:"+strings.ToLower(on("fingerprint")), "a node:"+on("nodes"), "business: => Example Jewels", "yes or no => y", passphrase, repeated, "Revoked: 1 old key")
+		"fingerprint:"+strings.ToLower(on("fingerprint")), "a node:"+on("nodes"), "business: => Example Jewels",
+		"misuse the old key", "yes or no => n", "keep working", "yes or no => y", passphrase, repeated, "Revoked: 1 old key")
 	fresh.types("custody sell AL-102 --yes", "Sold AL-102")
 	lost.start("custody register --carat 1 --nature natural --acquired produced").ends(2, "KEY_REVOKED")
 	lost.start("custody list").ends(2, "custody recover")

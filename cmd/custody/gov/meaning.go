@@ -37,6 +37,8 @@ func changes(a rules.Actions, proposer string) (s sentences) {
 	}
 	if a.RemoveAssociation != "" {
 		s.add("%s leaves with its node, and its keys are revoked. Its dealers have 90 days to find another sponsor.", a.RemoveAssociation)
+		s.add("Printed QR codes that lead to its web site stop working, unless that site passes them on to a member's.")
+		s.add("A dealer that finds no sponsor keeps only the links of pieces sold to customers.")
 	}
 	if a.RemoveNode != "" {
 		s.add("Node %s is taken out.", a.RemoveNode)

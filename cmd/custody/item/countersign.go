@@ -47,7 +47,7 @@ func countersign(a *cli.App, cmd *cobra.Command, path string, yes bool) error {
 	}
 	fmt.Fprintf(a.Err, "Party %s: %s. All that it says:\n\n", a.Named(event.Party.String()), a.Named(readable.EventText(event.Body)))
 	readable.EventFields(a.Err, &message)
-	fmt.Fprintln(a.Err)
+	fmt.Fprintln(a.Err, readable.LinksEnded(event.Body))
 	s, err := a.Session()
 	if err != nil {
 		return err

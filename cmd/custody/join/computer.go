@@ -32,7 +32,7 @@ func Computer(a *cli.App) *cobra.Command {
 		inviteComputerCommand(a),
 		a.ShopCommand("admit FILE", "Let an invited computer in, by the answer that 'custody join' wrote there", admitComputer),
 		a.ShopCommand("list", "List the keys that sign for your business", listComputers),
-		a.ShopCommand("remove NAME", "Revoke the key of a computer or a clerk", removeComputer),
+		removeComputerCommand(a),
 	)
 	cmd.Aliases = []string{"clerk"}
 	return cli.Everyday(cmd)
@@ -127,7 +127,15 @@ func listComputers(ctx context.Context, a *cli.App, s *shop.Shop, _ []string) er
 	return a.Show(readComputers(ctx, a, s))
 }
 
-func removeComputer(ctx context.Context, a *cli.App, s *shop.Shop, args []string) error {
+func removeComputerCommand(a *cli.App) *cobra.Command {
+	r := &revocation{}
+	cmd := a.ShopCommand("remove NAME", "Revoke the key of a computer or a clerk", r.removeComputer)
+	cmd.Long = cmd.Short + ".\n\n" + revocationHelp
+	r.addFlags(cmd)
+	return cmd
+}
+
+func (r *revocation) removeComputer(ctx context.Context, a *cli.App, s *shop.Shop, args []string) error {
 	name := args[0]
 	all, err := readComputers(ctx, a, s)
 	all = slices.DeleteFunc(all, func(c computer) bool {
@@ -136,7 +144,11 @@ func removeComputer(ctx context.Context, a *cli.App, s *shop.Shop, args []string
 	if err != nil || len(all) != 1 {
 		return cmp.Or(err, fmt.Errorf("%q fits %s; give a name or key of 'custody computer list'", name, telling.Count(len(all), "other computer")))
 	}
-	if _, err := a.Submit(&custodyv1.KeyRevoke{KeyId: all[0].id[:], Reason: custodyv1.RevokeReason_REVOKE_REASON_LEFT}, ""); err != nil {
+	reason, err := r.confirm(a, custodyv1.RevokeReason_REVOKE_REASON_LEFT, "Remove "+name+"?")
+	if err != nil {
+		return err
+	}
+	if _, err := a.Submit(&custodyv1.KeyRevoke{KeyId: all[0].id[:], Reason: reason}, ""); err != nil {
 		return err
 	}
 	return a.Say("%s can no longer sign or read for you. It still has its copy of the private book.", name)

@@ -9,6 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -27,12 +28,12 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// recovery is one run of 'custody recover'. It may stop anywhere: the next run revokes the key
-// that this one added.
+// recovery is one run of 'custody recover'. It saves the new key, adds it, installs it, and revokes the others
+// last, so it may stop anywhere. The next run revokes the key that this one added.
 type recovery struct {
 	*cli.App
+	revocation
 	keep       []string
-	yes        bool
 	workFactor int
 
 	sheet   Sheet
@@ -55,11 +56,13 @@ key, and all your other keys are revoked, so that a lost computer can neither si
 The sheet stays valid. A separate party id has a sheet of its own: recover it second, with --discreet.
 
 Your goods are on the ledger. Prices, names and pictures were in the private book: it
-stays if it is on this computer, and 'custody book merge FILE' brings a copy back.`,
+stays if it is on this computer, and 'custody book merge FILE' brings a copy back.
+
+` + revocationHelp,
 		RunE: func(cmd *cobra.Command, args []string) error { return r.run(cmd.Context(), args) },
 	}
 	cmd.Flags().StringSliceVar(&r.keep, "keep", nil, "`key` ids of computers that you still have, as 'custody computer list' shows them there")
-	cmd.Flags().BoolVarP(&r.yes, "yes", "y", false, "do not ask before revoking")
+	r.addFlags(cmd)
 	cli.WorkFactorFlag(cmd, &r.workFactor)
 	return cli.Everyday(cmd)
 }
@@ -71,10 +74,10 @@ func (r *recovery) run(ctx context.Context, args []string) error {
 	if err := r.findLedger(ctx); err != nil {
 		return err
 	}
-	if r.Interactive() && !r.yes {
-		if err := r.Confirm("This makes a new key here, and revokes those of all your computers that --keep does not name. Go on?"); err != nil {
-			return err
-		}
+	reason, err := r.confirm(r.App, custodyv1.RevokeReason_REVOKE_REASON_LOST,
+		"This makes a new key here, and revokes those of all your computers that --keep does not name. Go on?")
+	if err != nil {
+		return err
 	}
 	key, file, err := newKey(r.App, r.party, keyfile.ReferenceSecretOf(r.key), r.workFactor)
 	if err != nil {
@@ -84,20 +87,48 @@ func (r *recovery) run(ctx context.Context, args []string) error {
 		return err
 	}
 	defer r.client.Close()
+	staged, err := r.stage(file)
+	if err != nil {
+		return unfinished(err, "The new key could not be saved, so nothing has changed. Make room or allow writing there.")
+	}
 	if err := r.addKey(ctx, key.Private); err != nil {
+		_ = os.Remove(staged) // the next run overwrites it otherwise
 		return err
 	}
 	result := &recovered{Party: r.party.String(), Key: ledger.KeyIDText(key.Private.Public().ID())}
 	r.keep = append(r.keep, result.Key)
-	view, err := r.revokeOthers(ctx, result)
+	view, _, err := r.lostKeys(ctx)
 	if err == nil {
 		err = r.install(view, file, result)
 	}
 	if err != nil {
-		return &cli.ExitError{Code: cli.ExitCode(err), Err: err, Hint: "The recovery is not finished. Run 'custody recover' again; that is always safe."}
+		return unfinished(err, "The recovery is not finished, and no key was revoked.")
 	}
+	_ = os.Remove(staged) // only a copy by now
 	r.KeepOpen(key)
+	if err := r.revokeOthers(ctx, reason, result); err != nil {
+		return unfinished(err, "The new key is saved, but old keys may still work.")
+	}
 	return r.Print(result)
+}
+
+func unfinished(err error, state string) error {
+	return &cli.ExitError{Code: cli.ExitCode(err), Err: err, Hint: state + " Run the same 'custody recover' again; that is always safe."}
+}
+
+// stage saves the new key before the ledger learns of it, and returns the path. The old key file stays in place
+// until the new key works.
+func (r *recovery) stage(keyFile []byte) (string, error) {
+	path := r.KeyPath
+	if !r.keepsNamedFile() && (r.Profile == nil || r.Profile.Party != r.party) {
+		folder, err := r.Home()
+		if err != nil {
+			return "", err
+		}
+		path = filepath.Join(folder, r.party.String()+".key")
+	}
+	path += ".recovering"
+	return path, profile.SaveFile(path, keyFile)
 }
 
 // connect logs in with the new key: nodes take no login of a recovery key.
@@ -146,24 +177,24 @@ func (r *recovery) lostKeys(ctx context.Context) (view *custodyv1.PartyView, los
 // revokeRoundsMax ends a race with a thief who goes on adding keys.
 const revokeRoundsMax = 10
 
-func (r *recovery) revokeOthers(ctx context.Context, result *recovered) (*custodyv1.PartyView, error) {
+func (r *recovery) revokeOthers(ctx context.Context, reason custodyv1.RevokeReason, result *recovered) error {
 	for range revokeRoundsMax {
-		view, lost, err := r.lostKeys(ctx)
+		_, lost, err := r.lostKeys(ctx)
 		if len(lost) == 0 {
-			return view, err
+			return err
 		}
 		for _, id := range lost {
-			event, err := r.author.KeyRevoke(id, custodyv1.RevokeReason_REVOKE_REASON_LOST)
+			event, err := r.author.KeyRevoke(id, reason)
 			if err == nil {
 				_, err = r.client.Append(ctx, event)
 			}
 			if err != nil && !errors.Is(err, &client.Refused{Reason: ledger.KeyRevokedAlready}) {
-				return nil, err
+				return err
 			}
 			result.Revoked = append(result.Revoked, ledger.KeyIDText(id))
 		}
 	}
-	return nil, errors.New("somebody keeps adding keys to your business; call your association at once")
+	return errors.New("somebody keeps adding keys to your business; call your association at once")
 }
 
 func (r *recovery) addKey(ctx context.Context, key sign.PrivateKey) (err error) {
@@ -193,12 +224,13 @@ func (r *recovery) install(view *custodyv1.PartyView, keyFile []byte, result *re
 	if err := r.choosePlace(view); err != nil {
 		return err
 	}
-	if old, err := keyfile.Read(r.KeyPath); err == nil {
-		if err := os.Rename(r.KeyPath, fmt.Sprintf("%s.replaced-%.8s", r.KeyPath, ledger.KeyIDText(old.Public.ID()))); err != nil {
-			return err
-		}
+	if err := backUpKey(r.KeyPath); err != nil {
+		return err
 	}
 	if err := profile.SaveFile(r.KeyPath, keyFile); err != nil {
+		return err
+	}
+	if err := r.selectProfile(); err != nil {
 		return err
 	}
 	result.KeyFile, result.BookKept = r.KeyPath, r.BookPath() != ""
@@ -213,12 +245,32 @@ func (r *recovery) install(view *custodyv1.PartyView, keyFile []byte, result *re
 	return b.SetBusiness(book.Business{Name: r.sheet.Business, Country: view.Country})
 }
 
-// choosePlace keeps a key file that was named, unless it is another's; otherwise it finds or makes the party's profile.
+// backUpKey copies a key file that is about to be replaced. Moving it would leave no key if the next write failed.
+func backUpKey(path string) error {
+	old, err := keyfile.Read(path)
+	if err != nil {
+		return nil // there is no usable key to keep
+	}
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	return profile.SaveFile(fmt.Sprintf("%s.replaced-%.8s", path, ledger.KeyIDText(old.Public.ID())), content)
+}
+
+// keepsNamedFile reports whether the new key goes to a file that the user named, and that is no other party's.
+func (r *recovery) keepsNamedFile() bool {
+	if r.KeyPath == "" || r.Profile != nil || r.GenesisPath == "" {
+		return false
+	}
+	old, err := keyfile.Read(r.KeyPath)
+	return errors.Is(err, fs.ErrNotExist) || err == nil && old.Party == r.party
+}
+
+// choosePlace finds or makes the party's profile, unless the key goes to a named file.
 func (r *recovery) choosePlace(view *custodyv1.PartyView) error {
-	if named := r.KeyPath; named != "" && r.Profile == nil && r.GenesisPath != "" {
-		if old, err := keyfile.Read(named); errors.Is(err, fs.ErrNotExist) || err == nil && old.Party == r.party {
-			return nil
-		}
+	if r.keepsNamedFile() {
+		return nil
 	}
 	folder, err := r.Home()
 	if err != nil {
@@ -242,6 +294,19 @@ func (r *recovery) choosePlace(view *custodyv1.PartyView) error {
 		return err
 	}
 	r.Use(own)
+	return nil
+}
+
+// selectProfile makes later commands use the recovered profile, which must have its key by now.
+func (r *recovery) selectProfile() error {
+	own := r.Profile
+	if own == nil {
+		return nil
+	}
+	folder, err := r.Home()
+	if err != nil {
+		return err
+	}
 	nodes := profile.LoadNodes(folder, r.client.LedgerID())
 	nodes.Known = r.client.Learned()
 	err = errors.Join(profile.SaveNodes(folder, r.client.LedgerID(), nodes), endJoining(folder, r.party))

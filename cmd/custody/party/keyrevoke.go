@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/readable"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -16,6 +17,8 @@ func keyRevokeCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "revoke KEY_ID --reason lost",
 		Short: "Revoke a key of your party, from now on",
+		Long: `Revoke a key of your party, from now on. Of the links and QR codes that it made, only those of
+pieces already sold to customers keep working. With --reason compromised those end too.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			id, err := ledger.ParseKeyID(args[0])
 			if err != nil {
@@ -26,7 +29,9 @@ func keyRevokeCommand(a *cli.App) *cobra.Command {
 				return err
 			}
 			done := fmt.Sprintf("Key %s of party %s is revoked (%s). What it signed before stands.", ledger.KeyIDText(id), party, words.Of(reason))
-			return a.Show(a.Submit(&custodyv1.KeyRevoke{KeyId: id[:], Reason: reason}, done))
+			body := &custodyv1.KeyRevoke{KeyId: id[:], Reason: reason}
+			fmt.Fprintln(a.Err, readable.LinksEnded(body))
+			return a.Show(a.Submit(body, done))
 		},
 	}
 	cli.Choice(cmd, &reason, "reason", "why")

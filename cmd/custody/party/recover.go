@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/join"
 	"github.com/custodyledger/custodyledger/cmd/custody/keypaper"
+	"github.com/custodyledger/custodyledger/cmd/custody/readable"
 	"github.com/custodyledger/custodyledger/cmd/custody/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/signing"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -93,6 +94,7 @@ func (t *takeover) request(cmd *cobra.Command, party ledger.PartyID) error {
 	if err != nil {
 		return err
 	}
+	fmt.Fprintln(t.Err, readable.LinksEnded(&t.body))
 	if err := t.makeKeys(party, association.Name, sheet); err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/readable"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -16,10 +17,13 @@ func suspendCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "suspend PARTY --reason under-review",
 		Short: "Association: suspend your sponsorship of a party",
-		Long:  "Suspend your sponsorship of a party. It blocks the party only if no other\nassociation sponsors it; it may still return what it does not own.",
+		Long: "Suspend your sponsorship of a party. It blocks the party only if no other\nassociation sponsors it; it may still return what it does not own.\n\n" +
+			readable.LinksOfSalesRemain,
 		RunE: cli.On(a.Party, func(_ *cobra.Command, party ledger.PartyID, _ []string) error {
 			done := fmt.Sprintf("Party %s is suspended by your association (%s).", party, words.Of(reason))
-			return a.Show(a.Submit(&custodyv1.PartySuspend{Party: party[:], Reason: reason}, done))
+			body := &custodyv1.PartySuspend{Party: party[:], Reason: reason}
+			fmt.Fprintln(a.Err, readable.LinksEnded(body))
+			return a.Show(a.Submit(body, done))
 		}),
 	}
 	cli.Choice(cmd, &reason, "reason", "why")
