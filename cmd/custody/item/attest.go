@@ -2,6 +2,8 @@ package item
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,8 +16,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/readable"
 	"github.com/custodyledger/custodyledger/cmd/custody/signing"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -23,6 +27,7 @@ import (
 func Attest(a *cli.App) *cobra.Command {
 	body := &custodyv1.Attest{}
 	var claims []string
+	var yes bool
 	cmd := &cobra.Command{
 		Use:   "attest ITEM --kind kimberley-certificate --file FILE --claims origin,mass",
 		Short: "Record a document about an item, and the claims that it supports",
@@ -30,6 +35,9 @@ func Attest(a *cli.App) *cobra.Command {
 you say about it, never the file. Name its issuer with --issuer, or use --own if you
 issued it. Each kind of document supports only certain claims: a grading report shows
 identity, never origin.
+
+Issuer and number are recorded in clear, for good. Those of an invoice, warranty or other
+commercial document tell every association and later owner who supplied you.
 
 A claim may name its level, as in origin:documented. The default is the highest level
 that this kind of document allows.`,
@@ -50,7 +58,15 @@ that this kind of document allows.`,
 				return err
 			}
 			body.Item = item[:]
-			return signing.About(a, item, "A "+words.Of(body.Kind)+" about item %s is attested: "+readable.ClaimsText(body.Claims)+".", body)
+			if err := confirmPublishing(a, body, yes); err != nil {
+				return err
+			}
+			done := "A " + words.Of(body.Kind) + " about item %s is attested: " + readable.ClaimsText(body.Claims) + "."
+			if err := signing.About(a, item, done, body); err != nil {
+				return err
+			}
+			warnIfStolen(a, item)
+			return nil
 		},
 	}
 	f := cmd.Flags()
@@ -70,10 +86,39 @@ that this kind of document allows.`,
 	f.Uint32Var(&body.FoundCount, "found", 0, "number of pieces found to be of another nature")
 	cli.Choice(cmd, &body.FoundNature, "found-nature", "the nature of those pieces")
 	cli.Parsed(cmd, &body.Treatments, describe.Treatments, "treatments", "claim treatment: AGTA `codes` found, H+O@2020")
+	f.BoolVarP(&yes, "yes", "y", false, "do not ask before a supplier's name is recorded")
 	cli.Require(cmd, "kind", "file", "claims")
 	cmd.AddCommand(attestWithdrawCommand(a))
 	a.RecordsOne(cmd)
 	return cmd
+}
+
+// confirmPublishing warns that a commercial document names a supplier, and asks on a terminal.
+func confirmPublishing(a *cli.App, body *custodyv1.Attest, yes bool) error {
+	published := words.Join(", ", body.Issuer, body.Number)
+	if !vocabulary.IsCommercial(body.Kind) || published == "" {
+		return nil
+	}
+	a.Warn(fmt.Errorf("this publishes %q on the ledger, for good. Every association, every later owner and whoever "+
+		"downloads the record behind a QR code can read it. To keep a supplier private, leave out this document", published))
+	if yes || !a.Interactive() {
+		return nil
+	}
+	return a.Confirm("File it all the same?")
+}
+
+// warnIfStolen warns if an item now has the number of stolen goods. Whoever may not see the item learns nothing.
+func warnIfStolen(a *cli.App, item ledger.ItemID) {
+	s, err := a.Session()
+	if err != nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(a.Context(), claimsWithin)
+	defer cancel()
+	response, _ := s.Client.GetItem(ctx, item, client.Linearizable)
+	if len(response.GetItem().GetStolenNumbers()) > 0 {
+		a.Warn(errors.New("goods with the same number are reported stolen; call your association before you sell yours"))
+	}
 }
 
 func endOfDay(text string) (uint64, error) {

@@ -9,8 +9,10 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/readable"
+	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -36,7 +38,18 @@ func claimedElsewhere(ctx context.Context, a *cli.App, c *client.Client, party l
 	ctx, cancel := context.WithTimeout(ctx, claimsWithin)
 	defer cancel()
 	var claims []readable.Claim
-	for _, view := range contested(ctx, c, party, lines) {
+	views := contested(ctx, c, party, lines)
+	for _, view := range views { // thefts come first, and take none of the day's questions
+		for _, id := range view.StolenNumbers {
+			claim := newClaim(id, lines[ledger.ItemID(view.Item)])
+			claim.Stolen = true
+			claims = append(claims, claim)
+		}
+	}
+	for _, view := range views {
+		if len(view.StolenNumbers) > 0 {
+			continue
+		}
 		for _, id := range view.Registration.GetOutsideIds() {
 			found, err := c.FindClaim(ctx, id, client.Linearizable)
 			if err != nil { // a day's questions are used up, or the node does not answer any
@@ -46,7 +59,7 @@ func claimedElsewhere(ctx context.Context, a *cli.App, c *client.Client, party l
 			if int(found.Claims) <= ownClaims(ctx, c, party, id) {
 				continue
 			}
-			claim := readable.Claim{Line: lines[ledger.ItemID(view.Item)], Kind: words.Of(id.Kind), Issuer: id.Issuer, Number: id.Number, Associations: []string{}}
+			claim := newClaim(id, lines[ledger.ItemID(view.Item)])
 			for _, association := range found.Associations {
 				claim.Associations = append(claim.Associations, associationName(c.Members(), association))
 			}
@@ -59,11 +72,15 @@ func claimedElsewhere(ctx context.Context, a *cli.App, c *client.Client, party l
 	return claims
 }
 
+func newClaim(id *custodyv1.OutsideId, line int) readable.Claim {
+	return readable.Claim{Line: line, Kind: words.Of(id.Kind), Issuer: id.Issuer, Number: id.Number, Associations: []string{}}
+}
+
 // contested gives those of the items that share a number with another one.
 func contested(ctx context.Context, c *client.Client, party ledger.PartyID, lines map[ledger.ItemID]int) (found []*custodyv1.ItemView) {
 	if len(lines) <= 1 {
 		for item := range lines {
-			if response, err := c.GetItem(ctx, item, client.Linearizable); err == nil && response.Item.Contested {
+			if response, err := c.GetItem(ctx, item, client.Linearizable); err == nil && shop.IsContested(response.Item) {
 				found = append(found, response.Item)
 			}
 		}
@@ -73,7 +90,7 @@ func contested(ctx context.Context, c *client.Client, party ledger.PartyID, line
 		if err != nil {
 			break
 		}
-		if _, isNew := lines[ledger.ItemID(view.Item)]; isNew && view.Contested {
+		if _, isNew := lines[ledger.ItemID(view.Item)]; isNew && shop.IsContested(view) {
 			found = append(found, view)
 		}
 	}
@@ -82,16 +99,20 @@ func contested(ctx context.Context, c *client.Client, party ledger.PartyID, line
 }
 
 // ownClaims counts the party's own items that claim a number.
-func ownClaims(ctx context.Context, c *client.Client, party ledger.PartyID, id *custodyv1.OutsideId) (own int) {
-	for view, err := range c.ListItems(ctx, client.ItemQuery{OutsideID: id}, client.Linearizable) {
-		if err != nil {
-			break
-		}
-		if string(view.GetTitle().GetManagingOwner().GetParty()) == string(party[:]) {
-			own++
+func ownClaims(ctx context.Context, c *client.Client, party ledger.PartyID, id *custodyv1.OutsideId) int {
+	own := map[string]bool{}
+	for _, kind := range vocabulary.EquivalentKinds(id.Kind) {
+		query := client.ItemQuery{OutsideID: &custodyv1.OutsideId{Kind: kind, Issuer: id.Issuer, Number: id.Number}}
+		for view, err := range c.ListItems(ctx, query, client.Linearizable) {
+			if err != nil {
+				break
+			}
+			if string(view.GetTitle().GetManagingOwner().GetParty()) == string(party[:]) {
+				own[string(view.Item)] = true
+			}
 		}
 	}
-	return own
+	return len(own)
 }
 
 func associationName(members client.Members, id []byte) string {
@@ -102,8 +123,8 @@ func associationName(members client.Members, id []byte) string {
 // warnOfClaims says on standard error what others claim too, a line each.
 func warnOfClaims(a *cli.App, file string, claims []readable.Claim) {
 	for i, claim := range claims {
-		if i == linesShown {
-			fmt.Fprintf(a.Err, "... and %d more numbers that others claim\n", len(claims)-linesShown)
+		if i >= linesShown && !claim.Stolen {
+			fmt.Fprintf(a.Err, "... and %d more numbers that others claim\n", len(claims)-i)
 			return
 		}
 		where := "Attention"

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -141,7 +142,10 @@ func register(ctx context.Context, a *cli.App, flags *registerFlags) (err error)
 			return
 		}
 		w.ClaimedElsewhere = claimedElsewhere(ctx, a, s.Client, s.Book.Party, map[ledger.ItemID]int{done.Item: 0})
-		if action.Duplicates == nil || a.OldScript() {
+		// The day's questions may have been used up before signing.
+		untold := slices.ContainsFunc(w.ClaimedElsewhere, func(c readable.Claim) bool { return c.Stolen }) &&
+			!slices.ContainsFunc(action.Duplicates, func(d shop.Duplicate) bool { return d.Stolen })
+		if action.Duplicates == nil || untold || a.OldScript() {
 			warnOfClaims(a, "", w.ClaimedElsewhere)
 		}
 	}

@@ -158,6 +158,8 @@ func actionsFor(l *shop.Line) (fitting []*form) {
 		names = "receive decline"
 	case l.State == shop.Sent:
 		names = "withdraw"
+	case (l.View.GetLost() || l.View.GetStolen()) && (l.State != shop.Gone || outside != nil):
+		names = "found"
 	case l.State == shop.Borrowed:
 		names = "return"
 	case l.State == shop.InStock && l.View.GetRegistration() != nil && l.View.LastIndex == l.View.RegisteredIndex:
@@ -169,7 +171,7 @@ func actionsFor(l *shop.Line) (fitting []*form) {
 	case l.State == shop.Out:
 		names = "take-back sell"
 	case outside != nil:
-		names = "certificate pay take-back"
+		names = "certificate pay take-back missing"
 	}
 	for name := range strings.FieldsSeq(names) {
 		fitting = append(fitting, formNamed(name))

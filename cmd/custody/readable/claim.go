@@ -15,6 +15,7 @@ type Claim struct {
 	Issuer       string   `json:"issuer,omitempty"`
 	Number       string   `json:"number"`
 	Associations []string `json:"associations"` // that can be called about it
+	Stolen       bool     `json:"stolen,omitempty"`
 }
 
 func (c Claim) String() string {
@@ -23,5 +24,8 @@ func (c Claim) String() string {
 		call = telling.List(c.Associations, "or")
 	}
 	number := strings.TrimSpace(c.Issuer + " " + c.Number)
+	if c.Stolen {
+		return fmt.Sprintf("goods with the same number (%s %s) are reported stolen. Call %s before you sell yours.", c.Kind, number, call)
+	}
 	return fmt.Sprintf("somebody else has goods on the ledger with the same number (%s %s). Call %s about it.", c.Kind, number, call)
 }

@@ -45,7 +45,11 @@ type ItemReport struct {
 	AsOfIndex uint64    `json:"as_of_index,omitempty"`
 	ReadAt    *ReadAt   `json:"read_at,omitempty"`
 	Stated    *StatedAt `json:"stated,omitempty"`
+
+	soldAt uint64 // index of the sale to a non-member, if one owns it
 }
+
+const madeOfOthers = "made of other items"
 
 type outsideID struct {
 	Kind   string `json:"kind"`
@@ -87,6 +91,10 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 		Contested: v.Contested, RegisteredBy: Party(v.RegisteredBy), RegisteredAt: v.RegisteredAtMs, Registered: v.RegisteredIndex,
 		Holder: Holder(v.Custody), Owner: Holder(v.GetTitle().GetManagingOwner()), Treatments: v.Matter.GetTreatments().GetCodes(),
 		Prev: ledger.EventID(v.Prev).String(), LastIndex: v.LastIndex,
+		soldAt: v.GetTitle().GetManagingOwner().GetOutside().GetSinceIndex(),
+	}
+	if len(v.RegisteredBy) == 0 { // the reader only holds the item
+		r.RegisteredBy = ""
 	}
 	components := v.Matter.GetOrigin()
 	if v.Registration != nil {
@@ -95,7 +103,7 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 			components = v.Registration.Origin
 		}
 	} else {
-		r.Begins, r.MadeBy = "made of other items", fmt.Sprintf("%x", v.CreatedBy)
+		r.Begins, r.MadeBy = madeOfOthers, fmt.Sprintf("%x", v.CreatedBy)
 	}
 	r.Origin = Phrase(origins(what.GetMaterial(), components))
 	if what.GetForm() == custodyv1.Form_FORM_PIECE {
@@ -165,10 +173,10 @@ func (r *ItemReport) Text(w io.Writer) {
 		fmt.Fprintf(w, "  treatments     %s\n", strings.Join(r.Treatments, "+"))
 	}
 	begins, by := "record begins", "registered"
-	if r.MadeBy != "" {
+	if r.Begins == madeOfOthers {
 		begins, by = "made", "made"
 	}
-	fmt.Fprintf(w, "  %-14s %s; %s by %s, %s, entry %d\n", begins, r.Begins, by, r.RegisteredBy, telling.Moment(r.RegisteredAt), r.Registered)
+	fmt.Fprintf(w, "  %-14s %s; %s%s, %s, entry %d\n", begins, r.Begins, by, words.After(" by ", r.RegisteredBy), telling.Moment(r.RegisteredAt), r.Registered)
 	if r.Within != "" {
 		fmt.Fprintf(w, "  set in         %s; it moves with that piece\n", r.Within)
 	}
@@ -192,6 +200,8 @@ func (r *ItemReport) Text(w io.Writer) {
 		fmt.Fprintf(w, "  proven         event %s, entry %d, %s\n", r.Proven.Event, r.LastIndex, r.Proven.FinalAt)
 	}
 	switch {
+	case r.AsOfIndex != 0 && r.soldAt != 0 && r.AsOfIndex > r.soldAt:
+		fmt.Fprintf(w, "  no longer yours: this is the item as of your last report, entry %d; one node says so\n", r.AsOfIndex)
 	case r.AsOfIndex != 0:
 		fmt.Fprintf(w, "  no longer yours: this is the item as it was by entry %d, by which you lost it; one node says so\n", r.AsOfIndex)
 	case r.ReadAt != nil:
@@ -246,6 +256,7 @@ func (p Phrase) MarshalText() ([]byte, error) {
 func Warnings(v *custodyv1.ItemView) []string {
 	return applying(
 		clause{v.Lost, "reported lost"}, clause{v.Stolen, "reported stolen"}, clause{v.Damaged, "reported damaged"},
+		clause{len(v.StolenNumbers) > 0, "goods with the same number are reported stolen"},
 		clause{len(v.Disputes) > 0, "disputed: title and matter rest until a ruling"},
 		clause{len(v.Holds) > 0, "held for an authority: it does not move"})
 }

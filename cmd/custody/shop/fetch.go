@@ -36,7 +36,7 @@ func (s *Shop) fetch(ctx context.Context, id ledger.ItemID, view *custodyv1.Item
 		}
 		view = response.Item
 	}
-	f = &fetched{Copy: book.Copy{ID: id, Entry: view.LastIndex, Contested: view.Contested, View: view}}
+	f = &fetched{Copy: book.Copy{ID: id, Entry: view.LastIndex, Contested: IsContested(view), View: view}}
 	if f.Goods, f.history, err = book.CurrentGoods(ctx, s.Client, view); err != nil {
 		return nil, err
 	}
@@ -126,7 +126,7 @@ func (f *fetched) describe() {
 	f.Keywords = words.OneLine(strings.Join(keywords, " "))
 }
 
-func numberText(id *custodyv1.OutsideId) string { return id.Issuer + " " + id.Number }
+func numberText(id *custodyv1.OutsideId) string { return words.Join(" ", id.Issuer, id.Number) }
 
 // fetchEach fetches several items at a time.
 func fetchEach(ctx context.Context, ids []ledger.ItemID, fetch func(context.Context, ledger.ItemID) (*fetched, error)) ([]*fetched, error) {

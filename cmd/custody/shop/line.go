@@ -104,6 +104,9 @@ func (n namer) line(row *book.Row) *Line {
 		l.State, l.Status, l.With = Gone, n.whereGone(row), partyOf(row.View.GetCustody().GetParty())
 	}
 	if row.Place == book.Gone {
+		if n.isMe(row.View.GetCustody().GetOutside().GetReleasedBy()) { // other copies end when the goods left
+			l.Alerts = readable.Warnings(row.View)
+		}
 		return l
 	}
 	if l.Alerts = alerts(row.Copy); row.Place == book.Busy {
@@ -230,7 +233,7 @@ func (s *Shop) customer(item ledger.ItemID) string {
 
 func alerts(c book.Copy) []string {
 	found := readable.Warnings(c.View)
-	if c.Contested {
+	if c.Contested && len(c.View.StolenNumbers) == 0 {
 		found = append(found, "contested: another item has the same report number")
 	}
 	return found

@@ -13,14 +13,17 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Listed is Stock for one of a node's own lists, which may be of another party.
-func (s *Shop) Listed(ctx context.Context, list client.ItemQuery, q Query) (*Stock, error) {
+// Listed is Stock for a node's own lists. Items are described as they stand for a party, which may be another one.
+func (s *Shop) Listed(ctx context.Context, of ledger.PartyID, lists []client.ItemQuery, q Query) (*Stock, error) {
+	s = &Shop{Book: s.Book, Client: s.Client, Now: s.Now, subject: of}
 	views := map[ledger.ItemID]*custodyv1.ItemView{}
-	for view, err := range s.Client.ListItems(ctx, list, client.Linearizable) {
-		if err != nil {
-			return nil, err
+	for _, list := range lists {
+		for view, err := range s.Client.ListItems(ctx, list, client.Linearizable) {
+			if err != nil {
+				return nil, err
+			}
+			views[itemOf(view.Item)] = view
 		}
-		views[itemOf(view.Item)] = view
 	}
 	found, err := fetchEach(ctx, slices.Collect(maps.Keys(views)), func(ctx context.Context, id ledger.ItemID) (*fetched, error) {
 		return s.fetch(ctx, id, views[id], 0)
@@ -36,7 +39,9 @@ func (s *Shop) Listed(ctx context.Context, list client.ItemQuery, q Query) (*Sto
 	n, wanted := s.namer(), newSearch(q.Text)
 	var lines []*Line
 	for _, f := range found {
-		if l := n.line(&book.Row{Copy: f.Copy, Private: private[f.ID]}); q.admits(l) && (wanted == nil || wanted.finds(l, textOf(l))) {
+		l := n.line(&book.Row{Copy: f.Copy, Private: private[f.ID]})
+		l.Alerts = alerts(f.Copy)
+		if q.admits(l) && (wanted == nil || wanted.finds(l, textOf(l))) {
 			l.Label = cmp.Or(words.OneLine(l.Stock), l.ID.String())
 			lines = append(lines, l)
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/readable"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -31,6 +32,7 @@ var ofState = []ledger.Reason{
 	ledger.NotHolder, ledger.NotOwner, ledger.OwnGoods, ledger.StalePrev, ledger.OnMemo, ledger.MayNotLend, ledger.AlreadyOffered,
 	ledger.OfferOpen, ledger.UnknownOffer, ledger.NotOffered, ledger.NotOfferer, ledger.OfferDeclined, ledger.OfferExpired,
 	ledger.ItemVoided, ledger.ItemConsumed, ledger.ItemOutside, ledger.ItemNotOutside, ledger.SetInPiece,
+	ledger.ItemLost, ledger.ItemStolen,
 }
 
 // Explain turns a refusal of an event on an item into a *Refusal. Any other error, and one that
@@ -53,6 +55,13 @@ func (s *Shop) Explain(ctx context.Context, item ledger.ItemID, err error) error
 		return err
 	}
 	l, _ := s.lineOf(f)
+	if f.View.Lost || f.View.Stolen {
+		next := "If it has been found: custody incident " + words.Quote(l.Label) + " recovered"
+		if l.State == Waiting || l.State == Borrowed && f.View.Stolen {
+			next = "Call its owner, who can report it found."
+		}
+		return &Refusal{refused, l.Title() + ": " + words.Join("; ", readable.Warnings(f.View)...) + ".", next}
+	}
 	return &Refusal{refused, l.Title() + ": " + s.story(f) + ".", s.nextStep(l)}
 }
 

@@ -127,5 +127,8 @@ func (s *Shop) TakeIn(ctx context.Context, t Target, in TakingIn) (*Action, erro
 	} else if !s.isMe(outside.ReleasedBy) {
 		s.expect(ctx, a, ledger.NotReleaser, States...)
 	}
+	if len(a.Line.View.GetStolenNumbers()) > 0 {
+		return s.findDuplicates(ctx, a)
+	}
 	return a, nil
 }

@@ -8,6 +8,7 @@ package shop
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"slices"
 	"sync"
@@ -29,6 +30,8 @@ type Shop struct {
 	// Secret gives Signer.Secret if that takes no question, else nil. It may be nil.
 	Secret func() []byte
 
+	subject ledger.PartyID // whose goods are listed, if not those of the book's party
+
 	syncing sync.Mutex
 	synced  uint64 // guarded by syncing; ahead of the book's while nothing concerns the party
 	reading sync.Mutex
@@ -41,7 +44,10 @@ type Signer struct {
 	Secret []byte // hides stock numbers; nil if the key has none
 }
 
-func (s *Shop) isMe(party []byte) bool { return bytes.Equal(party, s.Book.Party[:]) }
+func (s *Shop) isMe(party []byte) bool {
+	me := cmp.Or(s.subject, s.Book.Party)
+	return bytes.Equal(party, me[:])
+}
 
 func (s *Shop) holds(v *custodyv1.ItemView) bool { return s.isMe(v.GetCustody().GetParty()) }
 

@@ -144,7 +144,7 @@ func (u *update) compare(ctx context.Context, rows []*book.Row, queries ...clien
 			listed[id] = true
 			// A stone in a piece can become contested while the piece's view stays the same.
 			row := known[id]
-			if row == nil || row.Entry != view.LastIndex || row.Contested != view.Contested || row.Place != book.Gone && len(view.Matter.GetChildren()) > 0 {
+			if row == nil || row.Entry != view.LastIndex || row.Contested || IsContested(view) || row.Place != book.Gone && len(view.Matter.GetChildren()) > 0 {
 				u.stale[id] = view
 			}
 		}

@@ -7,11 +7,13 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/readable"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -25,7 +27,9 @@ func certificateCommand(a *cli.App) *cobra.Command {
 print it or save it as PDF. Its QR code is a link as 'custody share-link' makes it.
 
 Your name and address come from 'custody business'. The photo, and a word for the
-piece such as "ring", come from 'custody label'.`,
+piece such as "ring", come from 'custody label'.
+
+` + readable.LinkReveals,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			links, g, err := flags.forItem(a, cmd, args[0])
 			if err != nil {
@@ -65,8 +69,20 @@ func (l *linker) certificate(g *provenance.Graph, buyer string) (*certificate.Ce
 	if d.Photo, shown = look.Photo(image, mediaType); !shown && len(image) > 0 {
 		l.app.Warn(errors.New("a drawing stands in for the photo; give a JPEG or PNG with 'custody label --photo'"))
 	}
+	// The record ends at the sale, and knows nothing of other goods.
+	now, err := l.shop.Client.GetItem(l.app.Context(), item.ID, client.Linearizable)
+	if err != nil {
+		return nil, err
+	}
+	described := l.unsealed(item)
+	described.Lost = described.Lost || now.Item.Lost
+	described.Stolen = described.Stolen || now.Item.Stolen
 	d.Link, err = l.named(item.ID, p)
-	return certificate.New(l.unsealed(item), d), err
+	c := certificate.New(described, d)
+	if len(now.Item.StolenNumbers) > 0 {
+		c.Warnings = append(c.Warnings, "Goods with the same number are reported stolen.")
+	}
+	return c, err
 }
 
 // unsealed gives a copy of an item with the descriptions and numbers that --discreet kept off the ledger.

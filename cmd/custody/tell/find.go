@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -20,8 +21,8 @@ func Find(a *cli.App) *cobra.Command {
 		Long: `Search what you have, had and are offered by stock number, report number, weight, shape,
 grade, name, remark, partner, customer, invoice or the start of an id.
 
-Of a report number that is not yours you learn whether anybody has it on the ledger, and
-which association to call. A node answers 200 such questions a day; naming the
+Of a report number that is not yours you learn whether anybody has it on the ledger, whether
+it is reported stolen, and which association to call. A node answers 200 such questions a day; naming the
 laboratory makes it one question instead of three.`,
 		Example: "  custody find 0.7 oval\n  custody find GIA 2300000017",
 		RunE:    func(cmd *cobra.Command, args []string) error { return find(cmd.Context(), a, strings.Join(args, " ")) },
@@ -48,6 +49,13 @@ func find(ctx context.Context, a *cli.App, text string) error {
 		if r.Claims, err = s.Claims(ctx, text); err != nil {
 			return err
 		}
+	} else if len(found.Lines) > 0 && !slices.ContainsFunc(found.Lines, func(l *shop.Line) bool { return l.State != shop.Gone }) {
+		// The book does not know what happened to goods after they left.
+		claims, err := s.Claims(ctx, text)
+		if err != nil {
+			a.Warn(fmt.Errorf("the number was not compared with stolen goods (%w); try again later", err))
+		}
+		r.Claims = slices.DeleteFunc(claims, func(d shop.Duplicate) bool { return !d.Stolen })
 	}
 	return a.Print(r)
 }
@@ -59,9 +67,10 @@ func (r *searchResult) Text(w io.Writer) {
 	switch {
 	case len(r.lines) > 0:
 		r.itemList.Text(w)
-	case len(r.Claims) > 0:
-		fmt.Fprintln(w, r.Claims[0].Text)
-	case len(r.Parties) == 0:
+	case len(r.Parties)+len(r.Claims) == 0:
 		fmt.Fprintln(w, "Nothing was found. Try fewer or shorter words.")
+	}
+	for _, claim := range r.Claims {
+		fmt.Fprintln(w, claim.Text)
 	}
 }

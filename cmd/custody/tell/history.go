@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // History is 'custody history'.
@@ -21,14 +22,15 @@ func History(a *cli.App) *cobra.Command {
 		Short: "Show and verify everything that happened to an item",
 		Long: `Show and verify everything that happened to an item, as far as you may see it: all of
 it if you own the item or are offered it, all until you lost it if you owned it, and
-your own entries and the item's documents if you have or had it on memo. The last line
-says what is missing.`,
+your own entries and the documents that name no supplier if you have or had it on memo.
+After a sale to a customer you also see your own reports. The last line says what is missing.`,
 		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, _ []string) error {
 			c, err := a.Client()
 			if err != nil {
 				return err
 			}
 			h := &historyResult{Item: item.String(), Entries: []readable.Line{}}
+			reported := false
 			var part client.PartialHistory
 			for entry, err := range c.History(cmd.Context(), item, client.Linearizable) {
 				if shown := (*client.PartialHistory)(nil); errors.As(err, &shown) {
@@ -38,9 +40,10 @@ says what is missing.`,
 				if err != nil {
 					return err
 				}
+				_, reported = entry.Event.Body.(*custodyv1.Incident)
 				h.Entries = append(h.Entries, readable.NewLine(entry))
 			}
-			h.end(part)
+			h.end(part, reported)
 			return a.Print(h)
 		}),
 	}
@@ -59,14 +62,16 @@ type historyResult struct {
 	AsOfIndex uint64 `json:"as_of_index,omitempty"`
 }
 
-// end says what was verified, and what is missing.
-func (h *historyResult) end(part client.PartialHistory) {
+// end says what was verified, and what is missing. reported is whether the last entry is an incident.
+func (h *historyResult) end(part client.PartialHistory, reported bool) {
 	h.Gaps, h.AsOfIndex = part.Gaps, part.AsOf
 	h.Verified = "every signature holds, and each entry links to the one before"
 	if part.Gaps {
 		h.Verified = "every signature holds. These are your own entries and the item's documents; what others did may be missing, and the owner can show it"
 	}
-	if part.AsOf != 0 {
+	if part.Gaps && reported {
+		h.Verified = "every signature holds. What others did while the item was not yours may be missing"
+	} else if part.AsOf != 0 {
 		h.Verified += fmt.Sprintf(". You lost the item by entry %d; what came later is missing", part.AsOf)
 	}
 }

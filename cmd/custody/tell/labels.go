@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/readable"
 	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
@@ -24,7 +25,9 @@ func labelsCommand(a *cli.App) *cobra.Command {
 		Use:   "labels [ITEM...] --html FILE",
 		Short: "A sheet of labels with QR codes, for some items or all your stock",
 		Long: `Write labels for A4 sheets of 3 by 7, each 63.5 by 38.1 mm: stock number, stone, report
-number, and a QR code with a link as 'custody share-link' makes it.`,
+number, and a QR code with a link as 'custody share-link' makes it.
+
+` + readable.LinkReveals,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			links, err := flags.linker(cmd.Context(), a)

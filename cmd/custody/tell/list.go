@@ -92,8 +92,12 @@ func (f *listFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	}
 	var found *shop.Stock
 	query, by := f.ledgerQuery(&of)
+	queries := []client.ItemQuery{query}
+	if by == byHolder && !f.held && (f.query.Contested || f.query.Late || f.query.State != "" || f.with != "") {
+		queries = append(queries, client.ItemQuery{Owner: &of}) // these filters are also about what is out
+	}
 	if by != byStock {
-		found, err = s.Listed(cmd.Context(), query, f.query)
+		found, err = s.Listed(cmd.Context(), of, queries, f.query)
 	} else if _, err = a.SyncedShop(); err == nil {
 		found, err = s.Stock(f.query)
 	}
@@ -103,7 +107,11 @@ func (f *listFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	case export:
 		return exportList(a, s, of, found.Lines, f.xlsx, file)
 	}
-	return a.Print(newItemList(a, s, found, by, of))
+	list := newItemList(a, s, found, by, of)
+	if len(queries) > 1 {
+		list.title = "held or owned by"
+	}
+	return a.Print(list)
 }
 
 func (f *listFlags) readFilters(a *cli.App, cmd *cobra.Command) (err error) {

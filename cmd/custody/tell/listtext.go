@@ -61,13 +61,15 @@ type itemList struct {
 
 	shop     *shop.Shop
 	lines    []*shop.Line
+	title    string
 	ids      bool
 	scripted bool // in the layout that scripts know
 }
 
 func newItemList(a *cli.App, s *shop.Shop, found *shop.Stock, by string, of ledger.PartyID) *itemList {
 	l := &itemList{By: by, Party: of.String(), Items: []listedItem{}, Totals: found.Totals, shop: s, lines: found.Lines, ids: a.IDs || of != s.Book.Party}
-	if l.scripted = a.ShowsIDs() && listTitles[by] != ""; l.scripted || a.Output == "json" {
+	l.title = listTitles[by]
+	if l.scripted = a.ShowsIDs() && l.title != ""; l.scripted || a.Output == "json" {
 		names := s.Contacts()
 		for _, line := range l.lines {
 			l.Items = append(l.Items, listedItem{readable.NewItemReport(line.View, line.Goods), newLineResult(line, names)})
@@ -128,22 +130,24 @@ func totalsText(t shop.Totals, shown int) string {
 }
 
 func (l *itemList) scriptText(w io.Writer) {
-	for _, r := range l.Items {
+	for i, r := range l.Items {
+		alerts := strings.Join(l.lines[i].Alerts, "; ")
+		goods := words.Join("; ", string(r.Goods), alerts)
 		switch l.By {
 		case byOffered:
-			fmt.Fprintf(w, "%s  %s\n", r.Item, r.Goods)
+			fmt.Fprintf(w, "%s  %s\n", r.Item, goods)
 			for _, offer := range r.OffersTo(l.Party) {
 				fmt.Fprintf(w, "  %s\n", offer)
 			}
 		case byHad:
-			fmt.Fprintf(w, "%s  %s\n  as you last saw it, at entry %d: held by %s, owned by %s\n", r.Item, r.Goods, r.LastIndex, r.Holder, r.Owner)
+			fmt.Fprintf(w, "%s  %s\n  as you last saw it, at entry %d: held by %s, owned by %s\n", r.Item, goods, r.LastIndex, r.Holder, r.Owner)
 		default:
-			standing := ""
+			standing := alerts
 			if l.Party == l.shop.Book.Party.String() && r.Standing != "in stock" {
 				standing = r.Standing
 			}
 			fmt.Fprintf(w, "%s  %s\n", r.Item, words.OneLine(words.Join("; ", string(r.Goods)+stateText(r.ItemReport), r.Stock, r.Name, r.Report, r.Price, standing)))
 		}
 	}
-	fmt.Fprintf(w, "%d items %s %s\n", len(l.Items), listTitles[l.By], l.Party)
+	fmt.Fprintf(w, "%d items %s %s\n", len(l.Items), l.title, l.Party)
 }

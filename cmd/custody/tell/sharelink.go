@@ -35,11 +35,13 @@ func ShareLink(a *cli.App) *cobra.Command {
 		Use:   "share-link ITEM [--until DAY]",
 		Short: "Make a link with which anybody can check a piece in a browser",
 		Long: `Make a link to the record of a piece that you own or have sold. Whoever has the link
-sees what you may see of it on the ledger, and whether it has been reported lost,
-stolen or disputed since. It has your name, but no price and nobody else's name.
+sees its history, your name, and whether it has been reported lost, stolen or disputed since.
+
+` + readable.LinkReveals + `
 
 Nothing is recorded, and nobody keeps a list of links. So a link cannot be taken
-back: it works until its last day, or until the key that signed it is revoked.`,
+back: it works until its last day. Once your key or membership has ended, only the links of
+pieces sold to customers before then still work. A key revoked as compromised ends those too.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			links, g, err := flags.forItem(a, cmd, args[0])
 			if err != nil {
@@ -90,6 +92,7 @@ func (f *linkFlags) linker(ctx context.Context, a *cli.App) (l *linker, err erro
 	if l.shop, err = a.OwnShop(); err != nil {
 		return nil, err
 	}
+	fmt.Fprintln(a.Err, strings.ReplaceAll(readable.LinkReveals, "\n", " "))
 	if f.site != "" {
 		l.site, err = rememberSite(l.shop.Book, f.site)
 	} else if l.site, err = l.shop.Book.Note(checkSite, ""); err == nil && l.site == "" {
@@ -111,6 +114,9 @@ func (f *linkFlags) forItem(a *cli.App, cmd *cobra.Command, item string) (*linke
 	me := func(share rules.Share) bool { return share.Owner.Is(l.shop.Book.Party) }
 	if !slices.ContainsFunc(g.Holders(g.Subjects[0]), func(span provenance.Span) bool { return slices.ContainsFunc(span.Title, me) }) {
 		return nil, nil, fmt.Errorf("you have never owned %s; ask its owner for a link", item)
+	}
+	if own, err := l.shop.Client.GetParty(cmd.Context(), l.shop.Book.Party, client.Linearizable); err == nil && own.Party.Suspended {
+		a.Warn(errors.New("you are suspended, so only links of pieces sold to customers work; ask your association"))
 	}
 	return l, g, nil
 }

@@ -100,6 +100,9 @@ func showFinal(ctx context.Context, a *cli.App, item ledger.ItemID) error {
 	if err != nil {
 		return err
 	}
+	if now, err := s.Client.GetItem(ctx, item, client.Linearizable); err == nil && len(now.Item.StolenNumbers) > 0 {
+		a.Warn(errors.New("one node says that goods with the same number are reported stolen; call your association"))
+	}
 	r.Stated = &readable.StatedAt{By: stated.By, Size: stated.Note.Size, Root: stated.Note.Root.String(), LedgerTime: stated.Statement.At}
 	return a.Print(r)
 }
