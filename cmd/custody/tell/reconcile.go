@@ -164,6 +164,9 @@ func (m madeFrom) text(w io.Writer) {
 		fmt.Fprintf(w, ", and of %d that you have or had without owning them, as the node shows them", m.Shown)
 	}
 	fmt.Fprintln(w, ".\nNot in it: goods that were destroyed, registrations that were taken back, and documents that you issued for goods that were not yours.")
+	if m.Shown > 0 {
+		fmt.Fprintln(w, "Of goods that were not yours, documents that name the owner's suppliers are not counted. An association can count them.")
+	}
 	if len(m.LeftOut) > 0 {
 		fmt.Fprintf(w, "Not in it either, because something was changed while others owned them: %s. An association can balance these.\n", telling.List(m.LeftOut, "and"))
 	}

@@ -23,6 +23,7 @@ type market struct {
 	dealers []*client.Author
 	items   []ledger.ItemID
 	kinds   map[string]int // what happened, by type of event
+	noMemos bool
 }
 
 func newMarket(w *apitest.World, seed uint64) *market {
@@ -130,6 +131,9 @@ func (m *market) step() {
 	case 3:
 		m.set(holder, on, matter)
 	case 4, 5, 6:
+		if m.noMemos {
+			return
+		}
 		send(holder, m.dealer().Party(), custodyv1.Mode_MODE_MEMO)
 	case 7:
 		send(holder, owner.Party(), custodyv1.Mode_MODE_RETURN)
@@ -162,6 +166,7 @@ func TestBooksAreTheSame(t *testing.T) {
 	for seed := range uint64(6) {
 		w := apitest.New(t)
 		m := newMarket(w, seed)
+		m.noMemos = seed%3 == 2
 		for range 150 {
 			m.step()
 		}
@@ -182,6 +187,9 @@ func TestBooksAreTheSame(t *testing.T) {
 					t.Errorf("seed %d, dealer %d: made from %v", seed, n, made)
 				}
 				delete(r, "made_from")
+				if !m.noMemos { // a memo holder does not see the invoices of the owner's suppliers
+					delete(r, "papers")
+				}
 				return r
 			}
 			if own, all := books(closed, "proofs"), books(open, "log", dealer.Party().String()); !reflect.DeepEqual(own, all) {

@@ -167,6 +167,13 @@ func (g *gathering) show(ctx context.Context, id ledger.ItemID) error {
 	if err != nil {
 		return err
 	}
+	trade := func(a provenance.Applied) bool {
+		_, report := a.Event.Body.(*custodyv1.Incident)
+		return !report
+	}
+	if len(events) > 0 && !slices.ContainsFunc(events, trade) {
+		return nil // reports on a piece that the party has sold
+	}
 	for at := range events {
 		applied := &events[at]
 		custody, known := custodyAfter(applied.Event)
