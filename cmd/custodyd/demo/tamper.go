@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 
 	"github.com/custodyledger/custodyledger/cmd/custodyd/demo/story"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -85,7 +84,6 @@ func (p *play) chooseForgery(ctx context.Context) forgery {
 func (p *play) forge(from, to string, f forgery) (before, after byte) {
 	honest := must(store.Open(from, store.Options{ReadOnly: true}))
 	defer honest.Close()
-	check(os.Mkdir(filepath.Dir(to), 0o700))
 	check(store.Create(to, p.net.Genesis(), store.Options{}))
 	forged := must(store.Open(to, store.Options{}))
 	defer func() { check(forged.Close()) }()
