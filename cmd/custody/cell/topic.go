@@ -22,6 +22,7 @@ const (
 
 	Grams     // a weight that may include metal
 	OtherUnit // a unit of weight that Weight does not read
+	Stone     // the cells name the kind of stone
 	Purchase
 	Affirms // "yes" is the usual case, as under "Natural" or "Owned"
 	Party   // the cells name people or firms
@@ -30,7 +31,8 @@ const (
 
 var topicNames = map[string]Topics{
 	"jewelry": Jewelry, "metal": Metal, "growth": Growth, "stage": Stage, "treatment": Treatment, "ownership": Ownership,
-	"grams": Grams, "other-unit": OtherUnit, "purchase": Purchase, "affirms": Affirms, "party": Party, "aside": Aside,
+	"grams": Grams, "other-unit": OtherUnit, "stone": Stone, "purchase": Purchase,
+	"affirms": Affirms, "party": Party, "aside": Aside,
 }
 
 // Has reports whether t has any of the given topics.

@@ -7,7 +7,6 @@ import (
 	"unicode"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/cell"
-	"github.com/custodyledger/custodyledger/cmd/custody/words"
 )
 
 // Assumption is something that would be signed of rows that do not state it.
@@ -62,7 +61,7 @@ func (r *reading) assumeDefaults() {
 		r.assume("pieces", "one stone a line", unsaid, nil)
 	}
 	r.assume(KeyOwner, "owned by you", "registering says so", nil)
-	acquired := askAcquired.Label(words.Of(r.acquisition))
+	acquired := askAcquired.Label(cmp.Or(r.list.answers[KeyAcquired], "stock-before-joining"))
 	switch _, stated := r.cell("acquired"); {
 	case stated != "":
 	case r.list.answers[KeyAcquired] != "":

@@ -91,7 +91,7 @@ func (t *table) decide(c *column) {
 	}
 	isFlag := c.share(isYesNo) == 100
 	switch {
-	case isFlag && (c.field == nil || c.means("lab")) && labWord.MatchString(c.key): // grown in one, or graded by one
+	case isFlag && (c.field == nil || c.means("lab")) && growthFlag.MatchString(c.key): // "Lab?": grown in one, or graded by one
 		c.candidate = candidate{}
 		c.topics |= cell.Growth
 	case c.field == nil && c.topics.Has(cell.Metal) && c.topics.Has(cell.Grams|cell.Jewelry|cell.OtherUnit):
@@ -113,7 +113,7 @@ func (t *table) decide(c *column) {
 	}
 }
 
-var labWord = regexp.MustCompile(`^(is)?lab(o|or|orato.*|stone|dia.*)?(yn|flag)?$`)
+var growthFlag = regexp.MustCompile(`^(is)?lab(o|or|orato.*|stone|dia.*)?(yn|flag)?$|^(is)?(created|mined|cultured)$`)
 
 func (c *column) mayMean(name string) bool {
 	return slices.ContainsFunc(c.candidates, func(option candidate) bool { return option.field.name == name })
@@ -149,6 +149,9 @@ func (t *table) fit(c *column, option candidate) int {
 	case slices.Contains(priceFields, name) && c.unit != "" && (c.unit != "ct" || name == "total-price"):
 		return -1
 	case name == "carat" && strings.HasPrefix(c.key, "kara") && c.share(isGoldKarat) == 100:
+		if slices.ContainsFunc(t.columns, func(other *column) bool { return other != c && other.mayMean("carat") }) {
+			c.topics |= cell.Metal
+		}
 		return -1
 	case name == "clarity" && c.key == "purity" && c.share(fineness.MatchString) >= 50:
 		c.topics |= cell.Metal
@@ -208,7 +211,7 @@ func (t *table) keepBest(f *field) {
 	}
 	for _, c := range rivals[1:] {
 		c.candidate, c.why = candidate{}, fmt.Sprintf("%s is read instead", best.text)
-		if !best.means("name", "material") {
+		if !best.means("name", "material") && c.unit != "g" {
 			c.topics |= cell.Aside
 		}
 	}

@@ -40,7 +40,7 @@ func (r *reading) checkUnread() {
 	}
 	for _, c := range r.columns {
 		unread := c.field == nil || c.means("name")
-		if c.ignored || !unread && !c.means("kind", "species", "material") && !slices.Contains(r.partly, c) {
+		if c.ignored || !unread && !c.means("kind", "species", "material", "customer") && !slices.Contains(r.partly, c) {
 			continue
 		}
 		text, _ := r.raw(c)
@@ -81,7 +81,8 @@ func (r *reading) contradictsDiamond(c *column, text string) bool {
 		return false
 	}
 	kind, _ := c.kinds.read(text, mentions)
-	return isOtherStone(kind) || kind.Material == gem && r.guessedDiamond
+	return isOtherStone(kind) || kind.Material == gem && r.guessedDiamond ||
+		kind.Material == 0 && c.topics.Has(cell.Stone) && c.hasUnknownWord(text)
 }
 
 // cellTopics returns what a cell speaks of, less what the row has settled.
@@ -91,12 +92,12 @@ func (r *reading) cellTopics(c *column, text string) cell.Topics {
 		if c.field == nil && !c.isAside() && cell.GrownCode(text) {
 			topics |= cell.Growth
 		}
-		if c.field == nil && !c.isAside() && namesTreatment(text) {
+		if c.field == nil && (text == "CE" || !c.isAside() && namesTreatment(text)) {
 			topics |= cell.Treatment
 		}
 		return topics, nil
 	})
-	if topics == 0 || c.topics.Has(cell.Party) {
+	if topics == 0 || c.topics.Has(cell.Party) || c.means("customer") {
 		return topics & cell.Ownership
 	}
 	g := r.Register
@@ -110,7 +111,7 @@ func (r *reading) cellTopics(c *column, text string) cell.Topics {
 	if g.Nature > natural || r.said.Nature != 0 && c.isAside() {
 		topics &^= cell.Growth
 	}
-	if g.Stage == rough || !r.hasStage() || (prose || c.isAside()) && r.looksPolished() {
+	if g.Stage == rough || !r.hasStage() || (prose || c.isAside()) && r.isCut() && c.key != "state" {
 		topics &^= cell.Stage
 	}
 	if _, stated := r.cell("treatment"); stated != "" || g.Nature == labGrown {

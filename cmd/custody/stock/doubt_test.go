@@ -56,6 +56,8 @@ func TestUnreadColumnsAreAskedAbout(t *testing.T) {
 		"Process=laser", "Remarks=fracture filled", "Behandelt=ja", "Untreated=0", "Color Origin=Treated",
 		"Consigned=Y", "Memo No=17", "Terms=sale or return", "Owner=North Gems", "Owned=No", "Status=lainassa", "Location=on consignment",
 		"Gross Wt=3.2", "Mat=K18WG", "Purity=750", "Legierung=585", "Artikel=Anhänger", "Description=Diamond band",
+		"Created=Yes", "Mined=No", "State=Rough", "Notes=rough crystal", "Whose=Supplier", "Au wt=3.1", "Weight (g)=3.1",
+		"Karat=18", "Mineral=Phenakite", "Remarks=set in platinum", "Treatment=Clarity Enhanced", "Customer=for repair",
 		"Κατάσταση=δανεικό", "类别=借货", "Tükör=igen",
 	} {
 		header, text, _ := strings.Cut(column, "=")
@@ -72,6 +74,7 @@ func TestHarmlessColumnsAreNot(t *testing.T) {
 		"Lab?=No", "HPHT=FALSE", "Consignment=N", "Owned=Yes", "Memo Price=900", "Supplier=Rough & Gold Ltd", "Girdle=rough",
 		"Comments=not treated", "Status=On Hold", "Availability=Guaranteed Available", "Shade=LG", "Grams=0.2", "Rough Wt=2.4",
 		"Eye Clean=Yes", "Key to Symbols=Crystal, Natural", "Collection=Aurora", "荧光=微弱", "Lagerort=Tresor", "Range=G-H",
+		"State=NY", "Created=2026-03-02", "Weight (g)=0.2", "Customer=Gold & Co", "Treatment=None",
 	} {
 		header, text, _ := strings.Cut(column, "=")
 		expectation{column, "A1 1.00 oval G", ""}.check(t, fmt.Sprintf("sku,ct,shape,color,%s\nA1,1,oval,G,%q", header, text))

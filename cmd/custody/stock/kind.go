@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -22,6 +23,7 @@ var (
 		Key: KeySpecies, Text: "Which stones are these, where their row does not say?",
 		Choices: []string{"diamond", "sapphire", "ruby", "emerald"}, Open: true,
 	}
+	gemShape     = regexp.MustCompile(`(?i)cab|bead`)
 	farmedPearls = []string{"akoya", "south-sea", "tahitian", "freshwater"}
 )
 
@@ -259,8 +261,8 @@ func (r *reading) againstDiamond() string {
 	switch {
 	case colour != "" && !r.hasDiamonds && !r.hasFancyIntensity():
 		return fmt.Sprintf("The colour %s is no grade of diamonds.", quoted(colour))
-	case codes == "H" || strings.Contains(cell.Key(treatment), "heat") || strings.Contains(cell.Key(shape), "cab"):
-		return "Diamonds are seldom heated or cut as cabochons."
+	case codes == "H" || strings.Contains(cell.Key(treatment), "heat") || gemShape.MatchString(shape):
+		return "Diamonds are seldom heated or cut as cabochons or beads."
 	case unit == "momme", unit == "g" && r.Register.Mass.Micrograms >= 1e6:
 		return "Diamonds are seldom weighed in " + askUnit.Label(unit) + "."
 	case r.namesGems:

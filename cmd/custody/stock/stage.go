@@ -80,8 +80,10 @@ func (r *reading) hasStage() bool {
 	return (g.Material == diamond || g.Material == gem) && g.Nature <= labGrown
 }
 
-func (r *reading) looksPolished() bool {
+func (r *reading) looksPolished() bool { return r.isCut() || r.gradedAsDiamond() && !r.hasRoughHeader }
+
+// isCut reports whether the row has what only cut stones are given. Rough has colour grades too.
+func (r *reading) isCut() bool {
 	d := r.Register.Description
-	return d.GetShape() != "" || d.GetCut() != "" || d.GetTablePermyriad() != 0 || len(r.Register.OutsideIds) > 0 ||
-		r.gradedAsDiamond() && !r.hasRoughHeader
+	return d.GetShape() != "" || d.GetCut() != "" || d.GetTablePermyriad() != 0 || len(r.Register.OutsideIds) > 0
 }

@@ -13,6 +13,8 @@ import (
 // treatmentList is the year that registrations name for the AGTA codes of ledger/vocabulary.
 const treatmentList = 2024
 
+var treatmentChoices = []string{"filled", "laser drilled", "heated", "irradiated", "HPHT", "unknown"}
+
 func (r *reading) readTreatments() {
 	var all []string
 	for _, c := range r.byField["treatment"] {
@@ -38,7 +40,12 @@ func (r *reading) treatmentsIn(c *column) []string {
 	yes, isFlag := cell.YesNo(text)
 	switch {
 	case !isFlag:
-		return strings.Fields(r.wordIn(c, cell.Treatments))
+		codes := r.wordIn(c, cell.Treatments)
+		if codes == "" && r.Register.Material == diamond && r.Register.Nature == natural && slices.Contains(r.partly, c) &&
+			(text == "CE" || cell.TopicsOf(text).Has(cell.Treatment)) {
+			r.askCell(c, "the treatment itself, such as filled or laser drilled", treatmentChoices...)
+		}
+		return strings.Fields(codes)
 	case yes == c.topics.Has(cell.Affirms):
 		return nil
 	}
@@ -61,7 +68,7 @@ func (r *reading) answeredTreatments(answer, key, which string) []string {
 		r.blocking = append(r.blocking, &Question{
 			Key:     key,
 			Text:    "What was done to the stones " + which + "?",
-			Choices: []string{"filled", "laser drilled", "heated", "irradiated", "HPHT", "unknown"},
+			Choices: treatmentChoices,
 			Open:    true,
 		})
 	}
