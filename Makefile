@@ -36,7 +36,7 @@ operations-test: ## try runbook, alerts, dashboard, cache, manifests and the fir
 	$(GO) test -count 1 -timeout 20m -v ./scripts/release -operations
 	$(GO) test -count 1 -timeout 20m -v ./node/localnet -run '^Test(Runbook|Alerts|AgainstTheDemo|CacheInFrontOfAFollower)$$' -operations
 
-sizing: ## measure what deploy/SIZING.md rests on, about 4 minutes; ONLY=Writes, Reads or Distance for one table
+sizing: ## measure what docs/association/sizing.md rests on, about 4 minutes; ONLY=Writes, Reads or Distance for one table
 	$(GO) test -count 1 -timeout 30m -v ./node/localnet -run '^TestSizing$(ONLY)' -sizing
 
 demo: build ## run the whole story on three nodes; ARGS=--exit stops at its end
@@ -51,11 +51,11 @@ bench-import: ## time 'custody import' with up to 100,000 rows, beside the same 
 lan: build ## run a day's trade on seven machines, each a network namespace; needs root; STOCK=FILE for another list
 	$(GO) run ./scripts/lan bin $(or $(STOCK),scripts/lan/trade-headers.csv)
 
-members: build ## take a ledger of release 652f64c through deploy/members.md, under load, in network namespaces; needs root and git
+members: build ## take a ledger of release 652f64c through docs/association/members.md, under load, in network namespaces; needs root and git
 	rm -rf bin/.released && mkdir bin/.released && git archive 652f64c | tar -x -C bin/.released
 	cd bin/.released && $(GO) build -trimpath -buildvcs=false -o ../released/ ./cmd/custody ./cmd/custodyd
 	rm -rf bin/.released
-	$(GO) run ./scripts/lan members bin bin/released deploy/members.md
+	$(GO) run ./scripts/lan members bin bin/released docs/association/members.md
 
 test: ## run all tests, then those of RACE_PACKAGES with the race detector; beside them, 3 minutes of chaos-simulation
 	@$(MAKE) --no-print-directory -j 2 test-packages chaos-simulation DURATION=3m ARGS=

@@ -1,11 +1,11 @@
-# Alerts of a node, for Prometheus; RUNBOOK.md says what each asks of you.
+# Alerts of a node, for Prometheus; docs/association/runbook.md says what each asks of you.
 # dashboard.json, for Grafana, shows the same metrics.
 
 groups:
   - name: custodyd
     rules:
-      # Also a member that does not answer, and a change of members that is stuck: see members.md.
-      # Also a witness that is slow or down (kind witness): see final.md.
+      # Also a member that does not answer, and a change of members that is stuck: see docs/association/members.md.
+      # Also a witness that is slow or down (kind witness): see docs/association/checkpoints.md.
       - alert: CustodyAlarm
         expr: custody_alarms > 0
         annotations:

@@ -93,7 +93,7 @@ func Restore(ctx context.Context, c Config, request RestoreRequest) (Comeback, *
 }
 
 const aloneAdvice = "This is the only node that the backup knows, so whatever was recorded after the backup is lost. " +
-	"If there was such trade, or other nodes have joined since, read Restore in deploy/RUNBOOK.md before you start it."
+	"If there was such trade, or other nodes have joined since, read Restore in docs/association/runbook.md before you start it."
 
 // plan returns today's members, and whether the node goes on alone from the backup.
 func (r RestoreRequest) plan(ctx context.Context, c Config, identity *Identity) (members provenMembers, alone bool, err error) {

@@ -1,4 +1,4 @@
-# The node of one association; ../install.md has the steps.
+# The node of one association; docs/association/install.md has the steps.
 # The folder config, beside this file, holds custodyd.yaml, genesis.json and readers.yaml.
 name: custody
 

@@ -1,4 +1,4 @@
-# The node's volume and its keys; ../install.md has the steps. The job's log is part.json.
+# The node's volume and its keys; docs/association/install.md has the steps. The job's log is part.json.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -6,7 +6,7 @@ metadata:
 spec:
   accessModes: [ReadWriteOnce]
   resources:
-    requests: {storage: 100Gi} # an SSD; see ../SIZING.md
+    requests: {storage: 100Gi} # an SSD; see docs/association/sizing.md
 ---
 apiVersion: batch/v1
 kind: Job

@@ -75,7 +75,7 @@ func (d demo) custody(dealer, arguments string) string {
 }
 
 func (d demo) firstProgram(language string) {
-	manual := commandsOf(d.t, "scripts/first/README.md")
+	manual := commandsOf(d.t, "docs/developer/clients.md")
 	output := d.shell(strings.Join(slices.Concat(manual[""], manual[language]), "\n"), "DEMO="+d.dir)
 	sent := regexp.MustCompile(`item (\w{33}) is sent: entry \d+ is final`).FindStringSubmatch(output)
 	if sent == nil {

@@ -156,7 +156,7 @@ func TestRunbook(t *testing.T) {
 		t.Skip("the runbook uses curl")
 	}
 	released := releasedProgram(t)
-	o := &operator{steps: commandsOf(t, "deploy/RUNBOOK.md"), dir: t.TempDir()}
+	o := &operator{steps: commandsOf(t, "docs/association/runbook.md"), dir: t.TempDir()}
 	o.network = start(t, func(net *localnet.Net) {
 		o.network, o.node = &network{Net: net, t: t, ctx: t.Context()}, net.Nodes()[0]
 		o.prepare()

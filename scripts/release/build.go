@@ -77,7 +77,7 @@ func (b *build) listLibraries() error {
 
 func (b *build) readManuals() (err error) {
 	b.manuals, err = readFiles(".", 0o644, "LICENSE", "README.md", "CHANGELOG.md", "SECURITY.md",
-		"deploy/*.*", "deploy/policies/*", "deploy/compose/compose.yaml", "deploy/kubernetes/*.yaml", "cmd/custody/*.md")
+		"deploy/*.*", "deploy/policies/*", "deploy/compose/compose.yaml", "deploy/kubernetes/*.yaml", "cmd/custody/*.md", "docs/*/*")
 	return err
 }
 

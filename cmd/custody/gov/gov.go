@@ -1,5 +1,5 @@
 // Package gov holds the commands by which associations change members, nodes, keys and rules.
-// deploy/members.md is their manual.
+// docs/association/members.md is their manual.
 package gov
 
 import (

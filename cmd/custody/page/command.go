@@ -1,5 +1,5 @@
 // Package page is 'custody open': the shop's day in a browser. It shows the private book,
-// and turns each form into a command line that the program's own commands run. See README.md.
+// and turns each form into a command line that the program's own commands run. See docs/dealer/page.md.
 package page
 
 import (

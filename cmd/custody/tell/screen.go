@@ -22,7 +22,7 @@ func Screen(a *cli.App) *cobra.Command {
 		Short: "Check an item against screening rules: clear, flagged or undetermined, and by what",
 		Long: `Check an item, and each of its components, against a file of screening rules about
 countries, parties, producers and their owners, materials and sizes, at a date.
-deploy/policies has examples and the list of keys.
+deploy/policies has examples; docs/reference/screening-rules.md lists the keys.
 
   flagged       whatever is true of what the record leaves open, a rule hits
   clear         whatever is true, none does

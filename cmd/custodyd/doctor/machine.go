@@ -185,11 +185,11 @@ func (e *examination) checkPorts(ctx context.Context) {
 	}
 	e.running = true
 	for _, alarm := range own.Alarms {
-		e.add("node", Problem, "%s; see deploy/RUNBOOK.md", alarm)
+		e.add("node", Problem, "%s; see docs/association/runbook.md", alarm)
 	}
 	if own.LeaderNodeId == "" {
 		e.add("node", Problem, "%s knows no leader; bring back the nodes that are down. If none is, "+
-			"see \"No leader\" in deploy/RUNBOOK.md: after most have lost their data, it takes `custodyd recover`", e.setup.Name)
+			"see \"No leader\" in docs/association/runbook.md: after most have lost their data, it takes `custodyd recover`", e.setup.Name)
 	} else if len(own.Alarms) == 0 {
 		e.add("node", OK, "%s runs with %d entries, %d of them final", e.setup.Name, own.Size, own.FinalSize)
 	}
