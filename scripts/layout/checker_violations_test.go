@@ -149,9 +149,9 @@ func TestCheckerKeepsTheClockOut(t *testing.T) {
 }
 
 func TestCheckerOfFolders(t *testing.T) {
-	bad := checkFolders([]string{".ci", ".git", "bin", "cmd", "docs", "ledger"}, "/bin/\n*.prof\n")
-	if len(bad) != 1 || !strings.HasPrefix(bad[0], "docs:") {
-		t.Errorf("complaints %q, want one, about docs", bad)
+	bad := checkFolders([]string{".ci", ".git", "bin", "cmd", "docs", "ledger", "pkg"}, "/bin/\n*.prof\n")
+	if len(bad) != 1 || !strings.HasPrefix(bad[0], "pkg:") {
+		t.Errorf("complaints %q, want one, about pkg", bad)
 	}
 }
 
