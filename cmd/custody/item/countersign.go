@@ -33,7 +33,7 @@ for the next one. Read what it says: your signature is your word.`,
 }
 
 func countersign(a *cli.App, cmd *cobra.Command, path string, yes bool) error {
-	b, err := keyfile.ReadLimited(path, draft.FileBytesMax)
+	b, err := keyfile.ReadText(path, draft.FileBytesMax)
 	if err != nil {
 		return err
 	}
@@ -59,6 +59,9 @@ func countersign(a *cli.App, cmd *cobra.Command, path string, yes bool) error {
 		if err := a.Confirm("Sign this?"); err != nil {
 			return err
 		}
+	}
+	if err := a.ConfirmRole(message.GetPartyAdmit().GetRole()); err != nil {
+		return err
 	}
 	if err := d.Sign(s.Key.Private); err != nil {
 		return fmt.Errorf("%s: %w; it names %d others", path, err, len(d.Signers))
