@@ -178,7 +178,7 @@ func DefaultConfig() Config {
 // LoadConfig reads a configuration file. The error lists every problem with
 // its line; unknown and repeated keys are problems.
 func LoadConfig(path string) (Config, error) {
-	b, err := keyfile.ReadLimited(path, smallFileBytesMax)
+	b, err := keyfile.ReadText(path, smallFileBytesMax)
 	if err != nil {
 		return Config{}, fmt.Errorf("configuration: %w", err)
 	}

@@ -50,7 +50,7 @@ const compareGenesis = "get the genesis from another member, and compare what `c
 
 // ReadGenesis reads and checks a genesis file.
 func ReadGenesis(path string) (*ledger.Genesis, []byte, error) {
-	b, err := keyfile.ReadLimited(path, ledger.GenesisBytesMax)
+	b, err := keyfile.ReadText(path, ledger.GenesisBytesMax)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil, fmt.Errorf("genesis: %w; ask another member for the file, or make it with `custodyd init genesis`", err)
 	}

@@ -285,7 +285,7 @@ func readTLS(dir string) (tls.Certificate, error) {
 
 // ReadPart reads a public part file.
 func ReadPart(path string) (Part, error) {
-	b, err := keyfile.ReadLimited(path, smallFileBytesMax)
+	b, err := keyfile.ReadText(path, smallFileBytesMax)
 	if err != nil {
 		return Part{}, err
 	}

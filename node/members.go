@@ -218,7 +218,7 @@ func (n *Node) reloadTLS() {
 }
 
 func readResolution(path string) (ledger.Resolution, error) {
-	b, err := keyfile.ReadLimited(path, ledger.ResolutionFileBytesMax)
+	b, err := keyfile.ReadText(path, ledger.ResolutionFileBytesMax)
 	if err != nil {
 		return ledger.Resolution{}, err
 	}

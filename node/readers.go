@@ -130,7 +130,7 @@ func versionOf(path string) fileVersion {
 
 // readReaders reads the file; one that does not exist lists nobody.
 func readReaders(path string) ([]reader, error) {
-	b, err := keyfile.ReadLimited(path, readersBytesMax)
+	b, err := keyfile.ReadText(path, readersBytesMax)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, nil

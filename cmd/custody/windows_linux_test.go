@@ -75,7 +75,7 @@ func TestWindowsDay(t *testing.T) {
 	pc.write("stock.csv", "\ufeffStock,Shape,Carat,Color,Clarity,Origin\r\nW-1,round,1.01,G,VS1,Botswana\r\nW-2,oval,0.72,F,VS2,\r\n")
 	pc.run(0, "registered 2", "import", "stock.csv", "--nature", "natural", "--yes")
 	pc.run(0, "Sold W-1", "sell", "W-1", "--to", "A Customer", "--price", "4500USD", "--wait", "final")
-	pc.run(0, "ring.html", "paper", "certificate", "W-1", "--html", "ring.html")
+	pc.run(0, "/C/", "paper", "certificate", "W-1", "--html", "ring.html")
 	if page := pc.read("ring.html"); !strings.Contains(page, "Corner Shop") || !strings.Contains(page, "Botswana") {
 		t.Error("the certificate lacks the shop or the origin")
 	}

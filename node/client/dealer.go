@@ -26,7 +26,7 @@ type Dealer struct {
 // from the file that $CUSTODY_PASSPHRASE_FILE names, or is asked for on the terminal. The
 // caller closes the Dealer.
 func Open(genesisPath, keyPath string) (*Dealer, error) {
-	genesis, err := keyfile.ReadLimited(genesisPath, ledger.GenesisBytesMax)
+	genesis, err := keyfile.ReadText(genesisPath, ledger.GenesisBytesMax)
 	if err != nil {
 		return nil, fmt.Errorf("genesis: %w", err)
 	}

@@ -132,7 +132,7 @@ func addCommand(a *cli.App) *cobra.Command {
 		Short: "Propose the association or node that applied with 'custody gov apply'",
 		Args:  cli.Arguments("FILE"),
 	}, func(t *act, args []string) error {
-		file, err := keyfile.ReadLimited(args[0], draft.FileBytesMax)
+		file, err := keyfile.ReadText(args[0], draft.FileBytesMax)
 		if err != nil {
 			return err
 		}

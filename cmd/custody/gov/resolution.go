@@ -67,7 +67,7 @@ func readBallot(a *cli.App, path string) (*ballot, error) {
 	if err != nil {
 		return nil, err
 	}
-	file, err := keyfile.ReadLimited(path, ledger.ResolutionFileBytesMax)
+	file, err := keyfile.ReadText(path, ledger.ResolutionFileBytesMax)
 	if err != nil {
 		return nil, err
 	}

@@ -66,8 +66,7 @@ func (t *act) openRecoveryKey(path string) error {
 	if err != nil {
 		return err
 	}
-	// Editors add byte order marks, and some write UTF-16.
-	text := strings.NewReplacer("\x00", "", "\ufeff", "").Replace(strings.ToValidUTF8(string(file), ""))
+	text := strings.ToValidUTF8(string(keyfile.DecodeText(file)), "")
 	if found := keyOnSheet.FindStringSubmatch(text); found != nil {
 		text = found[1]
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/cell"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/email"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -32,14 +33,16 @@ func (c Card) String() string {
 
 var cardInText = regexp.MustCompile(`custody-card:(\w+):([\w%+.~-]+)(?::([\w%+.~-]+))?`)
 
-// Cards finds the intact cards in a text, such as an e-mail.
+// Cards returns the first intact card of each party in a text, such as an e-mail.
 func Cards(text string) (cards []Card) {
-	text = strings.NewReplacer("\x00", "", "=\r\n", "", "=\n", "").Replace(text) // UTF-16, quoted-printable
+	text = email.Text([]byte(text))
+	seen := map[ledger.PartyID]bool{}
 	for _, m := range cardInText.FindAllStringSubmatch(text, -1) {
 		party, partyErr := ledger.ParsePartyID(m[1])
 		name, nameErr := url.QueryUnescape(m[2])
 		telephone, telephoneErr := url.QueryUnescape(m[3])
-		if cmp.Or(partyErr, nameErr, telephoneErr) == nil {
+		if cmp.Or(partyErr, nameErr, telephoneErr) == nil && !seen[party] {
+			seen[party] = true
 			cards = append(cards, Card{party, words.OneLine(name), words.OneLine(telephone)})
 		}
 	}

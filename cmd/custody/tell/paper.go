@@ -68,7 +68,7 @@ The goods are an item, fetched and verified, or all items of a bundle.`,
 // receiver reads --to. What is not an id, a card or the whole name of a partner is a customer's name.
 func receiver(a *cli.App, to string) (d paper.Details, err error) {
 	_, notID := cli.ParseParty(to)
-	isPartner := slices.ContainsFunc(slices.Collect(maps.Values(a.Names())), func(name string) bool { return strings.EqualFold(name, to) })
+	isPartner := slices.ContainsFunc(slices.Collect(maps.Values(a.Contacts())), func(name string) bool { return strings.EqualFold(name, to) })
 	if notID == nil || isPartner || shop.DamagedID(to) || len(cli.ReadCards(to)) > 0 {
 		d.To, err = a.Party(to)
 	} else {

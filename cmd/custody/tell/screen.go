@@ -43,7 +43,7 @@ advice. The exit code is 0 whatever the verdict is: it is in the output.`,
 			if (len(args) == 1) == (bundlePath != "") || len(args) > 1 {
 				return cli.Usage(cmd, "name an ITEM or a --bundle: one of them")
 			}
-			b, err := keyfile.ReadLimited(policyPath, screen.PolicyBytesMax)
+			b, err := keyfile.ReadText(policyPath, screen.PolicyBytesMax)
 			if err != nil {
 				return fmt.Errorf("rule file: %w", err)
 			}

@@ -55,7 +55,7 @@ func (r statsResult) MarshalJSON() ([]byte, error) { return json.Marshal(r.Repor
 const referenceBytesMax = 16 << 20
 
 func readReference(path string) (volume.Reference, error) {
-	b, err := keyfile.ReadLimited(path, referenceBytesMax)
+	b, err := keyfile.ReadText(path, referenceBytesMax)
 	if err != nil {
 		return nil, err
 	}

@@ -128,7 +128,7 @@ const listBytesMax = 1 << 20
 // BundleItems reads which items are meant: arguments, a list, or none with an offer.
 func BundleItems(a *cli.App, cmd *cobra.Command, args []string, list, offer string) ([]ledger.ItemID, error) {
 	if list != "" {
-		b, err := keyfile.ReadLimited(list, listBytesMax)
+		b, err := keyfile.ReadText(list, listBytesMax)
 		if err != nil {
 			return nil, fmt.Errorf("list: %w", err)
 		}

@@ -48,7 +48,7 @@ func NewTrust(a *cli.App, policyPath string) (Trust, error) {
 
 // ReadPolicy reads a policy file that names a log.
 func ReadPolicy(policyPath string) (*checkpoint.Policy, error) {
-	b, err := keyfile.ReadLimited(policyPath, checkpoint.PolicyBytesMax)
+	b, err := keyfile.ReadText(policyPath, checkpoint.PolicyBytesMax)
 	if err != nil {
 		return nil, fmt.Errorf("policy: %w", err)
 	}
