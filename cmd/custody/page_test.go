@@ -421,3 +421,16 @@ func scriptPageShows(ts *testscript.TestScript, _ bool, args []string) {
 		return strings.Contains(body, args[1])
 	})
 }
+
+func TestPageSearchNamesATheft(t *testing.T) {
+	t.Parallel()
+	n := pageLedger(t, 1)
+	north := newPageDealer(t, n, 0, "North Gems")
+	north.types("register", "--carat=1", "--nature=natural", "--acquired=produced", "--lab=GIA", "--report=2300000017", "--stock=T-1")
+	north.types("incident", "T-1", "stolen")
+	corner := newPageDealer(t, n, 0, "Corner Shop")
+	corner.open()
+	if _, page := pageGet(corner.Address + "stock?q=2300000017"); !strings.Contains(strings.ToLower(page), "reported stolen") {
+		t.Errorf("the page does not name the theft:\n%s", page[strings.Index(page, "<main"):])
+	}
+}

@@ -141,7 +141,7 @@ func readMapping(path string) (stock.Answers, error) {
 	if path == "" {
 		return answers, nil
 	}
-	content, err := keyfile.ReadLimited(path, 1<<20)
+	content, err := keyfile.ReadText(path, 1<<20)
 	if err == nil && (json.Unmarshal(content, &answers) != nil || answers == nil) {
 		err = fmt.Errorf("--mapping %s: expected a JSON object of texts, as --save-mapping writes it", path)
 	}

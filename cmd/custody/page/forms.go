@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/readable"
 	"github.com/custodyledger/custodyledger/cmd/custody/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/words"
 	"github.com/custodyledger/custodyledger/ledger/report/paper"
@@ -106,6 +107,10 @@ var forms = []*form{
 	{Name: "take-back", Title: "Take back", Button: "Sign", command: "take-in", scope: anItem,
 		Note:   "It comes back into your stock, with its history. The sale stays on record.",
 		Fields: []field{{Name: "identity", Label: "How you know that it is the same", Choices: words.All[custodyv1.Identity](), Wide: true}}},
+	{Name: "missing", Title: "Report lost or stolen", Button: "Sign", command: "incident", scope: anItem,
+		Note: "Whoever scans its QR code is warned, until you report it found.", Fields: incidentFields("", "lost", "stolen")},
+	{Name: "found", Title: "Report found", Button: "Sign", command: "incident", scope: anItem,
+		Note: "You sign that it is no longer lost or stolen. It can then be taken back or sold.", Fields: incidentFields("recovered")},
 
 	{Name: "register", Title: "Add a stone", Button: "Sign and add", command: "register", Note: keptForGood,
 		Fields: append(slices.Clone(stoneFields), acquired)},
@@ -123,12 +128,12 @@ var forms = []*form{
 		}},
 
 	{Name: "certificate", Title: "Certificate", Button: "Make it", command: "paper certificate", scope: anItem, paper: true,
-		Note: "For ten years, its QR code shows the record of this piece to whoever scans it.", Fields: []field{buyer}},
-	{Name: "label", Title: "Label", Button: "Make it", command: "paper labels", scope: anItem, paper: true},
-	{Name: "labels", Title: "Print labels", Button: "Make them", command: "paper labels", paper: true,
+		Note: "Once the piece is sold to a customer, its QR code works for ten years. " + readable.LinkReveals, Fields: []field{buyer}},
+	{Name: "label", Title: "Label", Button: "Make it", command: "paper labels", scope: anItem, paper: true, Note: readable.LinkReveals},
+	{Name: "labels", Title: "Print labels", Button: "Make them", command: "paper labels", paper: true, Note: readable.LinkReveals,
 		Fields: []field{{Name: "search", Label: "For all stock, or only what has these words", Example: "oval", Wide: true}}},
 	{Name: "share", Title: "Link to share", Button: "Make it", command: "share-link", scope: anItem,
-		Note:   "Whoever has the link sees the record of this piece. It cannot be taken back.",
+		Note:   readable.LinkReveals + " A link cannot be taken back.",
 		Fields: []field{{Name: "until", Label: "Last day", Type: "date", Required: true}}},
 	{Name: "report", Title: "Report", Button: "Make it", command: "report", scope: anItem, paper: true, effect: reads},
 	tradeForm(paper.Transfer, "Transfer document"),
@@ -177,4 +182,8 @@ func (*itemPage) Papers() []*form {
 // Shown is how a choice reads.
 func (field) Shown(choice string) string {
 	return strings.NewReplacer("false", "no", "true", "yes", "laboratory-", "laboratory-", "non-", "non-", "trade-", "trade-", "-", " ").Replace(choice)
+}
+
+func incidentFields(choices ...string) []field {
+	return []field{{Name: "what", Label: "What happened", Choices: choices, Required: true, Wide: true, argument: true}}
 }

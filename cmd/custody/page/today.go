@@ -2,11 +2,13 @@ package page
 
 import (
 	"cmp"
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -96,7 +98,8 @@ func sections(notices []shop.Notice) []*section {
 // listing is one page of stock.
 type listing struct {
 	*shop.Stock
-	Next string // address of the next page, if there is one
+	Next   string   // address of the next page, if there is one
+	Claims []string // what the ledger knows of a number that was searched for
 }
 
 func (v *visit) showStock() error {
@@ -113,7 +116,31 @@ func (v *visit) showStock() error {
 	if err != nil {
 		return err
 	}
+	if v.Search != "" && !slices.ContainsFunc(found.Lines, func(l *shop.Line) bool { return l.State != shop.Gone }) {
+		found.Claims = v.claims(len(found.Lines) > 0)
+	}
 	return v.render("stock", cmp.Or(v.Search, "Goods"), found)
+}
+
+// claims looks the search up as a report number of other businesses' goods.
+func (v *visit) claims(stolenOnly bool) (texts []string) {
+	unchecked := []string{"This was not compared with stolen goods. Try again later."}
+	ctx, cancel := context.WithTimeout(v.r.Context(), nodePatience)
+	defer cancel()
+	if v.copy.state().Problem != "" || !v.copy.takeTurn(ctx) {
+		return unchecked
+	}
+	defer v.copy.endTurn()
+	claims, err := v.shop.Claims(ctx, v.Search)
+	if err != nil {
+		return unchecked
+	}
+	for _, claim := range claims {
+		if claim.Stolen || !stolenOnly {
+			texts = append(texts, claim.Text)
+		}
+	}
+	return texts
 }
 
 func (v *visit) list(q shop.Query, parameters url.Values) (*listing, error) {
