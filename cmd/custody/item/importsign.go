@@ -29,7 +29,6 @@ func (i *listImport) register(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer s.Close()
 	if s.Key.ReferenceSecret == nil {
 		return errNoSecret(i.app.KeyPath)
 	}
