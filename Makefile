@@ -2,9 +2,13 @@ GO ?= go
 
 # Tests run as the programs are built: without cgo. Only the race detector needs it.
 export CGO_ENABLED = 0
+# With the same flags, programs, tests and checks share one build cache.
+export GOFLAGS := $(sort $(shell $(GO) env GOFLAGS) -trimpath)
 
 # Limit for the tests of one package.
-TEST_TIMEOUT ?= 12m
+TEST_TIMEOUT ?= 20m
+# How many packages are tested at once.
+TEST_JOBS ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1)
 # What is tested a second time with the race detector: the packages with goroutines or locks. What they call is checked with them.
 RACE_PACKAGES ?= ./ledger/audit ./ledger/bundle ./ledger/sign ./ledger/store/... ./consensus/... ./node/...
 # How long each fuzz test runs.
@@ -16,7 +20,10 @@ TOOLS        := bin/tools
 TOOL_SOURCES := scripts/tools/go.mod scripts/tools/go.sum $(wildcard scripts/tools/*/*.go)
 
 .DEFAULT_GOAL := help
-.PHONY: bench-import bench-page help build demo lan members test test-packages chaos chaos-simulation chaos-processes mistakes check generate bench bench-growth fuzz histories clean
+.PHONY: bench-import bench-page help build demo lan members test test-all test-race windows-test chaos chaos-simulation chaos-processes mistakes check generate bench bench-growth fuzz histories clean
+
+# These targets name long tests.
+operations-test chaos-processes mistakes histories: export CUSTODY_LONG_TESTS = 1
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -57,12 +64,19 @@ members: build ## take a ledger of release 652f64c through docs/association/memb
 	rm -rf bin/.released
 	$(GO) run ./scripts/lan members bin bin/released docs/association/members.md
 
-test: ## run all tests, then those of RACE_PACKAGES with the race detector; beside them, 3 minutes of chaos-simulation
-	@$(MAKE) --no-print-directory -j 2 test-packages chaos-simulation DURATION=3m ARGS=
+# Many tests wait for nodes, so more packages run at once than a small machine has cores.
+test: ## run the quick tests
+	$(GO) test -vet off -p $(TEST_JOBS) -timeout $(TEST_TIMEOUT) ./...
 
-test-packages:
-	$(GO) test -timeout $(TEST_TIMEOUT) ./...
-	@GO=$(GO) scripts/race.sh -timeout $(TEST_TIMEOUT) $(RACE_PACKAGES)
+test-all: ## run the quick and the long tests, old releases included, then test-race and 3 minutes of chaos-simulation
+	CUSTODY_LONG_TESTS=1 $(MAKE) --no-print-directory test
+	@$(MAKE) --no-print-directory -j 2 test-race chaos-simulation DURATION=3m ARGS=
+
+test-race: ## run the tests of RACE_PACKAGES with the race detector
+	@GO=$(GO) scripts/race.sh -vet off -timeout $(TEST_TIMEOUT) $(RACE_PACKAGES)
+
+windows-test: ## run a dealer's day with custody.exe; needs Wine
+	@GO=$(GO) scripts/windows.sh
 
 chaos: ## search for faults for DURATION (10m): half in simulation, half with real processes
 	@half=$$(scripts/half.sh '$(DURATION)') && $(MAKE) --no-print-directory -k -j 1 chaos-simulation chaos-processes DURATION=$$half
@@ -78,7 +92,7 @@ mistakes: ## show that both searches, and the tests of the promises, find mistak
 	$(GO) test ./node/localnet -count 1 -timeout 0 -v -run '^TestMistakes$$' -mistakes
 	$(GO) test ./node/mistaketest -count 1 -timeout 0 -v -mistakes
 
-check: $(TOOLS)/.built ## format, vet, staticcheck, generated code, import order, dependencies
+check: $(TOOLS)/.built ## format, vet, staticcheck, generated code, compatibility, import order, dependencies
 	@GO=$(GO) TOOLS=$(TOOLS) scripts/check.sh
 
 generate: $(TOOLS)/.built ## write the Go files of proto/ anew (imports are relative to proto/)

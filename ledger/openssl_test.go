@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -38,7 +39,7 @@ func openSSLRecipe(t *testing.T) string {
 func TestOpenSSLAgrees(t *testing.T) {
 	for _, program := range []string{"openssl", "sh", "base64"} {
 		if _, err := exec.LookPath(program); err != nil {
-			t.Skipf("%s is not installed: the recipe of SPEC.md section 3 is not run", program)
+			suitetest.Missing(t, "%s is not installed: the recipe of SPEC.md section 3 is not run", program)
 		}
 	}
 	recipe := openSSLRecipe(t)

@@ -24,6 +24,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -250,7 +251,7 @@ func TestVectors(t *testing.T) {
 func TestVectorsInPython(t *testing.T) {
 	python, err := exec.LookPath("python3")
 	if err != nil {
-		t.Skip("python3 is not on this machine: scripts/spec/verify.py, the second implementation of SPEC.md, was not run")
+		suitetest.Missing(t, "python3 is not on this machine: scripts/spec/verify.py, the second implementation of SPEC.md, was not run")
 	}
 	out, err := exec.Command(python, "../scripts/spec/verify.py", vectorsDir).CombinedOutput()
 	if err != nil {

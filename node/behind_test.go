@@ -2,20 +2,17 @@ package node
 
 import (
 	"crypto/rand"
-	"os"
 	"sync"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/consensus"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // TestNodeLeftBehindTheRaftLogCatchesUp takes about a minute and a half, for
-// the raft log keeps consensus.TrailingLogsMin entries. It runs where the
-// variable CUSTODY_LONG_TESTS is set.
+// the raft log keeps consensus.TrailingLogsMin entries.
 func TestNodeLeftBehindTheRaftLogCatchesUp(t *testing.T) {
-	if os.Getenv("CUSTODY_LONG_TESTS") == "" {
-		t.Skip("CUSTODY_LONG_TESTS is not set")
-	}
+	suitetest.NeedLong(t)
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
 	leader, others := c.leader()

@@ -7,13 +7,15 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // mountEmptyDisk puts a new file system in the place of a stopped node's data.
 func (c *cluster) mountEmptyDisk(m *member) {
 	dir := m.config.DataDir
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=1g"); err != nil {
-		c.tb.Skipf("no file system can be mounted here: %v", err)
+		suitetest.Missing(c.tb, "no file system can be mounted here: %v", err)
 	}
 	c.tb.Cleanup(func() {
 		c.stop(m)

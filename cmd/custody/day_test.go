@@ -18,6 +18,7 @@ import (
 	"github.com/creack/pty"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
@@ -57,7 +58,7 @@ func (d *desktop) start(line string) *window {
 	w.process.Dir, w.process.Env = d.dir, d.env
 	var err error
 	if w.terminal, err = pty.Start(w.process); err != nil {
-		d.t.Skip("no terminal can be opened here:", err)
+		suitetest.Missing(d.t, "no terminal can be opened here: %v", err)
 	}
 	return w
 }

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 const tracedFolder = "CUSTODY_TEST_TRACED_WRITER"
@@ -19,7 +21,7 @@ func TestRealFilesAreSynced(t *testing.T) {
 		return
 	}
 	if err := exec.Command("strace", "true").Run(); err != nil {
-		t.Skipf("needs a working strace: %v", err)
+		suitetest.Missing(t, "needs a working strace: %v", err)
 	}
 	traced := exec.Command("strace", "-f", "-y", "-e", "trace=write,pwrite64,fsync,fdatasync", os.Args[0], "-test.run=^TestRealFilesAreSynced$")
 	traced.Env = append(os.Environ(), tracedFolder+"="+t.TempDir())

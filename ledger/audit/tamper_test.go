@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 func TestWholeLedgerHolds(t *testing.T) {
@@ -70,7 +71,7 @@ func TestEveryBit(t *testing.T) {
 		verified := shared.Verify(raws(w.entries[from:]))
 		last := i == len(w.entries)-1 // nothing chains to it: only the root tells
 		for bit := range 8 * len(w.entries[i]) {
-			if testing.Short() && bit%13 != 0 && !last {
+			if bit%13 != 0 && !last && !suitetest.Long() {
 				continue
 			}
 			if w.goodsFrom > 0 && i >= w.goodsFrom && bit%7 != 0 && !last { // larger events, and replays of all that goes before

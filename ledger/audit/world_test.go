@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -354,9 +355,9 @@ func sequential(t *testing.T) {
 	}
 }
 
-// stride is how far a test steps through its cases: a sample is enough for the race detector.
+// stride is how far a test steps through its cases: a sample is enough for the quick tests and the race detector.
 func stride() int {
-	if testing.Short() || racetest.Enabled {
+	if !suitetest.Long() || racetest.Enabled {
 		return 17
 	}
 	return 1

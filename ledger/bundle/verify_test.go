@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/racetest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -176,7 +177,7 @@ func everyBit(t *testing.T, w *world, file []byte) {
 		t.Fatal(err)
 	}
 	step := 1
-	if testing.Short() || racetest.Enabled {
+	if !suitetest.Long() || racetest.Enabled {
 		step = 61
 	}
 	var next atomic.Int64

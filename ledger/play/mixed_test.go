@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -46,6 +47,7 @@ var outcomes = map[string]string{
 // The rules and the naive model agree on histories that begin under version 1 and go on
 // under version 2, with trade between changes of members, nodes and keys.
 func TestMixedHistories(t *testing.T) {
+	suitetest.NeedLong(t) // a short search does not reach every outcome
 	foundings := []*founding{newFounding(t, 2), newFounding(t, 3), newFounding(t, 4)}
 	seen, failed := map[string]int{}, 0
 	var lengths []int

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
@@ -55,7 +56,7 @@ func TestAlerts(t *testing.T) {
 	n := start(t, func(net *localnet.Net) {
 		node = net.Nodes()[0]
 		if err := errors.Join(mountSmall(t, node.DataDir(), 512<<20), node.Configure("old_metric_names: false\n")); err != nil {
-			t.Skipf("no small file system can be mounted here: %v", err)
+			suitetest.Missing(t, "no small file system can be mounted here: %v", err)
 		}
 	})
 	n.ctx = t.Context()

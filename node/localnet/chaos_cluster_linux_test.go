@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -121,8 +122,9 @@ func buildReleased(dir string) error {
 func releasedProgram(t testing.TB) string {
 	t.Helper()
 	skipUnlessWholeNodes(t)
+	suitetest.NeedLong(t)
 	if runIn(repository, "git", "cat-file", "-e", releasedCommit) != nil {
-		t.Skipf("mixed builds need git, and commit %s in the history", releasedCommit)
+		suitetest.Missing(t, "mixed builds need git, and commit %s in the history", releasedCommit)
 	}
 	dir := programtest.Dir(t)
 	releasedBuild.Do(func() { releasedBuild.err = buildReleased(dir) })

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
 
@@ -15,13 +16,13 @@ import (
 // led them or not. With room again it catches up.
 func TestFullDisk(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("mounting a small file system takes root")
+		suitetest.Missing(t, "mounting a small file system takes root")
 	}
 	var small *localnet.Node
 	n := start(t, func(net *localnet.Net) {
 		small = net.Nodes()[0]
 		if err := mountSmall(t, small.DataDir(), 192<<20); err != nil {
-			t.Skipf("no small file system can be mounted here: %v", err)
+			suitetest.Missing(t, "no small file system can be mounted here: %v", err)
 		}
 		if err := small.Configure("limits: {disk_reserve_bytes: 0}\n"); err != nil {
 			t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
 
@@ -23,7 +24,7 @@ func TestFaults(t *testing.T) {
 			t.Parallel()
 			c := startCluster(t.Context(), t, setup{seed: 1, nodes: 3, smallDisks: true})
 			if missing := f.lacks(c); missing != "" {
-				t.Skip("needs ", missing)
+				suitetest.Missing(t, "needs %s", missing)
 			}
 			f.inject(c)
 			c.check()
@@ -196,7 +197,7 @@ func TestFailedRestoreEndsTheProcess(t *testing.T) {
 	n := start(t, nil)
 	node := n.Nodes()[0]
 	if missing := needsStrace(&cluster{network: n}); missing != "" {
-		t.Skip("needs ", missing)
+		suitetest.Missing(t, "needs %s", missing)
 	}
 	node.Kill()
 	n.writePastTruncation()

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 func TestHeldPorts(t *testing.T) {
@@ -72,7 +74,7 @@ func TestPortsAreNotGivenTwice(t *testing.T) {
 func TestProcess(t *testing.T) {
 	shell, err := exec.LookPath("sh")
 	if err != nil {
-		t.Skip("no sh")
+		suitetest.Missing(t, "no sh")
 	}
 	l := newLauncher()
 	defer l.close()

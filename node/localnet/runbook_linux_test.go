@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
@@ -135,7 +136,7 @@ func (o *operator) prepare() {
 	// The released build does not know local_reads.
 	o.shell("cd " + o.node.Dir() + "; rm -r data identity/founded; sed -i /local_reads/d custodyd.yaml")
 	if err := mountSmall(o.t, o.node.Dir(), 1<<30); err != nil {
-		o.t.Skipf("no small file system can be mounted here: %v", err)
+		suitetest.Missing(o.t, "no small file system can be mounted here: %v", err)
 	}
 	o.must(errors.Join(o.Nodes()[1].Start(), o.Nodes()[2].Start()))
 }
@@ -153,7 +154,7 @@ func (o *operator) recovers() {
 
 func TestRunbook(t *testing.T) {
 	if _, err := exec.LookPath("curl"); err != nil {
-		t.Skip("the runbook uses curl")
+		suitetest.Missing(t, "the runbook uses curl")
 	}
 	released := releasedProgram(t)
 	o := &operator{steps: commandsOf(t, "docs/association/runbook.md"), dir: t.TempDir()}

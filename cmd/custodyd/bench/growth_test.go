@@ -15,6 +15,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
 )
@@ -24,6 +25,7 @@ func TestMain(m *testing.M) { os.Exit(programtest.Run(m)) }
 // TestGrowthOfASmallLedger goes the whole way with a few entries: what is asserted
 // is what was recorded, never how fast.
 func TestGrowthOfASmallLedger(t *testing.T) {
+	suitetest.NeedLong(t)
 	if testing.Short() {
 		t.Skip("starts two ledgers of three nodes")
 	}

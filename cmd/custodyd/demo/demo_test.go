@@ -15,6 +15,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
@@ -86,6 +87,7 @@ func TestDemo(t *testing.T) {
 // Without --exit the nodes serve, the printed commands work as they stand, and
 // an interrupt ends everything.
 func TestDemoServes(t *testing.T) {
+	suitetest.NeedLong(t)
 	dir := filepath.Join(t.TempDir(), "demo")
 	command := exec.Command(custodyd(t), "demo", "--dir", dir)
 	output, err := command.StdoutPipe()

@@ -17,6 +17,8 @@ import (
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
+
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // patience bounds each step. It only ends a test that has failed.
@@ -34,7 +36,7 @@ func New(tb testing.TB) *Browser {
 	names := []string{"chromium", "chromium-browser", "google-chrome"}
 	at := slices.IndexFunc(names, func(name string) bool { _, err := exec.LookPath(name); return err == nil })
 	if at < 0 {
-		tb.Skipf("this test needs a browser: none of %v is on PATH", names)
+		suitetest.Missing(tb, "this test needs a browser: none of %v is on PATH", names)
 	}
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(names[at]), chromedp.DisableGPU,
 		chromedp.IgnoreCertErrors, // the shop's page signs its own certificate

@@ -12,6 +12,8 @@ import (
 
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
+
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 //go:embed inspect.js
@@ -70,7 +72,7 @@ func (b *Browser) Scan(pdf []byte) []string {
 	output := func(program string, args ...string) []byte {
 		out, err := exec.Command(program, args...).Output()
 		if errors.Is(err, exec.ErrNotFound) {
-			b.tb.Skipf("reading QR codes needs %s", program)
+			suitetest.Missing(b.tb, "reading QR codes needs %s", program)
 		} else if err != nil {
 			b.tb.Fatalf("%s: %v", program, err)
 		}

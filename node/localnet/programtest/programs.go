@@ -59,7 +59,7 @@ var build = sync.OnceValue(func() error {
 	if err := openSources(); err != nil {
 		return err
 	}
-	_, err := goCommand("build", "-o", folder+string(filepath.Separator))
+	_, err := goCommand("build", "-ldflags=-w", "-o", folder+string(filepath.Separator))
 	return err
 })
 

@@ -1,0 +1,29 @@
+// Package suitetest decides which tests run: the quick ones of 'make test', or all of 'make test-all'.
+package suitetest
+
+import (
+	"os"
+	"testing"
+)
+
+// Long reports whether the long tests run, and searches have their full size.
+// Call it from a test and not earlier, or the go command's cache misses the dependency.
+func Long() bool { return os.Getenv("CUSTODY_LONG_TESTS") != "" }
+
+// NeedLong skips a test unless Long is true.
+func NeedLong(tb testing.TB) {
+	tb.Helper()
+	if !Long() {
+		tb.Skip("a long test: run 'make test-all', or set CUSTODY_LONG_TESTS=1")
+	}
+}
+
+// Missing ends a test that needs a program or a privilege that this machine lacks.
+// The test fails in CI, and is skipped elsewhere.
+func Missing(tb testing.TB, format string, args ...any) {
+	tb.Helper()
+	if os.Getenv("CI") != "" {
+		tb.Fatalf(format, args...)
+	}
+	tb.Skipf(format, args...)
+}
