@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/readable"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -68,7 +68,7 @@ func TestSoldPiece(t *testing.T) {
 	draft := filepath.Join(d.home, "merger")
 	newPageDealer(t, n, 0, "North Gems").types("party", "succeed", d.author.Party().String(), "--ground=merger", "--agreed",
 		"--association", node.Association, "--new-key=merged.key", "--draft", draft, "--work-factor=4")
-	if said := d.types("countersign", draft, "--yes"); !strings.Contains(said, readable.LinksOfSalesRemain) {
+	if said := d.types("countersign", draft, "--yes"); !strings.Contains(said, format.LinksOfSalesRemain) {
 		t.Errorf("countersign does not say which links end:\n%s", said)
 	}
 	d.types("countersign", draft, "--yes", "--key=guild.key", "--genesis", n.GenesisPath())

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/sheet"
-	"github.com/custodyledger/custodyledger/cmd/custody/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -88,10 +88,10 @@ func madeUpList(count int, format sheet.Format) []byte {
 
 // streamSigned is the yardstick: how long the nodes need for the same rows when the sender has no work left.
 func streamSigned(t *testing.T, n *localnet.Net, content []byte) time.Duration {
-	answers := stock.Answers{stock.KeyNature: "natural", stock.KeyCurrency: "USD"}
+	answers := stocklist.Answers{stocklist.KeyNature: "natural", stocklist.KeyCurrency: "USD"}
 	author := newPageDealer(t, n, 0, "North Gems").author
 	var events []ledger.SignedEvent
-	for row := range sure(sure(stock.Open("list.csv", content, answers)).Read(answers)).Rows() {
+	for row := range sure(sure(stocklist.Open("list.csv", content, answers)).Read(answers)).Rows() {
 		reference := client.StockReference(make([]byte, keyfile.ReferenceSecretBytes), row.Stock)
 		row.Register.Reference = reference[:]
 		price := sure(author.Private(custodyv1.PrivateField_PRIVATE_FIELD_PRICE, row.Price))

@@ -23,7 +23,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/xuri/excelize/v2"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/profile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -70,7 +70,7 @@ func newPageDealer(t *testing.T, n *localnet.Net, at int, name string) *pageDeal
 
 	d := &pageDealer{t: t, home: t.TempDir(), author: dealer.Author}
 	d.env = []string{"HOME=" + d.home, "CUSTODY_HOME=" + d.home, "CUSTODY_NODE=" + node.ClientAddress}
-	joined := sure(profile.Create(d.home, "shop", profile.Profile{Party: dealer.Party(), Association: node.Association}))
+	joined := sure(account.CreateProfile(d.home, "shop", account.Profile{Party: dealer.Party(), Association: node.Association}))
 	sure(0, os.WriteFile(joined.GenesisPath(), n.Genesis(), 0o600))
 	key := keyfile.Key{Private: dealer.Key, Party: dealer.Party(), ReferenceSecret: make([]byte, keyfile.ReferenceSecretBytes)}
 	sure(0, keyfile.Create(joined.KeyPath(), key, []byte(pagePassphrase), keyfile.Options{WorkFactor: 10}))

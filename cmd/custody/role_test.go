@@ -7,8 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/invitation"
-	"github.com/custodyledger/custodyledger/cmd/custody/request"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -19,8 +18,8 @@ import (
 func TestClerkRefusesUninvitedAuditor(t *testing.T) {
 	t.Parallel()
 	office := newOffice(t)
-	letter := sure(invitation.Read(office.types("custody party invite")))
-	content, _, err := request.New(client.AdmissionConfig{
+	letter := sure(enroll.ReadInvitation(office.types("custody party invite")))
+	content, _, err := enroll.NewRequest(client.AdmissionConfig{
 		Ledger: letter.Ledger, Association: ledger.NewPartyID(letter.Governance.ID()), Governance: letter.Governance,
 		Applicant: client.Applicant{Scopes: ledger.ScopesAll, Country: "US", Role: custodyv1.Role_ROLE_AUDITOR},
 		Now:       time.Now(), Random: rand.Reader,

@@ -1,0 +1,111 @@
+package book
+
+import (
+	"errors"
+	"os"
+	"strings"
+	"unicode"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+)
+
+// Mention is one value in the book that names a customer.
+type Mention struct {
+	Item  string `json:"item"`
+	Field string `json:"field"`
+	Value string `json:"value"`
+	// The statement that deletes it.
+	query string
+	args  []any
+	note  Kind // that dates the value; see datedColumns
+}
+
+// Mentions finds a name as whole words, whatever its case and accents: among customers, names
+// of goods, remarks and other cells of lists, and the buyers that events commit to.
+func (b *Book) Mentions(name string) (found []Mention, err error) {
+	wanted := parse.Words(name)
+	if len(wanted) == 0 {
+		return nil, errors.New("expected the customer's name")
+	}
+	var m Mention
+	var place, key string
+	err = b.each(`SELECT 'customer', item, 'customer', customer, '' FROM items WHERE customer != ''
+		UNION ALL SELECT 'name', item, 'name', name, '' FROM items WHERE name != ''
+		UNION ALL SELECT 'details', item, key, value, key FROM items, json_each(details)
+		UNION ALL SELECT 'sales', item, 'sale', concat_ws(' ', customer, address, note, (SELECT group_concat(note, ' ') FROM payments WHERE sale = event)), event FROM sales
+		UNION ALL SELECT 'openings', item, field, value, event FROM openings WHERE field = 'counterparty'`,
+		[]any{&place, &m.Item, &m.Field, &m.Value, &key}, func() error {
+			if !names(m.Value, wanted) {
+				return nil
+			}
+			m.note = map[string]Kind{"customer": "customer", "name": "name", "details": Kind("detail " + key)}[place]
+			switch place {
+			case "sales":
+				m.Value = strings.TrimSpace(m.Value)
+				m.query, m.args = `UPDATE sales SET forgotten = 1 WHERE event = ?`, []any{key}
+			case "openings":
+				m.query, m.args = `DELETE FROM openings WHERE event = ? AND field = 'counterparty'`, []any{key}
+			case "details":
+				m.query, m.args = `UPDATE items SET details = json_patch(details, json_object(?, NULL)) WHERE item = ?`, []any{key, m.Item}
+			case "customer": // the row's other cells may be an address or a telephone number
+				m.Field = "customer, with the row's remarks"
+				m.query, m.args = `UPDATE items SET customer = '', details = '{}' WHERE item = ?`, []any{m.Item}
+			default:
+				m.query, m.args = `UPDATE items SET name = '' WHERE item = ?`, []any{m.Item}
+			}
+			found = append(found, m)
+			return nil
+		})
+	return found, err
+}
+
+func names(text string, name []string) bool {
+	wanted := strings.Join(name, " ")
+	spaceless := func(r rune) bool { return unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Thai) }
+	if !strings.ContainsFunc(wanted, spaceless) {
+		wanted = " " + wanted + " "
+	}
+	return strings.Contains(" "+strings.Join(parse.Words(text), " ")+" ", wanted)
+}
+
+// Forget deletes values, and overwrites them in the file. The ledger keeps salted hashes that
+// nobody can open any more.
+func (b *Book) Forget(mentions []Mention) error {
+	err := b.Update(func(t *Tx) error {
+		for _, m := range mentions {
+			// Empty notes keep a merge from bringing the values back.
+			if m.note != "" {
+				t.SetNote(m.note, m.Item, "")
+			}
+			if m.note == "customer" {
+				t.exec(`INSERT INTO notes SELECT 'detail ' || key, item, '', `+now+` FROM items, json_each(details) WHERE item = ?`+replaceNote, m.Item)
+			}
+			t.exec(m.query, m.args...)
+		}
+		t.blankForgotten()
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	_, err = b.db.Exec(`VACUUM`) // pages that were split may hold old copies
+	return b.failed(err)
+}
+
+func (t *Tx) blankForgotten() {
+	t.exec(`DELETE FROM main.openings WHERE field = 'counterparty' AND event IN (SELECT event FROM main.sales WHERE forgotten)`)
+	t.exec(`UPDATE main.sales SET customer = '', address = '', note = '' WHERE forgotten`)
+	t.exec(`UPDATE main.payments SET note = '' WHERE sale IN (SELECT event FROM main.sales WHERE forgotten)`)
+}
+
+// OldFiles lists the files that were taken in and are still there.
+func (b *Book) OldFiles() (paths []string, err error) {
+	var path string
+	err = b.each(`SELECT DISTINCT path FROM migrated`, []any{&path}, func() error {
+		if _, err := os.Stat(path); err == nil {
+			paths = append(paths, path)
+		}
+		return nil
+	})
+	return paths, err
+}

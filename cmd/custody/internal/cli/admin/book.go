@@ -1,0 +1,158 @@
+package admin
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// Book is 'custody book'.
+func Book(a *cli.App) *cobra.Command {
+	return cli.Group("book", "Your private book: stock numbers, prices, names and remarks, on this computer only",
+		bookCommand(a, "path", "Say where the book is: an SQLite file that other programs can open", func(_ *cli.App, b *book.Book, _ string) (*bookResult, error) {
+			return &bookResult{Done: b.Path}, nil
+		}),
+		bookCommand(a, "backup FILE", "Write a copy, encrypted with the passphrase of your key; 'age -d' opens it too", backUpBook),
+		bookCommand(a, "restore FILE", "Add what a backup has to the book; nothing newer is lost", restoreBook),
+		bookCommand(a, "merge FILE", "Merge the book with a shared copy on a stick or drive, both ways; makes the copy if it is not there", mergeBook),
+		forgetCommand(a),
+	)
+}
+
+type bookResult struct {
+	Book    string         `json:"book"`
+	Deleted []book.Mention `json:"deleted,omitempty"`
+	Done    string         `json:"done"`
+}
+
+func (r *bookResult) Text(w io.Writer) { fmt.Fprintln(w, r.Done) }
+
+func bookCommand(a *cli.App, use, short string, run func(*cli.App, *book.Book, string) (*bookResult, error)) *cobra.Command {
+	return &cobra.Command{
+		Use:   use,
+		Short: short,
+		RunE: cli.With(a.Book, func(_ *cobra.Command, b *book.Book, args []string) error {
+			defer b.Close()
+			result, err := run(a, b, strings.Join(args, ""))
+			if err != nil {
+				return err
+			}
+			result.Book = b.Path
+			return a.Print(result)
+		}),
+	}
+}
+
+func backUpBook(a *cli.App, b *book.Book, path string) (*bookResult, error) {
+	if err := cli.MustBeNew(path); err != nil {
+		return nil, err
+	}
+	key, err := a.KeyFile()
+	if err != nil {
+		return nil, err
+	}
+	passphrase, err := keyfile.Passphrase(a.PassphrasePath, a.Prompt)
+	if err == nil {
+		_, err = key.Open(passphrase) // a mistyped one would lock the backup for good
+	}
+	if err != nil {
+		return nil, err
+	}
+	recipient, err := keyfile.Recipient(passphrase)
+	if err != nil {
+		return nil, err
+	}
+	return &bookResult{Done: path + " has your private book, encrypted with the passphrase of your key. Keep it away from this computer."}, b.Backup(path, recipient)
+}
+
+func restoreBook(a *cli.App, b *book.Book, path string) (*bookResult, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	passphrase, err := keyfile.Passphrase(a.PassphrasePath, a.Prompt)
+	if err != nil {
+		return nil, err
+	}
+	identity, err := keyfile.Identity(passphrase)
+	if err != nil {
+		return nil, err
+	}
+	return &bookResult{Done: "Your private book has all that is in " + path + ". If you deleted a customer since that backup, do so again."}, b.Restore(file, identity)
+}
+
+func mergeBook(a *cli.App, b *book.Book, path string) (*bookResult, error) {
+	file, err := os.Open(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		err = cli.MustBeNew(path)
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	key, err := a.OpenKey()
+	if err != nil {
+		return nil, err
+	}
+	shared := book.Shared(key.ReferenceSecret)
+	done := path + " was not there, and is now a copy of your private book. Only your business's keys open it."
+	if file != nil {
+		done = "Your private book and " + path + " now have all that either had."
+		err = errors.Join(b.Restore(file, shared), file.Close())
+	}
+	if errors.Is(err, book.ErrLocked) {
+		err = fmt.Errorf("%s is not a shared copy of this business; if 'custody book backup' wrote it, use 'custody book restore'", path)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &bookResult{Done: done + " Run the same on your other computers."}, b.Replace(path, shared)
+}
+
+func forgetCommand(a *cli.App) *cobra.Command {
+	var yes bool
+	cmd := bookCommand(a, "forget NAME", "Delete a customer's name, and every remark that has it", func(a *cli.App, b *book.Book, name string) (*bookResult, error) {
+		mentions, err := b.Mentions(name)
+		if err != nil || len(mentions) == 0 {
+			return &bookResult{Done: fmt.Sprintf("Your private book does not name %q.", name)}, err
+		}
+		if !yes {
+			if err := confirmForget(a, mentions); err != nil {
+				return nil, err
+			}
+		}
+		old, err := b.OldFiles()
+		if err != nil {
+			return nil, err
+		}
+		elsewhere := telling.List(append([]string{"your backups", "your spreadsheets"}, old...), "and")
+		return &bookResult{Deleted: mentions, Done: fmt.Sprintf("Deleted %s. The name may still be in %s.", telling.Count(len(mentions), "value"), elsewhere)}, b.Forget(mentions)
+	})
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask")
+	return cmd
+}
+
+func confirmForget(a *cli.App, mentions []book.Mention) error {
+	for _, m := range mentions {
+		fmt.Fprintf(a.Err, "item %s, %s: %q\n", a.Named(m.Item), m.Field, m.Value)
+	}
+	if !a.Interactive() {
+		return errors.New("nothing was deleted; say --yes to delete these values")
+	}
+	if yes, err := a.Agrees(a.Context(), "Delete these for good?"); !yes {
+		return cmp.Or(err, errors.New("nothing was deleted"))
+	}
+	return nil
+}

@@ -1,0 +1,2 @@
+// Package admin holds the commands for joining, keys, admission and votes.
+package admin

@@ -1,0 +1,158 @@
+package admin
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/nodekey"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+func proposeCommand(a *cli.App) *cobra.Command {
+	var quorum uint32
+	var identity string
+	cmd := &cobra.Command{
+		Use:   "propose --key GOVERNANCE_KEY [--quorum N] [--identity DIR]",
+		Short: "Propose another quorum, or new keys of your own node",
+		Long: `Propose, in the name of your association, another quorum or new keys of your own
+node, and approve it by doing so. The new keys are those that 'custodyd init keys'
+made last in the node's identity folder; they sign the proposal too.
+
+It is adopted with the approvals of as many associations as the policy in force
+asks for, and in force once a final checkpoint of that policy covers the adoption.
+Under rules version 1, a newer proposal of your association takes the place of its older one.`,
+		Args: cli.Arguments(),
+	}
+	cmd.Flags().Uint32Var(&quorum, "quorum", 0, "`number` of associations that make a checkpoint final; default: as now")
+	cmd.Flags().StringVar(&identity, "identity", "", "identity `folder` of your node, with its new keys")
+	a.RecordsOne(cmd)
+	return signs(a, cmd, func(t *act, _ []string) error { return t.proposePolicy(quorum, identity) })
+}
+
+func quorumCommand(a *cli.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "quorum NUMBER --key GOVERNANCE_KEY",
+		Short: "Propose how many associations make a checkpoint final and carry a vote",
+		Args:  cli.Arguments("NUMBER"),
+	}
+	a.RecordsOne(cmd)
+	return signs(a, cmd, func(t *act, args []string) error {
+		quorum, err := number(cmd, args[0])
+		if err != nil {
+			return err
+		}
+		return t.proposePolicy(quorum, "")
+	})
+}
+
+func number(cmd *cobra.Command, text string) (uint32, error) {
+	n, err := strconv.ParseUint(text, 10, 32)
+	if err != nil || n == 0 {
+		return 0, cli.Usage(cmd, "%q: expected a number such as 3", text)
+	}
+	return uint32(n), nil
+}
+
+// proposePolicy works under both rules versions.
+func (t *act) proposePolicy(quorum uint32, identity string) error {
+	body, actions := &custodyv1.PolicyPropose{}, rules.Actions{}
+	var keys []sign.PrivateKey
+	if identity != "" {
+		id, log, cosigner, statement, err := nodekey.Latest(identity)
+		if err != nil {
+			return err
+		}
+		keys = []sign.PrivateKey{log, cosigner, statement}
+		n := &ledger.PolicyNode{ID: id, Log: log.Public(), Cosigner: cosigner.Public(), Statement: statement.Public()}
+		actions.NodeKeys, body.Node = n, keysOf(*n)
+	}
+	if err := t.begin(); err != nil {
+		return err
+	}
+	body.Base, body.Quorum = t.policy.Id, cmp.Or(quorum, t.policy.Quorum)
+	actions.Quorum = body.Quorum
+	if err := t.agreeTo(actions); err != nil {
+		return err
+	}
+	return t.record(proposed, body, keys...)
+}
+
+const proposed = "The policy is proposed; 'custody gov show' says who has approved it."
+
+func (t *act) agreeTo(actions rules.Actions) error {
+	next, rejection := actions.Policy(t.InForce)
+	if rejection != nil {
+		return refusedAct(rejection)
+	}
+	return t.agree(slices.Concat([]string{"This proposes, in the name of your association:"}, changes(actions, t.own.Name), consequences(next))...)
+}
+
+func (t *act) agreeToBody(body *custodyv1.MembersPropose) error {
+	actions, rejection := rules.ActionsOf(body)
+	if rejection != nil {
+		return refusedAct(rejection)
+	}
+	return t.agreeTo(actions)
+}
+
+func (t *act) propose(body *custodyv1.MembersPropose, introduced ...sign.PrivateKey) error {
+	if err := t.agreeToBody(body); err != nil {
+		return err
+	}
+	return t.record(proposed, body, introduced...)
+}
+
+func leaveCommand(a *cli.App) *cobra.Command {
+	return records(a, &cobra.Command{
+		Use:   "leave --key GOVERNANCE_KEY",
+		Short: "Propose that your association leaves; keep its node running until that is in force",
+		Args:  cli.Arguments(),
+	}, func(t *act, _ []string) error {
+		return t.propose(&custodyv1.MembersPropose{RemoveAssociation: t.Name(t.own.ID)})
+	})
+}
+
+func expelCommand(a *cli.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "expel ASSOCIATION --key GOVERNANCE_KEY",
+		Short: "Propose to remove an association",
+		Long:  "Propose to remove an association with its node. It takes the whole quorum. If its node\nleads and drops the votes, use 'custody gov set-aside' first.",
+		Args:  cli.Arguments("ASSOCIATION"),
+	}
+	nodeOnly := cmd.Flags().Bool("node-only", false, "remove only its node: it stays a member and sponsors its dealers, without a vote")
+	return records(a, cmd, func(t *act, args []string) error {
+		target, err := a.Association(args[0])
+		if err != nil {
+			return err
+		}
+		if !*nodeOnly {
+			return t.propose(&custodyv1.MembersPropose{RemoveAssociation: target.Name})
+		}
+		node, err := t.nodeOf(target.ID)
+		if err != nil {
+			return err
+		}
+		return t.propose(&custodyv1.MembersPropose{RemoveNode: node.ID})
+	})
+}
+
+func rulesCommand(a *cli.App) *cobra.Command {
+	return records(a, &cobra.Command{
+		Use:   "rules VERSION RELEASE --key GOVERNANCE_KEY",
+		Short: "Propose a rules version after 2, and name the first release that knows it",
+		Args:  cli.Arguments("VERSION", "RELEASE"),
+	}, func(t *act, args []string) error {
+		next, err := number(t.cmd, args[0])
+		if err != nil {
+			return err
+		}
+		return t.propose(&custodyv1.MembersPropose{Rules: &custodyv1.RulesRelease{Version: next, Release: args[1]}})
+	})
+}

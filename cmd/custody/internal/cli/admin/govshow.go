@@ -1,0 +1,140 @@
+package admin
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+func govShowCommand(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "show",
+		Short: "Show the members, what is proposed, and what a change waits for",
+		Args:  cli.Arguments(),
+		RunE:  func(cmd *cobra.Command, _ []string) error { return show(cmd.Context(), a) },
+	}
+}
+
+func show(ctx context.Context, a *cli.App) error {
+	c, err := a.Client()
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	s, err := fetchState(ctx, a, c)
+	if err != nil {
+		return err
+	}
+	return a.Print(s.report())
+}
+
+// governance is the policy in force and what is to follow.
+type governance struct {
+	Policy    string        `json:"policy_id"`
+	Quorum    uint32        `json:"quorum"`
+	Since     uint64        `json:"since_index"`
+	Nodes     []*policyNode `json:"nodes"`
+	Proposals []*proposal   `json:"proposals,omitempty"`
+	Adopted   *proposal     `json:"adopted,omitempty"`
+	AdoptedAt uint64        `json:"adopted_index,omitempty"`
+	Size      uint64        `json:"size"`
+
+	Rules        uint32        `json:"rules_version"`
+	Cluster      uint32        `json:"cluster"`
+	Associations []association `json:"associations"`
+	WaitsFor     sentences     `json:"waits_for,omitempty"`
+	Notes        sentences     `json:"notes,omitempty"`
+}
+
+type association struct {
+	Name   string   `json:"name"`
+	Party  string   `json:"party"`
+	Keys   []string `json:"governance_key_ids,omitempty"`
+	LeftAt uint64   `json:"left_at_ms,omitempty"`
+}
+
+type policyNode struct {
+	Node          string `json:"node"`
+	Association   string `json:"association"`
+	LogKey        string `json:"log_key"`
+	CosignerKey   string `json:"cosigner_key"`
+	Statement     string `json:"statement_key"`
+	PeerAddress   string `json:"peer_address,omitempty"`
+	ClientAddress string `json:"client_address,omitempty"`
+	TLSKey        string `json:"tls_key_sha256,omitempty"`
+}
+
+type proposal struct {
+	Event        string      `json:"event"`
+	Index        uint64      `json:"index"`
+	Quorum       uint32      `json:"quorum"`
+	NewKeys      *policyNode `json:"new_keys,omitempty"`
+	Approvals    []string    `json:"approvals"`
+	Proposer     string      `json:"proposer,omitempty"`
+	Ends         uint64      `json:"ends_ms,omitempty"`
+	Changes      sentences   `json:"changes,omitempty"`
+	Consequences sentences   `json:"consequences"`
+}
+
+func (g *governance) Text(w io.Writer) {
+	fmt.Fprintf(w, "A checkpoint is final when %d of these associations cosigned it:\n", g.Quorum)
+	for _, n := range g.Nodes {
+		fmt.Fprintf(w, "  %s, node %s\n    log key        %s\n    cosigner key   %s\n    statement key  %s\n", n.Association, n.Node, n.LogKey, n.CosignerKey, n.Statement)
+		fmt.Fprintf(w, "    addresses      %s for nodes, %s for clients\n    TLS key        %s\n", n.PeerAddress, n.ClientAddress, n.TLSKey)
+	}
+	since := "the genesis"
+	if g.Since > 0 {
+		since = fmt.Sprintf("the handover in entry %d", g.Since)
+	}
+	fmt.Fprintf(w, "  in force since %s; policy %s\n", since, g.Policy)
+	fmt.Fprintf(w, "Members under rules version %d:\n", g.Rules)
+	for _, a := range g.Associations {
+		if a.LeftAt > 0 {
+			fmt.Fprintf(w, "  %s left on %s\n", a.Name, telling.Day(a.LeftAt))
+		} else {
+			fmt.Fprintf(w, "  %s signs with key %s\n", a.Name, telling.List(a.Keys, "or"))
+		}
+	}
+	if g.Adopted != nil {
+		fmt.Fprintf(w, "Adopted by entry %d, in force once a final checkpoint covers it:\n", g.AdoptedAt)
+		g.Adopted.text(w)
+	}
+	for _, p := range g.Proposals {
+		fmt.Fprintf(w, "Proposed in entry %d; %d of %d approvals:\n", p.Index, len(p.Approvals), g.Quorum)
+		p.text(w)
+	}
+	for _, step := range g.WaitsFor {
+		fmt.Fprintf(w, "Under way: %s\n", step)
+	}
+	for _, note := range g.Notes {
+		fmt.Fprintln(w, note)
+	}
+	if g.Rules > ledger.RulesVersion1 {
+		fmt.Fprintf(w, "  as of %d entries: members and votes are proven; progress is one node's word\n", g.Size)
+		return
+	}
+	fmt.Fprintf(w, "  as of %d entries: one node says so; an audit proves it\n", g.Size)
+}
+
+func (p *proposal) text(w io.Writer) {
+	fmt.Fprintf(w, "  event     %s\n  quorum    %d\n", p.Event, p.Quorum)
+	if k := p.NewKeys; k != nil && p.Changes == nil {
+		fmt.Fprintf(w, "  new keys  of node %s\n    log key        %s\n    cosigner key   %s\n    statement key  %s\n", k.Node, k.LogKey, k.CosignerKey, k.Statement)
+	}
+	if p.Proposer != "" {
+		fmt.Fprintf(w, "  proposer  %s\n  lapses    %s\n", p.Proposer, telling.Moment(p.Ends))
+	}
+	for _, line := range slices.Concat(p.Changes, p.Consequences) {
+		fmt.Fprintf(w, "  %s\n", line)
+	}
+	for _, name := range p.Approvals {
+		fmt.Fprintf(w, "  approved  %s\n", name)
+	}
+}

@@ -1,0 +1,150 @@
+package admin
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// takeover is a request to replace all keys of a party through its association.
+type takeover struct {
+	*cli.App
+	association, draft, newKey string
+	with                       []string
+	workFactor                 int
+
+	body    custodyv1.PartyRecover
+	keys    []sign.PrivateKey
+	awaited []sign.PublicKey
+}
+
+func (t *takeover) addFlags(cmd *cobra.Command) *cobra.Command {
+	cmd.Flags().StringVar(&t.association, "association", "", "`name` of an association that sponsors the party, or of any if those have left")
+	cmd.Flags().StringVar(&t.newKey, "new-key", "", "new `file` for the party's new key")
+	cli.DraftFlags(cmd, &t.draft, &t.with)
+	cli.WorkFactorFlag(cmd, &t.workFactor)
+	cli.Require(cmd, "association", "new-key", "draft")
+	return cli.KeepsIDs(cmd)
+}
+
+func recoverCommand(a *cli.App) *cobra.Command {
+	t := &takeover{App: a}
+	return t.addFlags(&cobra.Command{
+		Use:   "recover PARTY --association NAME --new-key FILE --draft FILE",
+		Short: "Ask your association for new keys, when computer and recovery sheet are both lost",
+		Long: `Make a new key and recovery sheet, and two files for your association. It checks who you are
+and countersigns the first, which gives notice. If nobody objects within 14 days, it
+countersigns the second, and your new key replaces all old ones.
+
+If you still have your recovery sheet, 'custody recover' works at once.`,
+		RunE: cli.On(a.Party, func(cmd *cobra.Command, party ledger.PartyID, _ []string) error {
+			return t.request(cmd, party)
+		}),
+	})
+}
+
+func succeedCommand(a *cli.App) *cobra.Command {
+	t, succession := &takeover{App: a}, &custodyv1.Succession{}
+	cmd := &cobra.Command{
+		Use:   "succeed PARTY --ground GROUND --association NAME --new-key FILE --draft FILE",
+		Short: "Take over a business after a merger, bankruptcy or death",
+		Long: `Ask to become the successor of a business. You get a key of that party, with which you send
+its goods on; it takes no new ones. Its association countersigns, with 14 days' notice
+unless the business agrees.`,
+		RunE: cli.On(a.Party, func(cmd *cobra.Command, party ledger.PartyID, _ []string) error {
+			s, err := a.Session()
+			if err != nil {
+				return err
+			}
+			if succession.Agreed {
+				if t.awaited, err = cli.Countersigners(cmd.Context(), s.Client, ledger.ScopeAdminister, t.with, party); err != nil {
+					return err
+				}
+			}
+			own := s.Author.Party()
+			succession.Successor, t.body.Succession, t.keys = own[:], succession, []sign.PrivateKey{s.Key.Private}
+			return t.request(cmd, party)
+		}),
+	}
+	cli.Choice(cmd, &succession.Ground, "ground", "why")
+	cmd.Flags().BoolVar(&succession.Agreed, "agreed", false, "the business countersigns too, so that no notice is needed")
+	cli.Require(cmd, "ground")
+	return t.addFlags(cmd)
+}
+
+func (t *takeover) request(cmd *cobra.Command, party ledger.PartyID) error {
+	second, sheet := t.draft+".complete", t.newKey+".sheet.txt"
+	if err := cmp.Or(t.NeedVersion2(cmd.CommandPath()), cli.MustBeNew(t.draft), cli.MustBeNew(second), cli.MustBeNew(sheet)); err != nil {
+		return err
+	}
+	association, err := t.Association(t.association)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(t.Err, format.LinksEnded(&t.body))
+	if err := t.makeKeys(party, association.Name, sheet); err != nil {
+		return err
+	}
+	paths := []string{t.draft, second}
+	next := fmt.Sprintf("Send %s and %s to %s. It runs 'custody countersign' on the first now, and on the second 14 days later.", t.draft, second, association.Name)
+	if t.body.Succession.GetAgreed() {
+		paths, next = paths[:1], fmt.Sprintf("The business and %s each run 'custody countersign %s'.", association.Name, t.draft)
+	}
+	for i, path := range paths {
+		t.body.Complete = i == len(paths)-1
+		d, err := cli.Compose(t.App, association.ID, &t.body, t.keys, append(t.awaited, cli.GovernanceKey(association, t.with))...)
+		if err == nil {
+			err = cli.WriteDraft(path, d)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return t.Say("%s\nFrom then on --key %s signs for the party. Print the recovery sheet %s, and delete that file.", next, t.newKey, sheet)
+}
+
+func (t *takeover) makeKeys(party ledger.PartyID, association, sheetPath string) error {
+	file, genesis, err := t.Genesis()
+	if err != nil {
+		return err
+	}
+	recovery, err := sign.GenerateKey(t.Random)
+	if err != nil {
+		return err
+	}
+	key, err := cli.NewKeyFile(t.App, t.newKey, keyfile.Key{Party: party, ReferenceSecret: keyfile.ReferenceSecretOf(recovery)}, t.workFactor)
+	if err != nil {
+		return err
+	}
+	t.body.Party, t.body.Key, t.body.RecoveryKey = party[:], key.Public().Bytes(), recovery.Public().Bytes()
+	t.keys = append(t.keys, key, recovery)
+	whose := &enroll.Request{Party: party, Ledger: ledger.GenesisID(file)}
+	sheet := NewSheet(whose, enroll.EncodePaperKey(recovery), genesis.Name, t.MembersOf(file), association)
+	return errors.Join(keyfile.WriteNew(sheetPath, []byte(sheet.String()), 0o600), keyfile.Write(t.newKey+cli.GenesisSuffix, file, 0o644))
+}
+
+func objectCommand(a *cli.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "object [PARTY]",
+		Short: "Stop a replacement of your keys that you did not ask for; an association names the party",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			party, err := a.PartyOf(args)
+			if err = cmp.Or(err, a.NeedVersion2(cmd.CommandPath())); err != nil {
+				return err
+			}
+			return a.Show(a.Submit(&custodyv1.PartyObject{Party: party[:]}, "The notice has ended, and the keys stay as they are."))
+		},
+	}
+	a.RecordsOne(cmd)
+	return cmd
+}

@@ -1,0 +1,174 @@
+// Package cli is what every command of custody gets: an App with streams, clock, global
+// flags, genesis, client and keys, and the ways in which a command reads its arguments,
+// records an event, prints a result and ends with an exit code.
+//
+// Each command is a function that takes an App and returns a *cobra.Command; main lists
+// them. Connections are made by App.ClientOf only, and what holds where the command line
+// says nothing is decided in App.globalFlags only.
+package cli
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/version"
+)
+
+// App is one run of the program: where it reads and writes, and the global
+// flags. One goroutine uses it.
+type App struct {
+	In       io.Reader
+	Out, Err io.Writer
+	Now      func() time.Time
+	Random   io.Reader
+	Prompt   keyfile.Prompt
+	Env      func(string) string
+	// Asker, if set, is asked in place of a terminal.
+	Asker func(ctx context.Context, question, otherwise string) (string, error)
+	// AgentCommand runs agent.Serve. Without it no agent is started.
+	AgentCommand []string
+
+	// Profile is the business that is acted for; nil if the command line or the environment
+	// names files of its own.
+	Profile *account.Profile
+
+	ProfileName    string
+	GenesisPath    string
+	Nodes          []string
+	KeyPath        string
+	PassphrasePath string
+	PartyText      string
+	Output         string
+	Timeout        time.Duration
+	IDs, Discreet  bool
+
+	// AfterOutput is what a command that did its work and printed it ends with all the
+	// same: it is not final in time, or the answer was an old one.
+	AfterOutput error
+	WaitFinal   bool // --wait
+	ToLeader    bool // --to-leader
+	// writes tells whether the command records events.
+	writes bool
+
+	clients  []madeClient
+	stored   client.Members // as last read from the disk
+	key      chosenKey
+	unchosen error // why no profile was chosen, if there are some
+
+	ctx       context.Context // of Run
+	shop      *dealer.Service // nil until it is needed
+	command   string
+	synced    bool
+	syncErr   error
+	naming    string          // see Everyday and KeepsIDs
+	typedName bool            // an argument was a name, not an id
+	items     []ledger.ItemID // that the arguments named
+}
+
+// Run executes one command line of the commands and gives the exit code.
+func (a *App) Run(ctx context.Context, args []string, commands ...*cobra.Command) int {
+	a.ctx = ctx
+	defer a.close()
+	root := a.root(commands...)
+	root.SetArgs(args)
+	root.SetIn(a.In)
+	root.SetOut(a.Out)
+	root.SetErr(a.Err)
+	err := root.ExecuteContext(ctx)
+	a.remember()
+	if err == nil {
+		err = a.AfterOutput
+	}
+	if err != nil {
+		a.keepPromises(err)
+		a.report(err)
+	}
+	return ExitCode(err)
+}
+
+// Context ends when the command is interrupted.
+func (a *App) Context() context.Context { return cmp.Or(a.ctx, context.Background()) }
+
+// Use has the rest of the command act for a profile that it has made.
+func (a *App) Use(p *account.Profile) {
+	a.close()
+	a.Profile, a.GenesisPath, a.KeyPath, a.key = p, p.GenesisPath(), p.KeyPath(), chosenKey{}
+}
+
+func (a *App) close() {
+	a.closeKey()
+	for _, c := range a.clients {
+		c.Close()
+	}
+	if a.shop != nil {
+		_ = a.shop.Book.Close() // every change is on disk already
+		a.shop = nil
+	}
+}
+
+// prepare runs before every command.
+func (a *App) prepare(cmd *cobra.Command, _ []string) error {
+	a.command, a.writes = cmd.CommandPath(), cmd.Annotations[recording] != ""
+	for above := cmd; above != nil && a.naming == ""; above = above.Parent() {
+		a.naming = above.Annotations[naming]
+	}
+	if a.Output != "text" && a.Output != "json" {
+		return Usage(cmd, "--output %q: expected text or json", a.Output)
+	}
+	return cmp.Or(checkFlags(cmd), a.chooseProfile())
+}
+
+// alone is 'custody' without a command: the inbox, or help where no business has joined.
+func (a *App) alone(root *cobra.Command, _ []string) error {
+	inbox, _, err := root.Find([]string{"inbox"})
+	if err != nil || inbox == root || a.unchosen == nil && (a.KeyPath == "" || a.GenesisPath == "") {
+		return root.Help()
+	}
+	a.naming = byName
+	inbox.SetContext(root.Context())
+	return inbox.RunE(inbox, nil)
+}
+
+func (a *App) root(commands ...*cobra.Command) *cobra.Command {
+	root := &cobra.Command{
+		Use:   "custody",
+		Short: "Record and verify who holds and who owns a stone, on a ledger run by several associations",
+		Long: `Record and verify who holds and who owns a stone, on a ledger that several
+trade associations run together. Everything you write is signed with your key.
+
+First steps:
+  custody join invitation.txt        join, with the letter from your association
+  custody import stock.xlsx          put your stock on the ledger
+  custody                            see what is waiting for you
+  custody receive 1                  take line 1 of that list
+  custody memo AL-101 --to "North Gems" --until 5d
+  custody sell AL-102 --to "A Customer" --price 4500EUR
+
+ITEM is your stock number, a report number, a line of the inbox or the start of an id.
+PARTY is a business's name in your address book, its card, or its id.
+
+Exit codes: 0 done, 1 wrong use or a local error, 2 refused by the ledger,
+3 no node could be reached, 4 outcome unknown, or recorded and not final in time
+(sending again is safe), 5 something does not verify.`,
+		Version:           version.Text(),
+		SilenceUsage:      true,
+		SilenceErrors:     true,
+		PersistentPreRunE: a.prepare,
+		Args:              noSuchCommand,
+		RunE:              a.alone,
+	}
+	root.SetFlagErrorFunc(flagError)
+	a.globalFlags(root.PersistentFlags())
+	demandArguments(commands)
+	addWithHelp(root, commands)
+	return root
+}

@@ -1,0 +1,120 @@
+package audit
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+)
+
+// Bundle is 'custody bundle'.
+func Bundle(a *cli.App) *cobra.Command {
+	var out, list, offer string
+	var asJSON, governance, upstream bool
+	cmd := &cobra.Command{
+		Use:   "bundle ITEM... -o FILE",
+		Short: "Fetch one file that proves items to anybody, without any node",
+		Long: `Fetch one file that proves items to anybody, without any node: every event on
+them back to their registration, every party and key behind these, and what
+several associations state about them now.
+
+What an item was made of is in it up to the event that used it up. With --upstream the
+file is about these items too, 100 in all, those with documents first: then it also shows
+what was said of them later, such as a document that was taken back.
+
+With --governance the file is about no item: it shows how the keys and the quorum of the
+associations changed since the founding, for 'custody policy --bundle' and 'custody
+verify --bundle'.`,
+		Args: cobra.ArbitraryArgs,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if asJSON {
+				a.Output = "json"
+			}
+			var items []ledger.ItemID
+			var err error
+			if governance && upstream {
+				err = cli.Usage(cmd, "--governance is about no item, and --upstream about what items were made of")
+			} else if !governance {
+				items, err = proof.BundleItems(a, cmd, args, list, offer)
+			} else if len(args) > 0 || list != "" || offer != "" {
+				err = cli.Usage(cmd, "--governance is about no item")
+			}
+			if err != nil {
+				return err
+			}
+			if out == "" {
+				return cli.Usage(cmd, "say where to write it: -o FILE")
+			}
+			c, err := a.Client()
+			if err != nil {
+				return err
+			}
+			var file []byte
+			var report *bundle.Report
+			beyond := 0
+			switch {
+			case governance:
+				file, report, err = c.PolicyBundle(cmd.Context())
+			case offer == "":
+				file, report, err = proof.ItemBundle(cmd.Context(), c, items...)
+			default:
+				file, report, err = proof.OfferBundle(cmd.Context(), c, offer)
+			}
+			if err != nil {
+				return err
+			}
+			if upstream {
+				with, err := proof.UpstreamBundle(cmd.Context(), c, proof.Subjects(report))
+				if err != nil {
+					return err
+				}
+				file, report, beyond = with.File, with.Report, with.Beyond
+			}
+			if err := cli.WriteNew(out, file); err != nil {
+				return err
+			}
+			r := &bundleWritten{File: out, Bytes: len(file), Size: report.Checkpoint.Size, Beyond: beyond}
+			for _, i := range report.Items {
+				r.Items = append(r.Items, i.ID.String())
+				if i.Stated != nil {
+					r.LedgerTime = i.Stated.At
+				}
+			}
+			return a.Print(r)
+		},
+	}
+	cmd.Flags().StringVarP(&out, "output", "o", "", "`file` to write; it must not exist yet")
+	cmd.Flags().StringVar(&list, "list", "", "`file` with one item id on a line")
+	cmd.Flags().StringVar(&offer, "offer", "", "`event` id of an offer: its item, or the items of all offers of its group")
+	cmd.Flags().BoolVar(&upstream, "upstream", false, "what the items were made of as items of the file, too")
+	cmd.Flags().BoolVar(&governance, "governance", false, "no item: the changes of the policy alone")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "say in JSON what was written")
+	return cmd
+}
+
+// bundleWritten says what is in a file that was written.
+type bundleWritten struct {
+	File       string   `json:"file"`
+	Bytes      int      `json:"bytes"`
+	Items      []string `json:"items"`
+	Size       uint64   `json:"size"`
+	LedgerTime uint64   `json:"ledger_time_ms,omitempty"`
+	Beyond     int      `json:"upstream_items_left_out,omitempty"`
+}
+
+func (r *bundleWritten) Text(w io.Writer) {
+	if len(r.Items) == 0 {
+		fmt.Fprintf(w, "%s: %d bytes prove the policy in force up to entry %d.\n", r.File, r.Bytes, r.Size-1)
+		return
+	}
+	fmt.Fprintf(w, "%s: %d bytes prove %d items up to entry %d.\n", r.File, r.Bytes, len(r.Items), r.Size-1)
+	if r.Beyond > 0 {
+		fmt.Fprintf(w, "  upstream are %d more; it shows them until they were used up, not what was said of them later.\n", r.Beyond)
+	}
+	fmt.Fprintf(w, "  whoever has it and the ledger's policy ('custody policy') runs 'custody verify %s', without any node.\n", r.File)
+}

@@ -1,0 +1,2 @@
+// Package audit holds the commands that prove, verify and export.
+package audit

@@ -1,0 +1,101 @@
+package audit
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// Verify is 'custody verify'.
+func Verify(a *cli.App) *cobra.Command {
+	var policyPath, bundlePath, eventPath string
+	cmd := &cobra.Command{
+		Use:   "verify FILE",
+		Short: "Verify a bundle, an evidence file, a disclosed value or a proof of an event, without any node",
+		Long: `Verify a bundle, an evidence file, a disclosed private value, or a .tlog-proof of an
+event, without any node. The content of the file says which it is. It is checked against a policy file
+('custody policy' prints one), or against the genesis of the ledger.
+
+The keys of the associations may have changed since. A bundle shows that by itself. For
+the other files give --bundle too: any bundle of the ledger that is newer than the last
+change, such as 'custody bundle --governance -o FILE' writes. It is verified first, and leads
+from the genesis or the policy file to the policy that was in force at the file's
+checkpoint.
+
+Former members can sign a second history from the time when they were a quorum. The file is
+therefore checked against --bundle ('custody gov export' writes today's members), and against
+the members that this computer knows.`,
+		RunE: func(_ *cobra.Command, args []string) error {
+			file, err := keyfile.ReadLimited(args[0], bundle.BytesMax)
+			if err != nil {
+				return err
+			}
+			trust, err := proof.NewTrust(a, policyPath)
+			if err == nil && bundlePath != "" {
+				trust, err = trust.Led(bundlePath)
+			}
+			if err != nil {
+				return err
+			}
+			if !bytes.HasPrefix(file, []byte("custody-bundle/")) { // all other proofs are text
+				file = keyfile.DecodeText(file)
+			}
+			var r cli.Result
+			switch {
+			case bytes.HasPrefix(file, []byte("custody-bundle/")):
+				r, err = verifyBundle(file, trust)
+			case bytes.HasPrefix(file, []byte("{")):
+				if shown, ok, readErr := parseDisclosure(file); ok {
+					if err = readErr; err == nil {
+						r, err = verifyDisclosure(shown, trust)
+					}
+				} else {
+					r, err = verifyEvidence(file, trust)
+				}
+			case bytes.HasPrefix(file, []byte("c2sp.org/tlog-proof@")):
+				if eventPath == "" {
+					return fmt.Errorf("a proof is about an event that it does not hold: say --event FILE")
+				}
+				signed, entry, readErr := readEvent(eventPath)
+				if readErr != nil {
+					return readErr
+				}
+				r, err = verifyProof(file, signed, entry, trust)
+			default:
+				return proof.NotProven(args[0], fmt.Errorf("it is neither a bundle, nor evidence, nor a proof: it begins with %.20q", file[:min(len(file), 20)]))
+			}
+			if err != nil {
+				return trust.NotProven(args[0], err)
+			}
+			return a.Print(r)
+		},
+	}
+	cmd.Flags().StringVar(&policyPath, "policy", "", "policy `file` of the ledger; default: the policy of the genesis")
+	cmd.Flags().StringVar(&bundlePath, "bundle", "", "bundle `file` of the ledger that shows how its policy changed")
+	cmd.Flags().StringVar(&eventPath, "event", "", "for a proof: `file` with the signed event (a SignedEvent message), or its entry as 'custody history -o json' prints it")
+	return cmd
+}
+
+type cosignedBy struct {
+	Association string `json:"association"`
+	Node        string `json:"node"`
+	At          uint64 `json:"at_ms"`
+}
+
+func writeVerdict(w io.Writer, proves, notShown []string) {
+	fmt.Fprintln(w, "\nThis proves")
+	for _, s := range proves {
+		fmt.Fprintf(w, "  %s\n", s)
+	}
+	fmt.Fprintln(w, "\nThis does not prove")
+	for _, s := range notShown {
+		fmt.Fprintf(w, "  %s\n", s)
+	}
+}

@@ -1,0 +1,209 @@
+package audit
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+func verifyBundle(file []byte, trust proof.Trust) (cli.Result, error) {
+	report, err := trust.Verify(file)
+	if err != nil {
+		return nil, err
+	}
+	return newBundleResult(report, trust)
+}
+
+type bundleResult struct {
+	Kind     string        `json:"kind"`
+	Ledger   string        `json:"ledger"`
+	Name     string        `json:"ledger_name"`
+	Size     uint64        `json:"size"`
+	Root     string        `json:"root"`
+	Cosigned []cosignedBy  `json:"cosigned"`
+	Quorum   uint32        `json:"quorum"`
+	Changes  []uint64      `json:"policy_changes,omitempty"` // indexes of the handovers
+	Parties  []partyBehind `json:"parties"`
+	Items    []provenItem  `json:"items"`
+	Proves   []string      `json:"proves"`
+	NotShown []string      `json:"does_not_prove"`
+	proof.Currency
+}
+
+type partyBehind struct {
+	Party    string   `json:"party"`
+	Role     string   `json:"role"`
+	Country  string   `json:"country"`
+	Sponsors []string `json:"sponsors"`
+	Admitted uint64   `json:"admitted_index"`
+}
+
+type provenItem struct {
+	*format.ItemReport
+	History  []format.Line `json:"history"`
+	Held     []holderSpan  `json:"held"`
+	StatedBy []string      `json:"stated_by,omitempty"`
+	StatedAt uint64        `json:"stated_at_ms,omitempty"`
+}
+
+// holderSpan says who had an item from an entry on.
+type holderSpan struct {
+	Holder string `json:"holder"`
+	From   uint64 `json:"from_index"`
+	At     uint64 `json:"from_ms"`
+}
+
+func newBundleResult(b *bundle.Report, trust proof.Trust) (*bundleResult, error) {
+	r := &bundleResult{
+		Kind: "bundle", Ledger: b.Ledger.String(), Name: b.Genesis.Name, Size: b.Checkpoint.Size, Root: b.Checkpoint.Root.String(),
+		Quorum: b.Policy.Quorum, Changes: b.Handovers,
+	}
+	for _, c := range b.Cosigned {
+		r.Cosigned = append(r.Cosigned, cosignedBy{c.Association, c.Node, c.At * 1000})
+	}
+	for _, p := range b.Involved() {
+		behind := partyBehind{Party: p.ID.String(), Role: words.Of(p.Role), Country: p.Country, Admitted: p.Admitted}
+		for _, m := range p.Memberships {
+			name := b.Parties[m.Association].Name
+			if left := b.Parties[m.Association].Left; left != 0 {
+				name += " (left the ledger on " + telling.Day(left) + ")"
+			}
+			if m.Suspended {
+				name += " (suspended)"
+			}
+			behind.Sponsors = append(behind.Sponsors, name)
+		}
+		r.Parties = append(r.Parties, behind)
+	}
+	for _, i := range b.Items {
+		item, err := newProvenItem(b, i)
+		if err != nil {
+			return nil, err
+		}
+		r.Items = append(r.Items, item)
+	}
+	currency, limit := trust.Currency(b.Recoveries)
+	r.Currency, r.NotShown = currency, []string{limit}
+	r.conclude(b)
+	return r, nil
+}
+
+func newProvenItem(b *bundle.Report, i bundle.Item) (provenItem, error) {
+	last := i.Events[len(i.Events)-1]
+	stated := i.Item.Statement(b.Ledger, i.Matter, false, b.Checkpoint, last.RecordedAt)
+	p := provenItem{StatedBy: i.StatedBy}
+	if i.Stated != nil {
+		stated, p.StatedAt = *i.Stated, i.Stated.At
+	}
+	view, err := client.ItemOf(stated, i.Events[0].Event, i.Events[0].RecordedAt)
+	if err != nil {
+		return p, err
+	}
+	view.Matter = client.MatterView(i.Matter)
+	goods := book.GoodsOf(view)
+	for _, e := range i.Events {
+		book.Correct(goods, e.Event)
+		p.History = append(p.History, format.NewLine(client.Entry{
+			Entry: &ledger.Entry{Index: e.Index, RecordedAt: e.RecordedAt}, Bytes: e.Entry, Leaf: merkle.LeafHash(e.Entry), Event: e.Event,
+		}))
+	}
+	p.ItemReport = format.NewItemReport(view, goods)
+	for _, h := range i.Holders() {
+		who := h.Party.String()
+		if h.Outside {
+			who = "somebody outside the ledger"
+		}
+		p.Held = append(p.Held, holderSpan{who, h.Event.Index, h.Event.RecordedAt})
+	}
+	return p, nil
+}
+
+// conclude says what is proven and what is not, in sentences.
+func (r *bundleResult) conclude(b *bundle.Report) {
+	if len(r.Items) == 0 {
+		r.concludePolicy(b)
+		return
+	}
+	r.Proves = append(r.Proves,
+		fmt.Sprintf("%d associations of %d agree on the first %d entries of ledger %s, and have re-run its rules on them.", len(r.Cosigned), len(b.Policy.Nodes), r.Size, r.Name),
+		"Every event shown here was signed by a key that the party had then, that was permitted to do this and was not revoked.",
+		"Between the making of each item and its last event shown here, nothing was left out.")
+	stated := len(r.Items) > 0 && len(r.Items[0].StatedBy) > 0
+	if stated {
+		r.Proves = append(r.Proves, fmt.Sprintf("%s state that nothing followed on the items up to entry %d, recorded %s.",
+			telling.List(r.Items[0].StatedBy, "and"), r.Size-1, telling.Moment(r.Items[0].StatedAt)))
+		r.NotShown = append(r.NotShown, fmt.Sprintf("Anything after entry %d, recorded %s: the items may have been sold since. Ask for a newer bundle.", r.Size-1, telling.Moment(r.Items[0].StatedAt)))
+	} else {
+		r.NotShown = append(r.NotShown,
+			"Nothing here shows that nothing followed: a later sale may have been left out. Ask for a bundle with statements.",
+			fmt.Sprintf("Anything after entry %d.", r.Size-1))
+	}
+	r.NotShown = append(r.NotShown,
+		"That what the parties state about the goods is true: the ledger shows who said it, and when.",
+		"That the object before you is this item. Compare its inscription, weight and measurements with those of the registration:")
+	for _, i := range r.Items {
+		text := "  " + i.Item + ": " + string(i.Goods)
+		for _, id := range i.OutsideIDs {
+			text += "; " + id.Kind + " " + id.Issuer + " " + id.Number
+		}
+		r.NotShown = append(r.NotShown, text)
+	}
+}
+
+// concludePolicy is conclude for a bundle of the policy alone.
+func (r *bundleResult) concludePolicy(b *bundle.Report) {
+	r.Proves = append(r.Proves,
+		fmt.Sprintf("After the first %d entries of ledger %s a checkpoint is final with the signatures of %d associations of %d, by the keys that 'custody policy --bundle FILE' prints.", r.Size, r.Name, r.Quorum, len(b.Policy.Nodes)),
+		fmt.Sprintf("The policy was changed %d times up to there, each time by as many associations as the policy before asked for.", len(r.Changes)-len(b.Recoveries)))
+	r.NotShown = append(r.NotShown,
+		fmt.Sprintf("A later change of the policy, after entry %d. Ask for a newer bundle.", r.Size-1),
+		"Anything about an item: it holds none.")
+}
+
+func (r *bundleResult) Text(w io.Writer) {
+	fmt.Fprintf(w, "The bundle verifies.\n\nLedger %s\n  id             %s\n", r.Name, r.Ledger)
+	fmt.Fprintf(w, "  checkpoint     %d entries, root %s\n", r.Size, r.Root)
+	for _, c := range r.Cosigned {
+		fmt.Fprintf(w, "  signed by      %s at %s\n", c.Association, telling.Moment(c.At))
+	}
+	fmt.Fprintf(w, "  final with     %d associations\n", r.Quorum)
+	for _, index := range r.Changes {
+		fmt.Fprintf(w, "  policy changed by entry %d\n", index)
+	}
+	fmt.Fprint(w, r.Recoveries)
+	for _, i := range r.Items {
+		fmt.Fprintln(w)
+		i.Text(w)
+		fmt.Fprintln(w, "  what happened")
+		for _, l := range i.History {
+			fmt.Fprintf(w, "    entry %d, %s: %s %s\n", l.Index, telling.Moment(l.RecordedAt), l.Party, l.Text)
+		}
+		fmt.Fprintln(w, "  who held it")
+		for _, h := range i.Held {
+			fmt.Fprintf(w, "    from entry %d, %s: %s\n", h.From, telling.Moment(h.At), h.Holder)
+		}
+		if len(i.StatedBy) > 0 {
+			fmt.Fprintf(w, "  stated by      %s, at %d entries, %s\n", strings.Join(i.StatedBy, ", "), r.Size, telling.Moment(i.StatedAt))
+		} else {
+			fmt.Fprintln(w, "  stated by      nobody: nothing here shows that nothing followed")
+		}
+	}
+	if len(r.Parties) > 0 {
+		fmt.Fprintln(w, "\nParties")
+	}
+	for _, p := range r.Parties {
+		fmt.Fprintf(w, "  %s, %s in %s, admitted by entry %d, member of %s\n", p.Party, p.Role, p.Country, p.Admitted, strings.Join(p.Sponsors, ", "))
+	}
+	writeVerdict(w, r.Proves, r.NotShown)
+}

@@ -1,0 +1,73 @@
+package cli
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// BookVariable names another file for the private book.
+const BookVariable = "CUSTODY_BOOK"
+
+// bookPlaces lists where the book may be: beside the key or, where that folder cannot be
+// written, in the settings folder.
+func (a *App) bookPlaces() (owner book.Owner, paths []string, err error) {
+	file, _, err := a.Genesis()
+	if err != nil {
+		return owner, nil, err
+	}
+	owner.Ledger = ledger.GenesisID(file)
+	if owner.Party, err = a.PartyOf(nil); err != nil {
+		return owner, nil, err
+	}
+	if path := a.Env(BookVariable); path != "" {
+		return owner, []string{path}, nil
+	}
+	paths = []string{filepath.Join(filepath.Dir(a.KeyPath), owner.FileName())}
+	if folder, err := a.Home(); err == nil {
+		paths = append(paths, filepath.Join(folder, owner.FileName()))
+	}
+	return owner, paths, nil
+}
+
+// BookPath gives the file of the private book; "" if there is none yet, or no party is chosen.
+func (a *App) BookPath() string {
+	_, paths, _ := a.bookPlaces()
+	for _, path := range paths {
+		if _, err := os.Stat(path); err == nil {
+			return path
+		}
+	}
+	return ""
+}
+
+// Book opens the private book, or makes it, and takes in the openings that earlier versions
+// kept beside the key. It needs no passphrase. The caller closes it.
+func (a *App) Book() (b *book.Book, err error) {
+	owner, paths, err := a.bookPlaces()
+	if err != nil {
+		return nil, err
+	}
+	if path := a.BookPath(); path != "" {
+		paths = []string{path}
+	}
+	for _, path := range paths {
+		_ = os.MkdirAll(filepath.Dir(path), 0o700) // Open says what is wrong
+		if b, err = book.Open(path, owner); err == nil || a.BookPath() != "" {
+			break
+		}
+	}
+	if book.IsFull(err) { // it is not damaged, and must not be moved away
+		return nil, err
+	}
+	if err != nil {
+		return nil, &ExitError{Code: ExitLocal, Err: err, Hint: "If the file is damaged, move it away and run 'custody book restore'. " + BookVariable + " names another place for it."}
+	}
+	if _, err := b.MigrateOpenings(a.KeyPath + ".openings"); err != nil {
+		return nil, errors.Join(err, b.Close())
+	}
+	return b, nil
+}

@@ -1,0 +1,38 @@
+package cli
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// BuildOn says what an event builds on, instead of what the ledger says now.
+// With it an event can be signed without reading, and only holds if nothing has
+// happened since.
+type BuildOn struct{ prev, offer, From string }
+
+// Add adds --prev.
+func (on *BuildOn) Add(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&on.prev, "prev", "", "`event` id of the last event on the item that you know of; refused if something happened since")
+}
+
+// AddOffer adds --offer.
+func (on *BuildOn) AddOffer(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&on.offer, "offer", "", "`event` id of the sending that you answer; default: the open one")
+}
+
+// target reads the flags, and the argument that names the item.
+func (on BuildOn) target(a *App, item string, prefer ...dealer.State) (dealer.Target, error) {
+	t, err := a.Target(item, prefer...)
+	if err == nil && on.prev != "" {
+		t.Prev, err = ledger.ParseEventID(on.prev)
+	}
+	if err == nil && on.offer != "" {
+		t.Offer, err = ledger.ParseEventID(on.offer)
+	}
+	if err == nil && on.From != "" {
+		t.From, err = a.Party(on.From)
+	}
+	return t, err
+}

@@ -1,0 +1,178 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/messages"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// fault is what is reported of an error, in JSON as it stands here.
+type fault struct {
+	Exit     int           `json:"exit"`
+	Reason   ledger.Reason `json:"reason,omitempty"`
+	Sentence string        `json:"sentence,omitempty"` // for the person, by reason
+	Message  string        `json:"message"`            // where, what was found, what was expected
+	Field    string        `json:"field,omitempty"`
+	Node     string        `json:"node,omitempty"`
+	Event    string        `json:"event,omitempty"`
+	Index    *uint64       `json:"index,omitempty"`
+	Hint     string        `json:"hint,omitempty"` // what to do
+	// Happened says all that a person needs, where more is known than the reason.
+	Happened string `json:"happened,omitempty"`
+}
+
+// faultOf explains an error. writes tells whether the command would have recorded
+// something.
+func faultOf(err error, writes bool) fault {
+	nothing := ""
+	if writes {
+		nothing = "Nothing was recorded. "
+	}
+	f := fault{Exit: ExitCode(err), Message: err.Error()}
+	var (
+		use         *usageError
+		refused     *client.Refused
+		unknown     *client.OutcomeUnknown
+		unreachable *client.Unreachable
+		tampered    *client.Tampered
+	)
+	switch {
+	case errors.As(err, &use):
+		f.Hint = fmt.Sprintf("'%s --help' says how it is used.", use.command)
+	case errors.As(err, &tampered):
+		f.Node = tampered.Node
+		if tampered.Index != ledger.NoLink {
+			f.Index = &tampered.Index
+			f.Message = fmt.Sprintf("entry %d: %s", tampered.Index, f.Message)
+		}
+		f.Hint = messages.Step(client.ErrTampered.Error())
+	case errors.As(err, &unknown):
+		f.Reason, f.Event = client.ReasonOutcomeUnknown, unknown.Event.String()
+		f.Sentence = words.Sentence(f.Reason)
+		f.Hint = fmt.Sprintf("'custody receipt %s' says whether it was recorded.", unknown.Event)
+		if len(unknown.Promises) > 0 {
+			f.Hint += " A node has promised to see to it; if it never is, 'custody absence' with the same id makes the evidence."
+		}
+	case errors.As(err, &refused):
+		f.Reason, f.Field, f.Node = refused.Reason, refused.Field, refused.Node
+		f.Message = refused.Message
+		f.Sentence = words.Sentence(refused.Reason)
+		if told, ok := errors.AsType[*dealer.Refusal](err); ok {
+			f.Happened, f.Hint = told.What, told.Next
+		}
+		if refused.EarlierSendUnknown {
+			f.Hint = "An earlier send of the same event got no answer and may still be recorded; look again before you sign anything else."
+		}
+	case errors.As(err, &unreachable):
+		if errors.Is(err, context.Canceled) {
+			f.Hint = strings.TrimSpace("Interrupted. " + nothing)
+			break
+		}
+		f.Happened = "Your association's node does not answer, nor does any other; nothing is lost."
+		f.Hint = nothing + messages.Step(client.ErrUnreachable.Error())
+	case errors.Is(err, context.Canceled):
+		f.Message = "interrupted"
+	}
+	if _, step := messages.Split(cmp.Or(f.Sentence, f.Message)); f.Hint == "" && step == "" {
+		f.Hint = messages.Step(cmp.Or(string(f.Reason), f.Message))
+	}
+	if own := new(ExitError); errors.As(err, &own) && own.Hint != "" {
+		f.Hint = own.Hint
+	}
+	return f
+}
+
+// explain adds to faultOf what this run knows: the item's story, and whom to call.
+func (a *App) explain(err error) fault {
+	if len(a.items) == 1 && a.writes && errors.Is(err, client.ErrRefused) && a.shopIfAny() != nil {
+		err = a.shop.Explain(a.Context(), a.items[0], err)
+	}
+	f := faultOf(err, a.writes)
+	if errors.Is(err, client.ErrUnreachable) && !errors.Is(err, context.Canceled) {
+		f.Hint += " If it stays so, call " + a.ownAssociation() + "; 'custody status' has the details." +
+			" If its addresses have changed, ask it for a file of today's members, and run 'custody gov import FILE'."
+	}
+	if _, step := messages.Split(f.Message); f.Hint+f.Sentence+step == "" && f.Exit == ExitLocal && a.command != "" {
+		f.Hint = fmt.Sprintf("'%s --help' says how it is used.", a.command)
+	}
+	if a.key.agent != nil && a.key.agent.Lost() && f.Exit != ExitUnknown {
+		f.Message, f.Hint = "your key was locked while the command ran", "Nothing is lost. Run it again: it asks for the passphrase."
+	}
+	return f
+}
+
+func (a *App) ownAssociation() string {
+	name := ""
+	if s := a.shopIfAny(); s != nil {
+		name, _ = s.Book.Note(book.Association, s.Book.Party.String())
+	}
+	if a.Profile != nil {
+		name = a.Profile.Association
+	}
+	members, err := a.Members()
+	if err != nil {
+		return "your association"
+	}
+	own, ok := members.Association(name)
+	switch {
+	case !ok || own.Left > 0:
+		return "your association (" + telling.List(associationNames(members), "or") + ")"
+	case a.shop == nil:
+		return own.Name
+	}
+	return a.shop.WhomToCall(own.ID[:])
+}
+
+// Explain words an error for a person: what happened, and what to do.
+func (a *App) Explain(err error) (what, next string) {
+	f := a.explain(err)
+	return a.Named(cmp.Or(f.Happened, f.Sentence, f.Message)), a.Named(f.Hint)
+}
+
+// report prints an error for a person or, with -o json, for a program.
+func (a *App) report(err error) {
+	f := a.explain(err)
+	if a.Output == "json" {
+		WriteJSON(a.Err, struct {
+			Error fault `json:"error"`
+		}{f})
+		return
+	}
+	var text strings.Builder
+	if f.Happened != "" && !a.ShowsIDs() {
+		f = fault{Message: f.Happened, Hint: f.Hint}
+	}
+	if !a.OldScript() {
+		f.Node, f.Field = "", ""
+	}
+	f.write(&text)
+	fmt.Fprint(a.Err, a.Named(text.String()))
+	if !a.OldScript() {
+		fmt.Fprint(a.Err, words.Meanings(text.String(), "ledger", "private book"))
+	}
+}
+
+func (f fault) write(w io.Writer) {
+	if f.Sentence == "" {
+		fmt.Fprintf(w, "custody: %s\n", f.Message)
+	} else {
+		fmt.Fprintf(w, "custody: %s [%s]\n", f.Sentence, f.Reason)
+		fmt.Fprintf(w, "  %s\n", words.Join(": ", words.After("node ", f.Node), words.After("at ", f.Field), f.Message))
+	}
+	for _, line := range []string{f.Happened, f.Hint} {
+		if line != "" {
+			fmt.Fprintf(w, "  %s\n", line)
+		}
+	}
+}

@@ -1,0 +1,87 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Parsed adds a flag whose text is read just before the command runs, when --output is known for
+// its error. An optional flag that is empty leaves the value as it is.
+func Parsed[T any](cmd *cobra.Command, value *T, parse func(string) (T, error), name, help string) {
+	text, earlier := cmd.Flags().String(name, "", help), cmd.PreRunE
+	cmd.PreRunE = func(cmd *cobra.Command, args []string) (err error) {
+		if earlier != nil {
+			err = earlier(cmd, args)
+		}
+		if err != nil || *text == "" && !isRequired(cmd.Flag(name)) {
+			return err
+		}
+		*value, err = parse(*text)
+		switch {
+		case err == nil:
+			return nil
+		case strings.HasPrefix(err.Error(), strconv.Quote(*text)):
+			return fmt.Errorf("--%s %w", name, err)
+		}
+		return fmt.Errorf("--%s %q: %w", name, *text, err)
+	}
+}
+
+func isRequired(flag *pflag.Flag) bool { return flag.Annotations[cobra.BashCompOneRequiredFlag] != nil }
+
+// choiceFlag is a flag that takes one of the words of an enum.
+type choiceFlag[E words.Enum] struct{ value *E }
+
+func (f choiceFlag[E]) String() string {
+	if f.value == nil {
+		return ""
+	}
+	return words.Of(*f.value)
+}
+
+func (f choiceFlag[E]) Set(text string) (err error) {
+	*f.value, err = words.Parse[E](text)
+	return err
+}
+
+func (f choiceFlag[E]) Type() string { return "word" }
+
+// Choice adds a flag that takes one of the words of an enum, with completion of them.
+func Choice[E words.Enum](cmd *cobra.Command, value *E, name, help string) {
+	cmd.Flags().Var(choiceFlag[E]{value}, name, help+": "+telling.List(words.All[E](), "or"))
+	complete(cmd, name, words.All[E]()...)
+}
+
+func complete(cmd *cobra.Command, name string, choices ...string) {
+	if err := cmd.RegisterFlagCompletionFunc(name, cobra.FixedCompletions(choices, cobra.ShellCompDirectiveNoFileComp)); err != nil {
+		panic(err)
+	}
+}
+
+// Require says of flags of the command that it does not run without them. It panics
+// if there is no such flag.
+func Require(cmd *cobra.Command, flags ...string) {
+	for _, name := range flags {
+		if err := cmd.MarkFlagRequired(name); err != nil {
+			panic(err)
+		}
+	}
+}
+
+// FlagAliases lets people type other likely names for one flag of a command.
+func FlagAliases(cmd *cobra.Command, name string, aliases ...string) {
+	cmd.Flags().SetNormalizeFunc(func(_ *pflag.FlagSet, typed string) pflag.NormalizedName {
+		if slices.Contains(aliases, typed) {
+			typed = name
+		}
+		return pflag.NormalizedName(typed)
+	})
+}

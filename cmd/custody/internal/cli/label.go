@@ -1,0 +1,55 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// LabelFlags fill the private book's record of an item.
+type LabelFlags struct {
+	Stock, Name, Price, Photo string
+	Size, Model, Note         string
+}
+
+// Add adds them, but for a --model that means something else.
+func (l *LabelFlags) Add(cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.StringVar(&l.Stock, "stock", "", "your stock `number` for it")
+	f.StringVar(&l.Name, "name", "", "what you call it, such as 'solitaire ring'; stays on this computer")
+	f.StringVar(&l.Price, "price", "", "your price, such as 4500EUR; nobody else can read it")
+	f.StringVar(&l.Photo, "photo", "", "`file` with a picture for your lists and printouts")
+	f.StringVar(&l.Size, "size", "", "size of a ring or length of a chain; stays on this computer")
+	f.StringVar(&l.Note, "note", "", "a remark; stays on this computer")
+	if f.Lookup("model") == nil {
+		f.StringVar(&l.Model, "model", "", "the maker's model; stays on this computer")
+	}
+}
+
+// Read checks the flags and reads the picture.
+func (l *LabelFlags) Read(a *App) (label dealer.Label, err error) {
+	label = dealer.Label{Stock: l.Stock, Name: words.OneLine(l.Name), Details: map[string]string{"size": l.Size, "model": l.Model, "note": l.Note}}
+	maps.DeleteFunc(label.Details, func(_, value string) bool { return value == "" })
+	if label.Price, err = a.Price(l.Price); err != nil || l.Photo == "" {
+		return label, err
+	}
+	picture, err := keyfile.ReadLimited(l.Photo, book.PictureBytesMax)
+	if err = cmp.Or(err, book.CheckPicture(picture)); err == nil {
+		label.Picture = picture
+		return label, nil
+	}
+	if a.OldScript() && !errors.Is(err, fs.ErrNotExist) {
+		a.Warn(fmt.Errorf("--photo is not kept: %w", err))
+		return label, nil
+	}
+	return label, fmt.Errorf("--photo: %w", err)
+}

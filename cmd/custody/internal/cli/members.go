@@ -1,0 +1,133 @@
+package cli
+
+import (
+	"bytes"
+	"fmt"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// Members gives the newest members that this computer has proof of, and asks nobody.
+func (a *App) Members() (client.Members, error) {
+	genesis, _, err := a.Genesis()
+	if err != nil {
+		return client.Members{}, err
+	}
+	return a.MembersOf(genesis), nil
+}
+
+// MembersOf is Members for any valid genesis file. A damaged proof counts as none.
+func (a *App) MembersOf(genesis []byte) client.Members {
+	m := a.storedMembers(genesis)
+	for _, c := range a.clients {
+		if bytes.Equal(c.genesis, genesis) && c.Members().Succeeds(m) {
+			m = c.Members()
+		}
+	}
+	return m
+}
+
+func (a *App) storedMembers(genesis []byte) client.Members {
+	var proof []byte
+	if folder, err := a.Home(); err == nil {
+		proof, _ = keyfile.ReadLimited(account.MembersPath(folder, ledger.GenesisID(genesis)), bundle.BytesMax)
+	}
+	if len(proof) > 0 && bytes.Equal(proof, a.stored.Proof) {
+		return a.stored
+	}
+	var err error
+	if a.stored, err = client.ReadMembers(genesis, proof); err != nil {
+		a.stored, _ = client.ReadMembers(genesis, nil)
+	}
+	return a.stored
+}
+
+// KeepMembers stores their proof, unless a newer one or one of another history is there.
+func (a *App) KeepMembers(genesis []byte, m client.Members) error {
+	if m.Proof == nil || !m.Succeeds(a.storedMembers(genesis)) {
+		return nil
+	}
+	folder, err := a.Home()
+	if err != nil {
+		return err
+	}
+	return account.SaveMembers(folder, ledger.GenesisID(genesis), m.Proof)
+}
+
+// AskMembers is Members after asking the nodes. It is not an error if none answers.
+func (a *App) AskMembers() (client.Members, error) {
+	c, err := a.Client()
+	if err != nil {
+		return client.Members{}, err
+	}
+	return c.AskMembers(a.Context())
+}
+
+// FindMembers is AskMembers for a ledger that this computer has not joined yet.
+func (a *App) FindMembers(genesis []byte, addresses []string) (client.Members, error) {
+	m, err := client.FindMembers(a.Context(), genesis, a.MembersOf(genesis).Proof, addresses...)
+	if err != nil {
+		return m, err
+	}
+	return m, a.KeepMembers(genesis, m)
+}
+
+// Association finds one of today's members by its name or party id.
+func (a *App) Association(text string) (client.Association, error) {
+	m, err := a.AskMembers()
+	if err != nil {
+		return client.Association{}, err
+	}
+	found, ok := m.Association(text)
+	if ok && found.Left == 0 {
+		return found, nil
+	}
+	names := telling.List(words.Nearest(text, associationNames(m)), "and")
+	if ok {
+		return found, fmt.Errorf("%s left the ledger on %s; choose among %s", found.Name, telling.Day(found.Left), names)
+	}
+	return found, fmt.Errorf("association %q: the ledger's associations are %s", text, names)
+}
+
+// knownAssociation asks nobody, and finds former members too.
+func (a *App) knownAssociation(text string) (client.Association, bool) {
+	m, _ := a.Members() // without a genesis there are none
+	return m.Association(text)
+}
+
+func associationNames(m client.Members) (names []string) {
+	for _, known := range m.InForce.Associations {
+		names = append(names, known.Name)
+	}
+	return names
+}
+
+// RulesVersion gives the version in force. It asks the nodes unless the newest is known to be.
+func (a *App) RulesVersion() uint32 {
+	m, _ := a.Members() // what is wrong with genesis or nodes shows when something is sent
+	if m.RulesVersion() < ledger.RulesVersionNewest {
+		m, _ = a.AskMembers()
+	}
+	return m.RulesVersion()
+}
+
+// NeedVersion2 refuses what a ledger under rules version 1 cannot record.
+func (a *App) NeedVersion2(what string) error {
+	if a.RulesVersion() >= ledger.RulesVersion2 {
+		return nil
+	}
+	c, err := a.Client()
+	if err != nil {
+		return err
+	}
+	if status, err := c.Status(a.Context()); err != nil || status.RulesVersion >= ledger.RulesVersion2 {
+		return err
+	}
+	return fmt.Errorf("%s needs rules version 2, and this ledger follows version 1; ask the associations to vote for it with 'custody gov activate'", what)
+}

@@ -1,0 +1,88 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+func noSuchCommand(cmd *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	var names []string
+	for _, below := range cmd.Commands() {
+		if !below.Hidden {
+			names = append(names, below.Name())
+		}
+	}
+	nearest := telling.List(words.Nearest(args[0], names)[:min(len(names), 4)], "or")
+	if !cmd.HasParent() {
+		return Usage(cmd, "unknown command %q; did you mean %s?", args[0], nearest)
+	}
+	return Usage(cmd, "%s has no command %q; did you mean %s?", cmd.CommandPath(), args[0], nearest)
+}
+
+func flagError(cmd *cobra.Command, err error) error {
+	if invalid, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
+		flag := invalid.GetFlag()
+		if flag.Value.Type() == "word" {
+			return Usage(cmd, "--%s: %v", flag.Name, invalid.Unwrap())
+		}
+		return Usage(cmd, "--%s %q cannot be read as a %s (%s)", flag.Name, invalid.GetValue(), cmp.Or(kinds[flag.Value.Type()], "whole number"), usageOf(flag))
+	}
+	var names []string
+	cmd.Flags().VisitAll(func(flag *pflag.Flag) { names = append(names, "--"+flag.Name) })
+	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok {
+		return Usage(cmd, "%v%s", err, words.Suggest("--"+unknown.GetSpecifiedName(), names))
+	}
+	return Usage(cmd, "%v", err)
+}
+
+var kinds = map[string]string{"duration": "duration such as 30s or 8h", "bool": "switch: true or false", "stringSlice": "list with commas"}
+
+func usageOf(flag *pflag.Flag) string {
+	_, usage := pflag.UnquoteUsage(flag)
+	return usage
+}
+
+var lastFlags = regexp.MustCompile(`\[([^\]]*)\][^\[]*$`)
+
+// checkFlags runs before cobra's own checks, which name flags but not what they take.
+func checkFlags(cmd *cobra.Command) error {
+	var missing []string
+	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
+		if isRequired(flag) && !flag.Changed && !cmd.DisableFlagParsing {
+			missing = append(missing, flag.Name)
+		}
+	})
+	conjunction := "and"
+	if err := cmd.ValidateFlagGroups(); err != nil {
+		m := lastFlags.FindStringSubmatch(err.Error())
+		switch {
+		case m == nil:
+			return Usage(cmd, "%v", err)
+		case strings.Contains(err.Error(), "were all set"):
+			return Usage(cmd, "--%s do not go together; leave one out", strings.ReplaceAll(m[1], " ", " and --"))
+		case !strings.Contains(err.Error(), "at least one"):
+			missing = append(missing, strings.Fields(m[1])...)
+		case missing == nil:
+			missing, conjunction = strings.Fields(m[1]), "or"
+		}
+	}
+	if missing == nil {
+		return nil
+	}
+	for i, name := range missing {
+		missing[i] = fmt.Sprintf("--%s (%s)", name, usageOf(cmd.Flags().Lookup(name)))
+	}
+	return Usage(cmd, "something is missing; add %s", telling.List(missing, conjunction))
+}

@@ -1,0 +1,134 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"regexp"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+const (
+	naming = "naming"
+	byName = "by name"
+	byID   = "by id"
+)
+
+// Everyday marks a command that no released script can have used: it prints names, and stops at
+// doubt even without a terminal.
+func Everyday(cmd *cobra.Command) *cobra.Command { return annotate(cmd, naming, byName) }
+
+// KeepsIDs marks a command, and those below it, whose purpose is to show ids.
+func KeepsIDs(cmd *cobra.Command) *cobra.Command { return annotate(cmd, naming, byID) }
+
+func annotate(cmd *cobra.Command, key, value string) *cobra.Command {
+	if cmd.Annotations == nil {
+		cmd.Annotations = map[string]string{}
+	}
+	cmd.Annotations[key] = value
+	return cmd
+}
+
+// OldScript tells whether a command that scripts may rely on runs without a terminal.
+func (a *App) OldScript() bool { return a.naming != byName && !a.Interactive() }
+
+// ShowsIDs tells whether output has ids in full: in JSON, with --ids, and for a script that
+// names its key file and gives ids itself.
+func (a *App) ShowsIDs() bool {
+	return a.wantsIDs() || a.OldScript() && a.Profile == nil && !a.typedName
+}
+
+func (a *App) wantsIDs() bool { return a.IDs || a.Output == "json" || a.naming == byID }
+
+var anyID = regexp.MustCompile(`[0-9A-Z]{33}`)
+
+// Named replaces the ids in a text for people with names.
+func (a *App) Named(text string) string {
+	switch {
+	case a.wantsIDs() || !anyID.MatchString(text) || a.shopIfAny() == nil || a.shop.Book.Absent():
+		return text
+	case !a.ShowsIDs():
+		return a.shop.Named(text)
+	case a.isAssociation(a.shop.Book.Party): // its address book fills without anybody asking for it
+		return text
+	}
+	return a.shop.PartnersNamed(text)
+}
+
+// Item reads an argument that names an item.
+func (a *App) Item(text string) (ledger.ItemID, error) {
+	target, err := a.Target(text)
+	return target.Item, err
+}
+
+// Target reads an id, a number of the inbox, or whatever shop.ResolveItem takes. Of several items
+// that fit, one in a preferred state is meant.
+func (a *App) Target(text string, prefer ...dealer.State) (t dealer.Target, err error) {
+	defer func() { a.items = append(a.items, t.Item) }()
+	if t.Item, err = ledger.ParseItemID(dealer.Unspaced(text)); err == nil {
+		return t, nil
+	}
+	if dealer.DamagedID(text) && a.BookPath() == "" {
+		return t, fmt.Errorf("%w; 'custody list --ids' shows item ids", err)
+	}
+	s, err := a.Shop()
+	if err == nil && a.KeyPath != "" {
+		_, err = a.KeyFile()
+	}
+	if err != nil {
+		return t, err
+	}
+	a.typedName = true
+	// What the book has is enough to name an item while no node answers.
+	syncErr := a.sync(s)
+	if syncErr != nil && !errors.Is(syncErr, client.ErrUnreachable) {
+		return t, syncErr
+	}
+	if t, err = s.ResolveTarget(a.Context(), account.SessionLeader(), text, prefer...); err != nil {
+		err = cmp.Or(syncErr, err)
+	}
+	return t, err
+}
+
+// Party reads an argument that names a party: as shop.ResolveParty does, or a file with its card.
+func (a *App) Party(text string) (ledger.PartyID, error) {
+	id, err := ParseParty(text)
+	if err == nil || dealer.DamagedID(text) && a.BookPath() == "" && !isFile(text) {
+		return id, err
+	}
+	s, err := a.Shop()
+	if err != nil {
+		return id, err
+	}
+	a.typedName = true
+	if id, err = s.ResolveParty(text); err == nil {
+		return id, nil
+	}
+	if cards := ReadCards(text); len(cards) == 1 {
+		return cards[0].Party, s.AddCard(cards[0])
+	}
+	return id, err
+}
+
+// ReadCards gives the cards in an argument, or in the file that it names.
+func ReadCards(argument string) []dealer.Card {
+	if isFile(argument) {
+		content, _ := keyfile.ReadLimited(argument, parse.EmailBytesMax) // what cannot be read has none
+		argument = string(content)
+	}
+	return dealer.Cards(argument)
+}
+
+func isFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
+}

@@ -1,0 +1,60 @@
+package cli
+
+import (
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// passedAroundFor is how long an event may go from hand to hand before it is recorded.
+const passedAroundFor = 60 * 24 * time.Hour
+
+// Compose drafts a party's event and signs it with the keys at hand, of which there is at
+// least one. Awaited keys sign later. It asks no node.
+func Compose(a *App, party ledger.PartyID, body proto.Message, keys []sign.PrivateKey, awaited ...sign.PublicKey) (*ledger.Draft, error) {
+	genesis, _, err := a.Genesis()
+	if err != nil {
+		return nil, err
+	}
+	author, err := client.NewAuthor(client.AuthorConfig{
+		Ledger: ledger.GenesisID(genesis), Party: party, Key: keys[0], Now: a.Now, Random: a.Random, NotAfter: passedAroundFor,
+	})
+	if err != nil {
+		return nil, err
+	}
+	return Draft(author, body, keys[1:], awaited...)
+}
+
+// WriteDraft puts a draft into a new file.
+func WriteDraft(path string, d *ledger.Draft) error {
+	b, err := dealer.EncodeDraft(d)
+	if err != nil {
+		return err
+	}
+	return WriteNew(path, b)
+}
+
+// GovernanceKey gives the key that an association is to countersign with: one whose id was
+// chosen, else its oldest.
+func GovernanceKey(association client.Association, chosen []string) sign.PublicKey {
+	at := slices.IndexFunc(association.Keys, func(key sign.PublicKey) bool { return slices.Contains(chosen, ledger.KeyIDText(key.ID())) })
+	return association.Keys[max(at, 0)]
+}
+
+// NewKeyFile draws the private half of a key, and writes it to a new file under a new passphrase.
+func NewKeyFile(a *App, path string, key keyfile.Key, workFactor int) (_ sign.PrivateKey, err error) {
+	if err := MustBeNew(path); err != nil {
+		return key.Private, err
+	}
+	if key.Private, err = sign.GenerateKey(a.Random); err != nil {
+		return key.Private, err
+	}
+	return key.Private, a.CreateKeyFile(path, key, workFactor)
+}

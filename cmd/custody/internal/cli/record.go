@@ -1,0 +1,189 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// Written is what was recorded, or had been.
+type Written struct {
+	Event string `json:"event"`
+	Item  string `json:"item,omitempty"`
+	// NewItem is what an acceptance separated from Item.
+	NewItem    *Separated `json:"new_item,omitempty"`
+	Party      string     `json:"party,omitempty"`
+	Index      uint64     `json:"index"`
+	RecordedAt uint64     `json:"recorded_at_ms"`
+	LeafHash   string     `json:"leaf_hash"`
+	// Duplicate tells that it had been recorded before.
+	Duplicate bool `json:"duplicate,omitempty"`
+	// State is committed: a majority of the nodes has it; or final: it is under a
+	// checkpoint that enough associations signed, and the proof of it was verified.
+	State string          `json:"state"`
+	Final *format.FinalAt `json:"final,omitempty"`
+	Done  string          `json:"done"` // in a sentence
+	// ClaimedElsewhere are numbers of the goods that others' goods claim too.
+	ClaimedElsewhere []format.Claim `json:"claimed_elsewhere,omitempty"`
+}
+
+// Separated is a new item that was a part of another one.
+type Separated struct {
+	Item string `json:"item"`
+	// Is tells whether it was received or is missing; empty where nobody looked what
+	// had been sent.
+	Is string `json:"is,omitempty"`
+}
+
+func newWritten(receipt ledger.Receipt, done string) *Written {
+	return &Written{
+		Event:      receipt.Event.String(),
+		Index:      receipt.Index,
+		RecordedAt: receipt.RecordedAt,
+		LeafHash:   fmt.Sprintf("%x", receipt.Leaf[:]),
+		Duplicate:  receipt.Duplicate,
+		State:      "committed",
+		Done:       done,
+	}
+}
+
+func (r *Written) Text(w io.Writer) {
+	before := ""
+	if r.Duplicate {
+		before = "before, "
+	}
+	fmt.Fprintf(w, "%s\n  event  %s\n  entry  %d, recorded %s%s, %s\n", r.Done, r.Event, r.Index, before, telling.Moment(r.RecordedAt), r.State)
+	if n := r.NewItem; n != nil {
+		fmt.Fprintf(w, "  new    item %s%s\n", n.Item, map[string]string{
+			"received": ": what you received; the rest stays with the sender",
+			"missing":  ": what is missing; it stays the sender's",
+		}[n.Is])
+	}
+	if r.Final != nil {
+		fmt.Fprintf(w, "  final  %s\n", r.Final)
+	}
+}
+
+// waitFlag is what a writing command waits for.
+type waitFlag struct{ final *bool }
+
+func (f waitFlag) String() string {
+	if f.final != nil && *f.final {
+		return "final"
+	}
+	return "committed"
+}
+
+func (f waitFlag) Set(text string) error {
+	switch text {
+	case "committed", "final":
+		*f.final = text == "final"
+		return nil
+	}
+	return fmt.Errorf("%q: expected committed or final", text)
+}
+
+func (waitFlag) Type() string { return "word" }
+
+// Waits adds --wait.
+func (a *App) Waits(cmd *cobra.Command, help string) {
+	cmd.Flags().Var(waitFlag{&a.WaitFinal}, "wait", help)
+	complete(cmd, "wait", "committed", "final")
+}
+
+// recording marks the commands that record events.
+const recording = "records events"
+
+// Records says of a command that it records events: when no node could be reached,
+// it tells that nothing was recorded.
+func Records(cmd *cobra.Command) { annotate(cmd, recording, "yes") }
+
+// RecordsOne says of a command that it records one event, and gives it --wait.
+func (a *App) RecordsOne(cmd *cobra.Command) {
+	Records(cmd)
+	a.Waits(cmd, "what to wait for: committed (most nodes have it) or final (enough associations signed it, proven)")
+}
+
+// Record sends an event, waits for what --wait says and tells what was done. An
+// event that is not final in time is recorded all the same.
+func (a *App) Record(ctx context.Context, c *client.Client, event ledger.SignedEvent, done string, openings ...ledger.Opening) (*Written, error) {
+	if !a.WaitFinal {
+		receipt, err := c.Append(ctx, event, openings...)
+		if err != nil {
+			return nil, err
+		}
+		return newWritten(receipt, done), nil
+	}
+	receipt, proof, err := c.AppendFinal(ctx, event, openings...)
+	if err != nil {
+		return nil, err
+	}
+	w := newWritten(receipt, done)
+	if proof != nil {
+		w.State, w.Final = "final", format.NewFinalAt(proof.Final)
+	} else {
+		a.AfterOutput = NotFinal(receipt.Event, a.Timeout)
+	}
+	return w, nil
+}
+
+// NotFinal is the end of a command that waited for final in vain: what it wrote
+// is recorded, and whoever asked for final must not go on as if it were.
+func NotFinal(event ledger.EventID, waited time.Duration) error {
+	return &ExitError{
+		Code: ExitUnknown, Err: fmt.Errorf("event %s is recorded, and was not final within %v", event, waited),
+		Hint: fmt.Sprintf("'custody receipt %s --wait final' goes on waiting.", event),
+	}
+}
+
+// Append sends an event and prints what was done.
+func (a *App) Append(ctx context.Context, c *client.Client, event ledger.SignedEvent, done string, openings ...ledger.Opening) error {
+	return a.Show(a.Record(ctx, c, event, done, openings...))
+}
+
+// Sign signs an event with the chosen key, and with others that are at hand.
+func (s *Session) Sign(body proto.Message, others ...sign.PrivateKey) (ledger.SignedEvent, error) {
+	d, err := Draft(s.Author, body, others)
+	if err != nil {
+		return ledger.SignedEvent{}, err
+	}
+	return d.Signed()
+}
+
+// Draft has an author and the keys at hand sign an event. Awaited keys sign later.
+func Draft(author *client.Author, body proto.Message, atHand []sign.PrivateKey, awaited ...sign.PublicKey) (*ledger.Draft, error) {
+	for _, key := range atHand {
+		awaited = append(slices.Clip(awaited), key.Public())
+	}
+	d, err := author.Draft(ledger.EventOf(body), nil, awaited...)
+	for _, key := range atHand {
+		if err == nil {
+			err = d.Sign(key)
+		}
+	}
+	return d, err
+}
+
+// Submit is Session.Sign, then Record.
+func (a *App) Submit(body proto.Message, done string, others ...sign.PrivateKey) (*Written, error) {
+	s, err := a.Session()
+	if err != nil {
+		return nil, err
+	}
+	event, err := s.Sign(body, others...)
+	if err != nil {
+		return nil, err
+	}
+	return a.Record(a.Context(), s.Client, event, done)
+}

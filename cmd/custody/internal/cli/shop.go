@@ -1,0 +1,130 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"sync"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// Shop gives the chosen party's shop, which lasts until the command ends. Without a party, or a
+// place for its book, it has an absent book: ids work then, and nothing private can be kept.
+func (a *App) Shop() (*dealer.Service, error) {
+	if a.shop != nil {
+		return a.shop, nil
+	}
+	c, err := a.Client()
+	if err != nil {
+		return nil, err
+	}
+	b, err := a.Book()
+	if err != nil {
+		if a.BookPath() != "" {
+			a.Warn(fmt.Errorf("going on without your own numbers and names: %w", err))
+		}
+		party, _ := a.PartyOf(nil)
+		if b, err = book.Absent(book.Owner{Ledger: c.LedgerID(), Party: party}, err); err != nil {
+			return nil, err
+		}
+	}
+	a.shop = &dealer.Service{Book: b, Client: c, Now: a.Now, Signer: a.signer, Secret: sync.OnceValue(func() []byte {
+		key, _ := a.openKey(func(string) ([]byte, error) { return nil, keyfile.ErrNoTerminal })
+		return key.ReferenceSecret
+	})}
+	return a.shop, nil
+}
+
+// OwnShop is Shop for a command that needs a party.
+func (a *App) OwnShop() (*dealer.Service, error) {
+	s, err := a.Shop()
+	if err == nil {
+		_, err = a.KeyFile()
+	}
+	if err == nil {
+		_, err = a.PartyOf(nil)
+	}
+	return s, err
+}
+
+// SyncedShop is OwnShop with the ledger's latest. If no node answers or the disk is full, it gives
+// what the book has, and the command ends with that error after it has printed.
+func (a *App) SyncedShop() (*dealer.Service, error) {
+	s, err := a.OwnShop()
+	if err != nil {
+		return nil, err
+	}
+	err = a.sync(s)
+	if size, _ := s.Book.Synced(); size > 0 && a.Output != "json" && a.Context().Err() == nil && (errors.Is(err, client.ErrUnreachable) || book.IsFull(err)) {
+		a.Warn(errors.New("this is what your computer knew last; look again later"))
+		a.AfterOutput, err = err, nil
+	}
+	return s, err
+}
+
+// sync asks once a command.
+func (a *App) sync(s *dealer.Service) error {
+	if !a.synced && s.Book.Party != (ledger.PartyID{}) {
+		a.synced, a.syncErr = true, s.Sync(a.Context())
+	}
+	return a.syncErr
+}
+
+func (a *App) signer() (dealer.Signer, error) {
+	s, err := a.sessionWith(a.shop.Client)
+	if err != nil {
+		return dealer.Signer{}, err
+	}
+	return dealer.Signer{Author: s.Author, Secret: s.Key.ReferenceSecret}, nil
+}
+
+// shopIfAny is the shop if a book exists: naming things makes none.
+func (a *App) shopIfAny() *dealer.Service {
+	if a.shop == nil && a.BookPath() != "" {
+		_, _ = a.Shop()
+	}
+	return a.shop
+}
+
+// Names returns the Contacts for display: none with --ids. Checks use Contacts.
+func (a *App) Names() map[ledger.PartyID]string {
+	if a.IDs {
+		return nil
+	}
+	return a.Contacts()
+}
+
+// Contacts returns the address book, with the party's own name, or nil if there is none.
+func (a *App) Contacts() map[ledger.PartyID]string {
+	if a.shopIfAny() == nil {
+		return nil
+	}
+	names, _ := a.shop.Book.Contacts() // ids stand in
+	maps.DeleteFunc(names, func(_ ledger.PartyID, name string) bool { return name == "" })
+	return names
+}
+
+// Price reads --price. An old command line in a script keeps a price that cannot be read as it is.
+func (a *App) Price(text string) (string, error) {
+	price, err := dealer.ParsePrice(text)
+	if err != nil && a.OldScript() {
+		a.Warn(fmt.Errorf("kept as typed: %w", err))
+		return text, nil
+	}
+	return price, err
+}
+
+// ShopCommand makes a command without flags that works in the party's own shop.
+func (a *App) ShopCommand(use, short string, run func(context.Context, *App, *dealer.Service, []string) error) *cobra.Command {
+	return &cobra.Command{Use: use, Short: short, RunE: With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, args []string) error {
+		return run(cmd.Context(), a, s, args)
+	})}
+}

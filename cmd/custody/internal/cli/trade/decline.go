@@ -1,0 +1,32 @@
+package trade
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Decline is 'custody decline'.
+func Decline(a *cli.App) *cobra.Command {
+	reason := custodyv1.DeclineReason_DECLINE_REASON_NOT_WANTED
+	action := cli.Action{
+		Prefer:   []dealer.State{dealer.Waiting},
+		Scripted: func(*dealer.Action) string { return "Item %s is declined (" + words.Of(reason) + ")." },
+	}
+	cmd := &cobra.Command{
+		Use:   "decline ITEM...",
+		Short: "Decline an item that was sent to you",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return action.Run(cmd.Context(), a, args, func(s *dealer.Service, t dealer.Target) (*dealer.Action, error) {
+				return s.Decline(cmd.Context(), t, reason)
+			})
+		},
+	}
+	cli.Choice(cmd, &reason, "reason", "why")
+	action.Add(cmd)
+	action.AddOffer(cmd)
+	return action.AddFlags(a, cmd)
+}

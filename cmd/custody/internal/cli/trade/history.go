@@ -1,0 +1,85 @@
+package trade
+
+import (
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// History is 'custody history'.
+func History(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "history ITEM",
+		Short: "Show and verify everything that happened to an item",
+		Long: `Show and verify everything that happened to an item, as far as you may see it: all of
+it if you own the item or are offered it, all until you lost it if you owned it, and
+your own entries and the documents that name no supplier if you have or had it on memo.
+After a sale to a customer you also see your own reports. The last line says what is missing.`,
+		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, _ []string) error {
+			c, err := a.Client()
+			if err != nil {
+				return err
+			}
+			h := &historyResult{Item: item.String(), Entries: []format.Line{}}
+			reported := false
+			var part client.PartialHistory
+			for entry, err := range c.History(cmd.Context(), item, client.Linearizable) {
+				if shown := (*client.PartialHistory)(nil); errors.As(err, &shown) {
+					part = *shown
+					break
+				}
+				if err != nil {
+					return err
+				}
+				_, reported = entry.Event.Body.(*custodyv1.Incident)
+				h.Entries = append(h.Entries, format.NewLine(entry))
+			}
+			h.end(part, reported)
+			return a.Print(h)
+		}),
+	}
+}
+
+// historyResult is the life of an item, or the part of it that the reader may see. Every
+// entry was verified: its signatures hold and, unless Gaps says otherwise, each links to the
+// one before, so that nothing between the first and the last is missing.
+type historyResult struct {
+	Item     string        `json:"item"`
+	Entries  []format.Line `json:"entries"`
+	Verified string        `json:"verified"`
+	// Gaps tells that entries of others may be missing anywhere.
+	Gaps bool `json:"gaps,omitempty"`
+	// AsOfIndex is the entry by which the reader lost the item; later ones are missing.
+	AsOfIndex uint64 `json:"as_of_index,omitempty"`
+}
+
+// end says what was verified, and what is missing. reported is whether the last entry is an incident.
+func (h *historyResult) end(part client.PartialHistory, reported bool) {
+	h.Gaps, h.AsOfIndex = part.Gaps, part.AsOf
+	h.Verified = "every signature holds, and each entry links to the one before"
+	if part.Gaps {
+		h.Verified = "every signature holds. These are your own entries and the item's documents; what others did may be missing, and the owner can show it"
+	}
+	if part.Gaps && reported {
+		h.Verified = "every signature holds. What others did while the item was not yours may be missing"
+	} else if part.AsOf != 0 {
+		h.Verified += fmt.Sprintf(". You lost the item by entry %d; what came later is missing", part.AsOf)
+	}
+}
+
+func (h *historyResult) Text(w io.Writer) {
+	fmt.Fprintf(w, "Item %s\n", h.Item)
+	for _, l := range h.Entries {
+		fmt.Fprintf(w, "  entry %d  %s\n    %s\n    %s\n", l.Index, telling.Moment(l.RecordedAt), l.Party, l.Text)
+	}
+	fmt.Fprintf(w, "%d entries: %s.\n", len(h.Entries), h.Verified)
+}

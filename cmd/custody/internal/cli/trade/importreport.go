@@ -1,0 +1,261 @@
+package trade
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// importReport is what was understood of a list, and what became of it.
+type importReport struct {
+	File   string `json:"file"`
+	SHA256 string `json:"sha256"`
+	*stocklist.Preview
+	Answers    stocklist.Answers `json:"answers"`
+	Remembered []string          `json:"remembered,omitempty"` // keys of answers
+	Rows       []shownRow        `json:"rows,omitempty"`       // the first ones, or with --rows all
+	*importer.Plan
+	Checked bool `json:"only_checked,omitempty"`
+	importer.Result
+	// ClaimedElsewhere are numbers of new goods that others' goods claim too.
+	ClaimedElsewhere []format.Claim `json:"claimed_elsewhere,omitempty"`
+	Book             string         `json:"book,omitempty"`
+	Migrated         []string       `json:"migrated,omitempty"`
+	// Journal and Openings name the book too, for programs written before there was one.
+	Journal  string `json:"journal,omitempty"`
+	Openings string `json:"openings,omitempty"`
+
+	asks      bool // a person answers questions, and needs no flags
+	complete  bool // no part of the text is cut short
+	hasMemory bool // the book has answers that the command line does not
+}
+
+// shownRow is a row as it would be registered.
+type shownRow struct {
+	stocklist.Place
+	Stock string            `json:"stock,omitempty"`
+	Price string            `json:"price,omitempty"`
+	Goods map[string]string `json:"goods"`
+}
+
+// How much the text lists without --rows.
+const (
+	linesShown    = 40
+	examplesShown = 3
+)
+
+func (r *importReport) take(list *stocklist.List) {
+	r.Preview = list.Preview
+	for row := range list.Rows() {
+		shown := shownRow{row.Place, row.Stock, row.Price, map[string]string{}}
+		for _, fact := range format.Facts {
+			if value := fact.Of(row.Register); value != "" {
+				shown.Goods[fact.Name] = value
+			}
+		}
+		if stage := words.Of(row.Register.Stage); stage != "" {
+			shown.Goods["stage"] = stage
+		}
+		shown.Goods["acquired"] = words.Of(row.Register.Acquisition)
+		if r.Rows = append(r.Rows, shown); len(r.Rows) == examplesShown && !r.complete {
+			break
+		}
+	}
+}
+
+func (s shownRow) String() string {
+	rough := strings.TrimPrefix(s.Goods["stage"], "polished")
+	parts := []string{words.OneLine(s.Stock + " " + rough + " " + s.Goods["nature"] + " " + cmp.Or(s.Goods["species"], s.Goods["material"]) + " " + s.Goods["carat"] + " ct")}
+	for _, fact := range format.Facts {
+		if value := s.Goods[fact.Name]; value != "" && value != "1" && !slices.Contains([]string{"nature", "species", "material", "carat"}, fact.Name) {
+			parts = append(parts, fact.Name+" "+value)
+		}
+	}
+	return fmt.Sprintf("%s: %s", s.Place, strings.TrimSuffix(strings.Join(append(parts, s.Price), ", "), ", "))
+}
+
+// writeSection lists things under a title, if there are any.
+func writeSection[T any](w io.Writer, r *importReport, title string, all []T, text func(T) string) {
+	if len(all) > 0 {
+		fmt.Fprintf(w, "%s\n", title)
+		defer fmt.Fprintln(w)
+	}
+	for n, one := range all {
+		if n == linesShown && !r.complete {
+			fmt.Fprintf(w, "  ... and %d more; --rows shows all\n", len(all)-n)
+			return
+		}
+		fmt.Fprintf(w, "  %s\n", text(one))
+	}
+}
+
+func (r *importReport) writeList(w io.Writer) {
+	r.writeColumns(w)
+	writeSection(w, r, "As you answered for the last list with these headers (--ask-again to change):", r.Remembered, func(key string) string {
+		return words.OneLine(key + " = " + r.Answers[key])
+	})
+	writeSection(w, r, "Read as:", r.Rows, shownRow.String)
+	writeSection(w, r, "Worth a look:", r.Warnings, r.warningText)
+	writeSection(w, &importReport{complete: true}, "Errors:", r.groupedProblems(), func(text string) string { return text })
+	optional := slices.DeleteFunc(slices.Clone(r.Questions), func(q *stocklist.Question) bool { return !q.Optional })
+	writeSection(w, r, "Open, and not needed for the import:", optional, questionText)
+	fmt.Fprintf(w, "%s: %d lines, %d of them bad; the good ones: %d pieces, %s ct\n", r.File, r.Lines, r.BadCount, r.Pieces, parse.FormatCarats(r.Micrograms))
+}
+
+var assumptionFlags = map[string]string{
+	stocklist.KeyMaterial: "--species", stocklist.KeyStage: "--stage", stocklist.KeyUnit: "--answer unit=g", stocklist.KeyAcquired: "--acquired",
+}
+
+func (r *importReport) writeAssumptions(w io.Writer) {
+	writeSection(w, &importReport{complete: true}, "\nAssumed, and signed for the lines that are new:", r.Assumptions, func(a stocklist.Assumption) string {
+		why := a.Why
+		if a.Question != nil && !r.asks {
+			why += "; " + assumptionFlags[a.About] + " changes it"
+		}
+		return fmt.Sprintf("%s: %s (%s)", a.Value, telling.Count(a.Lines, "line"), why)
+	})
+}
+
+func (r *importReport) writeColumns(w io.Writer) {
+	var private, ignored []string
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "Column\tTaken for\tExamples")
+	sheet := ""
+	for _, c := range r.Columns {
+		if c.Sheet != sheet {
+			sheet = c.Sheet
+			fmt.Fprintf(table, "sheet %q:\t\t\n", sheet)
+		}
+		why := ""
+		if c.Why != "" && c.Examples != nil {
+			why = " [" + c.Why + "]"
+		}
+		switch {
+		case c.Meaning == stocklist.LeftOut || c.Examples == nil:
+			ignored = append(ignored, c.Header)
+		case c.Meaning == "":
+			private = append(private, c.Header+why)
+		default:
+			fmt.Fprintf(table, "%s\t%s\t%s\n", c.Header, c.Label+why, strings.Join(c.Examples, " | "))
+		}
+	}
+	table.Flush()
+	if private != nil {
+		fmt.Fprintf(w, "Left off the ledger, kept in your private book: %s\n", strings.Join(private, ", "))
+	}
+	if ignored != nil {
+		fmt.Fprintf(w, "Empty or left out: %s\n", strings.Join(ignored, ", "))
+	}
+	fmt.Fprintln(w)
+}
+
+func (r *importReport) warningText(warning *stocklist.Warning) string {
+	if warning.Examples == nil {
+		return warning.Text
+	}
+	var places []string
+	for n, e := range warning.Examples {
+		if n < examplesShown || r.complete {
+			places = append(places, strings.TrimSuffix(fmt.Sprintf("%s (%s)", e.Place, e.Found), " ()"))
+		}
+	}
+	if more := warning.Count - len(places); more > 0 {
+		places = append(places, fmt.Sprintf("%d more", more))
+	}
+	return warning.Text + ": " + telling.List(places, "and")
+}
+
+// groupedProblems cuts short only errors of one kind in one column, so that they hide no other.
+func (r *importReport) groupedProblems() (texts []string) {
+	counts, more := map[string]int{}, 0
+	for _, p := range r.Bad {
+		kind := fmt.Sprintf("%d %.20s", p.Column, p.Expected)
+		if counts[kind]++; counts[kind] > linesShown && !r.complete {
+			more++
+			continue
+		}
+		texts = append(texts, p.Error())
+	}
+	if more > 0 {
+		texts = append(texts, fmt.Sprintf("... and %d more of these kinds; --rows shows all", more))
+	}
+	return texts
+}
+
+func (r *importReport) writePlan(w io.Writer) {
+	entry := func(e importer.Entry) string { return words.OneLine(e.Stock + " " + e.Goods + ", item " + e.Item) }
+	writeSection(w, r, "\nChanged since it was registered:", r.Changed, changeText)
+	writeSection(w, r, "\nIn doubt:", r.Doubtful, changeText)
+	writeSection(w, r, "\nGone from the list, still yours on the ledger ('custody send' or 'custody release' records a sale):", r.Gone, entry)
+	writeSection(w, r, "\nStill in the list, but sold, returned or cut on the ledger:", r.Left, entry)
+	if r.Checked {
+		fmt.Fprint(w, "by your private book, without asking the ledger: ")
+	}
+	fmt.Fprintf(w, "new %d, unchanged %d, changed %d, in doubt %d, gone %d\n", r.New, r.Unchanged, len(r.Changed), len(r.Doubtful), len(r.Gone))
+}
+
+func changeText(c *importer.Change) string {
+	var parts []string
+	advice := ""
+	for _, d := range c.Differences {
+		parts = append(parts, fmt.Sprintf("%s %s (was %s)", d.Field, d.Now, cmp.Or(d.Was, "not given")))
+		if d.Update == "" {
+			advice = "\n    an import cannot change that; if the registration is wrong, 'custody item void " + c.Item + "' and import again"
+		}
+	}
+	text := words.OneLine(fmt.Sprintf("%s %s", c.Place, c.Stock)) + ": " + words.OneLine(cmp.Or(strings.Join(parts, ", "), "no difference"))
+	if c.Doubt != "" {
+		text += fmt.Sprintf("\n    %s: %s, item %s", c.Doubt, c.Goods, c.Item)
+	}
+	if gone := c.Shortfall; gone != nil {
+		advice = fmt.Sprintf("\n    %s, %s ct have left the parcel: sold, set or lost? Take them out with 'custody transform split %s', then record what became of them",
+			telling.Count(int(gone.Pieces), "stone"), parse.FormatCarats(gone.Micrograms), c.Item)
+	}
+	return text + advice
+}
+
+var updateNames = map[importer.Update]string{
+	importer.Correct: "corrections (as 'custody correct')", importer.Reweigh: "new weights (as 'custody reweigh')", importer.Reprice: "new prices", importer.Renumber: "new stock numbers",
+}
+
+// Text writes the end of the report; the list and the plan were shown before signing.
+func (r *importReport) Text(w io.Writer) {
+	if r.Checked {
+		fmt.Fprintln(w, "only checked: nothing was signed or sent")
+		return
+	}
+	writeSection(w, r, "Refused by the ledger:", r.Refused, func(l importer.Refusal) string {
+		return fmt.Sprintf("%s, %s: %s [%s]\n    %s", r.File, l.Place, l.Sentence, l.Reason, l.Message)
+	})
+	unconfirmed := "outcome unknown 0"
+	if r.Unconfirmed > 0 {
+		unconfirmed = fmt.Sprintf("sent and not confirmed yet %d", r.Unconfirmed)
+	}
+	fmt.Fprintf(w, "registered %d, already there %d, refused %d, %s\n", r.Registered, r.Already, len(r.Refused), unconfirmed)
+	for _, update := range importer.Updates {
+		if count := r.Offered(update); count > 0 && slices.Contains(r.Updates, update) {
+			fmt.Fprintf(w, "%s: %d applied\n", updateNames[update], r.Updated[update])
+		} else if count > 0 {
+			fmt.Fprintf(w, "%s: %d not applied; --update %s applies them\n", updateNames[update], count, update)
+		}
+	}
+	if slices.ContainsFunc(r.Changed, func(c *importer.Change) bool { return c.Doubt != "" && c.Decision == "" }) {
+		fmt.Fprintln(w, "lines that may be another stone under an old stock number were not registered; --on-doubt new registers them")
+	}
+	if len(r.Migrated) > 0 {
+		fmt.Fprintf(w, "taken into your private book, and no longer needed: %s\n", telling.List(r.Migrated, "and"))
+	}
+	if r.Registered > 0 {
+		fmt.Fprintf(w, "stock numbers, prices and remarks are in your private book only, %s; save it with 'custody book backup FILE'\n", r.Book)
+	}
+}

@@ -1,0 +1,113 @@
+package trade
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// Inbox is 'custody inbox', and 'custody' alone.
+func Inbox(a *cli.App) *cobra.Command {
+	return cli.Everyday(&cobra.Command{
+		Use:   "inbox",
+		Short: "Show what is waiting for you, out on memo, late or contested; 'custody' alone does too",
+		Long: `Show what was sent to you, what is late or contested, and what is on memo with whom.
+
+The next command takes a line's number, as in 'custody receive 1'. A number keeps its
+meaning until this window shows the inbox again, whatever arrives meanwhile.`,
+		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *dealer.Service, _ []string) (err error) {
+			r := &inbox{Lines: []inboxLine{}, shop: s, ids: a.IDs}
+			if s.Synced() > 0 { // a node answers
+				if r.Warnings, err = s.Warnings(cmd.Context()); err != nil {
+					a.Warn(err)
+				}
+			}
+			notices, err := s.Inbox()
+			if err != nil {
+				return err
+			}
+			unnumbered := s.Number(account.SessionLeader(), notices)
+			names := s.Contacts()
+			for i, notice := range notices {
+				if r.Lines = append(r.Lines, newInboxLine(notice, names)); unnumbered == nil {
+					r.Lines[i].Number = i + 1
+				}
+			}
+			return cmp.Or(a.Print(r), unnumbered)
+		}),
+	})
+}
+
+type inbox struct {
+	Lines    []inboxLine `json:"inbox"`
+	Warnings []string    `json:"warnings,omitempty"`
+	shop     *dealer.Service
+	ids      bool
+}
+
+type inboxLine struct {
+	Number int         `json:"number,omitempty"`
+	Kind   dealer.Kind `json:"kind"`
+	Item   string      `json:"item"`
+	Offer  string      `json:"offer,omitempty"`
+	Alerts []string    `json:"alerts,omitempty"`
+	lineResult
+	line *dealer.Line
+}
+
+func newInboxLine(n dealer.Notice, names map[ledger.PartyID]string) inboxLine {
+	l := inboxLine{Kind: n.Kind, Item: n.ID.String(), Alerts: n.Alerts, lineResult: newLineResult(n.Line, names), line: n.Line}
+	if n.Offer != (ledger.EventID{}) {
+		l.Offer = n.Offer.String()
+	}
+	return l
+}
+
+// headings have %s for the section's first number.
+var headings = map[dealer.Kind]string{
+	dealer.Waiting:   "Sent to you ('custody receive %s' or 'custody decline %s')",
+	dealer.Late:      "Late",
+	dealer.Contested: "Contested or blocked ('custody show %s' says more)",
+	dealer.Out:       "Out with others",
+	dealer.Borrowed:  "Others' goods with you ('custody return %s')",
+	dealer.Sent:      "Sent by you, not answered yet ('custody withdraw %s')",
+}
+
+func (r *inbox) Text(w io.Writer) {
+	for _, warning := range r.Warnings {
+		fmt.Fprintln(w, "Attention:", warning)
+	}
+	if len(r.Lines)+len(r.Warnings) == 0 {
+		fmt.Fprintln(w, "Nothing is waiting for you. 'custody list' shows your stock, 'custody --help' what you can do.")
+	}
+	var unnamed ledger.PartyID
+	for i, l := range r.Lines {
+		number := strconv.Itoa(l.Number)
+		if l.Number == 0 {
+			number = r.shop.ShortID(l.line.ID)
+		}
+		if i == 0 || r.Lines[i-1].Kind != l.Kind {
+			fmt.Fprintln(w, strings.ReplaceAll(headings[l.Kind], "%s", number))
+		}
+		title := l.line.Title()
+		if r.ids {
+			title = l.Item + " " + title
+		}
+		fmt.Fprintf(w, "%3s  %s: %s\n", number, title, standingOf(l.line, r.ids))
+		if l.WithName == "" {
+			unnamed = cmp.Or(unnamed, l.line.With)
+		}
+	}
+	if unnamed != (ledger.PartyID{}) {
+		fmt.Fprintf(w, "To give that business a name: custody contact add NAME %s\n", r.shop.PartyName(unnamed))
+	}
+}

@@ -1,0 +1,39 @@
+package trade
+
+import (
+	"cmp"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+)
+
+// Label is 'custody label'.
+func Label(a *cli.App) *cobra.Command {
+	var flags cli.LabelFlags
+	cmd := &cobra.Command{
+		Use:     "label ITEM",
+		Short:   "Give an item your own number, name, price or picture; nothing is signed",
+		Example: "  custody label R-1 --name 'solitaire ring' --size 54 --photo ring.jpg",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			label, err := flags.Read(a)
+			if err != nil || label.Empty() {
+				return cmp.Or(err, cli.Usage(cmd, "nothing is said to change: expected --stock, --name, --price, --photo, --size, --model or --note"))
+			}
+			s, err := a.OwnShop()
+			if err != nil {
+				return err
+			}
+			item, err := a.Item(args[0])
+			if err != nil {
+				return err
+			}
+			if err := s.SetLabel(item, label); err != nil {
+				return err
+			}
+			return a.Say("Noted for %s in your private book.", item)
+		},
+	}
+	flags.Add(cmd)
+	return cli.Everyday(cmd)
+}

@@ -1,0 +1,60 @@
+package trade
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/ledger/report"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// Lineage is 'custody lineage'.
+func Lineage(a *cli.App) *cobra.Command {
+	var from proof.BundleFlags
+	var svg string
+	var all bool
+	cmd := &cobra.Command{
+		Use:   "lineage ITEM [--bundle FILE]",
+		Short: "Show everything that an item was made of, back to where its record begins",
+		Long: `Show everything that an item was made of, back to where its record begins, as a
+tree, as a drawing (--svg FILE) or as data (-o json). What appears below an item is
+what it was made of; it is taken from a bundle that is verified first.`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			_, g, err := proof.Bundle(a, cmd, args, from)
+			if err != nil {
+				return err
+			}
+			l := report.NewLineage(g, g.Subjects[0], nil)
+			if svg != "" {
+				p := readPrivate(a, g)
+				if err := keyfile.StreamNew(svg, 0o644, p.lineage(a, g, g.Subjects[0]).SVG); err != nil {
+					return err
+				}
+			}
+			lines := treeLines
+			if all {
+				lines = 0
+			}
+			return a.Print(lineageResult{l, lines})
+		},
+	}
+	from.Add(cmd)
+	cmd.Flags().StringVar(&svg, "svg", "", "`file` to write a drawing to; it must not exist yet")
+	cmd.Flags().BoolVar(&all, "all", false, fmt.Sprintf("show every item, not the first %d only", treeLines))
+	return cmd
+}
+
+// treeLines is the number of items that a lineage shows in a terminal.
+const treeLines = 200
+
+// lineageResult is a lineage as it is printed.
+type lineageResult struct {
+	*report.Lineage
+	lines int
+}
+
+func (r lineageResult) Text(w io.Writer) { r.Tree(w, r.lines) } // to a buffer; it does not fail

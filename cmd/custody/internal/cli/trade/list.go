@@ -1,0 +1,183 @@
+package trade
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+type listFlags struct {
+	held, owned, registered, offered, had bool
+	csv, xlsx, memo                       bool
+	of, with, state                       string
+	query                                 dealer.Query
+}
+
+// List is 'custody list'.
+func List(a *cli.App) *cobra.Command {
+	var flags listFlags
+	cmd := &cobra.Command{
+		Use:   "list [WORDS...] | list --csv|--xlsx [FILE]",
+		Short: "List your stock, late items first, with totals",
+		Long: `List all that you hold or own: your number, the goods, report number, price and state.
+What is late comes first, then what is due. Words and flags narrow the list.
+
+--csv and --xlsx write a table for a spreadsheet to FILE or to standard output.
+--of names another party, for an association that asks its own node.`,
+		Example: "  custody list 0.7 oval\n  custody list --memo --with \"North Gems\"",
+		Args:    cobra.ArbitraryArgs,
+		RunE:    func(cmd *cobra.Command, args []string) error { return flags.run(a, cmd, args) },
+	}
+	f := cmd.Flags()
+	f.StringVar(&flags.query.Text, "search", "", "only items that have all these `words`")
+	f.StringVar(&flags.state, "state", "", "only items in this state: "+telling.List(stateWords(), "or"))
+	f.StringVar(&flags.with, "with", "", "only what is with, from or sent to this `party`")
+	f.BoolVar(&flags.memo, "memo", false, "only what is out with others; the same as --state out")
+	f.BoolVar(&flags.query.Late, "late", false, "only what is late")
+	f.BoolVar(&flags.query.Contested, "contested", false, "only what is contested, disputed, held, lost or stolen")
+	f.IntVar(&flags.query.Limit, "limit", 0, "show at most this many lines; the totals count all")
+	f.BoolVar(&flags.held, "holder", false, "items that the party holds")
+	f.BoolVar(&flags.owned, "owner", false, "items that the party owns")
+	f.BoolVar(&flags.registered, "registrant", false, "items that the party registered")
+	f.BoolVar(&flags.offered, "offered", false, "items that were sent to the party and wait for its answer")
+	f.BoolVar(&flags.had, "had", false, "items that the party had and has no longer, each as it was then")
+	f.StringVar(&flags.of, "of", "", "the `party`; default: you")
+	f.BoolVar(&flags.csv, "csv", false, "write CSV, with the separator and decimal mark of the last list that you imported")
+	f.BoolVar(&flags.xlsx, "xlsx", false, "write an Excel workbook")
+	cmd.MarkFlagsMutuallyExclusive("csv", "xlsx")
+	cmd.MarkFlagsMutuallyExclusive("state", "memo")
+	cmd.MarkFlagsMutuallyExclusive("holder", "owner", "registrant", "offered", "had")
+	return cmd
+}
+
+func stateWords() (all []string) {
+	for _, state := range dealer.States {
+		all = append(all, string(state))
+	}
+	return all
+}
+
+func (f *listFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	export, file := f.csv || f.xlsx, strings.Join(args, "")
+	if !export {
+		f.query.Text = words.Join(" ", append(args, f.query.Text)...)
+	} else if err := cmp.Or(cli.Arguments("[FILE]")(cmd, args), checkExport(a, f.xlsx, file)); err != nil {
+		return err
+	}
+	f.query.Brief = !export && a.Output != "json"
+	if err := f.readFilters(a, cmd); err != nil {
+		return err
+	}
+	of, err := a.PartyOf(nil)
+	if f.of != "" {
+		of, err = a.Party(f.of)
+	}
+	if err != nil {
+		return err
+	}
+	s, err := a.Shop()
+	if err != nil {
+		return err
+	}
+	var found *dealer.Stock
+	query, by := f.ledgerQuery(&of)
+	queries := []client.ItemQuery{query}
+	if by == byHolder && !f.held && (f.query.Contested || f.query.Late || f.query.State != "" || f.with != "") {
+		queries = append(queries, client.ItemQuery{Owner: &of}) // these filters are also about what is out
+	}
+	if by != byStock {
+		found, err = s.Listed(cmd.Context(), of, queries, f.query)
+	} else if _, err = a.SyncedShop(); err == nil {
+		found, err = s.Stock(f.query)
+	}
+	switch {
+	case err != nil:
+		return err
+	case export:
+		return exportList(a, s, of, found.Lines, f.xlsx, file)
+	}
+	list := newItemList(a, s, found, by, of)
+	if len(queries) > 1 {
+		list.title = "held or owned by"
+	}
+	return a.Print(list)
+}
+
+func (f *listFlags) readFilters(a *cli.App, cmd *cobra.Command) (err error) {
+	if f.query.State = dealer.State(f.state); f.memo {
+		f.query.State = dealer.Out
+	}
+	if f.state != "" && !slices.Contains(dealer.States, f.query.State) {
+		return cli.Usage(cmd, "--state %q: expected %s", f.state, telling.List(words.Nearest(f.state, stateWords()), "or"))
+	}
+	if f.with != "" {
+		f.query.With, err = a.Party(f.with)
+	}
+	return err
+}
+
+func (f *listFlags) ledgerQuery(of *ledger.PartyID) (query client.ItemQuery, by string) {
+	switch {
+	case f.owned:
+		return client.ItemQuery{Owner: of}, byOwner
+	case f.registered:
+		return client.ItemQuery{Registrant: of}, byRegistrant
+	case f.offered:
+		return client.ItemQuery{OfferedTo: of}, byOffered
+	case f.had:
+		return client.ItemQuery{Had: of}, byHad
+	case f.held || f.of != "":
+		return client.ItemQuery{Holder: of}, byHolder
+	}
+	return query, byStock
+}
+
+// What a list is by, as its JSON says.
+const (
+	byHolder     = "holder"
+	byOwner      = "owner"
+	byRegistrant = "registrant"
+	byOffered    = "offered_to"
+	byHad        = "had"
+	byStock      = "stock"
+	bySearch     = "search"
+)
+
+var listTitles = map[string]string{
+	byHolder: "held by", byOwner: "owned by", byRegistrant: "registered by", byOffered: "offered to", byHad: "that have left",
+}
+
+// stateText says what is special about an item, each thing after a comma.
+func stateText(r *format.ItemReport) string {
+	state := ""
+	for _, o := range r.Offers {
+		if !o.Expired || o.GoodsLeft {
+			state = ", sent (" + o.Mode + ")"
+		}
+	}
+	if len(r.Terms) > 0 {
+		state += ", on " + r.Terms[len(r.Terms)-1].Mode
+	}
+	if r.Within != "" {
+		state += ", set in a piece"
+	}
+	switch r.Status {
+	case words.Of(custodyv1.ItemStatus_ITEM_STATUS_VOID):
+		state = ", taken back"
+	case words.Of(custodyv1.ItemStatus_ITEM_STATUS_LIVE):
+	default:
+		state = ", " + r.Status
+	}
+	return state
+}

@@ -1,0 +1,153 @@
+package trade
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// lineResult is a shop.Line for programs.
+type lineResult struct {
+	Label    string            `json:"label"`
+	Stock    string            `json:"stock,omitempty"`
+	Name     string            `json:"name,omitempty"`
+	Stone    string            `json:"stone"`
+	Report   string            `json:"report,omitempty"`
+	Price    string            `json:"price,omitempty"`
+	Details  map[string]string `json:"details,omitempty"`
+	Picture  bool              `json:"has_picture,omitempty"`
+	State    dealer.State      `json:"state"`
+	Standing string            `json:"standing"`
+	With     string            `json:"with,omitempty"`
+	WithName string            `json:"with_name,omitempty"`
+	Due      int64             `json:"due_ms,omitempty"`
+	Late     bool              `json:"late,omitempty"`
+}
+
+func newLineResult(l *dealer.Line, names map[ledger.PartyID]string) lineResult {
+	r := lineResult{
+		Label: l.Label, Stock: l.Stock, Name: l.Name, Stone: l.Stone, Report: l.Report, Price: l.Price, Picture: l.HasPicture,
+		State: l.State, Standing: l.Standing(), WithName: names[l.With], Due: max(l.Due.UnixMilli(), 0), Late: l.Late,
+	}
+	_ = json.Unmarshal([]byte(l.Details), &r.Details) // empty for an item that the book does not have
+	if l.With != (ledger.PartyID{}) {
+		r.With = l.With.String()
+	}
+	return r
+}
+
+// listedItem is what the ledger and the private book say of an item.
+type listedItem struct {
+	*format.ItemReport
+	lineResult
+}
+
+// itemList is what list and find give. With -o json it is one object.
+type itemList struct {
+	By     string        `json:"by"`
+	Party  string        `json:"party"`
+	Items  []listedItem  `json:"items"`
+	Totals dealer.Totals `json:"totals"`
+
+	shop     *dealer.Service
+	lines    []*dealer.Line
+	title    string
+	ids      bool
+	scripted bool // in the layout that scripts know
+}
+
+func newItemList(a *cli.App, s *dealer.Service, found *dealer.Stock, by string, of ledger.PartyID) *itemList {
+	l := &itemList{By: by, Party: of.String(), Items: []listedItem{}, Totals: found.Totals, shop: s, lines: found.Lines, ids: a.IDs || of != s.Book.Party}
+	l.title = listTitles[by]
+	if l.scripted = a.ShowsIDs() && l.title != ""; l.scripted || a.Output == "json" {
+		names := s.Contacts()
+		for _, line := range l.lines {
+			l.Items = append(l.Items, listedItem{format.NewItemReport(line.View, line.Goods), newLineResult(line, names)})
+		}
+	}
+	return l
+}
+
+func (l *itemList) Text(w io.Writer) {
+	if l.scripted {
+		l.scriptText(w)
+		return
+	}
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	if len(l.lines) > 0 {
+		fmt.Fprintln(table, "NUMBER\tGOODS\tREPORT\tPRICE\tSTATE")
+	}
+	for _, line := range l.lines {
+		what := line.What()
+		if line.HasPicture {
+			what += " [picture]"
+		}
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", numberOf(l.shop, line, l.ids), what, line.Report, words.OneLine(line.Price), standingOf(line, l.ids))
+	}
+	table.Flush()
+	fmt.Fprintln(w, totalsText(l.Totals, len(l.lines)))
+}
+
+func numberOf(s *dealer.Service, l *dealer.Line, ids bool) string {
+	switch {
+	case ids:
+		return words.Join(" ", l.ID.String(), words.OneLine(l.Stock))
+	case l.Stock == "":
+		return s.ShortID(l.ID)
+	}
+	return l.Label
+}
+
+func standingOf(l *dealer.Line, ids bool) string {
+	if ids && l.With != (ledger.PartyID{}) {
+		return l.Standing() + " (" + l.With.String() + ")"
+	}
+	return l.Standing()
+}
+
+func totalsText(t dealer.Totals, shown int) string {
+	text := telling.Count(t.Count, "item")
+	if t.Micrograms > 0 {
+		text += ", " + parse.FormatCarats(t.Micrograms) + " ct"
+	}
+	if text = words.Join(", ", text, strings.Join(t.Prices, " + ")); t.Unpriced > 0 && len(t.Prices) > 0 {
+		text += fmt.Sprintf(" (%d without a price)", t.Unpriced)
+	}
+	if shown < t.Count {
+		text += fmt.Sprintf("; the first %d are shown", shown)
+	}
+	return text
+}
+
+func (l *itemList) scriptText(w io.Writer) {
+	for i, r := range l.Items {
+		alerts := strings.Join(l.lines[i].Alerts, "; ")
+		goods := words.Join("; ", string(r.Goods), alerts)
+		switch l.By {
+		case byOffered:
+			fmt.Fprintf(w, "%s  %s\n", r.Item, goods)
+			for _, offer := range r.OffersTo(l.Party) {
+				fmt.Fprintf(w, "  %s\n", offer)
+			}
+		case byHad:
+			fmt.Fprintf(w, "%s  %s\n  as you last saw it, at entry %d: held by %s, owned by %s\n", r.Item, goods, r.LastIndex, r.Holder, r.Owner)
+		default:
+			standing := alerts
+			if l.Party == l.shop.Book.Party.String() && r.Standing != "in stock" {
+				standing = r.Standing
+			}
+			fmt.Fprintf(w, "%s  %s\n", r.Item, words.OneLine(words.Join("; ", string(r.Goods)+stateText(r.ItemReport), r.Stock, r.Name, r.Report, r.Price, standing)))
+		}
+	}
+	fmt.Fprintf(w, "%d items %s %s\n", len(l.Items), l.title, l.Party)
+}

@@ -1,0 +1,103 @@
+package trade
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/report/paper"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// Paper is 'custody paper'.
+func Paper(a *cli.App) *cobra.Command {
+	var bundlePath, html, to string
+	cmd := &cobra.Command{
+		Use:   "paper FORM ITEM | paper FORM --bundle FILE",
+		Short: "Print a certificate, labels, or a form of the trade",
+		Long: `Fill a form of the trade from the record of goods:
+
+  transfer    transfer document of a chain of custody
+  warranty    text of a warranty for natural diamonds on an invoice or memo
+  us-loose    self-certification for the United States, loose diamonds
+  us-jewelry  the same for jewelry and unsorted diamonds
+  eu-origin   due diligence statement on diamond origin for the European Union
+
+Names, address and invoice come from your private book; what nobody has recorded
+stays a blank line. What the record does not bear out is listed above the signature.
+Whoever signs answers for it; a wording that is marked DRAFT is our own, in place of
+the official text.
+
+The goods are an item, fetched and verified, or all items of a bundle.`,
+		Args: cobra.ArbitraryArgs,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 || !slices.Contains(paper.Kinds, paper.Kind(args[0])) {
+				return cli.Usage(cmd, "name a form: transfer, warranty, us-loose or us-jewelry; or eu-origin, certificate or labels")
+			}
+			if (len(args) == 2) == (bundlePath != "") || len(args) > 2 {
+				return cli.Usage(cmd, "name an ITEM or a --bundle: one of them")
+			}
+			details, err := receiver(a, to)
+			if err != nil {
+				return err
+			}
+			g, err := proof.ItemGraph(a, cmd, args[1:], bundlePath)
+			if err != nil {
+				return err
+			}
+			return fillPaper(a, paper.Kind(args[0]), g, details, html)
+		},
+		ValidArgs: []string{"transfer", "warranty", "us-loose", "us-jewelry", "eu-origin"},
+	}
+	cmd.Flags().StringVar(&bundlePath, "bundle", "", "bundle `file` to take the items from")
+	cmd.Flags().StringVar(&html, "html", "", "`file` for a page that prints; it must not exist yet")
+	cmd.Flags().StringVar(&to, "to", "", "`party` or private customer that receives the goods; default: the one they were sent to")
+	cmd.AddCommand(certificateCommand(a), labelsCommand(a))
+	return cmd
+}
+
+// receiver reads --to. What is not an id, a card or the whole name of a partner is a customer's name.
+func receiver(a *cli.App, to string) (d paper.Details, err error) {
+	_, notID := cli.ParseParty(to)
+	isPartner := slices.ContainsFunc(slices.Collect(maps.Values(a.Contacts())), func(name string) bool { return strings.EqualFold(name, to) })
+	if notID == nil || isPartner || dealer.DamagedID(to) || len(cli.ReadCards(to)) > 0 {
+		d.To, err = a.Party(to)
+	} else {
+		d.Customer = words.OneLine(to)
+	}
+	return d, err
+}
+
+func fillPaper(a *cli.App, kind paper.Kind, g *provenance.Graph, d paper.Details, html string) error {
+	p := readPrivate(a, g)
+	d.Self, d.Letterhead, d.StockNumbers = p.self, p.letterhead, p.stockNumbers
+	d.Names, d.Invoice = a.Names(), p.sale.Invoice
+	d.Date = a.Now().Format("2 January 2006")
+	if d.To == (ledger.PartyID{}) {
+		d.Customer = cmp.Or(d.Customer, p.sale.Customer)
+	}
+	document, err := paper.Fill(kind, g, g.Subjects, d)
+	if err != nil {
+		return err
+	}
+	if html != "" {
+		d.InWords = true
+		page, err := paper.Fill(kind, g, g.Subjects, d)
+		if err != nil {
+			return err
+		}
+		if err := keyfile.StreamNew(html, 0o644, page.HTML); err != nil {
+			return err
+		}
+	}
+	return a.Print(document)
+}

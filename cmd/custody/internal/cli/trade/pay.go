@@ -1,0 +1,65 @@
+package trade
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+)
+
+// Pay is 'custody pay'.
+func Pay(a *cli.App) *cobra.Command {
+	var note string
+	var day uint64
+	cmd := &cobra.Command{
+		Use:     "pay ITEM MEANS [AMOUNT]",
+		Short:   "Note a customer's payment for an item that you sold",
+		Long:    "Note a payment in your private book, linked to the last sale of an item. Without an amount\nit is the rest of the price. The means: " + strings.Join(dealer.Means, ", ") + ".",
+		Example: "  custody pay R-1 cash 500EUR",
+		Args:    cli.Arguments("ITEM", "MEANS..."),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			payment, err := dealer.ParsePayment(strings.Join(args[1:], " "))
+			if err != nil {
+				return err
+			}
+			payment.Note = note
+			if day != 0 {
+				payment.At = time.UnixMilli(int64(day)).UTC().Add(12 * time.Hour) // noon is the same day in most time zones
+			}
+			return pay(a, args[0], payment)
+		},
+	}
+	cmd.Flags().StringVar(&note, "note", "", "a remark on the payment")
+	cli.Parsed(cmd, &day, cli.Day, "on", "the `day` of the payment; default: today")
+	return cli.Everyday(cmd)
+}
+
+func pay(a *cli.App, item string, payment book.Payment) error {
+	s, err := a.OwnShop()
+	if err != nil {
+		return err
+	}
+	t, err := a.Target(item, dealer.Gone)
+	if err != nil {
+		return err
+	}
+	sales, err := s.Book.SalesOf(t.Item)
+	if len(sales) == 0 {
+		return cmp.Or(err, fmt.Errorf("your private book has no sale of %s; use 'custody sell' first, or 'custody book merge' if another computer sold it", t.Item))
+	}
+	sale, err := s.Pay(sales[len(sales)-1], payment)
+	if err != nil {
+		return err
+	}
+	rest := ""
+	if unpaid := dealer.Unpaid(sale); unpaid != "" {
+		rest = " " + unpaid + " is still to be paid."
+	}
+	return a.Say("Noted %s (%s) for %s.%s", sale.Payments[len(sale.Payments)-1].Amount, payment.Means, t.Item, rest)
+}

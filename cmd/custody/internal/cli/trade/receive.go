@@ -1,0 +1,80 @@
+package trade
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/audit"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+type receiveFlags struct {
+	cli.Action
+	label      cli.LabelFlags
+	received   *custodyv1.Portion
+	disclosure string
+}
+
+// Receive is 'custody receive'.
+func Receive(a *cli.App) *cobra.Command {
+	var flags receiveFlags
+	cmd := &cobra.Command{
+		Use:   "receive ITEM...",
+		Short: "Receive an item that was sent to you, as a whole or what arrived of it",
+		Long: `Receive an item that was sent to you. With --received you say that not all of it
+arrived: what is missing becomes an item of its own that stays the sender's. What was
+sent as part of a parcel becomes an item of its own, all of that part unless
+--received says how much of it.`,
+		Example: "  custody receive 1 --stock AL-104",
+		RunE:    func(cmd *cobra.Command, args []string) error { return receive(a, cmd, args, &flags) },
+	}
+	flags.Add(cmd)
+	flags.AddOffer(cmd)
+	flags.label.Add(cmd)
+	cmd.Flags().StringVar(&flags.From, "from", "", "the `party` that must be the sender; its card also goes into your address book")
+	cli.Parsed(cmd, &flags.received, stocklist.Portion, "received", "how much arrived, if not all: 2.5ct, or 2.5ct/10 with a count")
+	cmd.Flags().StringVar(&flags.disclosure, "disclosure", "", "`file` from the sender that opens a sealed description")
+	return flags.AddFlags(a, cmd)
+}
+
+func receive(a *cli.App, cmd *cobra.Command, items []string, flags *receiveFlags) (err error) {
+	receipt := dealer.Receipt{Part: flags.received}
+	if len(items) > 1 && (flags.received != nil || flags.label.Stock+flags.disclosure != "") {
+		return cli.Usage(cmd, "--received, --stock and --disclosure are about one item; receive the items one by one")
+	}
+	if receipt.Label, err = flags.label.Read(a); err != nil {
+		return err
+	}
+	flags.Prefer = []dealer.State{dealer.Waiting}
+	flags.Scripted = func(*dealer.Action) string { return "Item %s is received." }
+	var last *dealer.Action
+	err = flags.Run(cmd.Context(), a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Action, error) {
+		if flags.disclosure != "" {
+			if err := audit.KeepDescription(s.Book, t.Item, flags.disclosure); err != nil {
+				return nil, err
+			}
+		}
+		last, err = s.Receive(cmd.Context(), t, receipt)
+		return last, err
+	})
+	if err == nil && !flags.Yes {
+		askName(a, last.Line.With)
+	}
+	return err
+}
+
+// askName fills the address book from trade. The goods have moved already, so nothing here fails.
+func askName(a *cli.App, partner ledger.PartyID) {
+	s, err := a.Shop()
+	if err != nil || !a.Interactive() || a.Asker != nil || a.ShowsIDs() || s.Contacts()[partner] != "" {
+		return
+	}
+	if name, _ := a.Ask("What is the name of the business "+s.PartyName(partner)+"? Enter skips this", ""); name != "" {
+		if err := s.AddContact(partner, name); err != nil {
+			a.Warn(err)
+		}
+	}
+}

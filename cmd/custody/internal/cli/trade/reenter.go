@@ -1,0 +1,42 @@
+package trade
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+)
+
+// Reenter is 'custody reenter'.
+func Reenter(a *cli.App) *cobra.Command {
+	action := cli.Action{Scripted: func(*dealer.Action) string { return "Item %s is back with you." }}
+	var flags TakeBackFlags
+	cmd := &cobra.Command{
+		Use:   "reenter ITEM --identity examined [--mass 1.01ct]",
+		Short: "Say that an item you released is back with you, and how you recognised it",
+		RunE:  func(cmd *cobra.Command, args []string) error { return flags.Run(a, cmd, args, &action) },
+	}
+	flags.Add(cmd)
+	cmd.Flags().Uint32Var(&flags.Count, "pieces", 0, "how many pieces were counted now")
+	cli.Require(cmd, "identity")
+	action.Add(cmd)
+	return action.AddFlags(a, cmd)
+}
+
+// TakeBackFlags are what reenter and take-in share.
+type TakeBackFlags struct{ dealer.TakingIn }
+
+// Add adds --identity and --mass.
+func (f *TakeBackFlags) Add(cmd *cobra.Command) {
+	cli.Choice(cmd, &f.Identity, "identity", "how it was recognised")
+	cli.Parsed(cmd, &f.Mass, stocklist.Weighed, "mass", "what the scales show now, with its unit")
+}
+
+// Run takes the items back.
+func (f *TakeBackFlags) Run(a *cli.App, cmd *cobra.Command, items []string, action *cli.Action) error {
+	action.Prefer = []dealer.State{dealer.Gone, dealer.Out}
+	return action.Run(cmd.Context(), a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Action, error) {
+		return s.TakeIn(cmd.Context(), t, f.TakingIn)
+	})
+}

@@ -1,0 +1,79 @@
+package trade
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Sell is 'custody sell'.
+func Sell(a *cli.App) *cobra.Command {
+	var flags saleFlags
+	cmd := &cobra.Command{
+		Use:   "sell ITEM --to NAME --price 4500EUR",
+		Short: "Sell to a customer; name, price and invoice stay on this computer",
+		Long: `Sell to a private customer. The ledger learns that a consumer has the item, and in
+which country: yours, unless you say another. All else goes into your private book.
+
+To sell to another member, use 'custody send ITEM --to NAME --mode sale'.`,
+		Example: `  custody sell R-1 --to "A Customer" --price 4500EUR --invoice 2027-014 --paid "cash 500EUR" --paid card`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			for party, name := range a.Contacts() {
+				if (parse.Key(name) == parse.Key(flags.Customer) || party.String() == flags.Customer) && !flags.Yes {
+					return fmt.Errorf("%s is a member, and would not get the item this way; use 'custody send --mode sale', or say --yes if this is a private customer", name)
+				}
+			}
+			return flags.run(a, cmd, args, custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER)
+		},
+	}
+	flags.add(cmd)
+	cli.FlagAliases(cmd, "to", "customer", "name")
+	return cli.Everyday(flags.AddFlags(a, cmd))
+}
+
+type saleFlags struct {
+	cli.Action
+	dealer.Sale
+	paid []string
+}
+
+func (f *saleFlags) add(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	flags.StringVar(&f.Customer, "to", "", "`name` of whoever has the goods now")
+	flags.StringVar(&f.Address, "address", "", "the buyer's address")
+	flags.StringVar(&f.Country, "country", "", "where the goods go, such as France or FR")
+	flags.StringVar(&f.Price, "price", "", "amount and currency, such as 4500EUR")
+	flags.StringVar(&f.Invoice, "invoice", "", "`number` of your invoice")
+	flags.StringVar(&f.Note, "note", "", "a remark on the sale")
+	flags.StringArrayVar(&f.paid, "paid", nil, "`means` of payment ("+strings.Join(dealer.Means, ", ")+"), with an amount for a part; may be repeated")
+	f.Add(cmd)
+}
+
+func (f *saleFlags) run(a *cli.App, cmd *cobra.Command, items []string, reason custodyv1.OutsideReason) (err error) {
+	if cmd.Flags().Changed("country") {
+		code, ok := parse.Country(f.Country)
+		if !ok {
+			return cli.Usage(cmd, "--country %q: expected a country, such as France or FR", f.Country)
+		}
+		f.Country = code
+	}
+	if f.Price, err = dealer.ParsePrice(f.Price); err != nil {
+		return err
+	}
+	for _, text := range f.paid {
+		payment, err := dealer.ParsePayment(text)
+		if err != nil {
+			return fmt.Errorf("--paid: %w", err)
+		}
+		f.Payments = append(f.Payments, payment)
+	}
+	return f.Run(cmd.Context(), a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Action, error) {
+		return s.Release(cmd.Context(), t, reason, f.Sale)
+	})
+}

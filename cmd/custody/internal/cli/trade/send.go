@@ -1,0 +1,109 @@
+package trade
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Send is 'custody send'.
+func Send(a *cli.App) *cobra.Command {
+	var flags sendFlags
+	cmd := &cobra.Command{
+		Use:   "send ITEM --to PARTY --mode sale",
+		Short: "Send an item to another party: sold, on memo, to be worked on, carried, lent, or back",
+		Long: `Send an item to another party, which then receives or declines it. Until then it
+stays where it is.
+
+  sale          goods and ownership
+  memo          goods only, until the day of --until; you go on owning them
+  service       goods only, to be worked on, until the day of --until
+  carrier       goods only, to be carried
+  loan          goods only, to be shown or worn, until the day of --until
+  return        goods that are not yours go back, to their owner or to whom you have them from
+  memo-to-sale  ownership of goods that the other party has from you
+  title         ownership of goods that a third party has
+
+--to may be left out for a return and for memo-to-sale. With --goods-left the
+goods are on their way already and the sending stays open until it is answered.
+With --part only so much of a parcel is sent: 2.5ct, or 2.5ct/10 for ten pieces.`,
+		Example: `  custody send AL-101 --to "North Gems" --mode sale --price 5252EUR`,
+		RunE:    func(cmd *cobra.Command, args []string) error { return send(cmd.Context(), a, args, flags) },
+	}
+	flags.add(a, cmd)
+	flags.addTerms(cmd, a.DueDate)
+	cmd.Flags().StringVar(&flags.agent, "agent", "", "a `party` that brokers the deal, and gets neither goods nor ownership")
+	cli.OpeningsFlag(cmd, &flags.Openings)
+	cli.Choice(cmd, &flags.mode, "mode", "how")
+	cli.Require(cmd, "mode")
+	return cmd
+}
+
+type sendFlags struct {
+	cli.Action
+	terms     dealer.Sending
+	to, agent string
+	mode      custodyv1.Mode
+}
+
+func (flags *sendFlags) add(a *cli.App, cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.StringVar(&flags.to, "to", "", "the `party` that receives: its name, card or id")
+	cli.Parsed(cmd, &flags.terms.ExpiresAt, a.Deadline, "expires", "how long the receiver has for an answer: 36h, or a day such as 2027-01-31; default: 14d, or less if the term is shorter")
+	cli.Parsed(cmd, &flags.terms.Part, stocklist.Portion, "part", "only this much of a parcel: 2.5ct, or 2.5ct/10 with a count")
+	f.BoolVar(&flags.terms.GoodsLeft, "goods-left", false, "the goods have left already")
+	flags.Add(cmd)
+	flags.AddFlags(a, cmd)
+}
+
+func (flags *sendFlags) addTerms(cmd *cobra.Command, until func(string) (time.Time, error)) {
+	f := cmd.Flags()
+	cli.Parsed(cmd, &flags.terms.Until, until, "until", "last `day` of a memo, service or loan, such as 2027-01-31, or 5d")
+	f.BoolVar(&flags.terms.MayMemoOn, "may-memo-on", false, "memo: the receiver may pass the goods on, on memo")
+	f.StringVar(&flags.terms.Price, "price", "", "amount and currency, such as 4500EUR; only a salted hash goes on the ledger")
+}
+
+func send(ctx context.Context, a *cli.App, items []string, flags sendFlags) error {
+	terms := flags.terms
+	terms.Mode = flags.mode
+	if err := flags.read(a, &terms); err != nil {
+		return err
+	}
+	flags.Scripted = func(sent *dealer.Action) string {
+		return "Item %s is sent (" + words.Of(flags.mode) + "); the answer is due by " + telling.Moment(uint64(sent.Due.UnixMilli())) + "."
+	}
+	return flags.Run(ctx, a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Action, error) { return s.Send(ctx, t, terms) })
+}
+
+func (flags *sendFlags) read(a *cli.App, terms *dealer.Sending) (err error) {
+	needsTerm := slices.Contains([]custodyv1.Mode{custodyv1.Mode_MODE_MEMO, custodyv1.Mode_MODE_SERVICE, custodyv1.Mode_MODE_LOAN}, terms.Mode)
+	switch {
+	case needsTerm && terms.Until.IsZero():
+		return fmt.Errorf("a %s needs --until: the last day on which the receiver may keep the goods", words.Of(terms.Mode))
+	case !needsTerm && !terms.Until.IsZero() && terms.Mode != custodyv1.Mode_MODE_CARRIER:
+		return errors.New("--until is for memo, service, loan and carrier only")
+	}
+	if flags.agent != "" {
+		if terms.Agent, err = a.Party(flags.agent); err != nil {
+			return err
+		}
+	}
+	if flags.to != "" {
+		if terms.To, err = a.Party(flags.to); err != nil {
+			return err
+		}
+	}
+	terms.Price, err = a.Price(terms.Price)
+	return err
+}

@@ -1,0 +1,158 @@
+package trade
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Show is 'custody show'.
+func Show(a *cli.App) *cobra.Command {
+	var final bool
+	cmd := &cobra.Command{
+		Use:   "show ITEM|PARTY [--final]",
+		Short: "Show an item or a party as the ledger has it now",
+		Long: `Show an item or a party as the ledger has it now, which one node says. An item that
+you had is shown as it was when you lost it.
+
+With --final an item is shown as it is under the last final checkpoint, and nothing
+of it is a node's word: enough associations have signed that this is its state, and
+their signatures are verified here.`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if party, err := cli.ParseParty(args[0]); err == nil && !final {
+				return ShowParty(cmd.Context(), a, party)
+			}
+			item, itemErr := a.Item(args[0])
+			switch {
+			case itemErr == nil && final:
+				return showFinal(cmd.Context(), a, item)
+			case itemErr == nil:
+				return showItem(cmd.Context(), a, item)
+			case final:
+				return fmt.Errorf("%w; --final shows an item", itemErr)
+			}
+			party, err := a.Party(args[0])
+			if !errors.Is(itemErr, dealer.ErrUnknown) || errors.Is(err, dealer.ErrUnknown) {
+				return itemErr
+			}
+			if err != nil {
+				return err
+			}
+			return ShowParty(cmd.Context(), a, party)
+		},
+	}
+	cmd.Flags().BoolVar(&final, "final", false, "an item as enough associations state it, verified")
+	return cmd
+}
+
+func showItem(ctx context.Context, a *cli.App, item ledger.ItemID) error {
+	s, err := a.Shop()
+	if err != nil {
+		return err
+	}
+	response, last, err := s.Client.ProveItem(ctx, item, client.Linearizable)
+	if err != nil {
+		return err
+	}
+	r, err := newShownItem(ctx, s, response.Item)
+	if err != nil {
+		return err
+	}
+	r.AsOfIndex = response.AsOfIndex
+	at := format.NewReadAt(response.ReadAt, response.Item.LastIndex)
+	r.ReadAt = &at
+	if last != nil {
+		r.Proven = &format.ProvenAt{Event: ledger.SignedEvent{Event: response.Last.Event}.ID().String(), FinalAt: format.NewFinalAt(last.Final)}
+	}
+	return a.Print(r)
+}
+
+// showFinal shows an item as several associations state it.
+func showFinal(ctx context.Context, a *cli.App, item ledger.ItemID) error {
+	s, err := a.Shop()
+	if err != nil {
+		return err
+	}
+	stated, err := s.Client.FinalItem(ctx, item)
+	if err != nil {
+		return err
+	}
+	r, err := newShownItem(ctx, s, stated.Item)
+	if err != nil {
+		return err
+	}
+	if now, err := s.Client.GetItem(ctx, item, client.Linearizable); err == nil && len(now.Item.StolenNumbers) > 0 {
+		a.Warn(errors.New("one node says that goods with the same number are reported stolen; call your association"))
+	}
+	r.Stated = &format.StatedAt{By: stated.By, Size: stated.Note.Size, Root: stated.Note.Root.String(), LedgerTime: stated.Statement.At}
+	return a.Print(r)
+}
+
+type shownItem struct {
+	listedItem
+	Duplicates []dealer.Duplicate `json:"duplicates,omitempty"`
+	sales      []book.Sale
+}
+
+func newShownItem(ctx context.Context, s *dealer.Service, view *custodyv1.ItemView) (*shownItem, error) {
+	line, duplicates, err := s.Look(ctx, view)
+	if err != nil {
+		return nil, err
+	}
+	picture, _, pictureErr := s.Book.Picture(line.ID)
+	line.HasPicture = picture != nil
+	sales, err := s.Book.SalesOf(line.ID)
+	return &shownItem{listedItem{format.NewItemReport(view, line.Goods), newLineResult(line, s.Contacts())}, duplicates, sales}, cmp.Or(pictureErr, err)
+}
+
+func (r *shownItem) Text(w io.Writer) {
+	r.ItemReport.Text(w)
+	for _, d := range r.Duplicates {
+		fmt.Fprintln(w, d.Text)
+	}
+	var private strings.Builder
+	line := func(name, value string) {
+		if value != "" {
+			fmt.Fprintf(&private, "  %-14s %s\n", words.OneLine(name), words.OneLine(value))
+		}
+	}
+	line("stock number", r.Stock)
+	line("name", r.Name)
+	line("price", r.Price)
+	for _, name := range slices.Sorted(maps.Keys(r.Details)) {
+		line(name, r.Details[name])
+	}
+	if r.Picture {
+		line("picture", "kept for your printouts")
+	}
+	for _, sale := range r.sales {
+		line("sold", words.Join(", ", sale.At.Format(time.DateOnly), sale.Customer, sale.Price, sale.Note))
+		line("invoice", sale.Invoice)
+		for _, p := range sale.Payments {
+			line("paid", words.Join(", ", p.At.Format(time.DateOnly), p.Means, p.Amount, p.Note))
+		}
+		if !sale.TakenBack.IsZero() {
+			line("taken back", sale.TakenBack.Format(time.DateOnly))
+		}
+	}
+	if private.Len() > 0 {
+		fmt.Fprint(w, "In your private book\n", &private)
+	}
+}

@@ -1,0 +1,27 @@
+package trade
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Void is 'custody void' and 'custody item void'.
+func Void(a *cli.App) *cobra.Command {
+	reason := custodyv1.VoidReason_VOID_REASON_MISTAKE
+	action := cli.Action{Scripted: func(*dealer.Action) string { return "The registration of item %s is taken back." }}
+	cmd := &cobra.Command{
+		Use:   "void ITEM",
+		Short: "Take back your own registration, before the item was ever sent or sold",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return action.Run(cmd.Context(), a, args, func(s *dealer.Service, t dealer.Target) (*dealer.Action, error) {
+				return s.Void(cmd.Context(), t, reason)
+			})
+		},
+	}
+	cli.Choice(cmd, &reason, "reason", "why")
+	action.Add(cmd)
+	return action.AddFlags(a, cmd)
+}

@@ -1,0 +1,277 @@
+package trade
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// Watch is 'custody watch'.
+func Watch(a *cli.App) *cobra.Command {
+	w := &watcher{app: a}
+	cmd := &cobra.Command{
+		Use:   "watch [--exec COMMAND] [--from ENTRY]",
+		Short: "Follow your inbox, and run a command for each update",
+		Long: `Follow your inbox until Ctrl-C, also while no node can be reached. It begins with what
+is in it now. Then comes a line for each entry that concerns you, and for whatever becomes
+late or contested or leaves the inbox. With -o json each line is one object.
+
+--exec runs a shell command for each update but your own entries. It gets the object on
+standard input, and CUSTODY_TEXT, CUSTODY_ITEM and CUSTODY_KIND (waiting, late, contested,
+out, borrowed, sent or other) in its environment.`,
+		Example: `  custody watch --exec 'notify-send "$CUSTODY_TEXT"'`,
+		RunE: func(cmd *cobra.Command, _ []string) (err error) {
+			if w.shop, err = a.OwnShop(); err != nil {
+				return err
+			}
+			err = w.run(cmd.Context(), !cmd.Flags().Changed("from"))
+			if cmd.Context().Err() != nil { // Ctrl-C is how it is meant to end
+				return nil
+			}
+			return loginOver(err)
+		},
+	}
+	cmd.Flags().Uint64Var(&w.next, "from", 0, "`entry` to begin at, as 'custody history' numbers them; default: the next one")
+	cmd.Flags().StringVar(&w.command, "exec", "", "shell `command` to run for each update")
+	cli.FlagAliases(cmd, "exec", "run")
+	return cmd
+}
+
+// watchAgainAfter is how long a watcher waits when no node could be reached.
+const watchAgainAfter = time.Second
+
+// inboxEvery is how often the inbox is looked at: a memo becomes late without any entry.
+const inboxEvery = 2 * time.Second
+
+// watcher prints what concerns a party, from the entry next on.
+type watcher struct {
+	app     *cli.App
+	shop    *dealer.Service
+	command string
+	stop    context.Context // ends the command; the loss of a node does not
+	next    uint64
+	away    bool // no node could be reached, and that was said
+
+	covered uint64               // size of the ledger that inbox reflects
+	inbox   []inboxLine          // as it is
+	told    map[string]inboxLine // as it was printed, by item
+}
+
+func (w *watcher) run(ctx context.Context, fromNow bool) error {
+	w.stop, w.told = ctx, map[string]inboxLine{}
+	if err := w.look(ctx); err != nil {
+		return err
+	}
+	if fromNow {
+		w.next = w.covered
+	}
+	if w.app.Output != "json" {
+		fmt.Fprintf(w.app.Err, "Watching from entry %d on, until Ctrl-C.\n", w.next)
+	}
+	if fromNow {
+		if err := w.tellChanges(); err != nil {
+			return err
+		}
+	}
+	for ctx.Err() == nil {
+		if err := w.follow(ctx); !errors.Is(err, client.ErrUnreachable) || ctx.Err() != nil {
+			return err
+		}
+		if !w.away {
+			fmt.Fprintln(w.app.Err, "No node can be reached now. What happens meanwhile is shown when one is back.")
+			w.away = true
+		}
+		select {
+		case <-time.After(watchAgainAfter):
+		case <-ctx.Done():
+		}
+	}
+	return nil
+}
+
+// follow prints updates until no node can be reached, or one refuses.
+func (w *watcher) follow(ctx context.Context) error {
+	both, ctx := errgroup.WithContext(ctx)
+	entries, stream := make(chan client.Entry), w.shop.Client.WatchMine(ctx, w.next)
+	both.Go(func() error {
+		for entry, err := range stream {
+			if err != nil {
+				return err
+			}
+			select {
+			case entries <- entry:
+			case <-ctx.Done():
+			}
+		}
+		return nil
+	})
+	both.Go(func() (err error) {
+		for err == nil {
+			select {
+			case entry := <-entries:
+				err = w.tellEntry(ctx, entry)
+			case <-time.After(inboxEvery):
+				// What a look finds is told one round later, so that an entry on its way tells it first.
+				if err = w.tellChanges(); err == nil {
+					err = w.look(ctx)
+				}
+			case <-ctx.Done():
+				err = ctx.Err()
+			}
+		}
+		return err
+	})
+	return both.Wait()
+}
+
+func (w *watcher) look(ctx context.Context) error {
+	if err := w.shop.Sync(ctx); err != nil {
+		return err
+	}
+	notices, err := w.shop.Inbox()
+	names := w.shop.Contacts()
+	w.inbox, w.covered, w.away = nil, w.shop.Synced(), false
+	for _, notice := range notices {
+		w.inbox = append(w.inbox, newInboxLine(notice, names))
+	}
+	return err
+}
+
+func (w *watcher) tellEntry(ctx context.Context, entry client.Entry) error {
+	if entry.Index >= w.covered {
+		if err := w.look(ctx); err != nil {
+			return err
+		}
+	}
+	w.next = entry.Index + 1
+	me := w.shop.Book.Party
+	update := watched{
+		Index: entry.Index, RecordedAt: entry.RecordedAt, Event: entry.Event.ID.String(), Party: entry.Event.Party.String(),
+		Own: entry.Event.Party == me, Items: []string{}, What: format.EventText(entry.Event.Body),
+	}
+	if !update.Own && entry.Event.Subject() == me {
+		update.What = "admitted " + me.String() + " to the ledger"
+	}
+	for _, item := range entry.Event.Touches() {
+		update.Items = append(update.Items, item.String())
+		delete(w.told, item.String())
+	}
+	for _, l := range w.inbox {
+		if slices.Contains(update.Items, l.Item) {
+			update.Inbox, w.told[l.Item] = &l, l
+		}
+	}
+	return w.tell(update)
+}
+
+// tellChanges prints what no entry has told of the inbox.
+func (w *watcher) tellChanges() (err error) {
+	before := w.told
+	w.told = map[string]inboxLine{}
+	for _, l := range w.inbox {
+		if old := before[l.Item]; old.Kind != l.Kind || old.Offer != l.Offer || old.Late != l.Late || !slices.Equal(old.Alerts, l.Alerts) {
+			err = cmp.Or(err, w.tell(watched{Items: []string{l.Item}, What: l.line.Title() + ": " + l.Standing, Inbox: &l}))
+		}
+		w.told[l.Item] = l
+		delete(before, l.Item)
+	}
+	for _, l := range before {
+		err = cmp.Or(err, w.tell(watched{Items: []string{l.Item}, What: l.line.Title() + " has left your inbox"}))
+	}
+	return err
+}
+
+func (w *watcher) tell(update watched) error {
+	text := update.What
+	if l := update.Inbox; l != nil && l.line.Entry == update.Index && !w.app.ShowsIDs() {
+		text = l.line.Title() + ": " + l.Standing
+	} else if update.Event != "" {
+		text = w.app.Named(update.text(w.shop.Book.Party.String()))
+	}
+	object, err := json.Marshal(update)
+	if err != nil {
+		return err
+	}
+	printed := text
+	if w.app.Output == "json" {
+		printed = string(object)
+	}
+	if _, err = fmt.Fprintln(w.app.Out, printed); err == nil && w.command != "" && !update.Own {
+		w.execute(update, text, object)
+	}
+	return err
+}
+
+// execute puts nothing into the command line, so that no name can become a command.
+func (w *watcher) execute(update watched, text string, object []byte) {
+	process := exec.CommandContext(w.stop, "sh", "-c", w.command)
+	if runtime.GOOS == "windows" {
+		process = exec.CommandContext(w.stop, "powershell", "-NoProfile", "-Command", w.command)
+	}
+	kind := "other"
+	if update.Inbox != nil {
+		kind = string(update.Inbox.Kind)
+	}
+	process.Env = append(os.Environ(), "CUSTODY_TEXT="+text, "CUSTODY_ITEM="+strings.Join(update.Items, " "), "CUSTODY_KIND="+kind)
+	process.Stdin, process.Stdout, process.Stderr = bytes.NewReader(append(object, '\n')), w.app.Err, w.app.Err
+	if err := process.Run(); err != nil && w.stop.Err() == nil {
+		w.app.Warn(fmt.Errorf("the command of --exec failed (%w); try it by itself. Watching goes on", err))
+	}
+}
+
+// watched is one update. Its event is empty if only the inbox has changed.
+type watched struct {
+	Index      uint64     `json:"index"`
+	RecordedAt uint64     `json:"recorded_at_ms"`
+	Event      string     `json:"event"`
+	Party      string     `json:"party"` // whose entry it is
+	Own        bool       `json:"own"`   // it is the caller's
+	Items      []string   `json:"items"`
+	What       string     `json:"what"`
+	Inbox      *inboxLine `json:"inbox,omitempty"` // the item's line now
+}
+
+// watchedItemsShown is how many items a line of text names.
+const watchedItemsShown = 3
+
+func (l watched) text(me string) string {
+	about := ""
+	if len(l.Items) > 0 {
+		about = "item " + words.Some(l.Items, watchedItemsShown, "and") + ": "
+	}
+	what := strings.ReplaceAll(l.Party+" "+l.What, me, "your party")
+	return fmt.Sprintf("%s, entry %d: %s%s", telling.Moment(l.RecordedAt), l.Index, about, what)
+}
+
+// loginOver adds what it means that a node refuses whom it knew before.
+func loginOver(err error) error {
+	for _, reason := range []ledger.Reason{client.ReasonLoginInvalid, client.ReasonLoginEnded, client.ReasonReadsClosed} {
+		if errors.Is(err, &client.Refused{Reason: reason}) {
+			return &cli.ExitError{
+				Code: cli.ExitRefused, Err: err,
+				Hint: "Watching has ended: your key was revoked, or your login is over. Log in with a key that counts, 'custody login --key FILE', and watch again.",
+			}
+		}
+	}
+	return err
+}

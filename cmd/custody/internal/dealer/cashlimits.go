@@ -1,0 +1,98 @@
+package dealer
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+)
+
+// Thresholds of Regulation (EU) 2024/1624, which applies from 10 July 2027, in euro cents.
+const (
+	diligenceFrom    = 10_000_00
+	cashIdentifyFrom = 3_000_00
+	cashMax          = 10_000_00
+)
+
+// link groups sales by the customer's name; one without a name goes with its invoice. The
+// sales are given oldest first, and stay so within a group.
+func link(all []book.Sale) (groups [][]book.Sale) {
+	invoiced := map[string]string{}
+	for _, sale := range all {
+		if sale.Invoice != "" {
+			invoiced[sale.Invoice] = cmp.Or(nameKey(sale.Customer), invoiced[sale.Invoice], "#"+sale.Invoice)
+		}
+	}
+	places := map[string]int{}
+	for _, sale := range slices.Backward(all) {
+		key := cmp.Or(nameKey(sale.Customer), invoiced[sale.Invoice], sale.Event.String())
+		if _, seen := places[key]; !seen {
+			places[key] = len(groups)
+			groups = append(groups, nil)
+		}
+		groups[places[key]] = slices.Insert(groups[places[key]], 0, sale)
+	}
+	return groups
+}
+
+// nameKey is the same for a name whatever its case, accents, punctuation and order of words.
+func nameKey(name string) string {
+	parts := strings.Fields(strings.Map(func(r rune) rune {
+		switch {
+		case r >= 0x300 && r <= 0x36f: // accents; the vowel marks of Indian scripts stay
+			return -1
+		case unicode.In(r, unicode.Letter, unicode.Mark, unicode.Digit):
+			return unicode.ToLower(r)
+		}
+		return ' '
+	}, norm.NFKD.String(name)))
+	slices.Sort(parts)
+	return strings.Join(parts, " ")
+}
+
+func inCash(sale book.Sale) []book.Payment {
+	return slices.DeleteFunc(slices.Clone(sale.Payments), func(p book.Payment) bool { return p.Means != "cash" })
+}
+
+// flags says which thresholds one customer's sales reach. It adds up the sales of any twelve
+// months, each with all its payments however late; that period is our choice. Sales that were
+// taken back count: buying and returning is a way to launder money.
+func flags(linked []book.Sale) []string {
+	var most, mostCash uint64
+	foreign := false
+	for i, first := range linked {
+		prices, paid, cash := sums{"EUR": 0}, sums{"EUR": 0}, sums{}
+		for _, sale := range linked[i:] {
+			if sale.At.After(first.At.AddDate(1, 0, 0)) {
+				break
+			}
+			prices.add(sale.Price)
+			for _, p := range sale.Payments {
+				paid.add(p.Amount)
+			}
+			for _, p := range inCash(sale) {
+				cash.add(p.Amount)
+			}
+		}
+		most = max(most, prices["EUR"], paid["EUR"])
+		mostCash = max(mostCash, cash["EUR"])
+		foreign = foreign || len(prices) > 1 || len(paid) > 1
+	}
+	found := []string{}
+	if mostCash > cashMax {
+		found = append(found, "More than 10,000 EUR in cash: above the EU's limit if these payments belong together.")
+	} else if mostCash >= cashIdentifyFrom {
+		found = append(found, "3,000 EUR or more in cash: check the customer's identity.")
+	}
+	if most >= diligenceFrom {
+		found = append(found, "10,000 EUR or more within twelve months: carry out customer due diligence.")
+	}
+	if foreign {
+		found = append(found, "Amounts in other currencies are not compared with the limits in euros.")
+	}
+	return found
+}

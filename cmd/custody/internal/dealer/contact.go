@@ -1,0 +1,179 @@
+package dealer
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Card is how a business introduces itself: one line that survives e-mail and shells.
+//
+//	custody-card:PARTY:North+Gems:%2B32+3+555+0100
+//
+// Like a printed card it proves nothing, so it never replaces a name that the book has.
+type Card struct {
+	Party           ledger.PartyID
+	Name, Telephone string
+}
+
+func (c Card) String() string {
+	return strings.TrimSuffix(fmt.Sprintf("custody-card:%s:%s:%s", c.Party, url.QueryEscape(c.Name), url.QueryEscape(c.Telephone)), ":")
+}
+
+var cardInText = regexp.MustCompile(`custody-card:(\w+):([\w%+.~-]+)(?::([\w%+.~-]+))?`)
+
+// Cards returns the first intact card of each party in a text, such as an e-mail.
+func Cards(text string) (cards []Card) {
+	text = parse.EmailText([]byte(text))
+	seen := map[ledger.PartyID]bool{}
+	for _, m := range cardInText.FindAllStringSubmatch(text, -1) {
+		party, partyErr := ledger.ParsePartyID(m[1])
+		name, nameErr := url.QueryUnescape(m[2])
+		telephone, telephoneErr := url.QueryUnescape(m[3])
+		if cmp.Or(partyErr, nameErr, telephoneErr) == nil && !seen[party] {
+			seen[party] = true
+			cards = append(cards, Card{party, words.OneLine(name), words.OneLine(telephone)})
+		}
+	}
+	return cards
+}
+
+// AddCard puts a card into the address book, unless that has a name for the party.
+func (s *Service) AddCard(c Card) error {
+	if s.Contacts()[c.Party] == "" {
+		if err := s.AddContact(c.Party, c.Name); err != nil {
+			return err
+		}
+	}
+	if known, err := s.Book.Note(book.Telephone, c.Party.String()); err != nil || known != "" || c.Telephone == "" {
+		return err
+	}
+	return s.Book.SetNote(book.Telephone, c.Party.String(), c.Telephone)
+}
+
+const nameBytesMax = 256
+
+// AddContact names a party. It refuses the name of another one, whose goods might then go astray.
+func (s *Service) AddContact(party ledger.PartyID, name string) error {
+	if name = words.OneLine(name); parse.Key(name) == "" || len(name) > nameBytesMax {
+		return fmt.Errorf("%.40q cannot be a name: expected letters or digits, at most %d", name, nameBytesMax)
+	}
+	for other, taken := range s.Contacts() {
+		if other != party && parse.Key(taken) == parse.Key(name) {
+			return fmt.Errorf("your address book has another business called %q (%.8s, not %.8s); call them to find out which is right, or choose another name with 'custody contact add'", taken, other, party)
+		}
+	}
+	return s.Book.SetNote(book.PartyName, party.String(), name)
+}
+
+// ResolveParty finds the party that a person means: by its id, its name, the first words of its
+// name, or the start of its id. A card, or NAME=ID, also goes into the address book.
+func (s *Service) ResolveParty(text string) (ledger.PartyID, error) {
+	if cards := Cards(text); len(cards) == 1 {
+		return cards[0].Party, s.AddCard(cards[0])
+	}
+	at := strings.LastIndex(text, "=")
+	id, idErr := ledger.ParsePartyID(Unspaced(text[at+1:]))
+	switch {
+	case idErr == nil && at > 0:
+		return id, s.AddContact(id, text[:at])
+	case idErr == nil:
+		return id, nil
+	}
+	contacts := s.Contacts()
+	var choices []string
+	for party, name := range contacts {
+		if prefix := idPrefix(text); fitsName(text, name) || prefix != "" && len(prefix) < nearlyID && strings.HasPrefix(party.String(), prefix) {
+			id, choices = party, append(choices, fmt.Sprintf("%q (%.8s)", name, party))
+		}
+	}
+	slices.Sort(choices)
+	switch exact := exactly(text, contacts); {
+	case len(exact) == 1:
+		return exact[0], nil
+	case len(choices) == 1:
+		return id, nil
+	case len(choices) > 1:
+		return id, fmt.Errorf("%.60q fits %d businesses; name one of them: %s", text, len(choices), words.Some(choices, 5, "or"))
+	case DamagedID(text[at+1:]):
+		return id, fmt.Errorf("%w; ask the party for its id or its card, as 'custody card' prints it", idErr)
+	}
+	return id, fmt.Errorf("%w: your address book has no %.60q%s; ask them for their card ('custody card' prints it), and give that in place of the name once",
+		ErrUnknown, text, words.Suggest(text, slices.Collect(maps.Values(contacts))))
+}
+
+func exactly(text string, contacts map[ledger.PartyID]string) (found []ledger.PartyID) {
+	for party, name := range contacts {
+		if name != "" && parse.Key(name) == parse.Key(text) {
+			found = append(found, party)
+		}
+	}
+	return found
+}
+
+var legalForms = strings.Fields("ab ag bv bvba co corp dmcc gmbh inc limited llc llp ltd nv plc pty pvtltd sa sarl sas spa srl")
+
+// fitsName accepts the first words of a name, and a name with a legal form added.
+func fitsName(typed, name string) bool {
+	key := parse.Key(typed)
+	if key == "" || name == "" {
+		return false
+	}
+	rest, longer := strings.CutPrefix(key, parse.Key(name))
+	return strings.HasPrefix(fold(name), fold(typed)) || longer && (rest == "" || slices.Contains(legalForms, rest))
+}
+
+// WhomToCall names associations, with their telephone numbers where the book has them.
+func (s *Service) WhomToCall(associations ...[]byte) string {
+	var names []string
+	for _, id := range associations {
+		name := s.PartyName(partyOf(id))
+		if telephone, _ := s.Book.Note(book.Telephone, partyOf(id).String()); telephone != "" {
+			name += " (" + telephone + ")"
+		}
+		names = append(names, name)
+	}
+	return cmp.Or(telling.List(names, "or"), "your association")
+}
+
+// Contact is a line of the address book.
+type Contact struct {
+	Party     string `json:"party"`
+	Name      string `json:"name"`
+	Telephone string `json:"telephone,omitempty"`
+}
+
+// Line writes a contact for people, with its whole id or the start of it.
+func (c Contact) Line(wholeID bool) string {
+	if !wholeID {
+		c.Party = c.Party[:8]
+	}
+	return words.OneLine(words.Join(", ", cmp.Or(c.Name, "no name yet"), c.Telephone) + " (" + c.Party + ")")
+}
+
+// FindContacts searches the address book; empty text finds all.
+func (s *Service) FindContacts(text string) []Contact {
+	found := []Contact{}
+	wanted, prefix := strings.TrimSuffix(fold(text), " "), idPrefix(text)
+	for party, name := range s.Contacts() {
+		fits := text == "" || len(wanted) > len(" f") && strings.Contains(fold(name), wanted) || prefix != "" && strings.HasPrefix(party.String(), prefix)
+		if fits && party != s.Book.Party {
+			telephone, _ := s.Book.Note(book.Telephone, party.String())
+			found = append(found, Contact{party.String(), name, telephone})
+		}
+	}
+	slices.SortFunc(found, func(a, b Contact) int {
+		return cmp.Or(cmp.Compare(fold(a.Name), fold(b.Name)), cmp.Compare(a.Party, b.Party))
+	})
+	return found
+}

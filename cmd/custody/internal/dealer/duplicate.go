@@ -1,0 +1,177 @@
+package dealer
+
+import (
+	"context"
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Duplicate is a report number that another item on the ledger has too.
+type Duplicate struct {
+	Number string `json:"number"`
+	Text   string `json:"text"` // GIA 2300000017 is on the ledger already: you sold it to North Gems today at 04:17.
+	Stolen bool   `json:"stolen,omitempty"`
+}
+
+// IsContested reports whether a node knows of other goods, stolen or not, with a number of an item.
+func IsContested(view *custodyv1.ItemView) bool { return view.Contested || len(view.StolenNumbers) > 0 }
+
+// duplicatesOf looks at an item and the stones set in it. A node says without being asked which
+// are contested, so that ordinary trade uses up none of the day's questions.
+func (s *Service) duplicatesOf(ctx context.Context, f *fetched) (found []Duplicate, err error) {
+	for _, number := range f.View.StolenNumbers {
+		found = append(found, *stolen(number, "your association"))
+	}
+	if found != nil {
+		return found, nil
+	}
+	if f.View.Contested {
+		if found, err = s.duplicates(ctx, f.ID, f.Goods.OutsideIds); err != nil {
+			return nil, err
+		}
+		if len(found) == 0 {
+			found = append(found, Duplicate{Number: f.Report, Text: "Another item on the ledger has the same report number. Call your association about it."})
+		}
+	}
+	for _, part := range f.parts {
+		more, err := s.duplicatesOf(ctx, part)
+		if err != nil {
+			return nil, err
+		}
+		found = append(found, more...)
+	}
+	return found, nil
+}
+
+// duplicates finds other items than self, which is zero for new goods, with one of the numbers.
+func (s *Service) duplicates(ctx context.Context, self ledger.ItemID, numbers []*custodyv1.OutsideId) (found []Duplicate, err error) {
+	for _, number := range numbers {
+		d, err := s.ownDuplicate(ctx, self, number)
+		if d == nil && err == nil {
+			d, err = s.othersDuplicate(ctx, self, number)
+		} else if d != nil && self == (ledger.ItemID{}) { // it may have been stolen since it left the shop
+			if other, _ := s.othersDuplicate(ctx, self, number); other != nil && other.Stolen {
+				d.Stolen = true
+				d.Text += " " + other.Text
+			}
+		}
+		switch {
+		case refusedFor(err, contract.ReasonTooManyQuestions) && self == ledger.ItemID{}:
+			d = &Duplicate{Number: numberText(number), Text: numberText(number) + " could not be checked: you have asked about as many numbers as you may today."}
+		case errors.Is(err, client.ErrRefused): // a node may take events and answer no questions
+		case err != nil:
+			return nil, err
+		}
+		if d != nil && !slices.Contains(found, *d) {
+			found = append(found, *d)
+		}
+	}
+	return found, nil
+}
+
+func duplicate(number *custodyv1.OutsideId, story string) *Duplicate {
+	return &Duplicate{Number: numberText(number), Text: numberText(number) + " is on the ledger already: " + story + "."}
+}
+
+func stolen(number *custodyv1.OutsideId, call string) *Duplicate {
+	text := words.OneLine(numberText(number))
+	return &Duplicate{
+		Number: text,
+		Text:   "Goods with the number " + text + " are reported stolen. Call " + call + " before you buy or sell them.",
+		Stolen: true,
+	}
+}
+
+// ownDuplicate looks among the goods that the shop has, had or is offered.
+func (s *Service) ownDuplicate(ctx context.Context, self ledger.ItemID, number *custodyv1.OutsideId) (*Duplicate, error) {
+	for _, kind := range vocabulary.EquivalentKinds(number.Kind) {
+		query := client.ItemQuery{OutsideID: &custodyv1.OutsideId{Kind: kind, Issuer: number.Issuer, Number: number.Number}}
+		for view, err := range s.Client.ListItems(ctx, query, client.Linearizable) {
+			if err != nil {
+				return nil, err
+			}
+			if id := itemOf(view.Item); id != self {
+				if d, err := s.duplicateAt(ctx, id, number); d != nil || err != nil {
+					return d, err
+				}
+			}
+		}
+	}
+	return nil, nil
+}
+
+func (s *Service) duplicateAt(ctx context.Context, id ledger.ItemID, number *custodyv1.OutsideId) (*Duplicate, error) {
+	f, err := s.fetch(ctx, id, nil, 0)
+	if err != nil || f.View.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE {
+		return nil, err
+	}
+	story := s.story(f)
+	if story == "" {
+		return nil, nil
+	}
+	if f.Place != book.Gone {
+		story += ", and it is " + s.ItemName(id) + " in your list"
+	}
+	return duplicate(number, strings.Replace(story, id.String(), s.ShortID(id), 1)), nil
+}
+
+// othersDuplicate uses one of the questions that a node allows in a day.
+func (s *Service) othersDuplicate(ctx context.Context, self ledger.ItemID, number *custodyv1.OutsideId) (*Duplicate, error) {
+	claim, err := s.Client.FindClaim(ctx, number, client.Linearizable)
+	if err != nil || claim.Claims == 0 || claim.Claims == 1 && self != (ledger.ItemID{}) {
+		return nil, err
+	}
+	if claim.Stolen && self == (ledger.ItemID{}) { // the view of a recorded item says whether a theft counts against it
+		return stolen(number, s.WhomToCall(claim.Associations...)), nil
+	}
+	return duplicate(number, "somebody else has goods with this number. Call "+s.WhomToCall(claim.Associations...)+" about it"), nil
+}
+
+// Claims says whether anybody has goods with a report number, whether they are stolen, and whom to call; no more than that.
+// Text that is no report number is not sent to a node.
+func (s *Service) Claims(ctx context.Context, text string) (found []Duplicate, err error) {
+	for _, number := range reportNumbers(text) {
+		d, err := s.othersDuplicate(ctx, ledger.ItemID{}, number)
+		if err != nil && found == nil {
+			return nil, err
+		}
+		if d != nil {
+			found = append(found, *d)
+		}
+	}
+	return found, nil
+}
+
+var bareReport = regexp.MustCompile(`^(?i:LG)?\d{7,14}$`)
+
+// reportNumbers reads "GIA 2141438171" or "AnyLab:123". A bare number may be of any large laboratory.
+func reportNumbers(text string) (numbers []*custodyv1.OutsideId) {
+	lab, number, _ := parse.Report(text)
+	if name, rest, named := strings.Cut(text, ":"); named && name != "stock" {
+		lab, number = name, rest
+	}
+	switch {
+	case parse.Key(lab) != "" && parse.Key(number) != "" && len(text) <= ledger.StringBytesMax:
+		numbers = stocklist.OutsideIDs(lab, number, "")
+	case bareReport.MatchString(text):
+		for _, lab := range []string{"GIA", "IGI", "HRD"} {
+			numbers = append(numbers, stocklist.OutsideIDs(lab, text, "")...)
+		}
+	}
+	for _, number := range numbers {
+		stocklist.Number(number)
+	}
+	return numbers
+}

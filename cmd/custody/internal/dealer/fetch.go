@@ -1,0 +1,143 @@
+package dealer
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// nestingMax bounds how deep pieces within pieces are followed, whatever a node says.
+const nestingMax = 4
+
+// fetched is an item as a node has just shown it.
+type fetched struct {
+	book.Copy
+	history []client.Entry
+	parts   []*fetched // set in it
+}
+
+// fetch asks for an item, unless its view is given, and for what is set in it.
+func (s *Service) fetch(ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView, depth int) (f *fetched, err error) {
+	if view == nil {
+		response, err := s.Client.GetItem(ctx, id, client.Linearizable)
+		if err != nil {
+			return nil, err
+		}
+		view = response.Item
+	}
+	f = &fetched{Copy: book.Copy{ID: id, Entry: view.LastIndex, Contested: IsContested(view), View: view}}
+	if f.Goods, f.history, err = book.CurrentGoods(ctx, s.Client, view); err != nil {
+		return nil, err
+	}
+	if err := s.unseal(id, f.Goods); err != nil {
+		return nil, err
+	}
+	for _, child := range view.Matter.GetChildren() {
+		if depth == nestingMax {
+			break
+		}
+		part, err := s.fetch(ctx, itemOf(child), nil, depth+1)
+		if refusedFor(err, contract.ReasonNotFound) {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		f.parts, f.Contested = append(f.parts, part), f.Contested || part.Contested
+	}
+	f.Place = s.placeOf(f)
+	f.describe()
+	return f, nil
+}
+
+// fetchWhole gives, for a set stone, the piece: its line describes the stone too.
+func (s *Service) fetchWhole(ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView) (*fetched, error) {
+	f, err := s.fetch(ctx, id, view, 0)
+	for depth := 0; err == nil && len(f.View.Within) > 0 && depth < nestingMax; depth++ {
+		piece, pieceErr := s.fetch(ctx, itemOf(f.View.Within), nil, 0)
+		if refusedFor(pieceErr, contract.ReasonNotFound) {
+			break
+		}
+		f, err = piece, pieceErr
+	}
+	return f, err
+}
+
+func (s *Service) placeOf(f *fetched) book.Place {
+	v := f.View
+	switch {
+	case v.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE || len(v.Within) > 0:
+		return book.Gone
+	case s.holds(v) && s.owns(v) && len(v.OpenOffers) == 0 && len(alerts(f.Copy)) == 0:
+		return book.Shelf
+	case s.holds(v) || s.owns(v) || s.lent(v) != nil:
+		return book.Busy
+	case slices.ContainsFunc(v.OpenOffers, func(o *custodyv1.OpenOffer) bool { return s.isMe(o.To) }):
+		return book.Offered
+	}
+	return book.Gone
+}
+
+// describe fills in the words, of a piece from those of its parts.
+func (f *fetched) describe() {
+	g := f.Goods
+	var parts, reports []string
+	keywords := []string{words.Of(g.Material), words.Of(g.Nature), g.Description.GetCut()}
+	for _, origin := range g.Origin {
+		for _, code := range origin.Countries {
+			keywords = append(keywords, telling.Country(code))
+		}
+		keywords = append(keywords, origin.Mine, origin.Producer)
+	}
+	for _, id := range g.OutsideIds {
+		if !slices.Contains(reports, numberText(id)) { // report and inscription are often the same
+			reports = append(reports, numberText(id))
+		}
+	}
+	for _, part := range f.parts {
+		parts, keywords = append(parts, part.Stone), append(keywords, part.Keywords)
+		if part.Report != "" {
+			reports = append(reports, part.Report)
+		}
+	}
+	for _, line := range g.Bill {
+		parts = append(parts, format.Name(line))
+	}
+	f.Stone = format.Name(g)
+	if telling.IsStone(g.Material) {
+		f.Micrograms = g.Mass.GetMicrograms()
+	}
+	if keywords = append(keywords, parts...); len(parts) > 0 {
+		f.Stone += " with " + words.Some(parts, 3, "and")
+	}
+	f.Stone = words.OneLine(f.Stone)
+	f.Report = words.OneLine(strings.Join(reports, ", "))
+	f.Keywords = words.OneLine(strings.Join(keywords, " "))
+}
+
+func numberText(id *custodyv1.OutsideId) string { return words.Join(" ", id.Issuer, id.Number) }
+
+// fetchEach fetches several items at a time.
+func fetchEach(ctx context.Context, ids []ledger.ItemID, fetch func(context.Context, ledger.ItemID) (*fetched, error)) ([]*fetched, error) {
+	found := make([]*fetched, len(ids))
+	askers, ctx := errgroup.WithContext(ctx)
+	askers.SetLimit(askersCount)
+	for i, id := range ids {
+		askers.Go(func() (err error) {
+			found[i], err = fetch(ctx, id)
+			return err
+		})
+	}
+	return found, askers.Wait()
+}

@@ -1,0 +1,65 @@
+package dealer
+
+import (
+	"encoding/json"
+	"fmt"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// Label is what only the private book knows of an item. Empty fields change nothing.
+type Label struct {
+	Stock, Name string
+	Price       string            // as ParsePrice gives it
+	Details     map[string]string // such as size, model and note
+	Picture     []byte
+}
+
+// Empty tells whether it says nothing.
+func (l Label) Empty() bool {
+	return l.Stock+l.Name+l.Price == "" && len(l.Details)+len(l.Picture) == 0
+}
+
+// CheckLabel refuses a picture that is none, and the stock number of another item that the shop has.
+func (s *Service) CheckLabel(item ledger.ItemID, l Label) error {
+	if len(l.Picture) > 0 {
+		if err := book.CheckPicture(l.Picture); err != nil {
+			return err
+		}
+	}
+	if l.Stock == "" {
+		return nil
+	}
+	rows, err := s.Book.Rows(book.WithStock(l.Stock))
+	for _, row := range rows {
+		if row.ID != item && row.Place != book.Gone {
+			return fmt.Errorf("%q is the stock number of your %s; choose another one", l.Stock, row.Stone)
+		}
+	}
+	return err
+}
+
+// SetLabel changes what the book says of an item. Nothing is signed or sent.
+func (s *Service) SetLabel(item ledger.ItemID, l Label) error {
+	if err := s.CheckLabel(item, l); err != nil || l.Empty() {
+		return err
+	}
+	return s.Book.Update(func(t *book.Tx) error {
+		l.write(t, item)
+		return nil
+	})
+}
+
+func (l Label) write(t *book.Tx, item ledger.ItemID) {
+	private := book.Private{Stock: l.Stock, Name: l.Name, Price: l.Price}
+	if len(l.Details) > 0 {
+		details, _ := json.Marshal(l.Details) // strings always encode
+		private.Details = string(details)
+	}
+	t.Add(book.Item{ID: item, Recorded: book.Recorded{State: book.Signed}})
+	t.SetPrivate(item, private)
+	if len(l.Picture) > 0 {
+		t.SetPicture(item, l.Picture)
+	}
+}

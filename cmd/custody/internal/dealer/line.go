@@ -1,0 +1,240 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// State is where an item stands for the shop.
+type State string
+
+// The states.
+const (
+	InStock  State = "in-stock"
+	Waiting  State = "waiting"  // for the shop's answer
+	Sent     State = "sent"     // and not answered yet
+	Out      State = "out"      // another has it on memo, for service, to carry or on loan
+	Borrowed State = "borrowed" // the shop has it like that
+	Gone     State = "gone"
+)
+
+// States lists them.
+var States = []State{InStock, Waiting, Sent, Out, Borrowed, Gone}
+
+// Line is an item as the shop sees it.
+type Line struct {
+	book.Row
+	Label  string // what to call it and type for it: stock number, else report number, else the start of its id
+	State  State
+	Status string         // in words: "on memo with North Gems until 30 December 2026"
+	With   ledger.PartyID // the other party, if there is one
+	Offer  ledger.EventID // of an item that is Waiting or Sent
+	Due    time.Time      // of the answer or the return; zero if nothing is due
+	Late   bool
+	Alerts []string // contested, stolen and the like
+}
+
+// What describes the goods, with the shop's own name for them.
+func (l *Line) What() string { return words.Join(", ", words.OneLine(l.Name), l.Stone) }
+
+// Title names the item in a sentence: AL-101 (round diamond 1.01 ct, GIA 2141438171).
+func (l *Line) Title() string {
+	switch l.Label {
+	case "":
+		return words.Join(", ", l.What(), l.Report)
+	case l.Report:
+		return l.Label + " (" + l.What() + ")"
+	}
+	return l.Label + " (" + words.Join(", ", l.What(), l.Report) + ")"
+}
+
+// Item gives one line of the book's copy.
+func (s *Service) Item(id ledger.ItemID) (*Line, error) {
+	lines, err := s.lines(book.WithID(id))
+	if err != nil || len(lines) == 0 {
+		return nil, cmp.Or(err, fmt.Errorf("%w: %s is not among your goods; 'custody list' shows them", ErrUnknown, id))
+	}
+	return lines[0], nil
+}
+
+// Look gives an item as a node has just shown it, and what else has its report number.
+func (s *Service) Look(ctx context.Context, view *custodyv1.ItemView) (*Line, []Duplicate, error) {
+	f, err := s.fetch(ctx, itemOf(view.Item), view, 0)
+	if err != nil {
+		return nil, nil, err
+	}
+	l, lineErr := s.lineOf(f)
+	duplicates, err := s.duplicatesOf(ctx, f)
+	return l, duplicates, cmp.Or(lineErr, err)
+}
+
+func (s *Service) lineOf(f *fetched) (*Line, error) {
+	private, err := s.Book.PrivateOf(f.ID)
+	l := s.namer().line(&book.Row{Copy: f.Copy, Private: private})
+	l.Label = s.label(&l.Row)
+	return l, err
+}
+
+func (s *Service) lines(selection book.Selection) ([]*Line, error) {
+	rows, err := s.Book.Rows(selection)
+	n, lines := s.namer(), make([]*Line, len(rows))
+	for i, row := range rows {
+		lines[i] = n.line(row)
+		lines[i].Label = s.label(row)
+	}
+	return lines, err
+}
+
+// line works out how an item stands now. The label is left to the caller, since it may take a query.
+func (n namer) line(row *book.Row) *Line {
+	l := &Line{Row: *row, State: InStock, Status: "in stock"}
+	if row.Place == book.Shelf {
+		return l
+	}
+	if row.Place != book.Busy {
+		l.State, l.Status, l.With = Gone, n.whereGone(row), partyOf(row.View.GetCustody().GetParty())
+	}
+	if row.Place == book.Gone {
+		if n.isMe(row.View.GetCustody().GetOutside().GetReleasedBy()) { // other copies end when the goods left
+			l.Alerts = format.Warnings(row.View)
+		}
+		return l
+	}
+	if l.Alerts = alerts(row.Copy); row.Place == book.Busy {
+		n.addTerm(l)
+	}
+	for _, offer := range row.View.OpenOffers {
+		if l.State != Waiting {
+			n.addOffer(l, offer)
+		}
+	}
+	return l
+}
+
+func (n namer) addTerm(l *Line) {
+	v := l.View
+	term := n.lent(v)
+	switch outside := v.Custody.GetOutside(); {
+	case outside != nil:
+		l.State = Out
+		l.Status = fmt.Sprintf("out (%s) with a non-member in %s", words.Of(outside.Reason), telling.Country(outside.Country))
+	case !n.holds(v):
+		l.State, l.With = Out, partyOf(v.Custody.GetParty())
+		l.Status = cmp.Or(modes[term.GetMode()], "out") + " with " + n.party(l.With)
+	case !n.owns(v):
+		l.State, l.With = Borrowed, partyOf(v.GetTitle().GetManagingOwner().GetParty())
+		if len(v.Terms) > 0 {
+			term = v.Terms[len(v.Terms)-1]
+			l.With = partyOf(term.From)
+		}
+		l.Status = cmp.Or(modes[term.GetMode()], "borrowed") + " from " + n.party(l.With)
+	}
+	if term.GetUntilMs() != 0 {
+		l.Due = time.UnixMilli(int64(term.UntilMs))
+		l.Late = l.Due.Before(n.now)
+		l.Status += " until " + n.deadline(l.Due)
+	}
+}
+
+// lapsedShown is for how long a sender is reminded of an offer that nobody answered.
+const lapsedShown = 7 * 24 * time.Hour
+
+func (n namer) addOffer(l *Line, o *custodyv1.OpenOffer) {
+	due := time.UnixMilli(int64(o.ExpiresAtMs))
+	over := o.Expired || due.Before(n.now)
+	before := l.Status
+	terms := n.terms(o.Mode, time.UnixMilli(int64(o.UntilMs)), o.Part)
+	switch {
+	case over && !o.GoodsLeft:
+		if n.isMe(o.From) && n.now.Sub(due) < lapsedShown {
+			l.Late, l.Status = true, fmt.Sprintf("%s; %s did not answer by %s", l.Status, n.party(partyOf(o.To)), n.deadline(due))
+		}
+		return
+	case n.isMe(o.To) && !o.Declined:
+		l.State, l.With = Waiting, partyOf(o.From)
+		l.Status = fmt.Sprintf("from %s %s; answer by %s", n.party(l.With), terms, n.deadline(due))
+	case !n.isMe(o.From):
+		return
+	case o.Declined:
+		l.State, l.With = Sent, partyOf(o.To)
+		l.Status = fmt.Sprintf("declined by %s; withdraw it when the goods are back", n.party(l.With))
+	default:
+		l.State, l.With = Sent, partyOf(o.To)
+		l.Status = fmt.Sprintf("sent to %s %s; answer due by %s", n.party(l.With), terms, n.deadline(due))
+	}
+	if l.Late {
+		l.Status = before + "; now " + l.Status
+	}
+	copy(l.Offer[:], o.EventId)
+	l.Due, l.Late = due, l.Late || over
+}
+
+// modes say how goods are sent or held.
+var modes = map[custodyv1.Mode]string{
+	custodyv1.Mode_MODE_SALE:         "as a sale",
+	custodyv1.Mode_MODE_MEMO:         "on memo",
+	custodyv1.Mode_MODE_RETURN:       "as a return",
+	custodyv1.Mode_MODE_MEMO_TO_SALE: "as a sale of memo goods",
+	custodyv1.Mode_MODE_SERVICE:      "for service",
+	custodyv1.Mode_MODE_CARRIER:      "for transport",
+	custodyv1.Mode_MODE_LOAN:         "on loan",
+	custodyv1.Mode_MODE_TITLE:        "as a sale of ownership alone",
+}
+
+func (n namer) terms(mode custodyv1.Mode, until time.Time, part *custodyv1.Portion) string {
+	text := modes[mode]
+	if until.UnixMilli() > 0 {
+		text += " until " + n.deadline(until)
+	}
+	if part != nil {
+		text += " (only " + format.Portion(part) + ")"
+	}
+	return text
+}
+
+func (n namer) whereGone(row *book.Row) string {
+	switch v := row.View; {
+	case v.Status == custodyv1.ItemStatus_ITEM_STATUS_VOID:
+		return "registration taken back"
+	case v.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED:
+		return "used up to make other goods"
+	case v.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE:
+		return "destroyed"
+	case len(v.Within) > 0:
+		return "set in " + n.ItemName(itemOf(v.Within))
+	case n.isMe(v.Custody.GetOutside().GetReleasedBy()):
+		return "sold to " + n.customer(row.ID)
+	case v.Custody.GetOutside() != nil:
+		return "with a non-member"
+	default:
+		return "last seen with " + n.party(partyOf(v.Custody.GetParty()))
+	}
+}
+
+// customer names who bought an item and has not brought it back.
+func (s *Service) customer(item ledger.ItemID) string {
+	sales, _ := s.Book.SalesOf(item) // the sentence holds without the name
+	for _, sale := range sales {
+		if sale.TakenBack.IsZero() && sale.Customer != "" {
+			return words.OneLine(sale.Customer)
+		}
+	}
+	return "a customer"
+}
+
+func alerts(c book.Copy) []string {
+	found := format.Warnings(c.View)
+	if c.Contested && len(c.View.StolenNumbers) == 0 {
+		found = append(found, "contested: another item has the same report number")
+	}
+	return found
+}

@@ -1,0 +1,149 @@
+package dealer
+
+import (
+	"cmp"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// shortDigits is the least that is shown of an id.
+const shortDigits = 6
+
+// namer words one answer, with one reading of the address book and the clock.
+type namer struct {
+	*Service
+	names map[ledger.PartyID]string
+	now   time.Time
+}
+
+func (s *Service) namer() namer { return namer{s, s.Contacts(), s.Now()} }
+
+// Contacts is the address book with the ledger's associations. A partner without a name has "".
+func (s *Service) Contacts() map[ledger.PartyID]string {
+	names, _ := s.Book.Contacts() // ids stand in for names that cannot be read
+	for _, association := range s.Client.Members().Associations {
+		names[association.ID] = association.Name
+	}
+	return names
+}
+
+// PartyName gives a party's name or, if it has none, as much of its id as has to be typed.
+func (s *Service) PartyName(id ledger.PartyID) string { return s.namer().party(id) }
+
+func (n namer) party(id ledger.PartyID) string {
+	name, known := n.names[id]
+	switch {
+	case name != "":
+		return words.OneLine(name)
+	case id == n.Book.Party:
+		return "you"
+	case !known:
+		return id.String()
+	}
+	var others []string
+	for other := range n.names {
+		if other != id && other[0] == id[0] {
+			others = append(others, other.String())
+		}
+	}
+	return shorten(id.String(), others)
+}
+
+// ItemName gives an item's Label; its id if the book does not have it.
+func (s *Service) ItemName(id ledger.ItemID) string {
+	if rows, _ := s.Book.Rows(book.WithID(id).Brief()); len(rows) > 0 {
+		return s.label(rows[0])
+	}
+	private, _ := s.Book.PrivateOf(id)
+	return cmp.Or(words.OneLine(private.Stock), id.String())
+}
+
+func (s *Service) label(row *book.Row) string {
+	switch {
+	case row.Stock != "":
+		return words.OneLine(row.Stock)
+	case row.Report != "" && row.Micrograms > 0 && !row.Contested && !strings.Contains(row.Report, ","):
+		return row.Report
+	}
+	return s.ShortID(row.ID)
+}
+
+// ShortID gives the start of an item's id that no other item in the book shares.
+func (s *Service) ShortID(id ledger.ItemID) string {
+	others, err := s.Book.Neighbours(id)
+	if err != nil {
+		return id.String()
+	}
+	return shorten(id.String(), others)
+}
+
+func shorten(id string, others []string) string {
+	length := shortDigits
+	for _, other := range others {
+		for length < len(id) && strings.HasPrefix(other, id[:length]) {
+			length++
+		}
+	}
+	return id[:length]
+}
+
+// idInText leaves out ids that are part of a link or of a file's name.
+var idInText = regexp.MustCompile(`[/:=-]?\b[0-9A-Z]{33}\b(\.\w|/)?`)
+
+// Named replaces the ids of items and parties in a text with what the shop calls them.
+func (s *Service) Named(text string) string {
+	n := s.namer()
+	return idInText.ReplaceAllStringFunc(text, func(id string) string {
+		if party, err := ledger.ParsePartyID(id); err == nil && id[0] != '-' {
+			return n.party(party)
+		}
+		if item, err := ledger.ParseItemID(id); err == nil && id[0] != '-' {
+			return s.ItemName(item)
+		}
+		return id
+	})
+}
+
+// PartnersNamed replaces only the ids of partners that the address book has a name for.
+func (s *Service) PartnersNamed(text string) string {
+	names, _ := s.Book.Contacts()
+	delete(names, s.Book.Party)
+	return idInText.ReplaceAllStringFunc(text, func(id string) string {
+		party, _ := ledger.ParsePartyID(id)
+		return cmp.Or(words.OneLine(names[party]), id)
+	})
+}
+
+// when writes a moment of the past: "today at 04:17", "on 3 December 2026".
+func (n namer) when(ms uint64) string {
+	text, near := n.moment(time.UnixMilli(int64(ms)))
+	if near {
+		return text
+	}
+	return "on " + text
+}
+
+func (n namer) deadline(t time.Time) string {
+	text, near := n.moment(t)
+	// A day that was typed ends at midnight in UTC, which is the next day further east.
+	if ms := uint64(t.UnixMilli()); !near && telling.Date(ms) != telling.Date(ms+1) {
+		return telling.Day(ms)
+	}
+	return text
+}
+
+func (n namer) moment(t time.Time) (text string, near bool) {
+	t = t.In(n.now.Location())
+	for i, day := range []string{"yesterday", "today", "tomorrow"} {
+		if other := n.now.AddDate(0, 0, i-1); other.Year() == t.Year() && other.YearDay() == t.YearDay() {
+			return day + t.Format(" at 15:04"), true
+		}
+	}
+	return t.Format("2 January 2006"), false
+}

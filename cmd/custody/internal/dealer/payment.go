@@ -1,0 +1,67 @@
+package dealer
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Means lists the means of payment.
+var Means = []string{"cash", "card", "transfer", "cheque", "financing", "trade-in", "voucher", "crypto", "other"}
+
+// ParsePayment reads a means of payment and, before or after it, an amount if it is a part: "cash 500EUR".
+func ParsePayment(text string) (p book.Payment, err error) {
+	fields := strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || r == ':' || r == '=' })
+	at := slices.IndexFunc(fields, func(word string) bool { return slices.Contains(Means, strings.ToLower(word)) })
+	if at < 0 {
+		return p, fmt.Errorf("%.40q names no means of payment: expected %s, as in 'cash 500EUR'", text, telling.List(words.Nearest(text, Means), "or"))
+	}
+	p.Means = strings.ToLower(fields[at])
+	p.Amount, err = ParsePrice(strings.Join(slices.Delete(fields, at, at+1), " "))
+	return p, err
+}
+
+// Unpaid gives what is left of a sale's price; "" if nothing is, or if currencies differ.
+func Unpaid(sale book.Sale) string {
+	left, currency := worth(sale.Price, 0)
+	for _, p := range sale.Payments {
+		cents, paidIn := worth(p.Amount, 0)
+		if paidIn != currency {
+			return ""
+		}
+		left -= min(left, cents)
+	}
+	if left == 0 {
+		return ""
+	}
+	return priceText(left, currency)
+}
+
+func (s *Service) addPayment(sale *book.Sale, p book.Payment) error {
+	if p.Amount = cmp.Or(p.Amount, Unpaid(*sale)); p.Amount == "" {
+		return fmt.Errorf("no price is left to pay; say how much was paid, as in '%s 500EUR'", p.Means)
+	}
+	if p.At.IsZero() {
+		p.At = s.Now()
+	}
+	p.Means = cmp.Or(p.Means, "other")
+	sale.Payments = append(sale.Payments, p)
+	return nil
+}
+
+// Pay adds a payment to a sale, and gives the sale with it.
+func (s *Service) Pay(sale book.Sale, p book.Payment) (book.Sale, error) {
+	if err := s.addPayment(&sale, p); err != nil {
+		return sale, err
+	}
+	return sale, s.Book.Update(func(t *book.Tx) error {
+		t.AddPayment(sale.Event, sale.Payments[len(sale.Payments)-1])
+		return nil
+	})
+}

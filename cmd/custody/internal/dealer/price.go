@@ -1,0 +1,64 @@
+package dealer
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+)
+
+var (
+	standardPrice = regexp.MustCompile(`^\d{1,13}(\.\d\d?)? ([A-Z]{3})$`)
+	// In these currencies, 4.500 may well be four and a half.
+	threeDecimals = []string{"BHD", "IQD", "JOD", "KWD", "LYD", "OMR", "TND"}
+)
+
+// ParsePrice reads a price as people type it, such as 5252EUR or €4.500, and writes it in one
+// form: "4500 EUR", or "4500 EUR/ct". Empty text is no price.
+func ParsePrice(text string) (string, error) {
+	if m := standardPrice.FindStringSubmatch(text); text == "" || m != nil && slices.Contains(parse.Currencies(m[2]), m[2]) {
+		return text, nil
+	}
+	money, err := parse.Price(text, parse.Style{})
+	codes := parse.Currencies(money.Sign)
+	if errors.Is(err, parse.ErrAmbiguous) && len(codes) > 0 && !slices.Contains(threeDecimals, codes[0]) {
+		money, err = parse.Price(text, parse.Style{Thousands: parse.Point | parse.Comma})
+	}
+	switch _, places := parse.MarkShown(text); {
+	case err != nil || places > 2 || len(codes) == 0:
+		return "", fmt.Errorf("the price %.40q is not clear: expected an amount and its currency, such as 4500EUR or '4500.50 USD'", text)
+	case len(codes) > 1:
+		return "", fmt.Errorf("%s can mean %s; write the price with its code, such as %s%s", money.Sign, words.Some(codes, 3, "or"), money.Amount(), codes[0])
+	case money.PerCarat:
+		return priceText(money.Cents, codes[0]) + "/ct", nil
+	}
+	return priceText(money.Cents, codes[0]), nil
+}
+
+func priceText(cents uint64, currency string) string {
+	return parse.Money{Cents: cents}.Amount() + " " + currency
+}
+
+// worth reads a price in the form of ParsePrice, for goods of a weight. Of any other text the currency is "".
+func worth(price string, micrograms uint64) (cents uint64, currency string) {
+	amount, unit, _ := strings.Cut(price, " ")
+	currency, perCarat := strings.CutSuffix(unit, "/ct")
+	whole, decimals, _ := strings.Cut(amount, ".")
+	cents, err := strconv.ParseUint(whole+(decimals + "00")[:2], 10, 50)
+	if err != nil || len(decimals) > 2 || len(currency) != 3 || perCarat && micrograms == 0 {
+		return 0, ""
+	}
+	if perCarat {
+		cents = uint64(math.Round(float64(cents) * float64(micrograms) / parse.MicrogramsPerCarat))
+	}
+	return cents, currency
+}
+
+// Cents reads an amount in the form of ParsePrice. Of any other text the currency is "".
+func Cents(price string) (cents uint64, currency string) { return worth(price, 0) }

@@ -1,0 +1,177 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// ErrUnknown is wrapped by the error for a name that stands for nothing.
+var ErrUnknown = errors.New("not found")
+
+const (
+	// prefixMin is the shortest start of an id that is taken. In a book of more than smallBook
+	// items it is shortDigits, or a mistyped stock number might hit an id by chance.
+	prefixMin = 4
+	smallBook = 100
+	// From this length on, text that stands for nothing is taken for a damaged id.
+	nearlyID = 28
+)
+
+var (
+	crockford = strings.NewReplacer("O", "0", "I", "1", "L", "1")
+	idDigits  = regexp.MustCompile(`^[0-9A-Z]+$`)
+)
+
+// Unspaced removes the spaces that copying puts into an id.
+func Unspaced(text string) string { return strings.Join(strings.Fields(text), "") }
+
+var idLike = regexp.MustCompile(`^[0-9A-Za-z-]+$`)
+
+// DamagedID tells whether text that is no id was probably meant as one.
+func DamagedID(text string) bool { return len(text) >= nearlyID && idLike.MatchString(text) }
+
+// idPrefix reads text as the start of an id; "" if it cannot be one.
+func idPrefix(text string) string {
+	if text = crockford.Replace(strings.ToUpper(Unspaced(text))); len(text) >= prefixMin && idDigits.MatchString(text) {
+		return text
+	}
+	return ""
+}
+
+// ResolveItem finds the item that a person means: by its id, stock number, report number, name,
+// or the start of its id. Goods in a preferred state come first, then those that the shop has;
+// beyond that it never chooses between two. Call Sync first.
+func (s *Service) ResolveItem(ctx context.Context, text string, prefer ...State) (ledger.ItemID, error) {
+	id, idErr := ledger.ParseItemID(Unspaced(text))
+	if idErr == nil {
+		return id, nil
+	}
+	if text = strings.TrimSpace(text); text == "" {
+		return id, errors.New("no item is named; give its stock number or report number")
+	}
+	for _, find := range []func(string) ([]*book.Row, error){s.byNumber, s.byPrefix, s.bySpelling, s.byReference} {
+		if rows, err := find(text); err != nil {
+			return id, err
+		} else if len(rows) > 0 {
+			return s.only(text, rows, prefer)
+		}
+	}
+	if DamagedID(text) {
+		return id, fmt.Errorf("%w; 'custody list --ids' shows item ids", idErr)
+	}
+	return s.onLedger(ctx, text)
+}
+
+func (s *Service) byNumber(text string) ([]*book.Row, error) {
+	number, onlyStock := strings.CutPrefix(text, "stock:")
+	rows, err := s.Book.Rows(book.WithStock(number))
+	lab, report, _ := parse.Report(text)
+	if err != nil || onlyStock || report == "" {
+		return rows, err
+	}
+	more, err := s.Book.Rows(book.WithReport(words.Join(" ", lab, report)))
+	for _, row := range more {
+		if !strings.EqualFold(row.Stock, number) && len(row.View.Matter.GetChildren()) == 0 { // the stone's number is not the ring's
+			rows = append(rows, row)
+		}
+	}
+	return rows, err
+}
+
+// byReference finds a stock number that another computer registered, or one that was lost.
+func (s *Service) byReference(text string) ([]*book.Row, error) {
+	if s.Secret == nil || s.Secret() == nil {
+		return nil, nil
+	}
+	text = strings.TrimPrefix(text, "stock:")
+	rows, err := s.Book.Rows(book.WithReference(client.StockReference(s.Secret(), text)))
+	rows = slices.DeleteFunc(rows, func(row *book.Row) bool { return row.Stock != "" || !s.isMe(row.View.RegisteredBy) })
+	if len(rows) == 1 {
+		_ = s.SetLabel(rows[0].ID, Label{Stock: text}) // if not, it is found this way again
+	}
+	return rows, err
+}
+
+func (s *Service) byPrefix(text string) ([]*book.Row, error) {
+	prefix := idPrefix(text)
+	count, err := s.Book.Count()
+	if err != nil || prefix == "" || len(prefix) >= nearlyID || len(prefix) < shortDigits && count > smallBook {
+		return nil, err
+	}
+	return s.Book.Rows(book.WithPrefix(prefix))
+}
+
+var everywhere = book.In(book.Shelf, book.Busy, book.Offered, book.Gone).Brief()
+
+func (s *Service) bySpelling(text string) ([]*book.Row, error) {
+	wanted := fold(text)
+	rows, err := s.Book.Rows(everywhere)
+	return slices.DeleteFunc(rows, func(row *book.Row) bool {
+		return wanted == " " || fold(row.Stock) != wanted && fold(row.Name) != wanted && (row.Micrograms == 0 || fold(row.Report) != wanted)
+	}), err
+}
+
+func (s *Service) only(text string, rows []*book.Row, prefer []State) (ledger.ItemID, error) {
+	n := s.namer()
+	for _, isOver := range []func(*book.Row) bool{
+		func(row *book.Row) bool { return row.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_VOID },
+		func(row *book.Row) bool { return !slices.Contains(prefer, n.line(row).State) },
+		func(row *book.Row) bool { return row.Place == book.Gone },
+	} {
+		if rest := slices.DeleteFunc(slices.Clone(rows), isOver); len(rest) > 0 {
+			rows = rest
+		}
+	}
+	if len(rows) == 1 {
+		return rows[0].ID, nil
+	}
+	var choices []string
+	for _, row := range rows {
+		choices = append(choices, fmt.Sprintf("%s (%s)", s.ShortID(row.ID), words.Join(", ", words.OneLine(row.Stock), row.Stone, n.line(row).Status)))
+	}
+	return ledger.ItemID{}, fmt.Errorf("%.60q fits %d items; name one of them: %s", text, len(rows), words.Some(choices, 5, "or"))
+}
+
+// onLedger asks for a report number that the book does not have; an association's people see such items.
+func (s *Service) onLedger(ctx context.Context, text string) (none ledger.ItemID, err error) {
+	var ids []string
+	for _, number := range reportNumbers(text) {
+		for view, err := range s.Client.ListItems(ctx, client.ItemQuery{OutsideID: number}, client.Linearizable) {
+			if err != nil {
+				return none, err
+			}
+			ids = append(ids, itemOf(view.Item).String())
+		}
+	}
+	switch {
+	case len(ids) == 1:
+		return ledger.ParseItemID(ids[0])
+	case len(ids) > 1:
+		return none, fmt.Errorf("%.60q fits %d items; name one of them: %s", text, len(ids), words.Some(ids, 5, "or"))
+	}
+	claims, err := s.Claims(ctx, text)
+	if err != nil {
+		return none, err
+	}
+	if len(claims) > 0 {
+		return none, fmt.Errorf("%w among your goods; check the number. %s", ErrUnknown, claims[0].Text)
+	}
+	rows, err := s.Book.Rows(everywhere)
+	var numbers []string
+	for _, row := range rows {
+		numbers = append(numbers, words.OneLine(row.Stock))
+	}
+	return none, cmp.Or(err, fmt.Errorf("%w: you have no item %.60q%s; 'custody list' shows your stock, and 'custody find' searches it", ErrUnknown, text, words.Suggest(text, numbers)))
+}

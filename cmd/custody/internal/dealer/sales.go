@@ -1,0 +1,147 @@
+package dealer
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+)
+
+// SalesQuery chooses sales. The zero value is all of them.
+type SalesQuery struct {
+	Text     string // words of a customer's name, or an invoice number
+	From, To string // first and last day of a sale or one of its payments, as 2027-07-10
+}
+
+// SalesRecords are sales by customer, the customer of the latest sale first.
+type SalesRecords struct {
+	Customers []*CustomerRecord `json:"customers"`
+}
+
+// CustomerRecord has sales that are linked by a name or an invoice number.
+type CustomerRecord struct {
+	Name  string       `json:"name"`
+	Total []string     `json:"total"` // of Sales that were not taken back, for each currency
+	Cash  []string     `json:"cash"`  // paid for Sales
+	Flags []string     `json:"flags"` // of all the customer's sales, whatever the Query's days
+	Sales []SaleRecord `json:"sales"`
+}
+
+// SaleRecord is one item that was sold.
+type SaleRecord struct {
+	Day       string          `json:"day"`
+	Customer  string          `json:"customer,omitempty"`
+	Address   string          `json:"address,omitempty"`
+	Item      string          `json:"item"`
+	Goods     string          `json:"goods"`
+	Price     string          `json:"price,omitempty"`
+	Unpaid    string          `json:"unpaid,omitempty"`
+	Invoice   string          `json:"invoice,omitempty"`
+	Note      string          `json:"note,omitempty"`
+	TakenBack string          `json:"taken_back,omitempty"`
+	Payments  []PaymentRecord `json:"payments"`
+	Event     string          `json:"event"`
+}
+
+// PaymentRecord is all or a part of a price.
+type PaymentRecord struct {
+	Day    string `json:"day"`
+	Amount string `json:"amount"`
+	Means  string `json:"means"`
+	Note   string `json:"note,omitempty"`
+}
+
+// ReadSales lists sales. It asks no node.
+func ReadSales(s *Service, q SalesQuery) (*SalesRecords, error) {
+	for _, text := range []string{q.From, q.To} {
+		if _, err := time.Parse(time.DateOnly, text); text != "" && err != nil {
+			return nil, fmt.Errorf("%.40q is not a day: expected one such as 2027-07-10", text)
+		}
+	}
+	all, err := s.Book.Sales()
+	r := &SalesRecords{Customers: []*CustomerRecord{}}
+	for _, linked := range link(all) {
+		if !slices.ContainsFunc(linked, q.names) {
+			continue
+		}
+		if c := newCustomer(s, linked, q); len(c.Sales) > 0 {
+			r.Customers = append(r.Customers, c)
+		}
+	}
+	return r, err
+}
+
+func (q SalesQuery) names(sale book.Sale) bool {
+	name := nameKey(sale.Customer)
+	missing := func(word string) bool { return !strings.Contains(name, word) }
+	return !slices.ContainsFunc(strings.Fields(nameKey(q.Text)), missing) || strings.EqualFold(q.Text, sale.Invoice)
+}
+
+func (q SalesQuery) covers(sale book.Sale) bool {
+	within := func(t time.Time) bool { return day(t) >= q.From && (q.To == "" || day(t) <= q.To) }
+	return within(sale.At) || slices.ContainsFunc(sale.Payments, func(p book.Payment) bool { return within(p.At) })
+}
+
+func newCustomer(s *Service, linked []book.Sale, q SalesQuery) *CustomerRecord {
+	c := &CustomerRecord{Flags: flags(linked)}
+	total, cash := sums{}, sums{}
+	for _, sale := range linked {
+		c.Name = cmp.Or(c.Name, words.OneLine(sale.Customer))
+		if !q.covers(sale) {
+			continue
+		}
+		c.Sales = append(c.Sales, newSale(s, sale))
+		if sale.TakenBack.IsZero() {
+			total.add(sale.Price)
+		}
+		for _, p := range inCash(sale) {
+			cash.add(p.Amount)
+		}
+	}
+	c.Total, c.Cash = total.texts(), cash.texts()
+	return c
+}
+
+func newSale(s *Service, from book.Sale) SaleRecord {
+	sale := SaleRecord{
+		Day: day(from.At), Customer: from.Customer, Address: from.Address, Item: from.Item.String(), Goods: from.Item.String(),
+		Price: from.Price, Invoice: from.Invoice, Note: from.Note, Payments: []PaymentRecord{}, Event: from.Event.String(),
+	}
+	if line, err := s.Item(from.Item); err == nil {
+		sale.Goods = line.Title()
+	}
+	if from.TakenBack.IsZero() {
+		sale.Unpaid = Unpaid(from)
+	} else {
+		sale.TakenBack = day(from.TakenBack)
+	}
+	for _, p := range from.Payments {
+		sale.Payments = append(sale.Payments, PaymentRecord{day(p.At), p.Amount, p.Means, p.Note})
+	}
+	return sale
+}
+
+func day(t time.Time) string { return t.Format(time.DateOnly) }
+
+// sums has cents by currency.
+type sums map[string]uint64
+
+func (s sums) add(price string) {
+	if cents, currency := Cents(price); currency != "" {
+		s[currency] += cents
+	}
+}
+
+func (s sums) texts() []string {
+	texts := []string{}
+	for _, currency := range slices.Sorted(maps.Keys(s)) {
+		texts = append(texts, parse.Money{Cents: s[currency]}.Amount()+" "+currency)
+	}
+	return texts
+}

@@ -1,0 +1,75 @@
+package dealer
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/contract"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// seal splits goods into what the rules need, and a line of package describe with the rest.
+func seal(goods *custodyv1.ItemRegister) (public *custodyv1.ItemRegister, sealed string, err error) {
+	for _, line := range goods.Bill {
+		if stocklist.FormatGoods(line.Description, nil) != "" {
+			return nil, "", errors.New("the grades of a piece's parts cannot be sealed; register each stone with --discreet, then assemble them")
+		}
+	}
+	public = proto.CloneOf(goods)
+	public.Description, public.OutsideIds = nil, nil
+	if species := goods.Description.GetSpecies(); species != "" {
+		public.Description = &custodyv1.Description{Species: species}
+	}
+	return public, stocklist.FormatGoods(goods.Description, goods.OutsideIds), nil
+}
+
+// unseal adds to goods what the book knows of them.
+func (s *Service) unseal(item ledger.ItemID, goods *custodyv1.ItemRegister) error {
+	if len(goods.OutsideIds) > 0 || goods.Description.GetShape() != "" { // never sealed, or published since
+		return nil
+	}
+	sealed, err := s.Book.Note(book.Sealed, item.String())
+	if said, parseErr := stocklist.ParseGoods(sealed); parseErr == nil && sealed != "" {
+		goods.Description, goods.OutsideIds = proto.CloneOf(goods.Description), said.OutsideIDs
+		proto.Merge(goods.Description, said.Description)
+	}
+	return err
+}
+
+func exposed(public *custodyv1.ItemRegister) string {
+	return words.Join("; ", format.EventText(public), strings.Join(public.Treatments.GetCodes(), "+"),
+		public.ProcessedIn, public.CustomsOrigin, public.ExportedFrom)
+}
+
+// sealedDuplicates looks in the book where the ledger cannot help: the new number or an earlier one is sealed.
+func (s *Service) sealedDuplicates(ctx context.Context, r Registration) ([]Duplicate, error) {
+	sealed, err := s.Book.Notes(book.Sealed)
+	if err != nil || len(r.Goods.OutsideIds) == 0 || len(sealed) == 0 && !r.Discreet {
+		return nil, err
+	}
+	if err := s.Sync(ctx); err != nil {
+		return nil, err
+	}
+	for _, number := range r.Goods.OutsideIds {
+		rows, err := s.Book.Rows(book.WithReport(numberText(number)))
+		if err != nil {
+			return nil, err
+		}
+		for _, row := range rows {
+			if d, err := s.duplicateAt(ctx, row.ID, number); d != nil {
+				return []Duplicate{*d}, nil
+			} else if err != nil && !refusedFor(err, contract.ReasonNotFound) {
+				return nil, err
+			}
+		}
+	}
+	return nil, nil
+}

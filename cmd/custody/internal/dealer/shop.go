@@ -1,0 +1,72 @@
+package dealer
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Service is one party at work. It is safe for concurrent use, as far as its functions are.
+type Service struct {
+	Book   *book.Book
+	Client *client.Client
+	Now    func() time.Time // times are written in its zone
+	// Signer opens the key.
+	Signer func() (Signer, error)
+	// Secret gives Signer.Secret if that takes no question, else nil. It may be nil.
+	Secret func() []byte
+
+	subject ledger.PartyID // whose goods are listed, if not those of the book's party
+
+	syncing sync.Mutex
+	synced  uint64 // guarded by syncing; ahead of the book's while nothing concerns the party
+	reading sync.Mutex
+	shelf   shelf // guarded by reading
+}
+
+// Signer is an open key.
+type Signer struct {
+	Author *client.Author
+	Secret []byte // hides stock numbers; nil if the key has none
+}
+
+func (s *Service) isMe(party []byte) bool {
+	me := cmp.Or(s.subject, s.Book.Party)
+	return bytes.Equal(party, me[:])
+}
+
+func (s *Service) holds(v *custodyv1.ItemView) bool { return s.isMe(v.GetCustody().GetParty()) }
+
+func (s *Service) owns(v *custodyv1.ItemView) bool {
+	return slices.ContainsFunc(v.GetTitle().GetShares(), func(share *custodyv1.TitleShare) bool { return s.isMe(share.GetOwner().GetParty()) })
+}
+
+// lent gives the term under which the party gave an item to another; nil if it did not.
+func (s *Service) lent(v *custodyv1.ItemView) *custodyv1.Term {
+	for _, term := range v.GetTerms() {
+		if s.isMe(term.From) {
+			return term
+		}
+	}
+	return nil
+}
+
+// partyOf reads a node's bytes, which may have any length.
+func partyOf(b []byte) (id ledger.PartyID) {
+	copy(id[:], b)
+	return id
+}
+
+func itemOf(b []byte) ledger.ItemID { return ledger.ItemID(partyOf(b)) }
+
+func refusedFor(err error, reason ledger.Reason) bool {
+	return errors.Is(err, &client.Refused{Reason: reason})
+}

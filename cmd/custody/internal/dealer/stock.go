@@ -1,0 +1,207 @@
+package dealer
+
+import (
+	"bytes"
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// Query chooses lines of the stock. The zero value is all that the shop holds or owns.
+type Query struct {
+	Text      string // words that must all be found: "0.7 oval", "AL-101", "north"
+	State     State
+	With      ledger.PartyID
+	Late      bool
+	Contested bool
+	Past      bool // also what is gone or only offered; customers and invoices are searched too
+	// Offset and Limit cut out a page; a Limit of 0 is none.
+	Offset, Limit int
+	Brief         bool // lines may lack View and Goods
+}
+
+// Stock is a page of lines: late ones first, then what is due, then by stock number.
+type Stock struct {
+	Lines  []*Line
+	Totals Totals // of all pages
+}
+
+// Totals adds lines up.
+type Totals struct {
+	Count      int      `json:"count"`
+	Micrograms uint64   `json:"micrograms"` // of loose stones and pearls
+	Prices     []string `json:"prices"`     // a sum for each currency: "4500 EUR"
+	Unpriced   int      `json:"unpriced"`   // lines that are in no sum
+}
+
+// shelf keeps the many items that nothing is happening to, until the book changes.
+type shelf struct {
+	version string
+	lines   []*Line // sorted
+	texts   func() []string
+}
+
+// Stock answers a query from the book's copy.
+func (s *Service) Stock(q Query) (*Stock, error) {
+	lines, err := s.matching(q)
+	if err != nil {
+		return nil, err
+	}
+	result := &Stock{Totals: Total(lines)}
+	brief := map[ledger.ItemID]*Line{}
+	for _, shared := range q.page(lines) {
+		l := *shared
+		l.Label = s.label(&l.Row)
+		if result.Lines = append(result.Lines, &l); l.View == nil && !q.Brief {
+			brief[l.ID] = &l
+		}
+	}
+	rows, err := s.Book.Rows(book.WithID(slices.Collect(maps.Keys(brief))...))
+	for _, row := range rows {
+		brief[row.ID].Row = *row
+	}
+	return result, err
+}
+
+func (s *Service) matching(q Query) (lines []*Line, err error) {
+	places := []book.Place{book.Busy}
+	if q.Past || q.State == Gone || q.State == Waiting {
+		places = append(places, book.Offered, book.Gone)
+	}
+	others, othersErr := s.Book.Rows(book.In(places...))
+	shelf, shelfErr := s.readShelf()
+	sales, salesErr := s.salesTexts(q)
+	if err := cmp.Or(othersErr, shelfErr, salesErr); err != nil {
+		return nil, err
+	}
+	n, wanted := s.namer(), newSearch(q.Text)
+	for _, row := range others {
+		if l := n.line(row); q.admits(l) && (wanted == nil || wanted.finds(l, textOf(l)+sales[l.ID])) {
+			lines = append(lines, l)
+		}
+	}
+	slices.SortFunc(lines, Compare)
+	var onShelf []*Line
+	for i, l := range shelf.lines {
+		if q.admits(l) && (wanted == nil || wanted.finds(l, shelf.texts()[i]+sales[l.ID])) {
+			onShelf = append(onShelf, l)
+		}
+	}
+	at, _ := slices.BinarySearchFunc(lines, rankGone, func(l *Line, r int) int { return rank(l) - r })
+	return slices.Insert(lines, at, onShelf...), nil
+}
+
+func (q Query) page(lines []*Line) []*Line {
+	lines = lines[min(max(q.Offset, 0), len(lines)):]
+	if q.Limit > 0 {
+		lines = lines[:min(q.Limit, len(lines))]
+	}
+	return lines
+}
+
+func (q Query) admits(l *Line) bool {
+	return (q.State == "" || q.State == l.State) && (q.With == ledger.PartyID{} || q.With == l.With) &&
+		(!q.Late || l.Late) && (!q.Contested || len(l.Alerts) > 0)
+}
+
+func (s *Service) readShelf() (shelf, error) {
+	s.reading.Lock()
+	defer s.reading.Unlock()
+	version, err := s.Book.Version()
+	if err != nil || version == s.shelf.version {
+		return s.shelf, err
+	}
+	rows, err := s.Book.Rows(book.In(book.Shelf).Brief())
+	if err != nil {
+		return shelf{}, err
+	}
+	n, lines := s.namer(), make([]*Line, len(rows))
+	for i, row := range rows {
+		lines[i] = n.line(row)
+	}
+	slices.SortFunc(lines, byNumber)
+	s.shelf = shelf{version, lines, sync.OnceValue(func() (texts []string) {
+		for _, l := range lines {
+			texts = append(texts, textOf(l))
+		}
+		return texts
+	})}
+	return s.shelf, nil
+}
+
+func (s *Service) salesTexts(q Query) (map[ledger.ItemID]string, error) {
+	if !q.Past || q.Text == "" {
+		return nil, nil
+	}
+	texts := map[ledger.ItemID]string{}
+	sales, err := s.Book.Sales()
+	for _, sale := range sales {
+		texts[sale.Item] += fold(sale.Customer, sale.Address, sale.Invoice, sale.Price, sale.Note)
+	}
+	return texts, err
+}
+
+const (
+	rankLate = iota
+	rankDue
+	rankOpen
+	rankShelf
+	rankGone
+)
+
+func rank(l *Line) int {
+	switch {
+	case l.Late:
+		return rankLate
+	case !l.Due.IsZero():
+		return rankDue
+	case l.State == Gone:
+		return rankGone
+	case l.Place == book.Shelf:
+		return rankShelf
+	}
+	return rankOpen
+}
+
+// Compare is the order of a Stock.
+func Compare(a, b *Line) int { return cmp.Or(rank(a)-rank(b), a.Due.Compare(b.Due), byNumber(a, b)) }
+
+// byNumber puts A-9 before A-10.
+func byNumber(a, b *Line) int {
+	if order := cmp.Or(strings.Compare(series(a.Stock), series(b.Stock)), len(a.Stock)-len(b.Stock), strings.Compare(a.Stock, b.Stock)); order != 0 {
+		return order
+	}
+	return cmp.Or(cmp.Compare(a.Entry, b.Entry), bytes.Compare(a.ID[:], b.ID[:]))
+}
+
+// series gives a stock number without the digits at its end.
+func series(number string) string {
+	end := len(number)
+	for end > 0 && isDigit(number[end-1]) {
+		end--
+	}
+	return number[:end]
+}
+
+// Total adds up weights and prices.
+func Total(lines []*Line) Totals {
+	t := Totals{Count: len(lines), Prices: []string{}}
+	sums := map[string]uint64{}
+	for _, l := range lines {
+		t.Micrograms += l.Micrograms
+		if cents, currency := worth(l.Price, l.Micrograms); currency != "" {
+			sums[currency] += cents
+		} else {
+			t.Unpriced++
+		}
+	}
+	for _, currency := range slices.Sorted(maps.Keys(sums)) {
+		t.Prices = append(t.Prices, priceText(sums[currency], currency))
+	}
+	return t
+}

@@ -1,0 +1,223 @@
+package dealer
+
+import (
+	"bytes"
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+const (
+	// Beyond so many changed items, listing all is quicker than asking for each.
+	changedMax = 500
+	// Listing one item costs a node about as much as looking at so many entries.
+	entriesPerItem = 5
+	// So many entries that change nothing are not worth a write to the disk.
+	unsavedMax  = 200
+	askersCount = 16
+	syncBatch   = 4_096
+)
+
+// Sync brings the book's copy of the ledger up to date. If nothing has changed it takes one call.
+func (s *Service) Sync(ctx context.Context) error {
+	s.syncing.Lock()
+	defer s.syncing.Unlock()
+	if err := s.Book.NoteRecoveries(len(s.Client.Members().Recoveries)); err != nil {
+		return err
+	}
+	saved, err := s.Book.Synced()
+	if err != nil {
+		return err
+	}
+	from := max(saved, s.synced)
+	if saved == 0 {
+		from = 0
+	}
+	u := &update{Service: s, stale: map[ledger.ItemID]*custodyv1.ItemView{}}
+	complete, err := u.findChanges(ctx, from)
+	switch {
+	case err != nil:
+	case !complete:
+		err = u.listAll(ctx)
+	case u.size != from:
+		err = u.findUnannounced(ctx)
+	}
+	if err == nil && (len(u.stale) > 0 || !complete || u.size > saved+unsavedMax) {
+		err = u.save(ctx)
+	}
+	if err == nil {
+		s.synced = u.size
+	}
+	return err
+}
+
+// Synced gives the size of the ledger at the last Sync.
+func (s *Service) Synced() uint64 {
+	s.syncing.Lock()
+	defer s.syncing.Unlock()
+	return s.synced
+}
+
+// update is one run of Sync.
+type update struct {
+	*Service
+	size  uint64                                // of the ledger before any item was asked for
+	stale map[ledger.ItemID]*custodyv1.ItemView // nil where no list has given the view
+}
+
+// findChanges asks what happened since an entry. It gives up where listing is quicker, and at
+// a node of an earlier version.
+func (u *update) findChanges(ctx context.Context, from uint64) (complete bool, err error) {
+	for next := from; next > 0 && len(u.stale) <= changedMax; {
+		changes, err := u.Client.ListChanged(ctx, u.Book.Party, next)
+		if refusedFor(err, contract.ReasonMethodClosed) {
+			break
+		}
+		if err != nil {
+			return false, err
+		}
+		for _, id := range changes.Items {
+			u.stale[id] = nil
+		}
+		if u.size, next = changes.Size, changes.Next; next >= u.size {
+			return true, nil
+		}
+		if count, err := u.Book.Count(); err != nil || u.size-next > entriesPerItem*(count+changedMax) {
+			return false, err
+		}
+	}
+	return false, nil
+}
+
+// findUnannounced looks at what entries that the party may not see can end: offers to it, and
+// others' claims to its numbers.
+func (u *update) findUnannounced(ctx context.Context) error {
+	contested, err := u.Book.Rows(book.Contested())
+	if err != nil {
+		return err
+	}
+	for _, row := range contested {
+		u.stale[row.ID] = nil
+	}
+	offered, err := u.Book.Rows(book.In(book.Offered))
+	if len(offered) == 0 || err != nil {
+		return err
+	}
+	return u.compare(ctx, offered, client.ItemQuery{OfferedTo: &u.Book.Party})
+}
+
+func (u *update) listAll(ctx context.Context) error {
+	head, err := u.Client.TreeHead(ctx, 0, client.Linearizable)
+	if err != nil {
+		return err
+	}
+	u.size = head.Size
+	known, err := u.Book.Rows(everywhere)
+	if err != nil {
+		return err
+	}
+	me := &u.Book.Party
+	return u.compare(ctx, known, []client.ItemQuery{{Had: me}, {OfferedTo: me}, {Owner: me}, {Holder: me}}...)
+}
+
+// compare marks what the lists have otherwise than the book, and what they lack.
+func (u *update) compare(ctx context.Context, rows []*book.Row, queries ...client.ItemQuery) error {
+	known, listed := map[ledger.ItemID]*book.Row{}, map[ledger.ItemID]bool{}
+	for _, row := range rows {
+		known[row.ID] = row
+	}
+	for _, query := range queries {
+		for view, err := range u.Client.ListItems(ctx, query, client.Linearizable) {
+			if refusedFor(err, ledger.UnknownField) { // a node of an earlier version lacks this list
+				break
+			}
+			if err != nil {
+				return err
+			}
+			id := itemOf(view.Item)
+			listed[id] = true
+			// A stone in a piece can become contested while the piece's view stays the same.
+			row := known[id]
+			if row == nil || row.Entry != view.LastIndex || row.Contested || IsContested(view) || row.Place != book.Gone && len(view.Matter.GetChildren()) > 0 {
+				u.stale[id] = view
+			}
+		}
+	}
+	for _, row := range rows {
+		if !listed[row.ID] && (row.Place != book.Gone || row.Entry == 0) {
+			u.stale[row.ID] = nil
+		}
+	}
+	return nil
+}
+
+func (u *update) save(ctx context.Context) error {
+	ids := slices.SortedFunc(maps.Keys(u.stale), func(a, b ledger.ItemID) int { return bytes.Compare(a[:], b[:]) })
+	for {
+		batch := ids[:min(len(ids), syncBatch)]
+		ids = ids[len(batch):]
+		found, err := fetchEach(ctx, batch, u.fetchStale)
+		if err != nil {
+			return err
+		}
+		err = u.Book.UpdateCopy(func(t *book.Tx) error {
+			for _, f := range found {
+				u.keep(t, f)
+			}
+			if len(ids) == 0 {
+				t.SetSynced(u.size)
+			}
+			return nil
+		})
+		if err != nil || len(ids) == 0 {
+			return err
+		}
+	}
+}
+
+func (u *update) fetchStale(ctx context.Context, id ledger.ItemID) (*fetched, error) {
+	f, err := u.fetchWhole(ctx, id, u.stale[id])
+	if refusedFor(err, contract.ReasonNotFound) {
+		return u.outOfSight(id)
+	}
+	return f, err
+}
+
+// outOfSight keeps the last that was seen of an item; nil if nothing was.
+func (u *update) outOfSight(id ledger.ItemID) (*fetched, error) {
+	rows, err := u.Book.Rows(book.WithID(id))
+	if len(rows) == 0 {
+		return nil, err
+	}
+	last := rows[0].Copy
+	last.Place, last.Entry, last.Contested, last.View.OpenOffers = book.Gone, 0, false, nil
+	return &fetched{Copy: last}, err
+}
+
+// keep also settles sales by the history, so that none is lost with a command that was killed.
+func (u *update) keep(t *book.Tx, f *fetched) {
+	if f == nil {
+		return
+	}
+	t.SetCopy(f.Copy, u.size)
+	for _, entry := range f.history {
+		t.AddPartner(entry.Event.Party)
+		switch body := entry.Event.Body.(type) {
+		case *custodyv1.Offer:
+			t.AddPartner(partyOf(body.To))
+		case *custodyv1.Release:
+			t.ConfirmSale(entry.Event.ID, entry.Index)
+		case *custodyv1.Reenter:
+			t.TakeBack(f.ID, entry.Index, entry.RecordedAt)
+		}
+	}
+	for _, part := range f.parts {
+		u.keep(t, part)
+	}
+}

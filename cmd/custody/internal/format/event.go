@@ -1,0 +1,166 @@
+package format
+
+import (
+	"encoding/hex"
+	"fmt"
+	"strings"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Line is one entry of an item's history.
+type Line struct {
+	Index      uint64   `json:"index"`
+	RecordedAt uint64   `json:"recorded_at_ms"`
+	OccurredAt uint64   `json:"occurred_at_ms"`
+	Event      string   `json:"event"`
+	Party      string   `json:"party"`
+	Keys       []string `json:"keys"`
+	What       string   `json:"what"`
+	Text       string   `json:"-"` // What, for people
+	LeafHash   string   `json:"leaf_hash"`
+	Entry      string   `json:"entry"` // as it was hashed, hexadecimal
+}
+
+// NewLine describes an entry that was verified.
+func NewLine(entry client.Entry) Line {
+	e := entry.Event
+	l := Line{
+		Index: entry.Index, RecordedAt: entry.RecordedAt, OccurredAt: e.OccurredAt, Event: e.ID.String(), Party: e.Party.String(),
+		What: wording(words.Of).event(e.Body), Text: EventText(e.Body), LeafHash: entry.Leaf.String(), Entry: hex.EncodeToString(entry.Bytes),
+	}
+	for _, key := range e.Signers {
+		l.Keys = append(l.Keys, ledger.KeyIDText(key.ID()))
+	}
+	return l
+}
+
+// EventText says what an event did, fit to stand after the party.
+func EventText(body any) string { return wording(vocabulary.Word).event(body) }
+
+// wording writes a choice: people read the vocabulary's words, and JSON has those that flags take.
+type wording func(protoreflect.Enum) string
+
+func (word wording) event(body any) string {
+	switch b := body.(type) {
+	case *custodyv1.PartyAdmit:
+		return "admitted a " + word(b.Role) + " in " + b.Country + " to the ledger"
+	case *custodyv1.PartySponsor:
+		return "stands for " + Party(b.Party) + " as a sponsor"
+	case *custodyv1.PartySuspend:
+		return "suspended " + Party(b.Party) + " (" + word(b.Reason) + ")"
+	case *custodyv1.KeyAdd:
+		return "added a key"
+	case *custodyv1.KeyRevoke:
+		if len(b.KeyId) == 20 {
+			return "revoked the key " + ledger.KeyIDText([20]byte(b.KeyId)) + " (" + word(b.Reason) + ")"
+		}
+		return "revoked a key (" + word(b.Reason) + ")"
+	case *custodyv1.PolicyPropose:
+		return "proposed whose signatures make entries final"
+	case *custodyv1.PolicyApprove:
+		return "approved whose signatures make entries final"
+	case *custodyv1.ItemRegister:
+		return "registered " + Goods(b) + "; " + telling.Declared(b.Acquisition) + "; origin " + origins(b.Material, b.Origin)
+	case *custodyv1.ItemVoid:
+		return "took the registration back (" + word(b.Reason) + ")"
+	case *custodyv1.Transform:
+		return word.transform(b)
+	case *custodyv1.Reweigh:
+		return "weighed it anew: " + vocabulary.Format(b.Mass.GetMicrograms(), custodyv1.Unit_UNIT_GRAM)
+	case *custodyv1.Correct:
+		return "corrected what was registered (" + word(b.Reason) + ")"
+	case *custodyv1.Offer:
+		return word.offer(b)
+	case *custodyv1.Accept:
+		if b.Received != nil {
+			return "received " + Portion(b.Received) + " of it"
+		}
+		return "received it"
+	case *custodyv1.Decline:
+		return "declined it (" + word(b.Reason) + ")"
+	case *custodyv1.Withdraw:
+		return "withdrew it"
+	case *custodyv1.Release:
+		return "released it (" + word(b.Reason) + ") to somebody outside the ledger, in " + b.Country
+	case *custodyv1.Reenter:
+		return "has it back from outside, recognised by: " + word(b.Identity)
+	case *custodyv1.Reclaim:
+		return "took custody back from " + Party(b.From) + " after the term, with the countersignature of " + Party(b.Association)
+	case *custodyv1.Share:
+		var owners []string
+		for _, o := range b.Owners {
+			owners = append(owners, fmt.Sprintf("%s %d", Party(o.Party), o.Parts))
+		}
+		return "agreed on shares: " + strings.Join(owners, ", ")
+	case *custodyv1.BorderCross:
+		return "took it from " + b.From + " to " + b.To
+	case *custodyv1.Attest:
+		return word.attest(b)
+	case *custodyv1.AttestWithdraw:
+		return "took the attestation " + ledger.EventID(b.Attestation).String() + " back (" + word(b.Reason) + ")"
+	case *custodyv1.Dispute:
+		return "disputes its " + word(b.Ground)
+	case *custodyv1.Ruling:
+		return "ruled on it: " + word(b.Outcome)
+	case *custodyv1.Hold:
+		return "holds it for an authority (" + word(b.Authority) + ")"
+	case *custodyv1.HoldRelease:
+		return "released the hold " + ledger.EventID(b.Hold).String()
+	case *custodyv1.Incident:
+		return "reported it " + word(b.Kind)
+	}
+	return word.members(body)
+}
+
+func (word wording) transform(b *custodyv1.Transform) string {
+	text := fmt.Sprintf("%s: %d in, %d out", word(b.Process), len(b.Inputs), len(b.Outputs))
+	for _, o := range b.Outputs[:min(len(b.Outputs), 3)] {
+		text += "; " + Goods(o)
+	}
+	if more := len(b.Outputs) - 3; more > 0 {
+		text += fmt.Sprintf("; and %d more", more)
+	}
+	if b.Treatments != nil {
+		text += "; " + strings.Join(b.Treatments.Codes, "+")
+	}
+	for _, balance := range b.Balances {
+		if balance.LossMicrograms > 0 {
+			text += "; lost " + SubstanceText(balance.Material, balance.Metal, balance.LossMicrograms)
+		}
+	}
+	return text
+}
+
+func (word wording) offer(b *custodyv1.Offer) string {
+	text := "sent it to " + Party(b.To) + " (" + word(b.Mode) + "), answer due by " + telling.Moment(b.ExpiresAtMs)
+	if b.Part != nil {
+		text += ", of it " + Portion(b.Part)
+	}
+	if b.GoodsLeft {
+		text += ", the goods have left"
+	}
+	if b.UntilMs != 0 {
+		text += ", " + word(b.Mode) + " until " + telling.Moment(b.UntilMs)
+	}
+	if len(b.Agent) > 0 {
+		text += ", through " + Party(b.Agent)
+	}
+	return text
+}
+
+func (word wording) attest(b *custodyv1.Attest) string {
+	text := words.Join(" ", "attested a", word(b.Kind), b.Number, words.After("of ", b.Issuer))
+	text += ": " + ClaimsText(b.Claims) + words.After(", mined in ", telling.List(b.Countries, "or"))
+	if b.FoundCount > 0 {
+		text += fmt.Sprintf(", found %d %s", b.FoundCount, words.InFull(b.FoundNature))
+	}
+	return text
+}

@@ -1,0 +1,135 @@
+// Package format describes items, goods and events: in words for people, and in the
+// JSON fields that programs read.
+package format
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Goods says in a few words what something is.
+func Goods(g telling.Described) string {
+	d := g.GetDescription()
+	m := telling.MatterOf(g)
+	parts := []string{material(m)}
+	switch form := g.GetForm(); {
+	case form == custodyv1.Form_FORM_COUNTED_PARCEL:
+		parts[0] = fmt.Sprintf("parcel of %s, %s", telling.Pieces(m), parts[0])
+	case form == custodyv1.Form_FORM_PIECE:
+		parts[0] = telling.Goods(m)
+	case form == custodyv1.Form_FORM_PART && g.GetCount() > 1:
+		parts[0] = fmt.Sprintf("%d equal parts, %s", g.GetCount(), parts[0])
+	case form != custodyv1.Form_FORM_SINGLE && form != 0:
+		parts[0] = words.Of(form) + ", " + parts[0]
+	}
+	parts = append(parts, fmt.Sprintf("%s (%s)", massText(g.GetMaterial(), g.GetMass().GetMicrograms()), words.Of(g.GetMass().GetBasis())))
+	parts = append(parts, d.GetShape(), words.After("cut ", d.GetCut()), words.After("colour ", d.GetColour()),
+		words.After("clarity ", d.GetClarity()), words.After("grade ", telling.Grade(d)), telling.Size(d, " x ", telling.Millimetres))
+	for _, part := range []struct {
+		name  string
+		value uint32
+	}{{"depth", d.GetDepthPermyriad()}, {"table", d.GetTablePermyriad()}} {
+		if part.value != 0 {
+			parts = append(parts, fmt.Sprintf("%s %s %%", part.name, parse.FormatPercent(part.value)))
+		}
+	}
+	return words.Join(", ", parts...)
+}
+
+// massText prints a mass in the unit that its trade uses: carats for stones and
+// pearls, grams for all else.
+func massText(material custodyv1.Material, micrograms uint64) string {
+	if telling.IsStone(material) {
+		return parse.FormatCarats(micrograms) + " ct"
+	}
+	return vocabulary.Format(micrograms, custodyv1.Unit_UNIT_GRAM)
+}
+
+// SubstanceText is a mass of one material, of metals of one metal.
+func SubstanceText(material custodyv1.Material, metal custodyv1.Metal, micrograms uint64) string {
+	if metal != 0 {
+		return vocabulary.Format(micrograms, custodyv1.Unit_UNIT_GRAM) + " of " + words.Of(metal)
+	}
+	return vocabulary.Format(micrograms, custodyv1.Unit_UNIT_CARAT) + " of " + words.Of(material)
+}
+
+// material is telling.Goods of one thing. Programs match "gold 1000" and a pearl's bare species in JSON.
+func material(m rules.Matter) string {
+	if m.Form = custodyv1.Form_FORM_SINGLE; m.Species != "" {
+		m.Material = custodyv1.Material_MATERIAL_GEM
+	}
+	if len(m.Composition) == 1 {
+		return telling.Goods(m) + " 1000"
+	}
+	return telling.Goods(m)
+}
+
+// origins says where goods came from, as it was stated or follows from what was: how
+// well documents bear it out is for 'custody report' to say.
+func origins(material custodyv1.Material, components []*custodyv1.OriginComponent) string {
+	var parts []string
+	for _, o := range components {
+		text := words.Join(" ", words.Of(o.Metal), words.InFull(o.Kind), words.After("in ", telling.List(o.Countries, "or")))
+		text += words.After(", mine ", o.Mine) + words.After(", producer ", o.Producer)
+		if o.StateOwnership != 0 {
+			text += ", state ownership " + words.Of(o.StateOwnership) + " on " + telling.Moment(o.OwnershipAsOfMs)
+		}
+		if len(components) > 1 {
+			text = massText(material, o.Micrograms) + " " + text
+		}
+		parts = append(parts, text+" (stated)")
+	}
+	return strings.Join(parts, "; ")
+}
+
+// Party prints a party id given as bytes by a node.
+func Party(b []byte) string {
+	if len(b) != len(ledger.PartyID{}) {
+		return fmt.Sprintf("a party id of %d bytes", len(b))
+	}
+	return ledger.PartyID(b).String()
+}
+
+// Holder names who has something, on the ledger or outside.
+func Holder(h *custodyv1.Holder) string {
+	if outside := h.GetOutside(); outside != nil {
+		return fmt.Sprintf("somebody outside the ledger in %s (%s), released by %s in entry %d", outside.Country, words.Of(outside.Reason), Party(outside.ReleasedBy), outside.SinceIndex)
+	}
+	return Party(h.GetParty())
+}
+
+// ClaimsText says how well each claim is borne out.
+func ClaimsText(claims []*custodyv1.ClaimMade) string {
+	var texts []string
+	for _, c := range claims {
+		texts = append(texts, words.Of(c.Claim)+" "+words.Of(c.Level))
+	}
+	return strings.Join(texts, ", ")
+}
+
+// Portion writes a part of a parcel.
+func Portion(p *custodyv1.Portion) string {
+	text := vocabulary.Format(p.GetMicrograms(), custodyv1.Unit_UNIT_CARAT)
+	if p.GetCount() > 0 {
+		text += fmt.Sprintf(", %d pieces", p.GetCount())
+	}
+	return text
+}
+
+// Name calls goods what a dealer would: oval diamond 0.72 ct F VS2.
+func Name(g telling.Described) string {
+	m := telling.MatterOf(g)
+	if m.Form == custodyv1.Form_FORM_PIECE {
+		return telling.Goods(m) + " of " + telling.TagWeight(m.Mass, m.Material)
+	}
+	return telling.PartName(provenance.Part{Matter: m, Item: &provenance.Item{Described: provenance.Described{Description: g.GetDescription()}}})
+}

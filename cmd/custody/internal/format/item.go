@@ -1,0 +1,262 @@
+package format
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// ItemReport is an item as people and programs read it.
+type ItemReport struct {
+	Item         string        `json:"item"`
+	Status       string        `json:"status"`
+	Goods        Phrase        `json:"goods"`
+	Micrograms   uint64        `json:"micrograms"`
+	Pieces       uint32        `json:"pieces,omitempty"`
+	Origin       Phrase        `json:"origin"`
+	OutsideIDs   []outsideID   `json:"outside_ids,omitempty"`
+	Contested    bool          `json:"contested,omitempty"`
+	Begins       string        `json:"record_begins"`
+	RegisteredBy string        `json:"registered_by"`
+	RegisteredAt uint64        `json:"registered_at_ms"`
+	Registered   uint64        `json:"registered_index"`
+	MadeBy       string        `json:"made_by,omitempty"` // event, unless it was registered
+	Holder       string        `json:"holder"`
+	Owner        string        `json:"owner"` // the managing one
+	Shares       []shareReport `json:"shares,omitempty"`
+	Terms        []termReport  `json:"terms,omitempty"`
+	Within       string        `json:"within,omitempty"`
+	Parts        []string      `json:"parts,omitempty"` // of a piece: items, and lines of its bill
+	Treatments   []string      `json:"treatments,omitempty"`
+	Warnings     []string      `json:"warnings,omitempty"`
+	Offers       []offerReport `json:"sent,omitempty"`
+	Prev         string        `json:"last_event"`
+	LastIndex    uint64        `json:"last_index"`
+	Proven       *ProvenAt     `json:"proven,omitempty"` // the event of that entry
+	Reference    string        `json:"reference,omitempty"`
+	// AsOfIndex is the entry by which the reader lost the item, which is shown as it was
+	// then; 0: it is shown as it is now.
+	AsOfIndex uint64    `json:"as_of_index,omitempty"`
+	ReadAt    *ReadAt   `json:"read_at,omitempty"`
+	Stated    *StatedAt `json:"stated,omitempty"`
+
+	soldAt uint64 // index of the sale to a non-member, if one owns it
+}
+
+const madeOfOthers = "made of other items"
+
+type outsideID struct {
+	Kind   string `json:"kind"`
+	Issuer string `json:"issuer"`
+	Number string `json:"number"`
+}
+
+type offerReport struct {
+	Event     string `json:"event"`
+	From      string `json:"from"`
+	To        string `json:"to"`
+	Mode      string `json:"mode"`
+	ExpiresAt uint64 `json:"expires_at_ms"`
+	Expired   bool   `json:"expired,omitempty"`
+	GoodsLeft bool   `json:"goods_left,omitempty"`
+	Declined  bool   `json:"declined,omitempty"`
+	Until     uint64 `json:"until_ms,omitempty"`
+	Part      string `json:"part,omitempty"`
+	Agent     string `json:"agent,omitempty"`
+	modeText  string
+}
+
+type shareReport struct {
+	Owner string `json:"owner"`
+	Parts uint32 `json:"parts"`
+}
+
+type termReport struct {
+	Mode  string `json:"mode"`
+	From  string `json:"from"`
+	Until uint64 `json:"until_ms,omitempty"`
+}
+
+// NewItemReport describes an item and what it is now; who vouches for it is for the caller to add.
+func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemReport {
+	r := &ItemReport{
+		Item: ledger.ItemID(v.Item).String(), Status: words.Of(v.Status),
+		Goods: Phrase(Goods(what)), Micrograms: v.Matter.GetMicrograms(), Pieces: v.Matter.GetCount(),
+		Contested: v.Contested, RegisteredBy: Party(v.RegisteredBy), RegisteredAt: v.RegisteredAtMs, Registered: v.RegisteredIndex,
+		Holder: Holder(v.Custody), Owner: Holder(v.GetTitle().GetManagingOwner()), Treatments: v.Matter.GetTreatments().GetCodes(),
+		Prev: ledger.EventID(v.Prev).String(), LastIndex: v.LastIndex,
+		soldAt: v.GetTitle().GetManagingOwner().GetOutside().GetSinceIndex(),
+	}
+	if len(v.RegisteredBy) == 0 { // the reader only holds the item
+		r.RegisteredBy = ""
+	}
+	components := v.Matter.GetOrigin()
+	if v.Registration != nil {
+		r.Begins, r.Reference = telling.Declared(v.Registration.Acquisition), fmt.Sprintf("%x", v.Registration.Reference)
+		if v.Matter.GetForm() == 0 {
+			components = v.Registration.Origin
+		}
+	} else {
+		r.Begins, r.MadeBy = madeOfOthers, fmt.Sprintf("%x", v.CreatedBy)
+	}
+	r.Origin = Phrase(origins(what.GetMaterial(), components))
+	if what.GetForm() == custodyv1.Form_FORM_PIECE {
+		r.Origin = "of its parts"
+	}
+	for _, id := range what.OutsideIds {
+		r.OutsideIDs = append(r.OutsideIDs, outsideID{words.Of(id.Kind), id.Issuer, id.Number})
+	}
+	if shares := v.GetTitle().GetShares(); len(shares) > 1 {
+		for _, s := range shares {
+			r.Shares = append(r.Shares, shareReport{Holder(s.Owner), s.Parts})
+		}
+	}
+	for _, t := range v.Terms {
+		r.Terms = append(r.Terms, termReport{words.Of(t.Mode), Party(t.From), t.UntilMs})
+	}
+	if len(v.Within) > 0 {
+		r.Within = ledger.ItemID(v.Within).String()
+	}
+	for _, child := range v.Matter.GetChildren() {
+		r.Parts = append(r.Parts, "item "+ledger.ItemID(child).String())
+	}
+	for _, line := range v.Matter.GetBill() {
+		r.Parts = append(r.Parts, Goods(line)+"; origin "+origins(line.Material, line.Origin))
+	}
+	r.Warnings = Warnings(v)
+	for _, o := range v.OpenOffers {
+		sent := offerReport{
+			Event: ledger.EventID(o.EventId).String(), From: Party(o.From), To: Party(o.To), Mode: words.Of(o.Mode), modeText: vocabulary.Word(o.Mode),
+			ExpiresAt: o.ExpiresAtMs, Expired: o.Expired, GoodsLeft: o.GoodsLeft, Declined: o.Declined, Until: o.UntilMs,
+		}
+		if o.Part != nil {
+			sent.Part = Portion(o.Part)
+		}
+		if len(o.Agent) > 0 {
+			sent.Agent = Party(o.Agent)
+		}
+		r.Offers = append(r.Offers, sent)
+	}
+	return r
+}
+
+func (r *ItemReport) Text(w io.Writer) {
+	fmt.Fprintf(w, "Item %s\n", r.Item)
+	switch r.Status {
+	case words.Of(custodyv1.ItemStatus_ITEM_STATUS_VOID):
+		fmt.Fprintf(w, "  registration taken back: this item counts for nothing\n")
+	case words.Of(custodyv1.ItemStatus_ITEM_STATUS_CONSUMED):
+		fmt.Fprintf(w, "  used up: other items were made of it\n")
+	case words.Of(custodyv1.ItemStatus_ITEM_STATUS_DESTROYED):
+		fmt.Fprintf(w, "  destroyed\n")
+	}
+	for _, warning := range r.Warnings {
+		fmt.Fprintf(w, "  attention      %s\n", warning)
+	}
+	fmt.Fprintf(w, "  goods          %s\n  origin         %s\n", r.Goods, r.Origin)
+	for _, id := range r.OutsideIDs {
+		fmt.Fprintf(w, "  %-14s %s %s\n", id.Kind, id.Issuer, id.Number)
+	}
+	if r.Contested {
+		fmt.Fprintln(w, "  contested      another item claims the same outside id")
+	}
+	for _, part := range r.Parts {
+		fmt.Fprintf(w, "  part           %s\n", part)
+	}
+	if len(r.Treatments) > 0 {
+		fmt.Fprintf(w, "  treatments     %s\n", strings.Join(r.Treatments, "+"))
+	}
+	begins, by := "record begins", "registered"
+	if r.Begins == madeOfOthers {
+		begins, by = "made", "made"
+	}
+	fmt.Fprintf(w, "  %-14s %s; %s%s, %s, entry %d\n", begins, r.Begins, by, words.After(" by ", r.RegisteredBy), telling.Moment(r.RegisteredAt), r.Registered)
+	if r.Within != "" {
+		fmt.Fprintf(w, "  set in         %s; it moves with that piece\n", r.Within)
+	}
+	fmt.Fprintf(w, "  held by        %s\n", r.Holder)
+	for _, t := range r.Terms {
+		until := ""
+		if t.Until != 0 {
+			until = " until " + telling.Moment(t.Until)
+		}
+		fmt.Fprintf(w, "  on %-11s from %s%s\n", t.Mode, t.From, until)
+	}
+	fmt.Fprintf(w, "  owned by       %s\n", r.Owner)
+	for _, share := range r.Shares {
+		fmt.Fprintf(w, "  share          %d: %s\n", share.Parts, share.Owner)
+	}
+	for _, o := range r.Offers {
+		fmt.Fprintf(w, "  sent           to %s (%s), %s\n", o.To, o.modeText, o.state())
+	}
+	fmt.Fprintf(w, "  last event     %s, entry %d\n", r.Prev, r.LastIndex)
+	if r.Proven != nil {
+		fmt.Fprintf(w, "  proven         event %s, entry %d, %s\n", r.Proven.Event, r.LastIndex, r.Proven.FinalAt)
+	}
+	switch {
+	case r.AsOfIndex != 0 && r.soldAt != 0 && r.AsOfIndex > r.soldAt:
+		fmt.Fprintf(w, "  no longer yours: this is the item as of your last report, entry %d; one node says so\n", r.AsOfIndex)
+	case r.AsOfIndex != 0:
+		fmt.Fprintf(w, "  no longer yours: this is the item as it was by entry %d, by which you lost it; one node says so\n", r.AsOfIndex)
+	case r.ReadAt != nil:
+		r.ReadAt.Write(w)
+	}
+	if r.Stated != nil {
+		r.Stated.write(w)
+	}
+}
+
+// OffersTo says of each open offer to a party who made it, how, and until when.
+func (r *ItemReport) OffersTo(party string) (offers []string) {
+	for _, o := range r.Offers {
+		if o.To == party {
+			offers = append(offers, fmt.Sprintf("from %s (%s), %s", o.From, o.modeText, o.state()))
+		}
+	}
+	return offers
+}
+
+func (o offerReport) state() string {
+	var text string
+	switch {
+	case o.Declined:
+		text = "declined; open until the goods are back"
+	case o.Expired && o.GoodsLeft:
+		text = "not answered by " + telling.Moment(o.ExpiresAt) + "; open until the goods are back"
+	case o.Expired:
+		text = "lapsed at " + telling.Moment(o.ExpiresAt)
+	default:
+		text = "answer due by " + telling.Moment(o.ExpiresAt)
+	}
+	if o.GoodsLeft {
+		text += "; the goods have left"
+	}
+	if o.Until != 0 {
+		text += "; " + o.Mode + " until " + telling.Moment(o.Until)
+	}
+	return text + words.After("; of it ", o.Part)
+}
+
+// Phrase is text about goods that programs match too: in JSON it keeps the short form lab-grown.
+type Phrase string
+
+// MarshalText gives the form for programs.
+func (p Phrase) MarshalText() ([]byte, error) {
+	const grown = custodyv1.Nature_NATURE_LAB_GROWN
+	return []byte(strings.ReplaceAll(string(p), words.InFull(grown), words.Of(grown))), nil
+}
+
+// Warnings says what is wrong with an item.
+func Warnings(v *custodyv1.ItemView) []string {
+	return applying(
+		clause{v.Lost, "reported lost"}, clause{v.Stolen, "reported stolen"}, clause{v.Damaged, "reported damaged"},
+		clause{len(v.StolenNumbers) > 0, "goods with the same number are reported stolen"},
+		clause{len(v.Disputes) > 0, "disputed: title and matter rest until a ruling"},
+		clause{len(v.Holds) > 0, "held for an authority: it does not move"})
+}

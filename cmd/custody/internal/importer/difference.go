@@ -1,0 +1,111 @@
+package importer
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Update is a way to bring an item in line with its row.
+type Update string
+
+// The updates. The first two are events on the ledger; the others change the book only.
+const (
+	Correct  Update = "correct"
+	Reweigh  Update = "reweigh"
+	Reprice  Update = "price"
+	Renumber Update = "number"
+)
+
+// Updates lists them all.
+var Updates = []Update{Correct, Reweigh, Reprice, Renumber}
+
+// Difference is one thing that a row says otherwise than its item. An empty cell differs from nothing.
+type Difference struct {
+	Field string `json:"field"`
+	Was   string `json:"was"`
+	Now   string `json:"now"`
+	// Update is empty if an import cannot change it.
+	Update Update `json:"update,omitempty"`
+}
+
+// updateOf says how each fact is changed. The rules let no event change the others.
+var updateOf = map[string]Update{
+	"carat": Reweigh, "species": Correct, "shape": Correct, "colour": Correct, "clarity": Correct, "cut": Correct, "grade": Correct, "length": Correct, "width": Correct,
+	"height": Correct, "depth %": Correct, "table %": Correct, "lab": Correct, "report": Correct, "inscription": Correct,
+}
+
+func differences(row *stocklist.Row, k *known) (found []Difference) {
+	goods := k.goods()
+	for _, fact := range format.Facts {
+		d := Difference{fact.Name, fact.Of(goods), fact.Of(row.Register), updateOf[fact.Name]}
+		if d.Now == "" || d.Now == d.Was || k.sealed && d.Update == Correct {
+			continue
+		}
+		if k.State != book.InStock || d.Update == Reweigh && !rules.WithinTolerance(k.traits.micrograms, row.Register.Mass.Micrograms) ||
+			d.Field == "species" && vocabulary.SpeciesGroup(d.Was) != vocabulary.SpeciesGroup(d.Now) {
+			d.Update = ""
+		}
+		found = append(found, d)
+	}
+	// Polished may be only the default, so the reverse is no difference.
+	if row.Register.Stage == custodyv1.Stage_STAGE_ROUGH && goods.Stage == custodyv1.Stage_STAGE_POLISHED {
+		found = append(found, Difference{Field: "stage", Was: "polished", Now: "rough"})
+	}
+	if row.Price != "" && k.Price != "" && !samePrice(k.Price, row.Price) {
+		found = append(found, Difference{"price", k.Price, row.Price, Reprice})
+	}
+	if row.Stock != "" && k.Stock != "" && stockKey(row.Stock) != stockKey(k.Stock) {
+		found = append(found, Difference{"stock number", k.Stock, row.Stock, Renumber})
+	}
+	return found
+}
+
+// Shortfall is what has left a parcel since it was registered.
+type Shortfall struct {
+	Pieces     uint32 `json:"pieces"`
+	Micrograms uint64 `json:"micrograms"`
+}
+
+// shortfall returns nil unless the row is the known parcel with fewer stones and less weight.
+func shortfall(row *stocklist.Row, k *known, found []Difference) *Shortfall {
+	was := k.goods()
+	count := max(row.Register.Count, 1)
+	mass := row.Register.Mass.Micrograms
+	others := slices.DeleteFunc(slices.Clone(found), func(d Difference) bool { return d.Field == "pieces" || d.Field == "carat" })
+	if k.State != book.InStock || count >= was.Count || mass >= was.Mass.GetMicrograms() || isAnotherStone(others) {
+		return nil
+	}
+	return &Shortfall{was.Count - count, was.Mass.Micrograms - mass}
+}
+
+// samePrice allows for earlier versions, which kept "326.5 USD" as it was typed.
+func samePrice(was, now string) bool {
+	amount, rest, _ := strings.Cut(was, " ")
+	money, err := parse.Price(amount, parse.Style{Decimal: parse.Point})
+	return was == now || err == nil && money.Amount()+" "+rest == now
+}
+
+// isAnotherStone tells whether differences are more than a slip of the pen.
+func isAnotherStone(found []Difference) bool {
+	count := 0
+	for _, d := range found {
+		switch {
+		case d.Was == "" || d.Update == Reprice || d.Update == Renumber || d.Field == "origin" || d.Field == "treatment" || d.Field == "stage":
+		case d.Update == "":
+			return true
+		case d.Field == "shape" || d.Field == "report":
+			count += 3
+		default:
+			count++
+		}
+	}
+	return count > 3
+}

@@ -1,0 +1,184 @@
+package importer
+
+import (
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"hash/maphash"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// index has the items of the book by all that a row can be known by.
+type index struct {
+	secret      []byte
+	items       []*known
+	byStock     lookup // by stockKey; a number may have been used again
+	byReport    lookup
+	byReference lookup
+}
+
+// known is what is held of an item of the book. A large stock has them all in memory.
+type known struct {
+	ID           ledger.ItemID
+	claimed      bool // by a row
+	sealed       bool // its description is not on the ledger, and no list may put it there
+	Stock, Price string
+	*standing
+	encoded                     []byte // its goods
+	stockKey, report, reference string
+	notes                       uint64 // see hashNotes
+	traits                      traits
+}
+
+// standing is shared by the many items that have the same.
+type standing struct {
+	State          book.State
+	Layout, Source string
+}
+
+func newIndex(b *book.Book, secret []byte) (*index, error) {
+	sealed, err := b.Notes(book.Sealed)
+	if err != nil {
+		return nil, err
+	}
+	x, shared := &index{secret: secret}, &standing{}
+	err = b.Items(func(item book.Item) error {
+		goods, err := item.Decode()
+		if err != nil || item.State == book.Signed {
+			return err
+		}
+		line := sealed[item.ID.String()]
+		if line != "" {
+			if said, err := stocklist.ParseGoods(line); err == nil {
+				goods.OutsideIds = said.OutsideIDs
+				proto.Merge(goods, &custodyv1.ItemRegister{Description: said.Description})
+			}
+		}
+		if own := (standing{item.State, item.Layout, item.Source}); own != *shared {
+			shared = new(own)
+		}
+		x.items = append(x.items, &known{
+			ID: item.ID, sealed: line != "", Stock: item.Stock, Price: item.Price, standing: shared, encoded: item.Goods,
+			stockKey: stockKey(item.Stock), report: stocklist.ReportOf(goods), reference: string(goods.Reference),
+			notes: hashNotes(item.Private), traits: traitsOf(goods),
+		})
+		return nil
+	})
+	x.byStock = newLookup(x.items, func(k *known) string { return k.stockKey })
+	x.byReport = newLookup(x.items, func(k *known) string { return k.report })
+	x.byReference = newLookup(x.items, func(k *known) string { return k.reference })
+	return x, err
+}
+
+// lookup has items sorted by a key, which takes less memory than a map.
+type lookup struct {
+	items []*known
+	key   func(*known) string
+}
+
+func newLookup(items []*known, key func(*known) string) lookup {
+	items = slices.DeleteFunc(slices.Clone(items), func(k *known) bool { return key(k) == "" })
+	slices.SortStableFunc(items, func(a, b *known) int { return strings.Compare(key(a), key(b)) })
+	return lookup{items, key}
+}
+
+// find gives the items with a key, oldest first, or nil.
+func (l lookup) find(key string) (found []*known) {
+	at, _ := slices.BinarySearchFunc(l.items, key, func(k *known, key string) int { return strings.Compare(l.key(k), key) })
+	for ; at < len(l.items) && l.key(l.items[at]) == key; at++ {
+		found = append(found, l.items[at])
+	}
+	return found
+}
+
+// referenced gives the latest item that was registered under a reference, or nil.
+func (x *index) referenced(reference ledger.Reference) *known {
+	if found := x.byReference.find(string(reference[:])); found != nil {
+		return found[len(found)-1]
+	}
+	return nil
+}
+
+var seed = maphash.MakeSeed()
+
+// hashNotes covers what a list changes in the book unasked.
+func hashNotes(p book.Private) uint64 {
+	return maphash.Comparable(seed, [...]string{p.Name, p.Customer, p.Details, p.Layout})
+}
+
+// stockKey is a stock number without what spreadsheets and typists change: 007, 7 and 7.0 are one.
+func stockKey(number string) string {
+	if whole, err := parse.WholeNumber(number); err == nil {
+		number = whole
+	}
+	return cmp.Or(strings.TrimLeft(parse.Key(number), "0"), number)
+}
+
+func (k *known) goods() *custodyv1.ItemRegister {
+	goods, _ := book.Recorded{Goods: k.encoded}.Decode() // newIndex has decoded it
+	return goods
+}
+
+func (k *known) entry() Entry {
+	return Entry{Stock: k.Stock, Item: k.ID.String(), Goods: format.Brief(k.goods())}
+}
+
+// identity is what a row's reference is made of. It does not depend on the file, so the ledger
+// refuses the same stone from a second computer, or from a run that was killed a moment ago.
+func identity(row *stocklist.Row) string {
+	if row.Stock != "" {
+		return "stock\n" + row.Stock
+	}
+	if report := stocklist.ReportOf(row.Register); report != "" {
+		return "report\n" + report
+	}
+	g, d := row.Register, row.Register.Description
+	return fmt.Sprintf("goods\n%d,%d,%d,%s,%s,%s,%s,%s,%d,%d,%d,%d,%d", g.Mass.Micrograms, g.Count, g.Nature, d.GetSpecies(), d.GetShape(), d.GetColour(), d.GetClarity(), d.GetCut(),
+		d.GetLengthUm(), d.GetWidthUm(), d.GetHeightUm(), d.GetDepthPermyriad(), d.GetTablePermyriad())
+}
+
+// reference gives that of the nth stone with an identity, from 0.
+func (x *index) reference(identity string, n uint32) ledger.Reference {
+	if n > 0 {
+		identity += fmt.Sprintf("\n%d", n)
+	}
+	return client.Reference(x.secret, identity)
+}
+
+// numbered gives the items that have, or were registered under, a row's stock number.
+func (x *index) numbered(row *stocklist.Row, list *stocklist.List) (exact, similar []*known) {
+	if row.Stock == "" { // earlier versions knew such a row by file and line
+		line := binary.BigEndian.AppendUint64(append([]byte("row\n"), list.SHA256[:]...), uint64(row.Line))
+		if k := x.referenced(x.reference(string(line), 0)); k != nil {
+			exact = append(exact, k)
+		}
+		return exact, nil
+	}
+	for _, k := range x.byStock.find(stockKey(row.Stock)) {
+		if k.Stock == row.Stock {
+			exact = append(exact, k)
+		} else {
+			similar = append(similar, k)
+		}
+	}
+	for n := uint32(0); ; n++ {
+		k := x.referenced(x.reference(identity(row), n))
+		if k == nil && n > 0 { // the first may be void
+			return exact, similar
+		}
+		if k != nil && k.Stock == "" {
+			exact = append(exact, k)
+		}
+	}
+}

@@ -1,0 +1,197 @@
+// Package importer brings a stock list onto the ledger, and no stone of it twice.
+//
+// Compare holds a list against the private book and gives a Plan: what is new, changed, in doubt
+// and gone. The caller shows it and records the dealer's decisions in it. Importer.Run carries it
+// out. Nothing here prompts or prints.
+package importer
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+)
+
+// Plan is what importing a list would do.
+type Plan struct {
+	New       int `json:"new"`
+	Unchanged int `json:"unchanged"`
+	// Changed rows are known items, or have the stock number of one.
+	Changed []*Change `json:"changed"`
+	// Doubtful rows resemble a known item, and no number says whether they are that item.
+	Doubtful []*Change `json:"doubtful,omitempty"`
+	// Gone items were in an earlier list of this kind, and are still in stock on the ledger.
+	Gone []Entry `json:"gone,omitempty"`
+	// Left rows are items that were sold, returned or cut since.
+	Left []Entry `json:"left,omitempty"`
+
+	// Updates are the kinds of differences that the dealer wants applied.
+	Updates []Update `json:"-"`
+
+	list    *stocklist.List
+	index   *index
+	matches []match // by row; nil if nothing is known
+}
+
+// Entry names a known item.
+type Entry struct {
+	Stock string `json:"stock,omitempty"`
+	Item  string `json:"item"`
+	Goods string `json:"goods"`
+}
+
+// Change is a row beside the item that it is, or may be.
+type Change struct {
+	stocklist.Place
+	Entry
+	Differences []Difference `json:"differences"`
+	// Doubt says why the row may be another stone. Nothing is done with it without a Decision.
+	Doubt    string   `json:"doubt,omitempty"`
+	Decision Decision `json:"decision,omitempty"`
+	// Shortfall is set if the row is what remains of a parcel.
+	Shortfall *Shortfall `json:"shortfall,omitempty"`
+}
+
+// Decision settles a doubt.
+type Decision string
+
+// The decisions.
+const (
+	Same    Decision = "same"
+	Another Decision = "new"
+	Skip    Decision = "skip"
+)
+
+// IsItem tells whether the row is taken for the known item.
+func (c *Change) IsItem() bool { return c.Doubt == "" || c.Decision == Same }
+
+// Changes gives the changed and the doubtful rows.
+func (p *Plan) Changes() []*Change { return slices.Concat(p.Changed, p.Doubtful) }
+
+// ToRegister counts the rows that are new, by themselves or by decision.
+func (p *Plan) ToRegister() int {
+	count := p.New
+	for _, c := range p.Changes() {
+		if c.Decision == Another {
+			count++
+		}
+	}
+	return count
+}
+
+// MayRegister reports whether any row is new, or may be decided to be.
+func (p *Plan) MayRegister() bool {
+	return p.New > 0 || slices.ContainsFunc(p.Changes(), func(c *Change) bool { return c.Doubt != "" })
+}
+
+// IsFirst reports whether the book knows no goods yet.
+func (p *Plan) IsFirst() bool { return len(p.index.items) == 0 }
+
+// Offered counts the rows that an update would change.
+func (p *Plan) Offered(update Update) (count int) {
+	for _, c := range p.Changes() {
+		if c.offers(update) {
+			count++
+		}
+	}
+	return count
+}
+
+func (c *Change) offers(update Update) bool {
+	return c != nil && c.IsItem() && slices.ContainsFunc(c.Differences, func(d Difference) bool { return d.Update == update })
+}
+
+func (p *Plan) applies(c *Change, update Update) bool {
+	return slices.Contains(p.Updates, update) && c.offers(update)
+}
+
+// Compare holds a list against a book. To import, hold Book.LockImports and refresh the book
+// first. The key's reference secret finds stock numbers that another computer registered;
+// without it the plan is good for a look only.
+func Compare(list *stocklist.List, b *book.Book, secret []byte) (*Plan, error) {
+	x, err := newIndex(b, secret)
+	if err != nil {
+		return nil, err
+	}
+	p := &Plan{Changed: []*Change{}, list: list, index: x}
+	if len(x.items) == 0 {
+		p.New = list.Preview.Lines - list.Preview.BadCount
+		return p, nil
+	}
+	p.matches = x.match(list)
+	layouts := map[string]bool{list.Layout: true}
+	for _, m := range p.matches {
+		if m.item == nil {
+			p.New++
+		}
+	}
+	left := len(p.matches) - p.New
+	for row, m := range p.rows {
+		if left == 0 {
+			break // the rest is new, and need not be read again
+		}
+		if m.item == nil {
+			continue
+		}
+		left--
+		if m.by != byLikeness {
+			layouts[m.item.Layout] = true
+		}
+		p.compare(row, m)
+	}
+	for _, k := range x.items {
+		// A bad line may be any of them.
+		if !k.claimed && k.State == book.InStock && k.Layout != "" && layouts[k.Layout] && list.Preview.BadCount == 0 {
+			p.Gone = append(p.Gone, k.entry())
+		}
+	}
+	return p, nil
+}
+
+func (p *Plan) rows(yield func(*stocklist.Row, *match) bool) {
+	n := 0
+	for row := range p.list.Rows() {
+		m := &match{}
+		if p.matches != nil {
+			m = &p.matches[n]
+		}
+		if n++; !yield(row, m) {
+			return
+		}
+	}
+}
+
+func (p *Plan) compare(row *stocklist.Row, m *match) {
+	k := m.item
+	found := differences(row, k)
+	if len(found) == 0 && m.by != byLikeness {
+		if p.Unchanged++; k.State == book.Left {
+			p.Left = append(p.Left, k.entry())
+		}
+		return
+	}
+	c := &Change{Place: row.Place, Entry: k.entry(), Differences: found}
+	c.Stock, m.change = row.Stock, c
+	if m.by == byStock {
+		c.Shortfall = shortfall(row, k, found)
+	}
+	switch {
+	case m.by == byLikeness:
+		c.Doubt = "it resembles an item that is not otherwise in this list"
+		if k.State == book.Left {
+			c.Doubt = "it resembles an item that has left your stock"
+		}
+		p.Doubtful = append(p.Doubtful, c)
+		return
+	case m.by == byTakenReport:
+		c.Differences = []Difference{{Field: "report", Was: "on " + cmp.Or(k.Stock, c.Item) + ", which another line of this list is", Now: k.report}}
+	case m.by == byStock && c.Shortfall == nil && isAnotherStone(found):
+		c.Doubt = "its stock number may have been given to another stone"
+	case isAnotherStone(found): // under one report; nothing of such a row is believed
+		for i := range found {
+			found[i].Update = ""
+		}
+	}
+	p.Changed = append(p.Changed, c)
+}

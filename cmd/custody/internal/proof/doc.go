@@ -1,0 +1,2 @@
+// Package proof fetches and verifies bundles and logs, and exports verified copies.
+package proof

@@ -1,0 +1,93 @@
+package proof
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// proofItemsMax is the number of subjects of a bundle that nodes give.
+const proofItemsMax = 100
+
+// ItemBundle fetches a bundle of items. Whoever has one of them on memo, for service or on
+// loan is told who can give the proof.
+func ItemBundle(ctx context.Context, c *client.Client, ids ...ledger.ItemID) ([]byte, *bundle.Report, error) {
+	file, proved, err := c.Bundle(ctx, ids...)
+	if !errors.Is(err, &client.Refused{Reason: client.ReasonNotPermitted}) {
+		return file, proved, err
+	}
+	var owners []string
+	for _, id := range ids {
+		if len(ids) > 1 { // which of them it is about, the refusal does not say
+			if _, _, alone := c.Bundle(ctx, id); !errors.Is(alone, &client.Refused{Reason: client.ReasonNotPermitted}) {
+				continue
+			}
+		}
+		if item, seen := c.GetItem(ctx, id, client.Linearizable); seen == nil {
+			owners = append(owners, fmt.Sprintf("%s (item %s)", format.Holder(item.Item.GetTitle().GetManagingOwner()), id))
+		}
+	}
+	if len(owners) == 0 {
+		return nil, nil, err
+	}
+	return nil, nil, &cli.ExitError{Code: cli.ExitRefused, Err: err, Hint: fmt.Sprintf(
+		"You have or had these goods without owning them. Ask the owner for the proof, a file that 'custody bundle ITEM -o FILE' writes: %s.", telling.List(owners, "and"))}
+}
+
+// UpstreamGraph gives a bundle of items with what is upstream of them, and its graph.
+func UpstreamGraph(ctx context.Context, c *client.Client, ids ...ledger.ItemID) ([]byte, *provenance.Graph, error) {
+	with, err := UpstreamBundle(ctx, c, ids)
+	if err != nil {
+		return nil, nil, err
+	}
+	g, err := provenance.OfBundle(with.Report, ids...)
+	return with.File, g, err
+}
+
+// WithUpstream is a bundle and what it could not be about.
+type WithUpstream struct {
+	File   []byte
+	Report *bundle.Report
+	Beyond int // items upstream that are no subjects: it shows them until they were used up
+}
+
+// UpstreamBundle fetches a bundle of items together with what is upstream of them as
+// subjects of their own. A bundle of the items alone ends, for what they were made
+// of, where that was used up, and does not show what was taken back later. Where
+// there is more than nodes give in one bundle, items with documents go first, and a
+// report says of how many it knows no more.
+func UpstreamBundle(ctx context.Context, c *client.Client, ids []ledger.ItemID) (WithUpstream, error) {
+	file, proved, err := ItemBundle(ctx, c, ids...)
+	if err != nil {
+		return WithUpstream{}, err
+	}
+	g, err := provenance.OfBundle(proved, ids...)
+	if err != nil {
+		return WithUpstream{}, err
+	}
+	upstream := slices.DeleteFunc(provenance.Upstream(g.Subjects...), func(i *provenance.Item) bool { return i.Stated })
+	alone := WithUpstream{file, proved, len(upstream)}
+	if len(upstream) == 0 || len(ids) >= proofItemsMax {
+		return alone, nil
+	}
+	slices.SortStableFunc(upstream, func(a, b *provenance.Item) int { return cmp.Compare(len(b.Attestations), len(a.Attestations)) })
+	all := slices.Clone(ids)
+	for _, i := range upstream[:min(len(upstream), proofItemsMax-len(ids))] {
+		all = append(all, i.ID)
+	}
+	whole, provedWhole, err := c.Bundle(ctx, all...)
+	if errors.Is(err, &client.Refused{Reason: ledger.TooLarge}) {
+		return alone, nil
+	}
+	return WithUpstream{whole, provedWhole, len(upstream) + len(ids) - len(all)}, err
+}

@@ -1,0 +1,206 @@
+// Package stocklist reads a dealer's stock list, as it is, into registrations of stones and parcels.
+//
+// Open takes a file apart. File.Read decides what its columns mean, checks every row, and
+// gives a List with a Preview of all that was understood. What the file leaves open is a
+// Question; the caller gets the answer and reads again. Nothing here prompts or prints.
+package stocklist
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"iter"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// FileBytesMax is the size of the largest list.
+const FileBytesMax = 256 << 20
+
+// File is a stock list whose headers were found.
+type File struct {
+	Name   string // for messages
+	SHA256 [sha256.Size]byte
+	// Layout is the same for all lists with these headers.
+	Layout  string
+	Headers []string
+	// RulesVersion is asked where a cell needs more than version 1, which Open assumes.
+	RulesVersion func() uint32
+
+	content []byte
+	sheets  []*sheet.Sheet
+}
+
+// Open reads a file, whose content must not change afterwards.
+func Open(name string, content []byte, answers Answers) (*File, error) {
+	f := &File{Name: name, SHA256: sha256.Sum256(content), content: content, RulesVersion: func() uint32 { return ledger.RulesVersion1 }}
+	if err := f.split(answers); err != nil {
+		return nil, err
+	}
+	most := -1
+	for _, s := range f.sheets {
+		if header, count := s.Header(answers.knowsHeader); count > most && header.Filled() > 0 {
+			f.Headers, most = header.Cells, count
+		}
+	}
+	if f.Headers == nil {
+		got := "an empty file"
+		if !f.sheets[0].Format.Workbook && bytes.Contains(content, []byte(`"`)) {
+			got = "a quoted cell that does not end"
+		}
+		return nil, &Problem{File: name, Line: 1, Got: got, Expected: "a header line that names the columns, then one line for each stone"}
+	}
+	layout := sha256.Sum256([]byte(strings.ToLower(words.OneLine(strings.Join(f.Headers, " ")))))
+	f.Layout = hex.EncodeToString(layout[:8])
+	return f, nil
+}
+
+func (f *File) split(answers Answers) (err error) {
+	if f.sheets != nil && f.sheets[0].Format.Workbook {
+		return nil // no answer changes its cells
+	}
+	stated := sheet.Format{Separator: answers[KeySeparator], Encoding: answers[KeyEncoding]}
+	if f.sheets, err = sheet.Read(f.content, stated, answers.knowsHeader); err != nil {
+		return fmt.Errorf("%s: %w", f.Name, err)
+	}
+	return nil
+}
+
+// knowsHeader leaves out weak headers, many of which are cells too: D, Natural.
+func (a Answers) knowsHeader(text string) bool {
+	return text != "" && (a[ColumnKey(text)] != "" || a[KeyWeight] == text ||
+		slices.ContainsFunc(readHeader(text).candidates, func(c candidate) bool { return !c.weak || c.field.name == "carat" }))
+}
+
+// List is a stock list that was read and checked. It is not safe for concurrent use.
+type List struct {
+	*File
+	Preview *Preview
+
+	answers Answers
+	named   parse.Kind // what the file's name mentions
+	tables  []*table
+	// notGoods has the rows that are bad or were skipped.
+	notGoods map[Place]bool
+}
+
+// Read checks the whole list. An error means that no answer would make it readable.
+func (f *File) Read(answers Answers) (*List, error) {
+	if err := errors.Join(answers.Validate(), f.split(answers)); err != nil {
+		return nil, err
+	}
+	l := &List{File: f, answers: maps.Clone(answers), notGoods: map[Place]bool{}, Preview: &Preview{Bad: []*Problem{}}}
+	l.named = parse.Mentions(filepath.Base(f.Name))
+	l.chooseTables()
+	for _, t := range l.tables {
+		t.decideColumns()
+	}
+	if err := l.checkNamedColumns(); err != nil {
+		return nil, err
+	}
+	if !l.Preview.Blocked {
+		l.checkRows()
+	} else if len(l.tables) == 1 {
+		l.tables[0].refuseJewelry()
+	}
+	if l.Preview.Blocked {
+		l.Preview.Assumptions = nil
+	}
+	// What a column means may settle the other questions.
+	slices.SortStableFunc(l.Preview.Questions, func(a, b *Question) int { return falseFirst(a.Header == "", b.Header == "") })
+	if l.HasPurchases() && l.answers[KeyAcquired] == "" {
+		l.Preview.warn(Place{}, "the list speaks of purchases; for goods bought since you joined, say --acquired bought-from-non-member", "")
+	}
+	if l.answers[KeyNature] == "natural" && l.named.Nature == labGrown {
+		l.Preview.warn(Place{}, "you said natural, but the file's name says laboratory-grown", "")
+	}
+	l.describeColumns()
+	if l.tables[0].rowsCount == 0 {
+		return nil, fmt.Errorf("%s has a header, but no stone under it", f.Name)
+	}
+	return l, nil
+}
+
+// chooseTables takes the one sheet that has stock. Of several, one may be last month's or
+// hold what is sold.
+func (l *List) chooseTables() {
+	var all []*table
+	var names []string
+	wanted := l.answers[KeySheet]
+	for _, s := range l.sheets {
+		t := newTable(l, s)
+		all = append(all, t)
+		if wanted != "" && strings.EqualFold(s.Name, wanted) {
+			l.tables = []*table{t}
+			return
+		}
+		if !s.Hidden && t.rowsCount > 0 && t.mayHaveWeights() {
+			l.tables, names = append(l.tables, t), append(names, s.Name)
+		}
+	}
+	switch {
+	case len(names) > 1 && wanted != "all", len(names) == 1 && wanted != "all" && wanted != "" && names[0] != "":
+		l.Preview.block(&Question{Key: KeySheet, Text: "Which sheet has the stock to register?", Choices: append(names, "all")})
+	case len(names) == 0:
+		l.tables = []*table{slices.MaxFunc(all, func(a, b *table) int { return a.rowsCount - b.rowsCount })}
+	}
+	for _, t := range all {
+		if !slices.Contains(l.tables, t) && t.rowsCount > 0 {
+			l.Preview.warn(Place{t.sheet.Name, t.headerLine}, "sheet left out: it is hidden or has no weights", "")
+		}
+	}
+}
+
+func (l *List) checkNamedColumns() error {
+	var headers []string
+	for _, t := range l.tables {
+		headers = append(headers, t.headers()...)
+	}
+	for key, meaning := range l.answers {
+		header, named := strings.CutPrefix(key, columnPrefix)
+		if named && meaning != LeftOut && !slices.ContainsFunc(headers, func(h string) bool { return ColumnKey(h) == key }) {
+			return fmt.Errorf("column %s: the list has no header %q; it has %s", meaning, header, telling.List(headers, "and"))
+		}
+	}
+	return nil
+}
+
+// Row is one stone or parcel of a list.
+type Row struct {
+	Place
+	// Register is the registration, without a reference. All below it is private.
+	Register *custodyv1.ItemRegister
+	Stock    string // the dealer's own number, if the row has one
+	Price    string // such as "326 USD" or "1400 USD/ct", if the row has one
+	Name     string
+	Customer string
+	// Details has the cells that the ledger does not get in full, by header.
+	Details map[string]string
+}
+
+// Rows gives the good rows, anew and the same each time; none while the preview is blocked.
+func (l *List) Rows() iter.Seq[*Row] {
+	return func(yield func(*Row) bool) {
+		if l.Preview.Blocked {
+			return
+		}
+		for _, t := range l.tables {
+			for r := range t.readings {
+				if !l.notGoods[r.Place] && !yield(r.withDetails()) {
+					return
+				}
+			}
+		}
+	}
+}

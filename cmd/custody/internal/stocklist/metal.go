@@ -1,0 +1,66 @@
+package stocklist
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+var (
+	plainMass     = regexp.MustCompile(`(\d+(?:\.\d+|,\d\d?)?) ?(g|gr|grams?|kg|mg|ozt|dwt)\b`)
+	plainKarat    = regexp.MustCompile(`(\d+) ?(?:k|kt|ct|karat|carat)\b`)
+	plainFineness = regexp.MustCompile(`\d{3}\b`)
+	// karats gives the fineness that each is stamped with.
+	karats  = map[string]string{"8": "333", "9": "375", "10": "417", "14": "585", "15": "625", "18": "750", "20": "833", "21": "875", "22": "916", "24": "999"}
+	symbols = map[string]string{"au": "gold", "ag": "silver", "pt": "platinum", "pd": "palladium", "sterling": "silver"}
+	colours = []string{"white", "yellow", "rose", "red", "pink"}
+)
+
+// keyed turns the words of a line that have no key, "gold 18k 4.2g", into alloy and mass.
+func keyed(line string) (fields []string, err error) {
+	var plain []string
+	for _, word := range strings.Fields(line) {
+		if strings.Contains(word, "=") {
+			fields = append(fields, word)
+		} else {
+			plain = append(plain, word)
+		}
+	}
+	if plain == nil {
+		return fields, nil
+	}
+	rest := strings.ToLower(strings.Join(plain, " "))
+	take := func(pattern *regexp.Regexp) []string {
+		m := pattern.FindStringSubmatch(rest)
+		if m != nil {
+			rest = strings.Replace(rest, m[0], " ", 1)
+		}
+		return m
+	}
+	if m := take(plainMass); m != nil {
+		if strings.HasPrefix(m[2], "gr") {
+			m[2] = "g"
+		}
+		fields = append(fields, "mass="+strings.Replace(m[1], ",", ".", 1)+m[2])
+	}
+	var metals []string
+	fineness := ""
+	if m := take(plainKarat); m != nil {
+		metals, fineness = []string{"gold"}, karats[m[1]]
+	} else if m := take(plainFineness); m != nil {
+		fineness = m[0]
+	} else if strings.Contains(rest, "sterling") {
+		fineness = "925"
+	}
+	for _, word := range strings.Fields(strings.ReplaceAll(rest, ",", " ")) {
+		if !slices.Contains(colours, word) {
+			metals = append(metals, cmp.Or(symbols[word], word))
+		}
+	}
+	if metals = slices.Compact(metals); len(metals) != 1 || fineness == "" {
+		return nil, fmt.Errorf("%q: expected key=value, or a metal with its fineness and weight, such as 'gold 18k 4.2g' or 'platinum 950 6g'", strings.Join(plain, " "))
+	}
+	return append(fields, "alloy="+metals[0]+fineness), nil
+}

@@ -1,0 +1,130 @@
+package stocklist
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+)
+
+// Preview is all that was understood of a list, for one look before signing.
+type Preview struct {
+	Format  sheet.Format `json:"format"`
+	Columns []Column     `json:"columns"`
+	// Blocked says that no row can be imported until the header is put right or Questions are answered.
+	Blocked   bool        `json:"blocked,omitempty"`
+	Questions []*Question `json:"questions,omitempty"`
+
+	Lines      int    `json:"lines"` // good and bad ones
+	BadCount   int    `json:"bad_count"`
+	Jewelry    int    `json:"jewelry,omitempty"` // rows refused as jewelry or metal
+	Skipped    int    `json:"skipped"`           // totals, notes and sold goods
+	Pieces     uint64 `json:"pieces"`
+	Micrograms uint64 `json:"micrograms"`
+	// Bad has every fault of every bad line.
+	Bad      []*Problem `json:"bad_lines"`
+	Warnings []*Warning `json:"warnings,omitempty"`
+	// Assumptions are about the good lines.
+	Assumptions []Assumption `json:"assumptions,omitempty"`
+}
+
+// Column says what a column was taken for.
+type Column struct {
+	Sheet    string   `json:"sheet,omitempty"`
+	Header   string   `json:"header"`
+	Meaning  string   `json:"meaning,omitempty"` // one of Columns, or LeftOut; empty if only the private book keeps it
+	Label    string   `json:"label,omitempty"`
+	Why      string   `json:"why,omitempty"`
+	Examples []string `json:"examples,omitempty"`
+}
+
+// Warning is something odd that does not stop an import, with the first rows that have it;
+// none if it is about the whole file.
+type Warning struct {
+	Text     string    `json:"text"`
+	Count    int       `json:"count"`
+	Examples []Example `json:"examples,omitempty"`
+}
+
+// Example is a row that a warning is about.
+type Example struct {
+	Place
+	Found string `json:"found,omitempty"`
+}
+
+const (
+	examplesMax = 100
+	// questionsMax keeps a shifted column from raising a question for every row.
+	questionsMax = 20
+)
+
+func (p *Preview) warn(place Place, text, found string) {
+	at := slices.IndexFunc(p.Warnings, func(w *Warning) bool { return w.Text == text })
+	if at < 0 {
+		at, p.Warnings = len(p.Warnings), append(p.Warnings, &Warning{Text: text})
+	}
+	w := p.Warnings[at]
+	if w.Count++; w.Count <= examplesMax && place.Line > 0 {
+		w.Examples = append(w.Examples, Example{place, found})
+	}
+}
+
+func (p *Preview) ask(q *Question) {
+	aboutCell := strings.Contains(q.Key, ":") && q.Header == ""
+	if (!aboutCell || len(p.Questions) < questionsMax) && !slices.ContainsFunc(p.Questions, func(other *Question) bool { return strings.EqualFold(other.Key, q.Key) }) {
+		p.Questions = append(p.Questions, q)
+	}
+}
+
+func (p *Preview) block(q *Question) {
+	p.Blocked = true
+	p.ask(q)
+}
+
+func (l *List) describeColumns() {
+	l.Preview.Format = l.tables[0].sheet.Format
+	l.Preview.Format.DecimalComma = l.tables[0].decimal == parse.Comma
+	for _, t := range l.tables {
+		for _, c := range t.columns {
+			if c.text == "" && c.filled == 0 {
+				continue
+			}
+			column := Column{Sheet: t.sheet.Name, Header: c.name(), Why: c.why, Examples: c.examples()}
+			if c.ignored {
+				column.Meaning = LeftOut
+			} else if c.field != nil {
+				column.Meaning, column.Label = c.field.name, c.field.label
+			}
+			if column.Meaning == "" && t.column("report") == nil && c.mayHoldReports() && !c.topics.Has(parse.Stage) {
+				l.Preview.warn(Place{}, fmt.Sprintf("%s is left off the ledger; if it has the laboratory's report numbers, say --column %s", c.text, words.Quote("report="+c.text)), "")
+			}
+			if column.Meaning == "carat" && t.column("weight-unit") == nil {
+				column.Label += " in " + cmp.Or(c.unit, "ct")
+			}
+			l.Preview.Columns = append(l.Preview.Columns, column)
+		}
+	}
+}
+
+// examples gives the first different cells, each with its reading if that looks different.
+func (c *column) examples() (examples []string) {
+	for _, text := range c.samples {
+		example, read := fmt.Sprintf("%.24s", words.OneLine(text)), c.words[text].value
+		if c.field != nil && slices.Contains(priceFields, c.field.name) {
+			if money, err := parse.Price(text, c.style); err == nil {
+				read = money.Amount()
+			}
+		}
+		if read != "" && !strings.EqualFold(read, text) {
+			example += " → " + read
+		}
+		if len(examples) < 3 && !slices.Contains(examples, example) && !parse.Total(text) {
+			examples = append(examples, example)
+		}
+	}
+	return examples
+}

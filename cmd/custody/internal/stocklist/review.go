@@ -1,0 +1,251 @@
+package stocklist
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+)
+
+// review holds each row against those above it.
+type review struct {
+	*List
+	// seen has the line of each stock number and report, by a hash that keeps it small.
+	seen map[[12]byte]int32
+	// Of the rows so far, good or bad.
+	rowsCount, describedCount, numberedCount int
+	total, subtotal                          uint64 // micrograms
+}
+
+func (l *List) checkRows() {
+	seen := map[[12]byte]int32{}
+	for _, t := range l.tables {
+		v := &review{List: l, seen: seen}
+		for r := range t.readings {
+			if why := v.notStock(r); why != "" {
+				l.notGoods[r.Place] = true
+				l.Preview.Skipped++
+				l.Preview.warn(r.Place, "skipped: "+why, quoted(words.OneLine(strings.Join(r.cells.Cells, " "))))
+				continue
+			}
+			v.check(r)
+			v.file(r)
+		}
+	}
+}
+
+// described tells whether a row says anything that a sum or an average cannot.
+func (r *reading) described() bool {
+	d := r.Register.GetDescription()
+	return d.GetShape()+d.GetColour()+d.GetClarity()+d.GetCut()+d.GetSpecies() != "" || len(r.Register.OutsideIds) > 0
+}
+
+// isNote tells a heading or footnote from a row that has nothing but its stock number.
+func (r *reading) isNote() bool {
+	if r.Register.Mass.Micrograms != 0 || r.cells.Filled() != 1 || len(r.columns) == 1 {
+		return false
+	}
+	text := strings.ReplaceAll(strings.Join(r.cells.Cells, ""), "\u00a0", " ")
+	return !strings.ContainsAny(text, "0123456789") || strings.Contains(text, " ") && !strings.ContainsAny(text, ";\t|") && strings.Count(text, ",") == strings.Count(text, ", ")
+}
+
+// notStock says why a row is skipped, or "" if it is meant as goods.
+func (v *review) notStock(r *reading) string {
+	weight := r.Register.Mass.Micrograms
+	isSum := v.rowsCount > 1 && weight > 0 && (weight == v.total || weight == v.subtotal)
+	numbered := strings.ContainsAny(r.Stock, "0123456789") && !strings.ContainsFunc(r.Stock, unicode.IsSpace)
+	switch c := r.column("carat"); {
+	case strings.EqualFold(words.OneLine(r.cells.Cell(c.index)), c.text):
+		if slices.ContainsFunc(r.columns, func(c *column) bool { return !strings.EqualFold(words.OneLine(r.cells.Cell(c.index)), c.text) }) {
+			break
+		}
+		return "the header again"
+	case r.isNote():
+		return "a heading or note"
+	case !numbered && parse.Total(r.Stock),
+		(!numbered && !r.described() || isSum && (!numbered || !r.described())) && slices.ContainsFunc(r.cells.Cells, parse.Total),
+		isSum && (!numbered || v.countsRows(r.Stock)) && v.isBare(r):
+		v.subtotal = 0
+		return "a total"
+	case isSum && r.Stock == "" && v.numberedCount == v.rowsCount:
+		r.fail(nil, "a stock number; delete the row if it is a total").Got = "the weight of the rows above together"
+	case isSum && !r.described() && (v.describedCount > 0 || !numbered):
+		r.warn("weighs as much as the rows above together; delete it if it is a total", "")
+	}
+	v.total, v.subtotal = v.total+weight, v.subtotal+weight
+	return r.skip
+}
+
+// countsRows tells whether a cell has the number of rows above it: "3", "3pcs".
+func (v *review) countsRows(text string) bool {
+	return strings.TrimRightFunc(parse.Key(text), unicode.IsLetter) == strconv.Itoa(v.rowsCount)
+}
+
+// isBare tells whether a row lacks all that marks the rows above it as stones.
+func (v *review) isBare(r *reading) bool {
+	return !r.described() && v.rowsCount > 0 && (v.describedCount == v.rowsCount || r.Stock == "" && v.numberedCount*2 > v.rowsCount)
+}
+
+// mayBeTotal finds a total that has no label and does not add up, or that stands first.
+func (v *review) mayBeTotal(r *reading) bool {
+	if r.Stock != "" || r.described() || r.partly != nil {
+		return false
+	}
+	usual := func(name string, percent int) bool {
+		return r.column(name) != nil && r.column(name).filled*100 >= r.rowsCount*percent
+	}
+	heavy := r.Register.Mass.Micrograms*10 > v.subtotal*4 // which includes it
+	return usual("stock", 50) || heavy && (usual("shape", 60) || usual("clarity", 60) || v.rowsCount > 1 && v.isBare(r))
+}
+
+func (v *review) check(r *reading) {
+	if r.Register.Mass.Micrograms == 0 && r.isHeader() {
+		v.Preview.Blocked = true
+		r.problems, r.questions = nil, nil
+		r.jewelry = nil
+		r.fail(nil, oneTable).Got = "another header"
+	}
+	if len(r.problems) == 0 && v.mayBeTotal(r) {
+		r.fail(nil, "a stock number or a description, as in the other rows; delete the row if it is a total").Got = "numbers only"
+	}
+	if len(r.problems) == 0 && r.Register.Nature != 0 {
+		r.checkRules()
+	}
+	if line := v.before("stock", r.Stock, r); line > 0 {
+		r.fail(r.column("stock"), fmt.Sprintf("a stock number of its own; line %d has this one already", line))
+	}
+	if line := v.before("report", ReportOf(r.Register), r); line > 0 {
+		c, _ := r.cell("report")
+		r.fail(c, fmt.Sprintf("a report of its own; line %d has this one already", line))
+	}
+	if v.rowsCount++; r.described() {
+		v.describedCount++
+	}
+	if r.Stock != "" {
+		v.numberedCount++
+	}
+}
+
+func (r *reading) isHeader() bool {
+	known := slices.DeleteFunc(slices.Clone(r.cells.Cells), func(text string) bool { return len(text) < 2 || !r.list.answers.knowsHeader(text) })
+	return len(known) > 1 && len(known)*3 > r.cells.Filled()
+}
+
+// before gives the earlier line with the same number, or 0.
+func (v *review) before(kind, number string, r *reading) int32 {
+	if number == "" {
+		return 0
+	}
+	sum := sha256.Sum256([]byte(kind + number))
+	key := [12]byte(sum[:])
+	if line := v.seen[key]; line > 0 {
+		return line
+	}
+	v.seen[key] = int32(r.Line)
+	return 0
+}
+
+// checkRules asks the ledger's own code, so that list and ledger cannot disagree.
+func (r *reading) checkRules() {
+	name, err := checkSense(r.Register)
+	if err == nil {
+		name, err = checkForm(r.Register)
+	}
+	if err != nil {
+		r.fail(r.column(strings.Replace(name, "colour", "color", 1)), err.Error())
+	} else if rejection := rules.CheckRegistration(r.Register); rejection != nil {
+		r.fail(r.column(strings.TrimSuffix(rejection.Field, "s")), "what the ledger's rules permit: "+rejection.Message)
+	}
+}
+
+func (v *review) file(r *reading) {
+	p := v.Preview
+	p.Lines++
+	if r.jewelry != nil { // no answer would get the row in
+		p.Jewelry++
+		r.blocking = nil
+		r.questions = nil
+		r.problems = slices.DeleteFunc(r.problems, func(p *Problem) bool { return !strings.HasPrefix(p.Expected, loose) })
+	}
+	if slices.ContainsFunc(r.blocking, func(q *Question) bool { return q.Key == KeySpecies }) {
+		r.problems = nil // they hold for a diamond only
+		r.questions = nil
+	}
+	for _, q := range r.blocking {
+		p.block(q)
+	}
+	for _, q := range r.questions {
+		p.ask(q)
+	}
+	if len(r.problems) > 0 {
+		slices.SortStableFunc(r.problems, func(a, b *Problem) int { return a.Column - b.Column })
+		p.Bad, p.BadCount, v.notGoods[r.Place] = append(p.Bad, r.problems...), p.BadCount+1, true
+		return
+	}
+	r.checkOdd()
+	r.assumeDefaults()
+	for _, a := range r.assumptions {
+		p.count(a)
+	}
+	for _, w := range r.warnings {
+		p.warn(r.Place, w[0], w[1])
+	}
+	p.Pieces += uint64(max(r.Register.Count, 1))
+	p.Micrograms += r.Register.Mass.Micrograms
+}
+
+// checkOdd warns of what is possible, but more often a slip.
+func (r *reading) checkOdd() {
+	g, d := r.Register, r.Register.GetDescription()
+	carats := float64(g.Mass.Micrograms) / parse.MicrogramsPerCarat
+	box := float64(d.GetLengthUm()) * float64(d.GetWidthUm()) * float64(d.GetHeightUm()) / 1e9 // mm³
+	// Diamond weighs 0.0176 ct per mm³, and a cut stone fills from a quarter to two thirds of its box.
+	lightest, heaviest, largest := 0.004, 0.0125, 30.0
+	if g.Material != diamond {
+		lightest, heaviest, largest = 0.0015, 0.02, 1_000
+	}
+	switch longest := max(d.GetLengthUm(), d.GetWidthUm(), d.GetHeightUm()); {
+	case float64(longest) > 20_000*math.Cbrt(carats) && longest > 10_000:
+		r.warn("too large for its weight", fmt.Sprintf("%s mm, %s ct", parse.FormatMillimetres(longest), parse.FormatCarats(g.Mass.Micrograms)))
+	case g.Count == 0 && box > 0 && (carats < box*lightest || carats > box*heaviest):
+		r.warn("weight and measurements do not fit", parse.FormatCarats(g.Mass.Micrograms)+" ct")
+	case g.Count == 0 && box == 0 && carats > largest:
+		r.warn("very heavy for one stone; a parcel needs a column pieces", parse.FormatCarats(g.Mass.Micrograms)+" ct")
+	}
+	for _, permyriad := range []uint32{d.GetDepthPermyriad(), d.GetTablePermyriad()} {
+		if permyriad > 100_00 || permyriad > 0 && permyriad < proportionMin*100 {
+			r.warn("an unlikely depth or table", parse.FormatPercent(permyriad)+" %")
+		}
+	}
+	r.checkSingle()
+	if r.cells.Hidden {
+		r.warn("hidden or filtered out in the workbook, and read all the same", "")
+	}
+	if r.Stock == "" && r.column("stock") != nil {
+		r.warn("no stock number", "")
+	}
+}
+
+// checkSingle warns of a pair or parcel that would be registered as one stone.
+func (r *reading) checkSingle() {
+	if r.Register.Count > 1 {
+		return
+	}
+	for _, c := range r.columns {
+		text := r.cells.Cell(c.index)
+		if len(text) >= nameBytesMax || c.ignored || c.field != nil && c.field.name != "name" && c.field.name != "carat" {
+			continue
+		}
+		if several, _ := c.several.read(text, func(text string) (bool, error) { return parse.Several(text), nil }); several {
+			r.warn("read as one stone, but a cell speaks of several; a pair or parcel needs a column pieces", quoted(text))
+			return
+		}
+	}
+}

@@ -1,0 +1,180 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"html/template"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/report/certificate"
+	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// itemPage is the page of one stone or piece.
+type itemPage struct {
+	*dealer.Line
+	Facts, Notes look.Facts
+
+	// These come from the verified record. Without one, Missing says why.
+	Heading                      string
+	Origin                       string
+	Evidence, Holders, Documents look.Facts
+	Missing                      string
+}
+
+func (v *visit) line(text string) (*dealer.Line, error) {
+	id, err := ledger.ParseItemID(text)
+	if err != nil {
+		return nil, errNoPage
+	}
+	return v.shop.Item(id)
+}
+
+func (v *visit) showItem() error {
+	v.sync(pagePatience)
+	l, err := v.line(v.r.PathValue("item"))
+	if err != nil {
+		return err
+	}
+	p := &itemPage{Line: l, Facts: describe(l), Notes: notes(l)}
+	switch g, err := v.graph(v.r.Context(), l.ID); {
+	case err == nil:
+		p.addRecord(g, telling.Names{Parties: v.shop.Contacts(), Graph: g, InWords: true})
+	case errors.Is(err, &client.Refused{Reason: contract.ReasonNotPermitted}):
+		p.Missing = "Only its owner can see its history and print its printouts."
+	case errors.Is(err, client.ErrUnreachable) || errors.Is(err, context.DeadlineExceeded):
+		p.Missing = "Its history cannot be shown, because no node answers just now."
+	default:
+		p.Missing = "Its history could not be verified: " + err.Error()
+	}
+	return v.render("item", l.Title(), p)
+}
+
+// describe gives what the book's copy says, which for discreet goods is more than the ledger does.
+func describe(l *dealer.Line) (facts look.Facts) {
+	for _, fact := range format.Facts {
+		if l.Goods != nil && (fact.Name != "carat" || l.Micrograms > 0) {
+			facts.Add(telling.Capital(fact.Name), fact.Of(l.Goods))
+		}
+	}
+	return facts
+}
+
+func notes(l *dealer.Line) (facts look.Facts) {
+	var details map[string]string
+	_ = json.Unmarshal([]byte(l.Details), &details) // most items have none
+	for _, key := range slices.Sorted(maps.Keys(details)) {
+		facts.Add(telling.Capital(key), details[key])
+	}
+	facts.Add("Customer", l.Customer)
+	return facts
+}
+
+func (p *itemPage) addRecord(g *provenance.Graph, names telling.Names) {
+	item := g.Subjects[0]
+	if item.Description != nil || p.Goods.GetDescription() == nil {
+		p.Facts = certificate.Facts(item)
+	}
+	if item.Matter.Form == custodyv1.Form_FORM_PIECE {
+		p.Heading = telling.Name(item, p.Name)
+	}
+	p.Origin = telling.OriginSentence(item)
+	for level := custodyv1.Evidence_EVIDENCE_SOURCE_MATCHED; level > custodyv1.Evidence_EVIDENCE_STATED; level-- {
+		var claims []string
+		for _, c := range item.Claims {
+			if c.Level == level && !c.Disputed {
+				claims = append(claims, vocabulary.Word(c.Claim))
+			}
+		}
+		p.Evidence.Add(telling.Capital(telling.Level(level)), telling.Capital(telling.List(claims, "and")))
+	}
+	for _, span := range slices.Backward(g.Holders(item)) {
+		text := telling.Capital(names.Holder(span.Custody))
+		if last := len(span.Terms) - 1; last >= 0 {
+			text += fmt.Sprintf(" (%s from %s)", vocabulary.Word(span.Terms[last].Mode), names.Party(span.Terms[last].From))
+		} else if span.From == item.MadeBy {
+			text += " (" + telling.Event(span.From) + ")"
+		}
+		p.Holders.Add(telling.Day(span.From.RecordedAt), text)
+	}
+	for _, a := range item.Papers() {
+		text := words.Join(" ", vocabulary.Word(a.Attest.Kind), a.Attest.Number, "of", cmp.Or(a.Attest.Issuer, names.Party(a.Party)))
+		if a.Withdrawn != nil {
+			text += ", withdrawn: " + vocabulary.Word(a.Reason)
+		}
+		p.Documents.Add(telling.Day(a.RecordedAt), telling.Capital(text))
+	}
+}
+
+func pictureOf(l *dealer.Line) look.Picture {
+	if l.HasPicture {
+		return look.Picture{Photo: template.URL("photo/" + l.ID.String())}
+	}
+	g := l.Goods
+	return look.Drawn(rules.Matter{Material: g.GetMaterial(), Stage: g.GetStage(), Count: g.GetCount()}, g.GetDescription().GetShape(), l.Name)
+}
+
+func (v *visit) sendPhoto() error {
+	l, err := v.line(v.r.PathValue("item"))
+	if err != nil || !l.HasPicture {
+		return cmp.Or(err, errNoPage)
+	}
+	image, mediaType, err := v.shop.Book.Picture(l.ID)
+	if err != nil {
+		return err
+	}
+	v.w.Header().Set("Cache-Control", "private, no-cache")
+	v.w.Header().Set("ETag", fmt.Sprintf(`"%x"`, sha256.Sum256(image)))
+	return v.send(mediaType, image)
+}
+
+// prevOf is the last event on an item that the page knows of. A form carries it, so that nobody
+// signs for terms that have changed since they were shown.
+func prevOf(l *dealer.Line) string { return hex.EncodeToString(l.View.GetPrev()) }
+
+// actionsFor gives the forms that fit an item, the likeliest first.
+func actionsFor(l *dealer.Line) (fitting []*form) {
+	var names string
+	switch outside := l.View.GetCustody().GetOutside(); {
+	case l.State == dealer.Waiting:
+		names = "receive decline"
+	case l.State == dealer.Sent:
+		names = "withdraw"
+	case (l.View.GetLost() || l.View.GetStolen()) && (l.State != dealer.Gone || outside != nil):
+		names = "found"
+	case l.State == dealer.Borrowed:
+		names = "return"
+	case l.State == dealer.InStock && l.View.GetRegistration() != nil && l.View.LastIndex == l.View.RegisteredIndex:
+		names = "sell memo send void"
+	case l.State == dealer.InStock:
+		names = "sell memo send"
+	case l.State == dealer.Out && outside == nil:
+		names = "memo-sold"
+	case l.State == dealer.Out:
+		names = "take-back sell"
+	case outside != nil:
+		names = "certificate pay take-back missing"
+	}
+	for name := range strings.FieldsSeq(names) {
+		fitting = append(fitting, formNamed(name))
+	}
+	return fitting
+}

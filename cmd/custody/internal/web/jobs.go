@@ -1,0 +1,183 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+)
+
+const (
+	jobsMax = 32 // that are kept; the oldest that has ended makes room
+	// jobPatience is how long the page of a job waits for it before it says that it is working.
+	jobPatience = 2 * time.Second
+)
+
+type jobs struct {
+	mu  sync.Mutex
+	all []*job // guarded by mu; oldest first
+}
+
+// add keeps a job, unless the same one is running or has worked: a form was sent twice.
+func (js *jobs) add(j *job) (added bool, err error) {
+	js.mu.Lock()
+	defer js.mu.Unlock()
+	room := len(js.all) < jobsMax
+	js.all = slices.DeleteFunc(js.all, func(old *job) bool {
+		p, _ := old.progress()
+		drop := p.Ended && !room
+		if old.ID == j.ID {
+			drop = p.Failed()
+		}
+		room = room || drop
+		return drop
+	})
+	if slices.ContainsFunc(js.all, func(old *job) bool { return old.ID == j.ID }) {
+		return false, nil
+	}
+	if !room {
+		return false, errors.New("too much is waiting for an answer; confirm or cancel some of it on the first page")
+	}
+	js.all = append(js.all, j)
+	return true, nil
+}
+
+func (js *jobs) where(wanted func(*job) bool) []*job {
+	js.mu.Lock()
+	defer js.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(js.all), func(j *job) bool { return !wanted(j) })
+}
+
+func (js *jobs) asking() []*job {
+	return js.where(func(j *job) bool {
+		p, _ := j.progress()
+		return p.Question != nil
+	})
+}
+
+// Failed tells that the command is known not to have done its work.
+func (p progress) Failed() bool { return p.Exit != 0 && p.Exit != cli.ExitUnknown }
+
+func (v *visit) job() (*job, error) {
+	if found := v.jobs.where(func(j *job) bool { return j.ID == v.r.PathValue("job") }); len(found) > 0 {
+		return found[0], nil
+	}
+	return nil, errNoPage
+}
+
+func (v *visit) startJob() error {
+	f, upload, err := v.posted()
+	if err != nil {
+		return err
+	}
+	id := sha256.Sum256(fmt.Append(nil, v.Base, f.Name, v.r.PostForm.Encode(), sha256.Sum256(upload)))
+	ctx, cancel := context.WithCancel(v.ctx)
+	j := &job{filled: f, ID: hex.EncodeToString(id[:12]), cancel: cancel, changed: make(chan struct{})}
+	added, err := v.jobs.add(j)
+	if added {
+		v.running.Go(func() { v.finish(ctx, j, upload, v.Phone) })
+	} else {
+		cancel()
+	}
+	if err != nil {
+		return err
+	}
+	return v.redirect("job/" + j.ID)
+}
+
+func (s *server) finish(ctx context.Context, j *job, upload []byte, fromPhone bool) {
+	defer j.cancel()
+	exit, printed, err := j.run(ctx, s.run, upload, fromPhone)
+	if err != nil {
+		fmt.Fprintln(j, err)
+	}
+	if exit != cli.ExitUnreachable && (s.copy.state().Problem == "" || j.Name == "unlock") {
+		s.sync(nodePatience) // so that the next page shows what was done
+	}
+	j.update(func(p *progress) { p.Ended, p.Exit, p.Paper = true, exit, printed })
+	_, _ = s.shop.Stock(dealer.Query{Limit: 1}) // reads a large stock into memory while the person reads the result
+}
+
+// jobPage is a job as it stands.
+type jobPage struct {
+	progress
+	ID   string
+	Form filled // with the item as it is now
+}
+
+func (v *visit) showJob() error {
+	j, err := v.job()
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(v.r.Context(), jobPatience)
+	defer cancel()
+	p := jobPage{j.await(ctx, func(p progress) bool { return p.Ended || p.Question != nil }), j.ID, j.filled}
+	if p.Ended && j.Line != nil {
+		now, _ := v.shop.Item(j.Line.ID) // one that was declined has left the book
+		p.Form.Line = cmp.Or(now, j.Line)
+	}
+	v.Busy = !p.Ended && (p.Question == nil || v.Phone)
+	return v.render("job", j.Title, p)
+}
+
+var forTerminals = regexp.MustCompile(`(?m)^custody: |^.*custody .*--help.*\n`)
+
+// Said is the output without what only helps in a terminal, and with labels in place of flags.
+func (p jobPage) Said() string {
+	said := forTerminals.ReplaceAllString(p.Output, "")
+	for _, f := range p.Form.Fields {
+		if label, _, _ := strings.Cut(f.Label, ","); !p.Tabular() {
+			said = regexp.MustCompile(`--`+f.Name+`\b`).ReplaceAllLiteralString(said, label)
+		}
+	}
+	return strings.TrimSpace(said)
+}
+
+// Link is the share link that the job has made, if any.
+func (p jobPage) Link() string {
+	if p.Form.Name != "share" || !p.Ended || p.Exit != 0 {
+		return ""
+	}
+	return p.Said()[strings.LastIndex(p.Said(), "\n")+1:]
+}
+
+// Tabular tells whether the output has columns that must stay in line.
+func (p jobPage) Tabular() bool { return p.Form.Name == "import" }
+
+func (v *visit) answerJob() error {
+	j, err := v.job()
+	switch {
+	case err != nil:
+		return err
+	case v.Phone:
+		return errors.New("a phone cannot confirm anything; use the page on the computer")
+	case v.r.PostFormValue("cancel") != "":
+		j.cancel()
+		j.await(v.r.Context(), func(p progress) bool { return p.Question == nil })
+		return v.redirect("")
+	}
+	j.answer(v.r.PostFormValue("question"), cmp.Or(v.r.PostFormValue("choice"), v.r.PostFormValue("answer")))
+	return v.redirect("job/" + j.ID)
+}
+
+func (v *visit) sendPaper() error {
+	j, err := v.job()
+	if err != nil {
+		return err
+	}
+	if p, _ := j.progress(); p.Paper != nil {
+		return v.send("text/html; charset=utf-8", p.Paper)
+	}
+	return errNoPage
+}

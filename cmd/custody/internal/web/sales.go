@@ -1,0 +1,31 @@
+package web
+
+import (
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+)
+
+// customersMax bounds the page; the files have all.
+const customersMax = 100
+
+var tableTypes = map[string]string{"csv": "text/csv", "xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"}
+
+func (v *visit) showSales() error {
+	v.sync(pagePatience)
+	q := dealer.SalesQuery{Text: strings.TrimSpace(v.r.FormValue("customer")), From: v.r.FormValue("from"), To: v.r.FormValue("until")}
+	records, err := dealer.ReadSales(v.shop, q)
+	if err != nil {
+		return err
+	}
+	if as := v.r.FormValue("as"); tableTypes[as] != "" {
+		table, err := records.Table(v.shop.Book, as == "xlsx")
+		if err != nil {
+			return err
+		}
+		v.w.Header().Set("Content-Disposition", "attachment; filename=sales."+as)
+		return v.send(tableTypes[as], table)
+	}
+	shown := min(len(records.Customers), customersMax)
+	return v.render("sales", "Sales", map[string]any{"Query": q, "Customers": records.Customers[:shown], "More": len(records.Customers) - shown})
+}

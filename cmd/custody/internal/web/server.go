@@ -1,0 +1,159 @@
+package web
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"embed"
+	"errors"
+	"html/template"
+	"log/slog"
+	"net"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/ledger/report/look"
+)
+
+//go:embed assets
+var assets embed.FS
+
+//go:embed assets/page.css
+var style string
+
+var templates = sync.OnceValue(func() *template.Template {
+	return template.Must(look.New(style).Funcs(template.FuncMap{
+		"picture": pictureOf, "actions": actionsFor, "prev": prevOf, "nonce": rand.Text,
+	}).ParseFS(assets, "assets/*.html"))
+})
+
+var errNoPage = errors.New("there is no such page, or not any more; go back to the first page")
+
+// server is the page of one business. Its goroutines (for entrances, jobs and syncs)
+// end with ctx and are waited for in close.
+type server struct {
+	ctx     context.Context
+	stop    context.CancelFunc
+	running sync.WaitGroup
+
+	app  *cli.App // not safe for concurrent use; see ledgerCopy
+	shop *dealer.Service
+	run  runner
+	copy ledgerCopy
+	jobs jobs
+
+	entrances []*entrance // these two are set before serve
+	addresses addresses
+}
+
+func newServer(ctx context.Context, a *cli.App, own *dealer.Service, run runner) *server {
+	s := &server{app: a, shop: own, run: run, copy: ledgerCopy{turn: make(chan struct{}, 1)}}
+	s.ctx, s.stop = context.WithCancel(ctx)
+	return s
+}
+
+func (s *server) serve() {
+	for _, e := range s.entrances {
+		h := &http.Server{
+			Handler: e, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 64 << 10,
+			BaseContext: func(net.Listener) context.Context { return s.ctx },
+			ErrorLog:    slog.NewLogLogger(slog.DiscardHandler, slog.LevelDebug), // a phone breaks off its first handshake
+		}
+		s.running.Go(func() { h.Serve(e.listener) })
+		s.running.Go(func() {
+			<-s.ctx.Done()
+			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+			defer cancel()
+			_ = errors.Join(h.Shutdown(ctx), h.Close()) // browsers keep connections that they never use
+		})
+	}
+}
+
+func (s *server) close() {
+	s.stop()
+	for _, e := range s.entrances {
+		e.listener.Close()
+	}
+	s.running.Wait()
+}
+
+func (s *server) routes(e *entrance) http.Handler {
+	mux := http.NewServeMux()
+	for pattern, answer := range map[string]func(*visit) error{
+		"GET /{$}":             (*visit).showDay,
+		"GET /stock":           (*visit).showStock,
+		"GET /item/{item}":     (*visit).showItem,
+		"GET /photo/{item}":    (*visit).sendPhoto,
+		"GET /sales":           (*visit).showSales,
+		"GET /card":            (*visit).showCard,
+		"GET /phone":           (*visit).showPhoneCode,
+		"GET /do/{form}":       (*visit).showForm,
+		"POST /do/{form}":      (*visit).startJob,
+		"GET /job/{job}":       (*visit).showJob,
+		"POST /job/{job}":      (*visit).answerJob,
+		"GET /job/{job}/paper": (*visit).sendPaper,
+		"GET /version":         (*visit).sendVersion,
+		"GET /page.js":         (*visit).sendScript,
+		"/":                    func(*visit) error { return errNoPage },
+	} {
+		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
+			v := &visit{server: s, w: w, r: r, Base: e.base, Phone: e.phone}
+			w.Header().Set("Content-Type", "text/html; charset=utf-8")
+			if err := answer(v); err != nil {
+				v.showError(err)
+			}
+		})
+	}
+	return mux
+}
+
+// visit is one request. Its exported fields are for the frame around every page.
+type visit struct {
+	*server
+	w http.ResponseWriter
+	r *http.Request
+
+	Base, Title, Business, Search string
+	Phone                         bool   // the request came through the phone's entrance
+	Busy                          bool   // the page reloads itself
+	Version                       string // if set, the script tells when the page is out of date
+	Copy                          copyState
+	Content                       any
+}
+
+func (v *visit) render(name, title string, content any) error {
+	own, _ := v.shop.Book.Business() // an error of the book must be shown too
+	v.Title, v.Content = title, content
+	v.Business = cmp.Or(own.Name, "My shop")
+	v.Copy = v.copy.state()
+	return look.Render(v.w, templates(), name, v)
+}
+
+func (v *visit) showError(err error) {
+	if errors.Is(err, errNoPage) || errors.Is(err, dealer.ErrUnknown) {
+		v.w.WriteHeader(http.StatusNotFound)
+	} else {
+		v.w.WriteHeader(http.StatusUnprocessableEntity)
+	}
+	_ = v.render("error", "That did not work", err.Error()) // the browser has gone
+}
+
+func (v *visit) redirect(path string) error {
+	http.Redirect(v.w, v.r, v.Base+path, http.StatusSeeOther)
+	return nil
+}
+
+func (v *visit) send(mediaType string, content []byte) error {
+	v.w.Header().Set("Content-Type", mediaType)
+	http.ServeContent(v.w, v.r, "", time.Time{}, bytes.NewReader(content))
+	return nil
+}
+
+func (v *visit) sendScript() error {
+	script, err := assets.ReadFile("assets/page.js")
+	return cmp.Or(err, v.send("text/javascript", script))
+}

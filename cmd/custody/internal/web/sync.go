@@ -1,0 +1,100 @@
+package web
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+const (
+	// pagePatience is how long a page waits for the ledger's latest before it shows the book's copy.
+	pagePatience = 150 * time.Millisecond
+	// nodePatience is the same for what only a node can tell.
+	nodePatience = 10 * time.Second
+)
+
+// ledgerCopy keeps track of how current the book's copy of the ledger is.
+type ledgerCopy struct {
+	// turn is held while a node is asked: the client logs in through the App.
+	turn chan struct{}
+
+	mu    sync.Mutex
+	known copyState // guarded by mu
+}
+
+type copyState struct {
+	At        time.Time // of the last sync that worked
+	Problem   string    // of the last sync
+	LoggedOut bool      // the last sync failed for lack of a login
+	Warnings  []string  // about the business itself, as in the inbox
+}
+
+func (c *ledgerCopy) state() copyState {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.known
+}
+
+// takeTurn tells whether the caller may ask a node; it must call endTurn then.
+func (c *ledgerCopy) takeTurn(ctx context.Context) bool {
+	select {
+	case c.turn <- struct{}{}:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+func (c *ledgerCopy) endTurn() { <-c.turn }
+
+// sync brings the copy up to date. If that outlasts the caller's patience, it goes on by itself.
+func (s *server) sync(patience time.Duration) {
+	ctx, done := context.WithTimeout(s.ctx, patience)
+	defer done()
+	if !s.copy.takeTurn(ctx) {
+		return
+	}
+	s.running.Go(func() {
+		defer done()
+		defer s.copy.endTurn()
+		state := s.copy.state()
+		err := s.shop.Sync(s.ctx)
+		state.LoggedOut = isLoggedOut(err)
+		if err != nil {
+			what, next := s.app.Explain(err)
+			state.Problem = what + " " + next
+		} else {
+			state.At, state.Problem = s.shop.Now(), ""
+			if warnings, err := s.shop.Warnings(s.ctx); err == nil { // else the last ones stay
+				state.Warnings = warnings
+			}
+		}
+		s.copy.mu.Lock()
+		defer s.copy.mu.Unlock()
+		s.copy.known = state
+	})
+	<-ctx.Done()
+}
+
+func isLoggedOut(err error) bool {
+	refused, ok := errors.AsType[*client.Refused](err)
+	return ok && refused.Reason == client.ReasonReadsClosed
+}
+
+// graph gives the verified record of an item.
+func (s *server) graph(ctx context.Context, id ledger.ItemID) (*provenance.Graph, error) {
+	ctx, cancel := context.WithTimeout(ctx, nodePatience)
+	defer cancel()
+	if s.copy.state().Problem != "" || !s.copy.takeTurn(ctx) {
+		return nil, client.ErrUnreachable
+	}
+	defer s.copy.endTurn()
+	_, g, err := proof.UpstreamGraph(ctx, s.shop.Client, id)
+	return g, err
+}
