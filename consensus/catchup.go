@@ -40,7 +40,7 @@ func (c *catchingUp) run(ctx context.Context) {
 				pause = catchUpPauseFirst
 				continue
 			}
-			c.logger.Warn("catch-up", "error", err, "again_in", pause)
+			c.logger.Warn("catch-up failed; retrying", "error", err, "again_in", pause)
 			select {
 			case <-time.After(pause):
 			case <-c.fsm.catchUpDue: // a newer target
@@ -140,7 +140,7 @@ func (c *catchingUp) replay() (more bool, err error) {
 	if f.replayed >= f.seen {
 		f.mode.set(modeLive)
 		f.progress.Advance(f.seen)
-		c.logger.Info("live", "raft_index", f.seen)
+		c.logger.Info("catch-up complete", "raft_index", f.seen)
 		return false, nil
 	}
 	last := min(f.seen, f.replayed+replayEntriesMax)

@@ -34,7 +34,7 @@ func (n *Node) checkLeaderNow() {
 	raised.ElectionTimeout++
 	for _, c := range []raft.ReloadableConfig{raised, usual} {
 		if err := n.raft.ReloadConfig(c); err != nil {
-			n.logger.Warn("an election may start late", "error", err)
+			n.logger.Warn("failed to trigger an early election", "error", err)
 		}
 	}
 }

@@ -126,14 +126,14 @@ func (n *Node) stepDown(ctx context.Context, reason error) {
 	n.unfit.last = time.Now()
 	successor, ok := n.successor()
 	if !ok {
-		n.logger.Error("this node may not lead, and there is nobody else", "error", reason)
+		n.logger.Error("node is ineligible to lead, but there is no other voter", "error", reason)
 		return
 	}
 	err := n.await(ctx, func() raft.Future { return n.transfer(&successor) })
 	if n.unfit.turns > len(n.members().Servers) {
-		n.logger.Error("this node may not lead, and leadership keeps coming back: is there a node that may?", "error", reason, "turns", n.unfit.turns)
+		n.logger.Error("node is ineligible to lead but keeps being elected; check that another node is eligible", "error", reason, "turns", n.unfit.turns)
 	} else {
-		n.logger.Error("this node may not lead: leadership handed on", "error", reason, "to", string(successor.ID), "result", err)
+		n.logger.Error("node is ineligible to lead; transferring leadership", "error", reason, "to", string(successor.ID), "result", err)
 	}
 }
 
@@ -160,7 +160,7 @@ func (n *Node) otherVoters() (others []raft.Server) {
 func (n *Node) becomeLeader(ctx context.Context) bool {
 	if n.fsm.isCatchingUp() {
 		err := n.await(ctx, func() raft.Future { return n.transfer(nil) })
-		n.logger.Info("leader while catching up: leadership handed on", "error", err)
+		n.logger.Info("elected while catching up; transferring leadership", "error", err)
 		return false
 	}
 	term := n.raft.CurrentTerm()
@@ -175,7 +175,7 @@ func (n *Node) becomeLeader(ctx context.Context) bool {
 			_, err = p.Wait(ctx)
 		}
 		if err != nil || n.fsm.position().IsZero() {
-			n.logger.Warn("the cluster is not opened yet", "error", err)
+			n.logger.Warn("cluster not initialized yet", "error", err)
 			return false
 		}
 	}

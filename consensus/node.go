@@ -138,7 +138,7 @@ func (n *Node) start() (err error) {
 func (n *Node) fatal(err error) {
 	n.fatalOnce.Do(func() {
 		err = n.config.explainRejoin(err)
-		n.logger.Error("this process must end", "error", err)
+		n.logger.Error("fatal consensus error", "error", err)
 		n.readyTerm.Store(0)
 		if n.transport != nil {
 			go n.transport.Close()
@@ -152,7 +152,7 @@ func (n *Node) fatal(err error) {
 func (n *Node) pointerLoop() {
 	for signaled(n.ctx, n.fsm.pointerDue) {
 		if err := n.await(n.ctx, func() raft.Future { return n.raft.Snapshot() }); err != nil {
-			n.logger.Debug("no pointer now", "error", err)
+			n.logger.Debug("snapshot skipped", "error", err)
 		}
 	}
 }
@@ -181,7 +181,7 @@ func (n *Node) Shutdown() error {
 	n.cancel()
 	n.readyTerm.Store(0)
 	if !n.futures.drain(n.config.seams.shutdownPatience) {
-		n.logger.Warn("shutting down while commands are open")
+		n.logger.Warn("shutting down with commands in flight")
 	}
 	if n.config.Peers != nil {
 		n.config.Peers.admitServers(nil)

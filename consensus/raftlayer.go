@@ -259,7 +259,7 @@ func (p *Peers) closeRaftConns(which func(server string) bool) {
 	p.mu.Unlock()
 	for _, c := range closing {
 		if err := c.Close(); err != nil && !errors.Is(err, net.ErrClosed) {
-			p.logger.Debug("close a raft connection", "error", err)
+			p.logger.Debug("failed to close raft connection", "error", err)
 		}
 	}
 }

@@ -91,7 +91,7 @@ func (n *Node) Reconcile(ctx context.Context, seats func() []Seat) error {
 	if !due {
 		return nil
 	}
-	n.logger.Info("raft follows the ledger", "step", string(step.Kind), "peer", step.Server.String())
+	n.logger.Info("reconciling raft configuration", "step", string(step.Kind), "peer", step.Server.String())
 	return change.take(ctx, step)
 }
 

@@ -176,7 +176,7 @@ func (p *Peers) acceptLoop() {
 			if p.ctx.Err() != nil || errors.Is(err, net.ErrClosed) {
 				return
 			}
-			p.logger.Warn("accept a peer", "error", err)
+			p.logger.Warn("failed to accept peer connection", "error", err)
 			select {
 			case <-time.After(pause):
 			case <-p.ctx.Done():

@@ -62,7 +62,7 @@ func openAddressBook(c Config, node string, nodes []ledger.PolicyNode, clock fun
 		err = json.Unmarshal(stored, &b.heard)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		logger.Warn("where other nodes have moved to is not known any more; they will say so again", "error", err)
+		logger.Warn("failed to load peer addresses; peers will announce them again", "error", err)
 		b.heard = map[string]spoken{}
 	}
 	b.follow(nodes)
@@ -145,13 +145,13 @@ func (b *addressBook) note(id string, said spoken) {
 	if !ok && said.Peer == b.nodes[id].PeerAddress && said.Client == b.nodes[id].ClientAddress {
 		return
 	}
-	b.logger.Info("a node is reached at another address", "node_id", id, "peers", said.Peer, "clients", said.Client)
+	b.logger.Info("peer address changed", "node_id", id, "peers", said.Peer, "clients", said.Client)
 	file, err := json.Marshal(b.heard)
 	if err == nil {
 		err = keyfile.Write(b.path, file, 0o600)
 	}
 	if err != nil {
-		b.logger.Warn("where a node has moved to is not kept on disk", "error", err)
+		b.logger.Warn("failed to save peer address", "error", err)
 	}
 }
 

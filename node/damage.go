@@ -28,7 +28,7 @@ func (n *Node) scrub() {
 	case errors.Is(err, store.ErrCorrupt):
 		n.stopProcess(err)
 	case n.ctx.Err() == nil:
-		n.logger.Warn("the stored ledger could not be checked", "error", err, "again_in", scrubPause)
+		n.logger.Warn("store scrub failed; retrying", "error", err, "again_in", scrubPause)
 	}
 }
 
@@ -68,7 +68,7 @@ func (n *Node) rememberDamage(err error) {
 	}
 	found := strings.ReplaceAll(err.Error(), store.ErrCorrupt.Error()+": ", "")
 	if err := os.WriteFile(filepath.Join(n.config.DataDir, damageFile), fmt.Appendf(nil, "%.2000s\n", found), 0o600); err != nil {
-		n.logger.Error("the damage could not be noted in the data folder", "error", err)
+		n.logger.Error("failed to write corruption marker", "error", err)
 	}
 }
 

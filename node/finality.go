@@ -51,7 +51,7 @@ func (n *Node) saveEvidence(kind string, own, note []byte) {
 	}
 	// Not signed by this node, so that it proves nothing to others; people see it.
 	if err := n.evidence.keepPair(kind, own, note); err != nil {
-		n.logger.Error("evidence could not be kept", "kind", kind, "error", err)
+		n.logger.Error("failed to save evidence", "kind", kind, "error", err)
 	}
 }
 

@@ -24,7 +24,7 @@ func (n *Node) openJoining(genesis []byte, clock func() time.Time) custodyv1.Joi
 		Dir: filepath.Join(n.config.DataDir, backup.RequestsFolder), Genesis: genesis, Clock: clock, Random: rand.Reader,
 	})
 	if err != nil {
-		n.logger.Error("nobody can be invited or join at this node until its invitations can be read", "error", err)
+		n.logger.Error("failed to load invitations; inviting and joining are disabled", "error", err)
 		return nil
 	}
 	return service

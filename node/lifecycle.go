@@ -129,12 +129,12 @@ func (n *Node) fillRights() {
 		return
 	}
 	size, _ := n.store.Head()
-	n.logger.Info("finding out who had what until when; an older version did not keep it", "entries", size)
+	n.logger.Info("rebuilding access index after upgrade", "entries", size)
 	switch err := n.store.FillRights(n.ctx); {
 	case err == nil:
-		n.logger.Info("found out who had what until when")
+		n.logger.Info("access index rebuilt")
 	case n.ctx.Err() == nil:
-		n.logger.Error("who had what until when is not known; restart the node to try again", "error", err)
+		n.logger.Error("failed to rebuild access index; restart the node to retry", "error", err)
 	}
 }
 
@@ -152,7 +152,7 @@ func (n *Node) join(folder server) {
 			if n.Replica().Leader() == n.server.Node || n.joinAt(other.ID, logger) {
 				folder.Joined = true
 				if err := folder.write(n.config.DataDir, keyfile.Write); err != nil {
-					n.logger.Error("the cluster has taken this server in, but that could not be noted; it will ask again after the next start", "error", err)
+					n.logger.Error("joined the cluster but failed to save that; will retry at the next start", "error", err)
 				}
 				return
 			}
@@ -167,10 +167,10 @@ func (n *Node) joinAt(other string, logger *slog.Logger) bool {
 	err := n.calls.Rejoin(ctx, other, n.server)
 	switch {
 	case err == nil:
-		n.logger.Info("the cluster has taken this server in", "server", n.server.String(), "leader", other)
+		n.logger.Info("joined the cluster", "server", n.server.String(), "leader", other)
 		return true
 	case n.ctx.Err() == nil:
-		logger.Info("not taken in yet; that needs a leader and a majority of the nodes without this one, so bring back any that are down. "+
+		logger.Info("waiting to join; that needs a leader and a majority of the nodes without this one, so bring back any that are down. "+
 			"If no majority still has its data, see `custodyd recover --help`", "asked", other, "error", err)
 	}
 	return false

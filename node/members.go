@@ -108,7 +108,7 @@ func (n *Node) learn(proof []byte) {
 		err = keyfile.Write(filepath.Join(n.config.DataDir, membersFile), proof, 0o644)
 	}
 	if err != nil {
-		n.logger.Warn("a proof of the members was not taken over", "error", err)
+		n.logger.Warn("failed to adopt membership proof", "error", err)
 	}
 }
 
@@ -160,7 +160,7 @@ func (n *Node) saveMembers(saved rules.Revision) rules.Revision {
 		return saved
 	}
 	if err := m.save(n.config.IdentityDir); err != nil {
-		n.logger.Warn("the members cannot be noted in the identity folder", "error", err)
+		n.logger.Warn("failed to save membership proof in the identity folder", "error", err)
 	}
 	return m.Revision()
 }
@@ -171,7 +171,7 @@ func (n *Node) leaderless() int64 { return time.Now().Unix() - n.ledAt.Load() - 
 func (n *Node) saveOrders(orders [][]byte) {
 	b, _ := json.Marshal(orders) // bytes always encode
 	if err := keyfile.Write(filepath.Join(n.config.DataDir, ordersFile), b, 0o644); err != nil {
-		n.logger.Warn("an order that sets a leader aside is not kept on disk", "error", err)
+		n.logger.Warn("failed to save leader exclusion", "error", err)
 	}
 }
 

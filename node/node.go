@@ -276,7 +276,7 @@ func (n *Node) start(identity *Identity, file []byte, folder server, listeners l
 		return err
 	}
 	if n.backups, err = backup.Serve(n.config.DataDir, n.store, n.logger); err != nil {
-		n.logger.Warn("backups can be made only while this node is stopped", "error", err)
+		n.logger.Warn("backup socket unavailable; stop the node to back it up", "error", err)
 	}
 	n.every(healthPause, n.checkHealth)
 	n.every(addressesPeriod, func() { n.book.exchange(n.ctx, n.calls) })
@@ -453,7 +453,7 @@ func (n *Node) serveAPI(config api.Config, backend api.Backend, listener net.Lis
 	n.running.Go(func() { serve(listener) })
 	socket, err := listenSocket(n.config.socket())
 	if err != nil {
-		n.logger.Warn("the operator's socket cannot be used; set client_socket to a shorter path", "error", err)
+		n.logger.Warn("operator socket unavailable; set client_socket to a shorter path", "error", err)
 		return nil
 	}
 	n.running.Go(func() { serve(socket) })
@@ -463,7 +463,7 @@ func (n *Node) serveAPI(config api.Config, backend api.Backend, listener net.Lis
 // noteFault takes a node out of use that has caught a mistake of this program:
 // its answers go on, and whoever watches it is told.
 func (n *Node) noteFault(err error) {
-	n.logger.Error("a mistake of this program was caught; the node should be restarted", "error", err)
+	n.logger.Error("internal error; restart the node", "error", err)
 	n.faulty.Store(true)
 }
 

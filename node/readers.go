@@ -103,7 +103,7 @@ func (r *readers) refresh() {
 		r.seen = version
 		var err error
 		if r.all, err = readReaders(r.path); err != nil {
-			r.logger.Error("the list of readers cannot be used, so nobody on it can read; correct it, and it counts at once", "error", err)
+			r.logger.Error("failed to load readers file; all its readers are denied until it is fixed (no restart needed)", "error", err)
 		} else {
 			r.logger.Info("readers", "file", r.path, "count", len(r.all))
 		}

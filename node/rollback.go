@@ -83,7 +83,7 @@ func (n *Node) noteSigned(path string, noted signedNote) {
 			err = keyfile.Write(path, b, 0o600)
 		}
 		if err != nil {
-			n.logger.Log(n.ctx, level, "the last signed head cannot be noted in the identity folder; only other nodes will notice an old copy of the data folder", "error", err)
+			n.logger.Log(n.ctx, level, "failed to save signed tree head in the identity folder; only peers can detect a rollback of the data folder", "error", err)
 			level = slog.LevelDebug
 			continue
 		}

@@ -124,7 +124,7 @@ func (f *failure) listener(readOnly bool) *pebble.EventListener {
 		},
 		// A key that was set twice before a SingleDelete may come back.
 		PossibleAPIMisuse: func(info pebble.PossibleAPIMisuseInfo) {
-			f.log.Error("an index of the ledger's store may list what it should not; please report this", "key", info.UserKey, "pebble", info.String())
+			f.log.Error("store index may have stale keys; please report this", "key", info.UserKey, "pebble", info.String())
 		},
 		DataCorruption: func(info pebble.DataCorruptionInfo) {
 			if !readOnly {

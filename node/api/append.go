@@ -231,7 +231,7 @@ func (s *ledgerService) submit(ctx context.Context, submission ledger.Submission
 	case err != nil:
 		f, logged := worldly(err, true)
 		if logged {
-			s.config.Logger.Error("a write failed for a reason of this node", "reason", string(f.reason), "error", err)
+			s.config.Logger.Error("write failed with a server error", "reason", string(f.reason), "error", err)
 		}
 		return nil, f
 	case outcome.Rejection != nil:
@@ -242,7 +242,7 @@ func (s *ledgerService) submit(ctx context.Context, submission ledger.Submission
 		}
 		return nil, refusal(said.Rejection, said.At)
 	case len(outcome.Receipts) != len(submission):
-		s.config.Logger.Error("a write was answered with the wrong number of receipts", "receipts", len(outcome.Receipts), "events", len(submission))
+		s.config.Logger.Error("write returned the wrong number of receipts", "receipts", len(outcome.Receipts), "events", len(submission))
 		return nil, nodeFault(true)
 	}
 	for _, r := range outcome.Receipts {

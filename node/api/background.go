@@ -72,7 +72,7 @@ func (s *ledgerService) writeInBackground(submission ledger.Submission) {
 			return
 		case <-ctx.Done():
 			pause.Stop()
-			s.config.Logger.Error("a promised event was neither recorded nor refused in time", "reason", string(f.reason))
+			s.config.Logger.Error("promised event timed out", "reason", string(f.reason))
 			return
 		}
 	}

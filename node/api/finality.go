@@ -80,7 +80,7 @@ func (s *ledgerService) proofs(ctx context.Context, receipts []*custodyv1.Receip
 		})
 	}
 	if err != nil {
-		s.config.Logger.Error("events are recorded and final, and cannot be proven", "error", err)
+		s.config.Logger.Error("failed to build proof for final events", "error", err)
 		return nil
 	}
 	return proofs

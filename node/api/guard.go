@@ -157,7 +157,7 @@ func (g *guard) safely(fullMethod string, m method, handle func() error) (err er
 	}
 	f, logged := worldly(err, m.write)
 	if logged {
-		g.config.Logger.Error("a call failed for a reason of this node", "method", fullMethod, "reason", string(f.reason), "error", err)
+		g.config.Logger.Error("call failed with a server error", "method", fullMethod, "reason", string(f.reason), "error", err)
 	}
 	return f
 }

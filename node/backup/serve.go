@@ -95,21 +95,21 @@ func (s *Server) aside(w http.ResponseWriter, r *http.Request) {
 	if err == nil {
 		defer func() {
 			if err := os.RemoveAll(folder); err != nil {
-				s.logger.Error("what was linked aside for a backup is still there", "folder", folder, "error", err)
+				s.logger.Error("failed to remove backup snapshot", "folder", folder, "error", err)
 			}
 		}()
 		err = s.ledger.Checkpoint(filepath.Join(folder, LedgerFolder))
 	}
 	answer := aside{Folder: filepath.Base(folder)}
 	if err != nil {
-		s.logger.Error("no backup", "error", err)
+		s.logger.Error("backup failed", "error", err)
 		answer = aside{Error: err.Error()}
 		w.WriteHeader(http.StatusInternalServerError)
 	}
 	if json.NewEncoder(w).Encode(answer) != nil || err != nil || http.NewResponseController(w).Flush() != nil {
 		return
 	}
-	s.logger.Info("a backup is being made", "folder", folder)
+	s.logger.Info("backup started", "folder", folder)
 	<-r.Context().Done()
 }
 

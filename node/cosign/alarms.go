@@ -68,7 +68,7 @@ func (a *alarms) clear(kind, subject string) {
 	if _, stands := a.stand[key]; stands {
 		delete(a.stand, key)
 		a.gauge.WithLabelValues(kind).Dec()
-		a.logger.Info("alarm ended", "kind", kind, "subject", subject)
+		a.logger.Info("alarm cleared", "kind", kind, "subject", subject)
 	}
 }
 

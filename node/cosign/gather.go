@@ -206,10 +206,10 @@ type stateAnswer struct {
 func (s *Cosigner) agrees(a stateAnswer, request *custodyv1.StateRequest, payload []byte) bool {
 	switch {
 	case a.err != nil:
-		s.logger.Debug("no statement", "node", a.from.ID, "error", a.err)
+		s.logger.Debug("failed to get statement", "node", a.from.ID, "error", a.err)
 		return false
 	case string(a.response.Payload) != string(payload):
-		s.logger.Warn("a node states something else than this one", "node", a.from.ID, "size", request.Size)
+		s.logger.Warn("peer statement differs from local state", "node", a.from.ID, "size", request.Size)
 		return false
 	}
 	return true
@@ -218,7 +218,7 @@ func (s *Cosigner) agrees(a stateAnswer, request *custodyv1.StateRequest, payloa
 func (s *Cosigner) holds(n *ledger.PolicyNode, signed, signature []byte) bool {
 	err := s.signatures.Verify(sigqueue.Claim{Key: n.Statement, Message: signed, Signature: signature})[0]
 	if err != nil {
-		s.logger.Debug("no statement", "node", n.ID, "error", err)
+		s.logger.Debug("failed to get statement", "node", n.ID, "error", err)
 	}
 	return err == nil
 }

@@ -60,7 +60,7 @@ func (s *Cosigner) investigate() {
 func (s *Cosigner) lookInto(c differing) {
 	trust, err := s.trust()
 	if err != nil {
-		s.logger.Error("no investigation", "error", err)
+		s.logger.Error("investigation failed", "error", err)
 		return
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, investigationTimeout)
@@ -121,7 +121,7 @@ func (s *Cosigner) keep(trust *evidence.Trust, e *evidence.Evidence) {
 	}
 	if fresh {
 		s.metrics.evidenceKept.Inc()
-		s.logger.Error("evidence kept", "file", e.Name(), "proves", strings.Join(verdict.Proves, " "))
+		s.logger.Error("evidence saved", "file", e.Name(), "proves", strings.Join(verdict.Proves, " "))
 	}
 	for _, accused := range verdict.Convicted {
 		s.alarms.raise(AlarmConvicted, accused.Name, fmt.Sprintf("%s is convicted by evidence/%s", accused.Name, e.Name()))

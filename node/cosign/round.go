@@ -242,7 +242,7 @@ func (s *Cosigner) ask(ctx context.Context, policy ledger.Policy, n ledger.Polic
 	}
 	if reason != "" {
 		s.metrics.refused.WithLabelValues(reason).Inc()
-		s.logger.Debug("not cosigned", "node", n.ID, "reason", reason, "error", err)
+		s.logger.Debug("cosign request failed", "node", n.ID, "reason", reason, "error", err)
 	}
 	return a
 }
@@ -264,7 +264,7 @@ func (s *Cosigner) hear(policy ledger.Policy, n ledger.PolicyNode, ask *checkpoi
 	}
 	theirs, _, err := signedBy(policy, n.ID, response.Own)
 	if err != nil || theirs.Size != ask.Size || theirs.Root == ask.Root {
-		s.logger.Warn("a node says that its head differs and does not show it", "node", n.ID, "error", err)
+		s.logger.Warn("peer reported a conflict without a valid signed tree head", "node", n.ID, "error", err)
 		return
 	}
 	s.differs(n.ID, theirs)

@@ -79,7 +79,7 @@ func (s *Cosigner) lead() {
 		s.metrics.rounds.WithLabelValues(roundResult(err)).Inc()
 		if err != nil && s.ctx.Err() == nil {
 			if !extra {
-				s.logger.Info("not final", "error", err)
+				s.logger.Info("failed to finalize checkpoint", "error", err)
 			}
 			s.pause(retryPause)
 		}

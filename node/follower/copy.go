@@ -79,7 +79,7 @@ func (c *copier) step(ctx context.Context) (time.Duration, error) {
 	var response *custodyv1.FetchResponse
 	if response, c.err = c.fetch(ctx); c.err != nil {
 		if ctx.Err() == nil {
-			c.Logger.Warn("cannot copy from the node", "error", c.err)
+			c.Logger.Warn("replication from source node failed", "error", c.err)
 		}
 		return retryPause, nil
 	}

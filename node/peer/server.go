@@ -119,7 +119,7 @@ func Serve(listener net.Listener, c ServerConfig) *Server {
 	}
 	s.serving.Go(func() {
 		if err := s.grpc.Serve(listener); err != nil && !errors.Is(err, grpc.ErrServerStopped) {
-			c.Logger.Error("peer calls ended", "error", err)
+			c.Logger.Error("peer server failed", "error", err)
 		}
 	})
 	return s
@@ -270,7 +270,7 @@ func (c *calls) Rejoin(ctx context.Context, request *custodyv1.RejoinRequest) (*
 	if !ok || caller != server.Node {
 		return nil, status.Errorf(codes.PermissionDenied, "node %s asks for a server of node %s", caller, server.Node)
 	}
-	c.logger.Info("a node asks to rejoin", "server", server.String())
+	c.logger.Info("rejoin requested", "server", server.String())
 	if err := c.backend.Rejoin(ctx, server); err != nil {
 		return nil, statusOf(err)
 	}

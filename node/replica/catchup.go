@@ -79,7 +79,7 @@ func (u *catchUp) CatchUp(ctx context.Context, target ledger.Pointer) error {
 			u.metrics.catchUps.WithLabelValues(catchUpLabel(err)).Inc()
 			return errors.Join(err, ctx.Err())
 		}
-		u.logger.Warn("catch-up from one peer ended", "peer", node, "error", err)
+		u.logger.Warn("catch-up from peer failed", "peer", node, "error", err)
 		errs = append(errs, err)
 		var evidence *notJoinedError
 		if errors.As(err, &evidence) {
@@ -121,7 +121,7 @@ func (u *catchUp) extendedByFinal(ctx context.Context, target ledger.Pointer) bo
 	for _, node := range u.others() {
 		proof, err := u.peers.Consistency(ctx, node, size, note.Size)
 		if err == nil && merkle.VerifyConsistency(size, note.Size, root, note.Root, proof) == nil {
-			u.logger.Error("a leader sent a pointer to another ledger than the one that is final", "raft_index", target.Index,
+			u.logger.Error("leader's snapshot conflicts with the final checkpoint", "raft_index", target.Index,
 				"size", target.Size, "root", target.Root.String(), "final", note.Checkpoint.String())
 			return true
 		}
@@ -143,7 +143,7 @@ func (u *catchUp) checkFinal(target ledger.Pointer) error {
 	case outcome.Contradicted != nil:
 		return u.diverged(outcome.Contradicted)
 	case outcome.Refused != nil && len(target.FinalNote) > 0:
-		u.logger.Warn("the final checkpoint of the catch-up's target was not taken over", "reason", outcome.Refused)
+		u.logger.Warn("rejected final checkpoint of catch-up target", "reason", outcome.Refused)
 	}
 	return nil
 }

@@ -42,7 +42,7 @@ func (r *Replica) followMembers(ctx context.Context) {
 			return
 		}
 		if err := r.node.Reconcile(ctx, r.seats); err != nil && ctx.Err() == nil {
-			r.logger.Info("raft's servers were not changed; the leader tries again", "error", err)
+			r.logger.Info("raft configuration change failed; retrying", "error", err)
 		}
 	})
 }

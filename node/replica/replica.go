@@ -287,7 +287,7 @@ func (r *Replica) fitToLead() error {
 
 func (r *Replica) evidence(save func(kind string, own, final []byte)) func(string, []byte, []byte) {
 	return func(kind string, own, final []byte) {
-		r.logger.Error("evidence: a note that a quorum signed contradicts this ledger", "kind", kind, "own", string(own), "note", string(final))
+		r.logger.Error("evidence: a tree head signed by a quorum contradicts this ledger", "kind", kind, "own", string(own), "note", string(final))
 		save(kind, own, final)
 	}
 }

@@ -155,7 +155,7 @@ func (r *Replica) confirm(submission ledger.Submission, told ledger.Outcome) (le
 			return ledger.Outcome{}, unknown(err)
 		}
 		if !ok || receipt.Leaf != told.Receipts[i].Leaf {
-			r.logger.Error("the leader gave a receipt that this node's ledger does not bear out", "index", told.Receipts[i].Index)
+			r.logger.Error("leader's receipt does not match the local ledger", "index", told.Receipts[i].Index)
 			return ledger.Outcome{}, unknown(errors.New("the leader's receipt does not fit this node's ledger"))
 		}
 		receipt.Duplicate = told.Receipts[i].Duplicate

@@ -65,7 +65,7 @@ func (p *linkPages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			w.Write(check.Notice("This link shows nothing", "It has expired, was ended by the seller, or is incomplete. "+
 				"Ask the seller for a new one, or ask the seller's trade association."))
 		} else if err != nil {
-			p.config.Logger.Debug("a share link was not answered", "error", err)
+			p.config.Logger.Debug("share link request failed", "error", err)
 			h.Set("Retry-After", "60")
 			w.WriteHeader(http.StatusServiceUnavailable)
 			w.Write(check.Notice("Please try again in a minute", "The ledger cannot answer just now. That says nothing about the piece. "+

@@ -112,7 +112,7 @@ func busy(w http.ResponseWriter) {
 
 func (s *tiles) unreadable(w http.ResponseWriter, err error) {
 	if !errors.Is(err, store.ErrClosed) {
-		s.logger.Error("a tile cannot be served for a reason of this node", "error", err)
+		s.logger.Error("failed to serve tile", "error", err)
 	}
 	answer(w, http.StatusServiceUnavailable, "this node cannot read its own data and does not guess; ask another node")
 }
@@ -208,7 +208,7 @@ func (s *tiles) bundle(w http.ResponseWriter, r *http.Request, snapshot *store.S
 	}
 	if err != nil {
 		if errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrFailed) {
-			s.logger.Error("entries could not be read to their end", "tile", t.Path(), "error", err)
+			s.logger.Error("failed to read entries", "tile", t.Path(), "error", err)
 		}
 		panic(http.ErrAbortHandler) // the one way to tell the caller that the answer is cut short
 	}

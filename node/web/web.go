@@ -82,7 +82,7 @@ func Serve(listener net.Listener, c Config) *Server {
 	}}
 	s.serving.Go(func() {
 		if err := s.http.Serve(listener); err != nil && !errors.Is(err, http.ErrServerClosed) {
-			c.Logger.Error("HTTP ended", "error", err)
+			c.Logger.Error("HTTP server failed", "error", err)
 		}
 	})
 	return s
