@@ -43,11 +43,15 @@ operations-test: ## try runbook, alerts, dashboard, cache, manifests and the fir
 	$(GO) test -count 1 -timeout 20m -v ./scripts/release -operations
 	$(GO) test -count 1 -timeout 20m -v ./node/localnet -run '^Test(Runbook|Alerts|AgainstTheDemo|CacheInFrontOfAFollower)$$' -operations
 
-sizing: ## measure what docs/association/sizing.md rests on, about 4 minutes; ONLY=Writes, Reads or Distance for one table
+sizing: ## measure the resource use in docs/reference/performance.md, about 4 minutes; ONLY=Writes, Reads or Distance for one table
 	$(GO) test -count 1 -timeout 30m -v ./node/localnet -run '^TestSizing$(ONLY)' -sizing
 
 demo: build ## run the whole story on three nodes; ARGS=--exit stops at its end
 	bin/custodyd demo $(ARGS)
+
+.PHONY: screenshots
+screenshots: ## retake the pictures in docs/images from the running product; needs Chromium
+	CUSTODY_LONG_TESTS=1 $(GO) test -count 1 ./scripts/manual -run '^TestGuides$$' -screenshots
 
 bench-page: ## time the shop's page with 20,000 items, and the check page; needs Chromium
 	CUSTODY_LARGE_STOCK=1 go test -count=1 -p 1 -v -run 'TestLargeStockPage|TestCheckPage' ./cmd/custody ./cmd/custodyd/demo
@@ -62,7 +66,7 @@ members: build ## take a ledger of release 652f64c through docs/association/memb
 	rm -rf bin/.released && mkdir bin/.released && git archive 652f64c | tar -x -C bin/.released
 	cd bin/.released && $(GO) build -trimpath -buildvcs=false -o ../released/ ./cmd/custody ./cmd/custodyd
 	rm -rf bin/.released
-	$(GO) run ./scripts/lan members bin bin/released docs/association/members.md
+	$(GO) run ./scripts/lan members bin bin/released docs/association
 
 # Many tests wait for nodes, so more packages run at once than a small machine has cores.
 test: ## run the quick tests
@@ -98,13 +102,13 @@ check: $(TOOLS)/.built ## format, vet, staticcheck, generated code, compatibilit
 generate: $(TOOLS)/.built ## write the Go files of proto/ anew (imports are relative to proto/)
 	$(TOOLS)/protogen -root proto -plugins $(TOOLS)
 
-bench: build ## measure three nodes of this machine beside three of etcd, about 12 minutes; figures as JSON in bin/bench.json; without ARGS it rewrites deploy/bench.md
+bench: build ## measure three nodes of this machine beside three of etcd, about 12 minutes; figures as JSON in bin/bench.json; without ARGS it updates docs/reference/performance.md
 	@(cd scripts/etcd && $(GO) build -trimpath -o ../../bin/etcd/etcd go.etcd.io/etcd/server/v3 && $(GO) build -trimpath -o ../../bin/etcd/ ./etcdpeer) || \
 		{ rm -rf bin/etcd; echo 'bench: etcd could not be built from scripts/etcd; its rows are left out'; }
-	bin/custody bench --etcd bin/etcd/etcdpeer --commit "$$(git describe --always --dirty 2>/dev/null)" --json bin/bench.json $(or $(ARGS),--publish deploy)
+	bin/custody bench --etcd bin/etcd/etcdpeer --commit "$$(git describe --always --dirty 2>/dev/null)" --json bin/bench.json $(or $(ARGS),--publish bin && scripts/figures.sh bench)
 
-bench-growth: build ## fill a ledger with 10 million entries and measure what grows, hours; figures in bin/growth.json; without ARGS it rewrites deploy/growth.md
-	bin/custody bench growth --commit "$$(git describe --always --dirty 2>/dev/null)" --json bin/growth.json $(or $(ARGS),--publish deploy)
+bench-growth: build ## fill a ledger with 10 million entries and measure what grows, hours; figures in bin/growth.json; without ARGS it updates docs/reference/performance.md
+	bin/custody bench growth --commit "$$(git describe --always --dirty 2>/dev/null)" --json bin/growth.json $(or $(ARGS),--publish bin && scripts/figures.sh growth)
 
 fuzz: ## run every fuzz test for FUZZTIME, by default 10s
 	@GO=$(GO) FUZZTIME=$(FUZZTIME) scripts/fuzz.sh

@@ -213,7 +213,7 @@ func printGenesis(w io.Writer, path string, file []byte) error {
 // associations, and two histories can be made final when all that they share lie.
 func quorumMeans(quorum uint32, nodes int) string {
 	down, liars := nodes-int(quorum), 2*int(quorum)-nodes
-	return fmt.Sprintf("nodes that may be down while entries become final: %d of %d; liars that a second final history takes: %d of %d (docs/association/checkpoints.md)", down, nodes, liars, nodes)
+	return fmt.Sprintf("nodes that may be down while entries become final: %d of %d; liars that a second final history takes: %d of %d (docs/association/found.md)", down, nodes, liars, nodes)
 }
 
 func initFoundCommand() *cobra.Command {

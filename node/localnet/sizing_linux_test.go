@@ -19,7 +19,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-var sizing = flag.Bool("sizing", false, "measure the tables of docs/association/sizing.md")
+var sizing = flag.Bool("sizing", false, "measure the resource use in docs/reference/performance.md")
 
 // sizingPeriod is how long each rate of writes is held.
 const sizingPeriod = 15 * time.Second

@@ -28,7 +28,7 @@ func main() {
 	case len(args) == 2:
 		err = run(ctx, args[0], args[1])
 	default:
-		err = errors.New("usage: lan PROGRAMS STOCK-LIST, or lan members PROGRAMS RELEASED-PROGRAMS RUNBOOK")
+		err = errors.New("usage: lan PROGRAMS STOCK-LIST, or lan members PROGRAMS RELEASED-PROGRAMS GUIDES-FOLDER")
 	}
 	switch {
 	case errors.Is(err, errNoNamespaces):

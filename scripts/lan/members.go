@@ -35,19 +35,21 @@ type life struct {
 	slow     error
 }
 
-func runMembers(ctx context.Context, programs, released, runbook string) error {
+func runMembers(ctx context.Context, programs, released, guides string) error {
 	n, err := newNetwork(programs)
 	if n != nil {
 		defer n.close()
 	}
-	text, readErr := os.ReadFile(runbook)
+	found, foundErr := os.ReadFile(filepath.Join(guides, "found.md"))
+	members, membersErr := os.ReadFile(filepath.Join(guides, "members.md"))
 	released, pathErr := filepath.Abs(released)
-	if err := errors.Join(err, readErr, pathErr); err != nil {
+	if err := errors.Join(err, foundErr, membersErr, pathErr); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	l := &life{drill: &drill{day: &day{ctx: ctx, out: os.Stdout}, network: n, runbook: string(text), values: map[string]string{}}}
+	runbook := string(found) + string(members)
+	l := &life{drill: &drill{day: &day{ctx: ctx, out: os.Stdout}, network: n, runbook: runbook, values: map[string]string{}}}
 	l.foundWith(released)
 	for _, chapter := range []func(){l.startLoad, l.upgrade, l.grow, l.shrink, l.rotate, l.relocate, l.serveNewcomers, l.loseMost, l.rollBackAll, l.endLoad} {
 		if l.err == nil {

@@ -75,9 +75,16 @@ func (b *build) listLibraries() error {
 	return nil
 }
 
+// manualFiles matches the manual and everything that it links to.
+var manualFiles = []string{
+	"LICENSE", "README.md", "CHANGELOG.md", "SECURITY.md", "docs/*.md", "docs/*/*",
+	"deploy/*.*", "deploy/policies/*", "deploy/compose/compose.yaml", "deploy/kubernetes/*.yaml",
+	"cmd/*/*.md", "consensus/*.md", "ledger/*.md", "ledger/*/*.md", "node/*.md", "node/*/*.md",
+	"ledger/testdata/vectors/rules.jsonl", "ledger/ledgertest/testdata/rules.txt",
+}
+
 func (b *build) readManuals() (err error) {
-	b.manuals, err = readFiles(".", 0o644, "LICENSE", "README.md", "CHANGELOG.md", "SECURITY.md",
-		"deploy/*.*", "deploy/policies/*", "deploy/compose/compose.yaml", "deploy/kubernetes/*.yaml", "cmd/custody/*.md", "docs/*/*")
+	b.manuals, err = readFiles(".", 0o644, manualFiles...)
 	return err
 }
 

@@ -45,6 +45,14 @@ func (b *Browser) Inspect(name string) {
 	}
 }
 
+// Screenshot returns the top of the page as a PNG of the given size.
+func (b *Browser) Screenshot(width, height int64) []byte {
+	b.tb.Helper()
+	run(b, chromedp.EmulateViewport(width, height))
+	b.Text()
+	return run(b, chromedp.CaptureScreenshot())
+}
+
 func (b *Browser) keep(name string, content func() []byte) {
 	if folder := os.Getenv("CUSTODY_SCREENSHOTS"); folder != "" {
 		if err := os.WriteFile(filepath.Join(folder, name), content(), 0o644); err != nil {

@@ -1,0 +1,111 @@
+package manual
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+)
+
+const passphrase = "a made-up passphrase"
+
+// placeholders are the words in capitals that a reader replaces with something that an earlier command printed.
+var placeholders = map[string]*regexp.Regexp{
+	"WORDS":      spokenWords,
+	"ITEM":       regexp.MustCompile(`(?m)^  "item": "(\w{33})"`),
+	"LAST_EVENT": regexp.MustCompile(`"last_event": "(\w{64})"`),
+}
+
+var writesKey = regexp.MustCompile(`^custody (join|recover|key new)\b`)
+
+// stage is a running ledger and the people of the guides. Each actor has a settings folder of its own. They share
+// the working folder, which stands in for e-mail.
+type stage struct {
+	t      *testing.T
+	net    *localnet.Net
+	dir    string
+	values map[string]string // of the placeholders
+}
+
+// newStage starts three nodes under rules version 2. The clerk works for the first node's association.
+func newStage(t *testing.T) *stage {
+	members := localnet.MadeUp()
+	slices.Reverse(members)
+	net, err := localnet.Run(t.Context(), localnet.Options{
+		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: members, ClosedReads: true,
+	})
+	must(t, err)
+	t.Cleanup(net.Close)
+	s := &stage{t: t, net: net, dir: t.TempDir(), values: map[string]string{"NODE": net.Nodes()[0].ClientAddress}}
+
+	must(t, os.CopyFS(s.dir, os.DirFS(root+"/docs/examples")))
+	must(t, os.CopyFS(s.dir, os.DirFS(root+"/deploy/policies")))
+	must(t, os.WriteFile(s.path("passphrase"), []byte(passphrase), 0o600))
+	must(t, os.WriteFile(s.path("genesis.json"), net.Genesis(), 0o600))
+	for _, name := range []string{"grading.pdf", "g7.pdf"} {
+		must(t, os.WriteFile(s.path(name), []byte("a made-up "+name), 0o600))
+	}
+	for i, name := range []string{"governance.key", "second.key"} {
+		private := net.Nodes()[i].Governance
+		key := keyfile.Key{Private: private, Party: ledger.NewPartyID(private.Public().ID())}
+		must(t, keyfile.Create(s.path(name), key, []byte(passphrase), keyfile.Options{WorkFactor: 4}))
+	}
+	s.mustRun("clerk", "custody gov activate votes.txt --key governance.key --yes")
+	s.mustRun("clerk", "custody gov sign votes.txt --key second.key --yes")
+	s.mustRun("clerk", "custody gov activate votes.txt")
+	return s
+}
+
+func (s *stage) path(name string) string { return filepath.Join(s.dir, name) }
+
+func (s *stage) command(actor, line string) *exec.Cmd {
+	if writesKey.MatchString(line) {
+		line += " --work-factor 4" // or every later command spends a second on the passphrase
+	}
+	args := argument.FindAllString(line, -1)
+	for i, arg := range args {
+		arg = strings.Trim(arg, `"`)
+		args[i] = cmp.Or(s.values[arg], arg)
+	}
+	cmd := exec.CommandContext(s.t.Context(), programtest.Path(s.t, args[0]), args[1:]...)
+	cmd.Dir = s.dir
+	cmd.Env = []string{"TZ=UTC", "CUSTODY_HOME=" + s.path(actor), "CUSTODY_PASSPHRASE_FILE=" + s.path("passphrase")}
+	if actor == "clerk" {
+		cmd.Env = append(cmd.Env, "CUSTODY_GENESIS=genesis.json")
+	}
+	return cmd
+}
+
+// run returns both output streams of a command. If it fails, a last line has the exit code.
+func (s *stage) run(actor, line string) (output string, ok bool) {
+	printed, err := s.command(actor, line).CombinedOutput()
+	output = strings.ReplaceAll(string(printed), s.dir+string(filepath.Separator), "")
+	if err != nil {
+		return fmt.Sprintf("%s[%v]\n", output, err), false
+	}
+	for name, pattern := range placeholders {
+		if matches := pattern.FindAllStringSubmatch(output, -1); matches != nil {
+			s.values[name] = matches[len(matches)-1][1]
+		}
+	}
+	return output, true
+}
+
+func (s *stage) mustRun(actor, line string) string {
+	s.t.Helper()
+	output, ok := s.run(actor, line)
+	if !ok {
+		s.t.Fatalf("%s> %s\n%s", actor, line, output)
+	}
+	return output
+}
