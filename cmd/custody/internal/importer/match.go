@@ -131,6 +131,8 @@ func (m *matcher) counts(r *openRow, k *known) bool {
 
 func resembles(r *openRow, k *known, distance int) bool {
 	switch {
+	case k.traits.material() != r.traits.material() && !(r.traits.measured() && k.traits.size == r.traits.size):
+		return false
 	case k.State == book.Left && distance > 0, r.hasReport && k.report != "" && r.hasStock:
 		return false
 	case r.hasStock && k.Stock != "", r.hasReport && k.report != "":

@@ -80,6 +80,15 @@ func (p *Plan) ToRegister() int {
 	return count
 }
 
+// NewRows yields the rows that ToRegister counts.
+func (p *Plan) NewRows(yield func(*stocklist.Row) bool) {
+	for row, m := range p.rows {
+		if (m.item == nil || m.change != nil && m.change.Decision == Another) && !yield(row) {
+			return
+		}
+	}
+}
+
 // MayRegister reports whether any row is new, or may be decided to be.
 func (p *Plan) MayRegister() bool {
 	return p.New > 0 || slices.ContainsFunc(p.Changes(), func(c *Change) bool { return c.Doubt != "" })

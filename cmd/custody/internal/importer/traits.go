@@ -34,6 +34,8 @@ func traitsOf(g *custodyv1.ItemRegister) traits {
 
 func (t traits) measured() bool { return !slices.Contains(t.size[:], 0) }
 
+func (t traits) material() uint32 { return t.others[0] }
+
 func (t traits) weightless() traits {
 	t.micrograms = 0
 	return t

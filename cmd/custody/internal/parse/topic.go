@@ -24,6 +24,8 @@ const (
 	OtherUnit // a unit of weight that Weight does not read
 	Stone     // the cells name the kind of stone
 	Purchase
+	Sale // an entry means that the row is sold
+	Pearl
 	Affirms // "yes" is the usual case, as under "Natural" or "Owned"
 	Party   // the cells name people or firms
 	Aside   // the column is not there to say what the goods are
@@ -31,7 +33,7 @@ const (
 
 var topicNames = map[string]Topics{
 	"jewelry": Jewelry, "metal": Metal, "growth": Growth, "stage": Stage, "treatment": Treatment, "ownership": Ownership,
-	"grams": Grams, "other-unit": OtherUnit, "stone": Stone, "purchase": Purchase,
+	"grams": Grams, "other-unit": OtherUnit, "stone": Stone, "purchase": Purchase, "sale": Sale, "pearl": Pearl,
 	"affirms": Affirms, "party": Party, "aside": Aside,
 }
 

@@ -113,6 +113,8 @@ type Question struct {
 	Header string `json:"header,omitempty"`
 	// Labels has plain words for choices that need them.
 	Labels map[string]string `json:"labels,omitempty"`
+
+	findings []finding
 }
 
 // Label returns a choice as people read it.

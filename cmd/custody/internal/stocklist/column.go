@@ -41,6 +41,7 @@ func (t *table) decideColumns() {
 	t.namesGems = t.column("name") != nil && t.column("name").share(namesOtherStone) > 0
 	t.hasRoughHeader = t.hasHeader(parse.Stage)
 	t.hasDiamonds = t.column("color") != nil && t.column("color").share(isDiamondColour) >= 50
+	t.findCaptions()
 	t.checkAbove()
 	t.checkEncoding()
 }
@@ -88,6 +89,10 @@ func (t *table) decide(c *column) {
 	}
 	if c.weak || len(c.candidates) > 1 && c.filled > 0 {
 		c.why = "by its cells"
+	}
+	c.hasJewelry = c.mayMean("kind") && c.share(namesJewelry) > 0
+	if !c.isAside() && slices.Equal(slices.Compact(slices.Sorted(slices.Values(c.samples))), []string{"L", "N"}) {
+		c.topics |= parse.Growth
 	}
 	isFlag := c.share(isYesNo) == 100
 	switch {

@@ -92,13 +92,22 @@ func (r *reading) cellTopics(c *column, text string) parse.Topics {
 		if c.field == nil && !c.isAside() && parse.GrownCode(text) {
 			topics |= parse.Growth
 		}
-		if c.field == nil && (text == "CE" || !c.isAside() && namesTreatment(text)) {
+		if c.field == nil && (isEnhancedCode(text) || !c.isAside() && namesTreatment(text)) {
 			topics |= parse.Treatment
+		}
+		if !c.isAside() && !c.means("customer") && c.key != "source" && otherParty.MatchString(text) {
+			topics |= parse.Ownership
+		}
+		if c.hasJewelry && parse.Mentions(text) == (parse.Kind{}) && c.hasUnknownWord(text) {
+			topics |= parse.Jewelry
 		}
 		return topics, nil
 	})
-	if topics == 0 || c.topics.Has(parse.Party) || c.means("customer") {
+	if topics == 0 || c.means("customer") {
 		return topics & parse.Ownership
+	}
+	if c.topics.Has(parse.Party) {
+		topics &= parse.Ownership | parse.Growth
 	}
 	g := r.Register
 	prose := len(text) >= nameBytesMax
@@ -133,6 +142,9 @@ func (r *reading) headerTopics(c *column, text string) parse.Topics {
 	if r.Register.Nature > natural || !isFlag && (r.said.Nature != 0 || parse.Mentions(text).Nature == natural) {
 		topics &^= parse.Growth
 	}
+	if text == "100%" {
+		topics &^= parse.Ownership
+	}
 	// A polished stone may list the weight or certificate of its rough.
 	if r.Register.Stage == rough || !isFlag && (r.statedStage || r.stage != 0 || r.looksPolished() && hasDigit(text)) {
 		topics &^= parse.Stage
@@ -164,17 +176,43 @@ func (r *reading) askColumn(c *column, k concern) {
 }
 
 func (c *column) question(k concern, example string) *Question {
-	q := &Question{
-		Key:     ColumnKey(c.name()),
-		Header:  c.name(),
-		Text:    fmt.Sprintf("Column %q, with %s, %s. What does the column give?", c.name(), quoted(example), k.text),
-		Choices: append(slices.Clone(k.meanings), "note"),
-		Labels:  map[string]string{},
-	}
-	for _, name := range q.Choices {
-		q.Labels[name] = fieldNamed(name).label
+	q := &Question{Key: ColumnKey(c.name()), Header: c.name()}
+	q.add(finding{k, example})
+	topics := parse.TopicsOf(example)
+	for _, other := range concerns {
+		if topics.Has(other.topics) {
+			q.add(finding{other, example})
+		}
 	}
 	return q
+}
+
+// finding is a concern with a cell that raises it.
+type finding struct {
+	concern
+	example string
+}
+
+// add makes a question about a column name one more concern, since the answer "note" dismisses them all.
+func (q *Question) add(f finding) {
+	if slices.ContainsFunc(q.findings, func(have finding) bool { return have.text == f.text }) {
+		return
+	}
+	q.findings = append(q.findings, f)
+	q.Choices = nil
+	q.Labels = map[string]string{"note": fieldNamed("note").label}
+	var parts []string
+	for _, f := range q.findings {
+		parts = append(parts, fmt.Sprintf("with %s, %s", quoted(f.example), f.text))
+		for _, name := range f.meanings {
+			if q.Labels[name] == "" {
+				q.Choices = append(q.Choices, name)
+				q.Labels[name] = fieldNamed(name).label
+			}
+		}
+	}
+	q.Choices = append(q.Choices, "note")
+	q.Text = fmt.Sprintf("Column %q, %s. What does the column give?", q.Header, strings.Join(parts, "; "))
 }
 
 // askCell refuses a cell until the dealer says what to read in its place.

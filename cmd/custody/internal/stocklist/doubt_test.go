@@ -59,6 +59,8 @@ func TestUnreadColumnsAreAskedAbout(t *testing.T) {
 		"Created=Yes", "Mined=No", "State=Rough", "Notes=rough crystal", "Whose=Supplier", "Au wt=3.1", "Weight (g)=3.1",
 		"Karat=18", "Mineral=Phenakite", "Remarks=set in platinum", "Treatment=Clarity Enhanced", "Customer=for repair",
 		"Κατάσταση=δανεικό", "类别=借货", "Tükör=igen",
+		"Finger Size=6.5", "Date Sold=2026-11-02", "Sold To=Example Gems", "Sold=Y", "Category=Tennis", "N/L=L", "Brand=Lightbox",
+		"Brand=Forever One", "Our Share=50%", "Title=Vendor", "Lab=IGI-LG", "Remarks=KM", "Description=Plat. halo",
 	} {
 		header, text, _ := strings.Cut(column, "=")
 		list := fmt.Sprintf("sku,ct,color,%s\nA1,1,G,%q", header, text)
@@ -75,6 +77,7 @@ func TestHarmlessColumnsAreNot(t *testing.T) {
 		"Comments=not treated", "Status=On Hold", "Availability=Guaranteed Available", "Shade=LG", "Grams=0.2", "Rough Wt=2.4",
 		"Eye Clean=Yes", "Key to Symbols=Crystal, Natural", "Collection=Aurora", "荧光=微弱", "Lagerort=Tresor", "Range=G-H",
 		"State=NY", "Created=2026-03-02", "Weight (g)=0.2", "Customer=Gold & Co", "Treatment=None",
+		"Our Share=100%", "N/L=N", "Sold=No", "Date Sold=", "Luster=Excellent", "Brand=Example",
 	} {
 		header, text, _ := strings.Cut(column, "=")
 		expectation{column, "A1 1.00 oval G", ""}.check(t, fmt.Sprintf("sku,ct,shape,color,%s\nA1,1,oval,G,%q", header, text))

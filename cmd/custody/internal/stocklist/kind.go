@@ -21,7 +21,7 @@ var (
 	askPearls  = &Question{Key: KeyPearls, Text: "Pearls of these kinds are nearly always cultured. Which are yours?", Choices: []string{"cultured", "natural"}}
 	askStone   = &Question{
 		Key: KeySpecies, Text: "Which stones are these, where their row does not say?",
-		Choices: []string{"diamond", "sapphire", "ruby", "emerald"}, Open: true,
+		Choices: []string{"diamond", "sapphire", "ruby", "emerald", "pearl"}, Open: true,
 	}
 	gemShape     = regexp.MustCompile(`(?i)cab|bead`)
 	farmedPearls = []string{"akoya", "south-sea", "tahitian", "freshwater"}
@@ -30,7 +30,7 @@ var (
 // readKind settles material, species and nature. What the row says comes before the dealer's
 // answers, and an answer is not applied to a row that hints at something else.
 func (r *reading) readKind() {
-	said := r.withName(r.statedKind())
+	said := r.withCaptions(r.withName(r.statedKind()))
 	r.said = said
 	g := r.Register
 	g.Material, g.Nature, g.Description.Species, g.Description.Growth = said.Material, said.Nature, said.Species, said.Growth
@@ -265,6 +265,8 @@ func (r *reading) againstDiamond() string {
 		return "Diamonds are seldom heated or cut as cabochons or beads."
 	case unit == "momme", unit == "g" && r.Register.Mass.Micrograms >= 1e6:
 		return "Diamonds are seldom weighed in " + askUnit.Label(unit) + "."
+	case r.hasHeader(parse.Pearl) && !r.hasDiamonds && r.column("clarity") == nil:
+		return "The list has columns that describe pearls."
 	case r.namesGems:
 		return "The list has other stones than diamonds."
 	case isOtherStone(r.list.named) && !r.hasDiamonds:

@@ -1,7 +1,9 @@
 package stocklist
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -10,6 +12,8 @@ import (
 )
 
 const notOwn = "not your own stock"
+
+var otherParty = regexp.MustCompile(`(?i)^(vendor|supplier|customer|client|partner|theirs)$`)
 
 var ownerChoices = []string{"own", "not-own"}
 
@@ -35,16 +39,30 @@ func (r *reading) readOwner() {
 				askOwner(c.field.name+":"+listed, fmt.Sprintf("Whose are the goods with %s %s?", c.name(), quoted(listed))))
 		}
 	}
-	if !r.titleTopics.Has(parse.Ownership) {
-		return
+	for _, c := range r.captions {
+		if !c.topics.Has(parse.Ownership) {
+			continue
+		}
+		switch cmp.Or(r.list.answers[c.key(KeyOwner)], r.list.answers[KeyOwner]) {
+		case "own":
+		case "not-own":
+			r.skip = notOwn
+		default:
+			r.blocking = append(r.blocking, askOwner(c.key(KeyOwner), fmt.Sprintf("Whose are the goods with %s?", c)))
+		}
 	}
-	switch r.list.answers[KeyOwner] {
-	case "":
-		const text = "A title or sheet name speaks of memo, consignment or an owner. Whose are the goods under it?"
-		r.blocking = append(r.blocking, askOwner(KeyOwner, text))
-	case "not-own":
-		r.skip = notOwn
+	if slices.ContainsFunc(r.columns, r.showsSale) {
+		r.skip = "sold"
 	}
+}
+
+// showsSale reports whether the row has an entry under a header such as "Date Sold".
+func (r *reading) showsSale(c *column) bool {
+	if !c.topics.Has(parse.Sale) || c.ignored || c.why == asAnswered {
+		return false
+	}
+	text := r.text(c)
+	return text != "" && (isYes(text) || !isYesNo(text))
 }
 
 // owned reads a cell of a status or owner column. ok is false if the dealer must be asked.
@@ -55,7 +73,7 @@ func (c *column) owned(text string) (own, ok bool) {
 		return yes, true
 	case isFlag && (c.means("owner") || c.topics.Has(parse.Ownership)):
 		return true, !yes && parse.TopicsOf(c.text).Has(parse.Ownership) // "Consignment: no"
-	case isFlag || c.isEmpty(text):
+	case isFlag || c.isEmpty(text) || text == "100%":
 		return true, true
 	case c.means("status") && !strings.ContainsFunc(text, unicode.IsLetter):
 		return true, true

@@ -25,6 +25,7 @@ type Preview struct {
 	Skipped    int    `json:"skipped"`           // totals, notes and sold goods
 	Pieces     uint64 `json:"pieces"`
 	Micrograms uint64 `json:"micrograms"`
+	HasNumbers bool   `json:"-"` // a good line has a report number or inscription
 	// Bad has every fault of every bad line.
 	Bad      []*Problem `json:"bad_lines"`
 	Warnings []*Warning `json:"warnings,omitempty"`
@@ -75,7 +76,11 @@ func (p *Preview) warn(place Place, text, found string) {
 
 func (p *Preview) ask(q *Question) {
 	aboutCell := strings.Contains(q.Key, ":") && q.Header == ""
-	if (!aboutCell || len(p.Questions) < questionsMax) && !slices.ContainsFunc(p.Questions, func(other *Question) bool { return strings.EqualFold(other.Key, q.Key) }) {
+	if at := slices.IndexFunc(p.Questions, func(other *Question) bool { return strings.EqualFold(other.Key, q.Key) }); at >= 0 {
+		for _, f := range q.findings {
+			p.Questions[at].add(f)
+		}
+	} else if !aboutCell || len(p.Questions) < questionsMax {
 		p.Questions = append(p.Questions, q)
 	}
 }

@@ -30,9 +30,9 @@ const (
 type reading struct {
 	*table
 	Row
-	cells       sheet.Row
-	heading     parse.Kind // what a title above the row mentions
-	titleTopics parse.Topics
+	cells    sheet.Row
+	heading  parse.Kind // what a title above the row mentions
+	captions []caption
 
 	said           parse.Kind // by the row's own cells
 	guessedDiamond bool       // neither the row nor the dealer gives a reason for it
@@ -58,6 +58,7 @@ func (r *reading) read() {
 	if !r.checkCells() {
 		return
 	}
+	r.gatherCaptions()
 	r.readStock()
 	r.readWeight()
 	r.readPieces()

@@ -79,6 +79,10 @@ func (r *reading) lab() (lab, number string) {
 	if known {
 		return lab, ""
 	}
+	if first, rest, ok := strings.Cut(strings.Join(parse.Words(text), " "), " "); ok && isLab(first) && parse.GrownCode(rest) {
+		lab, _ = parse.Lab(first) // "IGI-LG"
+		return lab, ""
+	}
 	if named, number, err := parse.Report(text); err == nil && named != "" {
 		return named, number
 	}

@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 )
@@ -48,11 +49,13 @@ func (r *reading) described() bool {
 }
 
 // isNote tells a heading or footnote from a row that has nothing but its stock number.
-func (r *reading) isNote() bool {
-	if r.Register.Mass.Micrograms != 0 || r.cells.Filled() != 1 || len(r.columns) == 1 {
+func (r *reading) isNote() bool { return r.Register.Mass.Micrograms == 0 && r.isNoteRow(r.cells) }
+
+func (t *table) isNoteRow(row sheet.Row) bool {
+	if row.Filled() != 1 || len(t.columns) == 1 {
 		return false
 	}
-	text := strings.ReplaceAll(strings.Join(r.cells.Cells, ""), "\u00a0", " ")
+	text := strings.ReplaceAll(strings.Join(row.Cells, ""), "\u00a0", " ")
 	return !strings.ContainsAny(text, "0123456789") || strings.Contains(text, " ") && !strings.ContainsAny(text, ";\t|") && strings.Count(text, ",") == strings.Count(text, ", ")
 }
 
@@ -197,6 +200,7 @@ func (v *review) file(r *reading) {
 	for _, w := range r.warnings {
 		p.warn(r.Place, w[0], w[1])
 	}
+	p.HasNumbers = p.HasNumbers || len(r.Register.OutsideIds) > 0
 	p.Pieces += uint64(max(r.Register.Count, 1))
 	p.Micrograms += r.Register.Mass.Micrograms
 }

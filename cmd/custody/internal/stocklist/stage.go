@@ -43,8 +43,8 @@ func (r *reading) readStage() {
 	case r.stage != 0:
 		g.Stage = r.stage
 		r.assume(KeyStage, words.Of(r.stage), asAnswered, nil)
-	case g.Description.Cut == "" && r.titleTopics.Has(parse.Stage), r.list.named.Rough && !r.looksPolished():
-		r.blocking = append(r.blocking, askStage.because("A title, or the name of the sheet or file, speaks of rough."))
+	case g.Description.Cut == "" && r.captionOn(parse.Stage) != nil, r.list.named.Rough && !r.looksPolished():
+		r.blocking = append(r.blocking, askStage.because("A title or note, or the name of the sheet or file, speaks of rough."))
 	case r.looksPolished():
 		r.assume(KeyStage, "polished", "by their shape or grades", nil)
 	default:

@@ -19,10 +19,14 @@ const samplesMax = 200
 type table struct {
 	list           *List
 	sheet          *sheet.Sheet
-	title          string      // the sheet's name and all above the header
 	above          []sheet.Row // the header
-	headerLine     int         // of the header's last row
-	narrowest      int         // cells of the shortest row
+	notes          []sheet.Row // below the header
+	titles         []caption   // about every row
+	titleKind      parse.Kind
+	footnotes      map[string][]caption // by mark
+	footnoteLines  map[int]bool
+	headerLine     int // of the header's last row
+	narrowest      int // cells of the shortest row
 	rowsCount      int
 	columns        []*column
 	byField        map[string][]*column
@@ -54,6 +58,7 @@ type column struct {
 	ignored   bool   // by the dealer's wish
 	why       string // it has this meaning, where the header alone does not say
 
+	hasJewelry  bool // it has categories, and some are jewelry
 	filled      int
 	samples     []string
 	decimal     parse.Marks // that its cells show
@@ -118,7 +123,7 @@ func (c *column) isEmpty(text string) bool {
 func newTable(l *List, s *sheet.Sheet) *table {
 	top, _ := s.Header(l.answers.knowsHeader)
 	t := &table{
-		list: l, sheet: s, title: s.Name, headerLine: top.Line, byField: map[string][]*column{},
+		list: l, sheet: s, headerLine: top.Line, byField: map[string][]*column{},
 		nature:      choice[custodyv1.Nature](l.answers, KeyNature, 0),
 		material:    choice[custodyv1.Material](l.answers, KeyMaterial, 0),
 		stone:       parse.Mentions(l.answers[KeySpecies]),
@@ -133,13 +138,15 @@ func newTable(l *List, s *sheet.Sheet) *table {
 	for row := range s.Rows {
 		switch {
 		case row.Line < top.Line:
-			t.title += " " + strings.Join(row.Cells, " ")
 			t.above = append(t.above, row)
 		case row.Line == top.Line:
 		case t.rowsCount == 0 && t.headerLine == top.Line && isUnitsRow(row):
 			t.addUnits(row)
 		default:
 			t.rowsCount++
+			if t.isNoteRow(row) {
+				t.notes = append(t.notes, sheet.Row{Line: row.Line, Cells: []string{rowText(row)}})
+			}
 			t.narrowest = min(cmp.Or(t.narrowest, len(row.Cells)), len(row.Cells))
 			for _, c := range t.columns {
 				c.survey(row.Cell(c.index))
@@ -216,21 +223,20 @@ func (t *table) rows(yield func(sheet.Row) bool) {
 
 // readings reads each row under the heading that was last above it.
 func (t *table) readings(yield func(*reading) bool) {
-	heading := parse.Mentions(t.title)
-	title := parse.TopicsOf(t.title)
-	var section parse.Topics
+	heading := t.titleKind
+	var headings []caption
 	var piece *column // showed the row above to be jewelry
 	for row := range t.rows {
 		r := &reading{table: t, cells: row, heading: heading, Row: Row{Place: Place{t.sheet.Name, row.Line}}}
-		r.titleTopics = title | section
+		r.captions = slices.Concat(t.titles, headings)
 		r.read()
 		if piece != nil && r.Stock == "" && r.cells.Cell(0) == "" { // a further part of that piece
 			r.failJewelry(piece)
 		}
 		piece = r.jewelry
-		if r.isNote() {
+		if r.isNote() && !t.footnoteLines[row.Line] {
 			if !isShape(row) {
-				section = parse.TopicsOf(strings.Join(row.Cells, " "))
+				headings = nextHeadings(headings, rowText(row))
 			}
 			if kind := parse.Mentions(strings.Join(row.Cells, " ")); kind.Nature != 0 || kind.Material != 0 && !isShape(row) {
 				kind.Nature = cmp.Or(kind.Nature, heading.Nature)

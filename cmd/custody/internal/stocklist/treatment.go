@@ -25,8 +25,13 @@ func (r *reading) readTreatments() {
 		}
 		all = append(all, codes...)
 	}
-	if all == nil && r.titleTopics.Has(parse.Treatment) && r.Register.Nature != labGrown {
-		all = r.answeredTreatments(r.list.answers[KeyTreatment], KeyTreatment, "under a title that speaks of treatment")
+	stated := all != nil
+	for _, c := range r.captions {
+		if !stated && c.topics.Has(parse.Treatment) && r.Register.Nature != labGrown {
+			key := c.key(KeyTreatment)
+			answer := cmp.Or(r.list.answers[key], r.list.answers[KeyTreatment])
+			all = append(all, r.answeredTreatments(answer, key, "with "+c.String())...)
+		}
 	}
 	if len(all) > 0 {
 		slices.Sort(all)
@@ -42,7 +47,7 @@ func (r *reading) treatmentsIn(c *column) []string {
 	case !isFlag:
 		codes := r.wordIn(c, parse.Treatments)
 		if codes == "" && r.Register.Material == diamond && r.Register.Nature == natural && slices.Contains(r.partly, c) &&
-			(text == "CE" || parse.TopicsOf(text).Has(parse.Treatment)) {
+			(isEnhancedCode(text) || parse.TopicsOf(text).Has(parse.Treatment)) {
 			r.askCell(c, "the treatment itself, such as filled or laser drilled", treatmentChoices...)
 		}
 		return strings.Fields(codes)
@@ -74,3 +79,6 @@ func (r *reading) answeredTreatments(answer, key, which string) []string {
 	}
 	return strings.Fields(codes)
 }
+
+// isEnhancedCode reports whether a cell is the trade's code for clarity enhanced, or for internal laser drilling.
+func isEnhancedCode(text string) bool { return text == "CE" || text == "KM" }

@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -101,6 +102,7 @@ func (i *listImport) run(ctx context.Context, path string) (err error) {
 		}
 		if err == nil {
 			i.show(i.report.writeAssumptions)
+			i.show(i.report.writeNotCompared)
 		}
 	} else {
 		err = i.register(ctx)
@@ -180,7 +182,7 @@ func (i *listImport) refusal() error {
 	if p.Jewelry > 0 && p.BadCount == p.Lines {
 		reasons = append(reasons, "finished jewelry and metal cannot be imported yet; nothing was sent")
 	} else if p.BadCount > 0 && i.flags.onBadLine == "refuse" {
-		reasons = append(reasons, fmt.Sprintf("%d bad lines; nothing was sent. Correct them, or send the others with --on-bad-line skip", p.BadCount))
+		reasons = append(reasons, fmt.Sprintf("%s; nothing was sent. Correct them, or send the others with --on-bad-line skip", telling.Count(p.BadCount, "bad line")))
 	} else if p.Blocked {
 		reasons = append(reasons, "it cannot be read for certain; nothing was sent")
 	} else {

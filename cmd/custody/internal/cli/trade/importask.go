@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // readAndAsk reads the list again after each round of answers, since one may raise or settle others.
@@ -20,7 +21,7 @@ func (i *listImport) readAndAsk(ctx context.Context, file *stocklist.File) (err 
 	i.passed = map[string]bool{}
 	i.asked = map[string]*stocklist.Question{}
 	for again := true; again; {
-		if i.list, err = file.Read(i.answers); err != nil || !i.asks {
+		if i.list, err = i.readList(file); err != nil || !i.asks {
 			return err
 		}
 		again, err = i.askRound(ctx, i.list.Preview.Questions)
@@ -134,7 +135,7 @@ var updateQuestions = map[importer.Update]string{
 }
 
 // decide settles doubts and updates by flags or questions, and has the dealer confirm what is signed.
-func (i *listImport) decide(ctx context.Context) (err error) {
+func (i *listImport) decide(ctx context.Context, c *client.Client) (err error) {
 	plan := i.report.Plan
 	if err := i.decideDoubts(ctx); err != nil {
 		return err
@@ -152,6 +153,7 @@ func (i *listImport) decide(ctx context.Context) (err error) {
 	}
 	if plan.ToRegister() > 0 {
 		i.show(i.report.writeAssumptions)
+		i.warnOfThefts(ctx, c)
 	}
 	if count := plan.ToRegister(); i.asks && count > 0 {
 		if yes, err := i.app.Agrees(ctx, fmt.Sprintf("Register %s? The ledger keeps them for good.", telling.Count(count, "new line"))); !yes {

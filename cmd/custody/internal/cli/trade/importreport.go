@@ -104,7 +104,11 @@ func (r *importReport) writeList(w io.Writer) {
 	writeSection(w, r, "As you answered for the last list with these headers (--ask-again to change):", r.Remembered, func(key string) string {
 		return words.OneLine(key + " = " + r.Answers[key])
 	})
-	writeSection(w, r, "Read as:", r.Rows, shownRow.String)
+	title := "Read as:"
+	if good := r.Lines - r.BadCount; good > len(r.Rows) {
+		title = fmt.Sprintf("Read as (the first %d of %d good lines; --rows shows all):", len(r.Rows), good)
+	}
+	writeSection(w, r, title, r.Rows, shownRow.String)
 	writeSection(w, r, "Worth a look:", r.Warnings, r.warningText)
 	writeSection(w, &importReport{complete: true}, "Errors:", r.groupedProblems(), func(text string) string { return text })
 	optional := slices.DeleteFunc(slices.Clone(r.Questions), func(q *stocklist.Question) bool { return !q.Optional })

@@ -53,10 +53,10 @@ func (i *listImport) register(ctx context.Context) error {
 	if err := i.compare(s.Key.ReferenceSecret); err != nil {
 		return err
 	}
-	if err := i.decide(ctx); err != nil {
+	if err := i.decide(ctx, s.Client); err != nil {
 		return err
 	}
-	if err := i.book.Remember(i.list.Layout, i.answers, i.list.Preview.Format); err != nil {
+	if err := i.remember(); err != nil {
 		return err
 	}
 	return i.outcome(i.send(ctx, s))
