@@ -1,7 +1,7 @@
 // Package releasedtest holds what released versions wrote: small ledgers of made-up
 // parties, with a file of every kind that the programs of a version make. What they
 // wrote must open for ever. testdata has a folder for each version, with a README;
-// scripts/released/make.sh makes one.
+// the scripts in scripts/released make them.
 package releasedtest
 
 import (
@@ -34,13 +34,13 @@ func Versions(t testing.TB) []string {
 	return commits
 }
 
-// The archives of every version. Both have the nodes as node/localnet lays them out:
+// The archives of a version. Both have the nodes as node/localnet lays them out:
 // genesis.json, and for each node a folder with identity, data and custodyd.yaml.
 const (
 	// Ledger has three nodes that ended well, and every other kind of file.
 	Ledger = "ledger"
 	// Killed has the nodes as they were some time before, ended with SIGKILL in the
-	// middle of an import: part of the entries lies in raft's log only.
+	// middle of an import: part of the entries lies in raft's log only. Only 652f64c has one.
 	Killed = "killed"
 )
 

@@ -27,11 +27,11 @@ import (
 
 // What a released version wrote opens for ever, and says the same as then.
 func TestReleased(t *testing.T) {
-	for _, commit := range releasedtest.Versions(t) {
-		t.Run(commit+"/files", func(t *testing.T) { releasedFiles(t, commit) })
-		t.Run(commit+"/ledger", func(t *testing.T) { releasedLedger(t, commit) })
-		t.Run(commit+"/killed", func(t *testing.T) { releasedKilled(t, commit) })
-	}
+	const commit = "652f64c"
+	t.Run(commit+"/files", func(t *testing.T) { releasedFiles(t, commit) })
+	t.Run(commit+"/ledger", func(t *testing.T) { releasedLedger(t, commit) })
+	t.Run(commit+"/killed", func(t *testing.T) { releasedKilled(t, commit) })
+	t.Run("4e1d08d", func(t *testing.T) { releasedShops(t, "4e1d08d") })
 }
 
 // released is an unpacked archive, in which today's custody is run.

@@ -1,0 +1,75 @@
+package localnet_test
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/releasedtest"
+	"github.com/custodyledger/custodyledger/node/localnet"
+)
+
+// releasedShops continues a ledger on rules version 2, with its dealers' profiles and private books.
+func releasedShops(t *testing.T, commit string) {
+	const shop = "--profile=corner-shop"
+	r := unpack(t, commit, releasedtest.Ledger)
+	r.again("file")
+	n := r.serve(func(*localnet.Net) {})
+	n.holds(r.Size, r.Root)
+	r.again("read")
+	first := n.Nodes()[0]
+	r.says(fmt.Sprintf(`{"ok": true, "from": %d, "size": %d}`, r.Audited, r.Size),
+		"audit", "--state", "verified.state", "--profile=example-audit", "--node", first.ClientAddress)
+
+	// The private book, its copy and its backup.
+	r.says(`{"registered": 0, "already_there": 5}`, "import", "stock.csv", "--mapping", "mapping.json", "--nature", "natural", "--currency", "USD", shop)
+	r.says(`{"value": "3100 USD"}`, "disclose", r.Names["sale"], "price.json", "--field", "price", shop)
+	r.custody("paper", "certificate", "R-1", "--html", "ring.html", shop)
+	r.contains(r.read("ring.html"), `src="data:image/`, "1 Example Street")
+	r.custody("book", "restore", "shop.backup", shop)
+	r.custody("book", "merge", "counter.book", shop)
+	r.contains(r.custody("sales", shop), "7000", "Another Customer")
+
+	// The associations' files.
+	r.custody("gov", "import", "ledger.members")
+	r.contains(r.custody("gov", "sign", "votes.txt"), "guild-a.example.org", "guild-b.example.org")
+
+	// Printed links outlive the keys that signed them.
+	r.custody("recover", "recovery-corner-shop.txt", "--yes", "--work-factor", "4", shop)
+	r.custody("sell", "S-5", "--wait", "final", "--node", first.ClientAddress, shop)
+	for _, name := range []string{"link", "counter_link"} {
+		r.contains(r.fetchBundle(first, r.Names[name]), "custody-bundle/v1")
+	}
+	r.says(`{"ok": true}`, "audit", "--profile=example-audit", "--node", first.ClientAddress)
+}
+
+func (r *released) contains(text string, parts ...string) {
+	r.t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			r.t.Errorf("no %q in\n%.500s", part, text)
+		}
+	}
+}
+
+// fetchBundle returns a node's answer to a request for the bundle behind a share link.
+func (r *released) fetchBundle(node *localnet.Node, link string) string {
+	r.t.Helper()
+	address, err := url.Parse(link)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	response, err := http.Get("http://" + node.HTTPAddress + address.Path + ".custody")
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	return string(body)
+}
