@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // onDisk founds a ledger in a folder of the disk, applies the steps and closes it.
@@ -38,6 +39,7 @@ func onDisk(t *testing.T, trade *storetest.Trade, steps []step) string {
 // error; of an entry that cannot be read the error names the index, and all
 // entries before it are right.
 func TestFlippedByte(t *testing.T) {
+	suitetest.NeedLong(t)
 	sequential(t)
 	trade := storetest.NewTrade(picks(6))
 	steps := script(trade, 12, 12)

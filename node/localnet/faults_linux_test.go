@@ -19,6 +19,7 @@ import (
 
 // The quick faults of TestChaos, each once, on three nodes. They mostly wait, so they run in parallel.
 func TestFaults(t *testing.T) {
+	suitetest.NeedLong(t)
 	for _, f := range chooseFaults(t, "pause-all,pause-leader,low-memory,slow-processor,low-disk,io-error,flipped-byte") {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
@@ -194,6 +195,7 @@ func TestRollbackOfAllIsNotSilent(t *testing.T) {
 
 // The ledger's disk fails just when a node takes over the leader's pointer.
 func TestFailedRestoreEndsTheProcess(t *testing.T) {
+	suitetest.NeedLong(t)
 	n := start(t, nil)
 	node := n.Nodes()[0]
 	if missing := needsStrace(&cluster{network: n}); missing != "" {

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
@@ -114,6 +115,7 @@ func (n *network) refused(node *localnet.Node, word string, arguments ...string)
 // catches up by entries that it verifies, also when the leader is killed in the
 // middle of it. So does one that lost its folder.
 func TestPastTruncation(t *testing.T) {
+	suitetest.NeedLong(t)
 	n := start(t, nil)
 	behind := n.followers()[0]
 	behind.Kill()

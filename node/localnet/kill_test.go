@@ -4,6 +4,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
 
@@ -46,6 +47,7 @@ func TestKill(t *testing.T) {
 
 // Every node is killed several times, in turn, while a load goes on.
 func TestKillInTurn(t *testing.T) {
+	suitetest.NeedLong(t)
 	n := start(t, nil)
 	load := n.trade(800)
 	for round := range 6 {

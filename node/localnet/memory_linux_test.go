@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/status"
 
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
 	"github.com/custodyledger/custodyledger/node/share"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -24,6 +25,7 @@ import (
 // One dealer keeps far more calls open than its share, at nodes that die if they take more than
 // the memory that a node is promised to need. They refuse it, serve another dealer, and live.
 func TestAFloodIsRefusedBeforeMemoryRunsOut(t *testing.T) {
+	suitetest.NeedLong(t)
 	const memoryMax, connections, callsEach = 512 << 20, 48, 200
 	n := start(t, nil)
 	for _, node := range n.Nodes() {
