@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -35,7 +36,7 @@ func TestUnreachableSaysWhatWasRecorded(t *testing.T) {
 		{"import stock.csv", true},
 	} {
 		var err bytes.Buffer
-		a := &cli.App{In: strings.NewReader(""), Out: io.Discard, Err: &err, Now: time.Now, Env: func(string) string { return "" }}
+		a := &cli.App{In: strings.NewReader(""), Out: io.Discard, Err: &err, Account: account.Account{Now: time.Now, Env: func(string) string { return "" }}}
 		all := commands(a)
 		root := &cobra.Command{}
 		root.AddCommand(all...)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/admin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/audit"
@@ -26,13 +27,15 @@ func main() {
 	// waits for a pipe to be opened, say.
 	context.AfterFunc(ctx, stop)
 	a := &cli.App{
-		In:     os.Stdin,
-		Out:    os.Stdout,
-		Err:    os.Stderr,
-		Now:    time.Now,
-		Random: rand.Reader,
-		Prompt: cli.TerminalPrompt(ctx),
-		Env:    os.Getenv,
+		In:  os.Stdin,
+		Out: os.Stdout,
+		Err: os.Stderr,
+		Account: account.Account{
+			Now:    time.Now,
+			Random: rand.Reader,
+			Prompt: cli.TerminalPrompt(ctx),
+			Env:    os.Getenv,
+		},
 	}
 	program, _ := os.Executable()
 	a.AgentCommand = []string{cmp.Or(program, os.Args[0]), "agent"}

@@ -2,6 +2,7 @@ package account
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/strict"
+	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // Promise is a node's signed word that an event is recorded or refused by a deadline.
@@ -26,7 +28,7 @@ func SavePromise(folder string, event ledger.EventID, p Promise) error {
 	return SaveRecord(promisesDir(folder, event), p)
 }
 
-// LoadPromises gives those that were kept about an event, unverified.
+// LoadPromises returns those that were kept about an event, unverified.
 func LoadPromises(folder string, event ledger.EventID) ([]Promise, error) {
 	dir := promisesDir(folder, event)
 	names, _ := fs.Glob(os.DirFS(dir), "*.json") // the pattern is well-formed
@@ -39,4 +41,22 @@ func LoadPromises(folder string, event ledger.EventID) ([]Promise, error) {
 		}
 	}
 	return promises, nil
+}
+
+// KeepPromises saves what nodes promised about a write whose outcome is unknown. Without
+// that, a leader could drop the write and leave no trace.
+func (a *Account) KeepPromises(failure error) {
+	unknown, ok := errors.AsType[*client.OutcomeUnknown](failure)
+	if !ok {
+		return
+	}
+	for _, p := range unknown.Promises {
+		folder, err := a.Home()
+		if err == nil {
+			err = SavePromise(folder, unknown.Event, Promise{Payload: p.Payload, Signature: p.Signature})
+		}
+		if err != nil {
+			a.Warn(fmt.Errorf("the promise of %s could not be saved: %w", p.Node, err))
+		}
+	}
 }

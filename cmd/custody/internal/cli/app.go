@@ -3,13 +3,13 @@
 // records an event, prints a result and ends with an exit code.
 //
 // Each command is a function that takes an App and returns a *cobra.Command; main lists
-// them. Connections are made by App.ClientOf only, and what holds where the command line
-// says nothing is decided in App.globalFlags only.
+// them. Only this package and those below it know flags and terminals.
 package cli
 
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"io"
 	"time"
 
@@ -18,51 +18,27 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/version"
 )
 
 // App is one run of the program: where it reads and writes, and the global
 // flags. One goroutine uses it.
 type App struct {
+	account.Account
 	In       io.Reader
 	Out, Err io.Writer
-	Now      func() time.Time
-	Random   io.Reader
-	Prompt   keyfile.Prompt
-	Env      func(string) string
 	// Asker, if set, is asked in place of a terminal.
 	Asker func(ctx context.Context, question, otherwise string) (string, error)
-	// AgentCommand runs agent.Serve. Without it no agent is started.
-	AgentCommand []string
 
-	// Profile is the business that is acted for; nil if the command line or the environment
-	// names files of its own.
-	Profile *account.Profile
-
-	ProfileName    string
-	GenesisPath    string
-	Nodes          []string
-	KeyPath        string
-	PassphrasePath string
-	PartyText      string
-	Output         string
-	Timeout        time.Duration
-	IDs, Discreet  bool
+	Output string // --output
+	IDs    bool   // --ids
 
 	// AfterOutput is what a command that did its work and printed it ends with all the
 	// same: it is not final in time, or the answer was an old one.
 	AfterOutput error
 	WaitFinal   bool // --wait
-	ToLeader    bool // --to-leader
 	// writes tells whether the command records events.
 	writes bool
-
-	clients  []madeClient
-	stored   client.Members // as last read from the disk
-	key      chosenKey
-	unchosen error // why no profile was chosen, if there are some
 
 	ctx       context.Context // of Run
 	shop      *dealer.Service // nil until it is needed
@@ -77,6 +53,10 @@ type App struct {
 // Run executes one command line of the commands and gives the exit code.
 func (a *App) Run(ctx context.Context, args []string, commands ...*cobra.Command) int {
 	a.ctx = ctx
+	a.OnWarning = a.Warn
+	a.OnUnlock = func(until time.Time) {
+		fmt.Fprintf(a.Err, "Your key stays unlocked until %s. 'custody lock' locks it sooner.\n", until.Format("15:04"))
+	}
 	defer a.close()
 	root := a.root(commands...)
 	root.SetArgs(args)
@@ -84,12 +64,12 @@ func (a *App) Run(ctx context.Context, args []string, commands ...*cobra.Command
 	root.SetOut(a.Out)
 	root.SetErr(a.Err)
 	err := root.ExecuteContext(ctx)
-	a.remember()
+	a.Remember(ctx)
 	if err == nil {
 		err = a.AfterOutput
 	}
 	if err != nil {
-		a.keepPromises(err)
+		a.KeepPromises(err)
 		a.report(err)
 	}
 	return ExitCode(err)
@@ -101,14 +81,11 @@ func (a *App) Context() context.Context { return cmp.Or(a.ctx, context.Backgroun
 // Use has the rest of the command act for a profile that it has made.
 func (a *App) Use(p *account.Profile) {
 	a.close()
-	a.Profile, a.GenesisPath, a.KeyPath, a.key = p, p.GenesisPath(), p.KeyPath(), chosenKey{}
+	a.Account.Use(p)
 }
 
 func (a *App) close() {
-	a.closeKey()
-	for _, c := range a.clients {
-		c.Close()
-	}
+	a.Close()
 	if a.shop != nil {
 		_ = a.shop.Book.Close() // every change is on disk already
 		a.shop = nil
@@ -124,13 +101,13 @@ func (a *App) prepare(cmd *cobra.Command, _ []string) error {
 	if a.Output != "text" && a.Output != "json" {
 		return Usage(cmd, "--output %q: expected text or json", a.Output)
 	}
-	return cmp.Or(checkFlags(cmd), a.chooseProfile())
+	return cmp.Or(checkFlags(cmd), a.ChooseProfile())
 }
 
 // alone is 'custody' without a command: the inbox, or help where no business has joined.
 func (a *App) alone(root *cobra.Command, _ []string) error {
 	inbox, _, err := root.Find([]string{"inbox"})
-	if err != nil || inbox == root || a.unchosen == nil && (a.KeyPath == "" || a.GenesisPath == "") {
+	if err != nil || inbox == root || !a.Joined() {
 		return root.Help()
 	}
 	a.naming = byName

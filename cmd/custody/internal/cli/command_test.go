@@ -54,7 +54,7 @@ func TestArgumentsAndParsedFlags(t *testing.T) {
 		Parsed(cmd, &count, strconv.Atoi, "count", "")
 		Parsed(cmd, &spare, strconv.Atoi, "spare", "")
 		Require(cmd, "count")
-		a := &App{Out: &said, Err: &said, Env: func(name string) string { return map[string]string{account.HomeVariable: home}[name] }}
+		a := &App{Out: &said, Err: &said, Account: account.Account{Env: func(name string) string { return map[string]string{account.HomeVariable: home}[name] }}}
 		a.Run(t.Context(), strings.Fields("try "+line), cmd)
 		if !strings.Contains(said.String(), want) {
 			t.Errorf("%s: %q, expected %q", line, &said, want)

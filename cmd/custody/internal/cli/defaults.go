@@ -1,13 +1,10 @@
 package cli
 
 import (
-	"cmp"
-	"fmt"
 	"strings"
 
 	"github.com/spf13/pflag"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -19,12 +16,6 @@ const (
 	keyVariable     = "CUSTODY_KEY"
 	profileVariable = "CUSTODY_PROFILE"
 )
-
-// genesisHere is the genesis file that is found without being named, where no profile is.
-const genesisHere = "genesis.json"
-
-// GenesisSuffix, after the name of a key file, names the genesis that the key was made for.
-const GenesisSuffix = ".genesis"
 
 // globalFlags adds the flags that every command has. What is used where the command
 // line says nothing is decided here and nowhere else.
@@ -43,42 +34,4 @@ func (a *App) globalFlags(flags *pflag.FlagSet) {
 
 func splitList(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' })
-}
-
-// Home gives the settings folder, which need not exist.
-func (a *App) Home() (string, error) { return account.Folder(a.Env) }
-
-// chooseProfile fills in what the command line and the environment leave open: from the
-// chosen profile, or the genesis file in the current folder.
-func (a *App) chooseProfile() error {
-	if a.GenesisPath != "" && a.ProfileName == "" {
-		return nil
-	}
-	folder, err := a.Home()
-	if err == nil {
-		var chosen *account.Profile
-		if chosen, err = account.ChooseProfile(folder, a.ProfileName); chosen != nil {
-			if a.Discreet {
-				chosen = chosen.Discreet(folder)
-			}
-			a.Profile, a.Discreet = chosen, a.Discreet || chosen.DiscreetOf != ""
-			a.GenesisPath = cmp.Or(a.GenesisPath, chosen.GenesisPath())
-			a.KeyPath = cmp.Or(a.KeyPath, chosen.KeyPath())
-		}
-	}
-	if a.ProfileName != "" {
-		if err != nil {
-			return fmt.Errorf("--profile: %w", err)
-		}
-		return nil
-	}
-	if a.Profile == nil {
-		a.unchosen = err
-		if a.KeyPath != "" && isFile(a.KeyPath+GenesisSuffix) {
-			a.GenesisPath = a.KeyPath + GenesisSuffix
-		} else if isFile(genesisHere) {
-			a.GenesisPath = genesisHere
-		}
-	}
-	return nil
 }

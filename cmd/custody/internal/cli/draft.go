@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -58,7 +59,7 @@ func Countersigners(ctx context.Context, c *client.Client, scopes ledger.Scopes,
 
 // Countersigned drafts an event that other parties sign too, and writes it to a
 // file for them.
-func Countersigned(a *App, s *Session, two Countersigning, event proto.Message, scopes ledger.Scopes, parties ...ledger.PartyID) error {
+func Countersigned(a *App, s *account.Session, two Countersigning, event proto.Message, scopes ledger.Scopes, parties ...ledger.PartyID) error {
 	if two.Draft == "" {
 		return errors.New("others have to sign this event: say --draft FILE, where it waits for them")
 	}

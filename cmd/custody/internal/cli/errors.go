@@ -8,8 +8,10 @@ import (
 	"io"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/messages"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -17,9 +19,10 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
-// fault is what is reported of an error, in JSON as it stands here.
-type fault struct {
+// errorReport is what is reported of an error, in JSON as it stands here.
+type errorReport struct {
 	Exit     int           `json:"exit"`
+	Code     fault.Code    `json:"code,omitempty"`
 	Reason   ledger.Reason `json:"reason,omitempty"`
 	Sentence string        `json:"sentence,omitempty"` // for the person, by reason
 	Message  string        `json:"message"`            // where, what was found, what was expected
@@ -32,14 +35,14 @@ type fault struct {
 	Happened string `json:"happened,omitempty"`
 }
 
-// faultOf explains an error. writes tells whether the command would have recorded
+// reportOf explains an error. writes tells whether the command would have recorded
 // something.
-func faultOf(err error, writes bool) fault {
+func reportOf(err error, writes bool) errorReport {
 	nothing := ""
 	if writes {
 		nothing = "Nothing was recorded. "
 	}
-	f := fault{Exit: ExitCode(err), Message: err.Error()}
+	f := errorReport{Exit: ExitCode(err), Message: err.Error()}
 	var (
 		use         *usageError
 		refused     *client.Refused
@@ -84,6 +87,14 @@ func faultOf(err error, writes bool) fault {
 	case errors.Is(err, context.Canceled):
 		f.Message = "interrupted"
 	}
+	if typed, ok := errors.AsType[*fault.Error](err); ok {
+		f.Code = typed.Code
+		f.Hint = cmp.Or(nextStep(typed.Code, typed.Values), f.Hint)
+		if typed.Field != "" && f.Reason == "" {
+			f.Field = typed.Field
+			f.Message = "--" + typed.Field + ": " + f.Message
+		}
+	}
 	if _, step := messages.Split(cmp.Or(f.Sentence, f.Message)); f.Hint == "" && step == "" {
 		f.Hint = messages.Step(cmp.Or(string(f.Reason), f.Message))
 	}
@@ -93,12 +104,12 @@ func faultOf(err error, writes bool) fault {
 	return f
 }
 
-// explain adds to faultOf what this run knows: the item's story, and whom to call.
-func (a *App) explain(err error) fault {
+// explain adds to reportOf what this run knows: the item's story, and whom to call.
+func (a *App) explain(err error) errorReport {
 	if len(a.items) == 1 && a.writes && errors.Is(err, client.ErrRefused) && a.shopIfAny() != nil {
 		err = a.shop.Explain(a.Context(), a.items[0], err)
 	}
-	f := faultOf(err, a.writes)
+	f := reportOf(err, a.writes)
 	if errors.Is(err, client.ErrUnreachable) && !errors.Is(err, context.Canceled) {
 		f.Hint += " If it stays so, call " + a.ownAssociation() + "; 'custody status' has the details." +
 			" If its addresses have changed, ask it for a file of today's members, and run 'custody gov import FILE'."
@@ -106,7 +117,7 @@ func (a *App) explain(err error) fault {
 	if _, step := messages.Split(f.Message); f.Hint+f.Sentence+step == "" && f.Exit == ExitLocal && a.command != "" {
 		f.Hint = fmt.Sprintf("'%s --help' says how it is used.", a.command)
 	}
-	if a.key.agent != nil && a.key.agent.Lost() && f.Exit != ExitUnknown {
+	if a.AgentLost() && f.Exit != ExitUnknown {
 		f.Message, f.Hint = "your key was locked while the command ran", "Nothing is lost. Run it again: it asks for the passphrase."
 	}
 	return f
@@ -127,7 +138,7 @@ func (a *App) ownAssociation() string {
 	own, ok := members.Association(name)
 	switch {
 	case !ok || own.Left > 0:
-		return "your association (" + telling.List(associationNames(members), "or") + ")"
+		return "your association (" + telling.List(account.AssociationNames(members), "or") + ")"
 	case a.shop == nil:
 		return own.Name
 	}
@@ -145,13 +156,13 @@ func (a *App) report(err error) {
 	f := a.explain(err)
 	if a.Output == "json" {
 		WriteJSON(a.Err, struct {
-			Error fault `json:"error"`
+			Error errorReport `json:"error"`
 		}{f})
 		return
 	}
 	var text strings.Builder
 	if f.Happened != "" && !a.ShowsIDs() {
-		f = fault{Message: f.Happened, Hint: f.Hint}
+		f = errorReport{Message: f.Happened, Hint: f.Hint}
 	}
 	if !a.OldScript() {
 		f.Node, f.Field = "", ""
@@ -163,7 +174,7 @@ func (a *App) report(err error) {
 	}
 }
 
-func (f fault) write(w io.Writer) {
+func (f errorReport) write(w io.Writer) {
 	if f.Sentence == "" {
 		fmt.Fprintf(w, "custody: %s\n", f.Message)
 	} else {

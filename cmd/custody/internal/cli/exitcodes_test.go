@@ -30,7 +30,7 @@ func TestRefusalsAreExplained(t *testing.T) {
 				t.Errorf("%s: %q is not in %q", reason, want, text)
 			}
 		}
-		var f struct{ Error fault }
+		var f struct{ Error errorReport }
 		if err := json.Unmarshal([]byte(reported(t, err, "json")), &f); err != nil {
 			t.Fatal(err)
 		}

@@ -85,3 +85,9 @@ func FlagAliases(cmd *cobra.Command, name string, aliases ...string) {
 		return pflag.NormalizedName(typed)
 	})
 }
+
+// WorkFactorFlag adds the hidden --work-factor to a command that writes a key file.
+func WorkFactorFlag(cmd *cobra.Command, factor *int) {
+	cmd.Flags().IntVar(factor, "work-factor", 0, "cost of opening the key; a small one protects nothing and is for tests")
+	cmd.Flags().Lookup("work-factor").Hidden = true
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -58,7 +59,7 @@ func (a *App) Named(text string) string {
 		return text
 	case !a.ShowsIDs():
 		return a.shop.Named(text)
-	case a.isAssociation(a.shop.Book.Party): // its address book fills without anybody asking for it
+	case a.IsAssociation(a.shop.Book.Party): // its address book fills without anybody asking for it
 		return text
 	}
 	return a.shop.PartnersNamed(text)
@@ -74,7 +75,7 @@ func (a *App) Item(text string) (ledger.ItemID, error) {
 // that fit, one in a preferred state is meant.
 func (a *App) Target(text string, prefer ...dealer.State) (t dealer.Target, err error) {
 	defer func() { a.items = append(a.items, t.Item) }()
-	if t.Item, err = ledger.ParseItemID(dealer.Unspaced(text)); err == nil {
+	if t.Item, err = ledger.ParseItemID(words.Unspaced(text)); err == nil {
 		return t, nil
 	}
 	if dealer.DamagedID(text) && a.BookPath() == "" {
@@ -131,4 +132,12 @@ func ReadCards(argument string) []dealer.Card {
 func isFile(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.Mode().IsRegular()
+}
+
+// PartyOf returns the party that the first argument names, or without arguments the own one.
+func (a *App) PartyOf(args []string) (ledger.PartyID, error) {
+	if len(args) > 0 {
+		return a.Party(args[0])
+	}
+	return a.OwnParty()
 }

@@ -6,6 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -29,7 +30,7 @@ func Compose(a *App, party ledger.PartyID, body proto.Message, keys []sign.Priva
 	if err != nil {
 		return nil, err
 	}
-	return Draft(author, body, keys[1:], awaited...)
+	return account.Draft(author, body, keys[1:], awaited...)
 }
 
 // WriteDraft puts a draft into a new file.

@@ -7,13 +7,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // ParseParty reads an argument that is a party id; the error says where ids are found.
 func ParseParty(text string) (ledger.PartyID, error) {
-	id, err := ledger.ParsePartyID(dealer.Unspaced(text))
+	id, err := ledger.ParsePartyID(words.Unspaced(text))
 	if err != nil {
 		return id, fmt.Errorf("%w; ask the party for its id, as 'custody key show' prints it", err)
 	}

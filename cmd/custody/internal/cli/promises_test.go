@@ -16,7 +16,7 @@ import (
 func TestPromisesOutliveTheCommand(t *testing.T) {
 	home, event := t.TempDir(), ledger.EventID{7}
 	var said strings.Builder
-	a := &App{Out: &said, Err: &said, Now: time.Now, Env: func(name string) string { return map[string]string{account.HomeVariable: home}[name] }}
+	a := &App{Out: &said, Err: &said, Account: account.Account{Now: time.Now, Env: func(name string) string { return map[string]string{account.HomeVariable: home}[name] }}}
 	write := &cobra.Command{Use: "send", RunE: func(*cobra.Command, []string) error {
 		return &client.OutcomeUnknown{Event: event, Cause: io.EOF, Promises: []client.SignedPromise{{Payload: []byte("a")}, {Payload: []byte("b")}}}
 	}}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -150,29 +149,6 @@ func NotFinal(event ledger.EventID, waited time.Duration) error {
 // Append sends an event and prints what was done.
 func (a *App) Append(ctx context.Context, c *client.Client, event ledger.SignedEvent, done string, openings ...ledger.Opening) error {
 	return a.Show(a.Record(ctx, c, event, done, openings...))
-}
-
-// Sign signs an event with the chosen key, and with others that are at hand.
-func (s *Session) Sign(body proto.Message, others ...sign.PrivateKey) (ledger.SignedEvent, error) {
-	d, err := Draft(s.Author, body, others)
-	if err != nil {
-		return ledger.SignedEvent{}, err
-	}
-	return d.Signed()
-}
-
-// Draft has an author and the keys at hand sign an event. Awaited keys sign later.
-func Draft(author *client.Author, body proto.Message, atHand []sign.PrivateKey, awaited ...sign.PublicKey) (*ledger.Draft, error) {
-	for _, key := range atHand {
-		awaited = append(slices.Clip(awaited), key.Public())
-	}
-	d, err := author.Draft(ledger.EventOf(body), nil, awaited...)
-	for _, key := range atHand {
-		if err == nil {
-			err = d.Sign(key)
-		}
-	}
-	return d, err
 }
 
 // Submit is Session.Sign, then Record.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -13,34 +12,15 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Shop gives the chosen party's shop, which lasts until the command ends. Without a party, or a
 // place for its book, it has an absent book: ids work then, and nothing private can be kept.
-func (a *App) Shop() (*dealer.Service, error) {
-	if a.shop != nil {
-		return a.shop, nil
+func (a *App) Shop() (_ *dealer.Service, err error) {
+	if a.shop == nil {
+		a.shop, err = dealer.Open(&a.Account)
 	}
-	c, err := a.Client()
-	if err != nil {
-		return nil, err
-	}
-	b, err := a.Book()
-	if err != nil {
-		if a.BookPath() != "" {
-			a.Warn(fmt.Errorf("going on without your own numbers and names: %w", err))
-		}
-		party, _ := a.PartyOf(nil)
-		if b, err = book.Absent(book.Owner{Ledger: c.LedgerID(), Party: party}, err); err != nil {
-			return nil, err
-		}
-	}
-	a.shop = &dealer.Service{Book: b, Client: c, Now: a.Now, Signer: a.signer, Secret: sync.OnceValue(func() []byte {
-		key, _ := a.openKey(func(string) ([]byte, error) { return nil, keyfile.ErrNoTerminal })
-		return key.ReferenceSecret
-	})}
-	return a.shop, nil
+	return a.shop, err
 }
 
 // OwnShop is Shop for a command that needs a party.
@@ -50,7 +30,7 @@ func (a *App) OwnShop() (*dealer.Service, error) {
 		_, err = a.KeyFile()
 	}
 	if err == nil {
-		_, err = a.PartyOf(nil)
+		_, err = a.OwnParty()
 	}
 	return s, err
 }
@@ -76,14 +56,6 @@ func (a *App) sync(s *dealer.Service) error {
 		a.synced, a.syncErr = true, s.Sync(a.Context())
 	}
 	return a.syncErr
-}
-
-func (a *App) signer() (dealer.Signer, error) {
-	s, err := a.sessionWith(a.shop.Client)
-	if err != nil {
-		return dealer.Signer{}, err
-	}
-	return dealer.Signer{Author: s.Author, Secret: s.Key.ReferenceSecret}, nil
 }
 
 // shopIfAny is the shop if a book exists: naming things makes none.

@@ -29,7 +29,7 @@ func Decide(a *App, item ledger.ItemID, two Countersigning, done string, event f
 	if two.second == "" {
 		return About(a, item, done, event(nil))
 	}
-	association, err := a.Association(two.second)
+	association, err := a.Association(a.Context(), two.second)
 	if err != nil {
 		return err
 	}

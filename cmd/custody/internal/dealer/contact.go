@@ -83,7 +83,7 @@ func (s *Service) ResolveParty(text string) (ledger.PartyID, error) {
 		return cards[0].Party, s.AddCard(cards[0])
 	}
 	at := strings.LastIndex(text, "=")
-	id, idErr := ledger.ParsePartyID(Unspaced(text[at+1:]))
+	id, idErr := ledger.ParsePartyID(words.Unspaced(text[at+1:]))
 	switch {
 	case idErr == nil && at > 0:
 		return id, s.AddContact(id, text[:at])

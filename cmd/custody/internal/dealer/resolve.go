@@ -34,9 +34,6 @@ var (
 	idDigits  = regexp.MustCompile(`^[0-9A-Z]+$`)
 )
 
-// Unspaced removes the spaces that copying puts into an id.
-func Unspaced(text string) string { return strings.Join(strings.Fields(text), "") }
-
 var idLike = regexp.MustCompile(`^[0-9A-Za-z-]+$`)
 
 // DamagedID tells whether text that is no id was probably meant as one.
@@ -44,7 +41,7 @@ func DamagedID(text string) bool { return len(text) >= nearlyID && idLike.MatchS
 
 // idPrefix reads text as the start of an id; "" if it cannot be one.
 func idPrefix(text string) string {
-	if text = crockford.Replace(strings.ToUpper(Unspaced(text))); len(text) >= prefixMin && idDigits.MatchString(text) {
+	if text = crockford.Replace(strings.ToUpper(words.Unspaced(text))); len(text) >= prefixMin && idDigits.MatchString(text) {
 		return text
 	}
 	return ""
@@ -54,7 +51,7 @@ func idPrefix(text string) string {
 // or the start of its id. Goods in a preferred state come first, then those that the shop has;
 // beyond that it never chooses between two. Call Sync first.
 func (s *Service) ResolveItem(ctx context.Context, text string, prefer ...State) (ledger.ItemID, error) {
-	id, idErr := ledger.ParseItemID(Unspaced(text))
+	id, idErr := ledger.ParseItemID(words.Unspaced(text))
 	if idErr == nil {
 		return id, nil
 	}

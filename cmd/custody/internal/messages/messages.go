@@ -1,8 +1,7 @@
 // Package messages makes sure that every error of custody says what to do next.
 //
 // A message says it itself, as "what is wrong; what to do" or "...: expected X". For one that
-// cannot, such as a library's, steps.txt has a line, which is printed below it. The test finds
-// all messages in the source, refuses one without a step, and writes ../messages.md.
+// cannot, such as a library's, steps.txt has a line, which is printed below it.
 package messages
 
 import (
@@ -12,8 +11,6 @@ import (
 	"strings"
 	"sync"
 )
-
-//go:generate go test -run TestEveryMessage -update
 
 //go:embed steps.txt
 var steps string

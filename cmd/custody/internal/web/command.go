@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
@@ -69,9 +70,11 @@ func newRunner(a *cli.App, global *pflag.FlagSet, commands func(*cli.App) []*cob
 	}
 	return func(ctx context.Context, j *job, args []string) int {
 		own := &cli.App{
-			In: strings.NewReader(""), Out: j, Err: j, Now: a.Now, Random: a.Random, Env: a.Env, AgentCommand: a.AgentCommand,
-			Asker:  j.askText,
-			Prompt: func(string) ([]byte, error) { return j.askPassphrase(ctx) },
+			In: strings.NewReader(""), Out: j, Err: j, Asker: j.askText,
+			Account: account.Account{
+				Now: a.Now, Random: a.Random, Env: a.Env, AgentCommand: a.AgentCommand,
+				Prompt: func(string) ([]byte, error) { return j.askPassphrase(ctx) },
+			},
 		}
 		return own.Run(ctx, slices.Concat(flags, args), commands(own)...)
 	}

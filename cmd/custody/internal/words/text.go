@@ -45,3 +45,6 @@ func After(label, value string) string {
 	}
 	return label + value
 }
+
+// Unspaced removes the spaces that copying puts into an id.
+func Unspaced(text string) string { return strings.Join(strings.Fields(text), "") }

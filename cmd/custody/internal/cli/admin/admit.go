@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
@@ -151,7 +152,7 @@ func admitFile(a *cli.App, cmd *cobra.Command, path string, flags admitFlags) er
 }
 
 // countersign signs and sends what was shown.
-func countersign(a *cli.App, cmd *cobra.Command, s *cli.Session, r *enroll.Request, shown *admission, flags admitFlags) error {
+func countersign(a *cli.App, cmd *cobra.Command, s *account.Session, r *enroll.Request, shown *admission, flags admitFlags) error {
 	if err := checkExpectedRole(flags.role, r.Admit.Role); err != nil {
 		return err
 	}
@@ -235,7 +236,7 @@ func compared(a *cli.App, r *asked, flags admitFlags) error {
 }
 
 // checkRequest reads a request from a place.
-func checkRequest(s *cli.Session, path string, b []byte) (*enroll.Request, error) {
+func checkRequest(s *account.Session, path string, b []byte) (*enroll.Request, error) {
 	r, err := enroll.DecodeRequest(ledger.RulesVersionNewest, b)
 	switch {
 	case err != nil:

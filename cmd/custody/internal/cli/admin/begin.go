@@ -55,7 +55,7 @@ func begin(ctx context.Context, a *cli.App, folder string, i *enroll.Invitation,
 	if err != nil {
 		return nil, err
 	}
-	members, err := a.FindMembers(found.Genesis, slices.Concat(i.Addresses, a.Nodes))
+	members, err := a.FindMembers(a.Context(), found.Genesis, slices.Concat(i.Addresses, a.Nodes))
 	if err != nil {
 		return nil, err
 	}
@@ -113,7 +113,7 @@ func (p *pending) makeDiscreet(a *cli.App, folder string) error {
 		return errors.New("--discreet adds a separate party id to a business that has joined; join without it first, then ask for a second invitation")
 	}
 	p.DiscreetOf = cmp.Or(a.Profile.DiscreetOf, a.Profile.Name)
-	own, _ := a.PartyOf(nil)
+	own, _ := a.OwnParty()
 	for party, name := range a.Contacts() {
 		if party != own {
 			p.Cards = append(p.Cards, dealer.Card{Party: party, Name: name}.String())

@@ -59,7 +59,7 @@ func signs(a *cli.App, cmd *cobra.Command, run func(*act, []string) error) *cobr
 func records(a *cli.App, cmd *cobra.Command, run func(*act, []string) error) *cobra.Command {
 	a.RecordsOne(cmd)
 	return signs(a, cmd, func(t *act, args []string) error {
-		if err := a.NeedVersion2(cmd.CommandPath()); err != nil {
+		if err := a.NeedVersion2(a.Context(), cmd.CommandPath()); err != nil {
 			return err
 		}
 		if err := t.begin(); err != nil {
@@ -89,7 +89,7 @@ func (t *act) openKey() error {
 	if err != nil {
 		return err
 	}
-	party, err := t.app.PartyOf(nil)
+	party, err := t.app.OwnParty()
 	t.own, _ = t.Association(party.String())
 	t.own.ID, t.key = party, key.Private
 	return err

@@ -33,7 +33,7 @@ A member whose node this one replaces needs no key here, and is its own sponsor.
 	sponsorName := cmd.Flags().String("sponsor", "", "`name` of the member that will propose it")
 	with := cmd.Flags().StringSlice("with", nil, "`id` of the key that the sponsor will sign with; default: its oldest")
 	return signs(a, cmd, func(t *act, args []string) error {
-		if err := cmp.Or(cli.MustBeNew(args[0]), a.NeedVersion2(cmd.CommandPath()), t.withoutLeader()); err != nil {
+		if err := cmp.Or(cli.MustBeNew(args[0]), a.NeedVersion2(a.Context(), cmd.CommandPath()), t.withoutLeader()); err != nil {
 			return err
 		}
 		m, err := t.readMachine(*identity)
@@ -44,7 +44,7 @@ A member whose node this one replaces needs no key here, and is its own sponsor.
 		if _, votes := t.InForce.NodeOf(m.Association.Name); !votes && *sponsorName == "" {
 			return cli.Usage(cmd, "%s has no vote; say with --sponsor which member proposes it", m.Association.Name)
 		}
-		sponsor, err := a.Association(cmp.Or(*sponsorName, m.Association.Name))
+		sponsor, err := a.Association(a.Context(), cmp.Or(*sponsorName, m.Association.Name))
 		if err == nil && !isMember {
 			err = t.addAssociation(m, *sheet)
 		}

@@ -36,7 +36,7 @@ func keysCommand(a *cli.App) *cobra.Command {
 	cli.WorkFactorFlag(cmd, &f.workFactor)
 	a.RecordsOne(cmd)
 	return signs(a, cmd, func(t *act, _ []string) error {
-		if err := a.NeedVersion2(cmd.CommandPath()); err != nil {
+		if err := a.NeedVersion2(a.Context(), cmd.CommandPath()); err != nil {
 			return err
 		}
 		if err := t.connect(); err != nil {

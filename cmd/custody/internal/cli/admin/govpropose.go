@@ -128,7 +128,7 @@ func expelCommand(a *cli.App) *cobra.Command {
 	}
 	nodeOnly := cmd.Flags().Bool("node-only", false, "remove only its node: it stays a member and sponsors its dealers, without a vote")
 	return records(a, cmd, func(t *act, args []string) error {
-		target, err := a.Association(args[0])
+		target, err := a.Association(a.Context(), args[0])
 		if err != nil {
 			return err
 		}

@@ -58,7 +58,7 @@ Without --key it is only shown. No node is needed. Signing again replaces your v
 // withoutLeader makes do with what this computer, or any node that answers, can prove.
 func (t *act) withoutLeader() (err error) {
 	t.state = &state{}
-	t.Members, err = t.app.AskMembers()
+	t.Members, err = t.app.AskMembers(t.app.Context())
 	return err
 }
 
@@ -199,7 +199,7 @@ func (r *tally) Text(w io.Writer) {
 
 // collect adds the vote of --key unless the file has it, and submits the motion once it is carried.
 func (t *act) collect(b *ballot, sheet string, submit func() error) error {
-	if party, err := t.app.PartyOf(nil); len(b.Votes) == 0 || err == nil && !slices.Contains(b.voters, party) {
+	if party, err := t.app.OwnParty(); len(b.Votes) == 0 || err == nil && !slices.Contains(b.voters, party) {
 		if err := t.vote(b, sheet); err != nil {
 			return err
 		}

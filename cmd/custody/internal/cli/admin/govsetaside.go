@@ -31,7 +31,7 @@ With the last vote that the quorum needs, the order is handed to all other nodes
 	}
 	lasts := cmd.Flags().Duration("for", rules.SetAsideMax, "how long the order holds, from now")
 	return signs(a, cmd, func(t *act, args []string) error {
-		if err := cmp.Or(a.NeedVersion2(cmd.CommandPath()), t.withoutLeader()); err != nil {
+		if err := cmp.Or(a.NeedVersion2(a.Context(), cmd.CommandPath()), t.withoutLeader()); err != nil {
 			return err
 		}
 		b, err := t.order(args, *lasts)

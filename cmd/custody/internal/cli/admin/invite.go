@@ -50,7 +50,7 @@ The dealer chooses its role unless --role fixes it. Only an invitation with
 				return fmt.Errorf("--days %d: expected 1 to 90", flags.days)
 			}
 			if flags.role == custodyv1.Role_ROLE_AUDITOR {
-				if err := a.NeedVersion2("the role auditor"); err != nil {
+				if err := a.NeedVersion2(a.Context(), "the role auditor"); err != nil {
 					return err
 				}
 			}

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/node/api"
@@ -85,18 +86,21 @@ func (d *applicant) Write(b []byte) (int, error) { d.showing(); return len(b), n
 func (d *applicant) run(ctx context.Context, out io.Writer, args ...string) (code int, said string) {
 	var problem bytes.Buffer
 	a := &cli.App{
-		In: strings.NewReader(""), Out: io.MultiWriter(d, out), Err: &problem, Now: d.now, Random: rand.Reader,
-		Env: func(name string) string {
-			return map[string]string{"CUSTODY_HOME": d.home, "CUSTODY_NODE": d.server.Address}[name]
-		},
-		Prompt: func(question string) ([]byte, error) {
-			if d.passphrase == "" {
-				return nil, errors.New("somebody was asked again")
-			}
-			if strings.Contains(question, "again") {
-				defer func() { d.passphrase = "" }()
-			}
-			return []byte(d.passphrase), nil
+		In: strings.NewReader(""), Out: io.MultiWriter(d, out), Err: &problem,
+		Account: account.Account{
+			Now: d.now, Random: rand.Reader,
+			Env: func(name string) string {
+				return map[string]string{"CUSTODY_HOME": d.home, "CUSTODY_NODE": d.server.Address}[name]
+			},
+			Prompt: func(question string) ([]byte, error) {
+				if d.passphrase == "" {
+					return nil, errors.New("somebody was asked again")
+				}
+				if strings.Contains(question, "again") {
+					defer func() { d.passphrase = "" }()
+				}
+				return []byte(d.passphrase), nil
+			},
 		},
 	}
 	return a.Run(ctx, append([]string{"join", "--work-factor", "2"}, args...), Join(a)), problem.String()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -29,11 +30,11 @@ With the scope read alone, a key sees your trade and signs nothing.`,
 				return cli.Usage(cmd, "--scopes %q: expected %s or all, with commas between", scopesText, ledger.ScopesAll)
 			}
 			if scopes.Has(ledger.ScopeRead) {
-				if err := a.NeedVersion2("the scope read"); err != nil {
+				if err := a.NeedVersion2(a.Context(), "the scope read"); err != nil {
 					return err
 				}
 			}
-			file, err := cli.ReadKeyFile(args[0])
+			file, err := account.ReadKeyFile(args[0])
 			if err != nil {
 				return err
 			}
@@ -60,7 +61,7 @@ With the scope read alone, a key sees your trade and signs nothing.`,
 // adoptKey opens the key file that is to be added and notes in it the party and
 // the secret that the party's references are made with, so that an import gives
 // the same references whichever of the party's keys signs.
-func adoptKey(a *cli.App, s *cli.Session, file *keyfile.File, path, passphrasePath string, workFactor int) (sign.PrivateKey, error) {
+func adoptKey(a *cli.App, s *account.Session, file *keyfile.File, path, passphrasePath string, workFactor int) (sign.PrivateKey, error) {
 	passphrase, err := keyfile.Passphrase(cmp.Or(passphrasePath, a.PassphrasePath), a.Prompt)
 	if err != nil {
 		return sign.PrivateKey{}, fmt.Errorf("passphrase of %s: %w", path, err)

@@ -26,7 +26,7 @@ func keyRestoreCommand(a *cli.App) *cobra.Command {
 			var party ledger.PartyID
 			err := cli.MustBeNew(args[0])
 			if err == nil && a.PartyText != "" {
-				party, err = a.PartyOf(nil)
+				party, err = a.OwnParty()
 			}
 			if err != nil {
 				return err

@@ -24,7 +24,7 @@ pieces already sold to customers keep working. With --reason compromised those e
 			if err != nil {
 				return fmt.Errorf("%w; 'custody party show' lists the keys of a party", err)
 			}
-			party, err := a.PartyOf(nil)
+			party, err := a.OwnParty()
 			if err != nil {
 				return err
 			}

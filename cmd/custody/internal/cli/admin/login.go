@@ -65,7 +65,7 @@ grpcurl and other programs.`,
 				return err
 			}
 			result := loginResult{Key: key.Private.Public().ID().String(), Expires: end.UTC().Format(time.RFC3339)}
-			if party, err := a.PartyOf(nil); err == nil {
+			if party, err := a.OwnParty(); err == nil {
 				result.Party = party.String()
 			}
 			if export != "" {

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -20,7 +21,7 @@ import (
 // office is a clerk's connection to the node of its own association, which keeps the
 // invitations and requests.
 type office struct {
-	*cli.Session
+	*account.Session
 	kept        *client.JoinNode // what it keeps beside the ledger
 	association client.Association
 	node        ledger.PolicyNode

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
@@ -84,10 +85,10 @@ unless the business agrees.`,
 
 func (t *takeover) request(cmd *cobra.Command, party ledger.PartyID) error {
 	second, sheet := t.draft+".complete", t.newKey+".sheet.txt"
-	if err := cmp.Or(t.NeedVersion2(cmd.CommandPath()), cli.MustBeNew(t.draft), cli.MustBeNew(second), cli.MustBeNew(sheet)); err != nil {
+	if err := cmp.Or(t.NeedVersion2(t.Context(), cmd.CommandPath()), cli.MustBeNew(t.draft), cli.MustBeNew(second), cli.MustBeNew(sheet)); err != nil {
 		return err
 	}
-	association, err := t.Association(t.association)
+	association, err := t.Association(t.Context(), t.association)
 	if err != nil {
 		return err
 	}
@@ -130,7 +131,7 @@ func (t *takeover) makeKeys(party ledger.PartyID, association, sheetPath string)
 	t.keys = append(t.keys, key, recovery)
 	whose := &enroll.Request{Party: party, Ledger: ledger.GenesisID(file)}
 	sheet := NewSheet(whose, enroll.EncodePaperKey(recovery), genesis.Name, t.MembersOf(file), association)
-	return errors.Join(keyfile.WriteNew(sheetPath, []byte(sheet.String()), 0o600), keyfile.Write(t.newKey+cli.GenesisSuffix, file, 0o644))
+	return errors.Join(keyfile.WriteNew(sheetPath, []byte(sheet.String()), 0o600), keyfile.Write(t.newKey+account.GenesisSuffix, file, 0o644))
 }
 
 func objectCommand(a *cli.App) *cobra.Command {
@@ -139,7 +140,7 @@ func objectCommand(a *cli.App) *cobra.Command {
 		Short: "Stop a replacement of your keys that you did not ask for; an association names the party",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			party, err := a.PartyOf(args)
-			if err = cmp.Or(err, a.NeedVersion2(cmd.CommandPath())); err != nil {
+			if err = cmp.Or(err, a.NeedVersion2(a.Context(), cmd.CommandPath())); err != nil {
 				return err
 			}
 			return a.Show(a.Submit(&custodyv1.PartyObject{Party: party[:]}, "The notice has ended, and the keys stay as they are."))

@@ -137,7 +137,7 @@ func (r *recovery) connect(key sign.PrivateKey) error {
 	if err != nil {
 		return err
 	}
-	members, err := r.FindMembers(r.genesis, withNodesOf(r.MembersOf(r.genesis), slices.Concat(r.Nodes, r.sheet.Nodes)))
+	members, err := r.FindMembers(r.Context(), r.genesis, withNodesOf(r.MembersOf(r.genesis), slices.Concat(r.Nodes, r.sheet.Nodes)))
 	if err != nil {
 		return err
 	}

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -42,7 +42,7 @@ func (r *recovery) readSheet(args []string) (err error) {
 		known = old.Party.String()
 	}
 	return r.field("party id", cmp.Or(r.PartyText, r.sheet.Party), known, func(typed string) (err error) {
-		r.party, err = ledger.ParsePartyID(dealer.Unspaced(typed))
+		r.party, err = ledger.ParsePartyID(words.Unspaced(typed))
 		return err
 	})
 }

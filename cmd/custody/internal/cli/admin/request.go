@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
@@ -103,11 +104,11 @@ func requestAdmission(a *cli.App, cmd *cobra.Command, path string, flags request
 		return err
 	}
 	if flags.role == custodyv1.Role_ROLE_AUDITOR {
-		if err := a.NeedVersion2("the role auditor"); err != nil {
+		if err := a.NeedVersion2(a.Context(), "the role auditor"); err != nil {
 			return err
 		}
 	}
-	association, err := a.Association(flags.association)
+	association, err := a.Association(a.Context(), flags.association)
 	if err != nil {
 		return err
 	}
@@ -167,7 +168,7 @@ func firstKey(a *cli.App, secret []byte, workFactor int) (key keyfile.Key, err e
 }
 
 func unclaimedKey(a *cli.App) (key keyfile.Key, passphrase []byte, err error) {
-	file, err := cli.ReadKeyFile(a.KeyPath)
+	file, err := account.ReadKeyFile(a.KeyPath)
 	if err != nil {
 		return key, nil, err
 	}
@@ -190,6 +191,6 @@ func rememberBusiness(a *cli.App, r *enroll.Request, association string, genesis
 	return cmp.Or(
 		b.SetBusiness(book.Business{Name: r.LegalName.Value, Country: r.Admit.Country}),
 		b.SetNote(book.Association, r.Party.String(), association),
-		keyfile.Write(a.KeyPath+cli.GenesisSuffix, genesis, 0o644),
+		keyfile.Write(a.KeyPath+account.GenesisSuffix, genesis, 0o644),
 	)
 }

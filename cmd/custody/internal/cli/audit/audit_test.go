@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -78,7 +79,7 @@ func (h *history) genesis() string {
 // commandLine runs one and gives its exit code and what it wrote.
 func commandLine(ctx context.Context, out io.Writer, args ...string) (code int, stderr string) {
 	var err bytes.Buffer
-	a := &cli.App{In: strings.NewReader(""), Out: out, Err: &err, Now: time.Now, Env: func(string) string { return "" }}
+	a := &cli.App{In: strings.NewReader(""), Out: out, Err: &err, Account: account.Account{Now: time.Now, Env: func(string) string { return "" }}}
 	code = a.Run(ctx, args, commands(a)...)
 	return code, err.String()
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -138,7 +139,7 @@ func TestSecondHistoryOfFormerMembers(t *testing.T) {
 	w.run(cli.ExitTampered, w.verifyEntry(3, "--policy", demanding, "--bundle", witnessed)...)
 	// The members that a computer keeps count like --bundle.
 	home := t.TempDir()
-	app := &cli.App{Now: time.Now, Env: func(string) string { return home }}
+	app := &cli.App{Account: account.Account{Now: time.Now, Env: func(string) string { return home }}}
 	must(0, app.KeepMembers(w.File, must(client.ReadMembers(w.File, must(os.ReadFile(members))))))
 	trust := must(proof.NewTrust(app, first))
 	if _, err := trust.Verify(must(os.ReadFile(second.bundle(second.stone())))); !errors.Is(err, bundle.ErrOtherHistory) {

@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
@@ -26,7 +27,7 @@ import (
 func custody(t *testing.T, code int, args ...string) (out string) {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
-	a := &cli.App{In: strings.NewReader(""), Out: &stdout, Err: &stderr, Now: time.Now, Env: func(string) string { return "" }}
+	a := &cli.App{In: strings.NewReader(""), Out: &stdout, Err: &stderr, Account: account.Account{Now: time.Now, Env: func(string) string { return "" }}}
 	if got := a.Run(t.Context(), args, commands(a)...); got != code {
 		t.Fatalf("custody %s: exit %d, want %d\n%s%s", strings.Join(args, " "), got, code, stdout.String(), stderr.String())
 	}

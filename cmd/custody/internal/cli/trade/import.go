@@ -128,7 +128,7 @@ func (i *listImport) read(ctx context.Context, path string) error {
 	if err != nil {
 		return err
 	}
-	file.RulesVersion = sync.OnceValue(i.app.RulesVersion)
+	file.RulesVersion = sync.OnceValue(func() uint32 { return i.app.RulesVersion(i.app.Context()) })
 	i.flags.splitIgnored(i.answers, file.Headers)
 	i.report = importReport{
 		File: path, SHA256: hex.EncodeToString(file.SHA256[:]), Answers: i.answers, complete: i.flags.rows, asks: i.asks,

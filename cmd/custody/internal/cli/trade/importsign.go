@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
@@ -95,7 +96,7 @@ type importedItem struct {
 	item  ledger.ItemID
 }
 
-func (i *listImport) send(ctx context.Context, s *cli.Session) (err error) {
+func (i *listImport) send(ctx context.Context, s *account.Session) (err error) {
 	r := &i.report
 	bar := i.app.NewBar(uint64(r.Lines-r.BadCount), "import")
 	var done uint64

@@ -79,7 +79,7 @@ func (f *listFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	if err := f.readFilters(a, cmd); err != nil {
 		return err
 	}
-	of, err := a.PartyOf(nil)
+	of, err := a.OwnParty()
 	if f.of != "" {
 		of, err = a.Party(f.of)
 	}

@@ -19,7 +19,7 @@ func Reclaim(a *cli.App) *cobra.Command {
 		Use:   "reclaim ITEM --association NAME --draft FILE",
 		Short: "Take custody of your goods back after their term; an association of the holder countersigns",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			found, err := a.Association(association)
+			found, err := a.Association(a.Context(), association)
 			if err != nil {
 				return err
 			}

@@ -79,7 +79,7 @@ func reconcileParty(ctx context.Context, a *cli.App, flags proof.LogFlags, party
 	if !errors.Is(err, &client.Refused{Reason: client.ReasonNotPermitted}) {
 		return reconcileLog(ctx, a, flags, party, period)
 	}
-	if own, ownErr := a.PartyOf(nil); ownErr != nil || own != party {
+	if own, ownErr := a.OwnParty(); ownErr != nil || own != party {
 		return reconcileResult{}, &cli.ExitError{Code: cli.ExitRefused, Err: err, Hint: "You can balance your own books: leave the party out."}
 	}
 	return reconcileOwn(ctx, a, c, party, period)

@@ -25,14 +25,14 @@ func fitRules(a *cli.App, body proto.Message) error {
 		}
 		switch part := part.Interface().(type) {
 		case *custodyv1.Treatments:
-			part.Codes = stocklist.TreatmentCodes(part.Codes, a.RulesVersion)
+			part.Codes = stocklist.TreatmentCodes(part.Codes, func() uint32 { return a.RulesVersion(a.Context()) })
 		case *custodyv1.Description:
 			if part.Grade != 0 {
-				return a.NeedVersion2("the grade " + words.Of(part.Grade))
+				return a.NeedVersion2(a.Context(), "the grade "+words.Of(part.Grade))
 			}
 		case *custodyv1.OutsideId:
 			if part.Kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_SGTIN && !serialOfVersion1.MatchString(part.Number) {
-				return a.NeedVersion2("a serial with small letters or signs")
+				return a.NeedVersion2(a.Context(), "a serial with small letters or signs")
 			}
 		}
 		return nil

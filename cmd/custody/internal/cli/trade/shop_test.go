@@ -58,9 +58,9 @@ func (s computer) path(name string) string { return filepath.Join(s.folder, name
 // run runs a command line of this package.
 func (s computer) run(ctx context.Context, out io.Writer, args ...string) (code int, stderr string) {
 	var errs bytes.Buffer
-	a := &cli.App{In: strings.NewReader(""), Out: out, Err: &errs, Now: time.Now, Random: rand.Reader, Env: func(name string) string {
+	a := &cli.App{In: strings.NewReader(""), Out: out, Err: &errs, Account: account.Account{Now: time.Now, Random: rand.Reader, Env: func(name string) string {
 		return map[string]string{account.HomeVariable: s.folder}[name]
-	}}
+	}}}
 	code = a.Run(ctx, append(s.global, args...), Watch(a), Reconcile(a), Report(a), Lineage(a), Paper(a), Status(a))
 	return code, errs.String()
 }

@@ -1,13 +1,11 @@
-package cli
+package account
 
 import (
 	"errors"
 	"fmt"
 	"io/fs"
 
-	"github.com/spf13/cobra"
-
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -15,58 +13,61 @@ import (
 // agentVariable, set to off, has every command ask for the passphrase.
 const agentVariable = "CUSTODY_AGENT"
 
-// chosenKey is what is known of the key at a path.
-type chosenKey struct {
-	path  string
+// openKey is a key that is ready to sign.
+type openKey struct {
 	file  *keyfile.File
-	open  *keyfile.Key       // nil before it is needed
-	agent *account.AgentConn // nil unless an agent signs
+	open  *keyfile.Key // nil until it is needed
+	agent *AgentConn   // nil unless an agent signs
 }
 
-// KeyFile reads the key file once, since it may be a pipe.
-func (a *App) KeyFile() (*keyfile.File, error) {
+// KeyFile returns the key file. It is read once, since it may be a pipe.
+func (a *Account) KeyFile() (*keyfile.File, error) {
 	if a.KeyPath == "" {
-		return nil, fmt.Errorf("no key: say --key FILE or set %s; 'custody join' makes one with your invitation", keyVariable)
+		return nil, fault.New(NoKey, "", "no key")
 	}
-	if a.key.path != a.KeyPath {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.filePath != a.KeyPath {
 		file, err := ReadKeyFile(a.KeyPath)
 		if err != nil {
 			return nil, err
 		}
-		a.key = chosenKey{path: a.KeyPath, file: file}
+		a.file = file
+		a.filePath = a.KeyPath
 	}
-	return a.key.file, nil
+	return a.file, nil
 }
 
 // ReadKeyFile is keyfile.Read with errors for people who do not know what a key file is.
 func ReadKeyFile(path string) (*keyfile.File, error) {
-	const hint = "A key file holds the key that signs for your business. Name yours with --key FILE or " + keyVariable +
-		". If it is lost, 'custody recover' restores your access from the recovery sheet."
 	file, err := keyfile.Read(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return nil, &ExitError{Code: ExitLocal, Err: fmt.Errorf("there is no key file at %s", path), Hint: hint}
+		return nil, fault.New(BadKeyFile, "", "there is no key file at %s", path)
 	case errors.Is(err, keyfile.ErrNotKeyFile):
-		return nil, &ExitError{Code: ExitLocal, Err: fmt.Errorf("%s: this is not a key file, or it is damaged", path), Hint: hint}
+		return nil, fault.New(BadKeyFile, "", "%s: this is not a key file, or it is damaged", path)
 	}
 	return file, err
 }
 
 // Agents are those that hold this user's keys.
-func (a *App) Agents() account.Agents {
+func (a *Account) Agents() Agents {
 	folder, _ := a.Home() // it only keeps their names apart
-	return account.AgentsOf(a.Env, folder)
+	return AgentsOf(a.Env, folder)
 }
 
-// OpenKey gives the key: from its agent, else by its passphrase. A key from an agent has no Seed.
-func (a *App) OpenKey() (keyfile.Key, error) { return a.openKey(a.Prompt) }
+// OpenKey returns the key: from its agent, else by its passphrase. A key from an agent has no Seed.
+func (a *Account) OpenKey() (keyfile.Key, error) { return a.OpenKeyWith(a.Prompt) }
 
-func (a *App) openKey(prompt keyfile.Prompt) (keyfile.Key, error) {
+// OpenKeyWith is like OpenKey with another prompt.
+func (a *Account) OpenKeyWith(prompt keyfile.Prompt) (keyfile.Key, error) {
 	file, err := a.KeyFile()
 	if err != nil {
 		return keyfile.Key{}, err
 	}
-	if a.key.open != nil && (a.key.agent == nil || a.key.agent.Alive()) {
+	a.opening.Lock()
+	defer a.opening.Unlock()
+	if a.key.file == file && a.key.open != nil && (a.key.agent == nil || a.key.agent.Alive()) {
 		return *a.key.open, nil
 	}
 	if a.useAgent(file) {
@@ -83,8 +84,9 @@ func (a *App) openKey(prompt keyfile.Prompt) (keyfile.Key, error) {
 	return *a.key.open, nil
 }
 
-func (a *App) useAgent(file *keyfile.File) bool {
+func (a *Account) useAgent(file *keyfile.File) bool {
 	a.closeKey()
+	a.key.file = file
 	if a.Env(agentVariable) != "off" {
 		if key, conn := a.Agents().Open(file); conn != nil {
 			a.key.open, a.key.agent = &key, conn
@@ -93,7 +95,21 @@ func (a *App) useAgent(file *keyfile.File) bool {
 	return a.key.agent != nil
 }
 
-func (a *App) closeKey() {
+// CloseKey forgets the open key. An agent keeps its own copy.
+func (a *Account) CloseKey() {
+	a.opening.Lock()
+	defer a.opening.Unlock()
+	a.closeKey()
+}
+
+// AgentLost reports whether the agent that held the key has ended.
+func (a *Account) AgentLost() bool {
+	a.opening.Lock()
+	defer a.opening.Unlock()
+	return a.key.agent != nil && a.key.agent.Lost()
+}
+
+func (a *Account) closeKey() {
 	if a.key.agent != nil {
 		a.key.agent.Close()
 	}
@@ -101,9 +117,9 @@ func (a *App) closeKey() {
 }
 
 // DecryptKey opens the key file by its passphrase, whether or not an agent holds the key.
-func (a *App) DecryptKey() (keyfile.Key, error) { return a.decrypt(a.Prompt) }
+func (a *Account) DecryptKey() (keyfile.Key, error) { return a.decrypt(a.Prompt) }
 
-func (a *App) decrypt(prompt keyfile.Prompt) (keyfile.Key, error) {
+func (a *Account) decrypt(prompt keyfile.Prompt) (keyfile.Key, error) {
 	file, err := a.KeyFile()
 	if err != nil {
 		return keyfile.Key{}, err
@@ -117,32 +133,29 @@ func (a *App) decrypt(prompt keyfile.Prompt) (keyfile.Key, error) {
 
 // KeepOpen hands the chosen key to an agent if a person has just typed its passphrase. Scripts
 // and an association's keys get none unless they ask with 'custody unlock'.
-func (a *App) KeepOpen(key keyfile.Key) {
+func (a *Account) KeepOpen(key keyfile.Key) {
 	scripted := a.PassphrasePath != "" || a.Env(keyfile.PassphraseFileVariable) != ""
-	if scripted || a.AgentCommand == nil || a.Env(agentVariable) == "off" || a.isAssociation(key.Party) {
+	if scripted || a.AgentCommand == nil || a.Env(agentVariable) == "off" || a.IsAssociation(key.Party) {
 		return
 	}
-	until := a.Now().Add(account.AgentLifetime)
+	until := a.Now().Add(AgentLifetime)
 	if err := a.Agents().Start(a.AgentCommand, key, a.KeyPath, until); err != nil {
 		a.Warn(fmt.Errorf("your key cannot be kept open, so the next command will ask again: %w", err))
 		return
 	}
-	fmt.Fprintf(a.Err, "Your key stays unlocked until %s. 'custody lock' locks it sooner.\n", until.Format("15:04"))
+	if a.OnUnlock != nil {
+		a.OnUnlock(until)
+	}
 }
 
-func (a *App) isAssociation(party ledger.PartyID) bool {
+// IsAssociation reports whether party is a present or former association.
+func (a *Account) IsAssociation(party ledger.PartyID) bool {
 	_, ok := a.knownAssociation(party.String())
 	return ok
 }
 
-// WorkFactorFlag adds the hidden --work-factor to a command that writes a key file.
-func WorkFactorFlag(cmd *cobra.Command, factor *int) {
-	cmd.Flags().IntVar(factor, "work-factor", 0, "cost of opening the key; a small one protects nothing and is for tests")
-	cmd.Flags().Lookup("work-factor").Hidden = true
-}
-
 // CreateKeyFile writes a key to a new file, under a new passphrase.
-func (a *App) CreateKeyFile(path string, key keyfile.Key, workFactor int) error {
+func (a *Account) CreateKeyFile(path string, key keyfile.Key, workFactor int) error {
 	passphrase, err := keyfile.NewPassphrase(a.PassphrasePath, a.Prompt)
 	if err != nil {
 		return err

@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -30,6 +32,37 @@ type Service struct {
 	synced  uint64 // guarded by syncing; ahead of the book's while nothing concerns the party
 	reading sync.Mutex
 	shelf   shelf // guarded by reading
+}
+
+// Open returns the service of an account's party. Without a party, or a place for its book, the
+// book is absent: ids still work, but nothing private can be kept. The caller closes the Book.
+func Open(a *account.Account) (*Service, error) {
+	c, err := a.Client()
+	if err != nil {
+		return nil, err
+	}
+	b, err := a.Book()
+	if err != nil {
+		if a.BookPath() != "" {
+			a.Warn(fmt.Errorf("going on without your own numbers and names: %w", err))
+		}
+		party, _ := a.OwnParty()
+		if b, err = book.Absent(book.Owner{Ledger: c.LedgerID(), Party: party}, err); err != nil {
+			return nil, err
+		}
+	}
+	signer := func() (Signer, error) {
+		session, err := a.SessionWith(c)
+		if err != nil {
+			return Signer{}, err
+		}
+		return Signer{Author: session.Author, Secret: session.Key.ReferenceSecret}, nil
+	}
+	secret := func() []byte {
+		key, _ := a.OpenKeyWith(account.NoPrompt)
+		return key.ReferenceSecret
+	}
+	return &Service{Book: b, Client: c, Now: a.Now, Signer: signer, Secret: secret}, nil
 }
 
 // Signer is an open key.

@@ -1,19 +1,20 @@
-package cli
+package account
 
 import (
 	"fmt"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Genesis reads the genesis file.
-func (a *App) Genesis() (file []byte, genesis *ledger.Genesis, err error) {
+func (a *Account) Genesis() (file []byte, genesis *ledger.Genesis, err error) {
 	if a.GenesisPath == "" {
 		if a.unchosen != nil {
 			return nil, nil, a.unchosen
 		}
-		return nil, nil, fmt.Errorf("no genesis file: say --genesis FILE or set %s; an association of the ledger gives it to you, and 'custody join' fetches it by itself", GenesisVariable)
+		return nil, nil, fault.New(NoLedger, "", "no genesis file")
 	}
 	file, err = keyfile.ReadText(a.GenesisPath, ledger.GenesisBytesMax)
 	if err != nil {

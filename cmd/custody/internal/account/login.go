@@ -1,4 +1,4 @@
-package cli
+package account
 
 import (
 	"bytes"
@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -23,7 +22,7 @@ import (
 const renewBefore = login.Lifetime / 2
 
 // Login makes a login of the chosen key and keeps it for other commands.
-func (a *App) Login(id ledger.LedgerID, key keyfile.Key) (*tls.Certificate, time.Time, error) {
+func (a *Account) Login(id ledger.LedgerID, key keyfile.Key) (*tls.Certificate, time.Time, error) {
 	party, err := a.actingFor(key.Party)
 	if err != nil {
 		return nil, time.Time{}, err
@@ -35,13 +34,13 @@ func (a *App) Login(id ledger.LedgerID, key keyfile.Key) (*tls.Certificate, time
 	}
 	folder, err := a.Home()
 	if err == nil {
-		err = account.SaveLogin(folder, id, key.Private.Public().ID(), made)
+		err = SaveLogin(folder, id, key.Private.Public().ID(), made)
 	}
 	return &made, end, err
 }
 
 // RenewLogin stores a new login for key, if a ledger is chosen and the stored one ends soon.
-func (a *App) RenewLogin(key keyfile.Key) {
+func (a *Account) RenewLogin(key keyfile.Key) {
 	if genesis, _, err := a.Genesis(); err == nil {
 		a.keepLogin(ledger.GenesisID(genesis), key)
 	}
@@ -49,7 +48,7 @@ func (a *App) RenewLogin(key keyfile.Key) {
 
 // keepLogin renews the stored login while the key is open. A computer on which nothing can
 // be stored works as well, and asks for the passphrase more often.
-func (a *App) keepLogin(id ledger.LedgerID, key keyfile.Key) {
+func (a *Account) keepLogin(id ledger.LedgerID, key keyfile.Key) {
 	public, party := key.Private.Public(), key.Party
 	if stored, err := a.storedLogin(id, party, public, a.Now().Add(renewBefore)); err != nil || stored != nil {
 		return
@@ -57,18 +56,18 @@ func (a *App) keepLogin(id ledger.LedgerID, key keyfile.Key) {
 	_, _, _ = a.Login(id, key)
 }
 
-func (a *App) storedLogin(id ledger.LedgerID, party ledger.PartyID, key sign.PublicKey, at time.Time) (*tls.Certificate, error) {
+func (a *Account) storedLogin(id ledger.LedgerID, party ledger.PartyID, key sign.PublicKey, at time.Time) (*tls.Certificate, error) {
 	folder, err := a.Home()
 	if err != nil {
 		return nil, nil // there is no place for one
 	}
-	return account.LoadLogin(folder, id, party, key.ID(), at)
+	return LoadLogin(folder, id, party, key.ID(), at)
 }
 
-// loginOf gives what a client shows to the node that it asks for contents: the stored
+// loginOf returns what a client shows to the node that it asks for contents: the stored
 // login of the chosen key, or a new one if the passphrase can be had. Where a node answers
 // this computer, or everybody, nobody is asked for a passphrase.
-func (a *App) loginOf(id ledger.LedgerID, c **client.Client) func(context.Context) (*tls.Certificate, error) {
+func (a *Account) loginOf(id ledger.LedgerID, c **client.Client) func(context.Context) (*tls.Certificate, error) {
 	first := true
 	var shown []byte // the last certificate returned; another call means that a node refused it
 	return func(ctx context.Context) (*tls.Certificate, error) {

@@ -1,4 +1,4 @@
-package cli
+package account
 
 import (
 	"errors"
@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -14,13 +15,13 @@ const BookVariable = "CUSTODY_BOOK"
 
 // bookPlaces lists where the book may be: beside the key or, where that folder cannot be
 // written, in the settings folder.
-func (a *App) bookPlaces() (owner book.Owner, paths []string, err error) {
+func (a *Account) bookPlaces() (owner book.Owner, paths []string, err error) {
 	file, _, err := a.Genesis()
 	if err != nil {
 		return owner, nil, err
 	}
 	owner.Ledger = ledger.GenesisID(file)
-	if owner.Party, err = a.PartyOf(nil); err != nil {
+	if owner.Party, err = a.OwnParty(); err != nil {
 		return owner, nil, err
 	}
 	if path := a.Env(BookVariable); path != "" {
@@ -33,8 +34,8 @@ func (a *App) bookPlaces() (owner book.Owner, paths []string, err error) {
 	return owner, paths, nil
 }
 
-// BookPath gives the file of the private book; "" if there is none yet, or no party is chosen.
-func (a *App) BookPath() string {
+// BookPath returns the file of the private book; "" if there is none yet, or no party is chosen.
+func (a *Account) BookPath() string {
 	_, paths, _ := a.bookPlaces()
 	for _, path := range paths {
 		if _, err := os.Stat(path); err == nil {
@@ -46,7 +47,7 @@ func (a *App) BookPath() string {
 
 // Book opens the private book, or makes it, and takes in the openings that earlier versions
 // kept beside the key. It needs no passphrase. The caller closes it.
-func (a *App) Book() (b *book.Book, err error) {
+func (a *Account) Book() (b *book.Book, err error) {
 	owner, paths, err := a.bookPlaces()
 	if err != nil {
 		return nil, err
@@ -64,7 +65,7 @@ func (a *App) Book() (b *book.Book, err error) {
 		return nil, err
 	}
 	if err != nil {
-		return nil, &ExitError{Code: ExitLocal, Err: err, Hint: "If the file is damaged, move it away and run 'custody book restore'. " + BookVariable + " names another place for it."}
+		return nil, fault.New(BadBook, "", "%w", err)
 	}
 	if _, err := b.MigrateOpenings(a.KeyPath + ".openings"); err != nil {
 		return nil, errors.Join(err, b.Close())

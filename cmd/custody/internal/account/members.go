@@ -1,10 +1,11 @@
-package cli
+package account
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
@@ -13,8 +14,8 @@ import (
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
-// Members gives the newest members that this computer has proof of, and asks nobody.
-func (a *App) Members() (client.Members, error) {
+// Members returns the newest members that this computer has proof of, and asks nobody.
+func (a *Account) Members() (client.Members, error) {
 	genesis, _, err := a.Genesis()
 	if err != nil {
 		return client.Members{}, err
@@ -23,9 +24,9 @@ func (a *App) Members() (client.Members, error) {
 }
 
 // MembersOf is Members for any valid genesis file. A damaged proof counts as none.
-func (a *App) MembersOf(genesis []byte) client.Members {
+func (a *Account) MembersOf(genesis []byte) client.Members {
 	m := a.storedMembers(genesis)
-	for _, c := range a.clients {
+	for _, c := range a.madeClients() {
 		if bytes.Equal(c.genesis, genesis) && c.Members().Succeeds(m) {
 			m = c.Members()
 		}
@@ -33,11 +34,13 @@ func (a *App) MembersOf(genesis []byte) client.Members {
 	return m
 }
 
-func (a *App) storedMembers(genesis []byte) client.Members {
+func (a *Account) storedMembers(genesis []byte) client.Members {
 	var proof []byte
 	if folder, err := a.Home(); err == nil {
-		proof, _ = keyfile.ReadLimited(account.MembersPath(folder, ledger.GenesisID(genesis)), bundle.BytesMax)
+		proof, _ = keyfile.ReadLimited(MembersPath(folder, ledger.GenesisID(genesis)), bundle.BytesMax)
 	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	if len(proof) > 0 && bytes.Equal(proof, a.stored.Proof) {
 		return a.stored
 	}
@@ -49,7 +52,7 @@ func (a *App) storedMembers(genesis []byte) client.Members {
 }
 
 // KeepMembers stores their proof, unless a newer one or one of another history is there.
-func (a *App) KeepMembers(genesis []byte, m client.Members) error {
+func (a *Account) KeepMembers(genesis []byte, m client.Members) error {
 	if m.Proof == nil || !m.Succeeds(a.storedMembers(genesis)) {
 		return nil
 	}
@@ -57,21 +60,21 @@ func (a *App) KeepMembers(genesis []byte, m client.Members) error {
 	if err != nil {
 		return err
 	}
-	return account.SaveMembers(folder, ledger.GenesisID(genesis), m.Proof)
+	return SaveMembers(folder, ledger.GenesisID(genesis), m.Proof)
 }
 
 // AskMembers is Members after asking the nodes. It is not an error if none answers.
-func (a *App) AskMembers() (client.Members, error) {
+func (a *Account) AskMembers(ctx context.Context) (client.Members, error) {
 	c, err := a.Client()
 	if err != nil {
 		return client.Members{}, err
 	}
-	return c.AskMembers(a.Context())
+	return c.AskMembers(ctx)
 }
 
 // FindMembers is AskMembers for a ledger that this computer has not joined yet.
-func (a *App) FindMembers(genesis []byte, addresses []string) (client.Members, error) {
-	m, err := client.FindMembers(a.Context(), genesis, a.MembersOf(genesis).Proof, addresses...)
+func (a *Account) FindMembers(ctx context.Context, genesis []byte, addresses []string) (client.Members, error) {
+	m, err := client.FindMembers(ctx, genesis, a.MembersOf(genesis).Proof, addresses...)
 	if err != nil {
 		return m, err
 	}
@@ -79,8 +82,8 @@ func (a *App) FindMembers(genesis []byte, addresses []string) (client.Members, e
 }
 
 // Association finds one of today's members by its name or party id.
-func (a *App) Association(text string) (client.Association, error) {
-	m, err := a.AskMembers()
+func (a *Account) Association(ctx context.Context, text string) (client.Association, error) {
+	m, err := a.AskMembers(ctx)
 	if err != nil {
 		return client.Association{}, err
 	}
@@ -88,7 +91,7 @@ func (a *App) Association(text string) (client.Association, error) {
 	if ok && found.Left == 0 {
 		return found, nil
 	}
-	names := telling.List(words.Nearest(text, associationNames(m)), "and")
+	names := telling.List(words.Nearest(text, AssociationNames(m)), "and")
 	if ok {
 		return found, fmt.Errorf("%s left the ledger on %s; choose among %s", found.Name, telling.Day(found.Left), names)
 	}
@@ -96,38 +99,39 @@ func (a *App) Association(text string) (client.Association, error) {
 }
 
 // knownAssociation asks nobody, and finds former members too.
-func (a *App) knownAssociation(text string) (client.Association, bool) {
+func (a *Account) knownAssociation(text string) (client.Association, bool) {
 	m, _ := a.Members() // without a genesis there are none
 	return m.Association(text)
 }
 
-func associationNames(m client.Members) (names []string) {
+// AssociationNames returns the names of the associations in force.
+func AssociationNames(m client.Members) (names []string) {
 	for _, known := range m.InForce.Associations {
 		names = append(names, known.Name)
 	}
 	return names
 }
 
-// RulesVersion gives the version in force. It asks the nodes unless the newest is known to be.
-func (a *App) RulesVersion() uint32 {
+// RulesVersion returns the version in force. It asks the nodes unless the newest is known to be.
+func (a *Account) RulesVersion(ctx context.Context) uint32 {
 	m, _ := a.Members() // what is wrong with genesis or nodes shows when something is sent
 	if m.RulesVersion() < ledger.RulesVersionNewest {
-		m, _ = a.AskMembers()
+		m, _ = a.AskMembers(ctx)
 	}
 	return m.RulesVersion()
 }
 
 // NeedVersion2 refuses what a ledger under rules version 1 cannot record.
-func (a *App) NeedVersion2(what string) error {
-	if a.RulesVersion() >= ledger.RulesVersion2 {
+func (a *Account) NeedVersion2(ctx context.Context, what string) error {
+	if a.RulesVersion(ctx) >= ledger.RulesVersion2 {
 		return nil
 	}
 	c, err := a.Client()
 	if err != nil {
 		return err
 	}
-	if status, err := c.Status(a.Context()); err != nil || status.RulesVersion >= ledger.RulesVersion2 {
+	if status, err := c.Status(ctx); err != nil || status.RulesVersion >= ledger.RulesVersion2 {
 		return err
 	}
-	return fmt.Errorf("%s needs rules version 2, and this ledger follows version 1; ask the associations to vote for it with 'custody gov activate'", what)
+	return fault.New(OldRules, "", "%s needs rules version 2, and this ledger follows version 1", what)
 }

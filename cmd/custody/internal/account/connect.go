@@ -1,15 +1,19 @@
-package cli
+package account
 
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"net"
 	"reflect"
+	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/version"
@@ -25,26 +29,26 @@ type madeClient struct {
 }
 
 // Client makes a client of the ledger, which lasts until the command ends.
-func (a *App) Client() (*client.Client, error) { return a.ClientOf(a.Nodes) }
+func (a *Account) Client() (*client.Client, error) { return a.ClientOf(a.Nodes) }
 
 // ClientOf makes a client that asks these nodes, or today's members if there are
 // none. Every connection to a node is made here, but for those of the benchmarks to
 // ledgers of their own.
-func (a *App) ClientOf(nodes []string) (*client.Client, error) {
+func (a *Account) ClientOf(nodes []string) (*client.Client, error) {
 	file, _, err := a.Genesis()
 	if err != nil {
 		return nil, err
 	}
 	if a.Timeout <= 0 {
-		return nil, fmt.Errorf("--timeout %v: expected a duration above 0, such as 30s", a.Timeout)
+		return nil, fault.New(fault.Invalid, "timeout", "%v: expected a duration above 0, such as 30s", a.Timeout)
 	}
 	id, members := ledger.GenesisID(file), a.MembersOf(file)
 	var c *client.Client
 	config := client.Config{Genesis: file, Members: members.Proof, Addresses: nodes, Patience: a.Timeout, Login: a.loginOf(id, &c), UserAgent: userAgent}
 	config.ToLeader = a.ToLeader
-	config.Warn = func(err error) { fmt.Fprintf(a.Err, "warning: %v\n", err) }
+	config.Warn = a.Warn
 	if folder, err := a.Home(); err == nil {
-		last := account.LoadNodes(folder, id)
+		last := LoadNodes(folder, id)
 		config.MembersAsked = last.MembersAsked
 		if last.Recoveries >= len(members.Recoveries) {
 			config.FinalSeen = last.Final
@@ -57,12 +61,14 @@ func (a *App) ClientOf(nodes []string) (*client.Client, error) {
 		config.Association = a.Profile.Association
 	}
 	if c, err = client.New(config); err == nil {
+		a.mu.Lock()
+		defer a.mu.Unlock()
 		a.clients = append(a.clients, madeClient{c, file, len(nodes) == 0})
 	}
 	return c, err
 }
 
-// nodeHere gives the address of the node that runs on this machine: an association's own
+// nodeHere returns the address of the node that runs on this machine: an association's own
 // people ask it first. It is empty where none does, or several do to try things out.
 func nodeHere(nodes []ledger.PolicyNode) string {
 	own, err := net.InterfaceAddrs()
@@ -87,16 +93,17 @@ func nodeHere(nodes []ledger.PolicyNode) string {
 	return ""
 }
 
-// actingFor gives the party of --party, or else the key's own. It chooses the address book, so only
+// actingFor returns the party of --party, or else the key's own. It chooses the address book, so only
 // associations go by name.
-func (a *App) actingFor(own ledger.PartyID) (ledger.PartyID, error) {
+func (a *Account) actingFor(own ledger.PartyID) (ledger.PartyID, error) {
 	if a.PartyText == "" {
 		return own, nil
 	}
 	if association, ok := a.knownAssociation(a.PartyText); ok {
 		return association.ID, nil
 	}
-	return ParseParty(a.PartyText)
+	id, err := ledger.ParsePartyID(words.Unspaced(a.PartyText))
+	return id, fault.At("party", err)
 }
 
 // Session is what a command that writes needs.
@@ -107,20 +114,21 @@ type Session struct {
 }
 
 // Session opens key and client.
-func (a *App) Session() (*Session, error) {
+func (a *Account) Session() (*Session, error) {
 	c, err := a.Client()
 	if err != nil {
 		return nil, err
 	}
-	return a.sessionWith(c)
+	return a.SessionWith(c)
 }
 
-func (a *App) sessionWith(c *client.Client) (*Session, error) {
+// SessionWith is like Session for a client that exists.
+func (a *Account) SessionWith(c *client.Client) (*Session, error) {
 	key, err := a.OpenKey()
 	if err != nil {
 		return nil, err
 	}
-	party, err := a.PartyOf(nil)
+	party, err := a.OwnParty()
 	if err != nil {
 		return nil, err
 	}
@@ -129,33 +137,12 @@ func (a *App) sessionWith(c *client.Client) (*Session, error) {
 	return &Session{Client: c, Author: author, Key: key}, err
 }
 
-// PartyOf gives the party of an argument, or the one of --party or --key, for
-// which no passphrase is needed.
-func (a *App) PartyOf(args []string) (ledger.PartyID, error) {
-	switch {
-	case len(args) > 0:
-		return a.Party(args[0])
-	case a.PartyText != "":
-		return a.actingFor(ledger.PartyID{})
-	case a.KeyPath == "":
-		return ledger.PartyID{}, fmt.Errorf("which party? This computer has joined no ledger; run 'custody join' with your invitation, or say --key FILE or set %s", keyVariable)
-	}
-	file, err := a.KeyFile()
-	if err != nil {
-		return ledger.PartyID{}, err
-	}
-	if file.Party == (ledger.PartyID{}) {
-		return ledger.PartyID{}, fmt.Errorf("key %s names no party: say --party ID, or have the key added with 'custody key add'", a.KeyPath)
-	}
-	return file.Party, nil
-}
-
 // answeredCounts is for how long commands begin at the node that answered last. Then the
 // one of the own association is tried first again, which may be back: another one learns
 // who asks.
 const answeredCounts = 10 * time.Minute
 
-func (a *App) lastAnswered(last account.Nodes) string {
+func (a *Account) lastAnswered(last Nodes) string {
 	if age := a.Now().Sub(last.Since); age < 0 || age > answeredCounts {
 		return ""
 	}
@@ -165,26 +152,26 @@ func (a *App) lastAnswered(last account.Nodes) string {
 // refreshTimeout bounds the question for new members at the end of a command.
 const refreshTimeout = 3 * time.Second
 
-// remember keeps the members and where their nodes were reached, so that the next command finds them at once.
-func (a *App) remember() {
+// Remember keeps the members and where their nodes were reached, so that the next command finds them at once.
+func (a *Account) Remember(ctx context.Context) {
 	folder, err := a.Home()
 	if err != nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(a.Context(), refreshTimeout)
+	ctx, cancel := context.WithTimeout(ctx, refreshTimeout)
 	defer cancel()
-	for _, c := range a.clients {
+	for _, c := range a.madeClients() {
 		_ = c.RefreshMembers(ctx) // the next command asks again
 		// Both are hints: without them the search takes longer.
 		_ = a.KeepMembers(c.genesis, c.Members())
-		before := account.LoadNodes(folder, c.LedgerID())
+		before := LoadNodes(folder, c.LedgerID())
 		if now := a.nodesAfter(c, before); !reflect.DeepEqual(now, before) {
-			_ = account.SaveNodes(folder, c.LedgerID(), now)
+			_ = SaveNodes(folder, c.LedgerID(), now)
 		}
 	}
 }
 
-func (a *App) nodesAfter(c madeClient, n account.Nodes) account.Nodes {
+func (a *Account) nodesAfter(c madeClient, n Nodes) Nodes {
 	if asked := c.MembersAsked(); asked.After(n.MembersAsked) || n.MembersAsked.After(a.Now()) {
 		n.MembersAsked = asked
 	}
@@ -203,4 +190,27 @@ func (a *App) nodesAfter(c madeClient, n account.Nodes) account.Nodes {
 		n.Final = max(n.Final, c.FinalSeen())
 	}
 	return n
+}
+
+// Sign signs an event with the chosen key, and with others that are at hand.
+func (s *Session) Sign(body proto.Message, others ...sign.PrivateKey) (ledger.SignedEvent, error) {
+	d, err := Draft(s.Author, body, others)
+	if err != nil {
+		return ledger.SignedEvent{}, err
+	}
+	return d.Signed()
+}
+
+// Draft has an author and the keys at hand sign an event. Awaited keys sign later.
+func Draft(author *client.Author, body proto.Message, atHand []sign.PrivateKey, awaited ...sign.PublicKey) (*ledger.Draft, error) {
+	for _, key := range atHand {
+		awaited = append(slices.Clip(awaited), key.Public())
+	}
+	d, err := author.Draft(ledger.EventOf(body), nil, awaited...)
+	for _, key := range atHand {
+		if err == nil {
+			err = d.Sign(key)
+		}
+	}
+	return d, err
 }

@@ -1,0 +1,39 @@
+package cli
+
+import (
+	"os"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+)
+
+// advice maps the code of an error or warning to the next step on the command line.
+// $name stands for one of its values, quoted as an argument.
+type advice map[fault.Code]string
+
+var allAdvice = []advice{
+	accountAdvice,
+}
+
+// nextStep returns the advice for a code, or "".
+func nextStep(code fault.Code, values map[string]string) string {
+	for _, table := range allAdvice {
+		if step, ok := table[code]; ok {
+			return os.Expand(step, func(name string) string { return words.Quote(values[name]) })
+		}
+	}
+	return ""
+}
+
+var accountAdvice = advice{
+	account.NoLedger: "Run 'custody join' with your invitation, or say --genesis FILE or set " + GenesisVariable +
+		"; an association of the ledger gives you that file.",
+	account.NoKey: "Run 'custody join' with your invitation, or say --key FILE or set " + keyVariable + ".",
+	account.BadKeyFile: "A key file holds the key that signs for your business. Name yours with --key FILE or " + keyVariable +
+		". If it is lost, 'custody recover' restores your access from the recovery sheet.",
+	account.KeyWithoutParty: "Have the key added with 'custody key add', or say --party ID.",
+	account.BadBook: "If the file is damaged, move it away and run 'custody book restore'. " +
+		account.BookVariable + " names another place for it.",
+	account.OldRules: "Ask the associations to vote for it with 'custody gov activate'.",
+}
