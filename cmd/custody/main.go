@@ -108,6 +108,7 @@ func commands(a *cli.App) []*cobra.Command {
 		trade.ShareLink(a),
 		trade.CheckPage(a),
 		trade.Sales(a),
+		a.WithOutFlag(trade.Purchases(a)),
 		web.Command(a, commands),
 		a.WithOutFlag(trade.Reconcile(a)),
 		a.WithOutFlag(trade.Stats(a)),

@@ -19,7 +19,16 @@ func releasedShops(t *testing.T, commit string) {
 	r.again("file")
 	n := r.serve(func(*localnet.Net) {})
 	n.holds(r.Size, r.Root)
-	r.again("read")
+	for _, result := range r.Results.Results {
+		if result.Arguments[0] == "sales" { // the release left out sales to members
+			result.Arguments = append(result.Arguments, "customer")
+		}
+		if result.Kind == "read" {
+			r.says(string(result.Output), result.Arguments...)
+		}
+	}
+	r.contains(r.custody("sales", "north", shop), "S-2", "3100 USD")
+	r.contains(r.custody("purchases", "--profile=north-gems"), "N-1")
 	first := n.Nodes()[0]
 	r.says(fmt.Sprintf(`{"ok": true, "from": %d, "size": %d}`, r.Audited, r.Size),
 		"audit", "--state", "verified.state", "--profile=example-audit", "--node", first.ClientAddress)

@@ -29,8 +29,11 @@ var schema string
 //go:embed shop.sql
 var shopSchema string
 
+//go:embed trade.sql
+var tradeSchema string
+
 // migrations bring a book from each version to the next.
-var migrations = []string{schema, shopSchema}
+var migrations = []string{schema, shopSchema, tradeSchema}
 
 // Owner says whose book it is.
 type Owner struct {

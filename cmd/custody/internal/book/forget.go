@@ -32,7 +32,7 @@ func (b *Book) Mentions(name string) (found []Mention, err error) {
 	err = b.each(`SELECT 'customer', item, 'customer', customer, '' FROM items WHERE customer != ''
 		UNION ALL SELECT 'name', item, 'name', name, '' FROM items WHERE name != ''
 		UNION ALL SELECT 'details', item, key, value, key FROM items, json_each(details)
-		UNION ALL SELECT 'sales', item, 'sale', concat_ws(' ', customer, address, note, (SELECT group_concat(note, ' ') FROM payments WHERE sale = event)), event FROM sales
+		UNION ALL SELECT 'trades', item, iif(purchase, 'purchase', 'sale'), concat_ws(' ', name, address, note, (SELECT group_concat(note, ' ') FROM payments WHERE trade = event)), event FROM trades
 		UNION ALL SELECT 'openings', item, field, value, event FROM openings WHERE field = 'counterparty'`,
 		[]any{&place, &m.Item, &m.Field, &m.Value, &key}, func() error {
 			if !names(m.Value, wanted) {
@@ -40,9 +40,9 @@ func (b *Book) Mentions(name string) (found []Mention, err error) {
 			}
 			m.note = map[string]Kind{"customer": "customer", "name": "name", "details": Kind("detail " + key)}[place]
 			switch place {
-			case "sales":
+			case "trades":
 				m.Value = strings.TrimSpace(m.Value)
-				m.query, m.args = `UPDATE sales SET forgotten = 1 WHERE event = ?`, []any{key}
+				m.query, m.args = `UPDATE trades SET forgotten = 1 WHERE event = ?`, []any{key}
 			case "openings":
 				m.query, m.args = `DELETE FROM openings WHERE event = ? AND field = 'counterparty'`, []any{key}
 			case "details":
@@ -93,9 +93,10 @@ func (b *Book) Forget(mentions []Mention) error {
 }
 
 func (t *Tx) blankForgotten() {
-	t.exec(`DELETE FROM main.openings WHERE field = 'counterparty' AND event IN (SELECT event FROM main.sales WHERE forgotten)`)
-	t.exec(`UPDATE main.sales SET customer = '', address = '', note = '' WHERE forgotten`)
-	t.exec(`UPDATE main.payments SET note = '' WHERE sale IN (SELECT event FROM main.sales WHERE forgotten)`)
+	t.exec(`UPDATE main.requests SET results = json_remove(results, '$[0].text') WHERE event IN (SELECT event FROM main.trades WHERE forgotten)`)
+	t.exec(`DELETE FROM main.openings WHERE field = 'counterparty' AND event IN (SELECT event FROM main.trades WHERE forgotten)`)
+	t.exec(`UPDATE main.trades SET name = '', address = '', note = '' WHERE forgotten`)
+	t.exec(`UPDATE main.payments SET note = '' WHERE trade IN (SELECT event FROM main.trades WHERE forgotten)`)
 }
 
 // OldFiles lists the files that were taken in and are still there.

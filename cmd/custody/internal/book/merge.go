@@ -17,13 +17,13 @@ func (b *Book) merge(path string) error {
 	err := b.Update(func(t *Tx) error {
 		// Descriptions and sales that are new here are completed from the ledger.
 		t.exec(`UPDATE main.views SET entry = 0 WHERE item IN (SELECT subject FROM other.notes WHERE kind = ?
-			UNION SELECT item FROM other.sales WHERE event NOT IN (SELECT event FROM main.sales))`, string(Sealed))
+			UNION SELECT item FROM other.trades WHERE event NOT IN (SELECT event FROM main.trades))`, string(Sealed))
 		t.exec(`UPDATE main.synced SET size = 0 WHERE changes() > 0`)
 		t.exec(`INSERT INTO main.notes SELECT * FROM other.notes` + fmt.Sprintf(laterCounts, "value"))
 		t.exec(`INSERT INTO main.pictures SELECT * FROM other.pictures` + fmt.Sprintf(laterCounts, "data"))
 		t.mergeItems()
 		t.exec(`INSERT INTO main.openings SELECT * FROM other.openings EXCEPT SELECT * FROM main.openings`)
-		t.mergeSales()
+		t.mergeTrades()
 		t.exec(`INSERT OR IGNORE INTO main.layouts SELECT * FROM other.layouts`)
 		t.exec(`INSERT OR IGNORE INTO main.migrated SELECT * FROM other.migrated`)
 		return nil
@@ -46,9 +46,10 @@ func (t *Tx) mergeItems() {
 		FROM main.notes WHERE kind GLOB 'detail *' GROUP BY subject) WHERE subject = item`)
 }
 
-func (t *Tx) mergeSales() {
-	t.exec(`INSERT INTO main.sales SELECT * FROM other.sales WHERE true ON CONFLICT DO UPDATE
-		SET entry = max(entry, excluded.entry), taken_back = max(taken_back, excluded.taken_back), forgotten = max(forgotten, excluded.forgotten)`)
+func (t *Tx) mergeTrades() {
+	t.exec(`INSERT INTO main.trades SELECT * FROM other.trades WHERE true` + mergeTrade)
+	t.exec(`INSERT OR IGNORE INTO main.requests SELECT * FROM other.requests`)
+	t.FillPrices()
 	t.exec(`INSERT OR IGNORE INTO main.payments SELECT * FROM other.payments`)
 	t.blankForgotten()
 }

@@ -31,7 +31,7 @@ func openAt(t *testing.T, path string) *Book {
 
 func sell(b *Book, n byte, customer string) error {
 	return b.Update(func(t *Tx) error {
-		t.AddSale(Sale{Event: ledger.EventID{n}, Customer: customer, Payments: []Payment{{Means: "cash"}}})
+		t.AddTrade(Trade{Event: ledger.EventID{n}, Name: customer, Payments: []Payment{{Means: "cash"}}})
 		t.ConfirmSale(ledger.EventID{n}, uint64(n)+1)
 		return nil
 	})
@@ -56,7 +56,7 @@ func TestVersion1OpensFromManyWindowsAtOnce(t *testing.T) {
 	}
 	succeeds(t, several.Wait())
 	b := openAt(t, path)
-	sales, _ := b.Sales()
+	sales, _ := b.Trades(CustomerSales)
 	if private, _ := b.PrivateOf(ledger.ItemID{}); len(sales) != 8 || private.Stock != "A-1" {
 		t.Errorf("%d sales, %+v", len(sales), private)
 	}
@@ -69,7 +69,7 @@ func TestFullDiskLosesNoSale(t *testing.T) {
 	if err := sell(b, 2, strings.Repeat("long ", 9999)); !IsFull(err) {
 		t.Fatal(err)
 	}
-	if sales, err := openAt(t, b.Path).Sales(); len(sales) != 1 {
+	if sales, err := openAt(t, b.Path).Trades(CustomerSales); len(sales) != 1 {
 		t.Errorf("%d sales, %v", len(sales), err)
 	}
 }
@@ -97,8 +97,8 @@ func TestMergeKeepsBothSides(t *testing.T) {
 	merge()
 	merge()
 	for _, b := range []*Book{office, counter} {
-		sales, _ := b.Sales()
-		if len(sales) != 2 || sales[0].Customer != "" || sales[1].Customer != "Another" || len(sales[1].Payments) != 1 {
+		sales, _ := b.Trades(CustomerSales)
+		if len(sales) != 2 || sales[0].Name != "" || sales[1].Name != "Another" || len(sales[1].Payments) != 1 {
 			t.Errorf("%+v", sales)
 		}
 		if p, _ := b.PrivateOf(ledger.ItemID{}); p != (Private{Price: "2 EUR", Name: "ring", Details: `{"size":"54","model":"M"}`}) {

@@ -1,126 +1,166 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// Action is the command line's side of a shop.Action: its flags, its questions and its result.
+// Action is the command line's side of a dealer's plan: its flags, its question and its result.
 type Action struct {
 	BuildOn
 	Yes      bool
 	Openings string
 	// Prefer decides between items that fit one name.
 	Prefer []dealer.State
-	// Scripted is the sentence that scripts know, with %s for the item's id; empty for a new command.
-	Scripted func(*dealer.Action) string
+	// Scripted, if set, returns the sentence that released scripts know, with %s for the item's id.
+	Scripted func(*dealer.Result) string
 	// Recorded, if set, may add to the result before it is printed.
-	Recorded func(*dealer.Done, *Written)
+	Recorded func(*dealer.Result, *Written)
+
+	requestID string
 }
 
-// AddFlags adds --yes and --wait.
+// AddFlags adds --yes, --request-id and --wait.
 func (c *Action) AddFlags(a *App, cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().BoolVarP(&c.Yes, "yes", "y", false, "do not ask, not even about a report number that another item has too")
+	cmd.Flags().StringVar(&c.requestID, "request-id", "", "your own `id` for this request, such as an order number; a repeat changes nothing and prints the first result")
 	a.RecordsOne(cmd)
 	return cmd
 }
 
-// Prepare makes the action for one item.
-type Prepare func(*dealer.Service, dealer.Target) (*dealer.Action, error)
+// Run is Commit with one plan for each named item.
+func (c *Action) Run(ctx context.Context, a *App, items []string, plan func(*dealer.Service, dealer.Target) (*dealer.Plan, error)) error {
+	return c.Commit(ctx, a, func(s *dealer.Service) (plans []*dealer.Plan, err error) {
+		for _, item := range items {
+			t, err := c.target(a, item, c.Prefer...)
+			if err != nil {
+				return nil, err
+			}
+			p, err := plan(s, t)
+			if err != nil {
+				return nil, err
+			}
+			plans = append(plans, p)
+		}
+		return plans, nil
+	})
+}
 
-// Run prepares an action for each item before it signs the first.
-func (c *Action) Run(ctx context.Context, a *App, items []string, prepare Prepare) error {
-	var actions []*dealer.Action
-	for _, item := range items {
-		t, err := c.target(a, item, c.Prefer...)
-		if err != nil {
-			return err
-		}
-		s, err := a.OwnShop()
-		if err != nil {
-			return err
-		}
-		action, err := prepare(s, t)
-		if err != nil {
-			return err
-		}
-		if action.Obstacle != nil && !a.OldScript() { // a script gets the ledger's own reason
-			return action.Obstacle
-		}
-		actions = append(actions, action)
+// Commit plans, asks, commits and prints. For a repeated request it only prints.
+func (c *Action) Commit(ctx context.Context, a *App, plan func(*dealer.Service) ([]*dealer.Plan, error)) error {
+	s, err := a.OwnShop()
+	if err != nil {
+		return err
 	}
-	for _, action := range actions {
-		if err := c.Perform(ctx, a, action); err != nil {
+	approval := dealer.Approval{WaitFinal: a.WaitFinal, OpeningsFile: OpeningsFile(c.Openings)}
+	if approval.Key, err = a.requestKey(c.requestID); err != nil {
+		return err
+	}
+	if results, err := s.Replay(ctx, approval); results != nil || err != nil {
+		return cmp.Or(err, c.print(a, results))
+	}
+	plans, err := plan(s)
+	if err == nil {
+		err = c.confirm(a, plans)
+	}
+	if err != nil {
+		// The same request, running at the same time, may be what stands in the way.
+		if results, _ := s.Replay(ctx, approval); results != nil {
+			return c.print(a, results)
+		}
+		return err
+	}
+	approval.Accepted = dealer.WarningCodes(plans...)
+	size := dealer.PlansMax
+	if c.requestID != "" { // an id stands for one commit, which refuses too many
+		size = len(plans)
+	}
+	for batch := range slices.Chunk(plans, size) {
+		results, err := s.Commit(ctx, approval, batch...)
+		if err := cmp.Or(err, c.print(a, results)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// Perform asks what has to be asked, signs and prints.
-func (c *Action) Perform(ctx context.Context, a *App, action *dealer.Action) error {
-	s, err := a.Shop()
-	if err != nil {
-		return err
-	}
-	if err := c.confirm(a, action); err != nil {
-		return err
-	}
-	r := &performed{Duplicates: action.Duplicates, Exposed: action.Exposed, brief: !a.ShowsIDs()}
-	done, err := s.SignWith(ctx, action, func(event ledger.SignedEvent, openings []book.Opening) (receipt ledger.Receipt, err error) {
-		if path := OpeningsFile(c.Openings); path != "" && len(openings) > 0 {
-			if err := book.AppendOpenings(path, openings); err != nil {
-				return receipt, err
-			}
+// confirm returns nil if all warnings are accepted: by a person, by --yes, or because a released script did not stop at them.
+func (c *Action) confirm(a *App, plans []*dealer.Plan) error {
+	for _, p := range plans {
+		if p.Obstacle != nil && !a.OldScript() { // a script gets the ledger's own reason
+			return p.Obstacle
 		}
-		if r.Written, err = a.Record(ctx, s.Client, event, ""); err != nil {
-			return receipt, err
+	}
+	for _, p := range plans {
+		confirm := c.confirmUnasked
+		if a.Interactive() && !c.Yes {
+			confirm = confirmByAsking
 		}
-		return ledger.Receipt{Event: event.ID(), Index: r.Index}, nil
-	})
-	if err != nil {
-		return err
+		if err := confirm(a, p); err != nil {
+			return err
+		}
 	}
-	r.Item, r.Done = done.Item.String(), done.Text
-	if !r.brief && c.Scripted != nil {
-		r.Done = strings.Replace(c.Scripted(action), "%s", r.Item, 1)
-	}
-	if action.Separates != "" {
-		r.NewItem = &Separated{Item: ledger.NewItemID(done.Receipt.Event, 0).String(), Is: action.Separates}
-	}
-	if c.Recorded != nil {
-		c.Recorded(done, r.Written)
-	}
-	if action.Irreversible && a.OldScript() && !c.Yes && a.Output != "json" {
-		a.Warn(fmt.Errorf("a terminal would have asked %q; say --yes to do without this warning", action.Question))
-	}
-	return a.Print(r)
+	return nil
 }
 
-func (c *Action) confirm(a *App, action *dealer.Action) error {
-	var doubts []string
-	for _, d := range action.Duplicates {
-		doubts = append(doubts, d.Text)
+func confirmByAsking(a *App, p *dealer.Plan) error {
+	if len(p.Warnings) == 0 {
+		return nil
 	}
-	switch {
-	case a.Interactive() && !c.Yes:
-		if doubts != nil || action.Irreversible || action.Exposed != "" {
-			return a.Confirm(strings.Join(append(doubts, action.Question), "\n"))
+	var lines []string
+	for _, w := range p.Warnings {
+		if w.Code != dealer.Irreversible {
+			lines = append(lines, w.Message)
 		}
-	case doubts != nil && !c.Yes && !a.OldScript():
-		return &ExitError{Code: ExitLocal, Err: errors.New(strings.Join(doubts, " ")), Hint: "Nothing was signed. Check the stone against its report; say --yes to go on all the same."}
 	}
-	for _, doubt := range doubts {
-		a.Warn(errors.New(doubt))
+	return a.Confirm(strings.Join(append(lines, p.Question), "\n"))
+}
+
+func (c *Action) confirmUnasked(a *App, p *dealer.Plan) error {
+	for _, w := range p.Warnings {
+		switch {
+		case w.Code == dealer.Irreversible:
+			if a.OldScript() && !c.Yes && a.Output != "json" && p.Obstacle == nil {
+				a.Warn(fmt.Errorf("a terminal would have asked %q; say --yes to do without this warning", p.Question))
+			}
+		case w.Code == dealer.PartlyExposed: // the command explains it at length
+		case w.Routine || c.Yes || a.OldScript():
+			a.Warn(errors.New(w.Message))
+		default:
+			return &fault.Error{Code: w.Code, Values: w.Values, Err: errors.New(w.Message)}
+		}
+	}
+	return nil
+}
+
+func (c *Action) print(a *App, results []*dealer.Result) error {
+	for _, result := range results {
+		r := &performed{Duplicates: result.Duplicates, Exposed: result.Exposed, brief: !a.ShowsIDs()}
+		r.Written = a.Written(result.Receipt, result.Proof, result.Text)
+		r.Item = result.Item.String()
+		if !r.brief && c.Scripted != nil {
+			r.Done = strings.Replace(c.Scripted(result), "%s", r.Item, 1)
+		}
+		if result.Separates != "" {
+			r.NewItem = &Separated{Item: ledger.NewItemID(result.Receipt.Event, 0).String(), Is: result.Separates}
+		}
+		if c.Recorded != nil {
+			c.Recorded(result, r.Written)
+		}
+		if err := a.Print(r); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -135,6 +175,9 @@ type performed struct {
 func (r *performed) Text(w io.Writer) {
 	if r.brief && r.NewItem == nil && r.Final == nil {
 		fmt.Fprintln(w, r.Done)
+		if r.Duplicate {
+			fmt.Fprintln(w, "This was recorded before; nothing was added.")
+		}
 		return
 	}
 	r.Written.Text(w)

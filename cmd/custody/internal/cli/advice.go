@@ -9,11 +9,13 @@ import (
 )
 
 // advice maps the code of an error or warning to the next step on the command line.
-// $name stands for one of its values, quoted as an argument.
+// $name stands for one of its values, quoted as an argument. A step that begins with a colon or
+// a semicolon continues the message; any other stands below it.
 type advice map[fault.Code]string
 
 var allAdvice = []advice{
 	accountAdvice,
+	dealerAdvice,
 }
 
 // nextStep returns the advice for a code, or "".
@@ -27,12 +29,12 @@ func nextStep(code fault.Code, values map[string]string) string {
 }
 
 var accountAdvice = advice{
-	account.NoLedger: "Run 'custody join' with your invitation, or say --genesis FILE or set " + GenesisVariable +
-		"; an association of the ledger gives you that file.",
-	account.NoKey: "Run 'custody join' with your invitation, or say --key FILE or set " + keyVariable + ".",
+	account.NoLedger: ": say --genesis FILE or set " + GenesisVariable +
+		"; an association of the ledger gives it to you, and 'custody join' fetches it by itself",
+	account.NoKey: ": say --key FILE or set " + keyVariable + "; 'custody join' makes a key with your invitation",
 	account.BadKeyFile: "A key file holds the key that signs for your business. Name yours with --key FILE or " + keyVariable +
 		". If it is lost, 'custody recover' restores your access from the recovery sheet.",
-	account.KeyWithoutParty: "Have the key added with 'custody key add', or say --party ID.",
+	account.KeyWithoutParty: ": say --party ID, or have the key added with 'custody key add'",
 	account.BadBook: "If the file is damaged, move it away and run 'custody book restore'. " +
 		account.BookVariable + " names another place for it.",
 	account.OldRules: "Ask the associations to vote for it with 'custody gov activate'.",

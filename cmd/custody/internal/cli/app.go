@@ -42,6 +42,8 @@ type App struct {
 
 	ctx       context.Context // of Run
 	shop      *dealer.Service // nil until it is needed
+	args      []string
+	running   *cobra.Command
 	command   string
 	synced    bool
 	syncErr   error
@@ -53,6 +55,7 @@ type App struct {
 // Run executes one command line of the commands and gives the exit code.
 func (a *App) Run(ctx context.Context, args []string, commands ...*cobra.Command) int {
 	a.ctx = ctx
+	a.args = args
 	a.OnWarning = a.Warn
 	a.OnUnlock = func(until time.Time) {
 		fmt.Fprintf(a.Err, "Your key stays unlocked until %s. 'custody lock' locks it sooner.\n", until.Format("15:04"))
@@ -94,6 +97,7 @@ func (a *App) close() {
 
 // prepare runs before every command.
 func (a *App) prepare(cmd *cobra.Command, _ []string) error {
+	a.running = cmd
 	a.command, a.writes = cmd.CommandPath(), cmd.Annotations[recording] != ""
 	for above := cmd; above != nil && a.naming == ""; above = above.Parent() {
 		a.naming = above.Annotations[naming]

@@ -72,7 +72,7 @@ func reportOf(err error, writes bool) errorReport {
 		f.Message = refused.Message
 		f.Sentence = words.Sentence(refused.Reason)
 		if told, ok := errors.AsType[*dealer.Refusal](err); ok {
-			f.Happened, f.Hint = told.What, told.Next
+			f.Happened = told.Error()
 		}
 		if refused.EarlierSendUnknown {
 			f.Hint = "An earlier send of the same event got no answer and may still be recorded; look again before you sign anything else."
@@ -89,7 +89,11 @@ func reportOf(err error, writes bool) errorReport {
 	}
 	if typed, ok := errors.AsType[*fault.Error](err); ok {
 		f.Code = typed.Code
-		f.Hint = cmp.Or(nextStep(typed.Code, typed.Values), f.Hint)
+		if step := nextStep(typed.Code, typed.Values); strings.IndexAny(step, ":;") == 0 {
+			f.Message += step
+		} else {
+			f.Hint = cmp.Or(step, f.Hint)
+		}
 		if typed.Field != "" && f.Reason == "" {
 			f.Field = typed.Field
 			f.Message = "--" + typed.Field + ": " + f.Message

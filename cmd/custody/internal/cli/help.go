@@ -16,7 +16,7 @@ var tasks = []struct{ title, commands string }{
 	{"Start:", "join import register open"},
 	{"See what you have:", "inbox list find show history watch"},
 	{"Sell to customers:", "sell pay take-in sales paper share-link"},
-	{"Trade with other members:", "receive decline send memo return withdraw card contact"},
+	{"Trade with other members:", "receive decline send memo return withdraw purchases card contact"},
 	{"Make, change and correct goods:", "transform label void correct reweigh attest border share release reenter item"},
 	{"Your business, its keys and computers:", "business lock unlock recover computer book profile login key"},
 	{"When something goes wrong:", "status incident dispute reclaim countersign"},

@@ -128,13 +128,20 @@ func (a *App) Record(ctx context.Context, c *client.Client, event ledger.SignedE
 	if err != nil {
 		return nil, err
 	}
+	return a.Written(receipt, proof, done), nil
+}
+
+// Written describes a recorded event. If --wait asked for a proof and there is none, the command
+// fails after its output.
+func (a *App) Written(receipt ledger.Receipt, proof *client.Proof, done string) *Written {
 	w := newWritten(receipt, done)
 	if proof != nil {
-		w.State, w.Final = "final", format.NewFinalAt(proof.Final)
-	} else {
+		w.State = "final"
+		w.Final = format.NewFinalAt(proof.Final)
+	} else if a.WaitFinal {
 		a.AfterOutput = NotFinal(receipt.Event, a.Timeout)
 	}
-	return w, nil
+	return w
 }
 
 // NotFinal is the end of a command that waited for final in vain: what it wrote

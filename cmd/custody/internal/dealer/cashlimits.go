@@ -20,16 +20,16 @@ const (
 
 // link groups sales by the customer's name; one without a name goes with its invoice. The
 // sales are given oldest first, and stay so within a group.
-func link(all []book.Sale) (groups [][]book.Sale) {
+func link(all []book.Trade) (groups [][]book.Trade) {
 	invoiced := map[string]string{}
 	for _, sale := range all {
 		if sale.Invoice != "" {
-			invoiced[sale.Invoice] = cmp.Or(nameKey(sale.Customer), invoiced[sale.Invoice], "#"+sale.Invoice)
+			invoiced[sale.Invoice] = cmp.Or(nameKey(sale.Name), invoiced[sale.Invoice], "#"+sale.Invoice)
 		}
 	}
 	places := map[string]int{}
 	for _, sale := range slices.Backward(all) {
-		key := cmp.Or(nameKey(sale.Customer), invoiced[sale.Invoice], sale.Event.String())
+		key := cmp.Or(nameKey(sale.Name), invoiced[sale.Invoice], sale.Event.String())
 		if _, seen := places[key]; !seen {
 			places[key] = len(groups)
 			groups = append(groups, nil)
@@ -54,14 +54,14 @@ func nameKey(name string) string {
 	return strings.Join(parts, " ")
 }
 
-func inCash(sale book.Sale) []book.Payment {
+func inCash(sale book.Trade) []book.Payment {
 	return slices.DeleteFunc(slices.Clone(sale.Payments), func(p book.Payment) bool { return p.Means != "cash" })
 }
 
 // flags says which thresholds one customer's sales reach. It adds up the sales of any twelve
 // months, each with all its payments however late; that period is our choice. Sales that were
 // taken back count: buying and returning is a way to launder money.
-func flags(linked []book.Sale) []string {
+func flags(linked []book.Trade) []string {
 	var most, mostCash uint64
 	foreign := false
 	for i, first := range linked {

@@ -11,26 +11,26 @@ import (
 
 func TestLinkedSalesReachThresholds(t *testing.T) {
 	var count byte
-	sale := func(month time.Month, customer, invoice, price string, cash ...string) book.Sale {
+	sale := func(month time.Month, customer, invoice, price string, cash ...string) book.Trade {
 		count++
-		s := book.Sale{Event: ledger.EventID{count}, At: time.Date(2027, month, 1, 0, 0, 0, 0, time.UTC), Customer: customer, Invoice: invoice, Price: price}
+		s := book.Trade{Event: ledger.EventID{count}, At: time.Date(2027, month, 1, 0, 0, 0, 0, time.UTC), Name: customer, Invoice: invoice, Price: price}
 		for years, amount := range cash {
 			s.Payments = append(s.Payments, book.Payment{At: s.At.AddDate(2*years, 0, 0), Means: "cash", Amount: amount})
 		}
 		return s
 	}
 	for name, c := range map[string]struct {
-		sales []book.Sale
+		sales []book.Trade
 		want  string // the start of each flag, customer by customer
 	}{
-		"a cent below":      {[]book.Sale{sale(1, "A", "", "9999.99 EUR", "2999.99 EUR")}, "[[]]"},
-		"at the cash limit": {[]book.Sale{sale(1, "A", "", "10000 EUR", "10000 EUR")}, "[[3,000 10,00]]"},
-		"late part payment": {[]book.Sale{sale(1, "A", "", "", "9000 EUR", "1000.01 EUR")}, "[[More  10,00]]"},
-		"two spellings":     {[]book.Sale{sale(1, "Café Example", "", "5000 EUR"), sale(12, "EXAMPLE,  cafe", "", "5000 EUR")}, "[[10,00]]"},
-		"years apart":       {[]book.Sale{sale(1, "A", "", "5000 EUR"), sale(14, "A", "", "5000 EUR")}, "[[]]"},
-		"one invoice":       {[]book.Sale{sale(1, "", "7", "5000 EUR"), sale(1, "A", "7", "5000 EUR")}, "[[10,00]]"},
-		"two strangers":     {[]book.Sale{sale(1, "", "", "5000 EUR"), sale(1, "", "", "5000 EUR")}, "[[] []]"},
-		"dollars":           {[]book.Sale{sale(1, "A", "", "50000 USD", "50000 USD")}, "[[Amoun]]"},
+		"a cent below":      {[]book.Trade{sale(1, "A", "", "9999.99 EUR", "2999.99 EUR")}, "[[]]"},
+		"at the cash limit": {[]book.Trade{sale(1, "A", "", "10000 EUR", "10000 EUR")}, "[[3,000 10,00]]"},
+		"late part payment": {[]book.Trade{sale(1, "A", "", "", "9000 EUR", "1000.01 EUR")}, "[[More  10,00]]"},
+		"two spellings":     {[]book.Trade{sale(1, "Café Example", "", "5000 EUR"), sale(12, "EXAMPLE,  cafe", "", "5000 EUR")}, "[[10,00]]"},
+		"years apart":       {[]book.Trade{sale(1, "A", "", "5000 EUR"), sale(14, "A", "", "5000 EUR")}, "[[]]"},
+		"one invoice":       {[]book.Trade{sale(1, "", "7", "5000 EUR"), sale(1, "A", "7", "5000 EUR")}, "[[10,00]]"},
+		"two strangers":     {[]book.Trade{sale(1, "", "", "5000 EUR"), sale(1, "", "", "5000 EUR")}, "[[] []]"},
+		"dollars":           {[]book.Trade{sale(1, "A", "", "50000 USD", "50000 USD")}, "[[Amoun]]"},
 	} {
 		var found [][]string
 		for _, linked := range link(c.sales) {

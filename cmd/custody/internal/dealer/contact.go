@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -70,7 +71,7 @@ func (s *Service) AddContact(party ledger.PartyID, name string) error {
 	}
 	for other, taken := range s.Contacts() {
 		if other != party && parse.Key(taken) == parse.Key(name) {
-			return fmt.Errorf("your address book has another business called %q (%.8s, not %.8s); call them to find out which is right, or choose another name with 'custody contact add'", taken, other, party)
+			return fault.New(NameTaken, "", "your address book has another business called %q (%.8s, not %.8s); call them to find out which is right", taken, other, party)
 		}
 	}
 	return s.Book.SetNote(book.PartyName, party.String(), name)
@@ -106,9 +107,9 @@ func (s *Service) ResolveParty(text string) (ledger.PartyID, error) {
 	case len(choices) > 1:
 		return id, fmt.Errorf("%.60q fits %d businesses; name one of them: %s", text, len(choices), words.Some(choices, 5, "or"))
 	case DamagedID(text[at+1:]):
-		return id, fmt.Errorf("%w; ask the party for its id or its card, as 'custody card' prints it", idErr)
+		return id, fault.New(UnknownPartner, "", "%w", idErr)
 	}
-	return id, fmt.Errorf("%w: your address book has no %.60q%s; ask them for their card ('custody card' prints it), and give that in place of the name once",
+	return id, fault.New(UnknownPartner, "", "%w: your address book has no %.60q%s",
 		ErrUnknown, text, words.Suggest(text, slices.Collect(maps.Values(contacts))))
 }
 

@@ -2,18 +2,20 @@ package dealer
 
 import (
 	"encoding/json"
-	"fmt"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // Label is what only the private book knows of an item. Empty fields change nothing.
+// The outbox stores it as JSON.
 type Label struct {
-	Stock, Name string
-	Price       string            // as ParsePrice gives it
-	Details     map[string]string // such as size, model and note
-	Picture     []byte
+	Stock   string            `json:"stock,omitzero"`
+	Name    string            `json:"name,omitzero"`
+	Price   string            `json:"price,omitzero"`   // the asking price, as ParsePrice returns it
+	Details map[string]string `json:"details,omitzero"` // such as size, model and note
+	Picture []byte            `json:"picture,omitzero"`
 }
 
 // Empty tells whether it says nothing.
@@ -25,7 +27,7 @@ func (l Label) Empty() bool {
 func (s *Service) CheckLabel(item ledger.ItemID, l Label) error {
 	if len(l.Picture) > 0 {
 		if err := book.CheckPicture(l.Picture); err != nil {
-			return err
+			return fault.At("photo", err)
 		}
 	}
 	if l.Stock == "" {
@@ -34,7 +36,7 @@ func (s *Service) CheckLabel(item ledger.ItemID, l Label) error {
 	rows, err := s.Book.Rows(book.WithStock(l.Stock))
 	for _, row := range rows {
 		if row.ID != item && row.Place != book.Gone {
-			return fmt.Errorf("%q is the stock number of your %s; choose another one", l.Stock, row.Stone)
+			return fault.New(fault.Invalid, "stock", "%q is the stock number of your %s; choose another one", l.Stock, row.Stone)
 		}
 	}
 	return err

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -61,7 +62,7 @@ func (l *Line) Title() string {
 func (s *Service) Item(id ledger.ItemID) (*Line, error) {
 	lines, err := s.lines(book.WithID(id))
 	if err != nil || len(lines) == 0 {
-		return nil, cmp.Or(err, fmt.Errorf("%w: %s is not among your goods; 'custody list' shows them", ErrUnknown, id))
+		return nil, cmp.Or[error](err, fault.New(UnknownItem, "", "%w: %s is not among your goods", ErrUnknown, id))
 	}
 	return lines[0], nil
 }
@@ -222,10 +223,10 @@ func (n namer) whereGone(row *book.Row) string {
 
 // customer names who bought an item and has not brought it back.
 func (s *Service) customer(item ledger.ItemID) string {
-	sales, _ := s.Book.SalesOf(item) // the sentence holds without the name
+	sales, _ := s.Book.TradesOf(item, book.CustomerSales) // the sentence holds without the name
 	for _, sale := range sales {
-		if sale.TakenBack.IsZero() && sale.Customer != "" {
-			return words.OneLine(sale.Customer)
+		if sale.TakenBack.IsZero() && sale.Name != "" {
+			return words.OneLine(sale.Name)
 		}
 	}
 	return "a customer"

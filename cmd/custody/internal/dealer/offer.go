@@ -3,9 +3,10 @@ package dealer
 import (
 	"cmp"
 	"context"
-	"errors"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -19,20 +20,21 @@ const answerWithin = 14 * 24 * time.Hour
 // goods, and ExpiresAt for the usual time.
 type Sending struct {
 	client.OfferTerms
-	Price string // as ParsePrice gives it
+	Price   string // as ParsePrice gives it
+	Invoice string // of a sale; for the book
 }
 
-// Send prepares a sale, memo, return or other offer.
-func (s *Service) Send(ctx context.Context, t Target, o Sending) (*Action, error) {
-	a, err := s.prepare(ctx, t)
+// PlanOffer plans a sale, memo, return or other offer.
+func (s *Service) PlanOffer(ctx context.Context, t Target, o Sending) (*Plan, error) {
+	p, err := s.newPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	if o.To = cmp.Or(o.To, otherSide(o.Mode, a.Line.View)); o.To == (ledger.PartyID{}) {
-		if s.expect(ctx, a, ledger.NotHolder, Gone); a.Obstacle != nil {
-			return nil, a.Obstacle
+	if o.To = cmp.Or(o.To, otherSide(o.Mode, p.Line.View)); o.To == (ledger.PartyID{}) {
+		if s.expect(ctx, p, ledger.NotHolder, Gone); p.Obstacle != nil {
+			return nil, p.Obstacle
 		}
-		return nil, errors.New("--to is missing: say who receives the goods, by name or id")
+		return nil, fault.New(fault.Missing, "to", "the receiver is missing: say who gets the goods, by name or id")
 	}
 	n := s.namer()
 	if o.ExpiresAt.IsZero() {
@@ -41,39 +43,53 @@ func (s *Service) Send(ctx context.Context, t Target, o Sending) (*Action, error
 			o.ExpiresAt = o.Until.Add(-min(term/10, time.Minute))
 		}
 	}
-	a.say("Send", "Sent", "to", n.party(o.To), n.terms(o.Mode, o.Until, o.Part), words.After("for ", words.OneLine(o.Price)))
-	a.done += " The answer is due by " + n.deadline(o.ExpiresAt) + "."
-	a.Due = o.ExpiresAt
-	a.private[custodyv1.PrivateField_PRIVATE_FIELD_PRICE] = o.Price
-	a.sign = func(by Signer, private []ledger.Opening) (ledger.SignedEvent, error) {
-		return by.Author.Offer(a.ref, o.OfferTerms, private...)
+	p.say("Send", "Sent", "to", n.party(o.To), n.terms(o.Mode, o.Until, o.Part), words.After("for ", words.OneLine(o.Price)))
+	p.Text += " The answer is due by " + n.deadline(o.ExpiresAt) + "."
+	p.Due = o.ExpiresAt
+	p.private[custodyv1.PrivateField_PRIVATE_FIELD_PRICE] = o.Price
+	p.body = offerOf(p.ref, o.OfferTerms)
+	if movesTitle(o.Mode) {
+		p.change.Trade = &book.Trade{Partner: o.To, Price: o.Price, Invoice: o.Invoice}
+	} else if o.Invoice != "" {
+		return nil, fault.New(fault.Invalid, "invoice", "an invoice number is kept for sales only; leave it out")
 	}
-	a.Obstacle = n.checkTerm(o, a.Line)
-	s.expect(ctx, a, ledger.NotHolder, Gone)
+	p.Obstacle = n.checkTerm(o, p.Line)
+	s.expect(ctx, p, ledger.NotHolder, Gone)
 	if o.Mode == custodyv1.Mode_MODE_RETURN { // giving goods back sells nothing twice
-		s.expect(ctx, a, ledger.OwnGoods, InStock, Out)
-		return a, nil
+		s.expect(ctx, p, ledger.OwnGoods, InStock, Out)
+		return p, nil
 	}
-	return s.findDuplicates(ctx, a)
+	return s.findDuplicates(ctx, p)
+}
+
+func offerOf(item *custodyv1.ItemRef, terms client.OfferTerms) *custodyv1.Offer {
+	offer := &custodyv1.Offer{
+		Item: item, To: terms.To[:], Mode: terms.Mode, GoodsLeft: terms.GoodsLeft, Part: terms.Part, MayMemoOn: terms.MayMemoOn,
+		ExpiresAtMs: uint64(max(terms.ExpiresAt.UnixMilli(), 0)), UntilMs: uint64(max(terms.Until.UnixMilli(), 0)),
+	}
+	if terms.Agent != (ledger.PartyID{}) {
+		offer.Agent = terms.Agent[:]
+	}
+	return offer
 }
 
 // checkTerm tells apart what the ledger refuses under one reason.
 func (n namer) checkTerm(o Sending, l *Line) error {
-	refusal := func(what, next string) error {
-		return &Refusal{&client.Refused{Reason: ledger.MemoTermInvalid, Message: what}, what, next}
+	refusal := func(what string, field string, code fault.Code) error {
+		return &Refusal{&client.Refused{Reason: ledger.MemoTermInvalid, Message: what}, fault.New(code, field, "%s", what)}
 	}
 	switch ends := "The goods would be due back by " + n.deadline(o.Until); {
 	case o.MayMemoOn && o.Mode != custodyv1.Mode_MODE_MEMO:
-		return refusal("Only memo goods may be given on.", "Leave out --may-memo-on.")
+		return refusal("Only memo goods may be given on.", "may-memo-on", NotAMemo)
 	case o.Until.IsZero():
 	case o.Until.Before(n.now):
-		return refusal(ends+", which is in the past.", "Choose a later --until, such as 5d.")
+		return refusal(ends+", which is in the past.", "until", DueTooEarly)
 	case o.Until.Sub(n.now) > ledger.MemoTermMax:
-		return refusal(ends+", more than five years from now.", "Choose an earlier --until.")
+		return refusal(ends+", more than five years from now.", "until", DueTooLate)
 	case o.Until.Before(o.ExpiresAt):
-		return refusal(ends+", before the time for an answer is over.", "Leave out --expires.")
+		return refusal(ends+", before the time for an answer is over.", "expires", AnswerTooLate)
 	case l.State == Borrowed && !l.Due.IsZero() && o.Until.After(l.Due):
-		return refusal(ends+", but you have them "+l.Status+".", "Choose an earlier --until.")
+		return refusal(ends+", but you have them "+l.Status+".", "until", DueTooLate)
 	}
 	return nil
 }

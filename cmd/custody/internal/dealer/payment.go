@@ -8,7 +8,9 @@ import (
 	"unicode"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -28,7 +30,7 @@ func ParsePayment(text string) (p book.Payment, err error) {
 }
 
 // Unpaid gives what is left of a sale's price; "" if nothing is, or if currencies differ.
-func Unpaid(sale book.Sale) string {
+func Unpaid(sale book.Trade) string {
 	left, currency := worth(sale.Price, 0)
 	for _, p := range sale.Payments {
 		cents, paidIn := worth(p.Amount, 0)
@@ -43,7 +45,7 @@ func Unpaid(sale book.Sale) string {
 	return priceText(left, currency)
 }
 
-func (s *Service) addPayment(sale *book.Sale, p book.Payment) error {
+func (s *Service) addPayment(sale *book.Trade, p book.Payment) error {
 	if p.Amount = cmp.Or(p.Amount, Unpaid(*sale)); p.Amount == "" {
 		return fmt.Errorf("no price is left to pay; say how much was paid, as in '%s 500EUR'", p.Means)
 	}
@@ -55,8 +57,20 @@ func (s *Service) addPayment(sale *book.Sale, p book.Payment) error {
 	return nil
 }
 
-// Pay adds a payment to a sale, and gives the sale with it.
-func (s *Service) Pay(sale book.Sale, p book.Payment) (book.Sale, error) {
+// NoSale is the code of a payment for an item that the book has no sale of.
+const NoSale fault.Code = "no-sale"
+
+// Pay adds a payment to the last sale of an item, and returns that sale.
+func (s *Service) Pay(item ledger.ItemID, p book.Payment) (sale book.Trade, err error) {
+	sales, err := s.Book.TradesOf(item, book.Sales)
+	if err != nil {
+		return sale, err
+	}
+	if len(sales) == 0 {
+		return sale, fault.New(NoSale, "", "your private book has no sale of %s", item)
+	}
+	sale = sales[len(sales)-1]
+	sale.Price = s.totalPrice(sale)
 	if err := s.addPayment(&sale, p); err != nil {
 		return sale, err
 	}

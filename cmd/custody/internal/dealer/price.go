@@ -3,7 +3,7 @@ package dealer
 import (
 	"errors"
 	"fmt"
-	"math"
+	"math/bits"
 	"regexp"
 	"slices"
 	"strconv"
@@ -55,10 +55,23 @@ func worth(price string, micrograms uint64) (cents uint64, currency string) {
 		return 0, ""
 	}
 	if perCarat {
-		cents = uint64(math.Round(float64(cents) * float64(micrograms) / parse.MicrogramsPerCarat))
+		high, low := bits.Mul64(cents, micrograms)
+		if high >= parse.MicrogramsPerCarat/2 {
+			return 0, ""
+		}
+		whole, rest := bits.Div64(high, low, parse.MicrogramsPerCarat)
+		cents = whole + rest/(parse.MicrogramsPerCarat/2) // half a cent rounds up
 	}
 	return cents, currency
 }
 
 // Cents reads an amount in the form of ParsePrice. Of any other text the currency is "".
 func Cents(price string) (cents uint64, currency string) { return worth(price, 0) }
+
+// totalOf returns the price of goods of a weight. It leaves a price alone that it cannot read.
+func totalOf(price string, micrograms uint64) string {
+	if cents, currency := worth(price, micrograms); currency != "" {
+		return priceText(cents, currency)
+	}
+	return price
+}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -17,12 +18,13 @@ import (
 // Receipt is what the shop says of goods that it receives.
 type Receipt struct {
 	Label
-	Part *custodyv1.Portion // what arrived, if not all
+	Part          *custodyv1.Portion // what arrived, if not all
+	Cost, Invoice string             // of a purchase; for the book
 }
 
-// Receive prepares the acceptance of an offer.
-func (s *Service) Receive(ctx context.Context, t Target, r Receipt) (*Action, error) {
-	a, offer, err := s.answer(ctx, t, (*custodyv1.OpenOffer).GetTo)
+// PlanReceipt plans the acceptance of an offer.
+func (s *Service) PlanReceipt(ctx context.Context, t Target, r Receipt) (*Plan, error) {
+	p, offer, err := s.answer(ctx, t, (*custodyv1.OpenOffer).GetTo)
 	if err != nil {
 		return nil, err
 	}
@@ -31,63 +33,55 @@ func (s *Service) Receive(ctx context.Context, t Target, r Receipt) (*Action, er
 	}
 	from, part := cmp.Or(t.From, partyOf(offer.From)), cmp.Or(r.Part, offer.Part)
 	if offer.Part != nil {
-		a.Separates = "received"
+		p.Separates = "received"
 	} else if part != nil {
-		a.Separates = "missing"
+		p.Separates = "missing"
 	}
 	n := s.namer()
-	a.Line.Label = cmp.Or(r.Stock, a.Line.Label)
-	a.say("Receive", "Received", "from", n.party(from), n.terms(offer.Mode, time.UnixMilli(int64(offer.UntilMs)), part))
-	a.sign = func(by Signer, _ []ledger.Opening) (ledger.SignedEvent, error) {
-		return by.Author.AcceptPart(a.ref, ledger.EventID(offer.EventId), from, part)
+	p.Line.Label = cmp.Or(r.Stock, p.Line.Label)
+	p.say("Receive", "Received", "from", n.party(from), n.terms(offer.Mode, time.UnixMilli(int64(offer.UntilMs)), part))
+	p.body = &custodyv1.Accept{Item: p.ref, Offer: offer.EventId, From: from[:], Received: part}
+	p.change = change{OfOutput: offer.Part != nil, Label: r.Label}
+	if movesTitle(offer.Mode) {
+		cost := totalOf(r.Cost, cmp.Or(part.GetMicrograms(), p.Line.Micrograms))
+		p.change.Trade = &book.Trade{Purchase: true, Event: ledger.EventID(offer.EventId), Partner: from, Price: cost, Invoice: r.Invoice}
+	} else if r.Cost+r.Invoice != "" {
+		return nil, fault.New(fault.Invalid, "cost", "cost and invoice are kept for purchases only; leave them out")
 	}
-	if !r.Empty() {
-		a.keep = func(tx *book.Tx, event ledger.EventID) {
-			if offer.Part != nil {
-				r.write(tx, ledger.NewItemID(event, 0))
-			} else {
-				r.write(tx, t.Item)
-			}
-		}
-	}
-	return s.findDuplicates(ctx, a)
+	return s.findDuplicates(ctx, p)
 }
 
-// Decline prepares the refusal of an offer; without a reason the goods are not wanted.
-func (s *Service) Decline(ctx context.Context, t Target, reason custodyv1.DeclineReason) (*Action, error) {
-	a, offer, err := s.answer(ctx, t, (*custodyv1.OpenOffer).GetTo)
+// PlanDecline plans the refusal of an offer; without a reason the goods are not wanted.
+func (s *Service) PlanDecline(ctx context.Context, t Target, reason custodyv1.DeclineReason) (*Plan, error) {
+	p, offer, err := s.answer(ctx, t, (*custodyv1.OpenOffer).GetTo)
 	if err != nil {
 		return nil, err
 	}
 	reason = cmp.Or(reason, custodyv1.DeclineReason_DECLINE_REASON_NOT_WANTED)
-	a.say("Decline", "Declined", "from", s.PartyName(partyOf(offer.From))+":", vocabulary.Word(reason))
-	a.sign = func(by Signer, _ []ledger.Opening) (ledger.SignedEvent, error) {
-		return by.Author.Decline(a.ref, ledger.EventID(offer.EventId), reason)
-	}
-	return a, nil
+	p.say("Decline", "Declined", "from", s.PartyName(partyOf(offer.From))+":", vocabulary.Word(reason))
+	p.body = &custodyv1.Decline{Item: p.ref, Offer: offer.EventId, Reason: reason}
+	return p, nil
 }
 
-// Withdraw prepares taking the shop's own offer back.
-func (s *Service) Withdraw(ctx context.Context, t Target) (*Action, error) {
-	a, offer, err := s.answer(ctx, t, (*custodyv1.OpenOffer).GetFrom)
+// PlanWithdrawal plans taking the shop's own offer back.
+func (s *Service) PlanWithdrawal(ctx context.Context, t Target) (*Plan, error) {
+	p, offer, err := s.answer(ctx, t, (*custodyv1.OpenOffer).GetFrom)
 	if err != nil {
 		return nil, err
 	}
-	a.say("Withdraw the offer of", "Withdrew the offer of", "to", s.PartyName(partyOf(offer.To)))
-	a.sign = func(by Signer, _ []ledger.Opening) (ledger.SignedEvent, error) {
-		return by.Author.Withdraw(a.ref, ledger.EventID(offer.EventId))
-	}
-	return a, nil
+	p.say("Withdraw the offer of", "Withdrew the offer of", "to", s.PartyName(partyOf(offer.To)))
+	p.body = &custodyv1.Withdraw{Item: p.ref, Offer: offer.EventId}
+	return p, nil
 }
 
 // answer finds the offer that is meant: the named one, else one with the shop on the right side,
 // else any, for which the ledger then says why not.
-func (s *Service) answer(ctx context.Context, t Target, side func(*custodyv1.OpenOffer) []byte) (a *Action, offer *custodyv1.OpenOffer, err error) {
-	if a, err = s.prepare(ctx, t); err != nil {
+func (s *Service) answer(ctx context.Context, t Target, side func(*custodyv1.OpenOffer) []byte) (p *Plan, offer *custodyv1.OpenOffer, err error) {
+	if p, err = s.newPlan(ctx, t); err != nil {
 		return nil, nil, err
 	}
 	named := t.Offer != ledger.EventID{}
-	for _, open := range a.Line.View.GetOpenOffers() {
+	for _, open := range p.Line.View.GetOpenOffers() {
 		if named && bytes.Equal(open.EventId, t.Offer[:]) || !named && (offer == nil || s.isMe(side(open))) {
 			offer = open
 		}
@@ -98,5 +92,5 @@ func (s *Service) answer(ctx context.Context, t Target, side func(*custodyv1.Ope
 	if offer == nil {
 		return nil, nil, s.Explain(ctx, t.Item, &client.Refused{Reason: ledger.UnknownOffer, Message: fmt.Sprintf("item %s has no such open offer", t.Item)})
 	}
-	return a, offer, nil
+	return p, offer, nil
 }

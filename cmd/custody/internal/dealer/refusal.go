@@ -3,10 +3,10 @@ package dealer
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -20,12 +20,37 @@ import (
 // Refusal is a refusal by the ledger, told as what happened to the item.
 type Refusal struct {
 	*client.Refused
-	What string // AL-101 (round diamond 1.01 ct): you sold it to North Gems today at 04:17.
-	Next string
+	Fault *fault.Error // AL-101 (round diamond 1.01 ct): you sold it to North Gems today at 04:17.
 }
 
-func (r *Refusal) Error() string { return r.What + " " + r.Next }
-func (r *Refusal) Unwrap() error { return r.Refused }
+func newRefusal(refused *client.Refused, code fault.Code, what string) *Refusal {
+	return &Refusal{refused, fault.New(code, "", "%s", what)}
+}
+
+func (r *Refusal) Error() string   { return r.Fault.Error() }
+func (r *Refusal) Unwrap() []error { return []error{r.Refused, r.Fault} }
+
+// Codes of refusals. Those of an item's state have its label as the value "item".
+const (
+	OfferEnded     fault.Code = "offer-ended"
+	NamedTwice     fault.Code = "named-twice"
+	NotAMemo       fault.Code = "not-a-memo"
+	DueTooEarly    fault.Code = "due-too-early"
+	DueTooLate     fault.Code = "due-too-late"
+	DueDatesDiffer fault.Code = "due-dates-differ" // value "until"
+	AnswerTooLate  fault.Code = "answer-too-late"
+
+	ItemMissing       fault.Code = "item-missing"
+	OthersItemMissing fault.Code = "others-item-missing"
+	ItemWaiting       fault.Code = "item-waiting"
+	ItemSent          fault.Code = "item-sent"
+	ItemReleased      fault.Code = "item-released"
+	ItemOut           fault.Code = "item-out"
+	ItemBorrowed      fault.Code = "item-borrowed"
+	ItemSet           fault.Code = "item-set"
+	ItemInStock       fault.Code = "item-in-stock"
+	ItemGone          fault.Code = "item-gone"
+)
 
 // ofState are the reasons that an item's last movement explains.
 var ofState = []ledger.Reason{
@@ -44,7 +69,7 @@ func (s *Service) Explain(ctx context.Context, item ledger.ItemID, err error) er
 	}
 	if refused.Reason == contract.ReasonNotFound {
 		if l, _ := s.Item(item); l != nil {
-			return &Refusal{refused, l.Title() + " is no longer offered to you: it was withdrawn or declined, or the time for an answer is over.", "Ask the sender to send it again."}
+			return newRefusal(refused, OfferEnded, l.Title()+" is no longer offered to you: it was withdrawn or declined, or the time for an answer is over.")
 		}
 	}
 	if !slices.Contains(ofState, refused.Reason) {
@@ -55,35 +80,35 @@ func (s *Service) Explain(ctx context.Context, item ledger.ItemID, err error) er
 		return err
 	}
 	l, _ := s.lineOf(f)
+	what := s.story(f)
 	if f.View.Lost || f.View.Stolen {
-		next := "If it has been found: custody incident " + words.Quote(l.Label) + " recovered"
-		if l.State == Waiting || l.State == Borrowed && f.View.Stolen {
-			next = "Call its owner, who can report it found."
-		}
-		return &Refusal{refused, l.Title() + ": " + words.Join("; ", format.Warnings(f.View)...) + ".", next}
+		what = words.Join("; ", format.Warnings(f.View)...)
 	}
-	return &Refusal{refused, l.Title() + ": " + s.story(f) + ".", s.nextStep(l)}
+	return &Refusal{refused, fault.New(s.stateCode(l), "", "%s: %s.", l.Title(), what).With("item", l.Label)}
 }
 
-func (s *Service) nextStep(l *Line) string {
-	typed := words.Quote(l.Label)
-	switch {
+func (s *Service) stateCode(l *Line) fault.Code {
+	switch missing := l.View.Lost || l.View.Stolen; {
+	case missing && l.State == Waiting, l.View.Stolen && l.State == Borrowed:
+		return OthersItemMissing
+	case missing:
+		return ItemMissing
 	case l.State == Waiting:
-		return fmt.Sprintf("Look at the terms with 'custody', then answer: custody receive %s, or custody decline %[1]s", typed)
+		return ItemWaiting
 	case l.State == Sent:
-		return "Wait for the answer, or withdraw that first: custody withdraw " + typed
+		return ItemSent
 	case s.isMe(l.View.Custody.GetOutside().GetReleasedBy()):
-		return "If it has come back: custody take-in " + typed
+		return ItemReleased
 	case l.State == Out:
-		return fmt.Sprintf("Ask for it back, or sell it to them: custody send %s --mode memo-to-sale", typed)
+		return ItemOut
 	case l.State == Borrowed:
-		return "It is not yours. Ask the owner to sell it to you, or send it back: custody return " + typed
+		return ItemBorrowed
 	case len(l.View.Within) > 0 && s.holds(l.View):
-		return "Name the piece instead, or take the stone out with 'custody transform rework'."
+		return ItemSet
 	case l.State == InStock:
-		return "It is in your stock. 'custody' shows what is waiting for you."
+		return ItemInStock
 	}
-	return "Check the number: 'custody list' shows what you have."
+	return ItemGone
 }
 
 // story tells the last movement of an item that the shop took part in; "" if there is none.

@@ -3,27 +3,31 @@ package dealer
 import (
 	"cmp"
 	"context"
-	"errors"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
+// NoSecret is the code of a key that cannot hide stock numbers.
+const NoSecret fault.Code = "no-secret"
+
 // Registration is goods that are new to the ledger.
 type Registration struct {
 	Goods *custodyv1.ItemRegister
 	Label
+	Purchase Purchase
 	// Discreet puts description and numbers on the ledger as a salted hash only.
 	Discreet bool
 }
 
-// Register prepares a registration.
-func (s *Service) Register(ctx context.Context, r Registration) (a *Action, err error) {
+// PlanRegistration plans a registration.
+func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *Plan, err error) {
 	// The ledger itself refuses a stock number that was registered before.
 	if err := s.CheckLabel(ledger.ItemID{}, Label{Picture: r.Picture}); err != nil {
 		return nil, err
@@ -36,38 +40,31 @@ func (s *Service) Register(ctx context.Context, r Registration) (a *Action, err 
 	}
 	f := &fetched{Copy: book.Copy{Goods: r.Goods}}
 	f.describe()
-	a = &Action{Line: &Line{Label: words.OneLine(r.Stock), Row: book.Row{Copy: f.Copy, Private: book.Private{Name: r.Name}}}}
-	a.say("Register", "Registered")
-	a.private = map[custodyv1.PrivateField]string{
+	p = &Plan{Line: &Line{Label: words.OneLine(r.Stock), Row: book.Row{Copy: f.Copy, Private: book.Private{Name: r.Name}}}}
+	p.say("Register", "Registered")
+	p.private = map[custodyv1.PrivateField]string{
 		custodyv1.PrivateField_PRIVATE_FIELD_PRICE:        r.Price,
 		custodyv1.PrivateField_PRIVATE_FIELD_STOCK_NUMBER: r.Stock,
 		custodyv1.PrivateField_PRIVATE_FIELD_DESCRIPTION:  sealed,
 	}
-	a.sign = func(by Signer, private []ledger.Opening) (ledger.SignedEvent, error) {
-		return by.register(public, r.Stock, private)
-	}
-	if !r.Empty() || sealed != "" {
-		a.keep = func(t *book.Tx, event ledger.EventID) {
-			item := ledger.NewItemID(event, 0)
-			if r.write(t, item); sealed != "" {
-				t.SetNote(book.Sealed, item.String(), sealed)
-			}
-		}
-	}
+	p.body = public
+	p.change = change{Label: r.Label, Sealed: sealed, Trade: r.Purchase.trade(r.Goods)}
 	if r.Discreet {
-		a.Exposed = exposed(public)
+		p.Exposed = exposed(public)
+		p.warn(Warning{Code: PartlyExposed, Message: "Every association still sees: " + p.Exposed + ".", Routine: true})
 	}
 	// Only public numbers are asked about: a question would tell the node a sealed one.
-	if a.Duplicates, err = s.sealedDuplicates(ctx, r); err == nil && a.Duplicates == nil {
-		a.Duplicates, err = s.duplicates(ctx, ledger.ItemID{}, public.OutsideIds)
+	if p.Duplicates, err = s.sealedDuplicates(ctx, r); err == nil && p.Duplicates == nil {
+		p.Duplicates, err = s.duplicates(ctx, ledger.ItemID{}, public.OutsideIds)
 	}
-	return a, err
+	p.warnOfDuplicates()
+	return p, err
 }
 
 func (by Signer) register(goods *custodyv1.ItemRegister, number string, private []ledger.Opening) (ledger.SignedEvent, error) {
 	if goods = proto.CloneOf(goods); number != "" {
 		if by.Secret == nil {
-			return ledger.SignedEvent{}, errors.New("your key has no secret to hide stock numbers with; use a key made by 'custody join' or 'custody recover'")
+			return ledger.SignedEvent{}, fault.New(NoSecret, "stock", "your key has no secret to hide stock numbers with")
 		}
 		reference := client.StockReference(by.Secret, number)
 		goods.Reference = reference[:]
@@ -75,17 +72,15 @@ func (by Signer) register(goods *custodyv1.ItemRegister, number string, private 
 	return by.Author.Register(goods, private...)
 }
 
-// Void prepares taking a registration back; without a reason it was a mistake.
-func (s *Service) Void(ctx context.Context, t Target, reason custodyv1.VoidReason) (*Action, error) {
-	a, err := s.prepare(ctx, t)
+// PlanVoid plans taking a registration back; without a reason it was a mistake.
+func (s *Service) PlanVoid(ctx context.Context, t Target, reason custodyv1.VoidReason) (*Plan, error) {
+	p, err := s.newPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	a.Irreversible = true
-	a.say("Take back the registration of", "Took back the registration of")
-	a.sign = func(by Signer, _ []ledger.Opening) (ledger.SignedEvent, error) {
-		return by.Author.Void(a.ref, cmp.Or(reason, custodyv1.VoidReason_VOID_REASON_MISTAKE))
-	}
-	s.expect(ctx, a, ledger.AlreadyOffered, Gone, Waiting, Sent, Out, Borrowed)
-	return a, nil
+	p.warn(irreversible)
+	p.say("Take back the registration of", "Took back the registration of")
+	p.body = &custodyv1.ItemVoid{Item: p.ref, Reason: cmp.Or(reason, custodyv1.VoidReason_VOID_REASON_MISTAKE)}
+	s.expect(ctx, p, ledger.AlreadyOffered, Gone, Waiting, Sent, Out, Borrowed)
+	return p, nil
 }

@@ -10,11 +10,20 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Codes of names that cannot be used.
+const (
+	UnknownItem    fault.Code = "unknown-item"
+	MistypedItem   fault.Code = "mistyped-item"
+	UnknownPartner fault.Code = "unknown-partner"
+	NameTaken      fault.Code = "name-taken"
 )
 
 // ErrUnknown is wrapped by the error for a name that stands for nothing.
@@ -66,7 +75,7 @@ func (s *Service) ResolveItem(ctx context.Context, text string, prefer ...State)
 		}
 	}
 	if DamagedID(text) {
-		return id, fmt.Errorf("%w; 'custody list --ids' shows item ids", idErr)
+		return id, fault.New(MistypedItem, "", "%w", idErr)
 	}
 	return s.onLedger(ctx, text)
 }
@@ -170,5 +179,5 @@ func (s *Service) onLedger(ctx context.Context, text string) (none ledger.ItemID
 	for _, row := range rows {
 		numbers = append(numbers, words.OneLine(row.Stock))
 	}
-	return none, cmp.Or(err, fmt.Errorf("%w: you have no item %.60q%s; 'custody list' shows your stock, and 'custody find' searches it", ErrUnknown, text, words.Suggest(text, numbers)))
+	return none, cmp.Or[error](err, fault.New(UnknownItem, "", "%w: you have no item %.60q%s", ErrUnknown, text, words.Suggest(text, numbers)))
 }

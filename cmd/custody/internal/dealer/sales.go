@@ -2,13 +2,13 @@ package dealer
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
@@ -37,6 +37,7 @@ type CustomerRecord struct {
 type SaleRecord struct {
 	Day       string          `json:"day"`
 	Customer  string          `json:"customer,omitempty"`
+	Party     string          `json:"party,omitempty"` // of a member
 	Address   string          `json:"address,omitempty"`
 	Item      string          `json:"item"`
 	Goods     string          `json:"goods"`
@@ -57,14 +58,21 @@ type PaymentRecord struct {
 	Note   string `json:"note,omitempty"`
 }
 
-// ReadSales lists sales. It asks no node.
-func ReadSales(s *Service, q SalesQuery) (*SalesRecords, error) {
+func (q SalesQuery) check() error {
 	for _, text := range []string{q.From, q.To} {
 		if _, err := time.Parse(time.DateOnly, text); text != "" && err != nil {
-			return nil, fmt.Errorf("%.40q is not a day: expected one such as 2027-07-10", text)
+			return fault.New(fault.Invalid, "", "%.40q is not a day: expected one such as 2027-07-10", text)
 		}
 	}
-	all, err := s.Book.Sales()
+	return nil
+}
+
+// Sales lists the sales to customers and to members. It asks no node.
+func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
+	if err := q.check(); err != nil {
+		return nil, err
+	}
+	all, err := s.trades(book.Sales)
 	r := &SalesRecords{Customers: []*CustomerRecord{}}
 	for _, linked := range link(all) {
 		if !slices.ContainsFunc(linked, q.names) {
@@ -77,22 +85,22 @@ func ReadSales(s *Service, q SalesQuery) (*SalesRecords, error) {
 	return r, err
 }
 
-func (q SalesQuery) names(sale book.Sale) bool {
-	name := nameKey(sale.Customer)
+func (q SalesQuery) names(sale book.Trade) bool {
+	name := nameKey(sale.Name)
 	missing := func(word string) bool { return !strings.Contains(name, word) }
 	return !slices.ContainsFunc(strings.Fields(nameKey(q.Text)), missing) || strings.EqualFold(q.Text, sale.Invoice)
 }
 
-func (q SalesQuery) covers(sale book.Sale) bool {
+func (q SalesQuery) covers(sale book.Trade) bool {
 	within := func(t time.Time) bool { return day(t) >= q.From && (q.To == "" || day(t) <= q.To) }
 	return within(sale.At) || slices.ContainsFunc(sale.Payments, func(p book.Payment) bool { return within(p.At) })
 }
 
-func newCustomer(s *Service, linked []book.Sale, q SalesQuery) *CustomerRecord {
+func newCustomer(s *Service, linked []book.Trade, q SalesQuery) *CustomerRecord {
 	c := &CustomerRecord{Flags: flags(linked)}
 	total, cash := sums{}, sums{}
 	for _, sale := range linked {
-		c.Name = cmp.Or(c.Name, words.OneLine(sale.Customer))
+		c.Name = cmp.Or(c.Name, words.OneLine(sale.Name))
 		if !q.covers(sale) {
 			continue
 		}
@@ -108,13 +116,19 @@ func newCustomer(s *Service, linked []book.Sale, q SalesQuery) *CustomerRecord {
 	return c
 }
 
-func newSale(s *Service, from book.Sale) SaleRecord {
+func newSale(s *Service, from book.Trade) SaleRecord {
 	sale := SaleRecord{
-		Day: day(from.At), Customer: from.Customer, Address: from.Address, Item: from.Item.String(), Goods: from.Item.String(),
+		Day: day(from.At), Customer: from.Name, Address: from.Address, Item: from.Item.String(), Goods: from.Item.String(),
 		Price: from.Price, Invoice: from.Invoice, Note: from.Note, Payments: []PaymentRecord{}, Event: from.Event.String(),
 	}
 	if line, err := s.Item(from.Item); err == nil {
 		sale.Goods = line.Title()
+	}
+	if from.Part > 0 {
+		sale.Goods = parse.FormatCarats(from.Part) + " ct out of " + sale.Goods
+	}
+	if from.WithMember() {
+		sale.Party = from.Partner.String()
 	}
 	if from.TakenBack.IsZero() {
 		sale.Unpaid = Unpaid(from)

@@ -5,8 +5,11 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -20,22 +23,23 @@ type Sale struct {
 	Price             string // as ParsePrice gives it
 	Invoice, Note     string
 	Payments          []book.Payment // one without an amount is of the rest of the price
+	Day               time.Time      // for the book, as ParseDay returns it; zero for now
 	Country           string         // ISO 3166-1; empty for the shop's own
 }
 
 func (s Sale) hasDetails() bool {
-	return s.Address+s.Price+s.Invoice+s.Note != "" || len(s.Payments) > 0
+	return s.Address+s.Price+s.Invoice+s.Note != "" || len(s.Payments) > 0 || !s.Day.IsZero()
 }
 
-// Sell prepares a sale to a private customer.
-func (s *Service) Sell(ctx context.Context, t Target, sale Sale) (*Action, error) {
-	return s.Release(ctx, t, custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, sale)
+// PlanSale plans a sale to a private customer.
+func (s *Service) PlanSale(ctx context.Context, t Target, sale Sale) (*Plan, error) {
+	return s.PlanRelease(ctx, t, custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, sale)
 }
 
-// Release prepares handing goods to anybody who is not on the ledger. Unless that is a consumer,
+// PlanRelease plans handing goods to anybody who is not on the ledger. Unless that is a consumer,
 // the ledger gets a salted hash of the name.
-func (s *Service) Release(ctx context.Context, t Target, reason custodyv1.OutsideReason, to Sale) (*Action, error) {
-	a, err := s.prepare(ctx, t)
+func (s *Service) PlanRelease(ctx context.Context, t Target, reason custodyv1.OutsideReason, to Sale) (*Plan, error) {
+	p, err := s.newPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
@@ -47,54 +51,73 @@ func (s *Service) Release(ctx context.Context, t Target, reason custodyv1.Outsid
 		to.Country = own.Party.Country
 	}
 	if reason != custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
-		a.private[custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY] = to.Customer
+		p.private[custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY] = to.Customer
+	} else {
+		s.warnOfMember(p, to.Customer)
 	}
-	a.Irreversible = true
-	a.sign = func(by Signer, private []ledger.Opening) (ledger.SignedEvent, error) {
-		return by.Author.Release(a.ref, reason, to.Country, private...)
-	}
+	p.warn(irreversible)
+	p.body = &custodyv1.Release{Item: p.ref, Reason: reason, Country: to.Country}
 	if !isSale(reason) {
 		if to.hasDetails() {
-			return nil, errors.New("price, invoice, address, note and payments are kept for sales only; leave them out")
+			return nil, fault.New(fault.Invalid, "", "price, date, invoice, address, note and payments are kept for sales only; leave them out")
 		}
-		a.say("Release", "Released", "to", words.OneLine(to.Customer), "in", telling.Country(to.Country), "("+words.Of(reason)+")")
-	} else if err := s.addSale(a, to); err != nil {
+		p.say("Release", "Released", "to", words.OneLine(to.Customer), "in", telling.Country(to.Country), "("+words.Of(reason)+")")
+	} else if err := s.addSale(p, to); err != nil {
 		return nil, err
 	}
-	s.expect(ctx, a, ledger.NotHolder, Gone, Waiting)
-	s.expect(ctx, a, ledger.NotOwner, Borrowed)
-	s.expect(ctx, a, ledger.OfferOpen, Sent)
-	if a.Line.View.GetCustody().GetOutside() == nil {
-		s.expect(ctx, a, ledger.NotHolder, Out)
+	s.expect(ctx, p, ledger.NotHolder, Gone, Waiting)
+	s.expect(ctx, p, ledger.NotOwner, Borrowed)
+	s.expect(ctx, p, ledger.OfferOpen, Sent)
+	if p.Line.View.GetCustody().GetOutside() == nil {
+		s.expect(ctx, p, ledger.NotHolder, Out)
 	}
-	return s.findDuplicates(ctx, a)
+	return s.findDuplicates(ctx, p)
+}
+
+func (s *Service) warnOfMember(p *Plan, customer string) {
+	for party, name := range s.Contacts() {
+		if party.String() == customer || name != "" && parse.Key(name) == parse.Key(customer) {
+			name = cmp.Or(name, customer)
+			p.warn(Warning{
+				Code: BuyerIsMember, Field: "to", Values: map[string]string{"party": name},
+				Message: name + " is a member, and would not get the item this way.",
+			})
+			return
+		}
+	}
+}
+
+// ParseDay reads a date as noon of that day on this computer. Empty text is the zero time.
+func ParseDay(text string) (time.Time, error) {
+	if text == "" {
+		return time.Time{}, nil
+	}
+	start, err := time.ParseInLocation(time.DateOnly, text, time.Local)
+	if err != nil || start.Year() < 1971 {
+		return time.Time{}, errors.New("expected a day such as 2027-01-31")
+	}
+	return start.Add(12 * time.Hour), nil
 }
 
 func isSale(reason custodyv1.OutsideReason) bool {
 	return reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER || reason == custodyv1.OutsideReason_OUTSIDE_REASON_SOLD
 }
 
-func (s *Service) addSale(a *Action, to Sale) error {
-	if cents, currency := worth(to.Price, a.Line.Micrograms); currency != "" {
-		to.Price = priceText(cents, currency) // the total, of a price per carat
+func (s *Service) addSale(p *Plan, to Sale) error {
+	if day(to.Day) > day(s.Now()) {
+		return fault.New(fault.Invalid, "date", "%s is in the future: expected the day of the sale", day(to.Day))
 	}
-	sale := book.Sale{Item: a.ref.Item, Customer: to.Customer, Address: to.Address, Price: to.Price, Invoice: to.Invoice, Note: to.Note}
-	restLast := func(a, b book.Payment) int { return min(len(b.Amount), 1) - min(len(a.Amount), 1) }
-	for _, p := range slices.SortedStableFunc(slices.Values(to.Payments), restLast) {
-		if err := s.addPayment(&sale, p); err != nil {
-			return err
+	to.Price = totalOf(to.Price, p.Line.Micrograms)
+	sale := book.Trade{At: to.Day, Name: to.Customer, Address: to.Address, Price: to.Price, Invoice: to.Invoice, Note: to.Note}
+	restLast := func(x, y book.Payment) int { return min(len(y.Amount), 1) - min(len(x.Amount), 1) }
+	for _, payment := range slices.SortedStableFunc(slices.Values(to.Payments), restLast) {
+		payment.At = cmp.Or(payment.At, to.Day)
+		if err := s.addPayment(&sale, payment); err != nil {
+			return fault.At("paid", err)
 		}
 	}
-	a.say("Sell", "Sold", "to", cmp.Or(words.OneLine(to.Customer), "a customer"), words.After("for ", words.OneLine(to.Price)))
-	if s.Book.Absent() && to.Customer == "" && !to.hasDetails() {
-		return nil // there is nothing to lose
-	}
-	a.sale = true
-	a.keep = func(t *book.Tx, event ledger.EventID) {
-		sale := sale
-		sale.Event, sale.At = event, s.Now()
-		t.AddSale(sale)
-	}
+	p.say("Sell", "Sold", "to", cmp.Or(words.OneLine(to.Customer), "a customer"), words.After("for ", words.OneLine(to.Price)))
+	p.change.Trade = &sale
 	return nil
 }
 
@@ -106,29 +129,26 @@ type TakingIn struct {
 	Count    uint32
 }
 
-// TakeIn prepares taking back what the shop sold or gave to somebody outside the ledger.
-func (s *Service) TakeIn(ctx context.Context, t Target, in TakingIn) (*Action, error) {
-	a, err := s.prepare(ctx, t)
+// PlanTakeBack plans taking back what the shop sold or gave to somebody outside the ledger.
+func (s *Service) PlanTakeBack(ctx context.Context, t Target, in TakingIn) (*Plan, error) {
+	p, err := s.newPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
 	if err := s.CheckLabel(t.Item, in.Label); err != nil {
 		return nil, err
 	}
-	if !in.Empty() {
-		a.keep = func(tx *book.Tx, _ ledger.EventID) { in.write(tx, t.Item) }
-	}
-	a.say("Take", "Took", "back into your stock")
-	a.sign = func(by Signer, _ []ledger.Opening) (ledger.SignedEvent, error) {
-		return by.Author.Reenter(a.ref, cmp.Or(in.Identity, custodyv1.Identity_IDENTITY_STATED), in.Mass, in.Count)
-	}
-	if outside := a.Line.View.GetCustody().GetOutside(); outside == nil {
-		s.expect(ctx, a, ledger.ItemNotOutside, States...)
+	p.change.Label = in.Label
+	p.say("Take", "Took", "back into your stock")
+	identity := cmp.Or(in.Identity, custodyv1.Identity_IDENTITY_STATED)
+	p.body = &custodyv1.Reenter{Item: p.ref, Identity: identity, Mass: in.Mass, Count: in.Count}
+	if outside := p.Line.View.GetCustody().GetOutside(); outside == nil {
+		s.expect(ctx, p, ledger.ItemNotOutside, States...)
 	} else if !s.isMe(outside.ReleasedBy) {
-		s.expect(ctx, a, ledger.NotReleaser, States...)
+		s.expect(ctx, p, ledger.NotReleaser, States...)
 	}
-	if len(a.Line.View.GetStolenNumbers()) > 0 {
-		return s.findDuplicates(ctx, a)
+	if len(p.Line.View.GetStolenNumbers()) > 0 {
+		return s.findDuplicates(ctx, p)
 	}
-	return a, nil
+	return p, nil
 }

@@ -1,3 +1,10 @@
+// Package dealer has every operation of a business. It knows no terminal, flag or HTTP.
+//
+//	request → Plan → Commit → outbox → ledger → Result
+//
+// A method such as PlanSale checks a request and returns a Plan to show to a person. Commit signs
+// and records plans; only it needs the key. Reads use the private book's copy of the ledger,
+// which Sync updates. Errors that a user can act on wrap a *fault.Error.
 package dealer
 
 import (
@@ -27,6 +34,8 @@ type Service struct {
 	Secret func() []byte
 
 	subject ledger.PartyID // whose goods are listed, if not those of the book's party
+
+	afterStep func(step string) // lets tests interrupt Commit
 
 	syncing sync.Mutex
 	synced  uint64 // guarded by syncing; ahead of the book's while nothing concerns the party

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"path/filepath"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -52,14 +51,19 @@ func (m market) open(dealer *client.Author) *Service {
 	return &Service{Book: b, Client: c, Now: m.Now, Signer: func() (Signer, error) { return Signer{dealer, make([]byte, 32)}, nil }}
 }
 
-func (s *Service) do(a *Action, err error) Target {
-	return Target{Item: must(s.Sign(context.Background(), must(a, err))).Item}
+func (s *Service) do(a *Plan, err error) Target {
+	return Target{Item: must(s.commit(context.Background(), "", must(a, err)))[0].Item}
+}
+
+// commit accepts all warnings.
+func (s *Service) commit(ctx context.Context, id string, plans ...*Plan) ([]*Result, error) {
+	return s.Commit(ctx, Approval{Accepted: WarningCodes(plans...), Key: must(NewRequestKey(id, plans[0].Question))}, plans...)
 }
 
 func (s *Service) fresh() *Service { return must(s, s.Sync(context.Background())) }
 
 func (s *Service) stone(number string, ids ...*custodyv1.OutsideId) Target {
-	return s.do(s.Register(context.Background(), Registration{Goods: apitest.Stone(ids...), Label: Label{Stock: number}}))
+	return s.do(s.PlanRegistration(context.Background(), Registration{Goods: apitest.Stone(ids...), Label: Label{Stock: number}}))
 }
 
 func memoTo(s *Service, days int) Sending {
@@ -85,25 +89,25 @@ func TestCopyEqualsAFreshListing(t *testing.T) {
 			items = append(items, s.stone("", stocklist.OutsideIDs("GIA", fmt.Sprint(2300000000+random.IntN(5)), "")...))
 		}
 		item := items[random.IntN(len(items))]
-		var a *Action
+		var a *Plan
 		switch choice := random.IntN(10); choice {
 		case 0, 1, 2: // sale, return, memo to sale
-			a, _ = s.Send(ctx, item, Sending{OfferTerms: client.OfferTerms{To: other.Book.Party, Mode: []custodyv1.Mode{1, 3, 4}[choice]}})
+			a, _ = s.PlanOffer(ctx, item, Sending{OfferTerms: client.OfferTerms{To: other.Book.Party, Mode: []custodyv1.Mode{1, 3, 4}[choice]}})
 		case 3:
-			a, _ = s.Send(ctx, item, memoTo(other, 5))
+			a, _ = s.PlanOffer(ctx, item, memoTo(other, 5))
 		case 4:
-			a, _ = s.Decline(ctx, item, 0)
+			a, _ = s.PlanDecline(ctx, item, 0)
 		case 5:
-			a, _ = s.Withdraw(ctx, item)
+			a, _ = s.PlanWithdrawal(ctx, item)
 		case 6:
-			a, _ = s.Void(ctx, item, 0)
+			a, _ = s.PlanVoid(ctx, item, 0)
 		default:
-			a, _ = s.Receive(ctx, item, Receipt{})
+			a, _ = s.PlanReceipt(ctx, item, Receipt{})
 		}
 		if a == nil {
 			continue
 		}
-		if _, err := s.Sign(ctx, a); err != nil {
+		if _, err := s.commit(ctx, "", a); err != nil {
 			continue
 		}
 		if got, want := standing(other), standing(m.open(must(other.Signer()).Author)); !maps.Equal(got, want) {
@@ -117,48 +121,26 @@ func TestNumbersKeepTheirMeaningAndLateComesFirst(t *testing.T) {
 	owner, s := m.open(m.Dealer()), m.open(m.Dealer())
 	long, short := owner.stone("A-1"), owner.stone("A-2")
 	for window, item := range []Target{long, short} {
-		owner.do(owner.Send(ctx, item, memoTo(s, 10-5*window)))
+		owner.do(owner.PlanOffer(ctx, item, memoTo(s, 10-5*window)))
 		must(0, s.Number(window, must(s.fresh().Inbox())))
 	}
 	first, second := must(s.ResolveTarget(ctx, 0, "1")), must(s.ResolveTarget(ctx, 1, "1"))
 	if first.Item != long.Item || second.Item != short.Item {
 		t.Fatal("one window has changed the numbers of another")
 	}
-	owner.do(owner.Withdraw(ctx, long))
-	owner.do(owner.Send(ctx, long, memoTo(s, 30)))
-	if _, err := s.Receive(ctx, first, Receipt{}); !refusedFor(err, ledger.UnknownOffer) {
+	owner.do(owner.PlanWithdrawal(ctx, long))
+	owner.do(owner.PlanOffer(ctx, long, memoTo(s, 30)))
+	if _, err := s.PlanReceipt(ctx, first, Receipt{}); !refusedFor(err, ledger.UnknownOffer) {
 		t.Errorf("terms that were never shown: %v", err)
 	}
 	s.stone("1")
 	if _, err := s.fresh().ResolveTarget(ctx, 1, "1"); err == nil {
 		t.Error("it chose between a line and a stock number")
 	}
-	s.do(s.Receive(ctx, second, Receipt{}))
+	s.do(s.PlanReceipt(ctx, second, Receipt{}))
 	owner.fresh().Now = func() time.Time { return m.Now().AddDate(0, 0, 6) }
 	if top := must(owner.Stock(Query{})).Lines[0]; top.Label != "A-2" || !top.Late || must(owner.Inbox())[0].Kind != Late {
 		t.Errorf("the first line is %s, %s", top.Label, top.Standing())
-	}
-}
-
-func TestSaleCountsOnceWhateverBreaks(t *testing.T) {
-	m, ctx := newMarket(t), t.Context()
-	s := m.open(m.Dealer())
-	item := s.stone("A-1")
-	sale := func(customer string) *Action { return must(s.Sell(ctx, item, Sale{Customer: customer})) }
-	unsent, unanswered, second := sale("unsent"), sale("unanswered"), sale("second window")
-	for _, a := range []*Action{unsent, unanswered} {
-		_, _ = s.SignWith(ctx, a, func(event ledger.SignedEvent, _ []book.Opening) (ledger.Receipt, error) {
-			if a == unanswered {
-				m.Record(event)
-			}
-			return ledger.Receipt{}, client.ErrOutcomeUnknown
-		})
-	}
-	if _, err := s.Sign(ctx, second); !strings.Contains(fmt.Sprint(err), "you sold it") {
-		t.Errorf("the second sale: %v", err)
-	}
-	if sales := must(s.fresh().Book.Sales()); len(sales) != 1 || sales[0].Customer != "unanswered" {
-		t.Errorf("%+v", sales)
 	}
 }
 
@@ -168,7 +150,7 @@ func TestNothingIsSentThatTheBookCannotKeep(t *testing.T) {
 	item := s.stone("A-1")
 	s.Book = must(book.Absent(s.Book.Owner, syscall.ENOSPC))
 	defer s.Book.Close()
-	_, err := s.Sign(ctx, must(s.Sell(ctx, item, Sale{Customer: "A Customer"})))
+	_, err := s.commit(ctx, "", must(s.PlanSale(ctx, item, Sale{Customer: "A Customer"})))
 	if !errors.Is(err, syscall.ENOSPC) || must(s.fresh().Item(item.Item)).State != InStock {
 		t.Errorf("it was sold: %v", err)
 	}

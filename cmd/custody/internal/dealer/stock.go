@@ -139,9 +139,9 @@ func (s *Service) salesTexts(q Query) (map[ledger.ItemID]string, error) {
 		return nil, nil
 	}
 	texts := map[ledger.ItemID]string{}
-	sales, err := s.Book.Sales()
+	sales, err := s.Book.Trades(book.CustomerSales)
 	for _, sale := range sales {
-		texts[sale.Item] += fold(sale.Customer, sale.Address, sale.Invoice, sale.Price, sale.Note)
+		texts[sale.Item] += fold(sale.Name, sale.Address, sale.Invoice, sale.Price, sale.Note)
 	}
 	return texts, err
 }

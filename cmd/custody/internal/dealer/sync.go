@@ -24,8 +24,11 @@ const (
 	syncBatch   = 4_096
 )
 
-// Sync brings the book's copy of the ledger up to date. If nothing has changed it takes one call.
+// Sync sends pending requests again, and brings the book's copy of the ledger up to date. If nothing has changed it takes one call.
 func (s *Service) Sync(ctx context.Context) error {
+	if err := s.flush(ctx); err != nil {
+		return err
+	}
 	s.syncing.Lock()
 	defer s.syncing.Unlock()
 	if err := s.Book.NoteRecoveries(len(s.Client.Members().Recoveries)); err != nil {
@@ -36,7 +39,7 @@ func (s *Service) Sync(ctx context.Context) error {
 		return err
 	}
 	from := max(saved, s.synced)
-	if saved == 0 {
+	if saved <= 1 { // nothing is copied, or all must be read again
 		from = 0
 	}
 	u := &update{Service: s, stale: map[ledger.ItemID]*custodyv1.ItemView{}}
@@ -67,6 +70,7 @@ func (s *Service) Synced() uint64 {
 // update is one run of Sync.
 type update struct {
 	*Service
+	sold  bool                                  // a history has a sale to a member
 	size  uint64                                // of the ledger before any item was asked for
 	stale map[ledger.ItemID]*custodyv1.ItemView // nil where no list has given the view
 }
@@ -170,6 +174,9 @@ func (u *update) save(ctx context.Context) error {
 			for _, f := range found {
 				u.keep(t, f)
 			}
+			if u.sold {
+				t.FillPrices()
+			}
 			if len(ids) == 0 {
 				t.SetSynced(u.size)
 			}
@@ -200,17 +207,24 @@ func (u *update) outOfSight(id ledger.ItemID) (*fetched, error) {
 	return &fetched{Copy: last}, err
 }
 
-// keep also settles sales by the history, so that none is lost with a command that was killed.
+// keep stores an item, and the partners and trades in its history.
 func (u *update) keep(t *book.Tx, f *fetched) {
 	if f == nil {
 		return
 	}
 	t.SetCopy(f.Copy, u.size)
+	offers := map[ledger.EventID]*custodyv1.Offer{}
 	for _, entry := range f.history {
 		t.AddPartner(entry.Event.Party)
 		switch body := entry.Event.Body.(type) {
 		case *custodyv1.Offer:
 			t.AddPartner(partyOf(body.To))
+			offers[entry.Event.ID] = body
+		case *custodyv1.Accept:
+			if trade, ok := u.tradeOf(entry, body, offers[ledger.EventID(body.Offer)]); ok {
+				t.AddTrade(trade)
+				u.sold = u.sold || !trade.Purchase
+			}
 		case *custodyv1.Release:
 			t.ConfirmSale(entry.Event.ID, entry.Index)
 		case *custodyv1.Reenter:

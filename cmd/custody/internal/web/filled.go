@@ -49,9 +49,9 @@ func (f *filled) suggest(b *book.Book) error {
 		f.Values = map[string]string{"name": own.Name, "address": own.Address, "telephone": own.Telephone}
 		return err
 	case "certificate":
-		sold, err := b.SalesOf(f.Line.ID)
+		sold, err := b.TradesOf(f.Line.ID, book.CustomerSales)
 		if last := len(sold) - 1; last >= 0 && sold[last].TakenBack.IsZero() {
-			f.Values["to"] = sold[last].Customer
+			f.Values["to"] = sold[last].Name
 		}
 		return err
 	}

@@ -14,7 +14,7 @@ var tableTypes = map[string]string{"csv": "text/csv", "xlsx": "application/vnd.o
 func (v *visit) showSales() error {
 	v.sync(pagePatience)
 	q := dealer.SalesQuery{Text: strings.TrimSpace(v.r.FormValue("customer")), From: v.r.FormValue("from"), To: v.r.FormValue("until")}
-	records, err := dealer.ReadSales(v.shop, q)
+	records, err := v.shop.Sales(q)
 	if err != nil {
 		return err
 	}

@@ -14,14 +14,14 @@ func Decline(a *cli.App) *cobra.Command {
 	reason := custodyv1.DeclineReason_DECLINE_REASON_NOT_WANTED
 	action := cli.Action{
 		Prefer:   []dealer.State{dealer.Waiting},
-		Scripted: func(*dealer.Action) string { return "Item %s is declined (" + words.Of(reason) + ")." },
+		Scripted: func(*dealer.Result) string { return "Item %s is declined (" + words.Of(reason) + ")." },
 	}
 	cmd := &cobra.Command{
 		Use:   "decline ITEM...",
 		Short: "Decline an item that was sent to you",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return action.Run(cmd.Context(), a, args, func(s *dealer.Service, t dealer.Target) (*dealer.Action, error) {
-				return s.Decline(cmd.Context(), t, reason)
+			return action.Run(cmd.Context(), a, args, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
+				return s.PlanDecline(cmd.Context(), t, reason)
 			})
 		},
 	}

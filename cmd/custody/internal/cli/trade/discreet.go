@@ -37,7 +37,7 @@ internet address. Your own association knows both ids.
 	}
 }
 
-func explainDiscretion(a *cli.App, action *dealer.Action) {
+func explainDiscretion(a *cli.App, action *dealer.Plan) {
 	who := "your separate party id"
 	if a.Profile == nil || a.Profile.DiscreetOf == "" {
 		who = "your usual party id ('custody join INVITATION --discreet' gets you a separate one)"

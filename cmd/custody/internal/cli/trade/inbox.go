@@ -31,6 +31,11 @@ meaning until this window shows the inbox again, whatever arrives meanwhile.`,
 					a.Warn(err)
 				}
 			}
+			unsettled, err := s.Unsettled()
+			if err != nil {
+				return err
+			}
+			r.Warnings = append(r.Warnings, unsettled...)
 			notices, err := s.Inbox()
 			if err != nil {
 				return err

@@ -20,7 +20,7 @@ type private struct {
 	letterhead   look.Letterhead
 	pieces       map[ledger.ItemID]string // the shop's names for them
 	stockNumbers map[ledger.ItemID]string
-	sale         book.Sale // of the first subject, if a customer has it
+	sale         book.Trade // of the first subject, if a customer has it
 }
 
 // readPrivate looks up the subjects of a graph and their parts. Without a book, a printout has blanks.
@@ -58,7 +58,7 @@ func (p *private) read(b *book.Book, g *provenance.Graph) error {
 			}
 		}
 	}
-	sales, err := b.SalesOf(g.Subjects[0].ID)
+	sales, err := b.TradesOf(g.Subjects[0].ID, book.CustomerSales)
 	for _, sale := range sales {
 		if e, outside := g.Event(sale.Event), g.Subjects[0].Owner().Outside; e != nil && outside != nil && e.Index == outside.Since {
 			p.sale = sale

@@ -83,7 +83,7 @@ func fillPaper(a *cli.App, kind paper.Kind, g *provenance.Graph, d paper.Details
 	d.Names, d.Invoice = a.Names(), p.sale.Invoice
 	d.Date = a.Now().Format("2 January 2006")
 	if d.To == (ledger.PartyID{}) {
-		d.Customer = cmp.Or(d.Customer, p.sale.Customer)
+		d.Customer = cmp.Or(d.Customer, p.sale.Name)
 	}
 	document, err := paper.Fill(kind, g, g.Subjects, d)
 	if err != nil {

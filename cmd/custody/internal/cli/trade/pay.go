@@ -1,8 +1,6 @@
 package trade
 
 import (
-	"cmp"
-	"fmt"
 	"strings"
 	"time"
 
@@ -49,11 +47,7 @@ func pay(a *cli.App, item string, payment book.Payment) error {
 	if err != nil {
 		return err
 	}
-	sales, err := s.Book.SalesOf(t.Item)
-	if len(sales) == 0 {
-		return cmp.Or(err, fmt.Errorf("your private book has no sale of %s; use 'custody sell' first, or 'custody book merge' if another computer sold it", t.Item))
-	}
-	sale, err := s.Pay(sales[len(sales)-1], payment)
+	sale, err := s.Pay(t.Item, payment)
 	if err != nil {
 		return err
 	}

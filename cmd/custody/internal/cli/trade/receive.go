@@ -13,9 +13,10 @@ import (
 
 type receiveFlags struct {
 	cli.Action
-	label      cli.LabelFlags
-	received   *custodyv1.Portion
-	disclosure string
+	label         cli.LabelFlags
+	received      *custodyv1.Portion
+	disclosure    string
+	cost, invoice string
 }
 
 // Receive is 'custody receive'.
@@ -34,6 +35,7 @@ sent as part of a parcel becomes an item of its own, all of that part unless
 	flags.Add(cmd)
 	flags.AddOffer(cmd)
 	flags.label.Add(cmd)
+	addPurchaseFlags(cmd, &flags.cost, &flags.invoice)
 	cmd.Flags().StringVar(&flags.From, "from", "", "the `party` that must be the sender; its card also goes into your address book")
 	cli.Parsed(cmd, &flags.received, stocklist.Portion, "received", "how much arrived, if not all: 2.5ct, or 2.5ct/10 with a count")
 	cmd.Flags().StringVar(&flags.disclosure, "disclosure", "", "`file` from the sender that opens a sealed description")
@@ -41,26 +43,26 @@ sent as part of a parcel becomes an item of its own, all of that part unless
 }
 
 func receive(a *cli.App, cmd *cobra.Command, items []string, flags *receiveFlags) (err error) {
-	receipt := dealer.Receipt{Part: flags.received}
-	if len(items) > 1 && (flags.received != nil || flags.label.Stock+flags.disclosure != "") {
-		return cli.Usage(cmd, "--received, --stock and --disclosure are about one item; receive the items one by one")
+	receipt := dealer.Receipt{Part: flags.received, Cost: flags.cost, Invoice: flags.invoice}
+	if len(items) > 1 && (flags.received != nil || flags.label.Stock+flags.cost+flags.disclosure != "") {
+		return cli.Usage(cmd, "--received, --stock, --cost and --disclosure are about one item; receive the items one by one")
 	}
 	if receipt.Label, err = flags.label.Read(a); err != nil {
 		return err
 	}
 	flags.Prefer = []dealer.State{dealer.Waiting}
-	flags.Scripted = func(*dealer.Action) string { return "Item %s is received." }
-	var last *dealer.Action
-	err = flags.Run(cmd.Context(), a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Action, error) {
+	flags.Scripted = func(*dealer.Result) string { return "Item %s is received." }
+	var last *dealer.Plan
+	err = flags.Run(cmd.Context(), a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
 		if flags.disclosure != "" {
 			if err := audit.KeepDescription(s.Book, t.Item, flags.disclosure); err != nil {
 				return nil, err
 			}
 		}
-		last, err = s.Receive(cmd.Context(), t, receipt)
+		last, err = s.PlanReceipt(cmd.Context(), t, receipt)
 		return last, err
 	})
-	if err == nil && !flags.Yes {
+	if err == nil && last != nil && !flags.Yes {
 		askName(a, last.Line.With)
 	}
 	return err

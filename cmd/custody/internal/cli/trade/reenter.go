@@ -10,7 +10,7 @@ import (
 
 // Reenter is 'custody reenter'.
 func Reenter(a *cli.App) *cobra.Command {
-	action := cli.Action{Scripted: func(*dealer.Action) string { return "Item %s is back with you." }}
+	action := cli.Action{Scripted: func(*dealer.Result) string { return "Item %s is back with you." }}
 	var flags TakeBackFlags
 	cmd := &cobra.Command{
 		Use:   "reenter ITEM --identity examined [--mass 1.01ct]",
@@ -36,7 +36,7 @@ func (f *TakeBackFlags) Add(cmd *cobra.Command) {
 // Run takes the items back.
 func (f *TakeBackFlags) Run(a *cli.App, cmd *cobra.Command, items []string, action *cli.Action) error {
 	action.Prefer = []dealer.State{dealer.Gone, dealer.Out}
-	return action.Run(cmd.Context(), a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Action, error) {
-		return s.TakeIn(cmd.Context(), t, f.TakingIn)
+	return action.Run(cmd.Context(), a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
+		return s.PlanTakeBack(cmd.Context(), t, f.TakingIn)
 	})
 }

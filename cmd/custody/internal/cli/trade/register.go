@@ -80,6 +80,8 @@ func addRegisterFlags(a *cli.App, cmd *cobra.Command, flags *registerFlags) {
 	cli.Parsed(cmd, &flags.asOf, cli.Day, "ownership-as-of", "the `day` on which --state-ownership was so, such as 2027-01-31")
 	cli.Choice(cmd, &flags.model, "model", "model of the chain of custody, ISO 22095")
 	flags.label.Add(cmd)
+	addPurchaseFlags(cmd, &flags.purchase.Cost, &flags.purchase.Invoice)
+	cmd.Flags().StringVar(&flags.purchase.Supplier, "supplier", "", "`name` of the business or customer that you bought it from; stays in your book")
 	cli.FlagAliases(cmd, "colour", "color")
 	cmd.MarkFlagsRequiredTogether("carat", "nature")
 	cmd.MarkFlagsRequiredTogether("state-ownership", "ownership-as-of")
@@ -107,13 +109,14 @@ type registerFlags struct {
 	lab, report, inscription                 string
 	processedIn, customsOrigin, exportedFrom string
 	label                                    cli.LabelFlags
+	purchase                                 dealer.Purchase
 	action                                   cli.Action
 	pieces                                   uint32
 	description                              custodyv1.Description
 }
 
 func register(ctx context.Context, a *cli.App, flags *registerFlags) (err error) {
-	r := dealer.Registration{Discreet: a.Discreet}
+	r := dealer.Registration{Discreet: a.Discreet, Purchase: flags.purchase}
 	if r.Goods, err = flags.registration(); err != nil {
 		return err
 	}
@@ -127,27 +130,26 @@ func register(ctx context.Context, a *cli.App, flags *registerFlags) (err error)
 	if err != nil {
 		return err
 	}
-	action, err := s.Register(ctx, r)
-	if err != nil {
-		return err
-	}
-	if a.Discreet && a.Output != "json" {
-		explainDiscretion(a, action)
-	}
-	flags.action.Scripted = func(*dealer.Action) string { return "Item %s is registered: " + format.Goods(r.Goods) + "." }
-	flags.action.Recorded = func(done *dealer.Done, w *cli.Written) {
+	flags.action.Scripted = func(*dealer.Result) string { return "Item %s is registered: " + format.Goods(r.Goods) + "." }
+	flags.action.Recorded = func(done *dealer.Result, w *cli.Written) {
 		if len(r.Goods.OutsideIds) == 0 {
 			return
 		}
 		w.ClaimedElsewhere = claimedElsewhere(ctx, a, s.Client, s.Book.Party, map[ledger.ItemID]int{done.Item: 0})
 		// The day's questions may have been used up before signing.
 		untold := slices.ContainsFunc(w.ClaimedElsewhere, func(c format.Claim) bool { return c.Stolen }) &&
-			!slices.ContainsFunc(action.Duplicates, func(d dealer.Duplicate) bool { return d.Stolen })
-		if action.Duplicates == nil || untold || a.OldScript() {
+			!slices.ContainsFunc(done.Duplicates, func(d dealer.Duplicate) bool { return d.Stolen })
+		if done.Duplicates == nil || untold || a.OldScript() {
 			warnOfClaims(a, "", w.ClaimedElsewhere)
 		}
 	}
-	return flags.action.Perform(ctx, a, action)
+	return flags.action.Commit(ctx, a, func(s *dealer.Service) ([]*dealer.Plan, error) {
+		plan, err := s.PlanRegistration(ctx, r)
+		if err == nil && a.Discreet && a.Output != "json" {
+			explainDiscretion(a, plan)
+		}
+		return []*dealer.Plan{plan}, err
+	})
 }
 
 // errNoSecret says that a key cannot make references. Only a key made from

@@ -13,7 +13,7 @@ import (
 func Release(a *cli.App) *cobra.Command {
 	var reason custodyv1.OutsideReason
 	var flags saleFlags
-	flags.Scripted = func(*dealer.Action) string {
+	flags.Scripted = func(*dealer.Result) string {
 		return "Item %s is released (" + words.Of(reason) + ") to somebody outside the ledger, in " + flags.Country + "."
 	}
 	cmd := &cobra.Command{

@@ -1,8 +1,11 @@
 package trade
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,6 +17,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
 // Sales is 'custody sales'.
@@ -78,16 +82,43 @@ func listSales(ctx context.Context, a *cli.App, q dealer.SalesQuery, asCSV, asWo
 	if s.Sync(ctx) != nil {
 		a.Warn(errors.New("no node answered, so a sale that was not confirmed yet may be missing; look again later"))
 	}
-	records, err := dealer.ReadSales(s, q)
+	records, err := s.Sales(q)
 	if err != nil {
 		return err
 	}
 	if !asCSV && !asWorkbook {
-		return a.Print(records)
+		return a.Print(salesList{records})
 	}
 	table, err := records.Table(s.Book, asWorkbook)
 	if err == nil {
 		_, err = a.Out.Write(table)
 	}
 	return err
+}
+
+type salesList struct{ *dealer.SalesRecords }
+
+// Text writes the records for a terminal.
+func (r salesList) Text(w io.Writer) {
+	if len(r.Customers) == 0 {
+		fmt.Fprintln(w, "No such sale is in your book. 'custody sell' records one.")
+	}
+	line := func(indent string, parts ...string) {
+		fmt.Fprintln(w, indent+words.OneLine(words.Join(", ", parts...)))
+	}
+	for _, c := range r.Customers {
+		line("", cmp.Or(c.Name, "No name"), c.Summary())
+		for _, flag := range c.Flags {
+			line("  ! ", flag)
+		}
+		for _, s := range c.Sales {
+			line("  ", s.Day, s.Goods, s.Price, s.Remarks())
+			for _, p := range s.Payments {
+				line("    paid ", p.Day, p.Amount, p.Means, p.Note)
+			}
+			if s.Unpaid != "" {
+				line("    no payment recorded for ", s.Unpaid)
+			}
+		}
+	}
 }

@@ -24,11 +24,6 @@ which country: yours, unless you say another. All else goes into your private bo
 To sell to another member, use 'custody send ITEM --to NAME --mode sale'.`,
 		Example: `  custody sell R-1 --to "A Customer" --price 4500EUR --invoice 2027-014 --paid "cash 500EUR" --paid card`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			for party, name := range a.Contacts() {
-				if (parse.Key(name) == parse.Key(flags.Customer) || party.String() == flags.Customer) && !flags.Yes {
-					return fmt.Errorf("%s is a member, and would not get the item this way; use 'custody send --mode sale', or say --yes if this is a private customer", name)
-				}
-			}
 			return flags.run(a, cmd, args, custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER)
 		},
 	}
@@ -52,6 +47,7 @@ func (f *saleFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.Invoice, "invoice", "", "`number` of your invoice")
 	flags.StringVar(&f.Note, "note", "", "a remark on the sale")
 	flags.StringArrayVar(&f.paid, "paid", nil, "`means` of payment ("+strings.Join(dealer.Means, ", ")+"), with an amount for a part; may be repeated")
+	cli.Parsed(cmd, &f.Day, dealer.ParseDay, "date", "the `day` of the sale, for your book; default: today. The ledger keeps the time of recording")
 	f.Add(cmd)
 }
 
@@ -73,7 +69,7 @@ func (f *saleFlags) run(a *cli.App, cmd *cobra.Command, items []string, reason c
 		}
 		f.Payments = append(f.Payments, payment)
 	}
-	return f.Run(cmd.Context(), a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Action, error) {
-		return s.Release(cmd.Context(), t, reason, f.Sale)
+	return f.Run(cmd.Context(), a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
+		return s.PlanRelease(cmd.Context(), t, reason, f.Sale)
 	})
 }

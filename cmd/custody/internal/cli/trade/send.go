@@ -44,6 +44,7 @@ With --part only so much of a parcel is sent: 2.5ct, or 2.5ct/10 for ten pieces.
 	flags.add(a, cmd)
 	flags.addTerms(cmd, a.DueDate)
 	cmd.Flags().StringVar(&flags.agent, "agent", "", "a `party` that brokers the deal, and gets neither goods nor ownership")
+	cmd.Flags().StringVar(&flags.terms.Invoice, "invoice", "", "`number` of your invoice for a sale; stays in your book")
 	cli.OpeningsFlag(cmd, &flags.Openings)
 	cli.Choice(cmd, &flags.mode, "mode", "how")
 	cli.Require(cmd, "mode")
@@ -80,10 +81,10 @@ func send(ctx context.Context, a *cli.App, items []string, flags sendFlags) erro
 	if err := flags.read(a, &terms); err != nil {
 		return err
 	}
-	flags.Scripted = func(sent *dealer.Action) string {
+	flags.Scripted = func(sent *dealer.Result) string {
 		return "Item %s is sent (" + words.Of(flags.mode) + "); the answer is due by " + telling.Moment(uint64(sent.Due.UnixMilli())) + "."
 	}
-	return flags.Run(ctx, a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Action, error) { return s.Send(ctx, t, terms) })
+	return flags.Run(ctx, a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) { return s.PlanOffer(ctx, t, terms) })
 }
 
 func (flags *sendFlags) read(a *cli.App, terms *dealer.Sending) (err error) {

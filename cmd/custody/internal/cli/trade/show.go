@@ -108,7 +108,7 @@ func showFinal(ctx context.Context, a *cli.App, item ledger.ItemID) error {
 type shownItem struct {
 	listedItem
 	Duplicates []dealer.Duplicate `json:"duplicates,omitempty"`
-	sales      []book.Sale
+	sales      []book.Trade
 }
 
 func newShownItem(ctx context.Context, s *dealer.Service, view *custodyv1.ItemView) (*shownItem, error) {
@@ -118,7 +118,7 @@ func newShownItem(ctx context.Context, s *dealer.Service, view *custodyv1.ItemVi
 	}
 	picture, _, pictureErr := s.Book.Picture(line.ID)
 	line.HasPicture = picture != nil
-	sales, err := s.Book.SalesOf(line.ID)
+	sales, err := s.Book.TradesOf(line.ID, book.CustomerSales)
 	return &shownItem{listedItem{format.NewItemReport(view, line.Goods), newLineResult(line, s.Contacts())}, duplicates, sales}, cmp.Or(pictureErr, err)
 }
 
@@ -143,7 +143,7 @@ func (r *shownItem) Text(w io.Writer) {
 		line("picture", "kept for your printouts")
 	}
 	for _, sale := range r.sales {
-		line("sold", words.Join(", ", sale.At.Format(time.DateOnly), sale.Customer, sale.Price, sale.Note))
+		line("sold", words.Join(", ", sale.At.Format(time.DateOnly), sale.Name, sale.Price, sale.Note))
 		line("invoice", sale.Invoice)
 		for _, p := range sale.Payments {
 			line("paid", words.Join(", ", p.At.Format(time.DateOnly), p.Means, p.Amount, p.Note))

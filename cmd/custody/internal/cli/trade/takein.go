@@ -33,6 +33,8 @@ it as for 'custody register'.`,
 				return cli.Usage(cmd, "expected either an ITEM that you sold, or a trade-in described with --carat or --is")
 			case described:
 				return register(cmd.Context(), a, tradeIn)
+			case tradeIn.purchase != dealer.Purchase{}:
+				return cli.Usage(cmd, "--cost, --invoice and --supplier are for a trade-in; leave them out for a piece that you sold")
 			}
 			back.Count = tradeIn.pieces
 			return takeBack(a, cmd, args, &back, tradeIn)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -200,8 +201,7 @@ func (w *transformation) explainDueDates(err error) error {
 		due := time.UnixMilli(int64(max(term.UntilMs, other.UntilMs))).UTC().Format(time.DateOnly)
 		return &dealer.Refusal{
 			Refused: refused,
-			What:    "These goods are due back at different times, and one piece can have only one due date.",
-			Next:    "Record their return with 'custody return', and ask the owner to send them all again with --until " + due + ".",
+			Fault:   fault.New(dealer.DueDatesDiffer, "", "These goods are due back at different times, and one piece can have only one due date.").With("until", due),
 		}
 	}
 	return err

@@ -11,13 +11,13 @@ import (
 // Void is 'custody void' and 'custody item void'.
 func Void(a *cli.App) *cobra.Command {
 	reason := custodyv1.VoidReason_VOID_REASON_MISTAKE
-	action := cli.Action{Scripted: func(*dealer.Action) string { return "The registration of item %s is taken back." }}
+	action := cli.Action{Scripted: func(*dealer.Result) string { return "The registration of item %s is taken back." }}
 	cmd := &cobra.Command{
 		Use:   "void ITEM",
 		Short: "Take back your own registration, before the item was ever sent or sold",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return action.Run(cmd.Context(), a, args, func(s *dealer.Service, t dealer.Target) (*dealer.Action, error) {
-				return s.Void(cmd.Context(), t, reason)
+			return action.Run(cmd.Context(), a, args, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
+				return s.PlanVoid(cmd.Context(), t, reason)
 			})
 		},
 	}

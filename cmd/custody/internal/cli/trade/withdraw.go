@@ -11,15 +11,15 @@ import (
 func Withdraw(a *cli.App) *cobra.Command {
 	action := cli.Action{
 		Prefer:   []dealer.State{dealer.Sent},
-		Scripted: func(*dealer.Action) string { return "Item %s is withdrawn; it stays with you." },
+		Scripted: func(*dealer.Result) string { return "Item %s is withdrawn; it stays with you." },
 	}
 	cmd := &cobra.Command{
 		Use:   "withdraw ITEM...",
 		Short: "Take back an item that you sent and that is not received yet",
 		Long:  "Take back an item that you sent and that is not received yet. If the goods had\nleft already, you state that you have them back.",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return action.Run(cmd.Context(), a, args, func(s *dealer.Service, t dealer.Target) (*dealer.Action, error) {
-				return s.Withdraw(cmd.Context(), t)
+			return action.Run(cmd.Context(), a, args, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
+				return s.PlanWithdrawal(cmd.Context(), t)
 			})
 		},
 	}

@@ -2,9 +2,6 @@ package dealer
 
 import (
 	"bytes"
-	"cmp"
-	"fmt"
-	"io"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -13,31 +10,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
-
-// Text writes the records for a terminal.
-func (r *SalesRecords) Text(w io.Writer) {
-	if len(r.Customers) == 0 {
-		fmt.Fprintln(w, "No such sale is in your book. 'custody sell' records one.")
-	}
-	line := func(indent string, parts ...string) {
-		fmt.Fprintln(w, indent+words.OneLine(words.Join(", ", parts...)))
-	}
-	for _, c := range r.Customers {
-		line("", cmp.Or(c.Name, "No name"), c.Summary())
-		for _, flag := range c.Flags {
-			line("  ! ", flag)
-		}
-		for _, s := range c.Sales {
-			line("  ", s.Day, s.Goods, s.Price, s.Remarks())
-			for _, p := range s.Payments {
-				line("    paid ", p.Day, p.Amount, p.Means, p.Note)
-			}
-			if s.Unpaid != "" {
-				line("    no payment recorded for ", s.Unpaid)
-			}
-		}
-	}
-}
 
 // Summary gives the number of sales and their sums.
 func (c *CustomerRecord) Summary() string {

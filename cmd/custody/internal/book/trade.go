@@ -1,0 +1,145 @@
+package book
+
+import (
+	"crypto/rand"
+	"errors"
+	"time"
+
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// Trade is a sale or a purchase of one item, with a member or anybody else.
+// The outbox stores it as JSON.
+type Trade struct {
+	Event    ledger.EventID `json:"event,omitzero"` // with a member: the offer
+	Item     ledger.ItemID  `json:"item,omitzero"`
+	Purchase bool           `json:"purchase,omitzero"`
+	Partner  ledger.PartyID `json:"partner,omitzero"` // zero unless the other side is a member
+	Name     string         `json:"name,omitzero"`    // of a customer or supplier who is not
+	Address  string         `json:"address,omitzero"`
+	At       time.Time      `json:"at,omitzero"`
+	Part     uint64         `json:"part,omitzero"`  // micrograms, if a part of a parcel was sold
+	Price    string         `json:"price,omitzero"` // such as "4500 EUR" or "900 EUR/ct"
+	Invoice  string         `json:"invoice,omitzero"`
+	Note     string         `json:"note,omitzero"`
+	Payments []Payment      `json:"payments,omitzero"` // oldest first
+
+	Entry     uint64    `json:"-"` // that completed it; 0 while an offer is open
+	TakenBack time.Time `json:"-"` // zero unless the item came back
+}
+
+// WithMember reports whether the other side is on the ledger.
+func (t Trade) WithMember() bool { return t.Partner != ledger.PartyID{} }
+
+// Payment is all or a part of a price.
+type Payment struct {
+	At     time.Time `json:"at"`
+	Amount string    `json:"amount"` // such as "500 EUR"
+	Means  string    `json:"means"`  // such as cash or card
+	Note   string    `json:"note,omitzero"`
+}
+
+// mergeTrade ends an upsert. The ledger supplies entry, time and part, and the computer that
+// signed supplies the rest, in either order.
+const mergeTrade = ` ON CONFLICT DO UPDATE SET at = iif(entry = 0 AND excluded.entry > 0, excluded.at, at),
+	entry = max(entry, excluded.entry), part = max(part, excluded.part), price = max(price, excluded.price),
+	invoice = max(invoice, excluded.invoice), note = max(note, excluded.note),
+	taken_back = max(taken_back, excluded.taken_back), forgotten = max(forgotten, excluded.forgotten)`
+
+// AddTrade stores a trade, or completes the stored one. It counts once it has an entry.
+func (t *Tx) AddTrade(r Trade) {
+	partner := ""
+	if r.WithMember() {
+		partner = r.Partner.String()
+	}
+	t.exec(`INSERT INTO trades (event, item, purchase, partner, name, address, at, part, price, invoice, note, entry)
+		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`+mergeTrade,
+		r.Event.String(), r.Item.String(), r.Purchase, partner, r.Name, r.Address, r.At.UnixMilli(), r.Part, r.Price, r.Invoice, r.Note, r.Entry)
+	for _, p := range r.Payments {
+		t.AddPayment(r.Event, p)
+	}
+}
+
+// FillPrices gives sales to members the prices of their offers, which books before version 3
+// kept only as openings. It reads all openings.
+func (t *Tx) FillPrices() {
+	t.exec(`UPDATE main.trades SET price = value FROM main.openings
+		WHERE openings.event = trades.event AND field = 'price' AND price = '' AND partner != ''`)
+}
+
+// AddPayment links a payment to a trade.
+func (t *Tx) AddPayment(trade ledger.EventID, p Payment) {
+	t.exec(`INSERT INTO payments VALUES (?, ?, ?, ?, ?, ?)`, rand.Text(), trade.String(), p.At.UnixMilli(), p.Amount, p.Means, p.Note)
+}
+
+// ConfirmSale sets the entry of a sale. Books before version 3 stored a sale before it was sent.
+func (t *Tx) ConfirmSale(event ledger.EventID, entry uint64) {
+	t.exec(`UPDATE trades SET entry = ? WHERE event = ?`, entry, event.String())
+}
+
+// TakeBack notes that an item came back from its customer by an entry.
+func (t *Tx) TakeBack(item ledger.ItemID, entry, atMs uint64) {
+	t.exec(`UPDATE trades SET taken_back = ? WHERE item = ? AND entry BETWEEN 1 AND ? AND taken_back = 0 AND `+string(CustomerSales),
+		atMs, item.String(), entry)
+}
+
+// TradeKind selects trades.
+type TradeKind string
+
+// The kinds.
+const (
+	Sales         TradeKind = `NOT purchase`
+	CustomerSales TradeKind = `NOT purchase AND partner = ''`
+	Purchases     TradeKind = `purchase`
+)
+
+// Trades returns the completed trades of a kind, in the order of the ledger.
+func (b *Book) Trades(kind TradeKind) ([]Trade, error) { return b.trades(string(kind)) }
+
+// TradesOf is like Trades for one item.
+func (b *Book) TradesOf(item ledger.ItemID, kind TradeKind) ([]Trade, error) {
+	return b.trades(string(kind)+` AND item = ?`, item.String())
+}
+
+func (b *Book) trades(where string, args ...any) (all []Trade, err error) {
+	var (
+		r                     Trade
+		p                     Payment
+		event, item, partner  string
+		at, takenBack, paidAt int64
+	)
+	targets := []any{
+		&event, &item, &r.Purchase, &partner, &r.Name, &r.Address, &at, &r.Part, &r.Price, &r.Invoice, &r.Note, &r.Entry, &takenBack,
+		&paidAt, &p.Amount, &p.Means, &p.Note,
+	}
+	err = b.each(`SELECT event, item, purchase, partner, name, address, t.at, part, price, invoice, t.note, entry, taken_back,
+		coalesce(p.at, 0), coalesce(amount, ''), coalesce(means, ''), coalesce(p.note, '')
+		FROM trades t LEFT JOIN payments p ON trade = event WHERE entry > 0 AND `+where+` ORDER BY entry, event, p.at, p.rowid`,
+		targets, func() error {
+			var errs [3]error
+			r := r
+			r.Event, errs[0] = ledger.ParseEventID(event)
+			r.Item, errs[1] = ledger.ParseItemID(item)
+			if partner != "" {
+				r.Partner, errs[2] = ledger.ParsePartyID(partner)
+			}
+			r.At = timeOf(at)
+			r.TakenBack = timeOf(takenBack)
+			p.At = timeOf(paidAt)
+			if len(all) == 0 || all[len(all)-1].Event != r.Event {
+				all = append(all, r)
+			}
+			if last := &all[len(all)-1]; p.Means != "" {
+				last.Payments = append(last.Payments, p)
+			}
+			return errors.Join(errs[:]...)
+		}, args...)
+	return all, err
+}
+
+func timeOf(ms int64) time.Time {
+	if ms == 0 {
+		return time.Time{}
+	}
+	return time.UnixMilli(ms)
+}

@@ -1,0 +1,43 @@
+package cli
+
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+)
+
+const checkTheStone = "Nothing was signed. Check the stone against its report; say --yes to go on all the same."
+
+var dealerAdvice = advice{
+	dealer.DuplicateNumber: checkTheStone,
+	dealer.StolenNumber:    checkTheStone,
+	dealer.BuyerIsMember:   "Use 'custody send --mode sale', or say --yes if this is a private customer.",
+
+	dealer.ItemPending:     "It is sent again by itself. Try again when 'custody' no longer lists it.",
+	dealer.ItemChanged:     "Run the command again if you still want this.",
+	dealer.RequestIDReused: "Repeat the first request unchanged, or give this one an id of its own.",
+
+	dealer.UnknownItem:    "'custody list' shows your stock, and 'custody find' searches it.",
+	dealer.MistypedItem:   "'custody list --ids' shows item ids.",
+	dealer.UnknownPartner: "Ask them for their card ('custody card' prints it), and give that in place of the name once.",
+	dealer.NameTaken:      "'custody contact add' lets you choose another name.",
+	dealer.NoSecret:       "Use a key made by 'custody join' or 'custody recover'.",
+	dealer.NoSale:         "Use 'custody sell' first, or 'custody book merge' if another computer sold it. A sale to a member counts once it is received.",
+
+	dealer.OfferEnded:     "Ask the sender to send it again.",
+	dealer.NamedTwice:     "Name each item once.",
+	dealer.NotAMemo:       "Leave out --may-memo-on.",
+	dealer.DueTooEarly:    "Choose a later --until, such as 5d.",
+	dealer.DueTooLate:     "Choose an earlier --until.",
+	dealer.DueDatesDiffer: "Record their return with 'custody return', and ask the owner to send them all again with --until $until.",
+	dealer.AnswerTooLate:  "Leave out --expires.",
+
+	dealer.ItemMissing:       "If it has been found: custody incident $item recovered",
+	dealer.OthersItemMissing: "Call its owner, who can report it found.",
+	dealer.ItemWaiting:       "Look at the terms with 'custody', then answer: custody receive $item, or custody decline $item",
+	dealer.ItemSent:          "Wait for the answer, or withdraw that first: custody withdraw $item",
+	dealer.ItemReleased:      "If it has come back: custody take-in $item",
+	dealer.ItemOut:           "Ask for it back, or sell it to them: custody send $item --mode memo-to-sale",
+	dealer.ItemBorrowed:      "It is not yours. Ask the owner to sell it to you, or send it back: custody return $item",
+	dealer.ItemSet:           "Name the piece instead, or take the stone out with 'custody transform rework'.",
+	dealer.ItemInStock:       "It is in your stock. 'custody' shows what is waiting for you.",
+	dealer.ItemGone:          "Check the number: 'custody list' shows what you have.",
+}

@@ -1,0 +1,52 @@
+package trade
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+)
+
+// Purchases is 'custody purchases'.
+func Purchases(a *cli.App) *cobra.Command {
+	var q dealer.SalesQuery
+	cmd := &cobra.Command{
+		Use:   "purchases [SUPPLIER]",
+		Short: "List what you bought, with supplier, cost and invoice",
+		Long: `List the purchases in your private book: from members, other suppliers and customers.
+Cost and invoice are those that you gave to 'custody receive', 'register' or 'take-in'.
+Goods from an imported list are not among them.`,
+		Args: cobra.ArbitraryArgs,
+		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *dealer.Service, args []string) error {
+			q.Text = strings.Join(args, " ")
+			records, err := s.Purchases(q)
+			return a.Show(purchaseList{records}, err)
+		}),
+	}
+	cmd.Flags().StringVar(&q.From, "from", "", "first `day`, such as 2027-07-10")
+	cmd.Flags().StringVar(&q.To, "until", "", "last `day`")
+	return cli.Everyday(cmd)
+}
+
+type purchaseList struct {
+	Purchases []dealer.PurchaseRecord `json:"purchases"`
+}
+
+func (l purchaseList) Text(w io.Writer) {
+	if len(l.Purchases) == 0 {
+		fmt.Fprintln(w, "No such purchase is in your book.")
+	}
+	for _, p := range l.Purchases {
+		fmt.Fprintln(w, words.OneLine(words.Join(", ", p.Day, p.Goods, words.After("from ", p.Supplier), p.Cost, words.After("invoice ", p.Invoice))))
+	}
+}
+
+func addPurchaseFlags(cmd *cobra.Command, cost, invoice *string) {
+	cli.Parsed(cmd, cost, dealer.ParsePrice, "cost", "the `amount` that you paid, such as 3100USD; stays in your book")
+	cmd.Flags().StringVar(invoice, "invoice", "", "`number` of the supplier's invoice; stays in your book")
+}

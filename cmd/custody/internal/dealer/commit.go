@@ -1,0 +1,190 @@
+package dealer
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// PlansMax is the most plans that one Commit takes.
+const PlansMax = ledger.GroupEventsMax
+
+// Codes of the errors of Commit.
+const (
+	ItemPending fault.Code = "item-pending" // an earlier request on the item has an unknown outcome
+	ItemChanged fault.Code = "item-changed" // an earlier request was recorded after the plan was made
+)
+
+// Approval is a caller's decision to sign plans.
+type Approval struct {
+	Accepted []fault.Code // the warnings that the caller has accepted
+	Key      RequestKey
+	// WaitFinal also waits for the proof that the events are final.
+	WaitFinal bool
+	// OpeningsFile, if set, receives a copy of the private values and their salts.
+	OpeningsFile string
+}
+
+// Result is a plan that the ledger has recorded. The book stores it as JSON.
+type Result struct {
+	Summary
+	Receipt ledger.Receipt `json:"receipt"`
+	// Proof is nil unless the caller waited for it and it came in time.
+	Proof *client.Proof `json:"-"`
+}
+
+// Commit signs plans and records all of them or none.
+//
+// After a refusal, or if no node was reached, the book is unchanged. After client.ErrOutcomeUnknown
+// or a crash the request stays in the outbox: it locks its items, and later calls send the same bytes again.
+func (s *Service) Commit(ctx context.Context, approval Approval, plans ...*Plan) ([]*Result, error) {
+	if err := checkPlans(plans, approval.Accepted); err != nil {
+		return nil, err
+	}
+	signer, err := s.Signer() // before the lock: it may wait for a person
+	if err != nil {
+		return nil, err
+	}
+	unlock, err := s.Book.LockOutbox(ctx, true)
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
+	if results, err := s.replay(ctx, approval); results != nil || err != nil {
+		return results, err
+	}
+	if err := s.checkUnlocked(ctx, plans); err != nil {
+		return nil, err
+	}
+	r, err := s.sign(signer, approval, plans)
+	if err != nil {
+		return nil, err
+	}
+	s.step("signed")
+	if err := s.enqueue(r); err != nil {
+		return nil, err
+	}
+	s.step("stored")
+	results, err := s.send(ctx, r, approval.WaitFinal)
+	return results, s.explainFailure(ctx, plans, err)
+}
+
+func (s *Service) step(name string) {
+	if s.afterStep != nil {
+		s.afterStep(name)
+	}
+}
+
+func checkPlans(plans []*Plan, accepted []fault.Code) error {
+	if len(plans) == 0 || len(plans) > PlansMax {
+		return fault.New(fault.Invalid, "", "%d items at once: expected 1 to %d", len(plans), PlansMax)
+	}
+	seen := map[ledger.ItemID]bool{}
+	for _, p := range plans {
+		if seen[p.Item] && p.Item != (ledger.ItemID{}) {
+			// The second event would be a signed double sale, so refuse it as the ledger would.
+			what := p.Line.Title() + " is named twice, so nothing was signed."
+			return newRefusal(&client.Refused{Reason: ledger.StalePrev, Message: what}, NamedTwice, what)
+		}
+		seen[p.Item] = true
+		for _, w := range p.Warnings {
+			if !slices.Contains(accepted, w.Code) {
+				return &fault.Error{Code: w.Code, Field: w.Field, Values: w.Values, Err: errors.New(w.Message)}
+			}
+		}
+		for _, value := range p.private {
+			if len(value) > ledger.OpeningValueBytesMax {
+				return fault.New(fault.Invalid, "", "%.40q...: expected at most %d bytes", value, ledger.OpeningValueBytesMax)
+			}
+		}
+	}
+	return nil
+}
+
+// items returns the existing items that the plan's event is about.
+func (p *Plan) items() (items []ledger.ItemID) {
+	if p.Item != (ledger.ItemID{}) {
+		items = append(items, p.Item)
+	}
+	if transform, ok := p.body.(*custodyv1.Transform); ok {
+		for _, input := range transform.Inputs {
+			items = append(items, itemOf(input.Item))
+		}
+	}
+	return items
+}
+
+func (s *Service) sign(by Signer, approval Approval, plans []*Plan) (*request, error) {
+	if len(plans) > 1 {
+		group, err := client.NewGroup(rand.Reader, len(plans))
+		if err != nil {
+			return nil, err
+		}
+		by.Author = by.Author.In(group)
+	}
+	r := &request{Key: approval.Key, SignedAt: s.Now()}
+	var openings []book.Opening
+	for _, p := range plans {
+		e, err := by.sign(p)
+		if err != nil {
+			return nil, err
+		}
+		if p.Item == (ledger.ItemID{}) {
+			e.Item = ledger.NewItemID(e.Event.ID(), 0)
+			if p.Line.Label == "" {
+				e.Text = strings.TrimSuffix(e.Text, ".") + " as " + s.ShortID(e.Item) + "."
+			}
+		}
+		r.Events = append(r.Events, e)
+		r.Locks = append(r.Locks, p.items()...)
+		openings = append(openings, book.Openings(e.Event.ID(), e.Item, e.Change.Openings)...)
+	}
+	if approval.OpeningsFile == "" || len(openings) == 0 {
+		return r, nil
+	}
+	return r, book.AppendOpenings(approval.OpeningsFile, openings)
+}
+
+func (by Signer) sign(p *Plan) (e signedPlan, err error) {
+	e = signedPlan{Summary: p.Summary, Change: p.change}
+	for _, field := range slices.Sorted(maps.Keys(p.private)) {
+		if value := p.private[field]; value != "" {
+			opening, err := by.Author.Private(field, value)
+			if err != nil {
+				return e, err
+			}
+			e.Change.Openings = append(e.Change.Openings, opening)
+		}
+	}
+	if goods, ok := p.body.(*custodyv1.ItemRegister); ok {
+		e.Event, err = by.register(goods, p.change.Label.Stock, e.Change.Openings)
+		return e, err
+	}
+	draft, err := by.Author.Draft(ledger.EventOf(p.body), e.Change.Openings)
+	if err == nil {
+		e.Event, err = draft.Signed()
+	}
+	return e, err
+}
+
+// explainFailure adds to a refusal what happened to the item at fault.
+func (s *Service) explainFailure(ctx context.Context, plans []*Plan, err error) error {
+	refused, ok := errors.AsType[*client.Refused](err)
+	if !ok || refused.Event < 0 || refused.Event >= len(plans) {
+		return err
+	}
+	p := plans[refused.Event]
+	if expected, ok := errors.AsType[*Refusal](p.Obstacle); ok && refused.Reason == expected.Reason {
+		return &Refusal{refused, expected.Fault}
+	}
+	return s.Explain(ctx, p.Item, err)
+}

@@ -1,0 +1,245 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// request is a signed Commit. The outbox stores it as JSON. Only the holder of the outbox lock
+// sends or removes one, so a request that its first sender could not send was sent by nobody.
+type request struct {
+	Key      RequestKey      `json:"key"`
+	SignedAt time.Time       `json:"signed_at"`
+	Events   []signedPlan    `json:"events"`
+	Locks    []ledger.ItemID `json:"locks"`
+
+	stored bool // it is in the outbox
+}
+
+type signedPlan struct {
+	Summary
+	Event  ledger.SignedEvent `json:"event"`
+	Change change             `json:"change"`
+}
+
+func (r *request) id() ledger.EventID { return r.Events[0].Event.ID() }
+
+// enqueue stores a request. One with nothing to lose may go on without a book, or on a full disk.
+func (s *Service) enqueue(r *request) error {
+	encoded, err := json.Marshal(r)
+	if err != nil {
+		return err
+	}
+	err = s.Book.Update(func(tx *book.Tx) error {
+		tx.Enqueue(r.id(), encoded)
+		return nil
+	})
+	r.stored = err == nil
+	if r.Key.ID == "" && !slices.ContainsFunc(r.Events, func(e signedPlan) bool { return e.Change.isPrivate() }) {
+		return nil
+	}
+	return err
+}
+
+func (s *Service) pending() ([]*request, error) {
+	encoded, err := s.Book.Outbox()
+	requests := make([]*request, len(encoded))
+	for i, text := range encoded {
+		requests[i] = &request{stored: true}
+		if json.Unmarshal([]byte(text), requests[i]) != nil || len(requests[i].Events) == 0 {
+			return nil, fault.New(account.BadBook, "", "private book %s: its outbox is damaged", s.Book.Path)
+		}
+	}
+	return requests, err
+}
+
+// send sends a request for the first time.
+func (s *Service) send(ctx context.Context, r *request, waitFinal bool) ([]*Result, error) {
+	receipts, proofs, err := s.append(ctx, r, waitFinal)
+	s.step("sent")
+	if err == nil {
+		return s.settle(r, receipts, proofs), nil
+	}
+	if r.stored && isFailure(err) {
+		if dropErr := s.drop(r, nil); dropErr != nil { // it will be sent again, so it has not failed
+			return nil, &client.OutcomeUnknown{Event: r.id(), Cause: dropErr}
+		}
+	}
+	return nil, err
+}
+
+// isFailure reports whether the send that ended with err can never be recorded.
+func isFailure(err error) bool {
+	if errors.Is(err, client.ErrOutcomeUnknown) {
+		return false
+	}
+	refused, ok := errors.AsType[*client.Refused](err)
+	return ok && !refused.EarlierSendUnknown || errors.Is(err, client.ErrUnreachable)
+}
+
+// resend sends a request that may be recorded already. It fails with a refusal, after which the
+// request has left the outbox, or with client.ErrOutcomeUnknown.
+func (s *Service) resend(ctx context.Context, r *request, waitFinal bool) ([]*Result, error) {
+	receipts, proofs, err := s.append(ctx, r, waitFinal)
+	if refused, ok := errors.AsType[*client.Refused](err); ok && isFailure(err) {
+		// A node may refuse, say for a revoked key, before it sees that it has the event.
+		if receipts, err = s.receipts(ctx, r); err == nil && receipts == nil {
+			err = refused
+			// Only the rules end a request; a node's own trouble does not.
+			if slices.Contains(ledger.Reasons, refused.Reason) && s.drop(r, refused) == nil {
+				return nil, refused
+			}
+		}
+	}
+	switch {
+	case err == nil:
+		return s.settle(r, receipts, proofs), nil
+	case errors.Is(err, client.ErrOutcomeUnknown):
+		return nil, err
+	}
+	return nil, &client.OutcomeUnknown{Event: r.id(), Cause: err}
+}
+
+func (s *Service) append(ctx context.Context, r *request, waitFinal bool) ([]ledger.Receipt, []*client.Proof, error) {
+	writes := make([]client.Write, len(r.Events))
+	for i, e := range r.Events {
+		writes[i].Event = e.Event
+	}
+	switch {
+	case len(writes) > 1 && waitFinal:
+		return s.Client.AppendGroupFinal(ctx, writes)
+	case len(writes) > 1:
+		receipts, err := s.Client.AppendGroup(ctx, writes)
+		return receipts, nil, err
+	case waitFinal:
+		receipt, proof, err := s.Client.AppendFinal(ctx, writes[0].Event)
+		return []ledger.Receipt{receipt}, []*client.Proof{proof}, err
+	}
+	receipt, err := s.Client.Append(ctx, writes[0].Event)
+	return []ledger.Receipt{receipt}, nil, err
+}
+
+// receipts returns nil if the request is not recorded.
+func (s *Service) receipts(ctx context.Context, r *request) (receipts []ledger.Receipt, err error) {
+	for _, e := range r.Events {
+		receipt, _, err := s.Client.Receipt(ctx, e.Event.ID(), client.Linearizable)
+		if receipt == nil || err != nil {
+			return nil, err
+		}
+		receipts = append(receipts, *receipt)
+	}
+	return receipts, nil
+}
+
+// settle moves a recorded request from the outbox into the book, in one transaction.
+func (s *Service) settle(r *request, receipts []ledger.Receipt, proofs []*client.Proof) []*Result {
+	results := make([]*Result, len(r.Events))
+	for i, e := range r.Events {
+		results[i] = &Result{Summary: e.Summary, Receipt: receipts[i]}
+		if proofs != nil {
+			results[i].Proof = proofs[i]
+		}
+	}
+	// If this fails the request is still in the outbox, and the next flush settles it.
+	_ = s.Book.Update(func(tx *book.Tx) error {
+		tx.Dequeue(r.id())
+		for i, e := range r.Events {
+			e.Change.apply(tx, e.Item, receipts[i], r.SignedAt)
+		}
+		if r.Key.ID == "" {
+			return nil
+		}
+		encoded, err := json.Marshal(results)
+		tx.SetResults(r.Key.ID, r.Key.Digest, r.id(), encoded)
+		return err
+	})
+	s.step("settled")
+	return results
+}
+
+// drop removes a failed request. With a late refusal it leaves a notice for the inbox.
+func (s *Service) drop(r *request, late *client.Refused) error {
+	return s.Book.Update(func(tx *book.Tx) error {
+		tx.Dequeue(r.id())
+		if late != nil {
+			for _, e := range r.Events {
+				tx.SetFailure(e.Item, s.Now(), fmt.Sprintf("Not recorded: %s, signed on %s. %s", e.Title, day(r.SignedAt), words.Sentence(late.Reason)))
+			}
+		}
+		return nil
+	})
+}
+
+// flush sends the pending requests again, unless another caller is sending. Of the errors of
+// sending it returns only that no node answers, which spares the caller a second timeout.
+func (s *Service) flush(ctx context.Context) error {
+	if encoded, err := s.Book.Outbox(); len(encoded) == 0 {
+		return err
+	}
+	unlock, err := s.Book.LockOutbox(ctx, false)
+	if errors.Is(err, book.ErrOutboxBusy) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	requests, err := s.pending()
+	for _, r := range requests {
+		_, err := s.resend(ctx, r, false)
+		if unreachable, ok := errors.AsType[*client.Unreachable](err); ok {
+			return unreachable
+		}
+		if errors.Is(err, client.ErrOutcomeUnknown) {
+			break
+		}
+	}
+	return err
+}
+
+// checkUnlocked refuses plans on the items of a pending request, unless the ledger refuses that
+// request now. Signing both would be signing a double sale.
+func (s *Service) checkUnlocked(ctx context.Context, plans []*Plan) error {
+	requests, err := s.pending()
+	for _, r := range requests {
+		locked := func(item ledger.ItemID) bool { return slices.Contains(r.Locks, item) }
+		if !slices.ContainsFunc(plans, func(p *Plan) bool { return slices.ContainsFunc(p.items(), locked) }) {
+			continue
+		}
+		switch _, err := s.resend(ctx, r, false); {
+		case err == nil:
+			return fault.New(ItemChanged, "", "nothing was signed, because an earlier request has just been recorded: %s", r.Events[0].Text)
+		case errors.Is(err, client.ErrOutcomeUnknown):
+			return fault.New(ItemPending, "", "nothing was signed, because an earlier request is not confirmed yet: %s", r.Events[0].Title)
+		}
+	}
+	return err
+}
+
+// failureShown is how long the inbox shows a late refusal, unless its item is used again.
+const failureShown = 14 * 24 * time.Hour
+
+// Unsettled describes the requests that are pending, or were refused after their sender had
+// stopped waiting. It asks no node.
+func (s *Service) Unsettled() ([]string, error) {
+	notices, failuresErr := s.Book.Failures(s.Now().Add(-failureShown))
+	requests, err := s.pending()
+	for _, r := range requests {
+		for _, e := range r.Events {
+			notices = append(notices, "Not confirmed yet: "+e.Title+". It is sent again by itself; do not enter it a second time.")
+		}
+	}
+	return notices, cmp.Or(failuresErr, err)
+}

@@ -1,0 +1,157 @@
+package dealer
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Target is the item that a request is about.
+type Target struct {
+	Item ledger.ItemID
+	// Offer is the one to answer, so that new terms are not accepted unseen; zero for the open one.
+	Offer ledger.EventID
+	// From made the offer; zero for whom the ledger names.
+	From ledger.PartyID
+	// Prev is the last event on the item that the caller knows of; zero for the latest. With it,
+	// a request can be prepared at a node that shows nothing.
+	Prev ledger.EventID
+}
+
+// Plan is one checked event with its changes to the book, not signed yet.
+// It is valid only while nothing else happens to its item.
+type Plan struct {
+	Summary
+	Line     *Line  // the item before the event
+	Question string // Sell AL-101 (round diamond 1.01 ct) to A Customer for 4500 EUR?
+	// Warnings must be accepted in Commit.
+	Warnings []Warning
+	// Obstacle is the refusal to expect. Show it instead of the question.
+	Obstacle error
+
+	item    *fetched // nil if it is new, or the node does not show it
+	ref     *custodyv1.ItemRef
+	body    proto.Message
+	private map[custodyv1.PrivateField]string // the event carries their salted hashes
+	change  change
+}
+
+// Summary is what a Plan and its Result both say. The book stores it as JSON.
+type Summary struct {
+	Title string        `json:"title"` // Sell AL-101 (round diamond 1.01 ct); names no customer
+	Text  string        `json:"text"`  // Sold AL-101 (round diamond 1.01 ct) to A Customer for 4500 EUR.
+	Item  ledger.ItemID `json:"item"`  // zero in the plan of a new item
+
+	Duplicates []Duplicate `json:"duplicates,omitzero"`
+	// Separates says what the new item of an acceptance is: "received" or "missing".
+	Separates string `json:"separates,omitzero"`
+	// Exposed says what every node still sees of a discreet registration.
+	Exposed string    `json:"exposed,omitzero"`
+	Due     time.Time `json:"due,omitzero"` // of the answer to an offer
+}
+
+// Warning is something that a person must decide on before a plan is signed.
+type Warning struct {
+	Code    fault.Code
+	Field   string // of the request; may be empty
+	Message string
+	Values  map[string]string
+	// Routine marks a consequence of the request, as opposed to a sign of a mistake.
+	// A script accepts it by making the request.
+	Routine bool
+}
+
+// Codes of warnings.
+const (
+	Irreversible    fault.Code = "irreversible"
+	PartlyExposed   fault.Code = "partly-exposed"
+	DuplicateNumber fault.Code = "duplicate-number"
+	StolenNumber    fault.Code = "stolen-number"
+	BuyerIsMember   fault.Code = "buyer-is-member"
+)
+
+var irreversible = Warning{Code: Irreversible, Message: "The ledger keeps this for good.", Routine: true}
+
+// WarningCodes returns the codes of all warnings of the plans.
+func WarningCodes(plans ...*Plan) (codes []fault.Code) {
+	for _, p := range plans {
+		for _, w := range p.Warnings {
+			codes = append(codes, w.Code)
+		}
+	}
+	return codes
+}
+
+// newPlan starts a plan on the current state of an item.
+func (s *Service) newPlan(ctx context.Context, t Target) (*Plan, error) {
+	if err := s.flush(ctx); err != nil {
+		return nil, err
+	}
+	p := &Plan{ref: &custodyv1.ItemRef{Item: t.Item[:], Prev: t.Prev[:]}, private: map[custodyv1.PrivateField]string{}}
+	p.Item = t.Item
+	pinned := t.Prev != ledger.EventID{}
+	f, err := s.fetch(ctx, t.Item, nil, 0)
+	if pinned && errors.Is(err, client.ErrRefused) {
+		p.Line = &Line{Label: t.Item.String(), Row: book.Row{Copy: book.Copy{ID: t.Item, Stone: "not shown"}}}
+		return p, nil
+	}
+	if errors.Is(err, client.ErrTampered) {
+		if _, other := s.Client.Status(ctx); errors.Is(other, client.ErrTampered) { // a wrong genesis file, not a lie
+			return nil, &client.Refused{Reason: ledger.WrongLedger, Message: other.Error()}
+		}
+	}
+	if err != nil {
+		return nil, s.Explain(ctx, t.Item, err)
+	}
+	if !pinned {
+		p.ref.Prev = f.View.Prev
+	}
+	p.item = f
+	p.Line, err = s.lineOf(f)
+	return p, err
+}
+
+// say words the question and the result: "Sell", "Sold", "to A Customer".
+func (p *Plan) say(verb, past string, rest ...string) {
+	text := words.Join(" ", p.Line.Title(), words.Join(" ", rest...))
+	p.Title = verb + " " + p.Line.Title()
+	p.Question = verb + " " + text + "?"
+	p.Text = past + " " + text + "."
+}
+
+func (p *Plan) warn(w Warning) { p.Warnings = append(p.Warnings, w) }
+
+// expect sets the obstacle if the item is in one of the states.
+func (s *Service) expect(ctx context.Context, p *Plan, reason ledger.Reason, states ...State) {
+	if slices.Contains(states, p.Line.State) {
+		p.Obstacle = s.Explain(ctx, p.Item, &client.Refused{Reason: reason, Message: p.Line.Status})
+	}
+}
+
+func (s *Service) findDuplicates(ctx context.Context, p *Plan) (_ *Plan, err error) {
+	if p.item != nil && p.Obstacle == nil {
+		p.Duplicates, err = s.duplicatesOf(ctx, p.item)
+		p.warnOfDuplicates()
+	}
+	return p, err
+}
+
+func (p *Plan) warnOfDuplicates() {
+	for _, d := range p.Duplicates {
+		code := DuplicateNumber
+		if d.Stolen {
+			code = StolenNumber
+		}
+		p.warn(Warning{Code: code, Message: d.Text})
+	}
+}

@@ -1,0 +1,110 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"unicode/utf8"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// RequestIDReused is the code of an id that was used for another request.
+const RequestIDReused fault.Code = "request-id-reused"
+
+// RequestIDBytesMax is the length limit of a request id.
+const RequestIDBytesMax = 200
+
+// RequestKey lets a caller repeat a request without repeating its effect.
+type RequestKey struct {
+	ID     string `json:"id,omitzero"`
+	Digest string `json:"digest,omitzero"`
+}
+
+// NewRequestKey returns the key of a request, given as the caller wrote it: what "5d" or a stock
+// number stands for may differ by the time of the repeat. A key with an empty id matches only
+// while its request is pending.
+func NewRequestKey(id string, request ...string) (RequestKey, error) {
+	if len(id) > RequestIDBytesMax || !utf8.ValidString(id) {
+		return RequestKey{}, fault.New(fault.Invalid, "request-id", "%.40q: expected text of at most %d bytes", id, RequestIDBytesMax)
+	}
+	digest := sha256.New()
+	for _, part := range request {
+		fmt.Fprintf(digest, "%d:%s", len(part), part)
+	}
+	return RequestKey{ID: id, Digest: hex.EncodeToString(digest.Sum(nil))}, nil
+}
+
+// Replay returns the results of the earlier request with the approval's key, after finishing it
+// if it is pending. It returns nil if there is none, or if that request failed. Call it before
+// planning, which would find the goods gone.
+func (s *Service) Replay(ctx context.Context, approval Approval) ([]*Result, error) {
+	if pending, err := s.Book.Outbox(); len(pending) == 0 && approval.Key.ID == "" {
+		return nil, err
+	}
+	unlock, err := s.Book.LockOutbox(ctx, true)
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
+	return s.replay(ctx, approval)
+}
+
+func (s *Service) replay(ctx context.Context, approval Approval) ([]*Result, error) {
+	key := approval.Key
+	if key == (RequestKey{}) {
+		return nil, nil
+	}
+	reused := fault.New(RequestIDReused, "request-id", "%q was used for another request", key.ID)
+	requests, err := s.pending()
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range requests {
+		if r.Key == key {
+			results, err := s.resend(ctx, r, approval.WaitFinal)
+			if isFailure(err) {
+				return nil, nil
+			}
+			return results, err
+		}
+		if key.ID != "" && r.Key.ID == key.ID {
+			return nil, reused
+		}
+	}
+	digest, encoded, err := s.Book.Results(key.ID)
+	if encoded == nil || err != nil {
+		return nil, err
+	}
+	if digest != key.Digest {
+		return nil, reused
+	}
+	return s.storedResults(ctx, encoded, approval.WaitFinal)
+}
+
+func (s *Service) storedResults(ctx context.Context, encoded []byte, waitFinal bool) (results []*Result, err error) {
+	if err := json.Unmarshal(encoded, &results); err != nil {
+		return nil, err
+	}
+	for _, r := range results {
+		r.Receipt.Duplicate = true
+		r.Text = cmp.Or(r.Text, r.Title+": done.") // the customer was deleted
+		if !waitFinal {
+			continue
+		}
+		state, err := s.Client.ReceiptState(ctx, client.ReceiptQuery{Event: r.Receipt.Event, WaitFinal: true})
+		if errors.Is(err, client.ErrTampered) {
+			return nil, err
+		}
+		if err == nil {
+			r.Proof = state.Proof
+		}
+		waitFinal = r.Proof != nil // one timeout is enough
+	}
+	return results, nil
+}

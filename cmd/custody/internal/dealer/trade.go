@@ -1,0 +1,115 @@
+package dealer
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Purchase is what the book keeps of goods that were bought outside the ledger.
+type Purchase struct {
+	Supplier, Invoice string
+	Cost              string // as ParsePrice returns it
+}
+
+// trade returns nil for goods that were not bought, as far as is known.
+func (p Purchase) trade(goods *custodyv1.ItemRegister) *book.Trade {
+	how := goods.Acquisition
+	bought := how == custodyv1.Acquisition_ACQUISITION_TRADE_IN || how == custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER
+	if !bought && p == (Purchase{}) {
+		return nil
+	}
+	return &book.Trade{Purchase: true, Name: p.Supplier, Invoice: p.Invoice, Price: totalOf(p.Cost, goods.Mass.GetMicrograms())}
+}
+
+func movesTitle(mode custodyv1.Mode) bool { return rules.Offer{Mode: mode}.MovesTitle() }
+
+// tradeOf returns the trade that an acceptance completes, if the business is its seller or buyer.
+// offer is nil if the node does not show it.
+func (s *Service) tradeOf(entry client.Entry, accept *custodyv1.Accept, offer *custodyv1.Offer) (t book.Trade, ok bool) {
+	t = book.Trade{
+		Event: ledger.EventID(accept.Offer), Item: itemOf(accept.Item.GetItem()),
+		Entry: entry.Index, At: time.UnixMilli(int64(entry.RecordedAt)),
+	}
+	switch {
+	case !movesTitle(offer.GetMode()):
+		return t, false
+	case s.isMe(accept.From):
+		t.Partner = entry.Event.Party
+		if offer.Part != nil {
+			t.Part = cmp.Or(accept.Received, offer.Part).GetMicrograms()
+		}
+		return t, true
+	case offer.Part != nil:
+		t.Item = ledger.NewItemID(entry.Event.ID, 0)
+	}
+	t.Purchase = true
+	t.Partner = partyOf(accept.From)
+	return t, entry.Event.Party == s.Book.Party
+}
+
+// trades returns the trades of a kind by date, each with a name and a total price.
+func (s *Service) trades(kind book.TradeKind) ([]book.Trade, error) {
+	all, err := s.Book.Trades(kind)
+	n := s.namer()
+	for i, t := range all {
+		all[i].Price = s.totalPrice(t)
+		if t.WithMember() {
+			all[i].Name = n.party(t.Partner)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b book.Trade) int { return a.At.Compare(b.At) })
+	return all, err
+}
+
+// totalPrice multiplies out a price per carat.
+func (s *Service) totalPrice(t book.Trade) string {
+	if !strings.HasSuffix(t.Price, "/ct") {
+		return t.Price
+	}
+	if line, err := s.Item(t.Item); err == nil {
+		return totalOf(t.Price, cmp.Or(t.Part, line.Micrograms))
+	}
+	return t.Price
+}
+
+// PurchaseRecord is one item that was bought.
+type PurchaseRecord struct {
+	Day      string `json:"day"`
+	Supplier string `json:"supplier,omitempty"`
+	Party    string `json:"party,omitempty"` // of a member
+	Item     string `json:"item"`
+	Goods    string `json:"goods"`
+	Cost     string `json:"cost,omitempty"`
+	Invoice  string `json:"invoice,omitempty"`
+	Event    string `json:"event"`
+}
+
+// Purchases lists purchases, oldest first. It asks no node.
+func (s *Service) Purchases(q SalesQuery) ([]PurchaseRecord, error) {
+	if err := q.check(); err != nil {
+		return nil, err
+	}
+	all, err := s.trades(book.Purchases)
+	records := []PurchaseRecord{}
+	for _, t := range all {
+		if !q.names(t) || !q.covers(t) {
+			continue
+		}
+		if line, err := s.Item(t.Item); err == nil && line.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_VOID {
+			continue
+		}
+		r := newSale(s, t)
+		records = append(records, PurchaseRecord{
+			Day: r.Day, Supplier: t.Name, Party: r.Party, Item: r.Item, Goods: r.Goods, Cost: t.Price, Invoice: t.Invoice, Event: r.Event,
+		})
+	}
+	return records, err
+}
