@@ -3,6 +3,7 @@ package store
 import (
 	"errors"
 	"fmt"
+	"strings"
 )
 
 // Errors that callers decide by.
@@ -59,7 +60,8 @@ func (e *CorruptError) Error() string {
 	}
 	text += e.What
 	if e.Err != nil {
-		text += ": " + e.Err.Error()
+		// Pebble joins a placeholder to its errors.
+		text += ": " + strings.ReplaceAll(e.Err.Error(), "\n<corruption detail carrier>", "")
 	}
 	return text
 }

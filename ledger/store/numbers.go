@@ -74,36 +74,29 @@ func isReport(kind custodyv1.DocumentKind) bool {
 		kind == custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT
 }
 
-// numbers returns the current numbers of an item, oldest first. It reads the item's whole history.
+// numbers returns the current numbers of an item, oldest first.
 func (s *Snapshot) numbers(item rules.Item) ([]itemNumber, error) {
 	current, err := s.outsideIDs(item)
 	if err != nil {
 		return nil, err
 	}
+	mentions, err := s.mentions(item)
+	if err != nil {
+		return nil, err
+	}
 	var found []itemNumber
-	err = s.ItemEntries(item.ID, 0, func(index uint64, _ []byte) (bool, error) {
-		_, _, event, err := s.Event(index)
-		if err != nil {
-			return false, err
+	for _, m := range mentions {
+		var counts bool
+		if m.report == (ledger.EventID{}) {
+			counts = slices.ContainsFunc(current, func(c rules.OutsideID) bool { return sameNumber(c, m.OutsideID) })
+		} else if counts, err = s.reportCounts(m.report, m.byLaboratory); err != nil {
+			return nil, err
 		}
-		for _, given := range idsGiven(event, item.ID) {
-			id := rules.OutsideID{Kind: given.Kind, Issuer: given.Issuer, Number: given.Number}
-			if slices.ContainsFunc(current, func(c rules.OutsideID) bool { return sameNumber(c, id) }) {
-				found = append(found, itemNumber{id, index})
-			}
-		}
-		report, ok := event.Body.(*custodyv1.Attest)
-		if !ok || !isReport(report.Kind) {
-			return true, nil
-		}
-		counts, err := s.reportCounts(event.ID, report.Own)
 		if counts {
-			id := rules.OutsideID{Kind: kindReport, Issuer: report.Issuer, Number: report.Number}
-			found = append(found, itemNumber{id, index})
+			found = append(found, m.itemNumber)
 		}
-		return true, err
-	})
-	return found, err
+	}
+	return found, nil
 }
 
 func idsGiven(event *ledger.Event, item ledger.ItemID) []*custodyv1.OutsideId {

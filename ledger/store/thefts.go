@@ -17,8 +17,9 @@ const reportsExpected = 1 << 20
 // theftIndex finds stolen goods by their numbers. It lives in memory, so the stored format stays the same.
 // Writers only mark items; readers index them before a lookup. It is safe for concurrent use.
 type theftIndex struct {
-	updating sync.Mutex  // serializes updates; no writer takes it
-	scanned  atomic.Bool // what was stored before Open is marked
+	updating  sync.Mutex  // serializes updates; no writer takes it
+	scanned   atomic.Bool // what was stored before Open is marked
+	histories sync.Map    // ledger.ItemID to *numberHistory, for long histories
 
 	mu       sync.RWMutex                   // guards the rest; never held during a read from disk
 	pending  map[ledger.ItemID]uint64       // items to index, each with its last entry
