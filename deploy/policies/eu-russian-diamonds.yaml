@@ -27,6 +27,31 @@ rules:
   exported_from: [RU]
   silence: permitted
 
+# A stone that was mined in Russia stays of Russian origin until it is cut in another country.
+- id: eu-origin # Article 3p(1)
+  because: diamonds of Russian origin, whatever the size, from 1 January 2024
+  from: 2024-01-01
+  materials: [diamond]
+  natures: [natural]
+  set: loose
+  customs_origin: [RU]
+  processed_in: [RU]
+  silence: permitted-if-mined-elsewhere
+  exempt:
+  - located: {not_in: [RU], before: 2024-01-01}
+
+- id: eu-rough # Article 3p(1)
+  because: rough mined in Russia is of Russian origin, whatever the size
+  from: 2024-01-01
+  materials: [diamond]
+  natures: [natural]
+  stages: [rough]
+  not_hs: ["710221", "710229"] # industrial
+  set: loose
+  mined_in: [RU]
+  exempt:
+  - located: {not_in: [RU], before: 2024-01-01}
+
 - id: eu-1ct # Article 3p(3), which has no end date
   because: mined in Russia, 1.0 ct and more, from 1 March 2024
   from: 2024-03-01

@@ -31,6 +31,8 @@ type ComponentResult struct {
 	Verdict   Verdict
 	Covered   bool // by any rule
 	Reasons   []Reason
+	// Loose is the verdict on a set stone as if it were loose, if that is worse; Reasons then has its reasons too.
+	Loose Verdict
 }
 
 // Moved is the verdict on an item at one of its movements: whether the rule file hit it
@@ -120,6 +122,8 @@ func (s *Screener) parts(g *provenance.Graph, item *provenance.Item, parts []pro
 		for _, c := range components {
 			f := read.facts(part, c, when)
 			verdict, reasons := s.Judge(f)
+			loose, looseReasons := s.judgeLoose(part, *f, verdict)
+			reasons = append(reasons, looseReasons...)
 			for i := range reasons {
 				if reasons[i].Origin {
 					reasons[i].Steps = append(read.path(part, c, reasons[i].mined), reasons[i].Steps...)
@@ -128,11 +132,36 @@ func (s *Screener) parts(g *provenance.Graph, item *provenance.Item, parts []pro
 			result.Verdict = max(result.Verdict, verdict)
 			result.Components = append(result.Components, ComponentResult{
 				Item: part.Item.ID, Line: part.Line, Component: c.Number, What: what(part, c),
-				Verdict: verdict, Covered: s.Covers(f), Reasons: reasons,
+				Verdict: verdict, Covered: s.Covers(f), Reasons: reasons, Loose: loose,
 			})
 		}
 	}
 	return result
+}
+
+// judgeLoose returns the verdict on a set stone as a loose one, or Clear if that is no worse. Rules may spare
+// jewelry, but setting a stone does not undo a banned import of it.
+func (s *Screener) judgeLoose(part provenance.Part, f Facts, asSet Verdict) (Verdict, []Reason) {
+	if !f.Set || !telling.IsStone(f.Material) {
+		return Clear, nil
+	}
+	f.Set = false
+	placed := func(at *provenance.Item) bool {
+		made, _ := at.MadeBy.Body.(*custodyv1.Transform)
+		return at.Matter.Form != custodyv1.Form_FORM_PIECE && cmp.Or(at.ProcessedIn, at.CustomsOrigin, made.GetCountry()) != ""
+	}
+	if !slices.ContainsFunc(provenance.Upstream(part.Item), placed) { // where it was set is not where it was cut
+		f.Silent[ProcessedIn] = true
+		f.Silent[CustomsOrigin] = true
+	}
+	verdict, reasons := s.Judge(&f)
+	if verdict <= asSet {
+		return Clear, nil
+	}
+	for i, r := range reasons {
+		reasons[i].Texts = slices.Insert(r.Texts, 0, r.Verdict.String()+" while loose")
+	}
+	return verdict, reasons
 }
 
 // reader turns parts of a graph into facts. What it finds out about an item it keeps.

@@ -12,6 +12,7 @@ type Report struct {
 	Item       string            `json:"item"`
 	AsOf       string            `json:"as_of"`
 	Verdict    Verdict           `json:"verdict"`
+	Loose      Verdict           `json:"loose_verdict,omitempty"` // the worst of its components
 	Components []ReportComponent `json:"components"`
 	Moves      []ReportMove      `json:"moves,omitempty"`
 	Note       string            `json:"note"`
@@ -24,6 +25,7 @@ type ReportComponent struct {
 	Component int            `json:"component,omitempty"`
 	What      string         `json:"what"`
 	Verdict   Verdict        `json:"verdict"`
+	Loose     Verdict        `json:"loose_verdict,omitempty"`
 	Covered   bool           `json:"covered"`
 	Reasons   []ReportReason `json:"reasons,omitempty"`
 }
@@ -62,6 +64,9 @@ const note = "This shows what the record says in the light of a rule file. It is
 // NewReport writes a result, and those of movements if there are any.
 func NewReport(p *Policy, r Result, moves []Moved) *Report {
 	report := &Report{Policy: p.Name, Item: r.Item.String(), AsOf: Day(r.AsOf.High), Verdict: r.Verdict, Components: components(r), Note: note}
+	for _, c := range r.Components {
+		report.Loose = max(report.Loose, c.Loose)
+	}
 	for _, m := range moves {
 		report.Moves = append(report.Moves, ReportMove{
 			Entry: m.Step.Index, Item: m.Step.Item.String(), What: m.Step.What,
@@ -74,7 +79,7 @@ func NewReport(p *Policy, r Result, moves []Moved) *Report {
 func components(r Result) []ReportComponent {
 	list := []ReportComponent{}
 	for _, c := range r.Components {
-		rc := ReportComponent{Item: c.Item.String(), Line: c.Line, Component: c.Component, What: c.What, Verdict: c.Verdict, Covered: c.Covered}
+		rc := ReportComponent{Item: c.Item.String(), Line: c.Line, Component: c.Component, What: c.What, Verdict: c.Verdict, Loose: c.Loose, Covered: c.Covered}
 		for _, reason := range c.Reasons {
 			rr := ReportReason{Rule: reason.Rule, Because: reason.Because, Verdict: reason.Verdict, Why: reason.Texts}
 			for _, s := range reason.Steps {
@@ -89,7 +94,11 @@ func components(r Result) []ReportComponent {
 
 // Text writes the result for a terminal.
 func (r *Report) Text(w io.Writer) {
-	fmt.Fprintf(w, "%s: %s\n  rules:  %s\n  as of:  %s\n", r.Item, strings.ToUpper(r.Verdict.String()), r.Policy, r.AsOf)
+	verdict := strings.ToUpper(r.Verdict.String())
+	if r.Loose > r.Verdict {
+		verdict += " as jewelry, but a stone is " + strings.ToUpper(r.Loose.String()) + " while loose; find out whether it was imported loose"
+	}
+	fmt.Fprintf(w, "%s: %s\n  rules:  %s\n  as of:  %s\n", r.Item, verdict, r.Policy, r.AsOf)
 	for _, c := range r.Components {
 		c.text(w, "  ")
 	}
@@ -113,7 +122,7 @@ func (c ReportComponent) text(w io.Writer, indent string) {
 		where += fmt.Sprintf(" bill line %d", c.Line)
 	}
 	covered := ""
-	if !c.Covered {
+	if !c.Covered && c.Loose == Clear {
 		covered = " (no rule is about it)"
 	}
 	fmt.Fprintf(w, "%s%-13s%s, %s%s\n", indent, c.Verdict, c.What, where, covered)

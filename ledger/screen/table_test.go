@@ -76,6 +76,7 @@ func TestShippedPolicies(t *testing.T) {
 	abroadSince := func(day string) func(*Facts) {
 		return func(f *Facts) { f.Shown = func(l Located) bool { return at(t, day).Low < l.Before } }
 	}
+	silent := func(f *Facts) { f.Silent = [placesCount]bool{true, true, true} }
 	set := func(f *Facts) { f.Set = true }
 	said := func(p Place, c string) func(*Facts) {
 		return func(f *Facts) { f.Places = append(f.Places, Saying{Place: p, Country: c}) }
@@ -135,6 +136,11 @@ func TestShippedPolicies(t *testing.T) {
 		{"EU direct, laboratory-grown and set", eu, change(stone(t, ct, "2024-01-01"), labGrown, set, said(ExportedFrom, "RU")), Flagged, "exported from RU"},
 		{"EU 0.5 ct", eu, stone(t, ct/2, "2026-01-01", "RU"), Flagged, "mined in RU"},
 		{"EU direct, small", eu, change(stone(t, 2_000, "2024-01-01", "BW"), said(ExportedFrom, "RU")), Flagged, "exported from RU"},
+		{"EU small, no place of cutting", eu, change(stone(t, ct/5, "2026-01-01", "RU"), silent), Undetermined, "may be RU"},
+		{"EU small of Botswana, no place of cutting", eu, change(stone(t, ct/5, "2026-01-01", "BW"), silent), Clear, ""},
+		{"EU small, cut in India", eu, change(stone(t, ct/5, "2026-01-01", "RU"), said(ProcessedIn, "IN")), Clear, ""},
+		{"EU small, cut in Russia", eu, change(stone(t, ct/5, "2026-01-01", "RU"), said(ProcessedIn, "RU")), Flagged, "in RU"},
+		{"EU small rough", eu, change(stone(t, ct/5, "2026-01-01", "RU"), func(f *Facts) { f.Stage = rough }), Flagged, "mined in RU"},
 		{"EU Botswana", eu, stone(t, ct/2, "2026-01-01", "BW"), Clear, ""},
 
 		{"listed country", list, change(stone(t, 0, "2025-01-01", "VE"), gold), Flagged, "mined in VE"},
