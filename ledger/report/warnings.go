@@ -51,11 +51,11 @@ func (b *builder) flags(items []*provenance.Item, parts []provenance.Part) []Fla
 		for _, a := range item.Attestations {
 			switch {
 			case a.Withdrawn != nil:
-				add(FlagWithdrawn, item, "Relied on: a %s, entry %d, that was withdrawn: %s.", vocabulary.Word(a.Attest.Kind), a.Index, vocabulary.Word(a.Reason))
+				add(FlagWithdrawn, item, "Relied on: the %s, entry %d, that was withdrawn: %s.", vocabulary.Word(a.Attest.Kind), a.Index, vocabulary.Word(a.Reason))
 			case a.Finding():
-				add(FlagFinding, item, "A %s, entry %d, found %d of another nature than declared: %s.", vocabulary.Word(a.Attest.Kind), a.Index, a.Attest.FoundCount, vocabulary.Word(a.Attest.FoundNature))
+				add(FlagFinding, item, "The %s, entry %d, found %d of another nature than declared: %s.", vocabulary.Word(a.Attest.Kind), a.Index, a.Attest.FoundCount, vocabulary.Word(a.Attest.FoundNature))
 			case a.Expired:
-				add(FlagExpired, item, "A %s, entry %d, expired on %s.", vocabulary.Word(a.Attest.Kind), a.Index, b.names.Date(a.Attest.ExpiresMs))
+				add(FlagExpired, item, "The %s, entry %d, expired on %s.", vocabulary.Word(a.Attest.Kind), a.Index, b.names.Date(a.Attest.ExpiresMs))
 			}
 		}
 		if item.Contested {

@@ -64,8 +64,16 @@ func PartName(part provenance.Part) string {
 	return phrase(count, cut, nature, Noun(m), weight, d.GetColour(), d.GetClarity(), Grade(d))
 }
 
-// TagWeight is Weight with at least two decimals, as on a price tag.
+// TagWeight is Weight with at least two decimals, as on a price tag. A converted weight is cut to three
+// decimals in carats, which must not be overstated, and rounded to three in grams.
 func TagWeight(micrograms uint64, m custodyv1.Material) string {
+	switch {
+	case micrograms < 1000:
+	case IsStone(m):
+		micrograms -= micrograms % 200
+	default:
+		micrograms = (micrograms + 500) / 1000 * 1000
+	}
 	number, unit, _ := strings.Cut(Weight(micrograms, m), " ")
 	whole, decimals, _ := strings.Cut(number, ".")
 	return whole + "." + decimals + "00"[min(len(decimals), 2):] + " " + unit

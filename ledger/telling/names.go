@@ -29,7 +29,7 @@ func (n Names) Party(id ledger.PartyID) string {
 	}
 	if p, ok := n.Graph.Parties[id]; ok && n.InWords && !p.Association {
 		// The start of the id keeps two dealers of one country apart.
-		return fmt.Sprintf("a %s in %s (%.4s)", cmp.Or(Declared(p.Role), "member"), inSentence(p.Country), id)
+		return fmt.Sprintf("%s in %s (%.4s)", vocabulary.WithArticle(cmp.Or(Declared(p.Role), "member")), inSentence(p.Country), id)
 	}
 	return cmp.Or(n.Graph.Associations[id], id.String())
 }

@@ -271,7 +271,7 @@ func CheckDocument(kind custodyv1.DocumentKind, material custodyv1.Material, nat
 	case !ok:
 		return fmt.Errorf("kind %d: no such kind of document", kind)
 	case !d.on(material, nature, stage):
-		return fmt.Errorf("a %s is about %s, not about %s", Word(kind), d.about, goodsWords(material, nature, stage))
+		return fmt.Errorf("%s is about %s, not about %s", WithArticle(Word(kind)), d.about, goodsWords(material, nature, stage))
 	}
 	return nil
 }

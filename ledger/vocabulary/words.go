@@ -120,3 +120,11 @@ var words = map[protoreflect.Name]string{
 	"ATTEST_WITHDRAW_REASON_RETRACTED":    "retracted by its issuer",
 	"HOLD_AUTHORITY_SANCTIONS":            "sanctions authority",
 }
+
+// WithArticle puts "a" or "an" before a word of the vocabulary.
+func WithArticle(word string) string {
+	if strings.IndexAny(word, "aeiouAEIO") == 0 {
+		return "an " + word
+	}
+	return "a " + word
+}

@@ -104,7 +104,7 @@ func (p *papers) attest(b *Book, a provenance.Applied, body *custodyv1.Attest, m
 		p.count(b, a.Event.ID, paper, 1)
 		for _, spent := range a.Changes.Papers {
 			if spent.Spent.Micrograms > spent.Quantity.Micrograms {
-				b.find(a.Index, "a %s of %d micrograms backs %d", vocabulary.Word(body.Kind), spent.Quantity.Micrograms, spent.Spent.Micrograms)
+				b.find(a.Index, "%s of %d micrograms backs %d", vocabulary.WithArticle(vocabulary.Word(body.Kind)), spent.Quantity.Micrograms, spent.Spent.Micrograms)
 			}
 		}
 		return

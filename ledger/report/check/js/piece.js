@@ -38,7 +38,8 @@ function picture(goods, own) {
 function partyName(id, { state, link }) {
   const party = state.parties.get(id);
   if (link?.shop && link.party === id) return `${link.shop}, ${country(party.country)}`;
-  return party.association ?? `a ${word('Role', party.role) ?? 'member'} in ${country(party.country)}`;
+  const role = word('Role', party.role) ?? 'member';
+  return party.association ?? `${/^[aeiou]/.test(role) ? 'an' : 'a'} ${role} in ${country(party.country)}`;
 }
 
 function firstFacts(item, record) {

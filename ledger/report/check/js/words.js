@@ -26,7 +26,9 @@ export const shownPaper = paper => schema.commercial.includes(paper.kind) ? { is
 
 export function weight(goods) {
   const [unit, micrograms] = isStone(goods) ? ['ct', 200000] : ['g', 1000000];
-  return `${(goods.mass / micrograms).toFixed(6).replace(/0{1,4}$/, '')} ${unit}`;
+  const step = goods.mass < 1000 ? 1 : micrograms / 1000;
+  const mass = (isStone(goods) ? Math.floor : Math.round)(goods.mass / step) * step;
+  return `${(mass / micrograms).toFixed(6).replace(/0{1,4}$/, '')} ${unit}`;
 }
 
 /** The metal that names an alloy: gold if it has a third of it, as 8 k has, else the one it has most of. */
