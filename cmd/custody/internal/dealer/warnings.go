@@ -17,7 +17,7 @@ const recoveryNews = 30 * 24 * time.Hour
 // Warnings says what concerns the business itself rather than an item. It asks a node.
 func (s *Service) Warnings(ctx context.Context) ([]string, error) {
 	members, err := s.Client.RecentMembers(ctx)
-	if err != nil || members.Council == nil {
+	if err != nil {
 		return nil, err
 	}
 	if len(members.Recoveries) > 0 { // it may be news to the book
@@ -27,6 +27,9 @@ func (s *Service) Warnings(ctx context.Context) ([]string, error) {
 	}
 	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable)
 	warnings := Standing(own.GetParty(), members)
+	if own.GetParty().GetSuspended() {
+		warnings = append(warnings, "This business is suspended: it can only return goods, decline and withdraw. Call your association.")
+	}
 	for _, r := range members.Recoveries {
 		if s.Now().Sub(time.UnixMilli(int64(r.At))) < recoveryNews {
 			warnings = append(warnings, fmt.Sprintf("The ledger lost most of its nodes and began anew at %s. Check that your last trades before that are there.", telling.Moment(r.At)))

@@ -51,7 +51,7 @@ type wording func(protoreflect.Enum) string
 func (word wording) event(body any) string {
 	switch b := body.(type) {
 	case *custodyv1.PartyAdmit:
-		return "admitted a " + word(b.Role) + " in " + b.Country + " to the ledger"
+		return "admitted " + vocabulary.WithArticle(word(b.Role)) + " in " + b.Country + " to the ledger"
 	case *custodyv1.PartySponsor:
 		return "stands for " + Party(b.Party) + " as a sponsor"
 	case *custodyv1.PartySuspend:

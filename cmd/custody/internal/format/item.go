@@ -46,7 +46,8 @@ type ItemReport struct {
 	ReadAt    *ReadAt   `json:"read_at,omitempty"`
 	Stated    *StatedAt `json:"stated,omitempty"`
 
-	soldAt uint64 // index of the sale to a non-member, if one owns it
+	soldAt  uint64 // index of the sale to a non-member, if one owns it
+	inPiece bool   // holder and owner are those of the piece around it
 }
 
 const madeOfOthers = "made of other items"
@@ -146,6 +147,21 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 	return r
 }
 
+// SetIn gives a part the state of the outermost piece around it. The part's own stops when it is set.
+func (r *ItemReport) SetIn(view *custodyv1.ItemView) {
+	piece := NewItemReport(view, &custodyv1.ItemRegister{})
+	r.inPiece = true
+	r.Holder = piece.Holder
+	r.Owner = piece.Owner
+	r.Shares = piece.Shares
+	r.Terms = piece.Terms
+	r.Offers = piece.Offers
+	r.soldAt = piece.soldAt
+	for _, warning := range piece.Warnings {
+		r.Warnings = append(r.Warnings, "its piece: "+warning)
+	}
+}
+
 func (r *ItemReport) Text(w io.Writer) {
 	fmt.Fprintf(w, "Item %s\n", r.Item)
 	switch r.Status {
@@ -179,6 +195,9 @@ func (r *ItemReport) Text(w io.Writer) {
 	fmt.Fprintf(w, "  %-14s %s; %s%s, %s, entry %d\n", begins, r.Begins, by, words.After(" by ", r.RegisteredBy), telling.Moment(r.RegisteredAt), r.Registered)
 	if r.Within != "" {
 		fmt.Fprintf(w, "  set in         %s; it moves with that piece\n", r.Within)
+		if !r.inPiece {
+			fmt.Fprintln(w, "  attention      holder and owner may have changed since it was set; see the piece")
+		}
 	}
 	fmt.Fprintf(w, "  held by        %s\n", r.Holder)
 	for _, t := range r.Terms {

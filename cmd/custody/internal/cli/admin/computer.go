@@ -126,10 +126,13 @@ func listComputers(ctx context.Context, a *cli.App, s *dealer.Service, _ []strin
 	return a.Show(readComputers(ctx, a, s))
 }
 
+const mergeFirst = `Prices and customers entered on that computer are in its own private book. If you still have it,
+merge that first: run 'custody book merge FILE' there, then here.`
+
 func removeComputerCommand(a *cli.App) *cobra.Command {
 	r := &revocation{}
 	cmd := a.ShopCommand("remove NAME", "Revoke the key of a computer or a clerk", r.removeComputer)
-	cmd.Long = cmd.Short + ".\n\n" + revocationHelp
+	cmd.Long = cmd.Short + ".\n\n" + mergeFirst + "\n\n" + revocationHelp
 	r.addFlags(cmd)
 	return cmd
 }
@@ -143,6 +146,7 @@ func (r *revocation) removeComputer(ctx context.Context, a *cli.App, s *dealer.S
 	if err != nil || len(all) != 1 {
 		return cmp.Or(err, fmt.Errorf("%q fits %s; give a name or key of 'custody computer list'", name, telling.Count(len(all), "other computer")))
 	}
+	fmt.Fprintln(a.Err, mergeFirst)
 	reason, err := r.confirm(a, custodyv1.RevokeReason_REVOKE_REASON_LEFT, "Remove "+name+"?")
 	if err != nil {
 		return err

@@ -60,7 +60,7 @@ that this kind of document allows.`,
 			if err := confirmPublishing(a, body, yes); err != nil {
 				return err
 			}
-			done := "A " + words.Of(body.Kind) + " about item %s is attested: " + format.ClaimsText(body.Claims) + "."
+			done := "The " + words.Of(body.Kind) + " about item %s is attested: " + format.ClaimsText(body.Claims) + "."
 			if err := cli.About(a, item, done, body); err != nil {
 				return err
 			}
@@ -141,7 +141,7 @@ func readClaim(text string, body *custodyv1.Attest) (*custodyv1.ClaimMade, error
 		}
 	}
 	if level == 0 {
-		return nil, fmt.Errorf("--claims %s: a %s cannot bear that out", text, words.Of(body.Kind))
+		return nil, fmt.Errorf("--claims %s: this %s cannot bear that out", text, words.Of(body.Kind))
 	}
 	return &custodyv1.ClaimMade{Claim: claim, Level: level}, nil
 }

@@ -1,6 +1,8 @@
 package trade
 
 import (
+	"strings"
+
 	"github.com/spf13/cobra"
 	"google.golang.org/protobuf/proto"
 
@@ -15,11 +17,14 @@ func Incident(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "incident ITEM lost|stolen|recovered|damaged|repaired|destroyed",
 		Short: "Report what happened to an item that you hold or own",
-		Long: "Report what happened to an item that you hold or own. What is lost or stolen moves no\nmore until it is reported recovered; what is destroyed is gone for good.\n\n" +
+		Long: "Report what happened to an item that you hold or own. What is lost or stolen moves no\nmore until it is reported recovered (or found); what is destroyed is gone for good.\n\n" +
 			"For a piece that you sold to a customer, you report lost, stolen and recovered (rules version 2).",
 		Args:      cli.Arguments("ITEM", "WHAT"),
 		ValidArgs: words.All[custodyv1.IncidentKind](),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if strings.EqualFold(args[1], "found") {
+				args[1] = "recovered"
+			}
 			kind, err := words.Parse[custodyv1.IncidentKind](args[1])
 			if err != nil {
 				return cli.Usage(cmd, "%v", err)

@@ -75,6 +75,9 @@ func showItem(ctx context.Context, a *cli.App, item ledger.ItemID) error {
 	if err != nil {
 		return err
 	}
+	if err := r.followPiece(ctx, s, response.Item); err != nil {
+		return err
+	}
 	r.AsOfIndex = response.AsOfIndex
 	at := format.NewReadAt(response.ReadAt, response.Item.LastIndex)
 	r.ReadAt = &at
@@ -120,6 +123,25 @@ func newShownItem(ctx context.Context, s *dealer.Service, view *custodyv1.ItemVi
 	line.HasPicture = picture != nil
 	sales, err := s.Book.TradesOf(line.ID, book.CustomerSales)
 	return &shownItem{listedItem{format.NewItemReport(view, line.Goods), newLineResult(line, s.Contacts())}, duplicates, sales}, cmp.Or(pictureErr, err)
+}
+
+// followPiece shows a part in the state of its outermost piece, as far as the reader may see that.
+func (r *shownItem) followPiece(ctx context.Context, s *dealer.Service, view *custodyv1.ItemView) error {
+	for seen := map[string]bool{}; len(view.Within) > 0 && !seen[string(view.Within)]; {
+		seen[string(view.Within)] = true
+		piece, err := s.Client.GetItem(ctx, ledger.ItemID(view.Within), client.Linearizable)
+		if refused, ok := errors.AsType[*client.Refused](err); ok && refused.Reason == client.ReasonNotFound {
+			return nil
+		}
+		isPart := func(child []byte) bool { return slices.Equal(child, view.Item) }
+		if err != nil || !slices.ContainsFunc(piece.Item.Matter.GetChildren(), isPart) {
+			return err
+		}
+		if view = piece.Item; len(view.Within) == 0 {
+			r.SetIn(view)
+		}
+	}
+	return nil
 }
 
 func (r *shownItem) Text(w io.Writer) {
