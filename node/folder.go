@@ -251,7 +251,8 @@ func openFolder(dir string, node string, id ledger.LedgerID) (server, consensus.
 	b, err := keyfile.ReadLimited(filepath.Join(dir, serverFile), smallFileBytesMax)
 	if errors.Is(err, fs.ErrNotExist) {
 		return server{}, consensus.ServerID{}, fmt.Errorf("%w: %s is missing, empty or incomplete. "+
-			"A new ledger is founded with `custodyd init found`, once; a node that lost its folder comes back with `custodyd rejoin`. "+
+			"A new ledger is founded with `custodyd init found`, once. A node that lost its folder comes back from a backup "+
+			"with `custodyd restore`, or, if the ledger has other nodes, with `custodyd rejoin`. "+
 			"If a disk should be mounted there, mount it", ErrNoData, dir)
 	}
 	if err != nil {

@@ -25,7 +25,7 @@ func (n *Node) openJoining(genesis []byte, clock func() time.Time) custodyv1.Joi
 	})
 	if err != nil {
 		n.logger.Error("failed to load invitations; inviting and joining are disabled", "error", err)
-		return nil
+		return joining.Unreadable()
 	}
 	return service
 }

@@ -275,7 +275,8 @@ func TestWipedNodeIsRefusedAndRejoins(t *testing.T) {
 	c.stop(lost)
 	must(t, os.RemoveAll(lost.config.DataDir))
 
-	if _, err := Start(lost.config, Options{}); !errors.Is(err, ErrNoData) || !strings.Contains(err.Error(), "custodyd rejoin") {
+	if _, err := Start(lost.config, Options{}); !errors.Is(err, ErrNoData) || !strings.Contains(err.Error(), "custodyd rejoin") ||
+		!strings.Contains(err.Error(), "custodyd restore") {
 		t.Errorf("run without a folder: %v", err)
 	}
 	must(t, os.Mkdir(lost.config.DataDir, 0o700))

@@ -46,6 +46,9 @@ func openBackup(ctx context.Context, dir string) (*store.Store, error) {
 	if err = backup.CheckLength(dir); err == nil {
 		err = s.Scrub(ctx, 0)
 	}
+	if err == nil {
+		err = backup.CheckFiles(ctx, dir)
+	}
 	if err != nil {
 		return nil, errors.Join(err, s.Close())
 	}

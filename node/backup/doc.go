@@ -2,7 +2,7 @@
 // copy before it is put back.
 //
 //	running node   Serve: links its ledger aside, as it is at one moment, and keeps that until the caller hangs up
-//	custodyd       Make: asks the node for it, or reads the folder of one that is stopped; copies; writes the manifest last
+//	custodyd       Make: asks the node for it, or reads the folder of one that is stopped; copies; writes manifest and checksums last
 //	custodyd       Verify: replays the copy as an auditor would
 //
 // The node writes to its own data folder only, and asks nobody for a password: who may

@@ -19,7 +19,7 @@ type Progress func(done, total int64)
 // Make copies the ledger of a node, running or stopped, from its data folder to a
 // folder that must not exist or be empty. All of it is on disk on return, and the copy
 // opens as a ledger. An error leaves no manifest, so that what there is of the copy is
-// no backup.
+// no backup. Only damaged invitations are reported after the ledger is backed up.
 func Make(ctx context.Context, dataDir, to, node string, progress Progress) (*Manifest, error) {
 	if err := Absent(to); err != nil {
 		return nil, err
@@ -57,7 +57,17 @@ func Make(ctx context.Context, dataDir, to, node string, progress Progress) (*Ma
 	}
 	defer s.Close()
 	m := describe(s, node, bytes)
-	return m, m.write(to)
+	if err := m.write(to); err != nil {
+		return nil, err
+	}
+	if err := writeSums(ctx, to); err != nil {
+		return nil, errors.Join(err, os.Remove(filepath.Join(to, manifestFile)))
+	}
+	if err := checkRequests(to); err != nil {
+		return nil, fmt.Errorf("the ledger is backed up, but the node's invitations are damaged: %w. Put %s back from a good backup",
+			err, filepath.Join(dataDir, RequestsFolder))
+	}
+	return m, nil
 }
 
 // describe says what a ledger holds.

@@ -19,7 +19,7 @@ const RequestsFolder = "joining"
 // comes first: a node writes a request before the list names it.
 func CopyRequests(from, to string) error {
 	from, to = filepath.Join(from, RequestsFolder), filepath.Join(to, RequestsFolder)
-	entries, err := os.ReadDir(from)
+	_, err := os.Stat(from)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -30,6 +30,10 @@ func CopyRequests(from, to string) error {
 		return err
 	}
 	for _, ending := range []string{".json", ".request"} {
+		entries, err := os.ReadDir(from) // again, for requests that came before the list was copied
+		if err != nil {
+			return err
+		}
 		for _, entry := range entries {
 			if strings.HasPrefix(entry.Name(), ".") || filepath.Ext(entry.Name()) != ending {
 				continue

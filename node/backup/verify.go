@@ -34,6 +34,9 @@ func Verify(ctx context.Context, dir string, genesisFile []byte, progress Progre
 	} else if err != nil {
 		return nil, err
 	}
+	if err := CheckFiles(ctx, dir); err != nil {
+		return nil, err
+	}
 	return m, nil
 }
 

@@ -71,10 +71,14 @@ type book struct {
 }
 
 func openBook(dir string) (*book, error) {
-	b := &book{Format: bookFormat, Next: 1, dir: dir}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
+	return readBook(dir)
+}
+
+func readBook(dir string) (*book, error) {
+	b := &book{Format: bookFormat, Next: 1, dir: dir}
 	path := filepath.Join(dir, bookFile)
 	content, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -320,3 +320,36 @@ func leaf(t *testing.T, certificate tls.Certificate) []byte {
 	must(t, err)
 	return parsed.RawSubjectPublicKeyInfo
 }
+
+func TestCheckNamesTheDamagedFile(t *testing.T) {
+	o := newOffice(t)
+	code := o.invite(t, "Example Diamonds")[0]
+	request := []byte("a request")
+	random := [client.JoinRandomBytes]byte{1}
+	_, err := o.connect(t, nil).Bind(t.Context(), code, client.JoinCommitment(request, random))
+	must(t, err)
+	must(t, o.connect(t, nil).Use(t.Context(), code, request, random))
+	must(t, joining.Check(o.dir, o.now))
+	cut := func(path string) error { return os.Truncate(path, 3) }
+	for _, name := range []string{"1.request", "invitations.json"} {
+		for _, damage := range []func(string) error{cut, os.Remove} {
+			dir := t.TempDir()
+			must(t, os.CopyFS(dir, os.DirFS(o.dir)))
+			must(t, damage(filepath.Join(dir, name)))
+			if err := joining.Check(dir, o.now); err == nil || !strings.Contains(err.Error(), name) {
+				t.Errorf("%s: %v", name, err)
+			}
+		}
+	}
+}
+
+func TestUnreadableNamesTheCause(t *testing.T) {
+	o := newOffice(t)
+	o.server = o.Serve(0, o.Backend, func(c *api.Config) {
+		c.Association = o.Genesis.Associations[0].AssociationID
+		c.Joining = joining.Unreadable()
+	})
+	if _, err := o.clerk(t).Invite(t.Context(), nil, day); err == nil || !strings.Contains(err.Error(), "invitations.json") {
+		t.Error(err)
+	}
+}

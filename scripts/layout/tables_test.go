@@ -33,6 +33,7 @@ var rows = []string{
 	"node/login",
 	"node/delegation",
 	"node/keyfile",
+	"node/joining",
 	"node/client",
 	"node/nodekey",
 	"node/version",
