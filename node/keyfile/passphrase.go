@@ -58,7 +58,7 @@ func NewPassphrase(flag string, prompt Prompt) ([]byte, error) {
 	}
 	again, err := prompt("The same again: ")
 	if err == nil && !bytes.Equal(passphrase, again) {
-		err = errors.New("the two passphrases differ; nothing was written")
+		err = errors.New("the two passphrases differ; nothing was written, so try again")
 	}
 	if err != nil {
 		return nil, err

@@ -147,6 +147,12 @@ func IsFull(err error) bool {
 	return ok && (failure.Code() == sqlite3.SQLITE_FULL || failure.Code() == sqlite3.SQLITE_IOERR_WRITE)
 }
 
+// IsBusy reports whether another program kept the book locked past the timeout.
+func IsBusy(err error) bool {
+	failure, ok := errors.AsType[*sqlite.Error](err)
+	return ok && failure.Code() == sqlite3.SQLITE_BUSY
+}
+
 // Tx is a set of changes. After the first that fails the others do nothing, and Update reports it.
 type Tx struct {
 	tx       *sql.Tx

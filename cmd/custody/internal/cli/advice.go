@@ -2,6 +2,7 @@ package cli
 
 import (
 	"os"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -9,12 +10,13 @@ import (
 )
 
 // advice maps the code of an error or warning to the next step on the command line.
-// $name stands for one of its values, quoted as an argument. A step that begins with a colon or
-// a semicolon continues the message; any other stands below it.
+// $name stands for one of its values, quoted as an argument; ${name:text} is not quoted.
+// A step that begins with a colon or a semicolon continues the message; any other stands below it.
 type advice map[fault.Code]string
 
 var allAdvice = []advice{
 	accountAdvice,
+	printAdvice,
 	dealerAdvice,
 }
 
@@ -22,7 +24,12 @@ var allAdvice = []advice{
 func nextStep(code fault.Code, values map[string]string) string {
 	for _, table := range allAdvice {
 		if step, ok := table[code]; ok {
-			return os.Expand(step, func(name string) string { return words.Quote(values[name]) })
+			return os.Expand(step, func(name string) string {
+				if name, plain := strings.CutSuffix(name, ":text"); plain {
+					return values[name]
+				}
+				return words.Quote(values[name])
+			})
 		}
 	}
 	return ""

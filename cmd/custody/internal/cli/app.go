@@ -44,7 +44,6 @@ type App struct {
 	shop      *dealer.Service // nil until it is needed
 	args      []string
 	running   *cobra.Command
-	command   string
 	synced    bool
 	syncErr   error
 	naming    string          // see Everyday and KeepsIDs
@@ -98,7 +97,7 @@ func (a *App) close() {
 // prepare runs before every command.
 func (a *App) prepare(cmd *cobra.Command, _ []string) error {
 	a.running = cmd
-	a.command, a.writes = cmd.CommandPath(), cmd.Annotations[recording] != ""
+	a.writes = cmd.Annotations[recording] != ""
 	for above := cmd; above != nil && a.naming == ""; above = above.Parent() {
 		a.naming = above.Annotations[naming]
 	}
@@ -121,25 +120,8 @@ func (a *App) alone(root *cobra.Command, _ []string) error {
 
 func (a *App) root(commands ...*cobra.Command) *cobra.Command {
 	root := &cobra.Command{
-		Use:   "custody",
-		Short: "Record and verify who holds and who owns a stone, on a ledger run by several associations",
-		Long: `Record and verify who holds and who owns a stone, on a ledger that several
-trade associations run together. Everything you write is signed with your key.
-
-First steps:
-  custody join invitation.txt        join, with the letter from your association
-  custody import stock.xlsx          put your stock on the ledger
-  custody                            see what is waiting for you
-  custody receive 1                  take line 1 of that list
-  custody memo AL-101 --to "North Gems" --until 5d
-  custody sell AL-102 --to "A Customer" --price 4500EUR
-
-ITEM is your stock number, a report number, a line of the inbox or the start of an id.
-PARTY is a business's name in your address book, its card, or its id.
-
-Exit codes: 0 done, 1 wrong use or a local error, 2 refused by the ledger,
-3 no node could be reached, 4 outcome unknown, or recorded and not final in time
-(sending again is safe), 5 something does not verify.`,
+		Use:               "custody",
+		Short:             "Record and verify who holds and who owns a stone, on a ledger run by several associations",
 		Version:           version.Text(),
 		SilenceUsage:      true,
 		SilenceErrors:     true,

@@ -12,7 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/messages"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -59,7 +58,7 @@ func reportOf(err error, writes bool) errorReport {
 			f.Index = &tampered.Index
 			f.Message = fmt.Sprintf("entry %d: %s", tampered.Index, f.Message)
 		}
-		f.Hint = messages.Step(client.ErrTampered.Error())
+		f.Hint = distrustNode
 	case errors.As(err, &unknown):
 		f.Reason, f.Event = client.ReasonOutcomeUnknown, unknown.Event.String()
 		f.Sentence = words.Sentence(f.Reason)
@@ -83,7 +82,7 @@ func reportOf(err error, writes bool) errorReport {
 			break
 		}
 		f.Happened = "Your association's node does not answer, nor does any other; nothing is lost."
-		f.Hint = nothing + messages.Step(client.ErrUnreachable.Error())
+		f.Hint = nothing + "Check your internet connection and try again."
 	case errors.Is(err, context.Canceled):
 		f.Message = "interrupted"
 	}
@@ -99,9 +98,7 @@ func reportOf(err error, writes bool) errorReport {
 			f.Message = "--" + typed.Field + ": " + f.Message
 		}
 	}
-	if _, step := messages.Split(cmp.Or(f.Sentence, f.Message)); f.Hint == "" && step == "" {
-		f.Hint = messages.Step(cmp.Or(string(f.Reason), f.Message))
-	}
+	f.Hint = cmp.Or(f.Hint, stepForReason(f.Reason), stepForError(err))
 	if own := new(ExitError); errors.As(err, &own) && own.Hint != "" {
 		f.Hint = own.Hint
 	}
@@ -114,12 +111,14 @@ func (a *App) explain(err error) errorReport {
 		err = a.shop.Explain(a.Context(), a.items[0], err)
 	}
 	f := reportOf(err, a.writes)
-	if errors.Is(err, client.ErrUnreachable) && !errors.Is(err, context.Canceled) {
+	if f.Exit == ExitUnreachable && errors.Is(err, client.ErrUnreachable) && !errors.Is(err, context.Canceled) {
 		f.Hint += " If it stays so, call " + a.ownAssociation() + "; 'custody status' has the details." +
 			" If its addresses have changed, ask it for a file of today's members, and run 'custody gov import FILE'."
 	}
-	if _, step := messages.Split(f.Message); f.Hint+f.Sentence+step == "" && f.Exit == ExitLocal && a.command != "" {
-		f.Hint = fmt.Sprintf("'%s --help' says how it is used.", a.command)
+	if errors.Is(err, client.ErrOutcomeUnknown) && a.shop != nil {
+		if pending, _ := a.shop.Book.Outbox(); len(pending) > 0 {
+			f.Hint += " It is kept on this computer, and sent again by itself; 'custody' lists it until it is confirmed."
+		}
 	}
 	if a.AgentLost() && f.Exit != ExitUnknown {
 		f.Message, f.Hint = "your key was locked while the command ran", "Nothing is lost. Run it again: it asks for the passphrase."

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 
 	"github.com/spf13/cobra"
 
@@ -79,9 +78,7 @@ func (a *App) Contacts() map[ledger.PartyID]string {
 	if a.shopIfAny() == nil {
 		return nil
 	}
-	names, _ := a.shop.Book.Contacts() // ids stand in
-	maps.DeleteFunc(names, func(_ ledger.PartyID, name string) bool { return name == "" })
-	return names
+	return a.shop.Names()
 }
 
 // Price reads --price. An old command line in a script keeps a price that cannot be read as it is.

@@ -178,3 +178,36 @@ func (s *Service) FindContacts(text string) []Contact {
 	})
 	return found
 }
+
+// RemoveContact deletes a party's name and telephone number.
+func (s *Service) RemoveContact(party ledger.PartyID) error {
+	return s.Book.Update(func(t *book.Tx) error {
+		t.SetNote(book.PartyName, party.String(), "")
+		t.SetNote(book.Telephone, party.String(), "")
+		return nil
+	})
+}
+
+// Names returns the names in the address book, the business's own included. If the book cannot be read it is empty.
+func (s *Service) Names() map[ledger.PartyID]string {
+	names, _ := s.Book.Contacts()
+	maps.DeleteFunc(names, func(_ ledger.PartyID, name string) bool { return name == "" })
+	return names
+}
+
+// SetLetterhead changes the business's own details, and returns them. Empty fields change nothing.
+func (s *Service) SetLetterhead(change book.Business) (book.Business, error) {
+	if err := s.Book.SetBusiness(change); err != nil {
+		return book.Business{}, err
+	}
+	return s.Book.Business()
+}
+
+// Card returns the business's own card.
+func (s *Service) Card() (Card, error) {
+	own, err := s.Book.Business()
+	if err == nil && own.Name == "" {
+		err = fault.New(NoLetterhead, "", "your private book does not have your name and address yet")
+	}
+	return Card{Party: s.Book.Party, Name: own.Name, Telephone: own.Telephone}, err
+}

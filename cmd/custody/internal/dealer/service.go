@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -65,7 +66,7 @@ func Open(a *account.Account) (*Service, error) {
 		if err != nil {
 			return Signer{}, err
 		}
-		return Signer{Author: session.Author, Secret: session.Key.ReferenceSecret}, nil
+		return Signer{Author: session.Author, Key: session.Key.Private, Secret: session.Key.ReferenceSecret}, nil
 	}
 	secret := func() []byte {
 		key, _ := a.OpenKeyWith(account.NoPrompt)
@@ -77,7 +78,8 @@ func Open(a *account.Account) (*Service, error) {
 // Signer is an open key.
 type Signer struct {
 	Author *client.Author
-	Secret []byte // hides stock numbers; nil if the key has none
+	Key    sign.PrivateKey // the author's
+	Secret []byte          // hides stock numbers; nil if the key has none
 }
 
 func (s *Service) isMe(party []byte) bool {

@@ -48,7 +48,7 @@ func (m market) open(dealer *client.Author) *Service {
 	}, m.server)
 	b := must(book.Open(filepath.Join(m.tb.TempDir(), "book"), book.Owner{Ledger: c.LedgerID(), Party: dealer.Party()}))
 	m.tb.Cleanup(func() { b.Close() })
-	return &Service{Book: b, Client: c, Now: m.Now, Signer: func() (Signer, error) { return Signer{dealer, make([]byte, 32)}, nil }}
+	return &Service{Book: b, Client: c, Now: m.Now, Signer: func() (Signer, error) { return Signer{dealer, m.KeyOf(dealer.Party()), make([]byte, 32)}, nil }}
 }
 
 func (s *Service) do(a *Plan, err error) Target {

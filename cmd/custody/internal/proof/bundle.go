@@ -3,107 +3,92 @@ package proof
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
-	"strings"
+	"slices"
 
-	"github.com/spf13/cobra"
-
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
-// BundleFlags says where a verified bundle comes from: a file, or a node.
-type BundleFlags struct {
-	bundle, policy, Offer string
-}
+// proofItemsMax is the number of subjects of a bundle that nodes give.
+const proofItemsMax = 100
 
-// Add adds --bundle and --policy.
-func (f *BundleFlags) Add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.bundle, "bundle", "", "bundle `file` to read instead of asking a node")
-	cmd.Flags().StringVar(&f.policy, "policy", "", "with --bundle: policy `file` of the ledger; default: the policy of the genesis")
-}
-
-// Bundle gives a bundle that verified and its graph, which is about the items named
-// or else all of the bundle.
-func Bundle(a *cli.App, cmd *cobra.Command, items []string, from BundleFlags) ([]byte, *provenance.Graph, error) {
-	if from.bundle == "" {
-		return fetchProof(a, cmd, items, from)
+// ItemBundle fetches a bundle of items. Whoever has one of them on memo, for service or on
+// loan is told who can give the proof.
+func ItemBundle(ctx context.Context, c *client.Client, ids ...ledger.ItemID) ([]byte, *bundle.Report, error) {
+	file, proved, err := c.Bundle(ctx, ids...)
+	if !errors.Is(err, &client.Refused{Reason: client.ReasonNotPermitted}) {
+		return file, proved, err
 	}
-	if from.Offer != "" {
-		return nil, nil, cli.Usage(cmd, "a --bundle or an --offer: not both")
-	}
-	about, err := parseItems(a, items)
-	if err != nil {
-		return nil, nil, err
-	}
-	file, proved, err := ReadBundle(a, from.bundle, from.policy)
-	if err != nil {
-		return nil, nil, err
-	}
-
-	g, err := provenance.OfBundle(proved, about...)
-	return file, g, err
-}
-
-// ReadBundle verifies a file against a policy file, or against the genesis if that is "".
-func ReadBundle(a *cli.App, path, policyPath string) ([]byte, *bundle.Report, error) {
-	file, readErr := keyfile.ReadLimited(path, bundle.BytesMax)
-	trust, err := NewTrust(a, policyPath)
-	if err := cmp.Or(readErr, err); err != nil {
-		return nil, nil, err
-	}
-	proved, err := trust.Verify(file)
-	if err != nil {
-		return nil, nil, NotProven(path, err)
-	}
-	return file, proved, nil
-}
-
-func parseItems(a *cli.App, items []string) ([]ledger.ItemID, error) {
-	var ids []ledger.ItemID
-	for _, text := range items {
-		id, err := a.Item(text)
-		if err != nil {
-			return nil, err
+	var owners []string
+	for _, id := range ids {
+		if len(ids) > 1 { // which of them it is about, the refusal does not say
+			if _, _, alone := c.Bundle(ctx, id); !errors.Is(alone, &client.Refused{Reason: client.ReasonNotPermitted}) {
+				continue
+			}
 		}
-		ids = append(ids, id)
-	}
-	return ids, nil
-}
-
-func fetchProof(a *cli.App, cmd *cobra.Command, items []string, from BundleFlags) ([]byte, *provenance.Graph, error) {
-	if from.policy != "" {
-		return nil, nil, cli.Usage(cmd, "--policy goes with --bundle; what a node gives is checked against the genesis")
-	}
-	ids, err := BundleItems(a, cmd, items, "", from.Offer)
-	if err != nil {
-		return nil, nil, err
-	}
-	c, err := a.Client()
-	if err != nil {
-		return nil, nil, err
-	}
-	if from.Offer != "" {
-		_, proved, err := OfferBundle(cmd.Context(), c, from.Offer)
-		if err != nil {
-			return nil, nil, err
+		if item, seen := c.GetItem(ctx, id, client.Linearizable); seen == nil {
+			owners = append(owners, fmt.Sprintf("%s (item %s)", format.Holder(item.Item.GetTitle().GetManagingOwner()), id))
 		}
-		ids = Subjects(proved)
 	}
-	return UpstreamGraph(cmd.Context(), c, ids...)
+	if len(owners) == 0 {
+		return nil, nil, err
+	}
+	return nil, nil, fault.New(OwnersProve, "", "%w", err).With("owners", telling.List(owners, "and"))
 }
 
-// ItemGraph is the graph of Bundle, for a command that has no policy file and takes no offer.
-func ItemGraph(a *cli.App, cmd *cobra.Command, items []string, path string) (*provenance.Graph, error) {
-	if _, _, err := a.Genesis(); err != nil {
-		return nil, err
+// UpstreamGraph gives a bundle of items with what is upstream of them, and its graph.
+func UpstreamGraph(ctx context.Context, c *client.Client, ids ...ledger.ItemID) ([]byte, *provenance.Graph, error) {
+	with, err := UpstreamBundle(ctx, c, ids)
+	if err != nil {
+		return nil, nil, err
 	}
-	_, g, err := Bundle(a, cmd, items, BundleFlags{bundle: path})
-	return g, err
+	g, err := provenance.OfBundle(with.Report, ids...)
+	return with.File, g, err
+}
+
+// WithUpstream is a bundle and what it could not be about.
+type WithUpstream struct {
+	File   []byte
+	Report *bundle.Report
+	Beyond int // items upstream that are no subjects: it shows them until they were used up
+}
+
+// UpstreamBundle fetches a bundle of items together with what is upstream of them as
+// subjects of their own. A bundle of the items alone ends, for what they were made
+// of, where that was used up, and does not show what was taken back later. Where
+// there is more than nodes give in one bundle, items with documents go first, and a
+// report says of how many it knows no more.
+func UpstreamBundle(ctx context.Context, c *client.Client, ids []ledger.ItemID) (WithUpstream, error) {
+	file, proved, err := ItemBundle(ctx, c, ids...)
+	if err != nil {
+		return WithUpstream{}, err
+	}
+	g, err := provenance.OfBundle(proved, ids...)
+	if err != nil {
+		return WithUpstream{}, err
+	}
+	upstream := slices.DeleteFunc(provenance.Upstream(g.Subjects...), func(i *provenance.Item) bool { return i.Stated })
+	alone := WithUpstream{file, proved, len(upstream)}
+	if len(upstream) == 0 || len(ids) >= proofItemsMax {
+		return alone, nil
+	}
+	slices.SortStableFunc(upstream, func(a, b *provenance.Item) int { return cmp.Compare(len(b.Attestations), len(a.Attestations)) })
+	all := slices.Clone(ids)
+	for _, i := range upstream[:min(len(upstream), proofItemsMax-len(ids))] {
+		all = append(all, i.ID)
+	}
+	whole, provedWhole, err := c.Bundle(ctx, all...)
+	if errors.Is(err, &client.Refused{Reason: ledger.TooLarge}) {
+		return alone, nil
+	}
+	return WithUpstream{whole, provedWhole, len(upstream) + len(ids) - len(all)}, err
 }
 
 // OfferBundle fetches a bundle of the items of an offer, by its id as typed.
@@ -121,30 +106,4 @@ func Subjects(proved *bundle.Report) (ids []ledger.ItemID) {
 		ids = append(ids, item.ID)
 	}
 	return ids
-}
-
-const listBytesMax = 1 << 20
-
-// BundleItems reads which items are meant: arguments, a list, or none with an offer.
-func BundleItems(a *cli.App, cmd *cobra.Command, args []string, list, offer string) ([]ledger.ItemID, error) {
-	if list != "" {
-		b, err := keyfile.ReadText(list, listBytesMax)
-		if err != nil {
-			return nil, fmt.Errorf("list: %w", err)
-		}
-		for line := range strings.Lines(string(b)) {
-			if text := strings.TrimSpace(line); text != "" {
-				args = append(args, text)
-			}
-		}
-	}
-	switch {
-	case len(args) > 0 && offer != "":
-		return nil, cli.Usage(cmd, "items or a --list of them, or an --offer: not both")
-	case len(args) == 0 && offer == "" && list != "":
-		return nil, fmt.Errorf("list %s names no item: expected one item id on a line", list)
-	case len(args) == 0 && offer == "":
-		return nil, cli.Usage(cmd, "name items, a --list of them, or an --offer")
-	}
-	return parseItems(a, args)
 }

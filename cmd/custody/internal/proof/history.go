@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
@@ -14,7 +14,7 @@ import (
 )
 
 // storedMembers gives the proof of members that this computer keeps, or nil.
-func storedMembers(a *cli.App, genesis []byte) *bundle.Report {
+func storedMembers(a *account.Account, genesis []byte) *bundle.Report {
 	trust, err := bundle.TrustGenesis(genesis)
 	if err != nil {
 		return nil
@@ -35,7 +35,7 @@ func (t *Trust) Verify(file []byte) (*bundle.Report, error) {
 		return nil, err
 	}
 	if genesis, err := report.Genesis.Encode(); err == nil && t.genesis == nil {
-		t.changes, t.since = storedMembers(t.app, genesis), report.TrustedSince()
+		t.changes, t.since = storedMembers(t.account, genesis), report.TrustedSince()
 	}
 	if t.changes != nil {
 		err = report.Agrees(t.changes)
@@ -83,15 +83,14 @@ type Currency struct {
 func (t Trust) Currency(shown []bundle.Recovery) (Currency, string) {
 	age := "Nothing here says how old the trusted policy is."
 	if t.since != 0 {
-		days := max(0, t.app.Now().Sub(time.UnixMilli(int64(t.since)))/(24*time.Hour))
+		days := max(0, t.account.Now().Sub(time.UnixMilli(int64(t.since)))/(24*time.Hour))
 		age = fmt.Sprintf("The trusted policy dates from %s (age in days: %d).", telling.Day(t.since), days)
 	}
-	next := "Give today's members with --bundle ('custody gov export' writes them)."
 	if t.changes != nil {
-		next = fmt.Sprintf("The file agrees with the members known up to entry %d.", t.changes.Checkpoint.Size-1)
+		age += fmt.Sprintf(" The file agrees with the members known up to entry %d.", t.changes.Checkpoint.Size-1)
 		if len(t.changes.Recoveries) > len(shown) {
 			shown = t.changes.Recoveries
 		}
 	}
-	return Currency{t.since, shown}, "That this is the only history: former members could have signed a second one. " + age + " " + next
+	return Currency{t.since, shown}, "That this is the only history: former members could have signed a second one. " + age
 }

@@ -4,7 +4,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/trade"
 )
 
 func partyShowCommand(a *cli.App) *cobra.Command {
@@ -17,7 +16,7 @@ func partyShowCommand(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return trade.ShowParty(cmd.Context(), a, party)
+			return cli.ShowParty(cmd.Context(), a, party)
 		},
 	}
 }

@@ -66,7 +66,7 @@ Exit code 3: a source could not be read to its end; the others were audited.`,
 }
 
 type auditFlags struct {
-	log      proof.LogFlags
+	log      cli.LogFlags
 	state    string
 	evidence string
 	watch    bool
@@ -88,12 +88,12 @@ func runAudit(ctx context.Context, a *cli.App, flags auditFlags) (err error) {
 	if err != nil {
 		return err
 	}
-	sources, closeAll, err := proof.Sources(ctx, a, flags.log, state)
+	sources, closeAll, err := cli.Sources(ctx, a, flags.log, state)
 	if err != nil {
 		return err
 	}
 	defer closeAll()
-	progress := proof.Progress{App: a}
+	progress := cli.Progress{App: a}
 	auditor := &audit.Auditor{State: state, Sources: sources, Progress: progress.Show}
 	if flags.watch {
 		nodes := newTodaysNodes(a, flags.log, state)

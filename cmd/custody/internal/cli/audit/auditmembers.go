@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -20,7 +19,7 @@ type todaysNodes struct {
 	close func()
 }
 
-func newTodaysNodes(a *cli.App, log proof.LogFlags, state *audit.State) *todaysNodes {
+func newTodaysNodes(a *cli.App, log cli.LogFlags, state *audit.State) *todaysNodes {
 	named := len(slices.Concat(a.Nodes, log.Data, log.Dirs, log.Tiles)) > 0
 	return &todaysNodes{app: a, named: named, nodes: a.MembersOf(state.GenesisFile()).InForce.Nodes, close: func() {}}
 }
@@ -32,7 +31,7 @@ func (t *todaysNodes) update(ctx context.Context, auditor *audit.Auditor) error 
 	if t.named || policy.Council == nil || final.Size <= policy.Revision().Index || slices.Equal(t.nodes, policy.InForce.Nodes) {
 		return nil
 	}
-	sources, closeAll, err := proof.Sources(ctx, t.app, proof.LogFlags{}, auditor.State)
+	sources, closeAll, err := cli.Sources(ctx, t.app, cli.LogFlags{}, auditor.State)
 	if err != nil {
 		return err
 	}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
@@ -188,7 +187,7 @@ func (r *auditResult) verdict() error {
 	if r.unread == nil {
 		return nil
 	}
-	if newer := proof.NewerRules(r.unread); newer != nil {
+	if newer := cli.NewerRules(r.unread); newer != nil {
 		return newer
 	}
 	hint := "Nothing was audited."

@@ -11,7 +11,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -24,7 +23,7 @@ const (
 )
 
 // watchAudit follows the sources. An interrupt ends it in order.
-func watchAudit(ctx context.Context, a *cli.App, flags auditFlags, auditor *audit.Auditor, nodes *todaysNodes, progress *proof.Progress) error {
+func watchAudit(ctx context.Context, a *cli.App, flags auditFlags, auditor *audit.Auditor, nodes *todaysNodes, progress *cli.Progress) error {
 	again := time.NewTicker(watchEvery)
 	defer again.Stop()
 	w := watching{app: a, problems: map[string]string{}}

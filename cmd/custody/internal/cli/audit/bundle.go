@@ -40,7 +40,7 @@ verify --bundle'.`,
 			if governance && upstream {
 				err = cli.Usage(cmd, "--governance is about no item, and --upstream about what items were made of")
 			} else if !governance {
-				items, err = proof.BundleItems(a, cmd, args, list, offer)
+				items, err = cli.BundleItems(a, cmd, args, list, offer)
 			} else if len(args) > 0 || list != "" || offer != "" {
 				err = cli.Usage(cmd, "--governance is about no item")
 			}

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger/epcis"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -57,7 +56,7 @@ type epcisFlags struct {
 	entries string
 	bundle  string
 	out     string
-	log     proof.LogFlags
+	log     cli.LogFlags
 }
 
 func runEPCIS(a *cli.App, cmd *cobra.Command, args []string, flags epcisFlags) error {
@@ -81,7 +80,7 @@ func runEPCIS(a *cli.App, cmd *cobra.Command, args []string, flags epcisFlags) e
 		if err != nil {
 			return cli.Usage(cmd, "%v", err)
 		}
-		g, err := proof.LogGraph(cmd.Context(), a, flags.log)
+		g, err := cli.LogGraph(cmd.Context(), a, flags.log)
 		if err != nil {
 			return err
 		}
@@ -90,7 +89,7 @@ func runEPCIS(a *cli.App, cmd *cobra.Command, args []string, flags epcisFlags) e
 		}
 		document, size = epcis.OfRange(g, from, to), g.Size
 	} else {
-		g, err := proof.ItemGraph(a, cmd, args, flags.bundle)
+		g, err := cli.ItemGraph(a, cmd, args, flags.bundle)
 		if err != nil {
 			return err
 		}

@@ -141,7 +141,7 @@ func TestSecondHistoryOfFormerMembers(t *testing.T) {
 	home := t.TempDir()
 	app := &cli.App{Account: account.Account{Now: time.Now, Env: func(string) string { return home }}}
 	must(0, app.KeepMembers(w.File, must(client.ReadMembers(w.File, must(os.ReadFile(members))))))
-	trust := must(proof.NewTrust(app, first))
+	trust := must(proof.NewTrust(&app.Account, first))
 	if _, err := trust.Verify(must(os.ReadFile(second.bundle(second.stone())))); !errors.Is(err, bundle.ErrOtherHistory) {
 		t.Errorf("against the stored members: %v", err)
 	}

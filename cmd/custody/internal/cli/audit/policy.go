@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 )
@@ -34,7 +33,7 @@ members are by then. Former members cannot sign a second history without it.`,
 			}
 			policy := genesis.Policy()
 			if from != "" {
-				_, report, err := proof.ReadBundle(a, from, "")
+				_, report, err := cli.ReadBundle(a, from, "")
 				if err != nil {
 					return err
 				}

@@ -26,9 +26,9 @@ func TwoRecoveries(a *cli.App) *cobra.Command {
 one cluster number. Each file is a signed record, or a bundle that holds one, such as
 'custody gov export' writes. No node is asked. 'custody verify' checks the evidence.`,
 		RunE: func(_ *cobra.Command, args []string) error {
-			trust, err := proof.NewTrust(a, "")
+			trust, err := proof.NewTrust(&a.Account, "")
 			if err == nil && members != "" {
-				trust, err = trust.Led(members)
+				trust, err = cli.ExtendTrust(trust, members)
 			}
 			if err != nil {
 				return err

@@ -37,9 +37,9 @@ the members that this computer knows.`,
 			if err != nil {
 				return err
 			}
-			trust, err := proof.NewTrust(a, policyPath)
+			trust, err := proof.NewTrust(&a.Account, policyPath)
 			if err == nil && bundlePath != "" {
-				trust, err = trust.Led(bundlePath)
+				trust, err = cli.ExtendTrust(trust, bundlePath)
 			}
 			if err != nil {
 				return err
@@ -69,10 +69,10 @@ the members that this computer knows.`,
 				}
 				r, err = verifyProof(file, signed, entry, trust)
 			default:
-				return proof.NotProven(args[0], fmt.Errorf("it is neither a bundle, nor evidence, nor a proof: it begins with %.20q", file[:min(len(file), 20)]))
+				return cli.NotProven(args[0], fmt.Errorf("it is neither a bundle, nor evidence, nor a proof: it begins with %.20q", file[:min(len(file), 20)]))
 			}
 			if err != nil {
-				return trust.NotProven(args[0], err)
+				return cli.NotProvenWith(trust, args[0], err)
 			}
 			return a.Print(r)
 		},

@@ -93,7 +93,7 @@ func newBundleResult(b *bundle.Report, trust proof.Trust) (*bundleResult, error)
 		}
 		r.Items = append(r.Items, item)
 	}
-	currency, limit := trust.Currency(b.Recoveries)
+	currency, limit := cli.Currency(trust, b.Recoveries)
 	r.Currency, r.NotShown = currency, []string{limit}
 	r.conclude(b)
 	return r, nil

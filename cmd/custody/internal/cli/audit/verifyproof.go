@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
@@ -80,7 +81,7 @@ func verifyProof(file []byte, signed ledger.SignedEvent, entry []byte, trust pro
 	if err := trust.Survives(decoded.Index, final.Checkpoint); err != nil {
 		return nil, err
 	}
-	currency, limit := trust.Currency(nil)
+	currency, limit := cli.Currency(trust, nil)
 	r := &proofResult{
 		Currency: currency,
 		Kind:     "proof", Name: final.Origin, Event: event.ID.String(), Index: decoded.Index, RecordedAt: decoded.RecordedAt, Size: final.Size,

@@ -1,8 +1,6 @@
 package trade
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
 	"io"
 
@@ -21,16 +19,9 @@ func Business(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "business [--name NAME] [--address ADDRESS] [--telephone NUMBER]",
 		Short: "Show or change your own name and address, for printouts and your card",
-		RunE: cli.With(a.Book, func(_ *cobra.Command, b *book.Book, _ []string) error {
-			defer b.Close()
-			if err := b.SetBusiness(change); err != nil {
-				return err
-			}
-			own, err := b.Business()
-			if err != nil {
-				return err
-			}
-			return a.Print(letterhead(own))
+		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *dealer.Service, _ []string) error {
+			own, err := s.SetLetterhead(change)
+			return a.Show(letterhead(own), err)
 		}),
 	}
 	cmd.Flags().StringVar(&change.Name, "name", "", "your name on printouts")
@@ -53,13 +44,12 @@ func Card(a *cli.App) *cobra.Command {
 		Long: `Print your business card, or write it to FILE. It has your name, telephone number and
 party id. Send it to partners, or put it under your e-mails. A partner gives it once in
 place of your name, or to 'custody contact add'.`,
-		RunE: cli.With(a.Book, func(_ *cobra.Command, b *book.Book, args []string) error {
-			defer b.Close()
-			own, err := b.Business()
-			if own.Name == "" {
-				return cmp.Or(err, errors.New("your private book does not have your name yet; say it with 'custody business --name NAME'"))
+		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *dealer.Service, args []string) error {
+			own, err := s.Card()
+			if err != nil {
+				return err
 			}
-			r := card{dealer.Card{Party: b.Party, Name: own.Name, Telephone: own.Telephone}.String(), b.Party.String(), enroll.PartyWords(b.Party)}
+			r := card{own.String(), own.Party.String(), enroll.PartyWords(own.Party)}
 			if len(args) == 1 {
 				if err := cli.WriteNew(args[0], []byte(r.Card+"\n")); err != nil {
 					return err

@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
@@ -71,7 +70,7 @@ func removeContact(_ context.Context, a *cli.App, s *dealer.Service, args []stri
 		return err
 	}
 	name := s.PartyName(party)
-	if err := cmp.Or(s.Book.SetNote(book.PartyName, party.String(), ""), s.Book.SetNote(book.Telephone, party.String(), "")); err != nil {
+	if err := s.RemoveContact(party); err != nil {
 		return err
 	}
 	return a.Say("%s is no longer in your address book.", name)

@@ -7,14 +7,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger/report"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Lineage is 'custody lineage'.
 func Lineage(a *cli.App) *cobra.Command {
-	var from proof.BundleFlags
+	var from cli.BundleFlags
 	var svg string
 	var all bool
 	cmd := &cobra.Command{
@@ -24,14 +23,14 @@ func Lineage(a *cli.App) *cobra.Command {
 tree, as a drawing (--svg FILE) or as data (-o json). What appears below an item is
 what it was made of; it is taken from a bundle that is verified first.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			_, g, err := proof.Bundle(a, cmd, args, from)
+			_, g, err := cli.Bundle(a, cmd, args, from)
 			if err != nil {
 				return err
 			}
 			l := report.NewLineage(g, g.Subjects[0], nil)
 			if svg != "" {
-				p := readPrivate(a, g)
-				if err := keyfile.StreamNew(svg, 0o644, p.lineage(a, g, g.Subjects[0]).SVG); err != nil {
+				p := printoutOf(a, nil, g)
+				if err := keyfile.StreamNew(svg, 0o644, p.Lineage(g.Subjects[0]).SVG); err != nil {
 					return err
 				}
 			}

@@ -1,7 +1,6 @@
 package trade
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -10,10 +9,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
-	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -46,15 +41,17 @@ The goods are an item, fetched and verified, or all items of a bundle.`,
 			if (len(args) == 2) == (bundlePath != "") || len(args) > 2 {
 				return cli.Usage(cmd, "name an ITEM or a --bundle: one of them")
 			}
-			details, err := receiver(a, to)
+			form, err := receiver(a, to)
 			if err != nil {
 				return err
 			}
-			g, err := proof.ItemGraph(a, cmd, args[1:], bundlePath)
+			g, err := cli.ItemGraph(a, cmd, args[1:], bundlePath)
 			if err != nil {
 				return err
 			}
-			return fillPaper(a, paper.Kind(args[0]), g, details, html)
+			form.Kind = paper.Kind(args[0])
+			form.Date = a.Now()
+			return printForm(a, printoutOf(a, nil, g), form, html)
 		},
 		ValidArgs: []string{"transfer", "warranty", "us-loose", "us-jewelry", "eu-origin"},
 	}
@@ -66,32 +63,25 @@ The goods are an item, fetched and verified, or all items of a bundle.`,
 }
 
 // receiver reads --to. What is not an id, a card or the whole name of a partner is a customer's name.
-func receiver(a *cli.App, to string) (d paper.Details, err error) {
+func receiver(a *cli.App, to string) (d dealer.FormRequest, err error) {
 	_, notID := cli.ParseParty(to)
 	isPartner := slices.ContainsFunc(slices.Collect(maps.Values(a.Contacts())), func(name string) bool { return strings.EqualFold(name, to) })
 	if notID == nil || isPartner || dealer.DamagedID(to) || len(cli.ReadCards(to)) > 0 {
 		d.To, err = a.Party(to)
 	} else {
-		d.Customer = words.OneLine(to)
+		d.Customer = to
 	}
 	return d, err
 }
 
-func fillPaper(a *cli.App, kind paper.Kind, g *provenance.Graph, d paper.Details, html string) error {
-	p := readPrivate(a, g)
-	d.Self, d.Letterhead, d.StockNumbers = p.self, p.letterhead, p.stockNumbers
-	d.Names, d.Invoice = a.Names(), p.sale.Invoice
-	d.Date = a.Now().Format("2 January 2006")
-	if d.To == (ledger.PartyID{}) {
-		d.Customer = cmp.Or(d.Customer, p.sale.Name)
-	}
-	document, err := paper.Fill(kind, g, g.Subjects, d)
+func printForm(a *cli.App, p *dealer.Printout, form dealer.FormRequest, html string) error {
+	document, err := p.Form(form)
 	if err != nil {
 		return err
 	}
 	if html != "" {
-		d.InWords = true
-		page, err := paper.Fill(kind, g, g.Subjects, d)
+		form.InWords = true
+		page, err := p.Form(form)
 		if err != nil {
 			return err
 		}

@@ -22,7 +22,7 @@ import (
 
 // Reconcile is 'custody reconcile'.
 func Reconcile(a *cli.App) *cobra.Command {
-	var flags proof.LogFlags
+	var flags cli.LogFlags
 	var period reconcile.Period
 	cmd := &cobra.Command{
 		Use:   "reconcile [PARTY]",
@@ -67,7 +67,7 @@ Exit code 5: there are findings.`,
 
 // reconcileParty makes the books from the whole log, or where the nodes do not permit that
 // from what the caller may see.
-func reconcileParty(ctx context.Context, a *cli.App, flags proof.LogFlags, party ledger.PartyID, period reconcile.Period) (reconcileResult, error) {
+func reconcileParty(ctx context.Context, a *cli.App, flags cli.LogFlags, party ledger.PartyID, period reconcile.Period) (reconcileResult, error) {
 	if len(flags.Data)+len(flags.Dirs)+len(flags.Tiles) > 0 {
 		return reconcileLog(ctx, a, flags, party, period)
 	}
@@ -85,11 +85,11 @@ func reconcileParty(ctx context.Context, a *cli.App, flags proof.LogFlags, party
 	return reconcileOwn(ctx, a, c, party, period)
 }
 
-func reconcileLog(ctx context.Context, a *cli.App, flags proof.LogFlags, party ledger.PartyID, period reconcile.Period) (reconcileResult, error) {
+func reconcileLog(ctx context.Context, a *cli.App, flags cli.LogFlags, party ledger.PartyID, period reconcile.Period) (reconcileResult, error) {
 	known := false
 	var matters reconcile.Matters // at the end of the log
 	book := reconcile.NewBook(party, period)
-	_, err := proof.Log(ctx, a, flags, func(applied provenance.Applied, state rules.View) error {
+	_, err := cli.Log(ctx, a, flags, func(applied provenance.Applied, state rules.View) error {
 		if !known {
 			_, known = state.Party(party)
 		}

@@ -1,12 +1,13 @@
 package trade
 
 import (
+	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -14,7 +15,7 @@ import (
 
 // Report is 'custody report'.
 func Report(a *cli.App) *cobra.Command {
-	var from proof.BundleFlags
+	var from cli.BundleFlags
 	var html, title string
 	var attach bool
 	cmd := &cobra.Command{
@@ -30,13 +31,14 @@ Letter and needs no network; --attach puts the bundle into it. No figure is blen
 each substance stands by itself, and the headline is the weakest component.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			file, g, err := proof.Bundle(a, cmd, args, from)
+			file, g, err := cli.Bundle(a, cmd, args, from)
 			if err != nil {
 				return err
 			}
 			options := report.Options{Title: title, Bundle: file, Attach: attach}
 			if html != "" {
-				if err := writeReport(a, g, options, html); err != nil {
+				write := func(w io.Writer) error { return printoutOf(a, file, g).WriteReport(w, title, attach) }
+				if err := keyfile.StreamNew(html, 0o644, write); err != nil {
 					return err
 				}
 			}
@@ -51,16 +53,19 @@ each substance stands by itself, and the headline is the weakest component.`,
 	return cmd
 }
 
-func writeReport(a *cli.App, g *provenance.Graph, options report.Options, path string) error {
-	p := readPrivate(a, g)
-	options.InWords, options.Names = true, a.Names()
-	options.Pieces, options.Letterhead = p.pieces, p.letterhead
-	var lineages []*report.Lineage
-	for _, item := range g.Subjects[:min(len(g.Subjects), lineagesMax)] {
-		lineages = append(lineages, p.lineage(a, g, item))
+// printoutOf adds the private book if there is one: an auditor prints from a bundle alone.
+func printoutOf(a *cli.App, bundle []byte, g *provenance.Graph) *dealer.Printout {
+	p := dealer.NewPrintout(bundle, g)
+	if a.BookPath() == "" {
+		return p
 	}
-	return keyfile.StreamNew(path, 0o644, func(w io.Writer) error { return report.New(g, options).HTML(w, lineages...) })
+	s, err := a.Shop()
+	if err == nil {
+		p.Names = a.Names()
+		err = p.AddBook(s.Book)
+	}
+	if err != nil {
+		a.Warn(fmt.Errorf("going on without your own numbers and names: %w", err))
+	}
+	return p
 }
-
-// lineagesMax is the number of drawings in one page.
-const lineagesMax = 20

@@ -37,7 +37,7 @@ of it is a node's word: enough associations have signed that this is its state, 
 their signatures are verified here.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if party, err := cli.ParseParty(args[0]); err == nil && !final {
-				return ShowParty(cmd.Context(), a, party)
+				return cli.ShowParty(cmd.Context(), a, party)
 			}
 			item, itemErr := a.Item(args[0])
 			switch {
@@ -55,7 +55,7 @@ their signatures are verified here.`,
 			if err != nil {
 				return err
 			}
-			return ShowParty(cmd.Context(), a, party)
+			return cli.ShowParty(cmd.Context(), a, party)
 		},
 	}
 	cmd.Flags().BoolVar(&final, "final", false, "an item as enough associations state it, verified")

@@ -1,4 +1,4 @@
-package trade
+package audit
 
 import (
 	"fmt"
@@ -7,7 +7,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -51,7 +50,7 @@ advice. The exit code is 0 whatever the verdict is: it is in the output.`,
 			if err != nil {
 				return fmt.Errorf("rule file %s:\n%w", policyPath, err)
 			}
-			g, err := proof.ItemGraph(a, cmd, args, bundlePath)
+			g, err := cli.ItemGraph(a, cmd, args, bundlePath)
 			if err != nil {
 				return err
 			}

@@ -1,4 +1,4 @@
-package trade
+package audit
 
 import (
 	"bytes"
@@ -7,7 +7,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/volume"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -16,7 +15,7 @@ import (
 
 // Stats is 'custody stats'.
 func Stats(a *cli.App) *cobra.Command {
-	var flags proof.LogFlags
+	var flags cli.LogFlags
 	var reference volume.Reference
 	cmd := &cobra.Command{
 		Use:   "stats [--reference FILE]",
@@ -32,7 +31,7 @@ The whole log is read and audited first: from all nodes, or from --dir, --data o
 --tiles as 'custody audit' does.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			counter := volume.NewCounter()
-			_, err := proof.Log(cmd.Context(), a, flags, func(applied provenance.Applied, _ rules.View) error {
+			_, err := cli.Log(cmd.Context(), a, flags, func(applied provenance.Applied, _ rules.View) error {
 				counter.Apply(applied)
 				return nil
 			})

@@ -1,7 +1,6 @@
-package trade
+package cli
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -76,7 +75,7 @@ func (r *partyResult) Text(w io.Writer) {
 }
 
 // ShowParty prints a party as one node has it.
-func ShowParty(ctx context.Context, a *cli.App, id ledger.PartyID) error {
+func ShowParty(ctx context.Context, a *App, id ledger.PartyID) error {
 	c, err := a.Client()
 	if err != nil {
 		return err

@@ -1,0 +1,26 @@
+package cli
+
+import (
+	"errors"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+)
+
+var printAdvice = advice{
+	dealer.NoSite:        "; say which one answers your links with --site",
+	dealer.NoLetterhead:  "; set them with 'custody business --name NAME --address ADDRESS'",
+	dealer.UnusablePhoto: "; give a JPEG or PNG with 'custody label --photo'",
+	dealer.LabelCount:    "; name the items, or choose them with --search",
+
+	proof.OwnersProve: "You have or had these goods without owning them. Ask the owner for the proof, a file that 'custody bundle ITEM -o FILE' writes: ${owners:text}.",
+	proof.NoTrust: ": say --policy FILE, or --genesis FILE or " + GenesisVariable + ". The policy file names the associations whose signatures count; " +
+		"ask one of them for it ('custody policy' writes it), not the seller. Or scan the QR code on your certificate with a phone",
+}
+
+// Advise prints warnings that need no decision, each with its next step.
+func (a *App) Advise(warnings []dealer.Warning) {
+	for _, w := range warnings {
+		a.Warn(errors.New(w.Message + nextStep(w.Code, w.Values)))
+	}
+}

@@ -1,0 +1,132 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// BundleFlags says where a verified bundle comes from: a file, or a node.
+type BundleFlags struct {
+	bundle, policy, Offer string
+}
+
+// Add adds --bundle and --policy.
+func (f *BundleFlags) Add(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.bundle, "bundle", "", "bundle `file` to read instead of asking a node")
+	cmd.Flags().StringVar(&f.policy, "policy", "", "with --bundle: policy `file` of the ledger; default: the policy of the genesis")
+}
+
+// Bundle returns a bundle that verified and its graph, which is about the items named
+// or else all of the bundle.
+func Bundle(a *App, cmd *cobra.Command, items []string, from BundleFlags) ([]byte, *provenance.Graph, error) {
+	if from.bundle == "" {
+		return fetchProof(a, cmd, items, from)
+	}
+	if from.Offer != "" {
+		return nil, nil, Usage(cmd, "a --bundle or an --offer: not both")
+	}
+	about, err := ParseItems(a, items)
+	if err != nil {
+		return nil, nil, err
+	}
+	file, proved, err := ReadBundle(a, from.bundle, from.policy)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	g, err := provenance.OfBundle(proved, about...)
+	return file, g, err
+}
+
+// ReadBundle verifies a file against a policy file, or against the genesis if that is "".
+func ReadBundle(a *App, path, policyPath string) ([]byte, *bundle.Report, error) {
+	file, readErr := keyfile.ReadLimited(path, bundle.BytesMax)
+	trust, err := proof.NewTrust(&a.Account, policyPath)
+	if err := cmp.Or(readErr, err); err != nil {
+		return nil, nil, err
+	}
+	proved, err := trust.Verify(file)
+	if err != nil {
+		return nil, nil, NotProven(path, err)
+	}
+	return file, proved, nil
+}
+
+// ParseItems reads arguments that name items.
+func ParseItems(a *App, items []string) ([]ledger.ItemID, error) {
+	var ids []ledger.ItemID
+	for _, text := range items {
+		id, err := a.Item(text)
+		if err != nil {
+			return nil, err
+		}
+		ids = append(ids, id)
+	}
+	return ids, nil
+}
+
+func fetchProof(a *App, cmd *cobra.Command, items []string, from BundleFlags) ([]byte, *provenance.Graph, error) {
+	if from.policy != "" {
+		return nil, nil, Usage(cmd, "--policy goes with --bundle; what a node gives is checked against the genesis")
+	}
+	ids, err := BundleItems(a, cmd, items, "", from.Offer)
+	if err != nil {
+		return nil, nil, err
+	}
+	c, err := a.Client()
+	if err != nil {
+		return nil, nil, err
+	}
+	if from.Offer != "" {
+		_, proved, err := proof.OfferBundle(cmd.Context(), c, from.Offer)
+		if err != nil {
+			return nil, nil, err
+		}
+		ids = proof.Subjects(proved)
+	}
+	return proof.UpstreamGraph(cmd.Context(), c, ids...)
+}
+
+// ItemGraph is the graph of Bundle, for a command that has no policy file and takes no offer.
+func ItemGraph(a *App, cmd *cobra.Command, items []string, path string) (*provenance.Graph, error) {
+	if _, _, err := a.Genesis(); err != nil {
+		return nil, err
+	}
+	_, g, err := Bundle(a, cmd, items, BundleFlags{bundle: path})
+	return g, err
+}
+
+const listBytesMax = 1 << 20
+
+// BundleItems reads which items are meant: arguments, a list, or none with an offer.
+func BundleItems(a *App, cmd *cobra.Command, args []string, list, offer string) ([]ledger.ItemID, error) {
+	if list != "" {
+		b, err := keyfile.ReadText(list, listBytesMax)
+		if err != nil {
+			return nil, fmt.Errorf("list: %w", err)
+		}
+		for line := range strings.Lines(string(b)) {
+			if text := strings.TrimSpace(line); text != "" {
+				args = append(args, text)
+			}
+		}
+	}
+	switch {
+	case len(args) > 0 && offer != "":
+		return nil, Usage(cmd, "items or a --list of them, or an --offer: not both")
+	case len(args) == 0 && offer == "" && list != "":
+		return nil, fmt.Errorf("list %s names no item: expected one item id on a line", list)
+	case len(args) == 0 && offer == "":
+		return nil, Usage(cmd, "name items, a --list of them, or an --offer")
+	}
+	return ParseItems(a, args)
+}

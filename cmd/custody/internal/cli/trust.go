@@ -1,0 +1,88 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/evidence"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// NotProven is the error of a file that does not verify.
+func NotProven(path string, err error) error {
+	if errors.Is(err, evidence.ErrTrust) {
+		return &ExitError{
+			Err: fmt.Errorf("%s cannot be judged: %w", path, err), Code: ExitTampered,
+			Hint: "Check it against the genesis of the ledger: --genesis FILE without --policy, or --bundle FILE, which holds it.",
+		}
+	}
+	if newer := NewerRules(fmt.Errorf("%s cannot be judged: %w", path, err)); newer != nil {
+		return newer
+	}
+	hint := provesNothing
+	switch {
+	case errors.Is(err, bundle.ErrOtherHistory):
+		hint = "Do not rely on it. Keep the file, and give it to your association."
+	case errors.Is(err, bundle.ErrLost):
+		hint = "Keep the file: it shows what was final then. Ask with 'custody receipt' whether the event was recorded again."
+	case errors.Is(err, bundle.ErrNotWitnessed):
+		hint = "Ask for a new file from a node that uses these witnesses. Bundles carry their signatures from rules version 2 on."
+	}
+	return &ExitError{Err: fmt.Errorf("%s does not verify: %w", path, err), Code: ExitTampered, Hint: hint}
+}
+
+// NotProvenWith is like NotProven, and adds that t may lack the keys of a later policy.
+func NotProvenWith(t proof.Trust, path string, err error) error {
+	failed := NotProven(path, err)
+	var own *ExitError
+	switch {
+	case !errors.As(failed, &own) || own.Hint != provesNothing:
+	case t.KnownSize() > 0:
+		own.Hint += fmt.Sprintf(" If the keys of the associations changed after entry %d, where the bundle ends, give a newer one with --bundle.", t.KnownSize()-1)
+	case errors.Is(err, checkpoint.ErrNoQuorum) || errors.Is(err, evidence.ErrUnproven):
+		own.Hint += " Unless the keys of the associations have changed: then say --bundle FILE too, with a newer bundle of the ledger ('custody bundle --governance -o FILE' writes one)."
+	}
+	return failed
+}
+
+const provesNothing = "It proves nothing. Keep the file and ask whoever gave it to you."
+
+// NewerRules returns the error to end with if err says that this program is too old, and else nil.
+func NewerRules(err error) error {
+	rejection, ok := errors.AsType[*ledger.Rejection](err)
+	if ok && rejection.Reason == ledger.RulesUnknown || errors.Is(err, &client.Refused{Reason: ledger.RulesUnknown}) {
+		return &ExitError{Err: err, Code: ExitRefused, Hint: "This program is too old to judge it. Get the newer release from your association, and try again."}
+	}
+	return nil
+}
+
+// ExtendTrust adds the policies of the bundle file that --bundle names.
+func ExtendTrust(t proof.Trust, path string) (proof.Trust, error) {
+	file, err := keyfile.ReadLimited(path, bundle.BytesMax)
+	if err != nil {
+		return t, fmt.Errorf("--bundle: %w", err)
+	}
+	given, err := t.Verify(file)
+	if err != nil {
+		return t, NotProven(path, err)
+	}
+	if given.OfFile {
+		return t, fmt.Errorf("--bundle %s: the policy file was never in force on ledger %s, so that nothing leads from it to another one: "+
+			"leave --bundle out, or say --genesis FILE instead of --policy", path, given.Genesis.Name)
+	}
+	return t.Extend(given)
+}
+
+// Currency is proof.Trust.Currency with the next step.
+func Currency(t proof.Trust, shown []bundle.Recovery) (proof.Currency, string) {
+	currency, caveat := t.Currency(shown)
+	if t.KnownSize() == 0 {
+		caveat += " Give today's members with --bundle ('custody gov export' writes them)."
+	}
+	return currency, caveat
+}

@@ -1,0 +1,137 @@
+package dealer
+
+import (
+	"context"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/report/certificate"
+	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// CertificateRequest asks for the page that a customer gets with a piece.
+type CertificateRequest struct {
+	Item  ledger.ItemID
+	Buyer string // empty to print no name
+	LinkTerms
+}
+
+// Certificate returns the certificate of an item, with a signed link as its QR code.
+func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certificate.Certificate, []Warning, error) {
+	link, err := s.linkTo(ctx, r.Item, r.LinkTerms)
+	if err != nil {
+		return nil, nil, err
+	}
+	p := link.printout
+	warnings := link.warnings
+	d := certificate.Details{
+		Letterhead: p.letterhead, Name: p.pieces[r.Item], StockNumber: p.stockNumbers[r.Item], Buyer: words.OneLine(r.Buyer),
+		Link: link.url, LinkExpires: uint64(r.Until.UnixMilli()),
+	}
+	if d.Letterhead.Name == "" || d.Letterhead.Address == "" {
+		warnings = append(warnings, Warning{Code: NoLetterhead, Message: "the certificate lacks your name or address"})
+	}
+	image, mediaType, err := s.Book.Picture(r.Item)
+	if err != nil {
+		return nil, nil, err
+	}
+	var shown bool
+	if d.Photo, shown = look.Photo(image, mediaType); !shown && len(image) > 0 {
+		warnings = append(warnings, Warning{Code: UnusablePhoto, Message: "a drawing stands in for the photo"})
+	}
+	// The record ends at the sale, and knows nothing of other goods.
+	now, err := s.Client.GetItem(ctx, r.Item, client.Linearizable)
+	if err != nil {
+		return nil, nil, err
+	}
+	described := s.unsealed(p.graph.Subjects[0])
+	described.Lost = described.Lost || now.Item.Lost
+	described.Stolen = described.Stolen || now.Item.Stolen
+	c := certificate.New(described, d)
+	if len(now.Item.StolenNumbers) > 0 {
+		c.Warnings = append(c.Warnings, "Goods with the same number are reported stolen.")
+	}
+	return c, warnings, nil
+}
+
+// unsealed returns a copy of an item with the descriptions and numbers that were kept off the ledger.
+func (s *Service) unsealed(item *provenance.Item) *provenance.Item {
+	open := *item
+	open.Children = nil
+	for _, child := range item.Children {
+		open.Children = append(open.Children, s.unsealed(child))
+	}
+	sealed, _ := s.Book.Note(book.Sealed, item.ID.String())
+	if line, err := s.Item(item.ID); sealed != "" && err == nil {
+		open.Description, open.OutsideIDs = line.Goods.GetDescription(), nil
+		for _, id := range line.Goods.GetOutsideIds() {
+			number := rules.OutsideID{Kind: id.Kind, Issuer: id.Issuer, Number: id.Number}
+			open.OutsideIDs = append(open.OutsideIDs, provenance.OutsideID{OutsideID: number})
+		}
+	}
+	return &open
+}
+
+// labelsMax is fifty sheets; browsers are slow to print more.
+const labelsMax = 1050
+
+// LabelsRequest asks for labels of some items or, without any, of the stock that has all words of Search.
+type LabelsRequest struct {
+	Items  []ledger.ItemID
+	Search string
+	LinkTerms
+}
+
+// Labels returns labels for certificate.Labels, from the book's copy of the ledger.
+func (s *Service) Labels(ctx context.Context, r LabelsRequest) ([]certificate.Label, error) {
+	terms, err := s.completeTerms(ctx, r.LinkTerms)
+	if err != nil {
+		return nil, err
+	}
+	lines, err := s.linesToLabel(r)
+	if err != nil {
+		return nil, err
+	}
+	signer, err := s.Signer()
+	if err != nil {
+		return nil, err
+	}
+	labels := make([]certificate.Label, len(lines))
+	for i, l := range lines {
+		labels[i] = certificate.Label{StockNumber: l.Stock, Name: l.What(), Report: l.Report}
+		// Without names, the code has larger dots.
+		if labels[i].Link, err = s.signLink(signer, terms, ledger.ShareLink{Item: l.ID}); err != nil {
+			return nil, err
+		}
+	}
+	return labels, nil
+}
+
+func (s *Service) linesToLabel(r LabelsRequest) (lines []*Line, err error) {
+	for _, id := range r.Items {
+		l, err := s.Item(id)
+		if err != nil {
+			return nil, err
+		}
+		if l.State == Borrowed || l.State == Waiting {
+			return nil, fault.New(NeverOwned, "", "%s is not yours, so your code would show nothing; ask its owner for a label", l.Title())
+		}
+		lines = append(lines, l)
+	}
+	if lines != nil {
+		return lines, nil
+	}
+	found, err := s.Stock(Query{Text: r.Search, State: InStock, Limit: labelsMax, Brief: true})
+	if err != nil {
+		return nil, err
+	}
+	if count := found.Totals.Count; count == 0 || count > labelsMax {
+		return nil, fault.New(LabelCount, "search", "that makes %d labels: expected 1 to %d", count, labelsMax)
+	}
+	return found.Lines, nil
+}

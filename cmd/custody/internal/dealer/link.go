@@ -1,0 +1,146 @@
+package dealer
+
+import (
+	"context"
+	"math"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// Default lifetimes of links, in days.
+const (
+	ShareLinkDays   = 90
+	LabelDays       = 730
+	CertificateDays = 3653
+)
+
+// Codes of the errors and warnings of links and printouts.
+const (
+	NoSite        fault.Code = "no-site"
+	NeverOwned    fault.Code = "never-owned"
+	LinksLimited  fault.Code = "links-limited"
+	NoLetterhead  fault.Code = "no-letterhead"
+	UnusablePhoto fault.Code = "unusable-photo"
+	LabelCount    fault.Code = "label-count"
+)
+
+// LinkTerms says where and until when a share link answers. format.LinkReveals says what it shows.
+type LinkTerms struct {
+	Until time.Time
+	Site  string // it is remembered; empty for the last one, or else the association's
+}
+
+// ShareLink signs a link to the record of an item that the business owns or has owned.
+func (s *Service) ShareLink(ctx context.Context, item ledger.ItemID, terms LinkTerms) (string, []Warning, error) {
+	link, err := s.linkTo(ctx, item, terms)
+	return link.url, link.warnings, err
+}
+
+type itemLink struct {
+	url      string
+	printout *Printout
+	warnings []Warning
+}
+
+func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, terms LinkTerms) (link itemLink, err error) {
+	if terms, err = s.completeTerms(ctx, terms); err != nil {
+		return link, err
+	}
+	p, err := s.Printout(ctx, item)
+	if err != nil {
+		return link, err
+	}
+	mine := func(share rules.Share) bool { return share.Owner.Is(s.Book.Party) }
+	owned := func(span provenance.Span) bool { return slices.ContainsFunc(span.Title, mine) }
+	if !slices.ContainsFunc(p.graph.Holders(p.graph.Subjects[0]), owned) {
+		return link, fault.New(NeverOwned, "", "you have never owned %s; ask its owner for a link", s.ItemName(item))
+	}
+	if own, err := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable); err == nil && own.Party.Suspended {
+		link.warnings = []Warning{{Code: LinksLimited, Message: "you are suspended, so only links of pieces sold to customers work; ask your association"}}
+	}
+	signer, err := s.Signer()
+	if err != nil {
+		return link, err
+	}
+	link.printout = p
+	link.url, err = s.signLink(signer, terms, ledger.ShareLink{Item: item, Shop: linkName(p.letterhead.Name), Piece: linkName(p.pieces[item])})
+	return link, err
+}
+
+// completeTerms checks the terms and fills in the site.
+func (s *Service) completeTerms(ctx context.Context, terms LinkTerms) (_ LinkTerms, err error) {
+	if !terms.Until.After(s.Now()) || terms.Until.Unix() > math.MaxUint32 {
+		return terms, fault.New(fault.Invalid, "until", "%s: expected a day between today and 2105", day(terms.Until))
+	}
+	if terms.Site != "" {
+		terms.Site, err = rememberSite(s.Book, terms.Site)
+	} else if terms.Site, err = s.Book.Note(checkSite, ""); err == nil && terms.Site == "" {
+		terms.Site, err = s.associationSite(ctx)
+	}
+	return terms, err
+}
+
+func (s *Service) signLink(by Signer, terms LinkTerms, link ledger.ShareLink) (string, error) {
+	link.Expires = uint32(terms.Until.Unix())
+	token, err := link.Sign(s.Book.Ledger, by.Key)
+	return terms.Site + ledger.ShareLinkPath + token, err
+}
+
+// checkSite is the note of the last site that a request named.
+const checkSite book.Kind = "check site"
+
+func rememberSite(b *book.Book, text string) (string, error) {
+	if !strings.Contains(text, "://") {
+		text = "https://" + text
+	}
+	u, err := url.Parse(text)
+	if err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Host == "" || strings.ContainsAny(text, "?#@ ") {
+		return "", fault.New(fault.Invalid, "site", "%.80q: expected a web address, such as https://guild-a.example.org", text)
+	}
+	site := strings.TrimSuffix(strings.TrimRight(u.String(), "/"), strings.TrimSuffix(ledger.ShareLinkPath, "/"))
+	if b.Absent() {
+		return site, nil
+	}
+	return site, b.SetNote(checkSite, "", site)
+}
+
+func (s *Service) associationSite(ctx context.Context) (string, error) {
+	members, err := s.Client.AskMembers(ctx)
+	if err != nil {
+		return "", err
+	}
+	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable)
+	if err != nil {
+		return "", err
+	}
+	for _, m := range own.GetParty().GetMemberships() {
+		if association, ok := members.Association(format.Party(m.Association)); ok && association.Left == 0 && !m.Suspended {
+			return "https://" + association.Name, nil
+		}
+	}
+	return "", fault.New(NoSite, "", "you are a member of no association just now")
+}
+
+// linkName cuts a name to what a link holds, between words if it can.
+func linkName(name string) string {
+	name = words.OneLine(strings.ReplaceAll(strings.ToValidUTF8(name, ""), "\ufffd", ""))
+	if len(name) <= ledger.ShareLinkNameBytesMax {
+		return name
+	}
+	name = strings.ToValidUTF8(name[:ledger.ShareLinkNameBytesMax], "")
+	if space := strings.LastIndex(name, " "); space > 0 {
+		return name[:space]
+	}
+	return name
+}

@@ -1,0 +1,125 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/report"
+	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/report/paper"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// lineagesMax is the number of drawings in one page.
+const lineagesMax = 20
+
+// Printout is a verified record of goods, ready to be printed as a report, a form or a drawing.
+// Without a private book, these have blanks.
+type Printout struct {
+	Names map[ledger.PartyID]string // printed instead of party ids
+
+	bundle       []byte
+	graph        *provenance.Graph
+	self         ledger.PartyID
+	letterhead   look.Letterhead
+	pieces       map[ledger.ItemID]string // the shop's names for them
+	stockNumbers map[ledger.ItemID]string
+	sale         book.Trade // of the first subject, if a customer has it
+}
+
+// NewPrintout returns the printout of a verified bundle and its graph.
+func NewPrintout(bundle []byte, g *provenance.Graph) *Printout {
+	return &Printout{bundle: bundle, graph: g, pieces: map[ledger.ItemID]string{}, stockNumbers: map[ledger.ItemID]string{}}
+}
+
+// Printout fetches and verifies the record of items, and adds the private book.
+func (s *Service) Printout(ctx context.Context, items ...ledger.ItemID) (*Printout, error) {
+	bundle, g, err := proof.UpstreamGraph(ctx, s.Client, items...)
+	if err != nil {
+		return nil, err
+	}
+	p := NewPrintout(bundle, g)
+	p.Names = s.Names()
+	return p, p.AddBook(s.Book)
+}
+
+// AddBook adds the business's letterhead, and its names and numbers for the goods.
+func (p *Printout) AddBook(b *book.Book) error {
+	g := p.graph
+	if len(g.Subjects) == 0 {
+		return nil
+	}
+	own, err := b.Business()
+	if err != nil {
+		return err
+	}
+	p.self = b.Party
+	p.letterhead = look.Letterhead{Name: own.Name, Address: own.Address, Telephone: own.Telephone}
+	for _, subject := range g.Subjects {
+		for _, item := range append([]*provenance.Item{subject}, subject.Children...) {
+			label, err := b.PrivateOf(item.ID)
+			if err != nil {
+				return err
+			}
+			p.stockNumbers[item.ID] = cmp.Or(label.Stock, p.stockNumbers[subject.ID])
+			if item.Matter.Form == custodyv1.Form_FORM_PIECE {
+				p.pieces[item.ID] = words.OneLine(label.Name)
+			}
+		}
+	}
+	sales, err := b.TradesOf(g.Subjects[0].ID, book.CustomerSales)
+	for _, sale := range sales {
+		if e, outside := g.Event(sale.Event), g.Subjects[0].Owner().Outside; e != nil && outside != nil && e.Index == outside.Since {
+			p.sale = sale
+		}
+	}
+	return err
+}
+
+// Lineage returns the drawing of what an item was made of.
+func (p *Printout) Lineage(item *provenance.Item) *report.Lineage {
+	l := report.NewLineage(p.graph, item, p.Names)
+	l.NamePieces(p.graph, p.pieces)
+	return l
+}
+
+// WriteReport writes the origin report as HTML. The title may be empty; attach embeds the bundle.
+func (p *Printout) WriteReport(w io.Writer, title string, attach bool) error {
+	var lineages []*report.Lineage
+	for _, item := range p.graph.Subjects[:min(len(p.graph.Subjects), lineagesMax)] {
+		lineages = append(lineages, p.Lineage(item))
+	}
+	return report.New(p.graph, report.Options{
+		Title: title, Bundle: p.bundle, Attach: attach, InWords: true, Names: p.Names, Pieces: p.pieces, Letterhead: p.letterhead,
+	}).HTML(w, lineages...)
+}
+
+// FormRequest asks for a form of the trade.
+type FormRequest struct {
+	Kind paper.Kind
+	Date time.Time
+	// The receiver is a member or a customer. Without either it is whoever the goods went to.
+	To       ledger.PartyID
+	Customer string
+	InWords  bool // for a page: names instead of codes
+}
+
+// Form fills in a form.
+func (p *Printout) Form(r FormRequest) (*paper.Document, error) {
+	d := paper.Details{
+		Self: p.self, Letterhead: p.letterhead, StockNumbers: p.stockNumbers, Names: p.Names,
+		Invoice: p.sale.Invoice, Date: r.Date.Format("2 January 2006"), InWords: r.InWords,
+	}
+	d.To = r.To
+	if r.To == (ledger.PartyID{}) {
+		d.Customer = cmp.Or(words.OneLine(r.Customer), p.sale.Name)
+	}
+	return paper.Fill(r.Kind, p.graph, p.graph.Subjects, d)
+}
