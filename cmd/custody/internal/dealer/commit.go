@@ -1,6 +1,7 @@
 package dealer
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -116,8 +117,11 @@ func (p *Plan) items() (items []ledger.ItemID) {
 		items = append(items, p.Item)
 	}
 	if transform, ok := p.body.(*custodyv1.Transform); ok {
-		for _, input := range transform.Inputs {
+		for _, input := range slices.Concat(transform.Inputs[1:], transform.Removed) {
 			items = append(items, itemOf(input.Item))
+		}
+		for _, filing := range transform.Filings {
+			items = append(items, itemOf(filing.Item.Item))
 		}
 	}
 	return items
@@ -185,6 +189,9 @@ func (s *Service) explainFailure(ctx context.Context, plans []*Plan, err error) 
 	p := plans[refused.Event]
 	if expected, ok := errors.AsType[*Refusal](p.Obstacle); ok && refused.Reason == expected.Reason {
 		return &Refusal{refused, expected.Fault}
+	}
+	if len(p.items()) > 1 { // any of them may be at fault
+		return cmp.Or(explainDueDates(p.inputs, refused), err)
 	}
 	return s.Explain(ctx, p.Item, err)
 }

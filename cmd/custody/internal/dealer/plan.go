@@ -1,6 +1,7 @@
 package dealer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -44,6 +46,7 @@ type Plan struct {
 	body    proto.Message
 	private map[custodyv1.PrivateField]string // the event carries their salted hashes
 	change  change
+	inputs  []*custodyv1.ItemView // of a transformation
 }
 
 // Summary is what a Plan and its Result both say. The book stores it as JSON.
@@ -58,6 +61,9 @@ type Summary struct {
 	// Exposed says what every node still sees of a discreet registration.
 	Exposed string    `json:"exposed,omitzero"`
 	Due     time.Time `json:"due,omitzero"` // of the answer to an offer
+	// Outputs counts the items that a transformation makes, and Lost describes what it loses.
+	Outputs int      `json:"outputs,omitzero"`
+	Lost    []string `json:"lost,omitzero"`
 }
 
 // Warning is something that a person must decide on before a plan is signed.
@@ -94,14 +100,22 @@ func WarningCodes(plans ...*Plan) (codes []fault.Code) {
 
 // newPlan starts a plan on the current state of an item.
 func (s *Service) newPlan(ctx context.Context, t Target) (*Plan, error) {
+	return s.startPlan(ctx, t, t.Prev != ledger.EventID{})
+}
+
+// newPlanAbout starts a plan whose event does not advance the item, so that the node need not show it.
+func (s *Service) newPlanAbout(ctx context.Context, t Target) (*Plan, error) {
+	return s.startPlan(ctx, t, true)
+}
+
+func (s *Service) startPlan(ctx context.Context, t Target, mayBeHidden bool) (*Plan, error) {
 	if err := s.flush(ctx); err != nil {
 		return nil, err
 	}
 	p := &Plan{ref: &custodyv1.ItemRef{Item: t.Item[:], Prev: t.Prev[:]}, private: map[custodyv1.PrivateField]string{}}
 	p.Item = t.Item
-	pinned := t.Prev != ledger.EventID{}
 	f, err := s.fetch(ctx, t.Item, nil, 0)
-	if pinned && errors.Is(err, client.ErrRefused) {
+	if mayBeHidden && errors.Is(err, client.ErrRefused) {
 		p.Line = &Line{Label: t.Item.String(), Row: book.Row{Copy: book.Copy{ID: t.Item, Stone: "not shown"}}}
 		return p, nil
 	}
@@ -113,7 +127,7 @@ func (s *Service) newPlan(ctx context.Context, t Target) (*Plan, error) {
 	if err != nil {
 		return nil, s.Explain(ctx, t.Item, err)
 	}
-	if !pinned {
+	if t.Prev == (ledger.EventID{}) {
 		p.ref.Prev = f.View.Prev
 	}
 	p.item = f
@@ -154,4 +168,17 @@ func (p *Plan) warnOfDuplicates() {
 		}
 		p.warn(Warning{Code: code, Message: d.Text})
 	}
+}
+
+// country returns the code of a field's country. If there is no such country it sets the obstacle.
+func (p *Plan) country(field, text string) string {
+	if text == "" {
+		return ""
+	}
+	code, err := stocklist.CountryCode(text)
+	if err != nil {
+		invalid := fault.New(fault.Invalid, field, "%.60q: %w", text, err)
+		p.Obstacle = &Refusal{&client.Refused{Reason: ledger.CountryInvalid, Message: invalid.Error()}, invalid}
+	}
+	return cmp.Or(code, text)
 }

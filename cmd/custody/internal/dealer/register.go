@@ -3,11 +3,13 @@ package dealer
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -24,12 +26,41 @@ type Registration struct {
 	Purchase Purchase
 	// Discreet puts description and numbers on the ledger as a salted hash only.
 	Discreet bool
+	// PhotoSHA256 replaces the hash of Picture, for a photo that the book cannot keep.
+	PhotoSHA256 []byte
+
+	recordsPhoto bool // the description includes the photo's hash
+}
+
+// ParseRegistration parses goods as a person types them; an error names its field.
+// The caller adds the Label and Purchase, and passes the result to PlanRegistration.
+func ParseRegistration(fields stocklist.Fields, bill ...string) (Registration, error) {
+	goods, err := fields.Registration(bill...)
+	return Registration{Goods: goods, recordsPhoto: fields["is"] == ""}, err
+}
+
+// goodsWithPhoto returns a copy of the goods, with the hash of a stone's photo.
+func (r Registration) goodsWithPhoto() *custodyv1.ItemRegister {
+	goods := proto.CloneOf(r.Goods)
+	if r.PhotoSHA256 == nil && len(r.Picture) > 0 {
+		sum := sha256.Sum256(r.Picture)
+		r.PhotoSHA256 = sum[:]
+	}
+	if r.recordsPhoto && r.PhotoSHA256 != nil {
+		goods.Description = cmp.Or(goods.Description, &custodyv1.Description{})
+		goods.Description.PhotoSha256 = r.PhotoSHA256
+	}
+	return goods
 }
 
 // PlanRegistration plans a registration.
 func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *Plan, err error) {
 	// The ledger itself refuses a stock number that was registered before.
 	if err := s.CheckLabel(ledger.ItemID{}, Label{Picture: r.Picture}); err != nil {
+		return nil, err
+	}
+	r.Goods = r.goodsWithPhoto()
+	if err := s.fitRules(ctx, r.Goods); err != nil {
 		return nil, err
 	}
 	public, sealed := r.Goods, ""

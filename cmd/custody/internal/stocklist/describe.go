@@ -85,16 +85,16 @@ var keys = []key{
 	{"form", "single, counted-parcel, bulk, part or piece", enum(func(g *Goods) *custodyv1.Form { return &g.Form })},
 	{"nature", "how it came into being", enum(func(g *Goods) *custodyv1.Nature { return &g.Nature })},
 	{"stage", "rough or polished", enum(func(g *Goods) *custodyv1.Stage { return &g.Stage })},
-	{"species", "species of a gem", text(func(d *custodyv1.Description) *string { return &d.Species })},
-	{"shape", "shape", text(func(d *custodyv1.Description) *string { return &d.Shape })},
-	{"colour", "colour grade or word", text(func(d *custodyv1.Description) *string { return &d.Colour })},
-	{"clarity", "clarity grade", text(func(d *custodyv1.Description) *string { return &d.Clarity })},
-	{"cut", "cut grade", text(func(d *custodyv1.Description) *string { return &d.Cut })},
-	{"length", "millimetres", measured(parse.Millimetres, func(d *custodyv1.Description) *uint32 { return &d.LengthUm })},
-	{"width", "millimetres", measured(parse.Millimetres, func(d *custodyv1.Description) *uint32 { return &d.WidthUm })},
-	{"height", "millimetres", measured(parse.Millimetres, func(d *custodyv1.Description) *uint32 { return &d.HeightUm })},
-	{"depth", "percent", measured(parse.PlainPercent, func(d *custodyv1.Description) *uint32 { return &d.DepthPermyriad })},
-	{"table", "percent", measured(parse.PlainPercent, func(d *custodyv1.Description) *uint32 { return &d.TablePermyriad })},
+	{"species", "species of a gem", func(g *Goods, v string) error { g.description().Species = spaced(v); return nil }},
+	{"shape", "shape", graded(parse.Shape, func(d *custodyv1.Description) *string { return &d.Shape })},
+	{"colour", "colour grade or word", graded(parse.Colour, func(d *custodyv1.Description) *string { return &d.Colour })},
+	{"clarity", "clarity grade", graded(parse.Clarity, func(d *custodyv1.Description) *string { return &d.Clarity })},
+	{"cut", "cut grade", graded(parse.Cut, func(d *custodyv1.Description) *string { return &d.Cut })},
+	{"length", "millimetres", measured(typedLength, func(d *custodyv1.Description) *uint32 { return &d.LengthUm })},
+	{"width", "millimetres", measured(typedLength, func(d *custodyv1.Description) *uint32 { return &d.WidthUm })},
+	{"height", "millimetres", measured(typedLength, func(d *custodyv1.Description) *uint32 { return &d.HeightUm })},
+	{"depth", "percent", measured(typedPercent, func(d *custodyv1.Description) *uint32 { return &d.DepthPermyriad })},
+	{"table", "percent", measured(typedPercent, func(d *custodyv1.Description) *uint32 { return &d.TablePermyriad })},
 	{"growth", "how a lab-grown stone grew", enum(func(g *Goods) *custodyv1.Growth { return &g.description().Growth })},
 	{"grade", "of a lab-grown diamond: premium or standard", enum(func(g *Goods) *custodyv1.Grade { return &g.description().Grade })},
 	{"alloy", "metals in parts of a thousand: gold750/silver125; the rest counts as other metal", readAlloy},
@@ -117,7 +117,11 @@ var keys = []key{
 	}},
 }
 
-// Keys lists the keys with a line of help each.
+func keyIndex(name string) int {
+	return slices.IndexFunc(keys, func(k key) bool { return k.name == name })
+}
+
+// GoodsKeys lists the keys with a line of help each.
 func GoodsKeys() string {
 	var b strings.Builder
 	for _, k := range keys {
@@ -135,7 +139,7 @@ func ParseGoods(line string) (*Goods, error) {
 	}
 	for _, word := range fields {
 		name, value, ok := strings.Cut(word, "=")
-		at := slices.IndexFunc(keys, func(k key) bool { return k.name == name })
+		at := keyIndex(name)
 		switch {
 		case !ok || value == "":
 			return nil, fmt.Errorf("%q: expected key=value", word)
@@ -146,7 +150,7 @@ func ParseGoods(line string) (*Goods, error) {
 			}
 			return nil, fmt.Errorf("%q is none of the keys: expected %s", name, telling.List(words.Nearest(name, names), "or"))
 		case slices.Contains(g.said, name):
-			return nil, fmt.Errorf("%q appears twice", name)
+			return nil, fmt.Errorf("%q appears twice; leave one out", name)
 		}
 		g.said = append(g.said, name)
 		if err := keys[at].read(g, value); err != nil {
@@ -166,7 +170,7 @@ func ParseGoods(line string) (*Goods, error) {
 func (g *Goods) Refuse(why string, names ...string) error {
 	for _, name := range names {
 		if slices.Contains(g.said, name) {
-			return fmt.Errorf("%s cannot be said here: %s", name, why)
+			return fmt.Errorf("%s cannot be said here: %s; leave it out", name, why)
 		}
 	}
 	return nil
@@ -264,13 +268,6 @@ func enum[E words.Enum](field func(*Goods) *E) func(*Goods, string) error {
 	}
 }
 
-func text(field func(*custodyv1.Description) *string) func(*Goods, string) error {
-	return func(g *Goods, v string) error {
-		*field(g.description()) = spaced(v)
-		return nil
-	}
-}
-
 func measured(read func(string) (uint32, error), field func(*custodyv1.Description) *uint32) func(*Goods, string) error {
 	return func(g *Goods, v string) (err error) {
 		*field(g.description()), err = read(v)
@@ -337,7 +334,7 @@ func readAlloy(g *Goods, v string) error {
 			return fmt.Errorf("%q: expected 1 to 1000 parts", part)
 		}
 		if slices.ContainsFunc(g.Alloy, func(s Share) bool { return s.Metal == metal }) {
-			return fmt.Errorf("%s appears twice", words.Of(metal))
+			return fmt.Errorf("%s appears twice; leave one out", words.Of(metal))
 		}
 		g.Alloy = append(g.Alloy, Share{metal, permille})
 		total += permille

@@ -1,0 +1,29 @@
+package dealer
+
+import (
+	"context"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// ParseIncident parses a kind of incident; "found" means recovered.
+func ParseIncident(text string) (custodyv1.IncidentKind, error) {
+	if strings.EqualFold(text, "found") {
+		text = "recovered"
+	}
+	return words.Parse[custodyv1.IncidentKind](text)
+}
+
+// PlanIncident plans a report of what happened to an item.
+func (s *Service) PlanIncident(ctx context.Context, t Target, kind custodyv1.IncidentKind) (*Plan, error) {
+	p, err := s.newPlan(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	p.say("Report", "Reported", words.Of(kind))
+	p.Text = p.Line.Title() + " is reported " + words.Of(kind) + "."
+	p.body = &custodyv1.Incident{Item: p.ref, Kind: kind}
+	return p, nil
+}

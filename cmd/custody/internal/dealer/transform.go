@@ -1,0 +1,132 @@
+package dealer
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Transformation is a process that changes goods: cutting, splitting, assembling and so on.
+type Transformation struct {
+	Process custodyv1.Process
+	Items   []ledger.ItemID // for rework, the piece comes first
+	// Out describes what was made, and Add what went in without an id, in lines for stocklist.ParseGoods.
+	// An assembly needs no Out.
+	Out, Add   []string
+	Remove     []ledger.ItemID // rework: parts taken out of the piece
+	Filings    []Filing        // rework
+	Treatments *custodyv1.Treatments
+	Country    string // by name or code
+	// Scales says that what does not add up is a difference between scales, not a loss.
+	Scales bool
+	Label  Label // of the only output
+}
+
+// Filing is metal taken off a part of a piece.
+type Filing struct {
+	Item       ledger.ItemID
+	Micrograms uint64
+}
+
+// LabelNeedsOneItem is the code of a label for a transformation that does not make exactly one item.
+const LabelNeedsOneItem fault.Code = "label-needs-one-item"
+
+func (t Transformation) outputs() []string {
+	if t.Process == custodyv1.Process_PROCESS_ASSEMBLE && len(t.Out) == 0 {
+		return []string{"form=piece"}
+	}
+	return t.Out
+}
+
+// Check returns the errors that can be found without a node. PlanTransform calls it too.
+func (t Transformation) Check() error {
+	for _, text := range t.Out {
+		if _, err := stocklist.ParseGoods(text); err != nil {
+			return fault.At("out", err)
+		}
+	}
+	if !t.Label.Empty() && len(t.outputs()) != 1 {
+		return fault.New(LabelNeedsOneItem, "", "a stock number, name or picture is for one new item")
+	}
+	_, err := stocklist.ParseBill("add", t.Add)
+	return err
+}
+
+// PlanTransform plans a transformation. The plan's Item is the first input; Result.Made returns the outputs.
+func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*Plan, error) {
+	if len(t.Items) == 0 {
+		return nil, fault.New(fault.Missing, "", "no item is named; say which goods went in")
+	}
+	if err := cmp.Or(t.Check(), s.CheckLabel(ledger.ItemID{}, t.Label)); err != nil {
+		return nil, err
+	}
+	p, err := s.newPlan(ctx, Target{Item: t.Items[0]})
+	if err != nil {
+		return nil, err
+	}
+	b := &transformBuilder{client: s.Client, body: &custodyv1.Transform{
+		Process: t.Process, Country: p.country("country", t.Country), Treatments: proto.CloneOf(t.Treatments),
+	}}
+	if err := b.build(ctx, t); err != nil {
+		return nil, err
+	}
+	p.body = b.body
+	p.inputs = b.inputs
+	p.change = change{OfOutput: true, Label: t.Label}
+	p.Outputs = len(b.body.Outputs)
+	p.Lost = b.lost
+	process := words.Of(t.Process)
+	counts := fmt.Sprintf("%d in, %d out", len(t.Items), p.Outputs)
+	p.Title = "Record work (" + process + ") on " + p.Line.Title()
+	p.Question = p.Title + ": " + counts + words.After("; lost: ", strings.Join(p.Lost, "; ")) + "?"
+	p.Text = process + ": " + counts + "."
+	return p, s.fitRules(ctx, b.body)
+}
+
+// Made returns the items that a transformation made.
+func (r *Result) Made() (items []ledger.ItemID) {
+	for i := range r.Outputs {
+		items = append(items, ledger.NewItemID(r.Receipt.Event, uint32(i)))
+	}
+	return items
+}
+
+// explainDueDates returns a Refusal if one sender's goods were refused for their different due dates, or else nil.
+func explainDueDates(inputs []*custodyv1.ItemView, refused *client.Refused) error {
+	if refused.Reason != ledger.TitleDiffers {
+		return nil
+	}
+	term := lastTerm(inputs[0])
+	for _, input := range inputs[1:] {
+		other := lastTerm(input)
+		if term == nil || other == nil || !bytes.Equal(term.From, other.From) || term.UntilMs == other.UntilMs {
+			continue
+		}
+		due := time.UnixMilli(int64(max(term.UntilMs, other.UntilMs))).UTC().Format(time.DateOnly)
+		return &Refusal{
+			Refused: refused,
+			Fault:   fault.New(DueDatesDiffer, "", "These goods are due back at different times, and one piece can have only one due date.").With("until", due),
+		}
+	}
+	return nil
+}
+
+func lastTerm(view *custodyv1.ItemView) *custodyv1.Term {
+	terms := view.GetTerms()
+	if len(terms) == 0 {
+		return nil
+	}
+	return terms[len(terms)-1]
+}
