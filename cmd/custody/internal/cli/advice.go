@@ -15,6 +15,7 @@ import (
 type advice map[fault.Code]string
 
 var allAdvice = []advice{
+	standingAdvice,
 	accountAdvice,
 	printAdvice,
 	dealerAdvice,

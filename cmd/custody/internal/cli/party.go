@@ -98,7 +98,7 @@ func newPartyResult(members client.Members, response *custodyv1.GetPartyResponse
 	r := &partyResult{
 		Party: format.Party(v.Party), Association: v.Association, Name: v.Name, Country: v.Country, Role: words.Of(v.Role),
 		Suspended: v.Suspended, Admitted: v.AdmittedIndex, ReadAt: format.NewReadAt(response.ReadAt, response.ReadAt.GetSize()-1),
-		Standing: dealer.Standing(v, members),
+		Standing: Advised(dealer.Standing(v, members)),
 	}
 	for _, m := range v.Memberships {
 		id := format.Party(m.Association)

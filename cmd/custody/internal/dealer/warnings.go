@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -14,8 +15,19 @@ import (
 // recoveryNews is for how long a recovery of the ledger stays in the inbox.
 const recoveryNews = 30 * 24 * time.Hour
 
+// Codes of warnings about the business itself.
+const (
+	KeysToBeReplaced fault.Code = "keys-to-be-replaced"
+	SponsorLeft      fault.Code = "sponsor-left"
+	SponsorshipEnds  fault.Code = "sponsorship-ends"
+	Succeeded        fault.Code = "succeeded"
+	AssociationLeft  fault.Code = "association-left"
+	Suspended        fault.Code = "suspended"
+	LedgerRecovered  fault.Code = "ledger-recovered"
+)
+
 // Warnings says what concerns the business itself rather than an item. It asks a node.
-func (s *Service) Warnings(ctx context.Context) ([]string, error) {
+func (s *Service) Warnings(ctx context.Context) ([]Warning, error) {
 	members, err := s.Client.RecentMembers(ctx)
 	if err != nil {
 		return nil, err
@@ -28,40 +40,48 @@ func (s *Service) Warnings(ctx context.Context) ([]string, error) {
 	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable)
 	warnings := Standing(own.GetParty(), members)
 	if own.GetParty().GetSuspended() {
-		warnings = append(warnings, "This business is suspended: it can only return goods, decline and withdraw. Call your association.")
+		warnings = append(warnings, Warning{
+			Code:    Suspended,
+			Message: "This business is suspended: it can only return goods, decline and withdraw. Call your association.",
+		})
 	}
 	for _, r := range members.Recoveries {
 		if s.Now().Sub(time.UnixMilli(int64(r.At))) < recoveryNews {
-			warnings = append(warnings, fmt.Sprintf("The ledger lost most of its nodes and began anew at %s. Check that your last trades before that are there.", telling.Moment(r.At)))
+			warnings = append(warnings, Warning{
+				Code:    LedgerRecovered,
+				Message: fmt.Sprintf("The ledger lost most of its nodes and began anew at %s. Check that your last trades before that are there.", telling.Moment(r.At)),
+			})
 		}
 	}
 	return warnings, err
 }
 
 // Standing words a party's notice, successor and loss of its sponsors.
-func Standing(v *custodyv1.PartyView, members client.Members) (sentences []string) {
-	say := func(format string, args ...any) { sentences = append(sentences, fmt.Sprintf(format, args...)) }
+func Standing(v *custodyv1.PartyView, members client.Members) (warnings []Warning) {
+	say := func(code fault.Code, format string, args ...any) {
+		warnings = append(warnings, Warning{Code: code, Message: fmt.Sprintf(format, args...)})
+	}
 	if n := v.GetNotice(); n != nil {
 		by, _ := members.Association(format.Party(n.Association))
 		whom := "somebody who says that they are lost"
 		if len(n.Successor) > 0 {
 			whom = "its successor " + format.Party(n.Successor)
 		}
-		say("From %s, %s may replace all keys of this business for %s. If that is wrong, run 'custody party object' now.", telling.Day(n.DueMs), by.Name, whom)
+		say(KeysToBeReplaced, "From %s, %s may replace all keys of this business for %s.", telling.Day(n.DueMs), by.Name, whom)
 	}
 	for _, m := range v.GetMemberships() {
 		if sponsor, _ := members.Association(format.Party(m.Association)); sponsor.Left > 0 && (v.SponsoredUntilMs > 0 || v.Suspended) {
-			say("%s left the ledger on %s.", sponsor.Name, telling.Day(sponsor.Left))
+			say(SponsorLeft, "%s left the ledger on %s.", sponsor.Name, telling.Day(sponsor.Left))
 		}
 	}
 	if until := v.GetSponsoredUntilMs(); until > 0 {
-		say("This business is sponsored until %s, and can then only return goods. Ask another association to sponsor it; 'custody gov show' lists them.", telling.Day(until))
+		say(SponsorshipEnds, "This business is sponsored until %s, and can then only return goods. Ask another association to sponsor it.", telling.Day(until))
 	}
 	if len(v.GetSuccessor()) > 0 {
-		say("%s has succeeded this business, which takes no new goods.", format.Party(v.Successor))
+		say(Succeeded, "%s has succeeded this business, which takes no new goods.", format.Party(v.Successor))
 	}
 	if v.GetLeftAtMs() > 0 {
-		say("This association left the ledger on %s.", telling.Day(v.LeftAtMs))
+		say(AssociationLeft, "This association left the ledger on %s.", telling.Day(v.LeftAtMs))
 	}
-	return sentences
+	return warnings
 }

@@ -69,6 +69,26 @@ func (c *Change) IsItem() bool { return c.Doubt == "" || c.Decision == Same }
 // Changes gives the changed and the doubtful rows.
 func (p *Plan) Changes() []*Change { return slices.Concat(p.Changed, p.Doubtful) }
 
+// Adopt takes over the decisions of an earlier plan for the same list. It reports whether both plans do the same.
+func (p *Plan) Adopt(earlier *Plan) bool {
+	sameItem := func(a, b match) bool {
+		return a.item == nil && b.item == nil || a.item != nil && b.item != nil && a.item.ID == b.item.ID
+	}
+	sameChange := func(a, b *Change) bool {
+		return a.Place == b.Place && a.Doubt == b.Doubt && slices.Equal(a.Differences, b.Differences)
+	}
+	decided := earlier.Changes()
+	if p.New != earlier.New || !slices.EqualFunc(p.Changes(), decided, sameChange) ||
+		p.matches != nil && earlier.matches != nil && !slices.EqualFunc(p.matches, earlier.matches, sameItem) {
+		return false
+	}
+	for n, c := range p.Changes() {
+		c.Decision = decided[n].Decision
+	}
+	p.Updates = earlier.Updates
+	return true
+}
+
 // ToRegister counts the rows that are new, by themselves or by decision.
 func (p *Plan) ToRegister() int {
 	count := p.New

@@ -136,6 +136,17 @@ type Problem struct {
 	Header   string `json:"header,omitempty"`
 	Got      string `json:"got,omitempty"`
 	Expected string `json:"expected"`
+
+	Jewelry bool    `json:"-"` // the goods are finished jewelry or metal
+	Remedy  *Remedy `json:"-"`
+}
+
+// Remedy is an answer that removes a problem or warning, if the dealer knows it to be true.
+type Remedy struct {
+	When       string // "if these are loose stones"
+	Statement  string // the same, as the dealer would say it
+	Key, Value string
+	Header     string // of the column, if the answer is what it means
 }
 
 func (p *Problem) Error() string {

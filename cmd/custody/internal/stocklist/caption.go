@@ -212,8 +212,13 @@ func (r *reading) withCaptions(said parse.Kind) parse.Kind {
 				r.askCaption(c, "laboratory-grown "+answer, "natural "+answer)
 			}
 		case c.kind.Jewelry || kind.Jewelry:
-			flag := words.Quote(c.key("kind") + "=" + LeftOut)
-			r.fail(nil, loose+"; if these are loose stones, say --answer "+flag).Got = c.String()
+			p := r.fail(nil, loose)
+			p.Got = c.String()
+			p.Jewelry = true
+			p.Remedy = &Remedy{
+				When: "if these are loose stones", Statement: "These are loose stones, despite " + c.String(),
+				Key: c.key("kind"), Value: LeftOut,
+			}
 			r.jewelry = r.column("carat")
 		case unnamed && r.contradictsStone(c.kind):
 			r.askCaption(c, stoneChoice(c.kind))

@@ -5,22 +5,25 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
-const loose = "a loose stone or parcel: finished jewelry and metal cannot be imported yet; " +
-	"register each with 'custody item register --is'"
+const loose = "a loose stone or parcel: finished jewelry and metal cannot be imported yet"
 
 // failJewelry refuses a row that column c shows to be jewelry or metal.
 func (r *reading) failJewelry(c *column) {
 	if r.jewelry == nil {
 		r.jewelry = c
-		r.fail(c, loose+c.ifNote())
+		p := r.fail(c, loose)
+		p.Jewelry = true
+		p.Remedy = c.asNote()
 	}
 }
 
-func (c *column) ifNote() string {
-	return "; if the column is not about these goods, say --column " + words.Quote("note="+c.name())
+func (c *column) asNote() *Remedy {
+	return &Remedy{
+		When: "if the column is not about these goods", Statement: "Column " + quoted(c.name()) + " is not about these goods",
+		Key: ColumnKey(c.name()), Value: "note", Header: c.name(),
+	}
 }
 
 // refuseJewelry replaces the questions about a list of jewelry or metal, which no answer would get in.
@@ -33,7 +36,7 @@ func (t *table) refuseJewelry() {
 			t.refuse(&Problem{
 				Line: t.headerLine, Column: c.index + 1, Header: c.text,
 				Got:      fmt.Sprintf("jewelry or metal (%s)", quoted(c.samples[0])),
-				Expected: loose + c.ifNote(),
+				Expected: loose, Jewelry: true, Remedy: c.asNote(),
 			})
 			return
 		}

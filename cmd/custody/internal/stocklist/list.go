@@ -120,7 +120,10 @@ func (f *File) Read(answers Answers) (*List, error) {
 	// What a column means may settle the other questions.
 	slices.SortStableFunc(l.Preview.Questions, func(a, b *Question) int { return falseFirst(a.Header == "", b.Header == "") })
 	if l.HasPurchases() && l.answers[KeyAcquired] == "" {
-		l.Preview.warn(Place{}, "the list speaks of purchases; for goods bought since you joined, say --acquired bought-from-non-member", "")
+		l.Preview.warn(Place{}, "the list speaks of purchases", "").Remedy = &Remedy{
+			When: "for goods bought since you joined", Statement: "I bought these goods since joining",
+			Key: KeyAcquired, Value: "bought-from-non-member",
+		}
 	}
 	if l.answers[KeyNature] == "natural" && l.named.Nature == labGrown {
 		l.Preview.warn(Place{}, "you said natural, but the file's name says laboratory-grown", "")

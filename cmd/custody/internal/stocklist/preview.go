@@ -49,6 +49,7 @@ type Warning struct {
 	Text     string    `json:"text"`
 	Count    int       `json:"count"`
 	Examples []Example `json:"examples,omitempty"`
+	Remedy   *Remedy   `json:"-"`
 }
 
 // Example is a row that a warning is about.
@@ -63,7 +64,7 @@ const (
 	questionsMax = 20
 )
 
-func (p *Preview) warn(place Place, text, found string) {
+func (p *Preview) warn(place Place, text, found string) *Warning {
 	at := slices.IndexFunc(p.Warnings, func(w *Warning) bool { return w.Text == text })
 	if at < 0 {
 		at, p.Warnings = len(p.Warnings), append(p.Warnings, &Warning{Text: text})
@@ -72,6 +73,7 @@ func (p *Preview) warn(place Place, text, found string) {
 	if w.Count++; w.Count <= examplesMax && place.Line > 0 {
 		w.Examples = append(w.Examples, Example{place, found})
 	}
+	return w
 }
 
 func (p *Preview) ask(q *Question) {
@@ -105,7 +107,10 @@ func (l *List) describeColumns() {
 				column.Meaning, column.Label = c.field.name, c.field.label
 			}
 			if column.Meaning == "" && t.column("report") == nil && c.mayHoldReports() && !c.topics.Has(parse.Stage) {
-				l.Preview.warn(Place{}, fmt.Sprintf("%s is left off the ledger; if it has the laboratory's report numbers, say --column %s", c.text, words.Quote("report="+c.text)), "")
+				l.Preview.warn(Place{}, c.text+" is left off the ledger", "").Remedy = &Remedy{
+					When: "if it has the laboratory's report numbers", Statement: "Column " + quoted(c.text) + " has the report numbers",
+					Key: ColumnKey(c.text), Value: "report", Header: c.text,
+				}
 			}
 			if column.Meaning == "carat" && t.column("weight-unit") == nil {
 				column.Label += " in " + cmp.Or(c.unit, "ct")

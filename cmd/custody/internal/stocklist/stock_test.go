@@ -251,7 +251,7 @@ func TestAssumptionsYieldToTheRow(t *testing.T) {
 	checkAll(t, []expectation{
 		{"ct,Name\n1,Matched pair", "1.00", "speaks of several"},
 		{"ct,shape\n1.40tcw,CU MOD", "1.40 cushion", "speaks of several"},
-		{"ct,Vendor Cert Ref\n1,2417823456", "1.00", "--column 'report=Vendor Cert Ref'"},
+		{"ct,Vendor Cert Ref\n1,2417823456", "1.00", "Vendor Cert Ref is left off the ledger"},
 		{"ct,Remarks\n1,CVD as grown\n2,fine", "2.00", "this says laboratory-grown"},
 		{"ct,Remarks\n1,CVD @column:remarks=none", "1.00", ""},
 		{"ct,Xyz\n1,LG\n2,Natural", "laboratory-grown 1.00 | 2.00", ""},

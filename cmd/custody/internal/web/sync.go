@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -72,7 +73,7 @@ func (s *server) sync(patience time.Duration) {
 		} else {
 			state.At, state.Problem = s.shop.Now(), ""
 			if warnings, err := s.shop.Warnings(s.ctx); err == nil { // else the last ones stay
-				state.Warnings = warnings
+				state.Warnings = cli.Advised(warnings)
 			}
 		}
 		s.copy.mu.Lock()

@@ -4,11 +4,8 @@ import (
 	"bufio"
 	"cmp"
 	"context"
-	"encoding/hex"
-	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -17,9 +14,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
-	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -54,8 +51,8 @@ Headers are recognised as the trade writes them. For others, --column takes:
 			if a.ToLeader && len(a.Nodes) == 1 && !flags.check {
 				fmt.Fprintln(a.Err, "warning: --to-leader has no choice, because --node or CUSTODY_NODE names one node; name them all, or none")
 			}
-			i := &listImport{app: a, flags: flags, answers: answers, asks: a.Interactive() && a.Output == "text" && !flags.yes}
-			return i.run(cmd.Context(), args[0])
+			i := &listImport{app: a, flags: flags, asks: a.Interactive() && a.Output == "text" && !flags.yes}
+			return i.run(cmd.Context(), args[0], answers)
 		},
 	}
 	flags.add(cmd)
@@ -74,38 +71,26 @@ func columnNames() string {
 
 // listImport is one run of the command.
 type listImport struct {
-	app     *cli.App
-	flags   *importFlags
-	asks    bool // a person is there to answer
-	answers stocklist.Answers
-	asked   map[string]*stocklist.Question // by key
-	passed  map[string]bool                // keys of questions left unanswered
-	book    *book.Book                     // nil until there is one
-	list    *stocklist.List
-	report  importReport
+	*dealer.Import
+	app    *cli.App
+	flags  *importFlags
+	asks   bool // a person is there to answer
+	report importReport
 }
 
-func (i *listImport) run(ctx context.Context, path string) (err error) {
-	defer func() {
-		if i.book != nil {
-			err = errors.Join(err, i.book.Close())
-		}
-	}()
-	if err := i.read(ctx, path); err != nil {
+func (i *listImport) run(ctx context.Context, path string, answers stocklist.Answers) error {
+	if err := i.read(ctx, path, answers); err != nil {
 		return err
 	}
 	i.show(i.report.writeList)
-	if err = i.refusal(); err != nil || i.flags.check {
-		i.report.Checked = true
-		if err == nil && i.book != nil {
-			err = i.compare(nil)
-		}
-		if err == nil {
-			i.show(i.report.writeAssumptions)
-			i.show(i.report.writeNotCompared)
-		}
-	} else {
+	err := i.refusal()
+	i.report.Checked = err != nil || i.flags.check
+	if !i.report.Checked {
 		err = i.register(ctx)
+	} else if err == nil {
+		i.showPlan()
+		i.show(i.report.writeAssumptions)
+		i.show(i.report.writeNotCompared)
 	}
 	return cmp.Or(err, i.app.Print(&i.report))
 }
@@ -119,74 +104,73 @@ func (i *listImport) show(part func(io.Writer)) {
 	}
 }
 
-func (i *listImport) read(ctx context.Context, path string) error {
-	content, err := keyfile.ReadLimited(path, stocklist.FileBytesMax)
-	if err != nil {
-		return err
-	}
-	file, err := stocklist.Open(path, content, i.answers)
-	if err != nil {
-		return err
-	}
-	file.RulesVersion = sync.OnceValue(func() uint32 { return i.app.RulesVersion(i.app.Context()) })
-	i.flags.splitIgnored(i.answers, file.Headers)
-	i.report = importReport{
-		File: path, SHA256: hex.EncodeToString(file.SHA256[:]), Answers: i.answers, complete: i.flags.rows, asks: i.asks,
-		Plan: &importer.Plan{Changed: []*importer.Change{}}, Result: importer.Result{Refused: []importer.Refusal{}},
-	}
-	if err := i.recall(file.Layout); err != nil {
-		return err
-	}
-	if err := i.readAndAsk(ctx, file); err != nil {
-		return err
-	}
-	i.report.take(i.list)
-	if i.flags.saveMapping != "" {
-		return writeMapping(i.flags.saveMapping, i.answers)
-	}
-	return nil
+func (i *listImport) say(line string) {
+	i.show(func(w io.Writer) { fmt.Fprintln(w, line) })
 }
 
-// recall adds the answers of the last list with this layout. They are used only where somebody
-// sees them or said --yes: natural and laboratory-grown stock often come with the same headers.
-func (i *listImport) recall(layout string) (err error) {
-	if i.app.BookPath() == "" {
-		return nil
+func (i *listImport) showPlan() {
+	if i.Plan != nil {
+		i.report.Plan = i.Plan
+		i.show(i.report.writePlan)
 	}
-	if i.book, err = i.app.Book(); err != nil || i.flags.askAgain {
+}
+
+func (i *listImport) request(ctx context.Context, path string, answers stocklist.Answers) (r dealer.ImportRequest, err error) {
+	f := i.flags
+	r = dealer.ImportRequest{
+		Answers: answers, SkipBadLines: f.onBadLine == "skip", Attended: i.asks, Recall: !f.askAgain && (i.asks || f.yes || f.check),
+	}
+	content, err := keyfile.ReadLimited(path, stocklist.FileBytesMax)
+	if err != nil {
+		return r, err
+	}
+	if r.File, err = stocklist.Open(path, content, answers); err != nil {
+		return r, err
+	}
+	r.File.RulesVersion = sync.OnceValue(func() uint32 { return i.app.RulesVersion(ctx) })
+	f.splitIgnored(answers, r.File.Headers)
+	return r, nil
+}
+
+// read does all that needs neither key nor node. It creates no book.
+func (i *listImport) read(ctx context.Context, path string, answers stocklist.Answers) error {
+	request, err := i.request(ctx, path, answers)
+	if err != nil {
 		return err
 	}
-	last, err := i.book.Answers(layout)
-	if i.asks {
-		delete(last, stocklist.KeyAcquired) // it changes from list to list
-	}
-	if i.answers[stocklist.KeyMaterial]+i.answers[stocklist.KeySpecies] != "" {
-		delete(last, stocklist.KeyMaterial)
-		delete(last, stocklist.KeySpecies)
-	}
-	for _, key := range slices.Sorted(maps.Keys(last)) {
-		if _, stated := i.answers[key]; stated || key == stocklist.KeySeparator {
-			continue
+	var b *book.Book
+	if i.app.BookPath() != "" {
+		if b, err = i.app.Book(); err != nil {
+			return err
 		}
-		if i.report.hasMemory = true; i.asks || i.flags.yes || i.flags.check {
-			i.answers[key], i.report.Remembered = last[key], append(i.report.Remembered, key)
-		}
+		defer b.Close()
+	}
+	if i.Import, err = dealer.ReadImport(b, request); err != nil {
+		return err
+	}
+	if err := i.askQuestions(ctx); err != nil {
+		return err
+	}
+	i.report = newImportReport(i.Import, i.flags.rows)
+	if i.flags.saveMapping != "" {
+		err = writeMapping(i.flags.saveMapping, i.Answers)
+	}
+	if err == nil && i.flags.check && i.Refusal() == nil {
+		err = i.Compare()
 	}
 	return err
 }
 
-// refusal says why nothing of the list may be signed.
+// refusal adds to Refusal the flags that would get the list in.
 func (i *listImport) refusal() error {
-	p := i.list.Preview
-	var reasons []string
-	if p.Jewelry > 0 && p.BadCount == p.Lines {
-		reasons = append(reasons, "finished jewelry and metal cannot be imported yet; nothing was sent")
-	} else if p.BadCount > 0 && i.flags.onBadLine == "refuse" {
-		reasons = append(reasons, fmt.Sprintf("%s; nothing was sent. Correct them, or send the others with --on-bad-line skip", telling.Count(p.BadCount, "bad line")))
-	} else if p.Blocked {
-		reasons = append(reasons, "it cannot be read for certain; nothing was sent")
-	} else {
+	err := i.Refusal()
+	if err == nil {
 		return nil
+	}
+	p := i.List.Preview
+	reasons := []string{""}
+	if fault.CodeOf(err) == dealer.ListHasErrors {
+		reasons[0] = ". Correct them, or send the others with --on-bad-line skip"
 	}
 	if len(p.Bad) > 0 {
 		reasons = append(reasons, "First: "+p.Bad[0].Error())
@@ -196,17 +180,8 @@ func (i *listImport) refusal() error {
 			reasons = append(reasons, questionText(q))
 		}
 	}
-	if len(p.Questions) > 0 && i.report.hasMemory && i.report.Remembered == nil {
+	if len(p.Questions) > 0 && i.HasMemory && !i.Recall && !i.flags.askAgain {
 		reasons = append(reasons, "With --yes, your answers for the last list with these headers are used.")
 	}
-	return fmt.Errorf("%s: %s", i.report.File, strings.Join(reasons, "\n  "))
-}
-
-func (i *listImport) compare(secret []byte) error {
-	plan, err := importer.Compare(i.list, i.book, secret)
-	if err == nil {
-		i.report.Plan = plan
-		i.show(i.report.writePlan)
-	}
-	return err
+	return fmt.Errorf("%s: %w%s", i.report.File, err, strings.Join(reasons, "\n  "))
 }

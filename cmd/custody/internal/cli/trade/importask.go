@@ -9,86 +9,36 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
-	"github.com/custodyledger/custodyledger/node/client"
 )
 
-// readAndAsk reads the list again after each round of answers, since one may raise or settle others.
-func (i *listImport) readAndAsk(ctx context.Context, file *stocklist.File) (err error) {
-	i.passed = map[string]bool{}
-	i.asked = map[string]*stocklist.Question{}
-	for again := true; again; {
-		if i.list, err = i.readList(file); err != nil || !i.asks {
+func (i *listImport) askQuestions(ctx context.Context) (err error) {
+	for {
+		var q *dealer.ImportQuestion
+		if i.asks {
+			q, err = i.Question()
+		}
+		for _, answer := range i.Dropped {
+			i.say(fmt.Sprintf("Your last answer, %q, is not used: this list or its name may say otherwise.", answer))
+		}
+		i.Dropped = nil
+		if q == nil {
 			return err
 		}
-		again, err = i.askRound(ctx, i.list.Preview.Questions)
-		if err == nil && !again && i.refusal() == nil {
-			again, err = i.askAssumptions(ctx)
-		}
-		if err != nil {
+		if err := i.ask(ctx, q); err != nil {
 			return err
 		}
 	}
-	return nil
 }
 
-// askRound asks the questions that were not passed, and reports whether the answers changed.
-func (i *listImport) askRound(ctx context.Context, questions []*stocklist.Question) (changed bool, err error) {
-	for _, q := range questions {
-		if i.passed[q.Key] {
-			continue
-		}
-		if before := i.asked[q.Key]; before != nil {
-			fmt.Fprintf(i.app.Err, "%q was not understood.\n", i.answers[q.Key])
-			delete(i.answers, q.Key)
-			q = before
-			changed = true
-		}
-		i.asked[q.Key] = q
-		answer, err := i.askAbout(ctx, q)
-		if err != nil {
-			return false, err
-		}
-		if answer == "" {
-			i.passed[q.Key] = true
-			continue
-		}
-		i.answers[q.Key] = answer
-		changed = true
-		if q.Header != "" || q.Key == stocklist.KeySpecies { // the remaining questions may no longer apply
-			break
-		}
+func (i *listImport) ask(ctx context.Context, q *dealer.ImportQuestion) error {
+	if q.Rejected != "" {
+		fmt.Fprintf(i.app.Err, "%q was not understood.\n", q.Rejected)
 	}
-	return changed, nil
-}
-
-// askAssumptions asks about what the list gives no evidence for, if it has anything to register.
-func (i *listImport) askAssumptions(ctx context.Context) (changed bool, err error) {
-	var questions []*stocklist.Question
-	for _, a := range i.list.Preview.Assumptions {
-		if a.Question != nil && !i.passed[a.Question.Key] {
-			questions = append(questions, a.Question)
-		}
-	}
-	first := true
-	if i.book != nil && len(questions) > 0 {
-		plan, err := importer.Compare(i.list, i.book, nil)
-		if err != nil || !plan.MayRegister() {
-			return false, err
-		}
-		first = plan.IsFirst()
-	}
-	if first && !i.list.HasPurchases() { // a member's first list is the stock that it joined with
-		questions = slices.DeleteFunc(questions, func(q *stocklist.Question) bool { return q.Key == stocklist.KeyAcquired })
-	}
-	return i.askRound(ctx, questions)
-}
-
-// askAbout gives "" if the dealer passes.
-func (i *listImport) askAbout(ctx context.Context, q *stocklist.Question) (string, error) {
 	fmt.Fprintln(i.app.Err, q.Text)
 	for n, choice := range q.Choices {
 		fmt.Fprintf(i.app.Err, "  %d  %s\n", n+1, words.OneLine(q.Label(choice)))
@@ -99,16 +49,11 @@ func (i *listImport) askAbout(ctx context.Context, q *stocklist.Question) (strin
 	}
 	for {
 		answer, err := i.app.AskUntil(ctx, prompt+" (Enter to pass)", "")
-		if err != nil || answer == "" {
-			return "", err
+		if n, _ := strconv.Atoi(answer); n >= 1 && n <= len(q.Choices) {
+			answer = q.Choices[n-1]
 		}
-		for n, choice := range q.Choices {
-			if answer == strconv.Itoa(n+1) || strings.EqualFold(answer, choice) || strings.EqualFold(answer, q.Label(choice)) {
-				return choice, nil
-			}
-		}
-		if _, notNumber := strconv.Atoi(answer); q.Open && notNumber != nil && (stocklist.Answers{q.Key: answer}).Validate() == nil {
-			return answer, nil
+		if err != nil || i.Answer(q.Question, answer) == nil {
+			return err
 		}
 	}
 }
@@ -127,23 +72,16 @@ func questionText(q *stocklist.Question) string {
 	return q.Text + " Say " + telling.List(flags, "or") + "."
 }
 
-var updateQuestions = map[importer.Update]string{
-	importer.Correct:  "Record a correction on the ledger for %s?",
-	importer.Reweigh:  "Record the new weight on the ledger for %s?",
-	importer.Reprice:  "Change the price in your private book for %s?",
-	importer.Renumber: "Change the stock number in your private book for %s?",
-}
-
 // decide settles doubts and updates by flags or questions, and has the dealer confirm what is signed.
-func (i *listImport) decide(ctx context.Context, c *client.Client) (err error) {
+func (i *listImport) decide(ctx context.Context, s *dealer.Service) (err error) {
 	plan := i.report.Plan
 	if err := i.decideDoubts(ctx); err != nil {
 		return err
 	}
 	for _, update := range importer.Updates {
 		wanted := slices.Contains(i.flags.updates, string(update)) || slices.Contains(i.flags.updates, "all")
-		if count := plan.Offered(update); count > 0 && i.asks && i.flags.updates == nil {
-			if wanted, err = i.app.Agrees(ctx, fmt.Sprintf(updateQuestions[update], telling.Count(count, "line"))); err != nil {
+		if question := i.UpdateQuestion(update); question != "" && i.asks && i.flags.updates == nil {
+			if wanted, err = i.app.Agrees(ctx, question); err != nil {
 				return err
 			}
 		}
@@ -153,7 +91,14 @@ func (i *listImport) decide(ctx context.Context, c *client.Client) (err error) {
 	}
 	if plan.ToRegister() > 0 {
 		i.show(i.report.writeAssumptions)
-		i.warnOfThefts(ctx, c)
+		thefts := dealer.NumberCheck{Incomplete: true}
+		if i.asks {
+			thefts = s.CheckThefts(ctx, i.Import)
+		}
+		warnOfClaims(i.app, i.report.File, thefts.Claims)
+		if thefts.Incomplete {
+			i.show(i.report.writeNotCompared)
+		}
 	}
 	if count := plan.ToRegister(); i.asks && count > 0 {
 		if yes, err := i.app.Agrees(ctx, fmt.Sprintf("Register %s? The ledger keeps them for good.", telling.Count(count, "new line"))); !yes {

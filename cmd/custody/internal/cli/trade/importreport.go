@@ -2,12 +2,14 @@ package trade
 
 import (
 	"cmp"
+	"encoding/hex"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 	"text/tabwriter"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
@@ -21,9 +23,9 @@ type importReport struct {
 	File   string `json:"file"`
 	SHA256 string `json:"sha256"`
 	*stocklist.Preview
-	Answers    stocklist.Answers `json:"answers"`
-	Remembered []string          `json:"remembered,omitempty"` // keys of answers
-	Rows       []shownRow        `json:"rows,omitempty"`       // the first ones, or with --rows all
+	Answers    stocklist.Answers  `json:"answers"`
+	Remembered []string           `json:"remembered,omitempty"` // keys of answers
+	Rows       []dealer.ImportRow `json:"rows,omitempty"`       // the first ones, or with --rows all
 	*importer.Plan
 	Checked bool `json:"only_checked,omitempty"`
 	importer.Result
@@ -35,17 +37,8 @@ type importReport struct {
 	Journal  string `json:"journal,omitempty"`
 	Openings string `json:"openings,omitempty"`
 
-	asks      bool // a person answers questions, and needs no flags
-	complete  bool // no part of the text is cut short
-	hasMemory bool // the book has answers that the command line does not
-}
-
-// shownRow is a row as it would be registered.
-type shownRow struct {
-	stocklist.Place
-	Stock string            `json:"stock,omitempty"`
-	Price string            `json:"price,omitempty"`
-	Goods map[string]string `json:"goods"`
+	asks     bool // a person answers questions, and needs no flags
+	complete bool // no part of the text is cut short
 }
 
 // How much the text lists without --rows.
@@ -54,34 +47,44 @@ const (
 	examplesShown = 3
 )
 
-func (r *importReport) take(list *stocklist.List) {
-	r.Preview = list.Preview
-	for row := range list.Rows() {
-		shown := shownRow{row.Place, row.Stock, row.Price, map[string]string{}}
-		for _, fact := range format.Facts {
-			if value := fact.Of(row.Register); value != "" {
-				shown.Goods[fact.Name] = value
-			}
-		}
-		if stage := words.Of(row.Register.Stage); stage != "" {
-			shown.Goods["stage"] = stage
-		}
-		shown.Goods["acquired"] = words.Of(row.Register.Acquisition)
-		if r.Rows = append(r.Rows, shown); len(r.Rows) == examplesShown && !r.complete {
-			break
-		}
+func newImportReport(i *dealer.Import, complete bool) importReport {
+	r := importReport{
+		File: i.File.Name, SHA256: hex.EncodeToString(i.File.SHA256[:]), Preview: i.List.Preview,
+		Answers: i.Answers, Remembered: i.Remembered, complete: complete, asks: i.Attended,
+		Plan: &importer.Plan{Changed: []*importer.Change{}}, Result: importer.Result{Refused: []importer.Refusal{}},
 	}
+	limit := examplesShown
+	if complete {
+		limit = r.Lines
+	}
+	r.Rows = i.Rows(limit)
+	for _, p := range r.Bad {
+		if p.Jewelry {
+			p.Expected += "; register each with 'custody item register --is'"
+		}
+		p.Expected += remedyText(p.Remedy)
+	}
+	for _, w := range r.Warnings {
+		w.Text += remedyText(w.Remedy)
+	}
+	return r
 }
 
-func (s shownRow) String() string {
-	rough := strings.TrimPrefix(s.Goods["stage"], "polished")
-	parts := []string{words.OneLine(s.Stock + " " + rough + " " + s.Goods["nature"] + " " + cmp.Or(s.Goods["species"], s.Goods["material"]) + " " + s.Goods["carat"] + " ct")}
-	for _, fact := range format.Facts {
-		if value := s.Goods[fact.Name]; value != "" && value != "1" && !slices.Contains([]string{"nature", "species", "material", "carat"}, fact.Name) {
-			parts = append(parts, fact.Name+" "+value)
-		}
+func remedyText(r *stocklist.Remedy) string {
+	if r == nil {
+		return ""
 	}
-	return fmt.Sprintf("%s: %s", s.Place, strings.TrimSuffix(strings.Join(append(parts, s.Price), ", "), ", "))
+	return "; " + r.When + ", say " + flagFor(&stocklist.Question{Key: r.Key, Header: r.Header}, r.Value)
+}
+
+func rowText(row dealer.ImportRow) string {
+	return row.Place.String() + ": " + words.Join(", ", words.OneLine(row.Stock+" "+row.Stone()), row.Details(), row.Price)
+}
+
+func (r *importReport) writeNotCompared(w io.Writer) {
+	if r.HasNumbers {
+		fmt.Fprintln(w, "Report numbers are not yet compared with stolen goods; that follows signing. 'custody find NUMBER' checks one now.")
+	}
 }
 
 // writeSection lists things under a title, if there are any.
@@ -108,12 +111,13 @@ func (r *importReport) writeList(w io.Writer) {
 	if good := r.Lines - r.BadCount; good > len(r.Rows) {
 		title = fmt.Sprintf("Read as (the first %d of %d good lines; --rows shows all):", len(r.Rows), good)
 	}
-	writeSection(w, r, title, r.Rows, shownRow.String)
+	writeSection(w, r, title, r.Rows, rowText)
 	writeSection(w, r, "Worth a look:", r.Warnings, r.warningText)
 	writeSection(w, &importReport{complete: true}, "Errors:", r.groupedProblems(), func(text string) string { return text })
 	optional := slices.DeleteFunc(slices.Clone(r.Questions), func(q *stocklist.Question) bool { return !q.Optional })
 	writeSection(w, r, "Open, and not needed for the import:", optional, questionText)
-	fmt.Fprintf(w, "%s: %d lines, %d of them bad; the good ones: %d pieces, %s ct\n", r.File, r.Lines, r.BadCount, r.Pieces, parse.FormatCarats(r.Micrograms))
+	fmt.Fprintf(w, "%s: %s, %d of them bad; the good ones: %s, %s ct\n",
+		r.File, telling.Count(r.Lines, "line"), r.BadCount, telling.Count(int(r.Pieces), "piece"), parse.FormatCarats(r.Micrograms))
 }
 
 var assumptionFlags = map[string]string{

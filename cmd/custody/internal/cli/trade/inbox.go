@@ -27,7 +27,9 @@ meaning until this window shows the inbox again, whatever arrives meanwhile.`,
 		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *dealer.Service, _ []string) (err error) {
 			r := &inbox{Lines: []inboxLine{}, shop: s, ids: a.IDs}
 			if s.Synced() > 0 { // a node answers
-				if r.Warnings, err = s.Warnings(cmd.Context()); err != nil {
+				warnings, err := s.Warnings(cmd.Context())
+				r.Warnings = cli.Advised(warnings)
+				if err != nil {
 					a.Warn(err)
 				}
 			}

@@ -1,0 +1,25 @@
+package cli
+
+import (
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+)
+
+var standingAdvice = advice{
+	dealer.KeysToBeReplaced: "If that is wrong, run 'custody party object' now.",
+	dealer.SponsorshipEnds:  "; 'custody gov show' lists them.",
+}
+
+// Advised returns each warning with its next step.
+func Advised(warnings []dealer.Warning) (sentences []string) {
+	for _, w := range warnings {
+		if step := nextStep(w.Code, w.Values); strings.IndexAny(step, ":;") == 0 {
+			sentences = append(sentences, strings.TrimSuffix(w.Message, ".")+step)
+		} else {
+			sentences = append(sentences, words.Join(" ", w.Message, step))
+		}
+	}
+	return sentences
+}

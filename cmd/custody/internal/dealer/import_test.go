@@ -1,0 +1,39 @@
+package dealer
+
+import (
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+)
+
+func (s *Service) previewed(t *testing.T, rows string) *Import {
+	file := must(stocklist.Open("made-up.csv", []byte("Stock,Shape,Carat,Color,Mined In\n"+rows), nil))
+	i := must(ReadImport(s.Book, ImportRequest{File: file, Attended: true}))
+	for q := must(i.Question()); q != nil; q = must(i.Question()) {
+		if i.Answer(q.Question, "99") == nil {
+			t.Errorf("%s: accepted an answer that is no choice", q.Text)
+		}
+		must(0, i.Answer(q.Question, q.Choices[0]))
+	}
+	return must(i, s.PlanImport(t.Context(), i, ImportOptions{OnWait: func() { t.Fatal("an open preview blocks the import") }}))
+}
+
+func TestOpenPreviewsNeitherBlockNorRegisterTwice(t *testing.T) {
+	m := newMarket(t)
+	s := m.open(m.Dealer())
+	const oval = "A-1,Oval,0.72,F,Botswana\n"
+	same := s.previewed(t, oval)
+	other := s.previewed(t, "B-1,Round,2.01,H,Canada\n")
+	for _, i := range []*Import{s.previewed(t, oval), other} {
+		if row := i.Rows(1)[0]; row.Goods["origin"] == "" {
+			t.Errorf("no origin in %v", row)
+		}
+		if r, err := s.CommitImport(t.Context(), i, ImportOptions{}); r.Registered != 1 {
+			t.Fatalf("registered %d: %v", r.Registered, err)
+		}
+	}
+	if _, err := s.CommitImport(t.Context(), same, ImportOptions{}); fault.CodeOf(err) != StockChanged {
+		t.Errorf("outdated preview: %v", err)
+	}
+}
