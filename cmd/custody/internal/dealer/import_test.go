@@ -5,6 +5,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/node/api"
+	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
 
 func (s *Service) previewed(t *testing.T, rows string) *Import {
@@ -20,7 +22,8 @@ func (s *Service) previewed(t *testing.T, rows string) *Import {
 }
 
 func TestOpenPreviewsNeitherBlockNorRegisterTwice(t *testing.T) {
-	m := newMarket(t)
+	w := apitest.New(t)
+	m := market{w, t, w.Serve(0, w.Finalizing(), func(c *api.Config) { c.LocalReads = false })}
 	s := m.open(m.Dealer())
 	const oval = "A-1,Oval,0.72,F,Botswana\n"
 	same := s.previewed(t, oval)

@@ -112,7 +112,7 @@ func warnIfStolen(a *cli.App, item ledger.ItemID) {
 	if err != nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(a.Context(), claimsWithin)
+	ctx, cancel := context.WithTimeout(a.Context(), 5*time.Second)
 	defer cancel()
 	response, _ := s.Client.GetItem(ctx, item, client.Linearizable)
 	if len(response.GetItem().GetStolenNumbers()) > 0 {

@@ -1,13 +1,11 @@
 package trade
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
-	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // claimsOf returns the claims that were found, after a warning if there may be more.
@@ -16,11 +14,6 @@ func claimsOf(a *cli.App, check dealer.NumberCheck) []format.Claim {
 		fmt.Fprintln(a.Err, "Not all report numbers were compared with those of other goods; 'custody inbox' shows any that are contested.")
 	}
 	return check.Claims
-}
-
-func associationName(members client.Members, id []byte) string {
-	known, _ := members.Association(format.Party(id))
-	return cmp.Or(known.Name, format.Party(id))
 }
 
 // warnOfClaims says on standard error what others claim too, a line each.
