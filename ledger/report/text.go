@@ -16,7 +16,7 @@ func (r *Report) Text(w io.Writer) {
 	p("%s\n", r.Title)
 	p("  ledger            %s, %d entries, %s\n", r.LedgerName, r.Size, telling.Moment(r.Time))
 	p("  weakest level     %s\n", r.Weakest)
-	p("  made of           %d items, themselves included; the record begins in %d places\n", r.Upstream, len(r.Begins))
+	p("  made of           %d items, themselves included; the record begins in %s\n", r.Upstream, telling.Count(len(r.Begins), "place"))
 	for _, c := range r.Coverage {
 		p("  %-17s %s: weakest %s%s\n", c.Substance, c.Text, c.Weakest, levels(c))
 	}

@@ -107,3 +107,20 @@ func Subjects(proved *bundle.Report) (ids []ledger.ItemID) {
 	}
 	return ids
 }
+
+// DropMaterials removes from a graph's subjects those that are set in another subject or were used
+// up for one. A bundle from UpstreamBundle has both, and totals would count their matter twice.
+func DropMaterials(g *provenance.Graph) {
+	subjects := map[*provenance.Item]bool{}
+	var inputs []*provenance.Item
+	for _, item := range g.Subjects {
+		subjects[item] = true
+		for _, input := range item.Inputs {
+			inputs = append(inputs, input.Item)
+		}
+	}
+	upstream := provenance.Upstream(inputs...)
+	g.Subjects = slices.DeleteFunc(g.Subjects, func(item *provenance.Item) bool {
+		return subjects[item.Piece] || item.EndedBy != nil && slices.Contains(upstream, item)
+	})
+}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -49,6 +50,7 @@ The goods are an item, fetched and verified, or all items of a bundle.`,
 			if err != nil {
 				return err
 			}
+			proof.DropMaterials(g)
 			form.Kind = paper.Kind(args[0])
 			form.Date = a.Now()
 			return printForm(a, printoutOf(a, nil, g), form, html)

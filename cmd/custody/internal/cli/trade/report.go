@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -34,6 +35,9 @@ each substance stands by itself, and the headline is the weakest component.`,
 			file, g, err := cli.Bundle(a, cmd, args, from)
 			if err != nil {
 				return err
+			}
+			if len(args) == 0 {
+				proof.DropMaterials(g)
 			}
 			options := report.Options{Title: title, Bundle: file, Attach: attach}
 			if html != "" {
