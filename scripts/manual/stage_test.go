@@ -21,9 +21,8 @@ const passphrase = "a made-up passphrase"
 
 // placeholders are the words in capitals that a reader replaces with something that an earlier command printed.
 var placeholders = map[string]*regexp.Regexp{
-	"WORDS":      spokenWords,
-	"ITEM":       regexp.MustCompile(`(?m)^  "item": "(\w{33})"`),
-	"LAST_EVENT": regexp.MustCompile(`"last_event": "(\w{64})"`),
+	"WORDS": spokenWords,
+	"ITEM":  regexp.MustCompile(`(?m)^  "item": "(\w{33})"`),
 }
 
 var writesKey = regexp.MustCompile(`^custody (join|recover|key new)\b`)
