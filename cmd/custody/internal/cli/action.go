@@ -27,13 +27,23 @@ type Action struct {
 	Scripted func(*dealer.Result) string
 	// Recorded, if set, may add to the result before it is printed.
 	Recorded func(*dealer.Result, *Written)
+	// Print, if set, prints a result instead.
+	Print func(*dealer.Result) error
+	// Draft is the file for a plan that others sign too.
+	Draft string
 
 	requestID string
+	with      []string
 }
 
 // AddFlags adds --yes, --request-id and --wait.
 func (c *Action) AddFlags(a *App, cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().BoolVarP(&c.Yes, "yes", "y", false, "do not ask, not even about a report number that another item has too")
+	return c.AddRequestFlags(a, cmd)
+}
+
+// AddRequestFlags adds --request-id and --wait.
+func (c *Action) AddRequestFlags(a *App, cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().StringVar(&c.requestID, "request-id", "", "your own `id` for this request, such as an order number; a repeat changes nothing and prints the first result")
 	a.RecordsOne(cmd)
 	return cmd
@@ -54,6 +64,25 @@ func (c *Action) Run(ctx context.Context, a *App, items []string, plan func(*dea
 			plans = append(plans, p)
 		}
 		return plans, nil
+	})
+}
+
+// Planner is a method such as (*dealer.Service).PlanBorder.
+type Planner[Request any] func(*dealer.Service, context.Context, dealer.Target, Request) (*dealer.Plan, error)
+
+// Perform runs a request on one item. It prints done, with %s for the item, and the event's id,
+// which later commands may need.
+func Perform[Request any](a *App, c *Action, item string, plan Planner[Request], request Request, done string) error {
+	c.Print = func(r *dealer.Result) error {
+		w := a.Written(r.Receipt, r.Proof, strings.Replace(done, "%s", r.Item.String(), 1))
+		w.Item = r.Item.String()
+		if c.Recorded != nil {
+			c.Recorded(r, w)
+		}
+		return a.Print(w)
+	}
+	return c.Run(a.Context(), a, []string{item}, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
+		return plan(s, a.Context(), t, request)
 	})
 }
 
@@ -81,10 +110,13 @@ func (c *Action) Commit(ctx context.Context, a *App, plan func(*dealer.Service) 
 		}
 		return err
 	}
+	if len(plans) == 1 && plans[0].NeedsDraft() {
+		return c.writeDraft(ctx, a, s, plans[0])
+	}
 	approval.Accepted = dealer.WarningCodes(plans...)
 	size := dealer.PlansMax
 	if c.requestID != "" { // an id stands for one commit, which refuses too many
-		size = len(plans)
+		size = max(size, len(plans))
 	}
 	for batch := range slices.Chunk(plans, size) {
 		results, err := s.Commit(ctx, approval, batch...)
@@ -146,23 +178,30 @@ func (c *Action) confirmUnasked(a *App, p *dealer.Plan) error {
 
 func (c *Action) print(a *App, results []*dealer.Result) error {
 	for _, result := range results {
-		r := &performed{Duplicates: result.Duplicates, Exposed: result.Exposed, brief: !a.ShowsIDs()}
-		r.Written = a.Written(result.Receipt, result.Proof, result.Text)
-		r.Item = result.Item.String()
-		if !r.brief && c.Scripted != nil {
-			r.Done = strings.Replace(c.Scripted(result), "%s", r.Item, 1)
-		}
-		if result.Separates != "" {
-			r.NewItem = &Separated{Item: ledger.NewItemID(result.Receipt.Event, 0).String(), Is: result.Separates}
-		}
-		if c.Recorded != nil {
-			c.Recorded(result, r.Written)
-		}
-		if err := a.Print(r); err != nil {
+		if err := c.printOne(a, result); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (c *Action) printOne(a *App, result *dealer.Result) error {
+	if c.Print != nil {
+		return c.Print(result)
+	}
+	r := &performed{Duplicates: result.Duplicates, Exposed: result.Exposed, brief: !a.ShowsIDs()}
+	r.Written = a.Written(result.Receipt, result.Proof, result.Text)
+	r.Item = result.Item.String()
+	if !r.brief && c.Scripted != nil {
+		r.Done = strings.Replace(c.Scripted(result), "%s", r.Item, 1)
+	}
+	if result.Separates != "" {
+		r.NewItem = &Separated{Item: ledger.NewItemID(result.Receipt.Event, 0).String(), Is: result.Separates}
+	}
+	if c.Recorded != nil {
+		c.Recorded(result, r.Written)
+	}
+	return a.Print(r)
 }
 
 type performed struct {

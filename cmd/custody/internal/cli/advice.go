@@ -16,6 +16,7 @@ type advice map[fault.Code]string
 
 var allAdvice = []advice{
 	standingAdvice,
+	goodsAdvice,
 	accountAdvice,
 	printAdvice,
 	dealerAdvice,

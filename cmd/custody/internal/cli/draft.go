@@ -2,19 +2,14 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"slices"
 
 	"github.com/spf13/cobra"
-	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/node/client"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // drafted is an event that waits in a file for the signatures of others.
@@ -32,49 +27,24 @@ func (r *drafted) Text(w io.Writer) {
 	fmt.Fprintln(w, "Whoever signs last sends it: 'custody countersign FILE'.")
 }
 
-// Countersigners finds a key of each party that can sign with the scopes: the one
-// of the caller's choice, else its first one that is no recovery key.
-func Countersigners(ctx context.Context, c *client.Client, scopes ledger.Scopes, chosen []string, parties ...ledger.PartyID) ([]sign.PublicKey, error) {
-	var keys []sign.PublicKey
-	for _, party := range parties {
-		response, err := c.GetParty(ctx, party, client.Linearizable)
-		if err != nil {
-			return nil, err
-		}
-		at := slices.IndexFunc(response.Party.Keys, func(k *custodyv1.KeyView) bool {
-			named := slices.Contains(chosen, ledger.KeyIDText(sign.KeyID(k.KeyId)))
-			return named || len(chosen) == 0 && !k.Recovery && ledger.Scopes(k.Scopes).Has(scopes)
-		})
-		if at < 0 {
-			return nil, fmt.Errorf("party %s has no key to countersign with: expected one that may %s; name one with --with", party, scopes)
-		}
-		key, err := sign.ParsePublicKey(response.Party.Keys[at].Key)
-		if err != nil {
-			return nil, err
-		}
-		keys = append(keys, key)
-	}
-	return keys, nil
-}
+// AddDraftFlags adds --draft and --with, for a plan that others sign too.
+func (c *Action) AddDraftFlags(cmd *cobra.Command) { DraftFlags(cmd, &c.Draft, &c.with) }
 
-// Countersigned drafts an event that other parties sign too, and writes it to a
-// file for them.
-func Countersigned(a *App, s *account.Session, two Countersigning, event proto.Message, scopes ledger.Scopes, parties ...ledger.PartyID) error {
-	if two.Draft == "" {
-		return errors.New("others have to sign this event: say --draft FILE, where it waits for them")
+func (c *Action) writeDraft(ctx context.Context, a *App, s *dealer.Service, p *dealer.Plan) error {
+	if c.Draft == "" {
+		return dealer.ErrOthersMustSign
 	}
-	keys, err := Countersigners(a.Context(), s.Client, scopes, two.With, parties...)
+	if c.requestID != "" {
+		return fault.New(fault.Invalid, "request-id", "a draft records nothing; give the id to 'custody countersign' instead")
+	}
+	d, err := s.Draft(ctx, p, c.with...)
 	if err != nil {
 		return err
 	}
-	d, err := s.Author.Draft(ledger.EventOf(event), nil, keys...)
-	if err != nil {
+	if err := WriteDraft(c.Draft, d); err != nil {
 		return err
 	}
-	if err := WriteDraft(two.Draft, d); err != nil {
-		return err
-	}
-	return a.Print(NewDrafted(two.Draft, d))
+	return a.Print(NewDrafted(c.Draft, d))
 }
 
 // NewDrafted says in which file a draft waits, and for which keys.

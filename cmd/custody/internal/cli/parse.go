@@ -57,15 +57,6 @@ func DueDate(now time.Time, text string) (time.Time, error) {
 // DueDate calls the function DueDate with the current time.
 func (a *App) DueDate(text string) (time.Time, error) { return DueDate(a.Now(), text) }
 
-// Day reads a date as the start of that day in UTC, in unix milliseconds.
-func Day(text string) (uint64, error) {
-	day, err := time.Parse(time.DateOnly, text)
-	if err != nil {
-		return 0, errors.New("expected a day such as 2027-01-31")
-	}
-	return uint64(day.UnixMilli()), nil
-}
-
 // EventBytes reads an event id for a field of another event.
 func EventBytes(text string) ([]byte, error) {
 	id, err := ledger.ParseEventID(text)

@@ -91,6 +91,9 @@ func checkPlans(plans []*Plan, accepted []fault.Code) error {
 	}
 	seen := map[ledger.ItemID]bool{}
 	for _, p := range plans {
+		if p.NeedsDraft() {
+			return ErrOthersMustSign
+		}
 		if seen[p.Item] && p.Item != (ledger.ItemID{}) {
 			// The second event would be a signed double sale, so refuse it as the ledger would.
 			what := p.Line.Title() + " is named twice, so nothing was signed."
@@ -113,6 +116,9 @@ func checkPlans(plans []*Plan, accepted []fault.Code) error {
 
 // items returns the existing items that the plan's event is about.
 func (p *Plan) items() (items []ledger.ItemID) {
+	if p.received != nil {
+		return p.received.Event.Names()
+	}
 	if p.Item != (ledger.ItemID{}) {
 		items = append(items, p.Item)
 	}
@@ -142,7 +148,7 @@ func (s *Service) sign(by Signer, approval Approval, plans []*Plan) (*request, e
 		if err != nil {
 			return nil, err
 		}
-		if p.Item == (ledger.ItemID{}) {
+		if _, isNew := p.body.(*custodyv1.ItemRegister); isNew {
 			e.Item = ledger.NewItemID(e.Event.ID(), 0)
 			if p.Line.Label == "" {
 				e.Text = strings.TrimSuffix(e.Text, ".") + " as " + s.ShortID(e.Item) + "."
@@ -160,6 +166,10 @@ func (s *Service) sign(by Signer, approval Approval, plans []*Plan) (*request, e
 
 func (by Signer) sign(p *Plan) (e signedPlan, err error) {
 	e = signedPlan{Summary: p.Summary, Change: p.change}
+	if p.received != nil {
+		e.Event, err = p.received.Draft.Signed()
+		return e, err
+	}
 	for _, field := range slices.Sorted(maps.Keys(p.private)) {
 		if value := p.private[field]; value != "" {
 			opening, err := by.Author.Private(field, value)

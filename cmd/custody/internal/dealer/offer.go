@@ -24,8 +24,27 @@ type Sending struct {
 	Invoice string // of a sale; for the book
 }
 
+// Check returns an error unless the offer has a due date exactly where its mode takes one. PlanOffer calls it too.
+func (o Sending) Check() error {
+	switch o.Mode {
+	case custodyv1.Mode_MODE_MEMO, custodyv1.Mode_MODE_SERVICE, custodyv1.Mode_MODE_LOAN:
+		if o.Until.IsZero() {
+			return fault.New(fault.Missing, "until", "a %s needs the last day on which the receiver may keep the goods; add it", words.Of(o.Mode))
+		}
+	case custodyv1.Mode_MODE_CARRIER:
+	default:
+		if !o.Until.IsZero() {
+			return fault.New(fault.Invalid, "until", "a due date is for memo, service, loan and carrier only; leave it out")
+		}
+	}
+	return nil
+}
+
 // PlanOffer plans a sale, memo, return or other offer.
 func (s *Service) PlanOffer(ctx context.Context, t Target, o Sending) (*Plan, error) {
+	if err := o.Check(); err != nil {
+		return nil, err
+	}
 	p, err := s.newPlan(ctx, t)
 	if err != nil {
 		return nil, err

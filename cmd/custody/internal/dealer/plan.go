@@ -47,6 +47,9 @@ type Plan struct {
 	private map[custodyv1.PrivateField]string // the event carries their salted hashes
 	change  change
 	inputs  []*custodyv1.ItemView // of a transformation
+
+	cosigners *cosigners     // nil if the party signs alone
+	received  *ReceivedDraft // signed by all; replaces body
 }
 
 // Summary is what a Plan and its Result both say. The book stores it as JSON.

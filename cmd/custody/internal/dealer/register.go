@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -29,14 +30,14 @@ type Registration struct {
 	// PhotoSHA256 replaces the hash of Picture, for a photo that the book cannot keep.
 	PhotoSHA256 []byte
 
-	recordsPhoto bool // the description includes the photo's hash
+	fields stocklist.Fields // nil unless the goods were typed
 }
 
 // ParseRegistration parses goods as a person types them; an error names its field.
 // The caller adds the Label and Purchase, and passes the result to PlanRegistration.
 func ParseRegistration(fields stocklist.Fields, bill ...string) (Registration, error) {
 	goods, err := fields.Registration(bill...)
-	return Registration{Goods: goods, recordsPhoto: fields["is"] == ""}, err
+	return Registration{Goods: goods, fields: fields}, err
 }
 
 // goodsWithPhoto returns a copy of the goods, with the hash of a stone's photo.
@@ -46,11 +47,26 @@ func (r Registration) goodsWithPhoto() *custodyv1.ItemRegister {
 		sum := sha256.Sum256(r.Picture)
 		r.PhotoSHA256 = sum[:]
 	}
-	if r.recordsPhoto && r.PhotoSHA256 != nil {
+	if r.fields["carat"] != "" && r.PhotoSHA256 != nil {
 		goods.Description = cmp.Or(goods.Description, &custodyv1.Description{})
 		goods.Description.PhotoSha256 = r.PhotoSHA256
 	}
 	return goods
+}
+
+// obstacle returns the refusal to expect for the description itself, at the field where it was typed.
+func (r Registration) obstacle(public *custodyv1.ItemRegister) error {
+	field, rejection := stocklist.Rejection(public)
+	switch {
+	case rejection == nil:
+		return nil
+	case r.fields["is"] != "":
+		field = "is"
+	case !slices.Contains(stocklist.StoneFields, field):
+		field = ""
+	}
+	refused := &client.Refused{Reason: rejection.Reason, Field: rejection.Field, Message: rejection.Message}
+	return &Refusal{refused, fault.New(fault.Invalid, field, "The goods cannot be registered as described: %s.", rejection.Message)}
 }
 
 // PlanRegistration plans a registration.
@@ -79,6 +95,7 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *Plan
 		custodyv1.PrivateField_PRIVATE_FIELD_DESCRIPTION:  sealed,
 	}
 	p.body = public
+	p.Obstacle = r.obstacle(public)
 	p.change = change{Label: r.Label, Sealed: sealed, Trade: r.Purchase.trade(r.Goods)}
 	if r.Discreet {
 		p.Exposed = exposed(public)

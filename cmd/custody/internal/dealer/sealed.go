@@ -2,12 +2,12 @@ package dealer
 
 import (
 	"context"
-	"errors"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -20,7 +20,7 @@ import (
 func seal(goods *custodyv1.ItemRegister) (public *custodyv1.ItemRegister, sealed string, err error) {
 	for _, line := range goods.Bill {
 		if stocklist.FormatGoods(line.Description, nil) != "" {
-			return nil, "", errors.New("the grades of a piece's parts cannot be sealed; register each stone with --discreet, then assemble them")
+			return nil, "", fault.New(fault.Invalid, "bill", "the grades of a piece's parts cannot be sealed; register each stone discreetly, then assemble them")
 		}
 	}
 	public = proto.CloneOf(goods)

@@ -127,10 +127,16 @@ type TakingIn struct {
 	Identity custodyv1.Identity // zero: on the shop's word
 	Mass     *custodyv1.Mass    // nil: as before
 	Count    uint32
+	// Exactly takes only the named item. Otherwise a set stone stands for its piece, because
+	// customers bring a ring with its stone's report.
+	Exactly bool
 }
 
 // PlanTakeBack plans taking back what the shop sold or gave to somebody outside the ledger.
 func (s *Service) PlanTakeBack(ctx context.Context, t Target, in TakingIn) (*Plan, error) {
+	if line, _ := s.Item(t.Item); line != nil && len(line.View.GetWithin()) > 0 && !in.Exactly {
+		t.Item = itemOf(line.View.Within)
+	}
 	p, err := s.newPlan(ctx, t)
 	if err != nil {
 		return nil, err

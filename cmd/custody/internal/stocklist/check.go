@@ -3,10 +3,12 @@ package stocklist
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -50,10 +52,12 @@ func setStage(r *custodyv1.ItemRegister) {
 func Words(d *custodyv1.Description) {
 	d.Shape, d.Species = strings.ToLower(d.Shape), strings.ToLower(d.Species)
 	d.Clarity = grade(d.Clarity)
-	if d.Colour = strings.ToLower(d.Colour); len(d.Colour) == 1 {
+	if d.Colour = strings.ToLower(d.Colour); letterGrades.MatchString(d.Colour) {
 		d.Colour = strings.ToUpper(d.Colour)
 	}
 }
+
+var letterGrades = regexp.MustCompile(`^[a-z]( [a-z])*$`)
 
 var separatorsOut = strings.NewReplacer(" ", "", "-", "", ".", "", "/", "")
 
@@ -120,22 +124,39 @@ var formColumns = map[string]string{
 	"origin.producer":             "producer",
 }
 
-// checkForm asks the ledger's own decoder, so that a list and the ledger never
-// disagree about which words a description may use.
-func checkForm(r *custodyv1.ItemRegister) (columnName string, err error) {
+// Rejection returns why the ledger would refuse goods whatever its state, and the field at fault if it is known.
+// It runs the ledger's own code, so that the two cannot disagree.
+func Rejection(r *custodyv1.ItemRegister) (field string, rejection *ledger.Rejection) {
+	if field, rejection = formRejection(r); rejection != nil {
+		return field, rejection
+	}
+	if rejection = rules.CheckRegistration(r); rejection != nil {
+		field = strings.TrimSuffix(rejection.Field, "s")
+	}
+	return field, rejection
+}
+
+func checkForm(r *custodyv1.ItemRegister) (field string, err error) {
+	if field, rejection := formRejection(r); rejection != nil {
+		return field, fmt.Errorf("what the ledger's rules permit: %s", rejection.Message)
+	}
+	return "", nil
+}
+
+func formRejection(r *custodyv1.ItemRegister) (string, *ledger.Rejection) {
 	draft, err := ledger.NewDraft(&custodyv1.Event{
 		LedgerId: make([]byte, 32), Party: make([]byte, 20), Nonce: make([]byte, 16), OccurredAtMs: 1, NotAfterMs: 1,
 		Body: &custodyv1.Event_ItemRegister{ItemRegister: r},
 	}, anyKey)
 	if err != nil {
-		return "", fmt.Errorf("what can be signed: %w", err)
+		return "", &ledger.Rejection{Reason: ledger.FormInvalid, Message: err.Error()}
 	}
 	_, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, ledger.SignedEvent{Event: draft.Event, Signatures: [][]byte{make([]byte, sign.SignatureSize)}})
 	if rejection == nil {
 		return "", nil
 	}
 	field := strings.TrimPrefix(rejection.Field, "item_register.")
-	return formColumns[field], fmt.Errorf("what the ledger's rules permit: %s", rejection.Message)
+	return formColumns[field], rejection
 }
 
 // anyKey stands in for the signer: form is checked, no signature is.

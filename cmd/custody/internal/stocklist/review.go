@@ -12,7 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
-	"github.com/custodyledger/custodyledger/ledger/rules"
 )
 
 // review holds each row against those above it.
@@ -157,14 +156,11 @@ func (v *review) before(kind, number string, r *reading) int32 {
 
 // checkRules asks the ledger's own code, so that list and ledger cannot disagree.
 func (r *reading) checkRules() {
-	name, err := checkSense(r.Register)
-	if err == nil {
-		name, err = checkForm(r.Register)
-	}
-	if err != nil {
-		r.fail(r.column(strings.Replace(name, "colour", "color", 1)), err.Error())
-	} else if rejection := rules.CheckRegistration(r.Register); rejection != nil {
-		r.fail(r.column(strings.TrimSuffix(rejection.Field, "s")), "what the ledger's rules permit: "+rejection.Message)
+	column := func(field string) *column { return r.column(strings.Replace(field, "colour", "color", 1)) }
+	if field, err := checkSense(r.Register); err != nil {
+		r.fail(column(field), err.Error())
+	} else if field, rejection := Rejection(r.Register); rejection != nil {
+		r.fail(column(field), "what the ledger's rules permit: "+rejection.Message)
 	}
 }
 

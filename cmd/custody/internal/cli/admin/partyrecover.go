@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -68,7 +69,7 @@ unless the business agrees.`,
 				return err
 			}
 			if succession.Agreed {
-				if t.awaited, err = cli.Countersigners(cmd.Context(), s.Client, ledger.ScopeAdminister, t.with, party); err != nil {
+				if t.awaited, err = dealer.Countersigners(cmd.Context(), s.Client, ledger.ScopeAdminister, t.with, party); err != nil {
 					return err
 				}
 			}

@@ -1,84 +1,90 @@
 package trade
 
 import (
+	"errors"
 	"fmt"
 	"os"
 
 	"github.com/spf13/cobra"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Countersign is 'custody countersign'.
 func Countersign(a *cli.App) *cobra.Command {
-	var yes bool
+	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "countersign FILE",
 		Short: "Sign an event that another party drafted, and send it when all have signed",
 		Long: `Show an event that another party drafted and signed, sign it with your key, and,
 if yours was the last signature that it needs, send it. Otherwise it is written back
 for the next one. Read what it says: your signature is your word.`,
-		RunE: func(cmd *cobra.Command, args []string) error { return countersign(a, cmd, args[0], yes) },
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, args []string) error {
+			action.Print = func(r *dealer.Result) error { return finishDraft(a, s, args[0], r) }
+			return action.Commit(cmd.Context(), a, func(s *dealer.Service) ([]*dealer.Plan, error) {
+				return countersign(a, s, args[0], action.Yes)
+			})
+		}),
 	}
-	cmd.Flags().BoolVar(&yes, "yes", false, "sign without asking")
-	a.RecordsOne(cmd)
-	return cmd
+	cmd.Flags().BoolVar(&action.Yes, "yes", false, "sign without asking")
+	return action.AddRequestFlags(a, cmd)
 }
 
-func countersign(a *cli.App, cmd *cobra.Command, path string, yes bool) error {
-	b, err := keyfile.ReadText(path, dealer.DraftBytesMax)
+func readDraft(s *dealer.Service, path string) (*dealer.ReceivedDraft, error) {
+	content, err := keyfile.ReadText(path, dealer.DraftBytesMax)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	d, event, err := dealer.DecodeDraft(ledger.RulesVersionNewest, b)
+	d, err := s.ReadDraft(content)
 	if err != nil {
-		return fmt.Errorf("%s: %w", path, err)
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	var message custodyv1.Event
-	if err := proto.Unmarshal(d.Event, &message); err != nil {
-		return err
-	}
-	fmt.Fprintf(a.Err, "Party %s: %s. All that it says:\n\n", a.Named(event.Party.String()), a.Named(format.EventText(event.Body)))
-	format.EventFields(a.Err, &message)
-	fmt.Fprintln(a.Err, format.LinksEnded(event.Body))
-	s, err := a.Session()
+	return d, nil
+}
+
+// countersign shows and signs a draft. If others have yet to sign, it writes the draft back and returns no plan.
+func countersign(a *cli.App, s *dealer.Service, path string, yes bool) ([]*dealer.Plan, error) {
+	d, err := readDraft(s, path)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if event.Ledger != s.LedgerID() {
-		return fmt.Errorf("%s: the event is for ledger %s, this is ledger %s", path, event.Ledger, s.LedgerID())
-	}
+	fmt.Fprintf(a.Err, "Party %s: %s. All that it says:\n\n", a.Named(d.Event.Party.String()), a.Named(format.EventText(d.Event.Body)))
+	format.EventFields(a.Err, d.Message)
+	fmt.Fprintln(a.Err, format.LinksEnded(d.Event.Body))
 	if !yes {
 		if err := a.Confirm("Sign this?"); err != nil {
-			return err
+			return nil, err
 		}
 	}
-	if err := a.ConfirmRole(message.GetPartyAdmit().GetRole()); err != nil {
-		return err
+	if err := a.ConfirmRole(d.Message.GetPartyAdmit().GetRole()); err != nil {
+		return nil, err
 	}
-	if err := d.Sign(s.Key.Private); err != nil {
-		return fmt.Errorf("%s: %w; it names %d others", path, err, len(d.Signers))
+	if plan, err := s.Countersign(d); plan != nil || err != nil {
+		return []*dealer.Plan{plan}, err
 	}
-	if len(d.Missing()) > 0 {
-		if b, err = dealer.EncodeDraft(d); err != nil {
-			return err
-		}
-		if err := keyfile.Write(path, b, 0o644); err != nil {
-			return err
-		}
-		return a.Print(cli.NewDrafted(path, d))
-	}
-	signed, err := d.Signed()
+	content, err := dealer.EncodeDraft(d.Draft)
 	if err != nil {
+		return nil, err
+	}
+	if err := keyfile.Write(path, content, 0o644); err != nil {
+		return nil, err
+	}
+	return nil, a.Print(cli.NewDrafted(path, d.Draft))
+}
+
+// finishDraft prints the result and removes the file. On a repeat the file may be gone, or hold another draft.
+func finishDraft(a *cli.App, s *dealer.Service, path string, r *dealer.Result) error {
+	d, err := readDraft(s, path)
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	if err := a.Append(cmd.Context(), s.Client, signed, "All have signed; the event is recorded."); err != nil {
+	if d != nil && d.Event.ID != r.Receipt.Event {
+		return fmt.Errorf("an earlier draft named %s is recorded, and this one is not signed; run the command again, with a new --request-id if you gave one", path)
+	}
+	if err := a.Print(a.Written(r.Receipt, r.Proof, r.Text)); err != nil || d == nil {
 		return err
 	}
 	return os.Remove(path)

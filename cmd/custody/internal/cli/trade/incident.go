@@ -1,19 +1,17 @@
 package trade
 
 import (
-	"strings"
-
 	"github.com/spf13/cobra"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Incident is 'custody incident'.
 func Incident(a *cli.App) *cobra.Command {
-	var on cli.BuildOn
+	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "incident ITEM lost|stolen|recovered|damaged|repaired|destroyed",
 		Short: "Report what happened to an item that you hold or own",
@@ -22,19 +20,14 @@ func Incident(a *cli.App) *cobra.Command {
 		Args:      cli.Arguments("ITEM", "WHAT"),
 		ValidArgs: words.All[custodyv1.IncidentKind](),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if strings.EqualFold(args[1], "found") {
-				args[1] = "recovered"
-			}
-			kind, err := words.Parse[custodyv1.IncidentKind](args[1])
+			kind, err := dealer.ParseIncident(args[1])
 			if err != nil {
 				return cli.Usage(cmd, "%v", err)
 			}
-			return cli.Say(cmd.Context(), a, args[0], on, "Item %s is reported "+words.Of(kind)+".", func(ref *custodyv1.ItemRef) proto.Message {
-				return &custodyv1.Incident{Item: ref, Kind: kind}
-			})
+			return cli.Perform(a, &action, args[0], (*dealer.Service).PlanIncident, kind,
+				"Item %s is reported "+words.Of(kind)+".")
 		},
 	}
-	on.Add(cmd)
-	a.RecordsOne(cmd)
-	return cmd
+	action.Add(cmd)
+	return action.AddRequestFlags(a, cmd)
 }

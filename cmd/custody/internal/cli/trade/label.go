@@ -14,7 +14,7 @@ func Label(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "label ITEM",
 		Short:   "Give an item your own number, name, price or picture; nothing is signed",
-		Example: "  custody label R-1 --name 'solitaire ring' --size 54 --photo ring.jpg",
+		Example: `  custody label R-1 --name "solitaire ring" --size 54 --photo ring.jpg`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			label, err := flags.Read(a)
 			if err != nil || label.Empty() {

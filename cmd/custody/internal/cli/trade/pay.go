@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 )
 
 // Pay is 'custody pay'.
@@ -34,7 +35,7 @@ func Pay(a *cli.App) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&note, "note", "", "a remark on the payment")
-	cli.Parsed(cmd, &day, cli.Day, "on", "the `day` of the payment; default: today")
+	cli.Parsed(cmd, &day, parse.DayStart, "on", "the `day` of the payment; default: today")
 	return cli.Everyday(cmd)
 }
 

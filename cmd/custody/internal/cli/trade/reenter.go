@@ -11,7 +11,7 @@ import (
 // Reenter is 'custody reenter'.
 func Reenter(a *cli.App) *cobra.Command {
 	action := cli.Action{Scripted: func(*dealer.Result) string { return "Item %s is back with you." }}
-	var flags TakeBackFlags
+	flags := TakeBackFlags{dealer.TakingIn{Exactly: true}}
 	cmd := &cobra.Command{
 		Use:   "reenter ITEM --identity examined [--mass 1.01ct]",
 		Short: "Say that an item you released is back with you, and how you recognised it",

@@ -4,43 +4,38 @@ import (
 	"errors"
 
 	"github.com/spf13/cobra"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
-	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Rule is 'custody rule'.
 func Rule(a *cli.App) *cobra.Command {
-	body := &custodyv1.Ruling{}
-	var two cli.Countersigning
+	var request dealer.Ruling
+	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "rule ITEM --dispute EVENT --outcome upheld --second ASSOCIATION --draft FILE",
 		Short: "End a dispute, or say whether an outside id is the item's",
 		Long: `End a dispute: whoever opened it can settle it alone; otherwise two associations rule. With
 --outside-id say whether a number that several items claim is this one's: a
 laboratory does so alone, or two associations.`,
-		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, _ []string) error {
-			if (body.Dispute == nil) == (body.OutsideId == nil) {
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if (request.Dispute == nil) == (request.Number == nil) {
 				return cli.Usage(cmd, "expected --dispute or --outside-id")
 			}
-			body.Item = item[:]
-			return cli.Decide(a, item, two, "The ruling on item %s is recorded ("+words.Of(body.Outcome)+").", func(second []byte) proto.Message {
-				body.Second = second
-				return body
-			})
-		}),
+			return cli.Perform(a, &action, args[0], (*dealer.Service).PlanRuling, request,
+				"The ruling on item %s is recorded ("+words.Of(request.Outcome)+").")
+		},
 	}
-	cli.Parsed(cmd, &body.Dispute, cli.EventBytes, "dispute", "`event` id of the dispute")
-	cli.Parsed(cmd, &body.OutsideId, outsideID, "outside-id", "such as report=GIA:2141438167")
-	cli.Choice(cmd, &body.Outcome, "outcome", "how it ends")
+	cli.Parsed(cmd, &request.Dispute, cli.EventBytes, "dispute", "`event` id of the dispute")
+	cli.Parsed(cmd, &request.Number, outsideID, "outside-id", "such as report=GIA:2141438167")
+	cli.Choice(cmd, &request.Outcome, "outcome", "how it ends")
 	cli.Require(cmd, "outcome")
-	two.Add(cmd)
-	a.RecordsOne(cmd)
-	return cmd
+	addSecondFlag(a, cmd, &action, &request.Second)
+	return action.AddRequestFlags(a, cmd)
 }
 
 func outsideID(text string) (*custodyv1.OutsideId, error) {

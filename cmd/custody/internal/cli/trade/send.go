@@ -2,9 +2,6 @@ package trade
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -88,12 +85,8 @@ func send(ctx context.Context, a *cli.App, items []string, flags sendFlags) erro
 }
 
 func (flags *sendFlags) read(a *cli.App, terms *dealer.Sending) (err error) {
-	needsTerm := slices.Contains([]custodyv1.Mode{custodyv1.Mode_MODE_MEMO, custodyv1.Mode_MODE_SERVICE, custodyv1.Mode_MODE_LOAN}, terms.Mode)
-	switch {
-	case needsTerm && terms.Until.IsZero():
-		return fmt.Errorf("a %s needs --until: the last day on which the receiver may keep the goods", words.Of(terms.Mode))
-	case !needsTerm && !terms.Until.IsZero() && terms.Mode != custodyv1.Mode_MODE_CARRIER:
-		return errors.New("--until is for memo, service, loan and carrier only")
+	if err := terms.Check(); err != nil {
+		return err
 	}
 	if flags.agent != "" {
 		if terms.Agent, err = a.Party(flags.agent); err != nil {

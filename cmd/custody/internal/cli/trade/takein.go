@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/contract"
@@ -16,10 +17,10 @@ import (
 
 // TakeIn is 'custody take-in'.
 func TakeIn(a *cli.App) *cobra.Command {
-	tradeIn := &registerFlags{acquisition: custodyv1.Acquisition_ACQUISITION_TRADE_IN}
+	tradeIn := &registerFlags{}
 	var back TakeBackFlags
 	cmd := &cobra.Command{
-		Use:   "take-in ITEM | --carat 0.50 --nature natural | --is 'gold 18k 4.2g'",
+		Use:   `take-in ITEM | --carat 0.50 --nature natural | --is "gold 18k 4.2g"`,
 		Short: "Take back a piece that you sold, or register anything else as a trade-in",
 		Long: `Take goods in from a customer. A piece that you sold comes back with its history: name
 it by its stock number or report number. 'custody find' looks for it by customer or invoice.
@@ -28,11 +29,13 @@ Anything else is a trade-in, whose record begins with you: leave ITEM out, and d
 it as for 'custody register'.`,
 		Args: cli.Arguments("[ITEM]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			switch described := tradeIn.carat+tradeIn.is != ""; {
+			fields := goodsFields(cmd)
+			fields["acquired"] = words.Of(custodyv1.Acquisition_ACQUISITION_TRADE_IN)
+			switch described := fields["carat"]+fields["is"] != ""; {
 			case described == (len(args) == 1):
 				return cli.Usage(cmd, "expected either an ITEM that you sold, or a trade-in described with --carat or --is")
 			case described:
-				return register(cmd.Context(), a, tradeIn)
+				return register(cmd.Context(), a, fields, tradeIn)
 			case tradeIn.purchase != dealer.Purchase{}:
 				return cli.Usage(cmd, "--cost, --invoice and --supplier are for a trade-in; leave them out for a piece that you sold")
 			}
@@ -49,29 +52,11 @@ func takeBack(a *cli.App, cmd *cobra.Command, item []string, back *TakeBackFlags
 	if back.Label, err = flags.label.Read(a); err != nil {
 		return err
 	}
-	if item[0], err = pieceOf(a, item[0]); err == nil {
-		err = back.Run(a, cmd, item, &flags.action)
-	}
+	err = back.Run(a, cmd, item, &flags.action)
 	refused, _ := errors.AsType[*client.Refused](err)
 	if errors.Is(err, dealer.ErrUnknown) || refused != nil && slices.Contains([]ledger.Reason{ledger.ItemNotOutside, ledger.NotReleaser, contract.ReasonNotFound}, refused.Reason) {
 		return &cli.ExitError{Code: cli.ExitCode(err), Err: err, Hint: "Only what you sold to a customer can be taken back. Anything else is a trade-in: " +
-			"custody take-in --carat 0.50 --nature natural, or custody take-in --is 'gold 18k 4.2g'"}
+			"custody take-in --carat 0.50 --nature natural, or custody take-in --is \"gold 18k 4.2g\""}
 	}
 	return err
-}
-
-// pieceOf gives the id of what comes back: customers bring a ring with its stone's report.
-func pieceOf(a *cli.App, text string) (string, error) {
-	t, err := a.Target(text, dealer.Gone, dealer.Out)
-	if err != nil {
-		return "", err
-	}
-	s, err := a.OwnShop()
-	if err != nil {
-		return "", err
-	}
-	if line, _ := s.Item(t.Item); line != nil {
-		copy(t.Item[:], line.View.Within)
-	}
-	return t.Item.String(), nil
 }

@@ -1,0 +1,134 @@
+package dealer
+
+import (
+	"context"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Codes of errors about events that several parties sign.
+const (
+	OthersMustSign      fault.Code = "others-must-sign"
+	NoCountersigner     fault.Code = "no-countersigner"
+	DraftForOtherLedger fault.Code = "draft-for-other-ledger"
+)
+
+// ErrOthersMustSign is returned by Commit for a plan that needs a draft.
+var ErrOthersMustSign error = fault.New(OthersMustSign, "", "others have to sign this event")
+
+// cosigners are the other parties that sign a plan, and the scopes that their keys need.
+type cosigners struct {
+	scopes  ledger.Scopes
+	parties []ledger.PartyID
+}
+
+// cosignWith has an association countersign the plan, unless it is zero, and returns its id for the event.
+func (p *Plan) cosignWith(association ledger.PartyID) []byte {
+	if association == (ledger.PartyID{}) {
+		return nil
+	}
+	p.cosigners = &cosigners{ledger.ScopeAdminister, []ledger.PartyID{association}}
+	return association[:]
+}
+
+// NeedsDraft reports whether others sign the plan too, so that it goes to Draft instead of Commit.
+func (p *Plan) NeedsDraft() bool { return p.cosigners != nil }
+
+// Draft signs a plan for others to countersign, optionally with the keys of the given ids. It records nothing.
+func (s *Service) Draft(ctx context.Context, p *Plan, keyIDs ...string) (*ledger.Draft, error) {
+	if !p.NeedsDraft() {
+		return nil, fault.New(fault.Invalid, "draft", "nobody else has to sign this event; leave it out")
+	}
+	signer, err := s.Signer()
+	if err != nil {
+		return nil, err
+	}
+	keys, err := Countersigners(ctx, s.Client, p.cosigners.scopes, keyIDs, p.cosigners.parties...)
+	if err != nil {
+		return nil, err
+	}
+	unlock, err := s.Book.LockOutbox(ctx, true)
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
+	if err := s.checkUnlocked(ctx, []*Plan{p}); err != nil {
+		return nil, err
+	}
+	return signer.Author.Draft(ledger.EventOf(p.body), nil, keys...)
+}
+
+// Countersigners returns a key of each party: a chosen one, or else its first with the scopes that is no recovery key.
+func Countersigners(ctx context.Context, c *client.Client, scopes ledger.Scopes, chosen []string, parties ...ledger.PartyID) ([]sign.PublicKey, error) {
+	var keys []sign.PublicKey
+	for _, party := range parties {
+		response, err := c.GetParty(ctx, party, client.Linearizable)
+		if err != nil {
+			return nil, err
+		}
+		at := slices.IndexFunc(response.Party.Keys, func(k *custodyv1.KeyView) bool {
+			named := slices.Contains(chosen, ledger.KeyIDText(sign.KeyID(k.KeyId)))
+			return named || len(chosen) == 0 && !k.Recovery && ledger.Scopes(k.Scopes).Has(scopes)
+		})
+		if at < 0 {
+			return nil, fault.New(NoCountersigner, "", "party %s has no key to countersign with: expected one that may %s", party, scopes)
+		}
+		key, err := sign.ParsePublicKey(response.Party.Keys[at].Key)
+		if err != nil {
+			return nil, err
+		}
+		keys = append(keys, key)
+	}
+	return keys, nil
+}
+
+// ReceivedDraft is another party's draft. Show all of Message before signing it.
+type ReceivedDraft struct {
+	Draft   *ledger.Draft
+	Event   *ledger.Event
+	Message *custodyv1.Event
+}
+
+// ReadDraft decodes a draft for this ledger and verifies the signatures that it has.
+func (s *Service) ReadDraft(content []byte) (*ReceivedDraft, error) {
+	draft, event, err := DecodeDraft(ledger.RulesVersionNewest, content)
+	if err != nil {
+		return nil, fault.New(fault.Invalid, "", "%w; ask the sender to make it again", err)
+	}
+	if event.Ledger != s.Client.LedgerID() {
+		return nil, fault.New(DraftForOtherLedger, "", "the event is for ledger %s, this is ledger %s", event.Ledger, s.Client.LedgerID())
+	}
+	d := &ReceivedDraft{Draft: draft, Event: event, Message: &custodyv1.Event{}}
+	return d, proto.Unmarshal(draft.Event, d.Message)
+}
+
+// Countersign adds the party's signature to d. If that completes it, Countersign returns the plan
+// that records it. Otherwise the plan is nil, and d.Draft goes to the next signer.
+func (s *Service) Countersign(d *ReceivedDraft) (*Plan, error) {
+	signer, err := s.Signer()
+	if err != nil {
+		return nil, err
+	}
+	if err := d.Draft.Sign(signer.Key); err != nil {
+		return nil, fault.New(fault.Invalid, "", "%w; it names %d others", err, len(d.Draft.Signers))
+	}
+	if len(d.Draft.Missing()) > 0 {
+		return nil, nil
+	}
+	p := &Plan{Line: &Line{}, received: d}
+	p.Title = "Countersign: " + format.EventText(d.Event.Body)
+	p.Question = p.Title + "?"
+	p.Text = "All have signed; the event is recorded."
+	if items := p.items(); len(items) > 0 {
+		p.Item = items[0]
+	}
+	return p, nil
+}
