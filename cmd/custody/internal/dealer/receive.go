@@ -20,10 +20,16 @@ type Receipt struct {
 	Label
 	Part          *custodyv1.Portion // what arrived, if not all
 	Cost, Invoice string             // of a purchase; for the book
+	Disclosure    []byte             // the sender's file that opens a sealed description; nil if there is none
 }
 
 // PlanReceipt plans the acceptance of an offer.
 func (s *Service) PlanReceipt(ctx context.Context, t Target, r Receipt) (*Plan, error) {
+	if r.Disclosure != nil {
+		if err := s.keepDescription(t.Item, r.Disclosure); err != nil {
+			return nil, err
+		}
+	}
 	p, offer, err := s.answer(ctx, t, (*custodyv1.OpenOffer).GetTo)
 	if err != nil {
 		return nil, err

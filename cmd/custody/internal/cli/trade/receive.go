@@ -4,10 +4,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/audit"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -55,13 +56,18 @@ func receive(a *cli.App, cmd *cobra.Command, items []string, flags *receiveFlags
 	var last *dealer.Plan
 	err = flags.Run(cmd.Context(), a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
 		if flags.disclosure != "" {
-			if err := audit.KeepDescription(s.Book, t.Item, flags.disclosure); err != nil {
+			content, err := keyfile.ReadText(flags.disclosure, dealer.DisclosureBytesMax)
+			if err != nil {
 				return nil, err
 			}
+			receipt.Disclosure = append([]byte{}, content...) // not nil for an empty file
 		}
 		last, err = s.PlanReceipt(cmd.Context(), t, receipt)
 		return last, err
 	})
+	if fault.CodeOf(err) == dealer.WrongDisclosure {
+		return &cli.ExitError{Code: cli.ExitTampered, Err: err}
+	}
 	if err == nil && last != nil && !flags.Yes {
 		askName(a, last.Line.With)
 	}
