@@ -2,7 +2,6 @@ package trade
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -150,10 +149,4 @@ func register(ctx context.Context, a *cli.App, fields stocklist.Fields, flags *r
 		}
 		return []*dealer.Plan{plan}, err
 	})
-}
-
-// errNoSecret says that a key cannot make references. Only a key made from
-// a printed key has no secret.
-func errNoSecret(path string) error {
-	return fmt.Errorf("key %s has no secret to hide stock numbers with; use a key made by 'custody party request', or added by 'custody key add' with such a key", path)
 }
