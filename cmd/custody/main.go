@@ -18,7 +18,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/admin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/audit"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/trade"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/web"
 )
 
 func main() {
@@ -109,7 +108,7 @@ func commands(a *cli.App) []*cobra.Command {
 		trade.CheckPage(a),
 		trade.Sales(a),
 		a.WithOutFlag(trade.Purchases(a)),
-		web.Command(a, commands),
+		trade.Open(a),
 		a.WithOutFlag(trade.Reconcile(a)),
 		a.WithOutFlag(audit.Stats(a)),
 		audit.Bundle(a),

@@ -157,6 +157,15 @@ func TestShopPage(t *testing.T) {
 	d.otherSites()
 }
 
+// Click also checks the words of each page on the way.
+func (d *shopDay) Click(texts ...string) {
+	d.t.Helper()
+	for _, text := range texts {
+		d.Browser.Click(text)
+		checkNoCommandLine(d.t, d.Text())
+	}
+}
+
 func (d *shopDay) swapCards(from, to *pageDealer) {
 	d.Open(from.Address)
 	d.Click("My card")
@@ -180,6 +189,9 @@ NG-2,Round,1.01,G,VS1,GIA,2300000025,6180 EUR,Canada
 	d.Click("Look at it")
 	d.Inspect("shop-question")
 	d.Click("natural")
+	d.Fill("Passphrase", "mistyped")
+	d.Click("Unlock")
+	d.Shows("not the passphrase")
 	d.Fill("Passphrase", pagePassphrase)
 	d.Click("Unlock")
 	d.Shows("Register 3 new lines?", "0.72")
@@ -277,7 +289,7 @@ func (d *shopDay) salesRecords() {
 	d.Open(d.corner.Address)
 	d.Click("Sales", "Note a payment")
 	d.Fill("Paid by", "cash")
-	d.Fill("Amount", "--help")
+	d.Fill("Amount", "plenty")
 	d.Click("Save")
 	d.Shows("Not done", "not clear")
 	d.Inspect("shop-failed")
@@ -338,13 +350,7 @@ func (d *shopDay) otherForms() {
 	} {
 		form, values, _ := strings.Cut(line, " ")
 		for range 2 {
-			answer := sure(http.PostForm(d.north.Address+"do/"+form, sure(url.ParseQuery(values+"&item="+stone.Item))))
-			answer.Body.Close()
-			page := "aria-busy"
-			for strings.Contains(page, "aria-busy") {
-				_, page = pageGet(answer.Request.URL.String())
-			}
-			if _, shown, _ := strings.Cut(page, "<main"); !strings.Contains(shown, ">Done<") {
+			if _, shown := d.north.post("do/"+form, values+"&item="+stone.Item); !strings.Contains(shown, ">Done<") {
 				d.t.Errorf("%s: %.1200s", form, shown)
 			}
 		}

@@ -27,8 +27,6 @@ type App struct {
 	account.Account
 	In       io.Reader
 	Out, Err io.Writer
-	// Asker, if set, is asked in place of a terminal.
-	Asker func(ctx context.Context, question, otherwise string) (string, error)
 
 	Output string // --output
 	IDs    bool   // --ids

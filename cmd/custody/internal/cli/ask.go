@@ -17,7 +17,7 @@ import (
 // Interactive tells whether a person is there to answer.
 func (a *App) Interactive() bool {
 	file, ok := a.In.(*os.File)
-	return a.Asker != nil || ok && term.IsTerminal(int(file.Fd()))
+	return ok && term.IsTerminal(int(file.Fd()))
 }
 
 // Ask asks a person for one line. An empty one is otherwise, which the question shows. Ctrl-C
@@ -28,9 +28,6 @@ func (a *App) Ask(question, otherwise string) (string, error) {
 
 // AskUntil is Ask that ends with ctx.
 func (a *App) AskUntil(ctx context.Context, question, otherwise string) (string, error) {
-	if a.Asker != nil {
-		return a.Asker(ctx, question, otherwise)
-	}
 	if otherwise != "" {
 		question += " [" + otherwise + "]"
 	}

@@ -148,12 +148,6 @@ func (a *App) ownAssociation() string {
 	return a.shop.WhomToCall(own.ID[:])
 }
 
-// Explain words an error for a person: what happened, and what to do.
-func (a *App) Explain(err error) (what, next string) {
-	f := a.explain(err)
-	return a.Named(cmp.Or(f.Happened, f.Sentence, f.Message)), a.Named(f.Hint)
-}
-
 // report prints an error for a person or, with -o json, for a program.
 func (a *App) report(err error) {
 	f := a.explain(err)

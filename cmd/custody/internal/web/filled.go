@@ -2,14 +2,12 @@ package web
 
 import (
 	"cmp"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 )
 
@@ -19,6 +17,7 @@ type filled struct {
 	Line    *dealer.Line // nil if the form is about no item
 	Values  map[string]string
 	Dealers []string
+	Problem problem // of the last attempt
 }
 
 // blank gives a form with what the book suggests.
@@ -44,6 +43,8 @@ func (v *visit) blank(name, item string) (f filled, err error) {
 
 func (f *filled) suggest(b *book.Book) error {
 	switch f.Name {
+	case "assemble": // the piece is a new item
+		clear(f.Values)
 	case "business":
 		own, err := b.Business()
 		f.Values = map[string]string{"name": own.Name, "address": own.Address, "telephone": own.Telephone}
@@ -74,40 +75,27 @@ func (f filled) Entered() (facts look.Facts) {
 	return facts
 }
 
-const paperFile = "paper.html"
+// validate checks what the form itself demands.
+func (f filled) validate() error {
+	for _, field := range f.Fields {
+		switch value := f.Values[field.Name]; {
+		case len(value) > valueBytesMax:
+			return fault.New(fault.Invalid, field.Name, "this is too long: expected at most %d bytes", valueBytesMax)
+		case value == "" && field.Required:
+			return fault.New(fault.Missing, field.Name, "this is needed")
+		case value != "" && field.Type == "" && field.Choices != nil && !slices.Contains(field.Choices, value):
+			return fault.New(fault.Invalid, field.Name, "choose from the list")
+		}
+	}
+	return nil
+}
 
-// commandLine puts an uploaded file into folder, where a printout is written too. No value can
-// become a flag: each stands behind its own flag's "=", or behind "--".
-func (f filled) commandLine(folder string, upload []byte) ([]string, error) {
-	flags, arguments := strings.Fields(f.command), []string{"--"}
-	if f.scope != noItem {
-		arguments = append(arguments, f.Line.ID.String())
-	}
-	if f.scope == itemSeen {
-		flags = append(flags, "--prev="+cmp.Or(f.Values["prev"], prevOf(f.Line)))
-	}
-	if f.paper {
-		flags = append(flags, "--html="+filepath.Join(folder, paperFile))
-	}
-	for i, field := range f.Fields {
-		value := f.Values[field.Name]
-		if i+1 < len(f.Fields) && f.Fields[i+1].joins {
-			value = words.Join(" ", value, f.Values[f.Fields[i+1].Name])
-		}
-		if value == "" || field.joins {
-			continue
-		}
-		if field.Type == "file" {
-			value = filepath.Join(folder, value)
-			if err := os.WriteFile(value, upload, 0o600); err != nil {
-				return nil, err
-			}
-		}
-		if field.argument {
-			arguments = append(arguments, value)
-		} else {
-			flags = append(flags, "--"+field.Name+"="+value)
-		}
-	}
-	return append(flags, arguments...), nil
+// ProblemAtField reports whether the form has the field that its problem is about.
+func (f filled) ProblemAtField() bool {
+	return slices.ContainsFunc(f.Fields, func(field field) bool { return field.Name == f.Problem.Field })
+}
+
+// Checked reports whether a checkbox of a field is checked.
+func (f filled) Checked(name, choice string) bool {
+	return slices.Contains(strings.Fields(f.Values[name]), choice)
 }

@@ -11,27 +11,28 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// form is a command as the page offers it. Nothing but these commands and fields can be reached.
+// form is an operation as the page offers it.
 type form struct {
 	Name, Title, Note, Button string
 	Fields                    []field
 
-	command string
-	scope   scope
-	effect  effect
-	paper   bool // the command writes a page with --html
+	plan   planner           // of a form that signs one event
+	run    func(*task) error // of any other
+	scope  scope
+	effect effect
+	paper  bool // it makes a printout
 }
 
-// scope says what a command is given before the fields.
+// scope says what a form is about.
 type scope int
 
 const (
 	noItem   scope = iota
 	anItem         // an item
-	itemSeen       // an item, and with --prev the last event on it that the person saw
+	itemSeen       // an item, pinned to the last event on it that the person saw
 )
 
-// effect decides whether a phone may run a command by itself.
+// effect decides whether a phone may submit a form by itself.
 type effect int
 
 const (
@@ -39,15 +40,12 @@ const (
 	reads
 )
 
-// field is a flag of a command, or an argument.
+// field is an input, named as the service's errors name it.
 type field struct {
 	Name, Label, Example string
-	Type                 string // of the input; or "party", which suggests the address book
+	Type                 string // of the input; or "checkboxes"; or "party", which suggests the address book
 	Choices              []string
 	Required, Wide       bool
-
-	argument bool
-	joins    bool // its value is added to that of the field before, after a space
 }
 
 var (
@@ -56,6 +54,10 @@ var (
 	number   = field{Name: "stock", Label: "Your stock number"}
 	photo    = field{Name: "photo", Label: "Photo", Type: "file", Wide: true}
 	note     = field{Name: "note", Label: "Note", Wide: true}
+	invoice  = field{Name: "invoice", Label: "Invoice"}
+	cost     = field{Name: "cost", Label: "Cost, if you bought it", Example: "3000 EUR"}
+	supplier = field{Name: "supplier", Label: "Bought from", Wide: true}
+	ownName  = field{Name: "name", Label: "What you call it", Example: "solitaire ring", Wide: true}
 	buyer    = field{Name: "to", Label: "Buyer, if the name is to be on it", Wide: true}
 
 	stoneFields = []field{
@@ -70,7 +72,7 @@ var (
 		{Name: "lab", Label: "Laboratory", Example: "GIA"},
 		{Name: "report", Label: "Report number"},
 		{Name: "origin", Label: "Mined in, if known", Example: "Botswana", Wide: true},
-		number, price, photo,
+		number, price, photo, supplier, cost, invoice,
 	}
 	acquired = field{
 		Name: "acquired", Label: "How it came to you", Required: true, Wide: true,
@@ -79,91 +81,126 @@ var (
 )
 
 const (
-	keptForGood = "The ledger keeps the description for good. Number, price and photo stay in your own book."
+	keptForGood = "The ledger keeps the description for good. Number, prices, supplier and photo stay in your own book."
 	ownBook     = "This stays in your own book. Nothing is signed."
 )
 
 var forms = []*form{
-	{Name: "receive", Title: "I have it", Button: "Sign", command: "receive", scope: itemSeen, Fields: []field{number}},
-	{Name: "decline", Title: "Not wanted", Button: "Sign", command: "decline", scope: itemSeen,
+	{Name: "receive", Title: "I have it", Button: "Sign", plan: planReceipt, scope: itemSeen,
+		Fields: []field{cost, invoice, number}},
+	{Name: "decline", Title: "Not wanted", Button: "Sign", plan: planDecline, scope: itemSeen,
 		Fields: []field{{Name: "reason", Label: "Why", Choices: words.All[custodyv1.DeclineReason](), Wide: true}}},
-	{Name: "sell", Title: "Sell", Button: "Continue", command: "sell", scope: itemSeen,
+	{Name: "sell", Title: "Sell", Button: "Continue", plan: planSale, scope: itemSeen,
 		Note: "You sign that it is sold to a private customer. Name, price and invoice stay in your own book.",
 		Fields: []field{
-			price, {Name: "invoice", Label: "Invoice"},
+			price, invoice,
 			{Name: "to", Label: "Customer", Wide: true}, {Name: "address", Label: "Address", Wide: true},
 			{Name: "paid", Label: "Paid by", Choices: append([]string{""}, dealer.Means...)},
-			{Name: "part", Label: "Amount, if a part", Example: "500 EUR", joins: true},
-			{Name: "country", Label: "Country, if it goes abroad", Wide: true}, note,
+			{Name: "part", Label: "Amount, if a part", Example: "500 EUR"},
+			{Name: "date", Label: "Day, if not today", Type: "date"}, {Name: "country", Label: "Country, if it goes abroad"}, note,
 		}},
-	{Name: "memo", Title: "Send on memo", Button: "Sign and send", command: "memo", scope: itemSeen, Note: "It stays yours.",
+	{Name: "memo", Title: "Send on memo", Button: "Sign and send", plan: planOffer(custodyv1.Mode_MODE_MEMO), scope: itemSeen,
+		Note:   "It stays yours.",
 		Fields: []field{receiver, {Name: "until", Label: "Due back", Type: "date", Required: true}, price}},
-	{Name: "send", Title: "Sell to a dealer", Button: "Sign and send", command: "send --mode=sale", scope: itemSeen,
-		Note: "It is sold once the dealer has signed too. Until then you can undo this.", Fields: []field{receiver, price}},
-	{Name: "memo-sold", Title: "Sold to them", Button: "Sign and send", command: "send --mode=memo-to-sale", scope: itemSeen, Fields: []field{price}},
-	{Name: "return", Title: "Return", Button: "Sign and send", command: "return", scope: itemSeen, Note: "It goes back to its owner."},
-	{Name: "withdraw", Title: "Undo sending", Button: "Sign", command: "withdraw", scope: itemSeen, Note: "You sign that the goods are with you."},
-	{Name: "void", Title: "Undo registering", Button: "Continue", command: "void", scope: itemSeen},
-	{Name: "take-back", Title: "Take back", Button: "Sign", command: "take-in", scope: anItem,
+	{Name: "send", Title: "Sell to a dealer", Button: "Sign and send", plan: planOffer(custodyv1.Mode_MODE_SALE), scope: itemSeen,
+		Note: "It is sold once the dealer has signed too. Until then you can undo this.", Fields: []field{receiver, price, invoice}},
+	{Name: "memo-sold", Title: "Sold to them", Button: "Sign and send", plan: planOffer(custodyv1.Mode_MODE_MEMO_TO_SALE), scope: itemSeen,
+		Fields: []field{price, invoice}},
+	{Name: "return", Title: "Return", Button: "Sign and send", plan: planOffer(custodyv1.Mode_MODE_RETURN), scope: itemSeen,
+		Note: "It goes back to its owner."},
+	{Name: "withdraw", Title: "Undo sending", Button: "Sign", plan: planWithdrawal, scope: itemSeen,
+		Note: "You sign that the goods are with you."},
+	{Name: "void", Title: "Undo registering", Button: "Continue", plan: planVoid, scope: itemSeen},
+	{Name: "take-back", Title: "Take back", Button: "Sign", plan: planTakeBack, scope: anItem,
 		Note:   "It comes back into your stock, with its history. The sale stays on record.",
 		Fields: []field{{Name: "identity", Label: "How you know that it is the same", Choices: words.All[custodyv1.Identity](), Wide: true}}},
-	{Name: "missing", Title: "Report lost or stolen", Button: "Sign", command: "incident", scope: anItem,
+	{Name: "missing", Title: "Report lost or stolen", Button: "Sign", plan: planIncident, scope: anItem,
 		Note: "Whoever scans its QR code is warned, until you report it found.", Fields: incidentFields("", "lost", "stolen")},
-	{Name: "found", Title: "Report found", Button: "Sign", command: "incident", scope: anItem,
+	{Name: "found", Title: "Report found", Button: "Sign", plan: planIncident, scope: anItem,
 		Note: "You sign that it is no longer lost or stolen. It can then be taken back or sold.", Fields: incidentFields("recovered")},
 
-	{Name: "register", Title: "Add a stone", Button: "Sign and add", command: "register", Note: keptForGood,
+	{Name: "register", Title: "Add a stone", Button: "Sign and add", plan: planRegistration, Note: keptForGood,
 		Fields: append(slices.Clone(stoneFields), acquired)},
-	{Name: "take-in", Title: "Take in a stone", Button: "Sign and add", command: "take-in", Fields: stoneFields,
+	{Name: "take-in", Title: "Take in a stone", Button: "Sign and add", plan: planRegistration, Fields: stoneFields,
 		Note: "If you sold it yourself, find it and choose Take back instead: it then keeps its history."},
-	{Name: "take-in-metal", Title: "Take in metal", Button: "Sign and add", command: "take-in", Note: keptForGood,
-		Fields: []field{{Name: "is", Label: "Metal and weight", Example: "gold 18k 4.2g", Required: true, Wide: true}, number, price, photo, note}},
-	{Name: "import", Title: "Import a list", Button: "Look at it", command: "import",
+	{Name: "take-in-metal", Title: "Take in metal", Button: "Sign and add", plan: planRegistration, Note: keptForGood,
+		Fields: []field{
+			{Name: "is", Label: "Metal and weight", Example: "gold 18k 4.2g", Required: true, Wide: true},
+			number, price, photo, supplier, cost, invoice, note,
+		}},
+	{Name: "import", Title: "Import a list", Button: "Look at it", run: importList,
 		Note: "For loose stones and parcels that you own. You see what was understood and assumed before anything is signed. No stone is registered twice.",
 		Fields: []field{
-			{Name: "list", Label: "Stock list, as CSV or Excel file", Type: "file", Required: true, Wide: true, argument: true},
+			{Name: "list", Label: "Stock list, as CSV or Excel file", Type: "file", Required: true, Wide: true},
 			{Name: "acquired", Label: "How the new goods came to you", Choices: acquired.Choices, Wide: true},
 			{Name: "ask-again", Label: "Ask again what you answered for the last such list", Choices: []string{"false", "true"}, Wide: true},
-			{Name: "on-bad-line", Label: "With bad lines: refuse the list, or skip them", Choices: []string{"refuse", "skip"}, Wide: true},
 		}},
 
-	{Name: "certificate", Title: "Certificate", Button: "Make it", command: "paper certificate", scope: anItem, paper: true,
+	{Name: "assemble", Title: "Make a piece", Button: "Continue", plan: planPiece, scope: itemSeen,
+		Note: "Each part keeps its origin in the piece. Name, number, price and photo stay in your own book.",
+		Fields: []field{
+			{Name: "parts", Label: "Other parts from your stock, by number", Example: "D-102, M-1", Wide: true},
+			{Name: "add", Label: "Metal that is not in your stock", Example: "gold 18k 4.2g; platinum 950 1g", Wide: true},
+			{Name: "country", Label: "Made in", Example: "Belgium", Wide: true},
+			ownName, number, price, photo,
+		}},
+	{Name: "document", Title: "Add a document", Button: "Sign", plan: planDocument, scope: anItem,
+		Note: "The ledger keeps what you enter here for good, with a fingerprint of the file. It does not get the file, so keep that.",
+		Fields: []field{
+			{Name: "kind", Label: "Kind of document", Choices: append([]string{""}, words.All[custodyv1.DocumentKind]()...), Required: true, Wide: true},
+			{Name: "file", Label: "The document", Type: "file", Required: true, Wide: true},
+			{Name: "claims", Label: "What it shows", Type: "checkboxes", Choices: words.All[custodyv1.Claim](), Wide: true},
+			{Name: "issuer", Label: "Issued by"}, {Name: "own", Label: "Or by yourself", Choices: []string{"false", "true"}},
+			{Name: "number", Label: "Its number"}, {Name: "country", Label: "Country of issue"},
+			{Name: "issued", Label: "Issued on", Type: "date"}, {Name: "expires", Label: "Valid until", Type: "date"},
+			{Name: "countries", Label: "Mining countries that it names", Example: "Botswana/Canada", Wide: true},
+			{Name: "producer", Label: "Producer that it names"}, {Name: "treatments", Label: "Treatment codes", Example: "H"},
+			{Name: "quantity", Label: "Weight that it covers", Example: "10ct"}, {Name: "drawn", Label: "Of that, these goods", Example: "1.05ct"},
+		}},
+	{Name: "border", Title: "Border crossing", Button: "Sign", plan: planBorder, scope: itemSeen,
+		Note: "For rough diamonds, add the Kimberley certificate as a document first.",
+		Fields: []field{
+			{Name: "from", Label: "From", Example: "Botswana", Required: true}, {Name: "to", Label: "To", Example: "Belgium", Required: true},
+			{Name: "certificate", Label: "Kimberley certificate number"}, {Name: "hs", Label: "Customs code", Example: "710239"},
+		}},
+
+	{Name: "certificate", Title: "Certificate", Button: "Make it", run: printCertificate, scope: anItem, paper: true,
 		Note: "Once the piece is sold to a customer, its QR code works for ten years. " + format.LinkReveals, Fields: []field{buyer}},
-	{Name: "label", Title: "Label", Button: "Make it", command: "paper labels", scope: anItem, paper: true, Note: format.LinkReveals},
-	{Name: "labels", Title: "Print labels", Button: "Make them", command: "paper labels", paper: true, Note: format.LinkReveals,
+	{Name: "label", Title: "Label", Button: "Make it", run: printLabels, scope: anItem, paper: true, Note: format.LinkReveals},
+	{Name: "labels", Title: "Print labels", Button: "Make them", run: printLabels, paper: true, Note: format.LinkReveals,
 		Fields: []field{{Name: "search", Label: "For all stock, or only what has these words", Example: "oval", Wide: true}}},
-	{Name: "share", Title: "Link to share", Button: "Make it", command: "share-link", scope: anItem,
+	{Name: "share", Title: "Link to share", Button: "Make it", run: shareLink, scope: anItem,
 		Note:   format.LinkReveals + " A link cannot be taken back.",
 		Fields: []field{{Name: "until", Label: "Last day", Type: "date", Required: true}}},
-	{Name: "report", Title: "Report", Button: "Make it", command: "report", scope: anItem, paper: true, effect: reads},
+	{Name: "report", Title: "Report", Button: "Make it", run: printReport, scope: anItem, paper: true, effect: reads},
 	tradeForm(paper.Transfer, "Transfer document"),
 	tradeForm(paper.Warranty, "Warranty"),
 	tradeForm(paper.EUOrigin, "EU statement on origin"),
 	tradeForm(paper.USLoose, "US statement, loose"),
 	tradeForm(paper.USJewelry, "US statement, jewelry"),
 
-	{Name: "edit", Title: "Name, price and photo", Button: "Save", command: "label", scope: anItem, Note: ownBook,
-		Fields: []field{{Name: "name", Label: "What you call it", Example: "solitaire ring", Wide: true}, number, price, photo, note}},
-	{Name: "pay", Title: "Note a payment", Button: "Save", command: "pay", scope: anItem, Note: ownBook,
+	{Name: "edit", Title: "Name, price and photo", Button: "Save", run: saveLabel, scope: anItem, Note: ownBook,
+		Fields: []field{ownName, number, price, photo, note}},
+	{Name: "pay", Title: "Note a payment", Button: "Save", run: savePayment, scope: anItem, Note: ownBook,
 		Fields: []field{
-			{Name: "means", Label: "Paid by", Choices: append([]string{""}, dealer.Means...), Required: true, argument: true},
-			{Name: "amount", Label: "Amount, if a part", Example: "500 EUR", argument: true},
+			{Name: "means", Label: "Paid by", Choices: append([]string{""}, dealer.Means...), Required: true},
+			{Name: "amount", Label: "Amount, if a part", Example: "500 EUR"},
 			{Name: "on", Label: "Day, if not today", Type: "date"}, note,
 		}},
-	{Name: "business", Title: "Letterhead", Button: "Save", command: "business", Note: ownBook,
+	{Name: "business", Title: "Letterhead", Button: "Save", run: saveLetterhead, Note: ownBook,
 		Fields: []field{
 			{Name: "name", Label: "Name of your business", Wide: true}, {Name: "address", Label: "Address", Wide: true},
 			{Name: "telephone", Label: "Telephone"},
 		}},
-	{Name: "contact", Title: "Add a dealer", Button: "Save", command: "contact add",
+	{Name: "contact", Title: "Add a dealer", Button: "Save", run: saveContacts,
 		Note:   "Ask the dealer for the line under My card on their page.",
-		Fields: []field{{Name: "card", Label: "The dealer's card", Required: true, Wide: true, argument: true}}},
-	{Name: "unlock", Title: "Unlock the key", Button: "Continue", command: "unlock"},
-	{Name: "lock", Title: "Lock the key", Button: "Lock it", command: "lock", Note: "The next signature will need your passphrase."},
+		Fields: []field{{Name: "card", Label: "The dealer's card", Required: true, Wide: true}}},
+	{Name: "unlock", Title: "Unlock the key", Button: "Continue", run: unlockKey},
+	{Name: "lock", Title: "Lock the key", Button: "Lock it", run: lockKey, Note: "The next signature will need your passphrase."},
 }
 
 func tradeForm(kind paper.Kind, title string) *form {
-	return &form{Name: string(kind), Title: title, Button: "Make it", command: "paper " + string(kind), scope: anItem, paper: true, effect: reads}
+	return &form{Name: string(kind), Title: title, Button: "Make it", run: printTradeForm, scope: anItem, paper: true, effect: reads}
 }
 
 // formNamed gives nil for an unknown name.
@@ -181,9 +218,10 @@ func (*itemPage) Papers() []*form {
 
 // Shown is how a choice reads.
 func (field) Shown(choice string) string {
-	return strings.NewReplacer("false", "no", "true", "yes", "laboratory-", "laboratory-", "non-", "non-", "trade-", "trade-", "-", " ").Replace(choice)
+	return strings.NewReplacer("kimberley", "Kimberley", "g7", "G7", "mass", "weight",
+		"false", "no", "true", "yes", "laboratory-", "laboratory-", "non-", "non-", "trade-", "trade-", "-", " ").Replace(choice)
 }
 
 func incidentFields(choices ...string) []field {
-	return []field{{Name: "what", Label: "What happened", Choices: choices, Required: true, Wide: true, argument: true}}
+	return []field{{Name: "what", Label: "What happened", Choices: choices, Required: true, Wide: true}}
 }

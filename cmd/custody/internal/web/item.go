@@ -14,7 +14,9 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -58,12 +60,12 @@ func (v *visit) showItem() error {
 	switch g, err := v.graph(v.r.Context(), l.ID); {
 	case err == nil:
 		p.addRecord(g, telling.Names{Parties: v.shop.Contacts(), Graph: g, InWords: true})
-	case errors.Is(err, &client.Refused{Reason: contract.ReasonNotPermitted}):
+	case fault.CodeOf(err) == proof.OwnersProve, errors.Is(err, &client.Refused{Reason: contract.ReasonNotPermitted}):
 		p.Missing = "Only its owner can see its history and print its printouts."
 	case errors.Is(err, client.ErrUnreachable) || errors.Is(err, context.DeadlineExceeded):
 		p.Missing = "Its history cannot be shown, because no node answers just now."
 	default:
-		p.Missing = "Its history could not be verified: " + err.Error()
+		p.Missing = "Its history could not be verified. " + v.explain(err).String()
 	}
 	return v.render("item", l.Title(), p)
 }

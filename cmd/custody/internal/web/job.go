@@ -1,33 +1,28 @@
 package web
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
-	"os"
-	"path/filepath"
-	"regexp"
-	"strings"
+	"net/url"
 	"sync"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
-const (
-	// answerPatience ends a job whose question nobody answers: an import keeps others waiting.
-	answerPatience = 30 * time.Minute
-	outputBytesMax = 1 << 20
-)
+// promptTimeout ends a job whose prompt nobody answers.
+const promptTimeout = 30 * time.Minute
 
-// runner runs a command line with a job as its terminal, and gives the exit code.
-type runner func(context.Context, *job, []string) int
+var errNoAnswer = errors.New("this was cancelled or not answered in time; start again when you are ready")
 
-// job is one run of a command. To the command it is the terminal.
+// job is a submitted form, as the pages that follow it see it.
 type job struct {
 	filled
-	ID     string
+	ID     string // the same for each submission of one form with the same values
 	cancel context.CancelFunc
 
 	mu      sync.Mutex
@@ -37,49 +32,44 @@ type job struct {
 
 // progress is how far a job is.
 type progress struct {
-	Output   string
-	Question *question // nil unless it waits for an answer
-	Ended    bool
-	Exit     int
+	Prompt *prompt // nil unless it waits for an answer
+	Ended  bool
+	outcome
+}
+
+// outcome is what a job ends with.
+type outcome struct {
+	Text     string
+	Notices  []string
+	Link     string
 	Paper    []byte
+	Imported *importResult
 
-	menu   question // the last one with choices, which is asked again after a wrong answer
-	menuAt int      // where in Output it stood
-	folder string   // of the job's files, which is kept out of Output
+	Problem problem
+	Reopen  string        // the form to show with the same values, if the job was not done
+	item    ledger.ItemID // that the job made
 }
 
-type question struct {
-	ID      string // an answer names it, so that a second click cannot answer the next question
-	Kind    string // "confirm" what a phone prepared, "yes" or no, "passphrase" or "text"
-	Text    string
-	Default string
-	Choices map[int]string // by the number that answers
-	Open    bool           // other answers count too
+// prompt is a decision that a job needs from the person at the computer. One of the fields after Error is set.
+type prompt struct {
+	ID    string // an answer names it, so that a second click cannot answer the next prompt
+	Error string // about the last answer
 
-	answer chan string
+	FromPhone  bool
+	Passphrase bool
+	Choice     *choice
+	Question   *stocklist.Question
+	Doubt      *importer.Change
+	Preview    *importPreview
+
+	answer chan url.Values
 }
 
-// run ends with the job. A form from the phone first needs the computer's confirmation.
-func (j *job) run(ctx context.Context, run runner, upload []byte, fromPhone bool) (exit int, printed []byte, err error) {
-	if fromPhone && j.effect != reads {
-		if answer, err := j.ask(ctx, question{Kind: "confirm"}); answer != "yes" {
-			return cli.ExitLocal, nil, err
-		}
-	}
-	folder, err := os.MkdirTemp("", "custody-page-")
-	if err != nil {
-		return cli.ExitLocal, nil, err
-	}
-	defer os.RemoveAll(folder)
-	j.update(func(p *progress) { p.folder = folder + string(filepath.Separator) })
-	args, err := j.commandLine(folder, upload)
-	if err != nil {
-		return cli.ExitLocal, nil, err
-	}
-	if exit = run(ctx, j, args); exit == 0 && j.paper {
-		printed, err = os.ReadFile(filepath.Join(folder, paperFile))
-	}
-	return exit, printed, err
+// choice asks whether to go on despite warnings.
+type choice struct {
+	Question string
+	Warnings []dealer.Warning
+	ToDealer bool // a sale to a dealer may be what was meant
 }
 
 func (j *job) update(change func(*progress)) {
@@ -96,7 +86,7 @@ func (j *job) progress() (progress, <-chan struct{}) {
 	return j.current, j.changed
 }
 
-// await gives the progress once it is as wanted, or when ctx ends.
+// await returns the progress once it is as wanted, or when ctx ends.
 func (j *job) await(ctx context.Context, wanted func(progress) bool) progress {
 	for {
 		p, changed := j.progress()
@@ -111,67 +101,27 @@ func (j *job) await(ctx context.Context, wanted func(progress) bool) progress {
 	}
 }
 
-// Write keeps the end of what the command prints.
-func (j *job) Write(b []byte) (int, error) {
-	j.update(func(p *progress) {
-		p.Output += strings.ReplaceAll(string(b), p.folder, "")
-		p.Output = p.Output[max(len(p.Output)-outputBytesMax, 0):]
-	})
-	return len(b), nil
-}
-
-func (j *job) askText(ctx context.Context, text, otherwise string) (string, error) {
-	q := question{Kind: "text", Text: text, Default: otherwise, Open: true}
-	if short, ok := strings.CutSuffix(text, " (yes or no)"); ok {
-		q.Kind, q.Text = "yes", short
-	}
-	if strings.HasPrefix(text, "Number") {
-		j.update(func(p *progress) { q = p.takeMenu() })
-		q.Open = strings.Contains(text, "your own answer")
-	}
-	answer, err := j.ask(ctx, q)
-	return cmp.Or(strings.TrimSpace(answer), otherwise), err
-}
-
-var menu = regexp.MustCompile(`(?m)^(\S.*)\n((?:  \d+  .*\n)*)\z`)
-
-// takeMenu makes a question of the numbered choices that an import prints before it asks for a number.
-func (p *progress) takeMenu() question {
-	if match := menu.FindStringSubmatch(p.Output[min(p.menuAt, len(p.Output)):]); match != nil {
-		p.Output = strings.TrimSuffix(p.Output, match[0])
-		p.menu, p.menuAt = question{Kind: "text", Text: match[1], Choices: map[int]string{}}, len(p.Output)
-		for line := range strings.Lines(match[2]) {
-			_, choice, _ := strings.Cut(strings.TrimSpace(line), "  ")
-			p.menu.Choices[len(p.menu.Choices)+1] = choice
-		}
-	}
-	return p.menu
-}
-
-func (j *job) askPassphrase(ctx context.Context) ([]byte, error) {
-	answer, err := j.ask(ctx, question{Kind: "passphrase"})
-	return []byte(answer), err
-}
-
-func (j *job) ask(ctx context.Context, q question) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, answerPatience)
+// ask waits for the answer to a prompt.
+func (j *job) ask(ctx context.Context, q prompt) (url.Values, error) {
+	ctx, cancel := context.WithTimeout(ctx, promptTimeout)
 	defer cancel()
-	q.ID, q.answer = rand.Text(), make(chan string, 1)
-	j.update(func(p *progress) { p.Question = &q })
+	q.ID = rand.Text()
+	q.answer = make(chan url.Values, 1)
+	j.update(func(p *progress) { p.Prompt = &q })
 	select {
 	case answer := <-q.answer:
 		return answer, nil
 	case <-ctx.Done():
-		j.update(func(p *progress) { p.Question = nil })
-		return "", errors.New("the question was not answered; start again when you are ready")
+		j.update(func(p *progress) { p.Prompt = nil })
+		return nil, errNoAnswer
 	}
 }
 
-func (j *job) answer(id, text string) {
+func (j *job) answer(values url.Values) {
 	j.update(func(p *progress) {
-		if p.Question != nil && p.Question.ID == id {
-			p.Question.answer <- text
-			p.Question = nil
+		if p.Prompt != nil && p.Prompt.ID == values.Get("question") {
+			p.Prompt.answer <- values
+			p.Prompt = nil
 		}
 	})
 }

@@ -7,14 +7,13 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
 )
 
 const (
@@ -37,7 +36,7 @@ func (js *jobs) add(j *job) (added bool, err error) {
 		p, _ := old.progress()
 		drop := p.Ended && !room
 		if old.ID == j.ID {
-			drop = p.Failed()
+			drop = p.Reopen != ""
 		}
 		room = room || drop
 		return drop
@@ -61,12 +60,9 @@ func (js *jobs) where(wanted func(*job) bool) []*job {
 func (js *jobs) asking() []*job {
 	return js.where(func(j *job) bool {
 		p, _ := j.progress()
-		return p.Question != nil
+		return p.Prompt != nil
 	})
 }
-
-// Failed tells that the command is known not to have done its work.
-func (p progress) Failed() bool { return p.Exit != 0 && p.Exit != cli.ExitUnknown }
 
 func (v *visit) job() (*job, error) {
 	if found := v.jobs.where(func(j *job) bool { return j.ID == v.r.PathValue("job") }); len(found) > 0 {
@@ -97,14 +93,18 @@ func (v *visit) startJob() error {
 
 func (s *server) finish(ctx context.Context, j *job, upload []byte, fromPhone bool) {
 	defer j.cancel()
-	exit, printed, err := j.run(ctx, s.run, upload, fromPhone)
-	if err != nil {
-		fmt.Fprintln(j, err)
+	t := &task{job: j, ctx: ctx, server: s, upload: upload}
+	err := t.execute(fromPhone)
+	if err != nil && !errors.Is(err, errDeclined) {
+		t.Problem = s.explain(err)
 	}
-	if exit != cli.ExitUnreachable && (s.copy.state().Problem == "" || j.Name == "unlock") {
+	if err != nil && !t.Problem.Pending {
+		t.Reopen = cmp.Or(t.Reopen, j.Name)
+	}
+	if !errors.Is(err, client.ErrUnreachable) && (s.copy.state().Problem == "" || j.Name == "unlock") {
 		s.sync(nodePatience) // so that the next page shows what was done
 	}
-	j.update(func(p *progress) { p.Ended, p.Exit, p.Paper = true, exit, printed })
+	j.update(func(p *progress) { *p = progress{Ended: true, outcome: t.outcome} })
 	_, _ = s.shop.Stock(dealer.Query{Limit: 1}) // reads a large stock into memory while the person reads the result
 }
 
@@ -122,38 +122,21 @@ func (v *visit) showJob() error {
 	}
 	ctx, cancel := context.WithTimeout(v.r.Context(), jobPatience)
 	defer cancel()
-	p := jobPage{j.await(ctx, func(p progress) bool { return p.Ended || p.Question != nil }), j.ID, j.filled}
+	p := jobPage{j.await(ctx, func(p progress) bool { return p.Ended || p.Prompt != nil }), j.ID, j.filled}
 	if p.Ended && j.Line != nil {
 		now, _ := v.shop.Item(j.Line.ID) // one that was declined has left the book
 		p.Form.Line = cmp.Or(now, j.Line)
 	}
-	v.Busy = !p.Ended && (p.Question == nil || v.Phone)
-	return v.render("job", j.Title, p)
-}
-
-var forTerminals = regexp.MustCompile(`(?m)^custody: |^.*custody .*--help.*\n`)
-
-// Said is the output without what only helps in a terminal, and with labels in place of flags.
-func (p jobPage) Said() string {
-	said := forTerminals.ReplaceAllString(p.Output, "")
-	for _, f := range p.Form.Fields {
-		if label, _, _ := strings.Cut(f.Label, ","); !p.Tabular() {
-			said = regexp.MustCompile(`--`+f.Name+`\b`).ReplaceAllLiteralString(said, label)
-		}
+	if p.item != (ledger.ItemID{}) {
+		p.Form.Line, _ = v.shop.Item(p.item) // nil until a sync has found it
 	}
-	return strings.TrimSpace(said)
-}
-
-// Link is the share link that the job has made, if any.
-func (p jobPage) Link() string {
-	if p.Form.Name != "share" || !p.Ended || p.Exit != 0 {
-		return ""
+	if p.Reopen != "" {
+		p.Form.form = formNamed(p.Reopen)
+		p.Form.Problem = p.Problem
 	}
-	return p.Said()[strings.LastIndex(p.Said(), "\n")+1:]
+	v.Busy = !p.Ended && (p.Prompt == nil || v.Phone)
+	return v.render("job", p.Form.Title, p)
 }
-
-// Tabular tells whether the output has columns that must stay in line.
-func (p jobPage) Tabular() bool { return p.Form.Name == "import" }
 
 func (v *visit) answerJob() error {
 	j, err := v.job()
@@ -164,10 +147,10 @@ func (v *visit) answerJob() error {
 		return errors.New("a phone cannot confirm anything; use the page on the computer")
 	case v.r.PostFormValue("cancel") != "":
 		j.cancel()
-		j.await(v.r.Context(), func(p progress) bool { return p.Question == nil })
+		j.await(v.r.Context(), func(p progress) bool { return p.Prompt == nil })
 		return v.redirect("")
 	}
-	j.answer(v.r.PostFormValue("question"), cmp.Or(v.r.PostFormValue("choice"), v.r.PostFormValue("answer")))
+	j.answer(v.r.PostForm)
 	return v.redirect("job/" + j.ID)
 }
 

@@ -4,12 +4,13 @@ import (
 	"crypto/rand"
 	"crypto/subtle"
 	"crypto/tls"
-	"fmt"
 	"net"
 	"net/http"
 	"net/netip"
 	"strings"
 	"sync/atomic"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 )
 
 const pagePolicy = "default-src 'none'; style-src 'unsafe-inline'; img-src 'self' data:; script-src 'self'; connect-src 'self'; " +
@@ -31,7 +32,7 @@ type entrance struct {
 func (s *server) listen(address netip.AddrPort, secure *tls.Config) (*entrance, error) {
 	listener, err := net.Listen("tcp", address.String())
 	if err != nil {
-		return nil, fmt.Errorf("%w; choose another --port, or leave it out", err)
+		return nil, fault.New(fault.Invalid, "port", "%w; choose another one, or leave it out", err)
 	}
 	scheme := "http://"
 	if secure != nil {
@@ -65,7 +66,7 @@ func (e *entrance) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case startsWith(r.URL.Path+"/", e.base), startsWith(r.URL.Path, e.ticket) && !e.redeemed.Swap(true):
 		http.Redirect(w, r, e.base, http.StatusSeeOther)
 	default:
-		http.Error(w, "This address is not, or no longer, that of your page. Use the one that 'custody open' printed.", http.StatusNotFound)
+		http.Error(w, "This address is not, or no longer, that of your page. Use the one in the window where you started it.", http.StatusNotFound)
 	}
 }
 

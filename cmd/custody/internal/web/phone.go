@@ -9,7 +9,6 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
-	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -18,21 +17,22 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 )
 
-// anyLAN is --lan without an address.
-const anyLAN = "auto"
+// AnyLAN lets the page choose among the private addresses of this computer.
+const AnyLAN = "auto"
 
 func (s *server) listenForPhone(chosen string, port uint16) error {
 	address, err := lanAddress(chosen)
 	if err != nil {
 		return err
 	}
-	folder, err := s.app.Home()
+	folder, err := s.account.Home()
 	if err != nil {
 		return err
 	}
-	own, err := ownCertificate(filepath.Join(folder, "page.pem"), address, s.app.Now())
+	own, err := ownCertificate(filepath.Join(folder, "page.pem"), address, s.account.Now())
 	if err != nil {
 		return fmt.Errorf("make this computer's certificate: %w", err)
 	}
@@ -47,10 +47,10 @@ func (s *server) listenForPhone(chosen string, port uint16) error {
 
 // lanAddress chooses a private address, never one that the internet can reach.
 func lanAddress(chosen string) (netip.Addr, error) {
-	if chosen != anyLAN {
+	if chosen != AnyLAN {
 		address, err := netip.ParseAddr(chosen)
 		if err != nil || address.IsUnspecified() {
-			return address, fmt.Errorf("--lan=%.40s: expected an address of this computer, such as 192.168.1.20", chosen)
+			return address, fault.New(fault.Invalid, "lan", "%.40q: expected an address of this computer, such as 192.168.1.20", chosen)
 		}
 		return address, nil
 	}
@@ -66,7 +66,7 @@ func lanAddress(chosen string) (netip.Addr, error) {
 			}
 		}
 	}
-	return netip.Addr{}, errors.New("this computer is in no local network; connect it to the shop's Wi-Fi, or give its address with --lan=IP")
+	return netip.Addr{}, fault.New(fault.Missing, "lan", "this computer is in no local network; connect it to the shop's Wi-Fi, or give its address")
 }
 
 // ownCertificate keeps a certificate for as long as it fits, so that the phone need not ask each day.

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
@@ -28,4 +29,29 @@ func (v *visit) showSales() error {
 	}
 	shown := min(len(records.Customers), customersMax)
 	return v.render("sales", "Sales", map[string]any{"Query": q, "Customers": records.Customers[:shown], "More": len(records.Customers) - shown})
+}
+
+// purchasesMax bounds the page.
+const purchasesMax = 200
+
+func (v *visit) showPurchases() error {
+	v.sync(pagePatience)
+	q := dealer.SalesQuery{Text: strings.TrimSpace(v.r.FormValue("supplier")), From: v.r.FormValue("from"), To: v.r.FormValue("until")}
+	records, err := v.shop.Purchases(q)
+	if err != nil {
+		return err
+	}
+	slices.Reverse(records)
+	return v.render("purchases", "Purchases", map[string]any{"Query": q, "Purchases": firstOf(records, purchasesMax)})
+}
+
+// excerpt is the start of a list.
+type excerpt[T any] struct {
+	Shown []T
+	More  int
+}
+
+func firstOf[T any](all []T, limit int) excerpt[T] {
+	shown := min(len(all), limit)
+	return excerpt[T]{all[:shown], len(all) - shown}
 }

@@ -12,10 +12,12 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 )
 
@@ -27,7 +29,8 @@ var style string
 
 var templates = sync.OnceValue(func() *template.Template {
 	return template.Must(look.New(style).Funcs(template.FuncMap{
-		"picture": pictureOf, "actions": actionsFor, "prev": prevOf, "nonce": rand.Text,
+		"picture": pictureOf, "actions": actionsFor, "prev": prevOf, "requestID": rand.Text,
+		"advised": advised, "reworded": reworded, "carats": parse.FormatCarats,
 	}).ParseFS(assets, "assets/*.html"))
 })
 
@@ -40,20 +43,14 @@ type server struct {
 	stop    context.CancelFunc
 	running sync.WaitGroup
 
-	app  *cli.App // not safe for concurrent use; see ledgerCopy
-	shop *dealer.Service
-	run  runner
-	copy ledgerCopy
-	jobs jobs
+	account *account.Account
+	shop    *dealer.Service
+	locks   atomic.Uint64 // counts how often the key was locked here
+	copy    ledgerCopy
+	jobs    jobs
 
 	entrances []*entrance // these two are set before serve
-	addresses addresses
-}
-
-func newServer(ctx context.Context, a *cli.App, own *dealer.Service, run runner) *server {
-	s := &server{app: a, shop: own, run: run, copy: ledgerCopy{turn: make(chan struct{}, 1)}}
-	s.ctx, s.stop = context.WithCancel(ctx)
-	return s
+	addresses Addresses
 }
 
 func (s *server) serve() {
@@ -89,6 +86,7 @@ func (s *server) routes(e *entrance) http.Handler {
 		"GET /item/{item}":     (*visit).showItem,
 		"GET /photo/{item}":    (*visit).sendPhoto,
 		"GET /sales":           (*visit).showSales,
+		"GET /purchases":       (*visit).showPurchases,
 		"GET /card":            (*visit).showCard,
 		"GET /phone":           (*visit).showPhoneCode,
 		"GET /do/{form}":       (*visit).showForm,
@@ -139,7 +137,7 @@ func (v *visit) showError(err error) {
 	} else {
 		v.w.WriteHeader(http.StatusUnprocessableEntity)
 	}
-	_ = v.render("error", "That did not work", err.Error()) // the browser has gone
+	_ = v.render("error", "That did not work", v.explain(err)) // the browser has gone
 }
 
 func (v *visit) redirect(path string) error {

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -22,7 +22,7 @@ const (
 
 // ledgerCopy keeps track of how current the book's copy of the ledger is.
 type ledgerCopy struct {
-	// turn is held while a node is asked: the client logs in through the App.
+	// turn is held during a sync.
 	turn chan struct{}
 
 	mu    sync.Mutex
@@ -30,10 +30,10 @@ type ledgerCopy struct {
 }
 
 type copyState struct {
-	At        time.Time // of the last sync that worked
-	Problem   string    // of the last sync
-	LoggedOut bool      // the last sync failed for lack of a login
-	Warnings  []string  // about the business itself, as in the inbox
+	At        time.Time        // of the last sync that worked
+	Problem   string           // of the last sync
+	LoggedOut bool             // the last sync failed for lack of a login
+	Warnings  []dealer.Warning // about the business itself, as in the inbox
 }
 
 func (c *ledgerCopy) state() copyState {
@@ -42,7 +42,7 @@ func (c *ledgerCopy) state() copyState {
 	return c.known
 }
 
-// takeTurn tells whether the caller may ask a node; it must call endTurn then.
+// takeTurn tells whether the caller may sync; it must call endTurn then.
 func (c *ledgerCopy) takeTurn(ctx context.Context) bool {
 	select {
 	case c.turn <- struct{}{}:
@@ -68,12 +68,11 @@ func (s *server) sync(patience time.Duration) {
 		err := s.shop.Sync(s.ctx)
 		state.LoggedOut = isLoggedOut(err)
 		if err != nil {
-			what, next := s.app.Explain(err)
-			state.Problem = what + " " + next
+			state.Problem = s.explain(err).String()
 		} else {
 			state.At, state.Problem = s.shop.Now(), ""
 			if warnings, err := s.shop.Warnings(s.ctx); err == nil { // else the last ones stay
-				state.Warnings = cli.Advised(warnings)
+				state.Warnings = warnings
 			}
 		}
 		s.copy.mu.Lock()
@@ -92,10 +91,9 @@ func isLoggedOut(err error) bool {
 func (s *server) graph(ctx context.Context, id ledger.ItemID) (*provenance.Graph, error) {
 	ctx, cancel := context.WithTimeout(ctx, nodePatience)
 	defer cancel()
-	if s.copy.state().Problem != "" || !s.copy.takeTurn(ctx) {
+	if s.copy.state().Problem != "" {
 		return nil, client.ErrUnreachable
 	}
-	defer s.copy.endTurn()
 	_, g, err := proof.UpstreamGraph(ctx, s.shop.Client, id)
 	return g, err
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"net/url"
 	"slices"
@@ -30,9 +29,10 @@ type section struct {
 
 // day is the first page: what must be answered, then what is due, and the stock last.
 type day struct {
-	Jobs     []*job // that wait for an answer
-	Sections []*section
-	Stock    *listing
+	Jobs      []*job // that wait for an answer
+	Unsettled []string
+	Sections  []*section
+	Stock     *listing
 }
 
 func (v *visit) showDay() error {
@@ -60,8 +60,11 @@ func (v *visit) readDay() (d day, err error) {
 	if d.Stock, err = v.list(dealer.Query{State: dealer.InStock}, url.Values{"state": {string(dealer.InStock)}}); err != nil {
 		return d, err
 	}
+	if d.Unsettled, err = v.shop.Unsettled(); err != nil {
+		return d, err
+	}
 	version := sha256.New()
-	fmt.Fprint(version, len(d.Jobs), d.Stock.Totals, v.copy.state().Problem == "", v.copy.state().Warnings)
+	fmt.Fprint(version, len(d.Jobs), d.Unsettled, d.Stock.Totals, v.copy.state().Problem == "", v.copy.state().Warnings)
 	for _, n := range notices {
 		fmt.Fprint(version, n.Entry, n.Text)
 	}
@@ -127,10 +130,9 @@ func (v *visit) claims(stolenOnly bool) (texts []string) {
 	unchecked := []string{"This was not compared with stolen goods. Try again later."}
 	ctx, cancel := context.WithTimeout(v.r.Context(), nodePatience)
 	defer cancel()
-	if v.copy.state().Problem != "" || !v.copy.takeTurn(ctx) {
+	if v.copy.state().Problem != "" {
 		return unchecked
 	}
-	defer v.copy.endTurn()
 	claims, err := v.shop.Claims(ctx, v.Search)
 	if err != nil {
 		return unchecked
@@ -155,9 +157,9 @@ func (v *visit) list(q dealer.Query, parameters url.Values) (*listing, error) {
 }
 
 func (v *visit) showCard() error {
-	own, err := v.shop.Book.Business()
-	if err != nil || own.Name == "" {
-		return cmp.Or(err, errors.New("your card needs the name of your business; enter it under Letterhead"))
+	card, err := v.shop.Card()
+	if err != nil {
+		return err
 	}
-	return v.render("card", "My card", dealer.Card{Party: v.shop.Book.Party, Name: own.Name, Telephone: own.Telephone})
+	return v.render("card", "My card", card)
 }

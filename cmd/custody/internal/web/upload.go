@@ -1,12 +1,12 @@
 package web
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"regexp"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -30,13 +30,16 @@ func (v *visit) posted() (f filled, upload []byte, err error) {
 	f.Values = map[string]string{"prev": v.r.PostFormValue("prev")}
 	for _, field := range f.Fields {
 		value := words.OneLine(v.r.PostFormValue(field.Name))
+		if field.Type == "checkboxes" {
+			value = words.Join(" ", v.r.PostForm[field.Name]...)
+		}
 		if field.Type == "file" { // never a path on this computer
 			value, upload, err = v.uploaded(field.Name)
 		}
-		if err != nil || len(value) > valueBytesMax {
-			return f, nil, cmp.Or(err, fmt.Errorf("%s is too long: expected at most %d bytes", field.Label, valueBytesMax))
+		if err != nil {
+			return f, nil, err
 		}
-		f.Values[field.Name] = value
+		f.Values[field.Name] = strings.Clone(value[:min(len(value), valueBytesMax+1)]) // validate refuses the excess
 	}
 	return f, upload, nil
 }

@@ -77,7 +77,7 @@ func receive(a *cli.App, cmd *cobra.Command, items []string, flags *receiveFlags
 // askName fills the address book from trade. The goods have moved already, so nothing here fails.
 func askName(a *cli.App, partner ledger.PartyID) {
 	s, err := a.Shop()
-	if err != nil || !a.Interactive() || a.Asker != nil || a.ShowsIDs() || s.Contacts()[partner] != "" {
+	if err != nil || !a.Interactive() || a.ShowsIDs() || s.Contacts()[partner] != "" {
 		return
 	}
 	if name, _ := a.Ask("What is the name of the business "+s.PartyName(partner)+"? Enter skips this", ""); name != "" {

@@ -1,0 +1,67 @@
+package trade
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/pkg/browser"
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web"
+	"github.com/custodyledger/custodyledger/ledger/report/look"
+)
+
+// Open is 'custody open'.
+func Open(a *cli.App) *cobra.Command {
+	var o web.Options
+	var noBrowser bool
+	cmd := &cobra.Command{
+		Use:   "open",
+		Short: "Open your shop's page in the browser",
+		Long: `Open your shop's page: what is waiting, what is out, your stock and your sales, with
+buttons to sell, send, import and print. It runs on this computer until Ctrl-C. Its
+address is new each time and works like a password. Your key never leaves the computer.
+
+With --lan, a QR code lets your phone in over the shop's Wi-Fi. The phone can look and
+prepare; whatever is signed or changed, you confirm on this computer.`,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return openPage(cmd.Context(), a, o, noBrowser)
+		},
+	}
+	cmd.Flags().Uint16Var(&o.Port, "port", 0, "`port` to serve on; default: any free one")
+	cmd.Flags().BoolVar(&noBrowser, "no-browser", false, "only print the address")
+	cmd.Flags().StringVar(&o.LAN, "lan", "", "let your phone in; --lan=`IP` chooses among this computer's addresses")
+	cmd.Flags().Lookup("lan").NoOptDefVal = web.AnyLAN
+	return cli.Everyday(cmd)
+}
+
+func openPage(ctx context.Context, a *cli.App, o web.Options, noBrowser bool) error {
+	a.OnWarning = func(err error) { fmt.Fprintln(a.Err, "warning:", err) } // App.Warn is for one goroutine
+	s, err := a.OwnShop()
+	if err != nil {
+		return err
+	}
+	return web.Serve(ctx, &a.Account, s, o, func(at web.Addresses) error {
+		if !noBrowser {
+			browser.Stdout = nil
+			browser.Stderr = nil
+			go browser.OpenURL(at.Ticket) // it may last as long as the browser; if it fails, the address is printed
+		}
+		return a.Print(pageAddresses(at))
+	})
+}
+
+type pageAddresses web.Addresses
+
+func (r pageAddresses) Text(w io.Writer) {
+	fmt.Fprintf(w, "Your page: %s\n", r.Computer)
+	if code, err := look.QRText(r.Phone); r.Phone != "" && err == nil {
+		fmt.Fprintf(w, "For your phone: %s\n%s", r.Phone, code)
+		fmt.Fprintf(w, "The phone will warn of an unknown certificate. Go on only if its SHA-256 is\n  %s\n", r.Fingerprint)
+	} else {
+		fmt.Fprintln(w, "To let your phone in, start it with 'custody open --lan'.")
+	}
+	fmt.Fprintln(w, "Leave this window open. Ctrl-C closes the page.")
+}

@@ -1,0 +1,84 @@
+package web
+
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+const (
+	callAssociation = "Call your association."
+	checkTheStone   = "Check the stone against its report."
+)
+
+// nextSteps says what to do on the page after an error or warning.
+var nextSteps = map[fault.Code]string{
+	account.BadBook:    "If the file is damaged, restore it from your backup.",
+	account.BadKeyFile: "If it is lost, you need your recovery sheet.",
+	account.OldRules:   "Leave that out, or ask your association for the new rules.",
+
+	dealer.DuplicateNumber:  checkTheStone,
+	dealer.StolenNumber:     checkTheStone,
+	dealer.KeysToBeReplaced: "If that is wrong, you must object before that day. Call your association now.",
+
+	dealer.ItemPending:    "It is sent again by itself. Try again when Today no longer lists it.",
+	dealer.ItemChanged:    "Send the form again if you still want this.",
+	dealer.UnknownItem:    "Look for it with Find.",
+	dealer.MistypedItem:   "Use its stock number.",
+	dealer.UnknownPartner: "Ask them for the line under My card on their page, and paste it here.",
+	dealer.NoSecret:       callAssociation,
+	dealer.NoSale:         "Note it on the computer that made the sale. A sale to a dealer counts once it is received.",
+	dealer.NoSite:         callAssociation,
+	dealer.NoLetterhead:   "Enter them under Letterhead.",
+	dealer.UnusablePhoto:  "Choose a JPEG or PNG under Change name, price or photo.",
+	dealer.LabelCount:     "Try other words.",
+
+	dealer.OfferEnded:     "Ask the sender to send it again.",
+	dealer.DueTooEarly:    "Choose a later day.",
+	dealer.DueTooLate:     "Choose an earlier day.",
+	dealer.DueDatesDiffer: "Return them, and ask the owner to send them all with one due date.",
+
+	dealer.ItemMissing:       "If it has turned up, choose Report found on its page.",
+	dealer.OthersItemMissing: "Call its owner, who can report it found.",
+	dealer.ItemWaiting:       "Look at the terms under Today, and answer there.",
+	dealer.ItemSent:          "Wait for the answer, or choose Undo sending on its page.",
+	dealer.ItemReleased:      "If it has come back, choose Take back on its page.",
+	dealer.ItemOut:           "Ask for it back, or choose Sold to them on its page.",
+	dealer.ItemBorrowed:      "It is not yours. Ask the owner to sell it to you, or return it.",
+	dealer.ItemSet:           "Use the page of the piece instead.",
+	dealer.ItemInStock:       "It is in your stock.",
+	dealer.ItemGone:          "Today shows what you have.",
+
+	dealer.ListOfJewelry: "Add the stones by themselves, then choose Make a piece.",
+	dealer.ListHasErrors: "Correct the file and choose it again.",
+	dealer.ListUnclear:   "Choose the file again, and answer what is asked.",
+	dealer.StockChanged:  "Choose the file again to see what is left to do.",
+}
+
+// reasonTexts replaces the sentences that were written for the command line.
+var reasonTexts = map[ledger.Reason]string{
+	ledger.BadKey:            "The new key cannot be used. " + callAssociation,
+	ledger.MissingLegalName:  "The admission lacks the legal name. " + callAssociation,
+	ledger.UnknownRevokedKey: "That is not a key of this business.",
+	ledger.ExpiryInvalid:     "The time for an answer does not fit. Check this computer's clock.",
+	ledger.MemoTermInvalid:   "Choose a due date in the next five years, and within your own term.",
+	ledger.StalePrev:         "Something happened to these goods after you last looked. Check how they stand now, and decide again.",
+	ledger.OwnGoods:          "These goods are your own, so there is nobody to return them to.",
+	ledger.UnknownOffer:      "This is no longer open. Today shows what is waiting.",
+	ledger.GoodsLeftInvalid:  "The dealer has the goods already.",
+	ledger.ItemOutside:       "The goods are with somebody outside the ledger. Whoever gave them out must take them back first.",
+	ledger.SetInPiece:        "This is set in a piece and moves with it. Use the page of the piece instead.",
+	ledger.ReceiverIsHolder:  "The dealer has the goods already. Choose Sold to them on their page.",
+	ledger.ProcessInvalid:    "These parts cannot be worked on in this way. Check what you named.",
+	ledger.NotIssuer:         "You may not issue such a document yourself. Enter who did.",
+	ledger.TwoBodiesRequired: "Two associations decide this together. " + callAssociation,
+	ledger.ChangeInvalid:     "The change does not fit today's members. " + callAssociation,
+	ledger.ReferenceTaken:    "You have used this stock number before. Find those goods, or choose another number.",
+
+	client.ReasonOutcomeUnknown: "It is not confirmed yet. It is sent again by itself, and Today lists it until then. Do not enter it a second time.",
+	client.ReasonReadsClosed:    "Your key is locked. Unlock it under Today.",
+	client.ReasonLoginEnded:     "Your login has ended, or this computer's clock is wrong. Check the time and try again.",
+	client.ReasonRecorded:       "This is on the ledger already.",
+}

@@ -1,0 +1,66 @@
+package web
+
+import (
+	"fmt"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+)
+
+func (t *task) label() dealer.Label {
+	label := dealer.Label{Stock: t.Values["stock"], Name: t.Values["name"], Price: parsed(t, "price", dealer.ParsePrice), Picture: t.upload}
+	if note := t.Values["note"]; note != "" {
+		label.Details = map[string]string{"note": note}
+	}
+	return label
+}
+
+func saveLabel(t *task) error {
+	label := t.label()
+	if t.invalid != nil {
+		return t.invalid
+	}
+	return t.shop.SetLabel(t.Line.ID, label)
+}
+
+func savePayment(t *task) error {
+	payment := book.Payment{
+		Means: t.Values["means"], Note: t.Values["note"],
+		Amount: parsed(t, "amount", dealer.ParsePrice), At: parsed(t, "on", dealer.ParseDay),
+	}
+	if t.invalid != nil {
+		return t.invalid
+	}
+	sale, err := t.shop.Pay(t.Line.ID, payment)
+	if err != nil {
+		return err
+	}
+	t.Text = fmt.Sprintf("Noted %s (%s).", sale.Payments[len(sale.Payments)-1].Amount, payment.Means)
+	if unpaid := dealer.Unpaid(sale); unpaid != "" {
+		t.Text += " " + unpaid + " is still to be paid."
+	}
+	return nil
+}
+
+func saveLetterhead(t *task) error {
+	own, err := t.shop.SetLetterhead(book.Business{Name: t.Values["name"], Address: t.Values["address"], Telephone: t.Values["telephone"]})
+	t.Text = words.Join("\n", own.Name, own.Address, own.Telephone)
+	return err
+}
+
+func saveContacts(t *task) error {
+	cards := dealer.Cards(t.Values["card"])
+	if len(cards) == 0 {
+		return fault.New(fault.Invalid, "card", "this is not a card; paste the dealer's whole line")
+	}
+	for _, card := range cards {
+		if err := t.shop.AddCard(card); err != nil {
+			return fault.At("card", err)
+		}
+		t.Text += fmt.Sprintf("%s is in your address book. To compare by telephone: %s\n", t.shop.PartyName(card.Party), enroll.PartyWords(card.Party))
+	}
+	return nil
+}

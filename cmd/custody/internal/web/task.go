@@ -1,0 +1,148 @@
+package web
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+var errDeclined = errors.New("declined")
+
+// task is the working state of a job. Only the job's goroutine uses it.
+type task struct {
+	*job
+	outcome
+	ctx    context.Context
+	server *server
+	upload []byte
+
+	// Each task opens the key for itself, so that without an agent it is locked again afterwards.
+	account         *account.Account
+	shop            *dealer.Service
+	passphraseTyped bool
+	passphraseError string
+
+	invalid error // of the first field that could not be parsed
+}
+
+func (t *task) execute(fromPhone bool) (err error) {
+	if err := t.validate(); err != nil {
+		return err
+	}
+	if fromPhone && t.effect != reads {
+		if answer, err := t.ask(t.ctx, prompt{FromPhone: true}); answer.Get("choice") != "yes" {
+			return cmp.Or(err, errDeclined)
+		}
+	}
+	t.account = t.server.account.Fork(t.askPassphrase)
+	defer t.account.Close()
+	if t.shop, err = dealer.Open(t.account); err != nil {
+		return err
+	}
+	defer t.shop.Book.Close()
+	t.shop.Signer = t.retryPassphrase(t.shop.Signer)
+	if t.plan != nil {
+		err = t.commit()
+	} else {
+		err = t.run(t)
+	}
+	t.account.KeepPromises(err)
+	t.account.Remember(t.ctx)
+	if err != nil && t.account.AgentLost() && !errors.Is(err, client.ErrOutcomeUnknown) {
+		return errors.New("your key was locked meanwhile; nothing is lost, so try again")
+	}
+	return err
+}
+
+// commit plans the form's request, has its warnings accepted, and signs it once.
+func (t *task) commit() error {
+	key, err := dealer.NewRequestKey("page-" + t.ID)
+	if err != nil {
+		return err
+	}
+	approval := dealer.Approval{Key: key}
+	results, err := t.shop.Replay(t.ctx, approval)
+	if results == nil && err == nil {
+		var plan *dealer.Plan
+		if plan, err = t.acceptedPlan(); err != nil {
+			return err
+		}
+		approval.Accepted = dealer.WarningCodes(plan)
+		results, err = t.shop.Commit(t.ctx, approval, plan)
+	}
+	if err != nil {
+		return err
+	}
+	result := results[0]
+	t.Text = result.Text
+	if made := result.Made(); made != nil {
+		t.item = made[0]
+	} else if t.Line == nil {
+		t.item = result.Item
+	}
+	if t.Line == nil || t.Name == "document" { // the item may have a new number
+		if warning := t.shop.TheftWarning(t.ctx, result.Item); warning != "" {
+			t.Notices = append(t.Notices, sentence(warning))
+		}
+	}
+	return nil
+}
+
+func (t *task) acceptedPlan() (*dealer.Plan, error) {
+	target := t.target()
+	plan, err := t.plan(t, target)
+	if err := cmp.Or(t.invalid, err); err != nil {
+		return nil, err
+	}
+	switch {
+	case plan.Obstacle != nil:
+		return nil, plan.Obstacle
+	case t.scope == itemSeen && plan.Line.View != nil && !bytes.Equal(plan.Line.View.Prev, target.Prev[:]):
+		return nil, &client.Refused{Reason: ledger.StalePrev}
+	case len(plan.Warnings) == 0:
+		return plan, nil
+	}
+	return plan, t.confirm(plan.Question, plan.Warnings...)
+}
+
+func (t *task) target() (target dealer.Target) {
+	if t.scope != noItem {
+		target.Item = t.Line.ID
+	}
+	if t.scope == itemSeen {
+		copy(target.Prev[:], t.Line.View.GetPrev())
+		target.Prev = cmp.Or(parsed(t, "prev", ledger.ParseEventID), target.Prev)
+	}
+	return target
+}
+
+func (t *task) confirm(question string, warnings ...dealer.Warning) error {
+	toDealer := slices.ContainsFunc(warnings, func(w dealer.Warning) bool { return w.Code == dealer.BuyerIsMember })
+	answer, err := t.ask(t.ctx, prompt{Choice: &choice{question, warnings, toDealer}})
+	if answer.Get("choice") == "yes" {
+		return nil
+	}
+	if answer.Get("choice") == "dealer" && toDealer {
+		t.Reopen = "send"
+	}
+	return cmp.Or(err, errDeclined)
+}
+
+// parsed returns the value of a field, or zero if it is empty. An error goes to t.invalid, which keeps
+// a plan from being signed; a form without a plan must check it.
+func parsed[T any](t *task, field string, parse func(string) (T, error)) (value T) {
+	if t.Values[field] == "" {
+		return value
+	}
+	value, err := parse(t.Values[field])
+	t.invalid = cmp.Or(t.invalid, fault.At(field, err))
+	return value
+}

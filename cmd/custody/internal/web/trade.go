@@ -1,0 +1,90 @@
+package web
+
+import (
+	"cmp"
+	"maps"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// planner fills a request from a form and plans it.
+type planner func(*task, dealer.Target) (*dealer.Plan, error)
+
+func planReceipt(t *task, item dealer.Target) (*dealer.Plan, error) {
+	return t.shop.PlanReceipt(t.ctx, item, dealer.Receipt{
+		Label: t.label(), Cost: parsed(t, "cost", dealer.ParsePrice), Invoice: t.Values["invoice"],
+	})
+}
+
+func planDecline(t *task, item dealer.Target) (*dealer.Plan, error) {
+	return t.shop.PlanDecline(t.ctx, item, parsed(t, "reason", words.Parse[custodyv1.DeclineReason]))
+}
+
+func planSale(t *task, item dealer.Target) (*dealer.Plan, error) {
+	sale := dealer.Sale{
+		Customer: t.Values["to"], Address: t.Values["address"], Invoice: t.Values["invoice"], Note: t.Values["note"],
+		Price:   parsed(t, "price", dealer.ParsePrice),
+		Day:     parsed(t, "date", dealer.ParseDay),
+		Country: parsed(t, "country", stocklist.CountryCode),
+	}
+	payment := book.Payment{Means: t.Values["paid"], Amount: parsed(t, "part", dealer.ParsePrice)}
+	if payment.Means != "" {
+		sale.Payments = []book.Payment{payment}
+	} else if payment.Amount != "" {
+		return nil, fault.New(fault.Missing, "paid", "say how that amount was paid")
+	}
+	return t.shop.PlanSale(t.ctx, item, sale)
+}
+
+func planOffer(mode custodyv1.Mode) planner {
+	return func(t *task, item dealer.Target) (*dealer.Plan, error) {
+		return t.shop.PlanOffer(t.ctx, item, dealer.Sending{
+			OfferTerms: client.OfferTerms{Mode: mode, To: parsed(t, "to", t.shop.ResolveParty), Until: parsed(t, "until", endOfDay)},
+			Price:      parsed(t, "price", dealer.ParsePrice),
+			Invoice:    t.Values["invoice"],
+		})
+	}
+}
+
+func endOfDay(text string) (time.Time, error) {
+	ms, err := parse.DayEnd(text)
+	return time.UnixMilli(int64(ms)), err
+}
+
+func planWithdrawal(t *task, item dealer.Target) (*dealer.Plan, error) {
+	return t.shop.PlanWithdrawal(t.ctx, item)
+}
+
+func planVoid(t *task, item dealer.Target) (*dealer.Plan, error) {
+	return t.shop.PlanVoid(t.ctx, item, custodyv1.VoidReason_VOID_REASON_MISTAKE)
+}
+
+func planTakeBack(t *task, item dealer.Target) (*dealer.Plan, error) {
+	copy(item.Item[:], t.Line.View.GetWithin()) // a set stone comes back in its piece
+	return t.shop.PlanTakeBack(t.ctx, item, dealer.TakingIn{Identity: parsed(t, "identity", words.Parse[custodyv1.Identity])})
+}
+
+func planIncident(t *task, item dealer.Target) (*dealer.Plan, error) {
+	return t.shop.PlanIncident(t.ctx, item, parsed(t, "what", dealer.ParseIncident))
+}
+
+func planRegistration(t *task, _ dealer.Target) (*dealer.Plan, error) {
+	fields := stocklist.Fields{"acquired": "trade-in"} // unless the form asks
+	maps.Copy(fields, t.Values)
+	r, err := dealer.ParseRegistration(fields)
+	r.Label = t.label()
+	r.Purchase = dealer.Purchase{Supplier: t.Values["supplier"], Invoice: t.Values["invoice"], Cost: parsed(t, "cost", dealer.ParsePrice)}
+	r.Discreet = t.account.Discreet
+	if err := cmp.Or(err, t.invalid); err != nil { // planning uses up one of the day's questions
+		return nil, err
+	}
+	return t.shop.PlanRegistration(t.ctx, r)
+}

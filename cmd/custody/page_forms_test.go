@@ -1,0 +1,184 @@
+package main
+
+import (
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+)
+
+var (
+	commandLine = regexp.MustCompile(`.{0,60}(\s--[a-z]|(['"]|&#39;)custody\b|custody (open|login)|CUSTODY_).{0,60}`)
+	promptID    = regexp.MustCompile(`name="question" value="(\w+)"`)
+)
+
+func checkNoCommandLine(t *testing.T, text string) {
+	t.Helper()
+	if found := commandLine.FindString(text); found != "" {
+		t.Errorf("the page names a flag or command: %s", found)
+	}
+}
+
+// post submits a form without a browser, and returns its job's path and page once that needs a person or has ended.
+func (d *pageDealer) post(path, values string) (job, page string) {
+	answer := sure(http.PostForm(d.Address+path, sure(url.ParseQuery(values))))
+	answer.Body.Close()
+	for page = "aria-busy"; strings.Contains(page, "aria-busy"); {
+		_, page = pageGet(answer.Request.URL.String())
+	}
+	_, page, _ = strings.Cut(page, "<main")
+	checkNoCommandLine(d.t, page)
+	return strings.TrimPrefix(answer.Request.URL.String(), d.Address), page
+}
+
+func (d *pageDealer) stone(stock string) string {
+	var stone struct{ Item string }
+	sure(0, json.Unmarshal([]byte(d.types("register", "--carat=1", "--nature=natural", "--acquired=produced", "--stock", stock, "-o", "json")), &stone))
+	d.types("inbox")
+	return stone.Item
+}
+
+func (d *shopDay) fill(labelsAndValues ...string) {
+	d.t.Helper()
+	for pair := range slices.Chunk(labelsAndValues, 2) {
+		d.Fill(pair[0], pair[1])
+	}
+}
+
+func (d *shopDay) tick(value string) {
+	browsertest.Eval[bool](d.Browser, `value => document.querySelector('[type=checkbox][value=' + value + ']').checked = true`, value)
+}
+
+// refuses checks that the error stands at a field, which still has what was typed.
+func (d *shopDay) refuses(value string) {
+	d.t.Helper()
+	if got := browsertest.Eval[string](d.Browser, `() => document.querySelector('[aria-invalid]')?.value ?? 'no field'`); got != value {
+		d.t.Errorf("the error is at %q, want %q:\n%s", got, value, d.Text())
+	}
+}
+
+func TestPageRecordsOriginAndSells(t *testing.T) {
+	t.Parallel()
+	d := &shopDay{Browser: browsertest.New(t), t: t, net: pageLedger(t, 1)}
+	shop := newPageDealer(t, d.net, 0, "North Gems")
+	shop.types("contact", "add", "Corner Shop", newPageDealer(t, d.net, 0, "Corner Shop").author.Party().String())
+	shop.stone("D-2")
+	shop.types("register", "--is=mass=5ct material=diamond nature=natural stage=rough origin=BW", "--acquired=produced", "--name=crystal")
+	shop.open("--passphrase-file=passphrase")
+
+	d.Open(shop.Address)
+	d.Click("Crystal", "Add a document")
+	d.fill("Kind", "Kimberley certificate", "Issued by", "Example Authority", "Its number", "bw 0001", "Country", "Botswana",
+		"Mining", "Botswana", "Weight that", "5ct", "Of that", "5ct",
+		"Issued on", time.Now().AddDate(0, 0, -2).Format(time.DateOnly), "Valid", time.Now().AddDate(0, 0, 20).Format(time.DateOnly))
+	d.Choose("The document", "made-up.pdf", []byte("made up"))
+	d.Click("Sign")
+	d.Shows("Not done", "Choose made-up.pdf again")
+	d.Inspect("shop-document")
+	d.tick("origin")
+	d.Choose("The document", "made-up.pdf", []byte("made up"))
+	d.Click("Sign")
+	d.Shows("Filed")
+	d.Click("Crystal", "Border crossing")
+	d.fill("From", "Botswana", "To", "Atlantis", "Kimberley", "BW 0001", "Customs", "7102.31")
+	d.Click("Sign")
+	d.refuses("Atlantis")
+	d.Fill("To", "Belgium")
+	d.Click("Sign")
+	d.Shows("Recorded the border crossing")
+
+	d.Click("Today", "Take in a stone")
+	d.fill("Carat", "0.72", "Kind", "natural", "Shape", "oval", "Your stock", "D-2", "Bought from", "Example Supplier", "Cost", "900", "Invoice", "S-17")
+	d.Click("Sign and add")
+	d.refuses("900")
+	d.Fill("Cost", "900 EUR")
+	d.Click("Sign and add")
+	d.refuses("D-2")
+	d.Fill("Your stock", "D-1")
+	d.Click("Sign and add", "Purchases")
+	d.Shows("Example Supplier", "S-17", "900 EUR")
+	d.Inspect("shop-purchases")
+	d.Click("D-1", "Make a piece")
+	d.fill("Other parts", "D-9", "Metal", "gold 18k 4.2g; platinum 950 1g", "Made in", "Belgium", "What you", "ring", "Your stock", "R-1")
+	d.Click("Continue")
+	d.refuses("D-9")
+	d.Inspect("shop-piece")
+	d.Fill("Other parts", "D-2")
+	d.Click("Continue", "Yes", "Sell")
+
+	d.fill("Customer", "Corner Shop", "Price", "4500 EUR", "Day", "2099-01-01")
+	d.Click("Continue")
+	d.refuses("2099-01-01")
+	d.Fill("Day", "2020-02-03")
+	d.Click("Continue", "No, go back", "Continue")
+	d.Inspect("shop-warning")
+	d.Click("Sell to a dealer", "Sign and send")
+	d.Shows("Sent R-1", "to Corner Shop as a sale for 4500 EUR")
+}
+
+func TestPageAndTwoCommandsSellAtOnce(t *testing.T) {
+	t.Parallel()
+	d := newPageDealer(t, pageLedger(t, 1), 0, "North Gems")
+	d.open("--passphrase-file=passphrase")
+	sellAll := func(items ...string) int32 {
+		var sold atomic.Int32
+		var sellers sync.WaitGroup
+		job, page := d.post("do/sell", "to=Buyer&item="+items[0])
+		for _, item := range items[1:] {
+			sellers.Go(func() {
+				if d.command("sell", item, "--to=Buyer", "--request-id", rand.Text(), "--yes", "--passphrase-file=passphrase").Run() == nil {
+					sold.Add(1)
+				}
+			})
+		}
+		if _, page = d.post(job, "choice=yes&question="+promptID.FindStringSubmatch(page)[1]); strings.Contains(page, ">Done<") {
+			sold.Add(1)
+		}
+		sellers.Wait()
+		return sold.Load()
+	}
+	one := d.stone("A-1")
+	if sold := sellAll(one, one, one); sold != 1 {
+		t.Errorf("one stone was sold %d times", sold)
+	}
+	if sold := sellAll(d.stone("B-1"), d.stone("B-2"), d.stone("B-3")); sold != 3 {
+		t.Errorf("%d of three stones were sold", sold)
+	}
+	if sales := d.types("sales", "--csv"); strings.Count(sales, "Buyer") != 4 {
+		t.Errorf("want four sales:\n%s", sales)
+	}
+}
+
+func TestPageWithoutAgentAsksEachTimeAndSignsOnce(t *testing.T) {
+	t.Parallel()
+	d := newPageDealer(t, pageLedger(t, 1), 0, "North Gems")
+	d.env = append(d.env, "CUSTODY_AGENT=off")
+	d.open()
+	const metal = "is=gold+18k+4g&request-id="
+	for _, id := range []string{"first", "second"} {
+		job, page := d.post("do/take-in-metal", metal+id)
+		if !strings.Contains(page, "Passphrase") {
+			t.Fatalf("the %s form needs no passphrase: %.900s", id, page)
+		}
+		d.post(job, "answer="+url.QueryEscape(pagePassphrase)+"&question="+promptID.FindStringSubmatch(page)[1])
+	}
+	for id := range 40 { // the page forgets its oldest jobs
+		d.post("do/contact", fmt.Sprint("request-id=", id))
+	}
+	if _, page := d.post("do/take-in-metal", metal+"first"); !strings.Contains(page, ">Done<") {
+		t.Errorf("the repeated form: %.900s", page)
+	}
+	if _, page := pageGet(d.Address); !strings.Contains(page, "2 pieces here") {
+		t.Error("want two pieces")
+	}
+}
