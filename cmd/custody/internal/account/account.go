@@ -21,6 +21,8 @@ const (
 	KeyWithoutParty fault.Code = "key-without-party"
 	BadBook         fault.Code = "bad-book"
 	OldRules        fault.Code = "old-rules"
+	SeveralProfiles fault.Code = "several-profiles"
+	ForeignLogin    fault.Code = "foreign-login"
 )
 
 // genesisHere is the genesis file that is found without being named, where no profile is.

@@ -111,7 +111,7 @@ func (as Agents) Start(command []string, key keyfile.Key, keyPath string, until 
 	said, _ := bufio.NewReader(output).ReadString('\n')
 	go process.Wait() // a caller that lives long leaves no zombie
 	if said != ready {
-		return fmt.Errorf("the agent did not start (%s); try 'custody unlock' again", strings.TrimSpace(said))
+		return fmt.Errorf("the agent did not start (%s); try to unlock your key again", strings.TrimSpace(said))
 	}
 	return nil
 }

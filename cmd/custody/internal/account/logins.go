@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -43,7 +44,7 @@ func LoadLogin(folder string, id ledger.LedgerID, party ledger.PartyID, key sign
 		return nil, err
 	}
 	if !OwnAlone(info) {
-		return nil, fmt.Errorf("the login %s %w: another user owns it or can read it; delete it, and 'custody login' makes a new one", path, ErrForeignFile)
+		return nil, fault.New(ForeignLogin, "", "the login %s %w: another user owns it or can read it; delete it", path, ErrForeignFile)
 	}
 	b, err := os.ReadFile(path)
 	if err != nil {

@@ -95,7 +95,7 @@ func (a *Account) Association(ctx context.Context, text string) (client.Associat
 	if ok {
 		return found, fmt.Errorf("%s left the ledger on %s; choose among %s", found.Name, telling.Day(found.Left), names)
 	}
-	return found, fmt.Errorf("association %q: the ledger's associations are %s", text, names)
+	return found, fmt.Errorf("association %q: the ledger's associations are %s; choose one of these", text, names)
 }
 
 // knownAssociation asks nobody, and finds former members too.

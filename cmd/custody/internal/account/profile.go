@@ -12,6 +12,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -180,13 +181,13 @@ func ChooseProfile(folder, name string) (*Profile, error) {
 	case at >= 0:
 		return all[at], nil
 	case name != "":
-		return nil, fmt.Errorf("there is no profile %q here; there are: %s", name, strings.Join(names, ", "))
+		return nil, fmt.Errorf("there is no profile %q here; there are: %s; choose one of these", name, strings.Join(names, ", "))
 	case len(all) == 0:
 		return nil, nil
 	case len(all) == 1:
 		return all[0], nil
 	}
-	return nil, fmt.Errorf("several businesses use this computer: say --profile NAME, or choose one with 'custody profile use NAME'; there are: %s", strings.Join(names, ", "))
+	return nil, fault.New(SeveralProfiles, "", "several businesses use this computer: %s", strings.Join(names, ", "))
 }
 
 // UseProfile has a profile count where none is named.

@@ -64,7 +64,7 @@ type server struct {
 func listen(in io.Reader) (s *server, listener *net.UnixListener, err error) {
 	s = &server{checked: time.Now()}
 	if err := errors.Join(protectMemory(), gob.NewDecoder(in).Decode(&s.handover)); err != nil {
-		return nil, nil, fmt.Errorf("the agent got no key (%w); start it with 'custody unlock'", err)
+		return nil, nil, fmt.Errorf("the agent got no key (%w); it starts by itself when you unlock your key", err)
 	}
 	if s.key, err = sign.NewPrivateKey(s.Seed); err != nil {
 		return nil, nil, err

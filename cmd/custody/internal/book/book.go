@@ -126,7 +126,8 @@ func (b *Book) prepare(t *Tx) error {
 		return err
 	}
 	if id != b.Ledger.String() || party != b.Party.String() {
-		return fmt.Errorf("it belongs to party %s on ledger %.8s, and you are party %s on ledger %.8s", party, id, b.Party, b.Ledger)
+		return fmt.Errorf("it belongs to party %s on ledger %.8s, and you are party %s on ledger %.8s; use the key and the book of one business",
+			party, id, b.Party, b.Ledger)
 	}
 	return nil
 }

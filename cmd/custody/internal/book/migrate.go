@@ -10,13 +10,14 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // ErrForeignJournal says that a journal is of another party or ledger.
-var ErrForeignJournal = errors.New("name another file with --journal")
+var ErrForeignJournal error = fault.New(ForeignJournal, "", "name another file")
 
 // MigrateImport takes in the journal and the openings that an earlier version kept for a list,
 // and gives the paths of those that were new to the book. Files that are not there are passed

@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -50,7 +51,7 @@ func (t openingText) parse() (o Opening, err error) {
 	o.Field, errs[2] = words.Parse[custodyv1.PrivateField](t.Field)
 	salt, err := hex.DecodeString(t.Salt)
 	if errors.Join(errs[:]...) != nil || err != nil || len(salt) != len(o.Salt) {
-		return o, fmt.Errorf("the private value of event %.64s is damaged", t.Event)
+		return o, fault.New(DamagedValue, "", "the private value of event %.64s is damaged", t.Event)
 	}
 	o.Salt, o.Value = [32]byte(salt), t.Value
 	return o, nil

@@ -4,10 +4,10 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
-	"errors"
 
 	"filippo.io/age"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -25,7 +25,7 @@ func (s Shared) passphrase() string {
 func (s Shared) Wrap(fileKey []byte) ([]*age.Stanza, error) {
 	recipient, err := age.NewScryptRecipient(s.passphrase())
 	if err != nil || len(s) == 0 {
-		return nil, errors.New("your key has no secret that your computers share; use 'custody book backup' and 'custody book restore'")
+		return nil, fault.New(NoSharedSecret, "", "your key has no secret that your computers share")
 	}
 	recipient.SetWorkFactor(1) // 256 random bits need no stretching
 	return recipient.Wrap(fileKey)

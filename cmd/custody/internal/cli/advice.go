@@ -18,6 +18,8 @@ var allAdvice = []advice{
 	standingAdvice,
 	goodsAdvice,
 	accountAdvice,
+	bookAdvice,
+	enrollAdvice,
 	printAdvice,
 	dealerAdvice,
 }
@@ -46,5 +48,7 @@ var accountAdvice = advice{
 	account.KeyWithoutParty: ": say --party ID, or have the key added with 'custody key add'",
 	account.BadBook: "If the file is damaged, move it away and run 'custody book restore'. " +
 		account.BookVariable + " names another place for it.",
-	account.OldRules: "Ask the associations to vote for it with 'custody gov activate'.",
+	account.SeveralProfiles: "; say --profile NAME, or choose one with 'custody profile use NAME'",
+	account.ForeignLogin:    "; 'custody login' makes a new one",
+	account.OldRules:        "Ask the associations to vote for it with 'custody gov activate'.",
 }

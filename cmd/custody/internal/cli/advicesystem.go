@@ -9,12 +9,19 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 const distrustNode = "Keep this message, do not trust that node's answers, and ask another association's node: 'custody audit --node ...' finds out more."
+
+var bookAdvice = advice{
+	book.ForeignJournal: ": say --journal FILE",
+	book.NoSharedSecret: "; use 'custody book backup' and 'custody book restore'",
+	book.DamagedValue:   "Bring a copy of your private book back with 'custody book restore'.",
+}
 
 // stepForError returns the next step after an error of the system or a library, or "".
 func stepForError(err error) string {
@@ -35,11 +42,13 @@ func stepForError(err error) string {
 		return "Choose a file or folder that your user may use."
 	case is(fs.ErrExist):
 		return "Name a new file; nothing is overwritten."
-	case is(client.ErrTampered):
+	case is(client.ErrTampered, proof.ErrInconsistent):
 		return distrustNode
 	case is(context.Canceled):
 		return "Run the command again when you are ready."
-	case is(dealer.ErrDraft):
+	case is(enroll.ErrNoInvitation, enroll.ErrDamagedInvitation):
+		return enrollAdvice[enroll.NotAnInvitation]
+	case is(dealer.ErrDraft, enroll.ErrRequest):
 		return "Ask whoever sent the file to make it again."
 	case is(proof.ErrForeign, proof.ErrDamaged):
 		return "Export into a new, empty folder, and keep this one as it is."

@@ -78,12 +78,6 @@ func (a *App) Run(ctx context.Context, args []string, commands ...*cobra.Command
 // Context ends when the command is interrupted.
 func (a *App) Context() context.Context { return cmp.Or(a.ctx, context.Background()) }
 
-// Use has the rest of the command act for a profile that it has made.
-func (a *App) Use(p *account.Profile) {
-	a.close()
-	a.Account.Use(p)
-}
-
 func (a *App) close() {
 	a.Close()
 	if a.shop != nil {

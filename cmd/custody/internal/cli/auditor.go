@@ -3,17 +3,17 @@ package cli
 import (
 	"fmt"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// ConfirmRole is called before an association grants a role. For an auditor it says what the
-// role reveals and, on a terminal, asks.
+// ConfirmRole is called before an association grants a role. It shows the role's warnings and, on a terminal, asks.
 func (a *App) ConfirmRole(role custodyv1.Role) error {
-	if role != custodyv1.Role_ROLE_AUDITOR {
-		return nil
+	warnings := enroll.RoleWarnings(role)
+	for _, w := range warnings {
+		fmt.Fprintln(a.Err, "Attention:", w.Message)
 	}
-	fmt.Fprintln(a.Err, "Attention: an auditor can read and export all trade at your node, that of other associations' dealers too.")
-	if !a.Interactive() {
+	if len(warnings) == 0 || !a.Interactive() {
 		return nil
 	}
 	return a.Confirm("Has your association appointed this auditor?")

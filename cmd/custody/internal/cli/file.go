@@ -2,11 +2,10 @@ package cli
 
 import (
 	"crypto/sha256"
-	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -19,15 +18,7 @@ func WriteNew(path string, content []byte) error {
 }
 
 // MustBeNew refuses a file that exists or cannot be made, before anything is asked or sent.
-func MustBeNew(path string) error {
-	if _, err := os.Lstat(path); err == nil {
-		return fmt.Errorf("%s already exists; name a new file", path)
-	}
-	if _, err := os.Stat(filepath.Dir(path)); err != nil {
-		return fmt.Errorf("there is no folder %s; make it, or name another place", filepath.Dir(path))
-	}
-	return nil
-}
+func MustBeNew(path string) error { return account.MustBeNew(path) }
 
 // HashFile gives the SHA-256 of a file.
 func HashFile(path string) ([]byte, error) {

@@ -30,27 +30,27 @@ import (
 //	addresses            host:port of the node, commas between
 //	check                4 bytes of SHA-256("custody/invitation-link/v1\n" || all before)
 //
-// The length and the check are for links that an e-mail program has cut or broken: Read
+// The length and the check are for links that an e-mail program has cut or broken: ReadInvitation
 // finds one in any text and passes over line breaks, quotation marks and what follows.
 //
 // Whoever has the link can ask to be admitted in the dealer's place. It gives no more than
 // that, because a clerk compares words with the dealer before signing.
 
 const (
-	marker      = "custody-join"
-	linkVersion = 1
-	checkBytes  = 4
-	keyBytes    = 33
-	headBytes   = 2 + len(ledger.LedgerID{}) + sha256.Size + keyBytes + client.InvitationCodeBytes
+	marker         = "custody-join"
+	linkVersion    = 1
+	linkCheckBytes = 4
+	keyBytes       = 33
+	linkHeadBytes  = 2 + len(ledger.LedgerID{}) + sha256.Size + keyBytes + client.InvitationCodeBytes
 )
 
-// Errors of Read.
+// Errors of ReadInvitation.
 var (
 	ErrNoInvitation      = errors.New("there is no invitation in it, which begins with " + marker + ": and has more than 200 characters")
 	ErrDamagedInvitation = errors.New("the invitation was damaged on its way")
 )
 
-var alphabet = base32.NewEncoding("0123456789abcdefghjkmnpqrstvwxyz").WithPadding(base32.NoPadding)
+var linkAlphabet = base32.NewEncoding("0123456789abcdefghjkmnpqrstvwxyz").WithPadding(base32.NoPadding)
 
 // Invitation is what a link says.
 type Invitation struct {
@@ -73,7 +73,7 @@ func (i *Invitation) Link() (string, error) {
 	b = append(b, i.Governance.Bytes()...)
 	b = append(b, i.Code[:]...)
 	b = append(b, addresses...)
-	return marker + ":" + alphabet.EncodeToString(append(b, linkCheck(b)...)), nil
+	return marker + ":" + linkAlphabet.EncodeToString(append(b, linkCheck(b)...)), nil
 }
 
 func checkAddresses(text string) error {
@@ -92,11 +92,11 @@ func linkCheck(b []byte) []byte {
 	h := sha256.New()
 	h.Write([]byte("custody/invitation-link/v1\n"))
 	h.Write(b)
-	return h.Sum(nil)[:checkBytes]
+	return h.Sum(nil)[:linkCheckBytes]
 }
 
-// ReadInvitation finds the first whole link in a text, such as an e-mail. The error wraps ErrNone or
-// ErrDamaged.
+// ReadInvitation finds the first whole link in a text, such as an e-mail. The error wraps ErrNoInvitation or
+// ErrDamagedInvitation.
 func ReadInvitation(text string) (*Invitation, error) {
 	lower := strings.ToLower(parse.EmailText([]byte(text)))
 	first := ErrNoInvitation
@@ -119,20 +119,20 @@ func ReadInvitation(text string) (*Invitation, error) {
 // readLink reads the digits after the marker.
 func readLink(text string) (*Invitation, error) {
 	text = strings.TrimPrefix(strings.TrimPrefix(text, "%3a"), ":")
-	head, enough := linkDigits(text, alphabet.EncodedLen(5))
+	head, enough := linkDigits(text, linkAlphabet.EncodedLen(5))
 	if !enough {
 		return nil, fmt.Errorf("%w: the link ends after %q; copy all of it", ErrDamagedInvitation, marker+":")
 	}
 	if head[0] != linkVersion {
 		return nil, fmt.Errorf("%w, or it is for a newer version of this program; copy it again, from %s: to its end", ErrDamagedInvitation, marker)
 	}
-	size := headBytes + int(head[1]) + checkBytes
-	b, enough := linkDigits(text, alphabet.EncodedLen(size))
+	size := linkHeadBytes + int(head[1]) + linkCheckBytes
+	b, enough := linkDigits(text, linkAlphabet.EncodedLen(size))
 	if !enough {
 		return nil, fmt.Errorf("%w: its end is missing; copy the whole link, in quotes if it has several lines, or save the e-mail and name the file", ErrDamagedInvitation)
 	}
-	content := b[:size-checkBytes]
-	if !bytes.Equal(linkCheck(content), b[size-checkBytes:]) {
+	content := b[:size-linkCheckBytes]
+	if !bytes.Equal(linkCheck(content), b[size-linkCheckBytes:]) {
 		return nil, fmt.Errorf("%w: some of it is missing or changed; copy the whole link again, or save the e-mail and name the file", ErrDamagedInvitation)
 	}
 	return decodeLink(content)
@@ -149,7 +149,7 @@ func linkDigits(text string, count int) (decoded []byte, enough bool) {
 	if len(found) < count {
 		return nil, false
 	}
-	decoded, err := alphabet.DecodeString(string(found))
+	decoded, err := linkAlphabet.DecodeString(string(found))
 	return decoded, err == nil
 }
 

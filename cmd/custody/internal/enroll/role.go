@@ -1,6 +1,15 @@
 package enroll
 
-import custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+import (
+	"context"
+	"errors"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
 
 // Admits reports whether an invitation for one role admits a party that asks for another.
 // An invitation without a role admits anybody but an auditor, who reads the trade of all members.
@@ -9,4 +18,53 @@ func Admits(invited, asked custodyv1.Role) bool {
 		return asked != custodyv1.Role_ROLE_AUDITOR
 	}
 	return asked == invited
+}
+
+// RoleWarnings returns what an association must accept before it grants a role.
+func RoleWarnings(role custodyv1.Role) []dealer.Warning {
+	if role != custodyv1.Role_ROLE_AUDITOR {
+		return nil
+	}
+	return []dealer.Warning{{
+		Code:    AuditorRole,
+		Message: "an auditor can read and export all trade at your node, that of other associations' dealers too.",
+	}}
+}
+
+// checkRoleExists refuses a role that the ledger's rules do not have yet.
+func checkRoleExists(ctx context.Context, a *account.Account, role custodyv1.Role) error {
+	if role != custodyv1.Role_ROLE_AUDITOR {
+		return nil
+	}
+	return a.NeedVersion2(ctx, "the role auditor")
+}
+
+// checkRole refuses a request for a role that its invitation does not admit.
+func (r *application) checkRole() error {
+	if role := r.request.Admit.Role; !Admits(r.Role, role) {
+		return fault.New(RoleNotAdmitted, "",
+			"request %d asks for the role %s, which its invitation was not for; refuse it, and invite again for that role if you agree",
+			r.Number, words.Of(role)).With("role", words.Of(role))
+	}
+	return nil
+}
+
+// checkRoleStored detects a node of an earlier release, which drops the role of an invitation.
+func (o *Office) checkRoleStored(ctx context.Context, code []byte, role custodyv1.Role) error {
+	if role == custodyv1.Role_ROLE_UNSPECIFIED {
+		return nil
+	}
+	stored, err := o.joinNode.Invitation(ctx, code)
+	if err == nil && stored.Role != role {
+		return errors.New("your node is too old for invitations with a role; have it updated, and invite again")
+	}
+	return err
+}
+
+// checkExpectedRole compares a request with the role that the clerk expects, if any.
+func checkExpectedRole(expected, asked custodyv1.Role) error {
+	if expected != custodyv1.Role_ROLE_UNSPECIFIED && expected != asked {
+		return fault.New(RoleDiffers, "", "this request is for the role %s, not %s; ask for a new request", words.Of(asked), words.Of(expected))
+	}
+	return nil
 }

@@ -38,7 +38,7 @@ func (r *EventReader) Apply(block rules.Block) {
 		}
 		changes := sequencer.Changes()
 		if sequencer.Head().LastLeaf != e.Leaf {
-			r.err = cmp.Or(r.err, errors.New("the rules give another entry for its event"))
+			r.err = cmp.Or(r.err, errors.New("the rules give another entry for its event; keep this message, and ask another association's node"))
 		}
 		r.state.Apply(rules.Block{Entries: block.Entries[i : i+1], Changes: changes})
 		r.associations = append(r.associations, changes.Parties...)

@@ -40,7 +40,7 @@ func decode(text []byte, encoding string) ([]byte, error) {
 	if encoding != "utf-8" || !utf8.Valid(text) {
 		known, err := htmlindex.Get(encoding)
 		if err != nil {
-			return nil, fmt.Errorf("the encoding %q is not known; common ones are %v", encoding, CodePages)
+			return nil, fmt.Errorf("the encoding %q is not known; choose another: common ones are %v", encoding, CodePages)
 		}
 		if text, err = known.NewDecoder().Bytes(text); err != nil {
 			return nil, err

@@ -152,7 +152,7 @@ func confirmForget(a *cli.App, mentions []book.Mention) error {
 		return errors.New("nothing was deleted; say --yes to delete these values")
 	}
 	if yes, err := a.Agrees(a.Context(), "Delete these for good?"); !yes {
-		return cmp.Or(err, errors.New("nothing was deleted"))
+		return cmp.Or(err, errors.New("nothing was deleted; run the command again when you are ready"))
 	}
 	return nil
 }

@@ -1,33 +1,26 @@
 package admin
 
 import (
-	"context"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/ledger/telling"
-	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 type joinFlags struct {
-	name, country, sheet string
-	code                 string
-	cards                []dealer.Card // that came with the invitation
-	role                 custodyv1.Role
-	noWait               bool
-	workFactor           int
+	enroll.Applicant
+	code   string
+	role   custodyv1.Role
+	noWait bool
 }
 
 // Join is 'custody join'.
@@ -47,46 +40,40 @@ A second computer joins with the file that 'custody computer invite' wrote on th
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error { return join(a, cmd, strings.Join(args, " "), f) },
 	}
-	cmd.Flags().StringVar(&f.name, "name", "", "your legal name, as in the trade register")
-	cmd.Flags().StringVar(&f.country, "country", "", "where you are registered, such as Belgium or BE")
-	cmd.Flags().StringVar(&f.sheet, "sheet", "", "`file` for your recovery sheet; default: recovery-NAME.txt in this folder")
+	cmd.Flags().StringVar(&f.Name, "name", "", "your legal name, as in the trade register")
+	cmd.Flags().StringVar(&f.Country, "country", "", "where you are registered, such as Belgium or BE")
+	cmd.Flags().StringVar(&f.SheetFile, "sheet", "", "`file` for your recovery sheet; default: recovery-NAME.txt in this folder")
 	cmd.Flags().BoolVar(&f.noWait, "no-wait", false, "do not wait until you are admitted")
 	cmd.Flags().StringVar(&f.code, "code", "", "for a second computer: the eight `words` that the first one showed; default: ask")
-	cli.WorkFactorFlag(cmd, &f.workFactor)
+	cli.WorkFactorFlag(cmd, &f.Key.WorkFactor)
 	cli.Choice(cmd, &f.role, "role", "what you do in the trade, by default as invited or else dealer")
 	return cmd
 }
 
-func join(a *cli.App, cmd *cobra.Command, argument string, f joinFlags) error {
-	folder, err := a.Home()
-	if err != nil {
-		return err
-	}
-	if isSealed(argument) {
-		return joinComputer(a, folder, argument, f)
-	}
-	f.cards = cli.ReadCards(argument)
-	known, err := all(folder)
-	if err != nil {
-		return err
-	}
-	var p *pending
-	if argument == "" {
-		p, err = only(cmd, known)
-	} else {
-		p, err = pendingFor(cmd.Context(), a, folder, argument, known, f)
+func join(a *cli.App, cmd *cobra.Command, argument string, f joinFlags) (err error) {
+	var j *enroll.Join
+	switch {
+	case enroll.IsSealed(argument):
+		return joinComputer(a, argument, f)
+	case argument == "":
+		j, err = onlyPendingJoin(a, cmd)
+	default:
+		j, err = startJoin(a, argument, f)
 	}
 	if err != nil {
 		return err
 	}
-	if err = goOn(cmd.Context(), a, folder, p, f); err != nil && cmd.Context().Err() != nil {
+	if err = continueJoin(a, j, f); err != nil && cmd.Context().Err() != nil {
 		return &cli.ExitError{Code: cli.ExitLocal, Err: errors.New("stopped before you were admitted"), Hint: "Nothing is lost: 'custody join' goes on."}
 	}
-	return err
+	return withExitCode(err)
 }
 
-// only gives the business that 'custody join' alone goes on with.
-func only(cmd *cobra.Command, known []*pending) (*pending, error) {
+func onlyPendingJoin(a *cli.App, cmd *cobra.Command) (*enroll.Join, error) {
+	known, err := enroll.PendingJoins(&a.Account)
+	if err != nil {
+		return nil, err
+	}
 	switch len(known) {
 	case 0:
 		return nil, cli.Usage(cmd, "which invitation? Give its link, which begins with custody-join:, or the file that your association sent")
@@ -94,50 +81,105 @@ func only(cmd *cobra.Command, known []*pending) (*pending, error) {
 		return known[0], nil
 	}
 	var names []string
-	for _, p := range known {
-		names = append(names, p.request.LegalName.Value)
+	for _, j := range known {
+		names = append(names, j.Status().Name)
 	}
 	return nil, cli.Usage(cmd, "several businesses are joining here: %s; give the invitation of the one that you mean", telling.List(names, "and"))
 }
 
-// pendingFor goes on with the business of an invitation, or begins with a new one.
-func pendingFor(ctx context.Context, a *cli.App, folder, argument string, known []*pending, f joinFlags) (*pending, error) {
-	i, err := readInvitation(argument)
+// startJoin returns the join of an invitation, and begins it if necessary.
+func startJoin(a *cli.App, argument string, f joinFlags) (*enroll.Join, error) {
+	invitation, err := enroll.LoadInvitation(argument)
 	if err != nil {
 		return nil, err
 	}
-	for _, p := range known {
-		if p.invitation.Code == i.Code {
-			return p, nil
+	if j, err := enroll.FindJoin(&a.Account, invitation); j != nil || err != nil {
+		return j, err
+	}
+	request := enroll.JoinRequest{Invitation: invitation, Cards: cli.ReadCards(argument), Role: f.role}
+	plan, err := enroll.PlanJoin(a.Context(), &a.Account, request)
+	if err != nil {
+		return nil, err
+	}
+	fmt.Fprintf(a.Err, "%s invites you to the ledger %s.\n", plan.Association, plan.Ledger)
+	if f.Name == "" && a.Interactive() {
+		f.Name, err = a.Ask("Your legal name, as in the trade register", plan.Name)
+		if err != nil {
+			return nil, err
 		}
 	}
-	return begin(ctx, a, folder, i, known, f)
+	if f.Country == "" && a.Interactive() {
+		f.Country, err = a.Ask("The country where you are registered", telling.Country(plan.Country))
+		if err != nil {
+			return nil, err
+		}
+	}
+	f.Name = cmp.Or(f.Name, plan.Name)
+	f.Country = cmp.Or(f.Country, plan.Country)
+	return plan.Commit(f.Applicant)
 }
 
-// readInvitation takes a link, or a file with one.
-func readInvitation(argument string) (*enroll.Invitation, error) {
-	i, err := enroll.ReadInvitation(argument)
-	if !errors.Is(err, enroll.ErrNoInvitation) {
-		return i, err
+func continueJoin(a *cli.App, j *enroll.Join, f joinFlags) error {
+	recoveryKey, err := showSheet(a, j, cmp.Or(f.SheetFile, j.Status().SheetFile))
+	if err != nil {
+		return err
 	}
-	text, fileErr := keyfile.ReadLimited(argument, parse.EmailBytesMax)
-	switch {
-	case errors.Is(fileErr, os.ErrNotExist):
-		return nil, fmt.Errorf("%.80q is neither an invitation, whose link begins with custody-join:, nor a file", argument)
-	case fileErr != nil:
-		return nil, fileErr
+	status, err := j.Send(a.Context())
+	if err != nil {
+		return err
 	}
-	if i, err = enroll.ReadInvitation(string(text)); err != nil {
-		return nil, fmt.Errorf("%s: %w", argument, err)
+	result := &joined{
+		State: "requested", Name: status.Name, Party: status.Party.String(), Association: status.Association,
+		Words: status.Words, Profile: status.Profile, Sheet: status.SheetFile, RecoveryKey: recoveryKey,
 	}
-	return i, nil
+	if !status.Admitted {
+		if err := showWords(a, result, f.noWait); err != nil || f.noWait {
+			return err
+		}
+		fmt.Fprintln(a.Err, "Waiting until you are admitted. You may stop this with Ctrl-C: 'custody join' goes on.")
+		status, err = j.Wait(a.Context())
+		if err != nil {
+			return err
+		}
+	}
+	result.State = "admitted"
+	result.several = status.OtherProfiles
+	return a.Print(result)
 }
 
-func nodeOf(a *cli.App, i *enroll.Invitation) (*client.JoinNode, error) {
-	return client.NewJoinNode(client.JoinConfig{TLSKey: i.TLSKey, Addresses: i.Addresses, Patience: a.Timeout, UserAgent: "custody"})
+// showSheet saves and prints the recovery sheet, unless an earlier run did, and returns the key on it.
+func showSheet(a *cli.App, j *enroll.Join, path string) (string, error) {
+	sheet, err := j.Prepare()
+	if sheet == nil {
+		return "", err
+	}
+	text := businessSheetText(*sheet)
+	if err := keyfile.Write(path, []byte(text), 0o600); err != nil {
+		return "", fmt.Errorf("the recovery sheet cannot be written; run 'custody join --sheet FILE' with another place: %w", err)
+	}
+	if a.Output == "text" {
+		_, err := fmt.Fprintf(a.Out, "\n%s\nThis is in the file %s too. Delete it once you have it on paper.\n", text, path)
+		if err != nil {
+			return "", err
+		}
+	}
+	return sheet.Key, j.SheetShown(path)
 }
 
-// joined is what became of it.
+func showWords(a *cli.App, result *joined, noWait bool) error {
+	if a.Output != "text" && !noWait { // the JSON result follows on admission
+		fmt.Fprintf(a.Err, "The four words: %s\n", result.Words)
+		return nil
+	}
+	if err := a.Print(result); err != nil {
+		return err
+	}
+	if a.Output == "text" && noWait {
+		fmt.Fprintln(a.Out, "After that, every command works. 'custody join' tells whether you are admitted.")
+	}
+	return nil
+}
+
 type joined struct {
 	State       string `json:"state"` // requested or admitted
 	Name        string `json:"name"`
@@ -168,92 +210,4 @@ that you know from elsewhere:
 
 It admits you if it sees the same words.
 `, r.Association, r.Words)
-}
-
-// goOn does what is left, all of it again if need be.
-func goOn(ctx context.Context, a *cli.App, folder string, p *pending, f joinFlags) error {
-	if f.sheet != "" && p.Recovery != "" {
-		p.Sheet = f.sheet
-	}
-	own, err := settle(folder, p)
-	if err != nil {
-		return err
-	}
-	result := &joined{
-		State: "requested", Name: p.request.LegalName.Value, Party: p.request.Party.String(), Association: p.association(),
-		Profile: p.Profile, Sheet: p.Sheet, RecoveryKey: p.Recovery,
-	}
-	if err := showSheet(a, p); err != nil {
-		return err
-	}
-	a.Use(own)
-	if err := fillBook(a, p); err != nil {
-		return err
-	}
-	if p.key != nil {
-		a.KeepOpen(*p.key)
-	}
-	w, err := newWait(a, p)
-	if err != nil {
-		return err
-	}
-	defer w.node.Close()
-	admitted, err := w.admitted(ctx)
-	if err != nil && !errors.Is(err, client.ErrUnreachable) {
-		return err
-	}
-	if !admitted {
-		if result.Words, err = ask(ctx, w.node, p); err != nil {
-			return err
-		}
-		if a.Output == "text" || f.noWait {
-			if err := a.Print(result); err != nil {
-				return err
-			}
-		} else {
-			fmt.Fprintf(a.Err, "The four words: %s\n", result.Words)
-		}
-		if f.noWait {
-			if a.Output == "text" {
-				fmt.Fprintln(a.Out, "After that, every command works. 'custody join' tells whether you are admitted.")
-			}
-			return nil
-		}
-		fmt.Fprintln(a.Err, "Waiting until you are admitted. You may stop this with Ctrl-C: 'custody join' goes on.")
-		if err := w.until(ctx); err != nil {
-			return err
-		}
-	}
-	own.Party = p.request.Party
-	if err := errors.Join(own.Save(), os.Remove(p.path)); err != nil {
-		return err
-	}
-	others, err := account.ListProfiles(folder)
-	result.State, result.several = "admitted", len(others) > 1 && p.DiscreetOf == ""
-	return errors.Join(err, a.Print(result))
-}
-
-// ask hands the request over, and gives the words.
-func ask(ctx context.Context, n *client.JoinNode, p *pending) (string, error) {
-	if p.NodeRandom == nil {
-		said, err := n.Bind(ctx, p.invitation.Code[:], client.JoinCommitment(p.Request, p.random()))
-		if err != nil {
-			return "", err
-		}
-		p.NodeRandom = said[:]
-		if err := p.save(); err != nil {
-			return "", err
-		}
-	}
-	if err := n.Use(ctx, p.invitation.Code[:], p.Request, p.random()); err != nil {
-		return "", err
-	}
-	found, err := n.Invitation(ctx, p.invitation.Code[:])
-	if err != nil {
-		return "", err
-	}
-	if err := refused(found); err != nil {
-		return "", err
-	}
-	return enroll.SpokenWords(client.JoinHash(p.Request, p.random(), [client.JoinRandomBytes]byte(p.NodeRandom))), nil
 }

@@ -131,8 +131,8 @@ func (t *takeover) makeKeys(party ledger.PartyID, association, sheetPath string)
 	t.body.Party, t.body.Key, t.body.RecoveryKey = party[:], key.Public().Bytes(), recovery.Public().Bytes()
 	t.keys = append(t.keys, key, recovery)
 	whose := &enroll.Request{Party: party, Ledger: ledger.GenesisID(file)}
-	sheet := NewSheet(whose, enroll.EncodePaperKey(recovery), genesis.Name, t.MembersOf(file), association)
-	return errors.Join(keyfile.WriteNew(sheetPath, []byte(sheet.String()), 0o600), keyfile.Write(t.newKey+account.GenesisSuffix, file, 0o644))
+	sheet := enroll.NewRecoverySheet(whose, enroll.EncodePaperKey(recovery), genesis.Name, t.MembersOf(file), association)
+	return errors.Join(keyfile.WriteNew(sheetPath, []byte(businessSheetText(sheet)), 0o600), keyfile.Write(t.newKey+account.GenesisSuffix, file, 0o644))
 }
 
 func objectCommand(a *cli.App) *cobra.Command {

@@ -6,6 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -27,24 +29,23 @@ func (r *revocation) addFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVarP(&r.yes, "yes", "y", false, "do not ask before revoking")
 }
 
-// confirm says which links will end, and returns the reason to record: usual, unless the key is compromised.
-// On a terminal it asks about that, and then the question.
-func (r *revocation) confirm(a *cli.App, usual custodyv1.RevokeReason, question string) (reason custodyv1.RevokeReason, err error) {
+// confirm says which links will end, and returns the approval of a warning.
+// On a terminal it asks whether the key is compromised, and then the question.
+func (r *revocation) confirm(a *cli.App, warning fault.Code, question string) (approval enroll.Approval, err error) {
 	asks := a.Interactive() && !r.yes
 	if asks && !r.cmd.Flags().Changed("compromised") {
 		r.compromised, err = a.Agrees(a.Context(), "Could somebody misuse the old key, such as a thief who knows its passphrase?\n"+
 			"If so, the QR codes that it put on customers' certificates will stop working")
 		if err != nil {
-			return 0, err
+			return approval, err
 		}
 	}
-	reason = usual
-	if r.compromised {
-		reason = custodyv1.RevokeReason_REVOKE_REASON_COMPROMISED
-	}
+	approval = enroll.Accept(warning)
+	approval.Compromised = r.compromised
+	reason := approval.RevokeReason(custodyv1.RevokeReason_REVOKE_REASON_LOST) // the other reasons end the same links
 	fmt.Fprintln(a.Err, format.LinksEnded(&custodyv1.KeyRevoke{Reason: reason}))
 	if asks {
 		err = a.Confirm(question)
 	}
-	return reason, err
+	return approval, err
 }

@@ -183,7 +183,8 @@ func startState(a *cli.App, path string) (*audit.State, error) {
 		return nil, fmt.Errorf("saved state %s: %w; delete it to begin at index 0 again", path, err)
 	}
 	if id := ledger.GenesisID(file); state.LedgerID() != id {
-		return nil, fmt.Errorf("saved state %s is of ledger %s, the genesis file is of ledger %s", path, state.LedgerID(), id)
+		return nil, fmt.Errorf("saved state %s is of ledger %s, the genesis file is of ledger %s; name the genesis file of that ledger with --genesis",
+			path, state.LedgerID(), id)
 	}
 	return state, nil
 }

@@ -85,7 +85,7 @@ func runEPCIS(a *cli.App, cmd *cobra.Command, args []string, flags epcisFlags) e
 			return err
 		}
 		if to > g.Size {
-			return fmt.Errorf("--range %s: the ledger has %d entries, so B is at most %d", flags.entries, g.Size, g.Size)
+			return fmt.Errorf("--range %s: the ledger has %d entries, so B is at most %d; choose a smaller one", flags.entries, g.Size, g.Size)
 		}
 		document, size = epcis.OfRange(g, from, to), g.Size
 	} else {

@@ -77,7 +77,7 @@ func runExport(ctx context.Context, a *cli.App, folder, data string) error {
 		return err
 	}
 	if config.Note == nil {
-		return &cli.ExitError{Code: cli.ExitRefused, Err: errors.New("nothing is final yet, so there is nothing to export")}
+		return &cli.ExitError{Code: cli.ExitRefused, Err: errors.New("nothing is final yet, so there is nothing to export"), Hint: retryLater}
 	}
 	note, err := checkpoint.ParseNote(config.Note)
 	if err != nil {
@@ -108,7 +108,10 @@ func fromNode(ctx context.Context, c *client.Client, config *proof.ExportConfig)
 // fromFolder exports what a node's folder has, under the checkpoint there.
 func fromFolder(f *cli.DataFolder, config *proof.ExportConfig) error {
 	if f.FinalFault != "" {
-		return &cli.ExitError{Code: cli.ExitTampered, Err: fmt.Errorf("the final checkpoint in the folder: %s", f.FinalFault)}
+		return &cli.ExitError{
+			Code: cli.ExitTampered, Err: fmt.Errorf("the final checkpoint in the folder: %s", f.FinalFault),
+			Hint: "Export into a new, empty folder, and keep this one as it is.",
+		}
 	}
 	config.Note, config.Source = f.Final, numbered{f}
 	return nil

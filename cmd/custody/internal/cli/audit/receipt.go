@@ -129,7 +129,7 @@ func showReceipt(ctx context.Context, a *cli.App, c *client.Client, query client
 	}
 	if flags.save != "" {
 		if signed == nil {
-			return fmt.Errorf("--save %s: the node does not show you this event", flags.save)
+			return fmt.Errorf("--save %s: the node does not show you this event; ask the owner for a proof file, which 'custody bundle' writes", flags.save)
 		}
 		if r.Saved, err = saveEvent(flags.save, *signed); err != nil {
 			return fmt.Errorf("--save %s: %w", flags.save, err)
@@ -229,13 +229,17 @@ func saveEvent(dir string, signed ledger.SignedEvent) (files []string, err error
 	return files, err
 }
 
+const retryLater = "Try again in a minute; 'custody status' shows whether the nodes are well."
+
 func notRecorded(id ledger.EventID, state *client.ReceiptState, recoveries format.Recoveries) error {
 	err := fmt.Errorf("event %s is not recorded: none of %d entries up to ledger time %s holds it; it can still be recorded until its own not_after, after that never", id, state.At.Size, telling.Moment(state.At.LedgerTime))
+	hint := retryLater
 	if state.Status == custodyv1.ReceiptStatus_RECEIPT_STATUS_EXPIRED {
+		hint = "Sign it again with this program."
 		err = fmt.Errorf("event %s is not recorded and never will be: none of %d entries up to ledger time %s, which is past its not_after, holds it", id, state.At.Size, telling.Moment(state.At.LedgerTime))
 	}
 	if len(recoveries) > 0 {
 		return &cli.ExitError{Code: cli.ExitRefused, Err: err, Hint: recoveries.String() + "If you have a receipt from before, keep it, tell your association, and record the event again."}
 	}
-	return &cli.ExitError{Code: cli.ExitRefused, Err: err}
+	return &cli.ExitError{Code: cli.ExitRefused, Err: err, Hint: hint}
 }

@@ -31,7 +31,8 @@ func readEvent(path string) (signed ledger.SignedEvent, entry []byte, err error)
 	// An Event by itself reads as a SignedEvent with fields too many.
 	var message custodyv1.SignedEvent
 	if err := proto.Unmarshal(b, &message); err != nil || len(message.Event) == 0 || len(message.ProtoReflect().GetUnknown()) > 0 {
-		return signed, nil, fmt.Errorf("event %s: neither a SignedEvent message, such as the event.pb of 'custody receipt --save', nor an entry in hexadecimal digits", path)
+		return signed, nil, fmt.Errorf("event %s: neither a SignedEvent message, such as the event.pb of 'custody receipt --save', nor an entry in hexadecimal digits; "+
+			"check that you named the right file", path)
 	}
 	return ledger.SignedEvent{Event: message.Event, Signatures: message.Signatures}, nil, nil
 }

@@ -22,7 +22,7 @@ func TestPaperReadsBack(t *testing.T) {
 	for fill := range 256 {
 		key := testPaperKey(t, byte(fill))
 		text := EncodePaperKey(key)
-		if len(text) != paperDigits+paperDigits/groupSize-1 {
+		if len(text) != paperDigits+paperDigits/paperGroupSize-1 {
 			t.Fatalf("%q", text)
 		}
 		for _, typed := range []string{text, strings.ToLower(text), strings.ReplaceAll(text, "-", " "), strings.ReplaceAll(text, "-", "") + "\n",

@@ -1,4 +1,4 @@
-package admin
+package enroll
 
 import (
 	"path/filepath"
@@ -10,11 +10,11 @@ import (
 func TestReleasedInvitationsOpen(t *testing.T) {
 	dir := t.TempDir()
 	releasedtest.Unpack(t, "4e1d08d", releasedtest.Ledger, dir)
-	letter, err := readInvitation(filepath.Join(dir, "letter-waiting.txt"))
+	letter, err := LoadInvitation(filepath.Join(dir, "letter-waiting.txt"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	unfinished, err := all(dir)
+	unfinished, err := loadPendingJoins(dir)
 	if err != nil || len(unfinished) != 1 {
 		t.Fatalf("%d unfinished joins, %v; want one", len(unfinished), err)
 	}

@@ -1,4 +1,4 @@
-package admin
+package enroll
 
 import (
 	"bytes"
@@ -10,6 +10,7 @@ import (
 
 	"filippo.io/age"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -21,10 +22,10 @@ const (
 	codeWorkFactor = 10
 )
 
-var errCode = errors.New("these words do not open the file; type the eight words that 'custody computer invite' showed")
+var errWrongCode = fault.New(WrongCode, "", "these words do not open the file")
 
-// isSealed tells whether a file is one that two computers of a business exchange.
-func isSealed(path string) bool {
+// IsSealed reports whether a file is one that two computers of a business exchange.
+func IsSealed(path string) bool {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return false
 	}
@@ -62,12 +63,12 @@ func readSealed(path, code string, into any) error {
 	}
 	identity, err := age.NewScryptIdentity(parse.Key(code))
 	if err != nil {
-		return errCode
+		return errWrongCode
 	}
 	identity.SetMaxWorkFactor(codeWorkFactor)
 	r, err := age.Decrypt(bytes.NewReader(sealed), identity)
 	if _, wrong := errors.AsType[*age.NoIdentityMatchError](err); wrong {
-		return errCode
+		return errWrongCode
 	}
 	if err != nil || json.NewDecoder(r).Decode(into) != nil {
 		return fmt.Errorf("%s is not the file that this step needs, or it is damaged; copy it again from the other computer", path)

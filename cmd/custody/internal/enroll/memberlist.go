@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -59,7 +60,7 @@ var (
 // ReadMemberList reads a list, of a workbook the first sheet. The error has every problem, each with its line.
 func ReadMemberList(content []byte, options MemberListOptions) (*MemberList, error) {
 	isHeader := func(text string) bool {
-		return find([]string{text}, options.NameColumn, nameHeaders) == 0 || find([]string{text}, options.CountryColumn, countryHeaders) == 0
+		return findColumn([]string{text}, options.NameColumn, nameHeaders) == 0 || findColumn([]string{text}, options.CountryColumn, countryHeaders) == 0
 	}
 	sheets, err := sheet.Read(content, sheet.Format{Encoding: options.Encoding}, isHeader)
 	if err != nil {
@@ -67,12 +68,13 @@ func ReadMemberList(content []byte, options MemberListOptions) (*MemberList, err
 	}
 	s := sheets[0]
 	header, _ := s.Header(isHeader)
-	name, place := find(header.Cells, options.NameColumn, nameHeaders), find(header.Cells, options.CountryColumn, countryHeaders)
+	name, place := findColumn(header.Cells, options.NameColumn, nameHeaders), findColumn(header.Cells, options.CountryColumn, countryHeaders)
 	switch {
 	case header.Filled() == 0:
 		return nil, errors.New("the list is empty, or a quotation mark in its header is not closed")
 	case s.Unsure != "":
-		return nil, fmt.Errorf(`the list is not in UTF-8. If this is right, say --encoding %s: %q. Else save the list as "CSV UTF-8"`, s.Format.Encoding, s.Unsure)
+		return nil, fault.New(UnsureEncoding, "", "the list is not in UTF-8. As %s it reads %q", s.Format.Encoding, s.Unsure).
+			With("encoding", s.Format.Encoding)
 	case name < 0:
 		return nil, noHeader(header.Cells, options.NameColumn)
 	case place < 0 && options.CountryColumn != "":
@@ -84,7 +86,7 @@ func ReadMemberList(content []byte, options MemberListOptions) (*MemberList, err
 		if row.Line <= header.Line {
 			continue
 		}
-		if m, err := member(row, name, place); err != nil {
+		if m, err := readMember(row, name, place); err != nil {
 			problems = append(problems, err)
 		} else {
 			l.Members = append(l.Members, m)
@@ -103,11 +105,11 @@ func noHeader(header []string, named string) error {
 	if named != "" {
 		return fmt.Errorf("the list has no column %q; it has %s", named, strings.Join(header, ", "))
 	}
-	return fmt.Errorf("which column has the members' legal names? Say --name-column 'HEADER'; the list has %s", strings.Join(header, ", "))
+	return fault.New(NoNameColumn, "", "which column has the members' legal names? The list has %s", strings.Join(header, ", "))
 }
 
-// find gives the column with a header, or -1.
-func find(cells []string, own string, known []string) int {
+// findColumn returns the column with a header, or -1.
+func findColumn(cells []string, own string, known []string) int {
 	if own != "" {
 		known = []string{strings.ToLower(own)}
 	}
@@ -121,7 +123,7 @@ func find(cells []string, own string, known []string) int {
 	return -1
 }
 
-func member(row sheet.Row, name, place int) (Member, error) {
+func readMember(row sheet.Row, name, place int) (Member, error) {
 	m := Member{Line: row.Line, Name: words.OneLine(row.Cell(name)), cells: row.Cells}
 	switch {
 	case row.Broken > 0:

@@ -9,28 +9,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-type requestLine struct {
-	Number    uint64   `json:"number"`
-	State     string   `json:"state"`
-	LegalName string   `json:"legal_name,omitempty"`
-	Invited   string   `json:"invited_as,omitempty"`
-	Country   string   `json:"country,omitempty"`
-	Role      string   `json:"role,omitempty"`
-	Words     string   `json:"words,omitempty"`
-	Party     string   `json:"party,omitempty"`
-	Requested uint64   `json:"requested_ms,omitempty"`
-	Expires   uint64   `json:"expires_ms,omitempty"`
-	Namesakes []string `json:"same_name_as,omitempty"` // numbers of other requests
-	Problem   string   `json:"problem,omitempty"`
-}
-
 type requestList struct {
-	Requests []requestLine `json:"requests"`
+	Requests []enroll.RequestSummary `json:"requests"`
 	all      bool
 }
 
@@ -48,7 +33,7 @@ func (l *requestList) Text(w io.Writer) {
 		if r.Requested == 0 {
 			fmt.Fprintf(w, "      invited until %s\n", telling.Moment(r.Expires))
 		}
-		if r.LegalName != "" && r.Invited != "" && !sameName(r.LegalName, r.Invited) {
+		if r.LegalName != "" && r.Invited != "" && !enroll.SameName(r.LegalName, r.Invited) {
 			fmt.Fprintf(w, "      invited as %s\n", r.Invited)
 		}
 		if len(r.Namesakes) > 0 {
@@ -69,46 +54,17 @@ func requestsCommand(a *cli.App) *cobra.Command {
 		Use:   "requests --key GOVERNANCE_KEY",
 		Short: "Association: list who asks to be admitted, with the words to compare",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			o, kept, err := openRequests(cmd.Context(), a)
+			o, err := enroll.OpenOffice(cmd.Context(), &a.Account)
 			if err != nil {
 				return err
 			}
 			defer o.Close()
-			list := &requestList{Requests: []requestLine{}, all: all}
-			for _, r := range kept {
-				if all || r.State == custodyv1.InvitationState_INVITATION_STATE_REQUESTED {
-					list.Requests = append(list.Requests, lineOf(kept, r))
-				}
-			}
-			return a.Print(list)
+			requests, err := o.Requests(cmd.Context(), all)
+			return a.Show(&requestList{requests, all}, err)
 		},
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "also those that were admitted or refused, and invitations that nobody has used yet")
 	return cmd
-}
-
-func lineOf(all []*asked, r *asked) requestLine {
-	line := requestLine{Number: r.Number, State: words.Of(r.State), Invited: r.Name, Country: r.Country, Requested: r.RequestedMs, Expires: r.ExpiresMs}
-	if r.Role != custodyv1.Role_ROLE_UNSPECIFIED {
-		line.Role = words.Of(r.Role)
-	}
-	if r.RequestedMs == 0 {
-		return line
-	}
-	line.Words = r.words
-	if r.State == custodyv1.InvitationState_INVITATION_STATE_REQUESTED {
-		line.Namesakes = namesakes(all, r)
-	}
-	if r.request == nil {
-		line.Problem = r.problem.Error()
-		return line
-	}
-	line.LegalName, line.Country, line.Party = r.request.LegalName.Value, r.request.Admit.Country, r.request.Party.String()
-	line.Role = words.Of(r.request.Admit.Role)
-	if r.problem != nil && r.State == custodyv1.InvitationState_INVITATION_STATE_REQUESTED {
-		line.Problem = r.problem.Error()
-	}
-	return line
 }
 
 func refuseCommand(a *cli.App) *cobra.Command {
@@ -116,32 +72,22 @@ func refuseCommand(a *cli.App) *cobra.Command {
 		Use:   "refuse NAME-OR-NUMBER --key GOVERNANCE_KEY",
 		Short: "Association: refuse a request, or take an invitation back",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o, kept, err := openRequests(cmd.Context(), a)
+			o, err := enroll.OpenOffice(cmd.Context(), &a.Account)
 			if err != nil {
 				return err
 			}
 			defer o.Close()
-			r, err := pick(kept, args[0])
-			if err != nil {
-				return err
-			}
-			if err := o.kept.Settle(cmd.Context(), r.Number, custodyv1.InvitationState_INVITATION_STATE_REFUSED); err != nil {
-				return err
-			}
-			return a.Print(&refusedResult{Number: r.Number, Name: r.name(), used: r.RequestedMs > 0})
+			result, err := o.Refuse(cmd.Context(), args[0])
+			return a.Show((*refusedResult)(result), err)
 		},
 	}
 }
 
-type refusedResult struct {
-	Number uint64 `json:"number"`
-	Name   string `json:"name"`
-	used   bool
-}
+type refusedResult enroll.Refused
 
 func (r *refusedResult) Text(w io.Writer) {
 	what := "Invitation"
-	if r.used {
+	if r.Used {
 		what = "The request"
 	}
 	fmt.Fprintf(w, "%s %d (%s) is refused, and its sender is told so. Nothing of it is on the ledger.\n", what, r.Number, r.Name)

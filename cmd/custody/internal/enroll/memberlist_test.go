@@ -57,14 +57,14 @@ func TestAsPeopleSaveThem(t *testing.T) {
 	}
 }
 
-func TestRefused(t *testing.T) {
+func TestMemberListRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                         "empty",
 		" \r\n":                    "empty",
 		"PK\x03\x04":               "damaged workbook",
 		"name,country\n":           "nobody in the list",
-		"id,mail\n1,a@example.org": "--name-column 'HEADER'; the list has id, mail",
-		"name\nSoci\xe9t\xe9\n":    `the list is not in UTF-8. If this is right, say --encoding windows-1252: "Société"`,
+		"id,mail\n1,a@example.org": "The list has id, mail",
+		"name\nSoci\xe9t\xe9\n":    `the list is not in UTF-8. As windows-1252 it reads "Société"`,
 		"name,country\n,BE\nA,Atlantis\nB,BE\nC,Utopia\n": "line 2: the name is missing in \"BE\"\nline 3 (A): \"Atlantis\" is not a country that this program knows; write its English name or its two letters\nline 5 (C): \"Utopia\"",
 		"name\nA\n```\n":               "line 3: the name is missing",
 		"name,country\nA,BE\n\"B,BE\n": "quotation mark",
@@ -81,7 +81,7 @@ func TestRefused(t *testing.T) {
 	}
 }
 
-func TestWith(t *testing.T) {
+func TestMemberListWith(t *testing.T) {
 	l, err := ReadMemberList([]byte("name;country\nA;BE;a note\nB\n"), MemberListOptions{})
 	if err != nil {
 		t.Fatal(err)

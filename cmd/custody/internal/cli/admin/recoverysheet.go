@@ -1,0 +1,30 @@
+package admin
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+)
+
+// businessSheetText returns a recovery sheet as it is printed and saved.
+func businessSheetText(s enroll.RecoverySheet) string {
+	return fmt.Sprintf(`RECOVERY SHEET
+
+Print this, or copy it by hand, and keep it where you keep your stones. It gives
+your business back to you when the computer or the passphrase is lost. Whoever has
+it can act as you: show it to nobody, your association included.
+
+  business       %s
+  recovery key   %s
+  party id       %s
+%s
+To use it, type 'custody recover' on any computer, and answer from this sheet.
+`, s.Business, s.Key, s.Party, ledgerLines(s))
+}
+
+// ledgerLines returns the lines by which a new computer finds the ledger.
+func ledgerLines(s enroll.RecoverySheet) string {
+	return fmt.Sprintf("  ledger         %s\n  fingerprint    %s\n  association    %s\n  nodes          %s\n",
+		s.Ledger, s.Fingerprint, s.Association, strings.Join(s.Nodes, " "))
+}

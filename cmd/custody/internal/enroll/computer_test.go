@@ -1,0 +1,39 @@
+package enroll
+
+import (
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+func TestSecondComputer(t *testing.T) {
+	g := newGuild(t, honest)
+	ctx := t.Context()
+	first, _ := g.member()
+	second := g.computer()
+	path := filepath.Join(t.TempDir(), "invitation")
+	code := must(InviteComputer(first, ComputerInviteRequest{Name: "Counter", May: "counter", File: path}))
+	_, err := JoinComputer(second, ComputerJoinRequest{File: path, Code: "other words"})
+	wantCode(t, err, WrongCode)
+	answer := must(JoinComputer(second, ComputerJoinRequest{File: path, Code: code, Key: testKeyOptions})).AnswerFile
+
+	var edited computerInvitation
+	noError(t, readSealed(path, code, &edited))
+	edited.Scopes = ledger.ScopesAll
+	noError(t, writeSealed(path, code, must(edited.answer(second, must(second.OpenKey())))))
+	_, err = AdmitComputer(ctx, first, path)
+	wantCode(t, err, ExceedsInvitation)
+
+	added := must(AdmitComputer(ctx, first, answer))
+	if !slices.Contains(must(Computers(ctx, first)), *added) || added.Scopes != rights["counter"] {
+		t.Errorf("%+v is not listed with the rights of a counter", added)
+	}
+	_, err = AdmitComputer(ctx, first, answer)
+	wantCode(t, err, ComputerNotInvited)
+
+	noError(t, must(PlanRemoval(ctx, first, "counter")).Commit(ctx, Accept(BookNotMerged)))
+	_, err = PlanRemoval(ctx, first, "counter")
+	wantCode(t, err, UnknownComputer)
+}

@@ -1,0 +1,110 @@
+package enroll
+
+import (
+	"bytes"
+	"cmp"
+	"io"
+	"path/filepath"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+const computerInvitationValid = 7 * 24 * time.Hour
+
+// computerInvitation is what a second computer needs to make its key. It holds none.
+type computerInvitation struct {
+	Name, Association, DiscreetOf string
+	Genesis, Members              []byte
+	Nodes                         account.Nodes
+	Party                         ledger.PartyID
+	Inviter                       string // the key that will countersign
+	Scopes                        ledger.Scopes
+	Expires                       time.Time
+	Secret                        []byte // keyfile.Key.ReferenceSecret
+	Book                          []byte // a shared copy
+}
+
+// invitedComputer is what the first computer keeps of an invitation until it is answered.
+type invitedComputer struct {
+	Name, Code string
+	Scopes     ledger.Scopes
+	Expires    time.Time
+}
+
+func invitedComputersDir(folder string) string { return filepath.Join(folder, "computers") }
+
+// rights are the usual sets of scopes.
+var rights = map[string]ledger.Scopes{
+	"clerk":   ledger.ScopesAll &^ ledger.ScopeAdminister,
+	"counter": ledger.ScopeReceive | ledger.ScopeHandOver | ledger.ScopePassTitle,
+}
+
+// ComputerInviteRequest invites a second computer or a clerk.
+type ComputerInviteRequest struct {
+	Name string
+	May  string // clerk, counter, all, or a list of scopes
+	File string // to write the invitation to; must not exist
+}
+
+// InviteComputer writes an invitation with a copy of the private book, and returns the words that open it.
+func InviteComputer(a *account.Account, r ComputerInviteRequest) (code string, err error) {
+	scopes, _ := ledger.ParseScopes(r.May)
+	if scopes = cmp.Or(rights[r.May], scopes); scopes == 0 {
+		return "", fault.New(fault.Invalid, "may", "%q: expected clerk, counter, all, or some of %s", r.May, ledger.ScopesAll)
+	}
+	if err := account.MustBeNew(r.File); err != nil {
+		return "", err
+	}
+	e := invitedComputer{Name: words.OneLine(r.Name), Scopes: scopes, Expires: a.Now().Add(computerInvitationValid)}
+	folder, err := a.Home()
+	if err != nil {
+		return "", err
+	}
+	i, err := newComputerInvitation(a, folder, e)
+	if err != nil {
+		return "", err
+	}
+	var random ledger.PartyID
+	if _, err := io.ReadFull(a.Random, random[:]); err != nil {
+		return "", err
+	}
+	e.Code = PartyWords(random)
+	if err := account.SaveRecord(invitedComputersDir(folder), e); err != nil {
+		return "", err
+	}
+	return e.Code, writeSealed(r.File, e.Code, i)
+}
+
+func newComputerInvitation(a *account.Account, folder string, e invitedComputer) (*computerInvitation, error) {
+	b, err := a.Book()
+	if err != nil {
+		return nil, err
+	}
+	defer b.Close()
+	key, err := a.OpenKey()
+	if err != nil {
+		return nil, err
+	}
+	i := &computerInvitation{
+		Name: e.Name, Scopes: e.Scopes, Expires: e.Expires, Nodes: account.LoadNodes(folder, b.Ledger),
+		Party: b.Party, Inviter: ledger.KeyText(key.Private.Public()), Secret: key.ReferenceSecret,
+	}
+	if a.Profile != nil {
+		i.Association = a.Profile.Association
+		i.DiscreetOf = a.Profile.DiscreetOf
+	}
+	var copied bytes.Buffer
+	if err := b.WriteCopy(&copied, book.Shared(i.Secret)); err != nil {
+		return nil, err
+	}
+	i.Book = copied.Bytes()
+	if i.Genesis, _, err = a.Genesis(); err == nil {
+		i.Members = a.MembersOf(i.Genesis).Proof
+	}
+	return i, err
+}

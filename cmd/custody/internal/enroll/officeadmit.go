@@ -1,0 +1,161 @@
+package enroll
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// AdmissionOptions are what a clerk adds to a request.
+type AdmissionOptions struct {
+	Words     string         // as the dealer said them; if empty, the plan warns
+	Role      custodyv1.Role // if set, any other role is an obstacle
+	ShareName bool           // let every association's node keep the legal name
+}
+
+// AdmissionPlan is a verified request that lacks only the association's signature.
+type AdmissionPlan struct {
+	Request   *Request
+	Words     string   // to compare: four for an invitation, eight for a file
+	Number    uint64   // of the invitation, if any
+	Namesakes []string // numbers of other requests with the same name
+	Warnings  []dealer.Warning
+	// Obstacle, if set, is why Commit will refuse.
+	Obstacle error
+
+	account   *account.Account
+	session   *account.Session
+	office    *Office // nil for a file
+	shareName bool
+}
+
+// Admitted is a recorded admission.
+type Admitted struct {
+	Receipt ledger.Receipt
+	Proof   *client.Proof // nil unless the caller waited for it and it came in time
+}
+
+// PlanAdmission plans to admit a request, given by number or name. The office must stay open until Commit returns.
+func (o *Office) PlanAdmission(ctx context.Context, which string, options AdmissionOptions) (*AdmissionPlan, error) {
+	applications, err := o.applications(ctx)
+	if err != nil {
+		return nil, err
+	}
+	r, err := findApplication(applications, which)
+	switch {
+	case err != nil:
+		return nil, err
+	case r.problem != nil:
+		return nil, r.problem
+	case r.request == nil:
+		return nil, fault.New(InvitationUnused, "", "invitation %d has not been used yet: nobody asks to be admitted by it", r.Number)
+	}
+	p := &AdmissionPlan{
+		Request: r.request, Words: r.words, Number: r.Number, Namesakes: namesakes(applications, r),
+		account: o.account, session: o.session, office: o,
+	}
+	p.apply(options, fault.New(WordsDiffer, "", "the words differ: the request here has %q", r.words))
+	return p, nil
+}
+
+// PlanFileAdmission plans to admit the request in a file's content. The name appears in errors.
+func PlanFileAdmission(a *account.Account, name string, content []byte, options AdmissionOptions) (*AdmissionPlan, error) {
+	if _, err := DecodeRequest(ledger.RulesVersionNewest, content); err != nil { // before the passphrase is needed
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	s, err := a.Session()
+	if err != nil {
+		return nil, err
+	}
+	r, err := checkRequest(s, name, content)
+	if err != nil {
+		return nil, err
+	}
+	p := &AdmissionPlan{Request: r, Words: PartyWords(r.Party), account: a, session: s}
+	p.apply(options, fault.New(FileWordsDiffer, "", "the words differ from those of this request"))
+	return p, nil
+}
+
+func (p *AdmissionPlan) apply(options AdmissionOptions, wordsDiffer error) {
+	p.shareName = options.ShareName
+	p.Obstacle = checkExpectedRole(options.Role, p.Request.Admit.Role)
+	if options.Words == "" {
+		p.Warnings = []dealer.Warning{{
+			Code: WordsNotCompared, Field: "words", Message: "Admit the dealer only if it reads the same words to you by telephone.",
+		}}
+	} else if !SameWords(p.Words, options.Words) {
+		p.Obstacle = wordsDiffer
+	}
+	p.Warnings = append(p.Warnings, RoleWarnings(p.Request.Admit.Role)...)
+}
+
+// Commit signs and records the admission, then notes it in the address book and at the association's node.
+func (p *AdmissionPlan) Commit(ctx context.Context, approval Approval) (*Admitted, error) {
+	if err := cmp.Or(p.Obstacle, approval.check(p.Warnings)); err != nil {
+		return nil, err
+	}
+	event, err := signLast(p.Request.Draft, p.session.Key.Private)
+	if err != nil {
+		return nil, err
+	}
+	var openings []ledger.Opening
+	if p.shareName {
+		openings = append(openings, p.Request.LegalName)
+	}
+	result := &Admitted{}
+	if approval.WaitFinal {
+		result.Receipt, result.Proof, err = p.session.AppendFinal(ctx, event, openings...)
+	} else {
+		result.Receipt, err = p.session.Append(ctx, event, openings...)
+	}
+	if err != nil {
+		return nil, err
+	}
+	p.saveName()
+	if p.office == nil {
+		return result, nil
+	}
+	if err := p.office.joinNode.Settle(ctx, p.Number, custodyv1.InvitationState_INVITATION_STATE_ADMITTED); err != nil {
+		p.account.Warn(fmt.Errorf("the node could not note it, so the request is still listed; admit it once more: %w", err))
+	}
+	return result, nil
+}
+
+// saveName adds the member to the address book, even if another has the same name.
+func (p *AdmissionPlan) saveName() {
+	b, err := p.account.Book()
+	if err == nil {
+		defer b.Close()
+		err = b.SetNote(book.PartyName, p.Request.Party.String(), p.Request.LegalName.Value)
+	}
+	if err != nil && p.account.BookPath() != "" {
+		p.account.Warn(fmt.Errorf("the name is not in your address book: %w", err))
+	}
+}
+
+// checkRequest decodes a request, and checks that the session can admit it.
+func checkRequest(s *account.Session, name string, b []byte) (*Request, error) {
+	r, err := DecodeRequest(ledger.RulesVersionNewest, b)
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("%s: %w", name, err)
+	case r.Ledger != s.LedgerID():
+		return nil, fmt.Errorf("%s asks for admission to ledger %s, the genesis file is of ledger %s; ask the dealer to use the same genesis file",
+			name, r.Ledger, s.LedgerID())
+	case r.Association != s.Author.Party():
+		return nil, fmt.Errorf("%s asks association %s, your key is of %s; use that association's governance key",
+			name, r.Association, s.Author.Party())
+	case r.Governance != s.Key.Private.Public():
+		return nil, fault.New(WrongGovernanceKey, "", "%s is to be signed by key %s, yours is %s",
+			name, ledger.KeyIDText(r.Governance.ID()), ledger.KeyIDText(s.Key.Private.Public().ID()))
+	}
+	return r, nil
+}

@@ -1,0 +1,139 @@
+package enroll
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+const invitationDaysMax = 90
+
+// InviteRequest asks for one invitation for each member.
+type InviteRequest struct {
+	Members   []Member // name and country may be empty, and a country may be given by name
+	Days      int
+	Role      custodyv1.Role // if unset, the dealer chooses any role but auditor
+	Address   string         // of the node; by default what the node reports
+	Telephone string         // of the association; by default that in its book
+	Introduce []dealer.Card  // for the dealers' address books
+}
+
+// InvitePlan is a checked InviteRequest.
+type InvitePlan struct {
+	Warnings []dealer.Warning
+
+	account *account.Account
+	request InviteRequest
+}
+
+// Invited is an invitation that the node has stored.
+type Invited struct {
+	Number      uint64 `json:"number"`
+	Name        string `json:"name,omitempty"`
+	Link        string `json:"link"`
+	Expires     uint64 `json:"expires_ms"`
+	Association string `json:"-"`
+}
+
+// PlanInvitations checks a request. It needs no passphrase.
+func PlanInvitations(ctx context.Context, a *account.Account, r InviteRequest) (*InvitePlan, error) {
+	if r.Days < 1 || r.Days > invitationDaysMax {
+		return nil, fault.New(fault.Invalid, "days", "%d: expected 1 to %d", r.Days, invitationDaysMax)
+	}
+	r.Members = slices.Clone(r.Members)
+	for i, m := range r.Members {
+		r.Members[i].Name = strings.Join(strings.Fields(m.Name), " ")
+		if m.Country == "" {
+			continue
+		}
+		code, ok := parse.Country(m.Country)
+		if !ok {
+			return nil, fault.New(fault.Invalid, "country", "%q: expected a country, such as Belgium or BE", m.Country)
+		}
+		r.Members[i].Country = code
+	}
+	if err := checkRoleExists(ctx, a, r.Role); err != nil {
+		return nil, err
+	}
+	return &InvitePlan{Warnings: RoleWarnings(r.Role), account: a, request: r}, nil
+}
+
+// Commit stores the invitations at the association's node, and returns them in the order of the members.
+func (p *InvitePlan) Commit(ctx context.Context, approval Approval) ([]*Invited, error) {
+	if err := approval.check(p.Warnings); err != nil {
+		return nil, err
+	}
+	o, err := OpenOffice(ctx, p.account)
+	if err != nil {
+		return nil, err
+	}
+	defer o.Close()
+	return o.invite(ctx, p.request)
+}
+
+// invite generates the codes. The node gets only their hashes.
+func (o *Office) invite(ctx context.Context, r InviteRequest) ([]*Invited, error) {
+	cards, err := o.cards(r)
+	if err != nil {
+		return nil, err
+	}
+	i := Invitation{Ledger: o.session.LedgerID(), TLSKey: o.node.TLSKey, Governance: o.governance, Addresses: []string{o.address}}
+	if r.Address != "" {
+		i.Addresses = []string{r.Address}
+	}
+	made := make([]*Invited, len(r.Members))
+	stored := make([]*custodyv1.NewInvitation, len(r.Members))
+	for at, m := range r.Members {
+		if _, err := io.ReadFull(o.account.Random, i.Code[:]); err != nil {
+			return nil, err
+		}
+		link, err := i.Link()
+		if err != nil {
+			return nil, fault.New(fault.Invalid, "address", "%w; give one address, such as node.example.org:7402", err)
+		}
+		hash := client.InvitationCodeHash(i.Code[:])
+		made[at] = &Invited{Name: m.Name, Link: words.Join(",", link, cards), Association: o.association.Name}
+		stored[at] = &custodyv1.NewInvitation{CodeHash: hash[:], Name: m.Name, Country: m.Country, Role: r.Role}
+	}
+	response, err := o.joinNode.Invite(ctx, stored, time.Duration(r.Days)*24*time.Hour)
+	if err != nil {
+		return nil, err
+	}
+	if err := o.checkRoleStored(ctx, i.Code[:], r.Role); err != nil {
+		return nil, err
+	}
+	for at, number := range response.Numbers {
+		made[at].Number = number
+		made[at].Expires = response.ExpiresMs
+	}
+	return made, nil
+}
+
+// cards returns the cards that follow the link: the association's own, and those of members that it introduces.
+func (o *Office) cards(r InviteRequest) (string, error) {
+	s, err := dealer.Open(o.account)
+	if err != nil {
+		return "", err
+	}
+	defer s.Book.Close()
+	own, err := s.Book.Business()
+	var cards []string
+	if telephone := cmp.Or(r.Telephone, own.Telephone); telephone != "" {
+		cards = append(cards, dealer.Card{Party: o.session.Author.Party(), Name: o.association.Name, Telephone: telephone}.String())
+	}
+	for _, card := range r.Introduce {
+		cards = append(cards, card.String())
+	}
+	return strings.Join(cards, ","), err
+}

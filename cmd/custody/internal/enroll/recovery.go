@@ -1,0 +1,160 @@
+package enroll
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/login"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Recovered is the result of a recovery.
+type Recovered struct {
+	Party    string   `json:"party"`
+	Key      string   `json:"key_id"`
+	KeyFile  string   `json:"key_file"`
+	Revoked  []string `json:"revoked"`
+	BookKept bool     `json:"book_kept"`
+}
+
+// Commit saves the new key, adds it to the party, installs it, and revokes the others last, so it may stop anywhere.
+// The next recovery revokes the key that this one added.
+func (r *RecoveryPlan) Commit(ctx context.Context, approval Approval) (*Recovered, error) {
+	if err := approval.check(r.Warnings); err != nil {
+		return nil, err
+	}
+	if r.NewLedger {
+		r.account.GenesisPath = ""
+	}
+	key, file, err := newKey(r.account, r.Party, keyfile.ReferenceSecretOf(r.key), r.request.Key)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.connect(ctx, key.Private); err != nil {
+		return nil, err
+	}
+	defer r.client.Close()
+	staged, err := r.stage(file)
+	if err != nil {
+		return nil, &fault.Error{Code: KeyNotSaved, Err: err}
+	}
+	if err := r.addKey(ctx, key.Private); err != nil {
+		_ = os.Remove(staged) // the next run overwrites it otherwise
+		return nil, err
+	}
+	result := &Recovered{Party: r.Party.String(), Key: ledger.KeyIDText(key.Private.Public().ID())}
+	r.keep = append(slices.Clip(r.request.Keep), result.Key)
+	view, _, err := r.lostKeys(ctx)
+	if err == nil {
+		err = r.install(view, file, result)
+	}
+	if fault.CodeOf(err) == UnknownKeptKey {
+		return nil, err
+	}
+	if err != nil {
+		return nil, &fault.Error{Code: KeyNotInstalled, Err: err}
+	}
+	_ = os.Remove(staged) // only a copy by now
+	r.account.KeepOpen(key)
+	if err := r.revokeOthers(ctx, approval.RevokeReason(custodyv1.RevokeReason_REVOKE_REASON_LOST), result); err != nil {
+		return nil, &fault.Error{Code: KeysNotRevoked, Err: err}
+	}
+	return result, nil
+}
+
+// connect logs in with the new key: nodes take no login of a recovery key.
+func (r *RecoveryPlan) connect(ctx context.Context, key sign.PrivateKey) error {
+	certificate, err := login.New(ledger.GenesisID(r.genesis), r.Party, key, r.account.Now().Add(time.Hour), r.account.Random)
+	if err != nil {
+		return err
+	}
+	members, err := r.account.FindMembers(ctx, r.genesis, withNodesOf(r.account.MembersOf(r.genesis), slices.Concat(r.account.Nodes, r.nodes)))
+	if err != nil {
+		return err
+	}
+	addresses := r.account.Nodes
+	if len(addresses) == 0 {
+		addresses = withNodesOf(members, r.nodes)
+	}
+	r.client, err = client.New(client.Config{
+		Genesis: r.genesis, Members: members.Proof, Addresses: addresses, Patience: r.account.Timeout,
+		Login: func(context.Context) (*tls.Certificate, error) { return &certificate, nil },
+	})
+	return err
+}
+
+func (r *RecoveryPlan) addKey(ctx context.Context, key sign.PrivateKey) (err error) {
+	r.author, err = client.NewAuthor(client.AuthorConfig{Ledger: r.client.LedgerID(), Party: r.Party, Key: r.key, Now: r.account.Now, Random: r.account.Random})
+	if err != nil {
+		return err
+	}
+	unsigned, err := r.author.KeyAdd(key.Public(), ledger.ScopesAll)
+	if err != nil {
+		return err
+	}
+	event, err := signLast(unsigned, key)
+	if err != nil {
+		return err
+	}
+	if _, err = r.client.Append(ctx, event); err == nil {
+		_, _ = r.client.Status(ctx) // it tells where the nodes are now
+	}
+	if errors.Is(err, client.ErrRefused) {
+		return &fault.Error{Code: RecoveryRefused, Err: err}
+	}
+	return err
+}
+
+// lostKeys returns the keys to revoke.
+func (r *RecoveryPlan) lostKeys(ctx context.Context) (view *custodyv1.PartyView, lost []sign.KeyID, err error) {
+	response, err := r.client.GetParty(ctx, r.Party, client.Linearizable)
+	if err != nil {
+		return nil, nil, err
+	}
+	kept := 0
+	for _, k := range response.Party.Keys {
+		var id sign.KeyID
+		copy(id[:], k.KeyId)
+		if slices.ContainsFunc(r.keep, func(typed string) bool { return matchesKey(typed, id) }) {
+			kept++
+		} else if !k.Recovery {
+			lost = append(lost, id)
+		}
+	}
+	if kept != len(r.keep) {
+		return nil, nil, fault.New(UnknownKeptKey, "", "a key that is to be kept is not one of your business")
+	}
+	return response.Party, lost, nil
+}
+
+// revokeRoundsMax ends a race with a thief who goes on adding keys.
+const revokeRoundsMax = 10
+
+func (r *RecoveryPlan) revokeOthers(ctx context.Context, reason custodyv1.RevokeReason, result *Recovered) error {
+	for range revokeRoundsMax {
+		_, lost, err := r.lostKeys(ctx)
+		if len(lost) == 0 {
+			return err
+		}
+		for _, id := range lost {
+			event, err := r.author.KeyRevoke(id, reason)
+			if err == nil {
+				_, err = r.client.Append(ctx, event)
+			}
+			if err != nil && !errors.Is(err, &client.Refused{Reason: ledger.KeyRevokedAlready}) {
+				return err
+			}
+			result.Revoked = append(result.Revoked, ledger.KeyIDText(id))
+		}
+	}
+	return errors.New("somebody keeps adding keys to your business; call your association at once")
+}

@@ -1,0 +1,118 @@
+package enroll
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// Fields of the errors of PlanRecovery. Each is a line of the sheet; the error's value "line" names it for people.
+const (
+	FieldRecoveryKey = "recovery-key"
+	FieldParty       = "party"
+	FieldFingerprint = "fingerprint"
+	FieldNode        = "node"
+)
+
+var sheetLines = map[string]string{
+	FieldRecoveryKey: "recovery key",
+	FieldParty:       "party id",
+	FieldFingerprint: "fingerprint",
+	FieldNode:        "address of a node",
+}
+
+// RecoveryRequest asks to replace the keys of a business by means of its recovery sheet.
+type RecoveryRequest struct {
+	Sheet RecoverySheet // as typed; fingerprint and nodes are optional if this computer knows the ledger
+	Nodes []string      // where to find the ledger, instead of the sheet's nodes
+	Keep  []string      // ids of the keys that stay valid, at least KeyDigits long
+	Key   KeyOptions
+}
+
+// RecoveryPlan is a well-formed sheet whose ledger was found. Only Commit finds out whether its key is the party's.
+type RecoveryPlan struct {
+	Party     ledger.PartyID
+	Business  string // names a new profile and book; the caller may set it
+	NewLedger bool   // the ledger is not the account's, and came from a node
+	Warnings  []dealer.Warning
+
+	account *account.Account
+	request RecoveryRequest
+	key     sign.PrivateKey // from the sheet
+	genesis []byte
+	nodes   []string
+
+	// Set by Commit.
+	keep   []string // with the new key
+	client *client.Client
+	author *client.Author // with the recovery key
+}
+
+// PlanRecovery checks a sheet and finds its ledger. It changes nothing. If the party id is missing, the error's
+// value "suggestion" is that of this computer's key, if any.
+func PlanRecovery(ctx context.Context, a *account.Account, request RecoveryRequest) (_ *RecoveryPlan, err error) {
+	sheet := request.Sheet
+	r := &RecoveryPlan{Business: sheet.Business, account: a, request: request, nodes: sheet.Nodes}
+	if r.key, err = DecodePaperKey(sheet.Key); err != nil {
+		return nil, sheetError(FieldRecoveryKey, sheet.Key, err)
+	}
+	if r.Party, err = ledger.ParsePartyID(words.Unspaced(sheet.Party)); err != nil {
+		problem := sheetError(FieldParty, sheet.Party, err)
+		if old, err := keyfile.Read(a.KeyPath); err == nil && old.Party != (ledger.PartyID{}) {
+			problem = problem.With("suggestion", old.Party.String())
+		}
+		return nil, problem
+	}
+	if err := r.findLedger(ctx); err != nil {
+		return nil, err
+	}
+	r.Warnings = []dealer.Warning{
+		{Code: RevokesKeys, Message: "This makes a new key here, and revokes those of all computers that you do not keep.", Routine: true},
+	}
+	return r, nil
+}
+
+// findLedger takes this computer's genesis if it is the sheet's, and otherwise a node's.
+func (r *RecoveryPlan) findLedger(ctx context.Context) (err error) {
+	fingerprint, parseErr := parseFingerprint(r.request.Sheet.Fingerprint)
+	r.genesis, _, err = r.account.Genesis()
+	if err == nil && (parseErr != nil || fingerprint == ledger.GenesisID(r.genesis).Fingerprint()) {
+		return nil
+	}
+	if parseErr != nil {
+		return sheetError(FieldFingerprint, r.request.Sheet.Fingerprint, parseErr)
+	}
+	typed := cmp.Or(strings.Join(r.request.Nodes, " "), strings.Join(r.nodes, " "))
+	if typed == "" {
+		return sheetError(FieldNode, "", nil)
+	}
+	r.NewLedger = true
+	r.nodes = nil
+	for address := range strings.FieldsSeq(typed) {
+		r.nodes = append(r.nodes, address[strings.Index(address, "=")+1:])
+	}
+	if r.genesis, err = client.FetchGenesis(ctx, fingerprint, r.nodes); err != nil {
+		problem := sheetError(FieldNode, typed, err)
+		problem.Code = LedgerNotFound
+		return problem
+	}
+	return nil
+}
+
+// sheetError does not wrap its cause: a typing mistake must not read as a failure of the nodes.
+func sheetError(field, typed string, cause error) *fault.Error {
+	line := sheetLines[field]
+	if typed == "" {
+		return fault.New(SheetIncomplete, field, "the sheet's %s is missing", line).With("line", line)
+	}
+	return fault.New(SheetMistyped, field, "%s: %v; compare it with the sheet", line, cause).With("line", line)
+}

@@ -1,0 +1,65 @@
+package enroll
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// RecoverySheet is what a business keeps on paper: all that PlanRecovery needs.
+type RecoverySheet struct {
+	Business, Key, Party string
+	Ledger, Fingerprint  string
+	Association          string
+	Nodes                []string // host:port
+}
+
+// NewRecoverySheet fills one in. Nodes are tried before those of the members.
+func NewRecoverySheet(r *Request, key, ledgerName string, members client.Members, association string, nodes ...string) RecoverySheet {
+	return RecoverySheet{r.LegalName.Value, key, r.Party.String(), ledgerName, r.Ledger.Fingerprint(), association, withNodesOf(members, nodes)}
+}
+
+func withNodesOf(members client.Members, nodes []string) []string {
+	for _, node := range members.InForce.Nodes {
+		if !slices.Contains(nodes, node.ClientAddress) {
+			nodes = append(slices.Clip(nodes), node.ClientAddress)
+		}
+	}
+	return nodes
+}
+
+// ParseRecoverySheet returns the lines that it finds in a saved or typed sheet, including those of earlier versions
+// and the text that comes with a request file.
+func ParseRecoverySheet(text string) RecoverySheet {
+	text = string(keyfile.DecodeText([]byte(text)))
+	find := func(pattern string) string {
+		if m := regexp.MustCompile(`(?im)` + pattern).FindStringSubmatch(text); m != nil {
+			return words.OneLine(m[1])
+		}
+		return ""
+	}
+	line := func(name string) string { return find(`^[ \t]*` + name + `[ \t:]+(.*)$`) }
+	return RecoverySheet{
+		Business:    line("business"),
+		Key:         cmp.Or(find(`\b(\w{4}(?:[- ]\w{4}){13})\b`), line("recovery key")),
+		Party:       line("party id"),
+		Fingerprint: cmp.Or(line("fingerprint"), find(`^\s*(\w{5}(?:-\w{5}){4})\s*$`)),
+		Nodes:       strings.Fields(line("nodes?")),
+	}
+}
+
+// parseFingerprint forgives case, spaces and the letters that look like digits.
+func parseFingerprint(typed string) (string, error) {
+	digits := strings.NewReplacer("-", "", " ", "", "O", "0", "I", "1", "L", "1").Replace(strings.ToUpper(typed))
+	if len(digits) != 25 {
+		return "", fmt.Errorf("the fingerprint has %d characters, expected five groups of five", len(digits))
+	}
+	return string(bytes.Join(slices.Collect(slices.Chunk([]byte(digits), 5)), []byte("-"))), nil
+}
