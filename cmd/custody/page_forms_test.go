@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,6 +15,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 )
 
@@ -180,5 +184,25 @@ func TestPageWithoutAgentAsksEachTimeAndSignsOnce(t *testing.T) {
 	}
 	if _, page := pageGet(d.Address); !strings.Contains(page, "2 pieces here") {
 		t.Error("want two pieces")
+	}
+}
+
+func TestPageShowsALateRefusal(t *testing.T) {
+	t.Parallel()
+	n := pageLedger(t, 1)
+	d := newPageDealer(t, n, 0, "North Gems")
+	owner := book.Owner{Ledger: n.LedgerID(), Party: d.author.Party()}
+	b := sure(book.Open(filepath.Join(d.home, "profiles", "shop", owner.FileName()), owner))
+	defer b.Close()
+	sure(0, b.Update(func(tx *book.Tx) error {
+		tx.SetFailure(ledger.ItemID{1}, time.Now(), "Not recorded: Sell A-1. "+words.Sentence(ledger.StalePrev))
+		return nil
+	}))
+	d.open()
+	_, page := pageGet(d.Address)
+	_, page, _ = strings.Cut(page, "<main")
+	checkNoCommandLine(t, page)
+	if !strings.Contains(page, "Not recorded: Sell A-1") {
+		t.Errorf("no notice: %.900s", page)
 	}
 }

@@ -154,7 +154,7 @@ var forms = []*form{
 			{Name: "number", Label: "Its number"}, {Name: "country", Label: "Country of issue"},
 			{Name: "issued", Label: "Issued on", Type: "date"}, {Name: "expires", Label: "Valid until", Type: "date"},
 			{Name: "countries", Label: "Mining countries that it names", Example: "Botswana/Canada", Wide: true},
-			{Name: "producer", Label: "Producer that it names"}, {Name: "treatments", Label: "Treatment codes", Example: "H"},
+			{Name: "producer", Label: "Producer that it names"}, {Name: "treatments", Label: "Treatment codes", Example: "H+O@2020"},
 			{Name: "quantity", Label: "Weight that it covers", Example: "10ct"}, {Name: "drawn", Label: "Of that, these goods", Example: "1.05ct"},
 		}},
 	{Name: "border", Title: "Border crossing", Button: "Sign", plan: planBorder, scope: itemSeen,

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"sync"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
@@ -154,7 +155,7 @@ func (t *task) commitImport(i *dealer.Import) error {
 	}
 	t.Imported = &importResult{result, firstOf(refusals, listedMax)}
 	switch {
-	case errors.Is(err, client.ErrTampered):
+	case errors.Is(err, client.ErrTampered), book.IsFull(err):
 		return err
 	case err != nil: // not wrapped: unlike other requests, an import is not sent again by itself
 		return errors.New("the import stopped early. Nothing is lost: import the same list again, and it goes on with the lines that are left")

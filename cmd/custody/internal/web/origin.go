@@ -23,6 +23,9 @@ var (
 )
 
 func planPiece(t *task, item dealer.Target) (*dealer.Plan, error) {
+	if err := t.shop.Sync(t.ctx); err != nil { // parts are looked up in the book
+		return nil, err
+	}
 	r := dealer.Transformation{
 		Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{item.Item},
 		Add: splitList(t.Values["add"], ";"), Country: t.Values["country"], Label: t.label(),

@@ -38,7 +38,6 @@ prepare; whatever is signed or changed, you confirm on this computer.`,
 }
 
 func openPage(ctx context.Context, a *cli.App, o web.Options, noBrowser bool) error {
-	a.OnWarning = func(err error) { fmt.Fprintln(a.Err, "warning:", err) } // App.Warn is for one goroutine
 	s, err := a.OwnShop()
 	if err != nil {
 		return err
