@@ -40,6 +40,7 @@ func check(files []file) []string {
 			bad = append(bad, checkPlace(f.dir)...)
 		}
 		bad = append(bad, checkClock(f)...)
+		bad = append(bad, checkClient(f)...)
 		if f.startsBubble && f.dir != "ledger/racetest" {
 			bad = append(bad, fmt.Sprintf("%s: calls synctest.Test, which can crash the race detector; call racetest.Bubble", f))
 		}
