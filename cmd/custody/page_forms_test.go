@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 )
@@ -195,7 +194,7 @@ func TestPageShowsALateRefusal(t *testing.T) {
 	b := sure(book.Open(filepath.Join(d.home, "profiles", "shop", owner.FileName()), owner))
 	defer b.Close()
 	sure(0, b.Update(func(tx *book.Tx) error {
-		tx.SetFailure(ledger.ItemID{1}, time.Now(), "Not recorded: Sell A-1. "+words.Sentence(ledger.StalePrev))
+		tx.SetFailure(ledger.ItemID{1}, time.Now(), "Not recorded: Sell A-1.")
 		return nil
 	}))
 	d.open()

@@ -44,7 +44,7 @@ func (c *Action) AddFlags(a *App, cmd *cobra.Command) *cobra.Command {
 
 // AddRequestFlags adds --request-id and --wait.
 func (c *Action) AddRequestFlags(a *App, cmd *cobra.Command) *cobra.Command {
-	cmd.Flags().StringVar(&c.requestID, "request-id", "", "your own `id` for this request, such as an order number; a repeat changes nothing and prints the first result")
+	RequestIDFlag(cmd, &c.requestID)
 	a.RecordsOne(cmd)
 	return cmd
 }
@@ -93,7 +93,7 @@ func (c *Action) Commit(ctx context.Context, a *App, plan func(*dealer.Service) 
 		return err
 	}
 	approval := dealer.Approval{WaitFinal: a.WaitFinal, OpeningsFile: OpeningsFile(c.Openings)}
-	if approval.Key, err = a.requestKey(c.requestID); err != nil {
+	if approval.Key, err = a.RequestKey(c.requestID); err != nil {
 		return err
 	}
 	if results, err := s.Replay(ctx, approval); results != nil || err != nil {

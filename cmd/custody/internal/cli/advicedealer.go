@@ -16,6 +16,7 @@ var dealerAdvice = advice{
 	dealer.RequestIDReused: "Repeat the first request unchanged, or give this one an id of its own.",
 
 	dealer.UnknownItem:    "'custody list' shows your stock, and 'custody find' searches it.",
+	dealer.UnknownLine:    "; 'custody' shows the inbox",
 	dealer.MistypedItem:   "'custody list --ids' shows item ids.",
 	dealer.UnknownPartner: "Ask them for their card ('custody card' prints it), and give that in place of the name once.",
 	dealer.NameTaken:      "'custody contact add' lets you choose another name.",

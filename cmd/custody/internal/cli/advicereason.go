@@ -10,6 +10,12 @@ const tryLater = "Try again in a minute; 'custody status' shows whether the node
 // stepForReason returns the next step after a refusal whose own sentence names none.
 func stepForReason(reason ledger.Reason) string {
 	switch reason {
+	case contract.ReasonReadsClosed:
+		return "To read, say who you are with --key FILE, or log in with 'custody login'."
+	case contract.ReasonLoginEnded:
+		return "Then run 'custody login'."
+	case contract.ReasonRecorded:
+		return "'custody receipt' shows where."
 	case contract.ReasonPageTokenInvalid:
 		return "Run the command again when you are ready."
 	case ledger.AlreadyApproved, ledger.AlreadySponsor, ledger.AttestationWithdrawn, ledger.KeyRevokedAlready, ledger.PolicyUnchanged:

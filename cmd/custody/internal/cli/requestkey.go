@@ -5,15 +5,21 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 )
 
-// requestKey identifies the command line, whatever the order of its flags. Flags that only say
+// RequestIDFlag adds --request-id.
+func RequestIDFlag(cmd *cobra.Command, id *string) {
+	cmd.Flags().StringVar(id, "request-id", "", "your own `id` for this request, such as an order number; a repeat changes nothing and prints the first result")
+}
+
+// RequestKey identifies the command line, whatever the order of its flags. Flags that only say
 // how to connect, ask, wait or print do not count.
-func (a *App) requestKey(id string) (dealer.RequestKey, error) {
+func (a *App) RequestKey(id string) (dealer.RequestKey, error) {
 	flags := a.running.Flags()
 	if flags.Changed("request-id") && strings.TrimSpace(id) == "" { // a script's variable is unset
 		return dealer.RequestKey{}, fault.New(fault.Missing, "request-id", "it is empty: expected an id such as an order number")

@@ -1,10 +1,12 @@
 package dealer
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -66,6 +68,9 @@ func (s *Service) Commit(ctx context.Context, approval Approval, plans ...*Plan)
 	if err := s.checkUnlocked(ctx, plans); err != nil {
 		return nil, err
 	}
+	if err := s.checkCurrent(ctx, plans); err != nil {
+		return nil, err
+	}
 	r, err := s.sign(signer, approval, plans)
 	if err != nil {
 		return nil, err
@@ -109,6 +114,24 @@ func checkPlans(plans []*Plan, accepted []fault.Code) error {
 			if len(value) > ledger.OpeningValueBytesMax {
 				return fault.New(fault.Invalid, "", "%.40q...: expected at most %d bytes", value, ledger.OpeningValueBytesMax)
 			}
+		}
+	}
+	return nil
+}
+
+// checkCurrent refuses a plan whose item has moved on since it was read, perhaps while a question
+// was open. The ledger would refuse it too, but only after a second sale had been signed.
+func (s *Service) checkCurrent(ctx context.Context, plans []*Plan) error {
+	for _, p := range plans {
+		if _, advances := p.body.(interface{ GetItem() *custodyv1.ItemRef }); !advances || p.item == nil {
+			continue
+		}
+		now, err := s.Client.GetItem(ctx, p.Item, client.Linearizable)
+		if err == nil && !bytes.Equal(now.Item.Prev, p.item.View.Prev) {
+			err = &client.Refused{Reason: ledger.StalePrev, Message: fmt.Sprintf("item %s has changed, so nothing was signed", p.Item)}
+		}
+		if err != nil {
+			return s.Explain(ctx, p.Item, err)
 		}
 	}
 	return nil

@@ -15,6 +15,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -158,7 +159,9 @@ func TestUnsentSaleLeavesNothing(t *testing.T) {
 	m := newMarket(t)
 	s := m.open(m.Dealer())
 	item := s.stone("A-1")
-	if _, err := m.offline(s).commit(t.Context(), "1001", must(s.PlanSale(t.Context(), item, order))); !isFailure(err) {
+	seller := m.restart(s)
+	seller.afterStep = func(string) { seller.Client = m.offline(s).Client }
+	if _, err := seller.sell("1001", item, order); !isFailure(err) {
 		t.Fatal(err)
 	}
 	s.checkSales(t, item, 0)
@@ -208,7 +211,12 @@ func TestSeveralPlansAreAllOrNone(t *testing.T) {
 		t.Errorf("an item twice: %v", err)
 	}
 	stale := memo(second)
-	must(s.sell("", second, order))
+	counter := m.open(must(s.Signer()).Author)
+	s.afterStep = func(step string) {
+		if step == "signed" {
+			must(counter.sell("", second, order))
+		}
+	}
 	if _, err := s.commit(t.Context(), "", memo(first), stale); fault.CodeOf(err) != ItemReleased {
 		t.Errorf("a sold item: %v", err)
 	}
@@ -235,5 +243,17 @@ func TestRequestIDLimit(t *testing.T) {
 	}
 	if _, err := NewRequestKey(id + "x"); err == nil {
 		t.Error("an id above the limit was accepted")
+	}
+}
+
+func TestStalePlanIsNotSigned(t *testing.T) {
+	m := newMarket(t)
+	s := m.open(m.Dealer())
+	item := s.stone("A-1")
+	stale := must(s.PlanSale(t.Context(), item, Sale{Customer: "Another"}))
+	must(s.sell("", item, order))
+	s.afterStep = func(step string) { t.Errorf("the second sale was %s", step) }
+	if _, err := s.commit(t.Context(), "", stale); !refusedFor(err, ledger.StalePrev) {
+		t.Error(err)
 	}
 }

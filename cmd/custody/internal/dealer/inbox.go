@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
@@ -88,7 +89,7 @@ func (s *Service) ResolveTarget(ctx context.Context, terminal int, text string, 
 	if number > len(shown) {
 		if len(stocked) == 0 && (onlyLine || len(digits) < prefixMin) {
 			if rows, _ := s.byReference(text); len(rows) == 0 {
-				return t, fmt.Errorf("%w: %s is neither a stock number nor a line of the inbox as you last saw it; 'custody' shows the inbox", ErrUnknown, digits)
+				return t, fault.New(UnknownLine, "", "%w: %s is neither a stock number nor a line of the inbox as you last saw it", ErrUnknown, digits)
 			}
 		}
 		t.Item, err = s.ResolveItem(ctx, text, prefer...)

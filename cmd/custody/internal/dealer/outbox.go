@@ -12,7 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -158,12 +157,7 @@ func (s *Service) settle(r *request, receipts []ledger.Receipt, proofs []*client
 		for i, e := range r.Events {
 			e.Change.apply(tx, e.Item, receipts[i], r.SignedAt)
 		}
-		if r.Key.ID == "" {
-			return nil
-		}
-		encoded, err := json.Marshal(results)
-		tx.SetResults(r.Key.ID, r.Key.Digest, r.id(), encoded)
-		return err
+		return r.Key.store(tx, r.id(), results)
 	})
 	s.step("settled")
 	return results
@@ -175,7 +169,9 @@ func (s *Service) drop(r *request, late *client.Refused) error {
 		tx.Dequeue(r.id())
 		if late != nil {
 			for _, e := range r.Events {
-				tx.SetFailure(e.Item, s.Now(), fmt.Sprintf("Not recorded: %s, signed on %s. %s", e.Title, day(r.SignedAt), words.Sentence(late.Reason)))
+				notice := fmt.Sprintf("Not recorded: %s, signed on %s. The ledger refused it (%s). Enter it again if it still holds.",
+					e.Title, day(r.SignedAt), late.Reason)
+				tx.SetFailure(e.Item, s.Now(), notice)
 			}
 		}
 		return nil

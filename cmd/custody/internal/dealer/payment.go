@@ -2,6 +2,7 @@ package dealer
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -60,22 +61,38 @@ func (s *Service) addPayment(sale *book.Trade, p book.Payment) error {
 // NoSale is the code of a payment for an item that the book has no sale of.
 const NoSale fault.Code = "no-sale"
 
-// Pay adds a payment to the last sale of an item, and returns that sale.
-func (s *Service) Pay(item ledger.ItemID, p book.Payment) (sale book.Trade, err error) {
+// Pay adds a payment to the last sale of an item, and returns a sentence that says so.
+// A repeat with the same key id adds nothing.
+func (s *Service) Pay(ctx context.Context, key RequestKey, item ledger.ItemID, p book.Payment) (string, error) {
+	unlock, err := s.Book.LockOutbox(ctx, true)
+	if err != nil {
+		return "", err
+	}
+	defer unlock()
+	if results, err := s.replay(ctx, Approval{Key: key}); err != nil {
+		return "", err
+	} else if results != nil {
+		return results[0].Text, nil
+	}
 	sales, err := s.Book.TradesOf(item, book.Sales)
 	if err != nil {
-		return sale, err
+		return "", err
 	}
 	if len(sales) == 0 {
-		return sale, fault.New(NoSale, "", "your private book has no sale of %s", item)
+		return "", fault.New(NoSale, "", "your private book has no sale of %s", s.ItemName(item))
 	}
-	sale = sales[len(sales)-1]
+	sale := sales[len(sales)-1]
 	sale.Price = s.totalPrice(sale)
 	if err := s.addPayment(&sale, p); err != nil {
-		return sale, err
+		return "", err
 	}
-	return sale, s.Book.Update(func(t *book.Tx) error {
-		t.AddPayment(sale.Event, sale.Payments[len(sale.Payments)-1])
-		return nil
+	p = sale.Payments[len(sale.Payments)-1]
+	text := fmt.Sprintf("Noted %s (%s) for %s.", p.Amount, p.Means, item)
+	if unpaid := Unpaid(sale); unpaid != "" {
+		text += " " + unpaid + " is still to be paid."
+	}
+	return text, s.Book.Update(func(t *book.Tx) error {
+		t.AddPayment(sale.Event, p)
+		return key.store(t, ledger.EventID{}, []*Result{{Summary: Summary{Text: text, Item: item}}})
 	})
 }

@@ -10,7 +10,9 @@ import (
 	"fmt"
 	"unicode/utf8"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -38,6 +40,16 @@ func NewRequestKey(id string, request ...string) (RequestKey, error) {
 		fmt.Fprintf(digest, "%d:%s", len(part), part)
 	}
 	return RequestKey{ID: id, Digest: hex.EncodeToString(digest.Sum(nil))}, nil
+}
+
+// store keeps results for a repeat, if the key has an id.
+func (k RequestKey) store(tx *book.Tx, event ledger.EventID, results []*Result) error {
+	if k.ID == "" {
+		return nil
+	}
+	encoded, err := json.Marshal(results)
+	tx.SetResults(k.ID, k.Digest, event, encoded)
+	return err
 }
 
 // Replay returns the results of the earlier request with the approval's key, after finishing it

@@ -21,6 +21,7 @@ import (
 // Codes of names that cannot be used.
 const (
 	UnknownItem    fault.Code = "unknown-item"
+	UnknownLine    fault.Code = "unknown-line"
 	MistypedItem   fault.Code = "mistyped-item"
 	UnknownPartner fault.Code = "unknown-partner"
 	NameTaken      fault.Code = "name-taken"

@@ -15,7 +15,7 @@ import (
 func TestNoTextNamesAFlagOrCommand(t *testing.T) {
 	texts := slices.Collect(maps.Values(nextSteps))
 	for _, reason := range words.Reasons() {
-		texts = append(texts, problemOf(&client.Refused{Reason: reason}).String(), reworded("Not recorded. "+words.Sentence(reason)))
+		texts = append(texts, problemOf(&client.Refused{Reason: reason}).String())
 	}
 	for _, err := range []error{client.ErrOtherHistory, client.ErrOutcomeUnknown, client.ErrUnreachable, client.ErrTampered} {
 		texts = append(texts, problemOf(err).String())

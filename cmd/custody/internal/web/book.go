@@ -34,15 +34,9 @@ func savePayment(t *task) error {
 	if t.invalid != nil {
 		return t.invalid
 	}
-	sale, err := t.shop.Pay(t.Line.ID, payment)
-	if err != nil {
-		return err
-	}
-	t.Text = fmt.Sprintf("Noted %s (%s).", sale.Payments[len(sale.Payments)-1].Amount, payment.Means)
-	if unpaid := dealer.Unpaid(sale); unpaid != "" {
-		t.Text += " " + unpaid + " is still to be paid."
-	}
-	return nil
+	text, err := t.shop.Pay(t.ctx, t.requestKey(), t.Line.ID, payment)
+	t.Text = t.shop.Named(text)
+	return err
 }
 
 func saveLetterhead(t *task) error {

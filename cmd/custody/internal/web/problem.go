@@ -91,16 +91,6 @@ func reasonText(reason ledger.Reason) string {
 	return cmp.Or(reasonTexts[reason], words.Sentence(reason), "The ledger refused this. Call your association.")
 }
 
-// reworded returns a stored notice of a refusal with the page's text for its reason.
-func reworded(notice string) string {
-	for reason, text := range reasonTexts {
-		if start, ok := strings.CutSuffix(notice, words.Sentence(reason)); ok {
-			return start + text
-		}
-	}
-	return notice
-}
-
 // advised returns a warning with its next step.
 func advised(w dealer.Warning) string { return words.Join(" ", sentence(w.Message), nextSteps[w.Code]) }
 

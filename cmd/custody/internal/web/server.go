@@ -30,7 +30,7 @@ var style string
 var templates = sync.OnceValue(func() *template.Template {
 	return template.Must(look.New(style).Funcs(template.FuncMap{
 		"picture": pictureOf, "actions": actionsFor, "prev": prevOf, "requestID": rand.Text,
-		"advised": advised, "reworded": reworded, "carats": parse.FormatCarats,
+		"advised": advised, "carats": parse.FormatCarats,
 	}).ParseFS(assets, "assets/*.html"))
 })
 

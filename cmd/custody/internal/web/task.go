@@ -62,13 +62,11 @@ func (t *task) execute(fromPhone bool) (err error) {
 	return err
 }
 
+func (t *task) requestKey() dealer.RequestKey { return dealer.RequestKey{ID: "page-" + t.ID} }
+
 // commit plans the form's request, has its warnings accepted, and signs it once.
 func (t *task) commit() error {
-	key, err := dealer.NewRequestKey("page-" + t.ID)
-	if err != nil {
-		return err
-	}
-	approval := dealer.Approval{Key: key}
+	approval := dealer.Approval{Key: t.requestKey()}
 	results, err := t.shop.Replay(t.ctx, approval)
 	if results == nil && err == nil {
 		var plan *dealer.Plan

@@ -14,7 +14,7 @@ import (
 
 // Pay is 'custody pay'.
 func Pay(a *cli.App) *cobra.Command {
-	var note string
+	var note, requestID string
 	var day uint64
 	cmd := &cobra.Command{
 		Use:     "pay ITEM MEANS [AMOUNT]",
@@ -31,15 +31,16 @@ func Pay(a *cli.App) *cobra.Command {
 			if day != 0 {
 				payment.At = time.UnixMilli(int64(day)).UTC().Add(12 * time.Hour) // noon is the same day in most time zones
 			}
-			return pay(a, args[0], payment)
+			return pay(a, requestID, args[0], payment)
 		},
 	}
 	cmd.Flags().StringVar(&note, "note", "", "a remark on the payment")
 	cli.Parsed(cmd, &day, parse.DayStart, "on", "the `day` of the payment; default: today")
+	cli.RequestIDFlag(cmd, &requestID)
 	return cli.Everyday(cmd)
 }
 
-func pay(a *cli.App, item string, payment book.Payment) error {
+func pay(a *cli.App, requestID, item string, payment book.Payment) error {
 	s, err := a.OwnShop()
 	if err != nil {
 		return err
@@ -48,13 +49,10 @@ func pay(a *cli.App, item string, payment book.Payment) error {
 	if err != nil {
 		return err
 	}
-	sale, err := s.Pay(t.Item, payment)
+	key, err := a.RequestKey(requestID)
 	if err != nil {
 		return err
 	}
-	rest := ""
-	if unpaid := dealer.Unpaid(sale); unpaid != "" {
-		rest = " " + unpaid + " is still to be paid."
-	}
-	return a.Say("Noted %s (%s) for %s.%s", sale.Payments[len(sale.Payments)-1].Amount, payment.Means, t.Item, rest)
+	text, err := s.Pay(a.Context(), key, t.Item, payment)
+	return a.Show(cli.Said{Done: text}, err)
 }
