@@ -1,6 +1,7 @@
 package book
 
 import (
+	"cmp"
 	"crypto/rand"
 	"errors"
 	"time"
@@ -33,6 +34,7 @@ func (t Trade) WithMember() bool { return t.Partner != ledger.PartyID{} }
 
 // Payment is all or a part of a price.
 type Payment struct {
+	ID     string    `json:"-"` // set it to have two books agree on a payment; by default it is random
 	At     time.Time `json:"at"`
 	Amount string    `json:"amount"` // such as "500 EUR"
 	Means  string    `json:"means"`  // such as cash or card
@@ -69,7 +71,8 @@ func (t *Tx) FillPrices() {
 
 // AddPayment links a payment to a trade.
 func (t *Tx) AddPayment(trade ledger.EventID, p Payment) {
-	t.exec(`INSERT INTO payments VALUES (?, ?, ?, ?, ?, ?)`, rand.Text(), trade.String(), p.At.UnixMilli(), p.Amount, p.Means, p.Note)
+	t.exec(`INSERT INTO payments VALUES (?, ?, ?, ?, ?, ?)`,
+		cmp.Or(p.ID, rand.Text()), trade.String(), p.At.UnixMilli(), p.Amount, p.Means, p.Note)
 }
 
 // ConfirmSale sets the entry of a sale. Books before version 3 stored a sale before it was sent.
@@ -88,6 +91,7 @@ type TradeKind string
 
 // The kinds.
 const (
+	AllTrades     TradeKind = `true`
 	Sales         TradeKind = `NOT purchase`
 	CustomerSales TradeKind = `NOT purchase AND partner = ''`
 	Purchases     TradeKind = `purchase`

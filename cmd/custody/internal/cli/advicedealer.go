@@ -26,6 +26,7 @@ var dealerAdvice = advice{
 	dealer.OfferEnded:     "Ask the sender to send it again.",
 	dealer.NamedTwice:     "Name each item once.",
 	dealer.NotAMemo:       "Leave out --may-memo-on.",
+	dealer.NotOnMemo:      "Wait until the memo is received, or sell with --mode sale.",
 	dealer.DueTooEarly:    "Choose a later --until, such as 5d.",
 	dealer.DueTooLate:     "Choose an earlier --until.",
 	dealer.DueDatesDiffer: "Record their return with 'custody return', and ask the owner to send them all again with --until $until.",

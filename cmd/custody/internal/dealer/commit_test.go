@@ -180,6 +180,9 @@ func TestPendingSaleLocksItsItem(t *testing.T) {
 	if _, err := offline.sell("", item, order); !errors.Is(err, client.ErrOutcomeUnknown) || len(must(s.Unsettled())) != 1 {
 		t.Errorf("the same sale while no node answers: %v", err)
 	}
+	if _, err := offline.Pay(t.Context(), PaymentRequest{Item: item.Item}); !errors.Is(err, client.ErrOutcomeUnknown) {
+		t.Errorf("a payment while no node answers: %v", err)
+	}
 	if _, err := s.commit(t.Context(), "", second); fault.CodeOf(err) != ItemChanged {
 		t.Errorf("a second sale: %v", err)
 	}

@@ -74,6 +74,15 @@ func (s *Service) PlanOffer(ctx context.Context, t Target, o Sending) (*Plan, er
 	}
 	p.Obstacle = n.checkTerm(o, p.Line)
 	s.expect(ctx, p, ledger.NotHolder, Gone)
+	if o.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE {
+		if o.To == s.Book.Party {
+			what := p.Line.Title() + " is not out on memo: " + p.Line.Status + "."
+			p.Obstacle = newRefusal(&client.Refused{Reason: ledger.SelfTransfer, Message: what}, NotOnMemo, what)
+		}
+		if o.Price == "" {
+			p.Text += " Your book has no price for this sale."
+		}
+	}
 	if o.Mode == custodyv1.Mode_MODE_RETURN { // giving goods back sells nothing twice
 		s.expect(ctx, p, ledger.OwnGoods, InStock, Out)
 		return p, nil

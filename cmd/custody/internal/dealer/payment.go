@@ -3,6 +3,7 @@ package dealer
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // Means lists the means of payment.
@@ -58,41 +60,102 @@ func (s *Service) addPayment(sale *book.Trade, p book.Payment) error {
 	return nil
 }
 
-// NoSale is the code of a payment for an item that the book has no sale of.
-const NoSale fault.Code = "no-sale"
+// Codes of payments that fit no single sale.
+const (
+	NoSale       fault.Code = "no-sale"
+	SeveralSales fault.Code = "several-sales"
+)
 
-// Pay adds a payment to the last sale of an item, and returns a sentence that says so.
-// A repeat with the same key id adds nothing.
-func (s *Service) Pay(ctx context.Context, key RequestKey, item ledger.ItemID, p book.Payment) (string, error) {
+// PaymentRequest notes a payment in the book.
+type PaymentRequest struct {
+	Item ledger.ItemID
+	Sale string // buyer, invoice or event id; needed if several sales out of a parcel are unpaid
+	book.Payment
+	Key RequestKey
+}
+
+// Pay adds a payment to a sale of an item. The result has no receipt, but for the mark of a repeat.
+func (s *Service) Pay(ctx context.Context, r PaymentRequest) (*Result, error) {
 	unlock, err := s.Book.LockOutbox(ctx, true)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	defer unlock()
-	if results, err := s.replay(ctx, Approval{Key: key}); err != nil {
-		return "", err
+	if results, err := s.replay(ctx, Approval{Key: r.Key}); err != nil {
+		return nil, err
 	} else if results != nil {
-		return results[0].Text, nil
+		return results[0], nil
 	}
-	sales, err := s.Book.TradesOf(item, book.Sales)
+	sale, err := s.saleToPay(r)
 	if err != nil {
-		return "", err
+		return nil, err
+	}
+	if r.Key.ID != "" {
+		r.ID = r.Key.ID + " " + r.Key.Digest
+	}
+	if err := s.addPayment(&sale, r.Payment); err != nil {
+		return nil, err
+	}
+	result := &Result{Summary: Summary{Text: paymentText(sale), Item: r.Item}}
+	return result, s.Book.Update(func(t *book.Tx) error {
+		t.AddPayment(sale.Event, sale.Payments[len(sale.Payments)-1])
+		return r.Key.store(t, ledger.EventID{}, []*Result{result})
+	})
+}
+
+func (s *Service) saleToPay(r PaymentRequest) (none book.Trade, err error) {
+	requests, err := s.pending()
+	if err != nil {
+		return none, err
+	}
+	for _, pending := range requests {
+		if slices.Contains(pending.Locks, r.Item) {
+			unknown := &client.OutcomeUnknown{Event: pending.id(), Cause: errors.New(pending.Events[0].Title)}
+			return none, fault.New(ItemPending, "", "the payment was not noted, because an earlier request is not confirmed yet: %w", unknown)
+		}
+	}
+	sales, err := s.TradesOf(r.Item, book.Sales)
+	if err != nil {
+		return none, err
 	}
 	if len(sales) == 0 {
-		return "", fault.New(NoSale, "", "your private book has no sale of %s", s.ItemName(item))
+		return none, fault.New(NoSale, "", "your private book has no sale of %s", s.ItemName(r.Item))
 	}
-	sale := sales[len(sales)-1]
-	sale.Price = s.totalPrice(sale)
-	if err := s.addPayment(&sale, p); err != nil {
-		return "", err
+	sales = slices.DeleteFunc(sales, func(t book.Trade) bool { return !SalesQuery{Text: r.Sale}.names(t) && t.Event.String() != r.Sale })
+	if len(sales) == 0 {
+		return none, fault.New(fault.Invalid, "sale", "%.80q: expected the buyer or the invoice of a sale of %s", r.Sale, s.ItemName(r.Item))
 	}
-	p = sale.Payments[len(sale.Payments)-1]
-	text := fmt.Sprintf("Noted %s (%s) for %s.", p.Amount, p.Means, item)
+	last := sales[len(sales)-1]
+	open := slices.DeleteFunc(sales, func(t book.Trade) bool { return !t.TakenBack.IsZero() || t.Price != "" && Unpaid(t) == "" })
+	switch {
+	case !last.WithMember() || len(open) == 0:
+		return last, nil
+	case len(open) == 1:
+		return open[0], nil
+	}
+	var choices []string
+	for _, t := range open {
+		choices = append(choices, words.Join(", ", t.Name, t.Price, cmp.Or(words.After("invoice ", t.Invoice), t.Event.String())))
+	}
+	return none, fault.New(SeveralSales, "sale", "several sales are unpaid, so name the buyer or the invoice: %s", strings.Join(choices, "; "))
+}
+
+// paymentText describes the last payment of a sale. It names no customer, since the book keeps it.
+func paymentText(sale book.Trade) string {
+	last := sale.Payments[len(sale.Payments)-1]
+	text := fmt.Sprintf("Noted %s (%s) for %s", last.Amount, last.Means, sale.Item)
+	if sale.WithMember() {
+		text += " from " + sale.Partner.String()
+	}
+	paid := sums{}
+	for _, p := range sale.Payments {
+		paid.add(p.Amount)
+	}
+	if price, currency := Cents(sale.Price); currency != "" && paid[currency] > price {
+		return text + ". That is " + priceText(paid[currency]-price, currency) + " more than the price."
+	}
 	if unpaid := Unpaid(sale); unpaid != "" {
-		text += " " + unpaid + " is still to be paid."
+		return text + ". " + unpaid + " is still to be paid."
 	}
-	return text, s.Book.Update(func(t *book.Tx) error {
-		t.AddPayment(sale.Event, p)
-		return key.store(t, ledger.EventID{}, []*Result{{Summary: Summary{Text: text, Item: item}}})
-	})
+	return text + "."
 }

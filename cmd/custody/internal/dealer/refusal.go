@@ -35,6 +35,7 @@ const (
 	OfferEnded     fault.Code = "offer-ended"
 	NamedTwice     fault.Code = "named-twice"
 	NotAMemo       fault.Code = "not-a-memo"
+	NotOnMemo      fault.Code = "not-on-memo"
 	DueTooEarly    fault.Code = "due-too-early"
 	DueTooLate     fault.Code = "due-too-late"
 	DueDatesDiffer fault.Code = "due-dates-differ" // value "until"

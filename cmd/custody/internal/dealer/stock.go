@@ -139,7 +139,7 @@ func (s *Service) salesTexts(q Query) (map[ledger.ItemID]string, error) {
 		return nil, nil
 	}
 	texts := map[ledger.ItemID]string{}
-	sales, err := s.Book.Trades(book.CustomerSales)
+	sales, err := s.Book.Trades(book.AllTrades)
 	for _, sale := range sales {
 		texts[sale.Item] += fold(sale.Name, sale.Address, sale.Invoice, sale.Price, sale.Note)
 	}

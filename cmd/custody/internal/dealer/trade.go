@@ -46,6 +46,9 @@ func (s *Service) tradeOf(entry client.Entry, accept *custodyv1.Accept, offer *c
 		if offer.Part != nil {
 			t.Part = cmp.Or(accept.Received, offer.Part).GetMicrograms()
 		}
+		if got := accept.Received; got != nil && got.Micrograms != offer.Part.GetMicrograms() {
+			t.Note = "less arrived than was sent; check the price"
+		}
 		return t, true
 	case offer.Part != nil:
 		t.Item = ledger.NewItemID(entry.Event.ID, 0)
@@ -58,6 +61,19 @@ func (s *Service) tradeOf(entry client.Entry, accept *custodyv1.Accept, offer *c
 // trades returns the trades of a kind by date, each with a name and a total price.
 func (s *Service) trades(kind book.TradeKind) ([]book.Trade, error) {
 	all, err := s.Book.Trades(kind)
+	s.completeTrades(all)
+	slices.SortStableFunc(all, func(a, b book.Trade) int { return a.At.Compare(b.At) })
+	return all, err
+}
+
+// TradesOf returns an item's trades in the order of the ledger, each with a name and a total price.
+func (s *Service) TradesOf(item ledger.ItemID, kind book.TradeKind) ([]book.Trade, error) {
+	all, err := s.Book.TradesOf(item, kind)
+	s.completeTrades(all)
+	return all, err
+}
+
+func (s *Service) completeTrades(all []book.Trade) {
 	n := s.namer()
 	for i, t := range all {
 		all[i].Price = s.totalPrice(t)
@@ -65,8 +81,6 @@ func (s *Service) trades(kind book.TradeKind) ([]book.Trade, error) {
 			all[i].Name = n.party(t.Partner)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b book.Trade) int { return a.At.Compare(b.At) })
-	return all, err
 }
 
 // totalPrice multiplies out a price per carat.

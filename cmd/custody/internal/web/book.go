@@ -34,8 +34,10 @@ func savePayment(t *task) error {
 	if t.invalid != nil {
 		return t.invalid
 	}
-	text, err := t.shop.Pay(t.ctx, t.requestKey(), t.Line.ID, payment)
-	t.Text = t.shop.Named(text)
+	result, err := t.shop.Pay(t.ctx, dealer.PaymentRequest{Item: t.Line.ID, Sale: t.Values["sale"], Payment: payment, Key: t.requestKey()})
+	if err == nil {
+		t.Text = t.shop.Named(result.Text)
+	}
 	return err
 }
 

@@ -64,13 +64,20 @@ func (v *visit) showForm() error {
 	if err != nil {
 		return err
 	}
+	for _, field := range f.Fields {
+		if field.Type == "hidden" {
+			f.Values[field.Name] = v.r.FormValue(field.Name)
+		}
+	}
 	return v.render("form", f.Title, f)
 }
 
 // Entered lists what a person at the computer confirms.
 func (f filled) Entered() (facts look.Facts) {
 	for _, field := range f.Fields {
-		facts.Add(field.Label, f.Values[field.Name])
+		if field.Type != "hidden" {
+			facts.Add(field.Label, f.Values[field.Name])
+		}
 	}
 	return facts
 }
@@ -92,7 +99,7 @@ func (f filled) validate() error {
 
 // ProblemAtField reports whether the form has the field that its problem is about.
 func (f filled) ProblemAtField() bool {
-	return slices.ContainsFunc(f.Fields, func(field field) bool { return field.Name == f.Problem.Field })
+	return slices.ContainsFunc(f.Fields, func(field field) bool { return field.Name == f.Problem.Field && field.Type != "hidden" })
 }
 
 // Checked reports whether a checkbox of a field is checked.

@@ -186,6 +186,7 @@ var forms = []*form{
 			{Name: "means", Label: "Paid by", Choices: append([]string{""}, dealer.Means...), Required: true},
 			{Name: "amount", Label: "Amount, if a part", Example: "500 EUR"},
 			{Name: "on", Label: "Day, if not today", Type: "date"}, note,
+			{Name: "sale", Type: "hidden"},
 		}},
 	{Name: "business", Title: "Letterhead", Button: "Save", run: saveLetterhead, Note: ownBook,
 		Fields: []field{

@@ -111,7 +111,7 @@ func showFinal(ctx context.Context, a *cli.App, item ledger.ItemID) error {
 type shownItem struct {
 	listedItem
 	Duplicates []dealer.Duplicate `json:"duplicates,omitempty"`
-	sales      []book.Trade
+	trades     []book.Trade
 }
 
 func newShownItem(ctx context.Context, s *dealer.Service, view *custodyv1.ItemView) (*shownItem, error) {
@@ -121,8 +121,8 @@ func newShownItem(ctx context.Context, s *dealer.Service, view *custodyv1.ItemVi
 	}
 	picture, _, pictureErr := s.Book.Picture(line.ID)
 	line.HasPicture = picture != nil
-	sales, err := s.Book.TradesOf(line.ID, book.CustomerSales)
-	return &shownItem{listedItem{format.NewItemReport(view, line.Goods), newLineResult(line, s.Contacts())}, duplicates, sales}, cmp.Or(pictureErr, err)
+	trades, err := s.TradesOf(line.ID, book.AllTrades)
+	return &shownItem{listedItem{format.NewItemReport(view, line.Goods), newLineResult(line, s.Contacts())}, duplicates, trades}, cmp.Or(pictureErr, err)
 }
 
 // followPiece shows a part in the state of its outermost piece, as far as the reader may see that.
@@ -164,14 +164,18 @@ func (r *shownItem) Text(w io.Writer) {
 	if r.Picture {
 		line("picture", "kept for your printouts")
 	}
-	for _, sale := range r.sales {
-		line("sold", words.Join(", ", sale.At.Format(time.DateOnly), sale.Name, sale.Price, sale.Note))
-		line("invoice", sale.Invoice)
-		for _, p := range sale.Payments {
+	for _, trade := range r.trades {
+		side := "sold"
+		if trade.Purchase {
+			side = "bought"
+		}
+		line(side, words.Join(", ", trade.At.Format(time.DateOnly), trade.Name, trade.Price, trade.Note))
+		line("invoice", trade.Invoice)
+		for _, p := range trade.Payments {
 			line("paid", words.Join(", ", p.At.Format(time.DateOnly), p.Means, p.Amount, p.Note))
 		}
-		if !sale.TakenBack.IsZero() {
-			line("taken back", sale.TakenBack.Format(time.DateOnly))
+		if !trade.TakenBack.IsZero() {
+			line("taken back", trade.TakenBack.Format(time.DateOnly))
 		}
 	}
 	if private.Len() > 0 {
