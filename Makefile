@@ -10,7 +10,8 @@ TEST_TIMEOUT ?= 20m
 # How many packages are tested at once.
 TEST_JOBS ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1)
 # What is tested a second time with the race detector: the packages with goroutines or locks. What they call is checked with them.
-RACE_PACKAGES ?= ./ledger/audit ./ledger/bundle ./ledger/sign ./ledger/store/... ./consensus/... ./node/...
+RACE_PACKAGES ?= ./ledger/audit ./ledger/bundle ./ledger/sign ./ledger/store/... ./consensus/... ./node/... \
+	./cmd/custody/internal/account ./cmd/custody/internal/dealer
 # How long each fuzz test runs.
 FUZZTIME ?= 10s
 # How long the chaos targets search for faults.
@@ -22,8 +23,8 @@ TOOL_SOURCES := scripts/tools/go.mod scripts/tools/go.sum $(wildcard scripts/too
 .DEFAULT_GOAL := help
 .PHONY: bench-import bench-page help build demo lan members test test-all test-race windows-test chaos chaos-simulation chaos-processes mistakes check generate bench bench-growth fuzz histories clean
 
-# These targets name long tests.
-operations-test chaos-processes mistakes histories: export CUSTODY_LONG_TESTS = 1
+# These targets run long tests.
+test-all operations-test chaos-processes mistakes histories: export CUSTODY_LONG_TESTS = 1
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -73,7 +74,7 @@ test: ## run the quick tests
 	$(GO) test -vet off -p $(TEST_JOBS) -timeout $(TEST_TIMEOUT) ./...
 
 test-all: ## run the quick and the long tests, old releases included, then test-race and 3 minutes of chaos-simulation
-	CUSTODY_LONG_TESTS=1 $(MAKE) --no-print-directory test
+	@$(MAKE) --no-print-directory test
 	@$(MAKE) --no-print-directory -j 2 test-race chaos-simulation DURATION=3m ARGS=
 
 test-race: ## run the tests of RACE_PACKAGES with the race detector

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/consensus"
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
@@ -13,6 +14,9 @@ import (
 // the raft log keeps consensus.TrailingLogsMin entries.
 func TestNodeLeftBehindTheRaftLogCatchesUp(t *testing.T) {
 	suitetest.NeedLong(t)
+	if racetest.Enabled {
+		t.Skip("too long for the race detector")
+	}
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
 	leader, others := c.leader()
