@@ -80,6 +80,7 @@ var manualFiles = []string{
 	"LICENSE", "README.md", "CHANGELOG.md", "SECURITY.md", "docs/*.md", "docs/*/*",
 	"deploy/*.*", "deploy/policies/*", "deploy/compose/compose.yaml", "deploy/kubernetes/*.yaml",
 	"cmd/*/*.md", "consensus/*.md", "ledger/*.md", "ledger/*/*.md", "node/*.md", "node/*/*.md",
+	"cmd/custody/internal/*/*.md",
 	"ledger/testdata/vectors/rules.jsonl", "ledger/ledgertest/testdata/rules.txt",
 }
 
