@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -68,6 +69,7 @@ func (s *Service) PlanDocument(ctx context.Context, t Target, d Document) (*Plan
 		slices.Sort(body.Countries)
 	}
 	p.body = body
+	p.checkDrawn(d)
 	kind := strings.ReplaceAll(words.Of(d.Kind), "-", " ")
 	p.say("File the "+kind+" about", "Filed the "+kind+" about", "for", format.ClaimsText(claims))
 	if published := words.Join(", ", d.Issuer, d.Number); vocabulary.IsCommercial(d.Kind) && published != "" {
@@ -76,6 +78,21 @@ func (s *Service) PlanDocument(ctx context.Context, t Target, d Document) (*Plan
 				"the record behind a QR code can read it. To keep a supplier private, leave out this document.", published)})
 	}
 	return p, s.fitRules(ctx, body)
+}
+
+// checkDrawn sets the obstacle if the goods take more of a document than they weigh, or than it covers.
+func (p *Plan) checkDrawn(d Document) {
+	matter := p.Line.View.GetMatter()
+	drawn := d.Drawn.GetMicrograms()
+	weight := func(micrograms uint64) string { return telling.Weight(micrograms, matter.GetMaterial()) }
+	switch own := matter.GetMicrograms(); {
+	case d.Quantity != nil && drawn > d.Quantity.Micrograms:
+		p.refuse(ledger.FormInvalid, fault.New(fault.Invalid, "drawn",
+			"the whole document covers only %s: type that weight or less", weight(d.Quantity.Micrograms)))
+	case own > 0 && drawn > own:
+		p.refuse(ledger.PaperMismatch, fault.New(fault.Invalid, "drawn",
+			"these goods weigh %s, not %s: check that the document is theirs, and type %[1]s or less", weight(own), weight(drawn)))
+	}
 }
 
 // ParseClaims returns the claims with their levels, in the ledger's order.

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -96,6 +97,12 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *Plan
 	}
 	p.body = public
 	p.Obstacle = r.obstacle(public)
+	for _, d := range stocklist.Doubts(r.Goods, r.Stock) {
+		p.warn(Warning{
+			Code: d.Code, Field: d.Field, Routine: d.Code != stocklist.GrownReport,
+			Message: telling.Capital(d.Text) + ": " + words.OneLine(d.Value) + ". Check what you typed.",
+		})
+	}
 	p.change = change{Label: r.Label, Sealed: sealed, Trade: r.Purchase.trade(r.Goods)}
 	if r.Discreet {
 		p.Exposed = exposed(public)

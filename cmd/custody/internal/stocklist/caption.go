@@ -161,6 +161,11 @@ func (r *reading) gatherCaptions() {
 				r.captions = append(r.captions, caption{source: "the " + c.name() + " code", text: code, kind: codeKind(code)})
 			}
 		}
+		if c.means("stock") {
+			if code := ownerCode(text); code != "" && !r.isExported() {
+				r.captions = append(r.captions, caption{source: "the " + c.name() + " code", text: code, topics: parse.Ownership})
+			}
+		}
 		if _, answered := r.raw(c); text != "" && (c.why == asAnswered || answered && !c.means("owner")) {
 			r.captions = appendCaption(r.captions, c.stray(text))
 		}
@@ -265,4 +270,15 @@ func codeKind(code string) parse.Kind {
 		code = "moissanite"
 	}
 	return parse.Mentions(code).With(parse.Kind{Nature: labGrown})
+}
+
+// ownerCode returns the word of a stock number that speaks of ownership, as MEMO in MEMO-4, or "".
+func ownerCode(number string) string {
+	for _, word := range parse.Words(number) {
+		word = strings.Trim(word, "0123456789")
+		if word == "cons" || len(word) > 2 && parse.TopicsOf(word).Has(parse.Ownership) {
+			return strings.ToUpper(word)
+		}
+	}
+	return ""
 }

@@ -85,9 +85,9 @@ func checkSense(r *custodyv1.ItemRegister) (columnName string, err error) {
 	case r.Nature == 0:
 		return "nature", fmt.Errorf("whether the goods are %s", telling.List(words.All[custodyv1.Nature](), "or"))
 	case r.Material == custodyv1.Material_MATERIAL_GEM && species == "":
-		return "species", errors.New("the species of a gem, such as corundum or beryl")
+		return "species", errors.New("the species of a gem, such as ruby, sapphire or emerald")
 	case r.Material == custodyv1.Material_MATERIAL_DIAMOND && species != "":
-		return "species", errors.New("nothing here for a diamond, or material gem")
+		return "species", fmt.Errorf("nothing here for a diamond; for %.40q, change the stone's material from diamond to gem or pearl", species)
 	case r.Nature == custodyv1.Nature_NATURE_CULTURED && !pearl:
 		return "nature", errors.New("cultured for pearls only; stones are natural or laboratory-grown")
 	case r.Nature == custodyv1.Nature_NATURE_LAB_GROWN && pearl:
@@ -138,9 +138,27 @@ func Rejection(r *custodyv1.ItemRegister) (field string, rejection *ledger.Rejec
 
 func checkForm(r *custodyv1.ItemRegister) (field string, err error) {
 	if field, rejection := formRejection(r); rejection != nil {
-		return field, fmt.Errorf("what the ledger's rules permit: %s", rejection.Message)
+		return field, errors.New(expectedAt(field, rejection))
 	}
 	return "", nil
+}
+
+// expectations say what to type in a field whose form the ledger refuses.
+var expectations = map[string]string{
+	"shape":   "a shape such as round, oval, cushion or pear",
+	"species": "one kind of gem or pearl, such as ruby, sapphire or akoya, or other",
+	"colour":  "a colour: a grade from D to Z, or words such as fancy yellow or blue",
+	"clarity": "a clarity such as IF, VVS2, VS1, SI2 or eye-clean",
+	"cut":     "a cut grade such as Excellent, Very Good or Good",
+	"lab":     "the short name of a laboratory, such as GIA or IGI",
+	"report":  "the number as the laboratory prints it, in letters and digits",
+}
+
+func expectedAt(field string, rejection *ledger.Rejection) string {
+	if text := expectations[field]; text != "" {
+		return text
+	}
+	return "another value: " + rejection.Message
 }
 
 func formRejection(r *custodyv1.ItemRegister) (string, *ledger.Rejection) {

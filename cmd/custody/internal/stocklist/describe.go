@@ -100,7 +100,7 @@ var keys = []key{
 	{"alloy", "metals in parts of a thousand: gold750/silver125; the rest counts as other metal", readAlloy},
 	{"fineness", "as stamped: 750 or 999.9", readFineness},
 	{"treatments", "AGTA codes with the year of the list: H+O@2020", func(g *Goods, v string) (err error) { g.Treatments, err = Treatments(v); return err }},
-	{"hs", "customs code of six digits", func(g *Goods, v string) error { g.HSCode = v; return nil }},
+	{"hs", "customs code of six digits", func(g *Goods, v string) error { g.HSCode = parse.TariffCode(v); return nil }},
 	{"report", "ISSUER:NUMBER of a laboratory report", number(custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT)},
 	{"inscription", "ISSUER:NUMBER on the stone", number(custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_INSCRIPTION)},
 	{"serial", "MAKER:NUMBER of a bar", number(custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_BAR_SERIAL)},

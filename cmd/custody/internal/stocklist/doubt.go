@@ -57,6 +57,8 @@ func (r *reading) checkUnread() {
 			r.askColumn(c, concerns[at])
 		case at >= 0:
 			r.askCell(c, "words that are understood in full; this "+concerns[at].text)
+		case unread && c.isAside() && !c.topics.Has(parse.Party) && r.contradictsDiamond(c, text) && namesOtherStone(text):
+			r.ask(c, "to be told what this column is: it "+namesStone.text, c.question(namesStone, text))
 		case c.isAside() || c.isEmpty(text):
 		case unread && r.contradictsDiamond(c, text):
 			r.askColumn(c, namesStone)
@@ -123,7 +125,7 @@ func (r *reading) cellTopics(c *column, text string) parse.Topics {
 	if g.Stage == rough || !r.hasStage() || (prose || c.isAside()) && r.isCut() && c.key != "state" {
 		topics &^= parse.Stage
 	}
-	if _, stated := r.cell("treatment"); stated != "" || g.Nature == labGrown {
+	if _, stated := r.cell("treatment"); stated != "" || g.Nature == labGrown || c.statesStone() && r.treatmentsInAnswers() != nil {
 		topics &^= parse.Treatment
 	}
 	return topics

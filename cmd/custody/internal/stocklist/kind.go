@@ -119,7 +119,8 @@ func isOtherStone(kind parse.Kind) bool {
 // isStoneName reports whether a text names one kind of stone and says nothing else that would be signed.
 func isStoneName(text string) bool {
 	kind, err := parse.ReadKind(text)
-	return err == nil && kind == parse.Kind{Material: kind.Material, Species: kind.Species} && kind != parse.Kind{Material: gem}
+	return err == nil && parse.Leftover(text) == nil &&
+		kind == parse.Kind{Material: kind.Material, Species: kind.Species} && kind != parse.Kind{Material: gem}
 }
 
 // statedKind gathers the columns that are there to say what the goods are.

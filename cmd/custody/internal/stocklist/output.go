@@ -7,14 +7,18 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// ErrNoMass is returned for goods of which no mass is said.
-var ErrNoMass = errors.New("mass is missing, such as mass=1.02ct")
+func (g *Goods) missingMass() error {
+	if g.Alloy != nil {
+		return errors.New(`the weight is missing: type it after the metal, such as "14k white gold 3.2g"`)
+	}
+	return errors.New("mass is missing: add the weight, such as mass=1.02ct")
+}
 
 // Output makes of a line what a change of matter makes. What it does not say of
 // material, nature, stage and species is as in like, the first of the inputs.
 func (g *Goods) Output(like *custodyv1.MatterView) (*custodyv1.Output, error) {
 	if g.Mass == nil {
-		return nil, ErrNoMass
+		return nil, g.missingMass()
 	}
 	if err := g.Refuse("the ledger works it out from what goes in", "origin", "mine", "producer", "treatments"); err != nil {
 		return nil, err
@@ -49,7 +53,7 @@ func (g *Goods) Output(like *custodyv1.MatterView) (*custodyv1.Output, error) {
 // Line makes of a line a part of a piece that has no id of its own.
 func (g *Goods) Line() (*custodyv1.BillLine, error) {
 	if g.Mass == nil {
-		return nil, ErrNoMass
+		return nil, g.missingMass()
 	}
 	if err := g.Refuse("only items have it", "fineness", "hs", "report", "inscription", "serial", "huid", "sgtin", "equal", "from", "line"); err != nil {
 		return nil, err
@@ -74,7 +78,7 @@ func (g *Goods) Line() (*custodyv1.BillLine, error) {
 // Registration makes of a line goods that are new to the ledger.
 func (g *Goods) Registration(acquired custodyv1.Acquisition) (*custodyv1.ItemRegister, error) {
 	if g.Mass == nil {
-		return nil, ErrNoMass
+		return nil, g.missingMass()
 	}
 	if err := g.Refuse("it is about what a change of matter makes", "from", "line"); err != nil {
 		return nil, err

@@ -74,6 +74,9 @@ func (r *reading) read() {
 	_, r.Customer = r.cell("customer")
 	r.readStage()
 	if len(r.problems) == 0 {
+		r.checkStoneNames()
+	}
+	if len(r.problems) == 0 {
 		r.checkUnread()
 	}
 	r.readOwner()

@@ -57,7 +57,7 @@ func (r *reading) readReport() {
 		r.Register.OutsideIds = OutsideIDs(lab, number, inscription)
 	}
 	if lab == "GIA" && number != "" && !giaNumber.MatchString(number) {
-		r.warn("not the 7 to 10 digits of a GIA report", number)
+		r.warn(notGIA, number)
 	}
 }
 

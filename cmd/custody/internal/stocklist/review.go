@@ -3,7 +3,6 @@ package stocklist
 import (
 	"crypto/sha256"
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -160,7 +159,7 @@ func (r *reading) checkRules() {
 	if field, err := checkSense(r.Register); err != nil {
 		r.fail(column(field), err.Error())
 	} else if field, rejection := Rejection(r.Register); rejection != nil {
-		r.fail(column(field), "what the ledger's rules permit: "+rejection.Message)
+		r.fail(column(field), expectedAt(field, rejection))
 	}
 }
 
@@ -203,26 +202,11 @@ func (v *review) file(r *reading) {
 
 // checkOdd warns of what is possible, but more often a slip.
 func (r *reading) checkOdd() {
-	g, d := r.Register, r.Register.GetDescription()
-	carats := float64(g.Mass.Micrograms) / parse.MicrogramsPerCarat
-	box := float64(d.GetLengthUm()) * float64(d.GetWidthUm()) * float64(d.GetHeightUm()) / 1e9 // mm³
-	// Diamond weighs 0.0176 ct per mm³, and a cut stone fills from a quarter to two thirds of its box.
-	lightest, heaviest, largest := 0.004, 0.0125, 30.0
-	if g.Material != diamond {
-		lightest, heaviest, largest = 0.0015, 0.02, 1_000
-	}
-	switch longest := max(d.GetLengthUm(), d.GetWidthUm(), d.GetHeightUm()); {
-	case float64(longest) > 20_000*math.Cbrt(carats) && longest > 10_000:
-		r.warn("too large for its weight", fmt.Sprintf("%s mm, %s ct", parse.FormatMillimetres(longest), parse.FormatCarats(g.Mass.Micrograms)))
-	case g.Count == 0 && box > 0 && (carats < box*lightest || carats > box*heaviest):
-		r.warn("weight and measurements do not fit", parse.FormatCarats(g.Mass.Micrograms)+" ct")
-	case g.Count == 0 && box == 0 && carats > largest:
-		r.warn("very heavy for one stone; a parcel needs a column pieces", parse.FormatCarats(g.Mass.Micrograms)+" ct")
-	}
-	for _, permyriad := range []uint32{d.GetDepthPermyriad(), d.GetTablePermyriad()} {
-		if permyriad > 100_00 || permyriad > 0 && permyriad < proportionMin*100 {
-			r.warn("an unlikely depth or table", parse.FormatPercent(permyriad)+" %")
+	for _, d := range sizeDoubts(r.Register) {
+		if d.Text == veryHeavy {
+			d.Text += "; a parcel needs a column pieces"
 		}
+		r.warn(d.Text, d.Value)
 	}
 	r.checkSingle()
 	if r.cells.Hidden {

@@ -68,6 +68,7 @@ type column struct {
 	replaced    map[string]string // by the dealer's answers
 
 	words      memo[string]
+	leftover   memo[string]
 	kinds      memo[parse.Kind]
 	empty      memo[bool]
 	several    memo[bool]

@@ -16,7 +16,7 @@ const treatmentList = 2024
 var treatmentChoices = []string{"filled", "laser drilled", "heated", "irradiated", "HPHT", "unknown"}
 
 func (r *reading) readTreatments() {
-	var all []string
+	all := r.treatmentsInAnswers()
 	for _, c := range r.byField["treatment"] {
 		codes := r.treatmentsIn(c)
 		if r.Register.Nature == labGrown && (slices.Contains(codes, "HP") || slices.Contains(codes, "N")) {
