@@ -29,6 +29,9 @@ func isHarmless(phrase []string, kind Kind) bool {
 	in := func(tables ...*table) bool {
 		return slices.ContainsFunc(tables, func(t *table) bool { return t.byKey[key] != "" })
 	}
+	if harmless().byKey[key] == noWord {
+		return false
+	}
 	if in(kinds(), harmless(), units()) || signals().byKey[key] == filler || signals().byKey[key] == "several" {
 		return true
 	}

@@ -10,6 +10,7 @@ func TestLeftoverWordsAreAskedAbout(t *testing.T) {
 		for name, asks := range map[string]bool{
 			"Chatham Emerald": true, "Nano Emerald": true, "Linde Star Sapphire": true, "Ruby Glass": true, "Faux Pearl": true,
 			"Diamond Nexus": true, "Reconstituted Turquoise": true, "Mystic Topaz": true, "Stabilized Turquoise": true,
+			"Ruby Crystal": true, "Swiss Lapis": true,
 			"LC Ruby": true, "Natural Qwerty Ruby": true, "Blue Ceylon Sapphire Oval 6x4mm": false, "Loose Diamond": false,
 		} {
 			l, err := read("sku,ct," + header + "\nA1,1," + name)
