@@ -41,6 +41,7 @@ type Details struct {
 	Buyer       string
 	Link        string
 	LinkExpires uint64 // unix milliseconds
+	SoldOn      string // the day in the book of the shop, in the form of telling.Day
 }
 
 // Certificate describes one item to its buyer.
@@ -63,22 +64,27 @@ func New(item *provenance.Item, d Details) *Certificate {
 	}
 	title := append([]string{telling.Name(item, d.Name)}, numbers[:min(len(numbers), 1)]...)
 	return &Certificate{
-		Title: strings.Join(title, ", "), Sale: sale(item, d.Buyer), Origin: telling.OriginSentence(item),
+		Title: strings.Join(title, ", "), Sale: sale(item, d), Origin: telling.OriginSentence(item),
 		Warnings: warnings(item), Link: d.Link, item: item, details: d,
 	}
 }
 
-func sale(item *provenance.Item, buyer string) string {
-	sold, on := item.Owner().Outside != nil, telling.Day(item.Spans[len(item.Spans)-1].From.RecordedAt)
-	switch {
-	case sold && buyer != "":
-		return "Sold on " + on + " to " + buyer
-	case sold:
-		return "Sold on " + on
-	case buyer != "":
-		return "For " + buyer
+func sale(item *provenance.Item, d Details) string {
+	if item.Owner().Outside == nil {
+		if d.Buyer == "" {
+			return ""
+		}
+		return "For " + d.Buyer
 	}
-	return ""
+	to := ""
+	if d.Buyer != "" {
+		to = " to " + d.Buyer
+	}
+	recorded := telling.Day(item.Spans[len(item.Spans)-1].From.RecordedAt)
+	if d.SoldOn != "" && d.SoldOn != recorded {
+		return "Sold on " + d.SoldOn + to + ", recorded on " + recorded
+	}
+	return "Sold on " + recorded + to
 }
 
 // warnings lists what a calm certificate must not hide.

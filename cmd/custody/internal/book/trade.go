@@ -75,6 +75,31 @@ func (t *Tx) AddPayment(trade ledger.EventID, p Payment) {
 		cmp.Or(p.ID, rand.Text()), trade.String(), p.At.UnixMilli(), p.Amount, p.Means, p.Note)
 }
 
+// Corrections are notes, so they outlast a merge with a book that lacks them, and the later one wins.
+const (
+	tradePrice     Kind = "trade price"
+	tradeInvoice   Kind = "trade invoice"
+	paymentRemoved Kind = "payment removed"
+)
+
+// RemovePayment removes a payment for good.
+func (t *Tx) RemovePayment(id string) { t.SetNote(paymentRemoved, id, "") }
+
+// CorrectTrade replaces a trade's price and invoice. An empty value changes nothing.
+func (t *Tx) CorrectTrade(trade ledger.EventID, price, invoice string) {
+	if price != "" {
+		t.SetNote(tradePrice, trade.String(), price)
+	}
+	if invoice != "" {
+		t.SetNote(tradeInvoice, trade.String(), invoice)
+	}
+}
+
+// noteOf returns the subquery for the note about a column's value.
+func noteOf(kind Kind, column string) string {
+	return `(SELECT value FROM notes WHERE kind = '` + string(kind) + `' AND subject = ` + column + `)`
+}
+
 // ConfirmSale sets the entry of a sale. Books before version 3 stored a sale before it was sent.
 func (t *Tx) ConfirmSale(event ledger.EventID, entry uint64) {
 	t.exec(`UPDATE trades SET entry = ? WHERE event = ?`, entry, event.String())
@@ -114,11 +139,14 @@ func (b *Book) trades(where string, args ...any) (all []Trade, err error) {
 	)
 	targets := []any{
 		&event, &item, &r.Purchase, &partner, &r.Name, &r.Address, &at, &r.Part, &r.Price, &r.Invoice, &r.Note, &r.Entry, &takenBack,
-		&paidAt, &p.Amount, &p.Means, &p.Note,
+		&p.ID, &paidAt, &p.Amount, &p.Means, &p.Note,
 	}
-	err = b.each(`SELECT event, item, purchase, partner, name, address, t.at, part, price, invoice, t.note, entry, taken_back,
-		coalesce(p.at, 0), coalesce(amount, ''), coalesce(means, ''), coalesce(p.note, '')
-		FROM trades t LEFT JOIN payments p ON trade = event WHERE entry > 0 AND `+where+` ORDER BY entry, event, p.at, p.rowid`,
+	err = b.each(`SELECT event, item, purchase, partner, name, address, t.at, part,
+		coalesce(`+noteOf(tradePrice, "event")+`, price), coalesce(`+noteOf(tradeInvoice, "event")+`, invoice),
+		t.note, entry, taken_back,
+		coalesce(p.id, ''), coalesce(p.at, 0), coalesce(amount, ''), coalesce(means, ''), coalesce(p.note, '')
+		FROM trades t LEFT JOIN payments p ON trade = event AND `+noteOf(paymentRemoved, "p.id")+` IS NULL
+		WHERE entry > 0 AND `+where+` ORDER BY entry, event, p.at, p.rowid`,
 		targets, func() error {
 			var errs [3]error
 			r := r

@@ -33,6 +33,9 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 		Letterhead: p.letterhead, Name: p.pieces[r.Item], StockNumber: p.stockNumbers[r.Item], Buyer: words.OneLine(r.Buyer),
 		Link: link.url, LinkExpires: uint64(r.Until.UnixMilli()),
 	}
+	if !p.sale.At.IsZero() {
+		d.SoldOn = p.sale.At.Format("2 January 2006")
+	}
 	if d.Letterhead.Name == "" || d.Letterhead.Address == "" {
 		warnings = append(warnings, Warning{Code: NoLetterhead, Message: "the certificate lacks your name or address"})
 	}

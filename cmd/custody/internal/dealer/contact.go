@@ -122,7 +122,24 @@ func exactly(text string, contacts map[ledger.PartyID]string) (found []ledger.Pa
 	return found
 }
 
-var legalForms = strings.Fields("ab ag bv bvba co corp dmcc gmbh inc limited llc llp ltd nv plc pty pvtltd sa sarl sas spa srl")
+var legalForms = strings.Fields("ab ag bv bvba co company corp corporation dmcc gmbh inc incorporated " +
+	"limited llc llp ltd nv plc pty pvtltd sa sarl sas spa srl")
+
+// withoutLegalForm returns the key of a name without endings such as "L.L.C." or "Co., Ltd.".
+func withoutLegalForm(name string) string {
+	parts := parse.Words(name)
+	for i := max(1, len(parts)-4); i < len(parts); i++ { // S.A.R.L. has four parts
+		if slices.Contains(legalForms, strings.Join(parts[i:], "")) {
+			return withoutLegalForm(strings.Join(parts[:i], " "))
+		}
+	}
+	return strings.Join(parts, "")
+}
+
+// sameBusiness reports whether two names differ at most in case, punctuation and legal form.
+func sameBusiness(a, b string) bool {
+	return parse.Key(a) != "" && (parse.Key(a) == parse.Key(b) || withoutLegalForm(a) == withoutLegalForm(b))
+}
 
 // fitsName accepts the first words of a name, and a name with a legal form added.
 func fitsName(typed, name string) bool {

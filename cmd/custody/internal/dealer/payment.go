@@ -28,8 +28,49 @@ func ParsePayment(text string) (p book.Payment, err error) {
 		return p, fmt.Errorf("%.40q names no means of payment: expected %s, as in 'cash 500EUR'", text, telling.List(words.Nearest(text, Means), "or"))
 	}
 	p.Means = strings.ToLower(fields[at])
-	p.Amount, err = ParsePrice(strings.Join(slices.Delete(fields, at, at+1), " "))
+	p.Amount, err = ParseAmount(strings.Join(slices.Delete(fields, at, at+1), " "))
 	return p, err
+}
+
+// ParseAmount is like ParsePrice, but keeps a bare number, which later takes the currency of its sale.
+func ParseAmount(text string) (string, error) {
+	if isBare(text) {
+		return text, nil
+	}
+	return ParsePrice(text)
+}
+
+func isBare(amount string) bool { return amount != "" && strings.Trim(amount, "0123456789.,' ") == "" }
+
+// amountFor gives a bare amount the currency of a sale.
+func amountFor(sale book.Trade, amount string) (string, error) {
+	if !isBare(amount) {
+		return amount, nil
+	}
+	_, currency := Cents(sale.Price)
+	return ParsePrice(words.Join(" ", amount, currency))
+}
+
+// mismatch says why the last payment of a sale looks like a mistake, or returns "".
+func mismatch(sale book.Trade) string {
+	price, currency := Cents(sale.Price)
+	last := len(sale.Payments) - 1
+	earlier := sums{}
+	for _, p := range sale.Payments[:last] {
+		earlier.add(p.Amount)
+	}
+	open := price - min(price, earlier[currency])
+	amount := sale.Payments[last].Amount
+	switch cents, paidIn := Cents(amount); {
+	case currency == "":
+	case paidIn != currency:
+		return fmt.Sprintf("The payment is %s, but the price is in %s, so no balance can be shown.", amount, currency)
+	case cents > open && open == 0:
+		return fmt.Sprintf("The payment is %s, but the price is paid in full.", amount)
+	case cents > open:
+		return fmt.Sprintf("The payment is %s, but only %s is open.", amount, priceText(open, currency))
+	}
+	return ""
 }
 
 // Unpaid gives what is left of a sale's price; "" if nothing is, or if currencies differ.
@@ -48,7 +89,10 @@ func Unpaid(sale book.Trade) string {
 	return priceText(left, currency)
 }
 
-func (s *Service) addPayment(sale *book.Trade, p book.Payment) error {
+func (s *Service) addPayment(sale *book.Trade, p book.Payment) (err error) {
+	if p.Amount, err = amountFor(*sale, p.Amount); err != nil {
+		return err
+	}
 	if p.Amount = cmp.Or(p.Amount, Unpaid(*sale)); p.Amount == "" {
 		return fmt.Errorf("no price is left to pay; say how much was paid, as in '%s 500EUR'", p.Means)
 	}
@@ -71,11 +115,20 @@ type PaymentRequest struct {
 	Item ledger.ItemID
 	Sale string // buyer, invoice or event id; needed if several sales out of a parcel are unpaid
 	book.Payment
-	Key RequestKey
+	Key      RequestKey
+	Accepted []fault.Code // the warnings that the caller has accepted
 }
 
 // Pay adds a payment to a sale of an item. The result has no receipt, but for the mark of a repeat.
+// The warning PaymentMismatch is an error until the request accepts it.
 func (s *Service) Pay(ctx context.Context, r PaymentRequest) (*Result, error) {
+	return s.changePayments(ctx, r, s.pay)
+}
+
+// changePayments calls change with the sales that a request may mean, unless the request is a repeat.
+func (s *Service) changePayments(
+	ctx context.Context, r PaymentRequest, change func(PaymentRequest, []book.Trade) (*Result, error),
+) (*Result, error) {
 	unlock, err := s.Book.LockOutbox(ctx, true)
 	if err != nil {
 		return nil, err
@@ -86,7 +139,15 @@ func (s *Service) Pay(ctx context.Context, r PaymentRequest) (*Result, error) {
 	} else if results != nil {
 		return results[0], nil
 	}
-	sale, err := s.saleToPay(r)
+	sales, err := s.salesMeant(r)
+	if err != nil {
+		return nil, err
+	}
+	return change(r, sales)
+}
+
+func (s *Service) pay(r PaymentRequest, sales []book.Trade) (*Result, error) {
+	sale, err := saleToPay(sales)
 	if err != nil {
 		return nil, err
 	}
@@ -96,6 +157,9 @@ func (s *Service) Pay(ctx context.Context, r PaymentRequest) (*Result, error) {
 	if err := s.addPayment(&sale, r.Payment); err != nil {
 		return nil, err
 	}
+	if text := mismatch(sale); text != "" && !slices.Contains(r.Accepted, PaymentMismatch) {
+		return nil, fault.New(PaymentMismatch, "", "%s", text)
+	}
 	result := &Result{Summary: Summary{Text: paymentText(sale), Item: r.Item}}
 	return result, s.Book.Update(func(t *book.Tx) error {
 		t.AddPayment(sale.Event, sale.Payments[len(sale.Payments)-1])
@@ -103,28 +167,32 @@ func (s *Service) Pay(ctx context.Context, r PaymentRequest) (*Result, error) {
 	})
 }
 
-func (s *Service) saleToPay(r PaymentRequest) (none book.Trade, err error) {
+func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {
 	requests, err := s.pending()
 	if err != nil {
-		return none, err
+		return nil, err
 	}
 	for _, pending := range requests {
 		if slices.Contains(pending.Locks, r.Item) {
 			unknown := &client.OutcomeUnknown{Event: pending.id(), Cause: errors.New(pending.Events[0].Title)}
-			return none, fault.New(ItemPending, "", "the payment was not noted, because an earlier request is not confirmed yet: %w", unknown)
+			return nil, fault.New(ItemPending, "", "the payment was not noted, because an earlier request is not confirmed yet: %w", unknown)
 		}
 	}
 	sales, err := s.TradesOf(r.Item, book.Sales)
 	if err != nil {
-		return none, err
+		return nil, err
 	}
 	if len(sales) == 0 {
-		return none, fault.New(NoSale, "", "your private book has no sale of %s", s.ItemName(r.Item))
+		return nil, fault.New(NoSale, "", "your private book has no sale of %s", s.ItemName(r.Item))
 	}
 	sales = slices.DeleteFunc(sales, func(t book.Trade) bool { return !SalesQuery{Text: r.Sale}.names(t) && t.Event.String() != r.Sale })
 	if len(sales) == 0 {
-		return none, fault.New(fault.Invalid, "sale", "%.80q: expected the buyer or the invoice of a sale of %s", r.Sale, s.ItemName(r.Item))
+		return nil, fault.New(fault.Invalid, "sale", "%.80q: expected the buyer or the invoice of a sale of %s", r.Sale, s.ItemName(r.Item))
 	}
+	return sales, nil
+}
+
+func saleToPay(sales []book.Trade) (none book.Trade, err error) {
 	last := sales[len(sales)-1]
 	open := slices.DeleteFunc(sales, func(t book.Trade) bool { return !t.TakenBack.IsZero() || t.Price != "" && Unpaid(t) == "" })
 	switch {

@@ -87,6 +87,7 @@ const (
 	DuplicateNumber fault.Code = "duplicate-number"
 	StolenNumber    fault.Code = "stolen-number"
 	BuyerIsMember   fault.Code = "buyer-is-member"
+	PaymentMismatch fault.Code = "payment-mismatch"
 )
 
 var irreversible = Warning{Code: Irreversible, Message: "The ledger keeps this for good.", Routine: true}

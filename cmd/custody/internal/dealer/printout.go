@@ -83,6 +83,9 @@ func (p *Printout) AddBook(b *book.Book) error {
 	return err
 }
 
+// Bundle returns the file that proves the printout.
+func (p *Printout) Bundle() []byte { return p.bundle }
+
 // Lineage returns the drawing of what an item was made of.
 func (p *Printout) Lineage(item *provenance.Item) *report.Lineage {
 	l := report.NewLineage(p.graph, item, p.Names)

@@ -52,6 +52,7 @@ type SaleRecord struct {
 
 // PaymentRecord is all or a part of a price.
 type PaymentRecord struct {
+	ID     string `json:"-"`
 	Day    string `json:"day"`
 	Amount string `json:"amount"`
 	Means  string `json:"means"`
@@ -136,7 +137,7 @@ func newSale(s *Service, from book.Trade) SaleRecord {
 		sale.TakenBack = day(from.TakenBack)
 	}
 	for _, p := range from.Payments {
-		sale.Payments = append(sale.Payments, PaymentRecord{day(p.At), p.Amount, p.Means, p.Note})
+		sale.Payments = append(sale.Payments, newPayment(p))
 	}
 	return sale
 }

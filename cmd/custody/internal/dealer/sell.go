@@ -9,7 +9,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -76,7 +75,7 @@ func (s *Service) PlanRelease(ctx context.Context, t Target, reason custodyv1.Ou
 
 func (s *Service) warnOfMember(p *Plan, customer string) {
 	for party, name := range s.Contacts() {
-		if party.String() == customer || name != "" && parse.Key(name) == parse.Key(customer) {
+		if party.String() == customer || sameBusiness(name, customer) {
 			name = cmp.Or(name, customer)
 			p.warn(Warning{
 				Code: BuyerIsMember, Field: "to", Values: map[string]string{"party": name},
@@ -115,8 +114,15 @@ func (s *Service) addSale(p *Plan, to Sale) error {
 		if err := s.addPayment(&sale, payment); err != nil {
 			return fault.At("paid", err)
 		}
+		if text := mismatch(sale); text != "" {
+			p.warn(Warning{Code: PaymentMismatch, Field: "paid", Message: text})
+		}
 	}
-	p.say("Sell", "Sold", "to", cmp.Or(words.OneLine(to.Customer), "a customer"), words.After("for ", words.OneLine(to.Price)))
+	terms := words.After("for ", words.OneLine(to.Price))
+	if !to.Day.IsZero() {
+		terms = words.Join(" ", terms, "on", day(to.Day))
+	}
+	p.say("Sell", "Sold", "to", cmp.Or(words.OneLine(to.Customer), "a customer"), terms)
 	p.change.Trade = &sale
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -25,7 +26,7 @@ type Query struct {
 	Brief         bool // lines may lack View and Goods
 }
 
-// Stock is a page of lines: late ones first, then what is due, then by stock number.
+// Stock is a page of lines: the stock number searched for, then late ones, then what is due, then by stock number.
 type Stock struct {
 	Lines  []*Line
 	Totals Totals // of all pages
@@ -93,7 +94,24 @@ func (s *Service) matching(q Query) (lines []*Line, err error) {
 		}
 	}
 	at, _ := slices.BinarySearchFunc(lines, rankGone, func(l *Line, r int) int { return rank(l) - r })
-	return slices.Insert(lines, at, onShelf...), nil
+	return exactFirst(slices.Insert(lines, at, onShelf...), q.Text), nil
+}
+
+// exactFirst moves the lines whose stock number is the text to the front.
+func exactFirst(lines []*Line, text string) []*Line {
+	key := parse.Key(text)
+	if key == "" {
+		return lines
+	}
+	var exact, rest []*Line
+	for _, l := range lines {
+		if parse.Key(l.Stock) == key {
+			exact = append(exact, l)
+		} else {
+			rest = append(rest, l)
+		}
+	}
+	return append(exact, rest...)
 }
 
 func (q Query) page(lines []*Line) []*Line {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -126,4 +127,43 @@ func (s *Service) Purchases(q SalesQuery) ([]PurchaseRecord, error) {
 		})
 	}
 	return records, err
+}
+
+// CostRequest sets the cost and invoice of a purchase. An empty value changes nothing.
+type CostRequest struct {
+	Item     ledger.ItemID
+	Purchase ledger.EventID // zero for the item's latest
+	Cost     string         // as ParsePrice returns it
+	Invoice  string
+}
+
+// SetCost completes or corrects a purchase in the book. Nothing is signed or sent.
+func (s *Service) SetCost(r CostRequest) error {
+	if r.Cost+r.Invoice == "" {
+		return fault.New(fault.Missing, "cost", "expected a cost or an invoice")
+	}
+	all, err := s.Book.TradesOf(r.Item, book.AllTrades)
+	if err != nil {
+		return err
+	}
+	if strings.HasSuffix(r.Cost, "/ct") {
+		line, err := s.Item(r.Item)
+		if err != nil {
+			return err
+		}
+		partSold := slices.ContainsFunc(all, func(t book.Trade) bool { return t.Part > 0 })
+		if partSold || line.Goods.GetCount() > 1 || line.Micrograms == 0 {
+			return fault.New(fault.Invalid, "cost", "your book does not keep the carats that you bought: expected the total cost")
+		}
+		r.Cost = totalOf(r.Cost, line.Micrograms)
+	}
+	for _, t := range slices.Backward(all) {
+		if t.Purchase && cmp.Or(r.Purchase, t.Event) == t.Event {
+			return s.Book.Update(func(tx *book.Tx) error {
+				tx.CorrectTrade(t.Event, r.Cost, r.Invoice)
+				return nil
+			})
+		}
+	}
+	return fault.New(fault.Invalid, "", "your private book has no purchase of %s; keep its cost in a note", s.ItemName(r.Item))
 }

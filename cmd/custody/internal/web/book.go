@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 func (t *task) label() dealer.Label {
@@ -29,16 +30,48 @@ func saveLabel(t *task) error {
 func savePayment(t *task) error {
 	payment := book.Payment{
 		Means: t.Values["means"], Note: t.Values["note"],
-		Amount: parsed(t, "amount", dealer.ParsePrice), At: parsed(t, "on", dealer.ParseDay),
+		Amount: parsed(t, "amount", dealer.ParseAmount), At: parsed(t, "on", dealer.ParseDay),
 	}
 	if t.invalid != nil {
 		return t.invalid
 	}
-	result, err := t.shop.Pay(t.ctx, dealer.PaymentRequest{Item: t.Line.ID, Sale: t.Values["sale"], Payment: payment, Key: t.requestKey()})
+	const question = "Note this payment?"
+	if err := t.confirm(question, t.resubmission()...); err != nil {
+		return err
+	}
+	r := dealer.PaymentRequest{Item: t.Line.ID, Sale: t.Values["sale"], Payment: payment, Key: t.requestKey()}
+	result, err := t.shop.Pay(t.ctx, r)
+	if code := fault.CodeOf(err); code == dealer.PaymentMismatch {
+		if err := t.confirm(question, dealer.Warning{Code: code, Message: err.Error()}); err != nil {
+			return err
+		}
+		r.Accepted = []fault.Code{code}
+		result, err = t.shop.Pay(t.ctx, r)
+	}
 	if err == nil {
 		t.Text = t.shop.Named(result.Text)
 	}
 	return err
+}
+
+func removePayment(t *task) error {
+	payment := book.Payment{ID: t.Values["payment"]}
+	result, err := t.shop.RemovePayment(t.ctx, dealer.PaymentRequest{Item: t.Line.ID, Payment: payment, Key: t.requestKey()})
+	if err == nil {
+		t.Text = t.shop.Named(result.Text)
+	}
+	return err
+}
+
+func saveCost(t *task) error {
+	r := dealer.CostRequest{
+		Item: t.Line.ID, Purchase: parsed(t, "purchase", ledger.ParseEventID),
+		Cost: parsed(t, "cost", dealer.ParsePrice), Invoice: t.Values["invoice"],
+	}
+	if t.invalid != nil {
+		return t.invalid
+	}
+	return t.shop.SetCost(r)
 }
 
 func saveLetterhead(t *task) error {

@@ -18,6 +18,8 @@ type filled struct {
 	Values  map[string]string
 	Dealers []string
 	Problem problem // of the last attempt
+
+	RequestID string // given when the blank form was shown
 }
 
 // blank gives a form with what the book suggests.
@@ -75,7 +77,7 @@ func (v *visit) showForm() error {
 // Entered lists what a person at the computer confirms.
 func (f filled) Entered() (facts look.Facts) {
 	for _, field := range f.Fields {
-		if field.Type != "hidden" {
+		if field.Label != "" {
 			facts.Add(field.Label, f.Values[field.Name])
 		}
 	}

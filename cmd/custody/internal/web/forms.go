@@ -188,6 +188,12 @@ var forms = []*form{
 			{Name: "on", Label: "Day, if not today", Type: "date"}, note,
 			{Name: "sale", Type: "hidden"},
 		}},
+	{Name: "remove-payment", Title: "Remove a payment", Button: "Remove it", run: removePayment, scope: anItem,
+		Note:   "For a payment that was noted by mistake. " + ownBook,
+		Fields: []field{{Name: "payment", Type: "hidden", Required: true}, {Name: "shown", Label: "Payment", Type: "hidden"}}},
+	{Name: "cost", Title: "Cost and invoice", Button: "Save", run: saveCost, scope: anItem,
+		Note:   "An empty field keeps its value. " + ownBook,
+		Fields: []field{{Name: "cost", Label: "Cost", Example: cost.Example}, invoice, {Name: "purchase", Type: "hidden"}}},
 	{Name: "business", Title: "Letterhead", Button: "Save", run: saveLetterhead, Note: ownBook,
 		Fields: []field{
 			{Name: "name", Label: "Name of your business", Wide: true}, {Name: "address", Label: "Address", Wide: true},

@@ -43,6 +43,7 @@ type outcome struct {
 	Notices  []string
 	Link     string
 	Paper    []byte
+	Bundle   []byte // proves Paper
 	Imported *importResult
 
 	Problem problem

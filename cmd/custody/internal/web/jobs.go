@@ -100,6 +100,11 @@ func (s *server) finish(ctx context.Context, j *job, upload []byte, fromPhone bo
 	}
 	if err != nil && !t.Problem.Pending {
 		t.Reopen = cmp.Or(t.Reopen, j.Name)
+	} else if j.RequestID != "" {
+		s.used.Store(j.RequestID, cmp.Or(t.Text, "It is not confirmed yet."))
+	}
+	if j.plan != nil && errors.Is(err, client.ErrUnreachable) && !t.Problem.Pending {
+		t.Problem.Next = "Nothing was recorded. " + t.Problem.Next
 	}
 	if !errors.Is(err, client.ErrUnreachable) && (s.copy.state().Problem == "" || j.Name == "unlock") {
 		s.sync(nodePatience) // so that the next page shows what was done
@@ -161,6 +166,18 @@ func (v *visit) sendPaper() error {
 	}
 	if p, _ := j.progress(); p.Paper != nil {
 		return v.send("text/html; charset=utf-8", p.Paper)
+	}
+	return errNoPage
+}
+
+func (v *visit) sendBundle() error {
+	j, err := v.job()
+	if err != nil {
+		return err
+	}
+	if p, _ := j.progress(); p.Bundle != nil {
+		v.w.Header().Set("Content-Disposition", "attachment; filename=proof.custody")
+		return v.send("application/octet-stream", p.Bundle)
 	}
 	return errNoPage
 }

@@ -74,6 +74,7 @@ func printReport(t *task) error {
 	if err != nil {
 		return err
 	}
+	t.Bundle = p.Bundle()
 	return t.print(func(w io.Writer) error { return p.WriteReport(w, "", false) })
 }
 

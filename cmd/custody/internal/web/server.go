@@ -48,6 +48,7 @@ type server struct {
 	locks   atomic.Uint64 // counts how often the key was locked here
 	copy    ledgerCopy
 	jobs    jobs
+	used    sync.Map // of request ids, each with the text of its last result
 
 	entrances []*entrance // these two are set before serve
 	addresses Addresses
@@ -94,6 +95,7 @@ func (s *server) routes(e *entrance) http.Handler {
 		"GET /job/{job}":       (*visit).showJob,
 		"POST /job/{job}":      (*visit).answerJob,
 		"GET /job/{job}/paper": (*visit).sendPaper,
+		"GET /job/{job}/proof": (*visit).sendBundle,
 		"GET /version":         (*visit).sendVersion,
 		"GET /page.js":         (*visit).sendScript,
 		"/":                    func(*visit) error { return errNoPage },

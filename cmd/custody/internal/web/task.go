@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
@@ -105,10 +106,27 @@ func (t *task) acceptedPlan() (*dealer.Plan, error) {
 		return nil, plan.Obstacle
 	case t.scope == itemSeen && plan.Line.View != nil && !bytes.Equal(plan.Line.View.Prev, target.Prev[:]):
 		return nil, &client.Refused{Reason: ledger.StalePrev}
-	case len(plan.Warnings) == 0:
-		return plan, nil
 	}
-	return plan, t.confirm(plan.Question, plan.Warnings...)
+	return plan, t.confirm(plan.Question, append(t.resubmission(), plan.Warnings...)...)
+}
+
+// resubmission warns if the form has made a record already: the person went back and changed a value.
+func (t *task) resubmission() []dealer.Warning {
+	if t.RequestID == "" {
+		return nil
+	}
+	for _, earlier := range t.server.jobs.where(func(j *job) bool { return j.RequestID == t.RequestID }) {
+		if earlier == t.job {
+			break
+		}
+		earlier.await(t.ctx, func(p progress) bool { return p.Ended || p.Prompt != nil })
+	}
+	text, used := t.server.used.Load(t.RequestID)
+	if !used {
+		return nil
+	}
+	message := fmt.Sprintf("You have sent this form before. %s Going on makes a second record, and does not correct the first.", text)
+	return []dealer.Warning{{Code: dealer.RequestIDReused, Message: message}}
 }
 
 func (t *task) target() (target dealer.Target) {
@@ -123,6 +141,9 @@ func (t *task) target() (target dealer.Target) {
 }
 
 func (t *task) confirm(question string, warnings ...dealer.Warning) error {
+	if len(warnings) == 0 {
+		return nil
+	}
 	toDealer := slices.ContainsFunc(warnings, func(w dealer.Warning) bool { return w.Code == dealer.BuyerIsMember })
 	answer, err := t.ask(t.ctx, prompt{Choice: &choice{question, warnings, toDealer}})
 	if answer.Get("choice") == "yes" {

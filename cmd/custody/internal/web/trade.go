@@ -35,7 +35,7 @@ func planSale(t *task, item dealer.Target) (*dealer.Plan, error) {
 		Day:     parsed(t, "date", dealer.ParseDay),
 		Country: parsed(t, "country", stocklist.CountryCode),
 	}
-	payment := book.Payment{Means: t.Values["paid"], Amount: parsed(t, "part", dealer.ParsePrice)}
+	payment := book.Payment{Means: t.Values["paid"], Amount: parsed(t, "part", dealer.ParseAmount)}
 	if payment.Means != "" {
 		sale.Payments = []book.Payment{payment}
 	} else if payment.Amount != "" {

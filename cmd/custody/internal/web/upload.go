@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
@@ -27,6 +28,8 @@ func (v *visit) posted() (f filled, upload []byte, err error) {
 	if f, err = v.blank(v.r.PathValue("form"), v.r.PostFormValue("item")); err != nil {
 		return f, nil, err
 	}
+	id := v.r.PostFormValue("request-id")
+	f.RequestID = strings.Clone(id[:min(len(id), dealer.RequestIDBytesMax)])
 	f.Values = map[string]string{"prev": v.r.PostFormValue("prev")}
 	for _, field := range f.Fields {
 		value := words.OneLine(v.r.PostFormValue(field.Name))

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Bundle is 'custody bundle'.
@@ -112,7 +113,7 @@ func (r *bundleWritten) Text(w io.Writer) {
 		fmt.Fprintf(w, "%s: %d bytes prove the policy in force up to entry %d.\n", r.File, r.Bytes, r.Size-1)
 		return
 	}
-	fmt.Fprintf(w, "%s: %d bytes prove %d items up to entry %d.\n", r.File, r.Bytes, len(r.Items), r.Size-1)
+	fmt.Fprintf(w, "%s: %d bytes prove %s up to entry %d.\n", r.File, r.Bytes, telling.Count(len(r.Items), "item"), r.Size-1)
 	if r.Beyond > 0 {
 		fmt.Fprintf(w, "  upstream are %d more; it shows them until they were used up, not what was said of them later.\n", r.Beyond)
 	}

@@ -71,7 +71,7 @@ func TestBundleVerifyPolicy(t *testing.T) {
 	genesis := write(t, dir, "genesis.json", w.File)
 	online := []string{"--genesis", genesis, "--node", server.Node + "=" + server.Address}
 	file := filepath.Join(dir, "stone.custody")
-	demands(t, custody(t, cli.ExitDone, append(online, "bundle", item.String(), "-o", file)...), "bytes prove 1 items up to entry 4")
+	demands(t, custody(t, cli.ExitDone, append(online, "bundle", item.String(), "-o", file)...), "bytes prove 1 item up to entry 4")
 	custody(t, cli.ExitLocal, append(online, "bundle", item.String(), "-o", file)...) // it exists
 	again := filepath.Join(dir, "offer.custody")
 	demands(t, custody(t, cli.ExitDone, append(online, "bundle", "--offer", offer.ID().String(), "--json", "-o", again)...), `"items": [`)
@@ -201,7 +201,7 @@ func TestVerifyAfterAChangeOfKeys(t *testing.T) {
 	after, afterEvent := proven("after", 0, 1)
 	changes := filepath.Join(dir, "changes.bundle")
 	demands(t, custody(t, cli.ExitDone, "--genesis", genesis, "--node", server.Node+"="+server.Address, "bundle", "--governance", "-o", changes), "prove the policy in force up to entry")
-	demands(t, custody(t, cli.ExitDone, "verify", "--genesis", genesis, changes), "policy changed by entry", "The policy was changed 1 times", "it holds none")
+	demands(t, custody(t, cli.ExitDone, "verify", "--genesis", genesis, changes), "policy changed by entry", "The policy was changed 1 time", "it holds none")
 	today := write(t, dir, "today.txt", []byte(custody(t, cli.ExitDone, "--genesis", genesis, "policy", "--bundle", changes)))
 
 	var notes [2]*checkpoint.Note

@@ -135,8 +135,12 @@ func (r *bundleResult) conclude(b *bundle.Report) {
 		r.concludePolicy(b)
 		return
 	}
+	agreement := "%d associations of %d agree on the first %d entries of ledger %s, and have re-run its rules on them."
+	if len(r.Cosigned) == 1 {
+		agreement = "%d association of %d has signed the first %d entries of ledger %s, and has re-run its rules on them."
+	}
 	r.Proves = append(r.Proves,
-		fmt.Sprintf("%d associations of %d agree on the first %d entries of ledger %s, and have re-run its rules on them.", len(r.Cosigned), len(b.Policy.Nodes), r.Size, r.Name),
+		fmt.Sprintf(agreement, len(r.Cosigned), len(b.Policy.Nodes), r.Size, r.Name),
 		"Every event shown here was signed by a key that the party had then, that was permitted to do this and was not revoked.",
 		"Between the making of each item and its last event shown here, nothing was left out.")
 	stated := len(r.Items) > 0 && len(r.Items[0].StatedBy) > 0
@@ -146,7 +150,9 @@ func (r *bundleResult) conclude(b *bundle.Report) {
 		r.NotShown = append(r.NotShown, fmt.Sprintf("Anything after entry %d, recorded %s: the items may have been sold since. Ask for a newer bundle.", r.Size-1, telling.Moment(r.Items[0].StatedAt)))
 	} else {
 		r.NotShown = append(r.NotShown,
-			"Nothing here shows that nothing followed: a later sale may have been left out. Ask for a bundle with statements.",
+			"Nothing here shows that nothing followed: a later sale may have been left out. "+
+				"A seller's bundle ends at the sale. Ask the member that owns the goods now for a bundle with statements; "+
+				"if a private customer has them, scan the QR code on their certificate.",
 			fmt.Sprintf("Anything after entry %d.", r.Size-1))
 	}
 	r.NotShown = append(r.NotShown,
@@ -164,8 +170,8 @@ func (r *bundleResult) conclude(b *bundle.Report) {
 // concludePolicy is conclude for a bundle of the policy alone.
 func (r *bundleResult) concludePolicy(b *bundle.Report) {
 	r.Proves = append(r.Proves,
-		fmt.Sprintf("After the first %d entries of ledger %s a checkpoint is final with the signatures of %d associations of %d, by the keys that 'custody policy --bundle FILE' prints.", r.Size, r.Name, r.Quorum, len(b.Policy.Nodes)),
-		fmt.Sprintf("The policy was changed %d times up to there, each time by as many associations as the policy before asked for.", len(r.Changes)-len(b.Recoveries)))
+		fmt.Sprintf("After the first %d entries of ledger %s a checkpoint is final with the signatures of %s of %d, by the keys that 'custody policy --bundle FILE' prints.", r.Size, r.Name, telling.Count(int(r.Quorum), "association"), len(b.Policy.Nodes)),
+		fmt.Sprintf("The policy was changed %s up to there, each time by as many associations as the policy before asked for.", telling.Count(len(r.Changes)-len(b.Recoveries), "time")))
 	r.NotShown = append(r.NotShown,
 		fmt.Sprintf("A later change of the policy, after entry %d. Ask for a newer bundle.", r.Size-1),
 		"Anything about an item: it holds none.")
@@ -177,7 +183,7 @@ func (r *bundleResult) Text(w io.Writer) {
 	for _, c := range r.Cosigned {
 		fmt.Fprintf(w, "  signed by      %s at %s\n", c.Association, telling.Moment(c.At))
 	}
-	fmt.Fprintf(w, "  final with     %d associations\n", r.Quorum)
+	fmt.Fprintf(w, "  final with     %s\n", telling.Count(int(r.Quorum), "association"))
 	for _, index := range r.Changes {
 		fmt.Fprintf(w, "  policy changed by entry %d\n", index)
 	}

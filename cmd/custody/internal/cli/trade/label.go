@@ -6,19 +6,21 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 )
 
 // Label is 'custody label'.
 func Label(a *cli.App) *cobra.Command {
 	var flags cli.LabelFlags
+	var cost, invoice string
 	cmd := &cobra.Command{
 		Use:     "label ITEM",
 		Short:   "Give an item your own number, name, price or picture; nothing is signed",
 		Example: `  custody label R-1 --name "solitaire ring" --size 54 --photo ring.jpg`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			label, err := flags.Read(a)
-			if err != nil || label.Empty() {
-				return cmp.Or(err, cli.Usage(cmd, "nothing is said to change: expected --stock, --name, --price, --photo, --size, --model or --note"))
+			if err != nil || label.Empty() && cost+invoice == "" {
+				return cmp.Or(err, cli.Usage(cmd, "nothing is said to change: expected --stock, --name, --price, --photo, --size, --model, --cost, --invoice or --note"))
 			}
 			s, err := a.OwnShop()
 			if err != nil {
@@ -28,6 +30,14 @@ func Label(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if err := s.CheckLabel(item, label); err != nil {
+				return err
+			}
+			if cost+invoice != "" {
+				if err := s.SetCost(dealer.CostRequest{Item: item, Cost: cost, Invoice: invoice}); err != nil {
+					return err
+				}
+			}
 			if err := s.SetLabel(item, label); err != nil {
 				return err
 			}
@@ -35,5 +45,6 @@ func Label(a *cli.App) *cobra.Command {
 		},
 	}
 	flags.Add(cmd)
+	addPurchaseFlags(cmd, &cost, &invoice)
 	return cli.Everyday(cmd)
 }

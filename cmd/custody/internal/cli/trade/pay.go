@@ -1,6 +1,9 @@
 package trade
 
 import (
+	"cmp"
+	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -10,6 +13,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 )
 
@@ -17,32 +21,64 @@ import (
 func Pay(a *cli.App) *cobra.Command {
 	var note, sale, requestID string
 	var day uint64
+	var undo, yes bool
 	cmd := &cobra.Command{
-		Use:     "pay ITEM MEANS [AMOUNT]",
-		Short:   "Note a customer's payment for an item that you sold",
-		Long:    "Note a payment in your private book, linked to the last sale of an item. Without an amount\nit is the rest of the price. The means: " + strings.Join(dealer.Means, ", ") + ".",
-		Example: "  custody pay R-1 cash 500EUR",
-		Args:    cli.Arguments("ITEM", "MEANS..."),
+		Use:   "pay ITEM MEANS [AMOUNT]",
+		Short: "Note a customer's payment for an item that you sold",
+		Long: "Note a payment in your private book, linked to the last sale of an item. Without an amount\nit is the rest of the price. An amount without a currency is in that of the sale.\n" +
+			"The means: " + strings.Join(dealer.Means, ", ") + ".",
+		Example: "  custody pay R-1 cash 500EUR\n  custody pay R-1 cash 500EUR --undo",
+		Args: func(cmd *cobra.Command, args []string) error {
+			if undo {
+				return cli.Arguments("ITEM", "[MEANS...]")(cmd, args)
+			}
+			return cli.Arguments("ITEM", "MEANS...")(cmd, args)
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			payment, err := dealer.ParsePayment(strings.Join(args[1:], " "))
-			if err != nil {
+			if err != nil && len(args) > 1 {
 				return err
 			}
 			payment.Note = note
 			if day != 0 {
 				payment.At = time.UnixMilli(int64(day)).UTC().Add(12 * time.Hour) // noon is the same day in most time zones
 			}
-			return pay(a, requestID, args[0], dealer.PaymentRequest{Sale: sale, Payment: payment})
+			change := confirmedPayment(a, yes)
+			if undo {
+				change = (*dealer.Service).RemovePayment
+			}
+			return pay(a, requestID, args[0], dealer.PaymentRequest{Sale: sale, Payment: payment}, change)
 		},
 	}
 	cmd.Flags().StringVar(&note, "note", "", "a remark on the payment")
 	cli.Parsed(cmd, &day, parse.DayStart, "on", "the `day` of the payment; default: today")
 	cmd.Flags().StringVar(&sale, "sale", "", "the buyer or the `invoice`, if parts of a parcel went to several buyers")
+	cmd.Flags().BoolVar(&undo, "undo", false, "remove this payment; the item is enough if it has only one")
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask about too much, or another currency")
 	cli.RequestIDFlag(cmd, &requestID)
 	return cli.Everyday(cmd)
 }
 
-func pay(a *cli.App, requestID, item string, r dealer.PaymentRequest) error {
+type paymentChange func(*dealer.Service, context.Context, dealer.PaymentRequest) (*dealer.Result, error)
+
+// confirmedPayment asks a person about a payment that does not fit its sale, and warns a script.
+func confirmedPayment(a *cli.App, yes bool) paymentChange {
+	return func(s *dealer.Service, ctx context.Context, r dealer.PaymentRequest) (*dealer.Result, error) {
+		result, err := s.Pay(ctx, r)
+		if fault.CodeOf(err) != dealer.PaymentMismatch {
+			return result, err
+		}
+		if yes || !a.Interactive() {
+			a.Warn(err)
+		} else if agreed, err := a.Agrees(ctx, err.Error()+"\nNote this payment?"); !agreed {
+			return nil, cmp.Or(err, errors.New("the payment was not noted; run the command again with the right amount"))
+		}
+		r.Accepted = []fault.Code{dealer.PaymentMismatch}
+		return s.Pay(ctx, r)
+	}
+}
+
+func pay(a *cli.App, requestID, item string, r dealer.PaymentRequest, change paymentChange) error {
 	s, err := a.OwnShop()
 	if err != nil {
 		return err
@@ -55,7 +91,7 @@ func pay(a *cli.App, requestID, item string, r dealer.PaymentRequest) error {
 	if r.Key, err = a.RequestKey(requestID); err != nil {
 		return err
 	}
-	result, err := s.Pay(a.Context(), r)
+	result, err := change(s, a.Context(), r)
 	if err != nil {
 		return err
 	}

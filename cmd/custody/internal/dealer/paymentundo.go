@@ -1,0 +1,67 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// RemovePayment removes the payment that has the request's id (that of a PaymentRecord), means, amount
+// and day, as far as they are set. It does not choose between payments that differ.
+func (s *Service) RemovePayment(ctx context.Context, r PaymentRequest) (*Result, error) {
+	return s.changePayments(ctx, r, s.removePayment)
+}
+
+func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*Result, error) {
+	var found book.Payment
+	var choices []string
+	for _, sale := range sales {
+		for _, p := range sale.Payments {
+			if !r.matches(sale, p) {
+				continue
+			}
+			found = p
+			choice := newPayment(p).String()
+			if len(sales) > 1 {
+				choice += " for sale " + cmp.Or(words.OneLine(sale.Invoice), sale.Event.String())
+			}
+			choices = append(choices, choice)
+		}
+	}
+	switch choices = slices.Compact(choices); {
+	case len(choices) == 0:
+		return nil, fault.New(fault.Invalid, "", "%s has no such payment; look at your sales", s.ItemName(r.Item))
+	case len(choices) > 1:
+		return nil, fault.New(fault.Invalid, "", "several payments fit, so name the means, amount, day or sale: %s",
+			strings.Join(choices, "; "))
+	}
+	text := fmt.Sprintf("Removed the payment of %s for %s.", newPayment(found), r.Item)
+	result := &Result{Summary: Summary{Text: text, Item: r.Item}}
+	return result, s.Book.Update(func(t *book.Tx) error {
+		t.RemovePayment(found.ID)
+		return r.Key.store(t, ledger.EventID{}, []*Result{result})
+	})
+}
+
+func (r PaymentRequest) matches(sale book.Trade, p book.Payment) bool {
+	amount, err := amountFor(sale, cmp.Or(r.Amount, p.Amount))
+	return err == nil && totalOf(amount, 0) == totalOf(p.Amount, 0) &&
+		(r.ID == "" || r.ID == newPayment(p).ID) &&
+		(r.Means == "" || r.Means == p.Means) &&
+		(r.At.IsZero() || day(r.At) == day(p.At))
+}
+
+func newPayment(p book.Payment) PaymentRecord {
+	id := fmt.Sprintf("%.12x", sha256.Sum256([]byte(p.ID))) // the book's id can be any text
+	return PaymentRecord{ID: id, Day: day(p.At), Amount: p.Amount, Means: p.Means, Note: p.Note}
+}
+
+func (p PaymentRecord) String() string { return fmt.Sprintf("%s (%s, %s)", p.Amount, p.Means, p.Day) }
