@@ -13,6 +13,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -167,7 +168,7 @@ func (c *Action) confirmUnasked(a *App, p *dealer.Plan) error {
 				a.Warn(fmt.Errorf("a terminal would have asked %q; say --yes to do without this warning", p.Question))
 			}
 		case w.Code == dealer.PartlyExposed: // the command explains it at length
-		case w.Routine || w.Code == dealer.PaymentMismatch || c.Yes || a.OldScript():
+		case w.Routine, c.Yes, w.Code == dealer.PaymentMismatch, a.OldScript() && w.Code != stocklist.GrownReport:
 			a.Warn(errors.New(w.Message))
 		default:
 			return &fault.Error{Code: w.Code, Values: w.Values, Err: errors.New(w.Message)}

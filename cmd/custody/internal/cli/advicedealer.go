@@ -2,12 +2,14 @@ package cli
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 )
 
 const checkTheStone = "Nothing was signed. Check the stone against its report; say --yes to go on all the same."
 
 var dealerAdvice = advice{
 	dealer.DuplicateNumber: checkTheStone,
+	stocklist.GrownReport:  checkTheStone,
 	dealer.StolenNumber:    checkTheStone,
 	dealer.BuyerIsMember:   "Use 'custody send --mode sale', or say --yes if this is a private customer.",
 
