@@ -9,6 +9,8 @@ export GOFLAGS := $(sort $(shell $(GO) env GOFLAGS) -trimpath)
 TEST_TIMEOUT ?= 20m
 # How many packages are tested at once.
 TEST_JOBS ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1)
+# The packages that mostly wait start first, so that others can use the processor meanwhile.
+TEST_FIRST ?= ./node ./node/localnet
 # What is tested a second time with the race detector: the packages with goroutines or locks. What they call is checked with them.
 RACE_PACKAGES ?= ./ledger/audit ./ledger/bundle ./ledger/sign ./ledger/store/... ./consensus/... ./node/... \
 	./cmd/custody/internal/account ./cmd/custody/internal/dealer
@@ -24,7 +26,7 @@ TOOL_SOURCES := scripts/tools/go.mod scripts/tools/go.sum $(wildcard scripts/too
 .PHONY: bench-import bench-page help build demo lan members test test-all test-race windows-test chaos chaos-simulation chaos-processes mistakes check generate bench bench-growth fuzz histories clean
 
 # These targets run long tests.
-test-all operations-test chaos-processes mistakes histories: export CUSTODY_LONG_TESTS = 1
+test-all test-race bench-page operations-test chaos-processes mistakes histories: export CUSTODY_LONG_TESTS = 1
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -71,10 +73,10 @@ members: build ## take a ledger of release 652f64c through docs/association/memb
 
 # Many tests wait for nodes, so more packages run at once than a small machine has cores.
 test: ## run the quick tests
-	$(GO) test -vet off -p $(TEST_JOBS) -timeout $(TEST_TIMEOUT) ./...
+	$(GO) test -vet off -p $(TEST_JOBS) -timeout $(TEST_TIMEOUT) $(TEST_FIRST) ./...
 
 test-all: ## run the quick and the long tests, old releases included, then test-race and 3 minutes of chaos-simulation
-	@$(MAKE) --no-print-directory test
+	@$(MAKE) --no-print-directory test TEST_FIRST=
 	@$(MAKE) --no-print-directory -j 2 test-race chaos-simulation DURATION=3m ARGS=
 
 test-race: ## run the tests of RACE_PACKAGES with the race detector

@@ -152,6 +152,7 @@ func (w *world) wants(t *testing.T, what string, report *Report, index uint64, k
 }
 
 func TestDroppedSwappedAndRepeated(t *testing.T) {
+	suitetest.NeedLong(t)
 	w := story(t)
 	n := len(w.entries)
 	for i := 0; i < n; i++ {

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // claimants counts the live items that claim each outside id.
@@ -26,6 +27,7 @@ func claimants(twin *storetest.Twin) map[rules.OutsideID]int {
 // A wrong "no" would have a node state that a stone is not contested. Snapshots are asked
 // again later, when the filter has learnt more and claims have ended.
 func TestNoSharedClaimIsMissed(t *testing.T) {
+	suitetest.NeedLong(t)
 	rapid.Check(t, func(t *rapid.T) {
 		trade := storetest.NewTrade(func(n int) int { return rapid.IntRange(0, n-1).Draw(t, "pick") })
 		opts := storetest.NewCrashable().Options()

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // handsItems is how many items hand keeps going round.
@@ -106,6 +107,7 @@ func (c complaints) Handle(_ context.Context, r slog.Record) error {
 // TestFillRights: older programs, which do not know of rights, write to a folder in turn
 // with this one, which is stopped again and again while it fills in what is missing.
 func TestFillRights(t *testing.T) {
+	suitetest.NeedLong(t)
 	sequential(t)
 	rapid.Check(t, func(t *rapid.T) {
 		trade := storetest.NewTrade(picks(rapid.Uint64().Draw(t, "seed")))

@@ -11,6 +11,7 @@ import (
 // Nodes are killed in the middle of a load and started again. Whatever was
 // acknowledged is there, once, on every node.
 func TestKill(t *testing.T) {
+	suitetest.NeedLong(t)
 	for _, tt := range []struct {
 		name    string
 		victims func(*network) []*localnet.Node
