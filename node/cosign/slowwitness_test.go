@@ -40,6 +40,7 @@ func TestLateWitnessFinishesAndRaisesAnAlarm(t *testing.T) {
 	must(t, err)
 	expectAlarm(true)
 
+	leader.cosigner.running.Wait() // the late request reads the configuration
 	leader.cosigner.config.WitnessWait = WitnessWaitMax
 	w.grow(w.nodes...)
 	must(t, leader.round())
