@@ -16,6 +16,8 @@ func eventFields(rulesVersion uint32) *message {
 		return eventV1
 	case RulesVersion2:
 		return eventV2
+	case RulesVersion3:
+		return eventV3
 	}
 	return nil
 }

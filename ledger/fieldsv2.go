@@ -8,13 +8,15 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// The rules versions after the first. A ledger is founded under version 1.
+// The rules versions after the first.
 const (
 	RulesVersion2 uint32 = 2
-	// RulesVersionNewest is the newest that this program knows. Its table accepts what all
-	// earlier ones do, so a reader of recorded events can decode with it.
-	RulesVersionNewest = RulesVersion2
+	RulesVersion3 uint32 = 3
 )
+
+// RulesVersionNewest is the newest that this program knows. Its table accepts what all
+// earlier ones do, so a reader of recorded events can decode with it.
+const RulesVersionNewest = RulesVersion3
 
 // addressBytesMax is a host name, a colon and a port.
 const addressBytesMax = 70

@@ -1,0 +1,3 @@
+package ledger
+
+var eventV3 = eventV2.amended(nil).index()
