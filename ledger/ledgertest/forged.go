@@ -4,7 +4,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Force appends an entry without asking the rules, as lying nodes would. It fills in place,
@@ -26,13 +25,12 @@ func (l *Ledger) Force(e ledger.Entry) {
 	l.AddEntry(must(e.Encode()), l.Now)
 }
 
-// Outgrow has the first two founders bring rules into force that no program knows, and
+// Outgrow has the founders bring rules into force that no program knows, and
 // appends an event that this one cannot read.
 func (l *Ledger) Outgrow() {
 	l.t.Helper()
-	motion := Activation(ledger.RulesVersionNewest + 1)
-	l.Carry(l.Do(l.Founders[0], &custodyv1.MembersPropose{Rules: motion.GetActivate()}), l.Founders[1])
-	l.Force(ledger.Entry{Kind: ledger.KindActivation, Resolution: l.Vote(motion).Encode()})
+	l.ActivateVersion3()
+	l.Force(ledger.Entry{Kind: ledger.KindActivation, Resolution: l.AdoptRules(ledger.RulesVersionNewest + 1).Encode()})
 	l.Force(ledger.Entry{Kind: ledger.KindGovernance, Signed: ledger.SignedEvent{Event: l.Unique(32), Signatures: [][]byte{make([]byte, sign.SignatureSize)}}})
 }
 

@@ -58,6 +58,32 @@ func (l *Ledger) Activate() {
 	l.Want("", l.Resolve(l.Vote(Activation(ledger.RulesVersion2), l.Founders...)))
 }
 
+// ActivateVersion3 takes the ledger to rules version 3, through version 2 if necessary.
+// It does nothing on a ledger that is there already.
+func (l *Ledger) ActivateVersion3() {
+	l.t.Helper()
+	if l.Policy().RulesVersion() == ledger.RulesVersion1 {
+		l.Activate()
+	}
+	if l.Policy().RulesVersion() == ledger.RulesVersion2 {
+		l.Want("", l.Resolve(l.AdoptRules(ledger.RulesVersion3)))
+	}
+}
+
+// AdoptRules has the founders that still vote carry a proposal for a rules version, and
+// returns the resolution that activates it.
+func (l *Ledger) AdoptRules(version uint32) ledger.Resolution {
+	l.t.Helper()
+	policy := l.Policy().InForce
+	voters := slices.DeleteFunc(slices.Clone(l.Founders), func(a *Actor) bool { return !policy.Votes(a.ID) })
+	if len(voters) < int(policy.Quorum) {
+		l.t.Fatalf("%d founders still vote, and the quorum is %d", len(voters), policy.Quorum)
+	}
+	motion := Activation(version)
+	l.Carry(l.Do(voters[0], &custodyv1.MembersPropose{Rules: motion.GetActivate()}), voters[1:policy.Quorum]...)
+	return l.Vote(motion)
+}
+
 // HandOver records the handover with a note of some nodes; by default, of all old and new ones.
 func (l *Ledger) HandOver(by ...ledger.PolicyNode) *ledger.Rejection {
 	state := l.Policy()

@@ -49,13 +49,32 @@ func TestActivation(t *testing.T) {
 
 func TestUnknownRulesNameTheirRelease(t *testing.T) {
 	l, a, b, _ := activated(t)
-	motion := ledgertest.Activation(3)
+	l.ActivateVersion3()
+	motion := ledgertest.Activation(4)
 	l.Want(ledger.ResolutionInvalid, l.Resolve(l.Vote(motion)))
 	l.Carry(l.Do(a, &propose{Rules: motion.GetActivate()}), b)
 	got := l.Resolve(l.Vote(motion))
-	if l.Want(ledger.RulesUnknown, got); !strings.Contains(got.Message, "v3.0.0") {
+	if l.Want(ledger.RulesUnknown, got); !strings.Contains(got.Message, "v4.0.0") {
 		t.Error(got)
 	}
+}
+
+func TestActivationOfVersion3(t *testing.T) {
+	l, a, b, c := activated(t)
+	motion := ledgertest.Activation(3)
+	l.Want(ledger.ResolutionInvalid, l.Resolve(l.Vote(motion)))
+	l.Want("", l.Approve(b, l.Do(a, &propose{Rules: motion.GetActivate()})))
+	l.Want(ledger.ResolutionInvalid, l.Resolve(l.Vote(motion))) // before the handover
+	l.Want("", l.HandOver())
+	repeated, unrelated := l.Do(c, &propose{Rules: motion.GetActivate()}), l.Do(c, &propose{Quorum: 3})
+	l.Want(ledger.ResolutionInvalid, l.Resolve(l.Vote(motion, a, b)))
+	l.Want("", l.Resolve(l.Vote(motion)))
+	if got := l.Policy().RulesVersion(); got != ledger.RulesVersion3 {
+		t.Fatalf("rules version %d is in force, want 3", got)
+	}
+	l.Want(ledger.ResolutionInvalid, l.Resolve(l.Vote(motion)))
+	l.Want(ledger.UnknownProposal, l.Approve(a, repeated))
+	l.Carry(unrelated, a)
 }
 
 func TestThreeFiveThree(t *testing.T) {

@@ -157,7 +157,8 @@ func (h *mixed) proposeMembers() {
 		case 5:
 			b.Quorum = h.quorum()
 		case 6:
-			b.Rules = &custodyv1.RulesRelease{Version: mostly[uint32](h, 3, 2, 4), Release: mostly(h, "v3.0.0", "v3.1.0")}
+			next := max(h.twin.version+1, 3)
+			b.Rules = &custodyv1.RulesRelease{Version: mostly(h, next, next-1, next+1), Release: fmt.Sprintf("v%d.%d.0", next, mostly(h, 0, 1))}
 		case 7:
 			b.RecoveryKey = h.newKey()
 		}

@@ -52,8 +52,11 @@ func (j *judge) activate(genesis *ledger.Genesis, id ledger.LedgerID, r ledger.R
 		return ledger.Reject(ledger.ResolutionInvalid, "it activates rules version %d, and version %d is in force", next.Version, state.RulesVersion())
 	case state.Council != nil && (state.Council.NextRules != next || len(r.Votes) > 0):
 		return ledger.Reject(ledger.ResolutionInvalid, "rules version %d of release %s needs an adopted proposal, and no other votes", next.Version, next.Name)
-	case state.Council != nil:
+	case next.Version > ledger.RulesVersionNewest:
 		return ledger.Reject(ledger.RulesUnknown, "from entry %d on the ledger follows rules version %d; install release %s or later", j.index, next.Version, next.Name)
+	case state.Council != nil:
+		j.activateProposed(state.At(j.now))
+		return nil
 	case state.Adopted != nil:
 		return ledger.Reject(ledger.PolicyPending, "the policy that entry %d adopted is not in force yet; activate after its handover", state.AdoptedAt)
 	}
@@ -64,6 +67,15 @@ func (j *judge) activate(genesis *ledger.Genesis, id ledger.LedgerID, r ledger.R
 	state.Council = &Council{Rules: next, Activated: j.index, Cluster: 1}
 	j.putCouncil(state)
 	return nil
+}
+
+// activateProposed brings the rules of an enacted proposal into force. Open proposals that
+// name rules end, because they name this version.
+func (j *judge) activateProposed(state PolicyState) {
+	c := state.Council
+	c.Rules, c.NextRules = c.NextRules, Release{}
+	c.Open = without(c.Open, func(p Proposal) bool { return p.Actions.Rules.Version > 0 })
+	j.putCouncil(state)
 }
 
 // CheckSetAside gives the order in a resolution if a quorum of today's members signed it
