@@ -37,7 +37,8 @@ func (n *Node) watchMembers(clock func() time.Time) {
 				last := clock().Add(-time.Duration(node.SilentMs) * time.Millisecond).UTC()
 				silent = append(silent, fmt.Sprintf("node %s has not answered since %s", node.NodeId, last.Format("2006-01-02 15:04 MST")))
 			} else if node.RulesVersion > 0 && node.RulesVersion < progress.RulesVersion {
-				silent = append(silent, fmt.Sprintf("node %s stands still until it is upgraded", node.NodeId))
+				silent = append(silent, fmt.Sprintf("node %s stands still until it is upgraded to a release that knows rules version %d",
+					node.NodeId, progress.RulesVersion))
 			}
 		}
 		if !slices.Equal(waitsFor, progress.WaitsFor) {

@@ -45,7 +45,7 @@ func (r *Replica) Activate(ctx context.Context, resolution []byte, leaveBehind b
 	if rejection := r.nodesKnow(ctx, version, leaveBehind); rejection != nil {
 		return rejection, nil
 	}
-	r.activating.Store(true)
+	r.expectRules(version)
 	result, err := r.proposeAlone(ctx, kindActivation, resolution)
 	if err != nil || version <= r.store.Governance().RulesVersion() {
 		return nil, err
@@ -59,6 +59,25 @@ func activationOf(resolution []byte) (version uint32, _ *ledger.Rejection) {
 		rejection = ledger.Reject(ledger.ResolutionInvalid, "a running ledger records only activations; a recovery record is for `custodyd recover begin`")
 	}
 	return motion.GetActivate().GetVersion(), rejection
+}
+
+// activatedBy returns the rules version that a server must know before it is sent an activation
+// command. One that every node will refuse, being malformed or for unknown rules, must not cut
+// off servers that are as new as this one.
+func activatedBy(command []byte) uint32 {
+	c, _ := openCommand(command)
+	version, _ := activationOf(c.body)
+	return min(max(version, ledger.RulesVersion2), ledger.RulesVersionNewest)
+}
+
+// expectRules raises the rules version that servers must know to get raft requests.
+func (r *Replica) expectRules(version uint32) {
+	for {
+		old := r.activating.Load()
+		if old >= version || r.activating.CompareAndSwap(old, version) {
+			return
+		}
+	}
 }
 
 // nodesKnow asks all nodes anew. Those that know the version must be able to commit and to

@@ -140,7 +140,7 @@ type admission struct{ *Replica }
 // program would refuse an event that the others record, and run on.
 func (a admission) Withhold(to consensus.ServerID, command []byte) error {
 	if len(command) > 1 && commandKind(command[1]) == kindActivation {
-		a.activating.Store(true)
+		a.expectRules(activatedBy(command))
 	}
 	needed := a.rulesNeeded()
 	if needed == ledger.RulesVersion1 {
@@ -157,10 +157,7 @@ func (a admission) SetAside(node string) bool { return a.roster.AsideUntil(node,
 func (a admission) MembersChange() bool { return a.roster.State().Council != nil }
 
 func (r *Replica) rulesNeeded() uint32 {
-	if r.activating.Load() {
-		return ledger.RulesVersionNewest
-	}
-	return r.store.Governance().RulesVersion()
+	return max(r.activating.Load(), r.store.Governance().RulesVersion())
 }
 
 // RefusesLeader tells whether the node turns down its leader's pointer or entries. It may have

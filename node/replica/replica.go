@@ -150,7 +150,7 @@ type Replica struct {
 	process     uint64 // tells this process from a clone
 	fatal       func(error)
 	unknownKeys atomic.Bool                    // the note of the last pointer was signed by keys that this node does not know
-	activating  atomic.Bool                    // an activation is in raft's log, or about to be
+	activating  atomic.Uint32                  // the highest rules version whose activation is in raft's log, or about to be
 	started     atomic.Pointer[consensus.Node] // node again, for what consensus calls while it starts
 	loops       sync.WaitGroup
 	stopLoops   context.CancelFunc

@@ -141,9 +141,15 @@ func (r *Roster) Expect(resolution []byte) error {
 	if record == nil {
 		return errors.New("it is not a recovery record")
 	}
+	// A recovery keeps the rules, and needs version 2 at least.
+	known := r.State()
+	release := rules.Release{Version: ledger.RulesVersion2}
+	if known.Council != nil {
+		release = known.Council.Rules
+	}
 	state := rules.PolicyState{
 		InForce: ledger.Policy{Origin: r.genesis.Name, Quorum: record.Quorum},
-		Council: &rules.Council{Rules: rules.Release{Version: ledger.RulesVersion2}, Cluster: record.Cluster},
+		Council: &rules.Council{Rules: release, Cluster: record.Cluster},
 	}
 	for _, n := range record.Nodes {
 		node, err := ledger.ParseNodeRecord(n)
@@ -152,7 +158,7 @@ func (r *Roster) Expect(resolution []byte) error {
 		}
 		state.InForce.Nodes = append(state.InForce.Nodes, node)
 	}
-	if state.Revision().After(r.State().Revision()) {
+	if state.Revision().After(known.Revision()) {
 		r.shown.Store(&shown{state: state})
 	}
 	return nil
