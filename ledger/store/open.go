@@ -26,6 +26,20 @@ const formatVersion = 7
 // which would misjudge it refuses the folder.
 const formatCouncil = 8
 
+// formatRules3 does the same for a ledger under rules version 3.
+const formatRules3 = 9
+
+// formatOf returns the format of a ledger under a rules version.
+func formatOf(rulesVersion uint32) uint32 {
+	switch rulesVersion {
+	case ledger.RulesVersion1:
+		return formatVersion
+	case ledger.RulesVersion2:
+		return formatCouncil
+	}
+	return formatRules3
+}
+
 // Create founds a ledger in a folder that is empty or does not exist; it is on
 // disk on return. A crash in the middle leaves a folder that Open refuses with
 // ErrNotFounded and Create with ErrNotEmpty: delete it and found again.
@@ -174,7 +188,6 @@ func (s *Store) found() error {
 	}
 	leaf := merkle.LeafHash(entry)
 	w := s.newWriter()
-	w.format(formatVersion)
 	w.set(metaGenesis, s.genesisFile)
 	w.set(entryKey(0), entry)
 	w.tree(leaf)
@@ -253,8 +266,8 @@ func (r reading) format() (uint32, error) {
 		return 0, corrupt(nil, "the format version has %d bytes", len(b))
 	}
 	version := binary.BigEndian.Uint32(b)
-	if version < formatVersion || version > formatCouncil {
-		return 0, fmt.Errorf("%w: format %d, this program knows %d to %d", ErrNewerFormat, version, formatVersion, formatCouncil)
+	if version < formatVersion || version > formatRules3 {
+		return 0, fmt.Errorf("%w: format %d, this program knows %d to %d", ErrNewerFormat, version, formatVersion, formatRules3)
 	}
 	return version, nil
 }

@@ -92,9 +92,6 @@ func (w *writer) block(entries []rules.Sequenced) {
 		if e.Candidate.Event != nil {
 			w.beside(e)
 		}
-		if e.Entry.Kind == ledger.KindActivation {
-			w.format(formatCouncil)
-		}
 		if e.Entry.Kind.Governs() {
 			w.set(governanceKey(e.Entry.Index), nil)
 		}
@@ -118,6 +115,9 @@ func (w *writer) beside(e rules.Sequenced) {
 func (w *writer) changes(c rules.Changes) {
 	w.changed = c
 	w.store.thefts.mark(c)
+	if c.Policy != nil {
+		w.format(formatOf(c.Policy.RulesVersion()))
+	}
 	for _, p := range c.Parties {
 		value, err := encodeParty(p)
 		w.put(partyKey(p.ID), value, err)
