@@ -94,7 +94,6 @@ func (v *verifier) readEntries() error {
 	v.place = make(map[uint64]int, len(v.bundle.Entries))
 	v.needed = make([]bool, len(v.bundle.Entries))
 	v.events = make([]ledger.VerifiedEvent, len(v.bundle.Entries))
-	activations := 0
 	for i, e := range v.bundle.Entries {
 		entry, err := ledger.DecodeEntry(e.Bytes)
 		if err != nil {
@@ -114,7 +113,8 @@ func (v *verifier) readEntries() error {
 		}
 		v.place[entry.Index] = i
 		if entry.Kind == ledger.KindActivation {
-			if activations++; activations == int(ledger.RulesVersionNewest) {
+			_, motion, _ := ledger.DecodeResolution(entry.Resolution) // the rules report a fault
+			if motion.GetActivate().GetVersion() > ledger.RulesVersionNewest {
 				break // the rules stop at this entry, and what follows may have any form
 			}
 		}

@@ -23,7 +23,7 @@ var mixedHistories = flag.Int("mixed", 2500, "how many random histories of both 
 
 // outcomes must all occur: an action, and what becomes of it.
 var outcomes = map[string]string{
-	"activation":       "recorded RESOLUTION_INVALID POLICY_PENDING VOTES_MISSING ALREADY_APPROVED EVENT_EXPIRED WRONG_LEDGER KEY_IN_USE RULES_UNKNOWN",
+	"activation":       "recorded RESOLUTION_INVALID POLICY_PENDING VOTES_MISSING ALREADY_APPROVED EVENT_EXPIRED WRONG_LEDGER KEY_IN_USE",
 	"recovery":         "recorded RESOLUTION_INVALID INVALID_FIELD CHANGE_INVALID KEY_IN_USE QUORUM_INVALID VOTES_MISSING",
 	"set aside":        "recorded UNKNOWN_NODE RESOLUTION_INVALID EVENT_EXPIRED VOTES_MISSING",
 	"handover":         "recorded HANDOVER_INVALID",

@@ -2,9 +2,11 @@
 import { Refusal, demand, same, unhex, unique } from './bytes.js';
 import { cosignerKey, demandFinal, filled, notePolicy, parseNote } from './checkpoint.js';
 import { keyId, parseResolution, partyId } from './format.js';
-import { demandSound, demandVoter, enact, majority, nextPolicy } from './members.js';
+import { demandSound, demandVoter, enact, endProposals, majority, nextPolicy } from './members.js';
 import { consistent } from './merkle.js';
 import { addKey, demandSigners, keysOfNode, setRecoveryKey, signedEvent } from './parties.js';
+
+const NEWEST_RULES = 3;
 
 /** What an entry of governance links to under version 2, so that none can be left out. */
 export const governanceLinks = ({ council, since }) => [council?.last ?? 0, since];
@@ -54,17 +56,31 @@ async function countVotes(state, { id, votes, activate }, needed) {
 }
 
 export async function activateRules(state, entry) {
-  const resolution = resolutionOf(state, entry, 'activate'), { version, release } = resolution.activate, next = state.council?.nextRules;
-  if (next && next.version === version && next.release === release && !resolution.votes.length) {
+  const resolution = resolutionOf(state, entry, 'activate'), { version, release } = resolution.activate, { council } = state;
+  demand(version === (council?.version ?? 1) + 1, 'rules', 'these rules cannot come into force here');
+  if (!council) return activateVersion2(state, entry, resolution);
+  const adopted = council.nextRules?.version === version && council.nextRules.release === release;
+  demand(adopted && !resolution.votes.length, 'rules', 'these rules cannot come into force here');
+  if (version > NEWEST_RULES) {
     throw new Refusal('unable', `the ledger follows rules version ${version} from here; use the page of release ${release} or later`);
   }
-  demand(version === 2 && !state.council && !state.adopted, 'rules', 'these rules cannot come into force here');
+  endProposals(state, open => open.actions.rules);
+  state.council = { version, last: entry.index };
+}
+
+async function activateVersion2(state, entry, resolution) {
+  demand(!state.adopted, 'rules', 'these rules cannot come into force here');
+  completePolicy(state);
+  await countVotes(state, resolution, state.policy.quorum);
+  state.proposals.clear();
+  state.council = { version: 2, last: entry.index };
+}
+
+/** Adds the associations and endpoints of the genesis to the policy. */
+function completePolicy(state) {
   const associations = state.genesis.associations.map(({ name, governance_keys: [first] }) => ({ name, id: partyId(first) }));
   // A genesis has the fields of an endpoint in the node itself.
   state.policy = { ...state.policy, associations, nodes: state.policy.nodes.map(node => ({ ...node, endpoint: node })) };
-  await countVotes(state, resolution, state.policy.quorum);
-  state.proposals.clear();
-  state.council = { last: entry.index };
 }
 
 export async function recover(state, entry) {

@@ -1,4 +1,4 @@
-// Proposals and an association's own events under rules version 2 (MEMBERS.md sections 3, 5 and 6).
+// Proposals and an association's own events from rules version 2 on (MEMBERS.md sections 3, 5 and 6).
 import { concat, demand, hex, u32, unhex } from './bytes.js';
 import { keyId, partyId } from './format.js';
 import { ADMINISTER, DAY, addKey, introducedKeys, keysOfNode, liveKeys, revokeKeys, setRecoveryKey } from './parties.js';
@@ -51,7 +51,7 @@ export function nextPolicy(base, actions) {
   return demandSound({ ...base, associations, nodes, quorum });
 }
 
-function endProposals({ proposals }, ended) {
+export function endProposals({ proposals }, ended) {
   for (const [id, proposal] of proposals) if (ended(proposal)) proposals.delete(id);
 }
 
@@ -119,7 +119,8 @@ export function enact(state, index, next) {
 
 export const memberEffects = {
   members_propose(state, event) {
-    demand(!event.body.rules || event.body.rules.version === 3, 'rules', 'it does not propose the next version of the rules');
+    const { rules } = event.body;
+    demand(!rules || rules.version === state.council.version + 1, 'rules', 'it does not propose the next version of the rules');
     propose(state, event, event.body);
   },
   policy_propose(state, event) {
