@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -121,17 +122,37 @@ func (a *Account) RulesVersion(ctx context.Context) uint32 {
 	return m.RulesVersion()
 }
 
-// NeedVersion2 refuses what a ledger under rules version 1 cannot record.
+// NeedVersion2 is NeedRules for version 2.
 func (a *Account) NeedVersion2(ctx context.Context, what string) error {
-	if a.RulesVersion(ctx) >= ledger.RulesVersion2 {
+	return a.NeedRules(ctx, ledger.RulesVersion2, what)
+}
+
+// NeedRules returns the error of RequireRules for the version in force.
+func (a *Account) NeedRules(ctx context.Context, version uint32, what string) error {
+	if m, _ := a.Members(); m.RulesVersion() >= version || a.RulesVersion(ctx) >= version {
 		return nil
 	}
 	c, err := a.Client()
 	if err != nil {
 		return err
 	}
-	if status, err := c.Status(ctx); err != nil || status.RulesVersion >= ledger.RulesVersion2 {
+	status, err := c.Status(ctx) // the activation may not be final yet
+	if err != nil {
 		return err
 	}
-	return fault.New(OldRules, "", "%s needs rules version 2, and this ledger follows version 1", what)
+	return RequireRules(status.RulesVersion, version, what)
+}
+
+// RequireRules returns nil if the version in force is at least the needed one. Otherwise its
+// OldRules error says that what needs that version, and which votes are missing.
+func RequireRules(inForce, needed uint32, what string) error {
+	if inForce >= needed {
+		return nil
+	}
+	var votes []string
+	for version := inForce + 1; version <= needed; version++ {
+		votes = append(votes, fmt.Sprint("version ", version))
+	}
+	return fault.New(OldRules, "", "%s needs rules version %d, and this ledger follows version %d; the associations must vote for %s",
+		what, needed, inForce, strings.Join(votes, ", then for "))
 }

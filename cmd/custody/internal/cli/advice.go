@@ -50,5 +50,5 @@ var accountAdvice = advice{
 		account.BookVariable + " names another place for it.",
 	account.SeveralProfiles: "; say --profile NAME, or choose one with 'custody profile use NAME'",
 	account.ForeignLogin:    "; 'custody login' makes a new one",
-	account.OldRules:        "Ask the associations to vote for it with 'custody gov activate'.",
+	account.OldRules:        "Ask your association. It votes for version 2 with 'custody gov activate', and for a later one with 'custody gov rules'.",
 }

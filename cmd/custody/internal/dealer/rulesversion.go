@@ -9,7 +9,6 @@ import (
 	"google.golang.org/protobuf/reflect/protorange"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -30,34 +29,40 @@ func (s *Service) fitRules(ctx context.Context, body proto.Message) error {
 		case *custodyv1.Treatments:
 			var err error
 			part.Codes = stocklist.TreatmentCodes(part.Codes, func() (version uint32) {
-				version, err = s.rulesInForce(ctx)
+				version, err = s.rulesInForce(ctx, ledger.RulesVersion2)
 				return version
 			})
 			return err
 		case *custodyv1.Description:
 			if part.Grade != 0 {
-				return s.needVersion2(ctx, "the grade "+words.Of(part.Grade))
+				return s.needRules(ctx, ledger.RulesVersion2, "the grade "+words.Of(part.Grade))
 			}
 		case *custodyv1.OutsideId:
 			if part.Kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_SGTIN && !serialOfVersion1.MatchString(part.Number) {
-				return s.needVersion2(ctx, "a serial with small letters or signs")
+				return s.needRules(ctx, ledger.RulesVersion2, "a serial with small letters or signs")
 			}
 		}
 		return nil
 	})
 }
 
-func (s *Service) rulesInForce(ctx context.Context) (uint32, error) {
-	if known := s.Client.Members().RulesVersion(); known >= ledger.RulesVersionNewest {
+// needRules returns nil if the ledger follows at least the given rules version. Otherwise its
+// account.OldRules error says that what needs that version, and which votes are missing.
+func (s *Service) needRules(ctx context.Context, version uint32, what string) error {
+	inForce, err := s.rulesInForce(ctx, version)
+	if err != nil {
+		return err
+	}
+	return account.RequireRules(inForce, version, what)
+}
+
+// rulesInForce returns the rules version in force. If the client has proof of one that is
+// at least enough, it returns that one without asking a node.
+func (s *Service) rulesInForce(ctx context.Context, enough uint32) (uint32, error) {
+	known := s.Client.Members().RulesVersion()
+	if known >= enough {
 		return known, nil
 	}
 	status, err := s.Client.Status(ctx)
-	return status.GetRulesVersion(), err
-}
-
-func (s *Service) needVersion2(ctx context.Context, what string) error {
-	if version, err := s.rulesInForce(ctx); err != nil || version >= ledger.RulesVersion2 {
-		return err
-	}
-	return fault.New(account.OldRules, "", "%s needs rules version 2, and this ledger follows version 1", what)
+	return max(known, status.GetRulesVersion()), err
 }
