@@ -12,11 +12,11 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// TestTableAgreesWithProto holds the table of rules version 1 against the
+// TestTableAgreesWithProto holds the table of the newest rules version against the
 // generated descriptors, in both directions.
 func TestTableAgreesWithProto(t *testing.T) {
 	agree(t, "Motion", motionV2, (&custodyv1.Motion{}).ProtoReflect().Descriptor())
-	agree(t, "Event", eventV2, (&custodyv1.Event{}).ProtoReflect().Descriptor())
+	agree(t, "Event", eventV3, (&custodyv1.Event{}).ProtoReflect().Descriptor())
 }
 
 func agree(t *testing.T, path string, table *message, descriptor protoreflect.MessageDescriptor) {

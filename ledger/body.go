@@ -97,6 +97,14 @@ var newBody = [64]func() proto.Message{
 	55: func() proto.Message { return new(custodyv1.Ruling) },
 	56: func() proto.Message { return new(custodyv1.Hold) },
 	57: func() proto.Message { return new(custodyv1.HoldRelease) },
+	49: func() proto.Message { return new(custodyv1.Specify) },
+	50: func() proto.Message { return new(custodyv1.Downgrade) },
+	51: func() proto.Message { return new(custodyv1.Repair) },
+	59: func() proto.Message { return new(custodyv1.AttestReview) },
+	60: func() proto.Message { return new(custodyv1.Accredit) },
+	61: func() proto.Message { return new(custodyv1.AccreditRevoke) },
+	62: func() proto.Message { return new(custodyv1.Recall) },
+	63: func() proto.Message { return new(custodyv1.Dismiss) },
 }
 
 // decodeBody decodes one body message, which shares memory with b.
@@ -126,6 +134,11 @@ func unmarshalShared(b []byte, message proto.Message) error {
 // items appends the items that a body advances.
 func items(body any, refs []ItemRef) []ItemRef {
 	switch b := body.(type) {
+	case *custodyv1.Downgrade:
+		if refs = addItem(refs, b.Item); b.Part != nil {
+			refs = addItem(refs, b.Part)
+		}
+		return refs
 	case interface{ GetItem() *custodyv1.ItemRef }:
 		return addItem(refs, b.GetItem())
 	case *custodyv1.Transform:

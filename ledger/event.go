@@ -305,6 +305,14 @@ func (e *Event) Parties() []PartyID {
 		name(b.Second)
 	case *custodyv1.HoldRelease:
 		name(b.Second)
+	case *custodyv1.Accredit:
+		name(b.Party, b.Second)
+	case *custodyv1.AccreditRevoke:
+		name(b.Party)
+	case *custodyv1.Recall:
+		name(b.Second)
+	case *custodyv1.Dismiss:
+		name(b.Second)
 	}
 	return parties
 }
@@ -323,7 +331,7 @@ func (e *Event) ItemLinks(links []uint64) []uint64 {
 // advances, or the one that it is about, in the order in which they stand in the
 // event. An item it creates has no earlier entry and is not among them.
 func (e *Event) Names() []ItemID {
-	if about := e.about(); about != nil {
+	if about := e.about(); len(about) > 0 {
 		return []ItemID{ItemID(about)}
 	}
 	names := make([]ItemID, len(e.Items))
@@ -352,6 +360,12 @@ func (e *Event) about() []byte {
 	case *custodyv1.Hold:
 		return b.Item
 	case *custodyv1.HoldRelease:
+		return b.Item
+	case *custodyv1.AttestReview:
+		return b.Item
+	case *custodyv1.Recall:
+		return b.Item
+	case *custodyv1.Dismiss:
 		return b.Item
 	}
 	return nil

@@ -32,6 +32,8 @@ const (
 	// ChildrenMax is the number of items set in one piece; a piece can be taken
 	// apart by one event.
 	ChildrenMax = 400
+	// NestingMax is how deep in a piece the part that a document names may be set.
+	NestingMax = 8
 	// BalancesMax is the number of substances of one change of matter.
 	BalancesMax = 16
 	// TreatmentsMax is the number of treatment codes of one item.

@@ -38,20 +38,12 @@ func DecodeOpenings(event *Event, messages []*custodyv1.Opening) ([]Opening, *Re
 	}
 	var openings []Opening
 	for _, m := range messages {
-		if len(m.GetSalt()) != 32 {
-			return nil, RejectField(InvalidField, "openings.salt", "%d bytes, expected 32", len(m.GetSalt()))
+		if ClientOnly(m.GetField()) {
+			return nil, RejectField(InvalidField, "openings.field", "the issuer and number of a private document stay with who filed it; leave their openings out")
 		}
-		if len(m.GetValue()) == 0 || len(m.GetValue()) > OpeningValueBytesMax {
-			return nil, RejectField(InvalidField, "openings.value", "%d bytes, expected 1 to %d", len(m.GetValue()), OpeningValueBytesMax)
-		}
-		if rejection := checkString([]byte(m.Value), properName); rejection != nil {
-			rejection.Field = "openings.value"
+		opening, rejection := DecodeOpening(event, m)
+		if rejection != nil {
 			return nil, rejection
-		}
-		opening := Opening{Field: m.Field, Salt: [32]byte(m.Salt), Value: m.Value}
-		hash, ok := event.Commitment(m.Field)
-		if !ok || hash != opening.Commit(event.Subject()).Hash {
-			return nil, RejectField(OpeningMismatch, "openings", "the opening of field %d fits no commitment of the event; open with the salt and value that were committed to", m.Field)
 		}
 		openings = append(openings, opening)
 	}
@@ -62,4 +54,30 @@ func DecodeOpenings(event *Event, messages []*custodyv1.Opening) ([]Opening, *Re
 		}
 	}
 	return openings, nil
+}
+
+// DecodeOpening checks that one opening fits a commitment of an event. Unlike DecodeOpenings,
+// it accepts the fields that are ClientOnly.
+func DecodeOpening(event *Event, m *custodyv1.Opening) (Opening, *Rejection) {
+	if len(m.GetSalt()) != 32 {
+		return Opening{}, RejectField(InvalidField, "openings.salt", "%d bytes, expected 32", len(m.GetSalt()))
+	}
+	if len(m.GetValue()) == 0 || len(m.GetValue()) > OpeningValueBytesMax {
+		return Opening{}, RejectField(InvalidField, "openings.value", "%d bytes, expected 1 to %d", len(m.GetValue()), OpeningValueBytesMax)
+	}
+	if rejection := checkString([]byte(m.Value), properName); rejection != nil {
+		rejection.Field = "openings.value"
+		return Opening{}, rejection
+	}
+	opening := Opening{Field: m.Field, Salt: [32]byte(m.Salt), Value: m.Value}
+	hash, ok := event.Commitment(m.Field)
+	if !ok || hash != opening.Commit(event.Subject()).Hash {
+		return Opening{}, RejectField(OpeningMismatch, "openings", "the opening of field %d fits no commitment of the event; open with the salt and value that were committed to", m.Field)
+	}
+	return opening, nil
+}
+
+// ClientOnly reports whether the openings of a field must never be sent to a node.
+func ClientOnly(field custodyv1.PrivateField) bool {
+	return field == custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER || field == custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_NUMBER
 }

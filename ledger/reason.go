@@ -161,6 +161,13 @@ const (
 	TakesNoGoods      Reason = "TAKES_NO_GOODS"     // new goods for an auditor, or for a party that has a successor
 	NoNotice          Reason = "NO_NOTICE"          // no open notice to replace these keys
 	NoticeRunning     Reason = "NOTICE_RUNNING"     // the time to object is not over
+
+	// Rules version 3.
+	Unweighed     Reason = "UNWEIGHED"      // a mass or fineness that is needed is unknown
+	AlreadyKnown  Reason = "ALREADY_KNOWN"  // a value is filled in that was known
+	NotAccredited Reason = "NOT_ACCREDITED" // the party has no accreditation for this
+	NotInRepair   Reason = "NOT_IN_REPAIR"  // the item is not a customer's, held for repair
+	NotRecorded   Reason = "NOT_RECORDED"   // no entry holds the event that is named
 )
 
 // Groups.

@@ -169,6 +169,12 @@ var reasonTable = []struct {
 	{NoNotice, codes.FailedPrecondition, "There is no open notice to replace these keys; the association gives notice first."},
 	{NoticeRunning, codes.FailedPrecondition, "The dealer may still object; try again when the notice has run out."},
 
+	{Unweighed, codes.FailedPrecondition, "The weight or fineness of a part is not known; the owner fills it in first."},
+	{AlreadyKnown, codes.FailedPrecondition, "This is on record already; only what is unknown can be filled in, and only once."},
+	{NotAccredited, codes.PermissionDenied, "The business has no accreditation for this; two associations grant one."},
+	{NotInRepair, codes.FailedPrecondition, "Only the shop that sold an item takes it in for repair and hands it back."},
+	{NotRecorded, codes.NotFound, "The ledger has no event with this id; copy it again."},
+
 	// Groups.
 	{GroupIncomplete, codes.InvalidArgument, "Events of a group must be sent together, all of them and in order; nothing was recorded."},
 	{GroupMixed, codes.FailedPrecondition, "Some events of the group are recorded already; sign the others as a new group."},

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"math"
+	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -18,15 +19,61 @@ import (
 //	composition: metal, micrograms | year, treatment codes | model
 //	origin: metal | kind | countries | mine | producer | ownership | as of | micrograms
 //	bill: as all of this, without bill and children | children: item [20]
+//
+// Matter that uses rules version 3 goes on, for itself and then for each line of its bill:
+//
+//	incomplete | main metal | fineness | for each component: refiner | its id
 type packed string
 
-func pack(m rules.Matter) packed { return packed(appendMatter(nil, m, true)) }
+func pack(m rules.Matter) packed {
+	b := appendMatter(nil, m, true)
+	if usesVersion3(m) {
+		b = appendVersion3(b, m)
+	}
+	return packed(b)
+}
+
+func usesVersion3(m rules.Matter) bool {
+	return m.Incomplete || m.Metal != 0 || slices.ContainsFunc(m.Bill, usesVersion3) ||
+		slices.ContainsFunc(m.Origin, func(c rules.Component) bool { return c.Refiner != "" })
+}
+
+func appendVersion3(b []byte, m rules.Matter) []byte {
+	b = numbers(b, oneIf(m.Incomplete), uint64(m.Metal), uint64(m.Fineness))
+	for _, c := range m.Origin {
+		b = text(text(b, c.Refiner), c.RefinerID)
+	}
+	for _, line := range m.Bill {
+		b = appendVersion3(b, line)
+	}
+	return b
+}
+
+func (r *unpacker) version3(m *rules.Matter) {
+	m.Incomplete, m.Metal, m.Fineness = r.small(1) == 1, custodyv1.Metal(r.enum()), uint32(r.small(math.MaxUint32))
+	for i := range m.Origin {
+		m.Origin[i].Refiner, m.Origin[i].RefinerID = r.text(), r.text()
+	}
+	for i := range m.Bill {
+		r.version3(&m.Bill[i])
+	}
+}
+
+func oneIf(set bool) uint64 {
+	if set {
+		return 1
+	}
+	return 0
+}
 
 // unpack gives the matter of an item back; an error, where the bytes are not what
 // pack gives.
 func (p packed) unpack(id ledger.ItemID) (rules.Matter, error) {
 	r := unpacker{left: string(p)}
 	m := r.matter(true)
+	if r.left != "" {
+		r.version3(&m)
+	}
 	if r.failed || r.left != "" || pack(m) != p {
 		return rules.Matter{}, errors.New("matter in another form")
 	}
@@ -37,11 +84,7 @@ func (p packed) unpack(id ledger.ItemID) (rules.Matter, error) {
 func appendMatter(b []byte, m rules.Matter, outer bool) []byte {
 	b = numbers(b, uint64(m.Material), uint64(m.Form), uint64(m.Nature), uint64(m.Stage))
 	b = text(b, m.Species)
-	equal := uint64(0)
-	if m.EqualPieces {
-		equal = 1
-	}
-	b = numbers(b, m.Mass, uint64(m.Basis), uint64(m.Count), uint64(m.CountBasis), equal)
+	b = numbers(b, m.Mass, uint64(m.Basis), uint64(m.Count), uint64(m.CountBasis), oneIf(m.EqualPieces))
 	b = numbers(b, uint64(len(m.Composition)))
 	for _, c := range m.Composition {
 		b = numbers(b, uint64(c.Metal), c.Micrograms)

@@ -65,6 +65,10 @@ const stateMagic = "custody-audit-state/v4\n"
 // The recoveries follow the policy's state.
 const councilMagic = "custody-audit-state/v5\n"
 
+// version3Magic begins the state of a ledger under rules version 3. The layout is that of
+// councilMagic, with values that earlier programs cannot read.
+const version3Magic = "custody-audit-state/v6\n"
+
 // ErrStateFile is wrapped by every error about the bytes of a state file.
 var ErrStateFile = errors.New("not a valid audit state file")
 
@@ -72,11 +76,8 @@ var ErrStateFile = errors.New("not a valid audit state file")
 func (s *State) Save(to io.Writer) error {
 	sum := sha256.New()
 	w := stateWriter{to: bufio.NewWriterSize(io.MultiWriter(to, sum), 1<<16)}
-	if w.council = s.policy.Council != nil; w.council {
-		w.text(councilMagic)
-	} else {
-		w.text(stateMagic)
-	}
+	w.council = s.policy.Council != nil
+	w.text(s.magic())
 	w.blob(s.file)
 	w.uint64(s.head.Size)
 	w.bytes(s.head.LastLeaf[:])
@@ -125,6 +126,16 @@ func (s *State) Save(to io.Writer) error {
 	}
 	_, err := to.Write(sum.Sum(nil))
 	return err
+}
+
+func (s *State) magic() string {
+	switch s.policy.RulesVersion() {
+	case ledger.RulesVersion1:
+		return stateMagic
+	case ledger.RulesVersion2:
+		return councilMagic
+	}
+	return version3Magic
 }
 
 type stateWriter struct {
@@ -427,7 +438,7 @@ func (r *stateReader) each(count uint64, read func()) {
 
 func (r *stateReader) state() *State {
 	magic := string(r.take(len(stateMagic)))
-	if r.council = magic == councilMagic; magic != stateMagic && !r.council {
+	if r.council = magic == councilMagic || magic == version3Magic; magic != stateMagic && !r.council {
 		r.fail("it does not begin with %q; another version of the program may have written it", stateMagic)
 		return nil
 	}
@@ -445,6 +456,9 @@ func (r *stateReader) state() *State {
 	r.each(uint64(r.uint32()), func() { r.registration(s) })
 	r.policyState(s)
 	r.memory(s)
+	if r.err == nil && magic != s.magic() {
+		r.fail("it begins with %q, and is of rules version %d", magic, s.policy.RulesVersion())
+	}
 	return s
 }
 

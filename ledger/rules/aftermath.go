@@ -129,7 +129,9 @@ func (j *judge) rulingOnOutsideID(item Item, body *custodyv1.Ruling) *ledger.Rej
 		if rejection := j.secondAssociation("ruling.second", body.Second); rejection != nil {
 			return rejection
 		}
-	case j.party.Role != custodyv1.Role_ROLE_LABORATORY || !laboratorys:
+	case laboratorys && !j.rulesOnNumbers() && j.version >= ledger.RulesVersion3:
+		return ledger.RejectField(ledger.NotAccredited, "ruling.outside_id", "associations and accredited laboratories rule on reports and inscriptions")
+	case !laboratorys || !j.rulesOnNumbers():
 		return ledger.RejectField(ledger.NotAssociation, "ruling.outside_id", "associations rule on outside ids, laboratories on reports and inscriptions")
 	default:
 		if rejection := j.sponsored(rule{}); rejection != nil {

@@ -126,11 +126,7 @@ func (j *judge) checkItemHS(code string, m Matter) *ledger.Rejection {
 	if m.Form != piece {
 		return checkHS(code, hsGoods(m))
 	}
-	parts := slices.Clone(m.Bill)
-	for _, child := range m.Children {
-		parts = append(parts, j.matter(child))
-	}
-	return checkPieceHS(code, parts)
+	return checkPieceHS(code, j.parts(m), m.Incomplete)
 }
 
 // widened gives matter of which less is known: more possible countries, or none.

@@ -47,6 +47,10 @@ func checkPortion(m Matter, p Portion, field string) *ledger.Rejection {
 		return ledger.RejectField(ledger.PortionInvalid, field, "these goods have no parts that could go by themselves")
 	case m.Form == piece && len(m.Children) > 0:
 		return ledger.RejectField(ledger.PortionInvalid, field, "items are set in these pieces; they stay together")
+	case m.Mass == 0 && (p.Micrograms != 0 || p.Count == 0 || p.Count >= m.Count):
+		return ledger.RejectField(ledger.PortionInvalid, field, "%d pieces of unknown mass: give a count and no mass; some go and some stay", m.Count)
+	case m.Mass == 0:
+		return nil
 	case p.Micrograms == 0 || p.Micrograms >= m.Mass:
 		return ledger.RejectField(ledger.PortionInvalid, field, "%d of %d micrograms: some go and some stay", p.Micrograms, m.Mass)
 	case isCounted(m) && (p.Count == 0 || p.Count >= m.Count):
@@ -149,6 +153,12 @@ func partedComposition(whole []Constituent, masses []uint64) [][]Constituent {
 // all of any source. Metals: of each metal, each part has of every source in proportion.
 func partedOrigin(whole Matter, parts []Matter) [][]Component {
 	origins := make([][]Component, len(parts))
+	if whole.Unweighed() {
+		for i := range origins {
+			origins[i] = whole.Origin
+		}
+		return origins
+	}
 	if whole.Material != metal {
 		masses := make([]uint64, len(parts))
 		for i := range parts {
@@ -221,6 +231,9 @@ func partedBill(whole Matter, parts []Matter, pieces []uint32) {
 // reweighed gives matter with another mass or count, or refuses what is beyond the
 // tolerance of scales. A nil mass or a count of 0 leaves it as before.
 func (j *judge) reweighed(m Matter, mass *custodyv1.Mass, count uint32, field string) (Matter, *ledger.Rejection) {
+	if m.Form == piece && !weightOf(j.parts(m)).exact(m.Incomplete) {
+		return m, checkGross(m, mass, count, field)
+	}
 	basis := m.CountBasis
 	switch {
 	case count == 0:
@@ -290,14 +303,7 @@ func (j *judge) book(m Matter) uint64 {
 	if m.Form != piece {
 		return m.Book()
 	}
-	total := uint64(0)
-	for _, line := range m.Bill {
-		total += line.Mass
-	}
-	for _, child := range m.Children {
-		total += j.matter(child).Mass
-	}
-	return total
+	return weightOf(j.parts(m)).known
 }
 
 // inProportion tells whether two alloys have the same fineness of every metal, to one

@@ -39,23 +39,41 @@ type goods struct {
 	fineness    uint32
 	treatments  *custodyv1.Treatments
 	hsCode      string
+
+	line          bool // of a bill; only lines have the fields below
+	metal         custodyv1.Metal
+	natureUnknown bool
 }
 
 func registeredGoods(r *custodyv1.ItemRegister) goods {
-	return goods{r.Material, r.Form, r.Nature, r.Stage, r.Mass, r.Count, r.CountBasis, r.EqualPieces, r.Description, r.Composition, r.FinenessPermyriad, r.Treatments, r.HsCode}
+	return goods{
+		material: r.Material, form: r.Form, nature: r.Nature, stage: r.Stage, mass: r.Mass, count: r.Count, basis: r.CountBasis,
+		equalPieces: r.EqualPieces, description: r.Description, composition: r.Composition, fineness: r.FinenessPermyriad,
+		treatments: r.Treatments, hsCode: r.HsCode,
+	}
 }
 
 func outputGoods(o *custodyv1.Output) goods {
-	return goods{o.Material, o.Form, o.Nature, o.Stage, o.Mass, o.Count, o.CountBasis, o.EqualPieces, o.Description, o.Composition, o.FinenessPermyriad, nil, o.HsCode}
+	return goods{
+		material: o.Material, form: o.Form, nature: o.Nature, stage: o.Stage, mass: o.Mass, count: o.Count, basis: o.CountBasis,
+		equalPieces: o.EqualPieces, description: o.Description, composition: o.Composition, fineness: o.FinenessPermyriad, hsCode: o.HsCode,
+	}
 }
 
 func lineGoods(l *custodyv1.BillLine) goods {
-	return goods{l.Material, l.Form, l.Nature, l.Stage, l.Mass, l.Count, l.CountBasis, false, l.Description, l.Composition, 0, l.Treatments, ""}
+	return goods{
+		material: l.Material, form: l.Form, nature: l.Nature, stage: l.Stage, mass: l.Mass, count: l.Count, basis: l.CountBasis,
+		description: l.Description, composition: l.Composition, fineness: l.FinenessPermyriad, treatments: l.Treatments,
+		line: true, metal: l.Metal, natureUnknown: l.NatureUnknown,
+	}
 }
 
 // check looks at nothing but what the goods say; the fields of a rejection have no
 // path in front.
 func (g *goods) check() *ledger.Rejection {
+	if g.mass == nil && g.form != piece && !g.line {
+		return ledger.RejectField(ledger.MissingField, "mass", "loose goods have a mass; only a piece and its parts may lack one")
+	}
 	if rejection := g.checkKind(); rejection != nil {
 		return rejection
 	}
@@ -78,7 +96,7 @@ func (g *goods) check() *ledger.Rejection {
 func (g *goods) checkKind() *ledger.Rejection {
 	stone := g.material == diamond || g.material == gem
 	grows := stone || g.material == pearl
-	worked := g.nature == custodyv1.Nature_NATURE_NATURAL || g.nature == custodyv1.Nature_NATURE_LAB_GROWN
+	worked := g.nature == custodyv1.Nature_NATURE_NATURAL || g.nature == custodyv1.Nature_NATURE_LAB_GROWN || g.natureUnknown
 	switch {
 	case g.form == piece && g.material != 0:
 		return ledger.RejectField(ledger.FormInvalid, "material", "a piece has no material of its own, its parts have; leave it out")
@@ -86,7 +104,9 @@ func (g *goods) checkKind() *ledger.Rejection {
 		return ledger.RejectField(ledger.MissingField, "material", "goods other than a piece have a material")
 	case g.form == part && grows:
 		return ledger.RejectField(ledger.FormInvalid, "form", "parts are of metal or other material; stones and pearls are singles, parcels or bulk")
-	case grows && g.nature == 0:
+	case g.natureUnknown && (!grows || g.nature != 0):
+		return ledger.RejectField(ledger.NatureMismatch, "nature_unknown", "it stands in place of the nature of stones or pearls; leave it out")
+	case grows && g.nature == 0 && !g.natureUnknown:
 		return ledger.RejectField(ledger.MissingField, "nature", "stones and pearls say whether they are natural, laboratory-grown, cultured, imitation or composite")
 	case !grows && g.nature != 0:
 		return ledger.RejectField(ledger.NatureMismatch, "nature", "metals, other materials and pieces have no nature; leave it out")
@@ -125,6 +145,8 @@ func (g *goods) checkCount() *ledger.Rejection {
 		return ledger.RejectField(ledger.CountInvalid, "equal_pieces", "only a counted parcel says so; parts and pieces with a count are equal anyway")
 	case equal && g.basis == estimated:
 		return ledger.RejectField(ledger.CountInvalid, "count_basis", "equal pieces are counted, not estimated")
+	case g.mass == nil:
+		return nil
 	case equal && g.mass.Micrograms%uint64(g.count) != 0:
 		return ledger.RejectField(ledger.CountInvalid, "count", "%d micrograms are not %d equal pieces", g.mass.Micrograms, g.count)
 	case g.mass.Micrograms < uint64(g.count):
@@ -135,7 +157,7 @@ func (g *goods) checkCount() *ledger.Rejection {
 
 // checkMass: what was declared is what stands in micrograms.
 func checkMass(m *custodyv1.Mass, material custodyv1.Material, field string) *ledger.Rejection {
-	if m.Declared == "" && m.Unit == 0 {
+	if m.GetDeclared() == "" && m.GetUnit() == 0 {
 		return nil
 	}
 	if m.Declared == "" || m.Unit == 0 {
@@ -193,8 +215,13 @@ func (g *goods) checkComposition() *ledger.Rejection {
 			return ledger.RejectField(ledger.CompositionInvalid, "composition", "only metals have a composition; leave it out")
 		case g.fineness != 0:
 			return ledger.RejectField(ledger.FinenessInvalid, "fineness_permyriad", "only metals have a fineness; leave it out")
+		case g.metal != 0:
+			return ledger.RejectField(ledger.CompositionInvalid, "metal", "only a line of metal names a metal; leave it out")
 		}
 		return nil
+	}
+	if g.line && (g.mass == nil || g.metal != 0 || g.fineness != 0) {
+		return g.checkMainMetal()
 	}
 	total := uint64(0)
 	for i, c := range g.composition {
@@ -282,10 +309,10 @@ func constituents(composition []Constituent) []*custodyv1.Constituent {
 	return list
 }
 
-// checkPieceHS judges the customs code of a piece by its parts. Of a piece in it, only
-// that is known.
-func checkPieceHS(code string, parts []Matter) *ledger.Rejection {
-	if !slices.ContainsFunc(parts, func(m Matter) bool { return m.Form == piece }) {
+// checkPieceHS judges the customs code of a piece by its parts. If it has another piece
+// in it, or is not known in full, any code of the chapter passes.
+func checkPieceHS(code string, parts []Matter, incomplete bool) *ledger.Rejection {
+	if !incomplete && !slices.ContainsFunc(parts, func(m Matter) bool { return m.Form == piece || m.Unweighed() || m.NatureUnknown() }) {
 		return checkHS(code, hsPiece(parts))
 	}
 	if vocabulary.HSWords(code) == "" {
@@ -322,11 +349,14 @@ func hsPiece(parts []Matter) vocabulary.HSGoods {
 func (g *goods) matter() Matter {
 	m := Matter{
 		Material: g.material, Form: g.form, Nature: g.nature, Stage: g.stage, Species: g.description.GetSpecies(),
-		Mass: g.mass.Micrograms, Basis: g.mass.Basis, Count: g.count, CountBasis: g.basis, EqualPieces: g.equalPieces,
+		Mass: g.mass.GetMicrograms(), Basis: g.mass.GetBasis(), Count: g.count, CountBasis: g.basis, EqualPieces: g.equalPieces,
 		Treatments: g.treatments.GetCodes(), TreatedBy: g.treatments.GetList(),
 	}
 	if m.Count != 0 && m.CountBasis == 0 {
 		m.CountBasis = counted
+	}
+	if g.metal != 0 {
+		m.Metal, m.Fineness = g.metal, g.fineness
 	}
 	if len(g.composition) > 0 {
 		m.Composition = make([]Constituent, len(g.composition))

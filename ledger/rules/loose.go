@@ -107,8 +107,8 @@ func (w *work) countsAddUp(in Matter) *ledger.Rejection {
 		switch {
 		case n == 0:
 			return ledger.RejectField(ledger.CountInvalid, output+".count", "the goods were counted, and so are the parts of them")
-		case alike(in) && out.mass.Micrograms != in.Mass/uint64(in.Count)*n:
-			return ledger.RejectField(ledger.ConservationViolated, output+".mass", "each of %d equal pieces weighs %d micrograms; %d of them do not weigh %d", in.Count, in.Mass/uint64(in.Count), n, out.mass.Micrograms)
+		case alike(in) && out.mass.GetMicrograms() != in.Mass/uint64(in.Count)*n:
+			return ledger.RejectField(ledger.ConservationViolated, output+".mass", "each of %d equal pieces weighs %d micrograms; %d of them do not weigh %d", in.Count, in.Mass/uint64(in.Count), n, out.mass.GetMicrograms())
 		}
 		total += n
 	}
@@ -188,10 +188,10 @@ func (w *work) splitPieces(in Matter) *ledger.Rejection {
 	}
 	masses, counts := make([]uint64, len(w.outputs)), make([]uint32, len(w.outputs))
 	for i, out := range w.outputs {
-		masses[i], counts[i] = out.mass.Micrograms, uint32(things(out))
+		masses[i], counts[i] = out.mass.GetMicrograms(), uint32(things(out))
 	}
 	for i, m := range parted(in, masses, counts) {
-		if rejection := w.checkPieceHS(i, m.Bill); rejection != nil {
+		if rejection := w.checkPieceHS(i, m.Bill, m.Incomplete); rejection != nil {
 			return rejection
 		}
 		m.Basis = w.made[i].Basis
@@ -287,15 +287,10 @@ func (w *work) treat() *ledger.Rejection {
 	if m.Material == metal || m.Material == 0 {
 		return ledger.RejectField(ledger.TreatmentInvalid, field, "only stones and pearls are treated")
 	}
-	if rejection := checkTreatments(w.body.Treatments, m.Material, m.Nature, m.Species); rejection != nil {
+	if rejection := addTreatments(&m, w.body.Treatments); rejection != nil {
 		rejection.Field = "transform." + rejection.Field
 		return rejection
 	}
-	codes, rejection := joinTreatments(m.Treatments, w.body.Treatments.Codes)
-	if rejection != nil {
-		return rejection
-	}
-	m.Treatments, m.TreatedBy = codes, max(m.TreatedBy, w.body.Treatments.List)
 	if len(w.body.Balances) > 0 {
 		if rejection := w.treatedMass(&m); rejection != nil {
 			return rejection
@@ -305,15 +300,28 @@ func (w *work) treat() *ledger.Rejection {
 	return nil
 }
 
+// addTreatments adds treatments that fit the goods, at least one of them new.
+func addTreatments(m *Matter, t *custodyv1.Treatments) *ledger.Rejection {
+	if rejection := checkTreatments(t, m.Material, m.Nature, m.Species); rejection != nil {
+		return rejection
+	}
+	codes, rejection := joinTreatments(m.Treatments, t.Codes)
+	if rejection == nil {
+		m.Treatments, m.TreatedBy = codes, max(m.TreatedBy, t.List)
+	}
+	return rejection
+}
+
+const untreated = "N"
+
 // joinTreatments adds codes to those that are there. N says that there are none, and
 // goes with the first one.
 func joinTreatments(before, add []string) ([]string, *ledger.Rejection) {
-	const none = "N"
 	joined := make([]string, 0, len(before)+len(add))
 	i, n := 0, 0
 	for i < len(before) || n < len(add) {
 		switch {
-		case i < len(before) && before[i] == none:
+		case i < len(before) && before[i] == untreated:
 			i++
 		case n == len(add) || i < len(before) && before[i] < add[n]:
 			joined = append(joined, before[i])
@@ -326,10 +334,10 @@ func joinTreatments(before, add []string) ([]string, *ledger.Rejection) {
 		}
 	}
 	switch {
-	case add[0] == none:
-		return nil, ledger.RejectField(ledger.TreatmentInvalid, "transform.treatments.codes", "no treatment takes another one away; N is for goods that were never treated")
-	case len(joined) == len(before) && (len(before) == 0 || before[0] != none):
-		return nil, ledger.RejectField(ledger.TreatmentInvalid, "transform.treatments.codes", "the goods have these treatments already")
+	case add[0] == untreated:
+		return nil, ledger.RejectField(ledger.TreatmentInvalid, "treatments.codes", "no treatment takes another one away; N is for goods that were never treated")
+	case len(joined) == len(before) && (len(before) == 0 || before[0] != untreated):
+		return nil, ledger.RejectField(ledger.TreatmentInvalid, "treatments.codes", "the goods have these treatments already")
 	}
 	return joined, nil
 }

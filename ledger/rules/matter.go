@@ -15,6 +15,9 @@ import (
 //     to that metal's part of the book.
 //  3. A piece has no Origin, Composition, Nature or Stage: its Bill and its
 //     Children have.
+//  4. From rules version 3 on, a piece and a line of its bill have Mass 0 while it is
+//     unknown. An Unweighed line has one component, of 0 micrograms. While a piece has
+//     such parts or is Incomplete, its Mass is only an upper bound for theirs.
 type Matter struct {
 	Item        ledger.ItemID
 	Material    custodyv1.Material // unspecified for a piece
@@ -34,6 +37,10 @@ type Matter struct {
 	Model       custodyv1.Model
 	Bill        []Line          // parts without ids, in order of their being added
 	Children    []ledger.ItemID // items set in it, in order of their being set
+
+	Incomplete bool            // a piece that may have parts which are not listed
+	Metal      custodyv1.Metal // an Unweighed line of metal: its main metal
+	Fineness   uint32          // of Metal, in 1/10,000; 0 if unknown
 }
 
 // Constituent is the mass of one metal.
@@ -59,6 +66,8 @@ type Source struct {
 	Producer       string
 	StateOwnership custodyv1.StateOwnership
 	OwnershipAsOf  uint64 // unix milliseconds
+	Refiner        string
+	RefinerID      string // RMI id
 }
 
 // Line is a part of a piece that has no id of its own. Its Item, Bill and Children

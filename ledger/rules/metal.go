@@ -22,6 +22,9 @@ func (w *work) melt() *ledger.Rejection {
 			return ledger.RejectField(ledger.MaterialMismatch, "transform.additions", "only metals are melted and refined")
 		}
 	}
+	if rejection := checkWeighed(w.added, "transform.additions"); rejection != nil {
+		return rejection
+	}
 	for _, out := range w.outputs {
 		if out.material != metal {
 			return ledger.RejectField(ledger.MaterialMismatch, output+".material", "metals become metals")

@@ -204,8 +204,11 @@ func mixed(origin []Component) Source {
 // unknown is the origin of matter of which nobody said more.
 func unknown(m Matter) []Component {
 	kind := custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
-	if m.Material != metal {
+	switch {
+	case m.Material != metal:
 		return []Component{{Source{Kind: kind}, m.Mass}}
+	case m.Unweighed():
+		return []Component{{Source: Source{Metal: m.Metal, Kind: kind}}}
 	}
 	origin := make([]Component, len(m.Composition))
 	for i, c := range m.Composition {

@@ -24,7 +24,7 @@ func (j *judge) attest(body *custodyv1.Attest) *ledger.Rejection {
 	if !ok {
 		panic("rules: the field table permits a kind of paper without a row")
 	}
-	for _, check := range []func(*custodyv1.Attest, vocabulary.Document) *ledger.Rejection{j.checkIssuer, checkPaper, j.checkPaperTimes, checkClaims, checkFound} {
+	for _, check := range []func(*custodyv1.Attest, vocabulary.Document) *ledger.Rejection{j.checkIssuer, j.checkPaper, j.checkPaperTimes, checkClaims, checkFound} {
 		if rejection := check(body, document); rejection != nil {
 			return rejection
 		}
@@ -36,8 +36,14 @@ func (j *judge) attest(body *custodyv1.Attest) *ledger.Rejection {
 	if item.Status == Voided {
 		return ended(item)
 	}
-	matter := j.matter(item.ID)
-	for _, check := range []func(*custodyv1.Attest, Matter) *ledger.Rejection{checkPaperGoods, checkDrawn, j.checkCountriesShown, checkProducerShown, checkFoundIn} {
+	if rejection := j.mayDraw(item, body); rejection != nil {
+		return rejection
+	}
+	matter, rejection := j.documentSubject(item, body)
+	if rejection != nil {
+		return rejection
+	}
+	for _, check := range []func(*custodyv1.Attest, Matter) *ledger.Rejection{checkPaperGoods, checkDrawn, j.checkCountriesShown, j.checkProducerShown, checkFoundIn, checkReported} {
 		if rejection := check(body, matter); rejection != nil {
 			return rejection
 		}
@@ -54,28 +60,31 @@ func (j *judge) attest(body *custodyv1.Attest) *ledger.Rejection {
 	return nil
 }
 
-// checkIssuer: a party issues its own documents as its role permits, or has a copy of
+// checkIssuer: a party issues its own documents as its role or accreditation permits, or has a copy of
 // somebody else's.
 func (j *judge) checkIssuer(body *custodyv1.Attest, document vocabulary.Document) *ledger.Rejection {
 	switch {
-	case !body.Own && body.Issuer == "":
+	case !body.Own && body.Issuer == "" && !j.private(privateIssuer):
 		return ledger.RejectField(ledger.MissingField, "attest.issuer", "who issued the paper, if not the party itself")
 	case body.Own && body.Issuer != "":
 		return ledger.RejectField(ledger.PaperInvalid, "attest.issuer", "the party issues its own papers; leave the name out")
-	case body.Own && !document.Issuer.May(j.party.Role):
+	case body.Own && !document.Issuer.May(j.party.Role) && !j.party.Accreditation.Covers(body.Kind):
 		return ledger.RejectField(ledger.NotIssuer, "attest.own", "such papers are issued by %s", document.Issuer)
 	}
 	return nil
 }
 
 // checkPaper asks what a document of this kind has and has not.
-func checkPaper(body *custodyv1.Attest, document vocabulary.Document) *ledger.Rejection {
+func (j *judge) checkPaper(body *custodyv1.Attest, document vocabulary.Document) *ledger.Rejection {
+	if rejection := j.checkPrivate(body); rejection != nil {
+		return rejection
+	}
 	for _, f := range []struct {
 		field   string
 		need    vocabulary.Need
 		present bool
 	}{
-		{"number", document.Number, body.Number != ""},
+		{"number", document.Number, body.Number != "" || j.private(privateNumber)},
 		{"country", document.Country, body.Country != ""},
 		{"quantity", document.Quantity, body.Quantity != nil},
 		{"issued_ms", document.Issued, body.IssuedMs != 0},
@@ -201,6 +210,8 @@ func checkDrawn(body *custodyv1.Attest, matter Matter) *ledger.Rejection {
 	count, _ := pieces(matter)
 	drawn, quantity := portion(body.Drawn), portion(body.Quantity)
 	switch {
+	case matter.Unweighed():
+		return ledger.RejectField(ledger.Unweighed, "attest.drawn", "goods of unknown mass draw on no document; weigh them first")
 	case drawn.Micrograms > matter.Mass:
 		return ledger.RejectField(ledger.PaperMismatch, "attest.drawn", "the item weighs %d micrograms, it takes no more of a paper", matter.Mass)
 	case drawn.Count > count:
@@ -212,7 +223,8 @@ func checkDrawn(body *custodyv1.Attest, matter Matter) *ledger.Rejection {
 }
 
 // checkCountriesShown: a document about origin names the countries that the item states,
-// all of them and no other, where the item states any.
+// all of them and no other, where the item states any. From rules version 3 on, a document
+// that contradicts the record is recorded, unless it is a Kimberley certificate, which opens borders.
 func (j *judge) checkCountriesShown(body *custodyv1.Attest, matter Matter) *ledger.Rejection {
 	if !claims(body, claimOrigin) {
 		if body.Kind == kimberley {
@@ -220,11 +232,15 @@ func (j *judge) checkCountriesShown(body *custodyv1.Attest, matter Matter) *ledg
 		}
 		return nil
 	}
+	contradictionsStand := j.version >= ledger.RulesVersion3
+	if contradictionsStand && body.Kind != kimberley {
+		return nil
+	}
 	stated, whole := j.countriesOf(matter)
 	switch {
 	case !whole:
 		return ledger.RejectField(ledger.PaperMismatch, "attest.claims", "the piece has too many parts to compare with a paper; attest its parts")
-	case len(stated) == 0 && body.Kind != kimberley, slices.Equal(stated, body.Countries):
+	case len(stated) == 0 && (body.Kind != kimberley || contradictionsStand), slices.Equal(stated, body.Countries):
 		return nil
 	}
 	return ledger.RejectField(ledger.PaperMismatch, "attest.countries", "the item may be of %s, the paper says %s", strings.Join(stated, ", "), strings.Join(body.Countries, ", "))
@@ -258,8 +274,12 @@ func (j *judge) countriesOf(matter Matter) (countries []string, whole bool) {
 	return slices.Compact(countries), true
 }
 
-// checkProducerShown: where the item names producers, the document names one of them.
-func checkProducerShown(body *custodyv1.Attest, matter Matter) *ledger.Rejection {
+// checkProducerShown: where the item names producers, the document names one of them. From rules
+// version 3 on, it may name another.
+func (j *judge) checkProducerShown(body *custodyv1.Attest, matter Matter) *ledger.Rejection {
+	if j.version >= ledger.RulesVersion3 {
+		return nil
+	}
 	named := false
 	for _, c := range matter.Origin {
 		if c.Producer == body.Producer {

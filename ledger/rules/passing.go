@@ -21,7 +21,8 @@ type Passing struct {
 // Passes tells whether an event may change who has an item or owns it, or makes one.
 func Passes(event *ledger.Event) bool {
 	switch event.Body.(type) {
-	case *custodyv1.ItemRegister, *custodyv1.Accept, *custodyv1.Release, *custodyv1.Reenter, *custodyv1.Reclaim, *custodyv1.Share, *custodyv1.Transform:
+	case *custodyv1.ItemRegister, *custodyv1.Accept, *custodyv1.Release, *custodyv1.Reenter, *custodyv1.Reclaim, *custodyv1.Share, *custodyv1.Transform,
+		*custodyv1.Repair:
 		return true
 	}
 	return false
@@ -58,6 +59,10 @@ func PassingOf(event *ledger.Event, place int, offer *custodyv1.Offer) Passing {
 		p.Custody, p.Back = &party, &party
 	case *custodyv1.Reclaim:
 		p.Custody = &party
+	case *custodyv1.Repair:
+		if p.Custody = &party; b.HandBack {
+			p.Custody = &Holder{Outside: &Outside{ReleasedBy: event.Party}}
+		}
 	case *custodyv1.Share:
 		p.Title, _ = newTitle(b)
 	case *custodyv1.Transform:

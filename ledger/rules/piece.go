@@ -34,11 +34,17 @@ func (w *work) assemble() *ledger.Rejection {
 		made.Children[i] = w.items[i].ID
 		w.items[i].Within, w.items[i].Offers = id, nil
 	}
-	if mass := massOf(w.added) + massOf(w.matters); mass != made.Mass {
-		return ledger.RejectField(ledger.ConservationViolated, output+".mass", "the parts weigh %d micrograms together, the piece %d", mass, made.Mass)
+	parts := slices.Concat(w.matters, w.added)
+	total := weightOf(parts)
+	if made.Mass != 0 && total.unknown == 0 && total.known != made.Mass {
+		return ledger.RejectField(ledger.ConservationViolated, output+".mass", "the parts weigh %d micrograms together, the piece %d", total.known, made.Mass)
 	}
+	if rejection := total.within(made.Mass, output+".mass"); rejection != nil {
+		return rejection
+	}
+	made.deriveGross(total)
 	w.made = []Matter{made}
-	return w.checkPieceHS(0, slices.Concat(w.matters, w.added))
+	return w.checkPieceHS(0, parts, false)
 }
 
 // weakest gives the model of what goods are part of; what is added without an id has
@@ -54,21 +60,13 @@ func (w *work) weakest(matters []Matter) custodyv1.Model {
 	return model
 }
 
-func massOf(matters []Matter) uint64 {
-	total := uint64(0)
-	for _, m := range matters {
-		total += m.Mass
-	}
-	return total
-}
-
 // checkPieceHS judges the customs code of an output that is a piece of such parts.
-func (w *work) checkPieceHS(at int, parts []Matter) *ledger.Rejection {
+func (w *work) checkPieceHS(at int, parts []Matter, incomplete bool) *ledger.Rejection {
 	code := w.body.Outputs[at].HsCode
 	if code == "" {
 		return nil
 	}
-	rejection := checkPieceHS(code, parts)
+	rejection := checkPieceHS(code, parts, incomplete)
 	if rejection != nil {
 		rejection.Field = output + "." + rejection.Field
 	}
@@ -84,9 +82,9 @@ func (w *work) thePiece(inputs int) *ledger.Rejection {
 }
 
 // isPart asks whether an item is set in the piece and may be touched there.
-func (w *work) isPart(item Item, field string) *ledger.Rejection {
-	if item.Within != w.items[0].ID {
-		return ledger.RejectField(ledger.NotPart, field, "item %s is not set in piece %s", item.ID, w.items[0].ID)
+func isPart(item, piece Item, field string) *ledger.Rejection {
+	if item.Within != piece.ID {
+		return ledger.RejectField(ledger.NotPart, field, "item %s is not set in piece %s", item.ID, piece.ID)
 	}
 	item.Within = ledger.ItemID{}
 	return free(item, change)
@@ -107,13 +105,16 @@ func (w *work) disassemble() *ledger.Rejection {
 	}
 	whole := w.matters[0]
 	for i := range w.items[1:] {
-		if rejection := w.isPart(w.items[1+i], "transform.inputs"); rejection != nil {
+		if rejection := isPart(w.items[1+i], w.items[0], "transform.inputs"); rejection != nil {
 			return rejection
 		}
 		w.takenOut(&w.items[1+i])
 	}
 	if len(w.items)-1 != len(whole.Children) {
 		return ledger.RejectField(ledger.ProcessInvalid, "transform.inputs", "%d items are set in the piece, %d are named; name all of them behind it", len(whole.Children), len(w.items)-1)
+	}
+	if rejection := checkWeighed(whole.Bill, "transform.inputs"); rejection != nil {
+		return rejection
 	}
 	var in, none, out amounts
 	for _, line := range whole.Bill {
@@ -128,6 +129,9 @@ func (w *work) disassemble() *ledger.Rejection {
 		}
 		used[at] = true
 		line := whole.Bill[at]
+		if line.NatureUnknown() {
+			return ledger.RejectField(ledger.NatureMismatch, output+".nature", "the nature of line %d is unknown; fill it in first", o.BillLine)
+		}
 		if !isLine(w.outputs[i].matter(), line) {
 			return ledger.RejectField(ledger.NotPart, output, "the output is not what line %d of the bill says", o.BillLine)
 		}
@@ -170,7 +174,7 @@ func (w *work) rework() *ledger.Rejection {
 	whole.Model = w.weakest(w.matters[:inputs])
 	whole.Children = slices.Clone(whole.Children)
 	for i := inputs; i < inputs+len(b.Removed); i++ {
-		if rejection := w.isPart(w.items[i], "transform.removed"); rejection != nil {
+		if rejection := isPart(w.items[i], w.items[0], "transform.removed"); rejection != nil {
 			return rejection
 		}
 		whole.Children = slices.DeleteFunc(whole.Children, func(id ledger.ItemID) bool { return id == w.items[i].ID })
@@ -189,26 +193,35 @@ func (w *work) rework() *ledger.Rejection {
 	if rejection := w.file(inputs + len(b.Removed)); rejection != nil {
 		return rejection
 	}
-	whole.Mass, whole.Basis = massOf(whole.Bill)+w.massOfChildren(whole.Children), custodyv1.MassBasis_MASS_BASIS_CALCULATED
-	if whole.Mass > ledger.MassMicrogramsMax {
-		return ledger.RejectField(ledger.MassMismatch, "transform.inputs", "the piece would weigh %d micrograms, at most %d are permitted", whole.Mass, uint64(ledger.MassMicrogramsMax))
+	if rejection := w.reworkGross(&whole); rejection != nil {
+		return rejection
 	}
 	w.changed = append(w.changed, whole)
 	return nil
 }
 
-// massOfChildren adds up what is set in the piece, as the event leaves it.
-func (w *work) massOfChildren(children []ledger.ItemID) uint64 {
-	total := uint64(0)
-	for _, id := range children {
-		at := slices.IndexFunc(w.changed, func(m Matter) bool { return m.Item == id })
-		if at >= 0 {
-			total += w.changed[at].Mass
+// reworkGross calculates the mass of the reworked piece. A gross mass that bounds unweighed parts
+// changes by what went in and out, which must therefore be weighed.
+func (w *work) reworkGross(whole *Matter) *ledger.Rejection {
+	const field = "transform.inputs"
+	before, after := weightOf(w.parts(w.matters[0])), weightOf(whole.Bill)
+	for _, id := range whole.Children {
+		if at := slices.IndexFunc(w.changed, func(m Matter) bool { return m.Item == id }); at >= 0 {
+			after.add(w.changed[at].Mass)
 		} else {
-			total += w.matter(id).Mass
+			after.add(w.matter(id).Mass)
 		}
 	}
-	return total
+	switch {
+	case whole.Mass == 0 || before.exact(whole.Incomplete):
+		whole.Mass, whole.Basis = 0, 0
+		whole.deriveGross(after)
+	case weightOf(w.matters[1:]).unknown+weightOf(w.added).unknown > 0:
+		return ledger.RejectField(ledger.Unweighed, field, "the piece has a gross mass and unweighed parts; what is set in or taken out must be weighed")
+	default:
+		whole.Mass, whole.Basis = whole.Mass-before.known+after.known, custodyv1.MassBasis_MASS_BASIS_CALCULATED
+	}
+	return weight{known: max(whole.Mass, after.known)}.within(0, field)
 }
 
 // file takes metal off the parts that the event names from so many items on, and makes
@@ -218,7 +231,7 @@ func (w *work) file(from int) *ledger.Rejection {
 	var filings []Matter
 	for i, f := range w.body.Filings {
 		item, m := w.items[from+i], w.matters[from+i]
-		if rejection := w.isPart(item, field+".item"); rejection != nil {
+		if rejection := isPart(item, w.items[0], field+".item"); rejection != nil {
 			return rejection
 		}
 		switch {

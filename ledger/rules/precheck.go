@@ -33,7 +33,7 @@ func CheckEvent(event *ledger.Event, now uint64) *ledger.Rejection {
 		return rejection
 	case *custodyv1.Attest:
 		document, _ := vocabulary.DocumentOf(body.Kind)
-		for _, check := range []func(*custodyv1.Attest, vocabulary.Document) *ledger.Rejection{checkPaper, j.checkPaperTimes, checkClaims, checkFound} {
+		for _, check := range []func(*custodyv1.Attest, vocabulary.Document) *ledger.Rejection{j.checkPaper, j.checkPaperTimes, checkClaims, checkFound} {
 			if rejection := check(body, document); rejection != nil {
 				return rejection
 			}

@@ -74,11 +74,14 @@ func checkRegistration(body *custodyv1.ItemRegister) *ledger.Rejection {
 	if rejection := checkOutsideIDs(body.OutsideIds, body.Material, body.Form); rejection != nil {
 		return rejection
 	}
+	if len(body.EarlierItem) > 0 && body.Acquisition != custodyv1.Acquisition_ACQUISITION_TRADE_IN {
+		return ledger.RejectField(ledger.InvalidField, "earlier_item", "only a trade-in has an earlier record; leave it out")
+	}
 	if body.Form == piece {
 		return checkPiece(body)
 	}
 	switch {
-	case len(body.Bill) > 0:
+	case len(body.Bill) > 0 || body.BillIncomplete:
 		return ledger.RejectField(ledger.FormInvalid, "bill", "only a piece has a bill of materials; leave it out")
 	case len(body.Origin) == 0:
 		return ledger.RejectField(ledger.MissingField, "origin", "goods say where they come from; if that is not known, that their origin is unknown")
@@ -96,24 +99,25 @@ func checkPiece(body *custodyv1.ItemRegister) *ledger.Rejection {
 		return ledger.RejectField(ledger.FormInvalid, "origin", "a piece has the origins of its bill; leave it out")
 	case body.Treatments != nil:
 		return ledger.RejectField(ledger.TreatmentInvalid, "treatments", "the parts of a piece are treated; say so in its bill")
-	case len(body.Bill) == 0:
+	case len(body.Bill) == 0 && !body.BillIncomplete:
 		return ledger.RejectField(ledger.MissingField, "bill", "a piece says what it is made of")
 	}
-	total := uint64(0)
+	var parts weight
 	for _, line := range body.Bill {
 		if rejection := checkLine(line, body.Count); rejection != nil {
 			rejection.Field = "bill." + rejection.Field
 			return rejection
 		}
-		total += line.Mass.Micrograms // at most 256 × 9·10^15
+		parts.add(line.Mass.GetMicrograms())
 	}
-	if total != body.Mass.Micrograms {
-		return ledger.RejectField(ledger.MassMismatch, "bill", "the lines add up to %d micrograms, the piece weighs %d", total, body.Mass.Micrograms)
+	gross := body.Mass.GetMicrograms()
+	if gross != 0 && parts.exact(body.BillIncomplete) && parts.known != gross {
+		return ledger.RejectField(ledger.MassMismatch, "bill", "the lines add up to %d micrograms, the piece weighs %d", parts.known, gross)
 	}
-	if body.HsCode == "" {
-		return nil
+	if rejection := parts.within(gross, "bill"); rejection != nil || body.HsCode == "" {
+		return rejection
 	}
-	return checkPieceHS(body.HsCode, lines(body.Bill))
+	return checkPieceHS(body.HsCode, lines(body.Bill), body.BillIncomplete)
 }
 
 // checkLine judges a line in the bill of one piece or of so many equal ones.
@@ -136,7 +140,7 @@ func checkLine(line *custodyv1.BillLine, pieces uint32) *ledger.Rejection {
 	switch {
 	case line.Form == single:
 		return ledger.RejectField(ledger.CountInvalid, "form", "one thing is in one piece; of %d pieces the line is of as many parts", pieces)
-	case line.Mass.Micrograms%uint64(pieces) != 0 || line.Count%pieces != 0:
+	case line.Mass.GetMicrograms()%uint64(pieces) != 0 || line.Count%pieces != 0:
 		return ledger.RejectField(ledger.CountInvalid, "count", "the line is not the same in each of %d equal pieces", pieces)
 	}
 	return nil
@@ -177,8 +181,14 @@ func (j *judge) asOf(origin []*custodyv1.OriginComponent, field string) *ledger.
 
 // checkOrigin: the components account for the mass, of an alloy for each metal.
 func (g *goods) checkOrigin(origin []*custodyv1.OriginComponent) *ledger.Rejection {
+	if g.mass == nil || g.metal != 0 {
+		return g.checkWholeOrigin(origin)
+	}
 	var totals amounts
 	for i, component := range origin {
+		if component.Micrograms == 0 {
+			return ledger.RejectField(ledger.MissingField, "origin.micrograms", "the goods have a mass, so each component has one")
+		}
 		for _, other := range origin[:i] {
 			if sameOrigin(component, other) {
 				return ledger.RejectField(ledger.RepeatedField, "origin", "two components differ in their micrograms only; add them up")
@@ -218,7 +228,8 @@ func sameOrigin(a, b *custodyv1.OriginComponent) bool {
 			return false
 		}
 	}
-	return a.Mine == b.Mine && a.Producer == b.Producer && a.StateOwnership == b.StateOwnership && a.OwnershipAsOfMs == b.OwnershipAsOfMs
+	return a.Mine == b.Mine && a.Producer == b.Producer && a.StateOwnership == b.StateOwnership && a.OwnershipAsOfMs == b.OwnershipAsOfMs &&
+		a.Refiner == b.Refiner && a.RefinerId == b.RefinerId
 }
 
 func (g *goods) checkComponent(c *custodyv1.OriginComponent) *ledger.Rejection {
@@ -250,6 +261,21 @@ func (g *goods) checkComponent(c *custodyv1.OriginComponent) *ledger.Rejection {
 	case (c.StateOwnership == 0) != (c.OwnershipAsOfMs == 0):
 		return ledger.RejectField(ledger.MissingField, "origin.ownership_as_of_ms", "state ownership and the day it was so stand together; give both or neither")
 	}
+	return checkRefiner(c.Refiner, c.RefinerId, g.material == metal, "origin.")
+}
+
+// checkRefiner checks the name and RMI id of a refiner. Either may be absent.
+func checkRefiner(name, id string, ofMetal bool, path string) *ledger.Rejection {
+	digits, isID := strings.CutPrefix(id, "CID")
+	switch {
+	case name == "" && id == "":
+	case !ofMetal:
+		return ledger.RejectField(ledger.MaterialMismatch, path+"refiner", "only metals have a refiner; in a piece, name the line of the metal")
+	case name == "":
+		return ledger.RejectField(ledger.MissingField, path+"refiner", "an RMI id stands beside the refiner's name")
+	case id != "" && (!isID || strings.Trim(digits, "0123456789") != ""):
+		return ledger.RejectField(ledger.InvalidField, path+"refiner_id", "%q is no RMI id; expected CID and six digits", id)
+	}
 	return nil
 }
 
@@ -257,7 +283,7 @@ func (g *goods) checkComponent(c *custodyv1.OriginComponent) *ledger.Rejection {
 func (g *goods) checkOriginKind(kind custodyv1.OriginKind) *ledger.Rejection {
 	grown := kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN
 	composite := g.nature == custodyv1.Nature_NATURE_COMPOSITE
-	found := g.nature == custodyv1.Nature_NATURE_NATURAL || g.nature == 0 || composite
+	found := g.nature == custodyv1.Nature_NATURE_NATURAL || g.nature == 0 && !g.natureUnknown || composite
 	switch {
 	case grown && g.nature != custodyv1.Nature_NATURE_LAB_GROWN && !composite:
 		return ledger.RejectField(ledger.NatureMismatch, "origin.kind", "only laboratory-grown and composite goods have laboratory-grown origin")
@@ -300,7 +326,10 @@ func Registered(id ledger.ItemID, body *custodyv1.ItemRegister) Matter {
 	m := g.matter()
 	m.Item, m.Model = id, body.Model
 	m.Origin = components(body.Origin)
-	m.Bill = lines(body.Bill)
+	m.Bill, m.Incomplete = lines(body.Bill), body.BillIncomplete
+	if m.Mass == 0 {
+		m.deriveGross(weightOf(m.Bill))
+	}
 	return m
 }
 
@@ -321,7 +350,7 @@ func components(origin []*custodyv1.OriginComponent) []Component {
 	for i, c := range origin {
 		list[i] = Component{Micrograms: c.Micrograms, Source: Source{
 			Metal: c.Metal, Kind: c.Kind, Countries: strings.Join(c.Countries, " "), Mine: c.Mine, Producer: c.Producer,
-			StateOwnership: c.StateOwnership, OwnershipAsOf: c.OwnershipAsOfMs,
+			StateOwnership: c.StateOwnership, OwnershipAsOf: c.OwnershipAsOfMs, Refiner: c.Refiner, RefinerID: c.RefinerId,
 		}}
 	}
 	return list
@@ -341,6 +370,7 @@ func lines(bill []*custodyv1.BillLine) []Line {
 		if len(line.Origin) == 0 {
 			list[i].Origin = unknown(list[i])
 		}
+		list[i].deriveComposition()
 	}
 	return list
 }

@@ -47,11 +47,13 @@ type Party struct {
 	Standing
 }
 
-// Standing is what rules version 2 adds to a party's record; zero for most.
+// Standing is what rules versions 2 and 3 add to a party's record; zero for most.
 type Standing struct {
 	Left      uint64         // associations: ledger time at which it ceased to be a member
 	Successor ledger.PartyID // dealers: who winds the business up
 	Notice    *Notice        // dealers: its keys are to be replaced
+
+	Accreditation *Accreditation `json:",omitempty"` // dealers: the latest, even if revoked
 }
 
 // Membership says that an association vouches for a party.

@@ -96,6 +96,10 @@ func (j *judge) rule() rule {
 			r.countersigned = []countersigner{{"correct.holder", ledger.PartyID(b.Holder), dealer, receive}}
 		}
 		return r
+	case *custodyv1.Specify:
+		return rule{actor: dealer, scopes: register, effect: effect(j.specify, b)}
+	case *custodyv1.Downgrade:
+		return rule{actor: dealer, scopes: register, suspended: true, effect: effect(j.downgrade, b)}
 
 	case *custodyv1.Offer:
 		returns := b.Mode == custodyv1.Mode_MODE_RETURN
@@ -110,6 +114,11 @@ func (j *judge) rule() rule {
 		return rule{actor: dealer, scopes: releaseScopes(b.Reason), effect: effect(j.release, b)}
 	case *custodyv1.Reenter:
 		return rule{actor: dealer, scopes: register | receive, effect: effect(j.reenter, b)}
+	case *custodyv1.Repair:
+		if b.HandBack {
+			return rule{actor: dealer, scopes: handOver, suspended: true, effect: j.handBack}
+		}
+		return rule{actor: dealer, scopes: receive, effect: j.takeForRepair}
 	case *custodyv1.Reclaim:
 		return rule{actor: dealer, scopes: receive, effect: effect(j.reclaim, b),
 			countersigned: []countersigner{{"reclaim.association", ledger.PartyID(b.Association), association, administer}}}
@@ -132,6 +141,18 @@ func (j *judge) rule() rule {
 		return rule{actor: association, scopes: administer, effect: effect(j.holdRelease, b), countersigned: second("hold_release.second", b.Second)}
 	case *custodyv1.Incident:
 		return rule{actor: dealer, scopes: handOver, suspended: true, effect: effect(j.incident, b)}
+
+	case *custodyv1.AttestReview:
+		return rule{actor: dealer, scopes: attest, effect: effect(j.attestReview, b)}
+	case *custodyv1.Accredit:
+		issuer := countersigner{"accredit.party", ledger.PartyID(b.Party), dealer, administer}
+		return rule{actor: association, scopes: administer, effect: effect(j.accredit, b), countersigned: append(second("accredit.second", b.Second), issuer)}
+	case *custodyv1.AccreditRevoke:
+		return rule{actor: either, scopes: administer, suspended: true, effect: effect(j.accreditRevoke, b)}
+	case *custodyv1.Recall:
+		return rule{actor: association, scopes: administer, effect: effect(j.recall, b), countersigned: second("recall.second", b.Second)}
+	case *custodyv1.Dismiss:
+		return rule{actor: association, scopes: administer, effect: effect(j.dismiss, b), countersigned: second("dismiss.second", b.Second)}
 	}
 	panic("rules: an event body without a rule")
 }

@@ -236,19 +236,10 @@ func (j *judge) borderCross(body *custodyv1.BorderCross) *ledger.Rejection {
 }
 
 func (j *judge) checkCrossingHS(code string, matter Matter) *ledger.Rejection {
-	var rejection *ledger.Rejection
-	switch {
-	case code == "":
+	if code == "" {
 		return nil
-	case matter.Form == piece:
-		parts := slices.Clone(matter.Bill)
-		for _, child := range matter.Children {
-			parts = append(parts, j.matter(child))
-		}
-		rejection = checkPieceHS(code, parts)
-	default:
-		rejection = checkHS(code, hsGoods(matter))
 	}
+	rejection := j.checkItemHS(code, matter)
 	if rejection != nil {
 		rejection.Field = "border_cross.hs_code"
 	}

@@ -23,6 +23,8 @@ const (
 	matterOrigin = 1 << iota // several components, or one that is not all the mass
 	matterBill
 	matterChildren
+	matterIncomplete
+	matterMainMetal // of an unweighed line: metal and fineness follow
 	matterMoreFlags = 1<<iota - 1
 )
 
@@ -31,6 +33,7 @@ const (
 	componentMine
 	componentProducer
 	componentOwnership
+	componentRefiner
 	componentFlags = 1<<iota - 1
 )
 
@@ -39,10 +42,10 @@ const (
 //	version u8 = 1
 //	flags u8 | more flags u8 | material u8 | form u8 | nature u8 | stage u8 | micrograms | basis u8
 //	species | count, basis u8 | composition: count, (metal u8, micrograms)...
-//	treatments: year, count, code... | model u8
+//	treatments: year, count, code... | model u8 | main metal u8, fineness
 //	origin: the one component without micrograms, or count, (component, micrograms)...
 //	bill: count, lines as from flags on, without bill and children | children: count, item 20...
-//	component: flags u8 | kind u8 | countries | metal u8 | mine | producer | ownership u8, as of
+//	component: flags u8 | kind u8 | countries | metal u8 | mine | producer | ownership u8, as of | refiner, its id
 //
 // What a flag says is not there is left out: a stone of one origin takes about 20 bytes
 // beside the names of its countries, mine and producer.
@@ -65,7 +68,8 @@ func (e *encoder) matter(m rules.Matter) {
 	counted := m.Count != 0 || m.CountBasis != 0
 	treated := len(m.Treatments) > 0 || m.TreatedBy != 0
 	whole := whole(m)
-	more := bit(len(m.Origin) > 0 && !whole, matterOrigin) | bit(len(m.Bill) > 0, matterBill) | bit(len(m.Children) > 0, matterChildren)
+	more := bit(len(m.Origin) > 0 && !whole, matterOrigin) | bit(len(m.Bill) > 0, matterBill) | bit(len(m.Children) > 0, matterChildren) |
+		bit(m.Incomplete, matterIncomplete) | bit(m.Metal != 0, matterMainMetal)
 	e.uint8(bit(m.Species != "", matterSpecies) | bit(counted, matterCounted) | bit(m.EqualPieces, matterEqualPieces) |
 		bit(len(m.Composition) > 0, matterAlloy) | bit(treated, matterTreated) | bit(whole, matterWhole) |
 		bit(m.Model != 0, matterModel) | bit(more != 0, matterMore))
@@ -96,6 +100,10 @@ func (e *encoder) matter(m rules.Matter) {
 	if m.Model != 0 {
 		e.enum(int32(m.Model))
 	}
+	if m.Metal != 0 {
+		e.enum(int32(m.Metal))
+		e.number(uint64(m.Fineness))
+	}
 	if whole {
 		e.source(m.Origin[0].Source)
 	} else {
@@ -114,13 +122,14 @@ func whole(m rules.Matter) bool {
 func (d *decoder) matter(outer bool) rules.Matter {
 	flags, more := d.uint8(), uint8(0)
 	if flags&matterMore != 0 {
-		if more = d.flags(matterMoreFlags); more == 0 || !outer && more != matterOrigin {
+		if more = d.flags(matterMoreFlags); more == 0 || !outer && more&^(matterOrigin|matterMainMetal) != 0 {
 			d.fail("more flags %08b", more)
 		}
 	}
 	m := rules.Matter{
 		Material: custodyv1.Material(d.enum()), Form: custodyv1.Form(d.enum()), Nature: custodyv1.Nature(d.enum()), Stage: custodyv1.Stage(d.enum()),
 		Mass: d.number(), Basis: custodyv1.MassBasis(d.enum()), EqualPieces: flags&matterEqualPieces != 0,
+		Incomplete: more&matterIncomplete != 0,
 	}
 	if flags&matterSpecies != 0 {
 		if m.Species = d.text(); m.Species == "" {
@@ -139,6 +148,11 @@ func (d *decoder) matter(outer bool) rules.Matter {
 	if flags&matterModel != 0 {
 		if m.Model = custodyv1.Model(d.enum()); m.Model == 0 {
 			d.fail("an empty model")
+		}
+	}
+	if more&matterMainMetal != 0 {
+		if m.Metal, m.Fineness = custodyv1.Metal(d.enum()), d.uint32(); m.Metal == 0 {
+			d.fail("an empty main metal")
 		}
 	}
 	d.origin(&m, flags, more)
@@ -202,7 +216,8 @@ func (d *decoder) component() rules.Component {
 
 func (e *encoder) source(s rules.Source) {
 	owned := s.StateOwnership != 0 || s.OwnershipAsOf != 0
-	e.uint8(bit(s.Metal != 0, componentMetal) | bit(s.Mine != "", componentMine) | bit(s.Producer != "", componentProducer) | bit(owned, componentOwnership))
+	e.uint8(bit(s.Metal != 0, componentMetal) | bit(s.Mine != "", componentMine) | bit(s.Producer != "", componentProducer) | bit(owned, componentOwnership) |
+		bit(s.Refiner != "", componentRefiner))
 	e.enum(int32(s.Kind))
 	e.text(s.Countries)
 	if s.Metal != 0 {
@@ -217,6 +232,10 @@ func (e *encoder) source(s rules.Source) {
 	if owned {
 		e.enum(int32(s.StateOwnership))
 		e.number(s.OwnershipAsOf)
+	}
+	if s.Refiner != "" {
+		e.text(s.Refiner)
+		e.text(s.RefinerID)
 	}
 }
 
@@ -241,6 +260,11 @@ func (d *decoder) source() rules.Source {
 	if flags&componentOwnership != 0 {
 		if s.StateOwnership, s.OwnershipAsOf = custodyv1.StateOwnership(d.enum()), d.number(); s.StateOwnership == 0 && s.OwnershipAsOf == 0 {
 			d.fail("an empty ownership")
+		}
+	}
+	if flags&componentRefiner != 0 {
+		if s.Refiner, s.RefinerID = d.text(), d.text(); s.Refiner == "" {
+			d.fail("an empty refiner")
 		}
 	}
 	return s

@@ -234,6 +234,12 @@ var documents = []Document{
 			origin: stated, producer: stated, location: stated, conformity: stated,
 		},
 	},
+	{
+		Kind: custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, Issuer: Anybody,
+		Quantity: Refused,
+		on:       anything, about: "anything",
+		shows: evidences{nature: stated, treatment: stated, fineness: stated, origin: stated, producer: stated},
+	},
 }
 
 // DocumentOf gives the row of a kind of document.

@@ -121,6 +121,12 @@ func partyView(snapshot *store.Snapshot, party rules.Party) *custodyv1.PartyView
 			view.Notice.Successor = n.Successor[:]
 		}
 	}
+	if a := party.Accreditation; a != nil {
+		view.Accreditation = &custodyv1.AccreditationView{Name: a.Name, Kinds: a.Kinds, SinceIndex: a.Since, RevokedIndex: a.Revoked, ForCause: a.ForCause}
+		for _, id := range a.Associations {
+			view.Accreditation.Associations = append(view.Accreditation.Associations, id[:])
+		}
+	}
 	for _, m := range party.Memberships {
 		view.Memberships = append(view.Memberships, &custodyv1.MembershipView{Association: m.Association[:], Suspended: m.Suspended})
 	}

@@ -12,7 +12,7 @@ func MatterView(m rules.Matter) *custodyv1.MatterView {
 	view := &custodyv1.MatterView{
 		Material: m.Material, Form: m.Form, Nature: m.Nature, Stage: m.Stage, Species: m.Species,
 		Micrograms: m.Mass, Basis: m.Basis, Count: m.Count, CountBasis: m.CountBasis, EqualPieces: m.EqualPieces,
-		Composition: composition(m), Treatments: treatments(m), Origin: origin(m), Model: m.Model,
+		Composition: composition(m), Treatments: treatments(m), Origin: origin(m), Model: m.Model, BillIncomplete: m.Incomplete,
 	}
 	for _, line := range m.Bill {
 		view.Bill = append(view.Bill, billLine(line))
@@ -26,8 +26,11 @@ func MatterView(m rules.Matter) *custodyv1.MatterView {
 func billLine(m rules.Line) *custodyv1.BillLine {
 	line := &custodyv1.BillLine{
 		Material: m.Material, Form: m.Form, Nature: m.Nature, Stage: m.Stage,
-		Mass: &custodyv1.Mass{Micrograms: m.Mass, Basis: m.Basis}, Count: m.Count, CountBasis: m.CountBasis,
-		Composition: composition(m), Treatments: treatments(m), Origin: origin(m),
+		Count: m.Count, CountBasis: m.CountBasis, Composition: composition(m), Treatments: treatments(m), Origin: origin(m),
+		Metal: m.Metal, FinenessPermyriad: m.Fineness, NatureUnknown: m.NatureUnknown(),
+	}
+	if m.Mass != 0 {
+		line.Mass = &custodyv1.Mass{Micrograms: m.Mass, Basis: m.Basis}
 	}
 	if m.Species != "" {
 		line.Description = &custodyv1.Description{Species: m.Species}
@@ -55,7 +58,7 @@ func origin(m rules.Matter) []*custodyv1.OriginComponent {
 	for _, c := range m.Origin {
 		components = append(components, &custodyv1.OriginComponent{
 			Micrograms: c.Micrograms, Kind: c.Kind, Countries: strings.Fields(c.Countries), Mine: c.Mine, Producer: c.Producer,
-			StateOwnership: c.StateOwnership, OwnershipAsOfMs: c.OwnershipAsOf, Metal: c.Metal,
+			StateOwnership: c.StateOwnership, OwnershipAsOfMs: c.OwnershipAsOf, Metal: c.Metal, Refiner: c.Refiner, RefinerId: c.RefinerID,
 		})
 	}
 	return components

@@ -37,20 +37,25 @@ const (
 	PrivateField_PRIVATE_FIELD_STOCK_NUMBER     PrivateField = 6
 	PrivateField_PRIVATE_FIELD_MEMO_NUMBER      PrivateField = 7
 	PrivateField_PRIVATE_FIELD_REPORT_REFERENCE PrivateField = 8 // police, insurer, court
+	// Rules version 3. Nodes refuse the openings of these two.
+	PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER PrivateField = 9
+	PrivateField_PRIVATE_FIELD_DOCUMENT_NUMBER PrivateField = 10
 )
 
 // Enum value maps for PrivateField.
 var (
 	PrivateField_name = map[int32]string{
-		0: "PRIVATE_FIELD_UNSPECIFIED",
-		1: "PRIVATE_FIELD_LEGAL_NAME",
-		2: "PRIVATE_FIELD_PRICE",
-		3: "PRIVATE_FIELD_INVOICE",
-		4: "PRIVATE_FIELD_COUNTERPARTY",
-		5: "PRIVATE_FIELD_DESCRIPTION",
-		6: "PRIVATE_FIELD_STOCK_NUMBER",
-		7: "PRIVATE_FIELD_MEMO_NUMBER",
-		8: "PRIVATE_FIELD_REPORT_REFERENCE",
+		0:  "PRIVATE_FIELD_UNSPECIFIED",
+		1:  "PRIVATE_FIELD_LEGAL_NAME",
+		2:  "PRIVATE_FIELD_PRICE",
+		3:  "PRIVATE_FIELD_INVOICE",
+		4:  "PRIVATE_FIELD_COUNTERPARTY",
+		5:  "PRIVATE_FIELD_DESCRIPTION",
+		6:  "PRIVATE_FIELD_STOCK_NUMBER",
+		7:  "PRIVATE_FIELD_MEMO_NUMBER",
+		8:  "PRIVATE_FIELD_REPORT_REFERENCE",
+		9:  "PRIVATE_FIELD_DOCUMENT_ISSUER",
+		10: "PRIVATE_FIELD_DOCUMENT_NUMBER",
 	}
 	PrivateField_value = map[string]int32{
 		"PRIVATE_FIELD_UNSPECIFIED":      0,
@@ -62,6 +67,8 @@ var (
 		"PRIVATE_FIELD_STOCK_NUMBER":     6,
 		"PRIVATE_FIELD_MEMO_NUMBER":      7,
 		"PRIVATE_FIELD_REPORT_REFERENCE": 8,
+		"PRIVATE_FIELD_DOCUMENT_ISSUER":  9,
+		"PRIVATE_FIELD_DOCUMENT_NUMBER":  10,
 	}
 )
 
@@ -1624,6 +1631,7 @@ const (
 	DocumentKind_DOCUMENT_KIND_SOURCE_MATCH            DocumentKind = 14 // matched with a scan taken at the source
 	DocumentKind_DOCUMENT_KIND_PRODUCER_RECORD         DocumentKind = 15
 	DocumentKind_DOCUMENT_KIND_INVOICE                 DocumentKind = 16
+	DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION    DocumentKind = 17 // rules version 3: a supplier's answer about its goods
 )
 
 // Enum value maps for DocumentKind.
@@ -1646,6 +1654,7 @@ var (
 		14: "DOCUMENT_KIND_SOURCE_MATCH",
 		15: "DOCUMENT_KIND_PRODUCER_RECORD",
 		16: "DOCUMENT_KIND_INVOICE",
+		17: "DOCUMENT_KIND_SUPPLIER_DECLARATION",
 	}
 	DocumentKind_value = map[string]int32{
 		"DOCUMENT_KIND_UNSPECIFIED":             0,
@@ -1665,6 +1674,7 @@ var (
 		"DOCUMENT_KIND_SOURCE_MATCH":            14,
 		"DOCUMENT_KIND_PRODUCER_RECORD":         15,
 		"DOCUMENT_KIND_INVOICE":                 16,
+		"DOCUMENT_KIND_SUPPLIER_DECLARATION":    17,
 	}
 )
 
@@ -1817,6 +1827,55 @@ func (AttestWithdrawReason) EnumDescriptor() ([]byte, []int) {
 	return file_custody_v1_event_proto_rawDescGZIP(), []int{29}
 }
 
+type ReviewOutcome int32
+
+const (
+	ReviewOutcome_REVIEW_OUTCOME_UNSPECIFIED ReviewOutcome = 0
+	ReviewOutcome_REVIEW_OUTCOME_CONFIRMED   ReviewOutcome = 1 // the issuer's document, and filed as it reads
+	ReviewOutcome_REVIEW_OUTCOME_DENIED      ReviewOutcome = 2
+)
+
+// Enum value maps for ReviewOutcome.
+var (
+	ReviewOutcome_name = map[int32]string{
+		0: "REVIEW_OUTCOME_UNSPECIFIED",
+		1: "REVIEW_OUTCOME_CONFIRMED",
+		2: "REVIEW_OUTCOME_DENIED",
+	}
+	ReviewOutcome_value = map[string]int32{
+		"REVIEW_OUTCOME_UNSPECIFIED": 0,
+		"REVIEW_OUTCOME_CONFIRMED":   1,
+		"REVIEW_OUTCOME_DENIED":      2,
+	}
+)
+
+func (x ReviewOutcome) Enum() *ReviewOutcome {
+	p := new(ReviewOutcome)
+	*p = x
+	return p
+}
+
+func (x ReviewOutcome) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (ReviewOutcome) Descriptor() protoreflect.EnumDescriptor {
+	return file_custody_v1_event_proto_enumTypes[30].Descriptor()
+}
+
+func (ReviewOutcome) Type() protoreflect.EnumType {
+	return &file_custody_v1_event_proto_enumTypes[30]
+}
+
+func (x ReviewOutcome) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use ReviewOutcome.Descriptor instead.
+func (ReviewOutcome) EnumDescriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{30}
+}
+
 type DisputeGround int32
 
 const (
@@ -1859,11 +1918,11 @@ func (x DisputeGround) String() string {
 }
 
 func (DisputeGround) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[30].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[31].Descriptor()
 }
 
 func (DisputeGround) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[30]
+	return &file_custody_v1_event_proto_enumTypes[31]
 }
 
 func (x DisputeGround) Number() protoreflect.EnumNumber {
@@ -1872,7 +1931,7 @@ func (x DisputeGround) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use DisputeGround.Descriptor instead.
 func (DisputeGround) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{30}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{31}
 }
 
 type RulingOutcome int32
@@ -1911,11 +1970,11 @@ func (x RulingOutcome) String() string {
 }
 
 func (RulingOutcome) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[31].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[32].Descriptor()
 }
 
 func (RulingOutcome) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[31]
+	return &file_custody_v1_event_proto_enumTypes[32]
 }
 
 func (x RulingOutcome) Number() protoreflect.EnumNumber {
@@ -1924,7 +1983,7 @@ func (x RulingOutcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use RulingOutcome.Descriptor instead.
 func (RulingOutcome) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{31}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{32}
 }
 
 type HoldAuthority int32
@@ -1969,11 +2028,11 @@ func (x HoldAuthority) String() string {
 }
 
 func (HoldAuthority) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[32].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[33].Descriptor()
 }
 
 func (HoldAuthority) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[32]
+	return &file_custody_v1_event_proto_enumTypes[33]
 }
 
 func (x HoldAuthority) Number() protoreflect.EnumNumber {
@@ -1982,7 +2041,7 @@ func (x HoldAuthority) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use HoldAuthority.Descriptor instead.
 func (HoldAuthority) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{32}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{33}
 }
 
 type IncidentKind int32
@@ -2030,11 +2089,11 @@ func (x IncidentKind) String() string {
 }
 
 func (IncidentKind) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[33].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[34].Descriptor()
 }
 
 func (IncidentKind) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[33]
+	return &file_custody_v1_event_proto_enumTypes[34]
 }
 
 func (x IncidentKind) Number() protoreflect.EnumNumber {
@@ -2043,7 +2102,68 @@ func (x IncidentKind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use IncidentKind.Descriptor instead.
 func (IncidentKind) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{33}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{34}
+}
+
+type RecallGround int32
+
+const (
+	RecallGround_RECALL_GROUND_UNSPECIFIED RecallGround = 0
+	RecallGround_RECALL_GROUND_ORIGIN      RecallGround = 1
+	RecallGround_RECALL_GROUND_NATURE      RecallGround = 2
+	RecallGround_RECALL_GROUND_TREATMENT   RecallGround = 3
+	RecallGround_RECALL_GROUND_FORGERY     RecallGround = 4
+	RecallGround_RECALL_GROUND_SANCTIONS   RecallGround = 5
+	RecallGround_RECALL_GROUND_THEFT       RecallGround = 6
+)
+
+// Enum value maps for RecallGround.
+var (
+	RecallGround_name = map[int32]string{
+		0: "RECALL_GROUND_UNSPECIFIED",
+		1: "RECALL_GROUND_ORIGIN",
+		2: "RECALL_GROUND_NATURE",
+		3: "RECALL_GROUND_TREATMENT",
+		4: "RECALL_GROUND_FORGERY",
+		5: "RECALL_GROUND_SANCTIONS",
+		6: "RECALL_GROUND_THEFT",
+	}
+	RecallGround_value = map[string]int32{
+		"RECALL_GROUND_UNSPECIFIED": 0,
+		"RECALL_GROUND_ORIGIN":      1,
+		"RECALL_GROUND_NATURE":      2,
+		"RECALL_GROUND_TREATMENT":   3,
+		"RECALL_GROUND_FORGERY":     4,
+		"RECALL_GROUND_SANCTIONS":   5,
+		"RECALL_GROUND_THEFT":       6,
+	}
+)
+
+func (x RecallGround) Enum() *RecallGround {
+	p := new(RecallGround)
+	*p = x
+	return p
+}
+
+func (x RecallGround) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (RecallGround) Descriptor() protoreflect.EnumDescriptor {
+	return file_custody_v1_event_proto_enumTypes[35].Descriptor()
+}
+
+func (RecallGround) Type() protoreflect.EnumType {
+	return &file_custody_v1_event_proto_enumTypes[35]
+}
+
+func (x RecallGround) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use RecallGround.Descriptor instead.
+func (RecallGround) EnumDescriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{35}
 }
 
 // SignedEvent is what a client sends: the exact bytes of an Event and one
@@ -2149,6 +2269,9 @@ type Event struct {
 	//	*Event_Reclaim
 	//	*Event_Share
 	//	*Event_BorderCross
+	//	*Event_Specify
+	//	*Event_Downgrade
+	//	*Event_Repair
 	//	*Event_Attest
 	//	*Event_AttestWithdraw
 	//	*Event_Dispute
@@ -2156,6 +2279,11 @@ type Event struct {
 	//	*Event_Hold
 	//	*Event_HoldRelease
 	//	*Event_Incident
+	//	*Event_AttestReview
+	//	*Event_Accredit
+	//	*Event_AccreditRevoke
+	//	*Event_Recall
+	//	*Event_Dismiss
 	Body          isEvent_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2506,6 +2634,33 @@ func (x *Event) GetBorderCross() *BorderCross {
 	return nil
 }
 
+func (x *Event) GetSpecify() *Specify {
+	if x != nil {
+		if x, ok := x.Body.(*Event_Specify); ok {
+			return x.Specify
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetDowngrade() *Downgrade {
+	if x != nil {
+		if x, ok := x.Body.(*Event_Downgrade); ok {
+			return x.Downgrade
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetRepair() *Repair {
+	if x != nil {
+		if x, ok := x.Body.(*Event_Repair); ok {
+			return x.Repair
+		}
+	}
+	return nil
+}
+
 func (x *Event) GetAttest() *Attest {
 	if x != nil {
 		if x, ok := x.Body.(*Event_Attest); ok {
@@ -2564,6 +2719,51 @@ func (x *Event) GetIncident() *Incident {
 	if x != nil {
 		if x, ok := x.Body.(*Event_Incident); ok {
 			return x.Incident
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetAttestReview() *AttestReview {
+	if x != nil {
+		if x, ok := x.Body.(*Event_AttestReview); ok {
+			return x.AttestReview
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetAccredit() *Accredit {
+	if x != nil {
+		if x, ok := x.Body.(*Event_Accredit); ok {
+			return x.Accredit
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetAccreditRevoke() *AccreditRevoke {
+	if x != nil {
+		if x, ok := x.Body.(*Event_AccreditRevoke); ok {
+			return x.AccreditRevoke
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetRecall() *Recall {
+	if x != nil {
+		if x, ok := x.Body.(*Event_Recall); ok {
+			return x.Recall
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetDismiss() *Dismiss {
+	if x != nil {
+		if x, ok := x.Body.(*Event_Dismiss); ok {
+			return x.Dismiss
 		}
 	}
 	return nil
@@ -2686,6 +2886,19 @@ type Event_BorderCross struct {
 	BorderCross *BorderCross `protobuf:"bytes,48,opt,name=border_cross,json=borderCross,proto3,oneof"`
 }
 
+type Event_Specify struct {
+	// 49 to 51 and 59 to 63 need rules version 3.
+	Specify *Specify `protobuf:"bytes,49,opt,name=specify,proto3,oneof"`
+}
+
+type Event_Downgrade struct {
+	Downgrade *Downgrade `protobuf:"bytes,50,opt,name=downgrade,proto3,oneof"`
+}
+
+type Event_Repair struct {
+	Repair *Repair `protobuf:"bytes,51,opt,name=repair,proto3,oneof"`
+}
+
 type Event_Attest struct {
 	Attest *Attest `protobuf:"bytes,52,opt,name=attest,proto3,oneof"`
 }
@@ -2712,6 +2925,26 @@ type Event_HoldRelease struct {
 
 type Event_Incident struct {
 	Incident *Incident `protobuf:"bytes,58,opt,name=incident,proto3,oneof"`
+}
+
+type Event_AttestReview struct {
+	AttestReview *AttestReview `protobuf:"bytes,59,opt,name=attest_review,json=attestReview,proto3,oneof"`
+}
+
+type Event_Accredit struct {
+	Accredit *Accredit `protobuf:"bytes,60,opt,name=accredit,proto3,oneof"`
+}
+
+type Event_AccreditRevoke struct {
+	AccreditRevoke *AccreditRevoke `protobuf:"bytes,61,opt,name=accredit_revoke,json=accreditRevoke,proto3,oneof"`
+}
+
+type Event_Recall struct {
+	Recall *Recall `protobuf:"bytes,62,opt,name=recall,proto3,oneof"`
+}
+
+type Event_Dismiss struct {
+	Dismiss *Dismiss `protobuf:"bytes,63,opt,name=dismiss,proto3,oneof"`
 }
 
 func (*Event_PartyAdmit) isEvent_Body() {}
@@ -2770,6 +3003,12 @@ func (*Event_Share) isEvent_Body() {}
 
 func (*Event_BorderCross) isEvent_Body() {}
 
+func (*Event_Specify) isEvent_Body() {}
+
+func (*Event_Downgrade) isEvent_Body() {}
+
+func (*Event_Repair) isEvent_Body() {}
+
 func (*Event_Attest) isEvent_Body() {}
 
 func (*Event_AttestWithdraw) isEvent_Body() {}
@@ -2783,6 +3022,16 @@ func (*Event_Hold) isEvent_Body() {}
 func (*Event_HoldRelease) isEvent_Body() {}
 
 func (*Event_Incident) isEvent_Body() {}
+
+func (*Event_AttestReview) isEvent_Body() {}
+
+func (*Event_Accredit) isEvent_Body() {}
+
+func (*Event_AccreditRevoke) isEvent_Body() {}
+
+func (*Event_Recall) isEvent_Body() {}
+
+func (*Event_Dismiss) isEvent_Body() {}
 
 // Group binds events of one party into all-or-none.
 type Group struct {
@@ -3604,7 +3853,7 @@ func (x *Mass) GetUnit() Unit {
 // Portion is a part of goods by mass, and by count where they are counted.
 type Portion struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Micrograms    uint64                 `protobuf:"varint,1,opt,name=micrograms,proto3" json:"micrograms,omitempty"`
+	Micrograms    uint64                 `protobuf:"varint,1,opt,name=micrograms,proto3" json:"micrograms,omitempty"` // absent only for some of several equal pieces of unknown mass
 	Count         uint32                 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3657,7 +3906,7 @@ func (x *Portion) GetCount() uint32 {
 // OriginComponent is one part of an item's mass and where it came from.
 type OriginComponent struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
-	Micrograms uint64                 `protobuf:"varint,1,opt,name=micrograms,proto3" json:"micrograms,omitempty"`
+	Micrograms uint64                 `protobuf:"varint,1,opt,name=micrograms,proto3" json:"micrograms,omitempty"` // absent in a bill line without a mass, or of metal without a composition
 	Kind       OriginKind             `protobuf:"varint,2,opt,name=kind,proto3,enum=custody.v1.OriginKind" json:"kind,omitempty"`
 	// Every possible mining country, ISO 3166-1 alpha-2, strictly ascending.
 	Countries       []string       `protobuf:"bytes,3,rep,name=countries,proto3" json:"countries,omitempty"`
@@ -3666,6 +3915,8 @@ type OriginComponent struct {
 	StateOwnership  StateOwnership `protobuf:"varint,7,opt,name=state_ownership,json=stateOwnership,proto3,enum=custody.v1.StateOwnership" json:"state_ownership,omitempty"` // of the producer
 	OwnershipAsOfMs uint64         `protobuf:"varint,8,opt,name=ownership_as_of_ms,json=ownershipAsOfMs,proto3" json:"ownership_as_of_ms,omitempty"`                         // needed beside state_ownership
 	Metal           Metal          `protobuf:"varint,9,opt,name=metal,proto3,enum=custody.v1.Metal" json:"metal,omitempty"`                                                  // of an alloy: which metal this is a part of
+	Refiner         string         `protobuf:"bytes,10,opt,name=refiner,proto3" json:"refiner,omitempty"`                                                                    // rules version 3; metals only
+	RefinerId       string         `protobuf:"bytes,11,opt,name=refiner_id,json=refinerId,proto3" json:"refiner_id,omitempty"`                                               // the refiner's RMI id: CID and six digits
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
@@ -3754,6 +4005,20 @@ func (x *OriginComponent) GetMetal() Metal {
 		return x.Metal
 	}
 	return Metal_METAL_UNSPECIFIED
+}
+
+func (x *OriginComponent) GetRefiner() string {
+	if x != nil {
+		return x.Refiner
+	}
+	return ""
+}
+
+func (x *OriginComponent) GetRefinerId() string {
+	if x != nil {
+		return x.RefinerId
+	}
+	return ""
 }
 
 // Description is typed; nothing in it is free text. Lengths are micrometres.
@@ -3968,7 +4233,7 @@ type ItemRegister struct {
 	Material Material               `protobuf:"varint,1,opt,name=material,proto3,enum=custody.v1.Material" json:"material,omitempty"`
 	Form     Form                   `protobuf:"varint,2,opt,name=form,proto3,enum=custody.v1.Form" json:"form,omitempty"`
 	Nature   Nature                 `protobuf:"varint,3,opt,name=nature,proto3,enum=custody.v1.Nature" json:"nature,omitempty"`
-	Mass     *Mass                  `protobuf:"bytes,4,opt,name=mass,proto3" json:"mass,omitempty"`
+	Mass     *Mass                  `protobuf:"bytes,4,opt,name=mass,proto3" json:"mass,omitempty"` // from rules version 3 on, a piece may leave its gross mass out
 	// Pieces: of a counted parcel 2 or more; of equal parts or pieces 2 or more; else absent.
 	Count       uint32       `protobuf:"varint,5,opt,name=count,proto3" json:"count,omitempty"`
 	Description *Description `protobuf:"bytes,6,opt,name=description,proto3" json:"description,omitempty"`
@@ -3990,8 +4255,13 @@ type ItemRegister struct {
 	HsCode            string         `protobuf:"bytes,19,opt,name=hs_code,json=hsCode,proto3" json:"hs_code,omitempty"` // HS 2022, six digits of chapter 71
 	Model             Model          `protobuf:"varint,20,opt,name=model,proto3,enum=custody.v1.Model" json:"model,omitempty"`
 	// A piece: what it is made of, where the parts have no ids of their own.
-	Bill          []*BillLine `protobuf:"bytes,21,rep,name=bill,proto3" json:"bill,omitempty"`
-	EqualPieces   bool        `protobuf:"varint,22,opt,name=equal_pieces,json=equalPieces,proto3" json:"equal_pieces,omitempty"` // a counted parcel of which each piece weighs the same
+	Bill        []*BillLine `protobuf:"bytes,21,rep,name=bill,proto3" json:"bill,omitempty"`
+	EqualPieces bool        `protobuf:"varint,22,opt,name=equal_pieces,json=equalPieces,proto3" json:"equal_pieces,omitempty"` // a counted parcel of which each piece weighs the same
+	// Rules version 3: the piece may have parts that its bill does not list.
+	BillIncomplete bool `protobuf:"varint,23,opt,name=bill_incomplete,json=billIncomplete,proto3" json:"bill_incomplete,omitempty"`
+	// Rules version 3: the id under which a trade-in was once sold to a consumer. It is the
+	// registrant's word; the ledger does not look the item up.
+	EarlierItem   []byte `protobuf:"bytes,24,opt,name=earlier_item,json=earlierItem,proto3" json:"earlier_item,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4180,6 +4450,20 @@ func (x *ItemRegister) GetEqualPieces() bool {
 	return false
 }
 
+func (x *ItemRegister) GetBillIncomplete() bool {
+	if x != nil {
+		return x.BillIncomplete
+	}
+	return false
+}
+
+func (x *ItemRegister) GetEarlierItem() []byte {
+	if x != nil {
+		return x.EarlierItem
+	}
+	return nil
+}
+
 // BillLine is a part of a piece that has no id of its own, or something that a
 // change of matter adds without one.
 type BillLine struct {
@@ -4187,7 +4471,7 @@ type BillLine struct {
 	Material    Material               `protobuf:"varint,1,opt,name=material,proto3,enum=custody.v1.Material" json:"material,omitempty"`
 	Form        Form                   `protobuf:"varint,2,opt,name=form,proto3,enum=custody.v1.Form" json:"form,omitempty"`
 	Nature      Nature                 `protobuf:"varint,3,opt,name=nature,proto3,enum=custody.v1.Nature" json:"nature,omitempty"`
-	Mass        *Mass                  `protobuf:"bytes,4,opt,name=mass,proto3" json:"mass,omitempty"`
+	Mass        *Mass                  `protobuf:"bytes,4,opt,name=mass,proto3" json:"mass,omitempty"` // absent: unknown (rules version 3)
 	Count       uint32                 `protobuf:"varint,5,opt,name=count,proto3" json:"count,omitempty"`
 	CountBasis  CountBasis             `protobuf:"varint,6,opt,name=count_basis,json=countBasis,proto3,enum=custody.v1.CountBasis" json:"count_basis,omitempty"`
 	Description *Description           `protobuf:"bytes,7,opt,name=description,proto3" json:"description,omitempty"`
@@ -4195,7 +4479,12 @@ type BillLine struct {
 	Stage       Stage                  `protobuf:"varint,9,opt,name=stage,proto3,enum=custody.v1.Stage" json:"stage,omitempty"`
 	Treatments  *Treatments            `protobuf:"bytes,10,opt,name=treatments,proto3" json:"treatments,omitempty"`
 	// Absent: unknown. Not permitted for what a change of matter adds.
-	Origin        []*OriginComponent `protobuf:"bytes,11,rep,name=origin,proto3" json:"origin,omitempty"`
+	Origin []*OriginComponent `protobuf:"bytes,11,rep,name=origin,proto3" json:"origin,omitempty"`
+	// Rules version 3: the main metal, in place of a composition, and its fineness if known.
+	Metal             Metal  `protobuf:"varint,12,opt,name=metal,proto3,enum=custody.v1.Metal" json:"metal,omitempty"`
+	FinenessPermyriad uint32 `protobuf:"varint,13,opt,name=fineness_permyriad,json=finenessPermyriad,proto3" json:"fineness_permyriad,omitempty"`
+	// Rules version 3: in place of the nature of stones or pearls.
+	NatureUnknown bool `protobuf:"varint,14,opt,name=nature_unknown,json=natureUnknown,proto3" json:"nature_unknown,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4305,6 +4594,27 @@ func (x *BillLine) GetOrigin() []*OriginComponent {
 		return x.Origin
 	}
 	return nil
+}
+
+func (x *BillLine) GetMetal() Metal {
+	if x != nil {
+		return x.Metal
+	}
+	return Metal_METAL_UNSPECIFIED
+}
+
+func (x *BillLine) GetFinenessPermyriad() uint32 {
+	if x != nil {
+		return x.FinenessPermyriad
+	}
+	return 0
+}
+
+func (x *BillLine) GetNatureUnknown() bool {
+	if x != nil {
+		return x.NatureUnknown
+	}
+	return false
 }
 
 // ItemRef names the item an event moves and the last event on it.
@@ -4532,7 +4842,7 @@ type Output struct {
 	Material          Material               `protobuf:"varint,1,opt,name=material,proto3,enum=custody.v1.Material" json:"material,omitempty"`
 	Form              Form                   `protobuf:"varint,2,opt,name=form,proto3,enum=custody.v1.Form" json:"form,omitempty"`
 	Nature            Nature                 `protobuf:"varint,3,opt,name=nature,proto3,enum=custody.v1.Nature" json:"nature,omitempty"`
-	Mass              *Mass                  `protobuf:"bytes,4,opt,name=mass,proto3" json:"mass,omitempty"`
+	Mass              *Mass                  `protobuf:"bytes,4,opt,name=mass,proto3" json:"mass,omitempty"` // from rules version 3 on, a piece may leave its gross mass out
 	Count             uint32                 `protobuf:"varint,5,opt,name=count,proto3" json:"count,omitempty"`
 	CountBasis        CountBasis             `protobuf:"varint,6,opt,name=count_basis,json=countBasis,proto3,enum=custody.v1.CountBasis" json:"count_basis,omitempty"`
 	Description       *Description           `protobuf:"bytes,7,opt,name=description,proto3" json:"description,omitempty"`
@@ -5112,6 +5422,291 @@ func (x *OriginCorrection) GetCountries() []string {
 	return nil
 }
 
+// Specify: the managing owner fills in what was unknown about a piece. Each value is given once.
+type Specify struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Item          *ItemRef               `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
+	Mass          *Mass                  `protobuf:"bytes,2,opt,name=mass,proto3" json:"mass,omitempty"`                                      // gross
+	Lines         []*LineDetails         `protobuf:"bytes,3,rep,name=lines,proto3" json:"lines,omitempty"`                                    // ascending by line
+	Added         []*BillLine            `protobuf:"bytes,4,rep,name=added,proto3" json:"added,omitempty"`                                    // further lines of an incomplete bill
+	BillComplete  bool                   `protobuf:"varint,5,opt,name=bill_complete,json=billComplete,proto3" json:"bill_complete,omitempty"` // the bill now lists every part
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Specify) Reset() {
+	*x = Specify{}
+	mi := &file_custody_v1_event_proto_msgTypes[32]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Specify) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Specify) ProtoMessage() {}
+
+func (x *Specify) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_event_proto_msgTypes[32]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Specify.ProtoReflect.Descriptor instead.
+func (*Specify) Descriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{32}
+}
+
+func (x *Specify) GetItem() *ItemRef {
+	if x != nil {
+		return x.Item
+	}
+	return nil
+}
+
+func (x *Specify) GetMass() *Mass {
+	if x != nil {
+		return x.Mass
+	}
+	return nil
+}
+
+func (x *Specify) GetLines() []*LineDetails {
+	if x != nil {
+		return x.Lines
+	}
+	return nil
+}
+
+func (x *Specify) GetAdded() []*BillLine {
+	if x != nil {
+		return x.Added
+	}
+	return nil
+}
+
+func (x *Specify) GetBillComplete() bool {
+	if x != nil {
+		return x.BillComplete
+	}
+	return false
+}
+
+// LineDetails are values that a bill line lacked.
+type LineDetails struct {
+	state             protoimpl.MessageState `protogen:"open.v1"`
+	Line              uint32                 `protobuf:"varint,1,opt,name=line,proto3" json:"line,omitempty"` // from 1
+	Mass              *Mass                  `protobuf:"bytes,2,opt,name=mass,proto3" json:"mass,omitempty"`
+	Count             uint32                 `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"` // of bulk without a count
+	FinenessPermyriad uint32                 `protobuf:"varint,4,opt,name=fineness_permyriad,json=finenessPermyriad,proto3" json:"fineness_permyriad,omitempty"`
+	Nature            Nature                 `protobuf:"varint,5,opt,name=nature,proto3,enum=custody.v1.Nature" json:"nature,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *LineDetails) Reset() {
+	*x = LineDetails{}
+	mi := &file_custody_v1_event_proto_msgTypes[33]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LineDetails) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LineDetails) ProtoMessage() {}
+
+func (x *LineDetails) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_event_proto_msgTypes[33]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LineDetails.ProtoReflect.Descriptor instead.
+func (*LineDetails) Descriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{33}
+}
+
+func (x *LineDetails) GetLine() uint32 {
+	if x != nil {
+		return x.Line
+	}
+	return 0
+}
+
+func (x *LineDetails) GetMass() *Mass {
+	if x != nil {
+		return x.Mass
+	}
+	return nil
+}
+
+func (x *LineDetails) GetCount() uint32 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *LineDetails) GetFinenessPermyriad() uint32 {
+	if x != nil {
+		return x.FinenessPermyriad
+	}
+	return 0
+}
+
+func (x *LineDetails) GetNature() Nature {
+	if x != nil {
+		return x.Nature
+	}
+	return Nature_NATURE_UNSPECIFIED
+}
+
+// Downgrade: the managing owner corrects stones or pearls towards the less valuable.
+type Downgrade struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Item          *ItemRef               `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
+	Part          *ItemRef               `protobuf:"bytes,2,opt,name=part,proto3" json:"part,omitempty"`                             // an item set in the piece; absent: the item itself
+	BillLine      uint32                 `protobuf:"varint,3,opt,name=bill_line,json=billLine,proto3" json:"bill_line,omitempty"`    // from 1; required if the goods are a piece
+	Nature        Nature                 `protobuf:"varint,4,opt,name=nature,proto3,enum=custody.v1.Nature" json:"nature,omitempty"` // what goods recorded as natural really are
+	Treatments    *Treatments            `protobuf:"bytes,5,opt,name=treatments,proto3" json:"treatments,omitempty"`                 // treatments that were not disclosed
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Downgrade) Reset() {
+	*x = Downgrade{}
+	mi := &file_custody_v1_event_proto_msgTypes[34]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Downgrade) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Downgrade) ProtoMessage() {}
+
+func (x *Downgrade) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_event_proto_msgTypes[34]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Downgrade.ProtoReflect.Descriptor instead.
+func (*Downgrade) Descriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{34}
+}
+
+func (x *Downgrade) GetItem() *ItemRef {
+	if x != nil {
+		return x.Item
+	}
+	return nil
+}
+
+func (x *Downgrade) GetPart() *ItemRef {
+	if x != nil {
+		return x.Part
+	}
+	return nil
+}
+
+func (x *Downgrade) GetBillLine() uint32 {
+	if x != nil {
+		return x.BillLine
+	}
+	return 0
+}
+
+func (x *Downgrade) GetNature() Nature {
+	if x != nil {
+		return x.Nature
+	}
+	return Nature_NATURE_UNSPECIFIED
+}
+
+func (x *Downgrade) GetTreatments() *Treatments {
+	if x != nil {
+		return x.Treatments
+	}
+	return nil
+}
+
+// Repair: the party that sold an item to somebody outside takes custody of it without
+// title, or hands it back.
+type Repair struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Item          *ItemRef               `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
+	HandBack      bool                   `protobuf:"varint,2,opt,name=hand_back,json=handBack,proto3" json:"hand_back,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Repair) Reset() {
+	*x = Repair{}
+	mi := &file_custody_v1_event_proto_msgTypes[35]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Repair) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Repair) ProtoMessage() {}
+
+func (x *Repair) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_event_proto_msgTypes[35]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Repair.ProtoReflect.Descriptor instead.
+func (*Repair) Descriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{35}
+}
+
+func (x *Repair) GetItem() *ItemRef {
+	if x != nil {
+		return x.Item
+	}
+	return nil
+}
+
+func (x *Repair) GetHandBack() bool {
+	if x != nil {
+		return x.HandBack
+	}
+	return false
+}
+
 // Offer: holder or owner offers an item to one party.
 type Offer struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5130,7 +5725,7 @@ type Offer struct {
 
 func (x *Offer) Reset() {
 	*x = Offer{}
-	mi := &file_custody_v1_event_proto_msgTypes[32]
+	mi := &file_custody_v1_event_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5142,7 +5737,7 @@ func (x *Offer) String() string {
 func (*Offer) ProtoMessage() {}
 
 func (x *Offer) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[32]
+	mi := &file_custody_v1_event_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5155,7 +5750,7 @@ func (x *Offer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Offer.ProtoReflect.Descriptor instead.
 func (*Offer) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{32}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Offer) GetItem() *ItemRef {
@@ -5237,7 +5832,7 @@ type Accept struct {
 
 func (x *Accept) Reset() {
 	*x = Accept{}
-	mi := &file_custody_v1_event_proto_msgTypes[33]
+	mi := &file_custody_v1_event_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5249,7 +5844,7 @@ func (x *Accept) String() string {
 func (*Accept) ProtoMessage() {}
 
 func (x *Accept) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[33]
+	mi := &file_custody_v1_event_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5262,7 +5857,7 @@ func (x *Accept) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Accept.ProtoReflect.Descriptor instead.
 func (*Accept) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{33}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Accept) GetItem() *ItemRef {
@@ -5305,7 +5900,7 @@ type Decline struct {
 
 func (x *Decline) Reset() {
 	*x = Decline{}
-	mi := &file_custody_v1_event_proto_msgTypes[34]
+	mi := &file_custody_v1_event_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5317,7 +5912,7 @@ func (x *Decline) String() string {
 func (*Decline) ProtoMessage() {}
 
 func (x *Decline) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[34]
+	mi := &file_custody_v1_event_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5330,7 +5925,7 @@ func (x *Decline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Decline.ProtoReflect.Descriptor instead.
 func (*Decline) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{34}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Decline) GetItem() *ItemRef {
@@ -5366,7 +5961,7 @@ type Withdraw struct {
 
 func (x *Withdraw) Reset() {
 	*x = Withdraw{}
-	mi := &file_custody_v1_event_proto_msgTypes[35]
+	mi := &file_custody_v1_event_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5378,7 +5973,7 @@ func (x *Withdraw) String() string {
 func (*Withdraw) ProtoMessage() {}
 
 func (x *Withdraw) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[35]
+	mi := &file_custody_v1_event_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5391,7 +5986,7 @@ func (x *Withdraw) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Withdraw.ProtoReflect.Descriptor instead.
 func (*Withdraw) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{35}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Withdraw) GetItem() *ItemRef {
@@ -5421,7 +6016,7 @@ type Release struct {
 
 func (x *Release) Reset() {
 	*x = Release{}
-	mi := &file_custody_v1_event_proto_msgTypes[36]
+	mi := &file_custody_v1_event_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5433,7 +6028,7 @@ func (x *Release) String() string {
 func (*Release) ProtoMessage() {}
 
 func (x *Release) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[36]
+	mi := &file_custody_v1_event_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5446,7 +6041,7 @@ func (x *Release) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Release.ProtoReflect.Descriptor instead.
 func (*Release) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{36}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Release) GetItem() *ItemRef {
@@ -5483,7 +6078,7 @@ type Reenter struct {
 
 func (x *Reenter) Reset() {
 	*x = Reenter{}
-	mi := &file_custody_v1_event_proto_msgTypes[37]
+	mi := &file_custody_v1_event_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5495,7 +6090,7 @@ func (x *Reenter) String() string {
 func (*Reenter) ProtoMessage() {}
 
 func (x *Reenter) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[37]
+	mi := &file_custody_v1_event_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5508,7 +6103,7 @@ func (x *Reenter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reenter.ProtoReflect.Descriptor instead.
 func (*Reenter) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{37}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Reenter) GetItem() *ItemRef {
@@ -5552,7 +6147,7 @@ type Reclaim struct {
 
 func (x *Reclaim) Reset() {
 	*x = Reclaim{}
-	mi := &file_custody_v1_event_proto_msgTypes[38]
+	mi := &file_custody_v1_event_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5564,7 +6159,7 @@ func (x *Reclaim) String() string {
 func (*Reclaim) ProtoMessage() {}
 
 func (x *Reclaim) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[38]
+	mi := &file_custody_v1_event_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5577,7 +6172,7 @@ func (x *Reclaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reclaim.ProtoReflect.Descriptor instead.
 func (*Reclaim) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{38}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Reclaim) GetItem() *ItemRef {
@@ -5614,7 +6209,7 @@ type Share struct {
 
 func (x *Share) Reset() {
 	*x = Share{}
-	mi := &file_custody_v1_event_proto_msgTypes[39]
+	mi := &file_custody_v1_event_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5626,7 +6221,7 @@ func (x *Share) String() string {
 func (*Share) ProtoMessage() {}
 
 func (x *Share) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[39]
+	mi := &file_custody_v1_event_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5639,7 +6234,7 @@ func (x *Share) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Share.ProtoReflect.Descriptor instead.
 func (*Share) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{39}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Share) GetItem() *ItemRef {
@@ -5673,7 +6268,7 @@ type TitlePart struct {
 
 func (x *TitlePart) Reset() {
 	*x = TitlePart{}
-	mi := &file_custody_v1_event_proto_msgTypes[40]
+	mi := &file_custody_v1_event_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5685,7 +6280,7 @@ func (x *TitlePart) String() string {
 func (*TitlePart) ProtoMessage() {}
 
 func (x *TitlePart) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[40]
+	mi := &file_custody_v1_event_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5698,7 +6293,7 @@ func (x *TitlePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TitlePart.ProtoReflect.Descriptor instead.
 func (*TitlePart) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{40}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *TitlePart) GetParty() []byte {
@@ -5729,7 +6324,7 @@ type BorderCross struct {
 
 func (x *BorderCross) Reset() {
 	*x = BorderCross{}
-	mi := &file_custody_v1_event_proto_msgTypes[41]
+	mi := &file_custody_v1_event_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5741,7 +6336,7 @@ func (x *BorderCross) String() string {
 func (*BorderCross) ProtoMessage() {}
 
 func (x *BorderCross) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[41]
+	mi := &file_custody_v1_event_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5754,7 +6349,7 @@ func (x *BorderCross) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BorderCross.ProtoReflect.Descriptor instead.
 func (*BorderCross) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{41}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *BorderCross) GetItem() *ItemRef {
@@ -5811,16 +6406,22 @@ type Attest struct {
 	Quantity       *Portion     `protobuf:"bytes,13,opt,name=quantity,proto3" json:"quantity,omitempty"`   // all that the document covers
 	Drawn          *Portion     `protobuf:"bytes,14,opt,name=drawn,proto3" json:"drawn,omitempty"`         // how much of that this item takes
 	// Found on examination: so many pieces that are of another nature than the item says.
-	FoundCount    uint32      `protobuf:"varint,15,opt,name=found_count,json=foundCount,proto3" json:"found_count,omitempty"`
-	FoundNature   Nature      `protobuf:"varint,16,opt,name=found_nature,json=foundNature,proto3,enum=custody.v1.Nature" json:"found_nature,omitempty"`
-	Treatments    *Treatments `protobuf:"bytes,17,opt,name=treatments,proto3" json:"treatments,omitempty"` // claim treatment: what was found
+	FoundCount  uint32      `protobuf:"varint,15,opt,name=found_count,json=foundCount,proto3" json:"found_count,omitempty"`
+	FoundNature Nature      `protobuf:"varint,16,opt,name=found_nature,json=foundNature,proto3,enum=custody.v1.Nature" json:"found_nature,omitempty"`
+	Treatments  *Treatments `protobuf:"bytes,17,opt,name=treatments,proto3" json:"treatments,omitempty"`              // claim treatment: what was found
+	Part        []byte      `protobuf:"bytes,18,opt,name=part,proto3" json:"part,omitempty"`                          // an item set in the piece, if the document is about that alone
+	BillLine    uint32      `protobuf:"varint,19,opt,name=bill_line,json=billLine,proto3" json:"bill_line,omitempty"` // from 1, of the piece or of part, if it is about that alone
+	// With the claim of origin. An absent kind beside countries means mined.
+	OriginKind    OriginKind `protobuf:"varint,20,opt,name=origin_kind,json=originKind,proto3,enum=custody.v1.OriginKind" json:"origin_kind,omitempty"`
+	Refiner       string     `protobuf:"bytes,21,opt,name=refiner,proto3" json:"refiner,omitempty"`
+	RefinerId     string     `protobuf:"bytes,22,opt,name=refiner_id,json=refinerId,proto3" json:"refiner_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Attest) Reset() {
 	*x = Attest{}
-	mi := &file_custody_v1_event_proto_msgTypes[42]
+	mi := &file_custody_v1_event_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5832,7 +6433,7 @@ func (x *Attest) String() string {
 func (*Attest) ProtoMessage() {}
 
 func (x *Attest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[42]
+	mi := &file_custody_v1_event_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5845,7 +6446,7 @@ func (x *Attest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Attest.ProtoReflect.Descriptor instead.
 func (*Attest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{42}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Attest) GetItem() []byte {
@@ -5967,6 +6568,41 @@ func (x *Attest) GetTreatments() *Treatments {
 	return nil
 }
 
+func (x *Attest) GetPart() []byte {
+	if x != nil {
+		return x.Part
+	}
+	return nil
+}
+
+func (x *Attest) GetBillLine() uint32 {
+	if x != nil {
+		return x.BillLine
+	}
+	return 0
+}
+
+func (x *Attest) GetOriginKind() OriginKind {
+	if x != nil {
+		return x.OriginKind
+	}
+	return OriginKind_ORIGIN_KIND_UNSPECIFIED
+}
+
+func (x *Attest) GetRefiner() string {
+	if x != nil {
+		return x.Refiner
+	}
+	return ""
+}
+
+func (x *Attest) GetRefinerId() string {
+	if x != nil {
+		return x.RefinerId
+	}
+	return ""
+}
+
 // ClaimMade is one claim that a document bears out.
 type ClaimMade struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5978,7 +6614,7 @@ type ClaimMade struct {
 
 func (x *ClaimMade) Reset() {
 	*x = ClaimMade{}
-	mi := &file_custody_v1_event_proto_msgTypes[43]
+	mi := &file_custody_v1_event_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5990,7 +6626,7 @@ func (x *ClaimMade) String() string {
 func (*ClaimMade) ProtoMessage() {}
 
 func (x *ClaimMade) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[43]
+	mi := &file_custody_v1_event_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6003,7 +6639,7 @@ func (x *ClaimMade) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimMade.ProtoReflect.Descriptor instead.
 func (*ClaimMade) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{43}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *ClaimMade) GetClaim() Claim {
@@ -6033,7 +6669,7 @@ type AttestWithdraw struct {
 
 func (x *AttestWithdraw) Reset() {
 	*x = AttestWithdraw{}
-	mi := &file_custody_v1_event_proto_msgTypes[44]
+	mi := &file_custody_v1_event_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6045,7 +6681,7 @@ func (x *AttestWithdraw) String() string {
 func (*AttestWithdraw) ProtoMessage() {}
 
 func (x *AttestWithdraw) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[44]
+	mi := &file_custody_v1_event_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6058,7 +6694,7 @@ func (x *AttestWithdraw) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttestWithdraw.ProtoReflect.Descriptor instead.
 func (*AttestWithdraw) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{44}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *AttestWithdraw) GetItem() []byte {
@@ -6089,6 +6725,67 @@ func (x *AttestWithdraw) GetAttestor() []byte {
 	return nil
 }
 
+// AttestReview: an issuer accredited for a kind of document confirms or denies a filed copy.
+type AttestReview struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Item          []byte                 `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
+	Attestation   []byte                 `protobuf:"bytes,2,opt,name=attestation,proto3" json:"attestation,omitempty"` // event id
+	Outcome       ReviewOutcome          `protobuf:"varint,3,opt,name=outcome,proto3,enum=custody.v1.ReviewOutcome" json:"outcome,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AttestReview) Reset() {
+	*x = AttestReview{}
+	mi := &file_custody_v1_event_proto_msgTypes[49]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AttestReview) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AttestReview) ProtoMessage() {}
+
+func (x *AttestReview) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_event_proto_msgTypes[49]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AttestReview.ProtoReflect.Descriptor instead.
+func (*AttestReview) Descriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{49}
+}
+
+func (x *AttestReview) GetItem() []byte {
+	if x != nil {
+		return x.Item
+	}
+	return nil
+}
+
+func (x *AttestReview) GetAttestation() []byte {
+	if x != nil {
+		return x.Attestation
+	}
+	return nil
+}
+
+func (x *AttestReview) GetOutcome() ReviewOutcome {
+	if x != nil {
+		return x.Outcome
+	}
+	return ReviewOutcome_REVIEW_OUTCOME_UNSPECIFIED
+}
+
 // Dispute: a party of the item's record, or an association, disputes something.
 type Dispute struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
@@ -6102,7 +6799,7 @@ type Dispute struct {
 
 func (x *Dispute) Reset() {
 	*x = Dispute{}
-	mi := &file_custody_v1_event_proto_msgTypes[45]
+	mi := &file_custody_v1_event_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6114,7 +6811,7 @@ func (x *Dispute) String() string {
 func (*Dispute) ProtoMessage() {}
 
 func (x *Dispute) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[45]
+	mi := &file_custody_v1_event_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6127,7 +6824,7 @@ func (x *Dispute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispute.ProtoReflect.Descriptor instead.
 func (*Dispute) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{45}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Dispute) GetItem() []byte {
@@ -6172,7 +6869,7 @@ type Ruling struct {
 
 func (x *Ruling) Reset() {
 	*x = Ruling{}
-	mi := &file_custody_v1_event_proto_msgTypes[46]
+	mi := &file_custody_v1_event_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6184,7 +6881,7 @@ func (x *Ruling) String() string {
 func (*Ruling) ProtoMessage() {}
 
 func (x *Ruling) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[46]
+	mi := &file_custody_v1_event_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6197,7 +6894,7 @@ func (x *Ruling) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ruling.ProtoReflect.Descriptor instead.
 func (*Ruling) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{46}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Ruling) GetItem() []byte {
@@ -6248,7 +6945,7 @@ type Hold struct {
 
 func (x *Hold) Reset() {
 	*x = Hold{}
-	mi := &file_custody_v1_event_proto_msgTypes[47]
+	mi := &file_custody_v1_event_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6260,7 +6957,7 @@ func (x *Hold) String() string {
 func (*Hold) ProtoMessage() {}
 
 func (x *Hold) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[47]
+	mi := &file_custody_v1_event_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6273,7 +6970,7 @@ func (x *Hold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hold.ProtoReflect.Descriptor instead.
 func (*Hold) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{47}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Hold) GetItem() []byte {
@@ -6316,7 +7013,7 @@ type HoldRelease struct {
 
 func (x *HoldRelease) Reset() {
 	*x = HoldRelease{}
-	mi := &file_custody_v1_event_proto_msgTypes[48]
+	mi := &file_custody_v1_event_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6328,7 +7025,7 @@ func (x *HoldRelease) String() string {
 func (*HoldRelease) ProtoMessage() {}
 
 func (x *HoldRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[48]
+	mi := &file_custody_v1_event_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6341,7 +7038,7 @@ func (x *HoldRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldRelease.ProtoReflect.Descriptor instead.
 func (*HoldRelease) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{48}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *HoldRelease) GetItem() []byte {
@@ -6376,7 +7073,7 @@ type Incident struct {
 
 func (x *Incident) Reset() {
 	*x = Incident{}
-	mi := &file_custody_v1_event_proto_msgTypes[49]
+	mi := &file_custody_v1_event_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6388,7 +7085,7 @@ func (x *Incident) String() string {
 func (*Incident) ProtoMessage() {}
 
 func (x *Incident) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[49]
+	mi := &file_custody_v1_event_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6401,7 +7098,7 @@ func (x *Incident) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Incident.ProtoReflect.Descriptor instead.
 func (*Incident) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{49}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Incident) GetItem() *ItemRef {
@@ -6418,6 +7115,313 @@ func (x *Incident) GetKind() IncidentKind {
 	return IncidentKind_INCIDENT_KIND_UNSPECIFIED
 }
 
+// Accredit: an association gives a party a public name and the standing of an issuer, in
+// place of any earlier accreditation. The party and a second association countersign.
+type Accredit struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Party         []byte                 `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
+	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	Kinds         []*AccreditedKind      `protobuf:"bytes,3,rep,name=kinds,proto3" json:"kinds,omitempty"`   // ascending
+	Second        []byte                 `protobuf:"bytes,4,opt,name=second,proto3" json:"second,omitempty"` // absent where the ledger has one association only
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Accredit) Reset() {
+	*x = Accredit{}
+	mi := &file_custody_v1_event_proto_msgTypes[55]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Accredit) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Accredit) ProtoMessage() {}
+
+func (x *Accredit) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_event_proto_msgTypes[55]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Accredit.ProtoReflect.Descriptor instead.
+func (*Accredit) Descriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{55}
+}
+
+func (x *Accredit) GetParty() []byte {
+	if x != nil {
+		return x.Party
+	}
+	return nil
+}
+
+func (x *Accredit) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Accredit) GetKinds() []*AccreditedKind {
+	if x != nil {
+		return x.Kinds
+	}
+	return nil
+}
+
+func (x *Accredit) GetSecond() []byte {
+	if x != nil {
+		return x.Second
+	}
+	return nil
+}
+
+// AccreditedKind is one kind of document that an accreditation covers.
+type AccreditedKind struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Kind          DocumentKind           `protobuf:"varint,1,opt,name=kind,proto3,enum=custody.v1.DocumentKind" json:"kind,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AccreditedKind) Reset() {
+	*x = AccreditedKind{}
+	mi := &file_custody_v1_event_proto_msgTypes[56]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AccreditedKind) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AccreditedKind) ProtoMessage() {}
+
+func (x *AccreditedKind) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_event_proto_msgTypes[56]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AccreditedKind.ProtoReflect.Descriptor instead.
+func (*AccreditedKind) Descriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{56}
+}
+
+func (x *AccreditedKind) GetKind() DocumentKind {
+	if x != nil {
+		return x.Kind
+	}
+	return DocumentKind_DOCUMENT_KIND_UNSPECIFIED
+}
+
+// AccreditRevoke: the party, or an association that accredited it, ends an accreditation.
+type AccreditRevoke struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Party         []byte                 `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
+	ForCause      bool                   `protobuf:"varint,2,opt,name=for_cause,json=forCause,proto3" json:"for_cause,omitempty"` // associations only: its earlier documents are in doubt too
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AccreditRevoke) Reset() {
+	*x = AccreditRevoke{}
+	mi := &file_custody_v1_event_proto_msgTypes[57]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AccreditRevoke) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AccreditRevoke) ProtoMessage() {}
+
+func (x *AccreditRevoke) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_event_proto_msgTypes[57]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AccreditRevoke.ProtoReflect.Descriptor instead.
+func (*AccreditRevoke) Descriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{57}
+}
+
+func (x *AccreditRevoke) GetParty() []byte {
+	if x != nil {
+		return x.Party
+	}
+	return nil
+}
+
+func (x *AccreditRevoke) GetForCause() bool {
+	if x != nil {
+		return x.ForCause
+	}
+	return false
+}
+
+// Recall: two associations warn of everything that rests on an item, a document or a
+// producer. Exactly one of the three is named. A recall stops nothing.
+type Recall struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Item           []byte                 `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"` // may be used up
+	DocumentSha256 []byte                 `protobuf:"bytes,2,opt,name=document_sha256,json=documentSha256,proto3" json:"document_sha256,omitempty"`
+	Producer       string                 `protobuf:"bytes,3,opt,name=producer,proto3" json:"producer,omitempty"`
+	Ground         RecallGround           `protobuf:"varint,4,opt,name=ground,proto3,enum=custody.v1.RecallGround" json:"ground,omitempty"`
+	Second         []byte                 `protobuf:"bytes,5,opt,name=second,proto3" json:"second,omitempty"` // absent where the ledger has one association only
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *Recall) Reset() {
+	*x = Recall{}
+	mi := &file_custody_v1_event_proto_msgTypes[58]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Recall) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Recall) ProtoMessage() {}
+
+func (x *Recall) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_event_proto_msgTypes[58]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Recall.ProtoReflect.Descriptor instead.
+func (*Recall) Descriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{58}
+}
+
+func (x *Recall) GetItem() []byte {
+	if x != nil {
+		return x.Item
+	}
+	return nil
+}
+
+func (x *Recall) GetDocumentSha256() []byte {
+	if x != nil {
+		return x.DocumentSha256
+	}
+	return nil
+}
+
+func (x *Recall) GetProducer() string {
+	if x != nil {
+		return x.Producer
+	}
+	return ""
+}
+
+func (x *Recall) GetGround() RecallGround {
+	if x != nil {
+		return x.Ground
+	}
+	return RecallGround_RECALL_GROUND_UNSPECIFIED
+}
+
+func (x *Recall) GetSecond() []byte {
+	if x != nil {
+		return x.Second
+	}
+	return nil
+}
+
+// Dismiss: two associations lift a recall, or dismiss another warning.
+type Dismiss struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Event         []byte                 `protobuf:"bytes,1,opt,name=event,proto3" json:"event,omitempty"` // id of the recall, or of the event that raised the warning
+	Item          []byte                 `protobuf:"bytes,2,opt,name=item,proto3" json:"item,omitempty"`   // the item that this event is about; absent if it is about none
+	Second        []byte                 `protobuf:"bytes,3,opt,name=second,proto3" json:"second,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Dismiss) Reset() {
+	*x = Dismiss{}
+	mi := &file_custody_v1_event_proto_msgTypes[59]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Dismiss) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Dismiss) ProtoMessage() {}
+
+func (x *Dismiss) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_event_proto_msgTypes[59]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Dismiss.ProtoReflect.Descriptor instead.
+func (*Dismiss) Descriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{59}
+}
+
+func (x *Dismiss) GetEvent() []byte {
+	if x != nil {
+		return x.Event
+	}
+	return nil
+}
+
+func (x *Dismiss) GetItem() []byte {
+	if x != nil {
+		return x.Item
+	}
+	return nil
+}
+
+func (x *Dismiss) GetSecond() []byte {
+	if x != nil {
+		return x.Second
+	}
+	return nil
+}
+
 var File_custody_v1_event_proto protoreflect.FileDescriptor
 
 const file_custody_v1_event_proto_rawDesc = "" +
@@ -6428,7 +7432,7 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\x05event\x18\x01 \x01(\fR\x05event\x12\x1e\n" +
 	"\n" +
 	"signatures\x18\x02 \x03(\fR\n" +
-	"signatures\"\xc9\x11\n" +
+	"signatures\"\xfa\x14\n" +
 	"\x05Event\x12\x1b\n" +
 	"\tledger_id\x18\x01 \x01(\fR\bledgerId\x12\x14\n" +
 	"\x05party\x18\x02 \x01(\fR\x05party\x12\x18\n" +
@@ -6468,14 +7472,22 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\areenter\x18- \x01(\v2\x13.custody.v1.ReenterH\x00R\areenter\x12/\n" +
 	"\areclaim\x18. \x01(\v2\x13.custody.v1.ReclaimH\x00R\areclaim\x12)\n" +
 	"\x05share\x18/ \x01(\v2\x11.custody.v1.ShareH\x00R\x05share\x12<\n" +
-	"\fborder_cross\x180 \x01(\v2\x17.custody.v1.BorderCrossH\x00R\vborderCross\x12,\n" +
+	"\fborder_cross\x180 \x01(\v2\x17.custody.v1.BorderCrossH\x00R\vborderCross\x12/\n" +
+	"\aspecify\x181 \x01(\v2\x13.custody.v1.SpecifyH\x00R\aspecify\x125\n" +
+	"\tdowngrade\x182 \x01(\v2\x15.custody.v1.DowngradeH\x00R\tdowngrade\x12,\n" +
+	"\x06repair\x183 \x01(\v2\x12.custody.v1.RepairH\x00R\x06repair\x12,\n" +
 	"\x06attest\x184 \x01(\v2\x12.custody.v1.AttestH\x00R\x06attest\x12E\n" +
 	"\x0fattest_withdraw\x185 \x01(\v2\x1a.custody.v1.AttestWithdrawH\x00R\x0eattestWithdraw\x12/\n" +
 	"\adispute\x186 \x01(\v2\x13.custody.v1.DisputeH\x00R\adispute\x12,\n" +
 	"\x06ruling\x187 \x01(\v2\x12.custody.v1.RulingH\x00R\x06ruling\x12&\n" +
 	"\x04hold\x188 \x01(\v2\x10.custody.v1.HoldH\x00R\x04hold\x12<\n" +
 	"\fhold_release\x189 \x01(\v2\x17.custody.v1.HoldReleaseH\x00R\vholdRelease\x122\n" +
-	"\bincident\x18: \x01(\v2\x14.custody.v1.IncidentH\x00R\bincidentB\x06\n" +
+	"\bincident\x18: \x01(\v2\x14.custody.v1.IncidentH\x00R\bincident\x12?\n" +
+	"\rattest_review\x18; \x01(\v2\x18.custody.v1.AttestReviewH\x00R\fattestReview\x122\n" +
+	"\baccredit\x18< \x01(\v2\x14.custody.v1.AccreditH\x00R\baccredit\x12E\n" +
+	"\x0faccredit_revoke\x18= \x01(\v2\x1a.custody.v1.AccreditRevokeH\x00R\x0eaccreditRevoke\x12,\n" +
+	"\x06recall\x18> \x01(\v2\x12.custody.v1.RecallH\x00R\x06recall\x12/\n" +
+	"\adismiss\x18? \x01(\v2\x13.custody.v1.DismissH\x00R\adismissB\x06\n" +
 	"\x04bodyJ\x04\b\t\x10\x10\"I\n" +
 	"\x05Group\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x1a\n" +
@@ -6538,7 +7550,7 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\n" +
 	"micrograms\x18\x01 \x01(\x04R\n" +
 	"micrograms\x12\x14\n" +
-	"\x05count\x18\x02 \x01(\rR\x05count\"\xcc\x02\n" +
+	"\x05count\x18\x02 \x01(\rR\x05count\"\x85\x03\n" +
 	"\x0fOriginComponent\x12\x1e\n" +
 	"\n" +
 	"micrograms\x18\x01 \x01(\x04R\n" +
@@ -6549,7 +7561,11 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\bproducer\x18\x06 \x01(\tR\bproducer\x12C\n" +
 	"\x0fstate_ownership\x18\a \x01(\x0e2\x1a.custody.v1.StateOwnershipR\x0estateOwnership\x12+\n" +
 	"\x12ownership_as_of_ms\x18\b \x01(\x04R\x0fownershipAsOfMs\x12'\n" +
-	"\x05metal\x18\t \x01(\x0e2\x11.custody.v1.MetalR\x05metalJ\x04\b\x04\x10\x05\"\xa0\x03\n" +
+	"\x05metal\x18\t \x01(\x0e2\x11.custody.v1.MetalR\x05metal\x12\x18\n" +
+	"\arefiner\x18\n" +
+	" \x01(\tR\arefiner\x12\x1d\n" +
+	"\n" +
+	"refiner_id\x18\v \x01(\tR\trefinerIdJ\x04\b\x04\x10\x05\"\xa0\x03\n" +
 	"\vDescription\x12\x14\n" +
 	"\x05shape\x18\x01 \x01(\tR\x05shape\x12\x18\n" +
 	"\aspecies\x18\x02 \x01(\tR\aspecies\x12\x16\n" +
@@ -6568,7 +7584,7 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\tOutsideId\x12-\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x19.custody.v1.OutsideIdKindR\x04kind\x12\x16\n" +
 	"\x06issuer\x18\x02 \x01(\tR\x06issuer\x12\x16\n" +
-	"\x06number\x18\x03 \x01(\tR\x06number\"\xd1\a\n" +
+	"\x06number\x18\x03 \x01(\tR\x06number\"\x9d\b\n" +
 	"\fItemRegister\x120\n" +
 	"\bmaterial\x18\x01 \x01(\x0e2\x14.custody.v1.MaterialR\bmaterial\x12$\n" +
 	"\x04form\x18\x02 \x01(\x0e2\x10.custody.v1.FormR\x04form\x12*\n" +
@@ -6596,7 +7612,9 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\ahs_code\x18\x13 \x01(\tR\x06hsCode\x12'\n" +
 	"\x05model\x18\x14 \x01(\x0e2\x11.custody.v1.ModelR\x05model\x12(\n" +
 	"\x04bill\x18\x15 \x03(\v2\x14.custody.v1.BillLineR\x04bill\x12!\n" +
-	"\fequal_pieces\x18\x16 \x01(\bR\vequalPieces\"\x8f\x04\n" +
+	"\fequal_pieces\x18\x16 \x01(\bR\vequalPieces\x12'\n" +
+	"\x0fbill_incomplete\x18\x17 \x01(\bR\x0ebillIncomplete\x12!\n" +
+	"\fearlier_item\x18\x18 \x01(\fR\vearlierItem\"\x8e\x05\n" +
 	"\bBillLine\x120\n" +
 	"\bmaterial\x18\x01 \x01(\x0e2\x14.custody.v1.MaterialR\bmaterial\x12$\n" +
 	"\x04form\x18\x02 \x01(\x0e2\x10.custody.v1.FormR\x04form\x12*\n" +
@@ -6612,7 +7630,10 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"treatments\x18\n" +
 	" \x01(\v2\x16.custody.v1.TreatmentsR\n" +
 	"treatments\x123\n" +
-	"\x06origin\x18\v \x03(\v2\x1b.custody.v1.OriginComponentR\x06origin\"1\n" +
+	"\x06origin\x18\v \x03(\v2\x1b.custody.v1.OriginComponentR\x06origin\x12'\n" +
+	"\x05metal\x18\f \x01(\x0e2\x11.custody.v1.MetalR\x05metal\x12-\n" +
+	"\x12fineness_permyriad\x18\r \x01(\rR\x11finenessPermyriad\x12%\n" +
+	"\x0enature_unknown\x18\x0e \x01(\bR\rnatureUnknown\"1\n" +
 	"\aItemRef\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\fR\x04item\x12\x12\n" +
 	"\x04prev\x18\x02 \x01(\fR\x04prev\"c\n" +
@@ -6689,7 +7710,30 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	" \x03(\v2\x1c.custody.v1.OriginCorrectionR\x06origin\"N\n" +
 	"\x10OriginCorrection\x12\x1c\n" +
 	"\tcomponent\x18\x01 \x01(\rR\tcomponent\x12\x1c\n" +
-	"\tcountries\x18\x02 \x03(\tR\tcountries\"\xa3\x02\n" +
+	"\tcountries\x18\x02 \x03(\tR\tcountries\"\xd8\x01\n" +
+	"\aSpecify\x12'\n" +
+	"\x04item\x18\x01 \x01(\v2\x13.custody.v1.ItemRefR\x04item\x12$\n" +
+	"\x04mass\x18\x02 \x01(\v2\x10.custody.v1.MassR\x04mass\x12-\n" +
+	"\x05lines\x18\x03 \x03(\v2\x17.custody.v1.LineDetailsR\x05lines\x12*\n" +
+	"\x05added\x18\x04 \x03(\v2\x14.custody.v1.BillLineR\x05added\x12#\n" +
+	"\rbill_complete\x18\x05 \x01(\bR\fbillComplete\"\xb8\x01\n" +
+	"\vLineDetails\x12\x12\n" +
+	"\x04line\x18\x01 \x01(\rR\x04line\x12$\n" +
+	"\x04mass\x18\x02 \x01(\v2\x10.custody.v1.MassR\x04mass\x12\x14\n" +
+	"\x05count\x18\x03 \x01(\rR\x05count\x12-\n" +
+	"\x12fineness_permyriad\x18\x04 \x01(\rR\x11finenessPermyriad\x12*\n" +
+	"\x06nature\x18\x05 \x01(\x0e2\x12.custody.v1.NatureR\x06nature\"\xde\x01\n" +
+	"\tDowngrade\x12'\n" +
+	"\x04item\x18\x01 \x01(\v2\x13.custody.v1.ItemRefR\x04item\x12'\n" +
+	"\x04part\x18\x02 \x01(\v2\x13.custody.v1.ItemRefR\x04part\x12\x1b\n" +
+	"\tbill_line\x18\x03 \x01(\rR\bbillLine\x12*\n" +
+	"\x06nature\x18\x04 \x01(\x0e2\x12.custody.v1.NatureR\x06nature\x126\n" +
+	"\n" +
+	"treatments\x18\x05 \x01(\v2\x16.custody.v1.TreatmentsR\n" +
+	"treatments\"N\n" +
+	"\x06Repair\x12'\n" +
+	"\x04item\x18\x01 \x01(\v2\x13.custody.v1.ItemRefR\x04item\x12\x1b\n" +
+	"\thand_back\x18\x02 \x01(\bR\bhandBack\"\xa3\x02\n" +
 	"\x05Offer\x12'\n" +
 	"\x04item\x18\x01 \x01(\v2\x13.custody.v1.ItemRefR\x04item\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\fR\x02to\x12$\n" +
@@ -6738,7 +7782,7 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\x04from\x18\x02 \x01(\tR\x04from\x12\x0e\n" +
 	"\x02to\x18\x03 \x01(\tR\x02to\x12 \n" +
 	"\vcertificate\x18\x04 \x01(\fR\vcertificate\x12\x17\n" +
-	"\ahs_code\x18\x05 \x01(\tR\x06hsCode\"\xe0\x04\n" +
+	"\ahs_code\x18\x05 \x01(\tR\x06hsCode\"\x83\x06\n" +
 	"\x06Attest\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\fR\x04item\x12,\n" +
 	"\x04kind\x18\x02 \x01(\x0e2\x18.custody.v1.DocumentKindR\x04kind\x12\x10\n" +
@@ -6761,7 +7805,14 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\ffound_nature\x18\x10 \x01(\x0e2\x12.custody.v1.NatureR\vfoundNature\x126\n" +
 	"\n" +
 	"treatments\x18\x11 \x01(\v2\x16.custody.v1.TreatmentsR\n" +
-	"treatments\"`\n" +
+	"treatments\x12\x12\n" +
+	"\x04part\x18\x12 \x01(\fR\x04part\x12\x1b\n" +
+	"\tbill_line\x18\x13 \x01(\rR\bbillLine\x127\n" +
+	"\vorigin_kind\x18\x14 \x01(\x0e2\x16.custody.v1.OriginKindR\n" +
+	"originKind\x12\x18\n" +
+	"\arefiner\x18\x15 \x01(\tR\arefiner\x12\x1d\n" +
+	"\n" +
+	"refiner_id\x18\x16 \x01(\tR\trefinerId\"`\n" +
 	"\tClaimMade\x12'\n" +
 	"\x05claim\x18\x01 \x01(\x0e2\x11.custody.v1.ClaimR\x05claim\x12*\n" +
 	"\x05level\x18\x02 \x01(\x0e2\x14.custody.v1.EvidenceR\x05level\"\x9c\x01\n" +
@@ -6769,7 +7820,11 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\x04item\x18\x01 \x01(\fR\x04item\x12 \n" +
 	"\vattestation\x18\x02 \x01(\fR\vattestation\x128\n" +
 	"\x06reason\x18\x03 \x01(\x0e2 .custody.v1.AttestWithdrawReasonR\x06reason\x12\x1a\n" +
-	"\battestor\x18\x04 \x01(\fR\battestor\"\x8f\x01\n" +
+	"\battestor\x18\x04 \x01(\fR\battestor\"y\n" +
+	"\fAttestReview\x12\x12\n" +
+	"\x04item\x18\x01 \x01(\fR\x04item\x12 \n" +
+	"\vattestation\x18\x02 \x01(\fR\vattestation\x123\n" +
+	"\aoutcome\x18\x03 \x01(\x0e2\x19.custody.v1.ReviewOutcomeR\aoutcome\"\x8f\x01\n" +
 	"\aDispute\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\fR\x04item\x121\n" +
 	"\x06ground\x18\x02 \x01(\x0e2\x19.custody.v1.DisputeGroundR\x06ground\x12\x14\n" +
@@ -6793,7 +7848,27 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\x06second\x18\x03 \x01(\fR\x06second\"a\n" +
 	"\bIncident\x12'\n" +
 	"\x04item\x18\x01 \x01(\v2\x13.custody.v1.ItemRefR\x04item\x12,\n" +
-	"\x04kind\x18\x02 \x01(\x0e2\x18.custody.v1.IncidentKindR\x04kind*\xa1\x02\n" +
+	"\x04kind\x18\x02 \x01(\x0e2\x18.custody.v1.IncidentKindR\x04kind\"~\n" +
+	"\bAccredit\x12\x14\n" +
+	"\x05party\x18\x01 \x01(\fR\x05party\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x120\n" +
+	"\x05kinds\x18\x03 \x03(\v2\x1a.custody.v1.AccreditedKindR\x05kinds\x12\x16\n" +
+	"\x06second\x18\x04 \x01(\fR\x06second\">\n" +
+	"\x0eAccreditedKind\x12,\n" +
+	"\x04kind\x18\x01 \x01(\x0e2\x18.custody.v1.DocumentKindR\x04kind\"C\n" +
+	"\x0eAccreditRevoke\x12\x14\n" +
+	"\x05party\x18\x01 \x01(\fR\x05party\x12\x1b\n" +
+	"\tfor_cause\x18\x02 \x01(\bR\bforCause\"\xab\x01\n" +
+	"\x06Recall\x12\x12\n" +
+	"\x04item\x18\x01 \x01(\fR\x04item\x12'\n" +
+	"\x0fdocument_sha256\x18\x02 \x01(\fR\x0edocumentSha256\x12\x1a\n" +
+	"\bproducer\x18\x03 \x01(\tR\bproducer\x120\n" +
+	"\x06ground\x18\x04 \x01(\x0e2\x18.custody.v1.RecallGroundR\x06ground\x12\x16\n" +
+	"\x06second\x18\x05 \x01(\fR\x06second\"K\n" +
+	"\aDismiss\x12\x14\n" +
+	"\x05event\x18\x01 \x01(\fR\x05event\x12\x12\n" +
+	"\x04item\x18\x02 \x01(\fR\x04item\x12\x16\n" +
+	"\x06second\x18\x03 \x01(\fR\x06second*\xe7\x02\n" +
 	"\fPrivateField\x12\x1d\n" +
 	"\x19PRIVATE_FIELD_UNSPECIFIED\x10\x00\x12\x1c\n" +
 	"\x18PRIVATE_FIELD_LEGAL_NAME\x10\x01\x12\x17\n" +
@@ -6803,7 +7878,10 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\x19PRIVATE_FIELD_DESCRIPTION\x10\x05\x12\x1e\n" +
 	"\x1aPRIVATE_FIELD_STOCK_NUMBER\x10\x06\x12\x1d\n" +
 	"\x19PRIVATE_FIELD_MEMO_NUMBER\x10\a\x12\"\n" +
-	"\x1ePRIVATE_FIELD_REPORT_REFERENCE\x10\b*\xc3\x01\n" +
+	"\x1ePRIVATE_FIELD_REPORT_REFERENCE\x10\b\x12!\n" +
+	"\x1dPRIVATE_FIELD_DOCUMENT_ISSUER\x10\t\x12!\n" +
+	"\x1dPRIVATE_FIELD_DOCUMENT_NUMBER\x10\n" +
+	"*\xc3\x01\n" +
 	"\x04Role\x12\x14\n" +
 	"\x10ROLE_UNSPECIFIED\x10\x00\x12\x0e\n" +
 	"\n" +
@@ -6995,7 +8073,7 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\x0fIDENTITY_STATED\x10\x01\x12\x18\n" +
 	"\x14IDENTITY_SEAL_INTACT\x10\x02\x12\x1b\n" +
 	"\x17IDENTITY_NUMBER_MATCHED\x10\x03\x12\x15\n" +
-	"\x11IDENTITY_EXAMINED\x10\x04*\xba\x04\n" +
+	"\x11IDENTITY_EXAMINED\x10\x04*\xe2\x04\n" +
 	"\fDocumentKind\x12\x1d\n" +
 	"\x19DOCUMENT_KIND_UNSPECIFIED\x10\x00\x12'\n" +
 	"#DOCUMENT_KIND_KIMBERLEY_CERTIFICATE\x10\x01\x12\x1a\n" +
@@ -7014,7 +8092,8 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\x13DOCUMENT_KIND_AUDIT\x10\r\x12\x1e\n" +
 	"\x1aDOCUMENT_KIND_SOURCE_MATCH\x10\x0e\x12!\n" +
 	"\x1dDOCUMENT_KIND_PRODUCER_RECORD\x10\x0f\x12\x19\n" +
-	"\x15DOCUMENT_KIND_INVOICE\x10\x10*\xcd\x01\n" +
+	"\x15DOCUMENT_KIND_INVOICE\x10\x10\x12&\n" +
+	"\"DOCUMENT_KIND_SUPPLIER_DECLARATION\x10\x11*\xcd\x01\n" +
 	"\x05Claim\x12\x15\n" +
 	"\x11CLAIM_UNSPECIFIED\x10\x00\x12\x12\n" +
 	"\x0eCLAIM_IDENTITY\x10\x01\x12\x0e\n" +
@@ -7031,7 +8110,11 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\"ATTEST_WITHDRAW_REASON_UNSPECIFIED\x10\x00\x12$\n" +
 	" ATTEST_WITHDRAW_REASON_RETRACTED\x10\x01\x12\"\n" +
 	"\x1eATTEST_WITHDRAW_REASON_MISTAKE\x10\x02\x12!\n" +
-	"\x1dATTEST_WITHDRAW_REASON_FORGED\x10\x03*\xb8\x01\n" +
+	"\x1dATTEST_WITHDRAW_REASON_FORGED\x10\x03*h\n" +
+	"\rReviewOutcome\x12\x1e\n" +
+	"\x1aREVIEW_OUTCOME_UNSPECIFIED\x10\x00\x12\x1c\n" +
+	"\x18REVIEW_OUTCOME_CONFIRMED\x10\x01\x12\x19\n" +
+	"\x15REVIEW_OUTCOME_DENIED\x10\x02*\xb8\x01\n" +
 	"\rDisputeGround\x12\x1e\n" +
 	"\x1aDISPUTE_GROUND_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14DISPUTE_GROUND_TITLE\x10\x01\x12\x1a\n" +
@@ -7058,7 +8141,15 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\x17INCIDENT_KIND_RECOVERED\x10\x03\x12\x19\n" +
 	"\x15INCIDENT_KIND_DAMAGED\x10\x04\x12\x1a\n" +
 	"\x16INCIDENT_KIND_REPAIRED\x10\x05\x12\x1b\n" +
-	"\x17INCIDENT_KIND_DESTROYED\x10\x06BCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
+	"\x17INCIDENT_KIND_DESTROYED\x10\x06*\xcf\x01\n" +
+	"\fRecallGround\x12\x1d\n" +
+	"\x19RECALL_GROUND_UNSPECIFIED\x10\x00\x12\x18\n" +
+	"\x14RECALL_GROUND_ORIGIN\x10\x01\x12\x18\n" +
+	"\x14RECALL_GROUND_NATURE\x10\x02\x12\x1b\n" +
+	"\x17RECALL_GROUND_TREATMENT\x10\x03\x12\x19\n" +
+	"\x15RECALL_GROUND_FORGERY\x10\x04\x12\x1b\n" +
+	"\x17RECALL_GROUND_SANCTIONS\x10\x05\x12\x17\n" +
+	"\x13RECALL_GROUND_THEFT\x10\x06BCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
 
 var (
 	file_custody_v1_event_proto_rawDescOnce sync.Once
@@ -7072,8 +8163,8 @@ func file_custody_v1_event_proto_rawDescGZIP() []byte {
 	return file_custody_v1_event_proto_rawDescData
 }
 
-var file_custody_v1_event_proto_enumTypes = make([]protoimpl.EnumInfo, 34)
-var file_custody_v1_event_proto_msgTypes = make([]protoimpl.MessageInfo, 50)
+var file_custody_v1_event_proto_enumTypes = make([]protoimpl.EnumInfo, 36)
+var file_custody_v1_event_proto_msgTypes = make([]protoimpl.MessageInfo, 60)
 var file_custody_v1_event_proto_goTypes = []any{
 	(PrivateField)(0),         // 0: custody.v1.PrivateField
 	(Role)(0),                 // 1: custody.v1.Role
@@ -7105,212 +8196,249 @@ var file_custody_v1_event_proto_goTypes = []any{
 	(DocumentKind)(0),         // 27: custody.v1.DocumentKind
 	(Claim)(0),                // 28: custody.v1.Claim
 	(AttestWithdrawReason)(0), // 29: custody.v1.AttestWithdrawReason
-	(DisputeGround)(0),        // 30: custody.v1.DisputeGround
-	(RulingOutcome)(0),        // 31: custody.v1.RulingOutcome
-	(HoldAuthority)(0),        // 32: custody.v1.HoldAuthority
-	(IncidentKind)(0),         // 33: custody.v1.IncidentKind
-	(*SignedEvent)(nil),       // 34: custody.v1.SignedEvent
-	(*Event)(nil),             // 35: custody.v1.Event
-	(*Group)(nil),             // 36: custody.v1.Group
-	(*Commitment)(nil),        // 37: custody.v1.Commitment
-	(*Opening)(nil),           // 38: custody.v1.Opening
-	(*PartyAdmit)(nil),        // 39: custody.v1.PartyAdmit
-	(*PartySponsor)(nil),      // 40: custody.v1.PartySponsor
-	(*PartySuspend)(nil),      // 41: custody.v1.PartySuspend
-	(*KeyAdd)(nil),            // 42: custody.v1.KeyAdd
-	(*KeyRevoke)(nil),         // 43: custody.v1.KeyRevoke
-	(*PolicyPropose)(nil),     // 44: custody.v1.PolicyPropose
-	(*NodeKeys)(nil),          // 45: custody.v1.NodeKeys
-	(*PolicyApprove)(nil),     // 46: custody.v1.PolicyApprove
-	(*Constituent)(nil),       // 47: custody.v1.Constituent
-	(*Treatments)(nil),        // 48: custody.v1.Treatments
-	(*Mass)(nil),              // 49: custody.v1.Mass
-	(*Portion)(nil),           // 50: custody.v1.Portion
-	(*OriginComponent)(nil),   // 51: custody.v1.OriginComponent
-	(*Description)(nil),       // 52: custody.v1.Description
-	(*OutsideId)(nil),         // 53: custody.v1.OutsideId
-	(*ItemRegister)(nil),      // 54: custody.v1.ItemRegister
-	(*BillLine)(nil),          // 55: custody.v1.BillLine
-	(*ItemRef)(nil),           // 56: custody.v1.ItemRef
-	(*ItemVoid)(nil),          // 57: custody.v1.ItemVoid
-	(*Transform)(nil),         // 58: custody.v1.Transform
-	(*Output)(nil),            // 59: custody.v1.Output
-	(*Allocation)(nil),        // 60: custody.v1.Allocation
-	(*Balance)(nil),           // 61: custody.v1.Balance
-	(*Filing)(nil),            // 62: custody.v1.Filing
-	(*Reweigh)(nil),           // 63: custody.v1.Reweigh
-	(*Correct)(nil),           // 64: custody.v1.Correct
-	(*OriginCorrection)(nil),  // 65: custody.v1.OriginCorrection
-	(*Offer)(nil),             // 66: custody.v1.Offer
-	(*Accept)(nil),            // 67: custody.v1.Accept
-	(*Decline)(nil),           // 68: custody.v1.Decline
-	(*Withdraw)(nil),          // 69: custody.v1.Withdraw
-	(*Release)(nil),           // 70: custody.v1.Release
-	(*Reenter)(nil),           // 71: custody.v1.Reenter
-	(*Reclaim)(nil),           // 72: custody.v1.Reclaim
-	(*Share)(nil),             // 73: custody.v1.Share
-	(*TitlePart)(nil),         // 74: custody.v1.TitlePart
-	(*BorderCross)(nil),       // 75: custody.v1.BorderCross
-	(*Attest)(nil),            // 76: custody.v1.Attest
-	(*ClaimMade)(nil),         // 77: custody.v1.ClaimMade
-	(*AttestWithdraw)(nil),    // 78: custody.v1.AttestWithdraw
-	(*Dispute)(nil),           // 79: custody.v1.Dispute
-	(*Ruling)(nil),            // 80: custody.v1.Ruling
-	(*Hold)(nil),              // 81: custody.v1.Hold
-	(*HoldRelease)(nil),       // 82: custody.v1.HoldRelease
-	(*Incident)(nil),          // 83: custody.v1.Incident
-	(*MembersPropose)(nil),    // 84: custody.v1.MembersPropose
-	(*ProposalWithdraw)(nil),  // 85: custody.v1.ProposalWithdraw
-	(*NodeEndpoint)(nil),      // 86: custody.v1.NodeEndpoint
-	(*GovernanceKeys)(nil),    // 87: custody.v1.GovernanceKeys
-	(*Vote)(nil),              // 88: custody.v1.Vote
-	(*PartyRecover)(nil),      // 89: custody.v1.PartyRecover
-	(*PartyObject)(nil),       // 90: custody.v1.PartyObject
+	(ReviewOutcome)(0),        // 30: custody.v1.ReviewOutcome
+	(DisputeGround)(0),        // 31: custody.v1.DisputeGround
+	(RulingOutcome)(0),        // 32: custody.v1.RulingOutcome
+	(HoldAuthority)(0),        // 33: custody.v1.HoldAuthority
+	(IncidentKind)(0),         // 34: custody.v1.IncidentKind
+	(RecallGround)(0),         // 35: custody.v1.RecallGround
+	(*SignedEvent)(nil),       // 36: custody.v1.SignedEvent
+	(*Event)(nil),             // 37: custody.v1.Event
+	(*Group)(nil),             // 38: custody.v1.Group
+	(*Commitment)(nil),        // 39: custody.v1.Commitment
+	(*Opening)(nil),           // 40: custody.v1.Opening
+	(*PartyAdmit)(nil),        // 41: custody.v1.PartyAdmit
+	(*PartySponsor)(nil),      // 42: custody.v1.PartySponsor
+	(*PartySuspend)(nil),      // 43: custody.v1.PartySuspend
+	(*KeyAdd)(nil),            // 44: custody.v1.KeyAdd
+	(*KeyRevoke)(nil),         // 45: custody.v1.KeyRevoke
+	(*PolicyPropose)(nil),     // 46: custody.v1.PolicyPropose
+	(*NodeKeys)(nil),          // 47: custody.v1.NodeKeys
+	(*PolicyApprove)(nil),     // 48: custody.v1.PolicyApprove
+	(*Constituent)(nil),       // 49: custody.v1.Constituent
+	(*Treatments)(nil),        // 50: custody.v1.Treatments
+	(*Mass)(nil),              // 51: custody.v1.Mass
+	(*Portion)(nil),           // 52: custody.v1.Portion
+	(*OriginComponent)(nil),   // 53: custody.v1.OriginComponent
+	(*Description)(nil),       // 54: custody.v1.Description
+	(*OutsideId)(nil),         // 55: custody.v1.OutsideId
+	(*ItemRegister)(nil),      // 56: custody.v1.ItemRegister
+	(*BillLine)(nil),          // 57: custody.v1.BillLine
+	(*ItemRef)(nil),           // 58: custody.v1.ItemRef
+	(*ItemVoid)(nil),          // 59: custody.v1.ItemVoid
+	(*Transform)(nil),         // 60: custody.v1.Transform
+	(*Output)(nil),            // 61: custody.v1.Output
+	(*Allocation)(nil),        // 62: custody.v1.Allocation
+	(*Balance)(nil),           // 63: custody.v1.Balance
+	(*Filing)(nil),            // 64: custody.v1.Filing
+	(*Reweigh)(nil),           // 65: custody.v1.Reweigh
+	(*Correct)(nil),           // 66: custody.v1.Correct
+	(*OriginCorrection)(nil),  // 67: custody.v1.OriginCorrection
+	(*Specify)(nil),           // 68: custody.v1.Specify
+	(*LineDetails)(nil),       // 69: custody.v1.LineDetails
+	(*Downgrade)(nil),         // 70: custody.v1.Downgrade
+	(*Repair)(nil),            // 71: custody.v1.Repair
+	(*Offer)(nil),             // 72: custody.v1.Offer
+	(*Accept)(nil),            // 73: custody.v1.Accept
+	(*Decline)(nil),           // 74: custody.v1.Decline
+	(*Withdraw)(nil),          // 75: custody.v1.Withdraw
+	(*Release)(nil),           // 76: custody.v1.Release
+	(*Reenter)(nil),           // 77: custody.v1.Reenter
+	(*Reclaim)(nil),           // 78: custody.v1.Reclaim
+	(*Share)(nil),             // 79: custody.v1.Share
+	(*TitlePart)(nil),         // 80: custody.v1.TitlePart
+	(*BorderCross)(nil),       // 81: custody.v1.BorderCross
+	(*Attest)(nil),            // 82: custody.v1.Attest
+	(*ClaimMade)(nil),         // 83: custody.v1.ClaimMade
+	(*AttestWithdraw)(nil),    // 84: custody.v1.AttestWithdraw
+	(*AttestReview)(nil),      // 85: custody.v1.AttestReview
+	(*Dispute)(nil),           // 86: custody.v1.Dispute
+	(*Ruling)(nil),            // 87: custody.v1.Ruling
+	(*Hold)(nil),              // 88: custody.v1.Hold
+	(*HoldRelease)(nil),       // 89: custody.v1.HoldRelease
+	(*Incident)(nil),          // 90: custody.v1.Incident
+	(*Accredit)(nil),          // 91: custody.v1.Accredit
+	(*AccreditedKind)(nil),    // 92: custody.v1.AccreditedKind
+	(*AccreditRevoke)(nil),    // 93: custody.v1.AccreditRevoke
+	(*Recall)(nil),            // 94: custody.v1.Recall
+	(*Dismiss)(nil),           // 95: custody.v1.Dismiss
+	(*MembersPropose)(nil),    // 96: custody.v1.MembersPropose
+	(*ProposalWithdraw)(nil),  // 97: custody.v1.ProposalWithdraw
+	(*NodeEndpoint)(nil),      // 98: custody.v1.NodeEndpoint
+	(*GovernanceKeys)(nil),    // 99: custody.v1.GovernanceKeys
+	(*Vote)(nil),              // 100: custody.v1.Vote
+	(*PartyRecover)(nil),      // 101: custody.v1.PartyRecover
+	(*PartyObject)(nil),       // 102: custody.v1.PartyObject
 }
 var file_custody_v1_event_proto_depIdxs = []int32{
-	36,  // 0: custody.v1.Event.group:type_name -> custody.v1.Group
-	37,  // 1: custody.v1.Event.commitments:type_name -> custody.v1.Commitment
-	39,  // 2: custody.v1.Event.party_admit:type_name -> custody.v1.PartyAdmit
-	40,  // 3: custody.v1.Event.party_sponsor:type_name -> custody.v1.PartySponsor
-	41,  // 4: custody.v1.Event.party_suspend:type_name -> custody.v1.PartySuspend
-	42,  // 5: custody.v1.Event.key_add:type_name -> custody.v1.KeyAdd
-	43,  // 6: custody.v1.Event.key_revoke:type_name -> custody.v1.KeyRevoke
-	44,  // 7: custody.v1.Event.policy_propose:type_name -> custody.v1.PolicyPropose
-	46,  // 8: custody.v1.Event.policy_approve:type_name -> custody.v1.PolicyApprove
-	84,  // 9: custody.v1.Event.members_propose:type_name -> custody.v1.MembersPropose
-	85,  // 10: custody.v1.Event.proposal_withdraw:type_name -> custody.v1.ProposalWithdraw
-	86,  // 11: custody.v1.Event.node_endpoint:type_name -> custody.v1.NodeEndpoint
-	87,  // 12: custody.v1.Event.governance_keys:type_name -> custody.v1.GovernanceKeys
-	88,  // 13: custody.v1.Event.vote:type_name -> custody.v1.Vote
-	89,  // 14: custody.v1.Event.party_recover:type_name -> custody.v1.PartyRecover
-	90,  // 15: custody.v1.Event.party_object:type_name -> custody.v1.PartyObject
-	54,  // 16: custody.v1.Event.item_register:type_name -> custody.v1.ItemRegister
-	57,  // 17: custody.v1.Event.item_void:type_name -> custody.v1.ItemVoid
-	58,  // 18: custody.v1.Event.transform:type_name -> custody.v1.Transform
-	63,  // 19: custody.v1.Event.reweigh:type_name -> custody.v1.Reweigh
-	64,  // 20: custody.v1.Event.correct:type_name -> custody.v1.Correct
-	66,  // 21: custody.v1.Event.offer:type_name -> custody.v1.Offer
-	67,  // 22: custody.v1.Event.accept:type_name -> custody.v1.Accept
-	68,  // 23: custody.v1.Event.decline:type_name -> custody.v1.Decline
-	69,  // 24: custody.v1.Event.withdraw:type_name -> custody.v1.Withdraw
-	70,  // 25: custody.v1.Event.release:type_name -> custody.v1.Release
-	71,  // 26: custody.v1.Event.reenter:type_name -> custody.v1.Reenter
-	72,  // 27: custody.v1.Event.reclaim:type_name -> custody.v1.Reclaim
-	73,  // 28: custody.v1.Event.share:type_name -> custody.v1.Share
-	75,  // 29: custody.v1.Event.border_cross:type_name -> custody.v1.BorderCross
-	76,  // 30: custody.v1.Event.attest:type_name -> custody.v1.Attest
-	78,  // 31: custody.v1.Event.attest_withdraw:type_name -> custody.v1.AttestWithdraw
-	79,  // 32: custody.v1.Event.dispute:type_name -> custody.v1.Dispute
-	80,  // 33: custody.v1.Event.ruling:type_name -> custody.v1.Ruling
-	81,  // 34: custody.v1.Event.hold:type_name -> custody.v1.Hold
-	82,  // 35: custody.v1.Event.hold_release:type_name -> custody.v1.HoldRelease
-	83,  // 36: custody.v1.Event.incident:type_name -> custody.v1.Incident
-	0,   // 37: custody.v1.Commitment.field:type_name -> custody.v1.PrivateField
-	0,   // 38: custody.v1.Opening.field:type_name -> custody.v1.PrivateField
-	1,   // 39: custody.v1.PartyAdmit.role:type_name -> custody.v1.Role
-	2,   // 40: custody.v1.PartySuspend.reason:type_name -> custody.v1.SuspendReason
-	3,   // 41: custody.v1.KeyRevoke.reason:type_name -> custody.v1.RevokeReason
-	45,  // 42: custody.v1.PolicyPropose.node:type_name -> custody.v1.NodeKeys
-	9,   // 43: custody.v1.Constituent.metal:type_name -> custody.v1.Metal
-	13,  // 44: custody.v1.Mass.basis:type_name -> custody.v1.MassBasis
-	12,  // 45: custody.v1.Mass.unit:type_name -> custody.v1.Unit
-	15,  // 46: custody.v1.OriginComponent.kind:type_name -> custody.v1.OriginKind
-	17,  // 47: custody.v1.OriginComponent.state_ownership:type_name -> custody.v1.StateOwnership
-	9,   // 48: custody.v1.OriginComponent.metal:type_name -> custody.v1.Metal
-	8,   // 49: custody.v1.Description.growth:type_name -> custody.v1.Growth
-	18,  // 50: custody.v1.Description.grade:type_name -> custody.v1.Grade
-	19,  // 51: custody.v1.OutsideId.kind:type_name -> custody.v1.OutsideIdKind
-	4,   // 52: custody.v1.ItemRegister.material:type_name -> custody.v1.Material
-	5,   // 53: custody.v1.ItemRegister.form:type_name -> custody.v1.Form
-	6,   // 54: custody.v1.ItemRegister.nature:type_name -> custody.v1.Nature
-	49,  // 55: custody.v1.ItemRegister.mass:type_name -> custody.v1.Mass
-	52,  // 56: custody.v1.ItemRegister.description:type_name -> custody.v1.Description
-	14,  // 57: custody.v1.ItemRegister.acquisition:type_name -> custody.v1.Acquisition
-	51,  // 58: custody.v1.ItemRegister.origin:type_name -> custody.v1.OriginComponent
-	53,  // 59: custody.v1.ItemRegister.outside_ids:type_name -> custody.v1.OutsideId
-	11,  // 60: custody.v1.ItemRegister.count_basis:type_name -> custody.v1.CountBasis
-	47,  // 61: custody.v1.ItemRegister.composition:type_name -> custody.v1.Constituent
-	7,   // 62: custody.v1.ItemRegister.stage:type_name -> custody.v1.Stage
-	48,  // 63: custody.v1.ItemRegister.treatments:type_name -> custody.v1.Treatments
-	10,  // 64: custody.v1.ItemRegister.model:type_name -> custody.v1.Model
-	55,  // 65: custody.v1.ItemRegister.bill:type_name -> custody.v1.BillLine
-	4,   // 66: custody.v1.BillLine.material:type_name -> custody.v1.Material
-	5,   // 67: custody.v1.BillLine.form:type_name -> custody.v1.Form
-	6,   // 68: custody.v1.BillLine.nature:type_name -> custody.v1.Nature
-	49,  // 69: custody.v1.BillLine.mass:type_name -> custody.v1.Mass
-	11,  // 70: custody.v1.BillLine.count_basis:type_name -> custody.v1.CountBasis
-	52,  // 71: custody.v1.BillLine.description:type_name -> custody.v1.Description
-	47,  // 72: custody.v1.BillLine.composition:type_name -> custody.v1.Constituent
-	7,   // 73: custody.v1.BillLine.stage:type_name -> custody.v1.Stage
-	48,  // 74: custody.v1.BillLine.treatments:type_name -> custody.v1.Treatments
-	51,  // 75: custody.v1.BillLine.origin:type_name -> custody.v1.OriginComponent
-	56,  // 76: custody.v1.ItemVoid.item:type_name -> custody.v1.ItemRef
-	20,  // 77: custody.v1.ItemVoid.reason:type_name -> custody.v1.VoidReason
-	21,  // 78: custody.v1.Transform.process:type_name -> custody.v1.Process
-	56,  // 79: custody.v1.Transform.inputs:type_name -> custody.v1.ItemRef
-	59,  // 80: custody.v1.Transform.outputs:type_name -> custody.v1.Output
-	61,  // 81: custody.v1.Transform.balances:type_name -> custody.v1.Balance
-	55,  // 82: custody.v1.Transform.additions:type_name -> custody.v1.BillLine
-	56,  // 83: custody.v1.Transform.removed:type_name -> custody.v1.ItemRef
-	62,  // 84: custody.v1.Transform.filings:type_name -> custody.v1.Filing
-	48,  // 85: custody.v1.Transform.treatments:type_name -> custody.v1.Treatments
-	4,   // 86: custody.v1.Output.material:type_name -> custody.v1.Material
-	5,   // 87: custody.v1.Output.form:type_name -> custody.v1.Form
-	6,   // 88: custody.v1.Output.nature:type_name -> custody.v1.Nature
-	49,  // 89: custody.v1.Output.mass:type_name -> custody.v1.Mass
-	11,  // 90: custody.v1.Output.count_basis:type_name -> custody.v1.CountBasis
-	52,  // 91: custody.v1.Output.description:type_name -> custody.v1.Description
-	47,  // 92: custody.v1.Output.composition:type_name -> custody.v1.Constituent
-	7,   // 93: custody.v1.Output.stage:type_name -> custody.v1.Stage
-	60,  // 94: custody.v1.Output.allocation:type_name -> custody.v1.Allocation
-	53,  // 95: custody.v1.Output.outside_ids:type_name -> custody.v1.OutsideId
-	4,   // 96: custody.v1.Balance.material:type_name -> custody.v1.Material
-	9,   // 97: custody.v1.Balance.metal:type_name -> custody.v1.Metal
-	56,  // 98: custody.v1.Filing.item:type_name -> custody.v1.ItemRef
-	56,  // 99: custody.v1.Reweigh.item:type_name -> custody.v1.ItemRef
-	49,  // 100: custody.v1.Reweigh.mass:type_name -> custody.v1.Mass
-	56,  // 101: custody.v1.Correct.item:type_name -> custody.v1.ItemRef
-	22,  // 102: custody.v1.Correct.reason:type_name -> custody.v1.CorrectReason
-	52,  // 103: custody.v1.Correct.description:type_name -> custody.v1.Description
-	53,  // 104: custody.v1.Correct.outside_ids:type_name -> custody.v1.OutsideId
-	65,  // 105: custody.v1.Correct.origin:type_name -> custody.v1.OriginCorrection
-	56,  // 106: custody.v1.Offer.item:type_name -> custody.v1.ItemRef
-	23,  // 107: custody.v1.Offer.mode:type_name -> custody.v1.Mode
-	50,  // 108: custody.v1.Offer.part:type_name -> custody.v1.Portion
-	56,  // 109: custody.v1.Accept.item:type_name -> custody.v1.ItemRef
-	50,  // 110: custody.v1.Accept.received:type_name -> custody.v1.Portion
-	56,  // 111: custody.v1.Decline.item:type_name -> custody.v1.ItemRef
-	24,  // 112: custody.v1.Decline.reason:type_name -> custody.v1.DeclineReason
-	56,  // 113: custody.v1.Withdraw.item:type_name -> custody.v1.ItemRef
-	56,  // 114: custody.v1.Release.item:type_name -> custody.v1.ItemRef
-	25,  // 115: custody.v1.Release.reason:type_name -> custody.v1.OutsideReason
-	56,  // 116: custody.v1.Reenter.item:type_name -> custody.v1.ItemRef
-	26,  // 117: custody.v1.Reenter.identity:type_name -> custody.v1.Identity
-	49,  // 118: custody.v1.Reenter.mass:type_name -> custody.v1.Mass
-	56,  // 119: custody.v1.Reclaim.item:type_name -> custody.v1.ItemRef
-	56,  // 120: custody.v1.Share.item:type_name -> custody.v1.ItemRef
-	74,  // 121: custody.v1.Share.owners:type_name -> custody.v1.TitlePart
-	56,  // 122: custody.v1.BorderCross.item:type_name -> custody.v1.ItemRef
-	27,  // 123: custody.v1.Attest.kind:type_name -> custody.v1.DocumentKind
-	77,  // 124: custody.v1.Attest.claims:type_name -> custody.v1.ClaimMade
-	50,  // 125: custody.v1.Attest.quantity:type_name -> custody.v1.Portion
-	50,  // 126: custody.v1.Attest.drawn:type_name -> custody.v1.Portion
-	6,   // 127: custody.v1.Attest.found_nature:type_name -> custody.v1.Nature
-	48,  // 128: custody.v1.Attest.treatments:type_name -> custody.v1.Treatments
-	28,  // 129: custody.v1.ClaimMade.claim:type_name -> custody.v1.Claim
-	16,  // 130: custody.v1.ClaimMade.level:type_name -> custody.v1.Evidence
-	29,  // 131: custody.v1.AttestWithdraw.reason:type_name -> custody.v1.AttestWithdrawReason
-	30,  // 132: custody.v1.Dispute.ground:type_name -> custody.v1.DisputeGround
-	53,  // 133: custody.v1.Ruling.outside_id:type_name -> custody.v1.OutsideId
-	31,  // 134: custody.v1.Ruling.outcome:type_name -> custody.v1.RulingOutcome
-	32,  // 135: custody.v1.Hold.authority:type_name -> custody.v1.HoldAuthority
-	56,  // 136: custody.v1.Incident.item:type_name -> custody.v1.ItemRef
-	33,  // 137: custody.v1.Incident.kind:type_name -> custody.v1.IncidentKind
-	138, // [138:138] is the sub-list for method output_type
-	138, // [138:138] is the sub-list for method input_type
-	138, // [138:138] is the sub-list for extension type_name
-	138, // [138:138] is the sub-list for extension extendee
-	0,   // [0:138] is the sub-list for field type_name
+	38,  // 0: custody.v1.Event.group:type_name -> custody.v1.Group
+	39,  // 1: custody.v1.Event.commitments:type_name -> custody.v1.Commitment
+	41,  // 2: custody.v1.Event.party_admit:type_name -> custody.v1.PartyAdmit
+	42,  // 3: custody.v1.Event.party_sponsor:type_name -> custody.v1.PartySponsor
+	43,  // 4: custody.v1.Event.party_suspend:type_name -> custody.v1.PartySuspend
+	44,  // 5: custody.v1.Event.key_add:type_name -> custody.v1.KeyAdd
+	45,  // 6: custody.v1.Event.key_revoke:type_name -> custody.v1.KeyRevoke
+	46,  // 7: custody.v1.Event.policy_propose:type_name -> custody.v1.PolicyPropose
+	48,  // 8: custody.v1.Event.policy_approve:type_name -> custody.v1.PolicyApprove
+	96,  // 9: custody.v1.Event.members_propose:type_name -> custody.v1.MembersPropose
+	97,  // 10: custody.v1.Event.proposal_withdraw:type_name -> custody.v1.ProposalWithdraw
+	98,  // 11: custody.v1.Event.node_endpoint:type_name -> custody.v1.NodeEndpoint
+	99,  // 12: custody.v1.Event.governance_keys:type_name -> custody.v1.GovernanceKeys
+	100, // 13: custody.v1.Event.vote:type_name -> custody.v1.Vote
+	101, // 14: custody.v1.Event.party_recover:type_name -> custody.v1.PartyRecover
+	102, // 15: custody.v1.Event.party_object:type_name -> custody.v1.PartyObject
+	56,  // 16: custody.v1.Event.item_register:type_name -> custody.v1.ItemRegister
+	59,  // 17: custody.v1.Event.item_void:type_name -> custody.v1.ItemVoid
+	60,  // 18: custody.v1.Event.transform:type_name -> custody.v1.Transform
+	65,  // 19: custody.v1.Event.reweigh:type_name -> custody.v1.Reweigh
+	66,  // 20: custody.v1.Event.correct:type_name -> custody.v1.Correct
+	72,  // 21: custody.v1.Event.offer:type_name -> custody.v1.Offer
+	73,  // 22: custody.v1.Event.accept:type_name -> custody.v1.Accept
+	74,  // 23: custody.v1.Event.decline:type_name -> custody.v1.Decline
+	75,  // 24: custody.v1.Event.withdraw:type_name -> custody.v1.Withdraw
+	76,  // 25: custody.v1.Event.release:type_name -> custody.v1.Release
+	77,  // 26: custody.v1.Event.reenter:type_name -> custody.v1.Reenter
+	78,  // 27: custody.v1.Event.reclaim:type_name -> custody.v1.Reclaim
+	79,  // 28: custody.v1.Event.share:type_name -> custody.v1.Share
+	81,  // 29: custody.v1.Event.border_cross:type_name -> custody.v1.BorderCross
+	68,  // 30: custody.v1.Event.specify:type_name -> custody.v1.Specify
+	70,  // 31: custody.v1.Event.downgrade:type_name -> custody.v1.Downgrade
+	71,  // 32: custody.v1.Event.repair:type_name -> custody.v1.Repair
+	82,  // 33: custody.v1.Event.attest:type_name -> custody.v1.Attest
+	84,  // 34: custody.v1.Event.attest_withdraw:type_name -> custody.v1.AttestWithdraw
+	86,  // 35: custody.v1.Event.dispute:type_name -> custody.v1.Dispute
+	87,  // 36: custody.v1.Event.ruling:type_name -> custody.v1.Ruling
+	88,  // 37: custody.v1.Event.hold:type_name -> custody.v1.Hold
+	89,  // 38: custody.v1.Event.hold_release:type_name -> custody.v1.HoldRelease
+	90,  // 39: custody.v1.Event.incident:type_name -> custody.v1.Incident
+	85,  // 40: custody.v1.Event.attest_review:type_name -> custody.v1.AttestReview
+	91,  // 41: custody.v1.Event.accredit:type_name -> custody.v1.Accredit
+	93,  // 42: custody.v1.Event.accredit_revoke:type_name -> custody.v1.AccreditRevoke
+	94,  // 43: custody.v1.Event.recall:type_name -> custody.v1.Recall
+	95,  // 44: custody.v1.Event.dismiss:type_name -> custody.v1.Dismiss
+	0,   // 45: custody.v1.Commitment.field:type_name -> custody.v1.PrivateField
+	0,   // 46: custody.v1.Opening.field:type_name -> custody.v1.PrivateField
+	1,   // 47: custody.v1.PartyAdmit.role:type_name -> custody.v1.Role
+	2,   // 48: custody.v1.PartySuspend.reason:type_name -> custody.v1.SuspendReason
+	3,   // 49: custody.v1.KeyRevoke.reason:type_name -> custody.v1.RevokeReason
+	47,  // 50: custody.v1.PolicyPropose.node:type_name -> custody.v1.NodeKeys
+	9,   // 51: custody.v1.Constituent.metal:type_name -> custody.v1.Metal
+	13,  // 52: custody.v1.Mass.basis:type_name -> custody.v1.MassBasis
+	12,  // 53: custody.v1.Mass.unit:type_name -> custody.v1.Unit
+	15,  // 54: custody.v1.OriginComponent.kind:type_name -> custody.v1.OriginKind
+	17,  // 55: custody.v1.OriginComponent.state_ownership:type_name -> custody.v1.StateOwnership
+	9,   // 56: custody.v1.OriginComponent.metal:type_name -> custody.v1.Metal
+	8,   // 57: custody.v1.Description.growth:type_name -> custody.v1.Growth
+	18,  // 58: custody.v1.Description.grade:type_name -> custody.v1.Grade
+	19,  // 59: custody.v1.OutsideId.kind:type_name -> custody.v1.OutsideIdKind
+	4,   // 60: custody.v1.ItemRegister.material:type_name -> custody.v1.Material
+	5,   // 61: custody.v1.ItemRegister.form:type_name -> custody.v1.Form
+	6,   // 62: custody.v1.ItemRegister.nature:type_name -> custody.v1.Nature
+	51,  // 63: custody.v1.ItemRegister.mass:type_name -> custody.v1.Mass
+	54,  // 64: custody.v1.ItemRegister.description:type_name -> custody.v1.Description
+	14,  // 65: custody.v1.ItemRegister.acquisition:type_name -> custody.v1.Acquisition
+	53,  // 66: custody.v1.ItemRegister.origin:type_name -> custody.v1.OriginComponent
+	55,  // 67: custody.v1.ItemRegister.outside_ids:type_name -> custody.v1.OutsideId
+	11,  // 68: custody.v1.ItemRegister.count_basis:type_name -> custody.v1.CountBasis
+	49,  // 69: custody.v1.ItemRegister.composition:type_name -> custody.v1.Constituent
+	7,   // 70: custody.v1.ItemRegister.stage:type_name -> custody.v1.Stage
+	50,  // 71: custody.v1.ItemRegister.treatments:type_name -> custody.v1.Treatments
+	10,  // 72: custody.v1.ItemRegister.model:type_name -> custody.v1.Model
+	57,  // 73: custody.v1.ItemRegister.bill:type_name -> custody.v1.BillLine
+	4,   // 74: custody.v1.BillLine.material:type_name -> custody.v1.Material
+	5,   // 75: custody.v1.BillLine.form:type_name -> custody.v1.Form
+	6,   // 76: custody.v1.BillLine.nature:type_name -> custody.v1.Nature
+	51,  // 77: custody.v1.BillLine.mass:type_name -> custody.v1.Mass
+	11,  // 78: custody.v1.BillLine.count_basis:type_name -> custody.v1.CountBasis
+	54,  // 79: custody.v1.BillLine.description:type_name -> custody.v1.Description
+	49,  // 80: custody.v1.BillLine.composition:type_name -> custody.v1.Constituent
+	7,   // 81: custody.v1.BillLine.stage:type_name -> custody.v1.Stage
+	50,  // 82: custody.v1.BillLine.treatments:type_name -> custody.v1.Treatments
+	53,  // 83: custody.v1.BillLine.origin:type_name -> custody.v1.OriginComponent
+	9,   // 84: custody.v1.BillLine.metal:type_name -> custody.v1.Metal
+	58,  // 85: custody.v1.ItemVoid.item:type_name -> custody.v1.ItemRef
+	20,  // 86: custody.v1.ItemVoid.reason:type_name -> custody.v1.VoidReason
+	21,  // 87: custody.v1.Transform.process:type_name -> custody.v1.Process
+	58,  // 88: custody.v1.Transform.inputs:type_name -> custody.v1.ItemRef
+	61,  // 89: custody.v1.Transform.outputs:type_name -> custody.v1.Output
+	63,  // 90: custody.v1.Transform.balances:type_name -> custody.v1.Balance
+	57,  // 91: custody.v1.Transform.additions:type_name -> custody.v1.BillLine
+	58,  // 92: custody.v1.Transform.removed:type_name -> custody.v1.ItemRef
+	64,  // 93: custody.v1.Transform.filings:type_name -> custody.v1.Filing
+	50,  // 94: custody.v1.Transform.treatments:type_name -> custody.v1.Treatments
+	4,   // 95: custody.v1.Output.material:type_name -> custody.v1.Material
+	5,   // 96: custody.v1.Output.form:type_name -> custody.v1.Form
+	6,   // 97: custody.v1.Output.nature:type_name -> custody.v1.Nature
+	51,  // 98: custody.v1.Output.mass:type_name -> custody.v1.Mass
+	11,  // 99: custody.v1.Output.count_basis:type_name -> custody.v1.CountBasis
+	54,  // 100: custody.v1.Output.description:type_name -> custody.v1.Description
+	49,  // 101: custody.v1.Output.composition:type_name -> custody.v1.Constituent
+	7,   // 102: custody.v1.Output.stage:type_name -> custody.v1.Stage
+	62,  // 103: custody.v1.Output.allocation:type_name -> custody.v1.Allocation
+	55,  // 104: custody.v1.Output.outside_ids:type_name -> custody.v1.OutsideId
+	4,   // 105: custody.v1.Balance.material:type_name -> custody.v1.Material
+	9,   // 106: custody.v1.Balance.metal:type_name -> custody.v1.Metal
+	58,  // 107: custody.v1.Filing.item:type_name -> custody.v1.ItemRef
+	58,  // 108: custody.v1.Reweigh.item:type_name -> custody.v1.ItemRef
+	51,  // 109: custody.v1.Reweigh.mass:type_name -> custody.v1.Mass
+	58,  // 110: custody.v1.Correct.item:type_name -> custody.v1.ItemRef
+	22,  // 111: custody.v1.Correct.reason:type_name -> custody.v1.CorrectReason
+	54,  // 112: custody.v1.Correct.description:type_name -> custody.v1.Description
+	55,  // 113: custody.v1.Correct.outside_ids:type_name -> custody.v1.OutsideId
+	67,  // 114: custody.v1.Correct.origin:type_name -> custody.v1.OriginCorrection
+	58,  // 115: custody.v1.Specify.item:type_name -> custody.v1.ItemRef
+	51,  // 116: custody.v1.Specify.mass:type_name -> custody.v1.Mass
+	69,  // 117: custody.v1.Specify.lines:type_name -> custody.v1.LineDetails
+	57,  // 118: custody.v1.Specify.added:type_name -> custody.v1.BillLine
+	51,  // 119: custody.v1.LineDetails.mass:type_name -> custody.v1.Mass
+	6,   // 120: custody.v1.LineDetails.nature:type_name -> custody.v1.Nature
+	58,  // 121: custody.v1.Downgrade.item:type_name -> custody.v1.ItemRef
+	58,  // 122: custody.v1.Downgrade.part:type_name -> custody.v1.ItemRef
+	6,   // 123: custody.v1.Downgrade.nature:type_name -> custody.v1.Nature
+	50,  // 124: custody.v1.Downgrade.treatments:type_name -> custody.v1.Treatments
+	58,  // 125: custody.v1.Repair.item:type_name -> custody.v1.ItemRef
+	58,  // 126: custody.v1.Offer.item:type_name -> custody.v1.ItemRef
+	23,  // 127: custody.v1.Offer.mode:type_name -> custody.v1.Mode
+	52,  // 128: custody.v1.Offer.part:type_name -> custody.v1.Portion
+	58,  // 129: custody.v1.Accept.item:type_name -> custody.v1.ItemRef
+	52,  // 130: custody.v1.Accept.received:type_name -> custody.v1.Portion
+	58,  // 131: custody.v1.Decline.item:type_name -> custody.v1.ItemRef
+	24,  // 132: custody.v1.Decline.reason:type_name -> custody.v1.DeclineReason
+	58,  // 133: custody.v1.Withdraw.item:type_name -> custody.v1.ItemRef
+	58,  // 134: custody.v1.Release.item:type_name -> custody.v1.ItemRef
+	25,  // 135: custody.v1.Release.reason:type_name -> custody.v1.OutsideReason
+	58,  // 136: custody.v1.Reenter.item:type_name -> custody.v1.ItemRef
+	26,  // 137: custody.v1.Reenter.identity:type_name -> custody.v1.Identity
+	51,  // 138: custody.v1.Reenter.mass:type_name -> custody.v1.Mass
+	58,  // 139: custody.v1.Reclaim.item:type_name -> custody.v1.ItemRef
+	58,  // 140: custody.v1.Share.item:type_name -> custody.v1.ItemRef
+	80,  // 141: custody.v1.Share.owners:type_name -> custody.v1.TitlePart
+	58,  // 142: custody.v1.BorderCross.item:type_name -> custody.v1.ItemRef
+	27,  // 143: custody.v1.Attest.kind:type_name -> custody.v1.DocumentKind
+	83,  // 144: custody.v1.Attest.claims:type_name -> custody.v1.ClaimMade
+	52,  // 145: custody.v1.Attest.quantity:type_name -> custody.v1.Portion
+	52,  // 146: custody.v1.Attest.drawn:type_name -> custody.v1.Portion
+	6,   // 147: custody.v1.Attest.found_nature:type_name -> custody.v1.Nature
+	50,  // 148: custody.v1.Attest.treatments:type_name -> custody.v1.Treatments
+	15,  // 149: custody.v1.Attest.origin_kind:type_name -> custody.v1.OriginKind
+	28,  // 150: custody.v1.ClaimMade.claim:type_name -> custody.v1.Claim
+	16,  // 151: custody.v1.ClaimMade.level:type_name -> custody.v1.Evidence
+	29,  // 152: custody.v1.AttestWithdraw.reason:type_name -> custody.v1.AttestWithdrawReason
+	30,  // 153: custody.v1.AttestReview.outcome:type_name -> custody.v1.ReviewOutcome
+	31,  // 154: custody.v1.Dispute.ground:type_name -> custody.v1.DisputeGround
+	55,  // 155: custody.v1.Ruling.outside_id:type_name -> custody.v1.OutsideId
+	32,  // 156: custody.v1.Ruling.outcome:type_name -> custody.v1.RulingOutcome
+	33,  // 157: custody.v1.Hold.authority:type_name -> custody.v1.HoldAuthority
+	58,  // 158: custody.v1.Incident.item:type_name -> custody.v1.ItemRef
+	34,  // 159: custody.v1.Incident.kind:type_name -> custody.v1.IncidentKind
+	92,  // 160: custody.v1.Accredit.kinds:type_name -> custody.v1.AccreditedKind
+	27,  // 161: custody.v1.AccreditedKind.kind:type_name -> custody.v1.DocumentKind
+	35,  // 162: custody.v1.Recall.ground:type_name -> custody.v1.RecallGround
+	163, // [163:163] is the sub-list for method output_type
+	163, // [163:163] is the sub-list for method input_type
+	163, // [163:163] is the sub-list for extension type_name
+	163, // [163:163] is the sub-list for extension extendee
+	0,   // [0:163] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_event_proto_init() }
@@ -7348,6 +8476,9 @@ func file_custody_v1_event_proto_init() {
 		(*Event_Reclaim)(nil),
 		(*Event_Share)(nil),
 		(*Event_BorderCross)(nil),
+		(*Event_Specify)(nil),
+		(*Event_Downgrade)(nil),
+		(*Event_Repair)(nil),
 		(*Event_Attest)(nil),
 		(*Event_AttestWithdraw)(nil),
 		(*Event_Dispute)(nil),
@@ -7355,14 +8486,19 @@ func file_custody_v1_event_proto_init() {
 		(*Event_Hold)(nil),
 		(*Event_HoldRelease)(nil),
 		(*Event_Incident)(nil),
+		(*Event_AttestReview)(nil),
+		(*Event_Accredit)(nil),
+		(*Event_AccreditRevoke)(nil),
+		(*Event_Recall)(nil),
+		(*Event_Dismiss)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_event_proto_rawDesc), len(file_custody_v1_event_proto_rawDesc)),
-			NumEnums:      34,
-			NumMessages:   50,
+			NumEnums:      36,
+			NumMessages:   60,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -2298,9 +2298,11 @@ type MatterView struct {
 	Model  Model              `protobuf:"varint,14,opt,name=model,proto3,enum=custody.v1.Model" json:"model,omitempty"`
 	Bill   []*BillLine        `protobuf:"bytes,15,rep,name=bill,proto3" json:"bill,omitempty"`
 	// Items set in a piece.
-	Children      [][]byte `protobuf:"bytes,16,rep,name=children,proto3" json:"children,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Children [][]byte `protobuf:"bytes,16,rep,name=children,proto3" json:"children,omitempty"`
+	// The piece may have parts that are not listed. Its micrograms are 0 if its gross mass is unknown.
+	BillIncomplete bool `protobuf:"varint,17,opt,name=bill_incomplete,json=billIncomplete,proto3" json:"bill_incomplete,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *MatterView) Reset() {
@@ -2443,6 +2445,13 @@ func (x *MatterView) GetChildren() [][]byte {
 		return x.Children
 	}
 	return nil
+}
+
+func (x *MatterView) GetBillIncomplete() bool {
+	if x != nil {
+		return x.BillIncomplete
+	}
+	return false
 }
 
 // Title is who owns an item.
@@ -3350,9 +3359,10 @@ type PartyView struct {
 	AdmittedIndex uint64     `protobuf:"varint,9,opt,name=admitted_index,json=admittedIndex,proto3" json:"admitted_index,omitempty"`
 	LeftAtMs      uint64     `protobuf:"varint,10,opt,name=left_at_ms,json=leftAtMs,proto3" json:"left_at_ms,omitempty"` // an association that is no longer a member
 	// Set if only associations that have left sponsor it: until when it may trade.
-	SponsoredUntilMs uint64      `protobuf:"varint,11,opt,name=sponsored_until_ms,json=sponsoredUntilMs,proto3" json:"sponsored_until_ms,omitempty"`
-	Successor        []byte      `protobuf:"bytes,12,opt,name=successor,proto3" json:"successor,omitempty"`
-	Notice           *NoticeView `protobuf:"bytes,13,opt,name=notice,proto3" json:"notice,omitempty"`
+	SponsoredUntilMs uint64             `protobuf:"varint,11,opt,name=sponsored_until_ms,json=sponsoredUntilMs,proto3" json:"sponsored_until_ms,omitempty"`
+	Successor        []byte             `protobuf:"bytes,12,opt,name=successor,proto3" json:"successor,omitempty"`
+	Notice           *NoticeView        `protobuf:"bytes,13,opt,name=notice,proto3" json:"notice,omitempty"`
+	Accreditation    *AccreditationView `protobuf:"bytes,14,opt,name=accreditation,proto3" json:"accreditation,omitempty"` // the latest, even if revoked
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -3478,6 +3488,98 @@ func (x *PartyView) GetNotice() *NoticeView {
 	return nil
 }
 
+func (x *PartyView) GetAccreditation() *AccreditationView {
+	if x != nil {
+		return x.Accreditation
+	}
+	return nil
+}
+
+// AccreditationView is a party's public name, and the documents that it issues under it.
+type AccreditationView struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Kinds         []DocumentKind         `protobuf:"varint,2,rep,packed,name=kinds,proto3,enum=custody.v1.DocumentKind" json:"kinds,omitempty"`
+	Associations  [][]byte               `protobuf:"bytes,3,rep,name=associations,proto3" json:"associations,omitempty"` // that accredited it
+	SinceIndex    uint64                 `protobuf:"varint,4,opt,name=since_index,json=sinceIndex,proto3" json:"since_index,omitempty"`
+	RevokedIndex  uint64                 `protobuf:"varint,5,opt,name=revoked_index,json=revokedIndex,proto3" json:"revoked_index,omitempty"` // 0 while it stands
+	ForCause      bool                   `protobuf:"varint,6,opt,name=for_cause,json=forCause,proto3" json:"for_cause,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AccreditationView) Reset() {
+	*x = AccreditationView{}
+	mi := &file_custody_v1_ledger_proto_msgTypes[41]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AccreditationView) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AccreditationView) ProtoMessage() {}
+
+func (x *AccreditationView) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_ledger_proto_msgTypes[41]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AccreditationView.ProtoReflect.Descriptor instead.
+func (*AccreditationView) Descriptor() ([]byte, []int) {
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{41}
+}
+
+func (x *AccreditationView) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *AccreditationView) GetKinds() []DocumentKind {
+	if x != nil {
+		return x.Kinds
+	}
+	return nil
+}
+
+func (x *AccreditationView) GetAssociations() [][]byte {
+	if x != nil {
+		return x.Associations
+	}
+	return nil
+}
+
+func (x *AccreditationView) GetSinceIndex() uint64 {
+	if x != nil {
+		return x.SinceIndex
+	}
+	return 0
+}
+
+func (x *AccreditationView) GetRevokedIndex() uint64 {
+	if x != nil {
+		return x.RevokedIndex
+	}
+	return 0
+}
+
+func (x *AccreditationView) GetForCause() bool {
+	if x != nil {
+		return x.ForCause
+	}
+	return false
+}
+
 // NoticeView: an association is going to replace all keys of the party, unless it objects.
 type NoticeView struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3491,7 +3593,7 @@ type NoticeView struct {
 
 func (x *NoticeView) Reset() {
 	*x = NoticeView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[41]
+	mi := &file_custody_v1_ledger_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3503,7 +3605,7 @@ func (x *NoticeView) String() string {
 func (*NoticeView) ProtoMessage() {}
 
 func (x *NoticeView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[41]
+	mi := &file_custody_v1_ledger_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3516,7 +3618,7 @@ func (x *NoticeView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoticeView.ProtoReflect.Descriptor instead.
 func (*NoticeView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{41}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *NoticeView) GetAssociation() []byte {
@@ -3557,7 +3659,7 @@ type MembershipView struct {
 
 func (x *MembershipView) Reset() {
 	*x = MembershipView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[42]
+	mi := &file_custody_v1_ledger_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3569,7 +3671,7 @@ func (x *MembershipView) String() string {
 func (*MembershipView) ProtoMessage() {}
 
 func (x *MembershipView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[42]
+	mi := &file_custody_v1_ledger_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3582,7 +3684,7 @@ func (x *MembershipView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembershipView.ProtoReflect.Descriptor instead.
 func (*MembershipView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{42}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *MembershipView) GetAssociation() []byte {
@@ -3612,7 +3714,7 @@ type KeyView struct {
 
 func (x *KeyView) Reset() {
 	*x = KeyView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[43]
+	mi := &file_custody_v1_ledger_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3624,7 +3726,7 @@ func (x *KeyView) String() string {
 func (*KeyView) ProtoMessage() {}
 
 func (x *KeyView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[43]
+	mi := &file_custody_v1_ledger_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3637,7 +3739,7 @@ func (x *KeyView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyView.ProtoReflect.Descriptor instead.
 func (*KeyView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{43}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *KeyView) GetKey() []byte {
@@ -3689,7 +3791,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[44]
+	mi := &file_custody_v1_ledger_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3701,7 +3803,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[44]
+	mi := &file_custody_v1_ledger_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3714,7 +3816,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{44}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *WatchRequest) GetFromIndex() uint64 {
@@ -3747,7 +3849,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[45]
+	mi := &file_custody_v1_ledger_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3759,7 +3861,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[45]
+	mi := &file_custody_v1_ledger_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3772,7 +3874,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{45}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *WatchResponse) GetEntry() *RawEntry {
@@ -3792,7 +3894,7 @@ type GetStatusRequest struct {
 
 func (x *GetStatusRequest) Reset() {
 	*x = GetStatusRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[46]
+	mi := &file_custody_v1_ledger_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3804,7 +3906,7 @@ func (x *GetStatusRequest) String() string {
 func (*GetStatusRequest) ProtoMessage() {}
 
 func (x *GetStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[46]
+	mi := &file_custody_v1_ledger_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3817,7 +3919,7 @@ func (x *GetStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetStatusRequest.ProtoReflect.Descriptor instead.
 func (*GetStatusRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{46}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *GetStatusRequest) GetGenesis() bool {
@@ -3867,7 +3969,7 @@ type GetStatusResponse struct {
 
 func (x *GetStatusResponse) Reset() {
 	*x = GetStatusResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[47]
+	mi := &file_custody_v1_ledger_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3879,7 +3981,7 @@ func (x *GetStatusResponse) String() string {
 func (*GetStatusResponse) ProtoMessage() {}
 
 func (x *GetStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[47]
+	mi := &file_custody_v1_ledger_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3892,7 +3994,7 @@ func (x *GetStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetStatusResponse.ProtoReflect.Descriptor instead.
 func (*GetStatusResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{47}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *GetStatusResponse) GetNodeId() string {
@@ -4084,7 +4186,7 @@ type MemberStatus struct {
 
 func (x *MemberStatus) Reset() {
 	*x = MemberStatus{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[48]
+	mi := &file_custody_v1_ledger_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4096,7 +4198,7 @@ func (x *MemberStatus) String() string {
 func (*MemberStatus) ProtoMessage() {}
 
 func (x *MemberStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[48]
+	mi := &file_custody_v1_ledger_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4109,7 +4211,7 @@ func (x *MemberStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberStatus.ProtoReflect.Descriptor instead.
 func (*MemberStatus) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{48}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *MemberStatus) GetNodeId() string {
@@ -4297,7 +4399,7 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x05holds\x18\x15 \x03(\fR\x05holds\x12\x1d\n" +
 	"\n" +
 	"created_by\x18\x16 \x01(\fR\tcreatedBy\x12<\n" +
-	"\x0estolen_numbers\x18\x17 \x03(\v2\x15.custody.v1.OutsideIdR\rstolenNumbers\"\xa9\x05\n" +
+	"\x0estolen_numbers\x18\x17 \x03(\v2\x15.custody.v1.OutsideIdR\rstolenNumbers\"\xd2\x05\n" +
 	"\n" +
 	"MatterView\x120\n" +
 	"\bmaterial\x18\x01 \x01(\x0e2\x14.custody.v1.MaterialR\bmaterial\x12$\n" +
@@ -4321,7 +4423,8 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x06origin\x18\r \x03(\v2\x1b.custody.v1.OriginComponentR\x06origin\x12'\n" +
 	"\x05model\x18\x0e \x01(\x0e2\x11.custody.v1.ModelR\x05model\x12(\n" +
 	"\x04bill\x18\x0f \x03(\v2\x14.custody.v1.BillLineR\x04bill\x12\x1a\n" +
-	"\bchildren\x18\x10 \x03(\fR\bchildren\"r\n" +
+	"\bchildren\x18\x10 \x03(\fR\bchildren\x12'\n" +
+	"\x0fbill_incomplete\x18\x11 \x01(\bR\x0ebillIncomplete\"r\n" +
 	"\x05Title\x129\n" +
 	"\x0emanaging_owner\x18\x01 \x01(\v2\x12.custody.v1.HolderR\rmanagingOwner\x12.\n" +
 	"\x06shares\x18\x02 \x03(\v2\x16.custody.v1.TitleShareR\x06shares\"L\n" +
@@ -4388,7 +4491,7 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\vconsistency\x18\x02 \x01(\v2\x17.custody.v1.ConsistencyR\vconsistency\"l\n" +
 	"\x10GetPartyResponse\x12+\n" +
 	"\x05party\x18\x01 \x01(\v2\x15.custody.v1.PartyViewR\x05party\x12+\n" +
-	"\aread_at\x18\x02 \x01(\v2\x12.custody.v1.ReadAtR\x06readAt\"\xdd\x03\n" +
+	"\aread_at\x18\x02 \x01(\v2\x12.custody.v1.ReadAtR\x06readAt\"\xa2\x04\n" +
 	"\tPartyView\x12\x14\n" +
 	"\x05party\x18\x01 \x01(\fR\x05party\x12 \n" +
 	"\vassociation\x18\x02 \x01(\bR\vassociation\x12\x12\n" +
@@ -4404,7 +4507,16 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	" \x01(\x04R\bleftAtMs\x12,\n" +
 	"\x12sponsored_until_ms\x18\v \x01(\x04R\x10sponsoredUntilMs\x12\x1c\n" +
 	"\tsuccessor\x18\f \x01(\fR\tsuccessor\x12.\n" +
-	"\x06notice\x18\r \x01(\v2\x16.custody.v1.NoticeViewR\x06notice\"z\n" +
+	"\x06notice\x18\r \x01(\v2\x16.custody.v1.NoticeViewR\x06notice\x12C\n" +
+	"\raccreditation\x18\x0e \x01(\v2\x1d.custody.v1.AccreditationViewR\raccreditation\"\xde\x01\n" +
+	"\x11AccreditationView\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12.\n" +
+	"\x05kinds\x18\x02 \x03(\x0e2\x18.custody.v1.DocumentKindR\x05kinds\x12\"\n" +
+	"\fassociations\x18\x03 \x03(\fR\fassociations\x12\x1f\n" +
+	"\vsince_index\x18\x04 \x01(\x04R\n" +
+	"sinceIndex\x12#\n" +
+	"\rrevoked_index\x18\x05 \x01(\x04R\frevokedIndex\x12\x1b\n" +
+	"\tfor_cause\x18\x06 \x01(\bR\bforCause\"z\n" +
 	"\n" +
 	"NoticeView\x12 \n" +
 	"\vassociation\x18\x01 \x01(\fR\vassociation\x12\x15\n" +
@@ -4528,7 +4640,7 @@ func file_custody_v1_ledger_proto_rawDescGZIP() []byte {
 }
 
 var file_custody_v1_ledger_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_custody_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 49)
+var file_custody_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 50)
 var file_custody_v1_ledger_proto_goTypes = []any{
 	(Wait)(0),                    // 0: custody.v1.Wait
 	(Outcome)(0),                 // 1: custody.v1.Outcome
@@ -4576,38 +4688,40 @@ var file_custody_v1_ledger_proto_goTypes = []any{
 	(*GetPartyRequest)(nil),      // 43: custody.v1.GetPartyRequest
 	(*GetPartyResponse)(nil),     // 44: custody.v1.GetPartyResponse
 	(*PartyView)(nil),            // 45: custody.v1.PartyView
-	(*NoticeView)(nil),           // 46: custody.v1.NoticeView
-	(*MembershipView)(nil),       // 47: custody.v1.MembershipView
-	(*KeyView)(nil),              // 48: custody.v1.KeyView
-	(*WatchRequest)(nil),         // 49: custody.v1.WatchRequest
-	(*WatchResponse)(nil),        // 50: custody.v1.WatchResponse
-	(*GetStatusRequest)(nil),     // 51: custody.v1.GetStatusRequest
-	(*GetStatusResponse)(nil),    // 52: custody.v1.GetStatusResponse
-	(*MemberStatus)(nil),         // 53: custody.v1.MemberStatus
-	(*SignedEvent)(nil),          // 54: custody.v1.SignedEvent
-	(*Opening)(nil),              // 55: custody.v1.Opening
-	(OutsideReason)(0),           // 56: custody.v1.OutsideReason
-	(Mode)(0),                    // 57: custody.v1.Mode
-	(*Portion)(nil),              // 58: custody.v1.Portion
-	(*ItemRegister)(nil),         // 59: custody.v1.ItemRegister
-	(*Output)(nil),               // 60: custody.v1.Output
-	(*OutsideId)(nil),            // 61: custody.v1.OutsideId
-	(Material)(0),                // 62: custody.v1.Material
-	(Form)(0),                    // 63: custody.v1.Form
-	(Nature)(0),                  // 64: custody.v1.Nature
-	(Stage)(0),                   // 65: custody.v1.Stage
-	(MassBasis)(0),               // 66: custody.v1.MassBasis
-	(CountBasis)(0),              // 67: custody.v1.CountBasis
-	(*Constituent)(nil),          // 68: custody.v1.Constituent
-	(*Treatments)(nil),           // 69: custody.v1.Treatments
-	(*OriginComponent)(nil),      // 70: custody.v1.OriginComponent
-	(Model)(0),                   // 71: custody.v1.Model
-	(*BillLine)(nil),             // 72: custody.v1.BillLine
-	(Role)(0),                    // 73: custody.v1.Role
+	(*AccreditationView)(nil),    // 46: custody.v1.AccreditationView
+	(*NoticeView)(nil),           // 47: custody.v1.NoticeView
+	(*MembershipView)(nil),       // 48: custody.v1.MembershipView
+	(*KeyView)(nil),              // 49: custody.v1.KeyView
+	(*WatchRequest)(nil),         // 50: custody.v1.WatchRequest
+	(*WatchResponse)(nil),        // 51: custody.v1.WatchResponse
+	(*GetStatusRequest)(nil),     // 52: custody.v1.GetStatusRequest
+	(*GetStatusResponse)(nil),    // 53: custody.v1.GetStatusResponse
+	(*MemberStatus)(nil),         // 54: custody.v1.MemberStatus
+	(*SignedEvent)(nil),          // 55: custody.v1.SignedEvent
+	(*Opening)(nil),              // 56: custody.v1.Opening
+	(OutsideReason)(0),           // 57: custody.v1.OutsideReason
+	(Mode)(0),                    // 58: custody.v1.Mode
+	(*Portion)(nil),              // 59: custody.v1.Portion
+	(*ItemRegister)(nil),         // 60: custody.v1.ItemRegister
+	(*Output)(nil),               // 61: custody.v1.Output
+	(*OutsideId)(nil),            // 62: custody.v1.OutsideId
+	(Material)(0),                // 63: custody.v1.Material
+	(Form)(0),                    // 64: custody.v1.Form
+	(Nature)(0),                  // 65: custody.v1.Nature
+	(Stage)(0),                   // 66: custody.v1.Stage
+	(MassBasis)(0),               // 67: custody.v1.MassBasis
+	(CountBasis)(0),              // 68: custody.v1.CountBasis
+	(*Constituent)(nil),          // 69: custody.v1.Constituent
+	(*Treatments)(nil),           // 70: custody.v1.Treatments
+	(*OriginComponent)(nil),      // 71: custody.v1.OriginComponent
+	(Model)(0),                   // 72: custody.v1.Model
+	(*BillLine)(nil),             // 73: custody.v1.BillLine
+	(Role)(0),                    // 74: custody.v1.Role
+	(DocumentKind)(0),            // 75: custody.v1.DocumentKind
 }
 var file_custody_v1_ledger_proto_depIdxs = []int32{
-	54, // 0: custody.v1.AppendRequest.event:type_name -> custody.v1.SignedEvent
-	55, // 1: custody.v1.AppendRequest.openings:type_name -> custody.v1.Opening
+	55, // 0: custody.v1.AppendRequest.event:type_name -> custody.v1.SignedEvent
+	56, // 1: custody.v1.AppendRequest.openings:type_name -> custody.v1.Opening
 	0,  // 2: custody.v1.AppendRequest.wait:type_name -> custody.v1.Wait
 	13, // 3: custody.v1.AppendResponse.receipt:type_name -> custody.v1.Receipt
 	9,  // 4: custody.v1.AppendResponse.promise:type_name -> custody.v1.Promise
@@ -4627,92 +4741,94 @@ var file_custody_v1_ledger_proto_depIdxs = []int32{
 	15, // 18: custody.v1.GetItemResponse.read_at:type_name -> custody.v1.ReadAt
 	20, // 19: custody.v1.GetItemResponse.final:type_name -> custody.v1.FinalStatement
 	36, // 20: custody.v1.GetItemResponse.registration:type_name -> custody.v1.RawEntry
-	54, // 21: custody.v1.GetItemResponse.last:type_name -> custody.v1.SignedEvent
+	55, // 21: custody.v1.GetItemResponse.last:type_name -> custody.v1.SignedEvent
 	21, // 22: custody.v1.FinalStatement.signatures:type_name -> custody.v1.NodeSignature
 	20, // 23: custody.v1.GetAbsenceResponse.absence:type_name -> custody.v1.FinalStatement
 	27, // 24: custody.v1.Holder.outside:type_name -> custody.v1.Outside
-	56, // 25: custody.v1.Outside.reason:type_name -> custody.v1.OutsideReason
-	57, // 26: custody.v1.OpenOffer.mode:type_name -> custody.v1.Mode
-	58, // 27: custody.v1.OpenOffer.part:type_name -> custody.v1.Portion
-	57, // 28: custody.v1.Term.mode:type_name -> custody.v1.Mode
+	57, // 25: custody.v1.Outside.reason:type_name -> custody.v1.OutsideReason
+	58, // 26: custody.v1.OpenOffer.mode:type_name -> custody.v1.Mode
+	59, // 27: custody.v1.OpenOffer.part:type_name -> custody.v1.Portion
+	58, // 28: custody.v1.Term.mode:type_name -> custody.v1.Mode
 	3,  // 29: custody.v1.ItemView.status:type_name -> custody.v1.ItemStatus
 	26, // 30: custody.v1.ItemView.custody:type_name -> custody.v1.Holder
 	32, // 31: custody.v1.ItemView.title:type_name -> custody.v1.Title
 	28, // 32: custody.v1.ItemView.open_offers:type_name -> custody.v1.OpenOffer
 	29, // 33: custody.v1.ItemView.terms:type_name -> custody.v1.Term
-	59, // 34: custody.v1.ItemView.registration:type_name -> custody.v1.ItemRegister
+	60, // 34: custody.v1.ItemView.registration:type_name -> custody.v1.ItemRegister
 	31, // 35: custody.v1.ItemView.matter:type_name -> custody.v1.MatterView
-	60, // 36: custody.v1.ItemView.output:type_name -> custody.v1.Output
-	61, // 37: custody.v1.ItemView.stolen_numbers:type_name -> custody.v1.OutsideId
-	62, // 38: custody.v1.MatterView.material:type_name -> custody.v1.Material
-	63, // 39: custody.v1.MatterView.form:type_name -> custody.v1.Form
-	64, // 40: custody.v1.MatterView.nature:type_name -> custody.v1.Nature
-	65, // 41: custody.v1.MatterView.stage:type_name -> custody.v1.Stage
-	66, // 42: custody.v1.MatterView.basis:type_name -> custody.v1.MassBasis
-	67, // 43: custody.v1.MatterView.count_basis:type_name -> custody.v1.CountBasis
-	68, // 44: custody.v1.MatterView.composition:type_name -> custody.v1.Constituent
-	69, // 45: custody.v1.MatterView.treatments:type_name -> custody.v1.Treatments
-	70, // 46: custody.v1.MatterView.origin:type_name -> custody.v1.OriginComponent
-	71, // 47: custody.v1.MatterView.model:type_name -> custody.v1.Model
-	72, // 48: custody.v1.MatterView.bill:type_name -> custody.v1.BillLine
+	61, // 36: custody.v1.ItemView.output:type_name -> custody.v1.Output
+	62, // 37: custody.v1.ItemView.stolen_numbers:type_name -> custody.v1.OutsideId
+	63, // 38: custody.v1.MatterView.material:type_name -> custody.v1.Material
+	64, // 39: custody.v1.MatterView.form:type_name -> custody.v1.Form
+	65, // 40: custody.v1.MatterView.nature:type_name -> custody.v1.Nature
+	66, // 41: custody.v1.MatterView.stage:type_name -> custody.v1.Stage
+	67, // 42: custody.v1.MatterView.basis:type_name -> custody.v1.MassBasis
+	68, // 43: custody.v1.MatterView.count_basis:type_name -> custody.v1.CountBasis
+	69, // 44: custody.v1.MatterView.composition:type_name -> custody.v1.Constituent
+	70, // 45: custody.v1.MatterView.treatments:type_name -> custody.v1.Treatments
+	71, // 46: custody.v1.MatterView.origin:type_name -> custody.v1.OriginComponent
+	72, // 47: custody.v1.MatterView.model:type_name -> custody.v1.Model
+	73, // 48: custody.v1.MatterView.bill:type_name -> custody.v1.BillLine
 	26, // 49: custody.v1.Title.managing_owner:type_name -> custody.v1.Holder
 	33, // 50: custody.v1.Title.shares:type_name -> custody.v1.TitleShare
 	26, // 51: custody.v1.TitleShare.owner:type_name -> custody.v1.Holder
 	14, // 52: custody.v1.ItemHistoryRequest.consistency:type_name -> custody.v1.Consistency
 	36, // 53: custody.v1.ItemHistoryResponse.entries:type_name -> custody.v1.RawEntry
 	15, // 54: custody.v1.ItemHistoryResponse.read_at:type_name -> custody.v1.ReadAt
-	61, // 55: custody.v1.ListItemsRequest.outside_id:type_name -> custody.v1.OutsideId
+	62, // 55: custody.v1.ListItemsRequest.outside_id:type_name -> custody.v1.OutsideId
 	14, // 56: custody.v1.ListItemsRequest.consistency:type_name -> custody.v1.Consistency
 	30, // 57: custody.v1.ListItemsResponse.items:type_name -> custody.v1.ItemView
 	15, // 58: custody.v1.ListItemsResponse.read_at:type_name -> custody.v1.ReadAt
 	14, // 59: custody.v1.ListChangedRequest.consistency:type_name -> custody.v1.Consistency
 	15, // 60: custody.v1.ListChangedResponse.read_at:type_name -> custody.v1.ReadAt
-	61, // 61: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
+	62, // 61: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
 	14, // 62: custody.v1.FindClaimRequest.consistency:type_name -> custody.v1.Consistency
 	15, // 63: custody.v1.FindClaimResponse.read_at:type_name -> custody.v1.ReadAt
 	14, // 64: custody.v1.GetPartyRequest.consistency:type_name -> custody.v1.Consistency
 	45, // 65: custody.v1.GetPartyResponse.party:type_name -> custody.v1.PartyView
 	15, // 66: custody.v1.GetPartyResponse.read_at:type_name -> custody.v1.ReadAt
-	73, // 67: custody.v1.PartyView.role:type_name -> custody.v1.Role
-	47, // 68: custody.v1.PartyView.memberships:type_name -> custody.v1.MembershipView
-	48, // 69: custody.v1.PartyView.keys:type_name -> custody.v1.KeyView
-	46, // 70: custody.v1.PartyView.notice:type_name -> custody.v1.NoticeView
-	36, // 71: custody.v1.WatchResponse.entry:type_name -> custody.v1.RawEntry
-	4,  // 72: custody.v1.GetStatusResponse.state:type_name -> custody.v1.NodeState
-	53, // 73: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
-	5,  // 74: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
-	7,  // 75: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
-	10, // 76: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
-	16, // 77: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
-	18, // 78: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
-	34, // 79: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
-	37, // 80: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
-	39, // 81: custody.v1.LedgerService.ListChanged:input_type -> custody.v1.ListChangedRequest
-	41, // 82: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
-	43, // 83: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
-	22, // 84: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
-	24, // 85: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
-	49, // 86: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
-	51, // 87: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
-	6,  // 88: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
-	8,  // 89: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
-	11, // 90: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
-	17, // 91: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
-	19, // 92: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
-	35, // 93: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
-	38, // 94: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
-	40, // 95: custody.v1.LedgerService.ListChanged:output_type -> custody.v1.ListChangedResponse
-	42, // 96: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
-	44, // 97: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
-	23, // 98: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
-	25, // 99: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
-	50, // 100: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
-	52, // 101: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
-	88, // [88:102] is the sub-list for method output_type
-	74, // [74:88] is the sub-list for method input_type
-	74, // [74:74] is the sub-list for extension type_name
-	74, // [74:74] is the sub-list for extension extendee
-	0,  // [0:74] is the sub-list for field type_name
+	74, // 67: custody.v1.PartyView.role:type_name -> custody.v1.Role
+	48, // 68: custody.v1.PartyView.memberships:type_name -> custody.v1.MembershipView
+	49, // 69: custody.v1.PartyView.keys:type_name -> custody.v1.KeyView
+	47, // 70: custody.v1.PartyView.notice:type_name -> custody.v1.NoticeView
+	46, // 71: custody.v1.PartyView.accreditation:type_name -> custody.v1.AccreditationView
+	75, // 72: custody.v1.AccreditationView.kinds:type_name -> custody.v1.DocumentKind
+	36, // 73: custody.v1.WatchResponse.entry:type_name -> custody.v1.RawEntry
+	4,  // 74: custody.v1.GetStatusResponse.state:type_name -> custody.v1.NodeState
+	54, // 75: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
+	5,  // 76: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
+	7,  // 77: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
+	10, // 78: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
+	16, // 79: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
+	18, // 80: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
+	34, // 81: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
+	37, // 82: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
+	39, // 83: custody.v1.LedgerService.ListChanged:input_type -> custody.v1.ListChangedRequest
+	41, // 84: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
+	43, // 85: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
+	22, // 86: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
+	24, // 87: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
+	50, // 88: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
+	52, // 89: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
+	6,  // 90: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
+	8,  // 91: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
+	11, // 92: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
+	17, // 93: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
+	19, // 94: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
+	35, // 95: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
+	38, // 96: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
+	40, // 97: custody.v1.LedgerService.ListChanged:output_type -> custody.v1.ListChangedResponse
+	42, // 98: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
+	44, // 99: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
+	23, // 100: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
+	25, // 101: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
+	51, // 102: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
+	53, // 103: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
+	90, // [90:104] is the sub-list for method output_type
+	76, // [76:90] is the sub-list for method input_type
+	76, // [76:76] is the sub-list for extension type_name
+	76, // [76:76] is the sub-list for extension extendee
+	0,  // [0:76] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_ledger_proto_init() }
@@ -4744,7 +4860,7 @@ func file_custody_v1_ledger_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_ledger_proto_rawDesc), len(file_custody_v1_ledger_proto_rawDesc)),
 			NumEnums:      5,
-			NumMessages:   49,
+			NumMessages:   50,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
