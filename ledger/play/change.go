@@ -118,7 +118,7 @@ func (w *World) treat() *plan {
 
 func (w *World) split() *plan {
 	t, ok := w.workable(func(m rules.Matter) bool {
-		return (divisible(m) || m.Form == custodyv1.Form_FORM_SINGLE && m.Material == custodyv1.Material_MATERIAL_METAL) && m.Mass > 5000
+		return (divisible(m) || m.Form == custodyv1.Form_FORM_SINGLE && m.Material == custodyv1.Material_MATERIAL_METAL) && (m.Mass > 5000 || m.Mass == 0)
 	})
 	if !ok {
 		return nil
@@ -326,8 +326,12 @@ func (w *World) assemble() *plan {
 		n := w.between(100, 9000)
 		body.Additions, total = []*custodyv1.BillLine{solder(n)}, total+n
 	}
+	p := &plan{by: t.holder(w), body: body}
+	if slices.ContainsFunc(list, func(t thing) bool { return t.m.Mass == 0 }) {
+		p.want, total = Unsure, oneOf(w, 0, 0, total, total+w.between(1, 5_000_000))
+	}
 	body.Outputs = []*custodyv1.Output{{Form: custodyv1.Form_FORM_PIECE, Mass: mass(total)}}
-	return &plan{by: t.holder(w), body: body}
+	return p
 }
 
 func (w *World) wholePiece() (thing, bool) {

@@ -15,7 +15,11 @@ const (
 	copper = custodyv1.Metal_METAL_COPPER
 )
 
+// mass returns nil, for unknown, if micrograms is 0.
 func mass(micrograms uint64) *custodyv1.Mass {
+	if micrograms == 0 {
+		return nil
+	}
 	return &custodyv1.Mass{Micrograms: micrograms, Basis: custodyv1.MassBasis_MASS_BASIS_WEIGHED}
 }
 

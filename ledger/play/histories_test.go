@@ -213,8 +213,9 @@ func describeMatter(m rules.Matter) string {
 		fmt.Fprintf(&s, " alloy %d:%d", c.Metal, c.Micrograms)
 	}
 	for _, c := range m.Origin {
-		fmt.Fprintf(&s, " origin %d of %d %d [%s] %q %q", c.Micrograms, c.Metal, c.Kind, c.Countries, c.Mine, c.Producer)
+		fmt.Fprintf(&s, " origin %d of %d %d [%s] %q %q %q", c.Micrograms, c.Metal, c.Kind, c.Countries, c.Mine, c.Producer, [2]string{c.Refiner, c.RefinerID})
 	}
+	fmt.Fprintf(&s, " incomplete %v main %d %d", m.Incomplete, m.Metal, m.Fineness)
 	for _, l := range m.Bill {
 		s.WriteString(describeMatter(l))
 	}
@@ -248,8 +249,9 @@ func (m *twinMatter) describe() string {
 		fmt.Fprintf(&s, " alloy %d:%d", x, m.alloy[x])
 	}
 	for _, c := range m.origin {
-		fmt.Fprintf(&s, " origin %d of %d %d [%s] %q %q", c.mg, c.metal, c.kind, c.countries, c.mine, c.producer)
+		fmt.Fprintf(&s, " origin %d of %d %d [%s] %q %q %q", c.mg, c.metal, c.kind, c.countries, c.mine, c.producer, c.refiner)
 	}
+	fmt.Fprintf(&s, " incomplete %v main %d %d", m.incomplete, m.main, m.fineness)
 	for _, l := range m.bill {
 		s.WriteString(l.describe())
 	}

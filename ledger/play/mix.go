@@ -18,6 +18,8 @@ type Mix struct {
 	Incidents int // dispute, ruling, hold, loss, theft, damage, suspension
 	Groups    int // groups of GroupSize registrations or offers
 	Wild      int // events made without looking
+	Jewelry   int // rules version 3: unweighed pieces, filling in, downgrades, repairs, later documents
+	Issuers   int // rules version 3: accreditations, reviews, recalls
 	Mistakes  int // percent
 
 	GroupSize int
@@ -27,6 +29,12 @@ type Mix struct {
 var Everything = Mix{
 	Register: 14, Sales: 20, Lending: 14, Parts: 6, Outside: 5, Splits: 6, Merges: 5, Cuts: 6, Melts: 5, Pieces: 8, Scales: 5, Papers: 9, Incidents: 8,
 	Groups: 2, Wild: 8, Mistakes: 24, GroupSize: 4,
+}
+
+// Version3 is a mix for tests of a ledger under rules version 3, mostly of what that version adds.
+var Version3 = Mix{
+	Register: 8, Sales: 5, Lending: 3, Parts: 5, Outside: 5, Splits: 3, Merges: 1, Cuts: 1, Melts: 2, Pieces: 10, Scales: 3, Papers: 4, Incidents: 4,
+	Wild: 3, Jewelry: 12, Issuers: 6, Mistakes: 6,
 }
 
 // Plain is a mix of what most of the trade does most of the time.
@@ -60,6 +68,8 @@ func init() {
 	scales := func(m Mix) int { return m.Scales }
 	papers := func(m Mix) int { return m.Papers }
 	incidents := func(m Mix) int { return m.Incidents }
+	jewelry := func(m Mix) int { return m.Jewelry }
+	issuers := func(m Mix) int { return m.Issuers }
 	actions = []action{
 		{"register", registers, (*World).register},
 		{"sell", sales, (*World).sell},
@@ -97,6 +107,18 @@ func init() {
 		{"suspend or sponsor", func(m Mix) int { return m.Incidents / 4 }, (*World).membership},
 		{"group", func(m Mix) int { return m.Groups }, (*World).group},
 		{"wild", func(m Mix) int { return m.Wild }, (*World).wild},
+		{"register jewelry", jewelry, (*World).registerJewelry},
+		{"register refined metal", func(m Mix) int { return m.Jewelry / 4 }, (*World).registerRefined},
+		{"specify", jewelry, (*World).specify},
+		{"downgrade", func(m Mix) int { return m.Jewelry / 2 }, (*World).downgrade},
+		{"repair", jewelry, (*World).repair},
+		{"add unweighed parts", func(m Mix) int { return m.Jewelry / 2 }, (*World).addUnweighed},
+		{"file a later document", jewelry, (*World).laterDocument},
+		{"accredit", issuers, (*World).accredit},
+		{"revoke an accreditation", func(m Mix) int { return m.Issuers / 2 }, (*World).revokeAccreditation},
+		{"review", issuers, (*World).review},
+		{"recall", func(m Mix) int { return m.Issuers / 3 }, (*World).recall},
+		{"dismiss", func(m Mix) int { return m.Issuers / 3 }, (*World).dismiss},
 	}
 	mistakes = wrongs()
 }

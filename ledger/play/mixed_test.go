@@ -48,16 +48,23 @@ var outcomes = map[string]string{
 // under version 2, with trade between changes of members, nodes and keys.
 func TestMixedHistories(t *testing.T) {
 	suitetest.NeedLong(t) // a short search does not reach every outcome
+	mix := play.Mix{Register: 4, Sales: 12, Lending: 12, Outside: 4, Papers: 3, Incidents: 6}
+	search(t, *mixedHistories, mix, (*mixed).play, outcomes)
+}
+
+// search plays so many histories. From 2,500 on, it demands that all outcomes occur.
+func search(t *testing.T, count int, mix play.Mix, history func(*mixed), outcomes map[string]string) {
 	foundings := []*founding{newFounding(t, 2), newFounding(t, 3), newFounding(t, 4)}
 	seen, failed := map[string]int{}, 0
 	var lengths []int
-	for seed := *firstSeed; len(lengths) < *mixedHistories && failed < 10; seed++ {
-		h := foundings[seed%3].begin(seed, seen)
-		h.play()
+	for seed := *firstSeed; len(lengths) < count && failed < 10; seed++ {
+		h := foundings[seed%3].begin(seed, mix, seen)
+		history(h)
+		h.compareAll()
 		lengths = append(lengths, len(h.told))
 		if h.err != nil {
 			failed++
-			t.Errorf("seed %d (run again with -first %[1]d -mixed 1): %v\nafter %s", seed, h.err, strings.Join(h.told, ", "))
+			t.Errorf("seed %d (run again with -first %[1]d): %v\nafter %s", seed, h.err, strings.Join(h.told, ", "))
 		}
 	}
 	slices.Sort(lengths)
@@ -135,7 +142,7 @@ type mixed struct {
 	err                   error // the first disagreement
 }
 
-func (f founding) begin(seed uint64, seen map[string]int) *mixed {
+func (f founding) begin(seed uint64, mix play.Mix, seen map[string]int) *mixed {
 	cast := *f.cast
 	f.cast, f.leaves = &cast, slices.Clone(f.leaves)
 	h := &mixed{founding: f, Rand: rand.New(rand.NewPCG(seed, 'm')), now: cast.Start, seen: seen}
@@ -149,7 +156,7 @@ func (f founding) begin(seed uint64, seen map[string]int) *mixed {
 	}
 	cast.Associations, h.associations = copies(cast.Associations)
 	cast.Parties, h.dealers = copies(cast.Parties)
-	h.world = play.New(&cast, play.Options{Seed: seed, Mix: play.Mix{Register: 4, Sales: 12, Lending: 12, Outside: 4, Papers: 3, Incidents: 6}})
+	h.world = play.New(&cast, play.Options{Seed: seed, Mix: mix})
 	h.twin = newTwin(&cast, h.world.Ledger)
 	h.twin.policy, h.twin.name, h.twin.size = f.genesis.Members(h.twin.policy), f.genesis.Name, uint64(len(f.leaves))
 	h.twin.advance(h.now)
@@ -195,6 +202,7 @@ func (h *mixed) submit(signed ledger.SignedEvent) bool {
 	if !h.verdict(reflect.TypeOf(e.Body).Elem().Name(), outcome.Rejection, h.twin.judge(submission, h.now)) {
 		return false
 	}
+	h.world.Ledger.Record(e.ID, h.twin.size)
 	h.record(s)
 	return true
 }
@@ -234,6 +242,11 @@ func (h *mixed) sameParty(p rules.Party) {
 		notice = twinNotice{n.Association, n.Successor, n.Key, n.Recovery, n.Due}
 	}
 	h.equal("party", []any{p.Left, p.Successor, notice, len(p.Keys)}, []any{twin.left, twin.successor, twin.notice, len(h.twin.liveKeys(p.ID))})
+	var accredited twinAccreditation
+	if a := p.Accreditation; a != nil {
+		accredited = twinAccreditation{a.Name, a.Kinds, a.Associations, a.Revoked != 0, a.ForCause}
+	}
+	h.equal("accreditation", accredited, twin.accredited)
 	if !p.Association {
 		h.equal("suspension", h.now > rules.SponsoredUntil(h.world.Ledger, p), h.twin.suspended(twin))
 		if !p.Suspended() && h.twin.suspended(twin) {
@@ -274,12 +287,7 @@ func (h *mixed) play() {
 	for range 1 + h.IntN(5) {
 		pick(h, h.trade, h.trade, h.trade, h.proposePolicy, h.carry, h.step)()
 	}
-	for h.twin.version < 2 && h.err == nil {
-		h.activate()
-		if h.twin.adopted != nil {
-			h.handOver()
-		}
-	}
+	h.reachVersion2()
 	length := 15 + h.IntN(16)
 	if h.chance(3) {
 		length = 100
@@ -287,6 +295,19 @@ func (h *mixed) play() {
 	for len(h.told) < length && h.err == nil {
 		h.step()
 	}
+}
+
+func (h *mixed) reachVersion2() {
+	for h.twin.version < 2 && h.err == nil {
+		h.activate()
+		if h.twin.adopted != nil {
+			h.handOver()
+		}
+	}
+}
+
+// compareAll compares the policy, and every key and party.
+func (h *mixed) compareAll() {
 	if h.err != nil {
 		return
 	}

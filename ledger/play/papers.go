@@ -81,7 +81,7 @@ func (w *World) attest() *plan {
 	default:
 		body.Kind, body.Own, body.Number = custodyv1.DocumentKind_DOCUMENT_KIND_TRANSFER_DOCUMENT, true, "SHARED"
 		claim(custodyv1.Claim_CLAIM_CONFORMITY, custodyv1.Evidence_EVIDENCE_DOCUMENTED)
-		body.Quantity, body.Drawn = &custodyv1.Portion{Micrograms: 50_000_000}, &custodyv1.Portion{Micrograms: t.m.Mass}
+		body.Quantity, body.Drawn = &custodyv1.Portion{Micrograms: 50_000_000}, &custodyv1.Portion{Micrograms: max(t.m.Mass, 1)}
 		body.DocumentSha256 = make([]byte, 32)
 	}
 	return &plan{by: by, want: Unsure, body: body}

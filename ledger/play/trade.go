@@ -211,6 +211,9 @@ func (w *World) share() *plan {
 
 // portionOf gives a part of goods that can be parted.
 func (w *World) portionOf(m rules.Matter) *custodyv1.Portion {
+	if m.Mass == 0 && m.Count > 1 {
+		return &custodyv1.Portion{Count: uint32(w.between(1, uint64(m.Count)-1))}
+	}
 	if m.Mass < 10 {
 		return nil
 	}

@@ -23,6 +23,7 @@ type twin struct {
 	papers  map[twinPaperName]*twinPaper
 	attests map[ledger.EventID]*twinAttest
 	taken   map[twinReference]ledger.ItemID
+	events  []ledger.EventID
 	twinMembers
 
 	signer sign.PublicKey // of the acting party
@@ -40,6 +41,7 @@ type twinParty struct {
 	left        uint64
 	successor   ledger.PartyID
 	notice      twinNotice
+	accredited  twinAccreditation
 }
 
 type twinReference struct {
@@ -170,6 +172,9 @@ func (t *twin) judge(s ledger.Submission, now uint64) ledger.Reason {
 			}
 		}
 	}
+	for _, c := range s {
+		t.events = append(t.events, c.ID)
+	}
 	return ""
 }
 
@@ -179,7 +184,7 @@ const (
 )
 
 func (t *twin) one() ledger.Reason {
-	if reason := t.knownFields(); reason != "" {
+	if reason := cmp.Or(t.knownFields(), t.newFields()); reason != "" {
 		return reason
 	}
 	if t.now > t.e.NotAfter {
@@ -232,9 +237,9 @@ func (t *twin) kind() string {
 	switch t.e.Body.(type) {
 	case *custodyv1.PartySponsor, *custodyv1.PartySuspend, *custodyv1.Hold, *custodyv1.HoldRelease, *custodyv1.PartyAdmit, *custodyv1.PartyRecover,
 		*custodyv1.PolicyPropose, *custodyv1.PolicyApprove, *custodyv1.MembersPropose, *custodyv1.ProposalWithdraw,
-		*custodyv1.NodeEndpoint, *custodyv1.GovernanceKeys, *custodyv1.Vote:
+		*custodyv1.NodeEndpoint, *custodyv1.GovernanceKeys, *custodyv1.Vote, *custodyv1.Accredit, *custodyv1.Recall, *custodyv1.Dismiss:
 		return "association"
-	case *custodyv1.AttestWithdraw, *custodyv1.Dispute, *custodyv1.Ruling, *custodyv1.PartyObject:
+	case *custodyv1.AttestWithdraw, *custodyv1.Dispute, *custodyv1.Ruling, *custodyv1.PartyObject, *custodyv1.AccreditRevoke:
 		return "either"
 	}
 	return "dealer"
@@ -269,6 +274,12 @@ func (t *twin) cosigners() []cosigner {
 	case *custodyv1.Hold:
 		return one(b.Second, true)
 	case *custodyv1.HoldRelease:
+		return one(b.Second, true)
+	case *custodyv1.Accredit:
+		return append(one(b.Second, true), one(b.Party, false)...)
+	case *custodyv1.Recall:
+		return one(b.Second, true)
+	case *custodyv1.Dismiss:
 		return one(b.Second, true)
 	case *custodyv1.Share:
 		var list []cosigner
@@ -343,8 +354,10 @@ func (t *twin) signed() ledger.Reason {
 func (t *twin) openToSuspended() bool {
 	switch b := t.e.Body.(type) {
 	case *custodyv1.ItemVoid, *custodyv1.Accept, *custodyv1.Decline, *custodyv1.Withdraw, *custodyv1.AttestWithdraw, *custodyv1.Dispute, *custodyv1.Ruling, *custodyv1.Incident,
-		*custodyv1.KeyAdd, *custodyv1.PartyObject:
+		*custodyv1.KeyAdd, *custodyv1.PartyObject, *custodyv1.Downgrade, *custodyv1.AccreditRevoke:
 		return true
+	case *custodyv1.Repair:
+		return b.HandBack
 	case *custodyv1.Offer:
 		return b.Mode == custodyv1.Mode_MODE_RETURN
 	}
@@ -402,6 +415,22 @@ func (t *twin) effect() ledger.Reason {
 		return t.holdRelease(b)
 	case *custodyv1.Incident:
 		return t.incident(b)
+	case *custodyv1.Specify:
+		return t.specify(b)
+	case *custodyv1.Downgrade:
+		return t.downgrade(b)
+	case *custodyv1.Repair:
+		return t.repair(b)
+	case *custodyv1.AttestReview:
+		return t.review(b)
+	case *custodyv1.Accredit:
+		return t.accredit(b)
+	case *custodyv1.AccreditRevoke:
+		return t.revokeAccreditation(b)
+	case *custodyv1.Recall:
+		return t.recall(b)
+	case *custodyv1.Dismiss:
+		return t.dismiss(b)
 	case *custodyv1.PartyAdmit:
 		return t.admit(b)
 	case *custodyv1.KeyAdd:
@@ -1170,18 +1199,25 @@ func (t *twin) cross(b *custodyv1.BorderCross) ledger.Reason {
 func (t *twin) attest(b *custodyv1.Attest) ledger.Reason {
 	row, _ := vocabulary.DocumentOf(b.Kind)
 	kimberley := b.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE
+	_, hiddenIssuer := t.e.Commitment(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER)
+	_, hiddenNumber := t.e.Commitment(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_NUMBER)
+	hidden := hiddenIssuer || hiddenNumber
 	switch {
-	case !b.Own && b.Issuer == "":
+	case !b.Own && b.Issuer == "" && !hiddenIssuer:
 		return ledger.MissingField
 	case b.Own && b.Issuer != "":
 		return ledger.PaperInvalid
-	case b.Own && !row.Issuer.May(t.who.role):
+	case b.Own && !row.Issuer.May(t.who.role) && !t.who.accredited.covers(b.Kind):
 		return ledger.NotIssuer
+	case hiddenIssuer && (b.Own || b.Issuer != ""), hiddenNumber && b.Number != "", hidden && b.Quantity != nil:
+		return ledger.PaperInvalid
+	case hidden && slices.ContainsFunc(b.Claims, func(c *custodyv1.ClaimMade) bool { return c.Level != 1 }):
+		return ledger.ClaimTooStrong
 	}
 	for _, f := range []struct {
 		need vocabulary.Need
 		has  bool
-	}{{row.Number, b.Number != ""}, {row.Country, b.Country != ""}, {row.Quantity, b.Quantity != nil}, {row.Issued, b.IssuedMs != 0}, {row.Expiry, b.ExpiresMs != 0}} {
+	}{{row.Number, b.Number != "" || hiddenNumber}, {row.Country, b.Country != ""}, {row.Quantity, b.Quantity != nil}, {row.Issued, b.IssuedMs != 0}, {row.Expiry, b.ExpiresMs != 0}} {
 		if f.need == vocabulary.Required && !f.has {
 			return ledger.MissingField
 		}
@@ -1249,30 +1285,55 @@ func (t *twin) attest(b *custodyv1.Attest) ledger.Reason {
 	if i.status == "voided" {
 		return ledger.ItemVoided
 	}
-	if vocabulary.CheckDocument(b.Kind, i.m.material, i.m.nature, i.m.stage) != nil {
+	if t.version >= 3 && b.Quantity != nil {
+		if reason := cmp.Or(when(i.within != ledger.ItemID{}, ledger.SetInPiece), when(!i.held(t.who.id) && i.part(t.who.id) == 0, ledger.NotHolder)); reason != "" {
+			return reason
+		}
+	}
+	m := t.goodsIn(i, b.Part, 8).line(b.BillLine)
+	if m == nil {
+		return ledger.NotPart
+	}
+	if vocabulary.CheckDocument(b.Kind, m.material, m.nature, m.stage) != nil {
 		return ledger.PaperMismatch
 	}
-	things := i.m.count
-	if things == 0 && i.m.form != custodyv1.Form_FORM_BULK {
+	things := m.count
+	if things == 0 && m.form != custodyv1.Form_FORM_BULK {
 		things = 1
 	}
-	if b.Drawn != nil && (b.Drawn.Micrograms > i.m.mass.Uint64() || uint64(b.Drawn.Count) > things || b.Drawn.Count > 0 && b.Quantity.Count == 0) {
+	if b.Drawn != nil && m.unweighed() {
+		return ledger.Unweighed
+	}
+	if b.Drawn != nil && (b.Drawn.Micrograms > m.mass.Uint64() || uint64(b.Drawn.Count) > things || b.Drawn.Count > 0 && b.Quantity.Count == 0) {
 		return ledger.PaperMismatch
 	}
 	if kimberley && !aboutOrigin {
 		return ledger.MissingField
 	}
 	if aboutOrigin {
-		possible := t.countries(i.m)
-		if (len(possible) > 0 || kimberley) && !slices.Equal(possible, b.Countries) {
+		possible := t.countries(m)
+		compared := len(possible) > 0 || kimberley
+		if t.version >= 3 {
+			compared = len(possible) > 0 && kimberley
+		}
+		if compared && !slices.Equal(possible, b.Countries) {
+			return ledger.PaperMismatch
+		}
+	}
+	if t.version < 3 && b.Producer != "" {
+		named := without(m.origin, func(s twinSource) bool { return s.producer == "" })
+		if len(named) > 0 && !slices.ContainsFunc(named, func(s twinSource) bool { return s.producer == b.Producer }) {
 			return ledger.PaperMismatch
 		}
 	}
 	if b.FoundCount != 0 {
-		loose := i.m.form != custodyv1.Form_FORM_PIECE
-		if b.FoundNature == i.m.nature || loose && things > 0 && !i.m.estimated && uint64(b.FoundCount) > things {
+		loose := m.form != custodyv1.Form_FORM_PIECE
+		if b.FoundNature == m.nature || loose && things > 0 && !m.estimated && uint64(b.FoundCount) > things {
 			return ledger.PaperMismatch
 		}
+	}
+	if reason := checkReported(b, aboutOrigin, m); reason != "" {
+		return reason
 	}
 	a := &twinAttest{item: i.id, by: t.who.id, kind: b.Kind, expires: b.ExpiresMs}
 	if b.Quantity != nil {
@@ -1390,8 +1451,10 @@ func (t *twin) ruling(b *custodyv1.Ruling) ledger.Reason {
 			if t.lacksSecond(b.Second) {
 				return ledger.TwoBodiesRequired
 			}
-		case t.who.role != custodyv1.Role_ROLE_LABORATORY || !laboratorys:
+		case !laboratorys || t.version < 3 && t.who.role != custodyv1.Role_ROLE_LABORATORY:
 			return ledger.NotAssociation
+		case t.version >= 3 && !t.who.accredited.covers(3) && !t.who.accredited.covers(4):
+			return ledger.NotAccredited
 		case t.suspended(t.who):
 			return ledger.PartySuspended
 		}

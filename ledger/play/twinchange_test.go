@@ -589,6 +589,9 @@ func (c *twinChange) melt() ledger.Reason {
 			return ledger.MaterialMismatch
 		}
 	}
+	if slices.ContainsFunc(c.added, (*twinMatter).unweighed) {
+		return ledger.Unweighed
+	}
 	if c.b.Process == melting {
 		for _, m := range c.outs[1:] {
 			if !proportional(m, c.outs[0]) {
@@ -687,8 +690,8 @@ func (c *twinChange) assemble() ledger.Reason {
 	for _, i := range c.items {
 		out.children = append(out.children, i.id)
 	}
-	if c.accounted(out).Cmp(out.mass) != 0 {
-		return ledger.ConservationViolated
+	if reason := c.gross(out, ledger.ConservationViolated); reason != "" {
+		return reason
 	}
 	c.done(false)
 	for _, i := range c.items {
@@ -712,7 +715,7 @@ func (c *twinChange) partOf(i *twinItem) ledger.Reason {
 
 func (c *twinChange) takeOut(i *twinItem) {
 	i.within = ledger.ItemID{}
-	i.holder, i.title, i.terms = c.items[0].holder, c.items[0].title, c.items[0].terms
+	i.holder, i.releasedBy, i.title, i.terms = c.items[0].holder, c.items[0].releasedBy, c.items[0].title, c.items[0].terms
 }
 
 func (c *twinChange) disassemble() ledger.Reason {
@@ -733,6 +736,9 @@ func (c *twinChange) disassemble() ledger.Reason {
 	}
 	in, out := sums{}, sums{}
 	for _, line := range piece.m.bill {
+		if line.unweighed() {
+			return ledger.Unweighed
+		}
 		in.matter(line)
 	}
 	used := map[uint32]bool{}
@@ -743,6 +749,9 @@ func (c *twinChange) disassemble() ledger.Reason {
 		}
 		used[o.BillLine] = true
 		line, said := piece.m.bill[o.BillLine-1], c.outs[n]
+		if line.living() && line.nature == 0 {
+			return ledger.NatureMismatch
+		}
 		if kindred(line, said) != "" || line.form != said.form || line.stage != said.stage || line.mass.Cmp(said.mass) != 0 || line.count != said.count || line.estimated != said.estimated || line.equal != said.equal || !sameAlloy(line, said) {
 			return ledger.NotPart
 		}
@@ -842,10 +851,21 @@ func (c *twinChange) rework() ledger.Reason {
 			return reason
 		}
 	}
+	bounded, before := m.mass.Sign() > 0 && !c.exact(piece.m), c.accounted(piece.m)
+	if bounded && (slices.ContainsFunc(c.added, (*twinMatter).massless) || slices.ContainsFunc(c.items, func(i *twinItem) bool { return i.m.massless() })) {
+		return ledger.Unweighed
+	}
 	for id, left := range filed {
 		c.twin.items[id].m = left
 	}
-	m.mass = c.accounted(&m)
+	switch {
+	case bounded:
+		m.mass = add(m.mass, sub(c.accounted(&m), before))
+	case c.exact(&m):
+		m.mass = c.accounted(&m)
+	default:
+		m.mass = num(0)
+	}
 	piece.m = &m
 	c.done(false)
 	for _, i := range c.items[1:inputs] {

@@ -1,6 +1,7 @@
 package play_test
 
 import (
+	"cmp"
 	"math/big"
 	"slices"
 	"sort"
@@ -27,6 +28,10 @@ type twinMatter struct {
 	origin    []twinSource
 	bill      []*twinMatter
 	children  []ledger.ItemID
+
+	incomplete bool
+	main       custodyv1.Metal // of a line of metal that is not weighed
+	fineness   uint64
 }
 
 type twinSource struct {
@@ -37,6 +42,7 @@ type twinSource struct {
 	owned          custodyv1.StateOwnership
 	asOf           uint64
 	mg             *big.Int
+	refiner        [2]string // name and id
 }
 
 // alike tells whether two sources are one, whatever their masses.
@@ -144,18 +150,24 @@ func check(g says) ledger.Reason {
 	stone := material == custodyv1.Material_MATERIAL_DIAMOND || material == custodyv1.Material_MATERIAL_GEM
 	living := stone || material == custodyv1.Material_MATERIAL_PEARL
 	piece := form == custodyv1.Form_FORM_PIECE
+	line, _ := g.(*custodyv1.BillLine)
+	unsure := line.GetNatureUnknown()
 	switch {
+	case mass == nil && !piece && line == nil:
+		return ledger.MissingField
 	case piece && material != 0:
 		return ledger.FormInvalid
 	case !piece && material == 0:
 		return ledger.MissingField
 	case form == custodyv1.Form_FORM_PART && living:
 		return ledger.FormInvalid
-	case living && nature == 0:
+	case unsure && (!living || nature != 0):
+		return ledger.NatureMismatch
+	case living && nature == 0 && !unsure:
 		return ledger.MissingField
 	case !living && nature != 0, nature == custodyv1.Nature_NATURE_CULTURED && stone, nature == custodyv1.Nature_NATURE_LAB_GROWN && !stone:
 		return ledger.NatureMismatch
-	case stone && g.GetStage() == 0 && (nature == custodyv1.Nature_NATURE_NATURAL || nature == custodyv1.Nature_NATURE_LAB_GROWN):
+	case stone && g.GetStage() == 0 && (unsure || nature == custodyv1.Nature_NATURE_NATURAL || nature == custodyv1.Nature_NATURE_LAB_GROWN):
 		return ledger.MissingField
 	case !stone && g.GetStage() != 0:
 		return ledger.DescriptionInvalid
@@ -170,7 +182,7 @@ func check(g says) ledger.Reason {
 	switch {
 	case count == 0 && g.GetCountBasis() != 0, form == custodyv1.Form_FORM_SINGLE && count > 0, parcel && count == 0, count == 1,
 		form == custodyv1.Form_FORM_BULK && count > 0 && !estimated, equal && !parcel, same && estimated,
-		same && mass.Micrograms%count != 0, mass.Micrograms < count:
+		same && mass.GetMicrograms()%count != 0, mass != nil && mass.Micrograms < count:
 		return ledger.CountInvalid
 	}
 	if reason := checkDeclared(mass, material); reason != "" {
@@ -194,6 +206,9 @@ func check(g says) ledger.Reason {
 }
 
 func checkDeclared(m *custodyv1.Mass, material custodyv1.Material) ledger.Reason {
+	if m == nil {
+		return ""
+	}
 	if (m.Declared == "") != (m.Unit == 0) {
 		return ledger.UnitMismatch
 	}
@@ -219,7 +234,10 @@ func checkAlloy(g says) ledger.Reason {
 		if fineness != 0 {
 			return ledger.FinenessInvalid
 		}
-		return ""
+		return when(matterOf(g).main != 0, ledger.CompositionInvalid)
+	}
+	if l, ok := g.(*custodyv1.BillLine); ok && (l.Mass == nil || l.Metal != 0 || fineness != 0) {
+		return cmp.Or(when(l.Metal == 0, ledger.MissingField), when(len(l.Composition) > 0, ledger.CompositionInvalid), matterOf(g).checkFineness())
 	}
 	total, fine := new(big.Int), fineness == 0
 	mass := num(g.GetMass().Micrograms)
@@ -245,11 +263,14 @@ func checkAlloy(g says) ledger.Reason {
 func matterOf(g says) *twinMatter {
 	m := &twinMatter{
 		material: g.GetMaterial(), form: g.GetForm(), nature: g.GetNature(), stage: g.GetStage(), species: g.GetDescription().GetSpecies(),
-		mass: num(g.GetMass().Micrograms), count: uint64(g.GetCount()), estimated: g.GetCountBasis() == custodyv1.CountBasis_COUNT_BASIS_ESTIMATED,
+		mass: num(g.GetMass().GetMicrograms()), count: uint64(g.GetCount()), estimated: g.GetCountBasis() == custodyv1.CountBasis_COUNT_BASIS_ESTIMATED,
 		alloy: map[custodyv1.Metal]*big.Int{},
 	}
 	if e, ok := g.(interface{ GetEqualPieces() bool }); ok {
 		m.equal = e.GetEqualPieces()
+	}
+	if l, ok := g.(*custodyv1.BillLine); ok {
+		m.main, m.fineness = l.Metal, uint64(l.FinenessPermyriad)
 	}
 	for _, c := range g.GetComposition() {
 		m.alloy[c.Metal] = num(c.Micrograms)
@@ -261,7 +282,7 @@ func matterOf(g says) *twinMatter {
 		GetOrigin() []*custodyv1.OriginComponent
 	}); ok {
 		for _, c := range o.GetOrigin() {
-			m.origin = append(m.origin, twinSource{c.Metal, c.Kind, strings.Join(c.Countries, " "), c.Mine, c.Producer, c.StateOwnership, c.OwnershipAsOfMs, num(c.Micrograms)})
+			m.origin = append(m.origin, twinSource{c.Metal, c.Kind, strings.Join(c.Countries, " "), c.Mine, c.Producer, c.StateOwnership, c.OwnershipAsOfMs, num(c.Micrograms), [2]string{c.Refiner, c.RefinerId}})
 		}
 	}
 	return m
@@ -270,12 +291,12 @@ func matterOf(g says) *twinMatter {
 // orUnknown is a line of a bill: silent about its origin, it is unknown.
 func (m *twinMatter) orUnknown() *twinMatter {
 	if len(m.origin) > 0 {
-		return m
+		return m.derived()
 	}
 	const unknown = custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
-	if !m.metal() {
-		m.origin = []twinSource{{kind: unknown, mg: m.mass}}
-		return m
+	if len(m.alloy) == 0 {
+		m.origin = []twinSource{{metal: m.main, kind: unknown, mg: num(0)}}
+		return m.derived()
 	}
 	for _, x := range m.metals() {
 		m.origin = append(m.origin, twinSource{metal: x, kind: unknown, mg: m.alloy[x]})
@@ -296,7 +317,16 @@ func (m *twinMatter) metals() []custodyv1.Metal {
 func checkSources(g says, origin []*custodyv1.OriginComponent) ledger.Reason {
 	sums := map[custodyv1.Metal]*big.Int{}
 	m := matterOf(g)
+	whole := m.mass.Sign() == 0 || m.main != 0
+	if whole {
+		if reason := cmp.Or(when(len(origin) > 1 || origin[0].Micrograms != 0, ledger.Unweighed), when(origin[0].Metal != m.main, ledger.CompositionInvalid)); reason != "" {
+			return reason
+		}
+	}
 	for _, c := range origin {
+		if !whole && c.Micrograms == 0 {
+			return ledger.MissingField
+		}
 		mined := c.Kind == custodyv1.OriginKind_ORIGIN_KIND_MINED || c.Kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT
 		grown := c.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN
 		for _, code := range c.Countries {
@@ -308,10 +338,13 @@ func checkSources(g says, origin []*custodyv1.OriginComponent) ledger.Reason {
 		labGrown := m.nature == custodyv1.Nature_NATURE_LAB_GROWN
 		switch {
 		case grown && !labGrown && !composite, labGrown && !grown && c.Kind != custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN,
-			mined && m.nature != 0 && m.nature != custodyv1.Nature_NATURE_NATURAL && !composite:
+			mined && (m.nature != 0 || m.living()) && m.nature != custodyv1.Nature_NATURE_NATURAL && !composite:
 			return ledger.NatureMismatch
 		case mined && len(c.Countries) == 0, !mined && len(c.Countries) > 0 && c.Kind != custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED:
 			return ledger.CountryInvalid
+		}
+		if reason := checkRefiner(c.Refiner, c.RefinerId, m); reason != "" || whole {
+			return reason
 		}
 		if sums[c.Metal] == nil {
 			sums[c.Metal] = new(big.Int)
@@ -335,6 +368,25 @@ func checkSources(g says, origin []*custodyv1.OriginComponent) ledger.Reason {
 	return ""
 }
 
+// addLines checks lines and appends them to the bill of a piece.
+func (m *twinMatter) addLines(lines []*custodyv1.BillLine) ledger.Reason {
+	for _, line := range lines {
+		if reason := check(line); reason != "" {
+			return reason
+		}
+		if len(line.Origin) > 0 {
+			if reason := checkSources(line, line.Origin); reason != "" {
+				return reason
+			}
+		}
+		if m.count > 1 && (line.Form == custodyv1.Form_FORM_SINGLE || line.Mass.GetMicrograms()%m.count != 0 || uint64(line.Count)%m.count != 0) {
+			return ledger.CountInvalid
+		}
+		m.bill = append(m.bill, matterOf(line).orUnknown())
+	}
+	return ""
+}
+
 func (t *twin) register(b *custodyv1.ItemRegister) ledger.Reason {
 	if reason := check(b); reason != "" {
 		return reason
@@ -344,30 +396,16 @@ func (t *twin) register(b *custodyv1.ItemRegister) ledger.Reason {
 			return ledger.CountryInvalid
 		}
 	}
+	if len(b.EarlierItem) > 0 && b.Acquisition != custodyv1.Acquisition_ACQUISITION_TRADE_IN {
+		return ledger.InvalidField
+	}
 	m := matterOf(b)
 	if b.Form == custodyv1.Form_FORM_PIECE {
-		if len(b.Bill) == 0 {
+		if m.incomplete = b.BillIncomplete; len(b.Bill) == 0 && !m.incomplete {
 			return ledger.MissingField
 		}
-		total := new(big.Int)
-		for _, line := range b.Bill {
-			if reason := check(line); reason != "" {
-				return reason
-			}
-			if len(line.Origin) > 0 {
-				if reason := checkSources(line, line.Origin); reason != "" {
-					return reason
-				}
-			}
-			if b.Count > 1 && (line.Form == custodyv1.Form_FORM_SINGLE || line.Mass.Micrograms%uint64(b.Count) != 0 || line.Count%b.Count != 0) {
-				return ledger.CountInvalid
-			}
-			part := matterOf(line).orUnknown()
-			m.bill = append(m.bill, part)
-			total.Add(total, part.mass)
-		}
-		if total.Cmp(m.mass) != 0 {
-			return ledger.MassMismatch
+		if reason := cmp.Or(m.addLines(b.Bill), t.gross(m, ledger.MassMismatch)); reason != "" {
+			return reason
 		}
 	} else {
 		if len(b.Origin) == 0 {
@@ -405,6 +443,9 @@ func (t *twin) register(b *custodyv1.ItemRegister) ledger.Reason {
 // portion asks whether goods have such a part.
 func (t *twin) portion(m *twinMatter, mg, count uint64) ledger.Reason {
 	mass := m.mass.Uint64()
+	if mass == 0 {
+		return when(mg != 0 || count == 0 || count >= m.count, ledger.PortionInvalid)
+	}
 	switch {
 	case !m.loosely(), m.form == custodyv1.Form_FORM_PIECE && len(m.children) > 0, mg == 0 || mg >= mass,
 		m.counted() && (count == 0 || count >= m.count), !m.counted() && count > m.count,
@@ -449,7 +490,7 @@ func parted(m *twinMatter, masses []*big.Int, counts []uint64) []*twinMatter {
 		p := *m
 		p.mass, p.bill, p.origin = masses[i], nil, nil
 		p.alloy = map[custodyv1.Metal]*big.Int{}
-		if m.metal() { // of what is left, in proportion
+		if len(m.alloy) > 0 { // of what is left, in proportion
 			metals := m.metals()
 			var weights []*big.Int
 			for _, x := range metals {
@@ -476,6 +517,10 @@ func parted(m *twinMatter, masses []*big.Int, counts []uint64) []*twinMatter {
 			for i, l := range parted(line, lineMasses, lineCounts) {
 				parts[i].bill = append(parts[i].bill, l)
 			}
+		}
+	case m.unweighed():
+		for _, p := range parts {
+			p.origin = m.origin
 		}
 	case m.metal():
 		blend(m.origin, parts)
@@ -597,6 +642,10 @@ func blend(pool []twinSource, parts []*twinMatter) {
 func (t *twin) weighed(m *twinMatter, mass *custodyv1.Mass, count32 uint32) (*twinMatter, ledger.Reason) {
 	out := *m
 	count := uint64(count32)
+	if m.form == custodyv1.Form_FORM_PIECE && !t.exact(m) {
+		return m, cmp.Or(when(count != 0 && count != m.count, ledger.CountInvalid), when(mass != nil && m.mass.Sign() == 0, ledger.Unweighed),
+			when(mass != nil && apart(num(mass.GetMicrograms()), m.mass).Cmp(scales(m.mass)) > 0, ledger.DifferenceTooLarge))
+	}
 	if count == 0 {
 		count = m.count
 	} else if m.form == custodyv1.Form_FORM_COUNTED_PARCEL {

@@ -85,7 +85,8 @@ type plan struct {
 	want   ledger.Reason
 	again  []proto.Message // more bodies, which form one group with the first
 	spoil  func(*custodyv1.Event)
-	keys   []sign.PrivateKey // instead of those of by and with
+	hidden []custodyv1.PrivateField // ascending; the event commits to them
+	keys   []sign.PrivateKey        // instead of those of by and with
 }
 
 // Next makes the next event and records it.
@@ -228,6 +229,9 @@ func (w *World) sign(p *plan) []ledger.SignedEvent {
 		if release, ok := body.(*custodyv1.Release); ok && release.Reason != custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
 			e.Commitments = []*custodyv1.Commitment{{Field: custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY, Hash: randomBytes(w.random, 32)}}
 		}
+		for _, field := range p.hidden {
+			e.Commitments = append(e.Commitments, &custodyv1.Commitment{Field: field, Hash: randomBytes(w.random, 32)})
+		}
 		e.Body = ledger.EventOf(body).Body
 		if p.spoil != nil {
 			p.spoil(e)
@@ -250,6 +254,8 @@ func refsOf(body proto.Message) []*custodyv1.ItemRef {
 			refs = append(refs, f.Item)
 		}
 		return refs
+	case *custodyv1.Downgrade:
+		return slices.DeleteFunc([]*custodyv1.ItemRef{b.Item, b.Part}, func(r *custodyv1.ItemRef) bool { return r == nil })
 	case interface{ GetItem() *custodyv1.ItemRef }:
 		return []*custodyv1.ItemRef{b.GetItem()}
 	}
@@ -257,6 +263,11 @@ func refsOf(body proto.Message) []*custodyv1.ItemRef {
 }
 
 func (w *World) chance(percent int) bool { return w.random.IntN(100) < percent }
+
+func oneOf[V any](w *World, values ...V) V { return values[w.random.IntN(len(values))] }
+
+// rarely reports whether to make a mistake here.
+func (w *World) rarely() bool { return w.chance(w.options.Mix.Mistakes / 2) }
 
 // between gives a number of a range, both ends included.
 func (w *World) between(low, high uint64) uint64 { return low + w.random.Uint64N(high-low+1) }
