@@ -26,6 +26,7 @@ var evidenceTable = map[custodyv1.DocumentKind]string{
 	custodyv1.DocumentKind_DOCUMENT_KIND_SOURCE_MATCH:            "m....mm..",
 	custodyv1.DocumentKind_DOCUMENT_KIND_PRODUCER_RECORD:         ".....dd..",
 	custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE:                 "sdsssssss",
+	custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION:    "..sssss..",
 }
 
 func TestHighest(t *testing.T) {
@@ -121,7 +122,7 @@ func TestCheckDocument(t *testing.T) {
 		{custodyv1.DocumentKind_DOCUMENT_KIND_G7_CERTIFICATE, metal, 0, 0, false},
 		{custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE, metal, 0, 0, true},
 		{0, diamond, natural, rough, false},
-		{17, diamond, natural, rough, false},
+		{18, diamond, natural, rough, false},
 	} {
 		if err := CheckDocument(tt.kind, tt.material, tt.nature, tt.stage); (err == nil) != tt.fits {
 			t.Errorf("%v on %v %v %v: %v", tt.kind, tt.stage, tt.nature, tt.material, err)
