@@ -32,7 +32,7 @@ func ReadKind(text string) (Kind, error) {
 		text = word
 	}
 	k := Mentions(text)
-	if k == (Kind{}) || k.Mixed || strings.Contains(text, "?") || k.Nature != 0 && negated(text) {
+	if k == (Kind{}) || k.Mixed || strings.Contains(text, "?") || k.Nature != 0 && Negated(text) {
 		return Kind{}, unknownWord{kinds(), text, "one kind of goods"}
 	}
 	if k.Nature == 0 && slices.ContainsFunc(Words(text), func(w string) bool { return natureCodes().byKey[w] == "lab-grown" }) {
@@ -44,8 +44,8 @@ func ReadKind(text string) (Kind, error) {
 // GrownCode reports whether a cell is just a short form of laboratory-grown, such as "LG".
 func GrownCode(text string) bool { return natureCodes().byKey[Key(text)] == "lab-grown" }
 
-// negated finds "not natural" and "no CVD", and passes "natural, no heat".
-func negated(text string) bool {
+// Negated finds "not natural" and "no CVD", and passes "natural, no heat".
+func Negated(text string) bool {
 	all := Words(text)
 	at := slices.IndexFunc(all, func(w string) bool { return w == "not" || w == "non" || w == "no" })
 	return at >= 0 && Mentions(strings.Join(all[at+1:min(at+3, len(all))], " ")).Nature != 0 && !slices.Contains(all, "heat") && !slices.Contains(all, "heated")

@@ -135,3 +135,16 @@ func TestAssumptions(t *testing.T) {
 		}
 	}
 }
+
+// A column of natures does not outweigh a remark that says otherwise.
+func TestARemarkAgainstTheNatureKeepsItsRowOut(t *testing.T) {
+	for remark, want := range map[string]string{
+		"man-made": "", "lab grown": "", "CVD": "", "simulant": "", "natural look, synthetic": "",
+		"not synthetic": "A1 1.00 G", "eye clean": "A1 1.00 G",
+	} {
+		l, err := read(fmt.Sprintf("sku,ct,color,type,notes\nA1,1,G,Natural,%q", remark))
+		if err != nil || rowsOf(l) != want {
+			t.Errorf("%s: rows %q, want %q (%v)", remark, rowsOf(l), want, err)
+		}
+	}
+}

@@ -296,6 +296,8 @@ func (r *reading) checkMentions(said parse.Kind) {
 		switch {
 		case kind.Nature > natural && said.Nature == 0 && r.Register.Nature == natural && (!kind.Mixed || len(text) < nameBytesMax):
 			r.ask(c, "natural goods, as you said, but this says "+words.InFull(kind.Nature)+": add a column nature", c.question(notNatural, text))
+		case kind.Nature > natural && r.Register.Nature == natural && len(text) < nameBytesMax && !parse.Negated(text):
+			r.ask(c, "one nature: the row is listed as natural, but this says "+words.InFull(kind.Nature)+"; correct one of the two", c.question(notNatural, text))
 		case kind.Nature > natural && r.Register.Nature == natural:
 			r.warn("listed as natural, but another cell says "+words.InFull(kind.Nature), quoted(text))
 		case c.field == nil && r.Register.Nature == natural && strings.Contains(text, "HPHT"):

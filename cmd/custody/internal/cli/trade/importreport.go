@@ -60,7 +60,7 @@ func newImportReport(i *dealer.Import, complete bool) importReport {
 	r.Rows = i.Rows(limit)
 	for _, p := range r.Bad {
 		if p.Jewelry {
-			p.Expected += "; register each with 'custody item register --is'"
+			p.Expected += "; register each with 'custody register --is'"
 		}
 		p.Expected += remedyText(p.Remedy)
 	}
