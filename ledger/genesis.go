@@ -16,8 +16,14 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/strict"
 )
 
-// GenesisFormat is the first line of content in every genesis file.
-const GenesisFormat = "custody-genesis/v1"
+// The formats of a genesis file, which its first field names.
+const (
+	// GenesisFormat founds a ledger on rules version 1.
+	GenesisFormat = "custody-genesis/v1"
+	// GenesisFormat2 founds a ledger on rules version 3 or later. Every association has a
+	// recovery key, and entry 0 counts as the activation.
+	GenesisFormat2 = "custody-genesis/v2"
+)
 
 // Limits of a genesis.
 const (
@@ -46,8 +52,9 @@ type Genesis struct {
 // Association is a founding member.
 type Association struct {
 	Name           string   `json:"name"`
-	Country        string   `json:"country"`         // ISO 3166-1 alpha-2
-	GovernanceKeys []string `json:"governance_keys"` // wire form, hexadecimal
+	Country        string   `json:"country"`                // ISO 3166-1 alpha-2
+	GovernanceKeys []string `json:"governance_keys"`        // wire form, hexadecimal
+	RecoveryKey    string   `json:"recovery_key,omitempty"` // likewise; only in GenesisFormat2
 }
 
 // Node is a founding node, one an association.
@@ -135,26 +142,30 @@ var (
 
 func (g *Genesis) validate() error {
 	v := genesisCheck{keys: map[string]string{}}
-	v.require(g.Format == GenesisFormat, "format is %.40q, expected %q", g.Format, GenesisFormat)
+	v.format(g)
 	v.require(ledgerName.MatchString(g.Name), "name %.110q: expected lower-case letters, digits, dots, slashes and hyphens", g.Name)
 	v.require(g.CreatedMs > 0 && g.CreatedMs <= timeMax, "created_ms %d is not a time", g.CreatedMs)
-	v.require(g.RulesVersion == RulesVersion1, "rules_version %d is unknown to a genesis: a ledger begins with version 1, and votes for later ones", g.RulesVersion)
 	v.require(len(g.Associations) > 0 && len(g.Associations) <= AssociationsMax, "%d associations, expected 1 to %d", len(g.Associations), AssociationsMax)
 	v.require(len(g.Nodes) > 0 && len(g.Nodes) <= NodesMax, "%d nodes, expected 1 to %d", len(g.Nodes), NodesMax)
 	v.require(int(g.Quorum) > len(g.Nodes)/2 && int(g.Quorum) <= len(g.Nodes), "quorum %d: expected a majority of %d nodes, at most all", g.Quorum, len(g.Nodes))
 	associations := map[string]bool{}
 	for _, a := range g.Associations {
 		v.association(a)
+		v.recoveryKey(a, g.Format)
 		v.require(!associations[a.Name], "association %s stands twice", a.Name)
 		associations[a.Name] = true
 	}
-	nodes, represented := map[string]bool{}, map[string]bool{}
+	nodes, represented, peers := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for _, n := range g.Nodes {
 		v.node(n)
 		v.require(associations[n.Association], "node %s: its association %.70q is not among the associations", n.ID, n.Association)
 		v.require(!nodes[n.ID], "node %s stands twice", n.ID)
 		v.require(!represented[n.Association], "association %s has two nodes; each has one voter", n.Association)
 		nodes[n.ID], represented[n.Association] = true, true
+		if g.Format == GenesisFormat2 { // as the rules demand of every later table of members
+			v.require(!peers[n.PeerAddress], "two nodes have the peer address %s", n.PeerAddress)
+			peers[n.PeerAddress] = true
+		}
 	}
 	return v.err
 }
@@ -169,6 +180,27 @@ func (v *genesisCheck) require(ok bool, format string, args ...any) {
 	if !ok && v.err == nil {
 		v.err = fmt.Errorf("%w: %s", ErrGenesis, fmt.Sprintf(format, args...))
 	}
+}
+
+func (v *genesisCheck) format(g *Genesis) {
+	switch g.Format {
+	case GenesisFormat:
+		v.require(g.RulesVersion == RulesVersion1, "rules_version %d: format %s begins with version 1", g.RulesVersion, g.Format)
+	case GenesisFormat2:
+		v.require(g.RulesVersion >= RulesVersion3, "rules_version %d: format %s begins with version 3 or later", g.RulesVersion, g.Format)
+		v.require(g.RulesVersion <= RulesVersionNewest, "rules_version %d is unknown to this program; install a newer release", g.RulesVersion)
+	default:
+		v.require(false, "format is %.40q, expected %q or %q", g.Format, GenesisFormat, GenesisFormat2)
+	}
+}
+
+func (v *genesisCheck) recoveryKey(a Association, format string) {
+	if format != GenesisFormat2 {
+		v.require(a.RecoveryKey == "", "association %s has a recovery_key, which needs format %s", a.Name, GenesisFormat2)
+		return
+	}
+	v.require(a.RecoveryKey != "", "association %s has no recovery_key, which format %s needs", a.Name, format)
+	v.key("association "+a.Name+", recovery key", a.RecoveryKey)
 }
 
 func (v *genesisCheck) association(a Association) {

@@ -108,7 +108,7 @@ func TestGenesisRefused(t *testing.T) {
 		edit func(*Genesis)
 		says string
 	}{
-		{"format", func(g *Genesis) { g.Format = "custody-genesis/v2" }, "format"},
+		{"format", func(g *Genesis) { g.Format = "custody-genesis/v3" }, "format"},
 		{"empty name", func(g *Genesis) { g.Name = "" }, "name"},
 		{"name in capitals", func(g *Genesis) { g.Name = "Ledger" }, "name"},
 		{"name with a newline", func(g *Genesis) { g.Name = "a\n" }, "name"},
@@ -169,6 +169,50 @@ func TestGenesisRefused(t *testing.T) {
 	}
 }
 
+func testGenesis2() *Genesis {
+	g := testGenesis()
+	g.Format, g.RulesVersion = GenesisFormat2, RulesVersion3
+	for i, a := range g.Associations {
+		g.Associations[i].RecoveryKey = KeyText(testKey("recovers " + a.Name).Public())
+	}
+	return g
+}
+
+func TestGenesisFormat2(t *testing.T) {
+	want := testGenesis2()
+	file, err := want.Encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := DecodeGenesis(file); err != nil || !reflect.DeepEqual(got, want) {
+		t.Fatalf("got %+v, %v", got, err)
+	}
+	for _, c := range []struct {
+		edit func(*Genesis)
+		says string
+	}{
+		{func(g *Genesis) { g.RulesVersion = RulesVersion2 }, "version 3 or later"},
+		{func(g *Genesis) { g.RulesVersion = RulesVersionNewest + 1 }, "install a newer release"},
+		{func(g *Genesis) { g.Format = GenesisFormat }, "begins with version 1"},
+		{func(g *Genesis) { g.Format, g.RulesVersion = GenesisFormat, RulesVersion1 }, "has a recovery_key"},
+		{func(g *Genesis) { g.Associations[1].RecoveryKey = "" }, "has no recovery_key"},
+		{func(g *Genesis) { g.Associations[1].RecoveryKey = "01ff" }, "recovery key"},
+		{func(g *Genesis) { g.Associations[1].RecoveryKey = g.Associations[0].RecoveryKey }, "a key serves one use"},
+		{func(g *Genesis) { g.Associations[1].RecoveryKey = g.Nodes[2].LogKey }, "a key serves one use"},
+		{func(g *Genesis) { g.Nodes[1].PeerAddress = g.Nodes[0].PeerAddress }, "two nodes have the peer address"},
+	} {
+		g := testGenesis2()
+		c.edit(g)
+		file, err := g.marshal()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := DecodeGenesis(file); !errors.Is(err, ErrGenesis) || !strings.Contains(err.Error(), c.says) {
+			t.Errorf("got %v, want %q", err, c.says)
+		}
+	}
+}
+
 func TestGenesisLimits(t *testing.T) {
 	g := testGenesis()
 	g.Associations, g.Nodes, g.Quorum = nil, nil, 33
@@ -196,6 +240,10 @@ func FuzzDecodeGenesis(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Add(file)
+	if file, err = testGenesis2().Encode(); err != nil {
+		f.Fatal(err)
+	}
+	f.Add(file)
 	f.Add([]byte("{}"))
 	f.Fuzz(func(t *testing.T, file []byte) {
 		g, err := DecodeGenesis(file)
@@ -211,6 +259,9 @@ func FuzzDecodeGenesis(f *testing.F) {
 		}
 		if _, err := g.Entry(file).Encode(); err != nil {
 			t.Fatal(err)
+		}
+		if complete := g.Policy().Associations != nil; complete != (g.Format == GenesisFormat2) {
+			t.Fatalf("format %s, and a complete table of members: %t", g.Format, complete)
 		}
 	})
 }

@@ -48,6 +48,9 @@ func (g *Genesis) Policy() Policy {
 			Log: validatedKey(n.LogKey), Cosigner: validatedKey(n.CosignerKey), Statement: validatedKey(n.StatementKey),
 		})
 	}
+	if g.RulesVersion > RulesVersion1 {
+		return g.Members(p)
+	}
 	return p
 }
 

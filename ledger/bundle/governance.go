@@ -2,6 +2,7 @@ package bundle
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -155,11 +156,17 @@ func proposalOf(event *ledger.Event) ledger.EventID {
 // governance chooses, of all entries of governance and handovers, those that made
 // the policy in force. What was adopted is what the last event before a handover
 // is about: after an adoption none is recorded until the handover. From the
-// activation of rules version 2 on, it takes them all.
+// activation of rules version 2 on, or from a genesis of later rules, it takes them all.
 func (c *collector) governance(indexes []uint64) error {
+	if len(indexes) == 0 {
+		return nil
+	}
 	about := map[ledger.EventID][]uint64{}
 	var last ledger.EventID
-	activated := false
+	activated, err := c.foundedActivated()
+	if err != nil {
+		return err
+	}
 	for _, index := range indexes {
 		entry, err := c.read(index)
 		if err != nil {
@@ -185,6 +192,22 @@ func (c *collector) governance(indexes []uint64) error {
 		about[last] = append(about[last], index)
 	}
 	return nil
+}
+
+// foundedActivated reports whether entry 0 counts as the activation. It reads one field,
+// because validating the keys of a genesis would cost more than building a small bundle.
+func (c *collector) foundedActivated() (bool, error) {
+	entry, err := c.read(0)
+	if err != nil {
+		return false, err
+	}
+	var genesis struct {
+		RulesVersion uint32 `json:"rules_version"`
+	}
+	if err := json.Unmarshal(entry.Genesis, &genesis); err != nil {
+		return false, fmt.Errorf("read the genesis: %w", err)
+	}
+	return genesis.RulesVersion > ledger.RulesVersion1, nil
 }
 
 // proveHandovers adds the consistency proofs of the handovers among the entries.

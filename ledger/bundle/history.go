@@ -23,7 +23,7 @@ type mark struct {
 }
 
 func (v *verifier) marks() (marks []mark) {
-	activated := false
+	activated := v.genesis.RulesVersion > ledger.RulesVersion1
 	for i, e := range v.entries {
 		activated = activated || e.Kind == ledger.KindActivation
 		if !e.Kind.HasEvent() || activated && e.Kind.Governs() {

@@ -59,8 +59,19 @@ func New(t testing.TB, founders int, edits ...func(*ledger.Genesis)) *Ledger {
 	for _, edit := range edits {
 		edit(g)
 	}
+	if g.RulesVersion > ledger.RulesVersion1 {
+		for i, a := range l.Founders {
+			g.Associations[i].RecoveryKey = ledger.KeyText(a.Recovery.Public())
+		}
+	}
 	l.Ledger = must(play.NewLedger(g))
 	return l
+}
+
+// OnVersion3 is the edit that founds the ledger on rules version 3, with the founders' recovery keys.
+func OnVersion3(g *ledger.Genesis) {
+	g.Format = ledger.GenesisFormat2
+	g.RulesVersion = ledger.RulesVersion3
 }
 
 // Loopback is the edit for tests that may dial the nodes: it keeps them on this machine.

@@ -77,6 +77,30 @@ func TestActivationOfVersion3(t *testing.T) {
 	l.Carry(unrelated, a)
 }
 
+func TestFoundedOnVersion3(t *testing.T) {
+	l, a, b, c := founded(t, ledgertest.OnVersion3)
+	voted := ledgertest.New(t, 3)
+	voted.ActivateVersion3()
+	if got, want := l.Policy().InForce.ID(), voted.Policy().InForce.ID(); got != want {
+		t.Errorf("policy %s, want that of the same founders after a vote, %s", got, want)
+	}
+	l.Want(ledger.ResolutionInvalid, l.Resolve(l.Vote(ledgertest.Activation(2), a, b)))
+	l.Want(ledger.ResolutionInvalid, l.Resolve(l.Vote(ledgertest.Activation(3))))
+	l.Want(ledger.KeyInUse, l.Try(a, &propose{RecoveryKey: b.Recovery.Public().Bytes()}, b.Recovery))
+	l.Want(ledger.MissingScope, l.Try(c.With(c.Recovery), &propose{Quorum: 3}))
+
+	second := l.NewKey()
+	l.Do(c.With(c.Recovery), &custodyv1.GovernanceKeys{Add: second.Public().Bytes()}, second)
+	d, add := l.ProposeNewcomer(c.With(second), "d")
+	l.Carry(add, a)
+	l.Admit(d, custodyv1.Role_ROLE_AUDITOR)
+	l.Want("", l.Resolve(l.Vote(l.Recovery(l.Note(), l.Policy().InForce.Nodes[:2]...), a, b, d)))
+	if got := l.Policy().RulesVersion(); got != ledger.RulesVersion3 {
+		t.Errorf("rules version %d after a recovery, want 3", got)
+	}
+	l.Want(ledger.RulesUnknown, l.Resolve(l.AdoptRules(ledger.RulesVersionNewest+1)))
+}
+
 func TestThreeFiveThree(t *testing.T) {
 	l, a, b, c := activated(t)
 	quorum := func(want uint32) {

@@ -34,8 +34,8 @@ func must[V any](value V, err error) V {
 }
 
 // founded is a ledger of three that bundles, an audit and a store must agree with at the end.
-func founded(t *testing.T) (l *ledgertest.Ledger, a, b, c *ledgertest.Actor) {
-	l = ledgertest.New(t, 3)
+func founded(t *testing.T, edits ...func(*ledger.Genesis)) (l *ledgertest.Ledger, a, b, c *ledgertest.Actor) {
+	l = ledgertest.New(t, 3, edits...)
 	t.Cleanup(func() {
 		if !t.Failed() {
 			checkBundle(t, l)

@@ -25,7 +25,7 @@ const (
 // governance; At leaves it out.
 type Council struct {
 	Rules     Release // in force
-	Activated uint64  // index of the entry that activated version 2
+	Activated uint64  // index of the entry that activated version 2; 0 if the genesis has later rules
 	// NextRules may be activated without further votes; zero for none.
 	NextRules Release
 	// Cluster counts Raft clusters, from 1; Recovered is the index of the recovery record
@@ -150,7 +150,7 @@ func (j *judge) putCouncil(state PolicyState) {
 // Revision orders the states of governance of one ledger.
 type Revision struct {
 	Cluster uint32
-	Index   uint64 // of the last entry of governance or handover; 0 under rules version 1
+	Index   uint64 // of the last entry of governance or handover; 0 for none, and under rules version 1
 }
 
 // Revision says how new the state is.

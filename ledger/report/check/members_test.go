@@ -111,13 +111,36 @@ func (a *assembly) step(n int) {
 	}
 }
 
+func (a *assembly) activate(r ledger.Resolution) {
+	a.settle(a.Resolve(r), ledger.Entry{Kind: ledger.KindActivation, Resolution: r.Encode()})
+}
+
+// voteForVersion3 tries the activation too early and with votes, and leaves a proposal open that it must end.
+func (a *assembly) voteForVersion3() {
+	motion := ledgertest.Activation(3)
+	a.activate(a.Vote(motion))
+	adopted := a.AdoptRules(3)
+	a.Do(a.Founders[2], &custodyv1.MembersPropose{Rules: motion.GetActivate()})
+	a.activate(a.Vote(motion, a.Founders...))
+	a.Want("", a.Resolve(adopted))
+	a.show("version 3", a.Ledger, a.Note())
+	a.try(a.Founders[0], &custodyv1.MembersPropose{Rules: motion.GetActivate()})
+}
+
+// randomGovernance begins on rules version 2, on version 3 by vote, or on version 3 by the genesis.
 func randomGovernance(t *testing.T, seed uint64) []trial {
-	l := ledgertest.New(t, 3)
+	var edits []func(*ledger.Genesis)
+	if seed%3 == 2 {
+		edits = append(edits, ledgertest.OnVersion3)
+	}
+	l := ledgertest.New(t, 3, edits...)
 	a := &assembly{Ledger: l, Rand: rand.New(rand.NewPCG(seed, 0)), t: t, actors: slices.Clone(l.Founders)}
 	l.Carry(l.ProposeNodeKeys(l.Founders[0]), l.Founders[1])
-	alone := l.Vote(ledgertest.Activation(2), l.Founders[0])
-	a.settle(l.Resolve(alone), ledger.Entry{Kind: ledger.KindActivation, Resolution: alone.Encode()})
-	l.Activate()
+	a.activate(l.Vote(ledgertest.Activation(2), l.Founders[0]))
+	a.activate(l.Vote(ledgertest.Activation(2), l.Founders...))
+	if seed%3 == 1 {
+		a.voteForVersion3()
+	}
 	for n := range 40 {
 		a.step(n)
 	}

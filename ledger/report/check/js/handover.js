@@ -6,7 +6,7 @@ import { demandSound, demandVoter, enact, endProposals, majority, nextPolicy } f
 import { consistent } from './merkle.js';
 import { addKey, demandSigners, keysOfNode, setRecoveryKey, signedEvent } from './parties.js';
 
-const NEWEST_RULES = 3;
+export const NEWEST_RULES = 3;
 
 /** What an entry of governance links to under version 2, so that none can be left out. */
 export const governanceLinks = ({ council, since }) => [council?.last ?? 0, since];
@@ -74,6 +74,13 @@ async function activateVersion2(state, entry, resolution) {
   await countVotes(state, resolution, state.policy.quorum);
   state.proposals.clear();
   state.council = { version: 2, last: entry.index };
+}
+
+/** A genesis of the second format counts as the activation of its rules. */
+export function activateAtGenesis(state) {
+  completePolicy(state);
+  for (const { governance_keys: [first], recovery_key } of state.genesis.associations) setRecoveryKey(state, partyId(first), 0, recovery_key);
+  state.council = { version: state.genesis.rules_version, last: 0 };
 }
 
 /** Adds the associations and endpoints of the genesis to the policy. */

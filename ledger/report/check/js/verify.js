@@ -4,7 +4,7 @@ import { cosignerKey, demandCosigned, demandFinal, filled, isOutside, notePolicy
 import { applyToItems, itemsOf } from './custody.js';
 import { signatureHolds } from './ed25519.js';
 import { ACTIVATION, EVENT, GENESIS, GOVERNANCE, HANDOVER, RECOVERY, parseBundle, parseStatement } from './format.js';
-import { activateRules, governanceLinks, handOver, recover } from './handover.js';
+import { NEWEST_RULES, activateAtGenesis, activateRules, governanceLinks, handOver, recover } from './handover.js';
 import { dropExpired, memberEffects } from './members.js';
 import { included } from './merkle.js';
 import { demandSigners, foundingState, partiesOf, partyEffects, signedEvent } from './parties.js';
@@ -52,9 +52,14 @@ function readGenesis(entry, trust) {
   const ledger = hex(sha256(entry.content));
   demand(trust.policy || ledger === trust.ledger, 'trust', `it belongs to another ledger, whose id begins with ${ledger.slice(0, 12)}`);
   const genesis = JSON.parse(utf8(entry.content));
-  demand(genesis.format === 'custody-genesis/v1' && genesis.rules_version === 1, 'form', 'the ledger has newer rules than this page');
+  const activated = genesis.format === 'custody-genesis/v2', version = genesis.rules_version;
+  const known = activated ? version >= 3 && version <= NEWEST_RULES : genesis.format === 'custody-genesis/v1' && version === 1;
+  demand(known, 'form', 'the ledger has newer rules than this page');
+  demand(genesis.associations.every(({ recovery_key }) => Boolean(recovery_key) === activated), 'form', 'the first entry is malformed');
   demand(entry.time === genesis.created_ms && !entry.links.length && /^0+$/.test(entry.prev), 'form', 'the first entry is malformed');
-  return { ...foundingState(ledger, genesis), name: genesis.name };
+  const state = { ...foundingState(ledger, genesis), name: genesis.name };
+  if (activated) activateAtGenesis(state);
+  return state;
 }
 
 async function replayEntry(state, entry) {
