@@ -54,6 +54,12 @@ func (m *member) id() string { return m.running.server.Node }
 // found makes three nodes with folders and starts none.
 func found(tb testing.TB) *cluster {
 	tb.Helper()
+	return foundOn(tb, ledger.RulesVersion1)
+}
+
+// foundOn is found for rules version 1 or the newest.
+func foundOn(tb testing.TB, rulesVersion uint32) *cluster {
+	tb.Helper()
 	c := &cluster{tb: tb, verifier: sign.NewVerifier(64)}
 	dir := tb.TempDir()
 	passphrase := []byte("made up")
@@ -67,9 +73,13 @@ func found(tb testing.TB) *cluster {
 		config.PeerListen, config.ClientListen, config.HTTPListen = peer, client, "127.0.0.1:0"
 		config.Raft.HeartbeatTimeout = 200 * time.Millisecond
 		config.OpenReads = true
+		var sheet string
+		if rulesVersion > ledger.RulesVersion1 {
+			sheet = filepath.Join(config.IdentityDir, RecoverySheetFile)
+		}
 		part, err := CreateIdentity(config.IdentityDir, IdentityRequest{
 			ID: fmt.Sprintf("node-%d", i), Association: fmt.Sprintf("guild-%d.example.org", i), Country: "BE",
-			PeerAddress: peer, ClientAddress: client,
+			PeerAddress: peer, ClientAddress: client, RecoverySheet: sheet,
 			Passphrase: passphrase, KeyOptions: keyfile.Options{WorkFactor: 2}, Random: rand.Reader, Now: time.Now(),
 		})
 		must(tb, err)

@@ -133,7 +133,11 @@ func TestFollowerServesWhatItCopiesUntilItIsRemoved(t *testing.T) {
 
 // A running follower verifies the signatures of a newcomer, and asks it in place of its leading source.
 func TestFollowerKeepsUpWithMembers(t *testing.T) {
-	c := activated(t)
+	t.Run("version 2 by vote", func(t *testing.T) { followerKeepsUp(t, activated(t)) })
+	t.Run("founded on version 3", func(t *testing.T) { followerKeepsUp(t, foundedOnVersion3(t)) })
+}
+
+func followerKeepsUp(t *testing.T, c *cluster) {
 	source, others := c.leader()
 	anna, f := c.dealer(source, "anna"), c.addFollower(source, "reads-1")
 	c.start(f)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -14,7 +15,8 @@ import (
 
 // NewGenesis puts a genesis together from the public parts of its members. The
 // order of the parts does not matter: equal parts, name, time and quorum give
-// equal bytes. A quorum of 0 is a majority.
+// equal bytes. A quorum of 0 is a majority. The ledger begins on the newest rules if the
+// parts have recovery keys, and otherwise on version 1.
 func NewGenesis(name string, created time.Time, quorum uint32, parts []Part) ([]byte, error) {
 	genesis := ledger.Genesis{
 		Format: ledger.GenesisFormat, Name: name, CreatedMs: uint64(created.UnixMilli()),
@@ -29,10 +31,36 @@ func NewGenesis(name string, created time.Time, quorum uint32, parts []Part) ([]
 	}
 	slices.SortFunc(genesis.Associations, func(a, b ledger.Association) int { return cmp.Compare(a.Name, b.Name) })
 	slices.SortFunc(genesis.Nodes, func(a, b ledger.Node) int { return cmp.Compare(a.ID, b.ID) })
+	if err := chooseRules(&genesis); err != nil {
+		return nil, err
+	}
 	if peer := repeatedPeerAddress(genesis.Nodes); peer != "" {
 		return nil, fmt.Errorf("%w: two nodes have the peer address %s", ledger.ErrGenesis, peer)
 	}
 	return genesis.Encode()
+}
+
+// chooseRules sets the format and rules version that the associations made their parts for.
+func chooseRules(genesis *ledger.Genesis) error {
+	var with, without []string
+	for _, a := range genesis.Associations {
+		if a.RecoveryKey != "" {
+			with = append(with, a.Name)
+		} else {
+			without = append(without, a.Name)
+		}
+	}
+	if len(with) == 0 {
+		return nil
+	}
+	if len(without) > 0 {
+		return fmt.Errorf("%w: the parts are for different rules: version %d (%s) and version 1 (%s); "+
+			"all founders must run `custodyd init node` with the same --rules",
+			ledger.ErrGenesis, ledger.RulesVersionNewest, strings.Join(with, ", "), strings.Join(without, ", "))
+	}
+	genesis.Format = ledger.GenesisFormat2
+	genesis.RulesVersion = ledger.RulesVersionNewest
+	return nil
 }
 
 func repeatedPeerAddress(nodes []ledger.Node) string {

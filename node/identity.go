@@ -18,6 +18,7 @@ import (
 	"math/big"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/consensus"
@@ -27,6 +28,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/cosign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/nodekey"
+	"github.com/custodyledger/custodyledger/node/paperkey"
 )
 
 // The files of an identity folder. Private keys are readable by their owner
@@ -37,6 +39,8 @@ const (
 	tlsKeyFile        = "tls.key"
 	tlsCertFile       = "tls.crt"
 	governanceKeyFile = "governance.key"
+	// RecoverySheetFile is where a founder's recovery sheet waits to be printed and deleted.
+	RecoverySheetFile = "recovery-sheet.txt"
 	// foundedFile stands from the moment on when the identity's first
 	// incarnation is used up: a second data folder needs a new one.
 	foundedFile = "founded"
@@ -87,6 +91,9 @@ type IdentityRequest struct {
 	GovernanceKey *sign.PublicKey
 	Passphrase    []byte
 	KeyOptions    keyfile.Options
+	// RecoverySheet is a new file for the association's recovery key, which a founder of a
+	// ledger on the newest rules needs. If it is empty, no such key is made.
+	RecoverySheet string
 
 	Random io.Reader
 	Now    time.Time
@@ -153,8 +160,24 @@ func createKeys(dir string, request IdentityRequest) (Part, error) {
 	}
 	part.Association.GovernanceKeys = []string{ledger.KeyText(governance)}
 	// A genesis of this part alone shows whether it can stand in any.
-	_, err = NewGenesis("check", request.Now, 0, []Part{part})
+	if _, err := NewGenesis("check", request.Now, 0, []Part{part}); err != nil || request.RecoverySheet == "" {
+		return part, err
+	}
+	part.Association.RecoveryKey, err = createRecoveryKey(request)
 	return part, err
+}
+
+// createRecoveryKey writes the recovery sheet and returns the public key as a part has it.
+func createRecoveryKey(request IdentityRequest) (string, error) {
+	key, err := sign.GenerateKey(request.Random)
+	if err != nil {
+		return "", err
+	}
+	sheet := paperkey.AssociationSheet(request.Association, key, request.Now)
+	if err := keyfile.WriteNew(request.RecoverySheet, sheet, 0o600); err != nil {
+		return "", fmt.Errorf("recovery sheet: %w", err)
+	}
+	return ledger.KeyText(key.Public()), nil
 }
 
 func governanceKey(dir string, request IdentityRequest) (sign.PublicKey, error) {
@@ -321,9 +344,21 @@ func (i *Identity) inGenesis(genesis *ledger.Genesis) (ledger.Node, error) {
 		if n.TLSKeySHA256 != own.TLSKeySHA256 || n.LogKey != own.LogKey || n.CosignerKey != own.CosignerKey || n.StatementKey != own.StatementKey {
 			return ledger.Node{}, fmt.Errorf("the genesis names other keys for node %s than the identity folder holds; %s", n.ID, compareGenesis)
 		}
+		if !i.hasRecoveryKeyIn(genesis) {
+			return ledger.Node{}, fmt.Errorf("the genesis names another recovery key for %s than %s does; %s", n.Association, partFile, compareGenesis)
+		}
 		return n, nil
 	}
 	return ledger.Node{}, fmt.Errorf("the genesis has no node %s; %s", i.Part.Node.ID, compareGenesis)
+}
+
+// hasRecoveryKeyIn reports whether a genesis gives the association the recovery key of its part,
+// or none if the part has none. Whoever put another one there could take over the association.
+func (i *Identity) hasRecoveryKeyIn(genesis *ledger.Genesis) bool {
+	own := i.Part.Association
+	return !slices.ContainsFunc(genesis.Associations, func(a ledger.Association) bool {
+		return a.Name == own.Name && a.RecoveryKey != own.RecoveryKey
+	})
 }
 
 func encodeJSON(v any) ([]byte, error) {

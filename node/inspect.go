@@ -25,11 +25,12 @@ import (
 
 // Setup is what the files of a node or a read-only follower say.
 type Setup struct {
-	Name        string // the node's id, or the follower's name
-	GenesisFile []byte
-	Members     []byte // their proof; nil under rules version 1
-	TLS         tls.Certificate
-	Keys        cosign.Keys // a follower has none
+	Name         string // the node's id, or the follower's name
+	GenesisFile  []byte
+	Members      []byte // their proof; nil while the genesis says all
+	RulesVersion uint32 // the newest that genesis and proof show; 0 for a follower
+	TLS          tls.Certificate
+	Keys         cosign.Keys // a follower has none
 	// Nodes have the addresses at which they are reached from here. A follower has its own
 	// node alone.
 	Nodes []ledger.Node
@@ -68,6 +69,7 @@ func inspectMember(c Config) (Setup, error) {
 	}
 	book := openAddressBook(c, own.ID, members.Nodes(), time.Now, slog.New(slog.DiscardHandler))
 	setup := Setup{Name: own.ID, GenesisFile: file, Members: members.Proof, TLS: *identity.certificate(own.TLSKey), Keys: identity.keys()}
+	setup.RulesVersion = members.RulesVersion()
 	for _, row := range members.InForce.Nodes {
 		n := reachedAt(row)
 		if n.PeerAddress, err = book.peer(n.ID); err != nil {
@@ -89,7 +91,8 @@ type provenMembers struct {
 func newestMembers(genesisFile []byte, proofs [][]byte) (m provenMembers) {
 	genesis, _ := ledger.DecodeGenesis(genesisFile) // the caller has decoded it
 	trust, _ := bundle.TrustGenesis(genesisFile)
-	m.InForce = genesis.Members(genesis.Policy())
+	m.PolicyState = rules.Founding(genesis)
+	m.InForce = genesis.Members(m.InForce)
 	for _, proof := range proofs {
 		if report, err := bundle.Verify(proof, trust); err == nil && report.Governance.Revision().After(m.Revision()) {
 			m = provenMembers{report.Governance, proof}

@@ -97,6 +97,16 @@ func activated(t *testing.T) *cluster {
 	return c
 }
 
+func foundedOnVersion3(t *testing.T) *cluster {
+	t.Parallel()
+	c := foundOn(t, ledger.RulesVersion3)
+	for _, m := range c.members {
+		c.start(m)
+	}
+	c.awaitReady(c.members...)
+	return c
+}
+
 // newMachine makes a node of an association, without a data folder.
 func (c *cluster) newMachine(id, association string, key sign.PrivateKey) *member {
 	m := &member{config: c.members[0].config, key: key}

@@ -15,13 +15,19 @@ import (
 
 func TestMostNodesLost(t *testing.T) {
 	for _, found := range []string{"an uncommitted tail", "a backup", "only a checkpoint"} {
-		t.Run(found, func(t *testing.T) { mostNodesLost(t, found, func([]*member) {}) })
+		t.Run(found, func(t *testing.T) { mostNodesLost(t, activated(t), found, func([]*member) {}) })
+	}
+}
+
+func TestFoundedOnVersion3LosesMostNodes(t *testing.T) {
+	for _, found := range []string{"an uncommitted tail", "a backup", "only a checkpoint"} {
+		t.Run(found, func(t *testing.T) { mostNodesLost(t, foundedOnVersion3(t), found, func([]*member) {}) })
 	}
 }
 
 // The second node took over the cluster's first pointer, and has to pass it on as leader.
 func TestLastNodeOfARecoveryComesToAnotherLeader(t *testing.T) {
-	mostNodesLost(t, "a backup", func(running []*member) {
+	mostNodesLost(t, activated(t), "a backup", func(running []*member) {
 		eventually(t, func() error {
 			if running[1].running.Replica().Status().State == custodyv1.NodeState_NODE_STATE_LEADER {
 				return nil
@@ -32,11 +38,12 @@ func TestLastNodeOfARecoveryComesToAnotherLeader(t *testing.T) {
 }
 
 // mostNodesLost calls beforeLast when two nodes of the recovered cluster have been started.
-func mostNodesLost(t *testing.T, found string, beforeLast func(running []*member)) {
-	c, dir := activated(t), t.TempDir()
+func mostNodesLost(t *testing.T, c *cluster, found string, beforeLast func(running []*member)) {
+	dir := t.TempDir()
 	dealer := c.dealer(c.members[0], "dealer")
 	c.awaitSettled(3, c.members...)
 	survivor, lost := c.leader()
+	rulesVersion := survivor.running.store.Governance().RulesVersion()
 	c.stop(lost[0])
 	c.stop(lost[1])
 	// Unless it has stepped down already, the leader writes this into its log alone.
@@ -100,6 +107,11 @@ func mostNodesLost(t *testing.T, found string, beforeLast func(running []*member
 	}
 	c.stone(next[1], dealer)
 	c.awaitSettled(3, next...)
+	for _, m := range next {
+		if got := m.running.roster.State().RulesVersion(); got != rulesVersion {
+			t.Errorf("%s follows rules version %d after the recovery, want %d", m.id(), got, rulesVersion)
+		}
+	}
 
 	c.start(lost[0]) // its disk was not lost after all
 	select {

@@ -143,7 +143,11 @@ const testPassphrase = "four stones in a row"
 func scriptNetwork(ts *testscript.TestScript, _ bool, args []string) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	n, err := localnet.Run(ctx, localnet.Options{Dir: ts.MkAbs("network"), Program: filepath.Join(ts.Getenv("PROGRAMS"), "custodyd"), ClosedReads: slices.Equal(args, []string{"closed"})})
+	options := localnet.Options{Dir: ts.MkAbs("network"), Program: filepath.Join(ts.Getenv("PROGRAMS"), "custodyd"), ClosedReads: slices.Contains(args, "closed")}
+	if slices.Contains(args, "rules3") {
+		options.RulesVersion = ledger.RulesVersion3
+	}
+	n, err := localnet.Run(ctx, options)
 	ts.Check(err)
 	ts.Defer(n.Close)
 	ts.Value(networkKey{}).(*running).Net = n

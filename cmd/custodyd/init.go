@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node"
 	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/paperkey"
 )
 
 func initCommand() *cobra.Command {
@@ -27,7 +28,8 @@ func initCommand() *cobra.Command {
 
 func initNodeCommand() *cobra.Command {
 	var request node.IdentityRequest
-	var dir, passphraseFile, governanceKey string
+	var dir, passphraseFile, governanceKey, sheet string
+	var rulesVersion uint32
 	command := &cobra.Command{
 		Use:   "node",
 		Short: "Make a node's keys and its public part of the genesis",
@@ -36,13 +38,19 @@ which holds their public halves for the genesis.
 
 The governance key admits the association's dealers. Its file is encrypted with
 a passphrase; move it to where the association keeps its keys. The other keys
-stay on the node. Back the folder up; never run two nodes with it.`,
+stay on the node. Back the folder up; never run two nodes with it.
+
+To found a ledger on rules version 3, every founder adds --rules 3. That also writes
+the association's recovery sheet: print it and delete the file. A node that joins
+a running ledger needs no --rules.`,
 		Example: `  custodyd init node --id node-a --association guild-a.example.org --country BE \
     --peer-address a.example.org:7401 --client-address a.example.org:7402 --dir identity`,
 		Args: cobra.NoArgs,
-		RunE: func(command *cobra.Command, _ []string) error {
+		RunE: func(command *cobra.Command, _ []string) (err error) {
+			if request.RecoverySheet, err = recoverySheetPath(rulesVersion, sheet, dir); err != nil {
+				return err
+			}
 			if governanceKey == "" {
-				var err error
 				if request.Passphrase, err = keyfile.NewPassphrase(passphraseFile, keyfile.TerminalPrompt); err != nil {
 					return err
 				}
@@ -58,6 +66,10 @@ stay on the node. Back the folder up; never run two nodes with it.`,
 			if err != nil {
 				return err
 			}
+			if request.RecoverySheet != "" {
+				command.PrintErrln(paperkey.SheetAdvice(request.RecoverySheet))
+			}
+			printRulesCaution(command, rulesVersion)
 			return printIdentity(command.OutOrStdout(), dir, part)
 		},
 	}
@@ -70,6 +82,8 @@ stay on the node. Back the folder up; never run two nodes with it.`,
 	flags.StringVar(&dir, "dir", "", "new folder for the keys")
 	flags.StringVar(&passphraseFile, "passphrase-file", "", "file with the passphrase of the governance key (else $"+keyfile.PassphraseFileVariable+", else asked)")
 	flags.StringVar(&governanceKey, "governance-key", "", "public governance key in hexadecimal, if the association has one already; none is made")
+	flags.Uint32Var(&rulesVersion, "rules", ledger.RulesVersion1, "rules `version` of the ledger to found: 1, or 3, which may still change")
+	flags.StringVar(&sheet, "sheet", "", "with --rules 3: new `file` for the recovery sheet (default "+node.RecoverySheetFile+" in --dir)")
 	for _, name := range []string{"id", "association", "country", "peer-address", "client-address", "dir"} {
 		command.MarkFlagRequired(name)
 	}
@@ -136,7 +150,8 @@ func initGenesisCommand() *cobra.Command {
 		Short: "Put the genesis together from the members' public parts",
 		Long: `Puts the genesis together from the public parts of all founding members. One of
 them does it and gives the file to the others; the same parts, name, quorum and
-time give the same file, in whatever order the parts are named.`,
+time give the same file, in whatever order the parts are named. The ledger begins
+on the rules version that the parts were made for with 'custodyd init node --rules'.`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(command *cobra.Command, paths []string) error {
 			at := time.Now()
@@ -161,7 +176,7 @@ time give the same file, in whatever order the parts are named.`,
 			if err := keyfile.WriteNew(out, file, 0o644); err != nil {
 				return err
 			}
-			return printGenesis(command.OutOrStdout(), out, file)
+			return printGenesis(command, out, file)
 		},
 	}
 	flags := command.Flags()
@@ -183,12 +198,12 @@ func initFingerprintCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return printGenesis(command.OutOrStdout(), args[0], file)
+			return printGenesis(command, args[0], file)
 		},
 	}
 }
 
-func printGenesis(w io.Writer, path string, file []byte) error {
+func printGenesis(command *cobra.Command, path string, file []byte) error {
 	genesis, err := ledger.DecodeGenesis(file)
 	if err != nil {
 		return err
@@ -199,13 +214,20 @@ func printGenesis(w io.Writer, path string, file []byte) error {
 	fmt.Fprintf(&text, "fingerprint: %s\n", ledger.GenesisID(file).Fingerprint())
 	fmt.Fprintf(&text, "founded:     %s, quorum %d of %d\n", time.UnixMilli(int64(genesis.CreatedMs)).UTC().Format(time.RFC3339), genesis.Quorum, len(genesis.Nodes))
 	fmt.Fprintf(&text, "quorum:      %s\n", quorumMeans(genesis.Quorum, len(genesis.Nodes)))
+	if genesis.RulesVersion > ledger.RulesVersion1 {
+		fmt.Fprintf(&text, "rules:       version %d\n", genesis.RulesVersion)
+	}
 	for _, a := range genesis.Associations {
 		fmt.Fprintf(&text, "association: %s, %s, party %s\n", a.Name, a.Country, a.AssociationID())
+		if key, err := ledger.ParseKeyText(a.RecoveryKey); err == nil {
+			fmt.Fprintf(&text, "             recovery key id %s\n", ledger.KeyIDText(key.ID()))
+		}
 	}
 	for _, n := range genesis.Nodes {
 		fmt.Fprintf(&text, "node:        %s of %s, peers %s, clients %s\n", n.ID, n.Association, n.PeerAddress, n.ClientAddress)
 	}
-	_, err = io.WriteString(w, text.String())
+	printRulesCaution(command, genesis.RulesVersion)
+	_, err = io.WriteString(command.OutOrStdout(), text.String())
 	return err
 }
 

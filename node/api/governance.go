@@ -54,7 +54,11 @@ func (g *guard) knowsRules(ctx context.Context) *fault {
 			return nil
 		}
 	}
+	release := "a release that knows it" // a genesis names none
+	if council.Rules.Name != "" {
+		release = "release " + council.Rules.Name + " or later"
+	}
 	return &fault{code: codes.FailedPrecondition, reason: ledger.RulesUnknown, message: fmt.Sprintf(
-		"the ledger follows rules version %d; install release %s or later (other programs send %s: %[1]d)",
-		council.Rules.Version, council.Rules.Name, contract.RulesVersionHeader)}
+		"the ledger follows rules version %d; install %s (other programs send %s: %[1]d)",
+		council.Rules.Version, release, contract.RulesVersionHeader)}
 }

@@ -22,11 +22,11 @@ import (
 type Members struct {
 	rules.PolicyState
 	Associations []Association // former ones last
-	// Parties has the records of the associations, former ones too; nil without a proof.
+	// Parties has the records of the associations, former ones too; nil under rules version 1.
 	Parties    map[ledger.PartyID]rules.Party
 	Recoveries []bundle.Recovery
-	// Proof is a bundle that leads here from the genesis. It is nil under rules version 1,
-	// where the members are the founders.
+	// Proof is a bundle that leads here from the genesis. It is nil while the genesis says
+	// all that is known, and so always under rules version 1.
 	Proof []byte
 
 	policies []bundle.InForce
@@ -50,7 +50,7 @@ type members struct {
 }
 
 func (c *Client) startMembers(config Config) (err error) {
-	start := &Members{PolicyState: rules.PolicyState{InForce: c.genesis.Members(c.genesis.Policy())}, Associations: foundersOf(c.genesis)}
+	start := foundingMembers(c.genesis)
 	founders := start.InForce
 	if config.Members != nil {
 		report, err := bundle.Verify(config.Members, c.trust)
@@ -78,6 +78,20 @@ func (c *Client) startMembers(config Config) (err error) {
 	own, _ := start.InForce.NodeOf(config.Association)
 	c.reach(preferred(addressesOf(start.InForce.Nodes, m.given, m.known), config.Prefer, own.ID))
 	return nil
+}
+
+// foundingMembers returns what a genesis proves by itself.
+func foundingMembers(genesis *ledger.Genesis) *Members {
+	founded := rules.Genesis(genesis)
+	m := &Members{PolicyState: *founded.Policy, Associations: foundersOf(genesis)}
+	m.InForce = genesis.Members(m.InForce)
+	if m.Council != nil {
+		m.Parties = map[ledger.PartyID]rules.Party{}
+		for _, party := range founded.Parties {
+			m.Parties[party.ID] = party
+		}
+	}
+	return m
 }
 
 func membersOf(proof []byte, report *bundle.Report) *Members {

@@ -16,7 +16,7 @@ type Members interface {
 // members gives the state of governance now.
 func (s *Cosigner) members() rules.PolicyState {
 	if s.config.Members == nil {
-		return rules.PolicyState{InForce: s.config.Genesis.Policy()}
+		return rules.Founding(s.config.Genesis)
 	}
 	return s.config.Members.State().At(uint64(s.clock().UnixMilli()))
 }

@@ -140,7 +140,8 @@ func TestDoctorAndWatch(t *testing.T) {
 			}
 		}
 	}
-	expect(true, "ok +clock", "disk speed", "disk space", "ok +ports", "ok +peers", "ok +certificate", "ok +policy")
+	expect(true, "ok +clock", "disk speed", "disk space", "ok +ports", "ok +peers", "ok +certificate", "ok +policy",
+		"warning +rules .*version 1.*custody gov activate")
 
 	watched := c.background(programtest.Path(t, "custodyd"), "status", "--watch", "--interval", "100ms", "--genesis", c.GenesisPath())
 	c.await("--watch shows no leader", func() bool { return strings.Contains(watched(), "leader") })

@@ -31,8 +31,9 @@ const (
 type setup struct {
 	seed       uint64
 	nodes      int
-	smallDisks bool // a file system in memory for each node, which can be filled
-	mixed      bool // the first node begins with the released build
+	smallDisks bool   // a file system in memory for each node, which can be filled
+	mixed      bool   // the first node begins with the released build
+	rules      uint32 // the version that the ledger is founded on; default 1
 }
 
 // cluster is a network under a paced load, whose nodes reach each other through proxies.
@@ -61,7 +62,7 @@ func startCluster(ctx context.Context, t testing.TB, s setup) *cluster {
 		localnet.Member{Node: "dubai", Association: "dubai.example.org", Country: "AE"},
 		localnet.Member{Node: "gaborone", Association: "gaborone.example.org", Country: "BW"})
 	c.network = launch(t, func(ctx context.Context, program string) (*localnet.Net, error) {
-		return localnet.Found(ctx, localnet.Options{Dir: t.TempDir(), Program: program, Members: members[:s.nodes]})
+		return localnet.Found(ctx, localnet.Options{Dir: t.TempDir(), Program: program, Members: members[:s.nodes], RulesVersion: s.rules})
 	}, func(net *localnet.Net) {
 		c.network = &network{Net: net, t: t, ctx: ctx}
 		t.Cleanup(c.keepLogs)
@@ -98,40 +99,46 @@ func (c *cluster) prepare() {
 	}
 }
 
-// releasedCommit is the release that today's build must run beside.
-const releasedCommit = "652f64c"
+// The releases that today's build must run beside, by the newest rules version that they know.
+const (
+	releaseOfVersion1 = "652f64c"
+	releaseOfVersion2 = "4e1d08d"
+)
 
-// releasedBuild is done once for all tests.
-var releasedBuild struct {
-	sync.Once
-	err error
-}
+// releasedBuilds has a func() error for each commit, which builds it once for all tests.
+var releasedBuilds sync.Map
 
-func buildReleased(dir string) error {
-	archive := filepath.Join(dir, "released.tar")
-	if err := runIn(repository, "git", "archive", "--prefix", "released/", "--output", archive, releasedCommit); err != nil {
+func buildReleased(dir, commit string) error {
+	archive := filepath.Join(dir, commit+".tar")
+	if err := runIn(repository, "git", "archive", "--prefix", commit+"/", "--output", archive, commit); err != nil {
 		return err
 	}
 	if err := runIn(dir, "tar", "-xf", archive); err != nil {
 		return err
 	}
-	return runIn(filepath.Join(dir, "released"), "go", "build", "-trimpath", "-buildvcs=false", "./cmd/custodyd")
+	return runIn(filepath.Join(dir, commit), "go", "build", "-trimpath", "-buildvcs=false", "./cmd/custodyd")
 }
 
-// releasedProgram builds the released custodyd from the repository's history.
+// releasedProgram is programOf the first release.
 func releasedProgram(t testing.TB) string {
+	t.Helper()
+	return programOf(t, releaseOfVersion1)
+}
+
+// programOf builds a released custodyd from the repository's history.
+func programOf(t testing.TB, commit string) string {
 	t.Helper()
 	skipUnlessWholeNodes(t)
 	suitetest.NeedLong(t)
-	if runIn(repository, "git", "cat-file", "-e", releasedCommit) != nil {
-		suitetest.Missing(t, "mixed builds need git, and commit %s in the history", releasedCommit)
+	if runIn(repository, "git", "cat-file", "-e", commit) != nil {
+		suitetest.Missing(t, "mixed builds need git, and commit %s in the history", commit)
 	}
 	dir := programtest.Dir(t)
-	releasedBuild.Do(func() { releasedBuild.err = buildReleased(dir) })
-	if releasedBuild.err != nil {
-		t.Fatal(releasedBuild.err)
+	build, _ := releasedBuilds.LoadOrStore(commit, sync.OnceValue(func() error { return buildReleased(dir, commit) }))
+	if err := build.(func() error)(); err != nil {
+		t.Fatal(err)
 	}
-	return filepath.Join(dir, "released", "custodyd")
+	return filepath.Join(dir, commit, "custodyd")
 }
 
 // keepLogs saves the logs of a run that failed, and shows how they end.

@@ -25,7 +25,7 @@ var faults = []fault{
 	{name: "kill-minority", inject: (*cluster).killMinority, mixed: true},
 	{name: "kill-all", inject: (*cluster).killAll, mixed: true},
 	{name: "swap-builds", inject: (*cluster).swapBuilds, missing: needsMixed, mixed: true},
-	{name: "activate", inject: (*cluster).activateBesideOldNodes, missing: needsMixed, mixed: true},
+	{name: "activate", inject: (*cluster).activateAllRules, missing: needsMixed, mixed: true},
 	{name: "pause-leader", inject: (*cluster).pauseLeader},
 	{name: "pause-all", inject: (*cluster).pauseAll},
 	{name: "low-memory", inject: (*cluster).lowMemory},
@@ -259,6 +259,12 @@ func (c *cluster) longAbsence() {
 	c.missBulk(node, 8)
 	c.writePastTruncation()
 	c.start(node)
+}
+
+// activateAllRules goes from rules version 1 to 3, each time beside the release before.
+func (c *cluster) activateAllRules() {
+	c.activateBesideOldNodes()
+	c.activateVersion3BesideOldNode()
 }
 
 // activateBesideOldNodes tries to activate rules version 2 beside a majority of released nodes,

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
@@ -40,6 +41,9 @@ func TestChaos(t *testing.T) {
 	for seed := cmp.Or(*chaosSeed, 1+rand.Uint64N(1e9)); len(s.seeds) == 0 || time.Now().Before(s.until) && ctx.Err() == nil; seed++ {
 		s.seeds = append(s.seeds, seed)
 		cluster := setup{seed: seed, nodes: 3 + int(seed%3), smallDisks: seed%2 == 1, mixed: seed%4 == 0 && slices.ContainsFunc(chosen, fault.isMixed)}
+		if seed%4 == 1 {
+			cluster.rules = ledger.RulesVersion3
+		}
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) { s.run(ctx, counting{t, ctx, &s.violations}, cluster, chosen) })
 	}
 	s.report(t, chosen)

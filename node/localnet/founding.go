@@ -50,12 +50,16 @@ func (n *Net) makeIdentity(ctx context.Context, node *Node) error {
 	if node.Governance, err = sign.GenerateKey(rand.Reader); err != nil {
 		return err
 	}
-	_, err = n.custodyd(ctx, "init", "node",
-		"--dir", node.IdentityDir(),
+	arguments := []string{
+		"init", "node", "--dir", node.IdentityDir(),
 		"--id", node.Member.Node, "--association", node.Association, "--country", node.Country,
 		"--peer-address", node.PeerAddress, "--client-address", node.ClientAddress,
-		"--governance-key", ledger.KeyText(node.Governance.Public()))
-	if err != nil {
+		"--governance-key", ledger.KeyText(node.Governance.Public()),
+	}
+	if version := n.options.RulesVersion; version > ledger.RulesVersion1 {
+		arguments = append(arguments, "--rules", fmt.Sprint(version), "--sheet", filepath.Join(node.Dir(), "recovery-sheet.txt"))
+	}
+	if _, err := n.custodyd(ctx, arguments...); err != nil {
 		return err
 	}
 	return n.configure(node)

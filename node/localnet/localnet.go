@@ -9,6 +9,7 @@
 //	genesis.json
 //	<node>/identity/      keys
 //	<node>/data/          ledger and raft log
+//	<node>/recovery-sheet.txt   of a founding on rules version 3
 //	<node>/custodyd.yaml
 //	<node>/custodyd.log   output of every run
 package localnet
@@ -57,6 +58,8 @@ type Options struct {
 	Members []Member
 	// Name is the ledger's name; default "trade.example.org/custody".
 	Name string
+	// RulesVersion is the one that the ledger is founded on; default 1.
+	RulesVersion uint32
 	// Settings are lines added to every node's configuration.
 	Settings string
 	// ClosedReads has the nodes show contents to callers with a login alone, also on this

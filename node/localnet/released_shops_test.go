@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"os"
 	"strings"
 	"testing"
 
@@ -53,6 +54,18 @@ func releasedShops(t *testing.T, commit string) {
 		r.contains(r.fetchBundle(first, r.Names[name]), "custody-bundle/v1")
 	}
 	r.says(`{"ok": true}`, "audit", "--profile=example-audit", "--node", first.ClientAddress)
+
+	// The ledger goes to rules version 3 and trades on.
+	r.openGovernanceKeys(n)
+	n.activateWhenReady(n.adoptVersion3(n.client))
+	r.says(`{"rules_version": 3}`, "gov", "show")
+	r.says(`{"state": "final"}`, "item", "register", "--carat", "3", "--nature", "natural", "--acquired", "produced", "--wait", "final", "--node", first.ClientAddress, shop)
+	for _, name := range []string{"link", "counter_link"} {
+		n.must(os.WriteFile(r.path(name+".custody"), []byte(r.fetchBundle(first, r.Names[name])), 0o600))
+		r.custody("verify", name+".custody")
+	}
+	r.verifyAgain()
+	r.auditFromReleasedState("--profile=example-audit", "--node", first.ClientAddress)
 }
 
 func (r *released) contains(text string, parts ...string) {

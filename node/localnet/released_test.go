@@ -40,6 +40,8 @@ type released struct {
 	t    testing.TB
 	dir  string
 	node string // what CUSTODY_NODE is
+	// auditState is verified.state as the release wrote it; nil if the archive has none.
+	auditState []byte
 }
 
 func unpack(t testing.TB, commit, archive string) *released {
@@ -49,7 +51,8 @@ func unpack(t testing.TB, commit, archive string) *released {
 	}
 	dir := dataFolder(t)
 	releasedtest.Unpack(t, commit, archive, dir)
-	return &released{Results: releasedtest.ReadResults(t, dir), t: t, dir: dir}
+	auditState, _ := os.ReadFile(filepath.Join(dir, "verified.state"))
+	return &released{Results: releasedtest.ReadResults(t, dir), t: t, dir: dir, auditState: auditState}
 }
 
 func (r *released) path(name string) string { return filepath.Join(r.dir, filepath.FromSlash(name)) }

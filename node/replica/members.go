@@ -126,7 +126,7 @@ func (r *Replica) mayLeadAsMember() error {
 // it acknowledged now would be on too few disks.
 func (r *Replica) stillAlone() bool {
 	state := r.store.Governance()
-	if state.Council == nil || state.Council.Recovered+1 != r.Size() {
+	if state.Council == nil || state.Council.Recovered == 0 || state.Council.Recovered+1 != r.Size() {
 		return false
 	}
 	voters, _ := r.voters(state.InForce)

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/roster"
@@ -26,7 +27,8 @@ const changesOfSeed = 6
 
 // changeMembers activates rules version 2 and then changes the members again and again, each
 // time under the faults of a round. Every change must end in the new members on all nodes.
-func (c *cluster) changeMembers() {
+// With toVersion3, the associations vote for that version halfway through.
+func (c *cluster) changeMembers(toVersion3 bool) {
 	c.round(0, func() { c.until("activation", func() bool { return c.activate(false) == "" }) })
 	for number := 1; number <= changesOfSeed; number++ {
 		r := c.random("change", number)
@@ -39,7 +41,27 @@ func (c *cluster) changeMembers() {
 			c.carry(c.signAs(target, body, keys...), voters, since)
 		})
 		c.awaitMembers(since)
+		if toVersion3 && number == changesOfSeed/2 {
+			c.voteForVersion3(changesOfSeed + 1)
+		}
 	}
+}
+
+// voteForVersion3 carries the proposal and activates it, under the faults of a round.
+func (c *cluster) voteForVersion3(round int) {
+	since, voters := c.leader().process.Load().store.Governance().Since, slices.Clone(c.members)
+	motion := ledgertest.Activation(ledger.RulesVersion3)
+	c.trace("rules version 3")
+	c.round(round, func() {
+		c.carry(c.signAs(voters[0], &custodyv1.MembersPropose{Rules: motion.GetActivate()}), voters, since)
+		c.until("activation", func() bool { return c.submitActivation(must(ledger.NewResolution(motion)), false) == "" })
+	})
+	c.until("rules version 3 on every node", func() bool {
+		up := c.serving()
+		return len(up) == len(c.members) && !slices.ContainsFunc(up, func(p *process) bool {
+			return p.store.Governance().RulesVersion() != ledger.RulesVersion3
+		})
+	})
 }
 
 // chooseChange keeps three to five members. A new machine starts at once, before it is voted in.
@@ -102,13 +124,18 @@ func (c *cluster) carry(proposal ledger.SignedEvent, voters []*member, since uin
 	})
 }
 
-// activate sends the votes of all to an upgraded node, and gives why that failed; "" if it did not.
+// activate is submitActivation with the votes of all for rules version 2.
 func (c *cluster) activate(leaveBehind bool) ledger.Reason {
 	r := must(ledger.NewResolution(&custodyv1.Motion{What: &custodyv1.Motion_Activate{Activate: &custodyv1.RulesRelease{Version: 2, Release: "v0.2.0"}}}))
 	for _, m := range c.members {
 		id, recovery := r.MotionID(), newKey()
 		r.Votes = append(r.Votes, c.signAs(m, &custodyv1.Vote{Motion: id[:], RecoveryKey: recovery.Public().Bytes()}, recovery))
 	}
+	return c.submitActivation(r, leaveBehind)
+}
+
+// submitActivation sends a resolution to an upgraded node, and returns why that failed; "" if it did not.
+func (c *cluster) submitActivation(r ledger.Resolution, leaveBehind bool) ledger.Reason {
 	sleep(c.ctx, 200*time.Millisecond)
 	for _, p := range c.serving() {
 		if p.oldProgram {

@@ -47,7 +47,7 @@ func TestSearch(t *testing.T) {
 	}
 }
 
-// From firstChangeSeed on, every odd seed changes members.
+// From firstChangeSeed on, every odd seed changes members, and half of those go on to rules version 3.
 const firstChangeSeed = 1_000_001
 
 func changesMembers(seed uint64) bool { return seed >= firstChangeSeed && seed%2 == 1 }
@@ -59,7 +59,7 @@ func runSeed(t *testing.T, seed uint64) {
 	}
 	simulate(t, seed, nodes, func(c *cluster) {
 		if changesMembers(seed) {
-			c.changeMembers()
+			c.changeMembers(seed%4 == 1)
 			c.round(roundsOfSeed, nil)
 			return
 		}

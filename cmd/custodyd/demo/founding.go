@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custodyd/demo/story"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
@@ -43,7 +44,9 @@ const demoWorkFactor = 10
 
 // founding starts the nodes.
 func (p *play) founding(ctx context.Context, act *story.Act) {
-	net := must(localnet.Run(ctx, localnet.Options{Dir: p.path(nodesDir), Program: p.options.Custodyd, Settings: "old_metric_names: false\n"}))
+	net := must(localnet.Run(ctx, localnet.Options{
+		Dir: p.path(nodesDir), Program: p.options.Custodyd, RulesVersion: ledger.RulesVersion3, Settings: "old_metric_names: false\n",
+	}))
 	p.net = net
 	p.client = must(net.NewClient(0))
 	must(net.Leader(ctx))

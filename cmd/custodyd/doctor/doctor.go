@@ -57,6 +57,8 @@ func Examine(ctx context.Context, configPath string, timeout time.Duration) []Fi
 	e.checkClock(lines)
 	if config.Follow == "" {
 		e.checkPolicy(ctx, lines)
+		e.checkRules(lines)
+		e.checkRecoverySheet()
 		e.checkTimeouts(lines, sync)
 	}
 	return e.findings

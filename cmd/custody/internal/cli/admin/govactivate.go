@@ -9,34 +9,33 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/version"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func activateCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "activate FILE",
-		Short: "Collect the votes for rules version 2 in a file, and bring it into force",
+		Use:   "activate [FILE]",
+		Short: "Bring the next rules version into force; for version 2, collect the votes in a file",
 		Long: `Bring the next rules version into force. Upgrade all nodes first.
 
   one association   custody gov activate votes.txt --key governance.key
   each other one    custody gov sign votes.txt --key governance.key
   anybody           custody gov activate votes.txt
 
-Each vote makes a recovery key, for paper. Versions after 2 are voted on with
-'custody gov rules', and need no file.`,
+That is for version 2. Each vote makes a recovery key, for paper. A later version
+is voted on with 'custody gov rules', and then activated without a file.`,
 		Args: cli.Arguments("[FILE]"),
 	}
 	release := cmd.Flags().String("release", version.Release(), "`name` of the release that older programs are told to install")
-	leaveBehind := cmd.Flags().Bool("leave-behind", false, "go ahead without nodes that are down; they stand still until they are upgraded")
+	leaveBehind := cmd.Flags().Bool("leave-behind", false, "go ahead without nodes that are down or too old; they stand still until they are upgraded")
 	sheet := sheetFlag(cmd)
 	return signs(a, cmd, func(t *act, args []string) error {
 		if err := t.connect(); err != nil {
 			return err
 		}
 		if t.Council != nil {
-			return t.activateAdopted(*leaveBehind)
+			return t.activateLater(len(args) > 0, *leaveBehind)
 		}
 		if len(args) == 0 {
 			return cli.Usage(cmd, "name the file that collects the votes")
@@ -59,20 +58,19 @@ func activation(next uint32, release string) *custodyv1.Motion {
 	return &custodyv1.Motion{What: &custodyv1.Motion_Activate{Activate: &custodyv1.RulesRelease{Version: next, Release: release}}}
 }
 
-func (t *act) activateAdopted(leaveBehind bool) error {
-	next := t.Council.NextRules
-	if next.Version == 0 {
-		return t.app.Say("Rules version %d is in force already.", t.RulesVersion())
-	}
-	r, err := ledger.NewResolution(activation(next.Version, next.Name))
-	if err != nil {
+// activateLater handles a ledger on version 2 or later. A file holds votes for version 2, so
+// naming one again is no mistake.
+func (t *act) activateLater(namesFile, leaveBehind bool) error {
+	if err := t.awaitHandover(t.cmd.Context()); err != nil {
 		return err
 	}
-	err = t.activate(r, next.Version, leaveBehind)
-	if errors.Is(err, &client.Refused{Reason: ledger.RulesUnknown}) { // whose own words say that they are in force
-		return &cli.ExitError{Code: cli.ExitRefused, Err: fmt.Errorf("rules version %d was not activated, because the leading node does not know it; install release %s or later on all nodes first", next.Version, next.Name)}
+	switch {
+	case t.Council.NextRules.Version > t.RulesVersion():
+		return t.activateAdopted(leaveBehind)
+	case namesFile:
+		return t.sayInForce()
 	}
-	return err
+	return t.explainNothingAdopted()
 }
 
 func (t *act) activate(r ledger.Resolution, next uint32, leaveBehind bool) error {

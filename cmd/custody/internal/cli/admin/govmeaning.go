@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/version"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -27,6 +28,12 @@ func (s *sentences) addKeys(n ledger.PolicyNode) {
 func (s *sentences) addEndpoint(e ledger.Endpoint) {
 	s.add("  addresses      %s for nodes, %s for clients", e.PeerAddress, e.ClientAddress)
 	s.add("  TLS key        %x", e.TLSKey)
+}
+
+func (s *sentences) addCaution(rulesVersion uint32) {
+	if caution := version.RulesCaution(rulesVersion); caution != "" {
+		s.add("%s", caution)
+	}
 }
 
 // changes says what a proposal does.
@@ -57,6 +64,7 @@ func changes(a rules.Actions, proposer string) (s sentences) {
 	}
 	if a.Rules.Version > 0 {
 		s.add("Rules version %d may be activated without another vote. Releases before %s then stop.", a.Rules.Version, a.Rules.Name)
+		s.addCaution(a.Rules.Version)
 	}
 	if a.RecoveryKey != nil {
 		s.add("%s gets the recovery key %s, which can replace all its governance keys. Call it first: a thief would propose this too.", proposer, ledger.KeyIDText(a.RecoveryKey.ID()))

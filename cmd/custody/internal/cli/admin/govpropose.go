@@ -142,17 +142,3 @@ func expelCommand(a *cli.App) *cobra.Command {
 		return t.propose(&custodyv1.MembersPropose{RemoveNode: node.ID})
 	})
 }
-
-func rulesCommand(a *cli.App) *cobra.Command {
-	return records(a, &cobra.Command{
-		Use:   "rules VERSION RELEASE --key GOVERNANCE_KEY",
-		Short: "Propose a rules version after 2, and name the first release that knows it",
-		Args:  cli.Arguments("VERSION", "RELEASE"),
-	}, func(t *act, args []string) error {
-		next, err := number(t.cmd, args[0])
-		if err != nil {
-			return err
-		}
-		return t.propose(&custodyv1.MembersPropose{Rules: &custodyv1.RulesRelease{Version: next, Release: args[1]}})
-	})
-}

@@ -48,6 +48,9 @@ func (s *state) reportProgress(g *governance) {
 		if n.SilentMs > 0 {
 			g.Notes.add("Node %s has not answered for %v.", words.OneLine(n.NodeId), time.Duration(n.SilentMs/1000)*time.Second)
 		}
+		if n.RulesVersion > 0 && n.RulesVersion < s.RulesVersion() {
+			g.Notes.add("Node %s knows only rules version %d, and stands still until it is upgraded.", words.OneLine(n.NodeId), n.RulesVersion)
+		}
 		if n.SetAsideUntilMs > 0 {
 			g.Notes.add("Node %s is set aside until %s.", words.OneLine(n.NodeId), telling.Moment(n.SetAsideUntilMs))
 		}
@@ -67,9 +70,11 @@ func (s *state) reportCouncil(g *governance) {
 		g.Adopted, g.AdoptedAt = s.describe(a.Proposal), a.Index
 		g.Adopted.Ends = a.Lapses
 	}
-	if next := s.Council.NextRules; next.Version > 0 {
+	if next := s.Council.NextRules; next.Version > s.RulesVersion() {
 		g.Notes.add("Rules version %d is adopted: all install release %s, then one runs 'custody gov activate'.", next.Version, next.Name)
+		g.Notes.addCaution(next.Version)
 	}
+	g.Notes.addCaution(s.RulesVersion())
 	for _, r := range s.Recoveries {
 		g.Notes.add("The ledger began anew on %s at entry %d; final entries lost: %d.", telling.Day(r.At), r.Index, r.Lost)
 	}

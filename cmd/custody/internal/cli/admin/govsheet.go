@@ -15,24 +15,11 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/paperkey"
 )
 
 const associationSheetBytesMax = 16 << 10
-
-const sheetText = `RECOVERY SHEET OF AN ASSOCIATION
-
-Whoever has this sheet can replace all your governance keys. Keep it in a safe,
-apart from them, and show it to nobody.
-
-  association    %s
-  made           %s
-  key id         %s
-  recovery key   %s
-
-To use it: custody gov keys --add new.key --revoke all
-`
 
 var keyOnSheet = regexp.MustCompile(`recovery key\s+(\S+)`)
 
@@ -52,11 +39,10 @@ func (t *act) newRecoveryKey(path string) (sign.PrivateKey, error) {
 	if err := cli.MustBeNew(path); err != nil {
 		return key, err
 	}
-	text := fmt.Appendf(nil, sheetText, t.own.Name, telling.Moment(uint64(t.app.Now().UnixMilli())), id, enroll.EncodePaperKey(key))
-	if err := keyfile.WriteNew(path, text, 0o600); err != nil {
+	if err := keyfile.WriteNew(path, paperkey.AssociationSheet(t.own.Name, key, t.app.Now()), 0o600); err != nil {
 		return key, err
 	}
-	fmt.Fprintf(t.app.Err, "Your recovery key is in %s. Print it, put the sheet in a safe, and delete the file. Send it to nobody.\n", path)
+	fmt.Fprintln(t.app.Err, paperkey.SheetAdvice(path))
 	return key, nil
 }
 

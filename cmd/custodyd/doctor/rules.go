@@ -1,0 +1,32 @@
+package doctor
+
+import (
+	"os"
+	"path/filepath"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node"
+)
+
+// checkRules warns of rules version 1. It takes the newest version that any node reports,
+// since one that was left behind still reports the one before.
+func (e *examination) checkRules(lines []*line) {
+	version := e.setup.RulesVersion
+	for _, l := range lines {
+		version = max(version, l.GetRulesVersion())
+	}
+	if version > ledger.RulesVersion1 {
+		e.add("rules", OK, "the ledger follows rules version %d", version)
+		return
+	}
+	e.add("rules", Warning, "the ledger follows rules version 1, which has no recovery: if most nodes lose their disks, such as two of three, "+
+		"it ends in spite of backups; vote for version 2 with `custody gov activate votes.txt` (docs/association/members.md)")
+}
+
+// checkRecoverySheet warns of a founder's recovery key that was left on the node.
+func (e *examination) checkRecoverySheet() {
+	path := filepath.Join(e.config.IdentityDir, node.RecoverySheetFile)
+	if _, err := os.Stat(path); err == nil {
+		e.add("rules", Warning, "%s can replace the association's governance keys; print it, put the sheet in a safe, and delete the file", path)
+	}
+}
