@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 )
@@ -258,4 +259,19 @@ func reencode(c command) []byte {
 		}
 	}
 	return b
+}
+
+func TestActivationDemandsItsOwnVersion(t *testing.T) {
+	for version, want := range map[uint32]uint32{1: 2, 2: 2, 3: 3, ledger.RulesVersionNewest + 1: ledger.RulesVersionNewest} {
+		r, err := ledger.NewResolution(ledgertest.Activation(version))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := activatedBy(unsigned(1, kindActivation, r.Encode())); got != want {
+			t.Errorf("an activation of version %d demands version %d, want %d", version, got, want)
+		}
+	}
+	if got := activatedBy([]byte{commandVersion, byte(kindActivation)}); got != ledger.RulesVersion2 {
+		t.Errorf("a malformed activation demands version %d, want 2", got)
+	}
 }
