@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	auditor "github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/racetest"
@@ -161,7 +162,12 @@ func TestLongTwin(t *testing.T) {
 		compareOutcomes(t, got, want)
 	}
 	compare(t, s, trade.Twin)
-	state := audited(t, trade, s)
+	compareAudit(t, audited(t, trade, s), trade)
+}
+
+// compareAudit checks that an audit has the goods and documents of the twin.
+func compareAudit(t *testing.T, state *auditor.State, trade *storetest.Trade) {
+	t.Helper()
 	for id, want := range trade.Twin.Items {
 		got, ok := state.Item(id)
 		matter, known := state.Matter(id)

@@ -48,7 +48,15 @@ const Start = ledgertest.Start
 
 // NewTrade founds a ledger of two made-up associations.
 func NewTrade(pick func(n int) int) *Trade {
-	l := ledgertest.New(nil, 2, ledgertest.Loopback)
+	return tradeOn(ledgertest.New(nil, 2, ledgertest.Loopback), pick)
+}
+
+// NewTradeOnVersion3 is NewTrade for a ledger that is founded on rules version 3.
+func NewTradeOnVersion3(pick func(n int) int) *Trade {
+	return tradeOn(ledgertest.New(nil, 2, ledgertest.Loopback, ledgertest.OnVersion3), pick)
+}
+
+func tradeOn(l *ledgertest.Ledger, pick func(n int) int) *Trade {
 	t := &Trade{Genesis: l.Genesis, File: l.File, Twin: NewTwin(l.Genesis, l.File), Now: Start, pick: pick, founded: l}
 	for i, a := range l.Founders {
 		t.Associations = append(t.Associations, &Actor{ID: a.ID, Key: a.Key})

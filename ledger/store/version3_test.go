@@ -1,0 +1,115 @@
+package store_test
+
+import (
+	"bytes"
+	"reflect"
+	"slices"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	auditor "github.com/custodyledger/custodyledger/ledger/audit"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/play"
+	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+)
+
+// TestReadersAgreeOnVersion3 checks that after random trade under rules version 3 the store,
+// a saved audit state and the bundle of every item have the state of the twin.
+func TestReadersAgreeOnVersion3(t *testing.T) {
+	sequential(t)
+	trade := storetest.NewTradeOnVersion3(picks(3))
+	opts := storetest.NewCrashable().Options()
+	s := found(t, trade, opts)
+	for index := range uint64(40) {
+		var batches []store.Batch
+		var want [][]ledger.Outcome
+		for range 50 {
+			submission := trade.Play(play.Options{Mix: play.Version3})
+			outcomes, _ := trade.Twin.Apply(trade.Now, submission)
+			batches = append(batches, store.Batch{At: trade.Now, Submissions: []ledger.Submission{submission}})
+			want = append(want, outcomes)
+		}
+		got, err := s.Apply(at(index+1), batches)
+		if err != nil {
+			t.Fatal(err)
+		}
+		compareOutcomes(t, got, want)
+	}
+	requireEveryNewEvent(t, trade.Twin)
+	compare(t, s, trade.Twin)
+	closeStore(t, s)
+	s = open(t, opts)
+	defer closeStore(t, s)
+	compare(t, s, trade.Twin)
+
+	var file bytes.Buffer
+	if err := audited(t, trade, s).Save(&file); err != nil {
+		t.Fatal(err)
+	}
+	state, err := auditor.Load(&file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	compareAudit(t, state, trade)
+	for id, want := range trade.Twin.Parties {
+		if got, _ := state.Party(id); !reflect.DeepEqual(got.Accreditation, want.Accreditation) {
+			t.Fatalf("an audit has the accreditation %+v, want %+v", got.Accreditation, want.Accreditation)
+		}
+	}
+	compareBundles(t, trade)
+}
+
+func requireEveryNewEvent(t *testing.T, twin *storetest.Twin) {
+	t.Helper()
+	seen := map[string]bool{}
+	for _, index := range twin.Events {
+		event, rejection := ledger.DecodeEvent(ledger.RulesVersion3, twin.Entry(index).Signed)
+		if rejection != nil {
+			t.Fatal(rejection)
+		}
+		seen[reflect.TypeOf(event.Body).Elem().Name()] = true
+	}
+	for _, body := range []string{"Specify", "Downgrade", "Repair", "AttestReview", "Accredit", "AccreditRevoke", "Recall", "Dismiss"} {
+		if !seen[body] {
+			t.Errorf("the trade has no %s event", body)
+		}
+	}
+}
+
+// twinSource lets bundles be built from a twin.
+type twinSource struct{ *storetest.Twin }
+
+func (s twinSource) Entry(index uint64) ([]byte, error) { return s.Entries[index], nil }
+
+func compareBundles(t *testing.T, trade *storetest.Trade) {
+	t.Helper()
+	twin := trade.Twin
+	trust, err := bundle.TrustGenesis(trade.File)
+	if err != nil {
+		t.Fatal(err)
+	}
+	note, err := checkpoint.ParseNote(trade.FinalNote(twin.Head.Size))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for id := range twin.Items {
+		last := slices.Max(twin.ItemEntries(id))
+		b, err := bundle.Build(twinSource{twin}, bundle.Final{Note: note, Policy: twin.Governs.InForce}, []bundle.Subject{{Item: id, Last: last}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		file, err := b.Encode()
+		if err != nil {
+			t.Fatal(err)
+		}
+		report, err := bundle.Verify(file, trust)
+		if err != nil {
+			t.Fatalf("the bundle of %s: %v", id, err)
+		}
+		if got := report.Items[0].Matter; !reflect.DeepEqual(normalMatter(got), normalMatter(twin.Matters[id])) {
+			t.Fatalf("the bundle of %s gives %+v, want %+v", id, got, twin.Matters[id])
+		}
+	}
+}
