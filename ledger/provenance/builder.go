@@ -30,6 +30,7 @@ func NewBuilder(id ledger.LedgerID, genesis *ledger.Genesis) *Builder {
 			Ledger: id, Name: genesis.Name,
 			Parties: map[ledger.PartyID]rules.Party{}, Associations: map[ledger.PartyID]string{},
 			items: map[ledger.ItemID]*Item{}, events: map[ledger.EventID]*Event{}, attestations: map[ledger.EventID]*Attestation{},
+			revoked: map[ledger.PartyID]*Event{}, dismissed: map[ledger.EventID]*Event{},
 		},
 	}
 	b.putParties(rules.Genesis(genesis).Parties...)
@@ -83,7 +84,7 @@ func (b *Builder) make(event *Event) error {
 		if b.graph.items[id] != nil {
 			return fmt.Errorf("provenance: entry %d makes item %s, which already exists", event.Index, id)
 		}
-		item := &Item{MadeBy: event, Position: position, Events: []*Event{event}}
+		item := &Item{MadeBy: event, Position: position, Events: []*Event{event}, graph: &b.graph}
 		b.graph.items[id] = item
 		b.graph.Items = append(b.graph.Items, item)
 		event.Made = append(event.Made, item)
@@ -201,7 +202,17 @@ func (b *Builder) say(event *Event) {
 	case *custodyv1.Correct:
 		event.Named[0].correct(event, body)
 	case *custodyv1.Attest:
-		b.attest(event, body)
+		b.file(event, body)
+	case *custodyv1.AttestReview:
+		b.review(event, body)
+	case *custodyv1.AccreditRevoke:
+		if body.ForCause {
+			b.graph.revoked[ledger.PartyID(body.Party)] = event
+		}
+	case *custodyv1.Recall:
+		b.graph.recalls = append(b.graph.recalls, event)
+	case *custodyv1.Dismiss:
+		b.graph.dismissed[ledger.EventID(body.Event)] = event
 	case *custodyv1.AttestWithdraw:
 		if a := b.graph.attestations[ledger.EventID(body.Attestation)]; a != nil {
 			a.Withdrawn, a.Reason = event, body.Reason
@@ -211,14 +222,6 @@ func (b *Builder) say(event *Event) {
 			event.Named[0].strike(outsideID(body.OutsideId), event)
 		}
 	}
-}
-
-func (b *Builder) attest(event *Event, body *custodyv1.Attest) {
-	a := &Attestation{Event: event, Attest: body, Item: event.Named[0]}
-	b.graph.attestations[event.ID] = a
-	a.Item.Attestations = append(a.Item.Attestations, a)
-	v := a.Item.current()
-	v.attestations = append(v.attestations, a)
 }
 
 // Reading says what a graph is asked about, and where.
@@ -245,7 +248,7 @@ func (b *Builder) Graph(r Reading) (*Graph, error) {
 		g.Subjects = append(g.Subjects, item)
 	}
 	for _, a := range g.attestations {
-		a.Expired = a.Attest.ExpiresMs != 0 && a.Attest.ExpiresMs < g.Time
+		g.settle(a)
 	}
 	slices.SortFunc(g.Items, compareItems)
 	g.contest()

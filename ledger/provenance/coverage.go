@@ -14,17 +14,19 @@ import (
 type Coverage struct {
 	Material   custodyv1.Material
 	Metal      custodyv1.Metal // of a metal
-	Micrograms uint64
+	Micrograms uint64          // as far as it is known
 	// ByLevel splits Micrograms by level; at index 0, unspecified, is what
 	// is of unknown origin.
 	ByLevel [custodyv1.Evidence_EVIDENCE_SOURCE_MATCHED + 1]uint64
+	// Unweighed counts, by level, the components of unknown mass. They are in no sum.
+	Unweighed [custodyv1.Evidence_EVIDENCE_SOURCE_MATCHED + 1]int
 }
 
 // Weakest is the level of the weakest component: unspecified if any is of unknown
 // origin.
 func (c Coverage) Weakest() custodyv1.Evidence {
 	for level, micrograms := range c.ByLevel {
-		if micrograms > 0 {
+		if micrograms > 0 || c.Unweighed[level] > 0 {
 			return custodyv1.Evidence(level)
 		}
 	}
@@ -44,6 +46,9 @@ func Cover(parts []Part) []Coverage {
 		s := substance{material, metal}
 		if sums[s] == nil {
 			sums[s] = &Coverage{Material: material, Metal: metal}
+		}
+		if micrograms == 0 {
+			sums[s].Unweighed[level]++
 		}
 		sums[s].Micrograms = Sum(sums[s].Micrograms, micrograms)
 		sums[s].ByLevel[level] = Sum(sums[s].ByLevel[level], micrograms)

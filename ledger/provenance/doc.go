@@ -8,17 +8,12 @@
 // here, on reading, because a document that is taken back later takes its weight
 // away from everything made since.
 //
-// # Levels
+// # Origins
 //
-// A registration states. A document raises what it claims, from the state of the
-// item that it is about on, and downstream of it; what was parted from the item
-// before is not its subject. What is joined is as good as the weakest that went
-// in. An unsorted part may be of any component of the whole, so it is as good as
-// the weakest of them; a sorted part is the sorter's word, stated, unless the
-// whole had one component. A correction leaves what it widens as stated. Documents
-// that were withdrawn do not count, and Withdrawn lists them on everything that
-// relied on them. Documents that have expired count as of when they were attested,
-// and are marked.
+// [Origins] returns origin, level, basis and warnings, as ledger/ORIGIN.md defines them. A
+// registration states. A document raises what it claims, from the state of its subject on and
+// downstream of it. What is joined is as good as the weakest that went in. Corrections and
+// withdrawals lower levels, and erase no history.
 //
 // The package is pure: no I/O, clock or randomness, and no recursion however deep
 // a lineage is. Building takes time and memory in proportion to the entries.

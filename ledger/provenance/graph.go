@@ -29,6 +29,9 @@ type Graph struct {
 	events       map[ledger.EventID]*Event
 	attestations map[ledger.EventID]*Attestation
 	versions     []*version // in the order of their making
+	recalls      []*Event
+	revoked      map[ledger.PartyID]*Event // the last revocation of its accreditation for cause
+	dismissed    map[ledger.EventID]*Event // the dismissal of the warning that an event raised
 }
 
 // Item finds an item; nil if it is not in the graph.
@@ -66,7 +69,7 @@ type Item struct {
 	Piece    *Item        // that it is set in; nil if none
 	Spans    []Span       // who had and who owned it, by time; never empty
 	Described
-	Attestations []*Attestation // about it, by index
+	Attestations []*Attestation // about it or a line of its bill, by index
 	// Contested tells that another live item claims one of the same outside ids. Of a
 	// bundle it is known for subjects with statements only.
 	Contested bool
@@ -80,6 +83,7 @@ type Item struct {
 	Claims   []Claim     // other than of origin and producer that a document raised, ascending
 
 	versions []*version
+	graph    *Graph
 }
 
 // Link is one step of a lineage.
@@ -122,10 +126,23 @@ type OutsideID struct {
 type Attestation struct {
 	*Event
 	Attest    *custodyv1.Attest
-	Item      *Item
+	Item      *Item  // that it was filed on
+	About     *Item  // Item, or the part set in it that Attest.Part names; Attest.BillLine is a line of this one
 	Withdrawn *Event // nil while it stands
 	Reason    custodyv1.AttestWithdrawReason
 	Expired   bool // by Graph.Time
+
+	Basis   Basis
+	Issuers []Issuer // who signed or confirmed it, if Basis is BasisIssuer
+	// Unconfirmed: its party was neither owner, holder nor accredited issuer, and no such issuer confirmed it.
+	Unconfirmed   bool
+	Denied        *Event // the review that denied it; nil if none
+	IssuerRevoked *Event // that revoked its issuer's accreditation for cause; nil if none
+	Dismissed     *Event // by which associations dismissed its finding; nil if none
+
+	byOwner    bool
+	signatures []signature
+	subject    subject
 }
 
 // Level gives how well the document bears out a claim; unspecified if it does not make
@@ -146,9 +163,16 @@ func (a *Attestation) Finding() bool { return a.Attest.FoundCount > 0 }
 type Component struct {
 	rules.Component
 	Number int // in its matter, from 1
-	// Level of its kind and countries: unspecified if the kind is unknown, else stated
-	// or better.
-	Level custodyv1.Evidence
+	// Level of the kind and countries that Said returns: unspecified if the kind is unknown,
+	// else stated or better.
+	Level   custodyv1.Evidence
+	Basis   Basis    // of Level
+	Issuers []Issuer // who vouch for it, if Basis is BasisIssuer
+	// Reported is what a later document says of goods of unknown origin; nil if none does.
+	Reported *Reported
+	// Alternatives are other origins that were stated for all of the component: by the record
+	// before a correction, or by a document that still counts.
+	Alternatives []rules.Source
 	// ProducerLevel is unspecified if no producer is named.
 	ProducerLevel custodyv1.Evidence
 	// Disputed: documents about it or what went into it name different countries, or an
@@ -162,6 +186,7 @@ type Component struct {
 	// between two; of an unknown origin it is all there is.
 	Opinion string
 
+	mixedIn string // countries that were reported for some of what was mixed into it
 	support *support
 }
 
@@ -182,10 +207,13 @@ type Part struct {
 	Line       int   // from 1; 0 for the item itself
 	Matter     rules.Matter
 	Components []Component
+	// Unlisted marks the part that stands for whatever an incomplete bill leaves out. Item is the
+	// piece and Line is 0; its material, mass and origin are unknown.
+	Unlisted bool
 }
 
 // Parts lists what an item consists of: itself, or of a piece the lines of its bill
-// and then those of what is set in it, in the order of setting.
+// (and an unlisted part if that is incomplete), then those of what is set in it, in the order of setting.
 func (i *Item) Parts() []Part {
 	var parts []Part
 	open := []*Item{i}
@@ -197,11 +225,22 @@ func (i *Item) Parts() []Part {
 			continue
 		}
 		parts = append(parts, item.Lines...)
+		if item.Matter.Incomplete {
+			parts = append(parts, item.unlistedPart())
+		}
 		for _, child := range slices.Backward(item.Children) {
 			open = append(open, child)
 		}
 	}
 	return parts
+}
+
+func (i *Item) unlistedPart() Part {
+	components := []Component{{Component: unlisted.Origin[0], Number: 1}}
+	if len(i.versions) > 0 {
+		components = i.current().unlisted
+	}
+	return Part{Item: i, Matter: unlisted, Components: components, Unlisted: true}
 }
 
 // Upstream lists the items and everything they were made of, each once, by their

@@ -36,12 +36,19 @@ type world struct {
 }
 
 func newWorld(t testing.TB) *world {
-	w := &world{World: provenancetest.New(t)}
+	w := &world{World: provenancetest.NewVersion3(t)}
 	w.miner = w.Admit(custodyv1.Role_ROLE_MINER, "BW")
 	w.cutter = w.Admit(custodyv1.Role_ROLE_CUTTER, "IN")
 	w.dealer = w.Admit(custodyv1.Role_ROLE_DEALER, "US")
 	w.lab = w.Admit(custodyv1.Role_ROLE_LABORATORY, "BE")
+	w.Accredit(w.lab, "Example Gem Laboratory", laboratoryKinds...)
 	return w
+}
+
+var laboratoryKinds = []custodyv1.DocumentKind{
+	custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT,
+	custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT,
+	custodyv1.DocumentKind_DOCUMENT_KIND_SCREENING,
 }
 
 func (w *world) register(by *provenancetest.Party, r *custodyv1.ItemRegister) ledger.ItemID {
@@ -219,19 +226,19 @@ func TestFindingsShowDownstream(t *testing.T) {
 	}
 }
 
-// TestLaboratoriesThatDiffer: both stand, and the origin is disputed. An opinion does
-// not make an unknown origin known.
+// TestLaboratoriesThatDiffer: both stand, and the origin is disputed.
 func TestLaboratoriesThatDiffer(t *testing.T) {
 	w := newWorld(t)
 	emerald := w.register(w.dealer, provenancetest.Emerald(provenancetest.Unknown(2*carat)))
 	w.Do(w.lab, provenancetest.OriginReport(emerald, "R1", "CO"))
-	c := level(t, w.Graph(emerald), emerald, unspecified)
+	c := level(t, w.Graph(emerald), emerald, examined)
 	if c.Opinion != "CO" || c.Disputed {
 		t.Errorf("one opinion: %+v", c)
 	}
 	other := w.Admit(custodyv1.Role_ROLE_LABORATORY, "CH")
+	w.Accredit(other, "Second Example Laboratory", laboratoryKinds...)
 	w.Do(other, provenancetest.OriginReport(emerald, "R9", "ZM"))
-	if c := level(t, w.Graph(emerald), emerald, unspecified); !c.Disputed {
+	if c := level(t, w.Graph(emerald), emerald, examined); !c.Disputed {
 		t.Errorf("two opinions: %+v", c)
 	}
 }

@@ -16,7 +16,9 @@ type version struct {
 	line   int // disassembled: which line of the piece's bill it was, from 1
 
 	attestations []*Attestation // about the item while it was so
+	outer        []*Attestation // about a whole piece that it was set in
 	components   []Component
+	unlisted     []Component // of what an incomplete bill leaves out
 	lines        [][]Component
 	claims       [claimsCount]Claim
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
-	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -51,6 +50,24 @@ func New(t testing.TB) *World {
 	return w
 }
 
+// NewVersion3 founds a ledger and takes it to rules version 3.
+func NewVersion3(t testing.TB) *World {
+	w := New(t)
+	w.ledger.ActivateVersion3()
+	return w
+}
+
+// Accredit has both associations accredit a party for some kinds of documents, given in ascending order.
+func (w *World) Accredit(party *Party, name string, kinds ...custodyv1.DocumentKind) {
+	w.Helper()
+	second := w.Associations[1]
+	body := &custodyv1.Accredit{Party: party.ID[:], Name: name, Second: second.ID[:]}
+	for _, kind := range kinds {
+		body.Kinds = append(body.Kinds, &custodyv1.AccreditedKind{Kind: kind})
+	}
+	w.Do(w.Associations[0], body, party.Key, second.Key)
+}
+
 // Admit has the first association admit a party.
 func (w *World) Admit(role custodyv1.Role, country string) *Party {
 	w.Helper()
@@ -62,18 +79,54 @@ func (w *World) Admit(role custodyv1.Role, country string) *Party {
 // Do records an event of a party, signed by it and others. The rules must accept it.
 func (w *World) Do(party *Party, body protoreflect.ProtoMessage, others ...sign.PrivateKey) ledger.EventID {
 	w.Helper()
+	id, rejection := w.Try(party, body, others...)
+	w.ledger.Want("", rejection)
+	return id
+}
+
+// Try is Do for an event that the rules may refuse.
+func (w *World) Try(party *Party, body protoreflect.ProtoMessage, others ...sign.PrivateKey) (ledger.EventID, *ledger.Rejection) {
+	return w.record(party, w.event(party, body), others)
+}
+
+// FilePrivately records a document whose issuer and number are commitments.
+func (w *World) FilePrivately(party *Party, body *custodyv1.Attest) ledger.EventID {
+	w.Helper()
+	body.Issuer, body.Number = "", ""
+	event := w.event(party, body)
+	event.Commitments = []*custodyv1.Commitment{
+		{Field: custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, Hash: w.ledger.Unique(32)},
+		{Field: custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_NUMBER, Hash: w.ledger.Unique(32)},
+	}
+	id, rejection := w.record(party, event, nil)
+	w.ledger.Want("", rejection)
+	return id
+}
+
+func (w *World) event(party *Party, body protoreflect.ProtoMessage) *custodyv1.Event {
 	w.Now += 1000
+	w.ledger.Now = w.Now
+	return w.ledger.Event(party.ID, body)
+}
+
+func (w *World) record(party *Party, unsigned *custodyv1.Event, others []sign.PrivateKey) (ledger.EventID, *ledger.Rejection) {
 	l := w.ledger
-	l.Now = w.Now
-	submission, rejection := play.Decode(l.Sign(&ledgertest.Actor{ID: party.ID, Key: party.Key}, body, others...))
-	l.Want("", rejection)
+	signed, err := ledger.Sign(unsigned, append([]sign.PrivateKey{party.Key}, others...)...)
+	if err != nil {
+		w.Fatal(err)
+	}
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, signed)
+	if rejection != nil {
+		return ledger.EventID{}, rejection
+	}
 	s := l.Sequencer()
-	outcome, appended := s.Append(submission, w.Now)
-	l.Want("", outcome.Rejection)
+	outcome, appended := s.Append(ledger.Submission{{VerifiedEvent: ledger.VerifiedEvent{Event: event}}}, w.Now)
+	if outcome.Rejection != nil {
+		return ledger.EventID{}, outcome.Rejection
+	}
 	l.Commit(s, appended...)
-	event := submission[0].Event
 	w.Applied = append(w.Applied, provenance.Applied{Event: event, Index: l.Head.Size - 1, RecordedAt: l.Head.RecordedAt, Changes: s.Changes()})
-	return event.ID
+	return event.ID, nil
 }
 
 // Item gives an item's registers.

@@ -1,0 +1,158 @@
+package provenance
+
+import (
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// mix is components together, indexed by what an output may be made of.
+type mix struct {
+	components []Component
+	whole      blend
+	sources    map[rules.Source]*blend
+	alike      map[likeness]*blend
+}
+
+// likeness is what sources keep in common when the rules join them to stay within
+// their limit.
+type likeness struct {
+	metal custodyv1.Metal
+	kind  custodyv1.OriginKind
+}
+
+func mixOf(components []Component) *mix {
+	m := &mix{components: components, sources: map[rules.Source]*blend{}, alike: map[likeness]*blend{}}
+	for _, c := range components {
+		like := likeness{c.Metal, c.Kind}
+		if m.sources[c.Source] == nil {
+			m.sources[c.Source] = &blend{}
+		}
+		if m.alike[like] == nil {
+			m.alike[like] = &blend{}
+			m.alike[like].sources = map[rules.Source]bool{}
+		}
+		m.whole.add(c)
+		m.sources[c.Source].add(c)
+		m.alike[like].add(c)
+		m.alike[like].sources[c.Source] = true
+	}
+	return m
+}
+
+// of returns what went into a component that lies side by side with others. If the result lacks one
+// of the sources of its metal and kind, the rules have joined them, and it may be of any.
+func (m *mix) of(c rules.Component, result []rules.Component) *blend {
+	alike := m.alike[likeness{c.Metal, c.Kind}]
+	if alike == nil || m.sources[c.Source] == nil {
+		return alike
+	}
+	kept := 0
+	for _, other := range result {
+		if alike.sources[other.Source] {
+			kept++
+		}
+	}
+	if kept < len(alike.sources) {
+		return alike
+	}
+	return m.sources[c.Source]
+}
+
+// blend is what some components are together: as good as the weakest.
+type blend struct {
+	count           int
+	sources         map[rules.Source]bool // of a blend of one likeness
+	level, producer custodyv1.Evidence
+	basis           Basis
+	issuers         []Issuer
+	reported        *Reported
+	mixedIn         string // see Component.mixedIn
+	reportedIn      string // the countries that were reported for any of them
+	alternatives    []rules.Source
+	opinion         string
+	disputed        bool
+	sorted          bool
+	corrected       bool
+	support         support
+}
+
+func (b *blend) add(c Component) {
+	if b.count == 0 {
+		b.level = c.Level
+		b.producer = c.ProducerLevel
+		b.basis = c.Basis
+		b.opinion = c.Opinion
+		b.reported = c.Reported
+		b.alternatives = c.Alternatives
+	} else {
+		b.reported = mixReports(b.reported, c.Reported)
+		b.alternatives = slices.DeleteFunc(slices.Clone(b.alternatives), func(s rules.Source) bool { return !slices.Contains(c.Alternatives, s) })
+	}
+	if b.opinion != c.Opinion {
+		b.opinion = ""
+	}
+	if c.Reported != nil {
+		b.reportedIn = union(b.reportedIn, c.Reported.Countries)
+	}
+	b.count++
+	b.level = min(b.level, c.Level)
+	b.producer = min(b.producer, c.ProducerLevel)
+	b.basis = min(b.basis, c.Basis)
+	b.issuers = joinIssuers(b.issuers, c.Issuers)
+	b.mixedIn = union(b.mixedIn, c.mixedIn)
+	b.disputed = b.disputed || c.Disputed
+	b.sorted = b.sorted || c.Sorted
+	b.corrected = b.corrected || c.Corrected
+	if c.support != nil {
+		b.support.from = append(b.support.from, c.support)
+	}
+}
+
+func blendOf(components []Component) *blend {
+	b := &blend{}
+	for _, c := range components {
+		b.add(c)
+	}
+	return b
+}
+
+// inherit gives a component the level, basis and history of what went into it.
+func (c *Component) inherit(b *blend) {
+	c.Opinion = b.opinion
+	c.Disputed = b.disputed
+	c.Sorted = b.sorted
+	c.Corrected = b.corrected
+	c.Alternatives = b.alternatives
+	c.mixedIn = b.mixedIn
+	if b.count > 1 {
+		c.mixedIn = union(b.mixedIn, b.reportedIn)
+	}
+	c.support.from = []*support{&b.support}
+	if c.Producer != "" {
+		c.ProducerLevel = max(b.producer, stated)
+	}
+	if c.Kind == unknown {
+		c.setReported(b.reported)
+		return
+	}
+	c.Level = max(b.level, stated)
+	c.Basis = max(b.basis, BasisSeller)
+	if c.Basis == BasisIssuer {
+		c.Issuers = b.issuers
+	}
+}
+
+// restate makes a component the word of the party that recorded it, and nothing more.
+func (c *Component) restate() {
+	c.ProducerLevel = unspecified
+	if c.Producer != "" {
+		c.ProducerLevel = stated
+	}
+	c.setReported(nil)
+	if c.Kind != unknown {
+		c.Level = stated
+		c.Basis = BasisSeller
+	}
+}

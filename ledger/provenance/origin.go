@@ -1,0 +1,105 @@
+package provenance
+
+import (
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+)
+
+// PartOrigin is a part of an item and the origin of each of its components.
+type PartOrigin struct {
+	Part
+	Origins []Origin // in the order of Part.Components
+}
+
+// Origin says where a component came from, who says so, and what speaks against it.
+type Origin struct {
+	// Component has the recorded origin, the reported one, and the level, basis and issuers.
+	Component
+	// Ever has every country and name that the chain or an accredited issuer stated about the
+	// component or what it was made of, even if that was corrected or withdrawn since.
+	Ever     Mentions
+	Warnings []Warning // by entry
+	// Unconfirmed lists documents of strangers, by entry. They count neither for nor against the goods.
+	Unconfirmed []*Attestation
+}
+
+// Origins returns origin, level, basis and warnings for every part of an item, in the order of
+// [Item.Parts]. It is the function that ledger/ORIGIN.md defines; every output derives from it.
+func Origins(item *Item) []PartOrigin {
+	var list []PartOrigin
+	for _, part := range item.Parts() {
+		origins := make([]Origin, len(part.Components))
+		for n, c := range part.Components {
+			origins[n] = c.Origin()
+		}
+		list = append(list, PartOrigin{part, origins})
+	}
+	return list
+}
+
+// Origin returns what [Origins] says of one component.
+func (c Component) Origin() Origin {
+	o := Origin{Component: c}
+	o.Ever.add(c.Source)
+	if c.support == nil { // not from a graph
+		return o
+	}
+	items := map[ledger.ItemID]bool{}
+	var documents []*Attestation
+	c.support.walk(func(at *support) {
+		if at.at == nil {
+			return
+		}
+		items[at.at.item.ID] = true
+		o.Ever.add(*at.source)
+		o.Warnings = append(o.Warnings, at.warnings...)
+		for _, f := range at.filed {
+			if f.Unconfirmed {
+				o.Unconfirmed = append(o.Unconfirmed, f.Attestation)
+				continue
+			}
+			documents = append(documents, f.Attestation)
+			if f.main {
+				o.Ever.join(f.news())
+			}
+			o.Warnings = append(o.Warnings, f.warnings()...)
+		}
+	})
+	item := c.support.at.item
+	for piece := item.Piece; piece != nil; piece = piece.Piece {
+		items[piece.ID] = true
+	}
+	o.Ever.sort()
+	o.Unconfirmed = ordered(o.Unconfirmed)
+	o.Warnings = append(o.Warnings, item.graph.recalled(items, documents, o.Ever)...)
+	o.Warnings = slices.DeleteFunc(sortWarnings(o.Warnings), func(w Warning) bool { return item.graph.dismissed[w.Event.ID] != nil })
+	return o
+}
+
+// Earlier returns those of Ever that are neither in the recorded nor in the reported origin.
+func (o Origin) Earlier() Mentions {
+	var now Mentions
+	now.add(o.Source)
+	now.add(o.Said())
+	return o.Ever.without(now)
+}
+
+// Warnings returns the warnings of all components of some parts, by entry, each once.
+func Warnings(parts ...PartOrigin) []Warning {
+	var list []Warning
+	for _, part := range parts {
+		for _, o := range part.Origins {
+			list = append(list, o.Warnings...)
+		}
+	}
+	return sortWarnings(list)
+}
+
+// addAlternative keeps another origin that was stated for all of the component.
+func (c *Component) addAlternative(s rules.Source) {
+	if s.Countries+s.Producer+s.Refiner != "" && !slices.Contains(c.Alternatives, s) {
+		c.Alternatives = append(slices.Clip(c.Alternatives), s)
+	}
+}
