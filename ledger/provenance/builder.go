@@ -198,9 +198,12 @@ func (b *Builder) say(event *Event) {
 			whole := event.Named[0].Described
 			event.Made[0].Described = Described{Description: whole.Description, ProcessedIn: whole.ProcessedIn,
 				CustomsOrigin: whole.CustomsOrigin, ExportedFrom: whole.ExportedFrom, HSCode: whole.HSCode, Fineness: whole.Fineness}
+			event.Made[0].replaced = slices.Clone(event.Named[0].replaced)
 		}
 	case *custodyv1.Correct:
-		event.Named[0].correct(event, body)
+		item := event.Named[0]
+		item.replaced = append(item.replaced, item.Described)
+		item.correct(event, body)
 	case *custodyv1.Attest:
 		b.file(event, body)
 	case *custodyv1.AttestReview:

@@ -67,3 +67,24 @@ func (d *Described) strike(id rules.OutsideID, ruling *Event) {
 		}
 	}
 }
+
+// Places are the countries other than those of mining, and the customs codes, that the record
+// ever gave an item. Each list is ascending.
+type Places struct {
+	ProcessedIn, CustomsOrigin, ExportedFrom, HSCodes []string
+}
+
+// Places returns the present values and those that corrections replaced.
+func (i *Item) Places() (p Places) {
+	for _, d := range append([]Described{i.Described}, i.replaced...) {
+		p.ProcessedIn = addNames(p.ProcessedIn, d.ProcessedIn)
+		p.CustomsOrigin = addNames(p.CustomsOrigin, d.CustomsOrigin)
+		p.ExportedFrom = addNames(p.ExportedFrom, d.ExportedFrom)
+		p.HSCodes = addNames(p.HSCodes, d.HSCode)
+	}
+	for _, list := range []*[]string{&p.ProcessedIn, &p.CustomsOrigin, &p.ExportedFrom, &p.HSCodes} {
+		slices.Sort(*list)
+		*list = slices.Compact(*list)
+	}
+	return p
+}

@@ -83,6 +83,7 @@ type Item struct {
 	Claims   []Claim     // other than of origin and producer that a document raised, ascending
 
 	versions []*version
+	replaced []Described // as it was before each correction
 	graph    *Graph
 }
 

@@ -84,7 +84,7 @@ func (b *builder) title(items []*provenance.Item) string {
 		return b.what(items[0])
 	}
 	if len(items) == 1 {
-		return fmt.Sprintf("%s, %s", telling.Goods(items[0].Matter), telling.Weight(items[0].Matter.Mass, items[0].Matter.Material))
+		return fmt.Sprintf("%s, %s", telling.Goods(items[0].Matter), telling.GoodsWeight(items[0].Matter.Mass, items[0].Matter.Material))
 	}
 	return fmt.Sprintf("shipment of %d items", len(items))
 }
@@ -126,7 +126,7 @@ func (b *builder) item(i *provenance.Item, parts []provenance.Part) Item {
 	if b.names.InWords && i.Set() {
 		r.Status = "set in a piece"
 	}
-	r.Mass.Basis = vocabulary.Word(m.Basis)
+	r.Mass.Basis = telling.Declared(m.Basis)
 	if i.Declared != nil && i.Declared.Declared != "" {
 		r.Mass.Declared = i.Declared.Declared + " " + vocabulary.UnitWord(i.Declared.Unit)
 	}
@@ -186,7 +186,7 @@ func status(i *provenance.Item) string {
 }
 
 func mass(micrograms uint64, m custodyv1.Material) Mass {
-	return Mass{Micrograms: micrograms, Text: telling.Weight(micrograms, m)}
+	return Mass{Micrograms: micrograms, Text: telling.GoodsWeight(micrograms, m), Unknown: micrograms == 0}
 }
 
 func treatments(m rules.Matter) []Field {
@@ -229,8 +229,13 @@ func described(i *provenance.Item) []Field {
 func coverage(parts []provenance.Part) []Coverage {
 	var list []Coverage
 	for _, c := range provenance.Cover(parts) {
+		unweighed := 0
+		for _, count := range c.Unweighed {
+			unweighed += count
+		}
 		list = append(list, Coverage{
-			Substance: telling.Substance(c.Material, c.Metal), Micrograms: c.Micrograms, Text: telling.Weight(c.Micrograms, c.Material), Weakest: telling.Level(c.Weakest()),
+			Substance: telling.Substance(c.Material, c.Metal), Micrograms: c.Micrograms, Unweighed: unweighed,
+			Text: telling.SumWeight(c.Micrograms, unweighed > 0, c.Material), Weakest: telling.Level(c.Weakest()),
 			Unknown: c.ByLevel[0], Stated: c.ByLevel[1], Documented: c.ByLevel[2], Examined: c.ByLevel[3], SourceMatched: c.ByLevel[4],
 			material: c.Material,
 		})
@@ -242,11 +247,10 @@ func (b *builder) part(p provenance.Part) Part {
 	m := p.Matter
 	r := Part{Item: p.Item.ID.String(), Line: p.Line, What: telling.Goods(m), Mass: mass(m.Mass, m.Material), Count: m.Count, Treatments: treatments(m)}
 	if b.names.InWords {
-		r.What = telling.PartName(p)
-		if p.Line == 0 {
-			r.What = strings.Join(append([]string{r.What}, telling.Numbers(p.Item)...), ", ")
-		}
+		r.What = strings.Join(append([]string{telling.PartName(p)}, telling.PartNumbers(p)...), ", ")
 	}
+	r.Unlisted = p.Unlisted
+	r.NatureUnknown = m.NatureUnknown()
 	for _, c := range p.Components {
 		r.Components = append(r.Components, b.component(c, m.Material))
 	}
@@ -261,9 +265,10 @@ func (b *builder) component(c provenance.Component, material custodyv1.Material)
 		Mass: mass(c.Micrograms, material), Kind: vocabulary.Value(c.Kind), Countries: strings.Fields(c.Countries), Mine: c.Mine, Producer: c.Producer,
 		OwnershipAsOf: c.OwnershipAsOf, Evidence: telling.Level(c.Level), Papers: indexes(c.Papers()),
 		Disputed: c.Disputed, Sorted: c.Sorted, Corrected: c.Corrected, Text: b.names.Origin(c),
-		Unknown: c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN,
+		Unknown: c.Said().Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN,
 	}
-	if c.Opinion != c.Countries {
+	b.addOrigin(&r, c.Origin())
+	if c.Opinion != c.Said().Countries {
 		r.Opinion = strings.Fields(c.Opinion)
 	}
 	r.Metal = telling.Declared(c.Metal)
@@ -289,14 +294,26 @@ func (b *builder) paper(a *provenance.Attestation) Paper {
 		Issuer: t.Issuer, Country: t.Country, Number: t.Number, Issued: t.IssuedMs, Expires: t.ExpiresMs, Expired: a.Expired,
 		Countries: t.Countries, Document: hex.EncodeToString(t.DocumentSha256), FoundCount: t.FoundCount,
 	}
-	if t.Own {
+	p.About = a.About.ID.String()
+	p.Line = t.BillLine
+	p.Basis = a.Basis.String()
+	p.Issuers = issuers(a.Issuers)
+	p.Unconfirmed = a.Unconfirmed
+	p.Denied = a.Denied != nil
+	p.IssuerRevoked = a.IssuerRevoked != nil
+	p.Refiner = t.Refiner
+	switch {
+	case t.Own:
 		p.Issuer = p.Party
+	case t.Issuer == "":
+		p.Issuer = "an issuer that is not named"
 	}
 	if a.Finding() {
 		p.Found = vocabulary.Value(t.FoundNature)
 	}
 	for _, c := range t.Claims {
-		p.Claims = append(p.Claims, vocabulary.Word(c.Claim)+": "+telling.Level(c.Level))
+		level := cmp.Or(a.Gives(c.Claim), c.Level) // of a document that does not stand: what it claimed
+		p.Claims = append(p.Claims, vocabulary.Word(c.Claim)+": "+telling.Level(level))
 	}
 	if a.Withdrawn != nil {
 		p.Withdrawn = vocabulary.Word(a.Reason)
@@ -391,11 +408,20 @@ func (b *builder) begins() []Begin {
 		if i.Begins() {
 			list = append(list, Begin{
 				Item: i.ID.String(), What: telling.Goods(i.Created), Index: i.MadeBy.Index, Time: i.MadeBy.RecordedAt,
-				Party: b.name(i.MadeBy.Party), How: vocabulary.Word(i.Acquisition),
+				Party: b.name(i.MadeBy.Party), How: vocabulary.Word(i.Acquisition), EarlierItem: earlierItem(i),
 			})
 		}
 	}
 	return list
+}
+
+// earlierItem returns the id that the registrant gave for a trade-in; "" if none.
+func earlierItem(i *provenance.Item) string {
+	body, _ := i.MadeBy.Body.(*custodyv1.ItemRegister)
+	if len(body.GetEarlierItem()) == 0 {
+		return ""
+	}
+	return ledger.ItemID(body.EarlierItem).String()
 }
 
 func (b *builder) changes() []Change {

@@ -102,15 +102,17 @@ func (b *builder) node(i *provenance.Item) Node {
 	}
 	for _, a := range i.Attestations {
 		switch {
+		case a.Unconfirmed:
 		case a.Withdrawn != nil:
 			n.Withdrawn++
-		case a.Finding():
+		case a.FindsOtherNature():
 			n.Findings++
 		}
 	}
 	parts := []provenance.Part{{Item: i, Matter: i.Matter, Components: i.Origin}}
 	if i.Matter.Form == custodyv1.Form_FORM_PIECE {
-		parts = i.Lines // what is set in it has nodes of its own
+		// What is set in it has nodes of its own.
+		parts = slices.DeleteFunc(i.Parts(), func(p provenance.Part) bool { return p.Item != i })
 	}
 	n.name, n.details = telling.Name(i, ""), b.details(i, parts)
 	if n.Withdrawn+n.Findings > 0 {
@@ -120,7 +122,7 @@ func (b *builder) node(i *provenance.Item) Node {
 	for _, p := range parts {
 		weakest = min(weakest, provenance.Weakest([]provenance.Part{p}))
 		for _, c := range p.Components {
-			n.Unknown = n.Unknown || c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
+			n.Unknown = n.Unknown || c.Said().Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
 			text := b.names.Origin(c)
 			if c.Metal != 0 {
 				text = telling.Substance(0, c.Metal) + " " + text

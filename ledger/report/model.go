@@ -104,6 +104,7 @@ type Mass struct {
 	Text       string `json:"text"`
 	Basis      string `json:"basis,omitempty"`
 	Declared   string `json:"declared,omitempty"`
+	Unknown    bool   `json:"unknown,omitempty"` // nobody weighed it; Micrograms is then no mass
 }
 
 // Field is a named value.
@@ -138,6 +139,7 @@ type Coverage struct {
 	Documented    uint64 `json:"documented_micrograms"`
 	Examined      uint64 `json:"examined_micrograms"`
 	SourceMatched uint64 `json:"source_matched_micrograms"`
+	Unweighed     int    `json:"unweighed,omitempty"` // components of unknown mass, which are in no sum
 
 	material custodyv1.Material
 }
@@ -151,6 +153,9 @@ type Part struct {
 	Count      uint32      `json:"count,omitempty"`
 	Treatments []Field     `json:"treatments,omitempty"`
 	Components []Component `json:"components"`
+
+	Unlisted      bool `json:"unlisted,omitempty"` // it stands for whatever an incomplete bill leaves out
+	NatureUnknown bool `json:"nature_unknown,omitempty"`
 }
 
 // Component is a part of goods and where it came from.
@@ -170,8 +175,18 @@ type Component struct {
 	Disputed         bool     `json:"disputed,omitempty"`
 	Sorted           bool     `json:"sorted,omitempty"`
 	Corrected        bool     `json:"corrected,omitempty"`
-	Unknown          bool     `json:"unknown,omitempty"`
+	Unknown          bool     `json:"unknown,omitempty"` // no kind is recorded or reported
 	Text             string   `json:"text"`
+
+	Refiner       string    `json:"refiner,omitempty"`
+	RefinerID     string    `json:"refiner_id,omitempty"`
+	Reported      *Reported `json:"reported,omitempty"`
+	Basis         string    `json:"basis,omitempty"` // of Evidence: seller, copy or issuer
+	Issuers       []Issuer  `json:"issuers,omitempty"`
+	EverCountries []string  `json:"ever_countries,omitempty"` // all that were ever stated, upstream too
+	EverProducers []string  `json:"ever_producers,omitempty"`
+	EverRefiners  []string  `json:"ever_refiners,omitempty"`
+	Warnings      []Warning `json:"warnings,omitempty"`
 }
 
 // Paper is a document that somebody attested.
@@ -194,6 +209,15 @@ type Paper struct {
 	Withdrawn  string   `json:"withdrawn,omitempty"` // why, if it was
 	FoundCount uint32   `json:"found_count,omitempty"`
 	Found      string   `json:"found_nature,omitempty"`
+
+	About         string   `json:"about"`               // Item, or the part set in it that the document names
+	Line          uint32   `json:"bill_line,omitempty"` // of About, if the document is about that alone
+	Refiner       string   `json:"refiner,omitempty"`
+	Basis         string   `json:"basis"`
+	Issuers       []Issuer `json:"issuers,omitempty"`
+	Unconfirmed   bool     `json:"unconfirmed,omitempty"` // filed by a stranger; it has no effect
+	Denied        bool     `json:"denied,omitempty"`
+	IssuerRevoked bool     `json:"issuer_revoked,omitempty"`
 }
 
 // Claim is what documents bear out beside the origin.
@@ -232,6 +256,8 @@ type Begin struct {
 	Time  uint64 `json:"time_ms"`
 	Party string `json:"party"`
 	How   string `json:"how"`
+	// EarlierItem is the id under which a trade-in was once sold, by the registrant's word alone.
+	EarlierItem string `json:"earlier_item,omitempty"`
 }
 
 // Change is a change of matter.
@@ -277,6 +303,7 @@ type Total struct {
 	Count      uint64 `json:"count"` // pieces that are counted; a single is one
 	Micrograms uint64 `json:"micrograms"`
 	Text       string `json:"text"`
+	Unweighed  int    `json:"unweighed,omitempty"` // items of unknown mass, which Micrograms leaves out
 }
 
 // Country is how much of a substance is from a mining country for sure, as far as
@@ -289,4 +316,7 @@ type Country struct {
 	OnlyText  string `json:"only_text"`
 	May       uint64 `json:"may_micrograms"`
 	MayText   string `json:"may_text"`
+	// OnlyUnweighed and MayUnweighed count the components of unknown mass, which the sums leave out.
+	OnlyUnweighed int `json:"only_unweighed,omitempty"`
+	MayUnweighed  int `json:"may_unweighed,omitempty"`
 }

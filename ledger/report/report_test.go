@@ -104,7 +104,9 @@ func (w *world) unsorted() ledger.ItemID {
 	change := w.Change(cut, parts[:1], polished)
 	change.Balances = []*custodyv1.Balance{provenancetest.Lost(custodyv1.Material_MATERIAL_DIAMOND, carat)}
 	melee := w.Make(w.cutter, change)[0]
+	w.Pass(melee, w.cutter, w.lab, custodyv1.Mode_MODE_SERVICE)
 	w.Do(w.lab, provenancetest.Screening(melee, "S1", 2))
+	w.Pass(melee, w.lab, w.cutter, custodyv1.Mode_MODE_RETURN)
 	return melee
 }
 

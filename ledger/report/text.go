@@ -67,6 +67,9 @@ func levels(c Coverage) string {
 			list = append(list, telling.Weight(l.micrograms, c.material)+" "+l.name)
 		}
 	}
+	if c.Unweighed > 0 && len(list) > 0 {
+		list = append(list, telling.Count(c.Unweighed, "part")+" not weighed")
+	}
 	if len(list) < 2 {
 		return ""
 	}
@@ -96,7 +99,11 @@ func (i Item) text(w io.Writer) {
 	for _, part := range i.Parts[:min(len(i.Parts), rowsMax)] {
 		p("  - %s, %s\n", part.What, part.Mass.Text)
 		for _, c := range part.Components {
-			p("      %s %s (%s)", c.Mass.Text, strings.TrimSpace(c.Metal+" "+c.Text), c.Evidence)
+			weight := c.Mass.Text
+			if c.Mass.Unknown {
+				weight += ":"
+			}
+			p("      %s %s (%s)", weight, strings.TrimSpace(c.Metal+" "+c.Text), c.Evidence)
 			if len(c.Papers) > 0 {
 				p(", documents of entries %s", strings.Trim(fmt.Sprint(c.Papers[:min(len(c.Papers), 5)]), "[]"))
 			}

@@ -46,49 +46,52 @@ func addTotal(list []Total, code, words string, m rules.Matter, material custody
 		t.Count++
 	}
 	t.Micrograms = provenance.Sum(t.Micrograms, m.Mass)
-	t.Text = telling.Weight(t.Micrograms, material)
+	if m.Mass == 0 {
+		t.Unweighed++
+	}
+	t.Text = telling.SumWeight(t.Micrograms, t.Unweighed > 0, material)
 	return list
 }
 
 func countries(parts []provenance.Part) []Country {
-	type row struct{ country, substance string }
-	type sums struct {
-		only, may uint64
-		material  custodyv1.Material
-	}
-	rows := map[row]*sums{}
-	add := func(country string, part provenance.Part, metal custodyv1.Metal, only, may uint64) {
-		r := row{country, telling.Substance(part.Matter.Material, metal)}
-		if rows[r] == nil {
-			rows[r] = &sums{material: part.Matter.Material}
+	type key struct{ country, substance string }
+	rows := map[key]*Country{}
+	add := func(country string, material custodyv1.Material, c provenance.Component, sure bool) {
+		k := key{country, telling.Substance(material, c.Metal)}
+		if rows[k] == nil {
+			rows[k] = &Country{Country: k.country, Substance: k.substance}
 		}
-		rows[r].only, rows[r].may = provenance.Sum(rows[r].only, only), provenance.Sum(rows[r].may, may)
+		r := rows[k]
+		sum, unweighed := &r.May, &r.MayUnweighed
+		if sure {
+			sum, unweighed = &r.Only, &r.OnlyUnweighed
+		}
+		*sum = provenance.Sum(*sum, c.Micrograms)
+		if c.Micrograms == 0 {
+			*unweighed++
+		}
+		r.OnlyText = telling.SumWeight(r.Only, r.OnlyUnweighed > 0, material)
+		r.MayText = telling.SumWeight(r.May, r.MayUnweighed > 0, material)
 	}
 	for _, part := range parts {
 		for _, c := range part.Components {
-			possible := strings.Fields(c.Countries)
-			if c.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN {
+			said := c.Said()
+			if said.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN {
 				continue
 			}
-			mined := c.Kind == custodyv1.OriginKind_ORIGIN_KIND_MINED || c.Kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT
+			mined := said.Kind == custodyv1.OriginKind_ORIGIN_KIND_MINED || said.Kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT
 			if !mined {
-				add("", part, c.Metal, c.Micrograms, 0)
+				add("", part.Matter.Material, c, true)
 			}
+			possible := strings.Fields(said.Countries)
 			for _, country := range possible {
-				if mined && len(possible) == 1 {
-					add(country, part, c.Metal, c.Micrograms, 0)
-				} else {
-					add(country, part, c.Metal, 0, c.Micrograms)
-				}
+				add(country, part.Matter.Material, c, mined && len(possible) == 1)
 			}
-		}
-		if len(part.Components) == 0 {
-			add("", part, 0, part.Matter.Mass, 0)
 		}
 	}
 	var list []Country
-	for r, s := range rows {
-		list = append(list, Country{Country: r.country, Substance: r.substance, Only: s.only, OnlyText: telling.Weight(s.only, s.material), May: s.may, MayText: telling.Weight(s.may, s.material)})
+	for _, r := range rows {
+		list = append(list, *r)
 	}
 	slices.SortFunc(list, func(a, b Country) int {
 		return cmp.Or(strings.Compare(a.Substance, b.Substance), strings.Compare(a.Country, b.Country))

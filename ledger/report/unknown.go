@@ -25,12 +25,23 @@ func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, beg
 			if metal != 0 {
 				name = vocabulary.Word(metal)
 			}
+			if micrograms == 0 {
+				return name + " (" + telling.WeightUnknown + ")"
+			}
 			return fmt.Sprintf("%s of %s", telling.Weight(micrograms, part.Matter.Material), name)
+		}
+		if part.Unlisted {
+			list.add("The list of parts is incomplete: what else the piece has, and where that came from, is unknown.")
+			continue
+		}
+		if part.Matter.NatureUnknown() {
+			list.add("%s: whether it is natural is unknown.", what(part.Matter.Mass, 0))
 		}
 		if len(part.Components) == 0 {
 			list.add("%s: nobody declared where it came from.", what(part.Matter.Mass, 0))
 		}
 		for _, c := range part.Components {
+			c.Source = c.Said()
 			goods, countries := what(c.Micrograms, c.Metal), strings.Fields(c.Countries)
 			switch {
 			case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN && len(countries) > 0:
@@ -47,8 +58,12 @@ func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, beg
 				list.add("%s may all be from %s: the record does not say which.", goods, b.names.Countries(c.Countries, "or from"))
 			}
 			if c.Level == custodyv1.Evidence_EVIDENCE_STATED && !b.names.InWords { // a page has a column for that
-				if len(c.Papers()) > 0 {
-					list.add("%s: its origin is stated only; documents bear out a part of what it was joined from.", goods)
+				if c.Reported != nil {
+					list.add("%s: its origin was unknown when it was recorded, and is stated by a later document.", goods)
+				} else if c.Basis > provenance.BasisSeller {
+					list.add("%s: its origin is stated only; the documents on it do no more than state it.", goods)
+				} else if len(c.Papers()) > 0 {
+					list.add("%s: its origin is stated only; documents are the seller's own, or bear out a part of what it was joined from.", goods)
 				} else {
 					list.add("%s: its origin is stated only; no valid document supports it.", goods)
 				}
@@ -64,6 +79,9 @@ func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, beg
 	elsewhere := map[string]int{}
 	for _, begin := range begins {
 		elsewhere[begin.How]++
+		if begin.EarlierItem != "" {
+			list.add("%s says that this trade-in was once sold as item %s. Nobody checked that.", begin.Party, begin.EarlierItem)
+		}
 	}
 	for _, how := range slices.Sorted(maps.Keys(elsewhere)) {
 		if how != vocabulary.Word(custodyv1.Acquisition_ACQUISITION_PRODUCED) {

@@ -21,7 +21,23 @@ const (
 	FlagContested      = "contested-number" // another live item claims the same outside id
 	FlagIdentityStated = "identity-stated"  // goods came back and were recognised by nothing
 	FlagDisputed       = "disputed"         // an origin or another claim is disputed
+	FlagContrary       = "contrary-origin"  // a document names another origin than the record
+	FlagDenied         = "denied-paper"     // an accredited issuer denied a filed copy
+	FlagIssuerRevoked  = "issuer-revoked"   // the issuer of a document lost its accreditation for cause
+	FlagRecalled       = "recalled"         // associations recalled the goods, or what they rest on
+	FlagCorrected      = "corrected-origin" // the recorded origin was corrected
+	FlagDowngraded     = "downgraded"       // the nature or treatments were corrected
 )
+
+// warningFlags has the warnings that no flag of a document says already.
+var warningFlags = map[provenance.WarningCode]string{
+	provenance.WarningContrary:      FlagContrary,
+	provenance.WarningDenied:        FlagDenied,
+	provenance.WarningIssuerRevoked: FlagIssuerRevoked,
+	provenance.WarningRecalled:      FlagRecalled,
+	provenance.WarningCorrected:     FlagCorrected,
+	provenance.WarningDowngraded:    FlagDowngraded,
+}
 
 // cutLossPermille is the loss above which a cut is flagged: rough of good shape keeps
 // a third to a half, and little is left of a stone that was swapped.
@@ -50,9 +66,10 @@ func (b *builder) flags(items []*provenance.Item, parts []provenance.Part) []Fla
 		}
 		for _, a := range item.Attestations {
 			switch {
+			case a.Unconfirmed:
 			case a.Withdrawn != nil:
 				add(FlagWithdrawn, item, "Relied on: the %s, entry %d, that was withdrawn: %s.", vocabulary.Word(a.Attest.Kind), a.Index, vocabulary.Word(a.Reason))
-			case a.Finding():
+			case a.FindsOtherNature():
 				add(FlagFinding, item, "The %s, entry %d, found %d of another nature than declared: %s.", vocabulary.Word(a.Attest.Kind), a.Index, a.Attest.FoundCount, vocabulary.Word(a.Attest.FoundNature))
 			case a.Expired:
 				add(FlagExpired, item, "The %s, entry %d, expired on %s.", vocabulary.Word(a.Attest.Kind), a.Index, b.names.Date(a.Attest.ExpiresMs))
@@ -65,11 +82,16 @@ func (b *builder) flags(items []*provenance.Item, parts []provenance.Part) []Fla
 	for _, part := range parts {
 		for _, c := range part.Components {
 			if c.Disputed {
-				add(FlagDisputed, part.Item, "The origin of %s is disputed.", telling.Weight(c.Micrograms, part.Matter.Material))
+				add(FlagDisputed, part.Item, "The origin of %s is disputed.", amount(c, part))
 			}
 		}
 	}
 	for _, item := range items {
+		for _, w := range provenance.Warnings(provenance.Origins(item)...) {
+			if code := warningFlags[w.Code]; code != "" && (code != FlagContrary || !w.Document.FindsOtherNature()) {
+				add(code, item, "%s", b.names.Warning(w))
+			}
+		}
 		for _, c := range item.Claims {
 			if c.Disputed {
 				add(FlagDisputed, item, "Its %s is disputed.", vocabulary.Word(c.Claim))
@@ -77,6 +99,14 @@ func (b *builder) flags(items []*provenance.Item, parts []provenance.Part) []Fla
 		}
 	}
 	return list
+}
+
+// amount names a component by its weight, or by its part if that is unknown.
+func amount(c provenance.Component, part provenance.Part) string {
+	if c.Micrograms == 0 {
+		return "the " + telling.Noun(part.Matter)
+	}
+	return telling.Weight(c.Micrograms, part.Matter.Material)
 }
 
 // flagOrigins looks at what a registration says of countries.

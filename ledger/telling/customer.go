@@ -41,7 +41,13 @@ func Name(item *provenance.Item, own string) string {
 // PartName is Name for one part. As in the trade, a stone is natural unless the name says otherwise.
 func PartName(part provenance.Part) string {
 	m, d := part.Matter, Description(part)
+	if part.Unlisted {
+		return unlistedName
+	}
 	weight := TagWeight(m.Mass, m.Material)
+	if m.Mass == 0 {
+		weight = "(" + weight + ")"
+	}
 	if m.Material == custodyv1.Material_MATERIAL_METAL {
 		return phrase(AlloyName(m), weight)
 	}
@@ -61,13 +67,15 @@ func PartName(part provenance.Part) string {
 	case cut == "other":
 		cut = ""
 	}
-	return phrase(count, cut, nature, Noun(m), weight, d.GetColour(), d.GetClarity(), Grade(d))
+	return phrase(count, cut, nature, Noun(m), unknownNature(m), weight, d.GetColour(), d.GetClarity(), Grade(d))
 }
 
 // TagWeight is Weight with at least two decimals, as on a price tag. A converted weight is cut to three
-// decimals in carats, which must not be overstated, and rounded to three in grams.
+// decimals in carats, which must not be overstated, and rounded to three in grams. A mass of 0 is unknown.
 func TagWeight(micrograms uint64, m custodyv1.Material) string {
 	switch {
+	case micrograms == 0:
+		return WeightUnknown
 	case micrograms < 1000:
 	case IsStone(m):
 		micrograms -= micrograms % 200
@@ -82,6 +90,8 @@ func TagWeight(micrograms uint64, m custodyv1.Material) string {
 // Noun is the one word for goods: diamond, diamonds, sapphire, gold.
 func Noun(m rules.Matter) string {
 	switch {
+	case isUnlisted(m):
+		return unlistedName
 	case m.Material == custodyv1.Material_MATERIAL_METAL:
 		return vocabulary.Word(mainMetal(m).Metal)
 	case m.Material == custodyv1.Material_MATERIAL_GEM && m.Count > 1:
@@ -97,7 +107,14 @@ func Noun(m rules.Matter) string {
 // AlloyName names a metal as a hallmark does: 18 k gold, platinum 950.
 func AlloyName(m rules.Matter) string {
 	main := mainMetal(m)
-	switch fineness := thousandths(main.Micrograms, m.Mass); {
+	fineness := thousandths(main.Micrograms, m.Mass)
+	if m.Metal != 0 {
+		fineness = thousandths(uint64(m.Fineness), 10_000)
+	}
+	switch {
+	case m.Metal > custodyv1.Metal_METAL_RUTHENIUM: // base metal has no fineness
+	case m.Metal != 0 && m.Fineness == 0:
+		return vocabulary.Word(m.Metal) + " of unknown fineness"
 	case main.Metal == custodyv1.Metal_METAL_GOLD && Karats[fineness] > 0:
 		return fmt.Sprintf("%d k gold", Karats[fineness])
 	case fineness < 1000:
@@ -108,6 +125,7 @@ func AlloyName(m rules.Matter) string {
 
 // mainMetal is gold if an alloy has a third of it, as 8 k has, and else what it has most of.
 func mainMetal(m rules.Matter) (main rules.Constituent) {
+	main.Metal = m.Metal
 	for _, c := range m.Composition {
 		if c.Metal == custodyv1.Metal_METAL_GOLD && thousandths(c.Micrograms, m.Mass) >= 333 {
 			return c
@@ -136,6 +154,9 @@ func Metals(item *provenance.Item) []provenance.Part {
 
 // Description gives the shape and grades of a part; nil if the record has none.
 func Description(part provenance.Part) *custodyv1.Description {
+	if part.Unlisted {
+		return nil
+	}
 	if part.Line == 0 {
 		return part.Item.Description
 	}
@@ -145,6 +166,8 @@ func Description(part provenance.Part) *custodyv1.Description {
 		switch body := e.Body.(type) {
 		case *custodyv1.ItemRegister:
 			bill = append(bill, body.Bill...)
+		case *custodyv1.Specify:
+			bill = append(bill, body.Added...)
 		case *custodyv1.Transform:
 			if e == piece.MadeBy || body.Process == custodyv1.Process_PROCESS_REWORK && e.Named[0] == piece {
 				bill = append(bill, body.Additions...)
@@ -158,20 +181,48 @@ func Description(part provenance.Part) *custodyv1.Description {
 	return bill[part.Line-inherited-1].Description
 }
 
-// Numbers lists the numbers that others gave an item and what is set in it: GIA 2300000017.
+// Numbers lists the numbers that others gave an item, its bill lines and what is set in it: GIA 2300000017.
 func Numbers(item *provenance.Item) (numbers []string) {
+	numbers = OwnNumbers(item)
+	for _, line := range item.Lines {
+		numbers = addOnce(numbers, PartNumbers(line)...)
+	}
+	for _, child := range item.Children {
+		numbers = addOnce(numbers, Numbers(child)...)
+	}
+	return numbers
+}
+
+// OwnNumbers is Numbers for the item as a whole, without those of its parts.
+func OwnNumbers(item *provenance.Item) (numbers []string) {
+	if len(item.OutsideIDs) == 0 { // a stone may have been graded after it was registered
+		return reportNumbers(item, 0)
+	}
 	for _, id := range item.OutsideIDs {
 		if id.Struck == nil {
 			numbers = addOnce(numbers, phrase(id.Issuer, id.Number))
 		}
 	}
-	for _, a := range item.Attestations { // a stone may have been graded after it was registered
-		if len(item.OutsideIDs) == 0 && a.Withdrawn == nil && a.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT {
-			numbers = addOnce(numbers, phrase(cmp.Or(a.Attest.Issuer, "report"), a.Attest.Number))
-		}
+	return numbers
+}
+
+// PartNumbers is Numbers for one part.
+func PartNumbers(part provenance.Part) []string {
+	switch {
+	case part.Unlisted:
+		return nil
+	case part.Line == 0:
+		return OwnNumbers(part.Item)
 	}
-	for _, child := range item.Children {
-		numbers = addOnce(numbers, Numbers(child)...)
+	return reportNumbers(part.Item, part.Line)
+}
+
+func reportNumbers(item *provenance.Item, line int) (numbers []string) {
+	for _, a := range item.Attestations {
+		b := a.Attest
+		if b.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT && int(b.BillLine) == line && b.Number != "" && a.Stands() {
+			numbers = addOnce(numbers, phrase(cmp.Or(b.Issuer, "report"), b.Number))
+		}
 	}
 	return numbers
 }

@@ -1,7 +1,9 @@
 package telling
 
 import (
+	"cmp"
 	"strconv"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
@@ -35,7 +37,65 @@ func Event(e *provenance.Event) string {
 	case *custodyv1.Incident:
 		return vocabulary.Word(body.Kind)
 	}
-	return "entry " + strconv.FormatUint(e.Index, 10)
+	return cmp.Or(Version3Event(e.Body), "entry "+strconv.FormatUint(e.Index, 10))
+}
+
+// Version3Event is Event for the bodies that rules version 3 adds; "" for any other.
+func Version3Event(body any) string {
+	switch body := body.(type) {
+	case *custodyv1.Specify:
+		return "filled in: " + specified(body)
+	case *custodyv1.Downgrade:
+		return "downgraded: " + downgraded(body)
+	case *custodyv1.Repair:
+		if body.HandBack {
+			return "handed back to its owner after a repair"
+		}
+		return "taken in for repair"
+	case *custodyv1.AttestReview:
+		return "a filed document was " + vocabulary.Word(body.Outcome) + " by an accredited issuer"
+	case *custodyv1.Accredit:
+		return "accredited as " + body.Name
+	case *custodyv1.AccreditRevoke:
+		if body.ForCause {
+			return "accreditation revoked for cause"
+		}
+		return "accreditation ended"
+	case *custodyv1.Recall:
+		return "recalled by the associations: " + vocabulary.Word(body.Ground)
+	case *custodyv1.Dismiss:
+		return "a warning was lifted by the associations"
+	}
+	return ""
+}
+
+func specified(body *custodyv1.Specify) string {
+	var what []string
+	if body.Mass != nil {
+		what = append(what, "total weight")
+	}
+	if len(body.Lines) > 0 {
+		what = append(what, "details of "+Count(len(body.Lines), "part"))
+	}
+	if len(body.Added) > 0 {
+		what = append(what, Count(len(body.Added), "further part"))
+	}
+	if body.BillComplete {
+		what = append(what, "that all parts are listed")
+	}
+	return List(what, "and")
+}
+
+func downgraded(body *custodyv1.Downgrade) string {
+	var what []string
+	if body.Nature != 0 {
+		what = append(what, vocabulary.Word(body.Nature)+", not natural")
+	}
+	for _, code := range body.Treatments.GetCodes() {
+		treatment, _ := vocabulary.TreatmentOf(code)
+		what = append(what, treatment.Words)
+	}
+	return strings.Join(what, "; ")
 }
 
 // Movement says where an event took goods; "" if it moved none.
@@ -47,6 +107,8 @@ func Movement(e *provenance.Event) string {
 		return "released to " + b.Country
 	case *custodyv1.Reenter:
 		return "came back from outside"
+	case *custodyv1.Repair:
+		return Version3Event(b)
 	case *custodyv1.BorderCross:
 		return "crossed from " + b.From + " to " + b.To
 	}

@@ -20,6 +20,41 @@ func Weight(micrograms uint64, m custodyv1.Material) string {
 	return vocabulary.Format(micrograms, Unit(m))
 }
 
+// WeightUnknown stands wherever goods have no recorded mass.
+const WeightUnknown = "weight unknown"
+
+// GoodsWeight is Weight for the mass of goods or of a component, which is unknown if it is 0.
+func GoodsWeight(micrograms uint64, m custodyv1.Material) string {
+	if micrograms == 0 {
+		return WeightUnknown
+	}
+	return Weight(micrograms, m)
+}
+
+// SumWeight is Weight for a sum that leaves out goods of unknown mass, if there are any.
+func SumWeight(micrograms uint64, unweighed bool, m custodyv1.Material) string {
+	switch {
+	case !unweighed:
+		return Weight(micrograms, m)
+	case micrograms == 0:
+		return WeightUnknown
+	}
+	return "more than " + Weight(micrograms, m)
+}
+
+// unlistedName stands for whatever an incomplete bill leaves out.
+const unlistedName = "parts not listed"
+
+// isUnlisted recognizes the matter of a provenance.Part that is Unlisted.
+func isUnlisted(m rules.Matter) bool { return m.Material == 0 && m.Form == 0 }
+
+func unknownNature(m rules.Matter) string {
+	if m.NatureUnknown() {
+		return "of unknown nature"
+	}
+	return ""
+}
+
 // Unit is what the trade weighs a material in.
 func Unit(m custodyv1.Material) custodyv1.Unit {
 	if IsStone(m) {
@@ -36,8 +71,10 @@ func IsStone(m custodyv1.Material) bool {
 // Goods says what goods are, without their mass: parcel of 12 polished natural diamonds.
 func Goods(m rules.Matter) string {
 	switch {
+	case isUnlisted(m):
+		return unlistedName
 	case m.Form != custodyv1.Form_FORM_PIECE:
-		return phrase(form(m), Declared(m.Stage), Declared(m.Nature), noun(m))
+		return phrase(form(m), Declared(m.Stage), Declared(m.Nature), noun(m), unknownNature(m))
 	case m.Count > 1:
 		return fmt.Sprintf("%d equal pieces", m.Count)
 	}
@@ -47,16 +84,20 @@ func Goods(m rules.Matter) string {
 // Material says what goods consist of, whatever their form: natural polished diamond.
 // Of an alloy it names the metals given.
 func Material(m rules.Matter, metals ...custodyv1.Metal) string {
+	if isUnlisted(m) {
+		return unlistedName
+	}
 	var names []string
 	for _, metal := range metals {
 		names = append(names, Declared(metal))
 	}
-	return phrase(Declared(m.Nature), Declared(m.Stage), cmp.Or(phrase(names...), m.Species, vocabulary.Word(m.Material)))
+	name := cmp.Or(phrase(names...), Declared(m.Metal), m.Species, vocabulary.Word(m.Material))
+	return phrase(Declared(m.Nature), Declared(m.Stage), name, unknownNature(m))
 }
 
 // Substance names a metal, or else a material.
 func Substance(m custodyv1.Material, metal custodyv1.Metal) string {
-	return cmp.Or(Declared(metal), vocabulary.Word(m))
+	return cmp.Or(Declared(metal), Declared(m), unlistedName)
 }
 
 // Pieces writes how many things the goods are: 12, about 300, or "" if nobody counted.
@@ -104,6 +145,9 @@ func noun(m rules.Matter) string {
 
 // alloy names the metals of an alloy, in thousandths where there is more than one.
 func alloy(m rules.Matter) string {
+	if m.Metal != 0 {
+		return AlloyName(m)
+	}
 	if len(m.Composition) == 1 {
 		return vocabulary.Word(m.Composition[0].Metal)
 	}
@@ -159,6 +203,10 @@ func MatterOf(g Described) (m rules.Matter) {
 	m.Count, m.CountBasis = g.GetCount(), g.GetCountBasis()
 	for _, c := range g.GetComposition() {
 		m.Composition = append(m.Composition, rules.Constituent{Metal: c.Metal, Micrograms: c.Micrograms})
+	}
+	if line, ok := g.(*custodyv1.BillLine); ok {
+		m.Metal = line.Metal
+		m.Fineness = line.FinenessPermyriad
 	}
 	return m
 }

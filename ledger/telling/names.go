@@ -28,6 +28,9 @@ func (n Names) Party(id ledger.PartyID) string {
 		return cmp.Or(n.Parties[id], id.String())
 	}
 	if p, ok := n.Graph.Parties[id]; ok && n.InWords && !p.Association {
+		if a := p.Accreditation; a != nil && a.Revoked == 0 {
+			return a.Name
+		}
 		// The start of the id keeps two dealers of one country apart.
 		return fmt.Sprintf("%s in %s (%.4s)", vocabulary.WithArticle(cmp.Or(Declared(p.Role), "member")), inSentence(p.Country), id)
 	}
@@ -64,7 +67,7 @@ func (n Names) Countries(codes, conjunction string) string {
 	return List(list, conjunction)
 }
 
-// Origin says where a component came from.
+// Origin says where a component came from: as recorded and, if that is unknown, as reported later.
 func (n Names) Origin(c provenance.Component) string {
 	text := vocabulary.Word(c.Kind)
 	switch countries := n.Countries(c.Countries, "or"); {
@@ -76,7 +79,13 @@ func (n Names) Origin(c provenance.Component) string {
 	default:
 		text += " in " + countries
 	}
-	if c.Opinion != "" && c.Opinion != c.Countries {
+	if c.Refiner != "" {
+		text += "; refined by " + Refiner(c.Source)
+	}
+	if r := c.Reported; r != nil {
+		text += "; reported on " + n.Date(r.Document.RecordedAt) + ": " + n.Source(r.Source)
+	}
+	if c.Opinion != "" && c.Opinion != c.Said().Countries {
 		text += "; a laboratory's opinion: " + n.Countries(c.Opinion, "or")
 	}
 	return text

@@ -21,18 +21,16 @@ var evidenceClauses = map[custodyv1.Evidence]string{
 // come from and how well that is shown. What is unknown is said once, at the end.
 func OriginSentence(item *provenance.Item) string {
 	var clauses, unknown []string
-	for _, g := range groupByNoun(item) {
-		known := slices.DeleteFunc(slices.Clone(g.components), func(c provenance.Component) bool {
-			return c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN || c.Kind == custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED
-		})
-		switch subject := "the " + g.noun; {
+	for _, g := range originGroups(item) {
+		known := slices.DeleteFunc(slices.Clone(g.origins), isUnknown)
+		switch subject := "the " + g.name; {
 		case len(known) == 0:
-			unknown = append(unknown, subject)
-		case len(known) < len(g.components):
-			clauses = append(clauses, phrase("some of", subject, g.verb, originClause(known)))
+			unknown = append(unknown, subject+asides(g.origins))
+		case len(known) < len(g.origins):
+			clauses = append(clauses, phrase("some of", subject, g.verb(), originClause(known))+asides(g.origins))
 			unknown = append(unknown, "the rest of "+subject)
 		default:
-			clauses = append(clauses, phrase(subject, g.verb, originClause(known)))
+			clauses = append(clauses, phrase(subject, g.verb(), originClause(known))+asides(g.origins))
 		}
 	}
 	if len(unknown) > 0 {
@@ -41,49 +39,26 @@ func OriginSentence(item *provenance.Item) string {
 	return Capital(strings.Join(clauses, "; ")) + "."
 }
 
-// nounGroup is all that a customer calls by one word.
-type nounGroup struct {
-	noun, verb string
-	components []provenance.Component
+func isUnknown(o provenance.Origin) bool {
+	kind := o.Said().Kind
+	return kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN || kind == custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED
 }
 
-// groupByNoun leaves out the metals that are only alloyed with the main one.
-func groupByNoun(item *provenance.Item) (groups []nounGroup) {
-	parts := append(Stones(item), Metals(item)...)
-	if len(parts) == 0 {
-		parts = item.Parts()
-	}
-	for _, part := range parts {
-		g := nounGroup{noun: Noun(part.Matter), verb: "was"}
-		if IsStone(part.Matter.Material) && part.Matter.Count > 1 {
-			g.verb = "were"
-			if slices.ContainsFunc(groups, func(single nounGroup) bool { return single.noun+"s" == g.noun }) {
-				g.noun = "other " + g.noun
-			}
-		}
-		at := slices.IndexFunc(groups, func(other nounGroup) bool { return other.noun == g.noun })
-		if at < 0 {
-			at = len(groups)
-			groups = append(groups, g)
-		}
-		for _, c := range part.Components {
-			if c.Metal == mainMetal(part.Matter).Metal {
-				groups[at].components = append(groups[at].components, c)
-			}
-		}
-	}
-	return groups
-}
-
-func originClause(components []provenance.Component) string {
+func originClause(origins []provenance.Origin) string {
 	var countries, ways []string
-	weakest, disputed := components[0].Level, false
-	for _, c := range components {
-		weakest = min(weakest, c.Level)
-		disputed = disputed || c.Disputed
-		countries = addOnce(countries, strings.Fields(c.Countries)...)
-		if c.Countries == "" {
-			ways = addOnce(ways, vocabulary.Word(c.Kind))
+	var issuers []string
+	weakest, basis, disputed := origins[0].Level, origins[0].Basis, false
+	for _, o := range origins {
+		said := o.Said()
+		weakest = min(weakest, o.Level)
+		basis = min(basis, o.Basis)
+		disputed = disputed || o.Disputed
+		countries = addOnce(countries, strings.Fields(said.Countries)...)
+		if said.Countries == "" {
+			ways = addOnce(ways, vocabulary.Word(said.Kind))
+		}
+		for _, issuer := range o.Issuers {
+			issuers = addOnce(issuers, issuer.Name)
 		}
 	}
 	if len(countries) > 0 {
@@ -93,8 +68,42 @@ func originClause(components []provenance.Component) string {
 	if len(ways) > 1 {
 		text = "partly " + strings.Join(ways, " and partly ")
 	}
-	if disputed {
+	switch {
+	case disputed:
 		return text + ", which is disputed"
+	case basis == provenance.BasisIssuer:
+		return text + ", according to " + List(issuers, "and")
 	}
 	return text + ", " + evidenceClauses[weakest]
+}
+
+// asides returns, in brackets, the refiners, the date of a reported origin, and countries that were stated before.
+func asides(origins []provenance.Origin) string {
+	var refiners, earlier, said, notes []string
+	reported := uint64(0)
+	for _, o := range origins {
+		if refiner := o.Said().Refiner; refiner != "" {
+			refiners = addOnce(refiners, refiner)
+		}
+		if o.Reported != nil {
+			reported = max(reported, o.Reported.Document.RecordedAt)
+		}
+		earlier = addOnce(earlier, o.Ever.Countries...)
+		if !isUnknown(o) {
+			said = addOnce(said, strings.Fields(o.Said().Countries)...)
+		}
+	}
+	if len(refiners) > 0 {
+		notes = append(notes, "refiner named: "+List(refiners, "and"))
+	}
+	if reported != 0 {
+		notes = append(notes, "reported on "+Day(reported))
+	}
+	if earlier = slices.DeleteFunc(earlier, func(code string) bool { return slices.Contains(said, code) }); len(earlier) > 0 {
+		notes = append(notes, "the record also names "+Names{InWords: true}.Countries(phrase(earlier...), "and"))
+	}
+	if len(notes) == 0 {
+		return ""
+	}
+	return " (" + joinCommas(notes) + ")"
 }

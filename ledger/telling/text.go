@@ -60,6 +60,11 @@ func phrase(words ...string) string {
 	return strings.Join(strings.Fields(strings.Join(words, " ")), " ")
 }
 
+// joinCommas joins the texts that are not empty.
+func joinCommas(texts []string) string {
+	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), ", ")
+}
+
 // Declared is the word for a choice, or "" if none was made.
 func Declared(choice protoreflect.Enum) string {
 	if choice.Number() == 0 {

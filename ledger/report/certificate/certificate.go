@@ -3,7 +3,6 @@
 package certificate
 
 import (
-	"cmp"
 	_ "embed"
 	"fmt"
 	"html/template"
@@ -65,7 +64,7 @@ func New(item *provenance.Item, d Details) *Certificate {
 	title := append([]string{telling.Name(item, d.Name)}, numbers[:min(len(numbers), 1)]...)
 	return &Certificate{
 		Title: strings.Join(title, ", "), Sale: sale(item, d), Origin: telling.OriginSentence(item),
-		Warnings: warnings(item), Link: d.Link, item: item, details: d,
+		Warnings: append(warnings(item), originWarnings(item)...), Link: d.Link, item: item, details: d,
 	}
 }
 
@@ -80,7 +79,11 @@ func sale(item *provenance.Item, d Details) string {
 	if d.Buyer != "" {
 		to = " to " + d.Buyer
 	}
-	recorded := telling.Day(item.Spans[len(item.Spans)-1].From.RecordedAt)
+	sold := len(item.Spans) - 1
+	for sold > 0 && item.Spans[sold-1].Title[0].Owner.Equal(item.Owner()) { // a repair is no sale
+		sold--
+	}
+	recorded := telling.Day(item.Spans[sold].From.RecordedAt)
 	if d.SoldOn != "" && d.SoldOn != recorded {
 		return "Sold on " + d.SoldOn + to + ", recorded on " + recorded
 	}
@@ -106,6 +109,21 @@ func warnings(item *provenance.Item) (list []string) {
 	}
 	slices.Sort(list)
 	return slices.Compact(list)
+}
+
+// originWarnings lists what speaks against the origin or nature of the item or what it was made of.
+func originWarnings(item *provenance.Item) (list []string) {
+	for _, w := range provenance.Warnings(provenance.Origins(item)...) {
+		text := telling.Names{InWords: true}.Warning(w)
+		told := w.Code == provenance.WarningContrary && slices.Contains(item.Findings(), w.Document)
+		if !told && !slices.Contains(list, text) {
+			list = append(list, text)
+		}
+	}
+	if len(list) > partsMax {
+		return append(list[:partsMax], fmt.Sprintf("The record has %d more warnings.", len(list)-partsMax))
+	}
+	return list
 }
 
 // Text writes the certificate for a terminal.
@@ -137,20 +155,34 @@ func Facts(item *provenance.Item) (facts look.Facts) {
 	stones := telling.Stones(item)
 	if len(stones) > 0 {
 		facts = stoneFacts(stones[0])
-		facts.Add("Other stones", partNames(stones[1:]))
+		if len(stones) > 1 {
+			facts.Add("Its number", firstOf(telling.PartNumbers(stones[0])))
+		}
+		facts.Add("Other stones", otherStones(stones))
 	}
 	facts.Add("Treatment", treatments(stones))
 	facts.Add("Metal", metals(item))
 	if item.Matter.Form == custodyv1.Form_FORM_PIECE || len(stones) == 0 {
 		facts.Add("Total weight", telling.TagWeight(item.Matter.Mass, 0))
 	}
-	facts.Add("Number", firstOf(telling.Numbers(item)))
+	if item.Matter.Incomplete {
+		facts.Add("Further parts", "It may have parts that are not listed")
+	}
+	if len(stones) > 1 { // each stone stands with its own number
+		facts.Add("Number of the piece", firstOf(telling.OwnNumbers(item)))
+	} else {
+		facts.Add("Number", firstOf(telling.Numbers(item)))
+	}
 	return facts
 }
 
 func stoneFacts(stone provenance.Part) (facts look.Facts) {
 	m, d := stone.Matter, telling.Description(stone)
-	facts.Add("Stone", telling.Capital(vocabulary.Word(m.Nature)+" "+telling.Noun(m)))
+	name := vocabulary.Word(m.Nature) + " " + telling.Noun(m)
+	if m.NatureUnknown() {
+		name = telling.Noun(m) + "; not known whether natural"
+	}
+	facts.Add("Stone", telling.Capital(name))
 	facts.Add("Shape", telling.Capital(d.GetShape()))
 	facts.Add("Weight", telling.TagWeight(m.Mass, m.Material))
 	facts.Add("Colour", telling.Capital(d.GetColour()))
@@ -177,27 +209,42 @@ func treatments(stones []provenance.Part) string {
 // metals adds up the parts of each alloy.
 func metals(item *provenance.Item) string {
 	var alloys []string
-	masses := map[string]uint64{}
+	masses, unweighed := map[string]uint64{}, map[string]bool{}
 	for _, part := range telling.Metals(item) {
 		name := telling.AlloyName(part.Matter)
-		if masses[name] == 0 {
+		if !slices.Contains(alloys, name) {
 			alloys = append(alloys, name)
 		}
+		unweighed[name] = unweighed[name] || part.Matter.Mass == 0
 		masses[name] += part.Matter.Mass
 	}
 	for i, name := range alloys {
-		alloys[i] += ", " + telling.TagWeight(masses[name], custodyv1.Material_MATERIAL_METAL)
+		weight := telling.TagWeight(masses[name], custodyv1.Material_MATERIAL_METAL)
+		if unweighed[name] && masses[name] > 0 {
+			weight = "more than " + weight
+		}
+		alloys[i] += ", " + weight
 	}
 	return telling.Capital(firstOf(alloys))
 }
 
-// partNames names what is not natural first, so that it is not among what is left out.
-func partNames(parts []provenance.Part) string {
-	slices.SortStableFunc(parts, func(a, b provenance.Part) int { return cmp.Compare(b.Matter.Nature, a.Matter.Nature) })
-	var names []string
-	for _, part := range parts {
-		names = append(names, telling.PartName(part))
+// otherStones names all stones but the first. What is not natural comes first, so that it is not among what is left out.
+func otherStones(stones []provenance.Part) string {
+	notNatural := func(p provenance.Part) bool { return p.Matter.Nature != custodyv1.Nature_NATURE_NATURAL }
+	mixed := slices.ContainsFunc(stones, notNatural)
+	var names, natural []string
+	for _, part := range stones[1:] {
+		name := strings.Join(append([]string{telling.PartName(part)}, telling.PartNumbers(part)...), ", ")
+		switch {
+		case notNatural(part):
+			names = append(names, name)
+		case mixed:
+			natural = append(natural, "natural "+name)
+		default:
+			natural = append(natural, name)
+		}
 	}
+	names = append(names, natural...)
 	return telling.Capital(firstOf(names))
 }
 

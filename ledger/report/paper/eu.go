@@ -41,7 +41,7 @@ func (d *Document) eu(g *provenance.Graph, items []*provenance.Item) {
 			case !naturalDiamond(part):
 			case part.Matter.Stage == custodyv1.Stage_STAGE_ROUGH:
 				d.warn("%s: rough diamonds need a Kimberley certificate, not this statement", d.name(part))
-			case part.Matter.Mass < euFromMicrograms:
+			case part.Matter.Mass != 0 && part.Matter.Mass < euFromMicrograms:
 				d.warn("%s: the statement is asked for from 0.5 ct on", d.name(part))
 			}
 		}

@@ -200,13 +200,14 @@ func (d *Document) transfer(g *provenance.Graph, items []*provenance.Item, p Par
 	d.party(g, "Receiver", p.To, d.details.Customer)
 	d.blanks("Receiver: certificate number", "Receiver: certificate valid from", "Receiver: certificate valid to", "Responsible person")
 	d.fill("Sales invoice number", d.details.Invoice)
-	total := uint64(0)
+	total, unweighed := uint64(0), false
 	for _, item := range items {
 		total += item.Matter.Mass
+		unweighed = unweighed || item.Matter.Mass == 0
 	}
-	d.fill("Total weight", vocabulary.Format(total, custodyv1.Unit_UNIT_GRAM))
+	d.fill("Total weight", telling.SumWeight(total, unweighed, 0))
 	d.fill("Number of items", strconv.Itoa(len(items)))
-	if parts := d.lines(items, nil); parts != total {
+	if parts := d.lines(items, nil); parts != total && parts != 0 && !unweighed {
 		d.warn("the parts add up to %s; weighed as a whole, the goods have %s", telling.Weight(parts, 0), telling.Weight(total, 0))
 	}
 	d.matrix(items)
@@ -229,38 +230,43 @@ func (d *Document) matrix(items []*provenance.Item) {
 	precious := false
 	for metal := custodyv1.Metal_METAL_GOLD; metal <= custodyv1.Metal_METAL_OTHER; metal++ {
 		var sums [5]uint64
-		total := uint64(0)
+		var unweighed [5]bool
 		for _, item := range items {
 			for _, part := range item.Parts() {
 				for _, c := range part.Components {
 					if c.Metal != metal {
 						continue
 					}
-					at := slices.Index(metalKinds, c.Kind)
+					at := slices.Index(metalKinds, c.Kind) // a later report makes no metal eligible
 					if at < 0 {
 						at = 4
 					}
-					sums[at], total = sums[at]+c.Micrograms, total+c.Micrograms
+					sums[at] += c.Micrograms
+					unweighed[at] = unweighed[at] || c.Micrograms == 0
 				}
 			}
 		}
-		if total == 0 {
+		if sums == [5]uint64{} && unweighed == [5]bool{} {
 			continue
 		}
 		text := func(n int) string {
-			if sums[n] == 0 {
+			if sums[n] == 0 && !unweighed[n] {
 				return ""
 			}
-			return vocabulary.Format(sums[n], custodyv1.Unit_UNIT_GRAM)
+			return telling.SumWeight(sums[n], unweighed[n], 0)
 		}
 		d.Matrix = append(d.Matrix, MatrixRow{vocabulary.Word(metal), text(0), text(1), text(2), text(3), text(4)})
 		precious = precious || slices.Contains(covered, metal)
-		if sums[4] > 0 && slices.Contains(covered, metal) {
+		switch {
+		case !slices.Contains(covered, metal):
+		case unweighed[4]:
+			d.warn("some of the %s has no recorded origin: no standard has a column for it", vocabulary.Word(metal))
+		case sums[4] > 0:
 			d.warn("the origin of %s of %s is not known: no standard has a column for it", text(4), vocabulary.Word(metal))
 		}
 	}
 	if !precious {
-		d.warn("there is no gold, silver or platinum metal in these goods: a chain of custody of metals does not cover them")
+		d.warn("there is no gold, silver or platinum metal in these goods%s: a chain of custody of metals does not cover them", amongListed(items))
 	}
 }
 
@@ -273,7 +279,7 @@ func (d *Document) types(items []*provenance.Item) {
 		jewelry = jewelry || item.Matter.Form == custodyv1.Form_FORM_PIECE
 		for _, part := range item.Parts() {
 			for _, c := range part.Components {
-				if c.Metal != 0 {
+				if c.Metal != 0 || part.Unlisted {
 					kinds[c.Kind] = true
 				}
 			}
@@ -298,7 +304,7 @@ func (d *Document) warranty(g *provenance.Graph, items []*provenance.Item, p Par
 	d.party(g, "Buyer", p.To, d.details.Customer)
 	d.lines(items, naturalDiamond)
 	if len(d.Lines) == 0 {
-		d.warn("there is no natural diamond in these goods: such a warranty is not for them")
+		d.warn("there is no natural diamond in these goods%s: such a warranty is not for them", amongListed(items))
 	}
 	for _, item := range items {
 		if !warranted(item) {
@@ -315,7 +321,7 @@ func warranted(item *provenance.Item) bool {
 	produced := true
 	for _, at := range provenance.Upstream(item) {
 		for _, a := range at.Attestations {
-			if a.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_WARRANTY && a.Withdrawn == nil {
+			if a.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_WARRANTY && a.Stands() && aboutDiamonds(a) {
 				return true
 			}
 		}
@@ -324,6 +330,11 @@ func warranted(item *provenance.Item) bool {
 		}
 	}
 	return produced
+}
+
+func aboutDiamonds(a *provenance.Attestation) bool {
+	line := a.Attest.BillLine
+	return line == 0 || naturalDiamond(a.About.Lines[line-1])
 }
 
 func (d *Document) us(items []*provenance.Item) {
@@ -349,6 +360,8 @@ func (d *Document) warn(format string, args ...any) {
 	}
 }
 
+// naturalDiamond includes diamonds of unknown nature, which no form may leave out.
 func naturalDiamond(part provenance.Part) bool {
-	return part.Matter.Material == custodyv1.Material_MATERIAL_DIAMOND && part.Matter.Nature == custodyv1.Nature_NATURE_NATURAL
+	m := part.Matter
+	return m.Material == custodyv1.Material_MATERIAL_DIAMOND && (m.Nature == custodyv1.Nature_NATURE_NATURAL || m.NatureUnknown())
 }

@@ -11,13 +11,17 @@ import (
 // notRussian lists the natural diamonds for a statement that none is from Russia. The
 // statement names the country, so no screening rules can stand in for this.
 func (d *Document) notRussian(items []*provenance.Item) {
-	if d.lines(items, naturalDiamond) == 0 {
-		d.warn("there is no natural diamond in these goods")
+	d.lines(items, naturalDiamond)
+	if len(d.Lines) == 0 {
+		d.warn("there is no natural diamond in these goods%s", amongListed(items))
 	}
 	for _, item := range items {
 		for _, part := range item.Parts() {
-			if naturalDiamond(part) {
+			switch {
+			case naturalDiamond(part):
 				d.russian(part)
+			case part.Unlisted || part.Matter.Material == custodyv1.Material_MATERIAL_DIAMOND:
+				d.onceRussian(part)
 			}
 		}
 		d.outOfRussia(item)
@@ -32,6 +36,7 @@ func (d *Document) russian(part provenance.Part) {
 		d.warn("%s: nothing is said of where it was mined", d.name(part))
 	}
 	for _, c := range part.Components {
+		c.Source = c.Said()
 		countries := strings.Fields(c.Countries)
 		switch {
 		case slices.Equal(countries, []string{russia}):
@@ -46,14 +51,35 @@ func (d *Document) russian(part provenance.Part) {
 			d.warn("%s: that it was mined in %s is only stated", d.name(part), d.countries(c, " or "))
 		}
 	}
+	d.onceRussian(part)
+}
+
+// onceRussian warns if Russia was ever stated for a part whose origin does not name it now.
+func (d *Document) onceRussian(part provenance.Part) {
+	for _, c := range part.Components {
+		if slices.Contains(c.Origin().Earlier().Countries, russia) {
+			d.warn("%s: a document or an earlier record names Russia as its origin", d.name(part))
+		}
+	}
+}
+
+// amongListed qualifies a statement about all parts of goods that may have more than are listed.
+func amongListed(items []*provenance.Item) string {
+	for _, item := range items {
+		if slices.ContainsFunc(item.Parts(), func(p provenance.Part) bool { return p.Unlisted }) {
+			return ", as far as their parts are listed"
+		}
+	}
+	return ""
 }
 
 func (d *Document) outOfRussia(item *provenance.Item) {
 	for _, at := range provenance.Upstream(item) {
-		if at.ExportedFrom == russia || at.CustomsOrigin == russia {
+		places := at.Places()
+		if slices.Contains(places.ExportedFrom, russia) || slices.Contains(places.CustomsOrigin, russia) {
 			d.warn("item %s: the record names Russia as customs origin or country of export", d.itemName(at))
 		}
-		if body, _ := at.MadeBy.Body.(*custodyv1.Transform); at.ProcessedIn == russia || body.GetCountry() == russia {
+		if body, _ := at.MadeBy.Body.(*custodyv1.Transform); slices.Contains(places.ProcessedIn, russia) || body.GetCountry() == russia {
 			d.warn("item %s: the record says that it was worked on in Russia", d.itemName(at))
 		}
 		for _, e := range at.Events {

@@ -1,0 +1,72 @@
+package report
+
+import (
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+)
+
+// Reported is the origin that a later document gives goods whose recorded origin is unknown.
+type Reported struct {
+	Time      uint64   `json:"time_ms"`
+	Paper     uint64   `json:"paper"` // index of its entry
+	Kind      string   `json:"kind,omitempty"`
+	Countries []string `json:"possible_countries,omitempty"`
+	Producer  string   `json:"producer,omitempty"`
+	Refiner   string   `json:"refiner,omitempty"`
+	RefinerID string   `json:"refiner_id,omitempty"`
+	Evidence  string   `json:"evidence"`
+	Basis     string   `json:"basis"`
+}
+
+// Issuer is an accredited party that signed or confirmed a document.
+type Issuer struct {
+	Party        string   `json:"party"`
+	Name         string   `json:"name"`
+	Associations []string `json:"accredited_by"`
+}
+
+// Warning is one thing that speaks against a component. Its codes are those of provenance.WarningCode.
+type Warning struct {
+	Code  string `json:"code"`
+	Index uint64 `json:"index"`
+	Text  string `json:"text"`
+}
+
+func (b *builder) addOrigin(r *Component, o provenance.Origin) {
+	r.Refiner = o.Refiner
+	r.RefinerID = o.RefinerID
+	r.Basis = o.Basis.String()
+	r.Issuers = issuers(o.Issuers)
+	r.EverCountries = o.Ever.Countries
+	r.EverProducers = o.Ever.Producers
+	r.EverRefiners = o.Ever.Refiners
+	if earlier := b.names.Earlier(o); earlier != "" {
+		r.Text += "; the record also names " + earlier
+	}
+	if len(o.Issuers) > 0 {
+		r.Text += "; according to " + telling.Issuers(o.Issuers)
+	}
+	for _, w := range o.Warnings {
+		r.Warnings = append(r.Warnings, Warning{string(w.Code), w.Event.Index, b.names.Warning(w)})
+	}
+	if said := o.Reported; said != nil {
+		r.Reported = &Reported{
+			Time: said.Document.RecordedAt, Paper: said.Document.Index, Countries: strings.Fields(said.Countries),
+			Producer: said.Producer, Refiner: said.Refiner, RefinerID: said.RefinerID,
+			Evidence: telling.Level(said.Level), Basis: said.Basis.String(),
+		}
+		if said.Kind != 0 {
+			r.Reported.Kind = vocabulary.Value(said.Kind)
+		}
+	}
+}
+
+func issuers(list []provenance.Issuer) (issuers []Issuer) {
+	for _, issuer := range list {
+		issuers = append(issuers, Issuer{issuer.Party.String(), issuer.Name, issuer.Associations})
+	}
+	return issuers
+}

@@ -1,0 +1,109 @@
+package telling
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// originGroup is parts of which a customer reads one statement: a metal, or stones of one kind,
+// nature and origin.
+type originGroup struct {
+	key     string
+	name    string
+	parts   []provenance.Part
+	origins []provenance.Origin
+}
+
+// originGroups leaves out the metals that are only alloyed with the main one.
+func originGroups(item *provenance.Item) (groups []originGroup) {
+	parts := append(Stones(item), Metals(item)...)
+	for _, part := range item.Parts() {
+		other := part.Matter.Material == custodyv1.Material_MATERIAL_OTHER
+		if part.Unlisted || other && len(parts) == 0 || other && parts[0].Matter.Material == part.Matter.Material {
+			parts = append(parts, part)
+		}
+	}
+	for _, part := range parts {
+		var origins []provenance.Origin
+		key := Noun(part.Matter)
+		for _, c := range part.Components {
+			if c.Metal == mainMetal(part.Matter).Metal {
+				origins = append(origins, c.Origin())
+			}
+			if IsStone(part.Matter.Material) {
+				key += fmt.Sprint("/", part.Matter.Nature, c.Said().Kind, c.Said().Countries, c.Level)
+			}
+		}
+		at := slices.IndexFunc(groups, func(g originGroup) bool { return g.key == key })
+		if at < 0 {
+			at = len(groups)
+			groups = append(groups, originGroup{key: key})
+		}
+		groups[at].parts = append(groups[at].parts, part)
+		groups[at].origins = append(groups[at].origins, origins...)
+	}
+	nameGroups(groups)
+	return groups
+}
+
+// nameGroups calls each group by its noun, and by more where that would not tell two apart.
+func nameGroups(groups []originGroup) {
+	uses := map[string]int{}
+	for _, g := range groups {
+		uses[g.noun()]++
+	}
+	for i, g := range groups {
+		switch noun := g.noun(); {
+		case uses[noun] > 1 || uses[Noun(g.parts[0].Matter)] > 1:
+			groups[i].name = g.fullName()
+		case g.plural() && uses[noun[:len(noun)-1]] > 0:
+			groups[i].name = "other " + noun
+		default:
+			groups[i].name = noun
+		}
+	}
+}
+
+func (g originGroup) plural() bool {
+	m := g.parts[0].Matter
+	return g.parts[0].Unlisted || IsStone(m.Material) && (m.Count > 1 || len(g.parts) > 1)
+}
+
+func (g originGroup) noun() string {
+	m := g.parts[0].Matter
+	if g.plural() {
+		m.Count = max(m.Count, 2)
+	}
+	return Noun(m)
+}
+
+func (g originGroup) verb() string {
+	if g.plural() {
+		return "were"
+	}
+	return "was"
+}
+
+// fullName returns the noun with weight, nature and number: 1.02 ct natural diamond GIA 2300000017.
+func (g originGroup) fullName() string {
+	m := g.parts[0].Matter
+	total, weighed := uint64(0), true
+	for _, part := range g.parts {
+		total += part.Matter.Mass
+		weighed = weighed && part.Matter.Mass != 0
+	}
+	var weight, nature, number string
+	if weighed {
+		weight = TagWeight(total, m.Material)
+	}
+	if len(g.origins) == 0 || g.origins[0].Kind != custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN { // else its origin says so
+		nature = Declared(m.Nature)
+	}
+	if numbers := PartNumbers(g.parts[0]); len(g.parts) == 1 && len(numbers) > 0 {
+		number = "(" + numbers[0] + ")"
+	}
+	return phrase(weight, nature, g.noun(), unknownNature(m), number)
+}
