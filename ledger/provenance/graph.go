@@ -213,6 +213,19 @@ type Part struct {
 	Unlisted bool
 }
 
+// ListedBy returns the event that put a line on the bill of its piece, or of the equal pieces that
+// this was taken from. For other parts it returns the event that made the item.
+func (p Part) ListedBy() *Event {
+	if p.Line == 0 {
+		return p.Item.MadeBy
+	}
+	v := p.Item.current()
+	for len(v.from) == 1 && len(v.from[0].lines) >= p.Line {
+		v = v.from[0]
+	}
+	return v.event
+}
+
 // Parts lists what an item consists of: itself, or of a piece the lines of its bill
 // (and an unlisted part if that is incomplete), then those of what is set in it, in the order of setting.
 func (i *Item) Parts() []Part {

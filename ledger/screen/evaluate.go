@@ -51,6 +51,9 @@ type judged struct {
 	statedProducer string // plain
 	statedListed   answer // whether Rule.Producers has it, under any spelling
 	originOpen     bool   // the mining country may still be the customs origin
+
+	stated      []statement
+	statedWorst answer
 }
 
 // Screener checks goods against one rule file. Safe for concurrent use.
@@ -79,6 +82,9 @@ func NewScreener(p *Policy) *Screener {
 // Judge gives the verdict on one component, and why. It is Clear without reasons
 // where no rule hits in any possibility.
 func (s *Screener) Judge(f *Facts) (Verdict, []Reason) {
+	if f.Unlisted {
+		return Undetermined, []Reason{{Verdict: Undetermined, Texts: []string{"the list of parts is incomplete; the rest may be anything"}}}
+	}
 	rules := s.covering(f)
 	face, widened := s.face(f), s.widened(f)
 	stones, times := s.stones(f, rules), s.times(f, rules)
@@ -101,7 +107,7 @@ func (s *Screener) Judge(f *Facts) (Verdict, []Reason) {
 // Covers tells whether any rule is about such goods at all.
 func (s *Screener) Covers(f *Facts) bool {
 	rules := s.covering(f)
-	return covered(rules, s.stones(f, rules), s.times(f, rules))
+	return f.Unlisted || covered(rules, s.stones(f, rules), s.times(f, rules))
 }
 
 func covered(rules []judged, stones, times []uint64) bool {
@@ -131,6 +137,11 @@ func (s *Screener) covering(f *Facts) []judged {
 			statedProducer: plain(f.Producer), statedListed: s.producers[i].match(f.Producer),
 			originOpen: r.SilenceOpenIfMined && f.Silent[CustomsOrigin] && f.Silent[ProcessedIn],
 		})
+		j := &rules[len(rules)-1]
+		j.stated = j.statements(f, s.producers[i])
+		for _, stated := range j.stated {
+			j.statedWorst = max(j.statedWorst, stated.answer)
+		}
 	}
 	return rules
 }
@@ -143,14 +154,20 @@ func (r *Rule) narrow(f *Facts) answer {
 		return no
 	case r.Set == Loose && f.Set, r.Set == Jewelry && !f.Set:
 		return no
-	case !allows(r.HS, f.HSCode), f.HSCode != "" && slices.Contains(r.NotHS, f.HSCode):
+	case !r.allowsHS(f.HSCode) && !slices.ContainsFunc(f.EarlierHS, r.allowsHS):
 		return no
 	case len(r.Natures) > 0 && f.NatureOpen:
 		return maybe
 	case !allows(r.Natures, f.Nature):
 		return no
+	case !r.allowsHS(f.HSCode):
+		return maybe
 	}
 	return yes
+}
+
+func (r *Rule) allowsHS(code string) bool {
+	return allows(r.HS, code) && !slices.Contains(r.NotHS, code)
 }
 
 func allows[E comparable](list []E, value E) bool {
@@ -160,7 +177,7 @@ func allows[E comparable](list []E, value E) bool {
 func (r *Rule) exempts(f *Facts) bool {
 	for _, e := range r.Exempt {
 		located := e.Located == nil || f.Shown != nil && f.Shown(*e.Located)
-		grandfathered := e.Grandfathered == 0 || f.Kind == custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED && f.Level >= e.Grandfathered && !f.Disputed
+		grandfathered := e.Grandfathered == 0 || f.Kind == custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED && f.Level >= e.Grandfathered && !f.Disputed && !f.Reported
 		recorded := e.RecordedBefore == 0 || f.Begun != 0 && f.Begun < e.RecordedBefore
 		if located && grandfathered && recorded {
 			return true
@@ -212,7 +229,7 @@ func (j *judged) hits(w possibility) answer {
 	if !j.applies(w.stone, w.when) {
 		return no
 	}
-	return min(j.narrowed, max(j.parties, j.country(w.country), j.producer(w.producer), j.state(w.owned)))
+	return min(j.narrowed, max(j.parties, j.statedWorst, j.country(w.country), j.producer(w.producer), j.state(w.owned)))
 }
 
 func (j *judged) country(c string) answer {

@@ -2,6 +2,8 @@ package screen
 
 import (
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -14,8 +16,12 @@ type Facts struct {
 	Stage    custodyv1.Stage
 	HSCode   string
 	Set      bool
-	// NatureOpen: what was found or disputed leaves open what nature it is of.
+	// NatureOpen: its nature is unknown, was downgraded, or is left open by a finding or dispute.
 	NatureOpen bool
+	// Unlisted: it is whatever an incomplete bill leaves out.
+	Unlisted bool
+	// EarlierHS lists customs codes that corrections replaced.
+	EarlierHS []string
 
 	Kind           custodyv1.OriginKind
 	Countries      []string // possible mining countries; none: any
@@ -24,6 +30,13 @@ type Facts struct {
 	Producer       string
 	ProducerLevel  custodyv1.Evidence
 	StateOwnership custodyv1.StateOwnership
+	Refiner        string
+	RefinerID      string
+	Reported       bool // the origin is from a later document
+	// Alternatives are other origins that were stated for all of it, and Earlier everything else
+	// that was ever stated about it or upstream.
+	Alternatives []rules.Source
+	Earlier      provenance.Mentions
 
 	Stone Range // micrograms of the largest stone; zero for what has none
 	When  Range // unix milliseconds

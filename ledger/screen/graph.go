@@ -187,22 +187,34 @@ type past struct {
 func (r *reader) facts(part provenance.Part, c provenance.Component, when Range) *Facts {
 	p := r.past(part.Item)
 	m := part.Matter
+	origin := c.Origin()
+	c.Source = c.Said()
 	f := &Facts{
 		Material: m.Material, Metal: c.Metal, Species: m.Species, Nature: m.Nature, Stage: m.Stage,
 		Set:  part.Line > 0 || part.Item != r.subject || r.subject.Matter.Form == custodyv1.Form_FORM_PIECE || part.Item.Set() && !r.moving,
 		Kind: c.Kind, Level: c.Level, Disputed: c.Disputed, Producer: c.Producer, ProducerLevel: c.ProducerLevel, StateOwnership: c.StateOwnership,
 		Stone: largest(m, c), When: when,
 		Hands: p.hands, Places: p.places, Gap: p.gap, Silent: p.silent, Doubts: p.doubts, NatureOpen: p.nature, Begun: p.begun,
+		Unlisted: part.Unlisted, Refiner: c.Refiner, RefinerID: c.RefinerID,
+		Reported: c.Reported != nil, Alternatives: c.Alternatives, Earlier: origin.Earlier(),
 	}
+	f.NatureOpen = f.NatureOpen || m.NatureUnknown()
+	f.addWarnings(part.Item, origin.Warnings)
 	if part.Line == 0 {
 		f.HSCode = part.Item.HSCode
+		f.EarlierHS = part.Item.Places().HSCodes
+	} else {
+		f.Begun = max(f.Begun, part.ListedBy().RecordedAt)
 	}
 	if c.Kind != custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN {
 		f.Countries = strings.Fields(c.Countries)
 	}
-	f.Shown = func(l Located) bool { return located(part.Item, l) }
+	f.Shown = func(l Located) bool { return located(part, l) }
 	return f
 }
+
+// anyStone is the size of a stone that nobody weighed.
+var anyStone = Range{1, ledger.MassMicrogramsMax}
 
 // largest says between what masses the largest stone of a component weighs. Of n
 // stones the largest is no less than the n-th part, and no more than all.
@@ -210,6 +222,8 @@ func largest(m rules.Matter, c provenance.Component) Range {
 	switch {
 	case !telling.IsStone(m.Material):
 		return Range{}
+	case m.Mass == 0:
+		return anyStone
 	case m.Form == custodyv1.Form_FORM_SINGLE:
 		return Range{m.Mass, m.Mass}
 	case m.EqualPieces && m.Count > 0:
@@ -287,7 +301,7 @@ func (r *reader) item(p *past, at *provenance.Item) {
 		p.doubts = append(p.doubts, Doubt{"another item claims the same report, inscription or serial number", step(at, at.MadeBy, "claims the number")})
 	}
 	for _, a := range at.Attestations {
-		if a.Finding() && a.Withdrawn == nil {
+		if a.FindsOtherNature() && a.Attest.BillLine == 0 { // those of a line are among its warnings
 			p.nature = true
 			p.doubts = append(p.doubts, Doubt{
 				fmt.Sprintf("an examination found %d that are %s", a.Attest.FoundCount, vocabulary.Word(a.Attest.FoundNature)), step(at, a.Event, "examination"),
@@ -342,9 +356,12 @@ func (r *reader) places(p *past, at *provenance.Item) {
 			p.places = append(p.places, Saying{place, country, step(at, e, placeWords[place]+" "+country)})
 		}
 	}
-	say(ExportedFrom, at.ExportedFrom, at.MadeBy)
-	say(ProcessedIn, at.ProcessedIn, at.MadeBy)
-	say(CustomsOrigin, at.CustomsOrigin, at.MadeBy)
+	ever := at.Places()
+	for place, countries := range [placesCount][]string{ever.ExportedFrom, ever.ProcessedIn, ever.CustomsOrigin} {
+		for _, country := range countries {
+			say(Place(place), country, at.MadeBy)
+		}
+	}
 	for _, e := range at.Events {
 		switch b := e.Body.(type) {
 		case *custodyv1.BorderCross:
@@ -355,15 +372,34 @@ func (r *reader) places(p *past, at *provenance.Item) {
 	}
 }
 
-// located tells whether documents show where all of an item was: one about it, or about
+// lineLocated reports whether a document shows where a line of a bill was. It must have been filed
+// since the line was listed, on its piece or on the equal pieces that this was taken from.
+func lineLocated(part provenance.Part, l Located) bool {
+	listed := part.ListedBy().Index
+	covers := func(a *provenance.Attestation) bool {
+		line := int(a.Attest.BillLine)
+		return a.Index > listed && (line == 0 || line == part.Line) && shows(a, l)
+	}
+	for at := part.Item; !slices.ContainsFunc(at.Attestations, covers); at = at.MadeBy.Named[0] {
+		if at.MadeBy.Index <= listed {
+			return false
+		}
+	}
+	return true
+}
+
+// located tells whether documents show where all of a part was: one about it, or about
 // everything that it was made of, without a way around.
-func located(item *provenance.Item, l Located) bool {
+func located(part provenance.Part, l Located) bool {
+	if part.Line > 0 {
+		return lineLocated(part, l)
+	}
 	seen := map[*provenance.Item]bool{}
-	open := []*provenance.Item{item}
+	open := []*provenance.Item{part.Item}
 	for len(open) > 0 {
 		at := open[len(open)-1]
 		open = open[:len(open)-1]
-		if seen[at] || slices.ContainsFunc(at.Attestations, func(a *provenance.Attestation) bool { return shows(a, l) }) {
+		if seen[at] || slices.ContainsFunc(at.Attestations, func(a *provenance.Attestation) bool { return a.Attest.BillLine == 0 && shows(a, l) }) {
 			continue
 		}
 		if len(at.Inputs) == 0 {
@@ -380,8 +416,8 @@ func located(item *provenance.Item, l Located) bool {
 // shows tells whether a document locates goods as asked. Of a statement of location its
 // country says where they were and its date when; other documents have their issuer's.
 func shows(a *provenance.Attestation, l Located) bool {
-	level := a.Level(custodyv1.Claim_CLAIM_LOCATION)
-	if a.Withdrawn != nil || a.Attest.Kind != custodyv1.DocumentKind_DOCUMENT_KIND_LOCATION_AT_DATE || level == 0 || level < l.Evidence {
+	level := a.Gives(custodyv1.Claim_CLAIM_LOCATION)
+	if a.Attest.Kind != custodyv1.DocumentKind_DOCUMENT_KIND_LOCATION_AT_DATE || level == 0 || level < l.Evidence {
 		return false
 	}
 	at := a.Attest.IssuedMs
@@ -512,5 +548,5 @@ func step(item *provenance.Item, e *provenance.Event, what string) Step {
 }
 
 func what(part provenance.Part, c provenance.Component) string {
-	return telling.Material(part.Matter, c.Metal) + ", " + telling.Weight(c.Micrograms, part.Matter.Material)
+	return telling.Material(part.Matter, c.Metal) + ", " + telling.GoodsWeight(c.Micrograms, part.Matter.Material)
 }

@@ -64,15 +64,29 @@ func (s *Screener) reason(f *Facts, j *judged, verdict Verdict, face box, wide b
 		j.producerText(f, face, &r)
 		j.stateText(f, face, &r)
 	}
+	for _, stated := range j.stated {
+		say("%s", stated.text)
+		r.Origin = true
+	}
 	j.asideTexts(f, &r)
-	if j.SizeFrom > f.Stone.Low {
+	switch {
+	case j.SizeFrom <= f.Stone.Low:
+	case f.Stone == anyStone:
+		say("its weight is not known; the rule is for %s and more", carats(j.SizeFrom))
+	default:
 		say("the largest stone weighs something between %s and %s; the rule is for %s and more", carats(f.Stone.Low), carats(f.Stone.High), carats(j.SizeFrom))
 	}
 	if f.When.Low != f.When.High && (j.From > f.When.Low && j.From <= f.When.High || j.Until > f.When.Low && j.Until <= f.When.High) {
 		say("it was between %s, as signed, and %s, as recorded; the rule changes in between", Day(f.When.Low), Day(f.When.High))
 	}
-	if j.narrowed == maybe {
-		say("papers or a dispute leave open whether it is %s", vocabulary.Word(f.Nature))
+	switch {
+	case j.narrowed != maybe:
+	case !j.allowsHS(f.HSCode):
+		say("the rule covers its customs code as it was before a correction")
+	case f.Nature == 0:
+		say("whether it is natural is not known")
+	default:
+		say("papers, a dispute or a downgrade leave open whether it is %s", vocabulary.Word(f.Nature))
 	}
 	return r
 }

@@ -104,3 +104,36 @@ func (w *World) MixedRing() (ring ledger.ItemID, shop *Party) {
 	setting.Additions = []*custodyv1.BillLine{GoldLine(0)}
 	return w.Make(shop, setting)[0], shop
 }
+
+// EventfulRing records a trade-in with every kind of event that rules version 3 adds. It has gold of
+// unknown weight with a private supplier's answer, a diamond from Botswana that is downgraded, one of
+// unknown nature, and an incomplete bill. One recall stands. It is sold to a consumer and repaired.
+func (w *World) EventfulRing() (ring ledger.ItemID, shop *Party) {
+	w.Helper()
+	shop = w.Admit(custodyv1.Role_ROLE_RETAILER, "BE")
+	refiner := w.Admit(custodyv1.Role_ROLE_REFINER, "CH")
+	w.Accredit(refiner, "Example Refinery", custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION)
+	piece := Piece(GoldLine(0), DiamondLine(0, custodyv1.Nature_NATURE_NATURAL, Mined(0, "BW")), DiamondLine(0, 0))
+	piece.Acquisition = custodyv1.Acquisition_ACQUISITION_TRADE_IN
+	piece.EarlierItem = w.ledger.Unique(20)
+	piece.BillIncomplete = true
+	ring = w.Make(shop, piece)[0]
+	w.Do(shop, &custodyv1.Specify{Item: w.Ref(ring), Lines: []*custodyv1.LineDetails{{Line: 2, Mass: Weighed(Carat)}}})
+
+	review := func(document ledger.EventID, outcome custodyv1.ReviewOutcome) {
+		w.Do(refiner, &custodyv1.AttestReview{Item: ring[:], Attestation: document[:], Outcome: outcome})
+	}
+	review(w.Do(shop, w.Declaration(ring, 3, "CA")), custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED)
+	answer := w.Declaration(ring, 1, "PE")
+	answer.Refiner, answer.RefinerId = "Example Refinery", "CID000001"
+	review(w.FilePrivately(shop, answer), custodyv1.ReviewOutcome_REVIEW_OUTCOME_CONFIRMED)
+	w.Do(shop, &custodyv1.Downgrade{Item: w.Ref(ring), BillLine: 2, Nature: custodyv1.Nature_NATURE_LAB_GROWN})
+	w.Dismiss(ring, w.Recall(&custodyv1.Recall{Item: ring[:]}))
+	w.Recall(&custodyv1.Recall{Item: ring[:]})
+
+	w.Do(shop, &custodyv1.Release{Item: w.Ref(ring), Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: "BE"})
+	w.Now += 100 * Day
+	w.Do(shop, &custodyv1.Repair{Item: w.Ref(ring)})
+	w.Do(shop, &custodyv1.Repair{Item: w.Ref(ring), HandBack: true})
+	return ring, shop
+}

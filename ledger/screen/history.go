@@ -1,0 +1,95 @@
+package screen
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// statement is how a rule answers for something that was stated beside a component's mining origin.
+type statement struct {
+	answer answer
+	text   string
+}
+
+// statements asks a rule about the refiner, about other origins that were stated for all of the
+// component, and about whatever else was ever stated. The last may concern only a part of what it
+// was made of, so it leaves the verdict open and never flags.
+func (j *judged) statements(f *Facts, listed nameList) (list []statement) {
+	seen := map[string]bool{}
+	add := func(got answer, format, what string) {
+		if got > no && !seen[what] {
+			seen[what] = true
+			list = append(list, statement{got, fmt.Sprintf(format, what)})
+		}
+	}
+	name := func(text string) answer {
+		switch {
+		case text == "":
+			return no
+		case j.named[plain(text)]:
+			return yes
+		case len(j.Owners) > 0:
+			return max(listed.match(text), j.had.of(plain(text)))
+		}
+		return listed.match(text)
+	}
+	id := func(text string) answer {
+		if text != "" && j.named[plain(text)] {
+			return yes
+		}
+		return no
+	}
+	add(name(f.Refiner), "refined by %s", f.Refiner)
+	add(id(f.RefinerID), "refined by %s", f.RefinerID)
+	const other = "a document or an earlier record names %s for all of it"
+	for _, s := range f.Alternatives {
+		countries := strings.Fields(s.Countries)
+		if len(countries) > 0 && !slices.ContainsFunc(countries, func(c string) bool { return j.country(c) != yes }) {
+			add(yes, other, strings.Join(countries, " or "))
+		}
+		add(name(s.Producer), other, s.Producer)
+		add(name(s.Refiner), other, s.Refiner)
+		add(id(s.RefinerID), other, s.RefinerID)
+	}
+	const earlier = "%s was once stated for it, or for something that it was made of"
+	for _, country := range f.Earlier.Countries {
+		add(min(maybe, j.country(country)), earlier, country)
+	}
+	for _, text := range slices.Concat(f.Earlier.Producers, f.Earlier.Refiners) {
+		add(min(maybe, name(text)), earlier, text)
+	}
+	for _, text := range f.Earlier.RefinerIDs {
+		add(min(maybe, id(text)), earlier, text)
+	}
+	return list
+}
+
+// addWarnings turns what speaks against a component into doubts.
+func (f *Facts) addWarnings(item *provenance.Item, warnings []provenance.Warning) {
+	for _, w := range warnings {
+		switch {
+		case w.Code == provenance.WarningDowngraded:
+			f.NatureOpen = f.NatureOpen || downgradesNature(w.Event)
+			continue
+		case w.Code == provenance.WarningContrary && w.Document.FindsOtherNature():
+			f.NatureOpen = true
+		case w.Code != provenance.WarningRecalled && w.Code != provenance.WarningDenied:
+			continue // these lower the level, or add to what was ever stated
+		}
+		if !slices.ContainsFunc(f.Doubts, func(d Doubt) bool { return d.Step.Event == w.Event.ID }) {
+			text := strings.TrimSuffix(telling.Names{}.Warning(w), ".")
+			text = strings.ToLower(text[:1]) + text[1:]
+			f.Doubts = append(slices.Clip(f.Doubts), Doubt{text, step(item, w.Event, strings.ReplaceAll(string(w.Code), "_", " "))})
+		}
+	}
+}
+
+func downgradesNature(e *provenance.Event) bool {
+	body, _ := e.Body.(*custodyv1.Downgrade)
+	return body.GetNature() != 0
+}
