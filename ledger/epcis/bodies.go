@@ -73,6 +73,8 @@ func (c *change) convert() {
 	case *custodyv1.Incident:
 		e := c.single("").transferred(c)
 		e.Statement = render(body, "item")
+	default:
+		c.convertVersion3()
 	}
 }
 
@@ -127,7 +129,11 @@ func (c *change) void(body *custodyv1.ItemVoid) {
 // correct declares the registration, as it stood, wrong and repeats it corrected.
 func (c *change) correct(body *custodyv1.Correct) {
 	item := c.item()
-	old := c.x.commissioned[item.ID]
+	old, registered := c.x.commissioned[item.ID]
+	if !registered { // the event that made it is about other items too, and stays
+		c.single(whenMade).transferred(c).Statement = render(body, "item")
+		return
+	}
 	corrected := applyCorrection(old.body, body)
 	e := c.commission(item, corrected)
 	e.SourceList, e.DestinationList, e.Title = old.event.SourceList, old.event.DestinationList, old.event.Title
@@ -322,7 +328,7 @@ func (c *change) attest(body *custodyv1.Attest) {
 	if body.FoundCount > 0 {
 		when = whenFound
 	}
-	e := c.single(when).transferred(c)
+	e := c.about(when, c.x.graph.Attestation(c.ID).About)
 	paper := paperURI(body, c.Party, c.ID)
 	e.CertificationInfo = []string{paper}
 	e.transaction(transactionType(body.Kind), paper)

@@ -109,16 +109,20 @@ func upstream(items []*provenance.Item) func(*provenance.Event) bool {
 				return false
 			}
 			if body, withdraws := e.Body.(*custodyv1.AttestWithdraw); withdraws && e.Index > to {
-				for _, a := range item.Attestations {
-					if a.ID == ledger.EventID(body.Attestation) {
-						return a.Index <= to
-					}
-				}
+				return filedBy(item, body.Attestation, to)
+			}
+			if body, reviews := e.Body.(*custodyv1.AttestReview); reviews && e.Index > to {
+				return filedBy(item, body.Attestation, to)
 			}
 			return e.Index <= to
 		}
 		return slices.ContainsFunc(e.Named, counts) || slices.ContainsFunc(e.Made, counts)
 	}
+}
+
+// filedBy reports whether a document was filed on an item no later than an entry.
+func filedBy(item *provenance.Item, document []byte, index uint64) bool {
+	return slices.ContainsFunc(item.Events, func(e *provenance.Event) bool { return e.ID == ledger.EventID(document) && e.Index <= index })
 }
 
 // vocabularies give the master data of the parties and places that the events name.
@@ -183,7 +187,7 @@ func partyAttributes(p rules.Party) []attribute {
 			give(Namespace+"sponsoredBy", partyURI(m.Association))
 		}
 	}
-	return list
+	return append(list, accreditationAttributes(p.Accreditation)...)
 }
 
 // changedHolders lists who holds or owns what an event changes.
@@ -314,6 +318,9 @@ func sortGoods(lots []lot) (epcs []string, quantities []Quantity) {
 			continue
 		}
 		amount, unit := quantityOf(l.matter.Material, l.amount.Micrograms)
+		if l.amount.Micrograms == 0 { // equal pieces that nobody weighed
+			amount, unit = Decimal(decimal(uint64(l.amount.Count), 0)), ""
+		}
 		quantities = append(quantities, Quantity{Class: itemURI(l.matter.Item), Quantity: amount, UOM: unit})
 	}
 	return epcs, quantities
@@ -355,7 +362,7 @@ func goodsObjects(lots []lot) []*object {
 	for _, l := range lots {
 		o := &object{}
 		o.add("item", itemURI(l.matter.Item))
-		o.add("micrograms", l.amount.Micrograms)
+		o.addMass(l.amount.Micrograms)
 		if l.amount.Count > 0 {
 			o.add("count", l.amount.Count)
 		}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"flag"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -61,7 +62,7 @@ func TestEveryRowOccurs(t *testing.T) {
 		}
 	}
 	declared := 0
-	for e := range OfRange(w.graph(), 0, w.index+1).Events {
+	for _, e := range slices.AppendSeq(slices.Collect(OfRange(w.graph(), 0, w.index+1).Events), version3Document(t).Events) {
 		s := shape{rowName(e.Body), e.Type, e.Action, e.BizStep, e.Disposition}
 		if _, ok := rows[s]; !ok {
 			t.Errorf("entry %d gives %+v, which the table does not have", e.Entry, s)

@@ -27,31 +27,38 @@ const (
 
 // Cases that the table tells apart.
 const (
-	whenUnits     = "things with a number of their own come out"
-	whenLoose     = "only loose goods come out"
-	whenGone      = "the goods have left"
-	whenHere      = "custody is offered, the goods have not left"
-	whenStay      = "the goods have not left"
-	whenTitle     = "title only"
-	whenAll       = "all of it"
-	whenShort     = "short: less than all"
-	whenPart      = "a part, or what is missing, becomes an item"
-	whenReturn    = "a return"
-	whenConsumer  = "to a consumer"
-	whenOthers    = "to others"
-	whenFound     = "found to be of another nature"
-	whenConforms  = "claims conformity"
-	whenClaims    = "other claims"
-	whenNever     = "the goods have left and never arrived"
-	whenNotAs     = "the goods have left and are not as described"
-	whenElse      = "the goods have left and are not wanted"
-	whenPiece     = "the piece comes into being"
-	whenSet       = "parts are set in"
-	whenTakenOut  = "parts are taken out"
-	whenFiled     = "metal filed off becomes an item"
-	whenWork      = "the work itself"
-	whenPartsBill = "parts without numbers become items"
-	whenEnds      = "nothing else comes out"
+	whenUnits      = "things with a number of their own come out"
+	whenLoose      = "only loose goods come out"
+	whenGone       = "the goods have left"
+	whenHere       = "custody is offered, the goods have not left"
+	whenStay       = "the goods have not left"
+	whenTitle      = "title only"
+	whenAll        = "all of it"
+	whenShort      = "short: less than all"
+	whenPart       = "a part, or what is missing, becomes an item"
+	whenReturn     = "a return"
+	whenConsumer   = "to a consumer"
+	whenOthers     = "to others"
+	whenFound      = "found to be of another nature"
+	whenConforms   = "claims conformity"
+	whenClaims     = "other claims"
+	whenNever      = "the goods have left and never arrived"
+	whenNotAs      = "the goods have left and are not as described"
+	whenElse       = "the goods have left and are not wanted"
+	whenPiece      = "the piece comes into being"
+	whenSet        = "parts are set in"
+	whenTakenOut   = "parts are taken out"
+	whenFiled      = "metal filed off becomes an item"
+	whenWork       = "the work itself"
+	whenPartsBill  = "parts without numbers become items"
+	whenEnds       = "nothing else comes out"
+	whenMade       = "the item was made of others"
+	whenTakenIn    = "taken in"
+	whenHandedBack = "handed back"
+	whenConfirmed  = "confirmed"
+	whenDenied     = "denied"
+	whenItem       = "it names an item"
+	whenNoItem     = "it names no item"
 )
 
 // Mappings is the table of all bodies, in the order of event.proto. mapping.md
@@ -88,6 +95,7 @@ var Mappings = []Mapping{
 	{"Transform REWORK", whenWork, objectEvent, observe, "repairing", "in_progress"},
 	{"Reweigh", "", objectEvent, observe, "inspecting", ""},
 	{"Correct", "", objectEvent, add, "commissioning", "active"}, // and the error declaration
+	{"Correct", whenMade, objectEvent, observe, "other", ""},
 
 	{"Offer", whenGone, objectEvent, observe, "shipping", "in_transit"},
 	{"Offer", whenHere, transactionEvent, add, "staging_outbound", ""},
@@ -109,6 +117,10 @@ var Mappings = []Mapping{
 	{"Reclaim", "", objectEvent, observe, "receiving", "returned"},
 	{"Share", "", transactionEvent, observe, "accepting", ""},
 	{"BorderCross", "", objectEvent, observe, "departing", "in_transit"},
+	{"Specify", "", objectEvent, observe, "inspecting", ""},
+	{"Downgrade", "", objectEvent, observe, "inspecting", "non_conformant"},
+	{"Repair", whenTakenIn, objectEvent, observe, "receiving", "in_progress"},
+	{"Repair", whenHandedBack, objectEvent, observe, "shipping", "in_transit"},
 
 	{"Attest", whenFound, objectEvent, observe, "inspecting", "non_conformant"},
 	{"Attest", whenConforms, objectEvent, observe, "inspecting", "conformant"},
@@ -124,6 +136,14 @@ var Mappings = []Mapping{
 	{"Incident DAMAGED", "", objectEvent, observe, "other", "damaged"},
 	{"Incident REPAIRED", "", objectEvent, observe, "repairing", "in_progress"},
 	{"Incident DESTROYED", "", objectEvent, remove, "destroying", "destroyed"},
+	{"AttestReview", whenConfirmed, objectEvent, observe, "inspecting", ""},
+	{"AttestReview", whenDenied, objectEvent, observe, "inspecting", "non_conformant"},
+	{"Accredit", "", masterData, "", "", ""},
+	{"AccreditRevoke", "", masterData, "", "", ""},
+	{"Recall", whenItem, objectEvent, observe, "other", "recalled"},
+	{"Recall", whenNoItem, noEvent, "", "", ""},
+	{"Dismiss", whenItem, objectEvent, observe, "other", ""},
+	{"Dismiss", whenNoItem, noEvent, "", "", ""},
 }
 
 // row finds the row of a case. A case without a row is an error of this package.

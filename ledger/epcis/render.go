@@ -118,6 +118,8 @@ var byteFields = map[string]byte{
 	"Dispute.item": 'i', "Dispute.event": 'e', "Dispute.evidence_sha256": 'h',
 	"Ruling.item": 'i', "Ruling.dispute": 'e', "Ruling.second": 'p',
 	"Hold.item": 'i', "Hold.order_sha256": 'h', "Hold.second": 'p', "HoldRelease.item": 'i', "HoldRelease.hold": 'e', "HoldRelease.second": 'p',
+	"ItemRegister.earlier_item": 'i', "Attest.part": 'i', "AttestReview.item": 'i', "AttestReview.attestation": 'e',
+	"Recall.item": 'i', "Recall.document_sha256": 'h', "Recall.second": 'p', "Dismiss.event": 'e', "Dismiss.item": 'i', "Dismiss.second": 'p',
 	"ItemRef.item": 'i', "ItemRef.prev": 'e',
 }
 

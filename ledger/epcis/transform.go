@@ -179,7 +179,16 @@ func (c *change) follows(o *object, m rules.Matter) {
 			if line.Species != "" {
 				l.add("species", line.Species)
 			}
-			l.add("micrograms", line.Mass)
+			if line.NatureUnknown() {
+				l.add("natureUnknown", true)
+			}
+			if line.Metal != 0 {
+				l.add("metal", enumText(line.Metal))
+			}
+			if line.Fineness != 0 {
+				l.add("finenessPermyriad", line.Fineness)
+			}
+			l.addMass(line.Mass)
 			if line.Count > 0 {
 				l.add("count", line.Count)
 			}
@@ -187,6 +196,9 @@ func (c *change) follows(o *object, m rules.Matter) {
 			bill = append(bill, l)
 		}
 		o.add("bill", bill)
+	}
+	if m.Incomplete {
+		o.add("billIncomplete", true)
 	}
 	if len(m.Children) > 0 {
 		var children []string
@@ -202,7 +214,7 @@ func originObjects(components []rules.Component) []*object {
 	list := []*object{}
 	for _, component := range components {
 		o := &object{}
-		o.add("micrograms", component.Micrograms)
+		o.addMass(component.Micrograms)
 		o.add("kind", enumText(component.Kind))
 		if component.Countries != "" {
 			o.add("countries", strings.Fields(component.Countries))
@@ -219,6 +231,12 @@ func originObjects(components []rules.Component) []*object {
 		}
 		if component.Metal != 0 {
 			o.add("metal", enumText(component.Metal))
+		}
+		if component.Refiner != "" {
+			o.add("refiner", component.Refiner)
+		}
+		if component.RefinerID != "" {
+			o.add("refinerId", component.RefinerID)
 		}
 		list = append(list, o)
 	}

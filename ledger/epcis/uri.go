@@ -65,7 +65,7 @@ func paperURI(a *custodyv1.Attest, attestor ledger.PartyID, event ledger.EventID
 		issuer = attestor.String()
 	}
 	number := escape(a.Number)
-	if number == "" {
+	if number == "" || issuer == "" {
 		number = event.String() // a document without a number is known by who attested it
 	}
 	return scheme + "paper:" + enumText(a.Kind) + ":" + a.Country + ":" + issuer + ":" + number
