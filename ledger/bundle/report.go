@@ -198,6 +198,12 @@ func (i Item) Holders() []Holding {
 			}
 		case *custodyv1.Release:
 			holders = append(holders, Holding{Outside: true, Event: e})
+		case *custodyv1.Repair:
+			if b.HandBack {
+				holders = append(holders, Holding{Outside: true, Event: e})
+			} else {
+				holders = append(holders, Holding{Party: e.Party, Event: e})
+			}
 		}
 	}
 	return holders

@@ -44,6 +44,7 @@ type Account struct {
 	CameBack   uint64 // from outside the ledger
 	Added      uint64 // solder, master alloy, findings without ids
 	Gained     uint64 // scales showed more
+	Specified  uint64 // parts of pieces that were weighed or listed after they came
 
 	Lost      uint64 // in changes of matter
 	Short     uint64 // scales showed less
@@ -57,7 +58,7 @@ type Account struct {
 }
 
 func (a *Account) in() uint64 {
-	return a.Opening + a.Produced + a.Registered + a.Received + a.CameBack + a.Added + a.Gained
+	return a.Opening + a.Produced + a.Registered + a.Received + a.CameBack + a.Added + a.Gained + a.Specified
 }
 
 func (a *Account) out() uint64 {
@@ -83,8 +84,9 @@ func (a amounts) add(b amounts, sign int64) {
 
 // goods is an item in the party's hands.
 type goods struct {
-	amounts amounts
-	missing bool
+	amounts   amounts
+	missing   bool
+	unweighed bool // amounts leave out parts of unknown mass or fineness
 }
 
 // Book follows one party. Not safe for concurrent use.
@@ -166,6 +168,7 @@ func (b *Book) change(a provenance.Applied, matters Matters) (delta amounts, cam
 		if !content(now.amounts, item.ID, matters) {
 			b.find(a.Index, "item %s, or something set in it, has no matter", item.ID)
 		}
+		now.unweighed = hasUnweighed(item.ID, matters)
 		delta.add(now.amounts, 1)
 		b.held[item.ID] = now
 		if !had {
@@ -193,8 +196,34 @@ func content(into amounts, id ledger.ItemID, matters Matters) bool {
 	return true
 }
 
+// hasUnweighed reports whether an item, or something set in it, has a part that is in no amount.
+func hasUnweighed(id ledger.ItemID, matters Matters) bool {
+	for open := []ledger.ItemID{id}; len(open) > 0; open = open[1:] {
+		matter, _ := matters(open[0])
+		if matter.Incomplete || slices.ContainsFunc(matter.Bill, rules.Matter.Unweighed) {
+			return true
+		}
+		open = append(open, matter.Children...)
+	}
+	return false
+}
+
+// weighAdded is weigh for a line that an event adds, which may name a main metal in place of a composition.
+func weighAdded(into amounts, line *custodyv1.BillLine) {
+	m := telling.MatterOf(line)
+	switch {
+	case m.Metal == 0 || m.Mass == 0:
+	case m.Fineness != 0:
+		fine := m.Mass/10_000*uint64(m.Fineness) + m.Mass%10_000*uint64(m.Fineness)/10_000
+		m.Composition = []rules.Constituent{{Metal: m.Metal, Micrograms: fine}, {Metal: custodyv1.Metal_METAL_OTHER, Micrograms: m.Mass - fine}}
+	case m.Metal > custodyv1.Metal_METAL_RUTHENIUM: // base metal has no fineness
+		m.Composition = []rules.Constituent{{Metal: m.Metal, Micrograms: m.Mass}}
+	}
+	weigh(into, m)
+}
+
 func weigh(into amounts, m rules.Matter) {
-	if m.Form == custodyv1.Form_FORM_PIECE {
+	if m.Form == custodyv1.Form_FORM_PIECE || m.Mass == 0 {
 		return
 	}
 	if m.Material != custodyv1.Material_MATERIAL_METAL {
@@ -227,9 +256,18 @@ func (b *Book) explain(a provenance.Applied, delta amounts) {
 	case *custodyv1.Accept, *custodyv1.Reclaim:
 		b.post(a.Index, delta, func(x *Account) *uint64 { return &x.Received }, func(x *Account) *uint64 { return &x.HandedOn })
 	case *custodyv1.Release:
-		b.release(a, body, delta)
+		b.release(a, body.Item, delta)
 	case *custodyv1.Reenter:
 		b.reenter(a, body, delta)
+	case *custodyv1.Repair:
+		if body.HandBack {
+			b.release(a, body.Item, delta)
+			break
+		}
+		delete(b.away, ledger.ItemID(body.Item.Item))
+		b.post(a.Index, delta, func(x *Account) *uint64 { return &x.CameBack }, nil)
+	case *custodyv1.Specify:
+		b.post(a.Index, delta, func(x *Account) *uint64 { return &x.Specified }, nil)
 	case *custodyv1.Reweigh:
 		b.scales(a.Index, delta)
 	case *custodyv1.Incident:
@@ -261,12 +299,12 @@ func (b *Book) scales(index uint64, delta amounts) {
 	b.post(index, delta, func(x *Account) *uint64 { return &x.Gained }, func(x *Account) *uint64 { return &x.Short })
 }
 
-func (b *Book) release(a provenance.Applied, body *custodyv1.Release, delta amounts) {
+func (b *Book) release(a provenance.Applied, item *custodyv1.ItemRef, delta amounts) {
 	if a.Event.Party == b.party {
 		gone := amounts{}
 		gone.add(delta, -1)
 		if len(gone) > 0 { // else it was out already, and is now sold there
-			b.away[ledger.ItemID(body.Item.Item)] = gone
+			b.away[ledger.ItemID(item.Item)] = gone
 		}
 	}
 	b.post(a.Index, delta, nil, func(x *Account) *uint64 { return &x.Released })
@@ -294,7 +332,7 @@ func (b *Book) transform(a provenance.Applied, body *custodyv1.Transform, delta 
 	rest := maps.Clone(delta)
 	for _, line := range body.Additions {
 		added := amounts{}
-		weigh(added, telling.MatterOf(line))
+		weighAdded(added, line)
 		for s, m := range added {
 			b.account(s).Added += uint64(m)
 		}
@@ -330,6 +368,8 @@ type Statement struct {
 	Lines    []Line // by substance
 	Papers   []PaperLine
 	Findings []Finding
+	// Unweighed counts the Items with parts of unknown mass or fineness, which are in no line.
+	Unweighed int
 }
 
 // Close gives the statement. Matters are those at the end of the period, or nil: with
@@ -348,6 +388,9 @@ func (b *Book) Close(matters Matters) *Statement {
 			content(now, id, matters)
 		}
 		held.add(now, 1)
+		if g.unweighed {
+			s.Unweighed++
+		}
 		for substance, m := range now {
 			if g.missing {
 				b.account(substance).Missing += uint64(m)

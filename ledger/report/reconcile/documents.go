@@ -65,6 +65,11 @@ func (p *papers) apply(b *Book, a provenance.Applied, matters Matters, came []le
 		p.attest(b, a, body, matters)
 	case *custodyv1.AttestWithdraw:
 		p.withdraw(b, ledger.ItemID(body.Item), ledger.EventID(body.Attestation))
+	case *custodyv1.AttestReview:
+		item, event := ledger.ItemID(body.Item), ledger.EventID(body.Attestation)
+		if body.Outcome == custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED && !p.counted[event].own && !p.about[item][event].own {
+			p.withdraw(b, item, event)
+		}
 	}
 	for _, id := range came {
 		for event, paper := range p.about[id] {
@@ -93,7 +98,15 @@ func giver(a provenance.Applied) ledger.PartyID {
 func (p *papers) attest(b *Book, a provenance.Applied, body *custodyv1.Attest, matters Matters) {
 	id := ledger.ItemID(body.Item)
 	paper := attested{kind: body.Kind, by: a.Event.Party, own: body.Own, amounts: amounts{}}
-	content(paper.amounts, id, matters)
+	subject := id
+	if len(body.Part) > 0 {
+		subject = ledger.ItemID(body.Part)
+	}
+	if matter, _ := matters(subject); body.BillLine > 0 && int(body.BillLine) <= len(matter.Bill) {
+		weigh(paper.amounts, matter.Bill[body.BillLine-1])
+	} else {
+		content(paper.amounts, subject, matters)
+	}
 	if drawn := body.Drawn.GetMicrograms(); drawn > 0 && len(paper.amounts) == 1 {
 		for s := range paper.amounts {
 			paper.amounts[s] = int64(drawn)

@@ -16,6 +16,7 @@ type Report struct {
 	Substances []ReportLine    `json:"substances"`
 	Papers     []ReportPaper   `json:"papers"`
 	Findings   []ReportFinding `json:"findings"`
+	Unweighed  int             `json:"items_unweighed,omitempty"`
 }
 
 // ReportLine is a Line.
@@ -36,6 +37,7 @@ type ReportLine struct {
 	TakenBack  uint64 `json:"taken_back"`
 	Closing    uint64 `json:"closing"`
 	Missing    uint64 `json:"missing"`
+	Specified  uint64 `json:"weighed_later,omitempty"`
 }
 
 // ReportPaper is a PaperLine.
@@ -59,13 +61,13 @@ type ReportFinding struct {
 func (s *Statement) Report() *Report {
 	r := &Report{
 		Party: s.Party.String(), From: s.Period.From, Until: s.Period.Until, LastEntry: s.Entries, Items: s.Items, Away: s.Away,
-		Substances: []ReportLine{}, Papers: []ReportPaper{}, Findings: []ReportFinding{},
+		Substances: []ReportLine{}, Papers: []ReportPaper{}, Findings: []ReportFinding{}, Unweighed: s.Unweighed,
 	}
 	for _, l := range s.Lines {
 		r.Substances = append(r.Substances, ReportLine{
 			Substance: l.Substance.String(), Opening: l.Opening, Produced: l.Produced, Registered: l.Registered, Received: l.Received, CameBack: l.CameBack,
 			Added: l.Added, Gained: l.Gained, Lost: l.Lost, Short: l.Short, HandedOn: l.HandedOn, Released: l.Released, Destroyed: l.Destroyed,
-			TakenBack: l.TakenBack, Closing: l.Closing, Missing: l.Missing,
+			TakenBack: l.TakenBack, Closing: l.Closing, Missing: l.Missing, Specified: l.Specified,
 		})
 	}
 	for _, p := range s.Papers {

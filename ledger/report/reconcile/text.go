@@ -19,6 +19,9 @@ func (s Substance) mass(micrograms uint64) string {
 // Text writes the statement for a terminal.
 func (s *Statement) Text(w io.Writer) {
 	fmt.Fprintf(w, "party %s, up to entry %d: %d items in its hands, %d given to somebody outside the ledger\n", s.Party, s.Entries, s.Items, s.Away)
+	if s.Unweighed > 0 {
+		fmt.Fprintf(w, "not in the sums: parts of unknown weight or fineness in %s\n", telling.Count(s.Unweighed, "item"))
+	}
 	for _, l := range s.Lines {
 		fmt.Fprintf(w, "%s\n", l.Substance)
 		for _, row := range []struct {
@@ -29,6 +32,7 @@ func (s *Statement) Text(w io.Writer) {
 			{" ", "opening", l.Opening, true},
 			{"+", "produced", l.Produced, false}, {"+", "registered, from outside", l.Registered, false}, {"+", "received", l.Received, false},
 			{"+", "came back from outside", l.CameBack, false}, {"+", "added without ids", l.Added, false}, {"+", "scales showed more", l.Gained, false},
+			{"+", "weighed or listed later", l.Specified, false},
 			{"-", "lost in work", l.Lost, false}, {"-", "scales showed less", l.Short, false}, {"-", "handed on", l.HandedOn, false},
 			{"-", "released to outside", l.Released, false}, {"-", "destroyed", l.Destroyed, false}, {"-", "registrations taken back", l.TakenBack, false},
 			{"=", "held at the end", l.Closing, true}, {" ", "of it reported lost or stolen", l.Missing, false},

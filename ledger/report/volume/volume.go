@@ -11,6 +11,8 @@
 // one table by subtraction. Two tables of different times may tell more; who publishes
 // again should publish whole years.
 //
+// A part of a piece counts once its mass is known, in the year of the piece's registration.
+//
 // A finding is printed whatever the size of its cells: it says that more was registered
 // than was mined, and neither how much nor by whom.
 package volume
@@ -61,40 +63,95 @@ type registered struct {
 	cells map[Cell]uint64
 }
 
+// registration is who registered goods, when and how.
+type registration struct {
+	party    ledger.PartyID
+	year     int
+	produced bool
+}
+
 // Counter counts registrations. It keeps the cells, and the registrations that may
 // still be voided: those that were not offered yet. Not safe for concurrent use.
 type Counter struct {
 	cells map[Cell]*sum
 	open  map[ledger.ItemID]registered
+	// unweighed has the registered pieces whose parts may still be weighed or listed.
+	unweighed map[ledger.ItemID]registration
 }
 
 // NewCounter starts empty.
 func NewCounter() *Counter {
-	return &Counter{cells: map[Cell]*sum{}, open: map[ledger.ItemID]registered{}}
+	return &Counter{cells: map[Cell]*sum{}, open: map[ledger.ItemID]registered{}, unweighed: map[ledger.ItemID]registration{}}
 }
 
 // Apply takes the next event.
 func (c *Counter) Apply(a provenance.Applied) {
 	switch body := a.Event.Body.(type) {
 	case *custodyv1.ItemRegister:
+		year := time.UnixMilli(int64(a.Event.OccurredAt)).UTC().Year()
+		by := registration{a.Event.Party, year, body.Acquisition == custodyv1.Acquisition_ACQUISITION_PRODUCED}
 		for _, m := range a.Changes.Matters {
-			c.register(a, m, body.Acquisition == custodyv1.Acquisition_ACQUISITION_PRODUCED)
+			c.register(m.Item, by, append([]rules.Matter{m}, m.Bill...))
+			c.follow(m, by)
 		}
+		return
 	case *custodyv1.ItemVoid:
 		delete(c.open, ledger.ItemID(body.Item.Item))
-	default:
-		for _, item := range a.Changes.Items {
-			c.settle(item.ID, item.Offered || item.Status != rules.Live || item.Set())
+		delete(c.unweighed, ledger.ItemID(body.Item.Item))
+		return
+	case *custodyv1.Specify:
+		c.specify(a.Changes.Matters[0], body)
+	}
+	if names := a.Event.Names(); len(names) > 0 {
+		if by, ok := c.unweighed[names[0]]; ok {
+			for _, m := range a.Changes.Matters { // the piece itself, or equal pieces taken from it
+				c.follow(m, by)
+			}
+		}
+	}
+	for _, item := range a.Changes.Items {
+		c.settle(item.ID, item.Offered || item.Status != rules.Live || item.Set())
+		if item.Status != rules.Live {
+			delete(c.unweighed, item.ID)
 		}
 	}
 }
 
-func (c *Counter) register(a provenance.Applied, m rules.Matter, produced bool) {
-	r := registered{a.Event.Party, map[Cell]uint64{}}
-	year := time.UnixMilli(int64(a.Event.OccurredAt)).UTC().Year()
-	for _, part := range append([]rules.Matter{m}, m.Bill...) {
+// follow keeps a piece's registration for as long as more of its mass may become known.
+func (c *Counter) follow(m rules.Matter, by registration) {
+	if m.Incomplete || slices.ContainsFunc(m.Bill, rules.Matter.Unweighed) {
+		c.unweighed[m.Item] = by
+	} else {
+		delete(c.unweighed, m.Item)
+	}
+}
+
+// specify counts the lines that have become weighed, and those that were added.
+func (c *Counter) specify(m rules.Matter, body *custodyv1.Specify) {
+	by, ok := c.unweighed[m.Item]
+	if !ok {
+		return
+	}
+	lines := slices.Clone(m.Bill[len(m.Bill)-len(body.Added):])
+	for _, details := range body.Lines {
+		if details.Mass != nil || details.FinenessPermyriad != 0 {
+			lines = append(lines, m.Bill[details.Line-1])
+		}
+	}
+	c.register(m.Item, by, lines)
+}
+
+func (c *Counter) register(id ledger.ItemID, by registration, parts []rules.Matter) {
+	r, open := c.open[id]
+	if !open {
+		r = registered{by.party, map[Cell]uint64{}}
+	}
+	for _, part := range parts {
 		for _, o := range part.Origin {
-			cell := Cell{Material: part.Material, Metal: o.Metal, Countries: o.Countries, Year: year, Produced: produced}
+			if o.Micrograms == 0 {
+				continue // unknown
+			}
+			cell := Cell{Material: part.Material, Metal: o.Metal, Countries: o.Countries, Year: by.year, Produced: by.produced}
 			switch o.Kind {
 			case custodyv1.OriginKind_ORIGIN_KIND_MINED, custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT:
 			case custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN, custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED:
@@ -105,7 +162,7 @@ func (c *Counter) register(a provenance.Applied, m rules.Matter, produced bool) 
 			r.cells[cell] += o.Micrograms
 		}
 	}
-	c.open[m.Item] = r
+	c.open[id] = r
 }
 
 // settle counts a registration that can no longer be taken back.
