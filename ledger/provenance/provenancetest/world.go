@@ -179,6 +179,9 @@ func (w *World) Graph(subjects ...ledger.ItemID) *provenance.Graph {
 	return g
 }
 
+// Entries returns all entries, as they were hashed.
+func (w *World) Entries() [][]byte { return w.ledger.Entries }
+
 // Entry implements bundle.Source.
 func (w *World) Entry(index uint64) ([]byte, error) { return w.ledger.Entry(index) }
 

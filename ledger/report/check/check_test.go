@@ -21,6 +21,9 @@ func TestCheckPage(t *testing.T) {
 		"members":           testMembers,
 		"recovered":         testRecovered,
 		"rule vectors":      testRuleVectors,
+		"origin vectors":    testOriginVectors,
+		"random origins":    testRandomOrigins,
+		"version 3":         testVersion3,
 		"files":             testFiles,
 		"links":             testLinks,
 	} {

@@ -9,6 +9,7 @@ export const sellsOutside = release => release.reason === 'sold' || release.reas
 /** The items that an event names, in the order of its entry's links. Those that it advances have a `prev`. */
 export function itemsOf({ type, body }) {
   if (type === 'transform') return [...body.inputs, ...body.removed, ...body.filings.map(filing => filing.item)];
+  if (type === 'downgrade' && body.part) return [body.item, body.part];
   if (!body.item) return [];
   return [typeof body.item === 'string' ? { item: body.item } : body.item];
 }
@@ -58,6 +59,12 @@ function takeOut(piece, parts) {
     demand(part.within === piece, 'rules', 'it takes out what was not set in the piece');
     Object.assign(part, { within: null, holder: piece.holder, owners: piece.owners });
   }
+}
+
+/** Returns the public name and associations of a party, if it is now accredited for a kind of document. */
+function issuerFor(state, party, kind) {
+  const { accreditation } = state.parties.get(party);
+  return accreditation?.kinds.includes(kind) ? accreditation.issuer : undefined;
 }
 
 const itemEffects = {
@@ -133,6 +140,25 @@ const itemEffects = {
     if (kind === 'recovered') item.lost = item.stolen = false;
     else if (kind === 'destroyed') item.status = kind;
     else if (kind === 'lost' || kind === 'stolen') item[kind] = true;
+  },
+  specify: (item, { party }) => demandOwner(item, party),
+  downgrade: (item, { party }) => demandOwner(item, party),
+  repair(item, { party, body }) {
+    demand(releasedBy(item.owners[0], party), 'rules', 'its signer had not sold the item');
+    if (body.hand_back) demandHolder(item, party);
+    else demand(item.holder.startsWith('outside'), 'rules', 'the item was in for repair already');
+    item.holder = body.hand_back ? item.owners[0] : party;
+  },
+  attest(item, event, state) {
+    const { party, body } = event, issuer = issuerFor(state, party, body.kind);
+    while (item.within) item = item.within;
+    event.byOwner = item.owners.includes(party);
+    event.unconfirmed = !event.byOwner && item.holder !== party && !issuer;
+    event.signatures = issuer && body.own ? [{ event, issuer }] : [];
+  },
+  attest_review(_, event, state) {
+    event.issuer = issuerFor(state, event.party, state.events.get(event.body.attestation)?.body.kind);
+    demand(event.issuer, 'rules', 'its signer was not accredited for the document');
   },
   dispute: (item, { id }) => item.disputes.add(id),
   ruling: (item, { body }) => item.disputes.delete(body.dispute),

@@ -12,11 +12,14 @@ const dealerScopes = {
   key_add: ADMINISTER, key_revoke: ADMINISTER, item_register: REGISTER, item_void: REGISTER, correct: REGISTER,
   transform: TRANSFORM, reweigh: TRANSFORM, accept: RECEIVE, decline: RECEIVE, reclaim: RECEIVE, reenter: REGISTER | RECEIVE,
   share: PASS_TITLE, border_cross: HAND_OVER, incident: HAND_OVER, attest: ATTEST, attest_withdraw: ATTEST, dispute: ATTEST, ruling: ATTEST,
+  specify: REGISTER, downgrade: REGISTER, attest_review: ATTEST, accredit_revoke: ADMINISTER,
 };
 const associationEvents = [
   'party_admit', 'party_sponsor', 'party_suspend', 'policy_propose', 'policy_approve', 'hold', 'hold_release',
   'attest_withdraw', 'dispute', 'ruling', 'members_propose', 'proposal_withdraw', 'node_endpoint', 'vote', 'party_recover',
+  'accredit', 'accredit_revoke', 'recall', 'dismiss',
 ];
+const version3Events = ['specify', 'downgrade', 'repair', 'attest_review', 'accredit', 'accredit_revoke', 'recall', 'dismiss'];
 
 export function foundingState(ledger, genesis) {
   const state = {
@@ -53,7 +56,8 @@ export function setRecoveryKey(state, association, index, key) {
   addKey(state, key, association, 0);
 }
 
-function countersigners({ body }) {
+function countersigners({ type, body }) {
+  if (type === 'accredit') return [body.party, body.second];
   if (body.succession) return [body.succession.successor, body.succession.agreed && body.party];
   return [body.association, ...body.owners?.map(owner => owner.party) ?? [], ...body.leaving ?? [], body.holder, body.second];
 }
@@ -67,7 +71,8 @@ export function partiesOf(event) {
 /** Gives nothing if such a party may not sign the event at all. */
 function scopesNeeded(state, { type, body, party }, signer) {
   if (state.parties.get(signer).association) return (signer !== party || associationEvents.includes(type)) && ADMINISTER;
-  if (signer !== party) return { correct: RECEIVE, share: PASS_TITLE, party_recover: ADMINISTER }[type];
+  if (signer !== party) return { correct: RECEIVE, share: PASS_TITLE, party_recover: ADMINISTER, accredit: ADMINISTER }[type];
+  if (type === 'repair') return body.hand_back ? HAND_OVER : RECEIVE;
   if (type === 'release') return HAND_OVER | (sellsOutside(body) && PASS_TITLE);
   const offer = { offer: body, withdraw: state.events.get(body.offer)?.body }[type];
   return offer ? (movesCustody(offer) && HAND_OVER) | (movesTitle(offer) && PASS_TITLE) : dealerScopes[type];
@@ -102,6 +107,7 @@ export async function signedEvent(state, entry) {
 
 /** Notes in the event the `actingKey` of its party. */
 export function demandSigners(state, event) {
+  demand(state.council?.version >= 3 || !version3Events.includes(event.type), 'missing', 'it needs rules that are not in force');
   const introduced = introducedKeys(event);
   demand(introduced.every(key => !state.keys.has(keyId(key))), 'rules', 'it adds a key that is in use');
   demand(introduced.every(key => event.signers.includes(key)), 'signer', 'a key that it introduces has not signed');
@@ -149,6 +155,15 @@ export const partyEffects = {
     revokeKeys(state, body.party, index, () => true);
     addKey(state, body.key, body.party, SIGNING);
     addKey(state, body.recovery_key, body.party, ADMINISTER);
+  },
+  accredit(state, { body, party, index }) {
+    const associations = [party, body.second].filter(Boolean).map(id => state.parties.get(id).association);
+    const accreditation = { issuer: { party: body.party, name: body.name, associations }, kinds: body.kinds.map(({ kind }) => kind) };
+    Object.assign(state.parties.get(body.party), { lastIndex: index, accreditation });
+  },
+  accredit_revoke(state, { body, party, index }) {
+    demand(party === body.party && !body.for_cause || state.parties.get(party).association, 'rules', 'its signer may not revoke this');
+    Object.assign(state.parties.get(body.party), { lastIndex: index, accreditation: null });
   },
   party_object(state, { body, party: by, index, time }) {
     const party = state.parties.get(body.party);

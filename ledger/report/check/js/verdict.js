@@ -1,7 +1,8 @@
 // The band on top of the page. Green means that all is well, not merely that the signatures hold.
 import { unique } from './bytes.js';
 import { drawing, el, section } from './dom.js';
-import { upstreamOf } from './goods.js';
+import { upstreamOf, warningsOf } from './goods.js';
+import { findsOtherNature } from './papers.js';
 import { capital, day, listed } from './words.js';
 
 /** Heading and clause of each alert, the gravest first. */
@@ -15,7 +16,10 @@ const alertWords = {
   voided: ['Withdrawn', 'the registration was taken back'],
   destroyed: ['Destroyed', 'the piece is reported destroyed'],
   consumed: ['No longer exists', 'the piece was made into something else'],
+  recalled: ['Recalled', 'the associations have recalled goods that are in it'],
   finding: ['In doubt', 'a laboratory found stones of another kind in it, or in the lot it came from'],
+  contradicted: ['Origin in doubt', 'a document names another origin than the record'],
+  discredited: ['Document in doubt', 'a document about it is discredited'],
 };
 
 const refusalWords = {
@@ -28,6 +32,14 @@ const refusalWords = {
   trust: 'This record is not from the ledger that this page trusts.',
 };
 
+function warningAlert({ code, paper }) {
+  if (code === 'contrary_finding') return findsOtherNature(paper) ? 'finding' : 'contradicted';
+  return { recalled: 'recalled', denied: 'discredited', issuer_revoked: 'discredited' }[code];
+}
+
+/** Whether an alert is about the origin or nature of goods, not about who may have them. */
+export const isDoubt = alert => ['recalled', 'finding', 'contradicted', 'discredited'].includes(alert);
+
 /** The alerts of an item, of what is set in it and of what it is set in. `since` are those that the node adds. */
 export function alertsOf(item, since = []) {
   const together = new Set([item]);
@@ -39,7 +51,10 @@ export function alertsOf(item, since = []) {
     part.status, part.stolen && 'stolen', part.lost && 'lost', part.holds.size && 'held', part.disputes.size && 'disputed',
     part.contested && !since.includes('claimed-first') && 'contested',
   ]);
-  if (upstreamOf(item).some(({ events }) => events.some(event => event.body.found_count && !event.withdrawn))) raised.push('finding');
+  raised.push(...warningsOf(item.goods).map(warningAlert));
+  // A finding on the rest of a lot is not in the history of what was taken from it before.
+  const papers = upstreamOf(item).flatMap(({ events }) => events).filter(event => event.type === 'attest' && !event.body.bill_line && !event.body.part);
+  if (papers.some(paper => findsOtherNature(paper) && !paper.unconfirmed && !paper.withdrawn && !paper.denied && !paper.dismissed)) raised.push('finding');
   return Object.keys(alertWords).filter(alert => raised.includes(alert) || since.includes(alert));
 }
 

@@ -1,14 +1,18 @@
 // Goods, origins and events in a customer's words. A test holds `nameOf` against ledger/telling.
 import { sum, unique } from './bytes.js';
 import { sellsOutside } from './custody.js';
-import { countriesOf, isMined, levels, partsOf, weakest } from './goods.js';
+import { partsOf, weakest } from './goods.js';
+import { findsOtherNature, statedSource } from './papers.js';
+import { saidOf } from './reports.js';
 import { schema } from './schema.js';
+import { ISSUER, countriesOf, isMined, isPrecious, levels } from './sources.js';
 
 const regions = new Intl.DisplayNames('en', { type: 'region' });
 export const country = code => regions.of(code).replace(/^(?=United |Netherlands|Philippines|.*(Republic|Islands)$)/, 'the ');
 export const word = (type, value) => schema.words[type][value];
 export const phrase = (...words) => words.filter(Boolean).join(' ');
 export const capital = text => text.charAt(0).toUpperCase() + text.slice(1);
+export const withArticle = text => `${/^[aeiou]/.test(text) ? 'an' : 'a'} ${text}`;
 export const listed = (words, type = 'conjunction') => new Intl.ListFormat('en-GB', { type }).format(words);
 export const day = ms => new Date(ms).toLocaleDateString('en-GB', { dateStyle: 'long', timeZone: 'UTC' }).replace(' ', '\u00a0');
 
@@ -24,7 +28,16 @@ export const numbersOf = goods => unique([goods, ...partsOf(goods)].flatMap(idsO
  */
 export const shownPaper = paper => schema.commercial.includes(paper.kind) ? { issuer: paper.issuer && 'a supplier' } : paper;
 
+/** Returns who issued a document, as far as a customer may read it. `who` filed it. */
+export function issuerName({ body, issuers }, who) {
+  if (body.own) return issuers[0]?.name ?? who;
+  return shownPaper(body).issuer ?? 'an issuer that is not named';
+}
+
+export const accredited = issuers => listed(issuers.map(({ name, associations }) => `${name}, accredited by ${listed(associations)}`));
+
 export function weight(goods) {
+  if (!goods.mass) return 'weight unknown';
   const [unit, micrograms] = isStone(goods) ? ['ct', 200000] : ['g', 1000000];
   const step = goods.mass < 1000 ? 1 : micrograms / 1000;
   const mass = (isStone(goods) ? Math.floor : Math.round)(goods.mass / step) * step;
@@ -32,7 +45,8 @@ export function weight(goods) {
 }
 
 /** The metal that names an alloy: gold if it has a third of it, as 8 k has, else the one it has most of. */
-function mainMetal({ composition }) {
+function mainMetal({ composition, metal: named, fineness_permyriad: permyriad }) {
+  if (named) return { metal: named, fineness: !isPrecious(named) ? 1000 : permyriad && Math.round(permyriad / 10) };
   const total = sum(composition.map(c => c.micrograms));
   const shares = composition.map(({ metal, micrograms }) => ({ metal, fineness: Math.round(1000 * micrograms / total) }));
   return shares.find(share => share.metal === 'gold' && share.fineness >= 333) ?? shares.sort((a, b) => b.fineness - a.fineness)[0];
@@ -40,14 +54,18 @@ function mainMetal({ composition }) {
 
 function alloyName(goods) {
   const { metal, fineness } = mainMetal(goods), karats = schema.karats[fineness];
+  if (fineness === undefined) return `${word('Metal', metal)} of unknown fineness`;
   return metal === 'gold' && karats ? `${karats} k gold` : phrase(word('Metal', metal), fineness < 1000 && fineness);
 }
 
 export function noun(goods) {
+  if (goods.unlisted) return 'parts not listed';
   if (goods.material === 'metal') return word('Metal', mainMetal(goods).metal);
   const { species } = goods.description, name = goods.material === 'gem' ? species : phrase(species, word('Material', goods.material));
   return goods.count > 1 && goods.material !== 'other' ? name + (goods.material === 'gem' ? ' stones' : 's') : name;
 }
+
+const unknownNature = goods => goods.nature_unknown && 'of unknown nature';
 
 /** `own` is what the shop calls a piece, such as "ring". */
 export function nameOf(goods, own) {
@@ -56,35 +74,95 @@ export function nameOf(goods, own) {
     const kind = own || (goods.count > 1 ? `${goods.count} equal pieces` : 'piece of jewelry');
     return [kind, metal && alloyName(metal), stones[0] && nameOf(stones[0]), stones[1] && 'and other stones'].filter(Boolean).join(', ');
   }
-  if (goods.material === 'metal') return phrase(alloyName(goods), weight(goods));
+  if (goods.unlisted) return noun(goods);
+  const mass = goods.mass ? weight(goods) : `(${weight(goods)})`;
+  if (goods.material === 'metal') return phrase(alloyName(goods), mass);
   const { shape, colour, clarity, grade } = goods.description;
   const cut = goods.stage === 'rough' ? 'rough' : { emerald: 'emerald-cut', rose: 'rose-cut', other: '' }[shape] ?? shape;
   const count = goods.count > 1 && phrase(goods.count_basis === 'estimated' && 'about', goods.count);
-  return phrase(count, cut, goods.nature !== 'natural' && word('Nature', goods.nature), noun(goods), weight(goods), colour, clarity, grade);
+  return phrase(count, cut, goods.nature !== 'natural' && word('Nature', goods.nature), noun(goods), unknownNature(goods), mass, colour, clarity, grade);
 }
 
 /** The sources of goods; of an alloy, those of the metal that names it. */
 export const sourcesOf = goods => goods.origin.filter(source => goods.material !== 'metal' || source.metal === mainMetal(goods).metal);
 
-export function originOf(sources) {
-  const known = sources.filter(source => source.kind !== 'unknown'), countries = countriesOf(sources).map(country);
-  const texts = unique(known.filter(source => !isMined(source)).map(source => word('OriginKind', source.kind)));
+function placeOf(components) {
+  const sources = components.map(saidOf), known = components.filter((_, i) => sources[i].kind !== 'unknown');
+  const countries = countriesOf(sources).map(country);
+  const texts = unique(known.map(saidOf).filter(source => !isMined(source)).map(source => word('OriginKind', source.kind)));
   if (countries.length) texts.unshift(`mined in ${listed(countries, 'disjunction')}`);
   if (!texts.length) return '';
   const whole = known.length === sources.length, text = whole && texts.length === 1 ? texts[0] : listed(texts.map(way => `partly ${way}`));
-  return `${text}, ${word('Evidence', known.length ? levels[weakest(known)] : 'stated')}${whole ? '' : '; the rest is not on record'}`;
+  const issuers = known.length && known.every(source => source.basis === ISSUER) ? unique(known.flatMap(source => source.issuers.map(i => i.name))) : [];
+  const level = phrase(word('Evidence', known.length ? levels[weakest(known)] : 'stated'), issuers.length && `by ${listed(issuers)}`);
+  return `${text}, ${level}${whole ? '' : '; the rest is not on record'}`;
 }
 
-/** One line for each kind of stone and metal, and one for all that is unknown. */
+/** Returns '' if nothing at all is known. */
+export function originOf(components) {
+  const sources = components.map(saidOf), refiners = unique(sources.flatMap(source => source.refiner ?? []));
+  const reported = Math.max(0, ...components.map(source => source.reported?.paper.time ?? 0));
+  const earlier = countriesOf(components.map(source => source.history())).filter(code => !countriesOf(sources).includes(code));
+  const notes = [
+    refiners.length && `refiner named: ${listed(refiners)}`, reported && `reported on ${day(reported)}`,
+    earlier.length && `the record also names ${listed(earlier.map(country))}`,
+  ].filter(Boolean);
+  return notes.length ? `${placeOf(components) || 'not known'} (${notes.join(', ')})` : placeOf(components);
+}
+
+/** Parts of which a customer reads one statement: a metal, or stones of one kind, nature and origin. */
+function originGroups(goods) {
+  const groups = new Map();
+  for (const part of unique([...stonesOf(goods), ...partsOf(goods).sort((a, b) => Boolean(a.unlisted) - Boolean(b.unlisted))])) {
+    const key = phrase(noun(part), isStone(part) && `${part.nature} ${originOf(part.origin)}`);
+    groups.set(key, [...groups.get(key) ?? [], part]);
+  }
+  return [...groups.values()];
+}
+
+/** Calls a group by its noun or, where that would not tell two apart, by weight, nature and number too. */
+function groupName(parts, nouns) {
+  const [first] = parts, own = noun(first), name = noun({ ...first, count: parts.length > 1 ? 2 : first.count });
+  if (nouns.filter(other => other === own).length === 1) return nouns.includes(own.slice(0, -1)) ? `other ${name}` : name;
+  const mass = parts.every(part => part.mass) && weight({ ...first, mass: sum(parts.map(part => part.mass)) });
+  const [number] = parts.length === 1 ? numbersOf(first) : [];
+  const nature = first.origin[0].kind !== 'lab_grown' && word('Nature', first.nature); // else its origin says so
+  return phrase(mass, nature, name, unknownNature(first), number && `(${number})`);
+}
+
+/** One line for each group of stones and each metal, and one for all that is unknown. */
 export function originLines(goods) {
-  const parts = unique([...stonesOf(goods), ...partsOf(goods)]), names = unique(parts.map(noun));
-  const origins = names.map(name => originOf(parts.filter(part => noun(part) === name).flatMap(sourcesOf)));
+  const groups = originGroups(goods), nouns = groups.map(([part]) => noun(part));
+  const origins = groups.map(parts => originOf(parts.flatMap(sourcesOf)));
   if (origins.every(origin => !origin)) return ['Not known'];
-  if (names.length === 1) return [capital(origins[0])];
-  const labels = names.map(name => names.includes(name.slice(0, -1)) ? `other ${name}` : name);
-  const unknown = labels.filter((_, i) => !origins[i]);
+  if (groups.length === 1) return [capital(origins[0])];
+  const labels = groups.map(parts => groupName(parts, nouns)), unknown = labels.filter((_, i) => !origins[i]);
   const lines = labels.map((name, i) => origins[i] && `${name}: ${origins[i]}`);
   return [...lines, unknown.length && `${listed(unknown)}: not known`].filter(Boolean).map(capital);
+}
+
+function findingOf(paper) {
+  if (findsOtherNature(paper)) return `found ${paper.body.found_count} of another nature than declared: ${word('Nature', paper.body.found_nature)}`;
+  const { kind, countries, producer, refiner } = statedSource(paper);
+  const place = countries.length ? listed(countries.map(country), 'disjunction') : word('OriginKind', kind);
+  return `names another origin: ${[place, producer, refiner].filter(Boolean).join(', ')}`;
+}
+
+const downgradeOf = ({ nature, treatments }) =>
+  [nature && `${word('Nature', nature)}, not natural`, ...treatments?.codes.map(code => schema.treatments[code]) ?? []].filter(Boolean).join('; ');
+
+/** One sentence on what speaks against goods. */
+export function warningText({ code, event, paper }) {
+  const document = paper && withArticle(word('DocumentKind', paper.body.kind));
+  switch (code) {
+    case 'contrary_finding': return capital(`${document} ${findingOf(paper)}.`);
+    case 'withdrawn': return capital(`${document} was withdrawn: ${word('AttestWithdrawReason', event.body.reason)}.`);
+    case 'denied': return `An accredited issuer denied the filed copy of ${document}.`;
+    case 'issuer_revoked': return `The issuer of ${document} has lost its accreditation for cause.`;
+    case 'recalled': return `Recalled by the associations: ${word('RecallGround', event.body.ground)}.`;
+    case 'corrected': return `The recorded origin was corrected on ${day(event.time)}.`;
+    default: return `Downgraded: ${downgradeOf(event.body)}.`;
+  }
 }
 
 export const outsiderName = release => `${release.reason === 'consumer' ? 'a private customer' : 'a non-member'} in ${country(release.country)}`;
@@ -95,15 +173,24 @@ const processWords = {
 };
 const modeWords = { memo: 'On memo with', service: 'For service with', carrier: 'Carried by', loan: 'On loan to', return: 'Returned to' };
 
+const fateOf = paper => paper.withdrawn ? ', since withdrawn' : paper.denied ? ', since denied' : '';
+
 /** The heading of a step on the way of goods; nothing for events that a customer need not read. `who` is the signer. */
-export function stepOf({ type, body, accepted, withdrawn }, who) {
+export function stepOf(event, who) {
+  const { type, body, accepted } = event;
   switch (type) {
     case 'transform': return `${processWords[body.process]} by ${who}`;
     case 'accept': return `${modeWords[accepted.mode] ?? 'Sold to'} ${who}`;
     case 'release': return `${sellsOutside(body) ? 'Sold to' : modeWords[body.reason]} ${outsiderName(body)}`;
     case 'reenter': case 'reclaim': return `Back with ${who}`;
     case 'border_cross': return `Taken from ${country(body.from)} to ${country(body.to)}`;
-    case 'attest': return capital(`${word('DocumentKind', body.kind)} of ${shownPaper(body).issuer ?? who}${withdrawn ? ', since withdrawn' : ''}`);
+    case 'attest': return event.unconfirmed ? '' : capital(`${word('DocumentKind', body.kind)} of ${issuerName(event, who)}${fateOf(event)}`);
+    case 'attest_review': return `A filed document ${word('ReviewOutcome', body.outcome)} by ${event.issuer.name}`;
+    case 'specify': return `Details filled in by ${who}`;
+    case 'downgrade': return `Downgraded by ${who}: ${downgradeOf(body)}`;
+    case 'repair': return body.hand_back ? 'Back with its owner after the repair' : `In for repair with ${who}`;
+    case 'recall': return `Recalled by the associations${event.dismissed ? ', since lifted' : ''}`;
+    case 'dismiss': return 'A warning lifted by the associations';
     case 'correct': return `Record corrected by ${who}`;
     case 'incident': return `Reported ${word('IncidentKind', body.kind)}`;
     case 'dispute': return capital(`${word('DisputeGround', body.ground)} disputed`);

@@ -1,0 +1,51 @@
+// What was ever stated about a component, and what speaks against it (ledger/ORIGIN.md, "History").
+import { findsOtherNature, statedSource } from './papers.js';
+import { countriesOf, hasName, sortedSet } from './sources.js';
+/** @import { Component, LedgerEvent, Paper, Source, Warning } from './sources.js' */
+
+/**
+ * @param {Component} component
+ * @param {LedgerEvent[]} recalls all that the bundle has
+ */
+export function historyOf(component, recalls) {
+  const pasts = new Set([component.past]);
+  for (const past of pasts) for (const earlier of past.from) pasts.add(earlier);
+  const filed = [...pasts].flatMap(past => past.filed), counted = filed.filter(({ paper }) => !paper.unconfirmed);
+  const stated = [...[...pasts].map(past => past.source), ...counted.filter(({ main }) => main).map(({ paper }) => newsOf(paper))];
+  const producers = sortedSet(stated.map(source => source.producer)), refiners = sortedSet(stated.map(source => source.refiner));
+
+  const items = new Set([...pasts].map(past => past.item.id));
+  for (let piece = component.past.item.within; piece; piece = piece.within) items.add(piece.id);
+  const concerns = (/** @type {LedgerEvent} */ { body }) => items.has(body.item) ||
+    body.producer && hasName([...producers, ...refiners], body.producer) ||
+    counted.some(({ paper }) => paper.body.document_sha256 === body.document_sha256);
+  const warnings = distinctWarnings([
+    ...counted.flatMap(({ paper }) => paperWarnings(paper)),
+    ...[...pasts].flatMap(past => past.warnings),
+    ...recalls.filter(concerns).map(event => ({ code: 'recalled', event })),
+  ]);
+  const unconfirmed = [...new Set(filed.map(({ paper }) => paper).filter(paper => paper.unconfirmed))].sort((a, b) => a.index - b.index);
+  return { countries: countriesOf(stated), producers, refiners, warnings, unconfirmed };
+}
+
+/** @type {(paper: Paper) => Source} What it names and the record of its subject did not. */
+function newsOf(paper) {
+  const said = statedSource(paper), { recorded } = paper.subject;
+  const unrecorded = (/** @type {'producer' | 'refiner'} */ field) => recorded.some(source => source[field] === said[field]) ? undefined : said[field];
+  const countries = said.countries.filter(code => !countriesOf(recorded).includes(code));
+  return { countries, producer: unrecorded('producer'), refiner: unrecorded('refiner') };
+}
+
+/** @type {(paper: Paper) => Warning[]} */
+function paperWarnings(paper) {
+  const contrary = !paper.withdrawn && !paper.denied && (paper.subject.contradicted || findsOtherNature(paper));
+  const raised = { contrary_finding: contrary && paper, withdrawn: paper.withdrawn, denied: paper.denied, issuer_revoked: paper.issuerRevoked };
+  return Object.entries(raised).flatMap(([code, event]) => event ? { code, event, paper } : []);
+}
+
+/** @type {(warnings: Warning[]) => Warning[]} By entry and code, each once, without those that were dismissed. */
+export function distinctWarnings(warnings) {
+  const standing = warnings.filter(({ event }) => !('dismissed' in event));
+  const distinct = new Map(standing.map(warning => [`${warning.code} ${warning.event.index}`, warning]));
+  return [...distinct.values()].sort((a, b) => a.event.index - b.event.index || a.code.localeCompare(b.code));
+}

@@ -1,0 +1,16 @@
+#!/usr/bin/env bash
+# Lints and type-checks the check page's modules. Those that are listed as untyped have no JSDoc types;
+# tsc follows imports, so the others import none of them.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+
+untyped=(bytes checkpoint custody dom ed25519 format goods handover link main members merkle parties piece policy sha2 verdict verify words)
+files=()
+for file in ledger/report/check/js/*.js; do
+	[[ " ${untyped[*]} " == *" $(basename "$file" .js) "* ]] || files+=("$file")
+done
+
+tools=scripts/js/node_modules/.bin
+[ -x $tools/tsc ] || npm ci --prefix scripts/js --ignore-scripts --no-audit --no-fund
+$tools/eslint --config scripts/js/eslint.config.js "${files[@]}"
+$tools/tsc --checkJs --allowJs --noEmit --strict --target es2022 --module es2022 --lib es2022 "${files[@]}"
