@@ -33,7 +33,7 @@
 //
 // A doubt is one possibility more, in which every rule that covers the goods hits: an
 // unknown first producer, unless the rule file permits it; an open dispute; an outside id
-// that two items claim; goods that were away and came back unexamined; a recall; a denied copy.
+// that two items claim; goods that were away and came back unexamined; a recall; a denied copy; a contrary finding.
 //
 // Nothing that was stated is forgotten. Another origin that the record or a document gave all of a
 // component can flag it. Any other country or name in its history leaves it undetermined. An unknown

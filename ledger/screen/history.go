@@ -76,8 +76,8 @@ func (f *Facts) addWarnings(item *provenance.Item, warnings []provenance.Warning
 		case w.Code == provenance.WarningDowngraded:
 			f.NatureOpen = f.NatureOpen || downgradesNature(w.Event)
 			continue
-		case w.Code == provenance.WarningContrary && w.Document.FindsOtherNature():
-			f.NatureOpen = true
+		case w.Code == provenance.WarningContrary:
+			f.NatureOpen = f.NatureOpen || w.Document.FindsOtherNature()
 		case w.Code != provenance.WarningRecalled && w.Code != provenance.WarningDenied:
 			continue // these lower the level, or add to what was ever stated
 		}
