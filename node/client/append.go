@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
@@ -14,10 +15,23 @@ import (
 )
 
 // Write is an event on its way to the ledger, with the openings that the nodes
-// shall keep beside its entry.
+// shall keep beside its entry. One with an opening that is ledger.ClientOnly is refused unsent.
 type Write struct {
 	Event    ledger.SignedEvent
 	Openings []ledger.Opening
+}
+
+// checkOpenings refuses, before any node has seen them, openings that must stay with the client.
+func checkOpenings(writes ...Write) error {
+	for i, w := range writes {
+		if slices.ContainsFunc(w.Openings, func(o ledger.Opening) bool { return ledger.ClientOnly(o.Field) }) {
+			return &Refused{
+				Reason: ledger.InvalidField, Field: "openings.field", Event: i, Code: codes.InvalidArgument,
+				Message: "the issuer and number of a private document are never sent to a node; leave their openings out",
+			}
+		}
+	}
+	return nil
 }
 
 func (w Write) request() *custodyv1.AppendRequest {
@@ -66,6 +80,9 @@ func (c *Client) AppendGroup(ctx context.Context, writes []Write) ([]ledger.Rece
 func (c *Client) append(ctx context.Context, writes []Write, send func(context.Context, *node) ([]*custodyv1.Receipt, error)) ([]ledger.Receipt, error) {
 	if len(writes) == 0 {
 		return nil, errors.New("no event to send")
+	}
+	if err := checkOpenings(writes...); err != nil {
+		return nil, err
 	}
 	bytes := 0
 	for _, w := range writes {

@@ -72,7 +72,7 @@ func (p *PartialHistory) Error() string {
 		why = append(why, "entries of others may lie between these")
 	}
 	if p.AsOf != 0 {
-		why = append(why, fmt.Sprintf("it ends at entry %d, by which you lost the item", p.AsOf))
+		why = append(why, fmt.Sprintf("it ends at entry %d, by which the item left you", p.AsOf))
 	}
 	return "this is the part of the history that you may see: " + strings.Join(why, ", and ")
 }
