@@ -57,8 +57,8 @@ type market struct {
 	reader  sign.PrivateKey
 }
 
-func newMarket(t *testing.T) *market {
-	w := apitest.New(t)
+func newMarket(t *testing.T, edits ...func(*ledger.Genesis)) *market {
+	w := apitest.New(t, edits...)
 	m := &market{World: w, prev: map[ledger.ItemID]ledger.EventID{}, parties: map[string]*client.Author{}, items: map[string]ledger.ItemID{}, reader: w.Key()}
 	for _, name := range []string{"maker", "buyer", "last", "holder", "rival", "suspended"} {
 		m.parties[name] = w.Dealer()

@@ -51,7 +51,7 @@ func (s *ledgerService) GetAbsence(ctx context.Context, request *custodyv1.GetAb
 func gone(sight access.Sight) *fault {
 	return &fault{
 		code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, field: "consistency.final",
-		message: fmt.Sprintf("your party lost the item by entry %d, and associations state only how an item stands now; ask without final, or use the receipt of that entry", sight.State),
+		message: fmt.Sprintf("the item left your party by entry %d, and associations state only how an item stands now; ask without final, or use the receipt of that entry", sight.State),
 	}
 }
 

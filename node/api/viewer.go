@@ -33,9 +33,19 @@ func (v viewer) shows(index uint64) (bool, error) {
 	case *custodyv1.Attest:
 		return v.showsDocument(event.Party, body)
 	case *custodyv1.AttestWithdraw:
-		if filed, ok := v.snapshot.Attestation(ledger.EventID(body.Attestation)); ok {
-			return v.shows(filed.Index)
-		}
+		return v.showsFiling(body.Attestation)
+	case *custodyv1.AttestReview:
+		return v.showsFiling(body.Attestation)
+	case *custodyv1.Recall, *custodyv1.Dismiss: // they name associations only
+		return true, nil
+	}
+	return false, v.snapshot.Err()
+}
+
+// showsFiling reports whether the viewer may see an attestation, and so what became of it.
+func (v viewer) showsFiling(event []byte) (bool, error) {
+	if filed, ok := v.snapshot.Attestation(ledger.EventID(event)); ok {
+		return v.shows(filed.Index)
 	}
 	return false, v.snapshot.Err()
 }

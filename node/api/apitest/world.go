@@ -53,8 +53,8 @@ type World struct {
 	backups map[ledger.PartyID]sign.PrivateKey // the recovery keys of applicants; guarded by mu
 }
 
-// New founds a ledger; the backend is closed with the test.
-func New(tb testing.TB) *World {
+// New founds a ledger, whose genesis the edits may change; the backend is closed with the test.
+func New(tb testing.TB, edits ...func(*ledger.Genesis)) *World {
 	tb.Helper()
 	w := &World{TB: tb, random: mathrand.NewChaCha8(sha256.Sum256([]byte(tb.Name()))), parties: map[ledger.PartyID]sign.PrivateKey{}, backups: map[ledger.PartyID]sign.PrivateKey{}}
 	l := ledgertest.New(tb, len(nodeNames), func(g *ledger.Genesis) {
@@ -65,6 +65,9 @@ func New(tb testing.TB) *World {
 			n := &g.Nodes[i]
 			n.ID, n.Association, n.TLSKeySHA256 = name, name+".example.org", pin
 			g.Associations[i].Name = n.Association
+		}
+		for _, edit := range edits {
+			edit(g)
 		}
 	}, ledgertest.Loopback)
 	for i, a := range l.Founders {
