@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -148,18 +149,36 @@ func SameName(a, b string) bool {
 	return strings.EqualFold(strings.Join(strings.Fields(a), " "), strings.Join(strings.Fields(b), " "))
 }
 
-// findApplication finds the request that a clerk means, by its number or name.
+// hasWords reports whether text is a run of whole words of a name. Digits alone are the number of a request.
+func hasWords(name, text string) bool {
+	spaced := func(s string) string {
+		isSeparator := func(r rune) bool { return unicode.IsSpace(r) || unicode.IsPunct(r) }
+		return " " + strings.Join(strings.FieldsFunc(strings.ToLower(s), isSeparator), " ") + " "
+	}
+	return strings.ContainsFunc(text, unicode.IsLetter) && strings.Contains(spaced(name), spaced(text))
+}
+
+// findApplication finds the request that a clerk means, by its number, its name, or else words of its name.
 func findApplication(all []*application, text string) (*application, error) {
-	var found []*application
-	var numbers []string
+	var found, partly []*application
 	for _, r := range all {
 		if strconv.FormatUint(r.Number, 10) == text {
 			return r, nil
 		}
-		if SameName(r.name(), text) && r.State == custodyv1.InvitationState_INVITATION_STATE_REQUESTED {
+		switch {
+		case r.State != custodyv1.InvitationState_INVITATION_STATE_REQUESTED:
+		case SameName(r.name(), text):
 			found = append(found, r)
-			numbers = append(numbers, strconv.FormatUint(r.Number, 10))
+		case hasWords(r.name(), text):
+			partly = append(partly, r)
 		}
+	}
+	if len(found) == 0 {
+		found = partly
+	}
+	var numbers []string
+	for _, r := range found {
+		numbers = append(numbers, strconv.FormatUint(r.Number, 10))
 	}
 	switch len(found) {
 	case 0:
