@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net"
 	"net/http"
 	"os"
@@ -54,6 +55,7 @@ func TestMain(m *testing.M) { os.Exit(programtest.Run(m)) }
 //	utf16 FILE...              saves text files again as Windows PowerShell does
 //	copytree FROM TO           copies a folder
 //	cutlines FILE N            keeps the first N lines of a file
+//	foundin DIR TEXT           demands a text in some file below a folder; with !, in none
 //	pageshows FILE TEXT        waits for a text on the page whose address is in the file
 func TestScripts(t *testing.T) {
 	t.Parallel()
@@ -84,7 +86,7 @@ func TestScripts(t *testing.T) {
 			"ports": scriptPorts, "ready": scriptReady, "network": scriptNetwork, "stopnetwork": scriptStopNetwork, "startnetwork": scriptStartNetwork,
 			"exits": scriptExits, "succeeds": scriptSucceeds, "get": scriptGet, "size": scriptSize, "stones": scriptStones,
 			"flip": scriptFlip, "drop": scriptDrop, "editfile": scriptEditFile, "cutlines": scriptCutLines, "copytree": scriptCopyTree, "expand": scriptExpand,
-			"pageshows": scriptPageShows, "utf16": scriptUTF16,
+			"pageshows": scriptPageShows, "utf16": scriptUTF16, "foundin": scriptFoundIn,
 		},
 	})
 }
@@ -313,6 +315,19 @@ func scriptCutLines(ts *testscript.TestScript, _ bool, args []string) {
 // scriptCopyTree copies a folder.
 func scriptCopyTree(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(os.CopyFS(ts.MkAbs(args[1]), os.DirFS(ts.MkAbs(args[0]))))
+}
+
+func scriptFoundIn(ts *testscript.TestScript, none bool, args []string) {
+	var found []string
+	ts.Check(filepath.WalkDir(ts.MkAbs(args[0]), func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.Type().IsRegular() && strings.Contains(ts.ReadFile(path), args[1]) {
+			found = append(found, path)
+		}
+		return err
+	}))
+	if none != (len(found) == 0) {
+		ts.Fatalf("%q is in the files %q", args[1], found)
+	}
 }
 
 func scriptUTF16(ts *testscript.TestScript, _ bool, args []string) {

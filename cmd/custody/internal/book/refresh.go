@@ -150,6 +150,7 @@ func (r *refresh) stateOf(view *custodyv1.ItemView) State {
 	switch {
 	case view.Status == custodyv1.ItemStatus_ITEM_STATUS_VOID:
 		return Void
+	case view.GetTitle().GetManagingOwner().GetOutside() != nil: // a customer's, even while it is in for repair
 	case view.Status == custodyv1.ItemStatus_ITEM_STATUS_LIVE && ours:
 		return InStock
 	}
@@ -191,7 +192,7 @@ func GoodsOf(view *custodyv1.ItemView) *custodyv1.ItemRegister {
 	return &custodyv1.ItemRegister{
 		Material: m.GetMaterial(), Form: m.GetForm(), Nature: m.GetNature(), Stage: m.GetStage(), Count: m.GetCount(), CountBasis: m.GetCountBasis(),
 		Mass:   &custodyv1.Mass{Micrograms: m.GetMicrograms(), Basis: m.GetBasis()},
-		Origin: m.GetOrigin(), Treatments: m.GetTreatments(), Composition: m.GetComposition(), Bill: m.GetBill(),
+		Origin: m.GetOrigin(), Treatments: m.GetTreatments(), Composition: m.GetComposition(), Bill: m.GetBill(), BillIncomplete: m.GetBillIncomplete(),
 		// An item has a registration or an output, never both.
 		Description: cmp.Or(view.Registration.GetDescription(), view.Output.GetDescription(), &custodyv1.Description{Species: m.GetSpecies()}),
 		OutsideIds:  slices.Concat(view.Registration.GetOutsideIds(), view.Output.GetOutsideIds()),

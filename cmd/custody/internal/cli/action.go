@@ -87,6 +87,21 @@ func Perform[Request any](a *App, c *Action, item string, plan Planner[Request],
 	})
 }
 
+// PerformPlan runs a request that names no item of the business, and prints the result with the event's id.
+func PerformPlan[Request any](a *App, c *Action, plan func(*dealer.Service, context.Context, Request) (*dealer.Plan, error), request Request) error {
+	c.Print = func(r *dealer.Result) error {
+		w := a.Written(r.Receipt, r.Proof, r.Text)
+		if r.Item != (ledger.ItemID{}) {
+			w.Item = r.Item.String()
+		}
+		return a.Print(w)
+	}
+	return c.Commit(a.Context(), a, func(s *dealer.Service) ([]*dealer.Plan, error) {
+		p, err := plan(s, a.Context(), request)
+		return []*dealer.Plan{p}, err
+	})
+}
+
 // Commit plans, asks, commits and prints. For a repeated request it only prints.
 func (c *Action) Commit(ctx context.Context, a *App, plan func(*dealer.Service) ([]*dealer.Plan, error)) error {
 	s, err := a.OwnShop()
@@ -147,6 +162,14 @@ func (c *Action) confirm(a *App, plans []*dealer.Plan) error {
 	return nil
 }
 
+// warningText adds the next step to a routine warning. That of any other is for when it stops the command.
+func warningText(w dealer.Warning) string {
+	if w.Routine {
+		return Advised([]dealer.Warning{w})[0]
+	}
+	return w.Message
+}
+
 func confirmByAsking(a *App, p *dealer.Plan) error {
 	if len(p.Warnings) == 0 {
 		return nil
@@ -154,7 +177,7 @@ func confirmByAsking(a *App, p *dealer.Plan) error {
 	var lines []string
 	for _, w := range p.Warnings {
 		if w.Code != dealer.Irreversible {
-			lines = append(lines, w.Message)
+			lines = append(lines, warningText(w))
 		}
 	}
 	return a.Confirm(strings.Join(append(lines, p.Question), "\n"))
@@ -169,7 +192,7 @@ func (c *Action) confirmUnasked(a *App, p *dealer.Plan) error {
 			}
 		case w.Code == dealer.PartlyExposed: // the command explains it at length
 		case w.Routine, c.Yes, w.Code == dealer.PaymentMismatch, a.OldScript() && w.Code != stocklist.GrownReport:
-			a.Warn(errors.New(w.Message))
+			a.Warn(errors.New(warningText(w)))
 		default:
 			return &fault.Error{Code: w.Code, Values: w.Values, Err: errors.New(w.Message)}
 		}

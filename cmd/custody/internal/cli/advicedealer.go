@@ -41,6 +41,8 @@ var dealerAdvice = advice{
 	dealer.ItemReleased:      "If it has come back: custody take-in $item",
 	dealer.ItemOut:           "Ask for it back, or sell it to them: custody send $item --mode memo-to-sale",
 	dealer.ItemBorrowed:      "It is not yours. Ask the owner to sell it to you, or send it back: custody return $item",
+	dealer.ItemInRepair:      "It belongs to your customer. When it is ready: custody repair $item --hand-back",
+	dealer.RepairOut:         "It belongs to your customer. Ask for it back, and receive it first.",
 	dealer.ItemSet:           "Name the piece instead, or take the stone out with 'custody transform rework'.",
 	dealer.ItemInStock:       "It is in your stock. 'custody' shows what is waiting for you.",
 	dealer.ItemGone:          "Check the number: 'custody list' shows what you have.",

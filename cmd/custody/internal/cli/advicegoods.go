@@ -13,6 +13,14 @@ var goodsAdvice = advice{
 	dealer.NotADisclosure:    "; ask the sender for the file that 'custody disclose ITEM FILE --field description' writes",
 	dealer.WrongDisclosure:   "Nothing was signed. Ask the sender for the right file.",
 
+	dealer.NameThePart:       "'custody show $item' numbers its lines.",
+	dealer.BecomesStock:      "Use 'custody repair' for that.",
+	dealer.OwnEarlierItem:    "Use 'custody take-in $item', or say --yes to begin a new record all the same.",
+	dealer.NeedsPublicIssuer: "; leave out the level, or say --publish",
+	dealer.NoSuchFiling:      "Check the number. If you do not have the goods, ask their owner for the file that 'custody bundle' writes, and name that in place of the item.",
+	dealer.OtherIssuer:       "Nothing was signed. Say --yes if the document is yours all the same.",
+	dealer.OtherDocument:     "Nothing was signed. Ask for the copy and compare it; say --yes if it reads the same.",
+
 	dealer.OthersMustSign:      ": say --draft FILE, where it waits for them",
 	dealer.NoCountersigner:     "; name one with --with",
 	dealer.DraftForOtherLedger: "Name the genesis file of that ledger with --genesis.",

@@ -26,6 +26,16 @@ func stepForReason(reason ledger.Reason) string {
 		return "Compare what you typed with the goods as 'custody show ITEM' has them, and correct it."
 	case ledger.CompositionInvalid, ledger.CountryInvalid, ledger.CountInvalid, ledger.DescriptionInvalid, ledger.FormInvalid:
 		return "Correct the description; 'custody register --help' lists its words."
+	case ledger.Unweighed:
+		return "'custody show ITEM' says what is unknown, and 'custody fill-in' records it."
+	case ledger.AlreadyKnown:
+		return "'custody show ITEM' says what is still unknown."
+	case ledger.NotAccredited:
+		return "'custody party show' prints an accreditation. Ask your association for one."
+	case ledger.NotInRepair:
+		return "Check the number with 'custody find'. Keep repairs of other shops' pieces off the ledger."
+	case ledger.NotRecorded:
+		return "Look up the event's id with 'custody history ITEM -o json'."
 	case ledger.DifferenceTooLarge:
 		return "Weigh again. If the weight is right, state the rest as lost: 'custody transform' without --scales."
 	case ledger.AlreadyOffered:

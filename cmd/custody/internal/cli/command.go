@@ -66,6 +66,8 @@ func Arguments(names ...string) cobra.PositionalArgs {
 		switch {
 		case len(args) < least:
 			return Usage(cmd, "%s, expected %d: %s", telling.Count(len(args), "argument"), least, strings.Join(names, " "))
+		case len(args) > most && most == 1 && strings.Trim(names[0], "[]") == "ITEM":
+			return Usage(cmd, "%s, expected 1: this command takes one item; run it once for each", telling.Count(len(args), "argument"))
 		case len(args) > most:
 			return Usage(cmd, "%s, expected %d: %s; put quotes around a name with spaces", telling.Count(len(args), "argument"), most, cmp.Or(strings.Join(names, " "), "only flags"))
 		}

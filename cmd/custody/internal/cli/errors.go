@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -156,6 +157,9 @@ func (a *App) report(err error) {
 			Error errorReport `json:"error"`
 		}{f})
 		return
+	}
+	if f.Code == proof.OwnersProve && a.naming == byID { // the ids that such a command keeps are in its links
+		a.naming = ""
 	}
 	var text strings.Builder
 	if f.Happened != "" && !a.ShowsIDs() {

@@ -44,13 +44,13 @@ Exit codes: 0 done, 1 wrong use or a local error, 2 refused by the ledger,
 var topics = []struct{ name, title, commands string }{
 	{"start", "Start:", "join import register open"},
 	{"goods", "See what you have:", "inbox list find show history watch"},
-	{"customers", "Sell to customers:", "sell pay take-in sales paper share-link"},
+	{"customers", "Sell to customers:", "sell pay take-in repair sales paper share-link"},
 	{"dealers", "Trade with other members:", "receive decline send memo return withdraw purchases card contact"},
-	{"workshop", "Make, change and correct goods:", "transform label void correct reweigh attest border share release reenter item"},
+	{"workshop", "Make, change and correct goods:", "transform label void correct fill-in reweigh attest border share release reenter item"},
 	{"account", "Your business, its keys and computers:", "business lock unlock recover computer book profile login key"},
 	{"problems", "When something goes wrong:", "status incident dispute reclaim countersign"},
 	{"proofs", "Prove and check:", "report lineage bundle verify check-page disclose receipt absence two-recoveries screen reconcile epcis policy"},
-	{"associations", "For associations and auditors:", "party gov rule hold audit export stats bench"},
+	{"associations", "For associations and auditors:", "party accredit gov rule hold recall dismiss audit export stats bench"},
 	{"programming", "For programmers:", "id certificate"},
 }
 

@@ -1,32 +1,32 @@
 package cli
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
-
 	"context"
 	"fmt"
 	"io"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 type partyResult struct {
-	Party       string             `json:"party"`
-	Association bool               `json:"association,omitempty"`
-	Name        string             `json:"name,omitempty"`
-	Country     string             `json:"country"`
-	Role        string             `json:"role,omitempty"`
-	Suspended   bool               `json:"suspended"`
-	Sponsors    []membershipResult `json:"sponsors,omitempty"`
-	Keys        []keyOnLedger      `json:"keys"`
-	Admitted    uint64             `json:"admitted_index"`
-	ReadAt      format.ReadAt      `json:"read_at"`
-	Standing    []string           `json:"standing,omitempty"`
-	named       bool               // ids are printed as names
+	Party         string               `json:"party"`
+	Association   bool                 `json:"association,omitempty"`
+	Name          string               `json:"name,omitempty"`
+	Country       string               `json:"country"`
+	Role          string               `json:"role,omitempty"`
+	Suspended     bool                 `json:"suspended"`
+	Sponsors      []membershipResult   `json:"sponsors,omitempty"`
+	Keys          []keyOnLedger        `json:"keys"`
+	Admitted      uint64               `json:"admitted_index"`
+	ReadAt        format.ReadAt        `json:"read_at"`
+	Standing      []string             `json:"standing,omitempty"`
+	Accreditation *accreditationResult `json:"accreditation,omitempty"`
+	named         bool                 // ids are printed as names
 }
 
 type membershipResult struct {
@@ -60,6 +60,9 @@ func (r *partyResult) Text(w io.Writer) {
 			state = ", suspended"
 		}
 		fmt.Fprintf(w, "  sponsor        %s%s\n", words.Join(" ", m.Association, m.Name), state)
+	}
+	if r.Accreditation != nil {
+		r.Accreditation.write(w)
 	}
 	for _, sentence := range r.Standing {
 		fmt.Fprintln(w, " ", sentence)
@@ -98,7 +101,7 @@ func newPartyResult(members client.Members, response *custodyv1.GetPartyResponse
 	r := &partyResult{
 		Party: format.Party(v.Party), Association: v.Association, Name: v.Name, Country: v.Country, Role: words.Of(v.Role),
 		Suspended: v.Suspended, Admitted: v.AdmittedIndex, ReadAt: format.NewReadAt(response.ReadAt, response.ReadAt.GetSize()-1),
-		Standing: Advised(dealer.Standing(v, members)),
+		Standing: Advised(dealer.Standing(v, members)), Accreditation: newAccreditationResult(v.Accreditation, members),
 	}
 	for _, m := range v.Memberships {
 		id := format.Party(m.Association)

@@ -121,7 +121,7 @@ func (s *Service) linesToLabel(r LabelsRequest) (lines []*Line, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if l.State == Borrowed || l.State == Waiting {
+		if (l.State == Borrowed || l.State == Waiting) && !l.Repair {
 			return nil, fault.New(NeverOwned, "", "%s is not yours, so your code would show nothing; ask its owner for a label", l.Title())
 		}
 		lines = append(lines, l)

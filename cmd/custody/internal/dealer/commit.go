@@ -145,6 +145,9 @@ func (p *Plan) items() (items []ledger.ItemID) {
 	if p.Item != (ledger.ItemID{}) {
 		items = append(items, p.Item)
 	}
+	if downgrade, ok := p.body.(*custodyv1.Downgrade); ok && downgrade.Part != nil {
+		items = append(items, itemOf(downgrade.Part.Item))
+	}
 	if transform, ok := p.body.(*custodyv1.Transform); ok {
 		for _, input := range slices.Concat(transform.Inputs[1:], transform.Removed) {
 			items = append(items, itemOf(input.Item))

@@ -60,7 +60,7 @@ func (c Correction) parse() (*custodyv1.Correct, error) {
 		return nil, fault.At("is", err)
 	}
 	err = goods.Refuse("a correction changes descriptions and numbers", "mass", "basis", "count", "equal", "material",
-		"form", "nature", "stage", "alloy", "fineness", "treatments", "hs", "origin", "mine", "producer", "from", "line")
+		"form", "nature", "stage", "alloy", "fineness", "treatments", "hs", "origin", "mine", "producer", "from", "line", "metal", "refiner", "refiner-id")
 	if err != nil {
 		return nil, fault.New(NotCorrectable, "is", "%w", err)
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"google.golang.org/protobuf/proto"
 
@@ -41,6 +42,16 @@ type Document struct {
 	FoundCount      uint32             // pieces that are of FoundNature
 	FoundNature     custodyv1.Nature
 	Treatments      *custodyv1.Treatments
+
+	// Publish records the issuer and number of a commercial document in clear. Before rules version 3,
+	// and with a Quantity, they always are.
+	Publish bool
+
+	// The fields below need rules version 3.
+	Part               ledger.ItemID // an item set in the piece, if the document is about that alone
+	Line               uint32        // of the bill, from 1, if it is about that alone
+	OriginKind         custodyv1.OriginKind
+	Refiner, RefinerID string
 }
 
 // PlanDocument plans the attestation of a document.
@@ -56,11 +67,42 @@ func (s *Service) PlanDocument(ctx context.Context, t Target, d Document) (*Plan
 	if err != nil {
 		return nil, err
 	}
+	if d.Part == (ledger.ItemID{}) {
+		if err := p.checkLine(d.Line); err != nil {
+			return nil, err
+		}
+	}
+	body := d.body(p, claims)
+	p.body = body
+	if err := s.fitRules(ctx, body); err != nil {
+		return nil, err
+	}
+	if err := s.needRulesOf(ctx, body, d.novelty()); err != nil {
+		return nil, err
+	}
+	if err := s.hideSupplier(ctx, p, d, body); err != nil {
+		return nil, err
+	}
+	subject := p.item.subject(d.Part, d.Line)
+	if err := s.checkFinding(ctx, p, subject, body); err != nil {
+		return nil, err
+	}
+	p.checkDrawn(d, subject)
+	p.describeDocument(d, body)
+	return p, s.fileOnPiece(ctx, p, body)
+}
+
+func (d Document) body(p *Plan, claims []*custodyv1.ClaimMade) *custodyv1.Attest {
+	item := p.Item
 	body := &custodyv1.Attest{
-		Item: t.Item[:], Kind: d.Kind, DocumentSha256: d.SHA256, Claims: claims,
-		Own: d.Own, Issuer: d.Issuer, Number: d.Number, Country: p.country("country", d.Country),
+		Item: item[:], BillLine: d.Line, Kind: d.Kind, DocumentSha256: d.SHA256, Claims: claims,
+		Own: d.Own, Issuer: d.Issuer, Number: DocumentNumber(d.Number), Country: p.country("country", d.Country),
 		IssuedMs: d.IssuedMs, ExpiresMs: d.ExpiresMs, Producer: d.Producer, Quantity: d.Quantity, Drawn: d.Drawn,
 		FoundCount: d.FoundCount, FoundNature: d.FoundNature, Treatments: proto.CloneOf(d.Treatments),
+		OriginKind: d.OriginKind, Refiner: d.Refiner, RefinerId: d.RefinerID,
+	}
+	if d.Part != (ledger.ItemID{}) {
+		body.Part = d.Part[:]
 	}
 	if d.Countries != "" {
 		for name := range strings.SplitSeq(d.Countries, "/") {
@@ -68,24 +110,81 @@ func (s *Service) PlanDocument(ctx context.Context, t Target, d Document) (*Plan
 		}
 		slices.Sort(body.Countries)
 	}
-	p.body = body
-	p.checkDrawn(d)
-	kind := strings.ReplaceAll(words.Of(d.Kind), "-", " ")
-	p.say("File the "+kind+" about", "Filed the "+kind+" about", "for", format.ClaimsText(claims))
-	if published := words.Join(", ", d.Issuer, d.Number); vocabulary.IsCommercial(d.Kind) && published != "" {
+	return body
+}
+
+// novelty names what may make the document need rules version 3.
+func (d Document) novelty() string {
+	switch {
+	case d.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION:
+		return "a supplier declaration"
+	case d.Line != 0 || d.Part != (ledger.ItemID{}):
+		return "a document about one part of a piece"
+	}
+	return "a document that names a refiner or a kind of origin"
+}
+
+// DocumentNumber returns a printed number in the ledger's form: in capitals, without spaces and punctuation.
+func DocumentNumber(text string) string {
+	number := strings.Map(func(r rune) rune {
+		if unicode.IsSpace(r) || unicode.IsPunct(r) {
+			return -1
+		}
+		return unicode.ToUpper(r)
+	}, text)
+	return cmp.Or(number, text) // punctuation alone is refused, not dropped
+}
+
+func (p *Plan) describeDocument(d Document, body *custodyv1.Attest) {
+	kind := strings.ReplaceAll(words.Of(d.Kind), "-", " ") + " about" + onLine(d.Line)
+	p.Claims = format.ClaimsText(body.Claims)
+	p.say("File the "+kind, "Filed the "+kind, "for", p.Claims)
+	if body.Number != "" && body.Number != d.Number {
+		p.note("Its number is recorded as " + body.Number + ".")
+	}
+	if len(p.private) > 0 {
+		p.note("Issuer and number stay in your private book, so it counts only as stated.")
+	}
+	if published := words.Join(", ", body.Issuer, body.Number); vocabulary.IsCommercial(d.Kind) && published != "" {
+		remedy := "leave out this document"
+		switch {
+		case d.Quantity != nil:
+		case d.Publish:
+			remedy = "do not ask to publish it"
+		default:
+			remedy += " until the associations have voted for rules version 3"
+		}
 		p.warn(Warning{Code: SupplierPublished, Field: "issuer", Routine: true, Message: fmt.Sprintf(
 			"This publishes %q on the ledger, for good. Every association, every later owner and whoever downloads "+
-				"the record behind a QR code can read it. To keep a supplier private, leave out this document.", published)})
+				"the record behind a QR code can read it. To keep a supplier private, %s.", published, remedy)})
 	}
-	return p, s.fitRules(ctx, body)
+}
+
+// fileOnPiece moves a document about a set item to the outermost piece around it, whose later owners then see it.
+func (s *Service) fileOnPiece(ctx context.Context, p *Plan, body *custodyv1.Attest) error {
+	if len(p.Line.View.GetWithin()) == 0 {
+		return nil
+	}
+	if possible, err := s.onVersion3(ctx); !possible {
+		return err
+	}
+	piece, err := s.fetchWhole(ctx, p.Item, p.Line.View)
+	if err != nil || piece.ID == p.Item {
+		return err
+	}
+	if body.Part == nil {
+		body.Part = body.Item
+	}
+	body.Item = piece.ID[:]
+	p.note("It is filed on " + s.ItemName(piece.ID) + ", in which this is set.")
+	return nil
 }
 
 // checkDrawn sets the obstacle if the goods take more of a document than they weigh, or than it covers.
-func (p *Plan) checkDrawn(d Document) {
-	matter := p.Line.View.GetMatter()
+func (p *Plan) checkDrawn(d Document, subject documentSubject) {
 	drawn := d.Drawn.GetMicrograms()
-	weight := func(micrograms uint64) string { return telling.Weight(micrograms, matter.GetMaterial()) }
-	switch own := matter.GetMicrograms(); {
+	weight := func(micrograms uint64) string { return telling.Weight(micrograms, subject.material) }
+	switch own := subject.micrograms; {
 	case d.Quantity != nil && drawn > d.Quantity.Micrograms:
 		p.refuse(ledger.FormInvalid, fault.New(fault.Invalid, "drawn",
 			"the whole document covers only %s: type that weight or less", weight(d.Quantity.Micrograms)))
@@ -128,11 +227,18 @@ const theftCheckTimeout = 5 * time.Second
 func (s *Service) TheftWarning(ctx context.Context, item ledger.ItemID) string {
 	ctx, cancel := context.WithTimeout(ctx, theftCheckTimeout)
 	defer cancel()
-	response, _ := s.Client.GetItem(ctx, item, client.Linearizable)
-	if len(response.GetItem().GetStolenNumbers()) == 0 {
-		return ""
+	for range nestingMax + 1 { // the document may be filed on a piece around it
+		response, _ := s.Client.GetItem(ctx, item, client.Linearizable)
+		view := response.GetItem()
+		if len(view.GetStolenNumbers()) > 0 {
+			return "goods with the same number are reported stolen; call your association before you sell yours"
+		}
+		if len(view.GetWithin()) == 0 {
+			break
+		}
+		item = itemOf(view.Within)
 	}
-	return "goods with the same number are reported stolen; call your association before you sell yours"
+	return ""
 }
 
 // DocumentWithdrawal takes an attestation back.
@@ -150,7 +256,13 @@ func (s *Service) PlanDocumentWithdrawal(ctx context.Context, t Target, w Docume
 	}
 	p.say("Take back an attestation of", "Took back an attestation of")
 	p.Text += " Whatever relied on it shows that."
-	body := &custodyv1.AttestWithdraw{Item: t.Item[:], Attestation: w.Attestation[:], Reason: w.Reason}
+	filedOn := t.Item
+	for _, f := range s.filingsAbout(ctx, p.item) {
+		if f.ID == w.Attestation {
+			filedOn = itemOf(f.Item)
+		}
+	}
+	body := &custodyv1.AttestWithdraw{Item: filedOn[:], Attestation: w.Attestation[:], Reason: w.Reason}
 	if w.Attestor != (ledger.PartyID{}) {
 		body.Attestor = w.Attestor[:]
 	}

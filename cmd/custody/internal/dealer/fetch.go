@@ -112,7 +112,11 @@ func (f *fetched) describe() {
 		}
 	}
 	for _, line := range g.Bill {
-		parts = append(parts, format.Name(line))
+		name := format.Name(line)
+		if g.Mass.GetMicrograms() == 0 { // the piece's own name says so once
+			name = strings.Replace(name, " ("+telling.WeightUnknown+")", "", 1)
+		}
+		parts = append(parts, name)
 	}
 	f.Stone = format.Name(g)
 	if telling.IsStone(g.Material) {

@@ -22,7 +22,7 @@ const (
 	Contested Kind = "contested" // or disputed, held, lost, stolen or damaged
 )
 
-var sections = []Kind{Waiting, Late, Contested, Out, Borrowed, Sent}
+var sections = []Kind{Waiting, Late, Contested, Out, Borrowed, InRepair, Sent}
 
 // Notice is a line of the inbox.
 type Notice struct {
@@ -55,7 +55,7 @@ func (s *Service) Inbox() (notices []Notice, err error) {
 
 // Standing is Status with everything that is wrong.
 func (l *Line) Standing() string {
-	text := words.Join("; ", l.Status, strings.Join(l.Alerts, "; "))
+	text := words.Join("; ", l.Status, words.After("treatments: ", l.Treatments), strings.Join(l.Alerts, "; "))
 	if l.Late {
 		return "LATE: " + text
 	}

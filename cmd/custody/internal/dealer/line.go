@@ -25,11 +25,12 @@ const (
 	Sent     State = "sent"     // and not answered yet
 	Out      State = "out"      // another has it on memo, for service, to carry or on loan
 	Borrowed State = "borrowed" // the shop has it like that
+	InRepair State = "repair"   // the shop has a piece that it sold, which stays the customer's
 	Gone     State = "gone"
 )
 
 // States lists them.
-var States = []State{InStock, Waiting, Sent, Out, Borrowed, Gone}
+var States = []State{InStock, Waiting, Sent, Out, Borrowed, InRepair, Gone}
 
 // Line is an item as the shop sees it.
 type Line struct {
@@ -42,6 +43,15 @@ type Line struct {
 	Due    time.Time      // of the answer or the return; zero if nothing is due
 	Late   bool
 	Alerts []string // contested, stolen and the like
+	// Repair marks a customer's piece that the shop has taken in, wherever it is now. It is no stock.
+	Repair bool
+	// Treatments names those of the item and its parts. Lists have it only for what is Waiting.
+	Treatments string
+}
+
+// MayWork reports whether the shop may set or change the goods: they are its own, or with it for service.
+func (l *Line) MayWork() bool {
+	return l.State == InStock || l.State == Borrowed && lastTerm(l.View).GetMode() == custodyv1.Mode_MODE_SERVICE
 }
 
 // What describes the goods, with the shop's own name for them.
@@ -82,6 +92,7 @@ func (s *Service) lineOf(f *fetched) (*Line, error) {
 	private, err := s.Book.PrivateOf(f.ID)
 	l := s.namer().line(&book.Row{Copy: f.Copy, Private: private})
 	l.Label = s.label(&l.Row)
+	l.Treatments = treatmentsOf(f)
 	return l, err
 }
 
@@ -118,19 +129,29 @@ func (n namer) line(row *book.Row) *Line {
 			n.addOffer(l, offer)
 		}
 	}
+	if l.State == Waiting {
+		l.Treatments = treatmentsOf(n.withParts(row.Copy, 0))
+	}
 	return l
 }
 
 func (n namer) addTerm(l *Line) {
 	v := l.View
 	term := n.lent(v)
+	l.Repair = n.repairs(v)
 	switch outside := v.Custody.GetOutside(); {
+	case l.Repair && n.holds(v):
+		l.State = InRepair
+		l.Status = "here for repair; belongs to " + n.customer(l.ID)
 	case outside != nil:
 		l.State = Out
 		l.Status = fmt.Sprintf("out (%s) with a non-member in %s", words.Of(outside.Reason), telling.Country(outside.Country))
 	case !n.holds(v):
 		l.State, l.With = Out, partyOf(v.Custody.GetParty())
 		l.Status = cmp.Or(modes[term.GetMode()], "out") + " with " + n.party(l.With)
+		if l.Repair {
+			l.Status = "a customer's repair, " + l.Status
+		}
 	case !n.owns(v):
 		l.State, l.With = Borrowed, partyOf(v.GetTitle().GetManagingOwner().GetParty())
 		if len(v.Terms) > 0 {

@@ -27,7 +27,7 @@ func (b *transformBuilder) balance(scales bool) error {
 	}
 	var out []substance
 	for _, o := range b.body.Outputs {
-		out = addSubstances(out, substances(o.Material, o.Mass.Micrograms, o.Composition)...)
+		out = addSubstances(out, substances(o.Material, o.Mass.GetMicrograms(), o.Composition)...)
 	}
 	for _, s := range out {
 		if !slices.ContainsFunc(b.in, s.same) {

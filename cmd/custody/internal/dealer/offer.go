@@ -55,6 +55,9 @@ func (s *Service) PlanOffer(ctx context.Context, t Target, o Sending) (*Plan, er
 		}
 		return nil, fault.New(fault.Missing, "to", "the receiver is missing: say who gets the goods, by name or id")
 	}
+	if o.Part, err = s.completePortion(ctx, p, "part", o.Part); err != nil {
+		return nil, err
+	}
 	n := s.namer()
 	if o.ExpiresAt.IsZero() {
 		o.ExpiresAt = n.now.Add(answerWithin)
@@ -74,6 +77,9 @@ func (s *Service) PlanOffer(ctx context.Context, t Target, o Sending) (*Plan, er
 	}
 	p.Obstacle = n.checkTerm(o, p.Line)
 	s.expect(ctx, p, ledger.NotHolder, Gone)
+	if o.Mode != custodyv1.Mode_MODE_SERVICE && o.Mode != custodyv1.Mode_MODE_CARRIER {
+		s.expect(ctx, p, ledger.NotOwner, InRepair)
+	}
 	if o.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE {
 		if o.To == s.Book.Party {
 			what := p.Line.Title() + " is not out on memo: " + p.Line.Status + "."
@@ -126,6 +132,9 @@ func (n namer) checkTerm(o Sending, l *Line) error {
 func otherSide(mode custodyv1.Mode, view *custodyv1.ItemView) ledger.PartyID {
 	switch mode {
 	case custodyv1.Mode_MODE_RETURN:
+		if view.GetTitle().GetManagingOwner().GetOutside() != nil { // a customer's piece goes back to the shop
+			return partyOf(lastTerm(view).GetFrom())
+		}
 		return partyOf(view.GetTitle().GetManagingOwner().GetParty())
 	case custodyv1.Mode_MODE_MEMO_TO_SALE:
 		return partyOf(view.GetCustody().GetParty())

@@ -67,6 +67,9 @@ type Summary struct {
 	// Outputs counts the items that a transformation makes, and Lost describes what it loses.
 	Outputs int      `json:"outputs,omitzero"`
 	Lost    []string `json:"lost,omitzero"`
+	// Claims are those of a document, with their levels. Notes are sentences on how it is recorded; Text ends with them.
+	Claims string   `json:"claims,omitzero"`
+	Notes  []string `json:"notes,omitzero"`
 }
 
 // Warning is something that a person must decide on before a plan is signed.
@@ -145,6 +148,13 @@ func (p *Plan) say(verb, past string, rest ...string) {
 	p.Title = verb + " " + p.Line.Title()
 	p.Question = verb + " " + text + "?"
 	p.Text = past + " " + text + "."
+}
+
+// note adds a sentence to the question and the result.
+func (p *Plan) note(sentence string) {
+	p.Notes = append(p.Notes, sentence)
+	p.Question = sentence + " " + p.Question
+	p.Text += " " + sentence
 }
 
 func (p *Plan) warn(w Warning) { p.Warnings = append(p.Warnings, w) }

@@ -41,6 +41,14 @@ func ParsePrice(text string) (string, error) {
 	return priceText(money.Cents, codes[0]), nil
 }
 
+// ParsePriceLike is like ParsePrice, but gives a bare amount the currency of another price, unless that is per carat.
+func ParsePriceLike(text, other string) (string, error) {
+	if _, currency := Cents(other); currency != "" && isBare(text) {
+		text += " " + currency
+	}
+	return ParsePrice(text)
+}
+
 func priceText(cents uint64, currency string) string {
 	return parse.Money{Cents: cents}.Amount() + " " + currency
 }

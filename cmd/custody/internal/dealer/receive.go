@@ -37,6 +37,9 @@ func (s *Service) PlanReceipt(ctx context.Context, t Target, r Receipt) (*Plan, 
 	if err := s.CheckLabel(t.Item, r.Label); err != nil {
 		return nil, err
 	}
+	if r.Part, err = s.completePortion(ctx, p, "received", r.Part); err != nil {
+		return nil, err
+	}
 	from, part := cmp.Or(t.From, partyOf(offer.From)), cmp.Or(r.Part, offer.Part)
 	if offer.Part != nil {
 		p.Separates = "received"
@@ -46,6 +49,10 @@ func (s *Service) PlanReceipt(ctx context.Context, t Target, r Receipt) (*Plan, 
 	n := s.namer()
 	p.Line.Label = cmp.Or(r.Stock, p.Line.Label)
 	p.say("Receive", "Received", "from", n.party(from), n.terms(offer.Mode, time.UnixMilli(int64(offer.UntilMs)), part))
+	if treated := p.Line.Treatments; treated != "" {
+		p.Question = "Treatments: " + treated + ". " + p.Question
+		p.Text += " Treatments: " + treated + "."
+	}
 	p.body = &custodyv1.Accept{Item: p.ref, Offer: offer.EventId, From: from[:], Received: part}
 	p.change = change{OfOutput: offer.Part != nil, Label: r.Label}
 	if movesTitle(offer.Mode) {

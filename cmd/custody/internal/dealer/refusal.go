@@ -98,6 +98,10 @@ func (s *Service) stateCode(l *Line) fault.Code {
 		return ItemWaiting
 	case l.State == Sent:
 		return ItemSent
+	case l.State == InRepair:
+		return ItemInRepair
+	case l.Repair:
+		return RepairOut
 	case s.isMe(l.View.Custody.GetOutside().GetReleasedBy()):
 		return ItemReleased
 	case l.State == Out:
@@ -158,6 +162,11 @@ func (n namer) ownStep(f *fetched, entry client.Entry, offers map[string]pastOff
 		return "you took its registration back"
 	case *custodyv1.Reenter, *custodyv1.Reclaim:
 		return "you took it back"
+	case *custodyv1.Repair:
+		if body.HandBack {
+			return "you handed it back to " + n.customer(f.ID)
+		}
+		return "you took it in for repair"
 	case *custodyv1.Release:
 		if isSale(body.Reason) {
 			return "you sold it to " + n.customer(f.ID)

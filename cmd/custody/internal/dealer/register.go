@@ -21,6 +21,9 @@ import (
 // NoSecret is the code of a key that cannot hide stock numbers.
 const NoSecret fault.Code = "no-secret"
 
+// OwnEarlierItem is the code of the warning that a trade-in is an item that the business sold. It has the value "item".
+const OwnEarlierItem fault.Code = "own-earlier-item"
+
 // Registration is goods that are new to the ledger.
 type Registration struct {
 	Goods *custodyv1.ItemRegister
@@ -80,6 +83,9 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *Plan
 	if err := s.fitRules(ctx, r.Goods); err != nil {
 		return nil, err
 	}
+	if err := s.needRulesOf(ctx, r.Goods, noveltyOf(r.Goods)); err != nil {
+		return nil, err
+	}
 	public, sealed := r.Goods, ""
 	if r.Discreet {
 		if public, sealed, err = seal(r.Goods); err != nil {
@@ -103,6 +109,7 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *Plan
 			Message: telling.Capital(d.Text) + ": " + words.OneLine(d.Value) + ". Check what you typed.",
 		})
 	}
+	s.checkEarlier(p, r.Goods.EarlierItem)
 	p.change = change{Label: r.Label, Sealed: sealed, Trade: r.Purchase.trade(r.Goods)}
 	if r.Discreet {
 		p.Exposed = exposed(public)
@@ -114,6 +121,35 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *Plan
 	}
 	p.warnOfDuplicates()
 	return p, err
+}
+
+// noveltyOf names what may make a registration need rules version 3.
+func noveltyOf(goods *custodyv1.ItemRegister) string {
+	hasRefiner := func(origin []*custodyv1.OriginComponent) bool {
+		return slices.ContainsFunc(origin, func(c *custodyv1.OriginComponent) bool { return c.Refiner+c.RefinerId != "" })
+	}
+	switch {
+	case len(goods.EarlierItem) > 0:
+		return "naming the earlier record of a trade-in"
+	case goods.BillIncomplete:
+		return "an incomplete list of parts"
+	case hasRefiner(goods.Origin), slices.ContainsFunc(goods.Bill, func(l *custodyv1.BillLine) bool { return hasRefiner(l.Origin) }):
+		return "naming a refiner"
+	}
+	return unknownValues
+}
+
+// checkEarlier warns if the business could continue the earlier record of a trade-in.
+func (s *Service) checkEarlier(p *Plan, earlier []byte) {
+	if len(earlier) == 0 {
+		return
+	}
+	if l, _ := s.Item(itemOf(earlier)); l != nil && s.isMe(l.View.GetCustody().GetOutside().GetReleasedBy()) {
+		p.warn(Warning{
+			Code: OwnEarlierItem, Field: "earlier", Values: map[string]string{"item": l.Label},
+			Message: "You sold " + l.Title() + " yourself. If you take it back instead, it keeps its history.",
+		})
+	}
 }
 
 func (by Signer) register(goods *custodyv1.ItemRegister, number string, private []ledger.Opening) (ledger.SignedEvent, error) {

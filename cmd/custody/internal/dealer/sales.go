@@ -11,6 +11,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // SalesQuery chooses sales. The zero value is all of them.
@@ -122,11 +124,15 @@ func newSale(s *Service, from book.Trade) SaleRecord {
 		Day: day(from.At), Customer: from.Name, Address: from.Address, Item: from.Item.String(), Goods: from.Item.String(),
 		Price: from.Price, Invoice: from.Invoice, Note: from.Note, Payments: []PaymentRecord{}, Event: from.Event.String(),
 	}
+	part := parse.FormatCarats(from.Part) + " ct"
 	if line, err := s.Item(from.Item); err == nil {
 		sale.Goods = line.Title()
+		if line.Goods.GetForm() == custodyv1.Form_FORM_PIECE {
+			part = vocabulary.Format(from.Part, custodyv1.Unit_UNIT_GRAM)
+		}
 	}
 	if from.Part > 0 {
-		sale.Goods = parse.FormatCarats(from.Part) + " ct out of " + sale.Goods
+		sale.Goods = part + " out of " + sale.Goods
 	}
 	if from.WithMember() {
 		sale.Party = from.Partner.String()

@@ -65,7 +65,7 @@ func (s *Service) PlanRelease(ctx context.Context, t Target, reason custodyv1.Ou
 		return nil, err
 	}
 	s.expect(ctx, p, ledger.NotHolder, Gone, Waiting)
-	s.expect(ctx, p, ledger.NotOwner, Borrowed)
+	s.expect(ctx, p, ledger.NotOwner, Borrowed, InRepair)
 	s.expect(ctx, p, ledger.OfferOpen, Sent)
 	if p.Line.View.GetCustody().GetOutside() == nil {
 		s.expect(ctx, p, ledger.NotHolder, Out)
@@ -158,6 +158,11 @@ func (s *Service) PlanTakeBack(ctx context.Context, t Target, in TakingIn) (*Pla
 		s.expect(ctx, p, ledger.ItemNotOutside, States...)
 	} else if !s.isMe(outside.ReleasedBy) {
 		s.expect(ctx, p, ledger.NotReleaser, States...)
+	}
+	if !in.Exactly {
+		if err := s.mentionRepair(ctx, p); err != nil {
+			return nil, err
+		}
 	}
 	if len(p.Line.View.GetStolenNumbers()) > 0 {
 		return s.findDuplicates(ctx, p)

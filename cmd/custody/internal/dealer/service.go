@@ -95,7 +95,7 @@ func (s *Service) owns(v *custodyv1.ItemView) bool {
 
 // lent gives the term under which the party gave an item to another; nil if it did not.
 func (s *Service) lent(v *custodyv1.ItemView) *custodyv1.Term {
-	for _, term := range v.GetTerms() {
+	for _, term := range slices.Backward(v.GetTerms()) { // the first term of a repair is the shop's own
 		if s.isMe(term.From) {
 			return term
 		}

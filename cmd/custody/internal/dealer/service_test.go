@@ -35,8 +35,8 @@ type market struct {
 	server *apitest.Server
 }
 
-func newMarket(tb testing.TB) market {
-	w := apitest.New(tb)
+func newMarket(tb testing.TB, edits ...func(*ledger.Genesis)) market {
+	w := apitest.New(tb, edits...)
 	return market{w, tb, w.Serve(0, w.Backend, func(c *api.Config) { c.LocalReads = false })}
 }
 

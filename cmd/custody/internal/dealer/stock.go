@@ -13,7 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// Query chooses lines of the stock. The zero value is all that the shop holds or owns.
+// Query chooses lines of the stock. The zero value is all that the shop holds or owns, except customers' repairs.
 type Query struct {
 	Text      string // words that must all be found: "0.7 oval", "AL-101", "north"
 	State     State
@@ -81,8 +81,9 @@ func (s *Service) matching(q Query) (lines []*Line, err error) {
 		return nil, err
 	}
 	n, wanted := s.namer(), newSearch(q.Text)
+	stockOnly := !q.Past && !q.Late && !q.Contested && q.State == "" && q.With == ledger.PartyID{}
 	for _, row := range others {
-		if l := n.line(row); q.admits(l) && (wanted == nil || wanted.finds(l, textOf(l)+sales[l.ID])) {
+		if l := n.line(row); q.admits(l) && !(stockOnly && l.Repair) && (wanted == nil || wanted.finds(l, textOf(l)+sales[l.ID])) {
 			lines = append(lines, l)
 		}
 	}
@@ -206,11 +207,15 @@ func series(number string) string {
 	return number[:end]
 }
 
-// Total adds up weights and prices.
+// Total adds up weights and prices. Customers' repairs are in no sum.
 func Total(lines []*Line) Totals {
 	t := Totals{Count: len(lines), Prices: []string{}}
 	sums := map[string]uint64{}
 	for _, l := range lines {
+		if l.Repair {
+			t.Unpriced++
+			continue
+		}
 		t.Micrograms += l.Micrograms
 		if cents, currency := worth(l.Price, l.Micrograms); currency != "" {
 			sums[currency] += cents

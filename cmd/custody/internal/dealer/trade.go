@@ -8,6 +8,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -47,8 +49,11 @@ func (s *Service) tradeOf(entry client.Entry, accept *custodyv1.Accept, offer *c
 		if offer.Part != nil {
 			t.Part = cmp.Or(accept.Received, offer.Part).GetMicrograms()
 		}
-		if got := accept.Received; got != nil && got.Micrograms != offer.Part.GetMicrograms() {
-			t.Note = "less arrived than was sent; check the price"
+		if offer.Part != nil && t.Part == 0 { // equal pieces of unknown weight
+			t.Note = format.Portion(cmp.Or(accept.Received, offer.Part))
+		}
+		if got := accept.Received; got != nil && (got.Micrograms != offer.Part.GetMicrograms() || got.Count < offer.Part.GetCount() || offer.Part == nil) {
+			t.Note = words.Join("; ", t.Note, "less arrived than was sent; check the price")
 		}
 		return t, true
 	case offer.Part != nil:

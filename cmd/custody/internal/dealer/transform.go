@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -92,7 +93,14 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*Plan, e
 	p.Title = "Record work (" + process + ") on " + p.Line.Title()
 	p.Question = p.Title + ": " + counts + words.After("; lost: ", strings.Join(p.Lost, "; ")) + "?"
 	p.Text = process + ": " + counts + "."
-	return p, s.fitRules(ctx, b.body)
+	if err := s.fitRules(ctx, b.body); err != nil {
+		return nil, err
+	}
+	err = s.needRulesOf(ctx, b.body, unknownValues)
+	if fault.CodeOf(err) == account.OldRules && len(t.Add) > 0 {
+		err = fault.At("add", err)
+	}
+	return p, err
 }
 
 // Made returns the items that a transformation made.

@@ -3,6 +3,7 @@ package dealer
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -76,7 +77,11 @@ func (b *transformBuilder) addInputs(ctx context.Context, items []ledger.ItemID)
 		}
 		b.body.Inputs = append(b.body.Inputs, ref)
 	}
-	for _, line := range b.inputs[0].Matter.GetBill() {
+	for i, line := range b.inputs[0].Matter.GetBill() {
+		if isUnweighed(line) {
+			what := fmt.Sprintf("The weight or fineness of line %d is not known, so the piece cannot be taken apart yet.", i+1)
+			return newRefusal(&client.Refused{Reason: ledger.Unweighed, Message: what}, fault.Missing, what)
+		}
 		b.in = addSubstances(b.in, substances(line.Material, line.Mass.GetMicrograms(), line.Composition)...)
 	}
 	return nil
@@ -106,10 +111,14 @@ func (b *transformBuilder) addAdditions(lines []string) (err error) {
 	if b.body.Additions, err = stocklist.ParseBill("add", lines); err != nil {
 		return err
 	}
-	for _, line := range b.body.Additions {
-		if !b.keepsParts() {
-			b.in = addSubstances(b.in, substances(line.Material, line.Mass.Micrograms, line.Composition)...)
+	if b.keepsParts() {
+		return nil
+	}
+	for i, line := range b.body.Additions {
+		if isUnweighed(line) {
+			return stocklist.ValueError("add", lines[i], errors.New("the weight or fineness is missing: what is melted needs both, such as 'gold 18k 4.2g'"))
 		}
+		b.in = addSubstances(b.in, substances(line.Material, line.Mass.Micrograms, line.Composition)...)
 	}
 	return nil
 }
@@ -134,6 +143,9 @@ func (b *transformBuilder) addOutputs(lines []string) error {
 			}
 		}
 		output, err := goods.Output(from)
+		if err == nil && output.Mass == nil && b.body.Process != custodyv1.Process_PROCESS_ASSEMBLE && b.inputs[0].Matter.GetMicrograms() != 0 {
+			err = errors.New("mass is missing: add the weight, such as mass=4.2g")
+		}
 		if err != nil {
 			return stocklist.ValueError("out", text, err)
 		}
@@ -155,7 +167,7 @@ func (b *transformBuilder) defaults() *custodyv1.MatterView {
 	return like
 }
 
-// asPiece makes goods a piece, by default with the mass of its parts.
+// asPiece makes goods a piece, by default with the mass of its parts if all of them have one.
 func (b *transformBuilder) asPiece(goods *stocklist.Goods) {
 	goods.Form = custodyv1.Form_FORM_PIECE
 	if goods.Mass != nil {
@@ -163,6 +175,10 @@ func (b *transformBuilder) asPiece(goods *stocklist.Goods) {
 	}
 	goods.Mass = stocklist.BillMass(b.body.Additions)
 	for _, view := range b.inputs {
+		if goods.Mass == nil || view.Matter.GetMicrograms() == 0 {
+			goods.Mass = nil
+			return
+		}
 		goods.Mass.Micrograms += view.Matter.GetMicrograms()
 	}
 }

@@ -30,7 +30,7 @@ var Facts = []Fact{
 	{"material", false, func(g *registration) string { return cmp.Or(words.Of(g.Material), "jewelry") }},
 	{"nature", false, func(g *registration) string { return words.InFull(g.Nature) }},
 	{"species", false, func(g *registration) string { return g.Description.GetSpecies() }},
-	{"carat", true, func(g *registration) string { return parse.FormatCarats(g.Mass.GetMicrograms()) }},
+	{"carat", true, func(g *registration) string { return caratCell(g.Mass.GetMicrograms()) }},
 	{"pieces", true, func(g *registration) string { return strconv.Itoa(int(max(g.Count, 1))) }},
 	{"shape", false, func(g *registration) string { return g.Description.GetShape() }},
 	{"colour", false, func(g *registration) string { return g.Description.GetColour() }},
@@ -49,6 +49,14 @@ var Facts = []Fact{
 	{"inscription", false, func(g *registration) string { return firstID(g, inscriptionID).GetNumber() }},
 	{"origin", false, originCell},
 	{"treatment", false, func(g *registration) string { return strings.Join(g.Treatments.GetCodes(), " and ") }},
+}
+
+// caratCell leaves an unknown weight empty.
+func caratCell(micrograms uint64) string {
+	if micrograms == 0 {
+		return ""
+	}
+	return parse.FormatCarats(micrograms)
 }
 
 func measured(get func(*description) uint32, format func(uint32) string) func(*registration) string {

@@ -1,6 +1,7 @@
 package format
 
 import (
+	"cmp"
 	"encoding/hex"
 	"fmt"
 	"strings"
@@ -68,7 +69,9 @@ func (word wording) event(body any) string {
 	case *custodyv1.PolicyApprove:
 		return "approved whose signatures make entries final"
 	case *custodyv1.ItemRegister:
-		return "registered " + Goods(b) + "; " + telling.Declared(b.Acquisition) + "; origin " + origins(b.Material, b.Origin)
+		origin := cmp.Or(origins(b.Material, b.Origin), "of its parts")
+		return "registered " + Goods(b) + "; " + telling.Declared(b.Acquisition) + "; origin " + origin +
+			words.After("; said to have been item ", idText("item", b.EarlierItem))
 	case *custodyv1.ItemVoid:
 		return "took the registration back (" + word(b.Reason) + ")"
 	case *custodyv1.Transform:
@@ -117,7 +120,7 @@ func (word wording) event(body any) string {
 	case *custodyv1.Incident:
 		return "reported it " + word(b.Kind)
 	}
-	return word.members(body)
+	return word.later(body)
 }
 
 func (word wording) transform(b *custodyv1.Transform) string {
@@ -157,8 +160,13 @@ func (word wording) offer(b *custodyv1.Offer) string {
 }
 
 func (word wording) attest(b *custodyv1.Attest) string {
-	text := words.Join(" ", "attested a", word(b.Kind), b.Number, words.After("of ", b.Issuer))
+	text := words.Join(" ", "attested", vocabulary.WithArticle(word(b.Kind)), b.Number, words.After("of ", b.Issuer))
+	if !b.Own && b.Issuer == "" {
+		text += " of an issuer that is not named"
+	}
+	text += words.After(" about ", subject(b.Part, b.BillLine))
 	text += ": " + ClaimsText(b.Claims) + words.After(", mined in ", telling.List(b.Countries, "or"))
+	text += words.After(", ", words.InFull(b.OriginKind)) + refiner(b.Refiner, b.RefinerId)
 	if b.FoundCount > 0 {
 		text += fmt.Sprintf(", found %d %s", b.FoundCount, words.InFull(b.FoundNature))
 	}

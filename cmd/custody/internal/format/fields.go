@@ -75,7 +75,7 @@ func saidValue(w io.Writer, f protoreflect.FieldDescriptor, v protoreflect.Value
 // else hexadecimal.
 func idText(field protoreflect.Name, b []byte) string {
 	switch {
-	case len(b) == len(ledger.ItemID{}) && field == "item":
+	case len(b) == len(ledger.ItemID{}) && (field == "item" || field == "part" || field == "earlier_item"):
 		return ledger.ItemID(b).String()
 	case len(b) == len(sign.KeyID{}) && field == "revoke":
 		return ledger.KeyIDText(sign.KeyID(b))

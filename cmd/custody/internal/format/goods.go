@@ -31,7 +31,14 @@ func Goods(g telling.Described) string {
 	case form != custodyv1.Form_FORM_SINGLE && form != 0:
 		parts[0] = words.Of(form) + ", " + parts[0]
 	}
-	parts = append(parts, fmt.Sprintf("%s (%s)", massText(g.GetMaterial(), g.GetMass().GetMicrograms()), words.Of(g.GetMass().GetBasis())))
+	weight := telling.WeightUnknown
+	if m.Mass != 0 {
+		weight = fmt.Sprintf("%s (%s)", massText(m.Material, m.Mass), words.Of(g.GetMass().GetBasis()))
+	}
+	parts = append(parts, weight)
+	if piece, _ := g.(*custodyv1.ItemRegister); piece.GetBillIncomplete() {
+		parts = append(parts, "not all parts listed")
+	}
 	parts = append(parts, d.GetShape(), words.After("cut ", d.GetCut()), words.After("colour ", d.GetColour()),
 		words.After("clarity ", d.GetClarity()), words.After("grade ", telling.Grade(d)), telling.Size(d, " x ", telling.Millimetres))
 	for _, part := range []struct {
@@ -79,7 +86,7 @@ func origins(material custodyv1.Material, components []*custodyv1.OriginComponen
 	var parts []string
 	for _, o := range components {
 		text := words.Join(" ", words.Of(o.Metal), words.InFull(o.Kind), words.After("in ", telling.List(o.Countries, "or")))
-		text += words.After(", mine ", o.Mine) + words.After(", producer ", o.Producer)
+		text += words.After(", mine ", o.Mine) + words.After(", producer ", o.Producer) + refiner(o.Refiner, o.RefinerId)
 		if o.StateOwnership != 0 {
 			text += ", state ownership " + words.Of(o.StateOwnership) + " on " + telling.Moment(o.OwnershipAsOfMs)
 		}
@@ -90,6 +97,8 @@ func origins(material custodyv1.Material, components []*custodyv1.OriginComponen
 	}
 	return strings.Join(parts, "; ")
 }
+
+func refiner(name, id string) string { return words.After(", refiner ", words.Join(" ", name, id)) }
 
 // Party prints a party id given as bytes by a node.
 func Party(b []byte) string {
@@ -118,6 +127,9 @@ func ClaimsText(claims []*custodyv1.ClaimMade) string {
 
 // Portion writes a part of a parcel.
 func Portion(p *custodyv1.Portion) string {
+	if p.GetMicrograms() == 0 {
+		return telling.Count(int(p.GetCount()), "piece")
+	}
 	text := vocabulary.Format(p.GetMicrograms(), custodyv1.Unit_UNIT_CARAT)
 	if p.GetCount() > 0 {
 		text += fmt.Sprintf(", %d pieces", p.GetCount())
@@ -128,7 +140,10 @@ func Portion(p *custodyv1.Portion) string {
 // Name calls goods what a dealer would: oval diamond 0.72 ct F VS2.
 func Name(g telling.Described) string {
 	m := telling.MatterOf(g)
-	if m.Form == custodyv1.Form_FORM_PIECE {
+	switch {
+	case m.Form == custodyv1.Form_FORM_PIECE && m.Mass == 0:
+		return telling.Goods(m) + " of unknown weight"
+	case m.Form == custodyv1.Form_FORM_PIECE:
 		return telling.Goods(m) + " of " + telling.TagWeight(m.Mass, m.Material)
 	}
 	return telling.PartName(provenance.Part{Matter: m, Item: &provenance.Item{Described: provenance.Described{Description: g.GetDescription()}}})

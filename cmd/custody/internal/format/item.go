@@ -17,7 +17,7 @@ type ItemReport struct {
 	Item         string        `json:"item"`
 	Status       string        `json:"status"`
 	Goods        Phrase        `json:"goods"`
-	Micrograms   uint64        `json:"micrograms"`
+	Micrograms   uint64        `json:"micrograms,omitempty"` // absent if unknown
 	Pieces       uint32        `json:"pieces,omitempty"`
 	Origin       Phrase        `json:"origin"`
 	OutsideIDs   []outsideID   `json:"outside_ids,omitempty"`
@@ -33,6 +33,9 @@ type ItemReport struct {
 	Terms        []termReport  `json:"terms,omitempty"`
 	Within       string        `json:"within,omitempty"`
 	Parts        []string      `json:"parts,omitempty"` // of a piece: items, and lines of its bill
+	Incomplete   bool          `json:"bill_incomplete,omitempty"`
+	Earlier      string        `json:"earlier_item,omitempty"`        // of a trade-in, as its registrant says
+	Treated      string        `json:"treatments_in_words,omitempty"` // of a piece: those of its parts
 	Treatments   []string      `json:"treatments,omitempty"`
 	Warnings     []string      `json:"warnings,omitempty"`
 	Offers       []offerReport `json:"sent,omitempty"`
@@ -46,8 +49,9 @@ type ItemReport struct {
 	ReadAt    *ReadAt   `json:"read_at,omitempty"`
 	Stated    *StatedAt `json:"stated,omitempty"`
 
-	soldAt  uint64 // index of the sale to a non-member, if one owns it
-	inPiece bool   // holder and owner are those of the piece around it
+	soldAt   uint64 // index of the sale to a non-member, if one owns it
+	setParts int    // how many of Parts are items
+	inPiece  bool   // holder and owner are those of the piece around it
 }
 
 const madeOfOthers = "made of other items"
@@ -97,6 +101,10 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 	if len(v.RegisteredBy) == 0 { // the reader only holds the item
 		r.RegisteredBy = ""
 	}
+	r.Incomplete = v.Matter.GetBillIncomplete()
+	r.Earlier = idText("item", v.Registration.GetEarlierItem())
+	r.Treated = Treatments(r.Treatments)
+	r.setParts = len(v.Matter.GetChildren())
 	components := v.Matter.GetOrigin()
 	if v.Registration != nil {
 		r.Begins, r.Reference = telling.Declared(v.Registration.Acquisition), fmt.Sprintf("%x", v.Registration.Reference)
@@ -128,7 +136,7 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 		r.Parts = append(r.Parts, "item "+ledger.ItemID(child).String())
 	}
 	for _, line := range v.Matter.GetBill() {
-		r.Parts = append(r.Parts, Goods(line)+"; origin "+origins(line.Material, line.Origin))
+		r.Parts = append(r.Parts, Goods(line)+"; origin "+origins(line.Material, line.Origin)+words.After("; ", Treatments(line.Treatments.GetCodes())))
 	}
 	r.Warnings = Warnings(v)
 	for _, o := range v.OpenOffers {
@@ -182,11 +190,18 @@ func (r *ItemReport) Text(w io.Writer) {
 	if r.Contested {
 		fmt.Fprintln(w, "  contested      another item claims the same outside id")
 	}
-	for _, part := range r.Parts {
-		fmt.Fprintf(w, "  part           %s\n", part)
+	for i, part := range r.Parts {
+		label := "part"
+		if i >= r.setParts {
+			label = fmt.Sprint("line ", i-r.setParts+1)
+		}
+		fmt.Fprintf(w, "  %-14s %s\n", label, part)
 	}
-	if len(r.Treatments) > 0 {
-		fmt.Fprintf(w, "  treatments     %s\n", strings.Join(r.Treatments, "+"))
+	if r.Treated != "" {
+		fmt.Fprintf(w, "  treatments     %s\n", r.Treated)
+	}
+	if r.Earlier != "" {
+		fmt.Fprintf(w, "  earlier record %s, according to who registered it\n", r.Earlier)
 	}
 	begins, by := "record begins", "registered"
 	if r.Begins == madeOfOthers {
@@ -220,9 +235,9 @@ func (r *ItemReport) Text(w io.Writer) {
 	}
 	switch {
 	case r.AsOfIndex != 0 && r.soldAt != 0 && r.AsOfIndex > r.soldAt:
-		fmt.Fprintf(w, "  no longer yours: this is the item as of your last report, entry %d; one node says so\n", r.AsOfIndex)
+		fmt.Fprintf(w, "  no longer yours: this is the item as of your last report or repair, entry %d; one node says so\n", r.AsOfIndex)
 	case r.AsOfIndex != 0:
-		fmt.Fprintf(w, "  no longer yours: this is the item as it was by entry %d, by which you lost it; one node says so\n", r.AsOfIndex)
+		fmt.Fprintf(w, "  no longer yours: this is the item as it was by entry %d, when it left you; one node says so\n", r.AsOfIndex)
 	case r.ReadAt != nil:
 		r.ReadAt.Write(w)
 	}

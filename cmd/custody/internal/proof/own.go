@@ -168,11 +168,14 @@ func (g *gathering) show(ctx context.Context, id ledger.ItemID) error {
 		return err
 	}
 	trade := func(a provenance.Applied) bool {
-		_, report := a.Event.Body.(*custodyv1.Incident)
-		return !report
+		switch a.Event.Body.(type) {
+		case *custodyv1.Incident, *custodyv1.Repair:
+			return false
+		}
+		return true
 	}
 	if len(events) > 0 && !slices.ContainsFunc(events, trade) {
-		return nil // reports on a piece that the party has sold
+		return nil // reports on, and repairs of, a piece that the party has sold
 	}
 	for at := range events {
 		applied := &events[at]
@@ -232,7 +235,8 @@ func custodyAfter(event *ledger.Event) (holder ledger.PartyID, known bool) {
 		return event.Party, true
 	case *custodyv1.Offer:
 		return holder, body.Part == nil
-	case *custodyv1.Decline, *custodyv1.Withdraw, *custodyv1.Attest, *custodyv1.AttestWithdraw, *custodyv1.BorderCross, *custodyv1.Dispute:
+	case *custodyv1.Decline, *custodyv1.Withdraw, *custodyv1.Attest, *custodyv1.AttestWithdraw, *custodyv1.BorderCross, *custodyv1.Dispute,
+		*custodyv1.AttestReview, *custodyv1.Recall, *custodyv1.Dismiss:
 		return holder, true
 	}
 	return holder, false

@@ -49,6 +49,11 @@ type Goods struct {
 	Allocation  []*custodyv1.Allocation // of a sorted split
 	BillLine    uint32
 
+	// Rules version 3.
+	Metal              custodyv1.Metal // the main one, in place of Alloy
+	NatureUnknown      bool
+	Refiner, RefinerID string
+
 	said []string // the keys of the line
 }
 
@@ -71,7 +76,7 @@ type key struct {
 }
 
 var keys = []key{
-	{"mass", "how heavy all of it is: 1.02ct, 4.2g, 1kg, 2ozt", func(g *Goods, v string) (err error) { g.Mass, err = Mass(v, basis(g)); return err }},
+	{"mass", "how heavy all of it is: 1.02ct, 4.2g, 1kg, 2ozt; leave it out if a piece or its part was never weighed", orUnknown(readMass)},
 	{"basis", "how the mass was found: weighed, calculated or stated", func(g *Goods, v string) (err error) {
 		if g.Mass == nil {
 			g.Mass = &custodyv1.Mass{}
@@ -79,11 +84,11 @@ var keys = []key{
 		g.Mass.Basis, err = words.Parse[custodyv1.MassBasis](v)
 		return err
 	}},
-	{"count", "number of pieces; ~300 is an estimate", readCount},
+	{"count", "number of pieces; ~300 is an estimate; or unknown", readCount},
 	{"equal", "yes: each piece weighs the same", func(g *Goods, v string) (err error) { g.EqualPieces, err = yes(v); return err }},
 	{"material", "what it is", enum(func(g *Goods) *custodyv1.Material { return &g.Material })},
 	{"form", "single, counted-parcel, bulk, part or piece", enum(func(g *Goods) *custodyv1.Form { return &g.Form })},
-	{"nature", "how it came into being", enum(func(g *Goods) *custodyv1.Nature { return &g.Nature })},
+	{"nature", "how it came into being; of a piece's part also unknown", readNature},
 	{"stage", "rough or polished", enum(func(g *Goods) *custodyv1.Stage { return &g.Stage })},
 	{"species", "species of a gem", func(g *Goods, v string) error { g.description().Species = spaced(v); return nil }},
 	{"shape", "shape", graded(parse.Shape, func(d *custodyv1.Description) *string { return &d.Shape })},
@@ -98,7 +103,8 @@ var keys = []key{
 	{"growth", "how a lab-grown stone grew", enum(func(g *Goods) *custodyv1.Growth { return &g.description().Growth })},
 	{"grade", "of a lab-grown diamond: premium or standard", enum(func(g *Goods) *custodyv1.Grade { return &g.description().Grade })},
 	{"alloy", "metals in parts of a thousand: gold750/silver125; the rest counts as other metal", readAlloy},
-	{"fineness", "as stamped: 750 or 999.9", readFineness},
+	{"metal", "of a piece's part whose alloy is not known: its main metal", enum(func(g *Goods) *custodyv1.Metal { return &g.Metal })},
+	{"fineness", "as stamped: 750 or 999.9", orUnknown(readFineness)},
 	{"treatments", "AGTA codes with the year of the list: H+O@2020", func(g *Goods, v string) (err error) { g.Treatments, err = Treatments(v); return err }},
 	{"hs", "customs code of six digits", func(g *Goods, v string) error { g.HSCode = parse.TariffCode(v); return nil }},
 	{"report", "ISSUER:NUMBER of a laboratory report", number(custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT)},
@@ -109,6 +115,8 @@ var keys = []key{
 	{"origin", "unknown, recycled, grandfathered, lab-grown, or every possible mining country: BW/ZA; of mixed goods BW:99ct,RU:1ct", readOrigin},
 	{"mine", "mine, underscores for spaces", func(g *Goods, v string) error { g.Mine = spaced(v); return nil }},
 	{"producer", "producer, underscores for spaces", func(g *Goods, v string) error { g.Producer = spaced(v); return nil }},
+	{"refiner", "refiner of the main metal, underscores for spaces", func(g *Goods, v string) error { g.Refiner = spaced(v); return nil }},
+	{"refiner-id", "the refiner's RMI id, such as CID000000", func(g *Goods, v string) (err error) { g.RefinerID, err = RefinerID(v); return err }},
 	{"from", "of sorted goods: how much of which origin component, 1:0.5ct,2:1ct", readAllocation},
 	{"line", "of a piece taken apart: the line of its bill", func(g *Goods, v string) error {
 		n, err := strconv.ParseUint(v, 10, 32)
@@ -305,7 +313,16 @@ func yes(v string) (bool, error) {
 	return true, nil
 }
 
+func readMass(g *Goods, v string) (err error) {
+	g.Mass, err = Mass(v, basis(g))
+	return err
+}
+
 func readCount(g *Goods, v string) error {
+	if v == unknownValue {
+		g.Form = cmp.Or(g.Form, custodyv1.Form_FORM_BULK)
+		return nil
+	}
 	digits, estimated := strings.CutPrefix(v, "~")
 	count, err := strconv.ParseUint(digits, 10, 32)
 	if err != nil || count == 0 {

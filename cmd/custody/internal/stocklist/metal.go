@@ -6,6 +6,9 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 var (
@@ -19,6 +22,7 @@ var (
 )
 
 // keyed turns the words of a line that have no key, "gold 18k 4.2g", into alloy and mass.
+// A metal without any fineness becomes metal=.
 func keyed(line string) (fields []string, err error) {
 	var plain []string
 	for _, word := range strings.Fields(line) {
@@ -47,6 +51,7 @@ func keyed(line string) (fields []string, err error) {
 	}
 	var metals []string
 	fineness := ""
+	karatTyped := plainKarat.MatchString(rest)
 	if m := take(plainKarat); m != nil {
 		metals, fineness = []string{"gold"}, karats[m[1]]
 	} else if m := take(plainFineness); m != nil {
@@ -59,7 +64,11 @@ func keyed(line string) (fields []string, err error) {
 			metals = append(metals, cmp.Or(symbols[word], word))
 		}
 	}
-	if metals = slices.Compact(metals); len(metals) != 1 || fineness == "" {
+	metals = slices.Compact(metals)
+	if len(metals) == 1 && fineness == "" && !karatTyped && slices.Contains(words.All[custodyv1.Metal](), metals[0]) {
+		return append(fields, "metal="+metals[0]), nil
+	}
+	if len(metals) != 1 || fineness == "" {
 		return nil, fmt.Errorf("%q: expected key=value, or a metal with its fineness and weight, such as 'gold 18k 4.2g' or 'platinum 950 6g'", strings.Join(plain, " "))
 	}
 	return append(fields, "alloy="+metals[0]+fineness), nil

@@ -8,7 +8,7 @@ import (
 )
 
 func (g *Goods) missingMass() error {
-	if g.Alloy != nil {
+	if g.Alloy != nil || g.Metal != 0 {
 		return errors.New(`the weight is missing: type it after the metal, such as "14k white gold 3.2g"`)
 	}
 	return errors.New("mass is missing: add the weight, such as mass=1.02ct")
@@ -17,10 +17,10 @@ func (g *Goods) missingMass() error {
 // Output makes of a line what a change of matter makes. What it does not say of
 // material, nature, stage and species is as in like, the first of the inputs.
 func (g *Goods) Output(like *custodyv1.MatterView) (*custodyv1.Output, error) {
-	if g.Mass == nil {
-		return nil, g.missingMass()
+	if err := g.checkKnown(); err != nil {
+		return nil, err
 	}
-	if err := g.Refuse("the ledger works it out from what goes in", "origin", "mine", "producer", "treatments"); err != nil {
+	if err := g.Refuse("the ledger works it out from what goes in", "origin", "mine", "producer", "refiner", "refiner-id", "treatments"); err != nil {
 		return nil, err
 	}
 	o := &custodyv1.Output{
@@ -52,21 +52,26 @@ func (g *Goods) Output(like *custodyv1.MatterView) (*custodyv1.Output, error) {
 
 // Line makes of a line a part of a piece that has no id of its own.
 func (g *Goods) Line() (*custodyv1.BillLine, error) {
-	if g.Mass == nil {
-		return nil, g.missingMass()
-	}
-	if err := g.Refuse("only items have it", "fineness", "hs", "report", "inscription", "serial", "huid", "sgtin", "equal", "from", "line"); err != nil {
+	if err := g.Refuse("only items have it", "hs", "report", "inscription", "serial", "huid", "sgtin", "equal", "from", "line"); err != nil {
 		return nil, err
 	}
 	l := &custodyv1.BillLine{
 		Material: g.Material, Form: g.form(), Nature: g.Nature, Stage: g.Stage, Mass: g.Mass, Count: g.Count, CountBasis: g.CountBasis,
-		Description: g.Description, Treatments: g.Treatments,
+		Description: g.Description, Treatments: g.Treatments, NatureUnknown: g.NatureUnknown,
 	}
-	if g.Alloy != nil {
+	if g.Metal == 0 {
+		if err := g.Refuse("in a part it stands beside metal= only", "fineness"); err != nil {
+			return nil, err
+		}
+	}
+	if g.Alloy != nil || g.Metal != 0 {
 		l.Material = cmp.Or(g.Material, custodyv1.Material_MATERIAL_METAL)
-		l.Composition = Composition(g.Alloy, g.Mass.Micrograms)
 	}
-	if g.Origins != nil {
+	if g.Mass == nil || g.Metal != 0 {
+		return l, g.completeUnweighed(l)
+	}
+	l.Composition = Composition(g.Alloy, g.Mass.Micrograms)
+	if g.saysOrigin() {
 		var err error
 		if l.Origin, err = g.components(); err != nil {
 			return nil, err
@@ -77,8 +82,8 @@ func (g *Goods) Line() (*custodyv1.BillLine, error) {
 
 // Registration makes of a line goods that are new to the ledger.
 func (g *Goods) Registration(acquired custodyv1.Acquisition) (*custodyv1.ItemRegister, error) {
-	if g.Mass == nil {
-		return nil, g.missingMass()
+	if err := g.checkKnown(); err != nil {
+		return nil, err
 	}
 	if err := g.Refuse("it is about what a change of matter makes", "from", "line"); err != nil {
 		return nil, err
@@ -90,10 +95,10 @@ func (g *Goods) Registration(acquired custodyv1.Acquisition) (*custodyv1.ItemReg
 	}
 	if g.Alloy != nil {
 		r.Material = cmp.Or(g.Material, custodyv1.Material_MATERIAL_METAL)
-		r.Composition = Composition(g.Alloy, g.Mass.Micrograms)
+		r.Composition = Composition(g.Alloy, g.Mass.GetMicrograms())
 	}
 	if r.Form == custodyv1.Form_FORM_PIECE {
-		return r, nil
+		return r, g.Refuse("it belongs in the line of the piece's metal", "refiner", "refiner-id")
 	}
 	var err error
 	r.Origin, err = g.components()
@@ -106,14 +111,7 @@ var ErrOrigins = errors.New("an alloy has one origin here; register each part an
 // components gives the goods the origin that the line says, an alloy for each of
 // its metals; unknown if it says none, and lab-grown if the goods are.
 func (g *Goods) components() ([]*custodyv1.OriginComponent, error) {
-	origins := g.Origins
-	if origins == nil {
-		kind := custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
-		if g.Nature == custodyv1.Nature_NATURE_LAB_GROWN {
-			kind = custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN
-		}
-		origins = []GoodsOrigin{{Origin: Origin{Kind: kind}}}
-	}
+	origins := g.originsOrDefault()
 	metals := []*custodyv1.Constituent{{Micrograms: g.Mass.Micrograms}}
 	if g.Alloy != nil {
 		metals = Composition(g.Alloy, g.Mass.Micrograms)
@@ -124,12 +122,32 @@ func (g *Goods) components() ([]*custodyv1.OriginComponent, error) {
 	var components []*custodyv1.OriginComponent
 	for _, metal := range metals {
 		for _, origin := range origins {
-			c := origin.Component(cmp.Or(origin.Micrograms, metal.Micrograms))
-			c.Metal, c.Mine, c.Producer = metal.Metal, g.Mine, g.Producer
-			components = append(components, c)
+			components = append(components, g.component(origin, metal.Metal, cmp.Or(origin.Micrograms, metal.Micrograms)))
 		}
 	}
 	return components, nil
+}
+
+func (g *Goods) saysOrigin() bool { return g.Origins != nil || g.Refiner != "" || g.RefinerID != "" }
+
+func (g *Goods) originsOrDefault() []GoodsOrigin {
+	switch {
+	case g.Origins != nil:
+		return g.Origins
+	case g.Nature == custodyv1.Nature_NATURE_LAB_GROWN:
+		return []GoodsOrigin{{Origin: Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN}}}
+	}
+	return []GoodsOrigin{{Origin: Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN}}}
+}
+
+// component names the refiner on the main metal only: the rest of an alloy is seldom from the same one.
+func (g *Goods) component(origin GoodsOrigin, metal custodyv1.Metal, micrograms uint64) *custodyv1.OriginComponent {
+	c := origin.Component(micrograms)
+	c.Metal, c.Mine, c.Producer = metal, g.Mine, g.Producer
+	if metal == g.mainMetal() {
+		c.Refiner, c.RefinerId = g.Refiner, g.RefinerID
+	}
+	return c
 }
 
 // form is a parcel where there is a count, else a single, unless the line says.

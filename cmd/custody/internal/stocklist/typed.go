@@ -25,6 +25,7 @@ var (
 	}
 	CommonFields = []string{
 		"acquired", "processed-in", "customs-origin", "exported-from", "model", "state-ownership", "ownership-as-of",
+		"bill-incomplete", "earlier",
 	}
 )
 
@@ -38,18 +39,21 @@ func (f Fields) Registration(bill ...string) (r *custodyv1.ItemRegister, err err
 	if err := parseField(f, "acquired", &acquired, words.Parse); err != nil {
 		return nil, err
 	}
+	incomplete := f["bill-incomplete"] == "true"
 	switch {
 	case acquired == 0:
 		err = fault.New(fault.Missing, "acquired", "say how the goods came to you")
 	case f["is"] != "":
-		r, err = parseWithBill(f["is"], bill, acquired)
+		r, err = parseWithBill(f["is"], bill, incomplete, acquired)
 	default:
 		r, err = f.stone(acquired)
 	}
 	if err != nil {
 		return nil, err
 	}
+	r.BillIncomplete = incomplete
 	err = cmp.Or(
+		parseField(f, "earlier", &r.EarlierItem, earlierItem),
 		parseField(f, "processed-in", &r.ProcessedIn, CountryCode),
 		parseField(f, "customs-origin", &r.CustomsOrigin, CountryCode),
 		parseField(f, "exported-from", &r.ExportedFrom, CountryCode),
@@ -131,7 +135,7 @@ func (g *Goods) setStoneField(name, text string) (err error) {
 	return err
 }
 
-func parseWithBill(text string, parts []string, acquired custodyv1.Acquisition) (*custodyv1.ItemRegister, error) {
+func parseWithBill(text string, parts []string, incomplete bool, acquired custodyv1.Acquisition) (*custodyv1.ItemRegister, error) {
 	goods, err := ParseGoods(text)
 	if err != nil {
 		return nil, fault.At("is", err)
@@ -140,7 +144,10 @@ func parseWithBill(text string, parts []string, acquired custodyv1.Acquisition) 
 	if err != nil {
 		return nil, err
 	}
-	if goods.Mass == nil && len(bill) > 0 {
+	if goods.Mass == nil && !incomplete {
+		if len(bill) == 0 {
+			return nil, ValueError("is", text, goods.missingMass())
+		}
 		goods.Mass = BillMass(bill)
 	}
 	r, err := goods.Registration(acquired)
@@ -167,10 +174,13 @@ func ParseBill(field string, lines []string) (bill []*custodyv1.BillLine, err er
 	return bill, nil
 }
 
-// BillMass returns the total mass of the lines.
+// BillMass returns the total mass of the lines, or nil if one of them has none.
 func BillMass(bill []*custodyv1.BillLine) *custodyv1.Mass {
 	mass := &custodyv1.Mass{Basis: custodyv1.MassBasis_MASS_BASIS_CALCULATED}
 	for _, line := range bill {
+		if line.Mass == nil {
+			return nil
+		}
 		mass.Micrograms += line.Mass.Micrograms
 	}
 	return mass

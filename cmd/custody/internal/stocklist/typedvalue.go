@@ -59,6 +59,18 @@ func isPermitted(d *custodyv1.Description) bool {
 	return err == nil
 }
 
+// TypedTreatments is like Treatments, but also takes the words of a stock list, such as "heated".
+func TypedTreatments(text string) (*custodyv1.Treatments, error) {
+	if strings.Contains(text, "@") {
+		return Treatments(text)
+	}
+	codes, err := parse.Treatments(text)
+	if err != nil || codes == "" {
+		return nil, errors.New("expected a treatment such as heated, oiled or filled, or AGTA codes such as H+O@2020")
+	}
+	return &custodyv1.Treatments{List: treatmentList, Codes: strings.Fields(codes)}, nil
+}
+
 // CountryCode parses a country's name or ISO 3166-1 code.
 func CountryCode(text string) (string, error) {
 	if code, ok := parse.Country(text); ok {

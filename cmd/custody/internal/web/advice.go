@@ -48,6 +48,8 @@ var nextSteps = map[fault.Code]string{
 	dealer.ItemReleased:      "If it has come back, choose Take back on its page.",
 	dealer.ItemOut:           "Ask for it back, or choose Sold to them on its page.",
 	dealer.ItemBorrowed:      "It is not yours. Ask the owner to sell it to you, or return it.",
+	dealer.ItemInRepair:      "It belongs to your customer.",
+	dealer.RepairOut:         "It belongs to your customer. Ask for it back.",
 	dealer.ItemSet:           "Use the page of the piece instead.",
 	dealer.ItemInStock:       "It is in your stock.",
 	dealer.ItemGone:          "Today shows what you have.",

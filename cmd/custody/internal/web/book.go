@@ -12,7 +12,7 @@ import (
 )
 
 func (t *task) label() dealer.Label {
-	label := dealer.Label{Stock: t.Values["stock"], Name: t.Values["name"], Price: parsed(t, "price", dealer.ParsePrice), Picture: t.upload}
+	label := dealer.Label{Stock: t.Values["stock"], Name: t.Values["name"], Price: parsed(t, "price", t.parsePrice), Picture: t.upload}
 	if note := t.Values["note"]; note != "" {
 		label.Details = map[string]string{"note": note}
 	}

@@ -73,7 +73,11 @@ func (v *visit) showItem() error {
 // describe gives what the book's copy says, which for discreet goods is more than the ledger does.
 func describe(l *dealer.Line) (facts look.Facts) {
 	for _, fact := range format.Facts {
-		if l.Goods != nil && (fact.Name != "carat" || l.Micrograms > 0) {
+		switch {
+		case l.Goods == nil, fact.Name == "carat" && l.Micrograms == 0:
+		case fact.Name == "treatment":
+			facts.Add("Treatment", cmp.Or(l.Treatments, format.Treatments(l.Goods.Treatments.GetCodes())))
+		default:
 			facts.Add(telling.Capital(fact.Name), fact.Of(l.Goods))
 		}
 	}
@@ -118,7 +122,11 @@ func (p *itemPage) addRecord(g *provenance.Graph, names telling.Names) {
 		p.Holders.Add(telling.Day(span.From.RecordedAt), text)
 	}
 	for _, a := range item.Papers() {
-		text := words.Join(" ", vocabulary.Word(a.Attest.Kind), a.Attest.Number, "of", cmp.Or(a.Attest.Issuer, names.Party(a.Party)))
+		issuer := cmp.Or(a.Attest.Issuer, "an issuer that is not named")
+		if a.Attest.Own {
+			issuer = names.Party(a.Party)
+		}
+		text := words.Join(" ", vocabulary.Word(a.Attest.Kind), a.Attest.Number, "of", issuer)
 		if a.Withdrawn != nil {
 			text += ", withdrawn: " + vocabulary.Word(a.Reason)
 		}
@@ -162,6 +170,7 @@ func actionsFor(l *dealer.Line) (fitting []*form) {
 		names = "withdraw"
 	case (l.View.GetLost() || l.View.GetStolen()) && (l.State != dealer.Gone || outside != nil):
 		names = "found"
+	case l.Repair: // a customer's piece is neither sold nor returned to a dealer
 	case l.State == dealer.Borrowed:
 		names = "return"
 	case l.State == dealer.InStock && l.View.GetRegistration() != nil && l.View.LastIndex == l.View.RegisteredIndex:

@@ -72,7 +72,7 @@ func planDocument(t *task, item dealer.Target) (*dealer.Plan, error) {
 	sum := sha256.Sum256(t.upload)
 	plan, err := t.shop.PlanDocument(t.ctx, item, dealer.Document{
 		SHA256: sum[:], Claims: strings.Fields(t.Values["claims"]), Own: t.Values["own"] == "true",
-		Issuer: t.Values["issuer"], Number: documentNumber(t.Values["number"]), Country: t.Values["country"],
+		Issuer: t.Values["issuer"], Number: t.Values["number"], Country: t.Values["country"],
 		Countries: t.Values["countries"], Producer: t.Values["producer"],
 		Kind:       parsed(t, "kind", words.Parse[custodyv1.DocumentKind]),
 		IssuedMs:   parsed(t, "issued", parse.DayStart),
@@ -87,14 +87,9 @@ func planDocument(t *task, item dealer.Target) (*dealer.Plan, error) {
 	return plan, err
 }
 
-// documentNumber returns a printed number in the ledger's form: capital letters and digits.
-func documentNumber(text string) string {
-	return strings.ToUpper(strings.Join(splitList(text, " -/."), ""))
-}
-
 func planBorder(t *task, item dealer.Target) (*dealer.Plan, error) {
 	return t.shop.PlanBorder(t.ctx, item, dealer.Crossing{
-		From: t.Values["from"], To: t.Values["to"], HSCode: documentNumber(t.Values["hs"]),
+		From: t.Values["from"], To: t.Values["to"], HSCode: dealer.DocumentNumber(t.Values["hs"]),
 		Certificate: parsed(t, "certificate", t.kimberleyFiling),
 	})
 }
@@ -107,7 +102,7 @@ func (t *task) kimberleyFiling(number string) ([]byte, error) {
 	}
 	for _, a := range slices.Backward(g.Subjects[0].Papers()) {
 		isKimberley := a.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE
-		if isKimberley && a.Withdrawn == nil && a.Attest.Number == documentNumber(number) {
+		if isKimberley && a.Withdrawn == nil && a.Attest.Number == dealer.DocumentNumber(number) {
 			return a.ID[:], nil
 		}
 	}

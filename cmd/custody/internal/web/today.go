@@ -79,6 +79,7 @@ func sections(notices []dealer.Notice) []*section {
 		{Title: "Out with others", Filter: string(dealer.Out)},
 		{Title: "Please check", Filter: string(dealer.Contested)},
 		{Title: "Here on memo", Filter: string(dealer.Borrowed)},
+		{Title: "Here for repair", Filter: string(dealer.InRepair)},
 		{Title: "Sent, not answered", Filter: string(dealer.Sent)},
 	}
 	for _, n := range notices {

@@ -31,7 +31,7 @@ func planDecline(t *task, item dealer.Target) (*dealer.Plan, error) {
 func planSale(t *task, item dealer.Target) (*dealer.Plan, error) {
 	sale := dealer.Sale{
 		Customer: t.Values["to"], Address: t.Values["address"], Invoice: t.Values["invoice"], Note: t.Values["note"],
-		Price:   parsed(t, "price", dealer.ParsePrice),
+		Price:   parsed(t, "price", t.parsePrice),
 		Day:     parsed(t, "date", dealer.ParseDay),
 		Country: parsed(t, "country", stocklist.CountryCode),
 	}
@@ -44,11 +44,19 @@ func planSale(t *task, item dealer.Target) (*dealer.Plan, error) {
 	return t.shop.PlanSale(t.ctx, item, sale)
 }
 
+// parsePrice reads a bare amount in the currency of the item's own price, if the form is about an item.
+func (t *task) parsePrice(text string) (string, error) {
+	if t.Line == nil {
+		return dealer.ParsePrice(text)
+	}
+	return dealer.ParsePriceLike(text, t.Line.Price)
+}
+
 func planOffer(mode custodyv1.Mode) planner {
 	return func(t *task, item dealer.Target) (*dealer.Plan, error) {
 		return t.shop.PlanOffer(t.ctx, item, dealer.Sending{
 			OfferTerms: client.OfferTerms{Mode: mode, To: parsed(t, "to", t.shop.ResolveParty), Until: parsed(t, "until", endOfDay)},
-			Price:      parsed(t, "price", dealer.ParsePrice),
+			Price:      parsed(t, "price", t.parsePrice),
 			Invoice:    t.Values["invoice"],
 		})
 	}

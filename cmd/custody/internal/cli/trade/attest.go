@@ -2,12 +2,13 @@ package trade
 
 import (
 	"errors"
+	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -19,7 +20,10 @@ import (
 // Attest is 'custody attest'.
 func Attest(a *cli.App) *cobra.Command {
 	var request dealer.Document
-	action := cli.Action{Recorded: func(r *dealer.Result, _ *cli.Written) { warnIfStolen(a, r.Item) }}
+	action := cli.Action{Recorded: func(r *dealer.Result, w *cli.Written) {
+		w.Done = words.Join(" ", w.Done, r.Claims+".", strings.Join(r.Notes, " "))
+		warnIfStolen(a, r.Item)
+	}}
 	cmd := &cobra.Command{
 		Use:   "attest ITEM --kind kimberley-certificate --file FILE --claims origin,mass",
 		Short: "Record a document about an item, and the claims that it supports",
@@ -29,17 +33,28 @@ issued it. Each kind of document supports only certain claims: a grading report 
 identity, never origin.
 
 Issuer and number are recorded in clear, for good. Those of an invoice, warranty or other
-commercial document tell every association and later owner who supplied you.
+commercial document would tell every association and later owner who supplied you. From
+rules version 3 on they stay in your private book instead, unless you say --publish or
+--quantity. The document then counts only as stated; 'custody disclose' can show them.
+
+Rules version 3 also takes a document about one --line of a piece, a supplier-declaration,
+and a finding that contradicts the record. One about a set stone is filed on its piece.
 
 A claim may name its level, as in origin:documented. The default is the highest level
 that this kind of document allows.`,
 		RunE: func(_ *cobra.Command, args []string) error {
-			claims, err := request.ParseClaims()
-			if err != nil {
+			if _, err := request.ParseClaims(); err != nil {
 				return err
 			}
+			subject := "item %s"
+			if request.Part != (ledger.ItemID{}) {
+				subject = "part " + request.Part.String() + " of " + subject
+			}
+			if request.Line != 0 {
+				subject = fmt.Sprint("line ", request.Line, " of ", subject)
+			}
 			return cli.Perform(a, &action, args[0], (*dealer.Service).PlanDocument, request,
-				"The "+words.Of(request.Kind)+" about item %s is attested: "+format.ClaimsText(claims)+".")
+				"The "+words.Of(request.Kind)+" about "+subject+" is attested:")
 		},
 	}
 	f := cmd.Flags()
@@ -49,7 +64,7 @@ that this kind of document allows.`,
 	f.BoolVar(&request.Own, "own", false, "you issue it yourself")
 	f.StringVar(&request.Issuer, "issuer", "", "`name` of whoever issued it")
 	f.StringVar(&request.Country, "country", "", "country of the authority that issued it")
-	f.StringVar(&request.Number, "number", "", "its number, capital letters and digits")
+	f.StringVar(&request.Number, "number", "", "its number; a public one is recorded in capitals, without spaces and punctuation")
 	cli.Parsed(cmd, &request.IssuedMs, parse.DayStart, "issued", "`day` of issue")
 	cli.Parsed(cmd, &request.ExpiresMs, parse.DayEnd, "expires", "last `day` on which it is valid")
 	f.StringVar(&request.Countries, "countries", "", "claim origin: every mining country that it names, BW/ZA")
@@ -59,9 +74,19 @@ that this kind of document allows.`,
 	f.Uint32Var(&request.FoundCount, "found", 0, "number of pieces found to be of another nature")
 	cli.Choice(cmd, &request.FoundNature, "found-nature", "the nature of those pieces")
 	cli.Parsed(cmd, &request.Treatments, stocklist.Treatments, "treatments", "claim treatment: AGTA `codes` found, H+O@2020")
-	f.BoolVarP(&action.Yes, "yes", "y", false, "do not ask before a supplier's name is recorded")
+	f.Uint32Var(&request.Line, "line", 0, "it is only about the line with this `number`, as 'custody show' prints it")
+	cli.Parsed(cmd, &request.Part, a.Item, "part", "it is only about this `item`, which is set in the piece")
+	cli.Choice(cmd, &request.OriginKind, "origin-kind", "claim origin: what it says, if not mined")
+	f.StringVar(&request.Refiner, "refiner", "", "claim origin: `name` of the metal's refiner")
+	cli.Parsed(cmd, &request.RefinerID, stocklist.RefinerID, "refiner-id", "the refiner's RMI `id`: CID and six digits")
+	f.BoolVar(&request.Publish, "publish", false, "record the issuer and number of a commercial document in clear")
+	f.BoolVarP(&action.Yes, "yes", "y", false, "do not ask before a supplier's name or a contrary finding is recorded")
 	cli.Require(cmd, "kind", "file", "claims")
-	cmd.AddCommand(attestWithdrawCommand(a))
+	cmd.AddCommand(
+		attestWithdrawCommand(a),
+		reviewCommand(a, "confirm", "Accredited issuer: say that a filed copy is of your document, and reads as it does", custodyv1.ReviewOutcome_REVIEW_OUTCOME_CONFIRMED),
+		reviewCommand(a, "deny", "Accredited issuer: say that a filed copy is not of your document, or reads otherwise", custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED),
+	)
 	return action.AddRequestFlags(a, cmd)
 }
 

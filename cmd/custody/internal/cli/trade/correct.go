@@ -5,20 +5,30 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Correct is 'custody correct'.
 func Correct(a *cli.App) *cobra.Command {
 	var action cli.Action
+	var downgrade dealer.Downgrade
 	request := dealer.Correction{Reason: custodyv1.CorrectReason_CORRECT_REASON_INCORRECT_DATA}
 	cmd := &cobra.Command{
 		Use:   `correct ITEM --is "colour=F report=GIA:2141438167" --origin 1=BW/RU`,
 		Short: "Correct what you registered; the registration stays readable",
 		Long: `Correct what you registered. What you give replaces what was there. An origin can
 only be corrected to less certain: more possible countries, or unknown. Where
-somebody else holds the item by now, that party countersigns (--draft).`,
-		RunE: func(_ *cobra.Command, args []string) error {
+somebody else holds the item by now, that party countersigns (--draft).
+
+From rules version 3 on, the owner can also correct stones and pearls towards the less
+valuable, with --nature or --treatments. That is for good. Name a set stone by its own
+number, and a part without one by its piece and --line.`,
+		Example: "  custody correct D-101 --nature laboratory-grown\n  custody correct R-1 --line 2 --treatments heated",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if downgrade != (dealer.Downgrade{}) {
+				return correctDown(a, cmd, &action, args, downgrade)
+			}
 			request.WithHolder = action.Draft != ""
 			return cli.Perform(a, &action, args[0], (*dealer.Service).PlanCorrection, request,
 				"What was registered of item %s is corrected.")
@@ -32,7 +42,22 @@ somebody else holds the item by now, that party countersigns (--draft).`,
 	f.StringVar(&request.HSCode, "hs", "", "customs code of six digits")
 	f.StringArrayVar(&request.Origins, "origin", nil, "`N=COUNTRIES` or N=unknown of origin component N, from 1")
 	cli.Choice(cmd, &request.Reason, "reason", "why")
+	cli.Choice(cmd, &downgrade.Nature, "nature", "what goods recorded as natural really are")
+	cli.Parsed(cmd, &downgrade.Treatments, stocklist.TypedTreatments, "treatments", "`treatments` that were not disclosed: heated, or AGTA codes such as H+O@2020")
+	f.Uint32Var(&downgrade.Line, "line", 0, "with --nature or --treatments: the `number` of a line, as 'custody show' prints it")
+	f.BoolVarP(&action.Yes, "yes", "y", false, "do not ask before a nature or treatment is corrected")
 	action.AddDraftFlags(cmd)
 	action.Add(cmd)
 	return action.AddRequestFlags(a, cmd)
+}
+
+func correctDown(a *cli.App, cmd *cobra.Command, action *cli.Action, items []string, request dealer.Downgrade) error {
+	for _, name := range []string{"is", "processed-in", "customs-origin", "exported-from", "hs", "origin", "reason", "draft", "with"} {
+		if cmd.Flags().Changed(name) {
+			return cli.Usage(cmd, "--%s does not go with --nature, --treatments or --line; make two corrections", name)
+		}
+	}
+	return action.Run(cmd.Context(), a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
+		return s.PlanDowngrade(cmd.Context(), t, request)
+	})
 }

@@ -21,7 +21,7 @@ func History(a *cli.App) *cobra.Command {
 		Use:   "history ITEM",
 		Short: "Show and verify everything that happened to an item",
 		Long: `Show and verify everything that happened to an item, as far as you may see it: all of
-it if you own the item or are offered it, all until you lost it if you owned it, and
+it if you own the item or are offered it, all until it left you if you owned it, and
 your own entries and the documents that name no supplier if you have or had it on memo.
 After a sale to a customer you also see your own reports. The last line says what is missing.`,
 		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, _ []string) error {
@@ -58,7 +58,7 @@ type historyResult struct {
 	Verified string        `json:"verified"`
 	// Gaps tells that entries of others may be missing anywhere.
 	Gaps bool `json:"gaps,omitempty"`
-	// AsOfIndex is the entry by which the reader lost the item; later ones are missing.
+	// AsOfIndex is the entry by which the item left the reader; later ones are missing.
 	AsOfIndex uint64 `json:"as_of_index,omitempty"`
 }
 
@@ -72,7 +72,7 @@ func (h *historyResult) end(part client.PartialHistory, reported bool) {
 	if part.Gaps && reported {
 		h.Verified = "every signature holds. What others did while the item was not yours may be missing"
 	} else if part.AsOf != 0 {
-		h.Verified += fmt.Sprintf(". You lost the item by entry %d; what came later is missing", part.AsOf)
+		h.Verified += fmt.Sprintf(". The item left you by entry %d; what came later is missing", part.AsOf)
 	}
 }
 

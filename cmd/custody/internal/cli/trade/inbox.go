@@ -86,6 +86,7 @@ var headings = map[dealer.Kind]string{
 	dealer.Contested: "Contested or blocked ('custody show %s' says more)",
 	dealer.Out:       "Out with others",
 	dealer.Borrowed:  "Others' goods with you ('custody return %s')",
+	dealer.InRepair:  "Customers' pieces here for repair ('custody repair %s --hand-back')",
 	dealer.Sent:      "Sent by you, not answered yet ('custody withdraw %s')",
 }
 

@@ -32,6 +32,7 @@ func List(a *cli.App) *cobra.Command {
 		Short: "List your stock, late items first, with totals",
 		Long: `List all that you hold or own: your number, the goods, report number, price and state.
 What is late comes first, then what is due. Words and flags narrow the list.
+Customers' pieces that are here for repair are no stock; --state repair lists them.
 
 --csv and --xlsx write a table for a spreadsheet to FILE or to standard output.
 --of names another party, for an association that asks its own node.`,

@@ -38,7 +38,7 @@ sent as part of a parcel becomes an item of its own, all of that part unless
 	flags.label.Add(cmd)
 	addPurchaseFlags(cmd, &flags.cost, &flags.invoice)
 	cmd.Flags().StringVar(&flags.From, "from", "", "the `party` that must be the sender; its card also goes into your address book")
-	cli.Parsed(cmd, &flags.received, stocklist.Portion, "received", "how much arrived, if not all: 2.5ct, or 2.5ct/10 with a count")
+	cli.Parsed(cmd, &flags.received, stocklist.PortionOrCount, "received", "how much arrived, if not all: 2.5ct, or 2.5ct/10 with a count")
 	cmd.Flags().StringVar(&flags.disclosure, "disclosure", "", "`file` from the sender that opens a sealed description")
 	return flags.AddFlags(a, cmd)
 }

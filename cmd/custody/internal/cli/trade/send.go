@@ -34,7 +34,8 @@ stays where it is.
 
 --to may be left out for a return and for memo-to-sale. With --goods-left the
 goods are on their way already and the sending stays open until it is answered.
-With --part only so much of a parcel is sent: 2.5ct, or 2.5ct/10 for ten pieces.`,
+With --part only so much of a parcel is sent: 2.5ct, or 2.5ct/10 for ten pieces.
+Of several equal pieces of jewelry, give the number alone: --part 2.`,
 		Example: `  custody send AL-101 --to "North Gems" --mode sale --price 5252EUR`,
 		RunE:    func(cmd *cobra.Command, args []string) error { return send(cmd.Context(), a, args, flags) },
 	}
@@ -59,7 +60,7 @@ func (flags *sendFlags) add(a *cli.App, cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&flags.to, "to", "", "the `party` that receives: its name, card or id")
 	cli.Parsed(cmd, &flags.terms.ExpiresAt, a.Deadline, "expires", "how long the receiver has for an answer: 36h, or a day such as 2027-01-31; default: 14d, or less if the term is shorter")
-	cli.Parsed(cmd, &flags.terms.Part, stocklist.Portion, "part", "only this much of a parcel: 2.5ct, or 2.5ct/10 with a count")
+	cli.Parsed(cmd, &flags.terms.Part, stocklist.PortionOrCount, "part", "only this much of a parcel: 2.5ct, or 2.5ct/10 with a count; of equal pieces, their number")
 	f.BoolVar(&flags.terms.GoodsLeft, "goods-left", false, "the goods have left already")
 	flags.Add(cmd)
 	flags.AddFlags(a, cmd)

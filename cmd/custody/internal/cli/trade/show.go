@@ -30,7 +30,7 @@ func Show(a *cli.App) *cobra.Command {
 		Use:   "show ITEM|PARTY [--final]",
 		Short: "Show an item or a party as the ledger has it now",
 		Long: `Show an item or a party as the ledger has it now, which one node says. An item that
-you had is shown as it was when you lost it.
+you had is shown as it was when it left you.
 
 With --final an item is shown as it is under the last final checkpoint, and nothing
 of it is a node's word: enough associations have signed that this is its state, and
@@ -122,7 +122,9 @@ func newShownItem(ctx context.Context, s *dealer.Service, view *custodyv1.ItemVi
 	picture, _, pictureErr := s.Book.Picture(line.ID)
 	line.HasPicture = picture != nil
 	trades, err := s.TradesOf(line.ID, book.AllTrades)
-	return &shownItem{listedItem{format.NewItemReport(view, line.Goods), newLineResult(line, s.Contacts())}, duplicates, trades}, cmp.Or(pictureErr, err)
+	report := format.NewItemReport(view, line.Goods)
+	report.Treated = cmp.Or(line.Treatments, report.Treated)
+	return &shownItem{listedItem{report, newLineResult(line, s.Contacts())}, duplicates, trades}, cmp.Or(pictureErr, err)
 }
 
 // followPiece shows a part in the state of its outermost piece, as far as the reader may see that.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -24,9 +25,11 @@ func TakeIn(a *cli.App) *cobra.Command {
 		Short: "Take back a piece that you sold, or register anything else as a trade-in",
 		Long: `Take goods in from a customer. A piece that you sold comes back with its history: name
 it by its stock number or report number. 'custody find' looks for it by customer or invoice.
+If it stays the customer's, use 'custody repair' instead.
 
 Anything else is a trade-in, whose record begins with you: leave ITEM out, and describe
-it as for 'custody register'.`,
+it as for 'custody register'. If it has a certificate of this ledger, give the link behind
+its QR code to --earlier. That is your word, and does not let you read the earlier record.`,
 		Args: cli.Arguments("[ITEM]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			fields := goodsFields(cmd)
@@ -36,6 +39,8 @@ it as for 'custody register'.`,
 				return cli.Usage(cmd, "expected either an ITEM that you sold, or a trade-in described with --carat or --is")
 			case described:
 				return register(cmd.Context(), a, fields, tradeIn)
+			case fields["earlier"] != "":
+				return cli.Usage(cmd, "--earlier is for a trade-in; leave it out for a piece that you sold")
 			case tradeIn.purchase != dealer.Purchase{}:
 				return cli.Usage(cmd, "--cost, --invoice and --supplier are for a trade-in; leave them out for a piece that you sold")
 			}
@@ -53,6 +58,9 @@ func takeBack(a *cli.App, cmd *cobra.Command, item []string, back *TakeBackFlags
 		return err
 	}
 	err = back.Run(a, cmd, item, &flags.action)
+	if code := fault.CodeOf(err); code == dealer.ItemInRepair || code == dealer.RepairOut {
+		return err
+	}
 	refused, _ := errors.AsType[*client.Refused](err)
 	if errors.Is(err, dealer.ErrUnknown) || refused != nil && slices.Contains([]ledger.Reason{ledger.ItemNotOutside, ledger.NotReleaser, contract.ReasonNotFound}, refused.Reason) {
 		return &cli.ExitError{Code: cli.ExitCode(err), Err: err, Hint: "Only what you sold to a customer can be taken back. Anything else is a trade-in: " +

@@ -1,0 +1,64 @@
+package trade
+
+import (
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Accredit is 'custody accredit'.
+func Accredit(a *cli.App) *cobra.Command {
+	var request dealer.Accreditation
+	var action cli.Action
+	cmd := &cobra.Command{
+		Use:   `accredit PARTY --name "Example Lab" --kinds grading-report --second ASSOCIATION --draft FILE`,
+		Short: "Association: give a laboratory, mine or refiner a public name as an issuer of documents",
+		Long: `Give a party a public name, and the standing of an issuer of some kinds of documents.
+It needs rules version 3, and replaces any earlier accreditation. The party and a second
+association sign the draft with 'custody countersign'.`,
+		RunE: cli.On(a.Party, func(_ *cobra.Command, party ledger.PartyID, _ []string) error {
+			request.Party = party
+			return cli.PerformPlan(a, &action, (*dealer.Service).PlanAccreditation, request)
+		}),
+	}
+	cmd.Flags().StringVar(&request.Name, "name", "", "the `name` on its documents")
+	cli.Parsed(cmd, &request.Kinds, documentKinds, "kinds", "`kinds` of documents as for 'custody attest', with commas between")
+	cli.Require(cmd, "name", "kinds")
+	addSecondFlag(a, cmd, &action, &request.Second)
+	cmd.AddCommand(accreditRevokeCommand(a))
+	return cli.Everyday(addYesFlag(a, cmd, &action))
+}
+
+func documentKinds(text string) (kinds []custodyv1.DocumentKind, err error) {
+	for word := range strings.SplitSeq(text, ",") {
+		kind, err := words.Parse[custodyv1.DocumentKind](strings.TrimSpace(word))
+		if err != nil {
+			return nil, err
+		}
+		kinds = append(kinds, kind)
+	}
+	return kinds, nil
+}
+
+func accreditRevokeCommand(a *cli.App) *cobra.Command {
+	var request dealer.AccreditationEnd
+	var action cli.Action
+	cmd := &cobra.Command{
+		Use:   "revoke [PARTY] [--for-cause]",
+		Short: "End your own accreditation, or one that your association granted",
+		RunE: func(_ *cobra.Command, args []string) (err error) {
+			if request.Party, err = a.PartyOf(args); err != nil {
+				return err
+			}
+			return cli.PerformPlan(a, &action, (*dealer.Service).PlanAccreditationEnd, request)
+		},
+	}
+	cmd.Flags().BoolVar(&request.ForCause, "for-cause", false, "association: its earlier documents are in doubt too")
+	return cli.Everyday(addYesFlag(a, cmd, &action))
+}

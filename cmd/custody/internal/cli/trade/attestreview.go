@@ -1,0 +1,46 @@
+package trade
+
+import (
+	"context"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+func reviewCommand(a *cli.App, verb, short string, outcome custodyv1.ReviewOutcome) *cobra.Command {
+	request := dealer.Review{Outcome: outcome}
+	var action cli.Action
+	cmd := &cobra.Command{
+		Use:   verb + " ITEM|BUNDLE [--number 1000105]",
+		Short: short,
+		Long: short + `.
+It needs rules version 3. Name goods that are with you or, for any others, the file that
+their owner writes with 'custody bundle'. You are shown the filing before you sign.`,
+		RunE: func(_ *cobra.Command, args []string) (err error) {
+			var target dealer.Target
+			if info, statErr := os.Stat(args[0]); statErr == nil && info.Mode().IsRegular() {
+				request.Bundle, err = keyfile.ReadLimited(args[0], bundle.BytesMax)
+			} else {
+				target, err = a.Target(args[0])
+			}
+			if err != nil {
+				return err
+			}
+			return cli.PerformPlan(a, &action, func(s *dealer.Service, ctx context.Context, r dealer.Review) (*dealer.Plan, error) {
+				return s.PlanReview(ctx, target, r)
+			}, request)
+		},
+	}
+	cmd.Flags().StringVar(&request.Number, "number", "", "the document's `number`, if several were filed")
+	cli.Parsed(cmd, &request.Event, ledger.ParseEventID, "event", "`event` id of the filing, if several have that number")
+	cli.Parsed(cmd, &request.OriginalSHA256, cli.HashFile, "file", "your own `file`, to compare with the copy")
+	cmd.Flags().BoolVarP(&action.Yes, "yes", "y", false, "do not ask, not even if the copy names another issuer")
+	return cli.Everyday(action.AddRequestFlags(a, cmd))
+}

@@ -1,0 +1,35 @@
+package trade
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+)
+
+// Repair is 'custody repair'.
+func Repair(a *cli.App) *cobra.Command {
+	var request dealer.Repair
+	var action cli.Action
+	cmd := &cobra.Command{
+		Use:   "repair ITEM [--hand-back]",
+		Short: "Take in a piece that you sold for repair, or hand it back; it stays the customer's",
+		Long: `Take in a piece that you sold, without buying it back. It needs rules version 3.
+The piece is neither stock nor a new sale. While you have it, you can record work with
+'custody transform rework', and pass it to a member with 'custody send --mode service'.
+
+Pieces that other shops sold cannot be taken in this way.`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			action.Prefer = []dealer.State{dealer.Gone}
+			if request.HandBack {
+				action.Prefer = []dealer.State{dealer.InRepair}
+			}
+			return action.Run(cmd.Context(), a, args, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
+				return s.PlanRepair(cmd.Context(), t, request)
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&request.HandBack, "hand-back", false, "the customer has it again")
+	action.Add(cmd)
+	return cli.Everyday(action.AddFlags(a, cmd))
+}

@@ -1,0 +1,78 @@
+package dealer
+
+import (
+	"context"
+	"fmt"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// LessValuable is the code of the warning that a downgrade cannot be undone.
+const LessValuable fault.Code = "less-valuable"
+
+// Downgrade corrects stones or pearls towards the less valuable.
+type Downgrade struct {
+	Line       uint32                // of a piece's bill, from 1; zero for the item itself
+	Nature     custodyv1.Nature      // what goods recorded as natural really are; may be zero
+	Treatments *custodyv1.Treatments // that were not disclosed; may be nil
+}
+
+// PlanDowngrade plans a downgrade of a loose item, a set one, or a line of a piece.
+func (s *Service) PlanDowngrade(ctx context.Context, t Target, d Downgrade) (*Plan, error) {
+	if d.Nature == 0 && d.Treatments == nil {
+		return nil, fault.New(fault.Missing, "nature", "say what the goods really are, or which treatment they had")
+	}
+	if err := s.needRules(ctx, ledger.RulesVersion3, "correcting a nature or treatment"); err != nil {
+		return nil, err
+	}
+	p, err := s.newPlan(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	if err := p.checkLine(d.Line); err != nil {
+		return nil, err
+	}
+	if d.Line == 0 && p.Line.View.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE {
+		return nil, fault.New(NameThePart, "line", "%s is a piece; say which line is meant, or name the stone that is set in it", p.Line.Title()).With("item", p.Line.Label)
+	}
+	body := &custodyv1.Downgrade{Item: p.ref, BillLine: d.Line, Nature: d.Nature, Treatments: proto.CloneOf(d.Treatments)}
+	p.say("Correct"+onLine(d.Line), "Corrected"+onLine(d.Line), "to", format.Downgraded(body))
+	if within := p.Line.View.GetWithin(); len(within) > 0 {
+		piece, err := s.newPlan(ctx, Target{Item: itemOf(within)})
+		if err != nil {
+			return nil, err
+		}
+		piece.Title, piece.Question, piece.Text = p.Title, p.Question, p.Text
+		body.Item, body.Part = piece.ref, p.ref
+		p = piece
+	}
+	p.body = body
+	p.warn(Warning{Code: LessValuable, Routine: true, Message: "This is for good: it cannot be corrected back, and every later owner sees it."})
+	s.expectOwner(ctx, p)
+	return p, nil
+}
+
+// NameThePart is the code of a request that needs another line or part of a piece. It has the value "item".
+const NameThePart fault.Code = "name-the-part"
+
+// checkLine returns an error if the item has no such line. Zero stands for the whole item.
+func (p *Plan) checkLine(line uint32) error {
+	if count := len(p.Line.View.GetMatter().GetBill()); p.item != nil && uint64(line) > uint64(count) {
+		return fault.New(NameThePart, "line", "there is no line %d: %s has %s", line, p.Line.Title(), telling.Count(count, "line")).With("item", p.Line.Label)
+	}
+	return nil
+}
+
+// onLine continues a verb with " line 2 of", or with nothing for line 0.
+func onLine(line uint32) string {
+	if line == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" line %d of", line)
+}

@@ -1,0 +1,89 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// unknownValues names what older rules cannot record of a piece.
+const unknownValues = "leaving out a weight, fineness or nature"
+
+func isUnweighed(line *custodyv1.BillLine) bool { return line.Mass == nil || line.Metal != 0 }
+
+// Details are values that the record of a piece lacked. Each can be given once.
+type Details struct {
+	Mass *custodyv1.Mass // gross
+	// Lines are for stocklist.ParseLineDetails, and Added for stocklist.ParseBill.
+	Lines, Added []string
+	Complete     bool // the bill now lists every part
+}
+
+// PlanDetails plans filling in what was unknown about a piece.
+func (s *Service) PlanDetails(ctx context.Context, t Target, d Details) (*Plan, error) {
+	if d.Mass == nil && len(d.Lines)+len(d.Added) == 0 && !d.Complete {
+		return nil, fault.New(fault.Missing, "", "nothing is filled in; give the weight of the piece, a value of a line, or a further part")
+	}
+	added, err := stocklist.ParseBill("bill", d.Added)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.needRules(ctx, ledger.RulesVersion3, "filling in a piece"); err != nil {
+		return nil, err
+	}
+	p, err := s.newPlan(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	body := &custodyv1.Specify{Item: p.ref, Mass: d.Mass, Added: added, BillComplete: d.Complete}
+	if body.Lines, err = parseLineDetails(d.Lines, p.Line.View.GetMatter().GetBill()); err != nil {
+		return nil, err
+	}
+	p.body = body
+	p.say("Fill in", "Filled in", "with", format.Specified(body))
+	p.warn(irreversible)
+	s.expectOwner(ctx, p)
+	return p, nil
+}
+
+func parseLineDetails(texts []string, bill []*custodyv1.BillLine) (lines []*custodyv1.LineDetails, err error) {
+	for _, text := range texts {
+		d, err := stocklist.ParseLineDetails(text, bill)
+		if err != nil {
+			return nil, stocklist.ValueError("line", text, err)
+		}
+		if slices.ContainsFunc(lines, func(other *custodyv1.LineDetails) bool { return other.Line == d.Line }) {
+			return nil, fault.New(fault.Invalid, "line", "line %d is named twice; give its values together", d.Line)
+		}
+		lines = append(lines, d)
+	}
+	slices.SortFunc(lines, func(a, b *custodyv1.LineDetails) int { return cmp.Compare(a.Line, b.Line) })
+	return lines, nil
+}
+
+// expectOwner sets the obstacle unless the business owns the item.
+func (s *Service) expectOwner(ctx context.Context, p *Plan) {
+	if p.item != nil && !s.owns(p.item.View) {
+		s.expect(ctx, p, ledger.NotOwner, States...)
+	}
+}
+
+// completePortion gives a number of equal pieces their mass, if that is known.
+func (s *Service) completePortion(ctx context.Context, p *Plan, field string, part *custodyv1.Portion) (*custodyv1.Portion, error) {
+	if part == nil || part.Micrograms != 0 {
+		return part, nil
+	}
+	switch m := p.Line.View.GetMatter(); {
+	case m != nil && (m.Form != custodyv1.Form_FORM_PIECE || m.Count < 2):
+		return nil, fault.New(fault.Invalid, field, "a number alone is for several equal pieces: expected a weight, such as 2.5ct or 2.5ct/10")
+	case m.GetMicrograms() != 0:
+		return &custodyv1.Portion{Micrograms: m.Micrograms / uint64(m.Count) * uint64(min(part.Count, m.Count)), Count: part.Count}, nil
+	}
+	return part, s.needRules(ctx, ledger.RulesVersion3, "a part without a weight")
+}

@@ -1,0 +1,38 @@
+package stocklist
+
+import (
+	"errors"
+	"regexp"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+var refinerID = regexp.MustCompile(`^CID\d{6}$`)
+
+// RefinerID parses the id that the Responsible Minerals Initiative gives to a refiner.
+func RefinerID(text string) (string, error) {
+	id := separatorsOut.Replace(strings.ToUpper(text))
+	if !refinerID.MatchString(id) {
+		return "", errors.New("expected an RMI id: CID and six digits")
+	}
+	return id, nil
+}
+
+// earlierItem returns the item that an id or the link on a certificate names. The link may have expired.
+func earlierItem(text string) ([]byte, error) {
+	text = strings.ToUpper(words.Unspaced(text))
+	if id, err := ledger.ParseItemID(text); err == nil {
+		return id[:], nil
+	}
+	if end := strings.IndexAny(text, "?#"); end >= 0 {
+		text = text[:end]
+	}
+	text = strings.TrimRight(text, "/")
+	link, err := ledger.ParseShareLink(text[strings.LastIndex(text, "/")+1:])
+	if err != nil {
+		return nil, errors.New("expected an item id, or the whole link behind the QR code on its certificate")
+	}
+	return link.Item[:], nil
+}
