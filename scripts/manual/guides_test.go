@@ -15,7 +15,7 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the output that the guides show")
 
-// The guides tell one story, in this order. The screenshots show the shop between the two parts.
+// The guides tell one story, in this order. The screenshots show the shop between the first two parts.
 var (
 	shopGuides = []string{
 		"docs/association/admit.md",
@@ -33,7 +33,13 @@ var (
 		"docs/developer/shop-software.md",
 		"docs/auditor/audit.md",
 		"docs/dealer/private-book.md",
-		"docs/dealer/keys.md",
+	}
+	version3Guides = []string{
+		"docs/dealer/unknown-parts.md",
+		"docs/dealer/later-evidence.md",
+		"docs/dealer/repairs.md",
+		"docs/association/accredit.md",
+		"docs/dealer/keys.md", // last, because it revokes the shop's key
 	}
 )
 
@@ -45,6 +51,8 @@ func TestGuides(t *testing.T) {
 	s.follow(shopGuides)
 	t.Run("screenshots", s.screenshots)
 	s.follow(laterGuides)
+	s.moveToVersion3()
+	s.follow(version3Guides)
 }
 
 // follow runs the console blocks of the pages.
@@ -88,7 +96,7 @@ func TestEveryExampleIsRunAndPortable(t *testing.T) {
 	commandLine := regexp.MustCompile(`(?m)^ *(\w*[$>] )?custody\b.*`)
 	for page, text := range readPages(t) {
 		for _, block := range consoleBlock.FindAllStringSubmatch(text, -1) {
-			if !slices.Contains(shopGuides, page) && !slices.Contains(laterGuides, page) {
+			if !slices.Contains(slices.Concat(shopGuides, laterGuides, version3Guides), page) {
 				t.Errorf("%s has a console block, but TestGuides does not run it", page)
 			}
 			for _, step := range parseSteps(t, block[1]) {

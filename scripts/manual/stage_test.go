@@ -22,6 +22,7 @@ const passphrase = "a made-up passphrase"
 // placeholders are the words in capitals that a reader replaces with something that an earlier command printed.
 var placeholders = map[string]*regexp.Regexp{
 	"WORDS": spokenWords,
+	"EVENT": regexp.MustCompile(`(?m)^  event  (\w{64})$`),
 	"ITEM":  regexp.MustCompile(`(?m)^  "item": "(\w{33})"`),
 }
 
@@ -51,7 +52,7 @@ func newStage(t *testing.T) *stage {
 	must(t, os.CopyFS(s.dir, os.DirFS(root+"/deploy/policies")))
 	must(t, os.WriteFile(s.path("passphrase"), []byte(passphrase), 0o600))
 	must(t, os.WriteFile(s.path("genesis.json"), net.Genesis(), 0o600))
-	for _, name := range []string{"grading.pdf", "g7.pdf"} {
+	for _, name := range []string{"grading.pdf", "g7.pdf", "answer.pdf", "origin.pdf"} {
 		must(t, os.WriteFile(s.path(name), []byte("a made-up "+name), 0o600))
 	}
 	for i, name := range []string{"governance.key", "second.key"} {
@@ -63,6 +64,17 @@ func newStage(t *testing.T) *stage {
 	s.mustRun("clerk", "custody gov sign votes.txt --key second.key --yes")
 	s.mustRun("clerk", "custody gov activate votes.txt")
 	return s
+}
+
+// moveToVersion3 activates rules version 3, and admits the laboratory that its guides need.
+func (s *stage) moveToVersion3() {
+	s.mustRun("clerk", "custody gov rules 3 --key governance.key --yes")
+	s.mustRun("clerk", "custody gov approve EVENT --key second.key --yes --wait final")
+	s.mustRun("clerk", "custody gov activate")
+	s.mustRun("clerk", `custody party invite --name "Example Lab" --country BE --role laboratory --key governance.key --out lab.txt`)
+	s.mustRun("lab", "custody join lab.txt --no-wait")
+	s.mustRun("clerk", `custody party admit "Example Lab" --words WORDS --key governance.key`)
+	s.mustRun("lab", "custody join")
 }
 
 func (s *stage) path(name string) string { return filepath.Join(s.dir, name) }
