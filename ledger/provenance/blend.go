@@ -85,10 +85,10 @@ func (b *blend) add(c Component) {
 		b.basis = c.Basis
 		b.opinion = c.Opinion
 		b.reported = c.Reported
-		b.alternatives = c.Alternatives
+		b.alternatives = c.alternatives.all()
 	} else {
 		b.reported = mixReports(b.reported, c.Reported)
-		b.alternatives = slices.DeleteFunc(slices.Clone(b.alternatives), func(s rules.Source) bool { return !slices.Contains(c.Alternatives, s) })
+		b.alternatives = slices.DeleteFunc(slices.Clone(b.alternatives), func(s rules.Source) bool { return !slices.Contains(c.alternatives.all(), s) })
 	}
 	if b.opinion != c.Opinion {
 		b.opinion = ""
@@ -100,7 +100,7 @@ func (b *blend) add(c Component) {
 	b.level = min(b.level, c.Level)
 	b.producer = min(b.producer, c.ProducerLevel)
 	b.basis = min(b.basis, c.Basis)
-	b.issuers = joinIssuers(b.issuers, c.Issuers)
+	b.issuers = joinIssuers(b.issuers, c.issuers.all())
 	b.mixedIn = union(b.mixedIn, c.mixedIn)
 	b.disputed = b.disputed || c.Disputed
 	b.sorted = b.sorted || c.Sorted
@@ -124,7 +124,7 @@ func (c *Component) inherit(b *blend) {
 	c.Disputed = b.disputed
 	c.Sorted = b.sorted
 	c.Corrected = b.corrected
-	c.Alternatives = b.alternatives
+	c.alternatives = freeze(b.alternatives)
 	c.mixedIn = b.mixedIn
 	if b.count > 1 {
 		c.mixedIn = union(b.mixedIn, b.reportedIn)
@@ -140,7 +140,7 @@ func (c *Component) inherit(b *blend) {
 	c.Level = max(b.level, stated)
 	c.Basis = max(b.basis, BasisSeller)
 	if c.Basis == BasisIssuer {
-		c.Issuers = b.issuers
+		c.issuers = freeze(b.issuers)
 	}
 }
 

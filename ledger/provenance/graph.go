@@ -133,8 +133,7 @@ type Attestation struct {
 	Reason    custodyv1.AttestWithdrawReason
 	Expired   bool // by Graph.Time
 
-	Basis   Basis
-	Issuers []Issuer // who signed or confirmed it, if Basis is BasisIssuer
+	Basis Basis
 	// Unconfirmed: its party was neither owner, holder nor accredited issuer, and no such issuer confirmed it.
 	Unconfirmed   bool
 	Denied        *Event // the review that denied it; nil if none
@@ -142,7 +141,8 @@ type Attestation struct {
 	Dismissed     *Event // by which associations dismissed its finding; nil if none
 
 	byOwner    bool
-	signatures []signature
+	signatures frozen[signature]
+	issuers    frozen[Issuer]
 	subject    subject
 }
 
@@ -166,14 +166,10 @@ type Component struct {
 	Number int // in its matter, from 1
 	// Level of the kind and countries that Said returns: unspecified if the kind is unknown,
 	// else stated or better.
-	Level   custodyv1.Evidence
-	Basis   Basis    // of Level
-	Issuers []Issuer // who vouch for it, if Basis is BasisIssuer
+	Level custodyv1.Evidence
+	Basis Basis // of Level
 	// Reported is what a later document says of goods of unknown origin; nil if none does.
 	Reported *Reported
-	// Alternatives are other origins that were stated for all of the component: by the record
-	// before a correction, or by a document that still counts.
-	Alternatives []rules.Source
 	// ProducerLevel is unspecified if no producer is named.
 	ProducerLevel custodyv1.Evidence
 	// Disputed: documents about it or what went into it name different countries, or an
@@ -187,8 +183,10 @@ type Component struct {
 	// between two; of an unknown origin it is all there is.
 	Opinion string
 
-	mixedIn string // countries that were reported for some of what was mixed into it
-	support *support
+	issuers      frozen[Issuer]
+	alternatives frozen[rules.Source]
+	mixedIn      string // countries that were reported for some of what was mixed into it
+	support      *support
 }
 
 // Claim is what documents say of an item other than its origin.
@@ -294,4 +292,21 @@ func (i *Item) Begins() bool {
 
 func compareItems(a, b *Item) int {
 	return cmp.Or(cmp.Compare(a.MadeBy.Index, b.MadeBy.Index), cmp.Compare(a.Position, b.Position))
+}
+
+// frozen is a slice that nobody changes in place, behind a pointer so that the structs that hold it stay comparable.
+type frozen[T any] struct{ items *[]T }
+
+func freeze[T any](items []T) frozen[T] {
+	if len(items) == 0 {
+		return frozen[T]{}
+	}
+	return frozen[T]{&items}
+}
+
+func (l frozen[T]) all() []T {
+	if l.items == nil {
+		return nil
+	}
+	return slices.Clip(*l.items)
 }

@@ -65,7 +65,7 @@ func (m Mentions) without(others Mentions) Mentions {
 func (a *Attestation) news() Mentions {
 	var m Mentions
 	m.add(a.source())
-	return m.without(a.subject.recorded)
+	return m.without(*a.subject.recorded)
 }
 
 func sameName(a, b string) bool { return strings.EqualFold(a, b) }

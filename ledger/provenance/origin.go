@@ -15,8 +15,12 @@ type PartOrigin struct {
 
 // Origin says where a component came from, who says so, and what speaks against it.
 type Origin struct {
-	// Component has the recorded origin, the reported one, and the level, basis and issuers.
+	// Component has the recorded origin, the reported one, and the level and basis.
 	Component
+	Issuers []Issuer // who vouch for it, if Basis is BasisIssuer
+	// Alternatives are other origins that were stated for all of the component: by the record
+	// before a correction, or by a document that still counts.
+	Alternatives []rules.Source
 	// Ever has every country and name that the chain or an accredited issuer stated about the
 	// component or what it was made of, even if that was corrected or withdrawn since.
 	Ever     Mentions
@@ -41,7 +45,7 @@ func Origins(item *Item) []PartOrigin {
 
 // Origin returns what [Origins] says of one component.
 func (c Component) Origin() Origin {
-	o := Origin{Component: c}
+	o := Origin{Component: c, Issuers: c.issuers.all(), Alternatives: c.alternatives.all()}
 	o.Ever.add(c.Source)
 	if c.support == nil { // not from a graph
 		return o
@@ -99,7 +103,7 @@ func Warnings(parts ...PartOrigin) []Warning {
 
 // addAlternative keeps another origin that was stated for all of the component.
 func (c *Component) addAlternative(s rules.Source) {
-	if s.Countries+s.Producer+s.Refiner != "" && !slices.Contains(c.Alternatives, s) {
-		c.Alternatives = append(slices.Clip(c.Alternatives), s)
+	if s.Countries+s.Producer+s.Refiner != "" && !slices.Contains(c.alternatives.all(), s) {
+		c.alternatives = freeze(append(c.alternatives.all(), s))
 	}
 }

@@ -122,10 +122,10 @@ func (c *Component) raise(a *Attestation, limit strength) {
 		if level > c.Level || level == c.Level && limit.basis > c.Basis {
 			c.Level = level
 			c.Basis = limit.basis
-			c.Issuers = nil
+			c.issuers = frozen[Issuer]{}
 		}
 		if level == c.Level && limit.basis == BasisIssuer {
-			c.Issuers = joinIssuers(c.Issuers, a.Issuers)
+			c.issuers = freeze(joinIssuers(c.issuers.all(), a.Issuers()))
 		}
 		c.support.papers = append(c.support.papers, a)
 	}

@@ -43,7 +43,7 @@ func (c Component) Said() rules.Source {
 
 // report applies a document about all of a component of unknown origin.
 func (c *Component) report(a *Attestation, part rules.Matter) {
-	r := &Reported{Source: a.source(), Level: stated, Basis: a.Basis, Issuers: a.Issuers, Document: a}
+	r := &Reported{Source: a.source(), Level: stated, Basis: a.Basis, Issuers: a.Issuers(), Document: a}
 	entitled := a.byOwner || a.Basis == BasisIssuer
 	if !entitled || !a.Stands() || a.Contradicts() || r.Source == (rules.Source{}) {
 		return
@@ -105,11 +105,11 @@ func (c *Component) setReported(r *Reported) {
 	c.Reported = r
 	c.Level = unspecified
 	c.Basis = BasisNone
-	c.Issuers = nil
+	c.issuers = frozen[Issuer]{}
 	if r != nil && r.Kind != 0 {
 		c.Level = r.Level
 		c.Basis = r.Basis
-		c.Issuers = r.Issuers
+		c.issuers = freeze(r.Issuers)
 	}
 	if c.Producer == "" {
 		c.ProducerLevel = unspecified

@@ -68,7 +68,7 @@ func (b *Builder) file(event *Event, body *custodyv1.Attest) {
 	accredited := accreditation.Covers(body.Kind)
 	a.Unconfirmed = !a.byOwner && !outer.Custody.Is(event.Party) && !accredited
 	if accredited && body.Own {
-		a.signatures = []signature{{event: event, accreditation: accreditation}}
+		a.signatures = freeze([]signature{{event: event, accreditation: accreditation}})
 	}
 	b.graph.attestations[event.ID] = a
 	a.About.Attestations = append(a.About.Attestations, a)
@@ -84,8 +84,8 @@ func (b *Builder) review(event *Event, body *custodyv1.AttestReview) {
 	}
 	denies := body.Outcome == custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED
 	a.Unconfirmed = a.Unconfirmed && denies
-	a.signatures = slices.DeleteFunc(a.signatures, func(s signature) bool { return s.event.Party == event.Party })
-	a.signatures = append(a.signatures, signature{event, b.graph.Parties[event.Party].Accreditation, denies})
+	others := slices.DeleteFunc(slices.Clone(a.signatures.all()), func(s signature) bool { return s.event.Party == event.Party })
+	a.signatures = freeze(append(others, signature{event, b.graph.Parties[event.Party].Accreditation, denies}))
 }
 
 // settle derives the basis of a document once all entries are known.
@@ -96,7 +96,8 @@ func (g *Graph) settle(a *Attestation) {
 	if a.Attest.Own {
 		a.Basis = BasisSeller
 	}
-	for _, s := range a.signatures {
+	var issuers []Issuer
+	for _, s := range a.signatures.all() {
 		revocation := g.revoked[s.event.Party]
 		switch {
 		case s.denies:
@@ -104,17 +105,18 @@ func (g *Graph) settle(a *Attestation) {
 		case revocation != nil && revocation.Index > s.event.Index:
 			a.IssuerRevoked = revocation
 		default:
-			a.Issuers = append(a.Issuers, g.issuer(s))
+			issuers = append(issuers, g.issuer(s))
 		}
 	}
-	switch {
-	case a.Denied != nil:
-		a.Issuers = nil
-	case len(a.Issuers) > 0:
+	if a.Denied == nil && len(issuers) > 0 {
 		a.Basis = BasisIssuer
 		a.IssuerRevoked = nil
+		a.issuers = freeze(issuers)
 	}
 }
+
+// Issuers returns who signed or confirmed the document, if its basis is BasisIssuer.
+func (a *Attestation) Issuers() []Issuer { return a.issuers.all() }
 
 func (g *Graph) issuer(s signature) Issuer {
 	issuer := Issuer{Party: s.event.Party, Name: s.accreditation.Name}

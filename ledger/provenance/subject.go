@@ -14,7 +14,7 @@ type subject struct {
 	unweighed     bool
 	natureUnknown bool
 	contradicted  bool
-	recorded      Mentions
+	recorded      *Mentions
 }
 
 // attach ties a document to the current version of its goods and, if these are a whole piece, to
@@ -32,7 +32,7 @@ func (a *Attestation) attach() {
 			open = append(open, open[0].Children...)
 		}
 	}
-	s := subject{several: len(parts) > 1, unweighed: goods.Unweighed(), natureUnknown: goods.NatureUnknown()}
+	s := subject{several: len(parts) > 1, unweighed: goods.Unweighed(), natureUnknown: goods.NatureUnknown(), recorded: &Mentions{}}
 	for _, part := range parts {
 		for _, c := range part.Origin {
 			s.recorded.add(c.Source)

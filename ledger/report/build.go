@@ -297,7 +297,7 @@ func (b *builder) paper(a *provenance.Attestation) Paper {
 	p.About = a.About.ID.String()
 	p.Line = t.BillLine
 	p.Basis = a.Basis.String()
-	p.Issuers = issuers(a.Issuers)
+	p.Issuers = issuers(a.Issuers())
 	p.Unconfirmed = a.Unconfirmed
 	p.Denied = a.Denied != nil
 	p.IssuerRevoked = a.IssuerRevoked != nil

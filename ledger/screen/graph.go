@@ -196,7 +196,7 @@ func (r *reader) facts(part provenance.Part, c provenance.Component, when Range)
 		Stone: largest(m, c), When: when,
 		Hands: p.hands, Places: p.places, Gap: p.gap, Silent: p.silent, Doubts: p.doubts, NatureOpen: p.nature, Begun: p.begun,
 		Unlisted: part.Unlisted, Refiner: c.Refiner, RefinerID: c.RefinerID,
-		Reported: c.Reported != nil, Alternatives: c.Alternatives, Earlier: origin.Earlier(),
+		Reported: c.Reported != nil, Alternatives: origin.Alternatives, Earlier: origin.Earlier(),
 	}
 	f.NatureOpen = f.NatureOpen || m.NatureUnknown()
 	f.addWarnings(part.Item, origin.Warnings)
