@@ -1,16 +1,23 @@
 package ledger
 
 import (
+	"cmp"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
+
+	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 const specFile = "SPEC.md"
 
-// TestSpecTables holds the field tables and word lists of SPEC.md against the
-// table of rules version 1. They stand between two marks.
+// TestSpecTables holds the field tables, word lists and choices of SPEC.md against
+// those of all rules versions. They stand between two marks.
 func TestSpecTables(t *testing.T) {
 	spec := readSpec(t)
 	const begin, end = "<!-- tables: checked by TestSpecTables -->\n", "<!-- end of tables -->\n"
@@ -62,37 +69,92 @@ func readSpec(t *testing.T) string {
 	return string(b)
 }
 
+// specRow is a field as it is from a rules version on.
+type specRow struct {
+	number protowire.Number
+	text   string
+}
+
+// specWriter collects the tables of all rules versions, in the order in which they first appear.
+type specWriter struct {
+	messages []string
+	rows     map[string][]specRow
+	seen     map[string]bool
+	words    []string
+	choices  []protoreflect.EnumDescriptor
+	users    map[protoreflect.Name][]string // the fields of each choice
+}
+
 func specTables() string {
-	var b strings.Builder
-	seen := map[string]bool{}
-	var words []*field
-	var write func(m *message)
-	write = func(m *message) {
-		if seen[m.name] {
-			return
+	w := specWriter{rows: map[string][]specRow{}, seen: map[string]bool{}, users: map[protoreflect.Name][]string{}}
+	for version := RulesVersion1; version <= RulesVersionNewest; version++ {
+		w.add(version, "Event", eventFields(version), new(custodyv1.Event).ProtoReflect().Descriptor())
+		if version == RulesVersion2 {
+			w.add(version, "Motion", motionV2, new(custodyv1.Motion).ProtoReflect().Descriptor())
 		}
-		seen[m.name] = true
-		fmt.Fprintf(&b, "**%s**\n\n| no. | field | type | required | at most | limit |\n|---|---|---|---|---|---|\n", m.name)
-		for i := range m.fields {
-			f := &m.fields[i]
-			fmt.Fprintf(&b, "| %d | %s | %s | %s | %d | %s |\n", f.number, f.name, specType(f), specRequired(m, f), max(1, f.repeated), specLimit(f))
-			if f.words != "" {
-				words = append(words, f)
-			}
+	}
+	var b strings.Builder
+	for _, name := range w.messages {
+		fmt.Fprintf(&b, "**%s**\n\n| no. | field | type | required | at most | limit | from |\n|---|---|---|---|---|---|---|\n", name)
+		slices.SortStableFunc(w.rows[name], func(a, b specRow) int { return cmp.Compare(a.number, b.number) })
+		for _, row := range w.rows[name] {
+			b.WriteString(row.text)
 		}
 		b.WriteString("\n")
-		for i := range m.fields {
-			if m.fields[i].shape == shapeMessage {
-				write(m.fields[i].message)
+	}
+	b.WriteString(strings.Join(w.words, ""))
+	b.WriteString("| choice | fields | values |\n|---|---|---|\n")
+	for _, enum := range w.choices {
+		fmt.Fprintf(&b, "| %s | %s | %s |\n", enum.Name(), strings.Join(w.users[enum.Name()], ", "), specValues(enum))
+	}
+	return b.String() + "\n"
+}
+
+// first reports whether these words have not been asked about before.
+func (w *specWriter) first(words ...string) bool {
+	key := strings.Join(words, " ")
+	defer func() { w.seen[key] = true }()
+	return !w.seen[key]
+}
+
+func (w *specWriter) add(version uint32, name string, m *message, descriptor protoreflect.MessageDescriptor) {
+	if w.first("message", name) {
+		w.messages = append(w.messages, name)
+	}
+	for i := range m.fields {
+		f := &m.fields[i]
+		described := descriptor.Fields().ByNumber(f.number)
+		row := fmt.Sprintf("| %d | %s | %s | %s | %d | %s |", f.number, f.name, specType(f), specRequired(m, f), max(1, f.repeated), specLimit(f))
+		if w.first("row", name, row) {
+			w.rows[name] = append(w.rows[name], specRow{f.number, fmt.Sprintf("%s %d |\n", row, version)})
+		}
+		if f.words != "" && w.first("words", f.name, f.words) {
+			w.words = append(w.words, fmt.Sprintf("Words of `%s` from version %d: %s.\n\n", f.name, version, strings.Join(strings.Fields(f.words), " ")))
+		}
+		if enum := described.Enum(); enum != nil && w.first("user", name, f.name) {
+			if w.first("choice", string(enum.Name())) {
+				w.choices = append(w.choices, enum)
 			}
+			w.users[enum.Name()] = append(w.users[enum.Name()], name+"."+f.name)
+		}
+		if f.shape == shapeMessage {
+			w.add(version, specType(f), f.message, described.Message())
 		}
 	}
-	write(eventV1)
-	for _, f := range words {
-		fmt.Fprintf(&b, "Words of `%s`: %s.\n\n", f.name, strings.Join(strings.Fields(f.words), " "))
-	}
-	return b.String()
 }
+
+func specValues(enum protoreflect.EnumDescriptor) string {
+	prefix := strings.TrimSuffix(string(enum.Values().ByNumber(0).Name()), "UNSPECIFIED")
+	var values []string
+	for i := 1; i < enum.Values().Len(); i++ {
+		value := enum.Values().Get(i)
+		values = append(values, fmt.Sprint(value.Number(), " ", strings.ToLower(strings.TrimPrefix(string(value.Name()), prefix))))
+	}
+	return strings.Join(values, ", ")
+}
+
+// specWithoutMass names the messages that have a second table, in which micrograms may be left out.
+var specWithoutMass = map[string]string{"OriginComponent": "LineOrigin", "Portion": "Part"}
 
 func specType(f *field) string {
 	switch f.shape {
@@ -103,6 +165,9 @@ func specType(f *field) string {
 	case shapeEnum:
 		return "choice"
 	case shapeMessage:
+		if name, ok := specWithoutMass[f.message.name]; ok && !f.message.fields[0].required {
+			return name
+		}
 		return f.message.name
 	case shapeBytes:
 		if f.first != 0 {
@@ -115,6 +180,10 @@ func specType(f *field) string {
 		return "country"
 	case f.words != "":
 		return "term"
+	case f.alphabet('~'):
+		return "text"
+	case f.alphabet('!'):
+		return "serial"
 	case f.alphabet('é'):
 		return "name"
 	case f.alphabet('a') && f.alphabet('A'):

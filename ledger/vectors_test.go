@@ -79,6 +79,7 @@ type (
 		Fingerprint string         `json:"fingerprint"`
 		Entry       string         `json:"entry"`
 		Leaf        string         `json:"leaf"`
+		PolicyID    string         `json:"policy_id,omitempty"`
 		Refused     []refusedBytes `json:"refused"`
 	}
 	refusedBytes struct {
@@ -216,6 +217,7 @@ func TestVectors(t *testing.T) {
 	}{
 		{"ids.json", makeIDs()},
 		{"genesis.json", makeGenesis(t, log)},
+		{"genesis2.json", makeGenesis2(t)},
 		{"events.json", makeEvents(t, log)},
 		{"signatures.json", makeSignatures(t)},
 		{"log.json", makeLogVectors(t, log)},
@@ -247,13 +249,13 @@ func TestVectors(t *testing.T) {
 }
 
 // TestVectorsInPython has a second implementation, written from SPEC.md in
-// another language, derive and judge every vector.
+// another language, derive and judge the vectors of bytes, rules and bundles.
 func TestVectorsInPython(t *testing.T) {
 	python, err := exec.LookPath("python3")
 	if err != nil {
 		suitetest.Missing(t, "python3 is not on this machine: scripts/spec/verify.py, the second implementation of SPEC.md, was not run")
 	}
-	out, err := exec.Command(python, "../scripts/spec/verify.py", vectorsDir).CombinedOutput()
+	out, err := exec.Command(python, "../scripts/spec/verify.py").CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
@@ -793,6 +795,45 @@ func makeGenesis(t testing.TB, l *vectorLog) genesisVectors {
 			t.Fatalf("%s: %v", c.why, err)
 		}
 		v.Refused = append(v.Refused, refusedBytes{c.why, hexed([]byte(other))})
+	}
+	return v
+}
+
+func makeGenesis2(t testing.TB) genesisVectors {
+	g := vectorGenesis()
+	g.Format, g.RulesVersion = ledger.GenesisFormat2, ledger.RulesVersion3
+	for i, a := range g.Associations {
+		g.Associations[i].RecoveryKey = ledger.KeyText(key("recovers " + a.Name).Public())
+	}
+	file, err := g.Encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	entry, err := g.Entry(file).Encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	id, north := ledger.GenesisID(file), g.Associations[0]
+	v := genesisVectors{
+		File: string(file), LedgerID: id.String(), Fingerprint: id.Fingerprint(), Entry: hexed(entry), Leaf: merkle.LeafHash(entry).String(),
+		PolicyID: rules.Genesis(g).Policy.InForce.ID().String(),
+	}
+	for _, c := range []struct{ why, old, new string }{
+		{"format 1 with recovery keys", "v2", "v1"},
+		{"rules version 1", `"rules_version": 3`, `"rules_version": 1`},
+		{"rules version 2", `"rules_version": 3`, `"rules_version": 2`},
+		{"no recovery key", fmt.Sprintf(",\n      \"recovery_key\": %q", north.RecoveryKey), ""},
+		{"an empty recovery key", north.RecoveryKey, ""},
+		{"a recovery key of small order", north.RecoveryKey, "0101" + strings.Repeat("00", 31)},
+		{"a governance key as recovery key", north.RecoveryKey, north.GovernanceKeys[0]},
+		{"one recovery key for two", north.RecoveryKey, g.Associations[1].RecoveryKey},
+		{"one peer address for two nodes", g.Nodes[0].PeerAddress, g.Nodes[1].PeerAddress},
+	} {
+		other := []byte(strings.Replace(v.File, c.old, c.new, 1))
+		if _, err := ledger.DecodeGenesis(other); !errors.Is(err, ledger.ErrGenesis) {
+			t.Fatalf("%s: %v", c.why, err)
+		}
+		v.Refused = append(v.Refused, refusedBytes{c.why, hexed(other)})
 	}
 	return v
 }

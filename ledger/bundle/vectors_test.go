@@ -8,13 +8,12 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-var update = flag.Bool("update", false, "write testdata/vectors anew")
-
-const vectorsDir = "testdata/vectors"
+var update = flag.Bool("update", false, "write the vectors in testdata anew")
 
 // vector is one line of vectors.json: a bundle, what it is held against, and the
 // verdict. Any implementation of SPEC.md must come to the same.
@@ -29,6 +28,9 @@ type vector struct {
 	Size    uint64       `json:"size,omitempty"`
 	Root    string       `json:"root,omitempty"`
 	Items   []vectorItem `json:"items,omitempty"`
+	// RulesVersion and PolicyID are those in force, and are left out under version 1.
+	RulesVersion uint32 `json:"rules_version,omitempty"`
+	PolicyID     string `json:"policy_id,omitempty"`
 }
 
 type vectorItem struct {
@@ -89,7 +91,7 @@ func vectors(t *testing.T) (files map[string][]byte, all []vector) {
 
 // judge fills in the verdict.
 func (v *vector) judge(t *testing.T, files map[string][]byte) {
-	trust, err := bundle.TrustGenesis(files["genesis.json"])
+	trust, err := bundle.TrustGenesis(files[v.Genesis])
 	if v.Policy != "" {
 		trust, err = bundle.TrustPolicyFile(files[v.Policy])
 	}
@@ -102,6 +104,9 @@ func (v *vector) judge(t *testing.T, files map[string][]byte) {
 		return
 	}
 	v.Size, v.Root = r.Checkpoint.Size, r.Checkpoint.Root.String()
+	if version := r.Governance.RulesVersion(); version > ledger.RulesVersion1 {
+		v.RulesVersion, v.PolicyID = version, r.Policy.ID().String()
+	}
 	for _, i := range r.Items {
 		item := vectorItem{
 			Item: i.ID.String(), Custody: i.Custody.Party.String(), Title: i.Owner().Party.String(),
@@ -121,6 +126,11 @@ func (v *vector) judge(t *testing.T, files map[string][]byte) {
 // changed file is a change of the format.
 func TestVectors(t *testing.T) {
 	files, all := vectors(t)
+	checkFolder(t, "testdata/vectors", files, all)
+}
+
+// checkFolder judges vectors, and compares them and their files with a folder.
+func checkFolder(t *testing.T, dir string, files map[string][]byte, all []vector) {
 	for i := range all {
 		all[i].judge(t, files)
 		if refuse := all[i].Name[:min(7, len(all[i].Name))] == "refuse-"; refuse == all[i].Accept {
@@ -136,24 +146,24 @@ func TestVectors(t *testing.T) {
 	}
 	files["vectors.json"] = list.Bytes()
 	if *update {
-		if err := os.RemoveAll(vectorsDir); err != nil {
+		if err := os.RemoveAll(dir); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.MkdirAll(vectorsDir, 0o755); err != nil {
+		if err := os.MkdirAll(dir, 0o755); err != nil {
 			t.Fatal(err)
 		}
 		for name, content := range files {
-			if err := os.WriteFile(filepath.Join(vectorsDir, name), content, 0o644); err != nil {
+			if err := os.WriteFile(filepath.Join(dir, name), content, 0o644); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
-	there, err := os.ReadDir(vectorsDir)
+	there, err := os.ReadDir(dir)
 	if err != nil || len(there) != len(files) {
 		t.Errorf("%d files, expected %d: %v", len(there), len(files), err)
 	}
 	for name, content := range files {
-		kept, err := os.ReadFile(filepath.Join(vectorsDir, name))
+		kept, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil || !bytes.Equal(kept, content) {
 			t.Errorf("%s is not what this program makes: %v", name, err)
 		}

@@ -133,7 +133,7 @@ func (s *script) expand(text string) string {
 	})
 }
 
-// choices leads from "mode:SALE" to MODE_SALE.
+// choices leads from "mode:SALE" to MODE_SALE. Of two fields with one name and value, the first counts.
 var choices = sync.OnceValue(func() map[string]string {
 	all := map[string]string{}
 	var walk func(protoreflect.MessageDescriptor)
@@ -146,7 +146,8 @@ var choices = sync.OnceValue(func() map[string]string {
 				prefix := strings.TrimSuffix(string(values.Get(0).Name()), "UNSPECIFIED")
 				for n := range values.Len() {
 					name := string(values.Get(n).Name())
-					all[f.TextName()+":"+strings.TrimPrefix(name, prefix)] = name
+					short := f.TextName() + ":" + strings.TrimPrefix(name, prefix)
+					all[short] = cmp.Or(all[short], name)
 				}
 			}
 		}

@@ -58,7 +58,7 @@ func golden(t *testing.T, path string, content []byte) {
 }
 
 func TestVectors(t *testing.T) {
-	for _, name := range []string{"rules", "goods", "members"} {
+	for _, name := range []string{"rules", "goods", "members", "version3"} {
 		t.Run(name, func(t *testing.T) {
 			s := runScript(t, name)
 			var file []byte

@@ -14,7 +14,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// twinMembers is the naive model of sections 3 to 7 of MEMBERS.md, and of the policies of version 1.
+// twinMembers is the naive model of sections 18.1 to 18.5 of SPEC.md, and of the policies of version 1.
 type twinMembers struct {
 	ledger           ledger.LedgerID
 	name             string

@@ -9,7 +9,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// The naive model of keys and parties: sections 1, 8 and 9 of MEMBERS.md.
+// The naive model of keys and parties: sections 14, 18.6 and 18.7 of SPEC.md.
 
 const administer, allScopes, read = 64, 127, 128
 

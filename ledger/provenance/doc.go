@@ -10,7 +10,7 @@
 //
 // # Origins
 //
-// [Origins] returns origin, level, basis and warnings, as ledger/ORIGIN.md defines them. A
+// [Origins] returns origin, level, basis and warnings, as section 19 of ledger/SPEC.md defines them. A
 // registration states. A document raises what it claims, from the state of its subject on and
 // downstream of it. What is joined is as good as the weakest that went in. Corrections and
 // withdrawals lower levels, and erase no history.

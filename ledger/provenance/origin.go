@@ -30,7 +30,7 @@ type Origin struct {
 }
 
 // Origins returns origin, level, basis and warnings for every part of an item, in the order of
-// [Item.Parts]. It is the function that ledger/ORIGIN.md defines; every output derives from it.
+// [Item.Parts]. It is the function that section 19 of ledger/SPEC.md defines; every output derives from it.
 func Origins(item *Item) []PartOrigin {
 	var list []PartOrigin
 	for _, part := range item.Parts() {

@@ -1,4 +1,4 @@
-// Entries without an event: handovers, activations and recoveries (MEMBERS.md sections 4, 5 and 7).
+// Entries without an event: handovers, activations and recoveries (SPEC.md sections 18.2, 18.3 and 18.5).
 import { Refusal, demand, same, unhex, unique } from './bytes.js';
 import { cosignerKey, demandFinal, filled, notePolicy, parseNote } from './checkpoint.js';
 import { keyId, parseResolution, partyId } from './format.js';

@@ -1,4 +1,4 @@
-// What was ever stated about a component, and what speaks against it (ledger/ORIGIN.md, "History").
+// What was ever stated about a component, and what speaks against it (SPEC.md section 19.6).
 import { findsOtherNature, statedSource } from './papers.js';
 import { countriesOf, hasName, sortedSet } from './sources.js';
 /** @import { Component, LedgerEvent, Paper, Source, Warning } from './sources.js' */

@@ -1,4 +1,4 @@
-// Carries level and basis through changes of matter, and lets documents raise them (ledger/ORIGIN.md).
+// Carries level and basis through changes of matter, and lets documents raise them (SPEC.md section 19).
 import { levelGiven } from './papers.js';
 import { mixReports, setReported, takeReport, weakestOf } from './reports.js';
 import { DOCUMENTED, SELLER, STATED, countriesOf, documentedMetal, familyOf, fitsNature, isUnweighed, sortedSet } from './sources.js';

@@ -1,4 +1,4 @@
-// Proposals and an association's own events from rules version 2 on (MEMBERS.md sections 3, 5 and 6).
+// Proposals and an association's own events from rules version 2 on (SPEC.md sections 18.1, 18.3 and 18.4).
 import { concat, demand, hex, u32, unhex } from './bytes.js';
 import { keyId, partyId } from './format.js';
 import { ADMINISTER, DAY, addKey, introducedKeys, keysOfNode, liveKeys, revokeKeys, setRecoveryKey } from './parties.js';

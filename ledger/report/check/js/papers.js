@@ -1,4 +1,4 @@
-// Documents: who stands behind them, and what they are about (ledger/ORIGIN.md, "Documents").
+// Documents: who stands behind them, and what they are about (SPEC.md section 19.2).
 import { COPY, ISSUER, SELLER, STATED, countriesOf, fitsNature, hasName, isUnweighed, levels, mainSources, placesDiffer, unlistedGoods } from './sources.js';
 /** @import { Goods, Item, LedgerEvent, Paper, Source } from './sources.js' */
 

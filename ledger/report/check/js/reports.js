@@ -1,4 +1,4 @@
-// The origin that later documents give goods of unknown origin (ledger/ORIGIN.md, "Reporting an unknown origin").
+// The origin that later documents give goods of unknown origin (SPEC.md section 19.4).
 import { levelGiven, stands, statedSource } from './papers.js';
 import { ISSUER, STATED, countriesOf, familyOf, mainSources, placesDiffer, sourceKey } from './sources.js';
 /** @import { Component, Goods, Paper, Report, Source, Strength } from './sources.js' */

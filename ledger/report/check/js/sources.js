@@ -1,4 +1,4 @@
-// Origins, and the types that the modules on origin share (ledger/ORIGIN.md).
+// Origins, and the types that the modules on origin share (SPEC.md section 19).
 
 /**
  * @typedef {object} Source Where something came from, as recorded or as a document states it.

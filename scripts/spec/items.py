@@ -1,0 +1,162 @@
+"""Section 14: the events that register goods, or change what is recorded of them."""
+import goods
+from customs import check_code
+from matter import STONES, Source, pool, take, tolerance, weigh
+from state import CHANGES, VOIDED
+from tables import Acquisition, CountBasis, Form, Nature, OriginKind, ascending, need
+
+
+def item_register(s, e):
+    body = e.body
+    need(s.parties[e.party].takes_goods(), "TAKES_NO_GOODS")
+    m = goods.read_goods(body)
+    goods.check_places(body.processed_in, body.customs_origin, body.exported_from)
+    need(not body.earlier_item or body.acquisition == Acquisition.TRADE_IN, "INVALID_FIELD")
+    if m.piece:
+        need(not body.origin, "FORM_INVALID")
+        need(body.bill or body.bill_incomplete, "MISSING_FIELD")
+        bill = tuple(goods.read_line(line, s.now, m.count) for line in body.bill)
+        m = m._replace(bill=bill, incomplete=bool(body.bill_incomplete)).within_mass()
+        need(not m.exact or m.mass == m.book, "MASS_MISMATCH")
+    else:
+        need(not body.bill and not body.bill_incomplete, "FORM_INVALID")
+        m = goods.with_origin(m, body.origin, s.now)
+    check_code(body.hs_code, m)
+    s.add_item(e, 0, m, reference=body.reference).outside_ids = goods.read_outside_ids(m, body.outside_ids)
+
+
+def item_void(s, e, item):
+    need(item.registrant == e.party, "NOT_REGISTRANT")
+    need(not item.offered, "ALREADY_OFFERED")
+    item.permits(CHANGES)
+    item.status = VOIDED
+
+
+def reweigh(s, e, item):
+    need(item.custody == e.party, "NOT_HOLDER")
+    item.permits(CHANGES)
+    item.matter, item.offered = reweighed(item.matter, e.body.mass, e.body.count), True
+
+
+def reweighed(m, given, count):
+    mass = goods.read_mass(given, m.material)
+    if m.piece and not m.exact:
+        need(count in (0, m.count), "COUNT_INVALID")
+        need(not mass or m.mass, "UNWEIGHED")
+        need(not mass or abs(mass - m.mass) <= tolerance(m.mass), "DIFFERENCE_TOO_LARGE")
+        return m
+    if mass:
+        need(abs(mass - m.book) <= tolerance(m.book), "DIFFERENCE_TOO_LARGE")
+        m = m._replace(mass=mass, composition=take(mass, dict(m.composition)))
+    if count not in (0, m.count):
+        need(m.count >= 2 and count >= 2 and m.form not in (Form.PART, Form.PIECE), "COUNT_INVALID")
+        need(not m.counted or abs(count - m.count) <= max(m.count * 5 // 1000, 1), "DIFFERENCE_TOO_LARGE")
+    if count:
+        m = m._replace(count=count, count_basis=CountBasis.COUNTED if m.form == Form.COUNTED_PARCEL else m.count_basis)
+    m = m._replace(equal=m.equal and m.mass % m.count == 0)
+    goods.check_count(m)
+    return m
+
+
+def correct(s, e, item):
+    body, m = e.body, item.matter
+    need(item.registrant == e.party, "NOT_REGISTRANT")
+    item.permits(CHANGES)
+    need(not item.outside, "ITEM_OUTSIDE")
+    need(body.holder == (item.custody if item.custody != e.party else None), "COUNTERSIGNER_INVALID" if body.holder else "BUILT_ON")
+    places = body.processed_in, body.customs_origin, body.exported_from
+    other_ids = any(o not in item.outside_ids for o in body.outside_ids) or 0 < len(body.outside_ids) < len(item.outside_ids)
+    need(body.description or other_ids or any(places) or body.hs_code or body.origin, "CORRECTION_INVALID")
+    goods.check_places(*places)
+    if body.description:
+        m = m._replace(species=body.description.species)
+        goods.check_description(m, body.description)
+        need(item.matter.group in ("", m.group), "CORRECTION_INVALID")
+    check_code(body.hs_code, m)
+    item.outside_ids = goods.read_outside_ids(m, body.outside_ids) or item.outside_ids
+    need(ascending([c.component for c in body.origin]), "NON_CANONICAL")
+    sources = list(m.origin)
+    for c in body.origin:
+        need(c.component <= len(sources), "CORRECTION_INVALID")
+        old = sources[c.component - 1]
+        goods.check_countries(c.countries)
+        new = old._replace(countries=tuple(c.countries), mine="") if c.countries else Source(old.metal)
+        need(old.countries and set(old.countries) < set(c.countries) if c.countries else new != old, "CORRECTION_INVALID")
+        sources[c.component - 1] = new
+    item.matter = m._replace(origin=pool(zip(sources, m.origin.values())))
+
+
+def specify(s, e, item):
+    body, m = e.body, item.matter
+    need(item.owner == e.party, "NOT_OWNER")
+    item.permits(CHANGES)
+    need(m.piece, "FORM_INVALID")
+    need(body.mass or body.lines or body.added or body.bill_complete, "MISSING_FIELD")
+    need(not (body.mass and m.mass) and (m.incomplete or not (body.added or body.bill_complete)), "ALREADY_KNOWN")
+    need(ascending([details.line for details in body.lines]), "NON_CANONICAL")
+    bill = list(m.bill)
+    for details in body.lines:
+        need(details.line <= len(bill), "NOT_PART")
+        bill[details.line - 1] = filled_in(bill[details.line - 1], details, m.count)
+    bill += [goods.read_line(line, s.now, m.count) for line in body.added]
+    need(len(bill) <= 256, "TOO_LARGE")
+    m = m._replace(mass=m.mass or goods.read_mass(body.mass, 0), bill=tuple(bill), incomplete=m.incomplete and not body.bill_complete)
+    need(m.parts or m.incomplete, "MISSING_FIELD")
+    goods.check_count(m)
+    if not item.matter.exact:
+        m = m.within_mass()
+        if m.exact and m.mass - m.book > tolerance(m.book):
+            need(not body.bill_complete, "MASS_MISMATCH")
+            m = m._replace(incomplete=True)
+    item.matter = m
+
+
+def filled_in(line, details, pieces):
+    need(details.mass or details.count or details.fineness_permyriad or details.nature, "MISSING_FIELD")
+    need(not (details.mass and line.mass) and not (details.nature and line.nature), "ALREADY_KNOWN")
+    need(not details.fineness_permyriad or not (line.fineness or line.composition), "ALREADY_KNOWN")
+    need(not details.count or line.form == Form.BULK and not line.count, "ALREADY_KNOWN")
+    need(not details.nature or line.material in STONES, "NATURE_MISMATCH")
+    line = line._replace(mass=line.mass or goods.read_mass(details.mass, line.material), nature=line.nature or details.nature,
+                         fineness=line.fineness or details.fineness_permyriad)
+    if details.count == 1:
+        line = line._replace(form=Form.SINGLE)
+    elif details.count:
+        line = line._replace(form=Form.COUNTED_PARCEL, count=details.count, count_basis=CountBasis.COUNTED)
+    if details.nature:
+        goods.check_nature(line)
+        goods.check_codes(line, line.treatments)
+        for source in line.origin:
+            goods.check_kind(line, source.kind)
+    goods.check_count(line)
+    goods.check_divides(line, pieces)
+    return weigh(line)
+
+
+def downgrade(s, e, item, part=None):
+    body = e.body
+    need(item.owner == e.party, "NOT_OWNER")
+    item.permits(CHANGES)
+    if part:
+        need(part.within is item, "NOT_PART")
+        part.permits(CHANGES, while_set=True)
+    target = part or item
+    if body.bill_line:
+        bill = list(target.matter.bill)
+        need(body.bill_line <= len(bill), "NOT_PART")
+        bill[body.bill_line - 1] = downgraded(bill[body.bill_line - 1], body)
+        target.matter = target.matter._replace(bill=tuple(bill))
+    else:
+        target.matter = downgraded(target.matter, body)
+
+
+def downgraded(m, body):
+    need(m.material in STONES and (body.nature or body.treatments), "CORRECTION_INVALID")
+    if body.nature:
+        need(m.nature == Nature.NATURAL != body.nature, "CORRECTION_INVALID")
+        m = m._replace(nature=body.nature, treatments=m.treatments if body.nature == Nature.CULTURED else m.treatments - {"N"})
+        goods.check_nature(m)
+        if body.nature != Nature.COMPOSITE:
+            kind = OriginKind.LAB_GROWN if body.nature == Nature.LAB_GROWN else OriginKind.UNKNOWN
+            m = m._replace(origin={Source(kind=kind): m.book})
+    return goods.treated(m, body.treatments) if body.treatments else m

@@ -1,0 +1,272 @@
+"""Section 14, "transform": changes of matter."""
+import collections
+from types import SimpleNamespace
+
+import goods
+from customs import check_code
+from matter import MASS_MAX, bounded, deal, divisible, nonzero, part, pool, take, tolerance
+from state import CHANGES, CONSUMED
+from tables import Form, Material, Mode, Process, Stage, ascending, need, rows
+
+PROCESSES = {Process[row[0].upper()]: row[1:] for row in rows("| process | inputs |")}
+
+
+def in_range(count, text):
+    """Reports whether a count fits a cell of the table of processes."""
+    match text.replace("none", "0").replace("any", "0 or more").split():
+        case [least, "or", "more"]:
+            return count >= int(least)
+        case [least, "to", most]:
+            return int(least) <= count <= int(most)
+        case [exactly]:
+            return count == int(exactly)
+    raise ValueError(text)
+
+
+def transform(s, e, *named):
+    body, process = e.body, e.body.process
+    inputs_wanted, outputs_wanted, loss, additions, end = PROCESSES[process]
+    need(in_range(len(body.inputs), inputs_wanted) and in_range(len(body.outputs), outputs_wanted), "PROCESS_INVALID")
+    need(additions == "yes" or not body.additions, "PROCESS_INVALID")
+    need(process == Process.REWORK or not (body.removed or body.filings), "PROCESS_INVALID")
+    need(bool(body.treatments) == (process == Process.TREAT), "PROCESS_INVALID")
+    need(all(bool(o.bill_line) == (process == Process.DISASSEMBLE) for o in body.outputs), "PROCESS_INVALID")
+    need(process == Process.SPLIT or not any(o.allocation for o in body.outputs), "ALLOCATION_INVALID")
+    need(not any(line.origin for line in body.additions), "PROCESS_INVALID")
+    goods.check_places(body.country)
+    inputs, rest = named[:len(body.inputs)], named[len(body.inputs):]
+    for item in inputs[:1] if process == Process.DISASSEMBLE else inputs:
+        check_input(s, e, item, inputs[0])
+    change = SimpleNamespace(
+        body=body, items=inputs, removed=rest[:len(body.removed)], filed=rest[len(body.removed):],
+        inputs=[item.matter for item in inputs], outputs=[goods.read_goods(o) for o in body.outputs],
+        additions=[goods.read_line(line, s.now) for line in body.additions], loss_permille=int(loss.replace("none", "0")))
+    outputs = []
+    for position, (m, output) in enumerate(zip(RULES[process](change), body.outputs)):
+        check_code(output.hs_code, m)
+        outputs.append(s.add_item(e, position, m, like=inputs[0], reference=output.reference))
+        outputs[-1].outside_ids = goods.read_outside_ids(m, output.outside_ids)
+        outputs[-1].damaged = process in (Process.SPLIT, Process.MERGE) and any(item.damaged for item in inputs)
+    for item in named:
+        item.offered = True
+    for item in inputs if process == Process.ASSEMBLE else ():
+        item.within = outputs[0]
+    for item in {"yes": inputs, "the first": inputs[:1], "no": ()}[end]:
+        item.status = CONSUMED
+
+
+def check_input(s, e, item, first):
+    item.permits(CHANGES)
+    need(item.custody == e.party, "NOT_HOLDER")
+    need(item.owner == e.party or item.terms and item.terms[-1].mode == Mode.SERVICE, "NOT_OWNER")
+    need((item.title, item.terms) == (first.title, first.terms), "TITLE_DIFFERS")
+    item.check_no_offer(s.now)
+
+
+def substances(matters):
+    return sum((m.substances() for m in matters), collections.Counter())
+
+
+def read_balances(c):
+    order = [(b.material == Material.METAL, b.material, b.metal) for b in c.body.balances]
+    for b in c.body.balances:
+        need(bool(b.metal) == (b.material == Material.METAL) and not (b.gain_micrograms and b.shortfall_micrograms), "INVALID_FIELD")
+        need(b.loss_micrograms or b.gain_micrograms or b.shortfall_micrograms, "NON_CANONICAL")
+    need(ascending(order), "NON_CANONICAL")
+    return {(b.material, b.metal): (b.loss_micrograms, b.gain_micrograms, b.shortfall_micrograms) for b in c.body.balances}
+
+
+def conserve(c, inputs, outputs):
+    """Checks the balances of each substance, and returns its loss."""
+    balances, had, added, made = read_balances(c), substances(inputs), substances(c.additions), substances(outputs)
+    losses = {}
+    for substance in {*balances, *had, *added, *made}:
+        losses[substance], gain, shortfall = balances.get(substance, (0, 0, 0))
+        given = had[substance] + added[substance]
+        need(made[substance] + losses[substance] + shortfall == given + gain, "CONSERVATION_VIOLATED")
+        need(losses[substance] <= given * c.loss_permille // 1000, "LOSS_TOO_LARGE")
+        need(gain + shortfall <= (had[substance] and tolerance(had[substance])), "DIFFERENCE_TOO_LARGE")
+    return losses
+
+
+def settle(c, inputs, outputs, parted=False):
+    """Returns the settled pool."""
+    losses, made = conserve(c, inputs, outputs), substances(outputs)
+    origin = pool(component for m in [*inputs, *c.additions] for component in m.origin.items())
+    only_parted = parted and len(inputs) == 1 and not c.body.balances
+    for substance, loss in losses.items():
+        own = {source: amount for source, amount in origin.items() if source.metal == substance[1]}
+        left = max(sum(own.values()) - loss, 0)
+        need(left or not made[substance], "DIFFERENCE_TOO_LARGE")
+        need(only_parted or abs(left - made[substance]) <= tolerance(left), "DIFFERENCE_TOO_LARGE")
+        take(sum(own.values()) - left, own)
+        origin.update(own)
+    return nonzero(origin)
+
+
+def dealt(origin, outputs):
+    outputs = deal(origin, outputs)
+    need(all(m.book for m in outputs), "DIFFERENCE_TOO_LARGE")
+    return outputs
+
+
+def check_same(a, b):
+    need((a.material, a.group) == (b.material, b.group), "MATERIAL_MISMATCH")
+    need(a.nature == b.nature, "NATURE_MISMATCH")
+
+
+def in_proportion(x, y):
+    b, d = x.mass, y.mass
+    return all(abs(x.composition.get(metal, 0) * d - y.composition.get(metal, 0) * b) <= b * d // 10000 + b + d
+               for metal in {*x.composition, *y.composition})
+
+
+def cut(c):
+    m = c.inputs[0]
+    need(m.material in (Material.DIAMOND, Material.GEM), "MATERIAL_MISMATCH")
+    for output in c.outputs:
+        check_same(m, output)
+        need(output.stage in (Stage.POLISHED, m.stage), "MATERIAL_MISMATCH")
+    return dealt(settle(c, c.inputs, c.outputs), [o._replace(treatments=m.treatments) for o in c.outputs])
+
+
+def split(c):
+    m, metal = c.inputs[0], c.inputs[0].material == Material.METAL
+    need(divisible(m) or metal and m.form == Form.SINGLE, "FORM_INVALID")
+    for output in c.outputs:
+        check_same(m, output)
+        need(output.stage == m.stage, "MATERIAL_MISMATCH")
+        need((output.form == Form.PART) == (m.form == Form.PART), "FORM_INVALID")
+        need(not metal or in_proportion(m, output), "COMPOSITION_INVALID")
+        need(not m.counted or output.things, "COUNT_INVALID")
+        need(not m.alike or output.mass == m.mass // m.count * output.things, "CONSERVATION_VIOLATED")
+    need(not m.counted or sum(o.things for o in c.outputs) == m.count, "CONSERVATION_VIOLATED")
+    allocated = any(o.allocation for o in c.body.outputs)
+    need(not allocated or not (metal or m.piece), "ALLOCATION_INVALID")
+    if m.piece:
+        need(not c.body.balances, "CONSERVATION_VIOLATED")
+        return part(m, [o.mass for o in c.outputs], [o.things for o in c.outputs])
+    outputs = dealt(settle(c, c.inputs, c.outputs, parted=True), [o._replace(treatments=m.treatments) for o in c.outputs])
+    return allocate(m, outputs, [o.allocation for o in c.body.outputs]) if allocated else outputs
+
+
+def allocate(m, outputs, allocations):
+    sources, left = list(m.origin), dict(m.origin)
+    for output, allocation in zip(outputs, allocations):
+        numbers = [a.component for a in allocation]
+        need(numbers and ascending(numbers) and numbers[-1] <= len(sources), "ALLOCATION_INVALID")
+        origin = {sources[a.component - 1]: a.micrograms for a in allocation}
+        for source, amount in origin.items():
+            left[source] -= amount
+        need(sum(origin.values()) == output.book and min(left.values()) >= 0, "ALLOCATION_INVALID")
+        yield output._replace(origin=origin)
+
+
+def merge(c):
+    output = c.outputs[0]._replace(treatments=c.inputs[0].treatments)
+    for m in c.inputs:
+        need(not m.piece, "FORM_INVALID")
+        check_same(m, output)
+        need((m.stage, m.treatments) == (output.stage, output.treatments), "MATERIAL_MISMATCH")
+        fits = output.form == Form.PART and output.count if m.form == Form.PART else output.form in (Form.COUNTED_PARCEL, Form.BULK)
+        need(fits, "FORM_INVALID")
+        need(not output.alike or (m.alike or m.things == 1) and m.mass == output.mass // output.count * m.things, "COUNT_INVALID")
+    if output.counted and all(m.things for m in c.inputs):
+        need(sum(m.things for m in c.inputs) == output.count, "CONSERVATION_VIOLATED")
+    return [output._replace(origin=bounded(settle(c, c.inputs, [output])))]
+
+
+def melt(c):
+    need(all(m.material == Material.METAL for m in c.inputs + c.additions + c.outputs), "MATERIAL_MISMATCH")
+    need(all(m.weighed for m in c.additions), "UNWEIGHED")
+    need(c.body.process == Process.REFINE or all(in_proportion(c.outputs[0], o) for o in c.outputs), "COMPOSITION_INVALID")
+    return dealt(bounded(settle(c, c.inputs, c.outputs, parted=True)), c.outputs)
+
+
+def treat(c):
+    m = goods.treated(c.inputs[0], c.body.treatments)
+    loss, gain, shortfall = read_balances(c).get((m.material, 0), (0, 0, 0))
+    mass = m.mass + gain - loss - shortfall
+    need(max(m.count, 1) <= mass <= MASS_MAX, "LOSS_TOO_LARGE")
+    m = m._replace(mass=mass, equal=m.equal and mass % m.count == 0)
+    c.items[0].matter = m._replace(origin=settle(c, c.inputs, [m]) if c.body.balances else m.origin)
+    return []
+
+
+def assemble(c):
+    need(c.outputs[0].piece, "FORM_INVALID")
+    need(not c.outputs[0].count, "COUNT_INVALID")
+    m = c.outputs[0]._replace(children=tuple(c.items), bill=tuple(c.additions))
+    need(not c.body.balances and (not m.exact or m.mass in (0, m.book)), "CONSERVATION_VIOLATED")
+    return [m.within_mass()]
+
+
+def check_set(piece, items):
+    for item in items:
+        need(item.within is piece, "NOT_PART")
+        item.permits(CHANGES, while_set=True)
+
+
+def take_out(piece, items):
+    check_set(piece, items)
+    for item in items:
+        item.within = None
+        item.take_registers(piece)
+
+
+def disassemble(c):
+    m, numbers = c.inputs[0], [o.bill_line for o in c.body.outputs]
+    need(m.piece, "FORM_INVALID")
+    need(len(c.items) - 1 == len(m.children), "PROCESS_INVALID")
+    take_out(c.items[0], c.items[1:])
+    need(all(line.weighed for line in m.bill), "UNWEIGHED")
+    need(len(set(numbers)) == len(numbers) and all(n <= len(m.bill) for n in numbers), "NOT_PART")
+    lines = [m.bill[n - 1] for n in numbers]
+    for output, line in zip(c.outputs, lines):
+        described = output._replace(origin=line.origin, treatments=line.treatments, species=line.species)
+        need(described == line and output.group == line.group, "NOT_PART")
+    need(not any(b.gain_micrograms or b.shortfall_micrograms for b in c.body.balances), "DIFFERENCE_TOO_LARGE")
+    conserve(c, m.bill, lines)
+    return lines
+
+
+def rework(c):
+    piece, old, set_in = c.items[0], c.inputs[0], c.items[1:]
+    need(old.piece, "FORM_INVALID")
+    need(not old.count, "COUNT_INVALID")
+    need(set_in or c.removed or c.filed or c.additions, "PROCESS_INVALID")
+    need(c.filed or not (c.outputs or c.body.balances), "PROCESS_INVALID")
+    book, bounds = old.book, old.mass and not old.exact
+    need(not bounds or all(m.mass for m in c.inputs[1:] + c.additions + [item.matter for item in c.removed]), "UNWEIGHED")
+    take_out(piece, c.removed)
+    check_set(piece, c.filed)
+    for item in set_in:
+        item.within = piece
+    bill, c.additions = old.bill + tuple(c.additions), []
+    outputs = file_off(c)
+    m = old._replace(bill=bill, children=tuple(item for item in old.children + set_in if item not in c.removed))
+    need(len(m.children) <= 400 and len(m.bill) <= 256 and m.parts, "PROCESS_INVALID")
+    piece.matter = m._replace(mass=old.mass + m.book - book if bounds else m.book if m.exact else 0)
+    need(max(piece.matter.mass, m.book) <= MASS_MAX, "MASS_MISMATCH")
+    return outputs
+
+
+def file_off(c):
+    filings = []
+    for item, filing in zip(c.filed, c.body.filings):
+        m = item.matter
+        need(m.material == Material.METAL, "MATERIAL_MISMATCH")
+        need(filing.micrograms < m.mass, "PORTION_INVALID")
+        dust, item.matter = part(m, [filing.micrograms, m.mass - filing.micrograms], [0, m.count])
+        need(dust.book and item.matter.book, "PORTION_INVALID")
+        need(not m.alike or item.matter.mass % m.count == 0, "COUNT_INVALID")
+        filings.append(dust)
+    need(all(m.material == Material.METAL for m in c.outputs), "MATERIAL_MISMATCH")
+    origin = bounded(settle(c, filings, c.outputs, parted=True))
+    return dealt(origin, c.outputs) if c.outputs else []
+
+
+RULES = {
+    Process.CUT: cut, Process.SPLIT: split, Process.MERGE: merge, Process.MELT: melt, Process.REFINE: melt, Process.TREAT: treat,
+    Process.ASSEMBLE: assemble, Process.DISASSEMBLE: disassemble, Process.REWORK: rework,
+}
