@@ -3,7 +3,7 @@ import dataclasses
 
 from ids import key_id, party_id
 from papers import KINDS
-from state import ADMINISTER
+from state import ADMINISTER, READ
 from tables import COUNTRIES, DAY, ascending, need
 
 
@@ -89,6 +89,7 @@ def party_recover(s, e):
 def party_object(s, e):
     dealer = changed(s, e.body.party)
     need(e.party == dealer.id or s.answers(e.party, dealer), "NOT_CONCERNED")
+    need(s.keys[e.acting_key].scopes & ~READ, "MISSING_SCOPE")
     open_notice(s, dealer)
     dealer.notice = None
 

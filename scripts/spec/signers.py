@@ -2,7 +2,7 @@
 from ed25519 import registrable
 from ids import key_id
 from policies import keys_of
-from state import ADMINISTER, ATTEST, HAND_OVER, PASS_TITLE, READ, RECEIVE, REGISTER, TRANSFORM
+from state import ADMINISTER, ATTEST, HAND_OVER, PASS_TITLE, RECEIVE, REGISTER, TRANSFORM
 from tables import Mode, OutsideReason, need
 
 DEALER_SCOPES = {
@@ -40,7 +40,7 @@ def check(s, e):
         need(s.parties[signer].association == association, "COUNTERSIGNER_INVALID")
         key = s.keys[by_party[signer]]
         need(not key.revoked, "KEY_REVOKED")
-        need(key.scopes & scopes == scopes and (e.type != "party_object" or key.scopes & ~READ), "MISSING_SCOPE")
+        need(key.scopes & scopes == scopes, "MISSING_SCOPE")
     e.acting_key = by_party[e.party]
     gives_back = e.type == "offer" and e.body.mode == Mode.RETURN or e.type == "repair" and e.body.hand_back
     need(party.association or e.type in WHILE_SUSPENDED or gives_back or not s.suspended(e.party), "PARTY_SUSPENDED")
