@@ -55,7 +55,7 @@ func (e *extractor) addFile(content []byte, depth int) {
 	}
 	text := rawText.Replace(string(content))
 	if strings.Contains(text, "<") {
-		e.text.WriteString(htmlText(text) + "\n")
+		e.text.WriteString(HTMLText(text) + "\n")
 	}
 	e.text.WriteString(text + "\n")
 }

@@ -10,8 +10,8 @@ import (
 // invisible removes the characters with which mail programs let a long word wrap.
 var invisible = strings.NewReplacer("\u00ad", "", "\u200b", "")
 
-// htmlText returns the text of a page, with a line break at each block.
-func htmlText(page string) string {
+// HTMLText returns the text of a page, with a line break at each block.
+func HTMLText(page string) string {
 	var text strings.Builder
 	tokens := html.NewTokenizer(strings.NewReader(page))
 	for {
