@@ -54,7 +54,5 @@ func TestImportPageAsksWhatTheListLeavesOpen(t *testing.T) {
 	b.Shows("Registered 0 lines.")
 
 	upload("Stock #,Carat,Color,Nature,Metal\nR-1,0.30,G,natural,18k gold\n")
-	b.Shows("cannot be imported yet")
-	b.Click(`Column "Metal" is not about`, "Pass")
-	b.Shows("Register 1 new line?")
+	b.Shows("Made of: gold 750, diamond?")
 }

@@ -2,25 +2,31 @@ package dealer
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Codes of the errors of an import.
 const (
-	ListOfJewelry fault.Code = "list-of-jewelry"
-	ListHasErrors fault.Code = "list-has-errors"
-	ListUnclear   fault.Code = "list-unclear"
-	StockChanged  fault.Code = "stock-changed" // since the plan was shown
+	ListUnconfirmed fault.Code = "list-unconfirmed"
+	ListHasErrors   fault.Code = "list-has-errors"
+	ListUnclear     fault.Code = "list-unclear"
+	StockChanged    fault.Code = "stock-changed" // since the plan was shown
 )
 
 // ImportRequest is a stock list with what is known about it.
@@ -110,7 +116,15 @@ func (i *Import) remember() error {
 	if err := i.book.Remember(l.Layout+overruledSuffix, covered, l.Preview.Format); err != nil {
 		return err
 	}
-	return i.book.Remember(l.Layout, i.Answers, l.Preview.Format)
+	// Only the groups that were shown count as confirmed for the next list.
+	answers := maps.Clone(i.Answers)
+	delete(answers, stocklist.KeyConfirm)
+	for _, group := range l.Preview.Proposals {
+		if group.Answer != "" {
+			answers[group.Key] = group.Answer
+		}
+	}
+	return i.book.Remember(l.Layout, answers, l.Preview.Format)
 }
 
 // read reads the list without those recalled answers that would overrule words they were not given for.
@@ -144,12 +158,13 @@ func (i *Import) read() error {
 // Refusal returns why nothing of the list may be signed, or nil.
 func (i *Import) Refusal() error {
 	switch p := i.List.Preview; {
-	case p.Jewelry > 0 && p.BadCount == p.Lines:
-		return fault.New(ListOfJewelry, "", "finished jewelry and metal cannot be imported yet; nothing was sent")
-	case p.BadCount > 0 && !i.SkipBadLines:
-		return fault.New(ListHasErrors, "", "%s; nothing was sent", telling.Count(p.BadCount, "bad line"))
+	case p.BadCount > p.Unanswered && !i.SkipBadLines:
+		return fault.New(ListHasErrors, "", "%s; nothing was sent", telling.Count(p.BadCount-p.Unanswered, "bad line"))
 	case p.Blocked:
 		return fault.New(ListUnclear, "", "it cannot be read for certain; nothing was sent")
+	case p.Unanswered > 0 && !i.SkipBadLines:
+		return fault.New(ListUnconfirmed, "", "the materials of %s are read from names and descriptions, and not confirmed; nothing was sent",
+			telling.Count(p.Unanswered, "line"))
 	}
 	return nil
 }
@@ -168,21 +183,48 @@ type ImportRow struct {
 	Stock string            `json:"stock,omitempty"`
 	Price string            `json:"price,omitempty"`
 	Goods map[string]string `json:"goods"`
+
+	Name     string `json:"name,omitempty"`
+	Supplier string `json:"supplier,omitempty"`
+	Invoice  string `json:"invoice,omitempty"`
+	Bought   string `json:"purchase_date,omitempty"`
+}
+
+// rowFacts are the keys of an ImportRow's goods.
+var rowFacts = slices.Concat(format.Facts, format.GoodsFacts, []format.Fact{
+	{Name: "stage", Of: func(g *custodyv1.ItemRegister) string { return words.Of(g.Stage) }},
+	{Name: "treatments", Of: func(g *custodyv1.ItemRegister) string { return strings.Join(g.Treatments.GetCodes(), " and ") }},
+	{Name: "acquired", Of: func(g *custodyv1.ItemRegister) string { return words.Of(g.Acquisition) }},
+	{Name: "mine", Of: func(g *custodyv1.ItemRegister) string { return firstOrigin(g).GetMine() }},
+	{Name: "producer", Of: func(g *custodyv1.ItemRegister) string { return firstOrigin(g).GetProducer() }},
+	{Name: "made in", Of: func(g *custodyv1.ItemRegister) string { return g.CustomsOrigin }},
+})
+
+func firstOrigin(g *custodyv1.ItemRegister) *custodyv1.OriginComponent {
+	if len(g.Origin) == 0 {
+		return nil
+	}
+	return g.Origin[0]
 }
 
 // Rows returns the first good rows, up to limit.
 func (i *Import) Rows(limit int) (rows []ImportRow) {
 	for row := range i.List.Rows() {
-		shown := ImportRow{row.Place, row.Stock, row.Price, map[string]string{}}
-		for _, fact := range format.Facts {
+		shown := ImportRow{
+			Place: row.Place, Stock: row.Stock, Price: row.Price, Goods: map[string]string{},
+			Name: row.Name, Supplier: row.Purchase.Supplier, Invoice: row.Purchase.Invoice,
+		}
+		if day := row.Purchase.Day; !day.IsZero() {
+			shown.Bought = day.Format(time.DateOnly)
+		}
+		for _, fact := range rowFacts {
 			if value := fact.Of(row.Register); value != "" {
 				shown.Goods[fact.Name] = value
 			}
 		}
-		if stage := words.Of(row.Register.Stage); stage != "" {
-			shown.Goods["stage"] = stage
+		if row.Plating != "" {
+			shown.Goods["plating"] = row.Plating
 		}
-		shown.Goods["acquired"] = words.Of(row.Register.Acquisition)
 		rows = append(rows, shown)
 		if len(rows) == limit {
 			break
@@ -194,17 +236,53 @@ func (i *Import) Rows(limit int) (rows []ImportRow) {
 // Stone describes the goods briefly: "rough natural sapphire 2.50 ct".
 func (r ImportRow) Stone() string {
 	g := r.Goods
+	if g["carat"] == "" {
+		what := cmp.Or(goodsNames[g["form"]], "metal")
+		return words.Join(", ", words.OneLine(r.Name), words.Join(" ", times(g["pieces"]), what), weightText(g["gross weight (g)"]))
+	}
 	return words.Join(" ", strings.TrimPrefix(g["stage"], "polished"), g["nature"], cmp.Or(g["species"], g["material"]), g["carat"], "ct")
+}
+
+var goodsNames = map[string]string{"piece": "piece", "part": "finding", "bulk": "loose metal"}
+
+func times(count string) string {
+	if count == "1" {
+		return ""
+	}
+	return count + " ×"
+}
+
+func weightText(grams string) string {
+	if grams == "" {
+		return "not weighed"
+	}
+	return grams + " g"
 }
 
 // Details lists the facts that Stone leaves out.
 func (r ImportRow) Details() string {
 	var parts []string
-	for _, fact := range format.Facts {
-		inStone := slices.Contains([]string{"nature", "species", "material", "carat"}, fact.Name)
-		if value := r.Goods[fact.Name]; value != "" && value != "1" && !inStone {
+	omitted := []string{"nature", "species", "material", "carat", "form", "gross weight (g)", "bill", "stage", "treatments", "acquired"}
+	if r.Goods["carat"] == "" {
+		omitted = append(omitted, "pieces", "origin", "mine", "producer")
+	}
+	for _, fact := range rowFacts {
+		if value := r.Goods[fact.Name]; value != "" && value != "1" && !slices.Contains(omitted, fact.Name) {
 			parts = append(parts, fact.Name+" "+value)
 		}
 	}
-	return strings.Join(parts, ", ")
+	bought := words.Join(", ", words.After("from ", r.Supplier), words.After("invoice ", r.Invoice), r.Bought)
+	bill := strings.ReplaceAll(r.Goods["bill"], ", origin unknown", "")
+	return words.Join("; ", bill, words.After("plated with ", r.Goods["plating"]), strings.Join(parts, ", "), bought)
+}
+
+// UseRules lets a list ask an account which rules the ledger follows. Without a ledger, any goods pass.
+func UseRules(ctx context.Context, f *stocklist.File, a *account.Account) {
+	f.RulesVersion = sync.OnceValue(func() uint32 { return a.RulesVersion(ctx) })
+	f.NeedVersion3 = sync.OnceValue(func() error {
+		if err := a.NeedRules(ctx, ledger.RulesVersion3, "an unknown value or a refiner"); fault.CodeOf(err) == account.OldRules {
+			return err
+		}
+		return nil // what is wrong with profile or nodes shows when something is sent
+	})
 }

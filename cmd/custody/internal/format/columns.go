@@ -30,7 +30,12 @@ var Facts = []Fact{
 	{"material", false, func(g *registration) string { return cmp.Or(words.Of(g.Material), "jewelry") }},
 	{"nature", false, func(g *registration) string { return words.InFull(g.Nature) }},
 	{"species", false, func(g *registration) string { return g.Description.GetSpecies() }},
-	{"carat", true, func(g *registration) string { return caratCell(g.Mass.GetMicrograms()) }},
+	{"carat", true, func(g *registration) string {
+		if IsJewelryOrMetal(g) {
+			return ""
+		}
+		return caratCell(g.Mass.GetMicrograms())
+	}},
 	{"pieces", true, func(g *registration) string { return strconv.Itoa(int(max(g.Count, 1))) }},
 	{"shape", false, func(g *registration) string { return g.Description.GetShape() }},
 	{"colour", false, func(g *registration) string { return g.Description.GetColour() }},

@@ -49,11 +49,17 @@ func differences(row *stocklist.Row, k *known) (found []Difference) {
 		if d.Now == "" || d.Now == d.Was || k.sealed && d.Update == Correct {
 			continue
 		}
-		if k.State != book.InStock || d.Update == Reweigh && !rules.WithinTolerance(k.traits.micrograms, row.Register.Mass.Micrograms) ||
+		if d.Field == "pieces" && format.IsJewelryOrMetal(goods) {
+			d.Field = Quantity
+		}
+		if k.State != book.InStock || d.Update == Reweigh && !rules.WithinTolerance(k.traits.micrograms, row.Register.Mass.GetMicrograms()) ||
 			d.Field == "species" && vocabulary.SpeciesGroup(d.Was) != vocabulary.SpeciesGroup(d.Now) {
 			d.Update = ""
 		}
 		found = append(found, d)
+	}
+	if format.IsJewelryOrMetal(goods) && format.IsJewelryOrMetal(row.Register) {
+		found = append(found, materialDifferences(row, k, goods)...)
 	}
 	// Polished may be only the default, so the reverse is no difference.
 	if row.Register.Stage == custodyv1.Stage_STAGE_ROUGH && goods.Stage == custodyv1.Stage_STAGE_POLISHED {
@@ -68,6 +74,26 @@ func differences(row *stocklist.Row, k *known) (found []Difference) {
 	return found
 }
 
+// Quantity is the field of a difference in the number of equal pieces.
+const Quantity = "quantity"
+
+// materialDifferences compares jewelry or metal. What only the ledger knows, perhaps from later evidence, is no difference.
+func materialDifferences(row *stocklist.Row, k *known, goods *custodyv1.ItemRegister) (found []Difference) {
+	each := func(g *custodyv1.ItemRegister) uint64 { return g.Mass.GetMicrograms() / uint64(max(g.Count, 1)) }
+	if was, now := each(goods), each(row.Register); was != 0 && now != 0 && was != now {
+		d := Difference{Field: "weight", Was: vocabulary.Format(was, custodyv1.Unit_UNIT_GRAM), Now: vocabulary.Format(now, custodyv1.Unit_UNIT_GRAM)}
+		if k.State == book.InStock && rules.WithinTolerance(was, now) && goods.Count == row.Register.Count {
+			d.Update = Reweigh
+		}
+		found = append(found, d)
+	}
+	was, now := format.Materials(goods), format.Materials(row.Register)
+	if row.Item != k.ID && slices.ContainsFunc(now, func(name string) bool { return !slices.Contains(was, name) }) {
+		found = append(found, Difference{Field: "materials", Was: strings.Join(was, ", "), Now: strings.Join(now, ", ")})
+	}
+	return found
+}
+
 // Shortfall is what has left a parcel since it was registered.
 type Shortfall struct {
 	Pieces     uint32 `json:"pieces"`
@@ -78,9 +104,9 @@ type Shortfall struct {
 func shortfall(row *stocklist.Row, k *known, found []Difference) *Shortfall {
 	was := k.goods()
 	count := max(row.Register.Count, 1)
-	mass := row.Register.Mass.Micrograms
+	mass := row.Register.Mass.GetMicrograms()
 	others := slices.DeleteFunc(slices.Clone(found), func(d Difference) bool { return d.Field == "pieces" || d.Field == "carat" })
-	if k.State != book.InStock || count >= was.Count || mass >= was.Mass.GetMicrograms() || isAnotherStone(others) {
+	if k.State != book.InStock || format.IsJewelryOrMetal(was) || count >= was.Count || mass >= was.Mass.GetMicrograms() || isAnotherStone(others) {
 		return nil
 	}
 	return &Shortfall{was.Count - count, was.Mass.Micrograms - mass}
@@ -98,7 +124,7 @@ func isAnotherStone(found []Difference) bool {
 	count := 0
 	for _, d := range found {
 		switch {
-		case d.Was == "" || d.Update == Reprice || d.Update == Renumber || d.Field == "origin" || d.Field == "treatment" || d.Field == "stage":
+		case d.Was == "" || d.Update == Reprice || d.Update == Renumber || d.Field == "origin" || d.Field == "treatment" || d.Field == "stage" || d.Field == Quantity:
 		case d.Update == "":
 			return true
 		case d.Field == "shape" || d.Field == "report":

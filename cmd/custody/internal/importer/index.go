@@ -26,6 +26,7 @@ type index struct {
 	byStock     lookup // by stockKey; a number may have been used again
 	byReport    lookup
 	byReference lookup
+	byID        lookup
 }
 
 // known is what is held of an item of the book. A large stock has them all in memory.
@@ -71,13 +72,14 @@ func newIndex(b *book.Book, secret []byte) (*index, error) {
 		x.items = append(x.items, &known{
 			ID: item.ID, sealed: line != "", Stock: item.Stock, Price: item.Price, standing: shared, encoded: item.Goods,
 			stockKey: stockKey(item.Stock), report: stocklist.ReportOf(goods), reference: string(goods.Reference),
-			notes: hashNotes(item.Private), traits: traitsOf(goods),
+			notes: hashNotes(item.Private), traits: traitsOf(goods, item.Name),
 		})
 		return nil
 	})
 	x.byStock = newLookup(x.items, func(k *known) string { return k.stockKey })
 	x.byReport = newLookup(x.items, func(k *known) string { return k.report })
 	x.byReference = newLookup(x.items, func(k *known) string { return k.reference })
+	x.byID = newLookup(x.items, func(k *known) string { return string(k.ID[:]) })
 	return x, err
 }
 
@@ -144,6 +146,9 @@ func identity(row *stocklist.Row) string {
 		return "report\n" + report
 	}
 	g, d := row.Register, row.Register.Description
+	if format.IsJewelryOrMetal(g) {
+		return fmt.Sprintf("piece\n%d,%d,%s\n%s", g.Mass.GetMicrograms(), g.Count, format.Materials(g), row.Name)
+	}
 	return fmt.Sprintf("goods\n%d,%d,%d,%s,%s,%s,%s,%s,%d,%d,%d,%d,%d", g.Mass.Micrograms, g.Count, g.Nature, d.GetSpecies(), d.GetShape(), d.GetColour(), d.GetClarity(), d.GetCut(),
 		d.GetLengthUm(), d.GetWidthUm(), d.GetHeightUm(), d.GetDepthPermyriad(), d.GetTablePermyriad())
 }

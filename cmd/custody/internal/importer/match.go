@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // match ties a row to a known item.
@@ -41,10 +42,13 @@ func (x *index) match(list *stocklist.List) []match {
 	m := &matcher{source: sourceOf(list)}
 	for row := range list.Rows() {
 		report := stocklist.ReportOf(row.Register)
-		r := &openRow{n: len(m.matches), traits: traitsOf(row.Register), price: row.Price, hasStock: row.Stock != "", hasReport: report != "", reported: x.byReport.find(report)}
+		r := &openRow{n: len(m.matches), traits: traitsOf(row.Register, row.Name), price: row.Price, hasStock: row.Stock != "", hasReport: report != "", reported: x.byReport.find(report)}
 		r.exact, r.similar = x.numbered(row, list)
 		m.matches = append(m.matches, match{})
-		if !m.claim(r, r.exact, byStock, func(k *known) bool { return k.traits == r.traits && k.report == report }) {
+		exported := row.Item != ledger.ItemID{} && m.claim(r, x.byID.find(string(row.Item[:])), byStock, func(k *known) bool {
+			return k.traits.name != 0 || k.Stock == row.Stock && k.traits == r.traits
+		})
+		if !exported && !m.claim(r, r.exact, byStock, func(k *known) bool { return k.traits == r.traits && k.report == report }) {
 			m.open = append(m.open, r)
 		}
 	}
@@ -131,6 +135,8 @@ func (m *matcher) counts(r *openRow, k *known) bool {
 
 func resembles(r *openRow, k *known, distance int) bool {
 	switch {
+	case k.traits.name != 0 || r.traits.name != 0: // many pieces are of the same metal and weight
+		return k.traits.name == r.traits.name && !(r.hasStock && k.Stock != "") && k.State == book.InStock && k.traits.distance(r.traits) <= distance
 	case k.traits.material() != r.traits.material() && !(r.traits.measured() && k.traits.size == r.traits.size):
 		return false
 	case k.State == book.Left && distance > 0, r.hasReport && k.report != "" && r.hasStock:

@@ -44,8 +44,22 @@ func (r *run) settle(ctx context.Context, b *batch, healthy bool) (err error) {
 		for _, item := range settled {
 			t.SetRecorded(item.ID, item.Recorded)
 		}
+		for _, out := range b.outgoing {
+			if out.proven {
+				notePurchase(t, out.item, out.Purchase)
+			}
+		}
 		return nil
 	}))
+}
+
+func notePurchase(t *book.Tx, item ledger.ItemID, p stocklist.Purchase) {
+	if p.Supplier+p.Invoice+p.Cost != "" || !p.Day.IsZero() {
+		t.AddPurchase(book.Trade{Item: item, Name: p.Supplier, Invoice: p.Invoice, Price: p.Cost, At: p.Day})
+	}
+	if p.SupplierStock != "" {
+		t.SetNote(book.SupplierStock, item.String(), p.SupplierStock)
+	}
 }
 
 func (r *run) done(row *stocklist.Row, item ledger.ItemID, isNew bool) {

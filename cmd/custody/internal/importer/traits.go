@@ -3,7 +3,9 @@ package importer
 import (
 	"hash/maphash"
 	"slices"
+	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -12,9 +14,11 @@ type traits struct {
 	micrograms uint64
 	size       [3]uint32
 	others     [10]uint32 // words as hashes
+	// name is the hash of what the shop calls jewelry or metal, which has little else to be known by.
+	name uint32
 }
 
-func traitsOf(g *custodyv1.ItemRegister) traits {
+func traitsOf(g *custodyv1.ItemRegister, name string) traits {
 	hash := func(word string) uint32 {
 		if word == "" {
 			return 0
@@ -22,6 +26,12 @@ func traitsOf(g *custodyv1.ItemRegister) traits {
 		return uint32(maphash.String(seed, word)) | 1
 	}
 	d := g.Description
+	if format.IsJewelryOrMetal(g) {
+		return traits{
+			micrograms: g.GetMass().GetMicrograms(), name: hash(name + "\n"),
+			others: [10]uint32{uint32(g.Material) + 1, uint32(g.Form), g.Count + 1, hash(strings.Join(format.Materials(g), ","))},
+		}
+	}
 	return traits{
 		micrograms: g.GetMass().GetMicrograms(),
 		size:       [...]uint32{d.GetLengthUm(), d.GetWidthUm(), d.GetHeightUm()},

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -17,6 +18,7 @@ import (
 // update brings known items in line with their rows, as far as the plan says.
 func (r *run) update(ctx context.Context, rows []knownRow) error {
 	notes := map[ledger.ItemID]book.Private{}
+	var bought []knownRow
 	for _, row := range rows {
 		isItem := row.change == nil || row.change.IsItem()
 		if !isItem && row.by == byLikeness {
@@ -30,6 +32,9 @@ func (r *run) update(ctx context.Context, rows []knownRow) error {
 		if err := r.updateLedger(ctx, row); err != nil {
 			return err
 		}
+		if row.Purchase != (stocklist.Purchase{}) {
+			bought = append(bought, row)
+		}
 		p := r.private(row.Row)
 		p.Price, p.Stock = r.newValue(row, Reprice, row.item.Price, p.Price), r.newValue(row, Renumber, row.item.Stock, p.Stock)
 		if p.Price != "" || p.Stock != "" || hashNotes(p) != row.item.notes {
@@ -39,6 +44,9 @@ func (r *run) update(ctx context.Context, rows []knownRow) error {
 	return r.Book.Update(func(t *book.Tx) error {
 		for item, p := range notes {
 			t.SetPrivate(item, p)
+		}
+		for _, row := range bought {
+			notePurchase(t, row.item.ID, row.Purchase)
 		}
 		return nil
 	})

@@ -42,6 +42,16 @@ const (
 	KeyQuantity  = "quantity"  // whether the weight is of all or of each
 	KeyUnit      = "unit"      // of weights
 	KeyWeight    = "weight"    // the header of the column of weights
+
+	KeyWeighs    = "weight-is"  // what a column called just "weight" weighs: gross, metal, fine, stones or shipping
+	KeyMetalUnit = "metal-unit" // of the weights of pieces and metal
+	KeyMetal     = "metal"      // of rows that name none
+	KeyForm      = "form"       // of rows that do not say it: piece, finding, bar or grain
+	KeyGold      = "gold"       // solid or plated, of gold without a fineness
+	KeyZircon    = "zircon"     // natural or cubic-zirconia
+	KeyOrigin    = "origin-is"  // mined or made-in, of a column called just "origin" in a list of jewelry
+	KeySources   = "sources"    // record or private, of mines and producers
+	KeyConfirm   = "confirm"    // all: confirms every Proposal that has no answer of its own
 )
 
 // LeftOut is the meaning of a column that is neither read nor kept.
@@ -58,10 +68,12 @@ func ColumnKey(header string) string {
 func (a Answers) Validate() error {
 	natures := append(words.All[custodyv1.Nature](), "laboratory-grown")
 	permitted := map[string][]string{
-		KeyNature: natures, KeyHeading: natures, KeyMaterial: words.All[custodyv1.Material](),
+		KeyWeighs: slices.Sorted(maps.Keys(weighsLabels)), KeyMetalUnit: goodsUnits, KeyMetal: nil, KeyForm: slices.Sorted(maps.Keys(forms)),
+		KeyGold: askGold.Choices, KeyZircon: askZircon.Choices, KeyOrigin: askOrigin.Choices, KeySources: askSources.Choices, KeyConfirm: {"all"},
+		KeyNature: append(slices.Clone(natures), unknownAnswer), KeyHeading: natures, KeyMaterial: words.All[custodyv1.Material](),
 		KeyAcquired: words.All[custodyv1.Acquisition](), KeyBasis: words.All[custodyv1.MassBasis](),
-		KeyPrice: {"total", "per-carat"}, KeyQuantity: {"all", "each"}, KeyUnit: weightUnits,
-		KeyStage: askStage.Choices, KeyOwner: ownerChoices, KeyPearls: askPearls.Choices, KeySpecies: nil, KeyTreatment: nil,
+		KeyPrice: {"total", "per-carat"}, KeyQuantity: {"all", "each"}, KeyUnit: slices.Concat(weightUnits, goodsUnits[1:]),
+		KeyStage: askStage.Choices, KeyOwner: ownerChoices, KeyPearls: pearlChoices, KeySpecies: nil, KeyTreatment: nil,
 		KeyCurrency: nil, KeyLab: nil, KeySeparator: nil, KeyEncoding: nil, KeySheet: nil, KeyWeight: nil,
 	}
 	var problems []error
@@ -70,7 +82,7 @@ func (a Answers) Validate() error {
 		if meaning, _, ok := strings.Cut(key, ":"); strings.HasPrefix(key, columnPrefix) {
 			choices, known = append(Columns(), LeftOut), true
 		} else if ok {
-			known = fieldNamed(meaning) != nil
+			known = fieldNamed(meaning) != nil || meaning == KeyConfirm
 		} else if meaning, ok := strings.CutSuffix(key, ".decimal"); ok {
 			choices, known = []string{"point", "comma"}, fieldNamed(meaning) != nil
 		}
@@ -79,8 +91,8 @@ func (a Answers) Validate() error {
 			problems = append(problems, fmt.Errorf("%s=%s answers no question that a list can raise", key, value))
 		case choices != nil && !slices.Contains(choices, value):
 			problems = append(problems, fmt.Errorf("%s=%s: expected %s", key, value, telling.List(choices, "or")))
-		case key == KeyMaterial && value == "metal":
-			problems = append(problems, fmt.Errorf("material metal: expected %s", loose))
+		case key == KeyMetal && !namesMetal(value):
+			problems = append(problems, fmt.Errorf("metal %q: expected one such as gold, gold 585 or sterling silver", value))
 		case key == KeySpecies && !isStoneName(value):
 			problems = append(problems, fmt.Errorf("species %q: expected one kind of stone, such as sapphire, or other", value))
 		case key == KeyCurrency && !currencyCode.MatchString(value):
@@ -137,8 +149,7 @@ type Problem struct {
 	Got      string `json:"got,omitempty"`
 	Expected string `json:"expected"`
 
-	Jewelry bool    `json:"-"` // the goods are finished jewelry or metal
-	Remedy  *Remedy `json:"-"`
+	Remedy *Remedy `json:"-"`
 }
 
 // Remedy is an answer that removes a problem or warning, if the dealer knows it to be true.

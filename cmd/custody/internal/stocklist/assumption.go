@@ -19,7 +19,7 @@ type Assumption struct {
 	Question *Question `json:"-"`
 }
 
-var assumptionOrder = []string{KeyMaterial, KeyNature, KeyStage, KeyTreatment, KeyUnit, "pieces", KeyOwner, KeyAcquired}
+var assumptionOrder = []string{KeyMaterial, KeyNature, KeyStage, KeyTreatment, KeyUnit, KeyMetalUnit, KeyWeighs, KeyForm, KeyGold, KeyPearls, KeyZircon, KeyOrigin, KeySources, "pieces", KeyOwner, KeyAcquired}
 
 // Common reasons for an assumption.
 const (
@@ -48,17 +48,15 @@ func (r *reading) assume(about, value, why string, q *Question) {
 	if r.assumptions == nil {
 		r.assumptions = make([]Assumption, 0, len(assumptionOrder))
 	}
-	r.assumptions = append(r.assumptions, Assumption{About: about, Value: value, Why: why, Question: q})
+	if a := (Assumption{About: about, Value: value, Why: why, Question: q}); !slices.Contains(r.assumptions, a) {
+		r.assumptions = append(r.assumptions, a)
+	}
 }
 
 // assumeDefaults notes the defaults of a good row that no reader has noted.
 func (r *reading) assumeDefaults() {
-	r.assumeUnit()
-	if r.Register.Treatments == nil {
-		r.assume(KeyTreatment, "treatment not known", "none is recorded, and neither is \"untreated\"", nil)
-	}
-	if cmp.Or(r.column("pieces"), r.column("quantity"), r.column("in-stock")) == nil {
-		r.assume("pieces", "one stone a line", unsaid, nil)
+	if !r.goods {
+		r.assumeOfStones()
 	}
 	r.assume(KeyOwner, "owned by you", "registering says so", nil)
 	acquired := askAcquired.Label(cmp.Or(r.list.answers[KeyAcquired], "stock-before-joining"))
@@ -68,6 +66,16 @@ func (r *reading) assumeDefaults() {
 		r.assume(KeyAcquired, acquired, asAnswered, nil)
 	default:
 		r.assume(KeyAcquired, acquired, unsaid, askAcquired)
+	}
+}
+
+func (r *reading) assumeOfStones() {
+	r.assumeUnit()
+	if r.Register.Treatments == nil {
+		r.assume(KeyTreatment, "treatment not known", "none is recorded, and neither is \"untreated\"", nil)
+	}
+	if cmp.Or(r.column("pieces"), r.column("quantity"), r.column("in-stock")) == nil {
+		r.assume("pieces", "one stone a line", unsaid, nil)
 	}
 }
 
@@ -102,7 +110,9 @@ func (p *Preview) count(a Assumption) {
 
 // HasPurchases reports whether the list gives invoices or dates of purchase.
 func (l *List) HasPurchases() bool {
-	return slices.ContainsFunc(l.tables, func(t *table) bool { return t.hasHeader(parse.Purchase) })
+	return slices.ContainsFunc(l.tables, func(t *table) bool {
+		return t.hasHeader(parse.Purchase) || t.byField["invoice"] != nil || t.byField["purchased"] != nil
+	})
 }
 
 // hasHeader reports whether the header of an unread column with cells speaks of a topic.

@@ -217,14 +217,9 @@ func (r *reading) withCaptions(said parse.Kind) parse.Kind {
 				r.askCaption(c, "laboratory-grown "+answer, "natural "+answer)
 			}
 		case c.kind.Jewelry || kind.Jewelry:
-			p := r.fail(nil, loose)
-			p.Got = c.String()
-			p.Jewelry = true
-			p.Remedy = &Remedy{
-				When: "if these are loose stones", Statement: "These are loose stones, despite " + c.String(),
-				Key: c.key("kind"), Value: LeftOut,
+			if r.jewelry = kind.Jewelry; !r.jewelry {
+				r.askCaption(c, "jewelry")
 			}
-			r.jewelry = r.column("carat")
 		case unnamed && r.contradictsStone(c.kind):
 			r.askCaption(c, stoneChoice(c.kind))
 		case said.Nature != 0 || c.kind.Nature <= natural || r.nature == 0 || c.kind.Nature == r.nature:

@@ -8,7 +8,7 @@ func TestCaptions(t *testing.T) {
 		{top + "MOISSANITE\nA2,2,D @heading=laboratory-grown", "", "asks kind:MOISSANITE[laboratory-grown other gem"},
 		{top + "MOISSANITE\nA2,2,D @kind:MOISSANITE=laboratory-grown other gem", "A1 1.00 G | A2 laboratory-grown other 2.00 D", ""},
 		{top + "CZ\nA2,2,D", "", "asks kind:CZ"},
-		{top + "ENGAGEMENT RINGS\nHalo\nA2,2,D\nLoose\nA3,3,E", "A1 1.00 G | A3 3.00 E", refusedAsJewelry},
+		{top + "ENGAGEMENT RINGS\nHalo\nA2,2,D\nLoose\nA3,3,E", "", "asks kind:ENGAGEMENT RINGS[jewelry"},
 		{top + "A2*,2,D\n* clarity enhanced", "", "asks treatment:* clarity"},
 		{top + "A2*,2,D\n* clarity enhanced @treatment=filled", "A1 1.00 G | A2* 2.00 D F", ""},
 		{top + "A2,2,D\nA2 is on memo @owner=not-own", "A1 1.00 G", notOwn},
@@ -16,7 +16,7 @@ func TestCaptions(t *testing.T) {
 		{top + "LG-2,2,D", "", "asks kind:LG"},
 		{top + "LGD2,2,D @kind:LGD=laboratory-grown", "A1 1.00 G | LGD2 laboratory-grown 2.00 D", ""},
 		{"White sapphires\n" + top, "", "asks kind:White"},
-		{"Earrings\n" + top, "", refusedAsJewelry},
+		{"Earrings\n" + top, "", "asks kind:Earrings[jewelry"},
 		{"Ruby Example Jewelry\n" + top + "Prices may change", "A1 1.00 G", ""},
 		{"sku,ct,Nacre\nA1,7,Thick", "", "pearl]"},
 	})

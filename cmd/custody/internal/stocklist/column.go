@@ -16,10 +16,12 @@ import (
 // decideColumns gives each column its meaning, and asks where header and cells leave it open.
 func (t *table) decideColumns() {
 	for _, c := range t.columns {
-		switch stated := t.stated(c); stated {
-		case "":
+		switch stated := t.stated(c); {
+		case stated == "" && c.preset != "":
+			c.candidate, c.why = candidate{field: fieldNamed(c.preset)}, ""
+		case stated == "":
 			t.decide(c)
-		case LeftOut:
+		case stated == LeftOut:
 			c.ignored = true
 		default:
 			c.candidate, c.why = candidate{field: fieldNamed(stated)}, "as you said"
@@ -33,6 +35,7 @@ func (t *table) decideColumns() {
 	}
 	t.checkWeightColumn()
 	t.decideStyles()
+	t.completeRoles()
 	t.decidePrice()
 	for _, c := range slices.Concat(t.byField["species"], t.byField["kind"]) {
 		t.hasGems = t.hasGems || c.share(func(s string) bool { return parse.Mentions(s).Species != "" }) > 0
@@ -197,6 +200,15 @@ func (c *column) countsRows() bool {
 // keepBest chooses among the columns with one meaning.
 func (t *table) keepBest(f *field) {
 	rivals := t.byField[f.name]
+	if t.hasGoods && !f.many && slices.ContainsFunc(rivals, func(c *column) bool { return !c.isOfPieces() }) {
+		rivals = slices.DeleteFunc(rivals, func(c *column) bool {
+			if c.isOfPieces() {
+				c.candidate = candidate{}
+			}
+			return c.field == nil
+		})
+		t.byField[f.name] = rivals
+	}
 	order := func(c *column) []bool { return []bool{c.rank > 0, c.filled == 0, c.share(f.fits) < 50, c.weak} }
 	slices.SortStableFunc(rivals, func(a, b *column) int {
 		return cmp.Or(slices.CompareFunc(order(a), order(b), falseFirst), a.rank-b.rank)
@@ -211,8 +223,13 @@ func (t *table) keepBest(f *field) {
 		t.askWeight("Two columns have weights, and they differ.", []string{best.text, next.text})
 	case f.name == "stock" && best.weak: // id and _id
 	case tie && best.rank == next.rank && best.currency == next.currency && best.unit == next.unit:
-		t.refuse(&Problem{Line: t.headerLine, Column: next.index + 1, Got: quoted(next.text),
-			Expected: fmt.Sprintf("the column %s once; column %d is it already, so rename or leave out one of them", f.name, best.index+1)})
+		p := &Problem{Line: t.headerLine, Column: next.index + 1, Got: quoted(next.text),
+			Expected: fmt.Sprintf("the column %s once; column %d is it already, so rename or leave out one of them", f.name, best.index+1)}
+		if best.means("stock", "currency") || best.means(priceFields...) {
+			t.refuse(p)
+		} else {
+			t.refuseStones(p)
+		}
 	}
 	for _, c := range rivals[1:] {
 		c.candidate, c.why = candidate{}, fmt.Sprintf("%s is read instead", best.text)
@@ -233,8 +250,22 @@ func falseFirst(a, b bool) int {
 	return 1
 }
 
+// stonePreview returns where to note what stops loose stones only.
+func (t *table) stonePreview() *Preview {
+	if t.hasGoods {
+		return &t.stoneIssues
+	}
+	return t.list.Preview
+}
+
+func (t *table) refuseStones(p *Problem) {
+	p.File, p.Sheet = t.list.Name, t.sheet.Name
+	preview := t.stonePreview()
+	preview.Blocked, preview.Bad = true, append(preview.Bad, p)
+}
+
 func (t *table) askWeight(reason string, headers []string) {
-	t.list.Preview.block(&Question{Key: KeyWeight, Text: reason + " Which column has the weight in carats?", Choices: headers})
+	t.stonePreview().block(&Question{Key: KeyWeight, Text: reason + " Which column has the weight in carats?", Choices: headers})
 }
 
 func (t *table) checkWeightColumn() {
@@ -244,17 +275,27 @@ func (t *table) checkWeightColumn() {
 		return
 	}
 	t.foreign = !englishWeight.MatchString(c.key) || c.key == "carati"
-	c.unit = cmp.Or(t.list.answers[KeyUnit], c.unit)
+	if unit := t.list.answers[KeyUnit]; slices.Contains(weightUnits, unit) && (!t.hasGoods || c.plays("weight") || unit != "g") {
+		c.unit = unit
+	}
 	if c.topics.Has(parse.Metal | parse.Jewelry) {
-		t.refuse(&Problem{Line: t.headerLine, Column: c.index + 1, Header: c.text, Got: "a weight of metal", Expected: loose})
+		t.refuseStones(&Problem{Line: t.headerLine, Column: c.index + 1, Header: c.text, Got: "a weight of metal", Expected: "a weight of stones"})
 	} else if c.unit == "" && (c.topics.Has(parse.OtherUnit) || c.candidates == nil && unitInHeader.MatchString(c.text)) {
-		t.list.Preview.block(askUnit.because(fmt.Sprintf("%q may name a unit that is not known; if so, convert the column first.", c.text)))
+		t.stonePreview().block(askUnit.because(fmt.Sprintf("%q may name a unit that is not known; if so, convert the column first.", c.text)))
 	}
 	if c.key == "size" && c.weak && t.column("species") != nil && t.column("measurements") == nil && t.column("x") == nil {
 		t.askWeight("Of coloured stones, "+c.text+" may be millimetres.", t.headers())
 	}
+	if t.shop != nil && c.index < len(t.shop.headers) && c.plays("weight") && t.stated(c) == "" {
+		switch t.list.answers[KeyWeighs] {
+		case "":
+			t.stonePreview().block(askWeighs(c, "stones", "shipping"))
+		case "shipping":
+			t.askWeight(c.text+" is for shipping.", t.headers())
+		}
+	}
 	if c.key == "productswt" && c.unit == "" && c.rank > 0 {
-		t.list.Preview.block(&Question{Key: KeyUnit, Choices: []string{"ct", "g"},
+		t.stonePreview().block(&Question{Key: KeyUnit, Choices: []string{"ct", "g"},
 			Text: c.text + " is often a web shop's shipping weight. If it is the weight of the stones, in which unit?"})
 	}
 }
@@ -292,11 +333,19 @@ func (t *table) decideStyles() {
 				c.style.Decimal = shown
 			}
 		}
-		c.style.Unit, c.replaced = c.unit, map[string]string{}
-		for key, answer := range t.list.answers {
-			if text, ok := strings.CutPrefix(key, c.field.name+":"); ok {
-				c.replaced[strings.ToLower(words.OneLine(text))] = answer
+		c.style.Unit = c.unit
+		c.addReplacements(t.list.answers, c.field.name)
+	}
+}
+
+// addReplacements notes the answers that say what to read in place of cells with a meaning.
+func (c *column) addReplacements(answers Answers, meaning string) {
+	for key, answer := range answers {
+		if text, ok := strings.CutPrefix(key, meaning+":"); ok {
+			if c.replaced == nil {
+				c.replaced = map[string]string{}
 			}
+			c.replaced[strings.ToLower(words.OneLine(text))] = answer
 		}
 	}
 }

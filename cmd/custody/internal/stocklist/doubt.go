@@ -19,12 +19,13 @@ type concern struct {
 
 var (
 	concerns = []concern{
-		{parse.Jewelry | parse.Metal | parse.Grams, "speaks of metal or finished jewelry, which cannot be imported yet", []string{"mounting"}},
+		{parse.Jewelry | parse.Metal | parse.Grams, "speaks of metal or finished jewelry", []string{"mounting"}},
 		notNatural,
 		{parse.Stage, "may say that stones are rough", []string{"stage"}},
 		{parse.Treatment, "may say that stones are treated", []string{"treatment"}},
-		{parse.Ownership, "may say that goods are not yours", []string{"owner"}},
+		notOwned,
 	}
+	notOwned      = concern{parse.Ownership, "may say that goods are not yours", []string{"owner"}}
 	notNatural    = concern{parse.Growth, "may say that stones are not natural", []string{"is-lab-grown", "is-natural", "nature"}}
 	namesStone    = concern{text: "may name the stone", meanings: []string{"species", "mounting"}}
 	notUnderstood = concern{
@@ -116,7 +117,7 @@ func (r *reading) cellTopics(c *column, text string) parse.Topics {
 	if prose || strings.Contains(strings.ToLower(text), "loose") {
 		topics &^= parse.Jewelry | parse.Metal | parse.Growth
 	}
-	if c.isAside() || c.means("color") || c.field != nil && g.Description.Species != "" { // "gold sheen sapphire"
+	if c.isAside() || c.means("color") || c.field != nil && g.Description.GetSpecies() != "" { // "gold sheen sapphire"
 		topics &^= parse.Metal
 	}
 	if g.Nature > natural || r.said.Nature != 0 && c.isAside() {
@@ -153,7 +154,7 @@ func (r *reading) headerTopics(c *column, text string) parse.Topics {
 	}
 	if topics.Has(parse.Grams) {
 		grams, err := parse.Weight(text, parse.Style{Decimal: anyStyle.Decimal, Unit: "g"})
-		own := r.Register.Mass.Micrograms
+		own := r.Register.Mass.GetMicrograms()
 		if c.isAside() || err == nil && max(grams, own)-min(grams, own) <= roundingMicrograms {
 			topics &^= parse.Grams
 		}

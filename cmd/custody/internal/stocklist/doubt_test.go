@@ -6,12 +6,10 @@ import (
 	"testing"
 )
 
-const refusedAsJewelry = "jewelry and metal cannot be imported"
-
 func TestGuesses(t *testing.T) {
 	checkFolder(t, "testdata/guesses", []expectation{
-		{"bar-list", "", refusedAsJewelry},
-		{"bill-over-rows", "", refusedAsJewelry},
+		{"bar-list", "", "asks metal"},
+		{"bill-over-rows", "B-1 jewelry | B-2 jewelry", ""},
 		{"gems-as-diamonds", "G-1 citrine 2.15", "asks quantity"},
 		{"house-grade", "H-1 0.51 G Excellent | H-2 0.52 K Very Good | H-3 0.53 G", ""},
 		{"lab-flag", "", "asks column:lab?"},
@@ -20,21 +18,23 @@ func TestGuesses(t *testing.T) {
 		{"parcel-april", "K-7 ruby 11.00 22", ""},
 		{"parcel-may", "K-7 ruby 9.50 19", ""},
 		{"pearls", "", "asks pearls"},
-		{"ring-as-parcel", "", refusedAsJewelry},
+		{"ring-as-parcel", "R-1 jewelry | R-2 jewelry", ""},
 		{"rough-column", "U-1 rough 12.40 Botswana | U-2 rough garnet 8.00 Kenya", ""},
-		{"shop-pieces", "", refusedAsJewelry},
+		{"shop-pieces", "", "asks weight-is"},
 		{"species-in-name", "S-1 sapphire 1.40 blue slightly included Madagascar H", ""},
 		{"total-times-stock", "Q-2 ruby 6.00 12", ""},
 		{"treatment-flags", "", "asks treatment:Clarity Enhanced"},
 		{"unknown-stone", "", "asks species:Hauyne"},
-		{"web-shop", "", "the column in-stock once"},
+		{"web-shop", "", "asks weight-is"},
 	})
 }
 
 func TestGuessesAnswered(t *testing.T) {
 	for _, e := range []expectation{
-		{"bar-list @column:gross weight (troy ounces)=carat", "", refusedAsJewelry},
-		{"bar-list @material=metal", "", refusedAsJewelry},
+		{"bar-list @column:gross weight (troy ounces)=carat", "", "asks species"},
+		{"bar-list @material=metal", "", "asks metal"},
+		{"web-shop @weight-is=stones", "W-1 ruby 3.00 3 Mozambique", ""},
+		{"web-shop @weight-is=shipping", "", "asks weight["},
 		{"gems-as-diamonds @quantity=all", "G-1 citrine 2.15 | G-2 laboratory-grown topaz 3.40 4", ""},
 		{"lab-flag @column:lab?=is-lab-grown", "L-1 1.10 F GIA 2300000101 | L-2 laboratory-grown 1.20 E IGI 600000102", ""},
 		{"not-mine @status:On Memo=own", "C-3 0.70 F", ""},
@@ -108,7 +108,7 @@ func TestDefaultsNeedSilence(t *testing.T) {
 		{"Clarity enhanced\nsku,ct\nA1,1 @treatment=filled", "A1 1.00 F", ""},
 		{"sku,Weight (g)\nA1,3.2", "", "asks species"},
 		{"sku,Weight (chow)\nA1,3 @weight=Weight (chow)", "", "asks unit"},
-		{"sku,Gold wt (g),Dia wt\nA1,4,0.5\n,,0.2\nA2,,1", "A2 1.00", refusedAsJewelry},
+		{"sku,Gold wt (g),Dia wt\nA1,4,0.5\n,,0.2\nA2,,1", "A1 jewelry | A2 1.00", "further parts"},
 		{"ct,color,Xyz\n" + strings.Repeat("1,G,a\n", samplesMax) + "1,G,consigned", "", "asks column:xyz"},
 	})
 }

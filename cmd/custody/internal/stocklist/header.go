@@ -114,4 +114,6 @@ func isUnit(text string) bool {
 }
 
 // IsHeader tells whether an import may take a header for one of Columns.
-func IsHeader(text string) bool { return readHeader(text).candidates != nil }
+func IsHeader(text string) bool {
+	return readHeader(text).candidates != nil || readRole(text).meaning != ""
+}

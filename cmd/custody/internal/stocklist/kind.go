@@ -37,8 +37,8 @@ func (r *reading) readKind() {
 	if said.Rough {
 		g.Stage = custodyv1.Stage_STAGE_ROUGH
 	}
-	if c, text := r.cell("mounting"); text != "" && (isYes(text) || !isYesNo(text)) {
-		r.failJewelry(c)
+	if _, text := r.cell("mounting"); text != "" && (isYes(text) || !isYesNo(text)) {
+		r.jewelry = true
 	}
 	if g.Material == 0 && g.Description.Species != "" {
 		g.Material = cmp.Or(r.material, gem)
@@ -130,7 +130,7 @@ func (r *reading) statedKind() (said parse.Kind) {
 			text, _ := r.raw(c)
 			kind, err := c.kinds.read(text, c.readKind)
 			if err != nil && namesJewelry(text) {
-				r.failJewelry(c)
+				r.jewelry = true
 				continue
 			}
 			if err != nil && !errors.Is(err, parse.ErrNoWord) {
@@ -142,7 +142,7 @@ func (r *reading) statedKind() (said parse.Kind) {
 				r.accept(c, parse.ErrNoWord)
 			}
 			if kind.Jewelry {
-				r.failJewelry(c)
+				r.jewelry = true
 			}
 			if with := said.With(kind); with.Mixed {
 				r.fail(c, "the same kind of goods as in the row's other cells")
@@ -306,7 +306,7 @@ func (r *reading) checkMentions(said parse.Kind) {
 		case isName && kind.Nature == natural && r.Register.Nature == labGrown:
 			r.warn("read as laboratory-grown, but its name says natural", quoted(text))
 		case kind.Jewelry && (isName || len(parse.Words(text)) == 1) && !said.Jewelry && len(text) < nameBytesMax && !strings.Contains(strings.ToLower(text), "loose"):
-			r.failJewelry(c)
+			r.jewelry = true
 		case kind.Species != "" && said.Material == 0 && said.Species == "" && (r.material == 0 || r.material == gem) && kind.Species != r.stone.Species &&
 			kind.Material != diamond && (kind.Species == "other" && isName || !r.gradedAsDiamond()):
 			r.ask(c, "the kind of stone in a column species", c.question(namesStone, text))

@@ -1,4 +1,4 @@
-// Package stocklist reads a dealer's stock list, as it is, into registrations of stones and parcels.
+// Package stocklist reads a dealer's stock list, as it is, into registrations of stones, jewelry and metal.
 //
 // Open takes a file apart. File.Read decides what its columns mean, checks every row, and
 // gives a List with a Preview of all that was understood. What the file leaves open is a
@@ -37,6 +37,8 @@ type File struct {
 	Headers []string
 	// RulesVersion is asked where a cell needs more than version 1, which Open assumes.
 	RulesVersion func() uint32
+	// NeedVersion3, if set, is asked where a row needs rules version 3. Its error makes the row a bad line.
+	NeedVersion3 func() error
 
 	content []byte
 	sheets  []*sheet.Sheet
@@ -59,7 +61,7 @@ func Open(name string, content []byte, answers Answers) (*File, error) {
 		if !f.sheets[0].Format.Workbook && bytes.Contains(content, []byte(`"`)) {
 			got = "a quoted cell that does not end"
 		}
-		return nil, &Problem{File: name, Line: 1, Got: got, Expected: "a header line that names the columns, then one line for each stone"}
+		return nil, &Problem{File: name, Line: 1, Got: got, Expected: "a header line that names the columns, then one line for each stone or piece"}
 	}
 	layout := sha256.Sum256([]byte(strings.ToLower(words.OneLine(strings.Join(f.Headers, " ")))))
 	f.Layout = hex.EncodeToString(layout[:8])
@@ -79,7 +81,7 @@ func (f *File) split(answers Answers) (err error) {
 
 // knowsHeader leaves out weak headers, many of which are cells too: D, Natural.
 func (a Answers) knowsHeader(text string) bool {
-	return text != "" && (a[ColumnKey(text)] != "" || a[KeyWeight] == text ||
+	return text != "" && (a[ColumnKey(text)] != "" || a[KeyWeight] == text || isGoodsHeader(text) ||
 		slices.ContainsFunc(readHeader(text).candidates, func(c candidate) bool { return !c.weak || c.field.name == "carat" }))
 }
 
@@ -111,14 +113,13 @@ func (f *File) Read(answers Answers) (*List, error) {
 	}
 	if !l.Preview.Blocked {
 		l.checkRows()
-	} else if len(l.tables) == 1 {
-		l.tables[0].refuseJewelry()
 	}
 	if l.Preview.Blocked {
 		l.Preview.Assumptions = nil
 	}
 	// What a column means may settle the other questions.
 	slices.SortStableFunc(l.Preview.Questions, func(a, b *Question) int { return falseFirst(a.Header == "", b.Header == "") })
+	l.Preview.askProposals()
 	if l.HasPurchases() && l.answers[KeyAcquired] == "" {
 		l.Preview.warn(Place{}, "the list speaks of purchases", "").Remedy = &Remedy{
 			When: "for goods bought since you joined", Statement: "I bought these goods since joining",
@@ -130,7 +131,7 @@ func (f *File) Read(answers Answers) (*List, error) {
 	}
 	l.describeColumns()
 	if l.tables[0].rowsCount == 0 {
-		return nil, fmt.Errorf("%s has a header, but no stone under it", f.Name)
+		return nil, fmt.Errorf("%s has a header, but no goods under it", f.Name)
 	}
 	return l, nil
 }
@@ -179,7 +180,7 @@ func (l *List) checkNamedColumns() error {
 	return nil
 }
 
-// Row is one stone or parcel of a list.
+// Row is one item of a list.
 type Row struct {
 	Place
 	// Register is the registration, without a reference. All below it is private.
@@ -188,6 +189,9 @@ type Row struct {
 	Price    string // such as "326 USD" or "1400 USD/ct", if the row has one
 	Name     string
 	Customer string
+	Plating  string // the metals of the bill that are only its surface
+	Purchase Purchase
+	Item     ledger.ItemID // set in a list that 'custody list' wrote
 	// Details has the cells that the ledger does not get in full, by header.
 	Details map[string]string
 }

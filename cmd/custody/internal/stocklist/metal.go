@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -15,10 +17,8 @@ var (
 	plainMass     = regexp.MustCompile(`(\d+(?:\.\d+|,\d\d?)?) ?(g|gr|grams?|kg|mg|ozt|dwt)\b`)
 	plainKarat    = regexp.MustCompile(`(\d+) ?(?:k|kt|ct|karat|carat)\b`)
 	plainFineness = regexp.MustCompile(`\d{3}\b`)
-	// karats gives the fineness that each is stamped with.
-	karats  = map[string]string{"8": "333", "9": "375", "10": "417", "14": "585", "15": "625", "18": "750", "20": "833", "21": "875", "22": "916", "24": "999"}
-	symbols = map[string]string{"au": "gold", "ag": "silver", "pt": "platinum", "pd": "palladium", "sterling": "silver"}
-	colours = []string{"white", "yellow", "rose", "red", "pink"}
+	symbols       = map[string]string{"au": "gold", "ag": "silver", "pt": "platinum", "pd": "palladium", "sterling": "silver"}
+	colours       = []string{"white", "yellow", "rose", "red", "pink"}
 )
 
 // keyed turns the words of a line that have no key, "gold 18k 4.2g", into alloy and mass.
@@ -53,7 +53,7 @@ func keyed(line string) (fields []string, err error) {
 	fineness := ""
 	karatTyped := plainKarat.MatchString(rest)
 	if m := take(plainKarat); m != nil {
-		metals, fineness = []string{"gold"}, karats[m[1]]
+		metals, fineness = []string{"gold"}, strings.TrimPrefix(finenessText(parse.Karat(m[1])), "0")
 	} else if m := take(plainFineness); m != nil {
 		fineness = m[0]
 	} else if strings.Contains(rest, "sterling") {

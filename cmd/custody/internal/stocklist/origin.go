@@ -82,6 +82,7 @@ func (r *reading) readOrigin() {
 		origin = cmp.Or(r.statedOrigin(c), origin)
 	}
 	r.Register.Origin = []*custodyv1.OriginComponent{origin.Component(r.Register.Mass.Micrograms)}
+	r.nameSource(r.Register.Origin[0], r.label("mine"), r.label("producer"))
 }
 
 // statedOrigin gives nil where the cell names no origin that the ledger can hold.

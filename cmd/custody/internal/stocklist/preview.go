@@ -21,7 +21,7 @@ type Preview struct {
 
 	Lines      int    `json:"lines"` // good and bad ones
 	BadCount   int    `json:"bad_count"`
-	Jewelry    int    `json:"jewelry,omitempty"` // rows refused as jewelry or metal
+	Jewelry    int    `json:"jewelry,omitempty"` // good lines of jewelry or metal
 	Skipped    int    `json:"skipped"`           // totals, notes and sold goods
 	Pieces     uint64 `json:"pieces"`
 	Micrograms uint64 `json:"micrograms"`
@@ -31,6 +31,11 @@ type Preview struct {
 	Warnings []*Warning `json:"warnings,omitempty"`
 	// Assumptions are about the good lines.
 	Assumptions []Assumption `json:"assumptions,omitempty"`
+	Proposals   []*Proposal  `json:"proposals,omitempty"`
+	// Unanswered counts the bad lines that lack only the answer to their proposal.
+	Unanswered int `json:"unconfirmed,omitempty"`
+
+	proposals map[string]*Proposal // by key
 }
 
 // Column says what a column was taken for.
@@ -103,7 +108,9 @@ func (l *List) describeColumns() {
 			column := Column{Sheet: t.sheet.Name, Header: c.name(), Why: c.why, Examples: c.examples()}
 			if c.ignored {
 				column.Meaning = LeftOut
-			} else if c.field != nil {
+			} else if c.plays(sourceMeanings...) || t.hasGoods && c.role.meaning != "" && (c.field == nil || t.goodsCount*2 >= t.readCount) {
+				column.Meaning, column.Label, column.Why = c.role.meaning, c.role.label(), ""
+			} else if c.field != nil && (c.preset != "note" || t.stated(c) != "") && (!t.hasGoods || t.goodsCount < t.readCount || c.isCommon()) {
 				column.Meaning, column.Label = c.field.name, c.field.label
 			}
 			if column.Meaning == "" && t.column("report") == nil && c.mayHoldReports() && !c.topics.Has(parse.Stage) {
@@ -112,12 +119,17 @@ func (l *List) describeColumns() {
 					Key: ColumnKey(c.text), Value: "report", Header: c.text,
 				}
 			}
-			if column.Meaning == "carat" && t.column("weight-unit") == nil {
+			if column.Meaning == "carat" && t.column("weight-unit") == nil && t.goodsCount == 0 {
 				column.Label += " in " + cmp.Or(c.unit, "ct")
 			}
 			l.Preview.Columns = append(l.Preview.Columns, column)
 		}
 	}
+}
+
+// isCommon reports whether the column's field holds for goods of any kind.
+func (c *column) isCommon() bool {
+	return c.means("stock", "currency", "status", "owner", "customer", "acquired", "basis", "note") || c.means(priceFields...)
 }
 
 // examples gives the first different cells, each with its reading if that looks different.

@@ -105,7 +105,7 @@ func (r *reading) readPrice() {
 		case r.each:
 			r.Price += " each"
 		default:
-			perCarat *= parse.MicrogramsPerCarat / float64(max(r.Register.Mass.Micrograms, 1))
+			perCarat *= parse.MicrogramsPerCarat / float64(max(r.Register.Mass.GetMicrograms(), 1))
 		}
 		if perCarat < diamondPriceMin && r.Register.Material == diamond {
 			r.warn("a very low price for a diamond", fmt.Sprintf("%.2f per carat", perCarat))

@@ -31,14 +31,21 @@ type reading struct {
 	*table
 	Row
 	cells    sheet.Row
-	heading  parse.Kind // what a title above the row mentions
+	more     []sheet.Row // with further parts of the same piece
+	heading  parse.Kind  // what a title above the row mentions
 	captions []caption
 
 	said           parse.Kind // by the row's own cells
 	guessedDiamond bool       // neither the row nor the dealer gives a reason for it
 	statedStage    bool
-	jewelry        *column // shows that the row is jewelry or metal
+	jewelry        bool // a cell or caption shows that the row is no loose stone
 	assumptions    []Assumption
+
+	goods          bool // the row was read as jewelry or metal
+	proposal       *Proposal
+	wording        string // of the cells that materials were proposed from
+	assay          uint32 // a fineness without its metal
+	quantityColumn *column
 
 	each      bool   // weight and price were listed for each of several stones
 	skip      string // why the row is no stock
@@ -49,13 +56,26 @@ type reading struct {
 	blocking  []*Question // without which no row is imported
 }
 
-func (r *reading) read() {
+// read returns the row as loose stones or, if anything shows that it is not, as jewelry or metal.
+func (start reading) read() *reading {
+	r := start
+	if r.jewelry = r.isGoods(); !r.jewelry {
+		r.readLoose()
+	}
+	if r.jewelry {
+		r = start
+		r.readGoods()
+	}
+	return &r
+}
+
+func (r *reading) readLoose() {
 	r.Register = &custodyv1.ItemRegister{
 		Form: custodyv1.Form_FORM_SINGLE, Description: &custodyv1.Description{},
 		Acquisition: readChoice(r, "acquired", r.acquisition),
 		Mass:        &custodyv1.Mass{Basis: readChoice(r, "basis", r.basis)},
 	}
-	if !r.checkCells() {
+	if !r.checkCells() || !r.checkStoneColumns() {
 		return
 	}
 	r.gatherCaptions()
@@ -70,6 +90,7 @@ func (r *reading) read() {
 	r.readOrigin()
 	r.readTreatments()
 	r.readPrice()
+	r.readPurchase()
 	_, r.Name = r.cell("name")
 	_, r.Customer = r.cell("customer")
 	r.readStage()
@@ -84,6 +105,16 @@ func (r *reading) read() {
 	if proto.Size(r.Register.Description) == 0 {
 		r.Register.Description = nil
 	}
+}
+
+// checkStoneColumns raises what was put off because the table might have no loose stones.
+func (r *reading) checkStoneColumns() bool {
+	if r.stoneIssues.Blocked && !r.isNoteRow(r.cells) {
+		r.fail(nil, "a column with the weight in carats, since these are loose stones")
+		r.questions = append(r.questions, r.stoneIssues.Questions...)
+		r.problems = append(r.problems, r.stoneIssues.Bad...)
+	}
+	return !r.stoneIssues.Blocked
 }
 
 // checkCells refuses a row whose cells may stand under the wrong headers.
@@ -304,16 +335,21 @@ func (r *reading) readMeasurements() {
 	d.DepthPermyriad, d.TablePermyriad = value(r, "depth", parse.Percent), value(r, "table", parse.Percent)
 }
 
+// detailBytesMax keeps a web shop's sales talk out of the book.
+const detailBytesMax = 500
+
 // withDetails gives the row with the cells that only the private book keeps.
 func (r *reading) withDetails() *Row {
 	row := r.Row
+	row.Item, _ = ledger.ParseItemID(r.exportedCell("ledgeritem")) // zero in any other list
 	row.Details = map[string]string{}
 	for _, c := range r.columns {
 		text := r.cells.Cell(c.index)
-		if text == "" || c.ignored {
+		if text == "" || c.ignored || r.goods && len(text) > detailBytesMax {
 			continue
 		}
-		if c.field == nil || c.means("status", "owner", "note", "discount", "price-per-carat") || slices.Contains(r.partly, c) {
+		isKept := c.plays(sourceMeanings...) || r.goods && !r.isExported() && !c.means("stock", "customer") && !c.means(priceFields...) && text != r.Name
+		if isKept || c.field == nil || c.means("status", "owner", "note", "discount", "price-per-carat") || slices.Contains(r.partly, c) {
 			key := strings.TrimSuffix(c.text, AsListed)
 			if key == "" || row.Details[key] != "" {
 				key = strings.TrimSpace(fmt.Sprintf("%s column %d", key, c.index+1))

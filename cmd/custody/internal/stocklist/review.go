@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // review holds each row against those above it.
@@ -47,7 +48,9 @@ func (r *reading) described() bool {
 }
 
 // isNote tells a heading or footnote from a row that has nothing but its stock number.
-func (r *reading) isNote() bool { return r.Register.Mass.Micrograms == 0 && r.isNoteRow(r.cells) }
+func (r *reading) isNote() bool {
+	return r.Register.Mass.GetMicrograms() == 0 && r.Register.Bill == nil && r.isNoteRow(r.cells)
+}
 
 func (t *table) isNoteRow(row sheet.Row) bool {
 	if row.Filled() != 1 || len(t.columns) == 1 {
@@ -59,6 +62,9 @@ func (t *table) isNoteRow(row sheet.Row) bool {
 
 // notStock says why a row is skipped, or "" if it is meant as goods.
 func (v *review) notStock(r *reading) string {
+	if r.goods || r.column("carat") == nil {
+		return r.notGoodsRow()
+	}
 	weight := r.Register.Mass.Micrograms
 	isSum := v.rowsCount > 1 && weight > 0 && (weight == v.total || weight == v.subtotal)
 	numbered := strings.ContainsAny(r.Stock, "0123456789") && !strings.ContainsFunc(r.Stock, unicode.IsSpace)
@@ -96,6 +102,10 @@ func (v *review) isBare(r *reading) bool {
 
 // mayBeTotal finds a total that has no label and does not add up, or that stands first.
 func (v *review) mayBeTotal(r *reading) bool {
+	if r.goods {
+		return r.Stock == "" && r.Name == "" && !slices.ContainsFunc(r.cells.Cells, func(text string) bool { return strings.ContainsFunc(text, unicode.IsLetter) }) &&
+			r.keyColumn() != nil
+	}
 	if r.Stock != "" || r.described() || r.partly != nil {
 		return false
 	}
@@ -107,16 +117,17 @@ func (v *review) mayBeTotal(r *reading) bool {
 }
 
 func (v *review) check(r *reading) {
-	if r.Register.Mass.Micrograms == 0 && r.isHeader() {
+	if r.Register.Mass.GetMicrograms() == 0 && (!r.goods || len(r.problems) > 0) && r.isHeader() {
 		v.Preview.Blocked = true
 		r.problems, r.questions = nil, nil
-		r.jewelry = nil
 		r.fail(nil, oneTable).Got = "another header"
 	}
 	if len(r.problems) == 0 && v.mayBeTotal(r) {
 		r.fail(nil, "a stock number or a description, as in the other rows; delete the row if it is a total").Got = "numbers only"
 	}
-	if len(r.problems) == 0 && r.Register.Nature != 0 {
+	if len(r.problems) == 0 && r.goods && r.blocking == nil {
+		r.checkGoodsRules()
+	} else if len(r.problems) == 0 && r.Register.Nature != 0 {
 		r.checkRules()
 	}
 	if line := v.before("stock", r.Stock, r); line > 0 {
@@ -163,14 +174,29 @@ func (r *reading) checkRules() {
 	}
 }
 
+func (r *reading) checkGoodsRules() {
+	if _, rejection := Rejection(r.Register); rejection != nil {
+		r.fail(nil, "goods that the ledger takes: "+rejection.Message)
+	} else if r.list.NeedVersion3 != nil && needsVersion3(r.Register) {
+		if err := r.list.NeedVersion3(); err != nil {
+			r.fail(nil, "the weight, fineness and nature of every part: "+err.Error())
+		}
+	}
+}
+
+// needsVersion3 reports whether goods have a value that is unknown, or a refiner.
+func needsVersion3(g *custodyv1.ItemRegister) bool {
+	hasRefiner := func(c *custodyv1.OriginComponent) bool { return c.Refiner != "" }
+	return g.Mass == nil || g.BillIncomplete || slices.ContainsFunc(g.Origin, hasRefiner) || slices.ContainsFunc(g.Bill, func(l *custodyv1.BillLine) bool {
+		return l.Mass == nil || l.Metal != 0 || l.NatureUnknown || slices.ContainsFunc(l.Origin, hasRefiner)
+	})
+}
+
 func (v *review) file(r *reading) {
 	p := v.Preview
 	p.Lines++
-	if r.jewelry != nil { // no answer would get the row in
-		p.Jewelry++
-		r.blocking = nil
-		r.questions = nil
-		r.problems = slices.DeleteFunc(r.problems, func(p *Problem) bool { return !strings.HasPrefix(p.Expected, loose) })
+	if r.readCount++; r.goods {
+		r.goodsCount++
 	}
 	if slices.ContainsFunc(r.blocking, func(q *Question) bool { return q.Key == KeySpecies }) {
 		r.problems = nil // they hold for a diamond only
@@ -187,7 +213,18 @@ func (v *review) file(r *reading) {
 		p.Bad, p.BadCount, v.notGoods[r.Place] = append(p.Bad, r.problems...), p.BadCount+1, true
 		return
 	}
-	r.checkOdd()
+	if r.proposal != nil {
+		if p.propose(r); r.proposal.Answer == "" {
+			p.BadCount, p.Unanswered, v.notGoods[r.Place] = p.BadCount+1, p.Unanswered+1, true
+			return
+		}
+	}
+	if r.goods {
+		p.Jewelry++
+	} else {
+		r.checkOdd()
+	}
+	r.checkRow()
 	r.assumeDefaults()
 	for _, a := range r.assumptions {
 		p.count(a)
@@ -197,7 +234,7 @@ func (v *review) file(r *reading) {
 	}
 	p.HasNumbers = p.HasNumbers || len(r.Register.OutsideIds) > 0
 	p.Pieces += uint64(max(r.Register.Count, 1))
-	p.Micrograms += r.Register.Mass.Micrograms
+	p.Micrograms += r.Register.Mass.GetMicrograms()
 }
 
 // checkOdd warns of what is possible, but more often a slip.
@@ -209,6 +246,9 @@ func (r *reading) checkOdd() {
 		r.warn(d.Text, d.Value)
 	}
 	r.checkSingle()
+}
+
+func (r *reading) checkRow() {
 	if r.cells.Hidden {
 		r.warn("hidden or filtered out in the workbook, and read all the same", "")
 	}

@@ -187,7 +187,7 @@ func TestColumns(t *testing.T) {
 		{"a,b\n1.5,X1 @column:a=carat @column:b=stock", "X1 1.50", ""},
 		{"ct\n1 @column:w=carat", "", `no header "w"`},
 		{"ct,color,colour\n1,E,F", "", "the column color once"},
-		{"Karat,sku\n18,A1", "", "asks weight"},
+		{"Karat,sku\n18,A1", "", "asks confirm:gold 750"},
 		{"Gem,Size\nruby,6.5", "", "asks weight"},
 		{"Weight,Unit\n0.2,g\n0.2,ct", "1.00 | 0.20", ""},
 		{"ct,Stock,Price/g\n1,yes,50\n2,yes,50", "1.00 | 2.00", ""},
@@ -198,7 +198,7 @@ func TestColumns(t *testing.T) {
 		{"货号,形状,重量,颜色,净度,证书,证书号\nA1,圆形,１.０１,G,VS1,GIA,2300000017", "A1 1.01 round G VS1 GIA 2300000017", ""},
 		{"Артикул;Вес, кар;Форма\nA1;1,01;овал", "A1 1.01 oval", ""},
 		{"", "", "an empty file"},
-		{"stock,carat\n", "", "no stone"},
+		{"stock,carat\n", "", "no goods"},
 		{"ct,price\n1,500 @nature= @currency=", "", "asks nature[natural laboratory-grown] asks currency"},
 	})
 }
@@ -262,9 +262,9 @@ func TestAssumptionsYieldToTheRow(t *testing.T) {
 		{"ct,gem,Name\n1,ruby,Created Red Ruby\n1,ruby,Lab Ruby", "", "laboratory-grown"},
 		{"ct,Natural\n1,Yes\n2,No", "1.00", "if it is not natural"},
 		{"ct,Type\n1,CVD\n2,", "laboratory-grown 1.00 | 2.00", "merged cell"},
-		{"ct,Group\n1,Rings", "", "finished jewelry"},
+		{"ct,Group\n1,Rings", "", "asks species"},
 		{"ct,gem\n1,ruby\n2,", "ruby 1.00", "kind of stone"},
-		{"ct,Metal\n1,18k gold", "", "finished jewelry"},
+		{"ct,Metal\n1,18k gold", "", "asks species"},
 		{"ct,Status\n1,Sold\n2,Memo @status:Memo=own", "2.00", "skipped: sold"},
 	})
 }

@@ -40,6 +40,17 @@ type table struct {
 	// priceUnsure says that nothing shows whether the column price is per carat.
 	priceUnsure bool
 
+	shop      *webShop // nil unless the table is a web shop's export
+	hasGoods  bool     // some rows are jewelry or metal
+	hasPlated bool
+	// Of the rows that were checked and not skipped, and those of them that are jewelry or metal.
+	readCount, goodsCount int
+	isLong                bool // each row has one material of a piece, with its own weight
+	byRole                map[string][]*column
+	slots                 []string // of the columns that name, weigh or count stones
+	// stoneIssues has what keeps loose stones from being read in a table with other goods.
+	stoneIssues Preview
+
 	// What holds where a row does not say.
 	nature      custodyv1.Nature
 	material    custodyv1.Material
@@ -57,6 +68,9 @@ type column struct {
 	text      string // of the header
 	ignored   bool   // by the dealer's wish
 	why       string // it has this meaning, where the header alone does not say
+	preset    string // its meaning in a web shop's export
+	unitBelow string // in a row of its own under the header
+	role      role
 
 	hasJewelry  bool // it has categories, and some are jewelry
 	filled      int
@@ -65,6 +79,8 @@ type column struct {
 	threePlaces bool        // a cell shows three decimals
 	decimalKey  string      // of the answer that settles its style
 	style       parse.Style
+	roleStyle   parse.Style
+	dayOrder    parse.DayOrder
 	replaced    map[string]string // by the dealer's answers
 
 	words      memo[string]
@@ -74,6 +90,10 @@ type column struct {
 	several    memo[bool]
 	unknown    memo[bool]
 	cellTopics memo[parse.Topics]
+	marksGoods memo[bool]
+	metals     memo[[]parse.Alloy]
+	stones     memo[[]parse.Part]
+	remarks    memo[remark]
 }
 
 // name returns the header, or the position of a column that has none.
@@ -122,8 +142,13 @@ func (c *column) isEmpty(text string) bool {
 
 // newTable finds the header of a sheet, and surveys the cells under it.
 func newTable(l *List, s *sheet.Sheet) *table {
+	shop := findWebShop(s)
+	if shop != nil {
+		s = shop.unfold(s)
+	}
 	top, _ := s.Header(l.answers.knowsHeader)
 	t := &table{
+		shop: shop, byRole: map[string][]*column{},
 		list: l, sheet: s, headerLine: top.Line, byField: map[string][]*column{},
 		nature:      choice[custodyv1.Nature](l.answers, KeyNature, 0),
 		material:    choice[custodyv1.Material](l.answers, KeyMaterial, 0),
@@ -154,6 +179,12 @@ func newTable(l *List, s *sheet.Sheet) *table {
 			}
 		}
 	}
+	for _, c := range t.columns {
+		if shop != nil {
+			c.preset = shop.meaning(c)
+		}
+	}
+	t.decideRoles()
 	return t
 }
 
@@ -172,7 +203,7 @@ func (t *table) addUnits(row sheet.Row) {
 				with.candidates = c.candidates // "Carat" above "ct"
 			}
 			with.topics = parse.HeaderTopics(c.text + " " + unit)
-			c.header = with
+			c.header, c.unitBelow = with, unit
 		}
 	}
 }
@@ -191,7 +222,7 @@ func (c *column) survey(text string) {
 }
 
 func (t *table) mayHaveWeights() bool {
-	return slices.ContainsFunc(t.columns, func(c *column) bool {
+	return t.hasGoods || slices.ContainsFunc(t.columns, func(c *column) bool {
 		return t.stated(c) == "carat" || slices.ContainsFunc(c.candidates, func(c candidate) bool { return c.field.name == "carat" })
 	})
 }
@@ -226,15 +257,11 @@ func (t *table) rows(yield func(sheet.Row) bool) {
 func (t *table) readings(yield func(*reading) bool) {
 	heading := t.titleKind
 	var headings []caption
-	var piece *column // showed the row above to be jewelry
-	for row := range t.rows {
-		r := &reading{table: t, cells: row, heading: heading, Row: Row{Place: Place{t.sheet.Name, row.Line}}}
-		r.captions = slices.Concat(t.titles, headings)
-		r.read()
-		if piece != nil && r.Stock == "" && r.cells.Cell(0) == "" { // a further part of that piece
-			r.failJewelry(piece)
-		}
-		piece = r.jewelry
+	for group := range t.groups {
+		row := group[0]
+		start := reading{table: t, cells: row, more: group[1:], heading: heading, Row: Row{Place: Place{t.sheet.Name, row.Line}}}
+		start.captions = slices.Concat(t.titles, headings)
+		r := start.read()
 		if r.isNote() && !t.footnoteLines[row.Line] {
 			if !isShape(row) {
 				headings = nextHeadings(headings, rowText(row))

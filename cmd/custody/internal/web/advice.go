@@ -54,10 +54,10 @@ var nextSteps = map[fault.Code]string{
 	dealer.ItemInStock:       "It is in your stock.",
 	dealer.ItemGone:          "Today shows what you have.",
 
-	dealer.ListOfJewelry: "Add the stones by themselves, then choose Make a piece.",
-	dealer.ListHasErrors: "Correct the file and choose it again.",
-	dealer.ListUnclear:   "Choose the file again, and answer what is asked.",
-	dealer.StockChanged:  "Choose the file again to see what is left to do.",
+	dealer.ListUnconfirmed: "Choose the list again and answer for each group, or import the other lines.",
+	dealer.ListHasErrors:   "Correct the file and choose it again.",
+	dealer.ListUnclear:     "Choose the file again, and answer what is asked.",
+	dealer.StockChanged:    "Choose the file again to see what is left to do.",
 }
 
 // reasonTexts replaces the sentences that were written for the command line.

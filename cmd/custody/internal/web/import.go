@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/url"
 	"strconv"
-	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
@@ -59,7 +58,7 @@ func (t *task) readList() (*dealer.Import, error) {
 	if err != nil {
 		return nil, err
 	}
-	file.RulesVersion = sync.OnceValue(func() uint32 { return t.account.RulesVersion(t.ctx) })
+	dealer.UseRules(t.ctx, file, t.account)
 	return dealer.ReadImport(t.shop.Book, dealer.ImportRequest{
 		File: file, Answers: answers, Attended: true, Recall: t.Values["ask-again"] != "true",
 	})

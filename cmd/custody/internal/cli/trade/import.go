@@ -8,7 +8,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -25,18 +24,21 @@ func Import(a *cli.App) *cobra.Command {
 	flags := &importFlags{}
 	cmd := &cobra.Command{
 		Use:   "import LIST",
-		Short: "Register the stones of a stock list, as your spreadsheet saves it",
-		Long: `Register the stones and parcels of a stock list: a CSV or other text table, or an
-.xlsx workbook. You see what was understood, and are asked what the list does not
-say, before anything is signed. Without a terminal nothing is asked: look first
-with --check. Lines then count as your own polished diamonds, held before joining,
-and a column that may say otherwise refuses the list until a flag answers for it.
-Finished jewelry and metal cannot be imported yet.
+		Short: "Register a stock list of jewelry, stones or metal, as it is",
+		Long: `Register the jewelry, findings, metal, stones and pearls of a stock list: a CSV or
+other text table, an .xlsx workbook, or a Shopify or WooCommerce export. You see
+what was understood, and are asked what the list does not say, before anything is
+signed. Materials that only a name or description gives are confirmed in groups.
 
-Import the next list in the same way. No stone is registered twice; you are told
+Without a terminal nothing is asked: look first with --check, and confirm the
+groups with --confirm-materials. Lines count as your own, held before joining, and
+loose stones as polished diamonds. A column that may say otherwise refuses the
+list until a flag answers for it.
+
+Import the next list in the same way. Nothing is registered twice; you are told
 what is new, changed or gone. An import that was stopped goes on with the same command.
 
-Stock numbers, prices, names and remarks stay in your private book ('custody book').
+Stock numbers, prices, names and suppliers stay in your private book ('custody book').
 A list with a bad line is refused as a whole, unless you say --on-bad-line skip.
 
 Headers are recognised as the trade writes them. For others, --column takes:
@@ -52,6 +54,9 @@ Headers are recognised as the trade writes them. For others, --column takes:
 				fmt.Fprintln(a.Err, "warning: --to-leader has no choice, because --node or CUSTODY_NODE names one node; name them all, or none")
 			}
 			i := &listImport{app: a, flags: flags, asks: a.Interactive() && a.Output == "text" && !flags.yes}
+			if flags.confirm || flags.check && !i.asks { // a check shows the rows as they would be confirmed
+				answers[stocklist.KeyConfirm] = "all"
+			}
 			return i.run(cmd.Context(), args[0], answers)
 		},
 	}
@@ -127,7 +132,7 @@ func (i *listImport) request(ctx context.Context, path string, answers stocklist
 	if r.File, err = stocklist.Open(path, content, answers); err != nil {
 		return r, err
 	}
-	r.File.RulesVersion = sync.OnceValue(func() uint32 { return i.app.RulesVersion(ctx) })
+	dealer.UseRules(ctx, r.File, &i.app.Account)
 	f.splitIgnored(answers, r.File.Headers)
 	return r, nil
 }
@@ -152,6 +157,10 @@ func (i *listImport) read(ctx context.Context, path string, answers stocklist.An
 		return err
 	}
 	i.report = newImportReport(i.Import, i.flags.rows)
+	if !i.flags.confirm {
+		delete(i.Answers, stocklist.KeyConfirm)
+	}
+	i.report.confirmed = i.flags.confirm
 	if i.flags.saveMapping != "" {
 		err = writeMapping(i.flags.saveMapping, i.Answers)
 	}
@@ -172,11 +181,14 @@ func (i *listImport) refusal() error {
 	if fault.CodeOf(err) == dealer.ListHasErrors {
 		reasons[0] = ". Correct them, or send the others with --on-bad-line skip"
 	}
+	if fault.CodeOf(err) == dealer.ListUnconfirmed {
+		reasons[0] = ". Read the groups above, and if they are right say --confirm-materials"
+	}
 	if len(p.Bad) > 0 {
 		reasons = append(reasons, "First: "+p.Bad[0].Error())
 	}
 	for _, q := range p.Questions {
-		if !q.Optional {
+		if !q.Optional && !q.IsProposal() {
 			reasons = append(reasons, questionText(q))
 		}
 	}

@@ -35,6 +35,9 @@ type importFlags struct {
 	onBadLine, onDoubt                   string
 	journal, openings, items             string
 	check, yes, rows, askAgain           bool
+
+	weighs, metalUnit, metal string
+	confirm                  bool
 }
 
 func (f *importFlags) add(cmd *cobra.Command) {
@@ -44,6 +47,10 @@ func (f *importFlags) add(cmd *cobra.Command) {
 	s.BoolVarP(&f.yes, "yes", "y", false, "ask nothing, and use the answers given for the last list with these headers")
 	s.BoolVar(&f.askAgain, "ask-again", false, "do not use the answers given for the last list with these headers")
 	s.StringVar(&f.currency, "currency", "", "of prices that do not say it, such as USD")
+	s.BoolVar(&f.confirm, "confirm-materials", false, "sign the materials that --check shows as read from names and descriptions")
+	s.StringVar(&f.weighs, "weight-is", "", "what a column called just \"weight\" weighs: gross, metal, fine, stones or shipping")
+	s.StringVar(&f.metalUnit, "metal-unit", "", "`unit` of pieces and metal where the list names none: g, dwt, ozt or kg")
+	s.StringVar(&f.metal, "metal", "", "of lines that do not say it, such as gold or 'gold 585'")
 	s.StringVar(&f.sheet, "sheet", "", "`name` of the sheet to read, or all")
 	s.StringVar(&f.separator, "separator", "", "what separates the columns, \"tab\" for a tab; default: found out")
 	s.StringVar(&f.encoding, "encoding", "", "of a text that is not Unicode, such as windows-1251; default: found out")
@@ -52,8 +59,8 @@ func (f *importFlags) add(cmd *cobra.Command) {
 	s.StringArrayVar(&f.answers, "answer", nil, "`KEY=VALUE`: the answer to a question that the list raises, as in 'origin:SL=Sri Lanka'")
 	s.StringVar(&f.saveMapping, "save-mapping", "", "`file` to write all answers to, as JSON")
 	s.StringVar(&f.mapping, "mapping", "", "`file` of answers that --save-mapping wrote")
-	s.StringSliceVar(&f.updates, "update", nil, "`kinds` of changes to apply to known stones: correct, reweigh, price, number, or all")
-	s.StringVar(&f.onDoubt, "on-doubt", "", "what a row is that may be a known stone: same, new or skip; default: ask")
+	s.StringSliceVar(&f.updates, "update", nil, "`kinds` of changes to apply to known goods: correct, reweigh, price, number, or all")
+	s.StringVar(&f.onDoubt, "on-doubt", "", "what a row is that may be known goods: same, new or skip; default: ask")
 	s.StringVar(&f.onBadLine, "on-bad-line", "refuse", "refuse: send nothing at all; skip: send the good lines")
 	s.StringVar(&f.items, "items", "", "`file` to write line, stock number and item id to, as CSV")
 	s.StringVar(&f.journal, "journal", "", "journal `file` of an earlier version to take into the private book; default: those beside the list")
@@ -95,6 +102,7 @@ func (f *importFlags) stated() (stocklist.Answers, error) {
 	for key, value := range map[string]string{
 		stocklist.KeyNature: words.InFull(f.nature), stocklist.KeyMaterial: words.Of(f.material), stocklist.KeyAcquired: words.Of(f.acquisition), stocklist.KeyBasis: words.Of(f.basis),
 		stocklist.KeyStage: words.Of(f.stage), stocklist.KeySpecies: f.species,
+		stocklist.KeyWeighs: f.weighs, stocklist.KeyMetalUnit: f.metalUnit, stocklist.KeyMetal: f.metal,
 		stocklist.KeyCurrency: f.currency, stocklist.KeySeparator: f.separator, stocklist.KeyEncoding: f.encoding, stocklist.KeySheet: f.sheet,
 	} {
 		if value != "" {
@@ -166,7 +174,7 @@ func flagFor(q *stocklist.Question, value string) string {
 		return "--column " + words.Quote(value+"="+q.Header)
 	case q.Key == stocklist.KeySpecies && value == "diamond":
 		return "--material diamond"
-	case slices.Contains(keysWithFlags, q.Key):
+	case slices.Contains(keysWithFlags, q.Key) && value != "unknown":
 		return "--" + q.Key + " " + words.Quote(value)
 	}
 	return "--answer " + words.Quote(q.Key+"="+value)
@@ -174,4 +182,5 @@ func flagFor(q *stocklist.Question, value string) string {
 
 var keysWithFlags = []string{
 	stocklist.KeyNature, stocklist.KeyCurrency, stocklist.KeySheet, stocklist.KeyEncoding, stocklist.KeySpecies, stocklist.KeyStage, stocklist.KeyAcquired,
+	stocklist.KeyWeighs, stocklist.KeyMetalUnit, stocklist.KeyMetal,
 }

@@ -16,6 +16,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // importReport is what was understood of a list, and what became of it.
@@ -37,8 +39,9 @@ type importReport struct {
 	Journal  string `json:"journal,omitempty"`
 	Openings string `json:"openings,omitempty"`
 
-	asks     bool // a person answers questions, and needs no flags
-	complete bool // no part of the text is cut short
+	asks      bool // a person answers questions, and needs no flags
+	confirmed bool // by --confirm-materials
+	complete  bool // no part of the text is cut short
 }
 
 // How much the text lists without --rows.
@@ -59,9 +62,6 @@ func newImportReport(i *dealer.Import, complete bool) importReport {
 	}
 	r.Rows = i.Rows(limit)
 	for _, p := range r.Bad {
-		if p.Jewelry {
-			p.Expected += "; register each with 'custody register --is'"
-		}
 		p.Expected += remedyText(p.Remedy)
 	}
 	for _, w := range r.Warnings {
@@ -112,23 +112,56 @@ func (r *importReport) writeList(w io.Writer) {
 		title = fmt.Sprintf("Read as (the first %d of %d good lines; --rows shows all):", len(r.Rows), good)
 	}
 	writeSection(w, r, title, r.Rows, rowText)
+	r.writeProposals(w)
 	writeSection(w, r, "Worth a look:", r.Warnings, r.warningText)
 	writeSection(w, &importReport{complete: true}, "Errors:", r.groupedProblems(), func(text string) string { return text })
 	optional := slices.DeleteFunc(slices.Clone(r.Questions), func(q *stocklist.Question) bool { return !q.Optional })
 	writeSection(w, r, "Open, and not needed for the import:", optional, questionText)
-	fmt.Fprintf(w, "%s: %s, %d of them bad; the good ones: %s, %s ct\n",
-		r.File, telling.Count(r.Lines, "line"), r.BadCount, telling.Count(int(r.Pieces), "piece"), parse.FormatCarats(r.Micrograms))
+	weight := parse.FormatCarats(r.Micrograms) + " ct"
+	if r.Jewelry > 0 {
+		weight = cmp.Or(vocabulary.Decimal(r.Micrograms, custodyv1.Unit_UNIT_GRAM), "0") + " g as far as they are weighed"
+	}
+	if r.Unanswered > 0 {
+		weight += "; " + telling.Count(r.Unanswered, "line") + " not confirmed"
+	}
+	fmt.Fprintf(w, "%s: %s, %d of them bad; the good ones: %s, %s\n",
+		r.File, telling.Count(r.Lines, "line"), r.BadCount-r.Unanswered, telling.Count(int(r.Pieces), "piece"), weight)
+}
+
+// writeProposals lists the groups for somebody who was not asked about each.
+func (r *importReport) writeProposals(w io.Writer) {
+	if r.asks || r.Blocked || len(r.Proposals) == 0 {
+		return
+	}
+	fmt.Fprintln(w, "Materials read from names and descriptions:")
+	for _, group := range r.Proposals {
+		e := group.Examples[0]
+		answer := r.Answers[group.Key]
+		fmt.Fprintf(w, "  %s: %s, such as %s (%s)%s\n", group.Materials, telling.Count(group.Lines, "line"), e.Place, e.Found, words.After("; you said ", words.OneLine(answer)))
+	}
+	if !r.confirmed && slices.ContainsFunc(r.Proposals, func(p *stocklist.Proposal) bool { return r.Answers[p.Key] == "" }) {
+		fmt.Fprintf(w, "--confirm-materials signs them. To correct a group, say --answer %s, with partly, unknown, skip or the right materials.\n",
+			words.Quote(r.Proposals[0].Key+"=partly"))
+	}
+	fmt.Fprintln(w)
 }
 
 var assumptionFlags = map[string]string{
 	stocklist.KeyMaterial: "--species", stocklist.KeyStage: "--stage", stocklist.KeyUnit: "--answer unit=g", stocklist.KeyAcquired: "--acquired",
 }
 
+func answerHint(q *stocklist.Question) string {
+	if q.Open {
+		return "VALUE"
+	}
+	return telling.List(q.Choices, "or")
+}
+
 func (r *importReport) writeAssumptions(w io.Writer) {
 	writeSection(w, &importReport{complete: true}, "\nAssumed, and signed for the lines that are new:", r.Assumptions, func(a stocklist.Assumption) string {
 		why := a.Why
 		if a.Question != nil && !r.asks {
-			why += "; " + assumptionFlags[a.About] + " changes it"
+			why += "; " + cmp.Or(assumptionFlags[a.About], "--answer "+words.Quote(a.Question.Key+"=")+answerHint(a.Question)) + " changes it"
 		}
 		return fmt.Sprintf("%s: %s (%s)", a.Value, telling.Count(a.Lines, "line"), why)
 	})
@@ -217,7 +250,9 @@ func changeText(c *importer.Change) string {
 	advice := ""
 	for _, d := range c.Differences {
 		parts = append(parts, fmt.Sprintf("%s %s (was %s)", d.Field, d.Now, cmp.Or(d.Was, "not given")))
-		if d.Update == "" {
+		if d.Field == importer.Quantity {
+			advice = "\n    an import cannot change that; record what was sold, and list new pieces under a stock number of their own"
+		} else if d.Update == "" {
 			advice = "\n    an import cannot change that; if the registration is wrong, 'custody item void " + c.Item + "' and import again"
 		}
 	}

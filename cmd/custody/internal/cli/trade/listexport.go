@@ -92,6 +92,9 @@ func (t *stockTable) add(item *dealer.Line) (err error) {
 	}
 	row = append(append(row, priceCells(item.Price)...), item.Customer, day(view.RegisteredAtMs), strings.TrimPrefix(stateText(format.NewItemReport(view, goods)), ", "),
 		t.who(view.Custody), t.who(view.GetTitle().GetManagingOwner()), day(until), id.String())
+	for _, fact := range format.GoodsFacts {
+		row = append(row, fact.Of(goods))
+	}
 	var details map[string]string
 	err = json.Unmarshal([]byte(cmp.Or(item.Details, "{}")), &details)
 	t.rows, t.details = append(t.rows, row), append(t.details, details)
@@ -137,11 +140,14 @@ func (t *stockTable) write(w io.Writer) error {
 		columns = append(columns, sheet.Column{Header: fact.Name, Number: fact.Number})
 	}
 	columns = append(columns, afterFacts...)
+	for _, fact := range format.GoodsFacts {
+		columns = append(columns, sheet.Column{Header: fact.Name, Number: fact.Number})
+	}
 	headers := map[string]string{}
 	for _, details := range t.details {
 		maps.Copy(headers, details)
 	}
-	for _, c := range afterFacts {
+	for _, c := range columns[len(columns)-len(afterFacts)-len(format.GoodsFacts):] {
 		delete(headers, c.Header) // of an export that was imported
 	}
 	for _, header := range slices.Sorted(maps.Keys(headers)) {
