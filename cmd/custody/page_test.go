@@ -24,6 +24,7 @@ import (
 	"github.com/xuri/excelize/v2"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -53,9 +54,16 @@ func sure[T any](value T, err error) T {
 	return value
 }
 
-func pageLedger(t *testing.T, members int) *localnet.Net {
+func pageLedger(t *testing.T, members int) *localnet.Net { return pageLedgerOn(t, members, 0) }
+
+func pageLedgerOnVersion3(t *testing.T) *localnet.Net {
+	return pageLedgerOn(t, 1, ledger.RulesVersion3)
+}
+
+func pageLedgerOn(t *testing.T, members int, rulesVersion uint32) *localnet.Net {
 	n := sure(localnet.Run(t.Context(), localnet.Options{
 		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:members], ClosedReads: true,
+		RulesVersion: rulesVersion,
 	}))
 	t.Cleanup(n.Close)
 	return n

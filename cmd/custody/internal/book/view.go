@@ -123,6 +123,20 @@ func (b *Book) Rows(s Selection) (rows []*Row, err error) {
 	return rows, err
 }
 
+// ShelfGoods calls found for each item on the shelf. found must not call the Book.
+func (b *Book) ShelfGoods(found func(ledger.ItemID, *custodyv1.ItemRegister)) error {
+	var id string
+	var encoded []byte
+	return b.each(`SELECT item, goods FROM views WHERE place = 'shelf'`, []any{&id, &encoded}, func() error {
+		item, err := ledger.ParseItemID(id)
+		goods := &custodyv1.ItemRegister{}
+		if err = errors.Join(err, proto.Unmarshal(encoded, goods)); err == nil {
+			found(item, goods)
+		}
+		return err
+	})
+}
+
 // PrivateOf gives what the book knows of an item, whether or not the ledger was asked about it.
 func (b *Book) PrivateOf(item ledger.ItemID) (p Private, err error) {
 	err = b.each(`SELECT stock, price, name, customer, details FROM items WHERE item = ?`,

@@ -42,6 +42,7 @@ type Service struct {
 	synced  uint64 // guarded by syncing; ahead of the book's while nothing concerns the party
 	reading sync.Mutex
 	shelf   shelf // guarded by reading
+	table   tableCache
 }
 
 // Open returns the service of an account's party. Without a party, or a place for its book, the

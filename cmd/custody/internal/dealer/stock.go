@@ -54,11 +54,17 @@ func (s *Service) Stock(q Query) (*Stock, error) {
 		return nil, err
 	}
 	result := &Stock{Totals: Total(lines)}
+	result.Lines, err = s.completed(q.page(lines), q.Brief)
+	return result, err
+}
+
+// completed returns copies of shared lines with their labels and, unless they may stay brief, their goods.
+func (s *Service) completed(lines []*Line, stayBrief bool) (copies []*Line, err error) {
 	brief := map[ledger.ItemID]*Line{}
-	for _, shared := range q.page(lines) {
+	for _, shared := range lines {
 		l := *shared
 		l.Label = s.label(&l.Row)
-		if result.Lines = append(result.Lines, &l); l.View == nil && !q.Brief {
+		if copies = append(copies, &l); l.View == nil && !stayBrief {
 			brief[l.ID] = &l
 		}
 	}
@@ -66,7 +72,7 @@ func (s *Service) Stock(q Query) (*Stock, error) {
 	for _, row := range rows {
 		brief[row.ID].Row = *row
 	}
-	return result, err
+	return copies, err
 }
 
 func (s *Service) matching(q Query) (lines []*Line, err error) {

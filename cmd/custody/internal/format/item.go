@@ -294,3 +294,27 @@ func Warnings(v *custodyv1.ItemView) []string {
 		clause{len(v.Disputes) > 0, "disputed: title and matter rest until a ruling"},
 		clause{len(v.Holds) > 0, "held for an authority: it does not move"})
 }
+
+// StateText says what is special about the item, each thing after a comma.
+func (r *ItemReport) StateText() string {
+	state := ""
+	for _, o := range r.Offers {
+		if !o.Expired || o.GoodsLeft {
+			state = ", sent (" + o.Mode + ")"
+		}
+	}
+	if len(r.Terms) > 0 {
+		state += ", on " + r.Terms[len(r.Terms)-1].Mode
+	}
+	if r.Within != "" {
+		state += ", set in a piece"
+	}
+	switch r.Status {
+	case words.Of(custodyv1.ItemStatus_ITEM_STATUS_VOID):
+		state = ", taken back"
+	case words.Of(custodyv1.ItemStatus_ITEM_STATUS_LIVE):
+	default:
+		state = ", " + r.Status
+	}
+	return state
+}

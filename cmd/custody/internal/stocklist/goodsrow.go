@@ -109,7 +109,7 @@ func (r *reading) isGoods() bool {
 func (r *reading) labels(meanings ...string) (texts []string) {
 	for _, meaning := range meanings {
 		for _, c := range r.byRole[meaning] {
-			if text := r.text(c); strings.Contains(text, "<") {
+			if text := r.text(c); meaning == "description" && strings.Contains(text, "<") {
 				texts = append(texts, parse.HTMLText(text))
 			} else if text != "" {
 				texts = append(texts, text)

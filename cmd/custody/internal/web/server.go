@@ -11,6 +11,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -123,6 +124,25 @@ type visit struct {
 	Version                       string // if set, the script tells when the page is out of date
 	Copy                          copyState
 	Content                       any
+}
+
+// tab is a link of the main navigation.
+type tab struct {
+	Address, Text string
+	Current       bool
+}
+
+// Tabs returns the main navigation, in the order of a shop's work.
+func (v *visit) Tabs() []tab {
+	tabs := []tab{
+		{Address: ".", Text: "Today"}, {Address: "stock", Text: "Stock"}, {Address: "suppliers", Text: "Suppliers"},
+		{Address: "declare", Text: "Declaration"}, {Address: "sales", Text: "Sales"}, {Address: "purchases", Text: "Purchases"},
+	}
+	part, _, _ := strings.Cut(strings.TrimPrefix(v.r.URL.Path, "/"), "/")
+	for i := range tabs {
+		tabs[i].Current = tabs[i].Address == cmp.Or(part, ".")
+	}
+	return tabs
 }
 
 func (v *visit) render(name, title string, content any) error {

@@ -1,22 +1,16 @@
 package web
 
 import (
-	"cmp"
-	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"net/url"
-	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 )
 
 const (
 	noticesMax = 20 // of one section of the first page
-	linesMax   = 50 // of one page of stock
+	linesMax   = 50 // of stock on the first page
 )
 
 // section is one part of the first page.
@@ -57,7 +51,7 @@ func (v *visit) readDay() (d day, err error) {
 		return d, err
 	}
 	d.Jobs, d.Sections = v.jobs.asking(), sections(notices)
-	if d.Stock, err = v.list(dealer.Query{State: dealer.InStock}, url.Values{"state": {string(dealer.InStock)}}); err != nil {
+	if d.Stock, err = v.list(); err != nil {
 		return d, err
 	}
 	if d.Unsettled, err = v.shop.Unsettled(); err != nil {
@@ -99,60 +93,17 @@ func sections(notices []dealer.Notice) []*section {
 	return all
 }
 
-// listing is one page of stock.
+// listing is the start of the stock.
 type listing struct {
 	*dealer.Stock
-	Next   string   // address of the next page, if there is one
-	Claims []string // what the ledger knows of a number that was searched for
+	Next string // address of the whole table, if there is more
 }
 
-func (v *visit) showStock() error {
-	v.sync(pagePatience)
-	parameters := v.r.URL.Query()
-	v.Search = strings.TrimSpace(parameters.Get("q"))
-	q := dealer.Query{Text: v.Search, Past: v.Search != "", State: dealer.State(parameters.Get("state"))}
-	if q.State == dealer.Contested {
-		q.State, q.Contested = "", true
-	}
-	offset, _ := strconv.ParseUint(parameters.Get("from"), 10, 30) // else from the start
-	q.Offset = int(offset)
-	found, err := v.list(q, parameters)
-	if err != nil {
-		return err
-	}
-	if v.Search != "" && !slices.ContainsFunc(found.Lines, func(l *dealer.Line) bool { return l.State != dealer.Gone }) {
-		found.Claims = v.claims(len(found.Lines) > 0)
-	}
-	return v.render("stock", cmp.Or(v.Search, "Goods"), found)
-}
-
-// claims looks the search up as a report number of other businesses' goods.
-func (v *visit) claims(stolenOnly bool) (texts []string) {
-	unchecked := []string{"This was not compared with stolen goods. Try again later."}
-	ctx, cancel := context.WithTimeout(v.r.Context(), nodePatience)
-	defer cancel()
-	if v.copy.state().Problem != "" {
-		return unchecked
-	}
-	claims, err := v.shop.Claims(ctx, v.Search)
-	if err != nil {
-		return unchecked
-	}
-	for _, claim := range claims {
-		if claim.Stolen || !stolenOnly {
-			texts = append(texts, claim.Text)
-		}
-	}
-	return texts
-}
-
-func (v *visit) list(q dealer.Query, parameters url.Values) (*listing, error) {
-	q.Limit = linesMax
-	found, err := v.shop.Stock(q)
+func (v *visit) list() (*listing, error) {
+	found, err := v.shop.Stock(dealer.Query{State: dealer.InStock, Limit: linesMax})
 	l := &listing{Stock: found}
-	if next := q.Offset + linesMax; err == nil && next < found.Totals.Count {
-		parameters.Set("from", strconv.Itoa(next))
-		l.Next = "stock?" + parameters.Encode()
+	if err == nil && found.Totals.Count > linesMax {
+		l.Next = "stock?state=" + string(dealer.InStock)
 	}
 	return l, err
 }

@@ -9,12 +9,10 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 type listFlags struct {
@@ -157,28 +155,4 @@ const (
 
 var listTitles = map[string]string{
 	byHolder: "held by", byOwner: "owned by", byRegistrant: "registered by", byOffered: "offered to", byHad: "that have left",
-}
-
-// stateText says what is special about an item, each thing after a comma.
-func stateText(r *format.ItemReport) string {
-	state := ""
-	for _, o := range r.Offers {
-		if !o.Expired || o.GoodsLeft {
-			state = ", sent (" + o.Mode + ")"
-		}
-	}
-	if len(r.Terms) > 0 {
-		state += ", on " + r.Terms[len(r.Terms)-1].Mode
-	}
-	if r.Within != "" {
-		state += ", set in a piece"
-	}
-	switch r.Status {
-	case words.Of(custodyv1.ItemStatus_ITEM_STATUS_VOID):
-		state = ", taken back"
-	case words.Of(custodyv1.ItemStatus_ITEM_STATUS_LIVE):
-	default:
-		state = ", " + r.Status
-	}
-	return state
 }

@@ -146,7 +146,7 @@ func (l *itemList) scriptText(w io.Writer) {
 			if l.Party == l.shop.Book.Party.String() && r.Standing != "in stock" {
 				standing = r.Standing
 			}
-			fmt.Fprintf(w, "%s  %s\n", r.Item, words.OneLine(words.Join("; ", string(r.Goods)+stateText(r.ItemReport), r.Stock, r.Name, r.Report, r.Price, standing)))
+			fmt.Fprintf(w, "%s  %s\n", r.Item, words.OneLine(words.Join("; ", string(r.Goods)+r.StateText(), r.Stock, r.Name, r.Report, r.Price, standing)))
 		}
 	}
 	fmt.Fprintf(w, "%d items %s %s\n", len(l.Items), l.title, l.Party)

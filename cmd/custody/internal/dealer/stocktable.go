@@ -1,0 +1,258 @@
+package dealer
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// GoodsKind is a broad class of goods.
+type GoodsKind string
+
+// The kinds.
+const (
+	Jewelry     GoodsKind = "jewelry"
+	LooseStones GoodsKind = "stones" // and pearls
+	Metal       GoodsKind = "metal"  // bars, grain and findings
+)
+
+func kindOf(g *custodyv1.ItemRegister) GoodsKind {
+	switch {
+	case g.Form == custodyv1.Form_FORM_PIECE:
+		return Jewelry
+	case telling.IsStone(g.Material):
+		return LooseStones
+	}
+	return Metal
+}
+
+// TableQuery chooses and orders the rows of the stock table.
+type TableQuery struct {
+	Query
+	Kind     GoodsKind
+	Supplier string
+	Items    []ledger.ItemID // if any, only these
+	// Sort is number, goods, weight, supplier or price. Anything else keeps the order of a Stock.
+	Sort       string
+	Descending bool
+}
+
+// TableRow is a line with what the table shows beside it.
+type TableRow struct {
+	*Line
+	tableFacts
+}
+
+type tableFacts struct {
+	Kind     GoodsKind
+	Mass     uint64 // micrograms; 0 if unknown
+	Count    uint32
+	Supplier string
+	Invoice  string
+	Bought   time.Time
+}
+
+// Weight returns the row's weight in the unit of its trade, or "" if it is unknown.
+func (r TableRow) Weight() string {
+	switch {
+	case r.Mass == 0:
+		return ""
+	case r.Kind == LooseStones:
+		return parse.FormatCarats(r.Mass) + " ct"
+	}
+	return telling.TagWeight(r.Mass, custodyv1.Material_MATERIAL_METAL)
+}
+
+// worth returns the row's price in all. A list may have given it for each of several.
+func (r TableRow) worth() (cents uint64, currency string) {
+	price, each := strings.CutSuffix(r.Price, " each")
+	if cents, currency = worth(price, r.Micrograms); each {
+		cents *= uint64(max(r.Count, 1))
+	}
+	return cents, currency
+}
+
+// Table is a page of the stock table.
+type Table struct {
+	Rows []TableRow
+	// The rest is of all pages.
+	Totals
+	Metal     uint64 // micrograms of jewelry and metal
+	Unweighed int
+	Suppliers []string // of the whole stock, sorted
+}
+
+// Table answers a query from the book's copy.
+func (s *Service) Table(q TableQuery) (*Table, error) {
+	lines, linesErr := s.matching(q.Query)
+	facts, factsErr := s.readTableFacts()
+	if err := cmp.Or(linesErr, factsErr); err != nil {
+		return nil, err
+	}
+	ticked := map[ledger.ItemID]bool{}
+	for _, item := range q.Items {
+		ticked[item] = true
+	}
+	var rows []TableRow
+	suppliers := map[string]bool{}
+	for _, l := range lines {
+		row := TableRow{l, facts[l.ID]}
+		if l.Goods != nil {
+			row.setGoods(l.Goods)
+		}
+		suppliers[row.Supplier] = true
+		if (q.Kind == "" || q.Kind == row.Kind) && (q.Supplier == "" || q.Supplier == row.Supplier) && (len(ticked) == 0 || ticked[l.ID]) {
+			rows = append(rows, row)
+		}
+	}
+	delete(suppliers, "")
+	q.sort(rows)
+	t := totalTable(rows)
+	t.Suppliers = slices.Sorted(maps.Keys(suppliers))
+	rows = rows[min(max(q.Offset, 0), len(rows)):]
+	if q.Limit > 0 {
+		rows = rows[:min(q.Limit, len(rows))]
+	}
+	shown := make([]*Line, len(rows))
+	for i, row := range rows {
+		shown[i] = row.Line
+	}
+	shown, err := s.completed(shown, q.Brief)
+	for i, l := range shown {
+		t.Rows = append(t.Rows, TableRow{l, rows[i].tableFacts})
+	}
+	return t, err
+}
+
+func (f *tableFacts) setGoods(g *custodyv1.ItemRegister) {
+	f.Kind, f.Mass, f.Count = kindOf(g), g.Mass.GetMicrograms(), g.Count
+}
+
+// tableCache keeps the facts of the table until the book changes.
+type tableCache struct {
+	version string
+	facts   map[ledger.ItemID]tableFacts
+}
+
+func (s *Service) readTableFacts() (map[ledger.ItemID]tableFacts, error) {
+	s.reading.Lock()
+	defer s.reading.Unlock()
+	version, err := s.Book.Version()
+	if err != nil || version == s.table.version {
+		return s.table.facts, err
+	}
+	purchases, err := s.Book.Trades(book.Purchases)
+	if err != nil {
+		return nil, err
+	}
+	n, facts := s.namer(), map[ledger.ItemID]tableFacts{}
+	for _, p := range purchases {
+		if p.WithMember() {
+			p.Name = n.party(p.Partner)
+		}
+		facts[p.Item] = tableFacts{Supplier: p.Name, Invoice: p.Invoice, Bought: p.At}
+	}
+	err = s.Book.ShelfGoods(func(item ledger.ItemID, g *custodyv1.ItemRegister) {
+		f := facts[item]
+		f.setGoods(g)
+		facts[item] = f
+	})
+	if err == nil {
+		s.table = tableCache{version, facts}
+	}
+	return facts, err
+}
+
+// sort keeps rows without a value last, in either direction.
+func (q TableQuery) sort(rows []TableRow) {
+	var compare func(a, b TableRow) int
+	isEmpty := func(TableRow) bool { return false }
+	switch q.Sort {
+	case "number":
+		compare, isEmpty = func(a, b TableRow) int { return byNumber(a.Line, b.Line) }, func(r TableRow) bool { return r.Stock == "" }
+	case "goods":
+		compare = func(a, b TableRow) int { return compareText(cmp.Or(a.Name, a.Stone), cmp.Or(b.Name, b.Stone)) }
+	case "weight":
+		compare, isEmpty = func(a, b TableRow) int { return cmp.Compare(a.Mass, b.Mass) }, func(r TableRow) bool { return r.Mass == 0 }
+	case "supplier":
+		compare = func(a, b TableRow) int {
+			return cmp.Or(compareText(a.Supplier, b.Supplier), compareText(a.Invoice, b.Invoice))
+		}
+		isEmpty = func(r TableRow) bool { return r.Supplier == "" }
+	case "price":
+		compare = func(a, b TableRow) int {
+			aCents, aCurrency := a.worth()
+			bCents, bCurrency := b.worth()
+			return cmp.Or(strings.Compare(aCurrency, bCurrency), cmp.Compare(aCents, bCents))
+		}
+		isEmpty = func(r TableRow) bool { _, currency := r.worth(); return currency == "" }
+	default:
+		return
+	}
+	slices.SortStableFunc(rows, func(a, b TableRow) int {
+		switch aEmpty, bEmpty := isEmpty(a), isEmpty(b); {
+		case aEmpty && !bEmpty:
+			return 1
+		case bEmpty && !aEmpty:
+			return -1
+		case q.Descending:
+			return compare(b, a)
+		}
+		return compare(a, b)
+	})
+}
+
+func compareText(a, b string) int { return strings.Compare(strings.ToLower(a), strings.ToLower(b)) }
+
+func totalTable(rows []TableRow) *Table {
+	t := &Table{Totals: Totals{Count: len(rows), Prices: []string{}}}
+	sums := map[string]uint64{}
+	for _, r := range rows {
+		cents, currency := r.worth()
+		if currency == "" || r.Repair {
+			t.Unpriced++
+		} else {
+			sums[currency] += cents
+		}
+		switch {
+		case r.Repair:
+		case r.Mass == 0:
+			t.Unweighed++
+		case r.Kind == LooseStones:
+			t.Micrograms += r.Mass
+		default:
+			t.Metal += r.Mass
+		}
+	}
+	for _, currency := range slices.Sorted(maps.Keys(sums)) {
+		t.Prices = append(t.Prices, priceText(sums[currency], currency))
+	}
+	return t
+}
+
+// Summary returns the totals in words, each with what it leaves out.
+func (t *Table) Summary() []string {
+	parts := []string{telling.Count(t.Count, "line")}
+	if t.Metal > 0 {
+		parts = append(parts, telling.TagWeight(t.Metal, custodyv1.Material_MATERIAL_METAL)+" of jewelry and metal")
+	}
+	if t.Micrograms > 0 {
+		parts = append(parts, parse.FormatCarats(t.Micrograms)+" ct of loose stones")
+	}
+	if t.Unweighed > 0 {
+		parts = append(parts, fmt.Sprintf("%d not weighed", t.Unweighed))
+	}
+	if parts = append(parts, t.Prices...); t.Unpriced > 0 && len(t.Prices) > 0 {
+		parts = append(parts, fmt.Sprintf("%d without a price", t.Unpriced))
+	}
+	return parts
+}
