@@ -1583,7 +1583,7 @@ func (t *twin) void() ledger.Reason {
 		return reason
 	case i.registrant != t.who.id:
 		return ledger.NotRegistrant
-	case i.touched:
+	case i.touched, t.version >= 3 && (len(i.title) > 1 || i.part(t.who.id) == 0):
 		return ledger.AlreadyOffered
 	}
 	if reason := i.blocked("change"); reason != "" {

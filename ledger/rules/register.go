@@ -311,6 +311,8 @@ func (j *judge) itemVoid(*custodyv1.ItemVoid) *ledger.Rejection {
 		return ledger.RejectField(ledger.NotRegistrant, "item_void.item", "another party registered the item; only the registrant may void it")
 	case item.Offered:
 		return ledger.RejectField(ledger.AlreadyOffered, "item_void.item", "the item was offered, released or worked on before; its registration can no longer be taken back")
+	case j.version >= ledger.RulesVersion3 && (len(item.Title) > 1 || item.Owner().Party != j.party.ID):
+		return ledger.RejectField(ledger.AlreadyOffered, "item_void.item", "another party has a share of the item; its registration can no longer be taken back")
 	}
 	if rejection := free(item, change); rejection != nil {
 		return rejection

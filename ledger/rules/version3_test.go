@@ -262,3 +262,10 @@ func TestATradeInOnlyRefers(t *testing.T) {
 		t.Error("the trade-in is in the earlier item's history")
 	}
 }
+
+func TestASharedItemIsNotVoided(t *testing.T) {
+	j := newJewelers(t)
+	stone := j.Register(j.shop, minedStone("BW"))
+	j.Do(j.shop, &custodyv1.Share{Item: j.Ref(stone), Owners: []*custodyv1.TitlePart{{Party: j.shop.ID[:], Parts: 1}, {Party: j.rival.ID[:], Parts: 1}}}, j.rival.Key)
+	j.refused(ledger.AlreadyOffered, j.shop, &custodyv1.ItemVoid{Item: j.Ref(stone), Reason: custodyv1.VoidReason_VOID_REASON_MISTAKE})
+}

@@ -28,6 +28,7 @@ def item_register(s, e):
 def item_void(s, e, item):
     need(item.registrant == e.party, "NOT_REGISTRANT")
     need(not item.offered, "ALREADY_OFFERED")
+    need(s.version < 3 or [party for party, _ in item.title] == [e.party], "ALREADY_OFFERED")
     item.permits(CHANGES)
     item.status = VOIDED
 
