@@ -39,6 +39,7 @@ var (
 		"docs/dealer/later-evidence.md",
 		"docs/dealer/repairs.md",
 		"docs/association/accredit.md",
+		"docs/dealer/import-jewelry.md",
 		"docs/dealer/keys.md", // last, because it revokes the shop's key
 	}
 )
