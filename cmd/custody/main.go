@@ -109,6 +109,7 @@ func commands(a *cli.App) []*cobra.Command {
 		audit.EPCIS(a),
 		a.WithOutFlag(audit.Screen(a)),
 		trade.Paper(a),
+		trade.Declare(a),
 		trade.ShareLink(a),
 		trade.CheckPage(a),
 		trade.Sales(a),

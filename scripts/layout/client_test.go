@@ -19,7 +19,7 @@ var clientLayers = [][]string{
 	{"web"},
 	{"enroll"},
 	{"dealer"},
-	{"importer", "proof"},
+	{"declaration", "importer", "proof"},
 	{"account"},
 	{"book"},
 	{"stocklist"},

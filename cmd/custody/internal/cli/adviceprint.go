@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 )
 
@@ -12,6 +13,10 @@ var printAdvice = advice{
 	dealer.NoLetterhead:  "; set them with 'custody business --name NAME --address ADDRESS'",
 	dealer.UnusablePhoto: "; give a JPEG or PNG with 'custody label --photo'",
 	dealer.LabelCount:    "; name the items, or choose them with --search",
+
+	dealer.NothingToDeclare: "; 'custody list', 'custody purchases' and 'custody sales' show what there is",
+	declaration.Ended:       "; leave it out, or declare what was made of it",
+	declaration.TooLarge:    "; declare the goods in several parts, with --list or --supplier",
 
 	proof.OwnersProve: "You have or had these goods without owning them. Ask the owner for the proof, a file that 'custody bundle ITEM -o FILE' writes: ${owners:text}.",
 	proof.NoTrust: ": say --policy FILE, or --genesis FILE or " + GenesisVariable + ". The policy file names the associations whose signatures count; " +

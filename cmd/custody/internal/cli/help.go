@@ -24,7 +24,7 @@ const overview = `Record where jewelry and its materials came from, and who had 
   custody sell ITEM           sell to a customer
   custody send, memo ITEM     sell or lend to another member
   custody attest ITEM         file a document on its origin
-  custody report, paper       print an origin report, a certificate or a form
+  custody declare, paper      declare origin; print a certificate or a form
 
 ITEM is your stock number, a report number, or a line of what is waiting.
 
@@ -49,7 +49,7 @@ var topics = []struct{ name, title, commands string }{
 	{"workshop", "Make, change and correct goods:", "transform label void correct fill-in reweigh attest border share release reenter item"},
 	{"account", "Your business, its keys and computers:", "business lock unlock recover computer book profile login key"},
 	{"problems", "When something goes wrong:", "status incident dispute reclaim countersign"},
-	{"proofs", "Prove and check:", "report lineage bundle verify check-page disclose receipt absence two-recoveries screen reconcile epcis policy"},
+	{"proofs", "Prove and check:", "declare report lineage bundle verify check-page disclose receipt absence two-recoveries screen reconcile epcis policy"},
 	{"associations", "For associations and auditors:", "party accredit gov rule hold recall dismiss audit export stats bench"},
 	{"programming", "For programmers:", "id certificate"},
 }

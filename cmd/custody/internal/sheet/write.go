@@ -78,15 +78,7 @@ func writeWorkbook(w io.Writer, columns []Column, rows [][]string) error {
 		return err
 	}
 	for n, row := range rows {
-		cells := make([]any, len(row))
-		for i, cell := range row {
-			if columns[i].Number && decimal.MatchString(cell) {
-				cells[i], _ = strconv.ParseFloat(cell, 64) // it has the form
-			} else if cell != "" {
-				cells[i] = cell
-			}
-		}
-		if err := out.SetRow("A"+strconv.Itoa(n+1), cells); err != nil {
+		if err := out.SetRow("A"+strconv.Itoa(n+1), cellsOf(columns, row)); err != nil {
 			return err
 		}
 	}
@@ -94,4 +86,16 @@ func writeWorkbook(w io.Writer, columns []Column, rows [][]string) error {
 		return err
 	}
 	return file.Write(w)
+}
+
+func cellsOf(columns []Column, row []string) []any {
+	cells := make([]any, len(row))
+	for i, cell := range row {
+		if columns[i].Number && decimal.MatchString(cell) {
+			cells[i], _ = strconv.ParseFloat(cell, 64) // it has the form
+		} else if cell != "" {
+			cells[i] = cell
+		}
+	}
+	return cells
 }

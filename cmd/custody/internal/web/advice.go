@@ -3,6 +3,7 @@ package web
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -35,6 +36,10 @@ var nextSteps = map[fault.Code]string{
 	dealer.NoLetterhead:   "Enter them under Letterhead.",
 	dealer.UnusablePhoto:  "Choose a JPEG or PNG under Change name, price or photo.",
 	dealer.LabelCount:     "Try other words.",
+
+	dealer.NothingToDeclare: "Add your goods first.",
+	declaration.Ended:       "Leave it out, or declare what was made of it.",
+	declaration.TooLarge:    "Declare the goods in several parts.",
 
 	dealer.OfferEnded:     "Ask the sender to send it again.",
 	dealer.DueTooEarly:    "Choose a later day.",

@@ -51,6 +51,8 @@ type server struct {
 	jobs    jobs
 	used    sync.Map // of request ids, each with the text of its last result
 
+	declarations declarations
+
 	entrances []*entrance // these two are set before serve
 	addresses Addresses
 }
@@ -83,23 +85,26 @@ func (s *server) close() {
 func (s *server) routes(e *entrance) http.Handler {
 	mux := http.NewServeMux()
 	for pattern, answer := range map[string]func(*visit) error{
-		"GET /{$}":             (*visit).showDay,
-		"GET /stock":           (*visit).showStock,
-		"GET /item/{item}":     (*visit).showItem,
-		"GET /photo/{item}":    (*visit).sendPhoto,
-		"GET /sales":           (*visit).showSales,
-		"GET /purchases":       (*visit).showPurchases,
-		"GET /card":            (*visit).showCard,
-		"GET /phone":           (*visit).showPhoneCode,
-		"GET /do/{form}":       (*visit).showForm,
-		"POST /do/{form}":      (*visit).startJob,
-		"GET /job/{job}":       (*visit).showJob,
-		"POST /job/{job}":      (*visit).answerJob,
-		"GET /job/{job}/paper": (*visit).sendPaper,
-		"GET /job/{job}/proof": (*visit).sendBundle,
-		"GET /version":         (*visit).sendVersion,
-		"GET /page.js":         (*visit).sendScript,
-		"/":                    func(*visit) error { return errNoPage },
+		"GET /{$}":                 (*visit).showDay,
+		"GET /stock":               (*visit).showStock,
+		"GET /item/{item}":         (*visit).showItem,
+		"GET /photo/{item}":        (*visit).sendPhoto,
+		"GET /sales":               (*visit).showSales,
+		"GET /purchases":           (*visit).showPurchases,
+		"GET /declare":             (*visit).showDeclaration,
+		"POST /declare":            (*visit).showDeclaration,
+		"GET /declare/{id}/{file}": (*visit).sendDeclaration,
+		"GET /card":                (*visit).showCard,
+		"GET /phone":               (*visit).showPhoneCode,
+		"GET /do/{form}":           (*visit).showForm,
+		"POST /do/{form}":          (*visit).startJob,
+		"GET /job/{job}":           (*visit).showJob,
+		"POST /job/{job}":          (*visit).answerJob,
+		"GET /job/{job}/paper":     (*visit).sendPaper,
+		"GET /job/{job}/proof":     (*visit).sendBundle,
+		"GET /version":             (*visit).sendVersion,
+		"GET /page.js":             (*visit).sendScript,
+		"/":                        func(*visit) error { return errNoPage },
 	} {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 			v := &visit{server: s, w: w, r: r, Base: e.base, Phone: e.phone}

@@ -16,13 +16,16 @@ import (
 
 // Verify is 'custody verify'.
 func Verify(a *cli.App) *cobra.Command {
-	var policyPath, bundlePath, eventPath string
+	var policyPath, bundlePath, eventPath, out string
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
-		Short: "Verify a bundle, an evidence file, a disclosed value or a proof of an event, without any node",
+		Short: "Verify a declaration, a bundle, evidence, a disclosed value or a proof of an event, without any node",
 		Long: `Verify a bundle, an evidence file, a disclosed private value, or a .tlog-proof of an
 event, without any node. The content of the file says which it is. It is checked against a policy file
 ('custody policy' prints one), or against the genesis of the ledger.
+
+For a declaration of origin, give its folder, its proof.zip or its JSON file. The declaration
+is computed again from the bundles in proof.zip and compared with the files that you gave.
 
 The keys of the associations may have changed since. A bundle shows that by itself. For
 the other files give --bundle too: any bundle of the ledger that is newer than the last
@@ -33,8 +36,18 @@ checkpoint.
 Former members can sign a second history from the time when they were a quorum. The file is
 therefore checked against --bundle ('custody gov export' writes today's members), and against
 the members that this computer knows.`,
-		RunE: func(_ *cobra.Command, args []string) error {
-			file, err := keyfile.ReadLimited(args[0], bundle.BytesMax)
+		RunE: func(cmd *cobra.Command, args []string) error {
+			var file []byte
+			declared, err := findDeclaration(args[0])
+			switch {
+			case err != nil:
+			case declared != nil && out != "":
+				err = cli.MustBeNew(out)
+			case out != "":
+				err = cli.Usage(cmd, "--out is for a declaration, and "+args[0]+" is none")
+			case declared == nil:
+				file, err = keyfile.ReadLimited(args[0], bundle.BytesMax)
+			}
 			if err != nil {
 				return err
 			}
@@ -44,6 +57,9 @@ the members that this computer knows.`,
 			}
 			if err != nil {
 				return err
+			}
+			if declared != nil {
+				return a.Show(declared.verify(trust, out))
 			}
 			if !bytes.HasPrefix(file, []byte("custody-bundle/")) { // all other proofs are text
 				file = keyfile.DecodeText(file)
@@ -81,6 +97,7 @@ the members that this computer knows.`,
 	cmd.Flags().StringVar(&policyPath, "policy", "", "policy `file` of the ledger; default: the policy of the genesis")
 	cmd.Flags().StringVar(&bundlePath, "bundle", "", "bundle `file` of the ledger that shows how its policy changed")
 	cmd.Flags().StringVar(&eventPath, "event", "", "for a proof: `file` with the signed event (a SignedEvent message), or its entry as 'custody history -o json' prints it")
+	cmd.Flags().StringVar(&out, "out", "", "for a declaration: new `folder` to write its files to, as computed from the proof")
 	return cmd
 }
 

@@ -1,0 +1,188 @@
+package audit
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// declarationFiles are the files of a declaration that were given to verify.
+type declarationFiles struct {
+	archive string
+	copies  map[string]string // paths, by the name that declaration.Files has for them
+	others  []string          // quoted names of further files in the folder
+}
+
+// findDeclaration returns nil unless path is a declaration's folder, archive or JSON.
+func findDeclaration(path string) (*declarationFiles, error) {
+	info, err := os.Stat(path)
+	switch {
+	case err == nil && info.IsDir():
+		return declarationFolder(path)
+	case err != nil || !info.Mode().IsRegular(): // a pipe can be read only once
+		return nil, nil
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	start, err := io.ReadAll(io.LimitReader(f, 100))
+	switch {
+	case bytes.HasPrefix(start, []byte("PK")):
+		return &declarationFiles{archive: path}, nil
+	case bytes.Contains(start, []byte(`"custody-declaration/`)):
+		archive := filepath.Join(filepath.Dir(path), declaration.ArchiveFile)
+		return &declarationFiles{archive: archive, copies: map[string]string{declaration.JSONFile: path}}, nil
+	}
+	return nil, err
+}
+
+func declarationFolder(path string) (*declarationFiles, error) {
+	entries, err := os.ReadDir(path)
+	files := &declarationFiles{archive: filepath.Join(path, declaration.ArchiveFile), copies: map[string]string{}}
+	for _, entry := range entries {
+		if name := entry.Name(); !slices.Contains(declaration.Files, name) {
+			files.others = append(files.others, fmt.Sprintf("%q", name))
+		} else if name != declaration.ArchiveFile {
+			files.copies[name] = filepath.Join(path, name)
+		}
+	}
+	return files, err
+}
+
+type declarationResult struct {
+	Kind string `json:"kind"`
+	declaration.Overview
+	Bundles    int      `json:"bundles"`
+	Checked    []string `json:"files_checked"`
+	NotChecked []string `json:"files_not_checked"`
+	Written    string   `json:"written,omitempty"`
+	Proves     []string `json:"proves"`
+	NotShown   []string `json:"does_not_prove"`
+	proof.Currency
+}
+
+// verify writes the recomputed files to the folder out, unless that is "".
+func (files *declarationFiles) verify(trust proof.Trust, out string) (*declarationResult, error) {
+	archive, size, err := openRegular(files.archive)
+	if errors.Is(err, os.ErrNotExist) {
+		return nil, fmt.Errorf("%s is missing: a declaration is checked with its proof; ask the sender for it, and put it there", files.archive)
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer archive.Close()
+	var recoveries []bundle.Recovery
+	p, err := declaration.Verify(archive, size, func(file []byte) (*bundle.Report, error) {
+		proved, err := trust.Verify(file)
+		if err == nil && len(proved.Recoveries) > len(recoveries) {
+			recoveries = proved.Recoveries
+		}
+		return proved, err
+	})
+	if err != nil {
+		return nil, cli.NotProvenWith(trust, files.archive, err)
+	}
+	r := &declarationResult{Kind: "declaration", Overview: p.Overview, Bundles: p.Bundles(), NotChecked: []string{}, Written: out}
+	for _, name := range declaration.Files {
+		switch path := files.copies[name]; {
+		case path != "":
+			if err := compareCopy(p, path, name); err != nil {
+				return nil, err
+			}
+		case name != declaration.ArchiveFile:
+			r.NotChecked = append(r.NotChecked, name)
+			continue
+		}
+		r.Checked = append(r.Checked, name)
+	}
+	r.NotChecked = append(r.NotChecked, files.others...)
+	currency, caveat := cli.Currency(trust, recoveries)
+	r.Currency = currency
+	r.conclude(p, caveat)
+	if out != "" {
+		err = cli.WriteDeclaration(out, p)
+	}
+	return r, err
+}
+
+// openRegular refuses a pipe or device, which could keep the program waiting.
+func openRegular(path string) (*os.File, int64, error) {
+	info, err := os.Stat(path)
+	if err != nil {
+		return nil, 0, err
+	}
+	if !info.Mode().IsRegular() {
+		return nil, 0, fmt.Errorf("%s is not a file", path)
+	}
+	f, err := os.Open(path)
+	return f, info.Size(), err
+}
+
+func compareCopy(p *declaration.Proof, path, name string) error {
+	f, _, err := openRegular(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	if err := p.Compare(f, name); err != nil {
+		return &cli.ExitError{
+			Err: fmt.Errorf("%s does not verify: it %w", path, err), Code: cli.ExitTampered,
+			Hint: "Do not rely on this file. The proof itself verifies: give " + declaration.ArchiveFile + " with --out FOLDER to write the files that follow from it.",
+		}
+	}
+	return nil
+}
+
+func (r *declarationResult) conclude(p *declaration.Proof, caveat string) {
+	current := 0
+	for _, item := range p.Items {
+		if item.Current {
+			current++
+		}
+	}
+	r.Proves = []string{
+		fmt.Sprintf("The archive has %s, signed by enough associations of ledger %s. None is missing or added.", telling.Count(r.Bundles, "bundle"), r.LedgerName),
+		"Materials, weights, origins, who says so, owners on the ledger, totals, gaps and warnings were computed again from them, and agree.",
+	}
+	if current > 0 {
+		r.Proves = append(r.Proves, fmt.Sprintf("For %d of %s, the associations state that nothing followed up to entry %d.", current, telling.Count(len(p.Items), "item"), r.Size-1))
+	}
+	r.NotShown = []string{
+		"That what the parties state about the goods is true, or that an object before you is one of them.",
+		"Who made the declaration, and that it has all the goods of a shipment or a stock: the archive is not signed.",
+		"The declarant's name, the date, stock numbers, names of goods and businesses, suppliers and invoices: they are the declarant's own word.",
+		fmt.Sprintf("Anything after entry %d.", r.Size-1),
+	}
+	if current < len(p.Items) {
+		r.NotShown = append(r.NotShown, fmt.Sprintf("That nothing followed on %s: a later sale or a withdrawn document may have been left out.", telling.Count(len(p.Items)-current, "item")))
+	}
+	r.NotShown = append(r.NotShown, caveat)
+}
+
+func (r *declarationResult) Text(w io.Writer) {
+	fmt.Fprintf(w, "The declaration verifies: it follows from the ledger's record.\n\n  fingerprint  %s\n  ledger       %s, %s\n", r.Fingerprint, r.LedgerName, r.Ledger)
+	fmt.Fprintf(w, "  checked      %s\n", telling.List(r.Checked, "and"))
+	if len(r.NotChecked) > 0 {
+		fmt.Fprintf(w, "  not checked  %s\n", words.Some(r.NotChecked, 10, "and"))
+	}
+	if r.Written != "" {
+		fmt.Fprintf(w, "  written to   %s\n", r.Written)
+	}
+	fmt.Fprint(w, r.Recoveries)
+	fmt.Fprintln(w)
+	r.WriteText(w)
+	writeVerdict(w, r.Proves, r.NotShown)
+}

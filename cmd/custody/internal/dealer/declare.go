@@ -1,0 +1,222 @@
+package dealer
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// NothingToDeclare is the code of the error for a choice without goods.
+const NothingToDeclare fault.Code = "nothing-to-declare"
+
+// DeclareRequest chooses the goods of a declaration: Items, or those of a Sale, or those bought
+// from a Supplier or on an Invoice. The zero value is the whole stock that the business owns.
+type DeclareRequest struct {
+	Items             []ledger.ItemID
+	Sale              string // the number of the business's own invoice
+	Supplier, Invoice string
+	// NameSuppliers puts the names of other businesses, and suppliers' invoices, into the files.
+	NameSuppliers bool
+}
+
+// Declared is a declaration with its proof.
+type Declared struct {
+	*declaration.Proof
+	// StandIns has the supplier behind each stand-in such as "Supplier 1". It is in no file.
+	StandIns map[string]string
+}
+
+// Declare fetches and verifies the record of goods, and makes their declaration of origin.
+// It signs and records nothing. The caller syncs first.
+func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, error) {
+	business, err := s.Book.Business()
+	if err != nil {
+		return nil, err
+	}
+	own := declaration.Declarant{Heading: declaration.Heading{
+		Party: s.Book.Party.String(), Name: business.Name, Address: business.Address, Day: s.Now().Format(time.DateOnly),
+	}}
+	ids := r.Items
+	switch {
+	case len(ids) > 0:
+	case r.Sale != "" || r.Supplier != "" || r.Invoice != "":
+		ids, err = s.traded(r)
+	default:
+		own.WholeStock = true
+		ids, own.LeftOut, err = s.ownedStock()
+	}
+	if err != nil {
+		return nil, err
+	}
+	batches, err := s.fetchDeclared(ctx, ids)
+	if err != nil {
+		return nil, err
+	}
+	d := &Declared{}
+	if d.StandIns, err = s.addOwnWord(&own, batches, r.NameSuppliers); err != nil {
+		return nil, err
+	}
+	if d.Proof, err = declaration.New(own, batches); err != nil {
+		return nil, err
+	}
+	return d, nil
+}
+
+// ownedStock also counts the items that are here but belong to others, who alone can prove them.
+func (s *Service) ownedStock() (ids []ledger.ItemID, others int, err error) {
+	lines, err := s.matching(Query{})
+	if err != nil {
+		return nil, 0, err
+	}
+	slices.SortFunc(lines, byNumber)
+	for _, l := range lines {
+		if l.Place == book.Shelf || s.owns(l.View) {
+			ids = append(ids, l.ID)
+		}
+	}
+	if len(ids) == 0 {
+		return nil, 0, fault.New(NothingToDeclare, "", "you own no goods on the ledger")
+	}
+	return ids, len(lines) - len(ids), nil
+}
+
+// traded returns the goods of a sale or of purchases that still exist.
+func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, err error) {
+	kind, invoice, what := book.Purchases, r.Invoice, "bought"
+	if r.Sale != "" {
+		kind, invoice, what = book.Sales, r.Sale, "sold"
+	}
+	trades, err := s.trades(kind)
+	if err != nil {
+		return nil, err
+	}
+	matches := func(wanted, value string) bool { return wanted == "" || sameName(wanted) == sameName(value) }
+	for _, t := range trades {
+		if matches(r.Supplier, t.Name) && matches(invoice, t.Invoice) && t.TakenBack.IsZero() {
+			ids = append(ids, t.Item)
+		}
+	}
+	rows, err := s.Book.Rows(book.WithID(ids...).Brief())
+	if err != nil {
+		return nil, err
+	}
+	ended := map[ledger.ItemID]bool{}
+	for _, row := range rows {
+		ended[row.ID] = row.View != nil && row.View.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE
+	}
+	if ids = slices.DeleteFunc(ids, func(id ledger.ItemID) bool { return ended[id] }); len(ids) == 0 {
+		return nil, fault.New(NothingToDeclare, "", "your book has no existing goods that were %s",
+			words.Join(" ", what, words.After("from ", r.Supplier), words.After("on invoice ", invoice)))
+	}
+	return ids, nil
+}
+
+func sameName(name string) string { return strings.ToLower(words.OneLine(name)) }
+
+// fetchDeclared fetches each item once. Goods that have left get bundles of their own, since one
+// of them deprives a whole bundle of its statements.
+func (s *Service) fetchDeclared(ctx context.Context, ids []ledger.ItemID) ([]*declaration.Batch, error) {
+	if len(ids) > declaration.ItemsMax {
+		return nil, fault.New(declaration.TooLarge, "", "%d items are too many for one declaration: at most %d", len(ids), declaration.ItemsMax)
+	}
+	rows, err := s.Book.Rows(book.WithID(ids...).Brief())
+	if err != nil {
+		return nil, err
+	}
+	owned, seen := map[ledger.ItemID]bool{}, map[ledger.ItemID]bool{}
+	for _, row := range rows {
+		owned[row.ID] = row.Place == book.Shelf || s.owns(row.View)
+	}
+	groups := map[bool][]ledger.ItemID{}
+	for _, id := range ids {
+		if !seen[id] {
+			seen[id] = true
+			groups[owned[id]] = append(groups[owned[id]], id)
+		}
+	}
+	here, err := proof.Batches(ctx, s.Client, groups[true], declaration.Extract)
+	if err != nil {
+		return nil, err
+	}
+	gone, err := proof.Batches(ctx, s.Client, groups[false], declaration.Extract)
+	return append(here, gone...), err
+}
+
+// addOwnWord copies from the book what concerns the batches, and never a price or a customer.
+func (s *Service) addOwnWord(own *declaration.Declarant, batches []*declaration.Batch, named bool) (standIns map[string]string, err error) {
+	trades, err := s.Book.Trades(book.Purchases)
+	if err != nil {
+		return nil, err
+	}
+	bought := map[string]book.Trade{}
+	for _, t := range slices.Backward(trades) { // the first purchase is the one before the registration
+		bought[t.Item.String()] = t
+	}
+	own.Items, own.Purchases, own.Names = map[string]declaration.OwnItem{}, map[string]declaration.Purchase{}, map[string]string{}
+	contacts := map[string]string{}
+	for party, name := range s.Names() {
+		contacts[party.String()] = name
+	}
+	suppliers := supplierNames{named: named, shown: map[string]string{}, standIns: map[string]string{}}
+	for _, b := range batches {
+		items, lots, owners := b.Mentioned()
+		rows, err := s.Book.Rows(book.WithID(items...).Brief())
+		if err != nil {
+			return nil, err
+		}
+		for _, row := range rows {
+			own.Items[row.ID.String()] = declaration.OwnItem{Stock: validText(row.Stock), Name: validText(row.Name)}
+		}
+		for _, lot := range lots {
+			if t := bought[lot]; t.Name != "" && !t.WithMember() {
+				own.Purchases[lot] = suppliers.purchase(t, s.Now().Location())
+			}
+		}
+		for _, party := range owners {
+			if named && contacts[party] != "" {
+				own.Names[party] = validText(contacts[party])
+			}
+		}
+	}
+	own.Name, own.Address = validText(own.Name), validText(own.Address)
+	return suppliers.standIns, nil
+}
+
+// validText returns text that comes back from JSON unchanged.
+func validText(text string) string { return strings.ToValidUTF8(text, "\ufffd") }
+
+// supplierNames gives each supplier one spelling, or one stand-in.
+type supplierNames struct {
+	named    bool
+	shown    map[string]string // by sameName
+	standIns map[string]string
+}
+
+func (n supplierNames) purchase(t book.Trade, zone *time.Location) declaration.Purchase {
+	key := sameName(t.Name)
+	if n.shown[key] == "" {
+		n.shown[key] = validText(t.Name)
+		if !n.named {
+			n.shown[key] = fmt.Sprintf("Supplier %d", len(n.shown))
+			n.standIns[n.shown[key]] = words.OneLine(t.Name)
+		}
+	}
+	p := declaration.Purchase{Supplier: n.shown[key]}
+	if n.named {
+		p.Invoice = validText(t.Invoice)
+		if !t.At.IsZero() {
+			p.Day = t.At.In(zone).Format(time.DateOnly)
+		}
+	}
+	return p
+}

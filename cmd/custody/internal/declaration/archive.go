@@ -1,0 +1,151 @@
+package declaration
+
+import (
+	"archive/zip"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+)
+
+// Limits of an archive, each inclusive.
+const (
+	ItemsMax          = 50_000
+	bundlesMax        = 10_000
+	bundlesBytesMax   = 512 << 20 // of all bundles, unpacked
+	manifestBytesMax  = 16 << 20
+	directoryBytesMax = 2 << 20 // read before the members can be counted
+)
+
+// archive is a ZIP file that has exactly the members that its manifest calls for, within the limits.
+// Nothing is ever extracted to a disk.
+type archive struct {
+	manifest
+	manifestBytes []byte
+	members       map[string]*zip.File
+}
+
+func openArchive(r io.ReaderAt, size int64) (*archive, error) {
+	limited := &limitedReaderAt{r, directoryBytesMax}
+	z, err := zip.NewReader(limited, size)
+	if err != nil {
+		return nil, fmt.Errorf("it is not a whole ZIP archive: %w", err)
+	}
+	limited.left = math.MaxInt64
+	a := &archive{members: map[string]*zip.File{}}
+	for _, f := range z.File {
+		if a.members[f.Name] != nil {
+			return nil, fmt.Errorf("it has %.80q twice", f.Name)
+		}
+		a.members[f.Name] = f
+	}
+	if err := a.readManifest(); err != nil {
+		return nil, err
+	}
+	expected := map[string]bool{manifestFile: true, JSONFile: true, "bundles/": true}
+	var bundleBytes uint64
+	for i := range a.Bundles {
+		f, err := a.member(bundleName(i), bundle.BytesMax)
+		if err != nil {
+			return nil, err
+		}
+		expected[f.Name] = true
+		if bundleBytes += f.UncompressedSize64; bundleBytes > bundlesBytesMax {
+			return nil, fmt.Errorf("its bundles have more than %d bytes", bundlesBytesMax)
+		}
+	}
+	for _, f := range z.File {
+		if !expected[f.Name] {
+			return nil, fmt.Errorf("%.80q does not belong in it", f.Name)
+		}
+	}
+	return a, nil
+}
+
+func (a *archive) readManifest() (err error) {
+	if a.members[manifestFile] == nil {
+		return fmt.Errorf("it has no %s, so it is not the %s of a declaration", manifestFile, ArchiveFile)
+	}
+	if a.manifestBytes, err = a.read(manifestFile, manifestBytesMax); err != nil {
+		return err
+	}
+	// The list is counted first, since a short text can decode to a long one.
+	var outline struct {
+		Format  string
+		Bundles []struct{}
+	}
+	switch err := json.Unmarshal(a.manifestBytes, &outline); {
+	case err != nil:
+		return fmt.Errorf("%s: %w", manifestFile, err)
+	case outline.Format != manifestFormat:
+		return fmt.Errorf("%s has the format %.50q; this release reads %s", manifestFile, outline.Format, manifestFormat)
+	case len(outline.Bundles) == 0 || len(outline.Bundles) > bundlesMax:
+		return fmt.Errorf("%s lists %d bundles, expected 1 to %d", manifestFile, len(outline.Bundles), bundlesMax)
+	}
+	if err := json.Unmarshal(a.manifestBytes, &a.manifest); err != nil {
+		return fmt.Errorf("%s: %w", manifestFile, err)
+	}
+	if again, err := json.Marshal(a.manifest); err != nil || !bytes.Equal(again, a.manifestBytes) {
+		return fmt.Errorf("%s was edited: it is not in the form in which it is written", manifestFile)
+	}
+	itemsCount := 0
+	for i, b := range a.Bundles {
+		if itemsCount += len(b.Items); len(b.Items) == 0 || itemsCount > ItemsMax {
+			return fmt.Errorf("%s lists no item for %s, or more than %d in all", manifestFile, bundleName(i), ItemsMax)
+		}
+	}
+	return nil
+}
+
+// member returns a member that is short enough. Package zip refuses to unpack more than the stated size.
+func (a *archive) member(name string, bytesMax uint64) (*zip.File, error) {
+	f := a.members[name]
+	switch {
+	case f == nil:
+		return nil, fmt.Errorf("%s is missing", name)
+	case f.UncompressedSize64 > bytesMax:
+		return nil, fmt.Errorf("%s has %d bytes, at most %d are allowed", name, f.UncompressedSize64, bytesMax)
+	}
+	return f, nil
+}
+
+func (a *archive) open(name string, bytesMax uint64) (io.ReadCloser, error) {
+	f, err := a.member(name, bytesMax)
+	if err != nil {
+		return nil, err
+	}
+	r, err := f.Open()
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return r, nil
+}
+
+func (a *archive) read(name string, bytesMax uint64) ([]byte, error) {
+	r, err := a.open(name, bytesMax)
+	if err != nil {
+		return nil, err
+	}
+	defer r.Close()
+	content, err := io.ReadAll(r)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return content, nil
+}
+
+type limitedReaderAt struct {
+	io.ReaderAt
+	left int64
+}
+
+func (r *limitedReaderAt) ReadAt(p []byte, offset int64) (int, error) {
+	if r.left -= int64(len(p)); r.left < 0 {
+		return 0, errors.New("its directory is too large")
+	}
+	return r.ReaderAt.ReadAt(p, offset)
+}

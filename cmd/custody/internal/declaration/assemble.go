@@ -1,0 +1,111 @@
+package declaration
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// assemble joins batches, which it takes over, with the declarant's word.
+func assemble(own Declarant, batches []*Batch, fingerprint string) (*Declaration, error) {
+	if _, err := ledger.ParsePartyID(own.Party); err != nil {
+		return nil, fmt.Errorf("the declarant: %w", err)
+	}
+	items, err := distinctItems(batches)
+	if err != nil {
+		return nil, err
+	}
+	first := batches[0]
+	d := &Declaration{Format: Format, Items: items, Limits: Limits}
+	d.Overview = Overview{Fingerprint: fingerprint, Ledger: first.ledger.String(), LedgerName: first.ledgerName, Size: first.size, Declarant: own.Heading}
+	for _, text := range []*string{&d.Declarant.Name, &d.Declarant.Address, &d.Declarant.Day} {
+		*text = words.OneLine(*text)
+	}
+	for _, b := range batches {
+		d.Size = min(d.Size, b.size)
+	}
+	for _, item := range items {
+		item.addOwnWord(own)
+	}
+	slices.SortFunc(items, byLabel)
+	gaps, warnings := causes{}, causes{}
+	for _, item := range items {
+		for _, gap := range item.gaps {
+			gaps.add(gap, item)
+		}
+		for _, warning := range item.warnings {
+			warnings.add(warning, item)
+		}
+		if !slices.Contains(item.owners, own.Party) {
+			gaps.add(Cause{Code: "other-owner", Text: "The last recorded owner is not the declarant."}, item)
+		}
+	}
+	d.Gaps, d.Warnings = gaps.sorted(), warnings.sorted()
+	d.Counts, d.Totals, d.Refiners = count(items), totals(items), refiners(items)
+	d.Suppliers = suppliers(items, own)
+	d.Statements = statements(items)
+	return d, nil
+}
+
+// byLabel puts A-9 before A-10.
+func byLabel(a, b *Item) int {
+	series := func(item *Item) string { return strings.TrimRight(item.Label, "0123456789") }
+	return cmp.Or(strings.Compare(series(a), series(b)), len(a.Label)-len(b.Label), strings.Compare(a.Label, b.Label), strings.Compare(a.ID, b.ID))
+}
+
+// distinctItems leaves out what is set in another of the items, so that nothing counts twice.
+func distinctItems(batches []*Batch) (items []*Item, err error) {
+	declared := map[string]bool{}
+	for _, b := range batches {
+		if b.ledger != batches[0].ledger {
+			return nil, fmt.Errorf("the bundles are of two ledgers, %s and %s", batches[0].ledger, b.ledger)
+		}
+		for _, item := range b.items {
+			if declared[item.ID] {
+				return nil, fmt.Errorf("item %s is declared twice", item.ID)
+			}
+			declared[item.ID] = true
+			items = append(items, item)
+		}
+	}
+	items = slices.DeleteFunc(items, func(item *Item) bool {
+		return slices.ContainsFunc(item.within, func(piece string) bool { return declared[piece] })
+	})
+	if len(items) == 0 {
+		return nil, errors.New("no item is declared")
+	}
+	return items, nil
+}
+
+func (item *Item) addOwnWord(own Declarant) {
+	said := own.Items[item.ID]
+	item.Own = OwnItem{Stock: words.OneLine(said.Stock), Name: words.OneLine(said.Name)}
+	item.Label = cmp.Or(item.Own.Stock, item.ID[:8])
+	for _, m := range item.Materials {
+		for _, chain := range m.Chains {
+			for i := range chain {
+				chain[i].Own = own.about(chain[i])
+			}
+		}
+	}
+}
+
+// about returns the declarant's word on a step. It knows the suppliers only of what it registered.
+func (own Declarant) about(s Step) OwnStep {
+	var said OwnStep
+	switch {
+	case s.registrant == own.Party:
+		p := own.Purchases[s.lot]
+		said = OwnStep{Name: p.Supplier, Invoice: p.Invoice, Day: p.Day}
+	case s.Party == own.Party:
+		said.Name = cmp.Or(own.Name, "the declarant")
+	case s.Party != "":
+		said.Name = own.Names[s.Party]
+	}
+	return OwnStep{Name: words.OneLine(said.Name), Invoice: words.OneLine(said.Invoice), Day: words.OneLine(said.Day)}
+}

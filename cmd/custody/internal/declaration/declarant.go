@@ -1,0 +1,33 @@
+package declaration
+
+// Declarant is all that a declaration takes from the private book. None of it is proven, and all
+// of it goes into the archive.
+type Declarant struct {
+	Heading
+	Items     map[string]OwnItem  `json:"items,omitempty"`     // by id
+	Purchases map[string]Purchase `json:"purchases,omitempty"` // by registered item
+	Names     map[string]string   `json:"names,omitempty"`     // by party id
+}
+
+// Heading says who declares what, and when.
+type Heading struct {
+	Party      string `json:"party"`
+	Name       string `json:"name,omitempty"`
+	Address    string `json:"address,omitempty"`
+	Day        string `json:"day"`
+	WholeStock bool   `json:"whole_stock"`
+	LeftOut    int    `json:"left_out,omitempty"` // items in stock that others own
+}
+
+// OwnItem is what the declarant calls an item.
+type OwnItem struct {
+	Stock string `json:"stock,omitempty"`
+	Name  string `json:"name,omitempty"`
+}
+
+// Purchase is how the declarant got an item from outside the ledger.
+type Purchase struct {
+	Supplier string `json:"supplier"` // a name, or a stand-in such as "Supplier 1"
+	Invoice  string `json:"invoice,omitempty"`
+	Day      string `json:"day,omitempty"`
+}

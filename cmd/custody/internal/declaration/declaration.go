@@ -1,0 +1,202 @@
+// Package declaration makes and verifies declarations of origin.
+//
+//	bundle → Extract → Batch ┐
+//	         Declarant       ┴ New → Proof → document, workbook, JSON, archive
+//
+// A declaration is a function of verified bundles and the declarant's own word. The archive holds
+// both, so Verify computes the declaration again and compares. Origins come from
+// provenance.Origins. docs/reference/declaration.md defines the files.
+//
+// The package uses no clock, network or private book.
+package declaration
+
+import (
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/report"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Format names the JSON form of a declaration.
+const Format = "custody-declaration/v1"
+
+// Declaration lists every material of some goods with its origin and owners.
+type Declaration struct {
+	Format string `json:"format"`
+	Overview
+	Statements []*Statement `json:"statements"`
+	Items      []*Item      `json:"items"`
+	Limits     []string     `json:"limits"`
+}
+
+// Overview is a declaration without its lines.
+type Overview struct {
+	Fingerprint string      `json:"fingerprint"` // SHA-256 of the manifest, which has that of each bundle
+	Ledger      string      `json:"ledger"`
+	LedgerName  string      `json:"ledger_name"`
+	Size        uint64      `json:"size"` // of the ledger, in the oldest bundle
+	Declarant   Heading     `json:"declarant"`
+	Counts      Counts      `json:"counts"`
+	Totals      []*Total    `json:"totals"`
+	Refiners    []*Refiner  `json:"gold_refiners"`
+	Suppliers   []*Supplier `json:"suppliers"`
+	Gaps        []*Cause    `json:"gaps"`     // what is not known
+	Warnings    []*Cause    `json:"warnings"` // what speaks against the goods
+}
+
+// Counts counts items and their materials. An alloy counts once, by its main metal.
+type Counts struct {
+	Items     int `json:"items"`
+	Materials int `json:"materials"`
+	Unknown   int `json:"unknown_origin"`
+	Unweighed int `json:"unweighed"`
+}
+
+// Item is a piece, a stone, a parcel or a lot of metal.
+type Item struct {
+	ID        string      `json:"item"`
+	Label     string      `json:"label"` // the stock number, or else the start of ID
+	Own       OwnItem     `json:"own_word,omitzero"`
+	What      string      `json:"what"`
+	Mass      Mass        `json:"mass"`
+	HSCode    string      `json:"hs_code,omitempty"`
+	Current   bool        `json:"current"` // associations state that nothing followed
+	Materials []*Material `json:"materials"`
+
+	id         ledger.ItemID
+	within     []string // the pieces that it is set in
+	owners     []string
+	gaps       []Cause // without Items
+	warnings   []Cause
+	statements []itemStatement
+}
+
+// Material is a part of an item that has one origin. Each metal of an alloy is one.
+type Material struct {
+	Line     int    `json:"bill_line,omitempty"` // of the piece or set item that Of names
+	Of       string `json:"of"`
+	Part     string `json:"part"`     // such as "18 k gold 4.20 g"
+	Material string `json:"material"` // such as "gold" or "natural ruby"
+	Mass     Mass   `json:"mass"`     // of a metal: its fine content
+	Alloying bool   `json:"alloying,omitempty"`
+	Unlisted bool   `json:"unlisted,omitempty"` // stands for what an incomplete bill leaves out
+	Origin
+	Mine       string `json:"mine,omitempty"`
+	Producer   string `json:"producer,omitempty"`
+	Refiner    string `json:"refiner,omitempty"`
+	RefinerID  string `json:"refiner_id,omitempty"`
+	ReportedOn string `json:"reported_on,omitempty"` // set if the origin was unknown at first
+	Earlier    string `json:"also_named,omitempty"`  // other origins that the record ever named
+
+	Evidence  string          `json:"evidence"`
+	Basis     string          `json:"basis,omitempty"`
+	Issuers   []report.Issuer `json:"issuers,omitempty"`
+	WhoSays   string          `json:"who_says_so,omitempty"`
+	Documents []uint64        `json:"document_entries,omitempty"`
+	Answered  bool            `json:"supplier_answered,omitempty"` // a supplier's declaration stands
+	// Chains has the owners, oldest first, of each lot that went into the material.
+	Chains   [][]Step `json:"chains"`
+	MoreLots int      `json:"more_lots,omitempty"` // beyond lotsMax; they have no chain here
+
+	unit custodyv1.Material // decides between carats and grams
+	gold bool
+	lots []Step // the first step of every lot
+}
+
+// Origin is where a material is said to come from.
+type Origin struct {
+	Kind      string   `json:"origin_kind"`
+	Countries []string `json:"possible_countries,omitempty"` // beside the kind "unknown": of a part of it
+	Text      string   `json:"origin"`
+}
+
+const unknown = "unknown"
+
+// Unknown reports whether nobody has said where all of the material came from.
+func (o Origin) Unknown() bool { return o.Kind == unknown }
+
+// Mass is a mass or a sum of masses. What nobody weighed is counted, and is in no sum.
+type Mass struct {
+	Micrograms uint64 `json:"micrograms,omitempty"`
+	Unweighed  int    `json:"unweighed,omitempty"`
+	Text       string `json:"text"`
+}
+
+// Step is an owner in a chain, or a gap in it.
+type Step struct {
+	Who   string `json:"who"`
+	Party string `json:"party,omitempty"`
+	Since string `json:"since,omitempty"`
+	Entry uint64 `json:"entry,omitempty"`
+	Gap   bool   `json:"gap,omitempty"` // the ledger does not show who owned the goods
+	// Own has what the declarant says of this step.
+	Own OwnStep `json:"own_word,omitzero"`
+
+	lot        string // set in the step before a registration
+	registrant string
+}
+
+// OwnStep is the declarant's word about a step.
+type OwnStep struct {
+	Name    string `json:"name,omitempty"`
+	Invoice string `json:"invoice,omitempty"`
+	Day     string `json:"day,omitempty"`
+}
+
+// Total is the sum of one material of one origin. No material is in two totals.
+type Total struct {
+	Material string `json:"material"`
+	Origin
+	Lines int  `json:"lines"`
+	Mass  Mass `json:"mass"`
+
+	unit custodyv1.Material
+}
+
+// Refiner is the sum of the gold of one refiner, or without a Name of all gold that names none.
+type Refiner struct {
+	Name  string `json:"name,omitempty"`
+	ID    string `json:"id,omitempty"`
+	Lines int    `json:"lines"`
+	Mass  Mass   `json:"mass"`
+}
+
+// Supplier says how far a supplier outside the ledger has answered. Which goods came from it is
+// the declarant's word.
+type Supplier struct {
+	Name      string `json:"name"`
+	Answer    string `json:"answer"` // full, part, none or not-needed
+	Materials int    `json:"materials"`
+	Answered  int    `json:"answered"`
+	Unknown   int    `json:"unknown_origin"`
+	Text      string `json:"text"`
+}
+
+// Cause is a gap or a warning, with the labels of all items that it concerns.
+type Cause struct {
+	Code  string   `json:"code,omitempty"`
+	Text  string   `json:"text"`
+	Items []string `json:"items"`
+
+	last *Item
+}
+
+// Statement is a form of package paper for all goods that it applies to.
+type Statement struct {
+	Kind     string   `json:"kind"`
+	Title    string   `json:"title"`
+	Text     string   `json:"text"`
+	Items    []string `json:"items"`
+	Mass     Mass     `json:"mass"` // of their diamonds that are natural or may be
+	Warnings []*Cause `json:"warnings"`
+	Blanks   []string `json:"blanks"` // to fill in by hand
+}
+
+// Limits says what no declaration shows.
+var Limits = []string{
+	"No authority has seen or checked this declaration. Whoever signs it answers for it.",
+	"The associations confirm who recorded what, and when. They do not confirm that an origin or a weight is true.",
+	"The declarant's name, the date, the choice of goods, stock numbers, names of goods and businesses, suppliers and invoices " +
+		"are the declarant's own word. The proof does not cover them.",
+	"The ledger holds the hashes of documents, not their contents.",
+	"Nothing here shows that an object in your hand is the one described.",
+}

@@ -1,0 +1,231 @@
+package declaration
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/report"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Ended is the code of the error for goods that no longer exist.
+const Ended fault.Code = "declared-item-ended"
+
+// Batch is a bundle and the lines of the items that it is to prove. It keeps no graph.
+type Batch struct {
+	file       []byte
+	ledger     ledger.LedgerID
+	ledgerName string
+	size       uint64
+	items      []*Item
+}
+
+// Extract returns the lines of some subjects of a verified bundle.
+func Extract(file []byte, proved *bundle.Report, ids []ledger.ItemID) (*Batch, error) {
+	for _, id := range ids {
+		if !slices.ContainsFunc(proved.Items, func(i bundle.Item) bool { return i.ID == id }) {
+			return nil, fmt.Errorf("the bundle is not about item %s", id)
+		}
+	}
+	g, err := provenance.OfBundle(proved, ids...)
+	if err != nil {
+		return nil, err
+	}
+	b := &Batch{file: file, ledger: g.Ledger, ledgerName: g.Name, size: g.Size}
+	for _, id := range ids {
+		item, err := extractItem(g, g.Item(id))
+		if err != nil {
+			return nil, err
+		}
+		b.items = append(b.items, item)
+	}
+	return b, nil
+}
+
+// Mentioned returns the items and parties of a batch that a Declarant can say something about:
+// the declared items, the registered items that they came from, and their owners.
+func (b *Batch) Mentioned() (items []ledger.ItemID, lots, owners []string) {
+	for _, item := range b.items {
+		items = append(items, item.id)
+		for _, m := range item.Materials {
+			for _, first := range m.lots {
+				lots = append(lots, first.lot)
+			}
+			for _, step := range slices.Concat(m.Chains...) {
+				owners = append(owners, step.Party)
+			}
+		}
+	}
+	return items, slices.Compact(lots), owners
+}
+
+func extractItem(g *provenance.Graph, i *provenance.Item) (*Item, error) {
+	r := report.New(g, report.Options{InWords: true}, i)
+	if i.Status != rules.Live {
+		return nil, fault.New(Ended, "", "item %s cannot be declared: %s", i.ID, r.Items[0].Status)
+	}
+	item := &Item{id: i.ID, ID: i.ID.String(), What: telling.Name(i, ""), Mass: massOf(i.Matter.Mass, i.Matter.Material), HSCode: i.HSCode, Current: i.Stated}
+	outermost := i
+	for ; outermost.Piece != nil; outermost = outermost.Piece {
+		item.within = append(item.within, outermost.Piece.ID.String())
+	}
+	for _, share := range outermost.Title {
+		item.owners = append(item.owners, share.Owner.Party.String())
+	}
+	names := telling.Names{Graph: g, InWords: true}
+	for _, part := range provenance.Origins(i) {
+		if len(part.Origins) == 0 {
+			item.Materials = append(item.Materials, newMaterial(names, part.Part, nil))
+		}
+		for _, o := range part.Origins {
+			item.Materials = append(item.Materials, newMaterial(names, part.Part, &o))
+		}
+		if part.Matter.NatureUnknown() {
+			item.addGap("nature-unknown", "Whether a stone or pearl is natural is not known.")
+		}
+	}
+	item.addGaps(i)
+	for _, gap := range r.Items[0].Gaps {
+		item.addGap("custody", gap.Text)
+	}
+	for _, flag := range r.Flags {
+		item.warnings = append(item.warnings, Cause{Code: flag.Code, Text: flag.Text})
+	}
+	for _, open := range r.Items[0].Open {
+		item.warnings = append(item.warnings, Cause{Code: "open", Text: telling.Capital(open) + "."})
+	}
+	return item, item.addStatements(g, i)
+}
+
+func (item *Item) addGap(code, text string) {
+	item.gaps = append(item.gaps, Cause{Code: code, Text: text})
+}
+
+func (item *Item) addGaps(i *provenance.Item) {
+	for _, m := range item.Materials {
+		switch {
+		case m.Unlisted:
+			item.addGap("parts-unlisted", "The list of parts is incomplete; nothing is known of the rest.")
+			continue
+		case m.Unknown() && m.Alloying:
+			item.addGap("alloy-unknown", "The origin of the other metals in an alloy is not known.")
+		case m.Unknown():
+			item.addGap("origin-unknown", "The origin of the "+m.Material+" is not known.")
+		}
+		if m.Mass.Unweighed > 0 {
+			item.addGap("unweighed", "The weight of a material is not known.")
+		}
+		if m.gold && m.Refiner == "" {
+			item.addGap("refiner-unknown", "The refiner of the gold is not known.")
+		}
+		if slices.ContainsFunc(m.lots, func(s Step) bool { return s.Gap }) {
+			item.addGap("earlier-owners", "The owners before the first record are not on the ledger.")
+		}
+	}
+	if !i.Stated {
+		item.addGap("not-current", "The proof does not show that nothing followed, such as a sale or a withdrawn document.")
+	} else if slices.ContainsFunc(provenance.Upstream(i), func(up *provenance.Item) bool { return !up.Stated }) {
+		item.addGap("upstream-not-current", "The proof lacks what was said later of goods that these were made of, such as a withdrawn document.")
+	}
+}
+
+// newMaterial makes the line of one origin of a part, or of a part that has none.
+func newMaterial(names telling.Names, part provenance.Part, o *provenance.Origin) *Material {
+	matter := part.Matter
+	m := &Material{
+		Line: part.Line, Of: part.Item.ID.String(), Unlisted: part.Unlisted, unit: matter.Material,
+		Part:     strings.Join(append([]string{telling.PartName(part)}, telling.PartNumbers(part)...), ", "),
+		Material: telling.Material(matter), Mass: massOf(matter.Mass, matter.Material),
+		Origin: Origin{Kind: unknown, Text: unknown}, Evidence: unknown,
+	}
+	if o == nil || part.Unlisted {
+		m.addChains(names, []*provenance.Item{part.Item})
+		return m
+	}
+	if o.Metal != 0 {
+		m.Material = telling.Substance(matter.Material, o.Metal)
+		m.gold = o.Metal == custodyv1.Metal_METAL_GOLD
+		m.Alloying = o.Metal != cmp.Or(matter.Metal, provenance.MainMetal(matter))
+	}
+	said := o.Said()
+	m.Mass, m.Origin = massOf(o.Micrograms, matter.Material), originOf(said)
+	m.Mine, m.Producer = said.Mine, said.Producer
+	m.Refiner, m.RefinerID = said.Refiner, said.RefinerID
+	m.Earlier = names.Earlier(*o)
+	m.addBasis(o)
+	m.addChains(names, o.Path())
+	return m
+}
+
+func originOf(s rules.Source) Origin {
+	o := Origin{Kind: vocabulary.Value(cmp.Or(s.Kind, custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN)), Countries: strings.Fields(s.Countries)}
+	names := telling.Names{InWords: true}
+	switch {
+	case !o.Unknown():
+		o.Text = names.Source(rules.Source{Kind: s.Kind, Countries: s.Countries})
+	case s.Countries != "":
+		o.Text = "unknown; some of it from " + names.Countries(s.Countries, "or")
+	default:
+		o.Text = unknown
+	}
+	return o
+}
+
+func (m *Material) addBasis(o *provenance.Origin) {
+	basis, issuers, documents := o.Basis, o.Issuers, o.Papers()
+	if r := o.Reported; r != nil {
+		m.ReportedOn = telling.Date(r.Document.RecordedAt)
+		if basis == provenance.BasisNone { // it names only a producer or refiner
+			basis, issuers = r.Basis, r.Issuers
+		}
+		if !slices.Contains(documents, r.Document) {
+			documents = append(documents, r.Document)
+		}
+	}
+	var kinds []string
+	for _, d := range documents {
+		m.Documents = append(m.Documents, d.Index)
+		m.Answered = m.Answered || d.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION
+		kind := vocabulary.WithArticle(vocabulary.InFull(vocabulary.Word(d.Attest.Kind))) + words.After(" of ", d.Attest.Issuer)
+		if d.Basis == provenance.BasisCopy && !slices.Contains(kinds, kind) {
+			kinds = append(kinds, kind)
+		}
+	}
+	m.Evidence, m.Basis = telling.Level(o.Level), basis.String()
+	for _, issuer := range issuers {
+		m.Issuers = append(m.Issuers, report.Issuer{Party: issuer.Party.String(), Name: issuer.Name, Associations: issuer.Associations})
+	}
+	switch basis {
+	case provenance.BasisSeller:
+		m.WhoSays = "the seller"
+	case provenance.BasisCopy:
+		m.WhoSays = cmp.Or(words.Some(kinds, 3, "and"), "a document") + " that the seller filed; not checked with its issuer"
+	case provenance.BasisIssuer:
+		m.WhoSays = telling.Issuers(issuers)
+	}
+}
+
+func massOf(micrograms uint64, unit custodyv1.Material) (m Mass) {
+	one := Mass{Micrograms: micrograms}
+	if micrograms == 0 {
+		one.Unweighed = 1
+	}
+	m.add(one, unit)
+	return m
+}
+
+func (m *Mass) add(more Mass, unit custodyv1.Material) {
+	m.Micrograms = provenance.Sum(m.Micrograms, more.Micrograms)
+	m.Unweighed += more.Unweighed
+	m.Text = telling.SumWeight(m.Micrograms, m.Unweighed > 0, unit)
+}

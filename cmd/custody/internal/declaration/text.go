@@ -1,0 +1,121 @@
+package declaration
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// ownMark follows what is only the declarant's word.
+const ownMark = "*"
+
+// Summary says how much is declared and how much is not known.
+func (o *Overview) Summary() string {
+	c := o.Counts
+	return fmt.Sprintf("%s with %s. Origin given: %d, unknown: %d. Not weighed: %d.",
+		telling.Count(c.Items, "item"), telling.Count(c.Materials, "material"), c.Materials-c.Unknown, c.Unknown, c.Unweighed)
+}
+
+// Scope says which goods the declarant chose.
+func (h Heading) Scope() string {
+	switch {
+	case !h.WholeStock:
+		return "a selection of goods"
+	case h.LeftOut > 0:
+		return "the whole stock, except " + telling.Count(h.LeftOut, "item") + " of other owners"
+	}
+	return "the whole stock"
+}
+
+// String writes a sum with the number of lines that it leaves out.
+func (m Mass) String() string {
+	if m.Unweighed > 0 && m.Micrograms > 0 {
+		return fmt.Sprintf("%s (%d not weighed)", m.Text, m.Unweighed)
+	}
+	return m.Text
+}
+
+// String names the refiner.
+func (r *Refiner) String() string {
+	return cmp.Or(telling.Refiner(rules.Source{Refiner: r.Name, RefinerID: r.ID}), "refiner not known")
+}
+
+// Some names the first few items.
+func (c *Cause) Some() string { return words.Some(c.Items, 5, "and") }
+
+// Details has what is said of the origin beside its kind and countries.
+func (m *Material) Details() string {
+	return words.Join("; ", words.After("mine ", m.Mine), words.After("produced by ", m.Producer),
+		words.After("refined by ", telling.Refiner(rules.Source{Refiner: m.Refiner, RefinerID: m.RefinerID})),
+		words.After("reported on ", m.ReportedOn), words.After("the record also names ", m.Earlier))
+}
+
+// Owners writes each chain as a line. Gaps are in brackets.
+func (m *Material) Owners() (lines []string) {
+	for _, chain := range m.Chains {
+		steps := make([]string, len(chain))
+		for i, step := range chain {
+			steps[i] = step.String()
+		}
+		lines = append(lines, strings.Join(steps, " → "))
+	}
+	if m.MoreLots > 0 {
+		lines = append(lines, fmt.Sprintf("[%s, whose owners are in the proof]", telling.Count(m.MoreLots, "more lot")))
+	}
+	return lines
+}
+
+// String writes the step for a chain.
+func (s Step) String() string {
+	text := s.Who
+	switch own := words.Join(", ", s.Own.Name, words.After("invoice ", s.Own.Invoice), s.Own.Day); {
+	case own == "":
+	case s.Entry == 0:
+		return "[earlier owners not recorded] → [" + own + ownMark + ", outside the ledger]"
+	default:
+		text = own + ownMark + ", " + s.Who
+	}
+	if text += words.After(", from ", s.Since); s.Gap {
+		return "[" + text + "]"
+	}
+	return text
+}
+
+// WriteText writes the overview for a terminal.
+func (o *Overview) WriteText(out io.Writer) {
+	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	defer w.Flush()
+	fmt.Fprintf(w, "%s\n\nBy material and origin\n", o.Summary())
+	for _, t := range o.Totals {
+		fmt.Fprintf(w, "  %s\t%s\t%s\n", t.Material, t.Text, t.Mass)
+	}
+	if len(o.Refiners) > 0 {
+		fmt.Fprintln(w, "\nRefiners of the gold")
+	}
+	for _, r := range o.Refiners {
+		fmt.Fprintf(w, "  %s\t%s\n", r, r.Mass)
+	}
+	if len(o.Suppliers) > 0 {
+		fmt.Fprintln(w, "\nSuppliers outside the ledger, by the declarant's word")
+	}
+	for _, s := range o.Suppliers {
+		fmt.Fprintf(w, "  %s\t%s\n", s.Name, s.Text)
+	}
+	writeCauses(w, "Gaps", o.Gaps)
+	writeCauses(w, "Warnings", o.Warnings)
+}
+
+func writeCauses(w io.Writer, title string, all []*Cause) {
+	if len(all) > 0 {
+		fmt.Fprintf(w, "\n%s\n", title)
+	}
+	for _, c := range all {
+		fmt.Fprintf(w, "  ! %s %s\n", c.Text, c.Some())
+	}
+}

@@ -1,0 +1,127 @@
+package declaration
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+func (d *Declaration) writeWorkbook(w io.Writer) error {
+	return sheet.WriteTables(w, d.aboutTable(), d.totalsTable(), d.materialsTable(), d.refinersTable(), d.suppliersTable(), d.causesTable())
+}
+
+// table starts a table. A header that begins with "#" is that of a column of numbers.
+func table(name string, headers ...string) sheet.Table {
+	t := sheet.Table{Name: name}
+	for _, h := range headers {
+		header, number := strings.CutPrefix(h, "#")
+		t.Columns = append(t.Columns, sheet.Column{Header: header, Number: number})
+	}
+	return t
+}
+
+// amount writes a mass exactly, in carats or grams.
+func amount(m Mass, material custodyv1.Material) (number, unit string) {
+	switch {
+	case m.Micrograms == 0:
+		return unknown, ""
+	case telling.IsStone(material):
+		return fmt.Sprintf("%d.%06d", m.Micrograms/200_000, m.Micrograms%200_000*5), "ct"
+	}
+	return fmt.Sprintf("%d.%06d", m.Micrograms/1_000_000, m.Micrograms%1_000_000), "g"
+}
+
+func (d *Declaration) aboutTable() sheet.Table {
+	t := table("Declaration", "Declaration of origin", "")
+	t.Rows = [][]string{
+		{"Declared by*", d.Declarant.Name},
+		{"Address*", d.Declarant.Address},
+		{"Member*", d.Declarant.Party},
+		{"Date*", d.Declarant.Day},
+		{"Goods*", d.Declarant.Scope()},
+		{"Summary", d.Summary()},
+		{"Ledger", fmt.Sprintf("%s, at %d entries", d.LedgerName, d.Size)},
+		{"Fingerprint", d.Fingerprint},
+		{ownMark, "The declarant's own word, which the proof does not cover."},
+		{"Weights", "Metals are given by their fine content. What was not weighed is in no sum."},
+		{"Owners", "Oldest first. [Brackets] mark where the ledger does not show who owned the goods."},
+	}
+	for _, limit := range d.Limits {
+		t.Rows = append(t.Rows, []string{"Limit", limit})
+	}
+	return t
+}
+
+func (d *Declaration) totalsTable() sheet.Table {
+	t := table("Totals", "Material", "Origin", "Possible countries", "#Known weight", "Unit", "#Lines", "#Lines not weighed")
+	for _, total := range d.Totals {
+		number, unit := amount(total.Mass, total.unit)
+		t.Rows = append(t.Rows, []string{
+			total.Material, total.Text, total.countryCodes(), number, unit, strconv.Itoa(total.Lines), strconv.Itoa(total.Mass.Unweighed),
+		})
+	}
+	return t
+}
+
+// countryCodes is empty for an unknown origin, so that a filter by country finds only what is said to be from there.
+func (o Origin) countryCodes() string {
+	if o.Unknown() {
+		return ""
+	}
+	return strings.Join(o.Countries, " ")
+}
+
+func (d *Declaration) materialsTable() sheet.Table {
+	t := table("Materials", "Stock number*", "Name*", "Goods", "Customs code", "Part", "Material", "#Weight", "Unit", "Origin", "Possible countries",
+		"Mine", "Producer", "Refiner", "Refiner id", "Reported on", "Also named", "Evidence", "Who says so", "Owners", "Item id")
+	for _, item := range d.Items {
+		for _, m := range item.Materials {
+			number, unit := amount(m.Mass, m.unit)
+			t.Rows = append(t.Rows, []string{
+				item.Own.Stock, item.Own.Name, item.What, item.HSCode, m.Part, m.Material, number, unit, m.Text, m.countryCodes(),
+				m.Mine, m.Producer, m.Refiner, m.RefinerID, m.ReportedOn, m.Earlier, m.Evidence, m.WhoSays, strings.Join(m.Owners(), "\n"), item.ID,
+			})
+		}
+	}
+	return t
+}
+
+func (d *Declaration) refinersTable() sheet.Table {
+	t := table("Gold refiners", "Refiner", "Refiner id", "#Known fine gold (g)", "#Lines", "#Lines not weighed")
+	for _, r := range d.Refiners {
+		grams, _ := amount(r.Mass, custodyv1.Material_MATERIAL_METAL)
+		t.Rows = append(t.Rows, []string{cmp.Or(r.Name, unknown), r.ID, grams, strconv.Itoa(r.Lines), strconv.Itoa(r.Mass.Unweighed)})
+	}
+	return t
+}
+
+func (d *Declaration) suppliersTable() sheet.Table {
+	t := table("Suppliers", "Supplier*", "Answer", "#Materials", "#Of unknown origin")
+	for _, s := range d.Suppliers {
+		t.Rows = append(t.Rows, []string{s.Name, s.Text, strconv.Itoa(s.Materials), strconv.Itoa(s.Unknown)})
+	}
+	return t
+}
+
+func (d *Declaration) causesTable() sheet.Table {
+	t := table("Gaps and warnings", "Kind", "Cause", "Item*")
+	add := func(kind string, all []*Cause) {
+		for _, c := range all {
+			for _, item := range c.Items {
+				t.Rows = append(t.Rows, []string{kind, c.Text, item})
+			}
+		}
+	}
+	add("warning", d.Warnings)
+	for _, s := range d.Statements {
+		add("statement "+s.Kind, s.Warnings)
+	}
+	add("gap", d.Gaps)
+	return t
+}
