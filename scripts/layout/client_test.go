@@ -22,7 +22,7 @@ var clientLayers = [][]string{
 	{"declaration", "importer", "proof"},
 	{"account"},
 	{"book"},
-	{"stocklist"},
+	{"stocklist", "inquiry"},
 	{"format"},
 	{"parse"},
 	{"sheet", "words"},

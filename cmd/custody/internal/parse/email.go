@@ -67,12 +67,7 @@ func (e *extractor) addPart(header textproto.MIMEHeader, body io.Reader, depth i
 	if depth > depthMax || strings.HasPrefix(mediaType, "image/") {
 		return
 	}
-	switch strings.ToLower(header.Get("Content-Transfer-Encoding")) {
-	case "base64":
-		body = base64.NewDecoder(base64.StdEncoding, body)
-	case "quoted-printable":
-		body = quotedprintable.NewReader(body)
-	}
+	body = decoded(header, body)
 	if !strings.HasPrefix(mediaType, "multipart/") {
 		content, _ := io.ReadAll(body)
 		e.addFile(content, depth)
@@ -85,4 +80,14 @@ func (e *extractor) addPart(header textproto.MIMEHeader, body io.Reader, depth i
 		}
 		e.addPart(part.Header, part, depth+1)
 	}
+}
+
+func decoded(header textproto.MIMEHeader, body io.Reader) io.Reader {
+	switch strings.ToLower(header.Get("Content-Transfer-Encoding")) {
+	case "base64":
+		return base64.NewDecoder(base64.StdEncoding, body)
+	case "quoted-printable":
+		return quotedprintable.NewReader(body)
+	}
+	return body
 }
