@@ -1,6 +1,6 @@
 // Package book is the private book: what a business knows of its goods beyond the ledger, such
 // as own numbers, prices, names and the salts of its events. It is one SQLite file that only
-// its user can read; schema.sql and shop.sql describe the tables.
+// its user can read; the .sql files describe the tables.
 // Nothing in it is sent anywhere.
 package book
 
@@ -32,8 +32,11 @@ var shopSchema string
 //go:embed trade.sql
 var tradeSchema string
 
+//go:embed supplier.sql
+var supplierSchema string
+
 // migrations bring a book from each version to the next.
-var migrations = []string{schema, shopSchema, tradeSchema}
+var migrations = []string{schema, shopSchema, tradeSchema, supplierSchema}
 
 // Owner says whose book it is.
 type Owner struct {

@@ -1,6 +1,7 @@
 package book
 
 import (
+	"cmp"
 	"errors"
 	"os"
 	"strings"
@@ -15,13 +16,14 @@ type Mention struct {
 	Field string `json:"field"`
 	Value string `json:"value"`
 	// The statement that deletes it.
-	query string
-	args  []any
-	note  Kind // that dates the value; see datedColumns
+	query   string
+	args    []any
+	note    Kind   // that dates the value; see datedColumns
+	subject string // of the note, if not the item
 }
 
 // Mentions finds a name as whole words, whatever its case and accents: among customers, names
-// of goods, remarks and other cells of lists, and the buyers that events commit to.
+// of goods, remarks and other cells of lists, the names that events commit to, and suppliers with their files.
 func (b *Book) Mentions(name string) (found []Mention, err error) {
 	wanted := parse.Words(name)
 	if len(wanted) == 0 {
@@ -33,18 +35,22 @@ func (b *Book) Mentions(name string) (found []Mention, err error) {
 		UNION ALL SELECT 'name', item, 'name', name, '' FROM items WHERE name != ''
 		UNION ALL SELECT 'details', item, key, value, key FROM items, json_each(details)
 		UNION ALL SELECT 'trades', item, iif(purchase, 'purchase', 'sale'), concat_ws(' ', name, address, note, (SELECT group_concat(note, ' ') FROM payments WHERE trade = event)), event FROM trades
-		UNION ALL SELECT 'openings', item, field, value, event FROM openings WHERE field = 'counterparty'`,
+		UNION ALL SELECT 'openings', item, field, value, event FROM openings WHERE field IN ('counterparty', 'document-issuer')`,
 		[]any{&place, &m.Item, &m.Field, &m.Value, &key}, func() error {
 			if !names(m.Value, wanted) {
 				return nil
 			}
+			m.subject = ""
 			m.note = map[string]Kind{"customer": "customer", "name": "name", "details": Kind("detail " + key)}[place]
 			switch place {
 			case "trades":
 				m.Value = strings.TrimSpace(m.Value)
 				m.query, m.args = `UPDATE trades SET forgotten = 1 WHERE event = ?`, []any{key}
 			case "openings":
-				m.query, m.args = `DELETE FROM openings WHERE event = ? AND field = 'counterparty'`, []any{key}
+				m.query, m.args = `DELETE FROM openings WHERE event = ? AND field = ?`, []any{key, m.Field}
+				if m.Field != "counterparty" {
+					m.note, m.subject = issuerForgotten, key
+				}
 			case "details":
 				m.query, m.args = `UPDATE items SET details = json_patch(details, json_object(?, NULL)) WHERE item = ?`, []any{key, m.Item}
 			case "customer": // the row's other cells may be an address or a telephone number
@@ -56,7 +62,8 @@ func (b *Book) Mentions(name string) (found []Mention, err error) {
 			found = append(found, m)
 			return nil
 		})
-	return found, err
+	more, moreErr := b.supplierMentions(wanted)
+	return append(found, more...), cmp.Or(err, moreErr)
 }
 
 func names(text string, name []string) bool {
@@ -75,7 +82,7 @@ func (b *Book) Forget(mentions []Mention) error {
 		for _, m := range mentions {
 			// Empty notes keep a merge from bringing the values back.
 			if m.note != "" {
-				t.SetNote(m.note, m.Item, "")
+				t.SetNote(m.note, cmp.Or(m.subject, m.Item), "")
 			}
 			if m.note == "customer" {
 				t.exec(`INSERT INTO notes SELECT 'detail ' || key, item, '', `+now+` FROM items, json_each(details) WHERE item = ?`+replaceNote, m.Item)
@@ -92,7 +99,11 @@ func (b *Book) Forget(mentions []Mention) error {
 	return b.failed(err)
 }
 
+// issuerForgotten marks the event of a document whose private issuer was deleted.
+const issuerForgotten Kind = "issuer forgotten"
+
 func (t *Tx) blankForgotten() {
+	t.exec(`DELETE FROM main.openings WHERE field = 'document-issuer' AND event IN (SELECT subject FROM main.notes WHERE kind = ?)`, string(issuerForgotten))
 	t.exec(`UPDATE main.requests SET results = json_remove(results, '$[0].text') WHERE event IN (SELECT event FROM main.trades WHERE forgotten)`)
 	t.exec(`DELETE FROM main.openings WHERE field = 'counterparty' AND event IN (SELECT event FROM main.trades WHERE forgotten)`)
 	t.exec(`UPDATE main.trades SET name = '', address = '', note = '' WHERE forgotten`)

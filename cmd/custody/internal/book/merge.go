@@ -24,6 +24,7 @@ func (b *Book) merge(path string) error {
 		t.mergeItems()
 		t.exec(`INSERT INTO main.openings SELECT * FROM other.openings EXCEPT SELECT * FROM main.openings`)
 		t.mergeTrades()
+		t.mergeFiles()
 		t.exec(`INSERT OR IGNORE INTO main.layouts SELECT * FROM other.layouts`)
 		t.exec(`INSERT OR IGNORE INTO main.migrated SELECT * FROM other.migrated`)
 		return nil

@@ -12,7 +12,7 @@ const SupplierStock Kind = "supplier stock"
 // AddPurchase stores the purchase of a recorded item from a non-member, unless the book has one.
 // Its id follows from the item, so that two computers that import one list agree.
 func (t *Tx) AddPurchase(r Trade) {
-	id := ledger.EventID(sha256.Sum256(append([]byte("purchase\n"), r.Item[:]...)))
+	id := purchaseID(r.Item)
 	var at int64
 	if !r.At.IsZero() {
 		at = r.At.UnixMilli()
@@ -21,4 +21,8 @@ func (t *Tx) AddPurchase(r Trade) {
 		SELECT ?, item, 1, ?, '', ?, ?, ?, '', max(entry, 1) FROM items
 		WHERE item = ? AND NOT EXISTS (SELECT 1 FROM trades WHERE trades.item = items.item AND purchase)`,
 		id.String(), r.Name, at, r.Price, r.Invoice, r.Item.String())
+}
+
+func purchaseID(item ledger.ItemID) ledger.EventID {
+	return sha256.Sum256(append([]byte("purchase\n"), item[:]...))
 }

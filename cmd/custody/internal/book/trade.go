@@ -141,7 +141,8 @@ func (b *Book) trades(where string, args ...any) (all []Trade, err error) {
 		&event, &item, &r.Purchase, &partner, &r.Name, &r.Address, &at, &r.Part, &r.Price, &r.Invoice, &r.Note, &r.Entry, &takenBack,
 		&p.ID, &paidAt, &p.Amount, &p.Means, &p.Note,
 	}
-	err = b.each(`SELECT event, item, purchase, partner, name, address, t.at, part,
+	err = b.each(`SELECT event, item, purchase, partner, coalesce(`+noteOf(tradeName, "event")+`, name), address,
+		coalesce(CAST(`+noteOf(tradeDay, "event")+` AS INTEGER), t.at), part,
 		coalesce(`+noteOf(tradePrice, "event")+`, price), coalesce(`+noteOf(tradeInvoice, "event")+`, invoice),
 		t.note, entry, taken_back,
 		coalesce(p.id, ''), coalesce(p.at, 0), coalesce(amount, ''), coalesce(means, ''), coalesce(p.note, '')
