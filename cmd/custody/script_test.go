@@ -84,7 +84,7 @@ func TestScripts(t *testing.T) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"ports": scriptPorts, "ready": scriptReady, "network": scriptNetwork, "stopnetwork": scriptStopNetwork, "startnetwork": scriptStartNetwork,
-			"exits": scriptExits, "succeeds": scriptSucceeds, "get": scriptGet, "size": scriptSize, "stones": scriptStones,
+			"fillin": fillInRequest, "exits": scriptExits, "succeeds": scriptSucceeds, "get": scriptGet, "size": scriptSize, "stones": scriptStones,
 			"flip": scriptFlip, "drop": scriptDrop, "editfile": scriptEditFile, "cutlines": scriptCutLines, "copytree": scriptCopyTree, "expand": scriptExpand,
 			"pageshows": scriptPageShows, "utf16": scriptUTF16, "foundin": scriptFoundIn,
 		},

@@ -22,6 +22,7 @@ var allAdvice = []advice{
 	enrollAdvice,
 	printAdvice,
 	dealerAdvice,
+	supplierAdvice,
 }
 
 // nextStep returns the advice for a code, or "".

@@ -23,7 +23,7 @@ const overview = `Record where jewelry and its materials came from, and who had 
   custody receive 1           accept line 1 of what is waiting
   custody sell ITEM           sell to a customer
   custody send, memo ITEM     sell or lend to another member
-  custody attest ITEM         file a document on its origin
+  custody gaps, ask           see unknown origins, and ask your suppliers
   custody declare, paper      declare origin; print a certificate or a form
 
 ITEM is your stock number, a report number, or a line of what is waiting.
@@ -46,6 +46,7 @@ var topics = []struct{ name, title, commands string }{
 	{"goods", "See what you have:", "inbox list find show history watch"},
 	{"customers", "Sell to customers:", "sell pay take-in repair sales paper share-link"},
 	{"dealers", "Trade with other members:", "receive decline send memo return withdraw purchases card contact"},
+	{"suppliers", "Learn origins from suppliers:", "bought gaps ask answer files"},
 	{"workshop", "Make, change and correct goods:", "transform label void correct fill-in reweigh attest border share release reenter item"},
 	{"account", "Your business, its keys and computers:", "business lock unlock recover computer book profile login key"},
 	{"problems", "When something goes wrong:", "status incident dispute reclaim countersign"},

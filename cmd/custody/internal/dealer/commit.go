@@ -94,17 +94,17 @@ func checkPlans(plans []*Plan, accepted []fault.Code) error {
 	if len(plans) == 0 || len(plans) > PlansMax {
 		return fault.New(fault.Invalid, "", "%d items at once: expected 1 to %d", len(plans), PlansMax)
 	}
-	seen := map[ledger.ItemID]bool{}
+	seen := map[planSubject]bool{}
 	for _, p := range plans {
 		if p.NeedsDraft() {
 			return ErrOthersMustSign
 		}
-		if seen[p.Item] && p.Item != (ledger.ItemID{}) {
+		if seen[p.subject()] && p.Item != (ledger.ItemID{}) {
 			// The second event would be a signed double sale, so refuse it as the ledger would.
 			what := p.Line.Title() + " is named twice, so nothing was signed."
 			return newRefusal(&client.Refused{Reason: ledger.StalePrev, Message: what}, NamedTwice, what)
 		}
-		seen[p.Item] = true
+		seen[p.subject()] = true
 		for _, w := range p.Warnings {
 			if !slices.Contains(accepted, w.Code) {
 				return &fault.Error{Code: w.Code, Field: w.Field, Values: w.Values, Err: errors.New(w.Message)}
@@ -117,6 +117,17 @@ func checkPlans(plans []*Plan, accepted []fault.Code) error {
 		}
 	}
 	return nil
+}
+
+// planSubject is what one commit may name only once: an item, or for a document one part of it.
+type planSubject struct {
+	item, part ledger.ItemID
+	line       uint32
+}
+
+func (p *Plan) subject() planSubject {
+	document, _ := p.body.(*custodyv1.Attest)
+	return planSubject{p.Item, itemOf(document.GetPart()), document.GetBillLine()}
 }
 
 // checkCurrent refuses a plan whose item has moved on since it was read, perhaps while a question

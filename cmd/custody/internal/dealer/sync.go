@@ -213,6 +213,7 @@ func (u *update) keep(t *book.Tx, f *fetched) {
 		return
 	}
 	t.SetCopy(f.Copy, u.size)
+	u.keepFilings(t, f)
 	offers := map[ledger.EventID]*custodyv1.Offer{}
 	for _, entry := range f.history {
 		t.AddPartner(entry.Event.Party)

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -40,6 +41,8 @@ what is new, changed or gone. An import that was stopped goes on with the same c
 
 Stock numbers, prices, names and suppliers stay in your private book ('custody book').
 A list with a bad line is refused as a whole, unless you say --on-bad-line skip.
+
+A supplier's answer to 'custody ask' goes in the same way: the workbook or the saved e-mail.
 
 Headers are recognised as the trade writes them. For others, --column takes:
   ` + columnNames(),
@@ -84,11 +87,23 @@ type listImport struct {
 }
 
 func (i *listImport) run(ctx context.Context, path string, answers stocklist.Answers) error {
-	if err := i.read(ctx, path, answers); err != nil {
+	content, err := keyfile.ReadLimited(path, stocklist.FileBytesMax)
+	if err != nil {
+		return err
+	}
+	if returned, err := dealer.ReadReturned(book.File{Name: path, Data: content}); err != nil {
+		return err
+	} else if returned != nil {
+		return i.takeAnswer(returned)
+	}
+	if err := i.flags.bought.read(); err != nil {
+		return err
+	}
+	if err := i.read(ctx, path, content, answers); err != nil {
 		return err
 	}
 	i.show(i.report.writeList)
-	err := i.refusal()
+	err = i.refusal()
 	i.report.Checked = err != nil || i.flags.check
 	if !i.report.Checked {
 		err = i.register(ctx)
@@ -98,6 +113,16 @@ func (i *listImport) run(ctx context.Context, path string, answers stocklist.Ans
 		i.show(i.report.writeNotCompared)
 	}
 	return cmp.Or(err, i.app.Print(&i.report))
+}
+
+// takeAnswer imports a request that a supplier has filled in.
+func (i *listImport) takeAnswer(returned *dealer.Returned) error {
+	f := i.flags
+	if !f.bought.IsZero() || len(f.bought.paths) > 0 {
+		return errors.New("this is a supplier's answer; leave out --supplier, --invoice, --date and --file, which are for stock lists")
+	}
+	run := answerRun{check: f.check, yes: f.yes, skipErrors: f.onBadLine == "skip", rows: f.rows}
+	return run.perform(i.app, func(s *dealer.Service) (*dealer.Answer, error) { return s.PlanReturned(returned) })
 }
 
 // show prints a part of the report as soon as it is known. JSON is printed once, at the end.
@@ -120,14 +145,10 @@ func (i *listImport) showPlan() {
 	}
 }
 
-func (i *listImport) request(ctx context.Context, path string, answers stocklist.Answers) (r dealer.ImportRequest, err error) {
+func (i *listImport) request(ctx context.Context, path string, content []byte, answers stocklist.Answers) (r dealer.ImportRequest, err error) {
 	f := i.flags
 	r = dealer.ImportRequest{
 		Answers: answers, SkipBadLines: f.onBadLine == "skip", Attended: i.asks, Recall: !f.askAgain && (i.asks || f.yes || f.check),
-	}
-	content, err := keyfile.ReadLimited(path, stocklist.FileBytesMax)
-	if err != nil {
-		return r, err
 	}
 	if r.File, err = stocklist.Open(path, content, answers); err != nil {
 		return r, err
@@ -138,8 +159,8 @@ func (i *listImport) request(ctx context.Context, path string, answers stocklist
 }
 
 // read does all that needs neither key nor node. It creates no book.
-func (i *listImport) read(ctx context.Context, path string, answers stocklist.Answers) error {
-	request, err := i.request(ctx, path, answers)
+func (i *listImport) read(ctx context.Context, path string, content []byte, answers stocklist.Answers) error {
+	request, err := i.request(ctx, path, content, answers)
 	if err != nil {
 		return err
 	}

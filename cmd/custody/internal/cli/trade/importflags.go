@@ -22,6 +22,8 @@ import (
 )
 
 type importFlags struct {
+	bought boughtFlags
+
 	nature      custodyv1.Nature
 	material    custodyv1.Material
 	stage       custodyv1.Stage
@@ -64,6 +66,7 @@ func (f *importFlags) add(cmd *cobra.Command) {
 	s.StringVar(&f.onBadLine, "on-bad-line", "refuse", "refuse: send nothing at all; skip: send the good lines")
 	s.StringVar(&f.items, "items", "", "`file` to write line, stock number and item id to, as CSV")
 	s.StringVar(&f.journal, "journal", "", "journal `file` of an earlier version to take into the private book; default: those beside the list")
+	f.bought.add(cmd, " for all lines")
 	cli.OpeningsFlag(cmd, &f.openings)
 	cli.Choice(cmd, &f.nature, "nature", "of lines that do not say it")
 	cli.Choice(cmd, &f.material, "material", "of lines that do not say it (default diamond)")

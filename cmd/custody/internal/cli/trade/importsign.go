@@ -6,6 +6,7 @@ import (
 	"encoding/csv"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"strconv"
@@ -25,6 +26,11 @@ func (i *listImport) register(ctx context.Context) error {
 	s, err := i.app.OwnShop()
 	if err != nil {
 		return err
+	}
+	if bought := i.flags.bought.Bought; !bought.IsZero() {
+		if err := s.CheckBought(bought); err != nil {
+			return err
+		}
 	}
 	r := &i.report
 	r.Book = s.Book.Path
@@ -51,6 +57,30 @@ func (i *listImport) register(ctx context.Context) error {
 	return i.outcome(i.send(ctx, s, options))
 }
 
+// notePurchase gives the list's items the purchase of the flags, and proposes standing answers.
+func (i *listImport) notePurchase(ctx context.Context, s *dealer.Service, imported []importedItem) error {
+	standing, err := s.StandingAnswers()
+	if len(standing)+len(imported) == 0 || err != nil {
+		return err
+	}
+	if err := s.Sync(ctx); err != nil {
+		return err
+	}
+	if len(imported) > 0 {
+		var items []ledger.ItemID
+		for _, l := range imported {
+			items = append(items, l.item)
+		}
+		if err := s.SetBought(items, i.flags.bought.Bought); err != nil {
+			return err
+		}
+		i.say(i.flags.bought.done(len(items)))
+	}
+	proposals, err := s.Proposals()
+	i.show(func(w io.Writer) { fmt.Fprint(w, proposalsText(proposals)) })
+	return err
+}
+
 // importedItem is the item that a line is.
 type importedItem struct {
 	line  int
@@ -66,7 +96,7 @@ func (i *listImport) send(ctx context.Context, s *dealer.Service, options dealer
 	options.OnRow = func(row *stocklist.Row, item ledger.ItemID) {
 		done++
 		bar.Set(done)
-		if i.flags.items != "" {
+		if i.flags.items != "" || !i.flags.bought.IsZero() {
 			items = append(items, importedItem{row.Line, strings.Clone(row.Stock), item})
 		}
 	}
@@ -80,6 +110,12 @@ func (i *listImport) send(ctx context.Context, s *dealer.Service, options dealer
 	warnOfClaims(i.app, r.File, r.ClaimedElsewhere)
 	if i.flags.items != "" {
 		err = errors.Join(err, writeItems(i.flags.items, items))
+	}
+	if i.flags.bought.IsZero() {
+		items = nil
+	}
+	if err == nil {
+		err = i.notePurchase(ctx, s, items)
 	}
 	return err
 }

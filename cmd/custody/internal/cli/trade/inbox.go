@@ -38,6 +38,9 @@ meaning until this window shows the inbox again, whatever arrives meanwhile.`,
 				return err
 			}
 			r.Warnings = append(r.Warnings, unsettled...)
+			if r.Unanswered, err = s.Unanswered(); err != nil {
+				return err
+			}
 			notices, err := s.Inbox()
 			if err != nil {
 				return err
@@ -55,10 +58,11 @@ meaning until this window shows the inbox again, whatever arrives meanwhile.`,
 }
 
 type inbox struct {
-	Lines    []inboxLine `json:"inbox"`
-	Warnings []string    `json:"warnings,omitempty"`
-	shop     *dealer.Service
-	ids      bool
+	Lines      []inboxLine         `json:"inbox"`
+	Warnings   []string            `json:"warnings,omitempty"`
+	Unanswered []dealer.Unanswered `json:"unanswered_requests,omitempty"`
+	shop       *dealer.Service
+	ids        bool
 }
 
 type inboxLine struct {
@@ -94,7 +98,7 @@ func (r *inbox) Text(w io.Writer) {
 	for _, warning := range r.Warnings {
 		fmt.Fprintln(w, "Attention:", warning)
 	}
-	if len(r.Lines)+len(r.Warnings) == 0 {
+	if len(r.Lines)+len(r.Warnings)+len(r.Unanswered) == 0 {
 		fmt.Fprintln(w, "Nothing is waiting for you. 'custody list' shows your stock, 'custody --help' what you can do.")
 	}
 	var unnamed ledger.PartyID
@@ -114,6 +118,12 @@ func (r *inbox) Text(w io.Writer) {
 		if l.WithName == "" {
 			unnamed = cmp.Or(unnamed, l.line.With)
 		}
+	}
+	if len(r.Unanswered) > 0 {
+		fmt.Fprintln(w, "Suppliers that have not answered yet ('custody import FILE' takes an answer)")
+	}
+	for _, request := range r.Unanswered {
+		fmt.Fprintf(w, "     %s\n", request)
 	}
 	if unnamed != (ledger.PartyID{}) {
 		fmt.Fprintf(w, "To give that business a name: custody contact add NAME %s\n", r.shop.PartyName(unnamed))

@@ -1,0 +1,72 @@
+package trade
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Answer is 'custody answer'.
+func Answer(a *cli.App) *cobra.Command {
+	var t dealer.TypedAnswer
+	var run answerRun
+	var path string
+	var use, end bool
+	cmd := &cobra.Command{
+		Use:   "answer SUPPLIER [ITEM...]",
+		Short: "Type in the origin that a supplier gave in a letter or e-mail",
+		Long: `Record what a supplier says of one material, with its letter or saved e-mail. It needs
+rules version 3. Without items or --invoice, it is about all of that material from this
+supplier whose origin is unknown. A returned workbook goes to 'custody import' instead.
+
+Countries, producer and refiner are public. The supplier's name and the file stay in
+your private book.
+
+With --standing, the answer is also proposed for later purchases. It is recorded for
+them only when you say --use-standing.`,
+		Example: `  custody answer "Example Castings" --material gold --source recycled --refiner "Example Refinery" --file letter.pdf --standing
+  custody answer "Example Gems" --invoice 4411 --material ruby --countries Mozambique --file reply.eml
+  custody answer "Example Castings" --use-standing`,
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, args []string) (err error) {
+			typed := slices.ContainsFunc([]string{"source", "countries", "producer", "refiner", "refiner-id", "file", "invoice", "standing"}, cmd.Flags().Changed)
+			switch {
+			case (use || end) && (typed || len(args) > 1) || use && (end || t.Material != "") || end && run.check:
+				return cli.Usage(cmd, "--use-standing takes only the supplier, and --end-standing the supplier and --material")
+			case end:
+				ended, err := s.EndStanding(args[0], t.Material)
+				return a.Show(cli.Said{Done: fmt.Sprintf("Deleted %s. What is recorded stays.", telling.Count(len(ended), "standing answer"))}, err)
+			case use:
+				return run.perform(a, func(s *dealer.Service) (*dealer.Answer, error) { return s.PlanStanding(args[0]) })
+			}
+			t.Supplier = args[0]
+			if t.Items, err = itemsNamed(a, args[1:]); err == nil && path != "" {
+				t.File, err = readFile(path)
+			}
+			if err != nil {
+				return err
+			}
+			return run.perform(a, func(s *dealer.Service) (*dealer.Answer, error) { return s.PlanTypedAnswer(t) })
+		}),
+	}
+	f := cmd.Flags()
+	f.StringVar(&t.Material, "material", "", "its `name` as 'custody gaps' prints it, such as gold or ruby")
+	f.StringVar(&t.Invoice, "invoice", "", "it is only about the invoice with this `number`")
+	f.StringVar(&t.Source, "source", "", "mined, recycled, laboratory-grown or unknown; default with --countries: mined")
+	f.StringVar(&t.Countries, "countries", "", "every possible mining country, BW/ZA")
+	f.StringVar(&t.Producer, "producer", "", "`name` of the mining company")
+	f.StringVar(&t.Refiner, "refiner", "", "`name` of the metal's refiner")
+	f.StringVar(&t.RefinerID, "refiner-id", "", "the refiner's RMI `id`: CID and six digits")
+	f.StringVar(&path, "file", "", "`file` of the supplier's letter or e-mail")
+	f.BoolVar(&t.Standing, "standing", false, "the supplier says that this holds for later deliveries too")
+	f.BoolVar(&use, "use-standing", false, "record the supplier's standing answers for its later deliveries")
+	f.BoolVar(&end, "end-standing", false, "delete the supplier's standing answers")
+	f.BoolVar(&run.check, "check", false, "only show what would change; nothing is signed or sent")
+	f.BoolVarP(&run.yes, "yes", "y", false, "do not ask")
+	cli.Records(cmd)
+	return cli.Everyday(cmd)
+}

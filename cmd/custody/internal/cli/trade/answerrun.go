@@ -1,0 +1,130 @@
+package trade
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// rowsShown limits the errors and remarks that are printed without --rows.
+const rowsShown = 10
+
+// answerRun shows, confirms and records a supplier's answer, however it came.
+type answerRun struct {
+	check, yes, skipErrors, rows bool
+}
+
+func (run answerRun) perform(a *cli.App, plan func(*dealer.Service) (*dealer.Answer, error)) error {
+	s, err := a.SyncedShop()
+	if err != nil {
+		return err
+	}
+	answer, err := plan(s)
+	if err != nil {
+		return err
+	}
+	r := &answerResult{Answer: answer, Checked: true, shop: s, rows: run.rows}
+	if !run.skipErrors {
+		err = answer.Refusal()
+	}
+	if err != nil || run.check {
+		return cmp.Or(err, a.Print(r))
+	}
+	if a.Output == "text" {
+		r.writePlan(a.Out)
+		r.shown = true
+	}
+	if a.Interactive() && !run.yes && len(answer.Changes) > 0 {
+		question := fmt.Sprintf("Countries, producers and refiners stay on the ledger for good. Record %s?", telling.Count(len(answer.Changes), "origin"))
+		if err := a.Confirm(question); err != nil {
+			return err
+		}
+	}
+	if err := s.CommitAnswer(a.Context(), answer, run.skipErrors); err != nil {
+		if answer.Recorded > 0 {
+			a.Warn(fmt.Errorf("%d of %d are recorded; the same command goes on with the rest", answer.Recorded, len(answer.Changes)))
+		}
+		return err
+	}
+	r.Checked = false
+	return a.Print(r)
+}
+
+type answerResult struct {
+	*dealer.Answer
+	Checked bool `json:"checked_only"`
+
+	shop        *dealer.Service
+	rows, shown bool
+}
+
+func (r *answerResult) Text(w io.Writer) {
+	if !r.shown {
+		r.writePlan(w)
+	}
+	if !r.Checked {
+		fmt.Fprintln(w, r.Outcome())
+	} else if len(r.Errors) == 0 {
+		fmt.Fprintln(w, "This was a check: nothing was signed.")
+	}
+}
+
+func (r *answerResult) writePlan(w io.Writer) {
+	fmt.Fprintf(w, "Answer of %s: %s\n", r.Supplier, r.Counts())
+	for _, g := range r.ChangeGroups() {
+		fmt.Fprintf(w, "  %s\n", g)
+	}
+	if r.rows {
+		for _, st := range r.Changes {
+			fmt.Fprintf(w, "    %s, %s, %s: %s\n", st.Stock, st.Name, st.Quantity, st.Origin)
+		}
+	}
+	for _, standing := range r.Standing {
+		fmt.Fprintf(w, "For later deliveries, %s\n", standing)
+	}
+	for _, g := range r.WithheldGroups() {
+		fmt.Fprintf(w, "Not recorded: %s.\n  %s\n", g, r.advice(g))
+	}
+	writeSome(w, "Remark on ", r.Remarks, r.rows)
+	writeSome(w, "Error in ", r.Errors, r.rows)
+}
+
+func writeSome[T any](w io.Writer, label string, all []T, every bool) {
+	for i, line := range all {
+		if i == rowsShown && !every {
+			fmt.Fprintf(w, "%d more; --rows shows all.\n", len(all)-i)
+			break
+		}
+		fmt.Fprintf(w, "%s%v\n", label, line)
+	}
+}
+
+// advice names the command for the group's first material.
+func (r *answerResult) advice(g dealer.AnswerGroup) string {
+	m := g.Materials[0]
+	item := words.Quote(m.Stock)
+	if m.Part != (ledger.ItemID{}) {
+		item = r.shop.ShortID(m.Part)
+	}
+	target := item
+	if m.Line > 0 {
+		target += fmt.Sprintf(" --line %d", m.Line)
+	}
+	attest := "custody attest " + target + " --kind supplier-declaration"
+	switch {
+	case g.Code == dealer.SaysOwnName:
+		return "To publish it all the same: " + attest + ", with --producer or --refiner"
+	case g.Code == dealer.SaysContrary:
+		return "Ask the supplier which is right. To file this beside the record, for every later owner to see: " + attest
+	case strings.HasSuffix(g.Text, dealer.NatureUnknown):
+		return fmt.Sprintf("If that is right, record it for each item: custody fill-in %s --line '%d nature=lab-grown'", item, m.Line)
+	}
+	return "Do not sell them as natural. Have them tested; if the supplier is right, for each item: custody correct " + target + " --nature lab-grown"
+}

@@ -1,0 +1,131 @@
+package trade
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// Bought is 'custody bought'.
+func Bought(a *cli.App) *cobra.Command {
+	var flags boughtFlags
+	var supplier, invoice string
+	cmd := &cobra.Command{
+		Use:   "bought [ITEM...]",
+		Short: "Note supplier, invoice and files for goods from a non-member",
+		Long: `Note from whom you bought goods, for many items at once. Name the items, or choose
+them by the supplier or invoice that they have now. What you leave out stays as it is.
+
+Names, invoices and files stay in your private book. Nothing is signed or sent.`,
+		Example: `  custody bought R-1 R-2 --supplier "Example Castings" --invoice 4411 --date 2026-03-02
+  custody bought --of-invoice 4411 --file invoice.pdf`,
+		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *dealer.Service, args []string) error {
+			if (len(args) == 0) == (supplier+invoice == "") {
+				return cli.Usage(cmd, "name the items, or else choose them with --of-supplier or --of-invoice")
+			}
+			items, err := itemsNamed(a, args)
+			if len(args) == 0 {
+				items, err = s.BoughtFrom(supplier, invoice)
+			}
+			if err := cmp.Or(err, flags.read()); err != nil {
+				return err
+			}
+			if err := s.SetBought(items, flags.Bought); err != nil {
+				return err
+			}
+			proposals, err := s.Proposals()
+			return a.Show(boughtResult{Done: flags.done(len(items)), Items: items, proposals: proposals}, err)
+		}),
+	}
+	flags.add(cmd, "")
+	cmd.Flags().StringVar(&supplier, "of-supplier", "", "choose the goods that have this supplier's `name` now")
+	cmd.Flags().StringVar(&invoice, "of-invoice", "", "choose the goods that have this invoice `number` now")
+	return cli.Everyday(cmd)
+}
+
+type boughtFlags struct {
+	dealer.Bought
+	paths []string
+}
+
+func (f *boughtFlags) add(cmd *cobra.Command, scope string) {
+	s := cmd.Flags()
+	s.StringVar(&f.Supplier, "supplier", "", "the supplier's `name`"+scope)
+	s.StringVar(&f.Invoice, "invoice", "", "`number` of the supplier's invoice"+scope)
+	s.StringVar(&f.Day, "date", "", "`day` of the purchase"+scope+", such as 2026-03-02")
+	s.StringArrayVar(&f.paths, "file", nil, "`file` of the invoice or another paper, to keep in your book; may be repeated")
+}
+
+func (f *boughtFlags) read() error {
+	for _, path := range f.paths {
+		file, err := readFile(path)
+		if err != nil {
+			return err
+		}
+		f.Files = append(f.Files, file)
+	}
+	return nil
+}
+
+func (f *boughtFlags) done(count int) string {
+	files := ""
+	if len(f.Files) > 0 {
+		files = telling.Count(len(f.Files), "file")
+	}
+	what := words.Join(", ", words.After("from ", f.Supplier), words.After("invoice ", f.Invoice), f.Day, files)
+	return fmt.Sprintf("Noted in your private book for %s: %s.", telling.Count(count, "item"), words.OneLine(what))
+}
+
+func readFile(path string) (book.File, error) {
+	data, err := keyfile.ReadLimited(path, book.FileBytesMax)
+	return book.File{Name: path, Data: data}, err
+}
+
+// itemsNamed returns each item once.
+func itemsNamed(a *cli.App, names []string) (items []ledger.ItemID, err error) {
+	seen := map[ledger.ItemID]bool{}
+	for _, name := range names {
+		item, err := a.Item(name)
+		if err != nil {
+			return nil, err
+		}
+		if !seen[item] {
+			items = append(items, item)
+		}
+		seen[item] = true
+	}
+	return items, nil
+}
+
+type boughtResult struct {
+	Done      string          `json:"done"`
+	Items     []ledger.ItemID `json:"items"`
+	proposals []*dealer.SupplierGaps
+}
+
+func (r boughtResult) Text(w io.Writer) {
+	fmt.Fprintln(w, r.Done)
+	fmt.Fprint(w, proposalsText(r.proposals))
+}
+
+func proposalsText(all []*dealer.SupplierGaps) string {
+	var text strings.Builder
+	for _, g := range all {
+		if count := g.Proposed(); count > 0 {
+			fmt.Fprintf(&text, "A standing answer of %s covers %s. To record it: custody answer %s --use-standing\n",
+				g.Supplier, telling.Count(count, "unknown origin"), words.Quote(g.Supplier))
+		}
+	}
+	return text.String()
+}

@@ -1,0 +1,85 @@
+package trade
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Gaps is 'custody gaps'.
+func Gaps(a *cli.App) *cobra.Command {
+	var r gapList
+	cmd := &cobra.Command{
+		Use:   "gaps [SUPPLIER]",
+		Short: "List the materials of unknown origin, by supplier",
+		Long: `List the metals and stones in your own goods whose origin is unknown, by supplier
+and material. Base metal, the rest of an alloy, cultured pearls, and laboratory-grown
+and imitation stones are left out.
+
+'custody ask' writes the requests to your suppliers.`,
+		Args: cobra.ArbitraryArgs,
+		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *dealer.Service, args []string) (err error) {
+			if r.Suppliers, err = s.Gaps(strings.Join(args, " ")); err != nil {
+				return err
+			}
+			standing, err := s.StandingAnswers()
+			r.Standing = append([]dealer.StandingAnswer{}, standing...)
+			return a.Show(r, err)
+		}),
+	}
+	cmd.Flags().BoolVar(&r.rows, "rows", false, "show every item and material")
+	return cli.Everyday(cmd)
+}
+
+type gapList struct {
+	Suppliers []*dealer.SupplierGaps  `json:"suppliers"`
+	Standing  []dealer.StandingAnswer `json:"standing_answers"`
+	rows      bool
+}
+
+func (l gapList) Text(w io.Writer) {
+	if len(l.Suppliers) == 0 {
+		fmt.Fprintln(w, "No origin is left to ask a supplier about.")
+	}
+	for _, g := range l.Suppliers {
+		fmt.Fprintf(w, "%s: %s\n", cmp.Or(g.Supplier, "No supplier noted"), words.Join(", ", telling.Count(g.Items, "item"), g.Status()))
+		for _, m := range g.Materials {
+			fmt.Fprintf(w, "  %-12s %s\n", m.Material, words.Join("; ", "unknown in "+telling.Count(m.Items, "item"), m.Remark()))
+			if l.rows {
+				writeGaps(w, g.Gaps, m.Material)
+			}
+		}
+	}
+	for _, a := range l.Standing {
+		fmt.Fprintf(w, "Standing answer of %s since %s, %s\n", a.Supplier, a.Day, a)
+	}
+	fmt.Fprint(w, proposalsText(l.Suppliers))
+	if slices.ContainsFunc(l.Suppliers, func(g *dealer.SupplierGaps) bool { return g.Supplier != "" && g.Asked == "" }) {
+		fmt.Fprintln(w, "To ask: custody ask SUPPLIER, or custody ask --all")
+	}
+	if slices.ContainsFunc(l.Suppliers, func(g *dealer.SupplierGaps) bool { return g.Supplier == "" }) {
+		fmt.Fprintln(w, "To note a supplier: custody bought ITEM... --supplier NAME")
+	}
+}
+
+func writeGaps(w io.Writer, gaps []*dealer.Material, material string) {
+	for _, m := range gaps {
+		if m.Name != material {
+			continue
+		}
+		line := ""
+		if m.Line > 0 {
+			line = fmt.Sprintf("line %d", m.Line)
+		}
+		fmt.Fprintf(w, "    %s\n", words.Join(", ", m.Stock, line, m.Quantity, words.After("invoice ", m.Invoice), words.After("supplier: ", m.Said)))
+	}
+}

@@ -1,0 +1,310 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// answerBatch keeps a group within the ledger's limit of bytes, with the longest names.
+const answerBatch = 250
+
+// Codes of what an answer says that is not recorded.
+const (
+	SaysGrown    fault.Code = "says-grown"    // of stones that are not recorded as laboratory-grown
+	SaysContrary fault.Code = "says-contrary" // to the record or an earlier document
+	SaysOwnName  fault.Code = "says-own-name" // as producer or refiner, which are public
+)
+
+// NatureUnknown ends the message of SaysGrown if the record has no nature.
+const NatureUnknown = "nature unknown"
+
+// Answer is a supplier's answer, compared with the stock. Nothing is signed until CommitAnswer.
+type Answer struct {
+	Supplier string `json:"supplier"`
+	// Changes are the origins to record.
+	Changes []*Statement `json:"changes"`
+	// Withheld are statements that need a decision by the business, and are not recorded.
+	Withheld []Withheld `json:"withheld"`
+	// Errors are rows that cannot be used. CommitAnswer refuses the answer, unless it is told to skip them.
+	Errors   []RowError       `json:"errors"`
+	Remarks  []string         `json:"remarks"`
+	Standing []StandingAnswer `json:"standing_answers"`
+
+	Unchanged int `json:"already_recorded"`
+	Unknown   int `json:"supplier_does_not_know"`
+	Gone      int `json:"no_longer_yours"`
+	Open      int `json:"still_open"` // the supplier's gaps after the changes
+	Recorded  int `json:"recorded"`   // by CommitAnswer
+
+	statements []*Statement
+	files      []book.File
+	old        bool // the book has it already, so it is no reply to the last request
+	said       map[materialID]string
+}
+
+// Statement is what an answer says of one material.
+type Statement struct {
+	*Material
+	Origin string `json:"origin"`
+
+	id     materialID
+	name   string // of the material, when it was asked about
+	origin inquiry.Origin
+	file   [sha256.Size]byte
+}
+
+// Withheld is a statement that is not recorded, or not all of it.
+type Withheld struct {
+	*Material
+	Code    fault.Code `json:"code"`
+	Message string     `json:"message"`
+}
+
+// RowError says why a row of a returned request cannot be used.
+type RowError struct {
+	Row     int    `json:"row"` // in the sheet
+	Message string `json:"message"`
+}
+
+func (e RowError) String() string { return fmt.Sprintf("row %d: %s", e.Row, e.Message) }
+
+func newAnswer(supplier string, files ...book.File) *Answer {
+	return &Answer{Supplier: supplier, files: files, Errors: []RowError{}, Remarks: []string{}, Standing: []StandingAnswer{}}
+}
+
+// compare sorts the statements by what the book now has of their materials.
+func (a *Answer) compare(materials []*Material) {
+	a.Changes, a.Withheld = []*Statement{}, []Withheld{}
+	a.Unchanged, a.Unknown, a.Gone, a.Open = 0, 0, 0, 0
+	a.said = map[materialID]string{}
+	byID := make(map[materialID]*Material, len(materials))
+	for _, m := range materials {
+		byID[m.id()] = m
+		if m.isGap() && equalNames(m.Supplier, a.Supplier) {
+			a.Open++
+		}
+	}
+	for _, st := range a.statements {
+		m := byID[st.id]
+		if m == nil || m.Name != st.name || !equalNames(m.Supplier, a.Supplier) {
+			a.Gone++
+			continue
+		}
+		a.weigh(*st, m)
+	}
+}
+
+func (a *Answer) weigh(st Statement, m *Material) {
+	withhold := func(code fault.Code, message string) { a.Withheld = append(a.Withheld, Withheld{m, code, message}) }
+	if st.origin.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN {
+		a.said[st.id] = saidGrown
+		withhold(SaysGrown, "the supplier says laboratory-grown, and your record says "+cmp.Or(words.InFull(m.subject.nature), NatureUnknown))
+		return
+	}
+	var ownName bool
+	st.origin, ownName = withoutName(st.origin, a.Supplier)
+	st.Material = m
+	st.Origin = st.origin.String()
+	contrary := cmp.Or(m.subject.contradiction(st.body()), otherReport(st.origin, m.reported))
+	switch {
+	case contrary != "":
+		a.said[st.id] = saidContrary
+		withhold(SaysContrary, contrary)
+		return
+	case st.origin.IsZero() && m.isGap():
+		a.Unknown++
+	case !m.unknown || strings.EqualFold(completed(st.origin, m.reported).String(), m.reported.String()):
+		a.Unchanged++
+	default:
+		a.Changes = append(a.Changes, &st)
+		if m.isGap() && st.origin.Kind != 0 {
+			a.Open--
+		}
+	}
+	if st.origin.Kind == 0 && m.isGap() {
+		a.said[st.id] = saidUnknown
+	}
+	if ownName {
+		withhold(SaysOwnName, "the supplier names itself as producer or refiner; that would be public, so the name is left out")
+	}
+}
+
+// withoutName removes a producer or refiner that would name the supplier on the ledger.
+func withoutName(o inquiry.Origin, supplier string) (_ inquiry.Origin, removed bool) {
+	spaced := func(text string) string { return " " + strings.Join(parse.Words(text), " ") + " " }
+	names := func(text string) bool {
+		return text != "" && (equalNames(text, supplier) ||
+			strings.Contains(spaced(text), spaced(supplier)) || strings.HasPrefix(spaced(supplier), spaced(text)))
+	}
+	if names(o.Producer) {
+		o.Producer = ""
+		removed = true
+	}
+	if names(o.Refiner) {
+		o.Refiner, o.RefinerID = "", ""
+		removed = true
+	}
+	return o, removed
+}
+
+// otherReport describes how an origin differs from one that was reported before; "" if it only repeats or adds to it.
+func otherReport(o, before inquiry.Origin) string {
+	differ := func(a, b string) bool { return a != "" && b != "" && !strings.EqualFold(a, b) }
+	otherPlace := o.Kind != 0 && before.Kind != 0 && (o.Kind != before.Kind || !slices.Equal(o.Countries, before.Countries))
+	if otherPlace || differ(o.Producer, before.Producer) || differ(o.Refiner, before.Refiner) || differ(o.RefinerID, before.RefinerID) {
+		return "this answer says " + o.String() + ", an earlier document " + before.String()
+	}
+	return ""
+}
+
+func (st *Statement) body() *custodyv1.Attest {
+	o := st.origin
+	body := &custodyv1.Attest{
+		Item: st.Item[:], BillLine: st.Line, Kind: custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, DocumentSha256: st.file[:],
+		OriginKind: o.Kind, Countries: o.Countries, Producer: o.Producer, Refiner: o.Refiner, RefinerId: o.RefinerID,
+	}
+	if st.Part != (ledger.ItemID{}) {
+		body.Part = st.Part[:]
+	}
+	const stated = custodyv1.Evidence_EVIDENCE_STATED
+	if o.Kind != 0 || o.Refiner != "" {
+		body.Claims = append(body.Claims, &custodyv1.ClaimMade{Claim: custodyv1.Claim_CLAIM_ORIGIN, Level: stated})
+	}
+	if o.Producer != "" {
+		body.Claims = append(body.Claims, &custodyv1.ClaimMade{Claim: custodyv1.Claim_CLAIM_PRODUCER, Level: stated})
+	}
+	return body
+}
+
+// checkFits refuses an origin that a material cannot have, or that the ledger cannot record.
+func checkFits(o inquiry.Origin, m *Material) error {
+	isMetal := m.subject.material == custodyv1.Material_MATERIAL_METAL
+	switch {
+	case !isMetal && o.Refiner != "":
+		return fault.New(fault.Invalid, "refiner", "%s has no refiner: expected one only for metals", m.Name)
+	case isMetal && o.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN:
+		return fault.New(fault.Invalid, "source", "%s is not laboratory-grown: expected mined, recycled or unknown", m.Name)
+	}
+	return cmp.Or(checkPublicName("producer", o.Producer), checkPublicName("refiner", o.Refiner))
+}
+
+// Refusal returns the error for an answer that has rows with errors, or nil.
+func (a *Answer) Refusal() error {
+	if len(a.Errors) == 0 {
+		return nil
+	}
+	return fault.New(AnswerHasErrors, "", "%s of the answer cannot be used, so nothing was signed. First: %s",
+		telling.Count(len(a.Errors), "row"), a.Errors[0])
+}
+
+// CommitAnswer keeps an answer's files and records its changes as supplier declarations, in groups. It compares
+// the answer with the stock again and signs only what a.Changes had and is still new, so a repeat signs nothing.
+// After an error, a.Recorded says how far it came.
+func (s *Service) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool) error {
+	if err := a.Refusal(); err != nil && !skipErrors {
+		return err
+	}
+	if len(a.Changes) > 0 {
+		if err := s.needRules(ctx, ledger.RulesVersion3, "a supplier declaration"); err != nil {
+			return err
+		}
+		if _, err := s.Signer(); err != nil { // before the lock: it may wait for a person
+			return err
+		}
+	}
+	unlock, err := s.Book.LockImports(ctx, func() {})
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	plans, err := s.replanAnswer(ctx, a)
+	if err != nil {
+		return err
+	}
+	if err := s.Book.Update(a.keepFiles); err != nil { // first, so that no hash is on the ledger without its file
+		return err
+	}
+	for batch := range slices.Chunk(plans, answerBatch) {
+		if _, err := s.Commit(ctx, Approval{}, batch...); err != nil {
+			return err
+		}
+		a.Recorded += len(batch)
+	}
+	err = s.Book.Update(func(tx *book.Tx) error { return s.keepReply(tx, a) })
+	return errors.Join(err, s.Sync(ctx))
+}
+
+func (s *Service) replanAnswer(ctx context.Context, a *Answer) (plans []*Plan, err error) {
+	if err := s.Sync(ctx); err != nil {
+		return nil, err
+	}
+	materials, err := s.materials()
+	if err != nil {
+		return nil, err
+	}
+	shown := map[materialID]bool{}
+	for _, st := range a.Changes {
+		shown[st.id] = true
+	}
+	a.compare(materials)
+	for _, st := range a.Changes {
+		if !shown[st.id] {
+			return nil, fault.New(StockChanged, "", "your stock has changed since this answer was compared with it, so nothing was signed")
+		}
+		p := &Plan{body: st.body(), private: map[custodyv1.PrivateField]string{}}
+		p.Line = &Line{Label: st.Stock, Row: book.Row{Copy: book.Copy{ID: st.Item, Stone: st.Name}}}
+		p.Item = st.Item
+		p.say("File the supplier declaration about", "Filed the supplier declaration about")
+		if err := p.hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", a.Supplier); err != nil {
+			return nil, err
+		}
+		plans = append(plans, p)
+	}
+	return plans, nil
+}
+
+func (a *Answer) keepFiles(tx *book.Tx) error {
+	for _, f := range a.files {
+		sum := sha256.Sum256(f.Data)
+		var items []ledger.ItemID
+		for _, st := range a.statements {
+			if st.file == sum {
+				items = append(items, st.id.Item)
+			}
+		}
+		tx.AddFile(baseNamed(f), a.Supplier, items...)
+	}
+	return nil
+}
+
+// keepReply notes that the supplier has answered, what it left open, and its standing answers.
+func (s *Service) keepReply(tx *book.Tx, a *Answer) error {
+	for id, said := range a.said {
+		tx.SetNote(book.SupplierSaid, id.String(), said)
+	}
+	if a.old {
+		return nil
+	}
+	tx.SetNote(book.SupplierReplied, book.SupplierID(a.Supplier), strconv.FormatInt(s.Now().UnixMilli(), 10))
+	for _, standing := range a.Standing {
+		if err := setJSONNote(tx, book.StandingAnswer, standingKey(a.Supplier, standing.Material), standing); err != nil {
+			return err
+		}
+	}
+	return nil
+}

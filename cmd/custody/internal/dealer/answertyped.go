@@ -1,0 +1,110 @@
+package dealer
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// TypedAnswer is what a supplier's letter or e-mail says of one material.
+type TypedAnswer struct {
+	Supplier string
+	Material string          // such as gold; may be empty if the goods have only one
+	Invoice  string          // empty for all
+	Items    []ledger.ItemID // empty for all
+	inquiry.Reply
+	File book.File
+	// Standing says that it also holds for later deliveries.
+	Standing bool
+}
+
+// PlanTypedAnswer compares a typed answer with the stock. Without an invoice or items it is only about the
+// supplier's gaps, so that exceptions can be typed first. Call Sync first.
+func (s *Service) PlanTypedAnswer(t TypedAnswer) (*Answer, error) {
+	origin, err := t.check()
+	if err != nil {
+		return nil, err
+	}
+	materials, supplier, err := s.materialsFrom(t.Supplier)
+	if err != nil {
+		return nil, err
+	}
+	chosen, err := t.choose(materials, supplier, s.ItemName)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkFits(origin, chosen[0]); err != nil {
+		return nil, err
+	}
+	a := newAnswer(supplier, t.File)
+	file := sha256.Sum256(t.File.Data)
+	for _, m := range chosen {
+		// What the supplier has disputed is answered only by name.
+		isOpen := m.isGap() && (m.Said == "" || m.Said == saidUnknown)
+		if isOpen || t.Invoice != "" || len(t.Items) > 0 || m.unknown && !m.isGap() && otherReport(origin, m.reported) == "" {
+			a.statements = append(a.statements, &Statement{id: m.id(), name: m.Name, origin: origin, file: file})
+		}
+	}
+	if t.Standing {
+		standing := s.newStanding(supplier, t.File)
+		standing.Material = chosen[0].Name
+		standing.Origin = origin
+		if !standing.usable() {
+			return nil, fault.New(fault.Invalid, "standing", "an answer for later deliveries needs a country of mining, or recycled")
+		}
+		a.Standing = append(a.Standing, standing)
+	}
+	a.compare(materials)
+	return a, nil
+}
+
+func (t TypedAnswer) check() (o inquiry.Origin, err error) {
+	switch {
+	case t.Supplier == "":
+		return o, fault.New(fault.Missing, "supplier", "expected the supplier's name")
+	case t.Reply == inquiry.Reply{}:
+		return o, fault.New(fault.Missing, "countries", "expected what the supplier says: countries of mining, a source such as recycled, or a refiner")
+	case t.File.Name == "" && t.File.Data == nil:
+		return o, fault.New(fault.Missing, "file", "expected the supplier's letter or saved e-mail: an origin is recorded only with its document")
+	}
+	o, err = t.Reply.Parse()
+	return o, cmp.Or(err, checkFile(t.File))
+}
+
+// choose returns the materials that the answer is about, at least one and all of one name.
+func (t TypedAnswer) choose(materials []*Material, supplier string, itemName func(ledger.ItemID) string) (chosen []*Material, err error) {
+	var names []string
+	found := map[ledger.ItemID]bool{}
+	for _, m := range materials {
+		named := len(t.Items) == 0 || slices.Contains(t.Items, m.Item) || slices.Contains(t.Items, m.Part)
+		if !named || t.Invoice != "" && !equalNames(t.Invoice, m.Invoice) {
+			continue
+		}
+		names = append(names, m.Name)
+		if t.Material == "" || equalNames(t.Material, m.Name) || equalNames(t.Material, m.Name+"s") {
+			chosen = append(chosen, m)
+			found[m.Item], found[m.Part] = true, true
+		}
+	}
+	names = slices.Compact(slices.Sorted(slices.Values(names)))
+	source := supplier + words.After(" on invoice ", words.OneLine(t.Invoice))
+	for _, item := range t.Items {
+		if !found[item] {
+			return nil, fault.New(fault.Invalid, "item", "%s has no %.40s from %s: leave it out", itemName(item), cmp.Or(t.Material, "material"), source)
+		}
+	}
+	switch {
+	case len(names) == 0:
+		return nil, fault.New(UnknownInvoice, "", "you have no metals or mined stones from %s", source)
+	case len(chosen) == 0 || t.Material == "" && len(names) > 1:
+		return nil, fault.New(fault.Invalid, "material", "expected the material that the answer is about: %s", telling.List(names, "or"))
+	}
+	return chosen, nil
+}

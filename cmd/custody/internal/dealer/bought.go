@@ -1,0 +1,156 @@
+package dealer
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Bought is what is known of a purchase from a non-member. An empty value changes nothing.
+type Bought struct {
+	Supplier, Invoice string
+	Day               string // 2027-01-31
+	Files             []book.File
+}
+
+// IsZero reports whether it would change nothing.
+func (b Bought) IsZero() bool {
+	return words.OneLine(b.Supplier+b.Invoice+b.Day) == "" && len(b.Files) == 0
+}
+
+// CheckBought returns the error that SetBought would give for the values, whatever the items.
+func (s *Service) CheckBought(b Bought) error {
+	if b.IsZero() {
+		return fault.New(fault.Missing, "supplier", "expected a supplier, an invoice, a date or a file")
+	}
+	if b.Supplier != "" {
+		if err := checkSupplierName(b.Supplier); err != nil {
+			return err
+		}
+	}
+	for _, f := range b.Files {
+		if err := checkFile(f); err != nil {
+			return err
+		}
+	}
+	_, err := s.pastDay(b.Day)
+	return err
+}
+
+// SetBought records in the book from whom items were bought, for all of them or none. Nothing is signed or sent.
+func (s *Service) SetBought(items []ledger.ItemID, b Bought) error {
+	if len(items) == 0 {
+		return fault.New(fault.Missing, "item", "no goods are chosen: expected at least one item")
+	}
+	if err := s.CheckBought(b); err != nil {
+		return err
+	}
+	at, _ := s.pastDay(b.Day) // checked
+	rows, rowsErr := s.rowsByID(book.WithID(items...))
+	purchases, err := s.supplierPurchases()
+	if err := cmp.Or(rowsErr, err); err != nil {
+		return err
+	}
+	for _, item := range items {
+		switch p := purchases[item]; {
+		case rows[item] == nil:
+			return fault.New(UnknownItem, "", "%w: %s is not among your goods", ErrUnknown, item)
+		case p.WithMember() && b.Supplier+b.Day != "":
+			return fault.New(fault.Invalid, "", "%s came from the member %s, as the ledger shows: leave it out, or give only invoice and files",
+				s.ItemName(item), p.Name)
+		}
+	}
+	supplier := words.OneLine(b.Supplier)
+	return s.Book.Update(func(tx *book.Tx) error {
+		for _, item := range items {
+			p, ok := purchases[item]
+			if !ok {
+				p.Event = tx.StartPurchase(item, rows[item].View.RegisteredIndex)
+			}
+			tx.CorrectPurchase(p.Event, supplier, words.OneLine(b.Invoice), at)
+		}
+		for _, f := range b.Files {
+			tx.AddFile(baseNamed(f), cmp.Or(supplier, purchases[items[0]].Name), items...)
+		}
+		return nil
+	})
+}
+
+// BoughtFrom returns the items that were bought from a supplier, on an invoice, or both. It never returns none.
+func (s *Service) BoughtFrom(supplier, invoice string) (items []ledger.ItemID, err error) {
+	purchases, err := s.supplierPurchases()
+	if err != nil {
+		return nil, err
+	}
+	if supplier != "" {
+		if supplier, err = findSupplier(supplier, purchases); err != nil {
+			return nil, err
+		}
+	}
+	suppliers := map[string]bool{}
+	for item, p := range purchases {
+		if (supplier == "" || equalNames(p.Name, supplier)) && (invoice == "" || equalNames(p.Invoice, invoice)) {
+			items = append(items, item)
+			suppliers[parse.Key(p.Name)] = true
+		}
+	}
+	switch {
+	case len(items) == 0:
+		return nil, fault.New(UnknownInvoice, "", "your book has no invoice %.40q%s", invoice, words.After(" from ", supplier))
+	case len(suppliers) > 1:
+		return nil, fault.New(fault.Invalid, "", "several suppliers have an invoice %.40q: name the supplier too", invoice)
+	}
+	return items, nil
+}
+
+// supplierPurchases returns each item's latest purchase. Taking back what a customer bought is none.
+func (s *Service) supplierPurchases() (map[ledger.ItemID]book.Trade, error) {
+	all, err := s.Book.Trades(book.AllTrades)
+	purchases := map[ledger.ItemID]book.Trade{}
+	withCustomer := map[ledger.ItemID]bool{}
+	n := s.namer()
+	for _, t := range all {
+		switch {
+		case !t.Purchase:
+			withCustomer[t.Item] = !t.WithMember()
+		case t.WithMember():
+			t.Name = n.party(t.Partner)
+			purchases[t.Item] = t
+		case !withCustomer[t.Item]:
+			t.Name = words.OneLine(t.Name)
+			purchases[t.Item] = t
+		}
+	}
+	return purchases, err
+}
+
+func isTradeIn(row *book.Row) bool {
+	return row.View.GetRegistration().GetAcquisition() == custodyv1.Acquisition_ACQUISITION_TRADE_IN
+}
+
+func (s *Service) rowsByID(selection book.Selection) (map[ledger.ItemID]*book.Row, error) {
+	rows, err := s.Book.Rows(selection)
+	byID := make(map[ledger.ItemID]*book.Row, len(rows))
+	for _, row := range rows {
+		byID[row.ID] = row
+	}
+	return byID, err
+}
+
+// pastDay returns noon of a day that has begun, or the zero time for "".
+func (s *Service) pastDay(text string) (time.Time, error) {
+	if text == "" {
+		return time.Time{}, nil
+	}
+	at, err := time.ParseInLocation(time.DateOnly, text, s.Now().Location())
+	if err != nil || at.After(s.Now()) {
+		return at, fault.New(fault.Invalid, "date", "%.40q: expected today or an earlier day, such as %s", text, day(s.Now()))
+	}
+	return at.Add(12 * time.Hour), nil // the same day in most other zones
+}

@@ -1,0 +1,264 @@
+package dealer
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Material is one metal or stone in the business's own goods: a line of a bill, a set stone, or loose goods.
+type Material struct {
+	Item     ledger.ItemID `json:"item"`          // the loose goods, or the outermost piece
+	Part     ledger.ItemID `json:"part,omitzero"` // an item set in the piece
+	Line     uint32        `json:"line,omitzero"` // of the bill, from 1
+	Stock    string        `json:"stock"`         // the item's label
+	Name     string        `json:"material"`      // gold, diamond, ruby
+	Quantity string        `json:"quantity"`      // 8 stones, 1.00 ct
+	Supplier string        `json:"-"`
+	Invoice  string        `json:"invoice,omitzero"`
+	Day      string        `json:"date,omitzero"`
+	// SupplierStock is the supplier's own number.
+	SupplierStock string `json:"supplier_stock,omitzero"`
+	// Said is why the supplier's last answer left the origin open, if one did.
+	Said string `json:"supplier_said,omitzero"`
+
+	goods      string // describes the item
+	subject    documentSubject
+	registered uint64         // the item's first entry
+	unknown    bool           // as recorded
+	reported   inquiry.Origin // by later documents
+}
+
+// What a supplier's answer can say in place of an origin.
+const (
+	saidUnknown  = "does not know"
+	saidGrown    = "laboratory-grown"
+	saidContrary = "contradicts the record"
+)
+
+// materialID identifies a material wherever it is set.
+type materialID struct {
+	Item ledger.ItemID `json:"item"`
+	Line uint32        `json:"line,omitzero"`
+}
+
+func (id materialID) String() string { return fmt.Sprintf("%s %d", id.Item, id.Line) }
+
+func (m *Material) id() materialID { return materialID{cmp.Or(m.Part, m.Item), m.Line} }
+
+// isGap reports whether neither the record nor a later document gives all of it an origin.
+func (m *Material) isGap() bool { return m.unknown && m.reported.Kind == 0 }
+
+// materials lists what the business's own goods are made of, by stock number. It asks no node.
+func (s *Service) materials() ([]*Material, error) {
+	l := &materialLister{Service: s}
+	lines, err := l.load()
+	if err != nil {
+		return nil, err
+	}
+	for _, line := range lines {
+		l.add(Material{Item: line.ID, Stock: line.Label, goods: cmp.Or(words.OneLine(line.Name), format.Name(line.Goods))}, &line.Row, 0)
+	}
+	return l.found, nil
+}
+
+type materialLister struct {
+	*Service
+	parts         map[ledger.ItemID]*book.Row
+	purchases     map[ledger.ItemID]book.Trade
+	supplierStock map[string]string
+	said          map[string]string
+	reports       map[materialID][]*custodyv1.Attest
+	found         []*Material
+}
+
+// load reads the book in a few queries, and returns the goods that the business owns.
+func (l *materialLister) load() (lines []*Line, err error) {
+	var errs [5]error
+	var filings []*custodyv1.Attest
+	lines, errs[0] = l.lines(book.In(book.Shelf, book.Busy))
+	l.purchases, errs[1] = l.supplierPurchases()
+	l.supplierStock, errs[2] = l.Book.Notes(book.SupplierStock)
+	l.said, errs[3] = l.Book.Notes(book.SupplierSaid)
+	filings, errs[4] = l.Book.Filings()
+	if err := cmp.Or(errs[:]...); err != nil {
+		return nil, err
+	}
+	l.reports = map[materialID][]*custodyv1.Attest{}
+	for _, f := range filings {
+		id := materialID{cmp.Or(itemOf(f.Part), itemOf(f.Item)), f.BillLine}
+		l.reports[id] = append(l.reports[id], f)
+	}
+	lines = slices.DeleteFunc(lines, func(line *Line) bool { return !l.owns(line.View) })
+	slices.SortFunc(lines, byNumber)
+	var children []ledger.ItemID
+	addChildren := func(row *book.Row) {
+		for _, child := range row.View.Matter.GetChildren() {
+			children = append(children, itemOf(child))
+		}
+	}
+	for _, line := range lines {
+		addChildren(&line.Row)
+	}
+	l.parts = map[ledger.ItemID]*book.Row{}
+	for depth := 0; depth < nestingMax && len(children) > 0; depth++ {
+		rows, err := l.Book.Rows(book.WithID(children...))
+		if err != nil {
+			return nil, err
+		}
+		children = nil
+		for _, row := range rows {
+			l.parts[row.ID] = row
+			addChildren(row)
+		}
+	}
+	return lines, nil
+}
+
+// add lists the materials of an item. m has what it inherits from the piece around it.
+func (l *materialLister) add(m Material, row *book.Row, depth int) {
+	if p, ok := l.purchases[row.ID]; ok && !isTradeIn(row) {
+		m.Supplier = p.Name
+		m.Invoice = words.OneLine(p.Invoice)
+		m.Day = purchaseDay(p.At)
+		m.SupplierStock = words.OneLine(l.supplierStock[row.ID.String()])
+		m.registered = p.Entry
+	}
+	g := row.Goods
+	children := row.View.Matter.GetChildren()
+	whole := l.reports[materialID{Item: row.ID}]
+	if g.Form != custodyv1.Form_FORM_PIECE {
+		l.addLine(m, &custodyv1.BillLine{
+			Material: g.Material, Nature: g.Nature, Mass: g.Mass, Count: g.Count,
+			Description: g.Description, Composition: g.Composition, Origin: g.Origin,
+		}, whole)
+	}
+	if len(g.Bill) != 1 || len(children) > 0 || g.BillIncomplete {
+		whole = nil // a document about a whole ring does not say which part it means
+	}
+	for i, line := range g.Bill {
+		m := m
+		m.Line = uint32(i + 1)
+		l.addLine(m, line, slices.Concat(whole, l.reports[m.id()]))
+	}
+	for _, child := range children {
+		if part := l.parts[itemOf(child)]; part != nil && depth < nestingMax {
+			m.Part = part.ID
+			l.add(m, part, depth+1)
+		}
+	}
+}
+
+func purchaseDay(at time.Time) string {
+	if at.IsZero() {
+		return ""
+	}
+	return day(at)
+}
+
+func (l *materialLister) addLine(m Material, line *custodyv1.BillLine, reports []*custodyv1.Attest) {
+	m.Name = format.Materials(&custodyv1.ItemRegister{Bill: []*custodyv1.BillLine{line}})[0]
+	if !hasMine(line, m.Name) {
+		return
+	}
+	m.Quantity = quantityOf(line)
+	m.Said = l.said[m.id().String()]
+	// Nobody is asked about the rest of an alloy.
+	main := slices.DeleteFunc(slices.Clone(line.Origin), func(c *custodyv1.OriginComponent) bool {
+		return c.Metal != 0 && words.Of(c.Metal) != m.Name
+	})
+	m.subject = documentSubject{material: line.Material, nature: line.Nature, origin: main}
+	m.unknown = len(main) == 0 || slices.ContainsFunc(main, func(c *custodyv1.OriginComponent) bool {
+		return c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
+	})
+	for _, report := range reports {
+		if m.subject.contradiction(report) == "" {
+			m.reported = completed(originOf(report), m.reported)
+		}
+	}
+	l.found = append(l.found, &m)
+}
+
+// hasMine reports whether a line is precious and may have come from the ground or the sea.
+func hasMine(line *custodyv1.BillLine, name string) bool {
+	switch line.Material {
+	case custodyv1.Material_MATERIAL_METAL:
+		return name != "base metal"
+	case custodyv1.Material_MATERIAL_PEARL:
+		return line.Nature == custodyv1.Nature_NATURE_NATURAL
+	case custodyv1.Material_MATERIAL_DIAMOND, custodyv1.Material_MATERIAL_GEM:
+		return line.Nature != custodyv1.Nature_NATURE_LAB_GROWN && line.Nature != custodyv1.Nature_NATURE_IMITATION
+	}
+	return false
+}
+
+func quantityOf(line *custodyv1.BillLine) string {
+	count := ""
+	if line.Count > 1 && telling.IsStone(line.Material) {
+		count = telling.Count(int(line.Count), "stone")
+	}
+	weight := telling.WeightUnknown
+	if micrograms := line.Mass.GetMicrograms(); micrograms > 0 {
+		weight = telling.Weight(micrograms, line.Material)
+	}
+	return words.Join(", ", count, weight)
+}
+
+// contradiction describes how a document's origin differs from the record; "" if it does not.
+func (s documentSubject) contradiction(body *custodyv1.Attest) string {
+	return words.Join("; ", s.otherSource(body), s.otherKind(body), s.otherRefiner(body))
+}
+
+func originOf(a *custodyv1.Attest) inquiry.Origin {
+	o := inquiry.Origin{Kind: a.OriginKind, Countries: a.Countries, Producer: a.Producer, Refiner: a.Refiner, RefinerID: a.RefinerId}
+	switch {
+	case o.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN:
+		o.Kind = 0
+	case o.Kind == 0 && len(o.Countries) > 0:
+		o.Kind = custodyv1.OriginKind_ORIGIN_KIND_MINED
+	}
+	return o
+}
+
+// completed returns a later report with what only the earlier one says.
+func completed(later, earlier inquiry.Origin) inquiry.Origin {
+	if later.Kind == 0 {
+		later.Kind = earlier.Kind
+		later.Countries = earlier.Countries
+	}
+	later.Producer = cmp.Or(later.Producer, earlier.Producer)
+	if later.Refiner == "" {
+		later.Refiner = earlier.Refiner
+		later.RefinerID = earlier.RefinerID
+	}
+	return later
+}
+
+// keepFilings copies the documents on origin that the business or an earlier owner filed. A stranger's close no gap.
+func (s *Service) keepFilings(t *book.Tx, f *fetched) {
+	owners := map[ledger.PartyID]bool{s.Book.Party: true}
+	for _, entry := range f.history {
+		if offer, ok := entry.Event.Body.(*custodyv1.Offer); ok && movesTitle(offer.Mode) {
+			owners[entry.Event.Party] = true
+		}
+	}
+	for _, entry := range f.history {
+		switch body := entry.Event.Body.(type) {
+		case *custodyv1.Attest:
+			if owners[entry.Event.Party] && !originOf(body).IsZero() {
+				t.AddFiling(entry.Event.ID, entry.Index, body)
+			}
+		case *custodyv1.AttestWithdraw:
+			t.WithdrawFiling(ledger.EventID(body.Attestation))
+		}
+	}
+}
