@@ -68,13 +68,18 @@ func Fineness(text string) (Alloy, error) {
 
 // Metals finds the metals in a text such as "K18WG", "Pt900/850" or "sterling silver, gold plated".
 // The result may have a fineness or a plating without its metal; MergeMetals resolves those.
-func Metals(text string) []Alloy {
+func Metals(text string) []Alloy { return scanMetals(text).found }
+
+// OtherThanMetals returns the words of a text that Metals does not know.
+func OtherThanMetals(text string) []string { return scanMetals(text).unknown }
+
+func scanMetals(text string) *metalScanner {
 	s := &metalScanner{tokens: tokenize(text), last: -1}
 	s.namesGold = slices.ContainsFunc(s.tokens, func(t token) bool { return metals().byKey[t.text] == "gold" || t.text == "vermeil" })
 	for s.at < len(s.tokens) {
 		s.next()
 	}
-	return s.found
+	return s
 }
 
 type metalScanner struct {
@@ -82,8 +87,11 @@ type metalScanner struct {
 	at        int
 	namesGold bool
 	found     []Alloy
+	unknown   []string
 	last      int // end of the last mention, with the fillers after it
 }
+
+var connectives = []string{"and", "with", "in", "on", "of", "two", "tri", "rolled", "kt", "karat", "ct", "carat", "metal", "mixed", "alloy"}
 
 var platedWith = regexp.MustCompile(`(plated|dipped|coated|layered|plating) (with|in)( (\d+|k|kt|ct|white|yellow|rose|pure|real|a))*$`)
 
@@ -101,7 +109,10 @@ func (s *metalScanner) next() {
 		s.add(Alloy{Metal: gold, Fineness: karats[after.text]}, 2)
 	case t.text == "s" && after.joined && after.text == "925":
 		s.add(Alloy{Metal: silver, Fineness: 9250}, 2)
-	case meaning == "" || s.isOtherWord(t, after):
+	case meaning == "" || s.isOtherWord(t, after) || t.text == "other" && length == 1:
+		if t.isWord && len(t.text) > 1 && !slices.Contains(connectives, t.text) {
+			s.unknown = append(s.unknown, t.text)
+		}
 		s.at++
 	case meaning == filler:
 		s.extend(length)

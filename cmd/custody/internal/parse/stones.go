@@ -33,6 +33,7 @@ type Part struct {
 	// Doubtful says that a word nearby may mean grown or imitation.
 	Doubtful   bool
 	Rough      bool
+	Treated    bool // in a way that the text does not name
 	Count      uint32
 	Micrograms uint64
 	Countries  []string
@@ -138,7 +139,7 @@ func stoneAt(tokens []token) (s Part, length int) {
 	}
 	name := joinTokens(tokens[:length])
 	switch group := vocabulary.SpeciesGroup(meaning); {
-	case meaning == filler:
+	case meaning == filler, name == "other":
 		return s, -length
 	case meaning == "zirconia":
 		s = Part{Material: custodyv1.Material_MATERIAL_GEM, Species: "other", Name: "cubic zirconia", Nature: imitation}
@@ -150,7 +151,7 @@ func stoneAt(tokens []token) (s Part, length int) {
 		s = Part{Material: custodyv1.Material_MATERIAL_GEM, Species: "other", Name: name}
 	case group != "":
 		s = Part{Material: materialOf(group), Species: meaning}
-	case meaning == "lab-grown" && strings.Contains(name, "diamond"):
+	case meaning == "lab-grown" && (strings.Contains(name, "diamond") || name == "lgd"):
 		s = Part{Material: custodyv1.Material_MATERIAL_DIAMOND, Nature: labGrown}
 	case meaning == "diamond", meaning == "pearl", meaning == "gem":
 		s.Material, _ = words.Parse[custodyv1.Material](meaning)
@@ -242,12 +243,18 @@ func (s *Part) qualify(tokens []token) {
 		case nature != 0 && s.Material != custodyv1.Material_MATERIAL_OTHER && tokens[i].text != "mined" && !isLabReport(tokens[i:]):
 			s.Nature = max(s.Nature, nature)
 		case treatment != "" && len(tokens[i].text) > 2 || treatmentLength > 1:
+			s.Treated = s.Treated || !negated && saysTreated(joinTokens(tokens[i:i+treatmentLength]))
 			if length = treatmentLength; treatment != noWord && treatment != filler && !negated && !slices.Contains(s.Treatments, treatment) {
 				s.Treatments = append(s.Treatments, treatment)
 			}
 		}
 		i += max(length, 1)
 	}
+}
+
+// saysTreated reports whether a phrase says that stones are treated, but not how.
+func saysTreated(phrase string) bool {
+	return slices.Contains([]string{"treated", "enhanced", "clarity enhanced", "color enhanced", "colour enhanced"}, phrase)
 }
 
 func isLabReport(tokens []token) bool {

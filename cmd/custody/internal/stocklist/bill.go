@@ -71,6 +71,10 @@ func (b *bill) gather() {
 
 // readMetals reads the columns that are there to name metals.
 func (b *bill) readMetals(isRepeated func(*column) bool) {
+	if b.isExported() {
+		b.readExportedMetals()
+		return
+	}
 	var mentions []parse.Alloy
 	var odd *column // has an assay that is no usual stamp
 	for _, c := range b.columns {
@@ -84,23 +88,21 @@ func (b *bill) readMetals(isRepeated func(*column) bool) {
 		switch found := c.metalsIn(text); {
 		case c.plays("metal-weight"):
 		case c.plays("materials"):
-			if b.isExported() && c.key != "bill" {
-				continue
-			}
 			mentions = append(mentions, found...)
-			b.incomplete = b.incomplete || strings.Contains(text, parse.MoreParts)
-			b.stated = b.stated || b.isLong || b.isExported() || strings.Contains(text, ";")
+			b.stated = b.stated || b.isLong || strings.Contains(text, ";")
 		case len(found) == 1 && found[0].Metal == 0 && found[0].Fineness != 0:
 			mentions, odd = append(mentions, found...), c
 		case found == nil && c.plays("fineness"):
 			b.askRole(c, "a fineness such as 14K, 585 or 925", "unknown")
 		case found == nil && c.role.alloy == nil && strings.HasPrefix(c.key, "metal") && !isYesNo(text) && c.hasUnknownWord(text):
 			b.askRole(c, "a metal such as gold 585, sterling silver or platinum 950", "base metal", "unknown")
+		case found != nil && parse.OtherThanMetals(text) != nil:
+			b.askRole(c, "metals in words that are understood in full", metalChoices(text, found)...)
 		default:
 			mentions = append(mentions, found...)
 		}
 	}
-	for _, alloy := range b.merged(mentions) {
+	for _, alloy := range parse.MergeMetals(mentions) {
 		b.metals = append(b.metals, &metalLine{Alloy: alloy})
 	}
 	if odd != nil {
@@ -108,12 +110,38 @@ func (b *bill) readMetals(isRepeated func(*column) bool) {
 	}
 }
 
-// merged is parse.MergeMetals, but keeps apart the lines of a bill that was exported.
-func (b *bill) merged(mentions []parse.Alloy) []parse.Alloy {
-	if b.isExported() {
-		return slices.DeleteFunc(mentions, func(a parse.Alloy) bool { return a.Metal == 0 })
+var ambiguousSS = regexp.MustCompile(`(?i)\bs/?s\b`)
+
+func metalChoices(text string, found []parse.Alloy) []string {
+	if ambiguousSS.MatchString(text) {
+		return []string{ambiguousSS.ReplaceAllString(text, "sterling"), ambiguousSS.ReplaceAllString(text, "steel")}
 	}
-	return parse.MergeMetals(mentions)
+	var names []string
+	for _, alloy := range parse.MergeMetals(found) {
+		names = append(names, alloyName(alloy))
+	}
+	return []string{cmp.Or(strings.Join(names, " and "), unknownAnswer)}
+}
+
+// readExportedMetals reads the metals of a bill that 'custody list' wrote, each with its origin.
+func (b *bill) readExportedMetals() {
+	text := b.exportedCell("bill")
+	b.incomplete, b.stated = strings.Contains(text, parse.MoreParts), true
+	for line := range strings.SplitSeq(text, ";") {
+		name, rest, _ := strings.Cut(line, ",")
+		for _, alloy := range parse.MergeMetals(parse.Metals(name)) {
+			m := &metalLine{Alloy: alloy}
+			isRecycled, isUnknown := strings.Contains(rest, " recycled"), strings.Contains(rest, "origin unknown")
+			switch countries := parse.Annotation(rest).Countries; {
+			case isUnknown || isRecycled == (countries != nil): // a blend has no single origin
+			case isRecycled:
+				m.origin = &Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_RECYCLED}
+			default:
+				m.origin = &Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Countries: countries}
+			}
+			b.metals = append(b.metals, m)
+		}
+	}
 }
 
 // askRole refuses a cell until the dealer says what to read in its place.
@@ -134,6 +162,7 @@ func (b *bill) propose() {
 	}
 	var mentions []parse.Alloy
 	var notes []parse.Part
+	hasMetal := len(b.metals) > 0
 	hasNamed := slices.ContainsFunc(b.stones, func(s *stoneLine) bool { return s.byName })
 	for _, text := range b.labels("name", "kind", "description") {
 		isProse := len(text) >= nameBytesMax
@@ -143,12 +172,12 @@ func (b *bill) propose() {
 		alloys := parse.Metals(text)
 		for _, a := range alloys {
 			// Sales talk names other goods too.
-			if !isProse || mentions == nil || a.Plating || slices.ContainsFunc(mentions, func(m parse.Alloy) bool { return m.Metal == a.Metal && m.Fineness == 0 }) &&
-				!slices.ContainsFunc(mentions, func(m parse.Alloy) bool { return m.Fineness != 0 }) {
+			if !isProse || !hasMetal || a.Plating || b.lacksFineness(mentions, a) {
 				a.Micrograms = 0
 				mentions = append(mentions, a)
 			}
 		}
+		hasMetal = hasMetal || mentions != nil
 		found := parse.Stones(text)
 		if found == nil && !isProse {
 			notes = append(notes, parse.Annotation(text))
@@ -164,6 +193,15 @@ func (b *bill) propose() {
 	b.annotate(notes)
 }
 
+// lacksFineness reports whether an alloy gives the fineness of a metal that is known without one.
+func (b *bill) lacksFineness(mentions []parse.Alloy, a parse.Alloy) bool {
+	known := slices.Clone(mentions)
+	for _, m := range b.metals {
+		known = append(known, m.Alloy)
+	}
+	return slices.ContainsFunc(parse.MergeMetals(known), func(m parse.Alloy) bool { return (m.Metal == a.Metal || a.Metal == 0) && m.Fineness == 0 })
+}
+
 // proposeMetals takes from a description what the columns leave open. Plating counts wherever it is said.
 func (b *bill) proposeMetals(mentions []parse.Alloy) {
 	var stated []parse.Alloy
@@ -171,55 +209,15 @@ func (b *bill) proposeMetals(mentions []parse.Alloy) {
 		stated = append(stated, m.Alloy)
 	}
 	mentions = slices.DeleteFunc(mentions, func(a parse.Alloy) bool {
-		completes := func(s parse.Alloy) bool {
-			return (s.Metal == a.Metal || a.Metal == 0) && s.Fineness == 0 && b.assay == 0
+		isSettled := func(s parse.Alloy) bool {
+			return (s.Metal == a.Metal || a.Metal == 0) && (s.Fineness != 0 || b.assay != 0)
 		}
-		return stated != nil && !a.Plating && !slices.ContainsFunc(stated, completes) && (a.Metal != custodyv1.Metal_METAL_OTHER)
+		return !a.Plating && slices.ContainsFunc(stated, isSettled)
 	})
 	b.metals = b.metals[:0]
 	for _, alloy := range parse.MergeMetals(slices.Concat(stated, mentions)) {
 		b.metals = append(b.metals, &metalLine{Alloy: alloy, proposed: !slices.Contains(stated, alloy)})
 	}
-}
-
-// readRemarks lets any short cell that nothing else reads speak against solid metal and natural stones.
-func (b *bill) readRemarks() {
-	doubtful := b.heading.Nature > natural || b.list.named.Nature > natural ||
-		slices.ContainsFunc(b.captions, func(c caption) bool { return c.kind.Nature > natural })
-	for _, c := range b.columns {
-		text := b.text(c)
-		if text == "" || c.ignored || c.role.meaning != "" && !c.plays("name", "description") || c.field != nil && c.role.meaning == "" || b.isExported() {
-			continue
-		}
-		remark, _ := c.remarks.read(text, readRemark)
-		doubtful = doubtful || remark.grown && (c.role.meaning == "" || !b.hasGrownStone()) || c.topics.Has(parse.Growth) && (isYes(text) != c.topics.Has(parse.Affirms))
-		if remark.plating != nil && c.role.meaning == "" {
-			b.proposeMetals(slices.Clone(remark.plating))
-		}
-	}
-	for _, s := range b.stones {
-		s.Doubtful = s.Doubtful || doubtful
-	}
-}
-
-func (b *bill) hasGrownStone() bool {
-	return slices.ContainsFunc(b.stones, func(s *stoneLine) bool { return s.Nature > natural })
-}
-
-type remark struct {
-	grown   bool
-	plating []parse.Alloy
-}
-
-func readRemark(text string) (r remark, _ error) {
-	if parse.Link(text) || isMass(text) {
-		return r, nil
-	}
-	r.grown = parse.TopicsOf(text).Has(parse.Growth) || parse.GrownCode(text)
-	if len(text) < nameBytesMax {
-		r.plating = slices.DeleteFunc(parse.Metals(text), func(a parse.Alloy) bool { return !a.Plating })
-	}
-	return r, nil
 }
 
 var askMetal = &Question{Key: KeyMetal, Text: "The list does not name the metal. Which is it?", Choices: []string{"gold", "silver", "platinum", "palladium"}, Open: true}

@@ -123,8 +123,8 @@ func (b *bill) proposeStone(part parse.Part, hasNamed, isProse bool) {
 		if s.Countries == nil {
 			s.Countries = part.Countries
 		}
-		if s.Treatments == nil && !isProse {
-			s.Treatments = part.Treatments
+		if !isProse {
+			s.addTreatments(part)
 		}
 		if s.proposed {
 			s.Micrograms, s.Count = cmp.Or(s.Micrograms, part.Micrograms), cmp.Or(s.Count, part.Count)
@@ -147,19 +147,15 @@ func (b *bill) proposeStone(part parse.Part, hasNamed, isProse bool) {
 	}
 }
 
-// annotate gives a note such as "Burma / heated" to the only coloured stone, or else to the only stone.
+// annotate gives notes such as "Burma / heated" to the stone that they are about.
 func (b *bill) annotate(notes []parse.Part) {
-	subjects := slices.DeleteFunc(slices.Clone(b.stones), func(s *stoneLine) bool { return s.Material != gem })
-	if len(subjects) == 0 {
-		subjects = b.stones
-	}
 	for _, note := range notes {
-		if len(subjects) == 1 && (note.Countries != nil || note.Treatments != nil) {
-			s := subjects[0]
+		if s := b.subjectOf(note); s != nil && (note.Countries != nil || note.Treatments != nil || note.Treated) {
 			if s.Countries == nil {
 				s.Countries = note.Countries
 			}
-			s.Treatments, s.proposed = slices.Concat(s.Treatments, note.Treatments), true
+			s.addTreatments(note)
+			s.proposed = true
 		}
 	}
 }
@@ -173,6 +169,8 @@ func (b *bill) placeUnnamed(unnamed []*stoneLine, from int) {
 				line.Micrograms != 0 && s.Micrograms != 0 && !s.proposed || line.Count != 0 && s.Count != 0 && !s.proposed
 		})
 		switch {
+		case len(b.problems) > 0: // its name may be what is asked about
+			continue
 		case len(lacks) == 1:
 			s := lacks[0]
 			s.Micrograms, s.Count, s.slot = cmp.Or(line.Micrograms, s.Micrograms), cmp.Or(line.Count, s.Count), cmp.Or(s.slot, line.slot)
@@ -326,7 +324,7 @@ func (b *bill) readStoneTreatment(c *column, s *stoneLine) {
 	if err != nil && !errors.Is(err, parse.ErrNoWord) {
 		b.askRole(c, err.Error(), treatmentChoices...)
 	}
-	s.Treatments = slices.Concat(s.Treatments, strings.Fields(codes))
+	s.addTreatments(parse.Part{Treatments: strings.Fields(codes), Treated: codes == "" && (isEnhancedCode(text) || parse.TopicsOf(text).Has(parse.Treatment))})
 }
 
 // readStoneNature takes a nature other than natural as a reason for doubt, unless it is clear which stones are meant.

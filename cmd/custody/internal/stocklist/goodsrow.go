@@ -138,16 +138,25 @@ var (
 	grainWord   = regexp.MustCompile(`(?i)\b(grains?|granules?|shot|scrap|filings|sheet|wire|solder)\b`)
 	findingName = regexp.MustCompile(`(?i)\b(findings?|mountings?|jump ?rings?|split rings?|spring rings?|ear ?wires?|ear ?nuts?|earring (backs?|posts?))\b`)
 	findingWord = regexp.MustCompile(`(?i)\b(clasps?|settings?|heads?|shanks?|bails?|posts?|castings?|motifs?|components?|bezels?|spacers?)\b`)
+	noJewelry   = regexp.MustCompile(`(?i)^\W*(\S+ ){0,2}(gift ?(cards?|certificates?|vouchers?|wrap(ping)?)|(polishing|cleaning) (cloth|kit)|cleaner|ring sizer|jewel(le)?ry box)\W*$`)
 	withMore    = regexp.MustCompile(`(?i)\b(with|in|on)\b.*`)
 	wornWord    = regexp.MustCompile(`(?i)\b(chains?|bands?|charms?|cuffs?|pins?)\b`)
 )
+
+// names returns what the row calls its goods.
+func (r *reading) names() []string {
+	if r.byRole["name"] == nil {
+		return slices.DeleteFunc(r.labels("kind", "description"), func(text string) bool { return len(text) >= nameBytesMax })
+	}
+	return r.labels("kind", "name")
+}
 
 // form returns what the row is if it proves to be of one metal alone.
 func (r *reading) form() custodyv1.Form {
 	if form, ok := exportedForms[r.exportedCell("form")]; ok {
 		return form
 	}
-	labels := r.labels("kind", "name")
+	labels := r.names()
 	// A path in a web shop's tree of categories is less exact than the shop's own words.
 	slices.SortStableFunc(labels, func(a, b string) int { return falseFirst(strings.Contains(a, ">"), strings.Contains(b, ">")) })
 	for _, text := range labels {
@@ -216,8 +225,11 @@ func (r *reading) readGoods() {
 	b.register()
 	r.readPrice()
 	r.readPurchase()
-	r.readOwner()
 	r.checkOwnerHints()
+	r.readOwner()
+	if slices.ContainsFunc(r.names(), noJewelry.MatchString) && len(b.stones) == 0 {
+		r.skip = "not jewelry"
+	}
 }
 
 // firstLine keeps a name that is taken from a long description short.
@@ -225,26 +237,6 @@ func firstLine(text string) string {
 	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
 	runes := []rune(line)
 	return string(runes[:min(len(runes), 2*nameBytesMax)])
-}
-
-// checkOwnerHints asks about a cell that may say that the goods are somebody else's.
-func (r *reading) checkOwnerHints() {
-	for _, c := range r.columns {
-		if c.ignored || c.means("note", "status", "owner", "stock") || c.plays("description") || r.isExported() {
-			continue
-		}
-		text := r.text(c)
-		if text == "" || len(text) >= nameBytesMax {
-			continue
-		}
-		topics := r.cellTopics(c, text)
-		if c.field == nil && c.role.meaning == "" && c.topics.Has(parse.Ownership) {
-			topics |= r.headerTopics(c, text)
-		}
-		if topics.Has(parse.Ownership) {
-			r.askColumn(c, notOwned)
-		}
-	}
 }
 
 // readQuantity returns how many equal pieces the row stands for.

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -310,6 +311,10 @@ func (b *bill) stoneLine(s *stoneLine, count uint32) *custodyv1.BillLine {
 	if s.Species+s.shape+s.colour+s.clarity != "" {
 		line.Description = &custodyv1.Description{Species: s.Species, Shape: s.shape, Colour: s.colour, Clarity: s.clarity}
 	}
+	if s.Treated && s.Treatments == nil && s.Nature != labGrown {
+		name := "treated " + partName(s.Part)
+		s.Treatments = b.answeredTreatments(b.list.answers["treatment:"+name], "treatment:"+name, "that are listed as "+name)
+	}
 	if codes := slices.Sorted(slices.Values(s.Treatments)); len(codes) > 0 && (s.Nature == natural || !slices.Contains(codes, "N") && !slices.Contains(codes, "HP")) {
 		line.Treatments = &custodyv1.Treatments{List: treatmentList, Codes: TreatmentCodes(codes, b.list.RulesVersion)}
 	}
@@ -341,6 +346,9 @@ func (b *bill) settleNature(s *stoneLine) {
 	switch {
 	case s.Nature == labGrown && s.Material == pearl:
 		s.Nature = custodyv1.Nature_NATURE_CULTURED
+	case s.Nature <= natural && slices.Contains(s.Treatments, "F") && vocabulary.SpeciesGroup(s.Species) == "corundum":
+		s.Nature = custodyv1.Nature_NATURE_COMPOSITE
+		b.warn("a filled ruby or sapphire is recorded as composite, as the trade's rules demand", quoted(b.Name))
 	case s.Nature != 0, b.isExported():
 	case s.Material == pearl:
 		if s.Nature = choice[custodyv1.Nature](answers, KeyPearls, 0); s.Nature == 0 {

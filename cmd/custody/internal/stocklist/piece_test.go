@@ -46,7 +46,7 @@ func TestJewelryAndMetal(t *testing.T) {
 			"R-1 piece: gold 585 ?, recycled; natural ruby 1.50 ct, mined in Mozambique; laboratory-grown diamond 0.20 ct", ""},
 		{"SKU,Metal,Center Stone,Center Ct,Side Stones,Side Ct,Side Pcs\nR-1,K18WG,Sapphire,2,Diamond,0.3,10",
 			"R-1 piece: gold 750 ?; natural sapphire 2.00 ct; 10 natural diamond 0.30 ct", ""},
-		{"SKU,Metal,Stone\nR-1,14K,Hauyne", "", "asks stones:Hauyne"},
+		{"SKU,Metal,Stone,Stone Ct\nR-1,14K,Hauyne,1\nR-2,14K,LGD,1", "R-2 piece: gold 585 ?; laboratory-grown diamond 1.00 ct", "asks stones:Hauyne"},
 		{"SKU,Metal,Stone\nR-1,14K,Hauyne @stones:Hauyne=other gem", "R-1 piece: gold 585 ?; natural other gem ?", ""},
 		{"SKU,Metal,Stone\nR-1,14K,Diamond @nature=", "", "asks nature[natural laboratory-grown unknown]"},
 		{"SKU,Metal,Stone\nR-1,14K,Diamond @nature=unknown", "R-1 piece: gold 585 ?; diamond ?, nature unknown", ""},
@@ -117,9 +117,33 @@ func TestJewelryAndMetal(t *testing.T) {
 		{"SKU,Name,Metal,Gross Wt (g),On Hand\nF-1,Lobster clasp,14K,0.5,20 @confirm=all", "F-1 20x part 10: gold 585 10 g", ""},
 		{"SKU,Name,Metal,Gross Wt (g)\nF-1,Bar necklace with clasp,14K,5 @confirm=all", "F-1 piece 5: gold 585 5 g", ""},
 
+		// A column or word that may be a part is never passed over.
+		{"SKU,Metal,Gross Wt (g),Side Dia TW\nR-1,18K,4,1", "R-1 piece 4: gold 750 3.8 g; natural diamond 1.00 ct", ""},
+		{"SKU,Metal,Gross Wt (g),Pave Dia Wt\nR-1,18K,4,1", "", "asks column:pave dia wt"},
+		{"SKU,Metal,Gross Wt (g),Pave Dia Wt\nR-1,18K,4,1 @column:pave dia wt=carat @material=diamond", "R-1 piece 4: gold 750 3.8 g; natural diamond 1.00 ct", ""},
+		{"SKU,KT,Col Stone,CS Wt\nR-1,14,Synthetic Sapphire,1.5", "R-1 piece: gold 585 ?; laboratory-grown sapphire 1.50 ct", ""},
+		{"SKU,Metal,Dia Wt\nR-1,14K/SS,1", "", "asks metal:14K/SS[14K/sterling 14K/steel]"},
+		{"SKU,Metal,Dia Wt\nR-1,14K/SS,1 @metal:14K/SS=14K/sterling", "R-1 piece: gold 585 ?; silver 925 ?; natural diamond 1.00 ct", ""},
+		{"SKU,Name,Metal,Gross Wt (g),Stone\nR-1,Platinum and gold band,18K,4, @confirm=all", "R-1 piece 4: gold 750 ?; platinum ?", ""},
+		{"SKU,Metal,Gross Wt (g),Stone,Remarks\nR-1,18K,4,,plated over silver @confirm=all", "R-1 piece 4: silver ?; gold ?", "plated or filled"},
+		{"SKU,Metal,Gross Wt (g),Dia Wt,Remarks\nR-1,18K,4,1,with two rubies", "R-1 piece 4: gold 750 ?; natural diamond 1.00 ct; other parts unknown", "a remark has a stone"},
+		{"SKU,Name,Metal,Stone\nR-1,Lab grown solitaire,14K,Diamond @confirm=all", "R-1 piece: gold 585 ?; laboratory-grown diamond ?", ""},
+		{"SKU,Description,Metal,Gross Wt (g)\nB-1,1 oz gold bar,999.9,31.1 @confirm=all", "B-1 single 31.1: gold 999.9 31.1 g", ""},
+		{"SKU,Name\nW-1,Silver Polishing Cloth\nW-2,Gift Card\nW-3,Silver ring @confirm=all", "W-3 piece: silver ?", "not jewelry"},
+
+		// Treatments count wherever they are said.
+		{"SKU,Metal,Stone,Dia Wt,Notes\nR-1,14K,Ruby,1,lead glass filled\nR-2,14K,Ruby,1,diamond laser drilled",
+			"R-1 piece: gold 585 ?; composite ruby ?, filled; natural diamond 1.00 ct | R-2 piece: gold 585 ?; natural ruby ?; natural diamond 1.00 ct, laser drilled", ""},
+		{"SKU,Metal,Stone\nR-1,14K,Black diamond (treated)", "", "asks treatment:treated diamond"},
+		{"SKU,Metal,Stone,Notes\nR-1,14K,Diamond,clarity enhanced @treatment:treated diamond=filled", "R-1 piece: gold 585 ?; natural diamond ?, filled", ""},
+
 		// Goods on consignment.
+		{"SKU,Description,Metal,Dia Wt\nR-1,Band on consignment,14K,1", "", "asks owner:Band on consignment"},
+		{"SKU,Name,Metal,Dia Wt\nR-1,Ring (customer repair),14K,1\nR-2,Studs sold as a pair,14K,1 @owner:Ring (customer repair)=not-own",
+			"R-2 piece: gold 585 ?; natural diamond 1.00 ct", "not your own"},
+		{"SKU,Metal,Dia Wt,Remarks\nR-1,14K,1,sold 12/3", "", "asks owner:sold 12/3"},
 		{"SKU,Metal,Dia Wt,Status\nR-1,14K,1,Consignment\nR-2,14K,1,In stock", "R-2 piece: gold 585 ?; natural diamond 1.00 ct", "not your own"},
-		{"SKU,Metal,Dia Wt,Terms\nR-1,14K,1,sale or return", "", "asks column:terms"},
+		{"SKU,Metal,Dia Wt,Terms\nR-1,14K,1,sale or return", "", "asks owner:sale or return"},
 		{"SKU,Metal,Dia Wt,Consigned\nR-1,14K,1,Y", "", "asks column:consigned"},
 	} {
 		parts := strings.Split(e.list, " @")
@@ -138,6 +162,26 @@ func TestJewelryAndMetal(t *testing.T) {
 		if got := goodsOf(l); got != e.rows || !strings.Contains(says, e.says) || e.says == "" && l.Preview.BadCount > 0 {
 			t.Errorf("%q\n got  %s\n want %s\n said %s\n want %s", e.list, got, e.rows, says, e.says)
 		}
+	}
+}
+
+// What Bill writes of a row is read again as the same goods.
+func TestBillIsReadAgain(t *testing.T) {
+	l, err := read("SKU,Name,Metal,Gross Wt (g),Stone,Stone Ct,Stone Origin,Treatment,Gold Origin,On Hand\n"+
+		"R-1,Ring,14K,3,CZ,2,,,recycled,1\nR-2,Ring,Pt900/K18,9,Ruby,1,Mozambique,heated,,2\nR-3,Ring,18K,,Moissanite and enamel,,,,Peru,1\n"+
+		"R-4,Ring,gold filled,4,Akoya pearl,,,,,1\nR-5,Casting grain,999.9 gold,50,,,,,recycled,1\nR-6,Ring,,4,Diamond,1,,,,1", "confirm=all")
+	if err != nil || l.Preview.BadCount > 0 || l.Preview.Lines != 6 || l.Preview.Blocked {
+		t.Fatal(l.Preview.Bad, err)
+	}
+	export := "stock number,material,pieces,ledger item,form,gross weight (g),bill\n"
+	for row := range l.Rows() {
+		g := row.Register
+		export += fmt.Sprintf("%s,jewelry,%d,x,%s,%s,%q\n", row.Stock, max(g.Count, 1), words.Of(g.Form),
+			vocabulary.Decimal(g.Mass.GetMicrograms(), custodyv1.Unit_UNIT_GRAM), format.Bill(g))
+	}
+	again, err := read(export, "confirm=all")
+	if err != nil || goodsOf(again) != goodsOf(l) {
+		t.Errorf("got  %s\nwant %s\n%v %v", goodsOf(again), goodsOf(l), again.Preview.Bad, err)
 	}
 }
 

@@ -150,6 +150,22 @@ func meaningOf(said map[string]bool, ofStone, ofMetal bool, unit string) string 
 	return ""
 }
 
+// mayBePart reports whether a header that is not understood has a word for a stone, a metal or a weight.
+func (c *column) mayBePart() bool {
+	if c.isAside() || c.preset != "" || c.topics.Has(parse.Purchase) || c.currency != "" || c.unit == "mm" || c.unit == "%" {
+		return false
+	}
+	_, parts := roleWords()
+	all := roleHeaderWords(c.text)
+	isOfParts := slices.ContainsFunc(all, func(word string) bool {
+		return slices.Contains([]string{"+weight", "+carat", "@stone", "@colored", "@diamond"}, parts[word]) || parse.Stones(word) != nil || namesMetal(word)
+	})
+	return isOfParts && !slices.ContainsFunc(all, func(word string) bool { return slices.Contains(notParts, word) })
+}
+
+// notParts are words that make a header say nothing of what a piece is made of.
+var notParts = strings.Fields("size sizes mm cut setting rate value amount amt loss charge charges labor labour quality grade measurements dimensions package ship")
+
 // isGoodsHeader reports whether a text is surely a header of such a list. A name alone, such as Gold, may be a cell.
 func isGoodsHeader(text string) bool {
 	r := readRole(text)
@@ -193,6 +209,8 @@ func (c *column) checkRole(afterStoneWeight bool) {
 		if strings.HasPrefix(c.key, "kara") || c.share(isWeight) < 100 {
 			r.meaning = "fineness"
 		}
+	case r.meaning == "color" && c.share(func(text string) bool { return parse.Stones(text) != nil }) >= 50:
+		r.meaning = "stones"
 	case r.meaning == "fineness" && c.share(isFineness) < 50:
 		*r = role{}
 	case r.meaning == "metal" && r.alloy != nil && numeric && c.share(isGoldKarat) < 100 && c.share(isYesNo) < 100:
@@ -246,6 +264,7 @@ func (t *table) completeRoles() {
 		if c.plays("brand") && !slices.ContainsFunc(t.columns, func(o *column) bool { return o.plays("serial") }) {
 			c.role = role{}
 		}
+		c.isUnreadPart = c.role.meaning == "" && t.stated(c) == "" && !c.isCommon() && c.mayBePart()
 		if c.role.meaning != "" {
 			t.byRole[c.role.meaning] = append(t.byRole[c.role.meaning], c)
 			t.decideRoleStyle(c)

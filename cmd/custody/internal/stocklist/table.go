@@ -63,14 +63,15 @@ type table struct {
 // column is one column of a table.
 type column struct {
 	header
-	candidate // the chosen one; no field if the ledger has no use for the column
-	index     int
-	text      string // of the header
-	ignored   bool   // by the dealer's wish
-	why       string // it has this meaning, where the header alone does not say
-	preset    string // its meaning in a web shop's export
-	unitBelow string // in a row of its own under the header
-	role      role
+	candidate    // the chosen one; no field if the ledger has no use for the column
+	index        int
+	text         string // of the header
+	ignored      bool   // by the dealer's wish
+	why          string // it has this meaning, where the header alone does not say
+	preset       string // its meaning in a web shop's export
+	unitBelow    string // in a row of its own under the header
+	role         role
+	isUnreadPart bool // it has no role, but its header speaks of stones, metal or weight
 
 	hasJewelry  bool // it has categories, and some are jewelry
 	filled      int
