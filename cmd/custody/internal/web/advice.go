@@ -59,6 +59,17 @@ var nextSteps = map[fault.Code]string{
 	dealer.ItemInStock:       "It is in your stock.",
 	dealer.ItemGone:          "Today shows what you have.",
 
+	dealer.UnknownSupplier:  "Suppliers lists those that you have noted.",
+	dealer.UnknownInvoice:   "Purchases lists your invoices.",
+	dealer.NoGaps:           "Suppliers shows what is still unknown.",
+	dealer.ForeignAnswer:    "Ask the supplier for the workbook that you sent.",
+	dealer.UnknownRequest:   "Import it on the computer that wrote the request, or ask the supplier again.",
+	dealer.EmptyAnswer:      "Ask the supplier to fill in the yellow cells, or type in what it wrote under Suppliers.",
+	dealer.NoStandingAnswer: "Ask the supplier about these goods.",
+	dealer.SaysGrown:        "Do not sell them as natural. Have them tested, and correct the record if the supplier is right.",
+	dealer.SaysContrary:     "Ask the supplier which is right. If it is this answer, file it as a document on the item's page.",
+	dealer.SaysOwnName:      "To publish it all the same, file the answer as a document on the item's page.",
+
 	dealer.ListUnconfirmed: "Choose the list again and answer for each group, or import the other lines.",
 	dealer.ListHasErrors:   "Correct the file and choose it again.",
 	dealer.ListUnclear:     "Choose the file again, and answer what is asked.",

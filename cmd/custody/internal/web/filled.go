@@ -88,8 +88,8 @@ func (f filled) Entered() (facts look.Facts) {
 func (f filled) validate() error {
 	for _, field := range f.Fields {
 		switch value := f.Values[field.Name]; {
-		case len(value) > valueBytesMax:
-			return fault.New(fault.Invalid, field.Name, "this is too long: expected at most %d bytes", valueBytesMax)
+		case len(value) > field.bytesMax():
+			return fault.New(fault.Invalid, field.Name, "this is too long: expected at most %d bytes", field.bytesMax())
 		case value == "" && field.Required:
 			return fault.New(fault.Missing, field.Name, "this is needed")
 		case value != "" && field.Type == "" && field.Choices != nil && !slices.Contains(field.Choices, value):

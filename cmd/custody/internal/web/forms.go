@@ -46,6 +46,14 @@ type field struct {
 	Type                 string // of the input; or "checkboxes"; or "party", which suggests the address book
 	Choices              []string
 	Required, Wide       bool
+	Long                 bool // it holds the ids of a selection
+}
+
+func (f field) bytesMax() int {
+	if f.Long {
+		return selectionBytesMax
+	}
+	return valueBytesMax
 }
 
 var (
@@ -212,8 +220,9 @@ func tradeForm(kind paper.Kind, title string) *form {
 
 // formNamed gives nil for an unknown name.
 func formNamed(name string) *form {
-	if at := slices.IndexFunc(forms, func(f *form) bool { return f.Name == name }); at >= 0 {
-		return forms[at]
+	all := slices.Concat(forms, supplierForms)
+	if at := slices.IndexFunc(all, func(f *form) bool { return f.Name == name }); at >= 0 {
+		return all[at]
 	}
 	return nil
 }

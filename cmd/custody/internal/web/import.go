@@ -29,6 +29,11 @@ func importList(t *task) error {
 			return err
 		}
 	}
+	if returned, err := dealer.ReadReturned(t.file("list")); err != nil {
+		return fault.At("list", err)
+	} else if returned != nil {
+		return t.takeReturned(returned, "list")
+	}
 	i, err := t.readList()
 	if err != nil {
 		return fault.At("list", err)
@@ -161,5 +166,6 @@ func (t *task) commitImport(i *dealer.Import) error {
 	case refusals != nil:
 		return fmt.Errorf("the ledger refused %s; the others are done", telling.Count(len(refusals), "line"))
 	}
+	t.proposeStanding()
 	return nil
 }

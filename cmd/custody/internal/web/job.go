@@ -45,6 +45,9 @@ type outcome struct {
 	Paper    []byte
 	Bundle   []byte // proves Paper
 	Imported *importResult
+	Request  *dealer.Inquiry
+
+	ToSuppliers bool // that page is the likely next step
 
 	Problem problem
 	Reopen  string        // the form to show with the same values, if the job was not done
@@ -62,6 +65,7 @@ type prompt struct {
 	Question   *stocklist.Question
 	Doubt      *importer.Change
 	Preview    *importPreview
+	Answer     *answerReview
 
 	answer chan url.Values
 }

@@ -23,10 +23,11 @@ type section struct {
 
 // day is the first page: what must be answered, then what is due, and the stock last.
 type day struct {
-	Jobs      []*job // that wait for an answer
-	Unsettled []string
-	Sections  []*section
-	Stock     *listing
+	Jobs       []*job // that wait for an answer
+	Unsettled  []string
+	Unanswered []dealer.Unanswered
+	Sections   []*section
+	Stock      *listing
 }
 
 func (v *visit) showDay() error {
@@ -55,6 +56,9 @@ func (v *visit) readDay() (d day, err error) {
 		return d, err
 	}
 	if d.Unsettled, err = v.shop.Unsettled(); err != nil {
+		return d, err
+	}
+	if d.Unanswered, err = v.shop.Unanswered(); err != nil {
 		return d, err
 	}
 	version := sha256.New()

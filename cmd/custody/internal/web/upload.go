@@ -20,6 +20,9 @@ const uploadBytesMax = max(stocklist.FileBytesMax, book.PictureBytesMax) + 1<<20
 // valueBytesMax bounds what is typed into one field.
 const valueBytesMax = 4 << 10
 
+// selectionBytesMax bounds the ids of the goods that one form is about.
+const selectionBytesMax = 1 << 20
+
 // posted reads a form that was sent, and the content of its file, of which it has at most one.
 func (v *visit) posted() (f filled, upload []byte, err error) {
 	if err := v.r.ParseMultipartForm(uploadBytesMax); err != nil && !errors.Is(err, http.ErrNotMultipart) {
@@ -42,7 +45,7 @@ func (v *visit) posted() (f filled, upload []byte, err error) {
 		if err != nil {
 			return f, nil, err
 		}
-		f.Values[field.Name] = strings.Clone(value[:min(len(value), valueBytesMax+1)]) // validate refuses the excess
+		f.Values[field.Name] = strings.Clone(value[:min(len(value), field.bytesMax()+1)]) // validate refuses the excess
 	}
 	return f, upload, nil
 }

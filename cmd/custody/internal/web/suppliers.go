@@ -1,0 +1,207 @@
+package web
+
+import (
+	"mime"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// unsuppliedMax bounds the goods without a supplier that can be ticked at once.
+const unsuppliedMax = 200
+
+var (
+	chosenSupplier = field{Name: "supplier", Label: "Supplier", Type: "hidden", Required: true}
+	chosenMaterial = field{Name: "material", Label: "Material", Type: "hidden", Required: true}
+)
+
+var supplierForms = []*form{
+	{Name: "bought", Title: "Supplier and invoice", Button: "Save", run: saveBought,
+		Note: "An empty field keeps its value. " + ownBook,
+		Fields: []field{
+			{Name: "items", Type: "hidden", Required: true, Long: true}, {Name: "shown", Label: "Goods", Type: "hidden"},
+			supplier, invoice, {Name: "date", Label: "Bought on", Type: "date"},
+			{Name: "file", Label: "The invoice or another paper", Type: "file", Wide: true},
+		}},
+	{Name: "ask", Title: "Ask the supplier", Button: "Write the request", run: writeRequest,
+		Note:   "You get an e-mail to send yourself, with a workbook that lists only this supplier's goods. The supplier needs no account.",
+		Fields: []field{chosenSupplier, {Name: "to", Label: "E-mail address, if you have it", Example: "sales@example.org", Wide: true}}},
+	{Name: "returned", Title: "Import an answer", Button: "Look at it", run: importReturned,
+		Note:   "You see what changes before anything is signed.",
+		Fields: []field{{Name: "file", Label: "The returned workbook, or the saved e-mail", Type: "file", Required: true, Wide: true}}},
+	{Name: "answer", Title: "Type an answer", Button: "Look at it", run: typeAnswer,
+		Note: "Countries, mining company and refiner are public. The supplier's name and the file stay in your own book.",
+		Fields: []field{
+			chosenSupplier, chosenMaterial,
+			{Name: "source", Label: "Source", Choices: inquiry.Sources},
+			{Name: "countries", Label: "Country of mining", Example: "Botswana/Canada"},
+			{Name: "producer", Label: "Mining company", Wide: true},
+			{Name: "refiner", Label: "Refiner, of a metal"}, {Name: "refiner-id", Label: "Its RMI id", Example: "CID000000"},
+			{Name: "invoice", Label: "Only for this invoice"}, {Name: "numbers", Label: "Only for these numbers", Example: "R-1, R-2"},
+			{Name: "standing", Label: "It also holds for later deliveries", Choices: []string{"false", "true"}, Wide: true},
+			{Name: "file", Label: "The supplier's letter or saved e-mail", Type: "file", Required: true, Wide: true},
+		}},
+	{Name: "use-standing", Title: "Use the standing answer", Button: "Look at it", run: useStanding,
+		Note: "You see what changes before anything is signed.", Fields: []field{chosenSupplier}},
+	{Name: "end-standing", Title: "End the standing answer", Button: "End it", run: endStanding,
+		Note: "It is no longer proposed for later purchases. What is recorded stays.", Fields: []field{chosenSupplier, chosenMaterial}},
+}
+
+// suppliersPage is what is unknown, and what the suppliers have sent.
+type suppliersPage struct {
+	Suppliers  []*dealer.SupplierGaps
+	Unsupplied excerpt[unsuppliedItem]
+	Standing   []dealer.StandingAnswer
+	Files      excerpt[book.KeptFile] // the latest first
+}
+
+type unsuppliedItem struct {
+	ID        ledger.ItemID
+	Stock     string
+	Materials []string
+}
+
+func (v *visit) showSuppliers() (err error) {
+	v.sync(pagePatience)
+	var p suppliersPage
+	if p.Suppliers, err = v.shop.Gaps(""); err != nil {
+		return err
+	}
+	if last := len(p.Suppliers) - 1; last >= 0 && p.Suppliers[last].Supplier == "" {
+		p.Unsupplied = firstOf(byItem(p.Suppliers[last].Gaps), unsuppliedMax)
+		p.Suppliers = p.Suppliers[:last]
+	}
+	if p.Standing, err = v.shop.StandingAnswers(); err != nil {
+		return err
+	}
+	files, err := v.shop.Files(ledger.ItemID{})
+	if err != nil {
+		return err
+	}
+	slices.Reverse(files)
+	p.Files = firstOf(files, purchasesMax)
+	return v.render("suppliers", "Suppliers", p)
+}
+
+func byItem(gaps []*dealer.Material) (items []unsuppliedItem) {
+	for _, m := range gaps {
+		if len(items) == 0 || items[len(items)-1].ID != m.Item {
+			items = append(items, unsuppliedItem{ID: m.Item, Stock: m.Stock})
+		}
+		if last := &items[len(items)-1]; !slices.Contains(last.Materials, m.Name) {
+			last.Materials = append(last.Materials, m.Name)
+		}
+	}
+	return items
+}
+
+func (v *visit) showBought() error {
+	f, err := v.blank("bought", "")
+	if err != nil {
+		return err
+	}
+	ids := slices.Compact(slices.Sorted(slices.Values(v.r.URL.Query()["item"])))
+	if len(ids) == 0 {
+		return fault.New(fault.Missing, "", "no goods are ticked: go back, and tick those that you bought together")
+	}
+	var labels []string
+	for _, id := range ids {
+		item, err := ledger.ParseItemID(id)
+		if err != nil {
+			return errNoPage
+		}
+		line, err := v.shop.Item(item)
+		if err != nil {
+			return err
+		}
+		labels = append(labels, line.Label)
+	}
+	slices.Sort(labels)
+	f.Values["items"] = strings.Join(ids, " ")
+	f.Values["shown"] = words.Some(labels, 8, "and")
+	return v.render("form", f.Title, f)
+}
+
+func saveBought(t *task) error {
+	var items []ledger.ItemID
+	for id := range strings.FieldsSeq(t.Values["items"]) {
+		item, err := ledger.ParseItemID(id)
+		if err != nil {
+			return errNoPage
+		}
+		items = append(items, item)
+	}
+	b := dealer.Bought{Supplier: t.Values["supplier"], Invoice: t.Values["invoice"], Day: t.Values["date"]}
+	if f := t.file("file"); f.Name != "" {
+		b.Files = append(b.Files, f)
+	}
+	if err := t.shop.SetBought(items, b); err != nil {
+		return err
+	}
+	t.Text = "Noted for " + telling.Count(len(items), "item") + "."
+	t.ToSuppliers = true
+	t.proposeStanding()
+	return nil
+}
+
+func (t *task) file(field string) book.File { return book.File{Name: t.Values[field], Data: t.upload} }
+
+func writeRequest(t *task) error {
+	if err := t.shop.Sync(t.ctx); err != nil {
+		return err
+	}
+	gaps, err := t.shop.GapsOf(t.Values["supplier"])
+	if err != nil {
+		return err
+	}
+	request, err := t.shop.PlanInquiry(gaps, t.Values["to"])
+	if err != nil {
+		return err
+	}
+	if err := t.shop.KeepInquiries(request); err != nil {
+		return err
+	}
+	t.Text = "The request to " + request.Supplier + " is about " + telling.Count(request.Items, "item") + ". It is not sent yet."
+	t.Request = request
+	t.ToSuppliers = true
+	return nil
+}
+
+func (v *visit) sendRequest() error {
+	j, err := v.job()
+	if err != nil {
+		return err
+	}
+	p, _ := j.progress()
+	switch kind := v.r.PathValue("kind"); {
+	case p.Request != nil && kind == "eml":
+		return v.download(p.Request.FileName+".eml", "message/rfc822", p.Request.Draft)
+	case p.Request != nil && kind == "xlsx":
+		return v.download(p.Request.FileName+".xlsx", inquiry.WorkbookType, p.Request.Workbook)
+	}
+	return errNoPage
+}
+
+// sendKeptFile never lets the browser show the file: it came from outside.
+func (v *visit) sendKeptFile() error {
+	f, err := v.shop.Book.File(v.r.PathValue("sum"))
+	switch {
+	case err != nil:
+		return err
+	case f.Name == "":
+		return errNoPage
+	}
+	return v.download(f.Name, "application/octet-stream", f.Data)
+}
+
+func (v *visit) download(name, mediaType string, content []byte) error {
+	v.w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name}))
+	return v.send(mediaType, content)
+}
