@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -61,7 +62,7 @@ func fetchChunk(ctx context.Context, c *client.Client, ids []ledger.ItemID, foun
 	// One subject that belongs to somebody else deprives a whole bundle of its statements.
 	var own, mixed []*provenance.Item
 	for _, item := range g.Subjects {
-		if slices.ContainsFunc(provenance.Upstream(item), func(up *provenance.Item) bool { return !up.Owner().Equal(item.Owner()) }) {
+		if slices.ContainsFunc(provenance.Upstream(item), func(up *provenance.Item) bool { return !ownerOf(up).Equal(ownerOf(item)) }) {
 			mixed = append(mixed, item)
 		} else {
 			own = append(own, item)
@@ -77,6 +78,14 @@ func fetchChunk(ctx context.Context, c *client.Client, ids []ledger.ItemID, foun
 		}
 	}
 	return nil
+}
+
+// ownerOf returns, for a set stone, the owner of its piece.
+func ownerOf(item *provenance.Item) rules.Holder {
+	for item.Piece != nil {
+		item = item.Piece
+	}
+	return item.Owner()
 }
 
 func fetchHalves(ctx context.Context, c *client.Client, ids []ledger.ItemID, found foundFunc) error {
