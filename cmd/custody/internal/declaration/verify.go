@@ -2,6 +2,7 @@ package declaration
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -68,13 +69,17 @@ func (p *Proof) Compare(r io.Reader, file string) error {
 		return fmt.Errorf("cannot be computed: %w", err)
 	}
 	want := expected.Bytes()
-	got, err := io.ReadAll(io.LimitReader(r, 2*int64(len(want))))
+	bytesMax := 2 * len(want)
+	got, err := io.ReadAll(io.LimitReader(r, int64(bytesMax)+1))
 	if err != nil {
 		return fmt.Errorf("cannot be read: %w", err)
 	}
+	if len(got) > bytesMax {
+		return errors.New("is much longer than what the bundles give")
+	}
 	if file == WorkbookFile {
 		if !bytes.Equal(got, want) {
-			return fmt.Errorf("is not the workbook that the proof gives: it was changed, or saved again by a spreadsheet")
+			return errors.New("is not the workbook that the proof gives: it was changed, or saved again by a spreadsheet")
 		}
 		return nil
 	}

@@ -1,0 +1,64 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+)
+
+// importPieces registers made-up pieces of five parts each.
+func (d *pageDealer) importPieces(count int) {
+	var list strings.Builder
+	list.WriteString("SKU,Name,Metal,Metal Wt (g),Dia Wt,Dia Pcs,Ruby Wt,Sapphire Wt,Emerald Wt,Supplier,Invoice No\n")
+	for i := range count {
+		fmt.Fprintf(&list, "R-%d,Ring,18K,%d,0.50,8,0.30,0.40,0.20,Example Works %d,%d\n", i+1, 3+i%5, i%3+1, 4000+i/50)
+	}
+	sure(0, os.WriteFile(filepath.Join(d.home, "pieces.csv"), []byte(list.String()), 0o600))
+	d.types("import", "pieces.csv", "--nature=natural", "--confirm-materials", "--yes")
+}
+
+func TestPageDeclaresMoreThanOneBundleHolds(t *testing.T) {
+	t.Parallel()
+	shop := newPageDealer(t, pageLedgerOnVersion3(t), 0, "Corner Shop")
+	shop.importPieces(120)
+	shop.open("--passphrase-file=passphrase")
+	_, page := pageGet(shop.Address + "declare")
+	wantText(t, page, "120 items with 600 materials", "Example Works 1", "Supplier 1 in the files")
+	folder := t.TempDir()
+	for _, link := range regexp.MustCompile(`href="(declare/\w+/([\w.]+))"`).FindAllStringSubmatch(page, -1) {
+		_, file := pageGet(shop.Address + link[1])
+		if strings.Contains(file, "Example Works") {
+			t.Errorf("%s names a supplier", link[2])
+		}
+		sure(0, os.WriteFile(filepath.Join(folder, link[2]), []byte(file), 0o600))
+	}
+	wantText(t, shop.types("verify", folder), "declaration.html, declaration.xlsx, declaration.json and proof.zip", "2 bundles", "For 120 of 120 items")
+
+	stone := shop.stone("D-1")
+	answer := sure(http.PostForm(shop.Address+"declare", url.Values{"item": {stone}}))
+	defer answer.Body.Close()
+	wantText(t, string(sure(io.ReadAll(answer.Body))), "A selection of goods", "1 item with 1 material")
+	for _, path := range []string{"declare?item=nothing", "declare/0/proof.zip"} {
+		if status, _ := pageGet(shop.Address + path); status != http.StatusNotFound {
+			t.Errorf("%s: status %d", path, status)
+		}
+	}
+
+	b := browsertest.New(t)
+	b.Open(shop.Address + "declare")
+	b.Inspect("shop-declare")
+	b.Click("Name my suppliers")
+	b.Shows("The files name your suppliers")
+	b.Open(shop.Address + "declare?item=" + stone)
+	b.Open(browsertest.Eval[string](b, `() => document.querySelector('main a.first').href`))
+	b.Shows("Declaration of origin", "D-1", "No authority has seen or checked")
+	b.Inspect("declaration")
+}
