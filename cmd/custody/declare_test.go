@@ -59,6 +59,6 @@ func TestPageDeclaresMoreThanOneBundleHolds(t *testing.T) {
 	b.Shows("The files name your suppliers")
 	b.Open(shop.Address + "declare?item=" + stone)
 	b.Open(browsertest.Eval[string](b, `() => document.querySelector('main a.first').href`))
-	b.Shows("Declaration of origin", "D-1", "No authority has seen or checked")
+	b.Shows("Declaration of origin", "D-1", "not that of an authority")
 	b.Inspect("declaration")
 }

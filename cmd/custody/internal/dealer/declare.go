@@ -101,9 +101,11 @@ func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, err error) {
 		return nil, err
 	}
 	matches := func(wanted, value string) bool { return wanted == "" || sameName(wanted) == sameName(value) }
+	partSold := false // the book then has the parcel, not the part
 	for _, t := range trades {
 		if matches(r.Supplier, t.Name) && matches(invoice, t.Invoice) && t.TakenBack.IsZero() {
 			ids = append(ids, t.Item)
+			partSold = partSold || t.Part > 0 && t.WithMember()
 		}
 	}
 	rows, err := s.Book.Rows(book.WithID(ids...).Brief())
@@ -113,6 +115,11 @@ func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, err error) {
 	ended := map[ledger.ItemID]bool{}
 	for _, row := range rows {
 		ended[row.ID] = row.View != nil && row.View.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE
+		partSold = partSold || row.Place == book.Shelf || s.owns(row.View)
+	}
+	if r.Sale != "" && partSold {
+		return nil, fault.New(fault.Invalid, "sale", "invoice %s has a part of a parcel, which only its buyer can prove, or goods that are yours again; "+
+			"name the other goods instead", r.Sale)
 	}
 	if ids = slices.DeleteFunc(ids, func(id ledger.ItemID) bool { return ended[id] }); len(ids) == 0 {
 		return nil, fault.New(NothingToDeclare, "", "your book has no existing goods that were %s",

@@ -47,6 +47,8 @@ func firstStep(lot *provenance.Item) Step {
 		}
 	case custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER:
 		s.Who = "a supplier outside the ledger; earlier owners not recorded"
+	case custodyv1.Acquisition_ACQUISITION_TRADE_IN: // without a lot, so that no customer is named as its supplier
+		return Step{Who: "traded in by a customer; earlier owners not recorded", Gap: true}
 	}
 	return s
 }

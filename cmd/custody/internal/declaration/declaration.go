@@ -193,7 +193,7 @@ type Statement struct {
 
 // Limits says what no declaration shows.
 var Limits = []string{
-	"No authority has seen or checked this declaration. Whoever signs it answers for it.",
+	"This is the declarant's statement, not that of an authority or association. Whoever signs it answers for it.",
 	"The associations confirm who recorded what, and when. They do not confirm that an origin or a weight is true.",
 	"The declarant's name, the date, the choice of goods, stock numbers, names of goods and businesses, suppliers and invoices " +
 		"are the declarant's own word. The proof does not cover them.",

@@ -35,7 +35,9 @@ func (item *Item) addStatements(g *provenance.Graph, i *provenance.Item) error {
 		}
 		s := itemStatement{form: Statement{Kind: string(kind), Title: d.Title, Text: d.Statement, Mass: diamonds}, listed: len(d.Lines) > 0}
 		for _, f := range d.Fields {
-			s.form.Blanks = append(s.form.Blanks, f.Label)
+			if f.Label != "Company letterhead" { // the document has it
+				s.form.Blanks = append(s.form.Blanks, f.Label)
+			}
 		}
 		for _, warning := range d.Warnings {
 			// A warning about an item or part begins with its id. The others say that the form does not apply.
