@@ -68,6 +68,7 @@ func (s *Service) PlanReturned(r *Returned) (*Answer, error) {
 		if err := reader.read(row); err != nil {
 			reader.Errors = append(reader.Errors, RowError{row.Line, err.Error()})
 			reader.replies[row.Reference] = &rowReply{bad: true}
+			reader.spoiled = append(reader.spoiled, row.Row)
 		}
 	}
 	reader.spread(s.newStanding(supplier, r.file), sha256.Sum256(r.file.Data))
@@ -111,13 +112,15 @@ type answerReader struct {
 	requests  map[string]storedRequest
 	materials map[materialID]*Material
 	replies   map[inquiry.Reference]*rowReply
-	order     []string // the ids of the requests that have replies
+	order     []string      // the ids of the requests that have replies
+	spoiled   []inquiry.Row // with errors
 }
 
 type rowReply struct {
 	origin   inquiry.Origin
 	standing bool
 	bad      bool // the row must not take its invoice's answer either
+	adds     bool // it names only a producer or a refiner
 	line     int
 }
 
@@ -132,11 +135,13 @@ func (r *answerReader) read(row inquiry.Answered) error {
 	if !asked.fits(row.Row) {
 		return fmt.Errorf("it was sent as %s, and now names other goods; some columns may have been sorted without the others", what)
 	}
+	if !row.HasReply() { // the remark may be an exception to the invoice's answer
+		r.Remarks = append(r.Remarks, fmt.Sprintf("%s, which stays open: %.300s", what, row.Remarks))
+		r.replies[ref] = cmp.Or(r.replies[ref], &rowReply{bad: true})
+		return nil
+	}
 	if row.Remarks != "" {
 		r.Remarks = append(r.Remarks, fmt.Sprintf("%s: %.300s", what, row.Remarks))
-	}
-	if !row.HasReply() {
-		return nil
 	}
 	origin, err := row.Reply.Parse()
 	if err == nil {
@@ -152,7 +157,7 @@ func (r *answerReader) read(row inquiry.Answered) error {
 		return nil
 	}
 	standing, _ := parse.YesNo(row.Standing)
-	r.replies[ref] = &rowReply{origin: origin, standing: standing, line: row.Line}
+	r.replies[ref] = &rowReply{origin: origin, standing: standing, adds: row.Source+row.Countries == "", line: row.Line}
 	if !slices.Contains(r.order, ref.Request) {
 		r.order = append(r.order, ref.Request)
 	}
@@ -196,7 +201,7 @@ func (r *answerReader) spread(standing StandingAnswer, file [sha256.Size]byte) {
 				invoice = reply
 				continue
 			}
-			if reply = cmp.Or(reply, invoice); reply == nil || reply.bad {
+			if reply = r.effective(asked, reply, invoice); reply == nil {
 				continue
 			}
 			if before := stated[asked.About]; before == nil {
@@ -209,6 +214,27 @@ func (r *answerReader) spread(standing StandingAnswer, file [sha256.Size]byte) {
 		}
 	}
 	r.Standing = slices.DeleteFunc(r.Standing, func(a StandingAnswer) bool { return !a.usable() })
+}
+
+// effective returns the reply that counts for a material, or nil. Either of own and invoice may be nil.
+func (r *answerReader) effective(asked storedRow, own, invoice *rowReply) *rowReply {
+	// A row that lost its reference may be an exception to the invoice's answer.
+	mayMean := func(row inquiry.Row) bool {
+		isNamed := equalNames(row.Stock, asked.Stock) || row.Stock == "" && row.Reference == inquiry.Reference{}
+		return isNamed && (row.Material == "" || equalNames(row.Material, asked.Material))
+	}
+	if invoice != nil && (invoice.bad || slices.ContainsFunc(r.spoiled, mayMean)) {
+		invoice = nil
+	}
+	switch {
+	case own == nil:
+		return invoice
+	case own.bad:
+		return nil
+	case own.adds && invoice != nil:
+		return &rowReply{origin: completed(own.origin, invoice.origin), line: own.line}
+	}
+	return own
 }
 
 // addStanding keeps a reply for later deliveries. Two different ones for a material cancel each other.

@@ -67,6 +67,7 @@ const (
 	headerReference = "Request row"
 	headerSource    = "Source"
 	headerCountries = "Country of mining"
+	headerRemarks   = "Remarks"
 	headerStanding  = "Also for later deliveries"
 )
 
@@ -84,7 +85,7 @@ var columns = []column{
 	{"Refiner", 20, func(r *Row) *string { return &r.Refiner }, true},
 	{"Refiner RMI id", 13, func(r *Row) *string { return &r.RefinerID }, true},
 	{headerStanding, 13, func(r *Row) *string { return &r.Standing }, true},
-	{"Remarks", 28, func(r *Row) *string { return &r.Remarks }, true},
+	{headerRemarks, 28, func(r *Row) *string { return &r.Remarks }, true},
 	{headerReference, 24, nil, false},
 }
 

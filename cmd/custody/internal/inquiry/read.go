@@ -75,6 +75,8 @@ func readSheet(s *sheet.Sheet) (rows []Answered, err error) {
 			at, ok := places[headerKeys[i]]
 			switch {
 			case !ok:
+			case c.header == headerRemarks:
+				a.Remarks = remarks(header, row)
 			case c.cell == nil:
 				a.Reference = parseReference(cellText(row.Cell(at)))
 			default:
@@ -89,12 +91,22 @@ func readSheet(s *sheet.Sheet) (rows []Answered, err error) {
 	return rows, nil
 }
 
+// remarks joins a row's remarks, for which a supplier may have added a column.
+func remarks(header, row sheet.Row) (text string) {
+	for i, cell := range header.Cells {
+		if parse.Key(cell) == parse.Key(headerRemarks) {
+			text = words.Join("; ", text, cellText(row.Cell(i)))
+		}
+	}
+	return text
+}
+
 // findColumns returns the index of each known header, by its key.
 func findColumns(header sheet.Row) (map[string]int, error) {
 	places := map[string]int{}
 	twice := ""
 	for i, cell := range header.Cells {
-		if _, seen := places[parse.Key(cell)]; seen {
+		if _, seen := places[parse.Key(cell)]; seen && parse.Key(cell) != parse.Key(headerRemarks) {
 			twice = cell
 		}
 		if isHeader(cell) {

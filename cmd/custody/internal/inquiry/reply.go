@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -60,6 +62,9 @@ func isUnknown(text string) bool {
 
 // Parse reads a reply. It refuses what could mean two things. Errors are placed at source, countries or refiner-id.
 func (r Reply) Parse() (o Origin, err error) {
+	for _, text := range []*string{&r.Countries, &r.Producer, &r.Refiner} {
+		*text = norm.NFC.String(*text) // some programs save accents apart from their letters
+	}
 	kind, named := kinds[parse.Key(r.Source)]
 	if !named && !isUnknown(r.Source) {
 		return o, fault.New(fault.Invalid, "source", "the source %.40q is none of %s", r.Source, telling.List(Sources, "or"))
@@ -110,7 +115,7 @@ func parseCountries(text string) ([]string, error) {
 			return nil, invalid("can mean two things: expected the country's name in full")
 		}
 	}
-	codes, err := parse.Countries(text)
+	codes, err := parse.Countries(strings.ReplaceAll(text, "'", "’")) // as in the names of the Unicode CLDR
 	switch {
 	case err != nil || len(codes) == 0 || len(codes) > ledger.CountriesMax:
 		return nil, invalid("is no country: expected a name such as Botswana, several such as Botswana/Canada, or unknown")

@@ -67,8 +67,8 @@ var nextSteps = map[fault.Code]string{
 	dealer.EmptyAnswer:      "Ask the supplier to fill in the yellow cells, or type in what it wrote under Suppliers.",
 	dealer.NoStandingAnswer: "Ask the supplier about these goods.",
 	dealer.SaysGrown:        "Do not sell them as natural. Have them tested, and correct the record if the supplier is right.",
-	dealer.SaysContrary:     "Ask the supplier which is right. If it is this answer, file it as a document on the item's page.",
-	dealer.SaysOwnName:      "To publish it all the same, file the answer as a document on the item's page.",
+	dealer.SaysContrary:     "Ask the supplier which is right before you sell or declare these goods.",
+	dealer.SaysOwnName:      "The rest of the answer counts.",
 
 	dealer.ListUnconfirmed: "Choose the list again and answer for each group, or import the other lines.",
 	dealer.ListHasErrors:   "Correct the file and choose it again.",
