@@ -40,6 +40,7 @@ var (
 		"docs/dealer/repairs.md",
 		"docs/association/accredit.md",
 		"docs/dealer/import-jewelry.md",
+		"docs/dealer/ask-suppliers.md",
 		"docs/dealer/keys.md", // last, because it revokes the shop's key
 	}
 )
