@@ -62,6 +62,7 @@ func (v *visit) showDeclaration() error {
 		}
 		r.Items = append(r.Items, id)
 	}
+	v.sync(pagePatience) // for the frame; it gives up waiting, which a declaration must not
 	if err := v.shop.Sync(v.r.Context()); err != nil {
 		return err
 	}
