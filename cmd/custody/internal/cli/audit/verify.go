@@ -44,7 +44,7 @@ the members that this computer knows.`,
 			case declared != nil && out != "":
 				err = cli.MustBeNew(out)
 			case out != "":
-				err = cli.Usage(cmd, "--out is for a declaration, and "+args[0]+" is none")
+				err = cli.Usage(cmd, "--out is for a declaration, and %s is none", args[0])
 			case declared == nil:
 				file, err = keyfile.ReadLimited(args[0], bundle.BytesMax)
 			}
