@@ -44,7 +44,7 @@ func New(g *provenance.Graph, options Options, items ...*provenance.Item) *Repor
 	r.Totals = totals(items, parts)
 	r.Begins = b.begins()
 	r.Changes = b.changes()
-	r.Flags = b.flags(items, parts)
+	r.Flags = slices.Concat(options.Since, b.flags(items, parts))
 	r.Unknown = b.unknown(items, parts, r.Begins)
 	r.NotShown = notShown(r.Stated, options.Bundle != nil, b.unstated())
 	r.Parties = b.parties()

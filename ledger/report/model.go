@@ -21,6 +21,9 @@ type Options struct {
 	InWords    bool
 	Pieces     map[ledger.ItemID]string // with InWords: what the reader calls pieces, such as "ring"
 	Letterhead look.Letterhead          // of the HTML form
+
+	// Since has what a node says of the items beyond the graph. It is listed first among the flags.
+	Since []Flag
 }
 
 // Report is the disclosure report of some items.

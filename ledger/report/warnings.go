@@ -27,6 +27,7 @@ const (
 	FlagRecalled       = "recalled"         // associations recalled the goods, or what they rest on
 	FlagCorrected      = "corrected-origin" // the recorded origin was corrected
 	FlagDowngraded     = "downgraded"       // the nature or treatments were corrected
+	FlagSinceSale      = "since-sale"       // a node's word on a recall or repair after the record ends
 )
 
 // warningFlags has the warnings that no flag of a document says already.

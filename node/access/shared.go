@@ -18,8 +18,8 @@ type Shared struct {
 	Alerts []string // see Alerts
 }
 
-// Alerts lists which of "disputed", "held", "lost" and "stolen" hold now for an item, the
-// piece it is set in, or anything else set in that piece. It adds "stolen-number" if stolen goods
+// Alerts lists which of "disputed", "held", "lost", "recalled" and "stolen" hold now for an item,
+// the piece it is set in, or anything else set in that piece. It adds "stolen-number" if stolen goods
 // had one of their numbers first, and "claimed-first" if only later claims contest them.
 //
 // They are for whoever may have the item proven, and all that a former owner learns of the
@@ -37,12 +37,17 @@ func Alerts(snapshot *store.Snapshot, item rules.Item, sight Sight) ([]string, e
 	if err != nil {
 		return nil, err
 	}
+	recalled, err := Recalled(snapshot, piece)
+	if err != nil {
+		return nil, err
+	}
 	var alerts []string
 	raise := func(alert string, holds bool) {
 		if holds {
 			alerts = append(alerts, alert)
 		}
 	}
+	raise("recalled", recalled)
 	raise("stolen-number", len(stolen) > 0)
 	raise("claimed-first", first && sight.Whole())
 	for open := []ledger.ItemID{piece.ID}; len(open) > 0; open = open[1:] {

@@ -79,3 +79,33 @@ func TestTradeInGivesNoRightToRead(t *testing.T) {
 	rival.about(true, sold, ledger.EventID{1})
 	rival.about(false, missing, ledger.EventID{1})
 }
+
+func TestLinkTellsOfRecallAfterSale(t *testing.T) {
+	m := newMarket(t, ledgertest.OnVersion3)
+	stone := m.register("stone", "maker")
+	m.set("stone", "ring", "maker")
+	sold := m.sell("ring", "maker")
+	second := m.Association(1).Party()
+	jointly := func(body proto.Message) ledger.EventID {
+		draft, err := m.Association(0).Draft(ledger.EventOf(body), nil, m.Governance[1].Public())
+		if err == nil {
+			err = draft.Sign(m.Governance[1])
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return m.Record(m.Signed(draft.Signed()))[0].Event
+	}
+	want := func(alert string) {
+		t.Helper()
+		last, alerts := m.follow(t, "ring", m.KeyOf(m.parties["maker"].Party()))
+		if last != sold || strings.Join(alerts, " ") != alert {
+			t.Errorf("shown up to entry %d with alerts %q, want entry %d and %q", last, alerts, sold, alert)
+		}
+	}
+	want("")
+	recall := jointly(&custodyv1.Recall{Item: stone[:], Ground: custodyv1.RecallGround_RECALL_GROUND_ORIGIN, Second: second[:]})
+	want("recalled")
+	jointly(&custodyv1.Dismiss{Event: recall[:], Item: stone[:], Second: second[:]})
+	want("")
+}

@@ -154,6 +154,9 @@ func (s *ledgerService) viewFor(v viewer, item seen) (*custodyv1.ItemView, error
 	if item.until != 0 && !v.soldOutside() {
 		return view, nil
 	}
+	if view.Recalled, err = access.Recalled(v.snapshot, item.Item); err != nil {
+		return nil, err
+	}
 	stolen, err := v.snapshot.StolenNumbers(item.Item)
 	for _, id := range stolen[:min(len(stolen), claimsShown)] {
 		view.StolenNumbers = append(view.StolenNumbers, &custodyv1.OutsideId{Kind: id.Kind, Issuer: id.Issuer, Number: id.Number})

@@ -2083,6 +2083,9 @@ type ItemView struct {
 	// Numbers of the item and of what is set in it that goods now reported stolen had first.
 	// The answering node's word; absent with consistency final.
 	StolenNumbers []*OutsideId `protobuf:"bytes,23,rep,name=stolen_numbers,json=stolenNumbers,proto3" json:"stolen_numbers,omitempty"`
+	// A recall that was not lifted names the item, the piece that it is set in, or a part of that.
+	// The answering node's word; absent with consistency final.
+	Recalled      bool `protobuf:"varint,24,opt,name=recalled,proto3" json:"recalled,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2276,6 +2279,13 @@ func (x *ItemView) GetStolenNumbers() []*OutsideId {
 		return x.StolenNumbers
 	}
 	return nil
+}
+
+func (x *ItemView) GetRecalled() bool {
+	if x != nil {
+		return x.Recalled
+	}
+	return false
 }
 
 // MatterView is what an item is, after everything that happened to it.
@@ -4371,7 +4381,7 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x04mode\x18\x01 \x01(\x0e2\x10.custody.v1.ModeR\x04mode\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\fR\x04from\x12\x19\n" +
 	"\buntil_ms\x18\x03 \x01(\x04R\auntilMs\x12\x1e\n" +
-	"\vmay_memo_on\x18\x04 \x01(\bR\tmayMemoOn\"\xd7\x06\n" +
+	"\vmay_memo_on\x18\x04 \x01(\bR\tmayMemoOn\"\xf3\x06\n" +
 	"\bItemView\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\fR\x04item\x12.\n" +
 	"\x06status\x18\x02 \x01(\x0e2\x16.custody.v1.ItemStatusR\x06status\x12\x12\n" +
@@ -4399,7 +4409,8 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x05holds\x18\x15 \x03(\fR\x05holds\x12\x1d\n" +
 	"\n" +
 	"created_by\x18\x16 \x01(\fR\tcreatedBy\x12<\n" +
-	"\x0estolen_numbers\x18\x17 \x03(\v2\x15.custody.v1.OutsideIdR\rstolenNumbers\"\xd2\x05\n" +
+	"\x0estolen_numbers\x18\x17 \x03(\v2\x15.custody.v1.OutsideIdR\rstolenNumbers\x12\x1a\n" +
+	"\brecalled\x18\x18 \x01(\bR\brecalled\"\xd2\x05\n" +
 	"\n" +
 	"MatterView\x120\n" +
 	"\bmaterial\x18\x01 \x01(\x0e2\x14.custody.v1.MaterialR\bmaterial\x12$\n" +

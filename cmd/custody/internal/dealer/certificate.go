@@ -59,6 +59,11 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	if len(now.Item.StolenNumbers) > 0 {
 		c.Warnings = append(c.Warnings, "Goods with the same number are reported stolen.")
 	}
+	since, err := s.since(ctx, p.graph.Subjects[0])
+	if err != nil {
+		return nil, nil, err
+	}
+	c.Warnings = append(c.Warnings, since...)
 	return c, warnings, nil
 }
 

@@ -93,6 +93,7 @@ func (s *Service) PlanOffer(ctx context.Context, t Target, o Sending) (*Plan, er
 		s.expect(ctx, p, ledger.OwnGoods, InStock, Out)
 		return p, nil
 	}
+	s.warnOfDoubts(ctx, p)
 	return s.findDuplicates(ctx, p)
 }
 

@@ -24,6 +24,7 @@ const lineagesMax = 20
 // Without a private book, these have blanks.
 type Printout struct {
 	Names map[ledger.PartyID]string // printed instead of party ids
+	Since []report.Flag             // see Service.FlagsSince
 
 	bundle       []byte
 	graph        *provenance.Graph
@@ -47,6 +48,9 @@ func (s *Service) Printout(ctx context.Context, items ...ledger.ItemID) (*Printo
 	}
 	p := NewPrintout(bundle, g)
 	p.Names = s.Names()
+	if p.Since, err = s.FlagsSince(ctx, g); err != nil {
+		return nil, err
+	}
 	return p, p.AddBook(s.Book)
 }
 
@@ -101,6 +105,7 @@ func (p *Printout) WriteReport(w io.Writer, title string, attach bool) error {
 	}
 	return report.New(p.graph, report.Options{
 		Title: title, Bundle: p.bundle, Attach: attach, InWords: true, Names: p.Names, Pieces: p.pieces, Letterhead: p.letterhead,
+		Since: p.Since,
 	}).HTML(w, lineages...)
 }
 

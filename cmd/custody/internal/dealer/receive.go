@@ -61,6 +61,7 @@ func (s *Service) PlanReceipt(ctx context.Context, t Target, r Receipt) (*Plan, 
 	} else if r.Cost+r.Invoice != "" {
 		return nil, fault.New(fault.Invalid, "cost", "cost and invoice are kept for purchases only; leave them out")
 	}
+	s.warnOfDoubts(ctx, p)
 	return s.findDuplicates(ctx, p)
 }
 

@@ -70,6 +70,7 @@ func (s *Service) PlanRelease(ctx context.Context, t Target, reason custodyv1.Ou
 	if p.Line.View.GetCustody().GetOutside() == nil {
 		s.expect(ctx, p, ledger.NotHolder, Out)
 	}
+	s.warnOfDoubts(ctx, p)
 	return s.findDuplicates(ctx, p)
 }
 

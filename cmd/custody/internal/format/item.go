@@ -3,6 +3,7 @@ package format
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -166,7 +167,9 @@ func (r *ItemReport) SetIn(view *custodyv1.ItemView) {
 	r.Offers = piece.Offers
 	r.soldAt = piece.soldAt
 	for _, warning := range piece.Warnings {
-		r.Warnings = append(r.Warnings, "its piece: "+warning)
+		if warning != Recall { // the part's own view has that
+			r.Warnings = append(r.Warnings, "its piece: "+warning)
+		}
 	}
 }
 
@@ -286,11 +289,15 @@ func (p Phrase) MarshalText() ([]byte, error) {
 	return []byte(strings.ReplaceAll(string(p), words.InFull(grown), words.Of(grown))), nil
 }
 
+// Recall is the warning of an item that a node reports as recalled.
+const Recall = "recalled by the associations"
+
 // Warnings says what is wrong with an item.
 func Warnings(v *custodyv1.ItemView) []string {
 	return applying(
 		clause{v.Lost, "reported lost"}, clause{v.Stolen, "reported stolen"}, clause{v.Damaged, "reported damaged"},
 		clause{len(v.StolenNumbers) > 0, "goods with the same number are reported stolen"},
+		clause{v.Recalled, Recall},
 		clause{len(v.Disputes) > 0, "disputed: title and matter rest until a ruling"},
 		clause{len(v.Holds) > 0, "held for an authority: it does not move"})
 }
@@ -317,4 +324,9 @@ func (r *ItemReport) StateText() string {
 		state = ", " + r.Status
 	}
 	return state
+}
+
+// TellsRecall reports whether one of the sentences is about a recall.
+func TellsRecall(sentences []string) bool {
+	return slices.ContainsFunc(sentences, func(text string) bool { return strings.HasPrefix(text, telling.Capital(Recall)) })
 }

@@ -61,6 +61,7 @@ function firstFacts(item, record) {
     'Treatment': capital(unique(treated).join('; ')),
     'Last sold': sale && `${day(sale.time)} by ${partyName(sale.accepted?.from ?? sale.party, record)}`,
     'Held by': `${capital(holder)}${inRepair ? ', for repair' : ''}, as of ${asOf}`,
+    'Record ends': since && !state.parties.has(outer.owners[0]) && 'At the sale. Later repairs and changes of weight are not shown.',
     'Confirmed by': `${state.confirmedBy.length} of ${state.policy.nodes.length} trade associations`,
     'Ledger restored': state.recoveries.map(({ time, lost }) => `${day(time)}, after a breakdown. Entries lost: ${lost || 'none known'}.`).join(' '),
   });

@@ -16,7 +16,7 @@ const alertWords = {
   voided: ['Withdrawn', 'the registration was taken back'],
   destroyed: ['Destroyed', 'the piece is reported destroyed'],
   consumed: ['No longer exists', 'the piece was made into something else'],
-  recalled: ['Recalled', 'the associations have recalled goods that are in it'],
+  recalled: ['Recalled', 'the associations have recalled the piece or goods that are in it'],
   finding: ['In doubt', 'a laboratory found stones of another kind in it, or in the lot it came from'],
   contradicted: ['Origin in doubt', 'a document names another origin than the record'],
   discredited: ['Document in doubt', 'a document about it is discredited'],

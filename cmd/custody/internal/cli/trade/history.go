@@ -44,6 +44,11 @@ After a sale to a customer you also see your own reports. The last line says wha
 				h.Entries = append(h.Entries, format.NewLine(entry))
 			}
 			h.end(part, reported)
+			now, err := c.GetItem(cmd.Context(), item, client.Linearizable)
+			if err != nil {
+				a.Warn(fmt.Errorf("a recall could not be checked: %w", err))
+			}
+			h.Recalled = now.GetItem().GetRecalled()
 			return a.Print(h)
 		}),
 	}
@@ -60,6 +65,8 @@ type historyResult struct {
 	Gaps bool `json:"gaps,omitempty"`
 	// AsOfIndex is the entry by which the item left the reader; later ones are missing.
 	AsOfIndex uint64 `json:"as_of_index,omitempty"`
+	// Recalled is one node's word that a recall stands. It may be of a part, or later than the reader's sale.
+	Recalled bool `json:"recalled,omitempty"`
 }
 
 // end says what was verified, and what is missing. reported is whether the last entry is an incident.
@@ -82,4 +89,7 @@ func (h *historyResult) Text(w io.Writer) {
 		fmt.Fprintf(w, "  entry %d  %s\n    %s\n    %s\n", l.Index, telling.Moment(l.RecordedAt), l.Party, l.Text)
 	}
 	fmt.Fprintf(w, "%d entries: %s.\n", len(h.Entries), h.Verified)
+	if h.Recalled {
+		fmt.Fprintf(w, "Attention: it is %s, as one node says.\n", format.Recall)
+	}
 }

@@ -40,8 +40,21 @@ each substance stands by itself, and the headline is the weakest component.`,
 				proof.DropMaterials(g)
 			}
 			options := report.Options{Title: title, Bundle: file, Attach: attach}
+			if len(args) > 0 { // a report from a file asks no node
+				s, err := a.Shop()
+				if err == nil {
+					options.Since, err = s.FlagsSince(cmd.Context(), g)
+				}
+				if err != nil {
+					a.Warn(fmt.Errorf("recalls and repairs after a sale could not be checked: %w", err))
+				}
+			}
 			if html != "" {
-				write := func(w io.Writer) error { return printoutOf(a, file, g).WriteReport(w, title, attach) }
+				write := func(w io.Writer) error {
+					p := printoutOf(a, file, g)
+					p.Since = options.Since
+					return p.WriteReport(w, title, attach)
+				}
 				if err := keyfile.StreamNew(html, 0o644, write); err != nil {
 					return err
 				}

@@ -78,6 +78,11 @@ func showItem(ctx context.Context, a *cli.App, item ledger.ItemID) error {
 	if err := r.followPiece(ctx, s, response.Item); err != nil {
 		return err
 	}
+	doubts := s.Doubts(ctx, response.Item)
+	if format.TellsRecall(doubts) { // with its ground
+		r.Warnings = slices.DeleteFunc(r.Warnings, func(text string) bool { return text == format.Recall })
+	}
+	r.Warnings = append(r.Warnings, doubts...)
 	r.AsOfIndex = response.AsOfIndex
 	at := format.NewReadAt(response.ReadAt, response.Item.LastIndex)
 	r.ReadAt = &at
