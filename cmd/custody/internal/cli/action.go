@@ -164,7 +164,7 @@ func (c *Action) confirm(a *App, plans []*dealer.Plan) error {
 
 // warningText adds the next step to a routine warning. That of any other is for when it stops the command.
 func warningText(w dealer.Warning) string {
-	if w.Routine {
+	if w.Routine || w.Code == dealer.LinesLost {
 		return Advised([]dealer.Warning{w})[0]
 	}
 	return w.Message
@@ -191,7 +191,7 @@ func (c *Action) confirmUnasked(a *App, p *dealer.Plan) error {
 				a.Warn(fmt.Errorf("a terminal would have asked %q; say --yes to do without this warning", p.Question))
 			}
 		case w.Code == dealer.PartlyExposed: // the command explains it at length
-		case w.Routine, c.Yes, w.Code == dealer.PaymentMismatch, a.OldScript() && w.Code != stocklist.GrownReport:
+		case w.Routine, c.Yes, w.Code == dealer.PaymentMismatch, a.OldScript() && w.Code != stocklist.GrownReport && w.Code != dealer.LinesLost:
 			a.Warn(errors.New(warningText(w)))
 		default:
 			return &fault.Error{Code: w.Code, Values: w.Values, Err: errors.New(w.Message)}

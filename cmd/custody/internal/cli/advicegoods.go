@@ -13,6 +13,10 @@ var goodsAdvice = advice{
 	dealer.NotADisclosure:    "; ask the sender for the file that 'custody disclose ITEM FILE --field description' writes",
 	dealer.WrongDisclosure:   "Nothing was signed. Ask the sender for the right file.",
 
+	dealer.LinesLost: "To keep them, add ${outs:text}. If they are really lost, say --yes.",
+	dealer.PieceIsWhole: "'custody show $item' numbers its lines, 'custody fill-in' records missing weights, and " +
+		"'custody transform disassemble $item --out line=1' makes an item of line 1.",
+
 	dealer.NameThePart:       "'custody show $item' numbers its lines.",
 	dealer.BecomesStock:      "Use 'custody repair' for that.",
 	dealer.OwnEarlierItem:    "Use 'custody take-in $item', or say --yes to begin a new record all the same.",

@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -71,6 +72,9 @@ func (s substance) same(other substance) bool {
 }
 
 func (s substance) String() string {
+	if s.material == 0 { // equal pieces
+		return telling.Weight(s.micrograms, s.material)
+	}
 	return format.SubstanceText(s.material, s.metal, s.micrograms)
 }
 

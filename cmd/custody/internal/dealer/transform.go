@@ -93,6 +93,9 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*Plan, e
 	p.Title = "Record work (" + process + ") on " + p.Line.Title()
 	p.Question = p.Title + ": " + counts + words.After("; lost: ", strings.Join(p.Lost, "; ")) + "?"
 	p.Text = process + ": " + counts + "."
+	if err := s.warnOfLostLines(ctx, p, b); err != nil {
+		return nil, err
+	}
 	if err := s.fitRules(ctx, b.body); err != nil {
 		return nil, err
 	}
@@ -101,6 +104,23 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*Plan, e
 		err = fault.At("add", err)
 	}
 	return p, err
+}
+
+// LinesLost is the code of the warning that taking a piece apart writes off stones or precious metal.
+const LinesLost fault.Code = "lines-lost"
+
+func (s *Service) warnOfLostLines(ctx context.Context, p *Plan, b *transformBuilder) error {
+	numbers, names := b.lostLines()
+	if len(numbers) == 0 {
+		return nil
+	}
+	// Released scripts, which run on older rules, did not stop here.
+	stops, err := s.onVersion3(ctx)
+	p.warn(Warning{
+		Code: LinesLost, Routine: !stops, Values: map[string]string{"outs": "--out line=" + strings.Join(numbers, " --out line=")},
+		Message: "This writes off as lost, for good: " + strings.Join(names, "; ") + ".",
+	})
+	return err
 }
 
 // Made returns the items that a transformation made.

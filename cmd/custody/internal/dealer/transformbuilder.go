@@ -5,10 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -61,6 +65,9 @@ func (b *transformBuilder) addInputs(ctx context.Context, items []ledger.ItemID)
 		if err != nil {
 			return err
 		}
+		if err := b.checkWhole(view); err != nil {
+			return err
+		}
 		b.inputs = append(b.inputs, view)
 		b.body.Inputs = append(b.body.Inputs, ref)
 		if !b.keepsParts() {
@@ -85,6 +92,42 @@ func (b *transformBuilder) addInputs(ctx context.Context, items []ledger.ItemID)
 		b.in = addSubstances(b.in, substances(line.Material, line.Mass.GetMicrograms(), line.Composition)...)
 	}
 	return nil
+}
+
+// PieceIsWhole is the code of a piece in a process that takes only loose stones or metal. Its value is "item".
+const PieceIsWhole fault.Code = "piece-is-whole"
+
+func (b *transformBuilder) checkWhole(view *custodyv1.ItemView) error {
+	switch b.body.Process {
+	case custodyv1.Process_PROCESS_MELT, custodyv1.Process_PROCESS_REFINE, custodyv1.Process_PROCESS_CUT:
+	default:
+		return nil
+	}
+	if view.Matter.GetForm() != custodyv1.Form_FORM_PIECE {
+		return nil
+	}
+	first := "take it apart"
+	if slices.ContainsFunc(view.Matter.Bill, isUnweighed) || view.Matter.BillIncomplete {
+		first = "weigh its parts and take it apart"
+	}
+	item := itemOf(view.Item).String()
+	return fault.New(PieceIsWhole, "", "item %s is a piece: %s first, then %s what comes out", item, first, words.Of(b.body.Process)).With("item", item)
+}
+
+// lostLines returns the lines of stones and precious metal that a disassembly makes no item of.
+func (b *transformBuilder) lostLines() (numbers, names []string) {
+	if b.body.Process != custodyv1.Process_PROCESS_DISASSEMBLE {
+		return nil, nil
+	}
+	isPrecious := func(c *custodyv1.Constituent) bool { return c.Metal <= custodyv1.Metal_METAL_RUTHENIUM }
+	for i, line := range b.inputs[0].Matter.GetBill() {
+		kept := slices.ContainsFunc(b.body.Outputs, func(o *custodyv1.Output) bool { return int(o.BillLine) == i+1 })
+		if !kept && (telling.IsStone(line.Material) || slices.ContainsFunc(line.Composition, isPrecious)) {
+			numbers = append(numbers, fmt.Sprint(i+1))
+			names = append(names, fmt.Sprintf("line %d, %s", i+1, format.Name(line)))
+		}
+	}
+	return numbers, names
 }
 
 func (b *transformBuilder) addRemovals(ctx context.Context, items []ledger.ItemID, filings []Filing) error {

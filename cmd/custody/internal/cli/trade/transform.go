@@ -72,7 +72,7 @@ A line of --out or --add is made of key=value words:
 	f.StringVar(&flags.Country, "country", "", "where it was done, ISO 3166-1 `code`")
 	f.BoolVar(&flags.Scales, "scales", false, "what does not add up is a difference between scales, not a loss")
 	flags.label.Add(cmd)
-	return action.AddRequestFlags(a, cmd)
+	return addYesFlag(a, cmd, &action)
 }
 
 // transformed is what a change of matter made.
