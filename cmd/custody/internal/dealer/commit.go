@@ -81,7 +81,18 @@ func (s *Service) Commit(ctx context.Context, approval Approval, plans ...*Plan)
 	}
 	s.step("stored")
 	results, err := s.send(ctx, r, approval.WaitFinal)
-	return results, s.explainFailure(ctx, plans, err)
+	return results, s.explainFailure(ctx, eventPlans(plans), err)
+}
+
+// eventPlans returns one plan for each event that the plans record.
+func eventPlans(plans []*Plan) (all []*Plan) {
+	for _, p := range plans {
+		if p.split != nil {
+			all = append(all, p.split)
+		}
+		all = append(all, p)
+	}
+	return all
 }
 
 func (s *Service) step(name string) {
@@ -171,8 +182,8 @@ func (p *Plan) items() (items []ledger.ItemID) {
 }
 
 func (s *Service) sign(by Signer, approval Approval, plans []*Plan) (*request, error) {
-	if len(plans) > 1 {
-		group, err := client.NewGroup(rand.Reader, len(plans))
+	if count := len(eventPlans(plans)); count > 1 {
+		group, err := client.NewGroup(rand.Reader, count)
 		if err != nil {
 			return nil, err
 		}
@@ -181,6 +192,16 @@ func (s *Service) sign(by Signer, approval Approval, plans []*Plan) (*request, e
 	r := &request{Key: approval.Key, SignedAt: s.Now()}
 	var openings []book.Opening
 	for _, p := range plans {
+		if p.split != nil {
+			split, err := by.sign(p.split)
+			if err != nil {
+				return nil, err
+			}
+			split.Auxiliary = true
+			r.Events = append(r.Events, split)
+			r.Locks = append(r.Locks, p.Item)
+			p = p.after(split.Event.ID())
+		}
 		e, err := by.sign(p)
 		if err != nil {
 			return nil, err

@@ -31,6 +31,8 @@ type signedPlan struct {
 	Summary
 	Event  ledger.SignedEvent `json:"event"`
 	Change change             `json:"change"`
+	// Auxiliary marks an event that only prepares the next one. It has no Result.
+	Auxiliary bool `json:"auxiliary,omitzero"`
 }
 
 func (r *request) id() ledger.EventID { return r.Events[0].Event.ID() }
@@ -144,12 +146,16 @@ func (s *Service) receipts(ctx context.Context, r *request) (receipts []ledger.R
 
 // settle moves a recorded request from the outbox into the book, in one transaction.
 func (s *Service) settle(r *request, receipts []ledger.Receipt, proofs []*client.Proof) []*Result {
-	results := make([]*Result, len(r.Events))
+	var results []*Result
 	for i, e := range r.Events {
-		results[i] = &Result{Summary: e.Summary, Receipt: receipts[i]}
-		if proofs != nil {
-			results[i].Proof = proofs[i]
+		if e.Auxiliary {
+			continue
 		}
+		result := &Result{Summary: e.Summary, Receipt: receipts[i]}
+		if proofs != nil {
+			result.Proof = proofs[i]
+		}
+		results = append(results, result)
 	}
 	// If this fails the request is still in the outbox, and the next flush settles it.
 	_ = s.Book.Update(func(tx *book.Tx) error {

@@ -24,6 +24,7 @@ type Sale struct {
 	Payments          []book.Payment // one without an amount is of the rest of the price
 	Day               time.Time      // for the book, as ParseDay returns it; zero for now
 	Country           string         // ISO 3166-1; empty for the shop's own
+	Count             uint32         // how many of several equal pieces go; 0 for all
 }
 
 func (s Sale) hasDetails() bool {
@@ -56,6 +57,9 @@ func (s *Service) PlanRelease(ctx context.Context, t Target, reason custodyv1.Ou
 	}
 	p.warn(irreversible)
 	p.body = &custodyv1.Release{Item: p.ref, Reason: reason, Country: to.Country}
+	if err := s.separate(ctx, p, to.Count); err != nil {
+		return nil, err
+	}
 	if !isSale(reason) {
 		if to.hasDetails() {
 			return nil, fault.New(fault.Invalid, "", "price, date, invoice, address, note and payments are kept for sales only; leave them out")
@@ -63,6 +67,9 @@ func (s *Service) PlanRelease(ctx context.Context, t Target, reason custodyv1.Ou
 		p.say("Release", "Released", "to", words.OneLine(to.Customer), "in", telling.Country(to.Country), "("+words.Of(reason)+")")
 	} else if err := s.addSale(p, to); err != nil {
 		return nil, err
+	}
+	if stock := p.change.Label.Stock; stock != "" {
+		p.Text += " What went is " + stock + " in your book; the rest keeps its number."
 	}
 	s.expect(ctx, p, ledger.NotHolder, Gone, Waiting)
 	s.expect(ctx, p, ledger.NotOwner, Borrowed, InRepair)

@@ -21,6 +21,7 @@ var nextSteps = map[fault.Code]string{
 	account.OldRules:   "Leave that out, or ask your association for the new rules.",
 
 	dealer.DuplicateNumber:  checkTheStone,
+	dealer.AllPiecesGo:      "To sell fewer, go back and say how many.",
 	dealer.PaymentMismatch:  "Check the amount.",
 	dealer.StolenNumber:     checkTheStone,
 	dealer.KeysToBeReplaced: "If that is wrong, you must object before that day. Call your association now.",

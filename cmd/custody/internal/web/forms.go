@@ -102,6 +102,7 @@ var forms = []*form{
 		Note: "You sign that it is sold to a private customer. Name, price and invoice stay in your own book.",
 		Fields: []field{
 			price, invoice,
+			{Name: "pieces", Label: "How many, if not all of several equal pieces", Example: "1", Wide: true},
 			{Name: "to", Label: "Customer", Wide: true}, {Name: "address", Label: "Address", Wide: true},
 			{Name: "paid", Label: "Paid by", Choices: append([]string{""}, dealer.Means...)},
 			{Name: "part", Label: "Amount, if a part", Example: "500 EUR"},

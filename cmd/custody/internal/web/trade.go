@@ -2,6 +2,7 @@ package web
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"time"
 
@@ -34,6 +35,7 @@ func planSale(t *task, item dealer.Target) (*dealer.Plan, error) {
 		Price:   parsed(t, "price", t.parsePrice),
 		Day:     parsed(t, "date", dealer.ParseDay),
 		Country: parsed(t, "country", stocklist.CountryCode),
+		Count:   parsed(t, "pieces", dealer.ParseCount),
 	}
 	payment := book.Payment{Means: t.Values["paid"], Amount: parsed(t, "part", dealer.ParseAmount)}
 	if payment.Means != "" {
@@ -41,7 +43,11 @@ func planSale(t *task, item dealer.Target) (*dealer.Plan, error) {
 	} else if payment.Amount != "" {
 		return nil, fault.New(fault.Missing, "paid", "say how that amount was paid")
 	}
-	return t.shop.PlanSale(t.ctx, item, sale)
+	p, err := t.shop.PlanSale(t.ctx, item, sale)
+	if invalid, ok := errors.AsType[*fault.Error](err); ok && invalid.Field == "part" {
+		invalid.Field = "pieces" // this form's "part" is of the payment
+	}
+	return p, err
 }
 
 // parsePrice reads a bare amount in the currency of the item's own price, if the form is about an item.

@@ -21,6 +21,8 @@ func Sell(a *cli.App) *cobra.Command {
 		Long: `Sell to a private customer. The ledger learns that a consumer has the item, and in
 which country: yours, unless you say another. All else goes into your private book.
 
+Of several equal pieces all go, unless --part says how many. The rest keeps its stock number.
+
 To sell to another member, use 'custody send ITEM --to NAME --mode sale'.`,
 		Example: `  custody sell R-1 --to "A Customer" --price 4500EUR --invoice 2027-014 --paid "cash 500EUR" --paid card`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -28,6 +30,7 @@ To sell to another member, use 'custody send ITEM --to NAME --mode sale'.`,
 		},
 	}
 	flags.add(cmd)
+	cli.Parsed(cmd, &flags.Count, dealer.ParseCount, "part", "the `number` of pieces sold, if not all of several equal ones")
 	cli.FlagAliases(cmd, "to", "customer", "name")
 	return cli.Everyday(flags.AddFlags(a, cmd))
 }
