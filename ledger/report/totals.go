@@ -84,8 +84,11 @@ func countries(parts []provenance.Part) []Country {
 				add("", part.Matter.Material, c, true)
 			}
 			possible := strings.Fields(said.Countries)
+			possible = append(possible, contraryCountries(c)...)
+			slices.Sort(possible)
+			possible = slices.Compact(possible)
 			for _, country := range possible {
-				add(country, part.Matter.Material, c, mined && len(possible) == 1)
+				add(country, part.Matter.Material, c, mined && len(possible) == 1 && !c.Disputed)
 			}
 		}
 	}
@@ -97,6 +100,16 @@ func countries(parts []provenance.Part) []Country {
 		return cmp.Or(strings.Compare(a.Substance, b.Substance), strings.Compare(a.Country, b.Country))
 	})
 	return list
+}
+
+// contraryCountries returns the countries that standing findings name against the origin of a component.
+func contraryCountries(c provenance.Component) (codes []string) {
+	for _, w := range c.Origin().Warnings {
+		if w.Code == provenance.WarningContrary {
+			codes = append(codes, w.Document.Attest.Countries...)
+		}
+	}
+	return codes
 }
 
 // materialName names a material with its nature and stage.

@@ -71,7 +71,8 @@ func (b *builder) flags(items []*provenance.Item, parts []provenance.Part) []Fla
 			case a.Withdrawn != nil:
 				add(FlagWithdrawn, item, "Relied on: the %s, entry %d, that was withdrawn: %s.", vocabulary.Word(a.Attest.Kind), a.Index, vocabulary.Word(a.Reason))
 			case a.FindsOtherNature():
-				add(FlagFinding, item, "The %s, entry %d, found %d of another nature than declared: %s.", vocabulary.Word(a.Attest.Kind), a.Index, a.Attest.FoundCount, vocabulary.Word(a.Attest.FoundNature))
+				add(FlagFinding, item, "The %s, entry %d, found %d of another nature than declared: %s%s.",
+					vocabulary.Word(a.Attest.Kind), a.Index, a.Attest.FoundCount, vocabulary.Word(a.Attest.FoundNature), telling.ConfirmedBy(a))
 			case a.Expired:
 				add(FlagExpired, item, "The %s, entry %d, expired on %s.", vocabulary.Word(a.Attest.Kind), a.Index, b.names.Date(a.Attest.ExpiresMs))
 			}

@@ -11,7 +11,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Warning says in one sentence what speaks against goods. It names no business.
+// Warning says in one sentence what speaks against goods. It names no business but an accredited issuer.
 func (n Names) Warning(w provenance.Warning) string {
 	document := ""
 	if w.Document != nil {
@@ -19,7 +19,7 @@ func (n Names) Warning(w provenance.Warning) string {
 	}
 	switch w.Code {
 	case provenance.WarningContrary:
-		return Capital(document) + " " + n.finding(w.Document) + "."
+		return Capital(document) + " " + n.finding(w.Document) + ConfirmedBy(w.Document) + "."
 	case provenance.WarningWithdrawn:
 		return fmt.Sprintf("%s was withdrawn: %s.", Capital(document), vocabulary.Word(w.Document.Reason))
 	case provenance.WarningDenied:
@@ -30,6 +30,14 @@ func (n Names) Warning(w provenance.Warning) string {
 		return "The recorded origin was corrected on " + n.Date(w.Event.RecordedAt) + "."
 	}
 	return Capital(Event(w.Event)) + "."
+}
+
+// ConfirmedBy returns a clause that names the accredited issuers who signed or confirmed a document; "" if none did.
+func ConfirmedBy(a *provenance.Attestation) string {
+	if len(a.Issuers()) == 0 {
+		return ""
+	}
+	return "; confirmed by " + Issuers(a.Issuers())
 }
 
 func (n Names) finding(a *provenance.Attestation) string {

@@ -115,7 +115,7 @@ func warnings(item *provenance.Item) (list []string) {
 func originWarnings(item *provenance.Item) (list []string) {
 	for _, w := range provenance.Warnings(provenance.Origins(item)...) {
 		text := telling.Names{InWords: true}.Warning(w)
-		told := w.Code == provenance.WarningContrary && slices.Contains(item.Findings(), w.Document)
+		told := w.Code == provenance.WarningContrary && slices.Contains(item.Findings(), w.Document) && len(w.Document.Issuers()) == 0
 		if !told && !slices.Contains(list, text) {
 			list = append(list, text)
 		}

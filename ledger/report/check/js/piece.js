@@ -53,9 +53,10 @@ function firstFacts(item, record) {
   const holder = state.parties.has(outer.holder) ? partyName(outer.holder, record) : outsiderName(events.find(e => e.type === 'release').body);
   const inRepair = state.parties.has(outer.holder) && !state.parties.has(outer.owners[0]);
   const treated = partsOf(item.goods).flatMap(part => part.treatments.map(code => `${noun(part)}: ${schema.treatments[code]}`));
+  const calm = alertsOf(item, since).length ? 'Not reported' : 'Not reported, not disputed';
   const warnings = unique(warningsOf(item.goods).map(warningText));
   return facts({
-    'Lost or stolen': alerts.length ? el('strong.bad', alertHeadings(alerts)) : phrase('Not reported, not disputed', !since && `up to ${asOf}`),
+    'Lost or stolen': alerts.length ? el('strong.bad', alertHeadings(alerts)) : phrase(calm, !since && `up to ${asOf}`),
     'Origin': originLines(item.goods).map(line => el('p', line)),
     'Take note': warnings.length && warnings.slice(0, drawnMax).map(text => el('p', text)),
     'Treatment': capital(unique(treated).join('; ')),

@@ -155,7 +155,7 @@ const downgradeOf = ({ nature, treatments }) =>
 export function warningText({ code, event, paper }) {
   const document = paper && withArticle(word('DocumentKind', paper.body.kind));
   switch (code) {
-    case 'contrary_finding': return capital(`${document} ${findingOf(paper)}.`);
+    case 'contrary_finding': return capital(`${document} ${findingOf(paper)}${paper.issuers.length ? `; confirmed by ${accredited(paper.issuers)}` : ''}.`);
     case 'withdrawn': return capital(`${document} was withdrawn: ${word('AttestWithdrawReason', event.body.reason)}.`);
     case 'denied': return `An accredited issuer denied the filed copy of ${document}.`;
     case 'issuer_revoked': return `The issuer of ${document} has lost its accreditation for cause.`;
