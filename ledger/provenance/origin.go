@@ -5,6 +5,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // PartOrigin is a part of an item and the origin of each of its components.
@@ -80,6 +81,20 @@ func (c Component) Origin() Origin {
 	o.Warnings = append(o.Warnings, item.graph.recalled(items, documents, o.Ever)...)
 	o.Warnings = slices.DeleteFunc(sortWarnings(o.Warnings), func(w Warning) bool { return item.graph.dismissed[w.Event.ID] != nil })
 	return o
+}
+
+// GrownBy returns the correction that made a component laboratory-grown, or nil if none did.
+// Documents from before it were about natural goods, and do not bear that origin out.
+func (o Origin) GrownBy() *Event {
+	if o.Kind != custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN {
+		return nil
+	}
+	for _, w := range o.Warnings {
+		if body, _ := w.Event.Body.(*custodyv1.Downgrade); body.GetNature() == custodyv1.Nature_NATURE_LAB_GROWN {
+			return w.Event
+		}
+	}
+	return nil
 }
 
 // Earlier returns those of Ever that are neither in the recorded nor in the reported origin.

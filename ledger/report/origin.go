@@ -1,6 +1,7 @@
 package report
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -36,6 +37,10 @@ type Warning struct {
 }
 
 func (b *builder) addOrigin(r *Component, o provenance.Origin) {
+	if correction := o.GrownBy(); correction != nil {
+		r.Text += "; according to an owner's correction"
+		r.Papers = slices.DeleteFunc(r.Papers, func(index uint64) bool { return index < correction.Index })
+	}
 	r.Refiner = o.Refiner
 	r.RefinerID = o.RefinerID
 	r.Basis = o.Basis.String()

@@ -93,7 +93,11 @@ func Noun(m rules.Matter) string {
 	case isUnlisted(m):
 		return unlistedName
 	case m.Material == custodyv1.Material_MATERIAL_METAL:
-		return vocabulary.Word(mainMetal(m).Metal)
+		return metalName(mainMetal(m).Metal)
+	case m.Material == custodyv1.Material_MATERIAL_GEM && m.Species == otherSpecies && m.Count > 1:
+		return "other gems"
+	case m.Material == custodyv1.Material_MATERIAL_GEM && m.Species == otherSpecies:
+		return "other gem"
 	case m.Material == custodyv1.Material_MATERIAL_GEM && m.Count > 1:
 		return m.Species + " stones"
 	case m.Material == custodyv1.Material_MATERIAL_GEM:
@@ -118,9 +122,29 @@ func AlloyName(m rules.Matter) string {
 	case main.Metal == custodyv1.Metal_METAL_GOLD && Karats[fineness] > 0:
 		return fmt.Sprintf("%d k gold", Karats[fineness])
 	case fineness < 1000:
-		return fmt.Sprintf("%s %d", vocabulary.Word(main.Metal), fineness)
+		return fmt.Sprintf("%s %d", metalName(main.Metal), fineness)
 	}
-	return vocabulary.Word(main.Metal)
+	return metalName(main.Metal)
+}
+
+const otherSpecies = "other"
+
+func metalName(metal custodyv1.Metal) string {
+	if metal == custodyv1.Metal_METAL_OTHER {
+		return "base metal"
+	}
+	return vocabulary.Word(metal)
+}
+
+// MayBePlating reports whether a part is gold without weight and fineness in a piece that also has another metal.
+// The ledger records plating that way, and cannot tell it from solid gold that nobody weighed or assayed.
+func MayBePlating(item *provenance.Item, part provenance.Part) bool {
+	isOther := func(p provenance.Part) bool { return mainMetal(p.Matter).Metal != custodyv1.Metal_METAL_GOLD }
+	return isBareGold(part.Matter) && slices.ContainsFunc(Metals(item), isOther)
+}
+
+func isBareGold(m rules.Matter) bool {
+	return m.Metal == custodyv1.Metal_METAL_GOLD && m.Fineness == 0 && m.Mass == 0
 }
 
 // mainMetal is gold if an alloy has a third of it, as 8 k has, and else what it has most of.
@@ -145,10 +169,16 @@ func Stones(item *provenance.Item) []provenance.Part {
 	return parts
 }
 
-// Metals lists the metal parts of an item, the heaviest first.
+// Metals lists the metal parts of an item, the heaviest first, and last what may be gold plating.
 func Metals(item *provenance.Item) []provenance.Part {
 	parts := slices.DeleteFunc(item.Parts(), func(p provenance.Part) bool { return p.Matter.Material != custodyv1.Material_MATERIAL_METAL })
-	slices.SortStableFunc(parts, func(a, b provenance.Part) int { return cmp.Compare(b.Matter.Mass, a.Matter.Mass) })
+	rank := func(p provenance.Part) uint64 {
+		if isBareGold(p.Matter) {
+			return 0
+		}
+		return p.Matter.Mass + 1
+	}
+	slices.SortStableFunc(parts, func(a, b provenance.Part) int { return cmp.Compare(rank(b), rank(a)) })
 	return parts
 }
 

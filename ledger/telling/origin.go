@@ -44,6 +44,8 @@ func isUnknown(o provenance.Origin) bool {
 	return kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN || kind == custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED
 }
 
+func isDowngraded(o provenance.Origin) bool { return o.GrownBy() != nil }
+
 func originClause(origins []provenance.Origin) string {
 	var countries, ways []string
 	var issuers []string
@@ -71,6 +73,8 @@ func originClause(origins []provenance.Origin) string {
 	switch {
 	case disputed:
 		return text + ", which is disputed"
+	case weakest == custodyv1.Evidence_EVIDENCE_STATED && slices.ContainsFunc(origins, isDowngraded):
+		return text + ", according to an owner's correction"
 	case basis == provenance.BasisIssuer:
 		return text + ", according to " + List(issuers, "and")
 	}

@@ -46,6 +46,11 @@ func originGroups(item *provenance.Item) (groups []originGroup) {
 		groups[at].origins = append(groups[at].origins, origins...)
 	}
 	nameGroups(groups)
+	for i, g := range groups {
+		if MayBePlating(item, g.parts[0]) {
+			groups[i].name = "gold (possibly plating)"
+		}
+	}
 	return groups
 }
 

@@ -212,6 +212,9 @@ func metals(item *provenance.Item) string {
 	masses, unweighed := map[string]uint64{}, map[string]bool{}
 	for _, part := range telling.Metals(item) {
 		name := telling.AlloyName(part.Matter)
+		if telling.MayBePlating(item, part) {
+			name += " (possibly plating)"
+		}
 		if !slices.Contains(alloys, name) {
 			alloys = append(alloys, name)
 		}

@@ -52,15 +52,22 @@ function mainMetal({ composition, metal: named, fineness_permyriad: permyriad })
   return shares.find(share => share.metal === 'gold' && share.fineness >= 333) ?? shares.sort((a, b) => b.fineness - a.fineness)[0];
 }
 
+/** @type {(metal: string) => string} */
+const metalName = metal => metal === 'other' ? 'base metal' : word('Metal', metal);
+
+/** @type {(part: {metal?: string, fineness_permyriad?: number, mass?: number}) => boolean} Plating is recorded like this. */
+const isBareGold = part => part.metal === 'gold' && !part.fineness_permyriad && !part.mass;
+
 function alloyName(goods) {
   const { metal, fineness } = mainMetal(goods), karats = schema.karats[fineness];
   if (fineness === undefined) return `${word('Metal', metal)} of unknown fineness`;
-  return metal === 'gold' && karats ? `${karats} k gold` : phrase(word('Metal', metal), fineness < 1000 && fineness);
+  return metal === 'gold' && karats ? `${karats} k gold` : phrase(metalName(metal), fineness < 1000 && fineness);
 }
 
 export function noun(goods) {
   if (goods.unlisted) return 'parts not listed';
-  if (goods.material === 'metal') return word('Metal', mainMetal(goods).metal);
+  if (goods.material === 'metal') return metalName(mainMetal(goods).metal);
+  if (goods.material === 'gem' && goods.description.species === 'other') return goods.count > 1 ? 'other gems' : 'other gem';
   const { species } = goods.description, name = goods.material === 'gem' ? species : phrase(species, word('Material', goods.material));
   return goods.count > 1 && goods.material !== 'other' ? name + (goods.material === 'gem' ? ' stones' : 's') : name;
 }
@@ -70,7 +77,8 @@ const unknownNature = goods => goods.nature_unknown && 'of unknown nature';
 /** `own` is what the shop calls a piece, such as "ring". */
 export function nameOf(goods, own) {
   if (goods.form === 'piece') {
-    const stones = stonesOf(goods), [metal] = partsOf(goods).filter(part => part.material === 'metal').sort((a, b) => b.mass - a.mass);
+    const stones = stonesOf(goods), metals = partsOf(goods).filter(part => part.material === 'metal');
+    const [metal] = metals.sort((a, b) => b.mass - a.mass || isBareGold(a) - isBareGold(b));
     const kind = own || (goods.count > 1 ? `${goods.count} equal pieces` : 'piece of jewelry');
     return [kind, metal && alloyName(metal), stones[0] && nameOf(stones[0]), stones[1] && 'and other stones'].filter(Boolean).join(', ');
   }
@@ -136,7 +144,9 @@ export function originLines(goods) {
   const origins = groups.map(parts => originOf(parts.flatMap(sourcesOf)));
   if (origins.every(origin => !origin)) return ['Not known'];
   if (groups.length === 1) return [capital(origins[0])];
-  const labels = groups.map(parts => groupName(parts, nouns)), unknown = labels.filter((_, i) => !origins[i]);
+  const hasOtherMetal = groups.some(([part]) => part.material === 'metal' && noun(part) !== 'gold');
+  const labels = groups.map(parts => hasOtherMetal && parts.every(isBareGold) ? 'gold (possibly plating)' : groupName(parts, nouns));
+  const unknown = labels.filter((_, i) => !origins[i]);
   const lines = labels.map((name, i) => origins[i] && `${name}: ${origins[i]}`);
   return [...lines, unknown.length && `${listed(unknown)}: not known`].filter(Boolean).map(capital);
 }
