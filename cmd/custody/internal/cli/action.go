@@ -183,6 +183,9 @@ func confirmByAsking(a *App, p *dealer.Plan) error {
 	return a.Confirm(strings.Join(append(lines, p.Question), "\n"))
 }
 
+// stopScripts are the warnings that need --yes even where other warnings let a script go on.
+var stopScripts = []fault.Code{stocklist.GrownReport, dealer.LinesLost, dealer.UnlikelyWeight}
+
 func (c *Action) confirmUnasked(a *App, p *dealer.Plan) error {
 	for _, w := range p.Warnings {
 		switch {
@@ -191,7 +194,7 @@ func (c *Action) confirmUnasked(a *App, p *dealer.Plan) error {
 				a.Warn(fmt.Errorf("a terminal would have asked %q; say --yes to do without this warning", p.Question))
 			}
 		case w.Code == dealer.PartlyExposed: // the command explains it at length
-		case w.Routine, c.Yes, w.Code == dealer.PaymentMismatch, a.OldScript() && w.Code != stocklist.GrownReport && w.Code != dealer.LinesLost:
+		case w.Routine, c.Yes, w.Code == dealer.PaymentMismatch, a.OldScript() && !slices.Contains(stopScripts, w.Code):
 			a.Warn(errors.New(warningText(w)))
 		default:
 			return &fault.Error{Code: w.Code, Values: w.Values, Err: errors.New(w.Message)}

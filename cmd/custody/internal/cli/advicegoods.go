@@ -13,8 +13,9 @@ var goodsAdvice = advice{
 	dealer.NotADisclosure:    "; ask the sender for the file that 'custody disclose ITEM FILE --field description' writes",
 	dealer.WrongDisclosure:   "Nothing was signed. Ask the sender for the right file.",
 
-	dealer.AllPiecesGo: "'custody sell ITEM --part 1' sells one of them.",
-	dealer.LinesLost:   "To keep them, add ${outs:text}. If they are really lost, say --yes.",
+	dealer.AllPiecesGo:    "'custody sell ITEM --part 1' sells one of them.",
+	dealer.UnlikelyWeight: "Nothing was signed. If the weight is right, say --yes.",
+	dealer.LinesLost:      "To keep them, add ${outs:text}. If they are really lost, say --yes.",
 	dealer.PieceIsWhole: "'custody show $item' numbers its lines, 'custody fill-in' records missing weights, and " +
 		"'custody transform disassemble $item --out line=1' makes an item of line 1.",
 

@@ -74,6 +74,9 @@ func reportOf(err error, writes bool) errorReport {
 		if told, ok := errors.AsType[*dealer.Refusal](err); ok {
 			f.Happened = told.Error()
 		}
+		if refused.Reason == ledger.MissingField && refused.Field == "attest.issuer" {
+			f.Hint = "Name who issued the document with --issuer, or say --own if you did."
+		}
 		if refused.EarlierSendUnknown {
 			f.Hint = "An earlier send of the same event got no answer and may still be recorded; look again before you sign anything else."
 		}
@@ -164,6 +167,9 @@ func (a *App) report(err error) {
 	var text strings.Builder
 	if f.Happened != "" && !a.ShowsIDs() {
 		f = errorReport{Message: f.Happened, Hint: f.Hint}
+	}
+	if f.Reason != "" && !a.ShowsIDs() {
+		f.Message = words.InTradeUnits(f.Message)
 	}
 	if !a.OldScript() {
 		f.Node, f.Field = "", ""

@@ -88,8 +88,31 @@ func (s *Service) PlanDocument(ctx context.Context, t Target, d Document) (*Plan
 		return nil, err
 	}
 	p.checkDrawn(d, subject)
+	s.warnIfFiled(ctx, p, body)
 	p.describeDocument(d, body)
 	return p, s.fileOnPiece(ctx, p, body)
+}
+
+// FiledBefore is the code of the warning that the business has filed the same document on the same goods.
+const FiledBefore fault.Code = "filed-before"
+
+func (s *Service) warnIfFiled(ctx context.Context, p *Plan, body *custodyv1.Attest) {
+	subject := func(a *custodyv1.Attest) ledger.ItemID { return cmp.Or(itemOf(a.Part), itemOf(a.Item)) }
+	for _, f := range s.filingsAbout(ctx, p.item) {
+		same := f.Kind == body.Kind && f.BillLine == body.BillLine && slices.Equal(f.DocumentSha256, body.DocumentSha256)
+		if same && f.By == s.Book.Party && subject(f.Attest) == subject(body) && !p.item.withdrew(f.ID) {
+			p.warn(Warning{Code: FiledBefore, Routine: true, Message: fmt.Sprintf(
+				"You have filed this document here already, in event %s. This files it a second time.", f.ID)})
+			return
+		}
+	}
+}
+
+func (f *fetched) withdrew(attestation ledger.EventID) bool {
+	return slices.ContainsFunc(f.history, func(entry client.Entry) bool {
+		body, _ := entry.Event.Body.(*custodyv1.AttestWithdraw)
+		return slices.Equal(body.GetAttestation(), attestation[:])
+	})
 }
 
 func (d Document) body(p *Plan, claims []*custodyv1.ClaimMade) *custodyv1.Attest {

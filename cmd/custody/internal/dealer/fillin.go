@@ -3,12 +3,15 @@ package dealer
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"regexp"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -47,9 +50,49 @@ func (s *Service) PlanDetails(ctx context.Context, t Target, d Details) (*Plan, 
 	}
 	p.body = body
 	p.say("Fill in", "Filled in", "with", format.Specified(body))
+	p.Text = "Filled in " + p.Line.Label + " with " + format.Specified(body) + "." // the description is now out of date
+	p.note("This is final: a value cannot be filled in twice.")
 	p.warn(irreversible)
+	p.warnOfWeights(body)
 	s.expectOwner(ctx, p)
 	return p, nil
+}
+
+// UnlikelyWeight is the code of the warning that a weight, which can be given only once, is probably mistyped.
+const UnlikelyWeight fault.Code = "unlikely-weight"
+
+// Weights, in micrograms, above which a missing decimal point is likelier than the weight.
+const (
+	smallPieceMassMax = 25_000_000
+	pieceMassMax      = 250_000_000
+	stoneMassMax      = 6_000_000 // 30 ct
+)
+
+var smallPiece = regexp.MustCompile(`(?i)\b(ring|band|earring|stud|pendant|charm)s?\b`)
+
+// warnOfWeights questions weights that are unlikely for the piece, since they cannot be given again.
+func (p *Plan) warnOfWeights(body *custodyv1.Specify) {
+	m := p.Line.View.GetMatter()
+	pieceMax := uint64(pieceMassMax)
+	if smallPiece.MatchString(p.Line.Name) {
+		pieceMax = smallPieceMassMax
+	}
+	pieceMax *= uint64(max(m.GetCount(), 1))
+	check := func(micrograms, limit uint64, material custodyv1.Material, what string) {
+		if micrograms > limit {
+			p.warn(Warning{Code: UnlikelyWeight, Message: fmt.Sprintf(
+				"%s is very heavy for %s; check the decimal point and the unit.", telling.Weight(micrograms, material), what)})
+		}
+	}
+	check(body.Mass.GetMicrograms(), pieceMax, 0, "this piece")
+	for _, d := range body.Lines {
+		line, limit := m.GetBill()[d.Line-1], pieceMax
+		count := cmp.Or(d.Count, line.Count)
+		if telling.IsStone(line.Material) && (count > 0 || line.Form == custodyv1.Form_FORM_SINGLE) {
+			limit = min(limit, stoneMassMax*uint64(max(count, 1)))
+		}
+		check(d.Mass.GetMicrograms(), limit, line.Material, fmt.Sprintf("line %d of this piece", d.Line))
+	}
 }
 
 func parseLineDetails(texts []string, bill []*custodyv1.BillLine) (lines []*custodyv1.LineDetails, err error) {

@@ -80,6 +80,18 @@ func material(m rules.Matter) string {
 	return telling.Goods(m)
 }
 
+// withFineness rewrites the text of Goods for an alloy such as gold 999.9, which whole thousandths would call pure.
+func withFineness(text string, g telling.Described) string {
+	m := telling.MatterOf(g)
+	for _, c := range m.Composition {
+		if rest := m.Mass - c.Micrograms; rest > 0 && rest <= m.Mass/2000 {
+			tenths := min(10_000-(rest*10_000+m.Mass/2)/m.Mass, 9_999)
+			return strings.Replace(text, material(m), fmt.Sprintf("%s %d.%d", vocabulary.Word(c.Metal), tenths/10, tenths%10), 1)
+		}
+	}
+	return text
+}
+
 // origins says where goods came from, as it was stated or follows from what was: how
 // well documents bear it out is for 'custody report' to say.
 func origins(material custodyv1.Material, components []*custodyv1.OriginComponent) string {

@@ -1,6 +1,7 @@
 package format
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -50,9 +51,11 @@ type ItemReport struct {
 	ReadAt    *ReadAt   `json:"read_at,omitempty"`
 	Stated    *StatedAt `json:"stated,omitempty"`
 
-	soldAt   uint64 // index of the sale to a non-member, if one owns it
-	setParts int    // how many of Parts are items
-	inPiece  bool   // holder and owner are those of the piece around it
+	goodsText string   // Goods for a person
+	partsText []string // Parts for a person
+	soldAt    uint64   // index of the sale to a non-member, if one owns it
+	setParts  int      // how many of Parts are items
+	inPiece   bool     // holder and owner are those of the piece around it
 }
 
 const madeOfOthers = "made of other items"
@@ -102,6 +105,7 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 	if len(v.RegisteredBy) == 0 { // the reader only holds the item
 		r.RegisteredBy = ""
 	}
+	r.goodsText = withFineness(string(r.Goods), what)
 	r.Incomplete = v.Matter.GetBillIncomplete()
 	r.Earlier = idText("item", v.Registration.GetEarlierItem())
 	r.Treated = Treatments(r.Treatments)
@@ -136,8 +140,10 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 	for _, child := range v.Matter.GetChildren() {
 		r.Parts = append(r.Parts, "item "+ledger.ItemID(child).String())
 	}
+	r.partsText = slices.Clone(r.Parts)
 	for _, line := range v.Matter.GetBill() {
 		r.Parts = append(r.Parts, Goods(line)+"; origin "+origins(line.Material, line.Origin)+words.After("; ", Treatments(line.Treatments.GetCodes())))
+		r.partsText = append(r.partsText, withFineness(r.Parts[len(r.Parts)-1], line))
 	}
 	r.Warnings = Warnings(v)
 	for _, o := range v.OpenOffers {
@@ -186,14 +192,14 @@ func (r *ItemReport) Text(w io.Writer) {
 	for _, warning := range r.Warnings {
 		fmt.Fprintf(w, "  attention      %s\n", warning)
 	}
-	fmt.Fprintf(w, "  goods          %s\n  origin         %s\n", r.Goods, r.Origin)
+	fmt.Fprintf(w, "  goods          %s\n  origin         %s\n", cmp.Or(r.goodsText, string(r.Goods)), r.Origin)
 	for _, id := range r.OutsideIDs {
 		fmt.Fprintf(w, "  %-14s %s %s\n", id.Kind, id.Issuer, id.Number)
 	}
 	if r.Contested {
 		fmt.Fprintln(w, "  contested      another item claims the same outside id")
 	}
-	for i, part := range r.Parts {
+	for i, part := range r.partsText {
 		label := "part"
 		if i >= r.setParts {
 			label = fmt.Sprint("line ", i-r.setParts+1)

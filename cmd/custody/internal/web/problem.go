@@ -79,7 +79,7 @@ func refusalProblem(refused *client.Refused) problem {
 		p.Pending = true
 	}
 	if slices.Contains(ledger.Reasons, refused.Reason) {
-		p.Detail = refused.Message
+		p.Detail = words.InTradeUnits(refused.Message)
 	}
 	if path := splitList(refused.Field, ".["); len(path) > 1 { // attest.claims[0].level
 		p.Field = cmp.Or(eventFields[path[1]], strings.TrimSuffix(path[1], "_ms"))
