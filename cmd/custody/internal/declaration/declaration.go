@@ -97,9 +97,10 @@ type Material struct {
 	Chains   [][]Step `json:"chains"`
 	MoreLots int      `json:"more_lots,omitempty"` // beyond lotsMax; they have no chain here
 
-	unit custodyv1.Material // decides between carats and grams
-	gold bool
-	lots []Step // the first step of every lot
+	unit    custodyv1.Material // decides between carats and grams
+	gold    bool
+	unasked bool   // a request to a supplier has no row for it
+	lots    []Step // the first step of every lot
 }
 
 // Origin is where a material is said to come from.

@@ -142,8 +142,12 @@ func (item *Item) addGaps(i *provenance.Item) {
 // newMaterial makes the line of one origin of a part, or of a part that has none.
 func newMaterial(names telling.Names, part provenance.Part, o *provenance.Origin) *Material {
 	matter := part.Matter
+	if matter.Material == custodyv1.Material_MATERIAL_PEARL && matter.Species != "" {
+		matter.Species += " pearl"
+	}
 	m := &Material{
-		Line: part.Line, Of: part.Item.ID.String(), Unlisted: part.Unlisted, unit: matter.Material,
+		unasked: !isAsked(matter),
+		Line:    part.Line, Of: part.Item.ID.String(), Unlisted: part.Unlisted, unit: matter.Material,
 		Part:     strings.Join(append([]string{telling.PartName(part)}, telling.PartNumbers(part)...), ", "),
 		Material: telling.Material(matter), Mass: massOf(matter.Mass, matter.Material),
 		Origin: Origin{Kind: unknown, Text: unknown}, Evidence: unknown,
@@ -155,6 +159,7 @@ func newMaterial(names telling.Names, part provenance.Part, o *provenance.Origin
 	if o.Metal != 0 {
 		m.Material = telling.Substance(matter.Material, o.Metal)
 		m.gold = o.Metal == custodyv1.Metal_METAL_GOLD
+		m.unasked = o.Metal > custodyv1.Metal_METAL_RUTHENIUM
 		m.Alloying = o.Metal != cmp.Or(matter.Metal, provenance.MainMetal(matter))
 	}
 	said := o.Said()
@@ -165,6 +170,14 @@ func newMaterial(names telling.Names, part provenance.Part, o *provenance.Origin
 	m.addBasis(o)
 	m.addChains(names, o.Path())
 	return m
+}
+
+// isAsked reports whether a supplier is asked for the origin of such matter: it is, or may be, mined.
+func isAsked(m rules.Matter) bool {
+	if m.Material == custodyv1.Material_MATERIAL_PEARL {
+		return m.Nature == custodyv1.Nature_NATURE_NATURAL
+	}
+	return m.Material != custodyv1.Material_MATERIAL_OTHER && m.Nature != custodyv1.Nature_NATURE_IMITATION
 }
 
 func originOf(s rules.Source) Origin {

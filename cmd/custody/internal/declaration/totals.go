@@ -74,14 +74,14 @@ func refiners(items []*Item) []*Refiner {
 	return sortedValues(sums, func(a, b *Refiner) int { return cmp.Or(strings.Compare(a.Name, b.Name), strings.Compare(a.ID, b.ID)) })
 }
 
-// suppliers counts what a supplier can be asked about: listed parts, and of an alloy the main metal.
+// suppliers counts what a supplier can be asked about: listed parts that may be mined, and of an alloy the main metal.
 func suppliers(items []*Item, own Declarant) []*Supplier {
 	byName := map[string]*Supplier{}
 	for m := range materials(items) {
 		counted := map[string]bool{"": true}
 		for _, first := range m.lots {
 			name := own.about(first).Name
-			if counted[name] || m.Alloying || m.Unlisted {
+			if counted[name] || m.Alloying || m.Unlisted || m.unasked {
 				continue
 			}
 			counted[name] = true
