@@ -1,10 +1,6 @@
-// Package demo plays the whole main job of the ledger on one machine: three
-// nodes of three made-up associations in processes of their own, five dealers,
-// a spreadsheet of real stones, thousands of transfers, a killed leader,
-// refused events, a ring from the mine to a consumer with everything that is in it and
-// five cheats, a sale that becomes final, a file that proves a stone without any
-// node, an audit, a flipped byte that the audit finds, and two associations that lie
-// and are convicted. It tells what happens act by act, on the terminal and as a page.
+// Package demo runs three nodes of made-up associations on one machine. It first tells the main job:
+// a jeweler's list, a supplier's answer, a sale, a declaration of origin and a customer's check.
+// Acts on trade, faults and forgery follow. The story is told on the terminal and as a page.
 //
 // Every act checks what it says. One that does not hold ends the demo.
 package demo
@@ -84,10 +80,9 @@ func Run(ctx context.Context, options Options) error {
 		told:         story.NewTerminal(options.Out),
 		acknowledged: map[ledger.EventID]ledger.Receipt{},
 		story: &story.Story{
-			Title: "A custody ledger, from founding to audit",
-			Lead: "Three trade associations that compete with each other run one ledger together. Dealers sign what " +
-				"happens to their stones; every node checks it; no one can change it unseen. The stones are real " +
-				"ones of a public data set. The associations, the dealers and everything about who held what are made up.",
+			Title: "From a jeweler's stock list to a declaration of origin",
+			Lead: "Three competing trade associations run one ledger, which nobody can change unseen. The businesses, " +
+				"the jewelry and all trade are made up; the loose stones are those of a public data set.",
 			Begun: time.Now(),
 		},
 	}
@@ -136,49 +131,76 @@ func (p *play) close() {
 	}
 }
 
-// acts plays them in order. Each stands on those before it.
+// scene is an act before it is played.
+type scene struct {
+	title string
+	play  func(context.Context, *story.Act)
+}
+
+// acts plays them in order. Each stands on those before it. The terminal tells the jeweler's
+// story in full, and the other acts in a line each.
 func (p *play) acts(ctx context.Context) error {
-	for number, act := range []struct {
-		title string
-		play  func(context.Context, *story.Act)
+	for _, part := range []struct {
+		heading string // none for the part that is told in full
+		scenes  []scene
 	}{
-		{"Three associations found a ledger", p.founding},
-		{"Five dealers are admitted", p.admission},
-		{"A shop's spreadsheet becomes signed stock", p.stock},
-		{"Stones change hands at full speed", p.trade},
-		{"The leader is killed in the middle", p.kill},
-		{"The killed node comes back, and nothing is missing", p.comeBack},
-		{"What breaks a rule is refused", p.refusals},
-		{"A ring is made of a stone, melee, an emerald and gold", p.makeRing},
-		{"The ring goes on memo, is bought, and goes to a consumer", p.sellRing},
-		{"Five cheats around the ring", p.cheats},
-		{"What is in the ring?", p.answers},
-		{"A sale becomes final", p.finality},
-		{"An auditor verifies everything on every node", p.audit},
-		{"The history of one stone", p.history},
-		{"One file proves the stone, without any node", p.bundle},
-		{"The seller shows an older file", p.oldBundle},
-		{"One byte is flipped, and the audit names the entry", p.tamper},
-		{"The whole ledger as files, audited without any node", p.export},
-		{"Two associations sign a rewritten ledger, and a file convicts them", p.convict},
+		{"The stage:", []scene{
+			{"Three associations found a ledger", p.founding},
+			{"Five dealers are admitted", p.admission},
+		}},
+		{"", []scene{
+			{"A jeweler's stock list goes in", p.importJewelry},
+			{"A supplier says where the materials came from", p.askSuppliers},
+			{"A ring is sold", p.sellJewelry},
+			{"The jeweler declares the origin of the stock", p.declare},
+			{"The customer checks the ring", p.customerChecks},
+		}},
+		{"Trade, faults and forgery; the page has the details:", []scene{
+			{"A spreadsheet of 1,000 stones becomes signed stock", p.stock},
+			{"Stones change hands at full speed", p.trade},
+			{"The leader is killed in the middle", p.kill},
+			{"The killed node comes back, and nothing is missing", p.comeBack},
+			{"What breaks a rule is refused", p.refusals},
+			{"A ring is made of a stone, melee, an emerald and gold", p.makeRing},
+			{"The ring goes on memo, is bought, and goes to a consumer", p.sellRing},
+			{"Of five cheats around the ring, four are refused and one stays somebody's word", p.cheats},
+			{"A report tells what is in the ring, and what is not known", p.answers},
+			{"A sale becomes final", p.finality},
+			{"An auditor verifies everything on every node", p.audit},
+			{"The history of one stone leaves nothing out", p.history},
+			{"One file proves the stone, without any node", p.bundle},
+			{"The seller shows an older file, which says how old it is", p.oldBundle},
+			{"One byte is flipped, and the audit names the entry", p.tamper},
+			{"The whole ledger as files, audited without any node", p.export},
+			{"Two associations sign a rewritten ledger, and a file convicts them", p.convict},
+		}},
 	} {
-		if err := p.act(ctx, number+1, act.title, act.play); err != nil {
-			return fmt.Errorf("act %d, %q, does not hold: %w", number+1, act.title, err)
+		if part.heading != "" {
+			p.told.Heading(part.heading)
+		}
+		for _, s := range part.scenes {
+			if err := p.act(ctx, s, part.heading == ""); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
 }
 
-func (p *play) act(ctx context.Context, number int, title string, perform func(context.Context, *story.Act)) error {
-	p.told.Begin(number, title)
-	act := story.Act{Number: number, Title: title}
+func (p *play) act(ctx context.Context, s scene, inFull bool) error {
+	act := story.Act{Number: len(p.story.Acts) + 1, Title: s.title}
+	tell := p.told.Line
+	if inFull {
+		p.told.Begin(act.Number, act.Title)
+		tell = p.told.End
+	}
 	begun := time.Now()
-	if err := attempt(func() { perform(ctx, &act) }); err != nil {
-		return err
+	if err := attempt(func() { s.play(ctx, &act) }); err != nil {
+		return fmt.Errorf("act %d, %q, does not hold: %w", act.Number, act.Title, err)
 	}
 	act.Took = time.Since(begun)
 	p.story.Acts = append(p.story.Acts, act)
-	p.told.End(act)
+	tell(act)
 	return nil
 }
 
@@ -214,6 +236,8 @@ func (p *play) ending(ctx context.Context) {
 // tellFiles says where the files lie that prove something to others.
 func (p *play) tellFiles() {
 	for _, file := range []struct{ what, name string }{
+		{"The jeweler's declaration", declarationDir},
+		{"The customer's certificate", customerDir},
 		{"The stone's file", buyerDir + "/" + bundleFile},
 		{"The policy to verify it with", buyerDir + "/" + policyFile},
 		{"The ring's report, its lineage and its EPCIS file", ringDir},

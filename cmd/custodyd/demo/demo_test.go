@@ -59,6 +59,10 @@ func TestDemo(t *testing.T) {
 	if last := lines[len(lines)-1]; !lastLine.MatchString(last) {
 		t.Errorf("the last line is %q", last)
 	}
+	told := string(output)
+	if declared, killed := strings.Index(told, "mined in Botswana"), strings.Index(told, "The leader is killed"); declared < 0 || killed < declared || len(lines) > 80 {
+		t.Errorf("the jeweler's story does not come first, or the rest is not short:\n%s", told)
+	}
 	page, err := os.ReadFile(filepath.Join(dir, "index.html"))
 	if err != nil {
 		t.Fatal(err)

@@ -90,14 +90,26 @@ func (p *play) cutStone(ctx context.Context) [][]string {
 	p.passes(ctx, miner, cutter, p.ring.rough, "service", "--until", "60d")
 	cut := p.types(ctx, cutter, "transform", "cut", p.ring.rough, "--country", "IN", "--out", "mass=1.02ct shape=round colour=E clarity=VS1 cut=Excellent hs=710239")
 	p.ring.stone = cut.Outputs[0]
+	p.accredit(ctx, lab)
 	p.types(ctx, lab, "attest", p.ring.stone, "--kind", "grading-report", "--file", gradingFile, "--own", "--number", "2141438167", "--claims", "identity,mass,nature")
 	p.passes(ctx, cutter, miner, p.ring.stone, "return")
 	p.passes(ctx, miner, maker, p.ring.stone, "sale", "--price", "4500 USD")
 	return [][]string{
 		{p.nameOf(miner.Party()), "registers a rough of 3.05 ct mined in BW, attests its certificate and takes it over the border: 3.05 of the certificate's 10 ct are spent"},
 		{p.nameOf(cutter.Party()), "cuts it for the mine, which goes on owning it: a round of 1.02 ct; lost are " + strings.Join(cut.Lost, "; ")},
-		{p.nameOf(lab.Party()), "grades it: identity, mass and nature are examined, and origin is not, because nobody sees that in a diamond"},
+		{p.nameOf(lab.Party()), "is accredited by two associations, and grades it: identity, mass and nature are examined, and origin is not, because nobody sees that in a diamond"},
 		{p.nameOf(miner.Party()), "sells it to " + p.nameOf(maker.Party()) + "; the price is on the ledger as a salted hash"},
+	}
+}
+
+// accredit has two associations and a laboratory sign its accreditation.
+func (p *play) accredit(ctx context.Context, lab trade.Dealer) {
+	const draft = ringDir + "/accreditation.draft"
+	first, second := p.associations[0], p.associations[1]
+	p.custody(ctx, 0, "accredit", lab.Party().String(), "--name", "Made-up Laboratory", "--kinds", "grading-report",
+		"--second", second.Name, "--draft", draft, "--key", keyPath(first))
+	for _, signer := range []trade.Dealer{second, lab} {
+		p.custody(ctx, 0, "countersign", draft, "--yes", "--key", keyPath(signer))
 	}
 }
 

@@ -30,7 +30,9 @@ type Act struct {
 	Title    string
 	Sentence string
 	Details  []Detail
-	Took     time.Duration
+	// Shown is how many of the details the terminal prints. The page has all.
+	Shown int
+	Took  time.Duration
 }
 
 // Detail is one piece of evidence for an act: exactly one field is set.

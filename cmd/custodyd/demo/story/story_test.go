@@ -69,7 +69,9 @@ func TestTerminal(t *testing.T) {
 	s := sample()
 	terminal := NewTerminal(&b)
 	terminal.Begin(1, s.Acts[0].Title)
+	s.Acts[0].Shown = 3
 	terminal.End(s.Acts[0])
+	terminal.Line(s.Acts[0])
 	want := "\n 1. Founding\n" +
 		"    It was founded. (1.50 s)\n" +
 		"      A detail.\n" +
@@ -78,8 +80,7 @@ func TestTerminal(t *testing.T) {
 		"      mumbai     1,234\n" +
 		"      $ custody audit\n" +
 		"      not ok: <entry 7>\n" +
-		"      | ▄█  ▂|\n" +
-		"      Writes\n"
+		" 1. Founding (1.50 s)\n"
 	if b.String() != want {
 		t.Errorf("got\n%s\nwant\n%s", b.String(), want)
 	}

@@ -27,7 +27,7 @@ func (t *Terminal) Begin(number int, title string) {
 // End prints what happened.
 func (t *Terminal) End(a Act) {
 	fmt.Fprintln(t.w, wrap(fmt.Sprintf("%s (%s)", a.Sentence, Seconds(a.Took)), 4))
-	for _, d := range a.Details {
+	for _, d := range a.Details[:a.Shown] {
 		switch {
 		case d.Text != "":
 			fmt.Fprintln(t.w, wrap(d.Text, 6))
@@ -35,10 +35,16 @@ func (t *Terminal) End(a Act) {
 			t.table(d.Table)
 		case d.Output != nil:
 			t.output(d.Output)
-		case d.Chart != nil:
-			t.chart(d.Chart)
 		}
 	}
+}
+
+// Heading prints a line above acts that are told by Line.
+func (t *Terminal) Heading(text string) { fmt.Fprintf(t.w, "\n%s\n", text) }
+
+// Line tells in one line that an act has happened.
+func (t *Terminal) Line(a Act) {
+	fmt.Fprintf(t.w, "%2d. %s (%s)\n", a.Number, a.Title, Seconds(a.Took))
 }
 
 // tableIndent is what stands before the first column.
@@ -97,32 +103,6 @@ func (t *Terminal) output(o *Output) {
 	for line := range strings.Lines(o.Text) {
 		fmt.Fprintf(t.w, "      %s\n", strings.TrimRight(line, "\r\n"))
 	}
-}
-
-// bars are the heights of a chart one line high.
-var bars = []rune(" ▁▂▃▄▅▆▇█")
-
-func (t *Terminal) chart(c *Chart) {
-	highest := 1
-	for _, count := range c.Counts {
-		highest = max(highest, count)
-	}
-	const columns = 100
-	step := max(1, (len(c.Counts)+columns-1)/columns)
-	var line strings.Builder
-	for i := 0; i < len(c.Counts); i += step {
-		top := 0
-		for _, count := range c.Counts[i:min(i+step, len(c.Counts))] {
-			top = max(top, count)
-		}
-		height := top * (len(bars) - 1) / highest
-		if top > 0 {
-			height = max(height, 1)
-		}
-		line.WriteRune(bars[height])
-	}
-	fmt.Fprintf(t.w, "      |%s|\n", line.String())
-	fmt.Fprintln(t.w, wrap(c.Caption, 6))
 }
 
 const lineWidth = 110
