@@ -111,7 +111,10 @@ func (b *transformBuilder) checkWhole(view *custodyv1.ItemView) error {
 		first = "weigh its parts and take it apart"
 	}
 	item := itemOf(view.Item).String()
-	return fault.New(PieceIsWhole, "", "item %s is a piece: %s first, then %s what comes out", item, first, words.Of(b.body.Process)).With("item", item)
+	return &Refusal{
+		&client.Refused{Reason: ledger.MaterialMismatch, Field: "transform.inputs", Message: "a piece is not cut, melted or refined"},
+		fault.New(PieceIsWhole, "", "item %s is a piece: %s first, then %s what comes out", item, first, words.Of(b.body.Process)).With("item", item),
+	}
 }
 
 // lostLines returns the lines of stones and precious metal that a disassembly makes no item of.
