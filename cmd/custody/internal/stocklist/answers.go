@@ -51,6 +51,7 @@ const (
 	KeyZircon    = "zircon"     // natural or cubic-zirconia
 	KeyOrigin    = "origin-is"  // mined or made-in, of a column called just "origin" in a list of jewelry
 	KeySources   = "sources"    // record or private, of mines and producers
+	KeyParcels   = "parcels"    // KeyQuantity for the loose stones in a list that has jewelry too
 	KeyConfirm   = "confirm"    // all: confirms every Proposal that has no answer of its own
 )
 
@@ -72,7 +73,7 @@ func (a Answers) Validate() error {
 		KeyGold: askGold.Choices, KeyZircon: askZircon.Choices, KeyOrigin: askOrigin.Choices, KeySources: askSources.Choices, KeyConfirm: {"all"},
 		KeyNature: append(slices.Clone(natures), unknownAnswer), KeyHeading: natures, KeyMaterial: words.All[custodyv1.Material](),
 		KeyAcquired: words.All[custodyv1.Acquisition](), KeyBasis: words.All[custodyv1.MassBasis](),
-		KeyPrice: {"total", "per-carat"}, KeyQuantity: {"all", "each"}, KeyUnit: slices.Concat(weightUnits, goodsUnits[1:]),
+		KeyPrice: {"total", "per-carat"}, KeyQuantity: {"all", "each"}, KeyParcels: {"all", "each"}, KeyUnit: slices.Concat(weightUnits, goodsUnits[1:]),
 		KeyStage: askStage.Choices, KeyOwner: ownerChoices, KeyPearls: pearlChoices, KeySpecies: nil, KeyTreatment: nil,
 		KeyCurrency: nil, KeyLab: nil, KeySeparator: nil, KeyEncoding: nil, KeySheet: nil, KeyWeight: nil,
 	}

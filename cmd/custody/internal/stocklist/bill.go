@@ -23,6 +23,7 @@ type bill struct {
 	gross, fine uint64
 	anyMetal    uint64 // weight of all metal, if its column names none
 	incomplete  bool
+	loose       bool // the row is stones without a setting
 	stated      bool // a cell lists all materials
 }
 

@@ -101,9 +101,16 @@ func (r *reading) isGoods() bool {
 		return true
 	}
 	_, carats := r.cell("carat")
-	saysLoose := slices.ContainsFunc(r.labels("name", "kind"), func(text string) bool { return strings.Contains(strings.ToLower(text), "loose") })
-	return !saysLoose && !r.isExported() && (carats == "" || r.stoneIssues.Blocked || r.list.answers[KeyForm] != "")
+	if r.isExported() || r.saysLoose() && r.shop != nil {
+		return false
+	}
+	// Loose stones that have only the columns of set ones are read through them.
+	return carats == "" || r.stoneIssues.Blocked || r.column("carat").isOfPieces() && r.saysLoose() || r.list.answers[KeyForm] != "" && !r.saysLoose()
 }
+
+var looseWord = regexp.MustCompile(`(?i)\b(loose|unset|unmounted|parcels?|melee)\b`)
+
+func (r *reading) saysLoose() bool { return slices.ContainsFunc(r.names(), looseWord.MatchString) }
 
 // labels returns the cells with some roles, as plain text.
 func (r *reading) labels(meanings ...string) (texts []string) {
@@ -221,6 +228,7 @@ func (r *reading) readGoods() {
 	r.wording = words.OneLine(cmp.Or(strings.Join(slices.DeleteFunc(r.labels("name", "description"), isProse), ", "), r.Name))
 	b := &bill{reading: r, form: r.form()}
 	b.gather()
+	b.loose = b.mayBeLoose() && r.saysLoose()
 	b.confirm()
 	b.register()
 	r.readPrice()

@@ -19,6 +19,10 @@ const calculated = custodyv1.MassBasis_MASS_BASIS_CALCULATED
 // register turns the bill into a registration: metal if it is one known alloy and no finished piece, else a piece.
 func (b *bill) register() {
 	count := b.readQuantity()
+	if b.loose {
+		b.registerLoose(count)
+		return
+	}
 	if b.form == bulk {
 		count = 1
 	}
@@ -40,6 +44,44 @@ func (b *bill) register() {
 	}
 	if count > 1 {
 		b.Register.Count = count
+	}
+}
+
+func (b *bill) mayBeLoose() bool {
+	return len(b.metals) == 0 && len(b.stones) == 1 && b.anyMetal == 0 && b.stones[0].Material != custodyv1.Material_MATERIAL_OTHER
+}
+
+// registerLoose registers the row's only stones as a single or a parcel.
+func (b *bill) registerLoose(quantity uint32) {
+	s := b.stones[0]
+	if s.Micrograms = cmp.Or(s.Micrograms, b.gross); quantity > 1 && quantity != s.Count {
+		question, answer := b.parcelWeight(b.quantityColumn)
+		if answer == "" {
+			b.blocking = append(b.blocking, question)
+		}
+		if b.each = answer == "each"; b.each {
+			s.Micrograms = scale(s.Micrograms, uint64(quantity), 1)
+		}
+		s.Count = uint32(min(uint64(max(s.Count, 1))*uint64(quantity), ledger.PiecesMax+1))
+	}
+	if s.Count == 0 && !slices.ContainsFunc(b.names(), parse.Several) {
+		s.Count = 1
+		b.assume("pieces", "one stone a line", unsaid, nil)
+	}
+	g, line := b.Register, b.stoneLine(s, 1)
+	switch {
+	case line.Mass == nil:
+		b.fail(nil, "the weight of the stones, since they are loose")
+		return
+	case line.NatureUnknown && b.blocking == nil:
+		b.fail(nil, "the word natural, cultured or laboratory-grown before the stone's name: only set stones can be of unknown nature")
+	case line.Stage == polished:
+		b.assume(KeyStage, "polished", unsaid, nil)
+	}
+	g.Material, g.Form, g.Nature, g.Stage, g.Mass, g.Count = line.Material, line.Form, line.Nature, line.Stage, line.Mass, line.Count
+	g.Description, g.Treatments, g.Origin = line.Description, line.Treatments, line.Origin
+	if g.Origin == nil {
+		g.Origin = []*custodyv1.OriginComponent{{Micrograms: g.Mass.Micrograms, Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN}}
 	}
 }
 

@@ -1,6 +1,7 @@
 package stocklist
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -22,6 +23,9 @@ func goodsOf(l *List) string {
 			count = fmt.Sprint(g.Count, "x")
 		}
 		head := words.Join(" ", row.Stock, count, words.Of(g.Form), vocabulary.Decimal(g.Mass.GetMicrograms(), custodyv1.Unit_UNIT_GRAM))
+		if !format.IsJewelryOrMetal(g) {
+			head += " " + words.Join(" ", words.Of(g.Nature), cmp.Or(g.Description.GetSpecies(), words.Of(g.Material)))
+		}
 		rows = append(rows, words.Join(": ", head, strings.NewReplacer(", origin unknown", "", ", weight unknown", " ?").Replace(format.Bill(g))))
 	}
 	return strings.Join(rows, " | ")
@@ -94,6 +98,18 @@ func TestJewelryAndMetal(t *testing.T) {
 		{"SKU,Qty,Metal,Gross Wt (g),Dia Wt,Dia Pcs\nR-1,3,14K,2.2,1,1 @quantity=each", "R-1 3x piece 6.6: gold 585 6 g; 3 natural diamond 3.00 ct", ""},
 		{"SKU,Qty,Metal,Gross Wt (g),Dia Wt,Dia Pcs\nR-1,3,14K,6.6,3,3 @quantity=all", "R-1 3x piece 6.6: gold 585 6 g; 3 natural diamond 3.00 ct", ""},
 		{"SKU,Qty,Metal,Dia Wt\nR-1,0,14K,1\nTotal,,,1", "", "none in stock"},
+
+		// Loose stones among jewelry are no pieces, and a parcel's weight is asked about by itself.
+		{"SKU,Description,Metal,Total Weight (g),Diamond ctw,Qty\nR-1,Band,14K,3,,1\nC-1,Loose round diamond,,,1.00,1\nC-2,Loose lab grown diamond,,,2,1\n" +
+			"C-3,Loose emerald 1.50 ct,,,,1 @weight-is=gross @confirm=all",
+			"R-1 piece 3: gold 585 3 g | C-1 single 0.2 natural diamond | C-2 single 0.4 lab-grown diamond | C-3 single 0.3 natural emerald", ""},
+		{"SKU,Description,Metal,Dia Wt,Qty\nR-1,Ring,14K,1,2\nC-1,Loose diamond melee,,3,60 @quantity=each", "", "asks parcels"},
+		{"SKU,Description,Metal,Dia Wt,Qty\nR-1,Ring,14K,1,2\nC-1,Loose diamond melee,,3,60 @quantity=each @parcels=all",
+			"R-1 2x piece: gold 585 ?; natural diamond 2.00 ct | C-1 60x counted-parcel 0.6 natural diamond", ""},
+		{"SKU,Type,Metal,Carat,Color,Qty\nR-1,Diamond ring,14K,1,,2\nC-1,Parcel,,3,G,60 @quantity=each @confirm=all", "R-1 2x piece: gold 585 ?; natural diamond 2.00 ct", "asks parcels"},
+		{"SKU,Name,Metal,Dia Wt\nR-1,Ring,14K,1\nC-1,Ruby 2.00 ct,, @confirm:a setting of unknown metal, ruby=loose",
+			"R-1 piece: gold 585 ?; natural diamond 1.00 ct | C-1 single 0.4 natural ruby", ""},
+		{"SKU,Name,Metal,Dia Wt\nR-1,Ring,14K,1\nC-1,Loose ruby,,", "R-1 piece: gold 585 ?; natural diamond 1.00 ct", "since they are loose"},
 
 		// Web shops.
 		{shopify + "band,Gold band,,Rings,Metal,14K,,2.6,1,180,a.jpg\nband,,,,,18K,P-2,3,2,240,\nband,,,,,,,,,,b.jpg @weight-is=gross @confirm=all",

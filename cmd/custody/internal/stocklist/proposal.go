@@ -26,15 +26,17 @@ type Proposal struct {
 
 // Answers to a proposal. Any other text names the right materials.
 const (
-	Confirmed   = "yes"
-	confirmPart = "partly"
-	confirmNone = "unknown"
-	confirmSkip = "skip"
+	Confirmed    = "yes"
+	confirmPart  = "partly"
+	confirmNone  = "unknown"
+	confirmSkip  = "skip"
+	confirmLoose = "loose"
 )
 
 const (
 	proposalPrefix   = KeyConfirm + ":"
 	proposalExamples = 3
+	unknownSetting   = "a setting of unknown metal"
 )
 
 // IsProposal reports whether a question asks to confirm a Proposal.
@@ -77,8 +79,11 @@ func (b *bill) materials() string {
 	for _, s := range b.stones {
 		stones = append(stones, partName(s.Part))
 	}
+	if b.loose {
+		return "loose " + stones[0]
+	}
 	if metals == nil {
-		metals = []string{"a setting of unknown metal"}
+		metals = []string{unknownSetting}
 	}
 	slices.Sort(metals)
 	slices.Sort(stones)
@@ -90,7 +95,7 @@ func (b *bill) isProposed() bool {
 	if slices.ContainsFunc(b.metals, func(m *metalLine) bool { return m.proposed }) || slices.ContainsFunc(b.stones, func(s *stoneLine) bool { return s.proposed }) {
 		return true
 	}
-	if len(b.metals) == 0 && b.blocking == nil && !b.isExported() { // it may be no piece at all
+	if len(b.metals) == 0 && !b.loose && b.blocking == nil && !b.isExported() { // it may be no piece at all
 		return true
 	}
 	isWeighed := len(b.metals) == 1 && b.gross != 0 && b.metals[0].Micrograms == b.gross
@@ -112,6 +117,10 @@ func (b *bill) confirm() {
 	case "", Confirmed:
 	case confirmPart:
 		b.incomplete = true
+	case confirmLoose:
+		if b.loose = b.mayBeLoose(); !b.loose {
+			b.fail(nil, "one kind of stone and no metal, since you said that these are loose")
+		}
 	case confirmSkip:
 		b.skip = "left out, as you said"
 	case confirmNone:
@@ -185,13 +194,17 @@ func (p *Preview) askProposals() {
 		for _, e := range group.Examples {
 			examples = append(examples, fmt.Sprintf("%q", e.Found))
 		}
+		choices := []string{Confirmed, confirmPart, confirmNone, confirmSkip}
+		if strings.HasPrefix(group.Materials, unknownSetting+",") {
+			choices = append(choices, confirmLoose)
+		}
 		p.Questions = append(p.Questions, &Question{
 			Key: group.Key, Open: true,
 			Text:    fmt.Sprintf("%s, such as %s. Made of: %s?", telling.Count(group.Lines, "line"), telling.List(examples, "and"), group.Materials),
-			Choices: []string{Confirmed, confirmPart, confirmNone, confirmSkip},
+			Choices: choices,
 			Labels: map[string]string{
 				Confirmed: "yes, and of nothing else", confirmPart: "yes, but there may be more",
-				confirmNone: "not sure: record these materials as unknown", confirmSkip: "leave these lines out",
+				confirmNone: "not sure: record these materials as unknown", confirmSkip: "leave these lines out", confirmLoose: "no, these stones are loose",
 			},
 		})
 	}

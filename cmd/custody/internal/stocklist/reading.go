@@ -276,6 +276,19 @@ func (r *reading) readWeight() {
 
 var totalWeight = regexp.MustCompile(`^tot|^gesamt|total$|^(lot|parcel)`)
 
+// parcelWeight returns the question whether the weight of several loose stones is that of each, and its answer.
+// That equal rings are weighed one by one says nothing of a parcel in the same list.
+func (r *reading) parcelWeight(quantity *column) (q *Question, answer string) {
+	q = &Question{
+		Key: KeyQuantity, Choices: []string{"all", "each"},
+		Text: fmt.Sprintf("Where %s is above 1, is the weight that of all stones together, or of each?", quantity.text),
+	}
+	if answer = r.list.answers[KeyQuantity]; r.hasGoods && answer != "all" {
+		q.Key, answer = KeyParcels, ""
+	}
+	return q, cmp.Or(r.list.answers[KeyParcels], answer)
+}
+
 // readPieces makes a counted parcel of a row of several stones.
 func (r *reading) readPieces() {
 	count := value(r, "pieces", parse.Count)
@@ -288,7 +301,7 @@ func (r *reading) readPieces() {
 		if quantity < 2 || quantity == count {
 			continue
 		}
-		switch answer := r.list.answers[KeyQuantity]; {
+		switch question, answer := r.parcelWeight(c); {
 		case count > 1:
 			r.fail(c, fmt.Sprintf("1 or %d, as the row says elsewhere; give each parcel its own row", count))
 		case answer == "" && name == "in-stock" && totalWeight.MatchString(r.column("carat").key):
@@ -298,8 +311,7 @@ func (r *reading) readPieces() {
 			r.Register.Mass.Micrograms = min(r.Register.Mass.Micrograms, ledger.MassMicrogramsMax/uint64(quantity)+1) * uint64(quantity)
 			r.warn("several in stock: they become one parcel of that many times the weight", c.text+" "+r.text(c))
 		case answer == "":
-			r.ask(c, "to be told whether the weight is of all stones or of each", &Question{Key: KeyQuantity, Choices: []string{"all", "each"},
-				Text: fmt.Sprintf("Where %s is above 1, is the weight that of all stones together, or of each?", c.text)})
+			r.ask(c, "to be told whether the weight is of all stones or of each", question)
 		}
 		count = quantity
 	}
