@@ -65,6 +65,7 @@ func (s *Service) PlanOffer(ctx context.Context, t Target, o Sending) (*Plan, er
 			o.ExpiresAt = o.Until.Add(-min(term/10, time.Minute))
 		}
 	}
+	o.Price = forAll(o.Price, cmp.Or(o.Part.GetCount(), p.Line.View.GetMatter().GetCount()))
 	p.say("Send", "Sent", "to", n.party(o.To), n.terms(o.Mode, o.Until, o.Part), words.After("for ", words.OneLine(o.Price)))
 	p.Text += " The answer is due by " + n.deadline(o.ExpiresAt) + "."
 	p.Due = o.ExpiresAt

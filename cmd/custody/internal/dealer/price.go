@@ -13,6 +13,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
+// each ends the price of one of several equal pieces.
+const each = " each"
+
 var (
 	standardPrice = regexp.MustCompile(`^\d{1,13}(\.\d\d?)? ([A-Z]{3})$`)
 	// In these currencies, 4.500 may well be four and a half.
@@ -20,8 +23,13 @@ var (
 )
 
 // ParsePrice reads a price as people type it, such as 5252EUR or €4.500, and writes it in one
-// form: "4500 EUR", or "4500 EUR/ct". Empty text is no price.
+// form: "4500 EUR", "4500 EUR/ct" or "4500 EUR each". Empty text is no price.
 func ParsePrice(text string) (string, error) {
+	if amount, ok := strings.CutSuffix(text, each); ok && !strings.HasSuffix(amount, each) {
+		if price, err := ParsePrice(amount); err == nil && standardPrice.MatchString(price) {
+			return price + each, nil
+		}
+	}
 	if m := standardPrice.FindStringSubmatch(text); text == "" || m != nil && slices.Contains(parse.Currencies(m[2]), m[2]) {
 		return text, nil
 	}
@@ -43,7 +51,7 @@ func ParsePrice(text string) (string, error) {
 
 // ParsePriceLike is like ParsePrice, but gives a bare amount the currency of another price, unless that is per carat.
 func ParsePriceLike(text, other string) (string, error) {
-	if _, currency := Cents(other); currency != "" && isBare(text) {
+	if _, currency := Cents(forAll(other, 1)); currency != "" && isBare(text) {
 		text += " " + currency
 	}
 	return ParsePrice(text)
@@ -51,6 +59,17 @@ func ParsePriceLike(text, other string) (string, error) {
 
 func priceText(cents uint64, currency string) string {
 	return parse.Money{Cents: cents}.Amount() + " " + currency
+}
+
+// forAll multiplies out the price of each of count pieces. It leaves any other price alone.
+func forAll(price string, count uint32) string {
+	amount, ok := strings.CutSuffix(price, each)
+	cents, currency := Cents(amount)
+	high, total := bits.Mul64(cents, uint64(max(count, 1)))
+	if !ok || currency == "" || high > 0 {
+		return price
+	}
+	return priceText(total, currency)
 }
 
 // worth reads a price in the form of ParsePrice, for goods of a weight. Of any other text the currency is "".

@@ -56,7 +56,7 @@ func (s *Service) PlanReceipt(ctx context.Context, t Target, r Receipt) (*Plan, 
 	p.body = &custodyv1.Accept{Item: p.ref, Offer: offer.EventId, From: from[:], Received: part}
 	p.change = change{OfOutput: offer.Part != nil, Label: r.Label}
 	if movesTitle(offer.Mode) {
-		cost := totalOf(r.Cost, cmp.Or(part.GetMicrograms(), p.Line.Micrograms))
+		cost := totalOf(forAll(r.Cost, cmp.Or(part.GetCount(), p.Line.View.GetMatter().GetCount())), cmp.Or(part.GetMicrograms(), p.Line.Micrograms))
 		p.change.Trade = &book.Trade{Purchase: true, Event: ledger.EventID(offer.EventId), Partner: from, Price: cost, Invoice: r.Invoice}
 	} else if r.Cost+r.Invoice != "" {
 		return nil, fault.New(fault.Invalid, "cost", "cost and invoice are kept for purchases only; leave them out")

@@ -223,7 +223,7 @@ func Total(lines []*Line) Totals {
 			continue
 		}
 		t.Micrograms += l.Micrograms
-		if cents, currency := worth(l.Price, l.Micrograms); currency != "" {
+		if cents, currency := worth(forAll(l.Price, l.View.GetMatter().GetCount()), l.Micrograms); currency != "" {
 			sums[currency] += cents
 		} else {
 			t.Unpriced++

@@ -74,11 +74,7 @@ func (r TableRow) Weight() string {
 
 // worth returns the row's price in all. A list may have given it for each of several.
 func (r TableRow) worth() (cents uint64, currency string) {
-	price, each := strings.CutSuffix(r.Price, " each")
-	if cents, currency = worth(price, r.Micrograms); each {
-		cents *= uint64(max(r.Count, 1))
-	}
-	return cents, currency
+	return worth(forAll(r.Price, r.Count), r.Micrograms)
 }
 
 // Table is a page of the stock table.

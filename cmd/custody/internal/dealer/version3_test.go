@@ -78,6 +78,23 @@ func TestUnknownValuesAreFilledInOnce(t *testing.T) {
 	}
 }
 
+func TestPriceOfEachIsMultiplied(t *testing.T) {
+	m, ctx := newMarket(t, ledgertest.OnVersion3), t.Context()
+	s := m.open(m.Dealer())
+	chains := s.do(s.planGoods("form=piece count=5", "silver 925 10g form=part count=5"))
+	price := must(ParsePrice("677USD each"))
+	for count, want := range map[uint32]string{0: "3385 USD", 1: "677 USD", 2: "1354 USD"} {
+		if got := must(s.PlanSale(ctx, chains, Sale{Price: price, Count: count})).change.Trade.Price; got != want {
+			t.Errorf("%d at %s: sold for %s, want %s", count, price, got, want)
+		}
+	}
+	for _, text := range []string{" each", "5 USD each each", "5 USD/ct each"} {
+		if got, err := ParsePrice(text); err == nil {
+			t.Errorf("ParsePrice(%q) = %q, want an error", text, got)
+		}
+	}
+}
+
 func TestEqualPiecesGoByCount(t *testing.T) {
 	m, ctx := newMarket(t, ledgertest.OnVersion3), t.Context()
 	s, buyer := m.open(m.Dealer()), m.open(m.Dealer())

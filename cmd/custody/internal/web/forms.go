@@ -138,7 +138,7 @@ var forms = []*form{
 			number, price, photo, supplier, cost, invoice, note,
 		}},
 	{Name: "import", Title: "Import a list", Button: "Look at it", run: importList,
-		Note: "For loose stones and parcels that you own. You see what was understood and assumed before anything is signed. No stone is registered twice.",
+		Note: "For jewelry, metal, stones and parcels that you own. You see what was understood and assumed before anything is signed. Nothing is registered twice.",
 		Fields: []field{
 			{Name: "list", Label: "Stock list, as CSV or Excel file", Type: "file", Required: true, Wide: true},
 			{Name: "acquired", Label: "How the new goods came to you", Choices: acquired.Choices, Wide: true},
