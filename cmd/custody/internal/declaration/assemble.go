@@ -87,6 +87,7 @@ func (item *Item) addOwnWord(own Declarant) {
 	item.Own = OwnItem{Stock: words.OneLine(said.Stock), Name: words.OneLine(said.Name)}
 	item.Label = cmp.Or(item.Own.Stock, item.ID[:8])
 	for _, m := range item.Materials {
+		m.nameSayers(own.Party)
 		for _, chain := range m.Chains {
 			for i := range chain {
 				chain[i].Own = own.about(chain[i])

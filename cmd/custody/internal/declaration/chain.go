@@ -12,16 +12,24 @@ import (
 // lotsMax bounds the chains of one material: a melt can have thousands of inputs.
 const lotsMax = 20
 
-// addChains follows each lot in which a path begins to the path's end.
-func (m *Material) addChains(names telling.Names, path []*provenance.Item) {
-	onPath := make(map[*provenance.Item]bool, len(path))
+// beginnings returns the lots in which a path begins, and the set of all its items.
+func beginnings(path []*provenance.Item) (lots []*provenance.Item, onPath map[*provenance.Item]bool) {
+	onPath = make(map[*provenance.Item]bool, len(path))
 	for _, item := range path {
 		onPath[item] = true
 	}
 	for _, item := range path {
-		if slices.ContainsFunc(item.Inputs, func(l provenance.Link) bool { return onPath[l.Item] }) {
-			continue
+		if !slices.ContainsFunc(item.Inputs, func(l provenance.Link) bool { return onPath[l.Item] }) {
+			lots = append(lots, item)
 		}
+	}
+	return lots, onPath
+}
+
+// addChains follows each lot in which a path begins to the path's end.
+func (m *Material) addChains(names telling.Names, path []*provenance.Item) {
+	lots, onPath := beginnings(path)
+	for _, item := range lots {
 		first := firstStep(item)
 		m.lots = append(m.lots, first)
 		if len(m.Chains) == lotsMax {

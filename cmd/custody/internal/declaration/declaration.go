@@ -48,6 +48,7 @@ type Counts struct {
 	Items     int `json:"items"`
 	Materials int `json:"materials"`
 	Unknown   int `json:"unknown_origin"`
+	Disputed  int `json:"disputed_origin,omitempty"` // of those that are not Unknown
 	Unweighed int `json:"unweighed"`
 }
 
@@ -97,16 +98,21 @@ type Material struct {
 	Chains   [][]Step `json:"chains"`
 	MoreLots int      `json:"more_lots,omitempty"` // beyond lotsMax; they have no chain here
 
-	unit    custodyv1.Material // decides between carats and grams
-	gold    bool
-	unasked bool   // a request to a supplier has no row for it
-	lots    []Step // the first step of every lot
+	unit       custodyv1.Material // decides between carats and grams
+	gold       bool
+	unasked    bool     // a request to a supplier has no row for it
+	lots       []Step   // the first step of every lot
+	supplied   bool     // a supplier's declaration gives its origin, and not only a name
+	otherNames string   // Earlier without the countries, which Text has
+	sayers     []string // the parties that stated the origin or filed the copies
+	copies     string   // the kinds of those copies
 }
 
 // Origin is where a material is said to come from.
 type Origin struct {
 	Kind      string   `json:"origin_kind"`
 	Countries []string `json:"possible_countries,omitempty"` // beside the kind "unknown": of a part of it
+	Disputed  bool     `json:"disputed,omitempty"`           // Countries then has all that were ever stated
 	Text      string   `json:"origin"`
 }
 
@@ -165,11 +171,14 @@ type Refiner struct {
 // the declarant's word.
 type Supplier struct {
 	Name      string `json:"name"`
-	Answer    string `json:"answer"` // full, part, none or not-needed
-	Materials int    `json:"materials"`
+	Answer    string `json:"answer"`    // full, part, none or not-needed
+	Materials int    `json:"materials"` // that it is asked about: the sum of the next three
 	Answered  int    `json:"answered"`
+	Disputed  int    `json:"disputed_origin"`
 	Unknown   int    `json:"unknown_origin"`
 	Text      string `json:"text"`
+
+	replied bool // if only with the name of a refiner
 }
 
 // Cause is a gap or a warning, with the labels of all items that it concerns.

@@ -74,7 +74,7 @@ func extractItem(g *provenance.Graph, i *provenance.Item) (*Item, error) {
 	if i.Status != rules.Live {
 		return nil, fault.New(Ended, "", "item %s cannot be declared: %s", i.ID, r.Items[0].Status)
 	}
-	item := &Item{id: i.ID, ID: i.ID.String(), What: telling.Name(i, ""), Mass: massOf(i.Matter.Mass, i.Matter.Material), HSCode: i.HSCode, Current: i.Stated}
+	item := &Item{id: i.ID, ID: i.ID.String(), What: goodsName(i), Mass: massOf(i.Matter.Mass, i.Matter.Material), HSCode: i.HSCode, Current: i.Stated}
 	outermost := i
 	for ; outermost.Piece != nil; outermost = outermost.Piece {
 		item.within = append(item.within, outermost.Piece.ID.String())
@@ -85,10 +85,10 @@ func extractItem(g *provenance.Graph, i *provenance.Item) (*Item, error) {
 	names := telling.Names{Graph: g, InWords: true}
 	for _, part := range provenance.Origins(i) {
 		if len(part.Origins) == 0 {
-			item.Materials = append(item.Materials, newMaterial(names, part.Part, nil))
+			item.Materials = append(item.Materials, newMaterial(names, i, part.Part, nil))
 		}
 		for _, o := range part.Origins {
-			item.Materials = append(item.Materials, newMaterial(names, part.Part, &o))
+			item.Materials = append(item.Materials, newMaterial(names, i, part.Part, &o))
 		}
 		if part.Matter.NatureUnknown() {
 			item.addGap("nature-unknown", "Whether a stone or pearl is natural is not known.")
@@ -140,16 +140,13 @@ func (item *Item) addGaps(i *provenance.Item) {
 }
 
 // newMaterial makes the line of one origin of a part, or of a part that has none.
-func newMaterial(names telling.Names, part provenance.Part, o *provenance.Origin) *Material {
+func newMaterial(names telling.Names, item *provenance.Item, part provenance.Part, o *provenance.Origin) *Material {
 	matter := part.Matter
-	if matter.Material == custodyv1.Material_MATERIAL_PEARL && matter.Species != "" {
-		matter.Species += " pearl"
-	}
 	m := &Material{
 		unasked: !isAsked(matter),
 		Line:    part.Line, Of: part.Item.ID.String(), Unlisted: part.Unlisted, unit: matter.Material,
-		Part:     strings.Join(append([]string{telling.PartName(part)}, telling.PartNumbers(part)...), ", "),
-		Material: telling.Material(matter), Mass: massOf(matter.Mass, matter.Material),
+		Part:     partName(item, part),
+		Material: materialName(matter), Mass: massOf(matter.Mass, matter.Material),
 		Origin: Origin{Kind: unknown, Text: unknown}, Evidence: unknown,
 	}
 	if o == nil || part.Unlisted {
@@ -162,12 +159,18 @@ func newMaterial(names telling.Names, part provenance.Part, o *provenance.Origin
 		m.unasked = o.Metal > custodyv1.Metal_METAL_RUTHENIUM
 		m.Alloying = o.Metal != cmp.Or(matter.Metal, provenance.MainMetal(matter))
 	}
+	if telling.MayBePlating(item, part) {
+		m.Material = plating
+	}
 	said := o.Said()
 	m.Mass, m.Origin = massOf(o.Micrograms, matter.Material), originOf(said)
+	m.Origin.addDoubts(o.Ever.Countries, o.Disputed || telling.IsStone(matter.Material) && natureContradicted(o))
+	earlier := o.Earlier()
+	m.otherNames = telling.List(slices.Concat(earlier.Producers, earlier.Refiners), "and")
 	m.Mine, m.Producer = said.Mine, said.Producer
 	m.Refiner, m.RefinerID = said.Refiner, said.RefinerID
 	m.Earlier = names.Earlier(*o)
-	m.addBasis(o)
+	m.addBasis(part, o)
 	m.addChains(names, o.Path())
 	return m
 }
@@ -177,7 +180,7 @@ func isAsked(m rules.Matter) bool {
 	if m.Material == custodyv1.Material_MATERIAL_PEARL {
 		return m.Nature == custodyv1.Nature_NATURE_NATURAL
 	}
-	return m.Material != custodyv1.Material_MATERIAL_OTHER && m.Nature != custodyv1.Nature_NATURE_IMITATION
+	return m.Material != custodyv1.Material_MATERIAL_OTHER && m.Nature != custodyv1.Nature_NATURE_IMITATION && m.Nature != custodyv1.Nature_NATURE_LAB_GROWN
 }
 
 func originOf(s rules.Source) Origin {
@@ -194,7 +197,26 @@ func originOf(s rules.Source) Origin {
 	return o
 }
 
-func (m *Material) addBasis(o *provenance.Origin) {
+// addDoubts puts a dispute, and every other country that was ever stated, into the text. Totals go
+// by the text, so such goods are never added to those of a plain origin.
+func (o *Origin) addDoubts(ever []string, disputed bool) {
+	others := slices.DeleteFunc(slices.Clone(ever), func(code string) bool { return slices.Contains(o.Countries, code) })
+	o.Text += words.After("; the record also names ", telling.Names{InWords: true}.Countries(strings.Join(others, " "), "and"))
+	if disputed {
+		o.Disputed, o.Text = true, "disputed: "+o.Text
+		o.Countries = append(o.Countries, others...)
+		slices.Sort(o.Countries)
+	}
+}
+
+// natureContradicted reports whether a finding of another nature stands, and no correction followed it.
+func natureContradicted(o *provenance.Origin) bool {
+	return o.GrownBy() == nil && slices.ContainsFunc(o.Warnings, func(w provenance.Warning) bool {
+		return w.Code == provenance.WarningContrary && w.Document != nil && w.Document.Stands() && w.Document.FindsOtherNature()
+	})
+}
+
+func (m *Material) addBasis(part provenance.Part, o *provenance.Origin) {
 	basis, issuers, documents := o.Basis, o.Issuers, o.Papers()
 	if r := o.Reported; r != nil {
 		m.ReportedOn = telling.Date(r.Document.RecordedAt)
@@ -208,10 +230,21 @@ func (m *Material) addBasis(o *provenance.Origin) {
 	var kinds []string
 	for _, d := range documents {
 		m.Documents = append(m.Documents, d.Index)
-		m.Answered = m.Answered || d.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION
+		if a := d.Attest; a.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION {
+			m.Answered = true
+			m.supplied = m.supplied || len(a.Countries) > 0 || a.OriginKind != 0 && a.OriginKind != custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
+		}
+		if d.Basis == basis {
+			m.sayers = append(m.sayers, d.Party.String())
+		}
 		kind := vocabulary.WithArticle(vocabulary.InFull(vocabulary.Word(d.Attest.Kind))) + words.After(" of ", d.Attest.Issuer)
 		if d.Basis == provenance.BasisCopy && !slices.Contains(kinds, kind) {
 			kinds = append(kinds, kind)
+		}
+	}
+	for _, w := range o.Warnings { // an answer that contradicts the record is an answer too
+		if d := w.Document; w.Code == provenance.WarningContrary && d != nil && d.Stands() {
+			m.Answered = m.Answered || d.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION
 		}
 	}
 	m.Evidence, m.Basis = telling.Level(o.Level), basis.String()
@@ -220,12 +253,32 @@ func (m *Material) addBasis(o *provenance.Origin) {
 	}
 	switch basis {
 	case provenance.BasisSeller:
-		m.WhoSays = "the seller"
+		if o.Reported == nil {
+			m.sayers = append(m.sayers, recorders(part, o)...)
+		}
 	case provenance.BasisCopy:
-		m.WhoSays = cmp.Or(words.Some(kinds, 3, "and"), "a document") + " that the seller filed; not checked with its issuer"
+		m.copies = cmp.Or(words.Some(kinds, 3, "and"), "a document")
 	case provenance.BasisIssuer:
 		m.WhoSays = telling.Issuers(issuers)
 	}
+}
+
+// recorders returns the parties that put an origin on the record or corrected it.
+func recorders(part provenance.Part, o *provenance.Origin) (parties []string) {
+	if part.Line > 0 {
+		parties = append(parties, part.ListedBy().Party.String())
+	} else {
+		lots, _ := beginnings(o.Path())
+		for _, lot := range lots {
+			parties = append(parties, lot.MadeBy.Party.String())
+		}
+	}
+	for _, w := range o.Warnings {
+		if w.Code == provenance.WarningCorrected || w.Event == o.GrownBy() {
+			parties = append(parties, w.Event.Party.String())
+		}
+	}
+	return parties
 }
 
 func massOf(micrograms uint64, unit custodyv1.Material) (m Mass) {

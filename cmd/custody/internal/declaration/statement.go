@@ -1,6 +1,7 @@
 package declaration
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -13,8 +14,12 @@ import (
 // itemStatement is a form filled for one item.
 type itemStatement struct {
 	form   Statement // without Items and Warnings
-	listed bool      // the item has diamonds that the form is about
 	causes []string
+}
+
+// plainer rewords warnings of a form for a reader who does not have the form's lines.
+var plainer = map[string]string{
+	"the statement is asked for from 0.5 ct on": "only diamonds of 0.5 ct or more need this statement, and these goods have lighter ones",
 }
 
 func (item *Item) addStatements(g *provenance.Graph, i *provenance.Item) error {
@@ -33,7 +38,10 @@ func (item *Item) addStatements(g *provenance.Graph, i *provenance.Item) error {
 		if err != nil {
 			return err
 		}
-		s := itemStatement{form: Statement{Kind: string(kind), Title: d.Title, Text: d.Statement, Mass: diamonds}, listed: len(d.Lines) > 0}
+		if len(d.Lines) == 0 { // the form is not about this item, so neither are its warnings
+			continue
+		}
+		s := itemStatement{form: Statement{Kind: string(kind), Title: d.Title, Text: d.Statement, Mass: diamonds}}
 		for _, f := range d.Fields {
 			if f.Label != "Company letterhead" { // the document has it
 				s.form.Blanks = append(s.form.Blanks, f.Label)
@@ -42,12 +50,10 @@ func (item *Item) addStatements(g *provenance.Graph, i *provenance.Item) error {
 		for _, warning := range d.Warnings {
 			// A warning about an item or part begins with its id. The others say that the form does not apply.
 			if _, cause, ok := strings.Cut(warning, ": "); ok {
-				s.causes = append(s.causes, telling.Capital(cause)+".")
+				s.causes = append(s.causes, telling.Capital(cmp.Or(plainer[cause], cause))+".")
 			}
 		}
-		if s.listed || len(s.causes) > 0 {
-			item.statements = append(item.statements, s)
-		}
+		item.statements = append(item.statements, s)
 	}
 	return nil
 }
@@ -66,11 +72,9 @@ func statements(items []*Item) []*Statement {
 			for _, text := range s.causes {
 				warnings.add(Cause{Text: text}, item)
 			}
-			if s.listed {
-				s.form.Items = append(joined.Items, item.Label)
-				s.form.Mass.add(joined.Mass, custodyv1.Material_MATERIAL_DIAMOND)
-				*joined = s.form
-			}
+			s.form.Items = append(joined.Items, item.Label)
+			s.form.Mass.add(joined.Mass, custodyv1.Material_MATERIAL_DIAMOND)
+			*joined = s.form
 		}
 		if len(joined.Items) > 0 {
 			joined.Warnings = warnings.sorted()

@@ -18,8 +18,12 @@ const ownMark = "*"
 // Summary says how much is declared and how much is not known.
 func (o *Overview) Summary() string {
 	c := o.Counts
-	return fmt.Sprintf("%s with %s. Origin given: %d, unknown: %d. Not weighed: %d.",
-		telling.Count(c.Items, "item"), telling.Count(c.Materials, "material"), c.Materials-c.Unknown, c.Unknown, c.Unweighed)
+	disputed := ""
+	if c.Disputed > 0 {
+		disputed = fmt.Sprintf(", disputed: %d", c.Disputed)
+	}
+	return fmt.Sprintf("%s with %s. Origin given: %d%s, unknown: %d. Not weighed: %d.",
+		telling.Count(c.Items, "item"), telling.Count(c.Materials, "material"), c.Materials-c.Unknown-c.Disputed, disputed, c.Unknown, c.Unweighed)
 }
 
 // Scope says which goods the declarant chose.
@@ -49,11 +53,22 @@ func (r *Refiner) String() string {
 // Some names the first few items.
 func (c *Cause) Some() string { return words.Some(c.Items, 5, "and") }
 
+// printedMax bounds the items that the document names under one cause.
+const printedMax = 500
+
+// Printed names the items for the document.
+func (c *Cause) Printed() string {
+	if len(c.Items) > printedMax {
+		return words.Some(c.Items, printedMax, "and") + `; the workbook lists all under "Gaps and warnings"`
+	}
+	return telling.List(c.Items, "and")
+}
+
 // Details has what is said of the origin beside its kind and countries.
 func (m *Material) Details() string {
 	return words.Join("; ", words.After("mine ", m.Mine), words.After("produced by ", m.Producer),
 		words.After("refined by ", telling.Refiner(rules.Source{Refiner: m.Refiner, RefinerID: m.RefinerID})),
-		words.After("reported on ", m.ReportedOn), words.After("the record also names ", m.Earlier))
+		words.After("reported on ", m.ReportedOn), words.After("the record also names ", m.otherNames))
 }
 
 // Owners writes each chain as a line. Gaps are in brackets.

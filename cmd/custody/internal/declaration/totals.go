@@ -38,6 +38,8 @@ func count(items []*Item) Counts {
 		c.Unweighed += m.Mass.Unweighed
 		if m.Unknown() {
 			c.Unknown++
+		} else if m.Disputed {
+			c.Disputed++
 		}
 	}
 	return c
@@ -97,28 +99,38 @@ func suppliers(items []*Item, own Declarant) []*Supplier {
 	return sortedValues(byName, func(a, b *Supplier) int { return strings.Compare(a.Name, b.Name) })
 }
 
+// count leaves out a material whose origin is on record from somebody else: nobody asks the supplier for it.
 func (s *Supplier) count(m *Material) {
-	s.Materials++
-	if m.Answered {
-		s.Answered++
-	}
-	if m.Unknown() {
+	switch {
+	case m.Disputed:
+		s.Disputed++
+	case m.Unknown():
 		s.Unknown++
+	case m.supplied:
+		s.Answered++
+	default:
+		return
 	}
+	s.Materials++
+	s.replied = s.replied || m.Answered
 }
 
 func (s *Supplier) conclude() {
 	switch {
-	case s.Answered > 0 && s.Unknown == 0:
-		s.Answer, s.Text = "full", "answered in full"
-	case s.Answered > 0:
-		s.Answer, s.Text = "part", "answered in part"
-	case s.Unknown > 0:
-		s.Answer, s.Text = "none", "no answer on record"
-	default:
+	case s.Materials == 0:
 		s.Answer, s.Text = "not-needed", "no answer on record, and no origin is missing"
+		return
+	case s.Answered == s.Materials:
+		s.Answer, s.Text = "full", "answered in full"
+	case s.replied:
+		s.Answer, s.Text = "part", "answered in part"
+	default:
+		s.Answer, s.Text = "none", "no answer on record"
 	}
-	s.Text += fmt.Sprintf(": an origin is given for %d of %s", s.Materials-s.Unknown, telling.Count(s.Materials, "listed material"))
+	s.Text += fmt.Sprintf(": it gave the origin of %d of %s", s.Answered, telling.Count(s.Materials, "material"))
+	if s.Disputed > 0 {
+		s.Text += fmt.Sprintf(", not counting %d whose origin is disputed", s.Disputed)
+	}
 }
 
 // causes groups gaps or warnings by their text.

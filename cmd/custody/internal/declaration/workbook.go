@@ -70,8 +70,9 @@ func (d *Declaration) totalsTable() sheet.Table {
 }
 
 // countryCodes is empty for an unknown origin, so that a filter by country finds only what is said to be from there.
+// A disputed origin has every country that was stated.
 func (o Origin) countryCodes() string {
-	if o.Unknown() {
+	if o.Unknown() && !o.Disputed {
 		return ""
 	}
 	return strings.Join(o.Countries, " ")
@@ -102,9 +103,9 @@ func (d *Declaration) refinersTable() sheet.Table {
 }
 
 func (d *Declaration) suppliersTable() sheet.Table {
-	t := table("Suppliers", "Supplier*", "Answer", "#Materials", "#Of unknown origin")
+	t := table("Suppliers", "Supplier*", "Answer", "#Materials asked about", "#Origin given by the supplier", "#Of disputed origin", "#Of unknown origin")
 	for _, s := range d.Suppliers {
-		t.Rows = append(t.Rows, []string{s.Name, s.Text, strconv.Itoa(s.Materials), strconv.Itoa(s.Unknown)})
+		t.Rows = append(t.Rows, []string{s.Name, s.Text, strconv.Itoa(s.Materials), strconv.Itoa(s.Answered), strconv.Itoa(s.Disputed), strconv.Itoa(s.Unknown)})
 	}
 	return t
 }

@@ -1,0 +1,75 @@
+package declaration
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+const plating = "gold (possibly plating)"
+
+// goodsName describes an item, and gives the gross weight of a piece if that is known.
+func goodsName(i *provenance.Item) string {
+	name := telling.Name(i, "")
+	if i.Matter.Form != custodyv1.Form_FORM_PIECE {
+		return name
+	}
+	if stones := telling.Stones(i); len(stones) > 0 {
+		stone := telling.PartName(stones[0])
+		name = strings.Replace(name, stone, stone+inAll(i, stones[0].Matter), 1)
+	}
+	if i.Matter.Mass > 0 {
+		name += "; gross weight " + telling.TagWeight(i.Matter.Mass, custodyv1.Material_MATERIAL_METAL) + inAll(i, i.Matter)
+	}
+	return name
+}
+
+// inAll follows a weight that is of several equal pieces together.
+func inAll(i *provenance.Item, weighed rules.Matter) string {
+	if i.Matter.Form == custodyv1.Form_FORM_PIECE && i.Matter.Count > 1 && weighed.Mass > 0 {
+		return " in all"
+	}
+	return ""
+}
+
+func partName(i *provenance.Item, part provenance.Part) string {
+	name := telling.PartName(part) + inAll(i, part.Matter)
+	if telling.MayBePlating(i, part) {
+		name = plating + " of unknown fineness and weight"
+	}
+	return strings.Join(append([]string{name}, telling.PartNumbers(part)...), ", ")
+}
+
+// materialName gives a noun to what the record calls only "other" or by its species.
+func materialName(m rules.Matter) string {
+	switch {
+	case m.Material == custodyv1.Material_MATERIAL_PEARL && m.Species != "":
+		m.Species += " pearl"
+	case m.Material == custodyv1.Material_MATERIAL_GEM && m.Species == "other":
+		m.Species = "other gem"
+	case m.Material == custodyv1.Material_MATERIAL_OTHER && m.Species == "":
+		m.Species = "other material"
+	}
+	return telling.Material(m)
+}
+
+// nameSayers says on whose word or copy an origin rests, unless that is an accredited issuer.
+func (m *Material) nameSayers(declarant string) {
+	who := "the seller"
+	if slices.Contains(m.sayers, declarant) {
+		who = "the declarant"
+		if slices.ContainsFunc(m.sayers, func(party string) bool { return party != declarant }) {
+			who = "the declarant or another member"
+		}
+	}
+	switch m.Basis {
+	case provenance.BasisSeller.String():
+		m.WhoSays = who
+	case provenance.BasisCopy.String():
+		m.WhoSays = m.copies + " that " + who + " filed; not checked with its issuer"
+	}
+}
