@@ -44,9 +44,18 @@ func (t *Tx) AddFile(f File, supplier string, items ...ledger.ItemID) {
 // Files lists the kept files, oldest first.
 func (b *Book) Files() ([]KeptFile, error) { return b.files(`true`) }
 
-// FilesOf is like Files for one item.
+// FilesOf is like Files for one item, and for the goods that it was split off.
 func (b *Book) FilesOf(item ledger.ItemID) ([]KeptFile, error) {
-	return b.files(`EXISTS (SELECT 1 FROM notes WHERE kind = ? AND subject = ? || ' ' || sha256)`, string(itemFile), item.String())
+	splits, err := b.Splits()
+	if err != nil {
+		return nil, err
+	}
+	items := []ledger.ItemID{item}
+	for _, split := range splits.Of(item) {
+		items = append(items, split.From)
+	}
+	return b.files(`EXISTS (SELECT 1 FROM json_each(?) i CROSS JOIN notes WHERE kind = ? AND subject = i.value || ' ' || sha256)`,
+		jsonList(items), string(itemFile))
 }
 
 func (b *Book) files(where string, args ...any) (all []KeptFile, err error) {

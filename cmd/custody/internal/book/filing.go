@@ -21,12 +21,19 @@ func (t *Tx) WithdrawFiling(event ledger.EventID) {
 	t.exec(`UPDATE filings SET withdrawn = 1 WHERE event = ?`, event.String())
 }
 
+// Filing is a document on origin, with its entry in the ledger.
+type Filing struct {
+	*custodyv1.Attest
+	Entry uint64
+}
+
 // Filings returns the copied documents that were not taken back, in the order of the ledger.
-func (b *Book) Filings() (all []*custodyv1.Attest, err error) {
+func (b *Book) Filings() (all []Filing, err error) {
 	var encoded []byte
-	err = b.each(`SELECT attest FROM filings WHERE NOT withdrawn ORDER BY entry`, []any{&encoded}, func() error {
+	var entry uint64
+	err = b.each(`SELECT entry, attest FROM filings WHERE NOT withdrawn ORDER BY entry`, []any{&entry, &encoded}, func() error {
 		body := &custodyv1.Attest{}
-		all = append(all, body)
+		all = append(all, Filing{body, entry})
 		return proto.Unmarshal(encoded, body)
 	})
 	return all, err

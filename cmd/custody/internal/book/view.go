@@ -59,11 +59,16 @@ func In(places ...Place) Selection { return oneOf("place", places) }
 func WithID(ids ...ledger.ItemID) Selection { return oneOf("v.item", ids) }
 
 func oneOf[T any](column string, values []T) Selection {
+	return Selection{where: column + ` IN (SELECT value FROM json_each(?))`, args: []any{jsonList(values)}}
+}
+
+// jsonList writes values that need no escaping as an array of strings.
+func jsonList[T any](values []T) string {
 	quoted := make([]string, len(values))
 	for i, value := range values {
 		quoted[i] = fmt.Sprintf(`"%v"`, value)
 	}
-	return Selection{where: column + ` IN (SELECT value FROM json_each(?))`, args: []any{"[" + strings.Join(quoted, ",") + "]"}}
+	return "[" + strings.Join(quoted, ",") + "]"
 }
 
 // WithPrefix selects items by the start of their id.

@@ -50,6 +50,8 @@ type Answer struct {
 	Gone      int `json:"no_longer_yours"`
 	Open      int `json:"still_open"` // the supplier's gaps after the changes
 	Recorded  int `json:"recorded"`   // by CommitAnswer
+	// GoneItems has the stock numbers behind Gone, as they were in the request.
+	GoneItems []string `json:"no_longer_yours_items"`
 
 	statements []*Statement
 	files      []book.File
@@ -64,6 +66,8 @@ type Statement struct {
 
 	id     materialID
 	name   string // of the material, when it was asked about
+	stock  string // the item's label then
+	size   uint64 // of the ledger then
 	origin inquiry.Origin
 	file   [sha256.Size]byte
 }
@@ -91,6 +95,8 @@ func newAnswer(supplier string, files ...book.File) *Answer {
 func (a *Answer) compare(materials []*Material) {
 	a.Changes, a.Withheld = []*Statement{}, []Withheld{}
 	a.Unchanged, a.Unknown, a.Gone, a.Open = 0, 0, 0, 0
+	a.GoneItems = []string{}
+	gone := map[ledger.ItemID]bool{}
 	a.said = map[materialID]string{}
 	byID := make(map[materialID]*Material, len(materials))
 	for _, m := range materials {
@@ -103,6 +109,10 @@ func (a *Answer) compare(materials []*Material) {
 		m := byID[st.id]
 		if m == nil || m.Name != st.name || !equalNames(m.Supplier, a.Supplier) {
 			a.Gone++
+			if !gone[st.id.Item] {
+				gone[st.id.Item] = true
+				a.GoneItems = append(a.GoneItems, st.stock)
+			}
 			continue
 		}
 		a.weigh(*st, m)
@@ -123,7 +133,9 @@ func (a *Answer) weigh(st Statement, m *Material) {
 	contrary := cmp.Or(m.subject.contradiction(st.body()), otherReport(st.origin, m.reported))
 	switch {
 	case contrary != "":
-		a.said[st.id] = saidContrary
+		if m.Said != saidGrown { // which weighs more
+			a.said[st.id] = saidContrary
+		}
 		withhold(SaysContrary, contrary)
 		return
 	case st.origin.IsZero() && m.isGap():
@@ -136,7 +148,7 @@ func (a *Answer) weigh(st Statement, m *Material) {
 			a.Open--
 		}
 	}
-	if st.origin.Kind == 0 && m.isGap() {
+	if st.origin.Kind == 0 && m.isGap() && !isObjection(m.Said) {
 		a.said[st.id] = saidUnknown
 	}
 	if ownName {

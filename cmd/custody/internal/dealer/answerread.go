@@ -63,6 +63,10 @@ func (s *Service) PlanReturned(r *Returned) (*Answer, error) {
 	}
 	for _, m := range materials {
 		reader.materials[m.id()] = m
+		for _, split := range m.splits { // a row about the whole is checked against a part
+			whole := materialID{split.From, m.Line}
+			reader.materials[whole] = cmp.Or(reader.materials[whole], m)
+		}
 	}
 	for _, row := range r.rows {
 		if err := reader.read(row); err != nil {
@@ -72,6 +76,7 @@ func (s *Service) PlanReturned(r *Returned) (*Answer, error) {
 		}
 	}
 	reader.spread(s.newStanding(supplier, r.file), sha256.Sum256(r.file.Data))
+	reader.followSplits(materials)
 	reader.compare(materials)
 	kept, err := s.Book.File(r.file.SHA256())
 	reader.old = kept.Name != "" && len(reader.Changes) == 0
@@ -205,7 +210,9 @@ func (r *answerReader) spread(standing StandingAnswer, file [sha256.Size]byte) {
 				continue
 			}
 			if before := stated[asked.About]; before == nil {
-				stated[asked.About] = &Statement{id: asked.About, name: asked.Material, origin: reply.origin, file: file}
+				stated[asked.About] = &Statement{
+					id: asked.About, name: asked.Material, stock: asked.Stock, size: r.requests[id].Size, origin: reply.origin, file: file,
+				}
 				r.statements = append(r.statements, stated[asked.About])
 			} else if before.origin.String() != reply.origin.String() {
 				r.Errors = append(r.Errors, RowError{reply.line, asked.Stock + ", " + asked.Material + " is answered twice, in different ways"})
@@ -214,6 +221,34 @@ func (r *answerReader) spread(standing StandingAnswer, file [sha256.Size]byte) {
 		}
 	}
 	r.Standing = slices.DeleteFunc(r.Standing, func(a StandingAnswer) bool { return !a.usable() })
+}
+
+// followSplits repeats each statement for what was split off its goods since the request, unless that has its own.
+// A statement about goods that only live on in such parts is replaced.
+func (r *answerReader) followSplits(materials []*Material) {
+	stated := map[materialID]*Statement{}
+	for _, st := range r.statements {
+		stated[st.id] = st
+	}
+	inStock, followed := map[materialID]bool{}, map[materialID]bool{}
+	for _, m := range materials {
+		inStock[m.id()] = true
+		answered := stated[m.id()] != nil
+		for _, split := range m.splits {
+			whole := stated[materialID{split.From, m.Line}]
+			if whole == nil || split.Entry < whole.size {
+				continue
+			}
+			followed[whole.id] = true
+			if !answered {
+				part := *whole
+				part.id, part.stock = m.id(), m.Stock
+				r.statements = append(r.statements, &part)
+				answered = true
+			}
+		}
+	}
+	r.statements = slices.DeleteFunc(r.statements, func(st *Statement) bool { return followed[st.id] && !inStock[st.id] })
 }
 
 // effective returns the reply that counts for a material, or nil. Either of own and invoice may be nil.

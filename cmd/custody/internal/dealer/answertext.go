@@ -21,12 +21,23 @@ type AnswerGroup struct {
 
 // String describes the group: "gold in 3 items: recycled".
 func (g AnswerGroup) String() string {
-	var labels []string
+	return fmt.Sprintf("%s in %s (%s): %s", g.Materials[0].Name, telling.Count(CountItems(g.Materials), "item"),
+		words.Some(g.labels(), labelsShown, "and"), g.Text)
+}
+
+func (g AnswerGroup) labels() (labels []string) {
 	for _, m := range g.Materials {
 		labels = append(labels, m.Stock)
 	}
-	return fmt.Sprintf("%s in %s (%s): %s", g.Materials[0].Name, telling.Count(CountItems(g.Materials), "item"),
-		words.Some(slices.Compact(labels), labelsShown, "and"), g.Text)
+	return slices.Compact(labels)
+}
+
+// Verdict says what becomes of a group that is withheld.
+func (g AnswerGroup) Verdict() string {
+	if g.Code == SaysOwnName {
+		return "Name withheld"
+	}
+	return "Not recorded"
 }
 
 type answerGroups struct {
@@ -69,7 +80,7 @@ func (a *Answer) WithheldGroups() []AnswerGroup {
 func (a *Answer) Counts() string {
 	gone := ""
 	if a.Gone > 0 {
-		gone = fmt.Sprintf("no longer in your stock from this supplier %d", a.Gone)
+		gone = fmt.Sprintf("no longer in your stock from this supplier %d (%s)", a.Gone, words.Some(a.GoneItems, labelsShown, "and"))
 	}
 	return words.Join(", ", fmt.Sprintf("new %d, already recorded %d, supplier does not know %d", len(a.Changes), a.Unchanged, a.Unknown),
 		gone, fmt.Sprintf("still open %d", a.Open))

@@ -49,7 +49,7 @@ func (s *Service) PlanTypedAnswer(t TypedAnswer) (*Answer, error) {
 		// What the supplier has disputed is answered only by name.
 		isOpen := m.isGap() && (m.Said == "" || m.Said == saidUnknown)
 		if isOpen || t.Invoice != "" || len(t.Items) > 0 || m.unknown && !m.isGap() && otherReport(origin, m.reported) == "" {
-			a.statements = append(a.statements, &Statement{id: m.id(), name: m.Name, origin: origin, file: file})
+			a.statements = append(a.statements, &Statement{id: m.id(), name: m.Name, stock: m.Stock, origin: origin, file: file})
 		}
 	}
 	if t.Standing {

@@ -36,6 +36,7 @@ type storedRequest struct {
 	Supplier string      `json:"supplier"`
 	Asked    time.Time   `json:"asked"`
 	Rows     []storedRow `json:"rows"`
+	Size     uint64      `json:"ledger_size,omitzero"` // that the book knew of when it was asked
 }
 
 // storedRow is about one material, or about all that follow it up to the next such row.
@@ -103,9 +104,14 @@ func (s *Service) GapsOf(supplier string) (*SupplierGaps, error) {
 
 // KeepInquiries notes that suppliers are asked, and remembers their addresses.
 func (s *Service) KeepInquiries(all ...*Inquiry) error {
+	size, err := s.Book.Synced()
+	if err != nil {
+		return err
+	}
 	return s.Book.Update(func(tx *book.Tx) (err error) {
 		for _, q := range all {
 			q.stored.Asked = s.Now()
+			q.stored.Size = size
 			err = cmp.Or(err, setJSONNote(tx, book.SupplierRequest, q.id, q.stored))
 			if q.email != "" {
 				err = cmp.Or(err, setJSONNote(tx, book.SupplierEmail, book.SupplierID(q.Supplier), supplierEmail{q.Supplier, q.email}))

@@ -82,7 +82,8 @@ func (s *Service) SetBought(items []ledger.ItemID, b Bought) error {
 	})
 }
 
-// BoughtFrom returns the items that were bought from a supplier, on an invoice, or both. It never returns none.
+// BoughtFrom returns the items that were bought from a supplier, on an invoice, or both. It never returns none,
+// and leaves out what was split off them, which shares their purchase.
 func (s *Service) BoughtFrom(supplier, invoice string) (items []ledger.ItemID, err error) {
 	purchases, err := s.supplierPurchases()
 	if err != nil {
@@ -95,7 +96,7 @@ func (s *Service) BoughtFrom(supplier, invoice string) (items []ledger.ItemID, e
 	}
 	suppliers := map[string]bool{}
 	for item, p := range purchases {
-		if (supplier == "" || equalNames(p.Name, supplier)) && (invoice == "" || equalNames(p.Invoice, invoice)) {
+		if p.Item == item && (supplier == "" || equalNames(p.Name, supplier)) && (invoice == "" || equalNames(p.Invoice, invoice)) {
 			items = append(items, item)
 			suppliers[parse.Key(p.Name)] = true
 		}
@@ -109,9 +110,13 @@ func (s *Service) BoughtFrom(supplier, invoice string) (items []ledger.ItemID, e
 	return items, nil
 }
 
-// supplierPurchases returns each item's latest purchase. Taking back what a customer bought is none.
+// supplierPurchases returns each item's latest purchase, or that of the goods it was split off.
+// Taking back what a customer bought is none.
 func (s *Service) supplierPurchases() (map[ledger.ItemID]book.Trade, error) {
 	all, err := s.Book.Trades(book.AllTrades)
+	if err != nil {
+		return nil, err
+	}
 	purchases := map[ledger.ItemID]book.Trade{}
 	withCustomer := map[ledger.ItemID]bool{}
 	n := s.namer()
@@ -125,6 +130,20 @@ func (s *Service) supplierPurchases() (map[ledger.ItemID]book.Trade, error) {
 		case !withCustomer[t.Item]:
 			t.Name = words.OneLine(t.Name)
 			purchases[t.Item] = t
+		}
+	}
+	inherited, err := s.inheritedPurchases(purchases)
+	if len(inherited) == 0 || err != nil {
+		return purchases, err
+	}
+	var wholes []ledger.ItemID
+	for _, p := range inherited {
+		wholes = append(wholes, p.Item)
+	}
+	rows, err := s.rowsByID(book.WithID(wholes...))
+	for item, p := range inherited {
+		if whole := rows[p.Item]; whole == nil || !isTradeIn(whole) { // a part does not show that it came from a customer
+			purchases[item] = p
 		}
 	}
 	return purchases, err

@@ -34,6 +34,8 @@ type Declared struct {
 	*declaration.Proof
 	// StandIns has the supplier behind each stand-in such as "Supplier 1". It is in no file.
 	StandIns map[string]string
+	// Objections are for the signer to see. They are in no file either.
+	Objections []Objection
 }
 
 // Declare fetches and verifies the record of goods, and makes their declaration of origin.
@@ -64,6 +66,9 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 	}
 	d := &Declared{}
 	if d.StandIns, err = s.addOwnWord(&own, batches, r.NameSuppliers); err != nil {
+		return nil, err
+	}
+	if d.Objections, err = s.objections(ids); err != nil {
 		return nil, err
 	}
 	if d.Proof, err = declaration.New(own, batches); err != nil {
@@ -101,12 +106,22 @@ func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, err error) {
 		return nil, err
 	}
 	matches := func(wanted, value string) bool { return wanted == "" || sameName(wanted) == sameName(value) }
+	chosen := func(t book.Trade) bool {
+		return matches(r.Supplier, t.Name) && matches(invoice, t.Invoice) && t.TakenBack.IsZero()
+	}
 	partSold := false // the book then has the parcel, not the part
 	for _, t := range trades {
-		if matches(r.Supplier, t.Name) && matches(invoice, t.Invoice) && t.TakenBack.IsZero() {
+		if chosen(t) {
 			ids = append(ids, t.Item)
 			partSold = partSold || t.Part > 0 && t.WithMember()
 		}
+	}
+	if kind == book.Purchases {
+		parts, err := s.partsBought(trades, chosen)
+		if err != nil {
+			return nil, err
+		}
+		ids = append(ids, parts...)
 	}
 	rows, err := s.Book.Rows(book.WithID(ids...).Brief())
 	if err != nil {

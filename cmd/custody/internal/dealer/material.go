@@ -33,6 +33,7 @@ type Material struct {
 
 	goods      string // describes the item
 	subject    documentSubject
+	splits     []book.Split   // that led to the item, the latest first
 	registered uint64         // the item's first entry
 	unknown    bool           // as recorded
 	reported   inquiry.Origin // by later documents
@@ -60,9 +61,27 @@ func (m *Material) isGap() bool { return m.unknown && m.reported.Kind == 0 }
 
 // materials lists what the business's own goods are made of, by stock number. It asks no node.
 func (s *Service) materials() ([]*Material, error) {
-	l := &materialLister{Service: s}
-	lines, err := l.load()
-	if err != nil {
+	lines, linesErr := s.lines(book.In(book.Shelf, book.Busy))
+	purchases, err := s.supplierPurchases()
+	if err := cmp.Or(linesErr, err); err != nil {
+		return nil, err
+	}
+	l := &materialLister{Service: s, purchases: purchases}
+	return l.list(slices.DeleteFunc(lines, func(line *Line) bool { return !s.owns(line.View) }))
+}
+
+// materialsOf is like materials for some items, whoever owns them now, and leaves out their purchases.
+func (s *Service) materialsOf(items ...ledger.ItemID) ([]*Material, error) {
+	lines, err := s.lines(book.WithID(items...))
+	if len(lines) == 0 || err != nil {
+		return nil, err
+	}
+	return (&materialLister{Service: s}).list(lines)
+}
+
+func (l *materialLister) list(lines []*Line) ([]*Material, error) {
+	slices.SortFunc(lines, byNumber)
+	if err := l.load(lines); err != nil {
 		return nil, err
 	}
 	for _, line := range lines {
@@ -77,29 +96,27 @@ type materialLister struct {
 	purchases     map[ledger.ItemID]book.Trade
 	supplierStock map[string]string
 	said          map[string]string
-	reports       map[materialID][]*custodyv1.Attest
+	splits        book.Splits
+	reports       map[materialID][]book.Filing
 	found         []*Material
 }
 
-// load reads the book in a few queries, and returns the goods that the business owns.
-func (l *materialLister) load() (lines []*Line, err error) {
-	var errs [5]error
-	var filings []*custodyv1.Attest
-	lines, errs[0] = l.lines(book.In(book.Shelf, book.Busy))
-	l.purchases, errs[1] = l.supplierPurchases()
-	l.supplierStock, errs[2] = l.Book.Notes(book.SupplierStock)
-	l.said, errs[3] = l.Book.Notes(book.SupplierSaid)
-	filings, errs[4] = l.Book.Filings()
+// load reads what the book has on lines, in a few queries.
+func (l *materialLister) load(lines []*Line) error {
+	var errs [4]error
+	var filings []book.Filing
+	l.splits, errs[0] = l.Book.Splits()
+	l.supplierStock, errs[1] = l.Book.Notes(book.SupplierStock)
+	l.said, errs[2] = l.Book.Notes(book.SupplierSaid)
+	filings, errs[3] = l.Book.Filings()
 	if err := cmp.Or(errs[:]...); err != nil {
-		return nil, err
+		return err
 	}
-	l.reports = map[materialID][]*custodyv1.Attest{}
+	l.reports = map[materialID][]book.Filing{}
 	for _, f := range filings {
 		id := materialID{cmp.Or(itemOf(f.Part), itemOf(f.Item)), f.BillLine}
 		l.reports[id] = append(l.reports[id], f)
 	}
-	lines = slices.DeleteFunc(lines, func(line *Line) bool { return !l.owns(line.View) })
-	slices.SortFunc(lines, byNumber)
 	var children []ledger.ItemID
 	addChildren := func(row *book.Row) {
 		for _, child := range row.View.Matter.GetChildren() {
@@ -113,7 +130,7 @@ func (l *materialLister) load() (lines []*Line, err error) {
 	for depth := 0; depth < nestingMax && len(children) > 0; depth++ {
 		rows, err := l.Book.Rows(book.WithID(children...))
 		if err != nil {
-			return nil, err
+			return err
 		}
 		children = nil
 		for _, row := range rows {
@@ -121,21 +138,35 @@ func (l *materialLister) load() (lines []*Line, err error) {
 			addChildren(row)
 		}
 	}
-	return lines, nil
+	return nil
+}
+
+// reportsOn returns the documents on a line of m's item, oldest first. Those on the goods that it was split off
+// count up to the split, which keeps the numbers of lines.
+func (l *materialLister) reportsOn(m *Material, line uint32) (all []book.Filing) {
+	for _, split := range slices.Backward(m.splits) {
+		for _, f := range l.reports[materialID{split.From, line}] {
+			if f.Entry < split.Entry {
+				all = append(all, f)
+			}
+		}
+	}
+	return append(all, l.reports[materialID{m.id().Item, line}]...)
 }
 
 // add lists the materials of an item. m has what it inherits from the piece around it.
 func (l *materialLister) add(m Material, row *book.Row, depth int) {
+	m.splits = l.splits.Of(row.ID)
 	if p, ok := l.purchases[row.ID]; ok && !isTradeIn(row) {
 		m.Supplier = p.Name
 		m.Invoice = words.OneLine(p.Invoice)
 		m.Day = purchaseDay(p.At)
-		m.SupplierStock = words.OneLine(l.supplierStock[row.ID.String()])
+		m.SupplierStock = words.OneLine(cmp.Or(l.supplierStock[row.ID.String()], l.supplierStock[p.Item.String()]))
 		m.registered = p.Entry
 	}
 	g := row.Goods
 	children := row.View.Matter.GetChildren()
-	whole := l.reports[materialID{Item: row.ID}]
+	whole := l.reportsOn(&m, 0)
 	if g.Form != custodyv1.Form_FORM_PIECE {
 		l.addLine(m, &custodyv1.BillLine{
 			Material: g.Material, Nature: g.Nature, Mass: g.Mass, Count: g.Count,
@@ -148,7 +179,7 @@ func (l *materialLister) add(m Material, row *book.Row, depth int) {
 	for i, line := range g.Bill {
 		m := m
 		m.Line = uint32(i + 1)
-		l.addLine(m, line, slices.Concat(whole, l.reports[m.id()]))
+		l.addLine(m, line, slices.Concat(whole, l.reportsOn(&m, m.Line)))
 	}
 	for _, child := range children {
 		if part := l.parts[itemOf(child)]; part != nil && depth < nestingMax {
@@ -165,13 +196,16 @@ func purchaseDay(at time.Time) string {
 	return day(at)
 }
 
-func (l *materialLister) addLine(m Material, line *custodyv1.BillLine, reports []*custodyv1.Attest) {
+func (l *materialLister) addLine(m Material, line *custodyv1.BillLine, reports []book.Filing) {
 	m.Name = format.Materials(&custodyv1.ItemRegister{Bill: []*custodyv1.BillLine{line}})[0]
 	if !hasMine(line, m.Name) {
 		return
 	}
 	m.Quantity = quantityOf(line)
 	m.Said = l.said[m.id().String()]
+	for _, split := range m.splits {
+		m.Said = cmp.Or(m.Said, l.said[materialID{split.From, m.Line}.String()])
+	}
 	// Nobody is asked about the rest of an alloy.
 	main := slices.DeleteFunc(slices.Clone(line.Origin), func(c *custodyv1.OriginComponent) bool {
 		return c.Metal != 0 && words.Of(c.Metal) != m.Name
@@ -181,8 +215,8 @@ func (l *materialLister) addLine(m Material, line *custodyv1.BillLine, reports [
 		return c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
 	})
 	for _, report := range reports {
-		if m.subject.contradiction(report) == "" {
-			m.reported = completed(originOf(report), m.reported)
+		if m.subject.contradiction(report.Attest) == "" {
+			m.reported = completed(originOf(report.Attest), m.reported)
 		}
 	}
 	l.found = append(l.found, &m)

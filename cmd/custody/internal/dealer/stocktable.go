@@ -150,12 +150,18 @@ func (s *Service) readTableFacts() (map[ledger.ItemID]tableFacts, error) {
 	if err != nil {
 		return nil, err
 	}
+	latest := latestByItem(purchases)
+	inherited, err := s.inheritedPurchases(latest)
+	if err != nil {
+		return nil, err
+	}
+	maps.Copy(latest, inherited)
 	n, facts := s.namer(), map[ledger.ItemID]tableFacts{}
-	for _, p := range purchases {
+	for item, p := range latest {
 		if p.WithMember() {
 			p.Name = n.party(p.Partner)
 		}
-		facts[p.Item] = tableFacts{Supplier: p.Name, Invoice: p.Invoice, Bought: p.At}
+		facts[item] = tableFacts{Supplier: p.Name, Invoice: p.Invoice, Bought: p.At}
 	}
 	err = s.Book.ShelfGoods(func(item ledger.ItemID, g *custodyv1.ItemRegister) {
 		f := facts[item]

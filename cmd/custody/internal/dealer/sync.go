@@ -207,7 +207,7 @@ func (u *update) outOfSight(id ledger.ItemID) (*fetched, error) {
 	return &fetched{Copy: last}, err
 }
 
-// keep stores an item, and the partners and trades in its history.
+// keep stores an item, and the partners, trades and splits in its history.
 func (u *update) keep(t *book.Tx, f *fetched) {
 	if f == nil {
 		return
@@ -217,6 +217,7 @@ func (u *update) keep(t *book.Tx, f *fetched) {
 	offers := map[ledger.EventID]*custodyv1.Offer{}
 	for _, entry := range f.history {
 		t.AddPartner(entry.Event.Party)
+		keepSplits(t, entry)
 		switch body := entry.Event.Body.(type) {
 		case *custodyv1.Offer:
 			t.AddPartner(partyOf(body.To))

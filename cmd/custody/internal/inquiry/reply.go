@@ -119,11 +119,18 @@ func parseCountries(text string) ([]string, error) {
 	switch {
 	case err != nil || len(codes) == 0 || len(codes) > ledger.CountriesMax:
 		return nil, invalid("is no country: expected a name such as Botswana, several such as Botswana/Canada, or unknown")
+	case slices.Contains(codes, "CD") && slices.Contains(codes, "CG") && slices.ContainsFunc(betweenCountries.Split(text, -1), isCongo):
+		return nil, invalid("can mean two things: expected Congo-Kinshasa or Congo-Brazzaville")
 	case slices.ContainsFunc(codes, func(code string) bool { return slices.Contains(unmined, code) }):
 		return nil, invalid("has no mines: expected the country of mining, or unknown")
 	}
 	return codes, nil
 }
+
+var betweenCountries = regexp.MustCompile(`[/;,()&|]| (or|and|-) `)
+
+// isCongo reports whether text is the name that two countries share.
+func isCongo(text string) bool { return parse.Key(text) == "congo" }
 
 // isName reports whether text is one country's name, which may have short words in it.
 func isName(text string) bool {

@@ -2,6 +2,7 @@ package web
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -81,7 +82,7 @@ func (t *task) takeAnswer(plan func() (*dealer.Answer, error)) error {
 	}
 	review := &answerReview{Answer: answer, Errors: firstOf(answer.Errors, listedMax), Remarks: firstOf(answer.Remarks, listedMax)}
 	for _, g := range answer.WithheldGroups() {
-		review.Warnings = append(review.Warnings, dealer.Warning{Code: g.Code, Message: "not recorded: " + g.String()})
+		review.Warnings = append(review.Warnings, dealer.Warning{Code: g.Code, Message: strings.ToLower(g.Verdict()) + ": " + g.String()})
 	}
 	decision, err := t.ask(t.ctx, prompt{Answer: review})
 	if err != nil {

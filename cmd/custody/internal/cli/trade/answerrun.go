@@ -85,12 +85,15 @@ func (r *answerResult) writePlan(w io.Writer) {
 		for _, st := range r.Changes {
 			fmt.Fprintf(w, "    %s, %s, %s: %s\n", st.Stock, st.Name, st.Quantity, st.Origin)
 		}
+		for _, label := range r.GoneItems {
+			fmt.Fprintf(w, "    %s: no longer in your stock from this supplier\n", label)
+		}
 	}
 	for _, standing := range r.Standing {
 		fmt.Fprintf(w, "For later deliveries, %s\n", standing)
 	}
 	for _, g := range r.WithheldGroups() {
-		fmt.Fprintf(w, "Not recorded: %s.\n  %s\n", g, r.advice(g))
+		fmt.Fprintf(w, "%s: %s.\n  %s\n", g.Verdict(), g, r.advice(g))
 	}
 	writeSome(w, "Remark on ", r.Remarks, r.rows)
 	writeSome(w, "Error in ", r.Errors, r.rows)

@@ -61,7 +61,10 @@ have a price. Nothing is recorded on the ledger or sent to anybody.`,
 			if err := cli.WriteDeclaration(folder, d.Proof); err != nil {
 				return err
 			}
-			return a.Print(declared{Folder: folder, Files: declaration.Files, Overview: d.Overview, Statements: d.Statements, StandIns: d.StandIns})
+			return a.Print(declared{
+				Folder: folder, Files: declaration.Files, Overview: d.Overview, Statements: d.Statements, StandIns: d.StandIns,
+				Objections: d.Objections,
+			})
 		},
 	}
 	flags := cmd.Flags()
@@ -91,6 +94,7 @@ type declared struct {
 	declaration.Overview
 	Statements []*declaration.Statement `json:"statements"`
 	StandIns   map[string]string        `json:"stand_ins"`
+	Objections []dealer.Objection       `json:"supplier_objections"`
 }
 
 func (d declared) Text(w io.Writer) {
@@ -107,6 +111,12 @@ func (d declared) Text(w io.Writer) {
 	}
 	for _, standIn := range slices.Sorted(maps.Keys(d.StandIns)) {
 		fmt.Fprintf(w, "  %s is %s\n", standIn, d.StandIns[standIn])
+	}
+	if len(d.Objections) > 0 {
+		fmt.Fprintln(w, "\nYour suppliers said otherwise. This is in your private book, and not in the files:")
+	}
+	for _, o := range d.Objections {
+		fmt.Fprintf(w, "  ! %s %s: %s\n", o.Message, telling.Count(len(o.Items), "item"), telling.List(o.Items, "and"))
 	}
 	fmt.Fprintf(w, "\nWrote %s to %s. Read it before you sign.\n", telling.List(d.Files, "and"), d.Folder)
 }

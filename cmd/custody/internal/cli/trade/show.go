@@ -115,8 +115,10 @@ func showFinal(ctx context.Context, a *cli.App, item ledger.ItemID) error {
 
 type shownItem struct {
 	listedItem
-	Duplicates []dealer.Duplicate `json:"duplicates,omitempty"`
+	Duplicates []dealer.Duplicate      `json:"duplicates,omitempty"`
+	Reported   []dealer.ReportedOrigin `json:"reported_origins,omitempty"`
 	trades     []book.Trade
+	inherited  *book.Trade
 }
 
 func newShownItem(ctx context.Context, s *dealer.Service, view *custodyv1.ItemView) (*shownItem, error) {
@@ -127,9 +129,12 @@ func newShownItem(ctx context.Context, s *dealer.Service, view *custodyv1.ItemVi
 	picture, _, pictureErr := s.Book.Picture(line.ID)
 	line.HasPicture = picture != nil
 	trades, err := s.TradesOf(line.ID, book.AllTrades)
+	inherited, inheritedErr := s.InheritedPurchase(line.ID)
+	reported, reportedErr := s.ReportedOrigins(line.ID)
 	report := format.NewItemReport(view, line.Goods)
 	report.Treated = cmp.Or(line.Treatments, report.Treated)
-	return &shownItem{listedItem{report, newLineResult(line, s.Contacts())}, duplicates, trades}, cmp.Or(pictureErr, err)
+	return &shownItem{listedItem{report, newLineResult(line, s.Contacts())}, duplicates, reported, trades, inherited},
+		cmp.Or(pictureErr, err, inheritedErr, reportedErr)
 }
 
 // followPiece shows a part in the state of its outermost piece, as far as the reader may see that.
@@ -170,6 +175,24 @@ func (r *shownItem) Text(w io.Writer) {
 	}
 	if r.Picture {
 		line("picture", "kept for your printouts")
+	}
+	for _, o := range r.Reported {
+		what := o.Material
+		if o.Part != (ledger.ItemID{}) {
+			what += fmt.Sprintf(", part %.8s", o.Part)
+		}
+		if o.Line > 0 {
+			what += fmt.Sprintf(", line %d", o.Line)
+		}
+		line("reported", what+": "+o.Origin)
+	}
+	if p := r.inherited; p != nil { // without the price, which is that of the whole
+		day := ""
+		if !p.At.IsZero() {
+			day = p.At.Format(time.DateOnly)
+		}
+		line("bought", words.Join(", ", day, p.Name, "before it was split off"))
+		line("invoice", p.Invoice)
 	}
 	for _, trade := range r.trades {
 		side := "sold"

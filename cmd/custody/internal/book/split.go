@@ -1,0 +1,53 @@
+package book
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// splitFrom is a note by item: the id of the item that it was a part of, a space and the entry that parted them.
+const splitFrom Kind = "split from"
+
+// Split says of which item another one was a part, up to an entry of the ledger.
+type Split struct {
+	From  ledger.ItemID
+	Entry uint64
+}
+
+// Splits has the Split that made each item, by item.
+type Splits map[ledger.ItemID]Split
+
+// AddSplit copies from the ledger that an item was split off another.
+func (t *Tx) AddSplit(item ledger.ItemID, s Split) {
+	t.SetNote(splitFrom, item.String(), fmt.Sprintf("%s %d", s.From, s.Entry))
+}
+
+// Splits returns all that the book has copied.
+func (b *Book) Splits() (Splits, error) {
+	notes, err := b.Notes(splitFrom)
+	all := Splits{}
+	for subject, value := range notes {
+		fromText, entryText, _ := strings.Cut(value, " ")
+		item, itemErr := ledger.ParseItemID(subject)
+		from, fromErr := ledger.ParseItemID(fromText)
+		entry, entryErr := strconv.ParseUint(entryText, 10, 64)
+		if itemErr == nil && fromErr == nil && entryErr == nil {
+			all[item] = Split{from, entry}
+		}
+	}
+	return all, err
+}
+
+// Of returns the splits that led to an item, the latest first.
+func (all Splits) Of(item ledger.ItemID) (chain []Split) {
+	for s, ok := all[item]; ok; s, ok = all[s.From] {
+		if len(chain) > 0 && s.Entry >= chain[len(chain)-1].Entry { // only a damaged book has a circle
+			break
+		}
+		chain = append(chain, s)
+	}
+	return chain
+}

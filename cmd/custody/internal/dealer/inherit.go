@@ -1,0 +1,96 @@
+package dealer
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// keepSplits notes the items that an entry parted from another: by a split, or by the receipt of less than all.
+func keepSplits(t *book.Tx, entry client.Entry) {
+	add := func(from *custodyv1.ItemRef, output int) {
+		t.AddSplit(ledger.NewItemID(entry.Event.ID, uint32(output)), book.Split{From: itemOf(from.GetItem()), Entry: entry.Index})
+	}
+	switch body := entry.Event.Body.(type) {
+	case *custodyv1.Transform:
+		if body.Process == custodyv1.Process_PROCESS_SPLIT && len(body.Inputs) == 1 {
+			for i := range body.Outputs {
+				add(body.Inputs[0], i)
+			}
+		}
+	case *custodyv1.Accept:
+		if body.Received != nil {
+			add(body.Item, 0)
+		}
+	}
+}
+
+// inheritedPurchases returns, for each item that has no purchase of its own, that of the goods it was split off.
+// Such a trade keeps the Item that was bought, and its price is for all of that.
+func (s *Service) inheritedPurchases(own map[ledger.ItemID]book.Trade) (map[ledger.ItemID]book.Trade, error) {
+	splits, err := s.Book.Splits()
+	inherited := map[ledger.ItemID]book.Trade{}
+	for item := range splits {
+		if _, has := own[item]; has {
+			continue
+		}
+		for _, split := range splits.Of(item) {
+			if p, ok := own[split.From]; ok && p.Entry < split.Entry {
+				inherited[item] = p
+				break
+			}
+		}
+	}
+	return inherited, err
+}
+
+// latestByItem returns the last of each item's trades.
+func latestByItem(trades []book.Trade) map[ledger.ItemID]book.Trade {
+	latest := make(map[ledger.ItemID]book.Trade, len(trades))
+	for _, t := range trades {
+		latest[t.Item] = t
+	}
+	return latest
+}
+
+// InheritedPurchase returns the purchase of the goods that an item was split off; nil if there is none, or the item has its own.
+func (s *Service) InheritedPurchase(item ledger.ItemID) (*book.Trade, error) {
+	splits, splitsErr := s.Book.Splits()
+	own, err := s.Book.TradesOf(item, book.Purchases)
+	if err := cmp.Or(splitsErr, err); err != nil || len(own) > 0 {
+		return nil, err
+	}
+	for _, split := range splits.Of(item) {
+		trades, err := s.TradesOf(split.From, book.Purchases)
+		if err != nil {
+			return nil, err
+		}
+		if p, ok := latestByItem(trades)[split.From]; ok && p.Entry < split.Entry {
+			return &p, nil
+		}
+	}
+	return nil, nil
+}
+
+// partsBought returns what was split off the goods of the chosen purchases, in the order of stock numbers.
+// It leaves out a part that a member bought out of a parcel, which only that member can prove.
+func (s *Service) partsBought(purchases []book.Trade, chosen func(book.Trade) bool) (ids []ledger.ItemID, err error) {
+	inherited, err := s.inheritedPurchases(latestByItem(purchases))
+	if err != nil {
+		return nil, err
+	}
+	maps.DeleteFunc(inherited, func(_ ledger.ItemID, p book.Trade) bool { return !chosen(p) })
+	lines, err := s.lines(book.WithID(slices.Collect(maps.Keys(inherited))...))
+	slices.SortFunc(lines, byNumber)
+	for _, l := range lines {
+		if s.owns(l.View) || l.View.GetOutput() != nil {
+			ids = append(ids, l.ID)
+		}
+	}
+	return ids, err
+}

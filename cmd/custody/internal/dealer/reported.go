@@ -1,0 +1,60 @@
+package dealer
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// ReportedOrigin is what later documents say of a material that was registered without an origin.
+type ReportedOrigin struct {
+	Part     ledger.ItemID `json:"part,omitzero"`
+	Line     uint32        `json:"line,omitzero"`
+	Material string        `json:"material"`
+	Origin   string        `json:"origin"`
+}
+
+// ReportedOrigins returns those of an item and of what is set in it. It asks no node.
+func (s *Service) ReportedOrigins(item ledger.ItemID) (all []ReportedOrigin, err error) {
+	materials, err := s.materialsOf(item)
+	for _, m := range materials {
+		if m.unknown && !m.reported.IsZero() {
+			all = append(all, ReportedOrigin{m.Part, m.Line, m.Name, m.reported.String()})
+		}
+	}
+	return all, err
+}
+
+// Objection is an answer of a supplier that is at odds with the record, and that only the book has.
+type Objection struct {
+	Code    string   `json:"code"` // SaysGrown or SaysContrary
+	Message string   `json:"message"`
+	Items   []string `json:"items"` // by their labels
+}
+
+func isObjection(said string) bool { return said == saidGrown || said == saidContrary }
+
+// objections returns those to some items, by material and kind.
+func (s *Service) objections(ids []ledger.ItemID) ([]Objection, error) {
+	all := []Objection{}
+	said, err := s.Book.Notes(book.SupplierSaid)
+	if !slices.ContainsFunc(slices.Collect(maps.Values(said)), isObjection) { // the usual case needs no look at the goods
+		return all, err
+	}
+	materials, err := s.materialsOf(ids...)
+	var groups answerGroups
+	for _, m := range materials {
+		switch m.Said {
+		case saidGrown:
+			groups.add(m, SaysGrown, "A supplier said that the "+m.Name+" is laboratory-grown, and your record does not.")
+		case saidContrary:
+			groups.add(m, SaysContrary, "A supplier's answer on the origin of the "+m.Name+" contradicts your record or an earlier answer.")
+		}
+	}
+	for _, g := range groups.list {
+		all = append(all, Objection{string(g.Code), g.Text, g.labels()})
+	}
+	return all, err
+}

@@ -1,0 +1,26 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+// The goods and names are made up.
+func TestPageKeepsSupplierOfSplitGoods(t *testing.T) {
+	t.Parallel()
+	shop := newPageDealer(t, pageLedgerOnVersion3(t), 0, "Corner Shop")
+	sure(0, os.WriteFile(filepath.Join(shop.home, "letter.txt"), []byte("A made-up letter."), 0o600))
+	shop.types("register", "--stock=C-1", "--is=form=piece count=3 mass=9g", "--bill=silver 925 form=part count=3 mass=9g", "--acquired=stock-before-joining")
+	shop.types("bought", "C-1", "--supplier=Example Chains")
+	for _, country := range []string{"Canada", "Russia"} {
+		shop.types("answer", "Example Chains", "C-1", "--countries", country, "--file=letter.txt")
+	}
+	shop.types("sell", "C-1", "--part=1")
+	shop.open("--passphrase-file=passphrase")
+
+	_, page := pageGet(shop.Address + "stock?supplier=Example+Chains")
+	wantText(t, page, "C-1", "Example Chains", "2 equal pieces")
+	_, page = pageGet(shop.Address + "declare")
+	wantText(t, page, "Your suppliers said otherwise", "origin of the silver contradicts your record", "C-1")
+}
