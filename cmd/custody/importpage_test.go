@@ -54,5 +54,5 @@ func TestImportPageAsksWhatTheListLeavesOpen(t *testing.T) {
 	b.Shows("Registered 0 lines.")
 
 	upload("Stock #,Carat,Color,Nature,Metal\nR-1,0.30,G,natural,18k gold\n")
-	b.Shows("Made of: gold 750, diamond?")
+	b.Shows("1 bad line", "needs rules version 3") // the gold has no weight
 }

@@ -25,9 +25,11 @@ import (
 
 // Export is a list of items for a spreadsheet.
 type Export struct {
-	party   ledger.PartyID
-	names   map[ledger.PartyID]string
-	format  sheet.Format // of the last list that was imported
+	party  ledger.PartyID
+	names  map[ledger.PartyID]string
+	format sheet.Format // of the last list that was imported
+	// jewelry is format.GoodsFacts, or nil for a list of stones only.
+	jewelry []format.Fact
 	rows    [][]string
 	details []map[string]string // by row
 }
@@ -39,6 +41,9 @@ func (s *Service) Export(of ledger.PartyID, names map[ledger.PartyID]string, lin
 		return nil, err
 	}
 	t.format.Workbook = workbook
+	if slices.ContainsFunc(lines, func(l *Line) bool { return format.IsJewelryOrMetal(l.Goods) }) {
+		t.jewelry = format.GoodsFacts
+	}
 	for _, l := range lines {
 		goods, err := s.withSetParts(l.Goods, l.View)
 		if err == nil {
@@ -97,7 +102,7 @@ func (t *Export) add(item *Line, goods *custodyv1.ItemRegister) (err error) {
 	}
 	row = append(append(row, priceCells(item.Price)...), item.Customer, exportDay(view.RegisteredAtMs), strings.TrimPrefix(format.NewItemReport(view, goods).StateText(), ", "),
 		t.who(view.Custody), t.who(view.GetTitle().GetManagingOwner()), exportDay(until), id.String())
-	for _, fact := range format.GoodsFacts {
+	for _, fact := range t.jewelry {
 		row = append(row, fact.Of(goods))
 	}
 	var details map[string]string
@@ -145,15 +150,18 @@ func (t *Export) Write(w io.Writer) error {
 		columns = append(columns, sheet.Column{Header: fact.Name, Number: fact.Number})
 	}
 	columns = append(columns, afterFacts...)
-	for _, fact := range format.GoodsFacts {
+	for _, fact := range t.jewelry {
 		columns = append(columns, sheet.Column{Header: fact.Name, Number: fact.Number})
 	}
 	headers := map[string]string{}
 	for _, details := range t.details {
 		maps.Copy(headers, details)
 	}
-	for _, c := range columns[len(columns)-len(afterFacts)-len(format.GoodsFacts):] {
+	for _, c := range afterFacts {
 		delete(headers, c.Header) // of an export that was imported
+	}
+	for _, fact := range t.jewelry {
+		delete(headers, fact.Name)
 	}
 	for _, header := range slices.Sorted(maps.Keys(headers)) {
 		for i := range t.rows {

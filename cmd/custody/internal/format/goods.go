@@ -155,6 +155,8 @@ func Name(g telling.Described) string {
 	switch {
 	case m.Form == custodyv1.Form_FORM_PIECE && m.Mass == 0:
 		return telling.Goods(m) + " of unknown weight"
+	case m.Form == custodyv1.Form_FORM_PIECE && m.Count > 1:
+		return telling.Goods(m) + " of " + telling.TagWeight(m.Mass, m.Material) + " in all"
 	case m.Form == custodyv1.Form_FORM_PIECE:
 		return telling.Goods(m) + " of " + telling.TagWeight(m.Mass, m.Material)
 	}

@@ -206,7 +206,9 @@ func (r *ItemReport) Text(w io.Writer) {
 		}
 		fmt.Fprintf(w, "  %-14s %s\n", label, part)
 	}
-	if r.Treated != "" {
+	if len(r.Treatments) > 0 {
+		fmt.Fprintf(w, "  treatments     %s (%s)\n", strings.Join(r.Treatments, "+"), r.Treated)
+	} else if r.Treated != "" {
 		fmt.Fprintf(w, "  treatments     %s\n", r.Treated)
 	}
 	if r.Earlier != "" {

@@ -57,6 +57,14 @@ A line of --out or --add is made of key=value words:
 				if err := flags.resolve(a, args[1:]); err != nil {
 					return nil, err
 				}
+				if flags.asksName(a) { // only about work that can be signed
+					if _, err := s.PlanTransform(cmd.Context(), flags.Transformation); err != nil {
+						return nil, err
+					}
+				}
+				if flags.Label, err = flags.readLabel(a); err != nil {
+					return nil, err
+				}
 				plan, err := s.PlanTransform(cmd.Context(), flags.Transformation)
 				return []*dealer.Plan{plan}, err
 			})
@@ -112,7 +120,7 @@ type transformFlags struct {
 	label        cli.LabelFlags
 }
 
-// resolve completes the request with the items that the command line names, and the label.
+// resolve completes the request with the items that the command line names.
 func (f *transformFlags) resolve(a *cli.App, items []string) (err error) {
 	if f.Items, err = resolveItems(a, items); err != nil {
 		return err
@@ -135,8 +143,7 @@ func (f *transformFlags) resolve(a *cli.App, items []string) (err error) {
 		}
 		f.Filings = append(f.Filings, dealer.Filing{Item: item, Micrograms: mass.Micrograms})
 	}
-	f.Label, err = f.readLabel(a)
-	return err
+	return nil
 }
 
 func resolveItems(a *cli.App, names []string) (items []ledger.ItemID, err error) {
@@ -150,9 +157,13 @@ func resolveItems(a *cli.App, names []string) (items []ledger.ItemID, err error)
 	return items, nil
 }
 
-// readLabel asks what a new piece is called, unless a flag says anything of it.
+// asksName reports whether to ask what a new piece is called, because no flag says anything of it.
+func (f *transformFlags) asksName(a *cli.App) bool {
+	return f.Process == custodyv1.Process_PROCESS_ASSEMBLE && a.Interactive() && f.label == (cli.LabelFlags{})
+}
+
 func (f *transformFlags) readLabel(a *cli.App) (_ dealer.Label, err error) {
-	if l := &f.label; f.Process == custodyv1.Process_PROCESS_ASSEMBLE && a.Interactive() && *l == (cli.LabelFlags{}) {
+	if l := &f.label; f.asksName(a) {
 		if l.Name, err = a.Ask("What is the piece called, such as solitaire ring? Enter skips this", ""); err == nil && l.Name != "" {
 			l.Stock, err = a.Ask("Its stock number ('custody label' adds size, model and picture)", "")
 		}
