@@ -220,7 +220,7 @@ func TestBadInput(t *testing.T) {
 		{"6 undecodable, health", invoke(ctx, conn, "/grpc.health.v1.Health/Check", []byte{0xff}), problem{code: codes.InvalidArgument, reason: "MALFORMED"}, ""},
 		{"7 unknown field", invoke(ctx, conn, custodyv1.LedgerService_GetStatus_FullMethodName, []byte{0x08, 0x01}), problem{code: codes.InvalidArgument, reason: "UNKNOWN_FIELD"}, "field 1"},
 		{"7 unknown field in the signed part", appending(spoiled(registration, func(b []byte) []byte { return append(b, 0x82, 0x06, 0x00) })), problem{code: codes.InvalidArgument, reason: "UNKNOWN_FIELD"}, "field 96"},
-		{"7 event of another rules version", appending(spoiled(registration, func(b []byte) []byte { return append(b, 0xfa, 0x03, 0x00) })), problem{code: codes.InvalidArgument, reason: "UNKNOWN_EVENT_TYPE"}, "63"},
+		{"7 event of another rules version", appending(spoiled(registration, func(b []byte) []byte { return append(b, 0xba, 0x02, 0x00) })), problem{code: codes.InvalidArgument, reason: "UNKNOWN_EVENT_TYPE"}, "39"},
 		{"7 field twice in the signed part", appending(spoiled(registration, func(b []byte) []byte { return append(b[:34:34], b...) })), problem{code: codes.InvalidArgument, reason: "REPEATED_FIELD", field: "ledger_id"}, ""},
 		{"7 padded number", appending(spoiled(registration, func(b []byte) []byte { return append([]byte{0x8a, 0x00}, b[1:]...) })), problem{code: codes.InvalidArgument, reason: "MALFORMED"}, ""},
 		{"8 no event", invoke(ctx, conn, custodyv1.LedgerService_Append_FullMethodName, nil), problem{code: codes.InvalidArgument, reason: "MISSING_FIELD", field: "event"}, ""},
