@@ -15,7 +15,7 @@ var goodsAdvice = advice{
 
 	dealer.AllPiecesGo:    "'custody sell ITEM --part 1' sells one of them.",
 	dealer.UnlikelyWeight: "Nothing was signed. If the weight is right, say --yes.",
-	dealer.LinesLost:      "To keep them, add ${outs:text}. If they are really lost, say --yes.",
+	dealer.LinesLost:      "To keep them, add --out line=${first:text}, and so on for each line. If they are really lost, say --yes.",
 	dealer.PieceIsWhole: "'custody show $item' numbers its lines, 'custody fill-in' records missing weights, and " +
 		"'custody transform disassemble $item --out line=1' makes an item of line 1.",
 

@@ -117,7 +117,7 @@ func (s *Service) warnOfLostLines(ctx context.Context, p *Plan, b *transformBuil
 	// Released scripts, which run on older rules, did not stop here.
 	stops, err := s.onVersion3(ctx)
 	p.warn(Warning{
-		Code: LinesLost, Routine: !stops, Values: map[string]string{"outs": "--out line=" + strings.Join(numbers, " --out line=")},
+		Code: LinesLost, Routine: !stops, Values: map[string]string{"first": numbers[0]},
 		Message: "This writes off as lost, for good: " + strings.Join(names, "; ") + ".",
 	})
 	return err
