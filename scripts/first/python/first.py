@@ -25,6 +25,7 @@ PAYLOAD_TYPE = b"application/vnd.custody.event.v1+protobuf"
 DIGITS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 ITEM, PARTY = 1, 2
 WEEK_MS = 7 * 24 * 3600 * 1000
+METADATA = [("custody-rules-version", "3")]  # the newest that this program knows
 
 
 def main(genesis_path, key_path, buyer, stock_number, carats):
@@ -39,8 +40,8 @@ def main(genesis_path, key_path, buyer, stock_number, carats):
         mode=events.MODE_SALE, expires_at_ms=now_ms() + WEEK_MS))
 
     node = connect(genesis)
-    node.Append(calls.AppendRequest(event=stone), timeout=30)
-    answer = node.Append(calls.AppendRequest(event=offer, wait=calls.WAIT_FINAL), timeout=30)
+    node.Append(calls.AppendRequest(event=stone), timeout=30, metadata=METADATA)
+    answer = node.Append(calls.AppendRequest(event=offer, wait=calls.WAIT_FINAL), timeout=30, metadata=METADATA)
     index = verify_receipt(genesis, offer, answer.proof)
     print(f"item {id_text(ITEM, item)} is sent: entry {index} is final")
 

@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import tls from "node:tls";
 import { fileURLToPath } from "node:url";
 
-import { credentials, loadPackageDefinition } from "@grpc/grpc-js";
+import { credentials, loadPackageDefinition, Metadata } from "@grpc/grpc-js";
 import { loadSync, type MessageTypeDefinition } from "@grpc/proto-loader";
 import { armor, Decrypter } from "age-encryption";
 
@@ -20,6 +20,7 @@ const PAYLOAD_TYPE = "application/vnd.custody.event.v1+protobuf";
 const DIGITS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 const [ITEM, PARTY] = [1, 2];
 const WEEK_MS = 7 * 24 * 3600 * 1000;
+const RULES_VERSION = "3"; // the newest that this program knows
 
 const protos = loadSync("custody/v1/ledger.proto", {
   includeDirs: [fileURLToPath(new URL("../../../../../proto", import.meta.url))], // from generated/js
@@ -121,8 +122,10 @@ async function certificateAt(address: string): Promise<X509Certificate | undefin
 
 // Resolves to the proof, which only WAIT_FINAL asks for.
 function append(node: LedgerServiceClient, request: AppendRequest): Promise<string> {
+  const metadata = new Metadata();
+  metadata.set("custody-rules-version", RULES_VERSION);
   return new Promise((resolve, reject) =>
-    node.append(request, { deadline: Date.now() + 30_000 }, (error, answer) => (answer ? resolve(answer.proof) : reject(error))),
+    node.append(request, metadata, { deadline: Date.now() + 30_000 }, (error, answer) => (answer ? resolve(answer.proof) : reject(error))),
   );
 }
 
