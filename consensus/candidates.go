@@ -14,7 +14,10 @@ import (
 // header's ID for nothing else: it records the vote under the header's address, and still compares
 // terms and logs. Other requests are returned unchanged.
 func (n *Node) admitCandidate(request any) any {
-	switch r := request.(type) {
+	if _, started := n.view.get(); !started {
+		return request
+	}
+	switch r := ignoreStaleLeader(n.raft, n.transport, request).(type) {
 	case *raft.RequestPreVoteRequest:
 		admitted := *r
 		admitted.ID = n.candidateID(r.ID)
@@ -27,9 +30,33 @@ func (n *Node) admitCandidate(request any) any {
 	return request
 }
 
+// ignoreStaleLeader exempts a request for a vote from raft's check for a known leader if the local
+// server is itself a candidate. In raft v1.7.3, a heartbeat that races with the start of an election
+// leaves a candidate with a leader, which it never forgets. It then refuses every other candidate,
+// and if its own log is too short to win, nobody is elected.
+//
+// The check only prevents needless elections: no read relies on a lease, and a pre-vote is not recorded.
+func ignoreStaleLeader(local *raft.Raft, transport raft.Transport, request any) any {
+	address, id := local.LeaderWithID()
+	if address == "" || local.State() != raft.Candidate {
+		return request
+	}
+	switch r := request.(type) {
+	case *raft.RequestPreVoteRequest:
+		exempt := *r
+		exempt.Addr = transport.EncodePeer(id, address)
+		return &exempt
+	case *raft.RequestVoteRequest:
+		exempt := *r
+		exempt.LeadershipTransfer = true
+		return &exempt
+	}
+	return request
+}
+
 // candidateID returns the ID of a local voter if the candidate may ask for a vote, and else its own.
 func (n *Node) candidateID(id []byte) []byte {
-	if _, started := n.view.get(); !started || n.Leader() != "" {
+	if n.Leader() != "" && n.raft.State() != raft.Candidate {
 		return id
 	}
 	candidate, err := ParseServerID(string(id))
