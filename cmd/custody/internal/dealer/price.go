@@ -64,9 +64,12 @@ func priceText(cents uint64, currency string) string {
 // forAll multiplies out the price of each of count pieces. It leaves any other price alone.
 func forAll(price string, count uint32) string {
 	amount, ok := strings.CutSuffix(price, each)
+	if !ok {
+		return price
+	}
 	cents, currency := Cents(amount)
 	high, total := bits.Mul64(cents, uint64(max(count, 1)))
-	if !ok || currency == "" || high > 0 {
+	if currency == "" || high > 0 {
 		return price
 	}
 	return priceText(total, currency)

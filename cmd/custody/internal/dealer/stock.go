@@ -53,9 +53,27 @@ func (s *Service) Stock(q Query) (*Stock, error) {
 	if err != nil {
 		return nil, err
 	}
-	result := &Stock{Totals: Total(lines)}
+	counted, err := s.withCounts(lines)
+	if err != nil {
+		return nil, err
+	}
+	result := &Stock{Totals: Total(counted)}
 	result.Lines, err = s.completed(q.page(lines), q.Brief)
 	return result, err
+}
+
+// withCounts returns lines in any order, completing those priced per piece: a brief line has no count.
+func (s *Service) withCounts(lines []*Line) ([]*Line, error) {
+	var others, perPiece []*Line
+	for _, l := range lines {
+		if strings.HasSuffix(l.Price, each) {
+			perPiece = append(perPiece, l)
+		} else {
+			others = append(others, l)
+		}
+	}
+	perPiece, err := s.completed(perPiece, false)
+	return append(others, perPiece...), err
 }
 
 // completed returns copies of shared lines with their labels and, unless they may stay brief, their goods.

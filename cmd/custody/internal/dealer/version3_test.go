@@ -95,6 +95,17 @@ func TestPriceOfEachIsMultiplied(t *testing.T) {
 	}
 }
 
+func TestStockTotalCountsEachPiece(t *testing.T) {
+	m := newMarket(t, ledgertest.OnVersion3)
+	s := m.open(m.Dealer())
+	p := must(s.planGoods("form=piece count=5", "silver 925 10g form=part count=5"))
+	p.change.Label.Price = "677 USD each"
+	s.do(p, nil)
+	if got := must(s.fresh().Stock(Query{})).Totals.Prices; len(got) != 1 || got[0] != "3385 USD" {
+		t.Errorf("five at 677 USD each come to %q", got)
+	}
+}
+
 func TestEqualPiecesGoByCount(t *testing.T) {
 	m, ctx := newMarket(t, ledgertest.OnVersion3), t.Context()
 	s, buyer := m.open(m.Dealer()), m.open(m.Dealer())
