@@ -44,7 +44,8 @@ type Report struct {
 	// Note is Checkpoint with its lines, of which those of outside witnesses may be unchecked.
 	Note *checkpoint.Note
 
-	marks []mark
+	marks      []mark
+	policyFile *checkpoint.Policy // the trusted one, if OfFile
 }
 
 // Applied is an event and everything that the rules wrote when they were re-run on
@@ -107,6 +108,7 @@ func (v *verifier) report() (*Report, error) {
 		Ledger: v.ledger, Genesis: v.genesis, Policy: v.policy, Checkpoint: v.note.Checkpoint,
 		Policies: v.policies(), OfFile: v.byFile, Governance: v.state.Policy(),
 		Trusted: v.trustedBy, Parties: v.state.Parties, Applied: v.applied, Keys: v.state.Keys, Note: v.note, marks: v.marks(),
+		policyFile: v.quorum().file,
 	}
 	for i, c := range v.final.Cosigned {
 		for _, n := range v.policy.Nodes {

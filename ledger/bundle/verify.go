@@ -394,7 +394,7 @@ func (v *verifier) statements() error {
 		if err := v.checkStated(where, v.bundle.Subjects[i], stated); err != nil {
 			return err
 		}
-		if err := v.checkStatementSignatures(where, s); err != nil {
+		if err := v.quorum().check(where, sign.StatementPayloadType, s); err != nil {
 			return err
 		}
 		v.statedKept = append(v.statedKept, stated)
@@ -420,33 +420,6 @@ func (v *verifier) checkStated(where string, id ledger.ItemID, stated ledger.Sta
 	}
 	if want := item.Statement(v.ledger, v.state.Matters[id], stated.Contested, v.note.Checkpoint, stated.At); !bytes.Equal(want.Payload(), stated.Payload()) {
 		return fail(where, "it states another custody, title, offer or last entry than the events of the bundle give")
-	}
-	return nil
-}
-
-// checkStatementSignatures demands the signatures of as many associations as the
-// policy asks for, each once, in the order of the policy.
-func (v *verifier) checkStatementSignatures(where string, s Statement) error {
-	signed := sign.PAE(sign.StatementPayloadType, s.Payload)
-	var cosigners []checkpoint.Key
-	for n, signature := range s.Signatures {
-		if int(signature.Node) >= len(v.policy.Nodes) {
-			return fail(where, "signature %d is of node %d, the policy has %d", n, signature.Node, len(v.policy.Nodes))
-		}
-		node := v.policy.Nodes[signature.Node]
-		if n > 0 && signature.Node <= s.Signatures[n-1].Node {
-			return fail(where, "signature %d, of %s, stands twice or out of order", n, node.Association)
-		}
-		if err := v.signatures.Verify(node.Statement, signed, signature.Bytes[:]); err != nil {
-			return failed(where, err, "the signature of %s does not hold", node.Association)
-		}
-		cosigners = append(cosigners, v.policy.CosignerKey(node))
-	}
-	if len(s.Signatures) < int(v.policy.Quorum) {
-		return fail(where, "%d associations signed it, the policy asks for %d", len(s.Signatures), v.policy.Quorum)
-	}
-	if v.byFile && !v.trust.policy.Filled(cosigners) {
-		return fail(where, "those who signed it do not fill the quorum of the policy file")
 	}
 	return nil
 }

@@ -39,6 +39,8 @@ const (
 	TagMembers Tag = "custody/members/v1\n"
 	// TagMotion begins the message whose hash a vote names.
 	TagMotion Tag = "custody/motion/v1\n"
+	// TagAdvisory begins the message whose hash is the handle of an advisory: item id, event id.
+	TagAdvisory Tag = "custody/advisory/v1\n"
 	// TagBatch begins the transcript that the coefficients of a batch verification are derived from. It is never
 	// stored or sent.
 	TagBatch Tag = "custody/batch-verify/v1\n"
@@ -64,10 +66,11 @@ func (t Tag) Sum(parts ...[]byte) [sha256.Size]byte {
 // Payload types of what a node signs with its statement key. Each keeps a
 // signature over one of them apart from all others and from events.
 const (
-	ProposalPayloadType  = "application/vnd.custody.proposal.v1"
-	PromisePayloadType   = "application/vnd.custody.promise.v1"
-	StatementPayloadType = "application/vnd.custody.statement.v1"
-	AbsencePayloadType   = "application/vnd.custody.absence.v1"
+	ProposalPayloadType   = "application/vnd.custody.proposal.v1"
+	PromisePayloadType    = "application/vnd.custody.promise.v1"
+	StatementPayloadType  = "application/vnd.custody.statement.v1"
+	AbsencePayloadType    = "application/vnd.custody.absence.v1"
+	AdvisoriesPayloadType = "application/vnd.custody.advisories.v1"
 )
 
 // LoginPayloadType is the payload type of a login certificate's message. It is signed

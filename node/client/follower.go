@@ -42,6 +42,7 @@ var writeMethods = []string{
 // provenStreams are verified by those who call them. Watch is not: nothing shows what it leaves out.
 var provenStreams = []string{
 	custodyv1.LedgerService_GetBundle_FullMethodName,
+	custodyv1.AdvisoryService_GetAdvisories_FullMethodName,
 	custodyv1.AuditService_Entries_FullMethodName,
 	custodyv1.AuditService_GetPolicyProof_FullMethodName,
 }

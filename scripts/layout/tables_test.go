@@ -19,6 +19,7 @@ var rows = []string{
 	"ledger/rules",
 	"ledger/play",
 	"ledger/bundle",
+	"ledger/advisory",
 	"ledger/provenance",
 	"ledger/telling",
 	"ledger/report",
@@ -93,7 +94,7 @@ var fences = []fence{
 // outside their tests they import none of impure, nor anything below it except harmless.
 var pure = []string{
 	"ledger", "ledger/vocabulary", "ledger/rules", "ledger/sign", "ledger/merkle", "ledger/checkpoint", "ledger/bundle",
-	"ledger/provenance", "ledger/telling", "ledger/report", "ledger/screen", "ledger/epcis", "ledger/evidence",
+	"ledger/advisory", "ledger/provenance", "ledger/telling", "ledger/report", "ledger/screen", "ledger/epcis", "ledger/evidence",
 }
 
 var impure = []string{"os", "net", "math/rand", "crypto/rand", "syscall", "log", "io/ioutil", "golang.org/x/sys"}

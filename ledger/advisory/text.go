@@ -1,0 +1,61 @@
+package advisory
+
+import "strings"
+
+// Text returns one plain sentence for a reader. It may contain Detail, which must be escaped like any user's text.
+func (a Advisory) Text() string {
+	what := a.what()
+	switch a.Scope {
+	case Related:
+		return "For other goods from the same parcel, " + what + "."
+	case BehindMelt:
+		return "For some metal that was melted into this, " + what + "."
+	}
+	return strings.ToUpper(what[:1]) + what[1:] + "."
+}
+
+var natureWords = strings.NewReplacer("lab_grown", "laboratory-grown", "_", "-")
+
+func (a Advisory) what() string {
+	switch a.Kind {
+	case Withdrawn:
+		return "a document was withdrawn" + map[Finding]string{Retracted: " by its issuer", Mistake: " as a mistake", Forged: " as forged"}[a.Finding]
+	case Denied:
+		return "an accredited issuer denied a filed copy of a document"
+	case Contrary:
+		found := natureWords.Replace(a.Detail)
+		if a.Finding == Producer {
+			found = a.Detail
+		}
+		return "a document finds another " + string(a.Finding) + " than the record has" + aside(found)
+	case IssuerRevoked:
+		return "the issuer of a document lost its accreditation for cause"
+	case Recalled:
+		target := "goods from " + a.Detail
+		switch a.Detail {
+		case "item", "":
+			target = "the goods or what they were made of"
+		case "document":
+			target = "goods that rest on one of the documents"
+		}
+		return "the associations recalled " + target + aside(string(a.Finding))
+	case StolenNumber:
+		return "goods that are reported stolen had the same number first" + aside(a.Detail)
+	case Reused:
+		switch a.Finding {
+		case Quantity:
+			return "a certificate was used for more than it covers" + aside(a.Detail)
+		case File:
+			return "the file of a report was used for another stone first" + aside(a.Detail)
+		}
+		return "a report number was used for another stone first" + aside(a.Detail)
+	}
+	return "there is an advisory of an unknown kind"
+}
+
+func aside(text string) string {
+	if text == "" {
+		return ""
+	}
+	return " (" + text + ")"
+}

@@ -1,0 +1,230 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/sigqueue"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// ErrNoAdvisories means that the node, or too many of its peers, run a release without advisories and traces.
+// It says nothing about the goods. Such an error is also a *Refused.
+var ErrNoAdvisories = errors.New("the ledger's nodes do not offer advisories yet")
+
+// Advisories returns the signed list of each item, as of its last entry that the caller may see. It verifies the
+// quorum, so no node is trusted. Any number of items may be named; one that the caller may not see fails the call.
+func (c *Client) Advisories(ctx context.Context, items ...ledger.ItemID) (advisory.Lists, error) {
+	subjects := make([]*custodyv1.AdvisorySubject, len(items))
+	for i := range items {
+		subjects[i] = &custodyv1.AdvisorySubject{Item: items[i][:]}
+	}
+	return c.advisories(ctx, subjects, 0)
+}
+
+// BundleAdvisories returns the file that travels beside a verified bundle, and its lists: one for each subject.
+// The file passes advisory.Verify with that bundle.
+func (c *Client) BundleAdvisories(ctx context.Context, report *bundle.Report) ([]byte, advisory.Lists, error) {
+	subjects := make([]*custodyv1.AdvisorySubject, len(report.Items))
+	for i := range report.Items {
+		subjects[i] = &custodyv1.AdvisorySubject{Item: report.Items[i].ID[:], CutOff: report.Items[i].LastIndex}
+	}
+	lists, err := c.advisories(ctx, subjects, report.Checkpoint.Size)
+	if err != nil {
+		return nil, nil, err
+	}
+	file, err := lists.Encode()
+	if err == nil {
+		_, err = advisory.Verify(file, report) // fails if the nodes' keys have changed since the bundle
+	}
+	if err != nil {
+		return nil, nil, fmt.Errorf("the advisories do not fit the bundle; get the bundle again: %w", err)
+	}
+	return file, lists, nil
+}
+
+func (c *Client) advisories(ctx context.Context, subjects []*custodyv1.AdvisorySubject, least uint64) (advisory.Lists, error) {
+	lists := advisory.Lists{}
+	for batch := range slices.Chunk(subjects, contract.AdvisorySubjectsMax) {
+		seen := c.FinalSeen()
+		request := &custodyv1.GetAdvisoriesRequest{Subjects: batch, AtLeastSize: least}
+		_, err := c.with(ctx, reading, func(ctx context.Context, n *node) error {
+			return n.checked.recent(ctx, func(ctx context.Context) (uint64, error) {
+				return c.advisoriesFrom(ctx, n, request, seen, lists)
+			})
+		})
+		if err != nil {
+			return nil, orNoAdvisories(err)
+		}
+	}
+	return lists, nil
+}
+
+// advisoriesFrom adds one node's verified answer to lists, and returns its size.
+func (c *Client) advisoriesFrom(ctx context.Context, n *node, request *custodyv1.GetAdvisoriesRequest, seen uint64, lists advisory.Lists) (uint64, error) {
+	stream, err := custodyv1.NewAdvisoryServiceClient(n.checked).GetAdvisories(ctx, request)
+	if err != nil {
+		return 0, err
+	}
+	var stated []*custodyv1.FinalStatement
+	var rawNote []byte
+	err = receiveAll(stream.Recv, func(response *custodyv1.GetAdvisoriesResponse) error {
+		if rawNote, stated = response.Note, append(stated, response.Lists...); len(stated) > len(request.Subjects) {
+			return n.tampered("more advisory lists than were asked for")
+		}
+		return nil
+	})
+	if err != nil {
+		return 0, err
+	}
+	if len(stated) != len(request.Subjects) {
+		return 0, n.tampered("%d advisory lists for %d items", len(stated), len(request.Subjects))
+	}
+	stated[0].Note = rawNote
+	note, policy, _, err := c.checkFinal(ctx, n, sign.AdvisoriesPayloadType, stated[0], seen)
+	if err != nil {
+		return 0, err
+	}
+	var claims []sigqueue.Claim
+	for i, s := range stated {
+		signed, err := contract.SignedAdvisories(policy, s)
+		if err != nil {
+			return 0, n.tampered("an advisory list").because(err)
+		}
+		asked := request.Subjects[i]
+		if signed.Ledger != c.id || signed.Item != ledger.ItemID(asked.Item) || asked.CutOff != 0 && signed.CutOff != asked.CutOff ||
+			signed.Size != note.Size || signed.Root != note.Root || signed.Size < request.AtLeastSize {
+			return 0, n.tampered("an advisory list about something else")
+		}
+		message := sign.PAE(sign.AdvisoriesPayloadType, s.Payload)
+		for _, signature := range signed.Signatures {
+			claims = append(claims, sigqueue.Claim{Key: policy.Nodes[signature.Node].Statement, Message: message, Signature: signature.Bytes[:]})
+		}
+		lists[signed.Item] = signed
+	}
+	for _, err := range statementSignatures.Verify(claims...) {
+		if err != nil {
+			return 0, n.tampered("a signature of an advisory list").because(err)
+		}
+	}
+	return note.Size, nil
+}
+
+// Notice is what one node says against an item.
+type Notice struct {
+	Item       ledger.ItemID
+	Advisories []advisory.Advisory
+	// Unconfirmed are about documents that a stranger filed. They count for nothing until an accredited issuer
+	// confirms the document, and only owners, associations and auditors get them.
+	Unconfirmed []advisory.Advisory
+	Causes      []Cause // for associations and auditors only
+}
+
+// Cause is an event behind an advisory. A Dismiss names its Event and Item.
+type Cause struct {
+	Handle advisory.Handle
+	Event  ledger.EventID
+	Item   ledger.ItemID // zero if the event is about none
+	Index  uint64
+}
+
+// ListAdvisories returns a notice for each item with advisories that a party owns, holds, is offered or has sold
+// to a non-member, alone or in a piece. Its cost depends on the flagged goods, not on the size of the stock. An association or
+// auditor may name any party, or the zero id for the whole ledger. It is linearizable, and the node's word.
+func (c *Client) ListAdvisories(ctx context.Context, party ledger.PartyID) ([]Notice, error) {
+	request := &custodyv1.ListAdvisoriesRequest{}
+	if party != (ledger.PartyID{}) {
+		request.Party = party[:]
+	}
+	return c.notices(ctx, request)
+}
+
+// ItemNotice is ListAdvisories for one item. The notice may be empty.
+func (c *Client) ItemNotice(ctx context.Context, item ledger.ItemID) (Notice, error) {
+	notices, err := c.notices(ctx, &custodyv1.ListAdvisoriesRequest{Item: item[:]})
+	if len(notices) == 0 {
+		return Notice{Item: item}, err
+	}
+	return notices[0], nil
+}
+
+func (c *Client) notices(ctx context.Context, request *custodyv1.ListAdvisoriesRequest) (notices []Notice, err error) {
+	_, err = c.with(ctx, reading, func(ctx context.Context, n *node) error {
+		notices = nil
+		stream, err := custodyv1.NewAdvisoryServiceClient(n.checked).ListAdvisories(ctx, request)
+		if err != nil {
+			return err
+		}
+		return receiveAll(stream.Recv, func(response *custodyv1.ListAdvisoriesResponse) error {
+			for _, item := range response.Items {
+				notice, err := noticeOf(item)
+				if err != nil {
+					return n.tampered("a list of advisories").because(err)
+				}
+				notices = append(notices, notice)
+			}
+			return nil
+		})
+	})
+	if err != nil {
+		return nil, orNoAdvisories(err)
+	}
+	return notices, nil
+}
+
+func noticeOf(m *custodyv1.ItemAdvisories) (notice Notice, err error) {
+	if len(m.Item) != len(notice.Item) {
+		return notice, fmt.Errorf("an item id of %d bytes", len(m.Item))
+	}
+	notice.Item = ledger.ItemID(m.Item)
+	for i, raw := range slices.Concat(m.Advisories, m.Unconfirmed) {
+		a, err := advisory.Parse(raw)
+		switch {
+		case err != nil:
+			return notice, err
+		case i < len(m.Advisories):
+			notice.Advisories = append(notice.Advisories, a)
+		default:
+			notice.Unconfirmed = append(notice.Unconfirmed, a)
+		}
+	}
+	for _, c := range m.Causes {
+		cause := Cause{Index: c.Index}
+		copy(cause.Handle[:], c.Handle)
+		copy(cause.Event[:], c.Event)
+		copy(cause.Item[:], c.Item)
+		notice.Causes = append(notice.Causes, cause)
+	}
+	return notice, nil
+}
+
+// receiveAll hands every response of a stream to use.
+func receiveAll[R any](receive func() (R, error), use func(R) error) error {
+	for {
+		response, err := receive()
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err == nil {
+			err = use(response)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+func orNoAdvisories(err error) error {
+	if errors.Is(err, &Refused{Reason: ReasonMethodClosed}) {
+		return fmt.Errorf("%w: %w", ErrNoAdvisories, err)
+	}
+	return err
+}

@@ -1,0 +1,34 @@
+package contract
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// AdvisorySubjectsMax is the number of lists that one request may ask for.
+const AdvisorySubjectsMax = 1000
+
+// SignedAdvisories converts a list as nodes send it to its form in a file. It demands that a quorum of the policy's
+// nodes is named, each once, but does not verify their signatures.
+func SignedAdvisories(policy ledger.Policy, stated *custodyv1.FinalStatement) (advisory.Signed, error) {
+	list, err := advisory.ParseList(stated.GetPayload())
+	if err != nil {
+		return advisory.Signed{}, err
+	}
+	signed := advisory.Signed{List: list}
+	for at, node := range policy.Nodes {
+		i := slices.IndexFunc(stated.Signatures, func(s *custodyv1.NodeSignature) bool { return s.NodeId == node.ID })
+		if i >= 0 && len(stated.Signatures[i].Signature) == len(bundle.Signature{}.Bytes) {
+			signed.Signatures = append(signed.Signatures, bundle.Signature{Node: uint8(at), Bytes: [64]byte(stated.Signatures[i].Signature)})
+		}
+	}
+	if len(signed.Signatures) < int(policy.Quorum) {
+		return advisory.Signed{}, fmt.Errorf("%d associations signed it, the policy asks for %d", len(signed.Signatures), policy.Quorum)
+	}
+	return signed, nil
+}
