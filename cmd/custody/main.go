@@ -93,6 +93,8 @@ func commands(a *cli.App) []*cobra.Command {
 		trade.Accredit(a),
 		trade.Recall(a),
 		trade.Dismiss(a),
+		trade.Advisories(a),
+		a.WithOutFlag(trade.Trace(a)),
 		trade.Countersign(a),
 		audit.Disclose(a),
 		trade.Inbox(a),

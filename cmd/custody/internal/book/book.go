@@ -35,8 +35,11 @@ var tradeSchema string
 //go:embed supplier.sql
 var supplierSchema string
 
+//go:embed advisory.sql
+var advisorySchema string
+
 // migrations bring a book from each version to the next.
-var migrations = []string{schema, shopSchema, tradeSchema, supplierSchema}
+var migrations = []string{schema, shopSchema, tradeSchema, supplierSchema, advisorySchema}
 
 // Owner says whose book it is.
 type Owner struct {

@@ -2,8 +2,10 @@ package book
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
@@ -43,6 +45,7 @@ type Row struct {
 	Copy
 	Private
 	HasPicture bool
+	Advisories Advisories
 }
 
 // Selection chooses rows.
@@ -94,6 +97,11 @@ func WithReference(reference ledger.Reference) Selection {
 // Contested selects the party's items whose number another item has too.
 func Contested() Selection { return Selection{where: `place = 'busy' AND contested`} }
 
+// Or selects what either selects. Neither may number its parameters.
+func (s Selection) Or(other Selection) Selection {
+	return Selection{where: `(` + s.where + `) OR (` + other.where + `)`, args: slices.Concat(s.args, other.args)}
+}
+
 // Brief leaves out View and Goods of items on the shelf, which is several times faster.
 func (s Selection) Brief() Selection {
 	s.brief = true
@@ -109,16 +117,22 @@ func (b *Book) Rows(s Selection) (rows []*Row, err error) {
 	var r Row
 	var id string
 	var entry, micrograms int64
-	var view, goods []byte
+	var view, goods, advisories []byte
 	err = b.each(`SELECT v.item, v.entry, place, contested, stone, report, keywords, micrograms, `+blobs+`,
 		coalesce(stock, ''), coalesce(price, ''), coalesce(name, ''), coalesce(customer, ''), coalesce(details, '{}'),
-		v.item IN (SELECT item FROM pictures) FROM views v LEFT JOIN items USING (item) WHERE `+s.where,
+		v.item IN (SELECT item FROM pictures), found
+		FROM views v LEFT JOIN items USING (item) LEFT JOIN advisories USING (item) WHERE `+s.where,
 		[]any{&id, &entry, (*string)(&r.Place), &r.Contested, &r.Stone, &r.Report, &r.Keywords, &micrograms, &view, &goods,
-			&r.Stock, &r.Price, &r.Name, &r.Customer, &r.Details, &r.HasPicture},
+			&r.Stock, &r.Price, &r.Name, &r.Customer, &r.Details, &r.HasPicture, &advisories},
 		func() (err error) {
 			row := r
 			rows = append(rows, &row)
 			row.Entry, row.Micrograms = uint64(entry), uint64(micrograms)
+			if advisories != nil {
+				if err := json.Unmarshal(advisories, &row.Advisories); err != nil {
+					return err
+				}
+			}
 			if row.ID, err = ledger.ParseItemID(id); err != nil || view == nil {
 				return err
 			}

@@ -49,6 +49,15 @@ func (a *App) SyncedShop() (*dealer.Service, error) {
 	return s, err
 }
 
+// SyncedIfOwnShop is SyncedShop for a party, and Shop for a reader that has none.
+func (a *App) SyncedIfOwnShop() (*dealer.Service, error) {
+	s, err := a.Shop()
+	if err != nil || s.Book.Party == (ledger.PartyID{}) {
+		return s, err
+	}
+	return s, a.sync(s)
+}
+
 // sync asks once a command.
 func (a *App) sync(s *dealer.Service) error {
 	if !a.synced && s.Book.Party != (ledger.PartyID{}) {

@@ -11,18 +11,21 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 )
 
-// Kind is a section of the inbox: a State, Late or Contested.
+// Kind is a section of the inbox: a State, Late, Contested, ToCall or Remarked.
 type Kind = State
 
 // The sections that are not states.
 const (
 	Late      Kind = "late"
-	Contested Kind = "contested" // or disputed, held, lost, stolen or damaged
+	Contested Kind = "contested" // or disputed, held, lost, stolen or damaged, or with an advisory
+	ToCall    Kind = "to-call"   // sold to a customer, and with an advisory
+	Remarked  Kind = "remarked"  // with an advisory that does not count against the goods themselves
 )
 
-var sections = []Kind{Waiting, Late, Contested, Out, Borrowed, InRepair, Sent}
+var sections = []Kind{Waiting, Late, Contested, ToCall, Out, Borrowed, InRepair, Sent, Remarked}
 
 // Notice is a line of the inbox.
 type Notice struct {
@@ -33,29 +36,43 @@ type Notice struct {
 
 // Inbox lists what needs the shop's attention, each item once: by section, and there by what is due first.
 func (s *Service) Inbox() (notices []Notice, err error) {
-	lines, err := s.lines(book.In(book.Busy, book.Offered))
+	lines, linesErr := s.lines(book.In(book.Busy, book.Offered).Or(book.WithAdvisories()))
+	handled, err := s.Book.Handled()
 	for _, l := range lines {
-		n := Notice{l.State, l, l.Standing()}
-		switch {
-		case l.State == Waiting || l.State == Gone:
-		case l.Late:
-			n.Kind = Late
-		case len(l.Alerts) > 0:
-			n.Kind = Contested
-		}
-		if slices.Contains(sections, n.Kind) {
-			notices = append(notices, n)
+		if kind := s.sectionOf(l, handled); slices.Contains(sections, kind) {
+			notices = append(notices, Notice{kind, l, l.Standing()})
 		}
 	}
 	slices.SortFunc(notices, func(a, b Notice) int {
 		return cmp.Or(slices.Index(sections, a.Kind)-slices.Index(sections, b.Kind), a.Due.Compare(b.Due), cmp.Compare(a.Entry, b.Entry))
 	})
-	return notices, err
+	return notices, cmp.Or(linesErr, err)
+}
+
+func (s *Service) sectionOf(l *Line, handled func(advisory.Advisory) bool) Kind {
+	counted := slices.DeleteFunc(slices.Clone(l.Advisories.Counted), handled)
+	isRed := slices.ContainsFunc(counted, advisory.Advisory.Red)
+	isRemarked := len(counted) > 0 || len(slices.DeleteFunc(slices.Clone(l.Advisories.Unconfirmed), handled)) > 0
+	switch {
+	case l.State == Gone && isRed && len(l.View.Within) == 0 && s.isMe(l.View.GetCustody().GetOutside().GetReleasedBy()):
+		return ToCall
+	case l.State == Gone && isRemarked && len(l.View.Within) == 0 && l.View.GetCustody().GetOutside() != nil:
+		return Remarked
+	case l.State == Waiting || l.State == Gone:
+		return l.State
+	case l.Late:
+		return Late
+	case isRed || l.Place == book.Busy && len(alerts(l.Copy)) > 0:
+		return Contested
+	case isRemarked && l.State == InStock:
+		return Remarked
+	}
+	return l.State
 }
 
 // Standing is Status with everything that is wrong.
 func (l *Line) Standing() string {
-	text := words.Join("; ", l.Status, words.After("treatments: ", l.Treatments), strings.Join(l.Alerts, "; "))
+	text := words.Join("; ", l.Status, words.After("treatments: ", l.Treatments), strings.Join(slices.Concat(l.Alerts, l.Remarks), "; "))
 	if l.Late {
 		return "LATE: " + text
 	}

@@ -43,6 +43,8 @@ type Line struct {
 	Due    time.Time      // of the answer or the return; zero if nothing is due
 	Late   bool
 	Alerts []string // contested, stolen and the like
+	// Remarks are advisories that do not count against the goods themselves.
+	Remarks []string
 	// Repair marks a customer's piece that the shop has taken in, wherever it is now. It is no stock.
 	Repair bool
 	// Treatments names those of the item and its parts. Lists have it only for what is Waiting.
@@ -108,6 +110,12 @@ func (s *Service) lines(selection book.Selection) ([]*Line, error) {
 
 // line works out how an item stands now. The label is left to the caller, since it may take a query.
 func (n namer) line(row *book.Row) *Line {
+	l := n.placed(row)
+	l.addAdvisories()
+	return l
+}
+
+func (n namer) placed(row *book.Row) *Line {
 	l := &Line{Row: *row, State: InStock, Status: "in stock"}
 	if row.Place == book.Shelf {
 		return l

@@ -20,6 +20,7 @@ type Query struct {
 	With      ledger.PartyID
 	Late      bool
 	Contested bool
+	Advised   bool
 	Past      bool // also what is gone or only offered; customers and invoices are searched too
 	// Offset and Limit cut out a page; a Limit of 0 is none.
 	Offset, Limit int
@@ -149,7 +150,7 @@ func (q Query) page(lines []*Line) []*Line {
 
 func (q Query) admits(l *Line) bool {
 	return (q.State == "" || q.State == l.State) && (q.With == ledger.PartyID{} || q.With == l.With) &&
-		(!q.Late || l.Late) && (!q.Contested || len(l.Alerts) > 0)
+		(!q.Late || l.Late) && (!q.Contested || len(l.Alerts) > 0) && (!q.Advised || len(l.Advisories.All()) > 0)
 }
 
 func (s *Service) readShelf() (shelf, error) {

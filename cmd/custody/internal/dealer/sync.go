@@ -51,6 +51,9 @@ func (s *Service) Sync(ctx context.Context) error {
 	case u.size != from:
 		err = u.findUnannounced(ctx)
 	}
+	if err == nil && (!complete || u.size != from) {
+		err = s.syncAdvisories(ctx)
+	}
 	if err == nil && (len(u.stale) > 0 || !complete || u.size > saved+unsavedMax) {
 		err = u.save(ctx)
 	}

@@ -300,11 +300,14 @@ func (p Phrase) MarshalText() ([]byte, error) {
 // Recall is the warning of an item that a node reports as recalled.
 const Recall = "recalled by the associations"
 
+// StolenNumber is the warning of an item that shares a number with stolen goods.
+const StolenNumber = "goods with the same number are reported stolen"
+
 // Warnings says what is wrong with an item.
 func Warnings(v *custodyv1.ItemView) []string {
 	return applying(
 		clause{v.Lost, "reported lost"}, clause{v.Stolen, "reported stolen"}, clause{v.Damaged, "reported damaged"},
-		clause{len(v.StolenNumbers) > 0, "goods with the same number are reported stolen"},
+		clause{len(v.StolenNumbers) > 0, StolenNumber},
 		clause{v.Recalled, Recall},
 		clause{len(v.Disputes) > 0, "disputed: title and matter rest until a ruling"},
 		clause{len(v.Holds) > 0, "held for an authority: it does not move"})
@@ -336,5 +339,5 @@ func (r *ItemReport) StateText() string {
 
 // TellsRecall reports whether one of the sentences is about a recall.
 func TellsRecall(sentences []string) bool {
-	return slices.ContainsFunc(sentences, func(text string) bool { return strings.HasPrefix(text, telling.Capital(Recall)) })
+	return slices.ContainsFunc(sentences, func(text string) bool { return strings.Contains(strings.ToLower(text), "recalled") })
 }

@@ -250,14 +250,14 @@ func (g *gathering) shownMatters(ctx context.Context, id ledger.ItemID) (matters
 		if err != nil {
 			return nil, err
 		}
-		matter := matterOf(open[0], response.Item.Matter)
+		matter := MatterOf(open[0], response.Item.Matter)
 		matters, open = append(matters, matter), append(open[1:], matter.Children...)
 	}
 	return matters, nil
 }
 
-// matterOf reads of a view what books weigh.
-func matterOf(id ledger.ItemID, view *custodyv1.MatterView) rules.Matter {
+// MatterOf returns what a node shows of an item's matter, without its origin.
+func MatterOf(id ledger.ItemID, view *custodyv1.MatterView) rules.Matter {
 	m := rules.Matter{Item: id, Material: view.GetMaterial(), Form: view.GetForm(), Mass: view.GetMicrograms(), Count: view.GetCount()}
 	for _, c := range view.GetComposition() {
 		m.Composition = append(m.Composition, rules.Constituent{Metal: c.Metal, Micrograms: c.Micrograms})

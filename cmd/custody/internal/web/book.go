@@ -93,3 +93,8 @@ func saveContacts(t *task) error {
 	}
 	return nil
 }
+
+func markHandled(t *task) error {
+	t.Text = "The warning about " + t.Line.Title() + " has left your first page."
+	return t.shop.MarkHandled(t.Line.ID)
+}

@@ -190,6 +190,8 @@ var forms = []*form{
 
 	{Name: "edit", Title: "Name, price and photo", Button: "Save", run: saveLabel, scope: anItem, Note: ownBook,
 		Fields: []field{ownName, number, price, photo, note}},
+	{Name: "handled", Title: "Dealt with", Button: "Take it off my list", run: markHandled, scope: anItem,
+		Note: "The warning stays on the goods, and buyers see it. A new one is shown on your first page again."},
 	{Name: "pay", Title: "Note a payment", Button: "Save", run: savePayment, scope: anItem, Note: ownBook,
 		Fields: []field{
 			{Name: "means", Label: "Paid by", Choices: append([]string{""}, dealer.Means...), Required: true},

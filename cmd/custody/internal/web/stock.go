@@ -106,8 +106,13 @@ func tableQuery(all url.Values) (q dealer.TableQuery, parameters url.Values, err
 		Sort: parameters.Get("sort"), Descending: parameters.Has("down"),
 		Query: dealer.Query{Text: parameters.Get("q"), Past: parameters.Has("q"), State: dealer.State(parameters.Get("state"))},
 	}
-	if q.State == dealer.Contested {
+	switch q.State {
+	case dealer.Contested:
 		q.State, q.Contested = "", true
+	case dealer.ToCall:
+		q.State, q.Advised = dealer.Gone, true
+	case dealer.Remarked:
+		q.State, q.Advised, q.Past = "", true, true
 	}
 	offset, _ := strconv.ParseUint(all.Get("from"), 10, 30) // else from the start
 	q.Offset = int(offset)

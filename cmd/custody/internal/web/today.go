@@ -76,13 +76,18 @@ func sections(notices []dealer.Notice) []*section {
 		{Title: "Waiting for you", Filter: string(dealer.Waiting)},
 		{Title: "Out with others", Filter: string(dealer.Out)},
 		{Title: "Please check", Filter: string(dealer.Contested)},
+		{Title: "Customers to call", Filter: string(dealer.ToCall)},
 		{Title: "Here on memo", Filter: string(dealer.Borrowed)},
 		{Title: "Here for repair", Filter: string(dealer.InRepair)},
 		{Title: "Sent, not answered", Filter: string(dealer.Sent)},
+		{Title: "For your information", Filter: string(dealer.Remarked)},
 	}
 	for _, n := range notices {
 		state := n.State
-		if n.Kind == dealer.Contested || state == dealer.InStock {
+		switch {
+		case n.Kind == dealer.Contested || n.Kind == dealer.ToCall || n.Kind == dealer.Remarked:
+			state = n.Kind
+		case state == dealer.InStock:
 			state = dealer.Contested
 		}
 		for _, s := range all {

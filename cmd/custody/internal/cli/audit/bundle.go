@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"errors"
 	"fmt"
 	"io"
 
@@ -22,7 +23,8 @@ func Bundle(a *cli.App) *cobra.Command {
 		Short: "Fetch one file that proves items to anybody, without any node",
 		Long: `Fetch one file that proves items to anybody, without any node: every event on
 them back to their registration, every party and key behind these, and what
-several associations state about them now.
+several associations state about them now. A second file, NAME.advisories, has the
+signed list of recalls, withdrawn documents and findings that concern them. Send both.
 
 What an item was made of is in it up to the event that used it up. With --upstream the
 file is about these items too, 100 in all, those with documents first: then it also shows
@@ -76,10 +78,20 @@ verify --bundle'.`,
 				}
 				file, report, beyond = with.File, with.Report, with.Beyond
 			}
+			lists, err := proof.FetchAdvisories(cmd.Context(), c, report)
+			if err != nil {
+				return err
+			}
 			if err := cli.WriteNew(out, file); err != nil {
 				return err
 			}
 			r := &bundleWritten{File: out, Bytes: len(file), Size: report.Checkpoint.Size, Beyond: beyond}
+			if lists == nil && !governance {
+				a.Warn(errors.New("the nodes gave no advisories, so a reader cannot tell whether a document was withdrawn since"))
+			}
+			if r.Advisories, err = proof.WriteAdvisories(out, lists); err != nil {
+				return err
+			}
 			for _, i := range report.Items {
 				r.Items = append(r.Items, i.ID.String())
 				if i.Stated != nil {
@@ -101,6 +113,7 @@ verify --bundle'.`,
 // bundleWritten says what is in a file that was written.
 type bundleWritten struct {
 	File       string   `json:"file"`
+	Advisories string   `json:"advisories_file,omitempty"`
 	Bytes      int      `json:"bytes"`
 	Items      []string `json:"items"`
 	Size       uint64   `json:"size"`
@@ -114,7 +127,9 @@ func (r *bundleWritten) Text(w io.Writer) {
 		return
 	}
 	fmt.Fprintf(w, "%s: %d bytes prove %s up to entry %d.\n", r.File, r.Bytes, telling.Count(len(r.Items), "item"), r.Size-1)
-	if r.Beyond > 0 {
+	if r.Advisories != "" {
+		fmt.Fprintf(w, "  %s has what was said of them since; send both files.\n", r.Advisories)
+	} else if r.Beyond > 0 {
 		fmt.Fprintf(w, "  upstream are %d more; it shows them until they were used up, not what was said of them later.\n", r.Beyond)
 	}
 	fmt.Fprintf(w, "  whoever has it and the ledger's policy ('custody policy') runs 'custody verify %s', without any node.\n", r.File)

@@ -66,17 +66,18 @@ type inbox struct {
 }
 
 type inboxLine struct {
-	Number int         `json:"number,omitempty"`
-	Kind   dealer.Kind `json:"kind"`
-	Item   string      `json:"item"`
-	Offer  string      `json:"offer,omitempty"`
-	Alerts []string    `json:"alerts,omitempty"`
+	Number  int         `json:"number,omitempty"`
+	Kind    dealer.Kind `json:"kind"`
+	Item    string      `json:"item"`
+	Offer   string      `json:"offer,omitempty"`
+	Alerts  []string    `json:"alerts,omitempty"`
+	Remarks []string    `json:"remarks,omitempty"`
 	lineResult
 	line *dealer.Line
 }
 
 func newInboxLine(n dealer.Notice, names map[ledger.PartyID]string) inboxLine {
-	l := inboxLine{Kind: n.Kind, Item: n.ID.String(), Alerts: n.Alerts, lineResult: newLineResult(n.Line, names), line: n.Line}
+	l := inboxLine{Kind: n.Kind, Item: n.ID.String(), Alerts: n.Alerts, Remarks: n.Remarks, lineResult: newLineResult(n.Line, names), line: n.Line}
 	if n.Offer != (ledger.EventID{}) {
 		l.Offer = n.Offer.String()
 	}
@@ -88,6 +89,8 @@ var headings = map[dealer.Kind]string{
 	dealer.Waiting:   "Sent to you ('custody receive %s' or 'custody decline %s')",
 	dealer.Late:      "Late",
 	dealer.Contested: "Contested or blocked ('custody show %s' says more)",
+	dealer.ToCall:    "Customers to call ('custody trace %s' has the sale; 'custody advisories done %s' when you have)",
+	dealer.Remarked:  "For your information ('custody advisories done %s' when you have read it)",
 	dealer.Out:       "Out with others",
 	dealer.Borrowed:  "Others' goods with you ('custody return %s')",
 	dealer.InRepair:  "Customers' pieces here for repair ('custody repair %s --hand-back')",

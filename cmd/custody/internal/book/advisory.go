@@ -1,0 +1,65 @@
+package book
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
+)
+
+// Advisories is what a node says against one item.
+type Advisories struct {
+	Counted []advisory.Advisory `json:"counted,omitzero"`
+	// Unconfirmed are about documents that a stranger filed. Only the owner gets them.
+	Unconfirmed []advisory.Advisory `json:"unconfirmed,omitzero"`
+}
+
+// All returns the counted advisories, then the unconfirmed ones.
+func (a Advisories) All() []advisory.Advisory { return slices.Concat(a.Counted, a.Unconfirmed) }
+
+// advisoryHandled is a note by an advisory's handle: the shop has dealt with it.
+const advisoryHandled Kind = "advisory handled"
+
+// WithAdvisories selects the items that have any.
+func WithAdvisories() Selection { return Selection{where: `v.item IN (SELECT item FROM advisories)`} }
+
+// SetAdvisories replaces the copy of the advisories. It writes only if they differ.
+func (b *Book) SetAdvisories(all map[ledger.ItemID]Advisories) error {
+	stored, wanted := map[string]string{}, map[string]string{}
+	var item, found string
+	err := b.each(`SELECT item, found FROM advisories`, []any{&item, &found}, func() error {
+		stored[item] = found
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	for id, advisories := range all {
+		encoded, err := json.Marshal(advisories)
+		if err != nil {
+			return err
+		}
+		wanted[id.String()] = string(encoded)
+	}
+	if maps.Equal(stored, wanted) {
+		return nil
+	}
+	return b.UpdateCopy(func(t *Tx) error {
+		t.exec(`DELETE FROM advisories`)
+		for item, found := range wanted {
+			t.exec(`INSERT INTO advisories VALUES (?, ?)`, item, found)
+		}
+		return nil
+	})
+}
+
+// SetHandled notes that the shop has dealt with an advisory.
+func (t *Tx) SetHandled(a advisory.Advisory) { t.SetNote(advisoryHandled, a.Handle.String(), "yes") }
+
+// Handled returns a function that reports whether the shop has dealt with an advisory.
+func (b *Book) Handled() (func(advisory.Advisory) bool, error) {
+	notes, err := b.Notes(advisoryHandled)
+	return func(a advisory.Advisory) bool { return notes[a.Handle.String()] != "" }, err
+}
