@@ -44,6 +44,9 @@ func (v *version) claim() {
 			continue
 		}
 		for _, made := range a.Attest.Claims {
+			if made.Claim == custodyv1.Claim_CLAIM_IDENTITY && v.item.regradedSince(a.Index) {
+				continue // it identified a stone of other grades
+			}
 			if made.Claim != custodyv1.Claim_CLAIM_ORIGIN && made.Claim != custodyv1.Claim_CLAIM_PRODUCER {
 				v.claims[made.Claim].raise(v, a, a.Gives(made.Claim))
 			}

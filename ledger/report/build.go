@@ -168,6 +168,7 @@ func (b *builder) item(i *provenance.Item, parts []provenance.Part) Item {
 		}
 	}
 	r.Open = b.open(i)
+	r.Gradings, r.Corrections = telling.Gradings(i), b.names.Corrections(i)
 	return r
 }
 
@@ -298,6 +299,9 @@ func (b *builder) paper(a *provenance.Attestation) Paper {
 	p.Line = t.BillLine
 	p.Basis = a.Basis.String()
 	p.Issuers = issuers(a.Issuers())
+	if a.Stands() {
+		p.WhoSays = telling.WhoSays(a.Word())
+	}
 	p.Unconfirmed = a.Unconfirmed
 	p.Denied = a.Denied != nil
 	p.IssuerRevoked = a.IssuerRevoked != nil

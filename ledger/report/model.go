@@ -97,8 +97,10 @@ type Item struct {
 	Papers        []Paper    `json:"papers,omitempty"` // about the item and everything upstream
 	Claims        []Claim    `json:"claims,omitempty"` // other than origin
 	Holders       []Holder   `json:"holders"`
-	Gaps          []Gap      `json:"gaps,omitempty"` // of the item and everything upstream
-	Open          []string   `json:"open,omitempty"` // disputes, holds, losses and offers that stand
+	Gaps          []Gap      `json:"gaps,omitempty"`        // of the item and everything upstream
+	Open          []string   `json:"open,omitempty"`        // disputes, holds, losses and offers that stand
+	Gradings      []string   `json:"gradings,omitempty"`    // whose word grades and report numbers are
+	Corrections   []string   `json:"corrections,omitempty"` // with old and new values
 }
 
 // Mass is a mass, and how it was found.
@@ -185,6 +187,7 @@ type Component struct {
 	RefinerID     string    `json:"refiner_id,omitempty"`
 	Reported      *Reported `json:"reported,omitempty"`
 	Basis         string    `json:"basis,omitempty"` // of Evidence: seller, copy or issuer
+	WhoSays       string    `json:"who_says_so,omitempty"`
 	Issuers       []Issuer  `json:"issuers,omitempty"`
 	EverCountries []string  `json:"ever_countries,omitempty"` // all that were ever stated, upstream too
 	EverProducers []string  `json:"ever_producers,omitempty"`
@@ -217,6 +220,7 @@ type Paper struct {
 	Line          uint32   `json:"bill_line,omitempty"` // of About, if the document is about that alone
 	Refiner       string   `json:"refiner,omitempty"`
 	Basis         string   `json:"basis"`
+	WhoSays       string   `json:"who_says_so,omitempty"` // while it stands
 	Issuers       []Issuer `json:"issuers,omitempty"`
 	Unconfirmed   bool     `json:"unconfirmed,omitempty"` // filed by a stranger; it has no effect
 	Denied        bool     `json:"denied,omitempty"`

@@ -37,7 +37,8 @@ type Warning struct {
 }
 
 func (b *builder) addOrigin(r *Component, o provenance.Origin) {
-	if correction := o.GrownBy(); correction != nil {
+	correction := o.GrownBy()
+	if correction != nil {
 		r.Text += "; according to an owner's correction"
 		r.Papers = slices.DeleteFunc(r.Papers, func(index uint64) bool { return index < correction.Index })
 	}
@@ -51,8 +52,8 @@ func (b *builder) addOrigin(r *Component, o provenance.Origin) {
 	if earlier := b.names.Earlier(o); earlier != "" {
 		r.Text += "; the record also names " + earlier
 	}
-	if len(o.Issuers) > 0 {
-		r.Text += "; according to " + telling.Issuers(o.Issuers)
+	if r.WhoSays = telling.WhoSays(o.Word()); r.WhoSays != "" && (correction == nil || o.Basis > provenance.BasisSeller) {
+		r.Text += "; " + r.WhoSays
 	}
 	for _, w := range o.Warnings {
 		r.Warnings = append(r.Warnings, Warning{string(w.Code), w.Event.Index, b.names.Warning(w)})

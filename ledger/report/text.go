@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -111,6 +112,11 @@ func (i Item) text(w io.Writer) {
 		}
 	}
 	more(w, len(i.Parts))
+	notes := slices.Concat(i.Gradings, i.Corrections)
+	for _, text := range notes[:min(len(notes), rowsMax)] {
+		p("  %s\n", text)
+	}
+	more(w, len(notes))
 	for _, h := range i.Holders[:min(len(i.Holders), rowsMax)] {
 		until := "now"
 		if h.To != 0 {

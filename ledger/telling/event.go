@@ -33,7 +33,8 @@ func Event(e *provenance.Event) string {
 	case *custodyv1.Reweigh:
 		return "weighed again"
 	case *custodyv1.Correct:
-		return "corrected: " + vocabulary.Word(body.Reason)
+		c, _ := e.Correction()
+		return strings.TrimSuffix("corrected: "+vocabulary.Word(body.Reason)+"; "+Names{}.Changes(c), "; ")
 	case *custodyv1.Incident:
 		return vocabulary.Word(body.Kind)
 	}

@@ -9,16 +9,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// evidenceClauses end a statement of origin.
-var evidenceClauses = map[custodyv1.Evidence]string{
-	custodyv1.Evidence_EVIDENCE_STATED:         "as the supplier states",
-	custodyv1.Evidence_EVIDENCE_DOCUMENTED:     "as documents show",
-	custodyv1.Evidence_EVIDENCE_EXAMINED:       "as a laboratory found",
-	custodyv1.Evidence_EVIDENCE_SOURCE_MATCHED: "as a match with the producer's records shows",
-}
-
 // OriginSentence tells a customer in one sentence where the stones and metals of an item
-// come from and how well that is shown. What is unknown is said once, at the end.
+// come from and who says so. What is unknown is said once, at the end.
 func OriginSentence(item *provenance.Item) string {
 	var clauses, unknown []string
 	for _, g := range originGroups(item) {
@@ -48,19 +40,16 @@ func isDowngraded(o provenance.Origin) bool { return o.GrownBy() != nil }
 
 func originClause(origins []provenance.Origin) string {
 	var countries, ways []string
-	var issuers []string
-	weakest, basis, disputed := origins[0].Level, origins[0].Basis, false
+	var words []provenance.Word
+	weakest, disputed := origins[0].Level, false
 	for _, o := range origins {
 		said := o.Said()
 		weakest = min(weakest, o.Level)
-		basis = min(basis, o.Basis)
+		words = append(words, o.Word())
 		disputed = disputed || o.Disputed
 		countries = addOnce(countries, strings.Fields(said.Countries)...)
 		if said.Countries == "" {
 			ways = addOnce(ways, vocabulary.Word(said.Kind))
-		}
-		for _, issuer := range o.Issuers {
-			issuers = addOnce(issuers, issuer.Name)
 		}
 	}
 	if len(countries) > 0 {
@@ -75,10 +64,8 @@ func originClause(origins []provenance.Origin) string {
 		return text + ", which is disputed"
 	case weakest == custodyv1.Evidence_EVIDENCE_STATED && slices.ContainsFunc(origins, isDowngraded):
 		return text + ", according to an owner's correction"
-	case basis == provenance.BasisIssuer:
-		return text + ", according to " + List(issuers, "and")
 	}
-	return text + ", " + evidenceClauses[weakest]
+	return text + ", " + WhoSays(provenance.WeakestWord(words...))
 }
 
 // asides returns, in brackets, the refiners, the date of a reported origin, and countries that were stated before.

@@ -34,7 +34,7 @@ func originGroups(item *provenance.Item) (groups []originGroup) {
 				origins = append(origins, c.Origin())
 			}
 			if IsStone(part.Matter.Material) {
-				key += fmt.Sprint("/", part.Matter.Nature, c.Said().Kind, c.Said().Countries, c.Level)
+				key += fmt.Sprint("/", part.Matter.Nature, c.Said().Kind, c.Said().Countries, c.Level, c.Basis)
 			}
 		}
 		at := slices.IndexFunc(groups, func(g originGroup) bool { return g.key == key })

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -23,11 +24,19 @@ func (n Names) Warning(w provenance.Warning) string {
 	case provenance.WarningWithdrawn:
 		return fmt.Sprintf("%s was withdrawn: %s.", Capital(document), vocabulary.Word(w.Document.Reason))
 	case provenance.WarningDenied:
+		if denier, ok := w.Document.Denier(); ok && w.Document.NamesOther(denier) {
+			return fmt.Sprintf("%s denied the filed copy of %s. It is accredited, but is not the issuer that the copy names.", denier.Name, document)
+		}
 		return fmt.Sprintf("An accredited issuer denied the filed copy of %s.", document)
 	case provenance.WarningIssuerRevoked:
 		return fmt.Sprintf("The issuer of %s has lost its accreditation for cause.", document)
 	case provenance.WarningCorrected:
-		return "The recorded origin was corrected on " + n.Date(w.Event.RecordedAt) + "."
+		text := "The recorded origin was corrected on " + n.Date(w.Event.RecordedAt)
+		if c, ok := w.Event.Correction(); ok {
+			c.Before = c.After
+			text = strings.TrimSuffix(text+": "+strings.Replace(n.Changes(c), "origin was", "it was", 1), ": ")
+		}
+		return text + "."
 	}
 	return Capital(Event(w.Event)) + "."
 }
@@ -37,7 +46,7 @@ func ConfirmedBy(a *provenance.Attestation) string {
 	if len(a.Issuers()) == 0 {
 		return ""
 	}
-	return "; confirmed by " + Issuers(a.Issuers())
+	return "; " + WhoSays(a.Word())
 }
 
 func (n Names) finding(a *provenance.Attestation) string {

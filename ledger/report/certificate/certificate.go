@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -33,6 +34,7 @@ const partsMax = 4
 
 // Details is what the shop adds to the record. All but the link may be empty.
 type Details struct {
+	Ledger      ledger.LedgerID
 	Letterhead  look.Letterhead
 	Name        string // of a piece, such as "ring"
 	StockNumber string
@@ -48,7 +50,9 @@ type Certificate struct {
 	Title    string   `json:"title"`
 	Sale     string   `json:"sale,omitempty"`
 	Origin   string   `json:"origin"`
+	Notes    []string `json:"notes,omitempty"` // whose word the grades are, and corrections
 	Warnings []string `json:"warnings,omitempty"`
+	Ledger   string   `json:"ledger_fingerprint,omitempty"`
 	Link     string   `json:"link"`
 
 	item    *provenance.Item
@@ -62,10 +66,15 @@ func New(item *provenance.Item, d Details) *Certificate {
 		numbers = nil
 	}
 	title := append([]string{telling.Name(item, d.Name)}, numbers[:min(len(numbers), 1)]...)
-	return &Certificate{
+	c := &Certificate{
 		Title: strings.Join(title, ", "), Sale: sale(item, d), Origin: telling.OriginSentence(item),
 		Warnings: append(warnings(item), originWarnings(item)...), Link: d.Link, item: item, details: d,
 	}
+	c.Notes = slices.Concat(atMost(telling.Gradings(item), "notes on grades"), atMost(telling.Names{InWords: true}.Corrections(item), "corrections"))
+	if d.Ledger != (ledger.LedgerID{}) {
+		c.Ledger = d.Ledger.Fingerprint()
+	}
+	return c
 }
 
 func sale(item *provenance.Item, d Details) string {
@@ -120,15 +129,23 @@ func originWarnings(item *provenance.Item) (list []string) {
 			list = append(list, text)
 		}
 	}
+	return atMost(list, "warnings")
+}
+
+func atMost(list []string, what string) []string {
 	if len(list) > partsMax {
-		return append(list[:partsMax], fmt.Sprintf("The record has %d more warnings.", len(list)-partsMax))
+		return append(list[:partsMax], fmt.Sprintf("The record has %d more %s.", len(list)-partsMax, what))
 	}
 	return list
 }
 
 // Text writes the certificate for a terminal.
 func (c *Certificate) Text(w io.Writer) {
-	for _, line := range slices.Concat([]string{c.Title, c.Sale, c.Origin}, c.Warnings, []string{c.Link}) {
+	fingerprint := ""
+	if c.Ledger != "" {
+		fingerprint = "Ledger fingerprint: " + c.Ledger
+	}
+	for _, line := range slices.Concat([]string{c.Title, c.Sale, c.Origin}, c.Notes, c.Warnings, []string{fingerprint, c.Link}) {
 		if line != "" {
 			fmt.Fprintln(w, line)
 		}

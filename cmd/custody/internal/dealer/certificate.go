@@ -30,7 +30,7 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	p := link.printout
 	warnings := link.warnings
 	d := certificate.Details{
-		Letterhead: p.letterhead, Name: p.pieces[r.Item], StockNumber: p.stockNumbers[r.Item], Buyer: words.OneLine(r.Buyer),
+		Ledger: p.graph.Ledger, Letterhead: p.letterhead, Name: p.pieces[r.Item], StockNumber: p.stockNumbers[r.Item], Buyer: words.OneLine(r.Buyer),
 		Link: link.url, LinkExpires: uint64(r.Until.UnixMilli()),
 	}
 	if !p.sale.At.IsZero() {

@@ -63,6 +63,9 @@ func (s *Service) PlanDocument(ctx context.Context, t Target, d Document) (*Plan
 	if len(d.SHA256) != sha256.Size {
 		return nil, fault.New(fault.Missing, "file", "the document is missing: choose its file")
 	}
+	if [sha256.Size]byte(d.SHA256) == sha256.Sum256(nil) {
+		return nil, fault.New(fault.Invalid, "file", "the file is empty: choose the document itself")
+	}
 	p, err := s.newPlanAbout(ctx, t)
 	if err != nil {
 		return nil, err

@@ -105,7 +105,6 @@ type Material struct {
 	supplied   bool     // a supplier's declaration gives its origin, and not only a name
 	otherNames string   // Earlier without the countries, which Text has
 	sayers     []string // the parties that stated the origin or filed the copies
-	copies     string   // the kinds of those copies
 }
 
 // Origin is where a material is said to come from.

@@ -101,6 +101,9 @@ func extractItem(g *provenance.Graph, i *provenance.Item) (*Item, error) {
 	for _, flag := range r.Flags {
 		item.warnings = append(item.warnings, Cause{Code: flag.Code, Text: flag.Text})
 	}
+	for _, text := range r.Items[0].Corrections {
+		item.warnings = append(item.warnings, Cause{Code: "corrected", Text: text})
+	}
 	for _, open := range r.Items[0].Open {
 		item.warnings = append(item.warnings, Cause{Code: "open", Text: telling.Capital(open) + "."})
 	}
@@ -217,17 +220,14 @@ func natureContradicted(o *provenance.Origin) bool {
 }
 
 func (m *Material) addBasis(part provenance.Part, o *provenance.Origin) {
-	basis, issuers, documents := o.Basis, o.Issuers, o.Papers()
+	word := o.Word()
+	basis, documents := word.Basis, o.Papers()
 	if r := o.Reported; r != nil {
 		m.ReportedOn = telling.Date(r.Document.RecordedAt)
-		if basis == provenance.BasisNone { // it names only a producer or refiner
-			basis, issuers = r.Basis, r.Issuers
-		}
 		if !slices.Contains(documents, r.Document) {
 			documents = append(documents, r.Document)
 		}
 	}
-	var kinds []string
 	for _, d := range documents {
 		m.Documents = append(m.Documents, d.Index)
 		if a := d.Attest; a.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION {
@@ -237,10 +237,6 @@ func (m *Material) addBasis(part provenance.Part, o *provenance.Origin) {
 		if d.Basis == basis {
 			m.sayers = append(m.sayers, d.Party.String())
 		}
-		kind := vocabulary.WithArticle(vocabulary.InFull(vocabulary.Word(d.Attest.Kind))) + words.After(" of ", d.Attest.Issuer)
-		if d.Basis == provenance.BasisCopy && !slices.Contains(kinds, kind) {
-			kinds = append(kinds, kind)
-		}
 	}
 	for _, w := range o.Warnings { // an answer that contradicts the record is an answer too
 		if d := w.Document; w.Code == provenance.WarningContrary && d != nil && d.Stands() {
@@ -248,18 +244,14 @@ func (m *Material) addBasis(part provenance.Part, o *provenance.Origin) {
 		}
 	}
 	m.Evidence, m.Basis = telling.Level(o.Level), basis.String()
-	for _, issuer := range issuers {
+	for _, issuer := range word.Issuers {
 		m.Issuers = append(m.Issuers, report.Issuer{Party: issuer.Party.String(), Name: issuer.Name, Associations: issuer.Associations})
 	}
-	switch basis {
-	case provenance.BasisSeller:
-		if o.Reported == nil {
-			m.sayers = append(m.sayers, recorders(part, o)...)
-		}
-	case provenance.BasisCopy:
-		m.copies = cmp.Or(words.Some(kinds, 3, "and"), "a document")
-	case provenance.BasisIssuer:
-		m.WhoSays = telling.Issuers(issuers)
+	if basis == provenance.BasisSeller && o.Reported == nil {
+		m.sayers = append(m.sayers, recorders(part, o)...)
+	}
+	if basis != provenance.BasisNone {
+		m.WhoSays = telling.Sayer(word, telling.Seller)
 	}
 }
 

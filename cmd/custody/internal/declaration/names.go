@@ -59,7 +59,7 @@ func materialName(m rules.Matter) string {
 
 // nameSayers says on whose word or copy an origin rests, unless that is an accredited issuer.
 func (m *Material) nameSayers(declarant string) {
-	who := "the seller"
+	who := telling.Seller
 	if slices.Contains(m.sayers, declarant) {
 		who = "the declarant"
 		if slices.ContainsFunc(m.sayers, func(party string) bool { return party != declarant }) {
@@ -70,6 +70,6 @@ func (m *Material) nameSayers(declarant string) {
 	case provenance.BasisSeller.String():
 		m.WhoSays = who
 	case provenance.BasisCopy.String():
-		m.WhoSays = m.copies + " that " + who + " filed; not checked with its issuer"
+		m.WhoSays = strings.Replace(m.WhoSays, " that "+telling.Seller+" filed;", " that "+who+" filed;", 1)
 	}
 }

@@ -27,7 +27,9 @@ type Line struct {
 	What       string   `json:"what"`
 	Text       string   `json:"-"` // What, for people
 	LeafHash   string   `json:"leaf_hash"`
-	Entry      string   `json:"entry"` // as it was hashed, hexadecimal
+	Entry      string   `json:"entry"`                     // as it was hashed, hexadecimal
+	Changes    string   `json:"changes,omitempty"`         // of a correction: old and new values
+	Document   string   `json:"document_sha256,omitempty"` // of the file that it attests
 }
 
 // NewLine describes an entry that was verified.
@@ -36,6 +38,9 @@ func NewLine(entry client.Entry) Line {
 	l := Line{
 		Index: entry.Index, RecordedAt: entry.RecordedAt, OccurredAt: e.OccurredAt, Event: e.ID.String(), Party: e.Party.String(),
 		What: wording(words.Of).event(e.Body), Text: EventText(e.Body), LeafHash: entry.Leaf.String(), Entry: hex.EncodeToString(entry.Bytes),
+	}
+	if body, ok := e.Body.(*custodyv1.Attest); ok {
+		l.Document = hex.EncodeToString(body.DocumentSha256)
 	}
 	for _, key := range e.Signers {
 		l.Keys = append(l.Keys, ledger.KeyIDText(key.ID()))

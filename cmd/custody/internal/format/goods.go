@@ -93,7 +93,7 @@ func withFineness(text string, g telling.Described) string {
 }
 
 // origins says where goods came from, as it was stated or follows from what was: how
-// well documents bear it out is for 'custody report' to say.
+// well documents bear it out is for ItemReport.AddEvidence to say.
 func origins(material custodyv1.Material, components []*custodyv1.OriginComponent) string {
 	var parts []string
 	for _, o := range components {
@@ -105,7 +105,7 @@ func origins(material custodyv1.Material, components []*custodyv1.OriginComponen
 		if len(components) > 1 {
 			text = massText(material, o.Micrograms) + " " + text
 		}
-		parts = append(parts, text+" (stated)")
+		parts = append(parts, text+statedMark)
 	}
 	return strings.Join(parts, "; ")
 }

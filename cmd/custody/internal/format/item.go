@@ -40,6 +40,8 @@ type ItemReport struct {
 	Treated      string        `json:"treatments_in_words,omitempty"` // of a piece: those of its parts
 	Treatments   []string      `json:"treatments,omitempty"`
 	Warnings     []string      `json:"warnings,omitempty"`
+	WhoSays      []string      `json:"who_says_so,omitempty"`
+	Corrections  []string      `json:"corrections,omitempty"`
 	Offers       []offerReport `json:"sent,omitempty"`
 	Prev         string        `json:"last_event"`
 	LastIndex    uint64        `json:"last_index"`
@@ -210,6 +212,12 @@ func (r *ItemReport) Text(w io.Writer) {
 		fmt.Fprintf(w, "  treatments     %s (%s)\n", strings.Join(r.Treatments, "+"), r.Treated)
 	} else if r.Treated != "" {
 		fmt.Fprintf(w, "  treatments     %s\n", r.Treated)
+	}
+	for _, text := range r.WhoSays {
+		fmt.Fprintf(w, "  who says so    %s\n", text)
+	}
+	for _, text := range r.Corrections {
+		fmt.Fprintf(w, "  note           %s\n", text)
 	}
 	if r.Earlier != "" {
 		fmt.Fprintf(w, "  earlier record %s, according to who registered it\n", r.Earlier)

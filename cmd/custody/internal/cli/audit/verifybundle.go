@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -26,20 +27,31 @@ func verifyBundle(file []byte, trust proof.Trust) (cli.Result, error) {
 }
 
 type bundleResult struct {
-	Kind     string        `json:"kind"`
-	Ledger   string        `json:"ledger"`
-	Name     string        `json:"ledger_name"`
-	Size     uint64        `json:"size"`
-	Root     string        `json:"root"`
-	Cosigned []cosignedBy  `json:"cosigned"`
-	Quorum   uint32        `json:"quorum"`
-	Changes  []uint64      `json:"policy_changes,omitempty"` // indexes of the handovers
-	Parties  []partyBehind `json:"parties"`
-	Items    []provenItem  `json:"items"`
-	Proves   []string      `json:"proves"`
-	NotShown []string      `json:"does_not_prove"`
+	Kind        string        `json:"kind"`
+	Ledger      string        `json:"ledger"`
+	Name        string        `json:"ledger_name"`
+	Size        uint64        `json:"size"`
+	Root        string        `json:"root"`
+	Cosigned    []cosignedBy  `json:"cosigned"`
+	Quorum      uint32        `json:"quorum"`
+	Changes     []uint64      `json:"policy_changes,omitempty"` // indexes of the handovers
+	Fingerprint string        `json:"ledger_fingerprint"`
+	Attention   []attention   `json:"attention,omitempty"`
+	Parties     []partyBehind `json:"parties"`
+	Items       []provenItem  `json:"items"`
+	Proves      []string      `json:"proves"`
+	NotShown    []string      `json:"does_not_prove"`
 	proof.Currency
 }
+
+// attention is something that speaks against an item, though its record is genuine.
+type attention struct {
+	Item string `json:"item"`
+	Text string `json:"text"`
+}
+
+// attentionMax bounds the warnings at the top; each item has its own further down.
+const attentionMax = 10
 
 type partyBehind struct {
 	Party    string   `json:"party"`
@@ -67,7 +79,7 @@ type holderSpan struct {
 func newBundleResult(b *bundle.Report, trust proof.Trust) (*bundleResult, error) {
 	r := &bundleResult{
 		Kind: "bundle", Ledger: b.Ledger.String(), Name: b.Genesis.Name, Size: b.Checkpoint.Size, Root: b.Checkpoint.Root.String(),
-		Quorum: b.Policy.Quorum, Changes: b.Handovers,
+		Quorum: b.Policy.Quorum, Changes: b.Handovers, Fingerprint: b.Ledger.Fingerprint(),
 	}
 	for _, c := range b.Cosigned {
 		r.Cosigned = append(r.Cosigned, cosignedBy{c.Association, c.Node, c.At * 1000})
@@ -86,10 +98,22 @@ func newBundleResult(b *bundle.Report, trust proof.Trust) (*bundleResult, error)
 		}
 		r.Parties = append(r.Parties, behind)
 	}
+	g, err := provenance.OfBundle(b)
+	if err != nil {
+		return nil, err
+	}
 	for _, i := range b.Items {
 		item, err := newProvenItem(b, i)
 		if err != nil {
 			return nil, err
+		}
+		item.AddEvidence(g.Item(i.ID))
+		format.AddChanges(item.History, g)
+		for _, text := range item.Warnings {
+			r.Attention = append(r.Attention, attention{item.Item, text})
+		}
+		if item.Contested {
+			r.Attention = append(r.Attention, attention{item.Item, "another item claims the same number"})
 		}
 		r.Items = append(r.Items, item)
 	}
@@ -178,7 +202,17 @@ func (r *bundleResult) concludePolicy(b *bundle.Report) {
 }
 
 func (r *bundleResult) Text(w io.Writer) {
-	fmt.Fprintf(w, "The bundle verifies.\n\nLedger %s\n  id             %s\n", r.Name, r.Ledger)
+	if len(r.Attention) > 0 {
+		fmt.Fprintln(w, "ATTENTION: the record is genuine, but has warnings about the goods.")
+		for _, a := range r.Attention[:min(len(r.Attention), attentionMax)] {
+			fmt.Fprintf(w, "  item %.8s: %s\n", a.Item, a.Text)
+		}
+		if more := len(r.Attention) - attentionMax; more > 0 {
+			fmt.Fprintf(w, "  and %d more below\n", more)
+		}
+		fmt.Fprintln(w)
+	}
+	fmt.Fprintf(w, "The bundle verifies.\n\nLedger %s\n  id             %s\n  fingerprint    %s\n", r.Name, r.Ledger, r.Fingerprint)
 	fmt.Fprintf(w, "  checkpoint     %d entries, root %s\n", r.Size, r.Root)
 	for _, c := range r.Cosigned {
 		fmt.Fprintf(w, "  signed by      %s at %s\n", c.Association, telling.Moment(c.At))

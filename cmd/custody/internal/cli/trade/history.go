@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -30,7 +31,7 @@ After a sale to a customer you also see your own reports. The last line says wha
 				return err
 			}
 			h := &historyResult{Item: item.String(), Entries: []format.Line{}}
-			reported := false
+			reported, corrected := false, false
 			var part client.PartialHistory
 			for entry, err := range c.History(cmd.Context(), item, client.Linearizable) {
 				if shown := (*client.PartialHistory)(nil); errors.As(err, &shown) {
@@ -41,9 +42,16 @@ After a sale to a customer you also see your own reports. The last line says wha
 					return err
 				}
 				_, reported = entry.Event.Body.(*custodyv1.Incident)
+				_, corrects := entry.Event.Body.(*custodyv1.Correct)
+				corrected = corrected || corrects
 				h.Entries = append(h.Entries, format.NewLine(entry))
 			}
 			h.end(part, reported)
+			if corrected {
+				if g := dealer.Record(cmd.Context(), c, item); g != nil {
+					format.AddChanges(h.Entries, g)
+				}
+			}
 			now, err := c.GetItem(cmd.Context(), item, client.Linearizable)
 			if err != nil {
 				a.Warn(fmt.Errorf("a recall could not be checked: %w", err))
@@ -87,6 +95,9 @@ func (h *historyResult) Text(w io.Writer) {
 	fmt.Fprintf(w, "Item %s\n", h.Item)
 	for _, l := range h.Entries {
 		fmt.Fprintf(w, "  entry %d  %s\n    %s\n    %s\n", l.Index, telling.Moment(l.RecordedAt), l.Party, l.Text)
+		if l.Document != "" {
+			fmt.Fprintf(w, "    SHA-256 of the file: %s\n", l.Document)
+		}
 	}
 	fmt.Fprintf(w, "%d entries: %s.\n", len(h.Entries), h.Verified)
 	if h.Recalled {

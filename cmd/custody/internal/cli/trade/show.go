@@ -78,11 +78,8 @@ func showItem(ctx context.Context, a *cli.App, item ledger.ItemID) error {
 	if err := r.followPiece(ctx, s, response.Item); err != nil {
 		return err
 	}
-	doubts := s.Doubts(ctx, response.Item)
-	if format.TellsRecall(doubts) { // with its ground
-		r.Warnings = slices.DeleteFunc(r.Warnings, func(text string) bool { return text == format.Recall })
-	}
-	r.Warnings = append(r.Warnings, doubts...)
+	r.Warn(s.Doubts(ctx, response.Item)...)
+	r.addEvidence(ctx, s, response.Item)
 	r.AsOfIndex = response.AsOfIndex
 	at := format.NewReadAt(response.ReadAt, response.Item.LastIndex)
 	r.ReadAt = &at
@@ -109,6 +106,7 @@ func showFinal(ctx context.Context, a *cli.App, item ledger.ItemID) error {
 	if now, err := s.Client.GetItem(ctx, item, client.Linearizable); err == nil && len(now.Item.StolenNumbers) > 0 {
 		a.Warn(errors.New("one node says that goods with the same number are reported stolen; call your association"))
 	}
+	r.addEvidence(ctx, s, stated.Item)
 	r.Stated = &format.StatedAt{By: stated.By, Size: stated.Note.Size, Root: stated.Note.Root.String(), LedgerTime: stated.Statement.At}
 	return a.Print(r)
 }
@@ -135,6 +133,13 @@ func newShownItem(ctx context.Context, s *dealer.Service, view *custodyv1.ItemVi
 	report.Treated = cmp.Or(line.Treatments, report.Treated)
 	return &shownItem{listedItem{report, newLineResult(line, s.Contacts())}, duplicates, reported, trades, inherited},
 		cmp.Or(pictureErr, err, inheritedErr, reportedErr)
+}
+
+// addEvidence says who says so, if the reader may have the item's record.
+func (r *shownItem) addEvidence(ctx context.Context, s *dealer.Service, view *custodyv1.ItemView) {
+	if g := dealer.Record(ctx, s.Client, ledger.ItemID(view.Item)); g != nil {
+		r.AddEvidence(g.Subjects[0])
+	}
 }
 
 // followPiece shows a part in the state of its outermost piece, as far as the reader may see that.

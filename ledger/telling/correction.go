@@ -1,0 +1,73 @@
+package telling
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// field is one value that a correction can change.
+type field struct{ name, value string }
+
+func gradeFields(d *custodyv1.Description) []field {
+	return []field{{"colour", d.GetColour()}, {"clarity", d.GetClarity()}, {"cut", d.GetCut()}, {"grade", Grade(d)}}
+}
+
+func (n Names) correctable(d provenance.Described, origin []rules.Component) []field {
+	var origins, numbers []string
+	for _, c := range origin {
+		origins = addOnce(origins, n.Origin(provenance.Component{Component: c}))
+	}
+	for _, id := range d.OutsideIDs {
+		numbers = addOnce(numbers, phrase(id.Issuer, id.Number))
+	}
+	percent := func(permyriad uint32) string {
+		if permyriad == 0 {
+			return ""
+		}
+		return fmt.Sprintf("%d.%02d %%", permyriad/100, permyriad%100)
+	}
+	return slices.Concat([]field{{"origin", List(origins, "and")}}, gradeFields(d.Description), []field{
+		{"shape", d.Description.GetShape()}, {"size", Size(d.Description, " × ", Millimetres)},
+		{"depth", percent(d.Description.GetDepthPermyriad())}, {"table", percent(d.Description.GetTablePermyriad())},
+		{"number", List(numbers, "and")}, {"country of processing", n.Countries(d.ProcessedIn, "")},
+		{"customs origin", n.Countries(d.CustomsOrigin, "")}, {"country of export", n.Countries(d.ExportedFrom, "")}, {"tariff code", d.HSCode},
+	})
+}
+
+func changes(before, after []field) (list []string) {
+	for i, old := range before {
+		if old.value != after[i].value {
+			list = append(list, fmt.Sprintf("%s was %s, now %s", old.name, cmp.Or(old.value, "not given"), cmp.Or(after[i].value, "not given")))
+		}
+	}
+	return list
+}
+
+// Changes lists the old and new values of a correction: colour was K, now D.
+func (n Names) Changes(c provenance.Correction) string {
+	return strings.Join(changes(n.correctable(c.Before, c.OriginBefore), n.correctable(c.After, c.OriginAfter)), "; ")
+}
+
+// Corrections has one sentence for each correction of an item or of what it was made of. It leaves out
+// corrected origins, which are warnings.
+func (n Names) Corrections(item *provenance.Item) (list []string) {
+	for _, up := range provenance.Upstream(item) {
+		for _, c := range up.Corrected() {
+			c.OriginBefore, c.OriginAfter = nil, nil
+			what := "Corrected"
+			if up != item {
+				what = "Corrected for the " + Noun(up.Matter) + " that went into it,"
+			}
+			if text := n.Changes(c); text != "" {
+				list = addOnce(list, what+" on "+n.Date(c.Event.RecordedAt)+": "+text+".")
+			}
+		}
+	}
+	return list
+}

@@ -1,0 +1,108 @@
+package telling
+
+import (
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+)
+
+// Seller is what WhoSays calls a party in the chain, for a reader who is buying.
+const Seller = "the seller"
+
+// documentsMax bounds the copies that one clause names.
+const documentsMax = 3
+
+// WhoSays returns the clause that follows a claim in every output (SPEC.md section 19.8); "" if nothing is claimed.
+func WhoSays(w provenance.Word) string {
+	switch w.Basis {
+	case provenance.BasisNone:
+		return ""
+	case provenance.BasisIssuer:
+		return "confirmed by " + Sayer(w, Seller)
+	}
+	return "according to " + Sayer(w, Seller)
+}
+
+// Sayer is WhoSays without its first words, and with another name for the seller.
+func Sayer(w provenance.Word, seller string) string {
+	var copies, named []string
+	for _, a := range w.Documents {
+		issuer := PublicIssuer(a)
+		switch {
+		case w.Basis == provenance.BasisCopy && len(copies) < documentsMax:
+			copies = addOnce(copies, DocumentName(a))
+			if issuer == "" {
+				issuer = "its issuer"
+			}
+			named = addOnce(named, issuer)
+		case w.Basis == provenance.BasisIssuer && issuer != "" && a.NamesOther(a.Issuers()...):
+			named = addOnce(named, issuer)
+		}
+	}
+	switch {
+	case w.Basis == provenance.BasisIssuer && len(named) > 0:
+		return Issuers(w.Issuers) + ", not by " + List(named, "or") + ", which the filed copy names as its issuer"
+	case w.Basis == provenance.BasisIssuer:
+		return Issuers(w.Issuers)
+	case w.Basis == provenance.BasisCopy && len(copies) == 0:
+		return "a document that " + seller + " filed; not checked with its issuer"
+	case w.Basis == provenance.BasisCopy:
+		return List(copies, "and") + " that " + seller + " filed; not checked with " + List(named, "or")
+	}
+	return seller
+}
+
+// PublicIssuer returns the issuer that a copy names, or "" if that would name a supplier.
+func PublicIssuer(a *provenance.Attestation) string {
+	if vocabulary.IsCommercial(a.Attest.Kind) {
+		return ""
+	}
+	return a.Attest.Issuer
+}
+
+// DocumentName names a document within a sentence: a grading report of GIA.
+func DocumentName(a *provenance.Attestation) string {
+	name := vocabulary.WithArticle(vocabulary.Word(a.Attest.Kind))
+	if issuer := PublicIssuer(a); issuer != "" {
+		return name + " of " + issuer
+	}
+	return name
+}
+
+// Grading says whose word the grades and report number of a stone are; "" if it has neither.
+func Grading(stone provenance.Part) string {
+	d, g := Description(stone), stone.Grading()
+	graded := phrase(d.GetColour(), d.GetClarity(), d.GetCut(), Grade(d)) != ""
+	numbered := len(PartNumbers(stone)) > 0
+	switch {
+	case g.Regraded:
+		text := "Grades " + WhoSays(g.Grades) + ", who changed them; they are not a laboratory's."
+		if numbered {
+			text += " Number " + WhoSays(g.Number) + "."
+		}
+		return text
+	case graded && numbered:
+		return "Grades and number " + WhoSays(g.Grades) + "."
+	case graded:
+		return "Grades " + WhoSays(g.Grades) + "."
+	case numbered:
+		return "Number " + WhoSays(g.Number) + "."
+	}
+	return ""
+}
+
+// Gradings is Grading for all stones of an item. Stones of which the same is said share one statement.
+func Gradings(item *provenance.Item) (list []string) {
+	var plain []string
+	for _, stone := range Stones(item) {
+		if text := Grading(stone); text != "" {
+			plain = addOnce(plain, text)
+			list = addOnce(list, Capital(PartName(stone))+": "+strings.ToLower(text[:1])+text[1:])
+		}
+	}
+	if len(plain) == 1 && len(list) == len(Stones(item)) {
+		return plain
+	}
+	return list
+}
