@@ -242,7 +242,7 @@ func (d *shopDay) trade() {
 func (d *shopDay) sellByPhone() {
 	d.Open(d.corner.Phone)
 	d.Click("Oval")
-	d.Shows("mined in Botswana, as the supplier states", "North Gems")
+	d.Shows("mined in Botswana, according to the seller", "North Gems")
 	d.Inspect("shop-stone")
 	d.Click("Sell")
 	for label, value := range map[string]string{"Price": "€10.400", "Customer": browsertest.Hostile, "Paid by": "cash", "Amount": "2000 EUR"} {

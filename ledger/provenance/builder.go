@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -233,6 +234,8 @@ type Reading struct {
 	Time     uint64 // ledger time, unix milliseconds; no less than that of the last entry
 	Whole    bool   // every entry to Size was applied
 	Subjects []ledger.ItemID
+	// Advisories are lists that were verified for the items as these entries leave them; it may be nil.
+	Advisories advisory.Lists
 }
 
 // Graph works out levels and gives what was built. The builder is of no use
@@ -255,7 +258,9 @@ func (b *Builder) Graph(r Reading) (*Graph, error) {
 	}
 	slices.SortFunc(g.Items, compareItems)
 	g.contest()
+	g.takeLists(r.Advisories)
 	g.weigh()
+	g.findNews()
 	return g, nil
 }
 

@@ -2,6 +2,7 @@ package provenance
 
 import (
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 )
 
@@ -14,6 +15,12 @@ import (
 // that were taken back since, have everything upstream among the subjects of the
 // bundle, and give here the items that are meant.
 func OfBundle(r *bundle.Report, about ...ledger.ItemID) (*Graph, error) {
+	return OfBundleAdvised(r, nil, about...)
+}
+
+// OfBundleAdvised is OfBundle with the lists that [advisory.Verify] returned for the bundle. Documents that they
+// discredit do not count, and their advisories are warnings.
+func OfBundleAdvised(r *bundle.Report, lists advisory.Lists, about ...ledger.ItemID) (*Graph, error) {
 	b := NewBuilder(r.Ledger, r.Genesis)
 	for _, a := range r.Applied {
 		if err := b.Apply(Applied{Event: a.Event.Event, Index: a.Index, RecordedAt: a.RecordedAt, Changes: a.Changes}); err != nil {
@@ -25,7 +32,7 @@ func OfBundle(r *bundle.Report, about ...ledger.ItemID) (*Graph, error) {
 			b.putParties(r.Parties[member.ID])
 		}
 	}
-	reading := Reading{Size: r.Checkpoint.Size, Subjects: about}
+	reading := Reading{Size: r.Checkpoint.Size, Subjects: about, Advisories: lists}
 	for _, item := range r.Items {
 		if len(about) == 0 {
 			reading.Subjects = append(reading.Subjects, item.ID)

@@ -46,7 +46,7 @@ func (v *version) carry(line int, part rules.Matter, in *mix) []Component {
 			v.derive(c, line, part, in)
 		}
 		if r := c.Reported; r != nil && !fitsNature(r.Kind, part.Nature) { // the nature was filled in since
-			c.support.warnings = append(c.support.warnings, Warning{WarningContrary, r.Document.Event, r.Document})
+			c.support.warnings = append(c.support.warnings, Warning{Code: WarningContrary, Event: r.Document.Event, Document: r.Document})
 			c.setReported(nil)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -85,6 +86,7 @@ type Item struct {
 	versions []*version
 	replaced []Described // as it was before each correction
 	graph    *Graph
+	advice   *advice // nil without a list
 }
 
 // Link is one step of a lineage.
@@ -139,6 +141,8 @@ type Attestation struct {
 	Denied        *Event // the review that denied it; nil if none
 	IssuerRevoked *Event // that revoked its issuer's accreditation for cause; nil if none
 	Dismissed     *Event // by which associations dismissed its finding; nil if none
+	// Advised is the advisory by which it is withdrawn, denied, reused or of a revoked issuer; nil if none.
+	Advised *advisory.Advisory
 
 	byOwner    bool
 	signatures frozen[signature]

@@ -26,6 +26,9 @@ type Origin struct {
 	// component or what it was made of, even if that was corrected or withdrawn since.
 	Ever     Mentions
 	Warnings []Warning // by entry
+	// Notices do not count against the goods: advisories about related goods or from behind a melt, and warnings
+	// of the entries that a verified list does not bear out.
+	Notices []Warning
 	// Unconfirmed lists documents of strangers, by entry. They count neither for nor against the goods.
 	Unconfirmed []*Attestation
 }
@@ -46,13 +49,21 @@ func Origins(item *Item) []PartOrigin {
 
 // Origin returns what [Origins] says of one component.
 func (c Component) Origin() Origin {
-	o := Origin{Component: c, Issuers: c.issuers.all(), Alternatives: c.alternatives.all()}
+	o, documents := c.recorded()
+	if c.support != nil {
+		o.advise(c.support.at.item, documents)
+	}
+	return o
+}
+
+// recorded returns what the entries alone say of a component, and the documents in its history.
+func (c Component) recorded() (o Origin, documents []*Attestation) {
+	o = Origin{Component: c, Issuers: c.issuers.all(), Alternatives: c.alternatives.all()}
 	o.Ever.add(c.Source)
 	if c.support == nil { // not from a graph
-		return o
+		return o, nil
 	}
 	items := map[ledger.ItemID]bool{}
-	var documents []*Attestation
 	c.support.walk(func(at *support) {
 		if at.at == nil {
 			return
@@ -80,7 +91,7 @@ func (c Component) Origin() Origin {
 	o.Unconfirmed = ordered(o.Unconfirmed)
 	o.Warnings = append(o.Warnings, item.graph.recalled(items, documents, o.Ever)...)
 	o.Warnings = slices.DeleteFunc(sortWarnings(o.Warnings), func(w Warning) bool { return item.graph.dismissed[w.Event.ID] != nil })
-	return o
+	return o, documents
 }
 
 // GrownBy returns the correction that made a component laboratory-grown, or nil if none did.
@@ -90,7 +101,7 @@ func (o Origin) GrownBy() *Event {
 		return nil
 	}
 	for _, w := range o.Warnings {
-		if body, _ := w.Event.Body.(*custodyv1.Downgrade); body.GetNature() == custodyv1.Nature_NATURE_LAB_GROWN {
+		if body, _ := w.Event.Body.(*custodyv1.Downgrade); w.Advisory == nil && body.GetNature() == custodyv1.Nature_NATURE_LAB_GROWN {
 			return w.Event
 		}
 	}

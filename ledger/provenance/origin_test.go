@@ -41,6 +41,7 @@ func TestOriginVectors(t *testing.T) {
 		}
 		vectors = append(vectors, pt.Vector{Name: c.name, Item: fmt.Sprintf("%x", id[:]), Parts: parts, Bundle: file})
 	}
+	vectors = append(vectors, advisoryVectors(t)...)
 	encoded, err := json.MarshalIndent(vectors, "", " ")
 	if err != nil {
 		t.Fatal(err)
@@ -67,6 +68,9 @@ func brief(parts []pt.Part) (lines []string) {
 			words = append(words, c.Level, c.Basis, fmt.Sprint(slices.Concat(c.Countries, c.Producers, c.Refiners)))
 			for _, warning := range c.Warnings {
 				words = append(words, strings.Fields(warning)[0])
+			}
+			for _, notice := range c.Notices {
+				words = append(words, "notice:"+strings.Fields(notice)[0])
 			}
 			if len(c.Unconfirmed) > 0 {
 				words = append(words, "unconfirmed")

@@ -61,7 +61,7 @@ func (c *Component) report(a *Attestation, part rules.Matter) {
 		differs := placesDiffer(before.Source, r.Source)
 		if differs && a.Dismissed == nil {
 			c.Disputed = true
-			c.support.warnings = append(c.support.warnings, Warning{WarningContrary, a.Event, a})
+			c.support.warnings = append(c.support.warnings, Warning{Code: WarningContrary, Event: a.Event, Document: a})
 		}
 		if before.Basis == BasisIssuer && r.Basis != BasisIssuer {
 			return

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -127,9 +128,9 @@ func (g *Graph) issuer(s signature) Issuer {
 }
 
 // Stands reports whether the document may speak for the goods: it is not unconfirmed, withdrawn or
-// denied, and its issuer has not lost its accreditation for cause.
+// denied, and its issuer has not lost its accreditation for cause, nor does a list discredit it.
 func (a *Attestation) Stands() bool {
-	return !a.Unconfirmed && a.Withdrawn == nil && a.Denied == nil && a.IssuerRevoked == nil
+	return !a.Unconfirmed && a.Withdrawn == nil && a.Denied == nil && a.IssuerRevoked == nil && a.Advised == nil
 }
 
 // Gives returns the most that the document can do for a claim. Unlike Level, which is what the
@@ -146,7 +147,8 @@ func (a *Attestation) Gives(claim custodyv1.Claim) custodyv1.Evidence {
 
 // objects reports whether what the document finds counts against the goods.
 func (a *Attestation) objects() bool {
-	return !a.Unconfirmed && a.Withdrawn == nil && a.Denied == nil && a.Dismissed == nil
+	refuted := a.Advised != nil && (a.Advised.Kind == advisory.Withdrawn || a.Advised.Kind == advisory.Denied)
+	return !a.Unconfirmed && a.Withdrawn == nil && a.Denied == nil && a.Dismissed == nil && !refuted
 }
 
 // FindsOtherNature reports whether the document counts against the goods for having found pieces

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -19,6 +20,8 @@ const (
 	WarningRecalled      WarningCode = "recalled"         // a recall that was not lifted
 	WarningCorrected     WarningCode = "corrected"        // the recorded origin was corrected
 	WarningDowngraded    WarningCode = "downgraded"       // the nature or treatments were corrected
+	WarningStolenNumber  WarningCode = "stolen_number"    // stolen goods had one of its numbers first; only from a list
+	WarningReused        WarningCode = "reused"           // a document is used beyond what it covers; only from a list
 )
 
 // Warning is one thing that speaks against goods or what they were made of.
@@ -26,13 +29,16 @@ type Warning struct {
 	Code     WarningCode
 	Event    *Event       // that raised it
 	Document *Attestation // that it is about; nil if none
+	// Advisory is set if only a verified list shows the warning. The event that raised it is then not known:
+	// Event is that of Document or, without one, the last on the listed item.
+	Advisory *advisory.Advisory
 }
 
 // warnings returns what a document, or its fate, says against the goods.
 func (a *Attestation) warnings() (list []Warning) {
 	add := func(code WarningCode, event *Event) {
 		if event != nil {
-			list = append(list, Warning{code, event, a})
+			list = append(list, Warning{Code: code, Event: event, Document: a})
 		}
 	}
 	if a.FindsOtherNature() || a.Contradicts() && a.objects() {
@@ -54,7 +60,7 @@ func (g *Graph) recalled(items map[ledger.ItemID]bool, documents []*Attestation,
 			hasName(ever.Producers, body.Producer), hasName(ever.Refiners, body.Producer):
 			list = append(list, Warning{Code: WarningRecalled, Event: event})
 		case at >= 0:
-			list = append(list, Warning{WarningRecalled, event, documents[at]})
+			list = append(list, Warning{Code: WarningRecalled, Event: event, Document: documents[at]})
 		}
 	}
 	return list
@@ -63,8 +69,26 @@ func (g *Graph) recalled(items map[ledger.ItemID]bool, documents []*Attestation,
 // sortWarnings orders warnings by entry and code, and keeps one of each.
 func sortWarnings(list []Warning) []Warning {
 	compare := func(a, b Warning) int {
-		return cmp.Or(cmp.Compare(a.Event.Index, b.Event.Index), cmp.Compare(a.Code, b.Code))
+		return cmp.Or(cmp.Compare(a.Event.Index, b.Event.Index), cmp.Compare(a.Code, b.Code), slices.Compare(a.advised(), b.advised()))
 	}
 	slices.SortStableFunc(list, compare)
 	return slices.CompactFunc(list, func(a, b Warning) bool { return compare(a, b) == 0 })
+}
+
+// advised returns the bytes of the advisory without its handle, which differs between a piece and its parts.
+func (w Warning) advised() []byte {
+	if w.Advisory == nil {
+		return nil
+	}
+	a := *w.Advisory
+	a.Handle = advisory.Handle{}
+	return a.Append(nil)
+}
+
+// OfNature reports whether the warning is a finding of another nature, such as laboratory-grown.
+func (w Warning) OfNature() bool {
+	if w.Advisory != nil {
+		return w.Code == WarningContrary && w.Advisory.Finding == advisory.Nature
+	}
+	return w.Code == WarningContrary && w.Document.FindsOtherNature()
 }

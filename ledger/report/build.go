@@ -46,7 +46,7 @@ func New(g *provenance.Graph, options Options, items ...*provenance.Item) *Repor
 	r.Changes = b.changes()
 	r.Flags = slices.Concat(options.Since, b.flags(items, parts))
 	r.Unknown = b.unknown(items, parts, r.Begins)
-	r.NotShown = notShown(r.Stated, options.Bundle != nil, b.unstated())
+	r.NotShown = notShown(r.Stated, options.Bundle != nil, unstated(items))
 	r.Parties = b.parties()
 	if r.Title == "" {
 		r.Title = b.title(items)
@@ -62,14 +62,9 @@ func New(g *provenance.Graph, options Options, items ...*provenance.Item) *Repor
 }
 
 // unstated counts the items upstream of which more may have been said.
-func (b *builder) unstated() int {
-	count := 0
-	for _, i := range b.upstream {
-		if !i.Stated && !b.graph.Whole {
-			count++
-		}
-	}
-	return count
+func unstated(items []*provenance.Item) int {
+	unchecked := slices.DeleteFunc(slices.Clone(items), (*provenance.Item).UpstreamChecked)
+	return len(slices.DeleteFunc(provenance.Upstream(unchecked...), func(i *provenance.Item) bool { return i.Stated }))
 }
 
 func (b *builder) what(i *provenance.Item) string {
@@ -169,6 +164,7 @@ func (b *builder) item(i *provenance.Item, parts []provenance.Part) Item {
 	}
 	r.Open = b.open(i)
 	r.Gradings, r.Corrections = telling.Gradings(i), b.names.Corrections(i)
+	r.Notices, r.UpstreamChecked = b.names.Notices(i), i.UpstreamChecked()
 	return r
 }
 
@@ -305,6 +301,9 @@ func (b *builder) paper(a *provenance.Attestation) Paper {
 	p.Unconfirmed = a.Unconfirmed
 	p.Denied = a.Denied != nil
 	p.IssuerRevoked = a.IssuerRevoked != nil
+	if a.Advised != nil && a.Withdrawn == nil && !p.Denied && !p.IssuerRevoked {
+		p.Advisory = b.names.Advisory(*a.Advised, a)
+	}
 	p.Refiner = t.Refiner
 	switch {
 	case t.Own:

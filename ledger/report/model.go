@@ -101,6 +101,10 @@ type Item struct {
 	Open          []string   `json:"open,omitempty"`        // disputes, holds, losses and offers that stand
 	Gradings      []string   `json:"gradings,omitempty"`    // whose word grades and report numbers are
 	Corrections   []string   `json:"corrections,omitempty"` // with old and new values
+	Notices       []string   `json:"notices,omitempty"`     // about related goods; they do not count against these
+
+	// UpstreamChecked: an advisory list, or statements for all ancestors, show what was said of them later.
+	UpstreamChecked bool `json:"upstream_checked"`
 }
 
 // Mass is a mass, and how it was found.
@@ -225,6 +229,7 @@ type Paper struct {
 	Unconfirmed   bool     `json:"unconfirmed,omitempty"` // filed by a stranger; it has no effect
 	Denied        bool     `json:"denied,omitempty"`
 	IssuerRevoked bool     `json:"issuer_revoked,omitempty"`
+	Advisory      string   `json:"advisory,omitempty"` // why it does not count, if only a list shows that
 }
 
 // Claim is what documents bear out beside the origin.

@@ -73,7 +73,7 @@ func TestPapers(t *testing.T) {
 	c := certificate.New(g.Subjects[0], certificate.Details{Letterhead: head, Name: "ring", Buyer: "A Customer", Link: link, LinkExpires: w.Now})
 	printed := show("certificate", 1, c.HTML)
 	b.Shows("Ring, 18 k gold, oval diamond 0.72 ct F VS2, GIA 2300000017", "to A Customer", head.Address,
-		"The diamond was mined in Botswana, as documents show; the origin of the gold is not known.")
+		"The diamond was mined in Botswana, according to a Kimberley certificate of Made-up Authority that the seller filed; not checked with Made-up Authority; the origin of the gold is not known.")
 
 	label := certificate.Label{StockNumber: browsertest.Hostile, Name: "oval diamond 0.72 ct F VS2", Report: "GIA 2300000017", Link: link}
 	sheets := show("labels", 2, func(w io.Writer) error { return certificate.Labels(w, slices.Repeat([]certificate.Label{label}, 42)) })

@@ -105,7 +105,9 @@ func countries(parts []provenance.Part) []Country {
 // contraryCountries returns the countries that standing findings name against the origin of a component.
 func contraryCountries(c provenance.Component) (codes []string) {
 	for _, w := range c.Origin().Warnings {
-		if w.Code == provenance.WarningContrary {
+		if w.Advisory != nil {
+			codes = append(codes, provenance.FoundCountries(*w.Advisory)...)
+		} else if w.Code == provenance.WarningContrary {
 			codes = append(codes, w.Document.Attest.Countries...)
 		}
 	}

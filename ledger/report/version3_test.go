@@ -41,8 +41,8 @@ func TestEachStoneHasItsOwnNatureOriginAndNumber(t *testing.T) {
 	ring, _ := w.MixedRing()
 	text := certificateText(w.Graph().Item(ring))
 	says(t, "certificate", text,
-		"The 1.20 ct diamond was laboratory-grown, as the supplier states; "+
-			"the 1.02 ct natural diamond (GIA 2300000017) was mined in Botswana, as the supplier states; the origin of the gold is not known.",
+		"The 1.20 ct diamond was laboratory-grown, according to the seller; "+
+			"the 1.02 ct natural diamond (GIA 2300000017) was mined in Botswana, according to the seller; the origin of the gold is not known.",
 		"Other stones Natural diamond 1.02 ct, GIA 2300000017", "18 k gold, weight unknown")
 	if strings.Contains(text, "partly") || strings.Count(text, "2300000017") != 2 {
 		t.Errorf("the certificate mixes the stones, or has a number apart from its stone:\n%s", text)
@@ -55,7 +55,7 @@ func TestPapersOfAnEventfulRing(t *testing.T) {
 	g := w.Graph(id)
 	ring := g.Item(id)
 	sold := telling.Day(ring.Spans[1].From.RecordedAt)
-	says(t, "certificate", certificateText(ring), "Sold on "+sold, "mined in Peru, according to Example Refinery",
+	says(t, "certificate", certificateText(ring), "Sold on "+sold, "mined in Peru, confirmed by Example Refinery",
 		"the record also names Botswana", "Recalled by the associations", "Downgraded: laboratory-grown", "parts not listed", "of unknown nature")
 
 	r := report.New(g, report.Options{})

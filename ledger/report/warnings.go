@@ -27,10 +27,11 @@ const (
 	FlagRecalled       = "recalled"         // associations recalled the goods, or what they rest on
 	FlagCorrected      = "corrected-origin" // the recorded origin was corrected
 	FlagDowngraded     = "downgraded"       // the nature or treatments were corrected
+	FlagStolenNumber   = "stolen-number"    // goods reported stolen had one of its numbers first
+	FlagReused         = "reused-paper"     // a document is used beyond what it covers
 	FlagSinceSale      = "since-sale"       // a node's word on a recall or repair after the record ends
 )
 
-// warningFlags has the warnings that no flag of a document says already.
 var warningFlags = map[provenance.WarningCode]string{
 	provenance.WarningContrary:      FlagContrary,
 	provenance.WarningDenied:        FlagDenied,
@@ -38,6 +39,9 @@ var warningFlags = map[provenance.WarningCode]string{
 	provenance.WarningRecalled:      FlagRecalled,
 	provenance.WarningCorrected:     FlagCorrected,
 	provenance.WarningDowngraded:    FlagDowngraded,
+	provenance.WarningWithdrawn:     FlagWithdrawn,
+	provenance.WarningStolenNumber:  FlagStolenNumber,
+	provenance.WarningReused:        FlagReused,
 }
 
 // cutLossPermille is the loss above which a cut is flagged: rough of good shape keeps
@@ -89,8 +93,12 @@ func (b *builder) flags(items []*provenance.Item, parts []provenance.Part) []Fla
 		}
 	}
 	for _, item := range items {
-		for _, w := range provenance.Warnings(provenance.Origins(item)...) {
-			if code := warningFlags[w.Code]; code != "" && (code != FlagContrary || !w.Document.FindsOtherNature()) {
+		for _, w := range item.Warnings() {
+			code := warningFlags[w.Code]
+			if w.OfNature() {
+				code = FlagFinding
+			}
+			if w.Advisory != nil || code != FlagWithdrawn && code != FlagFinding { // else the document has its flag
 				add(code, item, "%s", b.names.Warning(w))
 			}
 		}

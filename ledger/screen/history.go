@@ -77,7 +77,7 @@ func (f *Facts) addWarnings(item *provenance.Item, warnings []provenance.Warning
 			f.NatureOpen = f.NatureOpen || downgradesNature(w.Event)
 			continue
 		case w.Code == provenance.WarningContrary:
-			f.NatureOpen = f.NatureOpen || w.Document.FindsOtherNature()
+			f.NatureOpen = f.NatureOpen || w.OfNature()
 		case w.Code != provenance.WarningRecalled && w.Code != provenance.WarningDenied:
 			continue // these lower the level, or add to what was ever stated
 		}

@@ -14,6 +14,9 @@ import (
 
 // Warning says in one sentence what speaks against goods. It names no business but an accredited issuer.
 func (n Names) Warning(w provenance.Warning) string {
+	if w.Advisory != nil {
+		return n.Advisory(*w.Advisory, w.Document)
+	}
 	document := ""
 	if w.Document != nil {
 		document = vocabulary.WithArticle(vocabulary.Word(w.Document.Attest.Kind))

@@ -15,6 +15,7 @@ type Vector struct {
 	Item   string `json:"item"`
 	Parts  []Part `json:"parts"`
 	Bundle []byte `json:"bundle"`
+	Lists  []byte `json:"advisories,omitempty"`
 }
 
 // Part is a provenance.PartOrigin as the vectors have it.
@@ -39,6 +40,7 @@ type Component struct {
 	Producers   []string  `json:"ever_producers,omitempty"`
 	Refiners    []string  `json:"ever_refiners,omitempty"`
 	Warnings    []string  `json:"warnings,omitempty"`
+	Notices     []string  `json:"notices,omitempty"`
 	Unconfirmed []uint64  `json:"unconfirmed,omitempty"`
 }
 
@@ -87,6 +89,9 @@ func summarize(o provenance.Origin) Component {
 	slices.Sort(c.Issuers)
 	for _, w := range o.Warnings {
 		c.Warnings = append(c.Warnings, fmt.Sprint(w.Code, " ", w.Event.Index))
+	}
+	for _, w := range o.Notices {
+		c.Notices = append(c.Notices, fmt.Sprint(w.Code, " ", w.Event.Index))
 	}
 	for _, a := range o.Unconfirmed {
 		c.Unconfirmed = append(c.Unconfirmed, a.Index)

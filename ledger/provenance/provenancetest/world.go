@@ -3,11 +3,13 @@
 package provenancetest
 
 import (
+	"slices"
 	"testing"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -205,6 +207,29 @@ func (w *World) Bundle(subjects ...ledger.ItemID) ([]byte, *bundle.Report) {
 		w.Fatal(err)
 	}
 	return file, w.Verify(file)
+}
+
+// Advise returns the signed file of one list with these advisories, for the item as it is now, and the verified lists.
+func (w *World) Advise(report *bundle.Report, item ledger.ItemID, advisories ...advisory.Advisory) ([]byte, advisory.Lists) {
+	w.Helper()
+	head := report.Checkpoint
+	signed := advisory.Signed{List: advisory.List{
+		Version: advisory.Version, Ledger: w.ID, Item: item, CutOff: w.Item(item).LastIndex, Size: head.Size, Root: head.Root, At: w.Now,
+		Advisories: slices.SortedFunc(slices.Values(advisories), advisory.Compare),
+	}}
+	for n, node := range w.Genesis.Policy().Nodes {
+		signature := w.ledger.Private(node.Statement)[0].Sign(sign.PAE(sign.AdvisoriesPayloadType, signed.Payload()))
+		signed.Signatures = append(signed.Signatures, bundle.Signature{Node: uint8(n), Bytes: [64]byte(signature)})
+	}
+	file, err := advisory.Lists{item: signed}.Encode()
+	if err != nil {
+		w.Fatal(err)
+	}
+	lists, err := advisory.Verify(file, report)
+	if err != nil {
+		w.Fatal(err)
+	}
+	return file, lists
 }
 
 // Verify verifies a bundle.

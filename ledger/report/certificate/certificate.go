@@ -71,6 +71,7 @@ func New(item *provenance.Item, d Details) *Certificate {
 		Warnings: append(warnings(item), originWarnings(item)...), Link: d.Link, item: item, details: d,
 	}
 	c.Notes = slices.Concat(atMost(telling.Gradings(item), "notes on grades"), atMost(telling.Names{InWords: true}.Corrections(item), "corrections"))
+	c.Notes = append(c.Notes, atMost(telling.Names{InWords: true}.Notices(item), "notes on related goods")...)
 	if d.Ledger != (ledger.LedgerID{}) {
 		c.Ledger = d.Ledger.Fingerprint()
 	}
@@ -122,9 +123,9 @@ func warnings(item *provenance.Item) (list []string) {
 
 // originWarnings lists what speaks against the origin or nature of the item or what it was made of.
 func originWarnings(item *provenance.Item) (list []string) {
-	for _, w := range provenance.Warnings(provenance.Origins(item)...) {
+	for _, w := range item.Warnings() {
 		text := telling.Names{InWords: true}.Warning(w)
-		told := w.Code == provenance.WarningContrary && slices.Contains(item.Findings(), w.Document) && len(w.Document.Issuers()) == 0
+		told := w.Advisory == nil && w.Code == provenance.WarningContrary && slices.Contains(item.Findings(), w.Document) && len(w.Document.Issuers()) == 0
 		if !told && !slices.Contains(list, text) {
 			list = append(list, text)
 		}

@@ -30,10 +30,16 @@ func Offline(id ledger.LedgerID) []byte { return Linked(id, "", nil, nil) }
 // Linked gives the page that answers a share link, with the bundle and the node's alerts in
 // it. It must be served at an address that ends in the token.
 func Linked(id ledger.LedgerID, token string, file []byte, alerts []string) []byte {
+	return LinkedAdvised(id, token, file, nil, alerts)
+}
+
+// LinkedAdvised is Linked with a file of advisory lists, which the page verifies against the bundle.
+func LinkedAdvised(id ledger.LedgerID, token string, file, lists []byte, alerts []string) []byte {
 	hash := sha256.Sum256([]byte(script()))
 	return render("check", map[string]any{
 		"Ledger": id, "Token": token, "Alerts": alerts,
 		"Bundle":     base64.StdEncoding.EncodeToString(file),
+		"Lists":      base64.StdEncoding.EncodeToString(lists),
 		"Script":     template.JS(script()),
 		"ScriptHash": base64.StdEncoding.EncodeToString(hash[:]),
 	})

@@ -104,6 +104,9 @@ func extractItem(g *provenance.Graph, i *provenance.Item) (*Item, error) {
 	for _, text := range r.Items[0].Corrections {
 		item.warnings = append(item.warnings, Cause{Code: "corrected", Text: text})
 	}
+	for _, text := range r.Items[0].Notices {
+		item.addGap("related-goods", text)
+	}
 	for _, open := range r.Items[0].Open {
 		item.warnings = append(item.warnings, Cause{Code: "open", Text: telling.Capital(open) + "."})
 	}
@@ -137,7 +140,7 @@ func (item *Item) addGaps(i *provenance.Item) {
 	}
 	if !i.Stated {
 		item.addGap("not-current", "The proof does not show that nothing followed, such as a sale or a withdrawn document.")
-	} else if slices.ContainsFunc(provenance.Upstream(i), func(up *provenance.Item) bool { return !up.Stated }) {
+	} else if !i.UpstreamChecked() {
 		item.addGap("upstream-not-current", "The proof lacks what was said later of goods that these were made of, such as a withdrawn document.")
 	}
 }
@@ -215,7 +218,7 @@ func (o *Origin) addDoubts(ever []string, disputed bool) {
 // natureContradicted reports whether a finding of another nature stands, and no correction followed it.
 func natureContradicted(o *provenance.Origin) bool {
 	return o.GrownBy() == nil && slices.ContainsFunc(o.Warnings, func(w provenance.Warning) bool {
-		return w.Code == provenance.WarningContrary && w.Document != nil && w.Document.Stands() && w.Document.FindsOtherNature()
+		return w.OfNature() && (w.Advisory != nil || w.Document.Stands())
 	})
 }
 

@@ -28,8 +28,12 @@ func (r *ItemReport) AddEvidence(item *provenance.Item) {
 		r.WhoSays = []string{telling.OriginSentence(item)}
 	}
 	r.WhoSays = append(r.WhoSays, telling.Gradings(item)...)
-	r.Corrections = names.Corrections(item)
-	for _, w := range provenance.Warnings(parts...) {
+	r.Notes = append(names.Corrections(item), names.Notices(item)...)
+	checked := item.UpstreamChecked()
+	if r.UpstreamChecked = &checked; !checked {
+		r.Notes = append(r.Notes, telling.UpstreamUnchecked)
+	}
+	for _, w := range item.Warnings() {
 		r.Warn(names.Warning(w))
 	}
 }

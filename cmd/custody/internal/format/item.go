@@ -41,7 +41,7 @@ type ItemReport struct {
 	Treatments   []string      `json:"treatments,omitempty"`
 	Warnings     []string      `json:"warnings,omitempty"`
 	WhoSays      []string      `json:"who_says_so,omitempty"`
-	Corrections  []string      `json:"corrections,omitempty"`
+	Notes        []string      `json:"notes,omitempty"` // corrections, and advisories about related goods
 	Offers       []offerReport `json:"sent,omitempty"`
 	Prev         string        `json:"last_event"`
 	LastIndex    uint64        `json:"last_index"`
@@ -52,6 +52,9 @@ type ItemReport struct {
 	AsOfIndex uint64    `json:"as_of_index,omitempty"`
 	ReadAt    *ReadAt   `json:"read_at,omitempty"`
 	Stated    *StatedAt `json:"stated,omitempty"`
+
+	// UpstreamChecked is absent if the record was not read.
+	UpstreamChecked *bool `json:"upstream_checked,omitempty"`
 
 	goodsText string   // Goods for a person
 	partsText []string // Parts for a person
@@ -216,7 +219,7 @@ func (r *ItemReport) Text(w io.Writer) {
 	for _, text := range r.WhoSays {
 		fmt.Fprintf(w, "  who says so    %s\n", text)
 	}
-	for _, text := range r.Corrections {
+	for _, text := range r.Notes {
 		fmt.Fprintf(w, "  note           %s\n", text)
 	}
 	if r.Earlier != "" {

@@ -1,0 +1,194 @@
+package provenance
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// advice is an item's verified list, and what it adds to the entries.
+type advice struct {
+	list advisory.List
+	news []Warning // advisories that the entries do not show
+}
+
+// takeLists attaches lists to their items, and discredits the documents that they name.
+func (g *Graph) takeLists(lists advisory.Lists) {
+	for id, signed := range lists {
+		item := g.items[id]
+		if item == nil {
+			continue
+		}
+		item.advice = &advice{list: signed.List}
+		for _, a := range signed.Advisories {
+			document := g.attestations[a.Document]
+			if document == nil || !discredits(a) {
+				continue
+			}
+			if document.Advised == nil || advisory.Compare(a, *document.Advised) < 0 {
+				document.Advised = &a
+			}
+		}
+	}
+}
+
+func discredits(a advisory.Advisory) bool {
+	return a.Red() && slices.Contains([]advisory.Kind{advisory.Withdrawn, advisory.Denied, advisory.IssuerRevoked, advisory.Reused}, a.Kind)
+}
+
+// findNews keeps the advisories of each list that no warning of the entries says already.
+func (g *Graph) findNews() {
+	for _, item := range g.Items {
+		if item.advice == nil || len(item.advice.list.Advisories) == 0 {
+			continue
+		}
+		var shown []Warning
+		for _, part := range item.Parts() {
+			for _, c := range part.Components {
+				o, _ := c.recorded()
+				shown = append(shown, o.Warnings...)
+			}
+		}
+		for _, a := range item.advice.list.Advisories {
+			isShown := func(w Warning) bool {
+				sameDocument := w.Document != nil && w.Document.ID == a.Document && a.Kind != advisory.Recalled
+				return w.Code == codeOf(a) && (sameDocument || a.Handle == advisory.HandleOf(item.ID, w.Event.ID))
+			}
+			if a.Red() && slices.ContainsFunc(shown, isShown) {
+				continue
+			}
+			w := Warning{Code: codeOf(a), Event: item.Events[len(item.Events)-1], Document: g.attestations[a.Document], Advisory: &a}
+			if w.Document != nil {
+				w.Event = w.Document.Event
+			}
+			item.advice.news = append(item.advice.news, w)
+		}
+	}
+}
+
+func codeOf(a advisory.Advisory) WarningCode { return WarningCode(a.Kind.String()) }
+
+// nearestAdvice returns that of the item or else of the innermost piece around it that has a list; nil if none has.
+func (i *Item) nearestAdvice() *advice {
+	for ; i != nil; i = i.Piece {
+		if i.advice != nil {
+			return i.advice
+		}
+	}
+	return nil
+}
+
+// advise applies the lists about a component of an item, which has these documents in its history.
+func (o *Origin) advise(item *Item, documents []*Attestation) {
+	nearest := item.nearestAdvice()
+	if nearest == nil {
+		return
+	}
+	outermost := item
+	for outermost.Piece != nil {
+		outermost = outermost.Piece
+	}
+	if outermost.advice != nil {
+		o.lift(slices.Concat(nearest.list.Advisories, outermost.advice.list.Advisories))
+	}
+	for _, w := range nearest.news {
+		switch {
+		case !w.Advisory.Red():
+			o.Notices = append(o.Notices, w)
+		case w.Document == nil || slices.Contains(documents, w.Document) || slices.Contains(o.Unconfirmed, w.Document):
+			o.Warnings = append(o.Warnings, w)
+			if nearest == item.advice && item.Matter.Form != custodyv1.Form_FORM_PIECE {
+				o.hearFinding(*w.Advisory)
+			}
+		}
+	}
+	o.Warnings, o.Notices = sortWarnings(o.Warnings), sortWarnings(o.Notices)
+}
+
+// lift removes the warnings of a kind of which the lists have no red advisory: they were dismissed since, or are
+// behind a melt. Unless an advisory of that kind stands in for them, they stay as notices.
+func (o *Origin) lift(listed []advisory.Advisory) {
+	o.Warnings = slices.DeleteFunc(o.Warnings, func(w Warning) bool {
+		ofKind := func(a advisory.Advisory) bool { return codeOf(a) == w.Code }
+		if !w.listable() || slices.ContainsFunc(listed, func(a advisory.Advisory) bool { return ofKind(a) && a.Red() }) {
+			return false
+		}
+		if !slices.ContainsFunc(listed, ofKind) {
+			o.Notices = append(o.Notices, w)
+		}
+		return true
+	})
+}
+
+// hearFinding adds what a contrary document names to all that was ever stated.
+func (o *Origin) hearFinding(a advisory.Advisory) {
+	if a.Kind != advisory.Contrary || a.Finding == advisory.Nature {
+		return
+	}
+	o.Disputed = true
+	if a.Finding == advisory.Producer {
+		o.Ever.add(rules.Source{Producer: a.Detail})
+	}
+	o.Ever.add(rules.Source{Countries: strings.Join(FoundCountries(a), " ")})
+	o.Ever.sort()
+}
+
+// FoundCountries returns the mining countries that an advisory of a contrary finding names.
+func FoundCountries(a advisory.Advisory) []string {
+	if a.Kind != advisory.Contrary || a.Finding != advisory.Origin || a.Detail != strings.ToUpper(a.Detail) {
+		return nil
+	}
+	return strings.Fields(a.Detail)
+}
+
+// listable reports whether a list would name the warning while it counts against the goods.
+func (w Warning) listable() bool {
+	switch w.Code {
+	case WarningContrary:
+		return w.Document.FindsOtherNature() || w.Document.Contradicts()
+	case WarningCorrected, WarningDowngraded:
+		return false
+	}
+	return true
+}
+
+// Advisories returns the verified list of the item, or of the piece that it is set in; ok is false without one.
+func (i *Item) Advisories() (list advisory.List, ok bool) {
+	if d := i.nearestAdvice(); d != nil {
+		return d.list, true
+	}
+	return advisory.List{}, false
+}
+
+// UpstreamChecked reports whether the graph has all that was said later of the item, its parts and its ancestors:
+// by a list, by statements for all of them, or by being the whole log.
+func (i *Item) UpstreamChecked() bool {
+	return i.graph != nil && i.graph.Whole || i.nearestAdvice() != nil || !slices.ContainsFunc(Upstream(i), func(up *Item) bool { return !up.Stated })
+}
+
+// Warnings returns all that counts against the item: the warnings of its parts, and the red advisories of its list
+// that fit no part.
+func (i *Item) Warnings() []Warning {
+	return sortWarnings(append(Warnings(Origins(i)...), i.news(true)...))
+}
+
+// Notices returns what a reader should know of the item, though it does not count against it.
+func (i *Item) Notices() []Warning {
+	list := i.news(false)
+	for _, part := range Origins(i) {
+		for _, o := range part.Origins {
+			list = append(list, o.Notices...)
+		}
+	}
+	return sortWarnings(list)
+}
+
+func (i *Item) news(red bool) []Warning {
+	if i.advice == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(i.advice.news), func(w Warning) bool { return w.Advisory.Red() != red })
+}
