@@ -42,8 +42,11 @@ func Bundle(a *App, cmd *cobra.Command, items []string, from BundleFlags) ([]byt
 	if err != nil {
 		return nil, nil, err
 	}
-
-	g, err := provenance.OfBundle(proved, about...)
+	lists, err := proof.ReadAdvisories(from.bundle, proved)
+	if err != nil {
+		return nil, nil, NotProven(from.bundle, err)
+	}
+	g, err := provenance.OfBundleAdvised(proved, lists, about...)
 	return file, g, err
 }
 

@@ -61,7 +61,9 @@ func (l *Line) addAdvisories() {
 // vaguerAlerts are what an item's view says of the same cause.
 var vaguerAlerts = map[advisory.Kind]string{advisory.Recalled: format.Recall, advisory.StolenNumber: format.StolenNumber}
 
-func advisoryText(a advisory.Advisory) string { return words.OneLine(a.Text()) }
+func advisoryText(a advisory.Advisory) string {
+	return words.OneLine(telling.Names{InWords: true}.Advisory(a, nil))
+}
 
 // UnconfirmedText words an advisory that rests on a stranger's document.
 func UnconfirmedText(a advisory.Advisory) string {
@@ -70,7 +72,7 @@ func UnconfirmedText(a advisory.Advisory) string {
 
 // clauseOf turns a sentence into a part of one.
 func clauseOf(sentence string) string {
-	return strings.ToLower(sentence[:1]) + strings.TrimSuffix(sentence[1:], ".")
+	return strings.ToLower(sentence[:1]) + strings.TrimSuffix(strings.TrimSuffix(sentence[1:], " Ask your association."), ".")
 }
 
 func appendOnce(texts []string, text string) []string {

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
@@ -27,6 +28,7 @@ type Printout struct {
 	Since []report.Flag             // see Service.FlagsSince
 
 	bundle       []byte
+	lists        advisory.Lists
 	graph        *provenance.Graph
 	self         ledger.PartyID
 	letterhead   look.Letterhead
@@ -42,13 +44,14 @@ func NewPrintout(bundle []byte, g *provenance.Graph) *Printout {
 
 // Printout fetches and verifies the record of items, and adds the private book.
 func (s *Service) Printout(ctx context.Context, items ...ledger.ItemID) (*Printout, error) {
-	bundle, g, err := proof.UpstreamGraph(ctx, s.Client, items...)
+	record, err := proof.FetchRecord(ctx, s.Client, items...)
 	if err != nil {
 		return nil, err
 	}
-	p := NewPrintout(bundle, g)
+	p := NewPrintout(record.File, record.Graph)
+	p.lists = record.Lists
 	p.Names = s.Names()
-	if p.Since, err = s.FlagsSince(ctx, g); err != nil {
+	if p.Since, err = s.FlagsSince(ctx, record.Graph); err != nil {
 		return nil, err
 	}
 	return p, p.AddBook(s.Book)
@@ -89,6 +92,14 @@ func (p *Printout) AddBook(b *book.Book) error {
 
 // Bundle returns the file that proves the printout.
 func (p *Printout) Bundle() []byte { return p.bundle }
+
+// Advisories returns the file that travels beside the bundle, or nil if there is none.
+func (p *Printout) Advisories() ([]byte, error) {
+	if len(p.lists) == 0 {
+		return nil, nil
+	}
+	return p.lists.Encode()
+}
 
 // Lineage returns the drawing of what an item was made of.
 func (p *Printout) Lineage(item *provenance.Item) *report.Lineage {

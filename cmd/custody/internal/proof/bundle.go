@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -45,12 +46,29 @@ func ItemBundle(ctx context.Context, c *client.Client, ids ...ledger.ItemID) ([]
 
 // UpstreamGraph gives a bundle of items with what is upstream of them, and its graph.
 func UpstreamGraph(ctx context.Context, c *client.Client, ids ...ledger.ItemID) ([]byte, *provenance.Graph, error) {
+	r, err := FetchRecord(ctx, c, ids...)
+	return r.File, r.Graph, err
+}
+
+// Record is a verified bundle, its advisory lists and the graph of both.
+type Record struct {
+	File  []byte
+	Lists advisory.Lists // nil if no quorum signed them
+	Graph *provenance.Graph
+}
+
+// FetchRecord returns the record of items, with what is upstream of them.
+func FetchRecord(ctx context.Context, c *client.Client, ids ...ledger.ItemID) (r Record, err error) {
 	with, err := UpstreamBundle(ctx, c, ids)
 	if err != nil {
-		return nil, nil, err
+		return r, err
 	}
-	g, err := provenance.OfBundle(with.Report, ids...)
-	return with.File, g, err
+	if r.Lists, err = FetchAdvisories(ctx, c, with.Report); err != nil {
+		return r, err
+	}
+	r.File = with.File
+	r.Graph, err = provenance.OfBundleAdvised(with.Report, r.Lists, ids...)
+	return r, err
 }
 
 // WithUpstream is a bundle and what it could not be about.

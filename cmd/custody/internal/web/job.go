@@ -39,13 +39,14 @@ type progress struct {
 
 // outcome is what a job ends with.
 type outcome struct {
-	Text     string
-	Notices  []string
-	Link     string
-	Paper    []byte
-	Bundle   []byte // proves Paper
-	Imported *importResult
-	Request  *dealer.Inquiry
+	Text       string
+	Notices    []string
+	Link       string
+	Paper      []byte
+	Bundle     []byte // proves Paper
+	Advisories []byte // travel beside Bundle
+	Imported   *importResult
+	Request    *dealer.Inquiry
 
 	ToSuppliers bool // that page is the likely next step
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -175,9 +176,14 @@ func (v *visit) sendBundle() error {
 	if err != nil {
 		return err
 	}
-	if p, _ := j.progress(); p.Bundle != nil {
-		v.w.Header().Set("Content-Disposition", "attachment; filename=proof.custody")
-		return v.send("application/octet-stream", p.Bundle)
+	p, _ := j.progress()
+	name, file := "proof.custody", p.Bundle
+	if v.r.URL.Query().Has("advisories") {
+		name, file = "proof"+advisory.Extension, p.Advisories
 	}
-	return errNoPage
+	if file == nil {
+		return errNoPage
+	}
+	v.w.Header().Set("Content-Disposition", "attachment; filename="+name)
+	return v.send("application/octet-stream", file)
 }

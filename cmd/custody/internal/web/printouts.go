@@ -75,6 +75,9 @@ func printReport(t *task) error {
 		return err
 	}
 	t.Bundle = p.Bundle()
+	if t.Advisories, err = p.Advisories(); err != nil {
+		return err
+	}
 	return t.print(func(w io.Writer) error { return p.WriteReport(w, "", false) })
 }
 
