@@ -62,6 +62,8 @@ type Screener struct {
 	had       []ownership
 	named     []map[string]bool
 	producers []nameList
+	lists     *Watchlist // nil if there are none
+	partners  Partners
 }
 
 // NewScreener prepares a rule file.
@@ -82,6 +84,21 @@ func NewScreener(p *Policy) *Screener {
 // Judge gives the verdict on one component, and why. It is Clear without reasons
 // where no rule hits in any possibility.
 func (s *Screener) Judge(f *Facts) (Verdict, []Reason) {
+	verdict, reasons := s.byRules(f)
+	others := s.listed(f)
+	for _, alert := range f.Alerts {
+		others = append(others, alert.reason())
+	}
+	for _, r := range others {
+		verdict = max(verdict, r.Verdict)
+		if !slices.ContainsFunc(reasons, func(known Reason) bool { return slices.Equal(known.Texts, r.Texts) }) {
+			reasons = append(reasons, r)
+		}
+	}
+	return verdict, reasons
+}
+
+func (s *Screener) byRules(f *Facts) (Verdict, []Reason) {
 	if f.Unlisted {
 		return Undetermined, []Reason{{Verdict: Undetermined, Texts: []string{"the list of parts is incomplete; the rest may be anything"}}}
 	}
@@ -104,10 +121,10 @@ func (s *Screener) Judge(f *Facts) (Verdict, []Reason) {
 	return verdict, s.reasons(f, rules, doubts, face, widened, stones, times)
 }
 
-// Covers tells whether any rule is about such goods at all.
+// Covers tells whether any rule or list is about such goods at all.
 func (s *Screener) Covers(f *Facts) bool {
 	rules := s.covering(f)
-	return f.Unlisted || covered(rules, s.stones(f, rules), s.times(f, rules))
+	return f.Unlisted || s.listsCover(f) || covered(rules, s.stones(f, rules), s.times(f, rules))
 }
 
 func covered(rules []judged, stones, times []uint64) bool {
@@ -439,9 +456,11 @@ func classes(values []string, rules []judged, ask func(*judged, string) answer) 
 func (s *Screener) doubts(f *Facts) []Doubt {
 	doubts := f.Doubts
 	if f.mined() && f.Producer == "" && !s.policy.UnknownProducerPermitted {
-		doubts = append(slices.Clip(doubts), Doubt{Text: "the first producer is not known"})
+		doubts = append(slices.Clip(doubts), Doubt{Text: unknownProducer})
 	}
 	return doubts
 }
+
+const unknownProducer = "the first producer is not known"
 
 var allCountries = ledger.Countries()

@@ -33,6 +33,10 @@ type Facts struct {
 	Refiner        string
 	RefinerID      string
 	Reported       bool // the origin is from a later document
+	Basis          provenance.Basis
+	Issuers        []provenance.Issuer
+	Mixed          bool     // it goes back to several registrations; known only if it has several issuers
+	Suppliers      []string // from whom the reader bought it, or what it was made of
 	// Alternatives are other origins that were stated for all of it, and Earlier everything else
 	// that was ever stated about it or upstream.
 	Alternatives []rules.Source
@@ -49,6 +53,8 @@ type Facts struct {
 	Silent [placesCount]bool
 
 	Doubts []Doubt
+	// Alerts keep goods from being clear even if no rule is about them.
+	Alerts []Doubt
 
 	// Begun is when the last of the registrations behind it was recorded.
 	Begun uint64

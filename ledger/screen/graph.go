@@ -28,6 +28,9 @@ type ComponentResult struct {
 	Line      int           // of the bill, from 1; 0 for an item of its own
 	Component int           // from 1; 0 where nothing is said of the origin
 	What      string
+	Origin    string // as the record has it
+	Basis     provenance.Basis
+	SaysSo    string // who says so, in words
 	Verdict   Verdict
 	Covered   bool // by any rule
 	Reasons   []Reason
@@ -121,6 +124,7 @@ func (s *Screener) parts(g *provenance.Graph, item *provenance.Item, parts []pro
 		}
 		for _, c := range components {
 			f := read.facts(part, c, when)
+			f.Suppliers = s.suppliersOf(part.Item)
 			verdict, reasons := s.Judge(f)
 			loose, looseReasons := s.judgeLoose(part, *f, verdict)
 			reasons = append(reasons, looseReasons...)
@@ -132,6 +136,7 @@ func (s *Screener) parts(g *provenance.Graph, item *provenance.Item, parts []pro
 			result.Verdict = max(result.Verdict, verdict)
 			result.Components = append(result.Components, ComponentResult{
 				Item: part.Item.ID, Line: part.Line, Component: c.Number, What: what(part, c),
+				Origin: telling.Names{InWords: true}.Source(c.Said()), Basis: c.Basis,
 				Verdict: verdict, Covered: s.Covers(f), Reasons: reasons, Loose: loose,
 			})
 		}
@@ -198,6 +203,9 @@ func (r *reader) facts(part provenance.Part, c provenance.Component, when Range)
 		Unlisted: part.Unlisted, Refiner: c.Refiner, RefinerID: c.RefinerID,
 		Reported: c.Reported != nil, Alternatives: origin.Alternatives, Earlier: origin.Earlier(),
 	}
+	f.Basis = c.Basis
+	f.Issuers = origin.Issuers
+	f.Mixed = len(f.Issuers) > 1 && mixed(c)
 	f.NatureOpen = f.NatureOpen || m.NatureUnknown()
 	f.addWarnings(part.Item, origin.Warnings)
 	if part.Line == 0 {

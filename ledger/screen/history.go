@@ -46,6 +46,9 @@ func (j *judged) statements(f *Facts, listed nameList) (list []statement) {
 	}
 	add(name(f.Refiner), "refined by %s", f.Refiner)
 	add(id(f.RefinerID), "refined by %s", f.RefinerID)
+	if why := j.unconfirmed(f); why != "" {
+		add(maybe, "%s", why)
+	}
 	const other = "a document or an earlier record names %s for all of it"
 	for _, s := range f.Alternatives {
 		countries := strings.Fields(s.Countries)

@@ -20,9 +20,10 @@ var (
 	// Longer forms come before those that they contain.
 	legalForms = strings.Split("public joint stock,open joint stock,closed joint stock,joint stock,limited liability,"+
 		"public limited,private limited,publichnoe aktsionernoe obshchestvo,aktsionernoe obshchestvo,aktsionernaya kompaniya,"+
+		"obshchestvo s ogranichennoi otvetstvennostyu,compania anonima,anonim sirketi,sa de cv,sdn bhd,"+
 		"societe anonyme,sociedad anonima,aktiengesellschaft,company,corporation,incorporated,limited,limitada,proprietary,"+
 		"pjsc,ojsc,cjsc,jsc,pao,oao,zao,ooo,ao,ak,ltd,ltda,lda,llc,llp,lp,plc,inc,corp,co,pty,pvt,pte,gmbh,ag,kg,"+
-		"sa,sarl,sarlu,sas,spa,srl,sprl,nv,bv,bvba,ab,oy,dmcc,fze,fzc,fzco,the,and", ",")
+		"sa,sarl,sarlu,sas,spa,srl,sprl,nv,bv,bvba,ab,oy,dmcc,fze,fzc,fzco,fz,sac,sal,ca,sl,kk,ohg,bhd,tbk,the,and", ",")
 	commonWords = strings.Fields("group holding holdings international trading enterprise enterprises resources " +
 		"mining mine mines minerals metals diamond diamonds gem gems gold refinery of de")
 	toLatin = strings.NewReplacer(strings.Split("ß,ss,æ,ae,œ,oe,ø,o,ł,l,đ,d,ı,i,а,a,б,b,в,v,г,g,д,d,е,e,ж,zh,з,z,и,i,к,k,л,l,м,m,"+
@@ -30,19 +31,29 @@ var (
 )
 
 func parseName(text string) companyName {
-	words := nameWords(text)
-	bare := " " + strings.Join(words, " ") + " "
-	for _, form := range legalForms {
-		bare = strings.ReplaceAll(bare, " "+form+" ", " ")
-	}
-	if rest := strings.Fields(bare); len(rest) > 0 {
-		words = rest
-	}
+	words := bareWords(text)
 	distinctive := slices.DeleteFunc(slices.Clone(words), func(w string) bool { return slices.Contains(commonWords, w) })
 	if len(distinctive) == 0 {
 		distinctive = words
 	}
-	return companyName{strings.Join(slices.Sorted(slices.Values(words)), " "), distinctive}
+	return companyName{sortedKey(words), distinctive}
+}
+
+func sortedKey(words []string) string { return strings.Join(slices.Sorted(slices.Values(words)), " ") }
+
+// bareWords returns the words of a name without its legal form, unless nothing else is left.
+func bareWords(text string) []string {
+	words := nameWords(text)
+	bare := " " + strings.Join(words, " ") + " "
+	for _, form := range legalForms {
+		if strings.Contains(bare, form) {
+			bare = strings.ReplaceAll(bare, " "+form+" ", " ")
+		}
+	}
+	if rest := strings.Fields(bare); len(rest) > 0 {
+		return rest
+	}
+	return words
 }
 
 // nameWords splits a name into lower-case words. Initials become one word: "S.A." is "sa".

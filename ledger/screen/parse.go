@@ -24,6 +24,8 @@ type policyFile struct {
 	About           string        `yaml:"about"`
 	AsOf            string        `yaml:"as_of"`
 	Evidence        string        `yaml:"evidence"`
+	Basis           string        `yaml:"basis"`
+	Issuers         []string      `yaml:"issuers"`
 	Recycled        string        `yaml:"recycled"`
 	Reentry         string        `yaml:"reentry"`
 	UnknownProducer string        `yaml:"unknown_producer"`
@@ -66,6 +68,8 @@ type ruleFile struct {
 	ExportedFrom   []string        `yaml:"exported_from"`
 	ProcessedIn    []string        `yaml:"processed_in"`
 	CustomsOrigin  []string        `yaml:"customs_origin"`
+	Basis          string          `yaml:"basis"`
+	Issuers        []string        `yaml:"issuers"`
 	Silence        string          `yaml:"silence"`
 	Exempt         []exemptionFile `yaml:"exempt"`
 }
@@ -150,6 +154,14 @@ func (p *problems) policy(f policyFile) *Policy {
 		policy.Companies = append(policy.Companies, company)
 	}
 	p.rules(policy, f.Rules)
+	needed, issuers := p.issuerDemand("", f.Basis, f.Issuers)
+	for i := range policy.Rules {
+		r := &policy.Rules[i]
+		r.NeedsIssuer = r.NeedsIssuer || needed
+		if len(r.Issuers) == 0 {
+			r.Issuers = issuers
+		}
+	}
 	return policy
 }
 
@@ -215,6 +227,7 @@ func (p *problems) rule(where string, f ruleFile) Rule {
 		SilenceOpenIfMined: f.Silence == "permitted-if-mined-elsewhere",
 	}
 	r.SilencePermitted = r.SilenceOpenIfMined || p.permitted(at("silence"), f.Silence)
+	r.NeedsIssuer, r.Issuers = p.issuerDemand(where+".", f.Basis, f.Issuers)
 	switch f.Set {
 	case "":
 	case "loose":
@@ -236,9 +249,9 @@ func (p *problems) rule(where string, f ruleFile) Rule {
 	if r.Until != 0 && r.Until <= r.From {
 		p.add(at("until"), "%s is not after %s", f.Until, f.From)
 	}
-	if len(r.MinedIn)+len(r.MinedOutside)+len(r.Producers)+len(r.Owners)+len(r.Parties)+len(r.PartyCountries)+
+	if !r.NeedsIssuer && len(r.MinedIn)+len(r.MinedOutside)+len(r.Producers)+len(r.Owners)+len(r.Parties)+len(r.PartyCountries)+
 		len(r.ExportedFrom)+len(r.ProcessedIn)+len(r.CustomsOrigin) == 0 && r.StateOwned == custodyv1.StateOwnership_STATE_OWNERSHIP_UNSPECIFIED {
-		p.add(where, "lists nothing to look for: expected mined_in, mined_outside, producers, owners, state_owned, parties, party_countries, exported_from, processed_in or customs_origin")
+		p.add(where, "lists nothing to look for: expected mined_in, mined_outside, producers, owners, state_owned, parties, party_countries, exported_from, processed_in, customs_origin or basis")
 	}
 	for i, e := range f.Exempt {
 		r.Exempt = append(r.Exempt, p.exemption(fmt.Sprintf("%s.%d", at("exempt"), i), e))

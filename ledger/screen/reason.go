@@ -20,6 +20,7 @@ type Reason struct {
 	// Origin tells that it comes with the component's origin, whose path is to be
 	// added.
 	Origin bool
+	Match  *Match // with a sanctions list, if that is the reason
 
 	mined []string // the mining countries of the component that the rule hit
 }
@@ -44,13 +45,17 @@ func (s *Screener) reasons(f *Facts, rules []judged, doubts []Doubt, face box, w
 		if !covered(rules, stones, times) {
 			break
 		}
-		r := Reason{Verdict: Undetermined, Texts: []string{d.Text}, Origin: d.Step == Step{}}
-		if !r.Origin {
-			r.Steps = []Step{d.Step}
-		}
-		reasons = append(reasons, r)
+		reasons = append(reasons, d.reason())
 	}
 	return reasons
+}
+
+func (d Doubt) reason() Reason {
+	r := Reason{Verdict: Undetermined, Texts: []string{d.Text}, Origin: d.Step == Step{}}
+	if !r.Origin {
+		r.Steps = []Step{d.Step}
+	}
+	return r
 }
 
 func (s *Screener) reason(f *Facts, j *judged, verdict Verdict, face box, wide bool) Reason {

@@ -39,6 +39,11 @@ type Policy struct {
 	Rules        []Rule
 }
 
+// NoRules returns a policy for screening by lists and bad news alone.
+func NoRules() *Policy {
+	return &Policy{Name: "none", Evidence: custodyv1.Evidence_EVIDENCE_STATED}
+}
+
 // Company is a producer, or an owner of one, and who owns it as far as the author of
 // the rule file knows. Names are compared without regard to case and spacing.
 type Company struct {
@@ -79,6 +84,11 @@ type Rule struct {
 	ExportedFrom   []string
 	ProcessedIn    []string
 	CustomsOrigin  []string
+
+	// NeedsIssuer: goods are undetermined unless an accredited issuer confirmed their origin. If Issuers
+	// has public names or party ids, it must be one of those.
+	NeedsIssuer bool
+	Issuers     []string
 
 	// SilencePermitted: what a record does not say of parties and of places other than
 	// the mining country does not count. Otherwise it leaves them open.

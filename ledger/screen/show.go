@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 )
 
 // Report is a result as programs read it: ids and days as texts.
@@ -15,19 +17,23 @@ type Report struct {
 	Loose      Verdict           `json:"loose_verdict,omitempty"` // the worst of its components
 	Components []ReportComponent `json:"components"`
 	Moves      []ReportMove      `json:"moves,omitempty"`
+	Lists      []string          `json:"lists,omitempty"` // each with its date
 	Note       string            `json:"note"`
 }
 
 // ReportComponent is a ComponentResult.
 type ReportComponent struct {
-	Item      string         `json:"item"`
-	Line      int            `json:"bill_line,omitempty"`
-	Component int            `json:"component,omitempty"`
-	What      string         `json:"what"`
-	Verdict   Verdict        `json:"verdict"`
-	Loose     Verdict        `json:"loose_verdict,omitempty"`
-	Covered   bool           `json:"covered"`
-	Reasons   []ReportReason `json:"reasons,omitempty"`
+	Item      string           `json:"item"`
+	Line      int              `json:"bill_line,omitempty"`
+	Component int              `json:"component,omitempty"`
+	What      string           `json:"what"`
+	Origin    string           `json:"origin,omitempty"`
+	Basis     provenance.Basis `json:"basis,omitzero"`
+	SaysSo    string           `json:"says_so,omitempty"`
+	Verdict   Verdict          `json:"verdict"`
+	Loose     Verdict          `json:"loose_verdict,omitempty"`
+	Covered   bool             `json:"covered"`
+	Reasons   []ReportReason   `json:"reasons,omitempty"`
 }
 
 // ReportReason is a Reason.
@@ -37,6 +43,7 @@ type ReportReason struct {
 	Verdict Verdict      `json:"verdict"`
 	Why     []string     `json:"why"`
 	Path    []ReportStep `json:"path,omitempty"`
+	Match   *Match       `json:"match,omitempty"`
 }
 
 // ReportStep is a Step.
@@ -76,12 +83,31 @@ func NewReport(p *Policy, r Result, moves []Moved) *Report {
 	return report
 }
 
+// Report is like NewReport, and names the lists.
+func (s *Screener) Report(r Result, moves []Moved) *Report {
+	report := NewReport(s.policy, r, moves)
+	report.Lists = s.lists.Lists()
+	report.Note = s.Note()
+	return report
+}
+
+// Note returns what a reader must know of all results.
+func (s *Screener) Note() string {
+	if s.lists != nil {
+		return OwnershipNote + " " + note
+	}
+	return note
+}
+
 func components(r Result) []ReportComponent {
 	list := []ReportComponent{}
 	for _, c := range r.Components {
-		rc := ReportComponent{Item: c.Item.String(), Line: c.Line, Component: c.Component, What: c.What, Verdict: c.Verdict, Loose: c.Loose, Covered: c.Covered}
+		rc := ReportComponent{
+			Item: c.Item.String(), Line: c.Line, Component: c.Component, What: c.What,
+			Origin: c.Origin, Basis: c.Basis, SaysSo: c.SaysSo, Verdict: c.Verdict, Loose: c.Loose, Covered: c.Covered,
+		}
 		for _, reason := range c.Reasons {
-			rr := ReportReason{Rule: reason.Rule, Because: reason.Because, Verdict: reason.Verdict, Why: reason.Texts}
+			rr := ReportReason{Rule: reason.Rule, Because: reason.Because, Verdict: reason.Verdict, Why: reason.Texts, Match: reason.Match}
 			for _, s := range reason.Steps {
 				rr.Path = append(rr.Path, ReportStep{Item: s.Item.String(), Event: s.Event.String(), Entry: s.Index, What: s.What})
 			}
@@ -99,6 +125,9 @@ func (r *Report) Text(w io.Writer) {
 		verdict += " as jewelry, but a stone is " + strings.ToUpper(r.Loose.String()) + " while loose; find out whether it was imported loose"
 	}
 	fmt.Fprintf(w, "%s: %s\n  rules:  %s\n  as of:  %s\n", r.Item, verdict, r.Policy, r.AsOf)
+	for _, list := range r.Lists {
+		fmt.Fprintf(w, "  list:   %s\n", list)
+	}
 	for _, c := range r.Components {
 		c.text(w, "  ")
 	}
@@ -116,6 +145,14 @@ func (r *Report) Text(w io.Writer) {
 	fmt.Fprintf(w, "%s\n", r.Note)
 }
 
+// OriginText returns the origin and who says so.
+func (c ReportComponent) OriginText() string {
+	if c.SaysSo == "" {
+		return c.Origin
+	}
+	return c.Origin + ", " + c.SaysSo
+}
+
 func (c ReportComponent) text(w io.Writer, indent string) {
 	where := c.Item
 	if c.Line > 0 {
@@ -126,6 +163,9 @@ func (c ReportComponent) text(w io.Writer, indent string) {
 		covered = " (no rule is about it)"
 	}
 	fmt.Fprintf(w, "%s%-13s%s, %s%s\n", indent, c.Verdict, c.What, where, covered)
+	if origin := c.OriginText(); origin != "" {
+		fmt.Fprintf(w, "%s  origin: %s\n", indent, origin)
+	}
 	for _, reason := range c.Reasons {
 		rule := ""
 		if reason.Rule != "" {

@@ -22,7 +22,7 @@ var clientLayers = [][]string{
 	{"declaration", "importer", "proof"},
 	{"account"},
 	{"book"},
-	{"stocklist", "inquiry"},
+	{"stocklist", "inquiry", "sanctions"},
 	{"format"},
 	{"parse"},
 	{"sheet", "words"},

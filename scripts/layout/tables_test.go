@@ -9,6 +9,7 @@ var folders = []string{".ci", ".git", "cmd", "consensus", "deploy", "docs", "led
 // that fits a package is its row.
 var rows = []string{
 	"proto/custody/v1",
+	"deploy/policies",
 	"ledger/strict",
 	"ledger/durable",
 	"ledger/sign",

@@ -1,0 +1,169 @@
+package sanctions
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+)
+
+// column is what a header of a table stands for.
+type column uint8
+
+const (
+	otherColumn column = iota
+	nameColumn
+	partColumn // of a person's name
+	aliasColumn
+	detailColumn
+)
+
+// Headers are compared in lower case, without spaces and signs.
+var headers = []struct {
+	column  column
+	pattern *regexp.Regexp
+}{
+	{aliasColumn, regexp.MustCompile(`^(alias(es|name)?|akas?|alsoknownas|(other|former|alternat(iv)?e)names?)\d*$`)},
+	{partColumn, regexp.MustCompile(`^((first|middle|last|given|family|sur|fore|vor|nach)names?|name[1-6]|prenom)$`)},
+	{nameColumn, regexp.MustCompile(`^((full|whole|legal|listed|primary|sdn|namealiaswhole)?names?|nom|nombre|nome|naam|firma|` +
+		`(nameof(the)?)?(company|entity|business|organi[sz]ation|party|person|individual|individualorentity|producer|refiner|refinery|` +
+		`(standard)?smelter|supplier)(name)?)$`)},
+	{detailColumn, regexp.MustCompile(`^(country|countries|program(me)?s?|regime)$`)},
+}
+
+func columnOf(header string) column {
+	key := strings.ToLower(parse.Key(header))
+	for _, h := range headers {
+		if h.pattern.MatchString(key) {
+			return h.column
+		}
+	}
+	return otherColumn
+}
+
+func isHeader(cell string) bool { return len(cell) < 60 && columnOf(cell) != otherColumn }
+
+func isNameHeader(cell string) bool {
+	return isHeader(cell) && (columnOf(cell) == nameColumn || columnOf(cell) == partColumn)
+}
+
+var errNoNameColumn = errors.New(`it has several columns and none is headed "Name"; put that above the column of names`)
+
+// readTable reads the names of all visible sheets.
+func readTable(data []byte) (rows []Row, err error) {
+	sheets, err := sheet.Read(data, sheet.Format{}, isHeader)
+	if err != nil {
+		return nil, err
+	}
+	headed := slices.ContainsFunc(sheets, func(s *sheet.Sheet) bool { return !s.Hidden && headerOf(s).Line > 0 })
+	for _, s := range sheets {
+		header := headerOf(s)
+		if s.Hidden || headed && header.Line == 0 {
+			continue
+		}
+		if header.Filled() <= 1 && len(header.Cells) <= 1 && !s.Format.Workbook { // a comma is part of the name
+			if s, err = wholeLines(data, s.Format.Encoding, header.Line > 0); err != nil {
+				return nil, err
+			}
+		}
+		if rows, err = appendRows(rows, s, header); err != nil {
+			return nil, err
+		}
+	}
+	if len(rows) == 0 {
+		return nil, errors.New(`it has no names; expected one name on each line, or a column headed "Name"`)
+	}
+	return rows, nil
+}
+
+// headerOf returns the zero Row if no column of names has a header.
+func headerOf(s *sheet.Sheet) sheet.Row {
+	if header, _ := s.Header(isHeader); slices.ContainsFunc(header.Cells, isNameHeader) {
+		return header
+	}
+	return sheet.Row{}
+}
+
+// cellBreak is a separator of cells. In a name, a space follows a comma.
+var cellBreak = regexp.MustCompile(`[;|]|,[^ ]`)
+
+// wholeLines reads a text with one name on each line.
+func wholeLines(data []byte, encoding string, headed bool) (*sheet.Sheet, error) {
+	sheets, err := sheet.Read(data, sheet.Format{Separator: "\t", Encoding: encoding}, isHeader)
+	if err != nil {
+		return nil, err
+	}
+	count, separated := 0, 0
+	for row := range sheets[0].Rows {
+		if count++; row.Broken > 0 || cellBreak.MatchString(strings.TrimRight(row.Cell(0), ",;")) {
+			separated++
+		}
+	}
+	if !headed && 2*separated > count {
+		return nil, errNoNameColumn
+	}
+	return sheets[0], nil
+}
+
+func appendRows(rows []Row, s *sheet.Sheet, header sheet.Row) ([]Row, error) {
+	columns := make([]column, len(header.Cells))
+	for i, cell := range header.Cells {
+		columns[i] = columnOf(cell)
+	}
+	for row := range s.Rows {
+		switch {
+		case row.Line <= header.Line || slices.Equal(row.Cells, header.Cells) && row.Broken == 0:
+			continue
+		case row.Broken > 0:
+			return nil, fmt.Errorf("line %d has a quotation mark that is not closed; correct it", row.Line)
+		case header.Line == 0 && row.Filled() > 1:
+			return nil, errNoNameColumn
+		case header.Line > 0 && !s.Format.Workbook && words.Join("", row.Cells[min(len(columns), len(row.Cells)):]...) != "":
+			return nil, fmt.Errorf("line %d has more cells than the header; put quotation marks around a name that has a comma", row.Line)
+		}
+		r := Row{Text: words.OneLine(words.Join("", row.Cells...))}
+		if header.Line > 0 {
+			r = tableRow(columns, row)
+		}
+		if err := checkRow(row.Line, len(rows), append([]string{r.Text}, r.Aliases...)...); err != nil {
+			return nil, err
+		}
+		if parse.Key(r.Text) != "" {
+			rows = append(rows, r)
+		}
+	}
+	return rows, nil
+}
+
+func tableRow(columns []column, row sheet.Row) (r Row) {
+	cells := map[column][]string{}
+	for i, c := range columns {
+		values := []string{row.Cell(i)}
+		if c == aliasColumn {
+			values = strings.FieldsFunc(row.Cell(i), func(r rune) bool { return r == ';' || r == '|' || r == '\n' })
+		}
+		for _, value := range values {
+			if parse.Key(value) != "" {
+				cells[c] = append(cells[c], words.OneLine(value))
+			}
+		}
+	}
+	names := cells[nameColumn]
+	switch parts := cells[partColumn]; {
+	case len(parts) == 1 && len(names) == 1: // "Name" beside "First name" may be the surname
+		names = append(names, parts[0]+" "+names[0])
+	case len(parts) > 0:
+		names = append(names, strings.Join(parts, " "))
+	}
+	if names = append(names, cells[aliasColumn]...); len(names) > 0 {
+		r.Text = names[0]
+		r.Aliases = names[1:]
+	}
+	r.Details = fmt.Sprintf("%.200s", strings.Join(cells[detailColumn], "; "))
+	return r
+}

@@ -1,0 +1,86 @@
+package screen
+
+import (
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Partners are the names that a business has privately for those it trades with.
+type Partners struct {
+	Suppliers map[ledger.ItemID][]string // from whom it bought an item
+	Parties   map[ledger.PartyID]string  // its address book
+}
+
+// WithLists returns a Screener that also compares producers, refiners and partners with sanctions lists.
+func (s *Screener) WithLists(lists *Watchlist, partners Partners) *Screener {
+	with := *s
+	if len(lists.Lists()) > 0 {
+		with.lists = lists
+		with.partners = partners
+	}
+	return &with
+}
+
+// suppliersOf returns the suppliers of a part, of what it was made of, and of the pieces that it is set in.
+func (s *Screener) suppliersOf(item *provenance.Item) (names []string) {
+	if len(s.partners.Suppliers) == 0 {
+		return nil
+	}
+	for _, at := range provenance.Upstream(item) {
+		names = append(names, s.partners.Suppliers[at.ID]...)
+	}
+	for piece := item.Piece; piece != nil; piece = piece.Piece {
+		names = append(names, s.partners.Suppliers[piece.ID]...)
+	}
+	return names
+}
+
+// listed returns a reason for each match of a name behind a component.
+func (s *Screener) listed(f *Facts) (reasons []Reason) {
+	if s.lists == nil {
+		return nil
+	}
+	check := func(role, name string, limit Verdict) {
+		for _, m := range s.lists.Check(name) {
+			known := slices.ContainsFunc(reasons, func(r Reason) bool { return r.Match.ID == m.ID })
+			if m.Verdict != Clear && !known {
+				reasons = append(reasons, Reason{
+					Verdict: min(limit, m.Verdict), Texts: []string{role + " " + name + " " + m.Text()}, Match: &m,
+				})
+			}
+		}
+	}
+	check("the producer", f.Producer, Flagged)
+	check("the refiner", f.Refiner, Flagged)
+	for _, name := range f.Suppliers {
+		check("the supplier", name, Flagged)
+	}
+	for _, hand := range f.Hands {
+		check("the owner or holder", s.partners.Parties[hand.Party], Flagged)
+	}
+	for _, other := range f.Alternatives {
+		check("the producer once stated,", other.Producer, Flagged)
+		check("the refiner once stated,", other.Refiner, Flagged)
+	}
+	for _, name := range slices.Concat(f.Earlier.Producers, f.Earlier.Refiners) {
+		check("a name in its history,", name, Undetermined)
+	}
+	if s.listsCover(f) && f.mined() && f.Producer == "" && !s.policy.UnknownProducerPermitted {
+		reasons = append(reasons, Reason{Verdict: Undetermined, Texts: []string{unknownProducer}, Origin: true})
+	}
+	return reasons
+}
+
+// listsCover reports whether lists are in use, and the goods are a stone or a precious metal that has a producer.
+func (s *Screener) listsCover(f *Facts) bool {
+	switch f.Material {
+	case custodyv1.Material_MATERIAL_METAL:
+		return s.lists != nil && f.Metal != custodyv1.Metal_METAL_OTHER
+	case custodyv1.Material_MATERIAL_DIAMOND, custodyv1.Material_MATERIAL_GEM, custodyv1.Material_MATERIAL_PEARL:
+		return s.lists != nil && f.Nature != custodyv1.Nature_NATURE_IMITATION
+	}
+	return false
+}

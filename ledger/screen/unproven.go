@@ -1,0 +1,60 @@
+package screen
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Unproven is an item of which the reader has a description but no record, as of goods on memo.
+type Unproven struct {
+	Item   ledger.ItemID
+	Parts  []rules.Matter // the item itself, or its bill and all that is set in it
+	Set    bool
+	HSCode string
+	Owners []ledger.PartyID
+	Now    uint64 // unix milliseconds
+	Why    string // there is no record, and what to do
+}
+
+// Described screens goods by their description alone. They can be flagged, but are never clear.
+// asOf is as for Item.
+func (s *Screener) Described(u Unproven, asOf uint64) Result {
+	asOf = cmp.Or(asOf, s.policy.AsOf, u.Now)
+	result := Result{Item: u.Item, AsOf: Range{asOf, asOf}, Verdict: Undetermined}
+	var hands []Hand
+	for _, owner := range u.Owners {
+		hands = append(hands, Hand{Party: owner, Step: Step{Item: u.Item, What: "owns it"}})
+	}
+	for _, m := range u.Parts {
+		origin := m.Origin
+		if len(origin) == 0 {
+			origin = []rules.Component{{Micrograms: m.Mass, Source: rules.Source{Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN}}}
+		}
+		for n, recorded := range origin {
+			c := provenance.Component{Component: recorded, Number: n + 1}
+			stated := custodyv1.Evidence_EVIDENCE_STATED
+			f := &Facts{
+				Material: m.Material, Metal: c.Metal, Species: m.Species, Nature: m.Nature, Stage: m.Stage, HSCode: u.HSCode,
+				Set: u.Set, NatureOpen: m.NatureUnknown(), Kind: c.Kind, Countries: strings.Fields(c.Countries), Level: stated,
+				Producer: c.Producer, ProducerLevel: stated, StateOwnership: c.StateOwnership, Refiner: c.Refiner, RefinerID: c.RefinerID,
+				Stone: largest(m, c), When: result.AsOf, Hands: hands, Gap: true, Silent: [placesCount]bool{true, true, true},
+				Suppliers: s.partners.Suppliers[u.Item],
+			}
+			verdict, reasons := s.Judge(f)
+			reasons = slices.Insert(reasons, 0, Reason{Verdict: Undetermined, Texts: []string{u.Why}})
+			result.Verdict = max(result.Verdict, verdict)
+			result.Components = append(result.Components, ComponentResult{
+				Item: u.Item, Component: c.Number, What: what(provenance.Part{Matter: m}, c),
+				Origin: telling.Names{InWords: true}.Source(c.Source), Verdict: max(verdict, Undetermined), Covered: true, Reasons: reasons,
+			})
+		}
+	}
+	return result
+}
