@@ -110,6 +110,7 @@ func commands(a *cli.App) []*cobra.Command {
 		audit.Export(a),
 		audit.EPCIS(a),
 		a.WithOutFlag(audit.Screen(a)),
+		audit.Sanctions(a),
 		trade.Paper(a),
 		trade.Declare(a),
 		trade.ShareLink(a),

@@ -87,7 +87,9 @@ func (s *Screener) Judge(f *Facts) (Verdict, []Reason) {
 	verdict, reasons := s.byRules(f)
 	others := s.listed(f)
 	for _, alert := range f.Alerts {
-		others = append(others, alert.reason())
+		r := alert.reason()
+		r.BadNews = true
+		others = append(others, r)
 	}
 	for _, r := range others {
 		verdict = max(verdict, r.Verdict)

@@ -144,6 +144,8 @@ func (s *Screener) parts(g *provenance.Graph, item *provenance.Item, parts []pro
 	return result
 }
 
+const whileLoose = " while loose"
+
 // judgeLoose returns the verdict on a set stone as a loose one, or Clear if that is no worse. Rules may spare
 // jewelry, but setting a stone does not undo a banned import of it.
 func (s *Screener) judgeLoose(part provenance.Part, f Facts, asSet Verdict) (Verdict, []Reason) {
@@ -164,7 +166,7 @@ func (s *Screener) judgeLoose(part provenance.Part, f Facts, asSet Verdict) (Ver
 		return Clear, nil
 	}
 	for i, r := range reasons {
-		reasons[i].Texts = slices.Insert(r.Texts, 0, r.Verdict.String()+" while loose")
+		reasons[i].Texts = slices.Insert(r.Texts, 0, r.Verdict.String()+whileLoose)
 	}
 	return verdict, reasons
 }

@@ -126,6 +126,22 @@ func (w *Watchlist) Check(name string) []Match {
 	return matches
 }
 
+// CheckAll returns the matches of several names, each once, the worst first. It never returns nil.
+func (w *Watchlist) CheckAll(names []string) []Match {
+	all := []Match{}
+	seen := map[string]bool{}
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+		for _, m := range w.Check(name) {
+			if !seen[m.ID] {
+				seen[m.ID] = true
+				all = append(all, m)
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Match) int { return cmp.Compare(b.Verdict, a.Verdict) })
+	return all
+}
+
 func (w *Watchlist) search(name string) (matches []Match) {
 	spelling := sortedKey(nameWords(name))
 	seen := map[string]bool{}

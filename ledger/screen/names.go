@@ -23,7 +23,7 @@ var (
 		"obshchestvo s ogranichennoi otvetstvennostyu,compania anonima,anonim sirketi,sa de cv,sdn bhd,"+
 		"societe anonyme,sociedad anonima,aktiengesellschaft,company,corporation,incorporated,limited,limitada,proprietary,"+
 		"pjsc,ojsc,cjsc,jsc,pao,oao,zao,ooo,ao,ak,ltd,ltda,lda,llc,llp,lp,plc,inc,corp,co,pty,pvt,pte,gmbh,ag,kg,"+
-		"sa,sarl,sarlu,sas,spa,srl,sprl,nv,bv,bvba,ab,oy,dmcc,fze,fzc,fzco,fz,sac,sal,ca,sl,kk,ohg,bhd,tbk,the,and", ",")
+		"sa,sarl,sarlu,sas,spa,srl,sprl,nv,bv,bvba,ab,oy,dmcc,fze,fzc,fzco,fz,sac,sal,ca,ohg,bhd,tbk,the,and", ",")
 	commonWords = strings.Fields("group holding holdings international trading enterprise enterprises resources " +
 		"mining mine mines minerals metals diamond diamonds gem gems gold refinery of de")
 	toLatin = strings.NewReplacer(strings.Split("ß,ss,æ,ae,œ,oe,ø,o,ł,l,đ,d,ı,i,а,a,б,b,в,v,г,g,д,d,е,e,ж,zh,з,z,и,i,к,k,л,l,м,m,"+

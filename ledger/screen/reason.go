@@ -19,8 +19,9 @@ type Reason struct {
 	Steps   []Step // where in the record it comes from
 	// Origin tells that it comes with the component's origin, whose path is to be
 	// added.
-	Origin bool
-	Match  *Match // with a sanctions list, if that is the reason
+	Origin  bool
+	Match   *Match // with a sanctions list, if that is the reason
+	BadNews bool   // it is one of Facts.Alerts
 
 	mined []string // the mining countries of the component that the rule hit
 }

@@ -44,6 +44,18 @@ type ReportReason struct {
 	Why     []string     `json:"why"`
 	Path    []ReportStep `json:"path,omitempty"`
 	Match   *Match       `json:"match,omitempty"`
+	BadNews bool         `json:"bad_news,omitempty"` // it counts whatever the rules are
+}
+
+// Cause returns the main point of a reason, without what differs from item to item.
+func (r ReportReason) Cause() string {
+	switch {
+	case len(r.Why) == 0:
+		return r.Because
+	case len(r.Why) > 1 && strings.HasSuffix(r.Why[0], whileLoose):
+		return "if a stone was imported loose: " + r.Why[1]
+	}
+	return r.Why[0]
 }
 
 // ReportStep is a Step.
@@ -99,6 +111,18 @@ func (s *Screener) Note() string {
 	return note
 }
 
+// MatchedNames returns the names behind the goods that match a sanctions list.
+func (r *Report) MatchedNames() (names []string) {
+	for _, c := range r.Components {
+		for _, reason := range c.Reasons {
+			if reason.Match != nil {
+				names = append(names, reason.Match.Name)
+			}
+		}
+	}
+	return names
+}
+
 func components(r Result) []ReportComponent {
 	list := []ReportComponent{}
 	for _, c := range r.Components {
@@ -107,7 +131,7 @@ func components(r Result) []ReportComponent {
 			Origin: c.Origin, Basis: c.Basis, SaysSo: c.SaysSo, Verdict: c.Verdict, Loose: c.Loose, Covered: c.Covered,
 		}
 		for _, reason := range c.Reasons {
-			rr := ReportReason{Rule: reason.Rule, Because: reason.Because, Verdict: reason.Verdict, Why: reason.Texts, Match: reason.Match}
+			rr := ReportReason{Rule: reason.Rule, Because: reason.Because, Verdict: reason.Verdict, Why: reason.Texts, Match: reason.Match, BadNews: reason.BadNews}
 			for _, s := range reason.Steps {
 				rr.Path = append(rr.Path, ReportStep{Item: s.Item.String(), Event: s.Event.String(), Entry: s.Index, What: s.What})
 			}

@@ -15,7 +15,7 @@ import (
 // Unproven is an item of which the reader has a description but no record, as of goods on memo.
 type Unproven struct {
 	Item   ledger.ItemID
-	Parts  []rules.Matter // the item itself, or its bill and all that is set in it
+	Parts  []*custodyv1.MatterView // of the item, and of all that is set in it
 	Set    bool
 	HSCode string
 	Owners []ledger.PartyID
@@ -32,7 +32,7 @@ func (s *Screener) Described(u Unproven, asOf uint64) Result {
 	for _, owner := range u.Owners {
 		hands = append(hands, Hand{Party: owner, Step: Step{Item: u.Item, What: "owns it"}})
 	}
-	for _, m := range u.Parts {
+	for _, m := range mattersOf(u.Parts) {
 		origin := m.Origin
 		if len(origin) == 0 {
 			origin = []rules.Component{{Micrograms: m.Mass, Source: rules.Source{Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN}}}
@@ -57,4 +57,35 @@ func (s *Screener) Described(u Unproven, asOf uint64) Result {
 		}
 	}
 	return result
+}
+
+// mattersOf returns the materials in views: a piece stands for the lines of its bill.
+func mattersOf(views []*custodyv1.MatterView) (all []rules.Matter) {
+	for _, v := range views {
+		for _, line := range v.GetBill() {
+			m := telling.MatterOf(line)
+			m.Origin = originOf(line.Origin, line.Metal)
+			all = append(all, m)
+		}
+		if v != nil && v.Form != custodyv1.Form_FORM_PIECE {
+			all = append(all, rules.Matter{
+				Material: v.Material, Form: v.Form, Nature: v.Nature, Stage: v.Stage, Species: v.Species, Mass: v.Micrograms,
+				Count: v.Count, CountBasis: v.CountBasis, EqualPieces: v.EqualPieces, Origin: originOf(v.Origin, 0),
+			})
+		}
+	}
+	if len(all) == 0 {
+		all = append(all, rules.Matter{Material: custodyv1.Material_MATERIAL_OTHER})
+	}
+	return all
+}
+
+func originOf(wire []*custodyv1.OriginComponent, metal custodyv1.Metal) (origin []rules.Component) {
+	for _, c := range wire {
+		origin = append(origin, rules.Component{Micrograms: c.Micrograms, Source: rules.Source{
+			Kind: c.Kind, Metal: cmp.Or(c.Metal, metal), Countries: strings.Join(c.Countries, " "), Producer: c.Producer,
+			StateOwnership: c.StateOwnership, Refiner: c.Refiner, RefinerID: c.RefinerId,
+		}})
+	}
+	return origin
 }

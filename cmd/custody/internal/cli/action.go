@@ -216,7 +216,7 @@ func (c *Action) printOne(a *App, result *dealer.Result) error {
 	if c.Print != nil {
 		return c.Print(result)
 	}
-	r := &performed{Duplicates: result.Duplicates, Exposed: result.Exposed, brief: !a.ShowsIDs()}
+	r := &performed{Duplicates: result.Duplicates, Exposed: result.Exposed, Screening: result.Screening, brief: !a.ShowsIDs()}
 	r.Written = a.Written(result.Receipt, result.Proof, result.Text)
 	r.Item = result.Item.String()
 	if !r.brief && c.Scripted != nil {
@@ -235,6 +235,7 @@ type performed struct {
 	*Written
 	Duplicates []dealer.Duplicate `json:"duplicates,omitempty"`
 	Exposed    string             `json:"nodes_see,omitempty"`
+	Screening  string             `json:"screening,omitempty"`
 	brief      bool
 }
 

@@ -23,6 +23,7 @@ var allAdvice = []advice{
 	printAdvice,
 	dealerAdvice,
 	supplierAdvice,
+	screeningAdvice,
 }
 
 // nextStep returns the advice for a code, or "".

@@ -71,6 +71,8 @@ type Summary struct {
 	// Claims are those of a document, with their levels. Notes are sentences on how it is recorded; Text ends with them.
 	Claims string   `json:"claims,omitzero"`
 	Notes  []string `json:"notes,omitzero"`
+	// Screening is the verdict on goods that are received; empty if they were not screened.
+	Screening string `json:"screening,omitzero"`
 }
 
 // Warning is something that a person must decide on before a plan is signed.

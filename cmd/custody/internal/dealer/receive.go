@@ -21,6 +21,9 @@ type Receipt struct {
 	Part          *custodyv1.Portion // what arrived, if not all
 	Cost, Invoice string             // of a purchase; for the book
 	Disclosure    []byte             // the sender's file that opens a sealed description; nil if there is none
+	// Screen changes the screening. Screened skips it, for a caller that has used ScreenIncoming.
+	Screen   ScreenOptions
+	Screened bool
 }
 
 // PlanReceipt plans the acceptance of an offer.
@@ -62,6 +65,9 @@ func (s *Service) PlanReceipt(ctx context.Context, t Target, r Receipt) (*Plan, 
 		return nil, fault.New(fault.Invalid, "cost", "cost and invoice are kept for purchases only; leave them out")
 	}
 	s.warnOfDoubts(ctx, p)
+	if !r.Screened && p.Obstacle == nil {
+		s.screenReceipt(ctx, p, r.Screen)
+	}
 	return s.findDuplicates(ctx, p)
 }
 

@@ -43,6 +43,7 @@ type Service struct {
 	reading sync.Mutex
 	shelf   shelf // guarded by reading
 	table   tableCache
+	lists   listCache
 }
 
 // Open returns the service of an account's party. Without a party, or a place for its book, the

@@ -71,6 +71,11 @@ var nextSteps = map[fault.Code]string{
 	dealer.SaysContrary:     "Ask the supplier which is right before you sell or declare these goods.",
 	dealer.SaysOwnName:      "The rest of the answer counts.",
 
+	dealer.GoodsFlagged:     "Ask your association or a lawyer before you pay for these goods or pass them on.",
+	dealer.GoodsNotScreened: "Screen the stock later, under Screening.",
+	dealer.NoLists:          "Load one under Screening.",
+	dealer.NoMatch:          "The list has changed. Look under Screening again.",
+
 	dealer.ListUnconfirmed: "Choose the list again and answer for each group, or import the other lines.",
 	dealer.ListHasErrors:   "Correct the file and choose it again.",
 	dealer.ListUnclear:     "Choose the file again, and answer what is asked.",

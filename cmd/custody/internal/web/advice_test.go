@@ -20,7 +20,7 @@ func TestNoTextNamesAFlagOrCommand(t *testing.T) {
 	for _, err := range []error{client.ErrOtherHistory, client.ErrOutcomeUnknown, client.ErrUnreachable, client.ErrTampered} {
 		texts = append(texts, problemOf(err).String())
 	}
-	for _, f := range slices.Concat(forms, supplierForms) {
+	for _, f := range slices.Concat(forms, supplierForms, screeningForms) {
 		texts = append(texts, fmt.Sprint(f.Title, f.Note, f.Fields))
 	}
 	pages, _ := fs.Glob(assets, "assets/*.html")

@@ -49,6 +49,7 @@ type outcome struct {
 	Request    *dealer.Inquiry
 
 	ToSuppliers bool // that page is the likely next step
+	ToScreening bool
 
 	Problem problem
 	Reopen  string        // the form to show with the same values, if the job was not done

@@ -95,6 +95,7 @@ func (s *server) routes(e *entrance) http.Handler {
 		"POST /declare":            (*visit).showDeclaration,
 		"GET /declare/{id}/{file}": (*visit).sendDeclaration,
 		"GET /suppliers":           (*visit).showSuppliers,
+		"GET /screening":           (*visit).showScreening,
 		"GET /bought":              (*visit).showBought,
 		"GET /file/{sum}":          (*visit).sendKeptFile,
 		"GET /ask/{job}/{kind}":    (*visit).sendRequest,
@@ -145,7 +146,8 @@ type tab struct {
 func (v *visit) Tabs() []tab {
 	tabs := []tab{
 		{Address: ".", Text: "Today"}, {Address: "stock", Text: "Stock"}, {Address: "suppliers", Text: "Suppliers"},
-		{Address: "declare", Text: "Declaration"}, {Address: "sales", Text: "Sales"}, {Address: "purchases", Text: "Purchases"},
+		{Address: "screening", Text: "Screening"}, {Address: "declare", Text: "Declaration"},
+		{Address: "sales", Text: "Sales"}, {Address: "purchases", Text: "Purchases"},
 	}
 	part, _, _ := strings.Cut(strings.TrimPrefix(v.r.URL.Path, "/"), "/")
 	for i := range tabs {

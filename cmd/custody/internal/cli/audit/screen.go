@@ -3,83 +3,183 @@ package audit
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger/screen"
-	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
+
+type screenFlags struct {
+	cli.ScreenFlags
+	bundle                 string
+	asOf                   uint64
+	moves, stock, incoming bool
+}
 
 // Screen is 'custody screen'.
 func Screen(a *cli.App) *cobra.Command {
-	var policyPath, bundlePath string
-	var asOf uint64
-	var moves bool
+	var flags screenFlags
 	cmd := &cobra.Command{
-		Use:   "screen ITEM --policy FILE | --bundle FILE --policy FILE",
-		Short: "Check an item against screening rules: clear, flagged or undetermined, and by what",
-		Long: `Check an item, and each of its components, against a file of screening rules about
-countries, parties, producers and their owners, materials and sizes, at a date.
-deploy/policies has examples; docs/reference/screening-rules.md lists the keys.
+		Use:   "screen ITEM | --stock | --incoming | --bundle FILE",
+		Short: "Check goods against screening rules and sanctions lists: clear, flagged or undetermined",
+		Long: `Check goods, and each of their components, against rules about countries, parties,
+producers, materials and sizes, and against the names on sanctions lists.
+'custody sanctions' chooses your rules and loads lists; --policy and --list do so
+for this time only. These rules are built in:
+` + strings.Join(dealer.BuiltInRules(), ", ") + `.
 
-  flagged       whatever is true of what the record leaves open, a rule hits
+  flagged       whatever is true of what the record leaves open, a rule hits,
+                or a name is on a list
   clear         whatever is true, none does
   undetermined  it depends: a possible country, an unknown origin or producer,
-                gold that is only called recycled, which no ledger can see
+                a name like a listed one, a withdrawn document, a recall
 
-The item's record is fetched and verified, or with --bundle taken from a file,
-without any node. With --moves the answer is given for every movement too: was the
-rule in force for these goods when they moved?
+The record is fetched and verified, or with --bundle taken from a file, without
+any node. With --moves the answer is given for every movement too: was the rule
+in force for these goods when they moved?
 
 What comes out is a reading of the record in the light of a file, not legal
 advice. The exit code is 0 whatever the verdict is: it is in the output.`,
-		Args: cobra.ArbitraryArgs,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if policyPath == "" {
-				return cli.Usage(cmd, "say which rules: --policy FILE; deploy/policies has examples")
-			}
-			if (len(args) == 1) == (bundlePath != "") || len(args) > 1 {
-				return cli.Usage(cmd, "name an ITEM or a --bundle: one of them")
-			}
-			b, err := keyfile.ReadText(policyPath, screen.PolicyBytesMax)
-			if err != nil {
-				return fmt.Errorf("rule file: %w", err)
-			}
-			policy, err := screen.ParsePolicy(b)
-			if err != nil {
-				return fmt.Errorf("rule file %s:\n%w", policyPath, err)
-			}
-			g, err := cli.ItemGraph(a, cmd, args, bundlePath)
-			if err != nil {
-				return err
-			}
-			screener := screen.NewScreener(policy)
-			var screened screenResult
-			for _, item := range g.Subjects {
-				var moved []screen.Moved
-				if moves {
-					moved = screener.Moves(g, item)
-				}
-				screened.Items = append(screened.Items, screen.NewReport(policy, screener.Item(g, item, asOf), moved))
-			}
-			return a.Print(screened)
-		},
+		Example: "  custody screen --stock --policy us-russian-diamonds",
+		Args:    cobra.ArbitraryArgs,
+		RunE:    func(cmd *cobra.Command, args []string) error { return flags.run(a, cmd, args) },
 	}
-	cmd.Flags().StringVar(&policyPath, "policy", "", "`file` with the rules")
-	cmd.Flags().StringVar(&bundlePath, "bundle", "", "bundle `file` to take the items from")
-	cli.Parsed(cmd, &asOf, screen.ParseDay, "as-of", "`day` to screen for, such as 2024-09-01; default: the rule file's, else the time of the record")
-	cmd.Flags().BoolVar(&moves, "moves", false, "give a verdict for every movement too")
+	flags.Add(cmd)
+	cmd.Flags().BoolVar(&flags.stock, "stock", false, "screen all that you own or hold, and your suppliers and address book")
+	cmd.Flags().BoolVar(&flags.incoming, "incoming", false, "screen all that is offered to you")
+	cmd.Flags().StringVar(&flags.bundle, "bundle", "", "bundle `file` to take the items from")
+	cli.Parsed(cmd, &flags.asOf, screen.ParseDay, "as-of", "`day` to screen for, such as 2024-09-01; default: the rule file's, else the time of the record")
+	cmd.Flags().BoolVar(&flags.moves, "moves", false, "give a verdict for every movement too")
 	return cmd
+}
+
+func (f *screenFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	choices := len(args)
+	for _, chosen := range []bool{f.bundle != "", f.stock, f.incoming} {
+		if chosen {
+			choices++
+		}
+	}
+	if choices != 1 {
+		return cli.Usage(cmd, "name an ITEM, --stock, --incoming or a --bundle: one of them")
+	}
+	if f.moves && (f.stock || f.incoming) {
+		return cli.Usage(cmd, "--moves goes with an ITEM or a --bundle")
+	}
+	options, err := f.Read(a, cmd)
+	if err != nil {
+		return err
+	}
+	options.AsOf = f.asOf
+	with, err := a.Screener(options)
+	switch {
+	case err != nil:
+		return err
+	case !with.IsSetUp() && options.Policy == nil:
+		return cli.Usage(cmd, "say which rules: --policy with a file, or %s; 'custody sanctions' keeps your choice and loads lists",
+			telling.List(dealer.BuiltInRules(), "or"))
+	case f.stock || f.incoming:
+		return f.screenAll(a, with)
+	}
+	return f.screenItems(a, cmd, args, with)
+}
+
+func (f *screenFlags) screenAll(a *cli.App, with *dealer.Screener) error {
+	s, err := a.SyncedShop()
+	if err != nil {
+		return err
+	}
+	var r *dealer.Screening
+	if f.stock {
+		r, err = s.ScreenStock(a.Context(), with)
+	} else {
+		r, err = s.ScreenIncoming(a.Context(), with)
+	}
+	return a.Show(screeningResult{r, f.incoming}, err)
+}
+
+func (f *screenFlags) screenItems(a *cli.App, cmd *cobra.Command, args []string, with *dealer.Screener) error {
+	g, err := cli.ItemGraph(a, cmd, args, f.bundle)
+	if fault.CodeOf(err) == proof.OwnersProve && !f.moves {
+		return screenHeld(a, args[0], with)
+	}
+	if err != nil {
+		return err
+	}
+	var screened screenResult
+	var names []string
+	for _, item := range g.Subjects {
+		var moved []screen.Moved
+		if f.moves {
+			moved = with.Moves(g, item)
+		}
+		report := with.Report(with.Item(g, item, f.asOf), moved)
+		screened.Items = append(screened.Items, report)
+		names = append(names, report.MatchedNames()...)
+	}
+	screened.matches = with.Lists.CheckAll(names)
+	return a.Print(screened)
+}
+
+func screenHeld(a *cli.App, item string, with *dealer.Screener) error {
+	id, err := a.Item(item)
+	if err != nil {
+		return err
+	}
+	s, err := a.Shop()
+	if err != nil {
+		return err
+	}
+	report, err := s.ScreenHeld(a.Context(), with, id)
+	return a.Show(screenResult{Items: []*screen.Report{report}}, err)
 }
 
 // screenResult is the verdict on every item that was asked about.
 type screenResult struct {
-	Items []*screen.Report `json:"items"`
+	Items   []*screen.Report `json:"items"`
+	matches []screen.Match
 }
 
 func (r screenResult) Text(w io.Writer) {
 	for _, report := range r.Items {
 		report.Text(w)
 	}
+	writeHowToDecide(w, r.matches)
+}
+
+type screeningResult struct {
+	*dealer.Screening
+	withOrigins bool
+}
+
+func (r screeningResult) Text(w io.Writer) {
+	fmt.Fprintf(w, "%s\n  rules:  %s\n", r.Totals, r.Rules)
+	writeLists(w, r.Lists)
+	heading := screen.Clear
+	for _, c := range r.Causes {
+		if c.Verdict != heading {
+			heading = c.Verdict
+			fmt.Fprintln(w, strings.ToUpper(heading.String()))
+		}
+		fmt.Fprintf(w, "  %s\n    %s: %s\n", telling.Capital(c.String()), telling.Count(len(c.Items), "item"), c.Some())
+	}
+	if r.withOrigins {
+		for _, item := range r.Items {
+			fmt.Fprintf(w, "%s, %s: %s\n", item.Label, item.Verdict, strings.Join(item.Origin(), "; "))
+		}
+	}
+	if len(r.Matches) > 0 {
+		fmt.Fprintln(w, "Names")
+		writeMatches(w, r.Matches)
+	}
+	if len(r.Causes) > 0 {
+		fmt.Fprintln(w, "For the details of an item: custody screen ITEM")
+	}
+	fmt.Fprintln(w, r.Note)
 }

@@ -15,6 +15,7 @@ import (
 type receiveFlags struct {
 	cli.Action
 	label         cli.LabelFlags
+	screen        cli.ScreenFlags
 	received      *custodyv1.Portion
 	disclosure    string
 	cost, invoice string
@@ -29,13 +30,18 @@ func Receive(a *cli.App) *cobra.Command {
 		Long: `Receive an item that was sent to you. With --received you say that not all of it
 arrived: what is missing becomes an item of its own that stays the sender's. What was
 sent as part of a parcel becomes an item of its own, all of that part unless
---received says how much of it.`,
+--received says how much of it.
+
+If you have chosen rules or loaded a list with 'custody sanctions', the goods are
+screened first. A terminal asks before it receives goods that are not clear; a script
+gets a warning and goes on. 'custody screen --incoming' only looks.`,
 		Example: "  custody receive 1 --stock AL-104",
 		RunE:    func(cmd *cobra.Command, args []string) error { return receive(a, cmd, args, &flags) },
 	}
 	flags.Add(cmd)
 	flags.AddOffer(cmd)
 	flags.label.Add(cmd)
+	flags.screen.Add(cmd)
 	addPurchaseFlags(cmd, &flags.cost, &flags.invoice)
 	cmd.Flags().StringVar(&flags.From, "from", "", "the `party` that must be the sender; its card also goes into your address book")
 	cli.Parsed(cmd, &flags.received, stocklist.PortionOrCount, "received", "how much arrived, if not all: 2.5ct, or 2.5ct/10 with a count")
@@ -49,6 +55,9 @@ func receive(a *cli.App, cmd *cobra.Command, items []string, flags *receiveFlags
 		return cli.Usage(cmd, "--received, --stock, --cost and --disclosure are about one item; receive the items one by one")
 	}
 	if receipt.Label, err = flags.label.Read(a); err != nil {
+		return err
+	}
+	if receipt.Screen, err = flags.screen.Read(a, cmd); err != nil {
 		return err
 	}
 	flags.Prefer = []dealer.State{dealer.Waiting}

@@ -1,0 +1,100 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+var screeningAdvice = advice{
+	dealer.UnknownList:      "'custody sanctions show' names your lists.",
+	dealer.NoLists:          "'custody sanctions add FILE' loads one.",
+	dealer.NoMatch:          "'custody sanctions check' shows the matches of your partners, and 'custody screen --stock' those of your goods.",
+	dealer.SeveralMatches:   "'custody sanctions check $name' shows them. Choose one with --entry, or say --entry all.",
+	dealer.GoodsFlagged:     "Ask your association or a lawyer before you pay for these goods or pass them on.",
+	dealer.GoodsNotScreened: "Try 'custody screen' on it later.",
+}
+
+// ScreenFlags choose the rules and lists of one screening.
+type ScreenFlags struct {
+	policy, listDay string
+	lists           []string
+}
+
+// Add adds --policy, --list and --list-date.
+func (f *ScreenFlags) Add(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.policy, "policy", "", "`rules` to screen by: a built-in name or a file; default: those of 'custody sanctions rules'")
+	f.AddLists(cmd)
+}
+
+// AddLists adds --list and --list-date.
+func (f *ScreenFlags) AddLists(cmd *cobra.Command) {
+	cmd.Flags().StringArrayVar(&f.lists, "list", nil, "`file` or folder of a sanctions list, for this time only; may be repeated")
+	cmd.Flags().StringVar(&f.listDay, "list-date", "", "`day` on which the --list was published")
+}
+
+// Read reads the files that the flags name.
+func (f *ScreenFlags) Read(a *App, cmd *cobra.Command) (o dealer.ScreenOptions, err error) {
+	if f.listDay != "" && len(f.lists) == 0 {
+		return o, Usage(cmd, "--list-date goes with --list")
+	}
+	if f.policy != "" {
+		rules, err := ReadRules(f.policy)
+		if err == nil {
+			o.Policy, err = rules.Parse()
+		}
+		if err != nil {
+			return o, err
+		}
+	}
+	if o.Lists, err = a.ReadLists(f.lists, sanctions.Source{Day: f.listDay}); err != nil {
+		return o, err
+	}
+	for _, l := range o.Lists {
+		err = errors.Join(err, l.Check())
+	}
+	return o, err
+}
+
+// ReadRules reads a rule file. If there is no such file, the name is that of a built-in one.
+func ReadRules(name string) (dealer.Rules, error) {
+	if info, err := os.Stat(name); errors.Is(err, fs.ErrNotExist) || err == nil && info.IsDir() {
+		return dealer.Rules{Name: name}, nil
+	}
+	text, err := keyfile.ReadText(name, screen.PolicyBytesMax)
+	if err == nil && len(text) == 0 {
+		err = fmt.Errorf("%s is empty", name)
+	}
+	if err != nil {
+		return dealer.Rules{}, fmt.Errorf("rule file: %w", err)
+	}
+	return dealer.Rules{Name: name, Text: string(text)}, nil
+}
+
+// ReadLists reads sanctions lists from files and folders.
+func (a *App) ReadLists(paths []string, source sanctions.Source) (_ []*sanctions.List, err error) {
+	if source.Files, err = sanctions.Open(paths...); err != nil {
+		return nil, err
+	}
+	lists, skipped, err := sanctions.Read(source, a.Now())
+	for _, name := range skipped {
+		a.Warn(fmt.Errorf("%s is none of OFAC's files, and was not read", name))
+	}
+	return lists, err
+}
+
+// Screener uses the private book if there is one: an auditor needs none.
+func (a *App) Screener(o dealer.ScreenOptions) (*dealer.Screener, error) {
+	if s := a.shopIfAny(); s != nil {
+		return s.Screener(o)
+	}
+	return dealer.NewScreener(o, sanctions.Watchlist(o.Lists...), screen.Partners{}), nil
+}

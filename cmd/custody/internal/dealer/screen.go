@@ -1,0 +1,180 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// ScreenOptions change one screening. The zero value uses the book's rule file and lists.
+type ScreenOptions struct {
+	Policy *screen.Policy    // instead of the book's
+	Lists  []*sanctions.List // beside the book's
+	AsOf   uint64            // as for screen.Screener.Item
+}
+
+// Screener is a rule file with the book's lists, decisions and partners.
+type Screener struct {
+	*screen.Screener
+	Policy *screen.Policy
+	Lists  *screen.Watchlist
+	asOf   uint64
+}
+
+// IsSetUp reports whether there is a rule or a list. Without either, only bad news about goods counts.
+func (s *Screener) IsSetUp() bool { return len(s.Policy.Rules)+len(s.Lists.Lists()) > 0 }
+
+// Screener prepares a screening.
+func (s *Service) Screener(o ScreenOptions) (_ *Screener, err error) {
+	if o.Policy == nil {
+		rules, err := s.Rules()
+		if err == nil {
+			o.Policy, err = rules.Parse()
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	lists, err := s.Watchlist(o.Lists...)
+	var partners screen.Partners
+	if len(lists.Lists()) > 0 && err == nil {
+		partners, err = s.partners()
+	}
+	return NewScreener(o, lists, partners), err
+}
+
+// NewScreener prepares a screening without a book. It ignores o.Lists, and without o.Policy there are no rules.
+func NewScreener(o ScreenOptions, lists *screen.Watchlist, partners screen.Partners) *Screener {
+	policy := cmp.Or(o.Policy, screen.NoRules())
+	return &Screener{screen.NewScreener(policy).WithLists(lists, partners), policy, lists, o.AsOf}
+}
+
+// ScreenStock screens all that the business owns or holds, and the names of all its partners. The caller syncs first.
+func (s *Service) ScreenStock(ctx context.Context, with *Screener) (*Screening, error) {
+	lines, err := s.matching(Query{})
+	if err != nil {
+		return nil, err
+	}
+	slices.SortFunc(lines, byNumber)
+	names, err := s.PartnerNames()
+	if err != nil {
+		return nil, err
+	}
+	return s.screenLines(ctx, with, lines, names)
+}
+
+// ScreenIncoming screens goods that are offered to the business, before it accepts them, in as few requests as
+// nodes allow. Without items it screens all open offers, for which the caller syncs first.
+// The result has each item once, in their order.
+func (s *Service) ScreenIncoming(ctx context.Context, with *Screener, items ...ledger.ItemID) (*Screening, error) {
+	if len(items) == 0 {
+		lines, err := s.matching(Query{State: Waiting})
+		if err != nil {
+			return nil, err
+		}
+		return s.screenLines(ctx, with, lines, nil)
+	}
+	seen := map[ledger.ItemID]bool{}
+	items = slices.DeleteFunc(slices.Clone(items), func(id ledger.ItemID) bool {
+		repeated := seen[id]
+		seen[id] = true
+		return repeated
+	})
+	lines := make([]*Line, len(items))
+	err := eachConcurrently(ctx, len(items), func(ctx context.Context, i int) error {
+		f, err := s.fetch(ctx, items[i], nil, 0)
+		if err != nil {
+			return s.Explain(ctx, items[i], err)
+		}
+		lines[i], err = s.lineOf(f)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return s.screenLines(ctx, with, lines, nil)
+}
+
+// screenFetchers is the number of items that are asked for at a time.
+const screenFetchers = 8
+
+func eachConcurrently(ctx context.Context, count int, do func(context.Context, int) error) error {
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(screenFetchers)
+	for i := range count {
+		group.Go(func() error { return do(ctx, i) })
+	}
+	return group.Wait()
+}
+
+func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*Line, names []string) (*Screening, error) {
+	items := make([]ScreenedItem, len(lines))
+	at := map[ledger.ItemID]int{}
+	var owned, offered, held []ledger.ItemID
+	for i, l := range lines {
+		items[i].Label = s.label(&l.Row)
+		at[l.ID] = i
+		switch {
+		case l.Place == book.Shelf || s.owns(l.View):
+			owned = append(owned, l.ID)
+		case slices.ContainsFunc(l.View.GetOpenOffers(), func(o *custodyv1.OpenOffer) bool { return s.isMe(o.To) && movesTitle(o.Mode) }):
+			offered = append(offered, l.ID)
+		default:
+			held = append(held, l.ID)
+		}
+	}
+	for _, ids := range [][]ledger.ItemID{owned, offered} {
+		_, err := proof.Batches(ctx, s.Client, ids, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (struct{}, error) {
+			g, err := provenance.OfBundle(proved, ids...)
+			if err != nil {
+				return struct{}{}, err
+			}
+			for _, item := range g.Subjects {
+				items[at[item.ID]].Report = with.Report(with.Item(g, item, with.asOf), nil)
+			}
+			return struct{}{}, nil
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	err := eachConcurrently(ctx, len(held), func(ctx context.Context, i int) (err error) {
+		items[at[held[i]]].Report, err = s.ScreenHeld(ctx, with, held[i])
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return newScreening(with, items, names), nil
+}
+
+// ScreenHeld screens goods of another owner by a node's description, since only the owner gets their record.
+func (s *Service) ScreenHeld(ctx context.Context, with *Screener, item ledger.ItemID) (*screen.Report, error) {
+	f, err := s.fetch(ctx, item, nil, 0)
+	if err != nil {
+		return nil, s.Explain(ctx, item, err)
+	}
+	u := screen.Unproven{
+		Item: item, Set: f.View.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE, Now: uint64(s.Now().UnixMilli()),
+		HSCode: f.View.Registration.GetHsCode(),
+		Why:    "only its owner can see its documents and history; ask the owner for the proof file",
+	}
+	for _, share := range f.View.GetTitle().GetShares() {
+		u.Owners = append(u.Owners, partyOf(share.GetOwner().GetParty()))
+	}
+	for open := []*fetched{f}; len(open) > 0; open = append(open[1:], open[0].parts...) {
+		u.Parts = append(u.Parts, open[0].View.GetMatter())
+	}
+	return with.Report(with.Described(u, with.asOf), nil), nil
+}

@@ -1,0 +1,112 @@
+package dealer
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+)
+
+// partners returns the address book, and the suppliers who are no members.
+func (s *Service) partners() (screen.Partners, error) {
+	p := screen.Partners{Parties: s.Names(), Suppliers: map[ledger.ItemID][]string{}}
+	delete(p.Parties, s.Book.Party)
+	purchases, err := s.Book.Trades(book.Purchases)
+	for _, t := range purchases {
+		if name := words.OneLine(t.Name); name != "" && !t.WithMember() {
+			p.Suppliers[t.Item] = append(p.Suppliers[t.Item], name)
+		}
+	}
+	return p, err
+}
+
+// PartnerNames returns the names in the address book and those of all suppliers, past ones too.
+func (s *Service) PartnerNames() ([]string, error) {
+	p, err := s.partners()
+	names := slices.Collect(maps.Values(p.Parties))
+	for _, suppliers := range p.Suppliers {
+		names = append(names, suppliers...)
+	}
+	slices.Sort(names)
+	return slices.Compact(names), err
+}
+
+// Finding is what a person says of a match with a sanctions list.
+type Finding string
+
+// The findings.
+const (
+	Same      Finding = "same"
+	Different Finding = "different"
+	Undecided Finding = "undecided" // takes a decision back
+)
+
+// MatchDecision is a person's finding on the matches of a name.
+type MatchDecision struct {
+	Name string
+	// Entry chooses among several matches: its id, the number of the entry, the listed name, or "all".
+	Entry   string
+	Finding Finding
+	Reason  string
+}
+
+const reasonBytesMax = 500
+
+// Decide keeps a decision for all later screening, and returns the matches that it is about.
+// It holds for this spelling of the name and this entry only.
+func (s *Service) Decide(d MatchDecision) ([]screen.Match, error) {
+	d.Reason = words.OneLine(d.Reason)
+	matches, err := s.chosenMatches(d)
+	switch {
+	case err != nil:
+		return nil, err
+	case d.Finding != Same && d.Finding != Different && d.Finding != Undecided:
+		return nil, fault.New(fault.Missing, "finding", "say whether they are the same or different")
+	case len(d.Reason) > reasonBytesMax:
+		return nil, fault.New(fault.Invalid, "reason", "the reason has more than %d characters", reasonBytesMax)
+	case d.Finding == Different && d.Reason == "" && slices.ContainsFunc(matches, func(m screen.Match) bool { return m.Exact }):
+		return nil, fault.New(fault.Missing, "reason", "%s has exactly a listed name: give the reason why it is somebody else", d.Name)
+	}
+	err = s.Book.Update(func(tx *book.Tx) error {
+		for _, m := range matches {
+			decision := screen.Decision{Same: d.Finding == Same, Exact: m.Exact, Day: s.Now().Format(time.DateOnly), Reason: d.Reason}
+			if d.Finding == Undecided {
+				tx.SetNote(book.MatchDecision, m.ID, "")
+			} else if err := setJSONNote(tx, book.MatchDecision, m.ID, decision); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return s.chosenMatches(d)
+}
+
+func (s *Service) chosenMatches(d MatchDecision) ([]screen.Match, error) {
+	lists, err := s.Watchlist()
+	if err != nil {
+		return nil, err
+	}
+	if len(lists.Lists()) == 0 {
+		return nil, fault.New(NoLists, "", "your book has no sanctions list")
+	}
+	matches := slices.DeleteFunc(lists.Check(words.OneLine(d.Name)), func(m screen.Match) bool {
+		return !slices.Contains([]string{"", "all", m.ID, m.Entry}, d.Entry) && !strings.EqualFold(d.Entry, m.Listed)
+	})
+	switch {
+	case len(matches) == 0:
+		return nil, fault.New(NoMatch, "", "%.80q matches %s on your lists", d.Name, cmp.Or(words.After("no entry ", d.Entry), "nothing")).With("name", d.Name)
+	case len(matches) > 1 && d.Entry == "":
+		return nil, fault.New(SeveralMatches, "entry", "%.80q matches %d entries", d.Name, len(matches)).With("name", d.Name)
+	}
+	return matches, nil
+}

@@ -1,0 +1,138 @@
+package dealer
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Screening is the result for several items.
+type Screening struct {
+	Rules  string          `json:"policy"`
+	Lists  []string        `json:"lists"` // each with its date
+	Totals ScreeningTotals `json:"totals"`
+	Causes []*ScreenCause  `json:"causes"` // the worst first, then the largest
+	// Matches are those of the partners and of the goods' names. Partners' decided matches are among them.
+	Matches []screen.Match `json:"matches"`
+	Items   []ScreenedItem `json:"items"`
+	Note    string         `json:"note"`
+}
+
+// ScreeningTotals counts items by verdict.
+type ScreeningTotals struct {
+	Items        int `json:"items"`
+	Clear        int `json:"clear"`
+	Undetermined int `json:"undetermined"`
+	Flagged      int `json:"flagged"`
+	// WorseLoose counts the pieces with a stone whose verdict would be worse if it were loose.
+	WorseLoose int `json:"worse_while_loose,omitzero"`
+}
+
+func (t ScreeningTotals) String() string {
+	text := fmt.Sprintf("%s: %d flagged, %d undetermined, %d clear.", telling.Count(t.Items, "item"), t.Flagged, t.Undetermined, t.Clear)
+	if t.WorseLoose > 0 {
+		text += " For " + telling.Count(t.WorseLoose, "piece") + ", find out whether the stones were imported loose."
+	}
+	return text
+}
+
+// ScreenedItem is the result for one item.
+type ScreenedItem struct {
+	Label string `json:"label"`
+	*screen.Report
+}
+
+// Origin says where each material came from, and who says so.
+func (i ScreenedItem) Origin() (origins []string) {
+	for _, c := range i.Components {
+		origins = append(origins, c.What+": "+cmp.Or(c.OriginText(), "unknown"))
+	}
+	return origins
+}
+
+// ScreenCause is one reason why items are not clear.
+type ScreenCause struct {
+	Verdict screen.Verdict `json:"verdict"`
+	Text    string         `json:"text"`
+	Rules   []string       `json:"rules,omitempty"` // their ids
+	Items   []string       `json:"items"`           // their labels
+}
+
+func (c *ScreenCause) String() string {
+	if len(c.Rules) == 0 {
+		return c.Text
+	}
+	return c.Text + " (" + strings.Join(c.Rules, ", ") + ")"
+}
+
+// Some names the first items.
+func (c *ScreenCause) Some() string { return words.Some(c.Items, 12, "and") }
+
+func newScreening(with *Screener, items []ScreenedItem, names []string) *Screening {
+	r := &Screening{
+		Rules: with.Policy.Name, Lists: append([]string{}, with.Lists.Lists()...), Items: items, Note: with.Note(),
+		Causes: []*ScreenCause{}, Totals: ScreeningTotals{Items: len(items)},
+	}
+	type causeKey struct {
+		verdict screen.Verdict
+		text    string
+	}
+	causes := map[causeKey]*ScreenCause{}
+	for _, item := range items {
+		r.Totals.add(item.Report)
+		for _, reason := range item.mainReasons() {
+			key := causeKey{reason.Verdict, reason.Cause()}
+			if causes[key] == nil {
+				causes[key] = &ScreenCause{Verdict: key.verdict, Text: key.text}
+				r.Causes = append(r.Causes, causes[key])
+			}
+			causes[key].add(item.Label, reason.Rule)
+		}
+		names = append(names, item.MatchedNames()...)
+	}
+	slices.SortStableFunc(r.Causes, func(a, b *ScreenCause) int {
+		return cmp.Or(cmp.Compare(b.Verdict, a.Verdict), len(b.Items)-len(a.Items))
+	})
+	r.Matches = with.Lists.CheckAll(names)
+	return r
+}
+
+func (t *ScreeningTotals) add(r *screen.Report) {
+	switch r.Verdict {
+	case screen.Clear:
+		t.Clear++
+	case screen.Undetermined:
+		t.Undetermined++
+	case screen.Flagged:
+		t.Flagged++
+	}
+	if r.Loose > r.Verdict {
+		t.WorseLoose++
+	}
+}
+
+func (c *ScreenCause) add(label, rule string) {
+	if len(c.Items) == 0 || c.Items[len(c.Items)-1] != label {
+		c.Items = append(c.Items, label)
+	}
+	if rule != "" && !slices.Contains(c.Rules, rule) {
+		c.Rules = append(c.Rules, rule)
+	}
+}
+
+// mainReasons leaves out what is merely unknown about an item that is flagged anyway.
+func (i ScreenedItem) mainReasons() (reasons []screen.ReportReason) {
+	for _, c := range i.Components {
+		reasons = append(reasons, c.Reasons...)
+	}
+	flags := func(r screen.ReportReason) bool { return r.Verdict == screen.Flagged }
+	if i.Verdict == screen.Flagged && slices.ContainsFunc(reasons, flags) {
+		return slices.DeleteFunc(reasons, func(r screen.ReportReason) bool { return !flags(r) && !r.BadNews })
+	}
+	return reasons
+}

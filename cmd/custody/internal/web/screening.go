@@ -1,0 +1,153 @@
+package web
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+)
+
+var screeningForms = []*form{
+	{Name: "add-list", Title: "Load a sanctions list", Button: "Load it", run: addList,
+		Note: "Load OFAC's files sdn.csv and alt.csv one after the other. Any other list needs a column Name, or one name on each line. " +
+			"It replaces the list of the same name. " + ownBook,
+		Fields: []field{
+			{Name: "file", Label: "The list", Type: "file", Required: true, Wide: true},
+			{Name: "date", Label: "Published on, if you know", Type: "date"},
+			{Name: "name", Label: "What you call it, unless it is OFAC's", Example: "EU list"},
+		}},
+	{Name: "remove-list", Title: "Stop using a list", Button: "Stop using it", run: removeList,
+		Fields: []field{{Name: "name", Label: "List", Type: "hidden", Required: true}}},
+	{Name: "rules", Title: "Choose screening rules", Button: "Save", run: chooseRules,
+		Note: "The built-in rules are examples, and no legal advice. " + ownBook,
+		Fields: []field{
+			{Name: "rules", Label: "Built-in rules", Choices: append(append([]string{""}, dealer.BuiltInRules()...), dealer.NoRules), Wide: true},
+			{Name: "file", Label: "Or a rule file of your own", Type: "file", Wide: true},
+		}},
+	{Name: "decide", Title: "Decide on a name", Button: "Save", run: decideMatch,
+		Note: "It holds for this name and this entry, also in later editions of the list. " + ownBook,
+		Fields: []field{
+			{Name: "name", Label: "Name", Type: "hidden", Required: true},
+			{Name: "entry", Type: "hidden", Required: true},
+			{Name: "finding", Label: "Your finding", Type: "hidden", Required: true},
+			{Name: "reason", Label: "How you know", Wide: true},
+		}},
+}
+
+// screeningPage has a Result only when that was asked for: a large stock takes a while.
+type screeningPage struct {
+	Rules   string
+	Lists   []dealer.ListSummary
+	IsSetUp bool
+	Result  *dealer.Screening
+	Matches []screen.Match
+	Note    string
+}
+
+func (v *visit) showScreening() error {
+	v.sync(pagePatience)
+	with, err := v.shop.Screener(dealer.ScreenOptions{})
+	if err != nil {
+		return err
+	}
+	p := screeningPage{Rules: with.Policy.Name, IsSetUp: with.IsSetUp(), Note: with.Note()}
+	if p.Lists, err = v.shop.Lists(); err != nil {
+		return err
+	}
+	if v.r.FormValue("stock") == "" {
+		names, err := v.shop.PartnerNames()
+		if err != nil {
+			return err
+		}
+		p.Matches = with.Lists.CheckAll(names)
+		return v.render("screening", "Screening", p)
+	}
+	if err := v.shop.Sync(v.r.Context()); err != nil {
+		return err
+	}
+	if p.Result, err = v.shop.ScreenStock(v.r.Context(), with); err != nil {
+		return err
+	}
+	p.Matches = p.Result.Matches
+	return v.render("screening", "Screening", p)
+}
+
+// offerScreening is the result for goods that are about to be received.
+type offerScreening struct {
+	*dealer.Screening
+	IsSetUp bool
+	Problem string
+}
+
+// offerTimeout keeps the form from waiting for nodes.
+const offerTimeout = 5 * time.Second
+
+// ScreenOffer returns nil unless the form receives goods.
+func (v *visit) ScreenOffer(f filled) *offerScreening {
+	if f.Name != "receive" || f.Line.State != dealer.Waiting {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(v.r.Context(), offerTimeout)
+	defer cancel()
+	o := &offerScreening{}
+	with, err := v.shop.Screener(dealer.ScreenOptions{})
+	if err == nil {
+		o.IsSetUp = with.IsSetUp()
+		o.Screening, err = v.shop.ScreenIncoming(ctx, with, f.Line.ID)
+	}
+	if err != nil {
+		o.Problem = v.explain(err).String()
+	}
+	return o
+}
+
+func addList(t *task) error {
+	lists, _, err := sanctions.Read(sanctions.Source{
+		Files: []sanctions.File{{Name: t.Values["file"], Data: t.upload}}, Name: t.Values["name"], Day: t.Values["date"],
+	}, t.shop.Now())
+	if err != nil {
+		return err
+	}
+	added, err := t.shop.AddLists(lists)
+	if err != nil {
+		return err
+	}
+	return t.backToScreening("Loaded "+added[0].String()+".", nil)
+}
+
+func removeList(t *task) error {
+	return t.backToScreening("The list is no longer used.", t.shop.RemoveList(t.Values["name"]))
+}
+
+func chooseRules(t *task) error {
+	rules := dealer.Rules{Name: t.Values["rules"]}
+	if (rules.Name == "") == (t.Values["file"] == "") {
+		return fault.New(fault.Invalid, "rules", "choose built-in rules or a file: one of them")
+	}
+	if rules.Name == "" {
+		rules = dealer.Rules{Name: t.Values["file"], Text: strings.TrimPrefix(string(t.upload), "\ufeff")}
+	}
+	return t.backToScreening("Your screening rules: "+rules.Name+".", t.shop.SetRules(rules))
+}
+
+func decideMatch(t *task) error {
+	matches, err := t.shop.Decide(dealer.MatchDecision{
+		Name: t.Values["name"], Entry: t.Values["entry"], Finding: dealer.Finding(t.Values["finding"]), Reason: t.Values["reason"],
+	})
+	if err != nil {
+		return err
+	}
+	return t.backToScreening(matches[0].Name+" "+matches[0].Text()+".", nil)
+}
+
+func (t *task) backToScreening(text string, err error) error {
+	if err == nil {
+		t.Text = text
+		t.ToScreening = true
+	}
+	return err
+}
