@@ -41,6 +41,7 @@ var (
 		"docs/association/accredit.md",
 		"docs/dealer/import-jewelry.md",
 		"docs/dealer/ask-suppliers.md",
+		"docs/dealer/screening.md",
 		"docs/dealer/keys.md", // last, because it revokes the shop's key
 	}
 )

@@ -1,0 +1,52 @@
+package main
+
+import (
+	"os"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+)
+
+// The goods and names are made up.
+func TestScreeningPage(t *testing.T) {
+	t.Parallel()
+	b := &shopDay{Browser: browsertest.New(t), t: t}
+	net := sure(localnet.Run(t.Context(), localnet.Options{
+		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1], ClosedReads: true, RulesVersion: ledger.RulesVersion3,
+	}))
+	t.Cleanup(net.Close)
+	shop, north := newPageDealer(t, net, 0, "Corner Shop"), newPageDealer(t, net, 0, "North Gems")
+	register := func(d *pageDealer, stock, origin, producer string) {
+		d.types("register", "--carat=1.1", "--nature=natural", "--acquired=produced", "--stock", stock, "--origin", origin, "--producer", producer)
+	}
+	register(shop, "A-1", "BW", "Quorvane Mines")
+	register(shop, "A-2", "BW", "Quorvane Mining")
+	register(north, "N-1", "RU", "Sample Mining")
+	north.types("send", "N-1", "--to", shop.author.Party().String())
+	shop.open("--passphrase-file=passphrase")
+
+	b.Open(shop.Address + "screening")
+	b.Click("Load a list")
+	b.Choose("The list", "download.csv", sure(os.ReadFile("internal/sanctions/testdata/sdn.csv")))
+	b.Click("Load it")
+	b.Shows("Loaded OFAC (date not stated; without aliases): 4 names")
+	b.Click("Back to screening", "Choose rules")
+	b.Fill("Built-in rules", "us-russian-diamonds")
+	b.Click("Save", "Back to screening", "Screen the stock")
+	b.Shows("2 items: 1 flagged, 1 undetermined, 0 clear", "Quorvane Mines resembles", "is not checked")
+	b.Inspect("shop-screening")
+	b.Click("It is somebody else", "Back to screening", "Screen the stock")
+	b.Shows("2 items: 1 flagged, 0 undetermined, 1 clear")
+
+	b.Open(shop.Address)
+	b.Click("I have it")
+	b.Shows("Screening: Flagged", "mined in Russia")
+	b.Inspect("shop-screening-offer")
+	b.Click("Sign")
+	b.Shows("Screening: FLAGGED")
+	b.Click("Yes")
+	b.Shows("Received")
+}
