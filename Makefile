@@ -23,7 +23,7 @@ TOOLS        := bin/tools
 TOOL_SOURCES := scripts/tools/go.mod scripts/tools/go.sum $(wildcard scripts/tools/*/*.go)
 
 .DEFAULT_GOAL := help
-.PHONY: bench-declare bench-import bench-page help build demo lan members test test-all test-race windows-test chaos chaos-simulation chaos-processes mistakes check generate bench bench-growth fuzz histories clean
+.PHONY: bench-screen bench-declare bench-import bench-page help build demo lan members test test-all test-race windows-test chaos chaos-simulation chaos-processes mistakes check generate bench bench-growth fuzz histories clean
 
 # These targets run long tests.
 test-all test-race bench-page operations-test chaos-processes mistakes histories: export CUSTODY_LONG_TESTS = 1
@@ -61,6 +61,11 @@ bench-page: ## time the shop's page with 20,000 items, and the check page; needs
 
 bench-declare: ## time 'custody declare' and 'verify' with 1,000 and 10,000 pieces; on Linux
 	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -run TestLargeDeclaration ./cmd/custody
+
+ITEMS ?= 20000
+ENTRIES ?= 1000000
+bench-screen: ## time 'custody screen --stock' with ITEMS items on a ledger of ENTRIES entries
+	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -timeout 60m -run TestLargeScreening ./cmd/custody -screen-items $(ITEMS) -screen-entries $(ENTRIES)
 
 bench-import: ## time 'custody import' with up to 100,000 rows, beside the same rows signed beforehand; on Linux
 	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -run TestLargeImport ./cmd/custody

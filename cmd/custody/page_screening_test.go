@@ -25,7 +25,7 @@ func TestScreeningPage(t *testing.T) {
 	register(shop, "A-1", "BW", "Quorvane Mines")
 	register(shop, "A-2", "BW", "Quorvane Mining")
 	register(north, "N-1", "RU", "Sample Mining")
-	north.types("send", "N-1", "--to", shop.author.Party().String())
+	north.types("send", "N-1", "--mode=sale", "--to", shop.author.Party().String())
 	shop.open("--passphrase-file=passphrase")
 
 	b.Open(shop.Address + "screening")

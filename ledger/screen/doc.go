@@ -33,7 +33,13 @@
 //
 // A doubt is one possibility more, in which every rule that covers the goods hits: an
 // unknown first producer, unless the rule file permits it; an open dispute; an outside id
-// that two items claim; goods that were away and came back unexamined; a recall; a denied copy; a contrary finding.
+// that two items claim; goods that were away and came back unexamined.
+//
+// Bad news needs no rule: goods with a red advisory or a warning of that kind are never clear. Nor are goods
+// with documents or ancestors whose later fate the graph does not show. Otherwise a sale would clear them.
+//
+// A [Watchlist] compares the names behind goods with sanctions lists. An equal name flags them, and a
+// similar one leaves them undetermined until a person decides.
 //
 // Nothing that was stated is forgotten. Another origin that the record or a document gave all of a
 // component can flag it. Any other country or name in its history leaves it undetermined. An unknown

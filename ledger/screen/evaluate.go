@@ -89,6 +89,7 @@ func (s *Screener) Judge(f *Facts) (Verdict, []Reason) {
 	for _, alert := range f.Alerts {
 		r := alert.reason()
 		r.BadNews = true
+		r.Origin = false
 		others = append(others, r)
 	}
 	for _, r := range others {

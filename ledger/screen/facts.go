@@ -32,11 +32,10 @@ type Facts struct {
 	StateOwnership custodyv1.StateOwnership
 	Refiner        string
 	RefinerID      string
-	Reported       bool // the origin is from a later document
-	Basis          provenance.Basis
-	Issuers        []provenance.Issuer
-	Mixed          bool     // it goes back to several registrations; known only if it has several issuers
-	Suppliers      []string // from whom the reader bought it, or what it was made of
+	Reported       bool            // the origin is from a later document
+	Word           provenance.Word // on which the origin rests
+	Mixed          bool            // it goes back to several registrations; known only if it has several issuers
+	Suppliers      []string        // from whom the reader bought it, or what it was made of
 	// Alternatives are other origins that were stated for all of it, and Earlier everything else
 	// that was ever stated about it or upstream.
 	Alternatives []rules.Source

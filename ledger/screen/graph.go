@@ -20,6 +20,7 @@ type Result struct {
 	AsOf       Range // unix milliseconds
 	Verdict    Verdict
 	Components []ComponentResult
+	Notices    []string // what a reader should know, though it changes no verdict
 }
 
 // ComponentResult is the verdict on one origin component of one part.
@@ -49,7 +50,9 @@ type Moved struct {
 // rule file, or if it names none the time that the graph was read at.
 func (s *Screener) Item(g *provenance.Graph, item *provenance.Item, asOf uint64) Result {
 	asOf = cmp.Or(asOf, s.policy.AsOf, g.Time)
-	return s.parts(g, item, item.Parts(), Range{asOf, asOf}, false)
+	result := s.parts(g, item, item.Parts(), Range{asOf, asOf}, false, lacksNews(item))
+	result.Notices = telling.Names{InWords: true}.Notices(item)
+	return result
 }
 
 // Moves screens an item, and everything that it was made of, at every movement: an
@@ -58,6 +61,7 @@ func (s *Screener) Item(g *provenance.Graph, item *provenance.Item, asOf uint64)
 // are those of that time; a piece is screened with the parts that it has now.
 func (s *Screener) Moves(g *provenance.Graph, item *provenance.Item) []Moved {
 	var moves []Moved
+	stale := lacksNews(item)
 	for _, at := range provenance.Upstream(item) {
 		matter := at.Created
 		for _, e := range at.Events {
@@ -75,7 +79,7 @@ func (s *Screener) Moves(g *provenance.Graph, item *provenance.Item) []Moved {
 				parts = []provenance.Part{{Item: at, Matter: matter, Components: componentsOf(at, matter)}}
 			}
 			when := Range{min(e.OccurredAt, e.RecordedAt), e.RecordedAt}
-			moves = append(moves, Moved{step(at, e, what), s.parts(g, at, parts, when, true)})
+			moves = append(moves, Moved{step(at, e, what), s.parts(g, at, parts, when, true, stale)})
 		}
 	}
 	slices.SortStableFunc(moves, func(a, b Moved) int { return int(int64(a.Step.Index) - int64(b.Step.Index)) })
@@ -114,9 +118,10 @@ func componentsOf(item *provenance.Item, matter rules.Matter) []provenance.Compo
 	return components
 }
 
-func (s *Screener) parts(g *provenance.Graph, item *provenance.Item, parts []provenance.Part, when Range, moving bool) Result {
+func (s *Screener) parts(g *provenance.Graph, item *provenance.Item, parts []provenance.Part, when Range, moving, stale bool) Result {
 	result := Result{Item: item.ID, AsOf: when}
 	read := reader{graph: g, policy: s.policy, subject: item, moving: moving, upstream: map[*provenance.Item]*past{}}
+	stray := strayWarnings(item)
 	for _, part := range parts {
 		components := part.Components
 		if len(components) == 0 { // a line of which nothing is said
@@ -124,6 +129,10 @@ func (s *Screener) parts(g *provenance.Graph, item *provenance.Item, parts []pro
 		}
 		for _, c := range components {
 			f := read.facts(part, c, when)
+			f.addWarnings(item, stray)
+			if stale {
+				f.Alerts = append(f.Alerts, Doubt{Text: unchecked})
+			}
 			f.Suppliers = s.suppliersOf(part.Item)
 			verdict, reasons := s.Judge(f)
 			loose, looseReasons := s.judgeLoose(part, *f, verdict)
@@ -136,7 +145,7 @@ func (s *Screener) parts(g *provenance.Graph, item *provenance.Item, parts []pro
 			result.Verdict = max(result.Verdict, verdict)
 			result.Components = append(result.Components, ComponentResult{
 				Item: part.Item.ID, Line: part.Line, Component: c.Number, What: what(part, c),
-				Origin: telling.Names{InWords: true}.Source(c.Said()), Basis: c.Basis,
+				Origin: telling.Names{InWords: true}.Source(c.Said()), Basis: c.Basis, SaysSo: telling.WhoSays(f.Word),
 				Verdict: verdict, Covered: s.Covers(f), Reasons: reasons, Loose: loose,
 			})
 		}
@@ -205,9 +214,8 @@ func (r *reader) facts(part provenance.Part, c provenance.Component, when Range)
 		Unlisted: part.Unlisted, Refiner: c.Refiner, RefinerID: c.RefinerID,
 		Reported: c.Reported != nil, Alternatives: origin.Alternatives, Earlier: origin.Earlier(),
 	}
-	f.Basis = c.Basis
-	f.Issuers = origin.Issuers
-	f.Mixed = len(f.Issuers) > 1 && mixed(c)
+	f.Word = origin.Word()
+	f.Mixed = len(f.Word.Issuers) > 1 && mixed(c)
 	f.NatureOpen = f.NatureOpen || m.NatureUnknown()
 	f.addWarnings(part.Item, origin.Warnings)
 	if part.Line == 0 {

@@ -110,7 +110,7 @@ func (m *made) give(id ledger.ItemID, to ledger.PartyID, occurred uint64) {
 
 func (m *made) graph(subjects ...ledger.ItemID) *provenance.Graph {
 	m.t.Helper()
-	g, err := m.builder.Graph(provenance.Reading{Size: m.index + 1, Time: m.at, Subjects: subjects})
+	g, err := m.builder.Graph(provenance.Reading{Size: m.index + 1, Time: m.at, Whole: true, Subjects: subjects})
 	if err != nil {
 		m.t.Fatal(err)
 	}

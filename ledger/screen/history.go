@@ -72,24 +72,44 @@ func (j *judged) statements(f *Facts, listed nameList) (list []statement) {
 	return list
 }
 
-// addWarnings turns what speaks against a component into doubts.
+// addWarnings turns what speaks against a component into alerts.
 func (f *Facts) addWarnings(item *provenance.Item, warnings []provenance.Warning) {
 	for _, w := range warnings {
-		switch {
-		case w.Code == provenance.WarningDowngraded:
+		switch w.Code {
+		case provenance.WarningCorrected: // it adds to what was ever stated
+			continue
+		case provenance.WarningDowngraded:
 			f.NatureOpen = f.NatureOpen || downgradesNature(w.Event)
 			continue
-		case w.Code == provenance.WarningContrary:
-			f.NatureOpen = f.NatureOpen || w.OfNature()
-		case w.Code != provenance.WarningRecalled && w.Code != provenance.WarningDenied:
-			continue // these lower the level, or add to what was ever stated
 		}
-		if !slices.ContainsFunc(f.Doubts, func(d Doubt) bool { return d.Step.Event == w.Event.ID }) {
-			text := strings.TrimSuffix(telling.Names{}.Warning(w), ".")
-			text = strings.ToLower(text[:1]) + text[1:]
-			f.Doubts = append(slices.Clip(f.Doubts), Doubt{text, step(item, w.Event, strings.ReplaceAll(string(w.Code), "_", " "))})
+		f.NatureOpen = f.NatureOpen || w.OfNature()
+		text := strings.TrimSuffix(telling.Names{}.Warning(w), ".")
+		alert := Doubt{Text: text}
+		if first, rest, _ := strings.Cut(text, " "); slices.Contains([]string{"A", "An", "The"}, first) {
+			alert.Text = strings.ToLower(first) + " " + rest
 		}
+		if w.Advisory == nil { // a list does not tell the entry
+			alert.Step = step(item, w.Event, strings.ReplaceAll(string(w.Code), "_", " "))
+		}
+		f.Alerts = append(f.Alerts, alert)
 	}
+}
+
+const unchecked = "later news on its documents, or on what it was made of, was not checked; " +
+	"screen it again online, or get a new proof file with its advisories"
+
+// lacksNews reports whether an item has documents or ancestors, and the graph may lack what was said of them later.
+func lacksNews(item *provenance.Item) bool {
+	return !item.UpstreamChecked() && len(item.Inputs)+len(item.Attestations) > 0
+}
+
+// strayWarnings returns the red advisories of an item that belong to none of its components.
+func strayWarnings(item *provenance.Item) []provenance.Warning {
+	if list, _ := item.Advisories(); len(list.Advisories) == 0 {
+		return nil
+	}
+	placed := provenance.Warnings(provenance.Origins(item)...)
+	return slices.DeleteFunc(item.Warnings(), func(w provenance.Warning) bool { return slices.Contains(placed, w) })
 }
 
 func downgradesNature(e *provenance.Event) bool {

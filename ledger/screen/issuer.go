@@ -12,17 +12,17 @@ func (r *Rule) unconfirmed(f *Facts) string {
 	if !r.NeedsIssuer {
 		return ""
 	}
-	if f.Basis != provenance.BasisIssuer {
+	if f.Word.Basis != provenance.BasisIssuer || f.Level == 0 {
 		return "no accredited issuer has confirmed the origin"
 	}
 	named := 0
-	for _, issuer := range f.Issuers {
+	for _, issuer := range f.Word.Issuers {
 		if slices.ContainsFunc(r.Issuers, func(name string) bool { return name == issuer.Party.String() || plain(name) == plain(issuer.Name) }) {
 			named++
 		}
 	}
 	// Of mixed goods, each issuer may have confirmed only a part.
-	if len(r.Issuers) == 0 || named > 0 && (!f.Mixed || named == len(f.Issuers)) {
+	if len(r.Issuers) == 0 || named > 0 && (!f.Mixed || named == len(f.Word.Issuers)) {
 		return ""
 	}
 	return "not all of the origin is confirmed by " + telling.List(r.Issuers, "or")

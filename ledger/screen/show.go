@@ -17,6 +17,7 @@ type Report struct {
 	Loose      Verdict           `json:"loose_verdict,omitempty"` // the worst of its components
 	Components []ReportComponent `json:"components"`
 	Moves      []ReportMove      `json:"moves,omitempty"`
+	Notices    []string          `json:"notices,omitempty"`
 	Lists      []string          `json:"lists,omitempty"` // each with its date
 	Note       string            `json:"note"`
 }
@@ -83,6 +84,7 @@ const note = "This shows what the record says in the light of a rule file. It is
 // NewReport writes a result, and those of movements if there are any.
 func NewReport(p *Policy, r Result, moves []Moved) *Report {
 	report := &Report{Policy: p.Name, Item: r.Item.String(), AsOf: Day(r.AsOf.High), Verdict: r.Verdict, Components: components(r), Note: note}
+	report.Notices = r.Notices
 	for _, c := range r.Components {
 		report.Loose = max(report.Loose, c.Loose)
 	}
@@ -154,6 +156,9 @@ func (r *Report) Text(w io.Writer) {
 	}
 	for _, c := range r.Components {
 		c.text(w, "  ")
+	}
+	for _, notice := range r.Notices {
+		fmt.Fprintf(w, "  note:   %s\n", notice)
 	}
 	if len(r.Moves) > 0 {
 		fmt.Fprintf(w, "When it moved, judged by what is known today:\n")

@@ -52,7 +52,8 @@ func (s *Screener) Described(u Unproven, asOf uint64) Result {
 			result.Verdict = max(result.Verdict, verdict)
 			result.Components = append(result.Components, ComponentResult{
 				Item: u.Item, Component: c.Number, What: what(provenance.Part{Matter: m}, c),
-				Origin: telling.Names{InWords: true}.Source(c.Source), Verdict: max(verdict, Undetermined), Covered: true, Reasons: reasons,
+				Origin: telling.Names{InWords: true}.Source(c.Source), SaysSo: "as its owner registered it, not verified",
+				Verdict: max(verdict, Undetermined), Covered: true, Reasons: reasons,
 			})
 		}
 	}

@@ -136,7 +136,11 @@ func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*Line
 	}
 	for _, ids := range [][]ledger.ItemID{owned, offered} {
 		_, err := proof.Batches(ctx, s.Client, ids, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (struct{}, error) {
-			g, err := provenance.OfBundle(proved, ids...)
+			lists, err := proof.FetchAdvisories(ctx, s.Client, proved)
+			if err != nil {
+				return struct{}{}, err
+			}
+			g, err := provenance.OfBundleAdvised(proved, lists, ids...)
 			if err != nil {
 				return struct{}{}, err
 			}

@@ -1,0 +1,139 @@
+package screen
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+func TestRedAdvisoriesNeedNoRule(t *testing.T) {
+	w := pt.NewVersion3(t)
+	dealer := w.Admit(custodyv1.Role_ROLE_DEALER, "BE")
+	rough := w.Make(dealer, pt.Rough(pt.Mined(4*pt.Carat, "BW")))[0]
+	certificate := w.Do(dealer, w.Certificate(rough, "BW0001", 4*pt.Carat, "BW"))
+	half := w.Make(dealer, w.Change(custodyv1.Process_PROCESS_SPLIT, []ledger.ItemID{rough}, pt.RoughOutput(2*pt.Carat), pt.RoughOutput(2*pt.Carat)))[0]
+	_, proved := w.Bundle(half)
+	screened := func(lists advisory.Lists) *Report {
+		g, err := provenance.OfBundleAdvised(proved, lists)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := NewScreener(NoRules())
+		return s.Report(s.Item(g, g.Item(half), 0), nil)
+	}
+	if got := screened(nil); got.Verdict != Undetermined || !strings.Contains(fmt.Sprint(got), "new proof file") {
+		t.Errorf("without a list: %+v", got)
+	}
+	_, empty := w.Advise(proved, half)
+	if got := screened(empty); got.Verdict != Clear || !strings.Contains(got.Components[0].SaysSo, "that the seller filed; not checked") {
+		t.Errorf("with an empty list: %+v", got)
+	}
+	for _, a := range []advisory.Advisory{
+		{Kind: advisory.Withdrawn, Finding: advisory.Forged, Document: certificate},
+		{Kind: advisory.Denied, Document: certificate},
+		{Kind: advisory.IssuerRevoked, Document: certificate},
+		{Kind: advisory.Reused, Finding: advisory.Quantity, Document: certificate},
+		{Kind: advisory.Contrary, Finding: advisory.Origin, Detail: "RU"},
+		{Kind: advisory.Recalled, Finding: advisory.Theft, Detail: "item"},
+		{Kind: advisory.StolenNumber, Detail: "GIA 1"},
+	} {
+		a.Scope = advisory.Own
+		if _, lists := w.Advise(proved, half, a); screened(lists).Verdict != Undetermined {
+			t.Errorf("%s: %+v", a.Kind, screened(lists))
+		}
+		a.Scope, a.Document = advisory.Related, ledger.EventID{}
+		if _, lists := w.Advise(proved, half, a); screened(lists).Verdict != Clear || len(screened(lists).Notices) != 1 {
+			t.Errorf("%s of related goods: %+v", a.Kind, screened(lists))
+		}
+	}
+}
+
+// The seller sees the whole log. The buyer gets a bundle of the item and its parts, and no list.
+func TestSaleNeverImprovesAVerdict(t *testing.T) {
+	screeners := []*Screener{
+		NewScreener(NoRules()),
+		screenerOf(Rule{MinedIn: []string{"RU"}}),
+		screenerOf(Rule{Producers: []string{"North Mining", "East Refinery"}}),
+		screenerOf(Rule{NeedsIssuer: true}),
+		NewScreener(&Policy{Evidence: custodyv1.Evidence_EVIDENCE_DOCUMENTED, UnknownProducerPermitted: true, Rules: []Rule{{MinedIn: []string{"PE"}}}}),
+	}
+	var seen [Flagged + 1]int
+	for seed := range uint64(12) {
+		h := pt.NewHistory(t, seed)
+		h.Steps(120)
+		before := h.Graph()
+		for _, id := range h.Items {
+			if h.Item(id).Status != rules.Live || h.Item(id).Set() {
+				continue
+			}
+			h.Pass(id, h.Dealer, h.Stranger, custodyv1.Mode_MODE_SALE)
+			_, proved := h.Bundle(withParts(before.Item(id))...)
+			after, err := provenance.OfBundle(proved, id)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for n, s := range screeners {
+				sellers, buyers := s.Item(before, before.Item(id), h.Now), s.Item(after, after.Item(id), h.Now)
+				if seen[sellers.Verdict]++; buyers.Verdict < sellers.Verdict {
+					t.Errorf("seed %d, rules %d: the seller has %+v, the buyer %+v", seed, n, sellers, buyers)
+				}
+			}
+		}
+	}
+	if min(seen[Clear], seen[Undetermined], seen[Flagged]) < 20 {
+		t.Errorf("too few of some verdict: %v", seen)
+	}
+}
+
+func withParts(item *provenance.Item) []ledger.ItemID {
+	ids := []ledger.ItemID{item.ID}
+	for _, child := range item.Children {
+		ids = append(ids, withParts(child)...)
+	}
+	return ids
+}
+
+func TestRuleDemandsAnIssuer(t *testing.T) {
+	w := pt.NewVersion3(t)
+	dealer, issuer := w.Admit(custodyv1.Role_ROLE_DEALER, "BE"), w.Admit(custodyv1.Role_ROLE_MINER, "BW")
+	w.Accredit(issuer, "Example Issuer", custodyv1.DocumentKind_DOCUMENT_KIND_PRODUCER_RECORD)
+	stone := func(filer *pt.Party) ledger.ItemID {
+		id := w.Make(dealer, pt.Rough(pt.Mined(pt.Carat, "BW")))[0]
+		body := w.ProducerRecord(id, 0, "BW")
+		if filer == issuer {
+			body.Own, body.Issuer = true, ""
+		}
+		w.Do(filer, body)
+		return id
+	}
+	copied, signed := stone(dealer), stone(issuer)
+	g := w.Graph()
+	for text, want := range map[string][2]Verdict{
+		"rules: [{id: a, mined_in: [RU]}]":                              {Clear, Clear},
+		"rules: [{id: a, basis: issuer}]":                               {Undetermined, Clear},
+		"rules: [{id: a, basis: issuer, materials: [metal]}]":           {Clear, Clear},
+		"rules: [{id: a, mined_in: [BW], basis: issuer}]":               {Flagged, Flagged},
+		"rules: [{id: a, issuers: [example issuer]}]":                   {Undetermined, Clear},
+		"rules: [{id: a, issuers: [" + issuer.ID.String() + "]}]":       {Undetermined, Clear},
+		"issuers: [Example Issuer 2]\nrules: [{id: a, mined_in: [RU]}]": {Undetermined, Undetermined},
+	} {
+		p, err := ParsePolicy([]byte("format: custody-screen/1\nname: x\nunknown_producer: permitted\n" + text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := NewScreener(p)
+		if got := [2]Verdict{s.Item(g, g.Item(copied), 0).Verdict, s.Item(g, g.Item(signed), 0).Verdict}; got != want {
+			t.Errorf("%s: %v, want %v", text, got, want)
+		}
+	}
+	if _, err := ParsePolicy([]byte("format: custody-screen/1\nname: x\nrules: [{id: a, basis: isuer}]")); err == nil {
+		t.Error("a misspelt basis was taken")
+	}
+}
