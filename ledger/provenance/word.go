@@ -18,6 +18,7 @@ type Word struct {
 // Word returns whose word the origin is. Of an unknown origin with a reported producer or refiner, it is the report's.
 func (o Origin) Word() Word {
 	w := Word{Basis: o.Basis, Issuers: o.Issuers, Documents: o.Papers()}
+	w.Documents = slices.DeleteFunc(w.Documents, func(a *Attestation) bool { return !a.confirmsPlace() }) // only its producer
 	if r := o.Reported; r != nil {
 		if w.Basis == BasisNone {
 			w.Basis, w.Issuers = r.Basis, r.Issuers
@@ -70,7 +71,10 @@ func (p Part) Grading() Grading {
 	if g.Report != nil {
 		g.Number, since = g.Report.Word(), g.Report.Index
 	}
-	if g.Regraded = p.Line == 0 && p.Item.regradedSince(since); !g.Regraded {
+	g.Regraded = p.Line == 0 && p.Item.regradedSince(since)
+	// An issuer that confirms a copy has seen neither the stone nor the grades that the seller typed.
+	unseen := g.Number.Basis == BasisIssuer && (!g.Report.Attest.Own || g.Report.Level(custodyv1.Claim_CLAIM_IDENTITY) == unspecified)
+	if !g.Regraded && !unseen {
 		g.Grades = g.Number
 	}
 	return g

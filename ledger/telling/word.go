@@ -82,6 +82,8 @@ func Grading(stone provenance.Part) string {
 			text += " Number " + WhoSays(g.Number) + "."
 		}
 		return text
+	case graded && numbered && g.Grades.Basis != g.Number.Basis:
+		return "Grades " + WhoSays(g.Grades) + ". Number " + WhoSays(g.Number) + "."
 	case graded && numbered:
 		return "Grades and number " + WhoSays(g.Grades) + "."
 	case graded:

@@ -50,6 +50,8 @@ var methods = map[string]method{
 	custodyv1.AuditService_GetInclusionProof_FullMethodName:   {shows: access.Public},
 	custodyv1.AuditService_GetConsistencyProof_FullMethodName: {shows: access.Public},
 
+	custodyv1.IssuerService_ListCopies_FullMethodName: {shows: access.Self, long: true},
+
 	// Registered only with Config.Governor.
 	custodyv1.GovernanceService_GetProgress_FullMethodName:      {shows: access.Public, anyRules: true},
 	custodyv1.GovernanceService_SubmitResolution_FullMethodName: {shows: access.Public, write: true},

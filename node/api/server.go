@@ -253,6 +253,7 @@ func New(config Config, backend Backend) (*Server, error) {
 	if config.IsFollower != nil {
 		custodyv1.RegisterFollowerServiceServer(s.guard, followerService{node: s.service})
 	}
+	custodyv1.RegisterIssuerServiceServer(s.guard, issuerService{node: s.service})
 	healthv1.RegisterHealthServer(s.guard, s.health)
 	if config.Reflection {
 		reflection.Register(reflected{s.guard, s.grpc})

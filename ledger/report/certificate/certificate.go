@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -72,6 +73,13 @@ func New(item *provenance.Item, d Details) *Certificate {
 	}
 	c.Notes = slices.Concat(atMost(telling.Gradings(item), "notes on grades"), atMost(telling.Names{InWords: true}.Corrections(item), "corrections"))
 	c.Notes = append(c.Notes, atMost(telling.Names{InWords: true}.Notices(item), "notes on related goods")...)
+	isContested := func(part provenance.Part) bool { return part.Item.Contested && claimedFirst(part.Item) }
+	if slices.ContainsFunc(item.Parts(), isContested) {
+		c.Notes = append(c.Notes, "Another record has the same number; the associations do not list that against this piece.")
+	}
+	if !item.UpstreamChecked() {
+		c.Notes = append(c.Notes, telling.UpstreamUnchecked)
+	}
 	if d.Ledger != (ledger.LedgerID{}) {
 		c.Ledger = d.Ledger.Fingerprint()
 	}
@@ -107,7 +115,7 @@ func warnings(item *provenance.Item) (list []string) {
 		"It is reported lost or stolen.":                                     item.Lost || item.Stolen,
 		"It is reported damaged.":                                            item.Damaged,
 		"It is disputed or on hold.":                                         len(item.Disputes)+len(item.Holds) > 0,
-		"Another piece on the ledger has the same number.":                   item.Contested,
+		"Another piece on the ledger has the same number.":                   item.Contested && !claimedFirst(item),
 		"A laboratory found stones of another kind in it, or in its parcel.": len(item.Findings()) > 0,
 	} {
 		if holds {
@@ -119,6 +127,12 @@ func warnings(item *provenance.Item) (list []string) {
 	}
 	slices.Sort(list)
 	return slices.Compact(list)
+}
+
+// claimedFirst reports whether a list shows that another's use of the item's number does not count against it.
+func claimedFirst(item *provenance.Item) bool {
+	list, ok := item.Advisories()
+	return ok && !slices.ContainsFunc(list.Advisories, func(a advisory.Advisory) bool { return a.Kind == advisory.Reused && a.Red() })
 }
 
 // originWarnings lists what speaks against the origin or nature of the item or what it was made of.

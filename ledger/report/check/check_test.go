@@ -24,6 +24,9 @@ func TestCheckPage(t *testing.T) {
 		"origin vectors":    testOriginVectors,
 		"random origins":    testRandomOrigins,
 		"version 3":         testVersion3,
+		"advisories":        testAdvisories,
+		"advisory texts":    testAdvisoryTexts,
+		"who says so":       testWhoSaysSo,
 		"files":             testFiles,
 		"links":             testLinks,
 	} {
@@ -46,7 +49,8 @@ func testFiles(t *testing.T, b *browsertest.Browser) {
 
 	b.Show(Offline(w.ID))
 	b.Choose("Proof file", "ring.custody", file)
-	b.Shows("Verified", "complete up to", "oval diamond 0.72 ct F VS2", "mined in Botswana, documented", "Gold: not known")
+	b.Shows("Verified as far as it goes", "add the advisory file", "oval diamond 0.72 ct F VS2", "Gold: not known", w.ID.Fingerprint(),
+		"mined in Botswana, according to a Kimberley certificate of Made-up Authority that the seller filed; not checked with Made-up Authority")
 
 	// A thief drops the statements, so that the report of the theft can be left out.
 	bare := must(bundle.Parse(file))
@@ -66,17 +70,20 @@ func testLinks(t *testing.T, b *browsertest.Browser) {
 	w := provenancetest.New(t)
 	ring, shop := w.Ring()
 	w.Do(shop, &custodyv1.Release{Item: w.Ref(ring), Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: "BE"})
-	file, _ := w.Bundle(ring)
+	file, report := w.Bundle(ring)
+	lists, _ := w.Advise(report, ring)
 	open := func(link ledger.ShareLink, id ledger.LedgerID, alerts ...string) {
 		token := must(link.Sign(id, shop.Key))
-		server := httptest.NewServer(http.HandlerFunc(func(to http.ResponseWriter, _ *http.Request) { to.Write(Linked(w.ID, token, file, alerts)) }))
+		server := httptest.NewServer(http.HandlerFunc(func(to http.ResponseWriter, _ *http.Request) {
+			to.Write(LinkedAdvised(w.ID, token, file, lists, alerts))
+		}))
 		defer server.Close()
 		b.Open(server.URL + ledger.ShareLinkPath + token)
 	}
 
 	link := ledger.ShareLink{Item: ring, Shop: "Corner Shop", Piece: "ring"}
 	open(link, w.ID)
-	b.Shows("Verified", "Ring, 18 k gold, oval diamond 0.72 ct F VS2", "by Corner Shop, Belgium", "A private customer in Belgium", "GIA 2300000017")
+	b.Shows("Verified record", "does not confirm its origin", "chose the name", "Ring, 18 k gold, oval diamond 0.72 ct F VS2", "by Corner Shop, Belgium", "A private customer in Belgium", "GIA 2300000017")
 	b.Inspect("check")
 
 	open(link, w.ID, "stolen-number")

@@ -3,6 +3,7 @@ package check
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -15,8 +16,9 @@ import (
 
 // summarizing defines functions that trace a bundle, and that give an item in the form of the vectors.
 const summarizing = `
-	const traced = async file => {
+	const traced = async (file, lists) => {
 		const bytes = unbase64(file), state = await verifyBundle(bytes, { ledger: hex(sha256(parseBundle(bytes).entries[0].content)) });
+		if (lists) await verifyLists(unbase64(lists), state);
 		traceGoods(state);
 		return state;
 	};
@@ -31,6 +33,7 @@ const summarizing = `
 				issuers: c.issuers.map(({ name, associations }) => name + ': ' + associations.join(', ')).sort(),
 				ever_countries: history.countries, ever_producers: history.producers, ever_refiners: history.refiners,
 				warnings: history.warnings.map(({ code, event }) => code + ' ' + event.index),
+				notices: history.notices.map(({ code, event }) => code + ' ' + event.index),
 				unconfirmed: history.unconfirmed.map(paper => paper.index),
 			};
 		}),
@@ -45,8 +48,8 @@ func demandSameParts(t *testing.T, name string, got, want []pt.Part) {
 
 func testOriginVectors(t *testing.T, b *browsertest.Browser) {
 	vectors := readJSON[[]pt.Vector]("../../testdata/vectors/origin.json")
-	got := each[[]pt.Part](b, true, `async ({ bundle, item }) => {`+summarizing+`
-		return summary((await traced(bundle)).items.get(item));
+	got := each[[]pt.Part](b, true, `async ({ bundle, item, advisories }) => {`+summarizing+`
+		return summary((await traced(bundle, advisories)).items.get(item));
 	}`, vectors)
 	for i, v := range vectors {
 		demandSameParts(t, v.Name, got[i], v.Parts)
@@ -58,6 +61,7 @@ func testOriginVectors(t *testing.T, b *browsertest.Browser) {
 func testRandomOrigins(t *testing.T, b *browsertest.Browser) {
 	type told struct {
 		Name  string
+		Said  []string
 		Parts []pt.Part
 	}
 	for seed := range uint64(10) {
@@ -65,12 +69,24 @@ func testRandomOrigins(t *testing.T, b *browsertest.Browser) {
 		h.Steps(200)
 		file, report := h.Bundle(h.Items...)
 		items := each[map[string]told](b, true, `async file => {`+summarizing+`
+			const said = ({ goods }) => [...partsOf(goods).flatMap(part => part.origin).filter(c => c.basis).map(c => whoSays(wordOfOrigins([c]))), ...gradingLines(goods)];
 			const { items } = await traced(file);
-			return Object.fromEntries([...items].map(([id, item]) => [id, { Name: nameOf(item.goods), Parts: summary(item) }]));
+			return Object.fromEntries([...items].map(([id, item]) => [id, { Name: nameOf(item.goods), Said: said(item), Parts: summary(item) }]));
 		}`, [][]byte{file})[0]
 		for _, item := range must(provenance.OfBundle(report)).Items {
 			got := items[fmt.Sprintf("%x", item.ID[:])]
 			demandSameParts(t, fmt.Sprint("seed ", seed), got.Parts, pt.Summarize(item))
+			var said []string
+			for _, part := range provenance.Origins(item) {
+				for _, o := range part.Origins {
+					if o.Basis != provenance.BasisNone {
+						said = append(said, telling.WhoSays(o.Word()))
+					}
+				}
+			}
+			if said = append(said, telling.Gradings(item)...); !slices.Equal(got.Said, said) {
+				t.Errorf("seed %d: who says so is\n%q, want\n%q", seed, got.Said, said)
+			}
 			if want := telling.Name(item, ""); got.Name != want {
 				t.Errorf("seed %d: the name is %q, want %q", seed, got.Name, want)
 			}
@@ -91,14 +107,14 @@ func testVersion3(t *testing.T, b *browsertest.Browser) {
 	planted.Claims[0].Level = custodyv1.Evidence_EVIDENCE_DOCUMENTED
 	w.Do(w.Admit(custodyv1.Role_ROLE_DEALER, "US"), planted)
 	show(ring)
-	b.Shows("Verified", "1.02 ct natural diamond (GIA 2300000017): mined in Botswana, stated", "1.20 ct diamond: laboratory-grown",
+	b.Shows("Verified", "1.02 ct natural diamond (GIA 2300000017): mined in Botswana, according to the seller", "1.20 ct diamond: laboratory-grown",
 		"The record of one part begins with a dealer in India", "18 k gold (weight unknown)")
 	b.Hides("partly", "0.00 g", "The record begins", "Planted Laboratory")
 	b.Inspect("check-mixed-ring")
 
 	ring, _ = w.EventfulRing()
 	show(ring)
-	b.Shows("Recalled", "mined in Peru, stated by Example Refinery", "refiner named: Example Refinery", "An issuer that is not named",
+	b.Shows("Recalled", "mined in Peru, confirmed by Example Refinery", "refiner named: Example Refinery", "It does not count",
 		"accredited by a.example.org and b.example.org", "the record also names Botswana", "of unknown nature", "Parts not listed",
 		"Downgraded: laboratory-grown, not natural", "In for repair with a retailer in Belgium", "Back with its owner",
 		"says that it has an earlier record", "Held by A private customer")

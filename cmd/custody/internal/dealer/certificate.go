@@ -2,6 +2,7 @@ package dealer
 
 import (
 	"context"
+	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -56,7 +57,8 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	described.Lost = described.Lost || now.Item.Lost
 	described.Stolen = described.Stolen || now.Item.Stolen
 	c := certificate.New(described, d)
-	if len(now.Item.StolenNumbers) > 0 {
+	isStolenNumber := func(w provenance.Warning) bool { return w.Code == provenance.WarningStolenNumber }
+	if len(now.Item.StolenNumbers) > 0 && !slices.ContainsFunc(described.Warnings(), isStolenNumber) {
 		c.Warnings = append(c.Warnings, "Goods with the same number are reported stolen.")
 	}
 	since, err := s.since(ctx, p.graph.Subjects[0])

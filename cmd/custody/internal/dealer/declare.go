@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -166,11 +167,18 @@ func (s *Service) fetchDeclared(ctx context.Context, ids []ledger.ItemID) ([]*de
 			groups[owned[id]] = append(groups[owned[id]], id)
 		}
 	}
-	here, err := proof.Batches(ctx, s.Client, groups[true], declaration.Extract)
+	extract := func(file []byte, proved *bundle.Report, ids []ledger.ItemID) (*declaration.Batch, error) {
+		lists, err := proof.FetchAdvisories(ctx, s.Client, proved)
+		if err != nil {
+			return nil, err
+		}
+		return declaration.ExtractAdvised(file, proved, lists, ids)
+	}
+	here, err := proof.Batches(ctx, s.Client, groups[true], extract)
 	if err != nil {
 		return nil, err
 	}
-	gone, err := proof.Batches(ctx, s.Client, groups[false], declaration.Extract)
+	gone, err := proof.Batches(ctx, s.Client, groups[false], extract)
 	return append(here, gone...), err
 }
 

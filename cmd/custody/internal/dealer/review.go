@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -45,17 +46,9 @@ type filing struct {
 
 // PlanReview plans confirming or denying a filed copy. It never plans one that it could not read.
 func (s *Service) PlanReview(ctx context.Context, t Target, r Review) (*Plan, error) {
-	if err := s.needRules(ctx, ledger.RulesVersion3, "confirming or denying a document"); err != nil {
-		return nil, err
-	}
-	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable)
+	accreditation, err := s.ownAccreditation(ctx)
 	if err != nil {
 		return nil, err
-	}
-	accreditation := own.Party.GetAccreditation()
-	if accreditation == nil || accreditation.RevokedIndex != 0 {
-		const what = "Only an accredited issuer confirms or denies a document, and this business is not accredited."
-		return nil, newRefusal(&client.Refused{Reason: ledger.NotAccredited, Message: what}, fault.Invalid, what)
 	}
 	all, err := s.filingsFor(ctx, t, r.Bundle)
 	if err != nil {
@@ -72,6 +65,22 @@ func (s *Service) PlanReview(ctx context.Context, t Target, r Review) (*Plan, er
 	p.body = &custodyv1.AttestReview{Item: f.Item, Attestation: f.ID[:], Outcome: r.Outcome}
 	r.describe(p, f, accreditation.Name)
 	return p, nil
+}
+
+func (s *Service) ownAccreditation(ctx context.Context) (*custodyv1.AccreditationView, error) {
+	if err := s.needRules(ctx, ledger.RulesVersion3, "confirming or denying a document"); err != nil {
+		return nil, err
+	}
+	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable)
+	if err != nil {
+		return nil, err
+	}
+	accreditation := own.Party.GetAccreditation()
+	if accreditation == nil || accreditation.RevokedIndex != 0 {
+		const what = "Only an accredited issuer confirms or denies a document, and this business is not accredited."
+		return nil, newRefusal(&client.Refused{Reason: ledger.NotAccredited, Message: what}, fault.Invalid, what)
+	}
+	return accreditation, nil
 }
 
 func (r Review) describe(p *Plan, f filing, name string) {
@@ -91,8 +100,9 @@ func (r Review) describe(p *Plan, f filing, name string) {
 		p.warn(Warning{Code: OtherIssuer, Message: "Its filer says that it issued this document itself."})
 	case f.Issuer == "":
 		p.warn(Warning{Code: OtherIssuer, Message: "The copy keeps its issuer private, so it may not be about a document of yours."})
-	case !sameBusiness(f.Issuer, name):
-		p.warn(Warning{Code: OtherIssuer, Message: fmt.Sprintf("The copy names %q as its issuer, and you are accredited as %q.", f.Issuer, name)})
+	case !provenance.NamesIssuer(f.Issuer, name):
+		p.warn(Warning{Code: OtherIssuer, Message: fmt.Sprintf("The copy names %q as its issuer, and you are accredited as %q. "+
+			"Readers will be told that the answer is not its issuer's.", f.Issuer, name)})
 	}
 	if r.OriginalSHA256 != nil && !bytes.Equal(r.OriginalSHA256, f.DocumentSha256) && r.Outcome == custodyv1.ReviewOutcome_REVIEW_OUTCOME_CONFIRMED {
 		p.warn(Warning{Code: OtherDocument, Field: "file", Message: "The filed copy is not the same file as yours."})

@@ -48,8 +48,14 @@ func openArchive(r io.ReaderAt, size int64) (*archive, error) {
 	}
 	expected := map[string]bool{manifestFile: true, JSONFile: true, "bundles/": true}
 	var bundleBytes uint64
-	for i := range a.Bundles {
-		f, err := a.member(bundleName(i), bundle.BytesMax)
+	var names []string
+	for i, listed := range a.Bundles {
+		if names = append(names, bundleName(i)); listed.Lists != "" {
+			names = append(names, listsName(i))
+		}
+	}
+	for _, name := range names {
+		f, err := a.member(name, bundle.BytesMax)
 		if err != nil {
 			return nil, err
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report"
@@ -24,6 +25,7 @@ const Ended fault.Code = "declared-item-ended"
 // Batch is a bundle and the lines of the items that it is to prove. It keeps no graph.
 type Batch struct {
 	file       []byte
+	lists      []byte // the file of advisory lists; nil without any
 	ledger     ledger.LedgerID
 	ledgerName string
 	size       uint64
@@ -32,17 +34,32 @@ type Batch struct {
 
 // Extract returns the lines of some subjects of a verified bundle.
 func Extract(file []byte, proved *bundle.Report, ids []ledger.ItemID) (*Batch, error) {
+	return ExtractAdvised(file, proved, nil, ids)
+}
+
+// ExtractAdvised is Extract with the bundle's verified advisory lists, which go into the archive.
+func ExtractAdvised(file []byte, proved *bundle.Report, lists advisory.Lists, ids []ledger.ItemID) (*Batch, error) {
+	return extract(file, proved, lists, ids, func(*provenance.Item) {})
+}
+
+func extract(file []byte, proved *bundle.Report, lists advisory.Lists, ids []ledger.ItemID, visit func(*provenance.Item)) (*Batch, error) {
 	for _, id := range ids {
 		if !slices.ContainsFunc(proved.Items, func(i bundle.Item) bool { return i.ID == id }) {
 			return nil, fmt.Errorf("the bundle is not about item %s", id)
 		}
 	}
-	g, err := provenance.OfBundle(proved, ids...)
+	g, err := provenance.OfBundleAdvised(proved, lists, ids...)
 	if err != nil {
 		return nil, err
 	}
 	b := &Batch{file: file, ledger: g.Ledger, ledgerName: g.Name, size: g.Size}
+	if len(lists) > 0 {
+		if b.lists, err = lists.Encode(); err != nil {
+			return nil, err
+		}
+	}
 	for _, id := range ids {
+		visit(g.Item(id))
 		item, err := extractItem(g, g.Item(id))
 		if err != nil {
 			return nil, err

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 )
 
 // The files of a declaration.
@@ -34,6 +35,7 @@ type Proof struct {
 	*Declaration
 	manifest []byte
 	bundles  [][]byte
+	lists    [][]byte // for each bundle; nil if it has none
 }
 
 type manifest struct {
@@ -44,6 +46,7 @@ type manifest struct {
 
 type listedBundle struct {
 	SHA256 string   `json:"sha256"`
+	Lists  string   `json:"advisories_sha256,omitempty"`
 	Items  []string `json:"items"` // the subjects that are declared
 }
 
@@ -53,12 +56,15 @@ func New(own Declarant, batches []*Batch) (*Proof, error) {
 	var itemsCount, bundleBytes int
 	for _, b := range batches {
 		listed := listedBundle{SHA256: hashOf(b.file)}
+		if p.lists = append(p.lists, b.lists); b.lists != nil {
+			listed.Lists = hashOf(b.lists)
+		}
 		for _, item := range b.items {
 			listed.Items = append(listed.Items, item.ID)
 		}
 		m.Bundles, p.bundles = append(m.Bundles, listed), append(p.bundles, b.file)
 		itemsCount += len(b.items)
-		bundleBytes += len(b.file)
+		bundleBytes += len(b.file) + len(b.lists)
 	}
 	var err error
 	if p.manifest, err = json.Marshal(m); err != nil {
@@ -97,14 +103,17 @@ func (p *Proof) writeArchive(w io.Writer) error {
 	create := func(name string) (io.Writer, error) {
 		return archive.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)})
 	}
-	for i, content := range append([][]byte{p.manifest}, p.bundles...) {
-		name := manifestFile
-		if i > 0 {
-			name = bundleName(i - 1)
+	names, contents := []string{manifestFile}, [][]byte{p.manifest}
+	for i, file := range p.bundles {
+		names, contents = append(names, bundleName(i)), append(contents, file)
+		if p.lists[i] != nil {
+			names, contents = append(names, listsName(i)), append(contents, p.lists[i])
 		}
+	}
+	for i, name := range names {
 		member, err := create(name)
 		if err == nil {
-			_, err = member.Write(content)
+			_, err = member.Write(contents[i])
 		}
 		if err != nil {
 			return err
@@ -121,6 +130,8 @@ func (p *Proof) writeArchive(w io.Writer) error {
 }
 
 func bundleName(index int) string { return fmt.Sprintf("bundles/%05d.custody", index+1) }
+
+func listsName(index int) string { return fmt.Sprintf("bundles/%05d%s", index+1, advisory.Extension) }
 
 func hashOf(content []byte) string {
 	sum := sha256.Sum256(content)

@@ -8,12 +8,19 @@ import (
 	"math"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 )
 
 // Verify verifies every bundle of an archive, computes the declaration from them, and compares it
 // with the one in the archive.
 func Verify(r io.ReaderAt, size int64, verify func(file []byte) (*bundle.Report, error)) (*Proof, error) {
+	return VerifyEach(r, size, verify, func(*provenance.Item) {})
+}
+
+// VerifyEach is Verify, and calls visit with each declared item. What visit saw counts only if it returns no error.
+func VerifyEach(r io.ReaderAt, size int64, verify func(file []byte) (*bundle.Report, error), visit func(*provenance.Item)) (*Proof, error) {
 	a, err := openArchive(r, size)
 	if err != nil {
 		return nil, err
@@ -28,7 +35,16 @@ func Verify(r io.ReaderAt, size int64, verify func(file []byte) (*bundle.Report,
 		if hashOf(file) != listed.SHA256 {
 			return nil, fmt.Errorf("%s is not the bundle that the declaration was made from", name)
 		}
-		if batches[i], err = listed.extract(file, verify); err != nil {
+		var lists []byte
+		if listed.Lists != "" {
+			if lists, err = a.read(listsName(i), advisory.BytesMax); err != nil {
+				return nil, err
+			}
+			if hashOf(lists) != listed.Lists {
+				return nil, fmt.Errorf("%s is not the file that the declaration was made from", listsName(i))
+			}
+		}
+		if batches[i], err = listed.extract(file, lists, verify, visit); err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 	}
@@ -47,7 +63,7 @@ func Verify(r io.ReaderAt, size int64, verify func(file []byte) (*bundle.Report,
 	return p, nil
 }
 
-func (l listedBundle) extract(file []byte, verify func([]byte) (*bundle.Report, error)) (_ *Batch, err error) {
+func (l listedBundle) extract(file, listsFile []byte, verify func([]byte) (*bundle.Report, error), visit func(*provenance.Item)) (_ *Batch, err error) {
 	ids := make([]ledger.ItemID, len(l.Items))
 	for i, text := range l.Items {
 		if ids[i], err = ledger.ParseItemID(text); err != nil {
@@ -58,7 +74,13 @@ func (l listedBundle) extract(file []byte, verify func([]byte) (*bundle.Report, 
 	if err != nil {
 		return nil, err
 	}
-	return Extract(file, proved, ids)
+	var lists advisory.Lists
+	if l.Lists != "" {
+		if lists, err = advisory.Verify(listsFile, proved); err != nil {
+			return nil, err
+		}
+	}
+	return extract(file, proved, lists, ids, visit)
 }
 
 // Compare returns an error unless r has what Write writes for a file. Text may have gained a byte

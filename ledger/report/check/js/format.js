@@ -96,6 +96,42 @@ function parseValue(r, type, wireType) {
   return value;
 }
 
+export const listsMagic = 'custody-advisories/v1\n';
+const advisoryScopes = [undefined, 'own', 'related', 'behind_melt'];
+const advisoryKinds = [undefined, 'withdrawn', 'denied', 'contrary_finding', 'issuer_revoked', 'recalled', 'stolen_number', 'reused'];
+
+export const handleOf = (item, event) => hex(sha256('custody/advisory/v1\n', unhex(item.id), unhex(event.id)).subarray(0, 16));
+
+/** Reads a file of advisory lists (SPEC.md section 21.1). */
+export function parseLists(bytes) {
+  const r = new Reader(bytes, 'the advisory file'), magic = concat(listsMagic);
+  demand(same(bytes.subarray(0, magic.length), magic), 'form', 'it is not an advisory file, or one of a newer version');
+  r.take(magic.length);
+  const signature = () => ({ node: r.number(1), bytes: r.take(64) });
+  const lists = r.list(4, Math.floor(bytes.length / 100), () => ({ ...parseList(r.sized(4)), signatures: r.list(1, 64, signature) }));
+  r.end();
+  demand(lists.every((list, i) => list.signatures.length && (i === 0 || lists[i - 1].item < list.item)), 'form', 'its lists are unsigned or out of order');
+  return lists;
+}
+
+function parseList(payload) {
+  const r = new Reader(payload, 'an advisory list');
+  demand(r.number(1) === 1, 'form', 'a list is of a newer version than this page');
+  function advisory() {
+    const start = r.at, scope = advisoryScopes[r.number(1)], kind = advisoryKinds[r.number(1)], finding = utf8(r.sized(1)), detail = utf8(r.sized(1));
+    demand(scope && kind && !/\p{Cc}/u.test(finding + detail), 'form', 'an advisory is malformed');
+    return { scope, kind, finding, detail, document: r.hex(32), key: hex(payload.subarray(start, r.at)), handle: r.hex(16) };
+  }
+  const list = {
+    payload, ledger: r.hex(32), item: r.hex(20), cutOff: r.number(8), size: r.number(8), root: r.take(32), time: r.number(8),
+    advisories: r.list(1, 255, advisory),
+  };
+  r.end();
+  const order = list.advisories.map(({ key, handle }) => key + handle);
+  demand(list.cutOff < list.size && order.every((key, i) => i === 0 || order[i - 1] < key), 'form', 'an advisory list is out of order');
+  return list;
+}
+
 /** A holder is a party's id, or this text for somebody outside the ledger. */
 export const outsider = (releasedBy, index) => `outside ${releasedBy} ${index}`;
 

@@ -1,7 +1,9 @@
 // What the items of a verified bundle are, and the origin that the rules record for them. It does not follow how much came from
 // each source. Where rounding or the limit on sources makes the rules drop one, it keeps it, and so never names fewer countries.
+import { discreditPapers, isRed, listedItem, listedNews } from './advice.js';
 import { sum, unique } from './bytes.js';
-import { distinctWarnings, historyOf } from './history.js';
+import { handleOf } from './format.js';
+import { distinctWarnings, historyOf, recordedHistory } from './history.js';
 import { weighVersion } from './levels.js';
 import { attachPaper, settlePapers, stands } from './papers.js';
 import { countriesOf, isMined, isPrecious, sourceFields, sourceKey, unknownSource, unlistedGoods, widened } from './sources.js';
@@ -10,6 +12,7 @@ import { countriesOf, isMined, isPrecious, sourceFields, sourceKey, unknownSourc
 export function traceGoods(state) {
   const events = [...state.events.values()], versions = [];
   settlePapers(state.events);
+  discreditPapers([...state.items.values()], state.events);
   for (const event of events) {
     for (const item of event.made) item.inputs = event.named.slice(0, 1);
     const changes = goodsEffects[event.type]?.(event.named[0], event, state) ?? [];
@@ -24,6 +27,10 @@ export function traceGoods(state) {
   for (const item of state.items.values()) {
     item.goods = withOrigins(item.goods, item.version, recalls);
     item.whole = withOrigins(item.first.goods, item.first, recalls);
+  }
+  for (const item of [...state.items.values()].filter(({ list }) => list?.advisories.length)) {
+    const shown = partsOf(item.goods).flatMap(part => part.origin).flatMap(component => recordedHistory(component, recalls).warnings);
+    item.news = listedNews(item.list.advisories, shown, { events: state.events, last: item.events.at(-1), handleOf: event => handleOf(item, event) });
   }
 }
 
@@ -40,8 +47,19 @@ const unlistedLine = { ...unlistedGoods, mass: undefined };
 /** The goods with an origin of their own: these, or what a piece consists of. */
 export const partsOf = goods => goods.form === 'piece' ? [...goods.bill, ...goods.children.flatMap(item => partsOf(item.goods))] : [goods];
 
+function gathered(goods, which) {
+  const news = (goods.item.news ?? []).filter(({ advisory }) => isRed(advisory) === (which === 'warnings'));
+  return distinctWarnings([...partsOf(goods).flatMap(part => part.origin).flatMap(source => source.history()[which]), ...news]);
+}
+
 /** What speaks against any part of the goods. */
-export const warningsOf = goods => distinctWarnings(partsOf(goods).flatMap(part => part.origin).flatMap(source => source.history().warnings));
+export const warningsOf = goods => gathered(goods, 'warnings');
+
+/** What a reader should know, though it does not count against the goods. */
+export const noticesOf = goods => gathered(goods, 'notices');
+
+/** Whether a list, or statements for all ancestors, show what was said of them later. */
+export const upstreamChecked = item => Boolean(listedItem(item)) || upstreamOf(item).every(({ statedAt }) => statedAt);
 
 /** The item and all that it was made of. */
 export function upstreamOf(item) {
@@ -204,12 +222,15 @@ const goodsEffects = {
     const item = named.at(-1);
     return [{ item, goods: changedAt(item.goods, body.bill_line, goods => downgraded(goods, body)) }];
   },
-  correct(item, { body }) {
-    const { goods } = item;
-    for (const field of ['description', 'processed_in', 'customs_origin', 'hs_code']) goods[field] = body[field] ?? goods[field];
+  correct(item, event) {
+    const { goods } = item, { body } = event;
+    event.before = { ...goods };
+    item.corrections = [...item.corrections ?? [], event];
+    for (const field of ['description', 'processed_in', 'customs_origin', 'exported_from', 'hs_code']) goods[field] = body[field] ?? goods[field];
     if (body.outside_ids.length) goods.outside_ids = body.outside_ids;
     const origin = goods.origin.map((source, i) => widened(source, body.origin.find(wider => wider.component === i + 1)?.countries));
-    return body.origin.length ? [{ item, goods: { ...goods, origin: pooled(origin) } }] : [];
+    event.after = { ...goods, origin: pooled(origin) };
+    return body.origin.length ? [{ item, goods: event.after }] : [];
   },
   ruling({ goods }, { body }) {
     if (body.outcome === 'upheld') goods.outside_ids = goods.outside_ids.filter(id => JSON.stringify(id) !== JSON.stringify(body.outside_id));
@@ -218,6 +239,7 @@ const goodsEffects = {
     const { body } = paper, item = state.items.get(body.part) ?? named;
     attachPaper(paper, item);
     paper.about = item;
+    if (body.kind === 'grading_report') item.reports = [...item.reports ?? [], paper];
     if (body.kind !== 'grading_report' || !body.number || !stands(paper)) return;
     item.goods = changedAt(item.goods, body.bill_line, goods => ({ ...goods, graded: { issuer: body.issuer ?? 'report', number: body.number } }));
   },

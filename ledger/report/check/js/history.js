@@ -1,4 +1,5 @@
 // What was ever stated about a component, and what speaks against it (SPEC.md section 19.6).
+import { adviseHistory } from './advice.js';
 import { findsOtherNature, statedSource } from './papers.js';
 import { countriesOf, hasName, sortedSet } from './sources.js';
 /** @import { Component, LedgerEvent, Paper, Source, Warning } from './sources.js' */
@@ -8,6 +9,17 @@ import { countriesOf, hasName, sortedSet } from './sources.js';
  * @param {LedgerEvent[]} recalls all that the bundle has
  */
 export function historyOf(component, recalls) {
+  const history = recordedHistory(component, recalls);
+  adviseHistory(history, component.past.item, history.papers);
+  return { ...history, warnings: distinctWarnings(history.warnings), notices: distinctWarnings(history.notices) };
+}
+
+/**
+ * Returns what the entries alone say.
+ * @param {Component} component
+ * @param {LedgerEvent[]} recalls
+ */
+export function recordedHistory(component, recalls) {
   const pasts = new Set([component.past]);
   for (const past of pasts) for (const earlier of past.from) pasts.add(earlier);
   const filed = [...pasts].flatMap(past => past.filed), counted = filed.filter(({ paper }) => !paper.unconfirmed);
@@ -25,7 +37,7 @@ export function historyOf(component, recalls) {
     ...recalls.filter(concerns).map(event => ({ code: 'recalled', event })),
   ]);
   const unconfirmed = [...new Set(filed.map(({ paper }) => paper).filter(paper => paper.unconfirmed))].sort((a, b) => a.index - b.index);
-  return { countries: countriesOf(stated), producers, refiners, warnings, unconfirmed };
+  return { countries: countriesOf(stated), producers, refiners, warnings, notices: /** @type {Warning[]} */ ([]), unconfirmed, papers: filed.map(({ paper }) => paper) };
 }
 
 /** @type {(paper: Paper) => Source} What it names and the record of its subject did not. */
@@ -38,14 +50,15 @@ function newsOf(paper) {
 
 /** @type {(paper: Paper) => Warning[]} */
 function paperWarnings(paper) {
-  const contrary = !paper.withdrawn && !paper.denied && (paper.subject.contradicted || findsOtherNature(paper));
+  const contrary = !paper.withdrawn && !paper.denied && !['withdrawn', 'denied'].includes(paper.advised?.kind ?? '') &&
+    (paper.subject.contradicted || findsOtherNature(paper));
   const raised = { contrary_finding: contrary && paper, withdrawn: paper.withdrawn, denied: paper.denied, issuer_revoked: paper.issuerRevoked };
   return Object.entries(raised).flatMap(([code, event]) => event ? { code, event, paper } : []);
 }
 
 /** @type {(warnings: Warning[]) => Warning[]} By entry and code, each once, without those that were dismissed. */
 export function distinctWarnings(warnings) {
-  const standing = warnings.filter(({ event }) => !('dismissed' in event));
-  const distinct = new Map(standing.map(warning => [`${warning.code} ${warning.event.index}`, warning]));
+  const standing = warnings.filter(({ event, advisory }) => advisory || !('dismissed' in event));
+  const distinct = new Map(standing.map(warning => [`${warning.code} ${warning.event.index} ${warning.advisory?.key}`, warning]));
   return [...distinct.values()].sort((a, b) => a.event.index - b.event.index || a.code.localeCompare(b.code));
 }

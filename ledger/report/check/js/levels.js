@@ -32,7 +32,7 @@ function restate(component) {
 function carry(version, line, part, inflow) {
   return part.origin.map(source => {
     /** @type {Component} */
-    const component = { ...source, level: 0, basis: 0, issuers: [], mixedIn: [], past: { item: version.item, source, filed: [], warnings: [], from: [] } };
+    const component = { ...source, level: 0, basis: 0, issuers: [], mixedIn: [], past: { item: version.item, source, filed: [], supports: [], warnings: [], from: [] } };
     restate(component);
     if (inflow.length) derive(component, version, line, part, inflow);
     const { reported } = component;
@@ -126,9 +126,11 @@ function offerOf(version, paper, part) {
 }
 
 /** @type {(component: Component, paper: Paper, offer?: Strength) => void} */
-function raise(component, { body }, offer) {
+function raise(component, paper, offer) {
+  const { body } = paper;
   const sameKind = !body.origin_kind || familyOf({ kind: body.origin_kind, countries: [] }) === familyOf(component);
   if (!offer || !sameKind || !component.countries.length !== !body.countries.length) return;
+  component.past.supports.push(paper);
   const better = offer.level - component.level || offer.basis - component.basis;
   if (better >= 0) Object.assign(component, weakestOf(better ? [offer] : [component, offer]));
 }

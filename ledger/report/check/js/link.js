@@ -5,6 +5,12 @@ import { keyId } from './format.js';
 
 const base32 = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 
+/** The short form of a ledger's id: its first 125 bits in five groups. */
+export function fingerprintOf(ledger) {
+  const bits = Array.from(unhex(ledger), byte => byte.toString(2).padStart(8, '0')).join('').slice(0, 125);
+  return bits.match(/.{25}/g).map(group => group.match(/.{5}/g).map(digit => base32[parseInt(digit, 2)]).join('')).join('-');
+}
+
 /** Demands that a link is signed for the ledger and item of a verified bundle, so that a node cannot answer with another. */
 export async function verifyLink(token, state) {
   const bits = Array.from(token.toUpperCase(), digit => base32.indexOf(digit).toString(2).padStart(5, '0')).join('');

@@ -1,16 +1,20 @@
 // Checks what a node put into the page, or the files that a reader drops on it.
-import { demand, hex, unbase64 } from './bytes.js';
+import { concat, demand, hex, same, unbase64 } from './bytes.js';
 import { parsePolicyFile } from './checkpoint.js';
-import { bundleBytesMax } from './format.js';
+import { el } from './dom.js';
+import { bundleBytesMax, listsMagic } from './format.js';
 import { traceGoods, upstreamOf } from './goods.js';
 import { verifyLink } from './link.js';
-import { pieceView } from './piece.js';
+import { fileView, pieceView } from './piece.js';
 import { sha256 } from './sha2.js';
 import { refusalView, verdictView } from './verdict.js';
-import { verifyBundle } from './verify.js';
+import { verifyBundle, verifyLists } from './verify.js';
 
 const result = document.getElementById('result');
 const chooser = document.getElementById('bundle');
+const listChooser = document.getElementById('lists');
+const documentChooser = document.getElementById('document');
+const documentResult = document.getElementById('document-result');
 const trustChooser = document.getElementById('trust');
 
 async function contentOf(file) {
@@ -32,38 +36,80 @@ function shownItems({ subjects }) {
   return subjects.filter(item => !upstream.has(item) || item.status === 'live' && !item.within);
 }
 
-async function recordView(file, token) {
+/** A list that does not verify is left out, and the reader is told. */
+async function recordView(file, lists, token) {
   const state = await verifyBundle(await contentOf(file), await chosenTrust());
+  const refused = lists?.size && await contentOf(lists).then(bytes => verifyLists(bytes, state)).catch(error => error);
   traceGoods(state);
   const link = token && await verifyLink(token, state), since = link && result.dataset.alerts.split(' ');
   const items = link ? [link.item] : shownItems(state);
   demand(items.length, 'form', 'the file is about no piece');
-  return [verdictView(items, since), ...items.map(item => pieceView(item, { state, file, link, since }))];
+  const problem = refused ? [el('p.under.problem', el('strong.bad', 'The advisory list was left out: '), `${refused.message}.`)] : [];
+  return { items, elements: [verdictView(items, since), ...problem, ...items.map(item => pieceView(item, { state, file, link, since }))] };
 }
 
-let latest;
+let latest, checkedItems;
 
-async function show(file, token) {
-  const started = performance.now(), view = latest = recordView(file, token).catch(refusalView);
+async function show(file, lists, token) {
+  const started = performance.now(), view = latest = recordView(file, lists, token).catch(error => ({ elements: refusalView(error) }));
   result.setAttribute('aria-busy', 'true');
-  const elements = await view;
+  const { items, elements } = await view;
   if (view !== latest) return; // another file was chosen meanwhile
+  checkedItems = items;
   result.replaceChildren(...elements);
+  documentResult.replaceChildren();
+  documentResult.parentElement.hidden = !items;
   result.removeAttribute('aria-busy');
   document.title = result.querySelector('h1').textContent;
   scrollTo(0, 0);
   performance.measure('check', { start: started });
 }
 
-if (chooser) {
-  const showChosen = () => chooser.files.length && show(chooser.files[0]);
-  addEventListener('change', showChosen);
-  addEventListener('dragover', event => event.preventDefault());
-  addEventListener('drop', event => {
-    event.preventDefault();
-    chooser.files = event.dataTransfer.files;
-    showChosen();
-  });
-} else {
-  show(new Blob([unbase64(result.dataset.bundle)]), location.pathname.split('/').at(-1));
+const documentBytesMax = 64 << 20;
+
+async function showDocument(file) {
+  const items = checkedItems;
+  result.setAttribute('aria-busy', 'true');
+  let elements = [el('p', 'This file is empty, or larger than the 64 MB that this page reads.')];
+  try {
+    if (file.size && file.size <= documentBytesMax) elements = fileView(items, file.name, hex(sha256(new Uint8Array(await file.arrayBuffer()))));
+  } catch {
+    elements = [el('p', 'This file cannot be read.')];
+  }
+  if (items === checkedItems) documentResult.replaceChildren(...elements);
+  result.removeAttribute('aria-busy');
+  documentResult.scrollIntoView({ block: 'nearest' });
+}
+
+const showChosen = () => chooser.files.length && show(chooser.files[0], listChooser.files[0]);
+
+async function beginsWith(file, text) {
+  const magic = concat(text);
+  return same(new Uint8Array(await file.slice(0, magic.length).arrayBuffer()), magic);
+}
+
+/** Puts each dropped file into its field. Once a record is shown, anything but a proof or a list is a document. */
+async function takeDropped(files) {
+  let changed = false;
+  for (const file of files) {
+    const isRecord = !checkedItems || await beginsWith(file, 'custody-bundle/');
+    const field = chooser && (await beginsWith(file, listsMagic) ? listChooser : isRecord && chooser);
+    const transfer = new DataTransfer();
+    transfer.items.add(file);
+    (field || documentChooser).files = transfer.files;
+    if (field) changed = true;
+    else if (checkedItems) await showDocument(file);
+  }
+  if (changed) showChosen();
+}
+
+addEventListener('change', ({ target }) => target === documentChooser ? target.files.length && showDocument(target.files[0]) : showChosen());
+addEventListener('dragover', event => event.preventDefault());
+addEventListener('drop', event => {
+  event.preventDefault();
+  takeDropped([...event.dataTransfer.files]);
+});
+if (!chooser) {
+  const [file, lists] = [result.dataset.bundle, result.dataset.lists].map(text => new Blob([unbase64(text)]));
+  show(file, lists, location.pathname.split('/').at(-1));
 }

@@ -41,7 +41,7 @@ function settlePaper(paper, revocations) {
 }
 
 /** @type {(paper: Paper) => boolean} Whether it may speak for the goods. */
-export const stands = paper => !paper.unconfirmed && !paper.withdrawn && !paper.denied && !paper.issuerRevoked;
+export const stands = paper => !paper.unconfirmed && !paper.withdrawn && !paper.denied && !paper.issuerRevoked && !paper.advised;
 
 /** @type {(paper: Paper, claim: string) => number} The most that it can do for a claim; 0 for nothing. */
 export function levelGiven(paper, claim) {

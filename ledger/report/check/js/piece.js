@@ -2,12 +2,16 @@
 import { hex, unique } from './bytes.js';
 import { movesTitle, sellsOutside } from './custody.js';
 import { drawing, el, facts, section } from './dom.js';
-import { partsOf, upstreamOf, warningsOf } from './goods.js';
+import { noticesOf, partsOf, upstreamChecked, upstreamOf, warningsOf, weakest } from './goods.js';
+import { fingerprintOf } from './link.js';
 import { stands } from './papers.js';
 import { schema } from './schema.js';
+import { levels } from './sources.js';
+import { wordOfPaper } from './standing.js';
 import { alertHeadings, alertsOf, confirmedAt, isDoubt } from './verdict.js';
 import { capital, country, day, isStone, listed, nameOf, noun, numbersOf, originLines, outsiderName, phrase } from './words.js';
-import { accredited, issuerName, shownPaper, stepOf, stonesOf, warningText, weight, withArticle, word } from './words.js';
+import { changesOf, documentName, gradingLines, noticeText, shownPaper, sourcesOf, stepOf, stonesOf, warningText, weight } from './words.js';
+import { whoSays, withArticle, word } from './words.js';
 
 const drawnMax = 40;
 
@@ -24,7 +28,9 @@ export function pieceView(item, record) {
     section('Where it has been', el('ol.way', wayOf(item, record))),
     el('div.stack',
       (item.inputs.length || item.goods.bill.length) && section('What it is made of', el('ul.tree', lineageOf(item, new Set(), record.link?.piece))),
-      vouchers(item, record)));
+      vouchers(item),
+      documents(item),
+      aboutRecord(item, record)));
 }
 
 function picture(goods, own) {
@@ -55,15 +61,24 @@ function firstFacts(item, record) {
   const treated = partsOf(item.goods).flatMap(part => part.treatments.map(code => `${noun(part)}: ${schema.treatments[code]}`));
   const calm = alertsOf(item, since).length ? 'Not reported' : 'Not reported, not disputed';
   const warnings = unique(warningsOf(item.goods).map(warningText));
+  const corrections = upstreamOf(item).flatMap(up => up.corrections ?? []).flatMap(event => {
+    const changes = changesOf(event).filter(text => !text.startsWith('origin was')); // that is a warning
+    return changes.length ? `On ${day(event.time)}: ${changes.join('; ')}.` : [];
+  });
+  const paragraphs = texts => texts.length && unique(texts).slice(0, drawnMax).map(text => el('p', text));
   return facts({
     'Lost or stolen': alerts.length ? el('strong.bad', alertHeadings(alerts)) : phrase(calm, !since && `up to ${asOf}`),
     'Origin': originLines(item.goods).map(line => el('p', line)),
-    'Take note': warnings.length && warnings.slice(0, drawnMax).map(text => el('p', text)),
+    'Take note': paragraphs(warnings),
+    'Grading': paragraphs(gradingLines(item.goods)),
+    'Corrected': paragraphs(corrections),
+    'Good to know': paragraphs(noticesOf(item.goods).map(noticeText)),
     'Treatment': capital(unique(treated).join('; ')),
     'Last sold': sale && `${day(sale.time)} by ${partyName(sale.accepted?.from ?? sale.party, record)}`,
     'Held by': `${capital(holder)}${inRepair ? ', for repair' : ''}, as of ${asOf}`,
     'Record ends': since && !state.parties.has(outer.owners[0]) && 'At the sale. Later repairs and changes of weight are not shown.',
-    'Confirmed by': `${state.confirmedBy.length} of ${state.policy.nodes.length} trade associations`,
+    'Shop name': record.link?.shop && `The shop chose the name "${record.link.shop}" itself. Nobody has checked it.`,
+    'Ledger fingerprint': el('code', fingerprintOf(state.ledger)),
     'Ledger restored': state.recoveries.map(({ time, lost }) => `${day(time)}, after a breakdown. Entries lost: ${lost || 'none known'}.`).join(' '),
   });
 }
@@ -83,7 +98,8 @@ function wayOf(item, record) {
   return [...about].sort(([a], [b]) => a.index - b.index).map(([event, at]) => {
     if (event.type === 'item_register') return beginning(at, event, record, registered.length > 1);
     const heading = stepOf(event, partyName(event.party, record)), which = followed.length > 2 && at !== item && `: ${nameOf(at.whole)}`;
-    return heading && el('li', el('h3', heading), el('p', day(event.time) + (which || '')));
+    const changes = event.type === 'correct' && changesOf(event).join('; ');
+    return heading && el('li', el('h3', heading), el('p', day(event.time) + (which || '')), changes && el('p', capital(changes)));
   });
 }
 
@@ -114,31 +130,67 @@ function lineageOf(item, drawn, own) {
   return el('li', box(goods, !inputs.length && known(goods), own), branches.length && el('ul', branches));
 }
 
-/** Returns the heading and text for a document. `who` filed it. */
-function paperTexts(paper, who) {
-  const { body, about, issuers } = paper, part = body.bill_line ? about.goods.bill[body.bill_line - 1] : body.part && about.goods;
-  const name = phrase(word('DocumentKind', body.kind), shownPaper(body).number, part && part.form !== 'piece' && `on the ${noun(part)}`);
-  const sentences = [phrase(name, !body.own && `(a copy, filed by ${who})`), issuers.length && `${body.own ? 'Signed' : 'Confirmed'} by ${accredited(issuers)}`];
-  return [issuerName(paper, who), sentences.filter(Boolean).join('. ')].map(capital);
+const papersOf = item => unique(upstreamOf(item).flatMap(({ events }) => events)).filter(event => event.type === 'attest');
+
+function paperTitle({ body, about }) {
+  const part = body.bill_line ? about.goods.bill[body.bill_line - 1] : body.part && about.goods;
+  return capital(phrase(word('DocumentKind', body.kind), shownPaper(body).number, part && part.form !== 'piece' && `on the ${noun(part)}`));
 }
 
-function vouchers(item, record) {
-  const { state, link, since, file } = record, { goods } = item;
-  const papers = upstreamOf(item).flatMap(({ events }) => events).filter(event => event.type === 'attest' && stands(event));
-  const voucher = (name, text) => el('li', el('h3', name), el('p', text));
-  const download = Object.assign(el('a', 'Download'), { href: URL.createObjectURL(file), download: 'piece.custody' });
+/** Only accredited issuers vouch. */
+function vouchers(item) {
+  const vouched = new Map();
+  for (const paper of papersOf(item).filter(stands)) {
+    for (const issuer of paper.issuers) vouched.set(issuer.party, { issuer, titles: [...vouched.get(issuer.party)?.titles ?? [], paperTitle(paper)] });
+  }
+  const entry = ({ issuer, titles }) =>
+    el('li', el('h3', issuer.name), el('p', `Accredited by ${listed(issuer.associations)}. ${unique(titles).slice(0, drawnMax).join('; ')}.`));
   return section('Who vouches for it',
-    el('ul.vouch',
-      voucher(listed(state.confirmedBy), 'Trade associations. Each keeps the whole ledger, and confirmed this record.'),
-      unique(papers).slice(0, drawnMax).map(paper => voucher(...paperTexts(paper, partyName(paper.party, record)))),
-      link?.shop && voucher(link.shop, 'Signed this link, under a name of its own choosing.')),
+    vouched.size ? el('ul.vouch', [...vouched.values()].slice(0, drawnMax).map(entry)) : el('p.soft', 'No accredited laboratory or refiner has confirmed a document about it.'));
+}
+
+/** Whether a document counts, and whose word it is. */
+function standingText(paper) {
+  if (stands(paper)) {
+    if (paper.issuers.length) return `${capital(whoSays(wordOfPaper(paper)))}.`;
+    return paper.body.own ? "The seller's own paper." : `A copy of ${documentName(paper)} that the seller filed; not checked with its issuer.`;
+  }
+  const [code, event] = Object.entries({ withdrawn: paper.withdrawn, denied: paper.denied, issuer_revoked: paper.issuerRevoked }).find(([, by]) => by) ?? [];
+  if (paper.unconfirmed) return 'It does not count: it was filed by somebody who neither owned nor held the goods.';
+  return `It does not count. ${warningText({ code, event, paper, advisory: event ? undefined : paper.advised })}`;
+}
+
+function documents(item) {
+  const papers = papersOf(item).filter(paper => !paper.unconfirmed);
+  const entry = paper => el('li', el('h3', paperTitle(paper)), el('p', standingText(paper)));
+  return papers.length && section('Documents on record', el('ul.vouch', papers.slice(0, drawnMax).map(entry)));
+}
+
+/** Says whether a file with this SHA-256 is on the record of the items. */
+export function fileView(items, name, hash) {
+  const papers = unique(items.flatMap(papersOf)).filter(paper => paper.body.document_sha256 === hash);
+  if (!papers.length) {
+    return [el('p', el('strong.bad', 'Not on record. '), `No document of this record is the file "${name}". A new scan or a copy saved again is another file.`)];
+  }
+  const unchecked = paper => stands(paper) && !upstreamChecked(paper.about) && !items.every(upstreamChecked) && 'Whether it was withdrawn later is not checked.';
+  return papers.slice(0, drawnMax).map(paper => el('p',
+    el(stands(paper) ? 'strong' : 'strong.bad', stands(paper) ? 'On record. ' : 'On record, but discredited. '),
+    phrase(`"${name}" is the file of: ${paperTitle(paper)}.`, standingText(paper), unchecked(paper))));
+}
+
+function aboutRecord(item, { state, since, file }) {
+  const { goods } = item, level = weakest(partsOf(goods).flatMap(sourcesOf));
+  const download = Object.assign(el('a', 'Download'), { href: URL.createObjectURL(file), download: 'piece.custody' });
+  const signers = `${state.confirmedBy.length} of ${state.policy.nodes.length} trade associations: ${listed(state.confirmedBy)}`;
+  return section('Who keeps the record',
+    el('p', `Signed by ${signers}. They confirm who recorded what, and when. They have not checked origin or grades.`),
     el('details', el('summary', 'For customs, insurers and auditors'), facts({
       'Tariff': goods.hs_code && `HS ${goods.hs_code.slice(0, 4)}.${goods.hs_code.slice(4)}`,
       'Weight': capital(weight(goods)),
       'Numbers': numbersOf(goods).join(', '),
       'Made in': goods.processed_in && country(goods.processed_in),
       'Customs origin': goods.customs_origin && country(goods.customs_origin),
-      'Evidence': 'Stated: somebody says so. Documented: a paper says so. Examined: a laboratory found so.',
+      'Evidence': levels[level] && level > 0 && `${capital(word('Evidence', levels[level]))}, for the origin of its weakest part`,
       'Loss and theft': since && !confirmedAt(item) && 'What was reported after the last entry shown is the word of this web site, not proven.',
       'Ledger': [`${state.name}, ${state.note.size} entries, root `, el('code', hex(state.note.root))],
       'Proof': [download, ` (${Math.ceil(file.size / 1000)} KB), to be checked without a network`],

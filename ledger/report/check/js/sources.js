@@ -25,10 +25,11 @@
  * @property {boolean} [nature_unknown]
  * @property {boolean} [bill_incomplete]
  *
- * @typedef {{id: string, version: Version, within?: Item}} Item
+ * @typedef {{id: string, version: Version, within?: Item, list?: {advisories: Advisory[]}, news?: Warning[]}} Item
  * @typedef {{id: string, index: number, time: number, party: string, type: string, body: any}} LedgerEvent
  * @typedef {{party: string, name: string, associations: string[]}} Issuer
- * @typedef {{code: string, event: LedgerEvent, paper?: Paper}} Warning
+ * @typedef {{code: string, event: LedgerEvent, paper?: Paper, advisory?: Advisory}} Warning
+ * @typedef {{scope: string, kind: string, finding: string, detail: string, document: string, handle: string, key: string}} Advisory
  *
  * @typedef {object} Version What an item was made of between two changes of its matter.
  * @property {Item} item
@@ -53,6 +54,7 @@
  * @property {LedgerEvent} [denied]
  * @property {LedgerEvent} [issuerRevoked]
  * @property {LedgerEvent} [dismissed]
+ * @property {Advisory} [advised] by which a list discredits it
  * @typedef {LedgerEvent & Standing} Paper
  *
  * @typedef {{level: number, basis: number, issuers: Issuer[]}} Strength
@@ -62,6 +64,7 @@
  * @property {Source} source
  * @property {{paper: Paper, main: boolean}[]} filed
  * @property {Warning[]} warnings
+ * @property {Paper[]} supports the documents that bear it out
  * @property {Past[]} from
  * @typedef {Source & Strength & {reported?: Report, mixedIn: string[], past: Past}} Component
  */

@@ -1,9 +1,11 @@
 // The band on top of the page. Green means that all is well, not merely that the signatures hold.
+import { listedItem } from './advice.js';
 import { unique } from './bytes.js';
 import { drawing, el, section } from './dom.js';
-import { upstreamOf, warningsOf } from './goods.js';
+import { partsOf, upstreamChecked, warningsOf } from './goods.js';
 import { findsOtherNature } from './papers.js';
-import { capital, day, listed } from './words.js';
+import { ISSUER } from './sources.js';
+import { capital, day, listed, sourcesOf } from './words.js';
 
 /** Heading and clause of each alert, the gravest first. */
 const alertWords = {
@@ -17,9 +19,10 @@ const alertWords = {
   destroyed: ['Destroyed', 'the piece is reported destroyed'],
   consumed: ['No longer exists', 'the piece was made into something else'],
   recalled: ['Recalled', 'the associations have recalled the piece or goods that are in it'],
-  finding: ['In doubt', 'a laboratory found stones of another kind in it, or in the lot it came from'],
+  finding: ['In doubt', 'a document finds stones of another kind in it, or in the lot it came from'],
   contradicted: ['Origin in doubt', 'a document names another origin than the record'],
   discredited: ['Document in doubt', 'a document about it is discredited'],
+  reused: ['Document used twice', 'a document about it was used for other goods too'],
 };
 
 const refusalWords = {
@@ -32,31 +35,47 @@ const refusalWords = {
   trust: 'This record is not from the ledger that this page trusts.',
 };
 
-function warningAlert({ code, paper }) {
-  if (code === 'contrary_finding') return findsOtherNature(paper) ? 'finding' : 'contradicted';
-  return { recalled: 'recalled', denied: 'discredited', issuer_revoked: 'discredited' }[code];
+function warningAlert({ code, event, paper, advisory }) {
+  if (code === 'contrary_finding') return (advisory ? advisory.finding === 'nature' : findsOtherNature(paper)) ? 'finding' : 'contradicted';
+  if (code === 'withdrawn') return (advisory?.finding ?? event.body.reason) !== 'mistake' && 'discredited';
+  return { recalled: 'recalled', denied: 'discredited', issuer_revoked: 'discredited', stolen_number: 'stolen-number', reused: 'reused' }[code];
 }
 
-/** Whether an alert is about the origin or nature of goods, not about who may have them. */
-export const isDoubt = alert => ['recalled', 'finding', 'contradicted', 'discredited'].includes(alert);
-
-/** The alerts of an item, of what is set in it and of what it is set in. `since` are those that the node adds. */
-export function alertsOf(item, since = []) {
+/** The item, what is set in it and what it is set in. */
+function togetherWith(item) {
   const together = new Set([item]);
   for (const part of together) {
     for (const child of part.goods.children) if (child.within === part) together.add(child);
     if (part.within) together.add(part.within);
   }
-  const raised = [...together].flatMap(part => [
-    part.status, part.stolen && 'stolen', part.lost && 'lost', part.holds.size && 'held', part.disputes.size && 'disputed',
-    part.contested && !since.includes('claimed-first') && 'contested',
-  ]);
-  raised.push(...warningsOf(item.goods).map(warningAlert));
-  // A finding on the rest of a lot is not in the history of what was taken from it before.
-  const papers = upstreamOf(item).flatMap(({ events }) => events).filter(event => event.type === 'attest' && !event.body.bill_line && !event.body.part);
-  if (papers.some(paper => findsOtherNature(paper) && !paper.unconfirmed && !paper.withdrawn && !paper.denied && !paper.dismissed)) raised.push('finding');
-  return Object.keys(alertWords).filter(alert => raised.includes(alert) || since.includes(alert));
+  return [...together];
 }
+
+/** Whether an alert is about the origin or nature of goods, not about who may have them. */
+export const isDoubt = alert => ['recalled', 'finding', 'contradicted', 'discredited', 'reused'].includes(alert);
+
+/** The alerts of an item, of what is set in it and of what it is set in. `since` are those that the node adds. */
+export function alertsOf(item, since) {
+  // Anybody can register a number a second time. Only a node or a list tells that this claim is the later one.
+  const raised = togetherWith(item).flatMap(part => [
+    part.status, part.stolen && 'stolen', part.lost && 'lost', part.holds.size && 'held', part.disputes.size && 'disputed',
+    part.contested && since && !since.includes('claimed-first') && 'contested',
+  ]);
+  raised.push(...warningsOf(item.goods).map(warningAlert), ...since ?? []);
+  return Object.keys(alertWords).filter(alert => raised.includes(alert));
+}
+
+/** Whether accredited issuers confirm the origin of `all` parts, of `some` or of `none`. */
+export function originConfirmed(items) {
+  const confirmed = items.flatMap(item => partsOf(item.goods)).flatMap(sourcesOf).map(source => source.basis === ISSUER);
+  return !confirmed.includes(true) ? 'none' : confirmed.includes(false) ? 'some' : 'all';
+}
+
+const originVerdicts = {
+  all: 'Its origin is confirmed by an accredited issuer.',
+  some: 'An accredited issuer confirms the origin of only some of it.',
+  none: 'That does not confirm its origin.',
+};
 
 export const alertHeadings = alerts => capital(listed(alerts.map(alert => alertWords[alert][0].toLowerCase())));
 
@@ -77,11 +96,22 @@ export function verdictView(items, since) {
     const text = 'This record is genuine. Another record has the same number; this web site says that this one had it first.';
     return band('open', 'alert', 'Number used twice', `${text} Have a jeweler compare the piece with its report.`);
   }
-  if (since) return band('yes', 'yes', 'Verified', 'This record is genuine. Your own device has just checked it.');
-  if (items.every(confirmedAt)) {
-    return band('yes', 'yes', 'Verified', `This record is genuine, and complete up to ${day(items[0].statedAt)}. Your own device checked it.`);
+  if (items.flatMap(togetherWith).some(item => item.contested)) {
+    return band('open', 'alert', 'Number used twice', 'This record is genuine. Another record has the same number. Have a jeweler compare the piece with its report.');
   }
-  return band('open', 'yes', 'Verified as far as it goes', 'This record is genuine, but the file does not show whether more has happened since.');
+  if (items.some(item => warningsOf(item.goods).some(({ code }) => code !== 'downgraded'))) {
+    return band('open', 'alert', 'Genuine record, with a warning', 'This record is genuine. Read "Take note" below before you rely on its origin.');
+  }
+  const origin = originVerdicts[originConfirmed(items)];
+  if (!since && !items.every(confirmedAt)) {
+    return band('open', 'yes', 'Verified as far as it goes', `This record is genuine, but the file does not show whether more has happened since. ${origin}`);
+  }
+  if (!items.every(upstreamChecked)) {
+    const missing = `whether a document behind it was withdrawn later${since ? '' : ': add the advisory file'}`;
+    return band('open', 'yes', 'Verified as far as it goes', `This record is genuine, but does not show ${missing}. ${origin}`);
+  }
+  const upTo = day(Math.min(...items.map(item => since && listedItem(item)?.list.time || confirmedAt(item) || item.statedAt)));
+  return band('yes', 'yes', 'Verified record', `This record is genuine, ${since ? 'with no warning' : 'and complete'} up to ${upTo}. ${origin}`);
 }
 
 /** Nothing that a refused file claims is shown. */

@@ -3,7 +3,7 @@ import { Refusal, demand, hex, same, signingBytes, utf8 } from './bytes.js';
 import { cosignerKey, demandCosigned, demandFinal, filled, isOutside, notePolicy, parseNote, placeOfLine, rawKey, samePolicy, splitPolicy } from './checkpoint.js';
 import { applyToItems, itemsOf } from './custody.js';
 import { signatureHolds } from './ed25519.js';
-import { ACTIVATION, EVENT, GENESIS, GOVERNANCE, HANDOVER, RECOVERY, parseBundle, parseStatement } from './format.js';
+import { ACTIVATION, EVENT, GENESIS, GOVERNANCE, HANDOVER, RECOVERY, parseBundle, parseLists, parseStatement } from './format.js';
 import { NEWEST_RULES, activateAtGenesis, activateRules, governanceLinks, handOver, recover } from './handover.js';
 import { dropExpired, memberEffects } from './members.js';
 import { included } from './merkle.js';
@@ -36,6 +36,21 @@ export async function verifyBundle(bytes, trust) {
     readStatement(state, state.subjects[i], parseStatement(statement.payload), bundle.entries.at(-1));
   }
   return state;
+}
+
+/** Gives each subject of a verified bundle the `list` that a file has for it, or throws and gives none (SPEC.md section 21.2). */
+export async function verifyLists(bytes, state) {
+  const { ledger, note, subjects } = state, verified = [];
+  for (const list of parseLists(bytes)) {
+    const item = subjects.find(({ id }) => id === list.item);
+    if (!item) continue;
+    demand(list.ledger === ledger, 'trust', 'it is of another ledger');
+    demand(list.cutOff === item.events.at(-1).index && list.size >= note.size, 'missing', 'it was made at another time than the proof');
+    demand(list.size > note.size || same(list.root, note.root), 'changed', 'it is about other entries than the proof');
+    await demandStatementSigned(state, list, 'advisories.v1');
+    verified.push([item, list]);
+  }
+  for (const [item, list] of verified) item.list = list;
 }
 
 function demandIncluded({ subjects, entries }, note) {
@@ -124,8 +139,8 @@ function demandLineage({ subjects, needed }, entries) {
   }
 }
 
-async function demandStatementSigned({ policy, readersQuorum }, { payload, signatures }) {
-  const nodes = signatures.map(({ node }) => policy.nodes[node]), signed = signingBytes('statement.v1', payload);
+async function demandStatementSigned({ policy, readersQuorum }, { payload, signatures }, type = 'statement.v1') {
+  const nodes = signatures.map(({ node }) => policy.nodes[node]), signed = signingBytes(type, payload);
   demand(nodes.every(Boolean) && ascending(signatures.map(({ node }) => node)), 'quorum', "a statement has a stranger's signature");
   for (const [i, node] of nodes.entries()) {
     const holds = await signatureHolds(rawKey(node.statement_key), signed, signatures[i].bytes);

@@ -1,11 +1,13 @@
 // Goods, origins and events in a customer's words. A test holds `nameOf` against ledger/telling.
+import { foundCountries, isRed } from './advice.js';
 import { sum, unique } from './bytes.js';
 import { sellsOutside } from './custody.js';
-import { partsOf, weakest } from './goods.js';
+import { partsOf } from './goods.js';
 import { findsOtherNature, statedSource } from './papers.js';
 import { saidOf } from './reports.js';
 import { schema } from './schema.js';
-import { ISSUER, countriesOf, isMined, isPrecious, levels } from './sources.js';
+import { COPY, ISSUER, countriesOf, isMined, isPrecious } from './sources.js';
+import { gradesKey, gradingOf, namesOther, wordOfOrigins, wordOfPaper } from './standing.js';
 
 const regions = new Intl.DisplayNames('en', { type: 'region' });
 export const country = code => regions.of(code).replace(/^(?=United |Netherlands|Philippines|.*(Republic|Islands)$)/, 'the ');
@@ -28,13 +30,62 @@ export const numbersOf = goods => unique([goods, ...partsOf(goods)].flatMap(idsO
  */
 export const shownPaper = paper => schema.commercial.includes(paper.kind) ? { issuer: paper.issuer && 'a supplier' } : paper;
 
-/** Returns who issued a document, as far as a customer may read it. `who` filed it. */
-export function issuerName({ body, issuers }, who) {
-  if (body.own) return issuers[0]?.name ?? who;
-  return shownPaper(body).issuer ?? 'an issuer that is not named';
+export const accredited = issuers => listed(issuers.map(({ name, associations }) => `${name}, accredited by ${listed(associations)}`));
+
+const publicIssuer = ({ body }) => schema.commercial.includes(body.kind) ? undefined : body.issuer;
+
+/** Names a document within a sentence: a grading report of GIA. */
+export const documentName = paper => phrase(withArticle(word('DocumentKind', paper.body.kind)), publicIssuer(paper) && `of ${publicIssuer(paper)}`);
+
+/** The clause that follows a claim. A test holds it against ledger/telling. */
+export function whoSays({ basis, issuers, papers }) {
+  if (basis === ISSUER) {
+    const named = unique(papers.filter(paper => publicIssuer(paper) && namesOther(paper, paper.issuers)).map(publicIssuer));
+    return `confirmed by ${accredited(issuers)}${named.length ? `, not by ${listed(named, 'disjunction')}, which the filed copy names as its issuer` : ''}`;
+  }
+  if (basis !== COPY) return 'according to the seller';
+  const copies = [...new Map(papers.map(paper => [documentName(paper), publicIssuer(paper) ?? 'its issuer']))].slice(0, 3);
+  if (!copies.length) copies.push(['a document', 'its issuer']);
+  const unasked = listed(unique(copies.map(([, issuer]) => issuer)), 'disjunction');
+  return `according to ${listed(copies.map(([name]) => name))} that the seller filed; not checked with ${unasked}`;
 }
 
-export const accredited = issuers => listed(issuers.map(({ name, associations }) => `${name}, accredited by ${listed(associations)}`));
+function gradingText(stone) {
+  const { number, grades, regraded } = gradingOf(stone), graded = gradesKey(stone.description) !== gradesKey({}), numbered = numbersOf(stone).length;
+  if (regraded) return phrase(`Grades ${whoSays(grades)}, who changed them; they are not a laboratory's.`, numbered && `Number ${whoSays(number)}.`);
+  if (graded && numbered && grades !== number) return `Grades ${whoSays(grades)}. Number ${whoSays(number)}.`;
+  return graded || numbered ? `${graded && numbered ? 'Grades and number' : graded ? 'Grades' : 'Number'} ${whoSays(graded ? grades : number)}.` : '';
+}
+
+/** Whose word the grades and report numbers of the stones are. */
+export function gradingLines(goods) {
+  const stones = stonesOf(goods), texts = stones.map(gradingText), plain = unique(texts.filter(Boolean));
+  const lines = unique(texts.map((text, i) => text && `${capital(nameOf(stones[i]))}: ${text[0].toLowerCase()}${text.slice(1)}`).filter(Boolean));
+  return plain.length === 1 && lines.length === stones.length ? plain : lines;
+}
+
+function recordedText({ kind, countries, refiner }) {
+  const places = listed(countries.map(country), 'disjunction');
+  const where = !places ? '' : kind === 'unknown' ? `; some of it ${places}` : ` in ${places}${countries.length > 1 ? '; nothing shows in which' : ''}`;
+  return word('OriginKind', kind) + where + (refiner ? `; refined by ${refiner}` : '');
+}
+
+function correctable({ origin, description: d, outside_ids: ids, processed_in, customs_origin, exported_from, hs_code }) {
+  const sides = [d.length_um, d.width_um, d.height_um].filter(Boolean).map(um => (um / 1000).toFixed(3).replace(/0$/, ''));
+  const percent = permyriad => permyriad && `${(permyriad / 100).toFixed(2)} %`, named = code => code && country(code);
+  return {
+    'origin': listed(unique(origin.map(recordedText))), 'colour': d.colour, 'clarity': d.clarity, 'cut': d.cut, 'grade': d.grade, 'shape': d.shape,
+    'size': sides.length && `${sides.join(' × ')} mm`, 'depth': percent(d.depth_permyriad), 'table': percent(d.table_permyriad),
+    'number': listed(unique(ids.map(id => phrase(id.issuer, id.number)))), 'country of processing': named(processed_in),
+    'customs origin': named(customs_origin), 'country of export': named(exported_from), 'tariff code': hs_code,
+  };
+}
+
+/** The old and new values of a correction, each as: colour was K, now D. */
+export function changesOf({ before, after }) {
+  const [old, now] = [before, after].map(correctable);
+  return Object.keys(old).filter(name => old[name] !== now[name]).map(name => `${name} was ${old[name] || 'not given'}, now ${now[name] || 'not given'}`);
+}
 
 export function weight(goods) {
   if (!goods.mass) return 'weight unknown';
@@ -101,9 +152,9 @@ function placeOf(components) {
   if (countries.length) texts.unshift(`mined in ${listed(countries, 'disjunction')}`);
   if (!texts.length) return '';
   const whole = known.length === sources.length, text = whole && texts.length === 1 ? texts[0] : listed(texts.map(way => `partly ${way}`));
-  const issuers = known.length && known.every(source => source.basis === ISSUER) ? unique(known.flatMap(source => source.issuers.map(i => i.name))) : [];
-  const level = phrase(word('Evidence', known.length ? levels[weakest(known)] : 'stated'), issuers.length && `by ${listed(issuers)}`);
-  return `${text}, ${level}${whole ? '' : '; the rest is not on record'}`;
+  const downgraded = known.every(source => source.history().warnings.some(({ code }) => code === 'downgraded') && source.kind === 'lab_grown' && source.level < 2);
+  const who = !known.length ? 'according to the seller' : downgraded ? "according to an owner's correction" : whoSays(wordOfOrigins(known));
+  return `${text}, ${who}${whole ? '' : '; the rest is not on record'}`;
 }
 
 /** Returns '' if nothing at all is known. */
@@ -161,16 +212,52 @@ function findingOf(paper) {
 const downgradeOf = ({ nature, treatments }) =>
   [nature && `${word('Nature', nature)}, not natural`, ...treatments?.codes.map(code => schema.treatments[code]) ?? []].filter(Boolean).join('; ');
 
+function advisoryClause(advisory, document) {
+  const { kind, finding, detail } = advisory, aside = text => text ? ` (${text})` : '';
+  switch (kind) {
+    case 'withdrawn': return `${document} was withdrawn${{ retracted: ' by its issuer', mistake: ' as a mistake', forged: ' as forged' }[finding] ?? ''}`;
+    case 'denied': return `an accredited issuer denied a filed copy of ${document}`;
+    case 'issuer_revoked': return `the issuer of ${document} lost its accreditation for cause`;
+    case 'stolen_number': return `goods that are reported stolen had the same number first${aside(detail)}`;
+    case 'contrary_finding': {
+      const found = finding === 'producer' ? detail : detail.replace('lab_grown', 'laboratory-grown').replaceAll('_', '-');
+      return `${document} finds another ${finding} than the record has${aside(listed(foundCountries(advisory).map(country), 'disjunction') || found)}`;
+    }
+    case 'recalled': {
+      const goods = detail === 'document' ? 'goods that rest on one of the documents' : `goods from ${detail}`;
+      return `the associations recalled ${!detail || detail === 'item' ? 'the goods or what they were made of' : goods}${aside(finding)}`;
+    }
+    default:
+      if (finding === 'quantity') return `a certificate was used for more than it covers${aside(detail)}`;
+      return `${finding === 'file' ? 'the file of a report' : 'a report number'} was used for another stone first${aside(detail)}`;
+  }
+}
+
+/** A test holds it against ledger/telling. */
+export function advisoryText(advisory, paper) {
+  if (isRed(advisory)) return `${capital(advisoryClause(advisory, paper ? withArticle(word('DocumentKind', paper.body.kind)) : 'a document'))}. Ask your association.`;
+  const goods = advisory.scope === 'related' ? 'other goods from the same parcel' : 'some metal that was melted into this';
+  return `For ${goods}, ${advisoryClause(advisory, 'a document')}.`;
+}
+
+export const noticeText = notice => phrase(warningText(notice), !notice.advisory && 'The associations do not list this against the goods.');
+
 /** One sentence on what speaks against goods. */
-export function warningText({ code, event, paper }) {
+export function warningText({ code, event, paper, advisory }) {
+  if (advisory) return advisoryText(advisory, paper);
   const document = paper && withArticle(word('DocumentKind', paper.body.kind));
   switch (code) {
-    case 'contrary_finding': return capital(`${document} ${findingOf(paper)}${paper.issuers.length ? `; confirmed by ${accredited(paper.issuers)}` : ''}.`);
+    case 'contrary_finding': return capital(`${document} ${findingOf(paper)}${paper.issuers.length ? `; ${whoSays(wordOfPaper(paper))}` : ''}.`);
     case 'withdrawn': return capital(`${document} was withdrawn: ${word('AttestWithdrawReason', event.body.reason)}.`);
-    case 'denied': return `An accredited issuer denied the filed copy of ${document}.`;
+    case 'denied':
+      if (!namesOther(paper, [event.issuer])) return `An accredited issuer denied the filed copy of ${document}.`;
+      return `${event.issuer.name} denied the filed copy of ${document}. It is accredited, but is not the issuer that the copy names.`;
     case 'issuer_revoked': return `The issuer of ${document} has lost its accreditation for cause.`;
     case 'recalled': return `Recalled by the associations: ${word('RecallGround', event.body.ground)}.`;
-    case 'corrected': return `The recorded origin was corrected on ${day(event.time)}.`;
+    case 'corrected': {
+      const change = changesOf(event).find(text => text.startsWith('origin was'));
+      return `The recorded origin was corrected on ${day(event.time)}${change ? `: ${change.replace('origin', 'it')}` : ''}.`;
+    }
     default: return `Downgraded: ${downgradeOf(event.body)}.`;
   }
 }
@@ -183,7 +270,7 @@ const processWords = {
 };
 const modeWords = { memo: 'On memo with', service: 'For service with', carrier: 'Carried by', loan: 'On loan to', return: 'Returned to' };
 
-const fateOf = paper => paper.withdrawn ? ', since withdrawn' : paper.denied ? ', since denied' : '';
+const fateOf = paper => paper.withdrawn ? ', since withdrawn' : paper.denied ? ', since denied' : paper.advised ? ', since discredited' : '';
 
 /** The heading of a step on the way of goods; nothing for events that a customer need not read. `who` is the signer. */
 export function stepOf(event, who) {
@@ -194,7 +281,10 @@ export function stepOf(event, who) {
     case 'release': return `${sellsOutside(body) ? 'Sold to' : modeWords[body.reason]} ${outsiderName(body)}`;
     case 'reenter': case 'reclaim': return `Back with ${who}`;
     case 'border_cross': return `Taken from ${country(body.from)} to ${country(body.to)}`;
-    case 'attest': return event.unconfirmed ? '' : capital(`${word('DocumentKind', body.kind)} of ${issuerName(event, who)}${fateOf(event)}`);
+    case 'attest': {
+      if (event.unconfirmed) return '';
+      return capital(body.own ? `${word('DocumentKind', body.kind)} of ${who}` : `copy of ${documentName(event)} filed by ${who}`) + fateOf(event);
+    }
     case 'attest_review': return `A filed document ${word('ReviewOutcome', body.outcome)} by ${event.issuer.name}`;
     case 'specify': return `Details filled in by ${who}`;
     case 'downgrade': return `Downgraded by ${who}: ${downgradeOf(body)}`;

@@ -2,6 +2,7 @@ package audit
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 
@@ -17,6 +18,7 @@ import (
 // Verify is 'custody verify'.
 func Verify(a *cli.App) *cobra.Command {
 	var policyPath, bundlePath, eventPath, out string
+	var documentPaths []string
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
 		Short: "Verify a declaration, a bundle, evidence, a disclosed value or a proof of an event, without any node",
@@ -26,6 +28,10 @@ event, without any node. The content of the file says which it is. It is checked
 
 For a declaration of origin, give its folder, its proof.zip or its JSON file. The declaration
 is computed again from the bundles in proof.zip and compared with the files that you gave.
+
+A bundle's advisories are read from NAME.advisories beside it. Warnings about the goods come
+first, and do not change the exit code. --document tells whether a file is one of the documents
+of a bundle or declaration, and whether that still counts; if not, the command fails.
 
 The keys of the associations may have changed since. A bundle shows that by itself. For
 the other files give --bundle too: any bundle of the ledger that is newer than the last
@@ -51,6 +57,13 @@ the members that this computer knows.`,
 			if err != nil {
 				return err
 			}
+			documents, err := hashDocuments(documentPaths)
+			if err != nil {
+				return err
+			}
+			if len(documents) > 0 && declared == nil && !bytes.HasPrefix(file, []byte("custody-bundle/")) {
+				return cli.Usage(cmd, "--document is for a bundle or a declaration, and %s is neither", args[0])
+			}
 			trust, err := proof.NewTrust(&a.Account, policyPath)
 			if err == nil && bundlePath != "" {
 				trust, err = cli.ExtendTrust(trust, bundlePath)
@@ -59,7 +72,7 @@ the members that this computer knows.`,
 				return err
 			}
 			if declared != nil {
-				return a.Show(declared.verify(trust, out))
+				return cmp.Or(a.Show(declared.verify(trust, out, documents)), documents.verdict())
 			}
 			if !bytes.HasPrefix(file, []byte("custody-bundle/")) { // all other proofs are text
 				file = keyfile.DecodeText(file)
@@ -67,7 +80,7 @@ the members that this computer knows.`,
 			var r cli.Result
 			switch {
 			case bytes.HasPrefix(file, []byte("custody-bundle/")):
-				r, err = verifyBundle(file, trust)
+				r, err = verifyBundle(args[0], file, trust, documents)
 			case bytes.HasPrefix(file, []byte("{")):
 				if shown, ok, readErr := dealer.ParseDisclosure(file); ok {
 					if err = readErr; err == nil {
@@ -91,13 +104,14 @@ the members that this computer knows.`,
 			if err != nil {
 				return cli.NotProvenWith(trust, args[0], err)
 			}
-			return a.Print(r)
+			return cmp.Or(a.Print(r), documents.verdict())
 		},
 	}
 	cmd.Flags().StringVar(&policyPath, "policy", "", "policy `file` of the ledger; default: the policy of the genesis")
 	cmd.Flags().StringVar(&bundlePath, "bundle", "", "bundle `file` of the ledger that shows how its policy changed")
 	cmd.Flags().StringVar(&eventPath, "event", "", "for a proof: `file` with the signed event (a SignedEvent message), or its entry as 'custody history -o json' prints it")
 	cmd.Flags().StringVar(&out, "out", "", "for a declaration: new `folder` to write its files to, as computed from the proof")
+	cmd.Flags().StringArrayVar(&documentPaths, "document", nil, "a `file` to look for among the documents on record; may be repeated")
 	return cmd
 }
 

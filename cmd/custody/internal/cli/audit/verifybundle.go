@@ -1,8 +1,11 @@
 package audit
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -11,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -18,12 +22,16 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
-func verifyBundle(file []byte, trust proof.Trust) (cli.Result, error) {
+func verifyBundle(path string, file []byte, trust proof.Trust, documents checkedFiles) (cli.Result, error) {
 	report, err := trust.Verify(file)
 	if err != nil {
 		return nil, err
 	}
-	return newBundleResult(report, trust)
+	lists, err := proof.ReadAdvisories(path, report)
+	if err != nil {
+		return nil, err
+	}
+	return newBundleResult(report, lists, trust, documents)
 }
 
 type bundleResult struct {
@@ -37,6 +45,7 @@ type bundleResult struct {
 	Changes     []uint64      `json:"policy_changes,omitempty"` // indexes of the handovers
 	Fingerprint string        `json:"ledger_fingerprint"`
 	Attention   []attention   `json:"attention,omitempty"`
+	Documents   checkedFiles  `json:"documents,omitempty"`
 	Parties     []partyBehind `json:"parties"`
 	Items       []provenItem  `json:"items"`
 	Proves      []string      `json:"proves"`
@@ -76,10 +85,10 @@ type holderSpan struct {
 	At     uint64 `json:"from_ms"`
 }
 
-func newBundleResult(b *bundle.Report, trust proof.Trust) (*bundleResult, error) {
+func newBundleResult(b *bundle.Report, lists advisory.Lists, trust proof.Trust, documents checkedFiles) (*bundleResult, error) {
 	r := &bundleResult{
 		Kind: "bundle", Ledger: b.Ledger.String(), Name: b.Genesis.Name, Size: b.Checkpoint.Size, Root: b.Checkpoint.Root.String(),
-		Quorum: b.Policy.Quorum, Changes: b.Handovers, Fingerprint: b.Ledger.Fingerprint(),
+		Quorum: b.Policy.Quorum, Changes: b.Handovers, Fingerprint: b.Ledger.Fingerprint(), Documents: documents,
 	}
 	for _, c := range b.Cosigned {
 		r.Cosigned = append(r.Cosigned, cosignedBy{c.Association, c.Node, c.At * 1000})
@@ -98,7 +107,7 @@ func newBundleResult(b *bundle.Report, trust proof.Trust) (*bundleResult, error)
 		}
 		r.Parties = append(r.Parties, behind)
 	}
-	g, err := provenance.OfBundle(b)
+	g, err := provenance.OfBundleAdvised(b, lists)
 	if err != nil {
 		return nil, err
 	}
@@ -108,6 +117,7 @@ func newBundleResult(b *bundle.Report, trust proof.Trust) (*bundleResult, error)
 			return nil, err
 		}
 		item.AddEvidence(g.Item(i.ID))
+		documents.search(g.Item(i.ID))
 		format.AddChanges(item.History, g)
 		for _, text := range item.Warnings {
 			r.Attention = append(r.Attention, attention{item.Item, text})
@@ -120,6 +130,13 @@ func newBundleResult(b *bundle.Report, trust proof.Trust) (*bundleResult, error)
 	currency, limit := cli.Currency(trust, b.Recoveries)
 	r.Currency, r.NotShown = currency, []string{limit}
 	r.conclude(b)
+	switch {
+	case slices.ContainsFunc(g.Subjects, func(i *provenance.Item) bool { return !i.UpstreamChecked() }):
+		r.NotShown = slices.Insert(r.NotShown, 1, "That no document behind the goods was withdrawn later. Ask the seller for the bundle's .advisories file.")
+	case len(lists) > 0:
+		oldest := slices.MinFunc(slices.Collect(maps.Values(lists)), func(a, b advisory.Signed) int { return cmp.Compare(a.At, b.At) })
+		r.Proves = append(r.Proves, "Enough associations have signed the list of advisories on the goods, as of "+telling.Moment(oldest.At)+".")
+	}
 	return r, nil
 }
 
@@ -212,6 +229,7 @@ func (r *bundleResult) Text(w io.Writer) {
 		}
 		fmt.Fprintln(w)
 	}
+	r.Documents.write(w)
 	fmt.Fprintf(w, "The bundle verifies.\n\nLedger %s\n  id             %s\n  fingerprint    %s\n", r.Name, r.Ledger, r.Fingerprint)
 	fmt.Fprintf(w, "  checkpoint     %d entries, root %s\n", r.Size, r.Root)
 	for _, c := range r.Cosigned {

@@ -65,17 +65,18 @@ func declarationFolder(path string) (*declarationFiles, error) {
 type declarationResult struct {
 	Kind string `json:"kind"`
 	declaration.Overview
-	Bundles    int      `json:"bundles"`
-	Checked    []string `json:"files_checked"`
-	NotChecked []string `json:"files_not_checked"`
-	Written    string   `json:"written,omitempty"`
-	Proves     []string `json:"proves"`
-	NotShown   []string `json:"does_not_prove"`
+	Bundles    int          `json:"bundles"`
+	Checked    []string     `json:"files_checked"`
+	NotChecked []string     `json:"files_not_checked"`
+	Written    string       `json:"written,omitempty"`
+	Documents  checkedFiles `json:"documents,omitempty"`
+	Proves     []string     `json:"proves"`
+	NotShown   []string     `json:"does_not_prove"`
 	proof.Currency
 }
 
 // verify writes the recomputed files to the folder out, unless that is "".
-func (files *declarationFiles) verify(trust proof.Trust, out string) (*declarationResult, error) {
+func (files *declarationFiles) verify(trust proof.Trust, out string, documents checkedFiles) (*declarationResult, error) {
 	archive, size, err := openRegular(files.archive)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("%s is missing: a declaration is checked with its proof; ask the sender for it, and put it there", files.archive)
@@ -85,17 +86,17 @@ func (files *declarationFiles) verify(trust proof.Trust, out string) (*declarati
 	}
 	defer archive.Close()
 	var recoveries []bundle.Recovery
-	p, err := declaration.Verify(archive, size, func(file []byte) (*bundle.Report, error) {
+	p, err := declaration.VerifyEach(archive, size, func(file []byte) (*bundle.Report, error) {
 		proved, err := trust.Verify(file)
 		if err == nil && len(proved.Recoveries) > len(recoveries) {
 			recoveries = proved.Recoveries
 		}
 		return proved, err
-	})
+	}, documents.search)
 	if err != nil {
 		return nil, cli.NotProvenWith(trust, files.archive, err)
 	}
-	r := &declarationResult{Kind: "declaration", Overview: p.Overview, Bundles: p.Bundles(), NotChecked: []string{}, Written: out}
+	r := &declarationResult{Kind: "declaration", Overview: p.Overview, Bundles: p.Bundles(), NotChecked: []string{}, Written: out, Documents: documents}
 	for _, name := range declaration.Files {
 		switch path := files.copies[name]; {
 		case path != "":
@@ -173,6 +174,10 @@ func (r *declarationResult) conclude(p *declaration.Proof, caveat string) {
 }
 
 func (r *declarationResult) Text(w io.Writer) {
+	if len(r.Warnings) > 0 {
+		fmt.Fprintf(w, "ATTENTION: the record is genuine, but has %s about the goods; see below.\n\n", telling.Count(len(r.Warnings), "warning"))
+	}
+	r.Documents.write(w)
 	fmt.Fprintf(w, "The declaration verifies: it follows from the ledger's record.\n\n  fingerprint  %s\n  ledger       %s, %s\n", r.Fingerprint, r.LedgerName, r.Ledger)
 	fmt.Fprintf(w, "  checked      %s\n", telling.List(r.Checked, "and"))
 	if len(r.NotChecked) > 0 {

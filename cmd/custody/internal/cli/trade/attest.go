@@ -83,7 +83,7 @@ that this kind of document allows.`,
 	f.BoolVarP(&action.Yes, "yes", "y", false, "do not ask before a supplier's name or a contrary finding is recorded")
 	cli.Require(cmd, "kind", "file", "claims")
 	cmd.AddCommand(
-		attestWithdrawCommand(a),
+		attestWithdrawCommand(a), copiesCommand(a), answerCopiesCommand(a),
 		reviewCommand(a, "confirm", "Accredited issuer: say that a filed copy is of your document, and reads as it does", custodyv1.ReviewOutcome_REVIEW_OUTCOME_CONFIRMED),
 		reviewCommand(a, "deny", "Accredited issuer: say that a filed copy is not of your document, or reads otherwise", custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED),
 	)

@@ -78,8 +78,13 @@ func showItem(ctx context.Context, a *cli.App, item ledger.ItemID) error {
 	if err := r.followPiece(ctx, s, response.Item); err != nil {
 		return err
 	}
-	r.Warn(s.Doubts(ctx, response.Item)...)
-	r.addEvidence(ctx, s, response.Item)
+	if listed := r.addEvidence(ctx, s, response.Item); !listed {
+		r.Warn(s.Doubts(ctx, response.Item)...)
+	} else if notice, err := s.Client.ItemNotice(ctx, item); err == nil {
+		for _, stranger := range notice.Unconfirmed {
+			r.Notes = append(r.Notes, dealer.UnconfirmedText(stranger))
+		}
+	}
 	r.AsOfIndex = response.AsOfIndex
 	at := format.NewReadAt(response.ReadAt, response.Item.LastIndex)
 	r.ReadAt = &at
@@ -135,11 +140,13 @@ func newShownItem(ctx context.Context, s *dealer.Service, view *custodyv1.ItemVi
 		cmp.Or(pictureErr, err, inheritedErr, reportedErr)
 }
 
-// addEvidence says who says so, if the reader may have the item's record.
-func (r *shownItem) addEvidence(ctx context.Context, s *dealer.Service, view *custodyv1.ItemView) {
+// addEvidence says who says so, if the reader may have the item's record. It reports whether that had an advisory list.
+func (r *shownItem) addEvidence(ctx context.Context, s *dealer.Service, view *custodyv1.ItemView) (listed bool) {
 	if g := dealer.Record(ctx, s.Client, ledger.ItemID(view.Item)); g != nil {
 		r.AddEvidence(g.Subjects[0])
+		_, listed = g.Subjects[0].Advisories()
 	}
+	return listed
 }
 
 // followPiece shows a part in the state of its outermost piece, as far as the reader may see that.

@@ -1,0 +1,110 @@
+package audit
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// checkedFile is a reader's file, and the documents on record that have its hash.
+type checkedFile struct {
+	File     string          `json:"file"`
+	SHA256   string          `json:"sha256"`
+	OnRecord bool            `json:"on_record"`
+	Counts   bool            `json:"counts"` // it is on record, and no filing of it is discredited
+	Filings  []filedDocument `json:"filings,omitempty"`
+
+	hash []byte
+}
+
+type filedDocument struct {
+	Event    string `json:"event"`
+	Item     string `json:"item"` // that rests on it
+	Document string `json:"document"`
+	Basis    string `json:"basis"`
+	Counts   bool   `json:"counts"`
+	Text     string `json:"text"`
+
+	stranger bool
+}
+
+// checkedFiles are the files of --document.
+type checkedFiles []*checkedFile
+
+func hashDocuments(paths []string) (files checkedFiles, err error) {
+	for _, path := range paths {
+		f, size, err := openRegular(path)
+		if err != nil {
+			return nil, err
+		}
+		f.Close()
+		if size == 0 {
+			return nil, fmt.Errorf("%s is empty, so it is no document", path)
+		}
+		hash, err := cli.HashFile(path)
+		if err != nil {
+			return nil, err
+		}
+		files = append(files, &checkedFile{File: path, SHA256: fmt.Sprintf("%x", hash), hash: hash})
+	}
+	return files, nil
+}
+
+// search adds the filings of each file in the history of an item.
+func (files checkedFiles) search(item *provenance.Item) {
+	if len(files) == 0 {
+		return
+	}
+	for _, a := range item.Papers() {
+		for _, f := range files {
+			if !bytes.Equal(a.Attest.DocumentSha256, f.hash) || slices.ContainsFunc(f.Filings, func(d filedDocument) bool { return d.Event == a.ID.String() }) {
+				continue
+			}
+			d := filedDocument{
+				Event: a.ID.String(), Item: item.ID.String(), Document: telling.DocumentTitle(a), Basis: a.Basis.String(),
+				Counts: a.Stands(), Text: telling.Names{InWords: true}.Standing(a), stranger: a.Unconfirmed,
+			}
+			for _, w := range item.Warnings() {
+				if w.Code == provenance.WarningRecalled && w.Document == a {
+					d.Counts, d.Text = false, "It does not count. "+telling.Names{InWords: true}.Warning(w)
+				}
+			}
+			if d.Counts && !item.UpstreamChecked() {
+				d.Text += " Whether it was withdrawn later is not checked."
+			}
+			f.OnRecord, f.Filings = true, append(f.Filings, d)
+			f.Counts = slices.ContainsFunc(f.Filings, func(d filedDocument) bool { return d.Counts }) &&
+				!slices.ContainsFunc(f.Filings, func(d filedDocument) bool { return !d.Counts && !d.stranger })
+		}
+	}
+}
+
+func (files checkedFiles) write(w io.Writer) {
+	for _, f := range files {
+		if !f.OnRecord {
+			fmt.Fprintf(w, "%s is NOT on record: no document of these goods is this file. A new scan or a copy saved again is another file.\n", f.File)
+		}
+		for _, d := range f.Filings {
+			fmt.Fprintf(w, "%s is on record as the %s, for item %.8s. %s\n", f.File, d.Document, d.Item, d.Text)
+		}
+	}
+	if len(files) > 0 {
+		fmt.Fprintln(w)
+	}
+}
+
+// verdict returns an error unless every file is on record and counts.
+func (files checkedFiles) verdict() error {
+	for _, f := range files {
+		if !f.Counts {
+			return &cli.ExitError{Err: errors.New(f.File + " is not a document that counts for these goods"), Code: cli.ExitTampered, Hint: "The record itself verifies."}
+		}
+	}
+	return nil
+}

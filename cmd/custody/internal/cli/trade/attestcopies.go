@@ -1,0 +1,185 @@
+package trade
+
+import (
+	"encoding/csv"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// recordsBytesMax bounds an issuer's table.
+const recordsBytesMax = 32 << 20
+
+func copiesCommand(a *cli.App) *cobra.Command {
+	var all bool
+	var table string
+	cmd := &cobra.Command{
+		Use:   "copies [--csv FILE]",
+		Short: "Accredited issuer: list the copies filed in your name that wait for an answer",
+		Long: `List the copies that name you as their issuer, by your accredited name or its initials.
+You see each document as it was filed, and nothing of who filed it or has the goods.
+Fill in the column verdict of the --csv file, and give it to 'custody attest answer'.`,
+		Args: cobra.NoArgs,
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, _ []string) error {
+			copies, err := s.Copies(cmd.Context())
+			if !all {
+				copies = slices.DeleteFunc(copies, func(c dealer.FiledCopy) bool { return c.Answer != "" })
+			}
+			if err == nil && table != "" {
+				err = keyfile.StreamNew(table, 0o644, copyList{copies}.writeTable)
+			}
+			return a.Show(copyList{copies}, err)
+		}),
+	}
+	cmd.Flags().BoolVar(&all, "all", false, "also those that you have answered")
+	cmd.Flags().StringVar(&table, "csv", "", "new `file` to write the list to")
+	return cli.Everyday(cmd)
+}
+
+type copyList struct {
+	Copies []dealer.FiledCopy `json:"copies"`
+}
+
+func (l copyList) Text(w io.Writer) {
+	if len(l.Copies) == 0 {
+		fmt.Fprintln(w, "No copy waits for your answer, as one node says.")
+	}
+	for _, c := range l.Copies {
+		fmt.Fprintf(w, "%s\n  file   %s\n  event  %s\n", copyText(c), c.SHA256, c.Event)
+	}
+}
+
+func copyText(c dealer.FiledCopy) string {
+	return words.OneLine(words.Join(" ", c.Kind, c.Number) + words.After(", states ", c.States) + words.After(": ", c.Answer+c.Why))
+}
+
+// writeTable begins each filer's text with a word of its own, so that none is a formula.
+func (l copyList) writeTable(w io.Writer) error {
+	rows := [][]string{{"kind", "number", "as filed", "verdict", "sha256", "event"}}
+	for _, c := range l.Copies {
+		rows = append(rows, []string{c.Kind, c.Number, words.After("states ", c.States), c.Answer, c.SHA256, c.Event})
+	}
+	return csv.NewWriter(w).WriteAll(rows)
+}
+
+func answerCopiesCommand(a *cli.App) *cobra.Command {
+	var folder string
+	var dryRun bool
+	var action cli.Action
+	cmd := &cobra.Command{
+		Use:   "answer [TABLE] [--files FOLDER]",
+		Short: "Accredited issuer: confirm or deny many filed copies from your own records",
+		Long: `Answer the copies that 'custody attest copies' lists, from a CSV file or workbook with the
+columns number and verdict (confirm or deny), and optionally sha256 and countries. A row with
+an event answers that one copy, as it was filed.
+
+--files names a folder of your own documents, each named by its number: 1000105.pdf. Only a
+copy of the very file is then confirmed. A copy that is another file, or states more than your
+row has, is neither confirmed nor denied: it is listed for you to look at.`,
+		Args: cobra.MaximumNArgs(1),
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, args []string) error {
+			if len(args) == 0 && folder == "" {
+				return cli.Usage(cmd, "give a table of your records, or --files")
+			}
+			records, err := readRecords(args, folder)
+			if err != nil {
+				return err
+			}
+			copies, err := s.Copies(cmd.Context())
+			if err != nil {
+				return err
+			}
+			r := answeredCopies{DryRun: dryRun}
+			if r.Answered, r.Waiting = dealer.Judge(copies, records); dryRun || len(r.Answered) == 0 {
+				return a.Print(r)
+			}
+			if !action.Yes {
+				if err := a.Confirm(r.lines() + "Sign " + telling.Count(len(r.Answered), "answer") + " in your public name?"); err != nil {
+					return err
+				}
+			}
+			action.Print = func(*dealer.Result) error { return nil }
+			for _, round := range dealer.AnswerRounds(r.Answered) {
+				plan := func(s *dealer.Service) ([]*dealer.Plan, error) { return s.PlanAnswers(cmd.Context(), round) }
+				if err := action.Commit(cmd.Context(), a, plan); err != nil {
+					return fmt.Errorf("not all answers are recorded; run this again for the rest: %w", err)
+				}
+			}
+			return a.Print(r)
+		}),
+	}
+	cmd.Flags().StringVar(&folder, "files", "", "`folder` of your own documents, each named by its number")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show the answers, and sign nothing")
+	cmd.Flags().BoolVarP(&action.Yes, "yes", "y", false, "do not ask")
+	return cli.Everyday(cmd)
+}
+
+func readRecords(tables []string, folder string) (records []dealer.IssuerRecord, err error) {
+	for _, path := range tables {
+		content, err := keyfile.ReadLimited(path, recordsBytesMax)
+		if err != nil {
+			return nil, err
+		}
+		if records, err = dealer.ReadIssuerRecords(content); err != nil {
+			return nil, fmt.Errorf("%s: %w", path, err)
+		}
+	}
+	if folder == "" {
+		return records, nil
+	}
+	entries, err := os.ReadDir(folder)
+	if err != nil {
+		return nil, err
+	}
+	files := map[string][][]byte{}
+	for _, entry := range entries {
+		if name := entry.Name(); entry.Type().IsRegular() {
+			hash, err := cli.HashFile(filepath.Join(folder, name))
+			if err != nil {
+				return nil, err
+			}
+			number := dealer.DocumentNumber(strings.TrimSuffix(name, filepath.Ext(name)))
+			files[number] = append(files[number], hash)
+		}
+	}
+	return dealer.WithFiles(records, files, len(tables) > 0), nil
+}
+
+type answeredCopies struct {
+	Answered []dealer.FiledCopy `json:"answered,omitempty"`
+	Waiting  []dealer.FiledCopy `json:"waiting,omitempty"`
+	DryRun   bool               `json:"dry_run,omitempty"`
+}
+
+func (r answeredCopies) lines() string {
+	var text strings.Builder
+	for _, c := range r.Answered {
+		fmt.Fprintln(&text, copyText(c))
+	}
+	return text.String()
+}
+
+func (r answeredCopies) Text(w io.Writer) {
+	fmt.Fprint(w, r.lines())
+	for _, c := range r.Waiting {
+		if c.Why != "" {
+			fmt.Fprintf(w, "Not answered: %s; event %s\n", copyText(c), c.Event)
+		}
+	}
+	done := "Answered"
+	if r.DryRun {
+		done = "Nothing was signed. Would answer"
+	}
+	fmt.Fprintf(w, "%s: %d. Still waiting: %d.\n", done, len(r.Answered), len(r.Waiting))
+}
