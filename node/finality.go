@@ -36,6 +36,7 @@ func (n *Node) startCosigner(identity *Identity, file []byte, folder server, opt
 	n.cosigner, err = cosign.New(cosign.Config{
 		Node: n.server.Node, LedgerID: n.id, Genesis: n.genesis, GenesisFile: file,
 		Keys: identity.keys(), Ledger: ownLedger{n}, Peers: cosignCalls{n.calls, ownLedger{n}}, Snapshot: n.store.Snapshot, Members: n.roster,
+		Lists: n.advisories.Payloads, SignLists: n.calls.SignAdvisories,
 		Rejoining: folder.Origin == originRejoined && !folder.Joined,
 		Witnesses: witnesses, WitnessWait: n.config.WitnessWait, Keep: kept.keep, Stop: n.stopProcess,
 		Clock: options.Clock, Logger: n.logger, Metrics: n.registry,

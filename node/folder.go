@@ -23,6 +23,7 @@ import (
 //
 //	server.json   whose folder this is; written last, when the rest is complete
 //	ledger/       the store
+//	advisories/   an index of the ledger, which is rebuilt if it is missing
 //	raft/         the raft log and the votes
 //	joining/      invitations and requests for admission
 //	damaged.txt   what is wrong with the store, if a run has found damage

@@ -76,6 +76,9 @@ func (n *Node) close() error {
 	ctx, cancel := context.WithTimeout(context.Background(), callsPatience)
 	defer cancel()
 	n.tracer.Close(ctx)
+	if n.advisories != nil {
+		errs = append(errs, n.advisories.Close())
+	}
 	if n.store != nil {
 		errs = append(errs, n.store.Close())
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/advisories"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/cosign"
@@ -96,21 +97,22 @@ type Node struct {
 	faulty   atomic.Bool // a mistake of this program was caught
 
 	// Each is stopped by Close, in the reverse of this order.
-	store    *store.Store
-	tracer   *tracing.Tracer // nil: nothing is traced
-	web      *web.Server
-	metrics  *web.Server // nil: web serves them
-	port     *consensus.Peers
-	calls    *peer.Client
-	book     *addressBook
-	evidence *evidence
-	shares   *share.Shares
-	cosigner *cosign.Cosigner
-	peers    *peer.Server
-	replica  atomic.Pointer[replica.Replica] // HTTP and peers ask it while it is being started
-	api      *api.Server
-	links    atomic.Pointer[api.Server] // api again, for HTTP, which starts before it
-	backups  *backup.Server             // nil: none can be made while the node runs
+	store      *store.Store
+	advisories *advisories.Index
+	tracer     *tracing.Tracer // nil: nothing is traced
+	web        *web.Server
+	metrics    *web.Server // nil: web serves them
+	port       *consensus.Peers
+	calls      *peer.Client
+	book       *addressBook
+	evidence   *evidence
+	shares     *share.Shares
+	cosigner   *cosign.Cosigner
+	peers      *peer.Server
+	replica    atomic.Pointer[replica.Replica] // HTTP and peers ask it while it is being started
+	api        *api.Server
+	links      atomic.Pointer[api.Server] // api again, for HTTP, which starts before it
+	backups    *backup.Server             // nil: none can be made while the node runs
 
 	// A read-only follower has these in place of peers, cosigner and replica.
 	source   *grpc.ClientConn
@@ -218,6 +220,9 @@ func (n *Node) open(options Options, serve func(listeners) error) error {
 	if n.store.LedgerID() != n.id {
 		return fmt.Errorf("the store in %s holds another ledger than the genesis names; %s", n.config.DataDir, compareGenesis)
 	}
+	if err := n.openAdvisories(); err != nil {
+		return err
+	}
 	listeners, err := n.listen()
 	if err != nil {
 		return err
@@ -241,6 +246,7 @@ func (n *Node) open(options Options, serve func(listeners) error) error {
 	n.every(restPause, n.store.LearnItemKeys)
 	n.every(restPause, n.store.LoadItems)
 	n.every(scrubPause, n.scrub)
+	n.running.Go(n.indexAdvisories)
 	n.running.Go(n.fillRights)
 	n.logger.Info("listening", "peers", n.addresses.Peer, "clients", n.addresses.Client, "http", n.addresses.HTTP)
 	return nil
@@ -379,7 +385,7 @@ func (n *Node) startPeers(identity *Identity, file []byte, folder server, listen
 		return err
 	}
 	backend := forPeers{Cosigner: n.cosigner, ownLedger: ownLedger{n}, addressBook: n.book}
-	n.peers = peer.Serve(n.port.GRPC(), peer.ServerConfig{Backend: backend, Witness: backend, Governor: backend, Logger: n.logger})
+	n.peers = peer.Serve(n.port.GRPC(), peer.ServerConfig{Backend: backend, Witness: backend, Governor: backend, Adviser: n.cosigner, Logger: n.logger})
 	return nil
 }
 
@@ -416,6 +422,7 @@ func (n *Node) startAPI(identity *Identity, genesis []byte, folder server, liste
 	config.Association, config.Joining = n.association, n.openJoining(genesis, clock)
 	config.Finality, config.WantFinal = n.Replica(), n.cosigner.Want
 	config.Signer, config.StatementSigner = n.cosigner, n.cosigner
+	config.AdvisorySigner = n.cosigner
 	config.Governor, config.Choose = n.Replica(), n.certificate
 	config.IsFollower = n.config.isFollower
 	backend := diskAware{described{n.Replica(), n.cosigner, n.book}, n.disk}
@@ -432,7 +439,7 @@ func (n *Node) apiConfig(certificate tls.Certificate) api.Config {
 		OpenReads: n.config.OpenReads, LocalReads: n.config.LocalReads, Readers: newReaders(n.config.Readers, time.Now, n.logger),
 		PartiesChangedAt: n.store.PartiesChangedAt, Reflection: n.config.Reflection, SoftwareVersion: version.Release(),
 		ConnectionsMax: n.config.Limits.ClientConnections, StreamsPerConnection: n.config.Limits.StreamsPerConnection,
-		ConnectionAge: n.config.Limits.ConnectionAge, Shares: n.shares,
+		ConnectionAge: n.config.Limits.ConnectionAge, Shares: n.shares, Advisories: n.advisories,
 		Logger: n.logger, Metrics: n.registry, Tracer: n.tracer, OnFault: n.noteFault,
 	}
 }

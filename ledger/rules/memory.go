@@ -58,7 +58,7 @@ func (m *Memory) Write(c Changes) {
 		m.Papers[p.ID] = p
 	}
 	for _, claim := range c.Claims {
-		m.claim(claim)
+		m.claims[claim.Item] = claim.Apply(m.claims[claim.Item])
 	}
 	for _, r := range c.Registrations {
 		m.registrations[registrationKey{r.Party, r.Reference}] = r.Item
@@ -68,17 +68,17 @@ func (m *Memory) Write(c Changes) {
 	}
 }
 
-// claim replaces the slice of an item, which a reader or a clone may hold. A claim
-// that stands already keeps its place.
-func (m *Memory) claim(c Claim) {
-	ids := slices.Clone(m.claims[c.Item])
+// Apply returns an item's outside ids after the claim, in a new slice, since a reader or a clone may hold the
+// old one. A claim that stands already keeps its place.
+func (c Claim) Apply(ids []OutsideID) []OutsideID {
+	ids = slices.Clone(ids)
 	switch at := slices.Index(ids, c.ID); {
 	case c.Stands && at < 0:
 		ids = append(ids, c.ID)
 	case !c.Stands && at >= 0:
 		ids = slices.Delete(ids, at, at+1)
 	}
-	m.claims[c.Item] = ids
+	return ids
 }
 
 // Record says which entry holds an event.

@@ -39,6 +39,16 @@ func numberKeyOf(id rules.OutsideID) numberKey {
 	return numberKey{kindReport, strings.TrimPrefix(id.Number, id.Issuer)}
 }
 
+// NumberKey returns a text that is equal for all ids of which SameNumber may hold.
+func NumberKey(id rules.OutsideID) string {
+	key := numberKeyOf(id)
+	return string(rune(key.kind)) + key.number
+}
+
+// SameNumber reports whether two ids name the same goods. Reports and inscriptions count alike, and the issuer may
+// be spelt out, abbreviated or, beside a long number, absent.
+func SameNumber(a, b rules.OutsideID) bool { return sameNumber(a, b) }
+
 func sameNumber(a, b rules.OutsideID) bool {
 	if numberKeyOf(a) != numberKeyOf(b) {
 		return false

@@ -16,6 +16,8 @@ var ErrNotShared = errors.New("the link has expired or shows nothing")
 type Shared struct {
 	Bundle []byte   // as the link's signer would get it
 	Alerts []string // see Alerts
+	// Advisories is the file of signed lists for the bundle; nil if no quorum signed them.
+	Advisories []byte
 }
 
 // Alerts lists which of "disputed", "held", "lost", "recalled" and "stolen" hold now for an item,

@@ -37,6 +37,24 @@ func Standings(l Ledger, party ledger.PartyID, id ledger.ItemID) ([]Standing, er
 	return downstream(l, party, id)
 }
 
+// Direct is Standings without those that a party has only through what was made of the item.
+func Direct(l Ledger, party ledger.PartyID, item rules.Item) ([]Standing, error) {
+	return direct(l, party, item)
+}
+
+// Concerns reports whether a party is told unasked of advisories on an item: it owns or holds the item, is offered
+// it, or sold it to a non-member.
+func Concerns(l Ledger, party ledger.PartyID, item rules.Item) bool {
+	piece := Outermost(l, item)
+	return SoldBy(piece, party) || len(present(l.Head().RecordedAt, party, piece)) > 0
+}
+
+// Owns reports whether a party has a share in an item, or answers for it as its seller to a non-member.
+func Owns(l Ledger, party ledger.PartyID, item rules.Item) bool {
+	piece := Outermost(l, item)
+	return SoldBy(piece, party) || slices.Contains(present(l.Head().RecordedAt, party, piece), Standing{Relation: Owner})
+}
+
 // direct lists what a party is and was to an item itself, or to the piece that it is
 // set in, whose custody and title count. Of who sees everything now, the past is not
 // looked up.

@@ -111,6 +111,10 @@ func (s Sight) Any() bool { return s.State > 0 }
 // Whole tells whether the caller sees everything.
 func (s Sight) Whole() bool { return s.State == Now && s.History == Now }
 
+// Advised reports whether the caller may have the item's advisories. Only a former holder without title may not:
+// a former owner could get them through a share link of its own.
+func (s Sight) Advised() bool { return s.State == Now || s.History > 0 }
+
 // Decide says what a caller sees of a subject; of Items, with all its standings to the
 // item asked about. Without standings it sees none.
 func Decide(kind Kind, subject Subject, standings ...Standing) Sight {

@@ -65,11 +65,19 @@ const (
 	madeUpNumber  = "6200000001"
 )
 
-func (m *market) file(name, by string, kind custodyv1.DocumentKind, issuer, number string) {
-	m.do(by, &custodyv1.Event{Body: &custodyv1.Event_Attest{Attest: &custodyv1.Attest{
-		Item: m.named(name).Item, Kind: kind, Issuer: issuer, Number: number, DocumentSha256: bytes.Repeat([]byte{1}, 32),
+func (m *market) file(name, by string, kind custodyv1.DocumentKind, issuer, number string) ledger.EventID {
+	return m.do(by, &custodyv1.Event{Body: &custodyv1.Event_Attest{Attest: &custodyv1.Attest{
+		Item: m.named(name).Item, Kind: kind, Issuer: issuer, Number: number, DocumentSha256: madeUpFile,
 		Claims: []*custodyv1.ClaimMade{{Claim: custodyv1.Claim_CLAIM_MASS, Level: custodyv1.Evidence_EVIDENCE_STATED}},
-	}}})
+	}}}).Event
+}
+
+var madeUpFile = bytes.Repeat([]byte{1}, 32)
+
+func (m *market) withdraw(name, by string, document ledger.EventID) ledger.EventID {
+	return m.do(by, &custodyv1.Event{Body: &custodyv1.Event_AttestWithdraw{AttestWithdraw: &custodyv1.AttestWithdraw{
+		Item: m.named(name).Item, Attestation: document[:], Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_FORGED,
+	}}}).Event
 }
 
 // follow returns the last entry on goods that a link shows, or 0 if it shows nothing, and its alerts.

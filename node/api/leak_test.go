@@ -59,6 +59,10 @@ func (m *market) stock(rival, partner string) *trade {
 func TestRivalsLearnNothing(t *testing.T) {
 	m := newMarket(t)
 	theirs, own := m.stock("rival", "last"), m.stock("maker", "buyer")
+	for _, party := range []string{"rival", "maker"} {
+		m.withdraw(party+" 1", party, m.file(party+" 1", party, gradingReport, "GIA", madeUpNumber))
+		m.file(party+" 2", party, gradingReport, "GIA", madeUpNumber+"2")
+	}
 	m.Finalize()
 	from, _ := m.Backend.Store.Head()
 	end := m.register("end", "maker")
@@ -83,6 +87,18 @@ func TestRivalsLearnNothing(t *testing.T) {
 		},
 		custodyv1.LedgerService_ListChanged_FullMethodName: {
 			&custodyv1.ListChangedRequest{Party: self[:]}, &custodyv1.ListChangedRequest{Party: rival[:]},
+		},
+		custodyv1.AdvisoryService_GetAdvisories_FullMethodName: {
+			&custodyv1.GetAdvisoriesRequest{Subjects: []*custodyv1.AdvisorySubject{{Item: own.items[1][:]}, {Item: own.items[2][:]}}},
+		},
+		custodyv1.AdvisoryService_ListAdvisories_FullMethodName: {
+			&custodyv1.ListAdvisoriesRequest{}, &custodyv1.ListAdvisoriesRequest{Party: self[:]}, &custodyv1.ListAdvisoriesRequest{Party: rival[:]},
+		},
+		custodyv1.AdvisoryService_Trace_FullMethodName: {
+			&custodyv1.TraceRequest{From: &custodyv1.TraceRequest_Party{Party: rival[:]}},
+			&custodyv1.TraceRequest{From: &custodyv1.TraceRequest_Party{Party: partner[:]}},
+			&custodyv1.TraceRequest{From: &custodyv1.TraceRequest_Party{Party: self[:]}},
+			&custodyv1.TraceRequest{From: &custodyv1.TraceRequest_DocumentSha256{DocumentSha256: madeUpFile}},
 		},
 		custodyv1.LedgerService_GetParty_FullMethodName:  {&custodyv1.GetPartyRequest{Party: rival[:]}},
 		custodyv1.LedgerService_GetStatus_FullMethodName: {&custodyv1.GetStatusRequest{}},
@@ -155,6 +171,9 @@ func (s *spy) about(known bool, item ledger.ItemID, offer ledger.EventID) {
 		"history":    {custodyv1.LedgerService_ItemHistory_FullMethodName, &custodyv1.ItemHistoryRequest{Item: item[:]}},
 		"bundle":     {custodyv1.LedgerService_GetBundle_FullMethodName, &custodyv1.GetBundleRequest{Items: [][]byte{item[:]}}},
 		"offer":      {custodyv1.LedgerService_GetBundle_FullMethodName, &custodyv1.GetBundleRequest{Offer: offer[:]}},
+		"advisories": {custodyv1.AdvisoryService_GetAdvisories_FullMethodName, &custodyv1.GetAdvisoriesRequest{Subjects: []*custodyv1.AdvisorySubject{{Item: item[:]}}}},
+		"notice":     {custodyv1.AdvisoryService_ListAdvisories_FullMethodName, &custodyv1.ListAdvisoriesRequest{Item: item[:]}},
+		"trace":      {custodyv1.AdvisoryService_Trace_FullMethodName, &custodyv1.TraceRequest{From: &custodyv1.TraceRequest_Item{Item: item[:]}}},
 		"watch":      {custodyv1.LedgerService_Watch_FullMethodName, &custodyv1.WatchRequest{Item: item[:]}},
 	} {
 		answer := s.call(question.method, question.request)
@@ -212,7 +231,7 @@ func (s *spy) isEnd(entry *custodyv1.RawEntry) bool {
 // answerOf makes an empty answer of a method.
 func answerOf(method string) proto.Message {
 	service, name, _ := strings.Cut(strings.TrimPrefix(method, "/"), "/")
-	for _, file := range []protoreflect.FileDescriptor{custodyv1.File_custody_v1_ledger_proto, custodyv1.File_custody_v1_audit_proto} {
+	for _, file := range []protoreflect.FileDescriptor{custodyv1.File_custody_v1_ledger_proto, custodyv1.File_custody_v1_audit_proto, custodyv1.File_custody_v1_advisory_proto} {
 		s := file.Services().ByName(protoreflect.FullName(service).Name())
 		if s == nil {
 			continue
@@ -230,6 +249,7 @@ var answers = []proto.Message{
 	&custodyv1.GetItemResponse{}, &custodyv1.ItemHistoryResponse{}, &custodyv1.ListItemsResponse{}, &custodyv1.GetPartyResponse{}, &custodyv1.ListChangedResponse{},
 	&custodyv1.GetBundleResponse{}, &custodyv1.WatchResponse{}, &custodyv1.GetStatusResponse{}, &custodyv1.EntriesResponse{},
 	&custodyv1.GetPolicyResponse{}, &custodyv1.GetPolicyProofResponse{}, &custodyv1.GetCheckpointResponse{}, &custodyv1.GetInclusionProofResponse{},
+	&custodyv1.GetAdvisoriesResponse{}, &custodyv1.ListAdvisoriesResponse{}, &custodyv1.TraceResponse{},
 }
 
 // fetch keeps what a page says.

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/advisories"
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/share"
 )
@@ -75,7 +76,9 @@ func worldly(err error, write bool) (f *fault, logged bool) {
 		}, false
 	case errors.Is(err, consensus.ErrTooLarge):
 		return invalid(ledger.GroupTooLarge, "group", fmt.Sprintf("the events take more than the %d bytes of one Raft entry; send them in smaller groups", consensus.CommandBytesMax)), false
-	case errors.Is(err, contract.ErrBehind):
+	case errors.Is(err, contract.ErrNoAdvisories):
+		return &fault{code: codes.FailedPrecondition, reason: contract.ReasonMethodClosed, message: err.Error()}, false
+	case errors.Is(err, contract.ErrBehind), errors.Is(err, advisories.ErrBehind):
 		return &fault{code: codes.Unavailable, reason: contract.ReasonCatchingUp, retry: retryCatchUp, message: printable(err.Error(), messageBytesMax)}, false
 	case errors.Is(err, consensus.ErrCatchingUp):
 		return &fault{

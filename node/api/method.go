@@ -56,6 +56,11 @@ var methods = map[string]method{
 	custodyv1.GovernanceService_GetProgress_FullMethodName:      {shows: access.Public, anyRules: true},
 	custodyv1.GovernanceService_SubmitResolution_FullMethodName: {shows: access.Public, write: true},
 
+	// Registered only with Config.Advisories.
+	custodyv1.AdvisoryService_GetAdvisories_FullMethodName:  {shows: access.Items, long: true},
+	custodyv1.AdvisoryService_ListAdvisories_FullMethodName: {shows: access.Items, long: true},
+	custodyv1.AdvisoryService_Trace_FullMethodName:          {shows: access.Items, long: true},
+
 	// Registered only with Config.Joining.
 	custodyv1.JoinService_GetInvitation_FullMethodName:    {shows: access.Public},
 	custodyv1.JoinService_BindInvitation_FullMethodName:   {shows: access.Public},
@@ -67,6 +72,9 @@ var methods = map[string]method{
 	// Registered only with Config.IsFollower.
 	custodyv1.FollowerService_Fetch_FullMethodName:         {shows: access.Log, followers: true},
 	custodyv1.FollowerService_GetStatements_FullMethodName: {shows: access.Log, followers: true, pass: true},
+
+	// Registered only with both.
+	custodyv1.AdvisoryFollowerService_GatherAdvisories_FullMethodName: {shows: access.Log, followers: true, long: true},
 
 	healthv1.Health_Check_FullMethodName: {shows: access.Public, anyRules: true},
 	healthv1.Health_List_FullMethodName:  {shows: access.Public, anyRules: true},

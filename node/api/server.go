@@ -24,6 +24,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/advisories"
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/share"
 	"github.com/custodyledger/custodyledger/node/tracing"
@@ -144,6 +145,9 @@ type Config struct {
 	// StatementSigner gathers statements of several nodes. Default: there are none, and no
 	// bundles.
 	StatementSigner StatementSigner
+	// Advisories and AdvisorySigner are needed together. Default: AdvisoryService is not offered.
+	Advisories     *advisories.Index
+	AdvisorySigner AdvisorySigner
 }
 
 func (c Config) withDefaults() Config {
@@ -246,6 +250,12 @@ func New(config Config, backend Backend) (*Server, error) {
 	})
 	if config.Governor != nil {
 		custodyv1.RegisterGovernanceServiceServer(s.guard, &governanceService{governor: config.Governor, busy: make(chan struct{}, 1)})
+	}
+	if config.Advisories != nil {
+		custodyv1.RegisterAdvisoryServiceServer(s.guard, advisoryService{node: s.service})
+	}
+	if config.Advisories != nil && config.IsFollower != nil {
+		custodyv1.RegisterAdvisoryFollowerServiceServer(s.guard, advisoryService{node: s.service})
 	}
 	if config.Joining != nil {
 		custodyv1.RegisterJoinServiceServer(s.guard, config.Joining)

@@ -22,8 +22,10 @@ func (s *Server) AnswerLink(ctx context.Context, link ledger.ShareLink) (*access
 	defer context.AfterFunc(s.guard.stop, cancel)()
 
 	var w wanted
+	var size uint64
 	var shared access.Shared
 	err := s.service.with(ctx, nil, func(snapshot *store.Snapshot) (err error) {
+		size = snapshot.Size()
 		shared.Alerts, err = s.service.addLinked(snapshot, link, &w)
 		return err
 	})
@@ -34,6 +36,13 @@ func (s *Server) AnswerLink(ctx context.Context, link ledger.ShareLink) (*access
 		shared.Bundle, err = s.service.proveLost(ctx, w.items, &w)
 	default:
 		shared.Bundle, err = s.service.makeBundle(ctx, &w)
+	}
+	if err == nil && s.config.Advisories != nil {
+		// Without lists the page still shows the record, and says that it is not the whole story.
+		var failed error
+		if shared.Advisories, failed = s.service.advisoriesBeside(ctx, shared.Bundle, size); failed != nil {
+			s.config.Logger.Debug("failed to get advisories for a share link", "error", failed)
+		}
 	}
 	return answer(&shared, err)
 }

@@ -149,6 +149,9 @@ type Config struct {
 	Members Members
 	// Snapshot gives the ledger at one size, for statements.
 	Snapshot func() *store.Snapshot
+	// Lists computes advisory lists, and SignLists asks another node to sign them. Default: none are signed.
+	Lists     Lists
+	SignLists func(ctx context.Context, node string, request *custodyv1.SignAdvisoriesRequest) ([][]byte, error)
 	// Rejoining says that this node lost what it had and is being taken in again:
 	// heads that it signed before may be larger than its ledger.
 	Rejoining bool
@@ -193,6 +196,7 @@ type Cosigner struct {
 	signing  sync.Mutex
 	signedAt uint64 // under signing: unix seconds, no cosignature is dated before
 
+	listing    chan struct{} // places for gathering advisory lists
 	lastStated atomic.Pointer[statedHead]
 	signatures *sigqueue.Queue
 	slow       atomic.Uint32 // how often a node that was asked for a statement was slow
@@ -225,7 +229,7 @@ func New(c Config) (*Cosigner, error) {
 	s := &Cosigner{
 		config: c, node: c.Node, ledger: c.Ledger, peers: c.Peers, clock: c.Clock, logger: c.Logger,
 		metrics: m, cases: make(chan differing, 1), demand: demand{lead: make(chan struct{}, 1), relay: make(chan struct{}, 1)},
-		signatures: sigqueue.New(sign.NewVerifier(sign.PreparedKeysDefault)),
+		listing: make(chan struct{}, listsAtOnce), signatures: sigqueue.New(sign.NewVerifier(sign.PreparedKeysDefault)),
 	}
 	s.alarms = newAlarms(m.alarms, c.Logger)
 	s.recall.init(s.otherIDs)

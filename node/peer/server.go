@@ -90,6 +90,7 @@ type ServerConfig struct {
 	Backend  Backend
 	Witness  Witness
 	Governor Governor // nil: the node answers as a program that knows only rules version 1
+	Adviser  Adviser  // nil: the node answers as a release without advisories
 	Logger   *slog.Logger
 }
 
@@ -116,6 +117,9 @@ func Serve(listener net.Listener, c ServerConfig) *Server {
 	custodyv1.RegisterAuditServiceServer(s.grpc, proofs{backend: c.Backend})
 	if c.Governor != nil {
 		custodyv1.RegisterPeerGovernanceServiceServer(s.grpc, governance{governor: c.Governor})
+	}
+	if c.Adviser != nil {
+		custodyv1.RegisterAdvisoryPeerServiceServer(s.grpc, advice{adviser: c.Adviser})
 	}
 	s.serving.Go(func() {
 		if err := s.grpc.Serve(listener); err != nil && !errors.Is(err, grpc.ErrServerStopped) {

@@ -6,10 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"path"
 	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/report/check"
 	"github.com/custodyledger/custodyledger/node/access"
 )
@@ -20,7 +22,8 @@ const (
 	// linkTimeout bounds the wait for one of those places and the making of the bundle.
 	linkTimeout = 20 * time.Second
 
-	offlineName = "check.html"
+	offlineName     = "check.html"
+	bundleExtension = ".custody"
 
 	// A cache shows an answer only to whoever has its link.
 	cacheAnswer = "public, max-age=5"
@@ -76,7 +79,11 @@ func (p *linkPages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // serveLink has written nothing if it fails.
 func (p *linkPages) serveLink(ctx context.Context, w http.ResponseWriter, name string) error {
-	token, asFile := strings.CutSuffix(name, ".custody")
+	extension := path.Ext(name)
+	if extension != bundleExtension && extension != advisory.Extension {
+		extension = ""
+	}
+	token := strings.TrimSuffix(name, extension)
 	link, err := ledger.ParseShareLink(token)
 	if err != nil {
 		return access.ErrNotShared
@@ -93,13 +100,20 @@ func (p *linkPages) serveLink(ctx context.Context, w http.ResponseWriter, name s
 	if err != nil {
 		return err
 	}
-	w.Header().Set("Cache-Control", cacheAnswer)
-	if asFile {
-		w.Header().Set("Content-Type", "application/octet-stream")
-		w.Header().Set("Content-Disposition", `attachment; filename="piece.custody"`)
-		w.Write(shared.Bundle)
-	} else {
-		w.Write(check.Linked(p.config.Ledger, token, shared.Bundle, shared.Alerts))
+	body := shared.Bundle
+	switch extension {
+	case "":
+		body = check.LinkedAdvised(p.config.Ledger, token, shared.Bundle, shared.Advisories, shared.Alerts)
+	case advisory.Extension:
+		if body = shared.Advisories; body == nil {
+			return errors.New("no quorum signed the advisories")
+		}
 	}
+	w.Header().Set("Cache-Control", cacheAnswer)
+	if extension != "" {
+		w.Header().Set("Content-Type", "application/octet-stream")
+		w.Header().Set("Content-Disposition", `attachment; filename="piece`+extension+`"`)
+	}
+	w.Write(body)
 	return nil
 }

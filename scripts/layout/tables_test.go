@@ -40,6 +40,7 @@ var rows = []string{
 	"node/nodekey",
 	"node/version",
 	"node/tracing",
+	"node/advisories",
 	"node/access",
 	"node/roster",
 	"node/share",

@@ -79,11 +79,16 @@ func (s StatementSigner) state(ctx context.Context, size uint64, payloadType str
 	if statement.Payload, err = payload(snapshot, final, last.RecordedAt); err != nil {
 		return nil, err
 	}
-	for _, i := range s.Nodes {
-		signature := s.World.Nodes[i].Statement.Sign(sign.PAE(payloadType, statement.Payload))
-		statement.Signatures = append(statement.Signatures, &custodyv1.NodeSignature{NodeId: s.World.Genesis.Nodes[i].ID, Signature: signature})
-	}
+	statement.Signatures = s.sign(payloadType, statement.Payload)
 	return statement, nil
+}
+
+func (s StatementSigner) sign(payloadType string, payload []byte) (signatures []*custodyv1.NodeSignature) {
+	for _, i := range s.Nodes {
+		signature := s.World.Nodes[i].Statement.Sign(sign.PAE(payloadType, payload))
+		signatures = append(signatures, &custodyv1.NodeSignature{NodeId: s.World.Genesis.Nodes[i].ID, Signature: signature})
+	}
+	return signatures
 }
 
 var _ api.StatementSigner = StatementSigner{}

@@ -37,14 +37,17 @@ var nodeNames = []string{"antwerp", "mumbai", "dubai"}
 
 // World is a ledger of three associations, of which the tests decide what runs.
 type World struct {
-	TB          testing.TB
-	Genesis     *ledger.Genesis
-	File        []byte
-	Ledger      ledger.LedgerID
-	Governance  []sign.PrivateKey // of the associations, in the genesis's order
-	Nodes       []NodeKeys        // of the nodes, in the genesis's order
-	Backend     *Backend
-	certificate []tls.Certificate
+	TB         testing.TB
+	Genesis    *ledger.Genesis
+	File       []byte
+	Ledger     ledger.LedgerID
+	Governance []sign.PrivateKey // of the associations, in the genesis's order
+	Nodes      []NodeKeys        // of the nodes, in the genesis's order
+	Backend    *Backend
+	// NoAdvisories makes later servers answer as a release without advisories. Otherwise those with a
+	// StatementSigner offer them.
+	NoAdvisories bool
+	certificate  []tls.Certificate
 
 	mu      sync.Mutex
 	random  *mathrand.ChaCha8
@@ -144,6 +147,10 @@ func (w *World) ServeOn(node int, backend api.Backend, listener net.Listener, ed
 	}
 	if edit != nil {
 		edit(&config)
+	}
+	if signer, ok := config.StatementSigner.(StatementSigner); ok && !w.NoAdvisories {
+		config.Advisories = w.advisories()
+		config.AdvisorySigner = advisorySigner{signer, config.Advisories}
 	}
 	server, err := api.New(config, backend)
 	if err != nil {

@@ -968,7 +968,9 @@ const file_custody_v1_advisory_proto_rawDesc = "" +
 	"\x0fAdvisoryService\x12V\n" +
 	"\rGetAdvisories\x12 .custody.v1.GetAdvisoriesRequest\x1a!.custody.v1.GetAdvisoriesResponse0\x01\x12Y\n" +
 	"\x0eListAdvisories\x12!.custody.v1.ListAdvisoriesRequest\x1a\".custody.v1.ListAdvisoriesResponse0\x01\x12>\n" +
-	"\x05Trace\x12\x18.custody.v1.TraceRequest\x1a\x19.custody.v1.TraceResponse0\x012n\n" +
+	"\x05Trace\x12\x18.custody.v1.TraceRequest\x1a\x19.custody.v1.TraceResponse0\x012t\n" +
+	"\x17AdvisoryFollowerService\x12Y\n" +
+	"\x10GatherAdvisories\x12 .custody.v1.GetAdvisoriesRequest\x1a!.custody.v1.GetAdvisoriesResponse0\x012n\n" +
 	"\x13AdvisoryPeerService\x12W\n" +
 	"\x0eSignAdvisories\x12!.custody.v1.SignAdvisoriesRequest\x1a\".custody.v1.SignAdvisoriesResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
 
@@ -1021,13 +1023,15 @@ var file_custody_v1_advisory_proto_depIdxs = []int32{
 	2,  // 12: custody.v1.AdvisoryService.GetAdvisories:input_type -> custody.v1.GetAdvisoriesRequest
 	4,  // 13: custody.v1.AdvisoryService.ListAdvisories:input_type -> custody.v1.ListAdvisoriesRequest
 	8,  // 14: custody.v1.AdvisoryService.Trace:input_type -> custody.v1.TraceRequest
-	11, // 15: custody.v1.AdvisoryPeerService.SignAdvisories:input_type -> custody.v1.SignAdvisoriesRequest
-	3,  // 16: custody.v1.AdvisoryService.GetAdvisories:output_type -> custody.v1.GetAdvisoriesResponse
-	5,  // 17: custody.v1.AdvisoryService.ListAdvisories:output_type -> custody.v1.ListAdvisoriesResponse
-	9,  // 18: custody.v1.AdvisoryService.Trace:output_type -> custody.v1.TraceResponse
-	12, // 19: custody.v1.AdvisoryPeerService.SignAdvisories:output_type -> custody.v1.SignAdvisoriesResponse
-	16, // [16:20] is the sub-list for method output_type
-	12, // [12:16] is the sub-list for method input_type
+	2,  // 15: custody.v1.AdvisoryFollowerService.GatherAdvisories:input_type -> custody.v1.GetAdvisoriesRequest
+	11, // 16: custody.v1.AdvisoryPeerService.SignAdvisories:input_type -> custody.v1.SignAdvisoriesRequest
+	3,  // 17: custody.v1.AdvisoryService.GetAdvisories:output_type -> custody.v1.GetAdvisoriesResponse
+	5,  // 18: custody.v1.AdvisoryService.ListAdvisories:output_type -> custody.v1.ListAdvisoriesResponse
+	9,  // 19: custody.v1.AdvisoryService.Trace:output_type -> custody.v1.TraceResponse
+	3,  // 20: custody.v1.AdvisoryFollowerService.GatherAdvisories:output_type -> custody.v1.GetAdvisoriesResponse
+	12, // 21: custody.v1.AdvisoryPeerService.SignAdvisories:output_type -> custody.v1.SignAdvisoriesResponse
+	17, // [17:22] is the sub-list for method output_type
+	12, // [12:17] is the sub-list for method input_type
 	12, // [12:12] is the sub-list for extension type_name
 	12, // [12:12] is the sub-list for extension extendee
 	0,  // [0:12] is the sub-list for field type_name
@@ -1053,7 +1057,7 @@ func file_custody_v1_advisory_proto_init() {
 			NumEnums:      1,
 			NumMessages:   12,
 			NumExtensions: 0,
-			NumServices:   2,
+			NumServices:   3,
 		},
 		GoTypes:           file_custody_v1_advisory_proto_goTypes,
 		DependencyIndexes: file_custody_v1_advisory_proto_depIdxs,

@@ -220,6 +220,118 @@ var AdvisoryService_ServiceDesc = grpc.ServiceDesc{
 }
 
 const (
+	AdvisoryFollowerService_GatherAdvisories_FullMethodName = "/custody.v1.AdvisoryFollowerService/GatherAdvisories"
+)
+
+// AdvisoryFollowerServiceClient is the client API for AdvisoryFollowerService service.
+//
+// For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
+//
+// AdvisoryFollowerService is on the client port, for the node's own read-only followers.
+type AdvisoryFollowerServiceClient interface {
+	// GatherAdvisories is GetAdvisories for subjects whose cut-offs are given.
+	GatherAdvisories(ctx context.Context, in *GetAdvisoriesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[GetAdvisoriesResponse], error)
+}
+
+type advisoryFollowerServiceClient struct {
+	cc grpc.ClientConnInterface
+}
+
+func NewAdvisoryFollowerServiceClient(cc grpc.ClientConnInterface) AdvisoryFollowerServiceClient {
+	return &advisoryFollowerServiceClient{cc}
+}
+
+func (c *advisoryFollowerServiceClient) GatherAdvisories(ctx context.Context, in *GetAdvisoriesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[GetAdvisoriesResponse], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &AdvisoryFollowerService_ServiceDesc.Streams[0], AdvisoryFollowerService_GatherAdvisories_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[GetAdvisoriesRequest, GetAdvisoriesResponse]{ClientStream: stream}
+	if err := x.ClientStream.SendMsg(in); err != nil {
+		return nil, err
+	}
+	if err := x.ClientStream.CloseSend(); err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type AdvisoryFollowerService_GatherAdvisoriesClient = grpc.ServerStreamingClient[GetAdvisoriesResponse]
+
+// AdvisoryFollowerServiceServer is the server API for AdvisoryFollowerService service.
+// All implementations must embed UnimplementedAdvisoryFollowerServiceServer
+// for forward compatibility.
+//
+// AdvisoryFollowerService is on the client port, for the node's own read-only followers.
+type AdvisoryFollowerServiceServer interface {
+	// GatherAdvisories is GetAdvisories for subjects whose cut-offs are given.
+	GatherAdvisories(*GetAdvisoriesRequest, grpc.ServerStreamingServer[GetAdvisoriesResponse]) error
+	mustEmbedUnimplementedAdvisoryFollowerServiceServer()
+}
+
+// UnimplementedAdvisoryFollowerServiceServer must be embedded to have
+// forward compatible implementations.
+//
+// NOTE: this should be embedded by value instead of pointer to avoid a nil
+// pointer dereference when methods are called.
+type UnimplementedAdvisoryFollowerServiceServer struct{}
+
+func (UnimplementedAdvisoryFollowerServiceServer) GatherAdvisories(*GetAdvisoriesRequest, grpc.ServerStreamingServer[GetAdvisoriesResponse]) error {
+	return status.Error(codes.Unimplemented, "method GatherAdvisories not implemented")
+}
+func (UnimplementedAdvisoryFollowerServiceServer) mustEmbedUnimplementedAdvisoryFollowerServiceServer() {
+}
+func (UnimplementedAdvisoryFollowerServiceServer) testEmbeddedByValue() {}
+
+// UnsafeAdvisoryFollowerServiceServer may be embedded to opt out of forward compatibility for this service.
+// Use of this interface is not recommended, as added methods to AdvisoryFollowerServiceServer will
+// result in compilation errors.
+type UnsafeAdvisoryFollowerServiceServer interface {
+	mustEmbedUnimplementedAdvisoryFollowerServiceServer()
+}
+
+func RegisterAdvisoryFollowerServiceServer(s grpc.ServiceRegistrar, srv AdvisoryFollowerServiceServer) {
+	// If the following call panics, it indicates UnimplementedAdvisoryFollowerServiceServer was
+	// embedded by pointer and is nil.  This will cause panics if an
+	// unimplemented method is ever invoked, so we test this at initialization
+	// time to prevent it from happening at runtime later due to I/O.
+	if t, ok := srv.(interface{ testEmbeddedByValue() }); ok {
+		t.testEmbeddedByValue()
+	}
+	s.RegisterService(&AdvisoryFollowerService_ServiceDesc, srv)
+}
+
+func _AdvisoryFollowerService_GatherAdvisories_Handler(srv interface{}, stream grpc.ServerStream) error {
+	m := new(GetAdvisoriesRequest)
+	if err := stream.RecvMsg(m); err != nil {
+		return err
+	}
+	return srv.(AdvisoryFollowerServiceServer).GatherAdvisories(m, &grpc.GenericServerStream[GetAdvisoriesRequest, GetAdvisoriesResponse]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type AdvisoryFollowerService_GatherAdvisoriesServer = grpc.ServerStreamingServer[GetAdvisoriesResponse]
+
+// AdvisoryFollowerService_ServiceDesc is the grpc.ServiceDesc for AdvisoryFollowerService service.
+// It's only intended for direct use with grpc.RegisterService,
+// and not to be introspected or modified (even as a copy)
+var AdvisoryFollowerService_ServiceDesc = grpc.ServiceDesc{
+	ServiceName: "custody.v1.AdvisoryFollowerService",
+	HandlerType: (*AdvisoryFollowerServiceServer)(nil),
+	Methods:     []grpc.MethodDesc{},
+	Streams: []grpc.StreamDesc{
+		{
+			StreamName:    "GatherAdvisories",
+			Handler:       _AdvisoryFollowerService_GatherAdvisories_Handler,
+			ServerStreams: true,
+		},
+	},
+	Metadata: "custody/v1/advisory.proto",
+}
+
+const (
 	AdvisoryPeerService_SignAdvisories_FullMethodName = "/custody.v1.AdvisoryPeerService/SignAdvisories"
 )
 

@@ -1,0 +1,169 @@
+package advisories
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/store"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+const (
+	// rivalsMax is the number of claims on one topic, from the first, that a later one is compared with.
+	rivalsMax = 4096
+	// ancestorsMax is the number of cuts and splits across which goods are known to be the same.
+	ancestorsMax = 32
+)
+
+func (v *View) claimsOn(about topic) []claim {
+	return v.claims.get(about, func(about topic) []claim { return all[claim](&v.tables, key(keyClaim, about[:]), rivalsMax) })
+}
+
+// last returns the index of an item's last fate of a kind, or 0. Rulings count only if they are about the claim.
+func (v *View) last(kind fateKind, c claim) (index uint64) {
+	fates := v.statuses.get(c.Goods, func(item ledger.ItemID) []fate { return all[fate](&v.tables, key(keyStatus, item[:]), 0) })
+	for _, f := range fates {
+		if f.Kind == kind && (kind != struck && kind != cleared || store.SameNumber(f.Number, c.Number)) {
+			index = f.Index
+		}
+	}
+	return index
+}
+
+// stands reports whether a claim counts. Neither a correction nor voiding the item ends one.
+func (v *View) stands(c claim) bool {
+	return !(c.Filed && v.standingOf(c.Index).void) && v.last(struck, c) < c.Index
+}
+
+// sameNumber also compares reports that their laboratories filed, which name no issuer.
+func sameNumber(a, b claim) bool {
+	if a.Own && b.Own {
+		return a.Party == b.Party && a.Number == b.Number
+	}
+	return store.SameNumber(a.Number, b.Number)
+}
+
+// repeats reports whether two claims are on the same number or file.
+func repeats(a, b claim) bool {
+	return a.Topic == b.Topic && (a.Of == advisory.File || a.Of == advisory.Number && sameNumber(a, b))
+}
+
+// claimNews returns what earlier claims of other goods say against a claim.
+func (v *View) claimNews(c claim) (found []news) {
+	raise := func(kind advisory.Kind, f advisory.Finding, after uint64) {
+		if slices.ContainsFunc(found, func(n news) bool { return n.kind == kind }) || v.dismissed(c.Event, after) || v.last(cleared, c) > after {
+			return
+		}
+		n := news{finding: finding{f, strings.TrimSpace(c.Number.Issuer + " " + c.Number.Number)}, kind: kind, scope: advisory.Own, cause: c.cause}
+		if c.Filed {
+			n.document = c.Event
+		}
+		found = append(found, n)
+	}
+	if c.Of == advisory.Quantity {
+		if v.overdraws(c) {
+			raise(advisory.Reused, c.Of, 0)
+		}
+		return found
+	}
+	kin := v.kin(c)
+	since := v.since(c, kin)
+	for _, other := range v.claimsOn(c.Topic) {
+		if other.Index > c.Index || other.Index == c.Index && other.Goods == c.Goods {
+			break
+		}
+		if kin[other.Goods] || !repeats(other, c) || other.Index > since && other.Party != c.Party || !v.stands(other) {
+			continue
+		}
+		if theft := v.last(stolen, other); c.Of == advisory.Number && theft > v.last(recovered, other) {
+			raise(advisory.StolenNumber, "", theft)
+		}
+		if c.Single && other.Single && !v.succeeds(c, other) {
+			raise(advisory.Reused, c.Of, 0)
+		}
+	}
+	return found
+}
+
+// kin returns the items that are the same goods as a claim's: its own, those that it alone was cut or split from,
+// and the parts in it and pieces around it.
+func (v *View) kin(c claim) map[ledger.ItemID]bool {
+	kin := map[ledger.ItemID]bool{c.Goods: true}
+	for item, steps := c.Goods, 0; steps < ancestorsMax; steps++ {
+		from := v.change(v.birth(item).Index).Inputs
+		if len(from) != 1 {
+			break
+		}
+		item = from[0]
+		kin[item] = true
+	}
+	for open := []ledger.ItemID{c.Goods}; len(open) > 0; open = open[1:] {
+		for part := range v.parts(open[0], c.Index) {
+			kin[part] = true
+			open = append(open, part)
+		}
+	}
+	for _, stay := range v.stays(c.Goods) {
+		kin[stay.piece] = kin[stay.piece] || stay.from <= c.Index
+	}
+	return kin
+}
+
+// since returns the entry from which the goods of a claim have had its number. A rival's claim after that is the
+// later one, even if it came before the goods were recut or their report was filed.
+func (v *View) since(c claim, kin map[ledger.ItemID]bool) uint64 {
+	for _, own := range v.claimsOn(numberTopic(c.Number)) {
+		if own.Index < c.Index && kin[own.Goods] && sameNumber(own, c) && v.stands(own) {
+			return own.Index
+		}
+	}
+	return c.Index
+}
+
+// succeeds reports whether a claim honestly takes the place of an earlier one: its party voided that item first, or
+// names it as a trade-in. The new record must keep the earlier countries, and must not improve the nature.
+func (v *View) succeeds(c, earlier claim) bool {
+	void := v.last(voided, earlier)
+	replaced := void != 0 && void < c.Index && c.Party == earlier.Party || v.tradedIn(c, earlier.Goods)
+	dropped := slices.ContainsFunc(earlier.Origins, func(country string) bool { return !slices.Contains(c.Origins, country) })
+	return replaced && !dropped && (earlier.Nature == c.Nature || earlier.Nature == custodyv1.Nature_NATURE_NATURAL)
+}
+
+// tradedIn reports whether the registration of a claim's goods names an item, or names one that did so in turn.
+func (v *View) tradedIn(c claim, item ledger.ItemID) bool {
+	named := map[ledger.ItemID]bool{c.Goods: true}
+	for _, other := range slices.Backward(v.claimsOn(numberTopic(c.Number))) {
+		if named[other.Goods] {
+			named[other.TradeIn] = true
+		}
+	}
+	return named[item]
+}
+
+// overdraws reports whether a draw takes a certificate beyond the quantity that its first filing gave. The rules
+// keep draws under that filing's spelling within it, so against those only their own party's other draws count.
+func (v *View) overdraws(c claim) bool {
+	var first *claim
+	drawn, count := c.Drawn.Micrograms, uint64(c.Drawn.Count)
+	for _, other := range v.claimsOn(c.Topic) {
+		if other.Index >= c.Index {
+			break
+		}
+		if !v.stands(other) {
+			continue
+		}
+		if first == nil {
+			first = &other
+		}
+		if c.Spelling != first.Spelling || other.Spelling == c.Spelling || other.Party == c.Party {
+			drawn += other.Drawn.Micrograms
+			count += uint64(other.Drawn.Count)
+		}
+		if drawn > first.Covers.Micrograms || first.Covers.Count > 0 && count > uint64(first.Covers.Count) {
+			return true
+		}
+	}
+	return false
+}

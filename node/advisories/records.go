@@ -1,0 +1,246 @@
+package advisories
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// A key is a prefix, a subject and, for most, the index of an entry and a suffix that keeps keys apart.
+const (
+	keyFlag      = 'T' // item -> nothing: it may have advisories, and so may everything made of it
+	keyBirth     = 'B' // item -> birth, unless it was registered
+	keyChange    = 'C' // entry -> change
+	keyUse       = 'O' // item, entry -> nothing: it is an input of that change
+	keyPart      = 'M' // piece, entry, part -> setting: the part went in or out
+	keyWithin    = 'W' // part, entry -> setting
+	keyFact      = 'F' // item, entry, number -> fact
+	keyStranger  = 'U' // item, entry -> fact: bad news in a stranger's document
+	keyDocument  = 'D' // entry -> document
+	keyFate      = 'E' // entry of a document, entry -> fate
+	keyStatus    = 'S' // item, entry -> fate
+	keyClaim     = 'N' // topic, entry, number -> claim
+	keyClaimed   = 'K' // topic -> the only item or spelling that claims it; empty once there are several
+	keyMention   = 'L' // topic, entry, item -> nothing
+	keyVerdict   = 'R' // topic, entry -> fact: a recall, or a revocation for cause
+	keyDismissal = 'X' // event id, entry -> nothing
+)
+
+func key(prefix byte, subject []byte, numbers ...uint64) []byte {
+	b := append(append(make([]byte, 0, 56), prefix), subject...)
+	for _, n := range numbers {
+		b = binary.BigEndian.AppendUint64(b, n)
+	}
+	return b
+}
+
+// topic names a file, a producer, a party or a number in keys.
+type topic [20]byte
+
+func topicOf(kind string, name []byte) topic {
+	sum := sha256.Sum256(append([]byte(kind+"\n"), name...))
+	return topic(sum[:])
+}
+
+func fileTopic(hash []byte) topic           { return topicOf("file", hash) }
+func producerTopic(name string) topic       { return topicOf("producer", []byte(fold(name))) }
+func partyTopic(party ledger.PartyID) topic { return topicOf("party", party[:]) }
+
+// issuerTopic is about the documents that a party signed or confirmed while accredited.
+func issuerTopic(party ledger.PartyID) topic { return topicOf("issuer", party[:]) }
+
+func fold(name string) string { return strings.ToLower(strings.ToUpper(name)) }
+
+// cause is an event that can raise an advisory.
+type cause struct {
+	Index uint64
+	Event ledger.EventID
+	Item  ledger.ItemID // that it is about; zero if none
+}
+
+func (e *cause) fields(c *codec) {
+	numbers(c, &e.Index)
+	c.fixed(e.Event[:], e.Item[:])
+}
+
+func (c *codec) items(ids *[]ledger.ItemID) { list(c, ids, func(id *ledger.ItemID) { c.fixed(id[:]) }) }
+func (c *codec) names(names *[]string)      { list(c, names, func(s *string) { texts(c, s) }) }
+
+func (c *codec) number(id *rules.OutsideID) {
+	numbers(c, &id.Kind)
+	texts(c, &id.Issuer, &id.Number)
+}
+
+// change is an event that makes items of others.
+type change struct {
+	Inputs, Outputs []ledger.ItemID
+	Ends            bool // the inputs ended, so what is said of them later is about the outputs
+	Melts           bool
+}
+
+func (e *change) fields(c *codec) {
+	c.items(&e.Inputs)
+	c.items(&e.Outputs)
+	c.flags(&e.Ends, &e.Melts)
+}
+
+// birth says how an item came out of a change.
+type birth struct {
+	Index  uint64
+	Parcel ledger.ItemID // the first of the chain of splits and part sales that led to it; itself if none did
+	Line   uint32        // of the piece that was taken apart
+	Left   []string      // folded names of producers that a sorted split gave to other outputs only
+}
+
+func (b *birth) fields(c *codec) {
+	numbers(c, &b.Index)
+	c.fixed(b.Parcel[:])
+	numbers(c, &b.Line)
+	c.names(&b.Left)
+}
+
+// setting says in which piece a part is from an entry on.
+type setting struct {
+	Part, Piece ledger.ItemID // Piece is zero for a part that was taken out
+}
+
+func (s *setting) fields(c *codec) { c.fixed(s.Part[:], s.Piece[:]) }
+
+// document is a filed document.
+type document struct {
+	cause
+	Party    ledger.PartyID
+	Subjects []ledger.ItemID // its subject, then what was set in that
+	Line     uint32
+	Hash     [32]byte
+	Names    []string // of its producer and refiner
+	Counts   bool     // it did not come from a stranger
+	Own      bool
+	Signed   bool // its party issued it while accredited
+	Findings []finding
+}
+
+// finding is something that a document states against the record.
+type finding struct {
+	Finding advisory.Finding
+	Detail  string
+}
+
+func (f *finding) fields(c *codec) {
+	texts(c, &f.Finding)
+	texts(c, &f.Detail)
+}
+
+func (d *document) fields(c *codec) {
+	d.cause.fields(c)
+	c.fixed(d.Party[:], d.Hash[:])
+	c.items(&d.Subjects)
+	numbers(c, &d.Line)
+	c.names(&d.Names)
+	c.flags(&d.Counts, &d.Own, &d.Signed)
+	list(c, &d.Findings, func(f *finding) { f.fields(c) })
+}
+
+type fateKind uint8
+
+const (
+	withdrawn fateKind = iota + 1 // of documents
+	confirmed
+	denied
+	stolen // of items
+	recovered
+	voided
+	struck  // a ruling: the number is not the item's
+	cleared // a ruling: it is
+)
+
+// fate is something that later befell a document or an item.
+type fate struct {
+	cause
+	Kind    fateKind
+	Party   ledger.PartyID
+	Finding advisory.Finding // withdrawn
+	Number  rules.OutsideID  // struck and cleared
+}
+
+func (f *fate) fields(c *codec) {
+	f.cause.fields(c)
+	numbers(c, &f.Kind)
+	c.fixed(f.Party[:])
+	texts(c, &f.Finding)
+	c.number(&f.Number)
+}
+
+type factKind uint8
+
+const (
+	filed    factKind = iota + 1 // the document at Index is about the item
+	sibling                      // it is about goods of the parcel that the item began
+	sourced                      // the record names the producer or refiner in Detail
+	recalled                     // or, under keyVerdict, revoked
+	claimed                      // the item makes a claim on Topic
+)
+
+// fact is something about an item that is, or may become, bad news.
+type fact struct {
+	Kind  factKind
+	Index uint64
+	Line  uint32 // of the item's bill; 0 for all of it
+	finding
+	Cause cause // recalled
+	Claim claim // claimed
+}
+
+func (f *fact) fields(c *codec) {
+	numbers(c, &f.Kind)
+	numbers(c, &f.Index)
+	numbers(c, &f.Line)
+	f.finding.fields(c)
+	switch f.Kind {
+	case recalled:
+		f.Cause.fields(c)
+	case claimed:
+		f.Claim.fields(c)
+	}
+}
+
+// claim is the use of a number, of a report's file, or of a part of a Kimberley certificate.
+type claim struct {
+	cause
+	Of       advisory.Finding // Number, File or Quantity
+	Topic    topic
+	Goods    ledger.ItemID
+	Party    ledger.PartyID
+	Number   rules.OutsideID
+	Filed    bool // the entry is a document
+	Own      bool // that Party issued
+	Single   bool // the goods are one stone or pearl
+	Nature   custodyv1.Nature
+	Origins  []string      // the countries recorded for the goods
+	TradeIn  ledger.ItemID // that the registration says the goods were
+	Spelling rules.PaperID
+	Covers   rules.Portion
+	Drawn    rules.Portion
+}
+
+func (e *claim) fields(c *codec) {
+	e.cause.fields(c)
+	texts(c, &e.Of)
+	c.fixed(e.Topic[:], e.Goods[:], e.Party[:])
+	c.number(&e.Number)
+	c.flags(&e.Filed, &e.Own, &e.Single)
+	if e.Of == advisory.Quantity {
+		c.fixed(e.Spelling[:])
+		numbers(c, &e.Covers.Micrograms, &e.Drawn.Micrograms)
+		numbers(c, &e.Covers.Count, &e.Drawn.Count)
+		return
+	}
+	numbers(c, &e.Nature)
+	c.names(&e.Origins)
+	c.fixed(e.TradeIn[:])
+}

@@ -1,0 +1,209 @@
+package advisories
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/store"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+const reportNumber = custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT
+
+var withdrawals = map[custodyv1.AttestWithdrawReason]advisory.Finding{
+	custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_RETRACTED: advisory.Retracted,
+	custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE:   advisory.Mistake,
+	custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_FORGED:    advisory.Forged,
+}
+
+// file records a document, with the standing that its party has at this entry.
+func (s *step) file(body *custodyv1.Attest) {
+	subject := ledger.ItemID(body.Item)
+	outer, _ := s.Before.Item(subject)
+	for outer.Set() {
+		outer, _ = s.Before.Item(outer.Within)
+	}
+	if len(body.Part) > 0 {
+		subject = ledger.ItemID(body.Part)
+	}
+	party, _ := s.Before.Party(s.Event.Party)
+	accredited := party.Accreditation.Covers(body.Kind)
+	d := document{
+		cause: s.cause(), Party: party.ID, Subjects: []ledger.ItemID{subject}, Line: body.BillLine, Own: body.Own,
+		Counts: has(outer, party.ID) || accredited || party.Association, Signed: accredited && body.Own,
+		Names: slices.DeleteFunc([]string{body.Producer, body.Refiner}, func(name string) bool { return name == "" }),
+	}
+	copy(d.Hash[:], body.DocumentSha256)
+	var goods []rules.Matter
+	if d.Line > 0 {
+		goods = append(goods, s.matter(subject).Bill[d.Line-1])
+	} else {
+		d.Subjects = s.withParts(subject)
+		for _, id := range d.Subjects {
+			goods = append(goods, s.matter(id))
+		}
+	}
+	d.Findings = findings(body, goods)
+	s.put(key(keyDocument, nil, s.Index), &d)
+
+	s.exposes(fileTopic(d.Hash[:]), d.Subjects...)
+	for _, name := range d.Names {
+		s.exposes(producerTopic(name), d.Subjects...)
+	}
+	for _, item := range d.Subjects {
+		s.mention(partyTopic(party.ID), item)
+		if d.Signed {
+			s.mention(issuerTopic(party.ID), item)
+		}
+	}
+	if d.Counts {
+		s.count(d)
+		s.claimDocument(body, subject, goods[0])
+	} else if len(d.Findings) > 0 {
+		s.warnOwner(d)
+	}
+}
+
+// findings returns what a document states against the record of its goods.
+func findings(body *custodyv1.Attest, goods []rules.Matter) (found []finding) {
+	word := func(name, prefix string) string { return strings.ToLower(strings.TrimPrefix(name, prefix)) }
+	harmless := goods[0].NatureUnknown() && body.FoundNature == custodyv1.Nature_NATURE_NATURAL
+	if body.FoundCount > 0 && !harmless {
+		found = append(found, finding{advisory.Nature, word(body.FoundNature.String(), "NATURE_")})
+	}
+	switch said := provenance.Contradicted(body, goods...); {
+	case said.Kind != 0:
+		found = append(found, finding{advisory.Origin, cmp.Or(said.Countries, word(said.Kind.String(), "ORIGIN_KIND_"))})
+	case said != rules.Source{}:
+		found = append(found, finding{advisory.Producer, cmp.Or(said.Producer, said.Refiner)})
+	}
+	return found
+}
+
+// count makes a document a fact of its goods and, if it has findings, of their parcel.
+func (s *step) count(d document) {
+	for _, item := range d.Subjects {
+		s.fact(item, fact{Kind: filed, Index: d.Index, Line: d.Line})
+	}
+	if len(d.Findings) > 0 {
+		parcel := s.birth(d.Subjects[0]).Parcel
+		s.fact(parcel, fact{Kind: sibling, Index: d.Index, Line: d.Line})
+		s.flag(parcel)
+		s.flag(d.Subjects...)
+	}
+}
+
+// warnOwner keeps a stranger's bad news apart, so that no number of them slows the signed lists.
+func (s *step) warnOwner(d document) {
+	s.put(key(keyStranger, d.Subjects[0][:], d.Index), &fact{Kind: filed, Index: d.Index})
+	s.flag(d.Subjects[0])
+}
+
+// befall records what became of a document.
+func (s *step) befall(event []byte, f fate) document {
+	attestation, _ := s.Before.Attestation(ledger.EventID(event))
+	d := s.document(attestation.Index)
+	f.cause, f.Party = s.cause(), s.Event.Party
+	s.put(key(keyFate, nil, d.Index, s.Index), &f)
+	if f.Kind != confirmed {
+		s.flag(d.Subjects...)
+	}
+	if f.Kind == withdrawn && !d.Counts {
+		s.warnOwner(d)
+	}
+	return d
+}
+
+func (s *step) review(body *custodyv1.AttestReview) {
+	if body.Outcome == custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED {
+		s.befall(body.Attestation, fate{Kind: denied})
+		return
+	}
+	d := s.befall(body.Attestation, fate{Kind: confirmed})
+	if d.Own {
+		return
+	}
+	for _, item := range d.Subjects {
+		s.mention(issuerTopic(s.Event.Party), item)
+	}
+	if !d.Counts {
+		s.count(d)
+	}
+}
+
+func numberTopic(id rules.OutsideID) topic { return topicOf("number", []byte(store.NumberKey(id))) }
+
+// claimNumbers records the outside ids that the event gives to items.
+func (s *step) claimNumbers() {
+	for _, c := range s.Changes.Claims {
+		if c.Stands {
+			claim := s.newClaim(c.Item, s.matter(c.Item))
+			claim.Of, claim.Topic, claim.Number = advisory.Number, numberTopic(c.ID), c.ID
+			s.claim(claim, 0)
+		}
+	}
+}
+
+// claimDocument records the number and the file of a report, or a draw on a Kimberley certificate.
+func (s *step) claimDocument(body *custodyv1.Attest, item ledger.ItemID, goods rules.Matter) {
+	c := s.newClaim(item, goods)
+	c.Filed, c.Own = true, body.Own
+	c.Number = rules.OutsideID{Kind: reportNumber, Issuer: body.Issuer, Number: body.Number}
+	switch body.Kind {
+	case custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE:
+		attestation := s.Changes.Attestations[0]
+		c.Of, c.Topic, c.Number.Issuer = advisory.Quantity, topicOf("kimberley", []byte(body.Country+body.Number)), body.Country
+		c.Spelling, c.Drawn = attestation.Paper, attestation.Drawn
+		c.Covers = rules.Portion{Micrograms: body.Quantity.GetMicrograms(), Count: body.Quantity.GetCount()}
+		s.claim(c, body.BillLine)
+	case custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT, custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT:
+		if body.Number != "" {
+			c.Of, c.Topic = advisory.Number, numberTopic(c.Number)
+			s.claim(c, body.BillLine)
+		}
+		fallthrough
+	case custodyv1.DocumentKind_DOCUMENT_KIND_SOURCE_MATCH:
+		if c.Single {
+			c.Of, c.Topic = advisory.File, topicOf("report", body.DocumentSha256)
+			s.claim(c, body.BillLine)
+		}
+	}
+}
+
+func (s *step) newClaim(item ledger.ItemID, goods rules.Matter) claim {
+	c := claim{
+		cause: s.cause(), Goods: item, Party: s.Event.Party, Nature: goods.Nature,
+		Single: goods.Form == custodyv1.Form_FORM_SINGLE && goods.Material != custodyv1.Material_MATERIAL_METAL,
+	}
+	for _, component := range goods.Origin {
+		c.Origins = append(c.Origins, strings.Fields(component.Countries)...)
+	}
+	if body, ok := s.Event.Body.(*custodyv1.ItemRegister); ok {
+		copy(c.TradeIn[:], body.EarlierItem)
+	}
+	return c
+}
+
+// claim records a claim, and flags its goods if another may be in its way. Claims of one item on a number need no
+// comparing, and nor do draws under one spelling, which the rules keep within the quantity.
+func (s *step) claim(c claim, line uint32) {
+	s.fact(c.Goods, fact{Kind: claimed, Index: s.Index, Line: line, Claim: c})
+	s.put(key(keyClaim, c.Topic[:], s.Index, s.written), &c)
+	own := c.Goods[:]
+	if c.Of == advisory.Quantity {
+		own = c.Spelling[:]
+	}
+	switch k := key(keyClaimed, c.Topic[:]); {
+	case s.raw(k) == nil:
+		s.fail(s.Set(k, own))
+	case !bytes.Equal(s.raw(k), own):
+		s.fail(s.Set(k, nil))
+		s.flag(c.Goods)
+	}
+}

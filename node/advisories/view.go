@@ -1,0 +1,265 @@
+package advisories
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/store"
+)
+
+const (
+	// detailMax is the length of the longest detail in a list. Only a long list of countries is cut.
+	detailMax = 254
+	// memoMax bounds each of a view's caches.
+	memoMax = 1 << 16
+	// strangersMax bounds the documents of strangers that are looked at for one item.
+	strangersMax = 256
+)
+
+// View is the index at one size of the ledger. It is not safe for concurrent use.
+type View struct {
+	tables
+	ctx context.Context
+
+	news     memo[goods, []news]
+	inputs   memo[inputs, []news]
+	local    memo[ledger.ItemID, []news]
+	standing memo[uint64, standing]
+	claims   memo[topic, []claim]
+	statuses memo[ledger.ItemID, []fate]
+}
+
+func newView(ctx context.Context, table store.Table, size uint64) *View {
+	return &View{tables: tables{table: table, size: size}, ctx: ctx}
+}
+
+// memo caches the results of a function.
+type memo[K comparable, V any] map[K]V
+
+func (m *memo[K, V]) get(key K, compute func(K) V) V {
+	value, ok := (*m)[key]
+	if !ok {
+		value = compute(key)
+		if *m == nil || len(*m) >= memoMax {
+			*m = memo[K, V]{}
+		}
+		(*m)[key] = value
+	}
+	return value
+}
+
+// news is an advisory on its way from its cause to an item.
+type news struct {
+	finding
+	kind  advisory.Kind
+	scope advisory.Scope
+	cause cause
+
+	filed    uint64         // the entry that tied it to the goods
+	line     uint32         // of their bill; 0 for all of them
+	always   bool           // it reaches goods that were parted off before that entry
+	known    bool           // that entry is in the history of the item asked about
+	document ledger.EventID // zero if it is about none
+	recorded string         // the folded name, if it rests on a producer of the record
+}
+
+// goods is an item as it was after an entry.
+type goods struct {
+	item ledger.ItemID
+	at   uint64
+	line uint32 // only this line of its bill, without what is set in it; 0 for everything
+	late bool   // what was said of the item after that entry is about these goods too
+}
+
+// inputs are those of a change, or one bill line of them.
+type inputs struct {
+	index uint64
+	line  uint32
+}
+
+// Cause is the event behind an advisory.
+type Cause struct {
+	Handle advisory.Handle
+	Index  uint64
+	Event  ledger.EventID
+	Item   ledger.ItemID // that the event is about; zero if none
+}
+
+// Advisories returns what speaks against an item as it was after an entry, in the order of a signed list.
+func (v *View) Advisories(item ledger.ItemID, cutOff uint64) ([]advisory.Advisory, []Cause) {
+	return present(item, v.newsOf(goods{item: item, at: cutOff, late: true}))
+}
+
+// Unconfirmed returns the findings and withdrawals of documents that strangers filed on an item or its present parts.
+func (v *View) Unconfirmed(item ledger.ItemID) ([]advisory.Advisory, []Cause) {
+	var found []news
+	for open := []ledger.ItemID{item}; len(open) > 0; open = open[1:] {
+		if !v.flagged(open[0]) {
+			continue
+		}
+		for _, f := range all[fact](&v.tables, key(keyStranger, open[0][:]), strangersMax) {
+			if s := v.standingOf(f.Index); !s.counts {
+				found = append(found, s.news...)
+			}
+		}
+		for part := range v.parts(open[0], v.size) {
+			open = append(open, part)
+		}
+	}
+	for i := range found {
+		found[i].known = true
+	}
+	return present(item, merge(found))
+}
+
+// Flagged visits the items that may have advisories, until use returns false. They may be newer than the view.
+func (v *View) Flagged(use func(ledger.ItemID) bool) {
+	v.fail(v.table.Scan([]byte{keyFlag}, func(key, _ []byte) (bool, error) {
+		if len(key) != 1+len(ledger.ItemID{}) {
+			return false, errDamaged
+		}
+		return use(ledger.ItemID(key[1:])) && v.err == nil, v.ctx.Err()
+	}))
+}
+
+func (v *View) newsOf(g goods) []news {
+	if !v.flagged(g.item) {
+		return nil
+	}
+	return v.news.get(g, func(g goods) (found []news) {
+		v.fail(v.ctx.Err())
+		for _, n := range v.local.get(g.item, v.localNews) {
+			n.known = n.filed <= g.at
+			if (n.known || g.late || n.always) && (n.line == 0 || g.line == 0 || n.line == g.line) {
+				found = append(found, n)
+			}
+		}
+		if b := v.birth(g.item); b.Index != 0 {
+			for _, n := range v.inputs.get(inputs{b.Index, cmp.Or(b.Line, g.line)}, v.newsOfInputs) {
+				if !slices.Contains(b.Left, n.recorded) {
+					found = append(found, n)
+				}
+			}
+		}
+		if g.line == 0 {
+			for part := range v.parts(g.item, g.at) {
+				found = append(found, v.newsOf(goods{item: part, at: g.at, late: g.late})...)
+			}
+		}
+		return merge(found)
+	})
+}
+
+func (v *View) newsOfInputs(in inputs) (found []news) {
+	c := v.change(in.index)
+	for _, item := range c.Inputs {
+		for _, n := range v.newsOf(goods{item: item, at: in.index, line: in.line, late: c.Ends}) {
+			if c.Melts {
+				n.scope = advisory.BehindMelt
+			}
+			found = append(found, n)
+		}
+	}
+	return merge(found)
+}
+
+// localNews returns what the facts of one item say against it.
+func (v *View) localNews(item ledger.ItemID) (found []news) {
+	var claims []fact
+	for _, f := range all[fact](&v.tables, key(keyFact, item[:]), 0) {
+		v.fail(v.ctx.Err())
+		from := len(found)
+		switch f.Kind {
+		case filed, sibling:
+			found = append(found, v.documentNews(f)...)
+		case sourced:
+			for _, n := range v.recalls(producerTopic(f.Detail)) {
+				n.recorded = f.Detail
+				found = append(found, n)
+			}
+		case recalled:
+			if !v.dismissed(f.Cause.Event, 0) {
+				found = append(found, news{finding: f.finding, kind: advisory.Recalled, scope: advisory.Own, cause: f.Cause, always: true})
+			}
+		case claimed:
+			// Only the item's first claim that stands is judged, so that one ruling settles the matter.
+			if v.stands(f.Claim) && !slices.ContainsFunc(claims, func(c fact) bool { return c.Line == f.Line && repeats(c.Claim, f.Claim) }) {
+				claims = append(claims, f)
+				found = append(found, v.claimNews(f.Claim)...)
+			}
+		}
+		for i := from; i < len(found); i++ {
+			found[i].filed, found[i].line = f.Index, f.Line
+		}
+	}
+	return found
+}
+
+// dismissed reports whether associations dismissed an event after an entry.
+func (v *View) dismissed(event ledger.EventID, after uint64) (found bool) {
+	v.scan(key(keyDismissal, event[:]), func(index uint64, _, _ []byte) bool {
+		found = index > after
+		return !found
+	})
+	return found
+}
+
+// merge keeps each piece of news once, at its closest scope, and of each kind and scope no more than a list can
+// need. The result is ordered by cause.
+func merge(found []news) []news {
+	identity := func(a, b news) int {
+		return cmp.Or(cmp.Compare(a.cause.Index, b.cause.Index), cmp.Compare(a.kind, b.kind), cmp.Compare(a.Finding, b.Finding),
+			cmp.Compare(a.Detail, b.Detail), slices.Compare(a.document[:], b.document[:]), cmp.Compare(a.recorded, b.recorded))
+	}
+	unknown := func(n news) int {
+		if n.known {
+			return 0
+		}
+		return 1
+	}
+	slices.SortFunc(found, func(a, b news) int {
+		return cmp.Or(identity(a, b), cmp.Compare(a.scope, b.scope), cmp.Compare(unknown(a), unknown(b)))
+	})
+	found = slices.CompactFunc(found, func(a, b news) bool { return identity(a, b) == 0 })
+	var counts [advisory.BehindMelt + 1][advisory.Reused + 1]int
+	return slices.DeleteFunc(found, func(n news) bool {
+		counts[n.scope][n.kind]++
+		return counts[n.scope][n.kind] > 2*advisory.PerKindMax
+	})
+}
+
+// coveredBy reports whether closer news makes this one's line needless: the same event, or, for related goods, any
+// of its kind against the goods themselves.
+func (n news) coveredBy(closer news) bool {
+	return closer.scope < n.scope && closer.kind == n.kind && (closer.cause == n.cause || n.scope == advisory.Related)
+}
+
+// present turns merged news into the advisories of an item, without anything that tells of later trade.
+func present(item ledger.ItemID, found []news) (list []advisory.Advisory, causes []Cause) {
+	var counts [advisory.BehindMelt + 1][advisory.Reused + 1]int
+	for _, n := range found {
+		a := advisory.Advisory{
+			Kind: n.kind, Scope: n.scope, Finding: n.Finding, Detail: n.Detail[:min(len(n.Detail), detailMax)],
+			Handle: advisory.HandleOf(item, n.cause.Event),
+		}
+		if n.known && a.Red() {
+			a.Document = n.document
+		} else if n.kind == advisory.StolenNumber || n.kind == advisory.Reused {
+			a.Detail = ""
+		}
+		count := &counts[n.scope][n.kind]
+		switch {
+		case a.Red() && (*count == advisory.PerKindMax || slices.Contains(list, a)), !a.Red() && *count == 1:
+		case slices.ContainsFunc(found, n.coveredBy):
+		default:
+			*count++
+			list = append(list, a)
+			causes = append(causes, Cause{a.Handle, n.cause.Index, n.cause.Event, n.cause.Item})
+		}
+	}
+	slices.SortFunc(list, advisory.Compare)
+	return list, slices.Compact(causes)
+}

@@ -1,0 +1,283 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/access"
+	"github.com/custodyledger/custodyledger/node/advisories"
+	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/share"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+const (
+	// responseBytes is the size at which a streamed response is cut.
+	responseBytes = 256 << 10
+	// linkListsPatience is how long a share link waits for signed lists before it answers without.
+	linkListsPatience = 8 * time.Second
+)
+
+// AdvisorySigner gathers advisory lists that a quorum has signed.
+type AdvisorySigner interface {
+	// Advisories returns one list for each subject, at one final size of at least size.
+	Advisories(ctx context.Context, size uint64, subjects []*custodyv1.AdvisorySubject) (*custodyv1.GetAdvisoriesResponse, error)
+}
+
+// advisoryService is AdvisoryService and AdvisoryFollowerService.
+type advisoryService struct {
+	custodyv1.UnimplementedAdvisoryServiceServer
+	custodyv1.UnimplementedAdvisoryFollowerServiceServer
+	node *ledgerService
+}
+
+type listStream = grpc.ServerStreamingServer[custodyv1.GetAdvisoriesResponse]
+
+// GetAdvisories streams signed lists that cover everything recorded before the call.
+func (s advisoryService) GetAdvisories(request *custodyv1.GetAdvisoriesRequest, stream listStream) error {
+	if f := checkSubjects(request.Subjects); f != nil {
+		return f
+	}
+	ctx, cancel := context.WithTimeout(stream.Context(), s.node.config.CallTimeMax)
+	defer cancel()
+	err := s.node.with(ctx, nil, func(snapshot *store.Snapshot) (err error) {
+		if request.AtLeastSize > snapshot.Size() {
+			return beyond("at_least_size", request.AtLeastSize, snapshot.Size())
+		}
+		request.AtLeastSize = snapshot.Size()
+		for _, subject := range request.Subjects {
+			if subject.CutOff, err = cutOff(ctx, snapshot, subject); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err == nil && len(request.Subjects) > bundleItemsMax {
+		err = readTurn(ctx, s.node.config.Shares, false, float64(len(request.Subjects))*share.EntryCost)
+	}
+	if err != nil {
+		return err
+	}
+	return s.GatherAdvisories(request, stream)
+}
+
+// GatherAdvisories streams signed lists without asking whom they are for.
+func (s advisoryService) GatherAdvisories(request *custodyv1.GetAdvisoriesRequest, stream listStream) error {
+	if f := checkSubjects(request.Subjects); f != nil {
+		return f
+	}
+	ctx, cancel := context.WithTimeout(stream.Context(), s.node.config.CallTimeMax)
+	defer cancel()
+	signed, err := s.node.config.AdvisorySigner.Advisories(ctx, max(request.AtLeastSize, 1), request.Subjects)
+	if err != nil {
+		return err
+	}
+	return inResponses(signed.Lists, func(lists []*custodyv1.FinalStatement) error {
+		return stream.Send(&custodyv1.GetAdvisoriesResponse{Note: signed.Note, Lists: lists})
+	})
+}
+
+func checkSubjects(subjects []*custodyv1.AdvisorySubject) *fault {
+	switch {
+	case len(subjects) == 0:
+		return invalid(ledger.MissingField, "subjects", fmt.Sprintf("name 1 to %d items", contract.AdvisorySubjectsMax))
+	case len(subjects) > contract.AdvisorySubjectsMax:
+		return invalid(ledger.TooLarge, "subjects", fmt.Sprintf("%d items, at most %d", len(subjects), contract.AdvisorySubjectsMax))
+	}
+	for _, subject := range subjects {
+		if f := fixed(subject.Item, len(ledger.ItemID{}), "subjects.item", "an item id"); f != nil {
+			return f
+		}
+	}
+	return nil
+}
+
+// advisedItem returns an item whose advisories the caller may have.
+func advisedItem(ctx context.Context, snapshot *store.Snapshot, id []byte, field string) (rules.Item, access.Sight, error) {
+	item, sight, err := itemFor(ctx, snapshot, id, field)
+	if err == nil && !sight.Advised() {
+		err = &fault{
+			code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, field: field,
+			message: "advisories are for whoever owns, owned, holds or is offered the item; ask the owner",
+		}
+	}
+	return item, sight, err
+}
+
+// cutOff returns the entry that a subject asks for. The refusal is the same for every entry that is not one on
+// the item within the caller's sight, or it would tell of later ones.
+func cutOff(ctx context.Context, snapshot *store.Snapshot, subject *custodyv1.AdvisorySubject) (uint64, error) {
+	item, sight, err := advisedItem(ctx, snapshot, subject.Item, "subjects.item")
+	if err != nil {
+		return 0, err
+	}
+	limit := sight.State
+	if subject.CutOff != 0 {
+		limit = min(limit, subject.CutOff)
+	}
+	last, err := lastWithin(snapshot, item, limit)
+	if err == nil && subject.CutOff != 0 && subject.CutOff != last {
+		err = invalid(contract.ReasonInvalidArgument, "subjects.cut_off", "it is not an entry on the item that you may see; leave it out for the last one")
+	}
+	return last, err
+}
+
+func lastWithin(snapshot *store.Snapshot, item rules.Item, limit uint64) (uint64, error) {
+	if item.LastIndex <= limit {
+		return item.LastIndex, nil
+	}
+	return lastUpTo(snapshot, item, limit)
+}
+
+// inResponses sends messages in runs of about responseBytes, and at least one run.
+func inResponses[M proto.Message](messages []M, send func([]M) error) error {
+	from, size := 0, 0
+	for i, m := range messages {
+		if size >= responseBytes {
+			if err := send(messages[from:i]); err != nil {
+				return err
+			}
+			from, size = i, 0
+		}
+		size += proto.Size(m)
+	}
+	return send(messages[from:])
+}
+
+// advisoriesBeside returns the file of signed lists for a bundle that this node made.
+func (s *ledgerService) advisoriesBeside(ctx context.Context, file []byte, size uint64) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, linkListsPatience)
+	defer cancel()
+	report, err := bundle.Verify(file, s.trust)
+	if err != nil {
+		return nil, err
+	}
+	var subjects []*custodyv1.AdvisorySubject
+	for _, item := range report.Items {
+		subjects = append(subjects, &custodyv1.AdvisorySubject{Item: item.ID[:], CutOff: item.LastIndex})
+	}
+	signed, err := s.config.AdvisorySigner.Advisories(ctx, max(size, report.Checkpoint.Size), subjects)
+	if err != nil {
+		return nil, err
+	}
+	lists := advisory.Lists{}
+	for _, stated := range signed.Lists {
+		list, err := contract.SignedAdvisories(report.Policy, stated)
+		if err != nil {
+			return nil, err
+		}
+		lists[list.Item] = list
+	}
+	beside, err := lists.Encode()
+	if err == nil {
+		_, err = advisory.Verify(beside, report)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return beside, nil
+}
+
+// ListAdvisories streams the items that have advisories. A piece stands for what is set in it.
+func (s advisoryService) ListAdvisories(request *custodyv1.ListAdvisoriesRequest, stream grpc.ServerStreamingServer[custodyv1.ListAdvisoriesResponse]) error {
+	ctx, cancel := context.WithTimeout(stream.Context(), s.node.config.CallTimeMax)
+	defer cancel()
+	c := callerOf(ctx)
+	var f *fault
+	switch {
+	case len(request.Item) > 0 && len(request.Party) > 0:
+		f = invalid(contract.ReasonInvalidArgument, "item", "name a party or an item, not both")
+	case len(request.Item) > 0:
+		f = fixed(request.Item, len(ledger.ItemID{}), "item", "an item id")
+	case len(request.Party) > 0 || c.kind != access.Reader:
+		f = mayList(c, "party", request.Party)
+	}
+	if f != nil {
+		return f
+	}
+	var found []*custodyv1.ItemAdvisories
+	var readAt *custodyv1.ReadAt
+	err := s.node.with(ctx, request.Consistency, func(snapshot *store.Snapshot) error {
+		readAt = s.node.readAt(snapshot)
+		return s.node.config.Advisories.Read(ctx, snapshot, snapshot.Size(), func(view *advisories.View) (err error) {
+			found, err = notices(ctx, snapshot, view, request)
+			return err
+		})
+	})
+	if err != nil {
+		return err
+	}
+	return inResponses(found, func(items []*custodyv1.ItemAdvisories) error {
+		return stream.Send(&custodyv1.ListAdvisoriesResponse{Items: items, ReadAt: readAt})
+	})
+}
+
+func notices(ctx context.Context, snapshot *store.Snapshot, view *advisories.View, request *custodyv1.ListAdvisoriesRequest) (found []*custodyv1.ItemAdvisories, err error) {
+	c := callerOf(ctx)
+	add := func(item rules.Item, at uint64) {
+		if n := notice(c, snapshot, view, item, at); len(n.Advisories)+len(n.Unconfirmed) > 0 {
+			found = append(found, n)
+		}
+	}
+	if len(request.Item) > 0 {
+		item, sight, err := advisedItem(ctx, snapshot, request.Item, "item")
+		if err != nil {
+			return nil, err
+		}
+		at, err := lastWithin(snapshot, item, sight.State)
+		add(item, at)
+		return found, err
+	}
+	view.Flagged(func(id ledger.ItemID) bool {
+		item, ok := snapshot.Item(id)
+		if !ok || item.Status != rules.Live || item.Set() || len(request.Party) > 0 && !access.Concerns(snapshot, ledger.PartyID(request.Party), item) {
+			return true
+		}
+		at := item.LastIndex
+		if c.kind != access.Reader && access.SoldBy(item, c.party) {
+			at = item.Owner().Outside.Since
+		}
+		add(item, at)
+		return true
+	})
+	return found, nil
+}
+
+func notice(c caller, snapshot *store.Snapshot, view *advisories.View, item rules.Item, at uint64) *custodyv1.ItemAdvisories {
+	n := &custodyv1.ItemAdvisories{Item: item.ID[:]}
+	list, causes := view.Advisories(item.ID, at)
+	for _, a := range list {
+		n.Advisories = append(n.Advisories, a.Append(nil))
+	}
+	if c.kind == access.Reader || access.Owns(snapshot, c.party, item) {
+		unconfirmed, more := view.Unconfirmed(item.ID)
+		for _, a := range unconfirmed {
+			if c.kind != access.Reader && access.SoldBy(access.Outermost(snapshot, item), c.party) {
+				a.Document = ledger.EventID{} // it may have been filed after the sale
+			}
+			n.Unconfirmed = append(n.Unconfirmed, a.Append(nil))
+		}
+		causes = append(causes, more...)
+	}
+	if c.kind != access.Reader {
+		return n
+	}
+	for _, cause := range causes {
+		m := &custodyv1.AdvisoryCause{Handle: cause.Handle[:], Event: cause.Event[:], Index: cause.Index}
+		if cause.Item != (ledger.ItemID{}) {
+			m.Item = cause.Item[:]
+		}
+		n.Causes = append(n.Causes, m)
+	}
+	return n
+}

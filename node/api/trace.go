@@ -1,0 +1,206 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+
+	"google.golang.org/grpc"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/access"
+	"github.com/custodyledger/custodyledger/node/advisories"
+	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/share"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// tracedPage is the number of traced items that are described with one snapshot.
+const tracedPage = 256
+
+// traced is an item that a trace shows to its caller.
+type traced struct {
+	item       ledger.ItemID
+	made       uint64
+	behindMelt bool
+}
+
+// Trace streams what was made of an item, or rests on a document, a producer or a party.
+func (s advisoryService) Trace(request *custodyv1.TraceRequest, stream grpc.ServerStreamingServer[custodyv1.TraceResponse]) error {
+	start, f := traceStart(request)
+	if f != nil {
+		return f
+	}
+	ctx, cancel := context.WithTimeout(stream.Context(), s.node.config.CallTimeMax)
+	defer cancel()
+	var found []traced
+	var readAt *custodyv1.ReadAt
+	err := s.node.with(ctx, request.Consistency, func(snapshot *store.Snapshot) error {
+		readAt = s.node.readAt(snapshot)
+		return s.node.config.Advisories.Read(ctx, snapshot, snapshot.Size(), func(view *advisories.View) (err error) {
+			found, err = trace(callerOf(ctx), snapshot, view, request, start)
+			return err
+		})
+	})
+	if errors.Is(err, advisories.ErrTooWide) {
+		return invalid(ledger.TooLarge, "from", fmt.Sprintf("the trace reaches more than %d items; begin at an item or a document", advisories.TracedMax))
+	}
+	if err != nil {
+		return err
+	}
+	send := func(items []*custodyv1.TracedItem) error {
+		return stream.Send(&custodyv1.TraceResponse{Items: items, ReadAt: readAt})
+	}
+	if len(found) == 0 {
+		return send(nil)
+	}
+	for page := range slices.Chunk(found, tracedPage) {
+		items, err := s.describe(stream.Context(), page)
+		if err == nil {
+			err = inResponses(items, send)
+		}
+		if err == nil && len(page) == tracedPage {
+			err = readTurn(stream.Context(), s.node.config.Shares, true, tracedPage*share.EntryCost)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func traceStart(request *custodyv1.TraceRequest) (start advisories.Start, f *fault) {
+	switch from := request.From.(type) {
+	case *custodyv1.TraceRequest_Item:
+		if f = fixed(from.Item, len(ledger.ItemID{}), "item", "an item id"); f == nil {
+			start = advisories.FromItem(ledger.ItemID(from.Item))
+		}
+	case *custodyv1.TraceRequest_Party:
+		if f = fixed(from.Party, len(ledger.PartyID{}), "party", "a party id"); f == nil {
+			start = advisories.FromParty(ledger.PartyID(from.Party))
+		}
+	case *custodyv1.TraceRequest_DocumentSha256:
+		return advisories.FromDocument(from.DocumentSha256), fixed(from.DocumentSha256, sha256.Size, "document_sha256", "a SHA-256 hash")
+	case *custodyv1.TraceRequest_Producer:
+		if start = advisories.FromProducer(from.Producer); from.Producer == "" {
+			f = invalid(contract.ReasonInvalidArgument, "producer", "the name is empty")
+		}
+	default:
+		f = invalid(ledger.MissingField, "from", "name an item, a document, a producer or a party")
+	}
+	return start, f
+}
+
+// ownSight returns what a caller sees of an item that it has, had or is offered itself.
+func ownSight(c caller, snapshot *store.Snapshot, item rules.Item) (access.Sight, error) {
+	if c.kind == access.Reader {
+		return access.Decide(c.kind, access.Items), nil
+	}
+	standings, err := access.Direct(snapshot, c.party, item)
+	return access.Decide(c.kind, access.Items, standings...), err
+}
+
+// trace returns the caller's part of a trace, oldest first. A dealer gets an item only if a bundle that it may
+// have shows the connection, so the answer tells it nothing that it could not read already.
+func trace(c caller, snapshot *store.Snapshot, view *advisories.View, request *custodyv1.TraceRequest, start advisories.Start) (found []traced, failed error) {
+	look := func(id ledger.ItemID) (item rules.Item, sight access.Sight) {
+		item, ok := snapshot.Item(id)
+		if ok && failed == nil {
+			sight, failed = ownSight(c, snapshot, item)
+		}
+		if slices.Equal(request.GetParty(), c.party[:]) && sight.History == 0 {
+			sight.History = sight.State // a holder without title knows what it held
+		}
+		return item, sight
+	}
+	reached, err := view.Trace(start, func(piece ledger.ItemID) uint64 {
+		_, sight := look(piece)
+		return sight.History
+	})
+	for id, r := range reached {
+		switch item, sight := look(id); {
+		case !sight.Any():
+		case c.kind == access.Reader:
+			found = append(found, traced{id, item.Registered, r.BehindMelt})
+		case r.MeltSince != ledger.NoLink && r.MeltSince <= sight.History:
+			found = append(found, traced{id, item.Registered, r.Since == ledger.NoLink || r.Since > sight.History})
+		}
+	}
+	slices.SortFunc(found, func(a, b traced) int {
+		return cmp.Or(cmp.Compare(a.made, b.made), slices.Compare(a.item[:], b.item[:]))
+	})
+	return found, cmp.Or(err, failed)
+}
+
+// describe says where traced goods are, as far as the caller sees that now.
+func (s advisoryService) describe(ctx context.Context, page []traced) (items []*custodyv1.TracedItem, err error) {
+	c := callerOf(ctx)
+	err = s.node.with(ctx, stale, func(snapshot *store.Snapshot) error {
+		for _, t := range page {
+			item, _ := snapshot.Item(t.item)
+			sight, err := ownSight(c, snapshot, item)
+			if err != nil {
+				return err
+			}
+			if !sight.Any() {
+				continue
+			}
+			described, err := s.describeOne(viewer{c, snapshot, t.item, sight}, item)
+			if err != nil {
+				return err
+			}
+			described.BehindMelt = t.behindMelt
+			items = append(items, described)
+		}
+		return nil
+	})
+	return items, err
+}
+
+func (s advisoryService) describeOne(v viewer, item rules.Item) (*custodyv1.TracedItem, error) {
+	goods, err := s.node.seenItem(v.snapshot, item, v.sight)
+	if err != nil {
+		return nil, err
+	}
+	piece, err := s.node.seenPiece(v, goods)
+	if err != nil {
+		return nil, err
+	}
+	t := &custodyv1.TracedItem{State: traceState(piece)}
+	if goods.Set() {
+		t.Piece = piece.ID[:]
+	}
+	if owner := piece.Owner(); owner.Outside == nil {
+		t.Owner = owner.Party[:]
+	} else {
+		t.SoldBy, t.SoldIndex = owner.Outside.ReleasedBy[:], owner.Outside.Since
+	}
+	if piece.Custody.Outside == nil {
+		t.Holder = piece.Custody.Party[:]
+	}
+	t.Item, err = s.node.viewFor(v, goods)
+	return t, err
+}
+
+func traceState(piece seen) custodyv1.TraceState {
+	switch buyer := piece.Owner().Outside; {
+	case piece.Status == rules.Consumed:
+		return custodyv1.TraceState_TRACE_STATE_USED_UP
+	case piece.Status == rules.Voided:
+		return custodyv1.TraceState_TRACE_STATE_VOID
+	case piece.Status == rules.Destroyed:
+		return custodyv1.TraceState_TRACE_STATE_DESTROYED
+	case buyer != nil && buyer.Reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER:
+		return custodyv1.TraceState_TRACE_STATE_SOLD_TO_CONSUMER
+	case buyer != nil:
+		return custodyv1.TraceState_TRACE_STATE_SOLD_OUTSIDE
+	case piece.until != 0:
+		return custodyv1.TraceState_TRACE_STATE_PASSED_ON
+	}
+	return custodyv1.TraceState_TRACE_STATE_IN_TRADE
+}
