@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"regexp"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -34,15 +35,15 @@ func TestScreeningPage(t *testing.T) {
 	b.Click("Load it")
 	b.Shows("Loaded OFAC (date not stated; without aliases): 4 names")
 	b.Click("Back to screening", "Choose rules")
-	b.Fill("Built-in rules", "us-russian-diamonds")
+	b.Fill("Built-in rules", "us russian diamonds")
 	b.Click("Save", "Back to screening", "Screen the stock")
 	b.Shows("2 items: 1 flagged, 1 undetermined, 0 clear", "Quorvane Mines resembles", "is not checked")
 	b.Inspect("shop-screening")
 	b.Click("It is somebody else", "Back to screening", "Screen the stock")
 	b.Shows("2 items: 1 flagged, 0 undetermined, 1 clear")
 
-	b.Open(shop.Address)
-	b.Click("I have it")
+	_, today := pageGet(shop.Address)
+	b.Open(shop.Address + "do/receive?item=" + regexp.MustCompile(`name="item" value="(\w+)"`).FindStringSubmatch(today)[1])
 	b.Shows("Screening: Flagged", "mined in Russia")
 	b.Inspect("shop-screening-offer")
 	b.Click("Sign")

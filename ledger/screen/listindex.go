@@ -258,7 +258,9 @@ func (x *nameIndex) similarity(words []string, spellings []map[string]bool, list
 	var resembles bool
 	switch {
 	case o.specific == 0: // all depends on the combination of ordinary words
-		resembles = whole || similar && o.words >= 2 && o.weight > 2*weightTrade
+		contained := min(o.nameRest, o.listedRest) == 0 && o.words >= 2 && o.weight > 2*weightTrade
+		sameStart := o.words >= 3 && o.weight > 3*weightTrade && slices.Equal(words[:o.words], listed.words[:o.words])
+		resembles = whole || contained && (similar || sameStart)
 	case o.specific == 1 && listed.entry.Person: // a surname is no person
 		resembles = whole
 	case o.specific == 1 && o.misspelt == 1:

@@ -55,7 +55,7 @@ func wordSet(words string) map[string]bool {
 	return set
 }
 
-// stem makes singular and plural alike, and the British and American spellings of "jewelry".
+// stem makes singular and plural alike, and the forms of "jewelry" and "refinery".
 func stem(word string) string {
 	switch {
 	case len(word) > 5 && strings.HasSuffix(word, "ies"):
@@ -65,6 +65,9 @@ func stem(word string) string {
 	}
 	if strings.HasPrefix(word, "jewel") && word != "jewel" {
 		return "jewelry"
+	}
+	if strings.HasPrefix(word, "refin") {
+		return "refinery"
 	}
 	return word
 }

@@ -19,8 +19,9 @@ type Unproven struct {
 	Set    bool
 	HSCode string
 	Owners []ledger.PartyID
-	Now    uint64 // unix milliseconds
-	Why    string // there is no record, and what to do
+	Now    uint64   // unix milliseconds
+	Alerts []string // what speaks against it
+	Why    string   // there is no record, and what to do
 }
 
 // Described screens goods by their description alone. They can be flagged, but are never clear.
@@ -46,6 +47,9 @@ func (s *Screener) Described(u Unproven, asOf uint64) Result {
 				Producer: c.Producer, ProducerLevel: stated, StateOwnership: c.StateOwnership, Refiner: c.Refiner, RefinerID: c.RefinerID,
 				Stone: largest(m, c), When: result.AsOf, Hands: hands, Gap: true, Silent: [placesCount]bool{true, true, true},
 				Suppliers: s.partners.Suppliers[u.Item],
+			}
+			for _, text := range u.Alerts {
+				f.Alerts = append(f.Alerts, Doubt{Text: strings.TrimSuffix(text, ".")})
 			}
 			verdict, reasons := s.Judge(f)
 			reasons = slices.Insert(reasons, 0, Reason{Verdict: Undetermined, Texts: []string{u.Why}})

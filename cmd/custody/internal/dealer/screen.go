@@ -8,6 +8,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -134,24 +135,19 @@ func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*Line
 			held = append(held, l.ID)
 		}
 	}
-	for _, ids := range [][]ledger.ItemID{owned, offered} {
-		_, err := proof.Batches(ctx, s.Client, ids, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (struct{}, error) {
-			lists, err := proof.FetchAdvisories(ctx, s.Client, proved)
-			if err != nil {
-				return struct{}{}, err
+	keep := func(item ledger.ItemID, r *screen.Report) { items[at[item]].Report = r }
+	if err := s.screenRecords(ctx, with, owned, keep); err != nil {
+		return nil, err
+	}
+	switch err := s.screenRecords(ctx, with, offered, keep); {
+	case fault.CodeOf(err) == proof.OwnersProve: // an offer has ended
+		for _, id := range offered {
+			if s.screenRecords(ctx, with, []ledger.ItemID{id}, keep) != nil {
+				held = append(held, id)
 			}
-			g, err := provenance.OfBundleAdvised(proved, lists, ids...)
-			if err != nil {
-				return struct{}{}, err
-			}
-			for _, item := range g.Subjects {
-				items[at[item.ID]].Report = with.Report(with.Item(g, item, with.asOf), nil)
-			}
-			return struct{}{}, nil
-		})
-		if err != nil {
-			return nil, err
 		}
+	case err != nil:
+		return nil, err
 	}
 	err := eachConcurrently(ctx, len(held), func(ctx context.Context, i int) (err error) {
 		items[at[held[i]]].Report, err = s.ScreenHeld(ctx, with, held[i])
@@ -163,6 +159,25 @@ func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*Line
 	return newScreening(with, items, names), nil
 }
 
+// screenRecords screens items by their verified records. It calls keep concurrently.
+func (s *Service) screenRecords(ctx context.Context, with *Screener, items []ledger.ItemID, keep func(ledger.ItemID, *screen.Report)) error {
+	_, err := proof.Batches(ctx, s.Client, items, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (none struct{}, err error) {
+		lists, err := proof.FetchAdvisories(ctx, s.Client, proved)
+		if err != nil {
+			return none, err
+		}
+		g, err := provenance.OfBundleAdvised(proved, lists, ids...)
+		if err != nil {
+			return none, err
+		}
+		for _, item := range g.Subjects {
+			keep(item.ID, with.Report(with.Item(g, item, with.asOf), nil))
+		}
+		return none, nil
+	})
+	return err
+}
+
 // ScreenHeld screens goods of another owner by a node's description, since only the owner gets their record.
 func (s *Service) ScreenHeld(ctx context.Context, with *Screener, item ledger.ItemID) (*screen.Report, error) {
 	f, err := s.fetch(ctx, item, nil, 0)
@@ -172,6 +187,7 @@ func (s *Service) ScreenHeld(ctx context.Context, with *Screener, item ledger.It
 	u := screen.Unproven{
 		Item: item, Set: f.View.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE, Now: uint64(s.Now().UnixMilli()),
 		HSCode: f.View.Registration.GetHsCode(),
+		Alerts: s.Doubts(ctx, f.View),
 		Why:    "only its owner can see its documents and history; ask the owner for the proof file",
 	}
 	for _, share := range f.View.GetTitle().GetShares() {

@@ -51,7 +51,7 @@ func readOFAC(data []byte) (*Part, error) {
 }
 
 func readOFACSheet(s *sheet.Sheet) (part *Part, err error) {
-	above := 0
+	above, damaged := 0, 0
 	for row := range s.Rows {
 		if part == nil {
 			kind := kindOf(row)
@@ -59,7 +59,13 @@ func readOFACSheet(s *sheet.Sheet) (part *Part, err error) {
 				return nil, nil
 			}
 			if kind == "" {
+				if row.Broken > 0 || slices.Contains(row.Cells, emptyMark) {
+					damaged = row.Line
+				}
 				continue
+			}
+			if damaged > 0 {
+				return nil, changed(damaged, kind)
 			}
 			part = &Part{Kind: kind}
 		}
@@ -71,7 +77,7 @@ func readOFACSheet(s *sheet.Sheet) (part *Part, err error) {
 		}
 		r, ok := ofacRow(part.Kind, row, s.Format.Workbook)
 		if !ok {
-			return nil, fmt.Errorf("line %d is not like the other %s of OFAC: the file is cut off or was changed; download it again", row.Line, part.Kind)
+			return nil, changed(row.Line, part.Kind)
 		}
 		if err := checkRow(row.Line, len(part.Rows), r.Text); err != nil {
 			return nil, err
@@ -81,6 +87,10 @@ func readOFACSheet(s *sheet.Sheet) (part *Part, err error) {
 		}
 	}
 	return part, nil
+}
+
+func changed(line int, kind Kind) error {
+	return fmt.Errorf("line %d is not like the other %s of OFAC: the file is cut off or was changed; download it again", line, kind)
 }
 
 // commentBytesMin tells the rest of a remark from a name in a numbered list.

@@ -32,6 +32,9 @@ func TestPublishedList(t *testing.T) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
+	if got := w.Check("Myanma Gem Enterprises"); len(got) != 1 || got[0].Entry != "31651" {
+		t.Errorf("one decision should do: %+v", got)
+	}
 	for want, names := range map[screen.Verdict][]string{
 		screen.Undetermined: {
 			"Myanma Gem Enterprises", "Alrossa", "Al Rosa", "Alrosa Diamonds", "Alrosa Belgium NV", "Alrosa-Nyurba", "Minervin",

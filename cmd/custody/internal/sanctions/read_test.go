@@ -127,6 +127,7 @@ func TestWhatCannotBeReadIsRefused(t *testing.T) {
 	names := must(os.ReadFile("testdata/sdn.csv"))
 	for want, data := range map[string][]byte{
 		"line 5 is not like": names[:len(names)-40],
+		"line 1 is not like": append([]byte("x"), names...),
 		"damaged":            gzipped(names)[:60],
 		"64 MiB":             gzipped(make([]byte, FileBytesMax+1)),
 		"no names;":          nil,
