@@ -168,14 +168,18 @@ function documents(item) {
 
 /** Says whether a file with this SHA-256 is on the record of the items. */
 export function fileView(items, name, hash) {
-  const papers = unique(items.flatMap(papersOf)).filter(paper => paper.body.document_sha256 === hash);
+  const papers = unique(items.flatMap(papersOf)).filter(paper => !paper.unconfirmed && paper.body.document_sha256 === hash);
   if (!papers.length) {
     return [el('p', el('strong.bad', 'Not on record. '), `No document of this record is the file "${name}". A new scan or a copy saved again is another file.`)];
   }
-  const unchecked = paper => stands(paper) && !upstreamChecked(paper.about) && !items.every(upstreamChecked) && 'Whether it was withdrawn later is not checked.';
-  return papers.slice(0, drawnMax).map(paper => el('p',
-    el(stands(paper) ? 'strong' : 'strong.bad', stands(paper) ? 'On record. ' : 'On record, but discredited. '),
-    phrase(`"${name}" is the file of: ${paperTitle(paper)}.`, standingText(paper), unchecked(paper))));
+  const recalls = items.flatMap(item => warningsOf(item.goods)).filter(({ code }) => code === 'recalled');
+  return papers.slice(0, drawnMax).map(paper => {
+    const recall = recalls.find(warning => warning.paper === paper || warning.event.body.document_sha256 === hash && !warning.advisory);
+    const counts = stands(paper) && !recall, unchecked = counts && !items.every(upstreamChecked) && 'Whether it was withdrawn later is not checked.';
+    return el('p',
+      counts ? el('strong', 'On record. ') : el('strong.bad', 'On record, but discredited. '),
+      phrase(`"${name}" is the file of: ${paperTitle(paper)}.`, recall ? `It does not count. ${warningText(recall)}` : standingText(paper), unchecked));
+  });
 }
 
 function aboutRecord(item, { state, since, file }) {
