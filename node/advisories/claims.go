@@ -135,8 +135,8 @@ func (v *View) succeeds(c, earlier claim) bool {
 func (v *View) tradedIn(c claim, item ledger.ItemID) bool {
 	named := map[ledger.ItemID]bool{c.Goods: true}
 	for _, other := range slices.Backward(v.claimsOn(numberTopic(c.Number))) {
-		if named[other.Goods] {
-			named[other.TradeIn] = true
+		for _, earlier := range other.TradeIn {
+			named[earlier] = named[earlier] || named[other.Goods]
 		}
 	}
 	return named[item]

@@ -221,8 +221,8 @@ type claim struct {
 	Own      bool // that Party issued
 	Single   bool // the goods are one stone or pearl
 	Nature   custodyv1.Nature
-	Origins  []string      // the countries recorded for the goods
-	TradeIn  ledger.ItemID // that the registration says the goods were
+	Origins  []string        // the countries recorded for the goods
+	TradeIn  []ledger.ItemID // sold goods that the registration says these are, with their parts
 	Spelling rules.PaperID
 	Covers   rules.Portion
 	Drawn    rules.Portion
@@ -242,5 +242,5 @@ func (e *claim) fields(c *codec) {
 	}
 	numbers(c, &e.Nature)
 	c.names(&e.Origins)
-	c.fixed(e.TradeIn[:])
+	c.items(&e.TradeIn)
 }

@@ -25,10 +25,7 @@ var withdrawals = map[custodyv1.AttestWithdrawReason]advisory.Finding{
 // file records a document, with the standing that its party has at this entry.
 func (s *step) file(body *custodyv1.Attest) {
 	subject := ledger.ItemID(body.Item)
-	outer, _ := s.Before.Item(subject)
-	for outer.Set() {
-		outer, _ = s.Before.Item(outer.Within)
-	}
+	outer := s.outermost(subject)
 	if len(body.Part) > 0 {
 		subject = ledger.ItemID(body.Part)
 	}
@@ -185,9 +182,27 @@ func (s *step) newClaim(item ledger.ItemID, goods rules.Matter) claim {
 		c.Origins = append(c.Origins, strings.Fields(component.Countries)...)
 	}
 	if body, ok := s.Event.Body.(*custodyv1.ItemRegister); ok {
-		copy(c.TradeIn[:], body.EarlierItem)
+		var named ledger.ItemID
+		copy(named[:], body.EarlierItem)
+		if len(body.EarlierItem) > 0 && s.soldOutside(named) {
+			c.TradeIn = s.withParts(named)
+		}
 	}
 	return c
+}
+
+// outermost returns the piece that an item is set in, or the item; zero if there is none.
+func (s *step) outermost(id ledger.ItemID) rules.Item {
+	item, _ := s.Before.Item(id)
+	for item.Set() {
+		item, _ = s.Before.Item(item.Within)
+	}
+	return item
+}
+
+func (s *step) soldOutside(id ledger.ItemID) bool {
+	piece := s.outermost(id)
+	return len(piece.Title) > 0 && piece.Owner().Outside != nil
 }
 
 // claim records a claim, and flags its goods if another may be in its way. Claims of one item on a number need no
