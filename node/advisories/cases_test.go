@@ -1,12 +1,14 @@
 package advisories
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -249,5 +251,14 @@ func TestAnIndexContinuesOnlyItsOwnLog(t *testing.T) {
 	h.log = append(slices.Clone(h.log[:len(h.log)-1]), h.log[1])
 	if x = h.open(t, dir); x.Size() != 0 {
 		t.Errorf("it continues another log at entry %d", x.Size())
+	}
+}
+
+func TestAnIndexThatLagsGivesNoList(t *testing.T) {
+	w := newTrade(pt.New(t))
+	h := history{w.Genesis, w.ID, w.Entries()}
+	payloads, err := h.open(t, "").Payloads(t.Context(), h.log, advisory.List{Size: h.log.Size() + 1}, []*custodyv1.AdvisorySubject{{Item: make([]byte, 20)}})
+	if !errors.Is(err, ErrBehind) || payloads != nil {
+		t.Errorf("%x, %v", payloads, err)
 	}
 }

@@ -2,7 +2,9 @@ package api_test
 
 import (
 	"crypto/sha256"
+	"encoding/base64"
 	"fmt"
+	"html"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -11,6 +13,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/web"
@@ -57,6 +60,13 @@ func TestShareLinks(t *testing.T) {
 		if last, _ := ledger.DecodeEntry(b.Entries[len(b.Entries)-1].Bytes); last.Index != want || (len(b.Statements) > 0) != (want == stolen) {
 			t.Errorf("the bundle ends at entry %d with %d statements, expected entry %d", last.Index, len(b.Statements), want)
 		}
+		file := get(token + advisory.Extension).Body.Bytes()
+		if lists, err := advisory.ParseFile(file); err != nil || lists[b.Subjects[0]].CutOff != want {
+			t.Errorf("the lists beside the bundle: %v, %v", lists, err)
+		}
+		if page := html.UnescapeString(get(token).Body.String()); !strings.Contains(page, base64.StdEncoding.EncodeToString(file[:18])) {
+			t.Error("the page lacks the lists")
+		}
 		if !strings.Contains(get(token).Body.String(), `data-alerts="stolen"`) {
 			t.Error("the page does not tell of the theft")
 		}
@@ -64,7 +74,7 @@ func TestShareLinks(t *testing.T) {
 
 	nothing := get("NONSENSE").Body.String()
 	refused := func(why, token string) {
-		for _, answer := range []*httptest.ResponseRecorder{get(token), get(token + ".custody")} {
+		for _, answer := range []*httptest.ResponseRecorder{get(token), get(token + ".custody"), get(token + advisory.Extension)} {
 			if answer.Code != http.StatusNotFound || answer.Body.String() != nothing {
 				t.Errorf("%s: status %d, %d bytes", why, answer.Code, answer.Body.Len())
 			}
