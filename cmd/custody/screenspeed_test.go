@@ -58,8 +58,12 @@ func TestLargeScreening(t *testing.T) {
 	d.types("inbox")
 	t.Logf("the book's first sync: %.1f s", time.Since(started).Seconds())
 	started = time.Now()
-	out := d.types("screen", "--stock")
-	t.Logf("%d items on a ledger of %d entries: %.1f s", *screenItems, every**screenItems, time.Since(started).Seconds())
+	cmd := d.command("screen", "--stock", "--passphrase-file", "passphrase")
+	out := string(sure(cmd.CombinedOutput()))
+	busy := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+	t.Logf("%d items on a ledger of %d entries: %.1f s, %.1f s of the command's processor time",
+		*screenItems, every**screenItems, time.Since(started).Seconds(), busy.Seconds())
+	t.Log(out)
 	if want := fmt.Sprintf("%d flagged, 0 undetermined, %d clear", flagged, *screenItems-flagged); !strings.Contains(out, want) {
 		t.Errorf("want %s:\n%s", want, out)
 	}
