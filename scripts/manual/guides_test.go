@@ -39,6 +39,8 @@ var (
 		"docs/dealer/later-evidence.md",
 		"docs/dealer/repairs.md",
 		"docs/association/accredit.md",
+		"docs/association/recall.md",
+		"docs/dealer/advisories.md",
 		"docs/dealer/import-jewelry.md",
 		"docs/dealer/ask-suppliers.md",
 		"docs/dealer/screening.md",

@@ -52,7 +52,7 @@ func newStage(t *testing.T) *stage {
 	must(t, os.CopyFS(s.dir, os.DirFS(root+"/deploy/policies")))
 	must(t, os.WriteFile(s.path("passphrase"), []byte(passphrase), 0o600))
 	must(t, os.WriteFile(s.path("genesis.json"), net.Genesis(), 0o600))
-	for _, name := range []string{"grading.pdf", "g7.pdf", "answer.pdf", "origin.pdf"} {
+	for _, name := range []string{"grading.pdf", "g7.pdf", "answer.pdf", "origin.pdf", "forged.pdf"} {
 		must(t, os.WriteFile(s.path(name), []byte("a made-up "+name), 0o600))
 	}
 	for i, name := range []string{"governance.key", "second.key"} {
