@@ -251,7 +251,7 @@ func (w *wrongWays) anyFile() {
 	w.unchecked("A-1", "not checked with GIA")
 
 	w.seller.registers("A-2", botswanaRough)
-	w.seller.files("A-2", "a made-up certificate", kimberley+` --issuer "Diamond Hub" --number 201`)
+	w.seller.files("A-2", "a made-up certificate", kimberley+` --issuer "Diamond Hub" --number BW201`)
 	w.sold(w.seller, "A-2")
 	w.unchecked("A-2", "not checked with")
 }
@@ -268,11 +268,11 @@ func (w *wrongWays) secondID() {
 
 func (w *wrongWays) kimberleyTwice() {
 	w.rival.registers("K-1", botswanaRough)
-	w.rival.files("K-1", "certificate 400", kimberley+` --issuer "Diamond Hub" --number 400`)
+	w.rival.files("K-1", "certificate 400", kimberley+` --issuer "Diamond Hub" --number BW400`)
 	w.seller.registers("K-2", botswanaRough)
 	w.seller.file("copy.pdf", "another scan of certificate 400")
-	w.seller.isRefused("PAPER_SPENT|used up", `attest K-2 --file copy.pdf --yes %s --issuer "Diamond Hub" --number 400`, kimberley)
-	if _, err := w.seller.tries(`attest K-2 --file copy.pdf --yes %s --issuer "Diamond Hub Office" --number 400`, kimberley); err == nil {
+	w.seller.isRefused("PAPER_SPENT|used up", `attest K-2 --file copy.pdf --yes %s --issuer "Diamond Hub" --number BW400`, kimberley)
+	if _, err := w.seller.tries(`attest K-2 --file copy.pdf --yes %s --issuer "Diamond Hub Office" --number BW400`, kimberley); err == nil {
 		w.sold(w.seller, "K-2")
 		w.flagged("K-2", "other goods|more than")
 	}
@@ -293,7 +293,7 @@ func (w *wrongWays) reportTwice() {
 func (w *wrongWays) withdrawn() {
 	w.seller.registers("W-0", botswanaRough)
 	rough := w.seller.id("W-0")
-	certificate := w.seller.files("W-0", "certificate 600", kimberley+` --issuer "Diamond Hub" --number 600`)
+	certificate := w.seller.files("W-0", "certificate 600", kimberley+` --issuer "Diamond Hub" --number BW600`)
 	var cut struct{ Items []string }
 	out := w.seller.says(`transform cut W-0 --out mass=1.1ct --out mass=1.2ct --out mass=1.3ct --yes -o json`)
 	sure(0, json.Unmarshal([]byte(out[strings.Index(out, "{"):]), &cut))
@@ -355,7 +355,7 @@ func (w *wrongWays) vagueOrigins() {
 	w.seller.registers("U-2", "--carat 1.2 --nature natural --origin grandfathered")
 	w.seller.registers("U-3", `--is "gold 24k 1kg origin=recycled"`)
 	w.seller.files("U-3", "a menu for gold", "--kind transfer-document --own --number 800 --claims origin --origin-kind recycled")
-	for stock, pattern := range map[string]string{"U-1": "not known|unknown", "U-2": sellersWord, "U-3": sellersWord} {
+	for stock, pattern := range map[string]string{"U-1": "not known|unknown", "U-2": "not known", "U-3": sellersWord} {
 		w.sold(w.seller, stock)
 		w.unchecked(stock, pattern)
 		if w.isClear(stock, "documented.yaml") {
@@ -404,10 +404,10 @@ func (w *wrongWays) melee() {
 	w.buyer.says("receive %s --stock M-1 --yes", parcel)
 	w.lab.files(parcel, "screening 1000", "--kind screening --own --number 1000 --claims nature --found 3 --found-nature lab-grown")
 	w.demand("the seller's inbox", w.seller.says("inbox"), "M-0.*laboratory-grown")
-	if page, _ := w.tells("M-1", "related goods"); strings.Contains(page, "Do not buy") {
+	if page, _ := w.tells("M-1", "same parcel"); strings.Contains(page, "Do not buy") {
 		w.t.Errorf("a finding on the rest of the parcel condemns the sold half:\n%s", page)
 	}
-	w.demand("the buyer's inbox", w.buyer.says("inbox"), "(?s)M-1.*related goods")
+	w.demand("the buyer's inbox", w.buyer.says("inbox"), "(?s)M-1.*same parcel")
 }
 
 func (w *wrongWays) stolen() {
@@ -434,7 +434,7 @@ func (w *wrongWays) falseName() {
 	w.buyer.registers("F-1", botswanaStone)
 	page, _ := w.tells("F-1", "according to")
 	w.demand("the page", page, "own choice|chose")
-	fingerprint := w.net.LedgerID().String()[:4]
+	fingerprint := w.net.LedgerID().Fingerprint()
 	w.demand("the page", page, fingerprint)
 	w.demand("the certificate", w.buyer.says("paper certificate F-1"), fingerprint)
 }

@@ -72,6 +72,8 @@ func (d *Described) strike(id rules.OutsideID, ruling *Event) {
 // ever gave an item. Each list is ascending.
 type Places struct {
 	ProcessedIn, CustomsOrigin, ExportedFrom, HSCodes []string
+	// Uncoded is set if the item has or had no customs code.
+	Uncoded bool
 }
 
 // Places returns the present values and those that corrections replaced.
@@ -81,6 +83,7 @@ func (i *Item) Places() (p Places) {
 		p.CustomsOrigin = addNames(p.CustomsOrigin, d.CustomsOrigin)
 		p.ExportedFrom = addNames(p.ExportedFrom, d.ExportedFrom)
 		p.HSCodes = addNames(p.HSCodes, d.HSCode)
+		p.Uncoded = p.Uncoded || d.HSCode == ""
 	}
 	for _, list := range []*[]string{&p.ProcessedIn, &p.CustomsOrigin, &p.ExportedFrom, &p.HSCodes} {
 		slices.Sort(*list)

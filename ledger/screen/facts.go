@@ -20,7 +20,7 @@ type Facts struct {
 	NatureOpen bool
 	// Unlisted: it is whatever an incomplete bill leaves out.
 	Unlisted bool
-	// EarlierHS lists customs codes that corrections replaced.
+	// EarlierHS lists customs codes that corrections replaced, with "" if there was none.
 	EarlierHS []string
 
 	Kind           custodyv1.OriginKind

@@ -220,7 +220,10 @@ func (r *reader) facts(part provenance.Part, c provenance.Component, when Range)
 	f.addWarnings(part.Item, origin.Warnings)
 	if part.Line == 0 {
 		f.HSCode = part.Item.HSCode
-		f.EarlierHS = part.Item.Places().HSCodes
+		places := part.Item.Places()
+		if f.EarlierHS = places.HSCodes; places.Uncoded {
+			f.EarlierHS = append(f.EarlierHS, "")
+		}
 	} else {
 		f.Begun = max(f.Begun, part.ListedBy().RecordedAt)
 	}
