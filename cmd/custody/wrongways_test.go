@@ -271,7 +271,7 @@ func (w *wrongWays) kimberleyTwice() {
 	w.rival.files("K-1", "certificate 400", kimberley+` --issuer "Diamond Hub" --number BW400`)
 	w.seller.registers("K-2", botswanaRough)
 	w.seller.file("copy.pdf", "another scan of certificate 400")
-	w.seller.isRefused("PAPER_SPENT|used up", `attest K-2 --file copy.pdf --yes %s --issuer "Diamond Hub" --number BW400`, kimberley)
+	w.seller.isRefused("PAPER_SPENT|PAPER_DIFFERS", `attest K-2 --file copy.pdf --yes %s --issuer "Diamond Hub" --number BW400`, kimberley)
 	if _, err := w.seller.tries(`attest K-2 --file copy.pdf --yes %s --issuer "Diamond Hub Office" --number BW400`, kimberley); err == nil {
 		w.sold(w.seller, "K-2")
 		w.flagged("K-2", "other goods|more than")
@@ -294,10 +294,10 @@ func (w *wrongWays) withdrawn() {
 	w.seller.registers("W-0", botswanaRough)
 	rough := w.seller.id("W-0")
 	certificate := w.seller.files("W-0", "certificate 600", kimberley+` --issuer "Diamond Hub" --number BW600`)
-	var cut struct{ Items []string }
+	var cut struct{ Outputs []string }
 	out := w.seller.says(`transform cut W-0 --out mass=1.1ct --out mass=1.2ct --out mass=1.3ct --yes -o json`)
 	sure(0, json.Unmarshal([]byte(out[strings.Index(out, "{"):]), &cut))
-	for i, id := range cut.Items {
+	for i, id := range cut.Outputs {
 		w.seller.says("label %s --stock W-%d", id, i+1)
 	}
 	w.sold(w.seller, "W-1")
@@ -312,11 +312,11 @@ func (w *wrongWays) withdrawn() {
 	w.flagged("W-2", "withdrawn")
 	w.demand("the buyer's trace", w.buyer.says("trace W-2"), "A Customer")
 	w.demand("the buyer's inbox before accepting", w.offered("W-3"), "withdrawn")
-	w.buyer.says("receive %s --stock W-3 --yes", cut.Items[2])
+	w.buyer.says("receive %s --stock W-3 --yes", cut.Outputs[2])
 	w.flagged("W-3", "withdrawn")
 
 	trace := w.hall.says("trace %s --key 1.key --ids", rough)
-	for _, id := range cut.Items {
+	for _, id := range cut.Outputs {
 		w.demand("the association's trace", trace, id)
 	}
 	if trace := w.seller.says("trace %s", rough); strings.Contains(trace, "customer") {
