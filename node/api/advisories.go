@@ -190,7 +190,7 @@ func (s *ledgerService) advisoriesBeside(ctx context.Context, file []byte, size 
 
 // ListAdvisories streams the items that have advisories. A piece stands for what is set in it.
 func (s advisoryService) ListAdvisories(request *custodyv1.ListAdvisoriesRequest, stream grpc.ServerStreamingServer[custodyv1.ListAdvisoriesResponse]) error {
-	ctx, cancel := context.WithTimeout(stream.Context(), s.node.config.CallTimeMax)
+	ctx, cancel := context.WithTimeout(withOversight(stream.Context()), s.node.config.CallTimeMax)
 	defer cancel()
 	c := callerOf(ctx)
 	var f *fault

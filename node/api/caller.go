@@ -35,6 +35,8 @@ type Readers interface {
 type caller struct {
 	kind  access.Kind
 	party ledger.PartyID // zero for a reader and a stranger
+	// association is set if the party is an association that has not left.
+	association bool
 }
 
 // sees tells whether the caller may ask about a subject at all.
@@ -95,6 +97,16 @@ type callerKey struct{}
 func callerOf(ctx context.Context) caller {
 	c, _ := ctx.Value(callerKey{}).(caller)
 	return c
+}
+
+// withOversight makes an association a reader for the rest of a call. Its own node has every entry, so this
+// shows it nothing new, whichever node answers.
+func withOversight(ctx context.Context) context.Context {
+	c := callerOf(ctx)
+	if c.association {
+		c.kind = access.Reader
+	}
+	return context.WithValue(ctx, callerKey{}, c)
 }
 
 // identify finds out who is calling. An address is no identity: it counts only where the
@@ -230,7 +242,7 @@ func callerWithKey(snapshot *store.Snapshot, partyID ledger.PartyID, keyID sign.
 	if suspended(snapshot, party) {
 		return caller{kind: access.Suspended, party: party.ID}, nil
 	}
-	return caller{kind: access.Member, party: party.ID}, nil
+	return caller{kind: access.Member, party: party.ID, association: party.Association && party.Left == 0}, nil
 }
 
 // suspended also counts a party whose associations have left, once its grace period is over.

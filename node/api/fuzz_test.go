@@ -163,7 +163,7 @@ func callChecker(f testing.TB, seed func(which uint8, request []byte)) func(*tes
 	}
 	callers := []caller{{kind: access.Reader}, {kind: access.Member}, {kind: access.Suspended}}
 	for id := range trade.Twin.Parties {
-		callers = append(callers, caller{access.Member, id})
+		callers = append(callers, caller{kind: access.Member, party: id})
 	}
 	return func(t *testing.T, which uint8, b []byte) {
 		message := types[int(which)%len(types)].New().Interface()

@@ -36,7 +36,7 @@ func (s advisoryService) Trace(request *custodyv1.TraceRequest, stream grpc.Serv
 	if f != nil {
 		return f
 	}
-	ctx, cancel := context.WithTimeout(stream.Context(), s.node.config.CallTimeMax)
+	ctx, cancel := context.WithTimeout(withOversight(stream.Context()), s.node.config.CallTimeMax)
 	defer cancel()
 	var found []traced
 	var readAt *custodyv1.ReadAt
@@ -60,7 +60,7 @@ func (s advisoryService) Trace(request *custodyv1.TraceRequest, stream grpc.Serv
 		return send(nil)
 	}
 	for page := range slices.Chunk(found, tracedPage) {
-		items, err := s.describe(stream.Context(), page)
+		items, err := s.describe(withOversight(stream.Context()), page)
 		if err == nil {
 			err = inResponses(items, send)
 		}
