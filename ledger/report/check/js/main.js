@@ -88,11 +88,12 @@ async function beginsWith(file, text) {
   return same(new Uint8Array(await file.slice(0, magic.length).arrayBuffer()), magic);
 }
 
-/** Puts each dropped file into its field. Once a record is shown, anything but a proof or a list is a document. */
+/** Puts each dropped file into its field. Once a record is shown, what is neither a proof nor a list is a document. */
 async function takeDropped(files) {
   let changed = false;
+  result.setAttribute('aria-busy', 'true');
   for (const file of files) {
-    const isRecord = !checkedItems || await beginsWith(file, 'custody-bundle/');
+    const isRecord = !checkedItems || /\.(custody|bundle)$/i.test(file.name) || await beginsWith(file, 'custody-bundle/');
     const field = chooser && (await beginsWith(file, listsMagic) ? listChooser : isRecord && chooser);
     const transfer = new DataTransfer();
     transfer.items.add(file);
@@ -100,7 +101,7 @@ async function takeDropped(files) {
     if (field) changed = true;
     else if (checkedItems) await showDocument(file);
   }
-  if (changed) showChosen();
+  if (!changed || !showChosen()) result.removeAttribute('aria-busy');
 }
 
 addEventListener('change', ({ target }) => target === documentChooser ? target.files.length && showDocument(target.files[0]) : showChosen());
