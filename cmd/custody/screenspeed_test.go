@@ -57,14 +57,15 @@ func TestLargeScreening(t *testing.T) {
 	started := time.Now()
 	d.types("inbox")
 	t.Logf("the book's first sync: %.1f s", time.Since(started).Seconds())
-	started = time.Now()
-	cmd := d.command("screen", "--stock", "--passphrase-file", "passphrase")
-	out := string(sure(cmd.CombinedOutput()))
-	busy := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
-	t.Logf("%d items on a ledger of %d entries: %.1f s, %.1f s of the command's processor time",
-		*screenItems, every**screenItems, time.Since(started).Seconds(), busy.Seconds())
-	t.Log(out)
-	if want := fmt.Sprintf("%d flagged, 0 undetermined, %d clear", flagged, *screenItems-flagged); !strings.Contains(out, want) {
-		t.Errorf("want %s:\n%s", want, out)
+	for range 3 {
+		started = time.Now()
+		cmd := d.command("screen", "--stock", "--passphrase-file", "passphrase")
+		out := string(sure(cmd.CombinedOutput()))
+		busy := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+		t.Logf("%d items on a ledger of %d entries: %.1f s, %.1f s of the command's processor time",
+			*screenItems, every**screenItems, time.Since(started).Seconds(), busy.Seconds())
+		if want := fmt.Sprintf("%d flagged, 0 undetermined, %d clear", flagged, *screenItems-flagged); !strings.Contains(out, want) {
+			t.Errorf("want %s:\n%s", want, out)
+		}
 	}
 }

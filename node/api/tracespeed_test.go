@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -68,7 +69,7 @@ func TestTraceSpeed(t *testing.T) {
 			}
 		}
 	})
-	for _, who := range []string{"reader", "maker"} {
+	for _, who := range slices.Repeat([]string{"reader", "maker"}, 3) {
 		timed("trace as "+who, func() (int, error) {
 			traced, err := m.clientOf(who).Trace(t.Context(), client.TraceFrom{Item: m.items["parcel"]})
 			if err == nil && len(traced) != 1+ways+ways*ways {

@@ -55,6 +55,20 @@ func (b *Book) SetAdvisories(all map[ledger.ItemID]Advisories) error {
 	})
 }
 
+// AdvisoriesBehind reports whether the copy of the advisories may be older than that of the items.
+func (b *Book) AdvisoriesBehind() (behind bool, err error) {
+	err = b.one(&behind, `SELECT advisories_behind FROM synced`)
+	return behind, err
+}
+
+// SetAdvisoriesBehind sets what AdvisoriesBehind reports.
+func (b *Book) SetAdvisoriesBehind(behind bool) error {
+	return b.UpdateCopy(func(t *Tx) error {
+		t.exec(`UPDATE synced SET advisories_behind = ?`, behind)
+		return nil
+	})
+}
+
 // SetHandled notes that the shop has dealt with an advisory.
 func (t *Tx) SetHandled(a advisory.Advisory) { t.SetNote(advisoryHandled, a.Handle.String(), "yes") }
 

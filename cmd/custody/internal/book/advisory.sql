@@ -6,7 +6,7 @@ CREATE TABLE advisories (
   found TEXT NOT NULL -- JSON; see Advisories
 );
 
--- The next sync asks for them.
-UPDATE synced SET size = min(size, 1);
+-- 1 if the last sync could not get them, or there was none yet.
+ALTER TABLE synced ADD COLUMN advisories_behind INTEGER NOT NULL DEFAULT 1;
 
 PRAGMA user_version = 5;

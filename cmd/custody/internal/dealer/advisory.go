@@ -27,20 +27,30 @@ const doubtTimeout = 5 * time.Second
 
 const notChecked = "Recalls, withdrawn documents and findings against it could not be checked; look at it again later."
 
-// syncAdvisories copies a node's advisories on the party's goods into the book.
-func (s *Service) syncAdvisories(ctx context.Context) error {
-	notices, err := s.Client.ListAdvisories(ctx, s.Book.Party)
-	if errors.Is(err, client.ErrNoAdvisories) {
-		return nil
-	}
-	if err != nil {
+// AdvisoriesBehind is the code of the warning that the last sync could not get advisories.
+const AdvisoriesBehind fault.Code = "advisories-behind"
+
+// syncAdvisories copies a node's advisories on the party's goods into the book. A node whose index lags, as after
+// a large import, does not fail the sync: the old copy stays, and the next sync asks again.
+func (s *Service) syncAdvisories(ctx context.Context, ledgerGrew bool) error {
+	wasBehind, err := s.Book.AdvisoriesBehind()
+	if err != nil || !wasBehind && !ledgerGrew {
 		return err
 	}
-	all := map[ledger.ItemID]book.Advisories{}
-	for _, n := range notices {
-		all[n.Item] = book.Advisories{Counted: n.Advisories, Unconfirmed: n.Unconfirmed}
+	limited, cancel := context.WithTimeout(ctx, doubtTimeout)
+	defer cancel()
+	notices, listErr := s.Client.ListAdvisories(limited, s.Book.Party)
+	if listErr == nil {
+		all := map[ledger.ItemID]book.Advisories{}
+		for _, n := range notices {
+			all[n.Item] = book.Advisories{Counted: n.Advisories, Unconfirmed: n.Unconfirmed}
+		}
+		err = s.Book.SetAdvisories(all)
 	}
-	return s.Book.SetAdvisories(all)
+	if behind := listErr != nil && !errors.Is(listErr, client.ErrNoAdvisories); err == nil && behind != wasBehind {
+		err = s.Book.SetAdvisoriesBehind(behind)
+	}
+	return cmp.Or(err, ctx.Err())
 }
 
 // addAdvisories words a line's advisories: those against the goods themselves as alerts, the others as remarks.

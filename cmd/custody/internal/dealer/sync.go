@@ -51,8 +51,8 @@ func (s *Service) Sync(ctx context.Context) error {
 	case u.size != from:
 		err = u.findUnannounced(ctx)
 	}
-	if err == nil && (!complete || u.size != from) {
-		err = s.syncAdvisories(ctx)
+	if err == nil {
+		err = s.syncAdvisories(ctx, !complete || u.size != from)
 	}
 	if err == nil && (len(u.stale) > 0 || !complete || u.size > saved+unsavedMax) {
 		err = u.save(ctx)

@@ -45,6 +45,12 @@ func (s *Service) Warnings(ctx context.Context) ([]Warning, error) {
 			Message: "This business is suspended: it can only return goods, decline and withdraw. Call your association.",
 		})
 	}
+	if behind, _ := s.Book.AdvisoriesBehind(); behind && s.Synced() > 0 {
+		warnings = append(warnings, Warning{
+			Code:    AdvisoriesBehind,
+			Message: "New recalls and other advisories could not be fetched just now. Look again in a few minutes.",
+		})
+	}
 	for _, r := range members.Recoveries {
 		if s.Now().Sub(time.UnixMilli(int64(r.At))) < recoveryNews {
 			warnings = append(warnings, Warning{
