@@ -84,6 +84,7 @@ func (n namer) traced(t *custodyv1.TracedItem, own map[ledger.ItemID]*Line) Trac
 		r.Title = l.Title()
 	} else {
 		m := proof.MatterOf(id, t.Item.Matter)
+		m.Nature, m.Stage, m.Species = t.Item.Matter.GetNature(), t.Item.Matter.GetStage(), t.Item.Matter.GetSpecies()
 		r.Title = r.Item + " (" + telling.Goods(m) + ", " + telling.TagWeight(m.Mass, m.Material) + ")"
 	}
 	r.Where = n.whereTraced(t)

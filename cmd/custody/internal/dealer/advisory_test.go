@@ -1,0 +1,44 @@
+package dealer
+
+import (
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/node/advisories"
+	"github.com/custodyledger/custodyledger/node/api"
+	"github.com/custodyledger/custodyledger/node/api/apitest"
+)
+
+func TestSyncOutlivesAFailingAdvisoryIndex(t *testing.T) {
+	t.Parallel()
+	w := apitest.New(t)
+	serve := func(edit func(*api.Config)) market {
+		return market{w, t, w.Serve(0, w.Backend, func(c *api.Config) {
+			c.LocalReads, c.OnFault = false, func(error) {}
+			c.Finality, c.StatementSigner = w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
+			edit(c)
+		})}
+	}
+	healthy := serve(func(*api.Config) {})
+	first, second := w.Dealer(), w.Dealer()
+	number := stocklist.OutsideIDs("GIA", "2300000017", "")
+	healthy.open(first).stone("A-1", number...)
+	s := healthy.open(second)
+	copied := s.stone("B-1", number...)
+
+	snapshot := w.Backend.Store.Snapshot()
+	defer snapshot.Close()
+	closed := must(advisories.Open(advisories.Config{Genesis: w.Genesis, Ledger: w.Ledger}, snapshot))
+	must(0, closed.Close())
+	w.NoAdvisories = true
+	failing := serve(func(c *api.Config) { c.Advisories, c.AdvisorySigner = closed, struct{ api.AdvisorySigner }{} }).open(second)
+	failing.Book = s.Book
+	if !must(failing.fresh().Book.AdvisoriesBehind()) || len(must(failing.Item(copied.Item)).Advisories.Counted) > 0 {
+		t.Fatal("a sync without advisories is not marked as such")
+	}
+
+	// The ledger has not grown, and the next sync asks all the same.
+	if must(s.fresh().Book.AdvisoriesBehind()) || len(must(s.Item(copied.Item)).Advisories.Counted) != 1 {
+		t.Errorf("the second use of a number has the advisories %v", must(s.Item(copied.Item)).Advisories)
+	}
+}
