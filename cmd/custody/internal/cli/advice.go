@@ -44,7 +44,8 @@ func nextStep(code fault.Code, values map[string]string) string {
 var accountAdvice = advice{
 	account.NoLedger: ": say --genesis FILE or set " + GenesisVariable +
 		"; an association of the ledger gives it to you, and 'custody join' fetches it by itself",
-	account.NoKey: ": say --key FILE or set " + keyVariable + "; 'custody join' makes a key with your invitation",
+	account.NoKey: ": say --key FILE or set " + keyVariable + "; 'custody join' makes a key with your invitation." +
+		" If you have joined, leave out --genesis and unset " + GenesisVariable,
 	account.BadKeyFile: "A key file holds the key that signs for your business. Name yours with --key FILE or " + keyVariable +
 		". If it is lost, 'custody recover' restores your access from the recovery sheet.",
 	account.KeyWithoutParty: ": say --party ID, or have the key added with 'custody key add'",

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -41,8 +42,28 @@ func (s *Service) PlanRecall(ctx context.Context, r Recall) (*Plan, error) {
 	p.body = body
 	p.Item = r.Item
 	p.sayOf("Recall", "Recalled", format.Recalled(body)+" ("+vocabulary.Word(r.Ground)+")")
+	s.noteReach(ctx, p, r)
 	p.warn(irreversible)
 	return p, nil
+}
+
+// RecallReach is the code of the warning that says how many items a recall concerns.
+const RecallReach fault.Code = "recall-reach"
+
+// noteReach says how many items a recall concerns now, if a node can tell.
+func (s *Service) noteReach(ctx context.Context, p *Plan, r Recall) {
+	from := client.TraceFrom{Item: r.Item, Producer: words.OneLine(r.Producer)}
+	copy(from.Document[:], r.DocumentSHA256)
+	ctx, cancel := context.WithTimeout(ctx, doubtTimeout)
+	defer cancel()
+	switch traced, err := s.Client.Trace(ctx, from); {
+	case err != nil:
+	case len(traced) == 0:
+		p.warn(Warning{Code: RecallReach, Routine: true,
+			Message: "No goods on the ledger rest on this now. Check the spelling or the file: the recall would reach only later goods."})
+	default:
+		p.warn(Warning{Code: RecallReach, Routine: true, Message: "It concerns " + telling.Count(len(traced), "item") + " now."})
+	}
 }
 
 // Dismissal lifts a recall, or dismisses another warning.
@@ -66,15 +87,15 @@ func (s *Service) PlanDismissal(ctx context.Context, d Dismissal) (*Plan, error)
 		return nil, err
 	}
 	what := "the recall or warning of event " + d.Event.String()
-	switch none := d.Item == (ledger.ItemID{}); {
-	case event == nil && none:
+	switch about, known := s.itemsOfCause(ctx, d.Event, event); {
+	case !known && d.Item == (ledger.ItemID{}):
 		p.warn(Warning{Code: ItemNotChecked, Field: "item", Routine: true,
-			Message: "If that event is about an item, name the item too, or its owners will not see that the warning has ended."})
-	case event == nil:
-	case none && len(event.Touches()) > 0:
-		d.Item = event.Touches()[0]
-	case !none && !slices.Contains(event.Touches(), d.Item):
-		return nil, fault.New(fault.Invalid, "item", "that event is not about item %s; leave it out", d.Item)
+			Message: "No present advisory comes from that event. If it is about an item, name the item too, so that its record shows the dismissal."})
+	case !known || slices.Contains(about, d.Item):
+	case d.Item != (ledger.ItemID{}):
+		return nil, fault.New(fault.Invalid, "item", "that event is not about item %s; leave it out, and the right one is filled in", d.Item)
+	case len(about) > 0:
+		d.Item = about[0]
 	}
 	if event != nil {
 		what += " (" + format.EventText(event.Body) + ")"
@@ -84,6 +105,29 @@ func (s *Service) PlanDismissal(ctx context.Context, d Dismissal) (*Plan, error)
 	p.sayOf("Lift", "Lifted", what)
 	p.warn(irreversible)
 	return p, nil
+}
+
+// itemsOfCause returns the items that an event is about: from the event if the node shows it, else from the
+// advisories that it raises.
+func (s *Service) itemsOfCause(ctx context.Context, id ledger.EventID, event *ledger.Event) (items []ledger.ItemID, known bool) {
+	if event != nil {
+		return event.Touches(), true
+	}
+	ctx, cancel := context.WithTimeout(ctx, doubtTimeout)
+	defer cancel()
+	notices, _ := s.Client.ListAdvisories(ctx, ledger.PartyID{}) // the caller warns if it is not known
+	for _, n := range notices {
+		for _, cause := range n.Causes {
+			if cause.Event != id {
+				continue
+			}
+			if cause.Item != (ledger.ItemID{}) {
+				items = append(items, cause.Item)
+			}
+			return items, true
+		}
+	}
+	return nil, false
 }
 
 // recordedEvent returns an event of the ledger, or nil if the node does not show its content.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -23,6 +24,7 @@ const (
 	Succeeded        fault.Code = "succeeded"
 	AssociationLeft  fault.Code = "association-left"
 	Suspended        fault.Code = "suspended"
+	NotAccredited    fault.Code = "not-accredited"
 	LedgerRecovered  fault.Code = "ledger-recovered"
 )
 
@@ -85,6 +87,10 @@ func Standing(v *custodyv1.PartyView, members client.Members) (warnings []Warnin
 	}
 	if len(v.GetSuccessor()) > 0 {
 		say(Succeeded, "%s has succeeded this business, which takes no new goods.", format.Party(v.Successor))
+	}
+	if v.GetAccreditation().GetForCause() {
+		say(NotAccredited, "The accreditation as %s was revoked for cause, so documents under that name no longer count. Call your association.",
+			words.OneLine(v.Accreditation.Name))
 	}
 	if v.GetLeftAtMs() > 0 {
 		say(AssociationLeft, "This association left the ledger on %s.", telling.Day(v.LeftAtMs))

@@ -88,7 +88,7 @@ func newInboxLine(n dealer.Notice, names map[ledger.PartyID]string) inboxLine {
 var headings = map[dealer.Kind]string{
 	dealer.Waiting:   "Sent to you ('custody receive %s' or 'custody decline %s')",
 	dealer.Late:      "Late",
-	dealer.Contested: "Contested or blocked ('custody show %s' says more)",
+	dealer.Contested: "Contested, blocked or in doubt ('custody show %s' says more)",
 	dealer.ToCall:    "Customers to call ('custody trace %s' has the sale; 'custody advisories done %s' when you have)",
 	dealer.Remarked:  "For your information ('custody advisories done %s' when you have read it)",
 	dealer.Out:       "Out with others",
