@@ -22,8 +22,8 @@ type Kind uint8
 
 // The kinds of advisories. Each has its own findings.
 const (
-	Withdrawn     Kind = iota + 1 // a document was withdrawn: Retracted, Mistake or Forged
-	Denied                        // an accredited issuer denied a filed copy; no finding
+	Withdrawn     Kind = iota + 1 // a document was withdrawn: Retracted, Mistake or Forged; File if another filing was, as forged
+	Denied                        // its issuer denied a filed copy; File or Number if that was another filing
 	Contrary                      // a document contradicts the record: Origin, Nature or Producer
 	IssuerRevoked                 // a document's issuer lost its accreditation for cause; no finding
 	Recalled                      // Origin, Nature, Treatment, Forgery, Sanctions or Theft
@@ -97,8 +97,8 @@ const (
 	Theft     Finding = "theft"
 
 	Quantity Finding = "quantity" // more was drawn on a certificate than it covers
-	Number   Finding = "number"   // another single stone had the report number first
-	File     Finding = "file"     // another single stone had the report's file first
+	Number   Finding = "number"   // another filing or stone has the same number
+	File     Finding = "file"     // another filing has the same file
 )
 
 // Handle identifies an advisory of one item for as long as it stands. It tells a dealer nothing about the event

@@ -19,8 +19,14 @@ var natureWords = strings.NewReplacer("lab_grown", "laboratory-grown", "_", "-")
 func (a Advisory) what() string {
 	switch a.Kind {
 	case Withdrawn:
+		if a.Finding == File {
+			return "a document has the same file as one that an association withdrew as forged"
+		}
 		return "a document was withdrawn" + map[Finding]string{Retracted: " by its issuer", Mistake: " as a mistake", Forged: " as forged"}[a.Finding]
 	case Denied:
+		if a.Finding != "" {
+			return "a document has the same " + string(a.Finding) + " as a copy that its issuer denied"
+		}
 		return "an accredited issuer denied a filed copy of a document"
 	case Contrary:
 		found := natureWords.Replace(a.Detail)
@@ -46,9 +52,9 @@ func (a Advisory) what() string {
 		case Quantity:
 			return "a certificate was used for more than it covers" + aside(a.Detail)
 		case File:
-			return "the file of a report was used for another stone first" + aside(a.Detail)
+			return "another stone has an earlier or confirmed claim to the file of a report" + aside(a.Detail)
 		}
-		return "a report number was used for another stone first" + aside(a.Detail)
+		return "another stone has an earlier or confirmed claim to a report number" + aside(a.Detail)
 	}
 	return "there is an advisory of an unknown kind"
 }

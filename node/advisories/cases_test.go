@@ -222,19 +222,21 @@ func TestARecallIsTracedAndLifted(t *testing.T) {
 	grain := w.Make(w.honest, gold)[0]
 	melted := w.Make(w.honest, w.Change(custodyv1.Process_PROCESS_MELT, []ledger.ItemID{grain},
 		&custodyv1.Output{Material: gold.Material, Form: gold.Form, Mass: gold.Mass, Composition: gold.Composition}))[0]
-	recall := w.Recall(&custodyv1.Recall{Producer: "north mining"})
+	recall := w.Recall(&custodyv1.Recall{Producer: "Mining, North Ltd."})
 	later := w.Make(w.other, gold)[0]
 	w.expect(later, "own recalled origin")
-	w.expect(melted, "behind_melt recalled origin")
+	w.expect(melted, "own recalled origin")
 	w.view(func(v *View) {
-		reached, err := v.Trace(FromProducer("NORTH MINING"), func(ledger.ItemID) uint64 { return ledger.NoLink })
-		if err != nil || len(reached) != 3 || !reached[melted].BehindMelt || reached[grain].BehindMelt {
+		reached, err := v.Trace(FromProducer("NORTHMINING S.A."), func(ledger.ItemID) uint64 { return ledger.NoLink })
+		if err != nil || len(reached) != 3 || reached[melted].BehindMelt || reached[grain].BehindMelt {
 			t.Errorf("%v, %v", reached, err)
 		}
 	})
 	w.Do(w.Associations[0], &custodyv1.Dismiss{Event: recall[:], Second: w.Associations[1].ID[:]}, w.Associations[1].Key)
 	w.expect(later)
 	w.expect(melted)
+	w.Recall(&custodyv1.Recall{Item: grain[:]})
+	w.expect(melted, "behind_melt recalled origin")
 }
 
 func TestAnIndexContinuesOnlyItsOwnLog(t *testing.T) {

@@ -34,7 +34,7 @@ func (v *View) last(kind fateKind, c claim) (index uint64) {
 
 // stands reports whether a claim counts. Neither a correction nor voiding the item ends one.
 func (v *View) stands(c claim) bool {
-	return !(c.Filed && v.standingOf(c.Index).void) && v.last(struck, c) < c.Index
+	return !(c.Filed && v.reviewed(c.Index).void()) && v.last(struck, c) < c.Index
 }
 
 // sameNumber also compares reports that their laboratories filed, which name no issuer.
@@ -50,7 +50,7 @@ func repeats(a, b claim) bool {
 	return a.Topic == b.Topic && (a.Of == advisory.File || a.Of == advisory.Number && sameNumber(a, b))
 }
 
-// claimNews returns what earlier claims of other goods say against a claim.
+// claimNews returns what the claims of other goods say against a claim.
 func (v *View) claimNews(c claim) (found []news) {
 	raise := func(kind advisory.Kind, f advisory.Finding, after uint64) {
 		if slices.ContainsFunc(found, func(n news) bool { return n.kind == kind }) || v.dismissed(c.Event, after) || v.last(cleared, c) > after {
@@ -70,11 +70,18 @@ func (v *View) claimNews(c claim) (found []news) {
 	}
 	kin := v.kin(c)
 	since := v.since(c, kin)
+	issuers := v.confirmers(c)
+	if len(issuers) == 0 && c.Single && slices.ContainsFunc(v.proofsOn(c.Topic), func(p proof) bool { return v.displaces(p, c, kin) }) {
+		raise(advisory.Reused, c.Of, 0)
+	}
 	for _, other := range v.claimsOn(c.Topic) {
 		if other.Index > c.Index || other.Index == c.Index && other.Goods == c.Goods {
 			break
 		}
 		if kin[other.Goods] || !repeats(other, c) || other.Index > since && other.Party != c.Party || !v.stands(other) {
+			continue
+		}
+		if len(issuers) > 0 && !v.replaces(c, other) && !shareParty(issuers, v.confirmers(other)) {
 			continue
 		}
 		if theft := v.last(stolen, other); c.Of == advisory.Number && theft > v.last(recovered, other) {
@@ -85,6 +92,63 @@ func (v *View) claimNews(c claim) (found []news) {
 		}
 	}
 	return found
+}
+
+// proof is a claim in a document that its accredited issuer filed or confirmed.
+type proof struct {
+	claim
+	issuers []fate
+	kin     map[ledger.ItemID]bool
+}
+
+func (v *View) proofsOn(about topic) []proof {
+	return v.proofs.get(about, func(about topic) (proofs []proof) {
+		for _, c := range v.claimsOn(about) {
+			if issuers := v.signers(c); len(issuers) > 0 {
+				proofs = append(proofs, proof{c, issuers, v.kin(c)})
+			}
+		}
+		return proofs
+	})
+}
+
+// signers returns the issuer's signatures on the document that makes a claim.
+func (v *View) signers(c claim) []fate {
+	if !c.Filed || !v.stands(c) {
+		return nil
+	}
+	return v.vouchers(v.reviewed(c.Index))
+}
+
+// speaksFor reports whether a claim is in the name of the proof's issuer. No other party has a say in it.
+func (p proof) speaksFor(c claim) bool {
+	return repeats(p.claim, c) && slices.ContainsFunc(p.issuers, func(f fate) bool { return namesIssuer(c.Number.Issuer, f.Issuer) })
+}
+
+// confirmers returns the issuer's signatures on a claim's document, or on others that make it for the same goods.
+func (v *View) confirmers(c claim) []fate {
+	signatures, proofs := v.signers(c), v.proofsOn(c.Topic)
+	if len(signatures) > 0 || len(proofs) == 0 {
+		return signatures
+	}
+	kin := v.kin(c)
+	for _, p := range proofs {
+		if (p.kin[c.Goods] || kin[p.Goods]) && p.speaksFor(c) {
+			signatures = append(signatures, p.issuers...)
+		}
+	}
+	return signatures
+}
+
+func shareParty(a, b []fate) bool {
+	return slices.ContainsFunc(a, func(x fate) bool {
+		return slices.ContainsFunc(b, func(y fate) bool { return x.Party == y.Party })
+	})
+}
+
+// displaces reports whether a later proof for another stone counts against an unconfirmed claim.
+func (v *View) displaces(p proof, c claim, kin map[ledger.ItemID]bool) bool {
+	return p.Index > c.Index && p.Single && !p.kin[c.Goods] && !kin[p.Goods] && p.speaksFor(c) && !v.replaces(p.claim, c)
 }
 
 // kin returns the items that are the same goods as a claim's: its own, those that it alone was cut or split from,
@@ -122,13 +186,23 @@ func (v *View) since(c claim, kin map[ledger.ItemID]bool) uint64 {
 	return c.Index
 }
 
-// succeeds reports whether a claim honestly takes the place of an earlier one: its party voided that item first, or
-// names it as a trade-in. The new record must keep the earlier countries, and must not improve the nature.
+// replaces reports whether a claim is for the same stone as an earlier one by its party's own word: it voided that
+// item first, or names it as a trade-in. The owner's registration speaks for a report that a laboratory filed.
+func (v *View) replaces(c, earlier claim) bool {
+	if void := v.last(voided, earlier); void != 0 && void < c.Index {
+		same := func(own claim) bool { return own.Goods == c.Goods && own.Party == earlier.Party && own.Index > void }
+		if c.Party == earlier.Party || slices.ContainsFunc(v.claimsOn(c.Topic), same) {
+			return true
+		}
+	}
+	return v.tradedIn(c, earlier.Goods)
+}
+
+// succeeds reports whether a claim honestly replaces an earlier one. The new record must keep the earlier
+// countries, and must not improve the nature.
 func (v *View) succeeds(c, earlier claim) bool {
-	void := v.last(voided, earlier)
-	replaced := void != 0 && void < c.Index && c.Party == earlier.Party || v.tradedIn(c, earlier.Goods)
 	dropped := slices.ContainsFunc(earlier.Origins, func(country string) bool { return !slices.Contains(c.Origins, country) })
-	return replaced && !dropped && (earlier.Nature == c.Nature || earlier.Nature == custodyv1.Nature_NATURE_NATURAL)
+	return v.replaces(c, earlier) && !dropped && (earlier.Nature == c.Nature || earlier.Nature == custodyv1.Nature_NATURE_NATURAL)
 }
 
 // tradedIn reports whether the registration of a claim's goods names an item, or names one that did so in turn.

@@ -1,66 +1,47 @@
 package advisories
 
 import (
-	"slices"
-
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 )
 
 // standing is what has become of a document.
 type standing struct {
 	counts bool // it came from no stranger, or an accredited issuer confirmed it
-	void   bool // it is withdrawn or denied
 	news   []news
+	doubts []news // denials by parties that it does not name
 }
 
 func (v *View) standingOf(index uint64) standing { return v.standing.get(index, v.judge) }
 
-// judge follows SPEC.md, sections 19.2 and 19.6.
+// judge follows SPEC.md, section 21.3.
 func (v *View) judge(index uint64) standing {
-	d := v.document(index)
-	s := standing{counts: d.Counts}
-	raise := func(kind advisory.Kind, f finding, c cause) {
+	d := v.reviewed(index)
+	s := standing{counts: d.counts}
+	raise := func(to *[]news, kind advisory.Kind, f finding, c cause) {
 		if !v.dismissed(c.Event, 0) {
-			s.news = append(s.news, news{finding: f, kind: kind, scope: advisory.Own, cause: c, document: d.Event})
+			*to = append(*to, news{finding: f, kind: kind, scope: advisory.Own, cause: c, document: d.Event})
 		}
 	}
-	var signatures []fate // each issuer's last word
-	if d.Signed {
-		signatures = append(signatures, fate{cause: d.cause, Kind: confirmed, Party: d.Party})
+	if f := d.withdrawal; f != nil {
+		raise(&s.news, advisory.Withdrawn, finding{Finding: f.Finding}, f.cause)
 	}
-	for _, f := range all[fate](&v.tables, key(keyFate, nil, index), 0) {
-		if f.Kind == withdrawn {
-			s.void = true
-			raise(advisory.Withdrawn, finding{Finding: f.Finding}, f.cause)
-		} else if !d.Own {
-			s.counts = s.counts || f.Kind == confirmed
-			signatures = append(slices.DeleteFunc(signatures, func(o fate) bool { return o.Party == f.Party }), f)
+	if f := d.denial; f != nil {
+		raise(&s.news, advisory.Denied, finding{}, f.cause)
+	}
+	for _, f := range d.strangers {
+		raise(&s.doubts, advisory.Denied, finding{}, f.cause)
+	}
+	if len(s.news) == 0 {
+		if kind, of, ok := v.discredited(d); ok {
+			s.news = append(s.news, news{finding: finding{Finding: of}, kind: kind, scope: advisory.Own, cause: d.cause, document: d.Event})
 		}
 	}
-	var denial, revocation *cause
-	vouched := false
-	for _, signature := range signatures {
-		if signature.Kind == denied {
-			denial = &signature.cause
-			continue
-		}
-		revocations := v.verdicts(issuerTopic(signature.Party))
-		if n := len(revocations); n > 0 && revocations[n-1].Index > signature.Index {
-			revocation = &revocations[n-1].Cause
-		} else {
-			vouched = true
-		}
-	}
-	if denial != nil {
-		s.void = true
-		raise(advisory.Denied, finding{}, *denial)
-	}
-	if revocation != nil && (denial != nil || !vouched) {
-		raise(advisory.IssuerRevoked, finding{}, *revocation)
+	if e := v.revocationOf(d); e != nil {
+		raise(&s.news, advisory.IssuerRevoked, finding{}, e.cause)
 	}
 	for _, f := range d.Findings {
-		if !s.void {
-			raise(advisory.Contrary, f, d.cause)
+		if !d.void() {
+			raise(&s.news, advisory.Contrary, f, d.cause)
 		}
 	}
 	if !s.counts {
@@ -71,7 +52,7 @@ func (v *View) judge(index uint64) standing {
 		s.news = append(s.news, n)
 	}
 	for _, name := range d.Names {
-		s.news = append(s.news, v.recalls(producerTopic(name))...)
+		s.news = append(s.news, v.recalls(producerTopics(name)...)...)
 	}
 	return s
 }
@@ -91,10 +72,12 @@ func (v *View) documentNews(f fact) (found []news) {
 }
 
 // recalls returns the recalls of a file or a producer that were not lifted.
-func (v *View) recalls(about topic) (found []news) {
-	for _, f := range v.verdicts(about) {
-		if !v.dismissed(f.Cause.Event, 0) {
-			found = append(found, news{finding: f.finding, kind: advisory.Recalled, scope: advisory.Own, cause: f.Cause})
+func (v *View) recalls(topics ...topic) (found []news) {
+	for _, about := range topics {
+		for _, f := range v.verdicts(about) {
+			if !v.dismissed(f.Cause.Event, 0) {
+				found = append(found, news{finding: f.finding, kind: advisory.Recalled, scope: advisory.Own, cause: f.Cause})
+			}
 		}
 	}
 	return found

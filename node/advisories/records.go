@@ -3,7 +3,6 @@ package advisories
 import (
 	"crypto/sha256"
 	"encoding/binary"
-	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
@@ -26,9 +25,14 @@ const (
 	keyStatus    = 'S' // item, entry -> fate
 	keyClaim     = 'N' // topic, entry, number -> claim
 	keyClaimed   = 'K' // topic -> the only item or spelling that claims it; empty once there are several
-	keyMention   = 'L' // topic, entry, item -> nothing
-	keyVerdict   = 'R' // topic, entry -> fact: a recall, or a revocation for cause
+	keyMention   = 'L' // topic, entry, item -> nothing, or the earlier entry from which it is affected
+	keyVerdict   = 'R' // topic, entry -> fact: a recall
 	keyDismissal = 'X' // event id, entry -> nothing
+
+	keyDiscredit  = 'G' // topic, entry -> discredit
+	keyRevocation = 'V' // entry -> revocation
+	keyAccredited = 'A' // party, entry -> nothing
+	keySpelling   = 'I' // topic -> an issuer as some copy writes it
 )
 
 func key(prefix byte, subject []byte, numbers ...uint64) []byte {
@@ -48,13 +52,16 @@ func topicOf(kind string, name []byte) topic {
 }
 
 func fileTopic(hash []byte) topic           { return topicOf("file", hash) }
-func producerTopic(name string) topic       { return topicOf("producer", []byte(fold(name))) }
 func partyTopic(party ledger.PartyID) topic { return topicOf("party", party[:]) }
 
 // issuerTopic is about the documents that a party signed or confirmed while accredited.
 func issuerTopic(party ledger.PartyID) topic { return topicOf("issuer", party[:]) }
 
-func fold(name string) string { return strings.ToLower(strings.ToUpper(name)) }
+// producerTopics has one topic for each normal form of a name.
+func producerTopics(name string) []topic {
+	keys := advisory.ProducerKeys(name)
+	return []topic{topicOf("producer joined", []byte(keys[0])), topicOf("producer sorted", []byte(keys[1]))}
+}
 
 // cause is an event that can raise an advisory.
 type cause struct {
@@ -94,7 +101,7 @@ type birth struct {
 	Index  uint64
 	Parcel ledger.ItemID // the first of the chain of splits and part sales that led to it; itself if none did
 	Line   uint32        // of the piece that was taken apart
-	Left   []string      // folded names of producers that a sorted split gave to other outputs only
+	Left   []string      // names of producers that a sorted split gave to other outputs only
 }
 
 func (b *birth) fields(c *codec) {
@@ -123,6 +130,21 @@ type document struct {
 	Own      bool
 	Signed   bool // its party issued it while accredited
 	Findings []finding
+	Kind     custodyv1.DocumentKind
+	Issuer   string // as a copy writes it; if Signed, the party's accredited name
+	Number   string
+}
+
+func (d document) number() rules.OutsideID {
+	return rules.OutsideID{Kind: reportNumber, Issuer: d.Issuer, Number: d.Number}
+}
+
+// topics returns what other filings may share with the document: its file, then its number if it has one.
+func (d document) topics() []topic {
+	if d.Number == "" {
+		return []topic{fileTopic(d.Hash[:])}
+	}
+	return []topic{fileTopic(d.Hash[:]), numberTopic(d.number())}
 }
 
 // finding is something that a document states against the record.
@@ -142,6 +164,8 @@ func (d *document) fields(c *codec) {
 	c.items(&d.Subjects)
 	numbers(c, &d.Line)
 	c.names(&d.Names)
+	numbers(c, &d.Kind)
+	texts(c, &d.Issuer, &d.Number)
 	c.flags(&d.Counts, &d.Own, &d.Signed)
 	list(c, &d.Findings, func(f *finding) { f.fields(c) })
 }
@@ -166,6 +190,7 @@ type fate struct {
 	Party   ledger.PartyID
 	Finding advisory.Finding // withdrawn
 	Number  rules.OutsideID  // struck and cleared
+	Issuer  string           // confirmed and denied: the party's accredited name
 }
 
 func (f *fate) fields(c *codec) {
@@ -174,6 +199,33 @@ func (f *fate) fields(c *codec) {
 	c.fixed(f.Party[:])
 	texts(c, &f.Finding)
 	c.number(&f.Number)
+	texts(c, &f.Issuer)
+}
+
+// discredit is an association's withdrawal of a filing as forged, or its denial by the issuer that it names.
+type discredit struct {
+	fate
+	Filing uint64
+}
+
+func (e *discredit) fields(c *codec) {
+	e.fate.fields(c)
+	numbers(c, &e.Filing)
+}
+
+// revocation is the end of an accreditation for cause.
+type revocation struct {
+	cause
+	Party ledger.PartyID
+	Name  string
+	Kinds []custodyv1.DocumentKind
+}
+
+func (e *revocation) fields(c *codec) {
+	e.cause.fields(c)
+	c.fixed(e.Party[:])
+	texts(c, &e.Name)
+	list(c, &e.Kinds, func(kind *custodyv1.DocumentKind) { numbers(c, kind) })
 }
 
 type factKind uint8
@@ -182,7 +234,7 @@ const (
 	filed    factKind = iota + 1 // the document at Index is about the item
 	sibling                      // it is about goods of the parcel that the item began
 	sourced                      // the record names the producer or refiner in Detail
-	recalled                     // or, under keyVerdict, revoked
+	recalled                     // the item or, under keyVerdict, the topic
 	claimed                      // the item makes a claim on Topic
 )
 

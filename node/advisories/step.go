@@ -34,6 +34,8 @@ func indexStep(from *store.Step) error {
 	case *custodyv1.Specify:
 		before, _ := s.Before.Matter(s.Event.Items[0].Item)
 		s.sources(s.matter(before.Item), len(before.Bill))
+	case *custodyv1.Accredit:
+		s.fail(s.Set(key(keyAccredited, body.Party, s.Index), nil))
 	case *custodyv1.Accept:
 		if body.Received != nil {
 			s.derive(change{Inputs: s.Event.Names()}, true, nil)
@@ -43,12 +45,12 @@ func indexStep(from *store.Step) error {
 	case *custodyv1.Attest:
 		s.file(body)
 	case *custodyv1.AttestWithdraw:
-		s.befall(body.Attestation, fate{Kind: withdrawn, Finding: withdrawals[body.Reason]})
+		s.withdraw(body)
 	case *custodyv1.AttestReview:
 		s.review(body)
 	case *custodyv1.AccreditRevoke:
 		if body.ForCause {
-			s.verdict(issuerTopic(ledger.PartyID(body.Party)), finding{})
+			s.revoke(ledger.PartyID(body.Party))
 		}
 	case *custodyv1.Recall:
 		s.recall(body)
@@ -132,13 +134,19 @@ func (s *step) mention(about topic, item ledger.ItemID) {
 	s.fail(s.Set(append(key(keyMention, about[:], s.Index), item[:]...), nil))
 }
 
-// exposes ties items to a file or a producer, which may have been recalled already.
-func (s *step) exposes(about topic, items ...ledger.ItemID) {
+func (s *step) mentionAll(about topic, items []ledger.ItemID) {
 	for _, item := range items {
 		s.mention(about, item)
 	}
-	if len(s.verdicts(about)) > 0 {
-		s.flag(items...)
+}
+
+// exposes ties items to a producer, which may have been recalled already.
+func (s *step) exposes(producer string, items ...ledger.ItemID) {
+	for _, about := range producerTopics(producer) {
+		s.mentionAll(about, items)
+		if len(s.verdicts(about)) > 0 {
+			s.flag(items...)
+		}
 	}
 }
 
@@ -147,7 +155,7 @@ func (s *step) sources(m rules.Matter, known int) {
 	record := func(goods rules.Matter, line int) {
 		for _, name := range producers(goods) {
 			s.fact(m.Item, fact{Kind: sourced, Index: s.Index, Line: uint32(line), finding: finding{Detail: name}})
-			s.exposes(producerTopic(name), m.Item)
+			s.exposes(name, m.Item)
 		}
 	}
 	record(m, 0)
@@ -156,10 +164,10 @@ func (s *step) sources(m rules.Matter, known int) {
 	}
 }
 
-// producers returns the folded names of the producers and refiners of loose goods or a bill line.
+// producers returns the names of the producers and refiners of loose goods or a bill line.
 func producers(m rules.Matter) (names []string) {
 	for _, c := range m.Origin {
-		for _, name := range []string{fold(c.Producer), fold(c.Refiner)} {
+		for _, name := range []string{c.Producer, c.Refiner} {
 			if name != "" && !slices.Contains(names, name) {
 				names = append(names, name)
 			}
@@ -178,6 +186,9 @@ func (s *step) transform(body *custodyv1.Transform) {
 	case custodyv1.Process_PROCESS_MELT, custodyv1.Process_PROCESS_REFINE:
 		c.Melts = true
 		s.derive(c, false, body)
+		for _, output := range s.Event.Outputs() {
+			s.sources(s.matter(output), 0) // a name that its own record keeps is not behind the melt
+		}
 	case custodyv1.Process_PROCESS_DISASSEMBLE:
 		c.Inputs = named[:1]
 		s.derive(c, false, body)
@@ -287,16 +298,22 @@ func (s *step) recall(body *custodyv1.Recall) {
 		}
 		s.flag(items...)
 	case body.Producer != "":
-		s.verdict(producerTopic(body.Producer), finding{ground, body.Producer})
+		for _, about := range producerTopics(body.Producer) {
+			s.verdict(about, finding{ground, body.Producer})
+		}
 	default:
 		s.verdict(fileTopic(body.DocumentSha256), finding{ground, "document"})
 	}
 }
 
-// verdict records a recall or a revocation, and flags everything that its topic is tied to.
+// verdict records a recall, and flags everything that its topic is tied to.
 func (s *step) verdict(about topic, f finding) {
 	s.put(key(keyVerdict, about[:], s.Index), &fact{Kind: recalled, Index: s.Index, finding: f, Cause: s.cause()})
+	s.flagMentions(about)
+}
+
+func (s *step) flagMentions(about topic) {
 	var items []ledger.ItemID
-	s.mentions(about, func(item ledger.ItemID, _ uint64) { items = append(items, item) })
+	s.mentions(about, func(item ledger.ItemID, _, _ uint64) { items = append(items, item) })
 	s.flag(items...)
 }

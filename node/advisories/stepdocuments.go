@@ -3,6 +3,7 @@ package advisories
 import (
 	"bytes"
 	"cmp"
+	"encoding/binary"
 	"slices"
 	"strings"
 
@@ -35,6 +36,10 @@ func (s *step) file(body *custodyv1.Attest) {
 		cause: s.cause(), Party: party.ID, Subjects: []ledger.ItemID{subject}, Line: body.BillLine, Own: body.Own,
 		Counts: has(outer, party.ID) || accredited || party.Association, Signed: accredited && body.Own,
 		Names: slices.DeleteFunc([]string{body.Producer, body.Refiner}, func(name string) bool { return name == "" }),
+		Kind:  body.Kind, Issuer: body.Issuer, Number: body.Number,
+	}
+	if d.Signed {
+		d.Issuer = party.Accreditation.Name
 	}
 	copy(d.Hash[:], body.DocumentSha256)
 	var goods []rules.Matter
@@ -49,9 +54,12 @@ func (s *step) file(body *custodyv1.Attest) {
 	d.Findings = findings(body, goods)
 	s.put(key(keyDocument, nil, s.Index), &d)
 
-	s.exposes(fileTopic(d.Hash[:]), d.Subjects...)
+	s.watch(d)
+	if len(s.verdicts(fileTopic(d.Hash[:]))) > 0 {
+		s.flag(d.Subjects...)
+	}
 	for _, name := range d.Names {
-		s.exposes(producerTopic(name), d.Subjects...)
+		s.exposes(name, d.Subjects...)
 	}
 	for _, item := range d.Subjects {
 		s.mention(partyTopic(party.ID), item)
@@ -102,35 +110,52 @@ func (s *step) warnOwner(d document) {
 	s.flag(d.Subjects[0])
 }
 
-// befall records what became of a document.
-func (s *step) befall(event []byte, f fate) document {
+// befall records what became of a document, and returns both.
+func (s *step) befall(event []byte, f fate) (document, fate) {
 	attestation, _ := s.Before.Attestation(ledger.EventID(event))
 	d := s.document(attestation.Index)
 	f.cause, f.Party = s.cause(), s.Event.Party
 	s.put(key(keyFate, nil, d.Index, s.Index), &f)
-	if f.Kind != confirmed {
-		s.flag(d.Subjects...)
-	}
-	if f.Kind == withdrawn && !d.Counts {
+	return d, f
+}
+
+func (s *step) withdraw(body *custodyv1.AttestWithdraw) {
+	d, f := s.befall(body.Attestation, fate{Kind: withdrawn, Finding: withdrawals[body.Reason]})
+	s.flag(d.Subjects...)
+	if !d.Counts {
 		s.warnOwner(d)
 	}
-	return d
+	// Anybody can file a rival's genuine file and call it forged, so only an association's word reaches other filings.
+	if party, _ := s.Before.Party(f.Party); party.Association && f.Finding == advisory.Forged {
+		s.discredit(d, f, fileTopic(d.Hash[:]))
+	}
 }
 
 func (s *step) review(body *custodyv1.AttestReview) {
+	party, _ := s.Before.Party(s.Event.Party)
+	f := fate{Kind: confirmed, Issuer: party.Accreditation.Name}
 	if body.Outcome == custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED {
-		s.befall(body.Attestation, fate{Kind: denied})
-		return
+		f.Kind = denied
 	}
-	d := s.befall(body.Attestation, fate{Kind: confirmed})
+	d, f := s.befall(body.Attestation, f)
 	if d.Own {
 		return
 	}
+	reviewer := partyTopic(party.ID)
 	for _, item := range d.Subjects {
-		s.mention(issuerTopic(s.Event.Party), item)
+		s.fail(s.Set(append(key(keyMention, reviewer[:], s.Index), item[:]...), binary.BigEndian.AppendUint64(nil, d.Index)))
 	}
-	if !d.Counts {
-		s.count(d)
+	switch {
+	case f.Kind == confirmed:
+		s.mentionAll(issuerTopic(party.ID), d.Subjects)
+		if !d.Counts {
+			s.count(d)
+		}
+	case namesIssuer(d.Issuer, f.Issuer):
+		s.flag(d.Subjects...)
+		s.discredit(d, f, d.topics()...)
+	default:
+		s.warnOwner(d)
 	}
 }
 
@@ -205,7 +230,7 @@ func (s *step) soldOutside(id ledger.ItemID) bool {
 	return len(piece.Title) > 0 && piece.Owner().Outside != nil
 }
 
-// claim records a claim, and flags its goods if another may be in its way. Claims of one item on a number need no
+// claim records a claim, and flags all goods on its topic once there are several. Claims of one item on a number need no
 // comparing, and nor do draws under one spelling, which the rules keep within the quantity.
 func (s *step) claim(c claim, line uint32) {
 	s.fact(c.Goods, fact{Kind: claimed, Index: s.Index, Line: line, Claim: c})
@@ -218,6 +243,9 @@ func (s *step) claim(c claim, line uint32) {
 	case s.raw(k) == nil:
 		s.fail(s.Set(k, own))
 	case !bytes.Equal(s.raw(k), own):
+		if first := s.raw(k); c.Of != advisory.Quantity && len(first) == len(c.Goods) {
+			s.flag(ledger.ItemID(first))
+		}
 		s.fail(s.Set(k, nil))
 		s.flag(c.Goods)
 	}

@@ -134,17 +134,28 @@ func (t *tables) stays(part ledger.ItemID) (stays []stay) {
 	return stays
 }
 
-// mentions visits the items that a topic was tied to, each with the entry that did so.
-func (t *tables) mentions(about topic, use func(item ledger.ItemID, index uint64)) {
-	t.scan(key(keyMention, about[:]), func(index uint64, item, _ []byte) bool {
+// mentions visits the items that a topic was tied to, each with the entry that did so and the one from which
+// the goods are affected. They differ for a review, which is about the goods as they were when the copy was filed.
+func (t *tables) mentions(about topic, use func(item ledger.ItemID, index, from uint64)) {
+	t.scan(key(keyMention, about[:]), func(index uint64, item, value []byte) bool {
 		if len(item) != len(ledger.ItemID{}) {
 			t.fail(errDamaged)
 			return false
 		}
-		use(ledger.ItemID(item), index)
+		from := index
+		if len(value) == 8 {
+			from = binary.BigEndian.Uint64(value)
+		}
+		use(ledger.ItemID(item), index, from)
 		return true
 	})
 }
 
-// verdicts returns the recalls of a file or a producer, or the revocations of an issuer.
+// verdicts returns the recalls of a file or a producer.
 func (t *tables) verdicts(about topic) []fact { return all[fact](t, key(keyVerdict, about[:]), 0) }
+
+func (t *tables) discreditsOf(about topic, limit int) []discredit {
+	return all[discredit](t, key(keyDiscredit, about[:]), limit)
+}
+
+func (t *tables) revocations() []revocation { return all[revocation](t, []byte{keyRevocation}, 0) }

@@ -14,22 +14,33 @@ var ErrTooWide = errors.New("the trace reaches too many items")
 
 // Start is where a trace begins. Make one with the functions below.
 type Start struct {
-	item  ledger.ItemID
-	topic topic
-	party bool
+	item   ledger.ItemID
+	topics []topic
+	party  bool
 }
 
 // FromItem begins at an item and what is set in it.
 func FromItem(item ledger.ItemID) Start { return Start{item: item} }
 
 // FromDocument begins at the goods that a file was filed on.
-func FromDocument(sha256 []byte) Start { return Start{topic: fileTopic(sha256)} }
+func FromDocument(sha256 []byte) Start { return Start{topics: []topic{fileTopic(sha256)}} }
 
 // FromProducer begins at the goods whose record or documents name a producer or refiner.
-func FromProducer(name string) Start { return Start{topic: producerTopic(name)} }
+func FromProducer(name string) Start { return Start{topics: producerTopics(name)} }
 
-// FromParty begins at the goods that a party owned, held or filed a document on.
-func FromParty(party ledger.PartyID) Start { return Start{topic: partyTopic(party), party: true} }
+// FromParty begins at the goods that a party owned, held, filed a document on or reviewed a copy for.
+func FromParty(party ledger.PartyID) Start {
+	return Start{topics: []topic{partyTopic(party)}, party: true}
+}
+
+// Filings visits the entries that filed a file, each with the item in whose history it is.
+func (v *View) Filings(sha256 []byte, use func(item ledger.ItemID, index uint64)) {
+	v.mentions(fileTopic(sha256), func(item ledger.ItemID, index, _ uint64) {
+		if d := v.document(index); item == d.Subjects[0] {
+			use(d.Item, index)
+		}
+	})
+}
 
 // Reached says how a trace reached an item.
 type Reached struct {
@@ -66,13 +77,15 @@ func (v *View) Trace(start Start, horizon func(piece ledger.ItemID) uint64) (map
 	if start.item != (ledger.ItemID{}) {
 		t.reachWithParts(start.item, arrival{}, horizon(start.item))
 	}
-	v.mentions(start.topic, func(item ledger.ItemID, index uint64) {
-		if start.party {
-			t.reachWithParts(item, arrival{index, index}, index)
-		} else {
-			t.reach(visit{item: item}, arrival{index, index})
-		}
-	})
+	for _, about := range start.topics {
+		v.mentions(about, func(item ledger.ItemID, index, from uint64) {
+			if start.party {
+				t.reachWithParts(item, arrival{from, index}, from)
+			} else {
+				t.reach(visit{item: item}, arrival{from, index})
+			}
+		})
+	}
 	for ; len(t.open) > 0 && v.err == nil; t.open = t.open[1:] {
 		t.spread(t.open[0])
 	}

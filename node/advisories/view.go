@@ -30,6 +30,11 @@ type View struct {
 	standing memo[uint64, standing]
 	claims   memo[topic, []claim]
 	statuses memo[ledger.ItemID, []fate]
+
+	reviews        memo[uint64, reviewed]
+	discredits     memo[topic, []discredit]
+	proofs         memo[topic, []proof]
+	revocationList memo[struct{}, []revocation]
 }
 
 func newView(ctx context.Context, table store.Table, size uint64) *View {
@@ -63,7 +68,7 @@ type news struct {
 	always   bool           // it reaches goods that were parted off before that entry
 	known    bool           // that entry is in the history of the item asked about
 	document ledger.EventID // zero if it is about none
-	recorded string         // the folded name, if it rests on a producer of the record
+	recorded string         // the name, if it rests on a producer of the record
 }
 
 // goods is an item as it was after an entry.
@@ -93,7 +98,8 @@ func (v *View) Advisories(item ledger.ItemID, cutOff uint64) ([]advisory.Advisor
 	return present(item, v.newsOf(goods{item: item, at: cutOff, late: true}))
 }
 
-// Unconfirmed returns the findings and withdrawals of documents that strangers filed on an item or its present parts.
+// Unconfirmed returns the findings and withdrawals of documents that strangers filed on an item or its present parts,
+// and the denials of copies by parties that those do not name.
 func (v *View) Unconfirmed(item ledger.ItemID) ([]advisory.Advisory, []Cause) {
 	var found []news
 	for open := []ledger.ItemID{item}; len(open) > 0; open = open[1:] {
@@ -101,7 +107,8 @@ func (v *View) Unconfirmed(item ledger.ItemID) ([]advisory.Advisory, []Cause) {
 			continue
 		}
 		for _, f := range all[fact](&v.tables, key(keyStranger, open[0][:]), strangersMax) {
-			if s := v.standingOf(f.Index); !s.counts {
+			s := v.standingOf(f.Index)
+			if found = append(found, s.doubts...); !s.counts {
 				found = append(found, s.news...)
 			}
 		}
@@ -176,7 +183,7 @@ func (v *View) localNews(item ledger.ItemID) (found []news) {
 		case filed, sibling:
 			found = append(found, v.documentNews(f)...)
 		case sourced:
-			for _, n := range v.recalls(producerTopic(f.Detail)) {
+			for _, n := range v.recalls(producerTopics(f.Detail)...) {
 				n.recorded = f.Detail
 				found = append(found, n)
 			}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -89,8 +88,12 @@ func histories(t *testing.T, use func(*testing.T, history)) {
 	eventful := play.Mix{
 		Register: 6, Sales: 8, Lending: 2, Parts: 8, Outside: 1, Splits: 6, Merges: 4, Cuts: 4, Melts: 6, Pieces: 10, Scales: 2, Papers: 24, Incidents: 3,
 	}
-	for seed := range uint64(12) {
+	for seed := range uint64(16) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			if seed >= 12 {
+				use(t, disputedReports(t, seed))
+				return
+			}
 			if seed%3 == 0 {
 				h := provenancetest.NewHistory(t, seed)
 				h.Steps(100)
@@ -116,7 +119,7 @@ func histories(t *testing.T, use func(*testing.T, history)) {
 }
 
 // walk finds the advisories that rest on documents and recalls by searching the whole log for each item. It takes
-// the standing of documents from package provenance, and shares no code with the index.
+// the findings of documents from package provenance, and shares only the comparison of names with the index.
 type walk struct {
 	*provenance.Graph
 	found map[raised]advisory.Scope
@@ -136,6 +139,67 @@ func (w *walk) raise(kind advisory.Kind, e *provenance.Event, scope advisory.Sco
 	}
 	if before, ok := w.found[raised{kind, e.ID}]; !ok || scope < before {
 		w.found[raised{kind, e.ID}] = scope
+	}
+}
+
+// accreditation returns a party's last accreditation before an entry.
+func (w *walk) accreditation(party ledger.PartyID, before uint64) (last *custodyv1.Accredit) {
+	for _, e := range w.Events {
+		if body, ok := e.Body.(*custodyv1.Accredit); ok && e.Index < before && ledger.PartyID(body.Party) == party {
+			last = body
+		}
+	}
+	return last
+}
+
+func (w *walk) names(a *provenance.Attestation, party ledger.PartyID, at uint64) bool {
+	return !a.Attest.Own && namesIssuer(a.Attest.Issuer, w.accreditation(party, at).GetName())
+}
+
+// verdict returns the last review of a copy by the issuer that it names.
+func (w *walk) verdict(a *provenance.Attestation) (denial, confirmation *provenance.Event) {
+	for _, e := range w.Events {
+		if body, ok := e.Body.(*custodyv1.AttestReview); ok && ledger.EventID(body.Attestation) == a.ID && w.names(a, e.Party, e.Index) {
+			if denial, confirmation = nil, e; body.Outcome == deny {
+				denial, confirmation = e, nil
+			}
+		}
+	}
+	return denial, confirmation
+}
+
+// raiseByIssuer raises what follows from a revocation of a document's issuer, and from the fate of other filings.
+// In these histories no party that a copy names is accredited twice, and one party files all that is filed twice.
+func (w *walk) raiseByIssuer(a *provenance.Attestation, scope advisory.Scope) {
+	denial, confirmation := w.verdict(a)
+	if a.Attest.Own {
+		w.raise(advisory.IssuerRevoked, a.IssuerRevoked, scope)
+	}
+	for _, e := range w.Events {
+		if body, ok := e.Body.(*custodyv1.AccreditRevoke); ok && body.ForCause && w.names(a, ledger.PartyID(body.Party), e.Index) {
+			w.raise(advisory.IssuerRevoked, e, scope)
+			confirmation = nil
+		}
+	}
+	if a.Withdrawn != nil || denial != nil {
+		return
+	}
+	denied := false
+	for _, item := range w.Items {
+		for _, other := range item.Attestations {
+			sameFile := slices.Equal(other.Attest.DocumentSha256, a.Attest.DocumentSha256)
+			if e := other.Withdrawn; sameFile && e != nil && w.Parties[e.Party].Association && withdrawals[other.Reason] == advisory.Forged {
+				w.raise(advisory.Withdrawn, a.Event, scope)
+				return
+			}
+			if other.Index < a.Index && confirmation == nil && (sameFile || other.Attest.Number == a.Attest.Number) {
+				e, _ := w.verdict(other)
+				denied = denied || e != nil && w.names(a, e.Party, e.Index)
+			}
+		}
+	}
+	if denied {
+		w.raise(advisory.Denied, a.Event, scope)
 	}
 }
 
@@ -172,7 +236,9 @@ func namesOf(m rules.Matter) (names []string) {
 func (w *walk) visit(item *provenance.Item, at uint64, line uint32, late bool, scope advisory.Scope, left []string) {
 	var names []string
 	var files [][]byte
-	if _, registered := item.MadeBy.Body.(*custodyv1.ItemRegister); registered {
+	change, _ := item.MadeBy.Body.(*custodyv1.Transform)
+	melted := change.GetProcess() == custodyv1.Process_PROCESS_MELT || change.GetProcess() == custodyv1.Process_PROCESS_REFINE
+	if _, registered := item.MadeBy.Body.(*custodyv1.ItemRegister); registered || melted {
 		names = namesOf(item.Created)
 	}
 	for i, l := range item.Matter.Bill {
@@ -186,7 +252,10 @@ func (w *walk) visit(item *provenance.Item, at uint64, line uint32, late bool, s
 			if a.Unconfirmed || a.Attest.BillLine != 0 && line != 0 && a.Attest.BillLine != line {
 				continue
 			}
-			contrary := a.FindsOtherNature() || a.Contradicts() && a.Withdrawn == nil && a.Denied == nil
+			denial, _ := w.verdict(a)
+			heard := *a
+			heard.Denied = denial
+			contrary := heard.FindsOtherNature() || a.Contradicts() && a.Withdrawn == nil && denial == nil
 			if contrary && parcelOf(other) == item {
 				w.raise(advisory.Contrary, a.Event, max(scope, advisory.Related))
 			}
@@ -197,8 +266,8 @@ func (w *walk) visit(item *provenance.Item, at uint64, line uint32, late bool, s
 				w.raise(advisory.Contrary, a.Event, scope)
 			}
 			w.raise(advisory.Withdrawn, a.Withdrawn, scope)
-			w.raise(advisory.Denied, a.Denied, scope)
-			w.raise(advisory.IssuerRevoked, a.IssuerRevoked, scope)
+			w.raise(advisory.Denied, denial, scope)
+			w.raiseByIssuer(a, scope)
 			names, files = append(names, a.Attest.Producer, a.Attest.Refiner), append(files, a.Attest.DocumentSha256)
 		}
 		if line == 0 && around(other, at) == item.ID {
@@ -209,11 +278,10 @@ func (w *walk) visit(item *provenance.Item, at uint64, line uint32, late bool, s
 		r, ok := e.Body.(*custodyv1.Recall)
 		if ok && (len(r.Item) > 0 && w.within(item, ledger.ItemID(r.Item), e.Index) ||
 			slices.ContainsFunc(files, func(file []byte) bool { return slices.Equal(file, r.DocumentSha256) }) ||
-			r.Producer != "" && slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, r.Producer) })) {
+			r.Producer != "" && slices.ContainsFunc(names, func(name string) bool { return advisory.SameProducer(name, r.Producer) })) {
 			w.raise(advisory.Recalled, e, scope)
 		}
 	}
-	change, _ := item.MadeBy.Body.(*custodyv1.Transform)
 	switch change.GetProcess() {
 	case custodyv1.Process_PROCESS_ASSEMBLE:
 		return

@@ -139,6 +139,19 @@ func TestATraceStopsAtADealersOwnSale(t *testing.T) {
 	}
 }
 
+func TestAHolderTracesOnlyDocumentsThatItSees(t *testing.T) {
+	for kind, want := range map[custodyv1.DocumentKind]int{gradingReport: 2, custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE: 0} {
+		m := newMarket(t)
+		m.register("stone", "maker")
+		m.withdraw("stone", "maker", m.file("stone", "maker", kind, "GIA", madeUpNumber))
+		m.set("stone", "ring", "maker")
+		m.pass("ring", "maker", "holder", memo)
+		if traced, err := m.clientOf("holder").Trace(t.Context(), client.TraceFrom{Document: [32]byte(madeUpFile)}); err != nil || len(traced) != want {
+			t.Errorf("%s: %v, %v", kind, traced, err)
+		}
+	}
+}
+
 func TestACutOffTellsNothingOfLaterEntries(t *testing.T) {
 	m, _, _ := forgedStone(t)
 	stone := m.items["stone"]

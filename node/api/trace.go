@@ -106,7 +106,7 @@ func ownSight(c caller, snapshot *store.Snapshot, item rules.Item) (access.Sight
 }
 
 // trace returns the caller's part of a trace, oldest first. A dealer gets an item only if a bundle that it may
-// have shows the connection, so the answer tells it nothing that it could not read already.
+// have, or a document that it sees, shows the connection, so the answer tells it nothing that it could not read already.
 func trace(c caller, snapshot *store.Snapshot, view *advisories.View, request *custodyv1.TraceRequest, start advisories.Start) (found []traced, failed error) {
 	look := func(id ledger.ItemID) (item rules.Item, sight access.Sight) {
 		item, ok := snapshot.Item(id)
@@ -122,9 +122,31 @@ func trace(c caller, snapshot *store.Snapshot, view *advisories.View, request *c
 		_, sight := look(piece)
 		return sight.History
 	})
+	// A holder without title sees no history, but it does see some documents on the goods that it holds.
+	held := map[ledger.ItemID]bool{}
+	if file := request.GetDocumentSha256(); file != nil {
+		view.Filings(file, func(id ledger.ItemID, index uint64) {
+			item, sight := look(id)
+			if sight.State != access.Now || index <= sight.History || failed != nil {
+				return
+			}
+			var shown bool
+			if shown, failed = (viewer{c, snapshot, id, sight}).shows(index); !shown {
+				return
+			}
+			for held[id] = true; item.Set(); item, _ = snapshot.Item(item.Within) {
+				held[item.Within] = true
+			}
+		})
+	}
+	for id := range held {
+		if item, sight := look(id); sight.Any() {
+			found = append(found, traced{item: id, made: item.Registered})
+		}
+	}
 	for id, r := range reached {
 		switch item, sight := look(id); {
-		case !sight.Any():
+		case !sight.Any(), held[id]:
 		case c.kind == access.Reader:
 			found = append(found, traced{id, item.Registered, r.BehindMelt})
 		case r.MeltSince != ledger.NoLink && r.MeltSince <= sight.History:

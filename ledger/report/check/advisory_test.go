@@ -69,6 +69,7 @@ func testAdvisoryTexts(t *testing.T, b *browsertest.Browser) {
 		{Kind: advisory.Contrary, Finding: advisory.Nature, Detail: "lab_grown"}, {Kind: advisory.Contrary, Finding: advisory.Producer, Detail: "A_B"},
 		{Kind: advisory.Recalled, Finding: advisory.Theft, Detail: "item"}, {Kind: advisory.Recalled, Finding: advisory.Forgery, Detail: "document"},
 		{Kind: advisory.Recalled, Finding: advisory.Sanctions, Detail: "Example Mining"}, {Kind: advisory.StolenNumber, Detail: "GIA 1"},
+		{Kind: advisory.Withdrawn, Finding: advisory.File}, {Kind: advisory.Denied, Finding: advisory.File}, {Kind: advisory.Denied, Finding: advisory.Number},
 		{Kind: advisory.Reused, Finding: advisory.Quantity}, {Kind: advisory.Reused, Finding: advisory.File}, {Kind: advisory.Reused, Finding: advisory.Number},
 	} {
 		for a.Scope = advisory.Own; a.Scope <= advisory.BehindMelt; a.Scope++ {

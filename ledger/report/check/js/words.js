@@ -215,8 +215,12 @@ const downgradeOf = ({ nature, treatments }) =>
 function advisoryClause(advisory, document) {
   const { kind, finding, detail } = advisory, aside = text => text ? ` (${text})` : '';
   switch (kind) {
-    case 'withdrawn': return `${document} was withdrawn${{ retracted: ' by its issuer', mistake: ' as a mistake', forged: ' as forged' }[finding] ?? ''}`;
-    case 'denied': return `an accredited issuer denied a filed copy of ${document}`;
+    case 'withdrawn':
+      if (finding === 'file') return `${document} has the same file as one that an association withdrew as forged`;
+      return `${document} was withdrawn${{ retracted: ' by its issuer', mistake: ' as a mistake', forged: ' as forged' }[finding] ?? ''}`;
+    case 'denied':
+      if (finding) return `${document} has the same ${finding} as a copy that its issuer denied`;
+      return `an accredited issuer denied a filed copy of ${document}`;
     case 'issuer_revoked': return `the issuer of ${document} lost its accreditation for cause`;
     case 'stolen_number': return `goods that are reported stolen had the same number first${aside(detail)}`;
     case 'contrary_finding': {
@@ -229,7 +233,7 @@ function advisoryClause(advisory, document) {
     }
     default:
       if (finding === 'quantity') return `a certificate was used for more than it covers${aside(detail)}`;
-      return `${finding === 'file' ? 'the file of a report' : 'a report number'} was used for another stone first${aside(detail)}`;
+      return `another stone has an earlier or confirmed claim to ${finding === 'file' ? 'the file of a report' : 'a report number'}${aside(detail)}`;
   }
 }
 
