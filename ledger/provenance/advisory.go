@@ -163,6 +163,14 @@ func (i *Item) Advisories() (list advisory.List, ok bool) {
 	return advisory.List{}, false
 }
 
+// ClaimedFirst reports whether a list shows that another's use of a number does not count against the item.
+func (i *Item) ClaimedFirst() bool {
+	list, ok := i.Advisories()
+	return ok && !slices.ContainsFunc(list.Advisories, func(a advisory.Advisory) bool {
+		return a.Red() && (a.Kind == advisory.Reused || a.Kind == advisory.StolenNumber)
+	})
+}
+
 // UpstreamChecked reports whether the graph has all that was said later of the item, its parts and its ancestors:
 // by a list, by statements for all of them, or by being the whole log.
 func (i *Item) UpstreamChecked() bool {

@@ -66,6 +66,7 @@ type blend struct {
 	sources         map[rules.Source]bool // of a blend of one likeness
 	level, producer custodyv1.Evidence
 	basis           Basis
+	producerBasis   Basis
 	issuers         []Issuer
 	reported        *Reported
 	mixedIn         string // see Component.mixedIn
@@ -83,6 +84,7 @@ func (b *blend) add(c Component) {
 		b.level = c.Level
 		b.producer = c.ProducerLevel
 		b.basis = c.Basis
+		b.producerBasis = c.ProducerBasis
 		b.opinion = c.Opinion
 		b.reported = c.Reported
 		b.alternatives = c.alternatives.all()
@@ -100,6 +102,7 @@ func (b *blend) add(c Component) {
 	b.level = min(b.level, c.Level)
 	b.producer = min(b.producer, c.ProducerLevel)
 	b.basis = min(b.basis, c.Basis)
+	b.producerBasis = min(b.producerBasis, c.ProducerBasis)
 	b.issuers = joinIssuers(b.issuers, c.issuers.all())
 	b.mixedIn = union(b.mixedIn, c.mixedIn)
 	b.disputed = b.disputed || c.Disputed
@@ -132,6 +135,7 @@ func (c *Component) inherit(b *blend) {
 	c.support.from = []*support{&b.support}
 	if c.Producer != "" {
 		c.ProducerLevel = max(b.producer, stated)
+		c.ProducerBasis = max(b.producerBasis, BasisSeller)
 	}
 	if c.Kind == unknown {
 		c.setReported(b.reported)
@@ -146,9 +150,9 @@ func (c *Component) inherit(b *blend) {
 
 // restate makes a component the word of the party that recorded it, and nothing more.
 func (c *Component) restate() {
-	c.ProducerLevel = unspecified
+	c.ProducerLevel, c.ProducerBasis = unspecified, BasisNone
 	if c.Producer != "" {
-		c.ProducerLevel = stated
+		c.ProducerLevel, c.ProducerBasis = stated, BasisSeller
 	}
 	c.setReported(nil)
 	if c.Kind != unknown {

@@ -176,6 +176,7 @@ type Component struct {
 	Reported *Reported
 	// ProducerLevel is unspecified if no producer is named.
 	ProducerLevel custodyv1.Evidence
+	ProducerBasis Basis // of ProducerLevel
 	// Disputed: documents about it or what went into it name different countries, or an
 	// open dispute is about its origin.
 	Disputed bool

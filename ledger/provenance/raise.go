@@ -91,6 +91,8 @@ func (c *Component) examine(a *Attestation) {
 type strength struct {
 	level custodyv1.Evidence
 	basis Basis
+	// partProducer: documents cover the goods together, but those that name this one's producer do not.
+	partProducer bool
 }
 
 // limit returns the most that a document can give a part; ok is false if it gives nothing.
@@ -98,11 +100,12 @@ func (v *version) limit(a *Attestation, whole bool, part rules.Matter) (limit st
 	if !a.Stands() || a.Contradicts() {
 		return limit, false
 	}
-	limit = strength{custodyv1.Evidence_EVIDENCE_SOURCE_MATCHED, a.Basis}
+	limit = strength{level: custodyv1.Evidence_EVIDENCE_SOURCE_MATCHED, basis: a.Basis}
 	if !whole {
 		if limit, ok = v.together(a.Attest.BillLine); !ok || !a.confirmsPlace() {
 			return limit, false
 		}
+		limit.partProducer = !v.producerCovered(a)
 	}
 	if a.subject.several {
 		limit.level = min(limit.level, documented)
@@ -129,8 +132,11 @@ func (c *Component) raise(a *Attestation, limit strength) {
 		}
 		c.support.papers = append(c.support.papers, a)
 	}
-	if level := min(a.Gives(claimProducer), limit.level); level != unspecified && c.Producer != "" && sameName(c.Producer, b.Producer) {
-		c.ProducerLevel = max(c.ProducerLevel, level)
+	named := c.Producer != "" && sameName(c.Producer, b.Producer) && !limit.partProducer
+	if level := min(a.Gives(claimProducer), limit.level); level != unspecified && named {
+		if basis := min(a.Basis, limit.basis); level > c.ProducerLevel || level == c.ProducerLevel && basis > c.ProducerBasis {
+			c.ProducerLevel, c.ProducerBasis = level, basis
+		}
 		c.support.papers = append(c.support.papers, a)
 	}
 }
@@ -162,12 +168,24 @@ func (v *version) coveredBy(line uint32, micrograms uint64) bool {
 // returns the weakest level and basis among them.
 func (v *version) together(line uint32) (weakest strength, all bool) {
 	sum := uint64(0)
-	weakest = strength{custodyv1.Evidence_EVIDENCE_SOURCE_MATCHED, BasisIssuer}
+	weakest = strength{level: custodyv1.Evidence_EVIDENCE_SOURCE_MATCHED, basis: BasisIssuer}
 	for _, a := range v.attestations {
 		if a.Attest.BillLine == line && !v.covers(a) && a.confirmsPlace() {
 			sum = Sum(sum, a.Attest.Drawn.Micrograms)
-			weakest = strength{min(weakest.level, a.Gives(claimOrigin)), min(weakest.basis, a.Basis)}
+			weakest = strength{level: min(weakest.level, a.Gives(claimOrigin)), basis: min(weakest.basis, a.Basis)}
 		}
 	}
 	return weakest, v.coveredBy(line, sum)
+}
+
+// producerCovered reports whether the documents that name the same producer as a add up to the goods.
+func (v *version) producerCovered(a *Attestation) bool {
+	sum := uint64(0)
+	for _, other := range v.attestations {
+		b := other.Attest
+		if b.BillLine == a.Attest.BillLine && other.confirmsPlace() && sameName(b.Producer, a.Attest.Producer) {
+			sum = Sum(sum, b.Drawn.GetMicrograms())
+		}
+	}
+	return v.coveredBy(a.Attest.BillLine, sum)
 }

@@ -112,9 +112,10 @@ func (c *Component) setReported(r *Reported) {
 		c.issuers = freeze(r.Issuers)
 	}
 	if c.Producer == "" {
-		c.ProducerLevel = unspecified
+		c.ProducerLevel, c.ProducerBasis = unspecified, BasisNone
 		if r != nil && r.Producer != "" {
 			c.ProducerLevel = max(stated, min(r.Level, r.Document.Gives(claimProducer)))
+			c.ProducerBasis = r.Basis
 		}
 	}
 }

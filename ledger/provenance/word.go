@@ -29,6 +29,23 @@ func (o Origin) Word() Word {
 	return w
 }
 
+// ProducerWord returns whose word the producer is. Only documents that name the producer count; without one it is the seller's.
+func (o Origin) ProducerWord() Word {
+	producer := o.Said().Producer
+	if producer == "" {
+		return Word{}
+	}
+	w := Word{Basis: max(o.ProducerBasis, BasisSeller), Documents: o.Papers()}
+	if o.Producer == "" {
+		w.Documents, w.Issuers = []*Attestation{o.Reported.Document}, o.Reported.Issuers
+	}
+	w.Documents = slices.DeleteFunc(w.Documents, func(a *Attestation) bool { return a.Basis != w.Basis || !sameName(a.Attest.Producer, producer) })
+	for _, a := range w.Documents {
+		w.Issuers = joinIssuers(w.Issuers, a.Issuers())
+	}
+	return w
+}
+
 // Word returns whose word the document is.
 func (a *Attestation) Word() Word { return Word{a.Basis, a.Issuers(), []*Attestation{a}} }
 

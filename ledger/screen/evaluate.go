@@ -84,6 +84,7 @@ func NewScreener(p *Policy) *Screener {
 // Judge gives the verdict on one component, and why. It is Clear without reasons
 // where no rule hits in any possibility.
 func (s *Screener) Judge(f *Facts) (Verdict, []Reason) {
+	f = f.withoutPlaceholder()
 	verdict, reasons := s.byRules(f)
 	others := s.listed(f)
 	for _, alert := range f.Alerts {

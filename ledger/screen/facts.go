@@ -4,6 +4,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -117,4 +118,17 @@ func (f *Facts) mined() bool {
 		return false
 	}
 	return true
+}
+
+// withoutPlaceholder treats a producer such as "unknown" as none. That a state owns it still counts against the goods.
+func (f *Facts) withoutPlaceholder() *Facts {
+	if !telling.IsPlaceholder(f.Producer) {
+		return f
+	}
+	unnamed := *f
+	unnamed.Producer, unnamed.ProducerLevel = "", 0
+	if f.StateOwnership == custodyv1.StateOwnership_STATE_OWNERSHIP_NONE {
+		unnamed.StateOwnership = 0
+	}
+	return &unnamed
 }

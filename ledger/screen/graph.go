@@ -16,11 +16,13 @@ import (
 
 // Result is the verdict on an item and on each of its components.
 type Result struct {
-	Item       ledger.ItemID
-	AsOf       Range // unix milliseconds
-	Verdict    Verdict
-	Components []ComponentResult
-	Notices    []string // what a reader should know, though it changes no verdict
+	Item ledger.ItemID
+	AsOf Range // unix milliseconds
+	// AdvisedUntil is the time up to which advisories are known, in unix milliseconds; 0 if they are not.
+	AdvisedUntil uint64
+	Verdict      Verdict
+	Components   []ComponentResult
+	Notices      []string // what a reader should know, though it changes no verdict
 }
 
 // ComponentResult is the verdict on one origin component of one part.
@@ -32,9 +34,11 @@ type ComponentResult struct {
 	Origin    string // as the record has it
 	Basis     provenance.Basis
 	SaysSo    string // who says so, in words
-	Verdict   Verdict
-	Covered   bool // by any rule
-	Reasons   []Reason
+	// Producer has the producer and who says so, if that is not SaysSo. Origin then leaves it out.
+	Producer string
+	Verdict  Verdict
+	Covered  bool // by any rule
+	Reasons  []Reason
 	// Loose is the verdict on a set stone as if it were loose, if that is worse; Reasons then has its reasons too.
 	Loose Verdict
 }
@@ -52,6 +56,14 @@ func (s *Screener) Item(g *provenance.Graph, item *provenance.Item, asOf uint64)
 	asOf = cmp.Or(asOf, s.policy.AsOf, g.Time)
 	result := s.parts(g, item, item.Parts(), Range{asOf, asOf}, false, lacksNews(item))
 	result.Notices = telling.Names{InWords: true}.Notices(item)
+	if list, ok := item.Advisories(); ok {
+		result.AdvisedUntil = list.At
+	} else if item.UpstreamChecked() {
+		result.AdvisedUntil = g.Time
+	}
+	if item.ClaimedFirst() && slices.ContainsFunc(item.Parts(), func(p provenance.Part) bool { return p.Item.Contested }) {
+		result.Notices = append(result.Notices, telling.ClaimedFirst)
+	}
 	return result
 }
 
@@ -143,9 +155,15 @@ func (s *Screener) parts(g *provenance.Graph, item *provenance.Item, parts []pro
 				}
 			}
 			result.Verdict = max(result.Verdict, verdict)
+			said, producer := c.Said(), ""
+			if said.Producer != "" {
+				if who := telling.ProducerSaysSo(c.Origin()); who != "" {
+					said.Producer, producer = "", said.Producer+", "+who
+				}
+			}
 			result.Components = append(result.Components, ComponentResult{
 				Item: part.Item.ID, Line: part.Line, Component: c.Number, What: what(part, c),
-				Origin: telling.Names{InWords: true}.Source(c.Said()), Basis: c.Basis, SaysSo: telling.WhoSays(f.Word),
+				Origin: telling.Names{InWords: true}.Source(said), Basis: c.Basis, SaysSo: telling.WhoSays(f.Word), Producer: producer,
 				Verdict: verdict, Covered: s.Covers(f), Reasons: reasons, Loose: loose,
 			})
 		}
@@ -318,7 +336,7 @@ func (r *reader) item(p *past, at *provenance.Item) {
 			p.doubts = append(p.doubts, Doubt{"an open dispute is about its " + vocabulary.Word(d.Ground), step(at, e, "dispute")})
 		}
 	}
-	if at.Contested {
+	if at.Contested && !r.subject.ClaimedFirst() {
 		p.doubts = append(p.doubts, Doubt{"another item claims the same report, inscription or serial number", step(at, at.MadeBy, "claims the number")})
 	}
 	for _, a := range at.Attestations {

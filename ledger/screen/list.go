@@ -63,6 +63,8 @@ func (m Match) Text() string {
 	switch {
 	case m.Decision != nil && m.Decision.Same:
 		return "is " + entry + ", as decided on " + m.Decision.Day
+	case m.Decision != nil && m.Exact:
+		return "has exactly the name of " + entry + ", but is a different business, as decided on " + m.Decision.Day
 	case m.Decision != nil:
 		return "is not " + entry + ", as decided on " + m.Decision.Day
 	case m.Exact:

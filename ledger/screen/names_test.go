@@ -16,7 +16,7 @@ func TestProducerUnderAnotherSpelling(t *testing.T) {
 			"Miniere d’Exemple, Societe",
 		},
 		Undetermined: {"Alrosa Group", "Alrosa-Nyurba", "Alrossa", "Alorsa", "Al Rosa", "AlrosaPJSC", "Miniere Exemple"},
-		Clear:        {"PJSC Sample", "Rosa Mining", "Societe Miniere du Nord", "PJSC", "-"},
+		Clear:        {"PJSC Sample", "Rosa Mining", "Societe Miniere du Nord", "PJSC"},
 	} {
 		for _, name := range names {
 			f := stone(t, 1, "2025-01-01", "BW")

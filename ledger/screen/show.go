@@ -10,16 +10,17 @@ import (
 
 // Report is a result as programs read it: ids and days as texts.
 type Report struct {
-	Policy     string            `json:"policy"`
-	Item       string            `json:"item"`
-	AsOf       string            `json:"as_of"`
-	Verdict    Verdict           `json:"verdict"`
-	Loose      Verdict           `json:"loose_verdict,omitempty"` // the worst of its components
-	Components []ReportComponent `json:"components"`
-	Moves      []ReportMove      `json:"moves,omitempty"`
-	Notices    []string          `json:"notices,omitempty"`
-	Lists      []string          `json:"lists,omitempty"` // each with its date
-	Note       string            `json:"note"`
+	Policy       string            `json:"policy"`
+	Item         string            `json:"item"`
+	AsOf         string            `json:"as_of"`
+	AdvisedUntil string            `json:"advisories_until,omitempty"` // the day up to which they are known
+	Verdict      Verdict           `json:"verdict"`
+	Loose        Verdict           `json:"loose_verdict,omitempty"` // the worst of its components
+	Components   []ReportComponent `json:"components"`
+	Moves        []ReportMove      `json:"moves,omitempty"`
+	Notices      []string          `json:"notices,omitempty"`
+	Lists        []string          `json:"lists,omitempty"` // each with its date
+	Note         string            `json:"note"`
 }
 
 // ReportComponent is a ComponentResult.
@@ -31,6 +32,7 @@ type ReportComponent struct {
 	Origin    string           `json:"origin,omitempty"`
 	Basis     provenance.Basis `json:"basis,omitzero"`
 	SaysSo    string           `json:"says_so,omitempty"`
+	Producer  string           `json:"producer_says_so,omitempty"`
 	Verdict   Verdict          `json:"verdict"`
 	Loose     Verdict          `json:"loose_verdict,omitempty"`
 	Covered   bool             `json:"covered"`
@@ -85,6 +87,9 @@ const note = "This shows what the record says in the light of a rule file. It is
 func NewReport(p *Policy, r Result, moves []Moved) *Report {
 	report := &Report{Policy: p.Name, Item: r.Item.String(), AsOf: Day(r.AsOf.High), Verdict: r.Verdict, Components: components(r), Note: note}
 	report.Notices = r.Notices
+	if r.AdvisedUntil != 0 {
+		report.AdvisedUntil = Day(r.AdvisedUntil)
+	}
 	for _, c := range r.Components {
 		report.Loose = max(report.Loose, c.Loose)
 	}
@@ -130,7 +135,7 @@ func components(r Result) []ReportComponent {
 	for _, c := range r.Components {
 		rc := ReportComponent{
 			Item: c.Item.String(), Line: c.Line, Component: c.Component, What: c.What,
-			Origin: c.Origin, Basis: c.Basis, SaysSo: c.SaysSo, Verdict: c.Verdict, Loose: c.Loose, Covered: c.Covered,
+			Origin: c.Origin, Basis: c.Basis, SaysSo: c.SaysSo, Producer: c.Producer, Verdict: c.Verdict, Loose: c.Loose, Covered: c.Covered,
 		}
 		for _, reason := range c.Reasons {
 			rr := ReportReason{Rule: reason.Rule, Because: reason.Because, Verdict: reason.Verdict, Why: reason.Texts, Match: reason.Match, BadNews: reason.BadNews}
@@ -150,7 +155,14 @@ func (r *Report) Text(w io.Writer) {
 	if r.Loose > r.Verdict {
 		verdict += " as jewelry, but a stone is " + strings.ToUpper(r.Loose.String()) + " while loose; find out whether it was imported loose"
 	}
-	fmt.Fprintf(w, "%s: %s\n  rules:  %s\n  as of:  %s\n", r.Item, verdict, r.Policy, r.AsOf)
+	asOf := r.AsOf
+	if r.AdvisedUntil != "" {
+		asOf += ", with advisories up to " + r.AdvisedUntil
+		if r.AdvisedUntil < r.AsOf {
+			verdict += ", but advisories after " + r.AdvisedUntil + " are NOT KNOWN"
+		}
+	}
+	fmt.Fprintf(w, "%s: %s\n  rules:  %s\n  as of:  %s\n", r.Item, verdict, r.Policy, asOf)
 	for _, list := range r.Lists {
 		fmt.Fprintf(w, "  list:   %s\n", list)
 	}
@@ -176,10 +188,14 @@ func (r *Report) Text(w io.Writer) {
 
 // OriginText returns the origin and who says so.
 func (c ReportComponent) OriginText() string {
-	if c.SaysSo == "" {
-		return c.Origin
+	text := c.Origin
+	if c.SaysSo != "" {
+		text += ", " + c.SaysSo
 	}
-	return c.Origin + ", " + c.SaysSo
+	if c.Producer != "" {
+		text += "; produced by " + c.Producer
+	}
+	return text
 }
 
 func (c ReportComponent) text(w io.Writer, indent string) {

@@ -11,6 +11,12 @@ import (
 // UpstreamUnchecked is said of goods for which there is neither an advisory list nor a statement for every ancestor.
 const UpstreamUnchecked = "Not checked: whether a document on these goods, or on what they were made of, was withdrawn later."
 
+// ClaimedFirst is said of goods whose number a later record claims too.
+const ClaimedFirst = "Another record has the same number; the associations do not list that against this piece."
+
+// AskAssociation ends a red advisory. It is advice for a member; what a customer reads has other advice.
+const AskAssociation = " Ask your association."
+
 // Advisory words an advisory for every output. It names no business that traded the goods, and no time.
 // The document is the one that the advisory means, or nil if the reader does not have it.
 func (n Names) Advisory(a advisory.Advisory, document *provenance.Attestation) string {
@@ -28,8 +34,11 @@ func (n Names) Advisory(a advisory.Advisory, document *provenance.Attestation) s
 		} else {
 			text = strings.Replace(text, "of a document", "of "+name, 1)
 		}
+		if a.Kind == advisory.Contrary {
+			text = strings.TrimSuffix(text, ".") + ConfirmedBy(document) + "."
+		}
 	}
-	return text + " Ask your association."
+	return text + AskAssociation
 }
 
 // Notices words what a reader should know of an item, though it does not count against it.

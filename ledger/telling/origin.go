@@ -15,7 +15,15 @@ func OriginSentence(item *provenance.Item) string {
 	var clauses, unknown []string
 	for _, g := range originGroups(item) {
 		known := slices.DeleteFunc(slices.Clone(g.origins), isUnknown)
+		findings, found := contraryFindings(g.origins)
 		switch subject := "the " + g.name; {
+		case len(known) > 0 && len(findings) > 0:
+			recorded := placeClause(known)
+			if len(known) < len(g.origins) {
+				recorded = "some is " + recorded
+			}
+			clauses = append(clauses, "the origin of "+subject+" is disputed: "+List(findings, "and")+
+				", but the record says "+recorded+" ("+whoClause(known)+")"+asides(g.origins, found...))
 		case len(known) == 0:
 			unknown = append(unknown, subject+asides(g.origins))
 		case len(known) < len(g.origins):
@@ -38,15 +46,43 @@ func isUnknown(o provenance.Origin) bool {
 
 func isDowngraded(o provenance.Origin) bool { return o.GrownBy() != nil }
 
+// contraryFindings says which documents name other mining countries than the record, and returns those countries.
+func contraryFindings(origins []provenance.Origin) (clauses, found []string) {
+	for _, o := range origins {
+		for _, w := range o.Warnings {
+			var countries []string
+			switch {
+			case w.Code != provenance.WarningContrary:
+			case w.Advisory != nil:
+				countries = provenance.FoundCountries(*w.Advisory)
+			default:
+				countries = w.Document.Attest.Countries
+			}
+			if !slices.ContainsFunc(o.Earlier().Countries, func(code string) bool { return slices.Contains(countries, code) }) {
+				continue // it is about another part, or finds something else
+			}
+			place := Names{InWords: true}.Countries(phrase(countries...), "or")
+			clause := "a document that is not shown here says " + place
+			if a := w.Document; a != nil {
+				clause = vocabulary.WithArticle(vocabulary.Word(a.Attest.Kind)) + " says " + place + " (" + WhoSays(a.Word()) + ")"
+			}
+			clauses, found = addOnce(clauses, clause), addOnce(found, countries...)
+		}
+	}
+	return clauses, found
+}
+
 func originClause(origins []provenance.Origin) string {
+	if slices.ContainsFunc(origins, func(o provenance.Origin) bool { return o.Disputed }) {
+		return placeClause(origins) + ", which is disputed"
+	}
+	return placeClause(origins) + ", " + whoClause(origins)
+}
+
+func placeClause(origins []provenance.Origin) string {
 	var countries, ways []string
-	var words []provenance.Word
-	weakest, disputed := origins[0].Level, false
 	for _, o := range origins {
 		said := o.Said()
-		weakest = min(weakest, o.Level)
-		words = append(words, o.Word())
-		disputed = disputed || o.Disputed
 		countries = addOnce(countries, strings.Fields(said.Countries)...)
 		if said.Countries == "" {
 			ways = addOnce(ways, vocabulary.Word(said.Kind))
@@ -55,22 +91,29 @@ func originClause(origins []provenance.Origin) string {
 	if len(countries) > 0 {
 		ways = append(ways, "mined in "+Names{InWords: true}.Countries(phrase(countries...), "or"))
 	}
-	text := ways[0]
 	if len(ways) > 1 {
-		text = "partly " + strings.Join(ways, " and partly ")
+		return "partly " + strings.Join(ways, " and partly ")
 	}
-	switch {
-	case disputed:
-		return text + ", which is disputed"
-	case weakest == custodyv1.Evidence_EVIDENCE_STATED && slices.ContainsFunc(origins, isDowngraded):
-		return text + ", according to an owner's correction"
-	}
-	return text + ", " + WhoSays(provenance.WeakestWord(words...))
+	return ways[0]
 }
 
-// asides returns, in brackets, the refiners, the date of a reported origin, and countries that were stated before.
-func asides(origins []provenance.Origin) string {
-	var refiners, earlier, said, notes []string
+func whoClause(origins []provenance.Origin) string {
+	var words []provenance.Word
+	weakest := origins[0].Level
+	for _, o := range origins {
+		weakest = min(weakest, o.Level)
+		words = append(words, o.Word())
+	}
+	if weakest == custodyv1.Evidence_EVIDENCE_STATED && slices.ContainsFunc(origins, isDowngraded) {
+		return "according to an owner's correction"
+	}
+	return WhoSays(provenance.WeakestWord(words...))
+}
+
+// asides returns, in brackets, the refiners, the date of a reported origin, and countries that were stated before,
+// other than those that the sentence has said.
+func asides(origins []provenance.Origin, said ...string) string {
+	var refiners, earlier, notes []string
 	reported := uint64(0)
 	for _, o := range origins {
 		if refiner := o.Said().Refiner; refiner != "" {

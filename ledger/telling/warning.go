@@ -71,7 +71,7 @@ func (n Names) Source(s rules.Source) string {
 	case s.Kind != 0:
 		words = append(words, vocabulary.Word(s.Kind))
 	}
-	if s.Producer != "" {
+	if Named(s.Producer) != "" {
 		words = append(words, "produced by "+s.Producer)
 	}
 	if s.Refiner != "" {

@@ -10,6 +10,9 @@ import (
 // Seller is what WhoSays calls a party in the chain, for a reader who is buying.
 const Seller = "the seller"
 
+// SellerNote explains Seller to a customer, who would take it for the shop.
+const SellerNote = "“The seller” is the business that first recorded the goods or filed the document. It may be an earlier supplier."
+
 // documentsMax bounds the copies that one clause names.
 const documentsMax = 3
 

@@ -12,7 +12,6 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -51,7 +50,8 @@ type Certificate struct {
 	Title    string   `json:"title"`
 	Sale     string   `json:"sale,omitempty"`
 	Origin   string   `json:"origin"`
-	Notes    []string `json:"notes,omitempty"` // whose word the grades are, and corrections
+	Seller   string   `json:"seller_note,omitempty"` // who "the seller" is
+	Notes    []string `json:"notes,omitempty"`       // whose word the grades are, and corrections
 	Warnings []string `json:"warnings,omitempty"`
 	Ledger   string   `json:"ledger_fingerprint,omitempty"`
 	Link     string   `json:"link"`
@@ -73,12 +73,15 @@ func New(item *provenance.Item, d Details) *Certificate {
 	}
 	c.Notes = slices.Concat(atMost(telling.Gradings(item), "notes on grades"), atMost(telling.Names{InWords: true}.Corrections(item), "corrections"))
 	c.Notes = append(c.Notes, atMost(telling.Names{InWords: true}.Notices(item), "notes on related goods")...)
-	isContested := func(part provenance.Part) bool { return part.Item.Contested && claimedFirst(part.Item) }
+	isContested := func(part provenance.Part) bool { return part.Item.Contested && part.Item.ClaimedFirst() }
 	if slices.ContainsFunc(item.Parts(), isContested) {
-		c.Notes = append(c.Notes, "Another record has the same number; the associations do not list that against this piece.")
+		c.Notes = append(c.Notes, telling.ClaimedFirst)
 	}
 	if !item.UpstreamChecked() {
 		c.Notes = append(c.Notes, telling.UpstreamUnchecked)
+	}
+	if strings.Contains(c.Origin+strings.Join(c.Notes, " "), telling.Seller) {
+		c.Seller = telling.SellerNote
 	}
 	if d.Ledger != (ledger.LedgerID{}) {
 		c.Ledger = d.Ledger.Fingerprint()
@@ -115,7 +118,7 @@ func warnings(item *provenance.Item) (list []string) {
 		"It is reported lost or stolen.":                                     item.Lost || item.Stolen,
 		"It is reported damaged.":                                            item.Damaged,
 		"It is disputed or on hold.":                                         len(item.Disputes)+len(item.Holds) > 0,
-		"Another piece on the ledger has the same number.":                   item.Contested && !claimedFirst(item),
+		"Another piece on the ledger has the same number.":                   item.Contested && !item.ClaimedFirst(),
 		"A laboratory found stones of another kind in it, or in its parcel.": len(item.Findings()) > 0,
 	} {
 		if holds {
@@ -129,16 +132,14 @@ func warnings(item *provenance.Item) (list []string) {
 	return slices.Compact(list)
 }
 
-// claimedFirst reports whether a list shows that another's use of the item's number does not count against it.
-func claimedFirst(item *provenance.Item) bool {
-	list, ok := item.Advisories()
-	return ok && !slices.ContainsFunc(list.Advisories, func(a advisory.Advisory) bool { return a.Kind == advisory.Reused && a.Red() })
-}
-
 // originWarnings lists what speaks against the origin or nature of the item or what it was made of.
 func originWarnings(item *provenance.Item) (list []string) {
+	advice := " Ask the shop before you buy it."
+	if item.Owner().Outside != nil {
+		advice = " Ask the shop that sold it."
+	}
 	for _, w := range item.Warnings() {
-		text := telling.Names{InWords: true}.Warning(w)
+		text := strings.Replace(telling.Names{InWords: true}.Warning(w), telling.AskAssociation, advice, 1)
 		told := w.Advisory == nil && w.Code == provenance.WarningContrary && slices.Contains(item.Findings(), w.Document) && len(w.Document.Issuers()) == 0
 		if !told && !slices.Contains(list, text) {
 			list = append(list, text)
@@ -160,7 +161,7 @@ func (c *Certificate) Text(w io.Writer) {
 	if c.Ledger != "" {
 		fingerprint = "Ledger fingerprint: " + c.Ledger
 	}
-	for _, line := range slices.Concat([]string{c.Title, c.Sale, c.Origin}, c.Notes, c.Warnings, []string{fingerprint, c.Link}) {
+	for _, line := range slices.Concat([]string{c.Title, c.Sale, c.Origin, c.Seller}, c.Notes, c.Warnings, []string{fingerprint, c.Link}) {
 		if line != "" {
 			fmt.Fprintln(w, line)
 		}

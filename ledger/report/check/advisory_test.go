@@ -2,6 +2,7 @@ package check
 
 import (
 	"crypto/sha256"
+	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -35,6 +36,13 @@ func testAdvisories(t *testing.T, b *browsertest.Browser) {
 	b.Choose(documentField, "other.pdf", []byte("BW0018"))
 	b.Shows("Not on record.")
 
+	other := w.Make(w.Admit(custodyv1.Role_ROLE_MINER, "BW"), pt.Rough(pt.Mined(pt.Carat, "BW")))[0]
+	_, otherReport := w.Bundle(other)
+	foreign, _ := w.Advise(otherReport, other)
+	b.Choose(listsField, "other.advisories", foreign)
+	b.Shows("it is for other goods", "does not fit")
+	b.Hides("add the advisory file")
+
 	short := lists[ring]
 	short.Signatures = short.Signatures[:1]
 	b.Choose(listsField, "short.advisories", must(advisory.Lists{ring: short}.Encode()))
@@ -47,7 +55,8 @@ func testAdvisories(t *testing.T, b *browsertest.Browser) {
 
 	forged, lists := w.Advise(report, ring, advisory.Advisory{Kind: advisory.Withdrawn, Scope: advisory.Own, Finding: advisory.Forged, Document: certificate})
 	b.Choose(listsField, "forged.advisories", forged)
-	b.Shows("Document in doubt", "A Kimberley certificate was withdrawn as forged. Ask your association.", "mined in Botswana, according to the seller")
+	b.Shows("Document in doubt", "A Kimberley certificate was withdrawn as forged.", "the trade association a.example.org", "may be an earlier supplier",
+		"mined in Botswana, according to the seller")
 	b.Choose(documentField, "kimberley.pdf", []byte("BW0017"))
 	b.Shows("On record, but discredited")
 	b.Hides("Verified")
@@ -77,7 +86,7 @@ func testAdvisoryTexts(t *testing.T, b *browsertest.Browser) {
 		}
 	}
 	for i, got := range each[string](b, true, `a => advisoryText({ finding: '', detail: '', ...a })`, all) {
-		if want := (telling.Names{InWords: true}).Advisory(all[i], nil); got != want {
+		if want := strings.TrimSuffix(telling.Names{InWords: true}.Advisory(all[i], nil), telling.AskAssociation); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -123,4 +132,22 @@ func testWhoSaysSo(t *testing.T, b *browsertest.Browser) {
 
 	w.Do(lab, &custodyv1.AttestReview{Item: stone[:], Attestation: filed[:], Outcome: custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED})
 	shows(stone, "Document in doubt", "is not the issuer that the copy names")
+
+	const originReport = custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT
+	finder := w.Admit(custodyv1.Role_ROLE_LABORATORY, "CH")
+	w.Accredit(finder, "Example Lab", originReport)
+	emerald := w.Make(dealer, pt.Emerald(pt.Mined(pt.Carat, "CO")))[0]
+	finding := w.Do(finder, pt.OriginReport(emerald, "8", "ZM"))
+	disputed := "isputed: an origin report says Zambia (confirmed by Example Lab, accredited by a.example.org and b.example.org), " +
+		"but the record says mined in Colombia (according to the seller)"
+	shows(emerald, disputed, telling.SellerNote)
+	b.Hides("also names")
+	b.Inspect("check-disputed")
+	if got := telling.OriginSentence(w.Graph().Item(emerald)); !strings.HasSuffix(got, disputed+".") {
+		t.Errorf("the certificate says %q", got)
+	}
+
+	w.Do(finder, &custodyv1.AttestWithdraw{Item: emerald[:], Attestation: finding[:], Reason: 1})
+	shows(emerald, "What Example Lab signed or confirmed no longer counts")
+	b.Hides("No accredited laboratory", disputed)
 }

@@ -87,8 +87,8 @@ func testLinks(t *testing.T, b *browsertest.Browser) {
 	b.Inspect("check")
 
 	open(link, w.ID, "stolen-number")
-	b.Shows("Number reported stolen")
-	b.Hides("Verified", "Not reported")
+	b.Shows("Number reported stolen", "ask the shop that sold it", "the trade association a.example.org")
+	b.Hides("Do not buy", "your association", "Verified", "Not reported")
 	b.Inspect("check-stolen-number")
 
 	open(link, w.ID, "claimed-first")

@@ -39,13 +39,14 @@ function shownItems({ subjects }) {
 /** A list that does not verify is left out, and the reader is told. */
 async function recordView(file, lists, token) {
   const state = await verifyBundle(await contentOf(file), await chosenTrust());
-  const refused = lists?.size && await contentOf(lists).then(bytes => verifyLists(bytes, state)).catch(error => error);
+  const useLists = async bytes => demand(await verifyLists(bytes, state), 'missing', 'it is for other goods');
+  const refused = lists?.size && await contentOf(lists).then(useLists).then(() => null, error => error);
   traceGoods(state);
   const link = token && await verifyLink(token, state), since = link && result.dataset.alerts.split(' ');
   const items = link ? [link.item] : shownItems(state);
   demand(items.length, 'form', 'the file is about no piece');
   const problem = refused ? [el('p.under.problem', el('strong.bad', 'The advisory list was left out: '), `${refused.message}.`)] : [];
-  return { items, elements: [verdictView(items, since), ...problem, ...items.map(item => pieceView(item, { state, file, link, since }))] };
+  return { items, elements: [verdictView(items, { state, since, refused }), ...problem, ...items.map(item => pieceView(item, { state, file, link, since }))] };
 }
 
 let latest, checkedItems;

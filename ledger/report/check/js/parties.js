@@ -127,11 +127,11 @@ function changeMembership(state, { body, index }) {
 
 /** What events do to parties and keys, by type. */
 export const partyEffects = {
-  party_admit(state, { body, index }) {
+  party_admit(state, { body, party, index }) {
     const id = partyId(body.key);
     addKey(state, body.key, id, body.scopes);
     addKey(state, body.recovery_key, id, ADMINISTER);
-    state.parties.set(id, { role: body.role, country: body.country, lastIndex: index });
+    state.parties.set(id, { role: body.role, country: body.country, admittedBy: state.parties.get(party).association, lastIndex: index });
   },
   party_sponsor: changeMembership,
   party_suspend: changeMembership,

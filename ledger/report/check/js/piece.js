@@ -14,6 +14,7 @@ import { changesOf, documentName, gradingLines, noticeText, shownPaper, sourcesO
 import { whoSays, withArticle, word } from './words.js';
 
 const drawnMax = 40;
+const sellerNote = '“The seller” is the business that first recorded the goods or filed the document. It may be an earlier supplier.';
 
 /** `record` has the verified `state` and its `file`; from a node also the `link` and the alerts `since`. */
 export function pieceView(item, record) {
@@ -65,10 +66,11 @@ function firstFacts(item, record) {
     const changes = changesOf(event).filter(text => !text.startsWith('origin was')); // that is a warning
     return changes.length ? `On ${day(event.time)}: ${changes.join('; ')}.` : [];
   });
+  const origins = originLines(item.goods), namesSeller = [...origins, ...gradingLines(item.goods)].some(line => line.includes('the seller'));
   const paragraphs = texts => texts.length && unique(texts).slice(0, drawnMax).map(text => el('p', text));
   return facts({
     'Lost or stolen': alerts.length ? el('strong.bad', alertHeadings(alerts)) : phrase(calm, !since && `up to ${asOf}`),
-    'Origin': originLines(item.goods).map(line => el('p', line)),
+    'Origin': [...origins.map(line => el('p', line)), ...namesSeller ? [el('p.soft', sellerNote)] : []],
     'Take note': paragraphs(warnings),
     'Grading': paragraphs(gradingLines(item.goods)),
     'Corrected': paragraphs(corrections),
@@ -82,6 +84,11 @@ function firstFacts(item, record) {
     'Ledger restored': state.recoveries.map(({ time, lost }) => `${day(time)}, after a breakdown. Entries lost: ${lost || 'none known'}.`).join(' '),
   });
 }
+
+const reviewFate = ({ type, body }, state) => {
+  const paper = type === 'attest_review' && body.outcome === 'confirmed' && state.events.get(body.attestation);
+  return paper && !stands(paper) ? '; that document no longer counts' : '';
+};
 
 /** Follows the item and each part set in it back to where its record begins; of a lot, the main input and the earliest. */
 function wayOf(item, record) {
@@ -97,7 +104,7 @@ function wayOf(item, record) {
   about.set(registered[0].events[0], registered[0]);
   return [...about].sort(([a], [b]) => a.index - b.index).map(([event, at]) => {
     if (event.type === 'item_register') return beginning(at, event, record, registered.length > 1);
-    const heading = stepOf(event, partyName(event.party, record)), which = followed.length > 2 && at !== item && `: ${nameOf(at.whole)}`;
+    const heading = stepOf(event, partyName(event.party, record)) + reviewFate(event, record.state), which = followed.length > 2 && at !== item && `: ${nameOf(at.whole)}`;
     const changes = event.type === 'correct' && changesOf(event).join('; ');
     return heading && el('li', el('h3', heading), el('p', day(event.time) + (which || '')), changes && el('p', capital(changes)));
   });
@@ -145,8 +152,10 @@ function vouchers(item) {
   }
   const entry = ({ issuer, titles }) =>
     el('li', el('h3', issuer.name), el('p', `Accredited by ${listed(issuer.associations)}. ${unique(titles).slice(0, drawnMax).join('; ')}.`));
-  return section('Who vouches for it',
-    vouched.size ? el('ul.vouch', [...vouched.values()].slice(0, drawnMax).map(entry)) : el('p.soft', 'No accredited laboratory or refiner has confirmed a document about it.'));
+  const former = unique(papersOf(item).flatMap(paper => paper.signatures).filter(({ denies }) => !denies).map(({ issuer }) => issuer.name));
+  const nobody = former.length ? `Nobody now. What ${listed(former)} signed or confirmed no longer counts.` :
+    'No accredited laboratory or refiner has confirmed a document that is shown here.';
+  return section('Who vouches for it', vouched.size ? el('ul.vouch', [...vouched.values()].slice(0, drawnMax).map(entry)) : el('p.soft', nobody));
 }
 
 /** Whether a document counts, and whose word it is. */

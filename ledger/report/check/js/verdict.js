@@ -1,6 +1,7 @@
 // The band on top of the page. Green means that all is well, not merely that the signatures hold.
 import { listedItem } from './advice.js';
 import { unique } from './bytes.js';
+import { sellsOutside } from './custody.js';
 import { drawing, el, section } from './dom.js';
 import { partsOf, upstreamChecked, warningsOf } from './goods.js';
 import { findsOtherNature } from './papers.js';
@@ -86,10 +87,21 @@ function band(tone, sign, heading, text) {
   return el(`header.verdict.${tone}`, el('div', drawing(`sign-${sign}`, 'sign'), el('h1', heading), el('p', text)));
 }
 
-export function verdictView(items, since) {
+/** Whom to ask about an alert. A consumer has a shop, and no association. */
+function adviceOn(item, state) {
+  const outer = togetherWith(item).find(({ within }) => !within), [owner] = outer.owners;
+  const sale = !state.parties.has(owner) && outer.events.findLast(({ type, body }) => type === 'release' && sellsOutside(body));
+  const name = state.parties.get(sale ? sale.party : owner)?.admittedBy;
+  const association = `the trade association ${name ?? listed(state.confirmedBy, 'disjunction')}`;
+  if (sale?.body?.reason !== 'consumer') return `Do not buy, insure or clear it before you have asked ${association}.`;
+  return `If it is yours, ask the shop that sold it. If it is offered to you, first ask ${association}.`;
+}
+
+/** `refused` is set if the reader added an advisory file that was left out. */
+export function verdictView(items, { state, since, refused }) {
   const alerts = unique(items.flatMap(item => alertsOf(item, since))).map(alert => alertWords[alert]);
   if (alerts.length) {
-    const advice = 'Do not buy, insure or clear it before you have asked the association.';
+    const advice = adviceOn(items.find(item => alertsOf(item, since).length), state);
     return band('no', 'alert', alerts[0][0], `The record is genuine, but ${listed(alerts.map(([, clause]) => clause))}. ${advice}`);
   }
   if (since?.includes('claimed-first')) {
@@ -107,7 +119,8 @@ export function verdictView(items, since) {
     return band('open', 'yes', 'Verified as far as it goes', `This record is genuine, but the file does not show whether more has happened since. ${origin}`);
   }
   if (!items.every(upstreamChecked)) {
-    const missing = `whether a document behind it was withdrawn later${since ? '' : ': add the advisory file'}`;
+    const remedy = refused ? ": the advisory file that you added does not fit; ask for this record's own" : ': add the advisory file';
+    const missing = `whether a document behind it was withdrawn later${since ? '' : remedy}`;
     return band('open', 'yes', 'Verified as far as it goes', `This record is genuine, but does not show ${missing}. ${origin}`);
   }
   const upTo = day(Math.min(...items.map(item => since && listedItem(item)?.list.time || confirmedAt(item) || item.statedAt)));

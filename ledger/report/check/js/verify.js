@@ -51,6 +51,7 @@ export async function verifyLists(bytes, state) {
     verified.push([item, list]);
   }
   for (const [item, list] of verified) item.list = list;
+  return verified.length;
 }
 
 function demandIncluded({ subjects, entries }, note) {

@@ -145,7 +145,20 @@ export function nameOf(goods, own) {
 /** The sources of goods; of an alloy, those of the metal that names it. */
 export const sourcesOf = goods => goods.origin.filter(source => goods.material !== 'metal' || source.metal === mainMetal(goods).metal);
 
-function placeOf(components) {
+/** The documents that name other mining countries than the record: a `clause` for each, and its `countries`. */
+function contraryFindings(components) {
+  return components.flatMap(source => {
+    const history = source.history(), others = history.countries.filter(code => !saidOf(source).countries.includes(code));
+    return history.warnings.filter(({ code }) => code === 'contrary_finding').flatMap(({ paper, advisory }) => {
+      const countries = advisory ? foundCountries(advisory) : paper.body.countries, place = listed(countries.map(country), 'disjunction');
+      if (!countries.some(code => others.includes(code))) return []; // it is about another part, or finds something else
+      if (!paper) return { countries, clause: `a document that is not shown here says ${place}` };
+      return { countries, clause: `${withArticle(word('DocumentKind', paper.body.kind))} says ${place} (${whoSays(wordOfPaper(paper))})` };
+    });
+  });
+}
+
+function placeOf(components, findings) {
   const sources = components.map(saidOf), known = components.filter((_, i) => sources[i].kind !== 'unknown');
   const countries = countriesOf(sources).map(country);
   const texts = unique(known.map(saidOf).filter(source => !isMined(source)).map(source => word('OriginKind', source.kind)));
@@ -154,19 +167,22 @@ function placeOf(components) {
   const whole = known.length === sources.length, text = whole && texts.length === 1 ? texts[0] : listed(texts.map(way => `partly ${way}`));
   const downgraded = known.every(source => source.history().warnings.some(({ code }) => code === 'downgraded') && source.kind === 'lab_grown' && source.level < 2);
   const who = !known.length ? 'according to the seller' : downgraded ? "according to an owner's correction" : whoSays(wordOfOrigins(known));
-  return `${text}, ${who}${whole ? '' : '; the rest is not on record'}`;
+  const rest = whole ? '' : '; the rest is not on record';
+  if (!findings.length) return `${text}, ${who}${rest}`;
+  return `disputed: ${listed(unique(findings.map(({ clause }) => clause)))}, but the record says ${text} (${who})${rest}`;
 }
 
 /** Returns '' if nothing at all is known. */
 export function originOf(components) {
   const sources = components.map(saidOf), refiners = unique(sources.flatMap(source => source.refiner ?? []));
   const reported = Math.max(0, ...components.map(source => source.reported?.paper.time ?? 0));
-  const earlier = countriesOf(components.map(source => source.history())).filter(code => !countriesOf(sources).includes(code));
+  const findings = contraryFindings(components), place = placeOf(components, findings), said = countriesOf([...sources, ...place ? findings : []]);
+  const earlier = countriesOf(components.map(source => source.history())).filter(code => !said.includes(code));
   const notes = [
     refiners.length && `refiner named: ${listed(refiners)}`, reported && `reported on ${day(reported)}`,
     earlier.length && `the record also names ${listed(earlier.map(country))}`,
   ].filter(Boolean);
-  return notes.length ? `${placeOf(components) || 'not known'} (${notes.join(', ')})` : placeOf(components);
+  return notes.length ? `${place || 'not known'} (${notes.join(', ')})` : place;
 }
 
 /** Parts of which a customer reads one statement: a metal, or stones of one kind, nature and origin. */
@@ -205,8 +221,8 @@ export function originLines(goods) {
 function findingOf(paper) {
   if (findsOtherNature(paper)) return `found ${paper.body.found_count} of another nature than declared: ${word('Nature', paper.body.found_nature)}`;
   const { kind, countries, producer, refiner } = statedSource(paper);
-  const place = countries.length ? listed(countries.map(country), 'disjunction') : word('OriginKind', kind);
-  return `names another origin: ${[place, producer, refiner].filter(Boolean).join(', ')}`;
+  const place = phrase(word('OriginKind', kind), countries.length && `in ${listed(countries.map(country), 'disjunction')}`);
+  return `names another origin: ${[place, producer && `produced by ${producer}`, refiner && `refined by ${refiner}`].filter(Boolean).join(', ')}`;
 }
 
 const downgradeOf = ({ nature, treatments }) =>
@@ -239,7 +255,10 @@ function advisoryClause(advisory, document) {
 
 /** A test holds it against ledger/telling. */
 export function advisoryText(advisory, paper) {
-  if (isRed(advisory)) return `${capital(advisoryClause(advisory, paper ? withArticle(word('DocumentKind', paper.body.kind)) : 'a document'))}. Ask your association.`;
+  if (isRed(advisory)) {
+    const confirmed = advisory.kind === 'contrary_finding' && paper?.issuers.length ? `; ${whoSays(wordOfPaper(paper))}` : '';
+    return `${capital(advisoryClause(advisory, paper ? withArticle(word('DocumentKind', paper.body.kind)) : 'a document'))}${confirmed}.`;
+  }
   const goods = advisory.scope === 'related' ? 'other goods from the same parcel' : 'some metal that was melted into this';
   return `For ${goods}, ${advisoryClause(advisory, 'a document')}.`;
 }

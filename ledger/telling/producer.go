@@ -1,0 +1,40 @@
+package telling
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+)
+
+// placeholders are what people type for a name that they do not have, in lower case and without spaces and signs.
+var placeholders = strings.Fields(`unknown unk unkn notknown dontknow donotknow wedonotknow na nk notapplicable notavailable none no nil
+	null nobody noname various varios varied several multiple many mixed misc miscellaneous diverse divers other others tbd tba tbc
+	pending unspecified notspecified notstated notgiven undisclosed notdisclosed confidential unnamed anonymous xx xxx 0
+	unbekannt inconnu onbekend desconocido sconosciuto`)
+
+// IsPlaceholder reports whether a text stands where a name is missing: "unknown", "n/a", "?" or "various mines".
+func IsPlaceholder(name string) bool {
+	words := strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsNumber(r) })
+	key := strings.Join(slices.DeleteFunc(words, func(word string) bool { return slices.Contains(roleWords, word) }), "")
+	return name != "" && (key == "" || slices.Contains(placeholders, key))
+}
+
+var roleWords = strings.Fields("producer producers mine mines miner miners refiner refiners supplier suppliers source sources origin")
+
+// Named returns a name, or "" for a placeholder.
+func Named(name string) string {
+	if IsPlaceholder(name) {
+		return ""
+	}
+	return name
+}
+
+// ProducerSaysSo is WhoSays for the producer of a component; "" if it has none, or the origin's clause holds for it too.
+func ProducerSaysSo(o provenance.Origin) string {
+	if text := WhoSays(o.ProducerWord()); Named(o.Said().Producer) != "" && text != WhoSays(o.Word()) {
+		return text
+	}
+	return ""
+}
