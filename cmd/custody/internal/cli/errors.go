@@ -74,8 +74,8 @@ func reportOf(err error, writes bool) errorReport {
 		if told, ok := errors.AsType[*dealer.Refusal](err); ok {
 			f.Happened = told.Error()
 		}
-		if refused.Reason == ledger.MissingField && refused.Field == "attest.issuer" {
-			f.Hint = "Name who issued the document with --issuer, or say --own if you did."
+		if hint := missingDocumentHints[refused.Field]; refused.Reason == ledger.MissingField && hint != "" {
+			f.Hint = hint
 		}
 		if refused.EarlierSendUnknown {
 			f.Hint = "An earlier send of the same event got no answer and may still be recorded; look again before you sign anything else."
@@ -193,4 +193,17 @@ func (f errorReport) write(w io.Writer) {
 			fmt.Fprintf(w, "  %s\n", line)
 		}
 	}
+}
+
+// missingDocumentHints names the flag for each field that a kind of document may need.
+var missingDocumentHints = map[string]string{
+	"attest.issuer":     "Name who issued the document with --issuer, or say --own if you did.",
+	"attest.number":     "Give the document's number with --number.",
+	"attest.country":    "Give the country of the authority that issued it with --country.",
+	"attest.issued_ms":  "Give the day of issue with --issued, such as 2026-03-01.",
+	"attest.expires_ms": "Give the last day on which it is valid with --expires, such as 2026-04-30.",
+	"attest.quantity":   "Give all that the document covers with --quantity, such as 10ct.",
+	"attest.drawn":      "Give this item's part of the quantity with --drawn, such as 2ct.",
+	"attest.countries":  "Give the mining countries that it names with --countries, such as BW/ZA.",
+	"attest.producer":   "Give the producer that it names with --producer.",
 }

@@ -95,12 +95,13 @@ func Judge(copies []FiledCopy, records []IssuerRecord) (answered, waiting []File
 			byNumber[r.Number] = append(byNumber[r.Number], r)
 		}
 	}
+	shared := sharedNumbers(copies)
 	for _, c := range copies {
 		own := byEvent[c.Copy.Event]
 		if own == nil && c.Outcome == 0 {
 			own = byNumber[c.Number]
 		}
-		switch outcome, why := verdictOn(c.Document, own); {
+		switch outcome, why := verdictOn(c.Document, own, shared[c.Number]); {
 		case outcome != 0 && outcome != c.Outcome:
 			c.Outcome, c.Answer = outcome, vocabulary.Word(outcome)
 			answered = append(answered, c)
@@ -112,13 +113,28 @@ func Judge(copies []FiledCopy, records []IssuerRecord) (answered, waiting []File
 	return answered, waiting
 }
 
+// sharedNumbers returns the numbers that were filed with several files or on several items.
+func sharedNumbers(copies []FiledCopy) map[string]bool {
+	first, shared := map[string]*custodyv1.Attest{}, map[string]bool{}
+	for _, c := range copies {
+		if d := first[c.Number]; d == nil {
+			first[c.Number] = c.Document
+		} else if !bytes.Equal(d.DocumentSha256, c.Document.DocumentSha256) || !bytes.Equal(d.Item, c.Document.Item) {
+			shared[c.Number] = true
+		}
+	}
+	return shared
+}
+
 // verdictOn never guesses: a copy that differs from a record waits, since it may be a new scan or a typing error.
-func verdictOn(d *custodyv1.Attest, records []IssuerRecord) (outcome custodyv1.ReviewOutcome, why string) {
+func verdictOn(d *custodyv1.Attest, records []IssuerRecord, shared bool) (outcome custodyv1.ReviewOutcome, why string) {
 	for _, r := range records {
 		byNumber := r.Event == ledger.EventID{}
 		switch {
 		case byNumber && r.SHA256 != nil && !bytes.Equal(r.SHA256, d.DocumentSha256):
 			why = "it is another file than yours"
+		case byNumber && r.SHA256 == nil && shared:
+			why = "its number was filed with several files or on several stones, so your row needs the sha256 or the event"
 		case byNumber && r.Outcome == confirmed && len(d.Countries) > 0 && !slices.Equal(d.Countries, r.Countries):
 			why = "your record does not have the countries that it states"
 		case byNumber && r.Outcome == confirmed && otherFindings(d) != "":

@@ -66,6 +66,11 @@ func (s *Service) PlanDocument(ctx context.Context, t Target, d Document) (*Plan
 	if [sha256.Size]byte(d.SHA256) == sha256.Sum256(nil) {
 		return nil, fault.New(fault.Invalid, "file", "the file is empty: choose the document itself")
 	}
+	for _, name := range [][2]string{{"producer", d.Producer}, {"refiner", d.Refiner}} {
+		if telling.IsPlaceholder(name[1]) {
+			return nil, fault.New(fault.Invalid, name[0], "%q is no name: if the document names no %s, leave that out", name[1], name[0])
+		}
+	}
 	p, err := s.newPlanAbout(ctx, t)
 	if err != nil {
 		return nil, err
@@ -93,7 +98,30 @@ func (s *Service) PlanDocument(ctx context.Context, t Target, d Document) (*Plan
 	p.checkDrawn(d, subject)
 	s.warnIfFiled(ctx, p, body)
 	p.describeDocument(d, body)
+	s.noteIfStranger(ctx, p, d.Kind)
 	return p, s.fileOnPiece(ctx, p, body)
+}
+
+// noteIfStranger tells a business that its document will be unconfirmed. It says nothing if a node cannot tell.
+func (s *Service) noteIfStranger(ctx context.Context, p *Plan, kind custodyv1.DocumentKind) {
+	view := p.Line.View
+	if len(view.GetWithin()) > 0 {
+		piece, err := s.fetchWhole(ctx, p.Item, view)
+		if err != nil {
+			return
+		}
+		view = piece.View
+	}
+	if s.owns(view) || s.isMe(view.GetCustody().GetParty()) {
+		return
+	}
+	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable)
+	if err != nil {
+		return
+	}
+	if a := own.Party.GetAccreditation(); a.GetRevokedIndex() != 0 || !slices.Contains(a.GetKinds(), kind) {
+		p.note("It does not count as evidence: you neither own nor hold these goods, and are not accredited for this kind of document.")
+	}
 }
 
 // FiledBefore is the code of the warning that the business has filed the same document on the same goods.

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -126,6 +127,11 @@ func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*Line
 	for i, l := range lines {
 		items[i].Label = s.label(&l.Row)
 		at[l.ID] = i
+		for _, o := range l.View.GetOpenOffers() {
+			if s.isMe(o.To) && o.Part.GetMicrograms() > 0 {
+				items[i].Offered = telling.Weight(o.Part.Micrograms, l.View.GetMatter().GetMaterial())
+			}
+		}
 		switch {
 		case l.Place == book.Shelf || s.owns(l.View):
 			owned = append(owned, l.ID)

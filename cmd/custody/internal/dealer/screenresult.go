@@ -44,6 +44,8 @@ func (t ScreeningTotals) String() string {
 // ScreenedItem is the result for one item.
 type ScreenedItem struct {
 	Label string `json:"label"`
+	// Offered is the part of a parcel that is offered to the business. Its verdict is that of the parcel.
+	Offered string `json:"offered,omitempty"`
 	*screen.Report
 }
 
@@ -51,6 +53,9 @@ type ScreenedItem struct {
 func (i ScreenedItem) Origin() (origins []string) {
 	for _, c := range i.Components {
 		origins = append(origins, c.What+": "+cmp.Or(c.OriginText(), "unknown"))
+	}
+	if i.Offered != "" && len(origins) > 0 {
+		origins[0] = "the " + i.Offered + " offered, out of a parcel of " + origins[0]
 	}
 	return origins
 }

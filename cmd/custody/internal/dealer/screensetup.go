@@ -82,12 +82,22 @@ type ListSummary struct {
 	Names int    `json:"names"`
 	// Replaced counts the names of the edition that it replaced. Only AddLists sets it.
 	Replaced int `json:"replaced_names,omitzero"`
+	// First has the first names of a plain table. Only AddLists sets it.
+	First []string `json:"first_names,omitempty"`
 }
 
 func (l ListSummary) String() string {
 	text := fmt.Sprintf("%s (%s): %s", l.Name, l.Dated, telling.Count(l.Names, "name"))
 	if l.Replaced > 0 {
 		text += fmt.Sprintf(", instead of %d", l.Replaced)
+	}
+	for i, name := range l.First {
+		if i == 0 {
+			text += ", beginning with"
+		} else {
+			text += ","
+		}
+		text += fmt.Sprintf(" %.60q", name)
 	}
 	return text
 }
@@ -113,6 +123,7 @@ func (s *Service) AddLists(lists []*sanctions.List) (added []ListSummary, err er
 		}
 		summary := summarizeList(l)
 		summary.Replaced = replaced
+		summary.First = l.FirstNames(3)
 		added = append(added, summary)
 	}
 	return added, s.Book.Update(func(tx *book.Tx) error {

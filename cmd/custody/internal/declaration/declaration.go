@@ -81,12 +81,14 @@ type Material struct {
 	Alloying bool   `json:"alloying,omitempty"`
 	Unlisted bool   `json:"unlisted,omitempty"` // stands for what an incomplete bill leaves out
 	Origin
-	Mine       string `json:"mine,omitempty"`
-	Producer   string `json:"producer,omitempty"`
-	Refiner    string `json:"refiner,omitempty"`
-	RefinerID  string `json:"refiner_id,omitempty"`
-	ReportedOn string `json:"reported_on,omitempty"` // set if the origin was unknown at first
-	Earlier    string `json:"also_named,omitempty"`  // other origins that the record ever named
+	Mine     string `json:"mine,omitempty"`
+	Producer string `json:"producer,omitempty"`
+	// ProducerSaysSo says whose word the producer is, if not that of the origin.
+	ProducerSaysSo string `json:"producer_says_so,omitempty"`
+	Refiner        string `json:"refiner,omitempty"`
+	RefinerID      string `json:"refiner_id,omitempty"`
+	ReportedOn     string `json:"reported_on,omitempty"` // set if the origin was unknown at first
+	Earlier        string `json:"also_named,omitempty"`  // other origins that the record ever named
 
 	Evidence  string          `json:"evidence"`
 	Basis     string          `json:"basis,omitempty"`

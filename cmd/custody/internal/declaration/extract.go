@@ -190,7 +190,8 @@ func newMaterial(names telling.Names, item *provenance.Item, part provenance.Par
 	m.Origin.addDoubts(o.Ever.Countries, o.Disputed || telling.IsStone(matter.Material) && natureContradicted(o))
 	earlier := o.Earlier()
 	m.otherNames = telling.List(slices.Concat(earlier.Producers, earlier.Refiners), "and")
-	m.Mine, m.Producer = said.Mine, said.Producer
+	m.Mine, m.Producer = telling.Named(said.Mine), telling.Named(said.Producer)
+	m.ProducerSaysSo = telling.ProducerSaysSo(*o)
 	m.Refiner, m.RefinerID = said.Refiner, said.RefinerID
 	m.Earlier = names.Earlier(*o)
 	m.addBasis(part, o)

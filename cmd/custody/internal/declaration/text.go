@@ -64,9 +64,11 @@ func (c *Cause) Printed() string {
 	return telling.List(c.Items, "and")
 }
 
+func (m *Material) producerText() string { return words.Join(", ", m.Producer, m.ProducerSaysSo) }
+
 // Details has what is said of the origin beside its kind and countries.
 func (m *Material) Details() string {
-	return words.Join("; ", words.After("mine ", m.Mine), words.After("produced by ", m.Producer),
+	return words.Join("; ", words.After("mine ", m.Mine), words.After("produced by ", m.producerText()),
 		words.After("refined by ", telling.Refiner(rules.Source{Refiner: m.Refiner, RefinerID: m.RefinerID})),
 		words.After("reported on ", m.ReportedOn), words.After("the record also names ", m.otherNames))
 }

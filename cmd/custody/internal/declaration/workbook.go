@@ -86,7 +86,7 @@ func (d *Declaration) materialsTable() sheet.Table {
 			number, unit := amount(m.Mass, m.unit)
 			t.Rows = append(t.Rows, []string{
 				item.Own.Stock, item.Own.Name, item.What, item.HSCode, m.Part, m.Material, number, unit, m.Text, m.countryCodes(),
-				m.Mine, m.Producer, m.Refiner, m.RefinerID, m.ReportedOn, m.Earlier, m.Evidence, m.WhoSays, strings.Join(m.Owners(), "\n"), item.ID,
+				m.Mine, m.producerText(), m.Refiner, m.RefinerID, m.ReportedOn, m.Earlier, m.Evidence, m.WhoSays, strings.Join(m.Owners(), "\n"), item.ID,
 			})
 		}
 	}

@@ -57,9 +57,22 @@ func withLevels(text string, components []provenance.Component) string {
 		return text
 	}
 	for n, c := range components {
-		if c.Reported == nil && c.Level > custodyv1.Evidence_EVIDENCE_STATED {
-			pieces[n] = strings.TrimSuffix(pieces[n], statedMark) + " (" + telling.Level(c.Level) + ")"
+		if c.Reported != nil || max(c.Level, c.ProducerLevel) <= custodyv1.Evidence_EVIDENCE_STATED {
+			continue
 		}
+		// No document claims a mine, and the producer has a level of its own.
+		place, mine, producer := strings.TrimSuffix(pieces[n], statedMark), "", ""
+		if before, after, ok := strings.Cut(place, ", producer "+c.Producer); ok && c.Producer != "" {
+			ownership := ""
+			if at := strings.Index(after, ", state ownership "); at >= 0 {
+				after, ownership = after[:at], after[at:]+statedMark
+			}
+			place, producer = before+after, ", producer "+c.Producer+" ("+telling.Level(c.ProducerLevel)+")"+ownership
+		}
+		if before, after, ok := strings.Cut(place, ", mine "+c.Mine); ok && c.Mine != "" {
+			place, mine = before+after, ", mine "+c.Mine+statedMark
+		}
+		pieces[n] = place + " (" + telling.Level(max(c.Level, custodyv1.Evidence_EVIDENCE_STATED)) + ")" + mine + producer
 	}
 	return strings.Join(pieces, "")
 }

@@ -105,6 +105,9 @@ func Read(source Source, now time.Time) (lists []*List, skipped []string, err er
 			continue
 		}
 		rows, err := readTable(f.Data)
+		if isDocument(f.Name, rows) {
+			err = errNoList
+		}
 		name := cmp.Or(words.OneLine(source.Name), tableName(f.Name))
 		key := strings.ToLower(name)
 		if byName[key] == ofac {

@@ -167,3 +167,16 @@ func FuzzRead(f *testing.F) {
 		}
 	})
 }
+
+func TestDocumentsAreNoLists(t *testing.T) {
+	for name, text := range map[string]string{
+		"kp.pdf": "a certificate\n", "SCAN.JPG": "a photo", "a.txt": "%PDF-1.7\nobj\n", "b.csv": "<!DOCTYPE html>\nNot found\n", "c.txt": "{\n}\n",
+	} {
+		if lists, _, err := Read(Source{Files: []File{{Name: name, Data: []byte(text)}}}, time.Now()); err == nil {
+			t.Errorf("%s is read as %q", name, lists[0].FirstNames(3))
+		}
+	}
+	if got := must(readOne([]byte("[Old] Vornaq\nQuorvane\n"))).FirstNames(3); len(got) != 2 || got[0] != "[Old] Vornaq" {
+		t.Errorf("the first names are %q", got)
+	}
+}

@@ -3,6 +3,7 @@ package sanctions
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -53,6 +54,30 @@ func isNameHeader(cell string) bool {
 }
 
 var errNoNameColumn = errors.New(`it has several columns and none is headed "Name"; put that above the column of names`)
+
+var errNoList = errors.New(`this is no list of names; expected OFAC's CSV files, or a CSV, text or .xlsx file with one name on each line`)
+
+var (
+	documentExtensions = strings.Fields(".pdf .doc .docx .odt .rtf .ppt .pptx .jpg .jpeg .png .gif .heic .tif .tiff .eml .msg .json " +
+		".yaml .yml .exe .key .custody .bundle .advisories")
+	markup = regexp.MustCompile(`^(%PDF|%!PS|<[?!a-zA-Z]|[{\[]\s*($|["{\\])|-----BEGIN)`)
+)
+
+// isDocument reports whether a file's name or first line shows that it is something else than a table.
+func isDocument(name string, rows []Row) bool {
+	extension := filepath.Ext(strings.TrimSuffix(strings.ToLower(name), ".gz"))
+	return slices.Contains(documentExtensions, extension) || len(rows) > 0 && markup.MatchString(rows[0].Text)
+}
+
+// FirstNames returns up to n names from the start of a list's table, for a person to see that it was read right.
+func (l *List) FirstNames(n int) (names []string) {
+	if table := l.part(Table); table != nil {
+		for _, row := range table.Rows[:min(n, len(table.Rows))] {
+			names = append(names, row.Text)
+		}
+	}
+	return names
+}
 
 // readTable reads the names of all visible sheets.
 func readTable(data []byte) (rows []Row, err error) {

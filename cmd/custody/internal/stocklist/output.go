@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -143,9 +144,9 @@ func (g *Goods) originsOrDefault() []GoodsOrigin {
 // component names the refiner on the main metal only: the rest of an alloy is seldom from the same one.
 func (g *Goods) component(origin GoodsOrigin, metal custodyv1.Metal, micrograms uint64) *custodyv1.OriginComponent {
 	c := origin.Component(micrograms)
-	c.Metal, c.Mine, c.Producer = metal, g.Mine, g.Producer
+	c.Metal, c.Mine, c.Producer = metal, telling.Named(g.Mine), telling.Named(g.Producer)
 	if metal == g.mainMetal() {
-		c.Refiner, c.RefinerId = g.Refiner, g.RefinerID
+		c.Refiner, c.RefinerId = telling.Named(g.Refiner), g.RefinerID
 	}
 	return c
 }

@@ -242,5 +242,9 @@ type decidedMatches struct {
 func (r decidedMatches) Text(w io.Writer) {
 	for _, m := range r.Matches {
 		fmt.Fprintf(w, "%s %s.\n", m.Name, m.Text())
+		if m.Exact && m.Verdict == screen.Clear {
+			fmt.Fprintf(w, "You have overruled an EXACT match: this entry no longer flags any goods or partner of that name.\n"+
+				"To take that back: custody sanctions decide %s undecided\n", words.Quote(m.Name))
+		}
 	}
 }

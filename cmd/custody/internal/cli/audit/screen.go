@@ -120,6 +120,9 @@ func (f *screenFlags) screenItems(a *cli.App, cmd *cobra.Command, args []string,
 			moved = with.Moves(g, item)
 		}
 		report := with.Report(with.Item(g, item, f.asOf), moved)
+		if list, ok := item.Advisories(); ok && f.bundle != "" {
+			report.Notices = append(report.Notices, "The file has no advisory after "+telling.Moment(list.At)+". For later ones, ask for a new file.")
+		}
 		screened.Items = append(screened.Items, report)
 		names = append(names, report.MatchedNames()...)
 	}

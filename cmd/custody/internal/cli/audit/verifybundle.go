@@ -31,7 +31,11 @@ func verifyBundle(path string, file []byte, trust proof.Trust, documents checked
 	if err != nil {
 		return nil, err
 	}
-	return newBundleResult(report, lists, trust, documents)
+	r, err := newBundleResult(report, lists, trust, documents)
+	if err == nil && lists != nil && len(lists) == 0 && len(report.Items) > 0 {
+		r.Unchecked = append(r.Unchecked, proof.AdvisoriesPath(path)+" is for other goods, and was left out.")
+	}
+	return r, err
 }
 
 type bundleResult struct {
@@ -45,6 +49,7 @@ type bundleResult struct {
 	Changes     []uint64      `json:"policy_changes,omitempty"` // indexes of the handovers
 	Fingerprint string        `json:"ledger_fingerprint"`
 	Attention   []attention   `json:"attention,omitempty"`
+	Unchecked   []string      `json:"not_checked,omitempty"`
 	Documents   checkedFiles  `json:"documents,omitempty"`
 	Parties     []partyBehind `json:"parties"`
 	Items       []provenItem  `json:"items"`
@@ -122,7 +127,7 @@ func newBundleResult(b *bundle.Report, lists advisory.Lists, trust proof.Trust, 
 		for _, text := range item.Warnings {
 			r.Attention = append(r.Attention, attention{item.Item, text})
 		}
-		if item.Contested {
+		if item.Contested && !g.Item(i.ID).ClaimedFirst() {
 			r.Attention = append(r.Attention, attention{item.Item, "another item claims the same number"})
 		}
 		r.Items = append(r.Items, item)
@@ -132,6 +137,7 @@ func newBundleResult(b *bundle.Report, lists advisory.Lists, trust proof.Trust, 
 	r.conclude(b)
 	switch {
 	case slices.ContainsFunc(g.Subjects, func(i *provenance.Item) bool { return !i.UpstreamChecked() }):
+		r.Unchecked = []string{telling.UpstreamUnchecked, "Ask the seller for the bundle's own .advisories file, and put it beside the bundle."}
 		r.NotShown = slices.Insert(r.NotShown, 1, "That no document behind the goods was withdrawn later. Ask the seller for the bundle's .advisories file.")
 	case len(lists) > 0:
 		oldest := slices.MinFunc(slices.Collect(maps.Values(lists)), func(a, b advisory.Signed) int { return cmp.Compare(a.At, b.At) })
@@ -228,6 +234,9 @@ func (r *bundleResult) Text(w io.Writer) {
 			fmt.Fprintf(w, "  and %d more below\n", more)
 		}
 		fmt.Fprintln(w)
+	}
+	if len(r.Unchecked) > 0 {
+		fmt.Fprintf(w, "%s\n\n", strings.Join(r.Unchecked, "\n"))
 	}
 	r.Documents.write(w)
 	fmt.Fprintf(w, "The bundle verifies.\n\nLedger %s\n  id             %s\n  fingerprint    %s\n", r.Name, r.Ledger, r.Fingerprint)

@@ -1,6 +1,7 @@
 package trade
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"strings"
@@ -10,10 +11,14 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -25,12 +30,12 @@ func Attest(a *cli.App) *cobra.Command {
 		warnIfStolen(a, r.Item)
 	}}
 	cmd := &cobra.Command{
-		Use:   "attest ITEM --kind kimberley-certificate --file FILE --claims origin,mass",
+		Use:   "attest ITEM|BUNDLE --kind kimberley-certificate --file FILE --claims origin,mass",
 		Short: "Record a document about an item, and the claims that it supports",
 		Long: `Record that a document about an item exists. The ledger gets the file's SHA-256 and what
 you say about it, never the file. Name its issuer with --issuer, or use --own if you
 issued it. Each kind of document supports only certain claims: a grading report shows
-identity, never origin.
+identity, never origin. For goods of another owner, name their proof file as the item.
 
 Issuer and number are recorded in clear, for good. Those of an invoice, warranty or other
 commercial document would tell every association and later owner who supplied you. From
@@ -46,6 +51,10 @@ that this kind of document allows.`,
 			if _, err := request.ParseClaims(); err != nil {
 				return err
 			}
+			item, err := itemOrBundle(a, args[0])
+			if err != nil {
+				return err
+			}
 			subject := "item %s"
 			if request.Part != (ledger.ItemID{}) {
 				subject = "part " + request.Part.String() + " of " + subject
@@ -53,7 +62,7 @@ that this kind of document allows.`,
 			if request.Line != 0 {
 				subject = fmt.Sprint("line ", request.Line, " of ", subject)
 			}
-			return cli.Perform(a, &action, args[0], (*dealer.Service).PlanDocument, request,
+			return cli.Perform(a, &action, item, (*dealer.Service).PlanDocument, request,
 				"The "+words.Of(request.Kind)+" about "+subject+" is attested:")
 		},
 	}
@@ -88,6 +97,25 @@ that this kind of document allows.`,
 		reviewCommand(a, "deny", "Accredited issuer: say that a filed copy is not of your document, or reads otherwise", custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED),
 	)
 	return action.AddRequestFlags(a, cmd)
+}
+
+// itemOrBundle returns the id of the goods if the argument is a proof file, and else the argument.
+func itemOrBundle(a *cli.App, arg string) (string, error) {
+	if file, err := keyfile.ReadLimited(arg, bundle.BytesMax); err != nil || !bytes.HasPrefix(file, []byte("custody-bundle/")) {
+		return arg, nil
+	}
+	_, proved, err := cli.ReadBundle(a, arg, "")
+	if err != nil {
+		return "", err
+	}
+	g, err := provenance.OfBundle(proved)
+	if err != nil {
+		return "", err
+	}
+	if proof.DropMaterials(g); len(g.Subjects) != 1 {
+		return "", fmt.Errorf("%s is about %s: name one by its id, which 'custody verify' shows", arg, telling.Count(len(g.Subjects), "item"))
+	}
+	return g.Subjects[0].ID.String(), nil
 }
 
 func warnIfStolen(a *cli.App, item ledger.ItemID) {

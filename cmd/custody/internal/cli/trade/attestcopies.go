@@ -82,7 +82,8 @@ func answerCopiesCommand(a *cli.App) *cobra.Command {
 		Short: "Accredited issuer: confirm or deny many filed copies from your own records",
 		Long: `Answer the copies that 'custody attest copies' lists, from a CSV file or workbook with the
 columns number and verdict (confirm or deny), and optionally sha256 and countries. A row with
-an event answers that one copy, as it was filed.
+an event answers that one copy, as it was filed. A number that was filed with several files
+or on several stones is answered only by a row with sha256 or event.
 
 --files names a folder of your own documents, each named by its number: 1000105.pdf. Only a
 copy of the very file is then confirmed. A copy that is another file, or states more than your
