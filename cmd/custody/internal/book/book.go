@@ -38,8 +38,11 @@ var supplierSchema string
 //go:embed advisory.sql
 var advisorySchema string
 
+//go:embed shipment.sql
+var shipmentSchema string
+
 // migrations bring a book from each version to the next.
-var migrations = []string{schema, shopSchema, tradeSchema, supplierSchema, advisorySchema}
+var migrations = []string{schema, shopSchema, tradeSchema, supplierSchema, advisorySchema, shipmentSchema}
 
 // Owner says whose book it is.
 type Owner struct {
