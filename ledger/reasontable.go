@@ -106,7 +106,7 @@ var reasonTable = []struct {
 	{OnMemo, codes.FailedPrecondition, "The holder has the item on memo and may buy it; it comes back before others buy it."},
 	{ReceiverIsHolder, codes.FailedPrecondition, "The receiver holds the item already; sell it to them with --mode memo-to-sale."},
 	{MayNotLend, codes.FailedPrecondition, "You have the item under terms that do not let you give it on like this; return it first."},
-	{PortionInvalid, codes.FailedPrecondition, "The goods have no such part; say a mass below the whole, and a count where they are counted. Split a single piece of metal first."},
+	{PortionInvalid, codes.FailedPrecondition, "The goods have no such part; say a mass below the whole, and a count where they are counted, or split a single piece of metal first."},
 	{NotOverdue, codes.FailedPrecondition, "The term has not ended, or has no end; ask for the goods to be returned."},
 	{NotLent, codes.FailedPrecondition, "The holder has the item under no term that could have ended."},
 	{CountersignerInvalid, codes.FailedPrecondition, "Another party has to countersign this; name the one that the message says."},

@@ -8,13 +8,15 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// splitFrom is a note by item: the id of the item that it was a part of, a space and the entry that parted them.
+// splitFrom is a note by item: the id of the item that it was a part of, the entry that parted them and Split.Sent.
 const splitFrom Kind = "split from"
 
 // Split says of which item another one was a part, up to an entry of the ledger.
 type Split struct {
 	From  ledger.ItemID
 	Entry uint64
+	// Sent is the part's weight in micrograms if it went to another party while From lived on; else 0.
+	Sent uint64
 }
 
 // Splits has the Split that made each item, by item.
@@ -22,7 +24,7 @@ type Splits map[ledger.ItemID]Split
 
 // AddSplit copies from the ledger that an item was split off another.
 func (t *Tx) AddSplit(item ledger.ItemID, s Split) {
-	t.SetNote(splitFrom, item.String(), fmt.Sprintf("%s %d", s.From, s.Entry))
+	t.SetNote(splitFrom, item.String(), fmt.Sprintf("%s %d %d", s.From, s.Entry, s.Sent))
 }
 
 // Splits returns all that the book has copied.
@@ -30,12 +32,14 @@ func (b *Book) Splits() (Splits, error) {
 	notes, err := b.Notes(splitFrom)
 	all := Splits{}
 	for subject, value := range notes {
-		fromText, entryText, _ := strings.Cut(value, " ")
+		fromText, rest, _ := strings.Cut(value, " ")
+		entryText, sentText, _ := strings.Cut(rest, " ")
+		sent, _ := strconv.ParseUint(sentText, 10, 64)
 		item, itemErr := ledger.ParseItemID(subject)
 		from, fromErr := ledger.ParseItemID(fromText)
 		entry, entryErr := strconv.ParseUint(entryText, 10, 64)
 		if itemErr == nil && fromErr == nil && entryErr == nil {
-			all[item] = Split{from, entry}
+			all[item] = Split{from, entry, sent}
 		}
 	}
 	return all, err

@@ -14,6 +14,7 @@ type change struct {
 	// OfOutput says that the fields below are about the event's first new item.
 	OfOutput bool             `json:"of_output,omitzero"`
 	Label    Label            `json:"label,omitzero"`
+	Taken    Label            `json:"taken,omitzero"`  // of the part that a split takes out
 	Sealed   string           `json:"sealed,omitzero"` // a discreet description
 	Trade    *book.Trade      `json:"trade,omitzero"`
 	Openings []ledger.Opening `json:"openings,omitzero"`
@@ -24,7 +25,7 @@ func (c change) isPrivate() bool {
 	if t := c.Trade; t != nil && (t.Name+t.Address+t.Price+t.Invoice+t.Note != "" || len(t.Payments) > 0 || !t.At.IsZero()) {
 		return true
 	}
-	return !c.Label.Empty() || c.Sealed != "" || len(c.Openings) > 0
+	return !c.Label.Empty() || !c.Taken.Empty() || c.Sealed != "" || len(c.Openings) > 0
 }
 
 func (c change) apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, signedAt time.Time) {
@@ -37,6 +38,9 @@ func (c change) apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, s
 	}
 	if !c.Label.Empty() {
 		c.Label.write(tx, item)
+	}
+	if !c.Taken.Empty() {
+		c.Taken.write(tx, ledger.NewItemID(receipt.Event, takenOutput))
 	}
 	// A sync may have come first, and has then missed the description, or the return of what was sold.
 	if c.Sealed != "" {

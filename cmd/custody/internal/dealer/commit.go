@@ -87,10 +87,7 @@ func (s *Service) Commit(ctx context.Context, approval Approval, plans ...*Plan)
 // eventPlans returns one plan for each event that the plans record.
 func eventPlans(plans []*Plan) (all []*Plan) {
 	for _, p := range plans {
-		if p.split != nil {
-			all = append(all, p.split)
-		}
-		all = append(all, p)
+		all = append(append(all, p.splits...), p)
 	}
 	return all
 }
@@ -192,15 +189,15 @@ func (s *Service) sign(by Signer, approval Approval, plans []*Plan) (*request, e
 	r := &request{Key: approval.Key, SignedAt: s.Now()}
 	var openings []book.Opening
 	for _, p := range plans {
-		if p.split != nil {
-			split, err := by.sign(p.split)
+		for _, taking := range p.splits {
+			split, err := by.sign(taking)
 			if err != nil {
 				return nil, err
 			}
 			split.Auxiliary = true
 			r.Events = append(r.Events, split)
-			r.Locks = append(r.Locks, p.Item)
-			p = p.after(split.Event.ID())
+			r.Locks = append(r.Locks, taking.Item)
+			p = p.after(taking.Item, split.Event.ID())
 		}
 		e, err := by.sign(p)
 		if err != nil {

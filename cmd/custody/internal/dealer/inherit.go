@@ -13,19 +13,19 @@ import (
 
 // keepSplits notes the items that an entry parted from another: by a split, or by the receipt of less than all.
 func keepSplits(t *book.Tx, entry client.Entry) {
-	add := func(from *custodyv1.ItemRef, output int) {
-		t.AddSplit(ledger.NewItemID(entry.Event.ID, uint32(output)), book.Split{From: itemOf(from.GetItem()), Entry: entry.Index})
+	add := func(from *custodyv1.ItemRef, output int, sent uint64) {
+		t.AddSplit(ledger.NewItemID(entry.Event.ID, uint32(output)), book.Split{From: itemOf(from.GetItem()), Entry: entry.Index, Sent: sent})
 	}
 	switch body := entry.Event.Body.(type) {
 	case *custodyv1.Transform:
 		if body.Process == custodyv1.Process_PROCESS_SPLIT && len(body.Inputs) == 1 {
 			for i := range body.Outputs {
-				add(body.Inputs[0], i)
+				add(body.Inputs[0], i, 0)
 			}
 		}
 	case *custodyv1.Accept:
 		if body.Received != nil {
-			add(body.Item, 0)
+			add(body.Item, 0, body.Received.Micrograms)
 		}
 	}
 }

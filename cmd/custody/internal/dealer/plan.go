@@ -47,7 +47,7 @@ type Plan struct {
 	private map[custodyv1.PrivateField]string // the event carries their salted hashes
 	change  change
 	inputs  []*custodyv1.ItemView // of a transformation
-	split   *Plan                 // of a release of some equal pieces; recorded with it, before it
+	splits  []*Plan               // take parts out of its items first, in the same group
 
 	cosigners *cosigners     // nil if the party signs alone
 	received  *ReceivedDraft // signed by all; replaces body

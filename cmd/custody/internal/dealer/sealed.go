@@ -24,11 +24,16 @@ func seal(goods *custodyv1.ItemRegister) (public *custodyv1.ItemRegister, sealed
 		}
 	}
 	public = proto.CloneOf(goods)
-	public.Description, public.OutsideIds = nil, nil
-	if species := goods.Description.GetSpecies(); species != "" {
-		public.Description = &custodyv1.Description{Species: species}
-	}
+	public.Description, public.OutsideIds = speciesOnly(goods.Description), nil
 	return public, stocklist.FormatGoods(goods.Description, goods.OutsideIds), nil
+}
+
+// speciesOnly returns what the rules need of a description, or nil.
+func speciesOnly(d *custodyv1.Description) *custodyv1.Description {
+	if d.GetSpecies() == "" {
+		return nil
+	}
+	return &custodyv1.Description{Species: d.Species}
 }
 
 // unseal adds to goods what the book knows of them.

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
@@ -25,7 +26,9 @@ type Transformation struct {
 	Items   []ledger.ItemID // for rework, the piece comes first
 	// Out describes what was made, and Add what went in without an id, in lines for stocklist.ParseGoods.
 	// An assembly needs no Out.
-	Out, Add   []string
+	Out, Add []string
+	// Take has, for items of which only a part goes in, how much. The rest stays, as with PlanTake.
+	Take       map[ledger.ItemID]*custodyv1.Portion
 	Remove     []ledger.ItemID // rework: parts taken out of the piece
 	Filings    []Filing        // rework
 	Treatments *custodyv1.Treatments
@@ -58,7 +61,7 @@ func (t Transformation) Check() error {
 			return fault.At("out", err)
 		}
 	}
-	if !t.Label.Empty() && len(t.outputs()) != 1 {
+	if !t.Label.Empty() && len(t.outputs()) != 1 && (t.Process != custodyv1.Process_PROCESS_SPLIT || len(t.Out) > 0) {
 		return fault.New(LabelNeedsOneItem, "", "a stock number, name or picture is for one new item")
 	}
 	_, err := stocklist.ParseBill("add", t.Add)
@@ -73,11 +76,18 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*Plan, e
 	if err := cmp.Or(t.Check(), s.CheckLabel(ledger.ItemID{}, t.Label)); err != nil {
 		return nil, err
 	}
+	if part, ok := t.onlyTakes(); ok {
+		return s.PlanTake(ctx, t.Items[0], part, t.Label)
+	}
 	p, err := s.newPlan(ctx, Target{Item: t.Items[0]})
 	if err != nil {
 		return nil, err
 	}
-	b := &transformBuilder{client: s.Client, body: &custodyv1.Transform{
+	parts, err := s.planTakes(ctx, p, t)
+	if err != nil {
+		return nil, err
+	}
+	b := &transformBuilder{client: s.Client, parts: parts, body: &custodyv1.Transform{
 		Process: t.Process, Country: p.country("country", t.Country), Treatments: proto.CloneOf(t.Treatments),
 	}}
 	if err := b.build(ctx, t); err != nil {
@@ -93,6 +103,10 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*Plan, e
 	p.Title = "Record work (" + process + ") on " + p.Line.Title()
 	p.Question = p.Title + ": " + counts + words.After("; lost: ", strings.Join(p.Lost, "; ")) + "?"
 	p.Text = process + ": " + counts + "."
+	for _, split := range p.splits {
+		p.Question = strings.TrimSuffix(split.Question, "?") + ". " + p.Question
+		p.Text += " " + split.Text
+	}
 	if err := s.warnOfLostLines(ctx, p, b); err != nil {
 		return nil, err
 	}
@@ -104,6 +118,40 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*Plan, e
 		err = fault.At("add", err)
 	}
 	return p, err
+}
+
+// onlyTakes returns the part if the request is a split that names one part and leaves the rest unsaid.
+func (t Transformation) onlyTakes() (*custodyv1.Portion, bool) {
+	if t.Process != custodyv1.Process_PROCESS_SPLIT || len(t.Items) != 1 {
+		return nil, false
+	}
+	if len(t.Out) != 1 {
+		return t.Take[t.Items[0]], len(t.Out) == 0 && t.Take[t.Items[0]] != nil
+	}
+	goods, err := stocklist.ParseGoods(t.Out[0])
+	if err != nil || !onlyQuantity.MatchString(t.Out[0]) {
+		return nil, false
+	}
+	return &custodyv1.Portion{Micrograms: goods.Mass.GetMicrograms(), Count: goods.Count}, true
+}
+
+var onlyQuantity = regexp.MustCompile(`^\s*((mass|count)=\S+\s*)+$`)
+
+// planTakes adds to a plan the splits that come before it, and returns the parts that they take out.
+func (s *Service) planTakes(ctx context.Context, p *Plan, t Transformation) (map[ledger.ItemID]*custodyv1.Output, error) {
+	parts := map[ledger.ItemID]*custodyv1.Output{}
+	for _, item := range t.Items {
+		if t.Take[item] == nil || parts[item] != nil {
+			continue
+		}
+		split, err := s.PlanTake(ctx, item, t.Take[item], Label{})
+		if err != nil {
+			return nil, err
+		}
+		p.splits = append(p.splits, split)
+		parts[item] = split.body.(*custodyv1.Transform).Outputs[takenOutput]
+	}
+	return parts, nil
 }
 
 // LinesLost is the code of the warning that taking a piece apart writes off stones or precious metal.

@@ -21,6 +21,7 @@ import (
 type transformBuilder struct {
 	client *client.Client
 	body   *custodyv1.Transform
+	parts  map[ledger.ItemID]*custodyv1.Output // that go in instead of their whole items
 	inputs []*custodyv1.ItemView
 	in     []substance // what the outputs, loss and scales must account for
 	lost   []string
@@ -64,6 +65,9 @@ func (b *transformBuilder) addInputs(ctx context.Context, items []ledger.ItemID)
 		view, ref, err := b.view(ctx, item)
 		if err != nil {
 			return err
+		}
+		if part := b.parts[item]; part != nil {
+			view.Matter.Micrograms, view.Matter.Count, view.Matter.Composition = part.Mass.GetMicrograms(), part.Count, part.Composition
 		}
 		if err := b.checkWhole(view); err != nil {
 			return err

@@ -120,6 +120,7 @@ type shownItem struct {
 	listedItem
 	Duplicates []dealer.Duplicate      `json:"duplicates,omitempty"`
 	Reported   []dealer.ReportedOrigin `json:"reported_origins,omitempty"`
+	CostShare  string                  `json:"cost_share,omitempty"`
 	trades     []book.Trade
 	inherited  *book.Trade
 }
@@ -133,11 +134,12 @@ func newShownItem(ctx context.Context, s *dealer.Service, view *custodyv1.ItemVi
 	line.HasPicture = picture != nil
 	trades, err := s.TradesOf(line.ID, book.AllTrades)
 	inherited, inheritedErr := s.InheritedPurchase(line.ID)
+	cost, costErr := s.CostShare(line)
 	reported, reportedErr := s.ReportedOrigins(line.ID)
 	report := format.NewItemReport(view, line.Goods)
 	report.Treated = cmp.Or(line.Treatments, report.Treated)
-	return &shownItem{listedItem{report, newLineResult(line, s.Contacts())}, duplicates, reported, trades, inherited},
-		cmp.Or(pictureErr, err, inheritedErr, reportedErr)
+	return &shownItem{listedItem{report, newLineResult(line, s.Contacts())}, duplicates, reported, cost, trades, inherited},
+		cmp.Or(pictureErr, err, inheritedErr, reportedErr, costErr)
 }
 
 // addEvidence says who says so, if the reader may have the item's record. It reports whether that had an advisory list.
@@ -206,6 +208,7 @@ func (r *shownItem) Text(w io.Writer) {
 		line("bought", words.Join(", ", day, p.Name, "before it was split off"))
 		line("invoice", p.Invoice)
 	}
+	line("share of cost", r.CostShare)
 	for _, trade := range r.trades {
 		side := "sold"
 		if trade.Purchase {

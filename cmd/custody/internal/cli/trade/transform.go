@@ -3,6 +3,7 @@ package trade
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -26,7 +27,8 @@ func Transform(a *cli.App) *cobra.Command {
 
   cut          stones of one item into other items; they are polished unless you say
   split        a parcel, bulk or metal into several; every part may be of every origin,
-               unless each --out says with from= how you sorted
+               unless each --out says with from= how you sorted. With --take the rest
+               keeps its stock number, grades and share of price and cost
   merge        several items of one kind into one
   melt, refine metals into metals
   treat        the same item, with --treatments more
@@ -42,7 +44,9 @@ difference is stated as one between scales instead; it may be small only.
 
 A line of --out or --add is made of key=value words:
 ` + stocklist.GoodsKeys(),
-		Example: `  custody transform assemble AL-103 --add "gold 18k 4.2g" --stock R-1 --name ring --photo ring.jpg`,
+		Example: `  custody transform assemble AL-103 --add "gold 18k 4.2g" --stock R-1 --name ring --photo ring.jpg
+  custody transform assemble AL-103 M-1 --take MEL=12 --stock R-2
+  custody transform split MEL --take 0.24ct/12`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			process, err := words.Parse[custodyv1.Process](args[0])
 			if err != nil {
@@ -74,6 +78,7 @@ A line of --out or --add is made of key=value words:
 	f := cmd.Flags()
 	f.StringArrayVar(&flags.Out, "out", nil, "a `line` that describes what was made; may be repeated")
 	f.StringArrayVar(&flags.Add, "add", nil, "a `line` that describes what was added and has no item, such as \"gold 18k 4.2g\"")
+	f.StringArrayVar(&flags.take, "take", nil, "`ITEM=PART` if only a part of a parcel or metal goes in: MEL=12, MEL=0.24ct/12 or G-1=4g; for split, the PART alone")
 	f.StringSliceVar(&flags.remove, "remove", nil, "rework: `items` taken out of the piece")
 	f.StringArrayVar(&flags.file, "file", nil, "rework: `ITEM=MASS` of metal taken off a part")
 	cli.Parsed(cmd, &flags.Treatments, stocklist.Treatments, "treatments", "treat: AGTA `codes` with the year of their list, such as H+O@2020")
@@ -116,13 +121,16 @@ func newTransformed(a *cli.App, process custodyv1.Process, r *dealer.Result) *tr
 
 type transformFlags struct {
 	dealer.Transformation
-	remove, file []string
-	label        cli.LabelFlags
+	remove, file, take []string
+	label              cli.LabelFlags
 }
 
 // resolve completes the request with the items that the command line names.
 func (f *transformFlags) resolve(a *cli.App, items []string) (err error) {
 	if f.Items, err = resolveItems(a, items); err != nil {
+		return err
+	}
+	if err := f.resolveTakes(a); err != nil {
 		return err
 	}
 	if f.Remove, err = resolveItems(a, f.remove); err != nil {
@@ -142,6 +150,37 @@ func (f *transformFlags) resolve(a *cli.App, items []string) (err error) {
 			return fmt.Errorf("--file %q: %w", text, err)
 		}
 		f.Filings = append(f.Filings, dealer.Filing{Item: item, Micrograms: mass.Micrograms})
+	}
+	return nil
+}
+
+// resolveTakes reads --take. An item that it names need not be an argument too.
+func (f *transformFlags) resolveTakes(a *cli.App) error {
+	f.Take = map[ledger.ItemID]*custodyv1.Portion{}
+	for _, text := range f.take {
+		name, partText, named := strings.Cut(text, "=")
+		if !named && len(f.Items) != 1 {
+			return fmt.Errorf("--take %q: expected ITEM=PART, such as MEL=12", text)
+		}
+		var item ledger.ItemID
+		var err error
+		if named {
+			item, err = a.Item(name)
+		} else {
+			item, partText = f.Items[0], text
+		}
+		if err != nil {
+			return err
+		}
+		if f.Take[item] != nil {
+			return fmt.Errorf("--take %q: that item is named twice; add the parts up", text)
+		}
+		if f.Take[item], err = dealer.ParseTake(partText); err != nil {
+			return fmt.Errorf("--take %w", err)
+		}
+		if !slices.Contains(f.Items, item) {
+			f.Items = append(f.Items, item)
+		}
 	}
 	return nil
 }

@@ -1,0 +1,290 @@
+package dealer
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"math/bits"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// The outputs of the split that takes a part out of a parcel.
+const (
+	keptOutput = iota
+	takenOutput
+)
+
+// ParseTake reads how much to take out of a parcel: a count such as 12, a weight such as 5g, or both, as in 0.24ct/12.
+func ParseTake(text string) (*custodyv1.Portion, error) {
+	if count, err := ParseCount(text); err == nil && count > 0 {
+		return &custodyv1.Portion{Count: count}, nil
+	}
+	part, err := stocklist.Portion(text)
+	if err != nil {
+		return nil, fmt.Errorf("%.40q: expected a number of stones, a weight or both, such as 12, 5g or 0.24ct/12", text)
+	}
+	return part, nil
+}
+
+// PlanTake plans taking a part out of a parcel, some metal or several equal pieces. The ledger makes two new items.
+// In the book the rest keeps the stock number, and both keep grades, name, photo and their share of the price.
+// The label is for the part; by default its number is the parcel's with .1, .2 and so on.
+func (s *Service) PlanTake(ctx context.Context, item ledger.ItemID, part *custodyv1.Portion, label Label) (*Plan, error) {
+	if err := s.CheckLabel(ledger.ItemID{}, label); err != nil {
+		return nil, err
+	}
+	p, err := s.newPlan(ctx, Target{Item: item})
+	if err != nil {
+		return nil, err
+	}
+	outputs, err := parted(p.Line, part)
+	if err != nil {
+		return nil, err
+	}
+	whole, labelErr := s.labelOf(item)
+	sealed, err := s.Book.Note(book.Sealed, item.String())
+	if err := cmp.Or(labelErr, err); err != nil {
+		return nil, err
+	}
+	if sealed != "" { // discreet grades stay in the book
+		for _, o := range outputs {
+			o.Description = speciesOnly(o.Description)
+		}
+	}
+	kept, taken := whole, whole
+	kept.Price = priceOfPart(whole.Price, outputs[keptOutput], p.Line.View.Matter)
+	taken.Price = cmp.Or(label.Price, priceOfPart(whole.Price, outputs[takenOutput], p.Line.View.Matter))
+	taken.Name = cmp.Or(label.Name, whole.Name)
+	if len(label.Details) > 0 {
+		taken.Details = label.Details
+	}
+	if len(label.Picture) > 0 {
+		taken.Picture = label.Picture
+	}
+	if taken.Stock = label.Stock; taken.Stock == "" {
+		if taken.Stock, err = s.partNumber(whole.Stock); err != nil {
+			return nil, err
+		}
+	}
+	body := &custodyv1.Transform{Process: custodyv1.Process_PROCESS_SPLIT, Inputs: []*custodyv1.ItemRef{p.ref}, Outputs: outputs}
+	p.body, p.inputs, p.Outputs = body, []*custodyv1.ItemView{p.Line.View}, len(outputs)
+	p.change = change{OfOutput: true, Label: kept, Taken: taken, Sealed: sealed}
+	p.say("Take "+describePart(outputs[takenOutput])+" out of", "Took "+describePart(outputs[takenOutput])+" out of")
+	if taken.Stock != "" {
+		p.Text += " The part has the number " + taken.Stock + "."
+	}
+	p.Text += " Left: " + describePart(outputs[keptOutput]) + "."
+	if m := p.Line.View.Matter; outputs[takenOutput].Mass.GetBasis() == custodyv1.MassBasis_MASS_BASIS_CALCULATED && !isAlike(m) {
+		p.note("The weight is worked out from the average stone, and recorded as calculated.")
+	}
+	return p, s.fitRules(ctx, body)
+}
+
+func describePart(o *custodyv1.Output) string {
+	weight := ""
+	if o.Mass != nil {
+		weight = telling.TagWeight(o.Mass.Micrograms, o.Material)
+	}
+	switch {
+	case telling.IsStone(o.Material) && o.Form != custodyv1.Form_FORM_BULK:
+		return words.Join(" of ", telling.Count(int(max(o.Count, 1)), "stone"), weight)
+	case o.Count > 1 || o.Form == custodyv1.Form_FORM_PIECE:
+		return words.Join(" of ", telling.Count(int(max(o.Count, 1)), "piece"), weight)
+	}
+	return weight
+}
+
+// isAlike reports whether each of several things weighs the same.
+func isAlike(m *custodyv1.MatterView) bool {
+	return m.Count > 1 && (m.EqualPieces || m.Form == custodyv1.Form_FORM_PIECE || m.Form == custodyv1.Form_FORM_PART)
+}
+
+// parted returns the rest of goods and the part that is taken out.
+func parted(l *Line, part *custodyv1.Portion) ([]*custodyv1.Output, error) {
+	m := l.View.Matter
+	invalid := func(problem string, args ...any) ([]*custodyv1.Output, error) {
+		return nil, fault.New(fault.Invalid, "take", "%s "+problem, append([]any{l.Title()}, args...)...)
+	}
+	mass, count, basis := part.GetMicrograms(), part.GetCount(), custodyv1.MassBasis_MASS_BASIS_WEIGHED
+	switch estimated := m.CountBasis == custodyv1.CountBasis_COUNT_BASIS_ESTIMATED; {
+	case m.Count <= 1 && m.Form != custodyv1.Form_FORM_BULK && m.Material != custodyv1.Material_MATERIAL_METAL:
+		return invalid("is one thing; nothing can be taken out of it")
+	case m.Count <= 1 && mass == 0:
+		return invalid("is not counted: expected a weight, such as 5g or 0.5ct")
+	case m.Count > 1 && count == 0 && !estimated:
+		return invalid("is counted: expected how many, such as 12 or 0.24ct/12")
+	case m.Count > 1 && count >= m.Count:
+		return invalid("has %d: expected fewer than that", m.Count)
+	case mass > 0 && mass >= m.Micrograms:
+		return invalid("weighs %s: expected less than that", telling.TagWeight(m.Micrograms, m.Material))
+	case m.Count <= 1:
+		count = 0
+	case count == 0:
+		count = uint32(min(max(share(uint64(m.Count), mass, m.Micrograms), 1), uint64(m.Count-1)))
+	case mass == 0:
+		mass, basis = m.Micrograms/uint64(m.Count)*uint64(count), custodyv1.MassBasis_MASS_BASIS_CALCULATED
+	}
+	kept := outputLike(l, m.Micrograms-mass, custodyv1.MassBasis_MASS_BASIS_CALCULATED, m.Count-count)
+	taken := outputLike(l, mass, basis, cmp.Or(count, m.Count))
+	taken.Composition = stocklist.Composition(stocklist.Proportions(m.Composition), mass)
+	for i, c := range taken.Composition {
+		kept.Composition = append(kept.Composition, &custodyv1.Constituent{Metal: c.Metal, Micrograms: m.Composition[i].Micrograms - c.Micrograms})
+	}
+	return []*custodyv1.Output{keptOutput: kept, takenOutput: taken}, nil
+}
+
+// outputLike returns goods like those of a line, in another quantity.
+func outputLike(l *Line, micrograms uint64, basis custodyv1.MassBasis, count uint32) *custodyv1.Output {
+	m := l.View.Matter
+	o := &custodyv1.Output{Form: m.Form}
+	if micrograms > 0 {
+		o.Mass = &custodyv1.Mass{Micrograms: micrograms, Basis: basis}
+	}
+	if count > 1 {
+		o.Count, o.CountBasis, o.EqualPieces = count, m.CountBasis, m.EqualPieces
+	} else if m.Form == custodyv1.Form_FORM_COUNTED_PARCEL {
+		o.Form = custodyv1.Form_FORM_SINGLE
+	}
+	if m.Form == custodyv1.Form_FORM_PIECE {
+		return o
+	}
+	o.Material, o.Nature, o.Stage = m.Material, m.Nature, m.Stage
+	o.Description = speciesOnly(&custodyv1.Description{Species: m.Species})
+	if d := l.Goods.GetDescription(); telling.IsStone(m.Material) && proto.Size(d) > 0 {
+		o.Description = d
+	}
+	return o
+}
+
+// share returns total × part / whole, rounded to the nearest. The part is at most the whole.
+func share(total, part, whole uint64) uint64 {
+	high, low := bits.Mul64(total, part)
+	quotient, rest := bits.Div64(high, low, whole)
+	if rest >= whole-rest {
+		quotient++
+	}
+	return quotient
+}
+
+// priceOfPart returns a part's share of a total price. It leaves a price per carat or per piece alone.
+func priceOfPart(price string, part *custodyv1.Output, whole *custodyv1.MatterView) string {
+	cents, currency := Cents(price)
+	switch {
+	case currency == "":
+		return price
+	case whole.Micrograms == 0:
+		return priceText(share(cents, uint64(max(part.Count, 1)), uint64(whole.Count)), currency)
+	}
+	return priceText(share(cents, part.Mass.GetMicrograms(), whole.Micrograms), currency)
+}
+
+// unitPrice returns the total asking price of stones or equal pieces as one per carat or per piece, which stays
+// right when a part leaves. For any other price or goods it returns "".
+func unitPrice(l *Line) string {
+	cents, currency := Cents(l.Price)
+	switch m := l.View.GetMatter(); {
+	case currency == "":
+	case m.GetForm() == custodyv1.Form_FORM_PIECE && m.Count > 1:
+		return priceText(share(cents, 1, uint64(m.Count)), currency) + each
+	case l.Micrograms > 0:
+		if high, low := bits.Mul64(cents, parse.MicrogramsPerCarat); high == 0 {
+			return priceText(share(low, 1, l.Micrograms), currency) + "/ct"
+		}
+	}
+	return ""
+}
+
+func (s *Service) labelOf(item ledger.ItemID) (Label, error) {
+	private, err := s.Book.PrivateOf(item)
+	if err != nil {
+		return Label{}, err
+	}
+	l := Label{Stock: private.Stock, Name: private.Name, Price: private.Price}
+	if private.Details != "" {
+		if err := json.Unmarshal([]byte(private.Details), &l.Details); err != nil {
+			return Label{}, err
+		}
+	}
+	l.Picture, _, err = s.Book.Picture(item)
+	return l, err
+}
+
+// partNumber returns the first of C-1.1, C-1.2 and so on that no item has had.
+func (s *Service) partNumber(stock string) (string, error) {
+	if stock == "" {
+		return "", nil
+	}
+	for n := 1; ; n++ {
+		next := fmt.Sprint(stock, ".", n)
+		if rows, err := s.Book.Rows(book.WithStock(next)); len(rows) == 0 || err != nil {
+			return next, err
+		}
+	}
+}
+
+// after returns the plan with the part that a signed split has taken out, in place of the whole.
+func (p *Plan) after(whole ledger.ItemID, split ledger.EventID) *Plan {
+	next, part := *p, ledger.NewItemID(split, takenOutput)
+	if p.Item == whole {
+		next.Item = part
+	}
+	next.body = proto.Clone(p.body)
+	var refs []*custodyv1.ItemRef
+	switch body := next.body.(type) {
+	case *custodyv1.Release:
+		refs = append(refs, body.Item)
+	case *custodyv1.Transform:
+		refs = body.Inputs
+	}
+	for _, ref := range refs {
+		if bytes.Equal(ref.Item, whole[:]) {
+			ref.Item, ref.Prev = part[:], split[:]
+		}
+	}
+	return &next
+}
+
+// CostShare returns an item's share, by weight, of what was paid for the goods that it is a part or the rest of.
+// It is "" if the item is all that was bought, or the book cannot tell.
+func (s *Service) CostShare(l *Line) (string, error) {
+	purchases, purchasesErr := s.TradesOf(l.ID, book.Purchases)
+	purchase, inheritedErr := s.InheritedPurchase(l.ID)
+	splits, err := s.Book.Splits()
+	if err := cmp.Or(purchasesErr, inheritedErr, err); err != nil {
+		return "", err
+	}
+	if len(purchases) > 0 {
+		purchase = &purchases[len(purchases)-1]
+	}
+	if purchase == nil || strings.HasSuffix(purchase.Price, "/ct") {
+		return "", nil
+	}
+	bought, err := s.Item(purchase.Item)
+	if err != nil {
+		return "", nil // the book has no copy of it
+	}
+	whole, now := bought.View.GetMatter().GetMicrograms(), l.View.GetMatter().GetMicrograms()
+	for _, split := range splits {
+		if split.From == purchase.Item && split.Entry > purchase.Entry {
+			whole += split.Sent
+		}
+	}
+	cents, currency := Cents(purchase.Price)
+	if currency == "" || now == 0 || now >= whole {
+		return "", nil
+	}
+	return priceText(share(cents, now, whole), currency), nil
+}
