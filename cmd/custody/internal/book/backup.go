@@ -59,12 +59,8 @@ func (b *Book) Restore(backup io.Reader, with age.Identity) error {
 		if err != nil {
 			return fmt.Errorf("this is no backup of a private book, or it is damaged: %w", err)
 		}
-		other, err := Open(plain.Name(), b.Owner)
-		if err != nil {
+		if err := prepareOther(plain.Name(), b.Owner); err != nil {
 			return fmt.Errorf("the backup: %w", cmp.Or(errors.Unwrap(err), err))
-		}
-		if err := other.Close(); err != nil {
-			return err
 		}
 		return b.merge(plain.Name())
 	})

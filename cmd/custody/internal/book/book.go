@@ -1,7 +1,7 @@
 // Package book is the private book: what a business knows of its goods beyond the ledger, such
 // as own numbers, prices, names and the salts of its events. It is one SQLite file that only
 // its user can read; the .sql files describe the tables.
-// Nothing in it is sent anywhere.
+// It leaves the computer only encrypted: as a copy, or in objects for the party's store.
 package book
 
 import (
@@ -14,6 +14,7 @@ import (
 	"io/fs"
 	"net/url"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/gofrs/flock"
@@ -41,8 +42,11 @@ var advisorySchema string
 //go:embed shipment.sql
 var shipmentSchema string
 
+//go:embed sync.sql
+var syncSchema string
+
 // migrations bring a book from each version to the next.
-var migrations = []string{schema, shopSchema, tradeSchema, supplierSchema, advisorySchema, shipmentSchema}
+var migrations = []string{schema, shopSchema, tradeSchema, supplierSchema, advisorySchema, shipmentSchema, syncSchema}
 
 // Owner says whose book it is.
 type Owner struct {
@@ -62,6 +66,9 @@ type Book struct {
 	Path   string
 	db     *sql.DB
 	absent error // why there is no file
+
+	untracked bool       // it is temporary, so its changes are not synced
+	attaching sync.Mutex // held while another book is attached
 }
 
 // Open opens a book, and makes it if it is not there. It refuses the book of another owner.
@@ -104,6 +111,7 @@ func (b *Book) Absent() bool { return b.absent != nil }
 func connect(path string) (*Book, error) {
 	const options = "?mode=rw&_txlock=immediate&_pragma=busy_timeout(60000)&_pragma=synchronous(extra)" +
 		"&_pragma=fullfsync(on)" + // without it, macOS leaves a commit in the drive's cache
+		"&_pragma=recursive_triggers(on)" + // so that a replaced row counts as deleted
 		"&_pragma=secure_delete(on)&_pragma=cache_size(-12000)"
 	db, err := sql.Open("sqlite", "file:"+url.PathEscape(path)+options)
 	if err != nil {
@@ -125,6 +133,9 @@ func (b *Book) prepare(t *Tx) error {
 		if _, err := t.tx.Exec(migration); err != nil {
 			return err
 		}
+	}
+	if version < len(migrations) && !b.untracked {
+		t.track()
 	}
 	if version == 0 {
 		t.exec(`INSERT INTO owner VALUES (?, ?)`, b.Ledger.String(), b.Party.String())
@@ -169,6 +180,7 @@ type Tx struct {
 	prepared map[string]*sql.Stmt
 	began    int64 // unix seconds; SQLite would make a system call for each row
 	err      error
+	rehearse func(query string) // if set, it receives the statements, and none is run
 }
 
 // Update makes all changes or none; they are on disk when it returns. change must not call
@@ -194,6 +206,10 @@ func (b *Book) transact(change func(*Tx) error) error {
 }
 
 func (t *Tx) exec(query string, args ...any) {
+	if t.rehearse != nil {
+		t.rehearse(query)
+		return
+	}
 	if t.err == nil && t.prepared[query] == nil {
 		t.prepared[query], t.err = t.tx.Prepare(query)
 	}

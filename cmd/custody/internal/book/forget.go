@@ -2,6 +2,7 @@ package book
 
 import (
 	"cmp"
+	"crypto/rand"
 	"errors"
 	"os"
 	"strings"
@@ -48,8 +49,9 @@ func (b *Book) Mentions(name string) (found []Mention, err error) {
 				m.query, m.args = `UPDATE trades SET forgotten = 1 WHERE event = ?`, []any{key}
 			case "openings":
 				m.query, m.args = `DELETE FROM openings WHERE event = ? AND field = ?`, []any{key, m.Field}
+				m.note, m.subject = counterpartyForgotten, key
 				if m.Field != "counterparty" {
-					m.note, m.subject = issuerForgotten, key
+					m.note = issuerForgotten
 				}
 			case "details":
 				m.query, m.args = `UPDATE items SET details = json_patch(details, json_object(?, NULL)) WHERE item = ?`, []any{key, m.Item}
@@ -90,6 +92,7 @@ func (b *Book) Forget(mentions []Mention) error {
 			t.exec(m.query, m.args...)
 		}
 		t.blankForgotten()
+		t.SetSetting(Forgotten, rand.Text())
 		return nil
 	})
 	if err != nil {
@@ -99,11 +102,15 @@ func (b *Book) Forget(mentions []Mention) error {
 	return b.failed(err)
 }
 
-// issuerForgotten marks the event of a document whose private issuer was deleted.
-const issuerForgotten Kind = "issuer forgotten"
+// These notes mark an event whose private issuer, or counterparty, was deleted.
+const (
+	issuerForgotten       Kind = "issuer forgotten"
+	counterpartyForgotten Kind = "counterparty forgotten"
+)
 
 func (t *Tx) blankForgotten() {
 	t.exec(`DELETE FROM main.openings WHERE field = 'document-issuer' AND event IN (SELECT subject FROM main.notes WHERE kind = ?)`, string(issuerForgotten))
+	t.exec(`DELETE FROM main.openings WHERE field = 'counterparty' AND event IN (SELECT subject FROM main.notes WHERE kind = ?)`, string(counterpartyForgotten))
 	t.exec(`UPDATE main.requests SET results = json_remove(results, '$[0].text') WHERE event IN (SELECT event FROM main.trades WHERE forgotten)`)
 	t.exec(`DELETE FROM main.openings WHERE field = 'counterparty' AND event IN (SELECT event FROM main.trades WHERE forgotten)`)
 	t.exec(`UPDATE main.trades SET name = '', address = '', note = '' WHERE forgotten`)

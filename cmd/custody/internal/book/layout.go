@@ -13,7 +13,8 @@ func (b *Book) Remember(layout string, answers map[string]string, format sheet.F
 	return b.Update(func(t *Tx) error {
 		said, err := json.Marshal(answers)
 		saved, formatErr := json.Marshal(format)
-		t.exec(`INSERT OR REPLACE INTO layouts VALUES (?, ?, ?)`, layout, string(said), string(saved))
+		t.exec(`INSERT OR REPLACE INTO layouts VALUES (?1, ?2, ?3,
+			max(`+now+`, coalesce((SELECT changed_at + 1 FROM layouts WHERE layout = ?1), 0)))`, layout, string(said), string(saved))
 		return errors.Join(err, formatErr)
 	})
 }
@@ -26,7 +27,7 @@ func (b *Book) Answers(layout string) (answers map[string]string, err error) {
 
 // LastFormat gives the format of the last list that was text; zero if there was none.
 func (b *Book) LastFormat() (format sheet.Format, err error) {
-	err = b.decode(&format, `SELECT format FROM layouts WHERE format ->> 'workbook' IS NULL ORDER BY rowid DESC`)
+	err = b.decode(&format, `SELECT format FROM layouts WHERE format ->> 'workbook' IS NULL ORDER BY changed_at DESC, rowid DESC`)
 	return format, err
 }
 

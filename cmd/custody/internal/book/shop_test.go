@@ -101,7 +101,7 @@ func TestMergeKeepsBothSides(t *testing.T) {
 		if len(sales) != 2 || sales[0].Name != "" || sales[1].Name != "Another" || len(sales[1].Payments) != 1 {
 			t.Errorf("%+v", sales)
 		}
-		if p, _ := b.PrivateOf(ledger.ItemID{}); p != (Private{Price: "2 EUR", Name: "ring", Details: `{"size":"54","model":"M"}`}) {
+		if p, _ := b.PrivateOf(ledger.ItemID{}); p != (Private{Price: "2 EUR", Name: "ring", Details: `{"model":"M","size":"54"}`}) {
 			t.Errorf("%+v", p)
 		}
 	}

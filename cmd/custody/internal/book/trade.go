@@ -43,8 +43,9 @@ type Payment struct {
 
 // mergeTrade ends an upsert. The ledger supplies entry, time and part, and the computer that
 // signed supplies the rest, in either order.
-const mergeTrade = ` ON CONFLICT DO UPDATE SET at = iif(entry = 0 AND excluded.entry > 0, excluded.at, at),
-	entry = max(entry, excluded.entry), part = max(part, excluded.part), price = max(price, excluded.price),
+const mergeTrade = ` ON CONFLICT DO UPDATE SET at = iif(entry = 0 AND excluded.entry > 0, excluded.at, at), ` + completeTrade
+
+const completeTrade = `entry = max(entry, excluded.entry), part = max(part, excluded.part), price = max(price, excluded.price),
 	invoice = max(invoice, excluded.invoice), note = max(note, excluded.note),
 	taken_back = max(taken_back, excluded.taken_back), forgotten = max(forgotten, excluded.forgotten)`
 
