@@ -21,6 +21,7 @@ var clientLayers = [][]string{
 	{"dealer"},
 	{"declaration", "importer", "proof"},
 	{"account"},
+	{"booksync"},
 	{"book"},
 	{"stocklist", "inquiry", "sanctions"},
 	{"format"},
