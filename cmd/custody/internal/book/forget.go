@@ -65,7 +65,8 @@ func (b *Book) Mentions(name string) (found []Mention, err error) {
 			return nil
 		})
 	more, moreErr := b.supplierMentions(wanted)
-	return append(found, more...), cmp.Or(err, moreErr)
+	sales, salesErr := b.waitingSaleMentions(wanted)
+	return append(append(found, more...), sales...), cmp.Or(err, moreErr, salesErr)
 }
 
 func names(text string, name []string) bool {

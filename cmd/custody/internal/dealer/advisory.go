@@ -149,7 +149,10 @@ func (s *Service) warnOfDoubts(ctx context.Context, p *Plan) {
 	if p.item == nil || p.Obstacle != nil {
 		return
 	}
-	doubts := s.Doubts(ctx, p.item.View)
+	p.warnOfDoubts(s.Doubts(ctx, p.item.View))
+}
+
+func (p *Plan) warnOfDoubts(doubts []string) {
 	if p.item.View.Recalled && !format.TellsRecall(doubts) {
 		doubts = append(doubts, telling.Capital(format.Recall)+".")
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // change is what a recorded event adds to the book. Until then the outbox holds it as JSON,
@@ -18,6 +19,40 @@ type change struct {
 	Sealed   string           `json:"sealed,omitzero"` // a discreet description
 	Trade    *book.Trade      `json:"trade,omitzero"`
 	Openings []ledger.Opening `json:"openings,omitzero"`
+	Notes    []note           `json:"notes,omitzero"`
+	File     *book.File       `json:"file,omitzero"` // a document that the event files
+	// OfferedPart is the part that an accepted offer was of.
+	OfferedPart *custodyv1.Portion `json:"offered_part,omitzero"`
+}
+
+// note is a value for book.Tx.SetNote. One of the kind book.Unposted queues its message anew.
+type note struct {
+	Kind    book.Kind `json:"kind"`
+	Subject string    `json:"subject"`
+	Value   string    `json:"value,omitzero"`
+}
+
+func (n note) write(tx *book.Tx, at time.Time) {
+	if n.Kind == book.Unposted {
+		n.Value = jsonText(posting{Since: at})
+	}
+	tx.SetNote(n.Kind, n.Subject, n.Value)
+	if offer, err := ledger.ParseEventID(n.Subject); n.Kind == book.Keeping && err == nil {
+		tx.SetKeptHere(offer)
+	}
+}
+
+func (s *Service) writeNotes(notes ...note) error {
+	if len(notes) == 0 {
+		return nil
+	}
+	at := s.Now()
+	return s.Book.Update(func(tx *book.Tx) error {
+		for _, n := range notes {
+			n.write(tx, at)
+		}
+		return nil
+	})
 }
 
 // isPrivate reports whether the change has anything that the ledger cannot supply again.
@@ -25,13 +60,19 @@ func (c change) isPrivate() bool {
 	if t := c.Trade; t != nil && (t.Name+t.Address+t.Price+t.Invoice+t.Note != "" || len(t.Payments) > 0 || !t.At.IsZero()) {
 		return true
 	}
-	return !c.Label.Empty() || !c.Taken.Empty() || c.Sealed != "" || len(c.Openings) > 0
+	return !c.Label.Empty() || !c.Taken.Empty() || c.Sealed != "" || len(c.Openings)+len(c.Notes) > 0
 }
 
 func (c change) apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, signedAt time.Time) {
 	tx.ClearFailure(item)
 	for _, o := range book.Openings(receipt.Event, item, c.Openings) {
 		tx.Keep(o)
+	}
+	for _, n := range c.Notes {
+		n.write(tx, signedAt)
+	}
+	if c.File != nil {
+		tx.AddFile(*c.File, "", item)
 	}
 	if c.OfOutput {
 		item = ledger.NewItemID(receipt.Event, 0)

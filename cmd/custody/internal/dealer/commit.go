@@ -50,6 +50,14 @@ type Result struct {
 // After a refusal, or if no node was reached, the book is unchanged. After client.ErrOutcomeUnknown
 // or a crash the request stays in the outbox: it locks its items, and later calls send the same bytes again.
 func (s *Service) Commit(ctx context.Context, approval Approval, plans ...*Plan) ([]*Result, error) {
+	results, err := s.signAndSend(ctx, approval, plans)
+	if err == nil && slices.ContainsFunc(plans, func(p *Plan) bool { return p.listed != nil || len(p.change.Notes) > 0 }) {
+		s.post(ctx) // outside the lock of the outbox: trade never waits for mail
+	}
+	return results, err
+}
+
+func (s *Service) signAndSend(ctx context.Context, approval Approval, plans []*Plan) ([]*Result, error) {
 	if err := checkPlans(plans, approval.Accepted); err != nil {
 		return nil, err
 	}
@@ -73,6 +81,9 @@ func (s *Service) Commit(ctx context.Context, approval Approval, plans ...*Plan)
 	}
 	r, err := s.sign(signer, approval, plans)
 	if err != nil {
+		return nil, err
+	}
+	if err := s.addManifests(r, eventPlans(plans)); err != nil {
 		return nil, err
 	}
 	s.step("signed")
@@ -141,9 +152,22 @@ func (p *Plan) subject() planSubject {
 // checkCurrent refuses a plan whose item has moved on since it was read, perhaps while a question
 // was open. The ledger would refuse it too, but only after a second sale had been signed.
 func (s *Service) checkCurrent(ctx context.Context, plans []*Plan) error {
+	var moved []ledger.ItemID
 	for _, p := range plans {
+		switch p.body.(type) {
+		case *custodyv1.Offer, *custodyv1.Release, *custodyv1.Transform:
+			if !p.waited {
+				moved = append(moved, p.items()...)
+			}
+		}
+	}
+	if err := s.checkNotSold(moved...); err != nil {
+		return err
+	}
+	return eachConcurrently(ctx, len(plans), func(ctx context.Context, i int) error {
+		p := plans[i]
 		if _, advances := p.body.(interface{ GetItem() *custodyv1.ItemRef }); !advances || p.item == nil {
-			continue
+			return nil
 		}
 		now, err := s.Client.GetItem(ctx, p.Item, client.Linearizable)
 		if err == nil && !bytes.Equal(now.Item.Prev, p.item.View.Prev) {
@@ -152,8 +176,8 @@ func (s *Service) checkCurrent(ctx context.Context, plans []*Plan) error {
 		if err != nil {
 			return s.Explain(ctx, p.Item, err)
 		}
-	}
-	return nil
+		return nil
+	})
 }
 
 // items returns the existing items that the plan's event is about.

@@ -12,6 +12,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -29,6 +30,8 @@ const SupplierPublished fault.Code = "supplier-published"
 type Document struct {
 	Kind   custodyv1.DocumentKind
 	SHA256 []byte
+	// File, if set, is kept in the book, from where it can go with the goods. It must have that hash.
+	File *book.File
 	// Claims are what it supports: "origin" at the highest level for its kind, or "origin:documented".
 	Claims              []string
 	Own                 bool // the business issued it
@@ -82,6 +85,9 @@ func (s *Service) PlanDocument(ctx context.Context, t Target, d Document) (*Plan
 	}
 	body := d.body(p, claims)
 	p.body = body
+	if d.File != nil && p.item != nil && checkFile(*d.File) == nil && d.File.SHA256() == fmt.Sprintf("%x", d.SHA256) {
+		p.change.File = new(baseNamed(*d.File))
+	}
 	if err := s.fitRules(ctx, body); err != nil {
 		return nil, err
 	}

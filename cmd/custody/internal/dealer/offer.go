@@ -49,16 +49,35 @@ func (s *Service) PlanOffer(ctx context.Context, t Target, o Sending) (*Plan, er
 	if err != nil {
 		return nil, err
 	}
-	if o.To = cmp.Or(o.To, otherSide(o.Mode, p.Line.View)); o.To == (ledger.PartyID{}) {
-		if s.expect(ctx, p, ledger.NotHolder, Gone); p.Obstacle != nil {
-			return nil, p.Obstacle
-		}
-		return nil, fault.New(fault.Missing, "to", "the receiver is missing: say who gets the goods, by name or id")
-	}
-	if o.Part, err = s.completePortion(ctx, p, "part", o.Part); err != nil {
+	if err := cmp.Or(s.checkNotSold(t.Item), s.namer().offer(ctx, p, o)); err != nil {
 		return nil, err
 	}
-	n := s.namer()
+	if p.item != nil {
+		if _, err := s.listContents(ctx, []*Plan{p}, nil); err != nil {
+			return nil, err
+		}
+		photo, _, _ := s.Book.Picture(t.Item) // the goods can go without it
+		p.listed.Photo = photo != nil && o.Mode != custodyv1.Mode_MODE_RETURN
+	}
+	if o.Mode == custodyv1.Mode_MODE_RETURN { // giving goods back sells nothing twice
+		return p, nil
+	}
+	s.warnOfDoubts(ctx, p)
+	return s.findDuplicates(ctx, p)
+}
+
+// offer makes p an offer. It asks a node only to explain an obstacle.
+func (n namer) offer(ctx context.Context, p *Plan, o Sending) (err error) {
+	s := n.Service
+	if o.To = cmp.Or(o.To, otherSide(o.Mode, p.Line.View)); o.To == (ledger.PartyID{}) {
+		if s.expect(ctx, p, ledger.NotHolder, Gone); p.Obstacle != nil {
+			return p.Obstacle
+		}
+		return fault.New(fault.Missing, "to", "the receiver is missing: say who gets the goods, by name or id")
+	}
+	if o.Part, err = s.completePortion(ctx, p, "part", o.Part); err != nil {
+		return err
+	}
 	if o.ExpiresAt.IsZero() {
 		o.ExpiresAt = n.now.Add(answerWithin)
 		if term := o.Until.Sub(n.now); term > 0 && term <= answerWithin {
@@ -74,7 +93,7 @@ func (s *Service) PlanOffer(ctx context.Context, t Target, o Sending) (*Plan, er
 	if movesTitle(o.Mode) {
 		p.change.Trade = &book.Trade{Partner: o.To, Price: o.Price, Invoice: o.Invoice}
 	} else if o.Invoice != "" {
-		return nil, fault.New(fault.Invalid, "invoice", "an invoice number is kept for sales only; leave it out")
+		return fault.New(fault.Invalid, "invoice", "an invoice number is kept for sales only; leave it out")
 	}
 	p.Obstacle = n.checkTerm(o, p.Line)
 	s.expect(ctx, p, ledger.NotHolder, Gone)
@@ -90,12 +109,15 @@ func (s *Service) PlanOffer(ctx context.Context, t Target, o Sending) (*Plan, er
 			p.Text += " Your book has no price for this sale."
 		}
 	}
-	if o.Mode == custodyv1.Mode_MODE_RETURN { // giving goods back sells nothing twice
+	p.number, p.listed = shortText(o.Invoice, numberBytesMax), &manifestLine{}
+	_, p.listed.Total = linePrice(o.Price, o.Part, &p.Line.Row)
+	if o.Mode == custodyv1.Mode_MODE_RETURN {
 		s.expect(ctx, p, ledger.OwnGoods, InStock, Out)
-		return p, nil
+	} else {
+		p.listed.Name, p.listed.Photo = shortText(p.Line.Name, textBytesMax), p.Line.HasPicture
 	}
-	s.warnOfDoubts(ctx, p)
-	return s.findDuplicates(ctx, p)
+	p.listed.Stock = shortText(p.Line.Stock, numberBytesMax)
+	return nil
 }
 
 func offerOf(item *custodyv1.ItemRef, terms client.OfferTerms) *custodyv1.Offer {

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // request is a signed Commit. The outbox stores it as JSON. Only the holder of the outbox lock
@@ -23,6 +24,8 @@ type request struct {
 	SignedAt time.Time       `json:"signed_at"`
 	Events   []signedPlan    `json:"events"`
 	Locks    []ledger.ItemID `json:"locks"`
+	// Manifests go into the book, and then to their receivers, once the events are recorded.
+	Manifests []*manifest `json:"manifests,omitzero"`
 
 	stored bool // it is in the outbox
 }
@@ -162,11 +165,30 @@ func (s *Service) settle(r *request, receipts []ledger.Receipt, proofs []*client
 		tx.Dequeue(r.id())
 		for i, e := range r.Events {
 			e.Change.apply(tx, e.Item, receipts[i], r.SignedAt)
+			s.keepSigned(tx, e, receipts[i])
+		}
+		for _, m := range r.Manifests {
+			tx.SetNote(book.Manifest, m.Shipment, jsonText(m))
+			note{Kind: book.Unposted, Subject: m.Shipment}.write(tx, r.SignedAt)
 		}
 		return r.Key.store(tx, r.id(), results)
 	})
 	s.step("settled")
+	_ = s.fillAccepted() // the next Sync retries
 	return results
+}
+
+// keepSigned copies a recorded event of this computer, which a node may stop showing, as after a decline.
+func (s *Service) keepSigned(tx *book.Tx, e signedPlan, receipt ledger.Receipt) {
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, e.Event)
+	if rejection != nil {
+		return
+	}
+	offers := map[ledger.EventID]*custodyv1.Offer{}
+	if accept, ok := event.Body.(*custodyv1.Accept); ok {
+		offers[ledger.EventID(accept.Offer)] = &custodyv1.Offer{Part: e.Change.OfferedPart}
+	}
+	s.keepShipped(tx, event, receipt.Index, receipt.RecordedAt, offers)
 }
 
 // drop removes a failed request. With a late refusal it leaves a notice for the inbox.
@@ -234,7 +256,7 @@ func (s *Service) checkUnlocked(ctx context.Context, plans []*Plan) error {
 const failureShown = 14 * 24 * time.Hour
 
 // Unsettled describes the requests that are pending, or were refused after their sender had
-// stopped waiting. It asks no node.
+// stopped waiting, and adds the ShipmentNotices. It asks no node.
 func (s *Service) Unsettled() ([]string, error) {
 	notices, failuresErr := s.Book.Failures(s.Now().Add(-failureShown))
 	requests, err := s.pending()
@@ -243,5 +265,6 @@ func (s *Service) Unsettled() ([]string, error) {
 			notices = append(notices, "Not confirmed yet: "+e.Title+". It is sent again by itself; do not enter it a second time.")
 		}
 	}
-	return notices, cmp.Or(failuresErr, err)
+	shipments, shipmentsErr := s.ShipmentNotices()
+	return append(notices, shipments...), cmp.Or(failuresErr, err, shipmentsErr)
 }

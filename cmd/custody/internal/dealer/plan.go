@@ -49,6 +49,11 @@ type Plan struct {
 	inputs  []*custodyv1.ItemView // of a transformation
 	splits  []*Plan               // take parts out of its items first, in the same group
 
+	listed        *manifestLine // of an offer: what its manifest will say
+	number        string        // of an offer's shipment
+	completesSale bool          // an acceptance that a sale to a customer may wait for
+	waited        bool          // the release of such a sale
+
 	cosigners *cosigners     // nil if the party signs alone
 	received  *ReceivedDraft // signed by all; replaces body
 }
@@ -73,6 +78,9 @@ type Summary struct {
 	Notes  []string `json:"notes,omitzero"`
 	// Screening is the verdict on goods that are received; empty if they were not screened.
 	Screening string `json:"screening,omitzero"`
+	// Shipment is the id of the shipment that a signed offer belongs to.
+	Shipment string `json:"shipment,omitzero"`
+	Whole    *Whole `json:"whole,omitzero"`
 }
 
 // Warning is something that a person must decide on before a plan is signed.

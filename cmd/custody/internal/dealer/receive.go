@@ -43,13 +43,24 @@ func (s *Service) PlanReceipt(ctx context.Context, t Target, r Receipt) (*Plan, 
 	if r.Part, err = s.completePortion(ctx, p, "received", r.Part); err != nil {
 		return nil, err
 	}
-	from, part := cmp.Or(t.From, partyOf(offer.From)), cmp.Or(r.Part, offer.Part)
+	if err := s.namer().accept(p, offer, cmp.Or(t.From, partyOf(offer.From)), r); err != nil {
+		return nil, err
+	}
+	s.warnOfDoubts(ctx, p)
+	if !r.Screened && p.Obstacle == nil {
+		s.screenReceipt(ctx, p, r.Screen)
+	}
+	return s.findDuplicates(ctx, p)
+}
+
+// accept makes p the acceptance of an offer.
+func (n namer) accept(p *Plan, offer *custodyv1.OpenOffer, from ledger.PartyID, r Receipt) error {
+	part := cmp.Or(r.Part, offer.Part)
 	if offer.Part != nil {
 		p.Separates = "received"
 	} else if part != nil {
 		p.Separates = "missing"
 	}
-	n := s.namer()
 	p.Line.Label = cmp.Or(r.Stock, p.Line.Label)
 	p.say("Receive", "Received", "from", n.party(from), n.terms(offer.Mode, time.UnixMilli(int64(offer.UntilMs)), part))
 	if treated := p.Line.Treatments; treated != "" {
@@ -57,18 +68,14 @@ func (s *Service) PlanReceipt(ctx context.Context, t Target, r Receipt) (*Plan, 
 		p.Text += " Treatments: " + treated + "."
 	}
 	p.body = &custodyv1.Accept{Item: p.ref, Offer: offer.EventId, From: from[:], Received: part}
-	p.change = change{OfOutput: offer.Part != nil, Label: r.Label}
+	p.change = change{OfOutput: offer.Part != nil, Label: r.Label, OfferedPart: offer.Part}
 	if movesTitle(offer.Mode) {
 		cost := totalOf(forAll(r.Cost, cmp.Or(part.GetCount(), p.Line.View.GetMatter().GetCount())), cmp.Or(part.GetMicrograms(), p.Line.Micrograms))
 		p.change.Trade = &book.Trade{Purchase: true, Event: ledger.EventID(offer.EventId), Partner: from, Price: cost, Invoice: r.Invoice}
 	} else if r.Cost+r.Invoice != "" {
-		return nil, fault.New(fault.Invalid, "cost", "cost and invoice are kept for purchases only; leave them out")
+		return fault.New(fault.Invalid, "cost", "cost and invoice are kept for purchases only; leave them out")
 	}
-	s.warnOfDoubts(ctx, p)
-	if !r.Screened && p.Obstacle == nil {
-		s.screenReceipt(ctx, p, r.Screen)
-	}
-	return s.findDuplicates(ctx, p)
+	return nil
 }
 
 // PlanDecline plans the refusal of an offer; without a reason the goods are not wanted.

@@ -76,6 +76,9 @@ func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
 		return nil, err
 	}
 	all, err := s.trades(book.Sales)
+	if err == nil {
+		all, err = s.withWaitingSales(all)
+	}
 	r := &SalesRecords{Customers: []*CustomerRecord{}}
 	for _, linked := range link(all) {
 		if !slices.ContainsFunc(linked, q.names) {

@@ -43,12 +43,11 @@ func (s *Service) PlanRelease(ctx context.Context, t Target, reason custodyv1.Ou
 	if err != nil {
 		return nil, err
 	}
-	if to.Country == "" {
-		own, err := s.Client.GetParty(ctx, s.Book.Party, client.Stale)
-		if err != nil {
-			return nil, err
-		}
-		to.Country = own.Party.Country
+	if err := s.checkNotSold(t.Item); err != nil {
+		return nil, err
+	}
+	if to.Country, err = s.saleCountry(ctx, to.Country); err != nil {
+		return nil, err
 	}
 	if reason != custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
 		p.private[custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY] = to.Customer
@@ -79,6 +78,18 @@ func (s *Service) PlanRelease(ctx context.Context, t Target, reason custodyv1.Ou
 	}
 	s.warnOfDoubts(ctx, p)
 	return s.findDuplicates(ctx, p)
+}
+
+// saleCountry returns the shop's own country in place of an empty one.
+func (s *Service) saleCountry(ctx context.Context, country string) (string, error) {
+	if country != "" {
+		return country, nil
+	}
+	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Stale)
+	if letterhead, _ := s.Book.Business(); err != nil && letterhead.Country != "" {
+		return letterhead.Country, nil
+	}
+	return own.GetParty().GetCountry(), err
 }
 
 func (s *Service) warnOfMember(p *Plan, customer string) {

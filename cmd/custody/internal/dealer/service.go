@@ -38,6 +38,8 @@ type Service struct {
 
 	afterStep func(step string) // lets tests interrupt Commit
 
+	mailing sync.Mutex // held while manifests are fetched
+	posting sync.Mutex
 	syncing sync.Mutex
 	synced  uint64 // guarded by syncing; ahead of the book's while nothing concerns the party
 	reading sync.Mutex

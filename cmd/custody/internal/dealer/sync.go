@@ -24,8 +24,16 @@ const (
 	syncBatch   = 4_096
 )
 
-// Sync sends pending requests again, and brings the book's copy of the ledger up to date. If nothing has changed it takes one call.
+// Sync sends pending requests again, brings the book's copy of the ledger up to date, and exchanges manifests.
 func (s *Service) Sync(ctx context.Context) error {
+	if err := s.syncLedger(ctx); err != nil {
+		return err
+	}
+	return s.syncShipments(ctx)
+}
+
+// syncLedger is Sync without mail. If nothing has changed it takes one call.
+func (s *Service) syncLedger(ctx context.Context) error {
 	if err := s.flush(ctx); err != nil {
 		return err
 	}
@@ -221,6 +229,7 @@ func (u *update) keep(t *book.Tx, f *fetched) {
 	for _, entry := range f.history {
 		t.AddPartner(entry.Event.Party)
 		keepSplits(t, entry)
+		u.keepShipped(t, entry.Event, entry.Index, entry.RecordedAt, offers)
 		switch body := entry.Event.Body.(type) {
 		case *custodyv1.Offer:
 			t.AddPartner(partyOf(body.To))

@@ -1,0 +1,262 @@
+package book
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// The kinds of notes on shipments.
+const (
+	Manifest      Kind = "manifest"       // by shipment: JSON
+	Unposted      Kind = "unposted"       // by message: JSON, until its receiver has confirmed it
+	RefusedMail   Kind = "refused mail"   // by sender: JSON
+	Keeping       Kind = "keeping"        // by offer of a memo: this business, its holder, buys the goods
+	KeptByHolder  Kind = "kept"           // by shipment: JSON, what its holder said last
+	WaitingSale   Kind = "waiting sale"   // by offer of a memo: JSON, a sale that waits for the title
+	SealedOpening Kind = "sealed opening" // by item: JSON, what proves a description that came with a manifest
+	NumberSeries  Kind = "number series"  // by a shipment's number: the start of the series that it belongs to
+	DocumentKind  Kind = "document kind"  // by a file's hash: what the ledger has it as
+)
+
+// Outcome is the answer to an offer. It is empty while the book knows of none.
+type Outcome string
+
+// The outcomes.
+const (
+	Accepted      Outcome = "accepted"
+	AcceptedShort Outcome = "accepted short" // less arrived than was sent
+	Declined      Outcome = "declined"
+	Withdrawn     Outcome = "withdrawn"
+)
+
+// Offer is the book's copy of an offer to or by the party.
+type Offer struct {
+	*custodyv1.Offer
+	Event    *ledger.Event
+	Shipment string
+	Entry    uint64
+	At       time.Time
+	Outcome  Outcome
+	Answered time.Time
+	Received ledger.ItemID // zero unless it was accepted; a part becomes a new item
+	KeptHere bool
+}
+
+// ShipmentID identifies the offers of one group that have the same sender, receiver and mode.
+func ShipmentID(event *ledger.Event, offer *custodyv1.Offer) string {
+	group := event.ID[:]
+	if event.Group != nil {
+		group = event.Group.ID[:]
+	}
+	sum := sha256.Sum256(fmt.Appendf(nil, "shipment %x %x %x %d", group, event.Party[:], offer.To, offer.Mode))
+	return fmt.Sprintf("%x", sum[:16])
+}
+
+// AddOffer copies a recorded offer.
+func (t *Tx) AddOffer(event *ledger.Event, offer *custodyv1.Offer, entry, atMs uint64) {
+	signed, err := json.Marshal(event.Signed)
+	t.err = cmp.Or(t.err, err)
+	t.exec(`INSERT INTO offers (event, shipment, item, entry, at, signed) VALUES (?, ?, ?, ?, ?, ?)
+		ON CONFLICT DO UPDATE SET entry = excluded.entry WHERE entry != excluded.entry`,
+		event.ID.String(), ShipmentID(event, offer), event.Items[0].Item.String(), entry, atMs, signed)
+}
+
+// AnswerOffer copies an offer's outcome. Withdrawing a declined offer leaves it declined.
+func (t *Tx) AnswerOffer(offer ledger.EventID, outcome Outcome, atMs uint64, received ledger.ItemID) {
+	item := ""
+	if received != (ledger.ItemID{}) {
+		item = received.String()
+	}
+	t.exec(`UPDATE offers SET outcome = ?, answered_at = ?, received = ? WHERE event = ? AND outcome = ''`,
+		string(outcome), atMs, item, offer.String())
+}
+
+// SetFilled notes that the values of an offer's manifest are in the book.
+func (t *Tx) SetFilled(offer ledger.EventID) {
+	t.exec(`UPDATE offers SET filled = 1 WHERE event = ?`, offer.String())
+}
+
+// SetKeptHere notes that this computer agreed to buy the goods of a memo's offer.
+func (t *Tx) SetKeptHere(offer ledger.EventID) {
+	t.exec(`UPDATE offers SET kept_here = 1 WHERE event = ?`, offer.String())
+}
+
+// OffersOf returns the offers of a shipment. Like all lists of offers, it is in the order of the ledger.
+func (b *Book) OffersOf(shipment string) ([]*Offer, error) { return b.offers(`shipment = ?`, shipment) }
+
+// OffersOn returns the offers of items, and those whose acceptance made them.
+func (b *Book) OffersOn(items ...ledger.ItemID) ([]*Offer, error) {
+	return b.offers(`item IN (SELECT value FROM json_each(?1)) OR received IN (SELECT value FROM json_each(?1))`, jsonList(items))
+}
+
+// OffersNoted returns the offers that have a note of a kind.
+func (b *Book) OffersNoted(kind Kind) ([]*Offer, error) {
+	return b.offers(`event IN (SELECT subject FROM notes WHERE kind = ? AND value != '')`, string(kind))
+}
+
+// UnfilledOffers returns the accepted offers that have a manifest, and no call of SetFilled.
+func (b *Book) UnfilledOffers() ([]*Offer, error) {
+	return b.offers(`NOT filled AND received != '' AND shipment IN (SELECT subject FROM notes WHERE kind = ?)`, string(Manifest))
+}
+
+// DeclinedSince returns the offers that were declined since a time, unless their item was offered again.
+func (b *Book) DeclinedSince(since time.Time) ([]*Offer, error) {
+	return b.offers(`outcome = ? AND answered_at >= ? AND NOT EXISTS (SELECT 1 FROM offers later WHERE later.item = o.item AND later.entry > o.entry)`,
+		string(Declined), since.UnixMilli())
+}
+
+func (b *Book) offers(where string, args ...any) (all []*Offer, err error) {
+	var (
+		o            Offer
+		signed       []byte
+		at, answered int64
+		received     string
+	)
+	targets := []any{&o.Shipment, &o.Entry, &at, &signed, (*string)(&o.Outcome), &answered, &received, &o.KeptHere}
+	err = b.each(`SELECT shipment, entry, at, signed, outcome, answered_at, received, kept_here FROM offers o WHERE `+where+` ORDER BY entry`,
+		targets, func() (err error) {
+			o := o
+			var event ledger.SignedEvent
+			if err := json.Unmarshal(signed, &event); err != nil {
+				return err
+			}
+			var rejection *ledger.Rejection
+			if o.Event, rejection = ledger.DecodeEvent(ledger.RulesVersionNewest, event); rejection != nil {
+				return rejection
+			}
+			o.Offer, _ = o.Event.Body.(*custodyv1.Offer)
+			o.At, o.Answered = timeOf(at), timeOf(answered)
+			if received != "" {
+				o.Received, err = ledger.ParseItemID(received)
+			}
+			all = append(all, &o)
+			return err
+		}, args...)
+	return all, err
+}
+
+// ShipmentIDs returns the ids of all shipments, the latest first.
+func (b *Book) ShipmentIDs() ([]string, error) {
+	return b.column(`SELECT shipment FROM offers GROUP BY shipment ORDER BY min(entry) DESC`)
+}
+
+// ShipmentNumber is the number that a sender gave to a shipment.
+type ShipmentNumber struct {
+	Shipment, Number string
+	Own              bool // the party sent it
+}
+
+// ShipmentNumbers returns the numbers of the shipments that have one, oldest first.
+func (b *Book) ShipmentNumbers() (all []ShipmentNumber, err error) {
+	var n ShipmentNumber
+	err = b.each(`SELECT subject, value ->> 'number', value ->> 'from' = ? FROM notes
+		WHERE kind = ? AND iif(json_valid(value), value ->> 'number', '') != '' ORDER BY changed_at`,
+		[]any{&n.Shipment, &n.Number, &n.Own}, func() error {
+			all = append(all, n)
+			return nil
+		}, b.Party.String(), string(Manifest))
+	return all, err
+}
+
+// FillPurchase gives a purchase the price and invoice that it lacks.
+func (t *Tx) FillPurchase(offer ledger.EventID, price, invoice string) {
+	t.exec(`UPDATE trades SET price = iif(price = '', ?, price), invoice = iif(invoice = '', ?, invoice) WHERE event = ?`,
+		price, invoice, offer.String())
+}
+
+// FillName gives an item a name, unless it has one.
+func (t *Tx) FillName(item ledger.ItemID, name string) {
+	t.Add(Item{ID: item, Recorded: Recorded{State: Signed}})
+	t.exec(`UPDATE items SET name = ?, changed_at = unixepoch() WHERE item = ? AND name = ''`, name, item.String())
+}
+
+// CopyPicture gives an item the picture of another, unless it has one.
+func (t *Tx) CopyPicture(from, to ledger.ItemID) {
+	t.exec(`INSERT OR IGNORE INTO pictures SELECT ?, changed_at, data FROM pictures WHERE item = ?`, to.String(), from.String())
+}
+
+// LinkFile links a file to an item, also before the book has its content.
+func (t *Tx) LinkFile(sum string, item ledger.ItemID) {
+	t.SetNote(itemFile, item.String()+" "+sum, "linked")
+}
+
+// FilesByItem is FilesOf for many items.
+func (b *Book) FilesByItem(items []ledger.ItemID) (map[ledger.ItemID][]KeptFile, error) {
+	files, filesErr := b.Files()
+	if len(files) == 0 {
+		return nil, filesErr
+	}
+	links, linksErr := b.column(`SELECT subject FROM notes WHERE kind = ? AND value != '' ORDER BY subject`, string(itemFile))
+	splits, err := b.Splits()
+	bySum, linked := map[string]KeptFile{}, map[string][]KeptFile{}
+	for _, f := range files {
+		bySum[f.SHA256] = f
+	}
+	for _, link := range links {
+		if item, sum, _ := strings.Cut(link, " "); bySum[sum].Name != "" {
+			linked[item] = append(linked[item], bySum[sum])
+		}
+	}
+	all := map[ledger.ItemID][]KeptFile{}
+	for _, item := range items {
+		all[item] = append([]KeptFile(nil), linked[item.String()]...)
+		for _, split := range splits.Of(item) {
+			all[item] = append(all[item], linked[split.From.String()]...)
+		}
+	}
+	return all, cmp.Or(filesErr, linksErr, err)
+}
+
+// waitingSaleMentions finds a customer among the sales that wait for the title. The sale stays, without the customer.
+func (b *Book) waitingSaleMentions(wanted []string) (found []Mention, err error) {
+	var offer, item, text string
+	err = b.each(`SELECT subject, value ->> 'item', concat_ws(' ', value ->> '$.trade.name', value ->> '$.trade.address', value ->> '$.trade.note')
+		FROM notes WHERE kind = ? AND json_valid(value)`, []any{&offer, &item, &text}, func() error {
+		if names(text, wanted) {
+			found = append(found, Mention{
+				Item: item, Field: "sale", Value: text, args: []any{string(WaitingSale), offer},
+				query: `UPDATE notes SET value = json_remove(value, '$.trade.name', '$.trade.address', '$.trade.note'),
+					changed_at = max(changed_at + 1, ` + now + `) WHERE kind = ? AND subject = ?`,
+			})
+		}
+		return nil
+	}, string(WaitingSale))
+	return found, err
+}
+
+// AnyStillLent reports whether the goods of one of some accepted offers are away from the shelf and not gone.
+func (b *Book) AnyStillLent(offers []ledger.EventID) (found bool) {
+	err := b.one(&found, `SELECT EXISTS (SELECT 1 FROM offers JOIN views ON views.item = received
+		WHERE event IN (SELECT value FROM json_each(?)) AND place = ?)`, jsonList(offers), string(Busy))
+	return found || err != nil
+}
+
+// AddDocumentKind notes what the ledger has a file as. The first kind stays, unless this one outranks it.
+func (t *Tx) AddDocumentKind(sum, kind string, outranks bool) {
+	if outranks {
+		t.SetNote(DocumentKind, sum, kind)
+		return
+	}
+	t.exec(`INSERT OR IGNORE INTO notes VALUES (?, ?, ?, 0)`, string(DocumentKind), sum, kind)
+}
+
+// OpeningsOf returns the first opening of a field on each item.
+func (b *Book) OpeningsOf(field custodyv1.PrivateField) (map[ledger.ItemID]Opening, error) {
+	all := map[ledger.ItemID]Opening{}
+	text := openingText{Field: words.Of(field)}
+	return all, b.each(`SELECT event, item, salt, value FROM openings WHERE field = ? ORDER BY rowid DESC`,
+		[]any{&text.Event, &text.Item, &text.Salt, &text.Value}, func() error {
+			if o, err := text.parse(); err == nil {
+				all[o.Item] = o
+			}
+			return nil
+		}, text.Field)
+}

@@ -1,0 +1,250 @@
+package dealer
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Codes of a manifest that is refused.
+const (
+	ManifestAltered  fault.Code = "manifest-altered"
+	ManifestReplayed fault.Code = "manifest-replayed"
+	ManifestTooLarge fault.Code = "manifest-too-large"
+	ManifestStranger fault.Code = "manifest-from-stranger"
+)
+
+const (
+	fieldPrice       = custodyv1.PrivateField_PRIVATE_FIELD_PRICE
+	fieldInvoice     = custodyv1.PrivateField_PRIVATE_FIELD_INVOICE
+	fieldMemoNumber  = custodyv1.PrivateField_PRIVATE_FIELD_MEMO_NUMBER
+	fieldDescription = custodyv1.PrivateField_PRIVATE_FIELD_DESCRIPTION
+
+	textBytesMax   = 256 // of a name or number in a manifest
+	numberBytesMax = 64
+	lineFilesMax   = 20
+)
+
+// manifest is the private side of a shipment. Both books store it as JSON.
+type manifest struct {
+	Shipment string         `json:"shipment"`
+	From     ledger.PartyID `json:"from"`
+	To       ledger.PartyID `json:"to"`
+	Number   string         `json:"number,omitzero"`
+	Sender   book.Business  `json:"sender,omitzero"`
+	Lines    []manifestLine `json:"lines"`
+}
+
+type manifestLine struct {
+	Offer    ledger.EventID    `json:"offer"`
+	Item     ledger.ItemID     `json:"item"`
+	Openings []manifestOpening `json:"openings,omitzero"` // of all commitments of the offer
+	Stock    string            `json:"stock,omitzero"`
+	Name     string            `json:"name,omitzero"`
+	// Rate is for the eye. The receiver computes Total from the opened price.
+	Rate  string `json:"rate,omitzero"`
+	Total string `json:"total,omitzero"`
+	// Sealed opens the description of goods that were registered discreetly.
+	Sealed *manifestOpening `json:"sealed,omitzero"`
+	Files  []manifestFile   `json:"files,omitzero"`
+	Photo  bool             `json:"photo,omitzero"`
+}
+
+type manifestOpening struct {
+	Field custodyv1.PrivateField `json:"field"`
+	Salt  []byte                 `json:"salt"`
+	Value string                 `json:"value"`
+	// Event is the registration that a description belongs to. The item's id derives from it.
+	Event *ledger.SignedEvent `json:"event,omitzero"`
+}
+
+func (o manifestOpening) opens(event *ledger.Event) bool {
+	_, rejection := ledger.DecodeOpening(event, &custodyv1.Opening{Field: o.Field, Salt: o.Salt, Value: o.Value})
+	return rejection == nil
+}
+
+type manifestFile struct {
+	SHA256 string `json:"sha256"`
+	Name   string `json:"name"`
+}
+
+// byOffer works on a nil manifest too.
+func (m *manifest) byOffer() map[ledger.EventID]manifestLine {
+	lines := map[ledger.EventID]manifestLine{}
+	if m != nil {
+		for _, l := range m.Lines {
+			lines[l.Offer] = l
+		}
+	}
+	return lines
+}
+
+// manifestOf returns nil if the book has none.
+func (s *Service) manifestOf(shipment string) (*manifest, error) {
+	m := &manifest{}
+	if found, err := s.noted(book.Manifest, shipment, m); !found {
+		return nil, err
+	}
+	return m, nil
+}
+
+// noted decodes a note that is JSON.
+func (s *Service) noted(kind book.Kind, subject string, target any) (found bool, err error) {
+	text, err := s.Book.Note(kind, subject)
+	if text == "" || err != nil {
+		return false, err
+	}
+	if err := json.Unmarshal([]byte(text), target); err != nil {
+		return false, fmt.Errorf("private book %s: a note (%s) is damaged: %w", s.Book.Path, kind, err)
+	}
+	return true, nil
+}
+
+// jsonText encodes a value of this package's own types, which cannot fail.
+func jsonText(value any) string {
+	text, _ := json.Marshal(value)
+	return string(text)
+}
+
+// addManifests makes a manifest for each shipment among a request's offers.
+func (s *Service) addManifests(r *request, plans []*Plan) error {
+	byID := map[string]*manifest{}
+	for i, p := range plans {
+		offer, ok := p.body.(*custodyv1.Offer)
+		if !ok || p.listed == nil {
+			continue
+		}
+		event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, r.Events[i].Event)
+		if rejection != nil { // the ledger refuses it with the same reason
+			continue
+		}
+		id := book.ShipmentID(event, offer)
+		if byID[id] == nil {
+			sender, err := s.Book.Business()
+			if err != nil {
+				return err
+			}
+			byID[id] = &manifest{Shipment: id, From: event.Party, To: partyOf(offer.To), Number: p.number, Sender: sender}
+			r.Manifests = append(r.Manifests, byID[id])
+		}
+		line := *p.listed
+		line.Offer, line.Item = event.ID, p.Item
+		for _, o := range r.Events[i].Change.Openings {
+			line.Openings = append(line.Openings, manifestOpening{Field: o.Field, Salt: o.Salt[:], Value: o.Value})
+		}
+		byID[id].Lines = append(byID[id].Lines, line)
+		r.Events[i].Shipment = id
+	}
+	return nil
+}
+
+var hexHash = regexp.MustCompile(`^[0-9a-f]{64}$`)
+
+// shortText makes another's text one line of bounded length.
+func shortText(text string, bytesMax int) string {
+	text = words.OneLine(text)
+	return strings.ToValidUTF8(text[:min(len(text), bytesMax)], "")
+}
+
+// verified returns the lines of a received manifest that fit the shipment's offers, with their text made safe.
+// It leaves out lines whose offer the business has never seen, since they were withdrawn in the meantime.
+func (m *manifest) verified(offers []*book.Offer, rows map[ledger.ItemID]*book.Row) (*manifest, error) {
+	v := &manifest{Shipment: m.Shipment, From: m.From, To: m.To, Number: shortText(m.Number, numberBytesMax), Sender: book.Business{
+		Name: shortText(m.Sender.Name, textBytesMax), Address: shortText(m.Sender.Address, textBytesMax),
+		Telephone: shortText(m.Sender.Telephone, numberBytesMax),
+	}}
+	listed := m.byOffer()
+	for i, o := range offers {
+		line, ok := listed[o.Event.ID]
+		err := errors.New("it is missing")
+		if ok {
+			line, err = line.verified(o, m.Number, rows[line.Item])
+		}
+		if err != nil {
+			return nil, fault.New(ManifestAltered, "", "line %d does not fit the offer on the ledger: %w", i+1, err)
+		}
+		v.Lines = append(v.Lines, line)
+	}
+	return v, nil
+}
+
+// verified checks a line against its offer. row may be nil.
+func (l manifestLine) verified(o *book.Offer, number string, row *book.Row) (v manifestLine, err error) {
+	if l.Item != itemOf(o.Item.Item) {
+		return v, errors.New("it names other goods")
+	}
+	opened := map[custodyv1.PrivateField]string{}
+	for _, opening := range l.Openings {
+		if !opening.opens(o.Event) || opened[opening.Field] != "" {
+			return v, errors.New("its price or number is not the one that was signed")
+		}
+		opened[opening.Field] = opening.Value
+	}
+	if len(opened) != len(o.Event.Commitments) {
+		return v, errors.New("it lacks the price or number that was signed")
+	}
+	if cmp.Or(opened[fieldInvoice], opened[fieldMemoNumber], number) != number {
+		return v, errors.New("its number is not the one that was signed")
+	}
+	if l.Sealed != nil && !l.Sealed.describes(l.Item) {
+		return v, errors.New("its description is not the one that was registered")
+	}
+	v = manifestLine{
+		Offer: l.Offer, Item: l.Item, Openings: l.Openings, Sealed: l.Sealed, Photo: l.Photo,
+		Stock: shortText(l.Stock, numberBytesMax), Name: shortText(l.Name, textBytesMax),
+	}
+	row = cmp.Or(row, &book.Row{})
+	v.Rate, v.Total = linePrice(opened[fieldPrice], o.Part, row)
+	if rate, total := linePrice(shortText(l.Rate, numberBytesMax), o.Part, row); total != "" && total == v.Total {
+		v.Rate = rate
+	}
+	if v.Total == "" { // free text, as released scripts may send it
+		v.Total = shortText(opened[fieldPrice], numberBytesMax)
+	}
+	for _, f := range l.Files {
+		if !hexHash.MatchString(f.SHA256) {
+			return v, errors.New("a document has no hash")
+		}
+		v.Files = append(v.Files, manifestFile{f.SHA256, shortText(baseNamed(book.File{Name: f.Name}).Name, textBytesMax)})
+	}
+	return v, nil
+}
+
+func (o *manifestOpening) describes(item ledger.ItemID) bool {
+	if o.Event == nil || o.Field != fieldDescription {
+		return false
+	}
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, *o.Event)
+	return rejection == nil && ledger.NewItemID(event.ID, 0) == item && o.opens(event)
+}
+
+// linePrice returns the total of a line, and the price itself if that is per carat or each. A total is rounded
+// once for each line, half a cent up. It is empty if the price cannot be read or does not fit the goods.
+func linePrice(price string, part *custodyv1.Portion, row *book.Row) (rate, total string) {
+	count, micrograms := row.View.GetMatter().GetCount(), row.Micrograms
+	if part != nil {
+		if count = part.Count; micrograms > 0 {
+			micrograms = part.Micrograms
+		}
+		if count == 0 && strings.HasSuffix(price, each) {
+			return "", ""
+		}
+	}
+	cents, currency := worth(forAll(price, count), micrograms)
+	if currency == "" {
+		return "", ""
+	}
+	if strings.HasSuffix(price, each) || strings.HasSuffix(price, "/ct") {
+		rate = price
+	}
+	return rate, priceText(cents, currency)
+}

@@ -1,0 +1,494 @@
+package dealer
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// UnknownShipment is the code of a number or id that no shipment has.
+const UnknownShipment fault.Code = "unknown-shipment"
+
+// ShipmentKind says what a shipment does with the goods.
+type ShipmentKind string
+
+// The kinds. Other offers have the word of their mode, such as "loan".
+const (
+	SaleShipment    ShipmentKind = "sale"
+	MemoShipment    ShipmentKind = "memo"
+	ServiceShipment ShipmentKind = "service"
+	ReturnShipment  ShipmentKind = "return"
+	// MemoSaleShipment passes the title of goods that the receiver has on memo.
+	MemoSaleShipment ShipmentKind = "memo-to-sale"
+)
+
+// LineState is where a line of a shipment stands.
+type LineState string
+
+// The states. An accepted line of a memo, service or loan has one of the last six.
+const (
+	LineOpen      LineState = "open" // not answered yet
+	LineAccepted  LineState = "accepted"
+	LineDeclined  LineState = "declined"
+	LineWithdrawn LineState = "withdrawn"
+	LineEnded     LineState = "ended" // it lapsed, or ended in a way that this business cannot see
+
+	LineHeld      LineState = "held"      // the receiver has it
+	LineKept      LineState = "kept"      // the holder buys it, and waits for the title
+	LineInvoiced  LineState = "invoiced"  // the owner has offered the title
+	LineSold      LineState = "sold"      // to the holder
+	LineReturning LineState = "returning" // sent back, and not accepted yet
+	LineReturned  LineState = "returned"
+)
+
+var lineStates = []LineState{
+	LineOpen, LineHeld, LineKept, LineInvoiced, LineReturning, LineAccepted, LineSold, LineReturned, LineDeclined, LineWithdrawn, LineEnded,
+}
+
+// Shipment is an invoice, memo or return: a group of offers on the ledger, with its private manifest.
+type Shipment struct {
+	ID       string         `json:"id"` // the same for sender and receiver; empty in a plan
+	Number   string         `json:"number,omitempty"`
+	Kind     ShipmentKind   `json:"kind"`
+	Incoming bool           `json:"incoming"`
+	Partner  ledger.PartyID `json:"partner"`
+	// PartnerName is from the address book, else the sender's own word, else the party's id.
+	PartnerName   string    `json:"partner_name"`
+	NameIsOwnWord bool      `json:"name_is_own_word,omitempty"`
+	At            time.Time `json:"at"`
+	AnswerBy      time.Time `json:"answer_by"`
+	Until         time.Time `json:"until,omitzero"` // when the goods are due back
+	// HasManifest is false while no prices, names or files have come.
+	HasManifest bool `json:"has_manifest"`
+	// Undelivered says why the receiver has not confirmed the manifest of a sent shipment.
+	Undelivered string          `json:"undelivered,omitempty"`
+	Lines       []*ShipmentLine `json:"lines"`
+	// Total has a sum for each currency. It leaves out lines that were declined or withdrawn, or have ended.
+	Total []string `json:"total"`
+
+	sender book.Business
+}
+
+// ShipmentLine is one item, or a part of one.
+type ShipmentLine struct {
+	Item  ledger.ItemID  `json:"item"` // as offered; requests name a line by this or by Received
+	Offer ledger.EventID `json:"offer,omitzero"`
+	// Received is what the receiver got: Item, or the new item that a part became. It is zero until then.
+	Received    ledger.ItemID `json:"received,omitzero"`
+	Label       string        `json:"label"` // what this business calls it
+	SenderStock string        `json:"sender_stock,omitempty"`
+	Name        string        `json:"name,omitempty"`
+	Goods       string        `json:"goods"` // round diamond 1.01 ct
+	Report      string        `json:"report,omitempty"`
+	Treatments  string        `json:"treatments,omitempty"`
+	Part        string        `json:"part,omitempty"`  // 2.5 ct, if not all goes
+	Rate        string        `json:"rate,omitempty"`  // the price per carat or each, if it was given so
+	Price       string        `json:"price,omitempty"` // of the whole line
+	State       LineState     `json:"state"`
+	Short       bool          `json:"short,omitempty"` // less arrived than was sent
+	// SaleWaits marks memo goods that were sold to a customer, and wait for the title.
+	SaleWaits bool `json:"sale_waits,omitempty"`
+	// HasPhoto reports whether the book has a picture of Item.
+	HasPhoto bool           `json:"has_photo,omitempty"`
+	Files    []ShipmentFile `json:"files,omitempty"`
+	Alerts   []string       `json:"alerts,omitempty"` // advisories, and reports of theft and the like
+	// Service.Incoming sets the next three, for open lines.
+	Origin    []string `json:"origin,omitempty"`    // of each material, with who says so
+	Screening string   `json:"screening,omitempty"` // the verdict, if the business has rules or lists
+	NextStock string   `json:"next_stock,omitempty"`
+
+	offer *book.Offer
+	next  *book.Offer // the open return or title offer of accepted goods
+}
+
+// ShipmentFile is a document of a line. Book.File returns its content.
+type ShipmentFile struct {
+	SHA256 string `json:"sha256"`
+	Name   string `json:"name"`
+	// Kind is what the ledger has this hash as, such as "grading-report". It is empty if the ledger shows none.
+	Kind string `json:"kind,omitempty"`
+	// Included reports whether it goes with a planned shipment, or is in the book for a recorded one.
+	Included bool `json:"included"`
+}
+
+// Title names the shipment in a sentence: "invoice 2027-014 from North Gems".
+func (sh *Shipment) Title() string {
+	noun, way := string(sh.Kind), "to"
+	switch sh.Kind {
+	case SaleShipment, MemoSaleShipment:
+		if noun = "sale"; sh.Number != "" {
+			noun = "invoice"
+		}
+	case ServiceShipment:
+		noun = "service order"
+	}
+	if sh.Incoming {
+		way = "from"
+	}
+	return words.Join(" ", noun, sh.Number, way, sh.PartnerName)
+}
+
+// Handle returns what to type for the shipment: its number, else the start of its id.
+func (sh *Shipment) Handle() string { return cmp.Or(sh.Number, sh.ID[:min(len(sh.ID), 8)]) }
+
+// In returns the lines that are in one of the states.
+func (sh *Shipment) In(states ...LineState) []*ShipmentLine {
+	return slices.DeleteFunc(slices.Clone(sh.Lines), func(l *ShipmentLine) bool { return !slices.Contains(states, l.State) })
+}
+
+// Status counts the lines by state: "5 sold, 20 returned".
+func (sh *Shipment) Status() string {
+	var counts []string
+	for _, state := range lineStates {
+		if count := len(sh.In(state)); count > 0 {
+			counts = append(counts, fmt.Sprint(count, " ", state))
+		}
+	}
+	return strings.Join(counts, ", ")
+}
+
+// Settled reports whether nothing is left to do for either side.
+func (sh *Shipment) Settled() bool {
+	return len(sh.In(LineOpen, LineHeld, LineKept, LineInvoiced, LineReturning)) == 0
+}
+
+func (l *ShipmentLine) void() bool {
+	return l.State == LineDeclined || l.State == LineWithdrawn || l.State == LineEnded
+}
+
+// now returns the item that the line's goods are.
+func (l *ShipmentLine) now() ledger.ItemID { return cmp.Or(l.Received, l.Item) }
+
+func totalOfLines(lines []*ShipmentLine) []string {
+	total := sums{}
+	for _, l := range lines {
+		if !l.void() {
+			total.add(l.Price)
+		}
+	}
+	return total.texts()
+}
+
+// Shipments returns the latest shipments in and out, the latest first; all of them if limit is 0.
+// It asks no node, so the caller syncs first.
+func (s *Service) Shipments(limit int) ([]*Shipment, error) {
+	ids, err := s.Book.ShipmentIDs()
+	if err != nil {
+		return nil, err
+	}
+	if limit > 0 {
+		ids = ids[:min(limit, len(ids))]
+	}
+	r, err := s.shipmentReader()
+	all := make([]*Shipment, len(ids))
+	for i := 0; i < len(ids) && err == nil; i++ {
+		all[i], err = r.read(ids[i])
+	}
+	return all, err
+}
+
+// Shipment returns the shipment of an id. It asks no node.
+func (s *Service) Shipment(id string) (*Shipment, error) {
+	r, err := s.shipmentReader()
+	if err != nil {
+		return nil, err
+	}
+	return r.read(id)
+}
+
+// FindShipment returns the shipment that a person means: by its number, or the start of its id. Among
+// several it takes the only one that prefer accepts. prefer may be nil.
+func (s *Service) FindShipment(text string, prefer func(*Shipment) bool) (*Shipment, error) {
+	numbers, numbersErr := s.Book.ShipmentNumbers()
+	ids, err := s.Book.ShipmentIDs()
+	if err := cmp.Or(numbersErr, err); err != nil {
+		return nil, err
+	}
+	named := map[string]bool{}
+	for _, n := range numbers {
+		named[n.Shipment] = sameName(n.Number) == sameName(text)
+	}
+	var found, preferred []*Shipment
+	var choices []string
+	for _, id := range ids {
+		if !named[id] && (len(text) < 8 || !strings.HasPrefix(id, strings.ToLower(text))) {
+			continue
+		}
+		sh, err := s.Shipment(id)
+		if err != nil {
+			return nil, err
+		}
+		if found = append(found, sh); prefer != nil && prefer(sh) {
+			preferred = append(preferred, sh)
+		}
+		choices = append(choices, fmt.Sprintf("%.8s (%s)", id, sh.Title()))
+	}
+	switch {
+	case len(preferred) == 1:
+		return preferred[0], nil
+	case len(found) == 1:
+		return found[0], nil
+	case len(found) == 0:
+		return nil, fault.New(UnknownShipment, "", "%w: you have no shipment %.60q", ErrUnknown, text)
+	}
+	return nil, fault.New(fault.Invalid, "", "%.60q fits %d shipments; name one of them: %s", text, len(found), words.Some(choices, 5, "or"))
+}
+
+// shipmentReader holds what all shipments need of the book.
+type shipmentReader struct {
+	namer
+	keeping, sales, kinds map[string]string
+	files                 map[string]bool
+}
+
+func (s *Service) shipmentReader() (*shipmentReader, error) {
+	r := &shipmentReader{namer: s.namer(), files: map[string]bool{}}
+	var errs [3]error
+	r.keeping, errs[0] = s.Book.Notes(book.Keeping)
+	r.sales, errs[1] = s.Book.Notes(book.WaitingSale)
+	r.kinds, errs[2] = s.Book.Notes(book.DocumentKind)
+	files, err := s.Book.Files()
+	for _, f := range files {
+		r.files[f.SHA256] = true
+	}
+	return r, cmp.Or(cmp.Or(errs[:]...), err)
+}
+
+func (r *shipmentReader) read(id string) (*Shipment, error) {
+	offers, err := r.Book.OffersOf(id)
+	if err != nil || len(offers) == 0 {
+		return nil, cmp.Or[error](err, fault.New(UnknownShipment, "", "%w: you have no shipment %.60q", ErrUnknown, id))
+	}
+	m, err := r.manifestOf(id)
+	if err != nil {
+		return nil, err
+	}
+	sh := r.head(offers[0], m)
+	var items []ledger.ItemID
+	for _, o := range offers {
+		items = append(items, itemOf(o.Item.Item), o.Received)
+	}
+	rows, err := r.rowsOf(items)
+	if err != nil {
+		return nil, err
+	}
+	listed := m.byOffer()
+	for _, o := range offers {
+		sh.Lines = append(sh.Lines, r.lineOfOffer(o, listed[o.Event.ID], rows))
+	}
+	if lends(offers[0].Mode) {
+		if err := r.followLent(sh, items, rows); err != nil {
+			return nil, err
+		}
+	}
+	sh.Total = totalOfLines(sh.Lines)
+	if !sh.Incoming {
+		var p posting
+		_, err = r.noted(book.Unposted, id, &p)
+		sh.Undelivered = p.reason()
+	}
+	return sh, err
+}
+
+func lends(mode custodyv1.Mode) bool { return !movesTitle(mode) && mode != custodyv1.Mode_MODE_RETURN }
+
+func (s *Service) rowsOf(items []ledger.ItemID) (map[ledger.ItemID]*book.Row, error) {
+	rows, err := s.Book.Rows(book.WithID(items...))
+	byID := make(map[ledger.ItemID]*book.Row, len(rows))
+	for _, row := range rows {
+		byID[row.ID] = row
+	}
+	return byID, err
+}
+
+// head returns a shipment without lines. m may be nil.
+func (n namer) head(o *book.Offer, m *manifest) *Shipment {
+	sh := &Shipment{
+		ID: o.Shipment, Kind: ShipmentKind(words.Of(o.Mode)), Incoming: n.isMe(o.To), Partner: partyOf(o.To),
+		At: o.At, AnswerBy: time.UnixMilli(int64(o.ExpiresAtMs)), HasManifest: m != nil,
+	}
+	if sh.Incoming {
+		sh.Partner = o.Event.Party
+	}
+	if o.UntilMs != 0 {
+		sh.Until = time.UnixMilli(int64(o.UntilMs))
+	}
+	sh.PartnerName = n.party(sh.Partner)
+	if m != nil {
+		sh.Number, sh.sender = m.Number, m.Sender
+	}
+	if sh.Incoming && n.names[sh.Partner] == "" && sh.sender.Name != "" {
+		sh.PartnerName, sh.NameIsOwnWord = sh.sender.Name, true
+	}
+	return sh
+}
+
+func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows map[ledger.ItemID]*book.Row) *ShipmentLine {
+	l := &ShipmentLine{
+		Item: itemOf(o.Item.Item), Offer: o.Event.ID, Received: o.Received, offer: o,
+		SenderStock: listed.Stock, Name: listed.Name, Rate: listed.Rate, Price: listed.Total,
+		State: r.stateOf(o, rows), Short: o.Outcome == book.AcceptedShort,
+	}
+	l.Label = fmt.Sprintf("%.*s", shortDigits, l.Item)
+	if o.Part != nil {
+		l.Part = format.Portion(o.Part)
+	}
+	offered := rows[l.Item]
+	row := cmp.Or(offered, rows[l.Received])
+	if received := rows[l.Received]; received != nil && (r.isMe(o.To) || received.Stock != "") {
+		row = received
+	}
+	if row != nil {
+		l.describe(r.namer, row)
+		l.Label, l.HasPhoto = r.label(row), offered != nil && offered.HasPicture
+	}
+	for _, f := range listed.Files {
+		l.Files = append(l.Files, ShipmentFile{SHA256: f.SHA256, Name: f.Name, Kind: r.kinds[f.SHA256], Included: r.files[f.SHA256]})
+	}
+	return l
+}
+
+func (l *ShipmentLine) describe(n namer, row *book.Row) {
+	line := n.line(row)
+	l.Name, l.Goods, l.Report = cmp.Or(l.Name, words.OneLine(row.Name)), row.Stone, row.Report
+	l.Treatments = treatmentsOf(n.withParts(row.Copy, 0))
+	l.Alerts = slices.Concat(line.Alerts, line.Remarks)
+}
+
+// stateOf returns the state of an offer by itself.
+func (n namer) stateOf(o *book.Offer, rows map[ledger.ItemID]*book.Row) LineState {
+	switch o.Outcome {
+	case book.Accepted, book.AcceptedShort:
+		return LineAccepted
+	case book.Declined:
+		return LineDeclined
+	case book.Withdrawn:
+		return LineWithdrawn
+	}
+	row := rows[itemOf(o.Item.Item)]
+	listed := func(open *custodyv1.OpenOffer) bool { return bytes.Equal(open.EventId, o.Event.ID[:]) }
+	copyIsOlder := row != nil && !n.isMe(o.To) && row.View.LastIndex < o.Entry
+	lapsed := !o.GoodsLeft && int64(o.ExpiresAtMs) < n.now.UnixMilli()
+	if !lapsed && row != nil && (copyIsOlder || slices.ContainsFunc(row.View.OpenOffers, listed)) {
+		return LineOpen
+	}
+	return LineEnded
+}
+
+// followLent finds out what became of lent goods, by the later offers of them.
+func (r *shipmentReader) followLent(sh *Shipment, items []ledger.ItemID, rows map[ledger.ItemID]*book.Row) error {
+	offers, err := r.Book.OffersOn(items...)
+	if err != nil {
+		return err
+	}
+	later := map[ledger.ItemID][]*book.Offer{}
+	for _, o := range offers {
+		later[itemOf(o.Item.Item)] = append(later[itemOf(o.Item.Item)], o)
+	}
+	var told keepNotice
+	if _, err := r.noted(book.KeptByHolder, sh.ID, &told); err != nil {
+		return err
+	}
+	for _, l := range sh.In(LineAccepted) {
+		l.State, l.SaleWaits = LineHeld, r.sales[l.Offer.String()] != ""
+		if r.keeping[l.Offer.String()] != "" || slices.Contains(told.Offers, l.Offer) {
+			l.State = LineKept
+		}
+		r.follow(l, later[l.Received], rows)
+		if row := rows[l.Received]; l.State == LineHeld && row != nil && row.Place == book.Gone {
+			l.State = LineAccepted // it was worked into something else, or reclaimed
+		}
+	}
+	return nil
+}
+
+func (r *shipmentReader) follow(l *ShipmentLine, offers []*book.Offer, rows map[ledger.ItemID]*book.Row) {
+	holder := partyOf(l.offer.To)
+	for _, o := range offers {
+		returns := o.Mode == custodyv1.Mode_MODE_RETURN && o.Event.Party == holder
+		sells := o.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE && partyOf(o.To) == holder
+		if o.Entry <= l.offer.Entry || o.Part != nil || !returns && !sells {
+			continue
+		}
+		switch state := r.stateOf(o, rows); {
+		case state == LineAccepted && returns:
+			l.State, l.next = LineReturned, nil
+			return
+		case state == LineAccepted:
+			l.State, l.next = LineSold, nil
+			return
+		case state == LineOpen && returns:
+			l.State, l.next = LineReturning, o
+		case state == LineOpen:
+			l.State, l.next = LineInvoiced, o
+		}
+	}
+}
+
+// keepShipped copies an offer to or by the business, the answer to one, or the kind of a document.
+func (s *Service) keepShipped(t *book.Tx, event *ledger.Event, entry, atMs uint64, offers map[ledger.EventID]*custodyv1.Offer) {
+	switch body := event.Body.(type) {
+	case *custodyv1.Offer:
+		if event.Party == s.Book.Party || s.isMe(body.To) {
+			t.AddOffer(event, body, entry, atMs)
+		}
+	case *custodyv1.Accept:
+		outcome, item := book.Accepted, itemOf(body.Item.GetItem())
+		part := offers[ledger.EventID(body.Offer)].GetPart()
+		if part != nil {
+			item = ledger.NewItemID(event.ID, 0)
+		}
+		if got := body.Received; got != nil && (part == nil || got.Micrograms != part.Micrograms || got.Count < part.Count) {
+			outcome = book.AcceptedShort
+		}
+		t.AnswerOffer(ledger.EventID(body.Offer), outcome, atMs, item)
+	case *custodyv1.Attest:
+		keepDocumentKind(t, body)
+	case *custodyv1.Decline:
+		t.AnswerOffer(ledger.EventID(body.Offer), book.Declined, atMs, ledger.ItemID{})
+	case *custodyv1.Withdraw:
+		t.AnswerOffer(ledger.EventID(body.Offer), book.Withdrawn, atMs, ledger.ItemID{})
+	}
+}
+
+// ShipmentItems returns the goods of a shipment that the business can prove, for Declare, and the labels of
+// those that it cannot: the goods of others, and parts that a buyer has taken out of a parcel.
+func (s *Service) ShipmentItems(id string) (items []ledger.ItemID, leftOut []string, err error) {
+	sh, err := s.Shipment(id)
+	if err != nil {
+		return nil, nil, err
+	}
+	var all []ledger.ItemID
+	for _, l := range sh.Lines {
+		all = append(all, l.now())
+	}
+	rows, err := s.rowsOf(all)
+	for _, l := range sh.Lines {
+		row, sale := rows[l.now()], movesTitle(l.offer.Mode)
+		switch {
+		case l.void():
+		case row == nil, l.Part != "" && l.State == LineOpen: // the record would be of the whole parcel
+			leftOut = append(leftOut, l.Label)
+		case s.owns(row.View), l.State == LineSold, sale && (sh.Incoming || l.Part == ""):
+			items = append(items, l.now())
+		default:
+			leftOut = append(leftOut, l.Label)
+		}
+	}
+	if len(items) == 0 && err == nil {
+		err = fault.New(NothingToDeclare, "", "%s has no goods that you can prove: only an owner can, and a part of a parcel only its buyer",
+			telling.Capital(sh.Title()))
+	}
+	return items, leftOut, err
+}

@@ -1,0 +1,122 @@
+package dealer
+
+import (
+	"context"
+	"encoding/hex"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// laboratoryReports are the kinds of documents that go on to later buyers unasked. They name no business of the chain.
+var laboratoryReports = []string{
+	words.Of(custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT),
+	words.Of(custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT),
+	words.Of(custodyv1.DocumentKind_DOCUMENT_KIND_ASSAY),
+	words.Of(custodyv1.DocumentKind_DOCUMENT_KIND_SCREENING),
+}
+
+// keepDocumentKind copies the kind of a document from a history. A kind that names businesses is never
+// replaced, so nobody can make an invoice travel by filing its hash as a report.
+func keepDocumentKind(t *book.Tx, body *custodyv1.Attest) {
+	kind := words.Of(body.Kind)
+	t.AddDocumentKind(hex.EncodeToString(body.DocumentSha256), kind, !slices.Contains(laboratoryReports, kind))
+}
+
+// withSetItems returns an item and all that is set in it.
+func withSetItems(f *fetched) []ledger.ItemID {
+	items := []ledger.ItemID{f.ID}
+	for _, part := range f.parts {
+		items = append(items, withSetItems(part)...)
+	}
+	return items
+}
+
+// listContents adds documents and sealed descriptions to the manifest's lines of offers, and returns
+// for each plan the documents that could go. ticks is as in ShipmentRequest.
+func (s *Service) listContents(ctx context.Context, plans []*Plan, ticks map[string]bool) ([][]ShipmentFile, error) {
+	var items []ledger.ItemID
+	for _, p := range plans {
+		items = append(items, withSetItems(p.item)...)
+	}
+	kept, err := s.Book.FilesByItem(items)
+	if err != nil {
+		return nil, err
+	}
+	var kinds map[string]string
+	if len(kept) > 0 {
+		if kinds, err = s.Book.Notes(book.DocumentKind); err != nil {
+			return nil, err
+		}
+	}
+	unknown, files := maps.Clone(ticks), make([][]ShipmentFile, len(plans))
+	for i, p := range plans {
+		returns := p.body.(*custodyv1.Offer).Mode == custodyv1.Mode_MODE_RETURN
+		for _, item := range withSetItems(p.item) {
+			for _, f := range kept[item] {
+				if slices.ContainsFunc(files[i], func(other ShipmentFile) bool { return other.SHA256 == f.SHA256 }) {
+					continue
+				}
+				delete(unknown, f.SHA256)
+				fits := f.Bytes <= fileBytesMax && len(p.listed.Files) < lineFilesMax
+				goes, ticked := ticks[f.SHA256]
+				if goes && !fits {
+					return nil, fault.New(fault.Invalid, "documents", "%s cannot go with %s: a line takes %d documents of up to %d MiB",
+						f.Name, p.Line.Label, lineFilesMax, fileBytesMax>>20)
+				}
+				if !ticked {
+					goes = fits && !returns && slices.Contains(laboratoryReports, kinds[f.SHA256])
+				}
+				if files[i] = append(files[i], ShipmentFile{f.SHA256, f.Name, kinds[f.SHA256], goes}); goes {
+					p.listed.Files = append(p.listed.Files, manifestFile{f.SHA256, f.Name})
+				}
+			}
+		}
+	}
+	for sum := range unknown {
+		if ticks[sum] {
+			return nil, fault.New(fault.Invalid, "documents", "the document %.8s belongs to none of these goods", sum)
+		}
+	}
+	return files, s.listDescriptions(ctx, plans)
+}
+
+// listDescriptions opens the sealed descriptions of goods for their receiver.
+func (s *Service) listDescriptions(ctx context.Context, plans []*Plan) error {
+	sealed, err := s.Book.Notes(book.Sealed)
+	if err != nil || len(sealed) == 0 {
+		return err
+	}
+	opened, err := s.Book.OpeningsOf(fieldDescription)
+	if err != nil {
+		return err
+	}
+	return eachConcurrently(ctx, len(plans), func(ctx context.Context, i int) error {
+		p := plans[i]
+		if mode := p.body.(*custodyv1.Offer).Mode; sealed[p.Item.String()] == "" || !isPriced(mode) {
+			return nil
+		}
+		passedOn := &manifestOpening{}
+		if found, err := s.noted(book.SealedOpening, p.Item.String(), passedOn); found || err != nil {
+			p.listed.Sealed = passedOn
+			return err
+		}
+		o, ok := opened[p.Item]
+		if !ok {
+			return nil
+		}
+		for entry, err := range s.Client.History(ctx, p.Item, client.Linearizable) {
+			if err == nil && entry.Event.ID == o.Event {
+				p.listed.Sealed = &manifestOpening{Field: o.Field, Salt: o.Salt[:], Value: o.Value, Event: &entry.Event.Signed}
+			}
+			break // the registration comes first
+		}
+		return ctx.Err()
+	})
+}

@@ -1,0 +1,449 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Codes about the sale of memo goods to a customer.
+const (
+	SoldAlready fault.Code = "sold-already" // an error
+	SaleWaits   fault.Code = "sale-waits"   // a warning
+)
+
+// Settlement settles lines of a memo, or of other lent goods, from either side.
+//
+//	        the holder                                     the owner
+//	Return  sends held or kept lines back                  accepts returning lines
+//	Keep    asks for the title of held lines, and          passes the title of held or kept lines,
+//	        accepts that of invoiced ones                  at the memo's prices
+type Settlement struct {
+	Shipment     string // its id
+	Return, Keep []ledger.ItemID
+	Number       string // of the holder's return or the owner's invoice; empty for the next one
+}
+
+// Proposed returns the settlement that agrees to what the other side has done. It may be empty.
+func (sh *Shipment) Proposed() Settlement {
+	if sh.Incoming {
+		return Settlement{Shipment: sh.ID, Keep: itemsOf(sh.In(LineInvoiced))}
+	}
+	return Settlement{Shipment: sh.ID, Return: itemsOf(sh.In(LineReturning)), Keep: itemsOf(sh.In(LineKept))}
+}
+
+// PlanSettlement plans a settlement as one group. It syncs first.
+func (s *Service) PlanSettlement(ctx context.Context, r Settlement) (*ShipmentPlan, error) {
+	sh, err := s.syncedShipment(ctx, r.Shipment)
+	if err != nil {
+		return nil, err
+	}
+	switch {
+	case len(r.Return)+len(r.Keep) == 0:
+		return nil, fault.New(fault.Missing, "lines", "choose the lines of %s that are returned or kept (%s)", sh.Title(), sh.Status())
+	case len(r.Keep) > 0 && sh.Kind != MemoShipment:
+		return nil, fault.New(fault.Invalid, "keep", "only memo goods can be kept, and this is %s", sh.Title())
+	}
+	returnable, keepable := []LineState{LineReturning}, []LineState{LineHeld, LineKept}
+	if sh.Incoming {
+		returnable, keepable = keepable, []LineState{LineHeld, LineKept, LineInvoiced}
+	}
+	back, backErr := s.ticked(sh, r.Return, "returned", returnable...)
+	kept, err := s.ticked(sh, r.Keep, "kept", keepable...)
+	if err := cmp.Or(backErr, err); err != nil {
+		return nil, err
+	}
+	if at := slices.IndexFunc(back, func(l *ShipmentLine) bool { return slices.Contains(kept, l) }); at >= 0 {
+		return nil, fault.New(NamedTwice, "lines", "%s cannot be both returned and kept", back[at].Label)
+	}
+	p := &ShipmentPlan{Shipment: sh}
+	if sh.Incoming {
+		err = s.settleAsHolder(ctx, p, back, kept, r.Number)
+	} else {
+		err = s.settleAsOwner(ctx, p, back, kept, r.Number)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return p, nil
+}
+
+// sendOn adds to p a new shipment of some of its lines, and returns that shipment's number.
+func (s *Service) sendOn(ctx context.Context, p *ShipmentPlan, kind ShipmentKind, lines []*ShipmentLine, number string) (string, error) {
+	if len(lines) == 0 {
+		return "", nil
+	}
+	r := ShipmentRequest{Kind: kind, To: p.Partner, Number: number}
+	for _, l := range lines {
+		line := LineRequest{Item: l.Received}
+		if _, currency := Cents(l.Price); currency != "" && kind == MemoSaleShipment && !l.Short {
+			line.Price = l.Price
+		}
+		r.Lines = append(r.Lines, line)
+	}
+	next, err := s.planShipment(ctx, r, false)
+	if err != nil {
+		return "", err
+	}
+	p.plans, p.notes, p.Warnings = append(p.plans, next.plans...), append(p.notes, next.notes...), append(p.Warnings, next.Warnings...)
+	return next.Number, nil
+}
+
+// acceptNext adds to p the acceptance of the open returns or title offers of some of its lines.
+func (s *Service) acceptNext(ctx context.Context, p *ShipmentPlan, lines []*ShipmentLine) error {
+	byShipment := map[string][]*ShipmentLine{}
+	for _, l := range lines {
+		byShipment[l.next.Shipment] = append(byShipment[l.next.Shipment], l)
+	}
+	for _, id := range slices.Sorted(maps.Keys(byShipment)) {
+		next, err := s.Shipment(id)
+		if err != nil {
+			return err
+		}
+		open, err := s.ticked(next, itemsOf(byShipment[id]), "accepted", LineOpen)
+		if err != nil {
+			return err
+		}
+		agreed := map[ledger.ItemID]string{}
+		for _, l := range byShipment[id] {
+			agreed[l.Received] = l.Price
+		}
+		for _, l := range open {
+			if next.Kind == MemoSaleShipment && (l.Price == "" || l.Price != agreed[l.Item] || next.Partner != p.Partner) {
+				p.Warnings = append(p.Warnings, Warning{Code: PriceChanged, Message: fmt.Sprintf("%s is on %s with %s, and on the memo with %s.",
+					l.Label, next.Title(), cmp.Or(l.Price, "no price"), cmp.Or(agreed[l.Item], "no price"))})
+			}
+		}
+		if err := s.acceptLines(ctx, p, next, open, false); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Service) settleAsOwner(ctx context.Context, p *ShipmentPlan, back, kept []*ShipmentLine, number string) error {
+	if err := s.acceptNext(ctx, p, back); err != nil {
+		return err
+	}
+	invoice, err := s.sendOn(ctx, p, MemoSaleShipment, kept, number)
+	p.say("Settle", "Settled", p.Title()+": "+words.Join("; ", counted(back, "back in your stock", false), counted(kept, "sold on invoice "+invoice, true)))
+	return err
+}
+
+func (s *Service) settleAsHolder(ctx context.Context, p *ShipmentPlan, back, kept []*ShipmentLine, number string) error {
+	var bought, asked []*ShipmentLine
+	for _, l := range kept {
+		if l.State == LineInvoiced {
+			bought = append(bought, l)
+		} else {
+			asked = append(asked, l)
+			p.notes = append(p.notes, keepNotes(l.offer, true)...)
+		}
+	}
+	for _, l := range back {
+		if l.State == LineKept {
+			p.notes = append(p.notes, keepNotes(l.offer, false)...)
+		}
+	}
+	if err := s.acceptNext(ctx, p, bought); err != nil {
+		return err
+	}
+	number, err := s.sendOn(ctx, p, ReturnShipment, back, number)
+	p.say("Settle", "Settled", p.Title()+": "+words.Join("; ",
+		counted(back, "sent back on return "+number, false), counted(asked, "kept", true), counted(bought, "bought", false)))
+	if len(asked) > 0 {
+		p.Text += " What you keep is yours once " + p.PartnerName + " has invoiced it."
+	}
+	return err
+}
+
+func counted(lines []*ShipmentLine, what string, withTotal bool) string {
+	if len(lines) == 0 {
+		return ""
+	}
+	text := telling.Count(len(lines), "line") + " " + what
+	if withTotal {
+		text += words.After(" for ", strings.Join(totalOfLines(lines), " and "))
+	}
+	return text
+}
+
+// keepNotice tells the owner of a memo all that its holder keeps. The one with the highest Serial counts.
+type keepNotice struct {
+	Shipment string           `json:"shipment"`
+	Serial   int64            `json:"serial"`
+	Offers   []ledger.EventID `json:"offers"`
+}
+
+// keepSuffix follows a shipment's id in the name of the message with its keepNotice.
+const keepSuffix = " keep"
+
+// keepNotes mark the goods of a memo's offer as kept or not, and queue a keepNotice.
+func keepNotes(o *book.Offer, keep bool) []note {
+	mark := note{Kind: book.Keeping, Subject: o.Event.ID.String()}
+	if keep {
+		mark.Value = "yes"
+	}
+	return []note{mark, {Kind: book.Unposted, Subject: o.Shipment + keepSuffix}}
+}
+
+// waitingSale is the sale of memo goods to a customer. The book stores it as JSON.
+type waitingSale struct {
+	Item    ledger.ItemID `json:"item"`
+	Country string        `json:"country"`
+	Trade   book.Trade    `json:"trade"`
+	// Kept says that the goods were kept before the sale, and so stay kept if it is cancelled.
+	Kept bool `json:"kept,omitzero"`
+
+	offer *book.Offer
+}
+
+func (s *Service) waitingSales() (all []waitingSale, err error) {
+	notes, err := s.Book.Notes(book.WaitingSale)
+	if len(notes) == 0 || err != nil {
+		return nil, err
+	}
+	offers, err := s.Book.OffersNoted(book.WaitingSale)
+	for _, o := range offers {
+		sale := waitingSale{offer: o}
+		if json.Unmarshal([]byte(notes[o.Event.ID.String()]), &sale) == nil {
+			all = append(all, sale)
+		}
+	}
+	return all, err
+}
+
+// checkNotSold refuses goods whose sale to a customer waits in the book.
+func (s *Service) checkNotSold(items ...ledger.ItemID) error {
+	sales, err := s.waitingSales()
+	for _, sale := range sales {
+		if slices.Contains(items, sale.Item) {
+			return fault.New(SoldAlready, "", "%s was sold to %s on %s; that sale waits for the owner's invoice",
+				s.ItemName(sale.Item), cmp.Or(words.OneLine(sale.Trade.Name), "a customer"), day(sale.Trade.At)).With("item", s.ItemName(sale.Item))
+		}
+	}
+	return err
+}
+
+// MemoOf returns the memo on which the business holds an item, and its line; nil if there is none. It asks no node.
+func (s *Service) MemoOf(item ledger.ItemID) (*Shipment, *ShipmentLine, error) {
+	offers, err := s.Book.OffersOn(item)
+	for _, o := range slices.Backward(offers) {
+		if o.Mode != custodyv1.Mode_MODE_MEMO || !s.isMe(o.To) || o.Received != item {
+			continue
+		}
+		sh, err := s.Shipment(o.Shipment)
+		if err != nil {
+			return nil, nil, err
+		}
+		for _, l := range sh.In(LineHeld, LineKept, LineInvoiced) {
+			if l.Received == item {
+				return sh, l, nil
+			}
+		}
+		break
+	}
+	return nil, nil, err
+}
+
+// PlanMemoSale plans selling memo goods to a customer. The sale waits in the book, and the owner is asked for
+// the title at the memo's price. Neither this nor its CommitShipment needs the key, or a node once the country is known.
+func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale Sale) (*ShipmentPlan, error) {
+	sh, l, err := s.MemoOf(item)
+	if err := cmp.Or(err, s.checkNotSold(item)); err != nil {
+		return nil, err
+	}
+	plans, err := s.plansFromCopy(ctx, []ledger.ItemID{item})
+	if err != nil {
+		return nil, err
+	}
+	line := plans[0]
+	switch {
+	case sh == nil || !s.holds(line.Line.View):
+		return nil, fault.New(NotOnMemo, "", "%s is not with you on memo: %s", line.Line.Title(), line.Line.Status)
+	case sale.Count != 0 && sale.Count != max(line.Line.View.GetMatter().GetCount(), 1):
+		return nil, fault.New(fault.Invalid, "part", "a line of a memo is sold as a whole; keep %s first, then sell some of it", l.Label)
+	}
+	if sale.Country, err = s.saleCountry(ctx, sale.Country); err != nil {
+		return nil, err
+	}
+	s.warnOfMember(line, sale.Customer)
+	if err := cmp.Or(s.addSale(line, sale), s.warnFromCopy(ctx, line)); err != nil {
+		return nil, err
+	}
+	waiting := waitingSale{Item: item, Country: sale.Country, Trade: *line.change.Trade, Kept: l.State == LineKept}
+	waiting.Trade.At = cmp.Or(waiting.Trade.At, s.Now())
+	buying := fmt.Sprintf("You buy it on %s%s; the sale waits in your book until it is invoiced.", sh.Title(), words.After(" for ", l.Price))
+	return &ShipmentPlan{
+		Shipment: sh, Question: line.Question, Text: line.Text + " " + buying,
+		Warnings: append(line.Warnings, Warning{Code: SaleWaits, Routine: true, Message: buying}),
+		notes:    append(keepNotes(l.offer, true), note{Kind: book.WaitingSale, Subject: l.Offer.String(), Value: jsonText(waiting)}),
+	}, nil
+}
+
+// CancelMemoSale takes back a sale that still waits in the book, and tells the owner.
+func (s *Service) CancelMemoSale(ctx context.Context, item ledger.ItemID) error {
+	sales, err := s.waitingSales()
+	at := slices.IndexFunc(sales, func(sale waitingSale) bool { return sale.Item == item })
+	if at < 0 {
+		return cmp.Or[error](err, fault.New(fault.Invalid, "", "no sale of %s waits in your book", s.ItemName(item)))
+	}
+	o := sales[at].offer
+	if err := s.writeNotes(append(keepNotes(o, sales[at].Kept), note{Kind: book.WaitingSale, Subject: o.Event.ID.String()})...); err != nil {
+		return err
+	}
+	s.post(ctx)
+	return nil
+}
+
+// withWaitingSales adds the sales that wait for the title to a list of sales.
+func (s *Service) withWaitingSales(all []book.Trade) ([]book.Trade, error) {
+	sales, err := s.waitingSales()
+	for _, sale := range sales {
+		t := sale.Trade
+		t.Item, t.Event, t.Note = sale.Item, sale.offer.Event.ID, words.Join("; ", t.Note, "memo goods: waits for the owner's invoice")
+		for i := range t.Payments {
+			t.Payments[i].At = cmp.Or(t.Payments[i].At, t.At)
+		}
+		all = append(all, t)
+	}
+	slices.SortStableFunc(all, func(a, b book.Trade) int { return a.At.Compare(b.At) })
+	return all, err
+}
+
+// FinishSales records the waiting sales of goods that the business owns by now, and describes them.
+// It is for a caller that has the key; Sync does it unasked on the computer that made the sale.
+func (s *Service) FinishSales(ctx context.Context) (string, error) {
+	return s.releaseWaiting(ctx, false)
+}
+
+func (s *Service) releaseWaiting(ctx context.Context, unasked bool) (string, error) {
+	sales, err := s.waitingSales()
+	var plans []*Plan
+	for _, sale := range sales {
+		if unasked && !sale.offer.KeptHere { // two computers would sign two sales
+			continue
+		}
+		p, err := s.newPlan(ctx, Target{Item: sale.Item})
+		if err != nil || p.Line.State != InStock || unasked && len(p.Line.Alerts) > 0 {
+			continue
+		}
+		p.say("Record the sale of", "Recorded the sale of")
+		p.body = &custodyv1.Release{Item: p.ref, Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: sale.Country}
+		p.change = change{Trade: &sale.Trade, Notes: []note{{Kind: book.WaitingSale, Subject: sale.offer.Event.ID.String()}}}
+		p.waited = true
+		plans = append(plans, p)
+	}
+	if len(plans) == 0 || err != nil {
+		return "", err
+	}
+	results, err := s.Commit(ctx, Approval{}, plans...)
+	var texts []string
+	for _, r := range results {
+		texts = append(texts, r.Text)
+	}
+	return strings.Join(texts, " "), err
+}
+
+// finishKept accepts the title of goods that this computer agreed to buy, and records the sales that waited for it.
+// It signs only if the key opens without a question, the price is the memo's and nothing speaks against the goods.
+func (s *Service) finishKept(ctx context.Context) (signed bool, err error) {
+	offers, err := s.Book.OffersNoted(book.Keeping)
+	if len(offers) == 0 || err != nil || s.Secret == nil {
+		return false, err
+	}
+	memos := map[string]bool{}
+	for _, o := range offers {
+		memos[o.Shipment] = memos[o.Shipment] || o.KeptHere
+	}
+	var done []note
+	saleIsDue := false
+	for id, here := range memos {
+		if !here {
+			continue
+		}
+		sh, err := s.Shipment(id)
+		if err != nil {
+			return signed, err
+		}
+		for _, l := range sh.In(LineSold, LineReturned) {
+			saleIsDue = saleIsDue || l.SaleWaits
+			if !l.SaleWaits && slices.ContainsFunc(offers, func(o *book.Offer) bool { return o.Event.ID == l.Offer }) {
+				done = append(done, note{Kind: book.Keeping, Subject: l.Offer.String()})
+			}
+		}
+		agreed := slices.DeleteFunc(sh.In(LineInvoiced), func(l *ShipmentLine) bool {
+			return !slices.ContainsFunc(offers, func(o *book.Offer) bool { return o.Event.ID == l.Offer && o.KeptHere })
+		})
+		if len(agreed) == 0 || s.Secret() == nil {
+			continue
+		}
+		p := &ShipmentPlan{Shipment: sh}
+		if err := s.acceptNext(ctx, p, agreed); err != nil || slices.ContainsFunc(p.Warnings, needsPerson) {
+			continue
+		}
+		if _, err := s.Commit(ctx, Approval{Accepted: p.Codes()}, p.plans...); err != nil {
+			return signed, err
+		}
+		signed, saleIsDue = true, true
+	}
+	if saleIsDue && s.Secret() != nil {
+		text, err := s.releaseWaiting(ctx, true)
+		if signed = signed || text != ""; err != nil {
+			return signed, err
+		}
+	}
+	return signed, s.writeNotes(done...)
+}
+
+func needsPerson(w Warning) bool { return w.Code != MixedCurrencies }
+
+// declinedShown is for how long the inbox shows what a receiver declined.
+const declinedShown = 7 * 24 * time.Hour
+
+// ShipmentNotices returns a sentence for each thing about shipments that the inbox should show: what was
+// declined, what a holder keeps, sales that wait, and mail that was refused or could not be sent.
+func (s *Service) ShipmentNotices() (notices []string, err error) {
+	n := s.namer()
+	declined, declinedErr := s.Book.DeclinedSince(n.now.Add(-declinedShown))
+	byPartner := map[ledger.PartyID][]string{}
+	for _, o := range declined {
+		if !s.isMe(o.To) && !o.GoodsLeft { // such an offer stays in the inbox by itself
+			byPartner[partyOf(o.To)] = append(byPartner[partyOf(o.To)], s.ItemName(itemOf(o.Item.Item)))
+		}
+	}
+	for partner, labels := range byPartner {
+		notices = append(notices, n.party(partner)+" declined "+words.Some(labels, 12, "and")+".")
+	}
+	told, toldErr := s.Book.Notes(book.KeptByHolder)
+	for id, text := range told {
+		var notice keepNotice
+		if json.Unmarshal([]byte(text), &notice) != nil || !s.Book.AnyStillLent(notice.Offers) {
+			continue
+		}
+		if sh, err := s.Shipment(id); err == nil && len(sh.In(LineKept)) > 0 {
+			notices = append(notices, fmt.Sprintf("%s keeps %s of memo %s, and waits for your invoice.", sh.PartnerName, labelsOf(sh.In(LineKept)), sh.Handle()))
+		}
+	}
+	sales, err := s.waitingSales()
+	for _, sale := range sales {
+		notices = append(notices, fmt.Sprintf("The sale of %s to %s is not on the ledger yet: its memo from %s must be settled first.",
+			s.ItemName(sale.Item), cmp.Or(words.OneLine(sale.Trade.Name), "a customer"), n.party(sale.offer.Event.Party)))
+	}
+	mail, mailErr := n.mailNotices()
+	notices = append(notices, mail...)
+	slices.Sort(notices)
+	return notices, cmp.Or(declinedErr, toldErr, err, mailErr)
+}

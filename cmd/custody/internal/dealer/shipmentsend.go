@@ -1,0 +1,376 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Codes of warnings about a shipment.
+const (
+	NoPrice         fault.Code = "no-price"
+	MixedCurrencies fault.Code = "mixed-currencies"
+	NoManifest      fault.Code = "no-manifest"
+	PriceChanged    fault.Code = "price-changed"
+)
+
+// ShipmentRequest sends goods to one member.
+type ShipmentRequest struct {
+	Kind   ShipmentKind
+	To     ledger.PartyID // may be zero for a return, and for a sale of memo goods
+	Number string         // empty for the next one
+	Until  time.Time      // of a memo or service
+	Lines  []LineRequest
+	// Documents ticks or unticks files by their hash. Of the others, only laboratory reports go.
+	Documents map[string]bool
+}
+
+// LineRequest is one line to send.
+type LineRequest struct {
+	Item ledger.ItemID
+	Part *custodyv1.Portion // as stocklist.PortionOrCount returns it; nil for all
+	// Price is a total, per carat or each, as ParsePrice returns it. For a sale or memo, empty means the asking price.
+	Price string
+}
+
+// ShipmentPlan is a checked action on a shipment, not signed yet.
+type ShipmentPlan struct {
+	// Shipment is what will be sent, or what is answered or settled.
+	*Shipment
+	Question, Text string
+	Warnings       []Warning // each must be accepted in CommitShipment
+
+	plans []*Plan
+	notes []note // written with the events, or alone
+}
+
+// Codes returns the codes of the warnings.
+func (p *ShipmentPlan) Codes() (codes []fault.Code) {
+	for _, w := range p.Warnings {
+		codes = append(codes, w.Code)
+	}
+	return codes
+}
+
+// add takes in the plan of one line, unless the ledger would refuse it.
+func (p *ShipmentPlan) add(line *Plan) error {
+	p.plans, p.Warnings = append(p.plans, line), append(p.Warnings, line.Warnings...)
+	return line.Obstacle
+}
+
+func (p *ShipmentPlan) say(verb, past, rest string) {
+	p.Question, p.Text = verb+" "+rest+"?", past+" "+rest+"."
+}
+
+// ShipmentResult is a ShipmentPlan that was carried out.
+type ShipmentResult struct {
+	Shipment string // its id
+	Text     string
+	Results  []*Result // one for each event
+}
+
+// CommitShipment is Commit for a ShipmentPlan. It then posts what the other side needs; if that fails, Sync retries.
+func (s *Service) CommitShipment(ctx context.Context, approval Approval, p *ShipmentPlan) (*ShipmentResult, error) {
+	for _, w := range p.Warnings {
+		if !slices.Contains(approval.Accepted, w.Code) {
+			return nil, &fault.Error{Code: w.Code, Field: w.Field, Values: w.Values, Err: fmt.Errorf("%s", w.Message)}
+		}
+	}
+	if len(p.plans) == 0 {
+		if err := s.writeNotes(p.notes...); err != nil {
+			return nil, err
+		}
+		s.post(ctx)
+		return &ShipmentResult{Shipment: p.ID, Text: p.Text}, nil
+	}
+	first := *p.plans[0]
+	first.change.Notes = slices.Concat(first.change.Notes, p.notes)
+	first.Whole = &Whole{Shipment: p.ID, Text: p.Text}
+	results, err := s.Commit(ctx, approval, slices.Concat([]*Plan{&first}, p.plans[1:])...)
+	if err != nil {
+		return nil, err
+	}
+	if !slices.ContainsFunc(p.plans, func(line *Plan) bool { return line.completesSale }) {
+		return shipmentResult(results), nil
+	}
+	result := shipmentResult(results)
+	sold, _ := s.releaseWaiting(ctx, false) // the sales stay in the inbox, and Sync retries
+	result.Text = words.Join(" ", result.Text, sold)
+	return result, nil
+}
+
+// ReplayShipment is Replay for CommitShipment.
+func (s *Service) ReplayShipment(ctx context.Context, approval Approval) (*ShipmentResult, error) {
+	results, err := s.Replay(ctx, approval)
+	if len(results) == 0 {
+		return nil, err
+	}
+	s.post(ctx)
+	return shipmentResult(results), err
+}
+
+// Whole describes the action that an event is the first of.
+type Whole struct {
+	Shipment string `json:"shipment,omitzero"` // empty for a new one
+	Text     string `json:"text"`
+}
+
+func shipmentResult(results []*Result) *ShipmentResult {
+	whole := cmp.Or(results[0].Whole, &Whole{Text: results[0].Text})
+	return &ShipmentResult{Shipment: cmp.Or(whole.Shipment, results[0].Shipment), Text: whole.Text, Results: results}
+}
+
+var shipmentModes = map[ShipmentKind]custodyv1.Mode{
+	SaleShipment: custodyv1.Mode_MODE_SALE, MemoShipment: custodyv1.Mode_MODE_MEMO, ServiceShipment: custodyv1.Mode_MODE_SERVICE,
+	ReturnShipment: custodyv1.Mode_MODE_RETURN, MemoSaleShipment: custodyv1.Mode_MODE_MEMO_TO_SALE,
+}
+
+var firstNumbers = map[ShipmentKind]string{
+	SaleShipment: "INV-0000", MemoSaleShipment: "INV-0000", MemoShipment: "MEMO-0000", ServiceShipment: "JOB-0000", ReturnShipment: "RET-0000",
+}
+
+// NextShipmentNumber continues the business's series for a kind of shipment.
+func (s *Service) NextShipmentNumber(kind ShipmentKind) (string, error) {
+	start := firstNumbers[kind]
+	if start == "" {
+		return "", fault.New(fault.Invalid, "kind", "%.40q: expected sale, memo, service or return", kind)
+	}
+	numbers, err := s.Book.ShipmentNumbers()
+	if err != nil {
+		return "", err
+	}
+	series, err := s.Book.Notes(book.NumberSeries)
+	var used []string
+	taken := map[string]bool{}
+	for _, n := range numbers {
+		if n.Own {
+			if taken[sameName(n.Number)] = true; series[n.Number] == start {
+				used = append(used, n.Number)
+			}
+		}
+	}
+	if err == nil && start == firstNumbers[SaleShipment] { // invoices to customers may be of the same series
+		var sales []book.Trade
+		sales, err = s.Book.Trades(book.Sales)
+		for _, sale := range sales {
+			if !taken[sameName(sale.Invoice)] && sale.Invoice != "" {
+				taken[sameName(sale.Invoice)], used = true, slices.Insert(used, 0, sale.Invoice)
+			}
+		}
+	}
+	next := continueSeries(used, start, len(taken)+1)
+	return next[slices.IndexFunc(next, func(number string) bool { return !taken[sameName(number)] })], err
+}
+
+// shipmentNumber checks a typed number, or proposes one.
+func (s *Service) shipmentNumber(kind ShipmentKind, typed string) (string, error) {
+	number := words.OneLine(typed)
+	if number == "" {
+		return s.NextShipmentNumber(kind)
+	}
+	if len(number) > numberBytesMax {
+		return "", fault.New(fault.Invalid, "number", "%.40q...: expected a number of at most %d letters and digits", number, numberBytesMax)
+	}
+	numbers, err := s.Book.ShipmentNumbers()
+	for _, n := range numbers {
+		if !n.Own || sameName(n.Number) != sameName(number) {
+			continue
+		}
+		if sh, err := s.Shipment(n.Shipment); err == nil && len(sh.In(LineWithdrawn, LineEnded, LineDeclined)) < len(sh.Lines) {
+			return "", fault.New(fault.Invalid, "number", "%q is the number of your %s; choose another one", number, sh.Title())
+		}
+	}
+	return number, err
+}
+
+// PlanShipment plans sending goods, all or none. It syncs first.
+func (s *Service) PlanShipment(ctx context.Context, r ShipmentRequest) (*ShipmentPlan, error) {
+	if len(r.Lines) == 0 || len(r.Lines) > PlansMax {
+		return nil, fault.New(fault.Invalid, "lines", "%d lines: expected 1 to %d in one shipment", len(r.Lines), PlansMax)
+	}
+	if err := s.Sync(ctx); err != nil {
+		return nil, err
+	}
+	return s.planShipment(ctx, r, true)
+}
+
+func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPrices bool) (*ShipmentPlan, error) {
+	terms := Sending{OfferTerms: client.OfferTerms{To: r.To, Mode: shipmentModes[r.Kind], Until: r.Until}}
+	if terms.Mode == 0 {
+		return nil, fault.New(fault.Invalid, "kind", "%.40q: expected sale, memo, service or return", r.Kind)
+	}
+	number, err := s.shipmentNumber(r.Kind, r.Number)
+	if err := cmp.Or(terms.Check(), err); err != nil {
+		return nil, err
+	}
+	items := make([]ledger.ItemID, len(r.Lines))
+	for i, l := range r.Lines {
+		items[i] = l.Item
+	}
+	plans, err := s.plansFromCopy(ctx, items)
+	if err != nil {
+		return nil, err
+	}
+	n := s.namer()
+	sh := &Shipment{Number: number, Kind: r.Kind, At: n.now, Until: r.Until, HasManifest: true}
+	p := &ShipmentPlan{Shipment: sh, notes: []note{{Kind: book.NumberSeries, Subject: number, Value: firstNumbers[r.Kind]}}}
+	terms.To = cmp.Or(terms.To, otherSide(terms.Mode, plans[0].Line.View))
+	if movesTitle(terms.Mode) {
+		terms.Invoice = number
+	}
+	if err := s.checkNotSold(items...); err != nil {
+		return nil, err
+	}
+	for i, line := range plans {
+		l, err := n.planLine(ctx, line, r.Lines[i], terms, askingPrices)
+		if err != nil {
+			return nil, err
+		}
+		line.number, line.private[numberField(terms.Mode)] = number, number
+		if err := p.add(line); err != nil {
+			return nil, err
+		}
+		sh.Lines = append(sh.Lines, l)
+	}
+	files, err := s.listContents(ctx, plans, r.Documents)
+	if err != nil {
+		return nil, err
+	}
+	for i, l := range sh.Lines {
+		l.Files = files[i]
+	}
+	sh.Partner, sh.PartnerName, sh.AnswerBy, sh.Total = terms.To, n.party(terms.To), plans[0].Due, totalOfLines(sh.Lines)
+	p.warnOfPrices(sh.Lines, terms.Mode)
+	s.warnIfAdvisoriesBehind(p)
+	p.say("Send", "Sent", sh.Title()+": "+linesText(sh.Lines))
+	return p, nil
+}
+
+func numberField(mode custodyv1.Mode) custodyv1.PrivateField {
+	if movesTitle(mode) {
+		return fieldInvoice
+	}
+	return fieldMemoNumber
+}
+
+func linesText(lines []*ShipmentLine) string {
+	return words.Join(", ", telling.Count(len(lines), "line"), strings.Join(totalOfLines(lines), " and "))
+}
+
+func labelsOf(lines []*ShipmentLine) string {
+	labels := make([]string, len(lines))
+	for i, l := range lines {
+		labels[i] = l.Label
+	}
+	return words.Some(labels, 8, "and")
+}
+
+func isPriced(mode custodyv1.Mode) bool { return movesTitle(mode) || mode == custodyv1.Mode_MODE_MEMO }
+
+func (p *ShipmentPlan) warnOfPrices(lines []*ShipmentLine, mode custodyv1.Mode) {
+	unpriced := slices.DeleteFunc(slices.Clone(lines), func(l *ShipmentLine) bool { return l.Price != "" })
+	if len(unpriced) > 0 && isPriced(mode) {
+		p.Warnings = append(p.Warnings, Warning{Code: NoPrice, Routine: true, Message: "There is no price for " + labelsOf(unpriced) + "."})
+	}
+	if total := totalOfLines(lines); len(total) > 1 {
+		p.Warnings = append(p.Warnings, Warning{
+			Code: MixedCurrencies, Routine: true, Message: "The prices are in several currencies, which are totalled apart: " + strings.Join(total, " and ") + ".",
+		})
+	}
+}
+
+func (s *Service) warnIfAdvisoriesBehind(p *ShipmentPlan) {
+	if behind, _ := s.Book.AdvisoriesBehind(); behind {
+		p.Warnings = append(p.Warnings, Warning{
+			Code: GoodsInDoubt, Routine: true, Message: "New recalls and other advisories could not be checked; look at the goods again later.",
+		})
+	}
+}
+
+// plansFromCopy starts a plan for each item from the book's copy, which takes no call for an item.
+// Commit reads each item again before it signs.
+func (s *Service) plansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*Plan, error) {
+	rows, err := s.rowsOf(items)
+	if err != nil {
+		return nil, err
+	}
+	n, plans, seen := s.namer(), make([]*Plan, len(items)), map[ledger.ItemID]bool{}
+	for i, item := range items {
+		row := rows[item]
+		if row == nil {
+			return nil, fault.New(UnknownItem, "lines", "%w: %s is not among your goods", ErrUnknown, item)
+		}
+		p := &Plan{
+			item: s.withParts(row.Copy, 0), Line: n.line(row), private: map[custodyv1.PrivateField]string{},
+			ref: &custodyv1.ItemRef{Item: item[:], Prev: row.View.Prev},
+		}
+		p.Item, p.Line.Label, p.Line.Treatments = item, s.label(row), treatmentsOf(p.item)
+		if seen[item] {
+			return nil, fault.New(NamedTwice, "lines", "%s is on two lines; make them one", p.Line.Title())
+		}
+		plans[i], seen[item] = p, true
+	}
+	return plans, ctx.Err()
+}
+
+// warnFromCopy warns of the advisories that the last sync found, and of numbers that other goods have too.
+func (s *Service) warnFromCopy(ctx context.Context, p *Plan) error {
+	var doubts []string
+	for _, a := range p.Line.Advisories.Counted {
+		doubts = appendOnce(doubts, advisoryText(a))
+	}
+	for _, a := range p.Line.Advisories.Unconfirmed {
+		doubts = appendOnce(doubts, UnconfirmedText(a))
+	}
+	p.warnOfDoubts(doubts)
+	_, err := s.findDuplicates(ctx, p)
+	return err
+}
+
+func (n namer) planLine(ctx context.Context, p *Plan, r LineRequest, o Sending, askingPrice bool) (l *ShipmentLine, err error) {
+	if o.Part, err = n.completePortion(ctx, p, "part", r.Part); err != nil {
+		return nil, fmt.Errorf("%s: %w", p.Line.Label, err)
+	}
+	if m := p.Line.View.GetMatter(); o.Part != nil && o.Part.Micrograms == m.GetMicrograms() && cmp.Or(o.Part.Count, m.GetCount()) == m.GetCount() {
+		o.Part = nil
+	}
+	l = &ShipmentLine{Item: p.Item, Label: p.Line.Label, SenderStock: p.Line.Stock, State: LineOpen, HasPhoto: p.Line.HasPicture}
+	l.describe(n, &p.Line.Row)
+	if o.Part != nil {
+		l.Part = format.Portion(o.Part)
+	}
+	l.Rate, l.Price = linePrice(r.Price, o.Part, &p.Line.Row)
+	if r.Price != "" && l.Price == "" {
+		return nil, fault.New(fault.Invalid, "price", "%s: %.40q does not fit these goods; give the price of the whole line", l.Label, r.Price)
+	}
+	if r.Price == "" && askingPrice && isPriced(o.Mode) {
+		asking, _ := ParsePrice(p.Line.Price)
+		if rate, total := linePrice(asking, o.Part, &p.Line.Row); rate != "" || o.Part == nil { // else it is for more than goes
+			l.Rate, l.Price = rate, total
+		}
+	}
+	o.Price = l.Price
+	if err := n.offer(ctx, p, o); err != nil {
+		return nil, err
+	}
+	p.listed.Rate = l.Rate
+	if p.Obstacle == nil && p.Line.State == Sent {
+		n.expect(ctx, p, ledger.OfferOpen, Sent)
+	}
+	if o.Mode == custodyv1.Mode_MODE_RETURN {
+		return l, nil
+	}
+	return l, n.warnFromCopy(ctx, p)
+}
