@@ -87,6 +87,7 @@ type Config struct {
 	Log     LogConfig     `yaml:"log"`
 	Raft    RaftConfig    `yaml:"raft"`
 	Limits  LimitsConfig  `yaml:"limits"`
+	Mailbox MailboxConfig `yaml:"mailbox"`
 
 	localReadsSaid bool // the file says local_reads
 }
@@ -157,6 +158,7 @@ func DefaultConfig() Config {
 		WitnessWait:    cosign.WitnessWaitDefault,
 		Tracing:        TracingConfig{SamplePercent: 100},
 		Log:            LogConfig{Level: "info", Format: "text"},
+		Mailbox:        defaultMailbox(),
 		Raft: RaftConfig{
 			HeartbeatTimeout: 500 * time.Millisecond,
 			WriteTimeout:     5 * time.Second,
@@ -257,6 +259,14 @@ func (c Config) problems() []problem {
 	between(require, "witness_wait", c.WitnessWait, time.Millisecond, cosign.WitnessWaitMax)
 	list = append(list, witnessProblems(c.Witnesses)...)
 	require(c.Tracing.Endpoint == "" || isHTTPAddress(c.Tracing.Endpoint), "tracing.endpoint", "%.80q is not an address such as http://127.0.0.1:4318", c.Tracing.Endpoint)
+	if m := c.Mailbox; m.Enabled {
+		between(require, "mailbox.mailbox_bytes", m.MailboxBytes, 1<<10, 1<<50)
+		between(require, "mailbox.sender_bytes", m.SenderBytes, 1<<10, 1<<50)
+		between(require, "mailbox.book_bytes", m.BookBytes, 1<<10, 1<<50)
+		between(require, "mailbox.total_bytes", m.TotalBytes, 1<<10, 1<<50)
+		between(require, "mailbox.keep_messages", m.KeepMessages, time.Hour, 87600*time.Hour)
+		between(require, "mailbox.keep_deleted", m.KeepDeleted, 0, 87600*time.Hour)
+	}
 	between(require, "tracing.sample_percent", c.Tracing.SamplePercent, 1, 100)
 	var level slog.Level
 	require(level.UnmarshalText([]byte(c.Log.Level)) == nil, "log.level", "%.20q is not debug, info, warn or error", c.Log.Level)

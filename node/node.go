@@ -420,6 +420,7 @@ func (n *Node) startReplica(identity *Identity, folder server, options Options) 
 func (n *Node) startAPI(identity *Identity, genesis []byte, folder server, listener net.Listener, clock func() time.Time) error {
 	config := n.apiConfig(identity.TLS)
 	config.Association, config.Joining = n.association, n.openJoining(genesis, clock)
+	config.Mail = n.openMail(clock)
 	config.Finality, config.WantFinal = n.Replica(), n.cosigner.Want
 	config.Signer, config.StatementSigner = n.cosigner, n.cosigner
 	config.AdvisorySigner = n.cosigner

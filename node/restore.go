@@ -149,6 +149,9 @@ func (r RestoreRequest) copyTo(ctx context.Context, dataDir string) (string, err
 	if err == nil {
 		err = backup.CopyRequests(r.From, staging)
 	}
+	if err == nil { // not staged, because mail that is still in the data folder is newer and stays
+		err = backup.CopyMail(ctx, r.From, dataDir)
+	}
 	if err != nil {
 		return "", errors.Join(err, os.RemoveAll(staging)) // it may have filled the disk
 	}

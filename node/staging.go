@@ -28,7 +28,7 @@ const (
 )
 
 // contentOf lists what a data folder holds, without staging folders, former content and what the
-// file system keeps there.
+// file system keeps there. The mail folder does not count either: it outlasts every incarnation.
 func contentOf(dir string) ([]string, error) {
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -37,7 +37,7 @@ func contentOf(dir string) ([]string, error) {
 		}
 		return nil, nil
 	}
-	ignored := []string{foundingFolder, buildingFolder, recoveredFolder, retiringFolder, "lost+found"}
+	ignored := []string{foundingFolder, buildingFolder, recoveredFolder, retiringFolder, backup.MailFolder, "lost+found"}
 	var names []string
 	for _, entry := range entries {
 		if name := entry.Name(); !slices.Contains(ignored, name) && !strings.HasPrefix(name, formerPrefix) {
@@ -55,6 +55,9 @@ func requireEmpty(dir, advice string) error {
 		return err
 	case slices.Contains(names, installingFolder):
 		return fmt.Errorf("data folder %s was made by a command that was interrupted; `custodyd run` completes it", dir)
+	}
+	if exists(filepath.Join(dir, backup.MailFolder)) {
+		advice += ", but keep " + backup.MailFolder + " in the data folder: it has the members' encrypted books"
 	}
 	return fmt.Errorf("data folder %s is not empty: it holds %s; nothing was changed. %s. "+
 		"If it is a link or a mount point, move its content into %s instead",

@@ -64,6 +64,9 @@ func (k PrivateKey) Public() PublicKey { return k.secret().public }
 // Seed returns a fresh copy of the secret, for writing it into an encrypted file.
 func (k PrivateKey) Seed() []byte { return k.secret().key.Seed() }
 
+// HasSeed reports whether Seed may be called. A key from [Delegate] has none.
+func (k PrivateKey) HasSeed() bool { return !k.IsZero() && k.secret().key != nil }
+
 // IsZero reports whether k is the zero value, which is no key.
 func (k PrivateKey) IsZero() bool { return k.secret == nil }
 

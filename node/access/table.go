@@ -34,13 +34,14 @@ const (
 	Items                       // items, their history and proofs, as far as the caller's standing goes
 	Log                         // every entry
 	Requests                    // invitations, and requests for admission with legal names
+	Mail                        // the caller's own mail and book
 )
 
 // callers says which subjects each kind of caller may ask about at all.
 var callers = map[Kind][]Subject{
 	Stranger:  {Public},
-	Suspended: {Public, Self, Items}, // so that it can return what it has
-	Member:    {Public, Self, Parties, Items},
+	Suspended: {Public, Self, Items, Mail}, // so that it can return what it has
+	Member:    {Public, Self, Parties, Items, Mail},
 	Reader:    {Public, Self, Parties, Items, Log},
 	Clerk:     {Public, Requests},
 }

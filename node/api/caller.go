@@ -134,6 +134,15 @@ func (g *guard) identifyClerk(ctx context.Context) (caller, *fault) {
 	return found, f
 }
 
+// identifyParty goes by the login alone, whatever reads are open. An auditor is a party like any other.
+func (g *guard) identifyParty(ctx context.Context) (caller, *fault) {
+	found, f := g.judge(ctx, connectionOf(ctx))
+	if found.kind == access.Reader && found.party != (ledger.PartyID{}) {
+		found.kind = access.Member
+	}
+	return found, f
+}
+
 // fromOperator tells whether a call came over the node's socket, or from its own machine
 // where that is enough.
 func (g *guard) fromOperator(ctx context.Context) bool {

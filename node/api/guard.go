@@ -112,8 +112,11 @@ func (g *guard) admit(ctx context.Context, m method, listed bool) (caller, *faul
 		return caller{}, nil
 	}
 	identify := g.identify
-	if m.shows == access.Requests {
+	switch m.shows {
+	case access.Requests:
 		identify = g.identifyClerk
+	case access.Mail:
+		identify = g.identifyParty
 	}
 	found, f := identify(ctx)
 	if f != nil {
@@ -131,6 +134,8 @@ func mayAsk(c caller, subject access.Subject) *fault {
 		return &fault{code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, message: "only the association that runs this node invites and admits here; sign with its governance key, and ask its own node"}
 	case c.kind == access.Stranger:
 		return &fault{code: codes.PermissionDenied, reason: contract.ReasonReadsClosed, message: "this node shows each member what concerns it, and knows members by their login certificates; show one ('custody login' makes it)"}
+	case subject == access.Mail:
+		return &fault{code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, message: "only a party has mail; log in with one of its keys"}
 	case subject == access.Log:
 		return &fault{code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, message: "only an association's own readers see every entry; ask about your items instead, or have the association add your key to its node's readers"}
 	}

@@ -69,6 +69,17 @@ var methods = map[string]method{
 	custodyv1.JoinService_ListInvitations_FullMethodName:  {shows: access.Requests},
 	custodyv1.JoinService_SettleInvitation_FullMethodName: {shows: access.Requests},
 
+	// Registered only with Config.Mail.
+	custodyv1.MailService_PublishMailKey_FullMethodName:    {shows: access.Mail},
+	custodyv1.MailService_GetMailKeys_FullMethodName:       {shows: access.Mail},
+	custodyv1.MailService_GetMailSigner_FullMethodName:     {shows: access.Mail},
+	custodyv1.MailService_PutMail_FullMethodName:           {shows: access.Mail},
+	custodyv1.MailService_ListMail_FullMethodName:          {shows: access.Mail},
+	custodyv1.MailService_ReadMail_FullMethodName:          {shows: access.Mail},
+	custodyv1.MailService_ConfirmMail_FullMethodName:       {shows: access.Mail},
+	custodyv1.MailService_GetMailStatus_FullMethodName:     {shows: access.Mail},
+	custodyv1.MailService_DeleteBookObjects_FullMethodName: {shows: access.Mail},
+
 	// Registered only with Config.IsFollower.
 	custodyv1.FollowerService_Fetch_FullMethodName:         {shows: access.Log, followers: true},
 	custodyv1.FollowerService_GetStatements_FullMethodName: {shows: access.Log, followers: true, pass: true},

@@ -103,6 +103,8 @@ type Config struct {
 	Association func() ledger.PartyID
 	// Joining takes requests for admission. Default: it is not offered.
 	Joining custodyv1.JoinServiceServer
+	// Mail keeps the members' encrypted mail and books. Default: MailService is not offered.
+	Mail *Mail
 	// IsFollower tells whether a caller's certificate is that of one of the node's read-only
 	// followers. It needs Finality and StatementSigner. Default: the node has none.
 	IsFollower func(*x509.Certificate) bool
@@ -259,6 +261,9 @@ func New(config Config, backend Backend) (*Server, error) {
 	}
 	if config.Joining != nil {
 		custodyv1.RegisterJoinServiceServer(s.guard, config.Joining)
+	}
+	if config.Mail != nil {
+		custodyv1.RegisterMailServiceServer(s.guard, mailService{Mail: *config.Mail, node: s.service})
 	}
 	if config.IsFollower != nil {
 		custodyv1.RegisterFollowerServiceServer(s.guard, followerService{node: s.service})

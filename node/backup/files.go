@@ -19,7 +19,7 @@ import (
 const (
 	// sumsFile is in the format of sha256sum. It is not part of the manifest, where older releases refuse new fields.
 	sumsFile     = "SHA256SUMS"
-	sumsBytesMax = 64 << 20
+	sumsBytesMax = 256 << 20
 )
 
 // CheckFiles compares every file of a backup with its checksum, and the requests for admission with their
@@ -80,7 +80,7 @@ func writeSums(ctx context.Context, dir string) error {
 // sumLines returns the lines of sumsFile for the files that dir has now, the manifest last.
 func sumLines(ctx context.Context, dir string) ([]string, error) {
 	var names, lines []string
-	for _, folder := range []string{LedgerFolder, RequestsFolder} {
+	for _, folder := range []string{LedgerFolder, RequestsFolder, MailFolder} {
 		files, err := os.ReadDir(filepath.Join(dir, folder))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, err

@@ -51,6 +51,9 @@ func Make(ctx context.Context, dataDir, to, node string, progress Progress) (*Ma
 	if err := CopyRequests(dataDir, to); err != nil {
 		return nil, fmt.Errorf("%s: %w", to, err)
 	}
+	if err := CopyMail(ctx, dataDir, to); err != nil {
+		return nil, fmt.Errorf("%s: %w", to, err)
+	}
 	s, err := store.Open(copied, store.Options{ReadOnly: true})
 	if err != nil {
 		return nil, fmt.Errorf("the copy in %s does not open: %w", copied, err)

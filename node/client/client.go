@@ -117,6 +117,7 @@ type Client struct {
 	warn       func(error)
 	members    members
 	places     places
+	mail       mailPlaces
 	referees   *referees
 	first      atomic.Int32 // index of the place that answered last
 	anyAnswer  atomic.Bool  // some place did
@@ -194,7 +195,7 @@ func Dial(ctx context.Context, config Config) (*Client, error) {
 // Close ends every connection. Calls that run end with an error.
 func (c *Client) Close() error {
 	c.members.stop()
-	errs := []error{c.referees.close()}
+	errs := []error{c.referees.close(), c.mail.close()}
 	for _, p := range c.places.all() {
 		errs = append(errs, p.close())
 	}

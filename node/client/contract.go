@@ -45,6 +45,7 @@ const (
 	ReasonMethodClosed       = contract.ReasonMethodClosed
 	ReasonNotTried           = contract.ReasonNotTried
 	ReasonSlowReader         = contract.ReasonSlowReader
+	ReasonMailboxFull        = contract.ReasonMailboxFull
 	ReasonNodesBehind        = contract.ReasonNodesBehind
 	ReasonIdle               = contract.ReasonIdle
 	ReasonInvitationUnknown  = contract.ReasonInvitationUnknown

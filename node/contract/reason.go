@@ -52,6 +52,7 @@ const (
 	ReasonNotTried         ledger.Reason = "NOT_TRIED"          // an earlier write of the same stream that it may build on has no outcome
 	ReasonSlowReader       ledger.Reason = "SLOW_READER"        // the caller did not take its answers
 	ReasonIdle             ledger.Reason = "IDLE"               // the caller sent nothing for too long
+	ReasonMailboxFull      ledger.Reason = "MAILBOX_FULL"       // a quota is used up, or the disk has no room for mail
 	ReasonNodesBehind      ledger.Reason = "NODES_BEHIND"       // new rules wait for nodes that do not know them
 
 	// An invitation to join, and the request for admission that comes by it.

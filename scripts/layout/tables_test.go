@@ -36,6 +36,7 @@ var rows = []string{
 	"node/delegation",
 	"node/keyfile",
 	"node/joining",
+	"node/mailbox",
 	"node/client",
 	"node/nodekey",
 	"node/version",

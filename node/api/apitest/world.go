@@ -26,6 +26,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/login"
+	"github.com/custodyledger/custodyledger/node/mailbox"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -48,6 +49,7 @@ type World struct {
 	// StatementSigner offer them.
 	NoAdvisories bool
 	certificate  []tls.Certificate
+	mailRoot     string
 
 	mu      sync.Mutex
 	random  *mathrand.ChaCha8
@@ -78,6 +80,7 @@ func New(tb testing.TB, edits ...func(*ledger.Genesis)) *World {
 		w.Nodes = append(w.Nodes, storetest.KeysOf(l, i))
 	}
 	w.founded, w.Genesis, w.File, w.Ledger = l, l.Genesis, l.File, l.ID
+	w.mailRoot = tb.TempDir()
 	w.Backend = newBackend(tb, l.File)
 	return w
 }
@@ -142,7 +145,7 @@ func (w *World) ServeOn(node int, backend api.Backend, listener net.Listener, ed
 	w.TB.Helper()
 	config := api.Config{
 		Genesis: w.Genesis, Ledger: w.Ledger, Certificate: w.certificate[node], SoftwareVersion: "test",
-		LocalReads: true, PartiesChangedAt: w.Backend.Store.PartiesChangedAt,
+		LocalReads: true, PartiesChangedAt: w.Backend.Store.PartiesChangedAt, Mail: w.Mail(node, mailbox.DefaultLimits()),
 		OnFault: func(err error) { w.TB.Errorf("the server met a fault of its own: %v", err) },
 	}
 	if edit != nil {

@@ -27,6 +27,7 @@ func (a *Account) Login(id ledger.LedgerID, key keyfile.Key) (*tls.Certificate, 
 	if err != nil {
 		return nil, time.Time{}, err
 	}
+	a.certifyMail(id, key.Private)
 	end := a.Now().Add(login.Lifetime)
 	made, err := login.New(id, party, key.Private, end, a.Random)
 	if err != nil {
@@ -49,6 +50,7 @@ func (a *Account) RenewLogin(key keyfile.Key) {
 // keepLogin renews the stored login while the key is open. A computer on which nothing can
 // be stored works as well, and asks for the passphrase more often.
 func (a *Account) keepLogin(id ledger.LedgerID, key keyfile.Key) {
+	a.certifyMail(id, key.Private)
 	public, party := key.Private.Public(), key.Party
 	if stored, err := a.storedLogin(id, party, public, a.Now().Add(renewBefore)); err != nil || stored != nil {
 		return

@@ -18,6 +18,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -33,6 +34,8 @@ type Service struct {
 	Signer func() (Signer, error)
 	// Secret gives Signer.Secret if that takes no question, else nil. It may be nil.
 	Secret func() []byte
+	// Mail is nil without a key or a book; its methods then return mail.NoMailbox.
+	Mail *mail.Box
 
 	subject ledger.PartyID // whose goods are listed, if not those of the book's party
 
@@ -76,7 +79,7 @@ func Open(a *account.Account) (*Service, error) {
 		key, _ := a.OpenKeyWith(account.NoPrompt)
 		return key.ReferenceSecret
 	}
-	return &Service{Book: b, Client: c, Now: a.Now, Signer: signer, Secret: secret}, nil
+	return &Service{Book: b, Client: c, Now: a.Now, Signer: signer, Secret: secret, Mail: a.Mail(c)}, nil
 }
 
 // Signer is an open key.
