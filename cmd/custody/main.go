@@ -72,6 +72,7 @@ func commands(a *cli.App) []*cobra.Command {
 		trade.Sell(a),
 		trade.Memo(a),
 		trade.Return(a),
+		trade.Shipment(a),
 		trade.Send(a),
 		trade.Receive(a),
 		trade.Decline(a),

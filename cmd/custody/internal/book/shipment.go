@@ -20,6 +20,7 @@ const (
 	RefusedMail   Kind = "refused mail"   // by sender: JSON
 	Keeping       Kind = "keeping"        // by offer of a memo: this business, its holder, buys the goods
 	KeptByHolder  Kind = "kept"           // by shipment: JSON, what its holder said last
+	KeepSerial    Kind = "keep serial"    // by shipment: that of the last notice to its owner
 	WaitingSale   Kind = "waiting sale"   // by offer of a memo: JSON, a sale that waits for the title
 	SealedOpening Kind = "sealed opening" // by item: JSON, what proves a description that came with a manifest
 	NumberSeries  Kind = "number series"  // by a shipment's number: the start of the series that it belongs to
@@ -259,4 +260,35 @@ func (b *Book) OpeningsOf(field custodyv1.PrivateField) (map[ledger.ItemID]Openi
 			}
 			return nil
 		}, text.Field)
+}
+
+// ReplaceNote sets a note, unless it has changed since it was read as old.
+func (b *Book) ReplaceNote(kind Kind, subject, old, value string) error {
+	return b.Update(func(t *Tx) error {
+		t.exec(`UPDATE notes SET value = ?, changed_at = max(changed_at + 1, `+now+`) WHERE kind = ? AND subject = ? AND value = ?`,
+			value, string(kind), subject, old)
+		return nil
+	})
+}
+
+// Reencode returns only the pixels of a picture that another business sent.
+func Reencode(data []byte) ([]byte, error) {
+	if err := CheckPicture(data); err != nil {
+		return nil, err
+	}
+	return convert(data)
+}
+
+// FillPicture gives a result of Reencode to the items that have no picture. It ignores the zero id.
+func (t *Tx) FillPicture(data []byte, items ...ledger.ItemID) {
+	for _, item := range items {
+		if item != (ledger.ItemID{}) {
+			t.exec(`INSERT OR IGNORE INTO pictures VALUES (?, `+now+`, ?)`, item.String(), data)
+		}
+	}
+}
+
+// AddReceivedFile keeps a file, unless the book has it or has forgotten it.
+func (t *Tx) AddReceivedFile(f File, supplier string) {
+	t.exec(`INSERT OR IGNORE INTO files VALUES (?, `+now+`, ?, ?, ?)`, f.SHA256(), f.Name, supplier, f.Data)
 }

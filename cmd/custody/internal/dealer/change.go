@@ -2,6 +2,7 @@ package dealer
 
 import (
 	"cmp"
+	"crypto/rand"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -34,7 +35,7 @@ type note struct {
 
 func (n note) write(tx *book.Tx, at time.Time) {
 	if n.Kind == book.Unposted {
-		n.Value = jsonText(posting{Since: at})
+		n.Value = jsonText(posting{Since: at, Nonce: rand.Text()})
 	}
 	tx.SetNote(n.Kind, n.Subject, n.Value)
 	if offer, err := ledger.ParseEventID(n.Subject); n.Kind == book.Keeping && err == nil {

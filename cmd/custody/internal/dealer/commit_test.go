@@ -26,7 +26,7 @@ var order = Sale{Customer: "A Customer", Price: "900 USD", Invoice: "1001", Paym
 func (m market) restart(s *Service) *Service {
 	b := must(book.Open(s.Book.Path, s.Book.Owner))
 	m.tb.Cleanup(func() { b.Close() })
-	return &Service{Book: b, Client: s.Client, Now: s.Now, Signer: s.Signer}
+	return &Service{Book: b, Client: s.Client, Now: s.Now, Signer: s.Signer, Secret: s.Secret, Mail: s.Mail}
 }
 
 // sell does what a front end does.

@@ -42,6 +42,8 @@ type manifest struct {
 	Number   string         `json:"number,omitzero"`
 	Sender   book.Business  `json:"sender,omitzero"`
 	Lines    []manifestLine `json:"lines"`
+	// Digest, in the receiver's book, is the hash of the letter that it came in.
+	Digest string `json:"digest,omitzero"`
 }
 
 type manifestLine struct {

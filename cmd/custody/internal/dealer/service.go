@@ -41,14 +41,15 @@ type Service struct {
 
 	afterStep func(step string) // lets tests interrupt Commit
 
-	mailing sync.Mutex // held while manifests are fetched
-	posting sync.Mutex
-	syncing sync.Mutex
-	synced  uint64 // guarded by syncing; ahead of the book's while nothing concerns the party
-	reading sync.Mutex
-	shelf   shelf // guarded by reading
-	table   tableCache
-	lists   listCache
+	mailing    sync.Mutex // held while manifests are fetched
+	posting    sync.Mutex
+	mailPaused sync.Map // by party: the time until which its mailbox is left alone
+	syncing    sync.Mutex
+	synced     uint64 // guarded by syncing; ahead of the book's while nothing concerns the party
+	reading    sync.Mutex
+	shelf      shelf // guarded by reading
+	table      tableCache
+	lists      listCache
 }
 
 // Open returns the service of an account's party. Without a party, or a place for its book, the

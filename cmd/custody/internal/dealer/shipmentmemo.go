@@ -51,6 +51,13 @@ func (s *Service) PlanSettlement(ctx context.Context, r Settlement) (*ShipmentPl
 		return nil, err
 	}
 	switch {
+	case len(r.Return)+len(r.Keep) == 0 && slices.ContainsFunc(sh.In(LineSold), func(l *ShipmentLine) bool { return l.SaleWaits }):
+		plans, err := s.waitingReleases(ctx, false)
+		p := &ShipmentPlan{Shipment: sh, plans: plans}
+		if p.say("Record", "Recorded", telling.Count(len(plans), "sale")+" of memo goods"); len(plans) == 0 && err == nil {
+			err = fault.New(fault.Invalid, "", "the goods that you sold are not in your stock; cancel the sale")
+		}
+		return p, err
 	case len(r.Return)+len(r.Keep) == 0:
 		return nil, fault.New(fault.Missing, "lines", "choose the lines of %s that are returned or kept (%s)", sh.Title(), sh.Status())
 	case len(r.Keep) > 0 && sh.Kind != MemoShipment:
@@ -329,9 +336,9 @@ func (s *Service) FinishSales(ctx context.Context) (string, error) {
 	return s.releaseWaiting(ctx, false)
 }
 
-func (s *Service) releaseWaiting(ctx context.Context, unasked bool) (string, error) {
+// waitingReleases plans the waiting sales of goods that the business owns by now.
+func (s *Service) waitingReleases(ctx context.Context, unasked bool) (plans []*Plan, err error) {
 	sales, err := s.waitingSales()
-	var plans []*Plan
 	for _, sale := range sales {
 		if unasked && !sale.offer.KeptHere { // two computers would sign two sales
 			continue
@@ -346,6 +353,11 @@ func (s *Service) releaseWaiting(ctx context.Context, unasked bool) (string, err
 		p.waited = true
 		plans = append(plans, p)
 	}
+	return plans, err
+}
+
+func (s *Service) releaseWaiting(ctx context.Context, unasked bool) (string, error) {
+	plans, err := s.waitingReleases(ctx, unasked)
 	if len(plans) == 0 || err != nil {
 		return "", err
 	}

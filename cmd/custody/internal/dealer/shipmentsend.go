@@ -3,6 +3,7 @@ package dealer
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -85,7 +86,7 @@ type ShipmentResult struct {
 func (s *Service) CommitShipment(ctx context.Context, approval Approval, p *ShipmentPlan) (*ShipmentResult, error) {
 	for _, w := range p.Warnings {
 		if !slices.Contains(approval.Accepted, w.Code) {
-			return nil, &fault.Error{Code: w.Code, Field: w.Field, Values: w.Values, Err: fmt.Errorf("%s", w.Message)}
+			return nil, &fault.Error{Code: w.Code, Field: w.Field, Values: w.Values, Err: errors.New(w.Message)}
 		}
 	}
 	if len(p.plans) == 0 {
@@ -340,11 +341,11 @@ func (s *Service) warnFromCopy(ctx context.Context, p *Plan) error {
 }
 
 func (n namer) planLine(ctx context.Context, p *Plan, r LineRequest, o Sending, askingPrice bool) (l *ShipmentLine, err error) {
+	if isWhole(r.Part, p.Line.View.GetMatter()) {
+		r.Part = nil
+	}
 	if o.Part, err = n.completePortion(ctx, p, "part", r.Part); err != nil {
 		return nil, fmt.Errorf("%s: %w", p.Line.Label, err)
-	}
-	if m := p.Line.View.GetMatter(); o.Part != nil && o.Part.Micrograms == m.GetMicrograms() && cmp.Or(o.Part.Count, m.GetCount()) == m.GetCount() {
-		o.Part = nil
 	}
 	l = &ShipmentLine{Item: p.Item, Label: p.Line.Label, SenderStock: p.Line.Stock, State: LineOpen, HasPhoto: p.Line.HasPicture}
 	l.describe(n, &p.Line.Row)

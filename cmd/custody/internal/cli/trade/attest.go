@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
@@ -68,7 +70,15 @@ that this kind of document allows.`,
 	}
 	f := cmd.Flags()
 	cli.Choice(cmd, &request.Kind, "kind", "the kind of document")
-	cli.Parsed(cmd, &request.SHA256, cli.HashFile, "file", "the document as a `file`; its SHA-256 is recorded")
+	hashAndKeep := func(path string) ([]byte, error) {
+		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() { // a pipe can be read only once
+			if data, err := keyfile.ReadLimited(path, book.FileBytesMax); err == nil {
+				request.File = &book.File{Name: path, Data: data}
+			}
+		}
+		return cli.HashFile(path)
+	}
+	cli.Parsed(cmd, &request.SHA256, hashAndKeep, "file", "the document as a `file`; its SHA-256 is recorded, and your book keeps a copy")
 	f.StringSliceVar(&request.Claims, "claims", nil, "what it bears out: "+telling.List(words.All[custodyv1.Claim](), "and"))
 	f.BoolVar(&request.Own, "own", false, "you issue it yourself")
 	f.StringVar(&request.Issuer, "issuer", "", "`name` of whoever issued it")

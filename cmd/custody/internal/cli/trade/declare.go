@@ -20,7 +20,7 @@ import (
 func Declare(a *cli.App) *cobra.Command {
 	var r dealer.DeclareRequest
 	var all bool
-	var list, folder string
+	var list, folder, shipment string
 	cmd := &cobra.Command{
 		Use:   "declare ITEM...|--all",
 		Short: "Declare the origin of every material in a piece, a selection or your whole stock",
@@ -37,9 +37,9 @@ have a price. Nothing is recorded on the ledger or sent to anybody.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			named := len(args) > 0 || list != ""
-			ways := []bool{named, all, r.Sale != "", r.Supplier != "" || r.Invoice != ""}
+			ways := []bool{named, all, shipment != "", r.Sale != "", r.Supplier != "" || r.Invoice != ""}
 			if len(slices.DeleteFunc(ways, func(used bool) bool { return !used })) != 1 {
-				return cli.Usage(cmd, "choose the goods in one way: name items or a --list, or say --all, --sale, or --supplier and --invoice")
+				return cli.Usage(cmd, "choose the goods in one way: name items or a --list, or say --all, --shipment, --sale, or --supplier and --invoice")
 			}
 			if folder == "" {
 				folder = freeName("declaration-" + a.Now().Format(time.DateOnly))
@@ -50,6 +50,9 @@ have a price. Nothing is recorded on the ledger or sent to anybody.`,
 			s, err := a.SyncedShop()
 			if err == nil && named {
 				r.Items, err = cli.BundleItems(a, cmd, args, list, "")
+			}
+			if err == nil && shipment != "" {
+				r.Items, err = shipmentItems(a, s, shipment)
 			}
 			if err != nil {
 				return err
@@ -73,6 +76,7 @@ have a price. Nothing is recorded on the ledger or sent to anybody.`,
 	flags.StringVar(&r.Supplier, "supplier", "", "the goods bought from the supplier of this `name`")
 	flags.StringVar(&r.Invoice, "invoice", "", "the goods bought on the invoice of this `number`")
 	flags.StringVar(&r.Sale, "sale", "", "the goods sold on your invoice of this `number`")
+	flags.StringVar(&shipment, "shipment", "", "the goods of the shipment of this `number`")
 	flags.BoolVar(&r.NameSuppliers, "suppliers", false, "name suppliers, their invoices and other owners in the files")
 	flags.StringVar(&folder, "out", "", "`folder` to write; it must not exist yet; default: declaration-DATE")
 	return cli.Everyday(cmd)

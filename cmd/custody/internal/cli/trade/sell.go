@@ -23,6 +23,9 @@ which country: yours, unless you say another. All else goes into your private bo
 
 Of several equal pieces all go, unless --part says how many. The rest keeps its stock number.
 
+Goods that you have on memo can be sold while their owner is offline. The sale waits in your
+book, and reaches the ledger once the owner has invoiced them. A terminal asks; a script says --from-memo.
+
 To sell to another member, use 'custody send ITEM --to NAME --mode sale'.`,
 		Example: `  custody sell R-1 --to "A Customer" --price 4500EUR --invoice 2027-014 --paid "cash 500EUR" --paid card`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -31,6 +34,7 @@ To sell to another member, use 'custody send ITEM --to NAME --mode sale'.`,
 	}
 	flags.add(cmd)
 	cli.Parsed(cmd, &flags.Count, dealer.ParseCount, "part", "the `number` of pieces sold, if not all of several equal ones")
+	cmd.Flags().BoolVar(&flags.fromMemo, "from-memo", false, "the goods are with you on memo: buy them, and let the sale wait for the owner's invoice")
 	cli.FlagAliases(cmd, "to", "customer", "name")
 	return cli.Everyday(flags.AddFlags(a, cmd))
 }
@@ -38,7 +42,8 @@ To sell to another member, use 'custody send ITEM --to NAME --mode sale'.`,
 type saleFlags struct {
 	cli.Action
 	dealer.Sale
-	paid []string
+	paid     []string
+	fromMemo bool
 }
 
 func (f *saleFlags) add(cmd *cobra.Command) {
@@ -72,7 +77,32 @@ func (f *saleFlags) run(a *cli.App, cmd *cobra.Command, items []string, reason c
 		}
 		f.Payments = append(f.Payments, payment)
 	}
+	if f.fromMemo && len(items) != 1 {
+		return cli.Usage(cmd, "--from-memo is about one item; sell the items one by one")
+	}
+	if f.fromMemo || reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER && a.Interactive() && !f.Yes && isOnMemo(a, items) {
+		return f.CommitShipment(a, nil, func(s *dealer.Service) (*dealer.ShipmentPlan, error) {
+			item, err := s.ResolveItem(cmd.Context(), items[0], dealer.Borrowed)
+			if err != nil {
+				return nil, err
+			}
+			return s.PlanMemoSale(cmd.Context(), item, f.Sale)
+		})
+	}
 	return f.Run(cmd.Context(), a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
 		return s.PlanRelease(cmd.Context(), t, reason, f.Sale)
 	})
+}
+
+func isOnMemo(a *cli.App, items []string) bool {
+	s, err := a.SyncedShop()
+	if err != nil || len(items) != 1 {
+		return false
+	}
+	item, err := s.ResolveItem(a.Context(), items[0], dealer.InStock, dealer.Borrowed)
+	if err != nil {
+		return false
+	}
+	memo, _, _ := s.MemoOf(item)
+	return memo != nil
 }

@@ -1,0 +1,157 @@
+package trade
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Shipment is 'custody shipment'.
+func Shipment(a *cli.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "shipment",
+		Short: "Send, accept and settle whole invoices and memos, with prices and documents",
+		Long: `A shipment is an invoice, memo, service order or return of up to 1,000 lines. The ledger
+records all of its lines or none. Prices, names, photos and documents go to the receiver
+encrypted; no node can read them.
+
+Name a shipment by its number, or by the id that 'custody shipment list' shows.`,
+	}
+	cmd.AddCommand(
+		shipmentSend(a), shipmentList(a), shipmentShow(a), shipmentAccept(a), shipmentDecline(a), shipmentSettle(a),
+		shipmentCancelSale(a), shipmentPrint(a), shipmentExport(a), shipmentImport(a),
+	)
+	return cmd
+}
+
+func shipmentList(a *cli.App) *cobra.Command {
+	var limit int
+	cmd := &cobra.Command{
+		Use:   "list",
+		Short: "List the shipments that you sent and received, the latest first",
+		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *dealer.Service, _ []string) error {
+			all, err := s.Shipments(limit)
+			return a.Show(shipments{all}, err)
+		}),
+	}
+	cmd.Flags().IntVar(&limit, "limit", 50, "list at most this `number` of shipments; 0 for all")
+	return cmd
+}
+
+type shipments struct {
+	Shipments []*dealer.Shipment `json:"shipments"`
+}
+
+func (r shipments) Text(w io.Writer) {
+	if len(r.Shipments) == 0 {
+		fmt.Fprintln(w, "You have sent and received no shipments.")
+	}
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	for _, sh := range r.Shipments {
+		fmt.Fprintf(table, "%.8s\t%s\t%s\t%s\t%s\n", sh.ID, sh.At.Format(time.DateOnly), sh.Title(), strings.Join(sh.Total, " and "), sh.Status())
+	}
+	table.Flush()
+}
+
+func shipmentShow(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "show SHIPMENT",
+		Short: "Show a shipment's lines, prices and documents; of one that waits for you also origin and screening",
+		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *dealer.Service, args []string) error {
+			sh, err := s.FindShipment(args[0], nil)
+			if err != nil {
+				return err
+			}
+			if !awaitsAnswer(sh) {
+				return a.Print(shipmentView{Shipment: sh})
+			}
+			in, err := s.Incoming(cmd.Context(), sh.ID)
+			if err != nil {
+				return err
+			}
+			return a.Print(shipmentView{in.Shipment, cli.Advised(in.Warnings)})
+		}),
+	}
+}
+
+func awaitsAnswer(sh *dealer.Shipment) bool { return sh.Incoming && len(sh.In(dealer.LineOpen)) > 0 }
+
+type shipmentView struct {
+	*dealer.Shipment
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+func (r shipmentView) Text(w io.Writer) {
+	title := telling.Capital(r.Title())
+	if r.NameIsOwnWord {
+		title += fmt.Sprintf(" (its own word; it is not in your address book: %.8s)", r.Partner)
+	}
+	if !r.Until.IsZero() {
+		title += ", due back by " + telling.Day(uint64(r.Until.UnixMilli()))
+	}
+	fmt.Fprintln(w, title)
+	for i, l := range r.Lines {
+		label, goods := l.Label, words.Join(", ", l.Name, l.Goods, l.Report)
+		if r.Incoming && l.SenderStock != "" && l.SenderStock != label {
+			label += " (their " + l.SenderStock + ")"
+		}
+		if l.Part != "" && (l.State == dealer.LineOpen || !r.Incoming) {
+			goods = l.Part + " out of " + goods
+		}
+		price := words.Join(" ", l.Price, words.After("at ", l.Rate))
+		fmt.Fprintf(w, "%4d  %s: %s\n", i+1, label, words.Join("; ", goods, words.After("treatments: ", l.Treatments), price, string(l.State)))
+		writeLineDetails(w, l, r.ID == "")
+	}
+	if len(r.Total) > 0 {
+		fmt.Fprintln(w, "Total:", strings.Join(r.Total, " and "))
+	}
+	if r.Incoming && !r.HasManifest && len(r.Warnings) == 0 {
+		fmt.Fprintln(w, "No prices or documents came with it.")
+	}
+	if r.Undelivered != "" {
+		fmt.Fprintf(w, "Prices and documents are not confirmed: %s.\n", r.Undelivered)
+	}
+	for _, warning := range r.Warnings {
+		fmt.Fprintln(w, "Attention:", warning)
+	}
+	if awaitsAnswer(r.Shipment) {
+		fmt.Fprintf(w, "To take it: custody shipment accept %s\n", words.Quote(r.Handle()))
+	}
+}
+
+func writeLineDetails(w io.Writer, l *dealer.ShipmentLine, planned bool) {
+	detail := func(label, text string) {
+		if text != "" {
+			fmt.Fprintf(w, "      %s%s\n", label, text)
+		}
+	}
+	detail("origin of ", strings.Join(l.Origin, "; "))
+	detail("screening: ", l.Screening)
+	detail("! ", strings.Join(l.Alerts, "; "))
+	if l.SaleWaits {
+		detail("", "sold to a customer; that sale waits for the owner's invoice")
+	}
+	for _, f := range l.Files {
+		about := "its hash is not on the ledger for these goods"
+		if f.Kind != "" {
+			about = "on the ledger as " + strings.ReplaceAll(f.Kind, "-", " ")
+		}
+		switch {
+		case f.Included:
+		case planned:
+			about += fmt.Sprintf("; stays here without --with %.8s", f.SHA256)
+		default:
+			about += "; not in your book yet"
+		}
+		detail("document ", f.Name+" ("+about+")")
+	}
+}

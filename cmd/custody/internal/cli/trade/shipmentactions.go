@@ -1,0 +1,309 @@
+package trade
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+type shipmentSendFlags struct {
+	cli.Action
+	request               dealer.ShipmentRequest
+	to, kind, list, price string
+	parts, with, without  []string
+	dryRun                bool
+}
+
+func shipmentSend(a *cli.App) *cobra.Command {
+	var flags shipmentSendFlags
+	cmd := &cobra.Command{
+		Use:   "send [ITEM[=PRICE]...] --to PARTY",
+		Short: "Send an invoice, memo, service order or return",
+		Long: `Send goods to one member, all or none. Name them, or give a --list: a CSV file or workbook
+with the columns Stock number and, if needed, Part or Quantity, and Price, Price per carat
+or Price each, and Currency.
+
+A price is for the line (4500EUR), per carat (900USD/ct) or for each piece ('120EUR each').
+A line without one has --price, or else the asking price in your book. Each line's total
+is rounded to the cent, half a cent up.
+
+Photos and laboratory reports go with the goods. Other documents may name your suppliers,
+and go only with --with. --dry-run shows what would go.`,
+		Example: `  custody shipment send AL-101=5252EUR AL-102 --to "North Gems"
+  custody shipment send M-7=410USD/ct --part M-7=2.5ct/10 --to "North Gems" --kind memo --until 14d`,
+		Args: cobra.ArbitraryArgs,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 && flags.list == "" {
+				return cli.Usage(cmd, "name the goods, or give a --list")
+			}
+			plan := func(s *dealer.Service) (*dealer.ShipmentPlan, error) { return flags.plan(a, s, args) }
+			if !flags.dryRun {
+				return flags.CommitShipment(a, func(p *dealer.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }, plan)
+			}
+			s, err := a.SyncedShop()
+			if err != nil {
+				return err
+			}
+			p, err := plan(s)
+			if err != nil {
+				return err
+			}
+			return a.Print(shipmentView{p.Shipment, cli.Advised(p.Warnings)})
+		},
+	}
+	f := cmd.Flags()
+	f.StringVar(&flags.to, "to", "", "the `party` that receives: its name, card or id")
+	f.StringVar(&flags.kind, "kind", "sale", "`word`: sale, memo, service or return")
+	f.StringVar(&flags.request.Number, "number", "", "your `number` of the invoice or memo; default: the next one")
+	cli.Parsed(cmd, &flags.request.Until, a.DueDate, "until", "last `day` of a memo or service, such as 2027-01-31, or 5d")
+	f.StringVar(&flags.list, "list", "", "CSV `file` or workbook with a line in each row")
+	f.StringVar(&flags.price, "price", "", "`price` of each line that has none, such as 900USD/ct")
+	f.StringArrayVar(&flags.parts, "part", nil, "`ITEM=PART`: only this much goes, such as 2.5ct/10, or 2 of equal pieces; may be repeated")
+	f.StringArrayVar(&flags.with, "with", nil, "a `document` that goes too, as 'custody files' names it; may be repeated")
+	f.StringArrayVar(&flags.without, "without", nil, "a laboratory `report` that stays here; may be repeated")
+	f.BoolVar(&flags.dryRun, "dry-run", false, "show the shipment, and send nothing")
+	return flags.AddFlags(a, cmd)
+}
+
+func (flags *shipmentSendFlags) plan(a *cli.App, s *dealer.Service, args []string) (_ *dealer.ShipmentPlan, err error) {
+	r := flags.request
+	r.Kind = dealer.ShipmentKind(flags.kind)
+	if flags.to != "" {
+		if r.To, err = a.Party(flags.to); err != nil {
+			return nil, err
+		}
+	}
+	var typed []dealer.TypedLine
+	for _, arg := range args {
+		item, price, _ := strings.Cut(arg, "=")
+		typed = append(typed, dealer.TypedLine{Item: item, Price: price})
+	}
+	if flags.list != "" {
+		content, err := keyfile.ReadLimited(flags.list, dealer.LineListBytesMax)
+		if err != nil {
+			return nil, err
+		}
+		listed, err := dealer.ReadLineList(content)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", flags.list, err)
+		}
+		typed = append(typed, listed...)
+	}
+	for i := range typed {
+		typed[i].Price = cmp.Or(typed[i].Price, flags.price)
+	}
+	if r.Lines, err = s.ResolveLines(a.Context(), typed); err != nil {
+		return nil, err
+	}
+	if err := flags.addParts(a, s, r.Lines); err != nil {
+		return nil, err
+	}
+	if r.Documents, err = flags.ticks(s, r.Lines); err != nil {
+		return nil, err
+	}
+	return s.PlanShipment(a.Context(), r)
+}
+
+func (flags *shipmentSendFlags) addParts(a *cli.App, s *dealer.Service, lines []dealer.LineRequest) error {
+	for _, text := range flags.parts {
+		name, part, _ := strings.Cut(text, "=")
+		item, err := s.ResolveItem(a.Context(), name, dealer.InStock, dealer.Borrowed)
+		at := slices.IndexFunc(lines, func(l dealer.LineRequest) bool { return l.Item == item })
+		if err != nil || at < 0 || part == "" {
+			return fault.New(fault.Invalid, "part", "%.60q: expected one of the shipment's items and its part, such as M-7=2.5ct/10", text)
+		}
+		if lines[at].Part, err = stocklist.PortionOrCount(part); err != nil {
+			return fault.At("part", err)
+		}
+	}
+	return nil
+}
+
+func (flags *shipmentSendFlags) ticks(s *dealer.Service, lines []dealer.LineRequest) (map[string]bool, error) {
+	ticks := map[string]bool{}
+	for i, name := range slices.Concat(flags.with, flags.without) {
+		files, err := s.LineFiles(lines)
+		if err != nil {
+			return nil, err
+		}
+		file, err := s.FileAmong(files, name)
+		if err != nil {
+			return nil, err
+		}
+		ticks[file.SHA256()] = i < len(flags.with)
+	}
+	return ticks, nil
+}
+
+// linesNamed returns the goods of the lines that texts name: by own number, the sender's number, report or id,
+// or as line:N. The word all stands for the lines in some states.
+func linesNamed(sh *dealer.Shipment, texts []string, all ...dealer.LineState) (items []ledger.ItemID, err error) {
+	for _, text := range texts {
+		found := slices.DeleteFunc(slices.Clone(sh.Lines), func(l *dealer.ShipmentLine) bool {
+			names := []string{l.Label, l.SenderStock, l.Report, l.Item.String(), l.Received.String()}
+			return text == "" || !slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, text) })
+		})
+		digits, isLine := strings.CutPrefix(text, "line:")
+		switch number, _ := strconv.Atoi(digits); {
+		case isLine && number >= 1 && number <= len(sh.Lines):
+			found = sh.Lines[number-1 : number]
+		case len(found) == 0 && (text == "all" || text == "rest"):
+			found = sh.In(all...)
+		case len(found) != 1:
+			return nil, fault.New(fault.Invalid, "", "%.60q fits %d lines of %s: expected a stock number, or line:N as 'custody shipment show' counts them",
+				text, len(found), sh.Title())
+		}
+		for _, l := range found {
+			items = append(items, l.Item)
+		}
+	}
+	return items, nil
+}
+
+func without(items, others []ledger.ItemID) []ledger.ItemID {
+	return slices.DeleteFunc(items, func(item ledger.ItemID) bool { return slices.Contains(others, item) })
+}
+
+func shipmentAccept(a *cli.App) *cobra.Command {
+	var only, except []string
+	cmd, answer := answerShipmentCommand(a, func(sh *dealer.Shipment) ([]ledger.ItemID, error) {
+		if len(only) == 0 {
+			only = []string{"all"}
+		}
+		accepted, acceptedErr := linesNamed(sh, only, dealer.LineOpen)
+		declined, err := linesNamed(sh, except, dealer.LineOpen)
+		return without(accepted, declined), cmp.Or(acceptedErr, err)
+	})
+	cmd.Use = "accept SHIPMENT"
+	cmd.Short = "Accept a shipment, or some of its lines and decline the rest"
+	cmd.Long = `Accept a shipment. Descriptions, cost, invoice number, photos and documents go into your
+book, under your next stock numbers. 'custody shipment show' shows it first.
+
+Name a line by the sender's stock number, its report, or as line:N.`
+	cmd.Flags().StringSliceVar(&only, "only", nil, "accept these `lines`, and decline the rest")
+	cmd.Flags().StringSliceVar(&except, "except", nil, "decline these `lines`")
+	cli.Choice(cmd, &answer.Reason, "reason", "why lines are declined")
+	return cmd
+}
+
+func shipmentDecline(a *cli.App) *cobra.Command {
+	cmd, answer := answerShipmentCommand(a, func(*dealer.Shipment) ([]ledger.ItemID, error) { return nil, nil })
+	cmd.Use = "decline SHIPMENT"
+	cmd.Short = "Decline all lines of a shipment"
+	cli.Choice(cmd, &answer.Reason, "reason", "why")
+	return cmd
+}
+
+func answerShipmentCommand(a *cli.App, accepted func(*dealer.Shipment) ([]ledger.ItemID, error)) (*cobra.Command, *dealer.ShipmentAnswer) {
+	var action cli.Action
+	answer := &dealer.ShipmentAnswer{}
+	cmd := &cobra.Command{RunE: func(cmd *cobra.Command, args []string) error {
+		shown := func(p *dealer.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }
+		return action.CommitShipment(a, shown, func(s *dealer.Service) (*dealer.ShipmentPlan, error) {
+			sh, err := s.FindShipment(args[0], awaitsAnswer)
+			if err != nil {
+				return nil, err
+			}
+			answer.Shipment = sh.ID
+			if answer.Accept, err = accepted(sh); err != nil {
+				return nil, err
+			}
+			return s.PlanAnswer(cmd.Context(), *answer)
+		})
+	}}
+	return action.AddFlags(a, cmd), answer
+}
+
+func shipmentSettle(a *cli.App) *cobra.Command {
+	var action cli.Action
+	var back, kept []string
+	var number string
+	cmd := &cobra.Command{
+		Use:   "settle SHIPMENT",
+		Short: "Settle a memo from either side: return these lines, keep those",
+		Long: `Settle a memo. Its holder says which lines go back and which it keeps; 'rest' stands for
+all others that it has. The owner then settles without naming lines: that accepts what
+came back, and invoices what was kept at the memo's prices. The owner can also invoice
+lines with --keep that the holder has not asked for.
+
+The holder's computer accepts an invoice by itself if the prices are the memo's and the
+key is unlocked. Otherwise the holder settles once more, without naming lines.`,
+		Example: `  custody shipment settle MEMO-0001 --keep AL-101,AL-107 --return rest
+  custody shipment settle MEMO-0001`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return action.CommitShipment(a, nil, func(s *dealer.Service) (*dealer.ShipmentPlan, error) {
+				sh, err := s.FindShipment(args[0], func(sh *dealer.Shipment) bool { return !sh.Settled() })
+				if err != nil {
+					return nil, err
+				}
+				r, err := settlementOf(sh, back, kept)
+				if err != nil {
+					return nil, err
+				}
+				r.Number = number
+				return s.PlanSettlement(cmd.Context(), r)
+			})
+		},
+	}
+	cmd.Flags().StringSliceVar(&back, "return", nil, "the `lines` that go back, or rest")
+	cmd.Flags().StringSliceVar(&kept, "keep", nil, "the `lines` that the holder buys, or rest")
+	cmd.Flags().StringVar(&number, "number", "", "`number` of your return or invoice; default: the next one")
+	return action.AddFlags(a, cmd)
+}
+
+func settlementOf(sh *dealer.Shipment, back, kept []string) (r dealer.Settlement, err error) {
+	if r = sh.Proposed(); len(back)+len(kept) == 0 {
+		return r, nil
+	}
+	returnable, keepable := dealer.LineHeld, []dealer.LineState{dealer.LineHeld, dealer.LineKept, dealer.LineInvoiced}
+	if !sh.Incoming {
+		returnable, keepable = dealer.LineReturning, keepable[:2]
+	}
+	if r.Return, err = linesNamed(sh, back, returnable); err != nil {
+		return r, err
+	}
+	if r.Keep, err = linesNamed(sh, kept, keepable...); err != nil {
+		return r, err
+	}
+	switch restBack, restKept := slices.Contains(back, "rest"), slices.Contains(kept, "rest"); {
+	case restBack && !restKept:
+		r.Return = without(r.Return, r.Keep)
+	case restKept && !restBack:
+		r.Keep = without(r.Keep, r.Return)
+	}
+	return r, nil
+}
+
+func shipmentCancelSale(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "cancel-sale ITEM",
+		Short: "Cancel a sale of memo goods that still waits for the owner's invoice",
+		// It does not sync, which could complete the sale.
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, args []string) error {
+			item, err := s.ResolveItem(cmd.Context(), args[0], dealer.Borrowed, dealer.Waiting)
+			if err == nil {
+				err = s.CancelMemoSale(cmd.Context(), item)
+			}
+			return a.Show(shipmentDone{Done: "Cancelled the sale of " + s.ItemName(item) + "."}, err)
+		}),
+	}
+}
+
+type shipmentDone struct {
+	Done string `json:"done"`
+	File string `json:"file,omitempty"`
+}
+
+func (r shipmentDone) Text(w io.Writer) { fmt.Fprintln(w, r.Done) }

@@ -1,0 +1,102 @@
+package trade
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+func shipmentPrint(a *cli.App) *cobra.Command {
+	var packingList bool
+	cmd := shipmentFileCommand(a, ".html", nil, func(s *dealer.Service, w io.Writer, id string) error {
+		return s.PrintShipment(w, id, packingList)
+	})
+	cmd.Use = "print SHIPMENT"
+	cmd.Short = "Write a shipment's invoice, memo or packing list, to print from a browser"
+	cmd.Flags().BoolVar(&packingList, "packing-list", false, "leave out the prices")
+	return cmd
+}
+
+func shipmentExport(a *cli.App) *cobra.Command {
+	sent := func(sh *dealer.Shipment) bool { return !sh.Incoming }
+	cmd := shipmentFileCommand(a, mail.FileSuffix, sent, func(s *dealer.Service, w io.Writer, id string) error {
+		return s.ExportShipment(a.Context(), w, id)
+	})
+	cmd.Use = "export SHIPMENT"
+	cmd.Short = "Write a shipment's prices and documents as a file that only its receiver can open"
+	cmd.Long = `Write the prices, photos and documents of a shipment that you sent as one encrypted file.
+Send it by e-mail if the receiver's mailbox is full or switched off. The receiver takes it
+in with 'custody shipment import'.`
+	return cmd
+}
+
+func shipmentFileCommand(a *cli.App, suffix string, prefer func(*dealer.Shipment) bool, write func(*dealer.Service, io.Writer, string) error) *cobra.Command {
+	var path string
+	cmd := &cobra.Command{RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *dealer.Service, args []string) error {
+		sh, err := s.FindShipment(args[0], prefer)
+		if err != nil {
+			return err
+		}
+		path = cmp.Or(path, fmt.Sprintf("shipment-%.8s%s", sh.ID, suffix)) // its number is another's text
+		if err := cli.MustBeNew(path); err != nil {
+			return err
+		}
+		file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+		if err != nil {
+			return err
+		}
+		if err := cmp.Or(write(s, file, sh.ID), file.Close()); err != nil {
+			return errors.Join(err, os.Remove(path))
+		}
+		return a.Print(shipmentDone{Done: "Wrote " + sh.Title() + " to " + path + ".", File: path})
+	})}
+	cmd.Flags().StringVar(&path, "out", "", "`file` to write; it must not exist yet; default: shipment-ID"+suffix)
+	return cmd
+}
+
+func shipmentImport(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "import FILE",
+		Short: "Take in the prices and documents of a shipment that came as a file",
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, args []string) error {
+			file, err := os.Open(args[0])
+			if err != nil {
+				return err
+			}
+			defer file.Close()
+			info, err := file.Stat()
+			if err != nil {
+				return err
+			}
+			sh, err := s.ImportShipment(cmd.Context(), file, info.Size())
+			if err != nil {
+				return fmt.Errorf("%s: %w", args[0], err)
+			}
+			return a.Print(shipmentView{Shipment: sh})
+		}),
+	}
+}
+
+// shipmentItems returns the goods of a shipment that can be declared, and warns of the others.
+func shipmentItems(a *cli.App, s *dealer.Service, number string) ([]ledger.ItemID, error) {
+	sh, err := s.FindShipment(number, nil)
+	if err != nil {
+		return nil, err
+	}
+	items, leftOut, err := s.ShipmentItems(sh.ID)
+	if err == nil && len(leftOut) > 0 {
+		a.Warn(fmt.Errorf("the declaration leaves out %s: only an owner can prove goods, and a part of a parcel only its buyer",
+			words.Some(leftOut, 12, "and")))
+	}
+	return items, err
+}

@@ -1,0 +1,213 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// LineListBytesMax is the size limit of a list of a shipment's lines.
+const LineListBytesMax = 8 << 20
+
+// TypedLine is a line of a shipment as a person or a list gives it.
+type TypedLine struct {
+	Row               int // of the list; 0 if it was typed
+	Item, Part, Price string
+}
+
+// The columns of a list of lines.
+const (
+	columnItem     = "stock number"
+	columnPart     = "part"
+	columnCarats   = "carats"
+	columnCount    = "quantity"
+	columnPrice    = "price"
+	columnPerCarat = "price per carat"
+	columnEach     = "price each"
+	columnCurrency = "currency"
+)
+
+// lineHeaders has the headers of each column, as parse.Key returns them.
+var lineHeaders = map[string]string{
+	columnItem:     "stocknumber stockno stock stockid sku item itemno lot lotno ref",
+	columnPart:     "part",
+	columnCarats:   "carats carat ct cts",
+	columnCount:    "quantity qty count pieces pcs",
+	columnPrice:    "price total totalprice amount",
+	columnPerCarat: "pricepercarat priceperct pricect pricecarat percarat ppc",
+	columnEach:     "priceeach unitprice priceperpiece each",
+	columnCurrency: "currency",
+}
+
+func lineColumn(header string) string {
+	for column, headers := range lineHeaders {
+		if slices.Contains(strings.Fields(headers), parse.Key(header)) {
+			return column
+		}
+	}
+	return ""
+}
+
+// ReadLineList reads the lines of a shipment from a CSV file or workbook. It refuses a column that it does not
+// know if that may be a price or a part, since the line would then be signed with other values.
+func ReadLineList(content []byte) (lines []TypedLine, err error) {
+	known := func(header string) bool { return lineColumn(header) != "" }
+	sheets, err := sheet.Read(content, sheet.Format{}, known)
+	if err != nil {
+		return nil, err
+	}
+	for _, table := range sheets {
+		header, _ := table.Header(known)
+		if table.Hidden || !slices.ContainsFunc(header.Cells, func(c string) bool { return lineColumn(c) == columnItem }) {
+			continue
+		}
+		if lines != nil {
+			return nil, fault.New(fault.Invalid, "list", "several sheets have stock numbers: expected one")
+		}
+		if lines, err = readLines(table, header); err != nil {
+			return nil, err
+		}
+	}
+	if len(lines) == 0 {
+		return nil, fault.New(fault.Invalid, "list", "no goods found: expected a row of headers with Stock number, and a row for each line")
+	}
+	return lines, nil
+}
+
+func readLines(table *sheet.Sheet, header sheet.Row) (lines []TypedLine, err error) {
+	columns := map[string]int{}
+	for i, cell := range header.Cells {
+		column := lineColumn(cell)
+		mayCount := func(word string) bool {
+			return strings.Contains("price total amount weight carats qty quantity", word) && len(word) > 2
+		}
+		if _, twice := columns[column]; twice || column == "" && slices.ContainsFunc(parse.Words(cell), mayCount) {
+			return nil, fault.New(fault.Invalid, "list", "the column %.40q is not clear: expected each of Stock number, Part, Carats, Quantity, "+
+				"Price, Price per carat, Price each and Currency at most once", cell)
+		}
+		if column != "" {
+			columns[column] = i
+		}
+	}
+	for row := range table.Rows {
+		if row.Line <= header.Line {
+			continue
+		}
+		if len(lines) == PlansMax {
+			return nil, fault.New(fault.Invalid, "list", "row %d: expected at most %d lines in one shipment", row.Line, PlansMax)
+		}
+		line, err := lineOfRow(row, columns, len(header.Cells))
+		if err != nil {
+			return nil, fault.New(fault.Invalid, "list", "row %d: %w", row.Line, err)
+		}
+		lines = append(lines, line)
+	}
+	return lines, nil
+}
+
+func lineOfRow(row sheet.Row, columns map[string]int, width int) (TypedLine, error) {
+	cell := func(column string) string {
+		if at, ok := columns[column]; ok && at < len(row.Cells) {
+			return strings.TrimSpace(row.Cells[at])
+		}
+		return ""
+	}
+	l := TypedLine{Row: row.Line, Item: cell(columnItem), Part: cmp.Or(cell(columnPart), cell(columnCount))}
+	if row.Broken > 0 || row.Hidden {
+		return l, errors.New("it is hidden, or its quotation marks do not match; correct or delete it")
+	}
+	if slices.ContainsFunc(row.Cells[min(width, len(row.Cells)):], func(c string) bool { return strings.TrimSpace(c) != "" }) {
+		return l, errors.New("it has more cells than there are headers; put a price with a comma in quotes")
+	}
+	if carats := cell(columnCarats); carats != "" && cell(columnPart) == "" {
+		l.Part = words.Join("/", strings.TrimSuffix(carats, "ct")+"ct", cell(columnCount))
+	}
+	for _, price := range [][2]string{{columnPrice, ""}, {columnPerCarat, "/ct"}, {columnEach, each}} {
+		text := cell(price[0])
+		if text == "" || l.Price != "" {
+			continue
+		}
+		if isBare(text) {
+			text = words.Join(" ", text, cell(columnCurrency))
+		}
+		l.Price = strings.TrimSuffix(text, price[1]) + price[1]
+	}
+	return l, nil
+}
+
+// ResolveLines reads typed lines. The caller syncs first.
+func (s *Service) ResolveLines(ctx context.Context, typed []TypedLine) ([]LineRequest, error) {
+	if len(typed) > PlansMax {
+		return nil, fault.New(fault.Invalid, "lines", "%d lines: expected at most %d in one shipment", len(typed), PlansMax)
+	}
+	rows, err := s.Book.Rows(book.In(book.Shelf, book.Busy).Brief())
+	if err != nil {
+		return nil, err
+	}
+	byStock := map[string][]ledger.ItemID{}
+	for _, row := range rows {
+		byStock[row.Stock] = append(byStock[row.Stock], row.ID)
+	}
+	lines := make([]LineRequest, len(typed))
+	for i, t := range typed {
+		var errs [3]error
+		if found := byStock[t.Item]; len(found) == 1 && t.Item != "" {
+			lines[i].Item = found[0]
+		} else {
+			lines[i].Item, errs[0] = s.ResolveItem(ctx, t.Item, InStock, Borrowed)
+		}
+		if t.Part != "" {
+			lines[i].Part, errs[1] = stocklist.PortionOrCount(t.Part)
+		}
+		lines[i].Price, errs[2] = ParsePrice(t.Price)
+		switch err := cmp.Or(errs[:]...); {
+		case err != nil && t.Row > 0:
+			return nil, fmt.Errorf("row %d: %w", t.Row, err)
+		case err != nil:
+			return nil, err
+		}
+	}
+	return lines, nil
+}
+
+// LineFiles lists the documents of lines and of what is set in their goods, each once.
+func (s *Service) LineFiles(lines []LineRequest) (files []book.KeptFile, err error) {
+	var items []ledger.ItemID
+	for _, l := range lines {
+		items = append(items, l.Item)
+	}
+	rows, err := s.rowsOf(items)
+	if err != nil {
+		return nil, err
+	}
+	for _, row := range rows {
+		items = append(items, withSetItems(s.withParts(row.Copy, 0))[1:]...)
+	}
+	byItem, err := s.Book.FilesByItem(items)
+	for _, kept := range byItem {
+		files = append(files, kept...)
+	}
+	slices.SortFunc(files, func(a, b book.KeptFile) int { return strings.Compare(a.SHA256, b.SHA256) })
+	return slices.Compact(files), err
+}
+
+// isWhole reports whether a part is all of the goods, as in a list that gives a quantity for every row.
+func isWhole(part *custodyv1.Portion, m *custodyv1.MatterView) bool {
+	count := m.GetCount()
+	if m.GetForm() == custodyv1.Form_FORM_PIECE || m.GetForm() == custodyv1.Form_FORM_SINGLE {
+		count = max(count, 1)
+	}
+	return cmp.Or(part.GetMicrograms(), m.GetMicrograms()) == m.GetMicrograms() && cmp.Or(part.GetCount(), count) == count
+}
