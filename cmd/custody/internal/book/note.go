@@ -86,6 +86,18 @@ func (b *Book) Business() (own Business, err error) {
 	return own, err
 }
 
+// SuggestBusiness is SetBusiness with values that yield to any others in a merge.
+func (b *Book) SuggestBusiness(own Business) error {
+	return b.Update(func(t *Tx) error {
+		for kind, value := range own.notes() {
+			if *value != "" {
+				t.exec(`INSERT OR IGNORE INTO notes VALUES (?, ?, ?, 1)`, string(kind), b.Party.String(), *value)
+			}
+		}
+		return nil
+	})
+}
+
 // SetBusiness changes the fields that are not empty.
 func (b *Book) SetBusiness(own Business) error {
 	return b.Update(func(t *Tx) error {

@@ -148,7 +148,7 @@ func (b *Book) trades(where string, args ...any) (all []Trade, err error) {
 		t.note, entry, taken_back,
 		coalesce(p.id, ''), coalesce(p.at, 0), coalesce(amount, ''), coalesce(means, ''), coalesce(p.note, '')
 		FROM trades t LEFT JOIN payments p ON trade = event AND `+noteOf(paymentRemoved, "p.id")+` IS NULL
-		WHERE entry > 0 AND `+where+` ORDER BY entry, event, p.at, p.rowid`,
+		WHERE entry > 0 AND `+noteOf(tradeMoved, "event")+` IS NULL AND `+where+` ORDER BY entry, event, p.at, p.rowid`,
 		targets, func() error {
 			var errs [3]error
 			r := r

@@ -190,10 +190,16 @@ func (b *Book) NoteRecoveries(count int) error {
 		return err
 	}
 	return b.UpdateCopy(func(t *Tx) error {
-		t.exec(`UPDATE views SET size = 0, entry = 0`)
-		t.exec(`UPDATE synced SET size = 0, recoveries = ?`, count)
+		t.ReadAllAgain()
+		t.exec(`UPDATE synced SET recoveries = ?`, count)
 		return nil
 	})
+}
+
+// ReadAllAgain makes the next sync read every item again.
+func (t *Tx) ReadAllAgain() {
+	t.exec(`UPDATE views SET size = 0, entry = 0`)
+	t.exec(`UPDATE synced SET size = 0`)
 }
 
 // UpdateCopy is Update for what the ledger can tell again. It works on an absent book too.

@@ -10,6 +10,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"github.com/gofrs/flock"
@@ -27,6 +28,8 @@ type Store interface {
 	Delete(ctx context.Context, name string) error
 	// Readers identifies, without spaces, all who can decrypt what Put writes now.
 	Readers(ctx context.Context) ([]string, error)
+	// Crowded reports whether the last List found so little room that it should be kept for new changes.
+	Crowded() bool
 }
 
 // Errors of a Store.
@@ -39,9 +42,11 @@ var (
 var ErrOff = errors.New("sync and backup of the private book are switched off on this computer")
 
 const (
-	// Quick starts no further transfer after quickBudget, and gives up after quickTimeout.
+	// While a person waits, no further transfer starts after quickBudget, and all end after quickTimeout.
 	quickBudget  = 2 * time.Second
 	quickTimeout = 8 * time.Second
+	refreshPause = 2 * time.Second
+	failurePause = 30 * time.Second // so that a node that is down delays a person once
 
 	off book.Setting = "sync off"
 )
@@ -53,6 +58,13 @@ type Syncer struct {
 	Now   func() time.Time
 
 	objectBytes int // overrides objectBytesUsual in tests
+	last        atomic.Pointer[attempt]
+}
+
+// attempt is the outcome of a sync in this process.
+type attempt struct {
+	ended  time.Time
+	failed bool
 }
 
 // Sync merges what other computers have stored, stores what is new here, and deletes what is outdated. It also tries
@@ -67,12 +79,37 @@ func (s *Syncer) Background(ctx context.Context) error {
 	return nil
 }
 
-// Quick is Background for a person who waits: it leaves long transfers to later calls, and failures to Status.
-// If mayYield is set, it leaves all to a sync that is running already.
-func (s *Syncer) Quick(ctx context.Context, mayYield bool) {
+// BackUp is Background for a person who waits, if there is anything to send. It leaves long transfers to later
+// calls, and failures to Status.
+func (s *Syncer) BackUp(ctx context.Context) {
+	if unsent, _ := s.Book.Unsent(); unsent {
+		s.quick(ctx, &run{Syncer: s})
+	}
+}
+
+// Refresh is like BackUp before a read. It leaves the work to a sync that is running or has just run, and reports
+// whether it merged anything.
+func (s *Syncer) Refresh(ctx context.Context) bool {
+	r := &run{Syncer: s, mayYield: true}
+	if !s.triedWithin(refreshPause) {
+		s.quick(ctx, r)
+	}
+	return r.merged
+}
+
+func (s *Syncer) triedWithin(pause time.Duration) bool {
+	last := s.last.Load()
+	return last != nil && time.Since(last.ended) < pause
+}
+
+func (s *Syncer) quick(ctx context.Context, r *run) {
+	if s.triedWithin(failurePause) && s.last.Load().failed {
+		return
+	}
 	ctx, cancel := context.WithTimeout(ctx, quickTimeout)
 	defer cancel()
-	_ = s.sync(ctx, &run{Syncer: s, until: time.Now().Add(quickBudget), mayYield: mayYield})
+	r.until = time.Now().Add(quickBudget)
+	_ = s.sync(ctx, r)
 }
 
 func (s *Syncer) sync(ctx context.Context, r *run) error {
@@ -95,6 +132,7 @@ func (s *Syncer) sync(ctx context.Context, r *run) error {
 	if err == nil {
 		err = r.do(ctx)
 	}
+	s.last.Store(&attempt{time.Now(), err != nil})
 	s.record(r.complete, err)
 	return err
 }

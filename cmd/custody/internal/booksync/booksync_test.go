@@ -89,6 +89,8 @@ func (m *memory) Delete(_ context.Context, name string) error {
 
 func (m *memory) Readers(context.Context) ([]string, error) { return m.readers, nil }
 
+func (m *memory) Crowded() bool { return false }
+
 func (m *memory) has(text string) bool {
 	for _, content := range m.objects {
 		if r, err := gzip.NewReader(bytes.NewReader(content)); err == nil && bytes.Contains(must(io.ReadAll(r)), []byte(text)) {
@@ -287,7 +289,7 @@ func TestStatus(t *testing.T) {
 	s.Now = func() time.Time { return now }
 	store.down = true
 	s.sell(1, "customer")
-	s.Quick(t.Context(), false)
+	s.BackUp(t.Context())
 	if got := must(s.Status()); !got.Unsent || got.Overdue || got.Problem != errDown.Error() || !got.BackedUp.IsZero() {
 		t.Errorf("with the node down: %+v", got)
 	}

@@ -34,6 +34,7 @@ type run struct {
 
 	complete bool // every listed object was merged or skipped
 	readers  []string
+	merged   bool
 	joined   bool
 	stamp    uint64 // the greatest of all names so far
 }
@@ -84,7 +85,7 @@ func (r *run) do(ctx context.Context) (err error) {
 // pull merges the objects that are new to the book, and notes those that the store lacks.
 func (r *run) pull(ctx context.Context) error {
 	for listing := 1; ; listing++ {
-		names, err := r.Store.List(ctx)
+		names, err := r.list(ctx)
 		if err != nil {
 			return err
 		}
@@ -122,7 +123,7 @@ func (r *run) pull(ctx context.Context) error {
 			switch err := r.fetch(ctx, name); {
 			case errors.Is(err, ErrMissing) && listing < listingsMax:
 				vanished = true
-			case errors.Is(err, ErrMissing), errors.Is(err, ErrUnreadable), errors.Is(err, book.ErrBadObject):
+			case isObjectFault(err):
 				if err := r.update(func(t *book.Tx) { t.DropObject(name); t.SkipObject(name) }); err != nil {
 					return err
 				}
@@ -138,12 +139,23 @@ func (r *run) pull(ctx context.Context) error {
 	}
 }
 
+// list gives up early while a person waits: the client would keep trying a node that is down.
+func (r *run) list(ctx context.Context) ([]string, error) {
+	if r.until.IsZero() {
+		return r.Store.List(ctx)
+	}
+	ctx, cancel := context.WithTimeout(ctx, quickBudget)
+	defer cancel()
+	return r.Store.List(ctx)
+}
+
 func (r *run) fetch(ctx context.Context, name string) error {
 	content, err := r.Store.Get(ctx, name)
 	if err != nil {
 		return err
 	}
 	r.noteStamp(name)
+	r.merged = true
 	return r.Book.Unpack(name, content)
 }
 
@@ -196,14 +208,15 @@ func (r *run) deleteEmpty(ctx context.Context, objects []book.Object) (err error
 // outdated returns the next objects to write anew. They are few, so that the store needs little spare room.
 func (r *run) outdated(objects []book.Object, forgotten bool) (names []string) {
 	var small []string
+	optional := !r.Store.Crowded() // deleted objects take up room for some days
 	size := 0
 	for _, o := range objects {
 		if o.State != book.Stored || o.Empty {
 			continue
 		}
-		stale := !o.StaleAt.IsZero() && (forgotten || time.Since(o.StaleAt) > staleKept)
+		stale := !o.StaleAt.IsZero() && (forgotten || optional && time.Since(o.StaleAt) > staleKept)
 		newReader := slices.ContainsFunc(r.readers, func(reader string) bool { return !slices.Contains(o.Readers, reader) })
-		if (stale || newReader) && size < r.limit() {
+		if (stale || optional && newReader) && size < r.limit() {
 			names, size = append(names, o.Name), size+o.Bytes
 		}
 		if o.Bytes < r.limit()/smallFraction && len(small) < 4*smallObjectsMax {

@@ -184,7 +184,7 @@ func confirmByAsking(a *App, p *dealer.Plan) error {
 }
 
 // stopScripts are the warnings that need --yes even where other warnings let a script go on.
-var stopScripts = []fault.Code{stocklist.GrownReport, dealer.LinesLost, dealer.UnlikelyWeight}
+var stopScripts = []fault.Code{stocklist.GrownReport, dealer.LinesLost, dealer.UnlikelyWeight, dealer.SoldBefore}
 
 func (c *Action) confirmUnasked(a *App, p *dealer.Plan) error {
 	for _, w := range p.Warnings {

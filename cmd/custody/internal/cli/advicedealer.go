@@ -23,7 +23,7 @@ var dealerAdvice = advice{
 	dealer.UnknownPartner: "Ask them for their card ('custody card' prints it), and give that in place of the name once.",
 	dealer.NameTaken:      "'custody contact add' lets you choose another name.",
 	dealer.NoSecret:       "Use a key made by 'custody join' or 'custody recover'.",
-	dealer.NoSale:         "Use 'custody sell' first, or 'custody book merge' if another computer sold it. A sale to a member counts once it is received.",
+	dealer.NoSale:         "Use 'custody sell' first, or 'custody book sync' if another computer sold it. A sale to a member counts once it is received.",
 
 	dealer.OfferEnded:     "Ask the sender to send it again.",
 	dealer.NamedTwice:     "Name each item once.",

@@ -38,15 +38,16 @@ type App struct {
 	// writes tells whether the command records events.
 	writes bool
 
-	ctx       context.Context // of Run
-	shop      *dealer.Service // nil until it is needed
-	args      []string
-	running   *cobra.Command
-	synced    bool
-	syncErr   error
-	naming    string          // see Everyday and KeepsIDs
-	typedName bool            // an argument was a name, not an id
-	items     []ledger.ItemID // that the arguments named
+	ctx        context.Context // of Run
+	shop       *dealer.Service // nil until it is needed
+	args       []string
+	running    *cobra.Command
+	bookOpened bool
+	synced     bool
+	syncErr    error
+	naming     string          // see Everyday and KeepsIDs
+	typedName  bool            // an argument was a name, not an id
+	items      []ledger.ItemID // that the arguments named
 }
 
 // Run executes one command line of the commands and gives the exit code.
@@ -72,6 +73,7 @@ func (a *App) Run(ctx context.Context, args []string, commands ...*cobra.Command
 		a.KeepPromises(err)
 		a.report(err)
 	}
+	a.backUp(err)
 	return ExitCode(err)
 }
 

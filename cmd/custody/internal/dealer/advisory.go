@@ -149,6 +149,7 @@ func (s *Service) warnOfDoubts(ctx context.Context, p *Plan) {
 	if p.item == nil || p.Obstacle != nil {
 		return
 	}
+	s.warnOfLostSale(ctx, p)
 	p.warnOfDoubts(s.Doubts(ctx, p.item.View))
 }
 

@@ -20,6 +20,7 @@ type change struct {
 	Sealed   string           `json:"sealed,omitzero"` // a discreet description
 	Trade    *book.Trade      `json:"trade,omitzero"`
 	Openings []ledger.Opening `json:"openings,omitzero"`
+	Replaces *replacement     `json:"replaces,omitzero"`
 	Notes    []note           `json:"notes,omitzero"`
 	File     *book.File       `json:"file,omitzero"` // a document that the event files
 	// OfferedPart is the part that an accepted offer was of.
@@ -61,13 +62,17 @@ func (c change) isPrivate() bool {
 	if t := c.Trade; t != nil && (t.Name+t.Address+t.Price+t.Invoice+t.Note != "" || len(t.Payments) > 0 || !t.At.IsZero()) {
 		return true
 	}
-	return !c.Label.Empty() || !c.Taken.Empty() || c.Sealed != "" || len(c.Openings)+len(c.Notes) > 0
+	return !c.Label.Empty() || !c.Taken.Empty() || c.Sealed != "" || len(c.Openings)+len(c.Notes) > 0 || c.Replaces != nil
 }
 
 func (c change) apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, signedAt time.Time) {
 	tx.ClearFailure(item)
 	for _, o := range book.Openings(receipt.Event, item, c.Openings) {
 		tx.Keep(o)
+	}
+	if lost := c.Replaces; lost != nil {
+		tx.ReplaceEvent(lost.Event, lost.Outputs, receipt, item)
+		tx.Invalidate(item, receipt.Index)
 	}
 	for _, n := range c.Notes {
 		n.write(tx, signedAt)

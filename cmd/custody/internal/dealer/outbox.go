@@ -165,6 +165,7 @@ func (s *Service) settle(r *request, receipts []ledger.Receipt, proofs []*client
 		tx.Dequeue(r.id())
 		for i, e := range r.Events {
 			e.Change.apply(tx, e.Item, receipts[i], r.SignedAt)
+			tx.Journal(book.Loss{Event: receipts[i].Event, Item: e.Item, Entry: receipts[i].Index, At: r.SignedAt, Title: e.Title, Signed: e.Event.Event})
 			s.keepSigned(tx, e, receipts[i])
 		}
 		for _, m := range r.Manifests {

@@ -18,6 +18,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -40,6 +41,9 @@ type Service struct {
 	subject ledger.PartyID // whose goods are listed, if not those of the book's party
 
 	afterStep func(step string) // lets tests interrupt Commit
+
+	syncerOnce sync.Once
+	syncer     *booksync.Syncer
 
 	mailing    sync.Mutex // held while manifests are fetched
 	posting    sync.Mutex

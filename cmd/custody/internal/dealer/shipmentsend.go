@@ -336,6 +336,9 @@ func (s *Service) warnFromCopy(ctx context.Context, p *Plan) error {
 		doubts = appendOnce(doubts, UnconfirmedText(a))
 	}
 	p.warnOfDoubts(doubts)
+	if len(s.Client.Members().Recoveries) > 0 {
+		s.warnOfLostSale(ctx, p)
+	}
 	_, err := s.findDuplicates(ctx, p)
 	return err
 }

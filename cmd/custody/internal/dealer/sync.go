@@ -24,9 +24,13 @@ const (
 	syncBatch   = 4_096
 )
 
-// Sync sends pending requests again, brings the book's copy of the ledger up to date, and exchanges manifests.
+// Sync sends pending requests again, brings the book's copy of the ledger up to date, takes in what the business's
+// other computers have changed, and exchanges manifests.
 func (s *Service) Sync(ctx context.Context) error {
 	if err := s.syncLedger(ctx); err != nil {
+		return err
+	}
+	if err := s.refreshBook(ctx); err != nil {
 		return err
 	}
 	return s.syncShipments(ctx)
@@ -39,6 +43,9 @@ func (s *Service) syncLedger(ctx context.Context) error {
 	}
 	s.syncing.Lock()
 	defer s.syncing.Unlock()
+	if err := s.findLosses(ctx); err != nil {
+		return err
+	}
 	if err := s.Book.NoteRecoveries(len(s.Client.Members().Recoveries)); err != nil {
 		return err
 	}
@@ -51,6 +58,7 @@ func (s *Service) syncLedger(ctx context.Context) error {
 		from = 0
 	}
 	u := &update{Service: s, stale: map[ledger.ItemID]*custodyv1.ItemView{}}
+	u.recovered = from == 0 && len(s.Client.Members().Recoveries) > 0
 	complete, err := u.findChanges(ctx, from)
 	switch {
 	case err != nil:
@@ -81,9 +89,10 @@ func (s *Service) Synced() uint64 {
 // update is one run of Sync.
 type update struct {
 	*Service
-	sold  bool                                  // a history has a sale to a member
-	size  uint64                                // of the ledger before any item was asked for
-	stale map[ledger.ItemID]*custodyv1.ItemView // nil where no list has given the view
+	recovered bool                                  // all is read again, on a ledger that has had a recovery
+	sold      bool                                  // a history has a sale to a member
+	size      uint64                                // of the ledger before any item was asked for
+	stale     map[ledger.ItemID]*custodyv1.ItemView // nil where no list has given the view
 }
 
 // findChanges asks what happened since an entry. It gives up where listing is quicker, and at
@@ -225,6 +234,11 @@ func (u *update) keep(t *book.Tx, f *fetched) {
 	}
 	t.SetCopy(f.Copy, u.size)
 	u.keepFilings(t, f)
+	for _, open := range f.View.OpenOffers {
+		if u.recovered && len(open.EventId) == len(ledger.EventID{}) {
+			t.ReopenOffer(ledger.EventID(open.EventId))
+		}
+	}
 	offers := map[ledger.EventID]*custodyv1.Offer{}
 	for _, entry := range f.history {
 		t.AddPartner(entry.Event.Party)

@@ -1,6 +1,7 @@
 package dealer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -61,7 +62,8 @@ func (s *Service) Warnings(ctx context.Context) ([]Warning, error) {
 			})
 		}
 	}
-	return warnings, err
+	ofBook, bookErr := s.bookWarnings()
+	return append(warnings, ofBook...), cmp.Or(err, bookErr)
 }
 
 // Standing words a party's notice, successor and loss of its sponsors.

@@ -137,7 +137,7 @@ func PlanRemoval(ctx context.Context, a *account.Account, name string) (*Removal
 		return nil, fault.New(UnknownComputer, "", "%q fits %s", name, telling.Count(len(found), "other computer"))
 	}
 	return &RemovalPlan{Computer: found[0], account: a, Warnings: []dealer.Warning{
-		{Code: BookNotMerged, Message: "Prices and customers entered on that computer are in its own private book.", Routine: true},
+		{Code: BookNotMerged, Message: "What that computer has not synced yet is only in its own private book.", Routine: true},
 	}}, nil
 }
 

@@ -8,7 +8,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -24,6 +26,9 @@ type Recovered struct {
 	KeyFile  string   `json:"key_file"`
 	Revoked  []string `json:"revoked"`
 	BookKept bool     `json:"book_kept"`
+	// Backup is what came back from the backup of the book. BackupProblem says why that may not be all.
+	Backup        booksync.Restored `json:"backup"`
+	BackupProblem string            `json:"backup_problem,omitempty"`
 }
 
 // Commit saves the new key, adds it to the party, installs it, and revokes the others last, so it may stop anywhere.
@@ -68,7 +73,20 @@ func (r *RecoveryPlan) Commit(ctx context.Context, approval Approval) (*Recovere
 	if err := r.revokeOthers(ctx, approval.RevokeReason(custodyv1.RevokeReason_REVOKE_REASON_LOST), result); err != nil {
 		return nil, &fault.Error{Code: KeysNotRevoked, Err: err}
 	}
+	if result.Backup, err = r.restoreBook(ctx); err != nil && fault.CodeOf(err) != mail.NoMailbox {
+		result.BackupProblem = err.Error()
+	}
 	return result, nil
+}
+
+// restoreBook comes after the revocation, so that a thief can add nothing later.
+func (r *RecoveryPlan) restoreBook(ctx context.Context) (booksync.Restored, error) {
+	b, err := r.account.Book()
+	if err != nil {
+		return booksync.Restored{}, err
+	}
+	defer b.Close()
+	return booksync.Restore(ctx, b, r.account.Mail(r.client).With(r.key))
 }
 
 // connect logs in with the new key: nodes take no login of a recovery key.

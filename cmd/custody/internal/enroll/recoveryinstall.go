@@ -56,7 +56,7 @@ func (r *RecoveryPlan) install(view *custodyv1.PartyView, keyFile []byte, result
 		return err
 	}
 	defer b.Close()
-	return b.SetBusiness(book.Business{Name: r.Business, Country: view.Country})
+	return b.SuggestBusiness(book.Business{Name: r.Business, Country: view.Country})
 }
 
 // backUpKey copies a key file that is about to be replaced. Moving it would leave no key if the next write failed.

@@ -19,7 +19,7 @@ import (
 
 // Book is 'custody book'.
 func Book(a *cli.App) *cobra.Command {
-	return cli.Group("book", "Your private book: stock numbers, prices, names and remarks, on this computer only",
+	return cli.Group("book", "Your private book: stock numbers, prices, names and remarks",
 		bookCommand(a, "path", "Say where the book is: an SQLite file that other programs can open", func(_ *cli.App, b *book.Book, _ string) (*bookResult, error) {
 			return &bookResult{Done: b.Path}, nil
 		}),
@@ -27,6 +27,9 @@ func Book(a *cli.App) *cobra.Command {
 		bookCommand(a, "restore FILE", "Add what a backup has to the book; nothing newer is lost", restoreBook),
 		bookCommand(a, "merge FILE", "Merge the book with a shared copy on a stick or drive, both ways; makes the copy if it is not there", mergeBook),
 		forgetCommand(a),
+		bookStatusCommand(a),
+		bookSyncCommand(a),
+		bookLostCommand(a),
 	)
 }
 
@@ -138,7 +141,15 @@ func forgetCommand(a *cli.App) *cobra.Command {
 			return nil, err
 		}
 		elsewhere := telling.List(append([]string{"your backups", "your spreadsheets"}, old...), "and")
-		return &bookResult{Deleted: mentions, Done: fmt.Sprintf("Deleted %s. The name may still be in %s.", telling.Count(len(mentions), "value"), elsewhere)}, b.Forget(mentions)
+		if err := b.Forget(mentions); err != nil {
+			return nil, err
+		}
+		done := fmt.Sprintf("Deleted %s. The name may still be in %s.", telling.Count(len(mentions), "value"), elsewhere)
+		if objects, _ := b.Objects(); len(objects) > 0 {
+			resealBook(a)
+			done += " It leaves your other computers when they sync, and the encrypted backup at your association's node some days later."
+		}
+		return &bookResult{Deleted: mentions, Done: done}, nil
 	})
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask")
 	return cmd

@@ -34,7 +34,8 @@ func admitComputerCommand(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.Say("%s may now: %s.\n'custody book merge FILE', run on each computer in turn, keeps the private books alike.", c.Name, c.Scopes)
+			resealBook(a)
+			return a.Say("%s may now: %s.\nThe private books of your computers sync by themselves; 'custody book status' says when they last did.", c.Name, c.Scopes)
 		},
 	}
 }
@@ -72,8 +73,8 @@ func listComputersCommand(a *cli.App) *cobra.Command {
 	}
 }
 
-const mergeFirst = `Prices and customers entered on that computer are in its own private book. If you still have it,
-merge that first: run 'custody book merge FILE' there, then here.`
+const mergeFirst = `What that computer has not synced yet is only in its own private book. If you still have it,
+run 'custody book sync' there first.`
 
 func removeComputerCommand(a *cli.App) *cobra.Command {
 	r := &revocation{}
@@ -100,5 +101,6 @@ func removeComputer(a *cli.App, r *revocation, name string) error {
 	if err := plan.Commit(a.Context(), approval); err != nil {
 		return err
 	}
-	return a.Say("%s can no longer sign or read for you. It still has its copy of the private book.", name)
+	resealBook(a)
+	return a.Say("%s can no longer sign or read for you. It still has its copy of the private book, and gets no later changes.", name)
 }

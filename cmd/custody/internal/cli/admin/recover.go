@@ -30,8 +30,8 @@ name a file with the sheet's text. You choose a new passphrase, this computer ge
 key, and all your other keys are revoked, so that a lost computer can neither sign nor read.
 The sheet stays valid. A separate party id has a sheet of its own: recover it second, with --discreet.
 
-Your goods are on the ledger. Prices, names and pictures were in the private book: it
-stays if it is on this computer, and 'custody book merge FILE' brings a copy back.
+Your goods are on the ledger. The private book, with prices, names, sales, photos and documents,
+comes back from its encrypted backup at your association's node.
 
 ` + revocationHelp,
 		RunE: func(_ *cobra.Command, args []string) error { return recoverBusiness(a, r, request, args) },
@@ -68,7 +68,11 @@ func recoverBusiness(a *cli.App, r *revocation, request enroll.RecoveryRequest, 
 		return err
 	}
 	result, err := plan.Commit(a.Context(), approval)
-	return a.Show((*recovered)(result), err)
+	if err != nil {
+		return err
+	}
+	resealBook(a)
+	return a.Print(&recovered{result, approval.Compromised})
 }
 
 // planRecovery asks a person for each line of the sheet that is missing or wrong.
@@ -106,11 +110,26 @@ func planRecovery(a *cli.App, request enroll.RecoveryRequest) (*enroll.RecoveryP
 	}
 }
 
-type recovered enroll.Recovered
+type recovered struct {
+	*enroll.Recovered
+	compromised bool
+}
 
 func (r *recovered) Text(w io.Writer) {
 	fmt.Fprintf(w, "You can trade again. Revoked: %s. The new key is in %s.\n", telling.Count(len(r.Revoked), "old key"), r.KeyFile)
-	if !r.BookKept {
+	if r.Backup.Objects > 0 {
+		fmt.Fprintf(w, "Your private book is back from its backup, with all changes up to %s.\n", r.Backup.Latest.Local().Format("2006-01-02 15:04"))
+	}
+	if r.Backup.Objects > 0 && r.compromised {
+		fmt.Fprintln(w, "That includes whatever was entered with the old keys, by a thief too. If that time is after the theft,\ncheck prices, names, sales and payments.")
+	}
+	if r.Backup.Unreadable > 0 {
+		fmt.Fprintf(w, "This sheet does not open %s of the backup. If you have an earlier sheet, keep it, and call your association.\n",
+			telling.Count(r.Backup.Unreadable, "part"))
+	}
+	if r.BackupProblem != "" {
+		fmt.Fprintf(w, "The backup of your private book could not be fetched completely: %s.\nRun 'custody recover' again later to get it.\n", r.BackupProblem)
+	} else if !r.BookKept && r.Backup.Objects == 0 {
 		fmt.Fprintln(w, "Prices and names were in your private book: 'custody book merge FILE' brings a copy back,\nand so does importing your stock list again.")
 	}
 	fmt.Fprintln(w, "Check with 'custody' and 'custody list' that nobody sent anything in your name. Put the sheet back in the safe.")

@@ -1,0 +1,162 @@
+package book
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+const (
+	lostEvent Kind = "lost event" // a Loss as JSON, by event
+	// lossSettled is by event: the event that replaced it, or dismissed.
+	lossSettled Kind = "loss settled"
+	// tradeMoved hides a trade that was copied to another event.
+	tradeMoved Kind = "trade moved"
+
+	dismissed   = "dismissed"
+	journalKept = 180 * 24 * time.Hour
+)
+
+// Loss is something that the book has and that a recovery of the ledger may have lost.
+type Loss struct {
+	Event  ledger.EventID `json:"event"` // made up for an imported item
+	Item   ledger.ItemID  `json:"item"`
+	Entry  uint64         `json:"entry"` // before the recovery
+	At     time.Time      `json:"at"`
+	Title  string         `json:"title,omitzero"`  // names no customer
+	Signed []byte         `json:"signed,omitzero"` // the event, if the journal had it
+	// Imported marks a registration from a list.
+	Imported bool `json:"imported,omitzero"`
+
+	Replacement ledger.EventID `json:"-"` // zero unless it was recorded again
+	Settled     bool           `json:"-"` // recorded again or dismissed
+}
+
+// Journal keeps an event that this computer has just recorded.
+func (t *Tx) Journal(l Loss) {
+	t.exec(`DELETE FROM journal WHERE at < ?`, l.At.Add(-journalKept).UnixMilli())
+	t.exec(`INSERT OR IGNORE INTO journal VALUES (?, ?, ?, ?, ?, ?)`, l.Event.String(), l.Entry, l.At.UnixMilli(), l.Item.String(), l.Title, l.Signed)
+}
+
+// RecordedSince returns the party's events, sales to customers and imported items from an entry on, except known losses.
+func (b *Book) RecordedSince(entry uint64) (all []Loss, err error) {
+	var l Loss
+	var event, item string
+	var at int64
+	err = b.each(`SELECT * FROM (SELECT event, item, entry, at, title, signed FROM journal WHERE entry >= ?1
+		UNION ALL SELECT event, item, entry, at, '', NULL FROM trades
+			WHERE entry >= ?1 AND `+string(CustomerSales)+` AND event NOT IN (SELECT event FROM journal) AND `+noteOf(lostEvent, "event")+` IS NULL
+		UNION ALL SELECT '', item, entry, changed_at * 1000, '', NULL FROM items WHERE entry >= ?1 AND source != '' AND state != 'void')
+		WHERE `+noteOf(lossSettled, "event")+` IS NULL`,
+		[]any{&event, &item, &l.Entry, &at, &l.Title, &l.Signed}, func() (err error) {
+			if l.Item, err = ledger.ParseItemID(item); err != nil {
+				return err
+			}
+			l.At, l.Event = timeOf(at), sha256.Sum256([]byte("import\n"+item))
+			if l.Imported = event == ""; !l.Imported {
+				l.Event, err = ledger.ParseEventID(event)
+			}
+			all = append(all, l)
+			return err
+		}, entry)
+	return all, err
+}
+
+// AddLoss notes that the ledger lacks something.
+func (t *Tx) AddLoss(l Loss) {
+	encoded, err := json.Marshal(l)
+	t.err = cmp.Or(t.err, err)
+	t.SetNote(lostEvent, l.Event.String(), string(encoded))
+	if l.Imported { // so that the next import takes its row as new
+		t.SetRecorded(l.Item, Recorded{State: Void})
+	}
+}
+
+// DropCopies removes the copies of documents and offers from an entry on. Sync copies again those that the ledger has.
+func (t *Tx) DropCopies(entry uint64) {
+	t.exec(`DELETE FROM filings WHERE entry >= ?`, entry)
+	t.exec(`DELETE FROM offers WHERE entry >= ?`, entry)
+}
+
+// ReopenOffer notes that the ledger shows an offer as open, as it does again after losing its acceptance or withdrawal.
+func (t *Tx) ReopenOffer(offer ledger.EventID) {
+	t.exec(`UPDATE offers SET outcome = '', answered_at = 0, received = '' WHERE event = ? AND outcome IN (?, ?)`,
+		offer.String(), string(Accepted), string(Withdrawn))
+}
+
+// Losses returns all losses, settled or not, in the order in which they were recorded.
+func (b *Book) Losses() (all []Loss, err error) {
+	var encoded []byte
+	var outcome string
+	err = b.each(`SELECT value, coalesce(`+noteOf(lossSettled, "n.subject")+`, '') FROM notes n WHERE kind = ? ORDER BY subject`,
+		[]any{&encoded, &outcome}, func() error {
+			l := Loss{Settled: outcome != ""}
+			l.Replacement, _ = ledger.ParseEventID(outcome)
+			if json.Unmarshal(encoded, &l) == nil {
+				all = append(all, l)
+			}
+			return nil
+		}, string(lostEvent))
+	slices.SortStableFunc(all, func(x, y Loss) int { return cmp.Compare(x.Entry, y.Entry) })
+	return all, err
+}
+
+// DismissLoss stops naming a loss.
+func (t *Tx) DismissLoss(event ledger.EventID) { t.SetNote(lossSettled, event.String(), dismissed) }
+
+// EventOpenings returns the private values of an event.
+func (b *Book) EventOpenings(event ledger.EventID) (all []Opening, err error) {
+	text := openingText{Event: event.String()}
+	err = b.each(`SELECT item, field, salt, value FROM openings WHERE event = ?`, []any{&text.Item, &text.Field, &text.Salt, &text.Value},
+		func() error {
+			o, err := text.parse()
+			all = append(all, o)
+			return err
+		}, text.Event)
+	return all, err
+}
+
+// ReplaceEvent moves what the book has on a lost event, and on the outputs that it made, to the event that was recorded
+// in its place, about item.
+func (t *Tx) ReplaceEvent(lost ledger.EventID, outputs int, by ledger.Receipt, item ledger.ItemID) {
+	t.SetNote(lossSettled, lost.String(), by.Event.String())
+	t.MoveTrade(lost, by.Event, item, by.Index)
+	for i := range uint32(outputs) {
+		t.MoveItem(ledger.NewItemID(lost, i), ledger.NewItemID(by.Event, i), by.Index)
+	}
+}
+
+// MoveTrade gives a trade, with its payments and corrections, another event. A trade with a member takes its entry
+// from the ledger.
+func (t *Tx) MoveTrade(from, to ledger.EventID, item ledger.ItemID, entry uint64) {
+	old, replacement := from.String(), to.String()
+	t.exec(`INSERT INTO trades (event, item, purchase, partner, name, address, at, part, price, invoice, note, forgotten, entry)
+		SELECT ?2, ?3, purchase, partner, name, address, at, part, price, invoice, note, forgotten, iif(partner = '', ?4, 0)
+		FROM trades WHERE event = ?1`+mergeTrade, old, replacement, item.String(), entry)
+	t.exec(`INSERT OR IGNORE INTO payments SELECT id || ' ' || substr(?2, 1, 16), ?2, at, amount, means, note FROM payments
+		WHERE trade = ?1 AND `+noteOf(paymentRemoved, "id")+` IS NULL`, old, replacement)
+	t.exec(`INSERT OR IGNORE INTO notes SELECT kind, ?2, value, changed_at FROM notes WHERE subject = ?1 AND kind IN (?3, ?4, ?5, ?6)`,
+		old, replacement, string(tradePrice), string(tradeInvoice), string(tradeName), string(tradeDay))
+	t.exec(`INSERT OR IGNORE INTO notes SELECT ?3, event, ?2, `+now+` FROM trades WHERE event = ?1`, old, replacement, string(tradeMoved))
+}
+
+// MoveItem gives an item's label, picture, files and purchase to the item that replaces it.
+func (t *Tx) MoveItem(from, to ledger.ItemID, entry uint64) {
+	old, replacement := from.String(), to.String()
+	t.Add(Item{ID: to, Recorded: Recorded{State: Signed}})
+	var p Private
+	t.each(`SELECT o.stock, o.price, o.name, o.customer, json_patch(o.details, n.details), o.layout
+		FROM items o, items n WHERE o.item = ? AND n.item = ?`,
+		[]any{&p.Stock, &p.Price, &p.Name, &p.Customer, &p.Details, &p.Layout}, func() bool { return false }, old, replacement)
+	t.exec(`INSERT OR IGNORE INTO notes SELECT kind, ?2 || substr(subject, length(?1) + 1), value, changed_at FROM notes
+		WHERE instr(subject, ?1) = 1 AND kind NOT IN ('stock', ?3, ?4)`, old, replacement, string(splitFrom), string(renumbered))
+	t.SetPrivate(to, p)
+	t.exec(`INSERT OR IGNORE INTO pictures SELECT ?2, changed_at, data FROM pictures WHERE item = ?1`, old, replacement)
+	t.MoveTrade(purchaseID(from), purchaseID(to), to, max(entry, 1))
+	t.SetNote("stock", old, "")
+	t.exec(`UPDATE items SET stock = '' WHERE item = ?`, old)
+}

@@ -1,0 +1,113 @@
+package admin
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+type bookStatus booksync.Status
+
+func (s bookStatus) Text(w io.Writer) {
+	moment := func(t time.Time) string {
+		if t.IsZero() {
+			return "never"
+		}
+		return t.Local().Format("2006-01-02 15:04")
+	}
+	fmt.Fprintf(w, "Last backup: %s\nLast sync:   %s\n", moment(s.BackedUp), moment(s.Synced))
+	if s.Unsent {
+		fmt.Fprintln(w, "Some changes have no backup yet.")
+	}
+	if s.Off {
+		fmt.Fprintln(w, "Sync and backup are off on this computer. 'custody book sync --on' switches them on.")
+	} else if s.Problem != "" {
+		fmt.Fprintf(w, "The last try failed: %s.\n", words.OneLine(s.Problem))
+	}
+	if s.Unreadable > 0 {
+		fmt.Fprintf(w, "This computer cannot read %s of the backup. Run 'custody book sync' on another of your computers, then here.\n",
+			telling.Count(s.Unreadable, "part"))
+	}
+}
+
+func printBookStatus(a *cli.App, s *dealer.Service) error {
+	status, err := s.BookStatus()
+	return a.Show(bookStatus(status), err)
+}
+
+func bookStatusCommand(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "status",
+		Short: "Say when the book was last backed up and synced",
+		RunE:  cli.With(a.OwnShop, func(_ *cobra.Command, s *dealer.Service, _ []string) error { return printBookStatus(a, s) }),
+	}
+}
+
+func bookSyncCommand(a *cli.App) *cobra.Command {
+	var on, off bool
+	cmd := &cobra.Command{
+		Use:   "sync",
+		Short: "Sync the book with your other computers and back it up now; it also happens by itself",
+		Long: `Sync the book with your other computers and back it up, through your association's node.
+It is encrypted: only your computers and your recovery sheet open it.
+
+Other commands do the same by themselves, but for a few seconds at most. This one waits
+until all is done, which can take long after you have added many photos or a computer.`,
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, _ []string) (err error) {
+			syncer := s.BookSyncer()
+			if syncer == nil {
+				return errors.New("this computer has no private book to sync")
+			}
+			if on || off {
+				err = syncer.SetOff(off)
+			}
+			if err == nil && !off {
+				err = syncBook(a, s)
+			}
+			if errors.Is(err, booksync.ErrOff) {
+				return fmt.Errorf("%w; say --on to switch them on", err)
+			}
+			if err != nil {
+				return err
+			}
+			return printBookStatus(a, s)
+		}),
+	}
+	cmd.Flags().BoolVar(&off, "off", false, "switch sync and backup off on this computer; what the node has stays there")
+	cmd.Flags().BoolVar(&on, "on", false, "switch them on again")
+	cmd.MarkFlagsMutuallyExclusive("on", "off")
+	return cmd
+}
+
+// syncBook syncs completely. The second round sends what the ledger and the settling of stock numbers have added.
+func syncBook(a *cli.App, s *dealer.Service) error {
+	if err := s.BookSyncer().Sync(a.Context()); err != nil {
+		return err
+	}
+	if err := s.Sync(a.Context()); err != nil {
+		return err
+	}
+	return s.BookSyncer().Background(a.Context())
+}
+
+// resealBook encrypts the backup for the computers that the business has now. It only warns of a failure.
+func resealBook(a *cli.App) {
+	s, err := a.OwnShop()
+	if err == nil {
+		err = s.SyncBook(a.Context())
+	}
+	if err != nil && fault.CodeOf(err) != mail.NoMailbox {
+		a.Warn(fmt.Errorf("the backup of your private book is not up to date; run 'custody book sync' later: %w", err))
+	}
+}

@@ -1,0 +1,261 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Codes of warnings about entries that a recovery of the ledger lost.
+const (
+	EntriesLost fault.Code = "entries-lost"
+	SoldBefore  fault.Code = "sold-before"
+)
+
+// recoveriesChecked counts the recoveries after which the book was compared with the ledger.
+const recoveriesChecked book.Setting = "recoveries checked"
+
+// Loss is something that the business recorded, and that a recovery of the ledger lost.
+type Loss struct {
+	Event ledger.EventID `json:"event"`
+	Item  ledger.ItemID  `json:"item"`
+	Text  string         `json:"text"` // Sell AL-101 (round diamond 1.01 ct), of 2027-01-31
+	// Needs says what must happen instead of PlanAgain, if that cannot record it.
+	Needs string `json:"needs,omitempty"`
+}
+
+// Losses returns the losses that are neither recorded again nor dismissed, oldest first. It asks no node.
+func (s *Service) Losses() (open []Loss, err error) {
+	all, err := s.Book.Losses()
+	for _, l := range all {
+		if !l.Settled {
+			open = append(open, s.describeLoss(l))
+		}
+	}
+	return open, err
+}
+
+func (s *Service) describeLoss(l book.Loss) Loss {
+	told := Loss{Event: l.Event, Item: l.Item, Text: l.Title + ", of " + day(l.At)}
+	switch event := lostEvent(l); {
+	case l.Imported:
+		told.Needs = "Import its list again."
+	case len(event.Signers) > 1:
+		told.Needs = "Others signed it too. Prepare it again with them."
+	case event.GetAccept() != nil:
+		told.Needs = "Receive it again. If it is not in your inbox, ask the sender to send it again."
+	}
+	return told
+}
+
+// lostEvent is empty if the journal did not have the event.
+func lostEvent(l book.Loss) *custodyv1.Event {
+	event := &custodyv1.Event{}
+	if proto.Unmarshal(l.Signed, event) != nil {
+		return &custodyv1.Event{}
+	}
+	return event
+}
+
+// DismissLoss stops naming a loss, on all computers. The book keeps what it has on it.
+func (s *Service) DismissLoss(event ledger.EventID) error {
+	return s.Book.Update(func(t *book.Tx) error {
+		t.DismissLoss(event)
+		return nil
+	})
+}
+
+// findLosses compares the book with the ledger once after each recovery, before the book's copy is read again.
+func (s *Service) findLosses(ctx context.Context) error {
+	recoveries := s.Client.Members().Recoveries
+	if len(recoveries) == 0 || s.Book.Absent() {
+		return nil
+	}
+	text, err := s.Book.Setting(recoveriesChecked)
+	checked, _ := strconv.Atoi(text)
+	if err != nil || checked >= len(recoveries) {
+		return err
+	}
+	kept := recoveries[checked].Index
+	for _, r := range recoveries[checked:] {
+		kept = min(kept, r.Index)
+	}
+	doubtful, err := s.Book.RecordedSince(kept)
+	if err != nil {
+		return err
+	}
+	lost := make([]bool, len(doubtful))
+	askers, askCtx := errgroup.WithContext(ctx)
+	askers.SetLimit(askersCount)
+	for i, l := range doubtful {
+		askers.Go(func() (err error) {
+			lost[i], err = s.isLost(askCtx, l)
+			return err
+		})
+		if l.Title == "" {
+			doubtful[i].Title = s.titleOfLoss(l)
+		}
+	}
+	if err := askers.Wait(); err != nil {
+		return err
+	}
+	return s.Book.Update(func(t *book.Tx) error {
+		for i, l := range doubtful {
+			if lost[i] {
+				t.AddLoss(l)
+			}
+		}
+		t.DropCopies(kept)
+		t.ReadAllAgain()
+		t.SetSetting(recoveriesChecked, strconv.Itoa(len(recoveries)))
+		return nil
+	})
+}
+
+func (s *Service) titleOfLoss(l book.Loss) string {
+	private, _ := s.Book.PrivateOf(l.Item) // the id will do
+	name := cmp.Or(words.OneLine(private.Stock), s.ShortID(l.Item))
+	if l.Imported {
+		return "Register " + name
+	}
+	return "Sell " + name
+}
+
+func (s *Service) isLost(ctx context.Context, l book.Loss) (bool, error) {
+	if !l.Imported {
+		receipt, _, err := s.Client.Receipt(ctx, l.Event, client.Linearizable)
+		return receipt == nil, err
+	}
+	_, err := s.Client.GetItem(ctx, l.Item, client.Linearizable)
+	if refusedFor(err, contract.ReasonNotFound) {
+		return true, nil
+	}
+	return false, err
+}
+
+// settleLosses finds the losses that ordinary work has made good: imported and received goods that are in stock again.
+func (s *Service) settleLosses() error {
+	all, err := s.Book.Losses()
+	var changes []func(*book.Tx)
+	for _, l := range all {
+		var change func(*book.Tx)
+		switch {
+		case l.Settled || err != nil:
+		case l.Imported:
+			change, err = s.importedAgain(l)
+		case lostEvent(l).GetAccept() != nil:
+			change, err = s.receivedAgain(l)
+		}
+		if change != nil {
+			changes = append(changes, change, func(t *book.Tx) { t.DismissLoss(l.Event) })
+		}
+	}
+	if len(changes) == 0 || err != nil {
+		return err
+	}
+	return s.Book.Update(func(t *book.Tx) error {
+		for _, change := range changes {
+			change(t)
+		}
+		return nil
+	})
+}
+
+func (s *Service) importedAgain(l book.Loss) (func(*book.Tx), error) {
+	private, err := s.Book.PrivateOf(l.Item)
+	if private.Stock == "" {
+		return nil, err
+	}
+	rows, err := s.Book.Rows(book.WithStock(private.Stock))
+	for _, row := range rows {
+		if row.ID != l.Item && row.Place != book.Gone {
+			return func(t *book.Tx) { t.MoveItem(l.Item, row.ID, row.Entry) }, nil
+		}
+	}
+	return nil, err
+}
+
+func (s *Service) receivedAgain(l book.Loss) (func(*book.Tx), error) {
+	rows, err := s.Book.Rows(book.WithID(l.Item))
+	if len(rows) == 0 || rows[0].Place == book.Gone || rows[0].Place == book.Offered || !s.holds(rows[0].View) ||
+		slices.ContainsFunc(rows[0].View.OpenOffers, func(o *custodyv1.OpenOffer) bool { return s.isMe(o.To) }) {
+		return nil, err
+	}
+	purchases, err := s.Book.TradesOf(l.Item, book.Purchases)
+	var offer ledger.EventID
+	copy(offer[:], lostEvent(l).GetAccept().Offer)
+	old := slices.IndexFunc(purchases, func(t book.Trade) bool { return t.Event == offer })
+	if old >= 0 && !s.owns(rows[0].View) { // it is still on memo
+		return nil, err
+	}
+	return func(t *book.Tx) {
+		for _, p := range purchases {
+			if old >= 0 && p.Event != offer && p.Partner == purchases[old].Partner && p.At.After(l.At) {
+				t.MoveTrade(offer, p.Event, l.Item, p.Entry)
+				return
+			}
+		}
+	}, err
+}
+
+func (s *Service) lossWarnings() (warnings []Warning, err error) {
+	const shownMax = 10
+	losses, err := s.Losses()
+	if len(losses) == 0 {
+		return nil, err
+	}
+	var texts []string
+	for _, l := range losses[:min(len(losses), shownMax)] {
+		texts = append(texts, l.Text)
+	}
+	if more := len(losses) - shownMax; more > 0 {
+		texts = append(texts, fmt.Sprintf("and %d more", more))
+	}
+	message := fmt.Sprintf("The ledger has lost %d of your entries: %s.", len(losses), strings.Join(texts, "; "))
+	return []Warning{{Code: EntriesLost, Message: message}}, err
+}
+
+// warnOfLostSale warns before goods leave the stock that the book has sold already, by an entry that the ledger lacks.
+func (s *Service) warnOfLostSale(ctx context.Context, p *Plan) {
+	if p.item == nil || p.Obstacle != nil || !s.owns(p.item.View) {
+		return
+	}
+	sales, _ := s.Book.TradesOf(p.Item, book.Sales) // a book that cannot be read fails the commit
+	if len(sales) == 0 {
+		return
+	}
+	losses, _ := s.Book.Losses()
+	for _, sale := range sales {
+		recorded := slices.ContainsFunc(p.item.history, func(e client.Entry) bool {
+			accept, _ := e.Event.Body.(*custodyv1.Accept)
+			return !sale.WithMember() && e.Event.ID == sale.Event || slices.Equal(accept.GetOffer(), sale.Event[:])
+		})
+		settled := slices.ContainsFunc(losses, func(l book.Loss) bool { return l.Event == sale.Event && l.Settled })
+		if recorded || settled || !sale.TakenBack.IsZero() || sale.Part > 0 {
+			continue
+		}
+		// Unless the history has the offer without its acceptance, ask: a node may show only a part of a history.
+		if !slices.ContainsFunc(p.item.history, func(e client.Entry) bool { return e.Event.ID == sale.Event }) {
+			if receipt, _, err := s.Client.Receipt(ctx, sale.Event, client.Linearizable); receipt != nil || err != nil {
+				continue
+			}
+		}
+		to := cmp.Or(words.OneLine(sale.Name), s.Contacts()[sale.Partner], "a buyer")
+		p.warn(Warning{Code: SoldBefore, Message: fmt.Sprintf(
+			"Your book says that %s was sold to %s on %s, but the ledger has lost that sale.", p.Line.Title(), to, day(sale.At))})
+	}
+}

@@ -1,0 +1,183 @@
+package dealer
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Codes of PlanAgain.
+const (
+	LossWaits    fault.Code = "loss-waits"    // an error: something else must happen first
+	RecordsAgain fault.Code = "records-again" // the warning of every plan
+	ChangedSince fault.Code = "changed-since" // a warning: the goods are not as they were before the lost event
+)
+
+// replacement is the part of a change that moves the book's values from a lost event to the new one.
+type replacement struct {
+	Event   ledger.EventID `json:"event"`
+	Outputs int            `json:"outputs,omitzero"`
+}
+
+// PlanAgain plans a new event that says what a lost one said. Labels, photos, prices and payments move to it.
+// Commit each plan before the next, in the order of Losses: a later event may need the ids of an earlier one.
+func (s *Service) PlanAgain(ctx context.Context, event ledger.EventID) (*Plan, error) {
+	if err := s.flush(ctx); err != nil {
+		return nil, err
+	}
+	all, err := s.Book.Losses()
+	if err != nil {
+		return nil, err
+	}
+	at := slices.IndexFunc(all, func(l book.Loss) bool { return l.Event == event && !l.Settled })
+	if at < 0 {
+		return nil, fault.New(fault.Invalid, "", "this entry is not missing any more")
+	}
+	l, told := all[at], s.describeLoss(all[at])
+	if told.Needs != "" {
+		return nil, fault.New(LossWaits, "", "%s", told.Needs)
+	}
+	newIDs := replacedIDs(all)
+	p := &Plan{private: map[custodyv1.PrivateField]string{}, Line: &Line{Label: l.Title}}
+	openings, err := s.Book.EventOpenings(l.Event)
+	if err != nil {
+		return nil, err
+	}
+	for _, o := range openings {
+		p.private[o.Field] = o.Value
+	}
+	if p.body = bodyOf(lostEvent(l)); p.body == nil {
+		if p.body, err = s.releaseOf(ctx, l, p); err != nil {
+			return nil, err
+		}
+	}
+	p.change.Replaces = &replacement{Event: l.Event, Outputs: outputsOf(p.body)}
+	p.Title = l.Title
+	p.Question = "Record again: " + told.Text + "?"
+	p.Text = "Recorded again: " + told.Text + "."
+	p.warn(Warning{Code: RecordsAgain, Routine: true, Message: "The ledger will show today as the day of the entry. Your book keeps the first day."})
+	if _, isOffer := p.body.(*custodyv1.Offer); isOffer {
+		p.note("The other business must receive it again.")
+	}
+	var refs []*custodyv1.ItemRef
+	replaceIDs(p.body.ProtoReflect(), newIDs, &refs)
+	if _, isNew := p.body.(*custodyv1.ItemRegister); !isNew && l.Item != (ledger.ItemID{}) {
+		p.Item = l.Item
+		if id, ok := newIDs[string(l.Item[:])]; ok {
+			p.Item = itemOf(id)
+		}
+		if _, err := s.currentPrev(ctx, p.Item); err != nil {
+			return nil, err
+		}
+	}
+	for _, ref := range refs {
+		prev, err := s.currentPrev(ctx, itemOf(ref.Item))
+		if err != nil {
+			return nil, err
+		}
+		if ref.Prev != nil && !bytes.Equal(prev, ref.Prev) {
+			p.warn(Warning{Code: ChangedSince, Message: s.ItemName(itemOf(ref.Item)) + " has another history now than it had then. Check that this still holds."})
+		}
+		ref.Prev = prev
+	}
+	return p, nil
+}
+
+func (s *Service) currentPrev(ctx context.Context, item ledger.ItemID) ([]byte, error) {
+	response, err := s.Client.GetItem(ctx, item, client.Linearizable)
+	if refusedFor(err, contract.ReasonNotFound) {
+		return nil, fault.New(LossWaits, "", "The goods are missing from the ledger too, and must be recorded first.")
+	}
+	return response.GetItem().GetPrev(), err
+}
+
+// releaseOf returns the body of a sale that only the book's table of trades has, and says what it assumes.
+func (s *Service) releaseOf(ctx context.Context, l book.Loss, p *Plan) (proto.Message, error) {
+	if len(l.Signed) > 0 {
+		return nil, errors.New("the book's copy of this entry is damaged; enter it anew")
+	}
+	if p.private[custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY] != "" {
+		return nil, fault.New(LossWaits, "", "The book does not have the buyer's country. Enter the sale anew.")
+	}
+	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Stale)
+	if err != nil {
+		return nil, err
+	}
+	p.warn(Warning{Code: ChangedSince, Message: "The book does not have the customer's country, so the ledger will show yours."})
+	return &custodyv1.Release{
+		Item: &custodyv1.ItemRef{Item: l.Item[:]}, Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: own.Party.Country,
+	}, nil
+}
+
+func bodyOf(event *custodyv1.Event) proto.Message {
+	m := event.ProtoReflect()
+	if field := m.WhichOneof(m.Descriptor().Oneofs().ByName("body")); field != nil {
+		return m.Get(field).Message().Interface()
+	}
+	return nil
+}
+
+// outputsOf counts the items that a body makes.
+func outputsOf(body proto.Message) int {
+	switch body := body.(type) {
+	case *custodyv1.ItemRegister:
+		return 1
+	case *custodyv1.Transform:
+		return len(body.Outputs)
+	}
+	return 0
+}
+
+// replacedIDs returns the new id of each event that was recorded again, and of the items that it made.
+func replacedIDs(losses []book.Loss) map[string][]byte {
+	ids := map[string][]byte{}
+	for _, l := range losses {
+		if l.Replacement == (ledger.EventID{}) {
+			continue
+		}
+		ids[string(l.Event[:])] = l.Replacement[:]
+		for i := range uint32(outputsOf(bodyOf(lostEvent(l)))) {
+			old, replacement := ledger.NewItemID(l.Event, i), ledger.NewItemID(l.Replacement, i)
+			ids[string(old[:])] = replacement[:]
+		}
+	}
+	return ids
+}
+
+// replaceIDs replaces ids anywhere in a message, and collects its references to items.
+func replaceIDs(m protoreflect.Message, ids map[string][]byte, refs *[]*custodyv1.ItemRef) {
+	if ref, ok := m.Interface().(*custodyv1.ItemRef); ok {
+		*refs = append(*refs, ref)
+	}
+	replace := func(value protoreflect.Value, set func(protoreflect.Value)) {
+		switch content := value.Interface().(type) {
+		case protoreflect.Message:
+			replaceIDs(content, ids, refs)
+		case []byte:
+			if id, ok := ids[string(content)]; ok {
+				set(protoreflect.ValueOfBytes(id))
+			}
+		}
+	}
+	m.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
+		if !field.IsList() {
+			replace(value, func(v protoreflect.Value) { m.Set(field, v) })
+			return true
+		}
+		for i := range value.List().Len() {
+			replace(value.List().Get(i), func(v protoreflect.Value) { value.List().Set(i, v) })
+		}
+		return true
+	})
+}

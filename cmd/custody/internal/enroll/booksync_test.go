@@ -1,0 +1,52 @@
+package enroll
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
+)
+
+func TestRemovedComputerReadsNothingNew(t *testing.T) {
+	g := newGuild(t, honest)
+	ctx := t.Context()
+	first, _ := g.member()
+	second := g.computer()
+	path := filepath.Join(t.TempDir(), "invitation")
+	code := must(InviteComputer(first, ComputerInviteRequest{Name: "Counter", May: "counter", File: path}))
+	answer := must(JoinComputer(second, ComputerJoinRequest{File: path, Code: code, Key: testKeyOptions})).AnswerFile
+	must(AdmitComputer(ctx, first, answer))
+	office, counter := must(dealer.Open(first)), must(dealer.Open(second))
+	defer office.Book.Close()
+	defer counter.Book.Close()
+	oldKey := must(second.OpenKey()).Private
+	must(first.OpenKey())
+	noError(t, counter.Book.SetNote(book.Telephone, "before", "555-0100"))
+	noError(t, counter.SyncBook(ctx))
+
+	// The counter's keys with the office's login stand for a copy of the node's store.
+	withOldKeys := second.Mail(office.Client).With(oldKey)
+	for _, o := range must(office.Mail.Objects(ctx)).Objects {
+		must(withOldKeys.Get(ctx, o))
+	}
+
+	noError(t, must(PlanRemoval(ctx, first, "counter")).Commit(ctx, Accept(BookNotMerged)))
+	noError(t, office.Book.SetNote(book.Telephone, "after", "555-0101"))
+	noError(t, office.SyncBook(ctx))
+	if got := must(office.Book.Note(book.Telephone, "before")); got != "555-0100" {
+		t.Errorf("the counter's last change is %q", got)
+	}
+	objects := must(office.Mail.Objects(ctx)).Objects
+	if len(objects) == 0 {
+		t.Fatal("the store is empty")
+	}
+	for _, o := range objects {
+		_, err := withOldKeys.Get(ctx, o)
+		wantCode(t, err, mail.Unreadable)
+	}
+	if err := counter.SyncBook(ctx); err == nil || must(counter.Book.Note(book.Telephone, "after")) != "" {
+		t.Errorf("the counter still syncs: %v", err)
+	}
+}
