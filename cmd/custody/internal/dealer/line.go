@@ -56,6 +56,11 @@ func (l *Line) MayWork() bool {
 	return l.State == InStock || l.State == Borrowed && lastTerm(l.View).GetMode() == custodyv1.Mode_MODE_SERVICE
 }
 
+// OnMemo reports whether the shop holds another's goods on memo.
+func (l *Line) OnMemo() bool {
+	return l.State == Borrowed && lastTerm(l.View).GetMode() == custodyv1.Mode_MODE_MEMO
+}
+
 // What describes the goods, with the shop's own name for them.
 func (l *Line) What() string { return words.Join(", ", words.OneLine(l.Name), l.Stone) }
 

@@ -14,10 +14,11 @@ import (
 // filled is a form with what was entered.
 type filled struct {
 	*form
-	Line    *dealer.Line // nil if the form is about no item
-	Values  map[string]string
-	Dealers []string
-	Problem problem // of the last attempt
+	Line     *dealer.Line // nil if the form is about no item
+	Values   map[string]string
+	Dealers  []string
+	Shipping []shippingRow
+	Problem  problem // of the last attempt
 
 	RequestID string // given when the blank form was shown
 }
@@ -71,7 +72,23 @@ func (v *visit) showForm() error {
 			f.Values[field.Name] = v.r.FormValue(field.Name)
 		}
 	}
+	if f.fromShipment {
+		return errNoPage
+	}
+	if f.complete != nil {
+		if err := f.complete(v, &f); err != nil {
+			return err
+		}
+	}
 	return v.render("form", f.Title, f)
+}
+
+// lines returns the values of a field that has one for each row.
+func (f filled) lines(name string) []string {
+	if f.Values[name] == "" {
+		return nil
+	}
+	return strings.Split(f.Values[name], "\n")
 }
 
 // Entered lists what a person at the computer confirms.
@@ -101,7 +118,9 @@ func (f filled) validate() error {
 
 // ProblemAtField reports whether the form has the field that its problem is about.
 func (f filled) ProblemAtField() bool {
-	return slices.ContainsFunc(f.Fields, func(field field) bool { return field.Name == f.Problem.Field && field.Type != "hidden" })
+	return slices.ContainsFunc(f.Fields, func(field field) bool {
+		return field.Name == f.Problem.Field && field.Type != "hidden" && field.Type != "lines"
+	})
 }
 
 // Checked reports whether a checkbox of a field is checked.

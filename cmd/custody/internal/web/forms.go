@@ -16,11 +16,15 @@ type form struct {
 	Name, Title, Note, Button string
 	Fields                    []field
 
-	plan   planner           // of a form that signs one event
-	run    func(*task) error // of any other
-	scope  scope
-	effect effect
-	paper  bool // it makes a printout
+	plan planner           // of a form that signs one event
+	run  func(*task) error // of any other
+	// complete adds what the form shows beside its fields. It may be nil.
+	complete func(*visit, *filled) error
+	// fromShipment marks a form that is part of a shipment's page, and has no page of its own.
+	fromShipment bool
+	scope        scope
+	effect       effect
+	paper        bool // it makes a printout
 }
 
 // scope says what a form is about.
@@ -43,7 +47,7 @@ const (
 // field is an input, named as the service's errors name it.
 type field struct {
 	Name, Label, Example string
-	Type                 string // of the input; or "checkboxes"; or "party", which suggests the address book
+	Type                 string // of the input; or "checkboxes"; or "lines", one value for each row; or "party", which suggests the address book
 	Choices              []string
 	Required, Wide       bool
 	Long                 bool // it holds the ids of a selection
@@ -82,6 +86,14 @@ var (
 		{Name: "origin", Label: "Mined in, if known", Example: "Botswana", Wide: true},
 		number, price, photo, supplier, cost, invoice,
 	}
+	saleFields = []field{
+		price, invoice,
+		{Name: "pieces", Label: "How many, if not all of several equal pieces", Example: "1", Wide: true},
+		{Name: "to", Label: "Customer", Wide: true}, {Name: "address", Label: "Address", Wide: true},
+		{Name: "paid", Label: "Paid by", Choices: append([]string{""}, dealer.Means...)},
+		{Name: "part", Label: "Amount, if a part", Example: "500 EUR"},
+		{Name: "date", Label: "Day, if not today", Type: "date"}, {Name: "country", Label: "Country, if it goes abroad"}, note,
+	}
 	acquired = field{
 		Name: "acquired", Label: "How it came to you", Required: true, Wide: true,
 		Choices: append([]string{""}, words.All[custodyv1.Acquisition]()...),
@@ -99,15 +111,7 @@ var forms = []*form{
 	{Name: "decline", Title: "Not wanted", Button: "Sign", plan: planDecline, scope: itemSeen,
 		Fields: []field{{Name: "reason", Label: "Why", Choices: words.All[custodyv1.DeclineReason](), Wide: true}}},
 	{Name: "sell", Title: "Sell", Button: "Continue", plan: planSale, scope: itemSeen,
-		Note: "You sign that it is sold to a private customer. Name, price and invoice stay in your own book.",
-		Fields: []field{
-			price, invoice,
-			{Name: "pieces", Label: "How many, if not all of several equal pieces", Example: "1", Wide: true},
-			{Name: "to", Label: "Customer", Wide: true}, {Name: "address", Label: "Address", Wide: true},
-			{Name: "paid", Label: "Paid by", Choices: append([]string{""}, dealer.Means...)},
-			{Name: "part", Label: "Amount, if a part", Example: "500 EUR"},
-			{Name: "date", Label: "Day, if not today", Type: "date"}, {Name: "country", Label: "Country, if it goes abroad"}, note,
-		}},
+		Note: "You sign that it is sold to a private customer. Name, price and invoice stay in your own book.", Fields: saleFields},
 	{Name: "memo", Title: "Send on memo", Button: "Sign and send", plan: planOffer(custodyv1.Mode_MODE_MEMO), scope: itemSeen,
 		Note:   "It stays yours.",
 		Fields: []field{receiver, {Name: "until", Label: "Due back", Type: "date", Required: true}, price}},
@@ -223,7 +227,7 @@ func tradeForm(kind paper.Kind, title string) *form {
 
 // formNamed gives nil for an unknown name.
 func formNamed(name string) *form {
-	all := slices.Concat(forms, supplierForms, screeningForms)
+	all := slices.Concat(forms, supplierForms, screeningForms, shipmentForms)
 	if at := slices.IndexFunc(all, func(f *form) bool { return f.Name == name }); at >= 0 {
 		return all[at]
 	}

@@ -173,6 +173,9 @@ func actionsFor(l *dealer.Line) (fitting []*form) {
 	case l.Repair: // a customer's piece is neither sold nor returned to a dealer
 	case l.State == dealer.Borrowed:
 		names = "return"
+		if l.OnMemo() {
+			names = "return sell-memo"
+		}
 	case l.State == dealer.InStock && l.View.GetRegistration() != nil && l.View.LastIndex == l.View.RegisteredIndex:
 		names = "sell memo send void"
 	case l.State == dealer.InStock:

@@ -48,7 +48,8 @@ type outcome struct {
 	Imported   *importResult
 	Request    *dealer.Inquiry
 
-	ToSuppliers bool // that page is the likely next step
+	Shipment    string // the id of the one that the job was about
+	ToSuppliers bool   // that page is the likely next step
 	ToScreening bool
 
 	Problem problem
@@ -68,6 +69,7 @@ type prompt struct {
 	Doubt      *importer.Change
 	Preview    *importPreview
 	Answer     *answerReview
+	Shipment   *dealer.ShipmentPlan
 
 	answer chan url.Values
 }

@@ -31,7 +31,7 @@ var style string
 var templates = sync.OnceValue(func() *template.Template {
 	return template.Must(look.New(style).Funcs(template.FuncMap{
 		"picture": pictureOf, "actions": actionsFor, "prev": prevOf, "requestID": rand.Text,
-		"advised": advised, "carats": parse.FormatCarats,
+		"rows": rowsOf, "kind": field{}.Shown, "advised": advised, "carats": parse.FormatCarats,
 	}).ParseFS(assets, "assets/*.html"))
 })
 
@@ -85,31 +85,35 @@ func (s *server) close() {
 func (s *server) routes(e *entrance) http.Handler {
 	mux := http.NewServeMux()
 	for pattern, answer := range map[string]func(*visit) error{
-		"GET /{$}":                 (*visit).showDay,
-		"GET /stock":               (*visit).showStock,
-		"GET /item/{item}":         (*visit).showItem,
-		"GET /photo/{item}":        (*visit).sendPhoto,
-		"GET /sales":               (*visit).showSales,
-		"GET /purchases":           (*visit).showPurchases,
-		"GET /declare":             (*visit).showDeclaration,
-		"POST /declare":            (*visit).showDeclaration,
-		"GET /declare/{id}/{file}": (*visit).sendDeclaration,
-		"GET /suppliers":           (*visit).showSuppliers,
-		"GET /screening":           (*visit).showScreening,
-		"GET /bought":              (*visit).showBought,
-		"GET /file/{sum}":          (*visit).sendKeptFile,
-		"GET /ask/{job}/{kind}":    (*visit).sendRequest,
-		"GET /card":                (*visit).showCard,
-		"GET /phone":               (*visit).showPhoneCode,
-		"GET /do/{form}":           (*visit).showForm,
-		"POST /do/{form}":          (*visit).startJob,
-		"GET /job/{job}":           (*visit).showJob,
-		"POST /job/{job}":          (*visit).answerJob,
-		"GET /job/{job}/paper":     (*visit).sendPaper,
-		"GET /job/{job}/proof":     (*visit).sendBundle,
-		"GET /version":             (*visit).sendVersion,
-		"GET /page.js":             (*visit).sendScript,
-		"/":                        func(*visit) error { return errNoPage },
+		"GET /{$}":                   (*visit).showDay,
+		"GET /stock":                 (*visit).showStock,
+		"GET /item/{item}":           (*visit).showItem,
+		"GET /photo/{item}":          (*visit).sendPhoto,
+		"GET /shipments":             (*visit).showShipments,
+		"GET /shipment/{id}":         (*visit).showShipment,
+		"GET /shipment/{id}/paper":   (*visit).sendShipmentPaper,
+		"GET /shipment/{id}/declare": (*visit).declareShipment,
+		"GET /sales":                 (*visit).showSales,
+		"GET /purchases":             (*visit).showPurchases,
+		"GET /declare":               (*visit).showDeclaration,
+		"POST /declare":              (*visit).showDeclaration,
+		"GET /declare/{id}/{file}":   (*visit).sendDeclaration,
+		"GET /suppliers":             (*visit).showSuppliers,
+		"GET /screening":             (*visit).showScreening,
+		"GET /bought":                (*visit).showBought,
+		"GET /file/{sum}":            (*visit).sendKeptFile,
+		"GET /ask/{job}/{kind}":      (*visit).sendRequest,
+		"GET /card":                  (*visit).showCard,
+		"GET /phone":                 (*visit).showPhoneCode,
+		"GET /do/{form}":             (*visit).showForm,
+		"POST /do/{form}":            (*visit).startJob,
+		"GET /job/{job}":             (*visit).showJob,
+		"POST /job/{job}":            (*visit).answerJob,
+		"GET /job/{job}/paper":       (*visit).sendPaper,
+		"GET /job/{job}/proof":       (*visit).sendBundle,
+		"GET /version":               (*visit).sendVersion,
+		"GET /page.js":               (*visit).sendScript,
+		"/":                          func(*visit) error { return errNoPage },
 	} {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 			v := &visit{server: s, w: w, r: r, Base: e.base, Phone: e.phone}
@@ -145,7 +149,8 @@ type tab struct {
 // Tabs returns the main navigation, in the order of a shop's work.
 func (v *visit) Tabs() []tab {
 	tabs := []tab{
-		{Address: ".", Text: "Today"}, {Address: "stock", Text: "Stock"}, {Address: "suppliers", Text: "Suppliers"},
+		{Address: ".", Text: "Today"}, {Address: "stock", Text: "Stock"}, {Address: "shipments", Text: "Shipments"},
+		{Address: "suppliers", Text: "Suppliers"},
 		{Address: "screening", Text: "Screening"}, {Address: "declare", Text: "Declaration"},
 		{Address: "sales", Text: "Sales"}, {Address: "purchases", Text: "Purchases"},
 	}

@@ -1,11 +1,15 @@
 package web
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 const (
@@ -26,6 +30,8 @@ type day struct {
 	Jobs       []*job // that wait for an answer
 	Unsettled  []string
 	Unanswered []dealer.Unanswered
+	Shipments  []*dealer.Shipment                 // of several lines, which the sections leave out
+	Single     map[ledger.ItemID]*dealer.Shipment // the others, by their item
 	Sections   []*section
 	Stock      *listing
 }
@@ -51,7 +57,11 @@ func (v *visit) readDay() (d day, err error) {
 	if err != nil {
 		return d, err
 	}
-	d.Jobs, d.Sections = v.jobs.asking(), sections(notices)
+	loose, err := d.groupShipments(v.shop, notices)
+	if err != nil {
+		return d, err
+	}
+	d.Jobs, d.Sections = v.jobs.asking(), sections(loose)
 	if d.Stock, err = v.list(); err != nil {
 		return d, err
 	}
@@ -63,11 +73,36 @@ func (v *visit) readDay() (d day, err error) {
 	}
 	version := sha256.New()
 	fmt.Fprint(version, len(d.Jobs), d.Unsettled, d.Stock.Totals, v.copy.state().Problem == "", v.copy.state().Warnings)
+	for _, sh := range slices.Concat(d.Shipments, slices.Collect(maps.Values(d.Single))) {
+		if sh.HasManifest {
+			version.Write([]byte{1})
+		}
+	}
 	for _, n := range notices {
 		fmt.Fprint(version, n.Entry, n.Text)
 	}
 	v.Version = hex.EncodeToString(version.Sum(nil))
 	return d, nil
+}
+
+// groupShipments fills in the shipments, and returns the notices that none of them stands for.
+func (d *day) groupShipments(shop *dealer.Service, notices []dealer.Notice) ([]dealer.Notice, error) {
+	open, err := shop.OpenShipments(notices)
+	grouped := map[ledger.ItemID]bool{}
+	d.Single = map[ledger.ItemID]*dealer.Shipment{}
+	for _, sh := range open {
+		if len(sh.Lines) == 1 && !(sh.WaitsForAnswer() && sh.Lines[0].State == dealer.LineKept) {
+			d.Single[cmp.Or(sh.Lines[0].Received, sh.Lines[0].Item)] = sh
+			continue
+		}
+		d.Shipments = append(d.Shipments, sh)
+		for _, l := range sh.Lines {
+			grouped[cmp.Or(l.Received, l.Item)] = l.State != dealer.LineDeclined
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(notices), func(n dealer.Notice) bool {
+		return grouped[n.ID] && slices.Contains([]dealer.Kind{dealer.Waiting, dealer.Sent, dealer.Out, dealer.Borrowed}, n.Kind)
+	}), err
 }
 
 // sections keeps the inbox's order, in which what is late comes before what is due.

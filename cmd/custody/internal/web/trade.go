@@ -29,7 +29,7 @@ func planDecline(t *task, item dealer.Target) (*dealer.Plan, error) {
 	return t.shop.PlanDecline(t.ctx, item, parsed(t, "reason", words.Parse[custodyv1.DeclineReason]))
 }
 
-func planSale(t *task, item dealer.Target) (*dealer.Plan, error) {
+func (t *task) sale() (dealer.Sale, error) {
 	sale := dealer.Sale{
 		Customer: t.Values["to"], Address: t.Values["address"], Invoice: t.Values["invoice"], Note: t.Values["note"],
 		Price:   parsed(t, "price", t.parsePrice),
@@ -41,7 +41,15 @@ func planSale(t *task, item dealer.Target) (*dealer.Plan, error) {
 	if payment.Means != "" {
 		sale.Payments = []book.Payment{payment}
 	} else if payment.Amount != "" {
-		return nil, fault.New(fault.Missing, "paid", "say how that amount was paid")
+		return sale, fault.New(fault.Missing, "paid", "say how that amount was paid")
+	}
+	return sale, nil
+}
+
+func planSale(t *task, item dealer.Target) (*dealer.Plan, error) {
+	sale, err := t.sale()
+	if err != nil {
+		return nil, err
 	}
 	p, err := t.shop.PlanSale(t.ctx, item, sale)
 	if invalid, ok := errors.AsType[*fault.Error](err); ok && invalid.Field == "part" {

@@ -39,6 +39,9 @@ func (v *visit) posted() (f filled, upload []byte, err error) {
 		if field.Type == "checkboxes" {
 			value = words.Join(" ", v.r.PostForm[field.Name]...)
 		}
+		if field.Type == "lines" {
+			value = joinLines(v.r.PostForm[field.Name])
+		}
 		if field.Type == "file" { // never a path on this computer
 			value, upload, err = v.uploaded(field.Name)
 		}
@@ -47,7 +50,18 @@ func (v *visit) posted() (f filled, upload []byte, err error) {
 		}
 		f.Values[field.Name] = strings.Clone(value[:min(len(value), field.bytesMax()+1)]) // validate refuses the excess
 	}
-	return f, upload, nil
+	if f.complete != nil {
+		err = f.complete(v, &f)
+	}
+	return f, upload, err
+}
+
+func joinLines(values []string) string {
+	lines := make([]string, len(values))
+	for i, value := range values {
+		lines[i] = words.OneLine(value)
+	}
+	return strings.Join(lines, "\n")
 }
 
 var notInFileName = regexp.MustCompile(`[^\pL\pN ._-]|^\.+`)

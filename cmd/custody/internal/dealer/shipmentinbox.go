@@ -1,0 +1,54 @@
+package dealer
+
+import (
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// OpenShipments returns the unsettled shipments that the items of notices are on, oldest first. It leaves out a
+// return or invoice that only settles lines of a memo among them. It asks no node.
+func (s *Service) OpenShipments(notices []Notice) ([]*Shipment, error) {
+	items := make([]ledger.ItemID, len(notices))
+	for i, n := range notices {
+		items[i] = n.ID
+	}
+	offers, err := s.Book.OffersOn(items...)
+	if len(offers) == 0 || err != nil {
+		return nil, err
+	}
+	r, err := s.shipmentReader()
+	if err != nil {
+		return nil, err
+	}
+	var open []*Shipment
+	read, settling := map[string]bool{}, map[ledger.EventID]bool{}
+	for _, o := range offers {
+		if read[o.Shipment] {
+			continue
+		}
+		read[o.Shipment] = true
+		sh, err := r.read(o.Shipment)
+		if err != nil {
+			return nil, err
+		}
+		if sh.Settled() {
+			continue
+		}
+		open = append(open, sh)
+		for _, l := range sh.Lines {
+			if l.next != nil && len(sh.Lines) > 1 {
+				settling[l.next.Event.ID] = true
+			}
+		}
+	}
+	return slices.DeleteFunc(open, func(sh *Shipment) bool {
+		return !slices.ContainsFunc(sh.In(LineOpen, LineHeld, LineKept, LineInvoiced, LineReturning), func(l *ShipmentLine) bool { return !settling[l.Offer] })
+	}), nil
+}
+
+// WaitsForAnswer reports whether the next step is this business's.
+func (sh *Shipment) WaitsForAnswer() bool {
+	proposed := sh.Proposed()
+	return sh.Incoming && len(sh.In(LineOpen)) > 0 || len(proposed.Return)+len(proposed.Keep) > 0
+}

@@ -1,0 +1,262 @@
+package web
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+var (
+	shipmentID  = field{Name: "shipment", Type: "hidden", Required: true}
+	tickedLines = field{Name: "line", Type: "lines", Long: true}
+	shipKinds   = []string{string(dealer.SaleShipment), string(dealer.MemoShipment), string(dealer.ServiceShipment), string(dealer.ReturnShipment)}
+)
+
+var shipmentForms = []*form{
+	{Name: "ship", Title: "Send to a dealer", Button: "Continue", run: sendShipment, complete: completeShipping,
+		Fields: []field{
+			{Name: "kind", Label: "As", Choices: shipKinds, Required: true},
+			{Name: "number", Label: "Number, if not the next one"},
+			{Name: "to", Label: "Dealer", Type: "party", Wide: true},
+			{Name: "until", Label: "Due back, for memo or service", Type: "date", Wide: true},
+			tickedLines, {Name: "part", Type: "lines", Long: true}, {Name: "price", Type: "lines", Long: true},
+		}},
+	{Name: "answer-shipment", Title: "Receive goods", run: answerShipment, fromShipment: true,
+		Fields: []field{
+			shipmentID, tickedLines, {Name: "seen", Type: "lines", Long: true}, {Name: "unpriced", Type: "hidden"},
+			{Name: "do", Label: "Answer", Type: "hidden"}, {Name: "reason", Choices: words.All[custodyv1.DeclineReason]()},
+		}},
+	{Name: "settle", Title: "Settle a memo", run: settleShipment, fromShipment: true,
+		Fields: []field{shipmentID, tickedLines, {Name: "do", Label: "Action", Type: "hidden"}, {Name: "number", Label: "Number"}}},
+	{Name: "sell-memo", Title: "Sell", Button: "Continue", run: sellMemoGoods, scope: anItem, Fields: saleFields,
+		Note: "You buy it from its owner at the memo's price. The sale waits in your book until they have invoiced it."},
+	{Name: "cancel-sale", Title: "Cancel the sale", Button: "Cancel it", run: cancelMemoSale, scope: anItem,
+		Note: "The sale is not on the ledger yet. The piece is on memo again, and its owner is told."},
+}
+
+// shippingRow is a line of the form that sends goods.
+type shippingRow struct {
+	*dealer.Line
+	Part, Rate string
+	Divisible  bool
+}
+
+// completeShipping gives the form a row for each item, with what was typed or else the asking price.
+func completeShipping(v *visit, f *filled) error {
+	if v.r.Method == http.MethodGet {
+		f.Values["line"] = strings.Join(v.r.URL.Query()["item"], "\n")
+	}
+	parts, prices := f.lines("part"), f.lines("price")
+	for i, text := range f.lines("line") {
+		l, err := v.line(text)
+		if err != nil {
+			return err
+		}
+		m := l.View.GetMatter()
+		row := shippingRow{Line: l, Rate: l.Price, Divisible: m.GetCount() > 1 || m.GetForm() == custodyv1.Form_FORM_BULK}
+		if i < len(parts) {
+			row.Part = parts[i]
+		}
+		if i < len(prices) {
+			row.Rate = prices[i]
+		}
+		f.Shipping = append(f.Shipping, row)
+	}
+	if len(f.Shipping) == 0 {
+		return fault.New(fault.Missing, "", "no goods are chosen; tick them in your stock first")
+	}
+	if f.Values["kind"] == "" && f.Shipping[0].State == dealer.Borrowed {
+		f.Values["kind"] = string(dealer.ReturnShipment)
+	}
+	return nil
+}
+
+func (t *task) shipmentRequest() (r dealer.ShipmentRequest, err error) {
+	r = dealer.ShipmentRequest{
+		Kind: dealer.ShipmentKind(t.Values["kind"]), Number: t.Values["number"],
+		To: parsed(t, "to", t.shop.ResolveParty), Until: parsed(t, "until", endOfDay),
+	}
+	for _, row := range t.Shipping {
+		line := dealer.LineRequest{Item: row.ID}
+		if row.Part != "" {
+			if line.Part, err = stocklist.PortionOrCount(row.Part); err != nil {
+				return r, fault.New(fault.Invalid, "", "the part of %s: %w", row.Label, err)
+			}
+		}
+		isPriced := r.Kind == dealer.SaleShipment || r.Kind == dealer.MemoShipment
+		if row.Rate != row.Price && isPriced { // the service knows whether the asking price fits a part
+			if line.Price, err = dealer.ParsePriceLike(row.Rate, row.Price); err != nil {
+				return r, fault.New(fault.Invalid, "", "%s: %w", row.Label, err)
+			}
+		}
+		r.Lines = append(r.Lines, line)
+	}
+	return r, t.invalid
+}
+
+// sendShipment shows the shipment as it will go, with its documents to tick, and then signs it.
+func sendShipment(t *task) error {
+	return t.commitShipment(func() (*dealer.ShipmentPlan, error) {
+		r, err := t.shipmentRequest()
+		if err != nil {
+			return nil, err
+		}
+		shown, err := t.shop.PlanShipment(t.ctx, r)
+		if err != nil {
+			return nil, err
+		}
+		review := *shown
+		review.Warnings = append(t.resubmission(), shown.Warnings...)
+		answer, err := t.ask(t.ctx, prompt{Shipment: &review})
+		if answer.Get("choice") != "yes" {
+			return nil, cmp.Or(err, errDeclined)
+		}
+		r.Number, r.Documents = shown.Number, map[string]bool{}
+		for _, l := range shown.Lines {
+			for _, f := range l.Files {
+				r.Documents[f.SHA256] = slices.Contains(answer["document"], f.SHA256)
+			}
+		}
+		plan, err := t.shop.PlanShipment(t.ctx, r)
+		if err != nil {
+			return nil, err
+		}
+		unseen := unseenWarnings(plan.Warnings, warningMarks(shown.Warnings))
+		if plan.Question != shown.Question {
+			unseen = append(unseen, dealer.Warning{Code: dealer.PriceChanged, Message: "The goods or their prices have changed since they were shown."})
+		}
+		return plan, t.confirm(plan.Question, unseen...)
+	})
+}
+
+// commitShipment signs what plan returns, unless this job has done so before.
+func (t *task) commitShipment(plan func() (*dealer.ShipmentPlan, error)) error {
+	t.Shipment = t.Values["shipment"]
+	approval := dealer.Approval{Key: t.requestKey()}
+	result, err := t.shop.ReplayShipment(t.ctx, approval)
+	if result == nil && err == nil {
+		var p *dealer.ShipmentPlan
+		if p, err = plan(); err != nil {
+			return err
+		}
+		approval.Accepted = p.Codes()
+		result, err = t.shop.CommitShipment(t.ctx, approval, p)
+	}
+	if err == nil {
+		t.Text, t.Shipment = result.Text, result.Shipment
+	}
+	return err
+}
+
+// warningMarks identify warnings in a form, so that those which the person has read are not asked again.
+func warningMarks(warnings []dealer.Warning) (marks []string) {
+	for _, w := range warnings {
+		marks = append(marks, fmt.Sprintf("%.8x", sha256.Sum256([]byte(w.Message))))
+	}
+	return marks
+}
+
+func unseenWarnings(warnings []dealer.Warning, seen []string) (unseen []dealer.Warning) {
+	for i, mark := range warningMarks(warnings) {
+		if !slices.Contains(seen, mark) {
+			unseen = append(unseen, warnings[i])
+		}
+	}
+	return unseen
+}
+
+func (t *task) ticked() (items []ledger.ItemID, err error) {
+	for _, text := range t.lines("line") {
+		item, err := ledger.ParseItemID(text)
+		if err != nil {
+			return nil, errNoPage
+		}
+		items = append(items, item)
+	}
+	return items, nil
+}
+
+func answerShipment(t *task) error {
+	return t.commitShipment(func() (_ *dealer.ShipmentPlan, err error) {
+		a := dealer.ShipmentAnswer{
+			Shipment: t.Values["shipment"], Unpriced: t.Values["unpriced"] != "", Reason: parsed(t, "reason", words.Parse[custodyv1.DeclineReason]),
+		}
+		if t.Values["do"] == "accept" {
+			if a.Accept, err = t.ticked(); len(a.Accept) == 0 {
+				return nil, cmp.Or[error](err, fault.New(fault.Missing, "", "no line is ticked; tick what you accept, or decline all"))
+			}
+		}
+		plan, err := t.shop.PlanAnswer(t.ctx, a)
+		if err != nil {
+			return nil, err
+		}
+		unseen := unseenWarnings(plan.Warnings, t.lines("seen"))
+		if len(a.Accept) == 0 {
+			unseen = append(unseen, dealer.Warning{Routine: true, Message: "The sender will have to send it anew if you change your mind."})
+		}
+		return plan, t.confirm(plan.Question, unseen...)
+	})
+}
+
+func settleShipment(t *task) error {
+	return t.commitShipment(func() (*dealer.ShipmentPlan, error) {
+		sh, err := t.shop.Shipment(t.Values["shipment"])
+		ticked, tickedErr := t.ticked()
+		if err := cmp.Or(err, tickedErr); err != nil {
+			return nil, err
+		}
+		r := dealer.Settlement{Shipment: sh.ID, Keep: ticked}
+		switch t.Values["do"] {
+		case "agree":
+			r = sh.Proposed()
+		case "return":
+			r.Keep, r.Return = nil, ticked
+		case "keep-and-return":
+			for _, l := range sh.In(dealer.LineHeld) {
+				if !slices.Contains(ticked, l.Received) {
+					r.Return = append(r.Return, l.Received)
+				}
+			}
+		}
+		r.Number = t.Values["number"]
+		plan, err := t.shop.PlanSettlement(t.ctx, r)
+		if err != nil {
+			return nil, err
+		}
+		return plan, t.confirm(plan.Question, append(plan.Warnings, dealer.Warning{Routine: true, Message: "The ledger keeps this for good."})...)
+	})
+}
+
+func sellMemoGoods(t *task) error {
+	sale, err := t.sale()
+	if err := cmp.Or(t.invalid, err); err != nil {
+		return err
+	}
+	plan, err := t.shop.PlanMemoSale(t.ctx, t.Line.ID, sale)
+	if err != nil {
+		return err
+	}
+	if err := t.confirm(plan.Question, plan.Warnings...); err != nil {
+		return err
+	}
+	result, err := t.shop.CommitShipment(t.ctx, dealer.Approval{Accepted: plan.Codes()}, plan)
+	if err == nil {
+		t.Text = result.Text
+	}
+	return err
+}
+
+func cancelMemoSale(t *task) error {
+	t.Text = "The sale of " + t.Line.Title() + " is cancelled."
+	return t.shop.CancelMemoSale(t.ctx, t.Line.ID)
+}
