@@ -43,7 +43,7 @@ func TestSoldPiece(t *testing.T) {
 		b.Open(link)
 		b.Shows(test.want)
 	}
-	b.Shows("Invoice of a supplier")
+	b.Shows("A copy of an invoice that the seller filed")
 	b.Hides("Wholesaler", "INV5501")
 	b.Inspect("check-invoice")
 

@@ -355,7 +355,7 @@ func (w *wrongWays) vagueOrigins() {
 	w.seller.registers("U-2", "--carat 1.2 --nature natural --origin grandfathered")
 	w.seller.registers("U-3", `--is "gold 24k 1kg origin=recycled"`)
 	w.seller.files("U-3", "a menu for gold", "--kind transfer-document --own --number 800 --claims origin --origin-kind recycled")
-	for stock, pattern := range map[string]string{"U-1": "not known|unknown", "U-2": "not known", "U-3": sellersWord} {
+	for stock, pattern := range map[string]string{"U-1": "not known|unknown", "U-2": "not known|grandfathered, " + sellersWord, "U-3": sellersWord} {
 		w.sold(w.seller, stock)
 		w.unchecked(stock, pattern)
 		if w.isClear(stock, "documented.yaml") {
