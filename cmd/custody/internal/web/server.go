@@ -92,6 +92,7 @@ func (s *server) routes(e *entrance) http.Handler {
 		"GET /shipments":             (*visit).showShipments,
 		"GET /shipment/{id}":         (*visit).showShipment,
 		"GET /shipment/{id}/paper":   (*visit).sendShipmentPaper,
+		"GET /shipment/{id}/file":    (*visit).sendShipmentFile,
 		"GET /shipment/{id}/declare": (*visit).declareShipment,
 		"GET /sales":                 (*visit).showSales,
 		"GET /purchases":             (*visit).showPurchases,

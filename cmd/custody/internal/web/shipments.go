@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"fmt"
 	"net/url"
 	"slices"
 	"strconv"
@@ -142,6 +143,14 @@ func (v *visit) sendShipmentPaper() error {
 		return err
 	}
 	return v.send("text/html; charset=utf-8", page.Bytes())
+}
+
+func (v *visit) sendShipmentFile() error {
+	var file bytes.Buffer
+	if err := v.shop.ExportShipment(v.r.Context(), &file, v.r.PathValue("id")); err != nil {
+		return err
+	}
+	return v.download(fmt.Sprintf("%.8s.shipment", v.r.PathValue("id")), "application/octet-stream", file.Bytes())
 }
 
 func (v *visit) declareShipment() error {

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/sha256"
 	"fmt"
@@ -20,17 +21,23 @@ var (
 	shipmentID  = field{Name: "shipment", Type: "hidden", Required: true}
 	tickedLines = field{Name: "line", Type: "lines", Long: true}
 	shipKinds   = []string{string(dealer.SaleShipment), string(dealer.MemoShipment), string(dealer.ServiceShipment), string(dealer.ReturnShipment)}
+	shipFields  = []field{
+		{Name: "kind", Label: "As", Choices: shipKinds, Required: true},
+		{Name: "number", Label: "Own number", Example: "INV-0042"},
+		{Name: "to", Label: "Dealer", Type: "party", Wide: true},
+		{Name: "until", Label: "Due back, for memo or service", Type: "date", Wide: true},
+	}
 )
 
 var shipmentForms = []*form{
 	{Name: "ship", Title: "Send to a dealer", Button: "Continue", run: sendShipment, complete: completeShipping,
-		Fields: []field{
-			{Name: "kind", Label: "As", Choices: shipKinds, Required: true},
-			{Name: "number", Label: "Number, if not the next one"},
-			{Name: "to", Label: "Dealer", Type: "party", Wide: true},
-			{Name: "until", Label: "Due back, for memo or service", Type: "date", Wide: true},
-			tickedLines, {Name: "part", Type: "lines", Long: true}, {Name: "price", Type: "lines", Long: true},
-		}},
+		Fields: slices.Concat(shipFields, []field{tickedLines, {Name: "part", Type: "lines", Long: true}, {Name: "price", Type: "lines", Long: true}})},
+	{Name: "ship-list", Title: "Send from a list", Button: "Continue", run: sendShipment,
+		Note:   "The list needs a column with your stock numbers. It may have columns for price, price per carat, and a part or quantity.",
+		Fields: slices.Concat([]field{{Name: "list", Label: "The list, as CSV or Excel file", Type: "file", Required: true, Wide: true}}, shipFields)},
+	{Name: "open-shipment", Title: "Open a shipment file", Button: "Open it", run: importShipment,
+		Note:   "Prices and documents normally arrive by themselves. Use this if a dealer has sent them to you as a file.",
+		Fields: []field{{Name: "file", Label: "The file", Type: "file", Required: true, Wide: true}}},
 	{Name: "answer-shipment", Title: "Receive goods", run: answerShipment, fromShipment: true,
 		Fields: []field{
 			shipmentID, tickedLines, {Name: "seen", Type: "lines", Long: true}, {Name: "unpriced", Type: "hidden"},
@@ -85,6 +92,14 @@ func (t *task) shipmentRequest() (r dealer.ShipmentRequest, err error) {
 	r = dealer.ShipmentRequest{
 		Kind: dealer.ShipmentKind(t.Values["kind"]), Number: t.Values["number"],
 		To: parsed(t, "to", t.shop.ResolveParty), Until: parsed(t, "until", endOfDay),
+	}
+	if t.Values["list"] != "" {
+		typed, err := dealer.ReadLineList(t.upload)
+		if err := cmp.Or(fault.At("list", err), t.shop.Sync(t.ctx)); err != nil {
+			return r, err
+		}
+		r.Lines, err = t.shop.ResolveLines(t.ctx, typed)
+		return r, cmp.Or(t.invalid, fault.At("list", err))
 	}
 	for _, row := range t.Shipping {
 		line := dealer.LineRequest{Item: row.ID}
@@ -235,6 +250,14 @@ func settleShipment(t *task) error {
 		}
 		return plan, t.confirm(plan.Question, append(plan.Warnings, dealer.Warning{Routine: true, Message: "The ledger keeps this for good."})...)
 	})
+}
+
+func importShipment(t *task) error {
+	sh, err := t.shop.ImportShipment(t.ctx, bytes.NewReader(t.upload), int64(len(t.upload)))
+	if err == nil {
+		t.Text, t.Shipment = "The prices and documents of "+sh.Title()+" are in your book.", sh.ID
+	}
+	return err
 }
 
 func sellMemoGoods(t *task) error {
