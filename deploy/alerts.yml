@@ -34,6 +34,13 @@ groups:
         for: 30m
         annotations:
           summary: "At this rate the disk of node {{ $labels.instance }} is full within a day"
+      - alert: CustodyMailbox
+        expr: >-
+          increase(custody_mailbox_failures_total[1h]) > 0
+          or increase(custody_mailbox_full_total{limit!="party"}[1h]) > 0
+          or custody_mailbox_bytes > 0.9 * custody_mailbox_limit_bytes
+        annotations:
+          summary: "The mailbox of node {{ $labels.instance }} is failing or nearly full: members' mail and backups are at risk"
       - alert: CustodyLedgerNotChecked
         expr: time() - custody_store_scrubbed_timestamp_seconds > 24 * 3600
         for: 1d

@@ -84,3 +84,16 @@ limits:
   # With less free space the node takes no entries and answers DISK_FULL; it warns
   # at eight times as much. At most a quarter of the disk is reserved.
   disk_reserve_bytes: 1073741824           # default 134217728
+
+# The encrypted mail and private books of your members.
+mailbox:
+  enabled: true                            # default true
+  # Mail waiting for one member, and one sender's share of that.
+  mailbox_bytes: 2147483648                # default 1073741824
+  sender_bytes: 536870912                  # default 536870912
+  # One member's backup, and everything on this node.
+  book_bytes: 8589934592                   # default 4294967296
+  total_bytes: 274877906944                # default 68719476736
+  keep_messages: 2160h                     # default 2160h
+  # Deleted parts of a backup can be read for so long, and count against book_bytes.
+  keep_deleted: 336h                       # default 168h

@@ -57,10 +57,10 @@ func (n *Node) openMail(clock func() time.Time) *api.Mail {
 // hasRoomForMail measures anew, because uploads can outrun the periodic measurement.
 func (n *Node) hasRoomForMail(bytes int64) bool {
 	free, size, err := store.DiskSpace(n.config.DataDir)
-	return err != nil || n.disk.spares(uint64(bytes), free, size)
+	return err != nil || n.config.HasRoomForMail(uint64(bytes), free, size)
 }
 
-// spares reports whether writing bytes leaves the ledger well above its reserve.
-func (d *disk) spares(bytes, free, size uint64) bool {
-	return free >= bytes+min(mailReserves*max(d.reserveBytes, diskReserveBytesDefault), size/2)
+// HasRoomForMail reports whether writing bytes to a disk leaves the ledger well above its reserve.
+func (c Config) HasRoomForMail(bytes, free, size uint64) bool {
+	return free >= bytes+min(mailReserves*max(uint64(c.Limits.DiskReserveBytes), diskReserveBytesDefault), size/2)
 }

@@ -56,7 +56,7 @@ func requireEmpty(dir, advice string) error {
 	case slices.Contains(names, installingFolder):
 		return fmt.Errorf("data folder %s was made by a command that was interrupted; `custodyd run` completes it", dir)
 	}
-	if exists(filepath.Join(dir, backup.MailFolder)) {
+	if mail, _ := os.ReadDir(filepath.Join(dir, backup.MailFolder)); len(mail) > 0 {
 		advice += ", but keep " + backup.MailFolder + " in the data folder: it has the members' encrypted books"
 	}
 	return fmt.Errorf("data folder %s is not empty: it holds %s; nothing was changed. %s. "+

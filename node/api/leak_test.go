@@ -69,12 +69,20 @@ func TestRivalsLearnNothing(t *testing.T) {
 	spy := &spy{t: t, conn: m.as(t, "maker"), end: m.prev[end]}
 
 	rival, partner, self := m.parties["rival"].Party(), m.parties["last"].Party(), m.parties["maker"].Party()
+	letter := messageTo(partner, theirs.offer, []byte("a sealed invoice of the rival"))
+	if _, err := custodyv1.NewMailServiceClient(m.as(t, "rival")).PutMail(t.Context(), letter); err != nil {
+		t.Fatal(err)
+	}
+	waiting, err := custodyv1.NewMailServiceClient(m.as(t, "last")).ListMail(t.Context(), &custodyv1.ListMailRequest{})
+	if err != nil {
+		t.Fatal(err)
+	}
 	for _, known := range []bool{true, false} {
 		item, offer := theirs.items[1], theirs.offer
 		if !known {
 			item, offer = ledger.ItemID{1, 2, 3}, ledger.EventID{1, 2, 3}
 		}
-		spy.about(known, item, offer)
+		spy.about(known, item, offer, partner)
 	}
 	for method, requests := range map[string][]proto.Message{
 		custodyv1.LedgerService_ListItems_FullMethodName: {
@@ -100,8 +108,13 @@ func TestRivalsLearnNothing(t *testing.T) {
 			&custodyv1.TraceRequest{From: &custodyv1.TraceRequest_Party{Party: self[:]}},
 			&custodyv1.TraceRequest{From: &custodyv1.TraceRequest_DocumentSha256{DocumentSha256: madeUpFile}},
 		},
-		custodyv1.LedgerService_GetParty_FullMethodName:  {&custodyv1.GetPartyRequest{Party: rival[:]}},
-		custodyv1.LedgerService_GetStatus_FullMethodName: {&custodyv1.GetStatusRequest{}},
+		custodyv1.MailService_ListMail_FullMethodName: {&custodyv1.ListMailRequest{}, &custodyv1.ListMailRequest{Book: true}},
+		custodyv1.MailService_ReadMail_FullMethodName: {
+			&custodyv1.ReadMailRequest{Handle: waiting.Objects[0].Handle, Digest: letter.Digest, Length: uint32(letter.Size)},
+		},
+		custodyv1.MailService_GetMailStatus_FullMethodName: {&custodyv1.GetMailStatusRequest{To: partner[:], Id: letter.Id}},
+		custodyv1.LedgerService_GetParty_FullMethodName:    {&custodyv1.GetPartyRequest{Party: rival[:]}},
+		custodyv1.LedgerService_GetStatus_FullMethodName:   {&custodyv1.GetStatusRequest{}},
 		custodyv1.LedgerService_Watch_FullMethodName: {
 			&custodyv1.WatchRequest{}, &custodyv1.WatchRequest{FromIndex: from}, &custodyv1.WatchRequest{ConcerningMe: true},
 		},
@@ -134,6 +147,7 @@ func TestRivalsLearnNothing(t *testing.T) {
 		secrets[fmt.Sprint("event ", i)] = event[:]
 		secrets[fmt.Sprint("event in letters ", i)] = []byte(hex.EncodeToString(event[:]))
 	}
+	secrets["the mail"], secrets["the state of the mail"] = letter.Data, letter.Audience
 	secrets["the rival's partner"] = partner[:]
 	secrets["the rival's partner in letters"] = []byte(partner.String())
 	heard := spy.heard.Bytes()
@@ -158,7 +172,7 @@ type spy struct {
 
 // about asks everything about an item and an offer, once for those of a rival and once for
 // such as do not exist, and compares the answers.
-func (s *spy) about(known bool, item ledger.ItemID, offer ledger.EventID) {
+func (s *spy) about(known bool, item ledger.ItemID, offer ledger.EventID, partner ledger.PartyID) {
 	if known {
 		s.absent = map[string]string{}
 	}
@@ -174,6 +188,8 @@ func (s *spy) about(known bool, item ledger.ItemID, offer ledger.EventID) {
 		"advisories": {custodyv1.AdvisoryService_GetAdvisories_FullMethodName, &custodyv1.GetAdvisoriesRequest{Subjects: []*custodyv1.AdvisorySubject{{Item: item[:]}}}},
 		"notice":     {custodyv1.AdvisoryService_ListAdvisories_FullMethodName, &custodyv1.ListAdvisoriesRequest{Item: item[:]}},
 		"trace":      {custodyv1.AdvisoryService_Trace_FullMethodName, &custodyv1.TraceRequest{From: &custodyv1.TraceRequest_Item{Item: item[:]}}},
+		"mail keys":  {custodyv1.MailService_GetMailKeys_FullMethodName, &custodyv1.GetMailKeysRequest{Party: partner[:], Trade: offer[:]}},
+		"mail":       {custodyv1.MailService_PutMail_FullMethodName, messageTo(partner, offer, []byte("x"))},
 		"watch":      {custodyv1.LedgerService_Watch_FullMethodName, &custodyv1.WatchRequest{Item: item[:]}},
 	} {
 		answer := s.call(question.method, question.request)
@@ -231,7 +247,7 @@ func (s *spy) isEnd(entry *custodyv1.RawEntry) bool {
 // answerOf makes an empty answer of a method.
 func answerOf(method string) proto.Message {
 	service, name, _ := strings.Cut(strings.TrimPrefix(method, "/"), "/")
-	for _, file := range []protoreflect.FileDescriptor{custodyv1.File_custody_v1_ledger_proto, custodyv1.File_custody_v1_audit_proto, custodyv1.File_custody_v1_advisory_proto} {
+	for _, file := range []protoreflect.FileDescriptor{custodyv1.File_custody_v1_ledger_proto, custodyv1.File_custody_v1_audit_proto, custodyv1.File_custody_v1_advisory_proto, custodyv1.File_custody_v1_mail_proto} {
 		s := file.Services().ByName(protoreflect.FullName(service).Name())
 		if s == nil {
 			continue
@@ -250,6 +266,7 @@ var answers = []proto.Message{
 	&custodyv1.GetBundleResponse{}, &custodyv1.WatchResponse{}, &custodyv1.GetStatusResponse{}, &custodyv1.EntriesResponse{},
 	&custodyv1.GetPolicyResponse{}, &custodyv1.GetPolicyProofResponse{}, &custodyv1.GetCheckpointResponse{}, &custodyv1.GetInclusionProofResponse{},
 	&custodyv1.GetAdvisoriesResponse{}, &custodyv1.ListAdvisoriesResponse{}, &custodyv1.TraceResponse{},
+	&custodyv1.GetMailKeysResponse{}, &custodyv1.PutMailResponse{}, &custodyv1.ListMailResponse{}, &custodyv1.ReadMailResponse{}, &custodyv1.GetMailStatusResponse{},
 }
 
 // fetch keeps what a page says.

@@ -76,8 +76,8 @@ func TestTradeInGivesNoRightToRead(t *testing.T) {
 	}
 	m.Finalize(0, 1)
 	rival := &spy{t: t, conn: m.as(t, "rival")}
-	rival.about(true, sold, ledger.EventID{1})
-	rival.about(false, missing, ledger.EventID{1})
+	rival.about(true, sold, ledger.EventID{1}, ledger.PartyID{1})
+	rival.about(false, missing, ledger.EventID{1}, ledger.PartyID{1})
 }
 
 func TestLinkTellsOfRecallAfterSale(t *testing.T) {

@@ -85,7 +85,10 @@ func TestAlerts(t *testing.T) {
 	expect("CustodyLedgerNotChecked")
 	node.Kill()
 	node.Program = ""
-	n.must(node.Restart(n.ctx))
+	mail := filepath.Join(node.DataDir(), "mail")
+	n.must(errors.Join(os.RemoveAll(mail), os.WriteFile(mail, nil, 0o600), node.Restart(n.ctx)))
+	expect("CustodyMailbox")
+	n.must(os.Remove(mail))
 
 	// With the third node down neither history becomes final, so the node keeps running.
 	n.fork(node)

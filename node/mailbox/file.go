@@ -139,6 +139,7 @@ func (s *Store) load(ctx context.Context) error {
 	if s.loaded.Load() {
 		return nil
 	}
+	s.observe(ctx, s.makeDir())
 	entries, err := os.ReadDir(s.config.Dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err

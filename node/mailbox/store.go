@@ -53,7 +53,7 @@ const uploadIdleMax = 15 * time.Minute
 
 // Config describes a Store.
 type Config struct {
-	Dir    string // created by the first write
+	Dir    string // created when needed
 	Limits Limits
 	// Room reports whether the disk can spare that many bytes. Default: it can.
 	Room   func(bytes int64) bool

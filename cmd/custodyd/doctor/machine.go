@@ -62,6 +62,8 @@ func (e *examination) checkDisk() time.Duration {
 		return 0
 	case free < size/10:
 		e.add("disk space", Warning, "%s; free some space or enlarge the disk", space)
+	case e.config.Mailbox.Enabled && e.config.Follow == "" && !e.config.HasRoomForMail(0, free, size):
+		e.add("disk space", Warning, "%s, too little for your members' mail and backups; free some space or enlarge the disk", space)
 	default:
 		e.add("disk space", OK, "%s", space)
 	}

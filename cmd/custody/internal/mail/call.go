@@ -80,10 +80,6 @@ func (b *Box) list(ctx context.Context, book bool) (*custodyv1.ListMailResponse,
 	if b == nil {
 		return nil, errNoBox()
 	}
-	// Whoever cannot publish can still read what is there.
-	if err := b.Publish(ctx); fault.CodeOf(err) == "" && err != nil {
-		return nil, err
-	}
 	all := &custodyv1.ListMailResponse{}
 	for request := (&custodyv1.ListMailRequest{Book: book}); len(all.Objects) <= listedMax; {
 		page, err := call(ctx, b, b.config.Party, nil, custodyv1.MailServiceClient.ListMail, request)
@@ -93,6 +89,7 @@ func (b *Box) list(ctx context.Context, book bool) (*custodyv1.ListMailResponse,
 		all.Objects = append(all.Objects, page.Objects...)
 		all.UsedBytes, all.QuotaBytes = page.UsedBytes, page.QuotaBytes
 		if !page.More || len(page.Objects) == 0 {
+			_ = b.Publish(ctx) // whoever cannot publish can still read what is there
 			return all, nil
 		}
 		request.After = page.Objects[len(page.Objects)-1].Handle
