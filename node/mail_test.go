@@ -1,14 +1,19 @@
 package node
 
 import (
+	"context"
 	"crypto/rand"
 	"crypto/sha256"
+	"crypto/tls"
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/backup"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/login"
 	"github.com/custodyledger/custodyledger/node/mailbox"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -17,34 +22,44 @@ func TestBooksOutlastRestoreAndRejoin(t *testing.T) {
 	t.Parallel()
 	c := serve(t)
 	m := c.members[0]
-	c.dealer(m, "dealer")
-	c.awaitEqual()
-	c.stop(m)
-	dir, party := filepath.Join(m.config.DataDir, backup.MailFolder), ledger.PartyID{1}
-	open := func() *mailbox.Store { return mailbox.New(mailbox.Config{Dir: dir, Limits: mailbox.DefaultLimits()}) }
-	put := func(name string) {
+	dealer := c.dealer(m, "dealer")
+	dir, party := filepath.Join(m.config.DataDir, backup.MailFolder), dealer.Party()
+	object := func(name string) *custodyv1.PutMailRequest {
 		digest := sha256.Sum256([]byte("x"))
-		_, err := open().Put(t.Context(), party, party, &custodyv1.PutMailRequest{Name: name, Size: 1, Digest: digest[:], Data: []byte("x")})
-		must(t, err)
+		return &custodyv1.PutMailRequest{Name: name, Size: 1, Digest: digest[:], Audience: digest[:16], Data: []byte("x")}
 	}
+	open := func() *mailbox.Store { return mailbox.New(mailbox.Config{Dir: dir, Limits: mailbox.DefaultLimits()}) }
 	expect := func(after string, count int) {
 		listed, err := open().List(t.Context(), party, &custodyv1.ListMailRequest{Book: true})
 		if must(t, err); len(listed.Objects) != count {
 			t.Fatalf("after %s: %d objects, want %d", after, len(listed.Objects), count)
 		}
 	}
-	put("in the backup")
+	// The client is given only another association's node, and finds the dealer's own.
+	shown, err := login.New(c.id, party, dealer.Key, time.Now().Add(time.Hour), rand.Reader)
+	must(t, err)
+	cl, err := client.New(client.Config{Genesis: c.genesis, Addresses: []string{c.members[1].running.Addresses().Client},
+		Login: func(context.Context) (*tls.Certificate, error) { return &shown, nil }})
+	must(t, err)
+	defer cl.Close()
+	must(t, cl.CallMail(t.Context(), m.id(), func(ctx context.Context, mail custodyv1.MailServiceClient) error {
+		_, err := mail.PutMail(ctx, object("backed-up"))
+		return err
+	}))
 	saved := t.TempDir()
-	_, err := Backup(t.Context(), m.config, saved, nil)
+	_, err = Backup(t.Context(), m.config, saved, nil)
 	must(t, err)
 
-	must(t, os.RemoveAll(dir))
-	put("newer")
+	c.stop(m)
+	must(t, errors.Join(os.RemoveAll(dir), os.RemoveAll(filepath.Join(m.config.DataDir, backup.RequestsFolder))))
+	_, err = open().Put(t.Context(), party, party, object("newer"))
+	must(t, err)
 	must(t, retire(m.config.DataDir, "restore"))
 	_, _, err = Restore(t.Context(), m.config, RestoreRequest{From: saved, Random: rand.Reader})
 	must(t, err)
 	expect("restore", 2)
 
+	must(t, os.RemoveAll(filepath.Join(m.config.DataDir, backup.RequestsFolder)))
 	must(t, retire(m.config.DataDir, "rejoin"))
 	_, err = Rejoin(m.config, false, rand.Reader)
 	must(t, err)

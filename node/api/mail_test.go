@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"bytes"
+	"context"
 	"crypto/sha256"
 	"crypto/tls"
 	"math"
@@ -9,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/grpc"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -25,6 +27,11 @@ func messageTo(to ledger.PartyID, trade ledger.EventID, data []byte) *custodyv1.
 		To: to[:], Id: make([]byte, 16), Trade: trade[:], Size: uint64(len(data)), Digest: digest[:],
 		Audience: []byte("sixteen bytes..."), Data: data,
 	}
+}
+
+// invokeRaw is invoke for a connection with a login, which has the ordinary codec.
+func invokeRaw(ctx context.Context, conn *grpc.ClientConn, method string, request []byte) error {
+	return conn.Invoke(ctx, method, request, new([]byte), grpc.ForceCodecV2(rawCodec{}))
 }
 
 func TestMailNeedsAPartysLiveKey(t *testing.T) {
@@ -47,7 +54,7 @@ func TestMailNeedsAPartysLiveKey(t *testing.T) {
 	} {
 		conn := connectAs(t, server, login)
 		for _, m := range custodyv1.MailService_ServiceDesc.Methods {
-			if got := problemOf(t, invoke(t.Context(), conn, "/custody.v1.MailService/"+m.MethodName, nil)); got.reason != want {
+			if got := problemOf(t, invokeRaw(t.Context(), conn, "/custody.v1.MailService/"+m.MethodName, nil)); got.reason != want {
 				t.Errorf("%s: %+v, want %s", m.MethodName, got, want)
 			}
 		}
@@ -112,14 +119,17 @@ func TestBadMailInput(t *testing.T) {
 		{"GetMailStatus", &custodyv1.GetMailStatusRequest{To: party, Id: id}, ""},
 	} {
 		method, encoded := "/custody.v1.MailService/"+test.method, marshal(t, test.request)
-		if got := problemOf(t, invoke(t.Context(), conn, method, encoded)); got.reason != test.want {
+		if got := problemOf(t, invokeRaw(t.Context(), conn, method, encoded)); got.reason != test.want {
 			t.Errorf("%d %s: %+v, want %q", i, test.method, got, test.want)
 		}
 		for at := range min(len(encoded), 48) {
 			flipped := bytes.Clone(encoded[:min(len(encoded), 1024)])
 			flipped[at] ^= 0x11
-			answered(t, test.method, invoke(t.Context(), conn, method, flipped))
-			answered(t, test.method, invoke(t.Context(), conn, method, encoded[:at]))
+			for _, damaged := range [][]byte{flipped, encoded[:at]} {
+				if err := invokeRaw(t.Context(), conn, method, damaged); err != nil {
+					answered(t, test.method, err)
+				}
+			}
 		}
 	}
 	other := connectAs(t, w.Serve(1, w.Backend, nil), w.Login(seller.Party()))
