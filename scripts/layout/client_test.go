@@ -22,7 +22,7 @@ var clientLayers = [][]string{
 	{"declaration", "importer", "proof"},
 	{"account"},
 	{"booksync"},
-	{"book"},
+	{"book", "mail"},
 	{"stocklist", "inquiry", "sanctions"},
 	{"format"},
 	{"parse"},
