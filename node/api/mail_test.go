@@ -99,7 +99,7 @@ func TestBadMailInput(t *testing.T) {
 		{"PutMail", edited(func(r *put) { r.Size = math.MaxUint64 }), string(ledger.TooLarge)},
 		{"PutMail", edited(func(r *put) { r.Offset = math.MaxUint64 }), invalid},
 		{"PutMail", edited(func(r *put) { r.Data = []byte("atad") }), invalid},
-		{"PutMail", edited(func(r *put) { r.Audience = nil }), invalid},
+		{"PutMail", edited(func(r *put) { r.Audience = nil }), "MISSING_FIELD"},
 		{"PutMail", edited(func(r *put) { r.Name = "both" }), invalid},
 		{"PutMail", edited(func(r *put) { r.Trade = registration[:] }), "NOT_PERMITTED"},
 		{"PutMail", edited(func(r *put) { r.Trade = nil }), "NOT_PERMITTED"},

@@ -169,6 +169,13 @@ func TestKillDuringUploadLeavesNoHalfMessage(t *testing.T) {
 	if status, _ := f.Status(ctx, seller, buyer, idOf(1)); string(status.Receipt) != "receipt" {
 		t.Error(status)
 	}
+	path := f.path(f.box(buyer, false), messageHandle(seller, idOf(1)))
+	if err := os.WriteFile(path, make([]byte, headBytes+len("receipt")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if status, err := f.Status(ctx, seller, buyer, idOf(1)); status.Receipt != nil || err != nil {
+		t.Error("a damaged receipt:", status, err)
+	}
 }
 
 func TestExpiry(t *testing.T) {
