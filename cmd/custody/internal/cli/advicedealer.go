@@ -25,6 +25,9 @@ var dealerAdvice = advice{
 	dealer.NoSecret:       "Use a key made by 'custody join' or 'custody recover'.",
 	dealer.NoSale:         "Use 'custody sell' first, or 'custody book sync' if another computer sold it. A sale to a member counts once it is received.",
 
+	dealer.UnknownShipment: "'custody shipment list' shows your shipments.",
+	dealer.SoldAlready:     "If that sale is off: custody shipment cancel-sale $item",
+
 	dealer.OfferEnded:     "Ask the sender to send it again.",
 	dealer.NamedTwice:     "Name each item once.",
 	dealer.NotAMemo:       "Leave out --may-memo-on.",

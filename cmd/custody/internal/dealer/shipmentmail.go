@@ -89,6 +89,9 @@ func (s *Service) post(ctx context.Context) {
 		s.postOne(ctx, names[i], queued[names[i]])
 		return nil
 	})
+	if len(names) > 0 {
+		s.step("posted")
+	}
 }
 
 func (s *Service) postOne(ctx context.Context, name, text string) {
@@ -126,7 +129,6 @@ func (s *Service) postOne(ctx context.Context, name, text string) {
 	if err == nil {
 		confirmed, err = s.sendLetters(ctx, letters)
 	}
-	s.step("posted")
 	switch code := fault.CodeOf(err); {
 	case confirmed:
 		_ = replace("")

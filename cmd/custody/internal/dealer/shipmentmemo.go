@@ -330,12 +330,6 @@ func (s *Service) withWaitingSales(all []book.Trade) ([]book.Trade, error) {
 	return all, err
 }
 
-// FinishSales records the waiting sales of goods that the business owns by now, and describes them.
-// It is for a caller that has the key; Sync does it unasked on the computer that made the sale.
-func (s *Service) FinishSales(ctx context.Context) (string, error) {
-	return s.releaseWaiting(ctx, false)
-}
-
 // waitingReleases plans the waiting sales of goods that the business owns by now.
 func (s *Service) waitingReleases(ctx context.Context, unasked bool) (plans []*Plan, err error) {
 	sales, err := s.waitingSales()

@@ -286,6 +286,10 @@ func (l manifestLine) fill(t *book.Tx, o *book.Offer, number string) {
 	if l.Stock != "" && isPriced(o.Mode) {
 		t.SetNote(book.SupplierStock, o.Received.String(), l.Stock)
 	}
+	if l.Sealed != nil && o.Received != l.Item {
+		t.SetNote(book.Sealed, o.Received.String(), l.Sealed.Value)
+		t.Invalidate(o.Received, 0)
+	}
 	t.CopyPicture(l.Item, o.Received)
 	if o.Outcome == book.AcceptedShort { // the price is for more than arrived
 		l.Total = ""
