@@ -165,8 +165,12 @@ func TestReportsTravelAndInvoicesStay(t *testing.T) {
 	}
 	wantEqual(t, "files of the third owner", len(must(third.Book.Files())), 1)
 	wantEqual(t, "linked files", len(must(third.Files(line.Item))), 1)
-	wantEqual(t, "sealed report number", must(third.Item(line.Item)).Report, "GIA 2300000017")
 	wantEqual(t, "cost", tradeTotal(third, book.Purchases), "900 EUR")
+
+	// Only a shipment opens the description, also for a business that did not register it.
+	wantEqual(t, "sealed report number", must(third.Item(line.Item)).Report, "")
+	second.acceptAll(third.ship(SaleShipment, second, line))
+	wantEqual(t, "opened report number", third.acceptAll(second.ship(SaleShipment, third, line)).Lines[0].Report, "GIA 2300000017")
 }
 
 func TestMemoSettlesByTicks(t *testing.T) {

@@ -38,7 +38,7 @@ func withSetItems(f *fetched) []ledger.ItemID {
 	return items
 }
 
-// listContents adds documents and sealed descriptions to the manifest's lines of offers, and returns
+// listContents adds documents to the manifest's lines of offers, and returns
 // for each plan the documents that could go. ticks is as in ShipmentRequest.
 func (s *Service) listContents(ctx context.Context, plans []*Plan, ticks map[string]bool) ([][]ShipmentFile, error) {
 	var items []ledger.ItemID
@@ -84,10 +84,11 @@ func (s *Service) listContents(ctx context.Context, plans []*Plan, ticks map[str
 			return nil, fault.New(fault.Invalid, "documents", "the document %.8s belongs to none of these goods", sum)
 		}
 	}
-	return files, s.listDescriptions(ctx, plans)
+	return files, nil
 }
 
-// listDescriptions opens the sealed descriptions of goods for their receiver.
+// listDescriptions opens the sealed descriptions of goods for their receiver. PlanOffer does not: its
+// sender discloses a description by hand.
 func (s *Service) listDescriptions(ctx context.Context, plans []*Plan) error {
 	sealed, err := s.Book.Notes(book.Sealed)
 	if err != nil || len(sealed) == 0 {

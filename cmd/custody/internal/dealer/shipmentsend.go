@@ -246,7 +246,7 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 		sh.Lines = append(sh.Lines, l)
 	}
 	files, err := s.listContents(ctx, plans, r.Documents)
-	if err != nil {
+	if err := cmp.Or(err, s.listDescriptions(ctx, plans)); err != nil {
 		return nil, err
 	}
 	for i, l := range sh.Lines {
