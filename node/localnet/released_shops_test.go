@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -54,6 +55,21 @@ func releasedShops(t *testing.T, commit string) {
 		r.contains(r.fetchBundle(first, r.Names[name]), "custody-bundle/v1")
 	}
 	r.says(`{"ok": true}`, "audit", "--profile=example-audit", "--node", first.ClientAddress)
+
+	// The release's sheet opens the backup of a book that is gone.
+	book := strings.TrimSpace(r.custody("book", "path", shop))
+	if !filepath.IsAbs(book) {
+		book = r.path(book)
+	}
+	books, _ := filepath.Glob(book + "*")
+	if len(books) == 0 {
+		t.Fatal("the shop has no book")
+	}
+	for _, path := range books {
+		n.must(os.RemoveAll(path))
+	}
+	r.contains(r.custody("recover", "recovery-corner-shop.txt", "--yes", "--work-factor", "4", shop), "back from its backup")
+	r.contains(r.custody("sales", shop), "7000", "Another Customer")
 
 	// The ledger goes to rules version 3 and trades on.
 	r.openGovernanceKeys(n)

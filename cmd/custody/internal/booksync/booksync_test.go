@@ -322,3 +322,38 @@ func FuzzUnpack(f *testing.F) {
 		}
 	})
 }
+
+// BenchmarkSaleInALargeBook has 20,000 items with pictures of 5 kB.
+func BenchmarkSaleInALargeBook(b *testing.B) {
+	store, random := newMemory(), rand.NewChaCha8([32]byte{})
+	counter, office := computer(b, store), computer(b, store)
+	counter.edit(func(t *book.Tx) {
+		for i := range 20_000 {
+			id, data := ledger.ItemID{byte(i), byte(i >> 8)}, make([]byte, 5_000)
+			random.Read(data)
+			t.Add(book.Item{ID: id, Private: book.Private{Stock: fmt.Sprint("A-", i), Price: "900 EUR"}})
+			t.AddOpening(book.Opening{Item: id, Event: ledger.EventID{byte(i), byte(i >> 8), 1}})
+			t.SetPicture(id, data)
+		}
+	})
+	began := time.Now()
+	counter.fresh()
+	b.Log("the first backup took", time.Since(began))
+	began = time.Now()
+	office.fresh()
+	b.Log("a new computer took", time.Since(began))
+	store.written = 0
+	var backup, refresh time.Duration
+	for i := 0; b.Loop(); i++ {
+		counter.sell(i, "customer")
+		began = time.Now()
+		counter.fresh()
+		backup += time.Since(began)
+		began = time.Now()
+		office.fresh()
+		refresh += time.Since(began)
+	}
+	b.ReportMetric(backup.Seconds()*1000/float64(b.N), "ms/backup")
+	b.ReportMetric(refresh.Seconds()*1000/float64(b.N), "ms/refresh")
+	b.ReportMetric(float64(store.written)/float64(b.N), "bytes/sale")
+}
