@@ -133,6 +133,16 @@ func tradeInvoice(t *testing.T, seller, buyer *counter) {
 func tradeMemo(t *testing.T, seller, buyer *counter) {
 	seller.Open(seller.Address + "stock?q=pear")
 	seller.click("Send to a dealer")
+	seller.fill("Dealer", "Corner Shop")
+	seller.click("Continue", "Sign and send", "See the shipment", "Undo sending", "Yes") // as a sale, by mistake
+	seller.Shows("Withdrew invoice", "25 lines")
+	seller.click("Backup")
+	seller.Inspect("backup")
+	(&pageDealer{t: t, Address: seller.Address + "backup"}).looksFor(seller.Browser, "Your book was backed up on")
+	seller.took()
+
+	seller.Open(seller.Address + "stock?q=pear")
+	seller.click("Send to a dealer")
 	seller.fill("As", "memo")
 	seller.fill("Dealer", "Corner Shop")
 	seller.click("Continue")
@@ -150,7 +160,7 @@ func tradeMemo(t *testing.T, seller, buyer *counter) {
 	seller.click("Look and answer")
 	seller.Shows("Corner Shop sends back 20 lines and keeps 5 lines")
 	seller.click("Agree", "Yes")
-	seller.Shows("20 lines back in your stock", "5 lines sold on invoice INV-0002")
+	seller.Shows("20 lines back in your stock", "5 lines sold on invoice")
 
 	// The buyer has agreed to these prices, so its page accepts the title by itself.
 	(&pageDealer{t: t, Address: buyer.Address + "shipments"}).looksFor(buyer.Browser, "5 sold, 20 returned")

@@ -11,6 +11,9 @@ import (
 // splitFrom is a note by item: the id of the item that it was a part of, the entry that parted them and Split.Sent.
 const splitFrom Kind = "split from"
 
+// Grades is a note by item: the description of the parcel that it was received out of. A node shows none for such a part.
+const Grades Kind = "grades"
+
 // Split says of which item another one was a part, up to an entry of the ledger.
 type Split struct {
 	From  ledger.ItemID

@@ -16,6 +16,7 @@ type change struct {
 	// OfOutput says that the fields below are about the event's first new item.
 	OfOutput bool             `json:"of_output,omitzero"`
 	Label    Label            `json:"label,omitzero"`
+	Grades   string           `json:"grades,omitzero"` // of the parcel that a received part came from
 	Taken    Label            `json:"taken,omitzero"`  // of the part that a split takes out
 	Sealed   string           `json:"sealed,omitzero"` // a discreet description
 	Trade    *book.Trade      `json:"trade,omitzero"`
@@ -85,6 +86,10 @@ func (c change) apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, s
 	}
 	if !c.Label.Empty() {
 		c.Label.write(tx, item)
+	}
+	if c.Grades != "" {
+		tx.SetNote(book.Grades, item.String(), c.Grades)
+		tx.Invalidate(item, receipt.Index)
 	}
 	if !c.Taken.Empty() {
 		c.Taken.write(tx, ledger.NewItemID(receipt.Event, takenOutput))

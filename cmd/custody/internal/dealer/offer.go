@@ -90,6 +90,9 @@ func (n namer) offer(ctx context.Context, p *Plan, o Sending) (err error) {
 	p.Due = o.ExpiresAt
 	p.private[custodyv1.PrivateField_PRIVATE_FIELD_PRICE] = o.Price
 	p.body = offerOf(p.ref, o.OfferTerms)
+	if o.Part != nil {
+		p.change.Label.Price = unitPrice(p.Line)
+	}
 	if movesTitle(o.Mode) {
 		p.change.Trade = &book.Trade{Partner: o.To, Price: o.Price, Invoice: o.Invoice}
 	} else if o.Invoice != "" {

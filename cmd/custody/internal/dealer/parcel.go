@@ -235,6 +235,17 @@ func (s *Service) partNumber(stock string) (string, error) {
 	}
 }
 
+// passGrades gives a received part the grades of its parcel. Discreet ones stay discreet.
+func (s *Service) passGrades(p *Plan) error {
+	sealed, err := s.Book.Note(book.Sealed, p.Item.String())
+	if grades := stocklist.FormatGoods(p.Line.Goods.GetDescription(), nil); sealed != "" {
+		p.change.Sealed = grades
+	} else {
+		p.change.Grades = grades
+	}
+	return err
+}
+
 // after returns the plan with the part that a signed split has taken out, in place of the whole.
 func (p *Plan) after(whole ledger.ItemID, split ledger.EventID) *Plan {
 	next, part := *p, ledger.NewItemID(split, takenOutput)

@@ -69,6 +69,11 @@ func (n namer) accept(p *Plan, offer *custodyv1.OpenOffer, from ledger.PartyID, 
 	}
 	p.body = &custodyv1.Accept{Item: p.ref, Offer: offer.EventId, From: from[:], Received: part}
 	p.change = change{OfOutput: offer.Part != nil, Label: r.Label, OfferedPart: offer.Part}
+	if offer.Part != nil {
+		if err := n.passGrades(p); err != nil {
+			return err
+		}
+	}
 	if movesTitle(offer.Mode) {
 		cost := totalOf(forAll(r.Cost, cmp.Or(part.GetCount(), p.Line.View.GetMatter().GetCount())), cmp.Or(part.GetMicrograms(), p.Line.Micrograms))
 		p.change.Trade = &book.Trade{Purchase: true, Event: ledger.EventID(offer.EventId), Partner: from, Price: cost, Invoice: r.Invoice}

@@ -42,6 +42,9 @@ func (s *Service) unseal(item ledger.ItemID, goods *custodyv1.ItemRegister) erro
 		return nil
 	}
 	sealed, err := s.Book.Note(book.Sealed, item.String())
+	if sealed == "" && err == nil {
+		sealed, err = s.Book.Note(book.Grades, item.String())
+	}
 	if said, parseErr := stocklist.ParseGoods(sealed); parseErr == nil && sealed != "" {
 		goods.Description, goods.OutsideIds = proto.CloneOf(goods.Description), said.OutsideIDs
 		proto.Merge(goods.Description, said.Description)

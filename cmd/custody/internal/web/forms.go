@@ -227,7 +227,7 @@ func tradeForm(kind paper.Kind, title string) *form {
 
 // formNamed gives nil for an unknown name.
 func formNamed(name string) *form {
-	all := slices.Concat(forms, supplierForms, screeningForms, shipmentForms)
+	all := slices.Concat(forms, supplierForms, screeningForms, shipmentForms, backupForms)
 	if at := slices.IndexFunc(all, func(f *form) bool { return f.Name == name }); at >= 0 {
 		return all[at]
 	}

@@ -51,6 +51,7 @@ type outcome struct {
 	Shipment    string // the id of the one that the job was about
 	ToSuppliers bool   // that page is the likely next step
 	ToScreening bool
+	ToBackup    bool
 
 	Problem problem
 	Reopen  string        // the form to show with the same values, if the job was not done

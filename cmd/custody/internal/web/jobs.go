@@ -110,6 +110,7 @@ func (s *server) finish(ctx context.Context, j *job, upload []byte, fromPhone bo
 	if !errors.Is(err, client.ErrUnreachable) && (s.copy.state().Problem == "" || j.Name == "unlock") {
 		s.sync(nodePatience) // so that the next page shows what was done
 	}
+	s.backUpSoon()
 	j.update(func(p *progress) { *p = progress{Ended: true, outcome: t.outcome} })
 	_, _ = s.shop.Stock(dealer.Query{Limit: 1}) // reads a large stock into memory while the person reads the result
 }

@@ -40,7 +40,7 @@ func Serve(ctx context.Context, a *account.Account, shop *dealer.Service, o Opti
 	}
 	a.Prompt = account.NoPrompt
 	a.CloseKey()
-	s := &server{account: a, shop: shop, copy: ledgerCopy{turn: make(chan struct{}, 1)}}
+	s := &server{account: a, shop: shop, copy: ledgerCopy{turn: make(chan struct{}, 1)}, bookChanged: make(chan struct{}, 1)}
 	s.ctx, s.stop = context.WithCancel(ctx)
 	defer s.close()
 	computer, err := s.listen(netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), o.Port), nil)

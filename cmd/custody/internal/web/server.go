@@ -37,7 +37,7 @@ var templates = sync.OnceValue(func() *template.Template {
 
 var errNoPage = errors.New("there is no such page, or not any more; go back to the first page")
 
-// server is the page of one business. Its goroutines (for entrances, jobs and syncs)
+// server is the page of one business. Its goroutines (for entrances, jobs, syncs and backups)
 // end with ctx and are waited for in close.
 type server struct {
 	ctx     context.Context
@@ -52,12 +52,14 @@ type server struct {
 	used    sync.Map // of request ids, each with the text of its last result
 
 	declarations declarations
+	bookChanged  chan struct{} // wakes keepBackedUp
 
 	entrances []*entrance // these two are set before serve
 	addresses Addresses
 }
 
 func (s *server) serve() {
+	s.running.Go(s.keepBackedUp)
 	for _, e := range s.entrances {
 		h := &http.Server{
 			Handler: e, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 64 << 10,
@@ -104,6 +106,7 @@ func (s *server) routes(e *entrance) http.Handler {
 		"GET /bought":                (*visit).showBought,
 		"GET /file/{sum}":            (*visit).sendKeptFile,
 		"GET /ask/{job}/{kind}":      (*visit).sendRequest,
+		"GET /backup":                (*visit).showBackup,
 		"GET /card":                  (*visit).showCard,
 		"GET /phone":                 (*visit).showPhoneCode,
 		"GET /do/{form}":             (*visit).showForm,

@@ -45,6 +45,7 @@ var shipmentForms = []*form{
 		}},
 	{Name: "settle", Title: "Settle a memo", run: settleShipment, fromShipment: true,
 		Fields: []field{shipmentID, tickedLines, {Name: "do", Label: "Action", Type: "hidden"}, {Name: "number", Label: "Number"}}},
+	{Name: "withdraw-shipment", Title: "Undo sending", run: withdrawShipment, fromShipment: true, Fields: []field{shipmentID}},
 	{Name: "sell-memo", Title: "Sell", Button: "Continue", run: sellMemoGoods, scope: anItem, Fields: saleFields,
 		Note: "You buy it from its owner at the memo's price. The sale waits in your book until they have invoiced it."},
 	{Name: "cancel-sale", Title: "Cancel the sale", Button: "Cancel it", run: cancelMemoSale, scope: anItem,
@@ -249,6 +250,16 @@ func settleShipment(t *task) error {
 			return nil, err
 		}
 		return plan, t.confirm(plan.Question, append(plan.Warnings, dealer.Warning{Routine: true, Message: "The ledger keeps this for good."})...)
+	})
+}
+
+func withdrawShipment(t *task) error {
+	return t.commitShipment(func() (*dealer.ShipmentPlan, error) {
+		plan, err := t.shop.PlanShipmentWithdrawal(t.ctx, t.Values["shipment"])
+		if err != nil {
+			return nil, err
+		}
+		return plan, t.confirm(plan.Question, dealer.Warning{Routine: true, Message: "You sign that the goods are with you."})
 	})
 }
 

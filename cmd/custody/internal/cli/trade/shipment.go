@@ -28,7 +28,7 @@ Name a shipment by its number, or by the id that 'custody shipment list' shows.`
 	}
 	cmd.AddCommand(
 		shipmentSend(a), shipmentList(a), shipmentShow(a), shipmentAccept(a), shipmentDecline(a), shipmentSettle(a),
-		shipmentCancelSale(a), shipmentPrint(a), shipmentExport(a), shipmentImport(a),
+		shipmentWithdraw(a), shipmentCancelSale(a), shipmentPrint(a), shipmentExport(a), shipmentImport(a),
 	)
 	return cmd
 }
@@ -154,4 +154,23 @@ func writeLineDetails(w io.Writer, l *dealer.ShipmentLine, planned bool) {
 		}
 		detail("document ", f.Name+" ("+about+")")
 	}
+}
+
+func shipmentWithdraw(a *cli.App) *cobra.Command {
+	var action cli.Action
+	cmd := &cobra.Command{
+		Use:   "withdraw SHIPMENT",
+		Short: "Take back all lines of a shipment that have no answer yet",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			shown := func(p *dealer.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }
+			return action.CommitShipment(a, shown, func(s *dealer.Service) (*dealer.ShipmentPlan, error) {
+				sh, err := s.FindShipment(args[0], (*dealer.Shipment).CanWithdraw)
+				if err != nil {
+					return nil, err
+				}
+				return s.PlanShipmentWithdrawal(cmd.Context(), sh.ID)
+			})
+		},
+	}
+	return action.AddFlags(a, cmd)
 }

@@ -1,0 +1,31 @@
+package dealer
+
+import (
+	"context"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// CanWithdraw reports whether the business sent the shipment, and some lines have no answer yet.
+func (sh *Shipment) CanWithdraw() bool { return !sh.Incoming && len(sh.In(LineOpen)) > 0 }
+
+// PlanShipmentWithdrawal plans taking back all lines of a sent shipment that have no answer yet. It syncs first.
+func (s *Service) PlanShipmentWithdrawal(ctx context.Context, id string) (*ShipmentPlan, error) {
+	sh, err := s.syncedShipment(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	if !sh.CanWithdraw() {
+		return nil, fault.New(fault.Invalid, "", "%s has no line that you can withdraw: %s", sh.Title(), sh.Status())
+	}
+	open := sh.In(LineOpen)
+	plans, err := s.plansFromCopy(ctx, itemsOf(open))
+	for i, line := range plans {
+		line.say("Withdraw the offer of", "Withdrew the offer of", "to", sh.PartnerName)
+		line.body = &custodyv1.Withdraw{Item: line.ref, Offer: open[i].Offer[:]}
+	}
+	p := &ShipmentPlan{Shipment: sh, plans: plans}
+	p.say("Withdraw", "Withdrew", sh.Title()+": "+linesText(open))
+	return p, err
+}

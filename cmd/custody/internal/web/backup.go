@@ -1,0 +1,89 @@
+package web
+
+import (
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// backupInterval is how often an open page takes in other computers' changes, and retries a backup.
+const backupInterval = 30 * time.Second
+
+var lossID = field{Name: "event", Type: "hidden", Required: true}
+
+var backupForms = []*form{
+	{Name: "record-again", Title: "Record it again", Button: "Try again", plan: planAgain, Fields: []field{lossID}},
+	{Name: "dismiss-loss", Title: "It no longer holds", Button: "Take it off the list", run: dismissLoss, Fields: []field{lossID},
+		Note: "Nothing is signed. Your book keeps what it has on it."},
+}
+
+// keepBackedUp syncs the private book until the server stops: regularly, and after each job.
+func (s *server) keepBackedUp() {
+	tick := time.NewTicker(backupInterval)
+	defer tick.Stop()
+	for {
+		_ = s.shop.SyncBook(s.ctx) // each page shows the book's status
+		select {
+		case <-tick.C:
+		case <-s.bookChanged:
+		case <-s.ctx.Done():
+			return
+		}
+	}
+}
+
+func (s *server) backUpSoon() {
+	select {
+	case s.bookChanged <- struct{}{}:
+	default:
+	}
+}
+
+// Backup says when the private book was last backed up.
+func (v *visit) Backup() string {
+	status, err := v.shop.BookStatus()
+	switch {
+	case err != nil || status.Off:
+		return "Your book is not backed up by itself."
+	case status.BackedUp.IsZero():
+		return "Your book has no backup yet."
+	}
+	text := "Your book was backed up on " + status.BackedUp.In(v.shop.Now().Location()).Format("2 January, 15:04") + "."
+	if status.Unsent {
+		text += " Later changes follow."
+	}
+	return text
+}
+
+type backupPage struct {
+	booksync.Status
+	Losses []dealer.Loss
+}
+
+func (v *visit) showBackup() (err error) {
+	v.sync(pagePatience)
+	var p backupPage
+	if p.Status, err = v.shop.BookStatus(); err != nil {
+		return err
+	}
+	if p.Losses, err = v.shop.Losses(); err != nil {
+		return err
+	}
+	return v.render("backup", "Backup", p)
+}
+
+func planAgain(t *task, _ dealer.Target) (*dealer.Plan, error) {
+	t.ToBackup = true
+	return t.shop.PlanAgain(t.ctx, parsed(t, "event", ledger.ParseEventID))
+}
+
+func dismissLoss(t *task) error {
+	event := parsed(t, "event", ledger.ParseEventID)
+	if t.invalid != nil {
+		return t.invalid
+	}
+	t.Text, t.ToBackup = "It is off the list.", true
+	return t.shop.DismissLoss(event)
+}
