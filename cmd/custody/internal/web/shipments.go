@@ -150,7 +150,7 @@ func (v *visit) sendShipmentFile() error {
 	if err := v.shop.ExportShipment(v.r.Context(), &file, v.r.PathValue("id")); err != nil {
 		return err
 	}
-	return v.download(fmt.Sprintf("%.8s.shipment", v.r.PathValue("id")), "application/octet-stream", file.Bytes())
+	return v.download(fmt.Sprintf("%.8s.custodymail", v.r.PathValue("id")), "application/octet-stream", file.Bytes())
 }
 
 func (v *visit) declareShipment() error {
