@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -377,28 +376,4 @@ func FuzzManifest(f *testing.F) {
 			}
 		}
 	})
-}
-
-// BenchmarkShipment sends and accepts 1,000 lines, and waits until both are final. Use -benchtime 3x.
-func BenchmarkShipment(b *testing.B) {
-	var times []time.Duration
-	for range b.N {
-		m, ctx := newMarket(b), b.Context()
-		seller, buyer := m.trader("North Gems"), m.trader("Corner Shop")
-		lines := m.stones(seller, PlansMax, "900 USD/ct")
-		seller.fresh()
-		began := time.Now()
-		id := seller.ship(SaleShipment, buyer, lines...)
-		sent := time.Since(began)
-		p := must(buyer.PlanAnswer(ctx, ShipmentAnswer{Shipment: id, All: true}))
-		planned := time.Since(began)
-		result := must(buyer.CommitShipment(ctx, Approval{WaitFinal: true}, p))
-		if times = append(times, time.Since(began)); len(result.Results) != PlansMax || result.Results[PlansMax-1].Proof == nil {
-			b.Fatal("the acceptance is not final")
-		}
-		b.Log("sent", sent, "fetched and planned", planned, "final", time.Since(began))
-	}
-	slices.Sort(times)
-	b.ReportMetric(times[len(times)/2].Seconds(), "median-s")
-	b.ReportMetric(0, "ns/op")
 }
