@@ -24,6 +24,15 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
+// newProvingMarket is a market whose node also signs proofs, as screening and declarations need them.
+func newProvingMarket(t *testing.T, edit func(*apitest.World, *api.Config)) market {
+	w := apitest.New(t)
+	return market{w, t, w.Serve(0, w.Finalizing(), func(c *api.Config) {
+		c.LocalReads, c.Finality, c.StatementSigner = false, w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
+		edit(w, c)
+	})}
+}
+
 // trader opens a shop with a letterhead, a mailbox and a key that needs no passphrase.
 func (m market) trader(name string) *Service {
 	s := m.open(m.Dealer())
@@ -97,10 +106,10 @@ func wantEqual[T comparable](t *testing.T, what string, got, want T) {
 }
 
 func TestShipmentFillsTheBuyersBook(t *testing.T) {
-	m, ctx := newMarket(t), t.Context()
+	m, ctx := newProvingMarket(t, func(*apitest.World, *api.Config) {}), t.Context()
 	seller, buyer := m.trader("North Gems"), m.trader("Corner Shop")
-	buyer.stone("D-099")
 	lines := m.stones(seller, 3, "1000 USD")
+	buyer.stone("D-099")
 	parcel := apitest.Stone()
 	parcel.Form, parcel.Count, parcel.CountBasis = custodyv1.Form_FORM_COUNTED_PARCEL, 20, 1
 	melee := seller.do(seller.PlanRegistration(ctx, Registration{Goods: parcel, Label: Label{Stock: "M-1"}}))
@@ -262,14 +271,13 @@ func TestInterruptedShipmentArrivesOnce(t *testing.T) {
 func TestShipmentWithoutRoomInAMailbox(t *testing.T) {
 	for _, name := range []string{"absent", "full"} {
 		t.Run(name, func(t *testing.T) {
-			w, ctx := apitest.New(t), t.Context()
-			limits := mailbox.DefaultLimits()
+			limits, ctx := mailbox.DefaultLimits(), t.Context()
 			limits.SenderBytes = 1
-			m := market{w, t, w.Serve(0, w.Backend, func(c *api.Config) {
-				if c.LocalReads, c.Mail = false, nil; name == "full" {
+			m := newProvingMarket(t, func(w *apitest.World, c *api.Config) {
+				if c.Mail = nil; name == "full" {
 					c.Mail = w.Mail(0, limits)
 				}
-			})}
+			})
 			seller, buyer := m.trader("North Gems"), m.trader("Corner Shop")
 			key := m.KeyOf(buyer.Book.Party)
 			buyer.Mail = buyer.Mail.With(key)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -207,7 +208,7 @@ func (p *ShipmentPlan) nameSender(n namer, sh *Shipment) {
 
 // screenShipment screens lines if the business has rules or lists. As in screenReceipt, nothing stops the receipt.
 func (s *Service) screenShipment(ctx context.Context, p *ShipmentPlan, lines []*ShipmentLine, plans []*Plan, withOrigin bool) {
-	ctx, cancel := context.WithTimeout(ctx, 4*screenTimeout)
+	ctx, cancel := context.WithTimeout(ctx, screenTimeout+time.Duration(len(lines))*50*time.Millisecond)
 	defer cancel()
 	with, err := s.Screener(ScreenOptions{})
 	if err == nil && !with.IsSetUp() && !withOrigin {
