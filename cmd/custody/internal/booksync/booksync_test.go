@@ -310,7 +310,7 @@ func TestStatus(t *testing.T) {
 func FuzzUnpack(f *testing.F) {
 	store := newMemory()
 	s := computer(f, store)
-	s.sell(1, "customer")
+	s.label(1, book.Private{Stock: "R-1", Price: "5 EUR"}) // the same in each fuzzing process
 	want := s.fresh().contents()
 	for _, content := range store.objects {
 		f.Add(content)
