@@ -353,7 +353,7 @@ func TestBadManifestIsRefusedWithItsCause(t *testing.T) {
 
 func TestReadLineList(t *testing.T) {
 	for list, want := range map[string]string{
-		"Stock No;Carats;Qty;Price/ct;Currency\nM-1;2,5;10;410,50;USD\n": "[{2 M-1 2,5ct/10 410,50 USD/ct}]",
+		"Stock No;Carats;Qty;Price/ct;Currency\nM-1;2,5;10;410,50;USD\n": "[{2 M-1 2.5ct/10 410,50 USD/ct}]",
 		"Invoice\n\nSKU,Quantity,Unit price\nC-1,2,120 EUR\n":            "[{4 C-1 2 120 EUR each}]",
 		"Stock number\nA-1\n":                         "[{2 A-1  }]",
 		"Stock,Net price\nA-1,5 EUR\n":                "",

@@ -124,7 +124,8 @@ func lineOfRow(row sheet.Row, columns map[string]int, width int) (TypedLine, err
 		}
 		return ""
 	}
-	l := TypedLine{Row: row.Line, Item: cell(columnItem), Part: cmp.Or(cell(columnPart), cell(columnCount))}
+	count := strings.TrimSuffix(cell(columnCount), ".0")
+	l := TypedLine{Row: row.Line, Item: cell(columnItem), Part: cmp.Or(cell(columnPart), count)}
 	if row.Broken > 0 || row.Hidden {
 		return l, errors.New("it is hidden, or its quotation marks do not match; correct or delete it")
 	}
@@ -132,7 +133,10 @@ func lineOfRow(row sheet.Row, columns map[string]int, width int) (TypedLine, err
 		return l, errors.New("it has more cells than there are headers; put a price with a comma in quotes")
 	}
 	if carats := cell(columnCarats); carats != "" && cell(columnPart) == "" {
-		l.Part = words.Join("/", strings.TrimSuffix(carats, "ct")+"ct", cell(columnCount))
+		if whole, decimals, _ := strings.Cut(carats, ","); decimals != "" && len(decimals) < 3 { // 1,050 stays ambiguous
+			carats = whole + "." + decimals
+		}
+		l.Part = words.Join("/", strings.TrimSuffix(carats, "ct")+"ct", count)
 	}
 	for _, price := range [][2]string{{columnPrice, ""}, {columnPerCarat, "/ct"}, {columnEach, each}} {
 		text := cell(price[0])

@@ -16,15 +16,8 @@ import (
 //go:embed shipment.html
 var shipmentHTML string
 
-const shipmentStyle = `
-main { padding-block: var(--s4); }
-.lines { width: 100%; border-collapse: collapse; font-size: var(--small); }
-.lines th, .lines td { padding: var(--s1) var(--s2); border-bottom: 1px solid var(--line); text-align: start; vertical-align: top; }
-.lines .amount { text-align: end; }
-.lines tr { break-inside: avoid; }
-.lines tfoot { display: table-row-group; font-weight: 600; }
-.signature { width: min(24rem, 100%); margin-top: var(--s5); border-top: 1px solid var(--edge); }
-`
+//go:embed shipment.css
+var shipmentStyle string
 
 var shipmentPage = sync.OnceValue(func() *template.Template {
 	page := look.New(shipmentStyle).Funcs(template.FuncMap{"next": func(i int) int { return i + 1 }})
