@@ -158,7 +158,7 @@ var forms = []*form{
 			ownName, number, price, photo,
 		}},
 	{Name: "document", Title: "Add a document", Button: "Sign", plan: planDocument, scope: anItem,
-		Note: "The ledger keeps what you enter here for good, with a fingerprint of the file. It does not get the file, so keep that.",
+		Note: "The ledger keeps what you enter here for good, with a fingerprint of the file. The file stays in your own book; a laboratory report goes on to your buyer.",
 		Fields: []field{
 			{Name: "kind", Label: "Kind of document", Choices: append([]string{""}, words.All[custodyv1.DocumentKind]()...), Required: true, Wide: true},
 			{Name: "file", Label: "The document", Type: "file", Required: true, Wide: true},

@@ -71,6 +71,7 @@ func planDocument(t *task, item dealer.Target) (*dealer.Plan, error) {
 	}
 	sum := sha256.Sum256(t.upload)
 	plan, err := t.shop.PlanDocument(t.ctx, item, dealer.Document{
+		File:   new(t.file("file")),
 		SHA256: sum[:], Claims: strings.Fields(t.Values["claims"]), Own: t.Values["own"] == "true",
 		Issuer: t.Values["issuer"], Number: t.Values["number"], Country: t.Values["country"],
 		Countries: t.Values["countries"], Producer: t.Values["producer"],

@@ -144,6 +144,7 @@ func continueJoin(a *cli.App, j *enroll.Join, f joinFlags) error {
 	}
 	result.State = "admitted"
 	result.several = status.OtherProfiles
+	_, _ = a.Shop() // its backup at the end also publishes the mail key, which a first shipment needs
 	return a.Print(result)
 }
 
