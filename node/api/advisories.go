@@ -68,23 +68,31 @@ func (s advisoryService) GetAdvisories(request *custodyv1.GetAdvisoriesRequest, 
 	if err != nil {
 		return err
 	}
-	return s.GatherAdvisories(request, stream)
+	return s.gather(stream.Context(), request.AtLeastSize, request.Subjects, func(note []byte, lists []*custodyv1.FinalStatement) error {
+		return stream.Send(&custodyv1.GetAdvisoriesResponse{Note: note, Lists: lists})
+	})
 }
 
 // GatherAdvisories streams signed lists without asking whom they are for.
-func (s advisoryService) GatherAdvisories(request *custodyv1.GetAdvisoriesRequest, stream listStream) error {
+func (s advisoryService) GatherAdvisories(request *custodyv1.GatherAdvisoriesRequest, stream grpc.ServerStreamingServer[custodyv1.GatherAdvisoriesResponse]) error {
 	if f := checkSubjects(request.Subjects); f != nil {
 		return f
 	}
-	ctx, cancel := context.WithTimeout(stream.Context(), s.node.config.CallTimeMax)
+	return s.gather(stream.Context(), request.AtLeastSize, request.Subjects, func(note []byte, lists []*custodyv1.FinalStatement) error {
+		return stream.Send(&custodyv1.GatherAdvisoriesResponse{Note: note, Lists: lists})
+	})
+}
+
+// gather has a quorum sign the subjects' lists, and sends them in parts that fit a response.
+func (s advisoryService) gather(ctx context.Context, size uint64, subjects []*custodyv1.AdvisorySubject,
+	send func(note []byte, lists []*custodyv1.FinalStatement) error) error {
+	ctx, cancel := context.WithTimeout(ctx, s.node.config.CallTimeMax)
 	defer cancel()
-	signed, err := s.node.config.AdvisorySigner.Advisories(ctx, max(request.AtLeastSize, 1), request.Subjects)
+	signed, err := s.node.config.AdvisorySigner.Advisories(ctx, max(size, 1), subjects)
 	if err != nil {
 		return err
 	}
-	return inResponses(signed.Lists, func(lists []*custodyv1.FinalStatement) error {
-		return stream.Send(&custodyv1.GetAdvisoriesResponse{Note: signed.Note, Lists: lists})
-	})
+	return inResponses(signed.Lists, func(lists []*custodyv1.FinalStatement) error { return send(signed.Note, lists) })
 }
 
 func checkSubjects(subjects []*custodyv1.AdvisorySubject) *fault {

@@ -26,10 +26,10 @@ func (a Advisories) Advisories(ctx context.Context, size uint64, subjects []*cus
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	stream, err := a.Source.GatherAdvisories(ctx, &custodyv1.GetAdvisoriesRequest{Subjects: subjects, AtLeastSize: size})
+	stream, err := a.Source.GatherAdvisories(ctx, &custodyv1.GatherAdvisoriesRequest{Subjects: subjects, AtLeastSize: size})
 	all := &custodyv1.GetAdvisoriesResponse{}
 	for err == nil && len(all.Lists) <= len(subjects) {
-		var response *custodyv1.GetAdvisoriesResponse
+		var response *custodyv1.GatherAdvisoriesResponse
 		if response, err = stream.Recv(); err == nil {
 			all.Note, all.Lists = response.Note, append(all.Lists, response.Lists...)
 		}

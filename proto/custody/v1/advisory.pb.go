@@ -249,6 +249,111 @@ func (x *GetAdvisoriesResponse) GetLists() []*FinalStatement {
 	return nil
 }
 
+type GatherAdvisoriesRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Subjects      []*AdvisorySubject     `protobuf:"bytes,1,rep,name=subjects,proto3" json:"subjects,omitempty"` // 1 to 1,000
+	AtLeastSize   uint64                 `protobuf:"varint,2,opt,name=at_least_size,json=atLeastSize,proto3" json:"at_least_size,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GatherAdvisoriesRequest) Reset() {
+	*x = GatherAdvisoriesRequest{}
+	mi := &file_custody_v1_advisory_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GatherAdvisoriesRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GatherAdvisoriesRequest) ProtoMessage() {}
+
+func (x *GatherAdvisoriesRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_advisory_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GatherAdvisoriesRequest.ProtoReflect.Descriptor instead.
+func (*GatherAdvisoriesRequest) Descriptor() ([]byte, []int) {
+	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *GatherAdvisoriesRequest) GetSubjects() []*AdvisorySubject {
+	if x != nil {
+		return x.Subjects
+	}
+	return nil
+}
+
+func (x *GatherAdvisoriesRequest) GetAtLeastSize() uint64 {
+	if x != nil {
+		return x.AtLeastSize
+	}
+	return 0
+}
+
+// As GetAdvisoriesResponse.
+type GatherAdvisoriesResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Note          []byte                 `protobuf:"bytes,1,opt,name=note,proto3" json:"note,omitempty"`
+	Lists         []*FinalStatement      `protobuf:"bytes,2,rep,name=lists,proto3" json:"lists,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GatherAdvisoriesResponse) Reset() {
+	*x = GatherAdvisoriesResponse{}
+	mi := &file_custody_v1_advisory_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GatherAdvisoriesResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GatherAdvisoriesResponse) ProtoMessage() {}
+
+func (x *GatherAdvisoriesResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_advisory_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GatherAdvisoriesResponse.ProtoReflect.Descriptor instead.
+func (*GatherAdvisoriesResponse) Descriptor() ([]byte, []int) {
+	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *GatherAdvisoriesResponse) GetNote() []byte {
+	if x != nil {
+		return x.Note
+	}
+	return nil
+}
+
+func (x *GatherAdvisoriesResponse) GetLists() []*FinalStatement {
+	if x != nil {
+		return x.Lists
+	}
+	return nil
+}
+
 type ListAdvisoriesRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The items that this party owns, holds, is offered or has sold to a non-member. A dealer
@@ -263,7 +368,7 @@ type ListAdvisoriesRequest struct {
 
 func (x *ListAdvisoriesRequest) Reset() {
 	*x = ListAdvisoriesRequest{}
-	mi := &file_custody_v1_advisory_proto_msgTypes[3]
+	mi := &file_custody_v1_advisory_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -275,7 +380,7 @@ func (x *ListAdvisoriesRequest) String() string {
 func (*ListAdvisoriesRequest) ProtoMessage() {}
 
 func (x *ListAdvisoriesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_advisory_proto_msgTypes[3]
+	mi := &file_custody_v1_advisory_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -288,7 +393,7 @@ func (x *ListAdvisoriesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAdvisoriesRequest.ProtoReflect.Descriptor instead.
 func (*ListAdvisoriesRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{3}
+	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *ListAdvisoriesRequest) GetParty() []byte {
@@ -322,7 +427,7 @@ type ListAdvisoriesResponse struct {
 
 func (x *ListAdvisoriesResponse) Reset() {
 	*x = ListAdvisoriesResponse{}
-	mi := &file_custody_v1_advisory_proto_msgTypes[4]
+	mi := &file_custody_v1_advisory_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -334,7 +439,7 @@ func (x *ListAdvisoriesResponse) String() string {
 func (*ListAdvisoriesResponse) ProtoMessage() {}
 
 func (x *ListAdvisoriesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_advisory_proto_msgTypes[4]
+	mi := &file_custody_v1_advisory_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -347,7 +452,7 @@ func (x *ListAdvisoriesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAdvisoriesResponse.ProtoReflect.Descriptor instead.
 func (*ListAdvisoriesResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{4}
+	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *ListAdvisoriesResponse) GetItems() []*ItemAdvisories {
@@ -380,7 +485,7 @@ type ItemAdvisories struct {
 
 func (x *ItemAdvisories) Reset() {
 	*x = ItemAdvisories{}
-	mi := &file_custody_v1_advisory_proto_msgTypes[5]
+	mi := &file_custody_v1_advisory_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -392,7 +497,7 @@ func (x *ItemAdvisories) String() string {
 func (*ItemAdvisories) ProtoMessage() {}
 
 func (x *ItemAdvisories) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_advisory_proto_msgTypes[5]
+	mi := &file_custody_v1_advisory_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -405,7 +510,7 @@ func (x *ItemAdvisories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ItemAdvisories.ProtoReflect.Descriptor instead.
 func (*ItemAdvisories) Descriptor() ([]byte, []int) {
-	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{5}
+	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *ItemAdvisories) GetItem() []byte {
@@ -449,7 +554,7 @@ type AdvisoryCause struct {
 
 func (x *AdvisoryCause) Reset() {
 	*x = AdvisoryCause{}
-	mi := &file_custody_v1_advisory_proto_msgTypes[6]
+	mi := &file_custody_v1_advisory_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -461,7 +566,7 @@ func (x *AdvisoryCause) String() string {
 func (*AdvisoryCause) ProtoMessage() {}
 
 func (x *AdvisoryCause) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_advisory_proto_msgTypes[6]
+	mi := &file_custody_v1_advisory_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -474,7 +579,7 @@ func (x *AdvisoryCause) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdvisoryCause.ProtoReflect.Descriptor instead.
 func (*AdvisoryCause) Descriptor() ([]byte, []int) {
-	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{6}
+	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *AdvisoryCause) GetHandle() []byte {
@@ -521,7 +626,7 @@ type TraceRequest struct {
 
 func (x *TraceRequest) Reset() {
 	*x = TraceRequest{}
-	mi := &file_custody_v1_advisory_proto_msgTypes[7]
+	mi := &file_custody_v1_advisory_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -533,7 +638,7 @@ func (x *TraceRequest) String() string {
 func (*TraceRequest) ProtoMessage() {}
 
 func (x *TraceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_advisory_proto_msgTypes[7]
+	mi := &file_custody_v1_advisory_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -546,7 +651,7 @@ func (x *TraceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TraceRequest.ProtoReflect.Descriptor instead.
 func (*TraceRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{7}
+	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *TraceRequest) GetFrom() isTraceRequest_From {
@@ -639,7 +744,7 @@ type TraceResponse struct {
 
 func (x *TraceResponse) Reset() {
 	*x = TraceResponse{}
-	mi := &file_custody_v1_advisory_proto_msgTypes[8]
+	mi := &file_custody_v1_advisory_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -651,7 +756,7 @@ func (x *TraceResponse) String() string {
 func (*TraceResponse) ProtoMessage() {}
 
 func (x *TraceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_advisory_proto_msgTypes[8]
+	mi := &file_custody_v1_advisory_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -664,7 +769,7 @@ func (x *TraceResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TraceResponse.ProtoReflect.Descriptor instead.
 func (*TraceResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{8}
+	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *TraceResponse) GetItems() []*TracedItem {
@@ -702,7 +807,7 @@ type TracedItem struct {
 
 func (x *TracedItem) Reset() {
 	*x = TracedItem{}
-	mi := &file_custody_v1_advisory_proto_msgTypes[9]
+	mi := &file_custody_v1_advisory_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -714,7 +819,7 @@ func (x *TracedItem) String() string {
 func (*TracedItem) ProtoMessage() {}
 
 func (x *TracedItem) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_advisory_proto_msgTypes[9]
+	mi := &file_custody_v1_advisory_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -727,7 +832,7 @@ func (x *TracedItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TracedItem.ProtoReflect.Descriptor instead.
 func (*TracedItem) Descriptor() ([]byte, []int) {
-	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{9}
+	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *TracedItem) GetItem() *ItemView {
@@ -798,7 +903,7 @@ type SignAdvisoriesRequest struct {
 
 func (x *SignAdvisoriesRequest) Reset() {
 	*x = SignAdvisoriesRequest{}
-	mi := &file_custody_v1_advisory_proto_msgTypes[10]
+	mi := &file_custody_v1_advisory_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -810,7 +915,7 @@ func (x *SignAdvisoriesRequest) String() string {
 func (*SignAdvisoriesRequest) ProtoMessage() {}
 
 func (x *SignAdvisoriesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_advisory_proto_msgTypes[10]
+	mi := &file_custody_v1_advisory_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -823,7 +928,7 @@ func (x *SignAdvisoriesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignAdvisoriesRequest.ProtoReflect.Descriptor instead.
 func (*SignAdvisoriesRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{10}
+	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *SignAdvisoriesRequest) GetSize() uint64 {
@@ -856,7 +961,7 @@ type SignAdvisoriesResponse struct {
 
 func (x *SignAdvisoriesResponse) Reset() {
 	*x = SignAdvisoriesResponse{}
-	mi := &file_custody_v1_advisory_proto_msgTypes[11]
+	mi := &file_custody_v1_advisory_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -868,7 +973,7 @@ func (x *SignAdvisoriesResponse) String() string {
 func (*SignAdvisoriesResponse) ProtoMessage() {}
 
 func (x *SignAdvisoriesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_advisory_proto_msgTypes[11]
+	mi := &file_custody_v1_advisory_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -881,7 +986,7 @@ func (x *SignAdvisoriesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignAdvisoriesResponse.ProtoReflect.Descriptor instead.
 func (*SignAdvisoriesResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{11}
+	return file_custody_v1_advisory_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *SignAdvisoriesResponse) GetSignatures() [][]byte {
@@ -904,6 +1009,12 @@ const file_custody_v1_advisory_proto_rawDesc = "" +
 	"\bsubjects\x18\x01 \x03(\v2\x1b.custody.v1.AdvisorySubjectR\bsubjects\x12\"\n" +
 	"\rat_least_size\x18\x02 \x01(\x04R\vatLeastSize\"]\n" +
 	"\x15GetAdvisoriesResponse\x12\x12\n" +
+	"\x04note\x18\x01 \x01(\fR\x04note\x120\n" +
+	"\x05lists\x18\x02 \x03(\v2\x1a.custody.v1.FinalStatementR\x05lists\"v\n" +
+	"\x17GatherAdvisoriesRequest\x127\n" +
+	"\bsubjects\x18\x01 \x03(\v2\x1b.custody.v1.AdvisorySubjectR\bsubjects\x12\"\n" +
+	"\rat_least_size\x18\x02 \x01(\x04R\vatLeastSize\"`\n" +
+	"\x18GatherAdvisoriesResponse\x12\x12\n" +
 	"\x04note\x18\x01 \x01(\fR\x04note\x120\n" +
 	"\x05lists\x18\x02 \x03(\v2\x1a.custody.v1.FinalStatementR\x05lists\"|\n" +
 	"\x15ListAdvisoriesRequest\x12\x14\n" +
@@ -968,9 +1079,9 @@ const file_custody_v1_advisory_proto_rawDesc = "" +
 	"\x0fAdvisoryService\x12V\n" +
 	"\rGetAdvisories\x12 .custody.v1.GetAdvisoriesRequest\x1a!.custody.v1.GetAdvisoriesResponse0\x01\x12Y\n" +
 	"\x0eListAdvisories\x12!.custody.v1.ListAdvisoriesRequest\x1a\".custody.v1.ListAdvisoriesResponse0\x01\x12>\n" +
-	"\x05Trace\x12\x18.custody.v1.TraceRequest\x1a\x19.custody.v1.TraceResponse0\x012t\n" +
-	"\x17AdvisoryFollowerService\x12Y\n" +
-	"\x10GatherAdvisories\x12 .custody.v1.GetAdvisoriesRequest\x1a!.custody.v1.GetAdvisoriesResponse0\x012n\n" +
+	"\x05Trace\x12\x18.custody.v1.TraceRequest\x1a\x19.custody.v1.TraceResponse0\x012z\n" +
+	"\x17AdvisoryFollowerService\x12_\n" +
+	"\x10GatherAdvisories\x12#.custody.v1.GatherAdvisoriesRequest\x1a$.custody.v1.GatherAdvisoriesResponse0\x012n\n" +
 	"\x13AdvisoryPeerService\x12W\n" +
 	"\x0eSignAdvisories\x12!.custody.v1.SignAdvisoriesRequest\x1a\".custody.v1.SignAdvisoriesResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
 
@@ -987,54 +1098,58 @@ func file_custody_v1_advisory_proto_rawDescGZIP() []byte {
 }
 
 var file_custody_v1_advisory_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_custody_v1_advisory_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
+var file_custody_v1_advisory_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
 var file_custody_v1_advisory_proto_goTypes = []any{
-	(TraceState)(0),                // 0: custody.v1.TraceState
-	(*AdvisorySubject)(nil),        // 1: custody.v1.AdvisorySubject
-	(*GetAdvisoriesRequest)(nil),   // 2: custody.v1.GetAdvisoriesRequest
-	(*GetAdvisoriesResponse)(nil),  // 3: custody.v1.GetAdvisoriesResponse
-	(*ListAdvisoriesRequest)(nil),  // 4: custody.v1.ListAdvisoriesRequest
-	(*ListAdvisoriesResponse)(nil), // 5: custody.v1.ListAdvisoriesResponse
-	(*ItemAdvisories)(nil),         // 6: custody.v1.ItemAdvisories
-	(*AdvisoryCause)(nil),          // 7: custody.v1.AdvisoryCause
-	(*TraceRequest)(nil),           // 8: custody.v1.TraceRequest
-	(*TraceResponse)(nil),          // 9: custody.v1.TraceResponse
-	(*TracedItem)(nil),             // 10: custody.v1.TracedItem
-	(*SignAdvisoriesRequest)(nil),  // 11: custody.v1.SignAdvisoriesRequest
-	(*SignAdvisoriesResponse)(nil), // 12: custody.v1.SignAdvisoriesResponse
-	(*FinalStatement)(nil),         // 13: custody.v1.FinalStatement
-	(*Consistency)(nil),            // 14: custody.v1.Consistency
-	(*ReadAt)(nil),                 // 15: custody.v1.ReadAt
-	(*ItemView)(nil),               // 16: custody.v1.ItemView
+	(TraceState)(0),                  // 0: custody.v1.TraceState
+	(*AdvisorySubject)(nil),          // 1: custody.v1.AdvisorySubject
+	(*GetAdvisoriesRequest)(nil),     // 2: custody.v1.GetAdvisoriesRequest
+	(*GetAdvisoriesResponse)(nil),    // 3: custody.v1.GetAdvisoriesResponse
+	(*GatherAdvisoriesRequest)(nil),  // 4: custody.v1.GatherAdvisoriesRequest
+	(*GatherAdvisoriesResponse)(nil), // 5: custody.v1.GatherAdvisoriesResponse
+	(*ListAdvisoriesRequest)(nil),    // 6: custody.v1.ListAdvisoriesRequest
+	(*ListAdvisoriesResponse)(nil),   // 7: custody.v1.ListAdvisoriesResponse
+	(*ItemAdvisories)(nil),           // 8: custody.v1.ItemAdvisories
+	(*AdvisoryCause)(nil),            // 9: custody.v1.AdvisoryCause
+	(*TraceRequest)(nil),             // 10: custody.v1.TraceRequest
+	(*TraceResponse)(nil),            // 11: custody.v1.TraceResponse
+	(*TracedItem)(nil),               // 12: custody.v1.TracedItem
+	(*SignAdvisoriesRequest)(nil),    // 13: custody.v1.SignAdvisoriesRequest
+	(*SignAdvisoriesResponse)(nil),   // 14: custody.v1.SignAdvisoriesResponse
+	(*FinalStatement)(nil),           // 15: custody.v1.FinalStatement
+	(*Consistency)(nil),              // 16: custody.v1.Consistency
+	(*ReadAt)(nil),                   // 17: custody.v1.ReadAt
+	(*ItemView)(nil),                 // 18: custody.v1.ItemView
 }
 var file_custody_v1_advisory_proto_depIdxs = []int32{
 	1,  // 0: custody.v1.GetAdvisoriesRequest.subjects:type_name -> custody.v1.AdvisorySubject
-	13, // 1: custody.v1.GetAdvisoriesResponse.lists:type_name -> custody.v1.FinalStatement
-	14, // 2: custody.v1.ListAdvisoriesRequest.consistency:type_name -> custody.v1.Consistency
-	6,  // 3: custody.v1.ListAdvisoriesResponse.items:type_name -> custody.v1.ItemAdvisories
-	15, // 4: custody.v1.ListAdvisoriesResponse.read_at:type_name -> custody.v1.ReadAt
-	7,  // 5: custody.v1.ItemAdvisories.causes:type_name -> custody.v1.AdvisoryCause
-	14, // 6: custody.v1.TraceRequest.consistency:type_name -> custody.v1.Consistency
-	10, // 7: custody.v1.TraceResponse.items:type_name -> custody.v1.TracedItem
-	15, // 8: custody.v1.TraceResponse.read_at:type_name -> custody.v1.ReadAt
-	16, // 9: custody.v1.TracedItem.item:type_name -> custody.v1.ItemView
-	0,  // 10: custody.v1.TracedItem.state:type_name -> custody.v1.TraceState
-	1,  // 11: custody.v1.SignAdvisoriesRequest.subjects:type_name -> custody.v1.AdvisorySubject
-	2,  // 12: custody.v1.AdvisoryService.GetAdvisories:input_type -> custody.v1.GetAdvisoriesRequest
-	4,  // 13: custody.v1.AdvisoryService.ListAdvisories:input_type -> custody.v1.ListAdvisoriesRequest
-	8,  // 14: custody.v1.AdvisoryService.Trace:input_type -> custody.v1.TraceRequest
-	2,  // 15: custody.v1.AdvisoryFollowerService.GatherAdvisories:input_type -> custody.v1.GetAdvisoriesRequest
-	11, // 16: custody.v1.AdvisoryPeerService.SignAdvisories:input_type -> custody.v1.SignAdvisoriesRequest
-	3,  // 17: custody.v1.AdvisoryService.GetAdvisories:output_type -> custody.v1.GetAdvisoriesResponse
-	5,  // 18: custody.v1.AdvisoryService.ListAdvisories:output_type -> custody.v1.ListAdvisoriesResponse
-	9,  // 19: custody.v1.AdvisoryService.Trace:output_type -> custody.v1.TraceResponse
-	3,  // 20: custody.v1.AdvisoryFollowerService.GatherAdvisories:output_type -> custody.v1.GetAdvisoriesResponse
-	12, // 21: custody.v1.AdvisoryPeerService.SignAdvisories:output_type -> custody.v1.SignAdvisoriesResponse
-	17, // [17:22] is the sub-list for method output_type
-	12, // [12:17] is the sub-list for method input_type
-	12, // [12:12] is the sub-list for extension type_name
-	12, // [12:12] is the sub-list for extension extendee
-	0,  // [0:12] is the sub-list for field type_name
+	15, // 1: custody.v1.GetAdvisoriesResponse.lists:type_name -> custody.v1.FinalStatement
+	1,  // 2: custody.v1.GatherAdvisoriesRequest.subjects:type_name -> custody.v1.AdvisorySubject
+	15, // 3: custody.v1.GatherAdvisoriesResponse.lists:type_name -> custody.v1.FinalStatement
+	16, // 4: custody.v1.ListAdvisoriesRequest.consistency:type_name -> custody.v1.Consistency
+	8,  // 5: custody.v1.ListAdvisoriesResponse.items:type_name -> custody.v1.ItemAdvisories
+	17, // 6: custody.v1.ListAdvisoriesResponse.read_at:type_name -> custody.v1.ReadAt
+	9,  // 7: custody.v1.ItemAdvisories.causes:type_name -> custody.v1.AdvisoryCause
+	16, // 8: custody.v1.TraceRequest.consistency:type_name -> custody.v1.Consistency
+	12, // 9: custody.v1.TraceResponse.items:type_name -> custody.v1.TracedItem
+	17, // 10: custody.v1.TraceResponse.read_at:type_name -> custody.v1.ReadAt
+	18, // 11: custody.v1.TracedItem.item:type_name -> custody.v1.ItemView
+	0,  // 12: custody.v1.TracedItem.state:type_name -> custody.v1.TraceState
+	1,  // 13: custody.v1.SignAdvisoriesRequest.subjects:type_name -> custody.v1.AdvisorySubject
+	2,  // 14: custody.v1.AdvisoryService.GetAdvisories:input_type -> custody.v1.GetAdvisoriesRequest
+	6,  // 15: custody.v1.AdvisoryService.ListAdvisories:input_type -> custody.v1.ListAdvisoriesRequest
+	10, // 16: custody.v1.AdvisoryService.Trace:input_type -> custody.v1.TraceRequest
+	4,  // 17: custody.v1.AdvisoryFollowerService.GatherAdvisories:input_type -> custody.v1.GatherAdvisoriesRequest
+	13, // 18: custody.v1.AdvisoryPeerService.SignAdvisories:input_type -> custody.v1.SignAdvisoriesRequest
+	3,  // 19: custody.v1.AdvisoryService.GetAdvisories:output_type -> custody.v1.GetAdvisoriesResponse
+	7,  // 20: custody.v1.AdvisoryService.ListAdvisories:output_type -> custody.v1.ListAdvisoriesResponse
+	11, // 21: custody.v1.AdvisoryService.Trace:output_type -> custody.v1.TraceResponse
+	5,  // 22: custody.v1.AdvisoryFollowerService.GatherAdvisories:output_type -> custody.v1.GatherAdvisoriesResponse
+	14, // 23: custody.v1.AdvisoryPeerService.SignAdvisories:output_type -> custody.v1.SignAdvisoriesResponse
+	19, // [19:24] is the sub-list for method output_type
+	14, // [14:19] is the sub-list for method input_type
+	14, // [14:14] is the sub-list for extension type_name
+	14, // [14:14] is the sub-list for extension extendee
+	0,  // [0:14] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_advisory_proto_init() }
@@ -1043,7 +1158,7 @@ func file_custody_v1_advisory_proto_init() {
 		return
 	}
 	file_custody_v1_ledger_proto_init()
-	file_custody_v1_advisory_proto_msgTypes[7].OneofWrappers = []any{
+	file_custody_v1_advisory_proto_msgTypes[9].OneofWrappers = []any{
 		(*TraceRequest_Item)(nil),
 		(*TraceRequest_DocumentSha256)(nil),
 		(*TraceRequest_Producer)(nil),
@@ -1055,7 +1170,7 @@ func file_custody_v1_advisory_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_advisory_proto_rawDesc), len(file_custody_v1_advisory_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   12,
+			NumMessages:   14,
 			NumExtensions: 0,
 			NumServices:   3,
 		},

@@ -230,7 +230,7 @@ const (
 // AdvisoryFollowerService is on the client port, for the node's own read-only followers.
 type AdvisoryFollowerServiceClient interface {
 	// GatherAdvisories is GetAdvisories for subjects whose cut-offs are given.
-	GatherAdvisories(ctx context.Context, in *GetAdvisoriesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[GetAdvisoriesResponse], error)
+	GatherAdvisories(ctx context.Context, in *GatherAdvisoriesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[GatherAdvisoriesResponse], error)
 }
 
 type advisoryFollowerServiceClient struct {
@@ -241,13 +241,13 @@ func NewAdvisoryFollowerServiceClient(cc grpc.ClientConnInterface) AdvisoryFollo
 	return &advisoryFollowerServiceClient{cc}
 }
 
-func (c *advisoryFollowerServiceClient) GatherAdvisories(ctx context.Context, in *GetAdvisoriesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[GetAdvisoriesResponse], error) {
+func (c *advisoryFollowerServiceClient) GatherAdvisories(ctx context.Context, in *GatherAdvisoriesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[GatherAdvisoriesResponse], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	stream, err := c.cc.NewStream(ctx, &AdvisoryFollowerService_ServiceDesc.Streams[0], AdvisoryFollowerService_GatherAdvisories_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
-	x := &grpc.GenericClientStream[GetAdvisoriesRequest, GetAdvisoriesResponse]{ClientStream: stream}
+	x := &grpc.GenericClientStream[GatherAdvisoriesRequest, GatherAdvisoriesResponse]{ClientStream: stream}
 	if err := x.ClientStream.SendMsg(in); err != nil {
 		return nil, err
 	}
@@ -258,7 +258,7 @@ func (c *advisoryFollowerServiceClient) GatherAdvisories(ctx context.Context, in
 }
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
-type AdvisoryFollowerService_GatherAdvisoriesClient = grpc.ServerStreamingClient[GetAdvisoriesResponse]
+type AdvisoryFollowerService_GatherAdvisoriesClient = grpc.ServerStreamingClient[GatherAdvisoriesResponse]
 
 // AdvisoryFollowerServiceServer is the server API for AdvisoryFollowerService service.
 // All implementations must embed UnimplementedAdvisoryFollowerServiceServer
@@ -267,7 +267,7 @@ type AdvisoryFollowerService_GatherAdvisoriesClient = grpc.ServerStreamingClient
 // AdvisoryFollowerService is on the client port, for the node's own read-only followers.
 type AdvisoryFollowerServiceServer interface {
 	// GatherAdvisories is GetAdvisories for subjects whose cut-offs are given.
-	GatherAdvisories(*GetAdvisoriesRequest, grpc.ServerStreamingServer[GetAdvisoriesResponse]) error
+	GatherAdvisories(*GatherAdvisoriesRequest, grpc.ServerStreamingServer[GatherAdvisoriesResponse]) error
 	mustEmbedUnimplementedAdvisoryFollowerServiceServer()
 }
 
@@ -278,7 +278,7 @@ type AdvisoryFollowerServiceServer interface {
 // pointer dereference when methods are called.
 type UnimplementedAdvisoryFollowerServiceServer struct{}
 
-func (UnimplementedAdvisoryFollowerServiceServer) GatherAdvisories(*GetAdvisoriesRequest, grpc.ServerStreamingServer[GetAdvisoriesResponse]) error {
+func (UnimplementedAdvisoryFollowerServiceServer) GatherAdvisories(*GatherAdvisoriesRequest, grpc.ServerStreamingServer[GatherAdvisoriesResponse]) error {
 	return status.Error(codes.Unimplemented, "method GatherAdvisories not implemented")
 }
 func (UnimplementedAdvisoryFollowerServiceServer) mustEmbedUnimplementedAdvisoryFollowerServiceServer() {
@@ -304,15 +304,15 @@ func RegisterAdvisoryFollowerServiceServer(s grpc.ServiceRegistrar, srv Advisory
 }
 
 func _AdvisoryFollowerService_GatherAdvisories_Handler(srv interface{}, stream grpc.ServerStream) error {
-	m := new(GetAdvisoriesRequest)
+	m := new(GatherAdvisoriesRequest)
 	if err := stream.RecvMsg(m); err != nil {
 		return err
 	}
-	return srv.(AdvisoryFollowerServiceServer).GatherAdvisories(m, &grpc.GenericServerStream[GetAdvisoriesRequest, GetAdvisoriesResponse]{ServerStream: stream})
+	return srv.(AdvisoryFollowerServiceServer).GatherAdvisories(m, &grpc.GenericServerStream[GatherAdvisoriesRequest, GatherAdvisoriesResponse]{ServerStream: stream})
 }
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
-type AdvisoryFollowerService_GatherAdvisoriesServer = grpc.ServerStreamingServer[GetAdvisoriesResponse]
+type AdvisoryFollowerService_GatherAdvisoriesServer = grpc.ServerStreamingServer[GatherAdvisoriesResponse]
 
 // AdvisoryFollowerService_ServiceDesc is the grpc.ServiceDesc for AdvisoryFollowerService service.
 // It's only intended for direct use with grpc.RegisterService,
