@@ -25,13 +25,13 @@ type LabelFlags struct {
 func (l *LabelFlags) Add(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&l.Stock, "stock", "", "your stock `number` for it")
-	f.StringVar(&l.Name, "name", "", "what you call it, such as 'solitaire ring'; stays on this computer")
-	f.StringVar(&l.Price, "price", "", "your price, such as 4500EUR; nobody else can read it")
+	f.StringVar(&l.Name, "name", "", "what you call it, such as 'solitaire ring'; goes with the goods, not on the ledger")
+	f.StringVar(&l.Price, "price", "", "your price, such as 4500EUR; no node can read it")
 	f.StringVar(&l.Photo, "photo", "", "`file` with a picture for your lists and printouts")
-	f.StringVar(&l.Size, "size", "", "size of a ring or length of a chain; stays on this computer")
-	f.StringVar(&l.Note, "note", "", "a remark; stays on this computer")
+	f.StringVar(&l.Size, "size", "", "size of a ring or length of a chain; stays in your book")
+	f.StringVar(&l.Note, "note", "", "a remark; stays in your book")
 	if f.Lookup("model") == nil {
-		f.StringVar(&l.Model, "model", "", "the maker's model; stays on this computer")
+		f.StringVar(&l.Model, "model", "", "the maker's model; stays in your book")
 	}
 }
 

@@ -17,7 +17,7 @@ func Sell(a *cli.App) *cobra.Command {
 	var flags saleFlags
 	cmd := &cobra.Command{
 		Use:   "sell ITEM --to NAME --price 4500EUR",
-		Short: "Sell to a customer; name, price and invoice stay on this computer",
+		Short: "Sell to a customer; name, price and invoice stay in your book",
 		Long: `Sell to a private customer. The ledger learns that a consumer has the item, and in
 which country: yours, unless you say another. All else goes into your private book.
 

@@ -52,7 +52,7 @@ type traceResult struct {
 
 func (r traceResult) Text(w io.Writer) {
 	if len(r.Items) == 0 {
-		fmt.Fprintln(w, "Nothing was found among the goods that you may see.")
+		fmt.Fprintln(w, "Nothing was found among the goods that you may see. Goods on memo hide their sources; 'custody advisories' covers them too.")
 		return
 	}
 	var customers, members []string
