@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"os"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 // advice maps the code of an error or warning to the next step on the command line.
 // $name stands for one of its values, quoted as an argument; ${name:text} is not quoted.
 // A step that begins with a colon or a semicolon continues the message; any other stands below it.
+// The key code/variant is for an error that has the value "variant".
 type advice map[fault.Code]string
 
 var allAdvice = []advice{
@@ -29,7 +31,7 @@ var allAdvice = []advice{
 // nextStep returns the advice for a code, or "".
 func nextStep(code fault.Code, values map[string]string) string {
 	for _, table := range allAdvice {
-		if step, ok := table[code]; ok {
+		if step := cmp.Or(table[code+"/"+fault.Code(values["variant"])], table[code]); step != "" {
 			return os.Expand(step, func(name string) string {
 				if name, plain := strings.CutSuffix(name, ":text"); plain {
 					return values[name]

@@ -7,6 +7,8 @@ import (
 
 const checkTheStone = "Nothing was signed. Check the stone against its report; say --yes to go on all the same."
 
+const sellFromMemo = "If it is on memo, you can sell it to a customer now: custody sell $item --from-memo"
+
 var dealerAdvice = advice{
 	dealer.DuplicateNumber: checkTheStone,
 	stocklist.GrownReport:  checkTheStone,
@@ -41,12 +43,14 @@ var dealerAdvice = advice{
 	dealer.OthersItemMissing: "Call its owner, who can report it found.",
 	dealer.ItemWaiting:       "Look at the terms with 'custody', then answer: custody receive $item, or custody decline $item",
 	dealer.ItemSent:          "Wait for the answer, or withdraw that first: custody withdraw $item",
-	dealer.ItemReleased:      "If it has come back: custody take-in $item",
-	dealer.ItemOut:           "Ask for it back, or sell it to them: custody send $item --mode memo-to-sale",
-	dealer.ItemBorrowed:      "It is not yours. Ask the owner to sell it to you, or send it back: custody return $item",
-	dealer.ItemInRepair:      "It belongs to your customer. When it is ready: custody repair $item --hand-back",
-	dealer.RepairOut:         "It belongs to your customer. Ask for it back, and receive it first.",
-	dealer.ItemSet:           "Name the piece instead, or take the stone out with 'custody transform rework'.",
-	dealer.ItemInStock:       "It is in your stock. 'custody' shows what is waiting for you.",
-	dealer.ItemGone:          "Check the number: 'custody list' shows what you have.",
+	dealer.ItemSent + "/part": "Wait for the answer, or withdraw that first: custody withdraw $item\n" +
+		"To keep the rest free, take the part out before you send it: custody transform split $item --take AMOUNT",
+	dealer.ItemReleased: "If it has come back: custody take-in $item",
+	dealer.ItemOut:      "Ask for it back, or sell it to them: custody send $item --mode memo-to-sale",
+	dealer.ItemBorrowed: "It is not yours. " + sellFromMemo + "\nOr ask the owner to sell it to you, or send it back: custody return $item",
+	dealer.ItemInRepair: "It belongs to your customer. When it is ready: custody repair $item --hand-back",
+	dealer.RepairOut:    "It belongs to your customer. Ask for it back, and receive it first.",
+	dealer.ItemSet:      "Name the piece instead, or take the stone out with 'custody transform rework'.",
+	dealer.ItemInStock:  "It is in your stock. 'custody' shows what is waiting for you.",
+	dealer.ItemGone:     "Check the number: 'custody list' shows what you have.",
 }

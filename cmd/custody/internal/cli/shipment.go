@@ -29,6 +29,9 @@ func (c *Action) CommitShipment(a *App, shown func(*dealer.ShipmentPlan) Result,
 	if s, err = a.SyncedShop(); err != nil {
 		return err
 	}
+	if isLockedOut(a.AfterOutput) { // nothing that this book notes would reach anybody
+		return a.AfterOutput
+	}
 	p, err := plan(s)
 	if err == nil {
 		err = c.confirmShipment(a, p, shown)

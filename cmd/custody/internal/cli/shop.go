@@ -34,19 +34,32 @@ func (a *App) OwnShop() (*dealer.Service, error) {
 	return s, err
 }
 
-// SyncedShop is OwnShop with the ledger's latest. If no node answers or the disk is full, it gives
-// what the book has, and the command ends with that error after it has printed.
+// SyncedShop is OwnShop with the ledger's latest. If no node answers, the key is refused or the disk is full,
+// it gives what the book has, and the command ends with that error after it has printed.
 func (a *App) SyncedShop() (*dealer.Service, error) {
 	s, err := a.OwnShop()
 	if err != nil {
 		return nil, err
 	}
 	err = a.sync(s)
-	if size, _ := s.Book.Synced(); size > 0 && a.Output != "json" && a.Context().Err() == nil && (errors.Is(err, client.ErrUnreachable) || book.IsFull(err)) {
-		a.Warn(errors.New("this is what your computer knew last; look again later"))
-		a.AfterOutput, err = err, nil
+	if size, _ := s.Book.Synced(); size == 0 || a.Output == "json" || a.Context().Err() != nil {
+		return s, err
 	}
-	return s, err
+	switch {
+	case errors.Is(err, client.ErrUnreachable) || book.IsFull(err):
+		a.Warn(errors.New("this is what your computer knew last; look again later"))
+	case isLockedOut(err):
+		a.Warn(errors.New("this is what your computer knew last; the ledger does not accept its key"))
+	default:
+		return s, err
+	}
+	a.AfterOutput = err
+	return s, nil
+}
+
+// isLockedOut reports whether a node refused the computer's key, as it does after 'custody computer remove'.
+func isLockedOut(err error) bool {
+	return errors.Is(err, &client.Refused{Reason: client.ReasonLoginInvalid})
 }
 
 // SyncedIfOwnShop is SyncedShop for a party, and Shop for a reader that has none.

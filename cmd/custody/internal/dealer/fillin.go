@@ -116,17 +116,3 @@ func (s *Service) expectOwner(ctx context.Context, p *Plan) {
 		s.expect(ctx, p, ledger.NotOwner, States...)
 	}
 }
-
-// completePortion gives a number of equal pieces their mass, if that is known.
-func (s *Service) completePortion(ctx context.Context, p *Plan, field string, part *custodyv1.Portion) (*custodyv1.Portion, error) {
-	if part == nil || part.Micrograms != 0 {
-		return part, nil
-	}
-	switch m := p.Line.View.GetMatter(); {
-	case m != nil && (m.Form != custodyv1.Form_FORM_PIECE || m.Count < 2):
-		return nil, fault.New(fault.Invalid, field, "a number alone is for several equal pieces: expected a weight, such as 2.5ct or 2.5ct/10")
-	case m.GetMicrograms() != 0:
-		return &custodyv1.Portion{Micrograms: m.Micrograms / uint64(m.Count) * uint64(min(part.Count, m.Count)), Count: part.Count}, nil
-	}
-	return part, s.needRules(ctx, ledger.RulesVersion3, "a part without a weight")
-}

@@ -187,7 +187,7 @@ func (n namer) addOffer(l *Line, o *custodyv1.OpenOffer) {
 	due := time.UnixMilli(int64(o.ExpiresAtMs))
 	over := o.Expired || due.Before(n.now)
 	before := l.Status
-	terms := n.terms(o.Mode, time.UnixMilli(int64(o.UntilMs)), o.Part)
+	terms := n.terms(o.Mode, time.UnixMilli(int64(o.UntilMs)), o.Part, l)
 	switch {
 	case over && !o.GoodsLeft:
 		if n.isMe(o.From) && n.now.Sub(due) < lapsedShown {
@@ -225,13 +225,13 @@ var modes = map[custodyv1.Mode]string{
 	custodyv1.Mode_MODE_TITLE:        "as a sale of ownership alone",
 }
 
-func (n namer) terms(mode custodyv1.Mode, until time.Time, part *custodyv1.Portion) string {
+func (n namer) terms(mode custodyv1.Mode, until time.Time, part *custodyv1.Portion, of *Line) string {
 	text := modes[mode]
 	if until.UnixMilli() > 0 {
 		text += " until " + n.deadline(until)
 	}
 	if part != nil {
-		text += " (only " + format.Portion(part) + ")"
+		text += " (only " + format.PortionOf(part, of.View.GetMatter()) + ")"
 	}
 	return text
 }

@@ -85,7 +85,7 @@ func (n namer) offer(ctx context.Context, p *Plan, o Sending) (err error) {
 		}
 	}
 	o.Price = forAll(o.Price, cmp.Or(o.Part.GetCount(), p.Line.View.GetMatter().GetCount()))
-	p.say("Send", "Sent", "to", n.party(o.To), n.terms(o.Mode, o.Until, o.Part), words.After("for ", words.OneLine(o.Price)))
+	p.say("Send", "Sent", "to", n.party(o.To), n.terms(o.Mode, o.Until, o.Part, p.Line), words.After("for ", words.OneLine(o.Price)))
 	p.Text += " The answer is due by " + n.deadline(o.ExpiresAt) + "."
 	p.Due = o.ExpiresAt
 	p.private[custodyv1.PrivateField_PRIVATE_FIELD_PRICE] = o.Price
@@ -98,7 +98,7 @@ func (n namer) offer(ctx context.Context, p *Plan, o Sending) (err error) {
 	} else if o.Invoice != "" {
 		return fault.New(fault.Invalid, "invoice", "an invoice number is kept for sales only; leave it out")
 	}
-	p.Obstacle = n.checkTerm(o, p.Line)
+	p.Obstacle = cmp.Or(n.checkTerm(o, p.Line), checkPart(p.Line, o.Part))
 	s.expect(ctx, p, ledger.NotHolder, Gone)
 	if o.Mode != custodyv1.Mode_MODE_SERVICE && o.Mode != custodyv1.Mode_MODE_CARRIER {
 		s.expect(ctx, p, ledger.NotOwner, InRepair)

@@ -161,10 +161,7 @@ func (s *Service) pay(r PaymentRequest, sales []book.Trade) (*Result, error) {
 		return nil, fault.New(PaymentMismatch, "", "%s", text)
 	}
 	result := &Result{Summary: Summary{Text: paymentText(sale), Item: r.Item}}
-	return result, s.Book.Update(func(t *book.Tx) error {
-		t.AddPayment(sale.Event, sale.Payments[len(sale.Payments)-1])
-		return r.Key.store(t, ledger.EventID{}, []*Result{result})
-	})
+	return result, s.storePayments(r, result, sale, func(t *book.Tx) { t.AddPayment(sale.Event, sale.Payments[len(sale.Payments)-1]) })
 }
 
 func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {
@@ -178,7 +175,7 @@ func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {
 			return nil, fault.New(ItemPending, "", "the payment was not noted, because an earlier request is not confirmed yet: %w", unknown)
 		}
 	}
-	sales, err := s.TradesOf(r.Item, book.Sales)
+	sales, err := s.payableSales(r.Item)
 	if err != nil {
 		return nil, err
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
-	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // RemovePayment removes the payment that has the request's id (that of a PaymentRecord), means, amount
@@ -22,13 +21,15 @@ func (s *Service) RemovePayment(ctx context.Context, r PaymentRequest) (*Result,
 
 func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*Result, error) {
 	var found book.Payment
+	var rest book.Trade // its sale without it
 	var choices []string
 	for _, sale := range sales {
-		for _, p := range sale.Payments {
+		for i, p := range sale.Payments {
 			if !r.matches(sale, p) {
 				continue
 			}
-			found = p
+			found, rest = p, sale
+			rest.Payments = slices.Delete(slices.Clone(sale.Payments), i, i+1)
 			choice := newPayment(p).String()
 			if len(sales) > 1 {
 				choice += " for sale " + cmp.Or(words.OneLine(sale.Invoice), sale.Event.String())
@@ -45,10 +46,7 @@ func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*Result, 
 	}
 	text := fmt.Sprintf("Removed the payment of %s for %s.", newPayment(found), r.Item)
 	result := &Result{Summary: Summary{Text: text, Item: r.Item}}
-	return result, s.Book.Update(func(t *book.Tx) error {
-		t.RemovePayment(found.ID)
-		return r.Key.store(t, ledger.EventID{}, []*Result{result})
-	})
+	return result, s.storePayments(r, result, rest, func(t *book.Tx) { t.RemovePayment(found.ID) })
 }
 
 func (r PaymentRequest) matches(sale book.Trade, p book.Payment) bool {
@@ -60,6 +58,9 @@ func (r PaymentRequest) matches(sale book.Trade, p book.Payment) bool {
 }
 
 func newPayment(p book.Payment) PaymentRecord {
+	if p.ID == "" { // its sale waits for the title
+		p.ID = fmt.Sprintln(p.At.UnixMilli(), p.Amount, p.Means, p.Note)
+	}
 	id := fmt.Sprintf("%.12x", sha256.Sum256([]byte(p.ID))) // the book's id can be any text
 	return PaymentRecord{ID: id, Day: day(p.At), Amount: p.Amount, Means: p.Means, Note: p.Note}
 }

@@ -62,7 +62,7 @@ func (n namer) accept(p *Plan, offer *custodyv1.OpenOffer, from ledger.PartyID, 
 		p.Separates = "missing"
 	}
 	p.Line.Label = cmp.Or(r.Stock, p.Line.Label)
-	p.say("Receive", "Received", "from", n.party(from), n.terms(offer.Mode, time.UnixMilli(int64(offer.UntilMs)), part))
+	p.say("Receive", "Received", "from", n.party(from), n.terms(offer.Mode, time.UnixMilli(int64(offer.UntilMs)), part, p.Line))
 	if treated := p.Line.Treatments; treated != "" {
 		p.Question = "Treatments: " + treated + ". " + p.Question
 		p.Text += " Treatments: " + treated + "."

@@ -85,7 +85,12 @@ func (s *Service) Explain(ctx context.Context, item ledger.ItemID, err error) er
 	if f.View.Lost || f.View.Stolen {
 		what = words.Join("; ", format.Warnings(f.View)...)
 	}
-	return &Refusal{refused, fault.New(s.stateCode(l), "", "%s: %s.", l.Title(), what).With("item", l.Label)}
+	code, variant := s.stateCode(l), ""
+	ofPart := func(o *custodyv1.OpenOffer) bool { return o.Part != nil && !o.Declined }
+	if code == ItemSent && slices.ContainsFunc(l.View.OpenOffers, ofPart) {
+		what, variant = what+"; only a part goes, but that locks the whole lot until the answer", "part"
+	}
+	return &Refusal{refused, fault.New(code, "", "%s: %s.", l.Title(), what).With("item", l.Label).With("variant", variant)}
 }
 
 func (s *Service) stateCode(l *Line) fault.Code {

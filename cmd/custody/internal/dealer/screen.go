@@ -130,6 +130,8 @@ func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*Line
 		for _, o := range l.View.GetOpenOffers() {
 			if s.isMe(o.To) && o.Part.GetMicrograms() > 0 {
 				items[i].Offered = telling.Weight(o.Part.Micrograms, l.View.GetMatter().GetMaterial())
+			} else if s.isMe(o.To) && o.Part != nil {
+				items[i].Offered = telling.Count(int(o.Part.Count), "piece")
 			}
 		}
 		switch {

@@ -52,7 +52,12 @@ type ScreenedItem struct {
 // Origin says where each material came from, and who says so.
 func (i ScreenedItem) Origin() (origins []string) {
 	for _, c := range i.Components {
-		origins = append(origins, c.What+": "+cmp.Or(c.OriginText(), "unknown"))
+		origin := ": " + cmp.Or(c.OriginText(), "unknown")
+		if weight := strings.LastIndex(c.What, ", "); i.Offered != "" && weight > 0 { // that of the whole parcel
+			origins = appendOnce(origins, c.What[:weight]+origin)
+		} else {
+			origins = append(origins, c.What+origin)
+		}
 	}
 	if i.Offered != "" && len(origins) > 0 {
 		origins[0] = "the " + i.Offered + " offered, out of a parcel of " + origins[0]

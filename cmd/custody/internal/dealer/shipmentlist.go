@@ -90,17 +90,14 @@ func readLines(table *sheet.Sheet, header sheet.Row) (lines []TypedLine, err err
 	columns := map[string]int{}
 	for i, cell := range header.Cells {
 		column := lineColumn(cell)
-		mayCount := func(word string) bool {
-			return strings.Contains("price total amount weight carats qty quantity", word) && len(word) > 2
-		}
-		if _, twice := columns[column]; twice || column == "" && slices.ContainsFunc(parse.Words(cell), mayCount) {
-			return nil, fault.New(fault.Invalid, "list", "the column %.40q is not clear: expected each of Stock number, Part, Carats, Quantity, "+
-				"Price, Price per carat, Price each and Currency at most once", cell)
+		if _, twice := columns[column]; twice || column == "" && hasAmountWord(cell) {
+			return nil, fault.New(fault.Invalid, "list", "the column %.40q is not clear: expected each of %s at most once", cell, lineColumnNames)
 		}
 		if column != "" {
 			columns[column] = i
 		}
 	}
+	unread := unreadColumns(header)
 	for row := range table.Rows {
 		if row.Line <= header.Line {
 			continue
@@ -109,7 +106,7 @@ func readLines(table *sheet.Sheet, header sheet.Row) (lines []TypedLine, err err
 			return nil, fault.New(fault.Invalid, "list", "row %d: expected at most %d lines in one shipment", row.Line, PlansMax)
 		}
 		line, err := lineOfRow(row, columns, len(header.Cells))
-		if err != nil {
+		if err := cmp.Or(err, checkUnread(header, row, unread)); err != nil {
 			return nil, fault.New(fault.Invalid, "list", "row %d: %w", row.Line, err)
 		}
 		lines = append(lines, line)
@@ -132,7 +129,10 @@ func lineOfRow(row sheet.Row, columns map[string]int, width int) (TypedLine, err
 	if slices.ContainsFunc(row.Cells[min(width, len(row.Cells)):], func(c string) bool { return strings.TrimSpace(c) != "" }) {
 		return l, errors.New("it has more cells than there are headers; put a price with a comma in quotes")
 	}
-	if carats := cell(columnCarats); carats != "" && cell(columnPart) == "" {
+	if cell(columnPart) != "" && cell(columnCarats)+count != "" {
+		return l, errors.New("it has a Part, and also Carats or a Quantity; give the part in one way")
+	}
+	if carats := cell(columnCarats); carats != "" {
 		if whole, decimals, _ := strings.Cut(carats, ","); decimals != "" && len(decimals) < 3 { // 1,050 stays ambiguous
 			carats = whole + "." + decimals
 		}
@@ -148,7 +148,7 @@ func lineOfRow(row sheet.Row, columns map[string]int, width int) (TypedLine, err
 		}
 		l.Price = strings.TrimSuffix(text, price[1]) + price[1]
 	}
-	return l, nil
+	return l, checkCurrency(l.Price, cell(columnCurrency))
 }
 
 // ResolveLines reads typed lines. The caller syncs first.

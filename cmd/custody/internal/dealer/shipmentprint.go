@@ -6,11 +6,17 @@ import (
 	"html/template"
 	"io"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 //go:embed shipment.html
@@ -38,26 +44,132 @@ func (s *Service) PrintShipment(w io.Writer, id string, packingList bool) error 
 	if err != nil {
 		return err
 	}
-	sender, receiver := own, sh.PartnerName
+	sender, receiver := own, book.Business{Name: sh.PartnerName}
 	if sh.Incoming {
-		sender, receiver = book.Business{Name: sh.PartnerName, Address: sh.sender.Address, Telephone: sh.sender.Telephone}, own.Name
+		sender, receiver = book.Business{Name: sh.PartnerName, Address: sh.sender.Address, Telephone: sh.sender.Telephone}, own
+	} else if receiver.Address, err = s.addressOf(sh.Partner); err != nil {
+		return err
+	}
+	lines := slices.DeleteFunc(slices.Clone(sh.Lines), (*ShipmentLine).void)
+	weight, err := s.totalWeight(lines)
+	if err != nil {
+		return err
 	}
 	heading := shipmentHeadings[sh.Kind]
 	if packingList || heading == "" {
 		heading = "Packing list"
 	}
 	var facts look.Facts
-	facts.Add("To", receiver)
+	facts.Add("To", receiver.Name)
+	facts.Add("Address", receiver.Address)
 	facts.Add("Date", sh.At.In(s.Now().Location()).Format("2 January 2006"))
 	if !sh.Until.IsZero() {
 		facts.Add("Due back", sh.Until.UTC().Format("2 January 2006"))
 	}
+	facts.Add("Total weight", weight)
 	facts.Add("Shipment", sh.ID[:8])
 	return look.Render(w, shipmentPage(), "shipment", map[string]any{
 		"Title": words.Join(" ", heading, sh.Number), "Facts": facts, "Copy": sh.Incoming, "Memo": sh.Kind == MemoShipment,
 		"Letterhead": look.Letterhead{Name: cmp.Or(sender.Name, s.Book.Party.String()), Address: sender.Address, Telephone: sender.Telephone},
-		"Lines":      slices.DeleteFunc(slices.Clone(sh.Lines), (*ShipmentLine).void),
-		"LeftOut":    len(sh.In(LineDeclined, LineWithdrawn, LineEnded)),
-		"Prices":     !packingList && len(sh.Total) > 0, "Total": sh.Total,
+		"Lines":      lines, "LeftOut": leftOutText(sh), "Prices": !packingList && len(sh.Total) > 0, "Total": alignCents(lines, sh.Total),
 	})
+}
+
+// addressOf returns the address in the latest letterhead that a member sent, or "".
+func (s *Service) addressOf(party ledger.PartyID) (string, error) {
+	numbers, err := s.Book.ShipmentNumbers()
+	for _, n := range slices.Backward(numbers) {
+		if n.Own {
+			continue
+		}
+		m, err := s.manifestOf(n.Shipment)
+		if err != nil {
+			return "", err
+		}
+		if m != nil && m.From == party && m.Sender.Address != "" {
+			return m.Sender.Address, nil
+		}
+	}
+	return "", err
+}
+
+// totalWeight adds up stones in carats and other goods in grams, and counts the lines whose weight is not known.
+func (s *Service) totalWeight(lines []*ShipmentLine) (string, error) {
+	var items []ledger.ItemID
+	for _, l := range lines {
+		items = append(items, l.Item, l.Received)
+	}
+	rows, err := s.rowsOf(items)
+	var stones, other uint64
+	unknown := 0
+	for _, l := range lines {
+		var m *custodyv1.MatterView
+		if row := cmp.Or(rows[l.Item], rows[l.Received]); row != nil {
+			m = row.View.GetMatter()
+		}
+		switch mass := cmp.Or(l.offer.Part.GetMicrograms(), m.GetMicrograms()); {
+		case m == nil || mass == 0:
+			unknown++
+		case telling.IsStone(m.Material):
+			stones += mass
+		default:
+			other += mass
+		}
+	}
+	var totals []string
+	if stones > 0 {
+		totals = append(totals, parse.FormatCarats(stones)+" ct")
+	}
+	if other > 0 {
+		totals = append(totals, vocabulary.Format(other, custodyv1.Unit_UNIT_GRAM))
+	}
+	text := strings.Join(totals, " and ")
+	if text != "" && unknown > 0 {
+		text += ", without " + telling.Count(unknown, "line") + " of unknown weight"
+	}
+	return text, err
+}
+
+// leftOutText says which lines a printout leaves out, and why.
+func leftOutText(sh *Shipment) string {
+	var texts []string
+	for _, why := range []struct {
+		state LineState
+		text  string
+	}{{LineWithdrawn, "that the sender withdrew"}, {LineDeclined, "that the receiver declined"}, {LineEnded, "whose offer has ended"}} {
+		if count := len(sh.In(why.state)); count > 0 {
+			texts = append(texts, telling.Count(count, "line")+" "+why.text)
+		}
+	}
+	return telling.List(texts, "and")
+}
+
+// alignCents gives all prices of lines and totals two decimals, in each currency in which one of them has any.
+// It changes the lines, and returns the totals.
+func alignCents(lines []*ShipmentLine, totals []string) []string {
+	totals = slices.Clone(totals)
+	byCurrency := map[string][]*string{}
+	add := func(price *string) {
+		if _, currency := worth(strings.TrimSuffix(*price, each), 1); currency != "" {
+			byCurrency[currency] = append(byCurrency[currency], price)
+		}
+	}
+	for _, l := range lines {
+		add(&l.Price)
+		add(&l.Rate)
+	}
+	for i := range totals {
+		add(&totals[i])
+	}
+	for _, prices := range byCurrency {
+		if !slices.ContainsFunc(prices, func(price *string) bool { return strings.Contains(*price, ".") }) {
+			continue
+		}
+		for _, price := range prices {
+			amount, unit, _ := strings.Cut(*price, " ")
+			whole, decimals, _ := strings.Cut(amount, ".")
+			*price = whole + "." + (decimals + "00")[:2] + " " + unit
+		}
+	}
+	return totals
 }

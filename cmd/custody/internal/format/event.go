@@ -51,6 +51,18 @@ func NewLine(entry client.Entry) Line {
 // EventText says what an event did, fit to stand after the party.
 func EventText(body any) string { return wording(vocabulary.Word).event(body) }
 
+// EventTextOf is EventText with a part that was sent or received in the unit of its goods.
+func EventTextOf(body any, of *custodyv1.MatterView) string {
+	var part *custodyv1.Portion
+	switch b := body.(type) {
+	case *custodyv1.Offer:
+		part = b.Part
+	case *custodyv1.Accept:
+		part = b.Received
+	}
+	return strings.Replace(EventText(body), Portion(part), PortionOf(part, of), 1)
+}
+
 // wording writes a choice: people read the vocabulary's words, and JSON has those that flags take.
 type wording func(protoreflect.Enum) string
 

@@ -137,7 +137,7 @@ func ClaimsText(claims []*custodyv1.ClaimMade) string {
 	return strings.Join(texts, ", ")
 }
 
-// Portion writes a part of a parcel.
+// Portion writes a part of a parcel in carats, as JSON has it. People read PortionOf.
 func Portion(p *custodyv1.Portion) string {
 	if p.GetMicrograms() == 0 {
 		return telling.Count(int(p.GetCount()), "piece")
@@ -145,6 +145,19 @@ func Portion(p *custodyv1.Portion) string {
 	text := vocabulary.Format(p.GetMicrograms(), custodyv1.Unit_UNIT_CARAT)
 	if p.GetCount() > 0 {
 		text += fmt.Sprintf(", %d pieces", p.GetCount())
+	}
+	return text
+}
+
+// PortionOf writes a part of goods in their unit: carats for stones and pearls, grams for all else.
+// If the goods are not known, it is Portion.
+func PortionOf(p *custodyv1.Portion, of *custodyv1.MatterView) string {
+	if p.GetMicrograms() == 0 || of.GetForm() == 0 || telling.IsStone(of.Material) {
+		return Portion(p)
+	}
+	text := vocabulary.Format(p.Micrograms, custodyv1.Unit_UNIT_GRAM)
+	if p.Count > 0 {
+		text += ", " + telling.Count(int(p.Count), "piece")
 	}
 	return text
 }

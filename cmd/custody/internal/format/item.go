@@ -84,6 +84,7 @@ type offerReport struct {
 	Part      string `json:"part,omitempty"`
 	Agent     string `json:"agent,omitempty"`
 	modeText  string
+	partText  string
 }
 
 type shareReport struct {
@@ -157,7 +158,7 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 			ExpiresAt: o.ExpiresAtMs, Expired: o.Expired, GoodsLeft: o.GoodsLeft, Declined: o.Declined, Until: o.UntilMs,
 		}
 		if o.Part != nil {
-			sent.Part = Portion(o.Part)
+			sent.Part, sent.partText = Portion(o.Part), PortionOf(o.Part, v.Matter)
 		}
 		if len(o.Agent) > 0 {
 			sent.Agent = Party(o.Agent)
@@ -296,7 +297,7 @@ func (o offerReport) state() string {
 	if o.Until != 0 {
 		text += "; " + o.Mode + " until " + telling.Moment(o.Until)
 	}
-	return text + words.After("; of it ", o.Part)
+	return text + words.After("; of it ", o.partText)
 }
 
 // Phrase is text about goods that programs match too: in JSON it keeps the short form lab-grown.

@@ -33,6 +33,7 @@ After a sale to a customer you also see your own reports. The last line says wha
 			h := &historyResult{Item: item.String(), Entries: []format.Line{}}
 			reported, corrected := false, false
 			var part client.PartialHistory
+			var bodies []any
 			for entry, err := range c.History(cmd.Context(), item, client.Linearizable) {
 				if shown := (*client.PartialHistory)(nil); errors.As(err, &shown) {
 					part = *shown
@@ -45,16 +46,20 @@ After a sale to a customer you also see your own reports. The last line says wha
 				_, corrects := entry.Event.Body.(*custodyv1.Correct)
 				corrected = corrected || corrects
 				h.Entries = append(h.Entries, format.NewLine(entry))
+				bodies = append(bodies, entry.Event.Body)
 			}
 			h.end(part, reported)
+			now, nowErr := c.GetItem(cmd.Context(), item, client.Linearizable)
+			for i, body := range bodies {
+				h.Entries[i].Text = format.EventTextOf(body, now.GetItem().GetMatter())
+			}
 			if corrected {
 				if g := dealer.Record(cmd.Context(), c, item); g != nil {
 					format.AddChanges(h.Entries, g)
 				}
 			}
-			now, err := c.GetItem(cmd.Context(), item, client.Linearizable)
-			if err != nil {
-				a.Warn(fmt.Errorf("a recall could not be checked: %w", err))
+			if nowErr != nil {
+				a.Warn(fmt.Errorf("a recall could not be checked: %w", nowErr))
 			}
 			h.Recalled = now.GetItem().GetRecalled()
 			return a.Print(h)

@@ -141,7 +141,7 @@ func writeLineDetails(w io.Writer, l *dealer.ShipmentLine, planned bool) {
 		detail("", "sold to a customer; that sale waits for the owner's invoice")
 	}
 	for _, f := range l.Files {
-		about := "its hash is not on the ledger for these goods"
+		about := "not checked: the ledger shows you no filing of it"
 		if f.Kind != "" {
 			about = "on the ledger as " + strings.ReplaceAll(f.Kind, "-", " ")
 		}

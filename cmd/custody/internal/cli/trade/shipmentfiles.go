@@ -18,8 +18,12 @@ import (
 
 func shipmentPrint(a *cli.App) *cobra.Command {
 	var packingList bool
-	cmd := shipmentFileCommand(a, ".html", nil, func(s *dealer.Service, w io.Writer, id string) error {
-		return s.PrintShipment(w, id, packingList)
+	cmd := shipmentFileCommand(a, ".html", nil, func(s *dealer.Service, w io.Writer, sh *dealer.Shipment) (string, error) {
+		what := sh.Title()
+		if packingList {
+			what = "the packing list of " + what
+		}
+		return what, s.PrintShipment(w, sh.ID, packingList)
 	})
 	cmd.Use = "print SHIPMENT"
 	cmd.Short = "Write a shipment's invoice, memo or packing list, to print from a browser"
@@ -29,8 +33,8 @@ func shipmentPrint(a *cli.App) *cobra.Command {
 
 func shipmentExport(a *cli.App) *cobra.Command {
 	sent := func(sh *dealer.Shipment) bool { return !sh.Incoming }
-	cmd := shipmentFileCommand(a, mail.FileSuffix, sent, func(s *dealer.Service, w io.Writer, id string) error {
-		return s.ExportShipment(a.Context(), w, id)
+	cmd := shipmentFileCommand(a, mail.FileSuffix, sent, func(s *dealer.Service, w io.Writer, sh *dealer.Shipment) (string, error) {
+		return sh.Title(), s.ExportShipment(a.Context(), w, sh.ID)
 	})
 	cmd.Use = "export SHIPMENT"
 	cmd.Short = "Write a shipment's prices and documents as a file that only its receiver can open"
@@ -40,7 +44,10 @@ in with 'custody shipment import'.`
 	return cmd
 }
 
-func shipmentFileCommand(a *cli.App, suffix string, prefer func(*dealer.Shipment) bool, write func(*dealer.Service, io.Writer, string) error) *cobra.Command {
+// shipmentWriter writes a file about a shipment, and says what it wrote.
+type shipmentWriter func(*dealer.Service, io.Writer, *dealer.Shipment) (string, error)
+
+func shipmentFileCommand(a *cli.App, suffix string, prefer func(*dealer.Shipment) bool, write shipmentWriter) *cobra.Command {
 	var path string
 	cmd := &cobra.Command{RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *dealer.Service, args []string) error {
 		sh, err := s.FindShipment(args[0], prefer)
@@ -55,10 +62,11 @@ func shipmentFileCommand(a *cli.App, suffix string, prefer func(*dealer.Shipment
 		if err != nil {
 			return err
 		}
-		if err := cmp.Or(write(s, file, sh.ID), file.Close()); err != nil {
+		what, err := write(s, file, sh)
+		if err := cmp.Or(err, file.Close()); err != nil {
 			return errors.Join(err, os.Remove(path))
 		}
-		return a.Print(shipmentDone{Done: "Wrote " + sh.Title() + " to " + path + ".", File: path})
+		return a.Print(shipmentDone{Done: "Wrote " + what + " to " + path + ".", File: path})
 	})}
 	cmd.Flags().StringVar(&path, "out", "", "`file` to write; it must not exist yet; default: shipment-ID"+suffix)
 	return cmd
