@@ -76,16 +76,9 @@ func (t *Tx) AddLoss(l Loss) {
 	}
 }
 
-// DropCopies removes the copies of documents and offers from an entry on. Sync copies again those that the ledger has.
+// DropCopies removes the copies of documents from an entry on. Sync copies again those that the ledger has.
 func (t *Tx) DropCopies(entry uint64) {
 	t.exec(`DELETE FROM filings WHERE entry >= ?`, entry)
-	t.exec(`DELETE FROM offers WHERE entry >= ?`, entry)
-}
-
-// ReopenOffer notes that the ledger shows an offer as open, as it does again after losing its acceptance or withdrawal.
-func (t *Tx) ReopenOffer(offer ledger.EventID) {
-	t.exec(`UPDATE offers SET outcome = '', answered_at = 0, received = '' WHERE event = ? AND outcome IN (?, ?)`,
-		offer.String(), string(Accepted), string(Withdrawn))
 }
 
 // Losses returns all losses, settled or not, in the order in which they were recorded.

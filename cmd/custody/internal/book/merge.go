@@ -36,15 +36,16 @@ func (b *Book) withOther(path string, change func(*Tx)) error {
 func (t *Tx) mergeOther() {
 	// The ledger completes descriptions that are new here, and sales whose item has moved on.
 	t.exec(`UPDATE main.views SET entry = 0 WHERE item IN (
-		SELECT subject FROM other.notes o WHERE kind = ?
+		SELECT subject FROM other.notes o WHERE kind IN (?, ?)
 			AND NOT EXISTS (SELECT 1 FROM main.notes n WHERE (n.kind, n.subject, n.value) = (o.kind, o.subject, o.value))
 		UNION SELECT item FROM other.trades o JOIN main.views v USING (item)
-			WHERE v.entry > o.entry AND NOT EXISTS (SELECT 1 FROM main.trades WHERE event = o.event))`, string(Sealed))
+			WHERE v.entry > o.entry AND NOT EXISTS (SELECT 1 FROM main.trades WHERE event = o.event))`, string(Sealed), string(Grades))
 	t.exec(`UPDATE main.synced SET size = min(size, 1) WHERE changes() > 0`)
 	t.noteClashes()
 	t.exec(`INSERT INTO main.notes SELECT * FROM other.notes` + fmt.Sprintf(laterCounts, "value"))
 	t.exec(`INSERT INTO main.pictures SELECT * FROM other.pictures` + fmt.Sprintf(laterCounts, "data"))
 	t.mergeItems()
+	t.mergeOffers()
 	t.exec(`INSERT INTO main.openings SELECT * FROM other.openings
 		EXCEPT SELECT * FROM main.openings WHERE event IN (SELECT event FROM other.openings)`)
 	t.mergeTrades()

@@ -24,6 +24,7 @@ const (
 	WaitingSale   Kind = "waiting sale"   // by offer of a memo: JSON, a sale that waits for the title
 	SealedOpening Kind = "sealed opening" // by item: JSON, what proves a description that came with a manifest
 	NumberSeries  Kind = "number series"  // by a shipment's number: the start of the series that it belongs to
+	OfferedGoods  Kind = "offered goods"  // by offer: JSON, the goods as they were when they were sent
 	DocumentKind  Kind = "document kind"  // by a file's hash: what the ledger has it as
 )
 
@@ -49,6 +50,10 @@ type Offer struct {
 	Answered time.Time
 	Received ledger.ItemID // zero unless it was accepted; a part becomes a new item
 	KeptHere bool
+	// Missed is when the offer was first found to be no longer open, with no answer in sight.
+	Missed time.Time
+	// Goods is the note of the kind OfferedGoods.
+	Goods string
 }
 
 // ShipmentID identifies the offers of one group that have the same sender, receiver and mode.
@@ -59,25 +64,6 @@ func ShipmentID(event *ledger.Event, offer *custodyv1.Offer) string {
 	}
 	sum := sha256.Sum256(fmt.Appendf(nil, "shipment %x %x %x %d", group, event.Party[:], offer.To, offer.Mode))
 	return fmt.Sprintf("%x", sum[:16])
-}
-
-// AddOffer copies a recorded offer.
-func (t *Tx) AddOffer(event *ledger.Event, offer *custodyv1.Offer, entry, atMs uint64) {
-	signed, err := json.Marshal(event.Signed)
-	t.err = cmp.Or(t.err, err)
-	t.exec(`INSERT INTO offers (event, shipment, item, entry, at, signed) VALUES (?, ?, ?, ?, ?, ?)
-		ON CONFLICT DO UPDATE SET entry = excluded.entry WHERE entry != excluded.entry`,
-		event.ID.String(), ShipmentID(event, offer), event.Items[0].Item.String(), entry, atMs, signed)
-}
-
-// AnswerOffer copies an offer's outcome. Withdrawing a declined offer leaves it declined.
-func (t *Tx) AnswerOffer(offer ledger.EventID, outcome Outcome, atMs uint64, received ledger.ItemID) {
-	item := ""
-	if received != (ledger.ItemID{}) {
-		item = received.String()
-	}
-	t.exec(`UPDATE offers SET outcome = ?, answered_at = ?, received = ? WHERE event = ? AND outcome = ''`,
-		string(outcome), atMs, item, offer.String())
 }
 
 // SetFilled notes that the values of an offer's manifest are in the book.
@@ -119,22 +105,20 @@ func (b *Book) offers(where string, args ...any) (all []*Offer, err error) {
 		o            Offer
 		signed       []byte
 		at, answered int64
+		missed       int64
 		received     string
 	)
-	targets := []any{&o.Shipment, &o.Entry, &at, &signed, (*string)(&o.Outcome), &answered, &received, &o.KeptHere}
-	err = b.each(`SELECT shipment, entry, at, signed, outcome, answered_at, received, kept_here FROM offers o WHERE `+where+` ORDER BY entry`,
+	targets := []any{&o.Shipment, &o.Entry, &at, &signed, (*string)(&o.Outcome), &answered, &received, &o.KeptHere, &missed, &o.Goods}
+	err = b.each(`SELECT shipment, entry, at, signed, outcome, answered_at, received, kept_here,
+		coalesce(`+noteOf(offerMissed, "o.event")+`, 0), coalesce(`+noteOf(OfferedGoods, "o.event")+`, '')
+		FROM offers o WHERE `+where+` ORDER BY entry`,
 		targets, func() (err error) {
 			o := o
-			var event ledger.SignedEvent
-			if err := json.Unmarshal(signed, &event); err != nil {
+			if o.Event, err = decodeSigned(signed); err != nil {
 				return err
 			}
-			var rejection *ledger.Rejection
-			if o.Event, rejection = ledger.DecodeEvent(ledger.RulesVersionNewest, event); rejection != nil {
-				return rejection
-			}
 			o.Offer, _ = o.Event.Body.(*custodyv1.Offer)
-			o.At, o.Answered = timeOf(at), timeOf(answered)
+			o.At, o.Answered, o.Missed = timeOf(at), timeOf(answered), timeOf(missed)
 			if received != "" {
 				o.Received, err = ledger.ParseItemID(received)
 			}
@@ -158,12 +142,13 @@ type ShipmentNumber struct {
 // ShipmentNumbers returns the numbers of the shipments that have one, oldest first.
 func (b *Book) ShipmentNumbers() (all []ShipmentNumber, err error) {
 	var n ShipmentNumber
-	err = b.each(`SELECT subject, value ->> 'number', value ->> 'from' = ? FROM notes
+	own, _ := json.Marshal(b.Party) // an id always encodes, though not as its String
+	err = b.each(`SELECT subject, value ->> 'number', value -> 'from' = ? FROM notes
 		WHERE kind = ? AND iif(json_valid(value), value ->> 'number', '') != '' ORDER BY changed_at`,
 		[]any{&n.Shipment, &n.Number, &n.Own}, func() error {
 			all = append(all, n)
 			return nil
-		}, b.Party.String(), string(Manifest))
+		}, string(own), string(Manifest))
 	return all, err
 }
 

@@ -1,6 +1,6 @@
 -- What version 6 adds.
 
--- The copy of the ledger's offers to and by the party. It is this computer's own, and is not merged.
+-- The copy of the ledger's offers to and by the party. Other computers get it through notes; see offer.go.
 -- Manifests, and all else on shipments that the ledger cannot tell, are notes.
 CREATE TABLE offers (
   event       TEXT PRIMARY KEY,

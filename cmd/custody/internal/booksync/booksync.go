@@ -97,6 +97,9 @@ func (s *Syncer) Refresh(ctx context.Context) bool {
 	return r.merged
 }
 
+// RefreshNow is Refresh without the pause, for a caller that is about to choose a number.
+func (s *Syncer) RefreshNow(ctx context.Context) { s.quick(ctx, &run{Syncer: s}) }
+
 func (s *Syncer) triedWithin(pause time.Duration) bool {
 	last := s.last.Load()
 	return last != nil && time.Since(last.ended) < pause

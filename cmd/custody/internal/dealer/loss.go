@@ -120,6 +120,9 @@ func (s *Service) findLosses(ctx context.Context) error {
 			}
 		}
 		t.DropCopies(kept)
+		for i := checked; i < len(recoveries); i++ {
+			t.DropOffers(i, recoveries[i].Index)
+		}
 		t.ReadAllAgain()
 		t.SetSetting(recoveriesChecked, strconv.Itoa(len(recoveries)))
 		return nil

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -145,6 +146,11 @@ func (s *Service) addManifests(r *request, plans []*Plan) error {
 		}
 		byID[id].Lines = append(byID[id].Lines, line)
 		r.Events[i].Shipment = id
+		if p.item != nil {
+			sent := sentGoods{goodsText(&p.Line.Row, offer.Part), p.Line.Report, treatmentsOf(p.item)}
+			c := &r.Events[i].Change
+			c.Notes = append(slices.Clip(c.Notes), note{Kind: book.OfferedGoods, Subject: event.ID.String(), Value: jsonText(sent)})
+		}
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package dealer
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -89,10 +90,10 @@ type ShipmentLine struct {
 	Label       string        `json:"label"` // what this business calls it
 	SenderStock string        `json:"sender_stock,omitempty"`
 	Name        string        `json:"name,omitempty"`
-	Goods       string        `json:"goods"` // round diamond 1.01 ct
+	Goods       string        `json:"goods"` // what goes, as it was when sent: 118 round diamonds 2.37 ct
 	Report      string        `json:"report,omitempty"`
 	Treatments  string        `json:"treatments,omitempty"`
-	Part        string        `json:"part,omitempty"`  // 2.5 ct, if not all goes
+	Part        string        `json:"part,omitempty"`  // not empty if only a part goes; Goods says how much
 	Rate        string        `json:"rate,omitempty"`  // the price per carat or each, if it was given so
 	Price       string        `json:"price,omitempty"` // of the whole line
 	State       LineState     `json:"state"`
@@ -350,8 +351,14 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 		row = received
 	}
 	if row != nil {
-		l.describe(r.namer, row)
+		l.describe(r.namer, row, o.Part)
 		l.Label, l.HasPhoto = r.label(row), offered != nil && offered.HasPicture
+	}
+	if sent := (sentGoods{}); json.Unmarshal([]byte(o.Goods), &sent) == nil {
+		l.Goods, l.Report, l.Treatments = sent.Goods, sent.Report, sent.Treatments
+	}
+	if listed.Offer == o.Event.ID && o.Mode != custodyv1.Mode_MODE_RETURN { // a later name is not on the paper
+		l.Name = listed.Name
 	}
 	for _, f := range listed.Files {
 		l.Files = append(l.Files, ShipmentFile{SHA256: f.SHA256, Name: f.Name, Kind: r.kinds[f.SHA256], Included: r.files[f.SHA256]})
@@ -359,9 +366,9 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 	return l
 }
 
-func (l *ShipmentLine) describe(n namer, row *book.Row) {
+func (l *ShipmentLine) describe(n namer, row *book.Row, part *custodyv1.Portion) {
 	line := n.line(row)
-	l.Name, l.Goods, l.Report = cmp.Or(l.Name, words.OneLine(row.Name)), row.Stone, row.Report
+	l.Name, l.Goods, l.Report = cmp.Or(l.Name, words.OneLine(row.Name)), goodsText(row, part), row.Report
 	l.Treatments = treatmentsOf(n.withParts(row.Copy, 0))
 	l.Alerts = slices.Concat(line.Alerts, line.Remarks)
 }
@@ -382,6 +389,10 @@ func (n namer) stateOf(o *book.Offer, rows map[ledger.ItemID]*book.Row) LineStat
 	lapsed := !o.GoodsLeft && int64(o.ExpiresAtMs) < n.now.UnixMilli()
 	if !lapsed && row != nil && (copyIsOlder || slices.ContainsFunc(row.View.OpenOffers, listed)) {
 		return LineOpen
+	}
+	// A node hides a withdrawal from a receiver that has no other right to see the item.
+	if n.isMe(o.To) && !o.Missed.IsZero() && (o.GoodsLeft || o.Missed.UnixMilli() < int64(o.ExpiresAtMs)) {
+		return LineWithdrawn
 	}
 	return LineEnded
 }
@@ -445,14 +456,18 @@ func (s *Service) keepShipped(t *book.Tx, event *ledger.Event, entry, atMs uint6
 		}
 	case *custodyv1.Accept:
 		outcome, item := book.Accepted, itemOf(body.Item.GetItem())
-		part := offers[ledger.EventID(body.Offer)].GetPart()
+		id := ledger.EventID(body.Offer)
+		if offers[id] == nil { // the history of a part begins with its acceptance
+			offers[id] = t.Offer(id)
+		}
+		part := offers[id].GetPart()
 		if part != nil {
 			item = ledger.NewItemID(event.ID, 0)
 		}
 		if got := body.Received; got != nil && (part == nil || got.Micrograms != part.Micrograms || got.Count < part.Count) {
 			outcome = book.AcceptedShort
 		}
-		t.AnswerOffer(ledger.EventID(body.Offer), outcome, atMs, item)
+		t.AnswerOffer(id, outcome, atMs, item)
 	case *custodyv1.Attest:
 		keepDocumentKind(t, body)
 	case *custodyv1.Decline:

@@ -46,6 +46,7 @@ func (sh *Shipment) Proposed() Settlement {
 
 // PlanSettlement plans a settlement as one group. It syncs first.
 func (s *Service) PlanSettlement(ctx context.Context, r Settlement) (*ShipmentPlan, error) {
+	s.refreshNumbers(ctx)
 	sh, err := s.syncedShipment(ctx, r.Shipment)
 	if err != nil {
 		return nil, err
@@ -105,6 +106,7 @@ func (s *Service) sendOn(ctx context.Context, p *ShipmentPlan, kind ShipmentKind
 		return "", err
 	}
 	p.plans, p.notes, p.Warnings = append(p.plans, next.plans...), append(p.notes, next.notes...), append(p.Warnings, next.Warnings...)
+	p.newNumber = next.newNumber
 	return next.Number, nil
 }
 
@@ -420,7 +422,7 @@ func needsPerson(w Warning) bool { return w.Code != MixedCurrencies }
 const declinedShown = 7 * 24 * time.Hour
 
 // ShipmentNotices returns a sentence for each thing about shipments that the inbox should show: what was
-// declined, what a holder keeps, sales that wait, and mail that was refused or could not be sent.
+// declined, what a holder keeps, sales that wait, numbers used twice, and mail that was refused or could not be sent.
 func (s *Service) ShipmentNotices() (notices []string, err error) {
 	n := s.namer()
 	declined, declinedErr := s.Book.DeclinedSince(n.now.Add(-declinedShown))
@@ -449,7 +451,8 @@ func (s *Service) ShipmentNotices() (notices []string, err error) {
 			s.ItemName(sale.Item), cmp.Or(words.OneLine(sale.Trade.Name), "a customer"), n.party(sale.offer.Event.Party)))
 	}
 	mail, mailErr := n.mailNotices()
-	notices = append(notices, mail...)
+	clashes, clashesErr := s.numberNotices()
+	notices = slices.Concat(notices, mail, clashes)
 	slices.Sort(notices)
-	return notices, cmp.Or(declinedErr, toldErr, err, mailErr)
+	return notices, cmp.Or(declinedErr, toldErr, err, mailErr, clashesErr)
 }

@@ -24,6 +24,7 @@ const (
 	NoPrice         fault.Code = "no-price"
 	MixedCurrencies fault.Code = "mixed-currencies"
 	NoManifest      fault.Code = "no-manifest"
+	NumberUsed      fault.Code = "number-used"
 	PriceChanged    fault.Code = "price-changed"
 )
 
@@ -55,6 +56,8 @@ type ShipmentPlan struct {
 
 	plans []*Plan
 	notes []note // written with the events, or alone
+	// newNumber is the number of the shipment that the plan sends, if no other had it then.
+	newNumber string
 }
 
 // Codes returns the codes of the warnings.
@@ -96,12 +99,21 @@ func (s *Service) CommitShipment(ctx context.Context, approval Approval, p *Ship
 		s.post(ctx)
 		return &ShipmentResult{Shipment: p.ID, Text: p.Text}, nil
 	}
+	if err := s.checkStillUnused(p.newNumber); err != nil {
+		if result, _ := s.ReplayShipment(ctx, approval); result != nil { // this very request has used it
+			return result, nil
+		}
+		return nil, err
+	}
 	first := *p.plans[0]
 	first.change.Notes = slices.Concat(first.change.Notes, p.notes)
 	first.Whole = &Whole{Shipment: p.ID, Text: p.Text}
 	results, err := s.Commit(ctx, approval, slices.Concat([]*Plan{&first}, p.plans[1:])...)
 	if err != nil {
 		return nil, err
+	}
+	if p.newNumber != "" {
+		s.BackUp(ctx) // so that the other computers do not choose it
 	}
 	if !slices.ContainsFunc(p.plans, func(line *Plan) bool { return line.completesSale }) {
 		return shipmentResult(results), nil
@@ -138,69 +150,12 @@ var shipmentModes = map[ShipmentKind]custodyv1.Mode{
 	ReturnShipment: custodyv1.Mode_MODE_RETURN, MemoSaleShipment: custodyv1.Mode_MODE_MEMO_TO_SALE,
 }
 
-var firstNumbers = map[ShipmentKind]string{
-	SaleShipment: "INV-0000", MemoSaleShipment: "INV-0000", MemoShipment: "MEMO-0000", ServiceShipment: "JOB-0000", ReturnShipment: "RET-0000",
-}
-
-// NextShipmentNumber continues the business's series for a kind of shipment.
-func (s *Service) NextShipmentNumber(kind ShipmentKind) (string, error) {
-	start := firstNumbers[kind]
-	if start == "" {
-		return "", fault.New(fault.Invalid, "kind", "%.40q: expected sale, memo, service or return", kind)
-	}
-	numbers, err := s.Book.ShipmentNumbers()
-	if err != nil {
-		return "", err
-	}
-	series, err := s.Book.Notes(book.NumberSeries)
-	var used []string
-	taken := map[string]bool{}
-	for _, n := range numbers {
-		if n.Own {
-			if taken[sameName(n.Number)] = true; series[n.Number] == start {
-				used = append(used, n.Number)
-			}
-		}
-	}
-	if err == nil && start == firstNumbers[SaleShipment] { // invoices to customers may be of the same series
-		var sales []book.Trade
-		sales, err = s.Book.Trades(book.Sales)
-		for _, sale := range sales {
-			if !taken[sameName(sale.Invoice)] && sale.Invoice != "" {
-				taken[sameName(sale.Invoice)], used = true, slices.Insert(used, 0, sale.Invoice)
-			}
-		}
-	}
-	next := continueSeries(used, start, len(taken)+1)
-	return next[slices.IndexFunc(next, func(number string) bool { return !taken[sameName(number)] })], err
-}
-
-// shipmentNumber checks a typed number, or proposes one.
-func (s *Service) shipmentNumber(kind ShipmentKind, typed string) (string, error) {
-	number := words.OneLine(typed)
-	if number == "" {
-		return s.NextShipmentNumber(kind)
-	}
-	if len(number) > numberBytesMax {
-		return "", fault.New(fault.Invalid, "number", "%.40q...: expected a number of at most %d letters and digits", number, numberBytesMax)
-	}
-	numbers, err := s.Book.ShipmentNumbers()
-	for _, n := range numbers {
-		if !n.Own || sameName(n.Number) != sameName(number) {
-			continue
-		}
-		if sh, err := s.Shipment(n.Shipment); err == nil && len(sh.In(LineWithdrawn, LineEnded, LineDeclined)) < len(sh.Lines) {
-			return "", fault.New(fault.Invalid, "number", "%q is the number of your %s; choose another one", number, sh.Title())
-		}
-	}
-	return number, err
-}
-
 // PlanShipment plans sending goods, all or none. It syncs first.
 func (s *Service) PlanShipment(ctx context.Context, r ShipmentRequest) (*ShipmentPlan, error) {
 	if len(r.Lines) == 0 || len(r.Lines) > PlansMax {
 		return nil, fault.New(fault.Invalid, "lines", "%d lines: expected 1 to %d in one shipment", len(r.Lines), PlansMax)
 	}
+	s.refreshNumbers(ctx)
 	if err := s.Sync(ctx); err != nil {
 		return nil, err
 	}
@@ -212,7 +167,7 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	if terms.Mode == 0 {
 		return nil, fault.New(fault.Invalid, "kind", "%.40q: expected sale, memo, service or return", r.Kind)
 	}
-	number, err := s.shipmentNumber(r.Kind, r.Number)
+	number, reused, err := s.shipmentNumber(r.Kind, r.Number)
 	if err := cmp.Or(terms.Check(), err); err != nil {
 		return nil, err
 	}
@@ -227,6 +182,9 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	n := s.namer()
 	sh := &Shipment{Number: number, Kind: r.Kind, At: n.now, Until: r.Until, HasManifest: true}
 	p := &ShipmentPlan{Shipment: sh, notes: []note{{Kind: book.NumberSeries, Subject: number, Value: firstNumbers[r.Kind]}}}
+	if p.Warnings = reused; len(reused) == 0 {
+		p.newNumber = number
+	}
 	terms.To = cmp.Or(terms.To, otherSide(terms.Mode, plans[0].Line.View))
 	if movesTitle(terms.Mode) {
 		terms.Invoice = number
@@ -351,7 +309,7 @@ func (n namer) planLine(ctx context.Context, p *Plan, r LineRequest, o Sending, 
 		return nil, fmt.Errorf("%s: %w", p.Line.Label, err)
 	}
 	l = &ShipmentLine{Item: p.Item, Label: p.Line.Label, SenderStock: p.Line.Stock, State: LineOpen, HasPhoto: p.Line.HasPicture}
-	l.describe(n, &p.Line.Row)
+	l.describe(n, &p.Line.Row, o.Part)
 	if o.Part != nil {
 		l.Part = format.Portion(o.Part)
 	}

@@ -33,7 +33,13 @@ func (s *Service) Sync(ctx context.Context) error {
 	if err := s.refreshBook(ctx); err != nil {
 		return err
 	}
-	return s.syncShipments(ctx)
+	if err := s.syncShipments(ctx); err != nil || s.Book.Absent() {
+		return err
+	}
+	if err := s.completeLines(ctx); !book.IsFull(err) {
+		return err
+	}
+	return nil
 }
 
 // syncLedger is Sync without mail. If nothing has changed it takes one call.
@@ -234,8 +240,12 @@ func (u *update) keep(t *book.Tx, f *fetched) {
 	}
 	t.SetCopy(f.Copy, u.size)
 	u.keepFilings(t, f)
+	var stillOpen []ledger.EventID
 	for _, open := range f.View.OpenOffers {
-		if u.recovered && len(open.EventId) == len(ledger.EventID{}) {
+		if len(open.EventId) != len(ledger.EventID{}) {
+			continue
+		}
+		if stillOpen = append(stillOpen, ledger.EventID(open.EventId)); u.recovered {
 			t.ReopenOffer(ledger.EventID(open.EventId))
 		}
 	}
@@ -259,6 +269,7 @@ func (u *update) keep(t *book.Tx, f *fetched) {
 			t.TakeBack(f.ID, entry.Index, entry.RecordedAt)
 		}
 	}
+	t.NoteMissedOffers(f.ID, stillOpen, u.size, u.Now())
 	for _, part := range f.parts {
 		u.keep(t, part)
 	}

@@ -1,0 +1,157 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// sentGoods is what a line says of its goods. Each side stores its own as JSON; it never travels.
+type sentGoods struct {
+	Goods      string `json:"goods"`
+	Report     string `json:"report,omitzero"`
+	Treatments string `json:"treatments,omitzero"`
+}
+
+// goodsText describes a part of a row's goods, and says nothing of the rest. A nil part is all of them.
+func goodsText(row *book.Row, part *custodyv1.Portion) string {
+	if part == nil || row.Goods == nil {
+		return row.Stone
+	}
+	g := proto.CloneOf(row.Goods)
+	g.Mass, g.Count = &custodyv1.Mass{Micrograms: part.Micrograms}, part.Count
+	if g.Form == custodyv1.Form_FORM_PIECE && g.Count > 1 && part.Micrograms > 0 {
+		return telling.Goods(telling.MatterOf(g)) + ", " + telling.TagWeight(part.Micrograms, g.Material) + " in all"
+	}
+	if g.Form == custodyv1.Form_FORM_COUNTED_PARCEL && g.Count == 1 {
+		g.Form = custodyv1.Form_FORM_SINGLE
+	}
+	if g.Material != custodyv1.Material_MATERIAL_METAL {
+		return words.OneLine(format.Name(g))
+	}
+	name := telling.AlloyName(telling.MatterOf(row.Goods)) + " " + telling.TagWeight(part.Micrograms, g.Material)
+	if g.Count > 1 {
+		return telling.Count(int(g.Count), "piece") + ", " + name + " in all"
+	}
+	return name
+}
+
+// completeLines stores what the lines of shipments need beyond the ledger's copy. It follows the merge and the mail.
+func (s *Service) completeLines(ctx context.Context) error {
+	graded, err := s.nameLentParts()
+	if graded && err == nil {
+		err = s.syncLedger(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	return s.fixGoods()
+}
+
+// fixGoods stores the description of the lines that have none yet, so that later changes to the goods leave it alone.
+func (s *Service) fixGoods() error {
+	offers, err := s.Book.UnfixedOffers()
+	if len(offers) == 0 || err != nil {
+		return err
+	}
+	var items []ledger.ItemID
+	for _, o := range offers {
+		items = append(items, itemOf(o.Item.Item), o.Received)
+	}
+	rows, err := s.rowsOf(items)
+	if err != nil {
+		return err
+	}
+	texts := map[*book.Offer]string{}
+	for _, o := range offers {
+		row := rows[itemOf(o.Item.Item)]
+		if received := rows[o.Received]; received != nil && (row == nil || row.Entry == 0) {
+			if row = received; row.Entry == 0 { // it is about to be read again
+				continue
+			}
+		}
+		if row != nil {
+			texts[o] = jsonText(sentGoods{goodsText(row, o.Part), row.Report, treatmentsOf(s.withParts(row.Copy, 0))})
+		}
+	}
+	if len(texts) == 0 {
+		return nil
+	}
+	return s.Book.Update(func(t *book.Tx) error {
+		for o, text := range texts {
+			t.FixGoods(o, text)
+		}
+		return nil
+	})
+}
+
+// nameLentParts gives the parts that the business has lent the data of their parcels, as PlanTake would. It numbers
+// them in the order of their acceptance, so that all computers agree. It reports whether goods must be read again.
+func (s *Service) nameLentParts() (graded bool, err error) {
+	offers, err := s.Book.UnnamedParts()
+	if len(offers) == 0 || err != nil {
+		return false, err
+	}
+	slices.SortStableFunc(offers, func(a, b *book.Offer) int { return a.Answered.Compare(b.Answered) })
+	var others, lent []*book.Offer
+	for _, o := range offers {
+		if s.isMe(o.To) || !lends(o.Mode) {
+			others = append(others, o)
+		} else {
+			lent = append(lent, o)
+		}
+	}
+	for _, o := range lent {
+		hasGrades, err := s.nameLentPart(o)
+		if graded = graded || hasGrades; err != nil {
+			return graded, err
+		}
+	}
+	return graded, s.Book.Update(func(t *book.Tx) error {
+		for _, o := range others {
+			t.SetPartNamed(o.Event.ID)
+		}
+		return nil
+	})
+}
+
+func (s *Service) nameLentPart(o *book.Offer) (graded bool, err error) {
+	id := itemOf(o.Item.Item)
+	rows, rowsErr := s.rowsOf([]ledger.ItemID{id, o.Received})
+	sealed, err := s.Book.Note(book.Sealed, id.String())
+	parcel := rows[id]
+	if err := cmp.Or(rowsErr, err); err != nil || parcel == nil || rows[o.Received] == nil {
+		return false, err
+	}
+	private := parcel.Private
+	if private.Stock, err = s.partNumber(parcel.Stock); err != nil {
+		return false, err
+	}
+	if _, currency := Cents(private.Price); currency != "" { // a total is not the price of a part
+		private.Price = ""
+	}
+	kind, grades := book.Grades, stocklist.FormatGoods(parcel.Goods.GetDescription(), nil)
+	if sealed != "" {
+		kind = book.Sealed
+	}
+	return grades != "", s.Book.Update(func(t *book.Tx) error {
+		t.SetPartNamed(o.Event.ID)
+		t.FillPrivate(o.Received, private)
+		t.CopyPicture(id, o.Received)
+		if grades != "" {
+			t.SetNote(kind, o.Received.String(), grades)
+			t.Invalidate(o.Received, 0)
+		}
+		return nil
+	})
+}
