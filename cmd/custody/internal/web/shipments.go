@@ -167,3 +167,6 @@ func (v *visit) declareShipment() error {
 
 // IsSent is false for a line of a plan.
 func (r shipmentRow) IsSent() bool { return r.Offer != ledger.EventID{} }
+
+// WhoIsSeller explains a word of the lines' origins.
+func (*shipmentPage) WhoIsSeller() string { return telling.SellerNote }

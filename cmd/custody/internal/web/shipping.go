@@ -57,6 +57,44 @@ type shippingRow struct {
 	*dealer.Line
 	Part, Rate string
 	Divisible  bool
+	Problem    string // with what was typed
+
+	request dealer.LineRequest
+}
+
+// read parses what was typed. An amount per carat without a currency takes the given one.
+func (row *shippingRow) read(isPriced bool, currency string) (err error) {
+	row.request.Item = row.ID
+	if row.Part != "" {
+		if row.request.Part, err = stocklist.PortionOrCount(row.Part); err != nil {
+			return fmt.Errorf("the part: %w", err)
+		}
+	}
+	switch amount, perCarat := strings.CutSuffix(row.Rate, "/ct"); {
+	case row.Rate == row.Price || !isPriced: // the service knows whether the asking price fits a part
+	case row.Rate == "":
+		return fmt.Errorf("enter a price; your asking price is %s", row.Price)
+	case perCarat && currency != "" && strings.Trim(amount, "0123456789., ") == "":
+		row.request.Price, err = dealer.ParsePrice(amount + " " + currency + "/ct")
+	default:
+		row.request.Price, err = dealer.ParsePriceLike(row.Rate, row.Price)
+	}
+	return err
+}
+
+// onlyCurrency returns that of the rows' asking prices, or "" unless they have exactly one.
+func onlyCurrency(rows []shippingRow) (currency string) {
+	for _, row := range rows {
+		_, rest, _ := strings.Cut(row.Price, " ")
+		if len(rest) < 3 {
+			continue
+		}
+		if currency != "" && currency != rest[:3] {
+			return ""
+		}
+		currency = rest[:3]
+	}
+	return currency
 }
 
 // completeShipping gives the form a row for each item, with what was typed or else the asking price.
@@ -77,6 +115,8 @@ func completeShipping(v *visit, f *filled) error {
 		}
 		if i < len(prices) {
 			row.Rate = prices[i]
+		} else if v.r.Method == http.MethodPost { // a single empty field
+			row.Rate = ""
 		}
 		f.Shipping = append(f.Shipping, row)
 	}
@@ -85,6 +125,12 @@ func completeShipping(v *visit, f *filled) error {
 	}
 	if f.Values["kind"] == "" && f.Shipping[0].State == dealer.Borrowed {
 		f.Values["kind"] = string(dealer.ReturnShipment)
+	}
+	kind, currency := dealer.ShipmentKind(f.Values["kind"]), onlyCurrency(f.Shipping)
+	for i := range f.Shipping {
+		if err := f.Shipping[i].read(kind == dealer.SaleShipment || kind == dealer.MemoShipment, currency); err != nil {
+			f.Shipping[i].Problem = sentence(err.Error())
+		}
 	}
 	return nil
 }
@@ -102,20 +148,14 @@ func (t *task) shipmentRequest() (r dealer.ShipmentRequest, err error) {
 		r.Lines, err = t.shop.ResolveLines(t.ctx, typed)
 		return r, cmp.Or(t.invalid, fault.At("list", err))
 	}
+	var bad []string
 	for _, row := range t.Shipping {
-		line := dealer.LineRequest{Item: row.ID}
-		if row.Part != "" {
-			if line.Part, err = stocklist.PortionOrCount(row.Part); err != nil {
-				return r, fault.New(fault.Invalid, "", "the part of %s: %w", row.Label, err)
-			}
+		if r.Lines = append(r.Lines, row.request); row.Problem != "" {
+			bad = append(bad, row.Label)
 		}
-		isPriced := r.Kind == dealer.SaleShipment || r.Kind == dealer.MemoShipment
-		if row.Rate != row.Price && isPriced { // the service knows whether the asking price fits a part
-			if line.Price, err = dealer.ParsePriceLike(row.Rate, row.Price); err != nil {
-				return r, fault.New(fault.Invalid, "", "%s: %w", row.Label, err)
-			}
-		}
-		r.Lines = append(r.Lines, line)
+	}
+	if len(bad) > 0 {
+		return r, fault.New(fault.Invalid, "", "correct %s below", words.Some(bad, 8, "and"))
 	}
 	return r, t.invalid
 }
