@@ -36,6 +36,7 @@ func TestLineListLeavesNoAmountUnread(t *testing.T) {
 		"Stock,Price,Currency\nA,9 USD/ct,EUR":    "the price is in USD",
 		"Stock,Part,Quantity\nA,2ct,10":           "in one way",
 
+		"Stock;Price;Currency\nA;$1\u00a0410,50;CAD":                       "[{2 A  1 410,50 CAD}]",
 		"Stock,Price,Currency\nA,9 USD each,$":                             "[{2 A  9 USD each}]",
 		"#,Stock,Report No,Length mm,Clar,Price\n1,A,2300017,6.4,VS1,9EUR": "[{2 A  9EUR}]",
 	} {
@@ -120,6 +121,17 @@ func TestPaymentsStayWithAWaitingSale(t *testing.T) {
 	wantEqual(t, "recorded sales", len(must(shop.fresh().TradesOf(item, book.Sales))), 1)
 	wantText(t, must(shop.Pay(ctx, PaymentRequest{Item: item, Payment: book.Payment{Means: "card"}})).Text, "Noted 700 USD")
 	wantEqual(t, "payments", len(sale().Payments), 2)
+}
+
+func TestTotalWeightIsThatOfTheLines(t *testing.T) {
+	var lines []*ShipmentLine
+	for _, goods := range []string{
+		"oval diamond 0.72 ct F VS2", "118 diamonds 2.37 ct", "piece of 4.20 g with diamond 0.50 ct", "18 k gold 1200.00 g",
+		"piece of unknown weight with diamond 0.50 ct",
+	} {
+		lines = append(lines, &ShipmentLine{Goods: goods})
+	}
+	wantEqual(t, "total", totalWeight(lines), "3.09 ct and 1204.2 g, without 1 line of unknown weight")
 }
 
 func TestPrintedShipment(t *testing.T) {

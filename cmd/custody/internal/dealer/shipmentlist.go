@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -117,7 +118,7 @@ func readLines(table *sheet.Sheet, header sheet.Row) (lines []TypedLine, err err
 func lineOfRow(row sheet.Row, columns map[string]int, width int) (TypedLine, error) {
 	cell := func(column string) string {
 		if at, ok := columns[column]; ok && at < len(row.Cells) {
-			return strings.TrimSpace(row.Cells[at])
+			return strings.TrimSpace(strings.Map(plainSpace, row.Cells[at]))
 		}
 		return ""
 	}
@@ -143,12 +144,27 @@ func lineOfRow(row sheet.Row, columns map[string]int, width int) (TypedLine, err
 		if text == "" || l.Price != "" {
 			continue
 		}
-		if isBare(text) {
-			text = words.Join(" ", text, cell(columnCurrency))
-		}
+		text = withCurrency(text, cell(columnCurrency))
 		l.Price = strings.TrimSuffix(text, price[1]) + price[1]
 	}
 	return l, checkCurrency(l.Price, cell(columnCurrency))
+}
+
+func plainSpace(r rune) rune {
+	if unicode.Is(unicode.Zs, r) {
+		return ' '
+	}
+	return r
+}
+
+// withCurrency gives a row's currency to a price that has none, or only a sign that fits it, such as $.
+func withCurrency(price, currency string) string {
+	amount := strings.TrimFunc(price, func(r rune) bool { return unicode.Is(unicode.Sc, r) || r == ' ' })
+	sign := strings.TrimSpace(strings.Replace(price, amount, "", 1))
+	if isBare(amount) && (sign == "" || slices.Contains(parse.Currencies(sign), strings.ToUpper(currency))) {
+		return words.Join(" ", amount, currency)
+	}
+	return price
 }
 
 // ResolveLines reads typed lines. The caller syncs first.

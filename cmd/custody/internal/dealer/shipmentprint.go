@@ -5,12 +5,14 @@ import (
 	_ "embed"
 	"html/template"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
@@ -51,10 +53,6 @@ func (s *Service) PrintShipment(w io.Writer, id string, packingList bool) error 
 		return err
 	}
 	lines := slices.DeleteFunc(slices.Clone(sh.Lines), (*ShipmentLine).void)
-	weight, err := s.totalWeight(lines)
-	if err != nil {
-		return err
-	}
 	heading := shipmentHeadings[sh.Kind]
 	if packingList || heading == "" {
 		heading = "Packing list"
@@ -66,7 +64,7 @@ func (s *Service) PrintShipment(w io.Writer, id string, packingList bool) error 
 	if !sh.Until.IsZero() {
 		facts.Add("Due back", sh.Until.UTC().Format("2 January 2006"))
 	}
-	facts.Add("Total weight", weight)
+	facts.Add("Total weight", totalWeight(lines))
 	facts.Add("Shipment", sh.ID[:8])
 	return look.Render(w, shipmentPage(), "shipment", map[string]any{
 		"Title": words.Join(" ", heading, sh.Number), "Facts": facts, "Copy": sh.Incoming, "Memo": sh.Kind == MemoShipment,
@@ -93,27 +91,23 @@ func (s *Service) addressOf(party ledger.PartyID) (string, error) {
 	return "", err
 }
 
-// totalWeight adds up stones in carats and other goods in grams, and counts the lines whose weight is not known.
-func (s *Service) totalWeight(lines []*ShipmentLine) (string, error) {
-	var items []ledger.ItemID
-	for _, l := range lines {
-		items = append(items, l.Item, l.Received)
-	}
-	rows, err := s.rowsOf(items)
+// statedWeight finds the weight of goods in their description, where it comes before that of anything set in them.
+var statedWeight = regexp.MustCompile(`unknown weight|weight unknown|\b\d+(?:\.\d+)?\p{Zs}(ct|g)\b`)
+
+// totalWeight adds up carats and grams, and counts the lines whose weight is not known. It takes the weights that
+// the lines state, since the goods may weigh otherwise by now.
+func totalWeight(lines []*ShipmentLine) string {
 	var stones, other uint64
 	unknown := 0
 	for _, l := range lines {
-		var m *custodyv1.MatterView
-		if row := cmp.Or(rows[l.Item], rows[l.Received]); row != nil {
-			m = row.View.GetMatter()
-		}
-		switch mass := cmp.Or(l.offer.Part.GetMicrograms(), m.GetMicrograms()); {
-		case m == nil || mass == 0:
+		stated := statedWeight.FindString(l.Goods)
+		switch mass, err := stocklist.Weighed(strings.Join(strings.Fields(stated), "")); {
+		case err != nil:
 			unknown++
-		case telling.IsStone(m.Material):
-			stones += mass
+		case strings.HasSuffix(stated, "ct"):
+			stones += mass.Micrograms
 		default:
-			other += mass
+			other += mass.Micrograms
 		}
 	}
 	var totals []string
@@ -127,7 +121,7 @@ func (s *Service) totalWeight(lines []*ShipmentLine) (string, error) {
 	if text != "" && unknown > 0 {
 		text += ", without " + telling.Count(unknown, "line") + " of unknown weight"
 	}
-	return text, err
+	return text
 }
 
 // leftOutText says which lines a printout leaves out, and why.

@@ -72,7 +72,7 @@ func TestShipmentIsTheSameEverywhereAndStays(t *testing.T) {
 func TestGoodsTextOfParts(t *testing.T) {
 	gold := []*custodyv1.Constituent{{Metal: custodyv1.Metal_METAL_GOLD, Micrograms: 75_000_000}}
 	for want, g := range map[string]*custodyv1.ItemRegister{
-		"3 equal pieces, 15.00 g in all":      {Form: custodyv1.Form_FORM_PIECE},
+		"3 equal pieces, 15.00 g in all":     {Form: custodyv1.Form_FORM_PIECE},
 		"3 pieces, 18 k gold 15.00 g in all": {Form: custodyv1.Form_FORM_PART, Material: custodyv1.Material_MATERIAL_METAL, Composition: gold},
 	} {
 		g.Count, g.Mass = 20, &custodyv1.Mass{Micrograms: 100_000_000}

@@ -104,8 +104,8 @@ func (r shipmentView) Text(w io.Writer) {
 		if r.Incoming && l.SenderStock != "" && l.SenderStock != label {
 			label += " (their " + l.SenderStock + ")"
 		}
-		if l.Part != "" && (l.State == dealer.LineOpen || !r.Incoming) {
-			goods = l.Part + " out of " + goods
+		if l.Part != "" && l.State == dealer.LineOpen {
+			goods += " (part of a lot)"
 		}
 		price := words.Join(" ", l.Price, words.After("at ", l.Rate))
 		fmt.Fprintf(w, "%4d  %s: %s\n", i+1, label, words.Join("; ", goods, words.After("treatments: ", l.Treatments), price, string(l.State)))
