@@ -224,7 +224,8 @@ func (d *shopDay) trade() {
 	d.Click("Sign and send")
 
 	d.corner.looksFor(d.Browser, "Waiting for you 2 pieces")
-	d.Hides("Pear", "3100")
+	d.corner.looksFor(d.Browser, "Sale from North Gems: 3100 EUR")
+	d.Hides("Pear")
 	d.Inspect("shop-waiting")
 	d.Click("I have it", "Back to today", "I have it")
 	d.north.looksFor(d.Browser, "On memo with Corner Shop")

@@ -115,7 +115,8 @@ func (t *Tx) blankForgotten() {
 	t.exec(`UPDATE main.requests SET results = json_remove(results, '$[0].text') WHERE event IN (SELECT event FROM main.trades WHERE forgotten)`)
 	t.exec(`DELETE FROM main.openings WHERE field = 'counterparty' AND event IN (SELECT event FROM main.trades WHERE forgotten)`)
 	t.exec(`UPDATE main.trades SET name = '', address = '', note = '' WHERE forgotten`)
-	t.exec(`UPDATE main.payments SET note = '' WHERE trade IN (SELECT event FROM main.trades WHERE forgotten)`)
+	t.exec(`UPDATE main.payments SET note = '' WHERE trade IN (SELECT event FROM main.trades WHERE forgotten
+		UNION SELECT value FROM main.notes JOIN main.trades ON subject = event WHERE forgotten AND kind = ?)`, string(paidUnder))
 }
 
 // OldFiles lists the files that were taken in and are still there.

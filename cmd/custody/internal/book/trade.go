@@ -81,7 +81,26 @@ const (
 	tradePrice     Kind = "trade price"
 	tradeInvoice   Kind = "trade invoice"
 	paymentRemoved Kind = "payment removed"
+	paidUnder      Kind = "paid under"
 )
+
+// AdoptPayments counts for a trade the payments under another event, also those that a later merge brings.
+func (t *Tx) AdoptPayments(trade, under ledger.EventID) {
+	t.SetNote(paidUnder, trade.String(), under.String())
+}
+
+// PaymentsUnder returns the payments under an event that is no trade yet, oldest first.
+func (b *Book) PaymentsUnder(event ledger.EventID) (all []Payment, err error) {
+	var p Payment
+	var at int64
+	err = b.each(`SELECT id, at, amount, means, note FROM payments p WHERE trade = ? AND `+noteOf(paymentRemoved, "p.id")+` IS NULL ORDER BY at, rowid`,
+		[]any{&p.ID, &at, &p.Amount, &p.Means, &p.Note}, func() error {
+			p.At = timeOf(at)
+			all = append(all, p)
+			return nil
+		}, event.String())
+	return all, err
+}
 
 // RemovePayment removes a payment for good.
 func (t *Tx) RemovePayment(id string) { t.SetNote(paymentRemoved, id, "") }
@@ -147,7 +166,7 @@ func (b *Book) trades(where string, args ...any) (all []Trade, err error) {
 		coalesce(`+noteOf(tradePrice, "event")+`, price), coalesce(`+noteOf(tradeInvoice, "event")+`, invoice),
 		t.note, entry, taken_back,
 		coalesce(p.id, ''), coalesce(p.at, 0), coalesce(amount, ''), coalesce(means, ''), coalesce(p.note, '')
-		FROM trades t LEFT JOIN payments p ON trade = event AND `+noteOf(paymentRemoved, "p.id")+` IS NULL
+		FROM trades t LEFT JOIN payments p ON trade IN (event, `+noteOf(paidUnder, "event")+`) AND `+noteOf(paymentRemoved, "p.id")+` IS NULL
 		WHERE entry > 0 AND `+noteOf(tradeMoved, "event")+` IS NULL AND `+where+` ORDER BY entry, event, p.at, p.rowid`,
 		targets, func() error {
 			var errs [3]error

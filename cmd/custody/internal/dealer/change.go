@@ -24,6 +24,8 @@ type change struct {
 	Replaces *replacement     `json:"replaces,omitzero"`
 	Notes    []note           `json:"notes,omitzero"`
 	File     *book.File       `json:"file,omitzero"` // a document that the event files
+	// PaidUnder is the event under which Trade's payments were noted while it waited.
+	PaidUnder ledger.EventID `json:"paid_under,omitzero"`
 	// OfferedPart is the part that an accepted offer was of.
 	OfferedPart *custodyv1.Portion `json:"offered_part,omitzero"`
 }
@@ -49,11 +51,17 @@ func (s *Service) writeNotes(notes ...note) error {
 	if len(notes) == 0 {
 		return nil
 	}
+	return s.writeNotesAnd(notes, func(*book.Tx) {})
+}
+
+// writeNotesAnd writes notes and another change in one transaction.
+func (s *Service) writeNotesAnd(notes []note, also func(*book.Tx)) error {
 	at := s.Now()
 	return s.Book.Update(func(tx *book.Tx) error {
 		for _, n := range notes {
 			n.write(tx, at)
 		}
+		also(tx)
 		return nil
 	})
 }
@@ -111,4 +119,7 @@ func (c change) apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, s
 		trade.Entry = receipt.Index
 	}
 	tx.AddTrade(trade)
+	if c.PaidUnder != (ledger.EventID{}) {
+		tx.AdoptPayments(trade.Event, c.PaidUnder)
+	}
 }

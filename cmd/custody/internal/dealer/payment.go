@@ -161,7 +161,7 @@ func (s *Service) pay(r PaymentRequest, sales []book.Trade) (*Result, error) {
 		return nil, fault.New(PaymentMismatch, "", "%s", text)
 	}
 	result := &Result{Summary: Summary{Text: paymentText(sale), Item: r.Item}}
-	return result, s.storePayments(r, result, sale, func(t *book.Tx) { t.AddPayment(sale.Event, sale.Payments[len(sale.Payments)-1]) })
+	return result, s.storePayments(r, result, func(t *book.Tx) { t.AddPayment(sale.Event, sale.Payments[len(sale.Payments)-1]) })
 }
 
 func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {

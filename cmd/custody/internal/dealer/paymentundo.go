@@ -21,15 +21,13 @@ func (s *Service) RemovePayment(ctx context.Context, r PaymentRequest) (*Result,
 
 func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*Result, error) {
 	var found book.Payment
-	var rest book.Trade // its sale without it
 	var choices []string
 	for _, sale := range sales {
-		for i, p := range sale.Payments {
+		for _, p := range sale.Payments {
 			if !r.matches(sale, p) {
 				continue
 			}
-			found, rest = p, sale
-			rest.Payments = slices.Delete(slices.Clone(sale.Payments), i, i+1)
+			found = p
 			choice := newPayment(p).String()
 			if len(sales) > 1 {
 				choice += " for sale " + cmp.Or(words.OneLine(sale.Invoice), sale.Event.String())
@@ -46,7 +44,7 @@ func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*Result, 
 	}
 	text := fmt.Sprintf("Removed the payment of %s for %s.", newPayment(found), r.Item)
 	result := &Result{Summary: Summary{Text: text, Item: r.Item}}
-	return result, s.storePayments(r, result, rest, func(t *book.Tx) { t.RemovePayment(found.ID) })
+	return result, s.storePayments(r, result, func(t *book.Tx) { t.RemovePayment(found.ID) })
 }
 
 func (r PaymentRequest) matches(sale book.Trade, p book.Payment) bool {

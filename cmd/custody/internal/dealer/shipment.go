@@ -351,6 +351,9 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 		row = received
 	}
 	if row != nil {
+		if o.Part != nil {
+			l.Part = format.PortionOf(o.Part, row.View.GetMatter())
+		}
 		l.describe(r.namer, row, o.Part)
 		l.Label, l.HasPhoto = r.label(row), offered != nil && offered.HasPicture
 	}

@@ -294,11 +294,18 @@ func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale Sal
 	}
 	waiting := waitingSale{Item: item, Country: sale.Country, Trade: *line.change.Trade, Kept: l.State == LineKept}
 	waiting.Trade.At = cmp.Or(waiting.Trade.At, s.Now())
+	// Payments are rows of their own, so that those of two computers add up.
+	paid := book.Trade{Event: l.Offer, Payments: waiting.Trade.Payments}
+	for i := range paid.Payments {
+		paid.Payments[i].At = cmp.Or(paid.Payments[i].At, waiting.Trade.At)
+	}
+	waiting.Trade.Payments = nil
 	buying := fmt.Sprintf("You buy it on %s%s; the sale waits in your book until it is invoiced.", sh.Title(), words.After(" for ", l.Price))
 	return &ShipmentPlan{
 		Shipment: sh, Question: line.Question, Text: line.Text + " " + buying,
 		Warnings: append(line.Warnings, Warning{Code: SaleWaits, Routine: true, Message: buying}),
 		notes:    append(keepNotes(l.offer, true), note{Kind: book.WaitingSale, Subject: l.Offer.String(), Value: jsonText(waiting)}),
+		paid:     paid,
 	}, nil
 }
 
@@ -310,7 +317,17 @@ func (s *Service) CancelMemoSale(ctx context.Context, item ledger.ItemID) error 
 		return cmp.Or[error](err, fault.New(fault.Invalid, "", "no sale of %s waits in your book", s.ItemName(item)))
 	}
 	o := sales[at].offer
-	if err := s.writeNotes(append(keepNotes(o, sales[at].Kept), note{Kind: book.WaitingSale, Subject: o.Event.ID.String()})...); err != nil {
+	paid, err := s.Book.PaymentsUnder(o.Event.ID)
+	if err != nil {
+		return err
+	}
+	ended := append(keepNotes(o, sales[at].Kept), note{Kind: book.WaitingSale, Subject: o.Event.ID.String()})
+	err = s.writeNotesAnd(ended, func(t *book.Tx) {
+		for _, p := range paid {
+			t.RemovePayment(p.ID)
+		}
+	})
+	if err != nil {
 		return err
 	}
 	s.post(ctx)
@@ -323,8 +340,8 @@ func (s *Service) withWaitingSales(all []book.Trade) ([]book.Trade, error) {
 	for _, sale := range sales {
 		t := sale.Trade
 		t.Item, t.Event, t.Note = sale.Item, sale.offer.Event.ID, words.Join("; ", t.Note, "memo goods: waits for the owner's invoice")
-		for i := range t.Payments {
-			t.Payments[i].At = cmp.Or(t.Payments[i].At, t.At)
+		if t.Payments, err = s.Book.PaymentsUnder(t.Event); err != nil {
+			return nil, err
 		}
 		all = append(all, t)
 	}
@@ -346,6 +363,7 @@ func (s *Service) waitingReleases(ctx context.Context, unasked bool) (plans []*P
 		p.say("Record the sale of", "Recorded the sale of")
 		p.body = &custodyv1.Release{Item: p.ref, Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: sale.Country}
 		p.change = change{Trade: &sale.Trade, Notes: []note{{Kind: book.WaitingSale, Subject: sale.offer.Event.ID.String()}}}
+		p.change.PaidUnder = sale.offer.Event.ID
 		p.waited = true
 		plans = append(plans, p)
 	}

@@ -55,7 +55,8 @@ type ShipmentPlan struct {
 	Warnings       []Warning // each must be accepted in CommitShipment
 
 	plans []*Plan
-	notes []note // written with the events, or alone
+	notes []note     // written with the events, or alone
+	paid  book.Trade // the payments of a waiting sale, under its memo's offer
 	// newNumber is the number of the shipment that the plan sends, if no other had it then.
 	newNumber string
 }
@@ -93,7 +94,12 @@ func (s *Service) CommitShipment(ctx context.Context, approval Approval, p *Ship
 		}
 	}
 	if len(p.plans) == 0 {
-		if err := s.writeNotes(p.notes...); err != nil {
+		err := s.writeNotesAnd(p.notes, func(t *book.Tx) {
+			for _, payment := range p.paid.Payments {
+				t.AddPayment(p.paid.Event, payment)
+			}
+		})
+		if err != nil {
 			return nil, err
 		}
 		s.post(ctx)
@@ -311,7 +317,7 @@ func (n namer) planLine(ctx context.Context, p *Plan, r LineRequest, o Sending, 
 	l = &ShipmentLine{Item: p.Item, Label: p.Line.Label, SenderStock: p.Line.Stock, State: LineOpen, HasPhoto: p.Line.HasPicture}
 	l.describe(n, &p.Line.Row, o.Part)
 	if o.Part != nil {
-		l.Part = format.Portion(o.Part)
+		l.Part = format.PortionOf(o.Part, p.Line.View.GetMatter())
 	}
 	l.Rate, l.Price = linePrice(r.Price, o.Part, &p.Line.Row)
 	if r.Price != "" && l.Price == "" {

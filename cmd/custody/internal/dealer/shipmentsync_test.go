@@ -168,3 +168,27 @@ func TestReceiverSeesAWithdrawal(t *testing.T) {
 	wantEqual(t, "later", buyer.look(id).Status(), "2 withdrawn")
 	wantEqual(t, "other computer", m.otherComputer(buyer).look(id).Status(), "2 withdrawn")
 }
+
+func TestPaymentsOfTwoComputersOnAWaitingSaleAddUp(t *testing.T) {
+	m, ctx := newMarket(t), t.Context()
+	owner, shop := m.trader("North Gems"), m.trader("Corner Shop")
+	id := owner.ship(MemoShipment, shop, m.stones(owner, 1, "100 USD")...)
+	item := shop.acceptAll(id).Lines[0].Item
+	sale := Sale{Customer: "A Customer", Price: "900 USD", Payments: []book.Payment{{Means: "cash", Amount: "100 USD"}}}
+	shop.carryOut(shop.PlanMemoSale(ctx, item, sale))
+	counter := m.otherComputer(shop)
+	pay := func(s *Service, amount string) {
+		must(s.Pay(ctx, PaymentRequest{Item: item, Payment: book.Payment{Means: "card", Amount: amount}}))
+	}
+	pay(shop, "200")
+	owner.carryOut(owner.PlanSettlement(ctx, owner.look(id).Proposed()))
+	wantEqual(t, "recorded sales", len(must(shop.fresh().TradesOf(item, book.Sales))), 1)
+	pay(counter, "50") // where the sale still waits
+
+	m.syncBooks(counter, shop, counter)
+	for _, s := range []*Service{shop, counter} {
+		sales := must(s.Sales(SalesQuery{})).Customers[0].Sales
+		wantEqual(t, "sales", len(sales), 1)
+		wantEqual(t, "unpaid", sales[0].Unpaid, "550 USD")
+	}
+}
