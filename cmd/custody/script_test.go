@@ -42,6 +42,7 @@ func TestMain(m *testing.M) { os.Exit(programtest.Run(m)) }
 //	                           closed: with local_reads: false, so that every caller
 //	                           sees its own trade only
 //	stopnetwork                ends the nodes as an operator does
+//	killnode NUMBER            ends one node without warning
 //	startnetwork [NUMBER...]   starts them again; waits until they are ready, unless some are named
 //	exits CODE PROGRAM ARG...  runs a program and demands its exit code
 //	succeeds PROGRAM ARG...    runs a program again and again until it exits with 0
@@ -86,7 +87,7 @@ func TestScripts(t *testing.T) {
 			"ports": scriptPorts, "ready": scriptReady, "network": scriptNetwork, "stopnetwork": scriptStopNetwork, "startnetwork": scriptStartNetwork,
 			"fillin": fillInRequest, "exits": scriptExits, "succeeds": scriptSucceeds, "get": scriptGet, "size": scriptSize, "stones": scriptStones,
 			"flip": scriptFlip, "drop": scriptDrop, "editfile": scriptEditFile, "cutlines": scriptCutLines, "copytree": scriptCopyTree, "expand": scriptExpand,
-			"pageshows": scriptPageShows, "utf16": scriptUTF16, "foundin": scriptFoundIn,
+			"pageshows": scriptPageShows, "utf16": scriptUTF16, "foundin": scriptFoundIn, "killnode": scriptKillNode,
 		},
 	})
 }
@@ -176,6 +177,12 @@ func scriptStopNetwork(ts *testscript.TestScript, _ bool, args []string) {
 	number, err := strconv.Atoi(args[0])
 	ts.Check(err)
 	ts.Check(net.Nodes()[number-1].Stop(ctx))
+}
+
+func scriptKillNode(ts *testscript.TestScript, _ bool, args []string) {
+	number, err := strconv.Atoi(args[0])
+	ts.Check(err)
+	ts.Value(networkKey{}).(*running).Nodes()[number-1].Kill()
 }
 
 func scriptStartNetwork(ts *testscript.TestScript, _ bool, args []string) {
