@@ -106,7 +106,7 @@ var promises = []promise{
 	{"a login that has ended is refused", "node/api.TestLogins",
 		Edit{"node/api/caller.go", "shown.claim.Check(time.Now()); err != nil", "shown.claim.Check(time.Now()); false"}},
 	{"a party does not read the log", "node/api.TestRivalsLearnNothing",
-		Edit{"node/access/table.go", "{Public, Self, Parties, Items},", "{Public, Self, Parties, Items, Log},"}},
+		Edit{"node/access/table.go", "{Public, Self, Parties, Items, Mail},", "{Public, Self, Parties, Items, Mail, Log},"}},
 	{"a party sends only its own events", "node/api.TestSignedByCaller",
 		Edit{"node/api/append.go", "if !c.takesPartIn(event.Event) {", "if !c.takesPartIn(event.Event) && false {"}},
 }

@@ -44,6 +44,7 @@ var (
 		"docs/dealer/import-jewelry.md",
 		"docs/dealer/ask-suppliers.md",
 		"docs/dealer/screening.md",
+		"docs/dealer/shipments.md",
 		"docs/dealer/keys.md", // last, because it revokes the shop's key
 	}
 )

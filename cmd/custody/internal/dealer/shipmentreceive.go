@@ -106,6 +106,7 @@ func (s *Service) planAnswer(ctx context.Context, sh *Shipment, a ShipmentAnswer
 		return nil, err
 	}
 	for i, line := range plans {
+		declined[i].Label = cmp.Or(declined[i].SenderStock, declined[i].Label)
 		line.say("Decline", "Declined", "from", sh.PartnerName)
 		line.body = &custodyv1.Decline{
 			Item: line.ref, Offer: declined[i].Offer[:], Reason: cmp.Or(a.Reason, custodyv1.DeclineReason_DECLINE_REASON_NOT_WANTED),
