@@ -158,7 +158,10 @@ func (n namer) addTerm(l *Line) {
 		l.Status = "here for repair; belongs to " + n.customer(l.ID)
 	case outside != nil:
 		l.State = Out
-		l.Status = fmt.Sprintf("out (%s) with a non-member in %s", words.Of(outside.Reason), telling.Country(outside.Country))
+		l.Status = fmt.Sprintf("out (%s) with %s in %s", words.Of(outside.Reason), n.addOutwork(l), telling.Country(outside.Country))
+		if !l.Due.IsZero() {
+			l.Status += " until " + n.deadline(l.Due)
+		}
 	case !n.holds(v):
 		l.State, l.With = Out, partyOf(v.Custody.GetParty())
 		l.Status = cmp.Or(modes[term.GetMode()], "out") + " with " + n.party(l.With)

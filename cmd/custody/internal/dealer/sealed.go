@@ -81,3 +81,9 @@ func (s *Service) sealedDuplicates(ctx context.Context, r Registration) ([]Dupli
 	}
 	return nil, nil
 }
+
+// IsDiscreet reports whether the book has a description of an item that the ledger does not show.
+func (s *Service) IsDiscreet(item ledger.ItemID) (bool, error) {
+	sealed, err := s.Book.Note(book.Sealed, item.String())
+	return sealed != "", err
+}

@@ -25,6 +25,7 @@ type Sale struct {
 	Day               time.Time      // for the book, as ParseDay returns it; zero for now
 	Country           string         // ISO 3166-1; empty for the shop's own
 	Count             uint32         // how many of several equal pieces go; 0 for all
+	Due               time.Time      // when goods that are not sold should be back; for the book
 }
 
 func (s Sale) hasDetails() bool {
@@ -64,6 +65,10 @@ func (s *Service) PlanRelease(ctx context.Context, t Target, reason custodyv1.Ou
 			return nil, fault.New(fault.Invalid, "", "price, date, invoice, address, note and payments are kept for sales only; leave them out")
 		}
 		p.say("Release", "Released", "to", words.OneLine(to.Customer), "in", telling.Country(to.Country), "("+words.Of(reason)+")")
+		p.change.Notes = append(p.change.Notes, outwork{to.Customer, to.Due}.note(t.Item))
+		if !to.Due.IsZero() && to.Due.Before(s.Now()) {
+			return nil, fault.New(DueTooEarly, "until", "the goods would be due back by %s, which is in the past", day(to.Due))
+		}
 	} else if err := s.addSale(p, to); err != nil {
 		return nil, err
 	}

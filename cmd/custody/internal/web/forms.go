@@ -125,8 +125,9 @@ var forms = []*form{
 		Note: "You sign that the goods are with you."},
 	{Name: "void", Title: "Undo registering", Button: "Continue", plan: planVoid, scope: itemSeen},
 	{Name: "take-back", Title: "Take back", Button: "Sign", plan: planTakeBack, scope: anItem,
-		Note:   "It comes back into your stock, with its history. The sale stays on record.",
-		Fields: []field{{Name: "identity", Label: "How you know that it is the same", Choices: words.All[custodyv1.Identity](), Wide: true}}},
+		Note: "It comes back into your stock, with its history. The sale stays on record.",
+		Fields: []field{{Name: "identity", Label: "How you know that it is the same", Choices: words.All[custodyv1.Identity](), Wide: true},
+			{Name: "mass", Label: "Weight now, if you have weighed it", Example: "4.30g", Wide: true}}},
 	{Name: "missing", Title: "Report lost or stolen", Button: "Sign", plan: planIncident, scope: anItem,
 		Note: "Whoever scans its QR code is warned, until you report it found.", Fields: incidentFields("", "lost", "stolen")},
 	{Name: "found", Title: "Report found", Button: "Sign", plan: planIncident, scope: anItem,
@@ -149,14 +150,6 @@ var forms = []*form{
 			{Name: "ask-again", Label: "Ask again what you answered for the last such list", Choices: []string{"false", "true"}, Wide: true},
 		}},
 
-	{Name: "assemble", Title: "Make a piece", Button: "Continue", plan: planPiece, scope: itemSeen,
-		Note: "Each part keeps its origin in the piece. Name, number, price and photo stay in your own book.",
-		Fields: []field{
-			{Name: "parts", Label: "Other parts from your stock, by number", Example: "D-102, M-1", Wide: true},
-			{Name: "add", Label: "Metal that is not in your stock", Example: "gold 18k 4.2g; platinum 950 1g", Wide: true},
-			{Name: "country", Label: "Made in", Example: "Belgium", Wide: true},
-			ownName, number, price, photo,
-		}},
 	{Name: "document", Title: "Add a document", Button: "Sign", plan: planDocument, scope: anItem,
 		Note: "The ledger keeps what you enter here for good, with a fingerprint of the file. The file stays in your own book; a laboratory report goes on to your buyer.",
 		Fields: []field{
@@ -227,7 +220,7 @@ func tradeForm(kind paper.Kind, title string) *form {
 
 // formNamed gives nil for an unknown name.
 func formNamed(name string) *form {
-	all := slices.Concat(forms, supplierForms, screeningForms, shipmentForms, backupForms)
+	all := slices.Concat(forms, supplierForms, screeningForms, shipmentForms, backupForms, benchForms, correctionForms, []*form{jewelryForm})
 	if at := slices.IndexFunc(all, func(f *form) bool { return f.Name == name }); at >= 0 {
 		return all[at]
 	}

@@ -170,6 +170,8 @@ func actionsFor(l *dealer.Line) (fitting []*form) {
 		names = "withdraw"
 	case (l.View.GetLost() || l.View.GetStolen()) && (l.State != dealer.Gone || outside != nil):
 		names = "found"
+	case l.State == dealer.InRepair:
+		names = "hand-back"
 	case l.Repair: // a customer's piece is neither sold nor returned to a dealer
 	case l.State == dealer.Borrowed:
 		names = "return"
@@ -185,7 +187,7 @@ func actionsFor(l *dealer.Line) (fitting []*form) {
 	case l.State == dealer.Out:
 		names = "take-back sell"
 	case outside != nil:
-		names = "certificate pay take-back missing"
+		names = "certificate pay repair take-back missing"
 	}
 	for name := range strings.FieldsSeq(names) {
 		fitting = append(fitting, formNamed(name))

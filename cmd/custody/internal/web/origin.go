@@ -12,8 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
-	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -21,40 +19,6 @@ var (
 	permanent = dealer.Warning{Code: dealer.Irreversible, Message: "The ledger keeps this for good.", Routine: true}
 	notSealed = dealer.Warning{Code: dealer.PartlyExposed, Message: "This cannot be kept discreet: every association can read its descriptions and numbers."}
 )
-
-func planPiece(t *task, item dealer.Target) (*dealer.Plan, error) {
-	if err := t.shop.Sync(t.ctx); err != nil { // parts are looked up in the book
-		return nil, err
-	}
-	r := dealer.Transformation{
-		Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{item.Item},
-		Add: splitList(t.Values["add"], ";"), Country: t.Values["country"], Label: t.label(),
-	}
-	parts := []string{t.Line.Title()}
-	for _, name := range splitList(t.Values["parts"], ",;") {
-		id, err := t.shop.ResolveItem(t.ctx, name, dealer.InStock)
-		if err != nil {
-			return nil, fault.At("parts", err)
-		}
-		line, err := t.shop.Item(id)
-		if err != nil {
-			return nil, fault.At("parts", err)
-		}
-		if !slices.Contains(r.Items, id) {
-			r.Items = append(r.Items, id)
-			parts = append(parts, line.Title())
-		}
-	}
-	plan, err := t.shop.PlanTransform(t.ctx, r)
-	if err != nil {
-		return nil, err
-	}
-	of := telling.List(append(parts, r.Add...), "and")
-	plan.Question = "Make one piece of " + of + "?"
-	plan.Text = "Made one piece of " + of + "."
-	plan.Warnings = append(plan.Warnings, permanent)
-	return plan, nil
-}
 
 func splitList(text, separators string) (parts []string) {
 	for part := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(separators, r) }) {

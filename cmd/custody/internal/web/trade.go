@@ -91,7 +91,9 @@ func planVoid(t *task, item dealer.Target) (*dealer.Plan, error) {
 
 func planTakeBack(t *task, item dealer.Target) (*dealer.Plan, error) {
 	copy(item.Item[:], t.Line.View.GetWithin()) // a set stone comes back in its piece
-	return t.shop.PlanTakeBack(t.ctx, item, dealer.TakingIn{Identity: parsed(t, "identity", words.Parse[custodyv1.Identity])})
+	return t.shop.PlanTakeBack(t.ctx, item, dealer.TakingIn{
+		Identity: parsed(t, "identity", words.Parse[custodyv1.Identity]), Mass: parsed(t, "mass", stocklist.Weighed),
+	})
 }
 
 func planIncident(t *task, item dealer.Target) (*dealer.Plan, error) {
@@ -101,7 +103,11 @@ func planIncident(t *task, item dealer.Target) (*dealer.Plan, error) {
 func planRegistration(t *task, _ dealer.Target) (*dealer.Plan, error) {
 	fields := stocklist.Fields{"acquired": "trade-in"} // unless the form asks
 	maps.Copy(fields, t.Values)
-	r, err := dealer.ParseRegistration(fields)
+	return t.planGoods(dealer.ParseRegistration(fields))
+}
+
+// planGoods adds the form's label and purchase to parsed goods, and plans their registration.
+func (t *task) planGoods(r dealer.Registration, err error) (*dealer.Plan, error) {
 	r.Label = t.label()
 	r.Purchase = dealer.Purchase{Supplier: t.Values["supplier"], Invoice: t.Values["invoice"], Cost: parsed(t, "cost", dealer.ParsePrice)}
 	r.Discreet = t.account.Discreet

@@ -1,0 +1,165 @@
+package web
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+var (
+	stockParts  = field{Name: "parts", Label: "Other parts from your stock, by number", Example: "D-102, M-1", Wide: true}
+	parcelParts = field{Name: "take", Label: "Stones or metal out of a parcel", Example: "MEL=12; G-1=4g", Wide: true}
+	addedMetal  = field{Name: "add", Label: "Metal that is not in your stock", Example: "gold 18k 4.2g; platinum 950 1g", Wide: true}
+)
+
+var benchForms = []*form{
+	{Name: "assemble", Title: "Make a piece", Button: "Continue", plan: planWork(custodyv1.Process_PROCESS_ASSEMBLE), scope: itemSeen,
+		Note: "Each part keeps its origin in the piece. Name, number, price and photo stay in your own book.",
+		Fields: []field{
+			stockParts, parcelParts, addedMetal, {Name: "country", Label: "Made in", Example: "Belgium", Wide: true}, ownName, number, price, photo,
+		}},
+	{Name: "rework", Title: "Add to the piece", Button: "Continue", plan: planWork(custodyv1.Process_PROCESS_REWORK), scope: itemSeen,
+		Note: "For a replaced stone, or metal that sizing or a repair has added.", Fields: []field{stockParts, parcelParts, addedMetal}},
+	{Name: "take", Title: "Take some out", Button: "Continue", plan: planTake, scope: itemSeen,
+		Note: "The rest keeps its number, grades and share of price and cost.",
+		Fields: []field{
+			{Name: "take", Label: "How many, what weight, or both", Example: "12, 5g or 0.24ct/12", Required: true, Wide: true},
+			{Name: "part-stock", Label: "Stock number for what you take out", Wide: true},
+		}},
+	{Name: "to-setter", Title: "Give to a setter", Button: "Continue", plan: planOutwork, scope: itemSeen,
+		Note: "For a setter or workshop that is no member. It stays yours. Name and day stay in your own book.",
+		Fields: []field{
+			{Name: "to", Label: "Setter or workshop", Required: true, Wide: true}, {Name: "until", Label: "Due back", Type: "date"},
+			{Name: "country", Label: "Country, if it goes abroad"},
+		}},
+	{Name: "repair", Title: "Take in for repair", Button: "Sign", plan: planRepair(false), scope: anItem, Note: "It stays your customer's."},
+	{Name: "hand-back", Title: "Hand back", Button: "Sign", plan: planRepair(true), scope: anItem, Note: "You sign that your customer has it again."},
+}
+
+// planWork plans making a piece of parts, or adding parts to one.
+func planWork(process custodyv1.Process) planner {
+	return func(t *task, item dealer.Target) (*dealer.Plan, error) {
+		if err := t.shop.Sync(t.ctx); err != nil { // parts are looked up in the book
+			return nil, err
+		}
+		r := dealer.Transformation{
+			Process: process, Items: []ledger.ItemID{item.Item}, Take: map[ledger.ItemID]*custodyv1.Portion{},
+			Add: splitList(t.Values["add"], ";"), Country: t.Values["country"], Label: t.label(),
+		}
+		parts, err := t.addParts(&r)
+		if err != nil {
+			return nil, err
+		}
+		parts = append(parts, r.Add...)
+		if process == custodyv1.Process_PROCESS_REWORK && len(parts) == 1 {
+			return nil, fault.New(fault.Missing, "add", "say what was added")
+		}
+		plan, err := t.shop.PlanTransform(t.ctx, r)
+		if err != nil {
+			return nil, err
+		}
+		what := "one piece of " + telling.List(parts, "and")
+		plan.Question, plan.Text = "Make "+what+"?", "Made "+what+"."
+		if process == custodyv1.Process_PROCESS_REWORK {
+			what = telling.List(parts[1:], "and") + " to " + parts[0]
+			plan.Question, plan.Text = "Add "+what+"?", "Added "+what+"."
+		}
+		plan.Warnings = append(plan.Warnings, permanent)
+		return plan, nil
+	}
+}
+
+// addParts adds the form's stock numbers to a request, and names each of its items.
+func (t *task) addParts(r *dealer.Transformation) (names []string, err error) {
+	taken := map[ledger.ItemID]string{}
+	add := func(name string) (ledger.ItemID, error) {
+		id, err := t.shop.ResolveItem(t.ctx, strings.TrimSpace(name), dealer.InStock)
+		if err == nil && !slices.Contains(r.Items, id) {
+			r.Items = append(r.Items, id)
+		}
+		return id, err
+	}
+	for _, name := range splitList(t.Values["parts"], ",;") {
+		if _, err := add(name); err != nil {
+			return nil, fault.At("parts", err)
+		}
+	}
+	for _, text := range splitList(t.Values["take"], ";") {
+		name, part, ok := strings.Cut(text, "=")
+		if !ok {
+			return nil, fault.New(fault.Invalid, "take", "%.40q: expected a stock number and how much, such as MEL=12", text)
+		}
+		id, err := add(name)
+		if err != nil {
+			return nil, fault.At("take", err)
+		}
+		if taken[id] != "" {
+			return nil, fault.New(fault.Invalid, "take", "%.40q is named twice; add the parts up", name)
+		}
+		taken[id] = strings.TrimSpace(part)
+		if r.Take[id], err = dealer.ParseTake(taken[id]); err != nil {
+			return nil, fault.At("take", err)
+		}
+	}
+	for _, id := range r.Items {
+		line, err := t.shop.Item(id)
+		if err != nil {
+			return nil, fault.At("parts", err)
+		}
+		names = append(names, words.Join(" out of ", taken[id], line.Title()))
+	}
+	return names, nil
+}
+
+func planTake(t *task, item dealer.Target) (*dealer.Plan, error) {
+	part := parsed(t, "take", dealer.ParseTake)
+	if t.invalid != nil {
+		return nil, t.invalid
+	}
+	plan, err := t.shop.PlanTake(t.ctx, item.Item, part, dealer.Label{Stock: t.Values["part-stock"]})
+	if err == nil {
+		plan.Warnings = append(plan.Warnings, permanent)
+	}
+	return plan, err
+}
+
+func planOutwork(t *task, item dealer.Target) (*dealer.Plan, error) {
+	to := dealer.Sale{Customer: t.Values["to"], Country: parsed(t, "country", stocklist.CountryCode), Due: parsed(t, "until", endOfDay)}
+	return t.shop.PlanRelease(t.ctx, item, custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE, to)
+}
+
+func planRepair(handBack bool) planner {
+	return func(t *task, item dealer.Target) (*dealer.Plan, error) {
+		return t.shop.PlanRepair(t.ctx, item, dealer.Repair{HandBack: handBack})
+	}
+}
+
+// BenchWork lists the forms that change the goods.
+func (p *itemPage) BenchWork() (fitting []*form) {
+	m := p.View.GetMatter()
+	isPiece := m.GetForm() == custodyv1.Form_FORM_PIECE
+	for _, choice := range []struct {
+		name string
+		fits bool
+	}{
+		{"assemble", p.MayWork()},
+		{"rework", isPiece && m.Count <= 1 && (p.MayWork() || p.State == dealer.InRepair)},
+		{"take", p.MayWork() && (m.GetCount() > 1 || m.GetForm() == custodyv1.Form_FORM_BULK || m.GetMaterial() == custodyv1.Material_MATERIAL_METAL)},
+		{"to-setter", p.State == dealer.InStock},
+		{"reweigh", p.State == dealer.InStock && m.GetMicrograms() > 0},
+		{"correct", p.State == dealer.InStock && telling.IsStone(m.GetMaterial())},
+		{"downgrade", p.State == dealer.InStock && (isPiece || telling.IsStone(m.GetMaterial()))},
+	} {
+		if choice.fits {
+			fitting = append(fitting, formNamed(choice.name))
+		}
+	}
+	return fitting
+}

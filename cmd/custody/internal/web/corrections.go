@@ -1,0 +1,88 @@
+package web
+
+import (
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+const oldValuesStay = "Buyers see the old and the new values."
+
+var correctionForms = []*form{
+	{Name: "correct", Title: "Correct grades or origin", Button: "Continue", plan: planCorrection, scope: itemSeen,
+		Note: "Fill in only what was wrong. Only the business that first recorded the stone can correct it. " + oldValuesStay,
+		Fields: []field{
+			{Name: "shape", Label: "Shape"}, {Name: "cut", Label: "Cut"}, {Name: "colour", Label: "Colour"}, {Name: "clarity", Label: "Clarity"},
+			{Name: "origin", Label: "Mined in: more possible countries, or unknown", Example: "Botswana/Canada", Wide: true},
+		}},
+	{Name: "downgrade", Title: "Not natural, or treated", Button: "Continue", plan: planDowngrade, scope: itemSeen, Note: oldValuesStay,
+		Fields: []field{
+			{Name: "nature", Label: "It is really", Choices: []string{"", "laboratory-grown", "cultured", "imitation", "composite"}},
+			{Name: "treatments", Label: "Or it was", Example: "heated"},
+			{Name: "line", Label: "Of a piece: the number of the part", Type: "number", Wide: true},
+		}},
+	{Name: "reweigh", Title: "Weigh again", Button: "Sign", plan: planReweigh, scope: itemSeen,
+		Note:   "For the small differences between scales.",
+		Fields: []field{{Name: "mass", Label: "Weight now", Example: "1.01ct or 4.2g", Required: true}}},
+}
+
+func planCorrection(t *task, item dealer.Target) (*dealer.Plan, error) {
+	c := dealer.Correction{Reason: custodyv1.CorrectReason_CORRECT_REASON_INCORRECT_DATA}
+	var changed []string
+	for _, name := range []string{"shape", "cut", "colour", "clarity"} {
+		if value := t.Values[name]; value != "" {
+			changed = append(changed, name+"="+strings.Join(strings.Fields(value), "_"))
+		}
+	}
+	if len(changed) > 0 { // a correction replaces the whole description
+		typed, err := stocklist.ParseGoods(strings.Join(changed, " "))
+		if err != nil {
+			return nil, err
+		}
+		description := &custodyv1.Description{}
+		proto.Merge(description, t.Line.Goods.GetDescription())
+		proto.Merge(description, typed.Description)
+		c.Is = stocklist.FormatGoods(description, nil)
+	}
+	if origin := t.Values["origin"]; origin != "" {
+		if len(t.Line.Goods.GetOrigin()) != 1 {
+			return nil, fault.New(fault.Invalid, "origin", "these goods have several origins; call your association")
+		}
+		c.Origins = []string{"1=" + origin}
+		changed = append(changed, "origin="+origin)
+	}
+	if len(changed) == 0 {
+		return nil, fault.New(fault.Missing, "", "fill in what was wrong")
+	}
+	plan, err := t.shop.PlanCorrection(t.ctx, item, c)
+	if err != nil {
+		return nil, err
+	}
+	plan.Question = "Correct " + t.Line.Title() + " to " + strings.NewReplacer("=", " ", "_", " ").Replace(strings.Join(changed, ", ")) + "?"
+	plan.Warnings = append(plan.Warnings, permanent)
+	if sealed, err := t.shop.IsDiscreet(item.Item); sealed && c.Is != "" || err != nil {
+		plan.Warnings = append(plan.Warnings, notSealed)
+	}
+	return plan, nil
+}
+
+func planDowngrade(t *task, item dealer.Target) (*dealer.Plan, error) {
+	nature := func(text string) (custodyv1.Nature, error) {
+		return words.Parse[custodyv1.Nature](strings.Replace(text, "laboratory-", "lab-", 1))
+	}
+	d := dealer.Downgrade{Line: parsed(t, "line", dealer.ParseCount), Nature: parsed(t, "nature", nature), Treatments: parsed(t, "treatments", stocklist.Treatments)}
+	if t.invalid != nil {
+		return nil, t.invalid
+	}
+	return t.shop.PlanDowngrade(t.ctx, item, d)
+}
+
+func planReweigh(t *task, item dealer.Target) (*dealer.Plan, error) {
+	return t.shop.PlanReweigh(t.ctx, item, dealer.Weighing{Mass: parsed(t, "mass", stocklist.Weighed)})
+}

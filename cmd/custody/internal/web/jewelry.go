@@ -1,0 +1,70 @@
+package web
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+)
+
+var jewelryForm = &form{
+	Name: "add-piece", Title: "Add jewelry", Button: "Continue", plan: planJewelry,
+	Note: "Leave out what you do not know. " + keptForGood,
+	Fields: []field{
+		ownName,
+		{Name: "metal", Label: "Metal", Example: "gold 14k 3.9g", Required: true},
+		{Name: "mass", Label: "Total weight", Example: "4.1g"},
+		{Name: "stones", Label: "Stones, if it has any", Example: "diamond or sapphire"},
+		{Name: "nature", Label: "Natural or grown", Choices: []string{"", "unknown", "natural", "laboratory-grown", "cultured", "imitation"}},
+		{Name: "pieces", Label: "How many stones", Type: "number"},
+		{Name: "carat", Label: "Their carats in all", Example: "0.75"},
+		{Name: "bill-incomplete", Label: "It has other parts too", Choices: []string{"false", "true"}, Wide: true},
+		acquired,
+		{Name: "earlier", Label: "Of a trade-in: the link on its certificate", Wide: true},
+		number, price, photo, supplier, cost, invoice,
+	},
+}
+
+func planJewelry(t *task, _ dealer.Target) (*dealer.Plan, error) {
+	word := func(key, value string) string { return words.After(key+"=", strings.Join(strings.Fields(value), "")) }
+	bill := []string{t.Values["metal"]}
+	if _, err := stocklist.ParseBill("metal", bill); err != nil {
+		return nil, err
+	}
+	switch stones := strings.ToLower(t.Values["stones"]); {
+	case stones == "" && t.Values["nature"]+t.Values["pieces"]+t.Values["carat"] != "":
+		return nil, fault.New(fault.Missing, "stones", "say which stones these are")
+	case stones != "" && t.Values["nature"] == "":
+		return nil, fault.New(fault.Missing, "nature", "say whether they are natural, or choose unknown")
+	case stones != "":
+		material := "material=gem species=" + strings.Join(strings.Fields(stones), "_")
+		if kind := strings.TrimSuffix(stones, "s"); kind == "diamond" || kind == "pearl" {
+			material = "material=" + kind
+		}
+		carats := strings.TrimSuffix(t.Values["carat"], "ct")
+		if carats != "" {
+			carats += "ct"
+		}
+		line := words.Join(" ", material, word("nature", t.Values["nature"]), word("count", cmp.Or(t.Values["pieces"], "unknown")), word("mass", carats))
+		if material != "material=pearl" {
+			line += " stage=polished"
+		}
+		if _, err := stocklist.ParseBill("stones", []string{line}); err != nil {
+			return nil, err
+		}
+		bill = append(bill, line)
+	}
+	parsed(t, "mass", stocklist.Weighed)
+	r, err := dealer.ParseRegistration(stocklist.Fields{
+		"is": words.Join(" ", "form=piece", word("mass", t.Values["mass"])), "acquired": t.Values["acquired"],
+		"earlier": t.Values["earlier"], "bill-incomplete": t.Values["bill-incomplete"],
+	}, bill...)
+	plan, err := t.planGoods(r, err)
+	if err == nil {
+		plan.Warnings = append(plan.Warnings, permanent)
+	}
+	return plan, err
+}

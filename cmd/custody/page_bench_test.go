@@ -1,0 +1,66 @@
+package main
+
+import (
+	"net/url"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+)
+
+// TestBenchWorkOnThePage makes, lends, repairs and corrects made-up goods by forms alone.
+func TestBenchWorkOnThePage(t *testing.T) {
+	t.Parallel()
+	shop := newPageDealer(t, pageLedgerOnVersion3(t), 0, "Corner Shop")
+	shop.registers("MEL", "--carat 4 --pieces 200 --nature natural --shape round --colour G --clarity VS2 --origin BW")
+	shop.registers("D-1", "--carat 1 --nature natural --shape oval --colour F --clarity VS1 --origin BW")
+	shop.registers("D-2", "--carat 0.5 --nature natural --shape pear --colour F --clarity VS1 --origin BW")
+	shop.open("--passphrase-file=passphrase")
+	question := regexp.MustCompile(`action="(job/\w+)">\s*<input type="hidden" name="question" value="(\w+)"`)
+	submit := func(form, stock string, values ...string) string {
+		t.Helper()
+		fields := url.Values{}
+		for _, pair := range values {
+			name, value, _ := strings.Cut(pair, "=")
+			fields.Set(name, value)
+		}
+		if stock != "" {
+			fields.Set("item", shop.id(stock))
+		}
+		_, page := shop.post("do/"+form, fields.Encode())
+		if asked := question.FindStringSubmatch(page); asked != nil {
+			_, page = shop.post(asked[1], "choice=yes&question="+asked[2])
+		}
+		return page
+	}
+
+	wantText(t, submit("take", "MEL", "take=200"), "has 200: expected fewer")
+	wantText(t, submit("take", "MEL", "take=0.2ct/10"), "Took 10 stones of 0.20 ct")
+	wantText(t, submit("assemble", "D-1", "take=MEL 12"), "such as MEL=12")
+	wantText(t, submit("assemble", "D-1", "take=MEL=12", "add=gold 18k 4g", "stock=R-1"), "Made one piece of D-1", "12 out of MEL")
+	wantText(t, shop.says("list"), "178 round diamonds 3.56 ct G VS2")
+
+	wantText(t, submit("to-setter", "R-1", "to=Example Setter", "until=2020-01-01"), "in the past")
+	due := time.Now().AddDate(0, 0, 7)
+	submit("to-setter", "R-1", "to=Example Setter", "until="+due.Format(time.DateOnly))
+	wantText(t, shop.says("inbox"), "with Example Setter in Belgium until "+due.Format("2 January 2006"))
+	wantText(t, submit("take-back", "R-1", "identity=stated", "mass=4.235g"), "back into your stock")
+
+	shop.says("sell R-1 --yes")
+	wantText(t, submit("repair", "R-1"), "for repair")
+	wantText(t, submit("rework", "R-1"), "Say what was added")
+	wantText(t, submit("rework", "R-1", "add=gold 18k 0.2g"), "Added gold 18k 0.2g to R-1")
+	wantText(t, submit("hand-back", "R-1"), "Handed R-1")
+
+	// A correction of one grade keeps the others.
+	wantText(t, submit("correct", "D-2", "colour=G", "origin=Botswana/Canada"), ">Done<")
+	wantText(t, submit("downgrade", "D-2", "nature=laboratory-grown"), ">Done<")
+	wantText(t, submit("reweigh", "D-2", "mass=0.501ct"), ">Done<")
+	wantText(t, shop.says("list"), "laboratory-grown", "0.501 ct G VS1")
+
+	ring := []string{"name=old ring", "metal=gold 14k", "stones=Sapphire", "acquired=trade-in", "stock=T-1", "earlier=" + shop.id("R-1")}
+	wantText(t, submit("add-piece", "", ring...), "or choose unknown")
+	wantText(t, submit("add-piece", "", append(ring, "nature=unknown")...), ">Done<", "sapphire")
+	wantText(t, submit("add-piece", "", "metal=gold 14k 3.9g", "mass=4.05g", "stones=diamonds", "nature=laboratory-grown", "pieces=19", "carat=0.75",
+		"acquired=stock-before-joining"), ">Done<", "19 laboratory-grown diamonds 0.75 ct")
+}
