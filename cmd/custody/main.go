@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/inconshreveable/mousetrap"
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
@@ -36,6 +37,8 @@ func main() {
 			Env:    os.Getenv,
 		},
 	}
+	cobra.MousetrapHelpText = "" // a double-click on Windows opens the page
+	a.Launched = mousetrap.StartedByExplorer()
 	program, _ := os.Executable()
 	a.AgentCommand = []string{cmp.Or(program, os.Args[0]), "agent"}
 	code := a.Run(ctx, os.Args[1:], commands(a)...)

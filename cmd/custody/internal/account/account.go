@@ -41,6 +41,8 @@ type Account struct {
 	Prompt keyfile.Prompt
 	// AgentCommand runs ServeAgent. Without it no agent is started.
 	AgentCommand []string
+	// Holder, if set, keeps the key open when no agent starts. Forks share it.
+	Holder *KeyHolder
 	// OnWarning, if set, receives problems that do not stop the work.
 	OnWarning func(error)
 	// OnUnlock, if set, is called when an agent has taken the key.

@@ -132,6 +132,9 @@ func (as Agents) Lock() (count int) {
 
 // lock also removes the socket, which ends an agent that does not answer now.
 func lock(socket string) bool {
+	if strings.HasSuffix(socket, heldSuffix) {
+		return os.Remove(socket) == nil
+	}
 	defer os.Remove(socket)
 	c, err := dial(socket)
 	if err != nil {

@@ -73,6 +73,9 @@ func (a *Account) OpenKeyWith(prompt keyfile.Prompt) (keyfile.Key, error) {
 	if a.useAgent(file) {
 		return *a.key.open, nil
 	}
+	if key, ok := a.Holder.open(file.Public); ok {
+		return key, nil
+	}
 	key, err := a.decrypt(prompt)
 	if err != nil {
 		return key, err
@@ -139,7 +142,11 @@ func (a *Account) KeepOpen(key keyfile.Key) {
 		return
 	}
 	until := a.Now().Add(AgentLifetime)
-	if err := a.Agents().Start(a.AgentCommand, key, a.KeyPath, until); err != nil {
+	err := a.Agents().Start(a.AgentCommand, key, a.KeyPath, until)
+	if err != nil && a.Holder != nil {
+		err = a.Holder.hold(a.Agents(), key, a.KeyPath, until)
+	}
+	if err != nil {
 		a.Warn(fmt.Errorf("your key cannot be kept open, so the next command will ask again: %w", err))
 		return
 	}

@@ -31,6 +31,9 @@ type App struct {
 	Output string // --output
 	IDs    bool   // --ids
 
+	// Launched says that the window closes with the program, as it does after a double-click.
+	Launched bool
+
 	// AfterOutput is what a command that did its work and printed it ends with all the
 	// same: it is not final in time, or the answer was an old one.
 	AfterOutput error
@@ -52,6 +55,9 @@ type App struct {
 
 // Run executes one command line of the commands and gives the exit code.
 func (a *App) Run(ctx context.Context, args []string, commands ...*cobra.Command) int {
+	if a.Launched && len(args) == 0 {
+		args = []string{"open"}
+	}
 	a.ctx = ctx
 	a.args = args
 	a.OnWarning = a.Warn
@@ -74,6 +80,9 @@ func (a *App) Run(ctx context.Context, args []string, commands ...*cobra.Command
 		a.report(err)
 	}
 	a.backUp(err)
+	if err != nil && a.Launched && a.Interactive() {
+		_, _ = a.Ask("Press Enter to close this window", "")
+	}
 	return ExitCode(err)
 }
 

@@ -31,12 +31,21 @@ type Computer struct {
 
 // AdmitComputer adds the key in the answer file of an invited computer.
 func AdmitComputer(ctx context.Context, a *account.Account, path string) (*Computer, error) {
+	file, err := loadSealed(path)
+	if err != nil {
+		return nil, err
+	}
+	return AdmitComputerFrom(ctx, a, file)
+}
+
+// AdmitComputerFrom is AdmitComputer for a file that has been read.
+func AdmitComputerFrom(ctx context.Context, a *account.Account, file SealedFile) (*Computer, error) {
 	s, err := openShop(a)
 	if err != nil {
 		return nil, err
 	}
 	defer s.Book.Close()
-	e, record, answer, err := findInvitedComputer(a, path)
+	e, record, answer, err := findInvitedComputer(a, file)
 	if err != nil {
 		return nil, err
 	}
@@ -49,7 +58,7 @@ func AdmitComputer(ctx context.Context, a *account.Account, path string) (*Compu
 	added, err := sign.ParsePublicKey(body.GetKey())
 	if err != nil || ledger.Scopes(body.Scopes) != e.Scopes || event.Party != s.Book.Party || event.Ledger != s.Book.Ledger {
 		return nil, fault.New(ExceedsInvitation, "",
-			"%s asks for more than the invitation allows, so nothing was signed; make a new invitation", path)
+			"%s asks for more than the invitation allows, so nothing was signed; make a new invitation", file.Name)
 	}
 	key, err := a.OpenKey()
 	if err != nil {
@@ -66,7 +75,7 @@ func AdmitComputer(ctx context.Context, a *account.Account, path string) (*Compu
 }
 
 // findInvitedComputer finds the open invitation whose code opens an answer, and the file that it is stored in.
-func findInvitedComputer(a *account.Account, path string) (e invitedComputer, record string, answer []byte, err error) {
+func findInvitedComputer(a *account.Account, file SealedFile) (e invitedComputer, record string, answer []byte, err error) {
 	folder, err := a.Home()
 	if err != nil {
 		return e, "", nil, err
@@ -77,11 +86,11 @@ func findInvitedComputer(a *account.Account, path string) (e invitedComputer, re
 		if content, err := os.ReadFile(record); err != nil || json.Unmarshal(content, &e) != nil || a.Now().After(e.Expires) {
 			continue
 		}
-		if err := readSealed(path, e.Code, &answer); !errors.Is(err, errWrongCode) {
+		if err := file.open(e.Code, &answer); !errors.Is(err, errWrongCode) {
 			return e, record, answer, err
 		}
 	}
-	return e, "", nil, fault.New(ComputerNotInvited, "", "%s answers no open invitation of this computer, each of which counts once", path)
+	return e, "", nil, fault.New(ComputerNotInvited, "", "%s answers no open invitation of this computer, each of which counts once", file.Name)
 }
 
 // Computers returns the keys of the business, without the recovery key.

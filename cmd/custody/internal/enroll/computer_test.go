@@ -1,6 +1,7 @@
 package enroll
 
 import (
+	"os"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -20,9 +21,9 @@ func TestSecondComputer(t *testing.T) {
 	answer := must(JoinComputer(second, ComputerJoinRequest{File: path, Code: code, Key: testKeyOptions})).AnswerFile
 
 	var edited computerInvitation
-	noError(t, readSealed(path, code, &edited))
+	noError(t, must(loadSealed(path)).open(code, &edited))
 	edited.Scopes = ledger.ScopesAll
-	noError(t, writeSealed(path, code, must(edited.answer(second, must(second.OpenKey())))))
+	noError(t, os.WriteFile(path, must(seal(code, must(edited.answer(second, must(second.OpenKey()))))), 0o600))
 	_, err = AdmitComputer(ctx, first, path)
 	wantCode(t, err, ExceedsInvitation)
 

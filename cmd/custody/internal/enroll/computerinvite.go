@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 const computerInvitationValid = 7 * 24 * time.Hour
@@ -53,31 +54,54 @@ type ComputerInviteRequest struct {
 
 // InviteComputer writes an invitation with a copy of the private book, and returns the words that open it.
 func InviteComputer(a *account.Account, r ComputerInviteRequest) (code string, err error) {
-	scopes, _ := ledger.ParseScopes(r.May)
-	if scopes = cmp.Or(rights[r.May], scopes); scopes == 0 {
-		return "", fault.New(fault.Invalid, "may", "%q: expected clerk, counter, all, or some of %s", r.May, ledger.ScopesAll)
-	}
 	if err := account.MustBeNew(r.File); err != nil {
 		return "", err
 	}
-	e := invitedComputer{Name: words.OneLine(r.Name), Scopes: scopes, Expires: a.Now().Add(computerInvitationValid)}
-	folder, err := a.Home()
+	code, content, err := NewComputerInvitation(a, r.Name, r.May)
 	if err != nil {
 		return "", err
+	}
+	return code, keyfile.Write(r.File, content, 0o600)
+}
+
+// NewComputerInvitation is like InviteComputer, but returns the file's content.
+func NewComputerInvitation(a *account.Account, name, may string) (code string, content []byte, err error) {
+	scopes, _ := ledger.ParseScopes(may)
+	if scopes = cmp.Or(rights[may], scopes); scopes == 0 {
+		return "", nil, fault.New(fault.Invalid, "may", "%q: expected clerk, counter, all, or some of %s", may, ledger.ScopesAll)
+	}
+	e := invitedComputer{Name: words.OneLine(name), Scopes: scopes, Expires: a.Now().Add(computerInvitationValid)}
+	folder, err := a.Home()
+	if err != nil {
+		return "", nil, err
 	}
 	i, err := newComputerInvitation(a, folder, e)
 	if err != nil {
-		return "", err
+		return "", nil, err
 	}
 	var random ledger.PartyID
 	if _, err := io.ReadFull(a.Random, random[:]); err != nil {
-		return "", err
+		return "", nil, err
 	}
 	e.Code = PartyWords(random)
 	if err := account.SaveRecord(invitedComputersDir(folder), e); err != nil {
-		return "", err
+		return "", nil, err
 	}
-	return e.Code, writeSealed(r.File, e.Code, i)
+	content, err = seal(e.Code, i)
+	return e.Code, content, err
+}
+
+// Rights returns the name of the computer's scopes: clerk, counter or all; or else their list.
+func (c Computer) Rights() string {
+	for name, scopes := range rights {
+		if scopes == c.Scopes {
+			return name
+		}
+	}
+	if c.Scopes == ledger.ScopesAll {
+		return "all"
+	}
+	return c.Scopes.String()
 }
 
 func newComputerInvitation(a *account.Account, folder string, e invitedComputer) (*computerInvitation, error) {

@@ -2,6 +2,7 @@ package enroll
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"os"
 
@@ -35,32 +36,78 @@ func JoinComputer(a *account.Account, r ComputerJoinRequest) (*ComputerJoined, e
 	if err != nil {
 		return nil, err
 	}
-	var i computerInvitation
-	if err := readSealed(r.File, r.Code, &i); err != nil {
-		return nil, err
-	}
-	if a.Now().After(i.Expires) {
-		return nil, fault.New(ComputerInvitationExpired, "", "this invitation has ended")
-	}
-	key, file, err := newKey(a, i.Party, i.Secret, r.Key)
+	file, err := loadSealed(r.File)
 	if err != nil {
 		return nil, err
 	}
-	answer, err := i.answer(a, key)
+	c, err := newComputer(a, file, r.Code, r.Key)
 	if err != nil {
 		return nil, err
 	}
 	answerFile := r.File + ".answer"
-	if err := writeSealed(answerFile, r.Code, answer); err != nil {
+	if err := keyfile.Write(answerFile, c.pending.Answer, 0o600); err != nil {
 		return nil, err
 	}
-	if err := i.install(a, folder, file); err != nil {
+	if err := c.install(a, folder, c.keyFile); err != nil {
 		return nil, errors.Join(err, os.Remove(answerFile))
 	}
-	a.KeepOpen(key)
+	a.KeepOpen(c.key)
 	chosen, _ := account.ChooseProfile(folder, "")
 	selected := chosen != nil && chosen.Name == a.Profile.Name
 	return &ComputerJoined{AnswerFile: answerFile, Profile: a.Profile.Name, Selected: selected}, nil
+}
+
+// JoinComputerFrom is like JoinComputer, but keeps the answer in the new profile; see FindPendingComputer.
+func JoinComputerFrom(a *account.Account, file SealedFile, code string, options KeyOptions) error {
+	folder, err := a.Home()
+	if err != nil {
+		return err
+	}
+	c, err := newComputer(a, file, code, options)
+	if err != nil {
+		return err
+	}
+	if err := c.install(a, folder, c.keyFile); err != nil {
+		return err
+	}
+	a.KeepOpen(c.key)
+	record, err := json.Marshal(c.pending)
+	if err != nil {
+		return err
+	}
+	return account.SaveFile(pendingComputerPath(a.Profile), record)
+}
+
+// joiningComputer is an opened invitation with a new key. Nothing of it is saved yet.
+type joiningComputer struct {
+	computerInvitation
+	key     keyfile.Key
+	keyFile []byte
+	pending PendingComputer
+}
+
+func newComputer(a *account.Account, file SealedFile, code string, options KeyOptions) (_ *joiningComputer, err error) {
+	c := &joiningComputer{}
+	if err := file.open(code, &c.computerInvitation); err != nil {
+		return nil, err
+	}
+	if a.Now().After(c.Expires) {
+		return nil, fault.New(ComputerInvitationExpired, "", "this invitation has ended")
+	}
+	if c.key, c.keyFile, err = newKey(a, c.Party, c.Secret, options); err != nil {
+		return nil, err
+	}
+	answer, err := c.answer(a, c.key)
+	if err != nil {
+		return nil, err
+	}
+	d, _, err := dealer.DecodeDraft(ledger.RulesVersionNewest, answer)
+	if err != nil {
+		return nil, err
+	}
+	c.pending = PendingComputer{Event: d.Event, Expires: c.Expires}
+	c.pending.Answer, err = seal(code, answer)
+	return c, err
 }
 
 // answer is the event that adds the key, signed by that key alone.

@@ -3,6 +3,6 @@
 // An operation that needs a decision has two steps. PlanX checks a request and returns what to show, with coded
 // warnings; the plan's Commit carries it out. Nothing here prints, or names a command or flag.
 //
-// Join.Send, JoinComputer and RecoveryPlan.Commit switch the account to another profile, so nothing else may use
-// the account while they run.
+// Join.Send, JoinComputer, JoinComputerFrom and RecoveryPlan.Commit switch the account to another profile, so nothing
+// else may use the account while they run.
 package enroll

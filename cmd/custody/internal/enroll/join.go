@@ -72,6 +72,10 @@ func (j *Join) Status() *JoinStatus {
 	}
 }
 
+// HasNewKey reports, until Send, whether JoinPlan.Commit has just made the key. If it took that of an earlier join,
+// the earlier passphrase and sheet stay in force.
+func (j *Join) HasNewKey() bool { return j.pending.key != nil }
+
 // Prepare creates the profile. It returns the recovery sheet, or nil if that has been shown.
 func (j *Join) Prepare() (*RecoverySheet, error) {
 	p := j.pending

@@ -123,7 +123,7 @@ func (r *RecoveryPlan) selectProfile() error {
 	}
 	nodes := account.LoadNodes(folder, r.client.LedgerID())
 	nodes.Known = r.client.Learned()
-	err = errors.Join(account.SaveNodes(folder, r.client.LedgerID(), nodes), endJoining(folder, r.Party))
+	err = errors.Join(account.SaveNodes(folder, r.client.LedgerID(), nodes), endJoining(folder, r.Party), endPendingComputer(own))
 	if own.DiscreetOf != "" { // the usual party stays the chosen one
 		return err
 	}

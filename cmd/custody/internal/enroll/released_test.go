@@ -23,7 +23,7 @@ func TestReleasedInvitationsOpen(t *testing.T) {
 	}
 	var content map[string]any
 	code := releasedtest.ReadResults(t, dir).Names["bench_code"]
-	if err := readSealed(filepath.Join(dir, "bench.invitation"), code, &content); err != nil {
+	if err := must(loadSealed(filepath.Join(dir, "bench.invitation"))).open(code, &content); err != nil {
 		t.Errorf("a computer's invitation: %v", err)
 	}
 }

@@ -15,9 +15,11 @@ import (
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
+// SealedBytesMax bounds a SealedFile.
+const SealedBytesMax = 2 << 30
+
 const (
-	sealedHeader   = "age-encryption.org/"
-	sealedBytesMax = 2 << 30
+	sealedHeader = "age-encryption.org/"
 	// A code has 88 random bits, so guessing need not be made slow.
 	codeWorkFactor = 10
 )
@@ -38,40 +40,45 @@ func IsSealed(path string) bool {
 	return string(head) == sealedHeader
 }
 
-// writeSealed writes a value as JSON, encrypted with a code.
-func writeSealed(path, code string, value any) error {
+// SealedFile is an invitation for a second computer, or its answer.
+type SealedFile struct {
+	Name    string // for errors
+	Content []byte
+}
+
+func loadSealed(path string) (SealedFile, error) {
+	content, err := keyfile.ReadLimited(path, SealedBytesMax)
+	return SealedFile{path, content}, err
+}
+
+// seal returns a value as JSON, encrypted with a code.
+func seal(code string, value any) ([]byte, error) {
 	recipient, err := age.NewScryptRecipient(parse.Key(code))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	recipient.SetWorkFactor(codeWorkFactor)
 	var sealed bytes.Buffer
 	w, err := age.Encrypt(&sealed, recipient)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if err := errors.Join(json.NewEncoder(w).Encode(value), w.Close()); err != nil {
-		return err
-	}
-	return keyfile.Write(path, sealed.Bytes(), 0o600)
+	err = errors.Join(json.NewEncoder(w).Encode(value), w.Close())
+	return sealed.Bytes(), err
 }
 
-func readSealed(path, code string, into any) error {
-	sealed, err := keyfile.ReadLimited(path, sealedBytesMax)
-	if err != nil {
-		return err
-	}
+func (f SealedFile) open(code string, into any) error {
 	identity, err := age.NewScryptIdentity(parse.Key(code))
 	if err != nil {
 		return errWrongCode
 	}
 	identity.SetMaxWorkFactor(codeWorkFactor)
-	r, err := age.Decrypt(bytes.NewReader(sealed), identity)
+	r, err := age.Decrypt(bytes.NewReader(f.Content), identity)
 	if _, wrong := errors.AsType[*age.NoIdentityMatchError](err); wrong {
 		return errWrongCode
 	}
 	if err != nil || json.NewDecoder(r).Decode(into) != nil {
-		return fmt.Errorf("%s is not the file that this step needs, or it is damaged; copy it again from the other computer", path)
+		return fmt.Errorf("%s is not the file that this step needs, or it is damaged; copy it again from the other computer", f.Name)
 	}
 	return nil
 }

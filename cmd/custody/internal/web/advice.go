@@ -4,6 +4,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -19,6 +20,17 @@ var nextSteps = map[fault.Code]string{
 	account.BadBook:    "If the file is damaged, restore it from your backup.",
 	account.BadKeyFile: "If it is lost, you need your recovery sheet.",
 	account.OldRules:   "Leave that out, or ask your association for the new rules.",
+
+	enroll.JoinRefused:               "Call it. If it sends a new invitation, join with that.",
+	enroll.WrongCode:                 "Type the eight words that the first computer showed with this file.",
+	enroll.ComputerInvitationExpired: "Make a new one under Computers on the first computer.",
+	enroll.ComputerNotInvited:        "Computers shows who is in. You can make a new invitation there.",
+	enroll.LedgerNotFound:            "If it is copied right, ask your association for its node's address.",
+	enroll.RecoveryRefused:           "Check that recovery key and party id are from the same sheet. If they are, call your association.",
+	enroll.UnknownKeptKey:            "Check it under Computers on the other computer. The recovery is not finished, and no key was cancelled.",
+	enroll.KeyNotSaved:               "The new key could not be saved, so nothing has changed. Free some space and try again.",
+	enroll.KeyNotInstalled:           "The recovery is not finished, and no key was cancelled. Try again; that is always safe.",
+	enroll.KeysNotRevoked:            "The new key is saved, but old keys may still work. Try again; that is always safe.",
 
 	dealer.DuplicateNumber:  checkTheStone,
 	dealer.AllPiecesGo:      "To sell fewer, go back and say how many.",

@@ -48,6 +48,8 @@ type outcome struct {
 	Imported   *importResult
 	Request    *dealer.Inquiry
 
+	Invitation *computerInvitation
+
 	Shipment    string // the id of the one that the job was about
 	ToSuppliers bool   // that page is the likely next step
 	ToScreening bool

@@ -7,8 +7,9 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"slices"
 	"strings"
-	"sync/atomic"
+	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 )
@@ -19,35 +20,64 @@ const pagePolicy = "default-src 'none'; style-src 'unsafe-inline'; img-src 'self
 // entrance is one listener with its secret: the computer's, or the phone's. The secret is the
 // start of every path. A cookie would also go to every other port of this computer.
 type entrance struct {
+	host     *host
 	phone    bool
 	origin   string // scheme, IP address and port
-	base     string // "/SECRET/"
-	ticket   string // a path that leads to base once: other users can read a browser's command line
-	redeemed atomic.Bool
 	listener net.Listener
-	routes   http.Handler
+
+	mu      sync.Mutex
+	secret  string   // guarded by mu
+	tickets []string // guarded by mu; paths that lead to the secret once: other users can read a browser's command line
 }
 
+// ticketsMax is how many unused tickets are kept.
+const ticketsMax = 8
+
 // listen adds an entrance; with TLS it is the phone's.
-func (s *server) listen(address netip.AddrPort, secure *tls.Config) (*entrance, error) {
+func (h *host) listen(address netip.AddrPort, secure *tls.Config) error {
 	listener, err := net.Listen("tcp", address.String())
 	if err != nil {
-		return nil, fault.New(fault.Invalid, "port", "%w; choose another one, or leave it out", err)
+		return fault.New(fault.Invalid, "port", "%w; choose another one, or leave it out", err)
 	}
 	scheme := "http://"
 	if secure != nil {
 		scheme, listener = "https://", tls.NewListener(listener, secure)
 	}
-	e := &entrance{
-		phone: secure != nil, origin: scheme + listener.Addr().String(), listener: listener,
-		base: "/" + rand.Text() + "/", ticket: "/" + rand.Text(),
-	}
-	e.routes = http.StripPrefix(strings.TrimSuffix(e.base, "/"), s.routes(e))
-	s.entrances = append(s.entrances, e)
-	return e, nil
+	e := &entrance{host: h, phone: secure != nil, origin: scheme + listener.Addr().String(), listener: listener}
+	e.renewSecret()
+	h.entrances = append(h.entrances, e)
+	return nil
 }
 
-func (e *entrance) address() string { return e.origin + e.base }
+func (e *entrance) renewSecret() {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.secret = rand.Text()
+}
+
+func (e *entrance) base() string {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return "/" + e.secret + "/"
+}
+
+func (e *entrance) address() string { return e.origin + e.base() }
+
+func (e *entrance) newTicket() string {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	ticket := "/" + rand.Text()
+	e.tickets = append(e.tickets[max(0, len(e.tickets)+1-ticketsMax):], ticket)
+	return ticket
+}
+
+func (e *entrance) redeem(path string) bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	before := len(e.tickets)
+	e.tickets = slices.DeleteFunc(e.tickets, func(ticket string) bool { return startsWith(path, ticket) })
+	return len(e.tickets) < before
+}
 
 func (e *entrance) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
@@ -57,16 +87,16 @@ func (e *entrance) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Referrer-Policy", "same-origin")
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Cache-Control", "no-store")
-	switch {
+	switch base := e.base(); {
 	case !e.fromOwnPage(r):
 		http.Error(w, "Other sites may not open this page. Paste its address into the address bar.", http.StatusForbidden)
-	case startsWith(r.URL.Path, e.base):
-		r.Body = http.MaxBytesReader(w, r.Body, uploadBytesMax)
-		e.routes.ServeHTTP(w, r)
-	case startsWith(r.URL.Path+"/", e.base), startsWith(r.URL.Path, e.ticket) && !e.redeemed.Swap(true):
-		http.Redirect(w, r, e.base, http.StatusSeeOther)
+	case startsWith(r.URL.Path, base):
+		http.StripPrefix(strings.TrimSuffix(base, "/"), e.host.handler(e, base)).ServeHTTP(w, r)
+	case startsWith(r.URL.Path+"/", base), e.redeem(r.URL.Path):
+		http.Redirect(w, r, base, http.StatusSeeOther)
 	default:
-		http.Error(w, "This address is not, or no longer, that of your page. Use the one in the window where you started it.", http.StatusNotFound)
+		http.Error(w, "This address is not, or no longer, that of your page. Double-click the program again, "+
+			"or use the address in the window where you started it.", http.StatusNotFound)
 	}
 }
 
@@ -75,7 +105,7 @@ func (e *entrance) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (e *entrance) fromOwnPage(r *http.Request) bool {
 	origin, site := r.Header.Get("Origin"), r.Header.Get("Sec-Fetch-Site")
 	// To a phone's browser, the app that scanned the code is another site.
-	scanned := e.phone && r.Method == http.MethodGet && r.Header.Get("Sec-Fetch-Dest") == "document" && len(r.RequestURI) == len(e.base)
+	scanned := e.phone && r.Method == http.MethodGet && r.Header.Get("Sec-Fetch-Dest") == "document" && len(r.RequestURI) == len(e.base())
 	return r.Host == e.listener.Addr().String() && (origin == "" || origin == e.origin) &&
 		(site == "" || site == "none" || site == "same-origin" || scanned)
 }

@@ -23,26 +23,21 @@ import (
 // AnyLAN lets the page choose among the private addresses of this computer.
 const AnyLAN = "auto"
 
-func (s *server) listenForPhone(chosen string, port uint16) error {
+func (h *host) listenForPhone(chosen string, port uint16) error {
 	address, err := lanAddress(chosen)
 	if err != nil {
 		return err
 	}
-	folder, err := s.account.Home()
+	folder, err := h.settings.Home()
 	if err != nil {
 		return err
 	}
-	own, err := ownCertificate(filepath.Join(folder, "page.pem"), address, s.account.Now())
+	own, err := ownCertificate(filepath.Join(folder, "page.pem"), address, h.settings.Now())
 	if err != nil {
 		return fmt.Errorf("make this computer's certificate: %w", err)
 	}
-	phone, err := s.listen(netip.AddrPortFrom(address, port), &tls.Config{Certificates: []tls.Certificate{own}})
-	if err != nil {
-		return err
-	}
-	s.addresses.Phone = phone.address()
-	s.addresses.Fingerprint = fmt.Sprintf("% X", sha256.Sum256(own.Leaf.Raw))
-	return nil
+	h.fingerprint = fmt.Sprintf("% X", sha256.Sum256(own.Leaf.Raw))
+	return h.listen(netip.AddrPortFrom(address, port), &tls.Config{Certificates: []tls.Certificate{own}})
 }
 
 // lanAddress chooses a private address, never one that the internet can reach.
@@ -109,5 +104,5 @@ func (v *visit) showPhoneCode() error {
 	if v.Phone {
 		return errNoPage
 	}
-	return v.render("phone", "Your phone", v.addresses)
+	return v.render("phone", "Your phone", v.host.addresses())
 }

@@ -18,10 +18,12 @@ import (
 // startTimeout is how long the start waits for a node if the book has a copy to show.
 const startTimeout = 2 * time.Second
 
-// Options say where the page listens.
+// Options say how the page starts.
 type Options struct {
 	Port uint16 // 0 for any free one
 	LAN  string // the IP address for a phone, or AnyLAN; empty for no phone
+	// Launched is set after a double-click. A page that is running is then used, and nothing is asked in the terminal.
+	Launched bool
 }
 
 // Addresses lead to a running page. Each works like a password.
@@ -29,35 +31,45 @@ type Addresses struct {
 	Computer    string `json:"address"`
 	Phone       string `json:"phone_address,omitempty"`
 	Fingerprint string `json:"certificate_sha256,omitempty"`
-	Ticket      string `json:"-"` // leads to Computer once
+	Ticket      string `json:"-"`                // leads to Computer once
+	Reused      bool   `json:"reused,omitempty"` // another process serves the page
 }
 
-// Serve runs the page until ctx ends, and calls ready once it listens.
-// It uses the account's prompt only before that; later the page asks for the passphrase.
-func Serve(ctx context.Context, a *account.Account, shop *dealer.Service, o Options, ready func(Addresses) error) error {
-	if err := warmUp(ctx, shop); err != nil {
-		return err
-	}
-	a.Prompt = account.NoPrompt
-	a.CloseKey()
-	s := &server{account: a, shop: shop, copy: ledgerCopy{turn: make(chan struct{}, 1)}, bookChanged: make(chan struct{}, 1)}
-	s.ctx, s.stop = context.WithCancel(ctx)
-	defer s.close()
-	computer, err := s.listen(netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), o.Port), nil)
+// Serve runs the page until ctx ends or the person quits, and calls ready once it listens. If the account has no
+// business yet, the page offers to join one. It uses the account's prompt only before ready.
+func Serve(ctx context.Context, a *account.Account, o Options, ready func(Addresses) error) error {
+	claim, running, err := claimPage(ctx, a, o.Launched)
 	if err != nil {
 		return err
 	}
-	s.addresses = Addresses{Computer: computer.address(), Ticket: computer.origin + computer.ticket}
+	if running != nil {
+		return ready(*running)
+	}
+	defer claim.release()
+	if o.Launched {
+		a.Prompt = account.NoPrompt
+	}
+	h := newHost(ctx, a, claim)
+	defer h.close()
+	if err := h.listen(netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), o.Port), nil); err != nil {
+		return err
+	}
 	if o.LAN != "" {
-		if err := s.listenForPhone(o.LAN, o.Port); err != nil {
+		if err := h.listenForPhone(o.LAN, o.Port); err != nil {
 			return err
 		}
 	}
-	if err := ready(s.addresses); err != nil {
+	if err := h.start.begin(a, o.Launched); err != nil {
 		return err
 	}
-	s.serve()
-	<-ctx.Done()
+	at := h.addresses()
+	at.Ticket = h.computer().origin + h.computer().newTicket()
+	claim.publish(at.Computer)
+	if err := ready(at); err != nil {
+		return err
+	}
+	h.serve()
+	<-h.ctx.Done()
 	return nil
 }
 

@@ -8,8 +8,6 @@ import (
 	"embed"
 	"errors"
 	"html/template"
-	"log/slog"
-	"net"
 	"net/http"
 	"strings"
 	"sync"
@@ -37,9 +35,10 @@ var templates = sync.OnceValue(func() *template.Template {
 
 var errNoPage = errors.New("there is no such page, or not any more; go back to the first page")
 
-// server is the page of one business. Its goroutines (for entrances, jobs, syncs and backups)
+// server is the page of one business. Its goroutines (for requests, jobs, syncs and backups)
 // end with ctx and are waited for in close.
 type server struct {
+	host    *host
 	ctx     context.Context
 	stop    context.CancelFunc
 	running sync.WaitGroup
@@ -54,34 +53,44 @@ type server struct {
 	declarations declarations
 	bookChanged  chan struct{} // wakes keepBackedUp
 
-	entrances []*entrance // these two are set before serve
-	addresses Addresses
+	handlers map[*entrance]http.Handler
+}
+
+// newServer opens the shop of an account. It uses the account's prompt only now; later the page asks for the passphrase.
+func newServer(h *host, a *account.Account) (*server, error) {
+	shop, err := dealer.Open(a)
+	if err != nil {
+		return nil, err
+	}
+	if _, err = a.KeyFile(); err == nil {
+		_, err = a.OwnParty()
+	}
+	if err == nil {
+		err = warmUp(h.ctx, shop)
+	}
+	if err != nil {
+		return nil, errors.Join(err, shop.Book.Close())
+	}
+	a.Prompt = account.NoPrompt
+	a.CloseKey()
+	s := &server{host: h, account: a, shop: shop, copy: ledgerCopy{turn: make(chan struct{}, 1)}, bookChanged: make(chan struct{}, 1)}
+	s.ctx, s.stop = context.WithCancel(h.ctx)
+	return s, nil
 }
 
 func (s *server) serve() {
-	s.running.Go(s.keepBackedUp)
-	for _, e := range s.entrances {
-		h := &http.Server{
-			Handler: e, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 64 << 10,
-			BaseContext: func(net.Listener) context.Context { return s.ctx },
-			ErrorLog:    slog.NewLogLogger(slog.DiscardHandler, slog.LevelDebug), // a phone breaks off its first handshake
-		}
-		s.running.Go(func() { h.Serve(e.listener) })
-		s.running.Go(func() {
-			<-s.ctx.Done()
-			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-			defer cancel()
-			_ = errors.Join(h.Shutdown(ctx), h.Close()) // browsers keep connections that they never use
-		})
+	s.handlers = map[*entrance]http.Handler{}
+	for _, e := range s.host.entrances {
+		s.handlers[e] = s.routes(e)
 	}
+	s.running.Go(s.keepBackedUp)
 }
 
 func (s *server) close() {
 	s.stop()
-	for _, e := range s.entrances {
-		e.listener.Close()
-	}
 	s.running.Wait()
+	_ = s.shop.Book.Close() // every change is on disk already
+	s.account.Close()
 }
 
 func (s *server) routes(e *entrance) http.Handler {
@@ -107,6 +116,8 @@ func (s *server) routes(e *entrance) http.Handler {
 		"GET /file/{sum}":            (*visit).sendKeptFile,
 		"GET /ask/{job}/{kind}":      (*visit).sendRequest,
 		"GET /backup":                (*visit).showBackup,
+		"GET /computers":             (*visit).showComputers,
+		"GET /computers/{job}":       (*visit).sendComputerInvitation,
 		"GET /card":                  (*visit).showCard,
 		"GET /phone":                 (*visit).showPhoneCode,
 		"GET /do/{form}":             (*visit).showForm,
@@ -120,7 +131,7 @@ func (s *server) routes(e *entrance) http.Handler {
 		"/":                          func(*visit) error { return errNoPage },
 	} {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
-			v := &visit{server: s, w: w, r: r, Base: e.base, Phone: e.phone}
+			v := &visit{server: s, w: w, r: r, Base: e.base(), Phone: e.phone}
 			w.Header().Set("Content-Type", "text/html; charset=utf-8")
 			if err := answer(v); err != nil {
 				v.showError(err)

@@ -1,0 +1,344 @@
+package web
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"sync"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/report/look"
+)
+
+// startBytesMax bounds a form of the start pages. All of it stays in memory, so no recovery sheet reaches a temporary file.
+const startBytesMax = parse.EmailBytesMax + 1<<20
+
+// starter serves the pages below start/, which need no business: joining, recovering, choosing and quitting.
+// It handles one request at a time. Passphrases are used within their request, and never kept.
+type starter struct {
+	host   *host
+	routes *http.ServeMux
+
+	mu       sync.Mutex        // held during a request; guards the rest
+	done     map[string]string // where each form that worked has led, by request id
+	problem  problem           // why the chosen business did not open
+	invited  *invitedJoin      // waits for name and passphrase
+	printing *printingJoin     // waits for its sheet to be printed
+	awaited  *admission
+	sheet    *enroll.RecoverySheet // waits for a new passphrase
+	notes    []string              // on the last recovery
+}
+
+// startVisit is one request for a start page. Its exported fields are for the templates.
+type startVisit struct {
+	*starter
+	w http.ResponseWriter
+	r *http.Request
+
+	Base, Title string
+	HasShop     bool
+	Problem     problem
+	Content     any
+}
+
+// startStep is a page, and what its form does. submit returns the path of the next page.
+type startStep struct {
+	show   func(*startVisit) error
+	submit func(*startVisit) (next string, err error)
+}
+
+func newStarter(h *host) *starter {
+	s := &starter{host: h, routes: http.NewServeMux(), done: map[string]string{}}
+	for path, step := range map[string]startStep{
+		"{$}":       {(*startVisit).showWays, (*startVisit).chooseBusiness},
+		"resume":    {show: (*startVisit).resume},
+		"join":      {plainStep("start-join", "Join with an invitation"), (*startVisit).readInvitation},
+		"applicant": {(*startVisit).showApplicant, (*startVisit).makeKeys},
+		"sheet":     {(*startVisit).showSheet, (*startVisit).confirmSheet},
+		"computer":  {plainStep("start-computer", "Add this computer to my business"), (*startVisit).joinComputer},
+		"wait":      {show: (*startVisit).showAdmission},
+		"state":     {show: (*startVisit).sendAdmissionState},
+		"answer":    {show: (*startVisit).sendComputerAnswer},
+		"recover":   {plainStep("start-recover", "Recover with the sheet"), (*startVisit).readSheet},
+		"new-key":   {(*startVisit).showRecovery, (*startVisit).commitRecovery},
+		"recovered": {show: (*startVisit).showRecovered},
+		"":          {show: func(*startVisit) error { return errNoPage }},
+	} {
+		s.routes.HandleFunc("/start/"+path, func(w http.ResponseWriter, r *http.Request) {
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			s.visit(w, r).take(step)
+		})
+	}
+	// These do not wait for a step that waits for a node.
+	s.routes.HandleFunc("GET /start/start.js", func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Type", "text/javascript")
+		http.ServeFileFS(w, r, assets, "assets/start.js")
+	})
+	s.routes.HandleFunc("POST /start/ticket", func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, h.computer().newTicket())
+	})
+	s.routes.HandleFunc("GET /start/quit", func(w http.ResponseWriter, r *http.Request) {
+		_ = s.visit(w, r).render("start-quit", "Quit", h.isWorking()) // the browser has gone
+	})
+	s.routes.HandleFunc("POST /start/quit", func(w http.ResponseWriter, r *http.Request) {
+		h.settings.Agents().Lock()
+		_ = s.visit(w, r).render("start-closed", "The page is closed", nil) // the browser has gone
+		h.quit()
+	})
+	return s
+}
+
+func plainStep(name, title string) func(*startVisit) error {
+	return func(v *startVisit) error { return v.render(name, title, nil) }
+}
+
+// begin opens the account's business, if there is no choice to make.
+func (s *starter) begin(a *account.Account, launched bool) error {
+	profiles, _ := listProfiles(a) // the first page reports the error
+	profiles = slices.DeleteFunc(profiles, func(p *account.Profile) bool { return p.DiscreetOf != "" })
+	if a.KeyPath == "" || launched && a.Profile != nil && a.ProfileName == "" && len(profiles) > 1 {
+		return nil
+	}
+	_, err := s.enter(a)
+	if err != nil && launched { // the page can offer a recovery
+		s.problem = problemOf(err)
+		return nil
+	}
+	return err
+}
+
+// enter opens the account's shop, or goes on with its joining. It returns the path of the next page.
+func (s *starter) enter(a *account.Account) (string, error) {
+	joining := a.Fork(account.NoPrompt)
+	j, err := unfinishedJoin(joining)
+	if err != nil {
+		return "", err
+	}
+	if j != nil {
+		return s.continueJoin(joining, j, false)
+	}
+	computer, err := enroll.FindPendingComputer(joining)
+	if err != nil {
+		return "", err
+	}
+	if computer != nil {
+		return s.awaitComputer(joining, computer), nil
+	}
+	return "", s.host.openShop(a)
+}
+
+// close waits for the request in progress.
+func (s *starter) close() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.stopWaiting()
+}
+
+// newAccount returns an account for one attempt at joining or recovering.
+func (s *starter) newAccount() *account.Account {
+	a := s.host.settings.Fork(account.NoPrompt)
+	a.Discreet, a.PartyText = false, ""
+	return a
+}
+
+// accountOf returns an account that has no client or key open yet.
+func (s *starter) accountOf(p *account.Profile) *account.Account {
+	a := s.newAccount()
+	a.Use(p)
+	a.Discreet = p.DiscreetOf != ""
+	return a
+}
+
+func (s *starter) visit(w http.ResponseWriter, r *http.Request) *startVisit {
+	return &startVisit{starter: s, w: w, r: r}
+}
+
+// take shows a step or submits it. After an error it shows the step again.
+func (v *startVisit) take(step startStep) {
+	if v.host.ctx.Err() != nil {
+		http.Error(v.w, "The page is closed.", http.StatusServiceUnavailable)
+		return
+	}
+	if v.r.Method == http.MethodPost && step.submit != nil {
+		next, err := v.submit(step)
+		if err == nil {
+			v.redirect(next)
+			return
+		}
+		v.Problem = problemOf(err)
+	}
+	if err := step.show(v); err != nil {
+		v.Problem = problemOf(err)
+		_ = v.render("start-error", "That did not work", nil) // the browser has gone
+	}
+}
+
+func (v *startVisit) submit(step startStep) (string, error) {
+	limit := int64(startBytesMax)
+	if v.r.URL.Path == "/start/computer" { // its file has the private book, encrypted
+		limit = enroll.SealedBytesMax
+	}
+	v.r.Body = http.MaxBytesReader(v.w, v.r.Body, limit)
+	err := v.r.ParseMultipartForm(startBytesMax)
+	if err == nil {
+		defer v.r.MultipartForm.RemoveAll()
+	} else if !errors.Is(err, http.ErrNotMultipart) {
+		return "", fmt.Errorf("the form did not arrive whole (%w); check that you chose the right file", err)
+	}
+	id := v.Value("request-id")
+	if next, repeated := v.done[id]; repeated {
+		return next, nil
+	}
+	next, err := step.submit(v)
+	if err == nil && id != "" && v.r.PostForm.Has("passphrase") { // a second click must not make a second key
+		v.done[id] = next
+	}
+	return next, err
+}
+
+func (v *startVisit) render(name, title string, content any) error {
+	v.Base, v.HasShop = v.host.computer().base(), v.host.currentShop() != nil
+	v.Title, v.Content = title, content
+	v.w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	if v.Problem.Text != "" {
+		v.w.WriteHeader(http.StatusUnprocessableEntity)
+	}
+	return look.Render(v.w, templates(), name, v)
+}
+
+func (v *startVisit) redirect(path string) error {
+	http.Redirect(v.w, v.r, v.host.computer().base()+path, http.StatusSeeOther)
+	return nil
+}
+
+// Value returns what was typed into a field of one line.
+func (v *startVisit) Value(name string) string {
+	value := v.r.PostForm.Get(name)
+	return words.OneLine(value[:min(len(value), valueBytesMax)])
+}
+
+// startInput is a field for the template "start-input".
+type startInput struct {
+	Name, Label, Type, Value string
+	Invalid                  bool
+}
+
+// Input returns a field with what was typed, or else a suggestion. Passphrases are never sent back.
+func (v *startVisit) Input(name, inputType, label string, suggestion ...string) startInput {
+	input := startInput{Name: name, Label: label, Type: inputType, Invalid: v.Problem.Field == name}
+	if inputType == "text" {
+		input.Value = cmp.Or(v.Value(name), cmp.Or(suggestion...))
+	}
+	return input
+}
+
+// upload returns the chosen file; it has no content if none was chosen.
+func (v *startVisit) upload() (name string, content []byte, err error) {
+	file, header, err := v.r.FormFile("file")
+	if err != nil {
+		return "", nil, nil
+	}
+	defer file.Close()
+	content, err = io.ReadAll(file)
+	return notInFileName.ReplaceAllString(header.Filename, "_"), content, err
+}
+
+func (v *startVisit) newKeyOptions() (enroll.KeyOptions, error) {
+	passphrase := v.r.PostForm.Get("passphrase")
+	switch {
+	case passphrase == "":
+		return enroll.KeyOptions{}, fault.New(fault.Missing, "passphrase", "choose a passphrase")
+	case len(passphrase) > valueBytesMax:
+		return enroll.KeyOptions{}, fault.New(fault.Invalid, "passphrase", "this is too long: expected at most %d bytes", valueBytesMax)
+	case passphrase != v.r.PostForm.Get("again"):
+		return enroll.KeyOptions{}, fault.New(fault.Invalid, "passphrase", "the two passphrases differ; type them again")
+	}
+	return enroll.KeyOptions{Passphrase: []byte(passphrase)}, nil
+}
+
+// resume leads to what is under way, or to the first page.
+func (v *startVisit) resume() error {
+	switch {
+	case v.printing != nil:
+		return v.redirect("start/sheet")
+	case v.awaited != nil:
+		return v.redirect("start/wait")
+	}
+	return v.redirect("start/")
+}
+
+func listProfiles(a *account.Account) ([]*account.Profile, error) {
+	folder, err := a.Home()
+	if err != nil {
+		return nil, err
+	}
+	return account.ListProfiles(folder)
+}
+
+// businessChoice is a profile as the first page offers it.
+type businessChoice struct {
+	*account.Profile
+	Business string
+}
+
+func (v *startVisit) showWays() error {
+	profiles, err := listProfiles(v.host.settings)
+	if err != nil {
+		return err
+	}
+	var choices []businessChoice
+	for _, p := range profiles {
+		choices = append(choices, businessChoice{p, cmp.Or(businessName(v.accountOf(p)), p.Name)})
+	}
+	v.Problem, v.problem = cmp.Or(v.Problem, v.problem), problem{}
+	if len(choices) > 0 {
+		return v.render("start", "Choose a business", choices)
+	}
+	return v.render("start", "Welcome", choices)
+}
+
+// businessName returns the name on the letterhead, if the account has a book that opens.
+func businessName(a *account.Account) string {
+	if a.BookPath() == "" {
+		return ""
+	}
+	b, err := a.Book()
+	if err != nil {
+		return ""
+	}
+	defer b.Close()
+	own, _ := b.Business()
+	return own.Name
+}
+
+func (v *startVisit) chooseBusiness() (string, error) {
+	profiles, err := listProfiles(v.host.settings)
+	at := slices.IndexFunc(profiles, func(p *account.Profile) bool { return p.Name == v.Value("profile") })
+	if at < 0 {
+		return "", cmp.Or(err, errors.New("that business is no longer on this computer"))
+	}
+	if shop := v.host.currentShop(); shop != nil && shop.account.KeyPath == profiles[at].KeyPath() {
+		return "", nil
+	}
+	if v.host.isWorking() {
+		return "", errors.New("the open business is still working or waiting for your answer; finish that first")
+	}
+	return v.enter(v.accountOf(profiles[at]))
+}
+
+// isWorking reports whether the open shop has a job that has not ended.
+func (h *host) isWorking() bool {
+	shop := h.currentShop()
+	return shop != nil && len(shop.jobs.where(func(j *job) bool {
+		p, _ := j.progress()
+		return !p.Ended
+	})) > 0
+}

@@ -1,0 +1,106 @@
+package web
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+const sheetBytesMax = 64 << 10
+
+func (v *startVisit) readSheet() (string, error) {
+	_, text, err := v.upload()
+	if err != nil {
+		return "", err
+	}
+	if len(text) > sheetBytesMax {
+		return "", fault.New(fault.Invalid, "file", "this is too large for the text of a recovery sheet; type the lines from the paper")
+	}
+	sheet := enroll.ParseRecoverySheet(string(text))
+	sheet.Business = cmp.Or(v.Value("business"), sheet.Business)
+	sheet.Key = cmp.Or(v.Value(enroll.FieldRecoveryKey), sheet.Key)
+	sheet.Party = cmp.Or(v.Value(enroll.FieldParty), sheet.Party)
+	sheet.Fingerprint = cmp.Or(v.Value(enroll.FieldFingerprint), sheet.Fingerprint)
+	if nodes := splitList(v.Value(enroll.FieldNode), ", "); len(nodes) > 0 {
+		sheet.Nodes = nodes
+	}
+	a := v.newAccount()
+	defer a.Close()
+	if _, err := enroll.PlanRecovery(v.r.Context(), a, enroll.RecoveryRequest{Sheet: sheet, Nodes: a.Nodes}); err != nil {
+		return "", err
+	}
+	v.sheet = &sheet
+	return "start/new-key", nil
+}
+
+type recoveryPage struct{ Business, IfSafe, IfMisused string }
+
+func (v *startVisit) showRecovery() error {
+	if v.sheet == nil {
+		return v.redirect("start/recover")
+	}
+	return v.render("start-new-key", "Make a new key", recoveryPage{v.sheet.Business, format.LinksOfSalesRemain, format.AllLinksEnd})
+}
+
+func (v *startVisit) commitRecovery() (string, error) {
+	if v.sheet == nil {
+		return "start/recover", nil
+	}
+	key, err := v.newKeyOptions()
+	if err != nil {
+		return "", err
+	}
+	a := v.newAccount()
+	defer a.Close()
+	request := enroll.RecoveryRequest{Sheet: *v.sheet, Nodes: a.Nodes, Keep: splitList(v.Value("keep"), ", "), Key: key}
+	ctx := v.host.ctx // a closed tab does not stop it halfway
+	plan, err := enroll.PlanRecovery(ctx, a, request)
+	if err != nil {
+		return "", err
+	}
+	approval := enroll.Accept(enroll.RevokesKeys)
+	approval.Compromised = v.Value("misuse") == "yes"
+	result, err := plan.Commit(ctx, approval)
+	if err != nil {
+		return "", err
+	}
+	v.stopWaiting()
+	v.sheet, v.printing = nil, nil
+	v.notes = recoveryNotes(result, approval.Compromised)
+	recovered := a.Fork(account.NoPrompt)
+	recovered.Discreet = a.Profile != nil && a.Profile.DiscreetOf != ""
+	return "start/recovered", v.host.openShop(recovered) // its first backup is for the new key
+}
+
+func recoveryNotes(r *enroll.Recovered, compromised bool) []string {
+	notes := []string{"Cancelled: " + telling.Count(len(r.Revoked), "old key") + "."}
+	if r.Backup.Objects > 0 {
+		notes = append(notes, "Your book is back from its backup, with all changes up to "+r.Backup.Latest.Local().Format("2 January 2006, 15:04")+".")
+	}
+	if r.Backup.Objects > 0 && compromised {
+		notes = append(notes, "That includes whatever a thief entered. If that time is after the theft, check prices, names, sales and payments.")
+	}
+	if r.Backup.Unreadable > 0 {
+		notes = append(notes, fmt.Sprintf("This sheet does not open %s of the backup. If you have an earlier sheet, keep it, and call your association.",
+			telling.Count(r.Backup.Unreadable, "part")))
+	}
+	if r.BackupProblem != "" {
+		notes = append(notes, "The backup of your book could not be fetched completely: "+strings.TrimSuffix(r.BackupProblem, ".")+". Recover again later to get it.")
+	} else if !r.BookKept && r.Backup.Objects == 0 {
+		notes = append(notes, "No backup of your book was found. Importing your stock list again brings prices and numbers back.")
+	}
+	return notes
+}
+
+func (v *startVisit) showRecovered() error {
+	if v.notes == nil {
+		return errNoPage
+	}
+	return v.render("start-recovered", "You can trade again", v.notes)
+}
