@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs a dealer's day with custody.exe, and the tests of file handling, under Wine.
+# Runs a dealer's day with custody.exe, by commands and through its page, and the tests of file handling, under Wine.
 # Wine 8 has no AF_UNIX, so neither the key agent nor a whole node runs here.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -30,4 +30,4 @@ fi
 windows() { GOGC=600 GOOS=windows GOARCH=amd64 "$go" "$1" -gcflags='all=-l -dwarf=false' -ldflags='-s -w' "${@:2}"; }
 windows build -o "$work/" ./cmd/custody
 windows test -count 1 -vet off -exec wine -run '^Test(Rename|Portable)' ./ledger/durable ./consensus/raftlog
-"$go" test -count 1 -v -run '^TestWindowsDay$' ./cmd/custody -windows "$work/custody.exe"
+"$go" test -count 1 -v -run '^TestWindows(Day|Page)$' ./cmd/custody -windows "$work/custody.exe"

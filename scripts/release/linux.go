@@ -24,6 +24,7 @@ func (b *build) debianPackage() ([]byte, error) {
 	unit = bytes.ReplaceAll(unit[bytes.Index(unit, []byte("[Unit]")):], []byte("/usr/local/bin/"), []byte("/usr/bin/"))
 	files := slices.Concat(under("usr/bin", b.programs), under("usr/share/doc/"+product, b.manuals), []file{
 		{name: "usr/lib/systemd/system/custodyd.service", mode: 0o644, data: unit},
+		{name: "usr/share/applications/custody.desktop", mode: 0o644, data: []byte(desktopEntry)},
 		{name: "usr/share/" + product + "/custodyd.yaml", mode: 0o644, data: config},
 	})
 	var sums []byte

@@ -1,0 +1,32 @@
+package main
+
+// desktopEntry is for the applications menu on Linux. Its terminal keeps an error readable.
+const desktopEntry = `[Desktop Entry]
+Type=Application
+Name=Custody Ledger
+Comment=Open your shop's page
+Exec=custody open --launch
+TryExec=custody
+Icon=accessories-dictionary
+Terminal=true
+Categories=Office;
+`
+
+const launchScript = `#!/bin/sh
+exec "$(dirname "$0")/custody" open --launch
+`
+
+// launchers returns what a shop double-clicks in the archive for a system.
+func launchers(system string) []file {
+	switch system {
+	case "windows":
+		return []file{{name: "Open my shop.cmd", mode: 0o755, data: []byte("@\"%~dp0custody.exe\" open --launch || if not exist \"%~dp0custody.exe\" (\r\n" +
+			"  echo Extract all files from the ZIP file first.\r\n  pause\r\n)\r\n")}}
+	case "darwin":
+		return []file{{name: "Open my shop.command", mode: 0o755, data: []byte(launchScript)}}
+	}
+	return []file{
+		{name: "Open my shop.sh", mode: 0o755, data: []byte(launchScript)},
+		{name: "custody.desktop", mode: 0o755, data: []byte(desktopEntry)},
+	}
+}
