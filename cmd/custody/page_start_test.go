@@ -150,7 +150,7 @@ func (c *clickedComputer) makesKey(invitation string) (sheet string) {
 	c.Inspect("start-applicant")
 	c.Click("Make my key")
 	c.Inspect("start-sheet")
-	return browsertest.Eval[string](c.Browser, `() => [...document.querySelectorAll('.sheet div')]
+	return browsertest.Eval[string](c.Browser, `() => [...document.querySelectorAll('.recovery div')]
 		.map(line => line.firstChild.innerText + ' ' + line.lastChild.innerText).join('\n')`)
 }
 
@@ -203,7 +203,7 @@ func TestStartByClicks(t *testing.T) {
 	first.doubleClick()
 	sheet := first.joins(office, "Corner Shop")
 	first.addsStone("C-1")
-	first.Click("Certificate", "Make it", "Open")
+	first.Click("Diamond", "Certificate", "Make it", "Open")
 	first.Shows("Corner Shop", "0.72 ct")
 	t.Logf("from invitation to first certificate: %d clicks, and %d fields typed", first.clicks, first.typed)
 	if first.clicks+first.typed > 20 {

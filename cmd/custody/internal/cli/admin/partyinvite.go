@@ -75,8 +75,8 @@ func (r *invited) Text(w io.Writer) {
 
 // letter is what the dealer gets.
 func (r *invited) letter() string {
-	return fmt.Sprintf(`%s invites you to its custody ledger. On the computer with
-the program custody, type this in one line:
+	return fmt.Sprintf(`%s invites you to its custody ledger. Double-click the program custody,
+choose "Join with an invitation", and paste this e-mail. Or type this in one line:
 
 custody join %s
 `, r.Association, r.Link)
