@@ -58,14 +58,22 @@ func inCash(sale book.Trade) []book.Payment {
 	return slices.DeleteFunc(slices.Clone(sale.Payments), func(p book.Payment) bool { return p.Means != "cash" })
 }
 
-// flags says which thresholds one customer's sales reach. It adds up the sales of any twelve
+// flags returns the remarks on one customer's sales for a shop in a country.
+func flags(linked []book.Trade, country string) []string {
+	if slices.Contains(form8300Countries, country) {
+		return form8300Flags(linked)
+	}
+	return euroFlags(linked)
+}
+
+// euroFlags says which thresholds one customer's sales reach. It adds up the sales of any twelve
 // months, each with all its payments however late; that period is our choice. Sales that were
 // taken back count: buying and returning is a way to launder money.
-func flags(linked []book.Trade) []string {
+func euroFlags(linked []book.Trade) []string {
 	var most, mostCash uint64
 	foreign := false
 	for i, first := range linked {
-		prices, paid, cash := sums{"EUR": 0}, sums{"EUR": 0}, sums{}
+		prices, paid, cash := sums{}, sums{}, sums{"EUR": 0}
 		for _, sale := range linked[i:] {
 			if sale.At.After(first.At.AddDate(1, 0, 0)) {
 				break
@@ -80,7 +88,7 @@ func flags(linked []book.Trade) []string {
 		}
 		most = max(most, prices["EUR"], paid["EUR"])
 		mostCash = max(mostCash, cash["EUR"])
-		foreign = foreign || len(prices) > 1 || len(paid) > 1
+		foreign = foreign || len(cash) > 1
 	}
 	found := []string{}
 	if mostCash > cashMax {

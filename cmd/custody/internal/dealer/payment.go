@@ -160,7 +160,7 @@ func (s *Service) pay(r PaymentRequest, sales []book.Trade) (*Result, error) {
 	if text := mismatch(sale); text != "" && !slices.Contains(r.Accepted, PaymentMismatch) {
 		return nil, fault.New(PaymentMismatch, "", "%s", text)
 	}
-	result := &Result{Summary: Summary{Text: paymentText(sale), Item: r.Item}}
+	result := &Result{Summary: Summary{Text: words.Join(" ", paymentText(sale), s.cashReminder(sale)), Item: r.Item}}
 	return result, s.storePayments(r, result, func(t *book.Tx) { t.AddPayment(sale.Event, sale.Payments[len(sale.Payments)-1]) })
 }
 

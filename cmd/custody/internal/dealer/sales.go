@@ -70,7 +70,7 @@ func (q SalesQuery) check() error {
 	return nil
 }
 
-// Sales lists the sales to customers and to members. It asks no node.
+// Sales lists the sales to customers and to members. It needs no node.
 func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
 	if err := q.check(); err != nil {
 		return nil, err
@@ -80,11 +80,12 @@ func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
 		all, err = s.withWaitingSales(all)
 	}
 	r := &SalesRecords{Customers: []*CustomerRecord{}}
+	country := s.ownCountry()
 	for _, linked := range link(all) {
 		if !slices.ContainsFunc(linked, q.names) {
 			continue
 		}
-		if c := newCustomer(s, linked, q); len(c.Sales) > 0 {
+		if c := newCustomer(s, linked, q, country); len(c.Sales) > 0 {
 			r.Customers = append(r.Customers, c)
 		}
 	}
@@ -102,8 +103,8 @@ func (q SalesQuery) covers(sale book.Trade) bool {
 	return within(sale.At) || slices.ContainsFunc(sale.Payments, func(p book.Payment) bool { return within(p.At) })
 }
 
-func newCustomer(s *Service, linked []book.Trade, q SalesQuery) *CustomerRecord {
-	c := &CustomerRecord{Flags: flags(linked)}
+func newCustomer(s *Service, linked []book.Trade, q SalesQuery, country string) *CustomerRecord {
+	c := &CustomerRecord{Flags: flags(linked, country)}
 	total, cash := sums{}, sums{}
 	for _, sale := range linked {
 		c.Name = cmp.Or(c.Name, words.OneLine(sale.Name))

@@ -148,6 +148,9 @@ func (s *Service) addSale(p *Plan, to Sale) error {
 	}
 	p.say("Sell", "Sold", "to", cmp.Or(words.OneLine(to.Customer), "a customer"), terms)
 	p.change.Trade = &sale
+	if reminder := s.cashReminder(sale); reminder != "" {
+		p.note(reminder)
+	}
 	return nil
 }
 

@@ -30,8 +30,9 @@ func Sales(a *cli.App) *cobra.Command {
 		Long: `List the sales in your private book by customer, each with its payments. Give part
 of a name, or an invoice number, to see one customer. No node is needed.
 
-Sales to one name, or on one invoice, are added up. You are told where they reach
-the amounts of the EU's anti-money-laundering rules, which apply from 10 July 2027.
+Sales to one name, or on one invoice, are added up. A US shop is reminded of Form 8300
+above 10,000 USD in cash. Others are told where they reach the amounts of the EU's
+anti-money-laundering rules, which apply from 10 July 2027.
 Your country may set lower ones; this is not legal advice.`,
 		Example: "  custody sales \"A Customer\"\n  custody sales --from 2027-07-10 --xlsx sales.xlsx",
 		Args:    cobra.ArbitraryArgs,

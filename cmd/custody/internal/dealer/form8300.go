@@ -1,0 +1,126 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+)
+
+// A US business reports cash above 10,000 USD, from one transaction or related ones, within 15 days.
+const (
+	form8300      = "Form 8300"
+	form8300Above = 10_000_00
+	form8300Days  = 15
+)
+
+// form8300Countries are the United States and its territories.
+var form8300Countries = []string{"US", "PR", "GU", "VI", "AS", "MP"}
+
+// cashReport is cash that went above the limit on a day.
+type cashReport struct {
+	at    time.Time
+	cents uint64
+	sales int
+}
+
+func (r cashReport) String() string {
+	condition := ""
+	if r.sales > 1 {
+		condition = "if these sales are related, "
+	}
+	return fmt.Sprintf("%s in cash by %s is more than 10,000 USD: %sfile %s with the IRS by %s.",
+		priceText(r.cents, "USD"), day(r.at), condition, form8300, day(r.at.AddDate(0, 0, form8300Days)))
+}
+
+// cashReports adds up one customer's dollars in cash over any twelve months. After the day of a report the count
+// starts again. Sales that were taken back count.
+func cashReports(linked []book.Trade) (reports []cashReport) {
+	type receipt struct {
+		at    time.Time
+		cents uint64
+		sale  string
+	}
+	var all []receipt
+	for i, sale := range linked {
+		for _, p := range inCash(sale) {
+			if cents, currency := Cents(p.Amount); currency == "USD" {
+				all = append(all, receipt{p.At, cents, cmp.Or(sale.Invoice, fmt.Sprint(" ", i))})
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b receipt) int { return a.at.Compare(b.at) })
+	var total uint64
+	first := 0
+	for i, r := range all {
+		for total += r.cents; day(all[first].at.AddDate(1, 0, 0)) < day(r.at); first++ {
+			total -= all[first].cents
+		}
+		if total <= form8300Above || i+1 < len(all) && day(all[i+1].at) == day(r.at) {
+			continue
+		}
+		bySale, most := map[string]uint64{}, uint64(0)
+		for _, counted := range all[first : i+1] {
+			bySale[counted.sale] += counted.cents
+			most = max(most, bySale[counted.sale])
+		}
+		report := cashReport{r.at, total, len(bySale)}
+		if most > form8300Above { // one sale is enough
+			report.sales = 1
+		}
+		reports, total, first = append(reports, report), 0, i+1
+	}
+	return reports
+}
+
+func form8300Flags(linked []book.Trade) []string {
+	found := []string{}
+	for _, r := range cashReports(linked) {
+		found = append(found, r.String())
+	}
+	foreign := func(p book.Payment) bool {
+		_, currency := Cents(p.Amount)
+		return currency != "USD"
+	}
+	if slices.ContainsFunc(linked, func(sale book.Trade) bool { return slices.ContainsFunc(inCash(sale), foreign) }) {
+		found = append(found, "Cash in other currencies counts for "+form8300+" too, but is not added up here.")
+	}
+	return found
+}
+
+// cashReminder returns what a US shop must be told about a new sale or a sale's new payment, or "".
+func (s *Service) cashReminder(sale book.Trade) string {
+	if len(inCash(sale)) == 0 || !slices.Contains(form8300Countries, s.ownCountry()) {
+		return ""
+	}
+	all, _ := s.trades(book.Sales) // a book that cannot be read fails the commit
+	all, _ = s.withWaitingSales(all)
+	isSale := func(t book.Trade) bool { return t.Event == sale.Event }
+	with := append(slices.DeleteFunc(slices.Clone(all), isSale), sale)
+	groups := link(with)
+	linked := groups[slices.IndexFunc(groups, func(g []book.Trade) bool { return slices.ContainsFunc(g, isSale) })]
+	before := slices.DeleteFunc(all, func(t book.Trade) bool {
+		return !slices.ContainsFunc(linked, func(l book.Trade) bool { return l.Event == t.Event })
+	})
+	known := form8300Flags(before)
+	for _, text := range form8300Flags(linked) {
+		if !slices.Contains(known, text) {
+			return text
+		}
+	}
+	return ""
+}
+
+// ownCountry returns the country of the business; "" if neither the book nor, within a second, a node has it.
+func (s *Service) ownCountry() string {
+	if own, _ := s.Book.Business(); own.Country != "" {
+		return own.Country
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	country, _ := s.saleCountry(ctx, "")
+	return country
+}
