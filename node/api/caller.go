@@ -37,6 +37,8 @@ type caller struct {
 	party ledger.PartyID // zero for a reader and a stranger
 	// association is set if the party is an association that has not left.
 	association bool
+	// unchecked is set for a reader whose login was not looked at, and can do that.
+	unchecked *guard
 }
 
 // sees tells whether the caller may ask about a subject at all.
@@ -113,7 +115,7 @@ func withOversight(ctx context.Context) context.Context {
 // configuration says so.
 func (g *guard) identify(ctx context.Context) (caller, *fault) {
 	if g.config.OpenReads || g.fromOperator(ctx) {
-		return caller{kind: access.Reader}, nil
+		return caller{kind: access.Reader, unchecked: g}, nil
 	}
 	return g.judge(ctx, connectionOf(ctx))
 }

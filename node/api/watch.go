@@ -47,6 +47,9 @@ func (s *ledgerService) Watch(request *custodyv1.WatchRequest, stream custodyv1.
 	if err := s.mayWatch(ctx, request.FromIndex, item); err != nil {
 		return err
 	}
+	if request.ConcerningMe {
+		ctx = asLoggedIn(ctx)
+	}
 	next := request.FromIndex
 	for {
 		entries, upTo, err := s.chunk(ctx, next, item, request.ConcerningMe)
@@ -71,6 +74,17 @@ func (s *ledgerService) Watch(request *custodyv1.WatchRequest, stream custodyv1.
 			return err
 		}
 	}
+}
+
+// asLoggedIn makes a caller to whom all reads are open the party of its login, if it shows one:
+// what it may see is not what concerns it.
+func asLoggedIn(ctx context.Context) context.Context {
+	if g := callerOf(ctx).unchecked; g != nil {
+		if c, f := g.identifyParty(ctx); f == nil && c.party != (ledger.PartyID{}) {
+			return context.WithValue(ctx, callerKey{}, c)
+		}
+	}
+	return ctx
 }
 
 // mayWatch refuses what would wait for ever.

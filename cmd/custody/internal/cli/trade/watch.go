@@ -2,11 +2,12 @@ package trade
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
+	"math"
 	"os"
 	"os/exec"
 	"runtime"
@@ -30,7 +31,7 @@ import (
 func Watch(a *cli.App) *cobra.Command {
 	w := &watcher{app: a}
 	cmd := &cobra.Command{
-		Use:   "watch [--exec COMMAND] [--from ENTRY]",
+		Use:   "watch [--exec COMMAND] [--from ENTRY | --from-now]",
 		Short: "Follow your inbox, and run a command for each update",
 		Long: `Follow your inbox until Ctrl-C, also while no node can be reached. It begins with what
 is in it now. Then comes a line for each entry that concerns you, and for whatever becomes
@@ -38,7 +39,11 @@ late or contested or leaves the inbox. With -o json each line is one object.
 
 --exec runs a shell command for each update but your own entries. It gets the object on
 standard input, and CUSTODY_TEXT, CUSTODY_ITEM and CUSTODY_KIND (waiting, late, contested,
-out, borrowed, sent or other) in its environment.`,
+out, borrowed, sent or other) in its environment. A command that fails is run again, after
+a second at first and then less often; later updates wait for it.
+
+The position is kept on this computer, for each command of --exec. The next watch goes on
+from there, so no update is missed. One that was interrupted comes again.`,
 		Example: `  custody watch --exec 'notify-send "$CUSTODY_TEXT"'`,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			if w.shop, err = a.OwnShop(); err != nil {
@@ -51,7 +56,10 @@ out, borrowed, sent or other) in its environment.`,
 			return loginOver(err)
 		},
 	}
-	cmd.Flags().Uint64Var(&w.next, "from", 0, "`entry` to begin at, as 'custody history' numbers them; default: the next one")
+	cmd.Flags().Uint64Var(&w.next, "from", 0, "`entry` to begin at, as 'custody history' numbers them; default: where the last watch ended, else the next one")
+	cmd.Flags().BoolVar(&w.fresh, "from-now", false, "skip what happened since the last watch")
+	cmd.Flags().UintVar(&w.attempts, "attempts", 0, "give up on an update after this `number` of runs of the command; default: never")
+	cmd.MarkFlagsMutuallyExclusive("from", "from-now")
 	cmd.Flags().StringVar(&w.command, "exec", "", "shell `command` to run for each update")
 	cli.FlagAliases(cmd, "exec", "run")
 	return cmd
@@ -60,36 +68,52 @@ out, borrowed, sent or other) in its environment.`,
 // watchAgainAfter is how long a watcher waits when no node could be reached.
 const watchAgainAfter = time.Second
 
+// A failed command is retried after a wait that doubles.
+const retryFirst, retryMax = time.Second, 5 * time.Minute
+
 // inboxEvery is how often the inbox is looked at: a memo becomes late without any entry.
 const inboxEvery = 2 * time.Second
 
 // watcher prints what concerns a party, from the entry next on.
 type watcher struct {
-	app     *cli.App
-	shop    *dealer.Service
-	command string
-	stop    context.Context // ends the command; the loss of a node does not
-	next    uint64
-	away    bool // no node could be reached, and that was said
+	app      *cli.App
+	shop     *dealer.Service
+	command  string
+	attempts uint // 0 for no limit
+	fresh    bool // ignore the saved position
+	saved    string
+	stop     context.Context // ends the command; the loss of a node does not
+	next     uint64
+	away     bool // no node could be reached, and that was said
 
-	covered uint64               // size of the ledger that inbox reflects
-	inbox   []inboxLine          // as it is
-	told    map[string]inboxLine // as it was printed, by item
+	covered uint64              // size of the ledger that inbox reflects
+	inbox   []inboxLine         // as it is
+	told    map[string]toldLine // as it was printed, by item
 }
 
 func (w *watcher) run(ctx context.Context, fromNow bool) error {
-	w.stop, w.told = ctx, map[string]inboxLine{}
+	w.stop, w.told = ctx, map[string]toldLine{}
 	if err := w.look(ctx); err != nil {
 		return err
 	}
 	if fromNow {
 		w.next = w.covered
 	}
+	if fromNow && !w.fresh {
+		if err := w.resume(); err != nil {
+			return err
+		}
+	}
+	w.save()
 	if w.app.Output != "json" {
 		fmt.Fprintf(w.app.Err, "Watching from entry %d on, until Ctrl-C.\n", w.next)
 	}
 	if fromNow {
-		if err := w.tellChanges(); err != nil {
+		before := w.next // entries that were missed tell the rest
+		if before == w.covered {
+			before = math.MaxUint64
+		}
+		if err := w.tellInbox(before); err != nil {
 			return err
 		}
 	}
@@ -163,7 +187,13 @@ func (w *watcher) tellEntry(ctx context.Context, entry client.Entry) error {
 			return err
 		}
 	}
-	w.next = entry.Index + 1
+	concerned, err := w.shop.Concerns(ctx, entry)
+	if err != nil {
+		return err
+	}
+	if w.next = entry.Index + 1; !concerned {
+		return nil
+	}
 	me := w.shop.Book.Party
 	update := watched{
 		Index: entry.Index, RecordedAt: entry.RecordedAt, Event: entry.Event.ID.String(), Party: entry.Event.Party.String(),
@@ -178,27 +208,47 @@ func (w *watcher) tellEntry(ctx context.Context, entry client.Entry) error {
 	}
 	for _, l := range w.inbox {
 		if slices.Contains(update.Items, l.Item) {
-			update.Inbox, w.told[l.Item] = &l, l
+			update.Inbox, w.told[l.Item] = &l, newToldLine(l)
 		}
 	}
-	return w.tell(update)
+	if err := w.tell(update); err != nil {
+		return err
+	}
+	w.save()
+	return nil
 }
 
 // tellChanges prints what no entry has told of the inbox.
-func (w *watcher) tellChanges() (err error) {
-	before := w.told
-	w.told = map[string]inboxLine{}
+func (w *watcher) tellChanges() error {
+	if err := w.tellInbox(math.MaxUint64); err != nil {
+		return err
+	}
+	left := maps.Clone(w.told)
 	for _, l := range w.inbox {
-		if old := before[l.Item]; old.Kind != l.Kind || old.Offer != l.Offer || old.Late != l.Late || !slices.Equal(old.Alerts, l.Alerts) {
-			err = cmp.Or(err, w.tell(watched{Items: []string{l.Item}, What: l.line.Title() + ": " + l.Standing, Inbox: &l}))
+		delete(left, l.Item)
+	}
+	for item, l := range left {
+		if err := w.tell(watched{Items: []string{item}, What: l.Title + " has left your inbox"}); err != nil {
+			return err
 		}
-		w.told[l.Item] = l
-		delete(before, l.Item)
+		delete(w.told, item)
+		w.save()
 	}
-	for _, l := range before {
-		err = cmp.Or(err, w.tell(watched{Items: []string{l.Item}, What: l.line.Title() + " has left your inbox"}))
+	return nil
+}
+
+// tellInbox prints the new and changed lines of the inbox whose last entry is before an index.
+func (w *watcher) tellInbox(before uint64) error {
+	for _, l := range w.inbox {
+		if now := newToldLine(l); l.line.Entry < before && w.told[l.Item].State != now.State {
+			if err := w.tell(watched{Items: []string{l.Item}, What: now.Title + ": " + l.Standing, Inbox: &l}); err != nil {
+				return err
+			}
+			w.told[l.Item] = now
+			w.save()
+		}
 	}
-	return err
+	return nil
 }
 
 func (w *watcher) tell(update watched) error {
@@ -217,13 +267,35 @@ func (w *watcher) tell(update watched) error {
 		printed = string(object)
 	}
 	if _, err = fmt.Fprintln(w.app.Out, printed); err == nil && w.command != "" && !update.Own {
-		w.execute(update, text, object)
+		return w.deliver(update, text, object)
 	}
 	return err
 }
 
+// deliver runs the command until it succeeds or has had its attempts. It fails only if the watch is stopped.
+func (w *watcher) deliver(update watched, text string, object []byte) error {
+	for attempt, wait := uint(1), retryFirst; ; attempt, wait = attempt+1, min(2*wait, retryMax) {
+		switch err := w.execute(update, text, object); {
+		case err == nil:
+			return nil
+		case w.stop.Err() != nil:
+			return w.stop.Err()
+		case attempt == w.attempts:
+			w.app.Warn(fmt.Errorf("the command of --exec failed (%w); try it by itself. Watching goes on", err))
+			return nil
+		default:
+			w.app.Warn(fmt.Errorf("the command of --exec failed (%w); it is run again in %v, and later updates wait", err, wait))
+		}
+		select {
+		case <-time.After(wait):
+		case <-w.stop.Done():
+			return w.stop.Err()
+		}
+	}
+}
+
 // execute puts nothing into the command line, so that no name can become a command.
-func (w *watcher) execute(update watched, text string, object []byte) {
+func (w *watcher) execute(update watched, text string, object []byte) error {
 	process := exec.CommandContext(w.stop, "sh", "-c", w.command)
 	if runtime.GOOS == "windows" {
 		process = exec.CommandContext(w.stop, "powershell", "-NoProfile", "-Command", w.command)
@@ -234,9 +306,7 @@ func (w *watcher) execute(update watched, text string, object []byte) {
 	}
 	process.Env = append(os.Environ(), "CUSTODY_TEXT="+text, "CUSTODY_ITEM="+strings.Join(update.Items, " "), "CUSTODY_KIND="+kind)
 	process.Stdin, process.Stdout, process.Stderr = bytes.NewReader(append(object, '\n')), w.app.Err, w.app.Err
-	if err := process.Run(); err != nil && w.stop.Err() == nil {
-		w.app.Warn(fmt.Errorf("the command of --exec failed (%w); try it by itself. Watching goes on", err))
-	}
+	return process.Run()
 }
 
 // watched is one update. Its event is empty if only the inbox has changed.

@@ -1,0 +1,62 @@
+package trade
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+)
+
+// watchPosition is how far a watch has come. This computer's book keeps one for each command of --exec.
+type watchPosition struct {
+	Next uint64              `json:"next"`
+	Told map[string]toldLine `json:"told"` // by item
+}
+
+// toldLine is a line of the inbox as it was printed.
+type toldLine struct {
+	Title string `json:"title"`
+	State string `json:"state"` // a change of it is an update
+}
+
+func newToldLine(l inboxLine) toldLine {
+	return toldLine{l.line.Title(), fmt.Sprintf("%s %s %v %q", l.Kind, l.Offer, l.Late, l.Alerts)}
+}
+
+func (w *watcher) setting() book.Setting {
+	return book.Setting(fmt.Sprintf("watch %x", sha256.Sum256([]byte(w.command))))
+}
+
+// resume goes back to the saved position, if there is one.
+func (w *watcher) resume() error {
+	text, err := w.shop.Book.Setting(w.setting())
+	if text == "" || err != nil {
+		return err
+	}
+	var saved watchPosition
+	if err := json.Unmarshal([]byte(text), &saved); err != nil {
+		return fmt.Errorf("the saved position cannot be read (%w); say --from-now or --from", err)
+	}
+	w.next = min(saved.Next, w.covered)       // a recovery can shorten the ledger
+	if w.command != "" && saved.Told != nil { // a person sees the whole inbox again
+		w.told = saved.Told
+	}
+	return nil
+}
+
+// save is called after an update was delivered, so that a crash repeats it at worst.
+func (w *watcher) save() {
+	text, _ := json.Marshal(watchPosition{w.next, w.told}) // strings and a number
+	if string(text) == w.saved || w.shop.Book.Absent() {
+		return
+	}
+	w.saved = string(text)
+	err := w.shop.Book.Update(func(tx *book.Tx) error {
+		tx.SetSetting(w.setting(), w.saved)
+		return nil
+	})
+	if err != nil {
+		w.app.Warn(fmt.Errorf("the position was not saved, so the next watch may repeat updates: %w", err))
+	}
+}
