@@ -120,6 +120,8 @@ func commands(a *cli.App) []*cobra.Command {
 		trade.ShareLink(a),
 		trade.CheckPage(a),
 		trade.Sales(a),
+		trade.Orders(a),
+		trade.Origins(a),
 		a.WithOutFlag(trade.Purchases(a)),
 		trade.Bought(a),
 		a.WithOutFlag(trade.Gaps(a)),

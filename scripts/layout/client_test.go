@@ -23,7 +23,7 @@ var clientLayers = [][]string{
 	{"account"},
 	{"booksync"},
 	{"book", "mail"},
-	{"stocklist", "inquiry", "sanctions"},
+	{"stocklist", "inquiry", "sanctions", "orderfile"},
 	{"format"},
 	{"parse"},
 	{"sheet", "words"},

@@ -220,7 +220,7 @@ func tradeForm(kind paper.Kind, title string) *form {
 
 // formNamed gives nil for an unknown name.
 func formNamed(name string) *form {
-	all := slices.Concat(forms, supplierForms, screeningForms, shipmentForms, backupForms, computerForms, benchForms, correctionForms, []*form{jewelryForm})
+	all := slices.Concat(forms, supplierForms, screeningForms, shipmentForms, backupForms, computerForms, orderForms, benchForms, correctionForms, []*form{jewelryForm})
 	if at := slices.IndexFunc(all, func(f *form) bool { return f.Name == name }); at >= 0 {
 		return all[at]
 	}

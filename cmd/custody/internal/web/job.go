@@ -47,6 +47,8 @@ type outcome struct {
 	Advisories []byte // travel beside Bundle
 	Imported   *importResult
 	Request    *dealer.Inquiry
+	Orders     *ordersView
+	Download   *download
 
 	Invitation *computerInvitation
 
@@ -72,6 +74,7 @@ type prompt struct {
 	Doubt      *importer.Change
 	Preview    *importPreview
 	Answer     *answerReview
+	Orders     *ordersView
 	Shipment   *dealer.ShipmentPlan
 
 	answer chan url.Values

@@ -126,6 +126,7 @@ func (s *server) routes(e *entrance) http.Handler {
 		"POST /job/{job}":            (*visit).answerJob,
 		"GET /job/{job}/paper":       (*visit).sendPaper,
 		"GET /job/{job}/proof":       (*visit).sendBundle,
+		"GET /job/{job}/file":        (*visit).sendDownload,
 		"GET /version":               (*visit).sendVersion,
 		"GET /page.js":               (*visit).sendScript,
 		"/":                          func(*visit) error { return errNoPage },

@@ -1,0 +1,106 @@
+package trade
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Orders is 'custody orders'.
+func Orders(a *cli.App) *cobra.Command {
+	var options orderfile.Options
+	var yes, dryRun bool
+	cmd := &cobra.Command{
+		Use:   "orders FILE",
+		Short: "Import sales and refunds from a till's or Shopify's export",
+		Long: `Import sales and refunds from Shopify's order export, from Square's or Lightspeed's
+export by item, or from a table with receipt, date, SKU, quantity, price and payment.
+A SKU is your stock number, exactly. A negative quantity is a refund.
+
+You see every new line before anything is signed. What was imported before is left
+alone, so exports may overlap. Lines that need a person, such as an unknown SKU, are
+named; they stop no other line and do not change the exit code.`,
+		Example: "  custody orders orders_export.csv --dry-run\n  custody orders till.xlsx --dates day-first --yes",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			content, err := readExport(args[0])
+			if err != nil {
+				return err
+			}
+			s, err := a.OwnShop()
+			if err != nil {
+				return err
+			}
+			o, err := s.PlanOrders(cmd.Context(), content, options)
+			if unclear, ok := errors.AsType[*fault.Error](err); ok && unclear.Code == fault.Missing {
+				hints := map[string]string{"dates": "Say --dates day-first or --dates month-first.", "currency": "Say --currency and its code."}
+				return &cli.ExitError{Code: cli.ExitLocal, Err: err, Hint: hints[unclear.Field]}
+			}
+			if err != nil || dryRun {
+				return a.Show(ordersResult{o, true}, err)
+			}
+			if o.ToSign() == 0 || yes {
+				err = s.CommitOrders(cmd.Context(), o)
+				return cmp.Or(a.Print(ordersResult{o, true}), err)
+			}
+			if err := a.Print(ordersResult{o, true}); err != nil {
+				return err
+			}
+			if err := a.Confirm("Sign " + telling.Count(o.ToSign(), "line") + "? The ledger keeps this for good."); err != nil {
+				return err
+			}
+			err = s.CommitOrders(cmd.Context(), o)
+			return cmp.Or(a.Print(ordersResult{o, false}), err)
+		},
+	}
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "sign without asking; lines that need a person are still left out")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only show what would be recorded")
+	cmd.Flags().StringVar(&options.Currency, "currency", "", "`code` for prices that name none; default: that of your country")
+	cli.Parsed(cmd, &options.Dates, orderfile.ParseDates, "dates", "`order` of a date such as 3/4/2027: day-first or month-first")
+	return cmd
+}
+
+// readExport reads just enough of a file that is too large for orderfile to refuse it.
+func readExport(path string) ([]byte, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return io.ReadAll(io.LimitReader(f, orderfile.FileBytesMax+1))
+}
+
+type ordersResult struct {
+	*dealer.Orders
+	all bool // also the lines that need nobody
+}
+
+// Text writes the new lines, then those that need a person.
+func (r ordersResult) Text(w io.Writer) {
+	write := func(lines []*dealer.OrderLine) {
+		for _, l := range lines {
+			fmt.Fprintf(w, "  %s: %s\n", words.Join(", ", fmt.Sprint("row ", l.Row), l.Order, l.Day, l.What()), words.OneLine(l.Status()))
+		}
+	}
+	fmt.Fprintln(w, r.Summary())
+	if r.all {
+		write(r.Select(false))
+		for _, note := range r.Notes {
+			fmt.Fprintln(w, note)
+		}
+	}
+	if lines := r.Select(true); len(lines) > 0 {
+		fmt.Fprintln(w, "For you to check:")
+		write(lines)
+	}
+}

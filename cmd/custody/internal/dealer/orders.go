@@ -1,0 +1,294 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// OrderOutcome is what becomes of a line of an order file.
+type OrderOutcome string
+
+// The outcomes.
+const (
+	OrderToSell     OrderOutcome = "to-sell"
+	OrderToTakeBack OrderOutcome = "to-take-back"
+	OrderSold       OrderOutcome = "sold"
+	OrderTakenBack  OrderOutcome = "taken-back"
+	OrderDone       OrderOutcome = "already-recorded"
+	OrderSkipped    OrderOutcome = "skipped"
+	OrderUnknownSKU OrderOutcome = "unknown-sku"
+	OrderUnclear    OrderOutcome = "needs-person"
+)
+
+// Orders is the import of a till's or web shop's export: a preview after PlanOrders, a report after CommitOrders.
+type Orders struct {
+	Source string       `json:"source"`
+	Notes  []string     `json:"notes"`
+	Lines  []*OrderLine `json:"lines"`
+
+	reversed []note // so that an older export does not sell what this one cancels
+}
+
+// OrderLine is one SKU of one order.
+type OrderLine struct {
+	Row      int          `json:"row"`
+	Order    string       `json:"order"`
+	Day      string       `json:"day"`
+	SKU      string       `json:"sku"`
+	Quantity uint32       `json:"quantity"`
+	Price    string       `json:"price,omitempty"` // of the whole quantity
+	Outcome  OrderOutcome `json:"outcome"`
+	Reason   string       `json:"reason,omitempty"`
+	Check    string       `json:"check,omitempty"` // for a person, though the line is recorded
+	Items    []string     `json:"items,omitempty"` // that this import sold or took back
+
+	from  orderfile.Line
+	steps []orderStep
+}
+
+// NeedsPerson reports whether somebody has to look at the line.
+func (l *OrderLine) NeedsPerson() bool {
+	return l.Outcome == OrderUnknownSKU || l.Outcome == OrderUnclear || l.Check != ""
+}
+
+// What describes the goods and their price.
+func (l *OrderLine) What() string {
+	if l.SKU == "" || l.Quantity == 0 {
+		return l.SKU
+	}
+	return words.Join(" for ", fmt.Sprintf("%d × %s", l.Quantity, l.SKU), l.Price)
+}
+
+// Status words the outcome.
+func (l *OrderLine) Status() string {
+	outcome := map[OrderOutcome]string{OrderUnknownSKU: "unknown SKU", OrderUnclear: "not recorded"}[l.Outcome]
+	outcome = cmp.Or(outcome, strings.ReplaceAll(string(l.Outcome), "-", " "))
+	return words.Join("; ", words.Join(": ", outcome, l.Reason), l.Check)
+}
+
+func (l *OrderLine) set(outcome OrderOutcome, reason string, args ...any) {
+	l.Outcome, l.Reason, l.steps = outcome, fmt.Sprintf(reason, args...), nil
+}
+
+// Count returns the number of lines with one of the outcomes.
+func (o *Orders) Count(outcomes ...OrderOutcome) (count int) {
+	for _, l := range o.Lines {
+		if slices.Contains(outcomes, l.Outcome) {
+			count++
+		}
+	}
+	return count
+}
+
+// ToSign returns the number of lines that CommitOrders would sign.
+func (o *Orders) ToSign() int { return o.Count(OrderToSell, OrderToTakeBack) }
+
+// Select returns the lines that need a person, or else the others that are new.
+func (o *Orders) Select(needPerson bool) []*OrderLine {
+	return slices.DeleteFunc(slices.Clone(o.Lines), func(l *OrderLine) bool {
+		return l.NeedsPerson() != needPerson || !needPerson && l.Outcome == OrderDone
+	})
+}
+
+// Summary counts the lines by outcome, as a sentence.
+func (o *Orders) Summary() string {
+	var parts []string
+	for _, outcome := range []OrderOutcome{OrderToSell, OrderToTakeBack, OrderSold, OrderTakenBack, OrderDone, OrderSkipped, OrderUnknownSKU, OrderUnclear} {
+		if count := o.Count(outcome); count > 0 {
+			parts = append(parts, fmt.Sprint(count, " ", (&OrderLine{Outcome: outcome}).Status()))
+		}
+	}
+	return words.Join(": ", telling.Count(len(o.Lines), "line")+" from "+o.Source, strings.Join(parts, ", ")) + "."
+}
+
+// PlanOrders reads an export and works out what is new in it. It signs nothing.
+func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderfile.Options) (*Orders, error) {
+	options.Country = s.ownCountry()
+	file, err := orderfile.Read(content, options)
+	if err != nil {
+		return nil, err
+	}
+	o := &Orders{Source: file.Source, Notes: append([]string{}, file.Assumptions...), Lines: []*OrderLine{}}
+	if s.SyncBook(ctx) != nil {
+		if err := s.Sync(ctx); err != nil {
+			return nil, err
+		}
+		o.Notes = append(o.Notes, "Your book could not be synced, so what another of your computers imported may be missing.")
+	}
+	m, err := s.newOrderMatcher()
+	if err != nil {
+		return nil, err
+	}
+	for _, from := range file.Lines {
+		l := &OrderLine{Row: from.Row, Order: from.Order, Day: from.Day, SKU: from.SKU, Quantity: from.Quantity, from: from}
+		if from.Currency != "" {
+			l.Price = priceText(from.Cents, from.Currency)
+		}
+		if err := m.match(ctx, l); err != nil {
+			return nil, err
+		}
+		o.Lines = append(o.Lines, l)
+	}
+	o.reversed = m.reversed
+	return o, nil
+}
+
+// CommitOrders signs what PlanOrders found, piece by piece, and updates the outcomes. A refusal holds back only the
+// lines of its SKU. After an error, importing the file again goes on with the rest.
+func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
+	if err := s.writeNotes(o.reversed...); err != nil {
+		return err
+	}
+	defer s.BackUp(ctx)
+	if o.ToSign() > 0 {
+		if _, err := s.Signer(); err != nil {
+			return err
+		}
+	}
+	failed := map[string]bool{}
+	for _, l := range o.Lines {
+		if len(l.steps) > 0 && failed[l.SKU] {
+			l.set(OrderUnclear, "an earlier line of this SKU was not recorded; import the file again")
+		}
+		for _, step := range l.steps {
+			result, err := s.commitOrderStep(ctx, l, step)
+			if err != nil && !concernsOneLine(err) {
+				return err
+			}
+			if err != nil {
+				failed[l.SKU] = true
+				l.set(OrderUnclear, "%s", s.Named(err.Error()))
+				break
+			}
+			l.Items = append(l.Items, result.Item.String())
+			for _, text := range result.Notes {
+				if strings.Contains(text, form8300) {
+					l.Check = words.Join("; ", l.from.Check, text)
+				}
+			}
+		}
+		if len(l.steps) > 0 {
+			l.Outcome, l.steps = map[OrderOutcome]OrderOutcome{OrderToSell: OrderSold, OrderToTakeBack: OrderTakenBack}[l.Outcome], nil
+		}
+	}
+	return nil
+}
+
+func concernsOneLine(err error) bool {
+	stops := errors.Is(err, client.ErrOutcomeUnknown) || errors.Is(err, client.ErrUnreachable) || errors.Is(err, client.ErrTampered)
+	return !stops && (errors.Is(err, client.ErrRefused) || fault.CodeOf(err) != "")
+}
+
+// orderStep is one sale or return. Its lot and sale may be those that an earlier step makes.
+type orderStep struct {
+	record orderRecord
+	lot    *orderLot
+	sale   *orderSale
+}
+
+func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderStep) (*Result, error) {
+	id := step.record.id()
+	approval := Approval{Key: RequestKey{ID: id, Digest: id}}
+	results, err := s.Replay(ctx, approval) // another import may have run since the preview
+	if results == nil && err == nil {
+		var p *Plan
+		if p, err = s.planOrderStep(ctx, l, step); err != nil {
+			return nil, err
+		}
+		p.change.Notes = append(p.change.Notes, step.record.note())
+		approval.Accepted = WarningCodes(p)
+		results, err = s.Commit(ctx, approval, p)
+	}
+	if err == nil {
+		err = s.syncLedger(ctx) // the next part's number depends on it
+	}
+	if err != nil {
+		return nil, err
+	}
+	item := results[0].Item
+	if step.record.Kind == orderfile.Return {
+		step.lot.item = item
+		return results[0], nil
+	}
+	step.sale.item = item
+	if item != step.lot.item { // the rest is a new item with the old number
+		step.lot.item = ledger.ItemID{}
+		rest, err := s.lines(book.WithStock(step.lot.stock))
+		if at := slices.IndexFunc(rest, func(l *Line) bool { return l.State == InStock && l.Stock == step.lot.stock }); at >= 0 {
+			step.lot.item = rest[at].ID
+		}
+		return results[0], err
+	}
+	return results[0], nil
+}
+
+// planOrderStep fails where a sale at the counter would ask a question.
+func (s *Service) planOrderStep(ctx context.Context, l *OrderLine, step orderStep) (p *Plan, err error) {
+	if step.record.Kind == orderfile.Return {
+		p, err = s.PlanTakeBack(ctx, Target{Item: step.sale.item}, TakingIn{Exactly: true})
+	} else {
+		p, err = s.planOrderSale(ctx, l.from, step)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, w := range p.Warnings {
+		switch {
+		case w.Code == GoodsInDoubt && !strings.Contains(l.Check, w.Message):
+			l.Check = words.Join("; ", l.Check, w.Message)
+		case !w.Routine && w.Code != PaymentMismatch: // payments include tax
+			return nil, fault.New(w.Code, "", "%s", w.Message)
+		}
+	}
+	return p, p.Obstacle
+}
+
+func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step orderStep) (*Plan, error) {
+	sale := Sale{Customer: from.Customer, Address: from.Address, Invoice: from.Order, Country: from.Country}
+	var err error
+	if sale.Day, err = ParseDay(from.Day); err != nil {
+		return nil, fault.At("date", err)
+	}
+	if step.lot.several {
+		sale.Count = step.record.Count
+	}
+	if from.Currency != "" {
+		part := func(cents uint64) uint64 {
+			before, all := uint64(step.record.Before), uint64(from.Quantity)
+			return share(cents, before+uint64(step.record.Count), all) - share(cents, before, all)
+		}
+		sale.Price = priceText(part(from.Cents), from.Currency)
+		for _, p := range from.Payments {
+			sale.Payments = append(sale.Payments, book.Payment{Means: p.Means, Amount: priceText(part(p.Cents), from.Currency)})
+		}
+	}
+	p, err := s.PlanSale(ctx, Target{Item: step.lot.item}, sale)
+	if err != nil || p.item == nil {
+		return p, err
+	}
+	// The piece may have been sold for this very order, by hand or on a computer whose book has not arrived.
+	sales, err := s.Book.TradesOf(p.Item, book.CustomerSales)
+	for _, e := range p.item.history {
+		release, _ := e.Event.Body.(*custodyv1.Release)
+		explained := slices.ContainsFunc(sales, func(t book.Trade) bool {
+			return t.Event == e.Event.ID && (t.Invoice != "" || day(t.At) < from.Day && t.Price != "")
+		})
+		if on := telling.Date(e.RecordedAt); release != nil && isSale(release.Reason) && e.Event.Party == s.Book.Party && on >= from.Day && !explained {
+			return nil, fault.New(SoldBefore, "", "a sale of %s without an invoice number was recorded on %s, and may be this one", p.Line.Label, on)
+		}
+	}
+	return p, err
+}

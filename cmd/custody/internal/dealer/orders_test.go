@@ -1,0 +1,171 @@
+package dealer
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
+	"github.com/custodyledger/custodyledger/node/api"
+	"github.com/custodyledger/custodyledger/node/api/apitest"
+)
+
+// The made-up exports below have DAY for today.
+const (
+	tillHeader    = "receipt,date,SKU,quantity,price,payment,customer\n"
+	shopifyHeader = "Name,Financial Status,Currency,Total,Created at,Lineitem quantity,Lineitem price,Lineitem sku," +
+		"Lineitem fulfillment status,Cancelled at,Refunded Amount\n"
+)
+
+func (s *Service) planOrders(file string) *Orders {
+	return must(s.PlanOrders(context.Background(), []byte(strings.ReplaceAll(file, "DAY", day(s.Now()))), orderfile.Options{}))
+}
+
+// wantOrders imports a file and checks the outcome of each line.
+func (s *Service) wantOrders(t *testing.T, file, want string) *Orders {
+	t.Helper()
+	o := s.planOrders(file)
+	must(0, s.CommitOrders(t.Context(), o))
+	var got, statuses []string
+	for _, l := range o.Lines {
+		got, statuses = append(got, l.SKU+" "+string(l.Outcome)), append(statuses, l.Status())
+	}
+	if strings.Join(got, ", ") != want {
+		t.Fatalf("%s, expected\n%s\n%q", strings.Join(got, ", "), want, statuses)
+	}
+	return o
+}
+
+// shelf lists the stock numbers, with the count of several pieces.
+func (s *Service) shelfText() (text string) {
+	for _, l := range must(s.fresh().Stock(Query{State: InStock})).Lines {
+		if text += " " + l.Stock; l.View.Matter.Count > 1 {
+			text += fmt.Sprint("×", l.View.Matter.Count)
+		}
+	}
+	return strings.TrimSpace(text)
+}
+
+func TestOrdersImportedTwiceCountOnce(t *testing.T) {
+	m := newMarket(t)
+	s := m.trader("Corner Shop")
+	s.lots(t)
+	s.stone("AB-12")
+	const file = tillHeader + "1,DAY,C,3,100,card,\n1,DAY,X-9,1,5,card,\n2,DAY,AB-12,1,900,cash,\n3,DAY,C,-1,100,card,\n" +
+		"4,DAY,AB-12,-1,900,cash,\n5,DAY,ab-12,1,900,cash,\n6,DAY,M,1,5,cash,\n7,DAY,C,9,5,cash,\n"
+	const rest = "ab-12 unknown-sku, M needs-person, C needs-person"
+	wantEqual(t, "lines in the preview", s.planOrders(file).ToSign(), 4)
+	wantEqual(t, "stock after the preview", s.shelfText(), "AB-12 C×10 M×500")
+	s.wantOrders(t, file, "C sold, X-9 unknown-sku, AB-12 sold, C taken-back, AB-12 taken-back, "+rest)
+	for _, computer := range []*Service{s, m.otherComputer(s)} {
+		computer.wantOrders(t, file, "C already-recorded, X-9 unknown-sku, AB-12 already-recorded, C already-recorded, AB-12 already-recorded, "+rest)
+		wantEqual(t, "stock", computer.shelfText(), "AB-12 C×7 C.1 M×500")
+		wantEqual(t, "sales", len(must(computer.Book.Trades(book.Sales))), 4)
+	}
+	// A later export sells the returned pieces again, and the old refund leaves those sales alone.
+	later := strings.Split(file, "5,DAY")[0] + "8,DAY,AB-12,1,950,card,\n9,DAY,C,8,100,card,\n"
+	const before = "C already-recorded, X-9 unknown-sku, AB-12 already-recorded, C already-recorded, AB-12 already-recorded, "
+	s.wantOrders(t, later, before+"AB-12 sold, C sold")
+	s.wantOrders(t, later, before+"AB-12 already-recorded, C already-recorded")
+	s.wantOrders(t, tillHeader+"10,DAY,C,-1,100,card,\n", "C needs-person") // of receipt 1 or 9?
+	wantEqual(t, "stock", s.shelfText(), "M×500")
+}
+
+func TestShopifyRefunds(t *testing.T) {
+	s := newMarket(t).trader("Corner Shop")
+	for _, sku := range []string{"A", "B", "D", "E"} {
+		s.stone(sku)
+	}
+	const (
+		paid     = shopifyHeader + "#1,paid,EUR,20,DAY,1,10,A,fulfilled,,0\n#1,,,,,1,10,B,fulfilled,,\n#2,paid,EUR,10,DAY,1,10,D,fulfilled,,0\n"
+		refunded = shopifyHeader + "#1,partially_refunded,EUR,20,DAY,1,10,A,fulfilled,,10\n#1,,,,,1,10,B,fulfilled,,\n" +
+			"#2,refunded,EUR,10,DAY,1,10,D,fulfilled,,10\n#3,voided,EUR,10,DAY,1,10,E,pending,DAY,0\n"
+	)
+	s.wantOrders(t, paid, "A sold, B sold, D sold")
+	o := s.wantOrders(t, refunded, "A already-recorded, B already-recorded, D taken-back, E skipped")
+	wantEqual(t, "lines for a person", len(o.Select(true)), 2)
+	s.wantOrders(t, paid+"#3,paid,EUR,10,DAY,1,10,E,pending,,0\n", "A already-recorded, B already-recorded, D already-recorded, E skipped")
+	s.do(s.PlanTakeBack(t.Context(), Target{Item: must(s.ResolveItem(t.Context(), "B"))}, TakingIn{}))
+	o = s.wantOrders(t, refunded, "A already-recorded, B already-recorded, D already-recorded, E skipped")
+	wantEqual(t, "lines for a person", len(o.Select(true)), 0)
+	wantEqual(t, "stock", s.shelfText(), "B D E")
+}
+
+func TestOrdersRespectSalesByHand(t *testing.T) {
+	m, ctx := newMarket(t), t.Context()
+	s := m.trader("Corner Shop")
+	_, chains := s.lots(t)
+	s.do(s.PlanSale(ctx, Target{Item: chains}, Sale{Count: 2, Invoice: "1"}))
+	stone := s.stone("A")
+	s.do(s.PlanSale(ctx, stone, Sale{Price: "9 EUR"}))
+	s.do(s.PlanTakeBack(ctx, stone, TakingIn{}))
+	s.wantOrders(t, tillHeader+"#1,DAY,C,2,5,card,\n#2,DAY,A,1,9,card,\n#3,DAY,A,-1,9,card,\n", "C already-recorded, A needs-person, A already-recorded")
+	wantEqual(t, "stock", s.shelfText(), "A C×8 M×500")
+}
+
+func TestInterruptedOrdersGoOn(t *testing.T) {
+	m := newMarket(t)
+	s := m.trader("Corner Shop")
+	s.lots(t)
+	const file = tillHeader + "1,DAY,C,3,33.34,card,\n"
+	first, stale := s.planOrders(file), s.planOrders(file)
+	s.killAfter(t, "stored", func() { _ = s.CommitOrders(t.Context(), first) })
+	s = m.restart(s)
+	s.wantOrders(t, file, "C sold")
+	must(0, s.CommitOrders(t.Context(), stale))
+	wantEqual(t, "stock", s.shelfText(), "C×7 M×500")
+	wantEqual(t, "total", fmt.Sprint(must(s.Sales(SalesQuery{})).Customers[0].Total), "[100.02 EUR]")
+}
+
+func TestOriginListSaysWhatCertificatesSay(t *testing.T) {
+	m, ctx := newProvingMarket(t, func(*apitest.World, *api.Config) {}), t.Context()
+	s := m.trader("Corner Shop")
+	s.lots(t)
+	s.stone("")
+	m.stones(s, 70, "")
+	s.do(s.PlanSale(ctx, s.stone("SOLD"), Sale{}))
+	terms := LinkTerms{Until: s.Now().AddDate(1, 0, 0)}
+	list := must(s.OriginList(ctx, OriginListRequest{LinkTerms: terms}))
+	wantEqual(t, "products", len(list.Products), 72)
+	wantText(t, list.Notes, "1 item", day(terms.Until))
+	for _, p := range []ProductOrigin{list.Products[0], list.Products[71]} {
+		c, _, err := s.Certificate(ctx, CertificateRequest{Item: must(s.ResolveItem(ctx, p.SKU)), LinkTerms: terms})
+		wantEqual(t, "origin", p.Origin, must(c, err).Origin)
+		wantText(t, string(must(list.File("csv", nil))), p.SKU, p.Origin, p.Link, "https://")
+	}
+	bare := must(s.OriginList(ctx, OriginListRequest{NoLinks: true}))
+	wantEqual(t, "has a link", strings.Contains(string(must(bare.File("json", nil))), "link"), false)
+}
+
+func TestForm8300(t *testing.T) {
+	m, ctx := newMarket(t), t.Context()
+	s := m.open(m.Dealer())
+	must(s.SetLetterhead(book.Business{Country: "US"}))
+	today := s.Now()
+	sell := func(customer, price, means, amount string, on time.Time) *Result {
+		sale := Sale{Customer: customer, Price: price, Day: on, Payments: []book.Payment{{Means: means, Amount: amount}}}
+		return must(s.commit(ctx, "", must(s.PlanSale(ctx, s.stone(""), sale))))[0]
+	}
+	reminds := func(what string, r *Result, want bool) {
+		t.Helper()
+		wantEqual(t, what, strings.Contains(r.Text, "file Form 8300 with the IRS by "+day(today.AddDate(0, 0, 15))), want)
+	}
+	reminds("card", sell("A", "50000 USD", "card", "", today), false)
+	part := sell("B", "12000 USD", "cash", "10000 USD", today)
+	reminds("exactly the limit", part, false)
+	reminds("a cent more", must(s.Pay(ctx, PaymentRequest{Item: part.Item, Payment: book.Payment{Means: "cash", Amount: "0.01 USD"}})), true)
+	sell("C", "6000 USD", "cash", "", today.AddDate(0, -13, 0))
+	reminds("13 months later", sell("C", "6000 USD", "cash", "", today), false)
+	sell("D", "6000 USD", "cash", "", today.AddDate(0, -11, 0))
+	reminds("11 months later", sell("D", "6000 USD", "cash", "", today), true)
+	for _, c := range must(s.Sales(SalesQuery{})).Customers {
+		wantEqual(t, "remarks on "+c.Name, len(c.Flags), strings.Count("BD", c.Name))
+		wantEqual(t, "euros", strings.Contains(strings.ToLower(fmt.Sprint(c.Flags)), "eur"), false)
+	}
+	must(s.SetLetterhead(book.Business{Country: "BE"}))
+	reminds("in Belgium", sell("E", "15000 USD", "cash", "", today), false)
+	wantEqual(t, "remarks on a card sale", len(must(s.Sales(SalesQuery{Text: "A"})).Customers[0].Flags), 0)
+}

@@ -1,0 +1,182 @@
+package dealer
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/report/certificate"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// OriginList has what a web shop may say of the stock.
+type OriginList struct {
+	Products []ProductOrigin `json:"products"`
+	LinksEnd string          `json:"links_end,omitempty"` // their last day
+	Notes    []string        `json:"notes,omitzero"`      // for the shop, not for its customers
+	format   sheet.Format
+}
+
+// ProductOrigin is the origin of one SKU, in the words of its certificate.
+type ProductOrigin struct {
+	SKU      string   `json:"sku"`
+	Name     string   `json:"name"`
+	Text     string   `json:"text"` // Origin, who "the seller" is, and Warnings
+	Origin   string   `json:"origin"`
+	Warnings []string `json:"warnings,omitempty"`
+	Link     string   `json:"link,omitempty"`
+	Item     string   `json:"item"`
+}
+
+// OriginListRequest asks for the stock that has all words of Search.
+type OriginListRequest struct {
+	Search  string
+	NoLinks bool
+	LinkTerms
+}
+
+// OriginList verifies the records of the shop's own stock in batches, and words the origin of each SKU.
+func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginList, error) {
+	if err := s.Sync(ctx); err != nil {
+		return nil, err
+	}
+	stock, err := s.Stock(Query{Text: r.Search, State: InStock, Brief: true})
+	if err != nil {
+		return nil, err
+	}
+	list := &OriginList{Products: []ProductOrigin{}, Notes: []string{}}
+	if list.format, err = s.Book.LastFormat(); err != nil {
+		return nil, err
+	}
+	lines := slices.DeleteFunc(slices.Clone(stock.Lines), func(l *Line) bool { return l.Stock == "" })
+	if count := len(stock.Lines) - len(lines); count > 0 {
+		list.Notes = append(list.Notes, "Left out for lack of a stock number: "+telling.Count(count, "item")+".")
+	}
+	link, err := s.productLinker(ctx, r, list)
+	if err != nil {
+		return nil, err
+	}
+	certificates, err := s.certificatesOf(ctx, lines)
+	if err != nil {
+		return nil, err
+	}
+	var warned []string
+	for _, l := range lines {
+		c := certificates[l.ID]
+		p := ProductOrigin{SKU: l.Stock, Name: l.What(), Origin: c.Origin, Warnings: c.Warnings, Item: l.ID.String()}
+		for _, alert := range l.Alerts {
+			if len(c.Warnings) == 0 { // the node knows more than the record proves
+				p.Warnings = append(p.Warnings, "Note: "+alert+".")
+			}
+		}
+		if p.Text = c.Origin; strings.Contains(c.Origin, telling.Seller) {
+			p.Text += " " + telling.SellerNote
+		}
+		if p.Text = words.Join(" ", p.Text, strings.Join(p.Warnings, " ")); len(p.Warnings) > 0 {
+			warned = append(warned, p.SKU)
+		}
+		if p.Link, err = link(l); err != nil {
+			return nil, err
+		}
+		list.Products = append(list.Products, p)
+	}
+	if warned != nil {
+		list.Notes = append(list.Notes, "The text ends with a warning for "+words.Some(warned, 10, "and")+".")
+	}
+	return list, nil
+}
+
+// productLinker returns the function that signs a product's link, and notes when the links end.
+func (s *Service) productLinker(ctx context.Context, r OriginListRequest, list *OriginList) (func(*Line) (string, error), error) {
+	if r.NoLinks {
+		return func(*Line) (string, error) { return "", nil }, nil
+	}
+	terms, err := s.completeTerms(ctx, r.LinkTerms)
+	if err != nil {
+		return nil, err
+	}
+	own, err := s.Book.Business()
+	if err != nil {
+		return nil, err
+	}
+	list.LinksEnd = day(terms.Until)
+	list.Notes = append(list.Notes, "The links work until "+list.LinksEnd+" and cannot be taken back. Export again before then, and after new papers or warnings.")
+	signer, err := s.Signer()
+	return func(l *Line) (string, error) {
+		return s.signLink(signer, terms, ledger.ShareLink{Item: l.ID, Shop: linkName(own.Name)})
+	}, err
+}
+
+// certificatesOf returns the origin and the warnings that the certificates of items would have.
+func (s *Service) certificatesOf(ctx context.Context, lines []*Line) (map[ledger.ItemID]certificate.Certificate, error) {
+	ids := make([]ledger.ItemID, len(lines))
+	for i, l := range lines {
+		ids[i] = l.ID
+	}
+	type batch = map[ledger.ItemID]certificate.Certificate
+	batches, err := proof.Batches(ctx, s.Client, ids, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (batch, error) {
+		lists, err := proof.FetchAdvisories(ctx, s.Client, proved)
+		if err != nil {
+			return nil, err
+		}
+		g, err := provenance.OfBundleAdvised(proved, lists, ids...)
+		if err != nil {
+			return nil, err
+		}
+		found := batch{}
+		for _, id := range ids {
+			c := certificate.New(g.Item(id), certificate.Details{})
+			found[id] = certificate.Certificate{Origin: c.Origin, Warnings: c.Warnings} // lets go of the graph
+		}
+		return found, nil
+	})
+	all := batch{}
+	for _, found := range batches {
+		maps.Copy(all, found)
+	}
+	return all, err
+}
+
+// File returns the list as "csv", "xlsx" or "json", without the notes. With products it returns a file for
+// Shopify's product import instead, and adds notes on that.
+func (list *OriginList) File(as string, products *orderfile.Products) ([]byte, error) {
+	if products != nil {
+		return list.forShopify(products)
+	}
+	if as == "json" {
+		return json.MarshalIndent(OriginList{Products: list.Products, LinksEnd: list.LinksEnd}, "", "  ")
+	}
+	var rows [][]string
+	for _, p := range list.Products {
+		rows = append(rows, []string{p.SKU, p.Name, p.Text, p.Link, list.LinksEnd})
+	}
+	format := list.format
+	format.Workbook = as == "xlsx"
+	var file bytes.Buffer
+	err := sheet.Write(&file, format, []sheet.Column{{Header: "SKU"}, {Header: "name"}, {Header: "origin"}, {Header: "link"}, {Header: "link ends"}}, rows)
+	return file.Bytes(), err
+}
+
+func (list *OriginList) forShopify(products *orderfile.Products) ([]byte, error) {
+	origins := map[string]orderfile.Origin{}
+	for _, p := range list.Products {
+		origins[p.SKU] = orderfile.Origin{Text: p.Text, Link: p.Link}
+	}
+	file, count, mixed, err := products.Update(origins)
+	list.Notes = append(list.Notes, fmt.Sprintf("The file gives an origin to %s in Shopify.", telling.Count(count, "product")))
+	if mixed != nil {
+		list.Notes = append(list.Notes, "It empties the origin of "+words.Some(mixed, 10, "and")+", whose variants differ in origin or are not all in your stock.")
+	}
+	return file, err
+}

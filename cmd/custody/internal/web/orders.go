@@ -1,0 +1,129 @@
+package web
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+var orderForms = []*form{
+	{Name: "orders", Title: "Import sales", Button: "Look at it", run: importOrders,
+		Note: "From Shopify, Square or Lightspeed, or a table with receipt, date, SKU, quantity, price and payment. A SKU is your stock number. " +
+			"You see every new line before anything is signed. Nothing is sold twice.",
+		Fields: []field{
+			{Name: "file", Label: "The export, as CSV or Excel file", Type: "file", Required: true, Wide: true},
+			{Name: "currency", Label: "Currency, if not your own", Example: "USD"},
+			{Name: "dates", Label: "Dates such as 3/4/2027", Choices: []string{"", "day-first", "month-first"}},
+		}},
+	{Name: "origins", Title: "Origins for a web shop", Button: "Make it", run: exportOrigins,
+		Note: "For each piece in stock: what its certificate says of its origin, and a link. " + format.LinkReveals + " On a product page that is everybody.",
+		Fields: []field{
+			{Name: "as", Label: "Kind of file", Choices: []string{"Excel", "CSV", "JSON", "Shopify"}},
+			{Name: "links", Label: "With links", Choices: []string{"true", "false"}},
+			{Name: "file", Label: "For Shopify: its export of your products", Type: "file", Wide: true},
+			{Name: "search", Label: "For all stock, or only what has these words", Example: "ring", Wide: true},
+			{Name: "until", Label: "Last day of the links, if not in two years", Type: "date", Wide: true},
+		}},
+}
+
+// ordersView is a copy of an import's lines, which change while it is signed.
+type ordersView struct {
+	Summary    string
+	Notes      []string
+	ToSign     int
+	New, Check []dealer.OrderLine
+}
+
+func newOrdersView(o *dealer.Orders) *ordersView {
+	v := &ordersView{Summary: o.Summary(), Notes: o.Notes, ToSign: o.ToSign()}
+	for _, l := range o.Select(false) {
+		v.New = append(v.New, *l)
+	}
+	for _, l := range o.Select(true) {
+		v.Check = append(v.Check, *l)
+	}
+	return v
+}
+
+func importOrders(t *task) error {
+	options := orderfile.Options{Currency: t.Values["currency"], Dates: parsed(t, "dates", orderfile.ParseDates)}
+	if t.invalid != nil {
+		return t.invalid
+	}
+	o, err := t.shop.PlanOrders(t.ctx, t.upload, options)
+	if err != nil {
+		return err
+	}
+	if o.ToSign() > 0 {
+		if answer, err := t.ask(t.ctx, prompt{Orders: newOrdersView(o)}); answer.Get("choice") != "yes" {
+			return cmp.Or(err, errDeclined)
+		}
+	}
+	err = t.shop.CommitOrders(t.ctx, o)
+	begun := o.Count(dealer.OrderSold, dealer.OrderTakenBack) > 0 || errors.Is(err, client.ErrOutcomeUnknown)
+	if err != nil && !begun {
+		return err
+	}
+	t.Orders = newOrdersView(o)
+	if err != nil && !errors.Is(err, client.ErrTampered) { // not wrapped: an import is not sent again by itself
+		return fmt.Errorf("the import stopped early (%v). Nothing is lost: import the same file again, and it goes on with the rest", err)
+	}
+	return err
+}
+
+// download is a file that a job has made.
+type download struct {
+	Name    string
+	content []byte
+}
+
+func exportOrigins(t *task) (err error) {
+	r := dealer.OriginListRequest{Search: t.Values["search"], NoLinks: t.Values["links"] == "false", LinkTerms: t.linkFor(dealer.LabelDays)}
+	if until := parsed(t, "until", endOfDay); t.invalid != nil {
+		return t.invalid
+	} else if !until.IsZero() {
+		r.Until = until
+	}
+	as := cmp.Or(map[string]string{"Excel": "xlsx", "JSON": "json"}[t.Values["as"]], "csv")
+	var products *orderfile.Products
+	if t.Values["as"] == "Shopify" || len(t.upload) > 0 {
+		if len(t.upload) == 0 {
+			return fault.New(fault.Missing, "file", "export your products in Shopify, and choose that file here")
+		}
+		if products, err = orderfile.ReadProducts(t.upload); err != nil {
+			return err
+		}
+		as = "csv"
+	}
+	list, err := t.shop.OriginList(t.ctx, r)
+	if err != nil {
+		return err
+	}
+	file, err := list.File(as, products)
+	if err != nil {
+		return err
+	}
+	t.Text = "The origin of " + telling.Count(len(list.Products), "item") + " is ready."
+	t.Download, t.Notices = &download{"origins." + as, file}, append(t.Notices, list.Notes...)
+	return nil
+}
+
+func (v *visit) sendDownload() error {
+	j, err := v.job()
+	if err != nil {
+		return err
+	}
+	p, _ := j.progress()
+	if p.Download == nil {
+		return errNoPage
+	}
+	v.w.Header().Set("Content-Disposition", "attachment; filename="+p.Download.Name)
+	return v.send("application/octet-stream", p.Download.content)
+}
