@@ -128,7 +128,7 @@ func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderf
 		}
 		o.Notes = append(o.Notes, "Your book could not be synced, so what another of your computers imported may be missing.")
 	}
-	m, err := s.newOrderMatcher()
+	m, err := s.newOrderMatcher(file.Lines)
 	if err != nil {
 		return nil, err
 	}
@@ -163,6 +163,7 @@ func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
 		if len(l.steps) > 0 && failed[l.SKU] {
 			l.set(OrderUnclear, "an earlier line of this SKU was not recorded; import the file again")
 		}
+		var reminder string
 		for _, step := range l.steps {
 			result, err := s.commitOrderStep(ctx, l, step)
 			if err != nil && !concernsOneLine(err) {
@@ -176,10 +177,11 @@ func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
 			l.Items = append(l.Items, result.Item.String())
 			for _, text := range result.Notes {
 				if strings.Contains(text, form8300) {
-					l.Check = words.Join("; ", l.from.Check, text)
+					reminder = text
 				}
 			}
 		}
+		l.Check = words.Join("; ", l.Check, reminder)
 		if len(l.steps) > 0 {
 			l.Outcome, l.steps = map[OrderOutcome]OrderOutcome{OrderToSell: OrderSold, OrderToTakeBack: OrderTakenBack}[l.Outcome], nil
 		}

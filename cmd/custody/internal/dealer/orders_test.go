@@ -106,6 +106,26 @@ func TestOrdersRespectSalesByHand(t *testing.T) {
 	wantEqual(t, "stock", s.shelfText(), "A C×8 M×500")
 }
 
+func TestSecondImportOfOddFilesSignsNothing(t *testing.T) {
+	m, ctx := newMarket(t), t.Context()
+	s := m.trader("Corner Shop")
+	_, chains := s.lots(t)
+	s.stone("A")
+	s.stone("B")
+	s.do(s.PlanSale(ctx, s.stone("D"), Sale{Invoice: "INV-5"}))
+	s.do(s.PlanSale(ctx, Target{Item: chains}, Sale{Count: 1}))
+	for file, want := range map[string]string{
+		tillHeader + "1,DAY,A,-1,5,card,\n1002,DAY,A,1,5,card,\n":                             "A needs-person, A sold",
+		tillHeader + "3,DAY,D,1,5,card,\n4,DAY,D,-1,5,card,\n":                                "D needs-person, D taken-back",
+		tillHeader + "5,DAY,C,1,5,card,\n":                                                    "C needs-person",
+		shopifyHeader + "#6,paid,EUR,10,DAY,1,10,B,restocked,,0\n#6,,,,,1,10,B,fulfilled,,\n": "B skipped, B sold",
+	} {
+		s.wantOrders(t, file, want)
+		wantEqual(t, "lines to sign again in "+file, s.planOrders(file).ToSign(), 0)
+	}
+	s.wantOrders(t, tillHeader+"1002.0,DAY,A,1,5,card,\n", "A already-recorded")
+}
+
 func TestInterruptedOrdersGoOn(t *testing.T) {
 	m := newMarket(t)
 	s := m.trader("Corner Shop")

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -43,8 +44,13 @@ func (r orderRecord) id() string {
 
 func (r orderRecord) note() note { return note{importedOrder, r.id(), jsonText(r)} }
 
-// orderKey is the same for #1001 and 1001, and for 0042 before and after a spreadsheet has saved it.
+var formattedNumber = regexp.MustCompile(`^(\d+|\d{1,3}(?:[ ,.]\d{3})+)(?:[.,]00?)?$`)
+
+// orderKey is the same for #1001 and 1001, and for 01001, 1,001 and 1001.0 as spreadsheets save them.
 func orderKey(order string) string {
+	if m := formattedNumber.FindStringSubmatch(order); m != nil {
+		order = strings.NewReplacer(" ", "", ",", "", ".", "").Replace(m[1])
+	}
 	if key := strings.TrimLeft(order, "#0"); key != "" {
 		return strings.ToUpper(key)
 	}
@@ -88,15 +94,26 @@ type orderMatcher struct {
 	returned map[string]bool            // orders of which a piece came back
 	skus     map[string]*skuState
 	reversed []note
+	// listed counts the pieces that the file sells, and ahead those of lines that are not matched yet.
+	listed, ahead map[orderSKU]uint32
 }
+
+type orderSKU struct{ order, sku string }
 
 var partSuffix = regexp.MustCompile(`\.\d+$`)
 
-func (s *Service) newOrderMatcher() (*orderMatcher, error) {
+func (s *Service) newOrderMatcher(lines []orderfile.Line) (*orderMatcher, error) {
 	m := &orderMatcher{
 		Service: s, records: map[string][]orderRecord{}, trades: map[ledger.ItemID][]book.Trade{},
 		soldAs: map[string][]ledger.ItemID{}, returned: map[string]bool{}, skus: map[string]*skuState{},
 	}
+	m.listed = map[orderSKU]uint32{}
+	for _, l := range lines {
+		if l.Kind == orderfile.Sale {
+			m.listed[orderSKU{orderKey(l.Order), l.SKU}] += l.Quantity
+		}
+	}
+	m.ahead = maps.Clone(m.listed)
 	notes, err := s.Book.Notes(importedOrder)
 	if err != nil {
 		return nil, err
@@ -248,8 +265,9 @@ func (m *orderMatcher) match(ctx context.Context, l *OrderLine) error {
 	case !st.known:
 		l.set(OrderUnknownSKU, "%s", st.absent)
 	case l.from.Kind == orderfile.Return:
-		st.matchReturn(l)
+		m.matchReturn(st, l)
 	default:
+		m.ahead[orderSKU{orderKey(l.Order), l.SKU}] -= l.Quantity
 		st.matchSale(l)
 	}
 	if err := m.try(ctx, l); err != nil {
@@ -293,12 +311,18 @@ func (st *skuState) matchSale(l *OrderLine) {
 	done, otherDay := st.imported(orderfile.Sale, l)
 	_, byHand := piecesOf(st.sales, func(s *orderSale) bool { return s.order == order && !s.imported && !s.planned })
 	reversed, _ := st.imported(orderfile.Reversed, l)
+	_, out := piecesOf(st.sales, func(s *orderSale) bool { return s.order == order && s.day == l.Day && s.back == "" })
+	mayBeThis := func(s *orderSale) bool {
+		customer := nameKey(l.from.Customer)
+		return !s.imported && !s.planned && s.day == l.Day && s.order != order && (s.order == "" || s.back != "") &&
+			(customer == "" || s.customer == "" || s.customer == customer)
+	}
 	var inStock uint32
 	for _, lot := range st.lots {
 		inStock += lot.count
 	}
 	switch have := done + byHand; {
-	case done > l.Quantity && reversed == 0:
+	case done > l.Quantity && out > l.Quantity:
 		l.set(OrderDone, "")
 		l.Check = fmt.Sprintf("an earlier file had %d of it; if a piece came back, take it back yourself", done)
 	case have >= l.Quantity:
@@ -307,6 +331,8 @@ func (st *skuState) matchSale(l *OrderLine) {
 		l.set(OrderSkipped, "another export had it as cancelled or refunded")
 	case otherDay != "" && done == 0:
 		l.set(OrderUnclear, "this order and SKU were imported with the date %s; if this is another sale, record it yourself", otherDay)
+	case slices.ContainsFunc(st.sales, mayBeThis):
+		l.set(OrderUnclear, "a sale of it was entered by hand for that day, and may be this one; if it is another, record it yourself")
 	case inStock == 0 && st.absent != "":
 		l.set(OrderUnclear, "%s", st.absent)
 	case inStock == 0:
@@ -339,11 +365,11 @@ func (st *skuState) saleSteps(l *OrderLine, before uint32) (steps []orderStep) {
 }
 
 // matchReturn finds the sale of a returned piece by its receipt, else by its customer, else as the only one.
-func (st *skuState) matchReturn(l *OrderLine) {
+func (m *orderMatcher) matchReturn(st *skuState, l *OrderLine) {
 	done, otherDay := st.imported(orderfile.Return, l)
 	sales, _ := piecesOf(st.sales, func(s *orderSale) bool { return s.order == orderKey(l.Order) })
 	if customer := nameKey(l.from.Customer); sales == nil {
-		earlier, _ := piecesOf(st.sales, func(s *orderSale) bool { return s.day <= l.Day })
+		earlier, _ := piecesOf(st.sales, func(s *orderSale) bool { return s.day <= l.Day && m.ahead[orderSKU{s.order, l.SKU}] == 0 })
 		if sales, _ = piecesOf(earlier, func(s *orderSale) bool { return customer != "" && s.customer == customer }); sales == nil {
 			sales, _ = piecesOf(earlier, func(s *orderSale) bool { return customer == "" || s.customer == "" })
 		}
@@ -370,21 +396,23 @@ func (st *skuState) matchReturn(l *OrderLine) {
 // matchReversal takes back the sales of an order's own line, if there are any.
 func (m *orderMatcher) matchReversal(st *skuState, l *OrderLine) {
 	reversed, _ := st.imported(orderfile.Reversed, l)
-	if reversed == 0 {
+	kept := m.listed[orderSKU{orderKey(l.Order), l.SKU}] // on another row of the order
+	if reversed == 0 && kept == 0 {
 		m.reversed = append(m.reversed, orderRecord{Kind: orderfile.Reversed, Order: l.Order, SKU: l.SKU, Day: l.Day, Count: l.Quantity}.note())
 	}
 	sales, sold := piecesOf(st.sales, func(s *orderSale) bool {
 		return s.order == orderKey(l.Order) && !s.planned && (s.day == l.Day || !s.imported && s.day > l.Day)
 	})
 	open, out := piecesOf(sales, func(s *orderSale) bool { return s.back == "" })
+	due := min(sold-min(sold, kept), l.Quantity)
 	switch {
-	case sold == 0:
+	case due == 0:
 		l.set(OrderSkipped, "%s, and never recorded as sold", l.from.Reason)
-	case sold-out >= min(sold, l.Quantity):
+	case sold-out >= due:
 		l.set(OrderDone, "")
 	default:
 		l.Reason = l.from.Reason
-		l.takeBack(open, sold-out, min(sold, l.Quantity))
+		l.takeBack(open, sold-out, due)
 	}
 }
 
