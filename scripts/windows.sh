@@ -13,7 +13,7 @@ for program in wine x86_64-w64-mingw32-ld; do
 done
 
 work=$(mktemp -d)
-export WINEPREFIX=$work/wine WINEDEBUG=-all LC_ALL=C.UTF-8 WINEDLLOVERRIDES='mscoree,mshtml,winemenubuilder.exe='
+export WINEPREFIX=$work/wine WINEDEBUG=-all LC_ALL=C.UTF-8 WINEDLLOVERRIDES='mscoree,mshtml,winemenubuilder.exe,winebrowser.exe='
 trap 'wineserver -k || true; wineserver -w; rm -rf "$work"' EXIT # the server of this prefix only
 mkdir "$WINEPREFIX"
 wineserver -p
@@ -28,6 +28,6 @@ fi
 
 # Without inlining and debug data the build takes half the time.
 windows() { GOGC=600 GOOS=windows GOARCH=amd64 "$go" "$1" -gcflags='all=-l -dwarf=false' -ldflags='-s -w' "${@:2}"; }
-windows build -o "$work/" ./cmd/custody
+windows build -o "$work/" ./cmd/custody ./cmd/custody/testdata/explorer
 windows test -count 1 -vet off -exec wine -run '^Test(Rename|Portable)' ./ledger/durable ./consensus/raftlog
 "$go" test -count 1 -v -run '^TestWindows(Day|Page)$' ./cmd/custody -windows "$work/custody.exe"

@@ -327,3 +327,8 @@ func joinAcrossRestarts(c *clickedComputer, office *desktop) {
 	}
 	c.Shows("C-1")
 }
+
+func TestLauncherKeepsAnErrorOnTheScreen(t *testing.T) {
+	t.Parallel()
+	newDesktop(t).start("custody open --launch --no-browser --lan=nonsense").ends(1, "expected an address", "Press Enter to close this window: => ")
+}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"net/http"
 	"net/url"
 	"os"
@@ -14,18 +13,20 @@ import (
 	"time"
 )
 
-// launch starts the page of custody.exe as its launcher does, and returns its address.
-func (pc *windowsPC) launch(output string) (*exec.Cmd, *pageDealer) {
+// launch runs a command that starts the page, and returns the page.
+func (pc *windowsPC) launch(output string, command ...string) (*exec.Cmd, *pageDealer) {
 	ctx, cancel := context.WithTimeout(pc.t.Context(), 3*patience)
 	pc.t.Cleanup(cancel)
 	file := sure(os.Create(filepath.Join(pc.dir, output)))
 	defer file.Close()
-	cmd := exec.CommandContext(ctx, "wine", *windowsProgram, "open", "--launch", "--no-browser", "-o", "json")
+	cmd := exec.CommandContext(ctx, "wine", command...)
 	cmd.Dir, cmd.Stdout = pc.dir, file
 	cmd.Env = append(os.Environ(), "CUSTODY_HOME=Z:"+strings.ReplaceAll(pc.dir, "/", `\`))
 	sure(0, cmd.Start())
 	page := &pageDealer{t: pc.t}
-	for tick := time.Tick(100 * time.Millisecond); json.Unmarshal([]byte(pc.read(output)), page) != nil; <-tick {
+	address := regexp.MustCompile(`http://\S+/\w{26}/`)
+	for tick := time.Tick(100 * time.Millisecond); page.Address == ""; <-tick {
+		page.Address = address.FindString(pc.read(output))
 		if ctx.Err() != nil {
 			pc.t.Fatalf("custody.exe printed no address: %s", pc.read(output))
 		}
@@ -54,7 +55,7 @@ func TestWindowsPage(t *testing.T) {
 		t.Skip("needs Wine and custody.exe; run 'make windows-test'")
 	}
 	office, pc := newOffice(t), newWindowsPC(t)
-	process, page := pc.launch("first")
+	process, page := pc.launch("first", filepath.Join(filepath.Dir(*windowsProgram), "explorer.exe"), "Z:"+strings.ReplaceAll(*windowsProgram, "/", `\`))
 	page.finds("", "Join with an invitation")
 	page.post("start/join", "invitation="+url.QueryEscape(office.invites("Corner Shop")))
 	page.post("start/applicant", url.Values{"name": {"Corner Shop"}, "country": {"US"}, "passphrase": {testPassphrase}, "again": {testPassphrase}}.Encode())
@@ -71,7 +72,7 @@ func TestWindowsPage(t *testing.T) {
 	page.finds(job, "Sold")
 	page.finds("sales", "A Customer")
 
-	second, same := pc.launch("second")
+	second, same := pc.launch("second", *windowsProgram, "open", "--launch", "--no-browser")
 	if err := second.Wait(); err != nil || same.Address != page.Address {
 		t.Errorf("a second launch ended with %v at %s, and the page is at %s", err, same.Address, page.Address)
 	}

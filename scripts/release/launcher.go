@@ -16,12 +16,15 @@ const launchScript = `#!/bin/sh
 exec "$(dirname "$0")/custody" open --launch
 `
 
+// launchBatch may be started inside the ZIP file, where Windows extracts it alone.
+const launchBatch = `@if not exist "%~dp0custody.exe" (echo Extract all files from the ZIP file first. & pause & exit /b 1)` + "\r\n" +
+	`@"%~dp0custody.exe" open --launch` + "\r\n"
+
 // launchers returns what a shop double-clicks in the archive for a system.
 func launchers(system string) []file {
 	switch system {
 	case "windows":
-		return []file{{name: "Open my shop.cmd", mode: 0o755, data: []byte("@\"%~dp0custody.exe\" open --launch || if not exist \"%~dp0custody.exe\" (\r\n" +
-			"  echo Extract all files from the ZIP file first.\r\n  pause\r\n)\r\n")}}
+		return []file{{name: "Open my shop.cmd", mode: 0o755, data: []byte(launchBatch)}}
 	case "darwin":
 		return []file{{name: "Open my shop.command", mode: 0o755, data: []byte(launchScript)}}
 	}

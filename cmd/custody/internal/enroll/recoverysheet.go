@@ -48,7 +48,7 @@ func ParseRecoverySheet(text string) RecoverySheet {
 	line := func(name string) string { return find(`^[ \t]*` + name + `[ \t:]+(.*)$`) }
 	return RecoverySheet{
 		Business:    line("business"),
-		Key:         cmp.Or(find(`\b(\w{4}(?:[- ]\w{4}){13})\b`), line("recovery key")),
+		Key:         cmp.Or(find(`\b(\w{4}(?:(?:-\s*| )\w{4}){13})\b`), line("recovery key")),
 		Party:       line("party id"),
 		Fingerprint: cmp.Or(line("fingerprint"), find(`^\s*(\w{5}(?:-\w{5}){4})\s*$`)),
 		Nodes:       strings.Fields(line("nodes?")),
