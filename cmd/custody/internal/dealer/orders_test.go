@@ -3,12 +3,14 @@ package dealer
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
@@ -39,7 +41,7 @@ func (s *Service) wantOrders(t *testing.T, file, want string) *Orders {
 	return o
 }
 
-// shelf lists the stock numbers, with the count of several pieces.
+// shelfText lists the stock numbers, with the count of several pieces.
 func (s *Service) shelfText() (text string) {
 	for _, l := range must(s.fresh().Stock(Query{State: InStock})).Lines {
 		if text += " " + l.Stock; l.View.Matter.Count > 1 {
@@ -156,7 +158,11 @@ func TestOriginListSaysWhatCertificatesSay(t *testing.T) {
 		wantEqual(t, "origin", p.Origin, must(c, err).Origin)
 		wantText(t, string(must(list.File("csv", nil))), p.SKU, p.Origin, p.Link, "https://")
 	}
+	s.stone("Y", stocklist.OutsideIDs("GIA", "2300000017", "")...)
+	s.stone("Z", stocklist.OutsideIDs("GIA", "2300000017", "")...)
 	bare := must(s.OriginList(ctx, OriginListRequest{NoLinks: true}))
+	second := bare.Products[slices.IndexFunc(bare.Products, func(p ProductOrigin) bool { return p.SKU == "Z" })]
+	wantText(t, second.Text, second.Origin, "the same number")
 	wantEqual(t, "has a link", strings.Contains(string(must(bare.File("json", nil))), "link"), false)
 }
 
