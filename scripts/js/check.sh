@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Lints and type-checks the check page's modules. Those that are listed as untyped have no JSDoc types;
+# Lints and type-checks the check page's modules, and the script of the shop's start page. Those that are listed as untyped have no JSDoc types;
 # tsc follows imports, so the others import none of them.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -14,3 +14,7 @@ tools=scripts/js/node_modules/.bin
 [ -x $tools/tsc ] || npm ci --prefix scripts/js --ignore-scripts --no-audit --no-fund
 $tools/eslint --config scripts/js/eslint.config.js "${files[@]}"
 $tools/tsc --checkJs --allowJs --noEmit --strict --target es2022 --module es2022 --lib es2022 "${files[@]}"
+
+shop=(cmd/custody/internal/web/assets/start.js)
+$tools/eslint --config scripts/js/eslint.config.js --global document,window,fetch,setTimeout,location "${shop[@]}"
+$tools/tsc --checkJs --allowJs --noEmit --strict --target es2022 --module es2022 --lib es2022,dom "${shop[@]}"

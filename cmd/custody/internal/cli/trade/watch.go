@@ -40,7 +40,7 @@ late or contested or leaves the inbox. With -o json each line is one object.
 --exec runs a shell command for each update but your own entries. It gets the object on
 standard input, and CUSTODY_TEXT, CUSTODY_ITEM and CUSTODY_KIND (waiting, late, contested,
 out, borrowed, sent or other) in its environment. A command that fails is run again, after
-a second at first and then less often; later updates wait for it.
+a second at first and then less often; later updates wait for it, up to --attempts runs.
 
 The position is kept on this computer, for each command of --exec. The next watch goes on
 from there, so no update is missed. One that was interrupted comes again.`,
@@ -58,7 +58,7 @@ from there, so no update is missed. One that was interrupted comes again.`,
 	}
 	cmd.Flags().Uint64Var(&w.next, "from", 0, "`entry` to begin at, as 'custody history' numbers them; default: where the last watch ended, else the next one")
 	cmd.Flags().BoolVar(&w.fresh, "from-now", false, "skip what happened since the last watch")
-	cmd.Flags().UintVar(&w.attempts, "attempts", 0, "give up on an update after this `number` of runs of the command; default: never")
+	cmd.Flags().UintVar(&w.attempts, "attempts", 5, "give up on an update after this `number` of runs of the command; 0 for never")
 	cmd.MarkFlagsMutuallyExclusive("from", "from-now")
 	cmd.Flags().StringVar(&w.command, "exec", "", "shell `command` to run for each update")
 	cli.FlagAliases(cmd, "exec", "run")
