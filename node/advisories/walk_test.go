@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -89,6 +90,9 @@ func histories(t *testing.T, use func(*testing.T, history)) {
 		Register: 6, Sales: 8, Lending: 2, Parts: 8, Outside: 1, Splits: 6, Merges: 4, Cuts: 4, Melts: 6, Pieces: 10, Scales: 2, Papers: 24, Incidents: 3,
 	}
 	for seed := range uint64(16) {
+		if racetest.Enabled && seed%12 > 1 { // a history has one goroutine
+			continue
+		}
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			if seed >= 12 {
 				use(t, disputedReports(t, seed))
