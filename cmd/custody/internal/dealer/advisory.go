@@ -115,7 +115,7 @@ func (s *Service) MarkHandled(items ...ledger.ItemID) error {
 
 // Doubts returns a sentence for each advisory of an item, or one that says that they could not be read. Those of
 // goods that are offered to the shop are signed by a quorum; the others are one node's word.
-func (s *Service) Doubts(ctx context.Context, view *custodyv1.ItemView) (doubts []string) {
+func (s *Service) Doubts(ctx context.Context, view *custodyv1.ItemView) []string {
 	ctx, cancel := context.WithTimeout(ctx, doubtTimeout)
 	defer cancel()
 	found, err := s.advisoriesOf(ctx, view)
@@ -125,13 +125,18 @@ func (s *Service) Doubts(ctx context.Context, view *custodyv1.ItemView) (doubts 
 	if err != nil {
 		return []string{notChecked}
 	}
+	return advisoryTexts(found)
+}
+
+// advisoryTexts returns a sentence for each advisory, without repeats.
+func advisoryTexts(found book.Advisories) (texts []string) {
 	for _, a := range found.Counted {
-		doubts = appendOnce(doubts, advisoryText(a))
+		texts = appendOnce(texts, advisoryText(a))
 	}
 	for _, a := range found.Unconfirmed {
-		doubts = appendOnce(doubts, UnconfirmedText(a))
+		texts = appendOnce(texts, UnconfirmedText(a))
 	}
-	return doubts
+	return texts
 }
 
 func (s *Service) advisoriesOf(ctx context.Context, view *custodyv1.ItemView) (book.Advisories, error) {

@@ -237,8 +237,8 @@ func (s *Service) partNumber(stock string) (string, error) {
 
 // passGrades gives a received part the grades of its parcel. Discreet ones stay discreet.
 func (s *Service) passGrades(p *Plan) error {
-	sealed, err := s.Book.Note(book.Sealed, p.Item.String())
-	if grades := stocklist.FormatGoods(p.Line.Goods.GetDescription(), nil); sealed != "" {
+	discreet, err := s.IsDiscreet(p.Item)
+	if grades := stocklist.FormatGoods(p.Line.Goods.GetDescription(), nil); discreet {
 		p.change.Sealed = grades
 	} else {
 		p.change.Grades = grades

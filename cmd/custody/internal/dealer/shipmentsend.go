@@ -292,14 +292,7 @@ func (s *Service) plansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*
 
 // warnFromCopy warns of the advisories that the last sync found, and of numbers that other goods have too.
 func (s *Service) warnFromCopy(ctx context.Context, p *Plan) error {
-	var doubts []string
-	for _, a := range p.Line.Advisories.Counted {
-		doubts = appendOnce(doubts, advisoryText(a))
-	}
-	for _, a := range p.Line.Advisories.Unconfirmed {
-		doubts = appendOnce(doubts, UnconfirmedText(a))
-	}
-	p.warnOfDoubts(doubts)
+	p.warnOfDoubts(advisoryTexts(p.Line.Advisories))
 	if len(s.Client.Members().Recoveries) > 0 {
 		s.warnOfLostSale(ctx, p)
 	}

@@ -185,6 +185,5 @@ func (v *visit) sendBundle() error {
 	if file == nil {
 		return errNoPage
 	}
-	v.w.Header().Set("Content-Disposition", "attachment; filename="+name)
-	return v.send("application/octet-stream", file)
+	return v.download(name, "application/octet-stream", file)
 }

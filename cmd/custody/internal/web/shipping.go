@@ -289,7 +289,7 @@ func settleShipment(t *task) error {
 		if err != nil {
 			return nil, err
 		}
-		return plan, t.confirm(plan.Question, append(plan.Warnings, dealer.Warning{Routine: true, Message: "The ledger keeps this for good."})...)
+		return plan, t.confirm(plan.Question, append(plan.Warnings, permanent)...)
 	})
 }
 
