@@ -25,8 +25,10 @@ func releasedShops(t *testing.T, commit string) {
 		if result.Arguments[0] == "sales" { // the release left out sales to members
 			result.Arguments = append(result.Arguments, "customer")
 		}
+		// The release spoke of limits in euros to a shop in the United States.
+		output := strings.ReplaceAll(string(result.Output), `"Amounts in other currencies are not compared with the limits in euros."`, "")
 		if result.Kind == "read" {
-			r.says(string(result.Output), result.Arguments...)
+			r.says(output, result.Arguments...)
 		}
 	}
 	r.contains(r.custody("sales", "north", shop), "S-2", "3100 USD")
