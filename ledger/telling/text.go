@@ -22,7 +22,23 @@ import (
 func Date(ms uint64) string { return format(ms, "2006-01-02") }
 
 // Day is Date for a sentence: 19 December 2026.
-func Day(ms uint64) string { return format(ms, "2 January 2006") }
+func Day(ms uint64) string { return DayIn("", ms) }
+
+// DayIn is Day as a country writes it: December 19, 2026 in the United States.
+func DayIn(country string, ms uint64) string { return format(ms, DayLayout(country)) }
+
+// DayLayout returns the layout of DayIn for [time.Time.Format].
+func DayLayout(country string) string {
+	if WritesMonthFirst(country) {
+		return "January 2, 2006"
+	}
+	return "2 January 2006"
+}
+
+// WritesMonthFirst reports whether an ISO 3166-1 code is that of the United States or one of its territories.
+func WritesMonthFirst(country string) bool {
+	return slices.Contains([]string{"US", "PR", "GU", "VI", "AS", "MP"}, country)
+}
 
 // Moment writes unix milliseconds to the second, in UTC.
 func Moment(ms uint64) string { return format(ms, "2006-01-02 15:04:05 UTC") }

@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -125,4 +126,10 @@ func itemOf(b []byte) ledger.ItemID { return ledger.ItemID(partyOf(b)) }
 
 func refusedFor(err error, reason ledger.Reason) bool {
 	return errors.Is(err, &client.Refused{Reason: reason})
+}
+
+// Locale returns the conventions of the business's country. It asks no node.
+func (s *Service) Locale() format.Locale {
+	own, _ := s.Book.Business() // without a book, the zero locale is safe
+	return format.Locale(own.Country)
 }

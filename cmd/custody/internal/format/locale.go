@@ -1,0 +1,103 @@
+package format
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/text/currency"
+	"golang.org/x/text/language"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Locale is the ISO 3166-1 code of a business's country, which decides its currency, dates and paper.
+// The zero value writes currency codes, the day before the month, and A4.
+type Locale string
+
+// Paper is a size of paper, as CSS names it.
+type Paper string
+
+// The sizes of paper.
+const (
+	A4     Paper = "A4"
+	Letter Paper = "Letter"
+)
+
+var (
+	letterCountries = strings.Fields("US PR GU VI AS MP CA MX BZ CL CO CR GT NI PA PH SV VE")
+
+	// currencySigns has the countries that write amounts as 1,500.50. Elsewhere a comma would be read as a decimal mark.
+	currencySigns = map[Locale]string{
+		"US": "$", "PR": "$", "GU": "$", "VI": "$", "AS": "$", "MP": "$", "CA": "$", "MX": "$", "AU": "$", "NZ": "$",
+		"SG": "$", "HK": "$", "GB": "£", "IE": "€", "IL": "₪", "TH": "฿",
+	}
+	standardAmount = regexp.MustCompile(`^(\d+)(\.\d\d?)? ([A-Z]{3})(/ct| each)?$`)
+)
+
+// Paper returns the size that the country's printers hold.
+func (l Locale) Paper() Paper {
+	if slices.Contains(letterCountries, string(l)) {
+		return Letter
+	}
+	return A4
+}
+
+// Currency returns the ISO 4217 code of the country's currency, or "".
+func (l Locale) Currency() string {
+	region, err := language.ParseRegion(string(l))
+	if err != nil {
+		return ""
+	}
+	if unit, ok := currency.FromRegion(region); ok {
+		return unit.String()
+	}
+	return ""
+}
+
+// Money writes a price such as "1500 USD" with its sign, "$1,500", if it is in the country's own currency.
+// Any other price keeps its code.
+func (l Locale) Money(price string) string {
+	sign, m := currencySigns[l], standardAmount.FindStringSubmatch(price)
+	if sign == "" || m == nil || m[3] != l.Currency() {
+		return price
+	}
+	whole, cents := m[1], m[2]
+	for i := len(whole) - 3; i > 0; i -= 3 {
+		whole = whole[:i] + "," + whole[i:]
+	}
+	if len(cents) == len(".5") {
+		cents += "0"
+	}
+	return sign + whole + cents + m[4]
+}
+
+// Day writes the date of t in its own zone: December 29, 2026 or 29 December 2026.
+func (l Locale) Day(t time.Time) string { return t.Format(telling.DayLayout(string(l))) }
+
+// DayOf is Day for Unix milliseconds, in UTC.
+func (l Locale) DayOf(ms uint64) string { return telling.DayIn(string(l), ms) }
+
+// Moment is Day with the time of day.
+func (l Locale) Moment(t time.Time) string { return l.Day(t) + ", " + l.Clock(t) }
+
+// Clock writes the time of day: 3:04 PM or 15:04.
+func (l Locale) Clock(t time.Time) string {
+	if telling.WritesMonthFirst(string(l)) {
+		return t.Format("3:04 PM")
+	}
+	return t.Format("15:04")
+}
+
+// DayOrder returns how the country reads 3/4/2026, or 0 where both orders are in use.
+func (l Locale) DayOrder() parse.DayOrder {
+	switch {
+	case telling.WritesMonthFirst(string(l)):
+		return parse.MonthFirst
+	case l == "" || l.Paper() == Letter:
+		return 0
+	}
+	return parse.DayFirst
+}
