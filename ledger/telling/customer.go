@@ -72,6 +72,7 @@ func PartName(part provenance.Part) string {
 
 // TagWeight is Weight with at least two decimals, as on a price tag. A converted weight is cut to three
 // decimals in carats, which must not be overstated, and rounded to three in grams. A mass of 0 is unknown.
+// What was weighed in pennyweights or troy ounces has both units: 2.7 dwt (4.20 g).
 func TagWeight(micrograms uint64, m custodyv1.Material) string {
 	switch {
 	case micrograms == 0:
@@ -79,12 +80,38 @@ func TagWeight(micrograms uint64, m custodyv1.Material) string {
 	case micrograms < 1000:
 	case IsStone(m):
 		micrograms -= micrograms % 200
+	case TroyWeight(micrograms) != "":
+		centigrams := (micrograms + 5000) / 10_000
+		return fmt.Sprintf("%s (%d.%02d g)", TroyWeight(micrograms), centigrams/100, centigrams%100)
 	default:
 		micrograms = (micrograms + 500) / 1000 * 1000
 	}
 	number, unit, _ := strings.Cut(Weight(micrograms, m), " ")
 	whole, decimals, _ := strings.Cut(number, ".")
 	return whole + "." + decimals + "00"[min(len(decimals), 2):] + " " + unit
+}
+
+// TroyWeight writes a mass in pennyweights or troy ounces if it evidently was weighed in them: it is a whole number
+// of hundredths of a pennyweight, and not of tenths of a milligram. Otherwise, and above 100 kg, it returns "".
+func TroyWeight(micrograms uint64) string {
+	const (
+		hundredth = 155_517_384 // of a pennyweight, in ten-thousandths of a microgram
+		slack     = 20_000      // 2 µg, since each term of a sum was rounded
+		ounce     = 2000        // in hundredths of a pennyweight
+	)
+	if micrograms%100 == 0 || micrograms > 100e9 {
+		return ""
+	}
+	scaled := micrograms * 10_000
+	n := (scaled + hundredth/2) / hundredth
+	if n == 0 || max(scaled, n*hundredth)-min(scaled, n*hundredth) > slack {
+		return ""
+	}
+	unit := " dwt"
+	if n%ounce == 0 || n >= 5*ounce && n%20 == 0 {
+		n, unit = n/20, " ozt"
+	}
+	return strings.TrimSuffix(strings.TrimRight(fmt.Sprintf("%d.%02d", n/100, n%100), "0"), ".") + unit
 }
 
 // Noun is the one word for goods: diamond, diamonds, sapphire, gold.

@@ -7,7 +7,7 @@ import (
 )
 
 func TestTagWeightRounds(t *testing.T) {
-	for micrograms, want := range map[uint64]string{3_887_935: "3.888 g", 3_999_999: "4.00 g", 400: "0.0004 g"} {
+	for micrograms, want := range map[uint64]string{3_887_935: "2.5 dwt (3.89 g)", 3_999_999: "4.00 g", 400: "0.0004 g"} {
 		if got := TagWeight(micrograms, custodyv1.Material_MATERIAL_METAL); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}

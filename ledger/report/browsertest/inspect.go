@@ -63,9 +63,13 @@ func (b *Browser) keep(name string, content func() []byte) {
 
 var pdfPage = regexp.MustCompile(`/Type /Page\b`)
 
-// Print prints on A4, demands a number of pages, and gives the PDF.
+// Print demands a number of pages on both Letter and A4, and returns the PDF on A4.
 func (b *Browser) Print(name string, pages int) []byte {
 	b.tb.Helper()
+	letter := run(b, chromedp.PrintToPDF(chromedp.PDFPaper(chromedp.PaperLetter), chromedp.PDFPreferCSSPageSize()))
+	if got := len(pdfPage.FindAll(letter, -1)); got != pages {
+		b.tb.Errorf("%s prints on %d pages of Letter, expected %d", name, got, pages)
+	}
 	pdf := run(b, chromedp.PrintToPDF(chromedp.PDFPaper(chromedp.PaperA4), chromedp.PDFPreferCSSPageSize()))
 	b.keep(name+".pdf", func() []byte { return pdf })
 	if got := len(pdfPage.FindAll(pdf, -1)); got != pages {

@@ -42,7 +42,8 @@ type Details struct {
 	Buyer       string
 	Link        string
 	LinkExpires uint64 // unix milliseconds
-	SoldOn      string // the day in the book of the shop, in the form of telling.Day
+	SoldOn      string // the day in the book of the shop, in the form of telling.DayIn
+	Country     string // the shop's, for the form of dates
 }
 
 // Certificate describes one item to its buyer.
@@ -104,7 +105,7 @@ func sale(item *provenance.Item, d Details) string {
 	for sold > 0 && item.Spans[sold-1].Title[0].Owner.Equal(item.Owner()) { // a repair is no sale
 		sold--
 	}
-	recorded := telling.Day(item.Spans[sold].From.RecordedAt)
+	recorded := telling.DayIn(d.Country, item.Spans[sold].From.RecordedAt)
 	if d.SoldOn != "" && d.SoldOn != recorded {
 		return "Sold on " + d.SoldOn + to + ", recorded on " + recorded
 	}

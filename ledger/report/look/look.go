@@ -46,6 +46,7 @@ func New(style string) *template.Template {
 		"country": telling.Country,
 		"count":   telling.Count,
 		"day":     telling.Day,
+		"dayIn":   telling.DayIn,
 		"join":    strings.Join,
 	}).Parse(parts))
 }

@@ -105,7 +105,7 @@ func (a *App) Contacts() map[ledger.PartyID]string {
 
 // Price reads --price. An old command line in a script keeps a price that cannot be read as it is.
 func (a *App) Price(text string) (string, error) {
-	price, err := dealer.ParsePrice(text)
+	price, err := a.ParsePrice(text)
 	if err != nil && a.OldScript() {
 		a.Warn(fmt.Errorf("kept as typed: %w", err))
 		return text, nil

@@ -32,10 +32,10 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	warnings := link.warnings
 	d := certificate.Details{
 		Ledger: p.graph.Ledger, Letterhead: p.letterhead, Name: p.pieces[r.Item], StockNumber: p.stockNumbers[r.Item], Buyer: words.OneLine(r.Buyer),
-		Link: link.url, LinkExpires: uint64(r.Until.UnixMilli()),
+		Link: link.url, LinkExpires: uint64(r.Until.UnixMilli()), Country: string(p.locale),
 	}
 	if !p.sale.At.IsZero() {
-		d.SoldOn = p.sale.At.Format("2 January 2006")
+		d.SoldOn = p.locale.Day(p.sale.At)
 	}
 	if d.Letterhead.Name == "" || d.Letterhead.Address == "" {
 		warnings = append(warnings, Warning{Code: NoLetterhead, Message: "the certificate lacks your name or address"})

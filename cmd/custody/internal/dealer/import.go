@@ -276,8 +276,20 @@ func (r ImportRow) Details() string {
 	return words.Join("; ", bill, words.After("plated with ", r.Goods["plating"]), strings.Join(parts, ", "), bought)
 }
 
-// UseRules lets a list ask an account which rules the ledger follows. Without a ledger, any goods pass.
-func UseRules(ctx context.Context, f *stocklist.File, a *account.Account) {
+// UseAccount lets a list ask which rules the ledger follows and which currency the business has.
+// Without a ledger, any goods pass.
+func UseAccount(ctx context.Context, f *stocklist.File, a *account.Account) {
+	f.InDollars = sync.OnceValue(func() bool {
+		if a.BookPath() == "" {
+			return false
+		}
+		b, err := a.Book()
+		if err != nil {
+			return false
+		}
+		defer b.Close()
+		return localeOf(b).Currency() == "USD"
+	})
 	f.RulesVersion = sync.OnceValue(func() uint32 { return a.RulesVersion(ctx) })
 	f.NeedVersion3 = sync.OnceValue(func() error {
 		if err := a.NeedRules(ctx, ledger.RulesVersion3, "an unknown value or a refiner"); fault.CodeOf(err) == account.OldRules {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -20,9 +21,11 @@ type namer struct {
 	*Service
 	names map[ledger.PartyID]string
 	now   time.Time
+
+	locale format.Locale
 }
 
-func (s *Service) namer() namer { return namer{s, s.Contacts(), s.Now()} }
+func (s *Service) namer() namer { return namer{s, s.Contacts(), s.Now(), s.Locale()} }
 
 // Contacts is the address book with the ledger's associations. A partner without a name has "".
 func (s *Service) Contacts() map[ledger.PartyID]string {
@@ -133,7 +136,7 @@ func (n namer) deadline(t time.Time) string {
 	text, near := n.moment(t)
 	// A day that was typed ends at midnight in UTC, which is the next day further east.
 	if ms := uint64(t.UnixMilli()); !near && telling.Date(ms) != telling.Date(ms+1) {
-		return telling.Day(ms)
+		return n.locale.DayOf(ms)
 	}
 	return text
 }
@@ -142,8 +145,8 @@ func (n namer) moment(t time.Time) (text string, near bool) {
 	t = t.In(n.now.Location())
 	for i, day := range []string{"yesterday", "today", "tomorrow"} {
 		if other := n.now.AddDate(0, 0, i-1); other.Year() == t.Year() && other.YearDay() == t.YearDay() {
-			return day + t.Format(" at 15:04"), true
+			return day + " at " + n.locale.Clock(t), true
 		}
 	}
-	return t.Format("2 January 2006"), false
+	return n.locale.Day(t), false
 }

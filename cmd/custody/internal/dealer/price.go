@@ -49,12 +49,14 @@ func ParsePrice(text string) (string, error) {
 	return priceText(money.Cents, codes[0]), nil
 }
 
-// ParsePriceLike is like ParsePrice, but gives a bare amount the currency of another price, unless that is per carat.
+// ParsePriceLike is like ParsePrice, but gives a bare amount, or one with a sign such as $, the currency of
+// another price, unless that is per carat.
 func ParsePriceLike(text, other string) (string, error) {
-	if _, currency := Cents(forAll(other, 1)); currency != "" && isBare(text) {
+	_, currency := Cents(forAll(other, 1))
+	if currency != "" && isBare(text) {
 		text += " " + currency
 	}
-	return ParsePrice(text)
+	return ParsePrice(parse.ResolveSign(text, currency))
 }
 
 func priceText(cents uint64, currency string) string {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -32,6 +33,7 @@ type Printout struct {
 	graph        *provenance.Graph
 	self         ledger.PartyID
 	letterhead   look.Letterhead
+	locale       format.Locale
 	pieces       map[ledger.ItemID]string // the shop's names for them
 	stockNumbers map[ledger.ItemID]string
 	sale         book.Trade // of the first subject, if a customer has it
@@ -68,6 +70,7 @@ func (p *Printout) AddBook(b *book.Book) error {
 		return err
 	}
 	p.self = b.Party
+	p.locale = format.Locale(own.Country)
 	p.letterhead = look.Letterhead{Name: own.Name, Address: own.Address, Telephone: own.Telephone}
 	for _, subject := range g.Subjects {
 		for _, item := range append([]*provenance.Item{subject}, subject.Children...) {
@@ -134,7 +137,7 @@ type FormRequest struct {
 func (p *Printout) Form(r FormRequest) (*paper.Document, error) {
 	d := paper.Details{
 		Self: p.self, Letterhead: p.letterhead, StockNumbers: p.stockNumbers, Names: p.Names,
-		Invoice: p.sale.Invoice, Date: r.Date.Format("2 January 2006"), InWords: r.InWords,
+		Invoice: p.sale.Invoice, Date: p.locale.Day(r.Date), InWords: r.InWords,
 	}
 	d.To = r.To
 	if r.To == (ledger.PartyID{}) {

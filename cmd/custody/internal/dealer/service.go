@@ -129,7 +129,9 @@ func refusedFor(err error, reason ledger.Reason) bool {
 }
 
 // Locale returns the conventions of the business's country. It asks no node.
-func (s *Service) Locale() format.Locale {
-	own, _ := s.Book.Business() // without a book, the zero locale is safe
+func (s *Service) Locale() format.Locale { return localeOf(s.Book) }
+
+func localeOf(b *book.Book) format.Locale {
+	own, _ := b.Business() // without a book, the zero locale is safe
 	return format.Locale(own.Country)
 }

@@ -180,7 +180,7 @@ func (s *Service) ResolveLines(ctx context.Context, typed []TypedLine) ([]LineRe
 	for _, row := range rows {
 		byStock[row.Stock] = append(byStock[row.Stock], row.ID)
 	}
-	lines := make([]LineRequest, len(typed))
+	lines, locale := make([]LineRequest, len(typed)), s.Locale()
 	for i, t := range typed {
 		var errs [3]error
 		if found := byStock[t.Item]; len(found) == 1 && t.Item != "" {
@@ -191,7 +191,7 @@ func (s *Service) ResolveLines(ctx context.Context, typed []TypedLine) ([]LineRe
 		if t.Part != "" {
 			lines[i].Part, errs[1] = stocklist.PortionOrCount(t.Part)
 		}
-		lines[i].Price, errs[2] = ParsePrice(t.Price)
+		lines[i].Price, errs[2] = ParsePrice(locale.ResolveSign(t.Price))
 		switch err := cmp.Or(errs[:]...); {
 		case err != nil && t.Row > 0:
 			return nil, fmt.Errorf("row %d: %w", t.Row, err)

@@ -60,9 +60,9 @@ func (s *Service) PrintShipment(w io.Writer, id string, packingList bool) error 
 	var facts look.Facts
 	facts.Add("To", receiver.Name)
 	facts.Add("Address", receiver.Address)
-	facts.Add("Date", sh.At.In(s.Now().Location()).Format("2 January 2006"))
+	facts.Add("Date", s.Locale().Day(sh.At.In(s.Now().Location())))
 	if !sh.Until.IsZero() {
-		facts.Add("Due back", sh.Until.UTC().Format("2 January 2006"))
+		facts.Add("Due back", s.Locale().Day(sh.Until.UTC()))
 	}
 	facts.Add("Total weight", totalWeight(lines))
 	facts.Add("Shipment", sh.ID[:8])

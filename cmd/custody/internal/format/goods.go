@@ -92,6 +92,15 @@ func withFineness(text string, g telling.Described) string {
 	return text
 }
 
+// withTagWeight rewrites the text of Goods for a weight that was converted from pennyweights or troy ounces.
+func withTagWeight(text string, g telling.Described) string {
+	m := telling.MatterOf(g)
+	if telling.IsStone(m.Material) || telling.TroyWeight(m.Mass) == "" {
+		return text
+	}
+	return strings.Replace(text, massText(m.Material, m.Mass), telling.TagWeight(m.Mass, m.Material), 1)
+}
+
 // origins says where goods came from, as it was stated or follows from what was: how
 // well documents bear it out is for ItemReport.AddEvidence to say.
 func origins(material custodyv1.Material, components []*custodyv1.OriginComponent) string {

@@ -111,7 +111,7 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 	if len(v.RegisteredBy) == 0 { // the reader only holds the item
 		r.RegisteredBy = ""
 	}
-	r.goodsText = withFineness(string(r.Goods), what)
+	r.goodsText = withTagWeight(withFineness(string(r.Goods), what), what)
 	r.Incomplete = v.Matter.GetBillIncomplete()
 	r.Earlier = idText("item", v.Registration.GetEarlierItem())
 	r.Treated = Treatments(r.Treatments)

@@ -27,7 +27,8 @@ const (
 )
 
 var (
-	letterCountries = strings.Fields("US PR GU VI AS MP CA MX BZ CL CO CR GT NI PA PH SV VE")
+	letterCountries    = strings.Fields("US PR GU VI AS MP CA MX BZ CL CO CR GT NI PA PH SV VE")
+	yearFirstCountries = strings.Fields("CN JP KR TW HU LT SE ZA")
 
 	// currencySigns has the countries that write amounts as 1,500.50. Elsewhere a comma would be read as a decimal mark.
 	currencySigns = map[Locale]string{
@@ -74,8 +75,37 @@ func (l Locale) Money(price string) string {
 	return sign + whole + cents + m[4]
 }
 
+// ResolveSign reads the sign in a typed amount, such as $, as the country's currency where it can mean that.
+func (l Locale) ResolveSign(amount string) string { return parse.ResolveSign(amount, l.Currency()) }
+
 // Day writes the date of t in its own zone: December 29, 2026 or 29 December 2026.
 func (l Locale) Day(t time.Time) string { return t.Format(telling.DayLayout(string(l))) }
+
+// Date rewrites a date such as 2026-12-29 for a table: 12/29/2026 where the month comes first.
+func (l Locale) Date(date string) string {
+	day, err := time.Parse(time.DateOnly, date)
+	if err != nil || !telling.WritesMonthFirst(string(l)) {
+		return date
+	}
+	return day.Format("01/02/2006")
+}
+
+// ResolveDate rewrites a typed date such as 12/29/2026 as 2026-12-29, reading it in the country's order.
+// Text that is no date, or can be read in two ways, is returned as it is.
+func (l Locale) ResolveDate(text string) string {
+	if _, err := time.Parse(time.DateOnly, text); err == nil || len(text) > 10 && text[4] == '-' {
+		return text
+	}
+	order := l.dayOrder()
+	if shown := parse.OrderShown(text); shown != 0 && order != 0 && shown != order {
+		return text // probably a slip
+	}
+	day, err := parse.Day(text, order)
+	if err != nil {
+		return text
+	}
+	return day.Format(time.DateOnly)
+}
 
 // DayOf is Day for Unix milliseconds, in UTC.
 func (l Locale) DayOf(ms uint64) string { return telling.DayIn(string(l), ms) }
@@ -91,12 +121,12 @@ func (l Locale) Clock(t time.Time) string {
 	return t.Format("15:04")
 }
 
-// DayOrder returns how the country reads 3/4/2026, or 0 where both orders are in use.
-func (l Locale) DayOrder() parse.DayOrder {
+// dayOrder returns how the country reads 3/4/2026, or 0 where both orders are in use.
+func (l Locale) dayOrder() parse.DayOrder {
 	switch {
 	case telling.WritesMonthFirst(string(l)):
 		return parse.MonthFirst
-	case l == "" || l.Paper() == Letter:
+	case l == "" || l.Paper() == Letter || slices.Contains(yearFirstCountries, string(l)):
 		return 0
 	}
 	return parse.DayFirst

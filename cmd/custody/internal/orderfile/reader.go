@@ -10,10 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/text/currency"
-	"golang.org/x/text/language"
-
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -34,10 +32,8 @@ func newReader(t *table, o Options) (*reader, error) {
 		r.Currency = codes[0]
 	} else if o.Currency != "" {
 		return nil, fault.New(fault.Invalid, "currency", "%.20q: expected a code, such as USD", o.Currency)
-	} else if region, err := language.ParseRegion(o.Country); err == nil {
-		if unit, ok := currency.FromRegion(region); ok {
-			r.Currency = unit.String()
-		}
+	} else {
+		r.Currency = format.Locale(o.Country).Currency()
 	}
 	var shown parse.DayOrder
 	var decimal parse.Marks

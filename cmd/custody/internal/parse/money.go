@@ -3,6 +3,7 @@ package parse
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -33,6 +34,19 @@ func Currencies(sign string) []string {
 		}
 	}
 	return slices.Clone(currencySigns[sign])
+}
+
+// signedAmount matches an amount whose only currency is a sign that several countries use. Words such as "cash" may surround it.
+var signedAmount = regexp.MustCompile(`^((?:[a-zA-Z-]{4,}[\s:=]+)?)(?:(\$|¥|Rs\.?)\s*(\d[\d.,' ]*?)|(\d[\d.,' ]*?)\s*(\$|¥))((?:\s*/\s*[a-zA-Z]+|\s+(?:per\s+\w+|[a-zA-Z-]{4,}))?)$`)
+
+// ResolveSign replaces a sign such as $ with a currency's code, if it can stand for that currency:
+// "cash $500" becomes "cash 500 USD". Any other text is returned as it is.
+func ResolveSign(text, code string) string {
+	m := signedAmount.FindStringSubmatch(strings.TrimSpace(text))
+	if m == nil || !slices.Contains(Currencies(m[2]+m[5]), code) {
+		return text
+	}
+	return m[1] + m[3] + m[4] + " " + code + m[6]
 }
 
 var noCents = strings.NewReplacer(",--", "", ",-", "", ".-", "", "/-", "", " ", "")

@@ -39,6 +39,8 @@ type File struct {
 	RulesVersion func() uint32
 	// NeedVersion3, if set, is asked where a row needs rules version 3. Its error makes the row a bad line.
 	NeedVersion3 func() error
+	// InDollars, if set, reports whether the business's own currency is USD. Without an answer, $ then means USD.
+	InDollars func() bool
 
 	content []byte
 	sheets  []*sheet.Sheet

@@ -146,6 +146,8 @@ func (r *reading) currency(c *column, sign string) string {
 			r.warn("the list names another currency than "+answer+", and that one is kept", possible[0])
 		}
 		return possible[0]
+	case answer == "" && slices.Contains(possible, "USD") && r.list.InDollars != nil && r.list.InDollars():
+		return "USD"
 	case answer == "":
 		r.blocking = append(r.blocking, askCurrency)
 	case possible != nil && !slices.Contains(possible, answer):

@@ -50,7 +50,7 @@ func (v *visit) Backup() string {
 	case status.BackedUp.IsZero():
 		return "Your book has no backup yet."
 	}
-	text := "Your book was backed up on " + status.BackedUp.In(v.shop.Now().Location()).Format("2 January, 15:04") + "."
+	text := "Your book was backed up on " + v.shop.Locale().Moment(status.BackedUp.In(v.shop.Now().Location())) + "."
 	if status.Unsent {
 		text += " Later changes follow."
 	}

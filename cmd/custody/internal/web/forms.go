@@ -50,6 +50,7 @@ type field struct {
 	Type                 string // of the input; or "checkboxes"; or "lines", one value for each row; or "party", which suggests the address book
 	Choices              []string
 	Required, Wide       bool
+	Money                bool // Example is then a bare amount
 	Long                 bool // it holds the ids of a selection
 }
 
@@ -61,13 +62,13 @@ func (f field) bytesMax() int {
 }
 
 var (
-	price    = field{Name: "price", Label: "Price", Example: "4500 EUR"}
+	price    = field{Name: "price", Label: "Price", Example: "4500", Money: true}
 	receiver = field{Name: "to", Label: "Dealer", Type: "party", Required: true, Wide: true}
 	number   = field{Name: "stock", Label: "Your stock number"}
 	photo    = field{Name: "photo", Label: "Photo", Type: "file", Wide: true}
 	note     = field{Name: "note", Label: "Note", Wide: true}
 	invoice  = field{Name: "invoice", Label: "Invoice"}
-	cost     = field{Name: "cost", Label: "Cost, if you bought it", Example: "3000 EUR"}
+	cost     = field{Name: "cost", Label: "Cost, if you bought it", Example: "3000", Money: true}
 	supplier = field{Name: "supplier", Label: "Bought from", Wide: true}
 	ownName  = field{Name: "name", Label: "What you call it", Example: "solitaire ring", Wide: true}
 	buyer    = field{Name: "to", Label: "Buyer, if the name is to be on it", Wide: true}
@@ -91,7 +92,7 @@ var (
 		{Name: "pieces", Label: "How many, if not all of several equal pieces", Example: "1", Wide: true},
 		{Name: "to", Label: "Customer", Wide: true}, {Name: "address", Label: "Address", Wide: true},
 		{Name: "paid", Label: "Paid by", Choices: append([]string{""}, dealer.Means...)},
-		{Name: "part", Label: "Amount, if a part", Example: "500 EUR"},
+		{Name: "part", Label: "Amount, if a part", Example: "500", Money: true},
 		{Name: "date", Label: "Day, if not today", Type: "date"}, {Name: "country", Label: "Country, if it goes abroad"}, note,
 	}
 	acquired = field{
@@ -192,7 +193,7 @@ var forms = []*form{
 	{Name: "pay", Title: "Note a payment", Button: "Save", run: savePayment, scope: anItem, Note: ownBook,
 		Fields: []field{
 			{Name: "means", Label: "Paid by", Choices: append([]string{""}, dealer.Means...), Required: true},
-			{Name: "amount", Label: "Amount, if a part", Example: "500 EUR"},
+			{Name: "amount", Label: "Amount, if a part", Example: "500", Money: true},
 			{Name: "on", Label: "Day, if not today", Type: "date"}, note,
 			{Name: "sale", Type: "hidden"},
 		}},
@@ -240,4 +241,8 @@ func (field) Shown(choice string) string {
 
 func incidentFields(choices ...string) []field {
 	return []field{{Name: "what", Label: "What happened", Choices: choices, Required: true, Wide: true}}
+}
+
+func (f *form) isMoney(name string) bool {
+	return slices.ContainsFunc(f.Fields, func(field field) bool { return field.Name == name && field.Money })
 }

@@ -63,7 +63,7 @@ func (t *task) readList() (*dealer.Import, error) {
 	if err != nil {
 		return nil, err
 	}
-	dealer.UseRules(t.ctx, file, t.account)
+	dealer.UseAccount(t.ctx, file, t.account)
 	return dealer.ReadImport(t.shop.Book, dealer.ImportRequest{
 		File: file, Answers: answers, Attended: true, Recall: t.Values["ask-again"] != "true",
 	})

@@ -59,7 +59,7 @@ func (v *visit) showItem() error {
 	p := &itemPage{Line: l, Facts: describe(l), Notes: notes(l)}
 	switch g, err := v.graph(v.r.Context(), l.ID); {
 	case err == nil:
-		p.addRecord(g, telling.Names{Parties: v.shop.Contacts(), Graph: g, InWords: true})
+		p.addRecord(g, telling.Names{Parties: v.shop.Contacts(), Graph: g, InWords: true}, v.shop.Locale())
 	case fault.CodeOf(err) == proof.OwnersProve, errors.Is(err, &client.Refused{Reason: contract.ReasonNotPermitted}):
 		p.Missing = "Only its owner can see its history and print its printouts."
 	case errors.Is(err, client.ErrUnreachable) || errors.Is(err, context.DeadlineExceeded):
@@ -94,7 +94,7 @@ func notes(l *dealer.Line) (facts look.Facts) {
 	return facts
 }
 
-func (p *itemPage) addRecord(g *provenance.Graph, names telling.Names) {
+func (p *itemPage) addRecord(g *provenance.Graph, names telling.Names, locale format.Locale) {
 	item := g.Subjects[0]
 	if item.Description != nil || p.Goods.GetDescription() == nil {
 		p.Facts = certificate.Facts(item)
@@ -119,7 +119,7 @@ func (p *itemPage) addRecord(g *provenance.Graph, names telling.Names) {
 		} else if span.From == item.MadeBy {
 			text += " (" + telling.Event(span.From) + ")"
 		}
-		p.Holders.Add(telling.Day(span.From.RecordedAt), text)
+		p.Holders.Add(locale.DayOf(span.From.RecordedAt), text)
 	}
 	for _, a := range item.Papers() {
 		issuer := cmp.Or(a.Attest.Issuer, "an issuer that is not named")
@@ -130,7 +130,7 @@ func (p *itemPage) addRecord(g *provenance.Graph, names telling.Names) {
 		if a.Withdrawn != nil {
 			text += ", withdrawn: " + vocabulary.Word(a.Reason)
 		}
-		p.Documents.Add(telling.Day(a.RecordedAt), telling.Capital(text))
+		p.Documents.Add(locale.DayOf(a.RecordedAt), telling.Capital(text))
 	}
 }
 

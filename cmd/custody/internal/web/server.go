@@ -16,6 +16,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 )
@@ -26,12 +27,12 @@ var assets embed.FS
 //go:embed assets/page.css
 var style string
 
-var templates = sync.OnceValue(func() *template.Template {
+func parseTemplates(l format.Locale) *template.Template {
 	return template.Must(look.New(style).Funcs(template.FuncMap{
 		"picture": pictureOf, "actions": actionsFor, "prev": prevOf, "requestID": rand.Text,
 		"rows": rowsOf, "kind": field{}.Shown, "advised": advised, "carats": parse.FormatCarats,
-	}).ParseFS(assets, "assets/*.html"))
-})
+	}).Funcs(localeFuncs(l)).ParseFS(assets, "assets/*.html"))
+}
 
 var errNoPage = errors.New("there is no such page, or not any more; go back to the first page")
 
@@ -182,7 +183,7 @@ func (v *visit) render(name, title string, content any) error {
 	v.Title, v.Content = title, content
 	v.Business = cmp.Or(own.Name, "My shop")
 	v.Copy = v.copy.state()
-	return look.Render(v.w, templates(), name, v)
+	return look.Render(v.w, templates(format.Locale(own.Country)), name, v)
 }
 
 func (v *visit) showError(err error) {

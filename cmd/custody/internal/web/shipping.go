@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -63,7 +64,7 @@ type shippingRow struct {
 }
 
 // read parses what was typed. An amount per carat without a currency takes the given one.
-func (row *shippingRow) read(isPriced bool, currency string) (err error) {
+func (row *shippingRow) read(isPriced bool, currency string, locale format.Locale) (err error) {
 	row.request.Item = row.ID
 	if row.Part != "" {
 		if row.request.Part, err = stocklist.PortionOrCount(row.Part); err != nil {
@@ -77,7 +78,9 @@ func (row *shippingRow) read(isPriced bool, currency string) (err error) {
 	case perCarat && currency != "" && strings.Trim(amount, "0123456789., ") == "":
 		row.request.Price, err = dealer.ParsePrice(amount + " " + currency + "/ct")
 	default:
-		row.request.Price, err = dealer.ParsePriceLike(row.Rate, row.Price)
+		if row.request.Price, err = dealer.ParsePriceLike(row.Rate, row.Price); err != nil {
+			row.request.Price, err = dealer.ParsePrice(withOwnCurrency(locale, row.Rate))
+		}
 	}
 	return err
 }
@@ -127,8 +130,9 @@ func completeShipping(v *visit, f *filled) error {
 		f.Values["kind"] = string(dealer.ReturnShipment)
 	}
 	kind, currency := dealer.ShipmentKind(f.Values["kind"]), onlyCurrency(f.Shipping)
+	locale := v.shop.Locale()
 	for i := range f.Shipping {
-		if err := f.Shipping[i].read(kind == dealer.SaleShipment || kind == dealer.MemoShipment, currency); err != nil {
+		if err := f.Shipping[i].read(kind == dealer.SaleShipment || kind == dealer.MemoShipment, currency, locale); err != nil {
 			f.Shipping[i].Problem = sentence(err.Error())
 		}
 	}

@@ -211,7 +211,7 @@ func (v *startVisit) render(name, title string, content any) error {
 	if v.Problem.Text != "" {
 		v.w.WriteHeader(http.StatusUnprocessableEntity)
 	}
-	return look.Render(v.w, templates(), name, v)
+	return look.Render(v.w, templates(""), name, v)
 }
 
 func (v *startVisit) redirect(path string) error {

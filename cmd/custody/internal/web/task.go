@@ -162,6 +162,11 @@ func parsed[T any](t *task, field string, parse func(string) (T, error)) (value 
 		return value
 	}
 	value, err := parse(t.Values[field])
+	if err != nil && t.isMoney(field) {
+		if local, err := parse(withOwnCurrency(t.shop.Locale(), t.Values[field])); err == nil {
+			return local
+		}
+	}
 	t.invalid = cmp.Or(t.invalid, fault.At(field, err))
 	return value
 }

@@ -87,8 +87,20 @@ export function changesOf({ before, after }) {
   return Object.keys(old).filter(name => old[name] !== now[name]).map(name => `${name} was ${old[name] || 'not given'}, now ${now[name] || 'not given'}`);
 }
 
+/**
+ * A mass in pennyweights or troy ounces if it evidently was weighed in them, else ''. It follows telling.TroyWeight.
+ * @param {number} micrograms
+ */
+function troyWeight(micrograms) {
+  const hundredth = 155517384, scaled = micrograms * 10000, n = Math.round(scaled / hundredth);
+  if (micrograms % 100 === 0 || micrograms > 100e9 || !n || Math.abs(scaled - n * hundredth) > 20000) return '';
+  return n % 2000 === 0 || n >= 10000 && n % 20 === 0 ? `${n / 2000} ozt` : `${n / 100} dwt`;
+}
+
 export function weight(goods) {
   if (!goods.mass) return 'weight unknown';
+  const troy = !isStone(goods) && troyWeight(goods.mass);
+  if (troy) return `${troy} (${(Math.round(goods.mass / 10000) / 100).toFixed(2)} g)`;
   const [unit, micrograms] = isStone(goods) ? ['ct', 200000] : ['g', 1000000];
   const step = goods.mass < 1000 ? 1 : micrograms / 1000;
   const mass = (isStone(goods) ? Math.floor : Math.round)(goods.mass / step) * step;

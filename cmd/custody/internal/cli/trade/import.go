@@ -153,7 +153,7 @@ func (i *listImport) request(ctx context.Context, path string, content []byte, a
 	if r.File, err = stocklist.Open(path, content, answers); err != nil {
 		return r, err
 	}
-	dealer.UseRules(ctx, r.File, &i.app.Account)
+	dealer.UseAccount(ctx, r.File, &i.app.Account)
 	f.splitIgnored(answers, r.File.Headers)
 	return r, nil
 }

@@ -45,6 +45,6 @@ func Label(a *cli.App) *cobra.Command {
 		},
 	}
 	flags.Add(cmd)
-	addPurchaseFlags(cmd, &cost, &invoice)
+	addPurchaseFlags(a, cmd, &cost, &invoice)
 	return cli.Everyday(cmd)
 }

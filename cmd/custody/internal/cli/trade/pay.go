@@ -35,7 +35,7 @@ func Pay(a *cli.App) *cobra.Command {
 			return cli.Arguments("ITEM", "MEANS...")(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			payment, err := dealer.ParsePayment(strings.Join(args[1:], " "))
+			payment, err := a.ParsePayment(strings.Join(args[1:], " "))
 			if err != nil && len(args) > 1 {
 				return err
 			}

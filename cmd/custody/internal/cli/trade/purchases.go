@@ -46,7 +46,7 @@ func (l purchaseList) Text(w io.Writer) {
 	}
 }
 
-func addPurchaseFlags(cmd *cobra.Command, cost, invoice *string) {
-	cli.Parsed(cmd, cost, dealer.ParsePrice, "cost", "the `amount` that you paid, such as 3100USD; stays in your book")
+func addPurchaseFlags(a *cli.App, cmd *cobra.Command, cost, invoice *string) {
+	cli.Parsed(cmd, cost, a.ParsePrice, "cost", "the `amount` that you paid, such as 3100USD; stays in your book")
 	cmd.Flags().StringVar(invoice, "invoice", "", "`number` of the supplier's invoice; stays in your book")
 }

@@ -42,7 +42,7 @@ gets a warning and goes on. 'custody screen --incoming' only looks.`,
 	flags.AddOffer(cmd)
 	flags.label.Add(cmd)
 	flags.screen.Add(cmd)
-	addPurchaseFlags(cmd, &flags.cost, &flags.invoice)
+	addPurchaseFlags(a, cmd, &flags.cost, &flags.invoice)
 	cmd.Flags().StringVar(&flags.From, "from", "", "the `party` that must be the sender; its card also goes into your address book")
 	cli.Parsed(cmd, &flags.received, stocklist.PortionOrCount, "received", "how much arrived, if not all: 2.5ct, or 2.5ct/10 with a count")
 	cmd.Flags().StringVar(&flags.disclosure, "disclosure", "", "`file` from the sender that opens a sealed description")

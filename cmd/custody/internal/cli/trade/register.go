@@ -84,7 +84,7 @@ func addRegisterFlags(a *cli.App, cmd *cobra.Command, flags *registerFlags) {
 	f.String("ownership-as-of", "", "the `day` on which --state-ownership was so, such as 2027-01-31")
 	cli.Choice(cmd, new(custodyv1.Model), "model", "model of the chain of custody, ISO 22095")
 	flags.label.Add(cmd)
-	addPurchaseFlags(cmd, &flags.purchase.Cost, &flags.purchase.Invoice)
+	addPurchaseFlags(a, cmd, &flags.purchase.Cost, &flags.purchase.Invoice)
 	cmd.Flags().StringVar(&flags.purchase.Supplier, "supplier", "", "`name` of the business or customer that you bought it from; stays in your book")
 	cli.FlagAliases(cmd, "colour", "color")
 	cmd.MarkFlagsRequiredTogether("carat", "nature")

@@ -30,7 +30,7 @@ Only you can bring the item back with 'custody take-in'; the gap stays visible.`
 			return flags.run(a, cmd, args, reason)
 		},
 	}
-	flags.add(cmd)
+	flags.add(a, cmd)
 	cli.Choice(cmd, &reason, "reason", "why")
 	cli.OpeningsFlag(cmd, &flags.Openings)
 	cli.Require(cmd, "country", "reason")

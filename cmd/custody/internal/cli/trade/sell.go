@@ -32,7 +32,7 @@ To sell to another member, use 'custody send ITEM --to NAME --mode sale'.`,
 			return flags.run(a, cmd, args, custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER)
 		},
 	}
-	flags.add(cmd)
+	flags.add(a, cmd)
 	cli.Parsed(cmd, &flags.Count, dealer.ParseCount, "part", "the `number` of pieces sold, if not all of several equal ones")
 	cmd.Flags().BoolVar(&flags.fromMemo, "from-memo", false, "the goods are with you on memo: buy them, and let the sale wait for the owner's invoice")
 	cli.FlagAliases(cmd, "to", "customer", "name")
@@ -46,7 +46,7 @@ type saleFlags struct {
 	fromMemo bool
 }
 
-func (f *saleFlags) add(cmd *cobra.Command) {
+func (f *saleFlags) add(a *cli.App, cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&f.Customer, "to", "", "`name` of whoever has the goods now")
 	flags.StringVar(&f.Address, "address", "", "the buyer's address")
@@ -55,7 +55,7 @@ func (f *saleFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.Invoice, "invoice", "", "`number` of your invoice")
 	flags.StringVar(&f.Note, "note", "", "a remark on the sale")
 	flags.StringArrayVar(&f.paid, "paid", nil, "`means` of payment ("+strings.Join(dealer.Means, ", ")+"), with an amount for a part; may be repeated")
-	cli.Parsed(cmd, &f.Day, dealer.ParseDay, "date", "the `day` of the sale, for your book; default: today. The ledger keeps the time of recording")
+	cli.Parsed(cmd, &f.Day, a.ParseDay, "date", "the `day` of the sale, for your book; default: today. The ledger keeps the time of recording")
 	f.Add(cmd)
 }
 
@@ -67,11 +67,11 @@ func (f *saleFlags) run(a *cli.App, cmd *cobra.Command, items []string, reason c
 		}
 		f.Country = code
 	}
-	if f.Price, err = dealer.ParsePrice(f.Price); err != nil {
+	if f.Price, err = a.ParsePrice(f.Price); err != nil {
 		return err
 	}
 	for _, text := range f.paid {
-		payment, err := dealer.ParsePayment(text)
+		payment, err := a.ParsePayment(text)
 		if err != nil {
 			return fmt.Errorf("--paid: %w", err)
 		}
