@@ -4,6 +4,7 @@ package format
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
@@ -92,13 +93,17 @@ func withFineness(text string, g telling.Described) string {
 	return text
 }
 
-// withTagWeight rewrites the text of Goods for a weight that was converted from pennyweights or troy ounces.
-func withTagWeight(text string, g telling.Described) string {
-	m := telling.MatterOf(g)
-	if telling.IsStone(m.Material) || telling.TroyWeight(m.Mass) == "" {
-		return text
-	}
-	return strings.Replace(text, massText(m.Material, m.Mass), telling.TagWeight(m.Mass, m.Material), 1)
+var exactGrams = regexp.MustCompile(`\b\d+\.\d{4,6} g\b`)
+
+// rounded rewrites weights with more than three decimals of a gram, which JSON keeps, as on a price tag.
+func rounded(text string) string {
+	return exactGrams.ReplaceAllStringFunc(text, func(weight string) string {
+		micrograms, ok := vocabulary.Exact(strings.TrimSuffix(weight, " g"), 1e6)
+		if !ok || micrograms == 0 {
+			return weight
+		}
+		return telling.TagWeight(micrograms, custodyv1.Material_MATERIAL_METAL)
+	})
 }
 
 // origins says where goods came from, as it was stated or follows from what was: how
