@@ -105,6 +105,7 @@ func commands(a *cli.App) []*cobra.Command {
 		trade.Find(a),
 		trade.Show(a),
 		trade.List(a),
+		trade.StockTake(a),
 		a.WithOutFlag(trade.History(a)),
 		trade.Watch(a),
 		audit.Audit(a),

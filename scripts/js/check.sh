@@ -15,6 +15,6 @@ tools=scripts/js/node_modules/.bin
 $tools/eslint --config scripts/js/eslint.config.js "${files[@]}"
 $tools/tsc --checkJs --allowJs --noEmit --strict --target es2022 --module es2022 --lib es2022 "${files[@]}"
 
-shop=(cmd/custody/internal/web/assets/start.js)
+shop=(cmd/custody/internal/web/assets/start.js cmd/custody/internal/web/assets/scan.js)
 $tools/eslint --config scripts/js/eslint.config.js --global document,window,fetch,setTimeout,location "${shop[@]}"
 $tools/tsc --checkJs --allowJs --noEmit --strict --target es2022 --module es2022 --lib es2022,dom "${shop[@]}"

@@ -26,7 +26,7 @@ var clientLayers = [][]string{
 	{"stocklist", "inquiry", "sanctions", "orderfile"},
 	{"format"},
 	{"parse"},
-	{"sheet", "words"},
+	{"sheet", "tag", "words"},
 	{"fault"},
 }
 

@@ -45,8 +45,11 @@ var shipmentSchema string
 //go:embed sync.sql
 var syncSchema string
 
+//go:embed stocktake.sql
+var stockTakeSchema string
+
 // migrations bring a book from each version to the next.
-var migrations = []string{schema, shopSchema, tradeSchema, supplierSchema, advisorySchema, shipmentSchema, syncSchema}
+var migrations = []string{schema, shopSchema, tradeSchema, supplierSchema, advisorySchema, shipmentSchema, syncSchema, stockTakeSchema}
 
 // Owner says whose book it is.
 type Owner struct {

@@ -11,6 +11,9 @@ import (
 // splitFrom is a note by item: the id of the item that it was a part of, the entry that parted them and Split.Sent.
 const splitFrom Kind = "split from"
 
+// Rest is a note by item: it is what stayed in the packet when a part was taken out.
+const Rest Kind = "rest"
+
 // Grades is a note by item: the description of the parcel that it was received out of. A node shows none for such a part.
 const Grades Kind = "grades"
 
@@ -28,6 +31,12 @@ type Splits map[ledger.ItemID]Split
 // AddSplit copies from the ledger that an item was split off another.
 func (t *Tx) AddSplit(item ledger.ItemID, s Split) {
 	t.SetNote(splitFrom, item.String(), fmt.Sprintf("%s %d %d", s.From, s.Entry, s.Sent))
+}
+
+// IsSplitOff reports whether an item was a part of another.
+func (b *Book) IsSplitOff(item ledger.ItemID) (bool, error) {
+	value, err := b.Note(splitFrom, item.String())
+	return value != "", err
 }
 
 // Splits returns all that the book has copied.

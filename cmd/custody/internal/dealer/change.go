@@ -24,6 +24,8 @@ type change struct {
 	Replaces *replacement     `json:"replaces,omitzero"`
 	Notes    []note           `json:"notes,omitzero"`
 	File     *book.File       `json:"file,omitzero"` // a document that the event files
+	// IsRest says that the first new item is the rest of a parcel, and keeps its tag.
+	IsRest bool `json:"is_rest,omitzero"`
 	// PaidUnder is the event under which Trade's payments were noted while it waited.
 	PaidUnder ledger.EventID `json:"paid_under,omitzero"`
 	// OfferedPart is the part that an accepted offer was of.
@@ -91,6 +93,9 @@ func (c change) apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, s
 	}
 	if c.OfOutput {
 		item = ledger.NewItemID(receipt.Event, 0)
+	}
+	if c.IsRest {
+		tx.SetNote(book.Rest, item.String(), "yes")
 	}
 	if !c.Label.Empty() {
 		c.Label.write(tx, item)

@@ -105,12 +105,16 @@ func (s *Service) lineOf(f *fetched) (*Line, error) {
 
 func (s *Service) lines(selection book.Selection) ([]*Line, error) {
 	rows, err := s.Book.Rows(selection)
+	return s.linesOf(rows), err
+}
+
+func (s *Service) linesOf(rows []*book.Row) []*Line {
 	n, lines := s.namer(), make([]*Line, len(rows))
 	for i, row := range rows {
 		lines[i] = n.line(row)
 		lines[i].Label = s.label(row)
 	}
-	return lines, err
+	return lines
 }
 
 // line works out how an item stands now. The label is left to the caller, since it may take a query.

@@ -81,7 +81,7 @@ func (s *Service) PlanTake(ctx context.Context, item ledger.ItemID, part *custod
 	}
 	body := &custodyv1.Transform{Process: custodyv1.Process_PROCESS_SPLIT, Inputs: []*custodyv1.ItemRef{p.ref}, Outputs: outputs}
 	p.body, p.inputs, p.Outputs = body, []*custodyv1.ItemView{p.Line.View}, len(outputs)
-	p.change = change{OfOutput: true, Label: kept, Taken: taken, Sealed: sealed}
+	p.change = change{OfOutput: true, IsRest: true, Label: kept, Taken: taken, Sealed: sealed}
 	p.say("Take "+describePart(outputs[takenOutput])+" out of", "Took "+describePart(outputs[takenOutput])+" out of")
 	if taken.Stock != "" {
 		p.Text += " The part has the number " + taken.Stock + "."

@@ -57,7 +57,7 @@ func idPrefix(text string) string {
 	return ""
 }
 
-// ResolveItem finds the item that a person means: by its id, stock number, report number, name,
+// ResolveItem finds the item that a person means: by its id, tag, share link, stock number, report number, name,
 // or the start of its id. Goods in a preferred state come first, then those that the shop has;
 // beyond that it never chooses between two. Call Sync first.
 func (s *Service) ResolveItem(ctx context.Context, text string, prefer ...State) (ledger.ItemID, error) {
@@ -68,12 +68,15 @@ func (s *Service) ResolveItem(ctx context.Context, text string, prefer ...State)
 	if text = strings.TrimSpace(text); text == "" {
 		return id, errors.New("no item is named; give its stock number or report number")
 	}
-	for _, find := range []func(string) ([]*book.Row, error){s.byNumber, s.byPrefix, s.bySpelling, s.byReference} {
+	for _, find := range []func(string) ([]*book.Row, error){s.byScan, s.byNumber, s.byPrefix, s.bySpelling, s.byReference} {
 		if rows, err := find(text); err != nil {
 			return id, err
 		} else if len(rows) > 0 {
 			return s.only(text, rows, prefer)
 		}
+	}
+	if _, scanned := s.scannedPrefix(text); scanned {
+		return id, fault.New(UnknownItem, "", "%w: this tag or label is of none of your goods", ErrUnknown)
 	}
 	if DamagedID(text) {
 		return id, fault.New(MistypedItem, "", "%w", idErr)

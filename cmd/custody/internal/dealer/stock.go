@@ -95,6 +95,10 @@ func (s *Service) completed(lines []*Line, stayBrief bool) (copies []*Line, err 
 }
 
 func (s *Service) matching(q Query) (lines []*Line, err error) {
+	if rows, err := s.byScan(q.Text); err != nil || len(rows) > 0 {
+		isLeftOut := func(l *Line) bool { return !q.admits(l) || l.State == Gone && !q.Past && q.State != Gone }
+		return slices.DeleteFunc(s.linesOf(rows), isLeftOut), err
+	}
 	places := []book.Place{book.Busy}
 	if q.Past || q.State == Gone || q.State == Waiting {
 		places = append(places, book.Offered, book.Gone)

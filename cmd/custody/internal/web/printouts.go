@@ -53,7 +53,11 @@ func printLabels(t *task) error {
 	if err != nil {
 		return err
 	}
-	return t.print(func(w io.Writer) error { return certificate.Labels(w, labels) })
+	on, err := t.shop.Stationery("")
+	if err != nil {
+		return err
+	}
+	return t.print(func(w io.Writer) error { return certificate.LabelsOn(w, labels, on) })
 }
 
 func shareLink(t *task) error {

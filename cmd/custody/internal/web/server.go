@@ -99,6 +99,13 @@ func (s *server) routes(e *entrance) http.Handler {
 	for pattern, answer := range map[string]func(*visit) error{
 		"GET /{$}":                   (*visit).showDay,
 		"GET /stock":                 (*visit).showStock,
+		"GET /stock-take":            (*visit).showStockTake,
+		"POST /stock-take":           (*visit).changeStockTake,
+		"GET /stock-take/result":     (*visit).showStockTakeResult,
+		"GET /tags":                  (*visit).showTags,
+		"GET /tags/paper":            (*visit).sendTags,
+		"GET /shipping-line":         (*visit).sendShippingLine,
+		"GET /scan.js":               (*visit).sendScanScript,
 		"GET /item/{item}":           (*visit).showItem,
 		"GET /photo/{item}":          (*visit).sendPhoto,
 		"GET /shipments":             (*visit).showShipments,

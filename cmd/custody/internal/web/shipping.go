@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/report/look"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -61,6 +62,25 @@ type shippingRow struct {
 	Problem    string // with what was typed
 
 	request dealer.LineRequest
+}
+
+func newShippingRow(l *dealer.Line) shippingRow {
+	m := l.View.GetMatter()
+	return shippingRow{Line: l, Rate: l.Price, Divisible: m.GetCount() > 1 || m.GetForm() == custodyv1.Form_FORM_BULK}
+}
+
+// sendShippingLine answers a scan with a row for the form, or with a plain sentence that says why there is none.
+func (v *visit) sendShippingLine() error {
+	v.sync(pagePatience)
+	l, err := v.shop.Scanned(v.r.FormValue("code"))
+	if err == nil && (l.State == dealer.Gone || l.State == dealer.Sent || l.State == dealer.Waiting) {
+		err = fmt.Errorf("%s cannot be sent: %s", l.Title(), l.Status)
+	}
+	if err != nil {
+		http.Error(v.w, look.Plain(sentence(err.Error())), http.StatusUnprocessableEntity)
+		return nil
+	}
+	return look.Render(v.w, templates(), "shipping-row", newShippingRow(l))
 }
 
 // read parses what was typed. An amount per carat without a currency takes the given one.
@@ -111,8 +131,7 @@ func completeShipping(v *visit, f *filled) error {
 		if err != nil {
 			return err
 		}
-		m := l.View.GetMatter()
-		row := shippingRow{Line: l, Rate: l.Price, Divisible: m.GetCount() > 1 || m.GetForm() == custodyv1.Form_FORM_BULK}
+		row := newShippingRow(l)
 		if i < len(parts) {
 			row.Part = parts[i]
 		}
@@ -123,10 +142,7 @@ func completeShipping(v *visit, f *filled) error {
 		}
 		f.Shipping = append(f.Shipping, row)
 	}
-	if len(f.Shipping) == 0 {
-		return fault.New(fault.Missing, "", "no goods are chosen; tick them in your stock first")
-	}
-	if f.Values["kind"] == "" && f.Shipping[0].State == dealer.Borrowed {
+	if f.Values["kind"] == "" && len(f.Shipping) > 0 && f.Shipping[0].State == dealer.Borrowed {
 		f.Values["kind"] = string(dealer.ReturnShipment)
 	}
 	kind, currency := dealer.ShipmentKind(f.Values["kind"]), onlyCurrency(f.Shipping)
@@ -151,6 +167,9 @@ func (t *task) shipmentRequest() (r dealer.ShipmentRequest, err error) {
 		}
 		r.Lines, err = t.shop.ResolveLines(t.ctx, typed)
 		return r, cmp.Or(t.invalid, fault.At("list", err))
+	}
+	if len(t.Shipping) == 0 {
+		return r, fault.New(fault.Missing, "", "no goods are chosen; scan them below, or tick them in your stock first")
 	}
 	var bad []string
 	for _, row := range t.Shipping {

@@ -133,7 +133,7 @@ func (v *visit) useSelection(action string, q dealer.TableQuery, parameters url.
 	switch {
 	case action == "declare" && isAll:
 		return v.redirect("declare")
-	case !isFile && action != "declare" && action != "bought" && action != "do/ship":
+	case !isFile && !slices.Contains([]string{"declare", "bought", "do/ship", "tags"}, action):
 		return errNoPage
 	}
 	q.Offset, q.Brief = 0, !isFile

@@ -16,12 +16,12 @@ import (
 
 func labelsCommand(a *cli.App) *cobra.Command {
 	var flags linkFlags
-	var html, search string
+	var html, search, paper string
 	cmd := &cobra.Command{
 		Use:   "labels [ITEM...] --html FILE",
 		Short: "A sheet of labels with QR codes, for some items or all your stock",
-		Long: `Write labels for A4 sheets of 3 by 7, each 63.5 by 38.1 mm: stock number, stone, report
-number, and a QR code with a link as 'custody share-link' makes it.
+		Long: `Write labels for A4 sheets of 3 by 7, or Letter sheets of 3 by 10 (Avery 5160): stock number,
+stone, report number, and a QR code with a link as 'custody share-link' makes it.
 
 ` + format.LinkReveals,
 		Args: cobra.ArbitraryArgs,
@@ -34,6 +34,10 @@ number, and a QR code with a link as 'custody share-link' makes it.
 			if err != nil {
 				return err
 			}
+			on, err := s.Stationery(paper)
+			if err != nil {
+				return err
+			}
 			items, err := cli.ParseItems(a, args)
 			if err != nil {
 				return err
@@ -42,7 +46,7 @@ number, and a QR code with a link as 'custody share-link' makes it.
 			if err != nil {
 				return err
 			}
-			if err := keyfile.StreamNew(html, 0o644, func(w io.Writer) error { return certificate.Labels(w, labels) }); err != nil {
+			if err := keyfile.StreamNew(html, 0o644, func(w io.Writer) error { return certificate.LabelsOn(w, labels, on) }); err != nil {
 				return err
 			}
 			return a.Print(labelsResult{labels})
@@ -51,6 +55,7 @@ number, and a QR code with a link as 'custody share-link' makes it.
 	flags.add(cmd, dealer.LabelDays)
 	cmd.Flags().StringVar(&html, "html", "", "`file` for the page; it must not exist yet")
 	cmd.Flags().StringVar(&search, "search", "", "only stock that has all these `words`")
+	cmd.Flags().StringVar(&paper, "paper", "", "`sheet`: a4 or letter; default: that of your country")
 	cli.Require(cmd, "html")
 	return cli.Everyday(cmd)
 }

@@ -60,7 +60,7 @@ The goods are an item, fetched and verified, or all items of a bundle.`,
 	cmd.Flags().StringVar(&bundlePath, "bundle", "", "bundle `file` to take the items from")
 	cmd.Flags().StringVar(&html, "html", "", "`file` for a page that prints; it must not exist yet")
 	cmd.Flags().StringVar(&to, "to", "", "`party` or private customer that receives the goods; default: the one they were sent to")
-	cmd.AddCommand(certificateCommand(a), labelsCommand(a))
+	cmd.AddCommand(certificateCommand(a), labelsCommand(a), tagsCommand(a))
 	return cmd
 }
 

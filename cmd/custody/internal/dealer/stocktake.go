@@ -1,0 +1,266 @@
+package dealer
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/tag"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Sighting is a scan of the stock-take, with the goods that it stands for now.
+type Sighting struct {
+	book.Scan
+	Line    *Line  // nil if the code names no item, or several
+	Unknown string // why Line is nil
+	IsHere  bool   // the goods belong on the shelves now
+}
+
+// Title names the goods, or else repeats the code.
+func (s Sighting) Title() string {
+	if s.Line == nil {
+		return fmt.Sprintf("%.60s", s.Code)
+	}
+	return s.Line.Title()
+}
+
+// Surprise says why the goods should not have been found, or returns "".
+func (s Sighting) Surprise() string {
+	switch {
+	case s.Line == nil:
+		return s.Unknown
+	case s.Line.IsReported():
+		return s.Line.Standing()
+	case !s.IsHere && !s.Expected:
+		return s.Line.whyAway()
+	}
+	return ""
+}
+
+// IsLot reports whether the goods are several, or sold by weight, so that a scan does not say how much is there.
+func (s Sighting) IsLot() bool {
+	if s.Line == nil {
+		return false
+	}
+	m := s.Line.View.GetMatter()
+	return m.GetCount() > 1 || m.GetForm() == custodyv1.Form_FORM_BULK
+}
+
+// Differs reports whether the count was not what the book said at that moment. Later sales change nothing.
+func (s Sighting) Differs() bool { return s.Counted != nil && *s.Counted != s.Recorded }
+
+// Tally compares the count of a lot with the book, in words. It returns "" for a single thing.
+func (s Sighting) Tally() string {
+	if s.Line == nil || s.Counted == nil && !s.IsLot() {
+		return ""
+	}
+	m := s.Line.View.GetMatter()
+	text := func(q book.Quantity) string {
+		var parts []string
+		if q.Count > 0 {
+			parts = append(parts, telling.Count(int(q.Count), "piece"))
+		}
+		if q.Micrograms > 0 {
+			parts = append(parts, telling.TagWeight(q.Micrograms, m.GetMaterial()))
+		}
+		return cmp.Or(strings.Join(parts, " of "), "none")
+	}
+	switch {
+	case s.Counted == nil:
+		return "not counted; the book has " + text(book.Quantity{Count: m.GetCount(), Micrograms: m.GetMicrograms()})
+	case s.Differs():
+		return "counted " + text(*s.Counted) + "; the book had " + text(s.Recorded)
+	}
+	return "counted " + text(*s.Counted) + ", as in the book"
+}
+
+// IsReported reports whether the goods are reported lost or stolen.
+func (l *Line) IsReported() bool { return l.View.GetLost() || l.View.GetStolen() }
+
+// whyAway says where goods are that do not belong on the shelves.
+func (l *Line) whyAway() string {
+	if l.State == Borrowed {
+		return "sold to a customer; " + l.Status
+	}
+	return l.Status
+}
+
+// belongsHere reports whether the shop should have the goods on its shelves, whoever owns them.
+func (s *Service) belongsHere(l *Line) bool {
+	switch l.State {
+	case InStock, InRepair:
+		return true
+	case Borrowed, Waiting:
+		return s.holds(l.View) && fault.CodeOf(s.checkNotSold(l.ID)) != SoldAlready
+	}
+	return false
+}
+
+// linesHere returns what should be on the shelves. The lines are shared and may be brief.
+func (s *Service) linesHere() ([]*Line, error) {
+	busy, busyErr := s.lines(book.In(book.Busy))
+	shelf, err := s.readShelf()
+	return append(slices.DeleteFunc(busy, func(l *Line) bool { return !s.belongsHere(l) }), shelf.lines...), cmp.Or(busyErr, err)
+}
+
+// AddScans notes codes as found on the shelves, and begins a stock-take if none is under way. A repeated code counts
+// once; an unknown one is kept for the result. All are on disk when it returns. Nothing is signed.
+func (s *Service) AddScans(codes ...string) error {
+	var scans []book.Scan
+	for _, code := range codes {
+		if code = words.OneLine(code); code == "" {
+			continue
+		}
+		code = strings.ToValidUTF8(code[:min(len(code), tag.TextBytesMax)], "")
+		switch l, err := s.Scanned(code); {
+		case err == nil:
+			scans = append(scans, book.Scan{Code: l.ID.String(), Expected: s.belongsHere(l)})
+		case fault.CodeOf(err) == "":
+			return err
+		default:
+			scans = append(scans, book.Scan{Code: code})
+		}
+	}
+	return s.saveScans(scans)
+}
+
+// CountLot notes how much of a lot or parcel was found: a number such as 12, a weight such as 5g, or 0.24ct/12.
+func (s *Service) CountLot(code, quantity string) error {
+	l, err := s.Scanned(code)
+	if err != nil {
+		return err
+	}
+	var counted book.Quantity
+	if quantity = strings.TrimSpace(quantity); quantity != "0" {
+		part, err := ParseTake(quantity)
+		if err != nil {
+			return fault.At("count", err)
+		}
+		counted = book.Quantity{Count: part.Count, Micrograms: part.Micrograms}
+	}
+	m := l.View.GetMatter()
+	recorded := book.Quantity{Count: m.GetCount(), Micrograms: m.GetMicrograms()}
+	if m.GetForm() != custodyv1.Form_FORM_BULK {
+		recorded.Count = max(recorded.Count, 1)
+	}
+	switch {
+	case counted.Count > 0 && recorded.Count == 0:
+		return fault.New(fault.Invalid, "count", "%s is not counted: expected a weight, such as 5g or 0.5ct", l.Title())
+	case counted.Micrograms > 0 && recorded.Micrograms == 0:
+		return fault.New(fault.Invalid, "count", "%s has no recorded weight: expected a number, such as 12", l.Title())
+	case counted.Micrograms == 0 && recorded.Count > 0: // only what was measured is compared
+		recorded.Micrograms = 0
+	case counted.Count == 0:
+		recorded.Count = 0
+	}
+	return s.saveScans([]book.Scan{{Code: l.ID.String(), Expected: s.belongsHere(l), Counted: &counted, Recorded: recorded}})
+}
+
+func (s *Service) saveScans(scans []book.Scan) error {
+	began, err := s.Book.StockTakeBegan()
+	if err != nil || len(scans) == 0 {
+		return err
+	}
+	var expected []ledger.ItemID
+	if began.IsZero() {
+		lines, err := s.linesHere()
+		if err != nil {
+			return err
+		}
+		for _, l := range lines {
+			expected = append(expected, l.ID)
+		}
+	}
+	now := s.Now()
+	return s.Book.Update(func(t *book.Tx) error {
+		t.BeginStockTake(now, expected)
+		for _, scan := range scans {
+			t.AddScan(scan)
+		}
+		return nil
+	})
+}
+
+// UndoScan removes the scans of an item or of an unknown code.
+func (s *Service) UndoScan(code string) error {
+	seen, err := s.Sightings(-1)
+	if err != nil {
+		return err
+	}
+	meant, _ := s.Scanned(code) // else only the same text is removed
+	seen = slices.DeleteFunc(seen, func(one Sighting) bool {
+		return one.Code != words.OneLine(code) && (meant == nil || one.Line == nil || one.Line.ID != meant.ID)
+	})
+	if len(seen) == 0 {
+		return fault.New(fault.Invalid, "code", "%.60q is not among the scans", code)
+	}
+	return s.Book.Update(func(t *book.Tx) error {
+		for _, one := range seen {
+			t.RemoveScan(one.Code)
+		}
+		return nil
+	})
+}
+
+// ClearStockTake deletes all scans. The next one begins a new stock-take.
+func (s *Service) ClearStockTake() error {
+	return s.Book.Update(func(t *book.Tx) error {
+		t.ClearStockTake()
+		return nil
+	})
+}
+
+// Sightings returns up to limit scans, the latest first; a negative limit is none.
+func (s *Service) Sightings(limit int) ([]Sighting, error) {
+	scans, err := s.Book.Scans(limit)
+	if err != nil {
+		return nil, err
+	}
+	var ids []ledger.ItemID
+	for _, scan := range scans {
+		if id, err := ledger.ParseItemID(scan.Code); err == nil {
+			ids = append(ids, id)
+		}
+	}
+	lines, err := s.lines(book.WithID(ids...))
+	if err != nil {
+		return nil, err
+	}
+	byCode := make(map[string]*Line, len(lines))
+	for _, l := range lines {
+		byCode[l.ID.String()] = l
+	}
+	seen := make([]Sighting, len(scans))
+	for i, scan := range scans {
+		if seen[i], err = s.sighting(scan, byCode[scan.Code]); err != nil {
+			return nil, err
+		}
+	}
+	return seen, nil
+}
+
+// sighting follows a scanned item to its successor. Without an item it tries the code again: it may be registered by now.
+func (s *Service) sighting(scan book.Scan, l *Line) (_ Sighting, err error) {
+	if l == nil {
+		switch l, err = s.Scanned(scan.Code); {
+		case fault.CodeOf(err) == UnknownItem:
+			return Sighting{Scan: scan, Unknown: "unknown code"}, nil
+		case fault.CodeOf(err) != "":
+			return Sighting{Scan: scan, Unknown: err.Error()}, nil
+		case err != nil:
+			return Sighting{}, err
+		}
+	}
+	now, err := s.current([]*book.Row{&l.Row})
+	if len(now) == 1 && now[0].ID != l.ID {
+		l = s.linesOf(now)[0]
+	}
+	return Sighting{Scan: scan, Line: l, IsHere: s.belongsHere(l)}, err
+}
