@@ -172,3 +172,6 @@ func (b *Browser) Choose(label, name string, content []byte) {
 	b.tb.Helper()
 	run(b, chromedp.SetUploadFiles(b.find("label", label), []string{b.file(name, content)}))
 }
+
+// Type presses keys wherever the focus is, as a keyboard scanner does. "\r" is Enter.
+func (b *Browser) Type(keys string) { b.tb.Helper(); run(b, chromedp.KeyEvent(keys)) }

@@ -81,6 +81,17 @@ func (b *Browser) Print(name string, pages int) []byte {
 // Scan reads the QR codes on the first page of a PDF, or skips the test without the programs for it.
 func (b *Browser) Scan(pdf []byte) []string {
 	b.tb.Helper()
+	return b.scan(pdf, "-gray", "-r", "300", "-l", "1")
+}
+
+// ScanThermal is Scan for a page as a tag printer makes it: at 203 dpi, and without shades of grey.
+func (b *Browser) ScanThermal(pdf []byte, page int) []string {
+	b.tb.Helper()
+	return b.scan(pdf, "-mono", "-r", "203", "-f", fmt.Sprint(page), "-l", fmt.Sprint(page))
+}
+
+func (b *Browser) scan(pdf []byte, rasterFlags ...string) []string {
+	b.tb.Helper()
 	output := func(program string, args ...string) []byte {
 		out, err := exec.Command(program, args...).Output()
 		if errors.Is(err, exec.ErrNotFound) {
@@ -90,6 +101,6 @@ func (b *Browser) Scan(pdf []byte) []string {
 		}
 		return out
 	}
-	image := output("pdftoppm", "-gray", "-r", "300", "-l", "1", b.file("page.pdf", pdf))
-	return strings.Fields(string(output("zbarimg", "--quiet", "--raw", "--nodbus", "-Sdisable", "-Sqrcode.enable", b.file("page.pgm", image))))
+	image := output("pdftoppm", append(rasterFlags, b.file("page.pdf", pdf))...)
+	return strings.Fields(string(output("zbarimg", "--quiet", "--raw", "--nodbus", "-Sdisable", "-Sqrcode.enable", b.file("page.pnm", image))))
 }

@@ -112,7 +112,8 @@ func (s *Service) linesHere() ([]*Line, error) {
 
 // AddScans notes codes as found on the shelves, and begins a stock-take if none is under way. A repeated code counts
 // once; an unknown one is kept for the result. All are on disk when it returns. Nothing is signed.
-func (s *Service) AddScans(codes ...string) error {
+// It returns how many of the latest Sightings the codes stand for.
+func (s *Service) AddScans(codes ...string) (int, error) {
 	var scans []book.Scan
 	for _, code := range codes {
 		if code = words.OneLine(code); code == "" {
@@ -123,12 +124,16 @@ func (s *Service) AddScans(codes ...string) error {
 		case err == nil:
 			scans = append(scans, book.Scan{Code: l.ID.String(), Expected: s.belongsHere(l)})
 		case fault.CodeOf(err) == "":
-			return err
+			return 0, err
 		default:
 			scans = append(scans, book.Scan{Code: code})
 		}
 	}
-	return s.saveScans(scans)
+	distinct := map[string]bool{}
+	for _, scan := range scans {
+		distinct[scan.Code] = true
+	}
+	return len(distinct), s.saveScans(scans)
 }
 
 // CountLot notes how much of a lot or parcel was found: a number such as 12, a weight such as 5g, or 0.24ct/12.

@@ -80,7 +80,7 @@ func (v *visit) sendShippingLine() error {
 		http.Error(v.w, look.Plain(sentence(err.Error())), http.StatusUnprocessableEntity)
 		return nil
 	}
-	return look.Render(v.w, templates(), "shipping-row", newShippingRow(l))
+	return look.Render(v.w, templates(v.shop.Locale()), "shipping-row", newShippingRow(l))
 }
 
 // read parses what was typed. An amount per carat without a currency takes the given one.

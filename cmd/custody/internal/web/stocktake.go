@@ -67,7 +67,7 @@ func (v *visit) changeStockTake() error {
 	case len(form["code"]) > scansPerRequestMax:
 		return fault.New(fault.Invalid, "", "expected at most %d codes at once", scansPerRequestMax)
 	default:
-		err = v.shop.AddScans(form["code"]...)
+		_, err = v.shop.AddScans(form["code"]...)
 	}
 	switch {
 	case form.Has("fragment"):
@@ -75,7 +75,7 @@ func (v *visit) changeStockTake() error {
 		if err := cmp.Or(err, readErr); err != nil {
 			return err
 		}
-		return look.Render(v.w, templates(), "latest-scans", p)
+		return look.Render(v.w, templates(v.shop.Locale()), "latest-scans", p)
 	case err != nil:
 		return v.renderScans(v.explain(err).String())
 	}

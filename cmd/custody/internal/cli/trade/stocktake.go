@@ -53,9 +53,10 @@ func scanCommand(a *cli.App) *cobra.Command {
 		Long: `Note goods as found. Without a CODE, read one a line from a scanner or a file, to the end of
 input (Ctrl-D; on Windows Ctrl-Z and Enter). Each is saved before it is shown; a repeat counts once.`,
 		Example: "  custody stock-take scan\n  custody stock-take scan < scanner.txt",
-		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *dealer.Service, args []string) error {
+		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *dealer.Service, args []string) error {
 			if len(args) > 0 {
-				return printScans(a, s, len(args), s.AddScans(args...))
+				added, err := s.AddScans(args...)
+				return printScans(a, s, added, err)
 			}
 			return printScans(a, s, 0, readScans(a, s))
 		}),
@@ -65,16 +66,17 @@ input (Ctrl-D; on Windows Ctrl-Z and Enter). Each is saved before it is shown; a
 // readScans saves codes as they arrive. All that has arrived is one write, so a file is quick.
 func readScans(a *cli.App, s *dealer.Service) error {
 	for codes, err := range tag.Read(a.Context(), a.In) {
-		if err == nil {
-			err = s.AddScans(codes...)
+		if err != nil {
+			return err
 		}
+		added, err := s.AddScans(codes...)
 		if err != nil {
 			return err
 		}
 		if a.Output == "json" {
 			continue
 		}
-		seen, err := s.Sightings(len(codes))
+		seen, err := s.Sightings(added)
 		if err != nil {
 			return err
 		}

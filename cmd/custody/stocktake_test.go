@@ -1,0 +1,109 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/report/certificate"
+)
+
+// TestTagsAndStockTake prints tags, reads them as a scanner would, and types the codes into the page.
+func TestTagsAndStockTake(t *testing.T) {
+	b, d := browsertest.New(t), newPageDealer(t, pageLedger(t, 1), 0, "North Gems")
+	list := "Stock,Shape,Carat,Price\n"
+	for i := range 31 {
+		list += fmt.Sprintf("NG-%d,Oval,1.%02d,%d\n", i, i, 1000+i)
+	}
+	sure(0, os.WriteFile(filepath.Join(d.home, "list.csv"), []byte(list), 0o600))
+	d.types("import", "list.csv", "--nature", "natural", "--currency", "USD")
+	d.types("business", "--country", "US")
+	var printed struct{ Tags []certificate.Tag }
+	sure(0, json.Unmarshal([]byte(d.types("paper", "tags", "--paper", "roll", "--with-price", "--html", "roll.html", "-o", "json")), &printed))
+	b.Open("file://" + filepath.Join(d.home, "roll.html"))
+	roll := b.Print("tags-roll", 31)
+	var codes []string
+	for i, tag := range printed.Tags {
+		if codes = append(codes, b.ScanThermal(roll, i+1)...); codes[i] != tag.Code {
+			t.Fatalf("the tag of %s reads %s", tag.StockNumber, codes[i])
+		}
+	}
+	if shown := d.types("show", codes[7]); !strings.Contains(shown, "NG-7") {
+		t.Errorf("the tag of NG-7 shows %s", shown)
+	}
+
+	d.types("paper", "labels", "--html", "labels.html")
+	b.Open("file://" + filepath.Join(d.home, "labels.html"))
+	b.Shows("Avery 5160")
+	links := b.Scan(b.Print("labels-letter", 2))
+	d.open()
+	b.Open(d.Address + "stock")
+	b.Click("Print tags")
+	b.Inspect("tags")
+	b.Click("Open")
+	sheet := b.Print("tags-letter", 2)
+	if found := b.Scan(sheet); len(found) != 30 || len(links) != 30 || !strings.Contains(string(sheet), "/MediaBox [0 0 612 792]") {
+		t.Errorf("the first sheet has %d tags or %d labels, or is not Letter", len(found), len(links))
+	}
+	for paper, pages := range map[string]int{"a4": 2, "roll&size=25x12": 31} {
+		b.Open(d.Address + "tags/paper?price&paper=" + paper)
+		if found := b.Scan(b.Print("tags-"+paper[:2], pages)); !slices.Contains(found, codes[0]) || paper == "a4" && len(found) != 21 {
+			t.Errorf("%s has %v", paper, found)
+		}
+	}
+	for _, code := range []string{codes[7], strings.ToLower(links[0])} {
+		b.Open(d.Address)
+		b.Fill("Find", code)
+		b.Click("Find")
+		b.Shows("1 line ")
+	}
+
+	d.types("sell", "NG-30", "--yes")
+	d.types("register", "--is", "material=diamond nature=natural stage=polished form=counted-parcel mass=4ct count=200",
+		"--acquired=produced", "--stock=MEL")
+	b.Open(d.Address + "stock")
+	b.Click("Stock-take")
+	b.Type(strings.Join(slices.Concat(codes[1:], codes[1:3], []string{"=1+1", "wrong", ""}), "\r"))
+	b.Shows("32 scanned", "Unknown code", "Sold to a customer")
+	b.Click("Undo")
+	b.Type("mel\r")
+	b.Fill("How many", "188")
+	b.Click("Save count")
+	b.Shows("Counted 188 pieces; the book had 200 pieces")
+	b.Inspect("stock-take")
+	d.types("sell", "NG-5", "--yes")
+	b.Click("See what is missing")
+	b.Shows("28 found · 1 missing · 2 unexpected · 1 with another count", "Left during the count (1) NG-5")
+	b.Inspect("stock-take-result")
+	_, table := pageGet(d.Address + "stock-take/result?as=csv")
+	if typed := d.types("stock-take", "result", "--csv"); strings.TrimSpace(table) != typed || !strings.Contains(table, "unexpected,'=1+1") {
+		t.Errorf("the page gives\n%s\nand the command\n%s", table, typed)
+	}
+	b.Click("Report lost")
+	b.Shows("NG-0")
+	scan := d.command("stock-take", "scan")
+	scan.Stdin = strings.NewReader(codes[0] + "\r\nNG-0\r\n")
+	if out := string(sure(scan.Output())); strings.Count(out, "NG-0") != 1 || !strings.Contains(d.types("stock-take", "result"), " 0 missing") {
+		t.Errorf("scanning by command: %s", out)
+	}
+
+	b.Open(d.Address + "shipments")
+	b.Click("Scan goods to send")
+	b.Fill("Own number", "INV-7")
+	b.Type(strings.Join([]string{codes[1], codes[2], codes[1], codes[30], "MEL", ""}, "\r"))
+	b.Shows("NG-30 (", "cannot be sent")
+	b.Inspect("ship-scanned")
+	sent := browsertest.Eval[[]string](b, `() => {
+		document.querySelector('.remove').click();
+		const form = new FormData(document.getElementById('scan').form);
+		return [form.get('number'), ...form.getAll('price')];
+	}`)
+	if !slices.Equal(sent, []string{"INV-7", "1002 USD", ""}) {
+		t.Errorf("the shipment's form has %q", sent)
+	}
+}
