@@ -49,7 +49,7 @@ func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*Result, 
 
 func (r PaymentRequest) matches(sale book.Trade, p book.Payment) bool {
 	amount, err := amountFor(sale, cmp.Or(r.Amount, p.Amount))
-	return err == nil && totalOf(amount, 0) == totalOf(p.Amount, 0) &&
+	return err == nil && totalOf(amount, 1, 0) == totalOf(p.Amount, 1, 0) &&
 		(r.ID == "" || r.ID == newPayment(p).ID) &&
 		(r.Means == "" || r.Means == p.Means) &&
 		(r.At.IsZero() || day(r.At) == day(p.At))

@@ -100,8 +100,9 @@ func worth(price string, micrograms uint64) (cents uint64, currency string) {
 // Cents reads an amount in the form of ParsePrice. Of any other text the currency is "".
 func Cents(price string) (cents uint64, currency string) { return worth(price, 0) }
 
-// totalOf returns the price of goods of a weight. It leaves a price alone that it cannot read.
-func totalOf(price string, micrograms uint64) string {
+// totalOf returns the price of goods of a count and a weight. It leaves a price alone that it cannot read.
+func totalOf(price string, count uint32, micrograms uint64) string {
+	price = forAll(price, count)
 	if cents, currency := worth(price, micrograms); currency != "" {
 		return priceText(cents, currency)
 	}

@@ -29,7 +29,7 @@ func (p Purchase) trade(goods *custodyv1.ItemRegister) *book.Trade {
 	if !bought && p == (Purchase{}) {
 		return nil
 	}
-	return &book.Trade{Purchase: true, Name: p.Supplier, Invoice: p.Invoice, Price: totalOf(forAll(p.Cost, goods.Count), goods.Mass.GetMicrograms())}
+	return &book.Trade{Purchase: true, Name: p.Supplier, Invoice: p.Invoice, Price: totalOf(p.Cost, goods.Count, goods.Mass.GetMicrograms())}
 }
 
 func movesTitle(mode custodyv1.Mode) bool { return rules.Offer{Mode: mode}.MovesTitle() }
@@ -95,7 +95,7 @@ func (s *Service) totalPrice(t book.Trade) string {
 		return t.Price
 	}
 	if line, err := s.Item(t.Item); err == nil {
-		return totalOf(t.Price, cmp.Or(t.Part, line.Micrograms))
+		return totalOf(t.Price, 1, cmp.Or(t.Part, line.Micrograms))
 	}
 	return t.Price
 }
@@ -160,7 +160,7 @@ func (s *Service) SetCost(r CostRequest) error {
 		if partSold || line.Goods.GetCount() > 1 || line.Micrograms == 0 {
 			return fault.New(fault.Invalid, "cost", "your book does not keep the carats that you bought: expected the total cost")
 		}
-		r.Cost = totalOf(forAll(r.Cost, line.View.GetMatter().GetCount()), line.Micrograms)
+		r.Cost = totalOf(r.Cost, line.View.GetMatter().GetCount(), line.Micrograms)
 	}
 	for _, t := range slices.Backward(all) {
 		if t.Purchase && cmp.Or(r.Purchase, t.Event) == t.Event {
