@@ -27,7 +27,7 @@ var clientLayers = [][]string{
 	{"format"},
 	{"parse"},
 	{"sheet", "tag", "words"},
-	{"fault"},
+	{"fault", "meter"},
 }
 
 var commandLineLibraries = []string{"github.com/spf13/cobra", "github.com/spf13/pflag", "golang.org/x/term"}

@@ -58,6 +58,12 @@ func (b *Book) Unsent() (unsent bool, err error) {
 	return unsent, err
 }
 
+// CountUnsent returns the number of rows that are in no object yet.
+func (b *Book) CountUnsent() (count int, err error) {
+	err = b.one(&count, `SELECT count(*) FROM places WHERE object = 0`)
+	return count, err
+}
+
 // Pack places unsent rows in a new object and returns its content, or nil if there are none. It takes rows of about
 // limit bytes in all, or one larger row. Pictures and files go apart from other rows.
 func (b *Book) Pack(name string, readers []string, limit int) (content []byte, err error) {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 )
 
 const (
@@ -174,6 +175,12 @@ func (r *run) nextName() string {
 
 // push stores the unsent rows: one object of them however late it is.
 func (r *run) push(ctx context.Context) error {
+	left, err := r.Book.CountUnsent()
+	if err != nil {
+		return err
+	}
+	step := meter.Begin(ctx, "Backing up changes", left)
+	defer step.End()
 	for first := true; first || !r.late(); first = false {
 		name := r.nextName()
 		content, err := r.Book.Pack(name, r.readers, r.limit())
@@ -185,6 +192,10 @@ func (r *run) push(ctx context.Context) error {
 		}
 		if err := r.update(func(t *book.Tx) { t.ConfirmObject(name) }); err != nil {
 			return err
+		}
+		if now, err := r.Book.CountUnsent(); err == nil && now < left {
+			step.Add(left - now)
+			left = now
 		}
 	}
 	return nil

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -251,11 +252,14 @@ func (s *Service) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool) 
 	if err := s.Book.Update(a.keepFiles); err != nil { // first, so that no hash is on the ledger without its file
 		return err
 	}
+	step := meter.Begin(ctx, "Recording origins", len(plans))
+	defer step.End()
 	for batch := range slices.Chunk(plans, answerBatch) {
 		if _, err := s.Commit(ctx, Approval{}, batch...); err != nil {
 			return err
 		}
 		a.Recorded += len(batch)
+		step.Add(len(batch))
 	}
 	err = s.Book.Update(func(tx *book.Tx) error { return s.keepReply(tx, a) })
 	return errors.Join(err, s.Sync(ctx))

@@ -164,7 +164,7 @@ func (s *Service) checkCurrent(ctx context.Context, plans []*Plan) error {
 	if err := s.checkNotSold(moved...); err != nil {
 		return err
 	}
-	return eachConcurrently(ctx, len(plans), func(ctx context.Context, i int) error {
+	return eachConcurrently(ctx, "Checking the lines before signing", len(plans), func(ctx context.Context, i int) error {
 		p := plans[i]
 		if _, advances := p.body.(interface{ GetItem() *custodyv1.ItemRef }); !advances || p.item == nil {
 			return nil

@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -137,8 +138,11 @@ func fetchEach(ctx context.Context, ids []ledger.ItemID, fetch func(context.Cont
 	found := make([]*fetched, len(ids))
 	askers, ctx := errgroup.WithContext(ctx)
 	askers.SetLimit(askersCount)
+	step := meter.Begin(ctx, "Reading goods from the ledger", len(ids))
+	defer step.End()
 	for i, id := range ids {
 		askers.Go(func() (err error) {
+			defer step.Add(1)
 			found[i], err = fetch(ctx, id)
 			return err
 		})

@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -159,6 +160,8 @@ func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
 		}
 	}
 	failed := map[string]bool{}
+	progress := meter.Begin(ctx, "Recording sales and refunds", o.ToSign())
+	defer progress.End()
 	for _, l := range o.Lines {
 		if len(l.steps) > 0 && failed[l.SKU] {
 			l.set(OrderUnclear, "an earlier line of this SKU was not recorded; import the file again")
@@ -183,6 +186,7 @@ func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
 		}
 		l.Check = words.Join("; ", l.Check, reminder)
 		if len(l.steps) > 0 {
+			progress.Add(1)
 			l.Outcome, l.steps = map[OrderOutcome]OrderOutcome{OrderToSell: OrderSold, OrderToTakeBack: OrderTakenBack}[l.Outcome], nil
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -94,7 +95,7 @@ func (s *Service) ScreenIncoming(ctx context.Context, with *Screener, items ...l
 		return repeated
 	})
 	lines := make([]*Line, len(items))
-	err := eachConcurrently(ctx, len(items), func(ctx context.Context, i int) error {
+	err := eachConcurrently(ctx, "Screening the goods", len(items), func(ctx context.Context, i int) error {
 		f, err := s.fetch(ctx, items[i], nil, 0)
 		if err != nil {
 			return s.Explain(ctx, items[i], err)
@@ -111,11 +112,17 @@ func (s *Service) ScreenIncoming(ctx context.Context, with *Screener, items ...l
 // screenFetchers is the number of items that are asked for at a time.
 const screenFetchers = 8
 
-func eachConcurrently(ctx context.Context, count int, do func(context.Context, int) error) error {
+// eachConcurrently calls do for each index, and shows the progress as what.
+func eachConcurrently(ctx context.Context, what string, count int, do func(context.Context, int) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(screenFetchers)
+	step := meter.Begin(ctx, what, count)
+	defer step.End()
 	for i := range count {
-		group.Go(func() error { return do(ctx, i) })
+		group.Go(func() error {
+			defer step.Add(1)
+			return do(ctx, i)
+		})
 	}
 	return group.Wait()
 }
@@ -157,7 +164,7 @@ func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*Line
 	case err != nil:
 		return nil, err
 	}
-	err := eachConcurrently(ctx, len(held), func(ctx context.Context, i int) (err error) {
+	err := eachConcurrently(ctx, "Screening the goods", len(held), func(ctx context.Context, i int) (err error) {
 		items[at[held[i]]].Report, err = s.ScreenHeld(ctx, with, held[i])
 		return err
 	})

@@ -98,7 +98,7 @@ func (s *Service) listDescriptions(ctx context.Context, plans []*Plan) error {
 	if err != nil {
 		return err
 	}
-	return eachConcurrently(ctx, len(plans), func(ctx context.Context, i int) error {
+	return eachConcurrently(ctx, "Preparing the lines", len(plans), func(ctx context.Context, i int) error {
 		p := plans[i]
 		if mode := p.body.(*custodyv1.Offer).Mode; sealed[p.Item.String()] == "" || !isPriced(mode) {
 			return nil

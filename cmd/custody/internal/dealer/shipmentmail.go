@@ -85,7 +85,7 @@ func (s *Service) post(ctx context.Context) {
 	queued, _ := s.Book.Notes(book.Unposted)
 	maps.DeleteFunc(queued, func(_, text string) bool { return text == "" })
 	names := slices.Sorted(maps.Keys(queued))
-	_ = eachConcurrently(ctx, len(names), func(ctx context.Context, i int) error {
+	_ = eachConcurrently(ctx, "Sending prices, photos and papers", len(names), func(ctx context.Context, i int) error {
 		s.postOne(ctx, names[i], queued[names[i]])
 		return nil
 	})

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -23,6 +24,8 @@ const fetchersCount = 4
 func Batches[T any](ctx context.Context, c *client.Client, ids []ledger.ItemID, keep func([]byte, *bundle.Report, []ledger.ItemID) (T, error)) ([]T, error) {
 	chunks := slices.Collect(slices.Chunk(ids, proofItemsMax))
 	kept := make([][]T, len(chunks))
+	step := meter.Begin(ctx, "Checking the records of the goods", len(ids))
+	defer step.End()
 	fetchers, ctx := errgroup.WithContext(ctx)
 	fetchers.SetLimit(fetchersCount)
 	for i, chunk := range chunks {
@@ -30,6 +33,7 @@ func Batches[T any](ctx context.Context, c *client.Client, ids []ledger.ItemID, 
 			return fetchChunk(ctx, c, chunk, func(file []byte, proved *bundle.Report, ids []ledger.ItemID) error {
 				result, err := keep(file, proved, ids)
 				kept[i] = append(kept[i], result)
+				step.Add(len(ids))
 				return err
 			})
 		})
