@@ -46,6 +46,11 @@ func (s *Service) Gaps(supplier string) ([]*SupplierGaps, error) {
 	if err != nil {
 		return nil, err
 	}
+	return s.groupGaps(materials, supplier)
+}
+
+// groupGaps groups the gaps among materials by supplier. supplier is its full name, if all are from one.
+func (s *Service) groupGaps(materials []*Material, supplier string) ([]*SupplierGaps, error) {
 	exchanges, exchangesErr := s.exchanges()
 	emails, emailsErr := jsonNotes[supplierEmail](s.Book, book.SupplierEmail)
 	standing, standingErr := s.standingAnswers()

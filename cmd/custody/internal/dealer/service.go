@@ -54,6 +54,7 @@ type Service struct {
 	reading    sync.Mutex
 	shelf      shelf // guarded by reading
 	table      tableCache
+	shares     sharesCache
 	lists      listCache
 }
 
