@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"os"
@@ -43,9 +42,8 @@ func TestPageDeclaresMoreThanOneBundleHolds(t *testing.T) {
 	wantText(t, shop.types("verify", folder), "declaration.html, declaration.xlsx, declaration.json and proof.zip", "2 bundles", "For 120 of 120 items")
 
 	stone := shop.stone("D-1")
-	answer := sure(http.PostForm(shop.Address+"declare", url.Values{"item": {stone}}))
-	defer answer.Body.Close()
-	wantText(t, string(sure(io.ReadAll(answer.Body))), "A selection of goods", "1 item with 1 material")
+	_, page = pageOf(sure(http.PostForm(shop.Address+"declare", url.Values{"item": {stone}})))
+	wantText(t, page, "A selection of goods", "1 item with 1 material")
 	for _, path := range []string{"declare?item=nothing", "declare/0/proof.zip"} {
 		if status, _ := pageGet(shop.Address + path); status != http.StatusNotFound {
 			t.Errorf("%s: status %d", path, status)

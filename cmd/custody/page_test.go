@@ -134,8 +134,15 @@ func pageGet(address string, headers ...string) (status int, body string) {
 		request.Header.Set(pair[0], pair[1])
 	}
 	request.Host = request.Header.Get("Host")
-	answer := sure(http.DefaultClient.Do(request))
+	return pageOf(sure(http.DefaultClient.Do(request)))
+}
+
+// pageOf reads an answer, and follows a page of progress to its end.
+func pageOf(answer *http.Response) (status int, body string) {
 	defer answer.Body.Close()
+	if answer.StatusCode == http.StatusAccepted {
+		return pageGet(answer.Request.URL.String())
+	}
 	return answer.StatusCode, string(sure(io.ReadAll(answer.Body)))
 }
 

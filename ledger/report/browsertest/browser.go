@@ -138,12 +138,20 @@ func (b *Browser) demand(shown bool, texts []string) {
 // find selects the first visible element with a text, or else one that starts so; of a label, its field.
 func (b *Browser) find(selector, text string) chromedp.JSPath {
 	b.tb.Helper()
+	return b.findAnd(selector, text, false)
+}
+
+// findAnd is find. With leave it marks the page as busy, so that a live page keeps the element.
+func (b *Browser) findAnd(selector, text string, leave bool) chromedp.JSPath {
+	b.tb.Helper()
 	page := b.Text()
-	if !Eval[bool](b, `(selector, text) => {
+	if !Eval[bool](b, `(selector, text, leave) => {
+		if (leave) document.body.ariaBusy = 'true';
 		const all = [...document.querySelectorAll(selector)].filter(e => e.checkVisibility());
 		const found = all.find(e => e.innerText === text) ?? all.find(e => e.innerText.startsWith(text));
+		if (leave) found?.scrollIntoView({ block: 'center' });
 		return Boolean(window.found = found?.control ?? found);
-	}`, selector, text) {
+	}`, selector, text, leave) {
 		b.tb.Fatalf("no %s says %q on the page:\n%s", selector, text, page)
 	}
 	return "window.found"
@@ -153,9 +161,7 @@ func (b *Browser) find(selector, text string) chromedp.JSPath {
 func (b *Browser) Click(texts ...string) {
 	b.tb.Helper()
 	for _, text := range texts {
-		target := b.find("a, button", text)
-		Eval[string](b, `() => document.body.ariaBusy = 'true'`)
-		run(b, chromedp.Click(target))
+		run(b, chromedp.Click(b.findAnd("a, button", text, true)))
 		b.Text()
 	}
 }

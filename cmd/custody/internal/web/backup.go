@@ -5,6 +5,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -24,7 +25,7 @@ func (s *server) keepBackedUp() {
 	tick := time.NewTicker(backupInterval)
 	defer tick.Stop()
 	for {
-		_ = s.shop.SyncBook(s.ctx) // each page shows the book's status
+		_ = s.shop.SyncBook(s.backup.Attach(s.ctx)) // each page shows the book's status
 		select {
 		case <-tick.C:
 		case <-s.bookChanged:
@@ -59,12 +60,13 @@ func (v *visit) Backup() string {
 
 type backupPage struct {
 	booksync.Status
-	Losses []dealer.Loss
+	Losses  []dealer.Loss
+	Reading meter.Reading
 }
 
 func (v *visit) showBackup() (err error) {
 	v.sync(pagePatience)
-	var p backupPage
+	p := backupPage{Reading: v.backup.Read()}
 	if p.Status, err = v.shop.BookStatus(); err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package web
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"net/http"
 	"slices"
@@ -63,15 +64,17 @@ func (v *visit) showDeclaration() error {
 		r.Items = append(r.Items, id)
 	}
 	v.sync(pagePatience) // for the frame; it gives up waiting, which a declaration must not
-	if err := v.shop.Sync(v.r.Context()); err != nil {
-		return err
-	}
-	d, err := v.shop.Declare(v.r.Context(), r)
-	if err != nil {
-		return err
-	}
-	v.declarations.add(d.Proof)
-	return v.render("declare", "Declaration of origin", map[string]any{"Declared": d, "Request": r})
+	return v.renderSlowly("declare", "Declaration of origin", func(ctx context.Context) (any, error) {
+		if err := v.shop.Sync(ctx); err != nil {
+			return nil, err
+		}
+		d, err := v.shop.Declare(ctx, r)
+		if err != nil {
+			return nil, err
+		}
+		v.declarations.add(d.Proof)
+		return map[string]any{"Declared": d, "Request": r}, nil
+	})
 }
 
 func (v *visit) sendDeclaration() error {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -24,6 +25,7 @@ type job struct {
 	filled
 	ID     string // the same for each submission of one form with the same values
 	cancel context.CancelFunc
+	meter  meter.Meter
 
 	mu      sync.Mutex
 	current progress      // guarded by mu

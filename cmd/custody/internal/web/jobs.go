@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -65,6 +66,13 @@ func (js *jobs) asking() []*job {
 	})
 }
 
+func (js *jobs) working() []*job {
+	return js.where(func(j *job) bool {
+		p, _ := j.progress()
+		return p.Prompt == nil && !p.Ended
+	})
+}
+
 func (v *visit) job() (*job, error) {
 	if found := v.jobs.where(func(j *job) bool { return j.ID == v.r.PathValue("job") }); len(found) > 0 {
 		return found[0], nil
@@ -94,7 +102,7 @@ func (v *visit) startJob() error {
 
 func (s *server) finish(ctx context.Context, j *job, upload []byte, fromPhone bool) {
 	defer j.cancel()
-	t := &task{job: j, ctx: ctx, server: s, upload: upload}
+	t := &task{job: j, ctx: j.meter.Attach(ctx), server: s, upload: upload}
 	err := t.execute(fromPhone)
 	if err != nil && !errors.Is(err, errDeclined) {
 		t.Problem = s.explain(err)
@@ -118,8 +126,9 @@ func (s *server) finish(ctx context.Context, j *job, upload []byte, fromPhone bo
 // jobPage is a job as it stands.
 type jobPage struct {
 	progress
-	ID   string
-	Form filled // with the item as it is now
+	ID      string
+	Form    filled // with the item as it is now
+	Reading meter.Reading
 }
 
 func (v *visit) showJob() error {
@@ -129,7 +138,7 @@ func (v *visit) showJob() error {
 	}
 	ctx, cancel := context.WithTimeout(v.r.Context(), jobPatience)
 	defer cancel()
-	p := jobPage{j.await(ctx, func(p progress) bool { return p.Ended || p.Prompt != nil }), j.ID, j.filled}
+	p := jobPage{j.await(ctx, func(p progress) bool { return p.Ended || p.Prompt != nil }), j.ID, j.filled, j.meter.Read()}
 	if p.Ended && j.Line != nil {
 		now, _ := v.shop.Item(j.Line.ID) // one that was declined has left the book
 		p.Form.Line = cmp.Or(now, j.Line)
@@ -141,7 +150,19 @@ func (v *visit) showJob() error {
 		p.Form.form = formNamed(p.Reopen)
 		p.Form.Problem = p.Problem
 	}
-	v.Busy = !p.Ended && (p.Prompt == nil || v.Phone)
+	switch {
+	case p.Problem.Pending:
+		v.Outcome = "Not confirmed yet"
+	case p.Problem.Text != "":
+		v.Outcome = "Not done"
+	case p.Ended && p.Reopen == "":
+		v.Outcome = "Done"
+	case p.Ended:
+	case p.Prompt == nil:
+		v.Follows = "working"
+	case v.Phone:
+		v.Follows = "prepared"
+	}
 	return v.render("job", p.Form.Title, p)
 }
 

@@ -66,14 +66,16 @@ func (v *visit) showScreening() error {
 		p.Matches = with.Lists.CheckAll(names)
 		return v.render("screening", "Screening", p)
 	}
-	if err := v.shop.Sync(v.r.Context()); err != nil {
-		return err
-	}
-	if p.Result, err = v.shop.ScreenStock(v.r.Context(), with); err != nil {
-		return err
-	}
-	p.Matches = p.Result.Matches
-	return v.render("screening", "Screening", p)
+	return v.renderSlowly("screening", "Screening", func(ctx context.Context) (_ any, err error) {
+		if err := v.shop.Sync(ctx); err != nil {
+			return nil, err
+		}
+		if p.Result, err = v.shop.ScreenStock(ctx, with); err != nil {
+			return nil, err
+		}
+		p.Matches = p.Result.Matches
+		return p, nil
+	})
 }
 
 // offerScreening is the result for goods that are about to be received.

@@ -9,7 +9,6 @@ import (
 	"errors"
 	"html/template"
 	"net/http"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -17,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 )
@@ -51,7 +51,11 @@ type server struct {
 	jobs    jobs
 	used    sync.Map // of request ids, each with the text of its last result
 
+	chart        originChart
+	feed         newsFeed
+	slow         slowPages
 	declarations declarations
+	backup       meter.Meter   // of keepBackedUp
 	bookChanged  chan struct{} // wakes keepBackedUp
 
 	handlers map[*entrance]http.Handler
@@ -94,9 +98,8 @@ func (s *server) close() {
 	s.account.Close()
 }
 
-func (s *server) routes(e *entrance) http.Handler {
-	mux := http.NewServeMux()
-	for pattern, answer := range map[string]func(*visit) error{
+func shopRoutes() map[string]func(*visit) error {
+	return map[string]func(*visit) error{
 		"GET /{$}":                   (*visit).showDay,
 		"GET /stock":                 (*visit).showStock,
 		"GET /stock-take":            (*visit).showStockTake,
@@ -135,10 +138,19 @@ func (s *server) routes(e *entrance) http.Handler {
 		"GET /job/{job}/paper":       (*visit).sendPaper,
 		"GET /job/{job}/proof":       (*visit).sendBundle,
 		"GET /job/{job}/file":        (*visit).sendDownload,
-		"GET /version":               (*visit).sendVersion,
+		"GET /wait/{id}":             (*visit).showSlow,
+		"POST /wait/{id}":            (*visit).stopSlow,
+		"GET /news":                  (*visit).sendNews,
+		"GET /live.js":               (*visit).sendScript,
+		"GET /progress.js":           (*visit).sendScript,
 		"GET /page.js":               (*visit).sendScript,
 		"/":                          func(*visit) error { return errNoPage },
-	} {
+	}
+}
+
+func (s *server) routes(e *entrance) http.Handler {
+	mux := http.NewServeMux()
+	for pattern, answer := range shopRoutes() {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 			v := &visit{server: s, w: w, r: r, Base: e.base(), Phone: e.phone}
 			w.Header().Set("Content-Type", "text/html; charset=utf-8")
@@ -153,36 +165,17 @@ func (s *server) routes(e *entrance) http.Handler {
 // visit is one request. Its exported fields are for the frame around every page.
 type visit struct {
 	*server
-	w http.ResponseWriter
-	r *http.Request
+	w   http.ResponseWriter
+	r   *http.Request
+	tab string // the current one, if the path does not say it
 
 	Base, Title, Business, Search string
 	Phone                         bool   // the request came through the phone's entrance
-	Busy                          bool   // the page reloads itself
-	Version                       string // if set, the script tells when the page is out of date
+	Follows                       string // the state of long work; the page reloads when that changes
+	Outcome                       string // of long work, for the window's title
+	News                          news
 	Copy                          copyState
 	Content                       any
-}
-
-// tab is a link of the main navigation.
-type tab struct {
-	Address, Text string
-	Current       bool
-}
-
-// Tabs returns the main navigation, in the order of a shop's work.
-func (v *visit) Tabs() []tab {
-	tabs := []tab{
-		{Address: ".", Text: "Today"}, {Address: "stock", Text: "Stock"}, {Address: "shipments", Text: "Shipments"},
-		{Address: "suppliers", Text: "Suppliers"},
-		{Address: "screening", Text: "Screening"}, {Address: "declare", Text: "Declaration"},
-		{Address: "sales", Text: "Sales"}, {Address: "purchases", Text: "Purchases"},
-	}
-	part, _, _ := strings.Cut(strings.TrimPrefix(v.r.URL.Path, "/"), "/")
-	for i := range tabs {
-		tabs[i].Current = tabs[i].Address == cmp.Or(part, ".")
-	}
-	return tabs
 }
 
 func (v *visit) render(name, title string, content any) error {
@@ -190,6 +183,7 @@ func (v *visit) render(name, title string, content any) error {
 	v.Title, v.Content = title, content
 	v.Business = cmp.Or(own.Name, "My shop")
 	v.Copy = v.copy.state()
+	v.News, _ = v.readNews() // as above
 	return look.Render(v.w, templates(format.Locale(own.Country)), name, v)
 }
 
@@ -214,6 +208,6 @@ func (v *visit) send(mediaType string, content []byte) error {
 }
 
 func (v *visit) sendScript() error {
-	script, err := assets.ReadFile("assets/page.js")
+	script, err := assets.ReadFile("assets" + v.r.URL.Path)
 	return cmp.Or(err, v.send("text/javascript", script))
 }

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"mime"
 	"slices"
 	"strings"
@@ -32,7 +33,7 @@ var supplierForms = []*form{
 		}},
 	{Name: "ask", Title: "Ask the supplier", Button: "Write the request", run: writeRequest,
 		Note:   "You get an e-mail to send yourself, with a workbook that lists only this supplier's goods. The supplier needs no account.",
-		Fields: []field{chosenSupplier, {Name: "to", Label: "E-mail address, if you have it", Example: "sales@example.org", Wide: true}}},
+		Fields: []field{chosenSupplier, {Name: "only", Type: "hidden"}, {Name: "to", Label: "E-mail address, if you have it", Example: "sales@example.org", Wide: true}}},
 	{Name: "returned", Title: "Import an answer", Button: "Look at it", run: importReturned,
 		Note:   "You see what changes before anything is signed.",
 		Fields: []field{{Name: "file", Label: "The returned workbook, or the saved e-mail", Type: "file", Required: true, Wide: true}}},
@@ -56,6 +57,7 @@ var supplierForms = []*form{
 
 // suppliersPage is what is unknown, and what the suppliers have sent.
 type suppliersPage struct {
+	Material   string // of the chart, if only that one is shown
 	Suppliers  []*dealer.SupplierGaps
 	Unsupplied excerpt[unsuppliedItem]
 	Standing   []dealer.StandingAnswer
@@ -70,8 +72,8 @@ type unsuppliedItem struct {
 
 func (v *visit) showSuppliers() (err error) {
 	v.sync(pagePatience)
-	var p suppliersPage
-	if p.Suppliers, err = v.shop.Gaps(""); err != nil {
+	p := suppliersPage{Material: v.r.FormValue("material")}
+	if p.Suppliers, err = v.shop.GapsIn(v.r.Context(), "", p.Material); err != nil {
 		return err
 	}
 	if last := len(p.Suppliers) - 1; last >= 0 && p.Suppliers[last].Supplier == "" {
@@ -160,6 +162,13 @@ func writeRequest(t *task) error {
 	gaps, err := t.shop.GapsOf(t.Values["supplier"])
 	if err != nil {
 		return err
+	}
+	if only := t.Values["only"]; only != "" {
+		some, err := t.server.shop.GapsIn(t.ctx, gaps.Supplier, only) // that service has the chart's records
+		if len(some) == 0 {
+			return cmp.Or[error](err, fault.New(dealer.NoGaps, "", "all %.60s that you have from %s has an origin", only, gaps.Supplier))
+		}
+		gaps = some[0]
 	}
 	request, err := t.shop.PlanInquiry(gaps, t.Values["to"])
 	if err != nil {

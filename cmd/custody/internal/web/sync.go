@@ -18,6 +18,8 @@ const (
 	pagePatience = 150 * time.Millisecond
 	// nodePatience is the same for what only a node can tell.
 	nodePatience = 10 * time.Second
+	// syncPatience is how long a sync may take before pages say that they are behind.
+	syncPatience = 15 * time.Second
 )
 
 // ledgerCopy keeps track of how current the book's copy of the ledger is.
@@ -27,25 +29,32 @@ type ledgerCopy struct {
 
 	mu    sync.Mutex
 	known copyState // guarded by mu
+	began time.Time // guarded by mu; of the running sync, else zero
 }
 
 type copyState struct {
 	At        time.Time        // of the last sync that worked
 	Problem   string           // of the last sync
 	LoggedOut bool             // the last sync failed for lack of a login
+	Behind    bool             // a sync is taking long
 	Warnings  []dealer.Warning // about the business itself, as in the inbox
 }
 
 func (c *ledgerCopy) state() copyState {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.known
+	state := c.known
+	state.Behind = !c.began.IsZero() && time.Since(c.began) > syncPatience
+	return state
 }
 
 // takeTurn tells whether the caller may sync; it must call endTurn then.
 func (c *ledgerCopy) takeTurn(ctx context.Context) bool {
 	select {
 	case c.turn <- struct{}{}:
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.began = time.Now()
 		return true
 	case <-ctx.Done():
 		return false
@@ -77,7 +86,7 @@ func (s *server) sync(patience time.Duration) {
 		}
 		s.copy.mu.Lock()
 		defer s.copy.mu.Unlock()
-		s.copy.known = state
+		s.copy.known, s.copy.began = state, time.Time{}
 	})
 	<-ctx.Done()
 }

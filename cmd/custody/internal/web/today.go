@@ -2,10 +2,6 @@ package web
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/hex"
-	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
@@ -28,11 +24,13 @@ type section struct {
 // day is the first page: what must be answered, then what is due, and the stock last.
 type day struct {
 	Jobs       []*job // that wait for an answer
+	Working    []*job
 	Unsettled  []string
 	Unanswered []dealer.Unanswered
 	Shipments  []*dealer.Shipment                 // of several lines, which the sections leave out
 	Single     map[ledger.ItemID]*dealer.Shipment // the others, by their item
 	Sections   []*section
+	Chart      chartState
 	Stock      *listing
 }
 
@@ -42,13 +40,6 @@ func (v *visit) showDay() error {
 		return err
 	}
 	return v.render("day", "Today", d)
-}
-
-func (v *visit) sendVersion() error {
-	if _, err := v.readDay(); err != nil {
-		return err
-	}
-	return v.send("text/plain", []byte(v.Version))
 }
 
 func (v *visit) readDay() (d day, err error) {
@@ -62,6 +53,7 @@ func (v *visit) readDay() (d day, err error) {
 		return d, err
 	}
 	d.Jobs, d.Sections = v.jobs.asking(), sections(loose)
+	d.Working = v.jobs.working()
 	if d.Stock, err = v.list(); err != nil {
 		return d, err
 	}
@@ -71,18 +63,9 @@ func (v *visit) readDay() (d day, err error) {
 	if d.Unanswered, err = v.shop.Unanswered(); err != nil {
 		return d, err
 	}
-	version := sha256.New()
-	fmt.Fprint(version, len(d.Jobs), d.Unsettled, d.Stock.Totals, v.copy.state().Problem == "", v.copy.state().Warnings)
-	for _, sh := range slices.Concat(d.Shipments, slices.Collect(maps.Values(d.Single))) {
-		if sh.HasManifest {
-			version.Write([]byte{1})
-		}
-	}
-	for _, n := range notices {
-		fmt.Fprint(version, n.Entry, n.Text)
-	}
-	v.Version = hex.EncodeToString(version.Sum(nil))
-	return d, nil
+	err = v.updateChart()
+	d.Chart = v.chart.state()
+	return d, err
 }
 
 // groupShipments fills in the shipments, and returns the notices that none of them stands for.

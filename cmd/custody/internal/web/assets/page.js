@@ -1,7 +1,7 @@
 // Conveniences. Every page works without them.
 
 addEventListener('keydown', event => {
-  if (event.key !== '/' || event.target.matches('input, select')) return;
+  if (event.key !== '/' || event.target.matches('input, select, textarea')) return;
   event.preventDefault();
   document.getElementById('q').focus();
 });
@@ -14,16 +14,16 @@ if (print) {
   print.addEventListener('click', () => document.querySelector('iframe').contentWindow.print());
 }
 
-// The page never changes by itself: a button could move under a finger that is about to sign.
-const news = document.getElementById('news');
+document.querySelector('.skip').addEventListener('click', event => {
+  event.preventDefault(); // the link would load a posted page again
+  document.getElementById('main').focus();
+});
 
-async function lookForNews() {
-  const answer = document.hidden ? null : await fetch('version').catch(() => null);
-  if (answer?.ok && await answer.text() !== news.dataset.version) {
-    news.append(Object.assign(document.createElement('a'), { className: 'button first', href: '.', textContent: 'Show what is new' }));
-  } else {
-    setTimeout(lookForNews, 3000);
-  }
-}
-
-if (news) setTimeout(lookForNews, 500);
+const menu = document.querySelector('.menu');
+addEventListener('click', ({ target }) => menu.contains(target) || (menu.open = false));
+addEventListener('focusin', ({ target }) => menu.contains(target) || (menu.open = false));
+menu.addEventListener('keydown', ({ key }) => {
+  if (key !== 'Escape') return;
+  menu.open = false;
+  menu.firstElementChild.focus();
+});
