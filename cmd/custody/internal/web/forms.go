@@ -219,9 +219,13 @@ func tradeForm(kind paper.Kind, title string) *form {
 	return &form{Name: string(kind), Title: title, Button: "Make it", run: printTradeForm, scope: anItem, paper: true, effect: reads}
 }
 
+func allForms() []*form {
+	return slices.Concat(forms, supplierForms, screeningForms, shipmentForms, backupForms, computerForms, orderForms, benchForms, correctionForms, []*form{jewelryForm})
+}
+
 // formNamed gives nil for an unknown name.
 func formNamed(name string) *form {
-	all := slices.Concat(forms, supplierForms, screeningForms, shipmentForms, backupForms, computerForms, orderForms, benchForms, correctionForms, []*form{jewelryForm})
+	all := allForms()
 	if at := slices.IndexFunc(all, func(f *form) bool { return f.Name == name }); at >= 0 {
 		return all[at]
 	}

@@ -54,9 +54,8 @@ type startStep struct {
 	submit func(*startVisit) (next string, err error)
 }
 
-func newStarter(h *host) *starter {
-	s := &starter{host: h, routes: http.NewServeMux(), done: map[string]string{}}
-	for path, step := range map[string]startStep{
+func startSteps() map[string]startStep {
+	return map[string]startStep{
 		"{$}":       {(*startVisit).showWays, (*startVisit).chooseBusiness},
 		"resume":    {show: (*startVisit).resume},
 		"join":      {plainStep("start-join", "Join with an invitation"), (*startVisit).readInvitation},
@@ -70,7 +69,12 @@ func newStarter(h *host) *starter {
 		"new-key":   {(*startVisit).showRecovery, (*startVisit).commitRecovery},
 		"recovered": {show: (*startVisit).showRecovered},
 		"":          {show: func(*startVisit) error { return errNoPage }},
-	} {
+	}
+}
+
+func newStarter(h *host) *starter {
+	s := &starter{host: h, routes: http.NewServeMux(), done: map[string]string{}}
+	for path, step := range startSteps() {
 		s.routes.HandleFunc("/start/"+path, func(w http.ResponseWriter, r *http.Request) {
 			s.mu.Lock()
 			defer s.mu.Unlock()
