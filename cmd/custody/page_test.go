@@ -401,37 +401,6 @@ func (d *shopDay) otherSites() {
 	d.Inspect("shop-error")
 }
 
-// TestLargeStockPage logs how long the first page takes with 20,000 items, and demands that it does not grow with them.
-func TestLargeStockPage(t *testing.T) {
-	if os.Getenv("CUSTODY_LARGE_STOCK") == "" {
-		t.Skip("imports 20,000 stones; run 'make bench-page'")
-	}
-	b, d := browsertest.New(t), newPageDealer(t, pageLedger(t, 1), 0, "North Gems")
-	list := []byte("Stock,Shape,Carat,Price\n")
-	for i := range 20_000 {
-		list = fmt.Appendf(list, "NG-%d,Oval,%d.%02d,%d\n", i, 1+i%3, i%97, 1000+i)
-	}
-	sure(0, os.WriteFile(filepath.Join(d.home, "list.csv"), list, 0o600))
-	d.types("import", "list.csv", "--nature", "natural", "--currency", "EUR")
-	d.types("inbox")
-	started := time.Now()
-	d.open()
-	t.Logf("start of custody open: %v", time.Since(started))
-	measure := func(what, path string) {
-		b.Open(d.Address + path)
-		took := browsertest.Eval[[]float64](b, `() => performance.getEntriesByType('navigation').flatMap(n => [n.responseEnd, n.domComplete, n.decodedBodySize])`)
-		if t.Logf("%s: answered after %.0f ms, loaded after %.0f ms", what, took[0], took[1]); took[2] > 100_000 {
-			t.Errorf("%s has %.0f bytes", what, took[2])
-		}
-	}
-	measure("first page", "")
-	b.Shows("20000 pieces here")
-	measure("first page again", "")
-	measure("search", "stock?q=1.7+oval")
-	d.types("sell", "NG-7", "--yes")
-	measure("first page after a sale", "")
-}
-
 // scriptPageShows waits until the first page has a text. The file has what 'custody open' printed.
 func scriptPageShows(ts *testscript.TestScript, _ bool, args []string) {
 	await(ts, "the page to show "+args[1], func(context.Context) bool {

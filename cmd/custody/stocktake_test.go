@@ -2,27 +2,44 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
+	"github.com/custodyledger/custodyledger/node/localnet"
 )
+
+// changeBook writes to the dealer's book as another program would.
+func (d *pageDealer) changeBook(n *localnet.Net, change func(*book.Book) error) {
+	owner := book.Owner{Ledger: n.LedgerID(), Party: d.author.Party()}
+	sure(0, filepath.WalkDir(d.home, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.Name() != owner.FileName() {
+			return err
+		}
+		b := sure(book.Open(path, owner))
+		return errors.Join(change(b), b.Close())
+	}))
+}
 
 // TestTagsAndStockTake prints tags, reads them as a scanner would, and types the codes into the page.
 func TestTagsAndStockTake(t *testing.T) {
-	b, d := browsertest.New(t), newPageDealer(t, pageLedger(t, 1), 0, "North Gems")
+	b, n := browsertest.New(t), pageLedger(t, 1)
+	d := newPageDealer(t, n, 0, "North Gems")
 	list := "Stock,Shape,Carat,Price\n"
 	for i := range 31 {
 		list += fmt.Sprintf("NG-%d,Oval,1.%02d,%d\n", i, i, 1000+i)
 	}
 	sure(0, os.WriteFile(filepath.Join(d.home, "list.csv"), []byte(list), 0o600))
 	d.types("import", "list.csv", "--nature", "natural", "--currency", "USD")
-	d.types("business", "--country", "US")
+	d.changeBook(n, func(b *book.Book) error { return b.SetBusiness(book.Business{Country: "US"}) })
 	var printed struct{ Tags []certificate.Tag }
 	sure(0, json.Unmarshal([]byte(d.types("paper", "tags", "--paper", "roll", "--with-price", "--html", "roll.html", "-o", "json")), &printed))
 	b.Open("file://" + filepath.Join(d.home, "roll.html"))

@@ -14,7 +14,8 @@ import (
 
 func (s *Service) melee(t *testing.T, number string) Target {
 	goods := apitest.Stone()
-	goods.Form, goods.Count, goods.Mass.Micrograms = custodyv1.Form_FORM_COUNTED_PARCEL, 200, 800_000
+	goods.CountBasis = custodyv1.CountBasis_COUNT_BASIS_COUNTED
+	goods.Form, goods.Count = custodyv1.Form_FORM_COUNTED_PARCEL, 200
 	return s.do(s.PlanRegistration(t.Context(), Registration{Goods: goods, Label: Label{Stock: number}}))
 }
 
@@ -48,11 +49,11 @@ func TestTagFollowsTheGoods(t *testing.T) {
 	s.do(s.PlanRelease(ctx, ring, custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE, Sale{Customer: "Example Setters", Country: "BE"}))
 	s.do(s.PlanTakeBack(ctx, ring, TakingIn{}))
 	s.do(s.PlanTransform(ctx, Transformation{
-		Process: custodyv1.Process_PROCESS_REWORK, Items: []ledger.ItemID{ring.Item, s.stone("A-2").Item}, Label: Label{Stock: "R-2"},
+		Process: custodyv1.Process_PROCESS_REWORK, Items: []ledger.ItemID{ring.Item, s.stone("A-2").Item},
 	}))
 	for _, computer := range []*Service{s, m.open(must(s.Signer()).Author)} {
 		found := must(computer.fresh().Stock(Query{Text: code, Past: true})).Lines
-		if len(found) != 1 || found[0].ID != must(s.ResolveItem(ctx, "R-2")) {
+		if len(found) != 1 || found[0].ID != must(s.ResolveItem(ctx, "R-1")) {
 			t.Errorf("the tag of the reworked ring finds %v", found)
 		}
 	}

@@ -19,6 +19,7 @@ function listen(field, take) {
     field.value = '';
     if (code) take(code);
   });
+  field.addEventListener('keypress', event => event.key === 'Enter' && event.preventDefault());
   // A scanner types wherever the focus is.
   document.addEventListener('keydown', event => {
     const isTyped = event.key.length === 1 && event.key !== ' ' && !event.ctrlKey && !event.metaKey;
