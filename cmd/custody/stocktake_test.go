@@ -57,23 +57,33 @@ func TestTagsAndStockTake(t *testing.T) {
 	d.types("paper", "labels", "--html", "labels.html")
 	b.Open("file://" + filepath.Join(d.home, "labels.html"))
 	b.Shows("Avery 5160")
-	links := b.Scan(b.Print("labels-letter", 2))
+	labels := b.Print("labels-letter", 2)
 	d.open()
 	b.Open(d.Address + "stock")
 	b.Click("Print tags")
 	b.Inspect("tags")
 	b.Click("Open")
 	sheet := b.Print("tags-letter", 2)
-	if found := b.Scan(sheet); len(found) != 30 || len(links) != 30 || !strings.Contains(string(sheet), "/MediaBox [0 0 612 792]") {
-		t.Errorf("the first sheet has %d tags or %d labels, or is not Letter", len(found), len(links))
+	if !strings.Contains(string(sheet), "/MediaBox [0 0 612 792]") {
+		t.Error("the sheet is not Letter")
 	}
-	for paper, pages := range map[string]int{"a4": 2, "roll&size=25x12": 31} {
-		b.Open(d.Address + "tags/paper?price&paper=" + paper)
-		if found := b.Scan(b.Print("tags-"+paper[:2], pages)); !slices.Contains(found, codes[0]) || paper == "a4" && len(found) != 21 {
-			t.Errorf("%s has %v", paper, found)
+	var links []string
+	for _, i := range []int{0, 16, 29} { // at the places of Avery 5160
+		left, top := .1875+2.75*float64(i%3), .5+float64(i/3)
+		links = append(links, b.ScanArea(labels, left, top, 2.625, 1)...)
+		if found := b.ScanArea(sheet, left, top, 2.625, 1); !slices.Equal(found, codes[i:i+1]) {
+			t.Errorf("place %d of the sheet has %v", i, found)
 		}
 	}
-	for _, code := range []string{codes[7], strings.ToLower(links[0])} {
+	b.Open(d.Address + "tags/paper?paper=a4")
+	if found := b.ScanArea(b.Print("tags-a4", 2), 5.47, 9.6, 2.5, 1.5); !slices.Equal(found, codes[20:21]) {
+		t.Errorf("the last place of the A4 sheet has %v", found)
+	}
+	b.Open(d.Address + "tags/paper?price&paper=roll&size=25x12")
+	if found := b.ScanThermal(b.Print("tags-small", 31), 31); !slices.Equal(found, codes[30:]) {
+		t.Errorf("the last small tag has %v", found)
+	}
+	for _, code := range []string{codes[7], strings.ToLower(links[2])} {
 		b.Open(d.Address)
 		b.Fill("Find", code)
 		b.Click("Find")

@@ -90,6 +90,13 @@ func (b *Browser) ScanThermal(pdf []byte, page int) []string {
 	return b.scan(pdf, "-mono", "-r", "203", "-f", fmt.Sprint(page), "-l", fmt.Sprint(page))
 }
 
+// ScanArea is Scan for a part of the first page, given in inches from its top left corner.
+func (b *Browser) ScanArea(pdf []byte, left, top, width, height float64) []string {
+	b.tb.Helper()
+	dots := func(inches float64) string { return fmt.Sprint(int(inches * 300)) }
+	return b.scan(pdf, "-gray", "-r", "300", "-l", "1", "-x", dots(left), "-y", dots(top), "-W", dots(width), "-H", dots(height))
+}
+
 func (b *Browser) scan(pdf []byte, rasterFlags ...string) []string {
 	b.tb.Helper()
 	output := func(program string, args ...string) []byte {

@@ -48,8 +48,13 @@ var syncSchema string
 //go:embed stocktake.sql
 var stockTakeSchema string
 
+//go:embed changes.sql
+var changesSchema string
+
 // migrations bring a book from each version to the next.
-var migrations = []string{schema, shopSchema, tradeSchema, supplierSchema, advisorySchema, shipmentSchema, syncSchema, stockTakeSchema}
+var migrations = []string{
+	schema, shopSchema, tradeSchema, supplierSchema, advisorySchema, shipmentSchema, syncSchema, stockTakeSchema, changesSchema,
+}
 
 // Owner says whose book it is.
 type Owner struct {
@@ -139,6 +144,7 @@ func (b *Book) prepare(t *Tx) error {
 	}
 	if version < len(migrations) && !b.untracked {
 		t.track()
+		t.logChanges()
 	}
 	if version == 0 {
 		t.exec(`INSERT INTO owner VALUES (?, ?)`, b.Ledger.String(), b.Party.String())

@@ -142,18 +142,18 @@ func (b *Book) Rows(s Selection) (rows []*Row, err error) {
 	return rows, err
 }
 
-// ShelfGoods calls found for each item on the shelf. found must not call the Book.
-func (b *Book) ShelfGoods(found func(ledger.ItemID, *custodyv1.ItemRegister)) error {
+// Goods calls found for each item of a selection by id or place. found must not call the Book.
+func (b *Book) Goods(s Selection, found func(ledger.ItemID, *custodyv1.ItemRegister)) error {
 	var id string
 	var encoded []byte
-	return b.each(`SELECT item, goods FROM views WHERE place = 'shelf'`, []any{&id, &encoded}, func() error {
+	return b.each(`SELECT item, goods FROM views v WHERE `+s.where, []any{&id, &encoded}, func() error {
 		item, err := ledger.ParseItemID(id)
 		goods := &custodyv1.ItemRegister{}
 		if err = errors.Join(err, proto.Unmarshal(encoded, goods)); err == nil {
 			found(item, goods)
 		}
 		return err
-	})
+	}, s.args...)
 }
 
 // PrivateOf gives what the book knows of an item, whether or not the ledger was asked about it.

@@ -59,8 +59,8 @@ func (m *Material) id() materialID { return materialID{cmp.Or(m.Part, m.Item), m
 // isGap reports whether neither the record nor a later document gives all of it an origin.
 func (m *Material) isGap() bool { return m.unknown && m.reported.Kind == 0 }
 
-// materials lists what the business's own goods are made of, by stock number. It asks no node.
-func (s *Service) materials() ([]*Material, error) {
+// listMaterials is materials without its cache.
+func (s *Service) listMaterials() ([]*Material, error) {
 	lines, linesErr := s.lines(book.In(book.Shelf, book.Busy))
 	purchases, err := s.supplierPurchases()
 	if err := cmp.Or(linesErr, err); err != nil {

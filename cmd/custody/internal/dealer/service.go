@@ -52,10 +52,13 @@ type Service struct {
 	syncing    sync.Mutex
 	synced     uint64 // guarded by syncing; ahead of the book's while nothing concerns the party
 	reading    sync.Mutex
-	shelf      shelf // guarded by reading
-	table      tableCache
+	shelf      shelf         // guarded by reading
+	table      tableCache    // guarded by reading
+	purchases  purchaseCache // guarded by reading
 	shares     sharesCache
 	lists      listCache
+
+	materialCache materialCache
 }
 
 // Open returns the service of an account's party. Without a party, or a place for its book, the

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
@@ -39,13 +38,6 @@ type Totals struct {
 	Micrograms uint64   `json:"micrograms"` // of loose stones and pearls
 	Prices     []string `json:"prices"`     // a sum for each currency: "4500 EUR"
 	Unpriced   int      `json:"unpriced"`   // lines that are in no sum
-}
-
-// shelf keeps the many items that nothing is happening to, until the book changes.
-type shelf struct {
-	version string
-	lines   []*Line // sorted
-	texts   func() []string
 }
 
 // Stock answers a query from the book's copy.
@@ -118,9 +110,9 @@ func (s *Service) matching(q Query) (lines []*Line, err error) {
 	}
 	slices.SortFunc(lines, Compare)
 	var onShelf []*Line
-	for i, l := range shelf.lines {
-		if q.admits(l) && (wanted == nil || wanted.finds(l, shelf.texts()[i]+sales[l.ID])) {
-			onShelf = append(onShelf, l)
+	for _, l := range shelf.lines {
+		if q.admits(l.Line) && (wanted == nil || wanted.finds(l.Line, l.text()+sales[l.ID])) {
+			onShelf = append(onShelf, l.Line)
 		}
 	}
 	at, _ := slices.BinarySearchFunc(lines, rankGone, func(l *Line, r int) int { return rank(l) - r })
@@ -157,42 +149,26 @@ func (q Query) admits(l *Line) bool {
 		(!q.Late || l.Late) && (!q.Contested || len(l.Alerts) > 0) && (!q.Advised || len(l.Advisories.All()) > 0)
 }
 
-func (s *Service) readShelf() (shelf, error) {
-	s.reading.Lock()
-	defer s.reading.Unlock()
-	version, err := s.Book.Version()
-	if err != nil || version == s.shelf.version {
-		return s.shelf, err
-	}
-	rows, err := s.Book.Rows(book.In(book.Shelf).Brief())
-	if err != nil {
-		return shelf{}, err
-	}
-	n, lines := s.namer(), make([]*Line, len(rows))
-	for i, row := range rows {
-		lines[i] = n.line(row)
-	}
-	slices.SortFunc(lines, byNumber)
-	s.shelf = shelf{version, lines, sync.OnceValue(func() (texts []string) {
-		for _, l := range lines {
-			texts = append(texts, textOf(l))
-		}
-		return texts
-	})}
-	return s.shelf, nil
-}
-
+// salesTexts returns what the trades of each item can be found by.
 func (s *Service) salesTexts(q Query) (map[ledger.ItemID]string, error) {
 	if !q.Past || q.Text == "" {
 		return nil, nil
 	}
-	texts := map[ledger.ItemID]string{}
-	sales, err := s.Book.Trades(book.AllTrades)
-	for _, sale := range sales {
-		texts[sale.Item] += fold(sale.Name, sale.Address, sale.Invoice, sale.Price, sale.Note)
+	s.reading.Lock()
+	defer s.reading.Unlock()
+	purchases, purchasesErr := s.readPurchases()
+	sales, err := s.Book.Trades(book.Sales)
+	texts := make(map[ledger.ItemID]string, len(purchases))
+	for _, p := range purchases {
+		texts[p.Item] += p.text()
 	}
-	return texts, err
+	for _, sale := range sales {
+		texts[sale.Item] += textOfTrade(&sale)
+	}
+	return texts, cmp.Or(purchasesErr, err)
 }
+
+func textOfTrade(t *book.Trade) string { return fold(t.Name, t.Address, t.Invoice, t.Price, t.Note) }
 
 const (
 	rankLate = iota

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -98,7 +97,7 @@ func (s *Service) Table(q TableQuery) (*Table, error) {
 	for _, item := range q.Items {
 		ticked[item] = true
 	}
-	var rows []TableRow
+	rows := make([]TableRow, 0, len(lines))
 	suppliers := map[string]bool{}
 	for _, l := range lines {
 		row := TableRow{l, facts[l.ID]}
@@ -133,87 +132,55 @@ func (f *tableFacts) setGoods(g *custodyv1.ItemRegister) {
 	f.Kind, f.Mass, f.Count = kindOf(g), g.Mass.GetMicrograms(), g.Count
 }
 
-// tableCache keeps the facts of the table until the book changes.
-type tableCache struct {
-	version string
-	facts   map[ledger.ItemID]tableFacts
-}
-
-func (s *Service) readTableFacts() (map[ledger.ItemID]tableFacts, error) {
-	s.reading.Lock()
-	defer s.reading.Unlock()
-	version, err := s.Book.Version()
-	if err != nil || version == s.table.version {
-		return s.table.facts, err
-	}
-	purchases, err := s.Book.Trades(book.Purchases)
-	if err != nil {
-		return nil, err
-	}
-	latest := latestByItem(purchases)
-	inherited, err := s.inheritedPurchases(latest)
-	if err != nil {
-		return nil, err
-	}
-	maps.Copy(latest, inherited)
-	n, facts := s.namer(), map[ledger.ItemID]tableFacts{}
-	for item, p := range latest {
-		if p.WithMember() {
-			p.Name = n.party(p.Partner)
-		}
-		facts[item] = tableFacts{Supplier: p.Name, Invoice: p.Invoice, Bought: p.At}
-	}
-	err = s.Book.ShelfGoods(func(item ledger.ItemID, g *custodyv1.ItemRegister) {
-		f := facts[item]
-		f.setGoods(g)
-		facts[item] = f
-	})
-	if err == nil {
-		s.table = tableCache{version, facts}
-	}
-	return facts, err
+// sortKey is what a row is sorted by. It is worked out once a row, since a sort compares each many times.
+type sortKey struct {
+	isEmpty      bool
+	text, second string
+	number       uint64
+	position     int
 }
 
 // sort keeps rows without a value last, in either direction.
 func (q TableQuery) sort(rows []TableRow) {
-	var compare func(a, b TableRow) int
-	isEmpty := func(TableRow) bool { return false }
-	switch q.Sort {
-	case "number":
-		compare, isEmpty = func(a, b TableRow) int { return byNumber(a.Line, b.Line) }, func(r TableRow) bool { return r.Stock == "" }
-	case "goods":
-		compare = func(a, b TableRow) int { return compareText(cmp.Or(a.Name, a.Stone), cmp.Or(b.Name, b.Stone)) }
-	case "weight":
-		compare, isEmpty = func(a, b TableRow) int { return cmp.Compare(a.Mass, b.Mass) }, func(r TableRow) bool { return r.Mass == 0 }
-	case "supplier":
-		compare = func(a, b TableRow) int {
-			return cmp.Or(compareText(a.Supplier, b.Supplier), compareText(a.Invoice, b.Invoice))
-		}
-		isEmpty = func(r TableRow) bool { return r.Supplier == "" }
-	case "price":
-		compare = func(a, b TableRow) int {
-			aCents, aCurrency := a.worth()
-			bCents, bCurrency := b.worth()
-			return cmp.Or(strings.Compare(aCurrency, bCurrency), cmp.Compare(aCents, bCents))
-		}
-		isEmpty = func(r TableRow) bool { _, currency := r.worth(); return currency == "" }
-	default:
+	keyOf := map[string]func(TableRow) sortKey{
+		"number": func(r TableRow) sortKey { return sortKey{isEmpty: r.Stock == ""} },
+		"goods":  func(r TableRow) sortKey { return sortKey{text: strings.ToLower(cmp.Or(r.Name, r.Stone))} },
+		"weight": func(r TableRow) sortKey { return sortKey{isEmpty: r.Mass == 0, number: r.Mass} },
+		"supplier": func(r TableRow) sortKey {
+			return sortKey{isEmpty: r.Supplier == "", text: strings.ToLower(r.Supplier), second: strings.ToLower(r.Invoice)}
+		},
+		"price": func(r TableRow) sortKey {
+			cents, currency := r.worth()
+			return sortKey{isEmpty: currency == "", text: currency, number: cents}
+		},
+	}[q.Sort]
+	if keyOf == nil {
 		return
 	}
-	slices.SortStableFunc(rows, func(a, b TableRow) int {
-		switch aEmpty, bEmpty := isEmpty(a), isEmpty(b); {
-		case aEmpty && !bEmpty:
+	unsorted, keys := slices.Clone(rows), make([]*sortKey, len(rows))
+	for i, row := range rows {
+		key := keyOf(row)
+		key.position, keys[i] = i, &key
+	}
+	slices.SortFunc(keys, func(a, b *sortKey) int {
+		order := cmp.Or(strings.Compare(a.text, b.text), strings.Compare(a.second, b.second), cmp.Compare(a.number, b.number))
+		if q.Sort == "number" {
+			order = byNumber(unsorted[a.position].Line, unsorted[b.position].Line)
+		}
+		switch {
+		case a.isEmpty && !b.isEmpty:
 			return 1
-		case bEmpty && !aEmpty:
+		case b.isEmpty && !a.isEmpty:
 			return -1
 		case q.Descending:
-			return compare(b, a)
+			order = -order
 		}
-		return compare(a, b)
+		return cmp.Or(order, a.position-b.position)
 	})
+	for i, key := range keys {
+		rows[i] = unsorted[key.position]
+	}
 }
-
-func compareText(a, b string) int { return strings.Compare(strings.ToLower(a), strings.ToLower(b)) }
 
 func totalTable(rows []TableRow) *Table {
 	t := &Table{Totals: Totals{Count: len(rows), Prices: []string{}}}

@@ -107,7 +107,11 @@ func (s *Service) belongsHere(l *Line) bool {
 func (s *Service) linesHere() ([]*Line, error) {
 	busy, busyErr := s.lines(book.In(book.Busy))
 	shelf, err := s.readShelf()
-	return append(slices.DeleteFunc(busy, func(l *Line) bool { return !s.belongsHere(l) }), shelf.lines...), cmp.Or(busyErr, err)
+	lines := slices.DeleteFunc(busy, func(l *Line) bool { return !s.belongsHere(l) })
+	for _, l := range shelf.lines {
+		lines = append(lines, l.Line)
+	}
+	return lines, cmp.Or(busyErr, err)
 }
 
 // AddScans notes codes as found on the shelves, and begins a stock-take if none is under way. A repeated code counts

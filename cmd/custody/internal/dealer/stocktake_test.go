@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/tag"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -143,5 +144,55 @@ found: EXACT HERE`
 	must(s.AddScans("HERE"))
 	if next := must(s.StockTake()); len(next.Found) != 1 || len(next.Left)+len(next.Arrived)+len(next.Unexpected) > 0 {
 		t.Errorf("the next count has %+v", next)
+	}
+}
+
+// The caches read only what has changed, which must give what a new program reads.
+func TestCachedStockEqualsAFreshOne(t *testing.T) {
+	m, ctx := newMarket(t), t.Context()
+	s := m.open(m.Dealer())
+	view := func(s *Service) (text string) {
+		for _, q := range []Query{{}, {Text: "example", Past: true}} {
+			for _, r := range must(s.Table(TableQuery{Query: q, Sort: "price"})).Rows {
+				text += fmt.Sprintln(r.Label, r.Name, r.Price, r.State, r.tableFacts)
+			}
+		}
+		for _, material := range must(s.materials()) {
+			text += fmt.Sprintln(material.Stock, material.Quantity, material.Supplier, material.Invoice)
+		}
+		return text + fmt.Sprint(must(s.Purchases(SalesQuery{})))
+	}
+	var stone Target
+	write := func(change func(*book.Tx)) {
+		must(0, s.Book.Update(func(tx *book.Tx) error { change(tx); return nil }))
+	}
+	before := view(s)
+	for i, change := range []func(){
+		func() { stone = s.stone("B-1") },
+		func() { s.melee(t, "A-1") },
+		func() { must(0, s.SetLabel(stone.Item, Label{Stock: "A-0", Price: "5 EUR"})) },
+		func() {
+			write(func(tx *book.Tx) {
+				tx.AddTrade(book.Trade{Event: ledger.EventID{1}, Item: stone.Item, Purchase: true, Name: "Example Gems", Entry: 1})
+			})
+		},
+		func() { must(0, s.SetCost(CostRequest{Item: stone.Item, Invoice: "4411"})) },
+		func() { s.take(t, "A-1", 12) },
+		func() {
+			write(func(tx *book.Tx) {
+				tx.SetPrivate(stone.Item, book.Private{Name: "changed before the log was trimmed"})
+				for n := range 2500 {
+					tx.SetNote("filler", "", fmt.Sprint(n))
+				}
+			})
+		},
+		func() { s.do(s.PlanSale(ctx, stone, Sale{Country: "BE"})) },
+	} {
+		change()
+		got, want := view(s.fresh()), view(&Service{Book: s.Book, Client: s.Client, Now: s.Now})
+		if got != want || got == before {
+			t.Fatalf("after change %d:\n%s\nwant\n%s", i, got, want)
+		}
+		before = got
 	}
 }

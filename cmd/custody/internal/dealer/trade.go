@@ -2,6 +2,7 @@ package dealer
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -114,24 +115,45 @@ type PurchaseRecord struct {
 
 // Purchases lists purchases, oldest first. It asks no node.
 func (s *Service) Purchases(q SalesQuery) ([]PurchaseRecord, error) {
+	records, _, err := s.LatestPurchases(q, math.MaxInt)
+	slices.Reverse(records)
+	return records, err
+}
+
+// LatestPurchases returns up to limit of Purchases, the latest first, and the number of earlier ones.
+// That number includes any whose registration was taken back.
+func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRecord, earlier int, err error) {
 	if err := q.check(); err != nil {
-		return nil, err
+		return nil, 0, err
 	}
-	all, err := s.trades(book.Purchases)
-	records := []PurchaseRecord{}
-	for _, t := range all {
-		if !q.names(t) || !q.covers(t) {
+	s.reading.Lock()
+	all, err := s.readPurchases()
+	s.reading.Unlock()
+	all = slices.Clone(all)
+	slices.SortStableFunc(all, func(a, b cachedTrade) int { return a.At.Compare(b.At) })
+	n, records := s.namer(), []PurchaseRecord{}
+	for _, cached := range slices.Backward(all) {
+		t := *cached.Trade
+		if t.WithMember() {
+			t.Name = n.party(t.Partner)
+		}
+		if q != (SalesQuery{}) && (!q.names(t) || !q.covers(t)) {
+			continue
+		}
+		if len(records) == limit {
+			earlier++
 			continue
 		}
 		if line, err := s.Item(t.Item); err == nil && line.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_VOID {
 			continue
 		}
+		t.Price = s.totalPrice(t)
 		r := newSale(s, t)
 		records = append(records, PurchaseRecord{
 			Day: r.Day, Supplier: t.Name, Party: r.Party, Item: r.Item, Goods: r.Goods, Cost: t.Price, Invoice: t.Invoice, Event: r.Event,
 		})
 	}
-	return records, err
+	return records, earlier, err
 }
 
 // CostRequest sets the cost and invoice of a purchase. An empty value changes nothing.

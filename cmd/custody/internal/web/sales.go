@@ -1,7 +1,6 @@
 package web
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
@@ -37,12 +36,11 @@ const purchasesMax = 200
 func (v *visit) showPurchases() error {
 	v.sync(pagePatience)
 	q := dealer.SalesQuery{Text: strings.TrimSpace(v.r.FormValue("supplier")), From: v.r.FormValue("from"), To: v.r.FormValue("until")}
-	records, err := v.shop.Purchases(q)
+	records, earlier, err := v.shop.LatestPurchases(q, purchasesMax)
 	if err != nil {
 		return err
 	}
-	slices.Reverse(records)
-	return v.render("purchases", "Purchases", map[string]any{"Query": q, "Purchases": firstOf(records, purchasesMax)})
+	return v.render("purchases", "Purchases", map[string]any{"Query": q, "Purchases": excerpt[dealer.PurchaseRecord]{records, earlier}})
 }
 
 // excerpt is the start of a list.

@@ -85,6 +85,5 @@ func warmUp(ctx context.Context, s *dealer.Service) error {
 		defer cancel()
 	}
 	_ = s.Sync(ctx) // the page tries again, and says what is wrong
-	_, err = s.Stock(dealer.Query{Limit: 1})
-	return err
+	return s.Preload()
 }
