@@ -56,8 +56,8 @@ demo: build ## run the whole story on three nodes; ARGS=--exit stops at its end
 screenshots: ## retake the pictures in docs/images from the running product; needs Chromium
 	CUSTODY_LONG_TESTS=1 $(GO) test -count 1 ./scripts/manual -run '^TestGuides$$' -screenshots
 
-bench-page: ## time the shop's page with 20,000 items, and the check page; needs Chromium
-	CUSTODY_LARGE_STOCK=1 go test -count=1 -p 1 -v -run 'TestLargeStockPage|TestCheckPage' ./cmd/custody ./cmd/custodyd/demo
+bench-page: ## time the shop's page with 20,000 pieces that have photos, and the check page; needs Chromium
+	CUSTODY_LARGE_STOCK=1 go test -count=1 -p 1 -v -timeout 30m -run 'TestLargeStockPage|TestCheckPage' ./cmd/custody ./cmd/custodyd/demo
 
 bench-declare: ## time 'custody declare' and 'verify' with 1,000 and 10,000 pieces; on Linux
 	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -run TestLargeDeclaration ./cmd/custody
