@@ -26,8 +26,9 @@ const patience = 90 * time.Second
 
 // Browser is one window. Any step that fails ends the test.
 type Browser struct {
-	tb  testing.TB
-	ctx context.Context
+	tb    testing.TB
+	ctx   context.Context
+	audit *audit // nil until Audit
 }
 
 // New starts a browser that reaches nothing but 127.0.0.1 and 127.0.0.2, or skips the test if none is installed.
@@ -51,11 +52,11 @@ func New(tb testing.TB) *Browser {
 	if err := chromedp.Do(ctx, chromedp.EmulateViewport(1280, 900)); err != nil {
 		tb.Fatalf("start %s: %v", names[at], err)
 	}
-	return &Browser{tb, ctx}
+	return &Browser{tb: tb, ctx: ctx}
 }
 
 // For gives the same window to a subtest.
-func (b *Browser) For(tb testing.TB) *Browser { return &Browser{tb, b.ctx} }
+func (b *Browser) For(tb testing.TB) *Browser { return &Browser{tb, b.ctx, b.audit} }
 
 func run[T any](b *Browser, action chromedp.Action[T]) T {
 	b.tb.Helper()

@@ -31,13 +31,23 @@ const (
 func (b *Browser) Inspect(name string) {
 	b.tb.Helper()
 	b.Text()
+	if b.audit != nil {
+		defer b.beginAudit()()
+	}
 	for _, width := range []int64{390, 1280} {
 		run(b, chromedp.EmulateViewport(width, 844))
 		for _, scheme := range []string{"dark", "light"} {
 			features := []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}
 			call(b, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: features})
 			view := fmt.Sprintf("%s-%d-%s", name, width, scheme)
-			for _, fault := range Eval[[]string](b, inspection) {
+			faults := Eval[[]string](b, inspection)
+			if b.audit != nil && (width == 390) == (scheme == "dark") {
+				faults = append(faults, b.axeFaults()...)
+			}
+			if b.audit != nil && width == 390 && scheme == "light" {
+				faults = append(faults, b.keyboardFaults()...)
+			}
+			for _, fault := range faults {
 				b.tb.Errorf("%s: %s", view, fault)
 			}
 			b.keep(view+".png", func() []byte { return run(b, chromedp.FullScreenshot(100)) })
