@@ -25,8 +25,8 @@ import (
 )
 
 // newProvingMarket is a market whose node also signs proofs, as screening and declarations need them.
-func newProvingMarket(t *testing.T, edit func(*apitest.World, *api.Config)) market {
-	w := apitest.New(t)
+func newProvingMarket(t *testing.T, edit func(*apitest.World, *api.Config), genesis ...func(*ledger.Genesis)) market {
+	w := apitest.New(t, genesis...)
 	return market{w, t, w.Serve(0, w.Finalizing(), func(c *api.Config) {
 		c.LocalReads, c.Finality, c.StatementSigner = false, w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
 		edit(w, c)

@@ -16,6 +16,9 @@ type tab struct {
 // navigation is the main navigation, in the order of a shop's work.
 type navigation []tab
 
+// tabOf has the tab of the pages that are not its own, by the start of their path.
+var tabOf = map[string]string{"item": "stock", "stock-take": "stock", "tags": "stock", "shipment": "shipments", "bought": "suppliers"}
+
 // Tabs returns the main navigation.
 func (v *visit) Tabs() navigation {
 	tabs := navigation{
@@ -26,7 +29,7 @@ func (v *visit) Tabs() navigation {
 	}
 	part, _, _ := strings.Cut(strings.TrimPrefix(v.r.URL.Path, "/"), "/")
 	for i := range tabs {
-		tabs[i].Current = tabs[i].Address == cmp.Or(v.tab, part, ".")
+		tabs[i].Current = tabs[i].Address == cmp.Or(v.tab, tabOf[part], part, ".")
 	}
 	return tabs
 }

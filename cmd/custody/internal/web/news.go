@@ -92,7 +92,11 @@ func readTopics(shop *dealer.Service) (map[string]topic, error) {
 	}
 	var d day
 	loose, err := d.groupShipments(shop, notices)
+	answers, answersErr := shop.ShipmentNotices()
 	topics := map[string]topic{}
+	for _, text := range answers {
+		topics[text] = topic{came: text}
+	}
 	for _, sh := range d.Shipments {
 		title := telling.Capital(sh.Title())
 		switch open := len(sh.In(dealer.LineOpen)); {
@@ -117,7 +121,7 @@ func readTopics(shop *dealer.Service) (map[string]topic, error) {
 			topics[n.ID.String()] = t
 		}
 	}
-	return topics, err
+	return topics, cmp.Or(err, answersErr)
 }
 
 // newsReport is the answer to the script's question.
