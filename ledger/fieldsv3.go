@@ -87,6 +87,10 @@ var (
 		choice(4, "ground", 6).must(),
 		fixed(5, "second", idBytes),
 	}}
+	lineLossV3 = &message{name: "LineLoss", fields: []field{
+		number(1, "bill_line", BillLinesMax).must(),
+		number(2, "micrograms", MassMicrogramsMax).must(),
+	}}
 	dismissV3 = &message{name: "Dismiss", fields: []field{
 		fixed(1, "event", hashBytes).must(),
 		fixed(2, "item", idBytes),
@@ -112,10 +116,13 @@ var (
 			flag(23, "bill_incomplete"),
 			fixed(24, "earlier_item", idBytes),
 		},
-		eventV2.in(34):    {nested(5, "additions", billLineV3).upTo(BillLinesMax)}, // Transform
-		eventV2.in(34, 3): {nested(4, "mass", massV1)},                             // Output
-		eventV2.in(40):    {nested(7, "part", partV3)},                             // Offer
-		eventV2.in(41):    {nested(4, "received", partV3)},                         // Accept
+		eventV2.in(34): { // Transform
+			nested(5, "additions", billLineV3).upTo(BillLinesMax),
+			nested(10, "line_loss", lineLossV3),
+		},
+		eventV2.in(34, 3): {nested(4, "mass", massV1)},     // Output
+		eventV2.in(40):    {nested(7, "part", partV3)},     // Offer
+		eventV2.in(41):    {nested(4, "received", partV3)}, // Accept
 		eventV2.in(52): { // Attest
 			choice(2, "kind", documentKindsV3).must(),
 			fixed(18, "part", idBytes),

@@ -218,3 +218,17 @@ func (w *World) addUnweighed() *plan {
 	}
 	return p
 }
+
+// polish loses some of a line, which may be of stones, too light, or not there.
+func (w *World) polish() *plan {
+	t, ok := w.wholePiece()
+	if !ok {
+		return nil
+	}
+	loss := &custodyv1.LineLoss{
+		BillLine:   uint32(w.between(1, uint64(max(len(t.m.Bill), 1)))),
+		Micrograms: w.between(1, oneOf[uint64](w, 100, 50_000, 50_000, 9_000_000)),
+	}
+	body := &custodyv1.Transform{Process: custodyv1.Process_PROCESS_REWORK, Inputs: w.refs([]thing{t}), LineLoss: loss}
+	return &plan{by: t.holder(w), body: body, want: Unsure}
+}

@@ -111,6 +111,7 @@ func init() {
 		{"register refined metal", func(m Mix) int { return m.Jewelry / 4 }, (*World).registerRefined},
 		{"specify", jewelry, (*World).specify},
 		{"downgrade", func(m Mix) int { return m.Jewelry / 2 }, (*World).downgrade},
+		{"polish", func(m Mix) int { return jewelry(m) / 2 }, (*World).polish},
 		{"repair", jewelry, (*World).repair},
 		{"add unweighed parts", func(m Mix) int { return m.Jewelry / 2 }, (*World).addUnweighed},
 		{"file a later document", jewelry, (*World).laterDocument},

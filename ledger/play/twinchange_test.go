@@ -90,7 +90,8 @@ func (t *twin) transform(b *custodyv1.Transform) ledger.Reason {
 	case b.Country != "" && !ledger.IsCountry(b.Country):
 		return ledger.CountryInvalid
 	case n < row.in || n > row.most || m < row.out || m > row.outMost, len(b.Additions) > 0 && !row.adds,
-		b.Process != reworking && len(b.Removed)+len(b.Filings) > 0, (b.Treatments != nil) != (b.Process == treating):
+		b.Process != reworking && len(b.Removed)+len(b.Filings) > 0, (b.Treatments != nil) != (b.Process == treating),
+		b.LineLoss != nil && (b.Process != reworking || n > 1 || m+len(b.Balances)+len(b.Additions)+len(b.Removed)+len(b.Filings) > 0):
 		return ledger.ProcessInvalid
 	}
 	for _, o := range b.Outputs {
@@ -799,6 +800,8 @@ func (c *twinChange) rework() ledger.Reason {
 	switch {
 	case piece.m.count > 1:
 		return ledger.CountInvalid
+	case b.LineLoss != nil:
+		return c.loseOfLine()
 	case inputs == 1 && removed+len(b.Filings)+len(b.Additions) == 0, len(b.Filings) == 0 && len(b.Outputs)+len(b.Balances) > 0:
 		return ledger.ProcessInvalid
 	}
@@ -877,5 +880,56 @@ func (c *twinChange) rework() ledger.Reason {
 	for _, i := range c.items[inputs : inputs+removed] {
 		c.takeOut(i)
 	}
+	return ""
+}
+
+func (c *twinChange) loseOfLine() ledger.Reason {
+	piece, at, lost := c.items[0], int(c.b.LineLoss.BillLine)-1, num(c.b.LineLoss.Micrograms)
+	m := *piece.m
+	if at >= len(m.bill) {
+		return ledger.NotPart
+	}
+	line := *m.bill[at]
+	switch {
+	case !line.metal():
+		return ledger.MaterialMismatch
+	case line.massless() && m.massless():
+		return ledger.Unweighed
+	case !line.massless() && lost.Cmp(line.mass) >= 0, !m.massless() && lost.Cmp(m.mass) >= 0:
+		return ledger.PortionInvalid
+	case line.massless():
+	case line.uniform() && sub(line.mass, lost).Uint64()%line.count != 0:
+		return ledger.CountInvalid
+	case len(line.alloy) == 0:
+		line.mass = sub(line.mass, lost)
+	default:
+		rest := parted(&line, []*big.Int{lost, sub(line.mass, lost)}, []uint64{0, line.count})[1]
+		if len(rest.origin) == 0 {
+			return ledger.DifferenceTooLarge
+		}
+		line.mass, line.alloy, line.origin = rest.mass, rest.alloy, rest.origin
+	}
+	m.bill = slices.Clone(m.bill)
+	m.bill[at] = &line
+	least := c.accounted(&m)
+	if c.exact(&m) {
+		m.mass = least
+	} else if !m.massless() {
+		m.mass = sub(m.mass, lost)
+		parts := slices.Clone(m.bill)
+		for _, id := range m.children {
+			parts = append(parts, c.twin.items[id].m)
+		}
+		for _, part := range parts {
+			if part.massless() {
+				least = add(least, num(1))
+			}
+		}
+		if least.Cmp(m.mass) > 0 {
+			return ledger.MassMismatch
+		}
+	}
+	piece.m = &m
+	c.done(false)
 	return ""
 }

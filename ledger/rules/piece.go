@@ -163,6 +163,8 @@ func (w *work) rework() *ledger.Rejection {
 	switch {
 	case whole.Count > 1:
 		return ledger.RejectField(ledger.CountInvalid, "transform.inputs", "%d pieces are one item; split off the one that is worked on", whole.Count)
+	case b.LineLoss != nil:
+		return w.loseOfLine(whole, b.LineLoss)
 	case inputs == 1 && len(b.Removed) == 0 && len(b.Filings) == 0 && len(b.Additions) == 0:
 		return ledger.RejectField(ledger.ProcessInvalid, "transform", "nothing is set in, taken out, filed or added")
 	case len(b.Filings) == 0 && len(b.Outputs)+len(b.Balances) > 0:
@@ -198,6 +200,42 @@ func (w *work) rework() *ledger.Rejection {
 	}
 	w.changed = append(w.changed, whole)
 	return nil
+}
+
+// loseOfLine takes metal off a line of the bill. If the line has no mass, only the piece gets lighter.
+func (w *work) loseOfLine(whole Matter, loss *custodyv1.LineLoss) *ledger.Rejection {
+	const field = "transform.line_loss"
+	if int(loss.BillLine) > len(whole.Bill) {
+		return ledger.RejectField(ledger.NotPart, field+".bill_line", "the bill has %d lines", len(whole.Bill))
+	}
+	whole.Bill = slices.Clone(whole.Bill)
+	line, lost := &whole.Bill[loss.BillLine-1], loss.Micrograms
+	switch {
+	case line.Material != metal:
+		return ledger.RejectField(ledger.MaterialMismatch, field+".bill_line", "only metal is lost in this way")
+	case line.Mass == 0 && whole.Mass == 0:
+		return ledger.RejectField(ledger.Unweighed, field, "neither the line nor the piece has a mass to lose it from")
+	case line.Mass != 0 && lost >= line.Mass, whole.Mass != 0 && lost >= whole.Mass:
+		return ledger.RejectField(ledger.PortionInvalid, field+".micrograms", "%d micrograms would leave nothing", lost)
+	case line.Mass == 0:
+	case alike(*line) && (line.Mass-lost)%uint64(line.Count) != 0:
+		return ledger.RejectField(ledger.CountInvalid, field+".micrograms", "what is left is not %d equal parts", line.Count)
+	case line.Unweighed():
+		line.Mass -= lost
+	default:
+		if _, *line = filedOff(*line, lost); len(line.Origin) == 0 {
+			return w.tooLittle()
+		}
+	}
+	parts := weightOf(w.parts(whole))
+	if parts.exact(whole.Incomplete) {
+		whole.Mass = 0
+		whole.deriveGross(parts)
+	} else if whole.Mass != 0 {
+		whole.Mass, whole.Basis = whole.Mass-lost, custodyv1.MassBasis_MASS_BASIS_CALCULATED
+	}
+	w.changed = append(w.changed, whole)
+	return parts.within(whole.Mass, field+".micrograms")
 }
 
 // reworkGross calculates the mass of the reworked piece. A gross mass that bounds unweighed parts

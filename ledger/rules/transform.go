@@ -84,6 +84,8 @@ func (w *work) checkForm() *ledger.Rejection {
 		return invalid("removed", "only a rework takes parts out of a piece that stays one")
 	case len(b.Filings) > 0 && !row.pieces:
 		return invalid("filings", "only a rework takes metal off the parts of a piece")
+	case b.LineLoss != nil && (!row.pieces || len(b.Inputs)+len(b.Outputs)+len(b.Balances)+len(b.Additions)+len(b.Removed)+len(b.Filings) > 1):
+		return invalid("line_loss", "a loss of a line is a rework of its own")
 	case (b.Treatments != nil) != (b.Process == custodyv1.Process_PROCESS_TREAT):
 		return invalid("treatments", "a treatment says what was done, other processes do not")
 	}

@@ -16,6 +16,9 @@ func Event(e *provenance.Event) string {
 	case *custodyv1.ItemRegister:
 		return "registered: " + vocabulary.Word(body.Acquisition)
 	case *custodyv1.Transform:
+		if lost := metalLost(body); lost > 0 {
+			return "rework: " + Weight(lost, custodyv1.Material_MATERIAL_METAL) + " of metal lost"
+		}
 		return vocabulary.Word(body.Process)
 	case *custodyv1.Accept:
 		if len(e.Made) > 0 {
@@ -114,4 +117,16 @@ func Movement(e *provenance.Event) string {
 		return "crossed from " + b.From + " to " + b.To
 	}
 	return ""
+}
+
+// metalLost returns the micrograms that a rework has lost.
+func metalLost(body *custodyv1.Transform) uint64 {
+	if body.Process != custodyv1.Process_PROCESS_REWORK {
+		return 0
+	}
+	lost := body.LineLoss.GetMicrograms()
+	for _, balance := range body.Balances {
+		lost += balance.LossMicrograms
+	}
+	return lost
 }

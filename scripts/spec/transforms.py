@@ -29,6 +29,8 @@ def transform(s, e, *named):
     need(in_range(len(body.inputs), inputs_wanted) and in_range(len(body.outputs), outputs_wanted), "PROCESS_INVALID")
     need(additions == "yes" or not body.additions, "PROCESS_INVALID")
     need(process == Process.REWORK or not (body.removed or body.filings), "PROCESS_INVALID")
+    others = body.inputs[1:] or body.outputs or body.balances or body.additions or body.removed or body.filings
+    need(not body.line_loss or process == Process.REWORK and not others, "PROCESS_INVALID")
     need(bool(body.treatments) == (process == Process.TREAT), "PROCESS_INVALID")
     need(all(bool(o.bill_line) == (process == Process.DISASSEMBLE) for o in body.outputs), "PROCESS_INVALID")
     need(process == Process.SPLIT or not any(o.allocation for o in body.outputs), "ALLOCATION_INVALID")
@@ -234,6 +236,9 @@ def rework(c):
     piece, old, set_in = c.items[0], c.inputs[0], c.items[1:]
     need(old.piece, "FORM_INVALID")
     need(not old.count, "COUNT_INVALID")
+    if c.body.line_loss:
+        piece.matter = after_loss(old, c.body.line_loss.bill_line - 1, c.body.line_loss.micrograms)
+        return []
     need(set_in or c.removed or c.filed or c.additions, "PROCESS_INVALID")
     need(c.filed or not (c.outputs or c.body.balances), "PROCESS_INVALID")
     book, bounds = old.book, old.mass and not old.exact
@@ -249,6 +254,25 @@ def rework(c):
     piece.matter = m._replace(mass=old.mass + m.book - book if bounds else m.book if m.exact else 0)
     need(max(piece.matter.mass, m.book) <= MASS_MAX, "MASS_MISMATCH")
     return outputs
+
+
+def after_loss(piece, at, lost):
+    need(at < len(piece.bill), "NOT_PART")
+    line = piece.bill[at]
+    need(line.material == Material.METAL, "MATERIAL_MISMATCH")
+    need(line.mass or piece.mass, "UNWEIGHED")
+    need(all(lost < mass for mass in (line.mass, piece.mass) if mass), "PORTION_INVALID")
+    if line.mass:
+        need(not line.alike or (line.mass - lost) % line.count == 0, "COUNT_INVALID")
+        if line.composition:
+            rest = part(line, [lost, line.mass - lost], [0, line.count])[1]
+            need(rest.book, "DIFFERENCE_TOO_LARGE")
+            line = line._replace(composition=rest.composition, origin=rest.origin)
+        line = line._replace(mass=line.mass - lost)
+    m = piece._replace(bill=piece.bill[:at] + (line,) + piece.bill[at + 1:])
+    m = m._replace(mass=m.book if m.exact else m.mass and m.mass - lost)
+    need(not m.mass or m.book + sum(not p.mass for p in m.parts) <= m.mass, "MASS_MISMATCH")
+    return m
 
 
 def file_off(c):

@@ -338,6 +338,10 @@ func (b *Book) transform(a provenance.Applied, body *custodyv1.Transform, delta 
 		}
 		rest.add(added, -1)
 	}
+	if body.LineLoss != nil { // the rules apportion it among the metals
+		b.post(a.Index, rest, nil, func(x *Account) *uint64 { return &x.Lost })
+		return
+	}
 	for _, balance := range body.Balances {
 		account := b.account(Substance{balance.Material, balance.Metal})
 		account.Lost += balance.LossMicrograms

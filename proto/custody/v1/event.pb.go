@@ -4735,10 +4735,11 @@ type Transform struct {
 	Balances []*Balance `protobuf:"bytes,4,rep,name=balances,proto3" json:"balances,omitempty"`
 	// Solder, master alloy, glue: origin unknown.
 	Additions     []*BillLine `protobuf:"bytes,5,rep,name=additions,proto3" json:"additions,omitempty"`
-	Removed       []*ItemRef  `protobuf:"bytes,6,rep,name=removed,proto3" json:"removed,omitempty"`       // rework: parts taken out
-	Filings       []*Filing   `protobuf:"bytes,7,rep,name=filings,proto3" json:"filings,omitempty"`       // rework: metal taken off parts
-	Treatments    *Treatments `protobuf:"bytes,8,opt,name=treatments,proto3" json:"treatments,omitempty"` // treat: what is new
-	Country       string      `protobuf:"bytes,9,opt,name=country,proto3" json:"country,omitempty"`       // where it was done
+	Removed       []*ItemRef  `protobuf:"bytes,6,rep,name=removed,proto3" json:"removed,omitempty"`                    // rework: parts taken out
+	Filings       []*Filing   `protobuf:"bytes,7,rep,name=filings,proto3" json:"filings,omitempty"`                    // rework: metal taken off parts
+	Treatments    *Treatments `protobuf:"bytes,8,opt,name=treatments,proto3" json:"treatments,omitempty"`              // treat: what is new
+	Country       string      `protobuf:"bytes,9,opt,name=country,proto3" json:"country,omitempty"`                    // where it was done
+	LineLoss      *LineLoss   `protobuf:"bytes,10,opt,name=line_loss,json=lineLoss,proto3" json:"line_loss,omitempty"` // rework, from rules version 3 on; nothing else is done beside it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4836,6 +4837,66 @@ func (x *Transform) GetCountry() string {
 	return ""
 }
 
+func (x *Transform) GetLineLoss() *LineLoss {
+	if x != nil {
+		return x.LineLoss
+	}
+	return nil
+}
+
+// LineLoss is metal that polishing, sizing or wear took off a line of a piece's bill.
+type LineLoss struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	BillLine      uint32                 `protobuf:"varint,1,opt,name=bill_line,json=billLine,proto3" json:"bill_line,omitempty"` // from 1
+	Micrograms    uint64                 `protobuf:"varint,2,opt,name=micrograms,proto3" json:"micrograms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LineLoss) Reset() {
+	*x = LineLoss{}
+	mi := &file_custody_v1_event_proto_msgTypes[25]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LineLoss) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LineLoss) ProtoMessage() {}
+
+func (x *LineLoss) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_event_proto_msgTypes[25]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LineLoss.ProtoReflect.Descriptor instead.
+func (*LineLoss) Descriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{25}
+}
+
+func (x *LineLoss) GetBillLine() uint32 {
+	if x != nil {
+		return x.BillLine
+	}
+	return 0
+}
+
+func (x *LineLoss) GetMicrograms() uint64 {
+	if x != nil {
+		return x.Micrograms
+	}
+	return 0
+}
+
 // Output is an item that a change of matter makes.
 type Output struct {
 	state             protoimpl.MessageState `protogen:"open.v1"`
@@ -4864,7 +4925,7 @@ type Output struct {
 
 func (x *Output) Reset() {
 	*x = Output{}
-	mi := &file_custody_v1_event_proto_msgTypes[25]
+	mi := &file_custody_v1_event_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4876,7 +4937,7 @@ func (x *Output) String() string {
 func (*Output) ProtoMessage() {}
 
 func (x *Output) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[25]
+	mi := &file_custody_v1_event_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4889,7 +4950,7 @@ func (x *Output) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Output.ProtoReflect.Descriptor instead.
 func (*Output) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{25}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Output) GetMaterial() Material {
@@ -5014,7 +5075,7 @@ type Allocation struct {
 
 func (x *Allocation) Reset() {
 	*x = Allocation{}
-	mi := &file_custody_v1_event_proto_msgTypes[26]
+	mi := &file_custody_v1_event_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5026,7 +5087,7 @@ func (x *Allocation) String() string {
 func (*Allocation) ProtoMessage() {}
 
 func (x *Allocation) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[26]
+	mi := &file_custody_v1_event_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5039,7 +5100,7 @@ func (x *Allocation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Allocation.ProtoReflect.Descriptor instead.
 func (*Allocation) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{26}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Allocation) GetComponent() uint32 {
@@ -5071,7 +5132,7 @@ type Balance struct {
 
 func (x *Balance) Reset() {
 	*x = Balance{}
-	mi := &file_custody_v1_event_proto_msgTypes[27]
+	mi := &file_custody_v1_event_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5083,7 +5144,7 @@ func (x *Balance) String() string {
 func (*Balance) ProtoMessage() {}
 
 func (x *Balance) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[27]
+	mi := &file_custody_v1_event_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5096,7 +5157,7 @@ func (x *Balance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Balance.ProtoReflect.Descriptor instead.
 func (*Balance) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{27}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Balance) GetMaterial() Material {
@@ -5145,7 +5206,7 @@ type Filing struct {
 
 func (x *Filing) Reset() {
 	*x = Filing{}
-	mi := &file_custody_v1_event_proto_msgTypes[28]
+	mi := &file_custody_v1_event_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5157,7 +5218,7 @@ func (x *Filing) String() string {
 func (*Filing) ProtoMessage() {}
 
 func (x *Filing) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[28]
+	mi := &file_custody_v1_event_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5170,7 +5231,7 @@ func (x *Filing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Filing.ProtoReflect.Descriptor instead.
 func (*Filing) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{28}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Filing) GetItem() *ItemRef {
@@ -5200,7 +5261,7 @@ type Reweigh struct {
 
 func (x *Reweigh) Reset() {
 	*x = Reweigh{}
-	mi := &file_custody_v1_event_proto_msgTypes[29]
+	mi := &file_custody_v1_event_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5212,7 +5273,7 @@ func (x *Reweigh) String() string {
 func (*Reweigh) ProtoMessage() {}
 
 func (x *Reweigh) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[29]
+	mi := &file_custody_v1_event_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5225,7 +5286,7 @@ func (x *Reweigh) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reweigh.ProtoReflect.Descriptor instead.
 func (*Reweigh) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{29}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Reweigh) GetItem() *ItemRef {
@@ -5271,7 +5332,7 @@ type Correct struct {
 
 func (x *Correct) Reset() {
 	*x = Correct{}
-	mi := &file_custody_v1_event_proto_msgTypes[30]
+	mi := &file_custody_v1_event_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5283,7 +5344,7 @@ func (x *Correct) String() string {
 func (*Correct) ProtoMessage() {}
 
 func (x *Correct) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[30]
+	mi := &file_custody_v1_event_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5296,7 +5357,7 @@ func (x *Correct) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Correct.ProtoReflect.Descriptor instead.
 func (*Correct) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{30}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Correct) GetItem() *ItemRef {
@@ -5380,7 +5441,7 @@ type OriginCorrection struct {
 
 func (x *OriginCorrection) Reset() {
 	*x = OriginCorrection{}
-	mi := &file_custody_v1_event_proto_msgTypes[31]
+	mi := &file_custody_v1_event_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5392,7 +5453,7 @@ func (x *OriginCorrection) String() string {
 func (*OriginCorrection) ProtoMessage() {}
 
 func (x *OriginCorrection) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[31]
+	mi := &file_custody_v1_event_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5405,7 +5466,7 @@ func (x *OriginCorrection) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OriginCorrection.ProtoReflect.Descriptor instead.
 func (*OriginCorrection) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{31}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *OriginCorrection) GetComponent() uint32 {
@@ -5436,7 +5497,7 @@ type Specify struct {
 
 func (x *Specify) Reset() {
 	*x = Specify{}
-	mi := &file_custody_v1_event_proto_msgTypes[32]
+	mi := &file_custody_v1_event_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5448,7 +5509,7 @@ func (x *Specify) String() string {
 func (*Specify) ProtoMessage() {}
 
 func (x *Specify) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[32]
+	mi := &file_custody_v1_event_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5461,7 +5522,7 @@ func (x *Specify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Specify.ProtoReflect.Descriptor instead.
 func (*Specify) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{32}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Specify) GetItem() *ItemRef {
@@ -5513,7 +5574,7 @@ type LineDetails struct {
 
 func (x *LineDetails) Reset() {
 	*x = LineDetails{}
-	mi := &file_custody_v1_event_proto_msgTypes[33]
+	mi := &file_custody_v1_event_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5525,7 +5586,7 @@ func (x *LineDetails) String() string {
 func (*LineDetails) ProtoMessage() {}
 
 func (x *LineDetails) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[33]
+	mi := &file_custody_v1_event_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5538,7 +5599,7 @@ func (x *LineDetails) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LineDetails.ProtoReflect.Descriptor instead.
 func (*LineDetails) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{33}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *LineDetails) GetLine() uint32 {
@@ -5590,7 +5651,7 @@ type Downgrade struct {
 
 func (x *Downgrade) Reset() {
 	*x = Downgrade{}
-	mi := &file_custody_v1_event_proto_msgTypes[34]
+	mi := &file_custody_v1_event_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5602,7 +5663,7 @@ func (x *Downgrade) String() string {
 func (*Downgrade) ProtoMessage() {}
 
 func (x *Downgrade) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[34]
+	mi := &file_custody_v1_event_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5615,7 +5676,7 @@ func (x *Downgrade) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Downgrade.ProtoReflect.Descriptor instead.
 func (*Downgrade) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{34}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Downgrade) GetItem() *ItemRef {
@@ -5665,7 +5726,7 @@ type Repair struct {
 
 func (x *Repair) Reset() {
 	*x = Repair{}
-	mi := &file_custody_v1_event_proto_msgTypes[35]
+	mi := &file_custody_v1_event_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5677,7 +5738,7 @@ func (x *Repair) String() string {
 func (*Repair) ProtoMessage() {}
 
 func (x *Repair) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[35]
+	mi := &file_custody_v1_event_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5690,7 +5751,7 @@ func (x *Repair) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Repair.ProtoReflect.Descriptor instead.
 func (*Repair) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{35}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Repair) GetItem() *ItemRef {
@@ -5725,7 +5786,7 @@ type Offer struct {
 
 func (x *Offer) Reset() {
 	*x = Offer{}
-	mi := &file_custody_v1_event_proto_msgTypes[36]
+	mi := &file_custody_v1_event_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5737,7 +5798,7 @@ func (x *Offer) String() string {
 func (*Offer) ProtoMessage() {}
 
 func (x *Offer) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[36]
+	mi := &file_custody_v1_event_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5750,7 +5811,7 @@ func (x *Offer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Offer.ProtoReflect.Descriptor instead.
 func (*Offer) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{36}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Offer) GetItem() *ItemRef {
@@ -5832,7 +5893,7 @@ type Accept struct {
 
 func (x *Accept) Reset() {
 	*x = Accept{}
-	mi := &file_custody_v1_event_proto_msgTypes[37]
+	mi := &file_custody_v1_event_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5844,7 +5905,7 @@ func (x *Accept) String() string {
 func (*Accept) ProtoMessage() {}
 
 func (x *Accept) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[37]
+	mi := &file_custody_v1_event_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5857,7 +5918,7 @@ func (x *Accept) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Accept.ProtoReflect.Descriptor instead.
 func (*Accept) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{37}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Accept) GetItem() *ItemRef {
@@ -5900,7 +5961,7 @@ type Decline struct {
 
 func (x *Decline) Reset() {
 	*x = Decline{}
-	mi := &file_custody_v1_event_proto_msgTypes[38]
+	mi := &file_custody_v1_event_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5912,7 +5973,7 @@ func (x *Decline) String() string {
 func (*Decline) ProtoMessage() {}
 
 func (x *Decline) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[38]
+	mi := &file_custody_v1_event_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5925,7 +5986,7 @@ func (x *Decline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Decline.ProtoReflect.Descriptor instead.
 func (*Decline) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{38}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Decline) GetItem() *ItemRef {
@@ -5961,7 +6022,7 @@ type Withdraw struct {
 
 func (x *Withdraw) Reset() {
 	*x = Withdraw{}
-	mi := &file_custody_v1_event_proto_msgTypes[39]
+	mi := &file_custody_v1_event_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5973,7 +6034,7 @@ func (x *Withdraw) String() string {
 func (*Withdraw) ProtoMessage() {}
 
 func (x *Withdraw) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[39]
+	mi := &file_custody_v1_event_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5986,7 +6047,7 @@ func (x *Withdraw) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Withdraw.ProtoReflect.Descriptor instead.
 func (*Withdraw) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{39}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Withdraw) GetItem() *ItemRef {
@@ -6016,7 +6077,7 @@ type Release struct {
 
 func (x *Release) Reset() {
 	*x = Release{}
-	mi := &file_custody_v1_event_proto_msgTypes[40]
+	mi := &file_custody_v1_event_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6028,7 +6089,7 @@ func (x *Release) String() string {
 func (*Release) ProtoMessage() {}
 
 func (x *Release) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[40]
+	mi := &file_custody_v1_event_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6041,7 +6102,7 @@ func (x *Release) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Release.ProtoReflect.Descriptor instead.
 func (*Release) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{40}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Release) GetItem() *ItemRef {
@@ -6078,7 +6139,7 @@ type Reenter struct {
 
 func (x *Reenter) Reset() {
 	*x = Reenter{}
-	mi := &file_custody_v1_event_proto_msgTypes[41]
+	mi := &file_custody_v1_event_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6090,7 +6151,7 @@ func (x *Reenter) String() string {
 func (*Reenter) ProtoMessage() {}
 
 func (x *Reenter) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[41]
+	mi := &file_custody_v1_event_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6103,7 +6164,7 @@ func (x *Reenter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reenter.ProtoReflect.Descriptor instead.
 func (*Reenter) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{41}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Reenter) GetItem() *ItemRef {
@@ -6147,7 +6208,7 @@ type Reclaim struct {
 
 func (x *Reclaim) Reset() {
 	*x = Reclaim{}
-	mi := &file_custody_v1_event_proto_msgTypes[42]
+	mi := &file_custody_v1_event_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6159,7 +6220,7 @@ func (x *Reclaim) String() string {
 func (*Reclaim) ProtoMessage() {}
 
 func (x *Reclaim) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[42]
+	mi := &file_custody_v1_event_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6172,7 +6233,7 @@ func (x *Reclaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reclaim.ProtoReflect.Descriptor instead.
 func (*Reclaim) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{42}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Reclaim) GetItem() *ItemRef {
@@ -6209,7 +6270,7 @@ type Share struct {
 
 func (x *Share) Reset() {
 	*x = Share{}
-	mi := &file_custody_v1_event_proto_msgTypes[43]
+	mi := &file_custody_v1_event_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6221,7 +6282,7 @@ func (x *Share) String() string {
 func (*Share) ProtoMessage() {}
 
 func (x *Share) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[43]
+	mi := &file_custody_v1_event_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6234,7 +6295,7 @@ func (x *Share) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Share.ProtoReflect.Descriptor instead.
 func (*Share) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{43}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Share) GetItem() *ItemRef {
@@ -6268,7 +6329,7 @@ type TitlePart struct {
 
 func (x *TitlePart) Reset() {
 	*x = TitlePart{}
-	mi := &file_custody_v1_event_proto_msgTypes[44]
+	mi := &file_custody_v1_event_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6280,7 +6341,7 @@ func (x *TitlePart) String() string {
 func (*TitlePart) ProtoMessage() {}
 
 func (x *TitlePart) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[44]
+	mi := &file_custody_v1_event_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6293,7 +6354,7 @@ func (x *TitlePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TitlePart.ProtoReflect.Descriptor instead.
 func (*TitlePart) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{44}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *TitlePart) GetParty() []byte {
@@ -6324,7 +6385,7 @@ type BorderCross struct {
 
 func (x *BorderCross) Reset() {
 	*x = BorderCross{}
-	mi := &file_custody_v1_event_proto_msgTypes[45]
+	mi := &file_custody_v1_event_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6336,7 +6397,7 @@ func (x *BorderCross) String() string {
 func (*BorderCross) ProtoMessage() {}
 
 func (x *BorderCross) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[45]
+	mi := &file_custody_v1_event_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6349,7 +6410,7 @@ func (x *BorderCross) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BorderCross.ProtoReflect.Descriptor instead.
 func (*BorderCross) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{45}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *BorderCross) GetItem() *ItemRef {
@@ -6421,7 +6482,7 @@ type Attest struct {
 
 func (x *Attest) Reset() {
 	*x = Attest{}
-	mi := &file_custody_v1_event_proto_msgTypes[46]
+	mi := &file_custody_v1_event_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6433,7 +6494,7 @@ func (x *Attest) String() string {
 func (*Attest) ProtoMessage() {}
 
 func (x *Attest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[46]
+	mi := &file_custody_v1_event_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6446,7 +6507,7 @@ func (x *Attest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Attest.ProtoReflect.Descriptor instead.
 func (*Attest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{46}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Attest) GetItem() []byte {
@@ -6614,7 +6675,7 @@ type ClaimMade struct {
 
 func (x *ClaimMade) Reset() {
 	*x = ClaimMade{}
-	mi := &file_custody_v1_event_proto_msgTypes[47]
+	mi := &file_custody_v1_event_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6626,7 +6687,7 @@ func (x *ClaimMade) String() string {
 func (*ClaimMade) ProtoMessage() {}
 
 func (x *ClaimMade) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[47]
+	mi := &file_custody_v1_event_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6639,7 +6700,7 @@ func (x *ClaimMade) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimMade.ProtoReflect.Descriptor instead.
 func (*ClaimMade) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{47}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *ClaimMade) GetClaim() Claim {
@@ -6669,7 +6730,7 @@ type AttestWithdraw struct {
 
 func (x *AttestWithdraw) Reset() {
 	*x = AttestWithdraw{}
-	mi := &file_custody_v1_event_proto_msgTypes[48]
+	mi := &file_custody_v1_event_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6681,7 +6742,7 @@ func (x *AttestWithdraw) String() string {
 func (*AttestWithdraw) ProtoMessage() {}
 
 func (x *AttestWithdraw) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[48]
+	mi := &file_custody_v1_event_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6694,7 +6755,7 @@ func (x *AttestWithdraw) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttestWithdraw.ProtoReflect.Descriptor instead.
 func (*AttestWithdraw) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{48}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *AttestWithdraw) GetItem() []byte {
@@ -6737,7 +6798,7 @@ type AttestReview struct {
 
 func (x *AttestReview) Reset() {
 	*x = AttestReview{}
-	mi := &file_custody_v1_event_proto_msgTypes[49]
+	mi := &file_custody_v1_event_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6749,7 +6810,7 @@ func (x *AttestReview) String() string {
 func (*AttestReview) ProtoMessage() {}
 
 func (x *AttestReview) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[49]
+	mi := &file_custody_v1_event_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6762,7 +6823,7 @@ func (x *AttestReview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttestReview.ProtoReflect.Descriptor instead.
 func (*AttestReview) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{49}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *AttestReview) GetItem() []byte {
@@ -6799,7 +6860,7 @@ type Dispute struct {
 
 func (x *Dispute) Reset() {
 	*x = Dispute{}
-	mi := &file_custody_v1_event_proto_msgTypes[50]
+	mi := &file_custody_v1_event_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6811,7 +6872,7 @@ func (x *Dispute) String() string {
 func (*Dispute) ProtoMessage() {}
 
 func (x *Dispute) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[50]
+	mi := &file_custody_v1_event_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6824,7 +6885,7 @@ func (x *Dispute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispute.ProtoReflect.Descriptor instead.
 func (*Dispute) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{50}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Dispute) GetItem() []byte {
@@ -6869,7 +6930,7 @@ type Ruling struct {
 
 func (x *Ruling) Reset() {
 	*x = Ruling{}
-	mi := &file_custody_v1_event_proto_msgTypes[51]
+	mi := &file_custody_v1_event_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6881,7 +6942,7 @@ func (x *Ruling) String() string {
 func (*Ruling) ProtoMessage() {}
 
 func (x *Ruling) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[51]
+	mi := &file_custody_v1_event_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6894,7 +6955,7 @@ func (x *Ruling) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ruling.ProtoReflect.Descriptor instead.
 func (*Ruling) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{51}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Ruling) GetItem() []byte {
@@ -6945,7 +7006,7 @@ type Hold struct {
 
 func (x *Hold) Reset() {
 	*x = Hold{}
-	mi := &file_custody_v1_event_proto_msgTypes[52]
+	mi := &file_custody_v1_event_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6957,7 +7018,7 @@ func (x *Hold) String() string {
 func (*Hold) ProtoMessage() {}
 
 func (x *Hold) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[52]
+	mi := &file_custody_v1_event_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6970,7 +7031,7 @@ func (x *Hold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hold.ProtoReflect.Descriptor instead.
 func (*Hold) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{52}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Hold) GetItem() []byte {
@@ -7013,7 +7074,7 @@ type HoldRelease struct {
 
 func (x *HoldRelease) Reset() {
 	*x = HoldRelease{}
-	mi := &file_custody_v1_event_proto_msgTypes[53]
+	mi := &file_custody_v1_event_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7025,7 +7086,7 @@ func (x *HoldRelease) String() string {
 func (*HoldRelease) ProtoMessage() {}
 
 func (x *HoldRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[53]
+	mi := &file_custody_v1_event_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7038,7 +7099,7 @@ func (x *HoldRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldRelease.ProtoReflect.Descriptor instead.
 func (*HoldRelease) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{53}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *HoldRelease) GetItem() []byte {
@@ -7073,7 +7134,7 @@ type Incident struct {
 
 func (x *Incident) Reset() {
 	*x = Incident{}
-	mi := &file_custody_v1_event_proto_msgTypes[54]
+	mi := &file_custody_v1_event_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7085,7 +7146,7 @@ func (x *Incident) String() string {
 func (*Incident) ProtoMessage() {}
 
 func (x *Incident) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[54]
+	mi := &file_custody_v1_event_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7098,7 +7159,7 @@ func (x *Incident) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Incident.ProtoReflect.Descriptor instead.
 func (*Incident) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{54}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Incident) GetItem() *ItemRef {
@@ -7129,7 +7190,7 @@ type Accredit struct {
 
 func (x *Accredit) Reset() {
 	*x = Accredit{}
-	mi := &file_custody_v1_event_proto_msgTypes[55]
+	mi := &file_custody_v1_event_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7141,7 +7202,7 @@ func (x *Accredit) String() string {
 func (*Accredit) ProtoMessage() {}
 
 func (x *Accredit) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[55]
+	mi := &file_custody_v1_event_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7154,7 +7215,7 @@ func (x *Accredit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Accredit.ProtoReflect.Descriptor instead.
 func (*Accredit) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{55}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Accredit) GetParty() []byte {
@@ -7195,7 +7256,7 @@ type AccreditedKind struct {
 
 func (x *AccreditedKind) Reset() {
 	*x = AccreditedKind{}
-	mi := &file_custody_v1_event_proto_msgTypes[56]
+	mi := &file_custody_v1_event_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7207,7 +7268,7 @@ func (x *AccreditedKind) String() string {
 func (*AccreditedKind) ProtoMessage() {}
 
 func (x *AccreditedKind) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[56]
+	mi := &file_custody_v1_event_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7220,7 +7281,7 @@ func (x *AccreditedKind) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccreditedKind.ProtoReflect.Descriptor instead.
 func (*AccreditedKind) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{56}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *AccreditedKind) GetKind() DocumentKind {
@@ -7241,7 +7302,7 @@ type AccreditRevoke struct {
 
 func (x *AccreditRevoke) Reset() {
 	*x = AccreditRevoke{}
-	mi := &file_custody_v1_event_proto_msgTypes[57]
+	mi := &file_custody_v1_event_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7253,7 +7314,7 @@ func (x *AccreditRevoke) String() string {
 func (*AccreditRevoke) ProtoMessage() {}
 
 func (x *AccreditRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[57]
+	mi := &file_custody_v1_event_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7266,7 +7327,7 @@ func (x *AccreditRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccreditRevoke.ProtoReflect.Descriptor instead.
 func (*AccreditRevoke) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{57}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *AccreditRevoke) GetParty() []byte {
@@ -7298,7 +7359,7 @@ type Recall struct {
 
 func (x *Recall) Reset() {
 	*x = Recall{}
-	mi := &file_custody_v1_event_proto_msgTypes[58]
+	mi := &file_custody_v1_event_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7310,7 +7371,7 @@ func (x *Recall) String() string {
 func (*Recall) ProtoMessage() {}
 
 func (x *Recall) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[58]
+	mi := &file_custody_v1_event_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7323,7 +7384,7 @@ func (x *Recall) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Recall.ProtoReflect.Descriptor instead.
 func (*Recall) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{58}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Recall) GetItem() []byte {
@@ -7373,7 +7434,7 @@ type Dismiss struct {
 
 func (x *Dismiss) Reset() {
 	*x = Dismiss{}
-	mi := &file_custody_v1_event_proto_msgTypes[59]
+	mi := &file_custody_v1_event_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7385,7 +7446,7 @@ func (x *Dismiss) String() string {
 func (*Dismiss) ProtoMessage() {}
 
 func (x *Dismiss) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[59]
+	mi := &file_custody_v1_event_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7398,7 +7459,7 @@ func (x *Dismiss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dismiss.ProtoReflect.Descriptor instead.
 func (*Dismiss) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{59}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Dismiss) GetEvent() []byte {
@@ -7639,7 +7700,7 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\x04prev\x18\x02 \x01(\fR\x04prev\"c\n" +
 	"\bItemVoid\x12'\n" +
 	"\x04item\x18\x01 \x01(\v2\x13.custody.v1.ItemRefR\x04item\x12.\n" +
-	"\x06reason\x18\x02 \x01(\x0e2\x16.custody.v1.VoidReasonR\x06reason\"\xa9\x03\n" +
+	"\x06reason\x18\x02 \x01(\x0e2\x16.custody.v1.VoidReasonR\x06reason\"\xdc\x03\n" +
 	"\tTransform\x12-\n" +
 	"\aprocess\x18\x01 \x01(\x0e2\x13.custody.v1.ProcessR\aprocess\x12+\n" +
 	"\x06inputs\x18\x02 \x03(\v2\x13.custody.v1.ItemRefR\x06inputs\x12,\n" +
@@ -7651,7 +7712,14 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\n" +
 	"treatments\x18\b \x01(\v2\x16.custody.v1.TreatmentsR\n" +
 	"treatments\x12\x18\n" +
-	"\acountry\x18\t \x01(\tR\acountry\"\xb6\x05\n" +
+	"\acountry\x18\t \x01(\tR\acountry\x121\n" +
+	"\tline_loss\x18\n" +
+	" \x01(\v2\x14.custody.v1.LineLossR\blineLoss\"G\n" +
+	"\bLineLoss\x12\x1b\n" +
+	"\tbill_line\x18\x01 \x01(\rR\bbillLine\x12\x1e\n" +
+	"\n" +
+	"micrograms\x18\x02 \x01(\x04R\n" +
+	"micrograms\"\xb6\x05\n" +
 	"\x06Output\x120\n" +
 	"\bmaterial\x18\x01 \x01(\x0e2\x14.custody.v1.MaterialR\bmaterial\x12$\n" +
 	"\x04form\x18\x02 \x01(\x0e2\x10.custody.v1.FormR\x04form\x12*\n" +
@@ -8164,7 +8232,7 @@ func file_custody_v1_event_proto_rawDescGZIP() []byte {
 }
 
 var file_custody_v1_event_proto_enumTypes = make([]protoimpl.EnumInfo, 36)
-var file_custody_v1_event_proto_msgTypes = make([]protoimpl.MessageInfo, 60)
+var file_custody_v1_event_proto_msgTypes = make([]protoimpl.MessageInfo, 61)
 var file_custody_v1_event_proto_goTypes = []any{
 	(PrivateField)(0),         // 0: custody.v1.PrivateField
 	(Role)(0),                 // 1: custody.v1.Role
@@ -8227,48 +8295,49 @@ var file_custody_v1_event_proto_goTypes = []any{
 	(*ItemRef)(nil),           // 58: custody.v1.ItemRef
 	(*ItemVoid)(nil),          // 59: custody.v1.ItemVoid
 	(*Transform)(nil),         // 60: custody.v1.Transform
-	(*Output)(nil),            // 61: custody.v1.Output
-	(*Allocation)(nil),        // 62: custody.v1.Allocation
-	(*Balance)(nil),           // 63: custody.v1.Balance
-	(*Filing)(nil),            // 64: custody.v1.Filing
-	(*Reweigh)(nil),           // 65: custody.v1.Reweigh
-	(*Correct)(nil),           // 66: custody.v1.Correct
-	(*OriginCorrection)(nil),  // 67: custody.v1.OriginCorrection
-	(*Specify)(nil),           // 68: custody.v1.Specify
-	(*LineDetails)(nil),       // 69: custody.v1.LineDetails
-	(*Downgrade)(nil),         // 70: custody.v1.Downgrade
-	(*Repair)(nil),            // 71: custody.v1.Repair
-	(*Offer)(nil),             // 72: custody.v1.Offer
-	(*Accept)(nil),            // 73: custody.v1.Accept
-	(*Decline)(nil),           // 74: custody.v1.Decline
-	(*Withdraw)(nil),          // 75: custody.v1.Withdraw
-	(*Release)(nil),           // 76: custody.v1.Release
-	(*Reenter)(nil),           // 77: custody.v1.Reenter
-	(*Reclaim)(nil),           // 78: custody.v1.Reclaim
-	(*Share)(nil),             // 79: custody.v1.Share
-	(*TitlePart)(nil),         // 80: custody.v1.TitlePart
-	(*BorderCross)(nil),       // 81: custody.v1.BorderCross
-	(*Attest)(nil),            // 82: custody.v1.Attest
-	(*ClaimMade)(nil),         // 83: custody.v1.ClaimMade
-	(*AttestWithdraw)(nil),    // 84: custody.v1.AttestWithdraw
-	(*AttestReview)(nil),      // 85: custody.v1.AttestReview
-	(*Dispute)(nil),           // 86: custody.v1.Dispute
-	(*Ruling)(nil),            // 87: custody.v1.Ruling
-	(*Hold)(nil),              // 88: custody.v1.Hold
-	(*HoldRelease)(nil),       // 89: custody.v1.HoldRelease
-	(*Incident)(nil),          // 90: custody.v1.Incident
-	(*Accredit)(nil),          // 91: custody.v1.Accredit
-	(*AccreditedKind)(nil),    // 92: custody.v1.AccreditedKind
-	(*AccreditRevoke)(nil),    // 93: custody.v1.AccreditRevoke
-	(*Recall)(nil),            // 94: custody.v1.Recall
-	(*Dismiss)(nil),           // 95: custody.v1.Dismiss
-	(*MembersPropose)(nil),    // 96: custody.v1.MembersPropose
-	(*ProposalWithdraw)(nil),  // 97: custody.v1.ProposalWithdraw
-	(*NodeEndpoint)(nil),      // 98: custody.v1.NodeEndpoint
-	(*GovernanceKeys)(nil),    // 99: custody.v1.GovernanceKeys
-	(*Vote)(nil),              // 100: custody.v1.Vote
-	(*PartyRecover)(nil),      // 101: custody.v1.PartyRecover
-	(*PartyObject)(nil),       // 102: custody.v1.PartyObject
+	(*LineLoss)(nil),          // 61: custody.v1.LineLoss
+	(*Output)(nil),            // 62: custody.v1.Output
+	(*Allocation)(nil),        // 63: custody.v1.Allocation
+	(*Balance)(nil),           // 64: custody.v1.Balance
+	(*Filing)(nil),            // 65: custody.v1.Filing
+	(*Reweigh)(nil),           // 66: custody.v1.Reweigh
+	(*Correct)(nil),           // 67: custody.v1.Correct
+	(*OriginCorrection)(nil),  // 68: custody.v1.OriginCorrection
+	(*Specify)(nil),           // 69: custody.v1.Specify
+	(*LineDetails)(nil),       // 70: custody.v1.LineDetails
+	(*Downgrade)(nil),         // 71: custody.v1.Downgrade
+	(*Repair)(nil),            // 72: custody.v1.Repair
+	(*Offer)(nil),             // 73: custody.v1.Offer
+	(*Accept)(nil),            // 74: custody.v1.Accept
+	(*Decline)(nil),           // 75: custody.v1.Decline
+	(*Withdraw)(nil),          // 76: custody.v1.Withdraw
+	(*Release)(nil),           // 77: custody.v1.Release
+	(*Reenter)(nil),           // 78: custody.v1.Reenter
+	(*Reclaim)(nil),           // 79: custody.v1.Reclaim
+	(*Share)(nil),             // 80: custody.v1.Share
+	(*TitlePart)(nil),         // 81: custody.v1.TitlePart
+	(*BorderCross)(nil),       // 82: custody.v1.BorderCross
+	(*Attest)(nil),            // 83: custody.v1.Attest
+	(*ClaimMade)(nil),         // 84: custody.v1.ClaimMade
+	(*AttestWithdraw)(nil),    // 85: custody.v1.AttestWithdraw
+	(*AttestReview)(nil),      // 86: custody.v1.AttestReview
+	(*Dispute)(nil),           // 87: custody.v1.Dispute
+	(*Ruling)(nil),            // 88: custody.v1.Ruling
+	(*Hold)(nil),              // 89: custody.v1.Hold
+	(*HoldRelease)(nil),       // 90: custody.v1.HoldRelease
+	(*Incident)(nil),          // 91: custody.v1.Incident
+	(*Accredit)(nil),          // 92: custody.v1.Accredit
+	(*AccreditedKind)(nil),    // 93: custody.v1.AccreditedKind
+	(*AccreditRevoke)(nil),    // 94: custody.v1.AccreditRevoke
+	(*Recall)(nil),            // 95: custody.v1.Recall
+	(*Dismiss)(nil),           // 96: custody.v1.Dismiss
+	(*MembersPropose)(nil),    // 97: custody.v1.MembersPropose
+	(*ProposalWithdraw)(nil),  // 98: custody.v1.ProposalWithdraw
+	(*NodeEndpoint)(nil),      // 99: custody.v1.NodeEndpoint
+	(*GovernanceKeys)(nil),    // 100: custody.v1.GovernanceKeys
+	(*Vote)(nil),              // 101: custody.v1.Vote
+	(*PartyRecover)(nil),      // 102: custody.v1.PartyRecover
+	(*PartyObject)(nil),       // 103: custody.v1.PartyObject
 }
 var file_custody_v1_event_proto_depIdxs = []int32{
 	38,  // 0: custody.v1.Event.group:type_name -> custody.v1.Group
@@ -8280,42 +8349,42 @@ var file_custody_v1_event_proto_depIdxs = []int32{
 	45,  // 6: custody.v1.Event.key_revoke:type_name -> custody.v1.KeyRevoke
 	46,  // 7: custody.v1.Event.policy_propose:type_name -> custody.v1.PolicyPropose
 	48,  // 8: custody.v1.Event.policy_approve:type_name -> custody.v1.PolicyApprove
-	96,  // 9: custody.v1.Event.members_propose:type_name -> custody.v1.MembersPropose
-	97,  // 10: custody.v1.Event.proposal_withdraw:type_name -> custody.v1.ProposalWithdraw
-	98,  // 11: custody.v1.Event.node_endpoint:type_name -> custody.v1.NodeEndpoint
-	99,  // 12: custody.v1.Event.governance_keys:type_name -> custody.v1.GovernanceKeys
-	100, // 13: custody.v1.Event.vote:type_name -> custody.v1.Vote
-	101, // 14: custody.v1.Event.party_recover:type_name -> custody.v1.PartyRecover
-	102, // 15: custody.v1.Event.party_object:type_name -> custody.v1.PartyObject
+	97,  // 9: custody.v1.Event.members_propose:type_name -> custody.v1.MembersPropose
+	98,  // 10: custody.v1.Event.proposal_withdraw:type_name -> custody.v1.ProposalWithdraw
+	99,  // 11: custody.v1.Event.node_endpoint:type_name -> custody.v1.NodeEndpoint
+	100, // 12: custody.v1.Event.governance_keys:type_name -> custody.v1.GovernanceKeys
+	101, // 13: custody.v1.Event.vote:type_name -> custody.v1.Vote
+	102, // 14: custody.v1.Event.party_recover:type_name -> custody.v1.PartyRecover
+	103, // 15: custody.v1.Event.party_object:type_name -> custody.v1.PartyObject
 	56,  // 16: custody.v1.Event.item_register:type_name -> custody.v1.ItemRegister
 	59,  // 17: custody.v1.Event.item_void:type_name -> custody.v1.ItemVoid
 	60,  // 18: custody.v1.Event.transform:type_name -> custody.v1.Transform
-	65,  // 19: custody.v1.Event.reweigh:type_name -> custody.v1.Reweigh
-	66,  // 20: custody.v1.Event.correct:type_name -> custody.v1.Correct
-	72,  // 21: custody.v1.Event.offer:type_name -> custody.v1.Offer
-	73,  // 22: custody.v1.Event.accept:type_name -> custody.v1.Accept
-	74,  // 23: custody.v1.Event.decline:type_name -> custody.v1.Decline
-	75,  // 24: custody.v1.Event.withdraw:type_name -> custody.v1.Withdraw
-	76,  // 25: custody.v1.Event.release:type_name -> custody.v1.Release
-	77,  // 26: custody.v1.Event.reenter:type_name -> custody.v1.Reenter
-	78,  // 27: custody.v1.Event.reclaim:type_name -> custody.v1.Reclaim
-	79,  // 28: custody.v1.Event.share:type_name -> custody.v1.Share
-	81,  // 29: custody.v1.Event.border_cross:type_name -> custody.v1.BorderCross
-	68,  // 30: custody.v1.Event.specify:type_name -> custody.v1.Specify
-	70,  // 31: custody.v1.Event.downgrade:type_name -> custody.v1.Downgrade
-	71,  // 32: custody.v1.Event.repair:type_name -> custody.v1.Repair
-	82,  // 33: custody.v1.Event.attest:type_name -> custody.v1.Attest
-	84,  // 34: custody.v1.Event.attest_withdraw:type_name -> custody.v1.AttestWithdraw
-	86,  // 35: custody.v1.Event.dispute:type_name -> custody.v1.Dispute
-	87,  // 36: custody.v1.Event.ruling:type_name -> custody.v1.Ruling
-	88,  // 37: custody.v1.Event.hold:type_name -> custody.v1.Hold
-	89,  // 38: custody.v1.Event.hold_release:type_name -> custody.v1.HoldRelease
-	90,  // 39: custody.v1.Event.incident:type_name -> custody.v1.Incident
-	85,  // 40: custody.v1.Event.attest_review:type_name -> custody.v1.AttestReview
-	91,  // 41: custody.v1.Event.accredit:type_name -> custody.v1.Accredit
-	93,  // 42: custody.v1.Event.accredit_revoke:type_name -> custody.v1.AccreditRevoke
-	94,  // 43: custody.v1.Event.recall:type_name -> custody.v1.Recall
-	95,  // 44: custody.v1.Event.dismiss:type_name -> custody.v1.Dismiss
+	66,  // 19: custody.v1.Event.reweigh:type_name -> custody.v1.Reweigh
+	67,  // 20: custody.v1.Event.correct:type_name -> custody.v1.Correct
+	73,  // 21: custody.v1.Event.offer:type_name -> custody.v1.Offer
+	74,  // 22: custody.v1.Event.accept:type_name -> custody.v1.Accept
+	75,  // 23: custody.v1.Event.decline:type_name -> custody.v1.Decline
+	76,  // 24: custody.v1.Event.withdraw:type_name -> custody.v1.Withdraw
+	77,  // 25: custody.v1.Event.release:type_name -> custody.v1.Release
+	78,  // 26: custody.v1.Event.reenter:type_name -> custody.v1.Reenter
+	79,  // 27: custody.v1.Event.reclaim:type_name -> custody.v1.Reclaim
+	80,  // 28: custody.v1.Event.share:type_name -> custody.v1.Share
+	82,  // 29: custody.v1.Event.border_cross:type_name -> custody.v1.BorderCross
+	69,  // 30: custody.v1.Event.specify:type_name -> custody.v1.Specify
+	71,  // 31: custody.v1.Event.downgrade:type_name -> custody.v1.Downgrade
+	72,  // 32: custody.v1.Event.repair:type_name -> custody.v1.Repair
+	83,  // 33: custody.v1.Event.attest:type_name -> custody.v1.Attest
+	85,  // 34: custody.v1.Event.attest_withdraw:type_name -> custody.v1.AttestWithdraw
+	87,  // 35: custody.v1.Event.dispute:type_name -> custody.v1.Dispute
+	88,  // 36: custody.v1.Event.ruling:type_name -> custody.v1.Ruling
+	89,  // 37: custody.v1.Event.hold:type_name -> custody.v1.Hold
+	90,  // 38: custody.v1.Event.hold_release:type_name -> custody.v1.HoldRelease
+	91,  // 39: custody.v1.Event.incident:type_name -> custody.v1.Incident
+	86,  // 40: custody.v1.Event.attest_review:type_name -> custody.v1.AttestReview
+	92,  // 41: custody.v1.Event.accredit:type_name -> custody.v1.Accredit
+	94,  // 42: custody.v1.Event.accredit_revoke:type_name -> custody.v1.AccreditRevoke
+	95,  // 43: custody.v1.Event.recall:type_name -> custody.v1.Recall
+	96,  // 44: custody.v1.Event.dismiss:type_name -> custody.v1.Dismiss
 	0,   // 45: custody.v1.Commitment.field:type_name -> custody.v1.PrivateField
 	0,   // 46: custody.v1.Opening.field:type_name -> custody.v1.PrivateField
 	1,   // 47: custody.v1.PartyAdmit.role:type_name -> custody.v1.Role
@@ -8360,85 +8429,86 @@ var file_custody_v1_event_proto_depIdxs = []int32{
 	20,  // 86: custody.v1.ItemVoid.reason:type_name -> custody.v1.VoidReason
 	21,  // 87: custody.v1.Transform.process:type_name -> custody.v1.Process
 	58,  // 88: custody.v1.Transform.inputs:type_name -> custody.v1.ItemRef
-	61,  // 89: custody.v1.Transform.outputs:type_name -> custody.v1.Output
-	63,  // 90: custody.v1.Transform.balances:type_name -> custody.v1.Balance
+	62,  // 89: custody.v1.Transform.outputs:type_name -> custody.v1.Output
+	64,  // 90: custody.v1.Transform.balances:type_name -> custody.v1.Balance
 	57,  // 91: custody.v1.Transform.additions:type_name -> custody.v1.BillLine
 	58,  // 92: custody.v1.Transform.removed:type_name -> custody.v1.ItemRef
-	64,  // 93: custody.v1.Transform.filings:type_name -> custody.v1.Filing
+	65,  // 93: custody.v1.Transform.filings:type_name -> custody.v1.Filing
 	50,  // 94: custody.v1.Transform.treatments:type_name -> custody.v1.Treatments
-	4,   // 95: custody.v1.Output.material:type_name -> custody.v1.Material
-	5,   // 96: custody.v1.Output.form:type_name -> custody.v1.Form
-	6,   // 97: custody.v1.Output.nature:type_name -> custody.v1.Nature
-	51,  // 98: custody.v1.Output.mass:type_name -> custody.v1.Mass
-	11,  // 99: custody.v1.Output.count_basis:type_name -> custody.v1.CountBasis
-	54,  // 100: custody.v1.Output.description:type_name -> custody.v1.Description
-	49,  // 101: custody.v1.Output.composition:type_name -> custody.v1.Constituent
-	7,   // 102: custody.v1.Output.stage:type_name -> custody.v1.Stage
-	62,  // 103: custody.v1.Output.allocation:type_name -> custody.v1.Allocation
-	55,  // 104: custody.v1.Output.outside_ids:type_name -> custody.v1.OutsideId
-	4,   // 105: custody.v1.Balance.material:type_name -> custody.v1.Material
-	9,   // 106: custody.v1.Balance.metal:type_name -> custody.v1.Metal
-	58,  // 107: custody.v1.Filing.item:type_name -> custody.v1.ItemRef
-	58,  // 108: custody.v1.Reweigh.item:type_name -> custody.v1.ItemRef
-	51,  // 109: custody.v1.Reweigh.mass:type_name -> custody.v1.Mass
-	58,  // 110: custody.v1.Correct.item:type_name -> custody.v1.ItemRef
-	22,  // 111: custody.v1.Correct.reason:type_name -> custody.v1.CorrectReason
-	54,  // 112: custody.v1.Correct.description:type_name -> custody.v1.Description
-	55,  // 113: custody.v1.Correct.outside_ids:type_name -> custody.v1.OutsideId
-	67,  // 114: custody.v1.Correct.origin:type_name -> custody.v1.OriginCorrection
-	58,  // 115: custody.v1.Specify.item:type_name -> custody.v1.ItemRef
-	51,  // 116: custody.v1.Specify.mass:type_name -> custody.v1.Mass
-	69,  // 117: custody.v1.Specify.lines:type_name -> custody.v1.LineDetails
-	57,  // 118: custody.v1.Specify.added:type_name -> custody.v1.BillLine
-	51,  // 119: custody.v1.LineDetails.mass:type_name -> custody.v1.Mass
-	6,   // 120: custody.v1.LineDetails.nature:type_name -> custody.v1.Nature
-	58,  // 121: custody.v1.Downgrade.item:type_name -> custody.v1.ItemRef
-	58,  // 122: custody.v1.Downgrade.part:type_name -> custody.v1.ItemRef
-	6,   // 123: custody.v1.Downgrade.nature:type_name -> custody.v1.Nature
-	50,  // 124: custody.v1.Downgrade.treatments:type_name -> custody.v1.Treatments
-	58,  // 125: custody.v1.Repair.item:type_name -> custody.v1.ItemRef
-	58,  // 126: custody.v1.Offer.item:type_name -> custody.v1.ItemRef
-	23,  // 127: custody.v1.Offer.mode:type_name -> custody.v1.Mode
-	52,  // 128: custody.v1.Offer.part:type_name -> custody.v1.Portion
-	58,  // 129: custody.v1.Accept.item:type_name -> custody.v1.ItemRef
-	52,  // 130: custody.v1.Accept.received:type_name -> custody.v1.Portion
-	58,  // 131: custody.v1.Decline.item:type_name -> custody.v1.ItemRef
-	24,  // 132: custody.v1.Decline.reason:type_name -> custody.v1.DeclineReason
-	58,  // 133: custody.v1.Withdraw.item:type_name -> custody.v1.ItemRef
-	58,  // 134: custody.v1.Release.item:type_name -> custody.v1.ItemRef
-	25,  // 135: custody.v1.Release.reason:type_name -> custody.v1.OutsideReason
-	58,  // 136: custody.v1.Reenter.item:type_name -> custody.v1.ItemRef
-	26,  // 137: custody.v1.Reenter.identity:type_name -> custody.v1.Identity
-	51,  // 138: custody.v1.Reenter.mass:type_name -> custody.v1.Mass
-	58,  // 139: custody.v1.Reclaim.item:type_name -> custody.v1.ItemRef
-	58,  // 140: custody.v1.Share.item:type_name -> custody.v1.ItemRef
-	80,  // 141: custody.v1.Share.owners:type_name -> custody.v1.TitlePart
-	58,  // 142: custody.v1.BorderCross.item:type_name -> custody.v1.ItemRef
-	27,  // 143: custody.v1.Attest.kind:type_name -> custody.v1.DocumentKind
-	83,  // 144: custody.v1.Attest.claims:type_name -> custody.v1.ClaimMade
-	52,  // 145: custody.v1.Attest.quantity:type_name -> custody.v1.Portion
-	52,  // 146: custody.v1.Attest.drawn:type_name -> custody.v1.Portion
-	6,   // 147: custody.v1.Attest.found_nature:type_name -> custody.v1.Nature
-	50,  // 148: custody.v1.Attest.treatments:type_name -> custody.v1.Treatments
-	15,  // 149: custody.v1.Attest.origin_kind:type_name -> custody.v1.OriginKind
-	28,  // 150: custody.v1.ClaimMade.claim:type_name -> custody.v1.Claim
-	16,  // 151: custody.v1.ClaimMade.level:type_name -> custody.v1.Evidence
-	29,  // 152: custody.v1.AttestWithdraw.reason:type_name -> custody.v1.AttestWithdrawReason
-	30,  // 153: custody.v1.AttestReview.outcome:type_name -> custody.v1.ReviewOutcome
-	31,  // 154: custody.v1.Dispute.ground:type_name -> custody.v1.DisputeGround
-	55,  // 155: custody.v1.Ruling.outside_id:type_name -> custody.v1.OutsideId
-	32,  // 156: custody.v1.Ruling.outcome:type_name -> custody.v1.RulingOutcome
-	33,  // 157: custody.v1.Hold.authority:type_name -> custody.v1.HoldAuthority
-	58,  // 158: custody.v1.Incident.item:type_name -> custody.v1.ItemRef
-	34,  // 159: custody.v1.Incident.kind:type_name -> custody.v1.IncidentKind
-	92,  // 160: custody.v1.Accredit.kinds:type_name -> custody.v1.AccreditedKind
-	27,  // 161: custody.v1.AccreditedKind.kind:type_name -> custody.v1.DocumentKind
-	35,  // 162: custody.v1.Recall.ground:type_name -> custody.v1.RecallGround
-	163, // [163:163] is the sub-list for method output_type
-	163, // [163:163] is the sub-list for method input_type
-	163, // [163:163] is the sub-list for extension type_name
-	163, // [163:163] is the sub-list for extension extendee
-	0,   // [0:163] is the sub-list for field type_name
+	61,  // 95: custody.v1.Transform.line_loss:type_name -> custody.v1.LineLoss
+	4,   // 96: custody.v1.Output.material:type_name -> custody.v1.Material
+	5,   // 97: custody.v1.Output.form:type_name -> custody.v1.Form
+	6,   // 98: custody.v1.Output.nature:type_name -> custody.v1.Nature
+	51,  // 99: custody.v1.Output.mass:type_name -> custody.v1.Mass
+	11,  // 100: custody.v1.Output.count_basis:type_name -> custody.v1.CountBasis
+	54,  // 101: custody.v1.Output.description:type_name -> custody.v1.Description
+	49,  // 102: custody.v1.Output.composition:type_name -> custody.v1.Constituent
+	7,   // 103: custody.v1.Output.stage:type_name -> custody.v1.Stage
+	63,  // 104: custody.v1.Output.allocation:type_name -> custody.v1.Allocation
+	55,  // 105: custody.v1.Output.outside_ids:type_name -> custody.v1.OutsideId
+	4,   // 106: custody.v1.Balance.material:type_name -> custody.v1.Material
+	9,   // 107: custody.v1.Balance.metal:type_name -> custody.v1.Metal
+	58,  // 108: custody.v1.Filing.item:type_name -> custody.v1.ItemRef
+	58,  // 109: custody.v1.Reweigh.item:type_name -> custody.v1.ItemRef
+	51,  // 110: custody.v1.Reweigh.mass:type_name -> custody.v1.Mass
+	58,  // 111: custody.v1.Correct.item:type_name -> custody.v1.ItemRef
+	22,  // 112: custody.v1.Correct.reason:type_name -> custody.v1.CorrectReason
+	54,  // 113: custody.v1.Correct.description:type_name -> custody.v1.Description
+	55,  // 114: custody.v1.Correct.outside_ids:type_name -> custody.v1.OutsideId
+	68,  // 115: custody.v1.Correct.origin:type_name -> custody.v1.OriginCorrection
+	58,  // 116: custody.v1.Specify.item:type_name -> custody.v1.ItemRef
+	51,  // 117: custody.v1.Specify.mass:type_name -> custody.v1.Mass
+	70,  // 118: custody.v1.Specify.lines:type_name -> custody.v1.LineDetails
+	57,  // 119: custody.v1.Specify.added:type_name -> custody.v1.BillLine
+	51,  // 120: custody.v1.LineDetails.mass:type_name -> custody.v1.Mass
+	6,   // 121: custody.v1.LineDetails.nature:type_name -> custody.v1.Nature
+	58,  // 122: custody.v1.Downgrade.item:type_name -> custody.v1.ItemRef
+	58,  // 123: custody.v1.Downgrade.part:type_name -> custody.v1.ItemRef
+	6,   // 124: custody.v1.Downgrade.nature:type_name -> custody.v1.Nature
+	50,  // 125: custody.v1.Downgrade.treatments:type_name -> custody.v1.Treatments
+	58,  // 126: custody.v1.Repair.item:type_name -> custody.v1.ItemRef
+	58,  // 127: custody.v1.Offer.item:type_name -> custody.v1.ItemRef
+	23,  // 128: custody.v1.Offer.mode:type_name -> custody.v1.Mode
+	52,  // 129: custody.v1.Offer.part:type_name -> custody.v1.Portion
+	58,  // 130: custody.v1.Accept.item:type_name -> custody.v1.ItemRef
+	52,  // 131: custody.v1.Accept.received:type_name -> custody.v1.Portion
+	58,  // 132: custody.v1.Decline.item:type_name -> custody.v1.ItemRef
+	24,  // 133: custody.v1.Decline.reason:type_name -> custody.v1.DeclineReason
+	58,  // 134: custody.v1.Withdraw.item:type_name -> custody.v1.ItemRef
+	58,  // 135: custody.v1.Release.item:type_name -> custody.v1.ItemRef
+	25,  // 136: custody.v1.Release.reason:type_name -> custody.v1.OutsideReason
+	58,  // 137: custody.v1.Reenter.item:type_name -> custody.v1.ItemRef
+	26,  // 138: custody.v1.Reenter.identity:type_name -> custody.v1.Identity
+	51,  // 139: custody.v1.Reenter.mass:type_name -> custody.v1.Mass
+	58,  // 140: custody.v1.Reclaim.item:type_name -> custody.v1.ItemRef
+	58,  // 141: custody.v1.Share.item:type_name -> custody.v1.ItemRef
+	81,  // 142: custody.v1.Share.owners:type_name -> custody.v1.TitlePart
+	58,  // 143: custody.v1.BorderCross.item:type_name -> custody.v1.ItemRef
+	27,  // 144: custody.v1.Attest.kind:type_name -> custody.v1.DocumentKind
+	84,  // 145: custody.v1.Attest.claims:type_name -> custody.v1.ClaimMade
+	52,  // 146: custody.v1.Attest.quantity:type_name -> custody.v1.Portion
+	52,  // 147: custody.v1.Attest.drawn:type_name -> custody.v1.Portion
+	6,   // 148: custody.v1.Attest.found_nature:type_name -> custody.v1.Nature
+	50,  // 149: custody.v1.Attest.treatments:type_name -> custody.v1.Treatments
+	15,  // 150: custody.v1.Attest.origin_kind:type_name -> custody.v1.OriginKind
+	28,  // 151: custody.v1.ClaimMade.claim:type_name -> custody.v1.Claim
+	16,  // 152: custody.v1.ClaimMade.level:type_name -> custody.v1.Evidence
+	29,  // 153: custody.v1.AttestWithdraw.reason:type_name -> custody.v1.AttestWithdrawReason
+	30,  // 154: custody.v1.AttestReview.outcome:type_name -> custody.v1.ReviewOutcome
+	31,  // 155: custody.v1.Dispute.ground:type_name -> custody.v1.DisputeGround
+	55,  // 156: custody.v1.Ruling.outside_id:type_name -> custody.v1.OutsideId
+	32,  // 157: custody.v1.Ruling.outcome:type_name -> custody.v1.RulingOutcome
+	33,  // 158: custody.v1.Hold.authority:type_name -> custody.v1.HoldAuthority
+	58,  // 159: custody.v1.Incident.item:type_name -> custody.v1.ItemRef
+	34,  // 160: custody.v1.Incident.kind:type_name -> custody.v1.IncidentKind
+	93,  // 161: custody.v1.Accredit.kinds:type_name -> custody.v1.AccreditedKind
+	27,  // 162: custody.v1.AccreditedKind.kind:type_name -> custody.v1.DocumentKind
+	35,  // 163: custody.v1.Recall.ground:type_name -> custody.v1.RecallGround
+	164, // [164:164] is the sub-list for method output_type
+	164, // [164:164] is the sub-list for method input_type
+	164, // [164:164] is the sub-list for extension type_name
+	164, // [164:164] is the sub-list for extension extendee
+	0,   // [0:164] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_event_proto_init() }
@@ -8498,7 +8568,7 @@ func file_custody_v1_event_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_event_proto_rawDesc), len(file_custody_v1_event_proto_rawDesc)),
 			NumEnums:      36,
-			NumMessages:   60,
+			NumMessages:   61,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -160,6 +160,12 @@ function rework(piece, event, additions) {
   return [...makeOutputs(event, filed, []), ...lighter, { item: piece, goods }];
 }
 
+function loseOfLine(piece, { bill_line, micrograms }) {
+  const lighter = goods => goods.mass ? { ...goods, mass: goods.mass - micrograms } : goods;
+  const goods = changedAt(piece.goods, bill_line, lighter);
+  return [{ item: piece, goods: isExact(goods) ? { ...goods, mass: sum(partMasses(goods)) } : lighter(goods) }];
+}
+
 const withTreatments = (goods, added) => ({ ...goods, treatments: unique([...goods.treatments, ...added.codes]).filter(code => code !== 'N') });
 
 function treat(item, { treatments, balances }) {
@@ -195,6 +201,7 @@ const goodsEffects = {
   transform(first, event) {
     const { body, named } = event, additions = body.additions.map(described);
     if (body.process === 'treat') return treat(first, body);
+    if (body.line_loss) return loseOfLine(first, body.line_loss);
     if (body.process === 'rework') return rework(first, event, additions);
     if (body.process === 'assemble') return assemble(event, additions);
     return makeOutputs(event, body.process === 'disassemble' ? [first] : named, additions);

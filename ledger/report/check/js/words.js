@@ -311,7 +311,7 @@ const fateOf = paper => paper.withdrawn ? ', since withdrawn' : paper.denied ? '
 export function stepOf(event, who) {
   const { type, body, accepted } = event;
   switch (type) {
-    case 'transform': return `${processWords[body.process]} by ${who}`;
+    case 'transform': return body.line_loss ? `A loss of metal recorded by ${who}` : `${processWords[body.process]} by ${who}`;
     case 'accept': return `${modeWords[accepted.mode] ?? 'Sold to'} ${who}`;
     case 'release': return `${sellsOutside(body) ? 'Sold to' : modeWords[body.reason]} ${outsiderName(body)}`;
     case 'reenter': case 'reclaim': return `Back with ${who}`;
