@@ -26,6 +26,9 @@ const claimsShown = 16
 
 // FindClaim tells whether an outside id is claimed, and whom to call about it.
 func (s *ledgerService) FindClaim(ctx context.Context, request *custodyv1.FindClaimRequest) (*custodyv1.FindClaimResponse, error) {
+	if request.Link != "" && request.OutsideId == nil {
+		return s.findLinked(ctx, request)
+	}
 	if _, _, f := byOutsideID(request.OutsideId); f != nil {
 		return nil, f
 	}

@@ -2,6 +2,8 @@ package api
 
 import (
 	"context"
+	"errors"
+	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -14,7 +16,7 @@ import (
 // AnswerLink gives what a share link shows, by the code that answers its signer's own
 // GetBundle. The error is access.ErrNotShared, or says why the node cannot answer now.
 func (s *Server) AnswerLink(ctx context.Context, link ledger.ShareLink) (*access.Shared, error) {
-	if time.Now().Unix() >= int64(link.Expires) || link.Verify(s.config.Ledger) != nil {
+	if !s.service.isValid(link) {
 		return nil, access.ErrNotShared
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.config.CallTimeMax)
@@ -45,6 +47,31 @@ func (s *Server) AnswerLink(ctx context.Context, link ledger.ShareLink) (*access
 		}
 	}
 	return answer(&shared, err)
+}
+
+func (s *ledgerService) isValid(link ledger.ShareLink) bool {
+	return time.Now().Unix() < int64(link.Expires) && link.Verify(s.config.Ledger) == nil
+}
+
+// findLinked answers FindClaim about a link, with less than its page shows to anybody.
+func (s *ledgerService) findLinked(ctx context.Context, request *custodyv1.FindClaimRequest) (*custodyv1.FindClaimResponse, error) {
+	response := &custodyv1.FindClaimResponse{}
+	link, err := ledger.ParseShareLink(request.Link)
+	if err != nil || !s.isValid(link) {
+		return response, nil
+	}
+	err = s.with(ctx, request.Consistency, func(snapshot *store.Snapshot) error {
+		response.ReadAt = s.readAt(snapshot)
+		alerts, err := s.addLinked(snapshot, link, &wanted{})
+		if errors.Is(err, access.ErrNotShared) {
+			return nil
+		}
+		response.Claims = 1
+		response.Stolen = slices.Contains(alerts, "stolen") || slices.Contains(alerts, "stolen-number")
+		response.Lost = slices.Contains(alerts, "lost")
+		return err
+	})
+	return answer(response, err)
 }
 
 // addLinked adds the item of a link and what is set in it, and returns today's alerts.

@@ -295,5 +295,16 @@ func (c *Client) FindClaim(ctx context.Context, id *custodyv1.OutsideId, consist
 	return keep(response, err)
 }
 
+// FindLinked tells whether the goods behind the token of a share link are reported stolen or lost. It is
+// the node's word. Claims is 0 if the link shows nothing. An older node refuses the question.
+func (c *Client) FindLinked(ctx context.Context, token string, consistency Consistency) (*custodyv1.FindClaimResponse, error) {
+	var response *custodyv1.FindClaimResponse
+	_, err := c.with(ctx, reading, func(ctx context.Context, n *node) (err error) {
+		response, err = n.ledger.FindClaim(ctx, &custodyv1.FindClaimRequest{Link: token, Consistency: consistency.message()})
+		return err
+	})
+	return keep(response, err)
+}
+
 // pageSize is what a listing asks for at once.
 const pageSize = 500

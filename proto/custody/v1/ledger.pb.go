@@ -3127,9 +3127,12 @@ func (x *ListChangedResponse) GetReadAt() *ReadAt {
 }
 
 type FindClaimRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	OutsideId     *OutsideId             `protobuf:"bytes,1,opt,name=outside_id,json=outsideId,proto3" json:"outside_id,omitempty"`
-	Consistency   *Consistency           `protobuf:"bytes,2,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	OutsideId   *OutsideId             `protobuf:"bytes,1,opt,name=outside_id,json=outsideId,proto3" json:"outside_id,omitempty"`
+	Consistency *Consistency           `protobuf:"bytes,2,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	// In place of outside_id: the token of a share link. The answer has one claim if the link
+	// shows anything, and says only whether its goods are reported stolen or lost.
+	Link          string `protobuf:"bytes,3,opt,name=link,proto3" json:"link,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3178,6 +3181,13 @@ func (x *FindClaimRequest) GetConsistency() *Consistency {
 	return nil
 }
 
+func (x *FindClaimRequest) GetLink() string {
+	if x != nil {
+		return x.Link
+	}
+	return ""
+}
+
 type FindClaimResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Live items that claim it: none, one, or, if they contradict each other, more.
@@ -3187,7 +3197,9 @@ type FindClaimResponse struct {
 	Associations [][]byte `protobuf:"bytes,2,rep,name=associations,proto3" json:"associations,omitempty"`
 	ReadAt       *ReadAt  `protobuf:"bytes,3,opt,name=read_at,json=readAt,proto3" json:"read_at,omitempty"`
 	// Goods with this number, or with a filed report of this number, are reported stolen.
-	Stolen        bool `protobuf:"varint,4,opt,name=stolen,proto3" json:"stolen,omitempty"`
+	Stolen bool `protobuf:"varint,4,opt,name=stolen,proto3" json:"stolen,omitempty"`
+	// Only of a link.
+	Lost          bool `protobuf:"varint,5,opt,name=lost,proto3" json:"lost,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3246,6 +3258,13 @@ func (x *FindClaimResponse) GetReadAt() *ReadAt {
 func (x *FindClaimResponse) GetStolen() bool {
 	if x != nil {
 		return x.Stolen
+	}
+	return false
+}
+
+func (x *FindClaimResponse) GetLost() bool {
+	if x != nil {
+		return x.Lost
 	}
 	return false
 }
@@ -4487,16 +4506,18 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x05items\x18\x01 \x03(\fR\x05items\x12\x1d\n" +
 	"\n" +
 	"next_index\x18\x02 \x01(\x04R\tnextIndex\x12+\n" +
-	"\aread_at\x18\x03 \x01(\v2\x12.custody.v1.ReadAtR\x06readAt\"\x83\x01\n" +
+	"\aread_at\x18\x03 \x01(\v2\x12.custody.v1.ReadAtR\x06readAt\"\x97\x01\n" +
 	"\x10FindClaimRequest\x124\n" +
 	"\n" +
 	"outside_id\x18\x01 \x01(\v2\x15.custody.v1.OutsideIdR\toutsideId\x129\n" +
-	"\vconsistency\x18\x02 \x01(\v2\x17.custody.v1.ConsistencyR\vconsistency\"\x94\x01\n" +
+	"\vconsistency\x18\x02 \x01(\v2\x17.custody.v1.ConsistencyR\vconsistency\x12\x12\n" +
+	"\x04link\x18\x03 \x01(\tR\x04link\"\xa8\x01\n" +
 	"\x11FindClaimResponse\x12\x16\n" +
 	"\x06claims\x18\x01 \x01(\rR\x06claims\x12\"\n" +
 	"\fassociations\x18\x02 \x03(\fR\fassociations\x12+\n" +
 	"\aread_at\x18\x03 \x01(\v2\x12.custody.v1.ReadAtR\x06readAt\x12\x16\n" +
-	"\x06stolen\x18\x04 \x01(\bR\x06stolen\"b\n" +
+	"\x06stolen\x18\x04 \x01(\bR\x06stolen\x12\x12\n" +
+	"\x04lost\x18\x05 \x01(\bR\x04lost\"b\n" +
 	"\x0fGetPartyRequest\x12\x14\n" +
 	"\x05party\x18\x01 \x01(\fR\x05party\x129\n" +
 	"\vconsistency\x18\x02 \x01(\v2\x17.custody.v1.ConsistencyR\vconsistency\"l\n" +
