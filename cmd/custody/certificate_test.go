@@ -60,7 +60,7 @@ func TestSoldPiece(t *testing.T) {
 	b.Click("Report found", "Sign")
 	b.Shows("is reported recovered")
 	b.Open(d.Address + "item/" + item)
-	b.Click("Take back", "Sign")
+	b.Click("Buy back", "Sign")
 	b.Shows("back into your stock")
 
 	d.types("sell", "S-1", "--yes")

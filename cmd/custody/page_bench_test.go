@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // TestBenchWorkOnThePage makes, lends, repairs and corrects made-up goods by forms alone.
@@ -44,7 +46,7 @@ func TestBenchWorkOnThePage(t *testing.T) {
 	due := time.Now().AddDate(0, 0, 7)
 	submit("to-setter", "R-1", "to=Example Setter", "until="+due.Format(time.DateOnly))
 	wantText(t, shop.says("inbox"), "with Example Setter in Belgium until "+due.Format("2 January 2006"))
-	wantText(t, submit("take-back", "R-1", "identity=stated", "mass=4.235g"), "back into your stock")
+	wantText(t, submit("come-back", "R-1", "identity=stated", "mass=4.235g"), "back into your stock")
 
 	shop.says("sell R-1 --yes")
 	wantText(t, submit("repair", "R-1"), "for repair")
@@ -58,9 +60,47 @@ func TestBenchWorkOnThePage(t *testing.T) {
 	wantText(t, submit("reweigh", "D-2", "mass=0.501ct"), ">Done<")
 	wantText(t, shop.says("list"), "laboratory-grown", "0.501 ct G VS1")
 
-	ring := []string{"name=old ring", "metal=gold 14k", "stones=Sapphire", "acquired=trade-in", "stock=T-1", "earlier=" + shop.id("R-1")}
-	wantText(t, submit("add-piece", "", ring...), "or choose unknown")
-	wantText(t, submit("add-piece", "", append(ring, "nature=unknown")...), ">Done<", "sapphire")
+	ring := []string{"name=old ring", "metal=gold 14k", "stones=Sapphire", "stock=T-1", "earlier=" + shop.id("R-1")}
+	wantText(t, submit("take-in-piece", "", ring...), "or choose unknown")
+	wantText(t, submit("take-in-piece", "", append(ring, "nature=unknown")...), ">Done<", "sapphire")
 	wantText(t, submit("add-piece", "", "metal=gold 14k 3.9g", "mass=4.05g", "stones=diamonds", "nature=laboratory-grown", "pieces=19", "carat=0.75",
 		"acquired=stock-before-joining"), ">Done<", "19 laboratory-grown diamonds 0.75 ct")
+}
+
+// Only metal is lost at a setter's, and only once that is confirmed. All goods are made up.
+func TestLossAtASetter(t *testing.T) {
+	t.Parallel()
+	for _, version := range []uint32{1, ledger.RulesVersion3} {
+		shop := newPageDealer(t, pageLedgerOn(t, 1, version), 0, "Corner Shop")
+		refused := func(line string, want ...string) {
+			t.Helper()
+			out, err := shop.command(append(strings.Fields(line), "--passphrase-file=passphrase")...).CombinedOutput()
+			if wantText(t, string(out), want...); err == nil {
+				t.Errorf("%s was recorded", line)
+			}
+		}
+		shop.registers("D-1", "--carat 1 --nature natural --origin BW")
+		shop.types("register", "--stock=M-1", "--is=gold 18k 4g origin=recycled", "--acquired=stock-before-joining")
+		shop.types("register", "--stock=B-1", "--is=form=piece", "--bill=gold 14k 3g", "--bill=platinum 950 1g", "--acquired=stock-before-joining")
+		shop.says("release D-1 M-1 B-1 --to Setter --country BE --reason service --yes --until %s", time.Now().AddDate(0, 0, 7).Format(time.DateOnly))
+		wantText(t, shop.says("inbox"), "with Setter in Belgium until")
+
+		refused("take-in D-1 --mass 0.95ct --yes", "chipped, recut or exchanged")
+		refused("take-in D-1 --set-with M-1 --mass 4.3g --yes", "A gain is no loss")
+		refused("take-in D-1 --set-with M-1 --mass 3.7g --yes", "over 10 %")
+		refused("take-in D-1 --set-with M-1 --mass 4.1g", "0.100 g lighter")
+		wantText(t, shop.says("take-in D-1 --set-with M-1 --mass 4.1g --stock R-1 --yes"), "lost 0.100 g")
+		wantText(t, shop.says("lineage R-1"), "piece, 4.1 g", "1 ct", "mined in BW", "3.9 g", "gold recycled")
+
+		refused("take-in B-1 --mass 3.9g --yes", "Say which metal", "2 for platinum")
+		if version < ledger.RulesVersion3 {
+			refused("take-in B-1 --mass 3.9g --lost-of 1 --yes", "rules version 3")
+			continue
+		}
+		wantText(t, shop.says("take-in B-1 --mass 3.9g --lost-of 1 --yes"), "now weighs 3.900 g")
+		wantText(t, shop.says("list"), "gold 2.90 g")
+		wantText(t, shop.says("history B-1"), "loss of 0.1 g")
+		shop.says("reconcile")
+		shop.says("declare B-1 R-1 --out declared")
+	}
 }

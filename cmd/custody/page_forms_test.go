@@ -100,8 +100,8 @@ func TestPageRecordsOriginAndSells(t *testing.T) {
 	d.Click("Sign")
 	d.Shows("Recorded the border crossing")
 
-	d.Click("Today", "Take in a stone")
-	d.fill("Carat", "0.72", "Kind", "natural", "Shape", "oval", "Your stock", "D-2", "Bought from", "Example Supplier", "Cost", "900", "Invoice", "S-17")
+	d.Click("Today", "Trade-in of a stone")
+	d.fill("Carat", "0.72", "Natural or grown", "natural", "Shape", "oval", "Your stock", "D-2", "Bought from", "Example Supplier", "Cost", "900", "Invoice", "S-17")
 	d.Click("Sign and add")
 	d.refuses("900")
 	d.Fill("Cost", "900 EUR")

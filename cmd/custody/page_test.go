@@ -234,16 +234,16 @@ func (d *shopDay) trade() {
 	d.corner.looksFor(d.Browser, "Sale from North Gems: 3100 EUR")
 	d.Hides("Pear")
 	d.Inspect("shop-waiting")
-	d.Click("I have it", "Back to today", "I have it")
+	d.Click("Accept", "Back to today", "Accept")
 	d.north.looksFor(d.Browser, "On memo with Corner Shop")
 	d.Inspect("shop-day")
 
 	d.Open(d.corner.Address)
 	d.Click("Round")
 	d.Shows("Only its owner can see its history")
-	d.Click("Return", "Sign and send")
+	d.Click("Send back", "Sign and send")
 	d.north.looksFor(d.Browser, "as a return")
-	d.Click("I have it", "Back to today")
+	d.Click("Accept", "Back to today")
 	d.Shows("2 pieces here")
 }
 
@@ -326,17 +326,17 @@ func (d *shopDay) salesRecords() {
 }
 
 func (d *shopDay) undo() {
-	d.Click("GIA 2300000017", "Take back", "Sign", "Sell to a dealer")
+	d.Click("GIA 2300000017", "Buy back", "Sign", "Sell to a dealer")
 	d.Fill("Dealer", "North")
 	d.Click("Sign and send")
 	d.north.looksFor(d.Browser, "as a sale")
 	d.corner.types("withdraw", "2300000017")
 	d.corner.types("memo", "2300000017", "--to", "North", "--until", "3d")
-	d.Click("I have it") // to terms that have changed since they were shown
+	d.Click("Accept") // to terms that have changed since they were shown
 	d.Shows("Not done")
 	d.Click("Today", "Not wanted", "Sign", "Today", "Add a stone")
 	for label, value := range map[string]string{
-		"Carat": "0.72", "Kind": "natural", "Shape": "cushion", "Laboratory": "GIA", "Report": "2300000017", "Mined in": "Botswana", "How": "trade-in",
+		"Carat": "0.72", "Natural or grown": "natural", "Shape": "cushion", "Laboratory": "GIA", "Report": "2300000017", "Mined in": "Botswana", "How": "trade-in",
 	} {
 		d.Fill(label, value)
 	}

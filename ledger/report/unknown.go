@@ -63,7 +63,7 @@ func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, beg
 				} else if c.Basis > provenance.BasisSeller {
 					list.add("%s: its origin is stated only; the documents on it do no more than state it.", goods)
 				} else if len(c.Papers()) > 0 {
-					list.add("%s: its origin is stated only; documents are the seller's own, or bear out a part of what it was joined from.", goods)
+					list.add("%s: its origin is stated only; documents are the seller's own, or support only a part of what it was joined from.", goods)
 				} else {
 					list.add("%s: its origin is stated only; no valid document supports it.", goods)
 				}
@@ -80,7 +80,7 @@ func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, beg
 	for _, begin := range begins {
 		elsewhere[begin.How]++
 		if begin.EarlierItem != "" {
-			list.add("%s says that this trade-in was once sold as item %s. Nobody checked that.", begin.Party, begin.EarlierItem)
+			list.add("%s says that this trade-in was once sold as item %s. Nobody checked that, and who had it in between is not known.", begin.Party, begin.EarlierItem)
 		}
 	}
 	for _, how := range slices.Sorted(maps.Keys(elsewhere)) {

@@ -8,7 +8,7 @@ import (
 
 const blank = "______________________________"
 
-const warned = "The record does not bear out all of this. Look at these before you sign:"
+const warned = "The record does not support all of this. Look at these before you sign:"
 
 func (d *Document) foot() string {
 	return fmt.Sprintf("Filled from the ledger %s at %d entries. Blank lines are what the ledger does not know. Its record is proven by a bundle, not by this form.", d.Ledger, d.Entries)

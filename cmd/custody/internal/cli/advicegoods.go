@@ -21,6 +21,11 @@ var goodsAdvice = advice{
 
 	dealer.NameThePart:       "'custody show $item' numbers its lines.",
 	dealer.BecomesStock:      "Use 'custody repair' for that.",
+	dealer.WeightLost:        "Check the stones, then say --yes to record the loss.",
+	dealer.WeightGained:      "Take it back without --mass, then record what was added with 'custody transform rework'; for a new piece, use --setter-added.",
+	dealer.NotPolishing:      "Check the weight and the goods. Take them back without --mass, then record what happened with 'custody transform' or 'custody incident'.",
+	dealer.WhichMetal:        "Give its number to --lost-of.",
+	dealer.LossNeedsRules:    "Take it back without --mass; its record then keeps the old weight. Your association can vote for rules version 3.",
 	dealer.OwnEarlierItem:    "Use 'custody take-in $item', or say --yes to begin a new record all the same.",
 	dealer.NeedsPublicIssuer: "; leave out the level, or say --publish",
 	dealer.NoSuchFiling:      "Check the number. If you do not have the goods, ask their owner for the file that 'custody bundle' writes, and name that in place of the item.",

@@ -98,7 +98,7 @@ func (s *Service) signAndSend(ctx context.Context, approval Approval, plans []*P
 // eventPlans returns one plan for each event that the plans record.
 func eventPlans(plans []*Plan) (all []*Plan) {
 	for _, p := range plans {
-		all = append(append(all, p.splits...), p)
+		all = append(all, slices.Concat(p.splits, p.before, []*Plan{p}, p.then)...)
 	}
 	return all
 }
@@ -153,7 +153,7 @@ func (p *Plan) subject() planSubject {
 // was open. The ledger would refuse it too, but only after a second sale had been signed.
 func (s *Service) checkCurrent(ctx context.Context, plans []*Plan) error {
 	var moved []ledger.ItemID
-	for _, p := range plans {
+	for _, p := range eventPlans(plans) {
 		switch p.body.(type) {
 		case *custodyv1.Offer, *custodyv1.Release, *custodyv1.Transform:
 			if !p.waited {
@@ -223,7 +223,11 @@ func (s *Service) sign(by Signer, approval Approval, plans []*Plan) (*request, e
 			r.Locks = append(r.Locks, taking.Item)
 			p = p.after(taking.Item, split.Event.ID())
 		}
-		e, err := by.sign(p)
+		last := chain{}
+		if err := r.addSteps(by, last, p.before, &openings); err != nil {
+			return nil, err
+		}
+		e, err := by.sign(last.continued(p))
 		if err != nil {
 			return nil, err
 		}
@@ -234,8 +238,13 @@ func (s *Service) sign(by Signer, approval Approval, plans []*Plan) (*request, e
 			}
 		}
 		r.Events = append(r.Events, e)
-		r.Locks = append(r.Locks, p.items()...)
+		r.Locks = append(r.Locks, slices.DeleteFunc(p.items(), func(item ledger.ItemID) bool { return last[item] != nil })...)
 		openings = append(openings, book.Openings(e.Event.ID(), e.Item, e.Change.Openings)...)
+		last.advance(p, e.Event.ID())
+		last[ledger.ItemID{}] = newRef(ledger.NewItemID(e.Event.ID(), 0), e.Event.ID())
+		if err := r.addSteps(by, last, p.then, &openings); err != nil {
+			return nil, err
+		}
 	}
 	if approval.OpeningsFile == "" || len(openings) == 0 {
 		return r, nil

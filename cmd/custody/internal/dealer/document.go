@@ -257,7 +257,7 @@ func (p *Plan) checkDrawn(d Document, subject documentSubject) {
 // ParseClaims returns the claims with their levels, in the ledger's order.
 func (d Document) ParseClaims() (claims []*custodyv1.ClaimMade, err error) {
 	if len(d.Claims) == 0 {
-		return nil, fault.New(fault.Missing, "claims", "say what the document bears out")
+		return nil, fault.New(fault.Missing, "claims", "say what the document shows")
 	}
 	for _, text := range d.Claims {
 		name, levelText, hasLevel := strings.Cut(text, ":")

@@ -40,9 +40,11 @@ type Line struct {
 	Status string         // in words: "on memo with North Gems until 30 December 2026"
 	With   ledger.PartyID // the other party, if there is one
 	Offer  ledger.EventID // of an item that is Waiting or Sent
-	Due    time.Time      // of the answer or the return; zero if nothing is due
-	Late   bool
-	Alerts []string // contested, stolen and the like
+	// IsPurchase says that accepting that offer buys the goods.
+	IsPurchase bool
+	Due        time.Time // of the answer or the return; zero if nothing is due
+	Late       bool
+	Alerts     []string // contested, stolen and the like
 	// Remarks are advisories that do not count against the goods themselves.
 	Remarks []string
 	// Repair marks a customer's piece that the shop has taken in, wherever it is now. It is no stock.
@@ -203,6 +205,7 @@ func (n namer) addOffer(l *Line, o *custodyv1.OpenOffer) {
 		return
 	case n.isMe(o.To) && !o.Declined:
 		l.State, l.With = Waiting, partyOf(o.From)
+		l.IsPurchase = o.Mode == custodyv1.Mode_MODE_SALE || o.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE || o.Mode == custodyv1.Mode_MODE_TITLE
 		l.Status = fmt.Sprintf("from %s %s; answer by %s", n.party(l.With), terms, n.deadline(due))
 	case !n.isMe(o.From):
 		return

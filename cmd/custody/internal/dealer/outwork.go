@@ -1,11 +1,18 @@
 package dealer
 
 import (
+	"cmp"
+	"context"
+	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // outwork says who has goods outside the ledger, and until when. The book stores it as JSON, by item.
@@ -30,4 +37,93 @@ func (n namer) addOutwork(l *Line) (with string) {
 		l.Due, l.Late = o.Due, o.Due.Before(n.now)
 	}
 	return words.OneLine(o.With)
+}
+
+// PlanOutwork plans giving an item, and others with it, to a setter or workshop that is no member.
+func (s *Service) PlanOutwork(ctx context.Context, t Target, with []ledger.ItemID, to Sale) (*Plan, error) {
+	p, names, err := planEach(t, with, func(t Target) (*Plan, error) {
+		return s.PlanRelease(ctx, t, custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE, to)
+	})
+	if err != nil {
+		return nil, err
+	}
+	what := names + " to " + words.OneLine(to.Customer)
+	if !to.Due.IsZero() {
+		what += " until " + s.Locale().Day(to.Due.UTC())
+	}
+	p.Title = "Give " + names + " to a setter"
+	p.Question = "Give " + what + "?"
+	p.Text = "Gave " + what + "."
+	return p, nil
+}
+
+// planEach returns the plan of the target, followed by those of the other items, and the names of all.
+func planEach(t Target, others []ledger.ItemID, plan func(Target) (*Plan, error)) (first *Plan, names string, err error) {
+	if first, err = plan(t); err != nil {
+		return nil, "", err
+	}
+	titles := []string{first.Line.Title()}
+	for _, item := range others {
+		if item == t.Item || slices.ContainsFunc(first.then, func(p *Plan) bool { return p.Item == item }) {
+			continue
+		}
+		p, err := plan(Target{Item: item})
+		if err != nil {
+			return nil, "", err
+		}
+		first.adopt(p)
+		first.then = append(first.then, p)
+		titles = append(titles, p.Line.Title())
+	}
+	return first, telling.List(titles, "and"), nil
+}
+
+// planMadeOutside plans taking goods back as the one piece that a non-member has made of them.
+func (s *Service) planMadeOutside(ctx context.Context, t Target, in TakingIn) (*Plan, error) {
+	back, names, err := planEach(t, in.With, func(t Target) (*Plan, error) {
+		p, err := s.PlanTakeBack(ctx, t, TakingIn{Identity: in.Identity, Exactly: true})
+		if err == nil && s.soldToCustomer(p.Line.View) {
+			err = fault.New(fault.Invalid, "with", "%s was sold, and is not with a setter; take it back by itself first", p.Line.Title())
+		}
+		return p, err
+	})
+	if err != nil || back.Obstacle != nil {
+		return back, err
+	}
+	steps := append([]*Plan{back}, back.then...)
+	work := Transformation{Process: custodyv1.Process_PROCESS_ASSEMBLE, Add: in.Add, Label: in.Label}
+	for _, step := range steps {
+		work.Items = append(work.Items, step.Item)
+	}
+	p, err := s.PlanTransform(ctx, work)
+	if err != nil {
+		return nil, err
+	}
+	p.before = steps
+	p.adopt(back)
+	p.warn(irreversible)
+	what := names + " back as one piece" + words.After(", with ", telling.List(in.Add, "and"))
+	p.Question = "Take " + what + "?"
+	p.Text = "Took " + what + "."
+	if in.Mass == nil {
+		return p, nil
+	}
+	body := p.body.(*custodyv1.Transform)
+	if body.Outputs[0].Mass == nil { // a part is not weighed, so there is nothing to compare with
+		body.Outputs[0].Mass = in.Mass
+		return p, nil
+	}
+	made := &custodyv1.ItemView{Matter: &custodyv1.MatterView{Micrograms: body.Outputs[0].Mass.Micrograms, Bill: body.Additions}}
+	piece := weighedPiece{view: made, children: p.inputs, name: cmp.Or(words.OneLine(in.Stock), "The piece")}
+	if piece.fitsScales(in.Mass) {
+		p.then = []*Plan{p.step(&custodyv1.Reweigh{Item: &custodyv1.ItemRef{}, Mass: in.Mass}, ledger.ItemID{})}
+		return p, nil
+	}
+	return p, s.addLoss(ctx, p, piece, in)
+}
+
+// ParseDue reads a due date as the end of that day.
+func ParseDue(text string) (time.Time, error) {
+	ms, err := parse.DayEnd(text)
+	return time.UnixMilli(int64(ms)), err
 }

@@ -48,6 +48,8 @@ type Plan struct {
 	change  change
 	inputs  []*custodyv1.ItemView // of a transformation
 	splits  []*Plan               // take parts out of its items first, in the same group
+	before  []*Plan               // are recorded after the splits, in the same group
+	then    []*Plan               // follow in the same group; the zero item stands for this plan's first output
 
 	listed        *manifestLine // of an offer: what its manifest will say
 	number        string        // of an offer's shipment

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"maps"
 	"slices"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 
@@ -34,14 +36,21 @@ type Registration struct {
 	// PhotoSHA256 replaces the hash of Picture, for a photo that the book cannot keep.
 	PhotoSHA256 []byte
 
-	fields stocklist.Fields // nil unless the goods were typed
+	fields        stocklist.Fields // nil unless the goods were typed
+	earlierReport string           // names the earlier record of a trade-in
 }
 
 // ParseRegistration parses goods as a person types them; an error names its field.
 // The caller adds the Label and Purchase, and passes the result to PlanRegistration.
 func ParseRegistration(fields stocklist.Fields, bill ...string) (Registration, error) {
-	goods, err := fields.Registration(bill...)
-	return Registration{Goods: goods, fields: fields}, err
+	r := Registration{fields: maps.Clone(fields)}
+	if text := fields["earlier"]; !strings.Contains(text, "/") && reportNumbers(text) != nil && len(text) < reportBytesMax {
+		r.earlierReport = text
+		delete(r.fields, "earlier")
+	}
+	var err error
+	r.Goods, err = r.fields.Registration(bill...)
+	return r, err
 }
 
 // goodsWithPhoto returns a copy of the goods, with the hash of a stone's photo.
@@ -80,6 +89,11 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *Plan
 		return nil, err
 	}
 	r.Goods = r.goodsWithPhoto()
+	if r.earlierReport != "" {
+		if r.Goods.EarlierItem, err = s.itemOfReport(ctx, r.earlierReport); err != nil {
+			return nil, err
+		}
+	}
 	if err := s.fitRules(ctx, r.Goods); err != nil {
 		return nil, err
 	}
@@ -109,7 +123,9 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *Plan
 			Message: telling.Capital(d.Text) + ": " + words.OneLine(d.Value) + ". Check what you typed.",
 		})
 	}
-	s.checkEarlier(p, r.Goods.EarlierItem)
+	if err := s.checkEarlier(ctx, p, r); err != nil {
+		return nil, err
+	}
 	p.change = change{Label: r.Label, Sealed: sealed, Trade: r.Purchase.trade(r.Goods)}
 	if r.Discreet {
 		p.Exposed = exposed(public)
@@ -137,19 +153,6 @@ func noveltyOf(goods *custodyv1.ItemRegister) string {
 		return "naming a refiner"
 	}
 	return unknownValues
-}
-
-// checkEarlier warns if the business could continue the earlier record of a trade-in.
-func (s *Service) checkEarlier(p *Plan, earlier []byte) {
-	if len(earlier) == 0 {
-		return
-	}
-	if l, _ := s.Item(itemOf(earlier)); l != nil && s.isMe(l.View.GetCustody().GetOutside().GetReleasedBy()) {
-		p.warn(Warning{
-			Code: OwnEarlierItem, Field: "earlier", Values: map[string]string{"item": l.Label},
-			Message: "You sold " + l.Title() + " yourself. If you take it back instead, it keeps its history.",
-		})
-	}
 }
 
 func (by Signer) register(goods *custodyv1.ItemRegister, number string, private []ledger.Opening) (ledger.SignedEvent, error) {

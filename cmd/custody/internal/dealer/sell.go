@@ -163,10 +163,19 @@ type TakingIn struct {
 	// Exactly takes only the named item. Otherwise a set stone stands for its piece, because
 	// customers bring a ring with its stone's report.
 	Exactly bool
+	// Metal numbers the metal that a piece has lost weight of, from 1. It is needed if the piece has several.
+	Metal uint32
+	// With has other goods that come back in one new piece with the item, and Add what else went into that,
+	// in lines for stocklist.ParseGoods. Label and Mass are then those of the piece.
+	With []ledger.ItemID
+	Add  []string
 }
 
 // PlanTakeBack plans taking back what the shop sold or gave to somebody outside the ledger.
 func (s *Service) PlanTakeBack(ctx context.Context, t Target, in TakingIn) (*Plan, error) {
+	if len(in.With)+len(in.Add) > 0 {
+		return s.planMadeOutside(ctx, t, in)
+	}
 	if line, _ := s.Item(t.Item); line != nil && len(line.View.GetWithin()) > 0 && !in.Exactly {
 		t.Item = itemOf(line.View.Within)
 	}
@@ -187,7 +196,7 @@ func (s *Service) PlanTakeBack(ctx context.Context, t Target, in TakingIn) (*Pla
 		s.expect(ctx, p, ledger.NotReleaser, States...)
 	}
 	if !in.Exactly {
-		if err := s.mentionRepair(ctx, p); err != nil {
+		if err := cmp.Or(s.mentionRepair(ctx, p), s.weighReturn(ctx, p, in)); err != nil {
 			return nil, err
 		}
 	}

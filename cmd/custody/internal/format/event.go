@@ -92,6 +92,9 @@ func (word wording) event(body any) string {
 	case *custodyv1.ItemVoid:
 		return "took the registration back (" + word(b.Reason) + ")"
 	case *custodyv1.Transform:
+		if loss := b.LineLoss; loss != nil {
+			return fmt.Sprintf("recorded a loss of %s of the metal of line %d", vocabulary.Format(loss.Micrograms, custodyv1.Unit_UNIT_GRAM), loss.BillLine)
+		}
 		return word.transform(b)
 	case *custodyv1.Reweigh:
 		return "weighed it anew: " + vocabulary.Format(b.Mass.GetMicrograms(), custodyv1.Unit_UNIT_GRAM)

@@ -22,17 +22,22 @@ func RefinerID(text string) (string, error) {
 
 // earlierItem returns the item that an id or the link on a certificate names. The link may have expired.
 func earlierItem(text string) ([]byte, error) {
-	text = strings.ToUpper(words.Unspaced(text))
-	if id, err := ledger.ParseItemID(text); err == nil {
+	if id, err := ledger.ParseItemID(strings.ToUpper(words.Unspaced(text))); err == nil {
 		return id[:], nil
 	}
-	if end := strings.IndexAny(text, "?#"); end >= 0 {
-		text = text[:end]
-	}
-	text = strings.TrimRight(text, "/")
-	link, err := ledger.ParseShareLink(text[strings.LastIndex(text, "/")+1:])
+	link, err := ledger.ParseShareLink(LinkToken(text))
 	if err != nil {
 		return nil, errors.New("expected an item id, or the whole link behind the QR code on its certificate")
 	}
 	return link.Item[:], nil
+}
+
+// LinkToken returns the part of a scanned or pasted link that a node reads.
+func LinkToken(text string) string {
+	text = strings.ToUpper(words.Unspaced(text))
+	if end := strings.IndexAny(text, "?#"); end >= 0 {
+		text = text[:end]
+	}
+	text = strings.TrimRight(text, "/")
+	return text[strings.LastIndex(text, "/")+1:]
 }

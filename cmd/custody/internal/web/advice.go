@@ -61,11 +61,16 @@ var nextSteps = map[fault.Code]string{
 	dealer.DueTooLate:     "Choose an earlier day.",
 	dealer.DueDatesDiffer: "Return them, and ask the owner to send them all with one due date.",
 
+	dealer.WeightGained:   "Weigh it again. If metal was added, leave the weight out and choose Add to the piece afterwards; for a new piece, enter what the setter added.",
+	dealer.NotPolishing:   "Check the weight and the goods, and ask whoever had them. Without a weight they can come back, and keep the recorded one.",
+	dealer.LossNeedsRules: "Leave the weight out; the record then keeps the old one. Ask your association for the new rules.",
+	dealer.OwnEarlierItem: "For that, find it and choose Buy back or refund.",
+
 	dealer.ItemMissing:       "If it has turned up, choose Report found on its page.",
 	dealer.OthersItemMissing: "Call its owner, who can report it found.",
 	dealer.ItemWaiting:       "Look at the terms under Today, and answer there.",
 	dealer.ItemSent:          "Wait for the answer, or choose Undo sending on its page.",
-	dealer.ItemReleased:      "If it has come back, choose Take back on its page.",
+	dealer.ItemReleased:      "If it has come back, say so on its page.",
 	dealer.ItemOut:           "Ask for it back, or choose Sold to them on its page.",
 	dealer.ItemBorrowed:      "It is not yours. Ask the owner to sell it to you, or return it.",
 	dealer.ItemInRepair:      "It belongs to your customer.",

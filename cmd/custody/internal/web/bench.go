@@ -17,6 +17,9 @@ var (
 	stockParts  = field{Name: "parts", Label: "Other parts from your stock, by number", Example: "D-102, M-1", Wide: true}
 	parcelParts = field{Name: "take", Label: "Stones or metal out of a parcel", Example: "MEL=12; G-1=4g", Wide: true}
 	addedMetal  = field{Name: "add", Label: "Metal that is not in your stock", Example: "gold 18k 4.2g; platinum 950 1g", Wide: true}
+	recognised  = field{Name: "identity", Label: "How you know that it is the same", Choices: words.All[custodyv1.Identity](), Wide: true}
+	weightNow   = field{Name: "mass", Label: "Weight now, if you have weighed it", Example: "4.30g", Wide: true}
+	workedMetal = field{Name: "metal", Label: "Number of the metal that was worked on", Type: "number", Wide: true, OnRequest: true}
 )
 
 var benchForms = []*form{
@@ -38,9 +41,20 @@ var benchForms = []*form{
 		Fields: []field{
 			{Name: "to", Label: "Setter or workshop", Required: true, Wide: true}, {Name: "until", Label: "Due back", Type: "date"},
 			{Name: "country", Label: "Country, if it goes abroad"},
+			{Name: "with", Label: "What goes with it, by stock number", Example: "M-1, MEL.1", Wide: true},
+		}},
+	{Name: "come-back", Title: "It is back", Button: "Sign", plan: planTakeBack, scope: anItem,
+		Note:   "It comes back into your stock, with its history. If a piece is lighter, you see the loss before you sign.",
+		Fields: []field{recognised, weightNow, workedMetal}},
+	{Name: "set-outside", Title: "Back in a new piece", Button: "Continue", plan: planSetOutside, scope: anItem,
+		Note: "For goods that a setter has made into one piece. Each part keeps its origin. If it is lighter than its parts, you see the loss before you sign.",
+		Fields: []field{
+			{Name: "with", Label: "Your other goods in it, by stock number", Example: "M-1, MEL.1", Wide: true},
+			{Name: "add", Label: "Metal that the setter added", Example: addedMetal.Example, Wide: true},
+			recognised, weightNow, workedMetal, ownName, number, price, photo,
 		}},
 	{Name: "repair", Title: "Take in for repair", Button: "Sign", plan: planRepair(false), scope: anItem, Note: "It stays your customer's."},
-	{Name: "hand-back", Title: "Hand back", Button: "Sign", plan: planRepair(true), scope: anItem, Note: "You sign that your customer has it again."},
+	{Name: "hand-back", Title: "Hand back to the customer", Button: "Sign", plan: planRepair(true), scope: anItem, Note: "You sign that your customer has it again."},
 }
 
 // planWork plans making a piece of parts, or adding parts to one.
@@ -131,8 +145,37 @@ func planTake(t *task, item dealer.Target) (*dealer.Plan, error) {
 }
 
 func planOutwork(t *task, item dealer.Target) (*dealer.Plan, error) {
-	to := dealer.Sale{Customer: t.Values["to"], Country: parsed(t, "country", stocklist.CountryCode), Due: parsed(t, "until", endOfDay)}
-	return t.shop.PlanRelease(t.ctx, item, custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE, to)
+	to := dealer.Sale{Customer: t.Values["to"], Country: parsed(t, "country", stocklist.CountryCode), Due: parsed(t, "until", dealer.ParseDue)}
+	with, err := t.itemsOf("with", dealer.InStock)
+	if err != nil {
+		return nil, err
+	}
+	return t.shop.PlanOutwork(t.ctx, item, with, to)
+}
+
+// itemsOf resolves the stock numbers in a field.
+func (t *task) itemsOf(field string, prefer dealer.State) (items []ledger.ItemID, err error) {
+	for _, name := range splitList(t.Values[field], ",;") {
+		item, err := t.shop.ResolveItem(t.ctx, strings.TrimSpace(name), prefer)
+		if err != nil {
+			return nil, fault.At(field, err)
+		}
+		items = append(items, item)
+	}
+	return items, nil
+}
+
+func planSetOutside(t *task, item dealer.Target) (plan *dealer.Plan, err error) {
+	in := t.takingIn()
+	in.Label = t.label()
+	in.Add = splitList(t.Values["add"], ";")
+	if in.With, err = t.itemsOf("with", dealer.Out); err != nil {
+		return nil, err
+	}
+	if len(in.With)+len(in.Add) == 0 {
+		return nil, fault.New(fault.Missing, "with", "say what else is in the piece")
+	}
+	return t.shop.PlanTakeBack(t.ctx, item, in)
 }
 
 func planRepair(handBack bool) planner {

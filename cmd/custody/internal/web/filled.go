@@ -46,7 +46,7 @@ func (v *visit) blank(name, item string) (f filled, err error) {
 
 func (f *filled) suggest(b *book.Book) error {
 	switch f.Name {
-	case "assemble", "rework": // the piece is a new item
+	case "assemble", "rework", "set-outside": // the piece is a new item
 		clear(f.Values)
 	case "business":
 		own, err := b.Business()

@@ -51,6 +51,7 @@ type field struct {
 	Choices              []string
 	Required, Wide       bool
 	Money                bool // Example is then a bare amount
+	OnRequest            bool // it is shown only once a problem asks for it
 	Long                 bool // it holds the ids of a selection
 }
 
@@ -73,9 +74,11 @@ var (
 	ownName  = field{Name: "name", Label: "What you call it", Example: "solitaire ring", Wide: true}
 	buyer    = field{Name: "to", Label: "Buyer, if the name is to be on it", Wide: true}
 
+	earlierRecord = field{Name: "earlier", Label: "Its certificate, if it has one: scan the QR code, or paste the link or report number", Wide: true}
+
 	stoneFields = []field{
 		{Name: "carat", Label: "Carat", Example: "0.72", Required: true},
-		{Name: "nature", Label: "Kind", Choices: []string{"", "natural", "laboratory-grown", "cultured", "imitation", "composite"}, Required: true},
+		{Name: "nature", Label: "Natural or grown", Choices: []string{"", "natural", "laboratory-grown", "cultured", "imitation", "composite"}, Required: true},
 		{Name: "material", Label: "Stone", Choices: []string{"diamond", "gem", "pearl"}},
 		{Name: "species", Label: "If a gem, which", Example: "sapphire"},
 		{Name: "shape", Label: "Shape", Example: "oval"},
@@ -102,12 +105,14 @@ var (
 )
 
 const (
-	keptForGood = "The ledger keeps the description for good. Number, prices, supplier and photo stay in your own book."
-	ownBook     = "This stays in your own book. Nothing is signed."
+	keptForGood  = "The ledger keeps the description for good. Number, prices, supplier and photo stay in your own book."
+	soldYourself = "If you sold it yourself, find it and choose Buy back or refund instead: it then keeps its history."
+	ownBook      = "This stays in your own book. Nothing is signed."
 )
 
 var forms = []*form{
-	{Name: "receive", Title: "I have it", Button: "Sign", plan: planReceipt, scope: itemSeen,
+	{Name: "receive", Title: "Accept the goods", Button: "Sign", plan: planReceipt, scope: itemSeen,
+		Note:   "You sign that they have arrived. If they were sent as a sale, you buy them.",
 		Fields: []field{cost, invoice, number}},
 	{Name: "decline", Title: "Not wanted", Button: "Sign", plan: planDecline, scope: itemSeen,
 		Fields: []field{{Name: "reason", Label: "Why", Choices: words.All[custodyv1.DeclineReason](), Wide: true}}},
@@ -120,25 +125,23 @@ var forms = []*form{
 		Note: "It is sold once the dealer has signed too. Until then you can undo this.", Fields: []field{receiver, price, invoice}},
 	{Name: "memo-sold", Title: "Sold to them", Button: "Sign and send", plan: planOffer(custodyv1.Mode_MODE_MEMO_TO_SALE), scope: itemSeen,
 		Fields: []field{price, invoice}},
-	{Name: "return", Title: "Return", Button: "Sign and send", plan: planOffer(custodyv1.Mode_MODE_RETURN), scope: itemSeen,
-		Note: "It goes back to its owner."},
+	{Name: "return", Title: "Send back to its owner", Button: "Sign and send", plan: planOffer(custodyv1.Mode_MODE_RETURN), scope: itemSeen},
 	{Name: "withdraw", Title: "Undo sending", Button: "Sign", plan: planWithdrawal, scope: itemSeen,
 		Note: "You sign that the goods are with you."},
 	{Name: "void", Title: "Undo registering", Button: "Continue", plan: planVoid, scope: itemSeen},
-	{Name: "take-back", Title: "Take back", Button: "Sign", plan: planTakeBack, scope: anItem,
-		Note: "It comes back into your stock, with its history. The sale stays on record.",
-		Fields: []field{{Name: "identity", Label: "How you know that it is the same", Choices: words.All[custodyv1.Identity](), Wide: true},
-			{Name: "mass", Label: "Weight now, if you have weighed it", Example: "4.30g", Wide: true}}},
+	{Name: "take-back", Title: "Buy back or refund", Button: "Sign", plan: planTakeBack, scope: anItem,
+		Note:   "It becomes your stock again. Its history shows the sale, and the time with the customer.",
+		Fields: []field{recognised, weightNow, workedMetal}},
 	{Name: "missing", Title: "Report lost or stolen", Button: "Sign", plan: planIncident, scope: anItem,
 		Note: "Whoever scans its QR code is warned, until you report it found.", Fields: incidentFields("", "lost", "stolen")},
 	{Name: "found", Title: "Report found", Button: "Sign", plan: planIncident, scope: anItem,
-		Note: "You sign that it is no longer lost or stolen. It can then be taken back or sold.", Fields: incidentFields("recovered")},
+		Note: "You sign that it is no longer lost or stolen. Its QR code stops warning.", Fields: incidentFields("recovered")},
 
 	{Name: "register", Title: "Add a stone", Button: "Sign and add", plan: planRegistration, Note: keptForGood,
 		Fields: append(slices.Clone(stoneFields), acquired)},
-	{Name: "take-in", Title: "Take in a stone", Button: "Sign and add", plan: planRegistration, Fields: stoneFields,
-		Note: "If you sold it yourself, find it and choose Take back instead: it then keeps its history."},
-	{Name: "take-in-metal", Title: "Take in metal", Button: "Sign and add", plan: planRegistration, Note: keptForGood,
+	{Name: "take-in", Title: "Trade-in of a stone", Button: "Sign and add", plan: planRegistration,
+		Note: soldYourself, Fields: append([]field{earlierRecord}, stoneFields...)},
+	{Name: "take-in-metal", Title: "Trade-in of metal", Button: "Sign and add", plan: planRegistration, Note: keptForGood,
 		Fields: []field{
 			{Name: "is", Label: "Metal and weight", Example: "gold 18k 4.2g", Required: true, Wide: true},
 			number, price, photo, supplier, cost, invoice, note,
@@ -220,7 +223,7 @@ func tradeForm(kind paper.Kind, title string) *form {
 }
 
 func allForms() []*form {
-	return slices.Concat(forms, supplierForms, screeningForms, shipmentForms, backupForms, computerForms, orderForms, benchForms, correctionForms, []*form{jewelryForm})
+	return slices.Concat(forms, supplierForms, screeningForms, shipmentForms, backupForms, computerForms, orderForms, benchForms, correctionForms, jewelryForms)
 }
 
 // formNamed gives nil for an unknown name.

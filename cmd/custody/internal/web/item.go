@@ -39,6 +39,7 @@ type itemPage struct {
 	Heading                      string
 	Origin                       string
 	Evidence, Holders, Documents look.Facts
+	Work                         look.Facts
 	Missing                      string
 }
 
@@ -60,10 +61,12 @@ func (v *visit) showItem() error {
 	switch g, err := v.graph(v.r.Context(), l.ID); {
 	case err == nil:
 		p.addRecord(g, telling.Names{Parties: v.shop.Contacts(), Graph: g, InWords: true}, v.shop.Locale())
+	case v.copy.state().LoggedOut:
+		p.Missing = "Unlock your key to see its history."
 	case fault.CodeOf(err) == proof.OwnersProve, errors.Is(err, &client.Refused{Reason: contract.ReasonNotPermitted}):
 		p.Missing = "Only its owner can see its history and print its printouts."
 	case errors.Is(err, client.ErrUnreachable) || errors.Is(err, context.DeadlineExceeded):
-		p.Missing = "Its history cannot be shown, because no node answers just now."
+		p.Missing = "Its history cannot be shown, because your association cannot be reached just now."
 	default:
 		p.Missing = "Its history could not be verified. " + v.explain(err).String()
 	}
@@ -101,6 +104,7 @@ func (p *itemPage) addRecord(g *provenance.Graph, names telling.Names, locale fo
 	}
 	if item.Matter.Form == custodyv1.Form_FORM_PIECE {
 		p.Heading = telling.Name(item, p.Name)
+		p.Facts.Add("Weight and parts", telling.Capital(p.Stone))
 	}
 	p.Origin = telling.OriginSentence(item)
 	for level := custodyv1.Evidence_EVIDENCE_SOURCE_MATCHED; level > custodyv1.Evidence_EVIDENCE_STATED; level-- {
@@ -116,10 +120,21 @@ func (p *itemPage) addRecord(g *provenance.Graph, names telling.Names, locale fo
 		text := telling.Capital(names.Holder(span.Custody))
 		if last := len(span.Terms) - 1; last >= 0 {
 			text += fmt.Sprintf(" (%s from %s)", vocabulary.Word(span.Terms[last].Mode), names.Party(span.Terms[last].From))
+		} else if _, made := span.From.Body.(*custodyv1.Transform); made && p.Heading != "" {
+			text += " (the piece's record begins)"
 		} else if span.From == item.MadeBy {
 			text += " (" + telling.Event(span.From) + ")"
 		}
 		p.Holders.Add(locale.DayOf(span.From.RecordedAt), text)
+	}
+	for _, e := range slices.Backward(item.Events) {
+		if body, ok := e.Body.(*custodyv1.Transform); ok && body.Process == custodyv1.Process_PROCESS_REWORK && e.Named[0] == item {
+			p.Work.Add(locale.DayOf(e.RecordedAt), telling.Capital(telling.Event(e)))
+		}
+	}
+	if made, ok := item.MadeBy.Body.(*custodyv1.ItemRegister); ok && len(made.EarlierItem) > 0 {
+		p.Holders.Add("Before", "Not known. It was traded in as the goods of an earlier record, "+ledger.ItemID(made.EarlierItem).String()+
+			". Nobody has checked that they are the same.")
 	}
 	for _, a := range item.Papers() {
 		issuer := cmp.Or(a.Attest.Issuer, "an issuer that is not named")
@@ -184,8 +199,10 @@ func actionsFor(l *dealer.Line) (fitting []*form) {
 		names = "sell memo send"
 	case l.State == dealer.Out && outside == nil:
 		names = "memo-sold"
+	case l.State == dealer.Out && outside.Reason == custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE:
+		names = "come-back set-outside"
 	case l.State == dealer.Out:
-		names = "take-back sell"
+		names = "come-back sell"
 	case outside != nil:
 		names = "certificate pay repair take-back missing"
 	}

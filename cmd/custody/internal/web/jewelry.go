@@ -2,6 +2,7 @@ package web
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
@@ -10,10 +11,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
-var jewelryForm = &form{
-	Name: "add-piece", Title: "Add jewelry", Button: "Continue", plan: planJewelry,
-	Note: "Leave out what you do not know. " + keptForGood,
-	Fields: []field{
+var (
+	pieceFields = []field{
 		ownName,
 		{Name: "metal", Label: "Metal", Example: "gold 14k 3.9g", Required: true},
 		{Name: "mass", Label: "Total weight", Example: "4.1g"},
@@ -22,10 +21,17 @@ var jewelryForm = &form{
 		{Name: "pieces", Label: "How many stones", Type: "number"},
 		{Name: "carat", Label: "Their carats in all", Example: "0.75"},
 		{Name: "bill-incomplete", Label: "It has other parts too", Choices: []string{"false", "true"}, Wide: true},
-		acquired,
-		{Name: "earlier", Label: "Of a trade-in: the link on its certificate", Wide: true},
-		number, price, photo, supplier, cost, invoice,
-	},
+	}
+	purchaseFields = []field{number, price, photo, supplier, cost, invoice}
+)
+
+var jewelryForms = []*form{
+	{Name: "add-piece", Title: "Add jewelry", Button: "Continue", plan: planJewelry,
+		Note:   "Leave out what you do not know. " + keptForGood,
+		Fields: slices.Concat(pieceFields, []field{acquired}, purchaseFields)},
+	{Name: "take-in-piece", Title: "Trade-in of jewelry", Button: "Continue", plan: planJewelry,
+		Note:   "The new record refers to the certificate's, and takes no origin over from it. " + soldYourself,
+		Fields: slices.Concat([]field{earlierRecord}, pieceFields, purchaseFields)},
 }
 
 func planJewelry(t *task, _ dealer.Target) (*dealer.Plan, error) {
@@ -59,7 +65,7 @@ func planJewelry(t *task, _ dealer.Target) (*dealer.Plan, error) {
 	}
 	parsed(t, "mass", stocklist.Weighed)
 	r, err := dealer.ParseRegistration(stocklist.Fields{
-		"is": words.Join(" ", "form=piece", word("mass", t.Values["mass"])), "acquired": t.Values["acquired"],
+		"is": words.Join(" ", "form=piece", word("mass", t.Values["mass"])), "acquired": cmp.Or(t.Values["acquired"], "trade-in"),
 		"earlier": t.Values["earlier"], "bill-incomplete": t.Values["bill-incomplete"],
 	}, bill...)
 	plan, err := t.planGoods(r, err)

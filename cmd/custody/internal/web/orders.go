@@ -86,7 +86,7 @@ type download struct {
 
 func exportOrigins(t *task) (err error) {
 	r := dealer.OriginListRequest{Search: t.Values["search"], NoLinks: t.Values["links"] == "false", LinkTerms: t.linkFor(dealer.LabelDays)}
-	if until := parsed(t, "until", endOfDay); t.invalid != nil {
+	if until := parsed(t, "until", dealer.ParseDue); t.invalid != nil {
 		return t.invalid
 	} else if !until.IsZero() {
 		r.Until = until

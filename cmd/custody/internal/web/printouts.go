@@ -61,7 +61,7 @@ func printLabels(t *task) error {
 }
 
 func shareLink(t *task) error {
-	until, err := endOfDay(t.Values["until"])
+	until, err := dealer.ParseDue(t.Values["until"])
 	if err != nil {
 		return fault.At("until", err)
 	}

@@ -158,7 +158,7 @@ func completeShipping(v *visit, f *filled) error {
 func (t *task) shipmentRequest() (r dealer.ShipmentRequest, err error) {
 	r = dealer.ShipmentRequest{
 		Kind: dealer.ShipmentKind(t.Values["kind"]), Number: t.Values["number"],
-		To: parsed(t, "to", t.shop.ResolveParty), Until: parsed(t, "until", endOfDay),
+		To: parsed(t, "to", t.shop.ResolveParty), Until: parsed(t, "until", dealer.ParseDue),
 	}
 	if t.Values["list"] != "" {
 		typed, err := dealer.ReadLineList(t.upload)

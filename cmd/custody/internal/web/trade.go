@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"maps"
-	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -69,16 +67,11 @@ func (t *task) parsePrice(text string) (string, error) {
 func planOffer(mode custodyv1.Mode) planner {
 	return func(t *task, item dealer.Target) (*dealer.Plan, error) {
 		return t.shop.PlanOffer(t.ctx, item, dealer.Sending{
-			OfferTerms: client.OfferTerms{Mode: mode, To: parsed(t, "to", t.shop.ResolveParty), Until: parsed(t, "until", endOfDay)},
+			OfferTerms: client.OfferTerms{Mode: mode, To: parsed(t, "to", t.shop.ResolveParty), Until: parsed(t, "until", dealer.ParseDue)},
 			Price:      parsed(t, "price", t.parsePrice),
 			Invoice:    t.Values["invoice"],
 		})
 	}
-}
-
-func endOfDay(text string) (time.Time, error) {
-	ms, err := parse.DayEnd(text)
-	return time.UnixMilli(int64(ms)), err
 }
 
 func planWithdrawal(t *task, item dealer.Target) (*dealer.Plan, error) {
@@ -91,9 +84,14 @@ func planVoid(t *task, item dealer.Target) (*dealer.Plan, error) {
 
 func planTakeBack(t *task, item dealer.Target) (*dealer.Plan, error) {
 	copy(item.Item[:], t.Line.View.GetWithin()) // a set stone comes back in its piece
-	return t.shop.PlanTakeBack(t.ctx, item, dealer.TakingIn{
+	return t.shop.PlanTakeBack(t.ctx, item, t.takingIn())
+}
+
+func (t *task) takingIn() dealer.TakingIn {
+	return dealer.TakingIn{
 		Identity: parsed(t, "identity", words.Parse[custodyv1.Identity]), Mass: parsed(t, "mass", stocklist.Weighed),
-	})
+		Metal: parsed(t, "metal", dealer.ParseCount),
+	}
 }
 
 func planIncident(t *task, item dealer.Target) (*dealer.Plan, error) {

@@ -121,7 +121,8 @@ function beginning({ whole: goods }, { body, party, time }, record, several) {
   return el('li.unknown',
     el('h3', `The record ${several ? 'of one part ' : ''}begins with ${who}`),
     el('p', `${text}, ${word('Acquisition', body.acquisition)}`),
-    body.earlier_item && el('p', `${capital(who)} says that it has an earlier record on this ledger. Nobody has checked that.`));
+    body.earlier_item && el('p', `${capital(who)} says that it has an earlier record on this ledger. Nobody has checked that.` +
+      ' Who had it between the two records is not known.'));
 }
 
 function lineageOf(item, drawn, own) {
@@ -130,7 +131,9 @@ function lineageOf(item, drawn, own) {
   const known = of => of.form !== 'piece' && originLines(of).find(line => line !== 'Not known');
   drawn.add(item);
   if (again) return el('li', box(goods, 'The same as above'));
-  const inputs = goods.children.length ? goods.children : item.inputs;
+  // The parcel that a part was taken from is no part of the piece.
+  const isCut = item.events[0].body.process === 'cut';
+  const inputs = goods.form === 'piece' ? goods.children : drawn.size > 1 && item.within && !isCut ? [] : item.inputs;
   for (const input of inputs) if (drawn.size < drawnMax) branches.push(lineageOf(input, drawn));
   if (branches.length < inputs.length) branches.push(el('li', el('div', el('p.soft', `${inputs.length - branches.length} more, in the proof`))));
   branches.push(...goods.bill.map(line => el('li', box(line, known(line)))));

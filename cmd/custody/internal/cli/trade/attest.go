@@ -79,7 +79,7 @@ that this kind of document allows.`,
 		return cli.HashFile(path)
 	}
 	cli.Parsed(cmd, &request.SHA256, hashAndKeep, "file", "the document as a `file`; its SHA-256 is recorded, and your book keeps a copy")
-	f.StringSliceVar(&request.Claims, "claims", nil, "what it bears out: "+telling.List(words.All[custodyv1.Claim](), "and"))
+	f.StringSliceVar(&request.Claims, "claims", nil, "what it shows: "+telling.List(words.All[custodyv1.Claim](), "and"))
 	f.BoolVar(&request.Own, "own", false, "you issue it yourself")
 	f.StringVar(&request.Issuer, "issuer", "", "`name` of whoever issued it")
 	f.StringVar(&request.Country, "country", "", "country of the authority that issued it")

@@ -29,7 +29,7 @@ func Paper(a *cli.App) *cobra.Command {
   eu-origin   due diligence statement on diamond origin for the European Union
 
 Names, address and invoice come from your private book; what nobody has recorded
-stays a blank line. What the record does not bear out is listed above the signature.
+stays a blank line. What the record does not support is listed above the signature.
 Whoever signs answers for it; a wording that is marked DRAFT is our own, in place of
 the official text.
 

@@ -11,7 +11,7 @@ import (
 // Reenter is 'custody reenter'.
 func Reenter(a *cli.App) *cobra.Command {
 	action := cli.Action{Scripted: func(*dealer.Result) string { return "Item %s is back with you." }}
-	flags := TakeBackFlags{dealer.TakingIn{Exactly: true}}
+	flags := TakeBackFlags{TakingIn: dealer.TakingIn{Exactly: true}}
 	cmd := &cobra.Command{
 		Use:   "reenter ITEM --identity examined [--mass 1.01ct]",
 		Short: "Say that an item you released is back with you, and how you recognised it",
@@ -25,7 +25,10 @@ func Reenter(a *cli.App) *cobra.Command {
 }
 
 // TakeBackFlags are what reenter and take-in share.
-type TakeBackFlags struct{ dealer.TakingIn }
+type TakeBackFlags struct {
+	dealer.TakingIn
+	with []string
+}
 
 // Add adds --identity and --mass.
 func (f *TakeBackFlags) Add(cmd *cobra.Command) {
@@ -37,6 +40,13 @@ func (f *TakeBackFlags) Add(cmd *cobra.Command) {
 func (f *TakeBackFlags) Run(a *cli.App, cmd *cobra.Command, items []string, action *cli.Action) error {
 	action.Prefer = []dealer.State{dealer.Gone, dealer.Out}
 	return action.Run(cmd.Context(), a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
+		for _, name := range f.with {
+			item, err := s.ResolveItem(cmd.Context(), name, dealer.Out)
+			if err != nil {
+				return nil, err
+			}
+			f.With = append(f.With, item)
+		}
 		return s.PlanTakeBack(cmd.Context(), t, f.TakingIn)
 	})
 }

@@ -52,7 +52,7 @@ func addRegisterFlags(a *cli.App, cmd *cobra.Command, flags *registerFlags) {
 	f.String("is", "", "a `line` that describes the goods, in place of the flags for stones")
 	f.StringArrayVar(&flags.bill, "bill", nil, "with --is form=piece: a `line` that describes a part; may be repeated")
 	f.Bool("bill-incomplete", false, "the piece may have parts that --bill does not list; needs rules version 3")
-	f.String("earlier", "", "of a trade-in: its earlier item id, or the `link` on its certificate; needs rules version 3")
+	f.String("earlier", "", "of a trade-in: the `link` on its certificate, its earlier item id or its report number; needs rules version 3")
 	// Scripts rely on the refusal of anything but a plain decimal here.
 	cli.Parsed(cmd, new(uint64), parse.Carats, "carat", "mass in carats, such as 1.01; of all pieces together for a parcel")
 	f.Uint32Var(&flags.pieces, "pieces", 0, "number of pieces of a parcel, 2 or more")

@@ -27,10 +27,14 @@ Only you can bring the item back with 'custody take-in'; the gap stays visible.`
 			if consumer := reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER; consumer != (flags.Customer == "") {
 				return cli.Usage(cmd, "expected --to with the name of whoever has the goods now; of a consumer it is left out, or use 'custody sell'")
 			}
+			if !flags.Due.IsZero() && (reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER || reason == custodyv1.OutsideReason_OUTSIDE_REASON_SOLD) {
+				return cli.Usage(cmd, "--until is for goods that come back; leave it out for a sale")
+			}
 			return flags.run(a, cmd, args, reason)
 		},
 	}
 	flags.add(a, cmd)
+	cli.Parsed(cmd, &flags.Due, dealer.ParseDue, "until", "the `day` on which goods that are not sold are due back, for your book")
 	cli.Choice(cmd, &reason, "reason", "why")
 	cli.OpeningsFlag(cmd, &flags.Openings)
 	cli.Require(cmd, "country", "reason")

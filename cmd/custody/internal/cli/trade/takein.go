@@ -27,6 +27,9 @@ func TakeIn(a *cli.App) *cobra.Command {
 it by its stock number or report number. 'custody find' looks for it by customer or invoice.
 If it stays the customer's, use 'custody repair' instead.
 
+Goods also come back from a setter who is no member. If a piece is lighter by --mass, you
+are shown the loss of metal and asked to confirm it.
+
 Anything else is a trade-in, whose record begins with you: leave ITEM out, and describe
 it as for 'custody register'. If it has a certificate of this ledger, give the link behind
 its QR code to --earlier. That is your word, and does not let you read the earlier record.`,
@@ -37,6 +40,8 @@ its QR code to --earlier. That is your word, and does not let you read the earli
 			switch described := fields["carat"]+fields["is"] != ""; {
 			case described == (len(args) == 1):
 				return cli.Usage(cmd, "expected either an ITEM that you sold, or a trade-in described with --carat or --is")
+			case described && len(back.with)+len(back.TakingIn.Add)+int(back.Metal) > 0:
+				return cli.Usage(cmd, "--set-with, --setter-added and --lost-of are for an ITEM that comes back")
 			case described:
 				return register(cmd.Context(), a, fields, tradeIn)
 			case fields["earlier"] != "":
@@ -50,6 +55,9 @@ its QR code to --earlier. That is your word, and does not let you read the earli
 	}
 	addRegisterFlags(a, cmd, tradeIn)
 	back.Add(cmd)
+	cmd.Flags().StringArrayVar(&back.with, "set-with", nil, "another `item` that the setter has made into one piece with ITEM; may be repeated")
+	cmd.Flags().StringArrayVar(&back.TakingIn.Add, "setter-added", nil, "`metal` of the setter's own in that piece, such as 'gold 18k 4.2g'")
+	cmd.Flags().Uint32Var(&back.Metal, "lost-of", 0, "of a lighter piece with several metals: the `number` of the one that was worked on")
 	return cli.Everyday(cmd)
 }
 

@@ -1,0 +1,87 @@
+package dealer
+
+import (
+	"cmp"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// chain maps items to their last events in a group that is being signed. The zero item stands for a new one.
+type chain map[ledger.ItemID]*custodyv1.ItemRef
+
+func newRef(item ledger.ItemID, prev ledger.EventID) *custodyv1.ItemRef {
+	return &custodyv1.ItemRef{Item: item[:], Prev: prev[:]}
+}
+
+func (c chain) advance(p *Plan, event ledger.EventID) {
+	for _, item := range p.items() {
+		c[item] = newRef(item, event)
+	}
+}
+
+// continued returns a copy of a plan that builds on the events signed so far.
+func (c chain) continued(p *Plan) *Plan {
+	if len(c) == 0 {
+		return p
+	}
+	next := *p
+	next.body = proto.Clone(p.body)
+	var refs []*custodyv1.ItemRef
+	switch body := next.body.(type) {
+	case interface{ GetItem() *custodyv1.ItemRef }:
+		refs = append(refs, body.GetItem())
+	case *custodyv1.Transform:
+		refs = slices.Clone(body.Inputs)
+		for _, filing := range body.Filings {
+			refs = append(refs, filing.Item)
+		}
+	}
+	for _, ref := range refs {
+		if last := c[itemOf(ref.Item)]; last != nil {
+			ref.Item, ref.Prev = last.Item, last.Prev
+		}
+	}
+	next.Item = itemOf(refs[0].Item)
+	return &next
+}
+
+// addSteps signs the plans that go before or after another one.
+func (r *request) addSteps(by Signer, last chain, steps []*Plan, openings *[]book.Opening) error {
+	for _, p := range steps {
+		p = last.continued(p)
+		e, err := by.sign(p)
+		if err != nil {
+			return err
+		}
+		e.Auxiliary = true
+		r.Events = append(r.Events, e)
+		for _, item := range p.items() {
+			if last[item] == nil {
+				r.Locks = append(r.Locks, item)
+			}
+		}
+		*openings = append(*openings, book.Openings(e.Event.ID(), e.Item, e.Change.Openings)...)
+		last.advance(p, e.Event.ID())
+	}
+	return nil
+}
+
+// step returns a plan for a further event of the same request.
+func (p *Plan) step(body proto.Message, item ledger.ItemID) *Plan {
+	return &Plan{Summary: Summary{Title: p.Title, Text: p.Text, Item: item}, Line: p.Line, body: body}
+}
+
+// adopt takes over the obstacle and the warnings of a plan that is part of the same request.
+func (p *Plan) adopt(step *Plan) {
+	p.Obstacle = cmp.Or(p.Obstacle, step.Obstacle)
+	for _, w := range step.Warnings {
+		if !slices.ContainsFunc(p.Warnings, func(known Warning) bool { return known.Message == w.Message }) {
+			p.warn(w)
+		}
+	}
+}
