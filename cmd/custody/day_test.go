@@ -127,6 +127,11 @@ func newOffice(t *testing.T) *desktop {
 		t.Fatal(err)
 	}
 	t.Cleanup(n.Close)
+	return officeOf(t, n)
+}
+
+// officeOf returns the computer of the first association.
+func officeOf(t *testing.T, n *localnet.Net) *desktop {
 	office := newDesktop(t, "CUSTODY_GENESIS="+n.GenesisPath(), "CUSTODY_KEY=guild.key", "CUSTODY_PASSPHRASE_FILE=passphrase")
 	office.write("passphrase", testPassphrase)
 	private := n.Nodes()[0].Governance

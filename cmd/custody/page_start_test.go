@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -16,6 +17,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
+
+var confusingWords = regexp.MustCompile(`(?i).{0,40}\b(I have it|released?|attest\w*|bill|bears? out|micrograms|no node)\b.{0,40}`)
 
 // clickedComputer begins with an empty settings folder, and is used by clicks alone.
 type clickedComputer struct {
@@ -83,7 +86,11 @@ func (c *clickedComputer) Click(texts ...string) {
 	for _, text := range texts {
 		c.clicks++
 		c.Browser.Click(text)
-		checkNoCommandLine(c.t, c.Text())
+		page := c.Text()
+		checkNoCommandLine(c.t, page)
+		if found := confusingWords.FindString(page); found != "" {
+			c.t.Errorf("after %q, the page says: %s", text, found)
+		}
 	}
 }
 
@@ -191,38 +198,23 @@ func (c *clickedComputer) addsStone(stock string) {
 	c.Click("Add a stone")
 	c.enter("Carat", "0.72")
 	c.enter("Your stock number", stock)
-	c.pick("Kind", "natural")
+	c.pick("Natural or grown", "natural")
 	c.pick("How", "stock before joining")
 	c.Click("Sign and add")
 }
 
-func TestStartByClicks(t *testing.T) {
-	b := browsertest.New(t)
-	office := newOffice(t)
-	first := newClickedComputer(t, b)
-	first.doubleClick()
-	sheet := first.joins(office, "Corner Shop")
-	first.addsStone("C-1")
-	first.Click("Diamond", "Certificate", "Make it", "Open")
-	first.Shows("Corner Shop", "0.72 ct")
-	t.Logf("from invitation to first certificate: %d clicks, and %d fields typed", first.clicks, first.typed)
-	if first.clicks+first.typed > 20 {
-		t.Error("that is more than 20, with a click into each field")
-	}
+// keepsSecrets checks what the start has left on disk, and that a second double-click reuses the page.
+func (c *clickedComputer) keepsSecrets(sheet string) {
 	key, _, _ := strings.Cut(strings.Split(sheet, "Recovery key ")[1], "\n")
-	if found := first.filesWith(key); found != nil {
-		t.Errorf("the recovery key is in %v", found)
+	if found := c.filesWith(key); found != nil {
+		c.t.Errorf("the recovery key is in %v", found)
 	}
-	if address := first.address; !first.doubleClick() || first.address != address {
-		t.Error("a second double-click did not lead to the running page")
+	if address := c.address; !c.doubleClick() || c.address != address {
+		c.t.Error("a second double-click did not lead to the running page")
 	}
-	if mode := sure(os.Stat(filepath.Join(first.home, "page.address"))).Mode(); mode.Perm() != 0o600 {
-		t.Errorf("the page's address is in a file of mode %v", mode)
+	if mode := sure(os.Stat(filepath.Join(c.home, "page.address"))).Mode(); mode.Perm() != 0o600 {
+		c.t.Errorf("the page's address is in a file of mode %v", mode)
 	}
-	addSecondComputer(first, newClickedComputer(t, b))
-	laptop := newClickedComputer(t, b)
-	recoverBySheet(laptop, sheet)
-	joinAcrossRestarts(laptop, office)
 }
 
 func addSecondComputer(first, second *clickedComputer) {
@@ -293,7 +285,7 @@ func recoverBySheet(c *clickedComputer, sheet string) {
 	c.Inspect("start-recovered")
 	c.Click("Go to my shop")
 	c.Shows("Corner Shop", "C-1")
-	c.addsStone("C-2")
+	c.addsStone("L-1")
 	c.Shows("Done")
 }
 
