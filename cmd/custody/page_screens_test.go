@@ -50,10 +50,10 @@ func TestEveryScreen(t *testing.T) {
 		s.importAndAsk()
 		s.ship()
 		s.sell()
+		s.waiting()
 		s.printouts()
 		s.forms()
 		s.plainScreens()
-		s.waiting()
 		wantScreens(t, append(s.Audited(), s.copied...), false)
 	})
 }

@@ -1,10 +1,13 @@
 package dealer
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
@@ -38,5 +41,18 @@ func TestOpenPreviewsNeitherBlockNorRegisterTwice(t *testing.T) {
 	}
 	if _, err := s.CommitImport(t.Context(), same, ImportOptions{}); fault.CodeOf(err) != StockChanged {
 		t.Errorf("outdated preview: %v", err)
+	}
+}
+
+func TestImportCountsItsProgress(t *testing.T) {
+	s := newProvingMarket(t, func(*apitest.World, *api.Config) {}).trader("Corner Shop")
+	var m meter.Meter
+	var counts []int
+	i := s.previewed(t, "A-1,Oval,0.72,F,Botswana\nA-2,Round,2.01,H,Canada\nA-3,Pear,1.1,G,Canada\n")
+	must(s.CommitImport(m.Attach(t.Context()), i, ImportOptions{OnRow: func(*stocklist.Row, ledger.ItemID) {
+		counts = append(counts, m.Read().Done, m.Read().Total)
+	}}))
+	if !slices.Equal(counts, []int{1, 3, 2, 3, 3, 3}) || m.Read() != (meter.Reading{}) {
+		t.Errorf("done and total were %v, and %+v at the end", counts, m.Read())
 	}
 }

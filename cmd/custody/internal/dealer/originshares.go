@@ -81,15 +81,7 @@ type itemShares struct {
 // OriginShares verifies the records of the business's own goods, as far as they are new or have changed since the
 // last call, and adds up their materials. The caller syncs first.
 func (s *Service) OriginShares(ctx context.Context) (*OriginShares, error) {
-	result, err := s.originShares(ctx, true)
-	if err != nil || !slices.ContainsFunc(result.Materials, func(m *MaterialShares) bool { return len(m.unknown) > 0 }) {
-		return result, err
-	}
-	materials, err := s.materials()
-	for _, m := range result.Materials {
-		m.ToAsk = CountItems(m.gapsAmong(materials))
-	}
-	return result, err
+	return s.originShares(ctx, true)
 }
 
 func (m *MaterialShares) gapsAmong(materials []*Material) (gaps []*Material) {
@@ -184,6 +176,7 @@ func sumShares(items map[ledger.ItemID]itemShares) *OriginShares {
 		if slices.ContainsFunc(item.shares, func(s declaration.Share) bool { return s.Material == "" }) {
 			result.Incomplete++
 		}
+		var asked []string
 		for _, share := range item.shares {
 			if share.Material == "" {
 				continue
@@ -192,6 +185,10 @@ func sumShares(items map[ledger.ItemID]itemShares) *OriginShares {
 				byName[share.Material] = &MaterialShares{Material: share.Material, unit: share.Unit, unknown: map[materialID]bool{}}
 			}
 			byName[share.Material].add(share)
+			if share.ToAsk && !slices.Contains(asked, share.Material) {
+				asked = append(asked, share.Material)
+				byName[share.Material].ToAsk++
+			}
 		}
 	}
 	result.Materials = slices.SortedFunc(maps.Values(byName), func(a, b *MaterialShares) int {
@@ -206,7 +203,7 @@ func (m *MaterialShares) add(share declaration.Share) {
 	if share.Micrograms == 0 {
 		sum.Unweighed++
 	}
-	if share.Knowledge == declaration.NotKnown {
+	if share.ToAsk {
 		m.unknown[materialID{share.Of, uint32(share.Line)}] = true
 	}
 }

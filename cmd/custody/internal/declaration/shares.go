@@ -24,6 +24,7 @@ type Share struct {
 	Unit       custodyv1.Material
 	Micrograms uint64 // 0 if not weighed
 	Knowledge  Knowledge
+	ToAsk      bool          // its origin is unknown, and a request to a supplier has a row for it
 	Of         ledger.ItemID // the piece or set item that Line belongs to
 	Line       int
 }
@@ -38,7 +39,7 @@ func (b *Batch) Shares() map[ledger.ItemID][]Share {
 			}
 			s := Share{Unit: m.unit, Micrograms: m.Mass.Micrograms, Knowledge: m.knowledge(), Line: m.Line}
 			if !m.Unlisted {
-				s.Material = m.Material
+				s.Material, s.ToAsk = m.Material, m.Unknown() && !m.unasked
 			}
 			s.Of, _ = ledger.ParseItemID(m.Of) // newMaterial wrote it
 			all[item.id] = append(all[item.id], s)
