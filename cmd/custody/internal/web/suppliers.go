@@ -41,8 +41,8 @@ var supplierForms = []*form{
 		Note: "Countries, mining company and refiner are public. The supplier's name and the file stay in your own book.",
 		Fields: []field{
 			chosenSupplier, chosenMaterial,
-			{Name: "source", Label: "Source", Choices: inquiry.Sources},
-			{Name: "countries", Label: "Country of mining", Example: "Botswana/Canada"},
+			{Name: "source", Label: "Source", Choices: inquiry.Sources, Wide: true},
+			{Name: "countries", Label: "Country of mining", Example: "Botswana/Canada", Wide: true},
 			{Name: "producer", Label: "Mining company", Wide: true},
 			{Name: "refiner", Label: "Refiner, of a metal"}, {Name: "refiner-id", Label: "Its RMI id", Example: "CID000000"},
 			{Name: "invoice", Label: "Only for this invoice"}, {Name: "numbers", Label: "Only for these numbers", Example: "R-1, R-2"},
