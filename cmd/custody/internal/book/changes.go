@@ -35,6 +35,7 @@ type Changes struct {
 	// Serial is never 0, and grows with each change to items, their copies, trades, filings and notes.
 	Serial uint64
 	Items  []ledger.ItemID // whose Row or purchases may differ; some may repeat
+	Notes  bool            // a filing has changed, or a note that is about no trade
 	All    bool            // too much has changed to list it
 }
 
@@ -52,6 +53,8 @@ func (b *Book) ChangesSince(serial uint64) (c Changes, err error) {
 		c.All, c.Serial = c.All || at != c.Serial, at+1
 		if item, err := ledger.ParseItemID(text); err == nil {
 			c.Items = append(c.Items, item)
+		} else {
+			c.Notes = true
 		}
 		return nil
 	}, serial)
@@ -68,11 +71,11 @@ func (c Changes) Select(s Selection) Selection {
 	return s
 }
 
-// Purchases returns all purchases of the changed items, in the order of the ledger.
-func (b *Book) Purchases(c Changes) ([]Trade, error) {
+// ChangedTrades is Trades for the changed items.
+func (b *Book) ChangedTrades(c Changes, kind TradeKind) ([]Trade, error) {
 	if c.All {
-		return b.Trades(Purchases)
+		return b.Trades(kind)
 	}
 	changed := oneOf("item", c.Items)
-	return b.trades(string(Purchases)+` AND `+changed.where, changed.args...)
+	return b.trades(string(kind)+` AND `+changed.where, changed.args...)
 }

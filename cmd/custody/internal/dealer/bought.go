@@ -113,7 +113,11 @@ func (s *Service) BoughtFrom(supplier, invoice string) (items []ledger.ItemID, e
 // supplierPurchases returns each item's latest purchase, or that of the goods it was split off.
 // Taking back what a customer bought is none.
 func (s *Service) supplierPurchases() (map[ledger.ItemID]book.Trade, error) {
-	all, err := s.Book.Trades(book.AllTrades)
+	return s.changedSupplierPurchases(book.Changes{All: true})
+}
+
+func (s *Service) changedSupplierPurchases(changes book.Changes) (map[ledger.ItemID]book.Trade, error) {
+	all, err := s.Book.ChangedTrades(changes, book.AllTrades)
 	if err != nil {
 		return nil, err
 	}

@@ -59,17 +59,6 @@ func (m *Material) id() materialID { return materialID{cmp.Or(m.Part, m.Item), m
 // isGap reports whether neither the record nor a later document gives all of it an origin.
 func (m *Material) isGap() bool { return m.unknown && m.reported.Kind == 0 }
 
-// listMaterials is materials without its cache.
-func (s *Service) listMaterials() ([]*Material, error) {
-	lines, linesErr := s.lines(book.In(book.Shelf, book.Busy))
-	purchases, err := s.supplierPurchases()
-	if err := cmp.Or(linesErr, err); err != nil {
-		return nil, err
-	}
-	l := &materialLister{Service: s, purchases: purchases}
-	return l.list(slices.DeleteFunc(lines, func(line *Line) bool { return !s.owns(line.View) }))
-}
-
 // materialsOf is like materials for some items, whoever owns them now, and leaves out their purchases.
 func (s *Service) materialsOf(items ...ledger.ItemID) ([]*Material, error) {
 	lines, err := s.lines(book.WithID(items...))

@@ -136,6 +136,6 @@ func refusedFor(err error, reason ledger.Reason) bool {
 func (s *Service) Locale() format.Locale { return localeOf(s.Book) }
 
 func localeOf(b *book.Book) format.Locale {
-	own, _ := b.Business() // without a book, the zero locale is safe
-	return format.Locale(own.Country)
+	country, _ := b.Note(book.Country, b.Party.String()) // without a book, the zero locale is safe
+	return format.Locale(country)
 }

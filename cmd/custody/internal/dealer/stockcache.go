@@ -86,7 +86,7 @@ func (s *Service) readPurchases() ([]cachedTrade, error) {
 	if err != nil || changes.Serial == s.purchases.serial {
 		return s.purchases.trades, err
 	}
-	changed, err := s.Book.Purchases(changes)
+	changed, err := s.Book.ChangedTrades(changes, book.Purchases)
 	if err != nil {
 		return nil, err
 	}
@@ -150,11 +150,17 @@ func (s *Service) readTableFacts() (map[ledger.ItemID]tableFacts, error) {
 	return facts, err
 }
 
-// materialCache has the result of listMaterials, until anything changes.
+// materialCache has the materials of the business's own goods.
 type materialCache struct {
 	mu        sync.Mutex
-	serial    uint64      // guarded by mu
-	materials []*Material // guarded by mu
+	serial    uint64           // guarded by mu
+	materials []cachedMaterial // guarded by mu; sorted
+}
+
+type cachedMaterial struct {
+	*Material
+	of       *Line // only what byNumber reads
+	position int   // among those of its item
 }
 
 // materials lists what the business's own goods are made of, by stock number. It asks no node.
@@ -163,20 +169,69 @@ func (s *Service) materials() ([]*Material, error) {
 	c := &s.materialCache
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	changes, err := s.Book.ChangesSince(0)
+	changes, err := s.Book.ChangesSince(c.serial)
 	if err == nil && changes.Serial != c.serial {
-		c.serial = 0
-		c.materials, err = s.listMaterials()
+		err = s.updateMaterials(c, changes)
 	}
 	if err != nil {
 		return nil, err
 	}
-	c.serial = changes.Serial
 	values, copies := make([]Material, len(c.materials)), make([]*Material, len(c.materials))
 	for i, m := range c.materials {
-		values[i], copies[i] = *m, &values[i]
+		values[i], copies[i] = *m.Material, &values[i]
 	}
 	return copies, nil
+}
+
+func (s *Service) updateMaterials(c *materialCache, changes book.Changes) (err error) {
+	if changes.All, err = s.reachesOthers(changes); err != nil {
+		return err
+	}
+	lines, linesErr := s.lines(changes.Select(book.In(book.Shelf, book.Busy)))
+	purchases, err := s.changedSupplierPurchases(changes)
+	if err := cmp.Or(linesErr, err); err != nil {
+		return err
+	}
+	lines = slices.DeleteFunc(lines, func(l *Line) bool { return !s.owns(l.View) })
+	found, err := (&materialLister{Service: s, purchases: purchases}).list(lines)
+	if err != nil {
+		return err
+	}
+	keys := make(map[ledger.ItemID]*Line, len(lines))
+	for _, l := range lines {
+		key := &Line{}
+		key.ID, key.Stock, key.Entry, keys[l.ID] = l.ID, l.Stock, l.Entry, key
+	}
+	all := unchanged(c.materials, changes, func(m cachedMaterial) ledger.ItemID { return m.Item })
+	for i, m := range found {
+		all = append(all, cachedMaterial{m, keys[m.Item], i})
+	}
+	c.serial = changes.Serial
+	c.materials = mergeTail(all, len(found), func(a, b cachedMaterial) int { return cmp.Or(byNumber(a.of, b.of), a.position-b.position) })
+	return nil
+}
+
+// reachesOthers reports whether changes can alter the materials of items that they do not name,
+// or need the purchases of such items.
+func (s *Service) reachesOthers(changes book.Changes) (bool, error) {
+	if changes.All || changes.Notes {
+		return true, nil
+	}
+	changed := map[ledger.ItemID]bool{}
+	for _, item := range changes.Items {
+		changed[item] = true
+	}
+	splits, splitsErr := s.Book.Splits()
+	for part, split := range splits {
+		if changed[part] || changed[split.From] {
+			return true, nil
+		}
+	}
+	rows, err := s.Book.Rows(book.WithID(changes.Items...))
+	return slices.ContainsFunc(rows, func(row *book.Row) bool {
+		isInOther := len(row.View.GetWithin()) > 0 && !changed[itemOf(row.View.Within)]
+		return isInOther || row.Place != book.Gone && len(row.View.GetMatter().GetChildren()) > 0
+	}), cmp.Or(splitsErr, err)
 }
 
 // Preload reads the stock into memory, so that the first list or search is as quick as the next.
