@@ -78,7 +78,7 @@ func TestLargeStockPage(t *testing.T) {
 	} {
 		measure(path, "", func() {})
 	}
-	for _, path := range []string{"", "stock", "stock?q=halo+ring"} {
+	for _, path := range []string{"", "stock", "stock?q=halo+ring", "suppliers"} {
 		measure(path, " after a sale", sell)
 	}
 }
