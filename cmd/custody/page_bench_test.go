@@ -82,7 +82,9 @@ func TestLossAtASetter(t *testing.T) {
 		shop.registers("D-1", "--carat 1 --nature natural --origin BW")
 		shop.types("register", "--stock=M-1", "--is=gold 18k 4g origin=recycled", "--acquired=stock-before-joining")
 		shop.types("register", "--stock=B-1", "--is=form=piece", "--bill=gold 14k 3g", "--bill=platinum 950 1g", "--acquired=stock-before-joining")
-		shop.says("release D-1 M-1 B-1 --to Setter --country BE --reason service --yes --until %s", time.Now().AddDate(0, 0, 7).Format(time.DateOnly))
+		for _, stock := range []string{"D-1", "M-1", "B-1"} {
+			shop.says("release %s --to Setter --country BE --reason service --yes --until %s", stock, time.Now().AddDate(0, 0, 7).Format(time.DateOnly))
+		}
 		wantText(t, shop.says("inbox"), "with Setter in Belgium until")
 
 		refused("take-in D-1 --mass 0.95ct --yes", "chipped, recut or exchanged")

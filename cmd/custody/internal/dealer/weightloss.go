@@ -69,6 +69,12 @@ func (w weighedPiece) parts() (parts []piecePart) {
 
 // recorded returns the weight that the ledger compares a new one with.
 func (w weighedPiece) recorded() (sum uint64) {
+	if m := w.view.Matter; m.GetMaterial() != 0 { // loose goods are compared with what their origin accounts for
+		for _, component := range m.Origin {
+			sum += component.Micrograms
+		}
+		return sum
+	}
 	for _, part := range w.parts() {
 		if part.Mass == 0 || w.view.Matter.GetBillIncomplete() {
 			return w.view.Matter.GetMicrograms()
