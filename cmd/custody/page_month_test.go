@@ -376,7 +376,11 @@ func (m *shopMonth) sell() {
 func (m *shopMonth) scanCertificate(want ...string) {
 	m.t.Helper()
 	path := strings.SplitN(m.ringLink, "/", 4)[3]
-	m.shop.Open("http://" + m.net.Nodes()[0].HTTPAddress + "/" + path)
+	for end := time.Now().Add(patience); time.Now().Before(end); { // the browser may keep an answer for a few seconds
+		if m.shop.Open("http://" + m.net.Nodes()[0].HTTPAddress + "/" + path); strings.Contains(m.shop.Text(), want[0]) {
+			break
+		}
+	}
 	m.shop.Shows(want...)
 }
 
@@ -408,7 +412,7 @@ func (m *shopMonth) loseAndFind() {
 	c.Click("Report lost or stolen")
 	c.pick("What happened", "stolen")
 	c.Click("Sign")
-	m.scanCertificate("stolen")
+	m.scanCertificate("Reported stolen")
 	m.offerRing()
 	m.north.Shows("are reported stolen")
 	m.north.Inspect("month-stolen")
