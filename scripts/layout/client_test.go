@@ -17,6 +17,7 @@ var clientLayers = [][]string{
 	{"cli/trade", "cli/admin", "cli/audit"},
 	{"cli"},
 	{"web"},
+	{"office"},
 	{"enroll"},
 	{"dealer"},
 	{"declaration", "importer", "proof"},
