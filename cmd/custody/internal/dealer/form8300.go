@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 )
 
 // A US business reports cash above 10,000 USD, from one transaction or related ones, within 15 days.
@@ -28,12 +29,13 @@ type cashReport struct {
 }
 
 func (r cashReport) String() string {
+	const us = format.Locale("US")
 	condition := ""
 	if r.sales > 1 {
 		condition = "if these sales are related, "
 	}
 	return fmt.Sprintf("%s in cash by %s is more than 10,000 USD: %sfile %s with the IRS by %s.",
-		priceText(r.cents, "USD"), day(r.at), condition, form8300, day(r.at.AddDate(0, 0, form8300Days)))
+		priceText(r.cents, "USD"), us.Day(r.at), condition, form8300, us.Day(r.at.AddDate(0, 0, form8300Days)))
 }
 
 // cashReports adds up one customer's dollars in cash over any twelve months. After the day of a report the count

@@ -256,7 +256,7 @@ func weightText(grams string) string {
 	if grams == "" {
 		return "not weighed"
 	}
-	return grams + " g"
+	return format.RoundWeights(grams + " g")
 }
 
 // Details lists the facts that Stone leaves out.
@@ -273,7 +273,7 @@ func (r ImportRow) Details() string {
 	}
 	bought := words.Join(", ", words.After("from ", r.Supplier), words.After("invoice ", r.Invoice), r.Bought)
 	bill := strings.ReplaceAll(r.Goods["bill"], ", origin unknown", "")
-	return words.Join("; ", bill, words.After("plated with ", r.Goods["plating"]), strings.Join(parts, ", "), bought)
+	return words.Join("; ", format.RoundWeights(bill), words.After("plated with ", r.Goods["plating"]), strings.Join(parts, ", "), bought)
 }
 
 // UseAccount lets a list ask which rules the ledger follows and which currency the business has.

@@ -177,7 +177,7 @@ func TestForm8300(t *testing.T) {
 	}
 	reminds := func(what string, r *Result, want bool) {
 		t.Helper()
-		wantEqual(t, what, strings.Contains(r.Text, "file Form 8300 with the IRS by "+day(today.AddDate(0, 0, 15))), want)
+		wantEqual(t, what, strings.Contains(r.Text, "file Form 8300 with the IRS by "+today.AddDate(0, 0, 15).Format("January 2, 2006")), want)
 	}
 	reminds("card", sell("A", "50000 USD", "card", "", today), false)
 	part := sell("B", "12000 USD", "cash", "10000 USD", today)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -63,7 +64,9 @@ func (m *MaterialShares) Total() (total OriginShare) {
 }
 
 // Weight writes a mass in the material's unit.
-func (m *MaterialShares) Weight(micrograms uint64) string { return telling.Weight(micrograms, m.unit) }
+func (m *MaterialShares) Weight(micrograms uint64) string {
+	return format.RoundWeights(telling.Weight(micrograms, m.unit))
+}
 
 // sharesCache keeps each item's shares until the item changes.
 type sharesCache struct {

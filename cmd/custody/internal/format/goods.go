@@ -95,8 +95,8 @@ func withFineness(text string, g telling.Described) string {
 
 var exactGrams = regexp.MustCompile(`\b\d+\.\d{4,6} g\b`)
 
-// rounded rewrites weights with more than three decimals of a gram, which JSON keeps, as on a price tag.
-func rounded(text string) string {
+// RoundWeights rewrites weights with more than three decimals of a gram, which JSON keeps, as on a price tag.
+func RoundWeights(text string) string {
 	return exactGrams.ReplaceAllStringFunc(text, func(weight string) string {
 		micrograms, ok := vocabulary.Exact(strings.TrimSuffix(weight, " g"), 1e6)
 		if !ok || micrograms == 0 {

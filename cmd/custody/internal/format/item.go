@@ -198,7 +198,7 @@ func (r *ItemReport) Text(w io.Writer) {
 	for _, warning := range r.Warnings {
 		fmt.Fprintf(w, "  attention      %s\n", warning)
 	}
-	fmt.Fprintf(w, "  goods          %s\n  origin         %s\n", rounded(cmp.Or(r.goodsText, string(r.Goods))), rounded(string(r.Origin)))
+	fmt.Fprintf(w, "  goods          %s\n  origin         %s\n", RoundWeights(cmp.Or(r.goodsText, string(r.Goods))), RoundWeights(string(r.Origin)))
 	for _, id := range r.OutsideIDs {
 		fmt.Fprintf(w, "  %-14s %s %s\n", id.Kind, id.Issuer, id.Number)
 	}
@@ -210,7 +210,7 @@ func (r *ItemReport) Text(w io.Writer) {
 		if i >= r.setParts {
 			label = fmt.Sprint("line ", i-r.setParts+1)
 		}
-		fmt.Fprintf(w, "  %-14s %s\n", label, rounded(string(part)))
+		fmt.Fprintf(w, "  %-14s %s\n", label, RoundWeights(part))
 	}
 	if len(r.Treatments) > 0 {
 		fmt.Fprintf(w, "  treatments     %s (%s)\n", strings.Join(r.Treatments, "+"), r.Treated)

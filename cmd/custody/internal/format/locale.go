@@ -35,6 +35,7 @@ var (
 		"US": "$", "PR": "$", "GU": "$", "VI": "$", "AS": "$", "MP": "$", "CA": "$", "MX": "$", "AU": "$", "NZ": "$",
 		"SG": "$", "HK": "$", "GB": "£", "IE": "€", "IL": "₪", "TH": "฿",
 	}
+	amountInText   = regexp.MustCompile(`(^|[ (])\d+(\.\d\d?)? [A-Z]{3}\b`)
 	standardAmount = regexp.MustCompile(`^(\d+)(\.\d\d?)? ([A-Z]{3})(/ct| each)?$`)
 )
 
@@ -73,6 +74,14 @@ func (l Locale) Money(price string) string {
 		cents += "0"
 	}
 	return sign + whole + cents + m[4]
+}
+
+// Sentence applies Money to the prices in a sentence of the service, and rounds its converted weights.
+func (l Locale) Sentence(text string) string {
+	return amountInText.ReplaceAllStringFunc(RoundWeights(text), func(found string) string {
+		price := strings.TrimLeft(found, " (")
+		return found[:len(found)-len(price)] + l.Money(price)
+	})
 }
 
 // ResolveSign reads the sign in a typed amount, such as $, as the country's currency where it can mean that.

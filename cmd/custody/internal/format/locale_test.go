@@ -25,7 +25,7 @@ func TestSignIsResolvedOnlyWhereItFits(t *testing.T) {
 	for _, c := range [][3]string{
 		{"US", "$1,500", "1,500 USD"}, {"US", " $ 1,500.50 ", "1,500.50 USD"}, {"US", "1500$", "1500 USD"}, {"CA", "$20/ct", "20 CAD/ct"},
 		{"US", "$35 each", "35 USD each"}, {"US", "cash $500", "cash 500 USD"}, {"US", "$500 trade-in", "500 USD trade-in"},
-		{"IN", "Rs. 1,50,000", "1,50,000 INR"}, {"JP", "¥5000", "5000 JPY"},
+		{"US", "12,000 dollars", "12,000 USD"}, {"IN", "Rs. 1,50,000", "1,50,000 INR"}, {"JP", "¥5000", "5000 JPY"},
 		{"BE", "$1,500", ""}, {"US", "HK$1,500", ""}, {"US", "$1,500 CAD", ""}, {"US", "CAD $1,500", ""}, {"US", "1500", ""}, {"US", "¥500", ""},
 	} {
 		want := c[2]
@@ -65,5 +65,12 @@ func TestAmbiguousDatesFollowTheCountry(t *testing.T) {
 	}
 	if got := Locale("US").ResolveDate("13/4/2026"); got != "13/4/2026" {
 		t.Errorf("a US shop's 13/4/2026 is read as %s", got)
+	}
+}
+
+func TestSentence(t *testing.T) {
+	got := Locale("US").Sentence("Sold R-100 USD (4.976556 g) for 14500 USD, or 900 EUR; more than 10,000 USD.")
+	if want := "Sold R-100 USD (3.2 dwt (4.98 g)) for $14,500, or 900 EUR; more than 10,000 USD."; got != want {
+		t.Errorf("got %s\nwant %s", got, want)
 	}
 }

@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -25,9 +26,13 @@ var currencySigns = map[string][]string{
 	"RMB": {"CNY"}, "元": {"CNY", "TWD", "HKD"}, "円": {"JPY"}, "美元": {"USD"}, "美金": {"USD"}, "РУБ": {"RUB"},
 }
 
+// currencyWords gives the sign for a currency that is written out.
+var currencyWords = map[string]string{"DOLLAR": "$", "DOLLARS": "$", "EUROS": "€"}
+
 // Currencies gives the codes that a sign or code may stand for; none if it is neither.
 func Currencies(sign string) []string {
 	sign = strings.ToUpper(strings.TrimSuffix(sign, "."))
+	sign = cmp.Or(currencyWords[sign], sign)
 	if len(sign) == 3 && currencySigns[sign] == nil {
 		if _, err := currency.ParseISO(sign); err == nil {
 			return []string{sign}
@@ -37,7 +42,7 @@ func Currencies(sign string) []string {
 }
 
 // signedAmount matches an amount whose only currency is a sign that several countries use. Words such as "cash" may surround it.
-var signedAmount = regexp.MustCompile(`^((?:[a-zA-Z-]{4,}[\s:=]+)?)(?:(\$|¥|Rs\.?)\s*(\d[\d.,' ]*?)|(\d[\d.,' ]*?)\s*(\$|¥))((?:\s*/\s*[a-zA-Z]+|\s+(?:per\s+\w+|[a-zA-Z-]{4,}))?)$`)
+var signedAmount = regexp.MustCompile(`^((?:[a-zA-Z-]{4,}[\s:=]+)?)(?:(\$|¥|Rs\.?)\s*(\d[\d.,' ]*?)|(\d[\d.,' ]*?)\s*(\$|¥|(?i:dollars?)))((?:\s*/\s*[a-zA-Z]+|\s+(?:per\s+\w+|[a-zA-Z-]{4,}))?)$`)
 
 // ResolveSign replaces a sign such as $ with a currency's code, if it can stand for that currency:
 // "cash $500" becomes "cash 500 USD". Any other text is returned as it is.

@@ -22,7 +22,7 @@ func templates(l format.Locale) *template.Template {
 
 func localeFuncs(l format.Locale) template.FuncMap {
 	return template.FuncMap{
-		"money": l.Money, "day": l.DayOf, "localDay": l.Day, "moment": l.Moment, "date": l.Date,
+		"money": l.Money, "day": l.DayOf, "localDay": l.Day, "moment": l.Moment, "date": l.Date, "local": l.Sentence,
 		"totals": func(amounts []string) string {
 			texts := make([]string, len(amounts))
 			for i, amount := range amounts {
@@ -42,8 +42,11 @@ func localeFuncs(l format.Locale) template.FuncMap {
 // withOwnCurrency reads a sign such as $ as the shop's currency. A bare amount gets a currency only in a country
 // that uses US dollars: elsewhere the trade prices in dollars and in its own currency alike.
 func withOwnCurrency(l format.Locale, amount string) string {
+	if resolved := l.ResolveSign(amount); resolved != amount {
+		return resolved
+	}
 	if resolved := l.ResolveSign("$" + amount); l.Currency() == "USD" && !strings.HasPrefix(resolved, "$") {
 		return resolved
 	}
-	return l.ResolveSign(amount)
+	return amount
 }
