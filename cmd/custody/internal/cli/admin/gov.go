@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -32,7 +33,7 @@ func Gov(a *cli.App) *cobra.Command {
 // act is one run of a command that signs for an association. Without a node it has no
 // client, and of the state only Members.
 type act struct {
-	*state
+	*office.VoteState
 	app    *cli.App
 	cmd    *cobra.Command
 	yes    bool
@@ -71,7 +72,7 @@ func records(a *cli.App, cmd *cobra.Command, run func(*act, []string) error) *co
 
 func (t *act) connect() (err error) {
 	if t.client, err = t.app.Client(); err == nil {
-		t.state, err = fetchState(t.cmd.Context(), t.app, t.client)
+		t.VoteState, err = fetchState(t.cmd.Context(), t.app, t.client)
 	}
 	return err
 }
@@ -119,9 +120,4 @@ func (t *act) record(done string, body proto.Message, introduced ...sign.Private
 		return err
 	}
 	return t.app.Append(t.cmd.Context(), t.client, event, done)
-}
-
-// refusedAct ends a command as the ledger's refusal would, before anything is signed.
-func refusedAct(r *ledger.Rejection) error {
-	return &client.Refused{Reason: r.Reason, Field: r.Field, Message: r.Message}
 }

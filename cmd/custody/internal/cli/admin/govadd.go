@@ -83,7 +83,7 @@ type machine struct {
 	keys []sign.PrivateKey
 }
 
-func (s *state) readMachine(dir string) (*machine, error) {
+func (t *act) readMachine(dir string) (*machine, error) {
 	part, err := nodekey.ReadPart(dir)
 	if err != nil {
 		return nil, err
@@ -92,7 +92,7 @@ func (s *state) readMachine(dir string) (*machine, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", dir, err)
 	}
-	replaced, _ := s.InForce.NodeOf(row.Association)
+	replaced, _ := t.InForce.NodeOf(row.Association)
 	m := &machine{Part: part, body: &custodyv1.MembersPropose{AddNode: row.Record(), RemoveNode: replaced.ID}}
 	for i, use := range []string{nodekey.Log, nodekey.Cosigner, nodekey.Statement} {
 		key, _, err := nodekey.Read(dir, use, ledger.KeyText(row.Keys()[i]))
@@ -159,8 +159,8 @@ func addCommand(a *cli.App) *cobra.Command {
 }
 
 // isApplication keeps a stranger's draft from slipping in other actions.
-func (s *state) isApplication(body *custodyv1.MembersPropose) bool {
-	replaced, _ := s.InForce.NodeOf(body.GetAddNode().GetAssociation())
+func (t *act) isApplication(body *custodyv1.MembersPropose) bool {
+	replaced, _ := t.InForce.NodeOf(body.GetAddNode().GetAssociation())
 	return body.GetAddNode() != nil &&
 		proto.Equal(body, &custodyv1.MembersPropose{AddAssociation: body.AddAssociation, AddNode: body.AddNode, RemoveNode: replaced.ID})
 }

@@ -1,13 +1,10 @@
 package admin
 
 import (
-	"strings"
-
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/ledger"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func approveCommand(a *cli.App) *cobra.Command {
@@ -27,10 +24,7 @@ Compare new keys with those that the other association reads to you.`,
 		if err := t.begin(); err != nil {
 			return err
 		}
-		if err := t.agree("This approves:", t.proposalText(id)); err != nil {
-			return err
-		}
-		return t.record("The policy is approved; 'custody gov show' says what is in force.", &custodyv1.PolicyApprove{Proposal: id[:]})
+		return t.commit(t.PlanApproval(id), "The policy is approved; 'custody gov show' says what is in force.")
 	})
 }
 
@@ -44,21 +38,6 @@ func withdrawCommand(a *cli.App) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if err := t.agree("This ends the proposal if it is yours, and otherwise takes back your approval:", t.proposalText(id)); err != nil {
-			return err
-		}
-		return t.record("It is withdrawn.", &custodyv1.ProposalWithdraw{Proposal: id[:]})
+		return t.commit(t.PlanVoteWithdrawal(id), "It is withdrawn.")
 	})
-}
-
-func (s *state) proposalText(id ledger.EventID) string {
-	g := s.report()
-	for _, p := range append(g.Proposals, g.Adopted) {
-		if p != nil && p.Event == id.String() {
-			var b strings.Builder
-			p.text(&b)
-			return b.String()
-		}
-	}
-	return "  Attention: this event is no open proposal, or is not final yet. What it changes cannot be shown."
 }

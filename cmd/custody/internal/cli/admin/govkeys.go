@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -54,10 +55,10 @@ func (t *act) changeKeys(f keysFlags) error {
 	if err != nil {
 		return err
 	}
-	body, lines := &custodyv1.GovernanceKeys{}, sentences{"This changes the keys of " + t.own.Name + "."}
+	body, lines := &custodyv1.GovernanceKeys{}, office.Sentences{"This changes the keys of " + t.own.Name + "."}
 	for _, id := range revoked {
 		body.Revoke = append(body.Revoke, id[:])
-		lines.add("Key %s is revoked, with its open approvals and invitations.", ledger.KeyIDText(id))
+		lines.Add("Key %s is revoked, with its open approvals and invitations.", ledger.KeyIDText(id))
 	}
 	if err := t.agree(lines...); err != nil {
 		return err

@@ -1,12 +1,11 @@
 package admin
 
 import (
-	"fmt"
-
 	"github.com/spf13/cobra"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -22,7 +21,7 @@ func moveCommand(a *cli.App) *cobra.Command {
 	tlsKey := cmd.Flags().BytesHex("tls-key", nil, "`hash` that 'custodyd init tls' printed; restart the node first")
 	cmd.MarkFlagsOneRequired("peer-address", "client-address", "tls-key")
 	return records(a, cmd, func(t *act, _ []string) error {
-		node, err := t.nodeOf(t.own.ID)
+		node, err := t.NodeOf(t.own.ID)
 		if err != nil {
 			return err
 		}
@@ -32,25 +31,17 @@ func moveCommand(a *cli.App) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		lines := sentences{"From now on everybody knows node " + node.ID + " by:"}
-		lines.addEndpoint(next)
+		lines := office.Sentences{"From now on everybody knows node " + node.ID + " by:"}
+		lines.AddEndpoint(next)
 		if next.TLSKey != node.TLSKey {
-			lines.add("Its open invitations and read-only followers have to be made anew.")
+			lines.Add("Its open invitations and read-only followers have to be made anew.")
 		}
 		if int(t.InForce.Quorum) == len(t.InForce.Nodes) {
-			lines.add("Attention: the ledger needs this node. A typing error here stops it.")
+			lines.Add("Attention: the ledger needs this node. A typing error here stops it.")
 		}
 		if err := t.agree(lines...); err != nil {
 			return err
 		}
 		return t.record("The node's addresses and TLS key are recorded.", body)
 	})
-}
-
-func (s *state) nodeOf(party ledger.PartyID) (ledger.PolicyNode, error) {
-	node, ok := s.InForce.NodeOf(s.Name(party))
-	if !ok {
-		return node, fmt.Errorf("%s has no node; run 'custody gov show' to see who has", s.Name(party))
-	}
-	return node, nil
 }

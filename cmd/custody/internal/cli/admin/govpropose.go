@@ -1,15 +1,14 @@
 package admin
 
 import (
-	"cmp"
-	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/nodekey"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -62,7 +61,7 @@ func number(cmd *cobra.Command, text string) (uint32, error) {
 
 // proposePolicy works under both rules versions.
 func (t *act) proposePolicy(quorum uint32, identity string) error {
-	body, actions := &custodyv1.PolicyPropose{}, rules.Actions{}
+	var node *ledger.PolicyNode
 	var keys []sign.PrivateKey
 	if identity != "" {
 		id, log, cosigner, statement, err := nodekey.Latest(identity)
@@ -70,36 +69,43 @@ func (t *act) proposePolicy(quorum uint32, identity string) error {
 			return err
 		}
 		keys = []sign.PrivateKey{log, cosigner, statement}
-		n := &ledger.PolicyNode{ID: id, Log: log.Public(), Cosigner: cosigner.Public(), Statement: statement.Public()}
-		actions.NodeKeys, body.Node = n, keysOf(*n)
+		node = &ledger.PolicyNode{ID: id, Log: log.Public(), Cosigner: cosigner.Public(), Statement: statement.Public()}
 	}
 	if err := t.begin(); err != nil {
 		return err
 	}
-	body.Base, body.Quorum = t.policy.Id, cmp.Or(quorum, t.policy.Quorum)
-	actions.Quorum = body.Quorum
-	if err := t.agreeTo(actions); err != nil {
+	plan, err := t.PlanPolicy(t.own.Name, quorum, node)
+	if err != nil {
 		return err
 	}
-	return t.record(proposed, body, keys...)
+	return t.commit(plan, proposed, keys...)
 }
 
 const proposed = "The policy is proposed; 'custody gov show' says who has approved it."
 
-func (t *act) agreeTo(actions rules.Actions) error {
-	next, rejection := actions.Policy(t.InForce)
-	if rejection != nil {
-		return refusedAct(rejection)
+// commit shows a plan, and records it once that is agreed.
+func (t *act) commit(plan *office.VotePlan, done string, introduced ...sign.PrivateKey) error {
+	if err := t.agreeTo(plan); err != nil {
+		return err
 	}
-	return t.agree(slices.Concat([]string{"This proposes, in the name of your association:"}, changes(actions, t.own.Name), consequences(next))...)
+	return t.record(done, plan.Body, introduced...)
+}
+
+func (t *act) agreeTo(plan *office.VotePlan) error {
+	if plan.Proposal == nil {
+		return t.agree(append([]string{plan.Lead}, plan.Lines...)...)
+	}
+	var text strings.Builder
+	writeProposal(&text, plan.Proposal)
+	return t.agree(plan.Lead, text.String())
 }
 
 func (t *act) agreeToBody(body *custodyv1.MembersPropose) error {
-	actions, rejection := rules.ActionsOf(body)
-	if rejection != nil {
-		return refusedAct(rejection)
+	plan, err := t.PlanProposal(t.own.Name, body)
+	if err != nil {
+		return err
 	}
-	return t.agreeTo(actions)
+	return t.agreeTo(plan)
 }
 
 func (t *act) propose(body *custodyv1.MembersPropose, introduced ...sign.PrivateKey) error {
@@ -132,13 +138,10 @@ func expelCommand(a *cli.App) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if !*nodeOnly {
-			return t.propose(&custodyv1.MembersPropose{RemoveAssociation: target.Name})
-		}
-		node, err := t.nodeOf(target.ID)
+		plan, err := t.PlanExpulsion(t.own.Name, target, *nodeOnly)
 		if err != nil {
 			return err
 		}
-		return t.propose(&custodyv1.MembersPropose{RemoveNode: node.ID})
+		return t.commit(plan, proposed)
 	})
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -57,7 +58,7 @@ Without --key it is only shown. No node is needed. Signing again replaces your v
 
 // withoutLeader makes do with what this computer, or any node that answers, can prove.
 func (t *act) withoutLeader() (err error) {
-	t.state = &state{}
+	t.VoteState = &office.VoteState{}
 	t.Members, err = t.app.AskMembers(t.app.Context())
 	return err
 }
@@ -92,7 +93,7 @@ func newBallot(path string, motion *custodyv1.Motion) (*ballot, error) {
 
 // vote signs the motion and writes the file.
 func (t *act) vote(b *ballot, sheet string) error {
-	lines, err := meaning(b.motion, t.Members)
+	lines, err := office.MotionMeaning(b.motion, t.Members)
 	if err != nil {
 		return err
 	}
@@ -152,25 +153,25 @@ func (t *act) noteRecovery(b *ballot) error {
 }
 
 // needed gives how many votes carry the motion.
-func (s *state) needed(b *ballot) int {
+func (t *act) needed(b *ballot) int {
 	if b.motion.GetRecover() != nil {
-		return int(s.InForce.Majority())
+		return int(t.InForce.Majority())
 	}
-	return int(cmp.Or(s.policy.GetQuorum(), s.InForce.Quorum))
+	return int(cmp.Or(t.NodePolicy.GetQuorum(), t.InForce.Quorum))
 }
 
 type tally struct {
-	File    string    `json:"file"`
-	Meaning sentences `json:"meaning"`
-	Signed  []string  `json:"signed"`
-	Needed  int       `json:"needed"`
-	Next    string    `json:"next"`
-	shown   bool      // Meaning was, before the signature
+	File    string           `json:"file"`
+	Meaning office.Sentences `json:"meaning"`
+	Signed  []string         `json:"signed"`
+	Needed  int              `json:"needed"`
+	Next    string           `json:"next"`
+	shown   bool             // Meaning was, before the signature
 }
 
 func (t *act) printTally(b *ballot) (err error) {
 	r := &tally{File: b.path, Signed: []string{}, Needed: t.needed(b), shown: !t.key.IsZero()}
-	if r.Meaning, err = meaning(b.motion, t.Members); err != nil {
+	if r.Meaning, err = office.MotionMeaning(b.motion, t.Members); err != nil {
 		return err
 	}
 	for _, voter := range b.voters {

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -99,11 +100,11 @@ func notActivated(rulesVersion uint32, because string, args ...any) error {
 // awaitHandover waits a little for the handover of adopted rules, which follows the deciding
 // approval by itself.
 func (t *act) awaitHandover(ctx context.Context) (err error) {
-	waiting, cancel := context.WithTimeout(ctx, proofPatience)
+	waiting, cancel := context.WithTimeout(ctx, office.ProofTimeout)
 	defer cancel()
 	for err == nil && adoptsRules(t.Council) && waiting.Err() == nil {
-		time.Sleep(proofPause)
-		t.state, err = fetchState(ctx, t.app, t.client)
+		time.Sleep(office.ProofInterval)
+		t.VoteState, err = fetchState(ctx, t.app, t.client)
 	}
 	return err
 }

@@ -9,8 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
 )
 
 func govShowCommand(a *cli.App) *cobra.Command {
@@ -32,56 +34,10 @@ func show(ctx context.Context, a *cli.App) error {
 	if err != nil {
 		return err
 	}
-	return a.Print(s.report())
+	return a.Print((*governance)(s.Report()))
 }
 
-// governance is the policy in force and what is to follow.
-type governance struct {
-	Policy    string        `json:"policy_id"`
-	Quorum    uint32        `json:"quorum"`
-	Since     uint64        `json:"since_index"`
-	Nodes     []*policyNode `json:"nodes"`
-	Proposals []*proposal   `json:"proposals,omitempty"`
-	Adopted   *proposal     `json:"adopted,omitempty"`
-	AdoptedAt uint64        `json:"adopted_index,omitempty"`
-	Size      uint64        `json:"size"`
-
-	Rules        uint32        `json:"rules_version"`
-	Cluster      uint32        `json:"cluster"`
-	Associations []association `json:"associations"`
-	WaitsFor     sentences     `json:"waits_for,omitempty"`
-	Notes        sentences     `json:"notes,omitempty"`
-}
-
-type association struct {
-	Name   string   `json:"name"`
-	Party  string   `json:"party"`
-	Keys   []string `json:"governance_key_ids,omitempty"`
-	LeftAt uint64   `json:"left_at_ms,omitempty"`
-}
-
-type policyNode struct {
-	Node          string `json:"node"`
-	Association   string `json:"association"`
-	LogKey        string `json:"log_key"`
-	CosignerKey   string `json:"cosigner_key"`
-	Statement     string `json:"statement_key"`
-	PeerAddress   string `json:"peer_address,omitempty"`
-	ClientAddress string `json:"client_address,omitempty"`
-	TLSKey        string `json:"tls_key_sha256,omitempty"`
-}
-
-type proposal struct {
-	Event        string      `json:"event"`
-	Index        uint64      `json:"index"`
-	Quorum       uint32      `json:"quorum"`
-	NewKeys      *policyNode `json:"new_keys,omitempty"`
-	Approvals    []string    `json:"approvals"`
-	Proposer     string      `json:"proposer,omitempty"`
-	Ends         uint64      `json:"ends_ms,omitempty"`
-	Changes      sentences   `json:"changes,omitempty"`
-	Consequences sentences   `json:"consequences"`
-}
+type governance office.Governance
 
 func (g *governance) Text(w io.Writer) {
 	fmt.Fprintf(w, "A checkpoint is final when %d of these associations cosigned it:\n", g.Quorum)
@@ -104,11 +60,11 @@ func (g *governance) Text(w io.Writer) {
 	}
 	if g.Adopted != nil {
 		fmt.Fprintf(w, "Adopted by entry %d, in force once a final checkpoint covers it:\n", g.AdoptedAt)
-		g.Adopted.text(w)
+		writeProposal(w, g.Adopted)
 	}
 	for _, p := range g.Proposals {
 		fmt.Fprintf(w, "Proposed in entry %d; %d of %d approvals:\n", p.Index, len(p.Approvals), g.Quorum)
-		p.text(w)
+		writeProposal(w, p)
 	}
 	for _, step := range g.WaitsFor {
 		fmt.Fprintf(w, "Under way: %s\n", step)
@@ -123,7 +79,7 @@ func (g *governance) Text(w io.Writer) {
 	fmt.Fprintf(w, "  as of %d entries: one node says so; an audit proves it\n", g.Size)
 }
 
-func (p *proposal) text(w io.Writer) {
+func writeProposal(w io.Writer, p *office.Proposal) {
 	fmt.Fprintf(w, "  event     %s\n  quorum    %d\n", p.Event, p.Quorum)
 	if k := p.NewKeys; k != nil && p.Changes == nil {
 		fmt.Fprintf(w, "  new keys  of node %s\n    log key        %s\n    cosigner key   %s\n    statement key  %s\n", k.Node, k.LogKey, k.CosignerKey, k.Statement)
@@ -137,4 +93,12 @@ func (p *proposal) text(w io.Writer) {
 	for _, name := range p.Approvals {
 		fmt.Fprintf(w, "  approved  %s\n", name)
 	}
+}
+
+func fetchState(ctx context.Context, a *cli.App, c *client.Client) (*office.VoteState, error) {
+	s, err := office.ReadVoteState(ctx, &a.Account, c)
+	if s != nil && s.NoLeader {
+		fmt.Fprintln(a.Err, "Attention: no leader answers, so the latest votes may be missing.")
+	}
+	return s, err
 }

@@ -1,0 +1,149 @@
+package office
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// UnknownProposal is the code of the error that a vote is about no proposal that can be shown.
+const UnknownProposal fault.Code = "unknown-proposal"
+
+// VotePlan is a proposal, an approval or a withdrawal that is not signed yet.
+type VotePlan struct {
+	Lead     string    // This approves:
+	Lines    Sentences // what follows from it
+	Proposal *Proposal // that it is about; nil for a new one
+	// Obstacle, if set, is why CommitVote will refuse.
+	Obstacle error
+	Body     proto.Message
+}
+
+// Votes reads the members and their proposals.
+func (s *Service) Votes(ctx context.Context) (*VoteState, error) {
+	return ReadVoteState(ctx, s.Account, s.Client)
+}
+
+// AwaitingVote returns the open proposals that an association has a vote on, and has not approved.
+func (s *VoteState) AwaitingVote(association ledger.PartyID) []*Proposal {
+	name := s.Name(association)
+	if _, votes := s.InForce.NodeOf(name); !votes {
+		return nil
+	}
+	return slices.DeleteFunc(s.Report().Proposals, func(p *Proposal) bool { return p.ApprovedBy(name) })
+}
+
+// ApprovedBy reports whether the association of that name has approved.
+func (p *Proposal) ApprovedBy(name string) bool { return slices.Contains(p.Approvals, name) }
+
+// Meaning says what the proposal changes, under any rules version.
+func (p *Proposal) Meaning() (s Sentences) {
+	if p.Changes != nil {
+		return p.Changes
+	}
+	if k := p.NewKeys; k != nil {
+		s.Add("Node %s gets new keys.", k.Node)
+		s.Add("  log key        %s", k.LogKey)
+		s.Add("  cosigner key   %s", k.CosignerKey)
+		s.Add("  statement key  %s", k.Statement)
+	}
+	s.Add("The quorum is %d.", p.Quorum)
+	return s
+}
+
+// PlanPolicy plans to propose a quorum, or new keys of the proposer's node, under any rules version.
+// A quorum of 0 stays as it is, and node may be nil.
+func (s *VoteState) PlanPolicy(proposer string, quorum uint32, node *ledger.PolicyNode) (*VotePlan, error) {
+	body := &custodyv1.PolicyPropose{Base: s.NodePolicy.Id, Quorum: cmp.Or(quorum, s.NodePolicy.Quorum)}
+	if node != nil {
+		body.Node = keysOf(*node)
+	}
+	return s.planActions(proposer, rules.Actions{Quorum: body.Quorum, NodeKeys: node}, body)
+}
+
+// PlanProposal plans to propose a change of members or rules. It needs rules version 2.
+func (s *VoteState) PlanProposal(proposer string, body *custodyv1.MembersPropose) (*VotePlan, error) {
+	actions, rejection := rules.ActionsOf(body)
+	if rejection != nil {
+		return nil, RefusalOf(rejection)
+	}
+	return s.planActions(proposer, actions, body)
+}
+
+// PlanExpulsion plans to propose that an association, or only its node, is removed.
+func (s *VoteState) PlanExpulsion(proposer string, target client.Association, nodeOnly bool) (*VotePlan, error) {
+	if !nodeOnly {
+		return s.PlanProposal(proposer, &custodyv1.MembersPropose{RemoveAssociation: target.Name})
+	}
+	node, err := s.NodeOf(target.ID)
+	if err != nil {
+		return nil, err
+	}
+	return s.PlanProposal(proposer, &custodyv1.MembersPropose{RemoveNode: node.ID})
+}
+
+func (s *VoteState) planActions(proposer string, actions rules.Actions, body proto.Message) (*VotePlan, error) {
+	next, rejection := actions.Policy(s.InForce)
+	if rejection != nil {
+		return nil, RefusalOf(rejection)
+	}
+	lines := append(changes(actions, proposer), consequences(next)...)
+	return &VotePlan{Lead: "This proposes, in the name of your association:", Lines: lines, Body: body}, nil
+}
+
+// PlanApproval plans to approve a proposal.
+func (s *VoteState) PlanApproval(id ledger.EventID) *VotePlan {
+	return s.planAbout(id, "This approves:", &custodyv1.PolicyApprove{Proposal: id[:]})
+}
+
+// PlanVoteWithdrawal plans to withdraw a proposal, or the approval of another's.
+func (s *VoteState) PlanVoteWithdrawal(id ledger.EventID) *VotePlan {
+	const lead = "This ends the proposal if it is yours, and otherwise takes back your approval:"
+	return s.planAbout(id, lead, &custodyv1.ProposalWithdraw{Proposal: id[:]})
+}
+
+func (s *VoteState) planAbout(id ledger.EventID, lead string, body proto.Message) *VotePlan {
+	plan, g := &VotePlan{Lead: lead, Body: body}, s.Report()
+	for _, p := range append(g.Proposals, g.Adopted) {
+		if p != nil && p.Event == id.String() {
+			plan.Proposal = p
+			plan.Lines = slices.Concat(p.Meaning(), p.Consequences)
+			return plan
+		}
+	}
+	plan.Lines = Sentences{"  Attention: this event is no open proposal, or is not final yet. What it changes cannot be shown."}
+	plan.Obstacle = fault.New(UnknownProposal, "", "this proposal is not open any more, or is not final yet; look at the votes again")
+	return plan
+}
+
+// CommitVote signs and records a plan, and waits a while until it is final.
+func (s *Service) CommitVote(ctx context.Context, p *VotePlan) error {
+	if p.Obstacle != nil {
+		return p.Obstacle
+	}
+	session, err := s.Account.SessionWith(s.Client)
+	if err != nil {
+		return err
+	}
+	event, err := session.Sign(p.Body)
+	if err == nil {
+		_, err = session.Append(ctx, event)
+	}
+	if err == nil {
+		_, _ = s.Votes(ctx) // it is recorded, whether or not the proof comes in time
+	}
+	return err
+}
+
+// RefusalOf returns the error that the ledger would answer with, before anything is signed.
+func RefusalOf(r *ledger.Rejection) error {
+	return &client.Refused{Reason: r.Reason, Field: r.Field, Message: r.Message}
+}

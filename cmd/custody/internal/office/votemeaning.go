@@ -1,0 +1,142 @@
+package office
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/version"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Sentences are lines for people.
+type Sentences []string
+
+// Add appends a formatted line.
+func (s *Sentences) Add(format string, args ...any) { *s = append(*s, fmt.Sprintf(format, args...)) }
+
+func (s *Sentences) addKeys(n ledger.PolicyNode) {
+	s.Add("  log key        %s", ledger.KeyText(n.Log))
+	s.Add("  cosigner key   %s", ledger.KeyText(n.Cosigner))
+	s.Add("  statement key  %s", ledger.KeyText(n.Statement))
+}
+
+// AddEndpoint appends the addresses and TLS key of a node.
+func (s *Sentences) AddEndpoint(e ledger.Endpoint) {
+	s.Add("  addresses      %s for nodes, %s for clients", e.PeerAddress, e.ClientAddress)
+	s.Add("  TLS key        %x", e.TLSKey)
+}
+
+func (s *Sentences) addCaution(rulesVersion uint32) {
+	if caution := version.RulesCaution(rulesVersion); caution != "" {
+		s.Add("%s", caution)
+	}
+}
+
+// changes says what a proposal does.
+func changes(a rules.Actions, proposer string) (s Sentences) {
+	if n := a.AddAssociation; n != nil {
+		s.Add("%s (%s) becomes a member. It can then admit dealers.", n.Name, telling.Country(n.Country))
+		s.Add("  party id       %s", n.ID())
+	}
+	if a.RemoveAssociation != "" {
+		s.Add("%s leaves with its node, and its keys are revoked. Its dealers have 90 days to find another sponsor.", a.RemoveAssociation)
+		s.Add("Printed QR codes that lead to its web site stop working, unless that site passes them on to a member's.")
+		s.Add("A dealer that finds no sponsor keeps only the links of pieces sold to customers.")
+	}
+	if a.RemoveNode != "" {
+		s.Add("Node %s is taken out.", a.RemoveNode)
+	}
+	if n := a.AddNode; n != nil {
+		s.Add("Node %s of %s gets the whole ledger, and a vote.", n.ID, n.Association)
+		s.AddEndpoint(n.Endpoint)
+		s.addKeys(*n)
+	}
+	if n := a.NodeKeys; n != nil {
+		s.Add("Node %s gets new keys.", n.ID)
+		s.addKeys(*n)
+	}
+	if a.Quorum > 0 {
+		s.Add("The quorum is %d.", a.Quorum)
+	}
+	if a.Rules.Version > 0 {
+		s.Add("Rules version %d may be activated without another vote. Releases before %s then stop.", a.Rules.Version, a.Rules.Name)
+		s.addCaution(a.Rules.Version)
+	}
+	if a.RecoveryKey != nil {
+		s.Add("%s gets the recovery key %s, which can replace all its governance keys. Call it first: a thief would propose this too.", proposer, ledger.KeyIDText(a.RecoveryKey.ID()))
+	}
+	return s
+}
+
+// consequences says what holds under a policy, and what it makes impossible.
+func consequences(p ledger.Policy) (s Sentences) {
+	var voters []string
+	for _, n := range p.Nodes {
+		voters = append(voters, n.Association)
+	}
+	s.Add("Afterwards %d of %d associations make a checkpoint final and carry a vote: %s.", p.Quorum, len(voters), telling.List(voters, "and"))
+	if spare := len(voters) - int(p.Quorum); spare > 0 {
+		s.Add("%s may be down while entries become final.", telling.Count(spare, "node"))
+	} else {
+		s.Add("With a quorum of all, nobody can be removed against its will, no leader can be set aside, and nothing becomes final while one node is down.")
+	}
+	for _, m := range p.Associations {
+		if !slices.Contains(voters, m.Name) {
+			s.Add("%s has no node, and so no vote.", m.Name)
+		}
+	}
+	return s
+}
+
+// MotionMeaning says what a vote for a motion agrees to.
+func MotionMeaning(m *custodyv1.Motion, known client.Members) (s Sentences, _ error) {
+	switch what := m.What.(type) {
+	case *custodyv1.Motion_Activate:
+		s.Add("Rules version %d comes into force, for good. Open proposals end.", what.Activate.Version)
+		s.Add("Nodes, dealers and auditors need release %s or later from then on.", what.Activate.Release)
+		s.Add("Members can then be added and expelled by vote. Each vote names a new recovery key of its association.")
+	case *custodyv1.Motion_SetAside:
+		order := what.SetAside
+		node, _ := known.InForce.Node(order.NodeId)
+		s.Add("Node %s of %s may not lead from %s until %s.", order.NodeId, cmp.Or(node.Association, "an unknown association"), telling.Moment(order.FromMs), telling.Moment(order.UntilMs))
+		s.Add("It still gets all entries. The order cannot be taken back.")
+	case *custodyv1.Motion_Recover:
+		return recoveryMeaning(what.Recover, known)
+	}
+	return s, nil
+}
+
+func recoveryMeaning(r *custodyv1.RecoveryRecord, known client.Members) (s Sentences, _ error) {
+	s.Add("The ledger begins anew as cluster %d, dated %s. All nodes of the old cluster stop.", r.Cluster, telling.Moment(r.AtMs))
+	s.Add("It keeps %d entries, root %x. Whatever was recorded after them is lost.", r.Size, r.Root)
+	if lost, err := checkpoint.ParseNote(r.LostNote); err == nil && lost.Checkpoint.Size > r.Size {
+		s.Add("LOST: entries %d to %d were final. Look for an export or a backup with them before you sign.", r.Size, lost.Checkpoint.Size-1)
+	}
+	if last := known.Revision(); last.Cluster < r.Cluster && last.Index >= r.Size {
+		s.Add("LOST: this computer has proof of a vote or a change of members in entry %d, which the record undoes.", last.Index)
+	}
+	next := ledger.Policy{Quorum: r.Quorum, Associations: known.InForce.Associations}
+	for _, record := range r.Nodes {
+		n, err := ledger.ParseNodeRecord(record)
+		if err != nil {
+			return nil, err
+		}
+		next.Nodes = append(next.Nodes, n)
+		if slices.Contains(known.InForce.Nodes, n) {
+			s.Add("Node %s of %s stays as it is.", n.ID, n.Association)
+			continue
+		}
+		s.Add("Node %s of %s is new or changed; have that association read these to you:", n.ID, n.Association)
+		s.AddEndpoint(n.Endpoint)
+		s.addKeys(n)
+	}
+	s = append(s, consequences(next)...)
+	s.Add("Sign only one record for cluster %d: two convict your association.", r.Cluster)
+	return s, nil
+}
