@@ -22,6 +22,7 @@ const (
 	BadBook         fault.Code = "bad-book"
 	OldRules        fault.Code = "old-rules"
 	SeveralProfiles fault.Code = "several-profiles"
+	NoAssociation   fault.Code = "no-association"
 	ForeignLogin    fault.Code = "foreign-login"
 )
 

@@ -40,6 +40,30 @@ func (a *Account) Login(id ledger.LedgerID, key keyfile.Key) (*tls.Certificate, 
 	return &made, end, err
 }
 
+// CurrentLogin returns the stored login of the chosen key. If there is none, it opens the key and makes one.
+func (a *Account) CurrentLogin(id ledger.LedgerID) (*tls.Certificate, error) {
+	file, err := a.KeyFile()
+	if err != nil {
+		return nil, err
+	}
+	party, err := a.actingFor(file.Party)
+	if err != nil {
+		return nil, err
+	}
+	if stored, err := a.storedLogin(id, party, file.Public, a.Now()); err != nil || stored != nil {
+		return stored, err
+	}
+	key, err := a.OpenKey()
+	if err != nil {
+		return nil, err
+	}
+	made, _, err := a.Login(id, key)
+	if made != nil {
+		err = nil // it counts though it could not be stored
+	}
+	return made, err
+}
+
 // RenewLogin stores a new login for key, if a ledger is chosen and the stored one ends soon.
 func (a *Account) RenewLogin(key keyfile.Key) {
 	if genesis, _, err := a.Genesis(); err == nil {

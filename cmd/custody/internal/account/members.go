@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -97,6 +98,43 @@ func (a *Account) Association(ctx context.Context, text string) (client.Associat
 		return found, fmt.Errorf("%s left the ledger on %s; choose among %s", found.Name, telling.Day(found.Left), names)
 	}
 	return found, fmt.Errorf("association %q: the ledger's associations are %s; choose one of these", text, names)
+}
+
+// OwnAssociation returns the association that the account acts for. A key that names no party acts for the
+// association that it governs, or else is a reader's, of the association whose node answers.
+func (a *Account) OwnAssociation(ctx context.Context, c *client.Client) (client.Association, error) {
+	members, err := c.AskMembers(ctx)
+	if err != nil {
+		return client.Association{}, err
+	}
+	party, err := a.OwnParty()
+	name := party.String()
+	if fault.CodeOf(err) == KeyWithoutParty {
+		name, err = a.associationOfKey(ctx, c, members)
+	}
+	if err != nil {
+		return client.Association{}, err
+	}
+	found, ok := members.Association(name)
+	if !ok {
+		return found, fault.New(NoAssociation, "", "this needs a governance key of an association, or a key of its node's readers")
+	}
+	return found, nil
+}
+
+func (a *Account) associationOfKey(ctx context.Context, c *client.Client, members client.Members) (string, error) {
+	file, err := a.KeyFile()
+	if err != nil {
+		return "", err
+	}
+	for _, association := range members.Associations {
+		if slices.Contains(association.Keys, file.Public) {
+			return association.Name, nil
+		}
+	}
+	status, err := c.Status(ctx)
+	node, _ := members.InForce.Node(status.GetNodeId())
+	return node.Association, err
 }
 
 // knownAssociation asks nobody, and finds former members too.

@@ -2,6 +2,7 @@ package enroll
 
 import (
 	"context"
+	"crypto/tls"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,7 +19,9 @@ import (
 // invitations and requests.
 type Office struct {
 	account     *account.Account
-	session     *account.Session
+	client      *client.Client
+	signer      signer
+	reader      bool // the key is on the node's list of readers: it may invite, list and refuse, and admit nobody
 	joinNode    *client.JoinNode
 	association client.Association
 	node        ledger.PolicyNode
@@ -32,58 +35,87 @@ func OpenOffice(ctx context.Context, a *account.Account) (*Office, error) {
 	if err != nil {
 		return nil, err
 	}
-	o := &Office{account: a, session: s}
-	if err := o.find(ctx); err != nil {
+	o := &Office{account: a, client: s.Client, signer: signerOf(s)}
+	if err := o.find(ctx, s.Key.Party); err != nil {
 		return nil, err
 	}
-	return o, o.connect(ctx, a)
+	party := o.signer.party
+	if o.reader {
+		party = ledger.PartyID{}
+	}
+	certificate, err := login.New(s.LedgerID(), party, s.Key.Private, a.Now().Add(login.Lifetime), a.Random)
+	if err != nil {
+		return nil, err
+	}
+	return o, o.connect(ctx, &certificate)
+}
+
+// OpenOfficeByLogin is OpenOffice with the stored login, so that the key stays locked until something is signed.
+// A reader's key that acts for no party gets the association of the node that answers.
+func OpenOfficeByLogin(ctx context.Context, a *account.Account, c *client.Client) (*Office, error) {
+	file, err := a.KeyFile()
+	if err != nil {
+		return nil, err
+	}
+	association, err := a.OwnAssociation(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	o := &Office{account: a, client: c, signer: signer{c.LedgerID(), association.ID, file.Public}}
+	if err := o.find(ctx, file.Party); err != nil {
+		return nil, err
+	}
+	certificate, err := a.CurrentLogin(c.LedgerID())
+	if err != nil {
+		return nil, err
+	}
+	return o, o.connect(ctx, certificate)
+}
+
+// signer is who would sign an admission.
+type signer struct {
+	ledger ledger.LedgerID
+	party  ledger.PartyID
+	key    sign.PublicKey
+}
+
+func signerOf(s *account.Session) signer {
+	return signer{s.LedgerID(), s.Author.Party(), s.Key.Private.Public()}
 }
 
 // Close ends the connection to the association's node.
 func (o *Office) Close() { _ = o.joinNode.Close() }
 
 // find finds the association of the key, and its node.
-func (o *Office) find(ctx context.Context) error {
-	members, err := o.session.AskMembers(ctx)
+func (o *Office) find(ctx context.Context, keyParty ledger.PartyID) error {
+	members, err := o.client.AskMembers(ctx)
 	if err != nil {
 		return err
 	}
 	var ok bool
-	if o.association, ok = members.Association(o.session.Author.Party().String()); !ok {
+	if o.association, ok = members.Association(o.signer.party.String()); !ok {
 		return fault.New(NotAssociation, "", "this needs a governance key of an association; yours is a dealer's")
 	}
 	if o.node, ok = members.InForce.NodeOf(o.association.Name); !ok || o.association.Left > 0 {
 		return fmt.Errorf("%s has no node on this ledger, so nobody can join by it; ask another association", o.association.Name)
 	}
-	if o.governance = o.session.Key.Private.Public(); o.isReader() {
+	o.reader = keyParty == (ledger.PartyID{}) && !slices.Contains(o.association.Keys, o.signer.key)
+	if o.governance = o.signer.key; o.reader {
 		o.governance = o.association.Keys[0]
 	}
 	return nil
 }
 
-// isReader reports whether the key is one of the node's list of readers: it may invite, list and
-// refuse, and admit nobody.
-func (o *Office) isReader() bool {
-	return o.session.Key.Party == (ledger.PartyID{}) && !slices.Contains(o.association.Keys, o.session.Key.Private.Public())
-}
-
 // connect shows the node who is calling.
-func (o *Office) connect(ctx context.Context, a *account.Account) error {
+func (o *Office) connect(ctx context.Context, certificate *tls.Certificate) (err error) {
+	a := o.account
 	o.address = o.node.ClientAddress
-	if status, err := o.session.Status(ctx); err == nil { // nodes move; the others know where to
+	if status, err := o.client.Status(ctx); err == nil { // nodes move; the others know where to
 		for _, member := range status.Members {
 			if member.NodeId == o.node.ID && member.ClientAddress != "" {
 				o.address = member.ClientAddress
 			}
 		}
-	}
-	party := o.session.Author.Party()
-	if o.isReader() {
-		party = ledger.PartyID{}
-	}
-	certificate, err := login.New(o.session.LedgerID(), party, o.session.Key.Private, a.Now().Add(login.Lifetime), a.Random)
-	if err != nil {
-		return err
 	}
 	addresses := []string{o.address}
 	for _, address := range a.Nodes {
@@ -95,6 +127,6 @@ func (o *Office) connect(ctx context.Context, a *account.Account) error {
 			addresses = append(addresses, hostPort)
 		}
 	}
-	o.joinNode, err = client.NewJoinNode(client.JoinConfig{TLSKey: o.node.TLSKey, Addresses: addresses, Login: &certificate, Patience: a.Timeout, UserAgent: "custody"})
+	o.joinNode, err = client.NewJoinNode(client.JoinConfig{TLSKey: o.node.TLSKey, Addresses: addresses, Login: certificate, Patience: a.Timeout, UserAgent: "custody"})
 	return err
 }

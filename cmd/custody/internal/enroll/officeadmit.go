@@ -32,7 +32,7 @@ type AdmissionPlan struct {
 	Obstacle error
 
 	account   *account.Account
-	session   *account.Session
+	client    *client.Client
 	office    *Office // nil for a file
 	shareName bool
 }
@@ -60,7 +60,7 @@ func (o *Office) PlanAdmission(ctx context.Context, which string, options Admiss
 	}
 	p := &AdmissionPlan{
 		Request: r.request, Words: r.words, Number: r.Number, Namesakes: namesakes(applications, r),
-		account: o.account, session: o.session, office: o,
+		account: o.account, client: o.client, office: o,
 	}
 	p.apply(options, fault.New(WordsDiffer, "", "the words differ: the request here has %q", r.words))
 	return p, nil
@@ -75,11 +75,11 @@ func PlanFileAdmission(a *account.Account, name string, content []byte, options 
 	if err != nil {
 		return nil, err
 	}
-	r, err := checkRequest(s, name, content)
+	r, err := checkRequest(signerOf(s), name, content)
 	if err != nil {
 		return nil, err
 	}
-	p := &AdmissionPlan{Request: r, Words: PartyWords(r.Party), account: a, session: s}
+	p := &AdmissionPlan{Request: r, Words: PartyWords(r.Party), account: a, client: s.Client}
 	p.apply(options, fault.New(FileWordsDiffer, "", "the words differ from those of this request"))
 	return p, nil
 }
@@ -102,7 +102,11 @@ func (p *AdmissionPlan) Commit(ctx context.Context, approval Approval) (*Admitte
 	if err := cmp.Or(p.Obstacle, approval.check(p.Warnings)); err != nil {
 		return nil, err
 	}
-	event, err := signLast(p.Request.Draft, p.session.Key.Private)
+	session, err := p.account.SessionWith(p.client)
+	if err != nil {
+		return nil, err
+	}
+	event, err := signLast(p.Request.Draft, session.Key.Private)
 	if err != nil {
 		return nil, err
 	}
@@ -112,9 +116,9 @@ func (p *AdmissionPlan) Commit(ctx context.Context, approval Approval) (*Admitte
 	}
 	result := &Admitted{}
 	if approval.WaitFinal {
-		result.Receipt, result.Proof, err = p.session.AppendFinal(ctx, event, openings...)
+		result.Receipt, result.Proof, err = session.AppendFinal(ctx, event, openings...)
 	} else {
-		result.Receipt, err = p.session.Append(ctx, event, openings...)
+		result.Receipt, err = session.Append(ctx, event, openings...)
 	}
 	if err != nil {
 		return nil, err
@@ -141,21 +145,21 @@ func (p *AdmissionPlan) saveName() {
 	}
 }
 
-// checkRequest decodes a request, and checks that the session can admit it.
-func checkRequest(s *account.Session, name string, b []byte) (*Request, error) {
+// checkRequest decodes a request, and checks that the signer can admit it.
+func checkRequest(s signer, name string, b []byte) (*Request, error) {
 	r, err := DecodeRequest(ledger.RulesVersionNewest, b)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", name, err)
-	case r.Ledger != s.LedgerID():
+	case r.Ledger != s.ledger:
 		return nil, fmt.Errorf("%s asks for admission to ledger %s, the genesis file is of ledger %s; ask the dealer to use the same genesis file",
-			name, r.Ledger, s.LedgerID())
-	case r.Association != s.Author.Party():
+			name, r.Ledger, s.ledger)
+	case r.Association != s.party:
 		return nil, fmt.Errorf("%s asks association %s, your key is of %s; use that association's governance key",
-			name, r.Association, s.Author.Party())
-	case r.Governance != s.Key.Private.Public():
+			name, r.Association, s.party)
+	case r.Governance != s.key:
 		return nil, fault.New(WrongGovernanceKey, "", "%s is to be signed by key %s, yours is %s",
-			name, ledger.KeyIDText(r.Governance.ID()), ledger.KeyIDText(s.Key.Private.Public().ID()))
+			name, ledger.KeyIDText(r.Governance.ID()), ledger.KeyIDText(s.key.ID()))
 	}
 	return r, nil
 }

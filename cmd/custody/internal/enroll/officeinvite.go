@@ -46,6 +46,14 @@ type Invited struct {
 	Association string `json:"-"`
 }
 
+// Letter returns the text that the dealer gets.
+func (i *Invited) Letter() string {
+	return i.Association + ` invites you to its custody ledger. Double-click the program custody,
+choose "Join with an invitation", and paste this e-mail. Or type this in one line:
+
+custody join ` + i.Link + "\n"
+}
+
 // PlanInvitations checks a request. It needs no passphrase.
 func PlanInvitations(ctx context.Context, a *account.Account, r InviteRequest) (*InvitePlan, error) {
 	if r.Days < 1 || r.Days > invitationDaysMax {
@@ -82,13 +90,21 @@ func (p *InvitePlan) Commit(ctx context.Context, approval Approval) ([]*Invited,
 	return o.invite(ctx, p.request)
 }
 
+// CommitAt is Commit at an office that is open.
+func (p *InvitePlan) CommitAt(ctx context.Context, o *Office, approval Approval) ([]*Invited, error) {
+	if err := approval.check(p.Warnings); err != nil {
+		return nil, err
+	}
+	return o.invite(ctx, p.request)
+}
+
 // invite generates the codes. The node gets only their hashes.
 func (o *Office) invite(ctx context.Context, r InviteRequest) ([]*Invited, error) {
 	cards, err := o.cards(r)
 	if err != nil {
 		return nil, err
 	}
-	i := Invitation{Ledger: o.session.LedgerID(), TLSKey: o.node.TLSKey, Governance: o.governance, Addresses: []string{o.address}}
+	i := Invitation{Ledger: o.signer.ledger, TLSKey: o.node.TLSKey, Governance: o.governance, Addresses: []string{o.address}}
 	if r.Address != "" {
 		i.Addresses = []string{r.Address}
 	}
@@ -130,7 +146,7 @@ func (o *Office) cards(r InviteRequest) (string, error) {
 	own, err := s.Book.Business()
 	var cards []string
 	if telephone := cmp.Or(r.Telephone, own.Telephone); telephone != "" {
-		cards = append(cards, dealer.Card{Party: o.session.Author.Party(), Name: o.association.Name, Telephone: telephone}.String())
+		cards = append(cards, dealer.Card{Party: o.signer.party, Name: o.association.Name, Telephone: telephone}.String())
 	}
 	for _, card := range r.Introduce {
 		cards = append(cards, card.String())

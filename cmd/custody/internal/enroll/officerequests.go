@@ -94,7 +94,7 @@ func (o *Office) verify(i *custodyv1.Invitation) *application {
 		return r
 	}
 	r.words = SpokenWords(client.JoinHash(i.Request, [client.JoinRandomBytes]byte(i.DealerRandom), [client.JoinRandomBytes]byte(i.NodeRandom)))
-	r.request, r.problem = checkRequest(o.session, fmt.Sprintf("request %d", i.Number), i.Request)
+	r.request, r.problem = checkRequest(o.signer, fmt.Sprintf("request %d", i.Number), i.Request)
 	if r.problem == nil {
 		r.problem = r.checkRole()
 	}

@@ -67,19 +67,10 @@ type invited struct {
 }
 
 func (r *invited) Text(w io.Writer) {
-	fmt.Fprintf(w, "Invitation %d, until %s. Send this to the dealer:\n\n%s", r.Number, telling.Moment(r.Expires), r.letter())
+	fmt.Fprintf(w, "Invitation %d, until %s. Send this to the dealer:\n\n%s", r.Number, telling.Moment(r.Expires), r.Letter())
 	if r.File != "" {
 		fmt.Fprintf(w, "\nThis is in the file %s too.\n", r.File)
 	}
-}
-
-// letter is what the dealer gets.
-func (r *invited) letter() string {
-	return fmt.Sprintf(`%s invites you to its custody ledger. Double-click the program custody,
-choose "Join with an invitation", and paste this e-mail. Or type this in one line:
-
-custody join %s
-`, r.Association, r.Link)
 }
 
 func inviteOne(a *cli.App, flags inviteFlags) error {
@@ -92,7 +83,7 @@ func inviteOne(a *cli.App, flags inviteFlags) error {
 	}
 	result := &invited{made[0], flags.out}
 	if flags.out != "" {
-		if err := keyfile.WriteNew(flags.out, []byte(result.letter()), 0o600); err != nil {
+		if err := keyfile.WriteNew(flags.out, []byte(result.Letter()), 0o600); err != nil {
 			return err
 		}
 	}
