@@ -35,6 +35,7 @@ const (
 	Log                         // every entry
 	Requests                    // invitations, and requests for admission with legal names
 	Mail                        // the caller's own mail and book
+	Cases                       // all members, disputes, holds, thefts, findings and recalls; an association asks as a Reader
 )
 
 // callers says which subjects each kind of caller may ask about at all.
@@ -42,7 +43,7 @@ var callers = map[Kind][]Subject{
 	Stranger:  {Public},
 	Suspended: {Public, Self, Items, Mail}, // so that it can return what it has
 	Member:    {Public, Self, Parties, Items, Mail},
-	Reader:    {Public, Self, Parties, Items, Log},
+	Reader:    {Public, Self, Parties, Items, Log, Cases},
 	Clerk:     {Public, Requests},
 }
 

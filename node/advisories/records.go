@@ -32,6 +32,7 @@ const (
 	keyDiscredit  = 'G' // topic, entry -> discredit
 	keyRevocation = 'V' // entry -> revocation
 	keyAccredited = 'A' // party, entry -> nothing
+	keyCase       = 'Q' // kind, entry -> the item, if any
 	keySpelling   = 'I' // topic -> an issuer as some copy writes it
 )
 

@@ -54,6 +54,11 @@ func indexStep(from *store.Step) error {
 		}
 	case *custodyv1.Recall:
 		s.recall(body)
+		s.openCase(custodyv1.CaseKind_CASE_KIND_RECALL, s.Index, body.Item)
+	case *custodyv1.Dispute:
+		s.openCase(custodyv1.CaseKind_CASE_KIND_DISPUTE, s.Index, body.Item)
+	case *custodyv1.Hold:
+		s.openCase(custodyv1.CaseKind_CASE_KIND_HOLD, s.Index, body.Item)
 	case *custodyv1.Dismiss:
 		s.fail(s.Set(key(keyDismissal, body.Event, s.Index), nil))
 	case *custodyv1.Ruling:
@@ -249,6 +254,7 @@ func (s *step) moved(item rules.Item) {
 	switch {
 	case item.Stolen && !before.Stolen:
 		s.status(fate{Kind: stolen}, s.withParts(item.ID)...)
+		s.openCase(custodyv1.CaseKind_CASE_KIND_THEFT, s.Index, item.ID[:])
 	case before.Stolen && !item.Stolen:
 		s.status(fate{Kind: recovered}, s.withParts(item.ID)...)
 	case item.Status == rules.Voided && before.Status != rules.Voided:

@@ -107,6 +107,7 @@ func (s *step) count(d document) {
 // warnOwner keeps a stranger's bad news apart, so that no number of them slows the signed lists.
 func (s *step) warnOwner(d document) {
 	s.put(key(keyStranger, d.Subjects[0][:], d.Index), &fact{Kind: filed, Index: d.Index})
+	s.openCase(custodyv1.CaseKind_CASE_KIND_FINDING, d.Index, d.Subjects[0][:])
 	s.flag(d.Subjects[0])
 }
 

@@ -107,19 +107,26 @@ func (v *View) Unconfirmed(item ledger.ItemID) ([]advisory.Advisory, []Cause) {
 			continue
 		}
 		for _, f := range all[fact](&v.tables, key(keyStranger, open[0][:]), strangersMax) {
-			s := v.standingOf(f.Index)
-			if found = append(found, s.doubts...); !s.counts {
-				found = append(found, s.news...)
-			}
+			found = append(found, v.unconfirmedNews(f.Index)...)
 		}
 		for part := range v.parts(open[0], v.size) {
 			open = append(open, part)
 		}
 	}
+	return present(item, merge(found))
+}
+
+// unconfirmedNews returns what does not count yet of the document at an entry.
+func (v *View) unconfirmedNews(index uint64) []news {
+	s := v.standingOf(index)
+	found := slices.Clone(s.doubts)
+	if !s.counts {
+		found = append(found, s.news...)
+	}
 	for i := range found {
 		found[i].known = true
 	}
-	return present(item, merge(found))
+	return found
 }
 
 // Flagged visits the items that may have advisories, until use returns false. They may be newer than the view.

@@ -122,6 +122,9 @@ func (g *guard) admit(ctx context.Context, m method, listed bool) (caller, *faul
 	if f != nil {
 		return caller{}, f
 	}
+	if m.shows == access.Cases && found.association {
+		found.kind = access.Reader // see withOversight
+	}
 	return found, mayAsk(found, m.shows)
 }
 
@@ -136,6 +139,8 @@ func mayAsk(c caller, subject access.Subject) *fault {
 		return &fault{code: codes.PermissionDenied, reason: contract.ReasonReadsClosed, message: "this node shows each member what concerns it, and knows members by their login certificates; show one ('custody login' makes it)"}
 	case subject == access.Mail:
 		return &fault{code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, message: "only a party has mail; log in with one of its keys"}
+	case subject == access.Cases:
+		return &fault{code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, message: "only associations and a node's own readers get this list; use a governance key, or ask your association"}
 	case subject == access.Log:
 		return &fault{code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, message: "only an association's own readers see every entry; ask about your items instead, or have the association add your key to its node's readers"}
 	}

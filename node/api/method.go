@@ -61,6 +61,9 @@ var methods = map[string]method{
 	custodyv1.AdvisoryService_ListAdvisories_FullMethodName: {shows: access.Items, long: true},
 	custodyv1.AdvisoryService_Trace_FullMethodName:          {shows: access.Items, long: true},
 
+	custodyv1.OfficeService_ListParties_FullMethodName: {shows: access.Cases},
+	custodyv1.OfficeService_ListCases_FullMethodName:   {shows: access.Cases},
+
 	// Registered only with Config.Joining.
 	custodyv1.JoinService_GetInvitation_FullMethodName:    {shows: access.Public},
 	custodyv1.JoinService_BindInvitation_FullMethodName:   {shows: access.Public},
@@ -78,6 +81,8 @@ var methods = map[string]method{
 	custodyv1.MailService_ReadMail_FullMethodName:          {shows: access.Mail},
 	custodyv1.MailService_ConfirmMail_FullMethodName:       {shows: access.Mail},
 	custodyv1.MailService_GetMailStatus_FullMethodName:     {shows: access.Mail},
+	custodyv1.MailService_PostDraft_FullMethodName:         {shows: access.Mail},
+	custodyv1.MailService_ListDrafts_FullMethodName:        {shows: access.Mail},
 	custodyv1.MailService_DeleteBookObjects_FullMethodName: {shows: access.Mail},
 
 	// Registered only with Config.IsFollower.

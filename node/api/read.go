@@ -76,6 +76,7 @@ func (s *ledgerService) GetItem(ctx context.Context, request *custodyv1.GetItemR
 	}
 	response := &custodyv1.GetItemResponse{}
 	err := s.with(ctx, request.Consistency, func(snapshot *store.Snapshot) error {
+		ctx := withOversightOf(ctx, snapshot, ledger.ItemID(request.Item))
 		item, sight, err := itemFor(ctx, snapshot, request.Item, "item")
 		if err != nil {
 			return err
@@ -150,6 +151,7 @@ func (s *ledgerService) ItemHistory(ctx context.Context, request *custodyv1.Item
 	item := ledger.ItemID(request.Item)
 	response := &custodyv1.ItemHistoryResponse{}
 	err := s.with(ctx, request.Consistency, func(snapshot *store.Snapshot) error {
+		ctx := withOversightOf(ctx, snapshot, item)
 		state, sight, err := itemFor(ctx, snapshot, request.Item, "item")
 		if err != nil {
 			return err

@@ -255,6 +255,7 @@ func New(config Config, backend Backend) (*Server, error) {
 	}
 	if config.Advisories != nil {
 		custodyv1.RegisterAdvisoryServiceServer(s.guard, advisoryService{node: s.service})
+		custodyv1.RegisterOfficeServiceServer(s.guard, officeService{node: s.service})
 	}
 	if config.Advisories != nil && config.IsFollower != nil {
 		custodyv1.RegisterAdvisoryFollowerServiceServer(s.guard, advisoryService{node: s.service})

@@ -29,7 +29,7 @@ const (
 	partSuffix = ".part"
 )
 
-var fileName = regexp.MustCompile(`^([0-9a-f]{40})\.([mk]-[0-9a-f]{72}|b-[0-9a-f]{32}|d-[0-9a-f]{32}-[0-9]{1,18})$`)
+var fileName = regexp.MustCompile(`^([0-9a-f]{40})\.([mks]-[0-9a-f]{72}|b-[0-9a-f]{32}|d-[0-9a-f]{32}-[0-9]{1,18})$`)
 
 // IsObjectFile reports whether a file of the folder is a finished object. Those never change in place.
 func IsObjectFile(name string) bool { return fileName.MatchString(name) }
@@ -42,6 +42,7 @@ const (
 	certificate             // k-KEY COMPUTER
 	book                    // b-HASH of the name
 	deleted                 // d-HASH-TIME
+	draft                   // s-ASSOCIATION ID
 )
 
 type object struct {
@@ -62,6 +63,8 @@ func (o *object) kind() kind {
 		return book
 	case o.handle[0] == 'd':
 		return deleted
+	case o.handle[0] == 's':
+		return draft
 	case len(o.audience) == 0:
 		return receipt
 	}

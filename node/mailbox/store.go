@@ -190,6 +190,8 @@ func (s *Store) expired(o *object) bool {
 	switch o.kind() {
 	case message, receipt:
 		return s.nowMs()-o.storedMs > s.config.Limits.KeepMessages.Milliseconds()
+	case draft:
+		return s.nowMs()-o.storedMs > keepDrafts.Milliseconds()
 	case deleted:
 		return s.nowMs()-o.deletedMs() > s.config.Limits.KeepDeleted.Milliseconds()
 	}

@@ -1097,6 +1097,435 @@ func (*DeleteBookObjectsResponse) Descriptor() ([]byte, []int) {
 	return file_custody_v1_mail_proto_rawDescGZIP(), []int{18}
 }
 
+// PostedDraft is an event that several parties sign. Everything in it can be verified without the node.
+type PostedDraft struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Event         []byte                 `protobuf:"bytes,1,opt,name=event,proto3" json:"event,omitempty"` // at most 16 KiB
+	Signatures    []*DraftSignature      `protobuf:"bytes,2,rep,name=signatures,proto3" json:"signatures,omitempty"`
+	Closing       *DraftClosing          `protobuf:"bytes,3,opt,name=closing,proto3" json:"closing,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PostedDraft) Reset() {
+	*x = PostedDraft{}
+	mi := &file_custody_v1_mail_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PostedDraft) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PostedDraft) ProtoMessage() {}
+
+func (x *PostedDraft) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_mail_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PostedDraft.ProtoReflect.Descriptor instead.
+func (*PostedDraft) Descriptor() ([]byte, []int) {
+	return file_custody_v1_mail_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *PostedDraft) GetEvent() []byte {
+	if x != nil {
+		return x.Event
+	}
+	return nil
+}
+
+func (x *PostedDraft) GetSignatures() []*DraftSignature {
+	if x != nil {
+		return x.Signatures
+	}
+	return nil
+}
+
+func (x *PostedDraft) GetClosing() *DraftClosing {
+	if x != nil {
+		return x.Closing
+	}
+	return nil
+}
+
+type DraftSignature struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Signer        uint32                 `protobuf:"varint,1,opt,name=signer,proto3" json:"signer,omitempty"` // position among the event's signers
+	Signature     []byte                 `protobuf:"bytes,2,opt,name=signature,proto3" json:"signature,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DraftSignature) Reset() {
+	*x = DraftSignature{}
+	mi := &file_custody_v1_mail_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DraftSignature) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DraftSignature) ProtoMessage() {}
+
+func (x *DraftSignature) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_mail_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DraftSignature.ProtoReflect.Descriptor instead.
+func (*DraftSignature) Descriptor() ([]byte, []int) {
+	return file_custody_v1_mail_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *DraftSignature) GetSigner() uint32 {
+	if x != nil {
+		return x.Signer
+	}
+	return 0
+}
+
+func (x *DraftSignature) GetSignature() []byte {
+	if x != nil {
+		return x.Signature
+	}
+	return nil
+}
+
+// DraftClosing says that a signer declines or withdraws the draft.
+type DraftClosing struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Signer   uint32                 `protobuf:"varint,1,opt,name=signer,proto3" json:"signer,omitempty"`
+	ClosedMs uint64                 `protobuf:"varint,2,opt,name=closed_ms,json=closedMs,proto3" json:"closed_ms,omitempty"`
+	// Of the DSSE encoding of the event id and closed_ms (8 bytes, big-endian), with the payload type
+	// application/vnd.custody.draft-closing.v1.
+	Signature     []byte `protobuf:"bytes,3,opt,name=signature,proto3" json:"signature,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DraftClosing) Reset() {
+	*x = DraftClosing{}
+	mi := &file_custody_v1_mail_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DraftClosing) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DraftClosing) ProtoMessage() {}
+
+func (x *DraftClosing) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_mail_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DraftClosing.ProtoReflect.Descriptor instead.
+func (*DraftClosing) Descriptor() ([]byte, []int) {
+	return file_custody_v1_mail_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *DraftClosing) GetSigner() uint32 {
+	if x != nil {
+		return x.Signer
+	}
+	return 0
+}
+
+func (x *DraftClosing) GetClosedMs() uint64 {
+	if x != nil {
+		return x.ClosedMs
+	}
+	return 0
+}
+
+func (x *DraftClosing) GetSignature() []byte {
+	if x != nil {
+		return x.Signature
+	}
+	return nil
+}
+
+// DraftStatus is a draft with the node's word on it.
+type DraftStatus struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Draft         *PostedDraft           `protobuf:"bytes,1,opt,name=draft,proto3" json:"draft,omitempty"`
+	Parties       [][]byte               `protobuf:"bytes,2,rep,name=parties,proto3" json:"parties,omitempty"`   // one for each signer; zeros for a key that the event introduces
+	Receipt       *Receipt               `protobuf:"bytes,3,opt,name=receipt,proto3" json:"receipt,omitempty"`   // once it is recorded
+	Obstacle      string                 `protobuf:"bytes,4,opt,name=obstacle,proto3" json:"obstacle,omitempty"` // why the ledger would refuse it now
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DraftStatus) Reset() {
+	*x = DraftStatus{}
+	mi := &file_custody_v1_mail_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DraftStatus) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DraftStatus) ProtoMessage() {}
+
+func (x *DraftStatus) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_mail_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DraftStatus.ProtoReflect.Descriptor instead.
+func (*DraftStatus) Descriptor() ([]byte, []int) {
+	return file_custody_v1_mail_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *DraftStatus) GetDraft() *PostedDraft {
+	if x != nil {
+		return x.Draft
+	}
+	return nil
+}
+
+func (x *DraftStatus) GetParties() [][]byte {
+	if x != nil {
+		return x.Parties
+	}
+	return nil
+}
+
+func (x *DraftStatus) GetReceipt() *Receipt {
+	if x != nil {
+		return x.Receipt
+	}
+	return nil
+}
+
+func (x *DraftStatus) GetObstacle() string {
+	if x != nil {
+		return x.Obstacle
+	}
+	return ""
+}
+
+type PostDraftRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Draft         *PostedDraft           `protobuf:"bytes,1,opt,name=draft,proto3" json:"draft,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PostDraftRequest) Reset() {
+	*x = PostDraftRequest{}
+	mi := &file_custody_v1_mail_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PostDraftRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PostDraftRequest) ProtoMessage() {}
+
+func (x *PostDraftRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_mail_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PostDraftRequest.ProtoReflect.Descriptor instead.
+func (*PostDraftRequest) Descriptor() ([]byte, []int) {
+	return file_custody_v1_mail_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *PostDraftRequest) GetDraft() *PostedDraft {
+	if x != nil {
+		return x.Draft
+	}
+	return nil
+}
+
+type PostDraftResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Status        *DraftStatus           `protobuf:"bytes,1,opt,name=status,proto3" json:"status,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PostDraftResponse) Reset() {
+	*x = PostDraftResponse{}
+	mi := &file_custody_v1_mail_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PostDraftResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PostDraftResponse) ProtoMessage() {}
+
+func (x *PostDraftResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_mail_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PostDraftResponse.ProtoReflect.Descriptor instead.
+func (*PostDraftResponse) Descriptor() ([]byte, []int) {
+	return file_custody_v1_mail_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *PostDraftResponse) GetStatus() *DraftStatus {
+	if x != nil {
+		return x.Status
+	}
+	return nil
+}
+
+type ListDraftsRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	After         string                 `protobuf:"bytes,1,opt,name=after,proto3" json:"after,omitempty"` // `next` of the previous page
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListDraftsRequest) Reset() {
+	*x = ListDraftsRequest{}
+	mi := &file_custody_v1_mail_proto_msgTypes[25]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListDraftsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListDraftsRequest) ProtoMessage() {}
+
+func (x *ListDraftsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_mail_proto_msgTypes[25]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListDraftsRequest.ProtoReflect.Descriptor instead.
+func (*ListDraftsRequest) Descriptor() ([]byte, []int) {
+	return file_custody_v1_mail_proto_rawDescGZIP(), []int{25}
+}
+
+func (x *ListDraftsRequest) GetAfter() string {
+	if x != nil {
+		return x.After
+	}
+	return ""
+}
+
+type ListDraftsResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Drafts        []*DraftStatus         `protobuf:"bytes,1,rep,name=drafts,proto3" json:"drafts,omitempty"`
+	Next          string                 `protobuf:"bytes,2,opt,name=next,proto3" json:"next,omitempty"` // empty on the last page
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListDraftsResponse) Reset() {
+	*x = ListDraftsResponse{}
+	mi := &file_custody_v1_mail_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListDraftsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListDraftsResponse) ProtoMessage() {}
+
+func (x *ListDraftsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_mail_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListDraftsResponse.ProtoReflect.Descriptor instead.
+func (*ListDraftsResponse) Descriptor() ([]byte, []int) {
+	return file_custody_v1_mail_proto_rawDescGZIP(), []int{26}
+}
+
+func (x *ListDraftsResponse) GetDrafts() []*DraftStatus {
+	if x != nil {
+		return x.Drafts
+	}
+	return nil
+}
+
+func (x *ListDraftsResponse) GetNext() string {
+	if x != nil {
+		return x.Next
+	}
+	return ""
+}
+
 var File_custody_v1_mail_proto protoreflect.FileDescriptor
 
 const file_custody_v1_mail_proto_rawDesc = "" +
@@ -1173,7 +1602,34 @@ const file_custody_v1_mail_proto_rawDesc = "" +
 	"\areceipt\x18\x02 \x01(\fR\areceipt\"0\n" +
 	"\x18DeleteBookObjectsRequest\x12\x14\n" +
 	"\x05names\x18\x01 \x03(\tR\x05names\"\x1b\n" +
-	"\x19DeleteBookObjectsResponse2\xe6\x05\n" +
+	"\x19DeleteBookObjectsResponse\"\x93\x01\n" +
+	"\vPostedDraft\x12\x14\n" +
+	"\x05event\x18\x01 \x01(\fR\x05event\x12:\n" +
+	"\n" +
+	"signatures\x18\x02 \x03(\v2\x1a.custody.v1.DraftSignatureR\n" +
+	"signatures\x122\n" +
+	"\aclosing\x18\x03 \x01(\v2\x18.custody.v1.DraftClosingR\aclosing\"F\n" +
+	"\x0eDraftSignature\x12\x16\n" +
+	"\x06signer\x18\x01 \x01(\rR\x06signer\x12\x1c\n" +
+	"\tsignature\x18\x02 \x01(\fR\tsignature\"a\n" +
+	"\fDraftClosing\x12\x16\n" +
+	"\x06signer\x18\x01 \x01(\rR\x06signer\x12\x1b\n" +
+	"\tclosed_ms\x18\x02 \x01(\x04R\bclosedMs\x12\x1c\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xa1\x01\n" +
+	"\vDraftStatus\x12-\n" +
+	"\x05draft\x18\x01 \x01(\v2\x17.custody.v1.PostedDraftR\x05draft\x12\x18\n" +
+	"\aparties\x18\x02 \x03(\fR\aparties\x12-\n" +
+	"\areceipt\x18\x03 \x01(\v2\x13.custody.v1.ReceiptR\areceipt\x12\x1a\n" +
+	"\bobstacle\x18\x04 \x01(\tR\bobstacle\"A\n" +
+	"\x10PostDraftRequest\x12-\n" +
+	"\x05draft\x18\x01 \x01(\v2\x17.custody.v1.PostedDraftR\x05draft\"D\n" +
+	"\x11PostDraftResponse\x12/\n" +
+	"\x06status\x18\x01 \x01(\v2\x17.custody.v1.DraftStatusR\x06status\")\n" +
+	"\x11ListDraftsRequest\x12\x14\n" +
+	"\x05after\x18\x01 \x01(\tR\x05after\"Y\n" +
+	"\x12ListDraftsResponse\x12/\n" +
+	"\x06drafts\x18\x01 \x03(\v2\x17.custody.v1.DraftStatusR\x06drafts\x12\x12\n" +
+	"\x04next\x18\x02 \x01(\tR\x04next2\xfd\x06\n" +
 	"\vMailService\x12W\n" +
 	"\x0ePublishMailKey\x12!.custody.v1.PublishMailKeyRequest\x1a\".custody.v1.PublishMailKeyResponse\x12N\n" +
 	"\vGetMailKeys\x12\x1e.custody.v1.GetMailKeysRequest\x1a\x1f.custody.v1.GetMailKeysResponse\x12T\n" +
@@ -1183,7 +1639,10 @@ const file_custody_v1_mail_proto_rawDesc = "" +
 	"\bReadMail\x12\x1b.custody.v1.ReadMailRequest\x1a\x1c.custody.v1.ReadMailResponse\x12N\n" +
 	"\vConfirmMail\x12\x1e.custody.v1.ConfirmMailRequest\x1a\x1f.custody.v1.ConfirmMailResponse\x12T\n" +
 	"\rGetMailStatus\x12 .custody.v1.GetMailStatusRequest\x1a!.custody.v1.GetMailStatusResponse\x12`\n" +
-	"\x11DeleteBookObjects\x12$.custody.v1.DeleteBookObjectsRequest\x1a%.custody.v1.DeleteBookObjectsResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
+	"\x11DeleteBookObjects\x12$.custody.v1.DeleteBookObjectsRequest\x1a%.custody.v1.DeleteBookObjectsResponse\x12H\n" +
+	"\tPostDraft\x12\x1c.custody.v1.PostDraftRequest\x1a\x1d.custody.v1.PostDraftResponse\x12K\n" +
+	"\n" +
+	"ListDrafts\x12\x1d.custody.v1.ListDraftsRequest\x1a\x1e.custody.v1.ListDraftsResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
 
 var (
 	file_custody_v1_mail_proto_rawDescOnce sync.Once
@@ -1197,7 +1656,7 @@ func file_custody_v1_mail_proto_rawDescGZIP() []byte {
 	return file_custody_v1_mail_proto_rawDescData
 }
 
-var file_custody_v1_mail_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
+var file_custody_v1_mail_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
 var file_custody_v1_mail_proto_goTypes = []any{
 	(*PublishMailKeyRequest)(nil),     // 0: custody.v1.PublishMailKeyRequest
 	(*PublishMailKeyResponse)(nil),    // 1: custody.v1.PublishMailKeyResponse
@@ -1218,34 +1677,54 @@ var file_custody_v1_mail_proto_goTypes = []any{
 	(*GetMailStatusResponse)(nil),     // 16: custody.v1.GetMailStatusResponse
 	(*DeleteBookObjectsRequest)(nil),  // 17: custody.v1.DeleteBookObjectsRequest
 	(*DeleteBookObjectsResponse)(nil), // 18: custody.v1.DeleteBookObjectsResponse
-	(*PartyView)(nil),                 // 19: custody.v1.PartyView
+	(*PostedDraft)(nil),               // 19: custody.v1.PostedDraft
+	(*DraftSignature)(nil),            // 20: custody.v1.DraftSignature
+	(*DraftClosing)(nil),              // 21: custody.v1.DraftClosing
+	(*DraftStatus)(nil),               // 22: custody.v1.DraftStatus
+	(*PostDraftRequest)(nil),          // 23: custody.v1.PostDraftRequest
+	(*PostDraftResponse)(nil),         // 24: custody.v1.PostDraftResponse
+	(*ListDraftsRequest)(nil),         // 25: custody.v1.ListDraftsRequest
+	(*ListDraftsResponse)(nil),        // 26: custody.v1.ListDraftsResponse
+	(*PartyView)(nil),                 // 27: custody.v1.PartyView
+	(*Receipt)(nil),                   // 28: custody.v1.Receipt
 }
 var file_custody_v1_mail_proto_depIdxs = []int32{
-	19, // 0: custody.v1.GetMailKeysResponse.party:type_name -> custody.v1.PartyView
+	27, // 0: custody.v1.GetMailKeysResponse.party:type_name -> custody.v1.PartyView
 	10, // 1: custody.v1.ListMailResponse.objects:type_name -> custody.v1.MailObject
-	0,  // 2: custody.v1.MailService.PublishMailKey:input_type -> custody.v1.PublishMailKeyRequest
-	2,  // 3: custody.v1.MailService.GetMailKeys:input_type -> custody.v1.GetMailKeysRequest
-	4,  // 4: custody.v1.MailService.GetMailSigner:input_type -> custody.v1.GetMailSignerRequest
-	6,  // 5: custody.v1.MailService.PutMail:input_type -> custody.v1.PutMailRequest
-	8,  // 6: custody.v1.MailService.ListMail:input_type -> custody.v1.ListMailRequest
-	11, // 7: custody.v1.MailService.ReadMail:input_type -> custody.v1.ReadMailRequest
-	13, // 8: custody.v1.MailService.ConfirmMail:input_type -> custody.v1.ConfirmMailRequest
-	15, // 9: custody.v1.MailService.GetMailStatus:input_type -> custody.v1.GetMailStatusRequest
-	17, // 10: custody.v1.MailService.DeleteBookObjects:input_type -> custody.v1.DeleteBookObjectsRequest
-	1,  // 11: custody.v1.MailService.PublishMailKey:output_type -> custody.v1.PublishMailKeyResponse
-	3,  // 12: custody.v1.MailService.GetMailKeys:output_type -> custody.v1.GetMailKeysResponse
-	5,  // 13: custody.v1.MailService.GetMailSigner:output_type -> custody.v1.GetMailSignerResponse
-	7,  // 14: custody.v1.MailService.PutMail:output_type -> custody.v1.PutMailResponse
-	9,  // 15: custody.v1.MailService.ListMail:output_type -> custody.v1.ListMailResponse
-	12, // 16: custody.v1.MailService.ReadMail:output_type -> custody.v1.ReadMailResponse
-	14, // 17: custody.v1.MailService.ConfirmMail:output_type -> custody.v1.ConfirmMailResponse
-	16, // 18: custody.v1.MailService.GetMailStatus:output_type -> custody.v1.GetMailStatusResponse
-	18, // 19: custody.v1.MailService.DeleteBookObjects:output_type -> custody.v1.DeleteBookObjectsResponse
-	11, // [11:20] is the sub-list for method output_type
-	2,  // [2:11] is the sub-list for method input_type
-	2,  // [2:2] is the sub-list for extension type_name
-	2,  // [2:2] is the sub-list for extension extendee
-	0,  // [0:2] is the sub-list for field type_name
+	20, // 2: custody.v1.PostedDraft.signatures:type_name -> custody.v1.DraftSignature
+	21, // 3: custody.v1.PostedDraft.closing:type_name -> custody.v1.DraftClosing
+	19, // 4: custody.v1.DraftStatus.draft:type_name -> custody.v1.PostedDraft
+	28, // 5: custody.v1.DraftStatus.receipt:type_name -> custody.v1.Receipt
+	19, // 6: custody.v1.PostDraftRequest.draft:type_name -> custody.v1.PostedDraft
+	22, // 7: custody.v1.PostDraftResponse.status:type_name -> custody.v1.DraftStatus
+	22, // 8: custody.v1.ListDraftsResponse.drafts:type_name -> custody.v1.DraftStatus
+	0,  // 9: custody.v1.MailService.PublishMailKey:input_type -> custody.v1.PublishMailKeyRequest
+	2,  // 10: custody.v1.MailService.GetMailKeys:input_type -> custody.v1.GetMailKeysRequest
+	4,  // 11: custody.v1.MailService.GetMailSigner:input_type -> custody.v1.GetMailSignerRequest
+	6,  // 12: custody.v1.MailService.PutMail:input_type -> custody.v1.PutMailRequest
+	8,  // 13: custody.v1.MailService.ListMail:input_type -> custody.v1.ListMailRequest
+	11, // 14: custody.v1.MailService.ReadMail:input_type -> custody.v1.ReadMailRequest
+	13, // 15: custody.v1.MailService.ConfirmMail:input_type -> custody.v1.ConfirmMailRequest
+	15, // 16: custody.v1.MailService.GetMailStatus:input_type -> custody.v1.GetMailStatusRequest
+	17, // 17: custody.v1.MailService.DeleteBookObjects:input_type -> custody.v1.DeleteBookObjectsRequest
+	23, // 18: custody.v1.MailService.PostDraft:input_type -> custody.v1.PostDraftRequest
+	25, // 19: custody.v1.MailService.ListDrafts:input_type -> custody.v1.ListDraftsRequest
+	1,  // 20: custody.v1.MailService.PublishMailKey:output_type -> custody.v1.PublishMailKeyResponse
+	3,  // 21: custody.v1.MailService.GetMailKeys:output_type -> custody.v1.GetMailKeysResponse
+	5,  // 22: custody.v1.MailService.GetMailSigner:output_type -> custody.v1.GetMailSignerResponse
+	7,  // 23: custody.v1.MailService.PutMail:output_type -> custody.v1.PutMailResponse
+	9,  // 24: custody.v1.MailService.ListMail:output_type -> custody.v1.ListMailResponse
+	12, // 25: custody.v1.MailService.ReadMail:output_type -> custody.v1.ReadMailResponse
+	14, // 26: custody.v1.MailService.ConfirmMail:output_type -> custody.v1.ConfirmMailResponse
+	16, // 27: custody.v1.MailService.GetMailStatus:output_type -> custody.v1.GetMailStatusResponse
+	18, // 28: custody.v1.MailService.DeleteBookObjects:output_type -> custody.v1.DeleteBookObjectsResponse
+	24, // 29: custody.v1.MailService.PostDraft:output_type -> custody.v1.PostDraftResponse
+	26, // 30: custody.v1.MailService.ListDrafts:output_type -> custody.v1.ListDraftsResponse
+	20, // [20:31] is the sub-list for method output_type
+	9,  // [9:20] is the sub-list for method input_type
+	9,  // [9:9] is the sub-list for extension type_name
+	9,  // [9:9] is the sub-list for extension extendee
+	0,  // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_mail_proto_init() }
@@ -1260,7 +1739,7 @@ func file_custody_v1_mail_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_mail_proto_rawDesc), len(file_custody_v1_mail_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   19,
+			NumMessages:   27,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -31,6 +31,8 @@ const (
 	MailService_ConfirmMail_FullMethodName       = "/custody.v1.MailService/ConfirmMail"
 	MailService_GetMailStatus_FullMethodName     = "/custody.v1.MailService/GetMailStatus"
 	MailService_DeleteBookObjects_FullMethodName = "/custody.v1.MailService/DeleteBookObjects"
+	MailService_PostDraft_FullMethodName         = "/custody.v1.MailService/PostDraft"
+	MailService_ListDrafts_FullMethodName        = "/custody.v1.MailService/ListDrafts"
 )
 
 // MailServiceClient is the client API for MailService service.
@@ -59,6 +61,11 @@ type MailServiceClient interface {
 	GetMailStatus(ctx context.Context, in *GetMailStatusRequest, opts ...grpc.CallOption) (*GetMailStatusResponse, error)
 	// DeleteBookObjects marks objects as deleted. They stay readable for some days.
 	DeleteBookObjects(ctx context.Context, in *DeleteBookObjectsRequest, opts ...grpc.CallOption) (*DeleteBookObjectsResponse, error)
+	// PostDraft stores an association's event for each of its signers, or adds signatures or a closing
+	// to it. The caller is one of the signers, and the association has signed. Drafts are not encrypted.
+	PostDraft(ctx context.Context, in *PostDraftRequest, opts ...grpc.CallOption) (*PostDraftResponse, error)
+	// ListDrafts lists the drafts that name a key of the caller, including ended ones.
+	ListDrafts(ctx context.Context, in *ListDraftsRequest, opts ...grpc.CallOption) (*ListDraftsResponse, error)
 }
 
 type mailServiceClient struct {
@@ -159,6 +166,26 @@ func (c *mailServiceClient) DeleteBookObjects(ctx context.Context, in *DeleteBoo
 	return out, nil
 }
 
+func (c *mailServiceClient) PostDraft(ctx context.Context, in *PostDraftRequest, opts ...grpc.CallOption) (*PostDraftResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(PostDraftResponse)
+	err := c.cc.Invoke(ctx, MailService_PostDraft_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *mailServiceClient) ListDrafts(ctx context.Context, in *ListDraftsRequest, opts ...grpc.CallOption) (*ListDraftsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ListDraftsResponse)
+	err := c.cc.Invoke(ctx, MailService_ListDrafts_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // MailServiceServer is the server API for MailService service.
 // All implementations must embed UnimplementedMailServiceServer
 // for forward compatibility.
@@ -185,6 +212,11 @@ type MailServiceServer interface {
 	GetMailStatus(context.Context, *GetMailStatusRequest) (*GetMailStatusResponse, error)
 	// DeleteBookObjects marks objects as deleted. They stay readable for some days.
 	DeleteBookObjects(context.Context, *DeleteBookObjectsRequest) (*DeleteBookObjectsResponse, error)
+	// PostDraft stores an association's event for each of its signers, or adds signatures or a closing
+	// to it. The caller is one of the signers, and the association has signed. Drafts are not encrypted.
+	PostDraft(context.Context, *PostDraftRequest) (*PostDraftResponse, error)
+	// ListDrafts lists the drafts that name a key of the caller, including ended ones.
+	ListDrafts(context.Context, *ListDraftsRequest) (*ListDraftsResponse, error)
 	mustEmbedUnimplementedMailServiceServer()
 }
 
@@ -221,6 +253,12 @@ func (UnimplementedMailServiceServer) GetMailStatus(context.Context, *GetMailSta
 }
 func (UnimplementedMailServiceServer) DeleteBookObjects(context.Context, *DeleteBookObjectsRequest) (*DeleteBookObjectsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method DeleteBookObjects not implemented")
+}
+func (UnimplementedMailServiceServer) PostDraft(context.Context, *PostDraftRequest) (*PostDraftResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method PostDraft not implemented")
+}
+func (UnimplementedMailServiceServer) ListDrafts(context.Context, *ListDraftsRequest) (*ListDraftsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ListDrafts not implemented")
 }
 func (UnimplementedMailServiceServer) mustEmbedUnimplementedMailServiceServer() {}
 func (UnimplementedMailServiceServer) testEmbeddedByValue()                     {}
@@ -405,6 +443,42 @@ func _MailService_DeleteBookObjects_Handler(srv interface{}, ctx context.Context
 	return interceptor(ctx, in, info, handler)
 }
 
+func _MailService_PostDraft_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(PostDraftRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(MailServiceServer).PostDraft(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: MailService_PostDraft_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(MailServiceServer).PostDraft(ctx, req.(*PostDraftRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _MailService_ListDrafts_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListDraftsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(MailServiceServer).ListDrafts(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: MailService_ListDrafts_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(MailServiceServer).ListDrafts(ctx, req.(*ListDraftsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // MailService_ServiceDesc is the grpc.ServiceDesc for MailService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -447,6 +521,14 @@ var MailService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "DeleteBookObjects",
 			Handler:    _MailService_DeleteBookObjects_Handler,
+		},
+		{
+			MethodName: "PostDraft",
+			Handler:    _MailService_PostDraft_Handler,
+		},
+		{
+			MethodName: "ListDrafts",
+			Handler:    _MailService_ListDrafts_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

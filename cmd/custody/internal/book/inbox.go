@@ -10,6 +10,7 @@ import (
 type InboxLine struct {
 	Item  ledger.ItemID
 	Offer ledger.EventID // zero if the line is about none
+	Draft ledger.EventID `json:",omitzero"` // instead of an item: an event to countersign
 }
 
 // inboxKeptMs is for how long numbers count. The system gives a window's id out again.

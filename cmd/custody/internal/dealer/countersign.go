@@ -44,12 +44,21 @@ func (p *Plan) NeedsDraft() bool { return p.cosigners != nil }
 
 // Draft signs a plan for others to countersign, optionally with the keys of the given ids. It records nothing.
 func (s *Service) Draft(ctx context.Context, p *Plan, keyIDs ...string) (*ledger.Draft, error) {
-	if !p.NeedsDraft() {
-		return nil, fault.New(fault.Invalid, "draft", "nobody else has to sign this event; leave it out")
-	}
 	signer, err := s.Signer()
 	if err != nil {
 		return nil, err
+	}
+	return s.draftBy(ctx, signer, p, keyIDs)
+}
+
+func (p *Plan) hasBody(body any) bool {
+	message, ok := body.(proto.Message)
+	return ok && proto.Equal(p.body, message)
+}
+
+func (s *Service) draftBy(ctx context.Context, signer Signer, p *Plan, keyIDs []string) (*ledger.Draft, error) {
+	if !p.NeedsDraft() {
+		return nil, fault.New(fault.Invalid, "draft", "nobody else has to sign this event; leave it out")
 	}
 	keys, err := Countersigners(ctx, s.Client, p.cosigners.scopes, keyIDs, p.cosigners.parties...)
 	if err != nil {
@@ -103,6 +112,10 @@ func (s *Service) ReadDraft(content []byte) (*ReceivedDraft, error) {
 	if err != nil {
 		return nil, fault.New(fault.Invalid, "", "%w; ask the sender to make it again", err)
 	}
+	return s.received(draft, event)
+}
+
+func (s *Service) received(draft *ledger.Draft, event *ledger.Event) (*ReceivedDraft, error) {
 	if event.Ledger != s.Client.LedgerID() {
 		return nil, fault.New(DraftForOtherLedger, "", "the event is for ledger %s, this is ledger %s", event.Ledger, s.Client.LedgerID())
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 )
 
@@ -80,13 +81,22 @@ func (l *Line) Standing() string {
 }
 
 // Number has the notices count from 1 for the next commands in a terminal window. What arrives
-// later, or what another window shows, changes no number.
-func (s *Service) Number(terminal int, notices []Notice) error {
+// later, or what another window shows, changes no number. The drafts follow the notices.
+func (s *Service) Number(terminal int, notices []Notice, drafts ...*PostedDraft) error {
 	var lines []book.InboxLine
 	for _, n := range notices {
 		lines = append(lines, book.InboxLine{Item: n.ID, Offer: n.Offer})
 	}
-	return s.Book.ShowInbox(terminal, lines)
+	for _, d := range drafts {
+		lines = append(lines, book.InboxLine{Draft: d.ID})
+	}
+	if err := s.Book.ShowInbox(terminal, lines); err != nil {
+		return err
+	}
+	for i, d := range drafts {
+		d.Number = len(notices) + i + 1
+	}
+	return nil
 }
 
 // ResolveTarget is ResolveItem that also takes a number of the inbox. Where a stock number is the
@@ -103,7 +113,10 @@ func (s *Service) ResolveTarget(ctx context.Context, terminal int, text string, 
 	if err := cmp.Or(shownErr, stockErr); err != nil {
 		return t, err
 	}
-	if number > len(shown) {
+	if number <= len(shown) && shown[number-1].Item == (ledger.ItemID{}) && len(stocked) == 0 {
+		return t, fault.New(UnknownLine, "", "%w: line %s of the inbox is a draft to countersign, not an item", ErrUnknown, digits)
+	}
+	if number > len(shown) || shown[number-1].Item == (ledger.ItemID{}) {
 		if len(stocked) == 0 && (onlyLine || len(digits) < prefixMin) {
 			if rows, _ := s.byReference(text); len(rows) == 0 {
 				return t, fault.New(UnknownLine, "", "%w: %s is neither a stock number nor a line of the inbox as you last saw it", ErrUnknown, digits)

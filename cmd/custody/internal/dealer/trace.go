@@ -83,9 +83,7 @@ func (n namer) traced(t *custodyv1.TracedItem, own map[ledger.ItemID]*Line) Trac
 	if l := own[id]; l != nil {
 		r.Title = l.Title()
 	} else {
-		m := proof.MatterOf(id, t.Item.Matter)
-		m.Nature, m.Stage, m.Species = t.Item.Matter.GetNature(), t.Item.Matter.GetStage(), t.Item.Matter.GetSpecies()
-		r.Title = r.Item + " (" + telling.Goods(m) + ", " + telling.TagWeight(m.Mass, m.Material) + ")"
+		r.Title = r.Item + " (" + GoodsText(t.Item) + ")"
 	}
 	r.Where = n.whereTraced(t)
 	whole := own[id]
@@ -100,6 +98,13 @@ func (n namer) traced(t *custodyv1.TracedItem, own map[ledger.ItemID]*Line) Trac
 		r.Buyer = n.buyerOf(whole)
 	}
 	return r
+}
+
+// GoodsText describes an item that the book does not have: "polished natural diamond, 1.05 ct".
+func GoodsText(v *custodyv1.ItemView) string {
+	m := proof.MatterOf(itemOf(v.Item), v.Matter)
+	m.Nature, m.Stage, m.Species = v.Matter.GetNature(), v.Matter.GetStage(), v.Matter.GetSpecies()
+	return telling.Goods(m) + ", " + telling.TagWeight(m.Mass, m.Material)
 }
 
 // idText returns the id of a party or an item, or "" for none.

@@ -1,0 +1,322 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+const (
+	// PostedDraftLifetime is how long the other signers have to answer.
+	PostedDraftLifetime = 30 * 24 * time.Hour
+	// outcomeShown is how long an ended draft stays in the inbox.
+	outcomeShown = 7 * 24 * time.Hour
+)
+
+// Codes of errors and warnings about posted drafts.
+const (
+	UnknownDraft    fault.Code = "unknown-draft"
+	DraftEnded      fault.Code = "draft-ended"
+	DraftRefused    fault.Code = "draft-refused"     // the ledger would refuse its event
+	DraftNotPosted  fault.Code = "draft-not-posted"  // no node took it
+	DraftNodeMissed fault.Code = "draft-node-missed" // a warning: one node did not take it, or did not answer
+	DraftOtherKey   fault.Code = "draft-other-key"
+)
+
+// DraftState says where a posted draft stands for the party.
+type DraftState string
+
+// The states of a posted draft.
+const (
+	DraftToSign    DraftState = "to-sign"
+	DraftWaiting   DraftState = "waiting" // for others
+	DraftStale     DraftState = "stale"   // the ledger would refuse it now
+	DraftRecorded  DraftState = "recorded"
+	DraftDeclined  DraftState = "declined"
+	DraftWithdrawn DraftState = "withdrawn"
+	DraftExpired   DraftState = "expired"
+)
+
+// PostedDraft is an association's event that waits at the nodes for its other signers, or did.
+type PostedDraft struct {
+	ID      ledger.EventID `json:"event"`
+	From    string         `json:"from"` // the association's name
+	What    string         `json:"what"`
+	State   DraftState     `json:"state"`
+	Status  string         `json:"status"` // State in words
+	Signers []DraftSigner  `json:"signers"`
+	Made    time.Time      `json:"made"`
+	Expires time.Time      `json:"expires"`
+	Ended   time.Time      `json:"ended,omitzero"`
+	Own     bool           `json:"own"`             // the party made it
+	Number  int            `json:"number,omitzero"` // in the inbox, once Service.Number has given one
+	// Fields has everything that the event says, one field to a line. Show it before signing.
+	Fields string `json:"fields"`
+
+	Received *ReceivedDraft `json:"-"`
+	posted   *custodyv1.PostedDraft
+	closedBy ledger.PartyID
+}
+
+// DraftSigner is a party that has to sign.
+type DraftSigner struct {
+	Party  string `json:"party"`
+	Name   string `json:"name"`
+	Signed bool   `json:"signed"`
+}
+
+// MarshalJSON writes the id as text.
+func (d *PostedDraft) MarshalJSON() ([]byte, error) {
+	type fields PostedDraft
+	return json.Marshal(struct {
+		ID string `json:"event"`
+		*fields
+	}{d.ID.String(), (*fields)(d)})
+}
+
+// Open reports whether the draft can still be signed.
+func (d *PostedDraft) Open() bool { return d.State == DraftToSign || d.State == DraftWaiting }
+
+// Posting is a draft as the nodes have it after a change. Warnings name the nodes that missed the change.
+type Posting struct {
+	Draft    *PostedDraft
+	Warnings []Warning
+}
+
+// MayPost reports whether the party is an association, whose drafts the nodes keep.
+func (s *Service) MayPost() bool {
+	_, ok := s.Client.Members().Association(s.Book.Party.String())
+	return ok
+}
+
+// PostPlan signs a plan that needs a draft, and posts it for the other signers. It records nothing.
+// If the same request is waiting already, it posts that again instead.
+func (s *Service) PostPlan(ctx context.Context, p *Plan, keyIDs ...string) (*Posting, error) {
+	if _, err := s.Client.RecentMembers(ctx); err != nil {
+		return nil, err
+	}
+	if !s.MayPost() {
+		return nil, ErrOthersMustSign
+	}
+	signer, err := s.Signer()
+	if err != nil {
+		return nil, err
+	}
+	signer.Author, err = client.NewAuthor(client.AuthorConfig{
+		Ledger: s.Client.LedgerID(), Party: s.Book.Party, Key: signer.Key, Now: s.Now, Random: rand.Reader, NotAfter: PostedDraftLifetime,
+	})
+	if err != nil {
+		return nil, err
+	}
+	d, err := s.draftBy(ctx, signer, p, keyIDs)
+	if err != nil {
+		return nil, err
+	}
+	earlier, _, _ := s.PostedDrafts(ctx) // posting reports the same failures
+	for _, e := range earlier {
+		if e.Own && e.Open() && p.hasBody(e.Received.Event.Body) && slices.Equal(e.Received.Draft.Signers, d.Signers) {
+			return s.deliver(ctx, e.posted)
+		}
+	}
+	return s.PostDraft(ctx, d)
+}
+
+// PostDraft posts a draft that an association has signed as its own.
+func (s *Service) PostDraft(ctx context.Context, d *ledger.Draft) (*Posting, error) {
+	return s.deliver(ctx, contract.PostedDraft(d))
+}
+
+// SignPosted adds the party's signature, unless the draft has ended meanwhile. If that completes it, SignPosted
+// returns the plan for Commit. Otherwise it posts the signature.
+func (s *Service) SignPosted(ctx context.Context, id ledger.EventID) (*Plan, *Posting, error) {
+	d, err := s.FindDraft(ctx, 0, id.String())
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := d.Check(); err != nil {
+		return nil, nil, err
+	}
+	if _, _, err := s.signerOf(d); err != nil {
+		return nil, nil, err
+	}
+	if plan, err := s.Countersign(d.Received); plan != nil || err != nil {
+		return plan, nil, err
+	}
+	posting, err := s.PostDraft(ctx, d.Received.Draft)
+	return nil, posting, err
+}
+
+// Check returns an error that says why a draft cannot be signed, or nil.
+func (d *PostedDraft) Check() error {
+	if d.Open() {
+		return nil
+	}
+	return fault.New(DraftEnded, "", "this draft cannot be signed: %s", d.Status)
+}
+
+// CloseDraft withdraws the party's own draft, or declines another's. It does not cancel a signature: a signer who
+// kept a copy can still complete it until it expires.
+func (s *Service) CloseDraft(ctx context.Context, id ledger.EventID) (*Posting, error) {
+	d, err := s.FindDraft(ctx, 0, id.String())
+	if err != nil {
+		return nil, err
+	}
+	if d.State != DraftRecorded && d.closedBy == s.Book.Party {
+		return s.deliver(ctx, d.posted)
+	}
+	if !d.Ended.IsZero() {
+		return nil, fault.New(DraftEnded, "", "this draft has ended already: %s", d.Status)
+	}
+	signer, at, err := s.signerOf(d)
+	if err != nil {
+		return nil, err
+	}
+	now := uint64(s.Now().UnixMilli())
+	d.posted.Closing = &custodyv1.DraftClosing{Signer: uint32(at), ClosedMs: now, Signature: signer.Key.Sign(contract.DraftClosingBytes(id, now))}
+	return s.deliver(ctx, d.posted)
+}
+
+// signerOf opens the key and returns its position among a draft's signers.
+func (s *Service) signerOf(d *PostedDraft) (Signer, int, error) {
+	signer, err := s.Signer()
+	if err != nil {
+		return signer, 0, err
+	}
+	at := slices.Index(d.Received.Draft.Signers, signer.Key.Public())
+	if at < 0 {
+		return signer, 0, fault.New(DraftOtherKey, "", "this draft names another of your keys: answer it where that key is, or ask %s for a new draft that names key %s",
+			d.From, ledger.KeyIDText(signer.Key.Public().ID()))
+	}
+	return signer, at, nil
+}
+
+// DraftInbox returns the drafts for the inbox: those to sign first, then those that wait or ended in the last days.
+// A node without drafts is no reason to warn a dealer.
+func (s *Service) DraftInbox(ctx context.Context) ([]*PostedDraft, []Warning, error) {
+	drafts, warnings, err := s.PostedDrafts(ctx)
+	if !s.MayPost() {
+		warnings = slices.DeleteFunc(warnings, func(w Warning) bool { return w.Routine })
+	}
+	return slices.DeleteFunc(drafts, func(d *PostedDraft) bool {
+		return !d.Ended.IsZero() && s.Now().Sub(d.Ended) > outcomeShown || !d.Own && (d.State == DraftRecorded || d.closedBy == s.Book.Party)
+	}), warnings, err
+}
+
+// FindDraft returns a posted draft by its number in the inbox that a terminal window showed, or by the start of its id.
+func (s *Service) FindDraft(ctx context.Context, terminal int, text string) (*PostedDraft, error) {
+	prefix := strings.ToLower(text)
+	if number, _ := strconv.Atoi(text); len(text) < shortDigits {
+		shown, err := s.Book.ShownInbox(terminal)
+		if err != nil {
+			return nil, err
+		}
+		if number < 1 || number > len(shown) || shown[number-1].Draft == (ledger.EventID{}) {
+			return nil, fault.New(UnknownDraft, "", "%q is not the number of a draft in the inbox as you last saw it", text)
+		}
+		prefix = shown[number-1].Draft.String()
+	}
+	drafts, warnings, err := s.PostedDrafts(ctx)
+	drafts = slices.DeleteFunc(drafts, func(d *PostedDraft) bool { return !strings.HasPrefix(d.ID.String(), prefix) })
+	switch {
+	case err != nil:
+		return nil, err
+	case len(drafts) > 1:
+		return nil, fault.New(UnknownDraft, "", "%d drafts begin with %s; give more of the id", len(drafts), text)
+	case len(drafts) == 0:
+		return nil, fault.New(UnknownDraft, "", "%s", words.Join(". ", "no node has a draft "+prefix+" for you", messagesOf(warnings)))
+	}
+	return drafts[0], nil
+}
+
+func messagesOf(warnings []Warning) (text string) {
+	for _, w := range warnings {
+		text = words.Join(" ", text, w.Message)
+	}
+	return text
+}
+
+// describeDraft verifies a draft, and words what a node says of it.
+func (n namer) describeDraft(status *custodyv1.DraftStatus) (*PostedDraft, error) {
+	draft, event, err := contract.OpenDraft(status.GetDraft())
+	if err != nil {
+		return nil, err
+	}
+	if len(status.Parties) != len(draft.Signers) {
+		return nil, errors.New("it has not one party for each signer")
+	}
+	received, err := n.received(draft, event)
+	if err != nil {
+		return nil, err
+	}
+	var fields strings.Builder
+	format.EventFields(&fields, received.Message)
+	d := &PostedDraft{
+		ID: event.ID, From: n.party(event.Party), What: telling.Capital(n.Named(format.EventText(event.Body))), Fields: fields.String(),
+		Made: time.UnixMilli(int64(event.OccurredAt)), Expires: time.UnixMilli(int64(event.NotAfter)),
+		Own: event.Party == n.Book.Party, Received: received, posted: status.Draft,
+	}
+	for i, party := range status.Parties {
+		if id := partyOf(party); id != (ledger.PartyID{}) {
+			d.Signers = append(d.Signers, DraftSigner{id.String(), n.party(id), draft.Signatures[i] != nil})
+		}
+	}
+	n.setDraftState(d, status)
+	return d, nil
+}
+
+func (n namer) setDraftState(d *PostedDraft, status *custodyv1.DraftStatus) {
+	var missing []string
+	toSign := false
+	for _, signer := range d.Signers {
+		if !signer.Signed {
+			missing, toSign = append(missing, signer.Name), toSign || signer.Party == n.Book.Party.String()
+		}
+	}
+	end := func(state DraftState, ms uint64, how string) {
+		d.State, d.Ended, d.Status = state, time.UnixMilli(int64(ms)), how+" on "+day(time.UnixMilli(int64(ms)).In(n.now.Location()))
+	}
+	switch closing := d.posted.Closing; {
+	case status.Receipt != nil:
+		end(DraftRecorded, status.Receipt.RecordedAtMs, "signed by all and recorded")
+		for i := range d.Signers {
+			d.Signers[i].Signed = true
+		}
+	case closing != nil:
+		d.closedBy = partyOf(status.Parties[closing.Signer])
+		state := DraftDeclined
+		if d.closedBy == d.Received.Event.Party {
+			state = DraftWithdrawn
+		}
+		end(state, closing.ClosedMs, string(state)+" by "+n.party(d.closedBy))
+	case n.now.After(d.Expires):
+		end(DraftExpired, d.Received.Event.NotAfter, "not signed by all, and expired")
+	case status.Obstacle != "":
+		d.State, d.Status = DraftStale, "the ledger would refuse it now ("+n.Named(words.OneLine(status.Obstacle))+")"
+	case toSign || len(missing) == 0: // two last signers at once leave it for either to record
+		d.State, d.Status = DraftToSign, "from "+d.From+"; answer by "+n.deadline(d.Expires)
+	default:
+		d.State, d.Status = DraftWaiting, "waiting for "+telling.List(missing, "and")+" until "+n.deadline(d.Expires)
+	}
+}
+
+func compareDrafts(a, b *PostedDraft) int {
+	rank := func(d *PostedDraft) int {
+		return -slices.Index([]DraftState{DraftStale, DraftWaiting, DraftToSign}, d.State)
+	}
+	return cmp.Or(rank(a)-rank(b), a.Made.Compare(b.Made), slices.Compare(a.ID[:], b.ID[:]))
+}

@@ -1,0 +1,151 @@
+package office
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// CaseKind is one of the lists of cases.
+type CaseKind = custodyv1.CaseKind
+
+// The kinds of cases.
+const (
+	Disputes = custodyv1.CaseKind_CASE_KIND_DISPUTE
+	Holds    = custodyv1.CaseKind_CASE_KIND_HOLD
+	Thefts   = custodyv1.CaseKind_CASE_KIND_THEFT
+	Findings = custodyv1.CaseKind_CASE_KIND_FINDING // unconfirmed ones
+	Recalls  = custodyv1.CaseKind_CASE_KIND_RECALL
+)
+
+// CaseQuery selects a list of cases.
+type CaseQuery struct {
+	Kind        CaseKind
+	Association ledger.PartyID // only what concerns it or its members; zero for the whole ledger
+}
+
+// Case is an open dispute, hold, theft, unconfirmed finding or recall.
+type Case struct {
+	Kind string `json:"kind"` // dispute, hold, theft, finding or recall
+	// Event opened it. A ruling, a release or a dismissal names this id.
+	Event  ledger.EventID `json:"event"`
+	Index  uint64         `json:"index"`
+	Opened time.Time      `json:"opened"`
+	By     Party          `json:"by"`
+	What   string         `json:"what"`
+	// Item is zero for the recall of a document or producer, and so are the next four.
+	Item    ledger.ItemID `json:"item,omitzero"`
+	Goods   string        `json:"goods,omitzero"`
+	Numbers []string      `json:"numbers,omitzero"` // as registered
+	Owner   Party         `json:"owner,omitzero"`
+	Holder  Party         `json:"holder,omitzero"`
+	// File is the SHA-256 of a dispute's evidence, a hold's order, or the document of a finding or recall.
+	File         string   `json:"file_sha256,omitzero"`
+	Associations []string `json:"associations"` // names of those whose members it concerns
+	Own          bool     `json:"own"`          // the association is one of them
+}
+
+// Party is a party with its name, or with its id again if the name is not known. A non-member has no id.
+type Party struct {
+	ID   ledger.PartyID `json:"party,omitzero"`
+	Name string         `json:"name"`
+}
+
+// Cases lists open cases, oldest first, as one node says.
+func (s *Service) Cases(ctx context.Context, q CaseQuery, page Page) (List[Case], error) {
+	return s.cases(ctx, q, page, s.namer(ctx))
+}
+
+func (s *Service) cases(ctx context.Context, q CaseQuery, page Page, name func(ledger.PartyID) string) (List[Case], error) {
+	found, err := fill(page, func(token []byte, size uint32) ([]client.Case, []byte, error) {
+		return s.Client.ListCases(ctx, &custodyv1.ListCasesRequest{Kind: q.Kind, Association: optional(q.Association), PageToken: token, PageSize: size})
+	})
+	list := List[Case]{Rows: []Case{}, Next: found.Next}
+	for _, c := range found.Rows {
+		list.Rows = append(list.Rows, s.describe(q.Kind, c, name))
+	}
+	return list, err
+}
+
+func named(id ledger.PartyID, name func(ledger.PartyID) string) Party {
+	return Party{id, cmp.Or(name(id), id.String())}
+}
+
+func holderOf(h *custodyv1.Holder, name func(ledger.PartyID) string) Party {
+	if outside := h.GetOutside(); outside != nil {
+		return Party{Name: "a non-member, from " + named(partyOf(outside.ReleasedBy), name).Name}
+	}
+	return named(partyOf(h.GetParty()), name)
+}
+
+func (s *Service) describe(kind CaseKind, found client.Case, name func(ledger.PartyID) string) Case {
+	event := found.Entry.Event
+	c := Case{
+		Kind: words.Of(kind), Event: event.ID, Index: found.Entry.Index, Opened: time.UnixMilli(int64(found.Entry.RecordedAt)).UTC(),
+		By: named(event.Party, name), What: format.EventText(event.Body),
+	}
+	switch body := event.Body.(type) {
+	case *custodyv1.Dispute:
+		c.What, c.File = "disputed ("+vocabulary.Word(body.Ground)+")", hex.EncodeToString(body.EvidenceSha256)
+	case *custodyv1.Hold:
+		c.What, c.File = "held ("+vocabulary.Word(body.Authority)+")", hex.EncodeToString(body.OrderSha256)
+	case *custodyv1.Incident:
+		c.What = "reported stolen"
+	case interface{ GetDocumentSha256() []byte }:
+		c.File = hex.EncodeToString(body.GetDocumentSha256())
+	}
+	if len(found.Findings) > 0 {
+		c.What = ""
+		for _, finding := range found.Findings {
+			c.What = words.Join(" ", c.What, dealer.UnconfirmedText(finding))
+		}
+	}
+	if v := found.Item; v != nil {
+		c.Item, c.Goods = ledger.ItemID(v.Item), dealer.GoodsText(v)
+		c.Owner, c.Holder = holderOf(v.GetTitle().GetManagingOwner(), name), holderOf(v.Custody, name)
+		for _, id := range slices.Concat(v.GetRegistration().GetOutsideIds(), v.GetOutput().GetOutsideIds()) {
+			c.Numbers = append(c.Numbers, words.OneLine(words.Join(" ", id.Issuer, id.Number)))
+		}
+		c.Numbers = slices.Compact(c.Numbers)
+	}
+	for _, id := range found.Associations {
+		c.Associations = append(c.Associations, s.Client.Members().Name(partyOf(id)))
+		c.Own = c.Own || partyOf(id) == s.Association()
+	}
+	return c
+}
+
+// HistoryLine is one verified entry on an item.
+type HistoryLine struct {
+	Event    ledger.EventID
+	Index    uint64
+	Recorded time.Time
+	By       Party
+	What     string
+}
+
+// History returns everything that happened to an item. An association gets it while the item is disputed, held,
+// stolen or contested.
+func (s *Service) History(ctx context.Context, item ledger.ItemID) (lines []HistoryLine, err error) {
+	name := s.namer(ctx)
+	for entry, err := range s.Client.History(ctx, item, client.Linearizable) {
+		if err != nil {
+			return nil, err
+		}
+		lines = append(lines, HistoryLine{
+			Event: entry.Event.ID, Index: entry.Index, Recorded: time.UnixMilli(int64(entry.RecordedAt)).UTC(),
+			By: named(entry.Event.Party, name), What: s.Dealer.Named(format.EventText(entry.Event.Body)),
+		})
+	}
+	return lines, nil
+}

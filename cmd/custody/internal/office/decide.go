@@ -1,0 +1,43 @@
+package office
+
+import (
+	"context"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// Outcome is what became of a signature. Exactly one of its fields is set.
+type Outcome struct {
+	Recorded *dealer.Result
+	Posted   *dealer.Posting // others have yet to sign
+}
+
+// Submit signs a plan that a person has seen with all its warnings. It records the event or, if others must sign too,
+// posts it to their inboxes. Plans come from s.Dealer: PlanAccreditation, PlanAccreditationEnd, PlanRuling, PlanHold,
+// PlanHoldRelease, PlanRecall and PlanDismissal.
+func (s *Service) Submit(ctx context.Context, p *dealer.Plan) (Outcome, error) {
+	if p.NeedsDraft() {
+		posting, err := s.Dealer.PostPlan(ctx, p)
+		return Outcome{Posted: posting}, err
+	}
+	results, err := s.Dealer.Commit(ctx, dealer.Approval{Accepted: dealer.WarningCodes(p)}, p)
+	if err != nil {
+		return Outcome{}, err
+	}
+	return Outcome{Recorded: results[0]}, nil
+}
+
+// Draft returns a posted draft, to be shown in full before Countersign. An accredited laboratory's service has it too.
+func (s *Service) Draft(ctx context.Context, id ledger.EventID) (*dealer.PostedDraft, error) {
+	return s.Dealer.FindDraft(ctx, 0, id.String())
+}
+
+// Countersign signs a posted draft, and records it if this was the last signature. s.Dealer.CloseDraft declines or withdraws it.
+func (s *Service) Countersign(ctx context.Context, id ledger.EventID) (Outcome, error) {
+	plan, posting, err := s.Dealer.SignPosted(ctx, id)
+	if plan == nil {
+		return Outcome{Posted: posting}, err
+	}
+	return s.Submit(ctx, plan)
+}

@@ -1,0 +1,71 @@
+package office
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// inboxCases is how many cases of one kind the inbox has.
+const inboxCases = 100
+
+// Inbox is what waits for an association. Its cases are those that concern the association or its members.
+type Inbox struct {
+	Requests []enroll.RequestSummary `json:"requests"`
+	Drafts   []*dealer.PostedDraft   `json:"drafts"` // to sign, waiting for others, or ended in the last days
+	Disputes []Case                  `json:"disputes"`
+	Findings []Case                  `json:"findings"`
+	Thefts   []Case                  `json:"thefts"`
+	// Incomplete says which parts could not be read or were cut short, a sentence each.
+	Incomplete []string `json:"incomplete,omitzero"`
+}
+
+// Inbox gathers what waits. A part that cannot be read is named in Incomplete, so that it hides no other.
+func (s *Service) Inbox(ctx context.Context) (*Inbox, error) {
+	if _, err := s.Client.RecentMembers(ctx); err != nil {
+		return nil, err
+	}
+	in := &Inbox{Requests: []enroll.RequestSummary{}, Drafts: []*dealer.PostedDraft{}}
+	requests, err := s.requests(ctx, false)
+	in.Requests = append(in.Requests, requests...)
+	in.note("Requests to join", err)
+
+	drafts, warnings, err := s.Dealer.DraftInbox(ctx)
+	in.Drafts = append(in.Drafts, drafts...)
+	in.note("Drafts", err)
+	for _, w := range warnings {
+		in.Incomplete = append(in.Incomplete, w.Message)
+	}
+	s.addCases(ctx, in)
+	return in, ctx.Err()
+}
+
+func (s *Service) addCases(ctx context.Context, in *Inbox) {
+	name := s.namer(ctx)
+	in.Disputes, in.Findings, in.Thefts = []Case{}, []Case{}, []Case{}
+	for _, part := range []struct {
+		title string
+		kind  CaseKind
+		rows  *[]Case
+	}{{"Disputes", Disputes, &in.Disputes}, {"Unconfirmed findings", Findings, &in.Findings}, {"Thefts", Thefts, &in.Thefts}} {
+		list, err := s.cases(ctx, CaseQuery{part.kind, s.Association()}, Page{Size: inboxCases}, name)
+		if errors.Is(err, client.ErrNoOfficeLists) {
+			in.note("Disputes, findings and thefts", client.ErrNoOfficeLists)
+			return
+		}
+		*part.rows = list.Rows
+		if in.note(part.title, err); list.Next != "" {
+			in.Incomplete = append(in.Incomplete, fmt.Sprintf("%s: only the oldest %d are shown here.", part.title, inboxCases))
+		}
+	}
+}
+
+func (in *Inbox) note(part string, err error) {
+	if err != nil {
+		in.Incomplete = append(in.Incomplete, fmt.Sprintf("%s could not be read: %v.", part, err))
+	}
+}

@@ -1,0 +1,154 @@
+package office
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// MemberQuery narrows the list of members. The zero value lists those of all associations.
+type MemberQuery struct {
+	Association ledger.PartyID
+	Auditors    bool
+	Accredited  bool
+}
+
+// MemberState says whether a member may trade.
+type MemberState string
+
+// The states of a member.
+const (
+	MemberActive    MemberState = "active"
+	MemberSuspended MemberState = "suspended"
+	MemberSucceeded MemberState = "taken-over"
+	MemberNotice    MemberState = "keys-to-be-replaced"
+	MemberOrphaned  MemberState = "sponsor-left"
+)
+
+// Member is a business on the ledger.
+type Member struct {
+	Party ledger.PartyID `json:"party"`
+	// Name is from the address book, the request to join or an accreditation. Other associations' members mostly have none.
+	Name          string         `json:"name,omitzero"`
+	Country       string         `json:"country"`
+	Role          string         `json:"role"`
+	State         MemberState    `json:"state"`
+	Own           bool           `json:"own"` // the association is one of its Sponsors
+	Sponsors      []Sponsor      `json:"sponsors"`
+	Accreditation *Accreditation `json:"accreditation,omitzero"` // nil unless it stands
+}
+
+// Sponsor is an association that vouches for a member, or has suspended it.
+type Sponsor struct {
+	Association ledger.PartyID `json:"association"`
+	Name        string         `json:"name"`
+	Suspended   bool           `json:"suspended"`
+}
+
+// Accreditation is a member's public name as an issuer of documents.
+type Accreditation struct {
+	Name         string   `json:"name"`
+	Kinds        []string `json:"kinds"`
+	Associations []string `json:"associations"` // names
+	Since        uint64   `json:"since_index"`
+}
+
+// Association returns the party that the service acts for. It is zero for a reader that names none.
+func (s *Service) Association() ledger.PartyID { return s.Dealer.Book.Party }
+
+// Members lists businesses in the order of their ids, as one node says.
+func (s *Service) Members(ctx context.Context, q MemberQuery, page Page) (List[Member], error) {
+	views, err := fill(page, func(token []byte, size uint32) ([]*custodyv1.PartyView, []byte, error) {
+		return s.Client.ListParties(ctx, &custodyv1.ListPartiesRequest{
+			Association: optional(q.Association), Auditors: q.Auditors, Accredited: q.Accredited, PageToken: token, PageSize: size,
+		})
+	})
+	if err != nil {
+		return List[Member]{}, err
+	}
+	associations, err := s.Client.RecentMembers(ctx)
+	list, name := List[Member]{Rows: []Member{}, Next: views.Next}, s.namer(ctx)
+	for _, v := range views.Rows {
+		m := s.member(v, associations)
+		if m.Name = name(m.Party); m.Accreditation != nil {
+			m.Name = cmp.Or(m.Name, m.Accreditation.Name)
+		}
+		list.Rows = append(list.Rows, m)
+	}
+	return list, err
+}
+
+func (s *Service) member(v *custodyv1.PartyView, associations client.Members) Member {
+	m := Member{Party: partyOf(v.Party), Country: words.OneLine(v.Country), Role: words.Of(v.Role), State: MemberActive}
+	switch {
+	case v.Suspended:
+		m.State = MemberSuspended
+	case len(v.Successor) > 0:
+		m.State = MemberSucceeded
+	case v.Notice != nil:
+		m.State = MemberNotice
+	case v.SponsoredUntilMs != 0:
+		m.State = MemberOrphaned
+	}
+	for _, membership := range v.Memberships {
+		id := partyOf(membership.Association)
+		m.Sponsors = append(m.Sponsors, Sponsor{id, associations.Name(id), membership.Suspended})
+		m.Own = m.Own || id == s.Association()
+	}
+	if a := v.Accreditation; a != nil && a.RevokedIndex == 0 {
+		m.Accreditation = &Accreditation{Name: words.OneLine(a.Name), Since: a.SinceIndex}
+		for _, kind := range a.Kinds {
+			m.Accreditation.Kinds = append(m.Accreditation.Kinds, words.Of(kind))
+		}
+		for _, id := range a.Associations {
+			m.Accreditation.Associations = append(m.Accreditation.Associations, associations.Name(partyOf(id)))
+		}
+	}
+	return m
+}
+
+// namer returns a function that names a party, or returns "". The address book has only those who were admitted on this
+// computer, so for others it asks the association's node once.
+func (s *Service) namer(ctx context.Context) func(ledger.PartyID) string {
+	contacts := s.Dealer.Contacts()
+	var admitted map[string]string
+	return func(party ledger.PartyID) string {
+		if contacts[party] == "" && admitted == nil {
+			admitted = map[string]string{}
+			requests, _ := s.requests(ctx, true) // ids stand in for names that cannot be read
+			for _, r := range requests {
+				if r.State == words.Of(custodyv1.InvitationState_INVITATION_STATE_ADMITTED) {
+					admitted[r.Party] = r.LegalName
+				}
+			}
+		}
+		return words.OneLine(cmp.Or(contacts[party], admitted[party.String()]))
+	}
+}
+
+func (s *Service) requests(ctx context.Context, all bool) ([]enroll.RequestSummary, error) {
+	o, err := enroll.OpenOffice(ctx, s.Account)
+	if err != nil {
+		return nil, err
+	}
+	defer o.Close()
+	return o.Requests(ctx, all)
+}
+
+// partyOf reads a node's bytes, which may have any length.
+func partyOf(b []byte) (id ledger.PartyID) {
+	copy(id[:], b)
+	return id
+}
+
+func optional(party ledger.PartyID) []byte {
+	if party == (ledger.PartyID{}) {
+		return nil
+	}
+	return party[:]
+}

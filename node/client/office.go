@@ -1,0 +1,87 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// ErrNoOfficeLists is wrapped by the errors of ListParties and ListCases at a node of an earlier release.
+var ErrNoOfficeLists = errors.New("this node's release has no lists of members and cases; upgrade it, or ask another node")
+
+// ListParties returns one page of dealers, for an association or a node's reader. It is the node's word.
+func (c *Client) ListParties(ctx context.Context, request *custodyv1.ListPartiesRequest) (parties []*custodyv1.PartyView, nextPage []byte, err error) {
+	_, err = c.with(ctx, reading, func(ctx context.Context, n *node) error {
+		response, err := custodyv1.NewOfficeServiceClient(n.checked).ListParties(ctx, request)
+		parties, nextPage = response.GetParties(), response.GetNextPageToken()
+		for _, party := range parties {
+			if len(party.Party) != len(ledger.PartyID{}) {
+				return n.tampered("a party without an id")
+			}
+		}
+		return err
+	})
+	if err != nil {
+		return nil, nil, orNoOfficeLists(err)
+	}
+	return parties, nextPage, nil
+}
+
+// Case is an open dispute, hold, theft, unconfirmed finding or recall. Its entry is verified; the rest is the node's word.
+type Case struct {
+	Entry        Entry
+	Item         *custodyv1.ItemView // nil for the recall of a document or producer
+	Associations [][]byte            // of the parties concerned
+	Findings     []advisory.Advisory
+}
+
+// ListCases returns one page of open cases, for an association or a node's reader.
+func (c *Client) ListCases(ctx context.Context, request *custodyv1.ListCasesRequest) (cases []Case, nextPage []byte, err error) {
+	_, err = c.with(ctx, reading, func(ctx context.Context, n *node) error {
+		response, err := custodyv1.NewOfficeServiceClient(n.checked).ListCases(ctx, request)
+		cases, nextPage = nil, response.GetNextPageToken()
+		for _, m := range response.GetCases() {
+			one, err := c.caseOf(n, m)
+			if err != nil {
+				return err
+			}
+			cases = append(cases, one)
+		}
+		return err
+	})
+	if err != nil {
+		return nil, nil, orNoOfficeLists(err)
+	}
+	return cases, nextPage, nil
+}
+
+func (c *Client) caseOf(n *node, m *custodyv1.Case) (Case, error) {
+	if m.Entry == nil || m.Item != nil && len(m.Item.Item) != len(ledger.ItemID{}) {
+		return Case{}, n.tampered("a case without an entry, or an item without an id")
+	}
+	entry, err := c.decodeEntry(n, m.Entry)
+	if err != nil {
+		return Case{}, err
+	}
+	if entry.Event == nil {
+		return Case{}, n.tampered("a case without an event")
+	}
+	var notice Notice
+	if m.Findings != nil {
+		if notice, err = noticeOf(m.Findings); err != nil {
+			return Case{}, n.tampered("the findings of a case").because(err)
+		}
+	}
+	return Case{entry, m.Item, m.Associations, notice.Unconfirmed}, nil
+}
+
+func orNoOfficeLists(err error) error {
+	if errors.Is(err, &Refused{Reason: ReasonMethodClosed}) {
+		return fmt.Errorf("%w: %w", ErrNoOfficeLists, err)
+	}
+	return err
+}
