@@ -110,6 +110,10 @@ type wanted struct {
 func (s *ledgerService) bundleItems(ctx context.Context, request *custodyv1.GetBundleRequest) (*wanted, error) {
 	w := &wanted{}
 	switch {
+	case request.Link != "" && len(request.Items)+len(request.Offer) > 0:
+		return nil, invalid(contract.ReasonInvalidArgument, "link", "name a link alone, without items or an offer")
+	case request.Link != "":
+		return s.linkedItems(ctx, request.Link)
 	case len(request.Items) > 0 && len(request.Offer) > 0:
 		return nil, invalid(contract.ReasonInvalidArgument, "offer", "name items or an offer, not both")
 	case len(request.Items) == 0 && len(request.Offer) == 0:

@@ -74,6 +74,22 @@ func (s *ledgerService) findLinked(ctx context.Context, request *custodyv1.FindC
 	return answer(response, err)
 }
 
+// linkedItems returns what GetBundle proves for the token of a link.
+func (s *ledgerService) linkedItems(ctx context.Context, token string) (*wanted, error) {
+	w := &wanted{}
+	err := s.with(ctx, nil, func(snapshot *store.Snapshot) error {
+		link, err := ledger.ParseShareLink(token)
+		if err != nil || !s.isValid(link) {
+			return notFound("link", "link", snapshot)
+		}
+		if _, err = s.addLinked(snapshot, link, w); errors.Is(err, access.ErrNotShared) {
+			return notFound("link", "link", snapshot)
+		}
+		return err
+	})
+	return answer(w, err)
+}
+
 // addLinked adds the item of a link and what is set in it, and returns today's alerts.
 func (s *ledgerService) addLinked(snapshot *store.Snapshot, link ledger.ShareLink, w *wanted) ([]string, error) {
 	key, known := snapshot.Key(link.Key.ID())

@@ -235,6 +235,22 @@ func (c *Client) OfferBundle(ctx context.Context, offer ledger.EventID) ([]byte,
 	return nil, nil, &Tampered{Index: ledger.NoLink, What: fmt.Sprintf("offer %s is not in the bundle", offer)}
 }
 
+// LinkedBundle fetches the file that the token of a share link shows, and verifies it. An older node refuses.
+func (c *Client) LinkedBundle(ctx context.Context, token string) ([]byte, *bundle.Report, error) {
+	link, err := ledger.ParseShareLink(token)
+	if err != nil {
+		return nil, nil, err
+	}
+	file, report, err := c.bundle(ctx, &custodyv1.GetBundleRequest{Link: token})
+	if err != nil {
+		return nil, nil, err
+	}
+	if !slices.ContainsFunc(report.Items, func(i bundle.Item) bool { return i.ID == link.Item }) {
+		return nil, nil, &Tampered{Index: ledger.NoLink, What: fmt.Sprintf("item %s is not in the bundle", link.Item)}
+	}
+	return file, report, nil
+}
+
 func (c *Client) bundle(ctx context.Context, request *custodyv1.GetBundleRequest) (file []byte, report *bundle.Report, err error) {
 	_, err = c.with(ctx, reading, func(ctx context.Context, n *node) (err error) {
 		return n.checked.recent(ctx, func(ctx context.Context) (size uint64, err error) {

@@ -1491,7 +1491,9 @@ type GetBundleRequest struct {
 	// 1 to 100 items.
 	Items [][]byte `protobuf:"bytes,1,rep,name=items,proto3" json:"items,omitempty"`
 	// Instead of items: those of one offer, or of all offers of its group.
-	Offer         []byte `protobuf:"bytes,2,opt,name=offer,proto3" json:"offer,omitempty"`
+	Offer []byte `protobuf:"bytes,2,opt,name=offer,proto3" json:"offer,omitempty"`
+	// Instead of both: the token of a share link. The bundle is the one that its page shows to anybody.
+	Link          string `protobuf:"bytes,3,opt,name=link,proto3" json:"link,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1538,6 +1540,13 @@ func (x *GetBundleRequest) GetOffer() []byte {
 		return x.Offer
 	}
 	return nil
+}
+
+func (x *GetBundleRequest) GetLink() string {
+	if x != nil {
+		return x.Link
+	}
+	return ""
 }
 
 type GetBundleResponse struct {
@@ -4358,10 +4367,11 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"signatures\"F\n" +
 	"\rNodeSignature\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x1c\n" +
-	"\tsignature\x18\x02 \x01(\fR\tsignature\">\n" +
+	"\tsignature\x18\x02 \x01(\fR\tsignature\"R\n" +
 	"\x10GetBundleRequest\x12\x14\n" +
 	"\x05items\x18\x01 \x03(\fR\x05items\x12\x14\n" +
-	"\x05offer\x18\x02 \x01(\fR\x05offer\")\n" +
+	"\x05offer\x18\x02 \x01(\fR\x05offer\x12\x12\n" +
+	"\x04link\x18\x03 \x01(\tR\x04link\")\n" +
 	"\x11GetBundleResponse\x12\x14\n" +
 	"\x05chunk\x18\x01 \x01(\fR\x05chunk\"I\n" +
 	"\x11GetAbsenceRequest\x12\x19\n" +
