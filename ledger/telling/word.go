@@ -92,7 +92,7 @@ func Grading(stone provenance.Part) string {
 	case graded:
 		return "Grades " + WhoSays(g.Grades) + "."
 	case numbered:
-		return "Number " + WhoSays(g.Number) + "."
+		return "Number " + List(PartNumbers(stone), "and") + " " + WhoSays(g.Number) + "."
 	}
 	return ""
 }

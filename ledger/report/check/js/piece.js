@@ -11,7 +11,7 @@ import { wordOfPaper } from './standing.js';
 import { alertHeadings, alertsOf, confirmedAt, isDoubt } from './verdict.js';
 import { capital, country, day, isStone, listed, nameOf, noun, numbersOf, originLines, outsiderName, phrase } from './words.js';
 import { changesOf, documentName, gradingLines, noticeText, shownPaper, sourcesOf, stepOf, stonesOf, warningText, weight } from './words.js';
-import { whoSays, withArticle, word } from './words.js';
+import { lossOf, whoSays, withArticle, word } from './words.js';
 
 const drawnMax = 40;
 const sellerNote = '“The seller” is the business that first recorded the goods or filed the document. It may be an earlier supplier.';
@@ -70,6 +70,7 @@ function firstFacts(item, record) {
   const paragraphs = texts => texts.length && unique(texts).slice(0, drawnMax).map(text => el('p', text));
   return facts({
     'Lost or stolen': alerts.length ? el('strong.bad', alertHeadings(alerts)) : phrase(calm, !since && `up to ${asOf}`),
+    'Total weight': item.goods.form === 'piece' && item.goods.mass > 0 && weight(item.goods),
     'Origin': [...origins.map(line => el('p', line)), ...namesSeller ? [el('p.soft', sellerNote)] : []],
     'Take note': paragraphs(warnings),
     'Grading': paragraphs(gradingLines(item.goods)),
@@ -105,7 +106,7 @@ function wayOf(item, record) {
   return [...about].sort(([a], [b]) => a.index - b.index).map(([event, at]) => {
     if (event.type === 'item_register') return beginning(at, event, record, registered.length > 1);
     const heading = stepOf(event, partyName(event.party, record)) + reviewFate(event, record.state), which = followed.length > 2 && at !== item && `: ${nameOf(at.whole)}`;
-    const changes = event.type === 'correct' && changesOf(event).join('; ');
+    const changes = event.type === 'correct' ? changesOf(event).join('; ') : lossOf(event);
     return heading && el('li', el('h3', heading), el('p', day(event.time) + (which || '')), changes && el('p', capital(changes)));
   });
 }

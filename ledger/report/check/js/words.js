@@ -54,7 +54,7 @@ function gradingText(stone) {
   const { number, grades, regraded } = gradingOf(stone), graded = gradesKey(stone.description) !== gradesKey({}), numbered = numbersOf(stone).length;
   if (regraded) return phrase(`Grades ${whoSays(grades)}, who changed them; they are not a laboratory's.`, numbered && `Number ${whoSays(number)}.`);
   if (graded && numbered && grades !== number) return `Grades ${whoSays(grades)}. Number ${whoSays(number)}.`;
-  return graded || numbered ? `${graded && numbered ? 'Grades and number' : graded ? 'Grades' : 'Number'} ${whoSays(graded ? grades : number)}.` : '';
+  return graded || numbered ? `${graded && numbered ? 'Grades and number' : graded ? 'Grades' : `Number ${listed(numbersOf(stone))}`} ${whoSays(graded ? grades : number)}.` : '';
 }
 
 /** Whose word the grades and report numbers of the stones are. */
@@ -301,17 +301,31 @@ export const outsiderName = release => `${release.reason === 'consumer' ? 'a pri
 
 const processWords = {
   cut: 'Cut', split: 'Sorted out of a lot', merge: 'Joined into one lot', melt: 'Melted', refine: 'Refined', treat: 'Treated',
-  assemble: 'Made into a piece', disassemble: 'Taken apart', rework: 'Reworked',
+  assemble: 'Recorded as one piece', disassemble: 'Taken apart', rework: 'Reworked',
 };
 const modeWords = { memo: 'On memo with', service: 'For service with', carrier: 'Carried by', loan: 'On loan to', return: 'Returned to' };
 
 const fateOf = paper => paper.withdrawn ? ', since withdrawn' : paper.denied ? ', since denied' : paper.advised ? ', since discredited' : '';
 
+/**
+ * Says how much metal an event took off a piece, if any.
+ * @param {{type: string, body: {line_loss?: {micrograms: number}, filings: {micrograms: number}[]}}} event
+ * @returns {string}
+ */
+export function lossOf({ type, body }) {
+  if (type !== 'transform') return '';
+  const mass = body.filings.reduce((total, filing) => total + filing.micrograms, body.line_loss?.micrograms ?? 0);
+  return mass ? `${weight({ material: 'metal', mass })} of metal less than before` : '';
+}
+
 /** The heading of a step on the way of goods; nothing for events that a customer need not read. `who` is the signer. */
 export function stepOf(event, who) {
   const { type, body, accepted } = event;
   switch (type) {
-    case 'transform': return body.line_loss ? `A loss of metal recorded by ${who}` : `${processWords[body.process]} by ${who}`;
+    case 'transform': {
+      const onlyLoss = lossOf(event) && body.inputs.length + body.additions.length + body.removed.length === 1;
+      return `${onlyLoss ? 'A loss of metal recorded' : processWords[body.process]} by ${who}`;
+    }
     case 'accept': return `${modeWords[accepted.mode] ?? 'Sold to'} ${who}`;
     case 'release': return `${sellsOutside(body) ? 'Sold to' : modeWords[body.reason]} ${outsiderName(body)}`;
     case 'reenter': case 'reclaim': return `Back with ${who}`;
