@@ -8,6 +8,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -94,5 +97,25 @@ func (s *Service) PlanReweigh(ctx context.Context, t Target, w Weighing) (*Plan,
 	}
 	p.say("Record a new weight for", "Recorded a new weight for")
 	p.body = &custodyv1.Reweigh{Item: p.ref, Mass: w.Mass, Count: w.Count}
+	m := p.Line.View.GetMatter()
+	if hint := unitHint(w.Mass, m.GetMicrograms()); hint != "" {
+		what := p.Line.Title() + " is recorded with another weight. " + hint
+		p.Obstacle = &Refusal{&client.Refused{Reason: ledger.DifferenceTooLarge, Message: what}, fault.New(fault.Invalid, "mass", "%s", what)}
+	}
 	return p, nil
+}
+
+// unitHint suggests the unit in which a typed number fits the recorded weight, if it does not fit as typed.
+func unitHint(typed *custodyv1.Mass, recorded uint64) string {
+	if recorded == 0 || typed.GetDeclared() == "" || rules.WithinTolerance(recorded, typed.Micrograms) {
+		return ""
+	}
+	for _, unit := range []custodyv1.Unit{
+		custodyv1.Unit_UNIT_GRAM, custodyv1.Unit_UNIT_PENNYWEIGHT, custodyv1.Unit_UNIT_CARAT, custodyv1.Unit_UNIT_TROY_OUNCE,
+	} {
+		if micrograms, err := vocabulary.Micrograms(typed.Declared, unit); err == nil && rules.WithinTolerance(recorded, micrograms) {
+			return "Did you mean " + typed.Declared + " " + vocabulary.UnitWord(unit) + "?"
+		}
+	}
+	return ""
 }

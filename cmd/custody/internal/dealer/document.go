@@ -272,7 +272,7 @@ func (d Document) ParseClaims() (claims []*custodyv1.ClaimMade, err error) {
 			}
 		}
 		if level == 0 {
-			return nil, fault.New(fault.Invalid, "claims", "%s: this %s cannot bear that out; leave it out", text, words.Of(d.Kind))
+			return nil, fault.New(fault.Invalid, "claims", "%s: this %s is no evidence of that; leave it out", text, words.Of(d.Kind))
 		}
 		claims = append(claims, &custodyv1.ClaimMade{Claim: claim, Level: level})
 	}

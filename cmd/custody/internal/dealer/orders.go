@@ -259,7 +259,28 @@ func (s *Service) planOrderStep(ctx context.Context, l *OrderLine, step orderSte
 			return nil, fault.New(w.Code, "", "%s", w.Message)
 		}
 	}
-	return p, p.Obstacle
+	return p, cmp.Or(p.Obstacle, blocked(p), CheckScopes(s.Scopes, p.Scopes()))
+}
+
+// blocked returns the refusal to expect for a sale or return of goods that are reported missing, held or disputed.
+func blocked(p *Plan) error {
+	refuse := func(reason ledger.Reason, state string) error {
+		return newRefusal(&client.Refused{Reason: reason, Message: state}, ItemBlocked, p.Line.Title()+" is "+state)
+	}
+	_, sells := p.body.(*custodyv1.Release)
+	switch v := p.Line.View; {
+	case v.GetStolen():
+		return refuse(ledger.ItemStolen, "reported stolen; if it has turned up, report it found and import the file again")
+	case v.GetLost():
+		return refuse(ledger.ItemLost, "reported lost; if it has turned up, report it found and import the file again")
+	case !sells:
+		return nil
+	case len(v.GetHolds()) > 0:
+		return refuse(ledger.ItemHeld, "on hold, and cannot be sold until the associations release it")
+	case len(v.GetDisputes()) > 0:
+		return refuse(ledger.ItemDisputed, "disputed, and cannot be sold until that is decided")
+	}
+	return nil
 }
 
 func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step orderStep) (*Plan, error) {

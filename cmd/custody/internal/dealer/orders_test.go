@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
@@ -194,4 +195,19 @@ func TestForm8300(t *testing.T) {
 	must(s.SetLetterhead(book.Business{Country: "BE"}))
 	reminds("in Belgium", sell("E", "15000 USD", "cash", "", today), false)
 	wantEqual(t, "remarks on a card sale", len(must(s.Sales(SalesQuery{Text: "A"})).Customers[0].Flags), 0)
+}
+
+func TestOrdersPreviewHoldsBackWhatWouldBeRefused(t *testing.T) {
+	s := newMarket(t).trader("Corner Shop")
+	s.lots(t)
+	s.stone("B")
+	s.do(s.PlanIncident(t.Context(), s.stone("A"), must(ParseIncident("lost"))))
+	s.Scopes = ledger.ScopeReceive | ledger.ScopeHandOver | ledger.ScopePassTitle
+	o := s.planOrders(tillHeader + "1,DAY,A,1,100,card,\n2,DAY,B,1,100,card,\n3,DAY,C,1,100,card,\n")
+	wantEqual(t, "lines to sign", o.ToSign(), 1)
+	for i, want := range []string{"reported lost", "may only receive, send and sell"} {
+		if got := o.Select(true)[i].Status(); !strings.Contains(got, want) {
+			t.Errorf("no %q in %q", want, got)
+		}
+	}
 }

@@ -289,21 +289,26 @@ func (m *orderMatcher) match(ctx context.Context, l *OrderLine) error {
 	return nil
 }
 
-// try plans a line's first step for the preview, unless that depends on an earlier line.
+// try plans a line's first step on each item for the preview, unless the item depends on an earlier line.
 func (m *orderMatcher) try(ctx context.Context, l *OrderLine) error {
-	if len(l.steps) == 0 {
-		return nil
+	tried := map[ledger.ItemID]bool{{}: true}
+	for _, step := range l.steps {
+		item := step.lot.item
+		if step.record.Kind == orderfile.Return {
+			item = step.sale.item
+		}
+		if tried[item] {
+			continue
+		}
+		tried[item] = true
+		if _, err := m.planOrderStep(ctx, l, step); err != nil && concernsOneLine(err) {
+			l.set(OrderUnclear, "%s", m.Named(err.Error()))
+			return nil
+		} else if err != nil {
+			return err
+		}
 	}
-	step := l.steps[0]
-	if step.record.Kind == orderfile.Return && step.sale.planned || step.record.Kind == orderfile.Sale && step.lot.item == (ledger.ItemID{}) {
-		return nil
-	}
-	_, err := m.planOrderStep(ctx, l, step)
-	if err != nil && concernsOneLine(err) {
-		l.set(OrderUnclear, "%s", m.Named(err.Error()))
-		return nil
-	}
-	return err
+	return nil
 }
 
 func (st *skuState) matchSale(l *OrderLine) {

@@ -50,6 +50,7 @@ const (
 	ItemBorrowed      fault.Code = "item-borrowed"
 	ItemSet           fault.Code = "item-set"
 	ItemInStock       fault.Code = "item-in-stock"
+	ItemBlocked       fault.Code = "item-blocked"
 	ItemGone          fault.Code = "item-gone"
 )
 

@@ -37,7 +37,14 @@ func (s *Service) Scanned(text string) (*Line, error) {
 		}
 		return s.Item(id)
 	}
-	return nil, fault.New(UnknownItem, "", "%w: none of your goods has the code %.60q", ErrUnknown, text)
+	return nil, fault.New(UnknownItem, "", "%w: none of your goods has the code %.60q%s", ErrUnknown, text, typoHint(text))
+}
+
+func typoHint(code string) string {
+	if tag.IsMistyped(code) {
+		return "; if it is from a tag, a digit is wrong, so scan or type it again"
+	}
+	return ""
 }
 
 // scannedPrefix returns the id, or its start, that the text of a tag or share link stands for.

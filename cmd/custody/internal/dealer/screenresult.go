@@ -52,7 +52,11 @@ type ScreenedItem struct {
 // Origin says where each material came from, and who says so.
 func (i ScreenedItem) Origin() (origins []string) {
 	for _, c := range i.Components {
-		origin := ": " + cmp.Or(c.OriginText(), "unknown")
+		c.Origin = cmp.Or(c.Origin, "unknown")
+		origin := ": " + c.OriginText()
+		if strings.HasPrefix(c.Origin, "unknown") {
+			origin = ": origin " + c.OriginText()
+		}
 		if weight := strings.LastIndex(c.What, ", "); i.Offered != "" && weight > 0 { // that of the whole parcel
 			origins = appendOnce(origins, c.What[:weight]+origin)
 		} else {

@@ -21,7 +21,7 @@ func (s *Service) separate(ctx context.Context, p *Plan, count uint32) error {
 	case count == 0 && several:
 		p.warn(Warning{Code: AllPiecesGo, Routine: true, Message: fmt.Sprintf("All %d pieces go, and a price is for all of them.", m.Count)})
 		return nil
-	case count == 0, count == m.GetCount(), count == 1 && m.GetForm() == custodyv1.Form_FORM_PIECE && !several:
+	case count == 0, count == m.GetCount(), count == 1 && m.GetCount() == 0 && m.GetForm() != custodyv1.Form_FORM_BULK:
 		return nil
 	case !several:
 		return fault.New(fault.Invalid, "part", "%s is not several equal pieces; sell all of it, or split it first", p.Line.Title())

@@ -29,6 +29,9 @@ import (
 
 // Service is one party at work. It is safe for concurrent use, as far as its functions are.
 type Service struct {
+	// Scopes are those of this computer's key; zero if they are not known.
+	Scopes ledger.Scopes
+
 	Book   *book.Book
 	Client *client.Client
 	Now    func() time.Time // times are written in its zone

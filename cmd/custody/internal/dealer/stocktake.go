@@ -260,7 +260,7 @@ func (s *Service) sighting(scan book.Scan, l *Line) (_ Sighting, err error) {
 	if l == nil {
 		switch l, err = s.Scanned(scan.Code); {
 		case fault.CodeOf(err) == UnknownItem:
-			return Sighting{Scan: scan, Unknown: "unknown code"}, nil
+			return Sighting{Scan: scan, Unknown: "unknown code" + typoHint(scan.Code)}, nil
 		case fault.CodeOf(err) != "":
 			return Sighting{Scan: scan, Unknown: err.Error()}, nil
 		case err != nil:

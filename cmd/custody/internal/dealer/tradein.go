@@ -15,6 +15,8 @@ import (
 const (
 	EarlierMissing   fault.Code = "earlier-missing"   // a warning: it is reported stolen or lost
 	EarlierUnchecked fault.Code = "earlier-unchecked" // a warning
+	EarlierNamed     fault.Code = "earlier-named"     // a warning: the reference is signed
+	EarlierDiffers   fault.Code = "earlier-differs"   // a warning: it describes other goods
 	EarlierNotNamed  fault.Code = "earlier-not-named" // a report number does not lead to it
 )
 
@@ -78,5 +80,5 @@ func (s *Service) checkEarlier(ctx context.Context, p *Plan, r Registration) err
 			Message: "Whether the earlier record is reported stolen could not be checked. That needs a certificate whose link still works.",
 		})
 	}
-	return nil
+	return s.compareEarlier(ctx, p, r.Goods, token)
 }

@@ -118,7 +118,7 @@ func (s *Service) addLoss(ctx context.Context, p *Plan, piece weighedPiece, in T
 		return vocabulary.Rounded(micrograms, cmp.Or(in.Mass.Unit, custodyv1.Unit_UNIT_GRAM), 3)
 	}
 	refuse := func(code fault.Code, field, why string) error {
-		what := fmt.Sprintf("%s weighs %s, and the record says %s. %s", piece.name, weight(now), weight(was), why)
+		what := fmt.Sprintf("%s weighs %s, and the record says %s. %s", piece.name, weight(now), weight(was), cmp.Or(unitHint(in.Mass, was), why))
 		return &Refusal{&client.Refused{Reason: ledger.DifferenceTooLarge, Message: what}, fault.New(code, field, "%s", what)}
 	}
 	if now > was {

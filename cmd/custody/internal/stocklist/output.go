@@ -56,6 +56,7 @@ func (g *Goods) Line() (*custodyv1.BillLine, error) {
 	if err := g.Refuse("only items have it", "hs", "report", "inscription", "serial", "huid", "sgtin", "equal", "from", "line"); err != nil {
 		return nil, err
 	}
+	g.dropCountOfOne()
 	l := &custodyv1.BillLine{
 		Material: g.Material, Form: g.form(), Nature: g.Nature, Stage: g.Stage, Mass: g.Mass, Count: g.Count, CountBasis: g.CountBasis,
 		Description: g.Description, Treatments: g.Treatments, NatureUnknown: g.NatureUnknown,
@@ -89,6 +90,7 @@ func (g *Goods) Registration(acquired custodyv1.Acquisition) (*custodyv1.ItemReg
 	if err := g.Refuse("it is about what a change of matter makes", "from", "line"); err != nil {
 		return nil, err
 	}
+	g.dropCountOfOne()
 	r := &custodyv1.ItemRegister{
 		Material: g.Material, Form: g.form(), Nature: g.Nature, Stage: g.Stage, Mass: g.Mass, Count: g.Count, CountBasis: g.CountBasis,
 		EqualPieces: g.EqualPieces, Description: g.Description, Treatments: g.Treatments, HsCode: g.HSCode, OutsideIds: g.OutsideIDs,
@@ -169,4 +171,11 @@ func Proportions(composition []*custodyv1.Constituent) []Share {
 		alloy = append(alloy, Share{c.Metal, c.Micrograms})
 	}
 	return alloy
+}
+
+// dropCountOfOne writes one stone or piece as the ledger does: without a count.
+func (g *Goods) dropCountOfOne() {
+	if g.Count == 1 && g.CountBasis != custodyv1.CountBasis_COUNT_BASIS_ESTIMATED {
+		g.Count, g.CountBasis = 0, 0
+	}
 }

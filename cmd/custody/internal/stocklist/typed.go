@@ -99,8 +99,6 @@ func (f Fields) stone(acquired custodyv1.Acquisition) (*custodyv1.ItemRegister, 
 	switch {
 	case g.Mass.Micrograms == 0:
 		return nil, fault.New(fault.Missing, "carat", "the weight is missing: expected carats, such as 1.01")
-	case g.Count == 1:
-		return nil, fault.New(fault.Invalid, "pieces", "expected 2 or more; leave it out for a single stone")
 	case g.OutsideIDs != nil && f["lab"] == "":
 		return nil, fault.New(fault.Missing, "lab", "the laboratory is missing: say who issued the report or inscription")
 	case g.OutsideIDs == nil && f["lab"] != "":

@@ -67,6 +67,13 @@ func Parse(text string) (idPrefix string, ok bool) {
 	return "", false
 }
 
+// IsMistyped reports whether text has the digits of a code, but fails its check.
+func IsMistyped(text string) bool {
+	digits := strings.Join(strings.Fields(text), "")
+	_, ok := Parse(digits)
+	return !ok && len(digits) == digitsCount && strings.Trim(digits, "0123456789") == ""
+}
+
 var token = regexp.MustCompile(`[0-9A-Z]{100,}`)
 
 // ParseLink returns the item of a share link that was signed for a ledger, whether or not it has expired.

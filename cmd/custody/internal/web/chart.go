@@ -25,7 +25,7 @@ type originChart struct {
 	meter meter.Meter
 
 	mu      sync.Mutex
-	version string // guarded by mu, as are the fields below; of the book at the start of the last run
+	serial  uint64 // guarded by mu, as are the fields below; of the book's changes at the start of the last run
 	running bool
 	shares  *dealer.OriginShares // nil until a run has worked
 	problem string               // of the last run
@@ -52,7 +52,7 @@ func (c chartState) version() string { return fmt.Sprint(c.Running, c.Reading, c
 
 // updateChart starts a run if the book has changed since the last one.
 func (s *server) updateChart() error {
-	version, err := s.shop.Book.Version()
+	changes, err := s.shop.Book.ChangesSince(0)
 	if err != nil {
 		return err
 	}
@@ -64,10 +64,10 @@ func (s *server) updateChart() error {
 	if c.problem != "" {
 		retry = chartRetry
 	}
-	if c.running || ledger.Problem != "" || version == c.version && time.Since(c.ended) < retry {
+	if c.running || ledger.Problem != "" || changes.Serial == c.serial && time.Since(c.ended) < retry {
 		return nil
 	}
-	c.version, c.running = version, true
+	c.serial, c.running = changes.Serial, true
 	s.running.Go(func() { s.computeChart(c.meter.Attach(s.ctx)) })
 	return nil
 }

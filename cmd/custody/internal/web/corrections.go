@@ -1,6 +1,7 @@
 package web
 
 import (
+	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
@@ -28,7 +29,7 @@ var correctionForms = []*form{
 			{Name: "line", Label: "Of a piece: the number of the part", Type: "number", Wide: true},
 		}},
 	{Name: "reweigh", Title: "Weigh again", Button: "Sign", plan: planReweigh, scope: itemSeen,
-		Note:   "For the small differences between scales.",
+		Note:   "For the small differences between scales. Afterwards you can no longer undo registering.",
 		Fields: []field{{Name: "mass", Label: "Weight now", Example: "1.01ct or 4.2g", Required: true}}},
 }
 
@@ -54,6 +55,9 @@ func planCorrection(t *task, item dealer.Target) (*dealer.Plan, error) {
 		if len(t.Line.Goods.GetOrigin()) != 1 {
 			return nil, fault.New(fault.Invalid, "origin", "these goods have several origins; call your association")
 		}
+		if err := checkWider(t.Line.Goods.Origin[0], origin); err != nil {
+			return nil, err
+		}
 		c.Origins = []string{"1=" + origin}
 		changed = append(changed, "origin="+origin)
 	}
@@ -70,6 +74,29 @@ func planCorrection(t *task, item dealer.Target) (*dealer.Plan, error) {
 		plan.Warnings = append(plan.Warnings, notSealed)
 	}
 	return plan, nil
+}
+
+// checkWider refuses an origin that the ledger would not take as a correction.
+func checkWider(recorded *custodyv1.OriginComponent, text string) error {
+	const prove = "To record where it was mined, ask the supplier under Suppliers, or choose Add a document on its page"
+	origin, err := stocklist.ParseOrigin(text)
+	if err != nil {
+		return nil // PlanCorrection says what is expected
+	}
+	before, now := recorded.Countries, origin.Countries
+	switch {
+	case len(now) == 0 && len(before) == 0 && recorded.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN && recorded.Producer == "":
+		return fault.New(fault.Invalid, "origin", "the origin is unknown already")
+	case len(now) == 0:
+		return nil
+	case len(before) == 0:
+		return fault.New(fault.Invalid, "origin", "the record names no country, and a correction cannot add the first. "+prove)
+	case slices.ContainsFunc(before, func(code string) bool { return !slices.Contains(now, code) }):
+		return fault.New(fault.Invalid, "origin", "a correction cannot remove a country: name the recorded ones too, or enter unknown. "+prove)
+	case len(before) == len(now):
+		return fault.New(fault.Invalid, "origin", "the record says that already")
+	}
+	return nil
 }
 
 func planDowngrade(t *task, item dealer.Target) (*dealer.Plan, error) {

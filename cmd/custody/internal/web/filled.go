@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
@@ -41,6 +42,9 @@ func (v *visit) blank(name, item string) (f filled, err error) {
 		}
 	}
 	slices.Sort(f.Dealers)
+	if f.Name == "share" {
+		f.Values["until"] = v.shop.Now().AddDate(0, 0, dealer.ShareLinkDays).Format(time.DateOnly)
+	}
 	return f, f.suggest(v.shop.Book)
 }
 
@@ -75,6 +79,9 @@ func (v *visit) showForm() error {
 	if f.fromShipment {
 		return errNoPage
 	}
+	if err := checkForm(v.scopes(), f.Name); err != nil {
+		return err
+	}
 	if f.complete != nil {
 		if err := f.complete(v, &f); err != nil {
 			return err
@@ -89,6 +96,14 @@ func (f filled) lines(name string) []string {
 		return nil
 	}
 	return strings.Split(f.Values[name], "\n")
+}
+
+// Subject tells a form from others of its kind.
+func (f filled) Subject() string {
+	if f.Line != nil {
+		return f.Line.Title()
+	}
+	return cmp.Or(f.Values["list"], f.Values["file"], f.Values["stock"], f.Values["name"], f.Values["to"], f.Values["metal"])
 }
 
 // Entered lists what a person at the computer confirms.

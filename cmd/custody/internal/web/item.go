@@ -41,6 +41,7 @@ type itemPage struct {
 	Evidence, Holders, Documents look.Facts
 	Work                         look.Facts
 	Missing                      string
+	MayVoid                      bool // the rules still allow taking the registration back
 }
 
 func (v *visit) line(text string) (*dealer.Line, error) {
@@ -61,6 +62,9 @@ func (v *visit) showItem() error {
 	switch g, err := v.graph(v.r.Context(), l.ID); {
 	case err == nil:
 		p.addRecord(g, telling.Names{Parties: v.shop.Contacts(), Graph: g, InWords: true}, v.shop.Locale())
+		item := g.Subjects[0]
+		_, registered := item.MadeBy.Body.(*custodyv1.ItemRegister)
+		p.MayVoid = registered && !item.Offered && item.Registrant == v.shop.Book.Party && len(item.Title) == 1
 	case v.copy.state().LoggedOut:
 		p.Missing = "Unlock your key to see its history."
 	case fault.CodeOf(err) == proof.OwnersProve, errors.Is(err, &client.Refused{Reason: contract.ReasonNotPermitted}):

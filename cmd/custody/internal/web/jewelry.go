@@ -2,6 +2,7 @@ package web
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -63,7 +64,11 @@ func planJewelry(t *task, _ dealer.Target) (*dealer.Plan, error) {
 		}
 		bill = append(bill, line)
 	}
-	parsed(t, "mass", stocklist.Weighed)
+	if gross := parsed(t, "mass", stocklist.Weighed); gross != nil && t.Values["bill-incomplete"] != "true" {
+		if err := weighMetal(bill, gross.Micrograms, word("mass", t.Values["mass"])); err != nil {
+			return nil, err
+		}
+	}
 	r, err := dealer.ParseRegistration(stocklist.Fields{
 		"is": words.Join(" ", "form=piece", word("mass", t.Values["mass"])), "acquired": cmp.Or(t.Values["acquired"], "trade-in"),
 		"earlier": t.Values["earlier"], "bill-incomplete": t.Values["bill-incomplete"],
@@ -73,4 +78,28 @@ func planJewelry(t *task, _ dealer.Target) (*dealer.Plan, error) {
 		plan.Warnings = append(plan.Warnings, permanent)
 	}
 	return plan, err
+}
+
+// weighMetal gives the metal, which is the first line of a complete bill, the weight of the piece less its stones,
+// as an import does. It changes nothing if the metal has a weight, or a stone has none.
+func weighMetal(bill []string, gross uint64, typed string) error {
+	lines, err := stocklist.ParseBill("metal", bill)
+	if err != nil {
+		return err
+	}
+	stones := stocklist.BillMass(lines[1:])
+	switch {
+	case lines[0].Mass != nil || stones == nil:
+		return nil
+	case stones.Micrograms >= gross:
+		return fault.New(fault.Invalid, "mass", "the stones alone weigh that much; check the weights and their units")
+	case stones.Micrograms > 0:
+		rest := gross - stones.Micrograms
+		typed = fmt.Sprintf("mass=%d.%06dg basis=calculated", rest/1e6, rest%1e6)
+	}
+	weighed := bill[0] + " " + typed
+	if _, err := stocklist.ParseBill("metal", []string{weighed}); err == nil { // else the metal cannot have a weight
+		bill[0] = weighed
+	}
+	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -66,6 +67,20 @@ func (js *jobs) asking() []*job {
 	})
 }
 
+// cancelReplaced ends the previews that a person has left by starting the same thing again.
+func (js *jobs) cancelReplaced(j *job) {
+	for _, old := range js.asking() {
+		p, _ := old.progress()
+		if old == j || old.form != j.form || p.Prompt == nil || p.Prompt.FromPhone || p.Prompt.Passphrase {
+			continue
+		}
+		same := j.Line == nil && maps.Equal(old.Values, j.Values) || j.Line != nil && old.Line.ID == j.Line.ID
+		if same || j.RequestID != "" && old.RequestID == j.RequestID {
+			old.cancel()
+		}
+	}
+}
+
 func (js *jobs) working() []*job {
 	return js.where(func(j *job) bool {
 		p, _ := j.progress()
@@ -90,6 +105,9 @@ func (v *visit) startJob() error {
 	j := &job{filled: f, ID: hex.EncodeToString(id[:12]), cancel: cancel, changed: make(chan struct{})}
 	added, err := v.jobs.add(j)
 	if added {
+		if !v.Phone {
+			v.jobs.cancelReplaced(j)
+		}
 		v.running.Go(func() { v.finish(ctx, j, upload, v.Phone) })
 	} else {
 		cancel()

@@ -7,15 +7,20 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
-var templateCache sync.Map // by format.Locale
+var templateCache sync.Map // by locale and scopes
 
 // templates returns the pages with amounts and dates in the conventions of a country.
-func templates(l format.Locale) *template.Template {
-	t, ok := templateCache.Load(l)
+func templates(l format.Locale) *template.Template { return templatesFor(l, 0) }
+
+// templatesFor also leaves out what a key with the scopes cannot sign.
+func templatesFor(l format.Locale, scopes ledger.Scopes) *template.Template {
+	key := [2]any{l, scopes}
+	t, ok := templateCache.Load(key)
 	if !ok {
-		t, _ = templateCache.LoadOrStore(l, parseTemplates(l))
+		t, _ = templateCache.LoadOrStore(key, parseTemplates(l, scopes))
 	}
 	return t.(*template.Template)
 }

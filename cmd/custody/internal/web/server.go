@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 )
 
@@ -27,11 +28,11 @@ var assets embed.FS
 //go:embed assets/page.css
 var style string
 
-func parseTemplates(l format.Locale) *template.Template {
+func parseTemplates(l format.Locale, scopes ledger.Scopes) *template.Template {
 	return template.Must(look.New(style).Funcs(template.FuncMap{
-		"picture": pictureOf, "actions": actionsFor, "prev": prevOf, "requestID": rand.Text,
+		"picture": pictureOf, "prev": prevOf, "requestID": rand.Text,
 		"rows": rowsOf, "kind": field{}.Shown, "advised": advised, "carats": parse.FormatCarats,
-	}).Funcs(localeFuncs(l)).ParseFS(assets, "assets/*.html"))
+	}).Funcs(localeFuncs(l)).Funcs(scopeFuncs(scopes)).ParseFS(assets, "assets/*.html"))
 }
 
 var errNoPage = errors.New("there is no such page, or not any more; go back to the first page")
@@ -44,12 +45,13 @@ type server struct {
 	stop    context.CancelFunc
 	running sync.WaitGroup
 
-	account *account.Account
-	shop    *dealer.Service
-	locks   atomic.Uint64 // counts how often the key was locked here
-	copy    ledgerCopy
-	jobs    jobs
-	used    sync.Map // of request ids, each with the text of its last result
+	account   *account.Account
+	shop      *dealer.Service
+	locks     atomic.Uint64 // counts how often the key was locked here
+	keyScopes atomic.Uint32 // see learnScopes
+	copy      ledgerCopy
+	jobs      jobs
+	used      sync.Map // of request ids, each with the text of its last result
 
 	chart        originChart
 	feed         newsFeed
@@ -88,6 +90,7 @@ func (s *server) serve() {
 	for _, e := range s.host.entrances {
 		s.handlers[e] = s.routes(e)
 	}
+	s.running.Go(func() { s.learnScopes(s.ctx) })
 	s.running.Go(s.keepBackedUp)
 }
 
@@ -184,7 +187,7 @@ func (v *visit) render(name, title string, content any) error {
 	v.Business = cmp.Or(own.Name, "My shop")
 	v.Copy = v.copy.state()
 	v.News, _ = v.readNews() // as above
-	return look.Render(v.w, templates(format.Locale(own.Country)), name, v)
+	return look.Render(v.w, templatesFor(format.Locale(own.Country), v.scopes()), name, v)
 }
 
 func (v *visit) showError(err error) {

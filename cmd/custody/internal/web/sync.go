@@ -80,6 +80,7 @@ func (s *server) sync(patience time.Duration) {
 			state.Problem = s.explain(err).String()
 		} else {
 			state.At, state.Problem = s.shop.Now(), ""
+			s.learnScopes(s.ctx)
 			if warnings, err := s.shop.Warnings(s.ctx); err == nil { // else the last ones stay
 				state.Warnings = warnings
 			}

@@ -35,7 +35,7 @@ type task struct {
 }
 
 func (t *task) execute(fromPhone bool) (err error) {
-	if err := t.validate(); err != nil {
+	if err := cmp.Or(checkForm(t.server.scopes(), t.Name), t.validate()); err != nil {
 		return err
 	}
 	if fromPhone && t.effect != reads {
@@ -49,6 +49,7 @@ func (t *task) execute(fromPhone bool) (err error) {
 		return err
 	}
 	defer t.shop.Book.Close()
+	t.shop.Scopes = t.server.scopes()
 	t.shop.Signer = t.retryPassphrase(t.shop.Signer)
 	if t.plan != nil {
 		err = t.commit()
@@ -106,6 +107,9 @@ func (t *task) acceptedPlan() (*dealer.Plan, error) {
 		return nil, plan.Obstacle
 	case t.scope == itemSeen && plan.Line.View != nil && !bytes.Equal(plan.Line.View.Prev, target.Prev[:]):
 		return nil, &client.Refused{Reason: ledger.StalePrev}
+	}
+	if err := dealer.CheckScopes(t.shop.Scopes, plan.Scopes()); err != nil {
+		return nil, err
 	}
 	return plan, t.confirm(plan.Question, append(t.resubmission(), plan.Warnings...)...)
 }
