@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 
@@ -57,6 +58,11 @@ func (p *Proposal) Meaning() (s Sentences) {
 	}
 	s.Add("The quorum is %d.", p.Quorum)
 	return s
+}
+
+// Summary is Meaning without the lines of keys and addresses.
+func (p *Proposal) Summary() Sentences {
+	return slices.DeleteFunc(slices.Clone(p.Meaning()), func(line string) bool { return strings.HasPrefix(line, " ") })
 }
 
 // PlanPolicy plans to propose a quorum, or new keys of the proposer's node, under any rules version.

@@ -26,7 +26,7 @@ type filled struct {
 
 // blank gives a form with what the book suggests.
 func (v *visit) blank(name, item string) (f filled, err error) {
-	f = filled{form: formNamed(name), Values: map[string]string{}}
+	f = filled{form: v.formNamed(name), Values: map[string]string{}}
 	if f.form == nil {
 		return f, errNoPage
 	}
@@ -46,6 +46,18 @@ func (v *visit) blank(name, item string) (f filled, err error) {
 		f.Values["until"] = v.shop.Now().AddDate(0, 0, dealer.ShareLinkDays).Format(time.DateOnly)
 	}
 	return f, f.suggest(v.shop.Book)
+}
+
+// formNamed returns a form that this page offers, or nil.
+func (v *visit) formNamed(name string) *form {
+	if v.desk == nil {
+		return formNamed(name)
+	}
+	all := officeForms()
+	if at := slices.IndexFunc(all, func(f *form) bool { return f.Name == name }); at >= 0 {
+		return all[at]
+	}
+	return nil
 }
 
 func (f *filled) suggest(b *book.Book) error {

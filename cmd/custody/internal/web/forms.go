@@ -52,6 +52,7 @@ type field struct {
 	Required, Wide       bool
 	Money                bool // Example is then a bare amount
 	OnRequest            bool // it is shown only once a problem asks for it
+	Verbatim             bool // its choices are names
 	Long                 bool // it holds the ids of a selection
 }
 
@@ -223,7 +224,7 @@ func tradeForm(kind paper.Kind, title string) *form {
 }
 
 func allForms() []*form {
-	return slices.Concat(forms, supplierForms, screeningForms, shipmentForms, backupForms, computerForms, orderForms, benchForms, correctionForms, jewelryForms)
+	return slices.Concat(forms, supplierForms, screeningForms, shipmentForms, backupForms, computerForms, orderForms, benchForms, correctionForms, jewelryForms, draftForms)
 }
 
 // formNamed gives nil for an unknown name.
@@ -241,7 +242,10 @@ func (*itemPage) Papers() []*form {
 }
 
 // Shown is how a choice reads.
-func (field) Shown(choice string) string {
+func (f field) Shown(choice string) string {
+	if f.Verbatim {
+		return choice
+	}
 	return strings.NewReplacer("kimberley", "Kimberley", "g7", "G7", "mass", "weight",
 		"false", "no", "true", "yes", "laboratory-", "laboratory-", "non-", "non-", "trade-", "trade-", "-", " ").Replace(choice)
 }

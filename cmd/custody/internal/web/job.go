@@ -58,6 +58,8 @@ type outcome struct {
 	ToSuppliers bool   // that page is the likely next step
 	ToScreening bool
 	ToBackup    bool
+	Back        backLink // zero for none
+	Letter      string   // an invitation
 
 	Problem problem
 	Reopen  string        // the form to show with the same values, if the job was not done
@@ -78,6 +80,7 @@ type prompt struct {
 	Answer     *answerReview
 	Orders     *ordersView
 	Shipment   *dealer.ShipmentPlan
+	Review     *review
 
 	answer chan url.Values
 }

@@ -165,7 +165,9 @@ func (v *visit) showJob() error {
 		p.Form.Line, _ = v.shop.Item(p.item) // nil until a sync has found it
 	}
 	if p.Reopen != "" {
-		p.Form.form = formNamed(p.Reopen)
+		if v.desk == nil { // an association's form keeps the choices that it was given
+			p.Form.form = formNamed(p.Reopen)
+		}
 		p.Form.Problem = p.Problem
 	}
 	switch {

@@ -17,7 +17,7 @@ type tab struct {
 type navigation []tab
 
 // tabOf has the tab of the pages that are not its own, by the start of their path.
-var tabOf = map[string]string{"item": "stock", "stock-take": "stock", "tags": "stock", "shipment": "shipments", "bought": "suppliers"}
+var tabOf = map[string]string{"item": "stock", "stock-take": "stock", "tags": "stock", "shipment": "shipments", "bought": "suppliers", "trace": "recalls", "history": "cases"}
 
 // Tabs returns the main navigation.
 func (v *visit) Tabs() navigation {
@@ -26,6 +26,9 @@ func (v *visit) Tabs() navigation {
 		{Address: "sales", Text: "Sales"}, {Address: "purchases", Text: "Purchases", Folded: true},
 		{Address: "suppliers", Text: "Suppliers", Folded: true}, {Address: "screening", Text: "Screening", Folded: true},
 		{Address: "declare", Text: "Declaration", Folded: true},
+	}
+	if v.desk != nil {
+		tabs = officeTabs()
 	}
 	part, _, _ := strings.Cut(strings.TrimPrefix(v.r.URL.Path, "/"), "/")
 	for i := range tabs {

@@ -42,8 +42,11 @@ type newsFeed struct {
 
 // version changes with the book, and with the minute because goods become late.
 func (s *server) version() (string, error) {
+	if s.desk != nil {
+		return fmt.Sprint(s.desk.sections()), nil
+	}
 	version, err := s.shop.Book.Version()
-	return fmt.Sprint(version, s.shop.Now().Truncate(time.Minute).Unix()), err
+	return fmt.Sprint(version, s.drafts.topics(), s.shop.Now().Truncate(time.Minute).Unix()), err
 }
 
 func (s *server) readNews() (news, error) {
@@ -54,7 +57,7 @@ func (s *server) readNews() (news, error) {
 	if err != nil || version == f.version {
 		return f.news, err
 	}
-	topics, err := readTopics(s.shop)
+	topics, err := s.topics()
 	if err == nil {
 		f.version = version
 		f.update(topics)
@@ -83,6 +86,17 @@ func (f *newsFeed) update(topics map[string]topic) {
 	f.news.Arrived += len(arrivals)
 	all := slices.Concat(f.news.Latest, arrivals)
 	f.news.Latest = all[max(0, len(all)-arrivalsMax):]
+}
+
+func (s *server) topics() (map[string]topic, error) {
+	if s.desk != nil {
+		return s.desk.topics(), nil
+	}
+	topics, err := readTopics(s.shop)
+	if err == nil {
+		maps.Copy(topics, s.drafts.topics())
+	}
+	return topics, err
 }
 
 func readTopics(shop *dealer.Service) (map[string]topic, error) {

@@ -1,4 +1,4 @@
-// Package web is the shop's page: package dealer in a browser.
+// Package web is the page of a shop or an association: packages dealer and office in a browser.
 //
 //	form → job → request → plan → prompt → commit → outcome
 //

@@ -31,6 +31,7 @@ var style string
 func parseTemplates(l format.Locale, scopes ledger.Scopes) *template.Template {
 	return template.Must(look.New(style).Funcs(template.FuncMap{
 		"picture": pictureOf, "prev": prevOf, "requestID": rand.Text,
+		"press": pressOf, "draftSubject": draftSubject,
 		"rows": rowsOf, "kind": field{}.Shown, "advised": advised, "carats": parse.FormatCarats,
 	}).Funcs(localeFuncs(l)).Funcs(scopeFuncs(scopes)).ParseFS(assets, "assets/*.html"))
 }
@@ -47,6 +48,7 @@ type server struct {
 
 	account   *account.Account
 	shop      *dealer.Service
+	desk      *desk         // nil unless this is an association's page
 	locks     atomic.Uint64 // counts how often the key was locked here
 	keyScopes atomic.Uint32 // see learnScopes
 	copy      ledgerCopy
@@ -54,6 +56,7 @@ type server struct {
 	used      sync.Map // of request ids, each with the text of its last result
 
 	chart        originChart
+	drafts       shopDrafts
 	feed         newsFeed
 	slow         slowPages
 	declarations declarations
@@ -65,14 +68,18 @@ type server struct {
 
 // newServer opens the shop of an account. It uses the account's prompt only now; later the page asks for the passphrase.
 func newServer(h *host, a *account.Account) (*server, error) {
+	isOffice := actsForAssociation(a)
 	shop, err := dealer.Open(a)
 	if err != nil {
 		return nil, err
 	}
-	if _, err = a.KeyFile(); err == nil {
+	var d *desk
+	if isOffice {
+		d, err = openDesk(h.ctx, a, shop)
+	} else if _, err = a.KeyFile(); err == nil {
 		_, err = a.OwnParty()
 	}
-	if err == nil {
+	if err == nil && !isOffice {
 		err = warmUp(h.ctx, shop)
 	}
 	if err != nil {
@@ -80,7 +87,7 @@ func newServer(h *host, a *account.Account) (*server, error) {
 	}
 	a.Prompt = account.NoPrompt
 	a.CloseKey()
-	s := &server{host: h, account: a, shop: shop, copy: ledgerCopy{turn: make(chan struct{}, 1)}, bookChanged: make(chan struct{}, 1)}
+	s := &server{host: h, account: a, shop: shop, desk: d, copy: ledgerCopy{turn: make(chan struct{}, 1)}, bookChanged: make(chan struct{}, 1)}
 	s.ctx, s.stop = context.WithCancel(h.ctx)
 	return s, nil
 }
@@ -90,8 +97,10 @@ func (s *server) serve() {
 	for _, e := range s.host.entrances {
 		s.handlers[e] = s.routes(e)
 	}
-	s.running.Go(func() { s.learnScopes(s.ctx) })
-	s.running.Go(s.keepBackedUp)
+	if s.desk == nil {
+		s.running.Go(func() { s.learnScopes(s.ctx) })
+		s.running.Go(s.keepBackedUp)
+	}
 }
 
 func (s *server) close() {
@@ -153,7 +162,11 @@ func shopRoutes() map[string]func(*visit) error {
 
 func (s *server) routes(e *entrance) http.Handler {
 	mux := http.NewServeMux()
-	for pattern, answer := range shopRoutes() {
+	routes := shopRoutes()
+	if s.desk != nil {
+		routes = officeRoutes()
+	}
+	for pattern, answer := range routes {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 			v := &visit{server: s, w: w, r: r, Base: e.base(), Phone: e.phone}
 			w.Header().Set("Content-Type", "text/html; charset=utf-8")
@@ -185,6 +198,9 @@ func (v *visit) render(name, title string, content any) error {
 	own, _ := v.shop.Book.Business() // an error of the book must be shown too
 	v.Title, v.Content = title, content
 	v.Business = cmp.Or(own.Name, "My shop")
+	if v.desk != nil {
+		v.Business = cmp.Or(own.Name, v.desk.association.Name)
+	}
 	v.Copy = v.copy.state()
 	v.News, _ = v.readNews() // as above
 	return look.Render(v.w, templatesFor(format.Locale(own.Country), v.scopes()), name, v)

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 const (
@@ -74,12 +75,14 @@ func (s *server) sync(patience time.Duration) {
 		defer done()
 		defer s.copy.endTurn()
 		state := s.copy.state()
-		err := s.shop.Sync(s.ctx)
+		err := s.readLedger()
 		state.LoggedOut = isLoggedOut(err)
 		if err != nil {
 			state.Problem = s.explain(err).String()
 		} else {
 			state.At, state.Problem = s.shop.Now(), ""
+		}
+		if err == nil && s.desk == nil {
 			s.learnScopes(s.ctx)
 			if warnings, err := s.shop.Warnings(s.ctx); err == nil { // else the last ones stay
 				state.Warnings = warnings
@@ -92,9 +95,17 @@ func (s *server) sync(patience time.Duration) {
 	<-ctx.Done()
 }
 
+func (s *server) readLedger() error {
+	if s.desk != nil {
+		return s.desk.readInbox(s.ctx)
+	}
+	s.refreshDrafts()
+	return s.shop.Sync(s.ctx)
+}
+
 func isLoggedOut(err error) bool {
 	refused, ok := errors.AsType[*client.Refused](err)
-	return ok && refused.Reason == client.ReasonReadsClosed
+	return ok && refused.Reason == client.ReasonReadsClosed || errors.Is(err, keyfile.ErrNoTerminal)
 }
 
 // graph gives the verified record of an item.

@@ -25,6 +25,7 @@ type section struct {
 type day struct {
 	Jobs       []*job // that wait for an answer
 	Working    []*job
+	Drafts     []*dealer.PostedDraft
 	Unsettled  []string
 	Unanswered []dealer.Unanswered
 	Shipments  []*dealer.Shipment                 // of several lines, which the sections leave out
@@ -54,6 +55,7 @@ func (v *visit) readDay() (d day, err error) {
 	}
 	d.Jobs, d.Sections = v.jobs.asking(), sections(loose)
 	d.Working = v.jobs.working()
+	d.Drafts = v.drafts.waiting()
 	if d.Stock, err = v.list(); err != nil {
 		return d, err
 	}

@@ -3,7 +3,7 @@
 addEventListener('keydown', event => {
   if (event.key !== '/' || event.target.matches('input, select, textarea')) return;
   event.preventDefault();
-  document.getElementById('q').focus();
+  document.getElementById('q')?.focus();
 });
 
 addEventListener('focusin', ({ target }) => target.readOnly && target.select());

@@ -1,0 +1,174 @@
+package web
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// desk makes a server the page of an association. It shares the shop's guards, jobs and frame, and has
+// routes and forms of its own.
+type desk struct {
+	service     *office.Service
+	association client.Association
+	signs       bool // the key is a governance key
+
+	mu    sync.Mutex
+	inbox []inboxSection // guarded by mu; nil until it was read
+}
+
+// openDesk returns nil for the account of a business.
+func openDesk(ctx context.Context, a *account.Account, shop *dealer.Service) (*desk, error) {
+	file, err := a.KeyFile()
+	if err != nil {
+		return nil, err
+	}
+	association, err := a.OwnAssociation(ctx, shop.Client)
+	if err != nil {
+		return nil, err
+	}
+	d := &desk{service: office.New(a, shop), association: association, signs: slices.Contains(association.Keys, file.Public)}
+	if _, err := a.CurrentLogin(shop.Client.LedgerID()); err != nil && !isLoggedOut(err) {
+		return nil, err
+	}
+	return d, nil
+}
+
+// actsForAssociation reports whether the account has an association's key or a reader's. It completes
+// the party of a key that names none.
+func actsForAssociation(a *account.Account) bool {
+	file, err := a.KeyFile()
+	if err != nil {
+		return false
+	}
+	party, err := a.OwnParty()
+	switch {
+	case err == nil && !a.IsAssociation(party), err != nil && a.PartyText != "":
+		return false
+	case file.Party != ledger.PartyID{}:
+		return true
+	}
+	a.PartyText = "" // a reader logs in for no party
+	members, _ := a.Members()
+	for _, association := range members.Associations {
+		if slices.Contains(association.Keys, file.Public) {
+			a.PartyText = association.ID.String()
+		}
+	}
+	return true
+}
+
+func officeRoutes() map[string]func(*visit) error {
+	return map[string]func(*visit) error{
+		"GET /{$}":            (*visit).showInbox,
+		"GET /requests":       (*visit).showRequests,
+		"GET /members":        (*visit).showMembers,
+		"GET /signatures":     (*visit).showDrafts,
+		"GET /votes":          (*visit).showVotes,
+		"GET /cases":          (*visit).showCases,
+		"GET /accreditations": (*visit).showAccreditations,
+		"GET /recalls":        (*visit).showRecalls,
+		"GET /history/{item}": (*visit).showHistory,
+		"GET /trace":          (*visit).showTrace,
+		"GET /health":         (*visit).showHealth,
+		"GET /phone":          (*visit).showPhoneCode,
+		"GET /do/{form}":      (*visit).showForm,
+		"POST /do/{form}":     (*visit).startJob,
+		"GET /job/{job}":      (*visit).showJob,
+		"POST /job/{job}":     (*visit).answerJob,
+		"GET /job/{job}/file": (*visit).sendDownload,
+		"GET /news":           (*visit).sendNews,
+		"GET /live.js":        (*visit).sendScript,
+		"GET /progress.js":    (*visit).sendScript,
+		"GET /page.js":        (*visit).sendScript,
+		"/":                   func(*visit) error { return errNoPage },
+	}
+}
+
+func officeTabs() navigation {
+	return navigation{
+		{Address: ".", Text: "Inbox"}, {Address: "requests", Text: "Requests"}, {Address: "members", Text: "Members"},
+		{Address: "signatures", Text: "To sign", Folded: true}, {Address: "votes", Text: "Votes", Folded: true},
+		{Address: "cases", Text: "Cases", Folded: true}, {Address: "accreditations", Text: "Accreditations", Folded: true},
+		{Address: "recalls", Text: "Recalls", Folded: true}, {Address: "health", Text: "Health", Folded: true},
+	}
+}
+
+var officeKeyForms = []*form{
+	{Name: "unlock", Title: "Unlock the key", Button: "Continue", run: logInOffice},
+	{Name: "lock", Title: "Lock the key", Button: "Lock it", run: lockKey, Note: "The next signature will need your passphrase."},
+}
+
+func officeForms() []*form {
+	return slices.Concat(requestForms, voteForms, decisionForms, draftForms, officeKeyForms)
+}
+
+// logInOffice renews the login. An association's key is not kept open.
+func logInOffice(t *task) error {
+	_, err := t.retryPassphrase(func() (dealer.Signer, error) {
+		key, err := t.account.OpenKey()
+		if err == nil {
+			_, _, err = t.account.Login(t.shop.Client.LedgerID(), key)
+		}
+		return dealer.Signer{}, err
+	})()
+	if err == nil {
+		t.Text = "This page can read the ledger again."
+	}
+	return err
+}
+
+// IsOffice reports whether this is an association's page.
+func (v *visit) IsOffice() bool { return v.desk != nil }
+
+// CanSign reports whether an association's page was opened with a governance key.
+func (v *visit) CanSign() bool { return v.desk != nil && v.desk.signs }
+
+func (v *visit) showHealth() error {
+	return v.render("office-health", "Health", v.desk.service.Health(v.r.Context()))
+}
+
+// offerAssociations gives the fields that name another association their choices, and drops them if there is none.
+func offerAssociations(v *visit, f *filled) error {
+	members, err := v.shop.Client.AskMembers(v.r.Context())
+	if err != nil {
+		return err
+	}
+	others := slices.DeleteFunc(account.AssociationNames(members), func(name string) bool { return name == v.desk.association.Name })
+	if len(others) == 0 && f.Name == "expel" {
+		return errors.New("yours is the only association of this ledger")
+	}
+	f.offer("association", others)
+	return nil
+}
+
+// offer sets the choices of a field in a copy of the form. Without choices the field is left out.
+func (f *filled) offer(name string, choices []string) {
+	own := *f.form
+	own.Fields = slices.Clone(own.Fields)
+	at := slices.IndexFunc(own.Fields, func(field field) bool { return field.Name == name })
+	switch {
+	case at < 0:
+	case len(choices) == 0:
+		own.Fields = slices.Delete(own.Fields, at, at+1)
+	case len(choices) == 1:
+		own.Fields[at].Choices = choices
+	default:
+		own.Fields[at].Choices = append([]string{""}, choices...)
+	}
+	f.form = &own
+}
+
+func warningTexts(warnings []dealer.Warning) (texts []string) {
+	for _, w := range warnings {
+		texts = append(texts, sentence(w.Message))
+	}
+	return texts
+}

@@ -1,0 +1,288 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+const (
+	upheld    = "The dispute is right"
+	dismissed = "The dispute has no ground"
+	seeFirst  = "You see everything before you sign."
+)
+
+var (
+	second   = field{Name: "association", Label: "Association that signs with you", Verbatim: true, Required: true, Wide: true}
+	memberID = field{Name: "party", Type: "hidden", Required: true}
+	caseID   = field{Name: "case", Type: "hidden", Required: true}
+	// subject says on a form what it is about. The review names that again, from the ledger.
+	subject = field{Name: "about", Label: "About", Type: "hidden"}
+)
+
+var decisionForms = []*form{
+	{Name: "suspend", Title: "Suspend a member", Button: "Continue", run: suspendMember, Note: seeFirst,
+		Fields: []field{memberID, subject, requiredChoice[custodyv1.SuspendReason]("reason", "Why")}},
+	{Name: "accredit", Title: "Accredit a member", Button: "Continue", run: accreditMember, complete: offerMembers,
+		Note: "The member gets a public name as the issuer of these documents. It signs too, on its own page.",
+		Fields: []field{
+			{Name: "member", Label: "Member", Type: "party", Required: true, Wide: true},
+			{Name: "name", Label: "Public name", Required: true, Wide: true},
+			{Name: "kinds", Label: "Documents that it issues", Type: "checkboxes", Choices: issuedKinds(), Required: true}, second,
+		}},
+	{Name: "revoke", Title: "Revoke an accreditation", Button: "Continue", run: revokeAccreditation, Note: seeFirst,
+		Fields: []field{memberID, subject, {Name: "cause", Label: "Its earlier documents are in doubt too", Choices: []string{"false", "true"}, Wide: true}}},
+	{Name: "rule", Title: "Rule on a dispute", Button: "Continue", run: ruleOnDispute, complete: offerAssociations, Note: seeFirst,
+		Fields: []field{
+			caseID, subject, {Name: "outcome", Label: "Ruling", Choices: []string{"", upheld, dismissed}, Verbatim: true, Required: true, Wide: true}, second,
+		}},
+	{Name: "dismiss", Title: "Dismiss a finding", Button: "Continue", run: liftCase(office.Findings, backToCases), complete: offerAssociations,
+		Note: "Its warning leaves the goods. The finding stays in their history.", Fields: []field{caseID, subject, second}},
+	{Name: "recall", Title: "Recall goods", Button: "Continue", run: recallGoods, complete: offerAssociations,
+		Note: "Name one of the three. Whoever has or scans goods that rest on it is warned. A recall stops no trade.",
+		Fields: []field{
+			{Name: "goods", Label: "Goods, by id or report number", Wide: true}, {Name: "producer", Label: "Or a producer or refiner", Wide: true},
+			{Name: "file", Label: "Or a document", Type: "file", Wide: true}, requiredChoice[custodyv1.RecallGround]("ground", "Why"), second,
+		}},
+	{Name: "lift", Title: "Lift a recall", Button: "Continue", run: liftCase(office.Recalls, backToRecalls), complete: offerAssociations,
+		Note: seeFirst, Fields: []field{caseID, subject, second}},
+}
+
+var (
+	backToCases          = backLink{"cases", "Back to the cases"}
+	backToRecalls        = backLink{"recalls", "Back to the recalls"}
+	backToAccreditations = backLink{"accreditations", "Back to the accreditations"}
+)
+
+func requiredChoice[E words.Enum](name, label string) field {
+	return field{Name: name, Label: label, Choices: append([]string{""}, words.All[E]()...), Required: true, Wide: true}
+}
+
+// issuedKinds returns the kinds of documents that a member can issue.
+func issuedKinds() (kinds []string) {
+	for _, kind := range vocabulary.Choices[custodyv1.DocumentKind]() {
+		if document, _ := vocabulary.DocumentOf(kind); document.Issuer != vocabulary.Nobody {
+			kinds = append(kinds, words.Of(kind))
+		}
+	}
+	return kinds
+}
+
+// ownMembers lists all of the association's members.
+func (d *desk) ownMembers(ctx context.Context) ([]office.Member, error) {
+	return office.All(ctx, d.service.Members, office.MemberQuery{Association: d.association.ID})
+}
+
+func offerMembers(v *visit, f *filled) error {
+	members, err := v.desk.ownMembers(v.r.Context())
+	f.Dealers = nil
+	for _, m := range members {
+		f.Dealers = append(f.Dealers, cmp.Or(m.Name, m.Party.String()))
+	}
+	slices.Sort(f.Dealers)
+	return cmp.Or(err, offerAssociations(v, f))
+}
+
+// member finds a business among the association's members by its whole name, or else in the address book.
+func (t *task) member(text string) (ledger.PartyID, error) {
+	members, err := t.server.desk.ownMembers(t.ctx)
+	if err != nil {
+		return ledger.PartyID{}, err
+	}
+	switch named := slices.DeleteFunc(members, func(m office.Member) bool { return !enroll.SameName(m.Name, text) }); len(named) {
+	case 0:
+		return t.shop.ResolveParty(text)
+	case 1:
+		return named[0].Party, nil
+	}
+	return ledger.PartyID{}, fault.New(fault.Invalid, "", "several members have this name; paste the id from the list of members")
+}
+
+// second returns the association that countersigns, or zero if the ledger has no other.
+func (t *task) second() (ledger.PartyID, error) {
+	if t.Values["association"] == "" {
+		return ledger.PartyID{}, nil
+	}
+	other, err := t.account.Association(t.ctx, t.Values["association"])
+	return other.ID, fault.At("association", err)
+}
+
+// decide shows a plan with what r says of its subject, and signs it once that is confirmed.
+func (t *task) decide(back backLink, r review, planWith func(second ledger.PartyID) (*dealer.Plan, error)) error {
+	t.Back = back
+	if !t.server.desk.signs {
+		return errReadOnly
+	}
+	second, err := t.second()
+	if err := cmp.Or(t.invalid, err); err != nil {
+		return err
+	}
+	plan, err := planWith(second)
+	if err != nil {
+		return err
+	}
+	if plan.Obstacle != nil {
+		return plan.Obstacle
+	}
+	r.Lead = cmp.Or(r.Lead, plan.Question)
+	r.Warnings = warningTexts(plan.Warnings)
+	r.Facts.Add("Signs with you", t.Values["association"])
+	if plan.NeedsDraft() {
+		r.Button = "Sign and send"
+	}
+	if err := t.agreeToSign(r); err != nil {
+		return err
+	}
+	outcome, err := t.office().Submit(t.ctx, plan)
+	if err == nil {
+		t.report(outcome)
+	}
+	return err
+}
+
+// aboutMember returns a review that names a party.
+func (t *task) aboutMember(party ledger.PartyID) (r review) {
+	members, _ := t.server.desk.ownMembers(t.ctx) // the id names it in any case
+	if at := slices.IndexFunc(members, func(m office.Member) bool { return m.Party == party }); at >= 0 {
+		r.Facts.Add("Member", members[at].Name)
+		r.Facts.Add("Role", members[at].Role)
+	}
+	r.Facts.Add("Its id", party.String())
+	return r
+}
+
+func suspendMember(t *task) error {
+	party := parsed(t, "party", ledger.ParsePartyID)
+	return t.decide(backLink{"members", "Back to the members"}, t.aboutMember(party), func(ledger.PartyID) (*dealer.Plan, error) {
+		return t.shop.PlanSuspension(t.ctx, dealer.Suspension{Party: party, Reason: chosen[custodyv1.SuspendReason](t, "reason")})
+	})
+}
+
+func accreditMember(t *task) error {
+	party, err := t.member(t.Values["member"])
+	if err != nil {
+		return fault.At("member", err)
+	}
+	a := dealer.Accreditation{Party: party, Name: t.Values["name"]}
+	for word := range strings.FieldsSeq(t.Values["kinds"]) {
+		kind, err := words.Parse[custodyv1.DocumentKind](word)
+		if err != nil {
+			return fault.At("kinds", err)
+		}
+		a.Kinds = append(a.Kinds, kind)
+	}
+	return t.decide(backToAccreditations, t.aboutMember(party), func(second ledger.PartyID) (*dealer.Plan, error) {
+		a.Second = second
+		return t.shop.PlanAccreditation(t.ctx, a)
+	})
+}
+
+func revokeAccreditation(t *task) error {
+	end := dealer.AccreditationEnd{Party: parsed(t, "party", ledger.ParsePartyID), ForCause: t.Values["cause"] == "true"}
+	return t.decide(backToAccreditations, t.aboutMember(end.Party), func(ledger.PartyID) (*dealer.Plan, error) {
+		return t.shop.PlanAccreditationEnd(t.ctx, end)
+	})
+}
+
+// openCase finds the open case that an event has opened.
+func (t *task) openCase(event ledger.EventID, kinds ...office.CaseKind) (office.Case, error) {
+	for _, kind := range kinds {
+		cases, err := office.All(t.ctx, t.office().Cases, office.CaseQuery{Kind: kind})
+		if err != nil {
+			return office.Case{}, err
+		}
+		if at := slices.IndexFunc(cases, func(c office.Case) bool { return c.Event == event }); at >= 0 {
+			return cases[at], nil
+		}
+	}
+	return office.Case{}, fault.New(fault.Invalid, "", "this case is not open any more")
+}
+
+func (r *review) addCase(c office.Case) {
+	r.Facts.Add("Goods", words.Join(", ", append([]string{c.Goods}, c.Numbers...)...))
+	r.Facts.Add("Owner", c.Owner.Name)
+	r.Facts.Add("Case", telling.Capital(c.What))
+	r.Facts.Add("Opened by", c.By.Name)
+}
+
+// describeSubject adds the case that a draft would end, if the node still lists it.
+func (t *task) describeSubject(r *review, body any) {
+	var event ledger.EventID
+	kinds := []office.CaseKind{office.Disputes}
+	switch body := body.(type) {
+	case *custodyv1.Ruling:
+		copy(event[:], body.Dispute)
+	case *custodyv1.Dismiss:
+		copy(event[:], body.Event)
+		kinds = []office.CaseKind{office.Recalls, office.Findings}
+	default:
+		return
+	}
+	if c, err := t.openCase(event, kinds...); err == nil {
+		r.addCase(c)
+	}
+}
+
+func ruleOnDispute(t *task) error {
+	c, err := t.openCase(parsed(t, "case", ledger.ParseEventID), office.Disputes)
+	if err != nil {
+		return err
+	}
+	ruling := dealer.Ruling{Dispute: c.Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_DISMISSED}
+	if t.Values["outcome"] == upheld {
+		ruling.Outcome = custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD
+	}
+	r := review{Lead: "Rule that " + strings.ToLower(t.Values["outcome"]) + "?", Lines: []string{"The ledger keeps this for good."}}
+	r.addCase(c)
+	return t.decide(backToCases, r, func(second ledger.PartyID) (*dealer.Plan, error) {
+		ruling.Second = second
+		return t.shop.PlanRuling(t.ctx, dealer.Target{Item: c.Item}, ruling)
+	})
+}
+
+// liftCase returns the work of a form that dismisses a finding or lifts a recall.
+func liftCase(kind office.CaseKind, back backLink) func(*task) error {
+	return func(t *task) error {
+		c, err := t.openCase(parsed(t, "case", ledger.ParseEventID), kind)
+		if err != nil {
+			return err
+		}
+		r := review{Lead: "End the warning of this " + c.Kind + "?"}
+		r.addCase(c)
+		return t.decide(back, r, func(second ledger.PartyID) (*dealer.Plan, error) {
+			return t.shop.PlanDismissal(t.ctx, dealer.Dismissal{Event: c.Event, Second: second})
+		})
+	}
+}
+
+func recallGoods(t *task) (err error) {
+	recall := dealer.Recall{Producer: t.Values["producer"], Ground: chosen[custodyv1.RecallGround](t, "ground")}
+	var r review
+	if goods := t.Values["goods"]; goods != "" {
+		if recall.Item, err = t.shop.ResolveItem(t.ctx, goods); err != nil {
+			return fault.At("goods", err)
+		}
+		r.Facts.Add("Named as", goods)
+	}
+	if t.Values["file"] != "" {
+		sum := sha256.Sum256(t.upload)
+		recall.DocumentSHA256 = sum[:]
+		r.Facts.Add("File", t.Values["file"])
+	}
+	return t.decide(backToRecalls, r, func(second ledger.PartyID) (*dealer.Plan, error) {
+		recall.Second = second
+		return t.shop.PlanRecall(t.ctx, recall)
+	})
+}

@@ -1,0 +1,124 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// inboxTimeout is how long the inbox waits for the nodes before it shows what it knew last.
+const inboxTimeout = 2 * time.Second
+
+// inboxSection is one kind of work in an association's inbox.
+type inboxSection struct {
+	Title   string
+	Address string // of the page that deals with it
+	Waits   bool   // it counts as work
+	Alarm   bool
+	Lines   []inboxLine
+}
+
+// inboxLine is a sentence, with what tells it from an equal one.
+type inboxLine struct {
+	key  any
+	Text string
+}
+
+func (s *inboxSection) add(key any, text string) {
+	s.Lines = append(s.Lines, inboxLine{key, sentence(text)})
+}
+
+// First returns the lines that the inbox has room for.
+func (s inboxSection) First() []inboxLine { return s.Lines[:min(len(s.Lines), noticesMax)] }
+
+func (v *visit) showInbox() error {
+	v.sync(inboxTimeout)
+	return v.render("office-inbox", "Inbox", map[string]any{"Jobs": v.jobs.asking(), "Sections": v.desk.sections()})
+}
+
+func (d *desk) sections() []inboxSection {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.inbox
+}
+
+// readInbox asks the nodes. After an error the last inbox stays.
+func (d *desk) readInbox(ctx context.Context) error {
+	if _, err := d.service.Account.CurrentLogin(d.service.Client.LedgerID()); err != nil {
+		return err
+	}
+	if _, err := d.service.Client.Status(ctx); err != nil { // once, instead of once for each part
+		return err
+	}
+	in, err := d.service.Inbox(ctx)
+	if err != nil {
+		return err
+	}
+	var sections []inboxSection
+	for _, s := range inboxSections(in) {
+		if len(s.Lines) > 0 {
+			sections = append(sections, *s)
+		}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.inbox = sections
+	return nil
+}
+
+func inboxSections(in *office.Inbox) []*inboxSection {
+	health := &inboxSection{Title: "Needs attention", Address: "health", Waits: true, Alarm: true}
+	for _, c := range in.Health {
+		health.add(c.Topic, c.Text)
+	}
+	for _, text := range in.Incomplete {
+		health.add(text, text)
+	}
+	requests := &inboxSection{Title: "Requests to join", Address: "requests", Waits: true}
+	for _, r := range in.Requests {
+		requests.add(r.Number, cmp.Or(r.LegalName, r.Invited, "A business")+" asks to join"+words.After(" as ", r.Role))
+	}
+	toSign := &inboxSection{Title: "To sign", Address: "signatures", Waits: true}
+	others := &inboxSection{Title: "Sent for signature", Address: "signatures"}
+	for _, d := range in.Drafts {
+		if d.State == dealer.DraftToSign {
+			toSign.add(d.ID, draftArrival(d))
+		} else {
+			others.add(d.ID, draftSubject(d)+": "+d.Status)
+		}
+	}
+	votes := &inboxSection{Title: "Votes", Address: "votes", Waits: true}
+	for _, p := range in.Votes {
+		votes.add(p.Event, cmp.Or(p.Proposer, "An association")+" proposes: "+strings.Join(p.Summary(), " "))
+	}
+	return []*inboxSection{
+		health, requests, toSign, votes, caseSection("Disputes", in.Disputes, true),
+		caseSection("Unconfirmed findings", in.Findings, true), caseSection("Stolen goods", in.Thefts, false), others,
+	}
+}
+
+func caseSection(title string, cases []office.Case, waits bool) *inboxSection {
+	s := &inboxSection{Title: title, Address: "cases", Waits: waits}
+	for _, c := range cases {
+		s.add(c.Event, telling.Capital(c.Goods)+" of "+c.Owner.Name+": "+c.What)
+	}
+	return s
+}
+
+// topics returns the lines of the inbox as news.
+func (d *desk) topics() map[string]topic {
+	topics := map[string]topic{}
+	for _, s := range d.sections() {
+		for _, line := range s.Lines {
+			topics[fmt.Sprint(s.Title, line.key)] = topic{waits: s.Waits, came: line.Text}
+		}
+	}
+	return topics
+}
