@@ -140,6 +140,7 @@ func commands(a *cli.App) []*cobra.Command {
 		a.WithOutFlag(audit.Certificate(a)),
 		audit.ID(a),
 		admin.Gov(a),
+		admin.Health(a),
 		trade.Status(a),
 		cli.Bench(a),
 	}

@@ -65,9 +65,7 @@ func wantScreens(t *testing.T, addresses []string, start bool) {
 		routes.Handle(screen.Pattern, http.NotFoundHandler())
 	}
 	for _, address := range addresses {
-		_, path, _ := strings.Cut(strings.TrimPrefix(sure(url.Parse(address)).Path, "/"), "/")
-		_, pattern := routes.Handler(&http.Request{Method: http.MethodGet, URL: &url.URL{Path: "/" + path}})
-		seen[pattern] = true
+		seen[patternOf(routes, address)] = true
 	}
 	for _, screen := range web.Screens() {
 		if strings.HasPrefix(screen.Pattern, "/start/") == start && isScreen(screen) && !seen[screen.Pattern] {
@@ -75,6 +73,13 @@ func wantScreens(t *testing.T, addresses []string, start bool) {
 		}
 	}
 	t.Logf("%d screens checked", len(addresses))
+}
+
+// patternOf returns the route of an address that begins with a page's secret.
+func patternOf(routes *http.ServeMux, address string) string {
+	_, path, _ := strings.Cut(strings.TrimPrefix(sure(url.Parse(address)).Path, "/"), "/")
+	_, pattern := routes.Handler(&http.Request{Method: http.MethodGet, URL: &url.URL{Path: "/" + path}})
+	return pattern
 }
 
 func isScreen(s web.Screen) bool {

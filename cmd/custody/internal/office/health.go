@@ -30,6 +30,11 @@ const (
 	HealthUnknown HealthState = "unknown"
 )
 
+// Verdict returns the state in words.
+func (s HealthState) Verdict() string {
+	return map[HealthState]string{HealthGood: "in order", HealthProblem: "needs attention", HealthOff: "not set up", HealthUnknown: "not known"}[s]
+}
+
 // HealthCheck says in plain words how one thing is. It is a node's word.
 type HealthCheck struct {
 	Topic string      `json:"topic"`

@@ -19,11 +19,14 @@ func Open(a *cli.App) *cobra.Command {
 	var noBrowser bool
 	cmd := &cobra.Command{
 		Use:   "open",
-		Short: "Open your shop's page in the browser",
+		Short: "Open your shop's or association's page in the browser",
 		Long: `Open your shop's page: what is waiting, what is out, your stock and your sales, with
 buttons to sell, send, import and print. It runs on this computer until you quit it
 there or press Ctrl-C. Without a business yet, it offers to join or to recover one. Its
 address is new each time and works like a password. Your key never leaves the computer.
+
+With an association's governance key it opens the association's page: its inbox, members,
+votes and cases. A key of the node's readers opens that page without signing.
 
 With --lan, a QR code lets your phone in over the shop's Wi-Fi. The phone can look and
 prepare; whatever is signed or changed, you confirm on this computer.`,
