@@ -285,7 +285,7 @@ func (d *officeDay) recall() {
 
 func (d *officeDay) dismiss() {
 	d.lab.file("report.pdf", "made up")
-	d.lab.says("attest %s --kind origin-report --file report.pdf --claims origin-documented --countries MM --own --yes", d.stone)
+	d.lab.says("attest %s --kind origin-report --number 1 --file report.pdf --claims origin --countries MM --own --yes", d.stone)
 	d.first.looksFor(d.Browser, "Unconfirmed findings")
 	d.see("dismiss", "Cases", "Dismiss")
 	d.Click("Continue")

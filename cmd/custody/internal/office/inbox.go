@@ -17,6 +17,8 @@ const inboxCases = 100
 type Inbox struct {
 	Requests []enroll.RequestSummary `json:"requests"`
 	Drafts   []*dealer.PostedDraft   `json:"drafts"` // to sign, waiting for others, or ended in the last days
+	Votes    []*Proposal             `json:"votes"`  // that lack the association's approval
+	Health   []HealthCheck           `json:"health"` // only problems
 	Disputes []Case                  `json:"disputes"`
 	Findings []Case                  `json:"findings"`
 	Thefts   []Case                  `json:"thefts"`
@@ -34,12 +36,18 @@ func (s *Service) Inbox(ctx context.Context) (*Inbox, error) {
 	in.Requests = append(in.Requests, requests...)
 	in.note("Requests to join", err)
 
-	drafts, warnings, err := s.Dealer.DraftInbox(ctx)
-	in.Drafts = append(in.Drafts, drafts...)
-	in.note("Drafts", err)
-	for _, w := range warnings {
-		in.Incomplete = append(in.Incomplete, w.Message)
+	if s.Dealer.MayPost() { // a reader signs no drafts
+		drafts, warnings, err := s.Dealer.DraftInbox(ctx)
+		in.Drafts = append(in.Drafts, drafts...)
+		in.note("Drafts", err)
+		for _, w := range warnings {
+			in.Incomplete = append(in.Incomplete, w.Message)
+		}
 	}
+	votes, err := s.AwaitedVotes(ctx)
+	in.Votes = append([]*Proposal{}, votes...)
+	in.note("Votes", err)
+	in.Health = HealthProblems(s.Health(ctx))
 	s.addCases(ctx, in)
 	return in, ctx.Err()
 }

@@ -132,7 +132,7 @@ func (s *Service) namer(ctx context.Context) func(ledger.PartyID) string {
 }
 
 func (s *Service) requests(ctx context.Context, all bool) ([]enroll.RequestSummary, error) {
-	o, err := enroll.OpenOffice(ctx, s.Account)
+	o, err := enroll.OpenOfficeByLogin(ctx, s.Account, s.Client)
 	if err != nil {
 		return nil, err
 	}

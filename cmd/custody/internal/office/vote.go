@@ -33,13 +33,20 @@ func (s *Service) Votes(ctx context.Context) (*VoteState, error) {
 	return ReadVoteState(ctx, s.Account, s.Client)
 }
 
-// AwaitingVote returns the open proposals that an association has a vote on, and has not approved.
-func (s *VoteState) AwaitingVote(association ledger.PartyID) []*Proposal {
-	name := s.Name(association)
-	if _, votes := s.InForce.NodeOf(name); !votes {
-		return nil
+// AwaitedVotes returns the open proposals that the association has a vote on, and has not approved.
+func (s *Service) AwaitedVotes(ctx context.Context) ([]*Proposal, error) {
+	own, err := s.Account.OwnAssociation(ctx, s.Client)
+	if err != nil {
+		return nil, err
 	}
-	return slices.DeleteFunc(s.Report().Proposals, func(p *Proposal) bool { return p.ApprovedBy(name) })
+	state, err := s.Votes(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if _, votes := state.InForce.NodeOf(own.Name); !votes {
+		return nil, nil
+	}
+	return slices.DeleteFunc(state.Report().Proposals, func(p *Proposal) bool { return p.ApprovedBy(own.Name) }), nil
 }
 
 // ApprovedBy reports whether the association of that name has approved.

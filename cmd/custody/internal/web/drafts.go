@@ -101,6 +101,9 @@ func draftKind(d *dealer.PostedDraft) string {
 }
 
 func (v *visit) showDrafts() error {
+	if !v.shop.MayPost() {
+		return v.render("office-drafts", "To sign", map[string]any{})
+	}
 	drafts, warnings, err := v.shop.PostedDrafts(v.r.Context())
 	if err != nil {
 		return err

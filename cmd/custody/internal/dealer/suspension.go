@@ -1,0 +1,32 @@
+package dealer
+
+import (
+	"context"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// EndsLinks is the code of the warning that printed or shared links stop working.
+const EndsLinks fault.Code = "ends-links"
+
+// Suspension ends an association's sponsorship of a party.
+type Suspension struct {
+	Party  ledger.PartyID
+	Reason custodyv1.SuspendReason
+}
+
+// PlanSuspension plans a suspension. It blocks the party only if no other association sponsors it.
+func (s *Service) PlanSuspension(_ context.Context, r Suspension) (*Plan, error) {
+	if r.Reason == 0 {
+		return nil, fault.New(fault.Missing, "reason", "say why the member is suspended")
+	}
+	body := &custodyv1.PartySuspend{Party: r.Party[:], Reason: r.Reason}
+	p := &Plan{Line: &Line{}, body: body}
+	p.sayOf("Suspend", "Suspended", s.PartyName(r.Party)+" ("+vocabulary.Word(r.Reason)+")")
+	p.warn(Warning{Code: EndsLinks, Routine: true, Message: format.LinksEnded(body)})
+	return p, nil
+}
