@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/cosign"
+	"github.com/custodyledger/custodyledger/node/internal/email"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/share"
 )
@@ -88,6 +89,9 @@ type Config struct {
 	Raft    RaftConfig    `yaml:"raft"`
 	Limits  LimitsConfig  `yaml:"limits"`
 	Mailbox MailboxConfig `yaml:"mailbox"`
+	Public  PublicConfig  `yaml:"public"`
+	Backups BackupsConfig `yaml:"backups"`
+	SMTP    SMTPConfig    `yaml:"smtp"`
 
 	localReadsSaid bool // the file says local_reads
 }
@@ -159,6 +163,9 @@ func DefaultConfig() Config {
 		Tracing:        TracingConfig{SamplePercent: 100},
 		Log:            LogConfig{Level: "info", Format: "text"},
 		Mailbox:        defaultMailbox(),
+		Public:         defaultPublic(),
+		Backups:        defaultBackups(),
+		SMTP:           SMTPConfig{Security: email.StartTLS},
 		Raft: RaftConfig{
 			HeartbeatTimeout: 500 * time.Millisecond,
 			WriteTimeout:     5 * time.Second,
@@ -206,7 +213,10 @@ func (c *Config) resolvePaths(dir string) {
 	if c.Readers == "" {
 		c.Readers = readersFile
 	}
-	for _, p := range []*string{&c.DataDir, &c.IdentityDir, &c.Genesis, &c.Members, &c.Readers, &c.ClientSocket} {
+	for _, p := range []*string{
+		&c.DataDir, &c.IdentityDir, &c.Genesis, &c.Members, &c.Readers, &c.ClientSocket,
+		&c.Public.CertificateFile, &c.Public.KeyFile, &c.Public.ACME.RootsFile, &c.Backups.Dir, &c.SMTP.PasswordFile,
+	} {
 		if *p != "" && !filepath.IsAbs(*p) {
 			*p = filepath.Join(dir, *p)
 		}
@@ -267,6 +277,9 @@ func (c Config) problems() []problem {
 		between(require, "mailbox.keep_messages", m.KeepMessages, time.Hour, 87600*time.Hour)
 		between(require, "mailbox.keep_deleted", m.KeepDeleted, 0, 87600*time.Hour)
 	}
+	c.Public.check(require)
+	c.checkBackups(require)
+	c.SMTP.check(require)
 	between(require, "tracing.sample_percent", c.Tracing.SamplePercent, 1, 100)
 	var level slog.Level
 	require(level.UnmarshalText([]byte(c.Log.Level)) == nil, "log.level", "%.20q is not debug, info, warn or error", c.Log.Level)

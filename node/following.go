@@ -149,7 +149,7 @@ func (n *Node) follow(identity followerIdentity, listeners listeners) (err error
 	config := n.apiConfig(identity.TLS)
 	config.Finality, config.StatementSigner = n.follower, n.follower
 	config.AdvisorySigner = follower.Advisories{Follower: n.follower, Source: custodyv1.NewAdvisoryFollowerServiceClient(n.source)}
-	if err := n.serveAPI(config, n.follower, listeners.take("client")); err != nil {
+	if err := n.serveAPI(config, n.follower, listeners); err != nil {
 		return err
 	}
 	n.running.Go(func() {

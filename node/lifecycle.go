@@ -45,6 +45,11 @@ func (n *Node) close() error {
 	}
 	n.running.Wait()
 	var errs []error
+	if n.public != nil {
+		ctx, cancel := context.WithTimeout(context.Background(), webPatience)
+		errs = append(errs, n.public.Shutdown(ctx))
+		cancel()
+	}
 	if n.source != nil {
 		errs = append(errs, n.source.Close())
 	}

@@ -51,7 +51,7 @@ func (n *Node) openMail(clock func() time.Time) *api.Mail {
 	})
 	n.registry.MustRegister(s.Collectors()...)
 	n.every(mailSweepPause, func() { s.Sweep(n.ctx) })
-	return &api.Mail{Store: s, Association: n.association}
+	return &api.Mail{Store: s, Association: n.association, Notices: n.openNotices(clock)}
 }
 
 // hasRoomForMail measures anew, because uploads can outrun the periodic measurement.

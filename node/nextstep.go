@@ -36,6 +36,9 @@ func (c Config) nextStep(err error) string {
 		return fmt.Sprintf("Check the disk of %s and %s; on a new disk, %s", c.DataDir, start, refill)
 	case is(syscall.EMFILE):
 		return "Allow more open files (`ulimit -n 65536`, or LimitNOFILE in the unit) and " + start
+	case errors.Is(err, errListen) && errors.Is(err, fs.ErrPermission):
+		return "A port below 1024 needs the capability CAP_NET_BIND_SERVICE, which deploy/custodyd.service grants; without systemd, " +
+			"run `sudo setcap cap_net_bind_service=+ep` on the program, and " + start
 	case errors.Is(err, errListen):
 		return "End the program that has the port (`ss -ltnp` names it) or configure another address of this machine, and " + start
 	case errors.Is(err, fs.ErrPermission):

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"path/filepath"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -24,6 +25,8 @@ import (
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/cosign"
 	"github.com/custodyledger/custodyledger/node/follower"
+	"github.com/custodyledger/custodyledger/node/internal/email"
+	"github.com/custodyledger/custodyledger/node/internal/public"
 	"github.com/custodyledger/custodyledger/node/peer"
 	"github.com/custodyledger/custodyledger/node/replica"
 	"github.com/custodyledger/custodyledger/node/roster"
@@ -113,6 +116,11 @@ type Node struct {
 	api        *api.Server
 	links      atomic.Pointer[api.Server] // api again, for HTTP, which starts before it
 	backups    *backup.Server             // nil: none can be made while the node runs
+	public     *public.Server             // nil: the node has no public port
+
+	site     *siteWatch       // nil: it does not know its public address
+	schedule *backup.Schedule // nil: it makes no backups by itself
+	email    *email.Sender    // nil: it has no mail server
 
 	// A read-only follower has these in place of peers, cosigner and replica.
 	source   *grpc.ClientConn
@@ -128,8 +136,8 @@ type Node struct {
 
 // Addresses are where a node listens; they matter when its configuration asks
 // for any free port.
-// Metrics is empty where HTTP serves them too.
-type Addresses struct{ Peer, Client, HTTP, Metrics string }
+// Metrics is empty where HTTP serves them too, and Public where there is no such port.
+type Addresses struct{ Peer, Client, HTTP, Metrics, Public string }
 
 // Start starts a node on its data folder. It returns when the node listens,
 // before a leader is known. The errors say what to do. After one that wraps
@@ -278,11 +286,16 @@ func (n *Node) start(identity *Identity, file []byte, folder server, listeners l
 	n.cosigner.Run()
 	n.followMembers(options.Clock)
 	n.watchMembers(options.Clock)
-	if err := n.startAPI(identity, file, folder, listeners.take("client"), options.Clock); err != nil {
+	n.email = n.config.SMTP.sender(identity.Part.Association.Name)
+	n.scheduleBackups(options.Clock)
+	if err := n.startAPI(identity, file, folder, listeners, options.Clock); err != nil {
 		return err
 	}
 	if n.backups, err = backup.Serve(n.config.DataDir, n.store, n.logger); err != nil {
 		n.logger.Warn("backup socket unavailable; stop the node to back it up", "error", err)
+	}
+	if n.schedule != nil { // after Serve, which clears what an interrupted backup left
+		n.keepBackedUp()
 	}
 	n.every(healthPause, n.checkHealth)
 	n.every(addressesPeriod, func() { n.book.exchange(n.ctx, n.calls) })
@@ -320,6 +333,7 @@ func (n *Node) listen() (listeners, error) {
 		{"client", n.config.ClientListen, &n.addresses.Client},
 		{"http", n.config.HTTPListen, &n.addresses.HTTP},
 		{"metrics", n.config.MetricsListen, &n.addresses.Metrics},
+		{"public", n.config.Public.Listen, &n.addresses.Public},
 	}
 	for _, port := range ports {
 		if port.address == "" {
@@ -328,7 +342,7 @@ func (n *Node) listen() (listeners, error) {
 		listener, err := net.Listen("tcp", port.address)
 		if err != nil {
 			all.close()
-			return nil, fmt.Errorf("%s_listen: %w: %w", port.name, errListen, err)
+			return nil, fmt.Errorf("%s: %w: %w", strings.Replace(port.name+"_listen", "public_", "public.", 1), errListen, err)
 		}
 		all[port.name], *port.bound = listener, listener.Addr().String()
 	}
@@ -417,10 +431,11 @@ func (n *Node) startReplica(identity *Identity, folder server, options Options) 
 	return nil
 }
 
-func (n *Node) startAPI(identity *Identity, genesis []byte, folder server, listener net.Listener, clock func() time.Time) error {
+func (n *Node) startAPI(identity *Identity, genesis []byte, folder server, listeners listeners, clock func() time.Time) error {
 	config := n.apiConfig(identity.TLS)
 	config.Association, config.Joining = n.association, n.openJoining(genesis, clock)
 	config.Mail = n.openMail(clock)
+	config.Operations = operations{n, clock}
 	config.Finality, config.WantFinal = n.Replica(), n.cosigner.Want
 	config.Signer, config.StatementSigner = n.cosigner, n.cosigner
 	config.AdvisorySigner = n.cosigner
@@ -428,9 +443,9 @@ func (n *Node) startAPI(identity *Identity, genesis []byte, folder server, liste
 	config.IsFollower = n.config.isFollower
 	backend := diskAware{described{n.Replica(), n.cosigner, n.book}, n.disk}
 	if !folder.Joined {
-		return n.serveAPI(config, newcomer{backend}, listener)
+		return n.serveAPI(config, newcomer{backend}, listeners)
 	}
-	return n.serveAPI(config, backend, listener)
+	return n.serveAPI(config, backend, listeners)
 }
 
 // apiConfig is what the client ports of nodes and followers have alike.
@@ -445,20 +460,27 @@ func (n *Node) apiConfig(certificate tls.Certificate) api.Config {
 	}
 }
 
-func (n *Node) serveAPI(config api.Config, backend api.Backend, listener net.Listener) error {
+func (n *Node) serveAPI(config api.Config, backend api.Backend, listeners listeners) error {
 	server, err := api.New(config, backend)
 	if err != nil {
-		listener.Close()
 		return err
 	}
 	n.api = server
 	n.links.Store(server)
+	dealers, err := n.servePublic(listeners.take("public"))
+	if err != nil {
+		return err
+	}
 	serve := func(listener net.Listener) {
 		if err := server.Serve(listener); err != nil {
 			n.stopProcess(fmt.Errorf("client calls: %w", err))
 		}
 	}
+	listener := listeners.take("client")
 	n.running.Go(func() { serve(listener) })
+	if dealers != nil {
+		n.running.Go(func() { serve(dealers) })
+	}
 	socket, err := listenSocket(n.config.socket())
 	if err != nil {
 		n.logger.Warn("operator socket unavailable; set client_socket to a shorter path", "error", err)

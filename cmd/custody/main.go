@@ -70,6 +70,7 @@ func commands(a *cli.App) []*cobra.Command {
 		trade.Label(a),
 		trade.Pay(a),
 		trade.Business(a),
+		trade.Notices(a),
 		a.WithOutFlag(trade.Card(a)),
 		trade.Contact(a),
 		trade.Sell(a),

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"io"
 
@@ -52,12 +54,14 @@ The only node of a ledger goes on from the backup by itself. It refuses a backup
 that lacks entries which it is known to have signed, and names the ways out.`,
 		Args: cobra.NoArgs,
 	}
-	command.Flags().StringVar(&request.From, "from", "", "folder of the backup")
-	command.MarkFlagRequired("from")
+	command.Flags().StringVar(&request.From, "from", "", "folder of the backup, or of scheduled backups (default the newest in backups.dir)")
 	command.Flags().BoolVar(&request.AcceptLoss, "accept-loss", false,
 		"for a ledger's only node: go on although signed entries are missing, which forks its history")
 	command.Flags().BoolVar(&runAfter, "run", false, "run the node at once")
 	return withConfig(command, func(command *cobra.Command, config node.Config, _ []string) error {
+		if err := chooseBackup(command.ErrOrStderr(), config, &request.From); err != nil {
+			return err
+		}
 		request.Checking = tenths(command.ErrOrStderr(), "checked", "entries")
 		request.Copying = tenths(command.ErrOrStderr(), "copied", "bytes")
 		comeback, m, err := node.Restore(command.Context(), config, request)
@@ -68,6 +72,26 @@ that lacks entries which it is known to have signed, and names the ways out.`,
 		fmt.Fprintln(command.OutOrStdout(), comeback.Advice)
 		return startOrAdvise(command, runAfter)
 	})
+}
+
+// chooseBackup replaces no folder, or that of the scheduled backups, with the newest of those.
+func chooseBackup(w io.Writer, config node.Config, from *string) error {
+	dir := cmp.Or(*from, config.Backups.Dir)
+	if dir == "" {
+		return errors.New("the configuration has no backups.dir; name the backup with --from")
+	}
+	if backup.HasManifest(dir) {
+		*from = dir
+		return nil
+	}
+	newest, found, err := node.NewestBackup(config, dir)
+	if found {
+		*from = newest.Dir
+		fmt.Fprintf(w, "restoring %s, the newest backup; --from names another\n", newest.Dir)
+	} else if *from == "" {
+		return cmp.Or(err, fmt.Errorf("%s has no backup of this node; name one with --from", dir))
+	}
+	return nil
 }
 
 // tenths tells of a long work at every tenth of it.

@@ -17,7 +17,7 @@ func doctorCommand() *cobra.Command {
 	var timeout time.Duration
 	command := &cobra.Command{
 		Use:   "doctor",
-		Short: "Check clock, disk, ports, peers, certificate, policy and rules version",
+		Short: "Check clock, disk, ports, peers, policy, backups, e-mail and the public site",
 		Long: `Checks a node's files, its machine and its lines to the other nodes, and says what
 to do about each finding. It suggests timeouts for the round trips that it measures.
 

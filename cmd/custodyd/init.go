@@ -22,7 +22,7 @@ func initCommand() *cobra.Command {
 		Short: "Found a ledger: keys, genesis, data folder",
 		Args:  cobra.NoArgs,
 	}
-	command.AddCommand(initNodeCommand(), initPartCommand(), initKeysCommand(), initTLSCommand(), initGenesisCommand(), initFingerprintCommand(), initFoundCommand())
+	command.AddCommand(initPilotCommand(), initNodeCommand(), initPartCommand(), initKeysCommand(), initTLSCommand(), initGenesisCommand(), initFingerprintCommand(), initFoundCommand())
 	return command
 }
 

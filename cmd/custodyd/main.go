@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	_ "golang.org/x/crypto/x509roots/fallback" // for ACME and SMTP in an image without certificate authorities
 
 	"github.com/custodyledger/custodyledger/cmd/custodyd/bench"
 	"github.com/custodyledger/custodyledger/node"
@@ -48,7 +49,10 @@ func rootCommand() *cobra.Command {
 		Short: "Run a node of the custody ledger",
 		Long: `custodyd runs a node of the custody ledger.
 
-Founding a ledger, once:
+A pilot of one association:
+                custodyd init pilot --host .. --country .. --agree-to-acme-terms
+
+Founding a ledger with others, once:
   each member   custodyd init node --id .. --association .. --country .. --dir ..
                 and gives its part.json to the others
   one of them   custodyd init genesis --name .. part-a.json part-b.json part-c.json

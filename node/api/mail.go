@@ -23,6 +23,8 @@ type Mail struct {
 	Store *mailbox.Store
 	// Association returns the party whose members may be written to here.
 	Association func() ledger.PartyID
+	// Notices may be nil.
+	Notices Notices
 }
 
 type mailService struct {

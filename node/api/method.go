@@ -72,7 +72,13 @@ var methods = map[string]method{
 	custodyv1.JoinService_ListInvitations_FullMethodName:  {shows: access.Requests},
 	custodyv1.JoinService_SettleInvitation_FullMethodName: {shows: access.Requests},
 
+	// Registered only with Config.Operations.
+	custodyv1.OperationsService_GetOperations_FullMethodName:  {shows: access.Requests},
+	custodyv1.OperationsService_SendInvitation_FullMethodName: {shows: access.Requests},
+
 	// Registered only with Config.Mail.
+	custodyv1.MailService_GetNoticeAddress_FullMethodName:  {shows: access.Mail},
+	custodyv1.MailService_SetNoticeAddress_FullMethodName:  {shows: access.Mail},
 	custodyv1.MailService_PublishMailKey_FullMethodName:    {shows: access.Mail},
 	custodyv1.MailService_GetMailKeys_FullMethodName:       {shows: access.Mail},
 	custodyv1.MailService_GetMailSigner_FullMethodName:     {shows: access.Mail},

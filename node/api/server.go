@@ -103,6 +103,8 @@ type Config struct {
 	Association func() ledger.PartyID
 	// Joining takes requests for admission. Default: it is not offered.
 	Joining custodyv1.JoinServiceServer
+	// Operations reports on backups, the public site and e-mail. Default: OperationsService is not offered.
+	Operations Operations
 	// Mail keeps the members' encrypted mail and books. Default: MailService is not offered.
 	Mail *Mail
 	// IsFollower tells whether a caller's certificate is that of one of the node's read-only
@@ -262,6 +264,9 @@ func New(config Config, backend Backend) (*Server, error) {
 	}
 	if config.Joining != nil {
 		custodyv1.RegisterJoinServiceServer(s.guard, config.Joining)
+	}
+	if config.Operations != nil {
+		custodyv1.RegisterOperationsServiceServer(s.guard, operationsService{operations: config.Operations})
 	}
 	if config.Mail != nil {
 		custodyv1.RegisterMailServiceServer(s.guard, mailService{Mail: *config.Mail, node: s.service})

@@ -43,6 +43,11 @@ func Make(ctx context.Context, dataDir, to, node string, progress Progress) (*Ma
 	default:
 		return nil, err
 	}
+	return write(ctx, from, dataDir, to, node, progress)
+}
+
+// write makes a backup of the ledger in from, which does not change, and of the other files in dataDir.
+func write(ctx context.Context, from, dataDir, to, node string, progress Progress) (*Manifest, error) {
 	copied := filepath.Join(to, LedgerFolder)
 	bytes, err := CopyFolder(ctx, filepath.Join(from, LedgerFolder), copied, progress)
 	if err != nil {

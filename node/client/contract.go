@@ -46,6 +46,7 @@ const (
 	ReasonNotTried           = contract.ReasonNotTried
 	ReasonSlowReader         = contract.ReasonSlowReader
 	ReasonMailboxFull        = contract.ReasonMailboxFull
+	ReasonEmailNotSent       = contract.ReasonEmailNotSent
 	ReasonNodesBehind        = contract.ReasonNodesBehind
 	ReasonIdle               = contract.ReasonIdle
 	ReasonInvitationUnknown  = contract.ReasonInvitationUnknown

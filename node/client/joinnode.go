@@ -70,13 +70,20 @@ func (n *JoinNode) Close() error {
 
 // call asks at one address after the other until the node answers, or time is up.
 func (n *JoinNode) call(ctx context.Context, ask func(context.Context, custodyv1.JoinServiceClient) error) error {
+	return n.callConn(ctx, AttemptTimeoutDefault, func(ctx context.Context, conn grpc.ClientConnInterface) error {
+		return ask(ctx, custodyv1.NewJoinServiceClient(conn))
+	})
+}
+
+// callConn is call for any of the node's services, with a timeout for each attempt.
+func (n *JoinNode) callConn(ctx context.Context, timeout time.Duration, ask func(context.Context, grpc.ClientConnInterface) error) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, n.patience, errPatience)
 	defer cancel()
 	causes, reached := make([]NodeError, len(n.conns)), false
 	for round := 1; ; round++ {
 		for i, conn := range n.conns {
-			attempt, cancel := context.WithTimeout(ctx, AttemptTimeoutDefault)
-			err := ask(attempt, custodyv1.NewJoinServiceClient(conn))
+			attempt, cancel := context.WithTimeout(ctx, timeout)
+			err := ask(attempt, conn)
 			cancel()
 			if err == nil || isTampered(err) {
 				return err

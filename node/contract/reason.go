@@ -53,6 +53,7 @@ const (
 	ReasonSlowReader       ledger.Reason = "SLOW_READER"        // the caller did not take its answers
 	ReasonIdle             ledger.Reason = "IDLE"               // the caller sent nothing for too long
 	ReasonMailboxFull      ledger.Reason = "MAILBOX_FULL"       // a quota is used up, or the disk has no room for mail
+	ReasonEmailNotSent     ledger.Reason = "EMAIL_NOT_SENT"     // the node has no SMTP server, or that did not take the message
 	ReasonNodesBehind      ledger.Reason = "NODES_BEHIND"       // new rules wait for nodes that do not know them
 
 	// An invitation to join, and the request for admission that comes by it.

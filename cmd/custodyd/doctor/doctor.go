@@ -60,7 +60,10 @@ func Examine(ctx context.Context, configPath string, timeout time.Duration) []Fi
 		e.checkRules(lines)
 		e.checkRecoverySheet()
 		e.checkTimeouts(lines, sync)
+		e.checkBackups()
+		e.checkEmail(ctx)
 	}
+	e.checkSite(ctx)
 	return e.findings
 }
 

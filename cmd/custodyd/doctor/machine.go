@@ -161,7 +161,7 @@ func (e *examination) checkPorts(ctx context.Context) {
 	running := err == nil && own.NodeId == e.setup.Name
 	for _, port := range []struct{ key, address string }{
 		{"peer_listen", e.config.PeerListen}, {"client_listen", e.config.ClientListen},
-		{"http_listen", e.config.HTTPListen}, {"metrics_listen", e.config.MetricsListen},
+		{"http_listen", e.config.HTTPListen}, {"metrics_listen", e.config.MetricsListen}, {"public.listen", e.config.Public.Listen},
 	} {
 		if port.address == "" || strings.HasSuffix(port.address, ":0") {
 			continue
@@ -175,6 +175,8 @@ func (e *examination) checkPorts(ctx context.Context) {
 			e.add("ports", Warning, "the node does not listen on %s %s; restart it after a change of configuration", port.key, port.address)
 		case running:
 			e.add("ports", OK, "%s %s is open", port.key, port.address)
+		case errors.Is(err, fs.ErrPermission):
+			e.add("ports", Warning, "%s %s needs the capability CAP_NET_BIND_SERVICE, which the systemd unit grants and this command lacks", port.key, port.address)
 		case err != nil:
 			e.add("ports", Problem, "%s: %v; `ss -ltnp` names the program that has a port", port.key, err)
 		default:

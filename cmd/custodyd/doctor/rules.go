@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/custodyledger/custodyledger/cmd/custodyd/internal/pilot"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node"
 )
@@ -25,8 +26,10 @@ func (e *examination) checkRules(lines []*line) {
 
 // checkRecoverySheet warns of a founder's recovery key that was left on the node.
 func (e *examination) checkRecoverySheet() {
-	path := filepath.Join(e.config.IdentityDir, node.RecoverySheetFile)
-	if _, err := os.Stat(path); err == nil {
-		e.add("rules", Warning, "%s can replace the association's governance keys; print it, put the sheet in a safe, and delete the file", path)
+	for _, dir := range []string{e.config.IdentityDir, filepath.Join(filepath.Dir(e.config.IdentityDir), pilot.OfficeFolder)} {
+		path := filepath.Join(dir, node.RecoverySheetFile)
+		if _, err := os.Stat(path); err == nil {
+			e.add("rules", Warning, "%s can replace the association's governance keys; print it, put the sheet in a safe, and delete the file", path)
+		}
 	}
 }

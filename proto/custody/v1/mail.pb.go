@@ -1526,6 +1526,174 @@ func (x *ListDraftsResponse) GetNext() string {
 	return ""
 }
 
+type GetNoticeAddressRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetNoticeAddressRequest) Reset() {
+	*x = GetNoticeAddressRequest{}
+	mi := &file_custody_v1_mail_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetNoticeAddressRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetNoticeAddressRequest) ProtoMessage() {}
+
+func (x *GetNoticeAddressRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_mail_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetNoticeAddressRequest.ProtoReflect.Descriptor instead.
+func (*GetNoticeAddressRequest) Descriptor() ([]byte, []int) {
+	return file_custody_v1_mail_proto_rawDescGZIP(), []int{27}
+}
+
+type GetNoticeAddressResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Address       string                 `protobuf:"bytes,1,opt,name=address,proto3" json:"address,omitempty"`
+	Offered       bool                   `protobuf:"varint,2,opt,name=offered,proto3" json:"offered,omitempty"` // the node has an SMTP server
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetNoticeAddressResponse) Reset() {
+	*x = GetNoticeAddressResponse{}
+	mi := &file_custody_v1_mail_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetNoticeAddressResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetNoticeAddressResponse) ProtoMessage() {}
+
+func (x *GetNoticeAddressResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_mail_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetNoticeAddressResponse.ProtoReflect.Descriptor instead.
+func (*GetNoticeAddressResponse) Descriptor() ([]byte, []int) {
+	return file_custody_v1_mail_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *GetNoticeAddressResponse) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
+func (x *GetNoticeAddressResponse) GetOffered() bool {
+	if x != nil {
+		return x.Offered
+	}
+	return false
+}
+
+type SetNoticeAddressRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Address       string                 `protobuf:"bytes,1,opt,name=address,proto3" json:"address,omitempty"` // at most 254 bytes, without a name
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetNoticeAddressRequest) Reset() {
+	*x = SetNoticeAddressRequest{}
+	mi := &file_custody_v1_mail_proto_msgTypes[29]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetNoticeAddressRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetNoticeAddressRequest) ProtoMessage() {}
+
+func (x *SetNoticeAddressRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_mail_proto_msgTypes[29]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetNoticeAddressRequest.ProtoReflect.Descriptor instead.
+func (*SetNoticeAddressRequest) Descriptor() ([]byte, []int) {
+	return file_custody_v1_mail_proto_rawDescGZIP(), []int{29}
+}
+
+func (x *SetNoticeAddressRequest) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
+type SetNoticeAddressResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetNoticeAddressResponse) Reset() {
+	*x = SetNoticeAddressResponse{}
+	mi := &file_custody_v1_mail_proto_msgTypes[30]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetNoticeAddressResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetNoticeAddressResponse) ProtoMessage() {}
+
+func (x *SetNoticeAddressResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_mail_proto_msgTypes[30]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetNoticeAddressResponse.ProtoReflect.Descriptor instead.
+func (*SetNoticeAddressResponse) Descriptor() ([]byte, []int) {
+	return file_custody_v1_mail_proto_rawDescGZIP(), []int{30}
+}
+
 var File_custody_v1_mail_proto protoreflect.FileDescriptor
 
 const file_custody_v1_mail_proto_rawDesc = "" +
@@ -1629,7 +1797,14 @@ const file_custody_v1_mail_proto_rawDesc = "" +
 	"\x05after\x18\x01 \x01(\tR\x05after\"Y\n" +
 	"\x12ListDraftsResponse\x12/\n" +
 	"\x06drafts\x18\x01 \x03(\v2\x17.custody.v1.DraftStatusR\x06drafts\x12\x12\n" +
-	"\x04next\x18\x02 \x01(\tR\x04next2\xfd\x06\n" +
+	"\x04next\x18\x02 \x01(\tR\x04next\"\x19\n" +
+	"\x17GetNoticeAddressRequest\"N\n" +
+	"\x18GetNoticeAddressResponse\x12\x18\n" +
+	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x18\n" +
+	"\aoffered\x18\x02 \x01(\bR\aoffered\"3\n" +
+	"\x17SetNoticeAddressRequest\x12\x18\n" +
+	"\aaddress\x18\x01 \x01(\tR\aaddress\"\x1a\n" +
+	"\x18SetNoticeAddressResponse2\xbb\b\n" +
 	"\vMailService\x12W\n" +
 	"\x0ePublishMailKey\x12!.custody.v1.PublishMailKeyRequest\x1a\".custody.v1.PublishMailKeyResponse\x12N\n" +
 	"\vGetMailKeys\x12\x1e.custody.v1.GetMailKeysRequest\x1a\x1f.custody.v1.GetMailKeysResponse\x12T\n" +
@@ -1642,7 +1817,9 @@ const file_custody_v1_mail_proto_rawDesc = "" +
 	"\x11DeleteBookObjects\x12$.custody.v1.DeleteBookObjectsRequest\x1a%.custody.v1.DeleteBookObjectsResponse\x12H\n" +
 	"\tPostDraft\x12\x1c.custody.v1.PostDraftRequest\x1a\x1d.custody.v1.PostDraftResponse\x12K\n" +
 	"\n" +
-	"ListDrafts\x12\x1d.custody.v1.ListDraftsRequest\x1a\x1e.custody.v1.ListDraftsResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
+	"ListDrafts\x12\x1d.custody.v1.ListDraftsRequest\x1a\x1e.custody.v1.ListDraftsResponse\x12]\n" +
+	"\x10GetNoticeAddress\x12#.custody.v1.GetNoticeAddressRequest\x1a$.custody.v1.GetNoticeAddressResponse\x12]\n" +
+	"\x10SetNoticeAddress\x12#.custody.v1.SetNoticeAddressRequest\x1a$.custody.v1.SetNoticeAddressResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
 
 var (
 	file_custody_v1_mail_proto_rawDescOnce sync.Once
@@ -1656,7 +1833,7 @@ func file_custody_v1_mail_proto_rawDescGZIP() []byte {
 	return file_custody_v1_mail_proto_rawDescData
 }
 
-var file_custody_v1_mail_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
+var file_custody_v1_mail_proto_msgTypes = make([]protoimpl.MessageInfo, 31)
 var file_custody_v1_mail_proto_goTypes = []any{
 	(*PublishMailKeyRequest)(nil),     // 0: custody.v1.PublishMailKeyRequest
 	(*PublishMailKeyResponse)(nil),    // 1: custody.v1.PublishMailKeyResponse
@@ -1685,16 +1862,20 @@ var file_custody_v1_mail_proto_goTypes = []any{
 	(*PostDraftResponse)(nil),         // 24: custody.v1.PostDraftResponse
 	(*ListDraftsRequest)(nil),         // 25: custody.v1.ListDraftsRequest
 	(*ListDraftsResponse)(nil),        // 26: custody.v1.ListDraftsResponse
-	(*PartyView)(nil),                 // 27: custody.v1.PartyView
-	(*Receipt)(nil),                   // 28: custody.v1.Receipt
+	(*GetNoticeAddressRequest)(nil),   // 27: custody.v1.GetNoticeAddressRequest
+	(*GetNoticeAddressResponse)(nil),  // 28: custody.v1.GetNoticeAddressResponse
+	(*SetNoticeAddressRequest)(nil),   // 29: custody.v1.SetNoticeAddressRequest
+	(*SetNoticeAddressResponse)(nil),  // 30: custody.v1.SetNoticeAddressResponse
+	(*PartyView)(nil),                 // 31: custody.v1.PartyView
+	(*Receipt)(nil),                   // 32: custody.v1.Receipt
 }
 var file_custody_v1_mail_proto_depIdxs = []int32{
-	27, // 0: custody.v1.GetMailKeysResponse.party:type_name -> custody.v1.PartyView
+	31, // 0: custody.v1.GetMailKeysResponse.party:type_name -> custody.v1.PartyView
 	10, // 1: custody.v1.ListMailResponse.objects:type_name -> custody.v1.MailObject
 	20, // 2: custody.v1.PostedDraft.signatures:type_name -> custody.v1.DraftSignature
 	21, // 3: custody.v1.PostedDraft.closing:type_name -> custody.v1.DraftClosing
 	19, // 4: custody.v1.DraftStatus.draft:type_name -> custody.v1.PostedDraft
-	28, // 5: custody.v1.DraftStatus.receipt:type_name -> custody.v1.Receipt
+	32, // 5: custody.v1.DraftStatus.receipt:type_name -> custody.v1.Receipt
 	19, // 6: custody.v1.PostDraftRequest.draft:type_name -> custody.v1.PostedDraft
 	22, // 7: custody.v1.PostDraftResponse.status:type_name -> custody.v1.DraftStatus
 	22, // 8: custody.v1.ListDraftsResponse.drafts:type_name -> custody.v1.DraftStatus
@@ -1709,19 +1890,23 @@ var file_custody_v1_mail_proto_depIdxs = []int32{
 	17, // 17: custody.v1.MailService.DeleteBookObjects:input_type -> custody.v1.DeleteBookObjectsRequest
 	23, // 18: custody.v1.MailService.PostDraft:input_type -> custody.v1.PostDraftRequest
 	25, // 19: custody.v1.MailService.ListDrafts:input_type -> custody.v1.ListDraftsRequest
-	1,  // 20: custody.v1.MailService.PublishMailKey:output_type -> custody.v1.PublishMailKeyResponse
-	3,  // 21: custody.v1.MailService.GetMailKeys:output_type -> custody.v1.GetMailKeysResponse
-	5,  // 22: custody.v1.MailService.GetMailSigner:output_type -> custody.v1.GetMailSignerResponse
-	7,  // 23: custody.v1.MailService.PutMail:output_type -> custody.v1.PutMailResponse
-	9,  // 24: custody.v1.MailService.ListMail:output_type -> custody.v1.ListMailResponse
-	12, // 25: custody.v1.MailService.ReadMail:output_type -> custody.v1.ReadMailResponse
-	14, // 26: custody.v1.MailService.ConfirmMail:output_type -> custody.v1.ConfirmMailResponse
-	16, // 27: custody.v1.MailService.GetMailStatus:output_type -> custody.v1.GetMailStatusResponse
-	18, // 28: custody.v1.MailService.DeleteBookObjects:output_type -> custody.v1.DeleteBookObjectsResponse
-	24, // 29: custody.v1.MailService.PostDraft:output_type -> custody.v1.PostDraftResponse
-	26, // 30: custody.v1.MailService.ListDrafts:output_type -> custody.v1.ListDraftsResponse
-	20, // [20:31] is the sub-list for method output_type
-	9,  // [9:20] is the sub-list for method input_type
+	27, // 20: custody.v1.MailService.GetNoticeAddress:input_type -> custody.v1.GetNoticeAddressRequest
+	29, // 21: custody.v1.MailService.SetNoticeAddress:input_type -> custody.v1.SetNoticeAddressRequest
+	1,  // 22: custody.v1.MailService.PublishMailKey:output_type -> custody.v1.PublishMailKeyResponse
+	3,  // 23: custody.v1.MailService.GetMailKeys:output_type -> custody.v1.GetMailKeysResponse
+	5,  // 24: custody.v1.MailService.GetMailSigner:output_type -> custody.v1.GetMailSignerResponse
+	7,  // 25: custody.v1.MailService.PutMail:output_type -> custody.v1.PutMailResponse
+	9,  // 26: custody.v1.MailService.ListMail:output_type -> custody.v1.ListMailResponse
+	12, // 27: custody.v1.MailService.ReadMail:output_type -> custody.v1.ReadMailResponse
+	14, // 28: custody.v1.MailService.ConfirmMail:output_type -> custody.v1.ConfirmMailResponse
+	16, // 29: custody.v1.MailService.GetMailStatus:output_type -> custody.v1.GetMailStatusResponse
+	18, // 30: custody.v1.MailService.DeleteBookObjects:output_type -> custody.v1.DeleteBookObjectsResponse
+	24, // 31: custody.v1.MailService.PostDraft:output_type -> custody.v1.PostDraftResponse
+	26, // 32: custody.v1.MailService.ListDrafts:output_type -> custody.v1.ListDraftsResponse
+	28, // 33: custody.v1.MailService.GetNoticeAddress:output_type -> custody.v1.GetNoticeAddressResponse
+	30, // 34: custody.v1.MailService.SetNoticeAddress:output_type -> custody.v1.SetNoticeAddressResponse
+	22, // [22:35] is the sub-list for method output_type
+	9,  // [9:22] is the sub-list for method input_type
 	9,  // [9:9] is the sub-list for extension type_name
 	9,  // [9:9] is the sub-list for extension extendee
 	0,  // [0:9] is the sub-list for field type_name
@@ -1739,7 +1924,7 @@ func file_custody_v1_mail_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_mail_proto_rawDesc), len(file_custody_v1_mail_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   27,
+			NumMessages:   31,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -33,6 +33,8 @@ const (
 	MailService_DeleteBookObjects_FullMethodName = "/custody.v1.MailService/DeleteBookObjects"
 	MailService_PostDraft_FullMethodName         = "/custody.v1.MailService/PostDraft"
 	MailService_ListDrafts_FullMethodName        = "/custody.v1.MailService/ListDrafts"
+	MailService_GetNoticeAddress_FullMethodName  = "/custody.v1.MailService/GetNoticeAddress"
+	MailService_SetNoticeAddress_FullMethodName  = "/custody.v1.MailService/SetNoticeAddress"
 )
 
 // MailServiceClient is the client API for MailService service.
@@ -66,6 +68,10 @@ type MailServiceClient interface {
 	PostDraft(ctx context.Context, in *PostDraftRequest, opts ...grpc.CallOption) (*PostDraftResponse, error)
 	// ListDrafts lists the drafts that name a key of the caller, including ended ones.
 	ListDrafts(ctx context.Context, in *ListDraftsRequest, opts ...grpc.CallOption) (*ListDraftsResponse, error)
+	// GetNoticeAddress returns the e-mail address at which the caller is told that goods wait for it.
+	GetNoticeAddress(ctx context.Context, in *GetNoticeAddressRequest, opts ...grpc.CallOption) (*GetNoticeAddressResponse, error)
+	// SetNoticeAddress changes it, and sends a first message there. An empty address ends the notices.
+	SetNoticeAddress(ctx context.Context, in *SetNoticeAddressRequest, opts ...grpc.CallOption) (*SetNoticeAddressResponse, error)
 }
 
 type mailServiceClient struct {
@@ -186,6 +192,26 @@ func (c *mailServiceClient) ListDrafts(ctx context.Context, in *ListDraftsReques
 	return out, nil
 }
 
+func (c *mailServiceClient) GetNoticeAddress(ctx context.Context, in *GetNoticeAddressRequest, opts ...grpc.CallOption) (*GetNoticeAddressResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(GetNoticeAddressResponse)
+	err := c.cc.Invoke(ctx, MailService_GetNoticeAddress_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *mailServiceClient) SetNoticeAddress(ctx context.Context, in *SetNoticeAddressRequest, opts ...grpc.CallOption) (*SetNoticeAddressResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(SetNoticeAddressResponse)
+	err := c.cc.Invoke(ctx, MailService_SetNoticeAddress_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // MailServiceServer is the server API for MailService service.
 // All implementations must embed UnimplementedMailServiceServer
 // for forward compatibility.
@@ -217,6 +243,10 @@ type MailServiceServer interface {
 	PostDraft(context.Context, *PostDraftRequest) (*PostDraftResponse, error)
 	// ListDrafts lists the drafts that name a key of the caller, including ended ones.
 	ListDrafts(context.Context, *ListDraftsRequest) (*ListDraftsResponse, error)
+	// GetNoticeAddress returns the e-mail address at which the caller is told that goods wait for it.
+	GetNoticeAddress(context.Context, *GetNoticeAddressRequest) (*GetNoticeAddressResponse, error)
+	// SetNoticeAddress changes it, and sends a first message there. An empty address ends the notices.
+	SetNoticeAddress(context.Context, *SetNoticeAddressRequest) (*SetNoticeAddressResponse, error)
 	mustEmbedUnimplementedMailServiceServer()
 }
 
@@ -259,6 +289,12 @@ func (UnimplementedMailServiceServer) PostDraft(context.Context, *PostDraftReque
 }
 func (UnimplementedMailServiceServer) ListDrafts(context.Context, *ListDraftsRequest) (*ListDraftsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListDrafts not implemented")
+}
+func (UnimplementedMailServiceServer) GetNoticeAddress(context.Context, *GetNoticeAddressRequest) (*GetNoticeAddressResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method GetNoticeAddress not implemented")
+}
+func (UnimplementedMailServiceServer) SetNoticeAddress(context.Context, *SetNoticeAddressRequest) (*SetNoticeAddressResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method SetNoticeAddress not implemented")
 }
 func (UnimplementedMailServiceServer) mustEmbedUnimplementedMailServiceServer() {}
 func (UnimplementedMailServiceServer) testEmbeddedByValue()                     {}
@@ -479,6 +515,42 @@ func _MailService_ListDrafts_Handler(srv interface{}, ctx context.Context, dec f
 	return interceptor(ctx, in, info, handler)
 }
 
+func _MailService_GetNoticeAddress_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(GetNoticeAddressRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(MailServiceServer).GetNoticeAddress(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: MailService_GetNoticeAddress_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(MailServiceServer).GetNoticeAddress(ctx, req.(*GetNoticeAddressRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _MailService_SetNoticeAddress_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SetNoticeAddressRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(MailServiceServer).SetNoticeAddress(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: MailService_SetNoticeAddress_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(MailServiceServer).SetNoticeAddress(ctx, req.(*SetNoticeAddressRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // MailService_ServiceDesc is the grpc.ServiceDesc for MailService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -529,6 +601,14 @@ var MailService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListDrafts",
 			Handler:    _MailService_ListDrafts_Handler,
+		},
+		{
+			MethodName: "GetNoticeAddress",
+			Handler:    _MailService_GetNoticeAddress_Handler,
+		},
+		{
+			MethodName: "SetNoticeAddress",
+			Handler:    _MailService_SetNoticeAddress_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"io"
+	"net/mail"
 	"slices"
 	"strings"
 	"time"
@@ -27,6 +28,7 @@ type InviteRequest struct {
 	Address   string         // of the node; by default what the node reports
 	Telephone string         // of the association; by default that in its book
 	Introduce []dealer.Card  // for the dealers' address books
+	Email     string         // if set, the node mails the only member's letter there
 }
 
 // InvitePlan is a checked InviteRequest.
@@ -44,6 +46,8 @@ type Invited struct {
 	Link        string `json:"link"`
 	Expires     uint64 `json:"expires_ms"`
 	Association string `json:"-"`
+	MailedTo    string `json:"mailed_to,omitempty"`
+	NotMailed   string `json:"not_mailed,omitempty"` // why the letter was not mailed; the invitation holds all the same
 }
 
 // Letter returns the text that the dealer gets.
@@ -58,6 +62,13 @@ custody join ` + i.Link + "\n"
 func PlanInvitations(ctx context.Context, a *account.Account, r InviteRequest) (*InvitePlan, error) {
 	if r.Days < 1 || r.Days > invitationDaysMax {
 		return nil, fault.New(fault.Invalid, "days", "%d: expected 1 to %d", r.Days, invitationDaysMax)
+	}
+	if r.Email != "" {
+		address, err := mail.ParseAddress(r.Email)
+		if err != nil || len(r.Members) != 1 {
+			return nil, fault.New(fault.Invalid, "email", "%.80q: expected the address of one dealer, such as shop@example.org", r.Email)
+		}
+		r.Email = address.Address
 	}
 	r.Members = slices.Clone(r.Members)
 	for i, m := range r.Members {
@@ -104,6 +115,9 @@ func (o *Office) invite(ctx context.Context, r InviteRequest) ([]*Invited, error
 	if err != nil {
 		return nil, err
 	}
+	if err := o.checkCanMail(ctx, r.Email); err != nil {
+		return nil, err
+	}
 	i := Invitation{Ledger: o.signer.ledger, TLSKey: o.node.TLSKey, Governance: o.governance, Addresses: []string{o.address}}
 	if r.Address != "" {
 		i.Addresses = []string{r.Address}
@@ -132,6 +146,9 @@ func (o *Office) invite(ctx context.Context, r InviteRequest) ([]*Invited, error
 	for at, number := range response.Numbers {
 		made[at].Number = number
 		made[at].Expires = response.ExpiresMs
+	}
+	if r.Email != "" {
+		o.mailLetter(ctx, made[0], r.Email)
 	}
 	return made, nil
 }

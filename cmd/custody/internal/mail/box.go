@@ -33,6 +33,7 @@ const (
 	WrongReceiver fault.Code = "mail-wrong-receiver" // for another party or ledger
 	Unreadable    fault.Code = "mail-unreadable"     // for this party, but for none of this computer's keys; see With
 	Locked        fault.Code = "mail-locked"         // this computer has no mail key yet, and the signing key is locked
+	EmailNotSent  fault.Code = "email-not-sent"      // the node has no mail server, or that refused
 	Gone          fault.Code = "mail-gone"           // confirmed, replaced or expired since it was listed
 )
 

@@ -32,6 +32,12 @@ func call[Q, R any](ctx context.Context, b *Box, party ledger.PartyID, trade []b
 	switch refusal.Reason {
 	case contract.ReasonMethodClosed:
 		err = fault.New(NoMailbox, "", "node %s keeps no mailbox for this business", node)
+	case contract.ReasonEmailNotSent:
+		err = fault.New(EmailNotSent, "", "%s", refusal.Message)
+	case contract.ReasonInvalidArgument:
+		if refusal.Field == "address" {
+			err = fault.New(fault.Invalid, "address", "%s", refusal.Message)
+		}
 	case contract.ReasonMailboxFull:
 		err = fault.New(Full, "", "node %s: %s", node, refusal.Message)
 	case ledger.TooLarge:

@@ -224,7 +224,7 @@ func tradeForm(kind paper.Kind, title string) *form {
 }
 
 func allForms() []*form {
-	return slices.Concat(forms, supplierForms, screeningForms, shipmentForms, backupForms, computerForms, orderForms, benchForms, correctionForms, jewelryForms, draftForms)
+	return slices.Concat(forms, supplierForms, screeningForms, shipmentForms, backupForms, computerForms, orderForms, benchForms, correctionForms, jewelryForms, noticeForms, draftForms)
 }
 
 // formNamed gives nil for an unknown name.

@@ -57,6 +57,8 @@ The dealer chooses its role unless --role fixes it. Only an invitation with
 	f.StringVar(&flags.list.Encoding, "encoding", "", "with --csv: its `encoding`, such as windows-1252; default: Unicode")
 	f.StringVar(&flags.list.NameColumn, "name-column", "", "with --csv: `header` of the column with the legal names; default: found by itself")
 	f.StringVar(&flags.list.CountryColumn, "country-column", "", "with --csv: `header` of the column with the countries; default: found by itself")
+	f.StringVar(&flags.request.Email, "email", "", "have your node mail the invitation to this `address`")
+	cmd.MarkFlagsMutuallyExclusive("email", "csv")
 	cli.Choice(cmd, &flags.request.Role, "role", "admit only in this role")
 	return cmd
 }
@@ -67,7 +69,11 @@ type invited struct {
 }
 
 func (r *invited) Text(w io.Writer) {
-	fmt.Fprintf(w, "Invitation %d, until %s. Send this to the dealer:\n\n%s", r.Number, telling.Moment(r.Expires), r.Letter())
+	next := "Send this to the dealer"
+	if r.MailedTo != "" {
+		next = "Your mail server took this for " + r.MailedTo
+	}
+	fmt.Fprintf(w, "Invitation %d, until %s. %s:\n\n%s", r.Number, telling.Moment(r.Expires), next, r.Letter())
 	if r.File != "" {
 		fmt.Fprintf(w, "\nThis is in the file %s too.\n", r.File)
 	}
@@ -87,7 +93,10 @@ func inviteOne(a *cli.App, flags inviteFlags) error {
 			return err
 		}
 	}
-	return a.Print(result)
+	if err := a.Print(result); err != nil || result.NotMailed == "" {
+		return err
+	}
+	return &cli.ExitError{Code: cli.ExitLocal, Err: fmt.Errorf("the invitation was not mailed: %s", result.NotMailed), Hint: "It holds all the same, so send it yourself."}
 }
 
 type invitedList struct {

@@ -1,0 +1,99 @@
+package node
+
+import (
+	"context"
+	"net"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/api"
+	"github.com/custodyledger/custodyledger/node/backup"
+	"github.com/custodyledger/custodyledger/node/internal/email"
+)
+
+const noticePause = 10 * time.Second
+
+// SMTPConfig names the association's mail server. Without a server, the node sends no e-mail.
+type SMTPConfig struct {
+	Server string `yaml:"server"` // host:port
+	// Security is starttls, tls, or none for a server on this machine.
+	Security     string `yaml:"security"`
+	From         string `yaml:"from"`
+	Username     string `yaml:"username"`
+	PasswordFile string `yaml:"password_file"`
+	// AlertsTo is the operator's address, which is told of failing backups.
+	AlertsTo string `yaml:"alerts_to"`
+}
+
+func (c SMTPConfig) check(require func(bool, string, string, ...any)) {
+	if c.Server == "" {
+		require(c == SMTPConfig{Security: c.Security}, "smtp.server", "is required to send e-mail, such as mail.example.org:587")
+		return
+	}
+	host, _, _ := net.SplitHostPort(c.Server)
+	require(isDialAddress(c.Server), "smtp.server", "%.80q is not host:port, such as mail.example.org:587", c.Server)
+	require(slices.Contains([]string{email.StartTLS, email.TLS, email.None}, c.Security), "smtp.security", "%.20q is not starttls, tls or none", c.Security)
+	require(c.Security != email.None || host == "localhost" || net.ParseIP(host).IsLoopback(), "smtp.security",
+		"none is only for a server on this machine, because an invitation admits whoever reads it")
+	require(email.CheckAddress(c.From) == nil, "smtp.from", "%.80q is not an address such as ledger@guild-a.example.org", c.From)
+	require(c.AlertsTo == "" || email.CheckAddress(c.AlertsTo) == nil, "smtp.alerts_to", "%.80q is not one e-mail address", c.AlertsTo)
+	require((c.Username == "") == (c.PasswordFile == ""), "smtp.username", "and password_file go together")
+}
+
+func (c SMTPConfig) sender(association string) *email.Sender {
+	return email.New(email.Config{
+		Server: c.Server, Security: c.Security, From: c.From, Name: association, Username: c.Username, PasswordFile: c.PasswordFile,
+	})
+}
+
+// CheckServer connects to the mail server and logs in. It sends nothing.
+func (c SMTPConfig) CheckServer(ctx context.Context) error { return c.sender("").Check(ctx) }
+
+// alert mails the operator, and reports whether the server took the message.
+func (n *Node) alert(subject, text string) bool {
+	if n.config.SMTP.AlertsTo == "" {
+		return false
+	}
+	err := n.email.Send(n.ctx, n.config.SMTP.AlertsTo, subject+" on "+n.name, text)
+	if err != nil {
+		n.logger.Error("failed to mail an alert", "error", err)
+	}
+	return err == nil
+}
+
+// openNotices returns nil if the addresses cannot be read.
+func (n *Node) openNotices(clock func() time.Time) api.Notices {
+	notices, err := email.OpenNotices(filepath.Join(n.config.DataDir, backup.RequestsFolder), n.email, clock)
+	if err != nil {
+		n.logger.Error("failed to load members' e-mail addresses; notices are disabled", "error", err)
+		return nil
+	}
+	if n.email != nil {
+		logger := countRepeats(n.logger)
+		n.every(noticePause, func() {
+			if err := notices.Deliver(n.ctx, func(party ledger.PartyID) uint64 { return n.newestOffer(party, clock()) }); err != nil {
+				logger.Warn("failed to mail a notice", "error", err)
+			}
+		})
+	}
+	return notices
+}
+
+// newestOffer returns the index of the newest offer that waits for a party's answer, among its first page of goods.
+func (n *Node) newestOffer(party ledger.PartyID, now time.Time) (newest uint64) {
+	snapshot := n.store.Snapshot()
+	defer snapshot.Close()
+	items, _ := snapshot.Items(store.ByOffered, party, ledger.ItemID{}, store.PageMax) // the next round asks again
+	for _, id := range items {
+		item, _ := snapshot.Item(id)
+		for _, offer := range item.Offers {
+			if offer.To == party && !offer.Declined && offer.ExpiresAt > unixMs(now) {
+				newest = max(newest, offer.Index)
+			}
+		}
+	}
+	return newest
+}

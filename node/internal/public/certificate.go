@@ -1,0 +1,140 @@
+package public
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"os"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/crypto/acme"
+	"golang.org/x/crypto/acme/autocert"
+)
+
+const (
+	refreshPause = time.Minute
+	// After a failure, the pause grows from just above autocert's own minute to retryPauseMax. Let's Encrypt
+	// allows five failed validations an hour.
+	retryPause    = 65 * time.Second
+	retryPauseMax = 30 * time.Minute
+)
+
+// Certificate keeps the site's certificate current. Visitors never cause a request to a certificate authority.
+type Certificate struct {
+	load      func() (*tls.Certificate, error)
+	challenge func(*tls.ClientHelloInfo) (*tls.Certificate, error) // nil without ACME
+
+	current atomic.Pointer[tls.Certificate]
+	problem atomic.Pointer[error]
+}
+
+// FromFiles reads a certificate chain and its key in PEM, now and then every minute.
+func FromFiles(host, chainFile, keyFile string) (*Certificate, error) {
+	c := &Certificate{load: func() (*tls.Certificate, error) {
+		pair, err := tls.LoadX509KeyPair(chainFile, keyFile)
+		if err == nil {
+			err = pair.Leaf.VerifyHostname(host)
+		}
+		return &pair, err
+	}}
+	return c, c.refresh()
+}
+
+// ACME says where certificates come from. The operator has agreed to the authority's terms.
+type ACME struct {
+	Host, Directory, Email string
+	RootsFile              string // for a directory with a private authority; default: the system's
+	CacheDir               string
+}
+
+// FromACME gets and renews the certificate with the challenge tls-alpn-01, which needs no second port.
+// It asks for nothing before Keep.
+func FromACME(a ACME) (*Certificate, error) {
+	transport := http.DefaultTransport.(*http.Transport).Clone()
+	if a.RootsFile != "" {
+		roots := x509.NewCertPool()
+		content, err := os.ReadFile(a.RootsFile)
+		if err != nil {
+			return nil, err
+		}
+		if !roots.AppendCertsFromPEM(content) {
+			return nil, fmt.Errorf("%s has no certificate in PEM", a.RootsFile)
+		}
+		transport.TLSClientConfig = &tls.Config{RootCAs: roots}
+	}
+	manager := &autocert.Manager{
+		Prompt: autocert.AcceptTOS, HostPolicy: autocert.HostWhitelist(a.Host), Email: a.Email, Cache: autocert.DirCache(a.CacheDir),
+		Client: &acme.Client{DirectoryURL: a.Directory, HTTPClient: &http.Client{Transport: &orderLocations{next: transport}}, UserAgent: "custodyd"},
+	}
+	browser := &tls.ClientHelloInfo{ServerName: a.Host, CipherSuites: []uint16{tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256}}
+	return &Certificate{load: func() (*tls.Certificate, error) { return manager.GetCertificate(browser) }, challenge: manager.GetCertificate}, nil
+}
+
+func (c *Certificate) refresh() error {
+	certificate, err := c.load()
+	c.problem.Store(&err)
+	if err == nil {
+		c.current.Store(certificate)
+	}
+	return err
+}
+
+// Keep refreshes the certificate until ctx ends, and calls changed for each new one.
+func (c *Certificate) Keep(ctx context.Context, logger *slog.Logger, changed func()) {
+	var shown time.Time
+	for backoff := retryPause; ; {
+		done := make(chan error, 1)
+		go func() { done <- c.refresh() }() // autocert takes no context, and gives up after five minutes
+		pause := refreshPause
+		select {
+		case <-ctx.Done():
+			return
+		case err := <-done:
+			if err != nil {
+				logger.Error("failed to get the public certificate; the public name must lead to this node on port 443", "error", err, "retry", backoff)
+				pause, backoff = backoff, min(2*backoff, retryPauseMax)
+			} else if backoff = retryPause; !c.Expires().Equal(shown) {
+				shown = c.Expires()
+				logger.Info("public certificate", "expires", shown)
+				changed()
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(pause):
+		}
+	}
+}
+
+// Expires returns the zero time if there is no certificate.
+func (c *Certificate) Expires() time.Time {
+	if certificate := c.current.Load(); certificate != nil {
+		return certificate.Leaf.NotAfter
+	}
+	return time.Time{}
+}
+
+// Problem returns why the last refresh failed, or nil.
+func (c *Certificate) Problem() error {
+	if err := c.problem.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
+func (c *Certificate) get(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+	if c.challenge != nil && slices.Equal(hello.SupportedProtos, []string{acme.ALPNProto}) {
+		return c.challenge(hello)
+	}
+	if certificate := c.current.Load(); certificate != nil {
+		return certificate, nil
+	}
+	return nil, errors.New("no certificate yet")
+}

@@ -1,0 +1,49 @@
+package node
+
+import (
+	"context"
+	"time"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/internal/public"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// operations implements api.Operations.
+type operations struct {
+	node  *Node
+	clock func() time.Time
+}
+
+func (o operations) State() *custodyv1.GetOperationsResponse {
+	n, state := o.node, &custodyv1.GetOperationsResponse{NowMs: unixMs(o.clock())}
+	if n.schedule != nil {
+		s := n.schedule.State()
+		state.Backups = &custodyv1.BackupState{EveryMs: uint64(n.schedule.Every.Milliseconds()), GoodMs: unixMs(s.Good), GoodSize: s.Size, Overdue: s.Overdue}
+		if s.Problem != nil {
+			state.Backups.Problem = s.Problem.Error()
+		}
+	}
+	if n.site != nil {
+		state.Site = n.site.state.Load()
+	}
+	if n.email != nil {
+		state.Email = &custodyv1.EmailState{Problem: n.email.Problem()}
+	}
+	return state
+}
+
+func (o operations) SendInvitation(ctx context.Context, to, letter string) error {
+	return o.node.email.Send(ctx, to, "Your invitation to the custody ledger", letter)
+}
+
+// ProbeSite asks the public address for the ledger's check page, and returns when its certificate expires.
+func (c Config) ProbeSite(ctx context.Context, id ledger.LedgerID) (time.Time, error) {
+	return public.Probe(ctx, c.Public.URL, id)
+}
+
+// CheckPublicCertificate returns why the node could not start with its certificate settings. It asks no authority.
+func (c Config) CheckPublicCertificate() error {
+	_, err := c.publicCertificate()
+	return err
+}
