@@ -83,7 +83,7 @@ func encoded(tb testing.TB, message proto.Message) []byte {
 }
 
 func TestDecodeTakesWhatClientsEncode(t *testing.T) {
-	for _, message := range requests(t, custodyv1.File_custody_v1_join_proto) {
+	for _, message := range requests(t, custodyv1.File_custody_v1_join_proto, custodyv1.File_custody_v1_office_proto) {
 		request := message.New()
 		full(request, 0)
 		for _, in := range []proto.Message{request.Interface(), message.New().Interface()} {
@@ -152,7 +152,7 @@ func TestDecodeNesting(t *testing.T) {
 }
 
 func FuzzDecode(f *testing.F) {
-	types := requests(f, custodyv1.File_custody_v1_join_proto)
+	types := requests(f, custodyv1.File_custody_v1_join_proto, custodyv1.File_custody_v1_office_proto)
 	for i, message := range types {
 		request := message.New()
 		full(request, 0)

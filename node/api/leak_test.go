@@ -63,6 +63,8 @@ func TestRivalsLearnNothing(t *testing.T) {
 		m.withdraw(party+" 1", party, m.file(party+" 1", party, gradingReport, "GIA", madeUpNumber))
 		m.file(party+" 2", party, gradingReport, "GIA", madeUpNumber+"2")
 	}
+	disputed := theirs.items[3]
+	m.do("rival", ledger.EventOf(&custodyv1.Dispute{Item: disputed[:], Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))
 	m.Finalize()
 	from, _ := m.Backend.Store.Head()
 	end := m.register("end", "maker")
@@ -108,7 +110,12 @@ func TestRivalsLearnNothing(t *testing.T) {
 			&custodyv1.TraceRequest{From: &custodyv1.TraceRequest_Party{Party: self[:]}},
 			&custodyv1.TraceRequest{From: &custodyv1.TraceRequest_DocumentSha256{DocumentSha256: madeUpFile}},
 		},
-		custodyv1.MailService_ListMail_FullMethodName: {&custodyv1.ListMailRequest{}, &custodyv1.ListMailRequest{Book: true}},
+		custodyv1.OfficeService_ListParties_FullMethodName: {&custodyv1.ListPartiesRequest{}},
+		custodyv1.OfficeService_ListCases_FullMethodName: {
+			&custodyv1.ListCasesRequest{Kind: custodyv1.CaseKind_CASE_KIND_DISPUTE},
+		},
+		custodyv1.MailService_ListDrafts_FullMethodName: {&custodyv1.ListDraftsRequest{}},
+		custodyv1.MailService_ListMail_FullMethodName:   {&custodyv1.ListMailRequest{}, &custodyv1.ListMailRequest{Book: true}},
 		custodyv1.MailService_ReadMail_FullMethodName: {
 			&custodyv1.ReadMailRequest{Handle: waiting.Objects[0].Handle, Digest: letter.Digest, Length: uint32(letter.Size)},
 		},
@@ -247,7 +254,7 @@ func (s *spy) isEnd(entry *custodyv1.RawEntry) bool {
 // answerOf makes an empty answer of a method.
 func answerOf(method string) proto.Message {
 	service, name, _ := strings.Cut(strings.TrimPrefix(method, "/"), "/")
-	for _, file := range []protoreflect.FileDescriptor{custodyv1.File_custody_v1_ledger_proto, custodyv1.File_custody_v1_audit_proto, custodyv1.File_custody_v1_advisory_proto, custodyv1.File_custody_v1_mail_proto} {
+	for _, file := range []protoreflect.FileDescriptor{custodyv1.File_custody_v1_ledger_proto, custodyv1.File_custody_v1_audit_proto, custodyv1.File_custody_v1_advisory_proto, custodyv1.File_custody_v1_mail_proto, custodyv1.File_custody_v1_office_proto} {
 		s := file.Services().ByName(protoreflect.FullName(service).Name())
 		if s == nil {
 			continue
@@ -267,6 +274,7 @@ var answers = []proto.Message{
 	&custodyv1.GetPolicyResponse{}, &custodyv1.GetPolicyProofResponse{}, &custodyv1.GetCheckpointResponse{}, &custodyv1.GetInclusionProofResponse{},
 	&custodyv1.GetAdvisoriesResponse{}, &custodyv1.ListAdvisoriesResponse{}, &custodyv1.TraceResponse{},
 	&custodyv1.GetMailKeysResponse{}, &custodyv1.PutMailResponse{}, &custodyv1.ListMailResponse{}, &custodyv1.ReadMailResponse{}, &custodyv1.GetMailStatusResponse{},
+	&custodyv1.ListPartiesResponse{}, &custodyv1.ListCasesResponse{}, &custodyv1.ListDraftsResponse{},
 }
 
 // fetch keeps what a page says.

@@ -33,6 +33,9 @@ var goodsAdvice = advice{
 	dealer.OtherDocument:     "Nothing was signed. Ask for the copy and compare it; say --yes if it reads the same.",
 
 	dealer.OthersMustSign:      ": say --draft FILE, where it waits for them",
+	dealer.UnknownDraft:        "'custody inbox' and 'custody countersign list' show the drafts. For a file of that name, check the folder.",
+	dealer.DraftNotPosted:      "Try again later, or say --draft FILE and send the file to the other signers.",
+	dealer.DraftEnded:          "If the matter is still open, the association makes a new draft.",
 	dealer.NoCountersigner:     "; name one with --with",
 	dealer.DraftForOtherLedger: "Name the genesis file of that ledger with --genesis.",
 }

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
@@ -31,11 +32,18 @@ func (r *drafted) Text(w io.Writer) {
 func (c *Action) AddDraftFlags(cmd *cobra.Command) { DraftFlags(cmd, &c.Draft, &c.with) }
 
 func (c *Action) writeDraft(ctx context.Context, a *App, s *dealer.Service, p *dealer.Plan) error {
-	if c.Draft == "" {
+	if c.Draft == "" && !s.MayPost() {
 		return dealer.ErrOthersMustSign
 	}
 	if c.requestID != "" {
 		return fault.New(fault.Invalid, "request-id", "a draft records nothing; give the id to 'custody countersign' instead")
+	}
+	if c.Draft == "" {
+		posting, err := s.PostPlan(ctx, p, c.with...)
+		if err != nil {
+			return err
+		}
+		return a.PrintPosting(posting)
 	}
 	d, err := s.Draft(ctx, p, c.with...)
 	if err != nil {
@@ -45,6 +53,24 @@ func (c *Action) writeDraft(ctx context.Context, a *App, s *dealer.Service, p *d
 		return err
 	}
 	return a.Print(NewDrafted(c.Draft, d))
+}
+
+// PrintPosting prints where a posted draft stands, and warns of the nodes that missed it.
+func (a *App) PrintPosting(p *dealer.Posting) error {
+	for _, w := range p.Warnings {
+		a.Warn(errors.New(w.Message))
+	}
+	return a.Print(posted{p.Draft})
+}
+
+type posted struct{ *dealer.PostedDraft }
+
+func (r posted) Text(w io.Writer) {
+	if r.Open() {
+		fmt.Fprintf(w, "Signed and posted, %s.\n  event  %s\nWhoever signs last records it; 'custody inbox' shows the outcome.\n", r.Status, r.ID)
+		return
+	}
+	fmt.Fprintf(w, "The draft was %s.\n  event  %s\n", r.Status, r.ID)
 }
 
 // NewDrafted says in which file a draft waits, and for which keys.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -17,11 +18,11 @@ func Accredit(a *cli.App) *cobra.Command {
 	var request dealer.Accreditation
 	var action cli.Action
 	cmd := &cobra.Command{
-		Use:   `accredit PARTY --name "Example Lab" --kinds grading-report --second ASSOCIATION --draft FILE`,
+		Use:   `accredit PARTY --name "Example Lab" --kinds grading-report --second ASSOCIATION`,
 		Short: "Association: give a laboratory, mine or refiner a public name as an issuer of documents",
 		Long: `Give a party a public name, and the standing of an issuer of some kinds of documents.
 It needs rules version 3, and replaces any earlier accreditation. The party and a second
-association sign the draft with 'custody countersign'.`,
+association find the draft in 'custody inbox', and sign it with 'custody countersign'.`,
 		RunE: cli.On(a.Party, func(_ *cobra.Command, party ledger.PartyID, _ []string) error {
 			request.Party = party
 			return cli.PerformPlan(a, &action, (*dealer.Service).PlanAccreditation, request)
@@ -31,6 +32,7 @@ association sign the draft with 'custody countersign'.`,
 	cli.Parsed(cmd, &request.Kinds, documentKinds, "kinds", "`kinds` of documents as for 'custody attest', with commas between")
 	cli.Require(cmd, "name", "kinds")
 	addSecondFlag(a, cmd, &action, &request.Second)
+	cmd.AddCommand(a.MemberList("Association: list the accreditations in force", &office.MemberQuery{Accredited: true}))
 	cmd.AddCommand(accreditRevokeCommand(a))
 	return cli.Everyday(addYesFlag(a, cmd, &action))
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -40,6 +41,8 @@ event that 'custody dismiss' takes.`,
 	}
 	cli.Parsed(cmd, &party, a.Party, "of", "association: only the goods of this `party`")
 	cmd.AddCommand(a.ShopCommand("done ITEM...", "Take advisories out of your inbox once you have dealt with them", markHandled))
+	cmd.AddCommand(caseListCommand(a, "unconfirmed", office.Findings, "unconfirmed finding",
+		"Association: list the findings that no accredited issuer has confirmed"))
 	return cli.Everyday(cmd)
 }
 

@@ -16,20 +16,32 @@ import (
 // Countersign is 'custody countersign'.
 func Countersign(a *cli.App) *cobra.Command {
 	var action cli.Action
+	var post bool
 	cmd := &cobra.Command{
-		Use:   "countersign FILE",
+		Use:   "countersign NUMBER|ID|FILE",
 		Short: "Sign an event that another party drafted, and send it when all have signed",
 		Long: `Show an event that another party drafted and signed, sign it with your key, and,
-if yours was the last signature that it needs, send it. Otherwise it is written back
-for the next one. Read what it says: your signature is your word.`,
+if yours was the last signature that it needs, send it. Otherwise it goes on to the
+next signer. Read what it says: your signature is your word.
+
+Name a draft by its number in 'custody inbox', by its id, or as a file. A file is written
+back for the next signer, unless an association says --post.`,
 		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, args []string) error {
+			if isPostedDraft(args[0]) {
+				action.Print = func(r *dealer.Result) error { return a.Print(a.Written(r.Receipt, r.Proof, r.Text)) }
+				return action.Commit(cmd.Context(), a, func(s *dealer.Service) ([]*dealer.Plan, error) {
+					return countersignPosted(cmd.Context(), a, s, args[0], action.Yes)
+				})
+			}
 			action.Print = func(r *dealer.Result) error { return finishDraft(a, s, args[0], r) }
 			return action.Commit(cmd.Context(), a, func(s *dealer.Service) ([]*dealer.Plan, error) {
-				return countersign(a, s, args[0], action.Yes)
+				return countersign(a, s, args[0], action.Yes, post)
 			})
 		}),
 	}
 	cmd.Flags().BoolVar(&action.Yes, "yes", false, "sign without asking")
+	cmd.Flags().BoolVar(&post, "post", false, "association: post the file's draft to the inboxes of those who have yet to sign")
+	cmd.AddCommand(postedDraftCommands(a)...)
 	return action.AddRequestFlags(a, cmd)
 }
 
@@ -45,25 +57,37 @@ func readDraft(s *dealer.Service, path string) (*dealer.ReceivedDraft, error) {
 	return d, nil
 }
 
-// countersign shows and signs a draft. If others have yet to sign, it writes the draft back and returns no plan.
-func countersign(a *cli.App, s *dealer.Service, path string, yes bool) ([]*dealer.Plan, error) {
-	d, err := readDraft(s, path)
-	if err != nil {
-		return nil, err
-	}
+// confirmDraft shows all that a draft says, and asks whether to sign it.
+func confirmDraft(a *cli.App, d *dealer.ReceivedDraft, yes bool) error {
 	fmt.Fprintf(a.Err, "Party %s: %s. All that it says:\n\n", a.Named(d.Event.Party.String()), a.Named(format.EventText(d.Event.Body)))
 	format.EventFields(a.Err, d.Message)
 	fmt.Fprintln(a.Err, format.LinksEnded(d.Event.Body))
 	if !yes {
 		if err := a.Confirm("Sign this?"); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	if err := a.ConfirmRole(d.Message.GetPartyAdmit().GetRole()); err != nil {
+	return a.ConfirmRole(d.Message.GetPartyAdmit().GetRole())
+}
+
+// countersign shows and signs a draft. If others have yet to sign, it writes the draft back and returns no plan.
+func countersign(a *cli.App, s *dealer.Service, path string, yes, post bool) ([]*dealer.Plan, error) {
+	d, err := readDraft(s, path)
+	if err != nil {
+		return nil, err
+	}
+	if err := confirmDraft(a, d, yes); err != nil {
 		return nil, err
 	}
 	if plan, err := s.Countersign(d); plan != nil || err != nil {
 		return []*dealer.Plan{plan}, err
+	}
+	if post {
+		posting, err := s.PostDraft(a.Context(), d.Draft)
+		if err != nil {
+			return nil, err
+		}
+		return nil, a.PrintPosting(posting)
 	}
 	content, err := dealer.EncodeDraft(d.Draft)
 	if err != nil {

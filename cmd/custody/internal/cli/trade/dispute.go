@@ -5,6 +5,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 )
 
 // Dispute is 'custody dispute'.
@@ -23,5 +24,6 @@ func Dispute(a *cli.App) *cobra.Command {
 	cli.Parsed(cmd, &request.Event, cli.EventBytes, "event", "the `event` that is disputed, if it is one")
 	cli.Parsed(cmd, &request.EvidenceSHA256, cli.HashFile, "evidence", "`file` that bears it out; its SHA-256 is recorded")
 	cli.Require(cmd, "ground")
+	cmd.AddCommand(caseListCommand(a, "list", office.Disputes, "open dispute", "Association: list the open disputes"))
 	return action.AddRequestFlags(a, cmd)
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -13,7 +14,7 @@ func Hold(a *cli.App) *cobra.Command {
 	var request dealer.Hold
 	var action cli.Action
 	cmd := &cobra.Command{
-		Use:   "hold ITEM --authority court --order FILE --second ASSOCIATION --draft FILE",
+		Use:   "hold ITEM --authority court --order FILE --second ASSOCIATION",
 		Short: "Association: stop an item, together with a second association",
 		RunE: func(_ *cobra.Command, args []string) error {
 			return cli.Perform(a, &action, args[0], (*dealer.Service).PlanHold, request,
@@ -24,6 +25,7 @@ func Hold(a *cli.App) *cobra.Command {
 	cli.Parsed(cmd, &request.OrderSHA256, cli.HashFile, "order", "the order as a `file`; its SHA-256 is recorded")
 	cli.Require(cmd, "authority", "order")
 	addSecondFlag(a, cmd, &action, &request.Second)
+	cmd.AddCommand(caseListCommand(a, "list", office.Holds, "hold", "Association: list the holds in force"))
 	cmd.AddCommand(holdReleaseCommand(a))
 	return action.AddRequestFlags(a, cmd)
 }
@@ -32,7 +34,7 @@ func holdReleaseCommand(a *cli.App) *cobra.Command {
 	var request dealer.HoldRelease
 	var action cli.Action
 	cmd := &cobra.Command{
-		Use:   "release ITEM EVENT --second ASSOCIATION --draft FILE",
+		Use:   "release ITEM EVENT --second ASSOCIATION",
 		Short: "Association: end a hold, together with a second association",
 		RunE: func(_ *cobra.Command, args []string) error {
 			hold, err := ledger.ParseEventID(args[1])
@@ -50,10 +52,7 @@ func holdReleaseCommand(a *cli.App) *cobra.Command {
 
 // addSecondFlag adds --second, --draft and --with.
 func addSecondFlag(a *cli.App, cmd *cobra.Command, action *cli.Action, second *ledger.PartyID) {
-	find := func(name string) (ledger.PartyID, error) {
-		association, err := a.Association(a.Context(), name)
-		return association.ID, err
-	}
-	cli.Parsed(cmd, second, find, "second", "the other `association`: its name or party id")
+	cli.Parsed(cmd, second, a.AssociationID, "second", "the other `association`: its name or party id")
 	action.AddDraftFlags(cmd)
+	cmd.Flags().Lookup("draft").Usage = "write the event to this `file`, instead of posting it to the other signers' inboxes"
 }

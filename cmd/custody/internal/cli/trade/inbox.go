@@ -2,6 +2,8 @@ package trade
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strconv"
@@ -23,7 +25,10 @@ func Inbox(a *cli.App) *cobra.Command {
 		Long: `Show what was sent to you, what is late or contested, and what is on memo with whom.
 
 The next command takes a line's number, as in 'custody receive 1'. A number keeps its
-meaning until this window shows the inbox again, whatever arrives meanwhile.`,
+meaning until this window shows the inbox again, whatever arrives meanwhile.
+
+An association sees requests to join, drafts to countersign, and the disputes, unconfirmed
+findings and thefts that concern its members.`,
 		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *dealer.Service, _ []string) (err error) {
 			r := &inbox{Lines: []inboxLine{}, shop: s, ids: a.IDs}
 			if s.Synced() > 0 { // a node answers
@@ -38,6 +43,12 @@ meaning until this window shows the inbox again, whatever arrives meanwhile.`,
 				return err
 			}
 			r.Warnings = append(r.Warnings, unsettled...)
+			if s.MayPost() {
+				return showOfficeInbox(cmd.Context(), a, s, r.Warnings)
+			}
+			if s.Synced() > 0 {
+				r.addDrafts(cmd.Context(), a)
+			}
 			if r.Unanswered, err = s.Unanswered(); err != nil {
 				return err
 			}
@@ -45,7 +56,7 @@ meaning until this window shows the inbox again, whatever arrives meanwhile.`,
 			if err != nil {
 				return err
 			}
-			unnumbered := s.Number(account.SessionLeader(), notices)
+			unnumbered := s.Number(account.SessionLeader(), notices, r.Drafts...)
 			names := s.Contacts()
 			for i, notice := range notices {
 				if r.Lines = append(r.Lines, newInboxLine(notice, names)); unnumbered == nil {
@@ -58,11 +69,23 @@ meaning until this window shows the inbox again, whatever arrives meanwhile.`,
 }
 
 type inbox struct {
-	Lines      []inboxLine         `json:"inbox"`
-	Warnings   []string            `json:"warnings,omitempty"`
-	Unanswered []dealer.Unanswered `json:"unanswered_requests,omitempty"`
+	Lines      []inboxLine           `json:"inbox"`
+	Warnings   []string              `json:"warnings,omitempty"`
+	Unanswered []dealer.Unanswered   `json:"unanswered_requests,omitempty"`
+	Drafts     []*dealer.PostedDraft `json:"drafts,omitempty"`
 	shop       *dealer.Service
 	ids        bool
+}
+
+// addDrafts adds what the business has to countersign. A failure hides nothing else.
+func (r *inbox) addDrafts(ctx context.Context, a *cli.App) {
+	drafts, warnings, err := r.shop.DraftInbox(ctx)
+	if r.Drafts = drafts; err != nil {
+		a.Warn(fmt.Errorf("drafts to countersign could not be read: %w", err))
+	}
+	for _, w := range warnings {
+		a.Warn(errors.New(w.Message))
+	}
 }
 
 type inboxLine struct {
@@ -101,7 +124,7 @@ func (r *inbox) Text(w io.Writer) {
 	for _, warning := range r.Warnings {
 		fmt.Fprintln(w, "Attention:", warning)
 	}
-	if len(r.Lines)+len(r.Warnings)+len(r.Unanswered) == 0 {
+	if len(r.Lines)+len(r.Warnings)+len(r.Unanswered)+len(r.Drafts) == 0 {
 		fmt.Fprintln(w, "Nothing is waiting for you. 'custody list' shows your stock, 'custody --help' what you can do.")
 	}
 	var unnamed ledger.PartyID
@@ -122,6 +145,7 @@ func (r *inbox) Text(w io.Writer) {
 			unnamed = cmp.Or(unnamed, l.line.With)
 		}
 	}
+	writeDrafts(w, r.Drafts)
 	if len(r.Unanswered) > 0 {
 		fmt.Fprintln(w, "Suppliers that have not answered yet ('custody import FILE' takes an answer)")
 	}

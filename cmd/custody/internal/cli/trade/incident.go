@@ -5,6 +5,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -29,5 +30,6 @@ func Incident(a *cli.App) *cobra.Command {
 		},
 	}
 	action.Add(cmd)
+	cmd.AddCommand(caseListCommand(a, "list", office.Thefts, "stolen item", "Association: list the goods that are reported stolen"))
 	return action.AddRequestFlags(a, cmd)
 }

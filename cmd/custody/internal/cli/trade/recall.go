@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -16,7 +17,7 @@ func Recall(a *cli.App) *cobra.Command {
 	var request dealer.Recall
 	var action cli.Action
 	cmd := &cobra.Command{
-		Use:   "recall [ITEM] --ground origin --second ASSOCIATION --draft FILE",
+		Use:   "recall [ITEM] --ground origin --second ASSOCIATION",
 		Short: "Association: recall an item, a document or a producer, together with a second association",
 		Long: `Recall an item, even one that was used up, a --document or a --producer. It needs rules
 version 3. A recall only warns; to stop an item, use 'custody hold'.`,
@@ -34,6 +35,7 @@ version 3. A recall only warns; to stop an item, use 'custody hold'.`,
 	cli.Choice(cmd, &request.Ground, "ground", "why")
 	cli.Require(cmd, "ground")
 	addSecondFlag(a, cmd, &action, &request.Second)
+	cmd.AddCommand(caseListCommand(a, "list", office.Recalls, "recall", "Association: list the recalls in force"))
 	cmd.AddCommand(dismissCommand(a, "lift", "Association: lift a recall, together with a second association"))
 	return cli.Everyday(addYesFlag(a, cmd, &action))
 }
@@ -54,7 +56,7 @@ func dismissCommand(a *cli.App, verb, short string) *cobra.Command {
 	var request dealer.Dismissal
 	var action cli.Action
 	cmd := &cobra.Command{
-		Use:   verb + " EVENT [--item ITEM] --second ASSOCIATION --draft FILE",
+		Use:   verb + " EVENT [--item ITEM] --second ASSOCIATION",
 		Short: short,
 		RunE: cli.On(ledger.ParseEventID, func(_ *cobra.Command, event ledger.EventID, _ []string) error {
 			request.Event = event

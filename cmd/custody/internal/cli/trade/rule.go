@@ -17,7 +17,7 @@ func Rule(a *cli.App) *cobra.Command {
 	var request dealer.Ruling
 	var action cli.Action
 	cmd := &cobra.Command{
-		Use:   "rule ITEM --dispute EVENT --outcome upheld --second ASSOCIATION --draft FILE",
+		Use:   "rule ITEM --dispute EVENT --outcome upheld --second ASSOCIATION",
 		Short: "End a dispute, or say whether an outside id is the item's",
 		Long: `End a dispute: whoever opened it can settle it alone; otherwise two associations rule. With
 --outside-id say whether a number that several items claim is this one's: a
