@@ -22,7 +22,7 @@ func newOfficeMarket(t *testing.T) *market {
 }
 
 func (m *market) incident(name, by string, kind custodyv1.IncidentKind) {
-	m.prev[m.items[name]] = m.do(by, ledger.EventOf(&custodyv1.Incident{Item: m.named(name), Kind: kind})).Event
+	m.advance(name, by, ledger.EventOf(&custodyv1.Incident{Item: m.named(name), Kind: kind}))
 }
 
 // allCases reads a list one case at a time.
