@@ -45,6 +45,7 @@ var (
 		"docs/dealer/ask-suppliers.md",
 		"docs/dealer/screening.md",
 		"docs/dealer/shipments.md",
+		"docs/association/disputes.md",
 		"docs/dealer/keys.md", // last, because it revokes the shop's key
 	}
 )
