@@ -27,8 +27,8 @@ func Inbox(a *cli.App) *cobra.Command {
 The next command takes a line's number, as in 'custody receive 1'. A number keeps its
 meaning until this window shows the inbox again, whatever arrives meanwhile.
 
-An association sees requests to join, drafts to countersign, and the disputes, unconfirmed
-findings and thefts that concern its members.`,
+An association sees requests to join, drafts to countersign, votes, problems of the nodes,
+and the disputes, unconfirmed findings and thefts that concern its members.`,
 		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *dealer.Service, _ []string) (err error) {
 			r := &inbox{Lines: []inboxLine{}, shop: s, ids: a.IDs}
 			if s.Synced() > 0 { // a node answers

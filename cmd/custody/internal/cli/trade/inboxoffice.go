@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
@@ -30,10 +31,14 @@ func showOfficeInbox(ctx context.Context, a *cli.App, s *dealer.Service, warning
 }
 
 func (r *officeInbox) Text(w io.Writer) {
-	for _, warning := range append(r.Warnings, r.Incomplete...) {
+	warnings := slices.Concat(r.Warnings, r.Incomplete)
+	for _, problem := range r.Health {
+		warnings = append(warnings, problem.Text)
+	}
+	for _, warning := range warnings {
 		fmt.Fprintln(w, "Attention:", warning)
 	}
-	if len(r.Warnings)+len(r.Incomplete)+len(r.Requests)+len(r.Drafts)+len(r.Disputes)+len(r.Findings)+len(r.Thefts) == 0 {
+	if len(warnings)+len(r.Requests)+len(r.Drafts)+len(r.Votes)+len(r.Disputes)+len(r.Findings)+len(r.Thefts) == 0 {
 		fmt.Fprintln(w, "Nothing is waiting for you. 'custody party list' shows the members, 'custody --help' what you can do.")
 	}
 	if len(r.Requests) > 0 {
@@ -44,6 +49,13 @@ func (r *officeInbox) Text(w io.Writer) {
 		fmt.Fprintf(w, "     request %d: %s\n", request.Number, words.Join(", ", name, request.Country, request.Role, request.Problem))
 	}
 	writeDrafts(w, r.Drafts)
+	if len(r.Votes) > 0 {
+		fmt.Fprintln(w, "Waiting for your vote ('custody gov approve EVENT' shows what follows from it, and asks)")
+	}
+	for _, p := range r.Votes {
+		what := cmp.Or(words.Join(" ", p.Changes...), words.Join(" ", p.Consequences...))
+		fmt.Fprintf(w, "     %s\n       event   %s\n", words.Join(": ", p.Proposer, what), p.Event)
+	}
 	for _, section := range []struct {
 		heading string
 		cases   []office.Case
