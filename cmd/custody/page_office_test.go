@@ -3,6 +3,8 @@
 package main
 
 import (
+	"crypto/rand"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -13,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
@@ -285,7 +288,7 @@ func (d *officeDay) recall() {
 
 func (d *officeDay) dismiss() {
 	d.lab.file("report.pdf", "made up")
-	d.lab.says("attest %s --kind origin-report --number 1 --file report.pdf --claims origin --countries MM --own --yes", d.stone)
+	d.lab.says("attest %s --kind screening --issuer GIA --file report.pdf --claims nature --found 1 --found-nature lab-grown --yes", d.stone)
 	d.first.looksFor(d.Browser, "Unconfirmed findings")
 	d.see("dismiss", "Cases", "Dismiss")
 	d.Click("Continue")
@@ -345,5 +348,62 @@ func (d *officeDay) lookAround() {
 	}
 	if status, _ := pageGet(d.lab.Address + "do/invite"); status != http.StatusNotFound {
 		d.t.Errorf("a shop's page answers do/invite with %d", status)
+	}
+}
+
+func TestOfficePageOfAReaderSignsNothing(t *testing.T) {
+	t.Parallel()
+	n := pageLedgerOnVersion3(t)
+	north := newPageDealer(t, n, 0, "North Gems")
+	key := sure(sign.GenerateKey(rand.Reader))
+	list := fmt.Sprintf("readers:\n  - name: Front desk\n    key: %s\n    expires: 2099-12-31\n", ledger.KeyText(key.Public()))
+	sure(0, os.WriteFile(filepath.Join(n.Nodes()[0].Dir(), "readers.yaml"), []byte(list), 0o600))
+	n.Nodes()[0].Kill() // so that the list counts at once
+	sure(0, n.Nodes()[0].Restart(t.Context()))
+	reader := computerWithKey(t, n, 0, keyfile.Key{Private: key})
+	reader.open("--passphrase-file=passphrase")
+
+	party := north.author.Party().String()
+	for path, want := range map[string]string{
+		"": "Nothing.", "members": party, "requests": "Nobody is waiting", "votes": "No proposal", "cases": "Stolen goods",
+		"signatures": "Only a governance key", "health": "Nodes: in order",
+	} {
+		status, page := pageGet(reader.Address + path)
+		if status != http.StatusOK || !strings.Contains(page, want) || strings.Contains(page, "do/suspend") || !strings.Contains(page, "not sign") {
+			t.Errorf("/%s: status %d, want %q and no way to sign:\n%s", path, status, want, page[strings.Index(page, "<main"):])
+		}
+	}
+	for form, values := range map[string]string{"suspend": "reason=breach&party=" + party, "quorum": "quorum=1"} {
+		if _, page := reader.post("do/"+form, values); !strings.Contains(page, "cannot sign") {
+			t.Errorf("%s: %s", form, page)
+		}
+	}
+}
+
+func TestOfficePageSignsOncePerClickAndOnlyAfterReview(t *testing.T) {
+	t.Parallel()
+	n := pageLedgerOnVersion3(t)
+	north, clerk := newPageDealer(t, n, 0, "North Gems"), newClerk(t, n, 0)
+	north.registers("D-1", "--carat 1 --nature natural")
+	clerk.open("--passphrase-file=passphrase")
+	recalls := func() int { return strings.Count(north.says("history D-1"), "recalled") }
+
+	form := "request-id=1&ground=origin&goods=" + north.id("D-1")
+	job, page := clerk.post("do/recall", form)
+	question := promptID.FindStringSubmatch(page)
+	if question == nil || strings.Contains(page, "Signs with you") {
+		t.Fatalf("no review for one association alone:\n%s", page)
+	}
+	if clerk.post(job, "choice=yes&question=other"); recalls() != 0 {
+		t.Fatal("an answer to another question has signed")
+	}
+	for range 2 {
+		clerk.post(job, "choice=yes&question="+question[1])
+		if _, page = clerk.post("do/recall", form); !strings.Contains(page, ">Done<") {
+			t.Errorf("the form sent again:\n%s", page)
+		}
+	}
+	if got := recalls(); got != 1 {
+		t.Errorf("%d recalls, want 1", got)
 	}
 }
