@@ -8,9 +8,9 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -62,8 +62,8 @@ func TestOffice(t *testing.T) {
 	d.recall()
 	d.dismiss()
 	d.suspend()
-	d.vote()
 	d.lookAround()
+	d.vote()
 	wantOfficeScreens(t, d.Audited())
 }
 
@@ -146,6 +146,7 @@ func (d *officeDay) asksToJoin(flags ...string) (*pageDealer, string) {
 
 func (d *officeDay) inviteAndAdmit() {
 	d.see("invite", "Invite a business")
+	d.Hides("E-mail")
 	d.fill("Legal name", "Example Lab", "Country", "Atlantis", "Role", "laboratory")
 	d.Click("Make the invitation")
 	d.refuses("Atlantis")
@@ -308,28 +309,41 @@ func (d *officeDay) suspend() {
 	d.Shows("Suspended by")
 }
 
+// vote comes last, because it takes the second association's node out.
 func (d *officeDay) vote() {
 	d.Open(d.first.Address + "votes")
-	d.see("expel", "Propose to expel")
-	d.see("quorum", "Votes", "Propose a quorum")
-	d.Fill("Number", "3")
-	d.Click("Continue")
-	d.Shows("Not done")
-	d.Fill("Number", "2")
-	d.Click("Continue")
-	d.Shows("The quorum is 2")
+	d.see("quorum", "Propose a quorum")
+	for _, impossible := range []string{"3", "2"} {
+		d.Fill("Number", impossible)
+		d.Click("Continue")
+		d.Shows("Not done")
+	}
+	takenOut := "Node " + d.net.Nodes()[1].Member.Node + " is taken out"
+	propose := func() {
+		d.Fill("Remove only its node", "yes")
+		d.Click("Continue")
+		d.Shows(takenOut, "Afterwards 1 of 1")
+		d.sign("Sign")
+	}
+	d.see("expel", "Votes", "Propose to expel")
+	propose()
+	d.Click("Back to the votes", "Withdraw")
 	d.sign("Sign")
-	d.second.looksFor(d.Browser, "proposes: The quorum is 2")
+	d.Click("Back to the votes")
+	d.Shows("No proposal is open")
+	d.Click("Propose to expel")
+	propose()
+	d.second.looksFor(d.Browser, "proposes: "+takenOut)
+	d.wantSaid(d.second, "inbox", "your vote", takenOut)
 	d.see("votes", "Votes")
-	d.wantSaid(d.second, "gov", "1 of 2 approvals")
 	d.see("approve", "Approve")
+	d.Shows(takenOut)
 	d.Click("Sign")
-	d.Shows("Your approval is recorded")
-	d.second.looksFor(d.Browser, "Inbox")
-	d.Hides("proposes")
-	if out := d.first.says("gov"); strings.Contains(out, "Proposed in") || !slices.ContainsFunc([]string{"since the handover", "Adopted by"},
-		func(text string) bool { return strings.Contains(out, text) }) {
-		d.t.Errorf("the proposal is not adopted:\n%s", out)
+	d.Text()
+	for end := time.Now().Add(time.Minute); !strings.Contains(d.first.says("gov"), "final when 1 of"); {
+		if time.Now().After(end) {
+			d.t.Fatalf("the proposal is not in force:\n%s", d.first.says("gov"))
+		}
 	}
 }
 
@@ -362,6 +376,8 @@ func TestOfficePageOfAReaderSignsNothing(t *testing.T) {
 	sure(0, n.Nodes()[0].Restart(t.Context()))
 	reader := computerWithKey(t, n, 0, keyfile.Key{Private: key})
 	reader.open("--passphrase-file=passphrase")
+	stranger := computerWithKey(t, n, 0, keyfile.Key{Private: sure(sign.GenerateKey(rand.Reader))})
+	stranger.isRefused("not among the readers", "open --no-browser")
 
 	party := north.author.Party().String()
 	for path, want := range map[string]string{
@@ -386,7 +402,10 @@ func TestOfficePageSignsOncePerClickAndOnlyAfterReview(t *testing.T) {
 	north, clerk := newPageDealer(t, n, 0, "North Gems"), newClerk(t, n, 0)
 	north.registers("D-1", "--carat 1 --nature natural")
 	clerk.open("--passphrase-file=passphrase")
-	recalls := func() int { return strings.Count(north.says("history D-1"), "recalled") }
+	recalls := func() int {
+		_, page := pageGet(clerk.Address + "recalls")
+		return strings.Count(page, "do/lift")
+	}
 
 	form := "request-id=1&ground=origin&goods=" + north.id("D-1")
 	job, page := clerk.post("do/recall", form)

@@ -51,7 +51,7 @@ var topics = []struct{ name, title, commands string }{
 	{"account", "Your business, its keys and computers:", "business lock unlock recover computer book profile login key"},
 	{"problems", "When something goes wrong:", "status advisories trace incident dispute reclaim countersign"},
 	{"proofs", "Prove and check:", "declare report lineage bundle verify check-page disclose receipt absence two-recoveries screen sanctions reconcile epcis policy"},
-	{"associations", "For associations and auditors:", "party accredit gov rule hold recall dismiss audit export stats bench"},
+	{"associations", "For associations and auditors:", "party accredit gov health rule hold recall dismiss audit export stats bench"},
 	{"programming", "For programmers:", "id certificate"},
 }
 

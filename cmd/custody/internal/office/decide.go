@@ -15,7 +15,7 @@ type Outcome struct {
 
 // Submit signs a plan that a person has seen with all its warnings. It records the event or, if others must sign too,
 // posts it to their inboxes. Plans come from s.Dealer: PlanAccreditation, PlanAccreditationEnd, PlanRuling, PlanHold,
-// PlanHoldRelease, PlanRecall and PlanDismissal.
+// PlanHoldRelease, PlanRecall, PlanDismissal and PlanSuspension.
 func (s *Service) Submit(ctx context.Context, p *dealer.Plan) (Outcome, error) {
 	if p.NeedsDraft() {
 		posting, err := s.Dealer.PostPlan(ctx, p)

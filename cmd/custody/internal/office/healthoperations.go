@@ -1,11 +1,86 @@
 package office
 
-import "context"
+import (
+	"context"
+	"time"
 
-// Operations returns nil: no node reports its backups, public site and e-mail.
-func (s *Service) Operations(context.Context) any { return nil }
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
 
-func operationChecks(any) []HealthCheck {
-	const why = "Your own node does not tell."
-	return []HealthCheck{{"Backups", HealthUnknown, why}, {"Public links", HealthUnknown, why}, {"E-mail", HealthUnknown, why}}
+// certificateWarning is how long before its end a certificate that was not renewed is a problem.
+const certificateWarning = 7 * 24 * time.Hour
+
+// Operations returns what the association's own node says of backups, public site and e-mail, or nil if it does not.
+func (s *Service) Operations(ctx context.Context) *custodyv1.GetOperationsResponse {
+	ctx, cancel := context.WithTimeout(ctx, ProofTimeout)
+	defer cancel()
+	o, err := enroll.OpenOfficeByLogin(ctx, s.Account, s.Client)
+	if err != nil {
+		return nil
+	}
+	defer o.Close()
+	operations, err := o.Operations(ctx)
+	if err != nil {
+		return nil
+	}
+	return operations
+}
+
+func operationChecks(o *custodyv1.GetOperationsResponse) []HealthCheck {
+	if o == nil {
+		const why = "Your own node does not tell: it is of an older release, or does not answer."
+		return []HealthCheck{{"Backups", HealthUnknown, why}, {"Public links", HealthUnknown, why}, {"E-mail", HealthUnknown, why}}
+	}
+	return []HealthCheck{checkBackups(o.Backups), checkSite(o.Site, o.NowMs), checkEmail(o.Email)}
+}
+
+func checkBackups(b *custodyv1.BackupState) HealthCheck {
+	const topic = "Backups"
+	if b == nil {
+		return HealthCheck{topic, HealthOff, "Your node makes no backups by itself. Ask whoever runs it how it is backed up."}
+	}
+	last := "There is no good backup yet."
+	if b.GoodMs > 0 {
+		last = "The last good backup is of " + telling.Moment(b.GoodMs) + "."
+	}
+	switch {
+	case b.Problem != "":
+		return HealthCheck{topic, HealthProblem, "The last backup failed: " + words.OneLine(b.Problem) + ". " + last}
+	case b.Overdue:
+		return HealthCheck{topic, HealthProblem, "A backup is overdue. " + last}
+	case b.GoodMs == 0:
+		return HealthCheck{topic, HealthUnknown, last}
+	}
+	return HealthCheck{topic, HealthGood, last}
+}
+
+func checkSite(site *custodyv1.SiteState, nowMs uint64) HealthCheck {
+	const topic = "Public links"
+	address := words.OneLine(site.GetUrl())
+	switch {
+	case site == nil:
+		return HealthCheck{topic, HealthOff, "Your node knows no public address, so nobody checks that printed QR codes work."}
+	case site.Problem != "":
+		return HealthCheck{topic, HealthProblem, "Printed QR codes may not work. Your node cannot open " + address + ": " + words.OneLine(site.Problem) + "."}
+	case site.CheckedMs == 0:
+		return HealthCheck{topic, HealthUnknown, "Your node has not tried " + address + " yet."}
+	case site.CertificateExpiresMs > 0 && site.CertificateExpiresMs < nowMs+uint64(certificateWarning.Milliseconds()):
+		return HealthCheck{topic, HealthProblem, "Printed QR codes stop working on " + telling.Day(site.CertificateExpiresMs) +
+			", when the certificate of " + address + " ends. Have it renewed."}
+	}
+	return HealthCheck{topic, HealthGood, "Printed QR codes lead to " + address + ", which your node can open."}
+}
+
+func checkEmail(e *custodyv1.EmailState) HealthCheck {
+	const topic = "E-mail"
+	switch {
+	case e == nil:
+		return HealthCheck{topic, HealthOff, "Your node sends no e-mail. Send invitations with your own mail program."}
+	case e.Problem != "":
+		return HealthCheck{topic, HealthProblem, "The last e-mail was not sent: " + words.OneLine(e.Problem) + "."}
+	}
+	return HealthCheck{topic, HealthGood, "Your node is set up to send e-mail, and reports no failure."}
 }

@@ -67,9 +67,10 @@ func (p *Proposal) Meaning() (s Sentences) {
 	return s
 }
 
-// Summary is Meaning without the lines of keys and addresses.
-func (p *Proposal) Summary() Sentences {
-	return slices.DeleteFunc(slices.Clone(p.Meaning()), func(line string) bool { return strings.HasPrefix(line, " ") })
+// Headline says who proposes what, without keys and addresses.
+func (p *Proposal) Headline() string {
+	lines := slices.DeleteFunc(slices.Clone(p.Meaning()), func(line string) bool { return strings.HasPrefix(line, " ") })
+	return cmp.Or(p.Proposer, "An association") + " proposes: " + strings.Join(lines, " ")
 }
 
 // PlanPolicy plans to propose a quorum, or new keys of the proposer's node, under any rules version.

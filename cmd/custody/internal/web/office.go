@@ -3,6 +3,7 @@ package web
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 )
 
 // desk makes a server the page of an association. It shares the shop's guards, jobs and frame, and has
@@ -24,21 +26,28 @@ type desk struct {
 	inbox []inboxSection // guarded by mu; nil until it was read
 }
 
-// openDesk returns nil for the account of a business.
+// openDesk logs in if the account can ask for the passphrase. With an association's key it needs no node.
 func openDesk(ctx context.Context, a *account.Account, shop *dealer.Service) (*desk, error) {
 	file, err := a.KeyFile()
 	if err != nil {
 		return nil, err
 	}
-	association, err := a.OwnAssociation(ctx, shop.Client)
-	if err != nil {
-		return nil, err
-	}
-	d := &desk{service: office.New(a, shop), association: association, signs: slices.Contains(association.Keys, file.Public)}
 	if _, err := a.CurrentLogin(shop.Client.LedgerID()); err != nil && !isLoggedOut(err) {
 		return nil, err
 	}
-	return d, nil
+	d := &desk{service: office.New(a, shop)}
+	party, noParty := a.OwnParty()
+	if noParty == nil {
+		d.association, _ = shop.Client.Members().Association(party.String())
+		d.signs = slices.Contains(d.association.Keys, file.Public)
+		return d, nil
+	}
+	_, err = d.service.Members(ctx, office.MemberQuery{}, office.Page{Size: 1})
+	if errors.Is(err, &client.Refused{Reason: contract.ReasonLoginInvalid}) {
+		return nil, fmt.Errorf("%w, and is not among the readers of the node that answered", noParty)
+	}
+	d.association, err = a.OwnAssociation(ctx, shop.Client)
+	return d, err
 }
 
 // actsForAssociation reports whether the account has an association's key or a reader's. It completes

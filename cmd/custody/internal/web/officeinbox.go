@@ -4,13 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
-	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // inboxTimeout is how long the inbox waits for the nodes before it shows what it knew last.
@@ -96,7 +94,7 @@ func inboxSections(in *office.Inbox) []*inboxSection {
 	}
 	votes := &inboxSection{Title: "Votes", Address: "votes", Waits: true}
 	for _, p := range in.Votes {
-		votes.add(p.Event, cmp.Or(p.Proposer, "An association")+" proposes: "+strings.Join(p.Summary(), " "))
+		votes.add(p.Event, p.Headline())
 	}
 	return []*inboxSection{
 		health, requests, toSign, votes, caseSection("Disputes", in.Disputes, true),
@@ -107,7 +105,7 @@ func inboxSections(in *office.Inbox) []*inboxSection {
 func caseSection(title string, cases []office.Case, waits bool) *inboxSection {
 	s := &inboxSection{Title: title, Address: "cases", Waits: waits}
 	for _, c := range cases {
-		s.add(c.Event, telling.Capital(c.Goods)+" of "+c.Owner.Name+": "+c.What)
+		s.add(c.Event, c.Goods+", owned by "+c.Owner.Name+": "+c.What)
 	}
 	return s
 }

@@ -23,11 +23,12 @@ var (
 )
 
 var requestForms = []*form{
-	{Name: "invite", Title: "Invite a business", Button: "Make the invitation", run: inviteMember,
+	{Name: "invite", Title: "Invite a business", Button: "Make the invitation", run: inviteMember, complete: offerEmail,
 		Note: "An invitation works once, and for 14 days. The business becomes a member only when you admit it.",
 		Fields: []field{
 			{Name: "name", Label: "Legal name", Wide: true}, {Name: "country", Label: "Country", Example: "Belgium"},
 			{Name: "role", Label: "Role", Choices: append([]string{anyRole}, words.All[custodyv1.Role]()...)},
+			{Name: "email", Label: "E-mail address, if your node is to send the letter", Type: "email", Wide: true},
 		}},
 	{Name: "admit", Title: "Admit a business", Button: lookAgain, run: admitMember, Fields: []field{requestNumber}},
 	{Name: "refuse", Title: "Refuse a request or invitation", Button: lookAgain, run: refuseRequest, Fields: []field{requestNumber}},
@@ -75,9 +76,18 @@ func chosen[E words.Enum](t *task, field string) E {
 	return value
 }
 
+// offerEmail leaves out the address unless the node can send e-mail, or one was typed.
+func offerEmail(v *visit, f *filled) error {
+	if f.Values["email"] == "" && v.desk.service.Operations(v.r.Context()).GetEmail() == nil {
+		f.offer("email", nil)
+	}
+	return nil
+}
+
 func inviteMember(t *task) error {
 	member := enroll.Member{Name: t.Values["name"], Country: t.Values["country"]}
 	request := enroll.InviteRequest{Members: []enroll.Member{member}, Days: invitationDays, Role: chosen[custodyv1.Role](t, "role")}
+	request.Email = t.Values["email"]
 	plan, err := enroll.PlanInvitations(t.ctx, t.account, request)
 	if err != nil {
 		return err
@@ -85,6 +95,7 @@ func inviteMember(t *task) error {
 	if len(plan.Warnings) > 0 {
 		r := review{Lead: "Invite an auditor?", Ticks: []string{"I mean to invite an auditor"}, Button: "Make the invitation"}
 		r.Facts.Add("Legal name", member.Name)
+		r.Facts.Add("E-mail", request.Email)
 		r.Warnings = warningTexts(plan.Warnings)
 		if err := t.agree(r); err != nil {
 			return err
@@ -97,7 +108,15 @@ func inviteMember(t *task) error {
 		}
 		t.Letter = made[0].Letter()
 		t.Download = &download{"invitation-" + strconv.FormatUint(made[0].Number, 10) + ".txt", []byte(t.Letter)}
-		t.Text = "The invitation holds until " + telling.Day(made[0].Expires) + ". Save or copy it now: your node does not keep its text."
+		t.Text = "The invitation holds until " + telling.Day(made[0].Expires) + "."
+		if to := made[0].MailedTo; to != "" {
+			t.Text += " Your mail server has taken it for " + to + "."
+			return nil
+		}
+		t.Text += " Save or copy it now, and send it: your node does not keep its text."
+		if why := made[0].NotMailed; why != "" {
+			t.Notices = append(t.Notices, sentence("It was not e-mailed: "+why))
+		}
 		return nil
 	})
 }

@@ -71,6 +71,9 @@ func proposeQuorum(t *task) error {
 		return fault.New(fault.Invalid, "quorum", "expected a number such as 3")
 	}
 	return t.vote(proposalRecorded, func(s *office.VoteState) (*office.VotePlan, error) {
+		if uint32(quorum) == s.InForce.Quorum {
+			return nil, fault.New(fault.Invalid, "quorum", "the quorum is %d already", quorum)
+		}
 		return s.PlanPolicy(t.server.desk.association.Name, uint32(quorum), nil)
 	})
 }

@@ -218,6 +218,12 @@ func (v *startVisit) render(name, title string, content any) error {
 	return look.Render(v.w, templates(""), name, v)
 }
 
+// InOffice reports whether the open page is an association's.
+func (v *startVisit) InOffice() bool {
+	open := v.host.currentShop()
+	return open != nil && open.desk != nil
+}
+
 func (v *startVisit) redirect(path string) error {
 	http.Redirect(v.w, v.r, v.host.computer().base()+path, http.StatusSeeOther)
 	return nil
