@@ -34,7 +34,7 @@ help: ## print this list
 build: ## build the static programs bin/custodyd and bin/custody
 	$(GO) build -trimpath -o bin/ ./cmd/custodyd ./cmd/custody
 
-.PHONY: release install-test operations-test sizing
+.PHONY: release install-test operations-test pilot-test sizing
 
 release: ## write archives, packages, images, SBOMs and checksums to bin/release; TARGETS=linux/amd64 for one, VERSION=v1.2.3 to name it
 	GO=$(GO) $(GO) run ./scripts/release -version '$(VERSION)' $(TARGETS)
@@ -45,6 +45,9 @@ install-test: ## try archive, package, upgrade and image in a fresh Debian witho
 operations-test: ## try runbook, alerts, dashboard, cache, manifests and the first programs with the real tools; needs root
 	$(GO) test -count 1 -timeout 20m -v ./scripts/release -operations
 	$(GO) test -count 1 -timeout 20m -v ./node/localnet -run '^Test(Runbook|Alerts|AgainstTheDemo|CacheInFrontOfAFollower)$$' -operations
+
+pilot-test: ## found a pilot with a real ACME server and an SMTP server, trade through a proxy, and restore it; needs pebble
+	$(GO) test -count 1 -timeout 20m -v ./node/localnet -run '^TestPilot$$' -pilot
 
 sizing: ## measure the resource use in docs/reference/performance.md, about 4 minutes; ONLY=Writes, Reads or Distance for one table
 	$(GO) test -count 1 -timeout 30m -v ./node/localnet -run '^TestSizing$(ONLY)' -sizing

@@ -41,6 +41,18 @@ groups:
           or custody_mailbox_bytes > 0.9 * custody_mailbox_limit_bytes
         annotations:
           summary: "The mailbox of node {{ $labels.instance }} is failing or nearly full: members' mail and backups are at risk"
+      - alert: CustodyBackupMissing
+        expr: time() - custody_backup_success_timestamp_seconds > 2 * custody_backup_period_seconds
+        for: 30m
+        annotations:
+          summary: "Node {{ $labels.instance }} has made no good backup for two periods: read its log"
+      - alert: CustodyPublicSite
+        expr: >-
+          custody_public_site_up == 0
+          or (custody_public_certificate_expiry_timestamp_seconds > 0) - time() < 10 * 24 * 3600
+        for: 30m
+        annotations:
+          summary: "The check page of node {{ $labels.instance }} does not answer, or its certificate expires soon: run custodyd doctor"
       - alert: CustodyLedgerNotChecked
         expr: time() - custody_store_scrubbed_timestamp_seconds > 24 * 3600
         for: 1d

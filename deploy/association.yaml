@@ -52,6 +52,18 @@ reflection: false
 # true also serves raft's metrics under their old names, such as raft_commitTime.
 old_metric_names: false
 
+# The check page behind printed QR codes, with a certificate from Let's Encrypt,
+# whose terms this accepts. See docs/association/public-site.md.
+#
+# public:
+#   url: https://guild-a.example.org
+#   listen: 0.0.0.0:443
+#   acme: {agree_to_terms: true}
+
+# Verified backups, once a day. Mount another disk here, or copy the folder elsewhere.
+backups:
+  dir: /var/lib/custodyd/backups
+
 log:
   level: info
   format: json

@@ -97,3 +97,36 @@ mailbox:
   keep_messages: 2160h                     # default 2160h
   # Deleted parts of a backup can be read for so long, and count against book_bytes.
   keep_deleted: 336h                       # default 168h
+
+# The check page behind printed QR codes. Without listen, your own web server
+# answers at url (check.nginx.conf), and the node only tests that it does.
+public:
+  url: https://guild-a.example.org         # default: none
+  # HTTPS for customers, and dealers' calls too. Never metrics.
+  listen: 0.0.0.0:443                      # default: none
+  # Either your own certificate, read again every minute ...
+  certificate_file: /etc/custodyd/fullchain.pem
+  key_file: /etc/custodyd/privkey.pem
+  # ... or one that the node gets and renews by itself.
+  acme:
+    agree_to_terms: false                  # default false; true accepts the authority's terms
+    email: operator@example.org            # default: none
+    directory: https://acme-v02.api.letsencrypt.org/directory # the default
+    roots_file: /etc/custodyd/private-ca.pem # default: the system's authorities
+
+# Verified backups, made by the running node. Best on another disk.
+backups:
+  dir: /var/backups/custodyd               # default: none
+  every: 6h                                # default 24h
+  # The newest so many stay, and the last one of each of so many days.
+  keep: 4                                  # default 3
+  keep_days: 14                            # default 7
+
+# Your mail server, for invitations, members' notices and alerts.
+smtp:
+  server: mail.example.org:587             # default: none
+  security: starttls                       # the default; or tls; or none, on this machine only
+  from: ledger@guild-a.example.org
+  username: ledger                         # default: no login
+  password_file: /etc/custodyd/smtp-password
+  alerts_to: operator@example.org          # default: nobody

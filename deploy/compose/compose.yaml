@@ -11,6 +11,7 @@ services:
     ports:
       - "7401:7401" # other nodes
       - "7402:7402" # dealers
+      - "443:8443" # customers and dealers, with public.listen: 0.0.0.0:8443
       - "127.0.0.1:7403:7403" # metrics, health, tiles and the check page
     volumes:
       - state:/var/lib/custodyd

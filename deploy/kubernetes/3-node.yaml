@@ -24,6 +24,7 @@ spec:
             - {name: peer, containerPort: 7401}
             - {name: client, containerPort: 7402}
             - {name: http, containerPort: 7403}
+            - {name: public, containerPort: 8443}
           startupProbe: {httpGet: {path: /livez, port: http}, failureThreshold: 60}
           livenessProbe: {httpGet: {path: /livez, port: http}, timeoutSeconds: 5}
           readinessProbe: {httpGet: {path: /readyz, port: http}, timeoutSeconds: 5}
@@ -52,6 +53,7 @@ spec:
   ports:
     - {name: peer, port: 7401, targetPort: peer}
     - {name: client, port: 7402, targetPort: client}
+    - {name: public, port: 443, targetPort: public} # with public.listen: 0.0.0.0:8443
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -61,6 +63,6 @@ spec:
   podSelector:
     matchLabels: {app: custodyd}
   ingress:
-    - ports: [{port: peer}, {port: client}]
+    - ports: [{port: peer}, {port: client}, {port: public}]
     - ports: [{port: http}] # metrics say how much is traded, so they stay in this namespace
       from: [{podSelector: {}}]

@@ -89,6 +89,10 @@ func TestAlerts(t *testing.T) {
 	n.must(errors.Join(os.RemoveAll(mail), os.WriteFile(mail, nil, 0o600), node.Restart(n.ctx)))
 	expect("CustodyMailbox")
 	n.must(os.Remove(mail))
+	notAFolder := filepath.Join(t.TempDir(), "file")
+	broken := fmt.Sprintf("backups: {dir: %q, every: 1h}\npublic: {url: 'http://%s/elsewhere'}\n", notAFolder, node.HTTPAddress)
+	n.must(errors.Join(os.WriteFile(notAFolder, nil, 0o600), node.Configure(broken), node.Restart(n.ctx)))
+	expect("CustodyBackupMissing", "CustodyPublicSite")
 
 	// With the third node down neither history becomes final, so the node keeps running.
 	n.fork(node)

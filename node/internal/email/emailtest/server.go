@@ -1,0 +1,98 @@
+// Package emailtest has an SMTP server on loopback that keeps what it is sent.
+package emailtest
+
+import (
+	"io"
+	"mime/quotedprintable"
+	"net"
+	"net/mail"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/emersion/go-smtp"
+)
+
+// Unknown is a recipient that the server refuses.
+const Unknown = "nobody@example.org"
+
+// Message is what the server took.
+type Message struct {
+	To     []string // of the envelope
+	Header mail.Header
+	Body   string
+}
+
+// Server runs until the test ends.
+type Server struct {
+	Address string
+
+	mu       sync.Mutex
+	messages []Message
+	down     bool
+}
+
+// Start starts a server without TLS or login.
+func Start(tb testing.TB) *Server {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		tb.Fatal(err)
+	}
+	s := &Server{Address: listener.Addr().String()}
+	server := smtp.NewServer(smtp.BackendFunc(func(*smtp.Conn) (smtp.Session, error) { return &session{server: s}, nil }))
+	go server.Serve(listener)
+	tb.Cleanup(func() { server.Close(); listener.Close() })
+	return s
+}
+
+// To returns the messages for a recipient.
+func (s *Server) To(address string) []Message {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(s.messages), func(m Message) bool { return !slices.Contains(m.To, address) })
+}
+
+// SetDown makes the server refuse, or again take, every message.
+func (s *Server) SetDown(down bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.down = down
+}
+
+type session struct {
+	server *Server
+	to     []string
+}
+
+func (s *session) Reset()      { s.to = nil }
+func (*session) Logout() error { return nil }
+
+func (s *session) Mail(string, *smtp.MailOptions) error {
+	s.server.mu.Lock()
+	defer s.server.mu.Unlock()
+	if s.server.down {
+		return &smtp.SMTPError{Code: 451, Message: "try later"}
+	}
+	return nil
+}
+
+func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
+	if to == Unknown {
+		return &smtp.SMTPError{Code: 550, Message: "no such user"}
+	}
+	s.to = append(s.to, to)
+	return nil
+}
+
+func (s *session) Data(r io.Reader) error {
+	m, err := mail.ReadMessage(r)
+	if err != nil {
+		return err
+	}
+	body, err := io.ReadAll(quotedprintable.NewReader(m.Body))
+	s.server.mu.Lock()
+	defer s.server.mu.Unlock()
+	s.server.messages = append(s.server.messages, Message{s.to, m.Header, strings.ReplaceAll(string(body), "\r\n", "\n")})
+	return err
+}
