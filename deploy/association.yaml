@@ -61,8 +61,9 @@ old_metric_names: false
 #   acme: {agree_to_terms: true}
 
 # Verified backups, once a day. Mount another disk here, or copy the folder elsewhere.
-backups:
-  dir: /var/lib/custodyd/backups
+#
+# backups:
+#   dir: /var/lib/custodyd/backups
 
 log:
   level: info

@@ -11,7 +11,8 @@ import (
 )
 
 const (
-	backupPause = time.Second
+	backupPause     = time.Second
+	backupMarginMax = 10 << 30
 	// alertPause is the least time between two e-mails about failing backups.
 	alertPause = 12 * time.Hour
 )
@@ -65,7 +66,11 @@ func (n *Node) scheduleBackups(clock func() time.Time) {
 	}
 	s := &backup.Schedule{
 		Series: backup.Series{Dir: c.Dir, Node: n.name, Ledger: n.id}, Every: c.Every, Keep: c.Keep, KeepDays: c.KeepDays,
-		DataDir: n.config.DataDir, Store: n.store, HasRoom: n.config.HasRoomForMail, Clock: clock,
+		DataDir: n.config.DataDir, Store: n.store, Clock: clock,
+		// A margin stays free beyond what mail leaves, since the disk may be the ledger's own.
+		HasRoom: func(bytes, free, size uint64) bool {
+			return n.config.HasRoomForMail(bytes+min(size/10, backupMarginMax), free, size)
+		},
 	}
 	n.schedule = s
 	n.registry.MustRegister(

@@ -12,6 +12,7 @@ import (
 
 func TestSchedule(t *testing.T) {
 	dataDir, ledger, trade := dataFolder(t)
+	defer ledger.Close()
 	now, room := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC), true
 	series := backup.Series{Dir: filepath.Join(t.TempDir(), "backups"), Node: "node-a", Ledger: ledger.LedgerID()}
 	start := func() *backup.Schedule {

@@ -60,7 +60,7 @@ func TestPilot(t *testing.T) {
 	north := p.join("north", refused, clerk)
 	shop("notices", "--address", "counter@example.org")
 	north("register", "--stock", "N-7", "--carat", "0.7", "--nature", "natural", "--acquired", "stock-before-joining")
-	north("send", "N-7", "--to", p.field(shop("party", "show", "-o", "json"), "party"), "--price", "$2,100", "--yes")
+	north("send", "N-7", "--mode", "sale", "--to", p.field(shop("party", "show", "-o", "json"), "party"), "--price", "$2,100", "--yes")
 	p.await("no notice arrives", func() bool { return len(p.mail.To("counter@example.org")) == 2 })
 	if notice := fmt.Sprint(p.mail.To("counter@example.org")[1]); regexp.MustCompile(`North|N-7|diamond|2,?100 ?USD|Corner`).MatchString(notice) {
 		t.Errorf("the notice names goods or a business: %s", notice)
