@@ -270,6 +270,9 @@ func (n namer) describeDraft(status *custodyv1.DraftStatus) (*PostedDraft, error
 		Made: time.UnixMilli(int64(event.OccurredAt)), Expires: time.UnixMilli(int64(event.NotAfter)),
 		Own: event.Party == n.Book.Party, Received: received, posted: status.Draft,
 	}
+	if items := event.Names(); len(items) > 0 && !strings.Contains(format.EventText(event.Body), items[0].String()) {
+		d.What = "Item " + n.ItemName(items[0]) + ": " + n.Named(format.EventText(event.Body))
+	}
 	for i, party := range status.Parties {
 		if id := partyOf(party); id != (ledger.PartyID{}) {
 			d.Signers = append(d.Signers, DraftSigner{id.String(), n.party(id), draft.Signatures[i] != nil})
