@@ -74,6 +74,7 @@ Founding a ledger with others, once:
 		recoverCommand(),
 		backupCommand(),
 		restoreCommand(),
+		eraseCommand(),
 		statusCommand(),
 		doctorCommand(),
 		followerCommand(),
