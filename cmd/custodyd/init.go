@@ -40,13 +40,19 @@ The governance key admits the association's dealers. Its file is encrypted with
 a passphrase; move it to where the association keeps its keys. The other keys
 stay on the node. Back the folder up; never run two nodes with it.
 
-To found a ledger on rules version 3, every founder adds --rules 3. That also writes
-the association's recovery sheet: print it and delete the file. A node that joins
-a running ledger needs no --rules.`,
-		Example: `  custodyd init node --id node-a --association guild-a.example.org --country BE \
+Found a new ledger on rules version 3: every founder adds --rules 3, or answers the
+question on a terminal. That also writes the association's recovery sheet: print it
+and delete the file. A node that joins a running ledger needs no --rules. Without a
+terminal the default is version 1.`,
+		Example: `  custodyd init node --rules 3 --id node-a --association guild-a.example.org --country BE \
     --peer-address a.example.org:7401 --client-address a.example.org:7402 --dir identity`,
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) (err error) {
+			if !command.Flags().Changed("rules") {
+				if rulesVersion, err = defaultRules(terminalAsker(command)); err != nil {
+					return err
+				}
+			}
 			if request.RecoverySheet, err = recoverySheetPath(rulesVersion, sheet, dir); err != nil {
 				return err
 			}
@@ -69,7 +75,6 @@ a running ledger needs no --rules.`,
 			if request.RecoverySheet != "" {
 				command.PrintErrln(paperkey.SheetAdvice(request.RecoverySheet))
 			}
-			printRulesCaution(command, rulesVersion)
 			return printIdentity(command.OutOrStdout(), dir, part)
 		},
 	}
@@ -82,7 +87,7 @@ a running ledger needs no --rules.`,
 	flags.StringVar(&dir, "dir", "", "new folder for the keys")
 	flags.StringVar(&passphraseFile, "passphrase-file", "", "file with the passphrase of the governance key (else $"+keyfile.PassphraseFileVariable+", else asked)")
 	flags.StringVar(&governanceKey, "governance-key", "", "public governance key in hexadecimal, if the association has one already; none is made")
-	flags.Uint32Var(&rulesVersion, "rules", ledger.RulesVersion1, "rules `version` of the ledger to found: 1, or 3, which may still change")
+	flags.Uint32Var(&rulesVersion, "rules", ledger.RulesVersion1, "rules `version` of the ledger to found: 3 or 1; a terminal asks, and offers 3")
 	flags.StringVar(&sheet, "sheet", "", "with --rules 3: new `file` for the recovery sheet (default "+node.RecoverySheetFile+" in --dir)")
 	for _, name := range []string{"id", "association", "country", "peer-address", "client-address", "dir"} {
 		command.MarkFlagRequired(name)
@@ -226,7 +231,6 @@ func printGenesis(command *cobra.Command, path string, file []byte) error {
 	for _, n := range genesis.Nodes {
 		fmt.Fprintf(&text, "node:        %s of %s, peers %s, clients %s\n", n.ID, n.Association, n.PeerAddress, n.ClientAddress)
 	}
-	printRulesCaution(command, genesis.RulesVersion)
 	_, err = io.WriteString(command.OutOrStdout(), text.String())
 	return err
 }

@@ -7,11 +7,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/spf13/cobra"
-
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node"
-	"github.com/custodyledger/custodyledger/node/version"
 )
 
 // recoverySheetPath checks the flags --rules and --sheet. It returns the file for a founder's
@@ -34,8 +31,20 @@ func recoverySheetPath(rulesVersion uint32, sheet, identityDir string) (string, 
 	return path, nil
 }
 
-func printRulesCaution(command *cobra.Command, rulesVersion uint32) {
-	if caution := version.RulesCaution(rulesVersion); caution != "" {
-		command.PrintErrln(caution)
+// defaultRules is the version without --rules: the newest for a person who founds a ledger, and version 1 for scripts.
+// A part for version 1 has no recovery key, which suits a node that joins a ledger of any version.
+func defaultRules(ask asker) (uint32, error) {
+	for ask != nil {
+		answer, err := ask(fmt.Sprintf("Does this node found a new ledger, on rules version %d? "+
+			"Answer no if it joins one that exists, or replaces a node. [Y/n]", ledger.RulesVersionNewest))
+		switch {
+		case err != nil:
+			return 0, err
+		case answer == "" || answer == "y" || answer == "yes":
+			return ledger.RulesVersionNewest, nil
+		case answer == "n" || answer == "no":
+			return ledger.RulesVersion1, nil
+		}
 	}
+	return ledger.RulesVersion1, nil
 }

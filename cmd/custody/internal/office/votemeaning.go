@@ -10,7 +10,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/version"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -30,12 +29,6 @@ func (s *Sentences) addKeys(n ledger.PolicyNode) {
 func (s *Sentences) AddEndpoint(e ledger.Endpoint) {
 	s.Add("  addresses      %s for nodes, %s for clients", e.PeerAddress, e.ClientAddress)
 	s.Add("  TLS key        %x", e.TLSKey)
-}
-
-func (s *Sentences) addCaution(rulesVersion uint32) {
-	if caution := version.RulesCaution(rulesVersion); caution != "" {
-		s.Add("%s", caution)
-	}
 }
 
 // changes says what a proposal does.
@@ -66,7 +59,6 @@ func changes(a rules.Actions, proposer string) (s Sentences) {
 	}
 	if a.Rules.Version > 0 {
 		s.Add("Rules version %d may be activated without another vote. Releases before %s then stop.", a.Rules.Version, a.Rules.Name)
-		s.addCaution(a.Rules.Version)
 	}
 	if a.RecoveryKey != nil {
 		s.Add("%s gets the recovery key %s, which can replace all its governance keys. Call it first: a thief would propose this too.", proposer, ledger.KeyIDText(a.RecoveryKey.ID()))

@@ -124,9 +124,7 @@ func (s *VoteState) reportCouncil(g *Governance) {
 	}
 	if next := s.Council.NextRules; next.Version > s.RulesVersion() {
 		g.Notes.Add("Rules version %d is adopted: all install release %s, then one runs 'custody gov activate'.", next.Version, next.Name)
-		g.Notes.addCaution(next.Version)
 	}
-	g.Notes.addCaution(s.RulesVersion())
 	for _, r := range s.Recoveries {
 		g.Notes.Add("The ledger began anew on %s at entry %d; final entries lost: %d.", telling.Day(r.At), r.Index, r.Lost)
 	}

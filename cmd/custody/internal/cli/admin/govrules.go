@@ -28,9 +28,7 @@ func rulesCommand(a *cli.App) *cobra.Command {
   anybody           custody gov activate
 
 Upgrade all nodes before the last step. RELEASE is the one that older programs are
-told to install; it defaults to this one.
-
-` + version.RulesCaution(ledger.RulesVersionNewest),
+told to install; it defaults to this one.`,
 		Args: cli.Arguments("VERSION", "[RELEASE]"),
 	}
 	return records(a, cmd, func(t *act, args []string) error {
@@ -58,9 +56,6 @@ func (t *act) activateAdopted(leaveBehind bool) error {
 	r, err := ledger.NewResolution(activation(next.Version, next.Name))
 	if err != nil {
 		return err
-	}
-	if caution := version.RulesCaution(next.Version); caution != "" {
-		fmt.Fprintln(t.app.Err, caution)
 	}
 	err = t.activate(r, next.Version, leaveBehind)
 	if errors.Is(err, &client.Refused{Reason: ledger.RulesUnknown}) { // whose own words say that they are in force
