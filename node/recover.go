@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/backup"
@@ -216,10 +217,8 @@ func BeginRecovery(c Config, recordPath string, random io.Reader) error {
 	if place < 0 || len(resolution.Votes) == 0 {
 		return fmt.Errorf("%s: expected a signed recovery record that names node %s with the keys in %s", recordPath, identity.Part.Node.ID, c.IdentityDir)
 	}
-	if old, err := store.Open(filepath.Join(c.DataDir, ledgerFolder), store.Options{ReadOnly: true}); errors.Is(err, store.ErrLocked) {
-		return errors.New("the node is running; stop it first")
-	} else if err == nil {
-		old.Close()
+	if err := checkRecord(c, file, resolution, record); err != nil {
+		return err
 	}
 	s, server, err := drawIncarnation(c, identity, file, random)
 	if err != nil {
@@ -236,6 +235,41 @@ func BeginRecovery(c Config, recordPath string, random io.Reader) error {
 		return err
 	}
 	return takeRecovered(c, resolution, record.Cluster)
+}
+
+// checkRecord refuses, before any data is moved, a record that is known to begin no next cluster. Only the node that
+// prepared it can judge it in full: this one may have missed changes of members.
+func checkRecord(c Config, genesis []byte, resolution ledger.Resolution, record *custodyv1.RecoveryRecord) error {
+	needed := min(newestMembers(genesis, c.storedProofs()).InForce.Majority(), uint32(len(record.Nodes)/2+1))
+	var cluster uint32
+	if own, err := store.Open(filepath.Join(c.DataDir, ledgerFolder), store.Options{ReadOnly: true}); errors.Is(err, store.ErrLocked) {
+		return errors.New("the node is running; stop it first")
+	} else if err == nil {
+		defer own.Close()
+		if state := own.Governance(); state.Council != nil {
+			cluster = state.Council.Cluster
+			if size, _ := own.Head(); size == record.Size {
+				needed = state.InForce.Majority()
+			}
+		}
+	}
+	if record.Cluster <= cluster {
+		return fmt.Errorf("the record begins cluster %d, and this node has reached cluster %d; nothing was changed. "+
+			"Ask for the newest record, or just start the node", record.Cluster, cluster)
+	}
+	voters := map[ledger.PartyID]bool{}
+	for i, vote := range resolution.Votes {
+		event, rejection := rules.ReadVote(ledger.GenesisID(genesis), resolution, vote)
+		if rejection != nil {
+			return fmt.Errorf("the record is refused: vote %d: %w; ask for the file again", i+1, rejection)
+		}
+		voters[event.Party] = true
+	}
+	if uint32(len(voters)) < needed {
+		return fmt.Errorf("the record is refused: %w; associations sign it with `custody gov sign`",
+			ledger.Reject(ledger.VotesMissing, "it needs at least %d votes, and has %d", needed, len(voters)))
+	}
+	return nil
 }
 
 // adoptPrepared takes over a ledger that release 4e1d08d prepared beside the data folder.

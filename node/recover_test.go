@@ -86,8 +86,10 @@ func mostNodesLost(t *testing.T, c *cluster, found string, beforeLast func(runni
 
 	record := filepath.Join(dir, "recovery.txt")
 	must(t, os.WriteFile(record, c.vote(plan.Resolution, false, survivor).File(), 0o600))
-	if err := BeginRecovery(survivor.config, record, rand.Reader); err == nil {
-		t.Fatal("one vote of three began a cluster")
+	for i, m := range next {
+		if err := BeginRecovery(m.config, record, rand.Reader); err == nil {
+			t.Fatalf("one vote of three began a cluster at node %d", i)
+		}
 	}
 	must(t, os.WriteFile(record, c.vote(plan.Resolution, false, lost...).File(), 0o600))
 	for i, m := range next {
@@ -103,6 +105,13 @@ func mostNodesLost(t *testing.T, c *cluster, found string, beforeLast func(runni
 	c.awaitSettled(3, next...)
 	for _, m := range next {
 		c.stop(m)
+		// Without its copy of the record, the node is as one that a later recovery has given another.
+		copied := filepath.Join(m.config.DataDir, recoveryFile)
+		must(t, os.Rename(copied, copied+".away"))
+		if err := BeginRecovery(m.config, record, rand.Reader); err == nil || !strings.Contains(err.Error(), "has reached cluster 2") {
+			t.Fatalf("the record of a past recovery: %v", err)
+		}
+		must(t, os.Rename(copied+".away", copied))
 		c.start(m)
 	}
 	c.stone(next[1], dealer)

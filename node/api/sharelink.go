@@ -94,7 +94,7 @@ func (s *ledgerService) linkedItems(ctx context.Context, token string) (*wanted,
 func (s *ledgerService) addLinked(snapshot *store.Snapshot, link ledger.ShareLink, w *wanted) ([]string, error) {
 	key, known := snapshot.Key(link.Key.ID())
 	item, exists := snapshot.Item(link.Item)
-	if !known || !exists || key.Recovery || key.Scopes == 0 {
+	if !known || !exists || key.Recovery || key.Scopes&ledger.ScopesAll == 0 {
 		return nil, access.ErrNotShared
 	}
 	sight, err := s.linkSight(snapshot, key, item)

@@ -77,6 +77,20 @@ func (s *Cosigner) MayLead() error {
 	return err
 }
 
+// checkSignedDate keeps an alarm while cosignatures are dated ahead of the clock, as they are after it was set back.
+// They cannot follow it: a larger head with an earlier date would convict this node.
+func (s *Cosigner) checkSignedDate() {
+	const subject = "own date" // no node's id
+	last, ok := s.ledger.SignedHead()
+	dated := time.Unix(int64(last.At), 0)
+	if !ok || dated.Sub(s.clock()) <= clockOffMax {
+		s.alarms.clear(AlarmClock, subject)
+		return
+	}
+	s.alarms.raise(AlarmClock, subject, fmt.Sprintf("this node dates its signatures %s until its clock gets there, because it signed "+
+		"with that date before; if the clock is right now, wait, or replace the node", dated.UTC().Format(time.RFC3339)))
+}
+
 // noteClock takes one answer of another node's clock.
 func (s *Cosigner) noteClock(node string, theirs uint64, asked, answered time.Time, rtt time.Duration) {
 	// Half-way between question and answer by this node's own clock, which a test

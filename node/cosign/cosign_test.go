@@ -576,6 +576,12 @@ func TestAClockThatIsOffDoesNotLead(t *testing.T) {
 		if w.nodes[0].cosigner.MayLead() == nil {
 			t.Error("an hour behind may lead")
 		}
+		if alarms := strings.Join(w.nodes[0].cosigner.Alarms(), "\n"); !strings.Contains(alarms, "dates its signatures") {
+			t.Errorf("with signatures that are dated an hour ahead of its clock: alarms %q", alarms)
+		}
+		if alarms := strings.Join(w.nodes[1].cosigner.Alarms(), "\n"); strings.Contains(alarms, "dates its signatures") {
+			t.Errorf("with a clock that was never set back: alarms %q", alarms)
+		}
 		// Who reaches nobody has nobody to be off from.
 		w.setCut("node-0", true)
 		pass(2 * headsPeriod)

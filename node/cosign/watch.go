@@ -56,6 +56,7 @@ func (s *Cosigner) watch() {
 			period = recallAgain
 		}
 		_ = s.MayLead()
+		s.checkSignedDate()
 		if size, _ := s.ledger.Head(); s.ledger.Live() == nil {
 			_ = s.mayRecall(size)
 			s.judgePostponed(size)

@@ -22,7 +22,8 @@ func (r *Replica) Progress() *custodyv1.GetProgressResponse {
 		at := slices.IndexFunc(servers, func(m consensus.Member) bool { return m.Server.Node == node.ID })
 		if at < 0 {
 			n.Stage = custodyv1.NodeStage_NODE_STAGE_AWAITED
-			wait("node %s has to start: %s runs `custodyd join`, then `custodyd run`", node.ID, node.Association)
+			wait("node %s has to start: %s runs `custodyd join`, then `custodyd run`. "+
+				"If it runs already, it is not reached at %s: check that address and its firewall", node.ID, node.Association, node.PeerAddress)
 			continue
 		}
 		if !servers[at].Voter {

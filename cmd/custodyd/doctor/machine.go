@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
 	"crypto/x509"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node"
 )
@@ -155,10 +157,28 @@ func (e *examination) checkExpiry(follower *x509.Certificate) {
 	}
 }
 
+// answersPeers reports whether this node's own TLS key answers at peer_listen.
+func (e *examination) answersPeers(ctx context.Context) bool {
+	if e.config.Follow != "" {
+		return false
+	}
+	certificate, err := x509.ParseCertificate(e.setup.TLS.Certificate[0])
+	if err == nil {
+		key := fmt.Sprintf("%x", sha256.Sum256(certificate.RawSubjectPublicKeyInfo))
+		_, err = e.pingPeer(ctx, ledger.Node{PeerAddress: node.LocalAddress(e.config.PeerListen), TLSKeySHA256: key})
+	}
+	return err == nil
+}
+
 // checkPorts demands that the ports are open while the node runs, and free while it does not.
 func (e *examination) checkPorts(ctx context.Context) {
 	own, err := e.ask(ctx, node.LocalAddress(e.config.ClientListen))
 	running := err == nil && own.NodeId == e.setup.Name
+	if !running && e.answersPeers(ctx) {
+		e.add("node", Problem, "%s runs, but does not answer clients at %s. If it is new, the other nodes may not reach it: compare its "+
+			"addresses in `custody gov` with this machine's, and check the firewall. Otherwise read its log", e.setup.Name, e.config.ClientListen)
+		return
+	}
 	for _, port := range []struct{ key, address string }{
 		{"peer_listen", e.config.PeerListen}, {"client_listen", e.config.ClientListen},
 		{"http_listen", e.config.HTTPListen}, {"metrics_listen", e.config.MetricsListen}, {"public.listen", e.config.Public.Listen},

@@ -122,6 +122,28 @@ func TestForgetLeavesNoTraceAndSparesOthers(t *testing.T) {
 	}
 }
 
+func TestForgottenContactLeavesNoTrace(t *testing.T) {
+	own, byName, byID, stays := ledger.PartyID{1}, ledger.PartyID{2}, ledger.PartyID{3}, ledger.PartyID{4}
+	b := open(t, Owner{Party: own})
+	must(t, b.Update(func(tx *Tx) error {
+		for party, name := range map[ledger.PartyID]string{own: "North Guild", byName: "North Gems", byID: "South Gems", stays: "West Gems"} {
+			tx.SetNote(PartyName, party.String(), name)
+			tx.SetNote(Telephone, party.String(), "telephone of "+name)
+			tx.Journal(Loss{Event: ledger.EventID{party[0]}, Title: "Suspend " + name, Signed: []byte{1}})
+		}
+		return nil
+	}))
+	mentions, err := b.Mentions("north")
+	must(t, err, b.Forget(mentions), b.ForgetContact(byID))
+	content, err := os.ReadFile(b.Path)
+	must(t, err)
+	for text, stays := range map[string]bool{"North Gems": false, "South Gems": false, "of North Guild": true, "Suspend West Gems": true} {
+		if bytes.Contains(content, []byte(text)) != stays {
+			t.Errorf("%s: should stay: %t", text, stays)
+		}
+	}
+}
+
 // The files are those that the released program wrote, with a last line cut short by a crash.
 func TestMigration(t *testing.T) {
 	dir := t.TempDir()

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"os"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -24,7 +25,8 @@ type Mention struct {
 }
 
 // Mentions finds a name as whole words, whatever its case and accents: among customers, names
-// of goods, remarks and other cells of lists, the names that events commit to, and suppliers with their files.
+// of goods, remarks and other cells of lists, the names that events commit to, suppliers with their files,
+// and the address book.
 func (b *Book) Mentions(name string) (found []Mention, err error) {
 	wanted := parse.Words(name)
 	if len(wanted) == 0 {
@@ -66,7 +68,8 @@ func (b *Book) Mentions(name string) (found []Mention, err error) {
 		})
 	more, moreErr := b.supplierMentions(wanted)
 	sales, salesErr := b.waitingSaleMentions(wanted)
-	return append(append(found, more...), sales...), cmp.Or(err, moreErr, salesErr)
+	contacts, contactsErr := b.contactMentions(wanted)
+	return slices.Concat(found, more, sales, contacts), cmp.Or(err, moreErr, salesErr, contactsErr)
 }
 
 func names(text string, name []string) bool {
@@ -89,6 +92,9 @@ func (b *Book) Forget(mentions []Mention) error {
 			}
 			if m.note == "customer" {
 				t.exec(`INSERT INTO notes SELECT 'detail ' || key, item, '', `+now+` FROM items, json_each(details) WHERE item = ?`+replaceNote, m.Item)
+			}
+			if m.note == PartyName {
+				t.forgetSentences(m.Value)
 			}
 			t.exec(m.query, m.args...)
 		}

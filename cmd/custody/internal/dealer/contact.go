@@ -196,14 +196,8 @@ func (s *Service) FindContacts(text string) []Contact {
 	return found
 }
 
-// RemoveContact deletes a party's name and telephone number.
-func (s *Service) RemoveContact(party ledger.PartyID) error {
-	return s.Book.Update(func(t *book.Tx) error {
-		t.SetNote(book.PartyName, party.String(), "")
-		t.SetNote(book.Telephone, party.String(), "")
-		return nil
-	})
-}
+// RemoveContact deletes a party's name, address and telephone number, and overwrites them in the book's file.
+func (s *Service) RemoveContact(party ledger.PartyID) error { return s.Book.ForgetContact(party) }
 
 // Names returns the names in the address book, the business's own included. If the book cannot be read it is empty.
 func (s *Service) Names() map[ledger.PartyID]string {

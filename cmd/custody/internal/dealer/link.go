@@ -1,6 +1,7 @@
 package dealer
 
 import (
+	"bytes"
 	"context"
 	"math"
 	"net/url"
@@ -66,12 +67,18 @@ func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, terms LinkTerm
 	if !slices.ContainsFunc(p.graph.Holders(p.graph.Subjects[0]), owned) {
 		return link, fault.New(NeverOwned, "", "you have never owned %s; ask its owner for a link", s.ItemName(item))
 	}
-	if own, err := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable); err == nil && own.Party.Suspended {
+	own, _ := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable) // the node checks both again for each visit
+	if own.GetParty().GetSuspended() {
 		link.warnings = []Warning{{Code: LinksLimited, Message: "you are suspended, so only links of pieces sold to customers work; ask your association"}}
 	}
 	signer, err := s.Signer()
 	if err != nil {
 		return link, err
+	}
+	for _, key := range own.GetParty().GetKeys() {
+		if ledger.Scopes(key.Scopes) == ledger.ScopeRead && bytes.Equal(key.Key, signer.Key.Public().Bytes()) {
+			return link, fault.New(fault.Invalid, "", "this key may only read, so it makes no links; use a computer that may record")
+		}
 	}
 	link.printout = p
 	link.url, err = s.signLink(signer, terms, ledger.ShareLink{Item: item, Shop: linkName(p.letterhead.Name), Piece: linkName(p.pieces[item])})

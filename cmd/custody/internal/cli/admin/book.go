@@ -126,7 +126,7 @@ func mergeBook(a *cli.App, b *book.Book, path string) (*bookResult, error) {
 
 func forgetCommand(a *cli.App) *cobra.Command {
 	var yes bool
-	cmd := bookCommand(a, "forget NAME", "Delete a customer's name, and every remark that has it", func(a *cli.App, b *book.Book, name string) (*bookResult, error) {
+	cmd := bookCommand(a, "forget NAME", "Delete a customer's or contact's name, and every remark that has it", func(a *cli.App, b *book.Book, name string) (*bookResult, error) {
 		mentions, err := b.Mentions(name)
 		if err != nil || len(mentions) == 0 {
 			return &bookResult{Done: fmt.Sprintf("Your private book does not name %q.", name)}, err
@@ -157,7 +157,10 @@ func forgetCommand(a *cli.App) *cobra.Command {
 
 func confirmForget(a *cli.App, mentions []book.Mention) error {
 	for _, m := range mentions {
-		fmt.Fprintf(a.Err, "item %s, %s: %q\n", a.Named(m.Item), m.Field, m.Value)
+		if m.Item != "" {
+			fmt.Fprintf(a.Err, "item %s, ", a.Named(m.Item))
+		}
+		fmt.Fprintf(a.Err, "%s: %q\n", m.Field, m.Value)
 	}
 	if !a.Interactive() {
 		return errors.New("nothing was deleted; say --yes to delete these values")

@@ -39,9 +39,13 @@ Without --key it is only shown. No node is needed. Signing again replaces your v
 		Args: cli.Arguments("FILE"),
 	}
 	sheet := sheetFlag(cmd)
+	copies := cmd.Flags().StringArray("merge", nil, "add the votes of a `copy` that others signed; may be repeated")
 	return signs(a, cmd, func(t *act, args []string) error {
 		b, err := readBallot(a, args[0])
 		if err != nil {
+			return err
+		}
+		if err := b.merge(a, *copies); err != nil {
 			return err
 		}
 		if err := t.withoutLeader(); err != nil {
