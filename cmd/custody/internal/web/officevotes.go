@@ -107,6 +107,9 @@ func proposeExpulsion(t *task) error {
 // vote shows a plan, and signs it once that is confirmed.
 func (t *task) vote(done string, planOf func(*office.VoteState) (*office.VotePlan, error)) error {
 	t.Back = backLink{"votes", "Back to the votes"}
+	if !t.server.desk.signs {
+		return errReadOnly
+	}
 	state, err := t.office().Votes(t.ctx)
 	if err != nil {
 		return err
