@@ -82,7 +82,7 @@ func (s *VoteState) Report() *Governance {
 		}
 		g.Associations = append(g.Associations, shown)
 		if s.Council != nil && a.Left == 0 && len(s.Parties[a.ID].Keys) == len(a.Keys) {
-			g.Notes.Add("%s has no recovery key; it proposes one with 'custody gov recovery-key'.", a.Name)
+			g.Notes.Add("%s has no recovery key%s.", a.Name, s.Advice.NoRecoveryKey)
 		}
 	}
 	s.reportProgress(g)
@@ -123,7 +123,7 @@ func (s *VoteState) reportCouncil(g *Governance) {
 		g.Adopted.Ends = a.Lapses
 	}
 	if next := s.Council.NextRules; next.Version > s.RulesVersion() {
-		g.Notes.Add("Rules version %d is adopted: all install release %s, then one runs 'custody gov activate'.", next.Version, next.Name)
+		g.Notes.Add("Rules version %d is adopted: all install release %s%s.", next.Version, next.Name, s.Advice.RulesAdopted)
 	}
 	for _, r := range s.Recoveries {
 		g.Notes.Add("The ledger began anew on %s at entry %d; final entries lost: %d.", telling.Day(r.At), r.Index, r.Lost)

@@ -25,7 +25,11 @@ type VoteState struct {
 	NodePolicy   *custodyv1.GetPolicyResponse
 	NodeProgress *custodyv1.GetProgressResponse // nil from a follower or an older node
 	NoLeader     bool                           // the latest votes may be missing
+	Advice       VoteAdvice
 }
+
+// VoteAdvice has a front end's next steps. Each ends a sentence, and may be empty.
+type VoteAdvice struct{ NoNode, NoRecoveryKey, RulesAdopted string }
 
 // ReadVoteState works without a leader too: that is when people need it most.
 func ReadVoteState(ctx context.Context, a *account.Account, c *client.Client) (s *VoteState, err error) {
@@ -69,7 +73,7 @@ func (s *VoteState) unproven() bool {
 func (s *VoteState) NodeOf(party ledger.PartyID) (ledger.PolicyNode, error) {
 	node, ok := s.InForce.NodeOf(s.Name(party))
 	if !ok {
-		return node, fmt.Errorf("%s has no node; run 'custody gov show' to see who has", s.Name(party))
+		return node, fmt.Errorf("%s has no node%s", s.Name(party), s.Advice.NoNode)
 	}
 	return node, nil
 }

@@ -97,7 +97,15 @@ func writeProposal(w io.Writer, p *office.Proposal) {
 
 func fetchState(ctx context.Context, a *cli.App, c *client.Client) (*office.VoteState, error) {
 	s, err := office.ReadVoteState(ctx, &a.Account, c)
-	if s != nil && s.NoLeader {
+	if s == nil {
+		return nil, err
+	}
+	s.Advice = office.VoteAdvice{
+		NoNode:        "; run 'custody gov show' to see who has",
+		NoRecoveryKey: "; it proposes one with 'custody gov recovery-key'",
+		RulesAdopted:  ", then one runs 'custody gov activate'",
+	}
+	if s.NoLeader {
 		fmt.Fprintln(a.Err, "Attention: no leader answers, so the latest votes may be missing.")
 	}
 	return s, err
