@@ -186,6 +186,14 @@ func TestErasedNameIsInNoFileButThoseNamed(t *testing.T) {
 	c.stop(m)
 	search("after a restart and further writes")
 
+	// The leader sends its whole log again, with the names in it.
+	_, err = Rejoin(m.config, true, rand.Reader)
+	must(t, err)
+	c.start(m)
+	c.awaitReady(m)
+	c.dealer(m, "last")
+	c.stop(m)
+
 	fresh := filepath.Join(t.TempDir(), "backup")
 	_, err = Backup(t.Context(), m.config, fresh, nil)
 	must(t, err)
