@@ -36,6 +36,8 @@ type Loss struct {
 	Text  string         `json:"text"` // Sell AL-101 (round diamond 1.01 ct), of 2027-01-31
 	// Needs says what must happen instead of PlanAgain, if that cannot record it.
 	Needs string `json:"needs,omitempty"`
+	// Joint marks a decision of two associations, which PlanJointAgain plans in spite of Needs.
+	Joint bool `json:"-"`
 }
 
 // Losses returns the losses that are neither recorded again nor dismissed, oldest first. It asks no node.
@@ -49,6 +51,16 @@ func (s *Service) Losses() (open []Loss, err error) {
 	return open, err
 }
 
+// FindLosses is Losses after comparing the book with the ledger, if a recovery is known that the book has not seen.
+func (s *Service) FindLosses(ctx context.Context) ([]Loss, error) {
+	s.syncing.Lock()
+	defer s.syncing.Unlock()
+	if err := s.findLosses(ctx); err != nil {
+		return nil, err
+	}
+	return s.Losses()
+}
+
 func (s *Service) describeLoss(l book.Loss) Loss {
 	told := Loss{Event: l.Event, Item: l.Item, Text: l.Title + ", of " + day(l.At)}
 	switch event := lostEvent(l); {
@@ -56,6 +68,7 @@ func (s *Service) describeLoss(l book.Loss) Loss {
 		told.Needs = "Import its list again."
 	case len(event.Signers) > 1:
 		told.Needs = "Others signed it too. Prepare it again with them."
+		told.Joint = s.otherAssociation(event) != ledger.PartyID{}
 	case event.GetAccept() != nil:
 		told.Needs = "Receive it again. If it is not in your inbox, ask the sender to send it again."
 	}

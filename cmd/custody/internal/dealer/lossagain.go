@@ -33,6 +33,28 @@ type replacement struct {
 // PlanAgain plans a new event that says what a lost one said. Labels, photos, prices and payments move to it.
 // Commit each plan before the next, in the order of Losses: a later event may need the ids of an earlier one.
 func (s *Service) PlanAgain(ctx context.Context, event ledger.EventID) (*Plan, error) {
+	return s.planAgain(ctx, event, false)
+}
+
+// PlanJointAgain is PlanAgain that also plans a Joint loss, for the other association to countersign.
+func (s *Service) PlanJointAgain(ctx context.Context, event ledger.EventID) (*Plan, error) {
+	return s.planAgain(ctx, event, true)
+}
+
+// otherAssociation returns the party that signed a decision of two associations with this one, or else zero.
+func (s *Service) otherAssociation(event *custodyv1.Event) ledger.PartyID {
+	body, ok := bodyOf(event).(interface{ GetSecond() []byte })
+	switch {
+	case !ok || len(event.Signers) != 2 || len(body.GetSecond()) == 0:
+	case s.isMe(event.Party):
+		return partyOf(body.GetSecond())
+	case s.isMe(body.GetSecond()):
+		return partyOf(event.Party)
+	}
+	return ledger.PartyID{}
+}
+
+func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint bool) (*Plan, error) {
 	if err := s.flush(ctx); err != nil {
 		return nil, err
 	}
@@ -45,7 +67,7 @@ func (s *Service) PlanAgain(ctx context.Context, event ledger.EventID) (*Plan, e
 		return nil, fault.New(fault.Invalid, "", "this entry is not missing any more")
 	}
 	l, told := all[at], s.describeLoss(all[at])
-	if told.Needs != "" {
+	if told.Needs != "" && !(joint && told.Joint) {
 		return nil, fault.New(LossWaits, "", "%s", told.Needs)
 	}
 	newIDs := replacedIDs(all)
@@ -62,6 +84,10 @@ func (s *Service) PlanAgain(ctx context.Context, event ledger.EventID) (*Plan, e
 			return nil, err
 		}
 	}
+	if told.Joint {
+		m := p.body.ProtoReflect()
+		m.Set(m.Descriptor().Fields().ByName("second"), protoreflect.ValueOfBytes(p.cosignWith(s.otherAssociation(lostEvent(l)))))
+	}
 	p.change.Replaces = &replacement{Event: l.Event, Outputs: outputsOf(p.body)}
 	p.Title = l.Title
 	p.Question = "Record again: " + told.Text + "?"
@@ -77,8 +103,10 @@ func (s *Service) PlanAgain(ctx context.Context, event ledger.EventID) (*Plan, e
 		if id, ok := newIDs[string(l.Item[:])]; ok {
 			p.Item = itemOf(id)
 		}
-		if _, err := s.currentPrev(ctx, p.Item); err != nil {
-			return nil, err
+		if !s.MayPost() { // an association decides on goods that it may not read
+			if _, err := s.currentPrev(ctx, p.Item); err != nil {
+				return nil, err
+			}
 		}
 	}
 	for _, ref := range refs {

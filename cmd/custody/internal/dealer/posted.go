@@ -240,6 +240,7 @@ func (s *Service) FindDraft(ctx context.Context, terminal int, text string) (*Po
 	case len(drafts) == 0:
 		return nil, fault.New(UnknownDraft, "", "%s", words.Join(". ", "no node has a draft "+prefix+" for you", messagesOf(warnings)))
 	}
+	s.nameDismissed(ctx, drafts[0])
 	return drafts[0], nil
 }
 

@@ -86,7 +86,6 @@ func (s *Service) PlanDismissal(ctx context.Context, d Dismissal) (*Plan, error)
 	if err != nil {
 		return nil, err
 	}
-	what := "the recall or warning of event " + d.Event.String()
 	switch about, known := s.itemsOfCause(ctx, d.Event, event); {
 	case !known && d.Item == (ledger.ItemID{}):
 		p.warn(Warning{Code: ItemNotChecked, Field: "item", Routine: true,
@@ -97,14 +96,35 @@ func (s *Service) PlanDismissal(ctx context.Context, d Dismissal) (*Plan, error)
 	case len(about) > 0:
 		d.Item = about[0]
 	}
-	if event != nil {
-		what += " (" + format.EventText(event.Body) + ")"
-	}
 	p.body = &custodyv1.Dismiss{Event: d.Event[:], Item: optionalItem(d.Item), Second: p.cosignWith(d.Second)}
 	p.Item = d.Item
-	p.sayOf("Lift", "Lifted", what)
+	p.sayOf("Lift", "Lifted", dismissedText(d.Event, event))
 	p.warn(irreversible)
 	return p, nil
+}
+
+// dismissedText names what a dismissal ends. event is nil if the node does not show it.
+func dismissedText(id ledger.EventID, event *ledger.Event) string {
+	if event == nil {
+		return "the recall or warning of event " + id.String()
+	}
+	if recall, ok := event.Body.(*custodyv1.Recall); ok {
+		return "the recall of " + format.Recalled(recall) + " (" + vocabulary.Word(recall.Ground) + ")"
+	}
+	return "the warning of event " + id.String() + " (" + format.EventText(event.Body) + ")"
+}
+
+// nameDismissed makes the draft of a dismissal say what it ends, if the node shows that.
+func (s *Service) nameDismissed(ctx context.Context, d *PostedDraft) {
+	body, ok := d.Received.Event.Body.(*custodyv1.Dismiss)
+	if !ok {
+		return
+	}
+	var id ledger.EventID
+	copy(id[:], body.Event)
+	if event, err := s.recordedEvent(ctx, id); err == nil && event != nil {
+		d.What = "Lifted " + s.Named(dismissedText(id, event))
+	}
 }
 
 // itemsOfCause returns the items that an event is about: from the event if the node shows it, else from the

@@ -19,6 +19,7 @@ import (
 type Traced struct {
 	Item  string `json:"item"`
 	Title string `json:"title"`
+	Goods string `json:"-"`     // Title without the id
 	State string `json:"state"` // in-trade, sold-to-consumer, sold-outside, passed-on, used-up, void or destroyed
 	Where string `json:"where"` // in words
 	// Owner, Holder and SoldBy are ids of members. Piece is the outermost piece that the item is set in.
@@ -81,9 +82,10 @@ func (n namer) traced(t *custodyv1.TracedItem, own map[ledger.ItemID]*Line) Trac
 		Owner: idText(t.Owner), Holder: idText(t.Holder), SoldBy: idText(t.SoldBy), Piece: idText(t.Piece),
 	}
 	if l := own[id]; l != nil {
-		r.Title = l.Title()
+		r.Title, r.Goods = l.Title(), l.Title()
 	} else {
-		r.Title = r.Item + " (" + GoodsText(t.Item) + ")"
+		r.Goods = GoodsText(t.Item)
+		r.Title = r.Item + " (" + r.Goods + ")"
 	}
 	r.Where = n.whereTraced(t)
 	whole := own[id]

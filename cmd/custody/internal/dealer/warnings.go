@@ -54,16 +54,24 @@ func (s *Service) Warnings(ctx context.Context) ([]Warning, error) {
 			Message: "New recalls and other advisories could not be fetched just now. Look again in a few minutes.",
 		})
 	}
-	for _, r := range members.Recoveries {
-		if s.Now().Sub(time.UnixMilli(int64(r.At))) < recoveryNews {
-			warnings = append(warnings, Warning{
-				Code:    LedgerRecovered,
-				Message: fmt.Sprintf("The ledger lost most of its nodes and began anew at %s. Check that your last trades before that are there.", telling.Moment(r.At)),
-			})
-		}
+	for _, at := range s.RecentRecoveries() {
+		warnings = append(warnings, Warning{
+			Code:    LedgerRecovered,
+			Message: fmt.Sprintf("The ledger lost most of its nodes and began anew at %s. Check that your last trades before that are there.", telling.Moment(at)),
+		})
 	}
 	ofBook, bookErr := s.bookWarnings()
 	return append(warnings, ofBook...), cmp.Or(err, bookErr)
+}
+
+// RecentRecoveries returns the times, in Unix milliseconds, of the known recoveries that are still news.
+func (s *Service) RecentRecoveries() (times []uint64) {
+	for _, r := range s.Client.Members().Recoveries {
+		if s.Now().Sub(time.UnixMilli(int64(r.At))) < recoveryNews {
+			times = append(times, r.At)
+		}
+	}
+	return times
 }
 
 // Standing words a party's notice, successor and loss of its sponsors.

@@ -1,6 +1,7 @@
 package format
 
 import (
+	"cmp"
 	"encoding/hex"
 	"fmt"
 	"io"
@@ -33,30 +34,30 @@ func EventFields(w io.Writer, event *custodyv1.Event) {
 // saidFields writes the fields of a message that are there, in the order of their
 // numbers.
 func saidFields(w io.Writer, m protoreflect.Message, indent string, shown func(protoreflect.FieldDescriptor) bool) {
-	fields := m.Descriptor().Fields()
-	for i := range fields.Len() {
-		f := fields.Get(i)
-		if !m.Has(f) || !shown(f) {
-			continue
+	eachValue(m, func(f protoreflect.FieldDescriptor, v protoreflect.Value) {
+		if shown(f) {
+			saidValue(w, f, v, indent)
 		}
-		if !f.IsList() {
-			saidValue(w, f, m.Get(f), indent)
-			continue
-		}
-		for n, list := 0, m.Get(f).List(); n < list.Len(); n++ {
-			saidValue(w, f, list.Get(n), indent)
-		}
-	}
+	})
 }
 
 func saidValue(w io.Writer, f protoreflect.FieldDescriptor, v protoreflect.Value, indent string) {
-	name := strings.ReplaceAll(strings.TrimSuffix(string(f.Name()), "_ms"), "_", " ")
-	text := ""
-	switch f.Kind() {
-	case protoreflect.MessageKind:
+	name := fieldName(f)
+	if f.Kind() == protoreflect.MessageKind {
 		fmt.Fprintf(w, "%s%s\n", indent, name)
 		saidFields(w, v.Message(), indent+"  ", func(protoreflect.FieldDescriptor) bool { return true })
 		return
+	}
+	fmt.Fprintf(w, "%s%-14s %s\n", indent, name, valueText(f, v))
+}
+
+func fieldName(f protoreflect.FieldDescriptor) string {
+	return strings.ReplaceAll(strings.TrimSuffix(string(f.Name()), "_ms"), "_", " ")
+}
+
+// valueText writes a value that is not a message.
+func valueText(f protoreflect.FieldDescriptor, v protoreflect.Value) (text string) {
+	switch f.Kind() {
 	case protoreflect.EnumKind:
 		text = vocabulary.InFull(words.OfNumber(f.Enum(), v.Enum()))
 	case protoreflect.BytesKind:
@@ -68,7 +69,55 @@ func saidValue(w io.Writer, f protoreflect.FieldDescriptor, v protoreflect.Value
 	default:
 		text = v.String()
 	}
-	fmt.Fprintf(w, "%s%-14s %s\n", indent, name, text)
+	return text
+}
+
+// fieldLabels replace the names of fields that do not explain themselves.
+var fieldLabels = map[protoreflect.Name]string{
+	"ledger_id": "ledger", "occurred_at_ms": "dated", "not_after_ms": "to be signed by", "second": "second association",
+	"party": "member", "name": "public name", "kinds": "document", "item": "goods", "event": "entry", "outside_id": "number",
+	"document_sha256": "document's SHA-256", "order_sha256": "order's SHA-256",
+}
+
+// EventFacts calls add with a label and a value for each field that EventFields writes.
+func EventFacts(event *custodyv1.Event, add func(label, value string)) {
+	eachValue(event.ProtoReflect(), func(f protoreflect.FieldDescriptor, v protoreflect.Value) {
+		switch {
+		case f.Name() == "signers" || f.Name() == "nonce":
+		case f.Name() == "party":
+			add("Proposed by", valueText(f, v))
+		case f.ContainingOneof() != nil && f.Kind() == protoreflect.MessageKind:
+			add("Decision", fieldName(f))
+			eachValue(v.Message(), func(f protoreflect.FieldDescriptor, v protoreflect.Value) { addFact("", f, v, add) })
+		default:
+			addFact("", f, v, add)
+		}
+	})
+}
+
+func addFact(within string, f protoreflect.FieldDescriptor, v protoreflect.Value, add func(label, value string)) {
+	label := words.Join(", ", within, cmp.Or(fieldLabels[f.Name()], fieldName(f)))
+	if f.Kind() != protoreflect.MessageKind {
+		add(telling.Capital(label), valueText(f, v))
+		return
+	}
+	eachValue(v.Message(), func(f protoreflect.FieldDescriptor, v protoreflect.Value) { addFact(label, f, v, add) })
+}
+
+// eachValue visits the fields that are set, in their declared order, and each element of a list.
+func eachValue(m protoreflect.Message, visit func(protoreflect.FieldDescriptor, protoreflect.Value)) {
+	fields := m.Descriptor().Fields()
+	for i := range fields.Len() {
+		switch f := fields.Get(i); {
+		case !m.Has(f):
+		case f.IsList():
+			for n, list := 0, m.Get(f).List(); n < list.Len(); n++ {
+				visit(f, list.Get(n))
+			}
+		default:
+			visit(f, m.Get(f))
+		}
+	}
 }
 
 // idText writes bytes as the id that they are: of 20 bytes an item's or a party's,

@@ -14,6 +14,12 @@ import (
 // finalityTimeout is how long entries may wait for their cosignatures before that is a problem.
 const finalityTimeout = time.Minute
 
+// What a clerk reads when the node cannot be reached.
+const (
+	NodeSilent   = "Your association's own node does not answer."
+	TellOperator = "Check this computer's connection, then tell whoever runs your node."
+)
+
 // HealthState is the verdict of a HealthCheck.
 type HealthState string
 
@@ -42,7 +48,7 @@ func (s *Service) Health(ctx context.Context) []HealthCheck {
 	status, err := s.Client.Status(ctx)
 	if err != nil {
 		checks := []HealthCheck{
-			{"Nodes", HealthProblem, "No node answers. Check this computer's connection, then call whoever runs your node."},
+			{"Nodes", HealthProblem, NodeSilent + " " + TellOperator},
 			{"Finality", HealthUnknown, "No node answers."},
 		}
 		return append(checks, operationChecks(nil)...)

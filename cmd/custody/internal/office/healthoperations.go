@@ -80,7 +80,7 @@ func checkEmail(e *custodyv1.EmailState) HealthCheck {
 	case e == nil:
 		return HealthCheck{topic, HealthOff, "Your node sends no e-mail. Send invitations with your own mail program."}
 	case e.Problem != "":
-		return HealthCheck{topic, HealthProblem, "The last e-mail was not sent: " + words.OneLine(e.Problem) + "."}
+		return HealthCheck{topic, HealthProblem, "Your node's last attempt to use its mail server failed: " + words.OneLine(e.Problem) + "."}
 	}
-	return HealthCheck{topic, HealthGood, "Your node is set up to send e-mail, and reports no failure."}
+	return HealthCheck{topic, HealthGood, "Your node is set up to send e-mail, and reports no failure. That does not show that messages arrive."}
 }

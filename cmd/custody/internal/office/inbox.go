@@ -73,7 +73,9 @@ func (s *Service) addCases(ctx context.Context, in *Inbox) {
 }
 
 func (in *Inbox) note(part string, err error) {
-	if err != nil {
+	if errors.Is(err, client.ErrUnreachable) {
+		in.Incomplete = append(in.Incomplete, part+" could not be read. "+NodeSilent+" "+TellOperator)
+	} else if err != nil {
 		in.Incomplete = append(in.Incomplete, fmt.Sprintf("%s could not be read: %v.", part, err))
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -121,7 +122,13 @@ func (t *task) reviewDraft() (*dealer.PostedDraft, review, error) {
 	if err != nil {
 		return nil, review{}, err
 	}
-	r := review{Lines: []string{"Once all have signed, the ledger says for good: " + sentence(d.What)}, Fields: d.Fields}
+	var r review
+	format.EventFacts(d.Received.Message, func(label, value string) {
+		if party, err := ledger.ParsePartyID(value); err == nil && t.shop.Named(party.String()) != value {
+			value = t.shop.Named(value) + " (" + value + ")"
+		}
+		r.Fields.Add(label, value)
+	})
 	for _, signer := range d.Signers {
 		if signer.Signed {
 			r.Facts.Add("Signed by", signer.Name)
@@ -132,9 +139,17 @@ func (t *task) reviewDraft() (*dealer.PostedDraft, review, error) {
 	r.Facts.Add("Open until", t.shop.Locale().Moment(d.Expires))
 	if t.server.desk != nil {
 		t.Back = backLink{"signatures", "Back to what is to sign"}
-		t.describeSubject(&r, d.Received.Event.Body)
+		t.describeSubject(&r, d)
 	}
-	if body, ok := d.Received.Event.Body.(*custodyv1.Accredit); ok {
+	r.Lines = []string{"Once all have signed, the ledger says for good: " + sentence(d.What)}
+	switch body := d.Received.Event.Body.(type) {
+	case *custodyv1.Recall, *custodyv1.Dismiss:
+		r.Folded = r.Warnings == nil
+	case *custodyv1.Ruling:
+		r.Folded = r.Warnings == nil && body.OutsideId == nil
+		r.Lines = append(r.Lines, rulingEffects(body.Outcome, body.OutsideId != nil)...)
+	case *custodyv1.Accredit:
+		r.Folded = true
 		r.Warnings = []string{fmt.Sprintf(
 			"This publishes the name %q beside the business's id, for good. Every association can then tell its trade by name.", words.OneLine(body.Name))}
 	}

@@ -4,15 +4,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/nodekey"
 )
 
 // desk makes a server the page of an association. It shares the shop's guards, jobs and frame, and has
@@ -22,8 +25,9 @@ type desk struct {
 	association client.Association
 	signs       bool // the key is a governance key
 
-	mu    sync.Mutex
-	inbox []inboxSection // guarded by mu; nil until it was read
+	mu     sync.Mutex
+	inbox  []inboxSection // guarded by mu; nil until it was read
+	silent bool           // guarded by mu; no node answered the last read
 }
 
 // openDesk logs in if the account can ask for the passphrase. With an association's key it needs no node.
@@ -74,6 +78,56 @@ func actsForAssociation(a *account.Account) bool {
 	return true
 }
 
+// checkJoined returns an error for the governance key of an association that the ledger does not name yet. Only the
+// node's identity folder tells such a key from a dealer's: the key is in that folder, or beside it.
+func checkJoined(ctx context.Context, a *account.Account) error {
+	file, err := a.KeyFile()
+	if err != nil || a.IsAssociation(file.Party) {
+		return nil // opening the page reports the error
+	}
+	folder := filepath.Dir(a.KeyPath)
+	for _, dir := range []string{folder, filepath.Join(folder, "identity")} {
+		part, err := nodekey.ReadPart(dir)
+		if err != nil || !slices.Contains(part.Association.GovernanceKeys, ledger.KeyText(file.Public)) {
+			continue
+		}
+		members, err := a.AskMembers(ctx)
+		if _, joined := members.Association(part.Association.Name); joined || err != nil {
+			return err
+		}
+		return fmt.Errorf("%s is not a member of this ledger yet, or no node answers; open its page again once the associations have approved it",
+			words.OneLine(part.Association.Name))
+	}
+	return nil
+}
+
+// becomeDesk replaces a shop's page by an association's once the ledger names its party as one.
+func (s *server) becomeDesk(syncErr error) {
+	if syncErr != nil && !errors.Is(syncErr, client.ErrUnreachable) { // a sync that works has asked
+		_, _ = s.shop.Client.RecentMembers(s.ctx) // the next sync asks again
+	}
+	if !s.shop.MayPost() {
+		return
+	}
+	h := s.host
+	h.start.mu.Lock()
+	defer h.start.mu.Unlock()
+	if h.ctx.Err() != nil || h.currentShop() != s {
+		return
+	}
+	genesis, _, err := s.account.Genesis()
+	if err == nil {
+		err = s.account.KeepMembers(genesis, s.shop.Client.Members())
+	}
+	next := s.account.Fork(account.NoPrompt)
+	if err != nil || !actsForAssociation(next) || h.openShop(next) != nil {
+		next.Close()
+		s.copy.mu.Lock()
+		defer s.copy.mu.Unlock()
+		s.copy.known.Problem = "This key now acts for an association. Quit, and start the page again."
+	}
+}
+
 func officeRoutes() map[string]func(*visit) error {
 	return map[string]func(*visit) error{
 		"GET /{$}":            (*visit).showInbox,
@@ -116,7 +170,7 @@ var officeKeyForms = []*form{
 }
 
 func officeForms() []*form {
-	return slices.Concat(requestForms, voteForms, decisionForms, draftForms, officeKeyForms)
+	return slices.Concat(requestForms, voteForms, decisionForms, draftForms, officeLossForms, officeKeyForms)
 }
 
 // logInOffice renews the login. An association's key is not kept open.

@@ -217,12 +217,16 @@ func (r *review) addCase(c office.Case) {
 	r.Facts.Add("Opened by", c.By.Name)
 }
 
-// describeSubject adds the case that a draft would end, if the node still lists it.
-func (t *task) describeSubject(r *review, body any) {
+// describeSubject adds the case that a draft would end, or a warning if the node does not list it. It names the case in
+// the sentence of a dismissal.
+func (t *task) describeSubject(r *review, d *dealer.PostedDraft) {
 	var event ledger.EventID
 	kinds := []office.CaseKind{office.Disputes}
-	switch body := body.(type) {
+	switch body := d.Received.Event.Body.(type) {
 	case *custodyv1.Ruling:
+		if body.OutsideId != nil {
+			return
+		}
 		copy(event[:], body.Dispute)
 	case *custodyv1.Dismiss:
 		copy(event[:], body.Event)
@@ -230,9 +234,34 @@ func (t *task) describeSubject(r *review, body any) {
 	default:
 		return
 	}
-	if c, err := t.openCase(event, kinds...); err == nil {
-		r.addCase(c)
+	c, err := t.openCase(event, kinds...)
+	if err != nil {
+		r.Warnings = append(r.Warnings, "The case that this would end was not found among the open ones. Ask "+d.From+" before you sign.")
+		return
 	}
+	r.addCase(c)
+	switch c.Kind {
+	case words.Of(office.Recalls):
+		d.What = "Lifted the recall of " + strings.TrimPrefix(c.What, "recalled ") + words.After(": ", c.Goods)
+	case words.Of(office.Findings):
+		d.What = "Lifted the warning" + words.After(" on ", c.Goods) + ": " + c.What
+	}
+}
+
+// rulingEffects says what a ruling on a dispute or on a number does, and what it does not.
+func rulingEffects(outcome custodyv1.RulingOutcome, onNumber bool) []string {
+	isUpheld := outcome == custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD
+	const ends = "The ruling ends this dispute and its freeze. Unless something else stops the goods, their recorded owner can sell them again."
+	switch {
+	case onNumber && isUpheld:
+		return []string{"The number no longer counts as that of these goods. Owner and holder stay the same."}
+	case onNumber:
+		return []string{"The number stays with these goods. Owner and holder stay the same."}
+	case isUpheld:
+		return []string{ends, "It moves no title and corrects no entry, although it says that the dispute is right. " +
+			"If the goods belong to somebody else, their recorded owner must still hand them over. While the dispute is open, they stay frozen."}
+	}
+	return []string{ends, "It moves no title and corrects no entry. The dispute stays in the history of the goods."}
 }
 
 func ruleOnDispute(t *task) error {
@@ -244,7 +273,8 @@ func ruleOnDispute(t *task) error {
 	if t.Values["outcome"] == upheld {
 		ruling.Outcome = custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD
 	}
-	r := review{Lead: "Rule that " + strings.ToLower(t.Values["outcome"]) + "?", Lines: []string{"The ledger keeps this for good."}}
+	r := review{Lead: "Rule that " + strings.ToLower(t.Values["outcome"]) + "?", Lines: rulingEffects(ruling.Outcome, false)}
+	r.Lines = append(r.Lines, "The ledger keeps this for good.")
 	r.addCase(c)
 	return t.decide(backToCases, r, func(second ledger.PartyID) (*dealer.Plan, error) {
 		ruling.Second = second

@@ -3,21 +3,26 @@ package web
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // inboxTimeout is how long the inbox waits for the nodes before it shows what it knew last.
 const inboxTimeout = 2 * time.Second
 
+const needsAttention = "Needs attention"
+
 // inboxSection is one kind of work in an association's inbox.
 type inboxSection struct {
 	Title   string
-	Address string // of the page that deals with it
+	Address string // of the page that deals with it; empty if the inbox does
 	Waits   bool   // it counts as work
 	Alarm   bool
 	Lines   []inboxLine
@@ -27,14 +32,20 @@ type inboxSection struct {
 type inboxLine struct {
 	key  any
 	Text string
+	Loss dealer.Loss // zero unless the line is a lost entry
 }
 
 func (s *inboxSection) add(key any, text string) {
-	s.Lines = append(s.Lines, inboxLine{key, sentence(text)})
+	s.Lines = append(s.Lines, inboxLine{key: key, Text: sentence(text)})
 }
 
 // First returns the lines that the inbox has room for.
-func (s inboxSection) First() []inboxLine { return s.Lines[:min(len(s.Lines), noticesMax)] }
+func (s inboxSection) First() []inboxLine {
+	if s.Address == "" { // no other page has the rest
+		return s.Lines
+	}
+	return s.Lines[:min(len(s.Lines), noticesMax)]
+}
 
 func (v *visit) showInbox() error {
 	v.sync(inboxTimeout)
@@ -44,11 +55,22 @@ func (v *visit) showInbox() error {
 func (d *desk) sections() []inboxSection {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.inbox
+	if !d.silent {
+		return d.inbox
+	}
+	health := inboxSection{Title: needsAttention, Address: "health", Waits: true, Alarm: true}
+	health.add("Nodes", office.NodeSilent+" "+office.TellOperator)
+	others := slices.DeleteFunc(slices.Clone(d.inbox), func(s inboxSection) bool { return s.Title == needsAttention })
+	return append([]inboxSection{health}, others...)
 }
 
 // readInbox asks the nodes. After an error the last inbox stays.
-func (d *desk) readInbox(ctx context.Context) error {
+func (d *desk) readInbox(ctx context.Context) (err error) {
+	defer func() {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.silent = errors.Is(err, client.ErrUnreachable)
+	}()
 	if _, err := d.service.Account.CurrentLogin(d.service.Client.LedgerID()); err != nil {
 		return err
 	}
@@ -60,7 +82,7 @@ func (d *desk) readInbox(ctx context.Context) error {
 		return err
 	}
 	var sections []inboxSection
-	for _, s := range inboxSections(in) {
+	for _, s := range append(d.recoverySections(ctx), inboxSections(in)...) {
 		if len(s.Lines) > 0 {
 			sections = append(sections, *s)
 		}
@@ -72,7 +94,7 @@ func (d *desk) readInbox(ctx context.Context) error {
 }
 
 func inboxSections(in *office.Inbox) []*inboxSection {
-	health := &inboxSection{Title: "Needs attention", Address: "health", Waits: true, Alarm: true}
+	health := &inboxSection{Title: needsAttention, Address: "health", Waits: true, Alarm: true}
 	for _, c := range in.Health {
 		health.add(c.Topic, c.Text)
 	}

@@ -21,7 +21,8 @@ type review struct {
 	Lead     string
 	Facts    look.Facts
 	Lines    []string
-	Fields   string // of an event that others wrote, in full
+	Fields   look.Facts // of an event that others wrote, in full
+	Folded   bool       // the rest says all that matters of Fields
 	Warnings []string
 	Ticks    []string // statements that must each be ticked
 	Button   string

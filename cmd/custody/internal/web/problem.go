@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -30,8 +31,29 @@ func (p problem) String() string { return words.Join(" ", p.Text, p.Next) }
 
 func (s *server) explain(err error) problem {
 	p := problemOf(err)
+	if s.desk != nil {
+		p = forClerk(p, err)
+	}
 	p.Text = s.shop.Named(p.Text)
 	p.Detail = s.shop.Named(p.Detail)
+	return p
+}
+
+// clerkWords replace the advice that makes sense only in a shop.
+var clerkWords = strings.NewReplacer(
+	"Call your association", "Tell whoever runs your node", "call your association", "tell whoever runs your node",
+	"ask your association for the new rules", "propose the next rules under Votes", "Unlock it under Today", "Unlock it in the inbox",
+	" It is sent again by itself, and Today lists it until then.", " Look whether it is there before you go on.",
+	"Look for it with Find.", "Check its id or report number.",
+	"Ask them for the line under My card on their page, and paste it here.", "Members lists their names and ids.",
+)
+
+// forClerk rewords a problem for an association's page.
+func forClerk(p problem, err error) problem {
+	if errors.Is(err, client.ErrUnreachable) && p.Text == problemOf(client.ErrUnreachable).Text {
+		return problem{Text: office.NodeSilent, Next: office.TellOperator}
+	}
+	p.Text, p.Next = clerkWords.Replace(p.Text), clerkWords.Replace(p.Next)
 	return p
 }
 

@@ -68,6 +68,9 @@ type server struct {
 
 // newServer opens the shop of an account. It uses the account's prompt only now; later the page asks for the passphrase.
 func newServer(h *host, a *account.Account) (*server, error) {
+	if err := checkJoined(h.ctx, a); err != nil {
+		return nil, err
+	}
 	isOffice := actsForAssociation(a)
 	shop, err := dealer.Open(a)
 	if err != nil {
@@ -80,7 +83,9 @@ func newServer(h *host, a *account.Account) (*server, error) {
 		_, err = a.OwnParty()
 	}
 	if err == nil && !isOffice {
-		err = warmUp(h.ctx, shop)
+		if err = warmUp(h.ctx, shop); err == nil && shop.MayPost() { // it has joined since this computer last asked
+			d, err = openDesk(h.ctx, a, shop)
+		}
 	}
 	if err != nil {
 		return nil, errors.Join(err, shop.Book.Close())

@@ -89,8 +89,11 @@ func (s *server) sync(patience time.Duration) {
 			}
 		}
 		s.copy.mu.Lock()
-		defer s.copy.mu.Unlock()
 		s.copy.known, s.copy.began = state, time.Time{}
+		s.copy.mu.Unlock()
+		if s.desk == nil {
+			s.becomeDesk(err)
+		}
 	})
 	<-ctx.Done()
 }

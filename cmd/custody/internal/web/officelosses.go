@@ -1,0 +1,89 @@
+package web
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+var officeLossForms = []*form{
+	{Name: "record-again", Title: "Record a lost entry again", Button: lookAgain, run: decideAgain, Fields: []field{lossID}},
+	{Name: "dismiss-loss", Title: "Take a lost entry off the list", Button: lookAgain, run: dropLoss, Fields: []field{lossID}},
+}
+
+// recoverySections returns the recent recoveries of the ledger, and the association's entries that they lost.
+func (d *desk) recoverySections(ctx context.Context) []*inboxSection {
+	recovered := &inboxSection{Title: "The ledger was recovered", Alarm: true}
+	for _, at := range d.service.Dealer.RecentRecoveries() {
+		recovered.add(at, "The ledger began anew at "+telling.Moment(at)+", and may have lost its last entries. "+
+			"This inbox lists the lost decisions that this computer recorded. Check your last admissions and votes yourself, "+
+			"and the decisions that somebody else signed last.")
+	}
+	lost := &inboxSection{Title: "Lost entries", Waits: true, Alarm: true}
+	losses, err := d.service.Dealer.FindLosses(ctx)
+	if err != nil {
+		lost.add("", "What was lost could not be checked: "+err.Error())
+	}
+	for _, l := range losses {
+		if l.Joint {
+			l.Needs = ""
+		}
+		text := words.Join(" ", "No longer in force:", d.lossText(l)+".", l.Needs)
+		lost.Lines = append(lost.Lines, inboxLine{l.Event, text, l})
+	}
+	return []*inboxSection{recovered, lost}
+}
+
+func (d *desk) lossText(l dealer.Loss) string {
+	return telling.Capital(d.service.Dealer.Named(strings.TrimPrefix(l.Text, "Countersign: ")))
+}
+
+// loss returns the form's lost entry, and a review that names it.
+func (t *task) loss() (l dealer.Loss, r review, err error) {
+	event := parsed(t, "event", ledger.ParseEventID)
+	losses, err := t.shop.Losses()
+	if err != nil {
+		return l, r, err
+	}
+	at := slices.IndexFunc(losses, func(l dealer.Loss) bool { return l.Event == event })
+	if at < 0 {
+		return l, r, fault.New(fault.Invalid, "", "this entry is not missing any more")
+	}
+	r.Facts.Add("Lost entry", t.server.desk.lossText(losses[at]))
+	return losses[at], r, nil
+}
+
+func decideAgain(t *task) error {
+	l, r, err := t.loss()
+	if err != nil {
+		return err
+	}
+	r.Lead = "Record this again?"
+	if l.Joint {
+		r.Lines = []string{"The other association must sign it again. You can follow that under To sign."}
+	}
+	err = t.decide(backLink{}, r, func(ledger.PartyID) (*dealer.Plan, error) { return t.shop.PlanJointAgain(t.ctx, l.Event) })
+	if err != nil || !l.Joint {
+		return err
+	}
+	return t.shop.DismissLoss(l.Event) // the inbox has its draft from now on
+}
+
+func dropLoss(t *task) error {
+	l, r, err := t.loss()
+	if err != nil {
+		return err
+	}
+	r.Lead, r.Button = "Take this off the list? It then stays without effect.", "Take it off the list"
+	if err := t.agree(r); err != nil {
+		return err
+	}
+	t.Text = "It is off the list."
+	return t.shop.DismissLoss(l.Event)
+}
