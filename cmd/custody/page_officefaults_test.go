@@ -3,7 +3,12 @@
 package main
 
 import (
+	"crypto/rand"
+	"fmt"
 	"html"
+	"net"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -11,6 +16,8 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
@@ -115,12 +122,34 @@ func TestOfficePageThatStaysOpenRestoresLostDecisions(t *testing.T) {
 
 func TestOfficePageWaitsUntilItsAssociationHasJoined(t *testing.T) {
 	t.Parallel()
-	clerk := newClerk(t, pageLedgerOnVersion3(t), 0)
-	cmd := clerk.command("init", "node", "--id=node-new", "--association=new.example.org", "--country=BE", "--peer-address=127.0.0.1:7401",
-		"--client-address=127.0.0.1:7402", "--dir=identity", "--passphrase-file=passphrase")
-	cmd.Path = programtest.Path(t, "custodyd")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
+	n := pageLedgerOnVersion3(t)
+	founder := newClerk(t, n, 0)
+	key := sure(sign.GenerateKey(rand.Reader))
+	clerk := computerWithKey(t, n, 0, keyfile.Key{Private: key, Party: ledger.NewPartyID(key.Public().ID())})
+	var addresses [3]string
+	for i := range addresses {
+		listener := sure(net.Listen("tcp", "127.0.0.1:0"))
+		addresses[i] = listener.Addr().String()
+		listener.Close()
 	}
-	clerk.isRefused("new.example.org is not a member of this ledger yet", "open --no-browser --key identity/governance.key")
+	custodydOf(t, n.Nodes()[0], "init", "node", "--id=node-new", "--association=new.example.org", "--country=BE", "--peer-address", addresses[0],
+		"--client-address", addresses[1], "--dir", filepath.Join(clerk.home, "identity"), "--governance-key", ledger.KeyText(key.Public()))
+	clerk.isRefused("new.example.org is not a member of this ledger yet", "open --no-browser")
+
+	// Without the identity folder beside it, the key looks like a dealer's until the ledger names it.
+	identity, application := filepath.Join(clerk.home, "elsewhere"), filepath.Join(clerk.home, "application")
+	sure(0, os.Rename(filepath.Join(clerk.home, "identity"), identity))
+	clerk.open("--passphrase-file=passphrase")
+	clerk.types("gov", "apply", application, "--identity", identity, "--sponsor", n.Nodes()[0].Association, "--sheet=sheet.txt", "--yes")
+	founder.types("gov", "add", application, "--yes", "--wait=final")
+	clerk.file("custodyd.yaml", fmt.Sprintf(
+		"data_dir: data\nidentity_dir: elsewhere\ngenesis: %s\npeer_listen: %s\nclient_listen: %s\nhttp_listen: %s\nlocal_reads: false\n",
+		n.GenesisPath(), addresses[0], addresses[1], addresses[2]))
+	config := filepath.Join(clerk.home, "custodyd.yaml")
+	custodydOf(t, n.Nodes()[0], "join", "-c", config)
+	node := exec.Command(programtest.Path(t, "custodyd"), "run", "-c", config)
+	sure(0, node.Start())
+	t.Cleanup(func() { _, _ = node.Process.Kill(), node.Wait() })
+	clerk.awaits("", "Start something")
+	clerk.awaits("votes", "new.example.org (yours)")
 }

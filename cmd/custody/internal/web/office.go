@@ -95,7 +95,7 @@ func checkJoined(ctx context.Context, a *account.Account) error {
 		if _, joined := members.Association(part.Association.Name); joined || err != nil {
 			return err
 		}
-		return fmt.Errorf("%s is not a member of this ledger yet, or no node answers; open its page again once the associations have approved it",
+		return fmt.Errorf("%s is not a member of this ledger yet, or no node answers; open its page again once its node has joined and runs",
 			words.OneLine(part.Association.Name))
 	}
 	return nil
@@ -104,7 +104,7 @@ func checkJoined(ctx context.Context, a *account.Account) error {
 // becomeDesk replaces a shop's page by an association's once the ledger names its party as one.
 func (s *server) becomeDesk(syncErr error) {
 	if syncErr != nil && !errors.Is(syncErr, client.ErrUnreachable) { // a sync that works has asked
-		_, _ = s.shop.Client.RecentMembers(s.ctx) // the next sync asks again
+		_, _ = s.shop.Client.AskMembers(s.ctx) // the next sync asks again
 	}
 	if !s.shop.MayPost() {
 		return
