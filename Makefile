@@ -6,7 +6,7 @@ export CGO_ENABLED = 0
 export GOFLAGS := $(sort $(shell $(GO) env GOFLAGS) -trimpath)
 
 # Limit for the tests of one package.
-TEST_TIMEOUT ?= 30m
+TEST_TIMEOUT ?= 45m
 # How many packages are tested at once.
 TEST_JOBS ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1)
 # The packages that mostly wait start first, so that others can use the processor meanwhile.

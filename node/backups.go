@@ -47,11 +47,20 @@ func (c Config) checkBackups(require func(bool, string, string, ...any)) {
 
 // NewestBackup returns the newest of a node's scheduled backups in a folder.
 func NewestBackup(c Config, dir string) (newest backup.Dated, found bool, err error) {
+	return firstBackup(c, dir, backup.Series.List)
+}
+
+// BackupToRestore is NewestBackup, but also considers backups that were made by hand in that folder.
+func BackupToRestore(c Config, dir string) (newest backup.Dated, found bool, err error) {
+	return firstBackup(c, dir, backup.Series.ListWithManual)
+}
+
+func firstBackup(c Config, dir string, list func(backup.Series) ([]backup.Dated, error)) (newest backup.Dated, found bool, err error) {
 	identity, _, genesis, err := loadMembership(c)
 	if err != nil {
 		return newest, false, err
 	}
-	all, err := backup.Series{Dir: dir, Node: identity.Part.Node.ID, Ledger: ledger.GenesisID(genesis)}.List()
+	all, err := list(backup.Series{Dir: dir, Node: identity.Part.Node.ID, Ledger: ledger.GenesisID(genesis)})
 	if len(all) == 0 {
 		return newest, false, err
 	}

@@ -97,7 +97,7 @@ func (m provenMembers) checkMember(identity *Identity, genesis *ledger.Genesis) 
 		return nil
 	}
 	return fmt.Errorf("%w. If this is a new node: nobody proves yet that the members have voted for it; "+
-		"once they have, run `custodyd join` again. If all founders have moved, %s", err, nameMembers)
+		"once they have, run `custodyd join` again. If they have already, no member answered at its recorded address: check the network, or %s", err, nameMembers)
 }
 
 // only reports whether the identity is that of the ledger's only node.

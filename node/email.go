@@ -14,7 +14,10 @@ import (
 	"github.com/custodyledger/custodyledger/node/internal/email"
 )
 
-const noticePause = 10 * time.Second
+const (
+	noticePause      = 10 * time.Second
+	serverCheckPause = 5 * time.Minute
+)
 
 // SMTPConfig names the association's mail server. Without a server, the node sends no e-mail.
 type SMTPConfig struct {
@@ -51,6 +54,22 @@ func (c SMTPConfig) sender(association string) *email.Sender {
 
 // CheckServer connects to the mail server and logs in. It sends nothing.
 func (c SMTPConfig) CheckServer(ctx context.Context) error { return c.sender("").Check(ctx) }
+
+// openEmail checks the mail server at the start, and again while it has a problem.
+func (n *Node) openEmail(association string) {
+	if n.email = n.config.SMTP.sender(association); n.email == nil {
+		return
+	}
+	checked, logger := false, countRepeats(n.logger)
+	n.every(serverCheckPause, func() {
+		if !checked || n.email.Problem() != "" {
+			if err := n.email.Check(n.ctx); err != nil && n.ctx.Err() == nil {
+				logger.Warn("mail server check failed", "error", err)
+			}
+		}
+		checked = true
+	})
+}
 
 // alert mails the operator, and reports whether the server took the message.
 func (n *Node) alert(subject, text string) bool {

@@ -35,6 +35,7 @@ type Erasure struct {
 	Party ledger.PartyID // zero for an invitation that admitted nobody
 	// Member reports whether the node's ledger has the party.
 	Member      bool
+	Active      bool     // it is a member that is not suspended
 	Names       []string // as invitations and requests have them; unverified
 	Invitations []uint64
 	Opened      []uint64 // entries with openings about the party
@@ -151,7 +152,8 @@ func (e *Erasure) findParty(c Config, s *store.Store, notices *email.Notices) (e
 	}
 	snapshot := s.Snapshot()
 	defer snapshot.Close()
-	if _, e.Member = snapshot.Party(e.Party); !e.Member && len(e.Invitations) == 0 {
+	party, known := snapshot.Party(e.Party)
+	if e.Member, e.Active = known, known && !party.Suspended(); !e.Member && len(e.Invitations) == 0 {
 		return errors.Join(snapshot.Err(), fmt.Errorf("this node knows no party %s, and no request of it. Check the id; "+
 			"if the node is behind the others, let it catch up first. An applicant may be erased already", e.Party))
 	}

@@ -54,7 +54,7 @@ func (e *Erasure) findRemains(c Config, series backup.Series, now time.Time) err
 			fmt.Sprintf("Each operator runs: custodyd erase %s", e.Party))
 	}
 	e.remain("private-book", "The clerks' private books and their copies, invitation letters, e-mail, and partners' address books.",
-		"On each clerk's computer: custody book forget NAME. Delete letters and e-mail yourself; partners decide for themselves.")
+		"On each clerk's computer: custody book forget NAME --key governance.key. Delete letters and e-mail yourself; partners decide for themselves.")
 	if e.Member {
 		e.remain("ledger", "The ledger, followers, exports and bundles: the party's id, country, role, keys and trade, the salted hash of its "+
 			"name, and a name that was published in an accreditation or as issuer, mine, producer or refiner.", "Never.")

@@ -286,7 +286,7 @@ func (n *Node) start(identity *Identity, file []byte, folder server, listeners l
 	n.cosigner.Run()
 	n.followMembers(options.Clock)
 	n.watchMembers(options.Clock)
-	n.email = n.config.SMTP.sender(identity.Part.Association.Name)
+	n.openEmail(identity.Part.Association.Name)
 	n.scheduleBackups(options.Clock)
 	if err := n.startAPI(identity, file, folder, listeners, options.Clock); err != nil {
 		return err

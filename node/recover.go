@@ -36,6 +36,8 @@ type RecoveryRequest struct {
 	New         []Part   // of nodes that lost their data
 	Quorum      uint32   // 0 for a majority
 	Now         time.Time
+
+	ownCheckpoint string // the node's last final one, if it kept any
 }
 
 // RecoveryPlan is a record that is ready for votes, and what the voters should know.
@@ -43,6 +45,7 @@ type RecoveryPlan struct {
 	Resolution  ledger.Resolution
 	Record      *custodyv1.RecoveryRecord
 	From        Survivor
+	Restored    bool   // the node's own ledger was gone, and came from its backup
 	TailDropped bool   // the end of its raft log was never committed, as a copy or checkpoint shows
 	FromLog     uint64 // entries that its raft log added
 	FromCopies  uint64
@@ -63,9 +66,11 @@ func PrepareRecovery(ctx context.Context, c Config, request RecoveryRequest) (*R
 	if err != nil {
 		return nil, err
 	}
+	wasLost := !exists(filepath.Join(c.DataDir, ledgerFolder))
 	if err := restoreIfLost(ctx, c, identity.Part.Node.ID, request.Copies); err != nil {
 		return nil, err
 	}
+	request.ownCheckpoint = filepath.Join(c.IdentityDir, finalFile)
 	var survivors []Survivor
 	for _, dir := range append([]string{c.DataDir}, request.Folders...) {
 		survivor, err := InspectSurvivor(dir, ledger.GenesisID(file))
@@ -74,7 +79,7 @@ func PrepareRecovery(ctx context.Context, c Config, request RecoveryRequest) (*R
 		}
 		survivors = append(survivors, survivor)
 	}
-	plan := &RecoveryPlan{From: slices.MaxFunc(survivors, Survivor.compare)}
+	plan := &RecoveryPlan{From: slices.MaxFunc(survivors, Survivor.compare), Restored: wasLost}
 	err = plan.make(ctx, c, identity.Part.Node.ID, request)
 	if errors.Is(err, errContradicted) && plan.From.usable {
 		plan.From.usable, plan.TailDropped = false, true
@@ -142,8 +147,11 @@ func (p *RecoveryPlan) describe(s salvaged, request RecoveryRequest) error {
 	p.Record = &custodyv1.RecoveryRecord{
 		Cluster: state.Council.Cluster + 1, Size: snapshot.Size(), Root: root[:], AtMs: uint64(request.Now.UnixMilli()), KeptNote: withShortLines(kept),
 	}
-	for _, path := range request.Checkpoints {
+	for i, path := range append([]string{request.ownCheckpoint}, request.Checkpoints...) {
 		note, err := s.readFinal(path)
+		if err != nil && i == 0 { // an older release kept none, and one from before an earlier recovery proves nothing
+			continue
+		}
 		if err != nil {
 			return fmt.Errorf("%s: %w", path, err)
 		}

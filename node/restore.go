@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,7 +28,8 @@ func Backup(ctx context.Context, c Config, to string, progress backup.Progress) 
 
 // RestoreRequest says which backup to put back.
 type RestoreRequest struct {
-	From string
+	From       string
+	ConfigPath string // for the commands that an error names
 	// AcceptLoss lets a ledger's only node go on from a backup that lacks entries which it has signed.
 	// It then signs a second history, which the holder of a later checkpoint can prove.
 	AcceptLoss        bool
@@ -128,8 +130,8 @@ func (r RestoreRequest) plan(ctx context.Context, c Config, identity *Identity) 
 func (r RestoreRequest) lossError(s *store.Store, signed signedNote) error {
 	var recovery string
 	if s.Governance().Council != nil {
-		recovery = fmt.Sprintf("\n  To record the loss, run `custodyd recover prepare --from %s`, "+
-			"with --checkpoint for the latest receipt that anybody has.", r.From)
+		recovery = fmt.Sprintf("\n  To record the loss, run `custodyd recover prepare --from %s --config %s`, which prints "+
+			"the two further steps. Dealers are then told what to record again.", r.From, cmp.Or(r.ConfigPath, "FILE"))
 	}
 	size, _ := s.Head()
 	return fmt.Errorf("the backup lacks entries that this node has signed (it has %d, the node signed %d), "+

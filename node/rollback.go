@@ -1,6 +1,7 @@
 package node
 
 import (
+	"bytes"
 	"fmt"
 	"log/slog"
 	"path/filepath"
@@ -16,7 +17,9 @@ import (
 
 const (
 	// signedFile lies in the identity folder, so that it outlives a restore of the data folder.
-	signedFile  = "signed.json"
+	signedFile = "signed.json"
+	// finalFile, beside it, has the last final checkpoint. It proves to a recovery how much was lost.
+	finalFile   = "final.checkpoint"
 	signedPause = time.Second
 )
 
@@ -71,8 +74,13 @@ func (noted signedNote) isIn(s *store.Store) bool {
 // a head on disk before it is signed, so no crash leaves the note ahead of the ledger.
 func (n *Node) noteSigned(path string, noted signedNote) {
 	level := slog.LevelWarn
+	var saved []byte
 	for n.ctx.Err() == nil {
 		n.sleep(signedPause)
+		if final, ok := n.store.Final(); ok && !bytes.Equal(final.Note, saved) &&
+			keyfile.Write(filepath.Join(n.config.IdentityDir, finalFile), final.Note, 0o600) == nil { // a failure is logged below
+			saved = final.Note
+		}
 		head, ok := n.store.SignedHead()
 		next := signedNote{ServerID: n.server.String(), Size: head.Size, Root: head.Root.String(), Former: noted.Former}
 		if !ok || next.ServerID == noted.ServerID && next.Root == noted.Root {

@@ -62,6 +62,7 @@ that lacks entries which it is known to have signed, and names the ways out.`,
 		if err := chooseBackup(command.ErrOrStderr(), config, &request.From); err != nil {
 			return err
 		}
+		request.ConfigPath = command.Flag("config").Value.String()
 		request.Checking = tenths(command.ErrOrStderr(), "checked", "entries")
 		request.Copying = tenths(command.ErrOrStderr(), "copied", "bytes")
 		comeback, m, err := node.Restore(command.Context(), config, request)
@@ -84,10 +85,10 @@ func chooseBackup(w io.Writer, config node.Config, from *string) error {
 		*from = dir
 		return nil
 	}
-	newest, found, err := node.NewestBackup(config, dir)
+	newest, found, err := node.BackupToRestore(config, dir)
 	if found {
 		*from = newest.Dir
-		fmt.Fprintf(w, "restoring %s, the newest backup; --from names another\n", newest.Dir)
+		fmt.Fprintf(w, "taking %s, the newest backup there, with %d entries; --from names another\n", newest.Dir, newest.Size)
 	} else if *from == "" {
 		return cmp.Or(err, fmt.Errorf("%s has no backup of this node; name one with --from", dir))
 	}

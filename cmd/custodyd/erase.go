@@ -96,6 +96,9 @@ func printErased(w io.Writer, title string, e *node.Erasure) {
 	if len(e.Invitations)+len(e.Opened)+e.MailFiles == 0 && !e.Address {
 		fmt.Fprintln(w, "  nothing: it was erased before, or never here")
 	}
+	if e.Active {
+		fmt.Fprintln(w, "This party is still an active member, and can trade without a name. `custody party suspend` ends that.")
+	}
 }
 
 func printErasure(w io.Writer, e *node.Erasure) {
@@ -114,12 +117,13 @@ func printErasure(w io.Writer, e *node.Erasure) {
 func erasureJSON(e *node.Erasure) any {
 	result := struct {
 		Party       string           `json:"party,omitempty"`
+		Active      bool             `json:"active"`
 		Invitations []uint64         `json:"invitations"`
 		Entries     []uint64         `json:"entries"`
 		Address     bool             `json:"email_address"`
 		MailFiles   int              `json:"mail_files"`
 		Remains     []node.Remainder `json:"remains"`
-	}{"", append([]uint64{}, e.Invitations...), append([]uint64{}, e.Opened...), e.Address, e.MailFiles, e.Remains}
+	}{"", e.Active, append([]uint64{}, e.Invitations...), append([]uint64{}, e.Opened...), e.Address, e.MailFiles, e.Remains}
 	if e.Party != (ledger.PartyID{}) {
 		result.Party = e.Party.String()
 	}

@@ -77,7 +77,7 @@ there. It must point to this machine, with port 443 open. Choose one way to serv
 	flags.StringVar(&f.Public.Listen, "listen", ":443", "`address` to listen on, if port 443 is forwarded to another one")
 	flags.IntVar(&f.FirstPort, "first-port", 7401, "`port` for other nodes; the next two are for dealers and for metrics")
 	flags.StringVar(&f.Backups.Dir, "backups", "", "`folder` for backups, best on another disk (default backups in --dir)")
-	flags.DurationVar(&f.Backups.Every, "backup-every", time.Hour, "`time` between backups")
+	flags.DurationVar(&f.Backups.Every, "backup-every", 15*time.Minute, "`time` between backups")
 	flags.StringVar(&f.SMTP.Server, "smtp", "", "`host:port` of your mail server, for invitations and notices")
 	flags.StringVar(&f.SMTP.From, "smtp-from", "", "the sender's `address` (default --email)")
 	flags.StringVar(&f.SMTP.Security, "smtp-security", f.SMTP.Security, "starttls, tls, or none for a server on this machine")

@@ -84,13 +84,16 @@ func recoverPrepareCommand() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		writePlan(command.OutOrStdout(), plan, out)
+		writePlan(command.OutOrStdout(), plan, out, command.Flag("config").Value.String())
 		return keyfile.WriteNew(out, plan.Resolution.File(), 0o644)
 	})
 }
 
-func writePlan(w io.Writer, p *node.RecoveryPlan, file string) {
+func writePlan(w io.Writer, p *node.RecoveryPlan, file, config string) {
 	record, since := p.Record, p.LastEntry.UTC().Format(time.RFC3339)
+	if p.Restored {
+		fmt.Fprintln(w, "This node had no ledger, so its backup was put into the data folder.")
+	}
 	fmt.Fprintf(w, "Taken from %s\n", survivorText(p.From))
 	if p.TailDropped {
 		fmt.Fprintln(w, "The end of its raft log contradicts what was committed later, and is left out.")
@@ -110,8 +113,9 @@ func writePlan(w io.Writer, p *node.RecoveryPlan, file string) {
 	if len(p.Without) > 0 {
 		fmt.Fprintf(w, "Left out: %s. Name them with --keep or --new if they go on.\n", strings.Join(p.Without, ", "))
 	}
-	fmt.Fprintf(w, "Next, %d associations sign: custody gov sign %s\n", p.Votes, file)
-	fmt.Fprintf(w, "Then, at every node: custodyd recover begin %s --config FILE\n", file)
+	fmt.Fprintf(w, "Next, %d associations sign: custody gov sign %s --key governance.key\n", p.Votes, file)
+	fmt.Fprintf(w, "Then, at every node: custodyd recover begin %s --config %s\n", file, config)
+	fmt.Fprintln(w, "Afterwards, dealers and clerks find what was lost in their inboxes, and can record it again.")
 }
 
 func recoverBeginCommand() *cobra.Command {

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -38,6 +39,7 @@ type Schedule struct {
 	state   State     // guarded by mu
 	started time.Time // guarded by mu
 	tried   time.Time
+	stale   bool // the last good backup is from before a change while the node was stopped
 }
 
 // State says how the backups are doing.
@@ -67,13 +69,13 @@ func (s *Schedule) Step(ctx context.Context) (tried bool, err error) {
 		s.resume(now)
 	}
 	state := s.State()
-	if now.Sub(state.Good).Abs() < s.Every || state.Problem != nil && now.Sub(s.tried).Abs() < min(retryPause, s.Every) {
+	if now.Sub(state.Good).Abs() < s.Every && !s.stale || state.Problem != nil && now.Sub(s.tried).Abs() < min(retryPause, s.Every) {
 		return false, nil
 	}
 	s.tried = now
 	m, err := s.make(ctx, now)
 	if err == nil {
-		state.Good, state.Size = now, m.Size
+		state.Good, state.Size, s.stale = now, m.Size, false
 		err = s.prune(s.Keep, s.KeepDays, now)
 	}
 	if ctx.Err() != nil {
@@ -85,14 +87,23 @@ func (s *Schedule) Step(ctx context.Context) (tried bool, err error) {
 	return true, err
 }
 
-// resume takes the newest backup of an earlier run as the last good one.
+// resume takes the newest backup of an earlier run as the last good one. If the entries or invitations have
+// changed since, as after a recovery or an erasure, the next one is due at once.
 func (s *Schedule) resume(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.started, s.tried = now, now
 	if all, err := s.List(); err == nil && len(all) > 0 {
 		s.state.Good, s.state.Size = all[0].Made, all[0].Size
+		size, _ := s.Store.Head()
+		s.stale = size != all[0].Size || !bytes.Equal(readInvitations(s.DataDir), readInvitations(all[0].Dir))
 	}
+}
+
+// readInvitations returns nil if there are none, or they cannot be read.
+func readInvitations(dir string) []byte {
+	content, _ := os.ReadFile(filepath.Join(dir, RequestsFolder, "invitations.json"))
+	return content
 }
 
 // make gives the backup its name only after it is verified.

@@ -74,13 +74,29 @@ func TestSchedule(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	step("after the repair", time.Hour, true, false)
+
+	// What changed while the node was stopped is backed up at once, and a later manual backup is restored first.
+	if err := os.WriteFile(invitations, []byte(`{"format": "custody-invitations/v1", "next_number": 2}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	s = start()
+	all = step("after an erasure", time.Minute, true, false)
+	manual, later := filepath.Join(series.Dir, "by-hand"), now.Add(time.Minute)
+	if err := errors.Join(os.CopyFS(manual, os.DirFS(all[0].Dir)), os.Chtimes(filepath.Join(manual, "backup.json"), later, later)); err != nil {
+		t.Fatal(err)
+	}
+	if found, err := series.ListWithManual(); err != nil || found[0].Dir != manual {
+		t.Errorf("to restore: %v, %v", found, err)
+	}
+
 	// A clock that was ahead neither stops backups nor pushes out later ones.
 	step("a year ahead", 400*24*time.Hour, true, false)
-	step("after the correction", -400*24*time.Hour, true, false)
+	step("after the correction", time.Hour-400*24*time.Hour, true, false)
 	if all = step("the next", 12*time.Hour, true, false); !all[0].Made.Equal(now) || s.State().Overdue {
 		t.Errorf("backups %v, state %+v", all, s.State())
 	}
-	if files, _ := os.ReadDir(series.Dir); len(files) != len(all)+1 {
-		t.Errorf("the folder has %v, want the backups and %s", files, foreign)
+	if files, _ := os.ReadDir(series.Dir); len(files) != len(all)+2 {
+		t.Errorf("the folder has %v, want the backups, %s and %s", files, foreign, manual)
 	}
 }

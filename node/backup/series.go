@@ -33,7 +33,19 @@ type Dated struct {
 }
 
 // List returns the backups, newest first.
-func (s Series) List() (all []Dated, err error) {
+func (s Series) List() ([]Dated, error) { return s.list(false) }
+
+// ListWithManual is List with the node's other backups in the folder, dated by their manifests. Copying can change
+// that date, so one that has fewer entries than the newest scheduled backup is left out.
+func (s Series) ListWithManual() ([]Dated, error) {
+	scheduled, _ := s.List() // list fails in the same way
+	all, err := s.list(true)
+	return slices.DeleteFunc(all, func(b Dated) bool {
+		return len(scheduled) > 0 && b.Size < scheduled[0].Size && !slices.Contains(scheduled, b)
+	}), err
+}
+
+func (s Series) list(manual bool) (all []Dated, err error) {
 	folders, err := os.ReadDir(s.Dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -41,10 +53,14 @@ func (s Series) List() (all []Dated, err error) {
 	for _, folder := range folders {
 		stamp, isOwn := strings.CutPrefix(folder.Name(), s.Node+"-")
 		made, notTime := time.Parse(nameLayout, stamp)
-		if !isOwn || notTime != nil {
-			continue
-		}
 		dir := filepath.Join(s.Dir, folder.Name())
+		if !isOwn || notTime != nil {
+			info, err := os.Stat(filepath.Join(dir, manifestFile))
+			if !manual || err != nil || strings.HasPrefix(folder.Name(), partialPrefix) {
+				continue
+			}
+			made = info.ModTime()
+		}
 		if m, err := Read(dir); err == nil && m.Node == s.Node && m.Ledger == s.Ledger.String() {
 			all = append(all, Dated{dir, made, m.Size})
 		}

@@ -78,7 +78,7 @@ func (e *examination) measureLines(ctx context.Context) (lines []*line) {
 		done.Go(func() {
 			l.answer, l.clientErr = e.ask(ctx, n.ID+"="+n.ClientAddress)
 			l.roundTrip, l.peerErr = l.took, l.clientErr
-			if e.config.Follow == "" {
+			if e.config.Follow == "" && (len(e.setup.Nodes) > 1 || n.ID != e.setup.Name) { // a single node needs no peer port
 				l.roundTrip, l.peerErr = e.pingPeer(ctx, n)
 			}
 		})

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	netmail "net/mail"
 	"strconv"
@@ -97,12 +98,14 @@ func (s *Sender) Send(ctx context.Context, to, subject, body string) error {
 	return err
 }
 
-// Check connects and logs in, without sending anything.
+// Check connects and logs in, without sending anything. A failure is a Problem until the next success.
 func (s *Sender) Check(ctx context.Context) error {
-	return s.connected(ctx, func(*mail.Client) error { return nil })
+	err := s.connected(ctx, func(*mail.Client) error { return nil })
+	s.note(err, "")
+	return err
 }
 
-// Problem returns why the server did not take the last message, or "". It names no recipient.
+// Problem returns why the last message or check failed, or "". It names no recipient.
 func (s *Sender) Problem() string {
 	if text := s.problem.Load(); text != nil {
 		return *text
@@ -113,7 +116,10 @@ func (s *Sender) Problem() string {
 func (s *Sender) note(err error, to string) {
 	var text string
 	if err != nil {
-		text = strings.ReplaceAll(err.Error(), to, "the recipient")
+		text = err.Error()
+	}
+	if to != "" {
+		text = strings.ReplaceAll(text, to, "the recipient")
 	}
 	s.problem.Store(&text)
 }
@@ -136,9 +142,22 @@ func (s *Sender) connected(ctx context.Context, use func(*mail.Client) error) er
 		_ = c.Close() // the server has taken or refused the message by now
 	}
 	if err != nil {
-		return fmt.Errorf("mail server %s: %w", s.config.Server, err)
+		return fmt.Errorf("the mail server %s %w", s.config.Server, explain(err))
 	}
 	return nil
+}
+
+// explain words the common failures for a clerk.
+func explain(err error) error {
+	_, isNetwork := errors.AsType[*net.OpError](err)
+	switch text := err.Error(); {
+	case strings.Contains(text, "does not support STARTTLS"):
+		return errors.New("offers no encryption, so nothing was sent; the node's operator must check smtp.security")
+	case isNetwork, errors.Is(err, io.EOF), errors.Is(err, context.DeadlineExceeded):
+		return errors.New("does not answer")
+	default:
+		return fmt.Errorf("refuses: %w", err)
+	}
 }
 
 func (s *Sender) client() (*mail.Client, error) {

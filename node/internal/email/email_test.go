@@ -43,6 +43,9 @@ func TestNothingIsSentInTheClear(t *testing.T) {
 			t.Errorf("%s accepts a server without TLS", security)
 		}
 	}
+	if s := newSender(server, StartTLS); s.Check(t.Context()) == nil || !strings.Contains(s.Problem(), "offers no encryption") {
+		t.Errorf("a check finds %q", s.Problem())
+	}
 	if got := server.To(shop); len(got) > 0 {
 		t.Errorf("the server got %q", got)
 	}

@@ -93,7 +93,7 @@ func TestOfferedPartOfMetal(t *testing.T) {
 	wantText(t, sent.Text, "only 15 g, 3 pieces")
 	wantText(t, must(buyer.fresh().Inbox())[0].Text, "only 15 g, 3 pieces")
 	origin := must(buyer.Incoming(ctx, must(buyer.Shipments(1))[0].ID)).Lines[0].Origin
-	wantEqual(t, "origin", strings.Join(origin, "; "), "the 15 g offered, out of a parcel of gold: unknown; other metal: unknown")
+	wantEqual(t, "origin", strings.Join(origin, "; "), "the 15 g offered, out of a parcel of gold: origin unknown; other metal: origin unknown")
 
 	_, err := seller.PlanShipment(ctx, ShipmentRequest{Kind: SaleShipment, To: terms.To, Lines: []LineRequest{{Item: chains, Part: terms.Part}}})
 	wantText(t, err, "locks the whole lot")

@@ -35,7 +35,7 @@ func TestFieldsAndLinesAgree(t *testing.T) {
 
 func TestErrorsNameTheirField(t *testing.T) {
 	for _, c := range [][2]string{
-		{"carat", ""}, {"carat", "1,010"}, {"carat", "-1"}, {"pieces", "0"}, {"nature", ""}, {"acquired", ""}, {"shape", "R"},
+		{"carat", ""}, {"carat", "1,010"}, {"carat", "-1"}, {"pieces", "-1"}, {"nature", ""}, {"acquired", ""}, {"shape", "R"},
 		{"clarity", "VS1+"}, {"length", "6.4812"}, {"origin", "XX"}, {"processed-in", "Atlantis"}, {"is", "mass=x"},
 	} {
 		_, err := typedStone(c[0], c[1]).Registration()

@@ -61,6 +61,7 @@ var nodeSentences = map[ledger.Reason]string{
 	client.ReasonRecorded:         "The event is on the ledger.",
 	client.ReasonTooEarly:         "The ledger's final time is not past that one yet; try again later.",
 	client.ReasonSlowReader:       "This program took the answers too slowly and the node hung up; try again.",
+	client.ReasonEmailNotSent:     "No e-mail was sent: the association has no mail server, or that did not take the message.",
 	client.ReasonMailboxFull:      "The mailbox or the backup has no room left; try later, or ask the association that runs the node.",
 	client.ReasonNodesBehind:      "Some nodes are not ready for the new rules; ask their associations to upgrade and start them.",
 	client.ReasonIdle:             "The node hung up because nothing was sent for too long; try again.",

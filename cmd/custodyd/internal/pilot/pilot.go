@@ -74,6 +74,8 @@ func Check(r Request) (*Plan, error) {
 	at := func(host string, offset int) string { return net.JoinHostPort(host, strconv.Itoa(r.FirstPort+offset)) }
 	p := &Plan{Request: r, PeerListen: at("", 0), PeerAddress: at(r.Host, 0), ClientListen: at("", 1), ClientAddress: at(r.Host, 1), HTTPListen: at("127.0.0.1", 2)}
 	if r.Public.Listen != "" {
+		host, _, _ := net.SplitHostPort(r.Public.Listen) // render refuses a bad one
+		p.PeerListen = at(host, 0)
 		p.ClientListen, p.ClientAddress = at("127.0.0.1", 1), net.JoinHostPort(r.Host, "443")
 	}
 	p.Public.URL = "https://" + r.Host
