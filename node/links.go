@@ -16,3 +16,5 @@ func (n *Node) answerLink(ctx context.Context, link ledger.ShareLink) (*access.S
 	}
 	return server.AnswerLink(ctx, link)
 }
+
+func (n *Node) wasRecovered() bool { return n.store.Governance().Revision().Cluster > 1 }

@@ -21,7 +21,8 @@ type Applied struct {
 
 // Builder makes a graph of the events of a ledger. Not safe for concurrent use.
 type Builder struct {
-	graph Graph
+	graph     Graph
+	anyUpheld bool // a dispute has been upheld
 }
 
 // NewBuilder starts with what a genesis founds.
@@ -76,6 +77,7 @@ func (b *Builder) Apply(a Applied) error {
 		return err
 	}
 	b.say(event)
+	b.followDisputes(event)
 	return nil
 }
 

@@ -9,6 +9,11 @@ import (
 )
 
 func disputed(item *Item, support custodyv1.DisputeGround) bool {
+	for _, u := range item.upheld {
+		if u.Ground == support {
+			return true
+		}
+	}
 	for _, d := range item.Disputes {
 		if d.Ground == support {
 			return true
@@ -85,7 +90,7 @@ func (c *Claim) raise(v *version, a *Attestation, level custodyv1.Evidence) {
 	c.grounded(v).papers = append(c.support.papers, a)
 }
 
-// contradict marks what open disputes are about.
+// contradict marks what open and upheld disputes are about.
 func (v *version) contradict() {
 	if v != v.item.current() {
 		return

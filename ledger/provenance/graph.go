@@ -85,6 +85,7 @@ type Item struct {
 
 	versions []*version
 	replaced []Described // as it was before each correction
+	upheld   []UpheldDispute
 	graph    *Graph
 	advice   *advice // nil without a list
 }
@@ -178,7 +179,7 @@ type Component struct {
 	ProducerLevel custodyv1.Evidence
 	ProducerBasis Basis // of ProducerLevel
 	// Disputed: documents about it or what went into it name different countries, or an
-	// open dispute is about its origin.
+	// open or upheld dispute is about its origin.
 	Disputed bool
 	// Sorted: a sorter's word is among what Level rests on.
 	Sorted bool
@@ -198,7 +199,7 @@ type Component struct {
 type Claim struct {
 	Claim    custodyv1.Claim
 	Level    custodyv1.Evidence
-	Disputed bool // documents contradict each other, or an open dispute is about it
+	Disputed bool // documents contradict each other, or an open or upheld dispute is about it
 
 	said    string // by the last examining document
 	support *support

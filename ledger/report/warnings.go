@@ -21,6 +21,7 @@ const (
 	FlagContested      = "contested-number" // another live item claims the same outside id
 	FlagIdentityStated = "identity-stated"  // goods came back and were recognised by nothing
 	FlagDisputed       = "disputed"         // an origin or another claim is disputed
+	FlagUpheld         = "dispute-upheld"   // associations upheld a dispute, and the ruling still counts
 	FlagContrary       = "contrary-origin"  // a document names another origin than the record
 	FlagDenied         = "denied-paper"     // an accredited issuer denied a filed copy
 	FlagIssuerRevoked  = "issuer-revoked"   // the issuer of a document lost its accreditation for cause
@@ -52,6 +53,11 @@ func (b *builder) flags(items []*provenance.Item, parts []provenance.Part) []Fla
 	var list []Flag
 	add := func(code string, item *provenance.Item, format string, args ...any) {
 		list = append(list, Flag{Code: code, Item: item.ID.String(), Text: fmt.Sprintf(format, args...)})
+	}
+	for _, item := range items {
+		for _, text := range b.names.UpheldDisputes(item) {
+			add(FlagUpheld, item, "%s", text)
+		}
 	}
 	cuts := map[*provenance.Event]bool{}
 	for _, item := range b.upstream {

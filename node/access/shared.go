@@ -22,7 +22,8 @@ type Shared struct {
 
 // Alerts lists which of "disputed", "held", "lost", "recalled" and "stolen" hold now for an item,
 // the piece it is set in, or anything else set in that piece. It adds "stolen-number" if stolen goods
-// had one of their numbers first, and "claimed-first" if only later claims contest them.
+// had one of their numbers first, and "claimed-first" if only later claims contest them. A dispute that associations
+// upheld after the caller's history ends, and that still counts, adds its ground: "upheld-title".
 //
 // They are for whoever may have the item proven, and all that a former owner learns of the
 // time after its sale: not who, not when. Without them a certificate would vouch for stolen goods.
@@ -58,6 +59,11 @@ func Alerts(snapshot *store.Snapshot, item rules.Item, sight Sight) ([]string, e
 		raise("held", len(part.Holds) > 0)
 		raise("lost", part.Lost)
 		raise("stolen", part.Stolen)
+		upheld, err := upheldAlerts(snapshot, part, piece, sight.History)
+		if err != nil {
+			return nil, err
+		}
+		alerts = append(alerts, upheld...)
 		if matter, _ := snapshot.Matter(part.ID); part.Status == rules.Live {
 			open = append(open, matter.Children...)
 		}

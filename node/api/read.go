@@ -55,6 +55,11 @@ func (s *ledgerService) GetReceipt(ctx context.Context, request *custodyv1.GetRe
 			return nil
 		}
 		response.Receipt, response.Status = receiptMessage(receipt), custodyv1.ReceiptStatus_RECEIPT_STATUS_COMMITTED
+		if request.DisputeEnd {
+			if response.DisputeEnd, err = s.disputeEnd(ctx, snapshot, receipt.Index); err != nil {
+				return err
+			}
+		}
 		proofs, err := receiptProofs(snapshot, []*custodyv1.Receipt{response.Receipt})
 		if len(proofs) == 1 {
 			response.Proof, response.Status = proofs[0], custodyv1.ReceiptStatus_RECEIPT_STATUS_FINAL

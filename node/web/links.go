@@ -65,8 +65,7 @@ func (p *linkPages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	default:
 		if err := p.serveLink(r.Context(), w, name); errors.Is(err, access.ErrNotShared) {
 			w.WriteHeader(http.StatusNotFound)
-			w.Write(check.Notice("This link shows nothing", "It has expired, was ended by the seller, or is incomplete. "+
-				"Ask the seller for a new one, or ask the seller's trade association."))
+			w.Write(check.Notice("This link shows nothing", p.whyNothing()))
 		} else if err != nil {
 			p.config.Logger.Debug("share link request failed", "error", err)
 			h.Set("Retry-After", "60")
@@ -75,6 +74,16 @@ func (p *linkPages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 				"If this lasts, the same link works with the web address of any other association of this ledger."))
 		}
 	}
+}
+
+// whyNothing is the same for every link of a ledger, so that it tells nobody whether an item exists.
+func (p *linkPages) whyNothing() string {
+	const ask = "Ask the seller for a new one, or ask the seller's trade association."
+	if p.config.Recovered != nil && p.config.Recovered() {
+		return "This ledger was restored after a breakdown, and the record may have been lost then, through no fault of the seller. " +
+			"Or the link has expired, was ended, or is incomplete. " + ask
+	}
+	return "It has expired, was ended by the seller, or is incomplete. " + ask
 }
 
 // serveLink has written nothing if it fails.

@@ -61,6 +61,8 @@ type Config struct {
 	// Links answers the share links of Ledger; nil: the check page is not served.
 	Links  Links
 	Ledger ledger.LedgerID
+	// Recovered reports whether the ledger has had a recovery; nil: it has not.
+	Recovered func() bool
 }
 
 // Server answers HTTP.

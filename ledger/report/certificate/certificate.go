@@ -70,7 +70,8 @@ func New(item *provenance.Item, d Details) *Certificate {
 	title := append([]string{telling.Name(item, d.Name)}, numbers[:min(len(numbers), 1)]...)
 	c := &Certificate{
 		Title: strings.Join(title, ", "), Sale: sale(item, d), Origin: telling.OriginSentence(item),
-		Warnings: append(warnings(item), originWarnings(item)...), Link: d.Link, item: item, details: d,
+		Warnings: slices.Concat(telling.Names{InWords: true}.UpheldDisputes(item), warnings(item), originWarnings(item)),
+		Link:     d.Link, item: item, details: d,
 	}
 	c.Notes = slices.Concat(atMost(telling.Gradings(item), "notes on grades"), atMost(telling.Names{InWords: true}.Corrections(item), "corrections"))
 	c.Notes = append(c.Notes, atMost(telling.Names{InWords: true}.Notices(item), "notes on related goods")...)

@@ -28,6 +28,7 @@ func TestCheckPage(t *testing.T) {
 		"advisory texts":    testAdvisoryTexts,
 		"who says so":       testWhoSaysSo,
 		"files":             testFiles,
+		"upheld disputes":   testUpheldDisputes,
 		"links":             testLinks,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -90,6 +91,10 @@ func testLinks(t *testing.T, b *browsertest.Browser) {
 	b.Shows("Number reported stolen", "ask the shop that sold it", "the trade association a.example.org")
 	b.Hides("Do not buy", "your association", "Verified", "Not reported")
 	b.Inspect("check-stolen-number")
+
+	open(link, w.ID, "upheld-title")
+	b.Shows("Dispute upheld", "about its title (ownership) after the last entry shown")
+	b.Hides("Verified", "not disputed")
 
 	open(link, w.ID, "claimed-first")
 	b.Shows("this one had it first")

@@ -96,6 +96,12 @@ func (w *World) governed(association int, body proto.Message, others ...sign.Pri
 	return w.founded.Sign(by, body, others...)
 }
 
+// Rule records the ruling of the first two associations on a dispute.
+func (w *World) Rule(item ledger.ItemID, dispute ledger.EventID, outcome custodyv1.RulingOutcome) {
+	second := w.Association(1).Party()
+	w.Record(w.governed(0, &custodyv1.Ruling{Item: item[:], Dispute: dispute[:], Outcome: outcome, Second: second[:]}, w.Governance[1]))
+}
+
 // ApplyFinal makes a note the last final one.
 func (b *Backend) ApplyFinal(note []byte) error {
 	b.mu.Lock()

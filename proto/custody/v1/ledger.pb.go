@@ -1072,7 +1072,9 @@ type GetReceiptRequest struct {
 	Consistency *Consistency           `protobuf:"bytes,2,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	// The event's own not_after_ms, which the ledger cannot know before it has
 	// the event; 0 if the caller does not know it.
-	NotAfterMs    uint64 `protobuf:"varint,3,opt,name=not_after_ms,json=notAfterMs,proto3" json:"not_after_ms,omitempty"`
+	NotAfterMs uint64 `protobuf:"varint,3,opt,name=not_after_ms,json=notAfterMs,proto3" json:"not_after_ms,omitempty"`
+	// If the event is a dispute that the caller opened, also say how it ended.
+	DisputeEnd    bool `protobuf:"varint,4,opt,name=dispute_end,json=disputeEnd,proto3" json:"dispute_end,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1128,6 +1130,13 @@ func (x *GetReceiptRequest) GetNotAfterMs() uint64 {
 	return 0
 }
 
+func (x *GetReceiptRequest) GetDisputeEnd() bool {
+	if x != nil {
+		return x.DisputeEnd
+	}
+	return false
+}
+
 type GetReceiptResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Absent: not recorded at this size.
@@ -1136,7 +1145,9 @@ type GetReceiptResponse struct {
 	Status  ReceiptStatus `protobuf:"varint,3,opt,name=status,proto3,enum=custody.v1.ReceiptStatus" json:"status,omitempty"`
 	// RECEIPT_STATUS_FINAL: a tlog-proof@v1 of the entry under the last final
 	// checkpoint; see SPEC.md for its extra line.
-	Proof         string `protobuf:"bytes,4,opt,name=proof,proto3" json:"proof,omitempty"`
+	Proof string `protobuf:"bytes,4,opt,name=proof,proto3" json:"proof,omitempty"`
+	// If it was asked for, the dispute has ended, and the caller opened it or is a reader.
+	DisputeEnd    *DisputeEnd `protobuf:"bytes,5,opt,name=dispute_end,json=disputeEnd,proto3" json:"dispute_end,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1199,6 +1210,67 @@ func (x *GetReceiptResponse) GetProof() string {
 	return ""
 }
 
+func (x *GetReceiptResponse) GetDisputeEnd() *DisputeEnd {
+	if x != nil {
+		return x.DisputeEnd
+	}
+	return nil
+}
+
+// DisputeEnd is what the party that opened a dispute learns of the ruling, even if it
+// no longer sees the item. It is the node's word.
+type DisputeEnd struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Outcome       RulingOutcome          `protobuf:"varint,1,opt,name=outcome,proto3,enum=custody.v1.RulingOutcome" json:"outcome,omitempty"`
+	RecordedAtMs  uint64                 `protobuf:"varint,2,opt,name=recorded_at_ms,json=recordedAtMs,proto3" json:"recorded_at_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DisputeEnd) Reset() {
+	*x = DisputeEnd{}
+	mi := &file_custody_v1_ledger_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DisputeEnd) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DisputeEnd) ProtoMessage() {}
+
+func (x *DisputeEnd) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_ledger_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DisputeEnd.ProtoReflect.Descriptor instead.
+func (*DisputeEnd) Descriptor() ([]byte, []int) {
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *DisputeEnd) GetOutcome() RulingOutcome {
+	if x != nil {
+		return x.Outcome
+	}
+	return RulingOutcome_RULING_OUTCOME_UNSPECIFIED
+}
+
+func (x *DisputeEnd) GetRecordedAtMs() uint64 {
+	if x != nil {
+		return x.RecordedAtMs
+	}
+	return 0
+}
+
 type GetItemRequest struct {
 	state       protoimpl.MessageState `protogen:"open.v1"`
 	Item        []byte                 `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
@@ -1215,7 +1287,7 @@ type GetItemRequest struct {
 
 func (x *GetItemRequest) Reset() {
 	*x = GetItemRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[13]
+	mi := &file_custody_v1_ledger_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1227,7 +1299,7 @@ func (x *GetItemRequest) String() string {
 func (*GetItemRequest) ProtoMessage() {}
 
 func (x *GetItemRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[13]
+	mi := &file_custody_v1_ledger_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1240,7 +1312,7 @@ func (x *GetItemRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetItemRequest.ProtoReflect.Descriptor instead.
 func (*GetItemRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{13}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *GetItemRequest) GetItem() []byte {
@@ -1293,7 +1365,7 @@ type GetItemResponse struct {
 
 func (x *GetItemResponse) Reset() {
 	*x = GetItemResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[14]
+	mi := &file_custody_v1_ledger_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1305,7 +1377,7 @@ func (x *GetItemResponse) String() string {
 func (*GetItemResponse) ProtoMessage() {}
 
 func (x *GetItemResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[14]
+	mi := &file_custody_v1_ledger_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1318,7 +1390,7 @@ func (x *GetItemResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetItemResponse.ProtoReflect.Descriptor instead.
 func (*GetItemResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{14}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *GetItemResponse) GetItem() *ItemView {
@@ -1384,7 +1456,7 @@ type FinalStatement struct {
 
 func (x *FinalStatement) Reset() {
 	*x = FinalStatement{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[15]
+	mi := &file_custody_v1_ledger_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1396,7 +1468,7 @@ func (x *FinalStatement) String() string {
 func (*FinalStatement) ProtoMessage() {}
 
 func (x *FinalStatement) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[15]
+	mi := &file_custody_v1_ledger_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1409,7 +1481,7 @@ func (x *FinalStatement) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FinalStatement.ProtoReflect.Descriptor instead.
 func (*FinalStatement) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{15}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *FinalStatement) GetNote() []byte {
@@ -1444,7 +1516,7 @@ type NodeSignature struct {
 
 func (x *NodeSignature) Reset() {
 	*x = NodeSignature{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[16]
+	mi := &file_custody_v1_ledger_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1456,7 +1528,7 @@ func (x *NodeSignature) String() string {
 func (*NodeSignature) ProtoMessage() {}
 
 func (x *NodeSignature) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[16]
+	mi := &file_custody_v1_ledger_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1469,7 +1541,7 @@ func (x *NodeSignature) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeSignature.ProtoReflect.Descriptor instead.
 func (*NodeSignature) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{16}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *NodeSignature) GetNodeId() string {
@@ -1500,7 +1572,7 @@ type GetBundleRequest struct {
 
 func (x *GetBundleRequest) Reset() {
 	*x = GetBundleRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[17]
+	mi := &file_custody_v1_ledger_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1512,7 +1584,7 @@ func (x *GetBundleRequest) String() string {
 func (*GetBundleRequest) ProtoMessage() {}
 
 func (x *GetBundleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[17]
+	mi := &file_custody_v1_ledger_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1525,7 +1597,7 @@ func (x *GetBundleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetBundleRequest.ProtoReflect.Descriptor instead.
 func (*GetBundleRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{17}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *GetBundleRequest) GetItems() [][]byte {
@@ -1558,7 +1630,7 @@ type GetBundleResponse struct {
 
 func (x *GetBundleResponse) Reset() {
 	*x = GetBundleResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[18]
+	mi := &file_custody_v1_ledger_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1570,7 +1642,7 @@ func (x *GetBundleResponse) String() string {
 func (*GetBundleResponse) ProtoMessage() {}
 
 func (x *GetBundleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[18]
+	mi := &file_custody_v1_ledger_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1583,7 +1655,7 @@ func (x *GetBundleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetBundleResponse.ProtoReflect.Descriptor instead.
 func (*GetBundleResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{18}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *GetBundleResponse) GetChunk() []byte {
@@ -1604,7 +1676,7 @@ type GetAbsenceRequest struct {
 
 func (x *GetAbsenceRequest) Reset() {
 	*x = GetAbsenceRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[19]
+	mi := &file_custody_v1_ledger_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1616,7 +1688,7 @@ func (x *GetAbsenceRequest) String() string {
 func (*GetAbsenceRequest) ProtoMessage() {}
 
 func (x *GetAbsenceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[19]
+	mi := &file_custody_v1_ledger_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1629,7 +1701,7 @@ func (x *GetAbsenceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetAbsenceRequest.ProtoReflect.Descriptor instead.
 func (*GetAbsenceRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{19}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *GetAbsenceRequest) GetEventId() []byte {
@@ -1655,7 +1727,7 @@ type GetAbsenceResponse struct {
 
 func (x *GetAbsenceResponse) Reset() {
 	*x = GetAbsenceResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[20]
+	mi := &file_custody_v1_ledger_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1667,7 +1739,7 @@ func (x *GetAbsenceResponse) String() string {
 func (*GetAbsenceResponse) ProtoMessage() {}
 
 func (x *GetAbsenceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[20]
+	mi := &file_custody_v1_ledger_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1680,7 +1752,7 @@ func (x *GetAbsenceResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetAbsenceResponse.ProtoReflect.Descriptor instead.
 func (*GetAbsenceResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{20}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *GetAbsenceResponse) GetAbsence() *FinalStatement {
@@ -1704,7 +1776,7 @@ type Holder struct {
 
 func (x *Holder) Reset() {
 	*x = Holder{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[21]
+	mi := &file_custody_v1_ledger_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1716,7 +1788,7 @@ func (x *Holder) String() string {
 func (*Holder) ProtoMessage() {}
 
 func (x *Holder) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[21]
+	mi := &file_custody_v1_ledger_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1729,7 +1801,7 @@ func (x *Holder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Holder.ProtoReflect.Descriptor instead.
 func (*Holder) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{21}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Holder) GetWho() isHolder_Who {
@@ -1786,7 +1858,7 @@ type Outside struct {
 
 func (x *Outside) Reset() {
 	*x = Outside{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[22]
+	mi := &file_custody_v1_ledger_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1798,7 +1870,7 @@ func (x *Outside) String() string {
 func (*Outside) ProtoMessage() {}
 
 func (x *Outside) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[22]
+	mi := &file_custody_v1_ledger_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1811,7 +1883,7 @@ func (x *Outside) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outside.ProtoReflect.Descriptor instead.
 func (*Outside) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{22}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Outside) GetReason() OutsideReason {
@@ -1866,7 +1938,7 @@ type OpenOffer struct {
 
 func (x *OpenOffer) Reset() {
 	*x = OpenOffer{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[23]
+	mi := &file_custody_v1_ledger_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1878,7 +1950,7 @@ func (x *OpenOffer) String() string {
 func (*OpenOffer) ProtoMessage() {}
 
 func (x *OpenOffer) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[23]
+	mi := &file_custody_v1_ledger_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1891,7 +1963,7 @@ func (x *OpenOffer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenOffer.ProtoReflect.Descriptor instead.
 func (*OpenOffer) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{23}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *OpenOffer) GetEventId() []byte {
@@ -1998,7 +2070,7 @@ type Term struct {
 
 func (x *Term) Reset() {
 	*x = Term{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[24]
+	mi := &file_custody_v1_ledger_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2010,7 +2082,7 @@ func (x *Term) String() string {
 func (*Term) ProtoMessage() {}
 
 func (x *Term) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[24]
+	mi := &file_custody_v1_ledger_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2023,7 +2095,7 @@ func (x *Term) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Term.ProtoReflect.Descriptor instead.
 func (*Term) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{24}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Term) GetMode() Mode {
@@ -2101,7 +2173,7 @@ type ItemView struct {
 
 func (x *ItemView) Reset() {
 	*x = ItemView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[25]
+	mi := &file_custody_v1_ledger_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2113,7 +2185,7 @@ func (x *ItemView) String() string {
 func (*ItemView) ProtoMessage() {}
 
 func (x *ItemView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[25]
+	mi := &file_custody_v1_ledger_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2126,7 +2198,7 @@ func (x *ItemView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ItemView.ProtoReflect.Descriptor instead.
 func (*ItemView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{25}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ItemView) GetItem() []byte {
@@ -2326,7 +2398,7 @@ type MatterView struct {
 
 func (x *MatterView) Reset() {
 	*x = MatterView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[26]
+	mi := &file_custody_v1_ledger_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2338,7 +2410,7 @@ func (x *MatterView) String() string {
 func (*MatterView) ProtoMessage() {}
 
 func (x *MatterView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[26]
+	mi := &file_custody_v1_ledger_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2351,7 +2423,7 @@ func (x *MatterView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MatterView.ProtoReflect.Descriptor instead.
 func (*MatterView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{26}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *MatterView) GetMaterial() Material {
@@ -2485,7 +2557,7 @@ type Title struct {
 
 func (x *Title) Reset() {
 	*x = Title{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[27]
+	mi := &file_custody_v1_ledger_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2497,7 +2569,7 @@ func (x *Title) String() string {
 func (*Title) ProtoMessage() {}
 
 func (x *Title) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[27]
+	mi := &file_custody_v1_ledger_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2510,7 +2582,7 @@ func (x *Title) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Title.ProtoReflect.Descriptor instead.
 func (*Title) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{27}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Title) GetManagingOwner() *Holder {
@@ -2537,7 +2609,7 @@ type TitleShare struct {
 
 func (x *TitleShare) Reset() {
 	*x = TitleShare{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[28]
+	mi := &file_custody_v1_ledger_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2549,7 +2621,7 @@ func (x *TitleShare) String() string {
 func (*TitleShare) ProtoMessage() {}
 
 func (x *TitleShare) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[28]
+	mi := &file_custody_v1_ledger_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2562,7 +2634,7 @@ func (x *TitleShare) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TitleShare.ProtoReflect.Descriptor instead.
 func (*TitleShare) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{28}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *TitleShare) GetOwner() *Holder {
@@ -2592,7 +2664,7 @@ type ItemHistoryRequest struct {
 
 func (x *ItemHistoryRequest) Reset() {
 	*x = ItemHistoryRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[29]
+	mi := &file_custody_v1_ledger_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2604,7 +2676,7 @@ func (x *ItemHistoryRequest) String() string {
 func (*ItemHistoryRequest) ProtoMessage() {}
 
 func (x *ItemHistoryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[29]
+	mi := &file_custody_v1_ledger_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2617,7 +2689,7 @@ func (x *ItemHistoryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ItemHistoryRequest.ProtoReflect.Descriptor instead.
 func (*ItemHistoryRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{29}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *ItemHistoryRequest) GetItem() []byte {
@@ -2664,7 +2736,7 @@ type ItemHistoryResponse struct {
 
 func (x *ItemHistoryResponse) Reset() {
 	*x = ItemHistoryResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[30]
+	mi := &file_custody_v1_ledger_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2676,7 +2748,7 @@ func (x *ItemHistoryResponse) String() string {
 func (*ItemHistoryResponse) ProtoMessage() {}
 
 func (x *ItemHistoryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[30]
+	mi := &file_custody_v1_ledger_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2689,7 +2761,7 @@ func (x *ItemHistoryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ItemHistoryResponse.ProtoReflect.Descriptor instead.
 func (*ItemHistoryResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{30}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ItemHistoryResponse) GetEntries() []*RawEntry {
@@ -2738,7 +2810,7 @@ type RawEntry struct {
 
 func (x *RawEntry) Reset() {
 	*x = RawEntry{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[31]
+	mi := &file_custody_v1_ledger_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2750,7 +2822,7 @@ func (x *RawEntry) String() string {
 func (*RawEntry) ProtoMessage() {}
 
 func (x *RawEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[31]
+	mi := &file_custody_v1_ledger_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2763,7 +2835,7 @@ func (x *RawEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RawEntry.ProtoReflect.Descriptor instead.
 func (*RawEntry) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{31}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *RawEntry) GetIndex() uint64 {
@@ -2800,7 +2872,7 @@ type ListItemsRequest struct {
 
 func (x *ListItemsRequest) Reset() {
 	*x = ListItemsRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[32]
+	mi := &file_custody_v1_ledger_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2812,7 +2884,7 @@ func (x *ListItemsRequest) String() string {
 func (*ListItemsRequest) ProtoMessage() {}
 
 func (x *ListItemsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[32]
+	mi := &file_custody_v1_ledger_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2825,7 +2897,7 @@ func (x *ListItemsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListItemsRequest.ProtoReflect.Descriptor instead.
 func (*ListItemsRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{32}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ListItemsRequest) GetBy() isListItemsRequest_By {
@@ -2963,7 +3035,7 @@ type ListItemsResponse struct {
 
 func (x *ListItemsResponse) Reset() {
 	*x = ListItemsResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[33]
+	mi := &file_custody_v1_ledger_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2975,7 +3047,7 @@ func (x *ListItemsResponse) String() string {
 func (*ListItemsResponse) ProtoMessage() {}
 
 func (x *ListItemsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[33]
+	mi := &file_custody_v1_ledger_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2988,7 +3060,7 @@ func (x *ListItemsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListItemsResponse.ProtoReflect.Descriptor instead.
 func (*ListItemsResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{33}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *ListItemsResponse) GetItems() []*ItemView {
@@ -3023,7 +3095,7 @@ type ListChangedRequest struct {
 
 func (x *ListChangedRequest) Reset() {
 	*x = ListChangedRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[34]
+	mi := &file_custody_v1_ledger_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3035,7 +3107,7 @@ func (x *ListChangedRequest) String() string {
 func (*ListChangedRequest) ProtoMessage() {}
 
 func (x *ListChangedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[34]
+	mi := &file_custody_v1_ledger_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3048,7 +3120,7 @@ func (x *ListChangedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChangedRequest.ProtoReflect.Descriptor instead.
 func (*ListChangedRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{34}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ListChangedRequest) GetParty() []byte {
@@ -3086,7 +3158,7 @@ type ListChangedResponse struct {
 
 func (x *ListChangedResponse) Reset() {
 	*x = ListChangedResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[35]
+	mi := &file_custody_v1_ledger_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3098,7 +3170,7 @@ func (x *ListChangedResponse) String() string {
 func (*ListChangedResponse) ProtoMessage() {}
 
 func (x *ListChangedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[35]
+	mi := &file_custody_v1_ledger_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3111,7 +3183,7 @@ func (x *ListChangedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChangedResponse.ProtoReflect.Descriptor instead.
 func (*ListChangedResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{35}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ListChangedResponse) GetItems() [][]byte {
@@ -3148,7 +3220,7 @@ type FindClaimRequest struct {
 
 func (x *FindClaimRequest) Reset() {
 	*x = FindClaimRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[36]
+	mi := &file_custody_v1_ledger_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3160,7 +3232,7 @@ func (x *FindClaimRequest) String() string {
 func (*FindClaimRequest) ProtoMessage() {}
 
 func (x *FindClaimRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[36]
+	mi := &file_custody_v1_ledger_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3173,7 +3245,7 @@ func (x *FindClaimRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindClaimRequest.ProtoReflect.Descriptor instead.
 func (*FindClaimRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{36}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *FindClaimRequest) GetOutsideId() *OutsideId {
@@ -3215,7 +3287,7 @@ type FindClaimResponse struct {
 
 func (x *FindClaimResponse) Reset() {
 	*x = FindClaimResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[37]
+	mi := &file_custody_v1_ledger_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3227,7 +3299,7 @@ func (x *FindClaimResponse) String() string {
 func (*FindClaimResponse) ProtoMessage() {}
 
 func (x *FindClaimResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[37]
+	mi := &file_custody_v1_ledger_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3240,7 +3312,7 @@ func (x *FindClaimResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindClaimResponse.ProtoReflect.Descriptor instead.
 func (*FindClaimResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{37}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *FindClaimResponse) GetClaims() uint32 {
@@ -3288,7 +3360,7 @@ type GetPartyRequest struct {
 
 func (x *GetPartyRequest) Reset() {
 	*x = GetPartyRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[38]
+	mi := &file_custody_v1_ledger_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3300,7 +3372,7 @@ func (x *GetPartyRequest) String() string {
 func (*GetPartyRequest) ProtoMessage() {}
 
 func (x *GetPartyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[38]
+	mi := &file_custody_v1_ledger_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3313,7 +3385,7 @@ func (x *GetPartyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPartyRequest.ProtoReflect.Descriptor instead.
 func (*GetPartyRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{38}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *GetPartyRequest) GetParty() []byte {
@@ -3340,7 +3412,7 @@ type GetPartyResponse struct {
 
 func (x *GetPartyResponse) Reset() {
 	*x = GetPartyResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[39]
+	mi := &file_custody_v1_ledger_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3352,7 +3424,7 @@ func (x *GetPartyResponse) String() string {
 func (*GetPartyResponse) ProtoMessage() {}
 
 func (x *GetPartyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[39]
+	mi := &file_custody_v1_ledger_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3365,7 +3437,7 @@ func (x *GetPartyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPartyResponse.ProtoReflect.Descriptor instead.
 func (*GetPartyResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{39}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *GetPartyResponse) GetParty() *PartyView {
@@ -3407,7 +3479,7 @@ type PartyView struct {
 
 func (x *PartyView) Reset() {
 	*x = PartyView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[40]
+	mi := &file_custody_v1_ledger_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3419,7 +3491,7 @@ func (x *PartyView) String() string {
 func (*PartyView) ProtoMessage() {}
 
 func (x *PartyView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[40]
+	mi := &file_custody_v1_ledger_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3432,7 +3504,7 @@ func (x *PartyView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartyView.ProtoReflect.Descriptor instead.
 func (*PartyView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{40}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *PartyView) GetParty() []byte {
@@ -3548,7 +3620,7 @@ type AccreditationView struct {
 
 func (x *AccreditationView) Reset() {
 	*x = AccreditationView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[41]
+	mi := &file_custody_v1_ledger_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3560,7 +3632,7 @@ func (x *AccreditationView) String() string {
 func (*AccreditationView) ProtoMessage() {}
 
 func (x *AccreditationView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[41]
+	mi := &file_custody_v1_ledger_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3573,7 +3645,7 @@ func (x *AccreditationView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccreditationView.ProtoReflect.Descriptor instead.
 func (*AccreditationView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{41}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *AccreditationView) GetName() string {
@@ -3631,7 +3703,7 @@ type NoticeView struct {
 
 func (x *NoticeView) Reset() {
 	*x = NoticeView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[42]
+	mi := &file_custody_v1_ledger_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3643,7 +3715,7 @@ func (x *NoticeView) String() string {
 func (*NoticeView) ProtoMessage() {}
 
 func (x *NoticeView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[42]
+	mi := &file_custody_v1_ledger_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3656,7 +3728,7 @@ func (x *NoticeView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoticeView.ProtoReflect.Descriptor instead.
 func (*NoticeView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{42}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *NoticeView) GetAssociation() []byte {
@@ -3697,7 +3769,7 @@ type MembershipView struct {
 
 func (x *MembershipView) Reset() {
 	*x = MembershipView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[43]
+	mi := &file_custody_v1_ledger_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3709,7 +3781,7 @@ func (x *MembershipView) String() string {
 func (*MembershipView) ProtoMessage() {}
 
 func (x *MembershipView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[43]
+	mi := &file_custody_v1_ledger_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3722,7 +3794,7 @@ func (x *MembershipView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembershipView.ProtoReflect.Descriptor instead.
 func (*MembershipView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{43}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *MembershipView) GetAssociation() []byte {
@@ -3752,7 +3824,7 @@ type KeyView struct {
 
 func (x *KeyView) Reset() {
 	*x = KeyView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[44]
+	mi := &file_custody_v1_ledger_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3764,7 +3836,7 @@ func (x *KeyView) String() string {
 func (*KeyView) ProtoMessage() {}
 
 func (x *KeyView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[44]
+	mi := &file_custody_v1_ledger_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3777,7 +3849,7 @@ func (x *KeyView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyView.ProtoReflect.Descriptor instead.
 func (*KeyView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{44}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *KeyView) GetKey() []byte {
@@ -3829,7 +3901,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[45]
+	mi := &file_custody_v1_ledger_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3841,7 +3913,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[45]
+	mi := &file_custody_v1_ledger_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3854,7 +3926,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{45}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *WatchRequest) GetFromIndex() uint64 {
@@ -3887,7 +3959,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[46]
+	mi := &file_custody_v1_ledger_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3899,7 +3971,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[46]
+	mi := &file_custody_v1_ledger_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3912,7 +3984,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{46}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *WatchResponse) GetEntry() *RawEntry {
@@ -3932,7 +4004,7 @@ type GetStatusRequest struct {
 
 func (x *GetStatusRequest) Reset() {
 	*x = GetStatusRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[47]
+	mi := &file_custody_v1_ledger_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3944,7 +4016,7 @@ func (x *GetStatusRequest) String() string {
 func (*GetStatusRequest) ProtoMessage() {}
 
 func (x *GetStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[47]
+	mi := &file_custody_v1_ledger_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3957,7 +4029,7 @@ func (x *GetStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetStatusRequest.ProtoReflect.Descriptor instead.
 func (*GetStatusRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{47}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *GetStatusRequest) GetGenesis() bool {
@@ -4007,7 +4079,7 @@ type GetStatusResponse struct {
 
 func (x *GetStatusResponse) Reset() {
 	*x = GetStatusResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[48]
+	mi := &file_custody_v1_ledger_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4019,7 +4091,7 @@ func (x *GetStatusResponse) String() string {
 func (*GetStatusResponse) ProtoMessage() {}
 
 func (x *GetStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[48]
+	mi := &file_custody_v1_ledger_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4032,7 +4104,7 @@ func (x *GetStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetStatusResponse.ProtoReflect.Descriptor instead.
 func (*GetStatusResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{48}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *GetStatusResponse) GetNodeId() string {
@@ -4224,7 +4296,7 @@ type MemberStatus struct {
 
 func (x *MemberStatus) Reset() {
 	*x = MemberStatus{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[49]
+	mi := &file_custody_v1_ledger_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4236,7 +4308,7 @@ func (x *MemberStatus) String() string {
 func (*MemberStatus) ProtoMessage() {}
 
 func (x *MemberStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[49]
+	mi := &file_custody_v1_ledger_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4249,7 +4321,7 @@ func (x *MemberStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberStatus.ProtoReflect.Descriptor instead.
 func (*MemberStatus) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{49}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *MemberStatus) GetNodeId() string {
@@ -4335,17 +4407,25 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x04size\x18\x01 \x01(\x04R\x04size\x12$\n" +
 	"\x0eledger_time_ms\x18\x02 \x01(\x04R\fledgerTimeMs\x12\x1d\n" +
 	"\n" +
-	"final_size\x18\x03 \x01(\x04R\tfinalSize\"\x8b\x01\n" +
+	"final_size\x18\x03 \x01(\x04R\tfinalSize\"\xac\x01\n" +
 	"\x11GetReceiptRequest\x12\x19\n" +
 	"\bevent_id\x18\x01 \x01(\fR\aeventId\x129\n" +
 	"\vconsistency\x18\x02 \x01(\v2\x17.custody.v1.ConsistencyR\vconsistency\x12 \n" +
 	"\fnot_after_ms\x18\x03 \x01(\x04R\n" +
-	"notAfterMs\"\xb9\x01\n" +
+	"notAfterMs\x12\x1f\n" +
+	"\vdispute_end\x18\x04 \x01(\bR\n" +
+	"disputeEnd\"\xf2\x01\n" +
 	"\x12GetReceiptResponse\x12-\n" +
 	"\areceipt\x18\x01 \x01(\v2\x13.custody.v1.ReceiptR\areceipt\x12+\n" +
 	"\aread_at\x18\x02 \x01(\v2\x12.custody.v1.ReadAtR\x06readAt\x121\n" +
 	"\x06status\x18\x03 \x01(\x0e2\x19.custody.v1.ReceiptStatusR\x06status\x12\x14\n" +
-	"\x05proof\x18\x04 \x01(\tR\x05proof\"\x98\x01\n" +
+	"\x05proof\x18\x04 \x01(\tR\x05proof\x127\n" +
+	"\vdispute_end\x18\x05 \x01(\v2\x16.custody.v1.DisputeEndR\n" +
+	"disputeEnd\"g\n" +
+	"\n" +
+	"DisputeEnd\x123\n" +
+	"\aoutcome\x18\x01 \x01(\x0e2\x19.custody.v1.RulingOutcomeR\aoutcome\x12$\n" +
+	"\x0erecorded_at_ms\x18\x02 \x01(\x04R\frecordedAtMs\"\x98\x01\n" +
 	"\x0eGetItemRequest\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\fR\x04item\x129\n" +
 	"\vconsistency\x18\x02 \x01(\v2\x17.custody.v1.ConsistencyR\vconsistency\x12\x14\n" +
@@ -4682,7 +4762,7 @@ func file_custody_v1_ledger_proto_rawDescGZIP() []byte {
 }
 
 var file_custody_v1_ledger_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_custody_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 50)
+var file_custody_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 51)
 var file_custody_v1_ledger_proto_goTypes = []any{
 	(Wait)(0),                    // 0: custody.v1.Wait
 	(Outcome)(0),                 // 1: custody.v1.Outcome
@@ -4702,68 +4782,70 @@ var file_custody_v1_ledger_proto_goTypes = []any{
 	(*ReadAt)(nil),               // 15: custody.v1.ReadAt
 	(*GetReceiptRequest)(nil),    // 16: custody.v1.GetReceiptRequest
 	(*GetReceiptResponse)(nil),   // 17: custody.v1.GetReceiptResponse
-	(*GetItemRequest)(nil),       // 18: custody.v1.GetItemRequest
-	(*GetItemResponse)(nil),      // 19: custody.v1.GetItemResponse
-	(*FinalStatement)(nil),       // 20: custody.v1.FinalStatement
-	(*NodeSignature)(nil),        // 21: custody.v1.NodeSignature
-	(*GetBundleRequest)(nil),     // 22: custody.v1.GetBundleRequest
-	(*GetBundleResponse)(nil),    // 23: custody.v1.GetBundleResponse
-	(*GetAbsenceRequest)(nil),    // 24: custody.v1.GetAbsenceRequest
-	(*GetAbsenceResponse)(nil),   // 25: custody.v1.GetAbsenceResponse
-	(*Holder)(nil),               // 26: custody.v1.Holder
-	(*Outside)(nil),              // 27: custody.v1.Outside
-	(*OpenOffer)(nil),            // 28: custody.v1.OpenOffer
-	(*Term)(nil),                 // 29: custody.v1.Term
-	(*ItemView)(nil),             // 30: custody.v1.ItemView
-	(*MatterView)(nil),           // 31: custody.v1.MatterView
-	(*Title)(nil),                // 32: custody.v1.Title
-	(*TitleShare)(nil),           // 33: custody.v1.TitleShare
-	(*ItemHistoryRequest)(nil),   // 34: custody.v1.ItemHistoryRequest
-	(*ItemHistoryResponse)(nil),  // 35: custody.v1.ItemHistoryResponse
-	(*RawEntry)(nil),             // 36: custody.v1.RawEntry
-	(*ListItemsRequest)(nil),     // 37: custody.v1.ListItemsRequest
-	(*ListItemsResponse)(nil),    // 38: custody.v1.ListItemsResponse
-	(*ListChangedRequest)(nil),   // 39: custody.v1.ListChangedRequest
-	(*ListChangedResponse)(nil),  // 40: custody.v1.ListChangedResponse
-	(*FindClaimRequest)(nil),     // 41: custody.v1.FindClaimRequest
-	(*FindClaimResponse)(nil),    // 42: custody.v1.FindClaimResponse
-	(*GetPartyRequest)(nil),      // 43: custody.v1.GetPartyRequest
-	(*GetPartyResponse)(nil),     // 44: custody.v1.GetPartyResponse
-	(*PartyView)(nil),            // 45: custody.v1.PartyView
-	(*AccreditationView)(nil),    // 46: custody.v1.AccreditationView
-	(*NoticeView)(nil),           // 47: custody.v1.NoticeView
-	(*MembershipView)(nil),       // 48: custody.v1.MembershipView
-	(*KeyView)(nil),              // 49: custody.v1.KeyView
-	(*WatchRequest)(nil),         // 50: custody.v1.WatchRequest
-	(*WatchResponse)(nil),        // 51: custody.v1.WatchResponse
-	(*GetStatusRequest)(nil),     // 52: custody.v1.GetStatusRequest
-	(*GetStatusResponse)(nil),    // 53: custody.v1.GetStatusResponse
-	(*MemberStatus)(nil),         // 54: custody.v1.MemberStatus
-	(*SignedEvent)(nil),          // 55: custody.v1.SignedEvent
-	(*Opening)(nil),              // 56: custody.v1.Opening
-	(OutsideReason)(0),           // 57: custody.v1.OutsideReason
-	(Mode)(0),                    // 58: custody.v1.Mode
-	(*Portion)(nil),              // 59: custody.v1.Portion
-	(*ItemRegister)(nil),         // 60: custody.v1.ItemRegister
-	(*Output)(nil),               // 61: custody.v1.Output
-	(*OutsideId)(nil),            // 62: custody.v1.OutsideId
-	(Material)(0),                // 63: custody.v1.Material
-	(Form)(0),                    // 64: custody.v1.Form
-	(Nature)(0),                  // 65: custody.v1.Nature
-	(Stage)(0),                   // 66: custody.v1.Stage
-	(MassBasis)(0),               // 67: custody.v1.MassBasis
-	(CountBasis)(0),              // 68: custody.v1.CountBasis
-	(*Constituent)(nil),          // 69: custody.v1.Constituent
-	(*Treatments)(nil),           // 70: custody.v1.Treatments
-	(*OriginComponent)(nil),      // 71: custody.v1.OriginComponent
-	(Model)(0),                   // 72: custody.v1.Model
-	(*BillLine)(nil),             // 73: custody.v1.BillLine
-	(Role)(0),                    // 74: custody.v1.Role
-	(DocumentKind)(0),            // 75: custody.v1.DocumentKind
+	(*DisputeEnd)(nil),           // 18: custody.v1.DisputeEnd
+	(*GetItemRequest)(nil),       // 19: custody.v1.GetItemRequest
+	(*GetItemResponse)(nil),      // 20: custody.v1.GetItemResponse
+	(*FinalStatement)(nil),       // 21: custody.v1.FinalStatement
+	(*NodeSignature)(nil),        // 22: custody.v1.NodeSignature
+	(*GetBundleRequest)(nil),     // 23: custody.v1.GetBundleRequest
+	(*GetBundleResponse)(nil),    // 24: custody.v1.GetBundleResponse
+	(*GetAbsenceRequest)(nil),    // 25: custody.v1.GetAbsenceRequest
+	(*GetAbsenceResponse)(nil),   // 26: custody.v1.GetAbsenceResponse
+	(*Holder)(nil),               // 27: custody.v1.Holder
+	(*Outside)(nil),              // 28: custody.v1.Outside
+	(*OpenOffer)(nil),            // 29: custody.v1.OpenOffer
+	(*Term)(nil),                 // 30: custody.v1.Term
+	(*ItemView)(nil),             // 31: custody.v1.ItemView
+	(*MatterView)(nil),           // 32: custody.v1.MatterView
+	(*Title)(nil),                // 33: custody.v1.Title
+	(*TitleShare)(nil),           // 34: custody.v1.TitleShare
+	(*ItemHistoryRequest)(nil),   // 35: custody.v1.ItemHistoryRequest
+	(*ItemHistoryResponse)(nil),  // 36: custody.v1.ItemHistoryResponse
+	(*RawEntry)(nil),             // 37: custody.v1.RawEntry
+	(*ListItemsRequest)(nil),     // 38: custody.v1.ListItemsRequest
+	(*ListItemsResponse)(nil),    // 39: custody.v1.ListItemsResponse
+	(*ListChangedRequest)(nil),   // 40: custody.v1.ListChangedRequest
+	(*ListChangedResponse)(nil),  // 41: custody.v1.ListChangedResponse
+	(*FindClaimRequest)(nil),     // 42: custody.v1.FindClaimRequest
+	(*FindClaimResponse)(nil),    // 43: custody.v1.FindClaimResponse
+	(*GetPartyRequest)(nil),      // 44: custody.v1.GetPartyRequest
+	(*GetPartyResponse)(nil),     // 45: custody.v1.GetPartyResponse
+	(*PartyView)(nil),            // 46: custody.v1.PartyView
+	(*AccreditationView)(nil),    // 47: custody.v1.AccreditationView
+	(*NoticeView)(nil),           // 48: custody.v1.NoticeView
+	(*MembershipView)(nil),       // 49: custody.v1.MembershipView
+	(*KeyView)(nil),              // 50: custody.v1.KeyView
+	(*WatchRequest)(nil),         // 51: custody.v1.WatchRequest
+	(*WatchResponse)(nil),        // 52: custody.v1.WatchResponse
+	(*GetStatusRequest)(nil),     // 53: custody.v1.GetStatusRequest
+	(*GetStatusResponse)(nil),    // 54: custody.v1.GetStatusResponse
+	(*MemberStatus)(nil),         // 55: custody.v1.MemberStatus
+	(*SignedEvent)(nil),          // 56: custody.v1.SignedEvent
+	(*Opening)(nil),              // 57: custody.v1.Opening
+	(RulingOutcome)(0),           // 58: custody.v1.RulingOutcome
+	(OutsideReason)(0),           // 59: custody.v1.OutsideReason
+	(Mode)(0),                    // 60: custody.v1.Mode
+	(*Portion)(nil),              // 61: custody.v1.Portion
+	(*ItemRegister)(nil),         // 62: custody.v1.ItemRegister
+	(*Output)(nil),               // 63: custody.v1.Output
+	(*OutsideId)(nil),            // 64: custody.v1.OutsideId
+	(Material)(0),                // 65: custody.v1.Material
+	(Form)(0),                    // 66: custody.v1.Form
+	(Nature)(0),                  // 67: custody.v1.Nature
+	(Stage)(0),                   // 68: custody.v1.Stage
+	(MassBasis)(0),               // 69: custody.v1.MassBasis
+	(CountBasis)(0),              // 70: custody.v1.CountBasis
+	(*Constituent)(nil),          // 71: custody.v1.Constituent
+	(*Treatments)(nil),           // 72: custody.v1.Treatments
+	(*OriginComponent)(nil),      // 73: custody.v1.OriginComponent
+	(Model)(0),                   // 74: custody.v1.Model
+	(*BillLine)(nil),             // 75: custody.v1.BillLine
+	(Role)(0),                    // 76: custody.v1.Role
+	(DocumentKind)(0),            // 77: custody.v1.DocumentKind
 }
 var file_custody_v1_ledger_proto_depIdxs = []int32{
-	55, // 0: custody.v1.AppendRequest.event:type_name -> custody.v1.SignedEvent
-	56, // 1: custody.v1.AppendRequest.openings:type_name -> custody.v1.Opening
+	56, // 0: custody.v1.AppendRequest.event:type_name -> custody.v1.SignedEvent
+	57, // 1: custody.v1.AppendRequest.openings:type_name -> custody.v1.Opening
 	0,  // 2: custody.v1.AppendRequest.wait:type_name -> custody.v1.Wait
 	13, // 3: custody.v1.AppendResponse.receipt:type_name -> custody.v1.Receipt
 	9,  // 4: custody.v1.AppendResponse.promise:type_name -> custody.v1.Promise
@@ -4778,99 +4860,101 @@ var file_custody_v1_ledger_proto_depIdxs = []int32{
 	13, // 13: custody.v1.GetReceiptResponse.receipt:type_name -> custody.v1.Receipt
 	15, // 14: custody.v1.GetReceiptResponse.read_at:type_name -> custody.v1.ReadAt
 	2,  // 15: custody.v1.GetReceiptResponse.status:type_name -> custody.v1.ReceiptStatus
-	14, // 16: custody.v1.GetItemRequest.consistency:type_name -> custody.v1.Consistency
-	30, // 17: custody.v1.GetItemResponse.item:type_name -> custody.v1.ItemView
-	15, // 18: custody.v1.GetItemResponse.read_at:type_name -> custody.v1.ReadAt
-	20, // 19: custody.v1.GetItemResponse.final:type_name -> custody.v1.FinalStatement
-	36, // 20: custody.v1.GetItemResponse.registration:type_name -> custody.v1.RawEntry
-	55, // 21: custody.v1.GetItemResponse.last:type_name -> custody.v1.SignedEvent
-	21, // 22: custody.v1.FinalStatement.signatures:type_name -> custody.v1.NodeSignature
-	20, // 23: custody.v1.GetAbsenceResponse.absence:type_name -> custody.v1.FinalStatement
-	27, // 24: custody.v1.Holder.outside:type_name -> custody.v1.Outside
-	57, // 25: custody.v1.Outside.reason:type_name -> custody.v1.OutsideReason
-	58, // 26: custody.v1.OpenOffer.mode:type_name -> custody.v1.Mode
-	59, // 27: custody.v1.OpenOffer.part:type_name -> custody.v1.Portion
-	58, // 28: custody.v1.Term.mode:type_name -> custody.v1.Mode
-	3,  // 29: custody.v1.ItemView.status:type_name -> custody.v1.ItemStatus
-	26, // 30: custody.v1.ItemView.custody:type_name -> custody.v1.Holder
-	32, // 31: custody.v1.ItemView.title:type_name -> custody.v1.Title
-	28, // 32: custody.v1.ItemView.open_offers:type_name -> custody.v1.OpenOffer
-	29, // 33: custody.v1.ItemView.terms:type_name -> custody.v1.Term
-	60, // 34: custody.v1.ItemView.registration:type_name -> custody.v1.ItemRegister
-	31, // 35: custody.v1.ItemView.matter:type_name -> custody.v1.MatterView
-	61, // 36: custody.v1.ItemView.output:type_name -> custody.v1.Output
-	62, // 37: custody.v1.ItemView.stolen_numbers:type_name -> custody.v1.OutsideId
-	63, // 38: custody.v1.MatterView.material:type_name -> custody.v1.Material
-	64, // 39: custody.v1.MatterView.form:type_name -> custody.v1.Form
-	65, // 40: custody.v1.MatterView.nature:type_name -> custody.v1.Nature
-	66, // 41: custody.v1.MatterView.stage:type_name -> custody.v1.Stage
-	67, // 42: custody.v1.MatterView.basis:type_name -> custody.v1.MassBasis
-	68, // 43: custody.v1.MatterView.count_basis:type_name -> custody.v1.CountBasis
-	69, // 44: custody.v1.MatterView.composition:type_name -> custody.v1.Constituent
-	70, // 45: custody.v1.MatterView.treatments:type_name -> custody.v1.Treatments
-	71, // 46: custody.v1.MatterView.origin:type_name -> custody.v1.OriginComponent
-	72, // 47: custody.v1.MatterView.model:type_name -> custody.v1.Model
-	73, // 48: custody.v1.MatterView.bill:type_name -> custody.v1.BillLine
-	26, // 49: custody.v1.Title.managing_owner:type_name -> custody.v1.Holder
-	33, // 50: custody.v1.Title.shares:type_name -> custody.v1.TitleShare
-	26, // 51: custody.v1.TitleShare.owner:type_name -> custody.v1.Holder
-	14, // 52: custody.v1.ItemHistoryRequest.consistency:type_name -> custody.v1.Consistency
-	36, // 53: custody.v1.ItemHistoryResponse.entries:type_name -> custody.v1.RawEntry
-	15, // 54: custody.v1.ItemHistoryResponse.read_at:type_name -> custody.v1.ReadAt
-	62, // 55: custody.v1.ListItemsRequest.outside_id:type_name -> custody.v1.OutsideId
-	14, // 56: custody.v1.ListItemsRequest.consistency:type_name -> custody.v1.Consistency
-	30, // 57: custody.v1.ListItemsResponse.items:type_name -> custody.v1.ItemView
-	15, // 58: custody.v1.ListItemsResponse.read_at:type_name -> custody.v1.ReadAt
-	14, // 59: custody.v1.ListChangedRequest.consistency:type_name -> custody.v1.Consistency
-	15, // 60: custody.v1.ListChangedResponse.read_at:type_name -> custody.v1.ReadAt
-	62, // 61: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
-	14, // 62: custody.v1.FindClaimRequest.consistency:type_name -> custody.v1.Consistency
-	15, // 63: custody.v1.FindClaimResponse.read_at:type_name -> custody.v1.ReadAt
-	14, // 64: custody.v1.GetPartyRequest.consistency:type_name -> custody.v1.Consistency
-	45, // 65: custody.v1.GetPartyResponse.party:type_name -> custody.v1.PartyView
-	15, // 66: custody.v1.GetPartyResponse.read_at:type_name -> custody.v1.ReadAt
-	74, // 67: custody.v1.PartyView.role:type_name -> custody.v1.Role
-	48, // 68: custody.v1.PartyView.memberships:type_name -> custody.v1.MembershipView
-	49, // 69: custody.v1.PartyView.keys:type_name -> custody.v1.KeyView
-	47, // 70: custody.v1.PartyView.notice:type_name -> custody.v1.NoticeView
-	46, // 71: custody.v1.PartyView.accreditation:type_name -> custody.v1.AccreditationView
-	75, // 72: custody.v1.AccreditationView.kinds:type_name -> custody.v1.DocumentKind
-	36, // 73: custody.v1.WatchResponse.entry:type_name -> custody.v1.RawEntry
-	4,  // 74: custody.v1.GetStatusResponse.state:type_name -> custody.v1.NodeState
-	54, // 75: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
-	5,  // 76: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
-	7,  // 77: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
-	10, // 78: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
-	16, // 79: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
-	18, // 80: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
-	34, // 81: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
-	37, // 82: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
-	39, // 83: custody.v1.LedgerService.ListChanged:input_type -> custody.v1.ListChangedRequest
-	41, // 84: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
-	43, // 85: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
-	22, // 86: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
-	24, // 87: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
-	50, // 88: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
-	52, // 89: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
-	6,  // 90: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
-	8,  // 91: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
-	11, // 92: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
-	17, // 93: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
-	19, // 94: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
-	35, // 95: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
-	38, // 96: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
-	40, // 97: custody.v1.LedgerService.ListChanged:output_type -> custody.v1.ListChangedResponse
-	42, // 98: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
-	44, // 99: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
-	23, // 100: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
-	25, // 101: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
-	51, // 102: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
-	53, // 103: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
-	90, // [90:104] is the sub-list for method output_type
-	76, // [76:90] is the sub-list for method input_type
-	76, // [76:76] is the sub-list for extension type_name
-	76, // [76:76] is the sub-list for extension extendee
-	0,  // [0:76] is the sub-list for field type_name
+	18, // 16: custody.v1.GetReceiptResponse.dispute_end:type_name -> custody.v1.DisputeEnd
+	58, // 17: custody.v1.DisputeEnd.outcome:type_name -> custody.v1.RulingOutcome
+	14, // 18: custody.v1.GetItemRequest.consistency:type_name -> custody.v1.Consistency
+	31, // 19: custody.v1.GetItemResponse.item:type_name -> custody.v1.ItemView
+	15, // 20: custody.v1.GetItemResponse.read_at:type_name -> custody.v1.ReadAt
+	21, // 21: custody.v1.GetItemResponse.final:type_name -> custody.v1.FinalStatement
+	37, // 22: custody.v1.GetItemResponse.registration:type_name -> custody.v1.RawEntry
+	56, // 23: custody.v1.GetItemResponse.last:type_name -> custody.v1.SignedEvent
+	22, // 24: custody.v1.FinalStatement.signatures:type_name -> custody.v1.NodeSignature
+	21, // 25: custody.v1.GetAbsenceResponse.absence:type_name -> custody.v1.FinalStatement
+	28, // 26: custody.v1.Holder.outside:type_name -> custody.v1.Outside
+	59, // 27: custody.v1.Outside.reason:type_name -> custody.v1.OutsideReason
+	60, // 28: custody.v1.OpenOffer.mode:type_name -> custody.v1.Mode
+	61, // 29: custody.v1.OpenOffer.part:type_name -> custody.v1.Portion
+	60, // 30: custody.v1.Term.mode:type_name -> custody.v1.Mode
+	3,  // 31: custody.v1.ItemView.status:type_name -> custody.v1.ItemStatus
+	27, // 32: custody.v1.ItemView.custody:type_name -> custody.v1.Holder
+	33, // 33: custody.v1.ItemView.title:type_name -> custody.v1.Title
+	29, // 34: custody.v1.ItemView.open_offers:type_name -> custody.v1.OpenOffer
+	30, // 35: custody.v1.ItemView.terms:type_name -> custody.v1.Term
+	62, // 36: custody.v1.ItemView.registration:type_name -> custody.v1.ItemRegister
+	32, // 37: custody.v1.ItemView.matter:type_name -> custody.v1.MatterView
+	63, // 38: custody.v1.ItemView.output:type_name -> custody.v1.Output
+	64, // 39: custody.v1.ItemView.stolen_numbers:type_name -> custody.v1.OutsideId
+	65, // 40: custody.v1.MatterView.material:type_name -> custody.v1.Material
+	66, // 41: custody.v1.MatterView.form:type_name -> custody.v1.Form
+	67, // 42: custody.v1.MatterView.nature:type_name -> custody.v1.Nature
+	68, // 43: custody.v1.MatterView.stage:type_name -> custody.v1.Stage
+	69, // 44: custody.v1.MatterView.basis:type_name -> custody.v1.MassBasis
+	70, // 45: custody.v1.MatterView.count_basis:type_name -> custody.v1.CountBasis
+	71, // 46: custody.v1.MatterView.composition:type_name -> custody.v1.Constituent
+	72, // 47: custody.v1.MatterView.treatments:type_name -> custody.v1.Treatments
+	73, // 48: custody.v1.MatterView.origin:type_name -> custody.v1.OriginComponent
+	74, // 49: custody.v1.MatterView.model:type_name -> custody.v1.Model
+	75, // 50: custody.v1.MatterView.bill:type_name -> custody.v1.BillLine
+	27, // 51: custody.v1.Title.managing_owner:type_name -> custody.v1.Holder
+	34, // 52: custody.v1.Title.shares:type_name -> custody.v1.TitleShare
+	27, // 53: custody.v1.TitleShare.owner:type_name -> custody.v1.Holder
+	14, // 54: custody.v1.ItemHistoryRequest.consistency:type_name -> custody.v1.Consistency
+	37, // 55: custody.v1.ItemHistoryResponse.entries:type_name -> custody.v1.RawEntry
+	15, // 56: custody.v1.ItemHistoryResponse.read_at:type_name -> custody.v1.ReadAt
+	64, // 57: custody.v1.ListItemsRequest.outside_id:type_name -> custody.v1.OutsideId
+	14, // 58: custody.v1.ListItemsRequest.consistency:type_name -> custody.v1.Consistency
+	31, // 59: custody.v1.ListItemsResponse.items:type_name -> custody.v1.ItemView
+	15, // 60: custody.v1.ListItemsResponse.read_at:type_name -> custody.v1.ReadAt
+	14, // 61: custody.v1.ListChangedRequest.consistency:type_name -> custody.v1.Consistency
+	15, // 62: custody.v1.ListChangedResponse.read_at:type_name -> custody.v1.ReadAt
+	64, // 63: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
+	14, // 64: custody.v1.FindClaimRequest.consistency:type_name -> custody.v1.Consistency
+	15, // 65: custody.v1.FindClaimResponse.read_at:type_name -> custody.v1.ReadAt
+	14, // 66: custody.v1.GetPartyRequest.consistency:type_name -> custody.v1.Consistency
+	46, // 67: custody.v1.GetPartyResponse.party:type_name -> custody.v1.PartyView
+	15, // 68: custody.v1.GetPartyResponse.read_at:type_name -> custody.v1.ReadAt
+	76, // 69: custody.v1.PartyView.role:type_name -> custody.v1.Role
+	49, // 70: custody.v1.PartyView.memberships:type_name -> custody.v1.MembershipView
+	50, // 71: custody.v1.PartyView.keys:type_name -> custody.v1.KeyView
+	48, // 72: custody.v1.PartyView.notice:type_name -> custody.v1.NoticeView
+	47, // 73: custody.v1.PartyView.accreditation:type_name -> custody.v1.AccreditationView
+	77, // 74: custody.v1.AccreditationView.kinds:type_name -> custody.v1.DocumentKind
+	37, // 75: custody.v1.WatchResponse.entry:type_name -> custody.v1.RawEntry
+	4,  // 76: custody.v1.GetStatusResponse.state:type_name -> custody.v1.NodeState
+	55, // 77: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
+	5,  // 78: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
+	7,  // 79: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
+	10, // 80: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
+	16, // 81: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
+	19, // 82: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
+	35, // 83: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
+	38, // 84: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
+	40, // 85: custody.v1.LedgerService.ListChanged:input_type -> custody.v1.ListChangedRequest
+	42, // 86: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
+	44, // 87: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
+	23, // 88: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
+	25, // 89: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
+	51, // 90: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
+	53, // 91: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
+	6,  // 92: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
+	8,  // 93: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
+	11, // 94: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
+	17, // 95: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
+	20, // 96: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
+	36, // 97: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
+	39, // 98: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
+	41, // 99: custody.v1.LedgerService.ListChanged:output_type -> custody.v1.ListChangedResponse
+	43, // 100: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
+	45, // 101: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
+	24, // 102: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
+	26, // 103: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
+	52, // 104: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
+	54, // 105: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
+	92, // [92:106] is the sub-list for method output_type
+	78, // [78:92] is the sub-list for method input_type
+	78, // [78:78] is the sub-list for extension type_name
+	78, // [78:78] is the sub-list for extension extendee
+	0,  // [0:78] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_ledger_proto_init() }
@@ -4884,11 +4968,11 @@ func file_custody_v1_ledger_proto_init() {
 		(*Consistency_Stale)(nil),
 		(*Consistency_Final)(nil),
 	}
-	file_custody_v1_ledger_proto_msgTypes[21].OneofWrappers = []any{
+	file_custody_v1_ledger_proto_msgTypes[22].OneofWrappers = []any{
 		(*Holder_Party)(nil),
 		(*Holder_Outside)(nil),
 	}
-	file_custody_v1_ledger_proto_msgTypes[32].OneofWrappers = []any{
+	file_custody_v1_ledger_proto_msgTypes[33].OneofWrappers = []any{
 		(*ListItemsRequest_Holder)(nil),
 		(*ListItemsRequest_Owner)(nil),
 		(*ListItemsRequest_Registrant)(nil),
@@ -4902,7 +4986,7 @@ func file_custody_v1_ledger_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_ledger_proto_rawDesc), len(file_custody_v1_ledger_proto_rawDesc)),
 			NumEnums:      5,
-			NumMessages:   50,
+			NumMessages:   51,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

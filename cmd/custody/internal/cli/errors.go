@@ -111,8 +111,12 @@ func reportOf(err error, writes bool) errorReport {
 
 // explain adds to reportOf what this run knows: the item's story, and whom to call.
 func (a *App) explain(err error) errorReport {
-	if len(a.items) == 1 && a.writes && errors.Is(err, client.ErrRefused) && a.shopIfAny() != nil {
+	switch {
+	case len(a.items) != 1 || !errors.Is(err, client.ErrRefused):
+	case a.writes && a.shopIfAny() != nil:
 		err = a.shop.Explain(a.Context(), a.items[0], err)
+	case a.items[0] != (ledger.ItemID{}) && a.BookPath() != "" && a.shopIfAny() != nil:
+		err = a.shop.ExplainLoss(a.items[0], err)
 	}
 	f := reportOf(err, a.writes)
 	if f.Exit == ExitUnreachable && errors.Is(err, client.ErrUnreachable) && !errors.Is(err, context.Canceled) {

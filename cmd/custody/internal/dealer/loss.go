@@ -3,6 +3,7 @@ package dealer
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -24,6 +25,8 @@ import (
 const (
 	EntriesLost fault.Code = "entries-lost"
 	SoldBefore  fault.Code = "sold-before"
+	// LostInRecovery is the error for an item that the ledger does not have, and may have lost.
+	LostInRecovery fault.Code = "lost-in-recovery"
 )
 
 // recoveriesChecked counts the recoveries after which the book was compared with the ledger.
@@ -82,6 +85,25 @@ func lostEvent(l book.Loss) *custodyv1.Event {
 		return &custodyv1.Event{}
 	}
 	return event
+}
+
+// ExplainLoss turns the refusal of an item as not found into a *Refusal that names a recovery of the ledger as its
+// cause, or as a possible one. On a ledger without a recovery, and for any other error, it returns err.
+func (s *Service) ExplainLoss(item ledger.ItemID, err error) error {
+	refused, ok := errors.AsType[*client.Refused](err)
+	if _, done := errors.AsType[*Refusal](err); !ok || done || refused.EarlierSendUnknown ||
+		refused.Reason != contract.ReasonNotFound && refused.Reason != ledger.UnknownItem {
+		return err
+	}
+	losses, _ := s.Losses() // without them the cause is only possible
+	if slices.ContainsFunc(losses, func(l Loss) bool { return l.Item == item }) {
+		return newRefusal(refused, LostInRecovery, "The ledger was restored after a breakdown, and has lost your entries on "+s.ItemName(item)+".")
+	}
+	if len(s.Client.Members().Recoveries) == 0 {
+		return err
+	}
+	return newRefusal(refused, LostInRecovery, "The ledger does not have "+s.ItemName(item)+", or does not show it to you. "+
+		"It was restored after a breakdown, and may have lost the entries then.")
 }
 
 // DismissLoss stops naming a loss, on all computers. The book keeps what it has on it.

@@ -185,6 +185,9 @@ func (s *Service) keepSigned(tx *book.Tx, e signedPlan, receipt ledger.Receipt) 
 	if rejection != nil {
 		return
 	}
+	if dispute, ok := event.Body.(*custodyv1.Dispute); ok {
+		tx.SetNote(book.Dispute, event.ID.String(), jsonText(disputeNote{Item: itemOf(dispute.Item), Ground: dispute.Ground, Own: true}))
+	}
 	offers := map[ledger.EventID]*custodyv1.Offer{}
 	if accept, ok := event.Body.(*custodyv1.Accept); ok {
 		offers[ledger.EventID(accept.Offer)] = &custodyv1.Offer{Part: e.Change.OfferedPart}
@@ -257,7 +260,7 @@ func (s *Service) checkUnlocked(ctx context.Context, plans []*Plan) error {
 const failureShown = 14 * 24 * time.Hour
 
 // Unsettled describes the requests that are pending, or were refused after their sender had
-// stopped waiting, and adds the ShipmentNotices. It asks no node.
+// stopped waiting, and adds the RulingNotices and ShipmentNotices. It asks no node.
 func (s *Service) Unsettled() ([]string, error) {
 	notices, failuresErr := s.Book.Failures(s.Now().Add(-failureShown))
 	requests, err := s.pending()
@@ -267,5 +270,6 @@ func (s *Service) Unsettled() ([]string, error) {
 		}
 	}
 	shipments, shipmentsErr := s.ShipmentNotices()
-	return append(notices, shipments...), cmp.Or(failuresErr, err, shipmentsErr)
+	rulings, rulingsErr := s.RulingNotices()
+	return slices.Concat(notices, rulings, shipments), cmp.Or(failuresErr, err, rulingsErr, shipmentsErr)
 }

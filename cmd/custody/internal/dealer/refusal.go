@@ -70,12 +70,14 @@ func (s *Service) Explain(ctx context.Context, item ledger.ItemID, err error) er
 		return err
 	}
 	if refused.Reason == contract.ReasonNotFound {
-		if l, _ := s.Item(item); l != nil {
+		// After a recovery, goods that the business had may be gone for another reason than an ended offer.
+		l, _ := s.Item(item)
+		if l != nil && (len(s.Client.Members().Recoveries) == 0 || !s.holds(l.View) && !s.owns(l.View) && !s.isMe(l.View.GetRegisteredBy())) {
 			return newRefusal(refused, OfferEnded, l.Title()+" is no longer offered to you: it was withdrawn or declined, or the time for an answer is over.")
 		}
 	}
 	if !slices.Contains(ofState, refused.Reason) {
-		return err
+		return s.ExplainLoss(item, err)
 	}
 	f, fetchErr := s.fetch(ctx, item, nil, 0)
 	if fetchErr != nil || s.story(f) == "" {

@@ -76,6 +76,9 @@ func (s *Service) syncLedger(ctx context.Context) error {
 	if err == nil {
 		err = s.syncAdvisories(ctx, !complete || u.size != from)
 	}
+	if err == nil && (!complete || u.size != from) {
+		err = s.syncDisputes(ctx)
+	}
 	if err == nil && (len(u.stale) > 0 || !complete || u.size > saved+unsavedMax) {
 		err = u.save(ctx)
 	}
@@ -240,6 +243,7 @@ func (u *update) keep(t *book.Tx, f *fetched) {
 	}
 	t.SetCopy(f.Copy, u.size)
 	u.keepFilings(t, f)
+	u.keepRulings(t, f)
 	var stillOpen []ledger.EventID
 	for _, open := range f.View.OpenOffers {
 		if len(open.EventId) != len(ledger.EventID{}) {

@@ -57,7 +57,7 @@ func (s *Service) Warnings(ctx context.Context) ([]Warning, error) {
 	for _, at := range s.RecentRecoveries() {
 		warnings = append(warnings, Warning{
 			Code:    LedgerRecovered,
-			Message: fmt.Sprintf("The ledger lost most of its nodes and began anew at %s. Check that your last trades before that are there.", telling.Moment(at)),
+			Message: fmt.Sprintf("The ledger was restored after a breakdown and began anew at %s. Check that your last trades before that are there.", telling.Moment(at)),
 		})
 	}
 	ofBook, bookErr := s.bookWarnings()

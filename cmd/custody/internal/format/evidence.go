@@ -33,6 +33,7 @@ func (r *ItemReport) AddEvidence(item *provenance.Item) {
 	if r.UpstreamChecked = &checked; !checked {
 		r.Notes = append(r.Notes, telling.UpstreamUnchecked)
 	}
+	r.Warn(names.UpheldDisputes(item)...)
 	for _, w := range item.Warnings() {
 		r.Warn(names.Warning(w))
 	}

@@ -2,6 +2,7 @@ package format
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -39,7 +40,7 @@ type ItemReport struct {
 	Earlier      string        `json:"earlier_item,omitempty"`        // of a trade-in, as its registrant says
 	Treated      string        `json:"treatments_in_words,omitempty"` // of a piece: those of its parts
 	Treatments   []string      `json:"treatments,omitempty"`
-	Warnings     []string      `json:"warnings,omitempty"`
+	Warnings     Alerts        `json:"warnings,omitempty"`
 	WhoSays      []string      `json:"who_says_so,omitempty"`
 	Notes        []string      `json:"notes,omitempty"` // corrections, and advisories about related goods
 	Offers       []offerReport `json:"sent,omitempty"`
@@ -315,13 +316,28 @@ const Recall = "recalled by the associations"
 // StolenNumber is the warning of an item that shares a number with stolen goods.
 const StolenNumber = "goods with the same number are reported stolen"
 
+// Disputed is the warning of an item with an open dispute.
+const Disputed = "disputed: it cannot be sold or altered until a ruling"
+
+// Alerts are warnings that programs match too: in JSON, Disputed keeps its released wording.
+type Alerts []string
+
+// MarshalJSON returns the form for programs.
+func (a Alerts) MarshalJSON() ([]byte, error) {
+	texts := slices.Clone([]string(a))
+	for i, text := range texts {
+		texts[i] = strings.Replace(text, Disputed, "disputed: title and matter rest until a ruling", 1)
+	}
+	return json.Marshal(texts)
+}
+
 // Warnings says what is wrong with an item.
 func Warnings(v *custodyv1.ItemView) []string {
 	return applying(
 		clause{v.Lost, "reported lost"}, clause{v.Stolen, "reported stolen"}, clause{v.Damaged, "reported damaged"},
 		clause{len(v.StolenNumbers) > 0, StolenNumber},
 		clause{v.Recalled, Recall},
-		clause{len(v.Disputes) > 0, "disputed: title and matter rest until a ruling"},
+		clause{len(v.Disputes) > 0, Disputed},
 		clause{len(v.Holds) > 0, "held for an authority: it does not move"})
 }
 

@@ -50,7 +50,8 @@ var nextSteps = map[fault.Code]string{
 	dealer.UnusablePhoto:  "Choose a JPEG or PNG under Change name, price or photo.",
 	dealer.LabelCount:     "Try other words.",
 
-	dealer.EntriesLost: "Choose Backup at the foot of this page to record them again.",
+	dealer.EntriesLost:    "Choose Backup at the foot of this page to record them again.",
+	dealer.LostInRecovery: "Choose Backup at the foot of this page to see your lost entries and record them again.",
 
 	dealer.NothingToDeclare: "Add your goods first.",
 	declaration.Ended:       "Leave it out, or declare what was made of it.",

@@ -71,6 +71,8 @@ func (v *visit) showItem() error {
 		p.Missing = "Only its owner can see its history and print its printouts."
 	case errors.Is(err, client.ErrUnreachable) || errors.Is(err, context.DeadlineExceeded):
 		p.Missing = "Its history cannot be shown, because your association cannot be reached just now."
+	case fault.CodeOf(v.shop.ExplainLoss(l.ID, err)) == dealer.LostInRecovery:
+		p.Missing = v.explain(v.shop.ExplainLoss(l.ID, err)).String()
 	default:
 		p.Missing = "Its history could not be verified. " + v.explain(err).String()
 	}
@@ -111,6 +113,9 @@ func (p *itemPage) addRecord(g *provenance.Graph, names telling.Names, locale fo
 		p.Facts.Add("Weight and parts", telling.Capital(p.Stone))
 	}
 	p.Origin = telling.OriginSentence(item)
+	for _, text := range names.UpheldDisputes(item) {
+		p.Alerts = append(p.Alerts, strings.TrimSuffix(text, "."))
+	}
 	for level := custodyv1.Evidence_EVIDENCE_SOURCE_MATCHED; level > custodyv1.Evidence_EVIDENCE_STATED; level-- {
 		var claims []string
 		for _, c := range item.Claims {

@@ -107,8 +107,9 @@ func readTopics(shop *dealer.Service) (map[string]topic, error) {
 	var d day
 	loose, err := d.groupShipments(shop, notices)
 	answers, answersErr := shop.ShipmentNotices()
+	rulings, rulingsErr := shop.RulingNotices()
 	topics := map[string]topic{}
-	for _, text := range answers {
+	for _, text := range slices.Concat(rulings, answers) {
 		topics[text] = topic{came: text}
 	}
 	for _, sh := range d.Shipments {
@@ -135,7 +136,7 @@ func readTopics(shop *dealer.Service) (map[string]topic, error) {
 			topics[n.ID.String()] = t
 		}
 	}
-	return topics, cmp.Or(err, answersErr)
+	return topics, cmp.Or(err, answersErr, rulingsErr)
 }
 
 // newsReport is the answer to the script's question.

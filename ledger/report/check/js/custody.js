@@ -1,6 +1,7 @@
 // Who holds and who owns each item, and what stands in its way (SPEC.md section 14, "Events on items").
 import { demand } from './bytes.js';
 import { itemId, outsider } from './format.js';
+import { followDisputes } from './upheld.js';
 
 export const movesCustody = offer => offer.mode !== 'memo_to_sale' && offer.mode !== 'title';
 export const movesTitle = offer => offer.mode === 'sale' || !movesCustody(offer);
@@ -28,12 +29,13 @@ export function applyToItems(state, event) {
   });
   itemEffects[event.type]?.(event.named[0], event, state);
   for (const item of event.made) state.items.set(item.id, item);
+  followDisputes(state, event);
 }
 
 function makeItem(event, { holder, owners }) {
   const item = {
     id: itemId(event, event.made.length), status: 'live', holder, owners, last: event.id, events: [event],
-    offers: new Map(), disputes: new Set(), holds: new Set(),
+    offers: new Map(), disputes: new Set(), holds: new Set(), upheld: [],
   };
   event.made.push(item);
   return item;

@@ -60,7 +60,7 @@ function firstFacts(item, record) {
   const holder = state.parties.has(outer.holder) ? partyName(outer.holder, record) : outsiderName(events.find(e => e.type === 'release').body);
   const inRepair = state.parties.has(outer.holder) && !state.parties.has(outer.owners[0]);
   const treated = partsOf(item.goods).flatMap(part => part.treatments.map(code => `${noun(part)}: ${schema.treatments[code]}`));
-  const calm = alertsOf(item, since).length ? 'Not reported' : 'Not reported, not disputed';
+  const calm = alertsOf(item, since).length ? 'Not reported lost or stolen' : 'Not reported lost or stolen, not disputed';
   const warnings = unique(warningsOf(item.goods).map(warningText));
   const corrections = upstreamOf(item).flatMap(up => up.corrections ?? []).flatMap(event => {
     const changes = changesOf(event).filter(text => !text.startsWith('origin was')); // that is a warning
@@ -69,7 +69,7 @@ function firstFacts(item, record) {
   const origins = originLines(item.goods), namesSeller = [...origins, ...gradingLines(item.goods)].some(line => line.includes('the seller'));
   const paragraphs = texts => texts.length && unique(texts).slice(0, drawnMax).map(text => el('p', text));
   return facts({
-    'Lost or stolen': alerts.length ? el('strong.bad', alertHeadings(alerts)) : phrase(calm, !since && `up to ${asOf}`),
+    'Status': alerts.length ? el('strong.bad', alertHeadings(alerts)) : phrase(calm, !since && `up to ${asOf}`),
     'Total weight': item.goods.form === 'piece' && item.goods.mass > 0 && weight(item.goods),
     'Origin': [...origins.map(line => el('p', line)), ...namesSeller ? [el('p.soft', sellerNote)] : []],
     'Take note': paragraphs(warnings),

@@ -14,6 +14,7 @@ const alertWords = {
   'stolen-number': ['Number reported stolen', 'goods that had the same number first are reported stolen'],
   lost: ['Reported lost', 'the piece is reported lost'],
   held: ['On hold', 'an authority has put the piece on hold'],
+  upheld: ['Dispute upheld'], // upheldClauses has its ground and day
   disputed: ['Disputed', 'there is an open dispute about the piece'],
   contested: ['Number used twice', 'another piece on the ledger has the same number'],
   voided: ['Withdrawn', 'the registration was taken back'],
@@ -52,6 +53,20 @@ function togetherWith(item) {
   return [...together];
 }
 
+const groundWords = { title: 'title (ownership)', custody: 'custody (possession)' };
+const groundText = ground => groundWords[ground] ?? ground;
+
+/** A clause for each upheld dispute that still counts. Of one after the record ends, the node tells only the ground. */
+function upheldClauses(item, since) {
+  const recorded = togetherWith(item).flatMap(part => part.upheld).sort((a, b) => a.index - b.index).map(({ item: id, ground, time }) => {
+    const about = id === item.id ? `its ${groundText(ground)}` : `the ${groundText(ground)} of goods in its record`;
+    return `associations upheld a dispute about ${about} on ${day(time)}`;
+  });
+  const later = (since ?? []).filter(alert => alert.startsWith('upheld-'))
+    .map(alert => `associations upheld a dispute about its ${groundText(alert.slice('upheld-'.length))} after the last entry shown`);
+  return unique([...recorded, ...later]);
+}
+
 /** Whether an alert is about the origin or nature of goods, not about who may have them. */
 export const isDoubt = alert => ['recalled', 'finding', 'contradicted', 'discredited', 'reused'].includes(alert);
 
@@ -62,7 +77,7 @@ export function alertsOf(item, since) {
     part.status, part.stolen && 'stolen', part.lost && 'lost', part.holds.size && 'held', part.disputes.size && 'disputed',
     part.contested && since && !since.includes('claimed-first') && 'contested',
   ]);
-  raised.push(...warningsOf(item.goods).map(warningAlert), ...since ?? []);
+  raised.push(...warningsOf(item.goods).map(warningAlert), ...since ?? [], upheldClauses(item, since).length && 'upheld');
   return Object.keys(alertWords).filter(alert => raised.includes(alert));
 }
 
@@ -99,10 +114,11 @@ function adviceOn(item, state) {
 
 /** `refused` is set if the reader added an advisory file that was left out. */
 export function verdictView(items, { state, since, refused }) {
-  const alerts = unique(items.flatMap(item => alertsOf(item, since))).map(alert => alertWords[alert]);
+  const alerts = unique(items.flatMap(item => alertsOf(item, since)));
   if (alerts.length) {
     const advice = adviceOn(items.find(item => alertsOf(item, since).length), state);
-    return band('no', 'alert', alerts[0][0], `The record is genuine, but ${listed(alerts.map(([, clause]) => clause))}. ${advice}`);
+    const clauses = alerts.flatMap(alert => alert === 'upheld' ? unique(items.flatMap(item => upheldClauses(item, since))) : alertWords[alert][1]);
+    return band('no', 'alert', alertWords[alerts[0]][0], `The record is genuine, but ${listed(clauses)}. ${advice}`);
   }
   if (since?.includes('claimed-first')) {
     const text = 'This record is genuine. Another record has the same number; this web site says that this one had it first.';

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -89,12 +90,12 @@ func (r *inbox) addDrafts(ctx context.Context, a *cli.App) {
 }
 
 type inboxLine struct {
-	Number  int         `json:"number,omitempty"`
-	Kind    dealer.Kind `json:"kind"`
-	Item    string      `json:"item"`
-	Offer   string      `json:"offer,omitempty"`
-	Alerts  []string    `json:"alerts,omitempty"`
-	Remarks []string    `json:"remarks,omitempty"`
+	Number  int           `json:"number,omitempty"`
+	Kind    dealer.Kind   `json:"kind"`
+	Item    string        `json:"item"`
+	Offer   string        `json:"offer,omitempty"`
+	Alerts  format.Alerts `json:"alerts,omitempty"`
+	Remarks []string      `json:"remarks,omitempty"`
 	lineResult
 	line *dealer.Line
 }
