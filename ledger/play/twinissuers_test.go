@@ -15,7 +15,7 @@ import (
 // The naive model of the fields, documents, accreditations and recalls of rules version 3.
 
 // lastOldField is the last field number that a message had before version 3.
-var lastOldField = map[protoreflect.Name]protoreflect.FieldNumber{"ItemRegister": 22, "BillLine": 11, "OriginComponent": 9, "Attest": 17}
+var lastOldField = map[protoreflect.Name]protoreflect.FieldNumber{"ItemRegister": 22, "BillLine": 11, "OriginComponent": 9, "Attest": 17, "Transform": 9}
 
 // onceRequired is the field of a message that version 3 makes optional.
 var onceRequired = map[protoreflect.Name]protoreflect.FieldNumber{"ItemRegister": 4, "BillLine": 4, "Output": 4, "OriginComponent": 1, "Portion": 1}

@@ -18,6 +18,7 @@ var (
 	argument = regexp.MustCompile(`"[^"]*"|\S+`)
 	// variable matches the parts of output that differ between runs.
 	variable = regexp.MustCompile(strings.Join([]string{
+		`\b[A-Z][a-z]+ \d\d?, \d{4}\b`,                      // a day in the United States
 		`\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d(\.\d+)?)?Z?)?`, // dates and times
 		`\b\d\d? (Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[a-z]*( \d{4})?`,
 		`[\w+/]{32,}=?`, // ids, hashes and tokens
