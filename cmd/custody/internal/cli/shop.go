@@ -17,7 +17,9 @@ import (
 // place for its book, it has an absent book: ids work then, and nothing private can be kept.
 func (a *App) Shop() (_ *dealer.Service, err error) {
 	if a.shop == nil {
-		a.shop, err = dealer.Open(&a.Account)
+		if a.shop, err = dealer.Open(&a.Account); err == nil {
+			a.shop.ForPrograms = a.Output == "json"
+		}
 	}
 	return a.shop, err
 }

@@ -25,7 +25,13 @@ type namer struct {
 	locale format.Locale
 }
 
-func (s *Service) namer() namer { return namer{s, s.Contacts(), s.Now(), s.Locale()} }
+func (s *Service) namer() namer {
+	n := namer{Service: s, names: s.Contacts(), now: s.Now()}
+	if !s.ForPrograms {
+		n.locale = s.Locale()
+	}
+	return n
+}
 
 // Contacts is the address book with the ledger's associations. A partner without a name has "".
 func (s *Service) Contacts() map[ledger.PartyID]string {

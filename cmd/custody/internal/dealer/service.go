@@ -41,6 +41,8 @@ type Service struct {
 	Secret func() []byte
 	// Mail is nil without a key or a book; its methods then return mail.NoMailbox.
 	Mail *mail.Box
+	// ForPrograms writes the dates in sentences in one form for every country, as JSON has them.
+	ForPrograms bool
 
 	subject ledger.PartyID // whose goods are listed, if not those of the book's party
 

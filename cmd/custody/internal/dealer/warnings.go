@@ -85,15 +85,15 @@ func Standing(v *custodyv1.PartyView, members client.Members) (warnings []Warnin
 		if len(n.Successor) > 0 {
 			whom = "its successor " + format.Party(n.Successor)
 		}
-		say(KeysToBeReplaced, "From %s, %s may replace all keys of this business for %s.", telling.DayIn(v.GetCountry(), n.DueMs), by.Name, whom)
+		say(KeysToBeReplaced, "From %s, %s may replace all keys of this business for %s.", telling.Day(n.DueMs), by.Name, whom)
 	}
 	for _, m := range v.GetMemberships() {
 		if sponsor, _ := members.Association(format.Party(m.Association)); sponsor.Left > 0 && (v.SponsoredUntilMs > 0 || v.Suspended) {
-			say(SponsorLeft, "%s left the ledger on %s.", sponsor.Name, telling.DayIn(v.GetCountry(), sponsor.Left))
+			say(SponsorLeft, "%s left the ledger on %s.", sponsor.Name, telling.Day(sponsor.Left))
 		}
 	}
 	if until := v.GetSponsoredUntilMs(); until > 0 {
-		say(SponsorshipEnds, "This business is sponsored until %s, and can then only return goods. Ask another association to sponsor it.", telling.DayIn(v.GetCountry(), until))
+		say(SponsorshipEnds, "This business is sponsored until %s, and can then only return goods. Ask another association to sponsor it.", telling.Day(until))
 	}
 	if len(v.GetSuccessor()) > 0 {
 		say(Succeeded, "%s has succeeded this business, which takes no new goods.", format.Party(v.Successor))
@@ -103,7 +103,7 @@ func Standing(v *custodyv1.PartyView, members client.Members) (warnings []Warnin
 			words.OneLine(v.Accreditation.Name))
 	}
 	if v.GetLeftAtMs() > 0 {
-		say(AssociationLeft, "This association left the ledger on %s.", telling.DayIn(v.GetCountry(), v.LeftAtMs))
+		say(AssociationLeft, "This association left the ledger on %s.", telling.Day(v.LeftAtMs))
 	}
 	return warnings
 }
