@@ -13,7 +13,9 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 )
@@ -37,6 +39,9 @@ func (s *stage) screenshots(t *testing.T) {
 		{"check", checkPage, "Canada", 420, 630},
 	} {
 		browser.Open(shot.address)
+		for end := time.Now().Add(time.Minute); strings.Contains(browser.Text(), "is being drawn") && time.Now().Before(end); {
+			browser.Open(shot.address)
+		}
 		browser.Shows(shot.text)
 		picture := shrink(t, browser.Screenshot(shot.width, shot.height))
 		if *saveScreenshots {
