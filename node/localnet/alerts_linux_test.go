@@ -89,6 +89,7 @@ func TestAlerts(t *testing.T) {
 	n.must(errors.Join(os.RemoveAll(mail), os.WriteFile(mail, nil, 0o600), node.Restart(n.ctx)))
 	expect("CustodyMailbox")
 	n.must(os.Remove(mail))
+	node.Kill()
 	notAFolder := filepath.Join(t.TempDir(), "file")
 	broken := fmt.Sprintf("backups: {dir: %q, every: 1h}\npublic: {url: 'http://%s/elsewhere'}\n", notAFolder, node.HTTPAddress)
 	n.must(errors.Join(os.WriteFile(notAFolder, nil, 0o600), node.Configure(broken), node.Restart(n.ctx)))
