@@ -42,15 +42,7 @@ func (a *Account) Login(id ledger.LedgerID, key keyfile.Key) (*tls.Certificate, 
 
 // CurrentLogin returns the stored login of the chosen key. If there is none, it opens the key and makes one.
 func (a *Account) CurrentLogin(id ledger.LedgerID) (*tls.Certificate, error) {
-	file, err := a.KeyFile()
-	if err != nil {
-		return nil, err
-	}
-	party, err := a.actingFor(file.Party)
-	if err != nil {
-		return nil, err
-	}
-	if stored, err := a.storedLogin(id, party, file.Public, a.Now()); err != nil || stored != nil {
+	if stored, err := a.chosenKeyLogin(id); err != nil || stored != nil {
 		return stored, err
 	}
 	key, err := a.OpenKey()
@@ -82,6 +74,19 @@ func (a *Account) keepLogin(id ledger.LedgerID, key keyfile.Key) {
 	_, _, _ = a.Login(id, key)
 }
 
+// chosenKeyLogin returns the stored login of the chosen key, or nil if none is valid now.
+func (a *Account) chosenKeyLogin(id ledger.LedgerID) (*tls.Certificate, error) {
+	file, err := a.KeyFile()
+	if err != nil {
+		return nil, err
+	}
+	party, err := a.actingFor(file.Party)
+	if err != nil {
+		return nil, err
+	}
+	return a.storedLogin(id, party, file.Public, a.Now())
+}
+
 func (a *Account) storedLogin(id ledger.LedgerID, party ledger.PartyID, key sign.PublicKey, at time.Time) (*tls.Certificate, error) {
 	folder, err := a.Home()
 	if err != nil {
@@ -100,16 +105,8 @@ func (a *Account) loginOf(id ledger.LedgerID, c **client.Client) func(context.Co
 		if a.KeyPath == "" {
 			return nil, nil
 		}
-		file, err := a.KeyFile()
-		if err != nil {
-			return nil, err
-		}
-		party, err := a.actingFor(file.Party)
-		if err != nil {
-			return nil, err
-		}
 		// Another command may have stored a new login since the last call.
-		stored, err := a.storedLogin(id, party, file.Public, a.Now())
+		stored, err := a.chosenKeyLogin(id)
 		if err != nil {
 			return nil, err
 		}
