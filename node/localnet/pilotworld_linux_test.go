@@ -1,6 +1,7 @@
 package localnet_test
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
@@ -205,8 +206,10 @@ func (p *pilotWorld) get(path string) (status int, body string) {
 
 func (p *pilotWorld) await(failure string, done func() bool) {
 	p.t.Helper()
-	for deadline := time.Now().Add(2 * time.Minute); !done(); time.Sleep(200 * time.Millisecond) {
-		if time.Now().After(deadline) {
+	ctx, cancel := context.WithTimeout(p.t.Context(), 2*time.Minute)
+	defer cancel()
+	for !done() {
+		if !pass(ctx, 200*time.Millisecond) {
 			p.t.Fatal(failure)
 		}
 	}
