@@ -244,12 +244,16 @@ func TestBackupAndRestore(t *testing.T) {
 	n.must(err)
 	n.must(node.Wipe())
 	n.refused(node, "was made by node", "restore", "--config", node.ConfigPath(), "--from", n.backupOf(other))
-	n.refused(node, "not a backup", "restore", "--config", node.ConfigPath(), "--from", filepath.Dir(running))
+	n.refused(node, "not a backup", "restore", "--config", node.ConfigPath(), "--from", t.TempDir())
 	if _, err := os.Stat(node.DataDir()); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("a refusal left a data folder: %v", err)
 	}
-	_, err = node.Custodyd(n.ctx, "restore", "--config", node.ConfigPath(), "--from", running)
+	// A folder of backups stands for the newest one in it.
+	output, err = node.Custodyd(n.ctx, "restore", "--config", node.ConfigPath(), "--from", filepath.Dir(running))
 	n.must(err)
+	if !strings.Contains(output, "taking "+running+",") {
+		t.Errorf("restore says %q, which does not name the backup that it took", output)
+	}
 	n.must(node.Restart(n.ctx))
 	n.finish(n.trade(50))
 	n.verify()
