@@ -70,6 +70,14 @@ func (i *Item) UpheldDisputes() (list []UpheldDispute) {
 	return distinctUpheld(list)
 }
 
+// OwnUpheldDisputes is UpheldDisputes without those that count only against other parts of the piece.
+func (i *Item) OwnUpheldDisputes() (list []UpheldDispute) {
+	for ; i != nil; i = i.Piece {
+		list = append(list, i.upheld...)
+	}
+	return distinctUpheld(list)
+}
+
 func distinctUpheld(list []UpheldDispute) []UpheldDispute {
 	slices.SortFunc(list, func(a, b UpheldDispute) int { return cmp.Compare(a.Index, b.Index) })
 	return slices.Compact(list)

@@ -236,6 +236,7 @@ func (r *reader) facts(part provenance.Part, c provenance.Component, when Range)
 	f.Mixed = len(f.Word.Issuers) > 1 && mixed(c)
 	f.NatureOpen = f.NatureOpen || m.NatureUnknown()
 	f.addWarnings(part.Item, origin.Warnings)
+	f.addUpheld(part.Item)
 	if part.Line == 0 {
 		f.HSCode = part.Item.HSCode
 		places := part.Item.Places()

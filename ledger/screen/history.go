@@ -95,6 +95,18 @@ func (f *Facts) addWarnings(item *provenance.Item, warnings []provenance.Warning
 	}
 }
 
+// addUpheld adds an alert for each upheld dispute. Without it, a ruling against goods would end the doubt that the
+// open dispute raised.
+func (f *Facts) addUpheld(item *provenance.Item) {
+	for _, u := range item.OwnUpheldDisputes() {
+		f.NatureOpen = f.NatureOpen || u.Ground == custodyv1.DisputeGround_DISPUTE_GROUND_NATURE
+		f.Alerts = append(f.Alerts, Doubt{
+			Text: "associations upheld a dispute about its " + telling.Ground(u.Ground),
+			Step: Step{Item: u.Item, Event: u.Ruling, Index: u.Index, What: "ruling"},
+		})
+	}
+}
+
 const unchecked = "later news on its documents, or on what it was made of, was not checked; " +
 	"screen it again online, or get a new proof file with its advisories"
 

@@ -55,6 +55,25 @@ func TestRedAdvisoriesNeedNoRule(t *testing.T) {
 	}
 }
 
+func TestUpheldDisputeIsNeverClear(t *testing.T) {
+	w := pt.NewVersion3(t)
+	s := NewScreener(NoRules())
+	check := func(step string, item ledger.ItemID, want custodyv1.DisputeGround) {
+		g := w.Graph()
+		got := s.Item(g, g.Item(item), w.Now)
+		if named := strings.Contains(fmt.Sprint(s.Report(got, nil)), "upheld a dispute"); named != (want != 0) || named && got.Verdict == Clear {
+			t.Errorf("%s: want an upheld dispute about %v, got %+v", step, want, s.Report(got, nil))
+		}
+	}
+	w.Disputes(check)
+	miner := w.Admit(custodyv1.Role_ROLE_MINER, "BW")
+	for _, ground := range []custodyv1.DisputeGround{custodyv1.DisputeGround_DISPUTE_GROUND_IDENTITY, custodyv1.DisputeGround_DISPUTE_GROUND_NATURE} {
+		item := w.Make(miner, pt.Rough(pt.Mined(pt.Carat, "BW")))[0]
+		w.Decide(item, w.Associations[0], ground, nil, custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD)
+		check(ground.String(), item, ground)
+	}
+}
+
 // The seller sees the whole log. The buyer gets a bundle of the item and its parts, and no list.
 func TestSaleNeverImprovesAVerdict(t *testing.T) {
 	screeners := []*Screener{
