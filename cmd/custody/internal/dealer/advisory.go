@@ -155,13 +155,32 @@ func (s *Service) warnOfDoubts(ctx context.Context, p *Plan) {
 		return
 	}
 	s.warnOfLostSale(ctx, p)
-	p.warnOfDoubts(s.Doubts(ctx, p.item.View))
+	doubts := s.Doubts(ctx, p.item.View)
+	p.warnOfDoubts(doubts)
+	if slices.Contains(doubts, notChecked) {
+		return // the record would take another timeout
+	}
+	var upheld upheldTexts
+	var failure []Warning
+	if s.owns(p.item.View) {
+		upheld, failure = s.upheldOnOwnGoods(ctx, p.Item)
+	} else if slices.ContainsFunc(p.item.View.OpenOffers, s.sellsToMe) {
+		upheld, failure = s.upheldDisputes(ctx, p.Item)
+	}
+	p.warnOfEach(upheld[p.Item])
+	p.Warnings = append(p.Warnings, failure...)
 }
+
+func (s *Service) sellsToMe(o *custodyv1.OpenOffer) bool { return s.isMe(o.To) && movesTitle(o.Mode) }
 
 func (p *Plan) warnOfDoubts(doubts []string) {
 	if p.item.View.Recalled && !format.TellsRecall(doubts) {
 		doubts = append(doubts, telling.Capital(format.Recall)+".")
 	}
+	p.warnOfEach(doubts)
+}
+
+func (p *Plan) warnOfEach(doubts []string) {
 	for _, text := range doubts {
 		p.warn(Warning{Code: GoodsInDoubt, Routine: true, Message: p.Line.Title() + ": " + text})
 	}

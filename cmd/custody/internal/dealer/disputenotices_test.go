@@ -1,9 +1,11 @@
 package dealer
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -35,4 +37,42 @@ func TestBothSidesAreToldOfARuling(t *testing.T) {
 			t.Errorf("a third party learns %v, %v, %v", end, recorded, err)
 		}
 	}
+}
+
+func TestSellerAndBuyerAreWarnedOfAnUpheldDispute(t *testing.T) {
+	m, ctx := newMarket(t), t.Context()
+	vendor, shop, buyer := m.trader("Vendor"), m.trader("Shop"), m.trader("Buyer")
+	lines := append(m.stones(vendor, 3, "100 USD"), LineRequest{Item: m.melee(vendor, false)})
+	shop.acceptAll(vendor.fresh().ship(SaleShipment, shop, lines...))
+	single, shipped, clean, lot := lines[0].Item, lines[1].Item, lines[2].Item, lines[3].Item
+	for _, item := range []ledger.ItemID{single, shipped, lot} {
+		plan := must(vendor.fresh().PlanDispute(ctx, Target{Item: item}, Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))
+		m.Rule(item, must(vendor.commit(ctx, "", plan))[0].Receipt.Event, custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD)
+	}
+	warned := func(step string, warnings []Warning, want int) {
+		t.Helper()
+		if text := fmt.Sprint(warnings); strings.Count(text, "upheld a dispute about") != want || strings.Contains(text, "could not be checked") {
+			t.Errorf("%s: want %d upheld disputes, got %s", step, want, text)
+		}
+	}
+	sale := Sending{OfferTerms: client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}
+
+	warned("selling other goods", must(shop.fresh().PlanSale(ctx, Target{Item: clean}, Sale{})).Warnings, 0)
+	warned("selling", must(shop.PlanSale(ctx, Target{Item: single}, Sale{})).Warnings, 1)
+	offer := must(shop.PlanOffer(ctx, Target{Item: single}, sale))
+	warned("offering", offer.Warnings, 1)
+	shop.do(offer, nil)
+	warned("receiving", must(buyer.fresh().PlanReceipt(ctx, Target{Item: single}, Receipt{})).Warnings, 1)
+
+	invoice := must(shop.fresh().PlanShipment(ctx, ShipmentRequest{
+		Kind: SaleShipment, To: buyer.Book.Party, Lines: []LineRequest{{Item: shipped}, {Item: clean}, partOf(lot, "2ct/100")},
+	}))
+	warned("sending an invoice", invoice.Warnings, 2)
+	id := shop.carryOut(invoice, nil).Shipment
+	warned("accepting an invoice", must(buyer.fresh().PlanAnswer(ctx, ShipmentAnswer{Shipment: id, All: true})).Warnings, 2)
+
+	// The part is a new item, which inherits the ruling.
+	part := buyer.acceptAll(id).Lines[2].now()
+	buyer.do(buyer.PlanOffer(ctx, Target{Item: part}, Sending{OfferTerms: client.OfferTerms{To: shop.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}))
+	warned("receiving a part of a disputed lot", must(shop.fresh().PlanReceipt(ctx, Target{Item: part}, Receipt{})).Warnings, 1)
 }

@@ -45,7 +45,7 @@ func TestOpenPreviewsNeitherBlockNorRegisterTwice(t *testing.T) {
 }
 
 func TestImportCountsItsProgress(t *testing.T) {
-	s := newProvingMarket(t, func(*apitest.World, *api.Config) {}).trader("Corner Shop")
+	s := newMarket(t).trader("Corner Shop")
 	var m meter.Meter
 	var counts []int
 	i := s.previewed(t, "A-1,Oval,0.72,F,Botswana\nA-2,Round,2.01,H,Canada\nA-3,Pear,1.1,G,Canada\n")

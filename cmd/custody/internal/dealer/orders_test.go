@@ -12,8 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/api"
-	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
 
 // The made-up exports below have DAY for today.
@@ -144,7 +142,7 @@ func TestInterruptedOrdersGoOn(t *testing.T) {
 }
 
 func TestOriginListSaysWhatCertificatesSay(t *testing.T) {
-	m, ctx := newProvingMarket(t, func(*apitest.World, *api.Config) {}), t.Context()
+	m, ctx := newMarket(t), t.Context()
 	s := m.trader("Corner Shop")
 	s.lots(t)
 	s.stone("")

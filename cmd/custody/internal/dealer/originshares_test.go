@@ -6,13 +6,11 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
-	"github.com/custodyledger/custodyledger/node/api"
-	"github.com/custodyledger/custodyledger/node/api/apitest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func TestOriginSharesFollowTheRecord(t *testing.T) {
-	m, ctx := newProvingMarket(t, func(*apitest.World, *api.Config) {}, ledgertest.OnVersion3), t.Context()
+	m, ctx := newMarket(t, ledgertest.OnVersion3), t.Context()
 	s, lab := m.open(m.Dealer()), m.open(m.Dealer())
 	first, second := m.open(m.Association(0)), m.open(m.Association(1))
 	const report = custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT

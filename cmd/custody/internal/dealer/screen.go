@@ -144,7 +144,7 @@ func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*Line
 		switch {
 		case l.Place == book.Shelf || s.owns(l.View):
 			owned = append(owned, l.ID)
-		case slices.ContainsFunc(l.View.GetOpenOffers(), func(o *custodyv1.OpenOffer) bool { return s.isMe(o.To) && movesTitle(o.Mode) }):
+		case slices.ContainsFunc(l.View.GetOpenOffers(), s.sellsToMe):
 			offered = append(offered, l.ID)
 		default:
 			held = append(held, l.ID)

@@ -36,8 +36,16 @@ type market struct {
 }
 
 func newMarket(tb testing.TB, edits ...func(*ledger.Genesis)) market {
-	w := apitest.New(tb, edits...)
-	return market{w, tb, w.Serve(0, w.Backend, func(c *api.Config) { c.LocalReads = false })}
+	return newMarketWith(tb, func(*apitest.World, *api.Config) {}, edits...)
+}
+
+// newMarketWith is newMarket with a change to the node's configuration.
+func newMarketWith(tb testing.TB, edit func(*apitest.World, *api.Config), genesis ...func(*ledger.Genesis)) market {
+	w := apitest.New(tb, genesis...)
+	return market{w, tb, w.Serve(0, w.Finalizing(), func(c *api.Config) {
+		c.LocalReads, c.Finality, c.StatementSigner = false, w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
+		edit(w, c)
+	})}
 }
 
 // open gives a dealer's shop with a new book.

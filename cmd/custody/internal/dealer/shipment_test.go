@@ -24,15 +24,6 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// newProvingMarket is a market whose node also signs proofs, as screening and declarations need them.
-func newProvingMarket(t *testing.T, edit func(*apitest.World, *api.Config), genesis ...func(*ledger.Genesis)) market {
-	w := apitest.New(t, genesis...)
-	return market{w, t, w.Serve(0, w.Finalizing(), func(c *api.Config) {
-		c.LocalReads, c.Finality, c.StatementSigner = false, w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
-		edit(w, c)
-	})}
-}
-
 // trader opens a shop with a letterhead, a mailbox and a key that needs no passphrase.
 func (m market) trader(name string) *Service {
 	s := m.open(m.Dealer())
@@ -106,7 +97,7 @@ func wantEqual[T comparable](t *testing.T, what string, got, want T) {
 }
 
 func TestShipmentFillsTheBuyersBook(t *testing.T) {
-	m, ctx := newProvingMarket(t, func(*apitest.World, *api.Config) {}), t.Context()
+	m, ctx := newMarket(t), t.Context()
 	seller, buyer := m.trader("North Gems"), m.trader("Corner Shop")
 	lines := m.stones(seller, 3, "1000 USD")
 	buyer.stone("D-099")
@@ -273,7 +264,7 @@ func TestShipmentWithoutRoomInAMailbox(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			limits, ctx := mailbox.DefaultLimits(), t.Context()
 			limits.SenderBytes = 1
-			m := newProvingMarket(t, func(w *apitest.World, c *api.Config) {
+			m := newMarketWith(t, func(w *apitest.World, c *api.Config) {
 				if c.Mail = nil; name == "full" {
 					c.Mail = w.Mail(0, limits)
 				}

@@ -152,6 +152,12 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 		return err
 	}
 	n, mode := s.namer(), lines[0].offer.Mode
+	var upheld upheldTexts
+	var failure []Warning
+	if movesTitle(mode) {
+		upheld, failure = s.upheldDisputes(ctx, itemsOf(lines)...)
+	}
+	p.Warnings = append(p.Warnings, failure...)
 	for i, line := range plans {
 		l, r := lines[i], Receipt{}
 		if isPriced(mode) && (line.Line.Stock == "" || l.Part != "") {
@@ -167,6 +173,7 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 		}
 		line.Line.Label = cmp.Or(l.SenderStock, l.Label)
 		line.completesSale = mode == custodyv1.Mode_MODE_MEMO_TO_SALE
+		line.warnOfEach(upheld[line.Item])
 		if err := s.warnFromCopy(ctx, line); err != nil {
 			return err
 		}

@@ -198,7 +198,10 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	if err := s.checkNotSold(items...); err != nil {
 		return nil, err
 	}
+	upheld, failure := s.upheldOnOwnGoods(ctx, items...)
+	p.Warnings = append(p.Warnings, failure...)
 	for i, line := range plans {
+		line.warnOfEach(upheld[line.Item])
 		l, err := n.planLine(ctx, line, r.Lines[i], terms, askingPrices)
 		if err != nil {
 			return nil, err
