@@ -87,6 +87,7 @@ var fences = []fence{
 	{library: "filippo.io/torchwood", testsOnly: true},
 	{library: "github.com/anishathalye/porcupine", testsOnly: true},
 	{library: "github.com/rogpeppe/go-internal/testscript", testsOnly: true},
+	{library: "github.com/emersion/go-sasl", testsOnly: true},
 	{library: "github.com/emersion/go-smtp", testsOnly: true},
 	{library: "go.uber.org/goleak", testsOnly: true},
 	{library: "github.com/santhosh-tekuri/jsonschema/v6", testsOnly: true},

@@ -4,6 +4,7 @@ package email
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -150,7 +151,12 @@ func (s *Sender) connected(ctx context.Context, use func(*mail.Client) error) er
 // explain words the common failures for a clerk.
 func explain(err error) error {
 	_, isNetwork := errors.AsType[*net.OpError](err)
+	_, isUntrusted := errors.AsType[*tls.CertificateVerificationError](err)
 	switch text := err.Error(); {
+	case isUntrusted:
+		return fmt.Errorf("has no valid certificate for that name, so nothing was sent; the node's operator must check smtp.server: %w", err)
+	case strings.Contains(text, "SMTP AUTH failed"):
+		return fmt.Errorf("refuses the login; the node's operator must check smtp.username and smtp.password_file: %w", err)
 	case strings.Contains(text, "does not support STARTTLS"):
 		return errors.New("offers no encryption, so nothing was sent; the node's operator must check smtp.security")
 	case isNetwork, errors.Is(err, io.EOF), errors.Is(err, context.DeadlineExceeded):

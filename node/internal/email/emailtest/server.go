@@ -2,6 +2,7 @@
 package emailtest
 
 import (
+	"crypto/tls"
 	"io"
 	"mime/quotedprintable"
 	"net"
@@ -11,6 +12,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/emersion/go-sasl"
 	"github.com/emersion/go-smtp"
 )
 
@@ -28,19 +30,33 @@ type Message struct {
 type Server struct {
 	Address string
 
+	security Security
 	mu       sync.Mutex
 	messages []Message
 	down     bool
 }
 
+// Security is what a server demands of its clients.
+type Security struct {
+	TLS                *tls.Config // nil for none
+	Implicit           bool        // TLS from the first byte, in place of STARTTLS
+	Username, Password string      // "" for no login
+}
+
 // Start starts a server without TLS or login.
-func Start(tb testing.TB) *Server {
+func Start(tb testing.TB) *Server { return StartWith(tb, Security{}) }
+
+// StartWith starts a server. It takes a login only over TLS.
+func StartWith(tb testing.TB, security Security) *Server {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		tb.Fatal(err)
 	}
-	s := &Server{Address: listener.Addr().String()}
+	s := &Server{Address: listener.Addr().String(), security: security}
 	server := smtp.NewServer(smtp.BackendFunc(func(*smtp.Conn) (smtp.Session, error) { return &session{server: s}, nil }))
+	if server.TLSConfig = security.TLS; security.Implicit {
+		listener = tls.NewListener(listener, security.TLS)
+	}
 	go server.Serve(listener)
 	tb.Cleanup(func() { server.Close(); listener.Close() })
 	return s
@@ -62,13 +78,29 @@ func (s *Server) SetDown(down bool) {
 
 type session struct {
 	server *Server
+	user   string
 	to     []string
 }
 
 func (s *session) Reset()      { s.to = nil }
 func (*session) Logout() error { return nil }
 
+func (*session) AuthMechanisms() []string { return []string{sasl.Plain} }
+
+func (s *session) Auth(string) (sasl.Server, error) {
+	return sasl.NewPlainServer(func(_, username, password string) error {
+		if username != s.server.security.Username || password != s.server.security.Password {
+			return smtp.ErrAuthFailed
+		}
+		s.user = username
+		return nil
+	}), nil
+}
+
 func (s *session) Mail(string, *smtp.MailOptions) error {
+	if s.user != s.server.security.Username {
+		return smtp.ErrAuthRequired
+	}
 	s.server.mu.Lock()
 	defer s.server.mu.Unlock()
 	if s.server.down {
