@@ -47,7 +47,7 @@ operations-test: ## try runbook, alerts, dashboard, cache, manifests and the fir
 	$(GO) test -count 1 -timeout 20m -v ./node/localnet -run '^Test(Runbook|Alerts|AgainstTheDemo|CacheInFrontOfAFollower)$$' -operations
 
 pilot-test: ## found a pilot with a real ACME server and an SMTP server, trade through a proxy, and restore it; needs pebble
-	$(GO) test -count 1 -timeout 20m -v ./node/localnet -run '^TestPilot$$' -pilot
+	$(GO) test -count 1 -timeout 20m -v ./node/localnet -run '^TestPilot' -pilot
 
 sizing: ## measure the resource use in docs/reference/performance.md, about 4 minutes; ONLY=Writes, Reads or Distance for one table
 	$(GO) test -count 1 -timeout 30m -v ./node/localnet -run '^TestSizing$(ONLY)' -sizing

@@ -1,8 +1,14 @@
 package localnet_test
 
 import (
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
 	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
+	"encoding/pem"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -14,6 +20,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/custodyledger/custodyledger/node/internal/email/emailtest"
 )
@@ -103,6 +110,32 @@ func TestPilot(t *testing.T) {
 	if len(node.lines(path)) > 0 {
 		t.Error("the node logs a share link")
 	}
+}
+
+// The node starts with a self-signed certificate in its last day, so a customer who trusts only the authority gets
+// a page only after a renewal.
+func TestPilotRenewsItsCertificate(t *testing.T) {
+	if !*pilotFlag {
+		t.Skip("make pilot-test runs this")
+	}
+	p := newPilotWorld(t)
+	p.operator("custodyd", "init", "pilot", "--host", pilotHost, "--country", "US", "--email", "operator@example.org",
+		"--agree-to-acme-terms", "--acme-directory", p.acmeDirectory, "--acme-roots", p.acmeRoots,
+		"--listen", p.publicAddress, "--first-port", p.firstPort)
+	key, keyErr := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	old := &x509.Certificate{DNSNames: []string{pilotHost}, NotBefore: time.Now().AddDate(0, 0, -89), NotAfter: time.Now().AddDate(0, 0, 1)}
+	certificate, certificateErr := x509.CreateCertificate(rand.Reader, old, old, key.Public(), key)
+	secret, secretErr := x509.MarshalECPrivateKey(key)
+	if err := errors.Join(keyErr, certificateErr, secretErr, os.MkdirAll(filepath.Join(p.dir, "pilot/identity/acme"), 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	p.write("pilot/identity/acme/"+pilotHost, append(
+		pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: secret}), pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate})...))
+
+	node := p.operatorStarts("custodyd", "run", "--config=pilot/custodyd.yaml")
+	p.await("the certificate is not renewed", func() bool { status, _ := p.get("/C/check.html"); return status == http.StatusOK })
+	p.await("the log names no second certificate", func() bool { return len(node.lines("expires")) == 2 })
+	p.has(fmt.Sprint(node.lines("expires")[0]), old.NotAfter.UTC().Format(time.DateOnly))
 }
 
 // join has a dealer join with a letter, and returns its program.
