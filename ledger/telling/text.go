@@ -29,14 +29,14 @@ func DayIn(country string, ms uint64) string { return format(ms, DayLayout(count
 
 // DayLayout returns the layout of DayIn for [time.Time.Format].
 func DayLayout(country string) string {
-	if WritesMonthFirst(country) {
+	if InUnitedStates(country) {
 		return "January 2, 2006"
 	}
 	return "2 January 2006"
 }
 
-// WritesMonthFirst reports whether an ISO 3166-1 code is that of the United States or one of its territories.
-func WritesMonthFirst(country string) bool {
+// InUnitedStates reports whether an ISO 3166-1 code is that of the United States or one of its territories.
+func InUnitedStates(country string) bool {
 	return slices.Contains([]string{"US", "PR", "GU", "VI", "AS", "MP"}, country)
 }
 

@@ -82,7 +82,7 @@ func UnconfirmedText(a advisory.Advisory) string {
 
 // clauseOf turns a sentence into a part of one.
 func clauseOf(sentence string) string {
-	return strings.ToLower(sentence[:1]) + strings.TrimSuffix(strings.TrimSuffix(sentence[1:], " Ask your association."), ".")
+	return strings.ToLower(sentence[:1]) + strings.TrimSuffix(strings.TrimSuffix(sentence[1:], telling.AskAssociation), ".")
 }
 
 func appendOnce(texts []string, text string) []string {

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Thresholds of Regulation (EU) 2024/1624, which applies from 10 July 2027, in euro cents.
@@ -60,7 +61,7 @@ func inCash(sale book.Trade) []book.Payment {
 
 // flags returns the remarks on one customer's sales for a shop in a country.
 func flags(linked []book.Trade, country string) []string {
-	if slices.Contains(form8300Countries, country) {
+	if telling.InUnitedStates(country) {
 		return form8300Flags(linked)
 	}
 	return euroFlags(linked)

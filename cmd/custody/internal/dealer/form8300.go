@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // A US business reports cash above 10,000 USD, from one transaction or related ones, within 15 days.
@@ -17,9 +18,6 @@ const (
 	form8300Above = 10_000_00
 	form8300Days  = 15
 )
-
-// form8300Countries are the United States and its territories.
-var form8300Countries = []string{"US", "PR", "GU", "VI", "AS", "MP"}
 
 // cashReport is cash that went above the limit on a day.
 type cashReport struct {
@@ -95,7 +93,7 @@ func form8300Flags(linked []book.Trade) []string {
 
 // cashReminder returns what a US shop must be told about a new sale or a sale's new payment, or "".
 func (s *Service) cashReminder(sale book.Trade) string {
-	if len(inCash(sale)) == 0 || !slices.Contains(form8300Countries, s.ownCountry()) {
+	if len(inCash(sale)) == 0 || !telling.InUnitedStates(s.ownCountry()) {
 		return ""
 	}
 	all, _ := s.trades(book.Sales) // a book that cannot be read fails the commit

@@ -27,7 +27,7 @@ const (
 )
 
 var (
-	letterCountries    = strings.Fields("US PR GU VI AS MP CA MX BZ CL CO CR GT NI PA PH SV VE")
+	letterCountries    = strings.Fields("CA MX BZ CL CO CR GT NI PA PH SV VE")
 	yearFirstCountries = strings.Fields("CN JP KR TW HU LT SE ZA")
 
 	// currencySigns has the countries that write amounts as 1,500.50. Elsewhere a comma would be read as a decimal mark.
@@ -41,7 +41,7 @@ var (
 
 // Paper returns the size that the country's printers hold.
 func (l Locale) Paper() Paper {
-	if slices.Contains(letterCountries, string(l)) {
+	if telling.InUnitedStates(string(l)) || slices.Contains(letterCountries, string(l)) {
 		return Letter
 	}
 	return A4
@@ -93,7 +93,7 @@ func (l Locale) Day(t time.Time) string { return t.Format(telling.DayLayout(stri
 // Date rewrites a date such as 2026-12-29 for a table: 12/29/2026 where the month comes first.
 func (l Locale) Date(date string) string {
 	day, err := time.Parse(time.DateOnly, date)
-	if err != nil || !telling.WritesMonthFirst(string(l)) {
+	if err != nil || !telling.InUnitedStates(string(l)) {
 		return date
 	}
 	return day.Format("01/02/2006")
@@ -124,7 +124,7 @@ func (l Locale) Moment(t time.Time) string { return l.Day(t) + ", " + l.Clock(t)
 
 // Clock writes the time of day: 3:04 PM or 15:04.
 func (l Locale) Clock(t time.Time) string {
-	if telling.WritesMonthFirst(string(l)) {
+	if telling.InUnitedStates(string(l)) {
 		return t.Format("3:04 PM")
 	}
 	return t.Format("15:04")
@@ -133,7 +133,7 @@ func (l Locale) Clock(t time.Time) string {
 // dayOrder returns how the country reads 3/4/2026, or 0 where both orders are in use.
 func (l Locale) dayOrder() parse.DayOrder {
 	switch {
-	case telling.WritesMonthFirst(string(l)):
+	case telling.InUnitedStates(string(l)):
 		return parse.MonthFirst
 	case l == "" || l.Paper() == Letter || slices.Contains(yearFirstCountries, string(l)):
 		return 0
