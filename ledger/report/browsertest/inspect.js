@@ -31,6 +31,7 @@
   demand(root.scrollWidth <= root.clientWidth, `the page is ${root.scrollWidth} pixels wide`);
   demand(matchMedia('(prefers-color-scheme: dark)').matches === ground(document.body) < .5, 'the colour scheme is not followed');
   demand(!document.querySelector('marquee') && !/\p{Bidi_Control}/u.test(document.body.innerText), 'a name became more than text');
+  demand(!/0001-01-01|01\/01\/0001|January (1, )?0001|%!\w\(|<no value>|<nil>/.test(document.body.innerText), 'a missing value is shown');
   demand(all('h1').length === 1, 'not exactly one h1');
   all('h1, h2, h3, h4').reduce((above, e) => (demand(e.tagName[1] <= above + 1, 'a level is skipped', e), Number(e.tagName[1])), 0);
   for (const e of all('input, select, textarea')) demand(e.labels[0]?.textContent.trim(), 'no label', e);

@@ -73,8 +73,8 @@ func (s *Service) groupGaps(materials []*Material, supplier string) ([]*Supplier
 		g := groups[key]
 		id := book.SupplierID(g.Supplier)
 		g.Email = emails[id].Address
-		g.Asked = purchaseDay(exchanges[id].asked)
-		g.Answered = purchaseDay(exchanges[id].answered)
+		g.Asked = day(exchanges[id].asked)
+		g.Answered = day(exchanges[id].answered)
 		g.count(standing)
 		all = append(all, g)
 	}

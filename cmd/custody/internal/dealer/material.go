@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
@@ -149,7 +148,7 @@ func (l *materialLister) add(m Material, row *book.Row, depth int) {
 	if p, ok := l.purchases[row.ID]; ok && !isTradeIn(row) {
 		m.Supplier = p.Name
 		m.Invoice = words.OneLine(p.Invoice)
-		m.Day = purchaseDay(p.At)
+		m.Day = day(p.At)
 		m.SupplierStock = words.OneLine(cmp.Or(l.supplierStock[row.ID.String()], l.supplierStock[p.Item.String()]))
 		m.registered = p.Entry
 	}
@@ -176,13 +175,6 @@ func (l *materialLister) add(m Material, row *book.Row, depth int) {
 			l.add(m, part, depth+1)
 		}
 	}
-}
-
-func purchaseDay(at time.Time) string {
-	if at.IsZero() {
-		return ""
-	}
-	return day(at)
 }
 
 func (l *materialLister) addLine(m Material, line *custodyv1.BillLine, reports []book.Filing) {

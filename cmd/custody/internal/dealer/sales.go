@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
@@ -152,7 +153,7 @@ func newSale(s *Service, from book.Trade) SaleRecord {
 	return sale
 }
 
-func day(t time.Time) string { return t.Format(time.DateOnly) }
+func day(t time.Time) string { return format.ISODay(t) }
 
 // sums has cents by currency.
 type sums map[string]uint64

@@ -90,6 +90,14 @@ func (l Locale) ResolveSign(amount string) string { return parse.ResolveSign(amo
 // Day writes the date of t in its own zone: December 29, 2026 or 29 December 2026.
 func (l Locale) Day(t time.Time) string { return t.Format(telling.DayLayout(string(l))) }
 
+// ISODay writes a day as 2026-12-29. It returns "" for the zero time, as of a purchase whose day is unknown.
+func ISODay(t time.Time) string {
+	if t.IsZero() {
+		return ""
+	}
+	return t.Format(time.DateOnly)
+}
+
 // Date rewrites a date such as 2026-12-29 for a table: 12/29/2026 where the month comes first.
 func (l Locale) Date(date string) string {
 	day, err := time.Parse(time.DateOnly, date)

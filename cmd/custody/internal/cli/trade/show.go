@@ -201,11 +201,7 @@ func (r *shownItem) Text(w io.Writer) {
 		line("reported", what+": "+o.Origin)
 	}
 	if p := r.inherited; p != nil { // without the price, which is that of the whole
-		day := ""
-		if !p.At.IsZero() {
-			day = p.At.Format(time.DateOnly)
-		}
-		line("bought", words.Join(", ", day, p.Name, "before it was split off"))
+		line("bought", words.Join(", ", format.ISODay(p.At), p.Name, "before it was split off"))
 		line("invoice", p.Invoice)
 	}
 	line("share of cost", r.CostShare)
@@ -214,7 +210,7 @@ func (r *shownItem) Text(w io.Writer) {
 		if trade.Purchase {
 			side = "bought"
 		}
-		line(side, words.Join(", ", trade.At.Format(time.DateOnly), trade.Name, trade.Price, trade.Note))
+		line(side, words.Join(", ", format.ISODay(trade.At), trade.Name, trade.Price, trade.Note))
 		line("invoice", trade.Invoice)
 		for _, p := range trade.Payments {
 			line("paid", words.Join(", ", p.At.Format(time.DateOnly), p.Means, p.Amount, p.Note))
