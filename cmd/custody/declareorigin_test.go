@@ -149,7 +149,7 @@ func TestDeclareOrigin(t *testing.T) {
 			b.Click("yes, and of nothing else")
 		}
 		for !strings.Contains(b.Text(), "Register 200 new lines?") {
-			b.Click("Pass")
+			b.Click("Skip")
 		}
 		b.Inspect("shop-import-jewelry")
 		b.Click("Yes, sign")

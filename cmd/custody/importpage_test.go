@@ -35,12 +35,12 @@ func TestImportPageAsksWhatTheListLeavesOpen(t *testing.T) {
 
 	const header = "Stock #,Carat,Color,Nature,Price,Vendor Cert Ref\n"
 	upload(header + "C-1,3.00,D,natural,900 EUR,2300000017\n") // its preview stays open
-	b.Click("Pass")
+	b.Click("Skip")
 	b.Shows("Register 1 new line?")
 	upload(header + "B-1,1.00,H,natural,,\nC-2,heavy,G,natural,,2300000033\nC-3,0.40,E,natural,500 EUR,2300000025\n")
 	b.Shows("1 bad line", "Line 3, Carat", "has the report numbers")
 	b.Inspect("shop-import-refused")
-	b.Click("Go on with 2 good lines", "Pass")
+	b.Click("Go on with 2 good lines", "Skip")
 	b.Shows("Colour H (was G)")
 	b.Inspect("shop-import-changes")
 	b.tick("correct")
@@ -48,7 +48,7 @@ func TestImportPageAsksWhatTheListLeavesOpen(t *testing.T) {
 	b.Shows("Registered 1 line.", "Corrections: 1")
 
 	upload("Stock #,Carat,Color,Nature\nB-1,4.00,K,natural\n")
-	b.Click("Pass")
+	b.Click("Skip")
 	b.Inspect("shop-import-doubt")
 	b.Click("Leave it out", "Finish")
 	b.Shows("Registered 0 lines.")

@@ -40,7 +40,7 @@ func ParsePrice(text string) (string, error) {
 	}
 	switch _, places := parse.MarkShown(text); {
 	case err != nil || places > 2 || len(codes) == 0:
-		return "", fmt.Errorf("the price %.40q is not clear: expected an amount and its currency, such as 4500EUR or '4500.50 USD'", text)
+		return "", fmt.Errorf("the price %.40q is not clear: expected an amount and its currency, such as 4500EUR or 4500.50 USD", text)
 	case len(codes) > 1:
 		return "", fmt.Errorf("%s can mean %s; write the price with its code, such as %s%s", money.Sign, words.Some(codes, 3, "or"), money.Amount(), codes[0])
 	case money.PerCarat:

@@ -111,7 +111,7 @@ func admitComputer(t *task) error {
 		return err
 	}
 	row := computerRowOf(*c)
-	t.Text = row.Name + " is in. It may do this: " + row.May + ". The books of your computers keep each other up to date."
+	t.Text = row.Name + " is in. Rights: " + row.May + ". The books of your computers keep each other up to date."
 	t.resealBook()
 	return nil
 }

@@ -26,8 +26,8 @@ var requestForms = []*form{
 	{Name: "invite", Title: "Invite a business", Button: "Make the invitation", run: inviteMember, complete: offerEmail,
 		Note: "An invitation works once, and for 14 days. The business becomes a member only when you admit it.",
 		Fields: []field{
-			{Name: "name", Label: "Legal name", Wide: true}, {Name: "country", Label: "Country", Example: "Belgium"},
-			{Name: "role", Label: "Role", Choices: append([]string{anyRole}, words.All[custodyv1.Role]()...)},
+			{Name: "name", Label: "Legal name", Wide: true}, {Name: "country", Label: "Country", Example: "Belgium", Wide: true},
+			{Name: "role", Label: "Role", Choices: append([]string{anyRole}, words.All[custodyv1.Role]()...), Wide: true},
 			{Name: "email", Label: "E-mail address, if your node is to send the letter", Type: "email", Wide: true},
 		}},
 	{Name: "admit", Title: "Admit a business", Button: lookAgain, run: admitMember, Fields: []field{requestNumber}},

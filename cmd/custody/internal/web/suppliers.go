@@ -38,7 +38,7 @@ var supplierForms = []*form{
 		Note:   "You see what changes before anything is signed.",
 		Fields: []field{{Name: "file", Label: "The returned workbook, or the saved e-mail", Type: "file", Required: true, Wide: true}}},
 	{Name: "answer", Title: "Type an answer", Button: "Look at it", run: typeAnswer,
-		Note: "Countries, mining company and refiner are public. The supplier's name and the file stay in your own book.",
+		Note: "Countries, mining company and refiner stay on the ledger for good. The supplier's name and the file stay in your own book.",
 		Fields: []field{
 			chosenSupplier, chosenMaterial,
 			{Name: "source", Label: "Source", Choices: inquiry.Sources, Wide: true},
