@@ -96,7 +96,7 @@ func (m provenMembers) checkMember(identity *Identity, genesis *ledger.Genesis) 
 	if err == nil || slices.ContainsFunc(m.Nodes(), identity.holds) {
 		return nil
 	}
-	return fmt.Errorf("%w. If this is a new node: nobody proves yet that the members have voted for it; "+
+	return fmt.Errorf("%w. A node that has left or was expelled cannot come back with these keys. If this is a new node: nobody proves yet that the members have voted for it; "+
 		"once they have, run `custodyd join` again. If they have already, no member answered at its recorded address: check the network, or %s", err, nameMembers)
 }
 

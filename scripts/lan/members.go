@@ -224,6 +224,10 @@ func (l *life) getsNothing(h *host) {
 	l.systemctl(h, "stop")
 	l.do(h.machine, "mv data data.kept")
 	l.do(h.machine, "echo members: old.members >> custodyd.yaml")
+	if h.node == "node-d" || h.node == "node-e" { // only a founder is still in the genesis
+		l.expect(h.machine, 1, "custodyd rejoin --config custodyd.yaml", "was expelled")
+		return
+	}
 	l.do(h.machine, "custodyd rejoin --config custodyd.yaml")
 	l.systemctl(h, "start")
 	l.until(h.machine, "cat custodyd.log", contains("not among today's members"))
