@@ -101,7 +101,7 @@ func (f *Facts) addUpheld(item *provenance.Item) {
 	for _, u := range item.OwnUpheldDisputes() {
 		f.NatureOpen = f.NatureOpen || u.Ground == custodyv1.DisputeGround_DISPUTE_GROUND_NATURE
 		f.Alerts = append(f.Alerts, Doubt{
-			Text: "associations upheld a dispute about its " + telling.Ground(u.Ground),
+			Text: telling.Upheld(u.Ground),
 			Step: Step{Item: u.Item, Event: u.Ruling, Index: u.Index, What: "ruling"},
 		})
 	}

@@ -47,6 +47,9 @@ func (d *Document) doubts(part provenance.Part) {
 	if part.Matter.NatureUnknown() {
 		d.warn("%s: whether it is natural is not known", d.name(part))
 	}
+	for _, u := range part.Item.OwnUpheldDisputes() {
+		d.warn("%s: %s", d.name(part), telling.Upheld(u.Ground))
+	}
 	for _, c := range part.Components {
 		for _, w := range c.Origin().Warnings {
 			d.warn("%s: %s", d.name(part), strings.TrimSuffix(telling.Names{InWords: d.details.InWords}.Warning(w), "."))

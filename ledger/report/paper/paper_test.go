@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -207,4 +208,20 @@ func TestMakeRefuses(t *testing.T) {
 	if _, err := Make(Transfer, g, nil, Parties{}); err == nil {
 		t.Error("a form of nothing was filled")
 	}
+}
+
+func TestEveryFormNamesAnUpheldDispute(t *testing.T) {
+	w := provenancetest.NewVersion3(t)
+	w.Disputes(func(step string, item ledger.ItemID, want custodyv1.DisputeGround) {
+		g := w.Graph(item)
+		for _, kind := range Kinds {
+			d, err := Make(kind, g, g.Subjects, Parties{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if strings.Contains(strings.Join(d.Warnings, "\n"), "upheld a dispute") != (want != 0) {
+				t.Errorf("%s, form %s: want an upheld dispute about %v, got %q", step, kind, want, d.Warnings)
+			}
+		}
+	})
 }
