@@ -43,17 +43,18 @@ type Decision struct {
 // the same ground. An upheld dispute of an upholding ruling is an appeal: it ends that ruling, and adds none.
 func (d Decision) Apply(item ledger.ItemID, before []UpheldDispute) []UpheldDispute {
 	ground := d.Dispute.Body.(*custodyv1.Dispute).Ground
-	appeal := upholds(d.Ruling) && upholds(d.Disputed)
+	appeal := Upholds(d.Ruling) && Upholds(d.Disputed)
 	after := slices.DeleteFunc(slices.Clone(before), func(u UpheldDispute) bool {
 		return u.Party == d.Dispute.Party && u.Ground == ground || appeal && u.Ruling == d.Disputed.ID
 	})
-	if upholds(d.Ruling) && !appeal && d.Ruling.Names()[0] == item {
+	if Upholds(d.Ruling) && !appeal && d.Ruling.Names()[0] == item {
 		after = append(after, UpheldDispute{item, ground, d.Dispute.Party, d.Ruling.ID, d.Index, d.At})
 	}
 	return after
 }
 
-func upholds(event *ledger.Event) bool {
+// Upholds reports whether an event, which may be nil, is a ruling that upholds a dispute.
+func Upholds(event *ledger.Event) bool {
 	if event == nil {
 		return false
 	}
@@ -158,5 +159,5 @@ func (b *Builder) decide(ruling *Event, dispute ledger.EventID) {
 	for _, part := range ruling.Named[0].withParts() {
 		part.upheld = d.Apply(part.ID, part.upheld)
 	}
-	b.anyUpheld = b.anyUpheld || upholds(ruling.Event)
+	b.anyUpheld = b.anyUpheld || Upholds(ruling.Event)
 }

@@ -1,9 +1,11 @@
 package dealer
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -21,8 +23,28 @@ type disputeNote struct {
 	Item    ledger.ItemID           `json:"item"`
 	Ground  custodyv1.DisputeGround `json:"ground"`
 	Own     bool                    `json:"own,omitzero"`
+	By      ledger.PartyID          `json:"by,omitzero"`      // unless Own
 	Outcome custodyv1.RulingOutcome `json:"outcome,omitzero"` // zero while it is open
 	RuledAt uint64                  `json:"ruled_at_ms,omitzero"`
+	// Ruling and Disputed are event ids, where the item's history shows them.
+	Ruling   []byte `json:"ruling,omitzero"`
+	Disputed []byte `json:"disputed,omitzero"`
+}
+
+// appeals reports whether d disputes the ruling that upheld an earlier dispute.
+func (d disputeNote) appeals(earlier disputeNote) bool {
+	return earlier.Outcome == custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD && len(d.Disputed) > 0 && bytes.Equal(d.Disputed, earlier.Ruling)
+}
+
+// replaces reports whether the end of d makes the notice of an earlier dispute about the same item stale.
+func (d disputeNote) replaces(earlier disputeNote) bool {
+	if d.Item != earlier.Item || d.Outcome == 0 {
+		return false
+	}
+	if d.appeals(earlier) {
+		return d.Outcome == custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD
+	}
+	return d.By == earlier.By && d.Ground == earlier.Ground && d.RuledAt > earlier.RuledAt
 }
 
 // keepRulings notes the ended disputes in an item's history, except those from before the business received it.
@@ -35,10 +57,14 @@ func (u *update) keepRulings(t *book.Tx, f *fetched) {
 		own := entry.Event.Party == u.Book.Party
 		switch body := entry.Event.Body.(type) {
 		case *custodyv1.Dispute:
-			opened[string(entry.Event.ID[:])] = disputeNote{Item: f.ID, Ground: body.Ground, Own: own}
+			d := disputeNote{Item: f.ID, Ground: body.Ground, Own: own, Disputed: body.Event}
+			if !own {
+				d.By = entry.Event.Party
+			}
+			opened[string(entry.Event.ID[:])] = d
 		case *custodyv1.Ruling:
 			if d, ok := opened[string(body.Dispute)]; ok {
-				d.Outcome, d.RuledAt = body.Outcome, entry.RecordedAt
+				d.Outcome, d.RuledAt, d.Ruling = body.Outcome, entry.RecordedAt, entry.Event.ID[:]
 				ended[ledger.EventID(body.Dispute)] = d
 			}
 		case *custodyv1.Accept:
@@ -96,10 +122,11 @@ func (s *Service) syncDisputes(ctx context.Context) error {
 // RulingNotices returns a sentence for each dispute that ended lately, and that the business opened or that was about
 // its goods. It names no other business, and asks no node.
 func (s *Service) RulingNotices() (notices []string, err error) {
-	all, err := s.disputeNotes()
+	notes, err := s.disputeNotes()
+	all := slices.Collect(maps.Values(notes))
 	for _, d := range all {
 		at := time.UnixMilli(int64(d.RuledAt))
-		if d.Outcome == 0 || s.Now().Sub(at) > rulingShown {
+		if d.Outcome == 0 || s.Now().Sub(at) > rulingShown || slices.ContainsFunc(all, func(later disputeNote) bool { return later.replaces(d) }) {
 			continue
 		}
 		whose := "a"
@@ -109,6 +136,11 @@ func (s *Service) RulingNotices() (notices []string, err error) {
 		dispute := fmt.Sprintf("%s dispute about the %s of %s", whose, telling.Ground(d.Ground), s.ItemName(d.Item))
 		switch d.Outcome {
 		case custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD:
+			if slices.ContainsFunc(all, d.appeals) {
+				notices = append(notices, fmt.Sprintf("Associations upheld %s appeal about %s on %s. The earlier ruling no longer counts against it.",
+					map[bool]string{true: "your", false: "an"}[d.Own], s.ItemName(d.Item), telling.Day(d.RuledAt)))
+				continue
+			}
 			notices = append(notices, fmt.Sprintf("Associations upheld %s on %s. The ruling itself moves neither goods nor title; ask your association what follows.",
 				dispute, telling.Day(d.RuledAt)))
 		case custodyv1.RulingOutcome_RULING_OUTCOME_DISMISSED:

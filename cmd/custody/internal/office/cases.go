@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
+	"errors"
 	"slices"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -43,6 +45,8 @@ type Case struct {
 	Opened time.Time      `json:"opened"`
 	By     Party          `json:"by"`
 	What   string         `json:"what"`
+	// Appeal marks a dispute of a ruling that upheld an earlier one. Upholding it ends that ruling.
+	Appeal bool `json:"appeal,omitzero"`
 	// Item is zero for the recall of a document or producer, and so are the next four.
 	Item    ledger.ItemID `json:"item,omitzero"`
 	Goods   string        `json:"goods,omitzero"`
@@ -72,9 +76,30 @@ func (s *Service) cases(ctx context.Context, q CaseQuery, page Page, name func(l
 	})
 	list := List[Case]{Rows: []Case{}, Next: found.Next}
 	for _, c := range found.Rows {
-		list.Rows = append(list.Rows, s.describe(q.Kind, c, name))
+		row := s.describe(q.Kind, c, name)
+		if dispute, ok := c.Entry.Event.Body.(*custodyv1.Dispute); ok && err == nil {
+			if row.Appeal, err = s.isAppeal(ctx, dispute); row.Appeal {
+				row.What += ", as an appeal against a ruling"
+			}
+		}
+		list.Rows = append(list.Rows, row)
 	}
 	return list, err
+}
+
+func (s *Service) isAppeal(ctx context.Context, dispute *custodyv1.Dispute) (bool, error) {
+	if len(dispute.Event) != len(ledger.EventID{}) {
+		return false, nil
+	}
+	receipt, _, err := s.Client.Receipt(ctx, ledger.EventID(dispute.Event), client.Linearizable)
+	if receipt == nil {
+		return false, err
+	}
+	disputed, err := s.Client.Entry(ctx, receipt.Index)
+	if _, refused := errors.AsType[*client.Refused](err); refused { // a key that may list cases but not read the log
+		return false, nil
+	}
+	return provenance.Upholds(disputed.Event), err
 }
 
 func named(id ledger.PartyID, name func(ledger.PartyID) string) Party {

@@ -201,6 +201,25 @@ func TestSettledDisputeMakesItsRulingStale(t *testing.T) {
 	}
 }
 
+func TestAppealIsListedAsOne(t *testing.T) {
+	d, ctx := newDesks(t, nil), t.Context()
+	owner := d.Dealer()
+	registration := d.Register(owner)
+	d.Record(registration)
+	shop, item := d.open(owner), dealer.Target{Item: client.RegisteredItem(registration)}
+	dispute := func(event ledger.EventID, wantAppeal bool) (ruling ledger.EventID) {
+		request := dealer.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_NATURE, Event: event[:]}
+		valueOf(shop.Submit(ctx, valueOf(shop.Dealer.PlanDispute(ctx, item, request))))
+		open := d.cases(office.Disputes)
+		if len(open) != 1 || open[0].Appeal != wantAppeal || strings.Contains(open[0].What, "appeal") != wantAppeal {
+			t.Fatalf("want an appeal: %t; got %+v", wantAppeal, open)
+		}
+		upheld := dealer.Ruling{Dispute: open[0].Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD, Second: d.second.Association()}
+		return valueOf(d.second.Countersign(ctx, d.post(d.first.Dealer.PlanRuling(ctx, item, upheld)).Draft.ID)).Recorded.Receipt.Event
+	}
+	dispute(dispute(registration.ID(), false), true)
+}
+
 func TestHoldsAndRecallsAreListedUntilTheyEnd(t *testing.T) {
 	d, ctx := newDesks(t, nil), t.Context()
 	registration := d.Register(d.Dealer())

@@ -215,6 +215,9 @@ func (r *review) addCase(c office.Case) {
 	r.Facts.Add("Owner", c.Owner.Name)
 	r.Facts.Add("Case", telling.Capital(c.What))
 	r.Facts.Add("Opened by", c.By.Name)
+	if c.Appeal {
+		r.Facts.Add("If it is right", "The earlier ruling no longer counts against the goods")
+	}
 }
 
 // describeSubject adds the case that a draft would end, or a warning if the node does not list it. It names the case in
