@@ -25,7 +25,7 @@ const GoodsInDoubt fault.Code = "goods-in-doubt"
 // doubtTimeout bounds the wait for advisories, which may need a quorum: a trade must not hang on a warning.
 const doubtTimeout = 5 * time.Second
 
-const notChecked = "Recalls, withdrawn documents and findings against it could not be checked; look at it again later."
+const notChecked = "Recalls, withdrawn documents, findings and rulings against it could not be checked; look at it again later."
 
 // AdvisoriesBehind is the code of the warning that the last sync could not get advisories.
 const AdvisoriesBehind fault.Code = "advisories-behind"

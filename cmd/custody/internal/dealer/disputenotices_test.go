@@ -1,9 +1,11 @@
 package dealer
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -75,4 +77,43 @@ func TestSellerAndBuyerAreWarnedOfAnUpheldDispute(t *testing.T) {
 	part := buyer.acceptAll(id).Lines[2].now()
 	buyer.do(buyer.PlanOffer(ctx, Target{Item: part}, Sending{OfferTerms: client.OfferTerms{To: shop.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}))
 	warned("receiving a part of a disputed lot", must(shop.fresh().PlanReceipt(ctx, Target{Item: part}, Receipt{})).Warnings, 1)
+}
+
+func TestLaterRulingReplacesTheNotice(t *testing.T) {
+	m, ctx := newMarket(t), t.Context()
+	vendor, shop := m.trader("Vendor"), m.trader("Shop")
+	lines := m.stones(vendor, 2, "100 USD")
+	shop.acceptAll(vendor.fresh().ship(SaleShipment, shop, lines...))
+	dispute := func(by *Service, item ledger.ItemID, event []byte) ledger.EventID {
+		m.Backend.Advance(time.Minute)
+		plan := must(by.fresh().PlanDispute(ctx, Target{Item: item}, Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE, Event: event}))
+		return must(by.commit(ctx, "", plan))[0].Receipt.Event
+	}
+	settled, appealed := lines[0].Item, lines[1].Item
+	m.Rule(settled, dispute(vendor, settled, nil), custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD)
+	first := dispute(vendor, appealed, nil)
+	m.Rule(appealed, first, custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD)
+	wantEqual(t, "rulings", strings.Count(shop.attention(), "upheld a dispute"), 2)
+
+	again := dispute(vendor, settled, nil)
+	vendor.do(vendor.PlanRuling(ctx, Target{Item: settled}, Ruling{Dispute: again[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_SETTLED}))
+	ruling := must(shop.disputeNotes())[first].Ruling
+	m.Rule(appealed, dispute(shop, appealed, ruling), custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD)
+	text := shop.attention()
+	wantText(t, text, "was settled", "upheld your appeal", "no longer counts")
+	wantEqual(t, "stale rulings", strings.Count(text, "upheld a dispute"), 0)
+}
+
+func TestRecordTellsAnOutageFromARefusal(t *testing.T) {
+	m := newMarket(t)
+	shop, rival := m.open(m.Dealer()), m.open(m.Dealer())
+	item := shop.stone("A-1").Item
+	if g, unavailable := Record(t.Context(), rival.Client, item); g != nil || unavailable {
+		t.Errorf("a rival gets %v, unavailable: %t", g, unavailable)
+	}
+	late, cancel := context.WithDeadline(t.Context(), time.Time{}.Add(1))
+	defer cancel()
+	if g, unavailable := Record(late, shop.Client, item); g != nil || !unavailable {
+		t.Errorf("without an answer, the owner gets %v, unavailable: %t", g, unavailable)
+	}
 }

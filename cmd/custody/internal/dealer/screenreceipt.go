@@ -28,7 +28,7 @@ func (s *Service) screenReceipt(ctx context.Context, p *Plan, o ScreenOptions) {
 		r, err = s.screenLines(ctx, with, []*Line{p.Line}, nil)
 	}
 	if err != nil {
-		p.warn(Warning{Code: GoodsNotScreened, Routine: true, Message: fmt.Sprintf("%s could not be screened: %v.", p.Line.Title(), err)})
+		p.warn(notScreened(p.Line.Title(), err))
 		return
 	}
 	item := r.Items[0]
@@ -42,6 +42,14 @@ func (s *Service) screenReceipt(ctx context.Context, p *Plan, o ScreenOptions) {
 	case screen.Flagged:
 		p.warn(Warning{Code: GoodsFlagged, Routine: true, Message: p.Line.Title() + ". " + text})
 	}
+}
+
+func notScreened(goods string, err error) Warning {
+	cause := err.Error()
+	if isUnavailable(err) {
+		cause = "too few associations answer just now; screen your stock later"
+	}
+	return Warning{Code: GoodsNotScreened, Routine: true, Message: fmt.Sprintf("%s could not be screened: %s.", goods, cause)}
 }
 
 // sentences words the screening of one item.

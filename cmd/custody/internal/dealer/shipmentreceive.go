@@ -231,7 +231,7 @@ func (s *Service) screenShipment(ctx context.Context, p *ShipmentPlan, lines []*
 		r, err = s.screenLines(ctx, with, goods, nil)
 	}
 	if err != nil {
-		p.Warnings = append(p.Warnings, Warning{Code: GoodsNotScreened, Routine: true, Message: fmt.Sprintf("The goods could not be screened: %v.", err)})
+		p.Warnings = append(p.Warnings, notScreened("The goods", err))
 		return
 	}
 	for i, item := range r.Items {

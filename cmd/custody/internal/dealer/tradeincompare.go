@@ -61,7 +61,7 @@ func (s *Service) compareEarlier(ctx context.Context, p *Plan, goods *custodyv1.
 // earlierRecord returns the verified item that a link shows, or that the business may read. Otherwise it returns nil.
 func (s *Service) earlierRecord(ctx context.Context, item ledger.ItemID, token string) (*provenance.Item, error) {
 	if _, err := ledger.ParseShareLink(token); err != nil {
-		if g := Record(ctx, s.Client, item); g != nil {
+		if g, _ := Record(ctx, s.Client, item); g != nil {
 			return g.Subjects[0], nil
 		}
 		return nil, nil

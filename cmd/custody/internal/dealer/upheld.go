@@ -14,6 +14,9 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
+// RulingsNotChecked says that an upheld dispute may count against goods whose record could not be read.
+const RulingsNotChecked = "Rulings on disputes could not be checked; look at the goods again later."
+
 // upheldTexts has a sentence for each upheld dispute that counts against an item.
 type upheldTexts map[ledger.ItemID][]string
 
@@ -38,7 +41,7 @@ func (s *Service) upheldDisputes(ctx context.Context, items ...ledger.ItemID) (u
 		return texts, nil
 	})
 	if err != nil && fault.CodeOf(err) != proof.OwnersProve {
-		return nil, []Warning{{Code: GoodsInDoubt, Routine: true, Message: "Rulings on disputes could not be checked; look at the goods again later."}}
+		return nil, []Warning{{Code: GoodsInDoubt, Routine: true, Message: RulingsNotChecked}}
 	}
 	all := upheldTexts{}
 	for _, texts := range batches {

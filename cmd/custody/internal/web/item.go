@@ -70,7 +70,7 @@ func (v *visit) showItem() error {
 	case fault.CodeOf(err) == proof.OwnersProve, errors.Is(err, &client.Refused{Reason: contract.ReasonNotPermitted}):
 		p.Missing = "Only its owner can see its history and print its printouts."
 	case errors.Is(err, client.ErrUnreachable) || errors.Is(err, context.DeadlineExceeded):
-		p.Missing = "Its history cannot be shown, because your association cannot be reached just now."
+		p.Missing = "Its history and any ruling against it cannot be shown, because too few associations answer just now."
 	case fault.CodeOf(v.shop.ExplainLoss(l.ID, err)) == dealer.LostInRecovery:
 		p.Missing = v.explain(v.shop.ExplainLoss(l.ID, err)).String()
 	default:

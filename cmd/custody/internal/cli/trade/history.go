@@ -54,7 +54,7 @@ After a sale to a customer you also see your own reports. The last line says wha
 				h.Entries[i].Text = format.EventTextOf(body, now.GetItem().GetMatter())
 			}
 			if corrected {
-				if g := dealer.Record(cmd.Context(), c, item); g != nil {
+				if g, _ := dealer.Record(cmd.Context(), c, item); g != nil {
 					format.AddChanges(h.Entries, g)
 				}
 			}

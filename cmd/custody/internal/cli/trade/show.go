@@ -144,7 +144,11 @@ func newShownItem(ctx context.Context, s *dealer.Service, view *custodyv1.ItemVi
 
 // addEvidence says who says so, if the reader may have the item's record. It reports whether that had an advisory list.
 func (r *shownItem) addEvidence(ctx context.Context, s *dealer.Service, view *custodyv1.ItemView) (listed bool) {
-	if g := dealer.Record(ctx, s.Client, ledger.ItemID(view.Item)); g != nil {
+	g, unavailable := dealer.Record(ctx, s.Client, ledger.ItemID(view.Item))
+	if unavailable {
+		r.Notes = append(r.Notes, dealer.RulingsNotChecked)
+	}
+	if g != nil {
 		r.AddEvidence(g.Subjects[0])
 		_, listed = g.Subjects[0].Advisories()
 	}
