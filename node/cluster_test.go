@@ -6,12 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	mathrand "math/rand/v2"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -23,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -275,26 +273,11 @@ func (c *cluster) stone(m *member, dealer trade.Dealer) trade.Stone {
 	return trade.Registered(event)
 }
 
-// ports goes round through a range below that which the kernel gives to outgoing connections, so that no two nodes of
-// a run are given the same port, not even while one is stopped.
-var ports atomic.Uint32
-
-const portsFrom, portsCount = 10_000, 20_000
-
-func init() { ports.Store(mathrand.Uint32N(portsCount)) }
-
-// freeAddress finds a port that nobody listens on.
 func freeAddress(tb testing.TB) string {
 	tb.Helper()
-	for range 100 {
-		address := fmt.Sprintf("127.0.0.1:%d", portsFrom+ports.Add(1)%portsCount)
-		if listener, err := net.Listen("tcp", address); err == nil {
-			must(tb, listener.Close())
-			return address
-		}
-	}
-	tb.Fatal("no free port")
-	return ""
+	address, err := localnet.FreeAddress()
+	must(tb, err)
+	return address
 }
 
 func must(tb testing.TB, err error) {

@@ -15,8 +15,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	mathrand "math/rand/v2"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -35,6 +33,7 @@ import (
 	"github.com/custodyledger/custodyledger/node"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -488,26 +487,11 @@ func answered[T any](n *network, call func(context.Context) (T, error)) (answer 
 	return answer
 }
 
-// ports goes round through a range below that which the kernel gives to outgoing connections, so that networks side by
-// side never take each other's: a node that is stopped comes back to its port.
-var ports atomic.Uint32
-
-const portsFrom, portsCount = 30_000, 2_700
-
-func init() { ports.Store(mathrand.Uint32N(portsCount)) }
-
-// freeAddress finds a port that nobody listens on.
 func freeAddress(t testing.TB) string {
 	t.Helper()
-	for range 100 {
-		address := fmt.Sprintf("127.0.0.1:%d", portsFrom+ports.Add(1)%portsCount)
-		if listener, err := net.Listen("tcp", address); err == nil {
-			if err := listener.Close(); err != nil {
-				t.Fatal(err)
-			}
-			return address
-		}
+	address, err := localnet.FreeAddress()
+	if err != nil {
+		t.Fatal(err)
 	}
-	t.Fatal("no free port")
-	return ""
+	return address
 }

@@ -88,6 +88,17 @@ func hold(count int) ([]*held, error) {
 	return nil, errors.New("no free port found on 127.0.0.1")
 }
 
+// FreeAddress returns a loopback address for a node that runs in this process. No other caller gets it, here or in
+// another process, even while that node is stopped.
+func FreeAddress() (string, error) {
+	ports, err := hold(1)
+	if err != nil {
+		return "", err
+	}
+	release(ports)
+	return ports[0].address, nil
+}
+
 // release gives the port up for whoever binds it next. It may be called again.
 func (h *held) release() {
 	if h.listener != nil {
