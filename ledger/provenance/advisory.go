@@ -87,11 +87,7 @@ func (o *Origin) advise(item *Item, documents []*Attestation) {
 	if nearest == nil {
 		return
 	}
-	outermost := item
-	for outermost.Piece != nil {
-		outermost = outermost.Piece
-	}
-	if outermost.advice != nil {
+	if outermost := item.Outermost(); outermost.advice != nil {
 		o.lift(slices.Concat(nearest.list.Advisories, outermost.advice.list.Advisories))
 	}
 	for _, w := range nearest.news {

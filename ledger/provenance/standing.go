@@ -60,10 +60,7 @@ func (b *Builder) file(event *Event, body *custodyv1.Attest) {
 	if len(body.Part) > 0 {
 		a.About = cmp.Or(b.graph.items[ledger.ItemID(body.Part)], a.Item)
 	}
-	outer := a.Item
-	for outer.Piece != nil {
-		outer = outer.Piece
-	}
+	outer := a.Item.Outermost()
 	a.byOwner = slices.ContainsFunc(outer.Title, func(s rules.Share) bool { return s.Owner.Is(event.Party) })
 	accreditation := b.graph.Parties[event.Party].Accreditation
 	accredited := accreditation.Covers(body.Kind)

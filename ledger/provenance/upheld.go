@@ -65,7 +65,7 @@ func Upholds(event *ledger.Event) bool {
 // UpheldDisputes returns those that count against the item, the piece that it is set in, or another part of that
 // piece, oldest first.
 func (i *Item) UpheldDisputes() (list []UpheldDispute) {
-	for _, part := range i.outermost().withParts() {
+	for _, part := range i.Outermost().withParts() {
 		list = append(list, part.upheld...)
 	}
 	return distinctUpheld(list)
@@ -84,7 +84,8 @@ func distinctUpheld(list []UpheldDispute) []UpheldDispute {
 	return slices.Compact(list)
 }
 
-func (i *Item) outermost() *Item {
+// Outermost returns the piece that the item is set in, at any depth, or else the item.
+func (i *Item) Outermost() *Item {
 	for i.Piece != nil {
 		i = i.Piece
 	}
@@ -134,7 +135,7 @@ func (b *Builder) followDisputes(event *Event) {
 		}
 	}
 	for _, item := range slices.Concat(event.Named, event.Made) {
-		piece := item.outermost()
+		piece := item.Outermost()
 		for _, part := range item.withParts() {
 			part.upheld = slices.DeleteFunc(part.upheld, func(u UpheldDispute) bool { return u.SatisfiedBy(piece.Item) })
 		}

@@ -18,11 +18,7 @@ import (
 // The record that their seller can prove ends at the sale, so these are one node's word.
 func (s *Service) FlagsSince(ctx context.Context, g *provenance.Graph) (flags []report.Flag, err error) {
 	for _, item := range g.Subjects {
-		piece := item
-		for piece.Piece != nil {
-			piece = piece.Piece
-		}
-		if piece.Owner().Outside == nil {
+		if item.Outermost().Owner().Outside == nil {
 			continue
 		}
 		since, err := s.since(ctx, item)

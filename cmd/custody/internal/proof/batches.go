@@ -85,12 +85,7 @@ func fetchChunk(ctx context.Context, c *client.Client, ids []ledger.ItemID, foun
 }
 
 // ownerOf returns, for a set stone, the owner of its piece.
-func ownerOf(item *provenance.Item) rules.Holder {
-	for item.Piece != nil {
-		item = item.Piece
-	}
-	return item.Owner()
-}
+func ownerOf(item *provenance.Item) rules.Holder { return item.Outermost().Owner() }
 
 func fetchHalves(ctx context.Context, c *client.Client, ids []ledger.ItemID, found foundFunc) error {
 	if err := fetchChunk(ctx, c, ids[:len(ids)/2], found); err != nil {
