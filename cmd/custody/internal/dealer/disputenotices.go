@@ -22,8 +22,7 @@ const rulingShown = 30 * 24 * time.Hour
 type disputeNote struct {
 	Item    ledger.ItemID           `json:"item"`
 	Ground  custodyv1.DisputeGround `json:"ground"`
-	Own     bool                    `json:"own,omitzero"`
-	By      ledger.PartyID          `json:"by,omitzero"`      // unless Own
+	By      ledger.PartyID          `json:"by"`
 	Outcome custodyv1.RulingOutcome `json:"outcome,omitzero"` // zero while it is open
 	RuledAt uint64                  `json:"ruled_at_ms,omitzero"`
 	// Ruling and Disputed are event ids, where the item's history shows them.
@@ -54,24 +53,17 @@ func (u *update) keepRulings(t *book.Tx, f *fetched) {
 	}
 	opened, ended := map[string]disputeNote{}, map[ledger.EventID]disputeNote{}
 	for _, entry := range f.history {
-		own := entry.Event.Party == u.Book.Party
 		switch body := entry.Event.Body.(type) {
 		case *custodyv1.Dispute:
-			d := disputeNote{Item: f.ID, Ground: body.Ground, Own: own, Disputed: body.Event}
-			if !own {
-				d.By = entry.Event.Party
-			}
-			opened[string(entry.Event.ID[:])] = d
+			opened[string(entry.Event.ID[:])] = disputeNote{Item: f.ID, Ground: body.Ground, By: entry.Event.Party, Disputed: body.Event}
 		case *custodyv1.Ruling:
 			if d, ok := opened[string(body.Dispute)]; ok {
 				d.Outcome, d.RuledAt, d.Ruling = body.Outcome, entry.RecordedAt, entry.Event.ID[:]
 				ended[ledger.EventID(body.Dispute)] = d
 			}
 		case *custodyv1.Accept:
-			for id, d := range ended {
-				if own && !d.Own {
-					delete(ended, id)
-				}
+			if entry.Event.Party == u.Book.Party {
+				maps.DeleteFunc(ended, func(_ ledger.EventID, d disputeNote) bool { return d.By != u.Book.Party })
 			}
 		}
 	}
@@ -129,16 +121,16 @@ func (s *Service) RulingNotices() (notices []string, err error) {
 		if d.Outcome == 0 || s.Now().Sub(at) > rulingShown || slices.ContainsFunc(all, func(later disputeNote) bool { return later.replaces(d) }) {
 			continue
 		}
-		whose := "a"
-		if d.Own {
-			whose = "your"
+		own, whose, appeal := d.By == s.Book.Party, "a", "an appeal"
+		if own {
+			whose, appeal = "your", "your appeal"
 		}
 		dispute := fmt.Sprintf("%s dispute about the %s of %s", whose, telling.Ground(d.Ground), s.ItemName(d.Item))
 		switch d.Outcome {
 		case custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD:
 			if slices.ContainsFunc(all, d.appeals) {
-				notices = append(notices, fmt.Sprintf("Associations upheld %s appeal about %s on %s. The earlier ruling no longer counts against it.",
-					map[bool]string{true: "your", false: "an"}[d.Own], s.ItemName(d.Item), telling.Day(d.RuledAt)))
+				notices = append(notices, fmt.Sprintf("Associations upheld %s about %s on %s. The earlier ruling no longer counts against it.",
+					appeal, s.ItemName(d.Item), telling.Day(d.RuledAt)))
 				continue
 			}
 			notices = append(notices, fmt.Sprintf("Associations upheld %s on %s. The ruling itself moves neither goods nor title; ask your association what follows.",
@@ -146,7 +138,7 @@ func (s *Service) RulingNotices() (notices []string, err error) {
 		case custodyv1.RulingOutcome_RULING_OUTCOME_DISMISSED:
 			notices = append(notices, fmt.Sprintf("Associations dismissed %s on %s.", dispute, telling.Day(d.RuledAt)))
 		case custodyv1.RulingOutcome_RULING_OUTCOME_SETTLED:
-			if !d.Own {
+			if !own {
 				notices = append(notices, fmt.Sprintf("%s was settled on %s.", telling.Capital(dispute), telling.Day(d.RuledAt)))
 			}
 		}
