@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"fmt"
 	"html"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -128,9 +127,7 @@ func TestOfficePageWaitsUntilItsAssociationHasJoined(t *testing.T) {
 	clerk := computerWithKey(t, n, 0, keyfile.Key{Private: key, Party: ledger.NewPartyID(key.Public().ID())})
 	var addresses [3]string
 	for i := range addresses {
-		listener := sure(net.Listen("tcp", "127.0.0.1:0"))
-		addresses[i] = listener.Addr().String()
-		listener.Close()
+		addresses[i] = sure(localnet.FreeAddress())
 	}
 	custodydOf(t, n.Nodes()[0], "init", "node", "--id=node-new", "--association=new.example.org", "--country=BE", "--peer-address", addresses[0],
 		"--client-address", addresses[1], "--dir", filepath.Join(clerk.home, "identity"), "--governance-key", ledger.KeyText(key.Public()))

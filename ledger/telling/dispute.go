@@ -3,7 +3,6 @@ package telling
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
@@ -32,9 +31,7 @@ func (n Names) UpheldDisputes(item *provenance.Item) (list []string) {
 		if u.Item != item.ID {
 			about = "the " + Ground(u.Ground) + " of goods in its record"
 		}
-		if text := fmt.Sprintf("Associations upheld a dispute about %s on %s.", about, n.Date(u.At)); !slices.Contains(list, text) {
-			list = append(list, text)
-		}
+		list = addOnce(list, fmt.Sprintf("Associations upheld a dispute about %s on %s.", about, n.Date(u.At)))
 	}
 	return list
 }

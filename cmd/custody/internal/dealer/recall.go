@@ -82,7 +82,7 @@ func (s *Service) PlanDismissal(ctx context.Context, d Dismissal) (*Plan, error)
 	if err != nil {
 		return nil, err
 	}
-	event, err := s.recordedEvent(ctx, d.Event)
+	event, err := s.RecordedEvent(ctx, d.Event)
 	if err != nil {
 		return nil, err
 	}
@@ -122,7 +122,7 @@ func (s *Service) nameDismissed(ctx context.Context, d *PostedDraft) {
 	}
 	var id ledger.EventID
 	copy(id[:], body.Event)
-	if event, err := s.recordedEvent(ctx, id); err == nil && event != nil {
+	if event, err := s.RecordedEvent(ctx, id); err == nil && event != nil {
 		d.What = "Lifted " + s.Named(dismissedText(id, event))
 	}
 }
@@ -150,8 +150,8 @@ func (s *Service) itemsOfCause(ctx context.Context, id ledger.EventID, event *le
 	return nil, false
 }
 
-// recordedEvent returns an event of the ledger, or nil if the node does not show its content.
-func (s *Service) recordedEvent(ctx context.Context, id ledger.EventID) (*ledger.Event, error) {
+// RecordedEvent returns an event of the ledger, or nil if the node does not show its content.
+func (s *Service) RecordedEvent(ctx context.Context, id ledger.EventID) (*ledger.Event, error) {
 	receipt, _, err := s.Client.Receipt(ctx, id, client.Linearizable)
 	if err != nil {
 		return nil, err

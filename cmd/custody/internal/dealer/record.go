@@ -17,12 +17,12 @@ func Record(ctx context.Context, c *client.Client, item ledger.ItemID) (g *prove
 	defer cancel()
 	_, g, err := proof.UpstreamGraph(ctx, c, item)
 	if err != nil {
-		return nil, isUnavailable(err)
+		return nil, IsUnavailable(err)
 	}
 	return g, false
 }
 
-// isUnavailable reports whether a request failed for lack of an answer, as while too few associations are up.
-func isUnavailable(err error) bool {
+// IsUnavailable reports whether a request failed for lack of an answer, as while too few associations are up.
+func IsUnavailable(err error) bool {
 	return errors.Is(err, client.ErrUnreachable) || errors.Is(err, context.DeadlineExceeded)
 }

@@ -46,7 +46,7 @@ func (s *Service) screenReceipt(ctx context.Context, p *Plan, o ScreenOptions) {
 
 func notScreened(goods string, err error) Warning {
 	cause := err.Error()
-	if isUnavailable(err) {
+	if IsUnavailable(err) {
 		cause = "too few associations answer just now; screen your stock later"
 	}
 	return Warning{Code: GoodsNotScreened, Routine: true, Message: fmt.Sprintf("%s could not be screened: %s.", goods, cause)}

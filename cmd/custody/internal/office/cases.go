@@ -91,15 +91,11 @@ func (s *Service) isAppeal(ctx context.Context, dispute *custodyv1.Dispute) (boo
 	if len(dispute.Event) != len(ledger.EventID{}) {
 		return false, nil
 	}
-	receipt, _, err := s.Client.Receipt(ctx, ledger.EventID(dispute.Event), client.Linearizable)
-	if receipt == nil {
-		return false, err
-	}
-	disputed, err := s.Client.Entry(ctx, receipt.Index)
-	if _, refused := errors.AsType[*client.Refused](err); refused { // a key that may list cases but not read the log
+	disputed, err := s.Dealer.RecordedEvent(ctx, ledger.EventID(dispute.Event))
+	if errors.Is(err, &client.Refused{Reason: ledger.NotRecorded}) {
 		return false, nil
 	}
-	return provenance.Upholds(disputed.Event), err
+	return provenance.Upholds(disputed), err
 }
 
 func named(id ledger.PartyID, name func(ledger.PartyID) string) Party {

@@ -2,7 +2,6 @@ package web
 
 import (
 	"cmp"
-	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -69,12 +68,13 @@ func (v *visit) showItem() error {
 		p.Missing = "Unlock your key to see its history."
 	case fault.CodeOf(err) == proof.OwnersProve, errors.Is(err, &client.Refused{Reason: contract.ReasonNotPermitted}):
 		p.Missing = "Only its owner can see its history and print its printouts."
-	case errors.Is(err, client.ErrUnreachable) || errors.Is(err, context.DeadlineExceeded):
+	case dealer.IsUnavailable(err):
 		p.Missing = "Its history and any ruling against it cannot be shown, because too few associations answer just now."
-	case fault.CodeOf(v.shop.ExplainLoss(l.ID, err)) == dealer.LostInRecovery:
-		p.Missing = v.explain(v.shop.ExplainLoss(l.ID, err)).String()
 	default:
-		p.Missing = "Its history could not be verified. " + v.explain(err).String()
+		err = v.shop.ExplainLoss(l.ID, err)
+		if p.Missing = v.explain(err).String(); fault.CodeOf(err) != dealer.LostInRecovery {
+			p.Missing = "Its history could not be verified. " + p.Missing
+		}
 	}
 	return v.render("item", l.Title(), p)
 }
