@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -110,14 +109,12 @@ func await(ts *testscript.TestScript, what string, ask func(context.Context) boo
 	}
 }
 
-// scriptPorts holds all ports until the last is found, so that no two are the
-// same.
+// scriptPorts sets each named variable to a loopback address that no other test uses.
 func scriptPorts(ts *testscript.TestScript, _ bool, args []string) {
 	for _, name := range args {
-		listener, err := net.Listen("tcp", "127.0.0.1:0")
+		address, err := localnet.FreeAddress()
 		ts.Check(err)
-		defer listener.Close()
-		ts.Setenv(name, listener.Addr().String())
+		ts.Setenv(name, address)
 	}
 }
 
