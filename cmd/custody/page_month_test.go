@@ -4,9 +4,11 @@ package main
 
 import (
 	"crypto/rand"
+	"encoding/csv"
 	"encoding/json"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -120,10 +122,22 @@ func (c *clickedComputer) says(args ...string) string {
 	return string(out)
 }
 
-func (c *clickedComputer) hasInStock(word string, want int) {
+// hasInStock counts the lines in stock whose cell in column starts with prefix.
+func (c *clickedComputer) hasInStock(column, prefix string, want int) {
 	c.t.Helper()
-	if got := strings.Count(c.says("list", "--state", "in-stock", "--csv"), word); got != want {
-		c.t.Errorf("%d lines in stock have %q, want %d", got, word, want)
+	list := c.says("list", "--state", "in-stock", "--csv")
+	rows := sure(csv.NewReader(strings.NewReader(strings.TrimPrefix(list, "\ufeff"))).ReadAll())
+	at, got := slices.Index(rows[0], column), 0
+	if at < 0 {
+		c.t.Fatalf("no column %q in %q", column, rows[0])
+	}
+	for _, row := range rows[1:] {
+		if strings.HasPrefix(row[at], prefix) {
+			got++
+		}
+	}
+	if got != want {
+		c.t.Errorf("%d lines in stock have %s %q, want %d:\n%s", got, column, prefix, want, list)
 	}
 }
 
@@ -183,7 +197,7 @@ func (m *shopMonth) importStones() {
 		list += fmt.Sprintf("N-%d,%s,0.%d,G,VS1,Natural,1000 USD,Botswana\n", 100+i, shape, 25+i)
 	}
 	m.north.imports(list)
-	m.north.hasInStock("N-1", 71)
+	m.north.hasInStock("stock number", "N-1", 71)
 }
 
 func (m *shopMonth) importJewelry() {
@@ -192,7 +206,7 @@ J-1,Ring,Plain band,14k gold,4.1 g,600 USD
 J-2,Earrings,Ball studs,14k gold,1.8 g,250 USD
 J-3,Chain,Curb chain,sterling silver,12 g,90 USD
 `, "yes, and of nothing else", "yes, and of nothing else")
-	m.shop.hasInStock("J-", 3)
+	m.shop.hasInStock("stock number", "J-", 3)
 }
 
 func (m *shopMonth) ship(shape, kind, until string) {
@@ -219,7 +233,7 @@ func (c *clickedComputer) acceptsShipment(total string) {
 func (m *shopMonth) invoice() {
 	m.ship("round", "sale", "")
 	m.shop.acceptsShipment("40,000")
-	m.north.hasInStock("N-1", 31)
+	m.north.hasInStock("stock number", "N-1", 31)
 	if bought := m.shop.says("purchases"); strings.Count(bought, "from North Gems, 1000 USD, invoice INV-0001") != 40 {
 		m.t.Errorf("want 40 purchases on one invoice:\n%s", bought)
 	}
@@ -236,8 +250,8 @@ func (m *shopMonth) memo() {
 	m.north.awaits("Look and answer")
 	m.north.Click("Look and answer", "Agree", "Yes")
 	m.shop.awaits("49 pieces here")
-	m.shop.hasInStock("VS1", 45)
-	m.north.hasInStock("N-1", 26)
+	m.shop.hasInStock("clarity", "VS1", 45)
+	m.north.hasInStock("stock number", "N-1", 26)
 }
 
 func (m *shopMonth) buyOutside() {
@@ -390,7 +404,7 @@ func (m *shopMonth) repair() {
 	c.Click("Take in for repair", "Sign", "Halo ring", "Add to the piece")
 	c.enter("Metal that is not", "gold 18k 0.2g")
 	c.Click("Continue", "Yes")
-	c.hasInStock("R-1", 0)
+	c.hasInStock("stock number", "R-1", 0)
 	c.Click("Halo ring")
 	c.Inspect("month-repair")
 	c.Click("Hand back", "Sign")
@@ -417,7 +431,7 @@ func (m *shopMonth) loseAndFind() {
 	m.north.Shows("are reported stolen")
 	m.north.Inspect("month-stolen")
 	m.north.Click("No, go back")
-	m.north.hasInStock("T-1", 0)
+	m.north.hasInStock("stock number", "T-1", 0)
 	c.opens("R-1")
 	c.Click("Report found", "Sign")
 	m.scanCertificate("Not reported")
