@@ -1,14 +1,17 @@
 package localnet_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/releasedtest"
 	"github.com/custodyledger/custodyledger/node/localnet"
@@ -27,6 +30,9 @@ func releasedShops(t *testing.T, commit string) {
 		}
 		// The release spoke of limits in euros to a shop in the United States.
 		output := strings.ReplaceAll(string(result.Output), `"Amounts in other currencies are not compared with the limits in euros."`, "")
+		if slices.Contains(result.Arguments, "requests") {
+			output = r.retainedRequests(output)
+		}
 		if result.Kind == "read" {
 			r.says(output, result.Arguments...)
 		}
@@ -84,6 +90,26 @@ func releasedShops(t *testing.T, commit string) {
 	}
 	r.verifyAgain()
 	r.auditFromReleasedState("--profile=example-audit", "--node", first.ClientAddress)
+}
+
+// retainedRequests removes from the output of 'party requests' those that a node has deleted by now, as
+// docs/reference/privacy.md says.
+func (r *released) retainedRequests(output string) string {
+	var list struct {
+		Requests []map[string]any `json:"requests"`
+	}
+	if err := json.Unmarshal([]byte(output), &list); err != nil {
+		r.t.Fatal(err)
+	}
+	list.Requests = slices.DeleteFunc(list.Requests, func(request map[string]any) bool {
+		from, days := request["requested_ms"], 90
+		if from == nil {
+			from, days = request["expires_ms"], 30
+		}
+		return request["state"] != "admitted" && time.Since(time.UnixMilli(int64(from.(float64)))) > time.Duration(days)*24*time.Hour
+	})
+	retained, _ := json.Marshal(list) // it was JSON
+	return string(retained)
 }
 
 func (r *released) contains(text string, parts ...string) {
