@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/node/api"
@@ -20,6 +21,7 @@ func TestWatchResumesAndRetries(t *testing.T) {
 		t.Skip("the command is for sh")
 	}
 	w := apitest.New(t)
+	w.Backend.Advance(max(time.Since(w.Now()), 0)) // the inbox drops offers that have expired by the real clock
 	seller, buyer := w.Dealer(), w.Dealer()
 	shop := newShop(t, w, buyer.Party(), w.KeyOf(buyer.Party()), w.Serve(0, w.Backend, func(c *api.Config) { c.LocalReads = true }))
 	offer := func() string {
@@ -33,7 +35,7 @@ func TestWatchResumesAndRetries(t *testing.T) {
 	// The command fails at its first run for each item.
 	command := `cd '` + shop.folder + `'; mkdir "$CUSTODY_ITEM" 2>/dev/null && exit 1; echo "$CUSTODY_ITEM" >> delivered`
 	watchUntil := func(item string) (told []string) {
-		ctx, interrupt := context.WithCancel(t.Context())
+		ctx, interrupt := context.WithTimeout(t.Context(), 2*time.Minute)
 		defer interrupt()
 		code, stderr := shop.run(ctx, writing(func(line []byte) {
 			var update watched
@@ -44,8 +46,8 @@ func TestWatchResumesAndRetries(t *testing.T) {
 				interrupt()
 			}
 		}), "watch", "-o", "json", "--exec", command)
-		if code != cli.ExitDone {
-			t.Fatalf("exit code %d: %s", code, stderr)
+		if code != cli.ExitDone || ctx.Err() != context.Canceled {
+			t.Fatalf("waiting for %s: %v, exit code %d: %s", item, ctx.Err(), code, stderr)
 		}
 		return told
 	}
