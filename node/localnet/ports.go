@@ -88,8 +88,8 @@ func hold(count int) ([]*held, error) {
 	return nil, errors.New("no free port found on 127.0.0.1")
 }
 
-// FreeAddress returns a loopback address for a node that runs in this process. No other caller gets it, here or in
-// another process, even while that node is stopped.
+// FreeAddress returns a loopback address for a node that the caller starts. No other caller in any process gets it
+// while this process runs, even if that node is stopped.
 func FreeAddress() (string, error) {
 	ports, err := hold(1)
 	if err != nil {
