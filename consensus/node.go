@@ -187,8 +187,11 @@ func (n *Node) Shutdown() error {
 		n.config.Peers.admitServers(nil)
 	}
 	n.transport.endBeside()
-	err := n.raft.Shutdown().Error()
-	err = errors.Join(err, n.transport.Close())
+	// raft waits for its requests, which a silent or stopping peer leaves unanswered.
+	// Closing the transport ends them.
+	stopping := n.raft.Shutdown()
+	err := n.transport.Close()
+	err = errors.Join(stopping.Error(), err)
 	<-n.transport.done
 	n.loops.Wait()
 	n.log.Flush() // its error has ended the process

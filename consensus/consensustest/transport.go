@@ -128,7 +128,7 @@ func (e *Endpoint) serve(ctx context.Context, request any, data []byte) raft.RPC
 		return raft.RPCResponse{Error: ErrReset}
 	}
 	if q, ok := request.(*raft.AppendEntriesRequest); ok && q.PrevLogEntry == 0 && len(q.Entries) == 0 && q.LeaderCommitIndex == 0 {
-		(*heartbeat)(rpc)
+		go (*heartbeat)(rpc) // it may block; the caller's timeout still applies
 		requests = nil
 	}
 	for {

@@ -107,6 +107,19 @@ func TestPowerCutRightAfterAcknowledgement(t *testing.T) {
 	})
 }
 
+// An orderly stop does not wait for the answers to raft's requests.
+func TestLeaderStopsBesideASilentNode(t *testing.T) {
+	scenario(t, func(c *cluster) {
+		leader := c.leader()
+		c.separate(cut, c.others(leader)[0])
+		sleep(c.ctx, time.Second)
+		p, began := leader.serving(), time.Now()
+		p.terminate <- struct{}{}
+		c.until("stop", func() bool { return !p.alive() })
+		c.atMost("the stop", time.Since(began), 3*time.Second)
+	})
+}
+
 func TestLeaderWithAFaultyDiskStops(t *testing.T) {
 	for name, fault := range map[string]struct {
 		inject func(*process)
