@@ -41,6 +41,9 @@ var survivors = []int{0, 0, 50, 100}
 // takes.
 const patience = time.Minute
 
+// waitEventsMax bounds a wait under load, where a virtual minute can take a real hour.
+const waitEventsMax = 3000
+
 // what is a step of a node after or before which its power may go.
 type what string
 
@@ -573,22 +576,27 @@ func (c *cluster) count(add func(*counts)) {
 	add(&c.counts)
 }
 
+func (c *cluster) acknowledged() (n int) {
+	c.count(func(s *counts) { n = s.acknowledged })
+	return n
+}
+
 // until waits for a condition. A node that asks to be started again is.
 func (c *cluster) until(what string, ok func() bool) {
 	c.t.Helper()
-	deadline := time.Now().Add(patience)
+	began, before := time.Now(), c.acknowledged()
 	for looked := false; !ok(); {
 		if c.t.Failed() {
 			c.t.FailNow()
 		}
-		if time.Now().After(deadline) {
+		if events := c.acknowledged() - before; time.Since(began) > patience || events > waitEventsMax {
 			for _, p := range c.running() {
 				c.t.Logf("%s: %+v", p.member.id, p.replica.node.Status())
 			}
-			c.t.Fatalf("no %s in %v", what, patience)
+			c.t.Fatalf("no %s in %v and %d events", what, time.Since(began), events)
 		}
 		<-time.After(5 * time.Millisecond)
-		overdue := !looked && time.Until(deadline) < patience/2
+		overdue := !looked && time.Since(began) > patience/2
 		looked = looked || overdue
 		c.restartFailed(overdue)
 	}

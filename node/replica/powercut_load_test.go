@@ -8,6 +8,7 @@ import (
 	"fmt"
 	mathrand "math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -373,7 +374,7 @@ func (w *worker) sellTwice(s *stone, holder, other trade.Dealer) bool {
 
 // startLoad runs all workers until stop; stop returns when the last outcome is
 // known, for which the cluster must be able to answer.
-func startLoad(workers []*worker, cosigning *cosigner) (stop func()) {
+func (c *cluster) startLoad(workers []*worker, cosigning *cosigner) (stop func()) {
 	done := make(chan struct{})
 	var group sync.WaitGroup
 	for _, w := range workers {
@@ -382,7 +383,12 @@ func startLoad(workers []*worker, cosigning *cosigner) (stop func()) {
 	group.Go(func() { cosigning.run(done) })
 	return func() {
 		close(done)
-		group.Wait()
+		var stopped atomic.Bool
+		go func() {
+			group.Wait()
+			stopped.Store(true)
+		}()
+		c.until("outcome of the last submissions", stopped.Load)
 	}
 }
 

@@ -111,7 +111,7 @@ func powerCuts(t *testing.T, seed uint64) {
 		pass := (turn + i) / len(list)
 		order := mathrand.New(mathrand.NewPCG(uint64(pass), 5)).Perm(len(list))
 		s := list[order[(turn+i)%len(list)]]
-		stop := startLoad(workers, cosigning)
+		stop := c.startLoad(workers, cosigning)
 		s.run(c, s.at, s.cut)
 		t.Log(s)
 		if down := c.bury(); len(down) == 1 {
@@ -132,12 +132,8 @@ func powerCuts(t *testing.T, seed uint64) {
 // acknowledge waits until so many more events are acknowledged.
 func (c *cluster) acknowledge(more int) {
 	c.t.Helper()
-	acknowledged := func() (n int) {
-		c.count(func(s *counts) { n = s.acknowledged })
-		return n
-	}
-	enough := acknowledged() + more
-	c.until(fmt.Sprint(more, " more events"), func() bool { return acknowledged() >= enough })
+	enough := c.acknowledged() + more
+	c.until(fmt.Sprint(more, " more events"), func() bool { return c.acknowledged() >= enough })
 }
 
 // expect plans a cut and returns a wait for it.
@@ -225,8 +221,24 @@ func inStart(c *cluster, at moment, w whom) {
 		victims = []*member{m}
 	}
 	wait := c.expect(m, at, 1+c.random.IntN(4), victims)
-	c.restart()
+	// A node that does not vote in the election needs another start to reach its nth write.
+	for c.restart(); c.servesUncut(); c.restart() {
+		c.cut(c.members...)
+	}
 	wait()
+}
+
+// servesUncut waits for the planned cut, and reports whether the cluster took writes instead.
+func (c *cluster) servesUncut() (pending bool) {
+	c.t.Helper()
+	enough := c.acknowledged() + 40
+	c.until("cut or writes", func() bool {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		pending = c.plan != nil
+		return !pending || c.counts.acknowledged >= enough
+	})
+	return pending
 }
 
 // inCatchUp leaves a follower behind until the others have truncated what it
