@@ -30,7 +30,7 @@ func Backup(ctx context.Context, c Config, to string, progress backup.Progress) 
 type RestoreRequest struct {
 	From       string
 	ConfigPath string // for the commands that an error names
-	// AcceptLoss lets a ledger's only node go on from a backup that lacks entries which it has signed.
+	// AcceptLoss lets a ledger's only node go on from a backup that may lack entries which it has signed.
 	// It then signs a second history, which the holder of a later checkpoint can prove.
 	AcceptLoss        bool
 	Random            io.Reader
@@ -95,6 +95,7 @@ func Restore(ctx context.Context, c Config, request RestoreRequest) (Comeback, *
 }
 
 const aloneAdvice = "This is the only node that the backup knows, so whatever was recorded after the backup is lost. " +
+	"If the identity folder is a copy, it cannot show such a loss. " +
 	"If there was such trade, or other nodes have joined since, read Restore in docs/association/runbook.md before you start it."
 
 // plan returns today's members, and whether the node goes on alone from the backup.
@@ -118,27 +119,35 @@ func (r RestoreRequest) plan(ctx context.Context, c Config, identity *Identity) 
 		return members, false, fmt.Errorf("%s was made before the ledger's last recovery; name a later backup", r.From)
 	}
 	signed := readSigned(c.IdentityDir)
+	inBackup, _ := s.SignedHead()
+	// Rules version 1 has no record of a loss, and its first release wrote no note.
+	oldCopy := signed.Size < max(inBackup.Size, 1) && backedUp.Council != nil
 	switch {
-	case signed.Size == 0 || signed.isIn(s) || r.AcceptLoss:
+	case r.AcceptLoss:
+		return members, true, nil
+	case oldCopy:
+		return members, false, r.lossError(s, fmt.Sprintf(
+			"%s is older than the backup, so nothing shows that the backup has all entries", c.IdentityDir))
+	case signed.Size == 0 || signed.isIn(s):
 		return members, true, nil
 	case c.Members != "" && backedUp.Council != nil: // the way to a recovery with release 4e1d08d
 		return members, false, nil
 	}
-	return members, false, r.lossError(s, signed)
+	size, _ := s.Head()
+	return members, false, r.lossError(s, fmt.Sprintf("the backup lacks entries that this node has signed "+
+		"(it has %d, the node signed %d), and no other node is known to have them", size, signed.Size))
 }
 
-func (r RestoreRequest) lossError(s *store.Store, signed signedNote) error {
+func (r RestoreRequest) lossError(s *store.Store, cause string) error {
 	var recovery string
 	if s.Governance().Council != nil {
 		recovery = fmt.Sprintf("\n  To record the loss, run `custodyd recover prepare --from %s --config %s`, which prints "+
 			"the two further steps. Dealers are then told what to record again.", r.From, cmp.Or(r.ConfigPath, "FILE"))
 	}
-	size, _ := s.Head()
-	return fmt.Errorf("the backup lacks entries that this node has signed (it has %d, the node signed %d), "+
-		"and no other node is known to have them; nothing was changed. Name a later backup if there is one."+
+	return fmt.Errorf("%s; nothing was changed. Name a later backup if there is one."+
 		"\n  If other nodes have joined since, %s.%s"+
 		"\n  To go on without a record of the loss, add --accept-loss. Whoever kept a later receipt can then prove "+
-		"that this node signed two histories", size, signed.Size, nameMembers, recovery)
+		"that this node signed two histories", cause, nameMembers, recovery)
 }
 
 // copyTo returns a staging folder with the content of the backup.

@@ -51,7 +51,8 @@ of the old one, fetches what came after the backup, and gets its vote back. The
 cluster needs a majority without this node; if there is none, see 'recover'.
 
 The only node of a ledger goes on from the backup by itself. It refuses a backup
-that lacks entries which it is known to have signed, and names the ways out.`,
+that lacks entries which it is known to have signed, or that is newer than its
+identity folder, and names the ways out.`,
 		Args: cobra.NoArgs,
 	}
 	command.Flags().StringVar(&request.From, "from", "", "folder of the backup, or of scheduled backups (default the newest in backups.dir)")
