@@ -221,7 +221,8 @@ func stateOf(answer proto.Message) proto.Message {
 // atLeast gives a request that asks for at least a size, unless that is 0.
 func atLeast(request proto.Message, size uint64) proto.Message {
 	asked, ok := request.(interface{ GetConsistency() *custodyv1.Consistency })
-	if !ok || size <= asked.GetConsistency().GetAtLeastSize() {
+	_, isHead := request.(*custodyv1.GetTreeHeadRequest) // a stale head would look like a loss of entries
+	if !ok || isHead || size <= asked.GetConsistency().GetAtLeastSize() {
 		return request
 	}
 	changed := proto.Clone(request).ProtoReflect()

@@ -42,16 +42,18 @@ func (t *Tx) Journal(l Loss) {
 	t.exec(`INSERT OR IGNORE INTO journal VALUES (?, ?, ?, ?, ?, ?)`, l.Event.String(), l.Entry, l.At.UnixMilli(), l.Item.String(), l.Title, l.Signed)
 }
 
-// RecordedSince returns the party's events, sales to customers and imported items from an entry on, except known losses.
-func (b *Book) RecordedSince(entry uint64) (all []Loss, err error) {
+// RecordedSince returns the party's events, sales to customers and imported items that the book got after a mark,
+// in the order of their entries. It leaves out settled events.
+func (b *Book) RecordedSince(m Mark) (all []Loss, err error) {
 	var l Loss
 	var event, item string
 	var at int64
-	err = b.each(`SELECT * FROM (SELECT event, item, entry, at, title, signed FROM journal WHERE entry >= ?1
+	err = b.each(`SELECT * FROM (SELECT event, item, entry, at, title, signed FROM journal WHERE entry >= ?
 		UNION ALL SELECT event, item, entry, at, '', NULL FROM trades
-			WHERE entry >= ?1 AND `+string(CustomerSales)+` AND event NOT IN (SELECT event FROM journal) AND `+noteOf(lostEvent, "event")+` IS NULL
-		UNION ALL SELECT '', item, entry, changed_at * 1000, '', NULL FROM items WHERE entry >= ?1 AND source != '' AND state != 'void')
-		WHERE `+noteOf(lossSettled, "event")+` IS NULL`,
+			WHERE rowid > ? AND entry > 0 AND `+string(CustomerSales)+` AND event NOT IN (SELECT event FROM journal)
+		UNION ALL SELECT '', item, entry, changed_at * 1000, '', NULL FROM items
+			WHERE rowid > ? AND entry > 0 AND source != '' AND state != 'void')
+		WHERE `+noteOf(lossSettled, "event")+` IS NULL ORDER BY entry`,
 		[]any{&event, &item, &l.Entry, &at, &l.Title, &l.Signed}, func() (err error) {
 			if l.Item, err = ledger.ParseItemID(item); err != nil {
 				return err
@@ -62,7 +64,7 @@ func (b *Book) RecordedSince(entry uint64) (all []Loss, err error) {
 			}
 			all = append(all, l)
 			return err
-		}, entry)
+		}, m.Size, m.Trade, m.Item)
 	return all, err
 }
 
@@ -70,15 +72,36 @@ func (b *Book) RecordedSince(entry uint64) (all []Loss, err error) {
 func (t *Tx) AddLoss(l Loss) {
 	encoded, err := json.Marshal(l)
 	t.err = cmp.Or(t.err, err)
-	t.SetNote(lostEvent, l.Event.String(), string(encoded))
+	if len(l.Signed) > 0 {
+		t.SetNote(lostEvent, l.Event.String(), string(encoded))
+	} else { // in a merge it yields to the note of the computer that signed
+		t.exec(`INSERT INTO notes VALUES (?, ?, ?, 1)`+replaceNote+` AND value = ''`,
+			string(lostEvent), l.Event.String(), string(encoded))
+	}
 	if l.Imported { // so that the next import takes its row as new
 		t.SetRecorded(l.Item, Recorded{State: Void})
 	}
 }
 
-// DropCopies removes the copies of documents from an entry on. Sync copies again those that the ledger has.
-func (t *Tx) DropCopies(entry uint64) {
-	t.exec(`DELETE FROM filings WHERE entry >= ?`, entry)
+// RemoveLoss notes that the ledger has an event after all, as when a later backup of it was found.
+func (t *Tx) RemoveLoss(event ledger.EventID) { t.SetNote(lostEvent, event.String(), "") }
+
+// CopiedOffers returns the offers that the book has copied from the ledger.
+func (b *Book) CopiedOffers() (all []Loss, err error) {
+	var text string
+	err = b.each(`SELECT event FROM offers`, []any{&text}, func() error {
+		event, err := ledger.ParseEventID(text)
+		all = append(all, Loss{Event: event})
+		return err
+	})
+	return all, err
+}
+
+// DropOffer removes the copy of an offer that the ledger has lost.
+func (t *Tx) DropOffer(event ledger.EventID) {
+	t.exec(`UPDATE notes SET value = '', changed_at = changed_at + 1 WHERE kind IN (?, ?) AND subject = ? AND value != ''`,
+		string(offerCopy), string(offerAnswer), event.String())
+	t.exec(`DELETE FROM offers WHERE event = ?`, event.String())
 }
 
 // Losses returns all losses, settled or not, in the order in which they were recorded.

@@ -88,16 +88,6 @@ func (t *Tx) NoteMissedOffers(item ledger.ItemID, open []ledger.EventID, size ui
 		string(offerMissed), at.UnixMilli(), item.String(), size, jsonList(open))
 }
 
-// DropOffers removes the offers that a recovery of the ledger has lost: those from an entry on that were copied before it.
-// Recoveries count from 0.
-func (t *Tx) DropOffers(recovery int, entry uint64) {
-	t.exec(`UPDATE notes SET value = '', changed_at = changed_at + 1
-		WHERE kind = ? AND nullif(value, '') ->> 'entry' >= ? AND nullif(value, '') ->> 'recoveries' <= ?`, string(offerCopy), entry, recovery)
-	t.exec(`UPDATE notes SET value = '', changed_at = changed_at + 1
-		WHERE kind = ? AND value != '' AND subject IN (SELECT subject FROM notes WHERE kind = ? AND value = '')`, string(offerAnswer), string(offerCopy))
-	t.exec(`DELETE FROM offers WHERE entry >= ? AND coalesce(`+noteOf(offerCopy, "event")+`, '') = ''`, entry)
-}
-
 // mergeOffers brings the table offers in line with the notes that have just been merged.
 func (t *Tx) mergeOffers() {
 	const merged = `kind = ?1 AND subject IN (SELECT subject FROM other.notes WHERE kind IN (?1, ?2))`

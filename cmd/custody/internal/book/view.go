@@ -182,24 +182,11 @@ func (b *Book) Synced() (size uint64, err error) {
 	return size, err
 }
 
-// NoteRecoveries has the whole copy asked for again if the ledger has had more recoveries than
-// when it was made: entries may be gone, and their indexes used again.
-func (b *Book) NoteRecoveries(count int) error {
-	var noted int
-	if err := b.one(&noted, `SELECT recoveries FROM synced`); err != nil || noted >= count {
-		return err
-	}
-	return b.UpdateCopy(func(t *Tx) error {
-		t.ReadAllAgain()
-		t.exec(`UPDATE synced SET recoveries = ?`, count)
-		return nil
-	})
-}
-
-// ReadAllAgain makes the next sync read every item again.
+// ReadAllAgain makes the next sync read every item and its documents again.
 func (t *Tx) ReadAllAgain() {
+	t.exec(`DELETE FROM filings`)
 	t.exec(`UPDATE views SET size = 0, entry = 0`)
-	t.exec(`UPDATE synced SET size = 0`)
+	t.exec(`UPDATE synced SET size = min(size, 1)`)
 }
 
 // UpdateCopy is Update for what the ledger can tell again. It works on an absent book too.

@@ -6,10 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
-	"golang.org/x/sync/errgroup"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -25,12 +23,11 @@ import (
 const (
 	EntriesLost fault.Code = "entries-lost"
 	SoldBefore  fault.Code = "sold-before"
+	// LedgerChanged says that the ledger has lost entries, and has no record of a recovery.
+	LedgerChanged fault.Code = "ledger-changed"
 	// LostInRecovery is the error for an item that the ledger does not have, and may have lost.
 	LostInRecovery fault.Code = "lost-in-recovery"
 )
-
-// recoveriesChecked counts the recoveries after which the book was compared with the ledger.
-const recoveriesChecked book.Setting = "recoveries checked"
 
 // Loss is something that the business recorded, and that a recovery of the ledger lost.
 type Loss struct {
@@ -54,7 +51,7 @@ func (s *Service) Losses() (open []Loss, err error) {
 	return open, err
 }
 
-// FindLosses is Losses after comparing the book with the ledger, if a recovery is known that the book has not seen.
+// FindLosses is Losses after comparing the book with the ledger.
 func (s *Service) FindLosses(ctx context.Context) ([]Loss, error) {
 	s.syncing.Lock()
 	defer s.syncing.Unlock()
@@ -99,7 +96,7 @@ func (s *Service) ExplainLoss(item ledger.ItemID, err error) error {
 	if slices.ContainsFunc(losses, func(l Loss) bool { return l.Item == item }) {
 		return newRefusal(refused, LostInRecovery, "The ledger was restored after a breakdown, and has lost your entries on "+s.ItemName(item)+".")
 	}
-	if len(s.Client.Members().Recoveries) == 0 {
+	if !s.wasRestored() {
 		return err
 	}
 	return newRefusal(refused, LostInRecovery, "The ledger does not have "+s.ItemName(item)+", or does not show it to you. "+
@@ -112,77 +109,6 @@ func (s *Service) DismissLoss(event ledger.EventID) error {
 		t.DismissLoss(event)
 		return nil
 	})
-}
-
-// findLosses compares the book with the ledger once after each recovery, before the book's copy is read again.
-func (s *Service) findLosses(ctx context.Context) error {
-	recoveries := s.Client.Members().Recoveries
-	if len(recoveries) == 0 || s.Book.Absent() {
-		return nil
-	}
-	text, err := s.Book.Setting(recoveriesChecked)
-	checked, _ := strconv.Atoi(text)
-	if err != nil || checked >= len(recoveries) {
-		return err
-	}
-	kept := recoveries[checked].Index
-	for _, r := range recoveries[checked:] {
-		kept = min(kept, r.Index)
-	}
-	doubtful, err := s.Book.RecordedSince(kept)
-	if err != nil {
-		return err
-	}
-	lost := make([]bool, len(doubtful))
-	askers, askCtx := errgroup.WithContext(ctx)
-	askers.SetLimit(askersCount)
-	for i, l := range doubtful {
-		askers.Go(func() (err error) {
-			lost[i], err = s.isLost(askCtx, l)
-			return err
-		})
-		if l.Title == "" {
-			doubtful[i].Title = s.titleOfLoss(l)
-		}
-	}
-	if err := askers.Wait(); err != nil {
-		return err
-	}
-	return s.Book.Update(func(t *book.Tx) error {
-		for i, l := range doubtful {
-			if lost[i] {
-				t.AddLoss(l)
-			}
-		}
-		t.DropCopies(kept)
-		for i := checked; i < len(recoveries); i++ {
-			t.DropOffers(i, recoveries[i].Index)
-		}
-		t.ReadAllAgain()
-		t.SetSetting(recoveriesChecked, strconv.Itoa(len(recoveries)))
-		return nil
-	})
-}
-
-func (s *Service) titleOfLoss(l book.Loss) string {
-	private, _ := s.Book.PrivateOf(l.Item) // the id will do
-	name := cmp.Or(words.OneLine(private.Stock), s.ShortID(l.Item))
-	if l.Imported {
-		return "Register " + name
-	}
-	return "Sell " + name
-}
-
-func (s *Service) isLost(ctx context.Context, l book.Loss) (bool, error) {
-	if !l.Imported {
-		receipt, _, err := s.Client.Receipt(ctx, l.Event, client.Linearizable)
-		return receipt == nil, err
-	}
-	_, err := s.Client.GetItem(ctx, l.Item, client.Linearizable)
-	if refusedFor(err, contract.ReasonNotFound) {
-		return true, nil
-	}
-	return false, err
 }
 
 // settleLosses finds the losses that ordinary work has made good: imported and received goods that are in stock again.
@@ -252,9 +178,13 @@ func (s *Service) receivedAgain(l book.Loss) (func(*book.Tx), error) {
 
 func (s *Service) lossWarnings() (warnings []Warning, err error) {
 	const shownMax = 10
+	if at := s.lossNoticed(); s.Now().Sub(at) < recoveryNews && len(s.RecentRecoveries()) == 0 {
+		warnings = append(warnings, Warning{Code: LedgerChanged, Message: "On " + day(at) + " this computer found that " +
+			"the ledger has lost entries, and has no record of why. Tell your association, and check your last trades."})
+	}
 	losses, err := s.Losses()
 	if len(losses) == 0 {
-		return nil, err
+		return warnings, err
 	}
 	var texts []string
 	for _, l := range losses[:min(len(losses), shownMax)] {
@@ -264,7 +194,7 @@ func (s *Service) lossWarnings() (warnings []Warning, err error) {
 		texts = append(texts, fmt.Sprintf("and %d more", more))
 	}
 	message := fmt.Sprintf("The ledger has lost %d of your entries: %s.", len(losses), strings.Join(texts, "; "))
-	return []Warning{{Code: EntriesLost, Message: message}}, err
+	return append(warnings, Warning{Code: EntriesLost, Message: message}), err
 }
 
 // warnOfLostSale warns before goods leave the stock that the book has sold already, by an entry that the ledger lacks.

@@ -2,6 +2,7 @@ package dealer
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -69,6 +70,9 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 	l, told := all[at], s.describeLoss(all[at])
 	if told.Needs != "" && !(joint && told.Joint) {
 		return nil, fault.New(LossWaits, "", "%s", told.Needs)
+	}
+	if lost, err := s.isLost(ctx, l); !lost {
+		return nil, cmp.Or[error](err, fault.New(LossWaits, "", "The ledger has this entry again. Take it off the list."))
 	}
 	newIDs := replacedIDs(all)
 	p := &Plan{private: map[custodyv1.PrivateField]string{}, Line: &Line{Label: l.Title}}
@@ -178,6 +182,15 @@ func replacedIDs(losses []book.Loss) map[string][]byte {
 		for i := range uint32(outputsOf(bodyOf(lostEvent(l)))) {
 			old, replacement := ledger.NewItemID(l.Event, i), ledger.NewItemID(l.Replacement, i)
 			ids[string(old[:])] = replacement[:]
+		}
+	}
+	for old := range ids { // a replacement may have been lost and replaced in turn
+		for range losses {
+			later, ok := ids[string(ids[old])]
+			if !ok {
+				break
+			}
+			ids[old] = later
 		}
 	}
 	return ids

@@ -72,7 +72,7 @@ func (s *Service) Explain(ctx context.Context, item ledger.ItemID, err error) er
 	if refused.Reason == contract.ReasonNotFound {
 		// After a recovery, goods that the business had may be gone for another reason than an ended offer.
 		l, _ := s.Item(item)
-		if l != nil && (len(s.Client.Members().Recoveries) == 0 || !s.holds(l.View) && !s.owns(l.View) && !s.isMe(l.View.GetRegisteredBy())) {
+		if l != nil && (!s.wasRestored() || !s.holds(l.View) && !s.owns(l.View) && !s.isMe(l.View.GetRegisteredBy())) {
 			return newRefusal(refused, OfferEnded, l.Title()+" is no longer offered to you: it was withdrawn or declined, or the time for an answer is over.")
 		}
 	}

@@ -56,6 +56,7 @@ type Service struct {
 	mailPaused sync.Map // by party: the time until which its mailbox is left alone
 	syncing    sync.Mutex
 	synced     uint64 // guarded by syncing; ahead of the book's while nothing concerns the party
+	marks      marks  // guarded by syncing
 	reading    sync.Mutex
 	shelf      shelf         // guarded by reading
 	table      tableCache    // guarded by reading

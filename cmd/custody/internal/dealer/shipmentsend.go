@@ -296,7 +296,7 @@ func (s *Service) plansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*
 // warnFromCopy warns of the advisories that the last sync found, and of numbers that other goods have too.
 func (s *Service) warnFromCopy(ctx context.Context, p *Plan) error {
 	p.warnOfDoubts(advisoryTexts(p.Line.Advisories))
-	if len(s.Client.Members().Recoveries) > 0 {
+	if s.wasRestored() {
 		s.warnOfLostSale(ctx, p)
 	}
 	_, err := s.findDuplicates(ctx, p)

@@ -145,9 +145,9 @@ func TestLostOffersStayDroppedOnAllComputers(t *testing.T) {
 	for _, id := range []string{kept, lost} { // the node now shows the buyer neither
 		buyer.carryOut(buyer.PlanAnswer(t.Context(), ShipmentAnswer{Shipment: id}))
 	}
-	second, entry := m.otherComputer(buyer), must(buyer.Book.OffersOf(lost))[0].Entry
+	second, offer := m.otherComputer(buyer), must(buyer.Book.OffersOf(lost))[0].Event.ID
 	must(0, buyer.Book.Update(func(t *book.Tx) error {
-		t.DropOffers(0, entry)
+		t.DropOffer(offer)
 		return nil
 	}))
 	m.syncBooks(buyer, second)

@@ -42,7 +42,7 @@ func (s *Service) Sync(ctx context.Context) error {
 	return nil
 }
 
-// syncLedger is Sync without mail. If nothing has changed it takes one call.
+// syncLedger is Sync without mail. If nothing has changed it takes two calls.
 func (s *Service) syncLedger(ctx context.Context) error {
 	if err := s.flush(ctx); err != nil {
 		return err
@@ -50,9 +50,6 @@ func (s *Service) syncLedger(ctx context.Context) error {
 	s.syncing.Lock()
 	defer s.syncing.Unlock()
 	if err := s.findLosses(ctx); err != nil {
-		return err
-	}
-	if err := s.Book.NoteRecoveries(len(s.Client.Members().Recoveries)); err != nil {
 		return err
 	}
 	saved, err := s.Book.Synced()
@@ -64,7 +61,7 @@ func (s *Service) syncLedger(ctx context.Context) error {
 		from = 0
 	}
 	u := &update{Service: s, stale: map[ledger.ItemID]*custodyv1.ItemView{}}
-	u.recovered = from == 0 && len(s.Client.Members().Recoveries) > 0
+	u.recovered = from == 0 && s.wasRestored()
 	complete, err := u.findChanges(ctx, from)
 	switch {
 	case err != nil:
@@ -82,10 +79,17 @@ func (s *Service) syncLedger(ctx context.Context) error {
 	if err == nil && (len(u.stale) > 0 || !complete || u.size > saved+unsavedMax) {
 		err = u.save(ctx)
 	}
-	if err == nil {
-		s.synced = u.size
+	if err != nil {
+		return err
 	}
-	return err
+	s.synced = u.covered()
+	if !u.beyondMark {
+		return nil
+	}
+	if err := s.findLosses(ctx); err != nil {
+		return err
+	}
+	return s.storeMark(s.marks.latest)
 }
 
 // Synced gives the size of the ledger at the last Sync.
@@ -98,11 +102,15 @@ func (s *Service) Synced() uint64 {
 // update is one run of Sync.
 type update struct {
 	*Service
-	recovered bool                                  // all is read again, on a ledger that has had a recovery
-	sold      bool                                  // a history has a sale to a member
-	size      uint64                                // of the ledger before any item was asked for
-	stale     map[ledger.ItemID]*custodyv1.ItemView // nil where no list has given the view
+	recovered  bool                                  // all is read again, on a ledger that has had a recovery
+	sold       bool                                  // a history has a sale to a member
+	size       uint64                                // of the ledger before any item was asked for
+	stale      map[ledger.ItemID]*custodyv1.ItemView // nil where no list has given the view
+	beyondMark bool                                  // an item has an entry that is newer than the mark
 }
+
+// covered returns the size from which the next sync goes on. A loss beyond the mark would not be noticed.
+func (u *update) covered() uint64 { return min(u.size, u.marks.latest.Size) }
 
 // findChanges asks what happened since an entry. It gives up where listing is quicker, and at
 // a node of an earlier version.
@@ -146,11 +154,7 @@ func (u *update) findUnannounced(ctx context.Context) error {
 }
 
 func (u *update) listAll(ctx context.Context) error {
-	head, err := u.Client.TreeHead(ctx, 0, client.Linearizable)
-	if err != nil {
-		return err
-	}
-	u.size = head.Size
+	u.size = u.marks.latest.Size
 	known, err := u.Book.Rows(everywhere)
 	if err != nil {
 		return err
@@ -206,8 +210,9 @@ func (u *update) save(ctx context.Context) error {
 			if u.sold {
 				t.FillPrices()
 			}
+			t.SetMark(u.marks.latest)
 			if len(ids) == 0 {
-				t.SetSynced(u.size)
+				t.SetSynced(u.covered())
 			}
 			return nil
 		})
@@ -241,7 +246,8 @@ func (u *update) keep(t *book.Tx, f *fetched) {
 	if f == nil {
 		return
 	}
-	t.SetCopy(f.Copy, u.size)
+	t.SetCopy(f.Copy, u.covered())
+	u.beyondMark = u.beyondMark || f.Entry >= u.marks.latest.Size
 	u.keepFilings(t, f)
 	u.keepRulings(t, f)
 	var stillOpen []ledger.EventID

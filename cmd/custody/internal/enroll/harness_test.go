@@ -52,6 +52,9 @@ type guild struct {
 	t      *testing.T
 	server *apitest.Server
 	clerk  *account.Account
+
+	others []*apitest.Server
+	disk   store.Options
 }
 
 func honest(s *joining.Service) custodyv1.JoinServiceServer { return s }
@@ -59,20 +62,41 @@ func honest(s *joining.Service) custodyv1.JoinServiceServer { return s }
 func newGuild(t *testing.T, wrap func(*joining.Service) custodyv1.JoinServiceServer) *guild {
 	t.Parallel()
 	g := &guild{World: apitest.New(t), t: t}
-	listeners := g.listen()
-	service := must(joining.Open(joining.Config{Dir: t.TempDir(), Genesis: g.File, Clock: g.Now, Random: rand.Reader}))
+	g.serve(g.listen(), wrap)
+	g.clerk = g.computerWithGenesis()
+	key := keyfile.Key{Private: g.Governance[0], Party: g.Association(0).Party()}
+	noError(t, g.clerk.CreateKeyFile(g.clerk.KeyPath, key, testKeyOptions.WorkFactor))
+	return g
+}
+
+func (g *guild) serve(listeners []net.Listener, wrap func(*joining.Service) custodyv1.JoinServiceServer) {
+	service := must(joining.Open(joining.Config{Dir: g.t.TempDir(), Genesis: g.File, Clock: g.Now, Random: rand.Reader}))
 	g.server = g.ServeOn(0, g.Backend, listeners[0], func(c *api.Config) {
 		c.Joining = wrap(service)
 		c.Association = g.Association(0).Party
 		c.LocalReads = false
 	})
+	g.others = nil
 	for i, listener := range listeners[1:] {
-		g.ServeOn(i+1, g.Backend, listener, func(c *api.Config) { c.LocalReads = false })
+		g.others = append(g.others, g.ServeOn(i+1, g.Backend, listener, func(c *api.Config) { c.LocalReads = false }))
 	}
-	g.clerk = g.computerWithGenesis()
-	key := keyfile.Key{Private: g.Governance[0], Party: g.Association(0).Party()}
-	noError(t, g.clerk.CreateKeyFile(g.clerk.KeyPath, key, testKeyOptions.WorkFactor))
-	return g
+}
+
+// backUp returns a function that restarts the nodes with the ledger as it is now, and with no record of that.
+// Their mail stays.
+func (g *guild) backUp() (restore func()) {
+	dir := rand.Text()
+	noError(g.t, g.Backend.Store.Checkpoint(dir))
+	return func() {
+		var listeners []net.Listener
+		for _, s := range slices.Insert(g.others, 0, g.server) {
+			apitest.Stop(s.Server, time.Second)
+			listeners = append(listeners, must(net.Listen("tcp", s.Address)))
+		}
+		noError(g.t, g.Backend.Store.Close())
+		g.Backend.Store = must(store.Open(dir, g.disk))
+		g.serve(listeners, honest)
+	}
 }
 
 // listen opens a port for each node, and founds the ledger again with those addresses: offices and recoveries
@@ -87,9 +111,9 @@ func (g *guild) listen() (listeners []net.Listener) {
 	g.File = bytes.Replace(g.File, fmt.Append(nil, g.Genesis.CreatedMs), fmt.Append(nil, g.Backend.Time()), 1)
 	g.Genesis = must(ledger.DecodeGenesis(g.File))
 	g.Ledger = ledger.GenesisID(g.File)
-	options := storetest.NewCrashable().Options()
-	noError(g.t, store.Create("ledger", g.File, options))
-	g.Backend.Store = must(store.Open("ledger", options))
+	g.disk = storetest.NewCrashable().Options()
+	noError(g.t, store.Create("ledger", g.File, g.disk))
+	g.Backend.Store = must(store.Open("ledger", g.disk))
 	g.t.Cleanup(func() { noError(g.t, g.Backend.Store.Close()) })
 	must(g.Backend.Store.Apply(ledger.Position{Cluster: [32]byte{1}, Term: 1, Index: 1}, nil))
 	return listeners

@@ -1,0 +1,228 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
+)
+
+// lossNoticedAt is when the book last found that the ledger had lost entries, in RFC 3339.
+const lossNoticedAt book.Setting = "loss noticed"
+
+// marks saves a write to the disk for each entry of other parties.
+type marks struct {
+	latest book.Mark
+	stored book.Mark // the book's mark when latest was taken, which covers it
+}
+
+// findLosses checks that the ledger still has all that the book has seen of it, and otherwise compares everything.
+// It needs no record of a recovery. The caller holds s.syncing.
+func (s *Service) findLosses(ctx context.Context) error {
+	stored, storedErr := s.Book.Mark()
+	synced, syncedErr := s.Book.Synced()
+	next, err := s.Book.NewMark()
+	if err := cmp.Or(storedErr, syncedErr, err); err != nil {
+		return err
+	}
+	// The head comes first, so a restore during the checks fails this call or the next.
+	head, err := s.Client.TreeHead(ctx, 0, client.Linearizable)
+	if err != nil {
+		return err
+	}
+	next.Size = head.Size
+	next.Root = head.Root
+	next.Recoveries = max(stored.Recoveries, len(s.Client.Members().Recoveries))
+	intact, err := s.continues(ctx, next, s.marks.latest)
+	if intact && stored != s.marks.stored && stored != s.marks.latest {
+		intact, err = s.continues(ctx, next, stored)
+	}
+	if err != nil {
+		return err
+	}
+	recent, err := s.recentRecords(stored)
+	if err != nil {
+		return err
+	}
+	lost, err := s.missing(ctx, recent)
+	changed := !intact || len(lost) > 0 || synced > next.Size
+	unmarked := stored.Size == 0 && synced > 0 // by an earlier release
+	returned := false
+	if err == nil && next.Size != s.marks.latest.Size {
+		returned, err = s.lossReturned(ctx)
+	}
+	switch {
+	case err != nil:
+	case changed || unmarked || returned || next.Recoveries > stored.Recoveries:
+		err = s.compareAll(ctx, &next, changed)
+	case len(recent) > 0:
+		err = s.storeMark(next)
+	}
+	if err == nil {
+		s.marks = marks{latest: next, stored: stored}
+	}
+	return err
+}
+
+// lossReturned reports whether the ledger has the first open loss again, as after a restore from a later backup.
+func (s *Service) lossReturned(ctx context.Context) (bool, error) {
+	losses, err := s.Book.Losses()
+	first := slices.IndexFunc(losses, func(l book.Loss) bool { return !l.Settled })
+	if first < 0 {
+		return false, err
+	}
+	lost, err := s.isLost(ctx, losses[first])
+	return !lost, err
+}
+
+// storeMark ignores a full disk, because an older mark only means more to check.
+func (s *Service) storeMark(m book.Mark) error {
+	err := s.Book.UpdateCopy(func(t *book.Tx) error {
+		t.SetMark(m)
+		return nil
+	})
+	if book.IsFull(err) {
+		return nil
+	}
+	return err
+}
+
+// continues reports whether the ledger, whose head is now, begins with the entries of an earlier mark.
+func (s *Service) continues(ctx context.Context, now, earlier book.Mark) (bool, error) {
+	switch {
+	case earlier.Size == 0:
+		return true, nil
+	case earlier.Size >= now.Size:
+		return earlier.Root == now.Root, nil
+	}
+	head, err := s.Client.TreeHead(ctx, earlier.Size, client.Linearizable)
+	return head.Root == earlier.Root, err
+}
+
+// recentRecords returns what the book got after a mark, except known losses. A ledger loses only its end, so the last
+// of the items that were imported together stands for all.
+func (s *Service) recentRecords(m book.Mark) (recent []book.Loss, err error) {
+	all, err := s.Book.RecordedSince(m)
+	if len(all) == 0 || err != nil {
+		return nil, err
+	}
+	losses, err := s.Book.Losses()
+	known := map[ledger.EventID]book.Loss{}
+	for _, l := range losses {
+		known[l.Event] = l
+	}
+	batches := map[int64]bool{}
+	for _, l := range slices.Backward(all) {
+		if l.Imported && !batches[l.At.Unix()] {
+			batches[l.At.Unix()] = true
+			recent = append(recent, l)
+		} else if noted, ok := known[l.Event]; !l.Imported && (!ok || len(noted.Signed) < len(l.Signed)) {
+			recent = append(recent, l)
+		}
+	}
+	return recent, err
+}
+
+// compareAll notes each record of the book that the ledger lacks, and has the book's copy read again.
+func (s *Service) compareAll(ctx context.Context, next *book.Mark, changed bool) error {
+	members, _ := s.Client.AskMembers(ctx) // a record of the recovery only explains the loss
+	next.Recoveries = max(next.Recoveries, len(members.Recoveries))
+	own, ownErr := s.Book.RecordedSince(book.Mark{})
+	copied, copiedErr := s.Book.CopiedOffers()
+	known, err := s.Book.Losses()
+	if err := cmp.Or(ownErr, copiedErr, err); err != nil {
+		return err
+	}
+	known = slices.DeleteFunc(known, func(l book.Loss) bool { return l.Settled })
+	lost, err := s.missing(ctx, slices.Concat(own, copied, known))
+	if err != nil {
+		return err
+	}
+	own = slices.DeleteFunc(own, func(l book.Loss) bool { return !lost[l.Event] })
+	for i, l := range own {
+		if l.Title == "" {
+			own[i].Title = s.titleOfLoss(l)
+		}
+	}
+	s.synced = 0
+	return s.Book.UpdateCopy(func(t *book.Tx) error {
+		for _, l := range own {
+			t.AddLoss(l)
+		}
+		for _, l := range known {
+			if !lost[l.Event] {
+				t.RemoveLoss(l.Event)
+			}
+		}
+		for _, l := range copied {
+			if lost[l.Event] {
+				t.DropOffer(l.Event)
+			}
+		}
+		if changed {
+			t.SetSetting(lossNoticedAt, s.Now().Format(time.RFC3339))
+		}
+		t.ReadAllAgain()
+		t.SetMark(*next)
+		return nil
+	})
+}
+
+// missing returns the events of the records that the ledger lacks.
+func (s *Service) missing(ctx context.Context, records []book.Loss) (map[ledger.EventID]bool, error) {
+	lost := map[ledger.EventID]bool{}
+	if len(records) == 0 {
+		return lost, nil
+	}
+	var mu sync.Mutex
+	err := eachConcurrently(ctx, "Comparing your book with the ledger", len(records), func(ctx context.Context, i int) error {
+		isLost, err := s.isLost(ctx, records[i])
+		if isLost {
+			mu.Lock()
+			defer mu.Unlock()
+			lost[records[i].Event] = true
+		}
+		return err
+	})
+	return lost, err
+}
+
+func (s *Service) isLost(ctx context.Context, l book.Loss) (bool, error) {
+	if !l.Imported {
+		receipt, _, err := s.Client.Receipt(ctx, l.Event, client.Linearizable)
+		return receipt == nil && err == nil, err
+	}
+	_, err := s.Client.GetItem(ctx, l.Item, client.Linearizable)
+	if refusedFor(err, contract.ReasonNotFound) {
+		return true, nil
+	}
+	return false, err
+}
+
+func (s *Service) titleOfLoss(l book.Loss) string {
+	private, _ := s.Book.PrivateOf(l.Item) // the id will do
+	name := cmp.Or(words.OneLine(private.Stock), s.ShortID(l.Item))
+	if l.Imported {
+		return "Register " + name
+	}
+	return "Sell " + name
+}
+
+// lossNoticed returns when the book last found entries missing, or zero.
+func (s *Service) lossNoticed() time.Time {
+	text, _ := s.Book.Setting(lossNoticedAt)
+	at, _ := time.Parse(time.RFC3339, text)
+	return at
+}
+
+// wasRestored reports whether the ledger is known to have gone back to a backup, with or without a record.
+func (s *Service) wasRestored() bool {
+	return len(s.Client.Members().Recoveries) > 0 || !s.lossNoticed().IsZero()
+}

@@ -1,0 +1,137 @@
+package enroll
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/node/api/apitest"
+)
+
+// counter is one run of a program on a computer.
+type counter struct {
+	*dealer.Service
+	t *testing.T
+}
+
+func (g *guild) counter(a *account.Account) counter {
+	s := must(dealer.Open(a))
+	g.t.Cleanup(func() { s.Book.Close() })
+	return counter{s, g.t}
+}
+
+func (c counter) do(p *dealer.Plan, err error) dealer.Target {
+	c.t.Helper()
+	noError(c.t, err)
+	results, err := c.Commit(c.t.Context(), dealer.Approval{Accepted: dealer.WarningCodes(p)}, p)
+	noError(c.t, err)
+	return dealer.Target{Item: results[0].Item}
+}
+
+func (c counter) stone(number string) dealer.Target {
+	r := dealer.Registration{Goods: apitest.Stone(), Label: dealer.Label{Stock: number}}
+	return c.do(c.PlanRegistration(c.t.Context(), r))
+}
+
+func (c counter) wantStock(want ...string) {
+	c.t.Helper()
+	noError(c.t, c.Sync(c.t.Context()))
+	var got []string
+	for _, l := range must(c.Stock(dealer.Query{})).Lines {
+		got = append(got, l.Label)
+	}
+	if slices.Sort(got); !slices.Equal(got, want) {
+		c.t.Fatalf("stock %q, want %q", got, want)
+	}
+}
+
+func (c counter) wantLosses(count int) []dealer.Loss {
+	c.t.Helper()
+	losses, err := c.FindLosses(c.t.Context())
+	if err != nil || len(losses) != count {
+		c.t.Fatalf("losses %v, %v; want %d", losses, err, count)
+	}
+	return losses
+}
+
+func (c counter) recordAgain(count int) {
+	c.t.Helper()
+	for _, l := range c.wantLosses(count) {
+		c.do(c.PlanAgain(c.t.Context(), l.Event))
+	}
+	c.wantLosses(0)
+}
+
+func (c counter) warns(code fault.Code) bool {
+	return slices.ContainsFunc(must(c.Warnings(c.t.Context())), func(w dealer.Warning) bool { return w.Code == code })
+}
+
+func TestBookNoticesALossWithoutARecord(t *testing.T) {
+	t.Parallel()
+	for _, synced := range []bool{false, true} {
+		for _, later := range [][]string{nil, {"N1", "N2"}, {"N1", "N2", "N3"}} { // shorter, as long, longer
+			t.Run(fmt.Sprint(synced, len(later)), func(t *testing.T) {
+				g := newGuild(t, honest)
+				a, _ := g.member()
+				c := g.counter(a)
+				sold := c.stone("A")
+				c.wantStock("A")
+				restore := g.backUp()
+				c.stone("B")
+				c.do(c.PlanSale(t.Context(), sold, dealer.Sale{Customer: "Customer A"}))
+				if synced {
+					c.wantStock("B")
+				}
+				restore()
+				c = g.counter(a)
+				for _, number := range later {
+					c.stone(number)
+				}
+				c.wantStock(append([]string{"A"}, later...)...)
+				if !c.warns(dealer.LedgerChanged) || !c.warns(dealer.EntriesLost) {
+					t.Error("the inbox does not name the loss")
+				}
+				c.recordAgain(2)
+				c.wantStock(append([]string{"B"}, later...)...)
+				if sales := must(c.Book.Trades(book.Sales)); len(sales) != 1 {
+					t.Errorf("sales %v, want one", sales)
+				}
+			})
+		}
+	}
+}
+
+func TestLossOfOthersEntriesHidesNoGoods(t *testing.T) {
+	g := newGuild(t, honest)
+	a, _ := g.member()
+	c := g.counter(a)
+	restore := g.backUp()
+	g.member()
+	c.wantStock()
+	if c.warns(dealer.LedgerChanged) {
+		t.Error("a warning before the loss")
+	}
+	restore()
+	c.stone("A")
+	c.stone("B")
+	c.wantStock("A", "B")
+	c.wantLosses(0)
+}
+
+func TestLaterBackupEndsALoss(t *testing.T) {
+	g := newGuild(t, honest)
+	a, _ := g.member()
+	c := g.counter(a)
+	older := g.backUp()
+	c.stone("A")
+	newer := g.backUp()
+	older()
+	c.wantLosses(1)
+	newer()
+	c.wantStock("A")
+	c.wantLosses(0)
+}
