@@ -30,6 +30,7 @@ const (
 	FlagDowngraded     = "downgraded"       // the nature or treatments were corrected
 	FlagStolenNumber   = "stolen-number"    // goods reported stolen had one of its numbers first
 	FlagReused         = "reused-paper"     // a document is used beyond what it covers
+	FlagOmitted        = "omitted"          // chosen items that the report leaves out
 	FlagSinceSale      = "since-sale"       // a node's word on a recall or repair after the record ends
 )
 

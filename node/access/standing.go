@@ -9,8 +9,7 @@ import (
 )
 
 // downstreamMax bounds the items that are looked at to find out whether a party owns
-// what was made of another one. Whoever is beyond it still has the proof of its own
-// item, with everything upstream.
+// what was made of another one. Whoever is beyond it names its own item too; see Ancestors.
 const downstreamMax = 64
 
 // Ledger is the state that standings are read from; *store.Snapshot is one.

@@ -55,6 +55,14 @@ func (s advisoryService) GetAdvisories(request *custodyv1.GetAdvisoriesRequest, 
 			return beyond("at_least_size", request.AtLeastSize, snapshot.Size())
 		}
 		request.AtLeastSize = snapshot.Size()
+		items := make([]ledger.ItemID, len(request.Subjects))
+		for i, subject := range request.Subjects {
+			items[i] = ledger.ItemID(subject.Item)
+		}
+		ctx, err := withAncestors(ctx, snapshot, items)
+		if err != nil {
+			return err
+		}
 		for _, subject := range request.Subjects {
 			if subject.CutOff, err = cutOff(ctx, snapshot, subject); err != nil {
 				return err

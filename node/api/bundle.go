@@ -139,6 +139,10 @@ func (s *ledgerService) bundleItems(ctx context.Context, request *custodyv1.GetB
 				return err
 			}
 		}
+		ctx, err := withAncestors(ctx, snapshot, w.items)
+		if err != nil {
+			return err
+		}
 		w.least = snapshot.Policy().Since + 1
 		for _, id := range w.items {
 			err := w.add(ctx, snapshot, id)

@@ -26,10 +26,26 @@ func sightOf(ctx context.Context, snapshot *store.Snapshot, item ledger.ItemID) 
 		}
 		return access.Decide(c.kind, access.Items), nil
 	}
+	ancestors, _ := ctx.Value(ancestorsKey{}).(map[ledger.ItemID]access.Standing)
+	if standing, ok := ancestors[item]; ok {
+		return sightOfParty(snapshot, c, item, standing)
+	}
 	return sightOfParty(snapshot, c, item)
 }
 
-func sightOfParty(snapshot *store.Snapshot, c caller, item ledger.ItemID) (access.Sight, error) {
+type ancestorsKey struct{}
+
+// withAncestors lets sightOf show those items of a request that the caller's other items in it were made of.
+func withAncestors(ctx context.Context, snapshot *store.Snapshot, items []ledger.ItemID) (context.Context, error) {
+	c := callerOf(ctx)
+	if c.kind != access.Member || len(items) < 2 {
+		return ctx, nil
+	}
+	ancestors, err := access.Ancestors(snapshot, c.party, items)
+	return context.WithValue(ctx, ancestorsKey{}, ancestors), retryIfFilling(err)
+}
+
+func sightOfParty(snapshot *store.Snapshot, c caller, item ledger.ItemID, more ...access.Standing) (access.Sight, error) {
 	standings, err := access.Standings(snapshot, c.party, item)
 	if err == nil {
 		err = snapshot.Err()
@@ -37,7 +53,7 @@ func sightOfParty(snapshot *store.Snapshot, c caller, item ledger.ItemID) (acces
 	if err != nil {
 		return access.Sight{}, retryIfFilling(err)
 	}
-	return access.Decide(c.kind, access.Items, standings...), nil
+	return access.Decide(c.kind, access.Items, append(standings, more...)...), nil
 }
 
 // retryIfFilling turns store.ErrFilling into a fault that clients retry, and returns any other error unchanged.

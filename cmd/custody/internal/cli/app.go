@@ -37,7 +37,9 @@ type App struct {
 	// AfterOutput is what a command that did its work and printed it ends with all the
 	// same: it is not final in time, or the answer was an old one.
 	AfterOutput error
-	WaitFinal   bool // --wait
+	// Omitted has the chosen items that the output leaves out; see Omit.
+	Omitted   dealer.Omissions
+	WaitFinal bool // --wait
 	// writes tells whether the command records events.
 	writes bool
 

@@ -2,15 +2,18 @@ package cli
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -96,7 +99,35 @@ func fetchProof(a *App, cmd *cobra.Command, items []string, from BundleFlags) ([
 		}
 		ids = proof.Subjects(proved)
 	}
-	return proof.UpstreamGraph(cmd.Context(), c, ids...)
+	var record proof.Record
+	err = a.FetchSelection(c, ids, func(ids []ledger.ItemID) (err error) {
+		record, err = proof.FetchRecord(cmd.Context(), c, ids...)
+		return err
+	})
+	return record.File, record.Graph, err
+}
+
+// FetchSelection calls fetch with those items whose records nodes give, and passes the others to Omit.
+func (a *App) FetchSelection(c *client.Client, ids []ledger.ItemID, fetch func([]ledger.ItemID) error) error {
+	omitted, err := proof.Select(a.Context(), c, ids, fetch)
+	if len(omitted) == 0 {
+		return err
+	}
+	label := ledger.ItemID.String
+	if s := a.shopIfAny(); s != nil {
+		label = s.ItemName
+	}
+	a.Omit(dealer.NameOmissions(omitted, label))
+	return err
+}
+
+// Omit names the items that a command leaves out, and makes it fail once it has printed the rest.
+func (a *App) Omit(omitted dealer.Omissions) {
+	a.Omitted = omitted
+	a.AfterOutput = cmp.Or(omitted.Err(), a.AfterOutput)
+	for _, note := range omitted.Notes() {
+		a.Warn(errors.New(note))
+	}
 }
 
 // ItemGraph is the graph of Bundle, for a command that has no policy file and takes no offer.

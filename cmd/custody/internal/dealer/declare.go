@@ -37,6 +37,8 @@ type Declared struct {
 	StandIns map[string]string
 	// Objections are for the signer to see. They are in no file either.
 	Objections []Objection
+	// Omitted has the chosen goods that are not declared. The files name them too.
+	Omitted Omissions
 }
 
 // Declare fetches and verifies the record of goods, and makes their declaration of origin.
@@ -61,11 +63,17 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 	if err != nil {
 		return nil, err
 	}
-	batches, err := s.fetchDeclared(ctx, ids)
+	batches, omitted, err := s.fetchDeclared(ctx, ids)
 	if err != nil {
 		return nil, err
 	}
-	d := &Declared{}
+	d := &Declared{Omitted: NameOmissions(omitted, s.ItemName)}
+	if len(batches) == 0 {
+		return nil, d.Omitted.Err()
+	}
+	for _, o := range d.Omitted {
+		own.Omit(validText(o.Label))
+	}
 	if d.StandIns, err = s.addOwnWord(&own, batches, r.NameSuppliers); err != nil {
 		return nil, err
 	}
@@ -148,13 +156,13 @@ func sameName(name string) string { return strings.ToLower(words.OneLine(name)) 
 
 // fetchDeclared fetches each item once. Goods that have left get bundles of their own, since one
 // of them deprives a whole bundle of its statements.
-func (s *Service) fetchDeclared(ctx context.Context, ids []ledger.ItemID) ([]*declaration.Batch, error) {
+func (s *Service) fetchDeclared(ctx context.Context, ids []ledger.ItemID) ([]*declaration.Batch, []proof.Omission, error) {
 	if len(ids) > declaration.ItemsMax {
-		return nil, fault.New(declaration.TooLarge, "", "%d items are too many for one declaration: at most %d", len(ids), declaration.ItemsMax)
+		return nil, nil, fault.New(declaration.TooLarge, "", "%d items are too many for one declaration: at most %d", len(ids), declaration.ItemsMax)
 	}
 	rows, err := s.Book.Rows(book.WithID(ids...).Brief())
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	owned, seen := map[ledger.ItemID]bool{}, map[ledger.ItemID]bool{}
 	for _, row := range rows {
@@ -174,12 +182,12 @@ func (s *Service) fetchDeclared(ctx context.Context, ids []ledger.ItemID) ([]*de
 		}
 		return declaration.ExtractAdvised(file, proved, lists, ids)
 	}
-	here, err := proof.Batches(ctx, s.Client, groups[true], extract)
+	here, omitted, err := proof.Batches(ctx, s.Client, groups[true], extract)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	gone, err := proof.Batches(ctx, s.Client, groups[false], extract)
-	return append(here, gone...), err
+	gone, more, err := proof.Batches(ctx, s.Client, groups[false], extract)
+	return append(here, gone...), append(omitted, more...), err
 }
 
 // addOwnWord copies from the book what concerns the batches, and never a price or a customer.

@@ -25,6 +25,7 @@ type OriginList struct {
 	Products []ProductOrigin `json:"products"`
 	LinksEnd string          `json:"links_end,omitempty"` // their last day
 	Notes    []string        `json:"notes,omitzero"`      // for the shop, not for its customers
+	Omitted  Omissions       `json:"omitted,omitempty"`
 	format   sheet.Format
 }
 
@@ -67,13 +68,18 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 	if err != nil {
 		return nil, err
 	}
-	certificates, err := s.certificatesOf(ctx, lines)
+	certificates, omitted, err := s.certificatesOf(ctx, lines)
 	if err != nil {
 		return nil, err
 	}
+	list.Omitted = NameOmissions(omitted, s.ItemName)
+	list.Notes = append(list.Notes, list.Omitted.Notes()...)
 	var warned []string
 	for _, l := range lines {
-		c := certificates[l.ID]
+		c, ok := certificates[l.ID]
+		if !ok {
+			continue
+		}
 		p := ProductOrigin{SKU: l.Stock, Name: l.What(), Origin: c.Origin, Warnings: c.Warnings, Item: l.ID.String()}
 		for _, alert := range l.Alerts {
 			if len(c.Warnings) == 0 { // the node knows more than the record proves
@@ -119,13 +125,13 @@ func (s *Service) productLinker(ctx context.Context, r OriginListRequest, list *
 }
 
 // certificatesOf returns the origin and the warnings that the certificates of items would have.
-func (s *Service) certificatesOf(ctx context.Context, lines []*Line) (map[ledger.ItemID]certificate.Certificate, error) {
+func (s *Service) certificatesOf(ctx context.Context, lines []*Line) (map[ledger.ItemID]certificate.Certificate, []proof.Omission, error) {
 	ids := make([]ledger.ItemID, len(lines))
 	for i, l := range lines {
 		ids[i] = l.ID
 	}
 	type batch = map[ledger.ItemID]certificate.Certificate
-	batches, err := proof.Batches(ctx, s.Client, ids, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (batch, error) {
+	batches, omitted, err := proof.Batches(ctx, s.Client, ids, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (batch, error) {
 		lists, err := proof.FetchAdvisories(ctx, s.Client, proved)
 		if err != nil {
 			return nil, err
@@ -145,7 +151,7 @@ func (s *Service) certificatesOf(ctx context.Context, lines []*Line) (map[ledger
 	for _, found := range batches {
 		maps.Copy(all, found)
 	}
-	return all, err
+	return all, omitted, err
 }
 
 // File returns the list as "csv", "xlsx" or "json", without the notes. With products it returns a file for
@@ -155,7 +161,7 @@ func (list *OriginList) File(as string, products *orderfile.Products) ([]byte, e
 		return list.forShopify(products)
 	}
 	if as == "json" {
-		return json.MarshalIndent(OriginList{Products: list.Products, LinksEnd: list.LinksEnd}, "", "  ")
+		return json.MarshalIndent(OriginList{Products: list.Products, LinksEnd: list.LinksEnd, Omitted: list.Omitted}, "", "  ")
 	}
 	var rows [][]string
 	for _, p := range list.Products {

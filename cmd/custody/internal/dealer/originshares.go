@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -35,6 +36,7 @@ type OriginShares struct {
 	Materials  []*MaterialShares // by name
 	Items      int
 	Incomplete int       // items whose list of parts is incomplete; nothing is known of the rest
+	Omitted    int       // items whose records nodes refuse; they are in no sum
 	Checked    time.Time // when the oldest of the records was fetched
 }
 
@@ -79,6 +81,7 @@ type itemShares struct {
 	advisories string
 	fetched    time.Time
 	shares     []declaration.Share
+	omitted    bool
 }
 
 // OriginShares verifies the records of the business's own goods, as far as they are new or have changed since the
@@ -151,7 +154,7 @@ func (s *Service) fetchShares(ctx context.Context, ids []ledger.ItemID) error {
 	step := meter.Begin(ctx, "Checking the records of the goods", len(ids))
 	defer step.End()
 	for chunk := range slices.Chunk(ids, sharesBatch) {
-		batches, err := s.fetchDeclared(ctx, chunk)
+		batches, omitted, err := s.fetchDeclared(ctx, chunk)
 		if err != nil {
 			return err
 		}
@@ -162,6 +165,7 @@ func (s *Service) fetchShares(ctx context.Context, ids []ledger.ItemID) error {
 		for _, id := range chunk {
 			item := s.shares.items[id]
 			item.shares, item.fetched = shares[id], s.Now()
+			item.omitted = slices.ContainsFunc(omitted, func(o proof.Omission) bool { return o.Item == id })
 			s.shares.items[id] = item
 		}
 		step.Add(len(chunk))
@@ -178,6 +182,9 @@ func sumShares(items map[ledger.ItemID]itemShares) *OriginShares {
 		}
 		if slices.ContainsFunc(item.shares, func(s declaration.Share) bool { return s.Material == "" }) {
 			result.Incomplete++
+		}
+		if item.omitted {
+			result.Omitted++
 		}
 		var asked []string
 		for _, share := range item.shares {

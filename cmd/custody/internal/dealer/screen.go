@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -133,6 +134,7 @@ func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*Line
 	var owned, offered, held []ledger.ItemID
 	for i, l := range lines {
 		items[i].Label = s.label(&l.Row)
+		items[i].position = i
 		at[l.ID] = i
 		for _, o := range l.View.GetOpenOffers() {
 			if s.isMe(o.To) && o.Part.GetMicrograms() > 0 {
@@ -151,32 +153,51 @@ func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*Line
 		}
 	}
 	keep := func(item ledger.ItemID, r *screen.Report) { items[at[item]].Report = r }
-	if err := s.screenRecords(ctx, with, owned, keep); err != nil {
+	omitted, err := s.screenRecords(ctx, with, owned, keep)
+	if err != nil {
 		return nil, err
 	}
-	switch err := s.screenRecords(ctx, with, offered, keep); {
-	case fault.CodeOf(err) == proof.OwnersProve: // an offer has ended
-		for _, id := range offered {
-			if s.screenRecords(ctx, with, []ledger.ItemID{id}, keep) != nil {
-				held = append(held, id)
-			}
+	refused, err := s.screenRecords(ctx, with, offered, keep)
+	if err != nil {
+		return nil, err
+	}
+	for _, o := range refused {
+		if fault.CodeOf(o.Err) == proof.OwnersProve { // the offer has ended
+			held = append(held, o.Item)
+		} else {
+			omitted = append(omitted, o)
 		}
-	case err != nil:
-		return nil, err
 	}
-	err := eachConcurrently(ctx, "Screening the goods", len(held), func(ctx context.Context, i int) (err error) {
+	hidden := make([]error, len(held))
+	err = eachConcurrently(ctx, "Screening the goods", len(held), func(ctx context.Context, i int) (err error) {
 		items[at[held[i]]].Report, err = s.ScreenHeld(ctx, with, held[i])
+		if refusedFor(err, client.ReasonNotFound) {
+			hidden[i] = err
+			return nil
+		}
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	return newScreening(with, items, names), nil
+	for i, err := range hidden {
+		if err != nil {
+			omitted = append(omitted, proof.Omission{Item: held[i], Err: err})
+		}
+	}
+	if len(items) == 1 && len(omitted) == 1 {
+		return nil, omitted[0].Err
+	}
+	r := newScreening(with, slices.DeleteFunc(items, func(item ScreenedItem) bool { return item.Report == nil }), names)
+	r.Omitted = NameOmissions(omitted, s.ItemName)
+	return r, nil
 }
 
 // screenRecords screens items by their verified records. It calls keep concurrently.
-func (s *Service) screenRecords(ctx context.Context, with *Screener, items []ledger.ItemID, keep func(ledger.ItemID, *screen.Report)) error {
-	_, err := proof.Batches(ctx, s.Client, items, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (none struct{}, err error) {
+func (s *Service) screenRecords(
+	ctx context.Context, with *Screener, items []ledger.ItemID, keep func(ledger.ItemID, *screen.Report),
+) ([]proof.Omission, error) {
+	_, omitted, err := proof.Batches(ctx, s.Client, items, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (none struct{}, err error) {
 		lists, err := proof.FetchAdvisories(ctx, s.Client, proved)
 		if err != nil {
 			return none, err
@@ -190,7 +211,7 @@ func (s *Service) screenRecords(ctx context.Context, with *Screener, items []led
 		}
 		return none, nil
 	})
-	return err
+	return omitted, err
 }
 
 // ScreenHeld screens goods of another owner by a node's description, since only the owner gets their record.

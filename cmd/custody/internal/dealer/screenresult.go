@@ -21,6 +21,8 @@ type Screening struct {
 	Matches []screen.Match `json:"matches"`
 	Items   []ScreenedItem `json:"items"`
 	Note    string         `json:"note"`
+	// Omitted has the items that were not screened. They are in no total.
+	Omitted Omissions `json:"omitted,omitempty"`
 }
 
 // ScreeningTotals counts items by verdict.
@@ -47,6 +49,8 @@ type ScreenedItem struct {
 	// Offered is the part of a parcel that is offered to the business. Its verdict is that of the parcel.
 	Offered string `json:"offered,omitempty"`
 	*screen.Report
+
+	position int // among the chosen items, omitted ones included
 }
 
 // Origin says where each material came from, and who says so.

@@ -234,7 +234,11 @@ func (s *Service) screenShipment(ctx context.Context, p *ShipmentPlan, lines []*
 		p.Warnings = append(p.Warnings, notScreened("The goods", err))
 		return
 	}
-	for i, item := range r.Items {
+	for _, o := range r.Omitted {
+		p.Warnings = append(p.Warnings, notScreened(o.Label, o.err))
+	}
+	for _, item := range r.Items {
+		i := item.position
 		if lines[i].Origin = item.Origin(); !with.IsSetUp() {
 			continue
 		}

@@ -3,6 +3,7 @@ package dealer
 import (
 	"context"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -28,7 +29,7 @@ func (s *Service) upheldDisputes(ctx context.Context, items ...ledger.ItemID) (u
 	// The timeout is for each bundle, so a long invoice waits no longer than one stone while nothing becomes final.
 	idle := time.AfterFunc(doubtTimeout, cancel)
 	defer idle.Stop()
-	batches, err := proof.Batches(ctx, s.Client, items, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (upheldTexts, error) {
+	batches, omitted, err := proof.Batches(ctx, s.Client, items, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (upheldTexts, error) {
 		idle.Reset(doubtTimeout)
 		g, err := provenance.OfBundle(proved, ids...)
 		if err != nil {
@@ -40,12 +41,13 @@ func (s *Service) upheldDisputes(ctx context.Context, items ...ledger.ItemID) (u
 		}
 		return texts, nil
 	})
-	if err != nil && fault.CodeOf(err) != proof.OwnersProve {
-		return nil, []Warning{{Code: GoodsInDoubt, Routine: true, Message: RulingsNotChecked}}
-	}
 	all := upheldTexts{}
 	for _, texts := range batches {
 		maps.Copy(all, texts)
+	}
+	unexpected := func(o proof.Omission) bool { return fault.CodeOf(o.Err) != proof.OwnersProve }
+	if err != nil || slices.ContainsFunc(omitted, unexpected) {
+		return all, []Warning{{Code: GoodsInDoubt, Routine: true, Message: RulingsNotChecked}}
 	}
 	return all, nil
 }

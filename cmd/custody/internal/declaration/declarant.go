@@ -17,6 +17,15 @@ type Heading struct {
 	Day        string `json:"day"`
 	WholeStock bool   `json:"whole_stock"`
 	LeftOut    int    `json:"left_out,omitempty"` // items in stock that others own
+	// Omitted names the chosen items whose records the declarant could not get.
+	Omitted []string `json:"omitted,omitempty"`
+}
+
+// Omit notes that a chosen item is not declared, so that the declaration is not of the whole stock.
+func (h *Heading) Omit(label string) {
+	h.Omitted = append(h.Omitted, label)
+	h.WholeStock = false
+	h.LeftOut = 0
 }
 
 // OwnItem is what the declarant calls an item.

@@ -26,9 +26,14 @@ func (o *Overview) Summary() string {
 		telling.Count(c.Items, "item"), telling.Count(c.Materials, "material"), c.Materials-c.Unknown-c.Disputed, disputed, c.Unknown, c.Unweighed)
 }
 
+// omittedShown is the number of omitted items that a heading names. The JSON has all.
+const omittedShown = 100
+
 // Scope says which goods the declarant chose.
 func (h Heading) Scope() string {
 	switch {
+	case len(h.Omitted) > 0:
+		return "a selection of goods, leaving out " + words.OneLine(words.Some(h.Omitted, omittedShown, "and")) + " for lack of proof"
 	case !h.WholeStock:
 		return "a selection of goods"
 	case h.LeftOut > 0:

@@ -2,7 +2,6 @@ package proof
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"golang.org/x/sync/errgroup"
@@ -21,47 +20,54 @@ const fetchersCount = 4
 // Batches fetches any number of items in as few bundles as nodes allow, each with what is upstream
 // of its items as UpstreamBundle has it. It calls keep concurrently for each verified bundle, with
 // those of ids that the bundle is for, and returns the results in a fixed order.
-func Batches[T any](ctx context.Context, c *client.Client, ids []ledger.ItemID, keep func([]byte, *bundle.Report, []ledger.ItemID) (T, error)) ([]T, error) {
+// An item that nodes refuse is omitted, and does not stop the others.
+func Batches[T any](
+	ctx context.Context, c *client.Client, ids []ledger.ItemID, keep func([]byte, *bundle.Report, []ledger.ItemID) (T, error),
+) ([]T, []Omission, error) {
 	chunks := slices.Collect(slices.Chunk(ids, proofItemsMax))
 	kept := make([][]T, len(chunks))
+	omitted := make([][]Omission, len(chunks))
 	step := meter.Begin(ctx, "Checking the records of the goods", len(ids))
 	defer step.End()
 	fetchers, ctx := errgroup.WithContext(ctx)
 	fetchers.SetLimit(fetchersCount)
 	for i, chunk := range chunks {
 		fetchers.Go(func() error {
-			return fetchChunk(ctx, c, chunk, func(file []byte, proved *bundle.Report, ids []ledger.ItemID) error {
+			f := fetcher{client: c, found: func(file []byte, proved *bundle.Report, ids []ledger.ItemID) error {
 				result, err := keep(file, proved, ids)
 				kept[i] = append(kept[i], result)
 				step.Add(len(ids))
 				return err
-			})
+			}}
+			err := f.chunk(ctx, chunk)
+			omitted[i] = f.omitted
+			return err
 		})
 	}
 	if err := fetchers.Wait(); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return slices.Concat(kept...), nil
+	return slices.Concat(kept...), slices.Concat(omitted...), nil
 }
 
-type foundFunc func(file []byte, proved *bundle.Report, ids []ledger.ItemID) error
+// fetcher fetches one chunk of items.
+type fetcher struct {
+	client  *client.Client
+	found   func(file []byte, proved *bundle.Report, ids []ledger.ItemID) error
+	omitted []Omission
+}
 
-var errTooLarge = &client.Refused{Reason: ledger.TooLarge}
-
-func fetchChunk(ctx context.Context, c *client.Client, ids []ledger.ItemID, found foundFunc) error {
-	file, proved, err := ItemBundle(ctx, c, ids...)
-	if errors.Is(err, errTooLarge) && len(ids) > 1 {
-		return fetchHalves(ctx, c, ids, found)
-	}
+func (f *fetcher) chunk(ctx context.Context, ids []ledger.ItemID) error {
+	file, proved, err := f.client.Bundle(ctx, ids...)
 	if err != nil {
-		return err
+		return f.isolate(ctx, ids, err)
 	}
 	g, err := provenance.OfBundle(proved, ids...)
 	if err != nil {
 		return err
 	}
 	if len(provenance.Upstream(g.Subjects...)) == len(ids) {
-		return found(file, proved, ids)
+		return f.found(file, proved, ids)
 	}
 	// One subject that belongs to somebody else deprives a whole bundle of its statements.
 	var own, mixed []*provenance.Item
@@ -75,7 +81,7 @@ func fetchChunk(ctx context.Context, c *client.Client, ids []ledger.ItemID, foun
 	for _, rest := range [][]*provenance.Item{own, mixed} {
 		for len(rest) > 0 {
 			group, all := fitting(rest)
-			if err := fetchGroup(ctx, c, group, all, found); err != nil {
+			if err := f.group(ctx, group, all); err != nil {
 				return err
 			}
 			rest = rest[len(group):]
@@ -87,18 +93,26 @@ func fetchChunk(ctx context.Context, c *client.Client, ids []ledger.ItemID, foun
 // ownerOf returns, for a set stone, the owner of its piece.
 func ownerOf(item *provenance.Item) rules.Holder { return item.Outermost().Owner() }
 
-func fetchHalves(ctx context.Context, c *client.Client, ids []ledger.ItemID, found foundFunc) error {
-	if err := fetchChunk(ctx, c, ids[:len(ids)/2], found); err != nil {
+// isolate halves refused items until it finds those at fault. It returns any other error.
+func (f *fetcher) isolate(ctx context.Context, ids []ledger.ItemID, err error) error {
+	if !refusesItem(err) {
 		return err
 	}
-	return fetchChunk(ctx, c, ids[len(ids)/2:], found)
+	if len(ids) == 1 {
+		f.omitted = append(f.omitted, Omission{ids[0], nameOwners(ctx, f.client, ids, err)})
+		return nil
+	}
+	if err := f.chunk(ctx, ids[:len(ids)/2]); err != nil {
+		return err
+	}
+	return f.chunk(ctx, ids[len(ids)/2:])
 }
 
-// fitting returns the first items, at least one, that fit a bundle together with all that is upstream of them.
+// fitting returns the first items, at least one, that fit a bundle together with their subjects.
 func fitting(items []*provenance.Item) (group, all []ledger.ItemID) {
 	for _, item := range items {
 		more := slices.Clone(all)
-		for _, up := range provenance.Upstream(item) {
+		for _, up := range subjectsFor(item) {
 			if !slices.Contains(all, up.ID) {
 				more = append(more, up.ID)
 			}
@@ -111,21 +125,29 @@ func fitting(items []*provenance.Item) (group, all []ledger.ItemID) {
 	return group, all
 }
 
-func fetchGroup(ctx context.Context, c *client.Client, group, all []ledger.ItemID, found foundFunc) error {
+// subjectsFor returns an item with all that is upstream of it. If that fits no bundle, it leaves out the mere steps,
+// so that the goods of a large lot share bundles. The item's advisories cover bad news about those steps.
+func subjectsFor(item *provenance.Item) []*provenance.Item {
+	upstream := provenance.Upstream(item)
+	if len(upstream) <= proofItemsMax {
+		return upstream
+	}
+	return slices.DeleteFunc(upstream, func(up *provenance.Item) bool { return up != item && priority(up) == 0 })
+}
+
+func (f *fetcher) group(ctx context.Context, group, all []ledger.ItemID) error {
 	if len(all) <= proofItemsMax {
-		file, proved, err := c.Bundle(ctx, all...)
-		switch {
-		case err == nil:
-			return found(file, proved, group)
-		case !errors.Is(err, errTooLarge):
-			return err
-		case len(group) > 1:
-			return fetchHalves(ctx, c, group, found)
+		file, proved, err := f.client.Bundle(ctx, all...)
+		if err == nil {
+			return f.found(file, proved, group)
+		}
+		if len(group) > 1 || !refusesItem(err) {
+			return f.isolate(ctx, group, err)
 		}
 	}
-	with, err := UpstreamBundle(ctx, c, group)
+	with, err := UpstreamBundle(ctx, f.client, group)
 	if err != nil {
-		return err
+		return f.isolate(ctx, group, err)
 	}
-	return found(with.File, with.Report, group)
+	return f.found(with.File, with.Report, group)
 }

@@ -24,8 +24,13 @@ const proofItemsMax = 100
 // loan is told who can give the proof.
 func ItemBundle(ctx context.Context, c *client.Client, ids ...ledger.ItemID) ([]byte, *bundle.Report, error) {
 	file, proved, err := c.Bundle(ctx, ids...)
+	return file, proved, nameOwners(ctx, c, ids, err)
+}
+
+// nameOwners adds to the refusal of a bundle who can give it instead. It returns any other error unchanged.
+func nameOwners(ctx context.Context, c *client.Client, ids []ledger.ItemID, err error) error {
 	if !errors.Is(err, &client.Refused{Reason: client.ReasonNotPermitted}) {
-		return file, proved, err
+		return err
 	}
 	var owners []string
 	for _, id := range ids {
@@ -39,9 +44,9 @@ func ItemBundle(ctx context.Context, c *client.Client, ids ...ledger.ItemID) ([]
 		}
 	}
 	if len(owners) == 0 {
-		return nil, nil, err
+		return err
 	}
-	return nil, nil, fault.New(OwnersProve, "", "%w", err).With("owners", telling.List(owners, "and"))
+	return fault.New(OwnersProve, "", "%w", err).With("owners", telling.List(owners, "and"))
 }
 
 // UpstreamGraph gives a bundle of items with what is upstream of them, and its graph.
@@ -81,7 +86,7 @@ type WithUpstream struct {
 // UpstreamBundle fetches a bundle of items together with what is upstream of them as
 // subjects of their own. A bundle of the items alone ends, for what they were made
 // of, where that was used up, and does not show what was taken back later. Where
-// there is more than nodes give in one bundle, items with documents go first, and a
+// there is more than nodes give in one bundle, set parts and items with documents go first, and a
 // report says of how many it knows no more.
 func UpstreamBundle(ctx context.Context, c *client.Client, ids []ledger.ItemID) (WithUpstream, error) {
 	file, proved, err := ItemBundle(ctx, c, ids...)
@@ -97,16 +102,30 @@ func UpstreamBundle(ctx context.Context, c *client.Client, ids []ledger.ItemID) 
 	if len(upstream) == 0 || len(ids) >= proofItemsMax {
 		return alone, nil
 	}
-	slices.SortStableFunc(upstream, func(a, b *provenance.Item) int { return cmp.Compare(len(b.Attestations), len(a.Attestations)) })
+	slices.SortStableFunc(upstream, func(a, b *provenance.Item) int { return cmp.Compare(priority(b), priority(a)) })
 	all := slices.Clone(ids)
 	for _, i := range upstream[:min(len(upstream), proofItemsMax-len(ids))] {
 		all = append(all, i.ID)
 	}
 	whole, provedWhole, err := c.Bundle(ctx, all...)
-	if errors.Is(err, &client.Refused{Reason: ledger.TooLarge}) {
+	if refusesItem(err) { // too large, or an older node does not find the way from a large lot to the caller
 		return alone, nil
 	}
 	return WithUpstream{whole, provedWhole, len(upstream) + len(ids) - len(all)}, err
+}
+
+// priority ranks an upstream item by how likely later entries on it are. It is 0 for a mere step between
+// others, such as the rest of a parcel.
+func priority(item *provenance.Item) int {
+	switch {
+	case item.Piece != nil:
+		return 3
+	case len(item.Attestations) > 0:
+		return 2
+	case item.Begins():
+		return 1
+	}
+	return 0
 }
 
 // OfferBundle fetches a bundle of the items of an offer, by its id as typed.

@@ -64,7 +64,10 @@ verify --bundle'.`,
 			case governance:
 				file, report, err = c.PolicyBundle(cmd.Context())
 			case offer == "":
-				file, report, err = proof.ItemBundle(cmd.Context(), c, items...)
+				err = a.FetchSelection(c, items, func(items []ledger.ItemID) (err error) {
+					file, report, err = proof.ItemBundle(cmd.Context(), c, items...)
+					return err
+				})
 			default:
 				file, report, err = proof.OfferBundle(cmd.Context(), c, offer)
 			}

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -101,7 +102,10 @@ func (f *screenFlags) screenAll(a *cli.App, with *dealer.Screener) error {
 	} else {
 		r, err = s.ScreenIncoming(a.Context(), with)
 	}
-	return a.Show(screeningResult{r, f.incoming}, err)
+	if err != nil {
+		return err
+	}
+	return cmp.Or(a.Print(screeningResult{r, f.incoming}), r.Omitted.Err())
 }
 
 func (f *screenFlags) screenItems(a *cli.App, cmd *cobra.Command, args []string, with *dealer.Screener) error {
@@ -164,6 +168,9 @@ type screeningResult struct {
 func (r screeningResult) Text(w io.Writer) {
 	fmt.Fprintf(w, "%s\n  rules:  %s\n", r.Totals, r.Rules)
 	writeLists(w, r.Lists)
+	for _, note := range r.Omitted.Notes() {
+		fmt.Fprintln(w, "NOT SCREENED.", note)
+	}
 	heading := screen.Clear
 	for _, c := range r.Causes {
 		if c.Verdict != heading {

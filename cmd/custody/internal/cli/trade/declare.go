@@ -64,9 +64,10 @@ have a price. Nothing is recorded on the ledger or sent to anybody.`,
 			if err := cli.WriteDeclaration(folder, d.Proof); err != nil {
 				return err
 			}
+			a.Omit(d.Omitted)
 			return a.Print(declared{
 				Folder: folder, Files: declaration.Files, Overview: d.Overview, Statements: d.Statements, StandIns: d.StandIns,
-				Objections: d.Objections,
+				Objections: d.Objections, Omitted: d.Omitted,
 			})
 		},
 	}
@@ -99,6 +100,7 @@ type declared struct {
 	Statements []*declaration.Statement `json:"statements"`
 	StandIns   map[string]string        `json:"stand_ins"`
 	Objections []dealer.Objection       `json:"supplier_objections"`
+	Omitted    dealer.Omissions         `json:"omitted,omitempty"`
 }
 
 func (d declared) Text(w io.Writer) {

@@ -78,6 +78,7 @@ func (f *originsFlags) run(a *cli.App) error {
 	if err != nil {
 		return err
 	}
+	a.AfterOutput = list.Omitted.Err()
 	defer func() {
 		for _, note := range list.Notes {
 			fmt.Fprintln(a.Err, note)

@@ -49,6 +49,9 @@ each substance stands by itself, and the headline is the weakest component.`,
 					a.Warn(fmt.Errorf("recalls and repairs after a sale could not be checked: %w", err))
 				}
 			}
+			for _, note := range a.Omitted.Notes() {
+				options.Since = append(options.Since, report.Flag{Code: report.FlagOmitted, Text: note})
+			}
 			if html != "" {
 				write := func(w io.Writer) error {
 					p := printoutOf(a, file, g)

@@ -1,0 +1,61 @@
+package dealer
+
+import (
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// Omitted is an item that a result leaves out, because nodes refuse its record.
+type Omitted struct {
+	Item   string        `json:"item"`
+	Label  string        `json:"label"`
+	Reason ledger.Reason `json:"reason"`
+	err    error
+}
+
+// Omissions lists all that a result leaves out.
+type Omissions []Omitted
+
+// NameOmissions labels omitted items.
+func NameOmissions(all []proof.Omission, label func(ledger.ItemID) string) (named Omissions) {
+	for _, o := range all {
+		omitted := Omitted{Item: o.Item.String(), Label: label(o.Item), err: o.Err}
+		if refused, ok := errors.AsType[*client.Refused](o.Err); ok {
+			omitted.Reason = refused.Reason
+		}
+		named = append(named, omitted)
+	}
+	return named
+}
+
+// Err returns the refusal of the first item, or nil.
+func (all Omissions) Err() error {
+	if len(all) == 0 {
+		return nil
+	}
+	return all[0].err
+}
+
+// Notes returns a sentence for each reason, with its items.
+func (all Omissions) Notes() (notes []string) {
+	labels := map[ledger.Reason][]string{}
+	for _, o := range all {
+		labels[o.Reason] = append(labels[o.Reason], o.Label)
+	}
+	for _, reason := range slices.Sorted(maps.Keys(labels)) {
+		notes = append(notes, "Left out, because "+omissionCauses[reason]+": "+telling.List(labels[reason], "and")+".")
+	}
+	return notes
+}
+
+var omissionCauses = map[ledger.Reason]string{
+	ledger.TooLarge:           "the history is too long for one proof",
+	client.ReasonNotFound:     "the ledger shows this business no such record",
+	client.ReasonNotPermitted: "only the owner can get the record",
+}

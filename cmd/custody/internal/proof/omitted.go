@@ -1,0 +1,46 @@
+package proof
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// Omission is an item of a selection whose record could not be fetched.
+type Omission struct {
+	Item ledger.ItemID
+	Err  error
+}
+
+// refusesItem reports whether a node refused a bundle because of its items, so that one of other items may succeed.
+func refusesItem(err error) bool {
+	refused, ok := errors.AsType[*client.Refused](err)
+	return ok && slices.Contains([]ledger.Reason{ledger.TooLarge, client.ReasonNotFound, client.ReasonNotPermitted}, refused.Reason)
+}
+
+// Select calls fetch with ids. If a node refuses some of them, it calls fetch again with the others.
+func Select(ctx context.Context, c *client.Client, ids []ledger.ItemID, fetch func([]ledger.ItemID) error) ([]Omission, error) {
+	refusal := fetch(ids)
+	if !refusesItem(refusal) || len(ids) < 2 || len(ids) > proofItemsMax {
+		return nil, refusal
+	}
+	var rest []ledger.ItemID
+	var omitted []Omission
+	for _, id := range ids {
+		switch _, _, err := ItemBundle(ctx, c, id); {
+		case err == nil:
+			rest = append(rest, id)
+		case refusesItem(err):
+			omitted = append(omitted, Omission{id, err})
+		default:
+			return nil, err
+		}
+	}
+	if len(rest) == 0 || len(omitted) == 0 {
+		return nil, refusal
+	}
+	return omitted, fetch(rest)
+}
