@@ -21,7 +21,7 @@ const (
 	Keeping       Kind = "keeping"        // by offer of a memo: this business, its holder, buys the goods
 	KeptByHolder  Kind = "kept"           // by shipment: JSON, what its holder said last
 	KeepSerial    Kind = "keep serial"    // by shipment: that of the last notice to its owner
-	WaitingSale   Kind = "waiting sale"   // by offer of a memo: JSON, a sale that waits for the title
+	WaitingSale   Kind = "waiting sale"   // by its own id: JSON, a sale of memo goods that waits for the title
 	SealedOpening Kind = "sealed opening" // by item: JSON, what proves a description that came with a manifest
 	NumberSeries  Kind = "number series"  // by a shipment's number: the start of the series that it belongs to
 	OfferedGoods  Kind = "offered goods"  // by offer: JSON, the goods as they were when they were sent
@@ -199,6 +199,17 @@ func (b *Book) FilesByItem(items []ledger.ItemID) (map[ledger.ItemID][]KeptFile,
 		}
 	}
 	return all, cmp.Or(filesErr, linksErr, err)
+}
+
+// WaitingSales returns the notes of that kind, except those of sales that some computer has recorded.
+func (b *Book) WaitingSales() (map[string]string, error) {
+	all := map[string]string{}
+	var subject, value string
+	return all, b.each(`SELECT subject, value FROM notes WHERE kind = ? AND value != ''
+		AND subject NOT IN (SELECT value FROM notes WHERE kind = ?)`, []any{&subject, &value}, func() error {
+		all[subject] = value
+		return nil
+	}, string(WaitingSale), string(paidUnder))
 }
 
 // waitingSaleMentions finds a customer among the sales that wait for the title. The sale stays, without the customer.

@@ -27,7 +27,14 @@ type Trade struct {
 
 	Entry     uint64    `json:"-"` // that completed it; 0 while an offer is open
 	TakenBack time.Time `json:"-"` // zero unless the item came back
+
+	// A sale of memo goods that waits for the title has the memo's offer, and its Event is the book's own id.
+	MemoOffer ledger.EventID `json:"-"`
+	Clash     string         `json:"-"` // the code of what keeps it from being recorded
 }
+
+// Waits reports whether the trade is a sale that is not on the ledger yet.
+func (t Trade) Waits() bool { return t.MemoOffer != ledger.EventID{} }
 
 // WithMember reports whether the other side is on the ledger.
 func (t Trade) WithMember() bool { return t.Partner != ledger.PartyID{} }

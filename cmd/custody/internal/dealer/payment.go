@@ -182,27 +182,45 @@ func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {
 	if len(sales) == 0 {
 		return nil, fault.New(NoSale, "", "your private book has no sale of %s", s.ItemName(r.Item))
 	}
-	sales = slices.DeleteFunc(sales, func(t book.Trade) bool { return !SalesQuery{Text: r.Sale}.names(t) && t.Event.String() != r.Sale })
-	if len(sales) == 0 {
-		return nil, fault.New(fault.Invalid, "sale", "%.80q: expected the buyer or the invoice of a sale of %s", r.Sale, s.ItemName(r.Item))
+	return chooseSales(sales, r.Sale, s.ItemName(r.Item))
+}
+
+// chooseSales returns the sales of an item that a buyer, invoice or id names. A whole name wins over a part of one.
+func chooseSales(sales []book.Trade, text, item string) ([]book.Trade, error) {
+	exact := func(t book.Trade) bool {
+		return text != "" && (sameName(text) == sameName(t.Name) || strings.EqualFold(text, t.Invoice) ||
+			text == t.Event.String() || t.Waits() && text == t.MemoOffer.String())
 	}
-	return sales, nil
+	for _, fits := range []func(book.Trade) bool{exact, SalesQuery{Text: text}.names} {
+		if slices.ContainsFunc(sales, fits) {
+			return slices.DeleteFunc(sales, func(t book.Trade) bool { return !fits(t) }), nil
+		}
+	}
+	return nil, fault.New(fault.Invalid, "sale", "%.80q: expected the buyer or the invoice of a sale of %s", text, item)
 }
 
 func saleToPay(sales []book.Trade) (none book.Trade, err error) {
 	last := sales[len(sales)-1]
 	open := slices.DeleteFunc(sales, func(t book.Trade) bool { return !t.TakenBack.IsZero() || t.Price != "" && Unpaid(t) == "" })
 	switch {
-	case !last.WithMember() || len(open) == 0:
+	case !last.WithMember() && last.Clash == "" || len(open) == 0:
 		return last, nil
 	case len(open) == 1:
 		return open[0], nil
 	}
+	return none, severalSales("several sales are unpaid", open)
+}
+
+func severalSales(problem string, sales []book.Trade) error {
 	var choices []string
-	for _, t := range open {
-		choices = append(choices, words.Join(", ", t.Name, t.Price, cmp.Or(words.After("invoice ", t.Invoice), t.Event.String())))
+	for _, t := range sales {
+		id := cmp.Or(words.After("invoice ", t.Invoice), t.Event.String())
+		if t.Waits() { // two computers may have used one invoice number
+			id = t.Event.String()
+		}
+		choices = append(choices, words.Join(", ", t.Name, t.Price, id))
 	}
-	return none, fault.New(SeveralSales, "sale", "several sales are unpaid, so name the buyer or the invoice: %s", strings.Join(choices, "; "))
+	return fault.New(SeveralSales, "sale", "%s, so name the buyer or the invoice: %s", problem, strings.Join(choices, "; "))
 }
 
 // paymentText describes the last payment of a sale. It names no customer, since the book keeps it.

@@ -51,6 +51,9 @@ type SaleRecord struct {
 	TakenBack string          `json:"taken_back,omitempty"`
 	Payments  []PaymentRecord `json:"payments"`
 	Event     string          `json:"event"`
+	// Waiting is the id of a sale of memo goods that is not on the ledger yet. Event is then the memo's offer.
+	Waiting string    `json:"waiting,omitempty"`
+	Clash   SaleClash `json:"clash,omitempty"`
 }
 
 // PaymentRecord is all or a part of a price.
@@ -128,6 +131,11 @@ func newSale(s *Service, from book.Trade) SaleRecord {
 	sale := SaleRecord{
 		Day: day(from.At), Customer: from.Name, Address: from.Address, Item: from.Item.String(), Goods: from.Item.String(),
 		Price: from.Price, Invoice: from.Invoice, Note: from.Note, Payments: []PaymentRecord{}, Event: from.Event.String(),
+	}
+	if from.Waits() {
+		sale.Waiting = from.Event.String()
+		sale.Event = from.MemoOffer.String()
+		sale.Clash = SaleClash(from.Clash)
 	}
 	part := parse.FormatCarats(from.Part) + " ct"
 	if line, err := s.Item(from.Item); err == nil {

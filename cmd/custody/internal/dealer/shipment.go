@@ -249,15 +249,16 @@ func (s *Service) FindShipment(text string, prefer func(*Shipment) bool) (*Shipm
 // shipmentReader holds what all shipments need of the book.
 type shipmentReader struct {
 	namer
-	keeping, sales, kinds map[string]string
-	files                 map[string]bool
+	keeping, kinds map[string]string
+	sales          waitingSales
+	files          map[string]bool
 }
 
 func (s *Service) shipmentReader() (*shipmentReader, error) {
 	r := &shipmentReader{namer: s.namer(), files: map[string]bool{}}
 	var errs [3]error
 	r.keeping, errs[0] = s.Book.Notes(book.Keeping)
-	r.sales, errs[1] = s.Book.Notes(book.WaitingSale)
+	r.sales, errs[1] = s.waitingSales()
 	r.kinds, errs[2] = s.Book.Notes(book.DocumentKind)
 	files, err := s.Book.Files()
 	for _, f := range files {
@@ -415,7 +416,8 @@ func (r *shipmentReader) followLent(sh *Shipment, items []ledger.ItemID, rows ma
 		return err
 	}
 	for _, l := range sh.In(LineAccepted) {
-		l.State, l.SaleWaits = LineHeld, r.sales[l.Offer.String()] != ""
+		l.State = LineHeld
+		l.SaleWaits = slices.ContainsFunc(r.sales, func(sale waitingSale) bool { return sale.Offer == l.Offer })
 		if r.keeping[l.Offer.String()] != "" || slices.Contains(told.Offers, l.Offer) {
 			l.State = LineKept
 		}

@@ -3,6 +3,7 @@ package dealer
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -56,7 +57,7 @@ func (s *Service) PlanSettlement(ctx context.Context, r Settlement) (*ShipmentPl
 		plans, err := s.waitingReleases(ctx, false)
 		p := &ShipmentPlan{Shipment: sh, plans: plans}
 		if p.say("Record", "Recorded", telling.Count(len(plans), "sale")+" of memo goods"); len(plans) == 0 && err == nil {
-			err = fault.New(fault.Invalid, "", "the goods that you sold are not in your stock; cancel the sale")
+			err = fault.New(fault.Invalid, "", "the goods that you sold are not in your stock, or were sold twice; cancel the sale that does not hold")
 		}
 		return p, err
 	case len(r.Return)+len(r.Keep) == 0:
@@ -208,44 +209,6 @@ func keepNotes(o *book.Offer, keep bool) []note {
 	return []note{mark, {Kind: book.Unposted, Subject: o.Shipment + keepSuffix}}
 }
 
-// waitingSale is the sale of memo goods to a customer. The book stores it as JSON.
-type waitingSale struct {
-	Item    ledger.ItemID `json:"item"`
-	Country string        `json:"country"`
-	Trade   book.Trade    `json:"trade"`
-	// Kept says that the goods were kept before the sale, and so stay kept if it is cancelled.
-	Kept bool `json:"kept,omitzero"`
-
-	offer *book.Offer
-}
-
-func (s *Service) waitingSales() (all []waitingSale, err error) {
-	notes, err := s.Book.Notes(book.WaitingSale)
-	if len(notes) == 0 || err != nil {
-		return nil, err
-	}
-	offers, err := s.Book.OffersNoted(book.WaitingSale)
-	for _, o := range offers {
-		sale := waitingSale{offer: o}
-		if json.Unmarshal([]byte(notes[o.Event.ID.String()]), &sale) == nil {
-			all = append(all, sale)
-		}
-	}
-	return all, err
-}
-
-// checkNotSold refuses goods whose sale to a customer waits in the book.
-func (s *Service) checkNotSold(items ...ledger.ItemID) error {
-	sales, err := s.waitingSales()
-	for _, sale := range sales {
-		if slices.Contains(items, sale.Item) {
-			return fault.New(SoldAlready, "", "%s was sold to %s on %s; that sale waits for the owner's invoice",
-				s.ItemName(sale.Item), cmp.Or(words.OneLine(sale.Trade.Name), "a customer"), day(sale.Trade.At)).With("item", s.ItemName(sale.Item))
-		}
-	}
-	return err
-}
-
 // MemoOf returns the memo on which the business holds an item, and its line; nil if there is none. It asks no node.
 func (s *Service) MemoOf(item ledger.ItemID) (*Shipment, *ShipmentLine, error) {
 	offers, err := s.Book.OffersOn(item)
@@ -292,10 +255,11 @@ func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale Sal
 	if err := cmp.Or(s.addSale(line, sale), s.warnFromCopy(ctx, line)); err != nil {
 		return nil, err
 	}
-	waiting := waitingSale{Item: item, Country: sale.Country, Trade: *line.change.Trade, Kept: l.State == LineKept}
+	waiting := waitingSale{Item: item, Offer: l.Offer, Country: sale.Country, Trade: *line.change.Trade, Kept: l.State == LineKept}
+	rand.Read(waiting.id[:])
 	waiting.Trade.At = cmp.Or(waiting.Trade.At, s.Now())
 	// Payments are rows of their own, so that those of two computers add up.
-	paid := book.Trade{Event: l.Offer, Payments: waiting.Trade.Payments}
+	paid := book.Trade{Event: waiting.id, Payments: waiting.Trade.Payments}
 	for i := range paid.Payments {
 		paid.Payments[i].At = cmp.Or(paid.Payments[i].At, waiting.Trade.At)
 	}
@@ -304,56 +268,19 @@ func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale Sal
 	return &ShipmentPlan{
 		Shipment: sh, Question: line.Question, Text: line.Text + " " + buying,
 		Warnings: append(line.Warnings, Warning{Code: SaleWaits, Routine: true, Message: buying}),
-		notes:    append(keepNotes(l.offer, true), note{Kind: book.WaitingSale, Subject: l.Offer.String(), Value: jsonText(waiting)}),
+		notes:    append(keepNotes(l.offer, true), waiting.note()),
 		paid:     paid,
 	}, nil
-}
-
-// CancelMemoSale takes back a sale that still waits in the book, and tells the owner.
-func (s *Service) CancelMemoSale(ctx context.Context, item ledger.ItemID) error {
-	sales, err := s.waitingSales()
-	at := slices.IndexFunc(sales, func(sale waitingSale) bool { return sale.Item == item })
-	if at < 0 {
-		return cmp.Or[error](err, fault.New(fault.Invalid, "", "no sale of %s waits in your book", s.ItemName(item)))
-	}
-	o := sales[at].offer
-	paid, err := s.Book.PaymentsUnder(o.Event.ID)
-	if err != nil {
-		return err
-	}
-	ended := append(keepNotes(o, sales[at].Kept), note{Kind: book.WaitingSale, Subject: o.Event.ID.String()})
-	err = s.writeNotesAnd(ended, func(t *book.Tx) {
-		for _, p := range paid {
-			t.RemovePayment(p.ID)
-		}
-	})
-	if err != nil {
-		return err
-	}
-	s.post(ctx)
-	return nil
-}
-
-// withWaitingSales adds the sales that wait for the title to a list of sales.
-func (s *Service) withWaitingSales(all []book.Trade) ([]book.Trade, error) {
-	sales, err := s.waitingSales()
-	for _, sale := range sales {
-		t := sale.Trade
-		t.Item, t.Event, t.Note = sale.Item, sale.offer.Event.ID, words.Join("; ", t.Note, "memo goods: waits for the owner's invoice")
-		if t.Payments, err = s.Book.PaymentsUnder(t.Event); err != nil {
-			return nil, err
-		}
-		all = append(all, t)
-	}
-	slices.SortStableFunc(all, func(a, b book.Trade) int { return a.At.Compare(b.At) })
-	return all, err
 }
 
 // waitingReleases plans the waiting sales of goods that the business owns by now.
 func (s *Service) waitingReleases(ctx context.Context, unasked bool) (plans []*Plan, err error) {
 	sales, err := s.waitingSales()
 	for _, sale := range sales {
-		if unasked && !sale.offer.KeptHere { // two computers would sign two sales
+		if sale.Canceled || len(sales.of(sale.Item)) > 1 { // a person decides
+			continue
+		}
+		if unasked && (sale.offer == nil || !sale.offer.KeptHere) { // two computers would sign two sales
 			continue
 		}
 		p, err := s.newPlan(ctx, Target{Item: sale.Item})
@@ -362,8 +289,8 @@ func (s *Service) waitingReleases(ctx context.Context, unasked bool) (plans []*P
 		}
 		p.say("Record the sale of", "Recorded the sale of")
 		p.body = &custodyv1.Release{Item: p.ref, Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: sale.Country}
-		p.change = change{Trade: &sale.Trade, Notes: []note{{Kind: book.WaitingSale, Subject: sale.offer.Event.ID.String()}}}
-		p.change.PaidUnder = sale.offer.Event.ID
+		p.change = change{Trade: &sale.Trade, Notes: []note{{Kind: book.WaitingSale, Subject: sale.id.String()}}}
+		p.change.PaidUnder = sale.id
 		p.waited = true
 		plans = append(plans, p)
 	}
@@ -463,14 +390,10 @@ func (s *Service) ShipmentNotices() (notices []string, err error) {
 			notices = append(notices, fmt.Sprintf("%s keeps %s of memo %s, and waits for your invoice.", sh.PartnerName, labelsOf(sh.In(LineKept)), sh.Handle()))
 		}
 	}
-	sales, err := s.waitingSales()
-	for _, sale := range sales {
-		notices = append(notices, fmt.Sprintf("The sale of %s to %s is not on the ledger yet: its memo from %s must be settled first.",
-			s.ItemName(sale.Item), cmp.Or(words.OneLine(sale.Trade.Name), "a customer"), n.party(sale.offer.Event.Party)))
-	}
+	sales, err := n.waitingSaleNotices()
 	mail, mailErr := n.mailNotices()
 	clashes, clashesErr := s.numberNotices()
-	notices = slices.Concat(notices, mail, clashes)
+	notices = slices.Concat(notices, sales, mail, clashes)
 	slices.Sort(notices)
 	return notices, cmp.Or(declinedErr, toldErr, err, mailErr, clashesErr)
 }

@@ -287,18 +287,21 @@ func settlementOf(sh *dealer.Shipment, back, kept []string) (r dealer.Settlement
 }
 
 func shipmentCancelSale(a *cli.App) *cobra.Command {
-	return &cobra.Command{
+	var sale string
+	cmd := &cobra.Command{
 		Use:   "cancel-sale ITEM",
 		Short: "Cancel a sale of memo goods that still waits for the owner's invoice",
 		// It does not sync, which could complete the sale.
 		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, args []string) error {
 			item, err := s.ResolveItem(cmd.Context(), args[0], dealer.Borrowed, dealer.Waiting)
 			if err == nil {
-				err = s.CancelMemoSale(cmd.Context(), item)
+				err = s.CancelMemoSale(cmd.Context(), item, sale)
 			}
 			return a.Show(shipmentDone{Done: "Cancelled the sale of " + s.ItemName(item) + "."}, err)
 		}),
 	}
+	cmd.Flags().StringVar(&sale, "sale", "", "the `buyer` or invoice, if the piece was sold more than once")
+	return cmd
 }
 
 type shipmentDone struct {

@@ -1,0 +1,202 @@
+package dealer
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// waitingSale is the sale of memo goods to a customer. The book stores it as JSON.
+type waitingSale struct {
+	Item    ledger.ItemID  `json:"item"`
+	Offer   ledger.EventID `json:"offer,omitzero"` // of the memo
+	Country string         `json:"country"`
+	Trade   book.Trade     `json:"trade"`
+	// Kept says that the goods were kept before the sale, and so stay kept if it is canceled.
+	Kept bool `json:"kept,omitzero"`
+	// Canceled hides the sale, unless another computer has noted a payment for it meanwhile.
+	Canceled bool `json:"canceled,omitzero"`
+
+	// id is the key of the note and of the payments. It is random, because two computers can sell one piece
+	// while they are offline. Release c7ac53a6 used the offer.
+	id    ledger.EventID
+	offer *book.Offer // nil if this computer does not know it
+	paid  []book.Payment
+}
+
+func (sale waitingSale) note() note {
+	return note{Kind: book.WaitingSale, Subject: sale.id.String(), Value: jsonText(sale)}
+}
+
+// trade returns the sale as lists show it.
+func (sale waitingSale) trade() book.Trade {
+	t := sale.Trade
+	t.Item = sale.Item
+	t.Event = sale.id
+	t.MemoOffer = sale.Offer
+	t.Payments = sale.paid
+	return t
+}
+
+// waitingSales is a list of sales, oldest first.
+type waitingSales []waitingSale
+
+func (all waitingSales) of(item ledger.ItemID) waitingSales {
+	return slices.DeleteFunc(slices.Clone(all), func(sale waitingSale) bool { return sale.Item != item })
+}
+
+func (s *Service) waitingSales() (all waitingSales, err error) {
+	notes, err := s.Book.WaitingSales()
+	if err != nil {
+		return nil, err
+	}
+	for subject, text := range notes {
+		var sale waitingSale
+		if sale.id, err = ledger.ParseEventID(subject); err != nil || json.Unmarshal([]byte(text), &sale) != nil {
+			continue
+		}
+		if sale.paid, err = s.Book.PaymentsUnder(sale.id); err != nil {
+			return nil, err
+		}
+		if sale.Canceled && len(sale.paid) == 0 {
+			continue
+		}
+		offers, err := s.Book.OffersOn(sale.Item)
+		if err != nil {
+			return nil, err
+		}
+		sale.Offer = cmp.Or(sale.Offer, sale.id)
+		if at := slices.IndexFunc(offers, func(o *book.Offer) bool { return o.Event.ID == sale.Offer }); at >= 0 {
+			sale.offer = offers[at]
+		}
+		all = append(all, sale)
+	}
+	slices.SortFunc(all, func(a, b waitingSale) int {
+		return cmp.Or(a.Trade.At.Compare(b.Trade.At), bytes.Compare(a.id[:], b.id[:]))
+	})
+	return all, nil
+}
+
+// checkNotSold refuses goods whose sale to a customer waits in the book.
+func (s *Service) checkNotSold(items ...ledger.ItemID) error {
+	sales, err := s.waitingSales()
+	for _, sale := range sales {
+		if slices.Contains(items, sale.Item) {
+			return fault.New(SoldAlready, "", "%s was sold to %s on %s; that sale waits for the owner's invoice",
+				s.ItemName(sale.Item), customerOf(sale.Trade), day(sale.Trade.At)).With("item", s.ItemName(sale.Item))
+		}
+	}
+	return err
+}
+
+func customerOf(sale book.Trade) string { return cmp.Or(words.OneLine(sale.Name), "a customer") }
+
+// CancelMemoSale takes back a sale that still waits in the book, and tells the owner.
+// If the item has several, which names the buyer, the invoice or the id of one.
+func (s *Service) CancelMemoSale(ctx context.Context, item ledger.ItemID, which string) error {
+	all, err := s.waitingSales()
+	if err != nil {
+		return err
+	}
+	sales := all.of(item)
+	var trades []book.Trade
+	for _, sale := range sales {
+		trades = append(trades, sale.trade())
+	}
+	chosen, err := chooseSales(trades, which, s.ItemName(item))
+	switch {
+	case len(sales) == 0:
+		return fault.New(fault.Invalid, "", "no sale of %s waits in your book", s.ItemName(item))
+	case err != nil:
+		return err
+	case len(chosen) > 1:
+		return severalSales("the piece was sold more than once", chosen)
+	}
+	sale := sales[slices.IndexFunc(sales, func(sale waitingSale) bool { return sale.id == chosen[0].Event })]
+	sale.Canceled = true
+	notes := []note{sale.note()}
+	if sale.id == sale.Offer { // the release that wrote it takes any value for a sale
+		notes[0].Value = ""
+	}
+	if len(sales) == 1 && sale.offer != nil {
+		notes = append(notes, keepNotes(sale.offer, sale.Kept)...)
+	}
+	err = s.writeNotesAnd(notes, func(t *book.Tx) {
+		for _, p := range sale.paid {
+			t.RemovePayment(p.ID)
+		}
+	})
+	if err != nil {
+		return err
+	}
+	s.post(ctx)
+	return nil
+}
+
+// SaleClash says why a waiting sale needs a person's decision. It is empty if the sale only waits for an invoice.
+type SaleClash string
+
+// The clashes. Each comes of two computers that worked without each other's changes.
+const (
+	SoldTwice       SaleClash = "sold-twice"
+	GoodsGone       SaleClash = "goods-gone"
+	PaidAfterCancel SaleClash = "paid-after-cancel"
+)
+
+var clashTexts = map[SaleClash]string{
+	SoldTwice:       "the piece was also sold on another computer",
+	GoodsGone:       "the piece is no longer with you",
+	PaidAfterCancel: "it was canceled on one computer, and paid on another",
+}
+
+func (s *Service) clashOf(sale waitingSale, all waitingSales) SaleClash {
+	line, err := s.Item(sale.Item)
+	switch {
+	case sale.Canceled:
+		return PaidAfterCancel
+	case len(all.of(sale.Item)) > 1, err == nil && line.State == Gone && s.isMe(line.View.GetCustody().GetOutside().GetReleasedBy()):
+		return SoldTwice
+	case err == nil && line.State == Gone:
+		return GoodsGone
+	}
+	return ""
+}
+
+// withWaitingSales adds the sales that wait for the title to a list of sales.
+func (s *Service) withWaitingSales(all []book.Trade) ([]book.Trade, error) {
+	sales, err := s.waitingSales()
+	for _, sale := range sales {
+		t := sale.trade()
+		clash := s.clashOf(sale, sales)
+		t.Clash = string(clash)
+		t.Note = words.Join("; ", t.Note, "memo goods: "+cmp.Or(clashTexts[clash], "waits for the owner's invoice"))
+		all = append(all, t)
+	}
+	slices.SortStableFunc(all, func(a, b book.Trade) int { return a.At.Compare(b.At) })
+	return all, err
+}
+
+func (n namer) waitingSaleNotices() (notices []string, err error) {
+	sales, err := n.waitingSales()
+	for _, sale := range sales {
+		text := fmt.Sprintf("The sale of %s to %s ", n.ItemName(sale.Item), customerOf(sale.Trade))
+		switch clash := n.clashOf(sale, sales); {
+		case clash != "":
+			text += "cannot be recorded: " + clashTexts[clash] + ". Look at your sales, cancel the one that does not hold, and refund its payments."
+		case sale.offer != nil:
+			text += "is not on the ledger yet: its memo from " + n.party(sale.offer.Event.Party) + " must be settled first."
+		default:
+			text += "is not on the ledger yet: its memo must be settled first."
+		}
+		notices = append(notices, text)
+	}
+	return notices, err
+}

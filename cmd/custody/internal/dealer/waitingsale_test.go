@@ -1,0 +1,73 @@
+package dealer
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+)
+
+// salesByCustomer returns each sale as its cash, its clash, and whether it waits.
+func salesByCustomer(s *Service) string {
+	all := map[string]string{}
+	for _, c := range must(s.Sales(SalesQuery{})).Customers {
+		for _, sale := range c.Sales {
+			all[sale.Customer] += fmt.Sprintf("%v,%s,%t", c.Cash, sale.Clash, sale.Waiting != "")
+		}
+	}
+	return fmt.Sprint(all)
+}
+
+func TestTwoComputersSellOneMemoPiece(t *testing.T) {
+	t.Parallel()
+	cash := func(amount string) book.Payment { return book.Payment{Means: "cash", Amount: amount} }
+	for _, name := range []string{"both wait", "one is recorded", "canceled and paid"} {
+		t.Run(name, func(t *testing.T) {
+			m, ctx := newMarket(t), t.Context()
+			owner, shop := m.trader("North Gems"), m.trader("Corner Shop")
+			memo := owner.ship(MemoShipment, shop, m.stones(owner, 1, "100 USD")...)
+			item := shop.acceptAll(memo).Lines[0].Item
+			counter := m.otherComputer(shop)
+			sell := func(s *Service, customer, amount string) {
+				s.carryOut(s.PlanMemoSale(ctx, item, Sale{Customer: customer, Price: "1000 USD", Payments: []book.Payment{cash(amount)}}))
+			}
+			invoice := func() { owner.carryOut(owner.PlanSettlement(ctx, owner.look(memo).Proposed())) }
+			want := func(sales string) {
+				t.Helper()
+				m.syncBooks(shop, counter, shop, shop, counter)
+				wantEqual(t, "the office", salesByCustomer(shop), sales)
+				wantEqual(t, "the counter", salesByCustomer(counter), sales)
+			}
+
+			sell(shop, "A", "700 USD")
+			switch name {
+			case "both wait":
+				sell(counter, "B", "900 USD")
+				m.syncBooks(shop, counter, shop)
+				invoice()
+				want("map[A:[700 USD],sold-twice,true B:[900 USD],sold-twice,true]")
+				wantEqual(t, "notices", len(must(shop.namer().waitingSaleNotices())), 2)
+				wantEqual(t, "canceling either", fault.CodeOf(shop.CancelMemoSale(ctx, item, "")), SeveralSales)
+				_, err := shop.Pay(ctx, PaymentRequest{Item: item, Payment: cash("1")})
+				wantEqual(t, "paying either", fault.CodeOf(err), SeveralSales)
+				must(0, shop.CancelMemoSale(ctx, item, "A"))
+				want("map[B:[900 USD],,false]")
+			case "one is recorded":
+				invoice()
+				shop.fresh()
+				sell(counter, "B", "900 USD")
+				want("map[A:[700 USD],,false B:[900 USD],sold-twice,true]")
+				must(0, shop.CancelMemoSale(ctx, item, ""))
+				want("map[A:[700 USD],,false]")
+			case "canceled and paid":
+				m.syncBooks(shop, counter)
+				must(0, shop.CancelMemoSale(ctx, item, ""))
+				must(counter.Pay(ctx, PaymentRequest{Item: item, Payment: cash("50")}))
+				want("map[A:[50 USD],paid-after-cancel,true]")
+				must(0, shop.CancelMemoSale(ctx, item, ""))
+				want("map[]")
+			}
+		})
+	}
+}
