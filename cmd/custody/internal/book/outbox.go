@@ -16,10 +16,20 @@ var ErrOutboxBusy = errors.New("another request is being sent")
 // LockOutbox excludes all other senders, in this process and in others. The lock ends with
 // unlock or with the process.
 func (b *Book) LockOutbox(ctx context.Context, wait bool) (unlock func() error, err error) {
+	return b.lock(ctx, "outbox", wait)
+}
+
+// LockLots excludes all others who take a part of a lot, from looking up its stock number until the rest has that
+// number. It is taken before the outbox lock.
+func (b *Book) LockLots(ctx context.Context) (unlock func() error, err error) {
+	return b.lock(ctx, "lots", true)
+}
+
+func (b *Book) lock(ctx context.Context, name string, wait bool) (unlock func() error, err error) {
 	if b.Absent() {
 		return func() error { return nil }, nil
 	}
-	lock := flock.New(b.Path + ".outbox.lock")
+	lock := flock.New(b.Path + "." + name + ".lock")
 	locked, err := lock.TryLock()
 	if err == nil && !locked {
 		if !wait {

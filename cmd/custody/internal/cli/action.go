@@ -32,6 +32,8 @@ type Action struct {
 	Print func(*dealer.Result) error
 	// Draft is the file for a plan that others sign too.
 	Draft string
+	// TakesPart says that the plan splits a lot, whose rest gets a new id. Such commands take turns.
+	TakesPart bool
 
 	requestID string
 	with      []string
@@ -115,7 +117,18 @@ func (c *Action) Commit(ctx context.Context, a *App, plan func(*dealer.Service) 
 	if results, err := s.Replay(ctx, approval); results != nil || err != nil {
 		return cmp.Or(err, c.print(a, results))
 	}
+	unlock := func() error { return nil }
+	if c.TakesPart && (s.Secret() != nil || !a.Interactive()) { // nobody waits for a passphrase to be typed
+		if unlock, err = s.Book.LockLots(ctx); err != nil {
+			return err
+		}
+		defer unlock()
+		a.synced = false
+	}
 	plans, err := plan(s)
+	if err == nil && a.Interactive() && !c.Yes && len(dealer.WarningCodes(plans...)) > 0 { // nor for an answer
+		_ = unlock()
+	}
 	if err == nil {
 		err = c.confirm(a, plans)
 	}

@@ -164,20 +164,49 @@ func (s *Service) checkCurrent(ctx context.Context, plans []*Plan) error {
 	if err := s.checkNotSold(moved...); err != nil {
 		return err
 	}
-	return eachConcurrently(ctx, "Checking the lines before signing", len(plans), func(ctx context.Context, i int) error {
-		p := plans[i]
-		if _, advances := p.body.(interface{ GetItem() *custodyv1.ItemRef }); !advances || p.item == nil {
+	var refs []*custodyv1.ItemRef
+	for _, p := range plans {
+		for _, step := range append([]*Plan{p}, p.splits...) {
+			refs = append(refs, step.readRefs()...)
+		}
+	}
+	return eachConcurrently(ctx, "Checking the lines before signing", len(refs), func(ctx context.Context, i int) error {
+		item := itemOf(refs[i].Item)
+		now, err := s.Client.GetItem(ctx, item, client.Linearizable)
+		if err != nil {
+			return s.Explain(ctx, item, err)
+		}
+		refused := &client.Refused{Reason: ledger.StalePrev, Message: fmt.Sprintf("item %s has changed, so nothing was signed", item)}
+		switch {
+		case now.Item.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED:
+			refused = &client.Refused{Reason: ledger.ItemConsumed, Message: fmt.Sprintf("item %s is used up, so nothing was signed", item)}
+		case bytes.Equal(now.Item.Prev, refs[i].Prev):
 			return nil
 		}
-		now, err := s.Client.GetItem(ctx, p.Item, client.Linearizable)
-		if err == nil && !bytes.Equal(now.Item.Prev, p.item.View.Prev) {
-			err = &client.Refused{Reason: ledger.StalePrev, Message: fmt.Sprintf("item %s has changed, so nothing was signed", p.Item)}
-		}
-		if err != nil {
-			return s.Explain(ctx, p.Item, err)
-		}
-		return nil
+		return s.Explain(ctx, item, refused)
 	})
+}
+
+// readRefs returns the items that the plan advances, each with its last event at the time of planning.
+func (p *Plan) readRefs() []*custodyv1.ItemRef {
+	if p.item == nil {
+		return nil
+	}
+	switch body := p.body.(type) {
+	case *custodyv1.Transform:
+		return transformRefs(body)
+	case interface{ GetItem() *custodyv1.ItemRef }:
+		return []*custodyv1.ItemRef{{Item: p.Item[:], Prev: p.item.View.Prev}}
+	}
+	return nil
+}
+
+func transformRefs(t *custodyv1.Transform) []*custodyv1.ItemRef {
+	refs := slices.Concat(t.Inputs, t.Removed)
+	for _, filing := range t.Filings {
+		refs = append(refs, filing.Item)
+	}
+	return refs
 }
 
 // items returns the existing items that the plan's event is about.
@@ -192,11 +221,8 @@ func (p *Plan) items() (items []ledger.ItemID) {
 		items = append(items, itemOf(downgrade.Part.Item))
 	}
 	if transform, ok := p.body.(*custodyv1.Transform); ok {
-		for _, input := range slices.Concat(transform.Inputs[1:], transform.Removed) {
-			items = append(items, itemOf(input.Item))
-		}
-		for _, filing := range transform.Filings {
-			items = append(items, itemOf(filing.Item.Item))
+		for _, ref := range transformRefs(transform)[1:] {
+			items = append(items, itemOf(ref.Item))
 		}
 	}
 	return items

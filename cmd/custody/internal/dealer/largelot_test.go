@@ -2,6 +2,7 @@ package dealer
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"strings"
@@ -121,4 +122,25 @@ func TestOneItemDoesNotStopASelection(t *testing.T) {
 	lines := []*Line{must(owner.fresh().Item(foreign)), must(shop.Item(items[0]))}
 	screened := must(shop.screenLines(ctx, must(shop.Screener(ScreenOptions{})), lines, nil))
 	wantEqual(t, "screened and omitted", fmt.Sprint(screened.Totals.Items, screened.Items[0].position, len(screened.Omitted)), "1 1 1")
+}
+
+func TestOutdatedAssemblyIsNotSigned(t *testing.T) {
+	t.Parallel()
+	m, ctx := newMarket(t), t.Context()
+	s := m.trader("Example Maker")
+	parcel := s.do(lot(s, "MEL", 100)).Item
+	center := s.stone("A-1")
+	withCenter := ringOf(s.do(lot(s, "MEL-2", 100)).Item, "R-3")
+	withCenter.Items = append(withCenter.Items, center.Item)
+	plans := []*Plan{must(s.PlanTransform(ctx, ringOf(parcel, "R-2"))), must(s.PlanTransform(ctx, withCenter))}
+	s.do(s.PlanTransform(ctx, ringOf(parcel, "R-1")))
+	s.do(s.PlanSale(ctx, center, Sale{}))
+	plans = append(plans, must(s.PlanTransform(ctx, ringOf(parcel, "R-4")))) // looked up too early
+
+	s.afterStep = func(step string) { t.Errorf("an outdated plan was %s", step) }
+	for _, p := range plans {
+		if _, err := s.commit(ctx, "", p); !errors.Is(err, client.ErrRefused) {
+			t.Errorf("%s: %v", p.Title, err)
+		}
+	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"io"
-	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -132,7 +131,6 @@ type FormRequest struct {
 	To       ledger.PartyID
 	Customer string
 	InWords  bool // for a page: names instead of codes
-	Omitted  Omissions
 }
 
 // Form fills in a form.
@@ -145,10 +143,5 @@ func (p *Printout) Form(r FormRequest) (*paper.Document, error) {
 	if r.To == (ledger.PartyID{}) {
 		d.Customer = cmp.Or(words.OneLine(r.Customer), p.sale.Name)
 	}
-	document, err := paper.Fill(r.Kind, p.graph, p.graph.Subjects, d)
-	if err != nil {
-		return nil, err
-	}
-	document.Warnings = slices.Insert(document.Warnings, 0, r.Omitted.Notes()...)
-	return document, nil
+	return paper.Fill(r.Kind, p.graph, p.graph.Subjects, d)
 }

@@ -183,6 +183,9 @@ func (r *declarationResult) Text(w io.Writer) {
 	if len(r.NotChecked) > 0 {
 		fmt.Fprintf(w, "  not checked  %s\n", words.Some(r.NotChecked, 10, "and"))
 	}
+	if omitted := r.Declarant.Omitted; len(omitted) > 0 {
+		fmt.Fprintf(w, "  left out     %s\n", words.OneLine(words.Some(omitted, 10, "and")))
+	}
 	if r.Written != "" {
 		fmt.Fprintf(w, "  written to   %s\n", r.Written)
 	}

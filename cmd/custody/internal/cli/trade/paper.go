@@ -53,7 +53,6 @@ The goods are an item, fetched and verified, or all items of a bundle.`,
 			proof.DropMaterials(g)
 			form.Kind = paper.Kind(args[0])
 			form.Date = a.Now()
-			form.Omitted = a.Omitted
 			return printForm(a, printoutOf(a, nil, g), form, html)
 		},
 		ValidArgs: []string{"transfer", "warranty", "us-loose", "us-jewelry", "eu-origin"},

@@ -89,6 +89,7 @@ func (f *saleFlags) run(a *cli.App, cmd *cobra.Command, items []string, reason c
 			return s.PlanMemoSale(cmd.Context(), item, f.Sale)
 		})
 	}
+	f.TakesPart = f.Count > 0
 	return f.Run(cmd.Context(), a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
 		return s.PlanRelease(cmd.Context(), t, reason, f.Sale)
 	})

@@ -56,6 +56,7 @@ A line of --out or --add is made of key=value words:
 			if err := flags.Check(); err != nil { // before anything asks for the passphrase
 				return err
 			}
+			action.TakesPart = (len(flags.take) > 0 || process == custodyv1.Process_PROCESS_SPLIT) && !flags.asksName(a)
 			action.Print = func(r *dealer.Result) error { return a.Print(newTransformed(a, process, r)) }
 			return action.Commit(cmd.Context(), a, func(s *dealer.Service) ([]*dealer.Plan, error) {
 				if err := flags.resolve(a, args[1:]); err != nil {
