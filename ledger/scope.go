@@ -27,6 +27,9 @@ var scopeNames = []string{"register", "receive", "hand-over", "pass-title", "tra
 // Has tells whether every scope of want is there.
 func (s Scopes) Has(want Scopes) bool { return s&want == want }
 
+// Writes reports whether s has any scope besides ScopeRead.
+func (s Scopes) Writes() bool { return s&ScopesAll != 0 }
+
 // String lists the scopes by name, comma-separated.
 func (s Scopes) String() string {
 	var names []string

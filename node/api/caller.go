@@ -37,6 +37,8 @@ type caller struct {
 	party ledger.PartyID // zero for a reader and a stranger
 	// association is set if the party is an association that has not left.
 	association bool
+	// readOnly is set if the key of its login may sign nothing.
+	readOnly bool
 	// unchecked is set for a reader whose login was not looked at, and can do that.
 	unchecked *guard
 }
@@ -250,10 +252,11 @@ func callerWithKey(snapshot *store.Snapshot, partyID ledger.PartyID, keyID sign.
 	if !ok {
 		return caller{}, badLogin(fmt.Sprintf("the ledger knows no party %s", partyID))
 	}
+	readOnly := !key.Scopes.Writes()
 	if suspended(snapshot, party) {
-		return caller{kind: access.Suspended, party: party.ID}, nil
+		return caller{kind: access.Suspended, party: party.ID, readOnly: readOnly}, nil
 	}
-	return caller{kind: access.Member, party: party.ID, association: party.Association && party.Left == 0}, nil
+	return caller{kind: access.Member, party: party.ID, association: party.Association && party.Left == 0, readOnly: readOnly}, nil
 }
 
 // suspended also counts a party whose associations have left, once its grace period is over.

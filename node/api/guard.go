@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/access"
 	"github.com/custodyledger/custodyledger/node/contract"
 )
@@ -121,6 +122,10 @@ func (g *guard) admit(ctx context.Context, m method, listed bool) (caller, *faul
 	found, f := identify(ctx)
 	if f != nil {
 		return caller{}, f
+	}
+	if m.stores && found.readOnly {
+		return caller{}, &fault{code: codes.PermissionDenied, reason: ledger.MissingScope,
+			message: "this key may only read; use one that may sign"}
 	}
 	if m.shows == access.Cases && found.association {
 		found.kind = access.Reader // see withOversight

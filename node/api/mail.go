@@ -190,6 +190,9 @@ func (s mailService) GetMailSigner(ctx context.Context, request *custodyv1.GetMa
 		if !ok || key.Party != ledger.PartyID(request.Party) || key.Recovery || key.Scopes == 0 {
 			return &fault{code: codes.NotFound, reason: contract.ReasonNotFound, field: "key_id", message: "the party has never had this everyday key"}
 		}
+		if !key.Scopes.Writes() {
+			return &fault{code: codes.NotFound, reason: contract.ReasonNotFound, field: "scopes", message: "this key may only read"}
+		}
 		response.Revoked = !key.Live()
 		return nil
 	}))

@@ -14,6 +14,8 @@ type method struct {
 	shows access.Subject
 	// write: it may record something.
 	write bool
+	// stores: it changes a mailbox, which a read-only key may not.
+	stores bool
 	// long: it holds a place among the long reads until it ends.
 	long bool
 	// followers: it is for the node's read-only followers alone.
@@ -78,18 +80,18 @@ var methods = map[string]method{
 
 	// Registered only with Config.Mail.
 	custodyv1.MailService_GetNoticeAddress_FullMethodName:  {shows: access.Mail},
-	custodyv1.MailService_SetNoticeAddress_FullMethodName:  {shows: access.Mail},
+	custodyv1.MailService_SetNoticeAddress_FullMethodName:  {shows: access.Mail, stores: true},
 	custodyv1.MailService_PublishMailKey_FullMethodName:    {shows: access.Mail},
 	custodyv1.MailService_GetMailKeys_FullMethodName:       {shows: access.Mail},
 	custodyv1.MailService_GetMailSigner_FullMethodName:     {shows: access.Mail},
-	custodyv1.MailService_PutMail_FullMethodName:           {shows: access.Mail},
+	custodyv1.MailService_PutMail_FullMethodName:           {shows: access.Mail, stores: true},
 	custodyv1.MailService_ListMail_FullMethodName:          {shows: access.Mail},
 	custodyv1.MailService_ReadMail_FullMethodName:          {shows: access.Mail},
-	custodyv1.MailService_ConfirmMail_FullMethodName:       {shows: access.Mail},
+	custodyv1.MailService_ConfirmMail_FullMethodName:       {shows: access.Mail, stores: true},
 	custodyv1.MailService_GetMailStatus_FullMethodName:     {shows: access.Mail},
-	custodyv1.MailService_PostDraft_FullMethodName:         {shows: access.Mail},
+	custodyv1.MailService_PostDraft_FullMethodName:         {shows: access.Mail, stores: true},
 	custodyv1.MailService_ListDrafts_FullMethodName:        {shows: access.Mail},
-	custodyv1.MailService_DeleteBookObjects_FullMethodName: {shows: access.Mail},
+	custodyv1.MailService_DeleteBookObjects_FullMethodName: {shows: access.Mail, stores: true},
 
 	// Registered only with Config.IsFollower.
 	custodyv1.FollowerService_Fetch_FullMethodName:         {shows: access.Log, followers: true},

@@ -2,6 +2,7 @@ package mailbox
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -34,7 +35,7 @@ func (s *Store) note(b *box, handle string, data []byte, countMax int) error {
 		_ = os.Remove(s.path(b, handle) + partSuffix)
 		return err
 	}
-	var oldest *object
+	var oldest, oldestOfKey *object
 	count := 1
 	for _, other := range b.objects {
 		if other == o || other.kind() != o.kind() {
@@ -43,9 +44,13 @@ func (s *Store) note(b *box, handle string, data []byte, countMax int) error {
 		if count++; oldest == nil || other.storedMs < oldest.storedMs {
 			oldest = other
 		}
+		sameKey := o.kind() == certificate && keyOf(other.handle) == keyOf(handle)
+		if sameKey && (oldestOfKey == nil || other.storedMs < oldestOfKey.storedMs) {
+			oldestOfKey = other
+		}
 	}
 	if count > countMax {
-		return s.remove(b, oldest)
+		return s.remove(b, cmp.Or(oldestOfKey, oldest)) // so that one key cannot flush out the others
 	}
 	return nil
 }
@@ -101,7 +106,7 @@ func (s *Store) Certificates(ctx context.Context, party ledger.PartyID, keys []s
 	}
 	err = s.with(ctx, party, false, func(b *box) error {
 		for handle, o := range b.objects {
-			if o.kind() != certificate || !live[handle[2:][:2*sign.KeyIDSize]] || s.find(b, handle) == nil {
+			if o.kind() != certificate || !live[keyOf(handle)] || s.find(b, handle) == nil {
 				continue
 			}
 			data, err := s.read(b, o, 0, o.size)
@@ -114,3 +119,6 @@ func (s *Store) Certificates(ctx context.Context, party ledger.PartyID, keys []s
 	})
 	return all, err
 }
+
+// keyOf returns the key id in the handle of a certificate.
+func keyOf(handle string) string { return handle[2:][:2*sign.KeyIDSize] }

@@ -52,3 +52,8 @@ func (a *Account) certifyMail(id ledger.LedgerID, key sign.PrivateKey) {
 		_ = mail.Certify(path+mailSuffix, id, party, key)
 	}
 }
+
+// SaveScopes stores the scopes of a new computer's key beside its book.
+func (a *Account) SaveScopes(key sign.KeyID, scopes ledger.Scopes) error {
+	return mail.SaveScopes(a.BookPath()+mailSuffix, key, scopes)
+}

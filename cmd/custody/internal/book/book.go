@@ -15,6 +15,7 @@ import (
 	"net/url"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/gofrs/flock"
@@ -74,6 +75,8 @@ type Book struct {
 	Path   string
 	db     *sql.DB
 	absent error // why there is no file
+
+	guard atomic.Pointer[func() error] // see Guard
 
 	untracked bool       // it is temporary, so its changes are not synced
 	attaching sync.Mutex // held while another book is attached
@@ -195,6 +198,16 @@ type Tx struct {
 // Update makes all changes or none; they are on disk when it returns. change must not call
 // the Book, and should not wait for the network, since other writers wait for it.
 func (b *Book) Update(change func(*Tx) error) error {
+	if check := b.guard.Load(); check != nil {
+		if refusal := (*check)(); refusal != nil {
+			return b.updateLocal(change, refusal)
+		}
+	}
+	return b.Derive(change)
+}
+
+// Derive is Update for changes that follow from the ledger or from the party's store. Guard does not apply to them.
+func (b *Book) Derive(change func(*Tx) error) error {
 	if b.absent != nil {
 		return b.absent
 	}

@@ -27,7 +27,7 @@ func (b *Book) SettleNumbers() error {
 	if clashes, err := b.column(`SELECT stock FROM clashes LIMIT 1`); len(clashes) == 0 {
 		return err
 	}
-	return b.Update(func(t *Tx) error {
+	return b.Derive(func(t *Tx) error {
 		type holder struct {
 			item, stock string
 			since       int64

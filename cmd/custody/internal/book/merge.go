@@ -11,10 +11,10 @@ const laterCounts = ` WHERE true ON CONFLICT DO UPDATE SET %[1]s = excluded.%[1]
 	WHERE (excluded.changed_at, excluded.%[1]s) > (changed_at, %[1]s)`
 
 // merge takes in another book of the current version.
-func (b *Book) merge(path string) error { return b.withOther(path, (*Tx).mergeOther) }
+func (b *Book) merge(path string) error { return b.withOther(path, b.Update, (*Tx).mergeOther) }
 
 // withOther runs a transaction in which the book at path is "other".
-func (b *Book) withOther(path string, change func(*Tx)) error {
+func (b *Book) withOther(path string, update func(func(*Tx) error) error, change func(*Tx)) error {
 	b.attaching.Lock()
 	defer b.attaching.Unlock()
 	if _, err := b.db.Exec(`ATTACH ? AS other`, path); err != nil {
@@ -22,7 +22,7 @@ func (b *Book) withOther(path string, change func(*Tx)) error {
 	}
 	_, err := b.db.Exec(`PRAGMA other.synchronous = off`) // it is a temporary file
 	if err == nil {
-		err = b.Update(func(t *Tx) error {
+		err = update(func(t *Tx) error {
 			change(t)
 			return nil
 		})

@@ -23,6 +23,7 @@ const (
 	Packed  ObjectState = "packed"  // written, but the store has not confirmed it
 	Stored  ObjectState = "stored"  // in the store, and merged into the book
 	Skipped ObjectState = "skipped" // in the store, but it could not be read
+	Refused ObjectState = "refused" // in the store, but a read-only key signed it
 )
 
 // Object is a small book with some of the rows, as the party's store keeps it.
@@ -75,7 +76,7 @@ func (b *Book) Pack(name string, readers []string, limit int) (content []byte, e
 		if err := prepareOther(plain.Name(), b.Owner); err != nil {
 			return err
 		}
-		if err := b.withOther(plain.Name(), func(t *Tx) { t.pack(name, strings.Join(readers, " "), limit) }); err != nil {
+		if err := b.withOther(plain.Name(), b.Derive, func(t *Tx) { t.pack(name, strings.Join(readers, " "), limit) }); err != nil {
 			return err
 		}
 		var packed bytes.Buffer
@@ -144,7 +145,7 @@ func (b *Book) Unpack(name string, content []byte) error {
 		} else if err != nil {
 			return fmt.Errorf("%w: %v", ErrBadObject, cmp.Or(errors.Unwrap(err), err))
 		}
-		return b.withOther(plain.Name(), func(t *Tx) {
+		return b.withOther(plain.Name(), b.Derive, func(t *Tx) {
 			t.mergeOther()
 			t.place(name)
 		})
@@ -190,9 +191,10 @@ func (t *Tx) ConfirmObject(name string) {
 	t.exec(`UPDATE objects SET state = ? WHERE name = ?`, string(Stored), name)
 }
 
-// SkipObject notes that an object cannot be read.
-func (t *Tx) SkipObject(name string) {
-	t.exec(`INSERT OR IGNORE INTO objects (name, state) VALUES (?, ?)`, name, string(Skipped))
+// SkipObject notes that an object was not merged, and why.
+func (t *Tx) SkipObject(name string, why ObjectState) {
+	t.DropObject(name)
+	t.exec(`INSERT OR IGNORE INTO objects (name, state) VALUES (?, ?)`, name, string(why))
 }
 
 // EmptyObject marks the rows of an object as unsent, so that they go into a new one.

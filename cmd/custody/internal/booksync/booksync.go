@@ -21,7 +21,7 @@ import (
 // Store keeps a party's named, immutable objects. It encrypts and authenticates them.
 type Store interface {
 	List(ctx context.Context) ([]string, error)
-	// Get fails with ErrMissing or ErrUnreadable if the fault is the object's.
+	// Get fails with ErrMissing, ErrUnreadable or ErrRefused if the fault is the object's.
 	Get(ctx context.Context, name string) ([]byte, error)
 	Put(ctx context.Context, name string, content []byte) error
 	// Delete succeeds if the object is not there.
@@ -30,12 +30,15 @@ type Store interface {
 	Readers(ctx context.Context) ([]string, error)
 	// Crowded reports whether the last List found so little room that it should be kept for new changes.
 	Crowded() bool
+	// ReadOnly reports whether this computer may neither Put nor Delete.
+	ReadOnly() bool
 }
 
 // Errors of a Store.
 var (
 	ErrMissing    = errors.New("the node does not have it")
 	ErrUnreadable = errors.New("it was not written for this computer, or not by your business")
+	ErrRefused    = errors.New("it was written by a computer that may only read")
 )
 
 // ErrOff is returned by Sync while syncing is switched off.
@@ -82,7 +85,7 @@ func (s *Syncer) Background(ctx context.Context) error {
 // BackUp is Background for a person who waits, if there is anything to send. It leaves long transfers to later
 // calls, and failures to Status.
 func (s *Syncer) BackUp(ctx context.Context) {
-	if unsent, _ := s.Book.Unsent(); unsent {
+	if unsent, _ := s.Book.Unsent(); unsent && !s.Store.ReadOnly() {
 		s.quick(ctx, &run{Syncer: s})
 	}
 }
@@ -142,7 +145,7 @@ func (s *Syncer) sync(ctx context.Context, r *run) error {
 
 // SetOff switches syncing off or on, for this computer. What the store has stays there.
 func (s *Syncer) SetOff(isOff bool) error {
-	return s.Book.Update(func(t *book.Tx) error {
+	return s.Book.Derive(func(t *book.Tx) error {
 		if t.ClearSetting(off, "yes"); isOff {
 			t.SetSetting(off, "yes")
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/backup"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -90,6 +91,8 @@ func (m *memory) Delete(_ context.Context, name string) error {
 func (m *memory) Readers(context.Context) ([]string, error) { return m.readers, nil }
 
 func (m *memory) Crowded() bool { return false }
+
+func (m *memory) ReadOnly() bool { return false }
 
 func (m *memory) has(text string) bool {
 	for _, content := range m.objects {

@@ -45,6 +45,8 @@ func objectError(err error) error {
 	switch fault.CodeOf(err) {
 	case mail.Gone:
 		return ErrMissing
+	case mail.ReadOnly:
+		return ErrRefused
 	case mail.Unreadable, mail.Altered, mail.Stranger, mail.WrongReceiver, mail.TooLarge:
 		return ErrUnreadable
 	}
@@ -58,12 +60,20 @@ func (n *nodeStore) Put(ctx context.Context, name string, content []byte) error 
 
 func (n *nodeStore) Crowded() bool { return n.used > n.quota/10*9 }
 
+func (n *nodeStore) ReadOnly() bool { return n.box.CheckWrite() != nil }
+
 func (n *nodeStore) Delete(ctx context.Context, name string) error { return n.box.Delete(ctx, name) }
 
 // Readers returns one name for all readers, so the book is encrypted anew when a computer is removed too.
 func (n *nodeStore) Readers(ctx context.Context) ([]string, error) {
 	audience, err := n.box.Audience(ctx)
-	return []string{fmt.Sprintf("%x", audience[:])}, err
+	readers := []string{fmt.Sprintf("%x", audience[:])}
+	if err == nil && n.box.HasReadOnlyKey() {
+		// Earlier releases let that key rewrite the backup, which no recovery would merge. Their objects lack this
+		// name, and so are written anew.
+		readers = append(readers, "signer-writes")
+	}
+	return readers, err
 }
 
 // Restored says what Restore took over.
@@ -101,5 +111,6 @@ func Restore(ctx context.Context, b *book.Book, box *mail.Box) (r Restored, err 
 }
 
 func isObjectFault(err error) bool {
-	return errors.Is(err, ErrMissing) || errors.Is(err, ErrUnreadable) || errors.Is(err, book.ErrBadObject)
+	return errors.Is(err, ErrMissing) || errors.Is(err, ErrUnreadable) || errors.Is(err, ErrRefused) ||
+		errors.Is(err, book.ErrBadObject)
 }

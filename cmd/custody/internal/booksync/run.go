@@ -47,7 +47,7 @@ func (r *run) do(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := r.pull(ctx); err != nil {
+	if err := r.pull(ctx); err != nil || r.Store.ReadOnly() {
 		return err
 	}
 	if r.readers, err = r.Store.Readers(ctx); err != nil {
@@ -105,8 +105,9 @@ func (r *run) pull(ctx context.Context) error {
 			case !listed:
 				gone = append(gone, o.Name)
 			}
-			known[o.Name] = o.State == book.Stored || o.State == book.Skipped && !r.retry
-			if o.State != book.Skipped {
+			skipped := o.State == book.Skipped || o.State == book.Refused
+			known[o.Name] = o.State == book.Stored || skipped && !r.retry
+			if !skipped {
 				r.noteStamp(o.Name)
 			}
 		}
@@ -125,7 +126,7 @@ func (r *run) pull(ctx context.Context) error {
 			case errors.Is(err, ErrMissing) && listing < listingsMax:
 				vanished = true
 			case isObjectFault(err):
-				if err := r.update(func(t *book.Tx) { t.DropObject(name); t.SkipObject(name) }); err != nil {
+				if err := r.update(func(t *book.Tx) { t.SkipObject(name, stateAfter(err)) }); err != nil {
 					return err
 				}
 			case err != nil:
@@ -138,6 +139,14 @@ func (r *run) pull(ctx context.Context) error {
 			return r.updateEach(gone, (*book.Tx).DropObject)
 		}
 	}
+}
+
+// stateAfter returns the state of an object with a fault.
+func stateAfter(err error) book.ObjectState {
+	if errors.Is(err, ErrRefused) {
+		return book.Refused
+	}
+	return book.Skipped
 }
 
 // list gives up early while a person waits: the client would keep trying a node that is down.
@@ -242,7 +251,7 @@ func (r *run) outdated(objects []book.Object, forgotten bool) (names []string) {
 }
 
 func (r *run) update(change func(*book.Tx)) error {
-	return r.Book.Update(func(t *book.Tx) error {
+	return r.Book.Derive(func(t *book.Tx) error {
 		change(t)
 		return nil
 	})

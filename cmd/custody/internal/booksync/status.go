@@ -17,6 +17,8 @@ const overdueAfter = 24 * time.Hour
 // Status says how far sync and backup are. Times are zero for never.
 type Status struct {
 	Off bool `json:"off"`
+	// ReadOnly says that this computer only takes in the changes of others.
+	ReadOnly bool `json:"read_only,omitzero"`
 	// BackedUp is when the store was last known to have the whole book.
 	BackedUp time.Time `json:"backed_up,omitzero"`
 	// Synced is when the book last took in all that it could read of other computers' changes.
@@ -27,8 +29,10 @@ type Status struct {
 	BehindSince time.Time `json:"behind_since,omitzero"`
 	Overdue     bool      `json:"overdue"`
 	// Unreadable counts objects that this computer cannot open. Those for a new computer come with another one's next sync.
-	Unreadable int    `json:"unreadable"`
-	Problem    string `json:"problem,omitempty"` // why the last sync failed
+	Unreadable int `json:"unreadable"`
+	// Refused counts objects that a read-only key signed.
+	Refused int    `json:"refused,omitzero"`
+	Problem string `json:"problem,omitempty"` // why the last sync failed
 }
 
 // statusPath is a file of its own, because a write to the book would make each reader's caches invalid.
@@ -47,13 +51,16 @@ func (s *Syncer) Status() (Status, error) {
 	isOff, offErr := s.Book.Setting(off)
 	objects, objectsErr := s.Book.Objects()
 	unsent, unsentErr := s.Book.Unsent()
-	status.Off, status.Unsent, status.Unreadable = isOff != "", unsent, 0
+	status.Off, status.Unsent, status.Unreadable = isOff != "", unsent && !status.ReadOnly, 0
 	for _, o := range objects {
-		if o.State == book.Skipped {
+		switch o.State {
+		case book.Skipped:
 			status.Unreadable++
+		case book.Refused:
+			status.Refused++
 		}
 	}
-	status.Overdue = !status.Off && unsent && !status.BehindSince.IsZero() && s.Now().Sub(status.BehindSince) > overdueAfter
+	status.Overdue = !status.Off && status.Unsent && !status.BehindSince.IsZero() && s.Now().Sub(status.BehindSince) > overdueAfter
 	return status, cmp.Or(offErr, objectsErr, unsentErr)
 }
 
@@ -70,6 +77,7 @@ func (s *Syncer) record(complete bool, err error) {
 	}
 	if complete {
 		status.Synced = now
+		status.ReadOnly = s.Store.ReadOnly()
 	}
 	if unsent, err := s.Book.Unsent(); unsent || err != nil {
 		status.BehindSince = cmp.Or(status.BehindSince, now)

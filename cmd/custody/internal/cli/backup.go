@@ -2,6 +2,7 @@ package cli
 
 import (
 	"errors"
+	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -11,7 +12,18 @@ import (
 // Book opens the private book, whose changes are backed up when the command ends. The caller closes it.
 func (a *App) Book() (*book.Book, error) {
 	a.bookOpened = true
-	return a.Account.Book()
+	b, err := a.Account.Book()
+	if err != nil {
+		return nil, err
+	}
+	b.Guard(sync.OnceValue(func() error {
+		c, err := a.Client()
+		if err != nil {
+			return err
+		}
+		return a.Mail(c).CheckWrite()
+	}))
+	return b, nil
 }
 
 // backUp backs up what a command changed in the book. It asks and prints nothing.

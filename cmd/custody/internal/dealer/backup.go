@@ -48,7 +48,7 @@ func (s *Service) refreshBook(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := s.Book.SettleNumbers(); err != nil {
+	if err := s.Book.SettleNumbers(); err != nil || s.Mail.CheckWrite() != nil {
 		return err
 	}
 	return s.settleLosses()

@@ -104,7 +104,10 @@ func (s *Service) syncDisputes(ctx context.Context) error {
 			d.Outcome, d.RuledAt = end.Outcome, end.RecordedAtMs
 			text = jsonText(d)
 		}
-		if err := s.Book.SetNote(book.Dispute, id.String(), text); err != nil {
+		if err := s.Book.Derive(func(t *book.Tx) error {
+			t.SetNote(book.Dispute, id.String(), text)
+			return nil
+		}); err != nil {
 			return err
 		}
 	}

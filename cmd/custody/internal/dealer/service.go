@@ -95,7 +95,9 @@ func Open(a *account.Account) (*Service, error) {
 		key, _ := a.OpenKeyWith(account.NoPrompt)
 		return key.ReferenceSecret
 	}
-	return &Service{Book: b, Client: c, Now: a.Now, Signer: signer, Secret: secret, Mail: a.Mail(c)}, nil
+	box := a.Mail(c)
+	b.Guard(box.CheckWrite)
+	return &Service{Book: b, Client: c, Now: a.Now, Signer: signer, Secret: secret, Mail: box}, nil
 }
 
 // Signer is an open key.

@@ -48,6 +48,9 @@ func goodsText(row *book.Row, part *custodyv1.Portion) string {
 
 // completeLines stores what the lines of shipments need beyond the ledger's copy. It follows the merge and the mail.
 func (s *Service) completeLines(ctx context.Context) error {
+	if s.Mail.CheckWrite() != nil {
+		return nil
+	}
 	graded, err := s.nameLentParts()
 	if graded && err == nil {
 		err = s.syncLedger(ctx)

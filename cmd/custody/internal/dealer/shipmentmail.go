@@ -261,7 +261,7 @@ func (s *Service) ImportShipment(ctx context.Context, r io.ReaderAt, size int64)
 
 // syncShipments fetches and posts mail, and finishes what waited for the other side. Trouble with mail fails no sync.
 func (s *Service) syncShipments(ctx context.Context) error {
-	if s.Book.Absent() {
+	if s.Book.Absent() || s.Mail.CheckWrite() != nil { // a read-only computer gets the results by a merge
 		return nil
 	}
 	s.mailing.Lock()
@@ -314,6 +314,7 @@ func (s *Service) afterMail(ctx context.Context) error {
 
 var refusedMail = []fault.Code{
 	ManifestAltered, ManifestReplayed, ManifestTooLarge, ManifestStranger, mail.Altered, mail.Stranger, mail.TooLarge, mail.WrongReceiver,
+	mail.ReadOnly,
 }
 
 // refusal is the last letter of a sender that was refused. The book stores it as JSON.

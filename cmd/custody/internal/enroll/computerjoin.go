@@ -48,7 +48,7 @@ func JoinComputer(a *account.Account, r ComputerJoinRequest) (*ComputerJoined, e
 	if err := keyfile.Write(answerFile, c.pending.Answer, 0o600); err != nil {
 		return nil, err
 	}
-	if err := c.install(a, folder, c.keyFile); err != nil {
+	if err := c.install(a, folder); err != nil {
 		return nil, errors.Join(err, os.Remove(answerFile))
 	}
 	a.KeepOpen(c.key)
@@ -67,7 +67,7 @@ func JoinComputerFrom(a *account.Account, file SealedFile, code string, options 
 	if err != nil {
 		return err
 	}
-	if err := c.install(a, folder, c.keyFile); err != nil {
+	if err := c.install(a, folder); err != nil {
 		return err
 	}
 	a.KeepOpen(c.key)
@@ -130,16 +130,16 @@ func (i *computerInvitation) answer(a *account.Account, key keyfile.Key) ([]byte
 	return dealer.EncodeDraft(d)
 }
 
-func (i *computerInvitation) install(a *account.Account, folder string, keyFile []byte) error {
+func (c *joiningComputer) install(a *account.Account, folder string) error {
 	if err := pinProfile(folder); err != nil {
 		return err
 	}
-	own, err := newProfile(folder, i.Name, account.Profile{Party: i.Party, Association: i.Association, DiscreetOf: i.DiscreetOf}, i.Genesis)
+	own, err := newProfile(folder, c.Name, account.Profile{Party: c.Party, Association: c.Association, DiscreetOf: c.DiscreetOf}, c.Genesis)
 	if err != nil {
 		return err
 	}
-	members, _ := client.ReadMembers(i.Genesis, i.Members) // without them it asks the founders
-	if err := errors.Join(keyfile.Write(own.KeyPath(), keyFile, 0o600), a.KeepMembers(i.Genesis, members), account.SaveNodes(folder, ledger.GenesisID(i.Genesis), i.Nodes)); err != nil {
+	members, _ := client.ReadMembers(c.Genesis, c.Members) // without them it asks the founders
+	if err := errors.Join(keyfile.Write(own.KeyPath(), c.keyFile, 0o600), a.KeepMembers(c.Genesis, members), account.SaveNodes(folder, ledger.GenesisID(c.Genesis), c.Nodes)); err != nil {
 		return err
 	}
 	a.Use(own)
@@ -148,5 +148,8 @@ func (i *computerInvitation) install(a *account.Account, folder string, keyFile 
 		return err
 	}
 	defer b.Close()
-	return b.Restore(bytes.NewReader(i.Book), book.Shared(i.Secret))
+	if err := a.SaveScopes(c.key.Private.Public().ID(), c.Scopes); err != nil {
+		return err
+	}
+	return b.Restore(bytes.NewReader(c.Book), book.Shared(c.Secret))
 }

@@ -33,6 +33,7 @@ const (
 	WrongReceiver fault.Code = "mail-wrong-receiver" // for another party or ledger
 	Unreadable    fault.Code = "mail-unreadable"     // for this party, but for none of this computer's keys; see With
 	Locked        fault.Code = "mail-locked"         // this computer has no mail key yet, and the signing key is locked
+	ReadOnly      fault.Code = "read-only-key"       // the key behind a call, message or object may only read
 	EmailNotSent  fault.Code = "email-not-sent"      // the node has no mail server, or that refused
 	Gone          fault.Code = "mail-gone"           // confirmed, replaced or expired since it was listed
 )
@@ -55,6 +56,8 @@ type Config struct {
 type Box struct {
 	config Config
 	extra  []sign.PrivateKey
+
+	scopes scopes
 
 	mu      sync.Mutex
 	homes   map[ledger.PartyID]home // guarded by mu
@@ -98,6 +101,9 @@ func (b *Box) party(ctx context.Context, id ledger.PartyID, trade []byte) (*cust
 		keys, err := call(ctx, b, b.config.Party, nil, custodyv1.MailServiceClient.GetMailKeys,
 			&custodyv1.GetMailKeysRequest{Party: id[:], Trade: trade})
 		return keys.GetParty(), err
+	}
+	if err == nil && id == b.config.Party {
+		b.noteScopes(response.Party)
 	}
 	return response.GetParty(), err
 }

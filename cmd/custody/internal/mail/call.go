@@ -32,6 +32,8 @@ func call[Q, R any](ctx context.Context, b *Box, party ledger.PartyID, trade []b
 	switch refusal.Reason {
 	case contract.ReasonMethodClosed:
 		err = fault.New(NoMailbox, "", "node %s keeps no mailbox for this business", node)
+	case ledger.MissingScope:
+		err = errReadOnly()
 	case contract.ReasonEmailNotSent:
 		err = fault.New(EmailNotSent, "", "%s", refusal.Message)
 	case contract.ReasonInvalidArgument:
@@ -46,6 +48,9 @@ func call[Q, R any](ctx context.Context, b *Box, party ledger.PartyID, trade []b
 		err = fault.New(Stranger, "", "node %s: %s", node, refusal.Message)
 	case contract.ReasonNotFound:
 		err = fault.New(Gone, "", "node %s: %s", node, refusal.Message)
+		if refusal.Field == "scopes" {
+			err = errReadOnlySigner()
+		}
 	}
 	return response, err
 }

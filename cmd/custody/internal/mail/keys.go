@@ -73,7 +73,7 @@ func (b *Box) recipients(ctx context.Context, to ledger.PartyID, trade []byte, c
 	all, certified := recipients{}, map[string]bool{}
 	for _, encoded := range certificates[:min(len(certificates), recipientsMax/2)] {
 		var c certificate
-		if json.Unmarshal(encoded, &c) != nil || !c.valid(b.config.Client.LedgerID(), to) || !isLive(party, c.Key) {
+		if json.Unmarshal(encoded, &c) != nil || !c.valid(b.config.Client.LedgerID(), to) || scopesOf(party, c.Key) == 0 {
 			continue
 		}
 		if recipient, err := age.ParseX25519Recipient(c.Recipient); err == nil {
@@ -95,13 +95,18 @@ func (b *Box) recipients(ctx context.Context, to ledger.PartyID, trade []byte, c
 	return all, nil
 }
 
-func isLive(party *custodyv1.PartyView, key sign.PublicKey) bool {
-	return slices.ContainsFunc(party.GetKeys(), func(k *custodyv1.KeyView) bool {
-		return !k.Recovery && k.Scopes != 0 && bytes.Equal(k.Key, key.Bytes())
-	})
+// scopesOf returns the scopes of a live everyday key of the party, and zero for any other key.
+func scopesOf(party *custodyv1.PartyView, key sign.PublicKey) ledger.Scopes {
+	for _, k := range party.GetKeys() {
+		if !k.Recovery && bytes.Equal(k.Key, key.Bytes()) {
+			return ledger.Scopes(k.Scopes)
+		}
+	}
+	return 0
 }
 
-// checkSigner checks that an everyday key of the party signed c, and reports whether it has been revoked since.
+// checkSigner checks that an everyday key of the party with a writing scope signed c, and reports whether it has
+// been revoked since.
 func (b *Box) checkSigner(ctx context.Context, id ledger.PartyID, trade []byte, c certificate) (revoked bool, err error) {
 	stranger := fault.New(Stranger, "", "it is not signed by a key of the business that it names as its sender")
 	if !c.valid(b.config.Client.LedgerID(), id) {
@@ -111,8 +116,11 @@ func (b *Box) checkSigner(ctx context.Context, id ledger.PartyID, trade []byte, 
 	if refused(err, contract.ReasonNotFound) {
 		return false, stranger
 	}
-	if err != nil || isLive(party, c.Key) {
+	switch scopes := scopesOf(party, c.Key); {
+	case err != nil || scopes.Writes():
 		return false, err
+	case scopes != 0:
+		return false, errReadOnlySigner()
 	}
 	key := c.Key.ID()
 	response, err := call(ctx, b, b.config.Party, nil, custodyv1.MailServiceClient.GetMailSigner,

@@ -17,6 +17,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -50,7 +51,7 @@ type market struct {
 }
 
 func newMarket(tb testing.TB, edits ...func(*apitest.World, *api.Config)) *market {
-	m := &market{World: apitest.New(tb)}
+	m := &market{World: apitest.New(tb, ledgertest.OnVersion3)}
 	m.server = m.Serve(0, m.Backend, func(c *api.Config) {
 		c.LocalReads = false
 		for _, edit := range edits {
@@ -81,9 +82,11 @@ func (m *market) box(party *client.Author, key sign.PrivateKey) *Box {
 		Signer: func() (sign.PrivateKey, error) { return key, nil }})
 }
 
-func (m *market) addComputer(party *client.Author) *Box {
+func (m *market) addComputer(party *client.Author) *Box { return m.addKey(party, ledger.ScopesAll) }
+
+func (m *market) addKey(party *client.Author, scopes ledger.Scopes) *Box {
 	key := m.Key()
-	add := must(party.KeyAdd(key.Public(), ledger.ScopesAll))
+	add := must(party.KeyAdd(key.Public(), scopes))
 	check(add.Sign(key))
 	m.Record(m.Signed(add.Signed()))
 	return m.box(party, key)

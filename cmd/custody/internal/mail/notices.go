@@ -26,6 +26,9 @@ func (b *Box) SetNoticeAddress(ctx context.Context, address string) error {
 	if b == nil {
 		return errNoBox()
 	}
+	if err := b.CheckWrite(); err != nil {
+		return err
+	}
 	_, err := call(ctx, b, b.config.Party, nil, custodyv1.MailServiceClient.SetNoticeAddress, &custodyv1.SetNoticeAddressRequest{Address: address})
 	return err
 }

@@ -2,6 +2,7 @@ package mail
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -71,8 +72,11 @@ func (b *Box) status(ctx context.Context, l Letter) (state State, audience []byt
 		return Absent, nil, errFalseReceipt()
 	}
 	if _, err := b.checkSigner(ctx, l.To, l.Trade[:], r.Certificate); err != nil {
-		if fault.CodeOf(err) == Stranger {
+		switch fault.CodeOf(err) {
+		case Stranger:
 			err = errFalseReceipt()
+		case ReadOnly:
+			err = fault.New(ReadOnly, "", "they were fetched by a computer of the receiver that may only read")
 		}
 		return Absent, nil, err
 	}
@@ -114,7 +118,7 @@ func (b *Box) Seal(ctx context.Context, w io.Writer, l Letter) error {
 		return errNoBox()
 	}
 	id, err := b.identity()
-	if err != nil {
+	if err := cmp.Or(b.CheckWrite(), err); err != nil {
 		return err
 	}
 	certificates, err := b.certificates(ctx, l.To, l.Trade[:])

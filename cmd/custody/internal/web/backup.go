@@ -48,6 +48,8 @@ func (v *visit) Backup() string {
 	switch {
 	case err != nil || status.Off:
 		return "Your book is not backed up by itself."
+	case status.ReadOnly:
+		return "This computer may only read. Your other computers back up the book."
 	case status.BackedUp.IsZero():
 		return "Your book has no backup yet."
 	}

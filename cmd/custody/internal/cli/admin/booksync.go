@@ -26,7 +26,12 @@ func (s bookStatus) Text(w io.Writer) {
 		}
 		return t.Local().Format("2006-01-02 15:04")
 	}
-	fmt.Fprintf(w, "Last backup: %s\nLast sync:   %s\n", moment(s.BackedUp), moment(s.Synced))
+	if s.ReadOnly {
+		fmt.Fprintln(w, "This computer may only read. Your other computers back up the book.")
+	} else {
+		fmt.Fprintf(w, "Last backup: %s\n", moment(s.BackedUp))
+	}
+	fmt.Fprintf(w, "Last sync:   %s\n", moment(s.Synced))
 	if s.Unsent {
 		fmt.Fprintln(w, "Some changes have no backup yet.")
 	}
@@ -34,6 +39,9 @@ func (s bookStatus) Text(w io.Writer) {
 		fmt.Fprintln(w, "Sync and backup are off on this computer. 'custody book sync --on' switches them on.")
 	} else if s.Problem != "" {
 		fmt.Fprintf(w, "The last try failed: %s.\n", words.OneLine(s.Problem))
+	}
+	if s.Refused > 0 {
+		fmt.Fprintf(w, "Left out: %s of the backup, written by a computer that may only read.\n", telling.Count(s.Refused, "part"))
 	}
 	if s.Unreadable > 0 {
 		fmt.Fprintf(w, "This computer cannot read %s of the backup. Run 'custody book sync' on another of your computers, then here.\n",
