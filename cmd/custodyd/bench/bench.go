@@ -298,6 +298,25 @@ func (b *bencher) run(ctx context.Context, l *load) (round, error) {
 	return r, nil
 }
 
+// writeLoads are the loads whose rate counts the work of the nodes' indexes.
+var writeLoads = []string{nameUnary, nameStreamed, nameMix, nameFinal}
+
+// runAlone measures a round that shares no work with another. It begins when both systems rest,
+// and a round of writes ends when every node has indexed its entries.
+func (b *bencher) runAlone(ctx context.Context, l *load, etcd *peer) (round, error) {
+	if err := b.awaitIndexes(ctx); err != nil {
+		return round{}, err
+	}
+	rest(ctx, append(b.pids(), etcd.processes()...))
+	r, err := b.run(ctx, l)
+	if err != nil || !slices.Contains(writeLoads, l.name) {
+		return r, err
+	}
+	err = b.awaitIndexes(ctx)
+	r.took = time.Since(r.began)
+	return r, err
+}
+
 func (b *bencher) measure(ctx context.Context, etcd *peer, report *Report) error {
 	all := append(b.loads(etcd), b.quietLoads()...)
 	var loads, warm []*load
@@ -325,7 +344,7 @@ func (b *bencher) measure(ctx context.Context, etcd *peer, report *Report) error
 			}
 			for _, one := range turn {
 				b.config.Step(fmt.Sprintf("round %d of %d: %s, %d clients", n+1, b.config.Rounds, one.name, one.clients))
-				r, err := b.run(ctx, one)
+				r, err := b.runAlone(ctx, one, etcd)
 				if err != nil {
 					return err
 				}

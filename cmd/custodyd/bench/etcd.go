@@ -24,6 +24,7 @@ type Etcd struct {
 // peer is a running etcdpeer. One order at a time.
 type peer struct {
 	about   Etcd
+	pids    []int // of its nodes
 	command *exec.Cmd
 	orders  io.WriteCloser
 	answers *json.Decoder
@@ -65,10 +66,24 @@ func startPeer(program string) (*peer, error) {
 		return nil, err
 	}
 	p.answers = json.NewDecoder(out)
-	if err := p.answers.Decode(&p.about); err != nil {
+	var hello struct {
+		Etcd
+		PIDs []int `json:"pids"`
+	}
+	if err := p.answers.Decode(&hello); err != nil {
 		return nil, errors.Join(fmt.Errorf("%s did not say what it runs: %w", program, err), p.close())
 	}
+	p.about = hello.Etcd
+	p.pids = hello.PIDs
 	return p, nil
+}
+
+// processes returns the ids of etcd's nodes; none if p is nil.
+func (p *peer) processes() []int {
+	if p == nil {
+		return nil
+	}
+	return p.pids
 }
 
 // close ends the nodes by the end of the program's input and waits for them.

@@ -42,7 +42,9 @@ func (b *bencher) calls(ctx context.Context, clients int, call func(context.Cont
 		t.add(latencies, round{failed: failed})
 		return ctx.Err()
 	})
-	return t.round(time.Since(begin)), err
+	r := t.round(time.Since(begin))
+	r.began = begin
+	return r, err
 }
 
 // A feed sends the writes of one stream. Once send returns false the stream is broken.
@@ -75,6 +77,7 @@ func (b *bencher) streams(ctx context.Context, clients int, feed feed) (round, e
 		return err
 	})
 	r := t.round(time.Since(begin))
+	r.began = begin
 	r.cpu = cpuTime(b.pids()) - cpu
 	return r, err
 }

@@ -10,6 +10,7 @@ import (
 
 // round is one measurement of a load.
 type round struct {
+	began    time.Time // of calls and streams only
 	took     time.Duration
 	done     int
 	failed   int

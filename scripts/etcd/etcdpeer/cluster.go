@@ -198,10 +198,14 @@ type hello struct {
 	Nodes int    `json:"nodes"`
 	Fsync bool   `json:"fsync"`
 	TLS   bool   `json:"mutual_tls"`
+	PIDs  []int  `json:"pids"`
 }
 
 func (c *cluster) hello(ctx context.Context) hello {
 	h := hello{Nodes: len(c.nodes), Fsync: true, TLS: true}
+	for _, n := range c.nodes {
+		h.PIDs = append(h.PIDs, n.command.Process.Pid)
+	}
 	if status, err := c.status(ctx, c.nodes[0]); err == nil {
 		h.Etcd = status.Version
 	}

@@ -1,0 +1,66 @@
+package bench
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/node/localnet"
+)
+
+const (
+	indexedMetric   = "custody_advisories_indexed_entries"
+	indexedInterval = 25 * time.Millisecond
+	indexedTimeout  = 5 * time.Minute
+)
+
+// awaitIndexes waits until every node has indexed the whole ledger.
+func (b *bencher) awaitIndexes(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, indexedTimeout)
+	defer cancel()
+	size, err := b.size(ctx)
+	if err != nil {
+		return err
+	}
+	for _, node := range b.net.Nodes() {
+		for {
+			count, err := indexed(ctx, node)
+			if err != nil {
+				return fmt.Errorf("wait for the index of node %s: %w", node.Member.Node, err)
+			}
+			if count >= size {
+				break
+			}
+			wait(ctx, indexedInterval)
+		}
+	}
+	return nil
+}
+
+// indexed returns the number of entries in a node's advisory index.
+func indexed(ctx context.Context, node *localnet.Node) (uint64, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+node.HTTPAddress+"/metrics", nil)
+	if err != nil {
+		return 0, err
+	}
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return 0, err
+	}
+	defer response.Body.Close()
+	page, err := io.ReadAll(response.Body)
+	if err != nil {
+		return 0, err
+	}
+	for line := range strings.Lines(string(page)) {
+		if text, ok := strings.CutPrefix(line, indexedMetric+" "); ok {
+			count, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
+			return uint64(count), err
+		}
+	}
+	return 0, fmt.Errorf("its metrics (%s) lack %s", response.Status, indexedMetric)
+}
