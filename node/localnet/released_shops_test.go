@@ -65,17 +65,7 @@ func releasedShops(t *testing.T, commit string) {
 	r.says(`{"ok": true}`, "audit", "--profile=example-audit", "--node", first.ClientAddress)
 
 	// The release's sheet opens the backup of a book that is gone.
-	book := strings.TrimSpace(r.custody("book", "path", shop))
-	if !filepath.IsAbs(book) {
-		book = r.path(book)
-	}
-	books, _ := filepath.Glob(book + "*")
-	if len(books) == 0 {
-		t.Fatal("the shop has no book")
-	}
-	for _, path := range books {
-		n.must(os.RemoveAll(path))
-	}
+	r.removeBook(shop)
 	r.contains(r.custody("recover", "recovery-corner-shop.txt", "--yes", "--work-factor", "4", shop), "back from its backup")
 	r.contains(r.custody("sales", shop), "7000", "Another Customer")
 
@@ -90,6 +80,22 @@ func releasedShops(t *testing.T, commit string) {
 	}
 	r.verifyAgain()
 	r.auditFromReleasedState("--profile=example-audit", "--node", first.ClientAddress)
+}
+
+func (r *released) removeBook(profile string) {
+	book := strings.TrimSpace(r.custody("book", "path", profile))
+	if !filepath.IsAbs(book) {
+		book = r.path(book)
+	}
+	books, _ := filepath.Glob(book + "*")
+	if len(books) == 0 {
+		r.t.Fatal("the shop has no book")
+	}
+	for _, path := range books {
+		if err := os.RemoveAll(path); err != nil {
+			r.t.Fatal(err)
+		}
+	}
 }
 
 // retainedRequests removes from the output of 'party requests' those that a node has deleted by now, as

@@ -32,6 +32,8 @@ func TestReleased(t *testing.T) {
 	t.Run(commit+"/ledger", func(t *testing.T) { releasedLedger(t, commit) })
 	t.Run(commit+"/killed", func(t *testing.T) { releasedKilled(t, commit) })
 	t.Run("4e1d08d", func(t *testing.T) { releasedShops(t, "4e1d08d") })
+	t.Run("c7ac53a6/data", func(t *testing.T) { releasedPilot(t, "c7ac53a6", false) })
+	t.Run("c7ac53a6/backup", func(t *testing.T) { releasedPilot(t, "c7ac53a6", true) })
 }
 
 // released is an unpacked archive, in which today's custody is run.
