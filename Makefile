@@ -84,7 +84,8 @@ members: build ## take a ledger of release 652f64c through docs/association/memb
 
 # Many tests wait for nodes, so more packages run at once than a small machine has cores.
 test: ## run the quick tests
-	$(GO) test -vet off -p $(TEST_JOBS) -timeout $(TEST_TIMEOUT) $(TEST_FIRST) ./...
+	$(GO) build -ldflags=-w -o bin/test/ ./cmd/custodyd ./cmd/custody
+	CUSTODY_TEST_PROGRAMS='$(CURDIR)/bin/test' $(GO) test -vet off -p $(TEST_JOBS) -timeout $(TEST_TIMEOUT) $(TEST_FIRST) ./...
 
 test-all: ## run the quick and the long tests, old releases included, then test-race and 3 minutes of chaos-simulation
 	@$(MAKE) --no-print-directory test TEST_FIRST=

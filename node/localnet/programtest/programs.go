@@ -2,6 +2,7 @@
 package programtest
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -10,6 +11,9 @@ import (
 	"sync"
 	"testing"
 )
+
+// built is a folder in which 'make test' has built the programs once for all packages.
+var built = os.Getenv("CUSTODY_TEST_PROGRAMS")
 
 var (
 	folder string // of the programs
@@ -59,9 +63,16 @@ var build = sync.OnceValue(func() error {
 	if err := openSources(); err != nil {
 		return err
 	}
+	if built != "" {
+		return errors.Join(link("custody"), link("custodyd"))
+	}
 	_, err := goCommand("build", "-ldflags=-w", "-o", folder+string(filepath.Separator))
 	return err
 })
+
+func link(program string) error {
+	return os.Symlink(filepath.Join(built, program), filepath.Join(folder, program))
+}
 
 // sources makes `go list` print what of this module a package is built from.
 const sources = `{{if and .Module .Module.Main}}{{.Module.GoMod}}
