@@ -24,6 +24,7 @@ var clientLayers = [][]string{
 	{"account"},
 	{"booksync"},
 	{"book", "mail"},
+	{"keylog"},
 	{"stocklist", "inquiry", "sanctions", "orderfile"},
 	{"format"},
 	{"parse"},

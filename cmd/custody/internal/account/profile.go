@@ -34,12 +34,12 @@ import (
 const HomeVariable = "CUSTODY_HOME"
 
 const (
-	format      = "custody-profile/v1"
-	profilesDir = "profiles"
-	chosenFile  = "chosen"
-	genesisFile = "genesis.json"
-	keyFile     = "key"
-	profileFile = "profile.json"
+	profileFormat = "custody-profile/v1"
+	profilesDir   = "profiles"
+	chosenFile    = "chosen"
+	genesisFile   = "genesis.json"
+	keyFile       = "key"
+	profileFile   = "profile.json"
 )
 
 // Profile is one business on this computer.
@@ -109,7 +109,7 @@ func CreateProfile(folder, name string, p Profile) (*Profile, error) {
 
 // Save writes what the profile says beside its files.
 func (p *Profile) Save() error {
-	s := stored{Format: format, Association: p.Association, DiscreetOf: p.DiscreetOf}
+	s := stored{Format: profileFormat, Association: p.Association, DiscreetOf: p.DiscreetOf}
 	if p.Party != (ledger.PartyID{}) {
 		s.Party = p.Party.String()
 	}
@@ -146,8 +146,8 @@ func read(dir string) (*Profile, error) {
 		return nil, err
 	}
 	var s stored
-	if err := json.Unmarshal(b, &s); err != nil || s.Format != format {
-		return nil, fmt.Errorf("%s: not a profile of this program (format %q, expected %q)", path, s.Format, format)
+	if err := json.Unmarshal(b, &s); err != nil || s.Format != profileFormat {
+		return nil, fmt.Errorf("%s: not a profile of this program (format %q, expected %q)", path, s.Format, profileFormat)
 	}
 	p := &Profile{Name: filepath.Base(dir), Dir: dir, Association: s.Association, DiscreetOf: s.DiscreetOf}
 	if s.Party != "" {

@@ -39,8 +39,26 @@ type Loss struct {
 // Journal keeps an event that this computer has just recorded.
 func (t *Tx) Journal(l Loss) {
 	t.exec(`DELETE FROM journal WHERE at < ?`, l.At.Add(-journalKept).UnixMilli())
-	t.exec(`INSERT OR IGNORE INTO journal VALUES (?, ?, ?, ?, ?, ?)`, l.Event.String(), l.Entry, l.At.UnixMilli(), l.Item.String(), l.Title, l.Signed)
+	t.exec(`INSERT OR REPLACE INTO journal VALUES (?, ?, ?, ?, ?, ?)`, l.Event.String(), l.Entry, l.At.UnixMilli(), l.Item.String(), l.Title, l.Signed)
 }
+
+// KeepSignatures adds to the journal the signatures of an event that the party cannot sign again by itself.
+func (t *Tx) KeepSignatures(event ledger.SignedEvent) {
+	encoded, err := json.Marshal(event.Signatures)
+	t.err = cmp.Or(t.err, err)
+	t.SetSetting(signaturesOf(event.ID()), string(encoded))
+}
+
+// SignedEvent returns a lost event with its signatures, or nil if this computer has not kept them.
+func (b *Book) SignedEvent(l Loss) *ledger.SignedEvent {
+	event := &ledger.SignedEvent{Event: l.Signed}
+	if text, _ := b.Setting(signaturesOf(l.Event)); json.Unmarshal([]byte(text), &event.Signatures) != nil {
+		return nil
+	}
+	return event
+}
+
+func signaturesOf(event ledger.EventID) Setting { return Setting("signatures " + event.String()) }
 
 // RecordedSince returns the party's events, sales to customers and imported items that the book got after a mark,
 // in the order of their entries. It leaves out settled events.
@@ -139,6 +157,10 @@ func (b *Book) EventOpenings(event ledger.EventID) (all []Opening, err error) {
 // ReplaceEvent moves what the book has on a lost event, and on the outputs that it made, to the event that was recorded
 // in its place, about item.
 func (t *Tx) ReplaceEvent(lost ledger.EventID, outputs int, by ledger.Receipt, item ledger.ItemID) {
+	if lost == by.Event {
+		t.RemoveLoss(lost)
+		return
+	}
 	t.SetNote(lossSettled, lost.String(), by.Event.String())
 	t.MoveTrade(lost, by.Event, item, by.Index)
 	for i := range uint32(outputs) {

@@ -38,7 +38,7 @@ type Store interface {
 var (
 	ErrMissing    = errors.New("the node does not have it")
 	ErrUnreadable = errors.New("it was not written for this computer, or not by your business")
-	ErrRefused    = errors.New("it was written by a computer that may only read")
+	ErrRefused    = errors.New("it was written by a computer that may only read, or was removed")
 )
 
 // ErrOff is returned by Sync while syncing is switched off.

@@ -20,7 +20,7 @@ var enrollAdvice = advice{
 		"With an old sheet, add --party and --genesis from your association",
 	enroll.PaperKeyMistyped: "Compare it with the sheet, group by group, and type it again.",
 	enroll.LedgerNotFound:   "If the sheet is copied right, ask your association for its node's address, and add it with --node.",
-	enroll.RecoveryRefused:  "Check that recovery key and party id are from the same sheet. If they are, call your association.",
+	enroll.RecoveryRefused:  "Check that recovery key and party id are from the same sheet. If they are, call your association: a restored ledger may have lost your admission, which it can record again.",
 	enroll.UnknownKeptKey: "; check --keep with 'custody computer list' on the other computer. " +
 		"The recovery is not finished, and no key was revoked",
 	enroll.KeyNotSaved: "The new key could not be saved, so nothing has changed. Make room or allow writing there. " +

@@ -10,6 +10,9 @@ import (
 var standingAdvice = advice{
 	dealer.KeysToBeReplaced: "If that is wrong, run 'custody party object' now.",
 	dealer.EntriesLost:      "'custody book lost --record' records them again.",
+	dealer.KeyRevived:       "Run 'custody book lost --record' now.",
+	dealer.KeyLost:          "Run 'custody book lost --record' now.",
+	dealer.AdmissionLost:    "Ask your association to record it again, or for a new invitation; 'custody join' then keeps your party id and your book.",
 	dealer.LostInRecovery:   "'custody book lost' lists your lost entries, and records them again with --record.",
 	dealer.SoldBefore:       "Nothing was signed. 'custody book lost' shows what is missing; say --yes if that sale no longer holds.",
 	dealer.BackupOverdue:    "Run 'custody book sync', or keep a copy with 'custody book merge FILE'.",

@@ -119,6 +119,11 @@ func (a *App) explain(err error) errorReport {
 		err = a.shop.ExplainLoss(a.items[0], err)
 	}
 	f := reportOf(err, a.writes)
+	unknown := f.Reason == ledger.UnknownParty || f.Reason == ledger.UnknownKey || f.Reason == client.ReasonLoginInvalid
+	if unknown && a.shop != nil && dealer.IsKeyLost(a.sync(a.shop)) {
+		f.Happened = a.syncErr.Error()
+		f.Hint = nextStep(fault.CodeOf(a.syncErr), nil)
+	}
 	if f.Exit == ExitUnreachable && errors.Is(err, client.ErrUnreachable) && !errors.Is(err, context.Canceled) {
 		f.Hint += " If it stays so, call " + a.ownAssociation() + "; 'custody status' has the details." +
 			" If its addresses have changed, ask it for a file of today's members, and run 'custody gov import FILE'."

@@ -122,12 +122,14 @@ func (a *App) Record(ctx context.Context, c *client.Client, event ledger.SignedE
 		if err != nil {
 			return nil, err
 		}
+		a.Journal(c, event, receipt)
 		return newWritten(receipt, done), nil
 	}
 	receipt, proof, err := c.AppendFinal(ctx, event, openings...)
 	if err != nil {
 		return nil, err
 	}
+	a.Journal(c, event, receipt)
 	return a.Written(receipt, proof, done), nil
 }
 

@@ -77,6 +77,9 @@ func (a *App) SyncedIfOwnShop() (*dealer.Service, error) {
 func (a *App) sync(s *dealer.Service) error {
 	if !a.synced && s.Book.Party != (ledger.PartyID{}) {
 		a.synced, a.syncErr = true, s.Sync(a.Context())
+		if revived := s.RevivedKeys(); revived != "" && a.syncErr == nil && a.Output != "json" {
+			a.Warn(errors.New(revived + " " + nextStep(dealer.KeyRevived, nil)))
+		}
 	}
 	return a.syncErr
 }

@@ -38,10 +38,16 @@ type Loss struct {
 	Needs string `json:"needs,omitempty"`
 	// Joint marks a decision of two associations, which PlanJointAgain plans in spite of Needs.
 	Joint bool `json:"-"`
+	// Revocation marks the removal of a computer, which cannot be dismissed.
+	Revocation bool `json:"revocation,omitempty"`
 }
 
-// Losses returns the losses that are neither recorded again nor dismissed, oldest first. It asks no node.
+// Losses returns the losses that are neither recorded again nor dismissed: changes of keys, then the others,
+// oldest first. It asks no node.
 func (s *Service) Losses() (open []Loss, err error) {
+	for _, c := range s.Mail.KeyLog().Lost() {
+		open = append(open, s.describeKeyLoss(c))
+	}
 	all, err := s.Book.Losses()
 	for _, l := range all {
 		if !l.Settled {
@@ -51,11 +57,12 @@ func (s *Service) Losses() (open []Loss, err error) {
 	return open, err
 }
 
-// FindLosses is Losses after comparing the book with the ledger.
+// FindLosses is Losses after comparing the book with the ledger. A computer whose own key is lost learns of its
+// other entries once that is recorded again.
 func (s *Service) FindLosses(ctx context.Context) ([]Loss, error) {
 	s.syncing.Lock()
 	defer s.syncing.Unlock()
-	if err := s.findLosses(ctx); err != nil {
+	if err := s.findLosses(ctx); err != nil && !IsKeyLost(err) {
 		return nil, err
 	}
 	return s.Losses()
@@ -66,6 +73,13 @@ func (s *Service) describeLoss(l book.Loss) Loss {
 	switch event := lostEvent(l); {
 	case l.Imported:
 		told.Needs = "Import its list again."
+	case event.GetPartyAdmit() != nil:
+		told.Text = s.Named(told.Text)
+		if s.resendable(s.Book.SignedEvent(l)) == nil {
+			told.Needs = "Send the business a new invitation. It keeps its party id and its book."
+		}
+	case isVote(event):
+		told.Needs = "A recovery ends all open proposals. If this vote is still needed, cast it again, then take it off the list."
 	case len(event.Signers) > 1:
 		told.Needs = "Others signed it too. Prepare it again with them."
 		told.Joint = s.otherAssociation(event) != ledger.PartyID{}
@@ -73,6 +87,14 @@ func (s *Service) describeLoss(l book.Loss) Loss {
 		told.Needs = "Receive it again. If it is not in your inbox, ask the sender to send it again."
 	}
 	return told
+}
+
+func isVote(event *custodyv1.Event) bool {
+	switch bodyOf(event).(type) {
+	case *custodyv1.PolicyPropose, *custodyv1.MembersPropose, *custodyv1.PolicyApprove, *custodyv1.ProposalWithdraw:
+		return true
+	}
+	return false
 }
 
 // lostEvent is empty if the journal did not have the event.
@@ -105,6 +127,15 @@ func (s *Service) ExplainLoss(item ledger.ItemID, err error) error {
 
 // DismissLoss stops naming a loss, on all computers. The book keeps what it has on it.
 func (s *Service) DismissLoss(event ledger.EventID) error {
+	for _, c := range s.Mail.KeyLog().Lost() {
+		switch {
+		case keyLossID(c) != event:
+		case c.Revoked:
+			return fault.New(fault.Invalid, "", "a removed key stays out; record the removal again, then invite the computer anew")
+		default:
+			return s.Mail.KeyLog().ForgetAddition(c.Key)
+		}
+	}
 	return s.Book.Update(func(t *book.Tx) error {
 		t.DismissLoss(event)
 		return nil

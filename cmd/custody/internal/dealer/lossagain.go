@@ -59,6 +59,11 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 	if err := s.flush(ctx); err != nil {
 		return nil, err
 	}
+	for _, c := range s.Mail.KeyLog().Lost() {
+		if keyLossID(c) == event {
+			return s.planKeyChange(c)
+		}
+	}
 	all, err := s.Book.Losses()
 	if err != nil {
 		return nil, err
@@ -71,11 +76,20 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 	if told.Needs != "" && !(joint && told.Joint) {
 		return nil, fault.New(LossWaits, "", "%s", told.Needs)
 	}
+	for _, c := range s.Mail.KeyLog().Lost() {
+		if first := s.describeKeyLoss(c); first.Revocation && first.Needs == "" {
+			return nil, fault.New(LossWaits, "", "This must be recorded first: %s.", first.Text)
+		}
+	}
 	if lost, err := s.isLost(ctx, l); !lost {
 		return nil, cmp.Or[error](err, fault.New(LossWaits, "", "The ledger has this entry again. Take it off the list."))
 	}
 	newIDs := replacedIDs(all)
-	p := &Plan{private: map[custodyv1.PrivateField]string{}, Line: &Line{Label: l.Title}}
+	p := newPlanAgain(l.Title, told)
+	if p.received = s.resendable(s.Book.SignedEvent(l)); p.received != nil {
+		p.change.Replaces = &replacement{Event: l.Event}
+		return p, nil
+	}
 	openings, err := s.Book.EventOpenings(l.Event)
 	if err != nil {
 		return nil, err
@@ -93,10 +107,6 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 		m.Set(m.Descriptor().Fields().ByName("second"), protoreflect.ValueOfBytes(p.cosignWith(s.otherAssociation(lostEvent(l)))))
 	}
 	p.change.Replaces = &replacement{Event: l.Event, Outputs: outputsOf(p.body)}
-	p.Title = l.Title
-	p.Question = "Record again: " + told.Text + "?"
-	p.Text = "Recorded again: " + told.Text + "."
-	p.warn(Warning{Code: RecordsAgain, Routine: true, Message: "The ledger will show today as the day of the entry. Your book keeps the first day."})
 	if _, isOffer := p.body.(*custodyv1.Offer); isOffer {
 		p.note("The other business must receive it again.")
 	}
@@ -124,6 +134,15 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 		ref.Prev = prev
 	}
 	return p, nil
+}
+
+func newPlanAgain(title string, told Loss) *Plan {
+	p := &Plan{private: map[custodyv1.PrivateField]string{}, Line: &Line{Label: title}}
+	p.Title = title
+	p.Question = "Record again: " + told.Text + "?"
+	p.Text = "Recorded again: " + told.Text + "."
+	p.warn(Warning{Code: RecordsAgain, Routine: true, Message: "The ledger will show today as the day of the entry. Your book keeps the first day."})
+	return p
 }
 
 func (s *Service) currentPrev(ctx context.Context, item ledger.ItemID) ([]byte, error) {

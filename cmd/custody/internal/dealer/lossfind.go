@@ -10,8 +10,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/contract"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // lossNoticedAt is when the book last found that the ledger had lost entries, in RFC 3339.
@@ -51,6 +53,10 @@ func (s *Service) findLosses(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	signed := slices.ContainsFunc(recent, func(l book.Loss) bool { return len(l.Signed) > 0 })
+	if err := s.findLostKeys(ctx, !intact, signed || synced > 0); err != nil {
+		return err
+	}
 	lost, err := s.missing(ctx, recent)
 	changed := !intact || len(lost) > 0 || synced > next.Size
 	unmarked := stored.Size == 0 && synced > 0 // by an earlier release
@@ -71,15 +77,19 @@ func (s *Service) findLosses(ctx context.Context) error {
 	return err
 }
 
-// lossReturned reports whether the ledger has the first open loss again, as after a restore from a later backup.
+// lossReturned reports whether the ledger has a lost admission again, or the first open loss, as after a restore
+// from a later backup.
 func (s *Service) lossReturned(ctx context.Context) (bool, error) {
 	losses, err := s.Book.Losses()
-	first := slices.IndexFunc(losses, func(l book.Loss) bool { return !l.Settled })
-	if first < 0 {
-		return false, err
+	for i, l := range slices.DeleteFunc(losses, func(l book.Loss) bool { return l.Settled }) {
+		if i > 0 && lostEvent(l).GetPartyAdmit() == nil {
+			continue
+		}
+		if lost, err := s.isLost(ctx, l); !lost {
+			return true, err
+		}
 	}
-	lost, err := s.isLost(ctx, losses[first])
-	return !lost, err
+	return false, err
 }
 
 // storeMark ignores a full disk, because an older mark only means more to check.
@@ -197,9 +207,24 @@ func (s *Service) missing(ctx context.Context, records []book.Loss) (map[ledger.
 func (s *Service) isLost(ctx context.Context, l book.Loss) (bool, error) {
 	if !l.Imported {
 		receipt, _, err := s.Client.Receipt(ctx, l.Event, client.Linearizable)
+		if admit := lostEvent(l).GetPartyAdmit(); admit != nil && receipt == nil && err == nil {
+			return s.isUnknownParty(ctx, admit) // it may have joined again by a new invitation
+		}
 		return receipt == nil && err == nil, err
 	}
 	_, err := s.Client.GetItem(ctx, l.Item, client.Linearizable)
+	if refusedFor(err, contract.ReasonNotFound) {
+		return true, nil
+	}
+	return false, err
+}
+
+func (s *Service) isUnknownParty(ctx context.Context, admit *custodyv1.PartyAdmit) (bool, error) {
+	key, err := sign.ParsePublicKey(admit.Key)
+	if err != nil {
+		return true, nil
+	}
+	_, err = s.Client.GetParty(ctx, ledger.NewPartyID(key.ID()), client.Linearizable)
 	if refusedFor(err, contract.ReasonNotFound) {
 		return true, nil
 	}

@@ -165,6 +165,9 @@ func (s *Service) settle(r *request, receipts []ledger.Receipt, proofs []*client
 		tx.Dequeue(r.id())
 		for i, e := range r.Events {
 			e.Change.apply(tx, e.Item, receipts[i], r.SignedAt)
+			if ofKey, _ := s.Mail.KeyLog().Note(e.Event, receipts[i]); ofKey { // if that fails, the next sync notes it
+				continue
+			}
 			tx.Journal(book.Loss{Event: receipts[i].Event, Item: e.Item, Entry: receipts[i].Index, At: r.SignedAt, Title: e.Title, Signed: e.Event.Event})
 			s.keepSigned(tx, e, receipts[i])
 		}

@@ -42,7 +42,7 @@ func (s *Service) Sync(ctx context.Context) error {
 	return nil
 }
 
-// syncLedger is Sync without mail. If nothing has changed it takes two calls.
+// syncLedger is Sync without mail. If nothing has changed it takes three calls.
 func (s *Service) syncLedger(ctx context.Context) error {
 	if err := s.flush(ctx); err != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -42,6 +43,9 @@ func (s *Service) Warnings(ctx context.Context) ([]Warning, error) {
 	}
 	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable)
 	warnings := Standing(own.GetParty(), members)
+	if revived := s.RevivedKeys(); revived != "" {
+		warnings = slices.Insert(warnings, 0, Warning{Code: KeyRevived, Message: revived})
+	}
 	if own.GetParty().GetSuspended() {
 		warnings = append(warnings, Warning{
 			Code:    Suspended,

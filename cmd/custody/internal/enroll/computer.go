@@ -14,10 +14,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/keylog"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/telling"
-	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -68,9 +68,11 @@ func AdmitComputerFrom(ctx context.Context, a *account.Account, file SealedFile)
 	if err = cmp.Or(err, s.Book.SetNote(book.ComputerName, ledger.KeyIDText(added.ID()), e.Name)); err != nil {
 		return nil, err
 	}
-	if _, err := s.Client.Append(ctx, signed); err != nil {
+	receipt, err := s.Client.Append(ctx, signed)
+	if err != nil {
 		return nil, err
 	}
+	a.Journal(s.Client, signed, receipt)
 	return &Computer{Name: e.Name, Key: added.ID(), Scopes: e.Scopes}, os.Remove(record)
 }
 
@@ -104,12 +106,12 @@ func Computers(ctx context.Context, a *account.Account) ([]Computer, error) {
 	if err != nil {
 		return nil, err
 	}
-	response, err := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable)
+	party, err := s.Mail.KeyLog().Compare(ctx, keylog.Comparison{Client: s.Client, Party: s.Book.Party})
 	if err != nil {
 		return nil, err
 	}
 	var computers []Computer
-	for _, k := range response.GetParty().GetKeys() {
+	for _, k := range party.GetKeys() {
 		if k.Recovery {
 			continue
 		}
@@ -164,6 +166,9 @@ func (p *RemovalPlan) Commit(ctx context.Context, approval Approval) error {
 	if err != nil {
 		return err
 	}
-	_, err = s.Append(ctx, event)
+	receipt, err := s.Append(ctx, event)
+	if err == nil {
+		p.account.Journal(s.Client, event, receipt)
+	}
 	return err
 }

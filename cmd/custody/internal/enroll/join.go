@@ -123,7 +123,7 @@ func (j *Join) Send(ctx context.Context) (*JoinStatus, error) {
 		return nil, err
 	}
 	if admitted {
-		return j.complete()
+		return j.complete(w.ledger)
 	}
 	status := j.Status()
 	status.Words, err = sendRequest(ctx, w.node, p)
@@ -148,15 +148,16 @@ func (j *Join) Wait(ctx context.Context) (*JoinStatus, error) {
 	if err := w.wait(ctx); err != nil {
 		return nil, err
 	}
-	return j.complete()
+	return j.complete(w.ledger)
 }
 
-func (j *Join) complete() (*JoinStatus, error) {
+func (j *Join) complete(c *client.Client) (*JoinStatus, error) {
 	p := j.pending
 	p.profile.Party = p.request.Party
 	if err := errors.Join(p.profile.Save(), os.Remove(p.path)); err != nil {
 		return nil, err
 	}
+	_ = j.account.Mail(c).KeyLog().NoteAdmission(ledger.SignedEvent{Event: p.request.Draft.Event}) // or the first sync does
 	profiles, err := account.ListProfiles(j.folder)
 	status := j.Status()
 	status.Admitted = true

@@ -48,11 +48,15 @@ type JoinPlan struct {
 	Role        custodyv1.Role
 	// Name and Country are the association's suggestions, and may be empty.
 	Name, Country string
+	// Again says that Name is a business on this computer whose admission the ledger has lost. Under that name it
+	// joins as the same party, which takes Applicant.RecoveryKey.
+	Again bool
 
 	account *account.Account
 	request JoinRequest // with the invitation's role, if it had none
 	genesis []byte
 	sponsor ledger.PartyID
+	lost    *account.Profile // set with Again
 }
 
 // Applicant is what a business enters to join.
@@ -60,8 +64,9 @@ type Applicant struct {
 	Name    string
 	Country string // name or ISO 3166-1 code
 	// SheetFile is remembered for a caller that saves the recovery sheet. By default it is named after the business.
-	SheetFile string
-	Key       KeyOptions
+	SheetFile   string
+	Key         KeyOptions
+	RecoveryKey string // from the sheet; see JoinPlan.Again
 }
 
 // PlanJoin checks an invitation at its node. Call FindJoin first, in case this computer has used it already.
@@ -99,10 +104,12 @@ func PlanJoin(ctx context.Context, a *account.Account, r JoinRequest) (*JoinPlan
 	if err != nil {
 		return nil, err
 	}
-	return &JoinPlan{
+	plan := &JoinPlan{
 		Association: association.Name, Ledger: genesis.Name, Role: role, Name: words.OneLine(found.Name), Country: found.Country,
 		account: a, request: r, genesis: found.Genesis, sponsor: association.ID,
-	}, nil
+	}
+	plan.findLostMember(ctx)
+	return plan, nil
 }
 
 // Commit generates the keys and the request, and saves them. It sends nothing.
@@ -132,9 +139,12 @@ func (plan *JoinPlan) Commit(applicant Applicant) (*Join, error) {
 	at := slices.IndexFunc(known, func(earlier *pendingJoin) bool {
 		return earlier.DiscreetOf == p.DiscreetOf && plan.canReuse(earlier, applicant.Name)
 	})
-	if at >= 0 {
+	switch {
+	case at >= 0:
 		err = p.replace(known[at])
-	} else {
+	case plan.Again && strings.EqualFold(applicant.Name, plan.Name):
+		err = plan.renew(p, folder, applicant)
+	default:
 		err = plan.generate(p, folder, applicant)
 	}
 	if err != nil {
@@ -215,12 +225,7 @@ func (plan *JoinPlan) generate(p *pendingJoin, folder string, applicant Applican
 	if err != nil {
 		return err
 	}
-	i := p.invitation
-	if p.Request, _, err = NewRequest(client.AdmissionConfig{
-		Ledger: i.Ledger, Association: plan.sponsor, Governance: i.Governance,
-		Applicant: client.Applicant{Scopes: ledger.ScopesAll, Country: applicant.Country, Role: plan.Role},
-		Now:       a.Now(), Random: a.Random, NotAfter: requestValidFor,
-	}, name, first, recovery); err != nil {
+	if p.Request, err = plan.signRequest(applicant, first, recovery); err != nil {
 		return err
 	}
 	key := keyfile.Key{Private: first, Party: ledger.NewPartyID(first.Public().ID()), ReferenceSecret: keyfile.ReferenceSecretOf(recovery)}
@@ -233,6 +238,17 @@ func (plan *JoinPlan) generate(p *pendingJoin, folder string, applicant Applican
 		return err
 	}
 	return p.create()
+}
+
+func (plan *JoinPlan) signRequest(applicant Applicant, first, recovery sign.PrivateKey) ([]byte, error) {
+	a := plan.account
+	i := plan.request.Invitation
+	request, _, err := NewRequest(client.AdmissionConfig{
+		Ledger: i.Ledger, Association: plan.sponsor, Governance: i.Governance,
+		Applicant: client.Applicant{Scopes: ledger.ScopesAll, Country: applicant.Country, Role: plan.Role},
+		Now:       a.Now(), Random: a.Random, NotAfter: requestValidFor,
+	}, applicant.Name, first, recovery)
+	return request, err
 }
 
 // makeDiscreet makes the new party the chosen business's separate one, with the same address book.

@@ -123,6 +123,7 @@ func (p *AdmissionPlan) Commit(ctx context.Context, approval Approval) (*Admitte
 	if err != nil {
 		return nil, err
 	}
+	p.account.Journal(p.client, event, result.Receipt)
 	p.saveName()
 	if p.office == nil {
 		return result, nil

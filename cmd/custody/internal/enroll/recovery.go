@@ -1,15 +1,18 @@
 package enroll
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"os"
 	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/keylog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -70,13 +73,29 @@ func (r *RecoveryPlan) Commit(ctx context.Context, approval Approval) (*Recovere
 	}
 	_ = os.Remove(staged) // only a copy by now
 	r.account.KeepOpen(key)
+	r.account.Journal(r.client, r.addition, r.added)
 	if err := r.revokeOthers(ctx, approval.RevokeReason(custodyv1.RevokeReason_REVOKE_REASON_LOST), result); err != nil {
 		return nil, &fault.Error{Code: KeysNotRevoked, Err: err}
 	}
+	r.forgetLostAdditions(ctx)
 	if result.Backup, err = r.restoreBook(ctx); err != nil && fault.CodeOf(err) != mail.NoMailbox {
 		result.BackupProblem = err.Error()
 	}
 	return result, nil
+}
+
+// forgetLostAdditions keeps out the computers whose keys the ledger has lost, and so could not revoke.
+func (r *RecoveryPlan) forgetLostAdditions(ctx context.Context) {
+	keys := r.account.Mail(r.client).KeyLog()
+	_, err := keys.Compare(ctx, keylog.Comparison{Client: r.client, Party: r.Party})
+	for _, c := range keys.Lost() {
+		if !c.Revoked {
+			err = cmp.Or(err, keys.ForgetAddition(c.Key))
+		}
+	}
+	if err != nil {
+		r.account.Warn(fmt.Errorf("this computer could not update its list of your keys: %w", err))
+	}
 }
 
 // restoreBook comes after the revocation, so that a thief can add nothing later.
@@ -123,7 +142,8 @@ func (r *RecoveryPlan) addKey(ctx context.Context, key sign.PrivateKey) (err err
 	if err != nil {
 		return err
 	}
-	if _, err = r.client.Append(ctx, event); err == nil {
+	r.addition = event
+	if r.added, err = r.client.Append(ctx, event); err == nil {
 		_, _ = r.client.Status(ctx) // it tells where the nodes are now
 	}
 	if errors.Is(err, client.ErrRefused) {
@@ -165,8 +185,12 @@ func (r *RecoveryPlan) revokeOthers(ctx context.Context, reason custodyv1.Revoke
 		}
 		for _, id := range lost {
 			event, err := r.author.KeyRevoke(id, reason)
+			if err != nil {
+				return err
+			}
+			receipt, err := r.client.Append(ctx, event)
 			if err == nil {
-				_, err = r.client.Append(ctx, event)
+				r.account.Journal(r.client, event, receipt)
 			}
 			if err != nil && !errors.Is(err, &client.Refused{Reason: ledger.KeyRevokedAlready}) {
 				return err

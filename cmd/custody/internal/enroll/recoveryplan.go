@@ -52,9 +52,11 @@ type RecoveryPlan struct {
 	nodes   []string
 
 	// Set by Commit.
-	keep   []string // with the new key
-	client *client.Client
-	author *client.Author // with the recovery key
+	keep     []string // with the new key
+	client   *client.Client
+	author   *client.Author     // with the recovery key
+	addition ledger.SignedEvent // of the new key
+	added    ledger.Receipt
 }
 
 // PlanRecovery checks a sheet and finds its ledger. It changes nothing. If the party id is missing, the error's

@@ -70,6 +70,7 @@ func (b *Box) recipients(ctx context.Context, to ledger.PartyID, trade []byte, c
 	if err != nil {
 		return nil, err
 	}
+	b.dropRevoked(party)
 	all, certified := recipients{}, map[string]bool{}
 	for _, encoded := range certificates[:min(len(certificates), recipientsMax/2)] {
 		var c certificate

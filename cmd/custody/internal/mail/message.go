@@ -76,7 +76,14 @@ func (b *Box) openRemote(ctx context.Context, object *custodyv1.MailObject, expe
 	if b == nil {
 		return nil, errNoBox()
 	}
-	return b.open(ctx, &remote{ctx: ctx, box: b, object: object}, int64(object.GetSize()), expected)
+	m, err := b.open(ctx, &remote{ctx: ctx, box: b, object: object}, int64(object.GetSize()), expected)
+	if err == nil {
+		err = b.checkNotRevived(m, object)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return m, nil
 }
 
 func (h *header) isMessage() bool {

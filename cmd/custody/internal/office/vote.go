@@ -148,10 +148,12 @@ func (s *Service) CommitVote(ctx context.Context, p *VotePlan) error {
 		return err
 	}
 	event, err := session.Sign(p.Body)
-	if err == nil {
-		_, err = session.Append(ctx, event)
+	if err != nil {
+		return err
 	}
+	receipt, err := session.Append(ctx, event)
 	if err == nil {
+		s.Account.Journal(s.Client, event, receipt)
 		_, _ = s.Votes(ctx) // it is recorded, whether or not the proof comes in time
 	}
 	return err

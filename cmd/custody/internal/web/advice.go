@@ -26,7 +26,7 @@ var nextSteps = map[fault.Code]string{
 	enroll.ComputerInvitationExpired: "Make a new one under Computers on the first computer.",
 	enroll.ComputerNotInvited:        "Computers shows who is in. You can make a new invitation there.",
 	enroll.LedgerNotFound:            "If it is copied right, ask your association for its node's address.",
-	enroll.RecoveryRefused:           "Check that recovery key and party id are from the same sheet. If they are, call your association.",
+	enroll.RecoveryRefused:           "Check that recovery key and party id are from the same sheet. If they are, call your association: a restored ledger may have lost your admission, which it can record again.",
 	enroll.UnknownKeptKey:            "Check it under Computers on the other computer. The recovery is not finished, and no key was cancelled.",
 	enroll.KeyNotSaved:               "The new key could not be saved, so nothing has changed. Free some space and try again.",
 	enroll.KeyNotInstalled:           "The recovery is not finished, and no key was cancelled. Try again; that is always safe.",
@@ -50,6 +50,9 @@ var nextSteps = map[fault.Code]string{
 	dealer.UnusablePhoto:  "Choose a JPEG or PNG under Change name, price or photo.",
 	dealer.LabelCount:     "Try other words.",
 
+	dealer.KeyRevived:     "Choose Backup at the foot of this page now, and record the removal again.",
+	dealer.KeyLost:        "Choose Backup at the foot of this page to record it again.",
+	dealer.AdmissionLost:  "Ask your association to record it again, or for a new invitation. Use that under Change business or recover.",
 	dealer.EntriesLost:    "Choose Backup at the foot of this page to record them again.",
 	dealer.LostInRecovery: "Choose Backup at the foot of this page to see your lost entries and record them again.",
 

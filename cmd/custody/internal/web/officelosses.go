@@ -22,8 +22,8 @@ func (d *desk) recoverySections(ctx context.Context) []*inboxSection {
 	recovered := &inboxSection{Title: "The ledger was recovered", Alarm: true}
 	for _, at := range d.service.Dealer.RecentRecoveries() {
 		recovered.add(at, "The ledger began anew at "+telling.Moment(at)+", and may have lost its last entries. "+
-			"This inbox lists the lost decisions that this computer recorded. Check your last admissions and votes yourself, "+
-			"and the decisions that somebody else signed last.")
+			"Open proposals have ended. This inbox lists the lost decisions, admissions and votes that this computer recorded. "+
+			"Check those of other computers yourself, and tell your members to open their inboxes: a removed computer may work again.")
 	}
 	lost := &inboxSection{Title: "Lost entries", Waits: true, Alarm: true}
 	losses, err := d.service.Dealer.FindLosses(ctx)

@@ -99,12 +99,18 @@ func (v *startVisit) makeKeys() (string, error) {
 		return "start/resume", nil
 	}
 	key, err := v.newKeyOptions()
+	if v.invited.plan.Again { // the key exists
+		key.Passphrase = []byte(v.r.PostForm.Get("passphrase"))
+		err = nil
+	}
 	if err != nil {
 		return "", err
 	}
 	v.stopWaiting() // the new join may take over the keys of the one that waits
 	invited := v.invited
-	j, err := invited.plan.Commit(enroll.Applicant{Name: v.Value("name"), Country: v.Value("country"), Key: key})
+	j, err := invited.plan.Commit(enroll.Applicant{
+		Name: v.Value("name"), Country: v.Value("country"), Key: key, RecoveryKey: v.Value(enroll.FieldRecoveryKey),
+	})
 	if err != nil {
 		return "", err
 	}

@@ -42,7 +42,13 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "lost [ID...]",
 		Short: "List your entries that a recovery of the ledger lost, and record them again",
-		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *dealer.Service, ids []string) error {
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, ids []string) error {
+			if _, err := a.SyncedShop(); err != nil && !dealer.IsKeyLost(err) {
+				return err
+			}
+			if dealer.IsKeyLost(a.AfterOutput) { // it is the first line of the list
+				a.AfterOutput = nil
+			}
 			chosen, err := chooseLosses(s, ids)
 			switch {
 			case err != nil:
@@ -53,11 +59,19 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 				return errors.New("nothing was recorded; check the list of 'custody book lost', then say --yes")
 			}
 			report, waits := &lossReport{}, map[string]string{}
-			for _, l := range chosen {
+			for i := 0; i < len(chosen); i++ {
+				l := chosen[i]
+				wasLockedOut := s.Mail.KeyLog().LockedOut()
 				if dismiss {
 					err = s.DismissLoss(l.Event)
 				} else if record && l.Needs == "" {
 					err = recordAgain(a, s, l, yes, report)
+				}
+				if record && err == nil && wasLockedOut && !s.Mail.KeyLog().LockedOut() {
+					var rest []dealer.Loss // which the node shows only to a key that it knows
+					if rest, err = s.FindLosses(a.Context()); len(ids) == 0 {
+						chosen = append(chosen[:i+1], rest...)
+					}
 				}
 				if fault.CodeOf(err) == dealer.LossWaits || errors.Is(err, client.ErrRefused) {
 					waits[l.Event.String()], err = "Not recorded: "+err.Error(), nil
@@ -84,7 +98,7 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 	return cli.Everyday(cmd)
 }
 
-// chooseLosses returns the named losses, or all, oldest first.
+// chooseLosses returns the named losses, or all, in the order in which to record them.
 func chooseLosses(s *dealer.Service, ids []string) ([]dealer.Loss, error) {
 	all, err := s.Losses()
 	if err != nil || len(ids) == 0 {

@@ -41,7 +41,7 @@ func (s bookStatus) Text(w io.Writer) {
 		fmt.Fprintf(w, "The last try failed: %s.\n", words.OneLine(s.Problem))
 	}
 	if s.Refused > 0 {
-		fmt.Fprintf(w, "Left out: %s of the backup, written by a computer that may only read.\n", telling.Count(s.Refused, "part"))
+		fmt.Fprintf(w, "Left out: %s of the backup, written by a computer that may only read, or was removed.\n", telling.Count(s.Refused, "part"))
 	}
 	if s.Unreadable > 0 {
 		fmt.Fprintf(w, "This computer cannot read %s of the backup. Run 'custody book sync' on another of your computers, then here.\n",

@@ -11,6 +11,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -35,6 +37,9 @@ passphrase. Then your association compares four words with you by telephone, and
 admits you. No other command needs to know more.
 
 If you are interrupted, 'custody join' goes on, with the same keys.
+
+If a restored ledger has lost your admission, a new invitation admits the same business
+again. That takes your recovery sheet, typed in or named with --sheet.
 
 A second computer joins with the file that 'custody computer invite' wrote on the first.`,
 		Args: cobra.ArbitraryArgs,
@@ -102,6 +107,10 @@ func startJoin(a *cli.App, argument string, f joinFlags) (*enroll.Join, error) {
 		return nil, err
 	}
 	fmt.Fprintf(a.Err, "%s invites you to the ledger %s.\n", plan.Association, plan.Ledger)
+	if plan.Again {
+		fmt.Fprintf(a.Err, "The ledger has lost the admission of %s. Under that name you keep your party id, your book and your recovery sheet.\n",
+			words.OneLine(plan.Name))
+	}
 	if f.Name == "" && a.Interactive() {
 		f.Name, err = a.Ask("Your legal name, as in the trade register", plan.Name)
 		if err != nil {
@@ -116,7 +125,29 @@ func startJoin(a *cli.App, argument string, f joinFlags) (*enroll.Join, error) {
 	}
 	f.Name = cmp.Or(f.Name, plan.Name)
 	f.Country = cmp.Or(f.Country, plan.Country)
-	return plan.Commit(f.Applicant)
+	if j, err := plan.Commit(f.Applicant); fault.CodeOf(err) != enroll.SheetIncomplete {
+		return j, err
+	}
+	if f.RecoveryKey, err = recoveryKey(a, f.SheetFile); err != nil {
+		return nil, err
+	}
+	j, err := plan.Commit(f.Applicant)
+	if code := fault.CodeOf(err); code == enroll.SheetIncomplete || code == enroll.SheetMistyped {
+		err = fault.At("sheet", err)
+	}
+	return j, err
+}
+
+// recoveryKey reads the key of an existing sheet from its file, or asks for it.
+func recoveryKey(a *cli.App, path string) (string, error) {
+	switch {
+	case path != "":
+		text, err := keyfile.ReadLimited(path, sheetBytesMax)
+		return enroll.ParseRecoverySheet(string(text)).Key, err
+	case a.Interactive():
+		return a.Ask("From the sheet, the recovery key", "")
+	}
+	return "", fault.New(fault.Missing, "sheet", "joining again needs your recovery sheet; name a file with its text")
 }
 
 func continueJoin(a *cli.App, j *enroll.Join, f joinFlags) error {

@@ -1,0 +1,139 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/keylog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Codes about changes of keys that the ledger has lost.
+const (
+	KeyRevived    fault.Code = "key-revived"    // a warning: a removed computer can sign again
+	KeyLost       fault.Code = "key-lost"       // an error: the ledger has lost this computer's key
+	AdmissionLost fault.Code = "admission-lost" // an error: the ledger has lost the business
+)
+
+// IsKeyLost reports whether err says that the ledger has lost this computer's key, or the whole business.
+func IsKeyLost(err error) bool {
+	return fault.CodeOf(err) == KeyLost || fault.CodeOf(err) == AdmissionLost
+}
+
+// findLostKeys compares the key log with the ledger. It leaves other refusals than that of IsKeyLost to later calls.
+func (s *Service) findLostKeys(ctx context.Context, restored, wasMember bool) error {
+	keys := s.Mail.KeyLog()
+	if keys.Dir == "" {
+		return nil
+	}
+	_, err := keys.Compare(ctx, keylog.Comparison{Client: s.Client, Party: s.Book.Party, Restored: restored, WasMember: wasMember})
+	refused, isRefused := errors.AsType[*client.Refused](err)
+	switch {
+	case isRefused && !keys.LockedOut():
+		return nil
+	case !isRefused:
+		return err
+	case s.isFirstKey(keys.Own):
+		return newRefusal(refused, AdmissionLost,
+			"The ledger was restored after a breakdown, and has lost your admission. Your book is safe.")
+	}
+	return newRefusal(refused, KeyLost, words.Join(" ",
+		"The ledger was restored after a breakdown, and has lost this computer's key.", s.RevivedKeys()))
+}
+
+func (s *Service) isFirstKey(key sign.KeyID) bool { return ledger.NewPartyID(key) == s.Book.Party }
+
+// RevivedKeys returns a sentence on the removed computers that the ledger accepts again, or "". It asks no node.
+func (s *Service) RevivedKeys() string {
+	var names []string
+	for _, c := range s.Mail.KeyLog().Lost() {
+		if c.Revoked {
+			names = append(names, s.computerName(c.Key))
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	return "The ledger has lost the removal of " + telling.List(names, "and") + ", which can sign in your name again."
+}
+
+func (s *Service) computerName(key sign.KeyID) string {
+	if key == s.Mail.KeyLog().Own {
+		return "this computer"
+	}
+	if name, _ := s.Book.Note(book.ComputerName, ledger.KeyIDText(key)); name != "" {
+		return fmt.Sprintf("the computer %s (key %.8s)", words.OneLine(name), ledger.KeyIDText(key))
+	}
+	return fmt.Sprintf("the computer with key %.8s", ledger.KeyIDText(key))
+}
+
+// keyLossID stands for the event, which only the computer that recorded it knows.
+func keyLossID(c keylog.Change) ledger.EventID {
+	return sha256.Sum256(fmt.Append(nil, "key\n", c.Key, c.Revoked))
+}
+
+func (s *Service) describeKeyLoss(c keylog.Change) Loss {
+	l := Loss{Event: keyLossID(c), Text: "Add " + s.computerName(c.Key), Revocation: c.Revoked}
+	if c.Revoked {
+		l.Text = "Remove " + s.computerName(c.Key)
+	}
+	switch {
+	case s.MayPost():
+		l.Needs = "Change the keys again with the association's recovery sheet."
+	case c.Revoked && (c.Key == s.Mail.KeyLog().Own || CheckScopes(s.Mail.SavedScopes(), ledger.ScopeAdminister) != nil):
+		l.Needs = "Tell the owner at once: this computer cannot record that."
+	case c.Revoked || s.resendable(c.Event) != nil:
+	case s.isFirstKey(c.Key):
+		l.Text = "Your admission"
+		l.Needs = "Ask your association to record it again, or for a new invitation. You keep your party id and your book."
+	default:
+		l.Needs = "Record it again on the computer that let it in. Otherwise invite it again, or recover with the sheet."
+	}
+	return l
+}
+
+// planKeyChange signs a revocation anew. An addition needs the new key's signature too, so it is sent as it was.
+func (s *Service) planKeyChange(c keylog.Change) (*Plan, error) {
+	told := s.describeKeyLoss(c)
+	if told.Needs != "" {
+		return nil, fault.New(LossWaits, "", "%s", told.Needs)
+	}
+	p := newPlanAgain(told.Text, told)
+	if !c.Revoked {
+		p.received = s.resendable(c.Event)
+		return p, nil
+	}
+	body := &custodyv1.KeyRevoke{KeyId: c.Key[:], Reason: custodyv1.RevokeReason_REVOKE_REASON_LOST}
+	if c.Event != nil {
+		body.Reason = cmp.Or(lostEvent(book.Loss{Signed: c.Event.Event}).GetKeyRevoke().GetReason(), body.Reason)
+	} else {
+		p.warn(Warning{Code: ChangedSince, Message: "This computer does not know why it was removed, " +
+			"so the ledger will call its key lost. " + format.LinksOfSalesRemain})
+	}
+	p.body = body
+	p.Text += " Check your stock and your list of computers for what it did meanwhile."
+	return p, nil
+}
+
+// resendable returns an event that the ledger can still record as it was signed, or nil.
+func (s *Service) resendable(signed *ledger.SignedEvent) *ReceivedDraft {
+	if signed == nil || len(signed.Signatures) == 0 {
+		return nil
+	}
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, *signed)
+	if rejection != nil || uint64(s.Now().UnixMilli()) > event.NotAfter {
+		return nil
+	}
+	return &ReceivedDraft{Event: event, Draft: &ledger.Draft{Event: signed.Event, Signers: event.Signers, Signatures: signed.Signatures}}
+}

@@ -1,0 +1,159 @@
+package enroll
+
+import (
+	"cmp"
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+func (g *guild) addComputer(first *account.Account, name, may string) *account.Account {
+	a := g.computer()
+	path := filepath.Join(g.t.TempDir(), "invitation")
+	code := must(InviteComputer(first, ComputerInviteRequest{Name: name, May: may, File: path}))
+	answer := must(JoinComputer(a, ComputerJoinRequest{File: path, Code: code, Key: testKeyOptions})).AnswerFile
+	must(AdmitComputer(g.t.Context(), first, answer))
+	return a
+}
+
+func (c counter) wantRevoked() {
+	c.t.Helper()
+	err := c.Sync(c.t.Context())
+	if !errors.Is(err, &client.Refused{Reason: client.ReasonLoginInvalid}) || dealer.IsKeyLost(err) {
+		c.t.Errorf("the removed computer gets %v", err)
+	}
+}
+
+func TestLostRemovalComesFirst(t *testing.T) {
+	t.Parallel()
+	for _, who := range []string{"signer", "witness"} {
+		t.Run(who, func(t *testing.T) {
+			g := newGuild(t, honest)
+			ctx := t.Context()
+			first, _ := g.member()
+			removed := g.addComputer(first, "Counter", "counter")
+			knowing := first
+			if who == "witness" {
+				knowing = g.addComputer(first, "Office", "all")
+			}
+			c := g.counter(knowing)
+			thief := g.counter(removed)
+			must(knowing.OpenKey())
+			oldKey := must(removed.OpenKey()).Private
+			noError(t, cmp.Or(thief.SyncBook(ctx), c.SyncBook(ctx)))
+			restore := g.backUp()
+			c.stone("A")
+			noError(t, must(PlanRemoval(ctx, first, "counter")).Commit(ctx, Accept(BookNotMerged)))
+			noError(t, c.SyncBook(ctx))
+			restore()
+
+			noError(t, c.Book.SetNote(book.Telephone, "secret", "555-0100"))
+			noError(t, c.SyncBook(ctx))
+			for _, o := range must(c.Mail.Objects(ctx)).Objects {
+				_, err := thief.Mail.With(oldKey).Get(ctx, o)
+				wantCode(t, err, mail.Unreadable)
+			}
+			noError(t, thief.Book.SetNote(book.Telephone, "forged", "555-0101"))
+			noError(t, cmp.Or(thief.SyncBook(ctx), c.SyncBook(ctx)))
+
+			losses := c.wantLosses(2)
+			if !losses[0].Revocation || must(c.Warnings(ctx))[0].Code != dealer.KeyRevived {
+				t.Fatalf("the removal is not first: %v", losses)
+			}
+			_, err := c.PlanAgain(ctx, losses[1].Event)
+			wantCode(t, err, dealer.LossWaits)
+			wantCode(t, c.DismissLoss(losses[0].Event), fault.Invalid)
+			c.recordAgain(2)
+			thief.wantRevoked()
+			noError(t, c.BookSyncer().Sync(ctx))
+			if got := must(c.Book.Note(book.Telephone, "forged")); got != "" {
+				t.Errorf("merged %q from the removed computer", got)
+			}
+		})
+	}
+}
+
+func TestLostRecoveryBySheet(t *testing.T) {
+	g := newGuild(t, honest)
+	old, sheet := g.member()
+	restore := g.backUp()
+	a := g.computer()
+	must(g.recoverOn(a, sheet))
+	c := g.counter(a)
+	c.stone("A")
+	restore()
+	wantCode(t, c.Sync(t.Context()), dealer.KeyLost)
+	c.do(c.PlanAgain(t.Context(), c.wantLosses(2)[0].Event))
+	c.recordAgain(2)
+	c.wantStock("A")
+	g.counter(old).wantRevoked()
+}
+
+func TestLostAdditionIsNoRemoval(t *testing.T) {
+	g := newGuild(t, honest)
+	first, _ := g.member()
+	witness := g.counter(g.addComputer(first, "Office", "all"))
+	restore := g.backUp()
+	added := g.counter(g.addComputer(first, "Counter", "counter"))
+	added.wantStock()
+	witness.wantStock()
+	restore()
+	witness.stone("A") // at the index of the addition
+	wantCode(t, added.Sync(t.Context()), dealer.KeyLost)
+	witness.wantLosses(1)
+	g.counter(first).recordAgain(1)
+	witness.wantLosses(0)
+	added.wantLosses(0)
+}
+
+func TestLostAdmission(t *testing.T) {
+	t.Parallel()
+	for _, way := range []string{"journal", "invitation", "no key log"} {
+		t.Run(way, func(t *testing.T) {
+			g := newGuild(t, honest)
+			ctx := t.Context()
+			restore := g.backUp()
+			a, sheet := g.member()
+			c := g.counter(a)
+			c.stone("A")
+			if way == "no key log" {
+				noError(t, os.RemoveAll(c.Mail.KeyLog().Dir))
+			}
+			restore()
+			wantCode(t, c.Sync(ctx), dealer.AdmissionLost)
+			clerk := g.counter(g.clerk)
+			clerk.wantLosses(1)
+			if way == "journal" {
+				clerk.recordAgain(1)
+			} else {
+				g.joinAgain(a, sheet)
+			}
+			clerk.wantLosses(0)
+			c = g.counter(a)
+			c.recordAgain(1)
+			c.wantStock("A")
+			must(g.recoverOn(g.computer(), sheet))
+		})
+	}
+}
+
+func (g *guild) joinAgain(a *account.Account, sheet RecoverySheet) {
+	ctx := g.t.Context()
+	plan := must(PlanJoin(ctx, a, g.invite()))
+	applicant := Applicant{Name: plan.Name, Country: plan.Country, RecoveryKey: EncodePaperKey(g.Key())}
+	_, err := plan.Commit(applicant)
+	wantCode(g.t, err, SheetMistyped)
+	applicant.RecoveryKey = sheet.Key
+	j := must(plan.Commit(applicant))
+	status, _ := g.send(j)
+	must(must(g.office().PlanAdmission(ctx, status.Name, AdmissionOptions{Words: status.Words})).Commit(ctx, Approval{}))
+	must(j.Send(ctx))
+}
