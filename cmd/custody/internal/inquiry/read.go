@@ -32,7 +32,10 @@ func Read(content []byte) (rows []Answered, err error) {
 	}
 	found := false
 	for _, file := range files {
-		sheets, _ := sheet.Read(file, sheet.Format{}, isHeader) // the reader of stock lists says what is wrong with it
+		sheets, err := sheet.Read(file, sheet.Format{}, isHeader)
+		if errors.Is(err, sheet.ErrTooLarge) { // the reader of stock lists reports other errors
+			return nil, err
+		}
 		for _, s := range sheets {
 			more, err := readSheet(s)
 			if errors.Is(err, ErrNotAnswer) {

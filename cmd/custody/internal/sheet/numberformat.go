@@ -1,8 +1,9 @@
 package sheet
 
 import (
-	"encoding/xml"
 	"errors"
+	"fmt"
+	"html"
 	"regexp"
 	"strconv"
 	"strings"
@@ -13,12 +14,56 @@ import (
 // formattedMax bounds the numbers whose reading is remembered.
 const formattedMax = 1 << 14
 
+// numberBytesMax is more than any spreadsheet program stores for a number.
+const numberBytesMax = 64
+
+// styleSheet has the number formats of a workbook's styles. Fonts, fills and borders are never loaded.
+type styleSheet struct {
+	codes   map[int]string // of custom formats, by id
+	formats []int          // ids, by style
+}
+
+func (s *styleSheet) read(x *xmlReader) {
+	s.codes = map[int]string{}
+	count := quota{limit: formatsMax, unit: "number formats"}
+	id := func() int {
+		id, _ := strconv.Atoi(x.attribute("numFmtId")) // General by default
+		return id
+	}
+	for parent := x.depth(); x.child(parent); {
+		switch string(x.name()) {
+		case "numFmts":
+			x.each(func() {
+				s.codes[id()] = x.attribute("formatCode")
+				x.fail(count.add(1))
+			}, "numFmt")
+		case "cellXfs":
+			x.each(func() {
+				s.formats = append(s.formats, id())
+				x.fail(checkLimit(len(s.formats), stylesMax, "cell styles"))
+			}, "xf")
+		}
+	}
+}
+
+// plainFormat includes fractions, which are slow to compute.
+var plainFormat = regexp.MustCompile(`^((?i:general)|@|[#,]*0(\.[0#]+)?)$|\?/|/\?`)
+
+// addsMeaning reports whether a format may show more than a number's digits.
+func (s *styleSheet) addsMeaning(id int) bool {
+	if code, custom := s.codes[id]; custom {
+		return !plainFormat.MatchString(code)
+	}
+	return id > 4 && id < 164 // built in, after General to #,##0.00
+}
+
 // numberFormats reads numbers as their cells show them. excelize formats only what is in a
-// cell, so each is put into one, in an empty workbook with the same styles.
+// cell, so each is put into one, in an empty workbook with one style for each format.
 type numberFormats struct {
-	file    *excelize.File
-	telling map[int]bool // see tellingStyles
-	known   map[styledNumber]string
+	styleSheet
+	file   *excelize.File
+	styles map[int]int // of file, by format id; 0 if the format adds no meaning
+	known  map[styledNumber]string
 }
 
 type styledNumber struct {
@@ -26,43 +71,45 @@ type styledNumber struct {
 	stored string
 }
 
-func newNumberFormats(styles []byte, date1904 bool) (*numberFormats, error) {
-	file := excelize.NewFile()
-	if styles != nil {
-		file.Styles = nil // it is then read from Pkg
-		file.Pkg.Store("xl/styles.xml", styles)
-	}
-	if _, err := file.GetStyle(0); errors.As(err, new(*xml.SyntaxError)) { // having no style is no fault
-		return nil, err
-	}
-	return &numberFormats{file, tellingStyles(file), map[styledNumber]string{}}, file.SetWorkbookProps(&excelize.WorkbookPropsOptions{Date1904: &date1904})
-}
-
-var plainFormat = regexp.MustCompile(`^((?i:general)|@|[#,]*0(\.[0#]+)?)$`)
-
-// tellingStyles gives the styles that may add to a number's meaning.
-func tellingStyles(file *excelize.File) map[int]bool {
-	plain := map[int]bool{0: true, 1: true, 2: true, 3: true, 4: true} // built in: General to #,##0.00
-	if own := file.Styles.NumFmts; own != nil {
-		for _, format := range own.NumFmt {
-			plain[format.NumFmtID] = plainFormat.MatchString(format.FormatCode)
+func newNumberFormats(s styleSheet, date1904 bool) (*numberFormats, error) {
+	f := &numberFormats{s, excelize.NewFile(), map[int]int{}, map[styledNumber]string{}}
+	var codes, styles []byte
+	count := 0
+	for _, id := range s.formats {
+		if _, seen := f.styles[id]; seen {
+			continue
+		}
+		if f.styles[id] = 0; !s.addsMeaning(id) {
+			continue
+		}
+		count++
+		f.styles[id] = count
+		styles = fmt.Appendf(styles, `<xf numFmtId="%d"/>`, id)
+		if code, custom := s.codes[id]; custom {
+			codes = fmt.Appendf(codes, `<numFmt numFmtId="%d" formatCode="%s"/>`, id, html.EscapeString(code))
 		}
 	}
-	telling := map[int]bool{}
-	if styles := file.Styles.CellXfs; styles != nil {
-		for i, style := range styles.Xf {
-			telling[i] = style.NumFmtID != nil && !plain[*style.NumFmtID]
-		}
-	}
-	return telling
+	const part = `<styleSheet xmlns="%s"><numFmts>%s</numFmts><cellXfs><xf/>%s</cellXfs></styleSheet>`
+	f.file.Styles = nil // it is then read from Pkg
+	f.file.Pkg.Store("xl/styles.xml", fmt.Appendf(nil, part, excelize.NameSpaceSpreadSheet.Value, codes, styles))
+	return f, f.file.SetWorkbookProps(&excelize.WorkbookPropsOptions{Date1904: &date1904})
 }
 
-func (f *numberFormats) read(n styledNumber) (string, error) {
-	if !f.telling[n.style] {
-		return n.stored, nil
+// read charges the format's length to work, since excelize parses the format for each number.
+func (f *numberFormats) read(style int, stored string, work *quota) (string, error) {
+	if style < 0 || style >= len(f.formats) || len(stored) > numberBytesMax {
+		return stored, nil
+	}
+	id := f.formats[style]
+	n := styledNumber{f.styles[id], stored}
+	if n.style == 0 {
+		return stored, nil
 	}
 	if meant, ok := f.known[n]; ok {
 		return meant, nil
+	}
+	if err := work.add(max(len(f.codes[id]), len("mm-dd-yy"))); err != nil {
+		return "", err
 	}
 	const sheet, cell = "Sheet1", "A1"
 	if err := errors.Join(f.file.SetCellDefault(sheet, cell, n.stored), f.file.SetCellStyle(sheet, cell, cell, n.style)); err != nil {

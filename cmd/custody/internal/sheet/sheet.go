@@ -61,6 +61,11 @@ func (r Row) Filled() (count int) {
 	return count
 }
 
+// outlookStream is "__substg" in UTF-16, which begins the names of a message's properties.
+const outlookStream = "_\x00_\x00s\x00u\x00b\x00s\x00t\x00g\x00"
+
+var errOutlook = errors.New("this is an Outlook message (.msg); open it, save its attachment, and use that file")
+
 // Read finds the sheets of a file, whose content must not change afterwards. What format
 // leaves empty is chosen so that most cells of one row are known headers.
 func Read(content []byte, format Format, known func(header string) bool) ([]*Sheet, error) {
@@ -72,6 +77,9 @@ func Read(content []byte, format Format, known func(header string) bool) ([]*She
 	case bytes.HasPrefix(head, []byte("PK\x03\x04")):
 		return readWorkbook(content)
 	case bytes.HasPrefix(head, []byte("\xd0\xcf\x11\xe0")):
+		if bytes.Contains(content, []byte(outlookStream)) {
+			return nil, errOutlook
+		}
 		return nil, errors.New("this is an old Excel file (.xls), or one with a password" + advice)
 	case bytes.HasPrefix(head, []byte("\x1f\x8b")):
 		return nil, errors.New("this file is compressed with gzip; unpack it first")
@@ -94,7 +102,7 @@ func (s *Sheet) Header(known func(header string) bool) (header Row, count int) {
 	for row := range s.Rows {
 		n := 0
 		for _, cell := range row.Cells {
-			if known(cell) {
+			if cell != "" && known(cell) {
 				n++
 			}
 		}

@@ -34,7 +34,7 @@ func (w *workbook) readRows(part string) (rows packedRows, err error) {
 		return nil, nil
 	}
 	var cells []string
-	line := 0
+	var line, headerWidth int
 	err = w.walk(part, func(x *xmlReader) {
 		stated, _ := strconv.Atoi(x.attribute("r"))
 		hidden, _ := strconv.ParseBool(x.attribute("hidden"))
@@ -43,6 +43,12 @@ func (w *workbook) readRows(part string) (rows packedRows, err error) {
 		}
 		line = cmp.Or(stated, line+1)
 		if cells = w.readCells(x, cells[:0]); len(cells) > 0 && x.err == nil {
+			if len(rows) < headerRowsMax && len(cells) > headerWidth {
+				x.fail(w.quotas.columns.add(len(cells) - headerWidth))
+				headerWidth = len(cells)
+			}
+			x.fail(w.quotas.rows.add(1))
+			x.fail(w.quotas.cells.add(max(len(cells), headerWidth))) // readers visit every column of the header
 			rows = append(rows, packedRow{line, hidden, strings.Join(cells, cellEnd)})
 		}
 	}, "sheetData", "row")
@@ -57,17 +63,14 @@ func (w *workbook) readCells(x *xmlReader, cells []string) []string {
 			x.fail(errXML)
 			return
 		}
-		text := trim(strings.ReplaceAll(w.readCell(x), cellEnd, ""))
-		if text == "" {
+		text := w.readCell(x)
+		x.fail(w.quotas.text.add(len(text))) // a few bytes can name a long shared string
+		if text = trim(strings.ReplaceAll(text, cellEnd, "")); text == "" {
 			return
 		}
 		gap := max(column-len(cells), 0)
 		cells = append(cells, make([]string, gap)...)
 		cells[column-1] = text
-		// A few bytes can name a long shared string, or a column far to the right.
-		if w.unpacked += uint64(gap + len(text)); w.unpacked >= unpackedBytesMax {
-			x.fail(errTooLarge)
-		}
 	}, "c")
 	return cells
 }
@@ -102,7 +105,7 @@ func (w *workbook) readCell(x *xmlReader) (text string) {
 		}
 		x.fail(errors.New("the text of a cell is missing"))
 	case kind == "" || kind == "n":
-		meant, err := w.formats.read(styledNumber{style, text})
+		meant, err := w.formats.read(style, text, &w.quotas.formatting)
 		x.fail(err)
 		return meant
 	}

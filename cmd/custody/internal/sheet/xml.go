@@ -2,7 +2,6 @@ package sheet
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"hash/crc32"
 	"io"
@@ -20,26 +19,39 @@ var errXML = errors.New("a part of it is cut off or unreadable")
 // xmlReader walks through a part of a workbook. encoding/xml is too slow for a large stock.
 // After the first error there are no more elements.
 type xmlReader struct {
-	events *gosax.Reader
-	tag    []byte   // read last; valid until the next event
-	open   []uint32 // checksums of the names of the open elements
-	err    error
+	events   *gosax.Reader
+	source   *tokenLimiter
+	elements *quota
+	tag      []byte   // read last; valid until the next event
+	open     []uint32 // checksums of the names of the open elements
+	err      error
 }
 
-func newXMLReader(part io.Reader) *xmlReader {
-	events := gosax.NewReaderSize(part, 64<<10)
+func newXMLReader(part io.Reader, elements *quota) *xmlReader {
+	source := &tokenLimiter{Reader: part}
+	events := gosax.NewReaderSize(source, 64<<10)
 	events.EmitSelfClosingTag = true
-	return &xmlReader{events: events}
+	return &xmlReader{events: events, source: source, elements: elements}
 }
 
-func (x *xmlReader) fail(err error) { x.err = cmp.Or(x.err, err) }
+func (x *xmlReader) fail(err error) {
+	if x.err == nil {
+		x.err = err
+	}
+}
 
 func (x *xmlReader) event() gosax.Event {
 	e, err := x.events.Event()
+	if err != nil {
+		x.fail(x.source.check()) // the parser may report it as a syntax error
+	}
+	x.source.pending = 0
 	switch x.fail(err); e.Type() {
 	case gosax.EventStart:
 		x.tag = e.Bytes
 		x.open = append(x.open, nameSum(e.Bytes))
+		x.fail(x.elements.add(1))
+		x.fail(checkLimit(len(x.open), depthMax, "levels of nesting"))
 	case gosax.EventEnd:
 		if last := len(x.open) - 1; last >= 0 && x.open[last] == nameSum(e.Bytes) {
 			x.open = x.open[:last]
@@ -48,6 +60,9 @@ func (x *xmlReader) event() gosax.Event {
 		}
 	case gosax.EventEOF:
 		x.fail(errXML)
+	case gosax.EventText:
+	default: // such as a comment
+		x.fail(x.elements.add(1))
 	}
 	return e
 }
@@ -99,6 +114,7 @@ func (x *xmlReader) attribute(name string) string {
 			continue
 		}
 		value := a.Value[1 : len(a.Value)-1]
+		x.fail(checkLimit(len(value), attributeBytesMax, "bytes in a name or format"))
 		if bytes.IndexByte(value, '&') >= 0 {
 			value, err = gosax.Unescape(bytes.Clone(value))
 			x.fail(err)
@@ -120,6 +136,7 @@ func (x *xmlReader) text() string {
 		case gosax.EventCData:
 			text = append(text, bytes.TrimSuffix(bytes.TrimPrefix(e.Bytes, []byte("<![CDATA[")), []byte("]]>"))...)
 		}
+		x.checkCell(len(text))
 	}
 	if !utf8.Valid(text) {
 		x.fail(errXML)
@@ -129,6 +146,8 @@ func (x *xmlReader) text() string {
 	}
 	return string(text)
 }
+
+func (x *xmlReader) checkCell(size int) { x.fail(checkLimit(size, cellBytesMax, "bytes in one cell")) }
 
 // escaped matches how workbooks write characters that XML cannot hold.
 var escaped = regexp.MustCompile(`(_x[[:xdigit:]]{4}_)+`)
@@ -144,8 +163,11 @@ func unescape(run string) string {
 
 // richText reads a string that may have several fonts. Its phonetic guides are left out.
 func (x *xmlReader) richText() string {
-	runs := make([]string, 0, 1)
-	add := func() { runs = append(runs, x.text()) }
+	var text strings.Builder
+	add := func() {
+		text.WriteString(x.text())
+		x.checkCell(text.Len())
+	}
 	for parent := x.depth(); x.child(parent); {
 		switch string(x.name()) {
 		case "t":
@@ -154,5 +176,5 @@ func (x *xmlReader) richText() string {
 			x.each(add, "t")
 		}
 	}
-	return strings.Join(runs, "")
+	return text.String()
 }

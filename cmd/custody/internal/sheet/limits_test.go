@@ -1,0 +1,107 @@
+package sheet
+
+import (
+	"archive/zip"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"strings"
+	"testing"
+)
+
+type parts = map[string]string
+
+// workbookWith replaces parts of an empty workbook. Nothing is compressed, so the limit on expansion hides no other.
+func workbookWith(changed parts) []byte {
+	all := parts{
+		"workbook.xml":            `<workbook><sheets><sheet r:id="a"/></sheets></workbook>`,
+		"_rels/workbook.xml.rels": `<r><Relationship Id="a" Target="one.xml"/></r>`,
+		"one.xml":                 inSheet(""),
+	}
+	maps.Copy(all, changed)
+	var file bytes.Buffer
+	archive := zip.NewWriter(&file)
+	for name, content := range all {
+		part, _ := archive.CreateHeader(&zip.FileHeader{Name: "xl/" + name})
+		io.WriteString(part, content)
+	}
+	archive.Close()
+	return file.Bytes()
+}
+
+func TestWorkbookLimits(t *testing.T) {
+	const (
+		rows   = "<w><sheetData>%s</sheetData></w>"
+		sheets = "<w><sheets>%s</sheets></w>"
+		narrow = `<row><c><v>1</v></c></row>`
+		wide   = `<row><c r="XFD1"><v>1</v></c></row>`
+	)
+	blanks := parts{"sharedStrings.xml": "<s><si><t>" + strings.Repeat(" ", cellBytesMax) + "</t></si></s>", "padding": strings.Repeat("x", 1<<20)}
+	for name, c := range map[string]struct {
+		part, frame, unit string
+		limit             int
+		others            parts
+	}{
+		"rows":          {"one.xml", rows, narrow, rowsMax, nil},
+		"far cells":     {"one.xml", rows, wide, cellsMax >> 14, nil},
+		"wide header":   {"one.xml", inSheet(wide + "%s"), narrow, cellsMax>>14 - 1, nil},
+		"long cell":     {"one.xml", inSheet("<row><c><v>%s</v></c></row>"), "1", cellBytesMax, nil},
+		"attribute":     {"one.xml", inSheet(`<row hidden="%s"/>`), "1", attributeBytesMax, nil},
+		"reused string": {"one.xml", rows, `<row><c t="s"><v>0</v></c></row>`, textBytesMax / cellBytesMax, blanks},
+		"strings":       {"sharedStrings.xml", "<s>%s</s>", "<si/>", stringsMax, nil},
+		"runs":          {"sharedStrings.xml", "<s><si>%s</si></s>", "<t>a</t>", cellBytesMax, nil},
+		"styles":        {"styles.xml", "<s><cellXfs>%s</cellXfs></s>", "<xf/>", stylesMax, nil},
+		"formats":       {"styles.xml", "<s><numFmts>%s</numFmts></s>", "<numFmt/>", formatsMax, nil},
+		"relations":     {"_rels/workbook.xml.rels", "<r>%s</r>", "<Relationship/>", relationsMax, nil},
+		"sheets":        {"workbook.xml", sheets, `<sheet r:id="a"/>`, sheetsMax, nil},
+		"wide sheets":   {"workbook.xml", sheets, `<sheet r:id="a"/>`, 1, parts{"one.xml": inSheet(wide)}},
+	} {
+		for extra, want := range []error{nil, ErrTooLarge} {
+			p := parts{c.part: fmt.Sprintf(c.frame, strings.Repeat(c.unit, c.limit+extra))}
+			maps.Copy(p, c.others)
+			if _, err := readWorkbook(workbookWith(p)); !errors.Is(err, want) {
+				t.Errorf("%s, %d over the limit: %v", name, extra, err)
+			}
+		}
+	}
+	var numbers []byte
+	for n := range 5_000 {
+		numbers = fmt.Appendf(numbers, `<c><v>%d</v></c>`, n)
+	}
+	for name, file := range map[string][]byte{
+		"formatting": workbookWith(parts{
+			"one.xml": inSheet("<row>" + string(numbers) + "</row>"),
+			"styles.xml": `<s><numFmts><numFmt numFmtId="164" formatCode="` + strings.Repeat("d", 1000) +
+				`"/></numFmts><cellXfs><xf numFmtId="164"/></cellXfs></s>`,
+		}),
+		"nesting":   zipped(strings.Repeat("<a>", depthMax+1)),
+		"comment":   zipped(inSheet("<!--" + strings.Repeat("a", tokenBytesMax*3/2) + "-->")),
+		"expansion": zipped("<w>" + strings.Repeat(`<mergeCell ref="A1:B2"/>`, 1<<20) + "</w>"),
+	} {
+		if _, err := readWorkbook(file); !errors.Is(err, ErrTooLarge) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestOutlookMessageIsNoOldWorkbook(t *testing.T) {
+	file := "\xd0\xcf\x11\xe0" + strings.Join(strings.Split("__substg1.0_0037001F", ""), "\x00")
+	if _, err := Read([]byte(file), Format{}, nil); !errors.Is(err, errOutlook) {
+		t.Error(err)
+	}
+}
+
+func FuzzNumberFormat(f *testing.F) {
+	f.Add(`<numFmt numFmtId="164" formatCode="0.00&quot; g&quot;"/>`, "1.5")
+	f.Fuzz(func(t *testing.T, format, number string) {
+		sheets, err := readWorkbook(workbookWith(parts{
+			"styles.xml": "<s><numFmts>" + format + `</numFmts><cellXfs><xf/><xf numFmtId="164"/></cellXfs></s>`,
+			"one.xml":    inSheet(`<row><c s="1"><v>` + number + "</v></c></row>"),
+		}))
+		if (err == nil) != (len(sheets) == 1) {
+			t.Fatal(sheets, err)
+		}
+	})
+}
