@@ -50,4 +50,11 @@ func TestScreeningPage(t *testing.T) {
 	b.Shows("Screening: FLAGGED")
 	b.Click("Yes")
 	b.Shows("Received")
+
+	b.Open(shop.Address + "do/add-list")
+	b.Choose("The list", "sdn.csv", []byte("1,SAMPLE,-0-,MADE-UP,-0-,-0-,-0-,-0-,-0-,-0-,-0-,-0-\n"))
+	b.Click("Load it")
+	b.Shows("lacks 5 of the names")
+	b.Click("Yes")
+	b.Shows("Loaded OFAC", "load it unchanged")
 }

@@ -17,6 +17,7 @@ import (
 var screeningAdvice = advice{
 	dealer.UnknownList:      "'custody sanctions show' names your lists.",
 	dealer.NoLists:          "'custody sanctions add FILE' loads one.",
+	dealer.ListDropsNames:   "Nothing was loaded. Download the file again, or give another list its own --name. If these names were delisted, say --yes.",
 	dealer.NoMatch:          "'custody sanctions check' shows the matches of your partners, and 'custody screen --stock' those of your goods.",
 	dealer.SeveralMatches:   "'custody sanctions check $name' shows them. Choose one with --entry, or say --entry all.",
 	dealer.GoodsFlagged:     "Ask your association or a lawyer before you pay for these goods or pass them on.",
@@ -87,6 +88,11 @@ func (a *App) ReadLists(paths []string, source sanctions.Source) (_ []*sanctions
 	lists, skipped, err := sanctions.Read(source, a.Now())
 	for _, name := range skipped {
 		a.Warn(fmt.Errorf("%s is none of OFAC's files, and was not read", name))
+	}
+	for _, l := range lists {
+		for _, note := range l.Notes {
+			fmt.Fprintf(a.Err, "%s: %s\n", l.Name, note)
+		}
 	}
 	return lists, err
 }

@@ -20,7 +20,7 @@ func TestListsRulesAndDecisionsReachAnotherComputer(t *testing.T) {
 		must(0, into.Book.Restore(&backup, secret))
 	}
 	lists, _, err := sanctions.Read(sanctions.Source{Files: []sanctions.File{{Name: "made-up.txt", Data: []byte("Quorvane Mining")}}}, m.Now())
-	must(first.AddLists(must(lists, err)))
+	must(first.AddLists(must(lists, err), nil))
 	must(0, first.SetRules(Rules{Name: "us-russian-diamonds"}))
 	must(first.Decide(MatchDecision{Name: "Quorvane Gems", Finding: Same}))
 	if must(second.Screener(ScreenOptions{})).IsSetUp() {

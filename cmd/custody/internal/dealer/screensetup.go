@@ -22,6 +22,7 @@ const (
 	UnknownRules     fault.Code = "unknown-rules"
 	UnknownList      fault.Code = "unknown-list"
 	NoLists          fault.Code = "no-lists"
+	ListDropsNames   fault.Code = "list-drops-names"
 	NoMatch          fault.Code = "no-match"
 	SeveralMatches   fault.Code = "several-matches"
 	GoodsFlagged     fault.Code = "goods-flagged"
@@ -84,6 +85,8 @@ type ListSummary struct {
 	Replaced int `json:"replaced_names,omitzero"`
 	// First has the first names of a plain table. Only AddLists sets it.
 	First []string `json:"first_names,omitempty"`
+	// Notes say how its files were read. Only AddLists sets them.
+	Notes []string `json:"notes,omitempty"`
 }
 
 func (l ListSummary) String() string {
@@ -107,22 +110,26 @@ func summarizeList(l *sanctions.List) ListSummary {
 }
 
 // AddLists keeps sanctions lists for all later screening. Each replaces the one of its name.
-func (s *Service) AddLists(lists []*sanctions.List) (added []ListSummary, err error) {
+// It calls confirm for an edition that drops many names, and stores nothing if that returns an error.
+func (s *Service) AddLists(lists []*sanctions.List, confirm func(sanctions.Drop) error) (added []ListSummary, err error) {
 	kept, _, err := s.keptLists()
 	if err != nil {
 		return nil, err
 	}
 	for _, l := range lists {
-		replaced := 0
-		if earlier := kept[listKey(l.Name)]; earlier != nil {
-			replaced = earlier.Count()
-			l.KeepParts(earlier)
-		}
+		earlier := cmp.Or(kept[listKey(l.Name)], &sanctions.List{})
+		l.KeepParts(earlier)
 		if err := l.Check(); err != nil {
 			return nil, err
 		}
+		if drop := l.Dropped(earlier); drop.Many {
+			if err := confirm(drop); err != nil {
+				return nil, err
+			}
+		}
 		summary := summarizeList(l)
-		summary.Replaced = replaced
+		summary.Replaced = earlier.Count()
+		summary.Notes = l.Notes
 		summary.First = l.FirstNames(3)
 		added = append(added, summary)
 	}
@@ -158,7 +165,8 @@ func (s *Service) Lists() ([]ListSummary, error) {
 	return all, err
 }
 
-// Watchlist returns the book's lists and decisions. Extra lists count as well, instead of those of their names.
+// Watchlist returns the book's lists and decisions. Extra lists count as well, instead of those of their names,
+// or beside them if they lack many names.
 func (s *Service) Watchlist(extra ...*sanctions.List) (*screen.Watchlist, error) {
 	kept, watchlist, err := s.keptLists()
 	if err != nil {
@@ -168,8 +176,13 @@ func (s *Service) Watchlist(extra ...*sanctions.List) (*screen.Watchlist, error)
 		kept = maps.Clone(kept)
 		for _, l := range extra {
 			edition := &sanctions.List{Name: l.Name, Parts: slices.Clone(l.Parts)}
-			edition.KeepParts(cmp.Or(kept[listKey(l.Name)], l))
-			kept[listKey(l.Name)] = edition
+			key := listKey(l.Name)
+			earlier := cmp.Or(kept[key], l)
+			edition.KeepParts(earlier)
+			if edition.Dropped(earlier).Many {
+				key += "\n" // no stored list has this key
+			}
+			kept[key] = edition
 		}
 		watchlist = sanctions.Watchlist(sortedLists(kept)...)
 	}

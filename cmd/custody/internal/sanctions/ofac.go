@@ -1,7 +1,11 @@
 package sanctions
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -27,6 +31,9 @@ const (
 func readOFAC(data []byte) (*Part, error) {
 	for _, separator := range []string{",", ";", "\t", "|"} {
 		sheets, err := sheet.Read(data, sheet.Format{Separator: separator}, func(string) bool { return false })
+		if errors.Is(err, sheet.ErrTooLarge) {
+			return nil, err
+		}
 		if err != nil {
 			return nil, nil // readTable says why
 		}
@@ -40,6 +47,7 @@ func readOFAC(data []byte) (*Part, error) {
 				return nil, fmt.Errorf("sheet %s is another file of OFAC; save each sheet as a file of its own", s.Name)
 			}
 			if part != nil {
+				part.Unterminated = part.Kind != Comments && (s.Format.Workbook || !hasEndMark(data))
 				found = part
 			}
 		}
@@ -48,6 +56,55 @@ func readOFAC(data []byte) (*Part, error) {
 		}
 	}
 	return nil, nil
+}
+
+// hasEndMark reports whether a file ends with the byte 0x1A, apart from what a spreadsheet adds to that row.
+func hasEndMark(data []byte) bool {
+	return bytes.HasSuffix(bytes.TrimRight(data, "\x00\r\n\t ,;|\""), []byte{0x1a})
+}
+
+var (
+	nonSDNFile    = regexp.MustCompile(`(?i)cons[-_ ]?(prim|alt|add|comments)|non[-_ ]?sdn`)
+	nonSDNProgram = regexp.MustCompile(`\b(NS-|CMIC|CCMC|CAPTA|561|FSE-|UKRAINE-EO13662)`)
+)
+
+// ofacFile is a file in OFAC's layout, which the SDN list and the consolidated non-SDN list share.
+type ofacFile struct {
+	name string
+	*Part
+}
+
+// isNonSDN decides by the file's name, its programs, or the entries of the other files that it refers to.
+func (f ofacFile) isNonSDN(all []ofacFile) bool {
+	if nonSDNFile.MatchString(filepath.Base(f.name)) {
+		return true
+	}
+	if f.Kind == Names {
+		return f.hasNonSDNPrograms()
+	}
+	ids := map[string]bool{}
+	for _, other := range all {
+		if other.Kind == Names && other.isNonSDN(nil) {
+			for _, row := range other.Rows {
+				ids[row.ID] = true
+			}
+		}
+	}
+	return f.mostRows(func(r Row) bool { return ids[r.ID] })
+}
+
+func (p *Part) hasNonSDNPrograms() bool {
+	return p != nil && p.mostRows(func(r Row) bool { return nonSDNProgram.MatchString(r.Details) })
+}
+
+func (p *Part) mostRows(match func(Row) bool) bool {
+	count := 0
+	for _, row := range p.Rows {
+		if match(row) {
+			count++
+		}
+	}
+	return 2*count > len(p.Rows)
 }
 
 func readOFACSheet(s *sheet.Sheet) (part *Part, err error) {

@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -26,8 +27,12 @@ const (
 	listNameMax  = 80
 )
 
-// OFAC is the default name of a list in OFAC's layout.
-const OFAC = "OFAC"
+// Default names of published lists.
+const (
+	OFAC       = "OFAC" // the SDN list
+	OFACNonSDN = "OFAC non-SDN"
+	UN         = "UN"
+)
 
 // File is one file of a list.
 type File struct {
@@ -40,7 +45,7 @@ type File struct {
 // Source is what the user says about files.
 type Source struct {
 	Files []File
-	Name  string // of the list; default: OFAC, or the name of a table's file
+	Name  string // of the list; default: that of a published list, or the name of a table's file
 	Day   string // on which the list was published, as 2026-03-01; may be empty
 }
 
@@ -71,13 +76,13 @@ func Open(paths ...string) (files []File, err error) {
 	return files, nil
 }
 
-// Read returns the lists in some files: one for all of OFAC's files, and one for each table. With a name, all
+// Read returns the lists in some files: one for each of OFAC's two lists, and one for each table. With a name, all
 // tables make one list. It also returns the names of the files that it skipped.
 func Read(source Source, now time.Time) (lists []*List, skipped []string, err error) {
 	if err := source.check(now); err != nil {
 		return nil, nil, err
 	}
-	ofac := &List{Name: cmp.Or(words.OneLine(source.Name), OFAC)}
+	var ofac []ofacFile
 	var others []File
 	for _, f := range source.Files {
 		var part *Part
@@ -91,38 +96,62 @@ func Read(source Source, now time.Time) (lists []*List, skipped []string, err er
 			others = append(others, f)
 		default:
 			part.Day = source.Day
-			ofac.add(*part)
+			ofac = append(ofac, ofacFile{f.Name, part})
 		}
 	}
-	byName := map[string]*List{}
-	if len(ofac.Parts) > 0 {
-		lists = append(lists, ofac)
-		byName[strings.ToLower(ofac.Name)] = ofac
+	named := func(defaultName string) *List {
+		name := cmp.Or(words.OneLine(source.Name), defaultName)
+		if at := slices.IndexFunc(lists, func(l *List) bool { return strings.EqualFold(l.Name, name) }); at >= 0 {
+			return lists[at]
+		}
+		lists = append(lists, &List{Name: name})
+		return lists[len(lists)-1]
+	}
+	for _, f := range ofac {
+		name := OFAC
+		if f.isNonSDN(ofac) {
+			name = OFACNonSDN
+		}
+		l := named(name)
+		l.add(*f.Part)
+		if f.Unterminated {
+			l.Notes = append(l.Notes, f.name+" lacks the mark with which OFAC ends its files, so it may be cut off. "+
+				"Download it again, and load it unchanged.")
+		}
 	}
 	for _, f := range others {
-		if f.InFolder && len(ofac.Parts) > 0 {
+		if f.InFolder && len(ofac) > 0 && !isUN(f.Data) {
 			skipped = append(skipped, f.Name)
-			continue
-		}
-		rows, err := readTable(f.Data)
-		if isDocument(f.Name, rows) {
-			err = errNoList
-		}
-		name := cmp.Or(words.OneLine(source.Name), tableName(f.Name))
-		key := strings.ToLower(name)
-		if byName[key] == ofac {
-			err = errors.New("this is not in the layout of OFAC's files; load it separately, under another name")
-		}
-		if err != nil {
+		} else if err := addTable(f, source.Day, named); err != nil {
 			return nil, nil, fault.New(fault.Invalid, "file", "%s: %w", f.Name, err)
 		}
-		if byName[key] == nil {
-			byName[key] = &List{Name: name}
-			lists = append(lists, byName[key])
-		}
-		byName[key].add(Part{Kind: Table, Day: source.Day, Rows: rows})
 	}
 	return lists, skipped, nil
+}
+
+// addTable adds a file that is not OFAC's to the list that named returns.
+func addTable(f File, day string, named func(string) *List) (err error) {
+	var l *List
+	var rows []Row
+	var notes []string
+	if isUN(f.Data) {
+		l = named(UN)
+		rows, err = readUN(f.Data)
+	} else {
+		l = named(tableName(f.Name))
+		rows, notes, err = readTable(f.Data)
+	}
+	switch {
+	case len(l.Parts) > 0 && l.part(Table) == nil:
+		return errors.New("this is not in the layout of OFAC's files; load it separately, under another name")
+	case isDocument(f.Name, rows):
+		return errNoList
+	case err != nil:
+		return err
+	}
+	l.add(Part{Kind: Table, Day: day, Rows: rows})
+	l.Notes = append(l.Notes, notes...)
+	return nil
 }
 
 // Check returns an error if a list has nothing to compare with.

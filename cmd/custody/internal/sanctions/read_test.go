@@ -82,7 +82,8 @@ func TestOFACAsResaved(t *testing.T) {
 			"header":     append([]byte("ent_num,SDN_Name,Type\r\n"), published...),
 			"workbook":   workbook.Bytes(),
 		} {
-			if got, err := readOne(data); !reflect.DeepEqual(got, want) {
+			want.Parts[0].Unterminated = form == "workbook"
+			if got, err := readOne(data); err != nil || !reflect.DeepEqual(got.Parts, want.Parts) {
 				t.Errorf("%s, %s: %+v, %v", name, form, got, err)
 			}
 		}
@@ -153,6 +154,7 @@ func FuzzRead(f *testing.F) {
 	for _, file := range must(Open("testdata")) {
 		f.Add(file.Data)
 	}
+	f.Add([]byte(unList))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		l, err := readOne(data)
 		if err != nil {
@@ -178,5 +180,52 @@ func TestDocumentsAreNoLists(t *testing.T) {
 	}
 	if got := must(readOne([]byte("[Old] Vornaq\nQuorvane\n"))).FirstNames(3); len(got) != 2 || got[0] != "[Old] Vornaq" {
 		t.Errorf("the first names are %q", got)
+	}
+}
+
+const unList = `<?xml version="1.0" encoding="UTF-8"?><CONSOLIDATED_LIST><INDIVIDUALS><INDIVIDUAL>
+<FIRST_NAME>SAMPLEGIVEN</FIRST_NAME><INDIVIDUAL_ALIAS><ALIAS_NAME/></INDIVIDUAL_ALIAS></INDIVIDUAL></INDIVIDUALS>
+<ENTITIES><ENTITY><FIRST_NAME>QUORVANE MINING</FIRST_NAME><ENTITY_ALIAS><ALIAS_NAME>Other</ALIAS_NAME></ENTITY_ALIAS>
+<ENTITY_ALIAS><ALIAS_NAME>Ворнак</ALIAS_NAME></ENTITY_ALIAS></ENTITY></ENTITIES></CONSOLIDATED_LIST>`
+
+func TestPublishedLayouts(t *testing.T) {
+	for layout, text := range map[string]string{
+		"US": "_id,type,name,vessel_type,alt_names\n1,Entity,Quorvane Mining,,Other; Ворнак\n2,Vessel,Zeltrix,Tug,\n",
+		"UK": "Report Date: 01-Mar-2026\nName 6,Name 1,Name type,Name non-latin script,Designation Type\n" +
+			"Zeltrix,,Primary name,,Ship\nQuorvane Mining,,Primary name,Ворнак,Entity\n",
+		"UN": unList,
+	} {
+		w := Watchlist(must(readOne([]byte(text))))
+		for name, want := range map[string]screen.Verdict{"Quorvane Mining": screen.Flagged, "Ворнак": screen.Flagged, "Zeltrix": screen.Clear} {
+			if got := verdict(w, name); got != want {
+				t.Errorf("%s: %s is %s", layout, name, got)
+			}
+		}
+	}
+	if _, err := readOne([]byte(strings.Split(unList, "<ENTITIES>")[0])); err == nil {
+		t.Error("half of the UN's list loads")
+	}
+}
+
+func TestNonSDNListIsSeparate(t *testing.T) {
+	for names, program := range map[[2]string]string{{"CONS_PRIM (1).CSV", "cons_alt.csv"}: "MADE-UP", {"a.csv", "b.csv"}: "NS-MBS"} {
+		files := append(must(Open("testdata")),
+			File{Name: names[1], Data: []byte("900,1,aka,OTHER BANK,-0-\n\x1a")},
+			File{Name: names[0], Data: []byte("900,SAMPLE BANK,-0-," + program + strings.Repeat(",-0-", 8) + "\n\x1a")})
+		lists, _, err := Read(Source{Files: files}, today)
+		if err != nil || len(lists) != 2 || lists[0].Count() != 6 || lists[1].Name != OFACNonSDN || lists[1].Count() != 2 {
+			t.Error(names, lists, err)
+		}
+	}
+}
+
+func TestEditionThatIsCutAtALineEnd(t *testing.T) {
+	whole := must(os.ReadFile("testdata/sdn.csv"))
+	shorter := bytes.Join(bytes.SplitAfter(whole, []byte("\n"))[:4], nil)
+	for end, cut := range map[string]bool{"": true, "\x1a": false} {
+		l := must(readOne([]byte(string(shorter) + end)))
+		if d := l.Dropped(must(readOne(whole))); len(d.Names) != 1 || d.Suspect != cut || (l.Notes != nil) != cut {
+			t.Errorf("ending in %q: %#v, %q", end, d, l.Notes)
+		}
 	}
 }

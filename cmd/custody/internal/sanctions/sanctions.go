@@ -1,4 +1,4 @@
-// Package sanctions reads sanctions lists: OFAC's CSV files as published, and plain tables of names.
+// Package sanctions reads sanctions lists: OFAC's CSV files and the UN's XML as published, and plain tables of names.
 // It tells files apart by their content. [screen.Watchlist] compares names with the result.
 package sanctions
 
@@ -29,6 +29,8 @@ const (
 type List struct {
 	Name  string `json:"name"`
 	Parts []Part `json:"parts"` // one of each kind at most
+	// Notes say how the files were read. They are not stored.
+	Notes []string `json:"-"`
 }
 
 // Part is the rows of one kind.
@@ -36,6 +38,8 @@ type Part struct {
 	Kind Kind   `json:"kind"`
 	Day  string `json:"day,omitempty"` // of publication, as the user stated it
 	Rows []Row  `json:"rows"`
+	// Unterminated marks a file of OFAC without its end-of-file byte.
+	Unterminated bool `json:"unterminated,omitempty"`
 }
 
 // Row is a name or, of Addresses, a country.
@@ -57,6 +61,7 @@ func (l *List) part(kind Kind) *Part {
 func (l *List) add(p Part) {
 	if known := l.part(p.Kind); known != nil {
 		known.Rows = append(known.Rows, p.Rows...)
+		known.Unterminated = known.Unterminated || p.Unterminated
 		return
 	}
 	l.Parts = append(l.Parts, p)
@@ -81,6 +86,21 @@ func (l *List) Count() (count int) {
 
 // Dated says how recent the list is, and which of OFAC's files it lacks.
 func (l *List) Dated() string {
+	text := l.dates()
+	if l.Name == OFAC && l.part(Names).hasNonSDNPrograms() {
+		text += "; non-SDN entries only"
+	}
+	if l.unterminated() {
+		text += "; may be cut off"
+	}
+	return text
+}
+
+func (l *List) unterminated() bool {
+	return slices.ContainsFunc(l.Parts, func(p Part) bool { return p.Unterminated && p.Kind != Addresses })
+}
+
+func (l *List) dates() string {
 	dated := func(p *Part) string { return cmp.Or(words.After("of ", p.Day), "date not stated") }
 	names, aliases := l.part(Names), l.part(Aliases)
 	switch {

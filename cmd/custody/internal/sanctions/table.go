@@ -22,6 +22,7 @@ const (
 	partColumn // of a person's name
 	aliasColumn
 	detailColumn
+	typeColumn
 )
 
 // Headers are compared in lower case, without spaces and signs.
@@ -29,12 +30,16 @@ var headers = []struct {
 	column  column
 	pattern *regexp.Regexp
 }{
-	{aliasColumn, regexp.MustCompile(`^(alias(es|name)?|akas?|alsoknownas|(other|former|alternat(iv)?e)names?)\d*$`)},
-	{partColumn, regexp.MustCompile(`^((first|middle|last|given|family|sur|fore|vor|nach)names?|name[1-6]|prenom)$`)},
+	{aliasColumn, regexp.MustCompile(`^((strong|weak|known|name)?(alias(es)?|[afn]kas?|dba)(names?|list)?|` +
+		`(also|formerly)knownas|doingbusinessas|tradingas|` +
+		`(other|former|previous|alt|alternat(iv)?e|trade|trading|original|native|local|nonlatin)(script)?names?|` +
+		`names?(in)?(nonlatin|original)(script|language)?)\d*$`)},
+	{partColumn, regexp.MustCompile(`^((first|second|third|fourth|middle|last|given|family|sur|fore|vor|nach)names?|name[1-6]|prenom)$`)},
 	{nameColumn, regexp.MustCompile(`^((full|whole|legal|listed|primary|sdn|namealiaswhole)?names?|nom|nombre|nome|naam|firma|` +
 		`(nameof(the)?)?(company|entity|business|organi[sz]ation|party|person|individual|individualorentity|producer|refiner|refinery|` +
 		`(standard)?smelter|supplier)(name)?)$`)},
-	{detailColumn, regexp.MustCompile(`^(country|countries|program(me)?s?|regime)$`)},
+	{detailColumn, regexp.MustCompile(`^(country|countries|program(me)?s?|regime(name)?)$`)},
+	{typeColumn, regexp.MustCompile(`^((designation|group|sdn|entity)?type|individualentityship|schema)$`)},
 }
 
 func columnOf(header string) column {
@@ -55,7 +60,7 @@ func isNameHeader(cell string) bool {
 
 var errNoNameColumn = errors.New(`it has several columns and none is headed "Name"; put that above the column of names`)
 
-var errNoList = errors.New(`this is no list of names; expected OFAC's CSV files, or a CSV, text or .xlsx file with one name on each line`)
+var errNoList = errors.New(`this is no list of names; expected OFAC's CSV files, the UN's XML, or a CSV, text or .xlsx file with one name on each line`)
 
 var (
 	documentExtensions = strings.Fields(".pdf .doc .docx .odt .rtf .ppt .pptx .jpg .jpeg .png .gif .heic .tif .tiff .eml .msg .json " +
@@ -79,31 +84,58 @@ func (l *List) FirstNames(n int) (names []string) {
 	return names
 }
 
-// readTable reads the names of all visible sheets.
-func readTable(data []byte) (rows []Row, err error) {
+// readTable reads the names of all visible sheets. The notes say what it used and what it left out.
+func readTable(data []byte) (rows []Row, notes []string, err error) {
 	sheets, err := sheet.Read(data, sheet.Format{}, isHeader)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	headed := slices.ContainsFunc(sheets, func(s *sheet.Sheet) bool { return !s.Hidden && headerOf(s).Line > 0 })
 	for _, s := range sheets {
 		header := headerOf(s)
 		if s.Hidden || headed && header.Line == 0 {
+			notes = append(notes, fmt.Sprintf("The sheet %.40q is not read: it is hidden or has no column of names.", s.Name))
 			continue
 		}
 		if header.Filled() <= 1 && len(header.Cells) <= 1 && !s.Format.Workbook { // a comma is part of the name
 			if s, err = wholeLines(data, s.Format.Encoding, header.Line > 0); err != nil {
-				return nil, err
+				return nil, nil, err
 			}
 		}
 		if rows, err = appendRows(rows, s, header); err != nil {
-			return nil, err
+			return nil, nil, err
+		}
+		if header.Filled() > 1 {
+			notes = append(notes, describeColumns(header))
 		}
 	}
 	if len(rows) == 0 {
-		return nil, errors.New(`it has no names; expected one name on each line, or a column headed "Name"`)
+		return nil, nil, errors.New(`it has no names; expected one name on each line, or a column headed "Name"`)
 	}
-	return rows, nil
+	if slices.ContainsFunc(rows, func(r Row) bool { return r.Type != "" }) {
+		notes = append(notes, "Rows of ships and aircraft are left out.")
+	}
+	return rows, notes, nil
+}
+
+func describeColumns(header sheet.Row) string {
+	var names, details, ignored []string
+	for _, cell := range header.Cells {
+		switch quoted := fmt.Sprintf("%.40q", cell); columnOf(cell) {
+		case nameColumn, partColumn, aliasColumn:
+			names = append(names, quoted)
+		case detailColumn, typeColumn:
+			details = append(details, quoted)
+		case otherColumn:
+			if cell != "" {
+				ignored = append(ignored, quoted)
+			}
+		}
+	}
+	list := func(label string, headers []string) string {
+		return words.After(label, words.Some(headers, 120, "and"))
+	}
+	return words.Join(". ", list("Columns of names: ", names), list("Also used: ", details), list("Ignored: ", ignored)) + "."
 }
 
 // headerOf returns the zero Row if no column of names has a header.
@@ -188,6 +220,14 @@ func tableRow(columns []column, row sheet.Row) (r Row) {
 	if names = append(names, cells[aliasColumn]...); len(names) > 0 {
 		r.Text = names[0]
 		r.Aliases = names[1:]
+	}
+	for _, text := range cells[typeColumn] {
+		switch parse.Key(text) {
+		case "ship", "vessel":
+			r.Type = "vessel"
+		case "aircraft", "airplane":
+			r.Type = "aircraft"
+		}
 	}
 	r.Details = fmt.Sprintf("%.200s", strings.Join(cells[detailColumn], "; "))
 	return r

@@ -9,16 +9,18 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 var screeningForms = []*form{
 	{Name: "add-list", Title: "Load a sanctions list", Button: "Load it", run: addList,
-		Note: "Load OFAC's files sdn.csv and alt.csv one after the other. Any other list needs a column Name, or one name on each line. " +
+		Note: "Load OFAC's files sdn.csv and alt.csv one after the other. Its files cons_prim.csv and cons_alt.csv make a second list. " +
+			"The UN's XML file is read as it is. Any other list needs a column Name, or one name on each line. " +
 			"It replaces the list of the same name. " + ownBook,
 		Fields: []field{
 			{Name: "file", Label: "The list", Type: "file", Required: true, Wide: true},
 			{Name: "date", Label: "Published on, if you know", Type: "date"},
-			{Name: "name", Label: "What you call it, unless it is OFAC's", Example: "EU list"},
+			{Name: "name", Label: "Its name, if you want to choose one", Example: "EU list"},
 		}},
 	{Name: "remove-list", Title: "Stop using a list", Button: "Stop using it", run: removeList,
 		Fields: []field{{Name: "name", Label: "List", Type: "hidden", Required: true}}},
@@ -114,10 +116,14 @@ func addList(t *task) error {
 	if err != nil {
 		return err
 	}
-	added, err := t.shop.AddLists(lists)
+	added, err := t.shop.AddLists(lists, func(d sanctions.Drop) error {
+		return t.confirm("Replace the list?", dealer.Warning{Code: dealer.ListDropsNames, Message: telling.Capital(d.String()) +
+			". If the file may be cut off, download it again. If it is another list, give it a name of its own."})
+	})
 	if err != nil {
 		return err
 	}
+	t.Notices = append(t.Notices, added[0].Notes...)
 	return t.backToScreening("Loaded "+added[0].String()+".", nil)
 }
 

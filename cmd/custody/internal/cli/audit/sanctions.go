@@ -32,28 +32,48 @@ func Sanctions(a *cli.App) *cobra.Command {
 
 func addList(a *cli.App) *cobra.Command {
 	var source sanctions.Source
+	var yes bool
 	cmd := &cobra.Command{
 		Use:   "add FILE...",
 		Short: "Load a sanctions list, or a newer edition of it",
 		Long: `Load a sanctions list into your private book. 'custody screen' and 'custody receive'
-use it from then on. Name OFAC's CSV files (sdn, alt, add) or their folder, or a
-table of names: CSV or .xlsx with a column "Name", or one name on each line.
+use it from then on. Name OFAC's CSV files (sdn, alt, add) or their folder, the UN's
+XML file, or a table of names: CSV or .xlsx with a column "Name", or one name on each
+line. OFAC's files cons_*.csv make a list of their own, "OFAC non-SDN".
 
-A list replaces the one of the same name. OFAC's files do not say how old they are,
-so give the day with --date; results otherwise say that it is not stated.`,
+A list replaces the one of the same name; you are asked if that drops many names.
+OFAC's files do not say how old they are, so give the day with --date;
+results otherwise say that it is not stated.`,
 		Example: "  custody sanctions add sdn.csv alt.csv add.csv --date 2026-03-01",
 		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *dealer.Service, paths []string) error {
 			lists, err := a.ReadLists(paths, source)
 			if err != nil {
 				return err
 			}
-			added, err := s.AddLists(lists)
+			added, err := s.AddLists(lists, func(d sanctions.Drop) error { return confirmDrop(a, d, yes) })
 			return a.Show(addedLists{added}, err)
 		}),
 	}
 	cmd.Flags().StringVar(&source.Day, "date", "", "`day` on which the list was published, such as 2026-03-01")
-	cmd.Flags().StringVar(&source.Name, "name", "", "`name` of the list; default: OFAC, or the name of a table's file")
+	cmd.Flags().StringVar(&source.Name, "name", "", "`name` of the list; default: OFAC, OFAC non-SDN, UN, or the name of a table's file")
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "replace a list even if that drops many names")
 	return cmd
+}
+
+// confirmDrop asks on a terminal. A script gets a warning, and stops only if the file is suspect.
+func confirmDrop(a *cli.App, d sanctions.Drop, yes bool) error {
+	problem := fault.New(dealer.ListDropsNames, "", "%s", d)
+	if !yes && !a.Interactive() && d.Suspect {
+		return problem
+	}
+	fmt.Fprintf(a.Err, "Attention: %s.\n", d)
+	if yes || !a.Interactive() {
+		return nil
+	}
+	if agreed, err := a.Agrees(a.Context(), "Replace the list?"); agreed || err != nil {
+		return err
+	}
+	return problem
 }
 
 type addedLists struct {
