@@ -7,7 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"maps"
 	"math"
+	"path"
+	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 )
@@ -21,12 +26,51 @@ const (
 	directoryBytesMax = 2 << 20 // read before the members can be counted
 )
 
-// archive is a ZIP file that has exactly the members that its manifest calls for, within the limits.
-// Nothing is ever extracted to a disk.
+// archive is a ZIP file, or the folder that it unpacks to. It has exactly the members that its manifest calls for,
+// within the limits. Nothing is ever extracted to a disk.
 type archive struct {
 	manifest
 	manifestBytes []byte
-	members       map[string]*zip.File
+	members       map[string]*member
+}
+
+type member struct {
+	size uint64
+	open func() (io.ReadCloser, error)
+}
+
+// isClutter reports whether a file manager added a file.
+func isClutter(name string) bool {
+	base := path.Base(name)
+	return strings.HasPrefix(base, "._") || slices.Contains([]string{".DS_Store", "Thumbs.db", "desktop.ini"}, base)
+}
+
+// IsUnpacked reports whether a folder looks like an unpacked archive.
+func IsUnpacked(folder fs.FS) bool {
+	_, err := fs.Stat(folder, manifestFile)
+	return err == nil
+}
+
+func openFolder(folder fs.FS) (*archive, error) {
+	members := map[string]*member{}
+	err := fs.WalkDir(folder, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || name == "." || entry.IsDir() && name == "bundles" || !entry.IsDir() && isClutter(name) {
+			return err
+		}
+		info, err := entry.Info()
+		if err != nil {
+			return err
+		}
+		if !info.Mode().IsRegular() {
+			return fmt.Errorf("%.80q does not belong in it", name)
+		}
+		members[name] = &member{uint64(info.Size()), func() (io.ReadCloser, error) { return folder.Open(name) }}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return newArchive(members)
 }
 
 func openArchive(r io.ReaderAt, size int64) (*archive, error) {
@@ -36,17 +80,36 @@ func openArchive(r io.ReaderAt, size int64) (*archive, error) {
 		return nil, fmt.Errorf("it is not a whole ZIP archive: %w", err)
 	}
 	limited.left = math.MaxInt64
-	a := &archive{members: map[string]*zip.File{}}
+	nameOf := func(f *zip.File) string { return strings.ReplaceAll(f.Name, `\`, "/") }
+	root := "" // a folder that was packed again has its name before every member
 	for _, f := range z.File {
-		if a.members[f.Name] != nil {
-			return nil, fmt.Errorf("it has %.80q twice", f.Name)
+		if dir, base := path.Split(nameOf(f)); base == manifestFile && fs.ValidPath(path.Clean(dir)) {
+			root = dir
 		}
-		a.members[f.Name] = f
 	}
+	members := map[string]*member{}
+	for _, f := range z.File {
+		switch name, inside := strings.CutPrefix(nameOf(f), root); {
+		case strings.HasSuffix(nameOf(f), "/") || isClutter(name):
+		case path.Base(name) == ArchiveFile:
+			return nil, fmt.Errorf("it has %s inside; unpack it, and verify the folder", ArchiveFile)
+		case !inside:
+			return nil, fmt.Errorf("%.80q does not belong in it", f.Name)
+		case members[name] != nil:
+			return nil, fmt.Errorf("it has %.80q twice", f.Name)
+		default:
+			members[name] = &member{f.UncompressedSize64, f.Open}
+		}
+	}
+	return newArchive(members)
+}
+
+func newArchive(members map[string]*member) (*archive, error) {
+	a := &archive{members: members}
 	if err := a.readManifest(); err != nil {
 		return nil, err
 	}
-	expected := map[string]bool{manifestFile: true, JSONFile: true, "bundles/": true}
+	expected := map[string]bool{manifestFile: true, JSONFile: true}
 	var bundleBytes uint64
 	var names []string
 	for i, listed := range a.Bundles {
@@ -59,14 +122,14 @@ func openArchive(r io.ReaderAt, size int64) (*archive, error) {
 		if err != nil {
 			return nil, err
 		}
-		expected[f.Name] = true
-		if bundleBytes += f.UncompressedSize64; bundleBytes > bundlesBytesMax {
+		expected[name] = true
+		if bundleBytes += f.size; bundleBytes > bundlesBytesMax {
 			return nil, fmt.Errorf("its bundles have more than %d bytes", bundlesBytesMax)
 		}
 	}
-	for _, f := range z.File {
-		if !expected[f.Name] {
-			return nil, fmt.Errorf("%.80q does not belong in it", f.Name)
+	for _, name := range slices.Sorted(maps.Keys(members)) {
+		if !expected[name] {
+			return nil, fmt.Errorf("%.80q does not belong in it", name)
 		}
 	}
 	return a, nil
@@ -108,13 +171,13 @@ func (a *archive) readManifest() (err error) {
 }
 
 // member returns a member that is short enough. Package zip refuses to unpack more than the stated size.
-func (a *archive) member(name string, bytesMax uint64) (*zip.File, error) {
+func (a *archive) member(name string, bytesMax uint64) (*member, error) {
 	f := a.members[name]
 	switch {
 	case f == nil:
 		return nil, fmt.Errorf("%s is missing", name)
-	case f.UncompressedSize64 > bytesMax:
-		return nil, fmt.Errorf("%s has %d bytes, at most %d are allowed", name, f.UncompressedSize64, bytesMax)
+	case f.size > bytesMax:
+		return nil, fmt.Errorf("%s has %d bytes, at most %d are allowed", name, f.size, bytesMax)
 	}
 	return f, nil
 }
@@ -124,7 +187,7 @@ func (a *archive) open(name string, bytesMax uint64) (io.ReadCloser, error) {
 	if err != nil {
 		return nil, err
 	}
-	r, err := f.Open()
+	r, err := f.open()
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"math"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -25,6 +26,19 @@ func VerifyEach(r io.ReaderAt, size int64, verify func(file []byte) (*bundle.Rep
 	if err != nil {
 		return nil, err
 	}
+	return a.verify(verify, visit)
+}
+
+// VerifyFolder is VerifyEach for an archive that was unpacked.
+func VerifyFolder(folder fs.FS, verify func(file []byte) (*bundle.Report, error), visit func(*provenance.Item)) (*Proof, error) {
+	a, err := openFolder(folder)
+	if err != nil {
+		return nil, err
+	}
+	return a.verify(verify, visit)
+}
+
+func (a *archive) verify(verify func(file []byte) (*bundle.Report, error), visit func(*provenance.Item)) (*Proof, error) {
 	batches := make([]*Batch, len(a.Bundles))
 	for i, listed := range a.Bundles {
 		name := bundleName(i)

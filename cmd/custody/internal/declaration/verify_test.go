@@ -10,9 +10,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 )
 
@@ -87,6 +89,30 @@ func TestVerifiedArchiveGivesTheSameFiles(t *testing.T) {
 		for _, altered := range []string{strings.Replace(text, "Botswana", "Canada", 1), text + "Canada", padded, text[:len(text)/2]} {
 			if again.Compare(strings.NewReader(altered), name) == nil {
 				t.Errorf("an altered %s passes", name)
+			}
+		}
+	}
+}
+
+func TestUnpackedAndRepackedArchive(t *testing.T) {
+	s := newSample(t)
+	trust := must(bundle.TrustGenesis(s.world.GenesisFile))
+	verify := func(b []byte) (*bundle.Report, error) { return bundle.Verify(b, trust) }
+	for added, valid := range map[string]bool{".DS_Store": true, "note.html": false, JSONFile: false} {
+		original := s.members()
+		original[added] = []byte("x")
+		folder, mac, windows := fstest.MapFS{}, members{"proof 2/": nil}, members{}
+		for name, data := range original {
+			folder[name] = &fstest.MapFile{Data: data}
+			mac["proof 2/"+name] = data
+			windows[strings.ReplaceAll("proof/"+name, "/", `\`)] = data
+		}
+		if _, err := VerifyFolder(folder, verify, func(*provenance.Item) {}); (err == nil) != valid {
+			t.Errorf("folder with %s: %v", added, err)
+		}
+		for _, file := range [][]byte{mac.pack("__MACOSX/proof 2/._manifest.json"), windows.pack()} {
+			if _, err := s.verify(file); (err == nil) != valid {
+				t.Errorf("archive with %s: %v", added, err)
 			}
 		}
 	}

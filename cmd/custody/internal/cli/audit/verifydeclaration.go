@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
@@ -43,19 +44,39 @@ func findDeclaration(path string) (*declarationFiles, error) {
 	case bytes.HasPrefix(start, []byte("PK")):
 		return &declarationFiles{archive: path}, nil
 	case bytes.Contains(start, []byte(`"custody-declaration/`)):
-		archive := filepath.Join(filepath.Dir(path), declaration.ArchiveFile)
+		archive := proofIn(filepath.Dir(path))
 		return &declarationFiles{archive: archive, copies: map[string]string{declaration.JSONFile: path}}, nil
 	}
 	return nil, err
 }
 
+// proofIn returns the path of a folder's archive or, without one, of the folder that a browser unpacked it to.
+func proofIn(folder string) string {
+	archive := filepath.Join(folder, declaration.ArchiveFile)
+	if _, err := os.Stat(archive); err != nil {
+		for _, unpacked := range []string{strings.TrimSuffix(archive, ".zip"), folder} {
+			if declaration.IsUnpacked(os.DirFS(unpacked)) {
+				return unpacked
+			}
+		}
+	}
+	return archive
+}
+
 func declarationFolder(path string) (*declarationFiles, error) {
+	files := &declarationFiles{archive: proofIn(path), copies: map[string]string{}}
+	if files.archive == path {
+		return files, nil
+	}
 	entries, err := os.ReadDir(path)
-	files := &declarationFiles{archive: filepath.Join(path, declaration.ArchiveFile), copies: map[string]string{}}
 	for _, entry := range entries {
-		if name := entry.Name(); !slices.Contains(declaration.Files, name) {
+		name := entry.Name()
+		if filepath.Join(path, name) == files.archive {
+			continue
+		}
+		if !slices.Contains(declaration.Files, name) {
 			files.others = append(files.others, fmt.Sprintf("%q", name))
-		} else if name != declaration.ArchiveFile {
+		} else {
 			files.copies[name] = filepath.Join(path, name)
 		}
 	}
@@ -77,24 +98,16 @@ type declarationResult struct {
 
 // verify writes the recomputed files to the folder out, unless that is "".
 func (files *declarationFiles) verify(trust proof.Trust, out string, documents checkedFiles) (*declarationResult, error) {
-	archive, size, err := openRegular(files.archive)
-	if errors.Is(err, os.ErrNotExist) {
-		return nil, fmt.Errorf("%s is missing: a declaration is checked with its proof; ask the sender for it, and put it there", files.archive)
-	}
-	if err != nil {
-		return nil, err
-	}
-	defer archive.Close()
 	var recoveries []bundle.Recovery
-	p, err := declaration.VerifyEach(archive, size, func(file []byte) (*bundle.Report, error) {
+	p, err := files.verifyProof(trust, documents, func(file []byte) (*bundle.Report, error) {
 		proved, err := trust.Verify(file)
 		if err == nil && len(proved.Recoveries) > len(recoveries) {
 			recoveries = proved.Recoveries
 		}
 		return proved, err
-	}, documents.search)
+	})
 	if err != nil {
-		return nil, cli.NotProvenWith(trust, files.archive, err)
+		return nil, err
 	}
 	r := &declarationResult{Kind: "declaration", Overview: p.Overview, Bundles: p.Bundles(), NotChecked: []string{}, Written: out, Documents: documents}
 	for _, name := range declaration.Files {
@@ -117,6 +130,26 @@ func (files *declarationFiles) verify(trust proof.Trust, out string, documents c
 		err = cli.WriteDeclaration(out, p)
 	}
 	return r, err
+}
+
+func (files *declarationFiles) verifyProof(
+	trust proof.Trust, documents checkedFiles, verify func([]byte) (*bundle.Report, error),
+) (p *declaration.Proof, err error) {
+	switch archive, size, openErr := openRegular(files.archive); {
+	case openErr == nil:
+		defer archive.Close()
+		p, err = declaration.VerifyEach(archive, size, verify, documents.search)
+	case declaration.IsUnpacked(os.DirFS(files.archive)):
+		p, err = declaration.VerifyFolder(os.DirFS(files.archive), verify, documents.search)
+	case errors.Is(openErr, os.ErrNotExist):
+		return nil, fmt.Errorf("%s is missing: a declaration is checked with its proof; ask the sender for it, and put it there", files.archive)
+	default:
+		return nil, openErr
+	}
+	if err != nil {
+		return nil, cli.NotProvenWith(trust, files.archive, err)
+	}
+	return p, nil
 }
 
 // openRegular refuses a pipe or device, which could keep the program waiting.
