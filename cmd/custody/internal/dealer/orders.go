@@ -36,25 +36,28 @@ const (
 
 // Orders is the import of a till's or web shop's export: a preview after PlanOrders, a report after CommitOrders.
 type Orders struct {
-	Source string       `json:"source"`
-	Notes  []string     `json:"notes"`
-	Lines  []*OrderLine `json:"lines"`
+	Source  string            `json:"source"`
+	Notes   []string          `json:"notes"`
+	Lines   []*OrderLine      `json:"lines"`
+	Columns orderfile.Columns `json:"columns"`
 
 	reversed []note // so that an older export does not sell what this one cancels
 }
 
 // OrderLine is one SKU of one order.
 type OrderLine struct {
-	Row      int          `json:"row"`
-	Order    string       `json:"order"`
-	Day      string       `json:"day"`
-	SKU      string       `json:"sku"`
-	Quantity uint32       `json:"quantity"`
-	Price    string       `json:"price,omitempty"` // of the whole quantity
-	Outcome  OrderOutcome `json:"outcome"`
-	Reason   string       `json:"reason,omitempty"`
-	Check    string       `json:"check,omitempty"` // for a person, though the line is recorded
-	Items    []string     `json:"items,omitempty"` // that this import sold or took back
+	Row        int          `json:"row"`
+	Order      string       `json:"order"`
+	Day        string       `json:"day"`
+	SKU        string       `json:"sku"`
+	Quantity   uint32       `json:"quantity"`
+	Price      string       `json:"price,omitempty"` // of the whole quantity
+	FileStatus string       `json:"status,omitempty"`
+	Country    string       `json:"country,omitempty"` // of delivery
+	Outcome    OrderOutcome `json:"outcome"`
+	Reason     string       `json:"reason,omitempty"`
+	Check      string       `json:"check,omitempty"` // for a person, though the line is recorded
+	Items      []string     `json:"items,omitempty"` // that this import sold or took back
 
 	from  orderfile.Line
 	steps []orderStep
@@ -71,6 +74,11 @@ func (l *OrderLine) What() string {
 		return l.SKU
 	}
 	return words.Join(" for ", fmt.Sprintf("%d × %s", l.Quantity, l.SKU), l.Price)
+}
+
+// Details has the status and the country of delivery, if the file states them.
+func (l *OrderLine) Details() string {
+	return words.Join(", ", words.After("status ", l.FileStatus), words.After("to ", l.Country))
 }
 
 // Status words the outcome.
@@ -122,19 +130,22 @@ func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderf
 	if err != nil {
 		return nil, err
 	}
-	o := &Orders{Source: file.Source, Notes: append([]string{}, file.Assumptions...), Lines: []*OrderLine{}}
+	o := &Orders{Source: file.Source, Columns: file.Columns, Lines: []*OrderLine{}}
+	o.Notes = append(file.Columns.Sentences(), file.Assumptions...)
 	if s.SyncBook(ctx) != nil {
 		if err := s.Sync(ctx); err != nil {
 			return nil, err
 		}
 		o.Notes = append(o.Notes, "Your book could not be synced, so what another of your computers imported may be missing.")
 	}
-	m, err := s.newOrderMatcher(file.Lines)
+	m, err := s.newOrderMatcher(file)
 	if err != nil {
 		return nil, err
 	}
 	for _, from := range file.Lines {
 		l := &OrderLine{Row: from.Row, Order: from.Order, Day: from.Day, SKU: from.SKU, Quantity: from.Quantity, from: from}
+		l.FileStatus = fmt.Sprintf("%.60s", from.Status)
+		l.Country = from.Country
 		if from.Currency != "" {
 			l.Price = priceText(from.Cents, from.Currency)
 		}
@@ -144,7 +155,7 @@ func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderf
 		o.Lines = append(o.Lines, l)
 	}
 	o.reversed = m.reversed
-	return o, nil
+	return o, m.checkVanished(o.Lines)
 }
 
 // CommitOrders signs what PlanOrders found, piece by piece, and updates the outcomes. A refusal holds back only the
@@ -299,7 +310,11 @@ func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step o
 		}
 		sale.Price = priceText(part(from.Cents), from.Currency)
 		for _, p := range from.Payments {
-			sale.Payments = append(sale.Payments, book.Payment{Means: p.Means, Amount: priceText(part(p.Cents), from.Currency)})
+			at, err := ParseDay(p.Day)
+			if err != nil || p.Day > day(s.Now()) {
+				return nil, fault.New(fault.Invalid, "date", "a payment is dated %s: expected today or an earlier day", p.Day)
+			}
+			sale.Payments = append(sale.Payments, book.Payment{At: at, Means: p.Means, Amount: priceText(part(p.Cents), from.Currency)})
 		}
 	}
 	p, err := s.PlanSale(ctx, Target{Item: step.lot.item}, sale)

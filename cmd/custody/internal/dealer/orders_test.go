@@ -1,7 +1,9 @@
 package dealer
 
 import (
+	"bytes"
 	"context"
+	"encoding/csv"
 	"fmt"
 	"slices"
 	"strings"
@@ -206,6 +208,84 @@ func TestOrdersPreviewHoldsBackWhatWouldBeRefused(t *testing.T) {
 	for i, want := range []string{"reported lost", "may only receive, send and sell"} {
 		if got := o.Select(true)[i].Status(); !strings.Contains(got, want) {
 			t.Errorf("no %q in %q", want, got)
+		}
+	}
+}
+
+func TestEditedOrders(t *testing.T) {
+	t.Parallel()
+	s := newMarket(t).trader("Corner Shop")
+	s.lots(t)
+	for _, sku := range []string{"A", "B", "D"} {
+		s.stone(sku)
+	}
+	const before = "Name,Financial Status,Currency,Subtotal,Discount Amount,Created at,Lineitem quantity,Lineitem price," +
+		"Lineitem sku,Lineitem fulfillment status\n#7,paid,EUR,600,0,DAY,1,600,A,pending\n"
+	s.wantOrders(t, before, "A sold")
+	o := s.wantOrders(t, before+"#7,,,,,DAY,1,600,B,pending\n", "A already-recorded, B needs-person")
+	wantEqual(t, "lines for a person", len(o.Select(true)), 2)
+	s.wantOrders(t, before+"#7,,,,,DAY,1,600,B,fulfilled\n", "A taken-back, B sold")
+
+	s.wantOrders(t, tillHeader+"41,DAY,C,1,5,card,\n", "C sold")
+	s.wantOrders(t, "Order ID,Transaction ID,date,SKU,quantity\n9,41,DAY,C,1\n", "C already-recorded")
+	o = s.wantOrders(t, tillHeader+"41,DAY,D,1,5,card,\n", "D sold")
+	wantEqual(t, "the vanished line is reported", o.Lines[0].NeedsPerson(), true)
+}
+
+func TestLayawayPaymentsKeepTheirDays(t *testing.T) {
+	t.Parallel()
+	m := newMarket(t)
+	s := m.open(m.Dealer())
+	must(s.SetLetterhead(book.Business{Country: "US"}))
+	s.stone("A")
+	s.stone("B")
+	const (
+		header  = "Date,Receipt Number,Line Type,Quantity,Subtotal,Paid,Details,Status,Sku\n"
+		deposit = "2020-03-02,7,Sale,1,12000,,,LAYBY_CLOSED,\n2020-03-02,7,Sale Line,1,12000,,,,A\n2020-03-02,7,Payment,,,4000,Cash,,\n"
+		rest    = "2020-03-11,7,Payment,,,8000,Cash,,\n"
+	)
+	wantText(t, s.wantOrders(t, header+rest+deposit, "A sold").Lines[0].Check, form8300, "March 26, 2020")
+	wantEqual(t, "to check again", len(s.wantOrders(t, header+deposit+rest, "A already-recorded").Select(true)), 0)
+
+	other := strings.NewReplacer(",7,", ",8,", ",A\n", ",B\n").Replace
+	s.wantOrders(t, other(header+deposit), "B sold")
+	s.wantOrders(t, other(header+rest), " needs-person")
+	wantText(t, s.wantOrders(t, other(header+deposit+rest), "B already-recorded").Lines[0].Check, "8000 USD")
+}
+
+func TestShopifyFileKeepsOwnText(t *testing.T) {
+	t.Parallel()
+	s := newMarket(t).trader("Corner Shop")
+	s.stone("A")
+	r := OriginListRequest{LinkTerms: LinkTerms{Until: s.Now().AddDate(1, 0, 0)}}
+	list := must(s.OriginList(t.Context(), r))
+	plain := list.Products[0].Text
+	list.Products[0].Text += " A warning."
+	now := list.Products[0]
+	const own, ownLink = "Handmade in Vermont", "https://shop.example.org/C/story"
+	const old = "The gold was recycled, according to the seller; the origin of the 0.50 ct ruby is not known."
+	for _, c := range []struct {
+		search, sku, text, link string
+		want                    []string // nil if the product is left out
+	}{
+		{"", "A", own, "", nil},
+		{"", "A", old + " " + own + ".", "", nil},
+		{"", "A", old, ownLink, []string{now.Text, ownLink}},
+		{"", "GONE", plain, now.Link, []string{"", ""}},
+		{"", "GONE", now.Text, "", []string{"", ""}},
+		{"", "GONE", own, now.Link, []string{own, ""}},
+		{"ring", "OTHER", plain, now.Link, nil},
+	} {
+		r.Search = c.search
+		export := fmt.Appendf(nil, "Handle,Title,Option1 Name,Option1 Value,Variant SKU,Made (product.metafields.custom.origin),"+
+			"Link (product.metafields.custom.origin_link)\nring,Ring,Size,6,%s,%q,%s\n", c.sku, c.text, c.link)
+		file := must(s.OriginFile(list, r, "csv", must(orderfile.ReadProducts(export))))
+		var got []string
+		for _, row := range must(csv.NewReader(bytes.NewReader(file)).ReadAll())[1:] {
+			got = row[5:]
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%+v: %q", c, got)
 		}
 	}
 }

@@ -74,6 +74,7 @@ type orderSale struct {
 	imported, planned    bool
 	back                 string // the day on which it came back
 	backByHand           bool
+	payments             []book.Payment
 }
 
 // skuState is what the book has on one SKU, with the lines so far applied.
@@ -102,18 +103,11 @@ type orderSKU struct{ order, sku string }
 
 var partSuffix = regexp.MustCompile(`\.\d+$`)
 
-func (s *Service) newOrderMatcher(lines []orderfile.Line) (*orderMatcher, error) {
+func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
 	m := &orderMatcher{
 		Service: s, records: map[string][]orderRecord{}, trades: map[ledger.ItemID][]book.Trade{},
 		soldAs: map[string][]ledger.ItemID{}, returned: map[string]bool{}, skus: map[string]*skuState{},
 	}
-	m.listed = map[orderSKU]uint32{}
-	for _, l := range lines {
-		if l.Kind == orderfile.Sale {
-			m.listed[orderSKU{orderKey(l.Order), l.SKU}] += l.Quantity
-		}
-	}
-	m.ahead = maps.Clone(m.listed)
 	notes, err := s.Book.Notes(importedOrder)
 	if err != nil {
 		return nil, err
@@ -125,6 +119,17 @@ func (s *Service) newOrderMatcher(lines []orderfile.Line) (*orderMatcher, error)
 		}
 		m.records[r.SKU] = append(m.records[r.SKU], r)
 	}
+	file.KeepNumbers(func(order, sku string) bool {
+		key := orderKey(order)
+		return slices.ContainsFunc(m.records[sku], func(r orderRecord) bool { return orderKey(r.Order) == key })
+	})
+	m.listed = map[orderSKU]uint32{}
+	for _, l := range file.Lines {
+		if l.Kind == orderfile.Sale {
+			m.listed[orderSKU{orderKey(l.Order), l.SKU}] += l.Quantity
+		}
+	}
+	m.ahead = maps.Clone(m.listed)
 	trades, err := s.Book.Trades(book.CustomerSales)
 	if err != nil {
 		return nil, err
@@ -204,7 +209,7 @@ func (st *skuState) add(sku string, l *Line, trades []book.Trade) {
 		}
 		sale := &orderSale{
 			item: l.ID, stock: l.Stock, order: orderKey(t.Invoice), customer: nameKey(t.Name), day: day(t.At), count: count,
-			imported: recorded(orderfile.Sale),
+			imported: recorded(orderfile.Sale), payments: t.Payments,
 		}
 		if !t.TakenBack.IsZero() {
 			sale.back, sale.backByHand = day(t.TakenBack), !recorded(orderfile.Return)
@@ -251,10 +256,10 @@ func (m *orderMatcher) match(ctx context.Context, l *OrderLine) error {
 	switch l.from.Kind {
 	case orderfile.Ignored:
 		l.set(OrderSkipped, "%s", l.from.Reason)
-		return nil
+		return m.checkLeftOut(l)
 	case orderfile.Unclear:
 		l.set(OrderUnclear, "%s", l.from.Reason)
-		return nil
+		return m.checkLeftOut(l)
 	}
 	st, err := m.state(l.SKU)
 	switch {
@@ -269,6 +274,7 @@ func (m *orderMatcher) match(ctx context.Context, l *OrderLine) error {
 	default:
 		m.ahead[orderSKU{orderKey(l.Order), l.SKU}] -= l.Quantity
 		st.matchSale(l)
+		st.checkPayments(l)
 	}
 	if err := m.try(ctx, l); err != nil {
 		return err
@@ -330,10 +336,16 @@ func (st *skuState) matchSale(l *OrderLine) {
 	case done > l.Quantity && out > l.Quantity:
 		l.set(OrderDone, "")
 		l.Check = fmt.Sprintf("an earlier file had %d of it; if a piece came back, take it back yourself", done)
+	case have >= l.Quantity && reversed > 0 && out == 0 && l.from.Completed:
+		l.set(OrderDone, "another export had it taken back")
+		l.Check = "if this export is the newer one, record the sale yourself"
 	case have >= l.Quantity:
 		l.set(OrderDone, "")
 	case reversed > 0:
 		l.set(OrderSkipped, "another export had it as cancelled or refunded")
+		if l.from.Completed {
+			l.Check = "if this export is the newer one, record the sale yourself"
+		}
 	case otherDay != "" && done == 0:
 		l.set(OrderUnclear, "this order and SKU were imported with the date %s; if this is another sale, record it yourself", otherDay)
 	case slices.ContainsFunc(st.sales, mayBeThis):

@@ -24,9 +24,11 @@ const (
 
 // Options settle what a file leaves open.
 type Options struct {
-	Country  string         // the shop's, ISO 3166-1
-	Currency string         // of prices that name none; by default the country's
-	Dates    parse.DayOrder // unless the file proves it; by default month first in the US
+	Country   string         // the shop's, ISO 3166-1
+	Currency  string         // of prices that name none; by default the country's
+	Dates     parse.DayOrder // unless the file proves it; by default month first in the US
+	Columns   []string       // as MEANING=HEADER
+	Completed []string       // further statuses of a completed sale
 }
 
 // ParseDates reads "day-first" or "month-first". Empty text leaves the order open.
@@ -59,6 +61,10 @@ type Line struct {
 	Day        string // as 2027-01-31
 	Quantity   uint32
 
+	Status    string // as the file has it
+	Completed bool   // the file says so
+	Open      bool   // it is Ignored until the receipt is completed
+
 	Cents    uint64 // for the whole quantity, after discounts
 	Currency string // empty without a price
 	Payments []Payment
@@ -69,13 +75,15 @@ type Line struct {
 	// Check is what a person should add after the sale is recorded.
 	Check string
 
-	clock string // as 15:04:05; may be empty
+	clock       string // as 15:04:05; may be empty
+	transaction string // see KeepNumbers
 }
 
 // Payment is a line's share of a payment.
 type Payment struct {
 	Means string
 	Cents uint64
+	Day   string // empty for the day of the line
 }
 
 // File is what an export says.
@@ -83,22 +91,28 @@ type File struct {
 	Source      string   // such as "Shopify"
 	Assumptions []string // sentences
 	Lines       []Line   // oldest first
+	Columns     Columns
+
+	rows []Line // before merging
 }
 
 // Read reads an export as CSV or workbook. A row that cannot be read becomes an Unclear line.
 func Read(content []byte, o Options) (*File, error) {
-	t, err := readTable(content, orderColumns)
+	t, err := findTable(content, orderColumns, o.Columns...)
 	if err != nil {
 		return nil, err
 	}
-	if t.isShopify() { // its "Receipt Number" is empty for web orders
-		t.use(colOrder, "name")
+	if err := t.chooseOrderColumns(o.Columns); err != nil {
+		return nil, err
 	}
 	for _, c := range []column{colOrder, colDay, colSKU, colQuantity} {
 		if !t.has(c) {
 			return nil, fault.New(fault.Invalid, "file", "it has no column %q: expected Shopify's order export, or a till's "+
-				"export by item with receipt, date, SKU, quantity and price", c)
+				"export by item with receipt, date, SKU, quantity and price; if it has another header, name the column, as in %[1]s=HEADER", c)
 		}
+	}
+	if err := t.readRows(); err != nil {
+		return nil, err
 	}
 	r, err := newReader(t, o)
 	if err != nil {
@@ -109,13 +123,33 @@ func Read(content []byte, o Options) (*File, error) {
 		f.Source, read = "Shopify", r.shopifyOrder
 	}
 	for _, rows := range r.orders() {
-		f.Lines = append(f.Lines, read(rows)...)
+		f.rows = append(f.rows, read(rows)...)
 	}
 	if r.err != nil {
 		return nil, r.err
 	}
-	f.Lines, f.Assumptions = merged(chronological(f.Lines)), r.assumptions
+	if !t.has(colStatus) && !t.has(colCompleted) {
+		r.assume("No column has a status, so the orders count as completed.")
+	}
+	if !t.hasPrice() {
+		r.assume("No column has a price, so none is recorded.")
+	}
+	f.rows = chronological(f.rows)
+	f.Lines = merged(f.rows)
+	f.Assumptions = r.assumptions
+	f.Columns = t.describeColumns()
 	return f, nil
+}
+
+// KeepNumbers makes the transaction id the order number of the rows that were imported under it, so that they are
+// not sold twice. Some releases preferred that column.
+func (f *File) KeepNumbers(imported func(order, sku string) bool) {
+	for i, l := range f.rows {
+		if l.transaction != "" && l.transaction != l.Order && imported(l.transaction, l.SKU) {
+			f.rows[i].Order = l.transaction
+		}
+	}
+	f.Lines = merged(f.rows)
 }
 
 // chronological sorts lines by time. Where that is equal, it follows the direction of the file.
@@ -150,6 +184,7 @@ func merged(lines []Line) (all []Line) {
 		at, found := places[key]
 		if !found || l.Kind == Unclear || l.Kind == Ignored {
 			places[key] = len(all)
+			l.Payments = slices.Clone(l.Payments)
 			all = append(all, l)
 			continue
 		}
@@ -164,7 +199,7 @@ func merged(lines []Line) (all []Line) {
 
 func addPayments(sum []Payment, more ...Payment) []Payment {
 	for _, p := range more {
-		if at := slices.IndexFunc(sum, func(q Payment) bool { return q.Means == p.Means }); at >= 0 {
+		if at := slices.IndexFunc(sum, func(q Payment) bool { return q.Means == p.Means && q.Day == p.Day }); at >= 0 {
 			sum[at].Cents += p.Cents
 		} else {
 			sum = append(sum, p)

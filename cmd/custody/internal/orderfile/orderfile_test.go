@@ -15,7 +15,7 @@ const at = "2026-03-02 10:00:00 -0500"
 var samples = map[string]struct{ file, want string }{
 	"discounts of the order and of a line": {
 		shopifyHeader + "#1,paid,USD,360,400,50," + at + ",2,105,A,pending,,Cash,0,10,\n#1,,,,,,,1,200,B,pending,,,,0,\n",
-		"sale #1 2 A 18000USD[{cash 20000}]|sale #1 1 B 18000USD[{cash 20000}]",
+		"sale #1 2 A 18000USD[{cash 20000 }]|sale #1 1 B 18000USD[{cash 20000 }]",
 	},
 	"refunds and cancellations": {
 		shopifyHeader + "#4,partially_refunded,USD,9,9,0," + at + ",1,9,D,pending,,,5,0,\n#3,paid,USD,9,9,0," + at + ",1,9,C,fulfilled," + at + ",,0,0,\n" +
@@ -31,11 +31,26 @@ var samples = map[string]struct{ file, want string }{
 		"Date,Receipt Number,Line Type,Quantity,Subtotal,Sales Tax,Total,Paid,Details,Status,Sku\n" +
 			"2026-03-02 10:00,7,Sale,1,100,8,108,,1 X Ring,CLOSED,\n2026-03-02 10:00,7,Sale Line,1,100,8,108,,Ring,,A\n" +
 			"2026-03-02 10:00,7,Payment,,,,,60,Cash,,\n2026-03-02 10:00,7,Payment,,,,,-2,Cash,,\n2026-03-02 10:00,7,Payment,,,,,50,Credit Card,,\n",
-		"sale 7 1 A 10000USD[{cash 5800} {card 5000}]",
+		"sale 7 1 A 10000USD[{cash 5800 } {card 5000 }]",
 	},
 	"plain, with rows to add up": {
 		"Sales\nreceipt;date;SKU;quantity;price;payment\n1;02.03.2026;A;1;1.200,50 €;Gift card\n1;02.03.2026;A;2;10,00 €;Gift card\nTotal;;;3;;\n",
-		"sale 1 3 A 122050EUR[{voucher 122050}]",
+		"sale 1 3 A 122050EUR[{voucher 122050 }]",
+	},
+	"WooCommerce": {
+		"Order Number,Order Status,Order Date,SKU,Quantity,Quantity (- Refund),Item Cost\n1,wc-cancelled," + at + ",A,1,1,5\n2,Failed," + at +
+			",B,1,1,5\n3,Refunded," + at + ",C,1,0,5\n4,Engraving," + at + ",D,1,1,5\n5,Completed," + at + ",E,2,2,5\n6,," + at +
+			",F,1,1,5\n7,Completed," + at + ",G,2,1,5\n",
+		"reversed 1 1 A 500USD[]|ignored 2 1 B 500USD[]|reversed 3 1 C 500USD[]|unclear 4 1 D 500USD[]|sale 5 2 E 1000USD[]|" +
+			"unclear 6 1 F 500USD[]|unclear 7 2 G 1000USD[]",
+	},
+	"statuses in further columns": {
+		"receipt,date,SKU,qty,Status,Payment Status,Result\n1," + at + ",A,1,Closed,Failed,\n2," + at + ",B,1,Closed,Paid,Canceled\n",
+		"ignored 1 1 A 0[]|unclear 2 1 B 0[]",
+	},
+	"Etsy": {
+		"Sale Date,Quantity,Price,Discount Amount,Transaction ID,Order ID,SKU\n3/2/26,1,700,200,41,9,A\n3/2/26,1,300,0,42,9,B\n",
+		"sale 9 1 A 56000USD[]|sale 9 1 B 24000USD[]",
 	},
 	"bad rows": {
 		"receipt,date,SKU,quantity,price\n1,2026-03-02,A,0.5,1\n2,2026-03-02,B,1,-1\n3,2026-03-02,C,1,5-6\n4,2026-03-02,D,1,1,500\n5,2026-03-02,E,1.000,\n",
@@ -92,6 +107,23 @@ func TestProductsKeepTheirVariants(t *testing.T) {
 		"ring,Ring,Title,Default Title,A,a,1\nchain,Chain,Length,+2 cm,B,b,\nchain,,,+4 cm,C,,\nband,Band,Size,6,D,,\nband,,,7,E,,\n"
 	if string(file) != want || count != 2 || fmt.Sprint(mixed) != "[band]" || err != nil {
 		t.Errorf("%s%d products, mixed %v, %v", file, count, mixed, err)
+	}
+}
+
+func TestChosenColumnsAndStatuses(t *testing.T) {
+	file := []byte("Slip,date,SKU,qty,price,Charged,Step,Ship Country\n1,2026-03-02,A,2,9,15,Collected,Germany\n")
+	o := Options{Country: "US", Columns: []string{"receipt=slip", "total=Charged", "status=Step"}, Completed: []string{"collected"}}
+	f, err := Read(file, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if l := f.Lines[0]; l.Kind != Sale || l.Cents != 1500 || l.Country != "DE" || f.Columns[4] != (Column{Header: "price"}) {
+		t.Errorf("%+v", f)
+	}
+	for _, choice := range []string{"status", "color=Step", "status=Stage"} {
+		if _, err := Read(file, Options{Country: "US", Columns: []string{"receipt=Slip", choice}}); err == nil {
+			t.Errorf("%s is accepted", choice)
+		}
 	}
 }
 

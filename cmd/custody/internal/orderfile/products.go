@@ -2,15 +2,18 @@ package orderfile
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/csv"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 )
 
 const colHandle, colTitle, colOption, colValue column = "Handle", "Title", "Option1 Name", "Option1 Value"
+
+const colOrigin, colLink column = "Origin", "Origin link"
 
 // productColumns identify a product and its variants, in Shopify's older and newer spelling.
 var productColumns = map[column]string{
@@ -22,15 +25,28 @@ var productColumns = map[column]string{
 
 var metafields = []string{"Origin (product.metafields.custom.origin)", "Origin link (product.metafields.custom.origin_link)"}
 
+var metafieldHeader = regexp.MustCompile(`(?i)\bcustom\.origin(_link)?($|[) ])`)
+
 // Origin is what a product page says of a SKU.
 type Origin struct{ Text, Link string }
 
 // Products is Shopify's export of a shop's products. Its import finds a product by its handle, which only this file has.
-type Products struct{ *table }
+type Products struct {
+	*table
+	// Partial says that Update gets only a part of the stock, so an unknown SKU is no reason to empty a field.
+	Partial bool
+	// Written reports whether an earlier file had a text that IsGenerated does not recognize. It may be nil.
+	Written func(text string) bool
+	// Kept and Emptied are set by Update: the products with the shop's own text or link, and those out of stock.
+	Kept, Emptied []string
+}
+
+// ShowsOrigins reports whether the export has the field's present values.
+func (p *Products) ShowsOrigins() bool { return p.has(colOrigin) }
 
 // ReadProducts reads Shopify's product export.
 func ReadProducts(content []byte) (*Products, error) {
-	t, err := readTable(content, productColumns)
+	t, err := findTable(content, productColumns)
 	if err != nil {
 		return nil, err
 	}
@@ -39,20 +55,31 @@ func ReadProducts(content []byte) (*Products, error) {
 			return nil, fault.New(fault.Invalid, "file", "it has no column %q: expected Shopify's export of your products", c)
 		}
 	}
-	if at := slices.IndexFunc(t.rows, func(row sheet.Row) bool { return row.Broken > 0 }); at >= 0 {
-		return nil, fault.New(fault.Invalid, "file", "row %d: its quotation marks do not match; export it again", t.rows[at].Line)
+	for at, header := range t.header.Cells {
+		if m := metafieldHeader.FindStringSubmatch(header); m != nil && m[1] == "" {
+			t.columns[colOrigin] = at
+		} else if m != nil {
+			t.columns[colLink] = at
+		}
 	}
-	return &Products{t}, nil
+	if err := t.readRows(); err != nil {
+		return nil, err
+	}
+	if at := slices.IndexFunc(t.rows, func(row record) bool { return row.broken }); at >= 0 {
+		return nil, fault.New(fault.Invalid, "file", "row %d: its quotation marks do not match; export it again", t.rows[at].line)
+	}
+	return &Products{table: t}, nil
 }
 
 // Update returns a file for Shopify's product import that sets two metafields, and the number of its products.
 // It repeats every variant's options, without which Shopify would delete variants, and has no price or quantity.
 //
 // The fields belong to a product. They are emptied where its variants do not share one sentence; mixed names those
-// products. Only a product with one variant gets a link. Products without any known SKU are left out.
+// products. Only a product with one variant gets a link. Products without any known SKU are left out,
+// unless they have a generated text or link to empty. Other text and links never change.
 func (p *Products) Update(origins map[string]Origin) (file []byte, count int, mixed []string, err error) {
 	var handles []string
-	variants := map[string][]sheet.Row{}
+	variants := map[string][]record{}
 	for _, row := range p.rows {
 		if handle := p.cell(row, colHandle); handle != "" && p.raw(row, colValue)+p.raw(row, colSKU) != "" { // others add an image
 			if variants[handle] == nil {
@@ -62,35 +89,80 @@ func (p *Products) Update(origins map[string]Origin) (file []byte, count int, mi
 		}
 	}
 	var kept []int
-	for _, at := range p.columns {
-		kept = append(kept, at)
+	for c, at := range p.columns {
+		if c != colOrigin && c != colLink {
+			kept = append(kept, at)
+		}
 	}
 	slices.Sort(kept)
-	record := func(row sheet.Row, added ...string) (cells []string) {
+	cellsOf := func(cell func(int) string, added ...string) (cells []string) {
 		for _, at := range kept {
-			cells = append(cells, row.Cell(at))
+			cells = append(cells, cell(at))
 		}
 		return append(cells, added...)
 	}
-	records := [][]string{record(p.header, metafields...)}
-	originOf := func(row sheet.Row) Origin { return origins[strings.TrimPrefix(p.cell(row, colSKU), "'")] }
+	records := [][]string{cellsOf(p.header.Cell, metafields...)}
 	for _, handle := range handles {
 		rows := variants[handle]
-		if !slices.ContainsFunc(rows, func(row sheet.Row) bool { return originOf(row).Text != "" }) {
+		origin, known := p.sharedOrigin(rows, origins)
+		present := p.presentOrigin(rows)
+		own := p.ownPart(present, origin)
+		if known && own != (Origin{}) || originClaim.MatchString(own.Text) {
+			p.Kept = append(p.Kept, handle)
+		}
+		switch {
+		case !known && p.Partial, present == own && (!known || own.Text != ""):
 			continue
+		case !known:
+			p.Emptied = append(p.Emptied, handle)
+		case own.Text != "": // only its link is renewed
+		case origin.Text == "":
+			mixed = append(mixed, handle)
+		default:
+			count++
 		}
-		origin := originOf(rows[0])
-		if slices.ContainsFunc(rows, func(row sheet.Row) bool { return originOf(row).Text != origin.Text }) {
-			origin, mixed = Origin{}, append(mixed, handle)
-		} else if count++; len(rows) > 1 {
-			origin.Link = ""
-		}
+		origin = Origin{cmp.Or(own.Text, origin.Text), cmp.Or(own.Link, origin.Link)}
 		for _, row := range rows {
-			records = append(records, record(row, origin.Text, origin.Link))
+			records = append(records, cellsOf(row.at, origin.Text, origin.Link))
 			origin = Origin{}
 		}
 	}
 	var out bytes.Buffer // not sheet.Write, whose guard against formulas would change an option such as "+2 cm"
 	err = csv.NewWriter(&out).WriteAll(records)
 	return out.Bytes(), count, mixed, err
+}
+
+// sharedOrigin returns what holds for all variants, and whether any of them has an origin.
+func (p *Products) sharedOrigin(rows []record, origins map[string]Origin) (shared Origin, known bool) {
+	for i, row := range rows {
+		origin := origins[strings.TrimPrefix(p.cell(row, colSKU), "'")]
+		known = known || origin.Text != ""
+		switch {
+		case i == 0:
+			shared = origin
+		case origin.Text == shared.Text:
+			shared.Link = ""
+		default:
+			shared = Origin{}
+		}
+	}
+	return shared, known
+}
+
+func (p *Products) presentOrigin(rows []record) (o Origin) {
+	for _, row := range rows {
+		o = Origin{cmp.Or(o.Text, p.raw(row, colOrigin)), cmp.Or(o.Link, p.raw(row, colLink))}
+	}
+	return o
+}
+
+// ownPart returns the text and the link that the shop wrote itself.
+func (p *Products) ownPart(o, next Origin) Origin {
+	if o.Text == next.Text || IsGenerated(o.Text) || p.Written != nil && p.Written(o.Text) {
+		o.Text = ""
+	}
+	if isShareLink(o.Link) {
+		o.Link = ""
+	}
+	return o
 }

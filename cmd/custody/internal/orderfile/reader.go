@@ -13,7 +13,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
@@ -21,9 +20,10 @@ import (
 type reader struct {
 	*table
 	Options
-	style       parse.Style
-	assumptions []string
-	err         error // concerns the whole file
+	style          parse.Style
+	assumptions    []string
+	marksCompleted bool  // some row has that status, so a blank one does not mean it
+	err            error // concerns the whole file
 }
 
 func newReader(t *table, o Options) (*reader, error) {
@@ -40,13 +40,14 @@ func newReader(t *table, o Options) (*reader, error) {
 	ambiguous := ""
 	for _, row := range t.rows {
 		date, _ := cutClock(t.cell(row, colDay))
+		r.marksCompleted = r.marksCompleted || knownStatus(t.cell(row, colStatus)) == statusCompleted
 		shown |= parse.OrderShown(date)
 		if _, err := parse.Day(date, 0); err != nil {
 			if _, err := parse.Day(date, parse.DayFirst); err == nil {
 				ambiguous = date
 			}
 		}
-		for _, c := range []column{colUnitPrice, colNet, colTotal} {
+		for _, c := range priceColumns {
 			mark, _ := parse.MarkShown(strings.Trim(t.cell(row, c), "-()"))
 			decimal |= mark
 		}
@@ -75,7 +76,7 @@ func (r *reader) assume(sentence string) {
 }
 
 // orders groups the rows by order. A row without an order number stands alone.
-func (r *reader) orders() (all [][]sheet.Row) {
+func (r *reader) orders() (all [][]record) {
 	places := map[[2]string]int{}
 	for _, row := range r.rows {
 		key := [2]string{r.cell(row, colOrder)}
@@ -89,11 +90,11 @@ func (r *reader) orders() (all [][]sheet.Row) {
 		}
 		all[at] = append(all[at], row)
 	}
-	return all
+	return r.attachPayments(all)
 }
 
 // first returns the first value of a column in an order's rows.
-func (r *reader) first(rows []sheet.Row, c column) string {
+func (r *reader) first(rows []record, c column) string {
 	for _, row := range rows {
 		if text := r.cell(row, c); text != "" {
 			return text
@@ -103,15 +104,10 @@ func (r *reader) first(rows []sheet.Row, c column) string {
 }
 
 // order returns what the lines of an order share.
-func (r *reader) order(rows []sheet.Row) Line {
+func (r *reader) order(rows []record) Line {
 	l := Line{Kind: Sale, Order: r.first(rows, colOrder), Customer: r.first(rows, colCustomer)}
 	l.Address = words.Join(", ", r.first(rows, colStreet), words.Join(" ", strings.TrimPrefix(r.first(rows, colZip), "'"), r.first(rows, colCity)))
-	date, _ := cutClock(r.first(rows, colDay))
-	if day, err := parse.Day(date, r.Dates); err == nil && day.Year() > 1970 {
-		l.Day = day.Format(time.DateOnly)
-	} else {
-		l.unclear("%.40q is no date: expected one such as 2027-01-31", date)
-	}
+	l.Day = r.day(&l, r.first(rows, colDay))
 	if country := r.first(rows, colCountry); country != "" {
 		var ok bool
 		if l.Country, ok = parse.Country(country); !ok {
@@ -124,6 +120,17 @@ func (r *reader) order(rows []sheet.Row) Line {
 	return l
 }
 
+// day reads a date. One that cannot be read makes the line unclear.
+func (r *reader) day(l *Line, text string) string {
+	date, _ := cutClock(text)
+	day, err := parse.Day(date, r.Dates)
+	if err != nil || day.Year() <= 1970 {
+		l.unclear("%.40q is no date: expected one such as 2027-01-31", date)
+		return ""
+	}
+	return day.Format(time.DateOnly)
+}
+
 var (
 	shortened = regexp.MustCompile(`^\d[.,]\d+E\+\d+$`) // by a spreadsheet
 	quantity  = regexp.MustCompile(`^(\d{1,6})(?:[.,](?:0{1,2}|0{4,}))?$`)
@@ -131,11 +138,12 @@ var (
 )
 
 // line reads a row's SKU and quantity. A negative quantity makes it a Return.
-func (r *reader) line(order Line, row sheet.Row) Line {
+func (r *reader) line(order Line, row record) Line {
 	l := order
-	l.Row, l.SKU = row.Line, strings.TrimPrefix(r.cell(row, colSKU), "'")
+	l.Row, l.SKU = row.line, strings.TrimPrefix(r.cell(row, colSKU), "'")
 	_, l.clock = cutClock(words.Join(" ", r.cell(row, colDay), r.cell(row, colTime)))
 	l.clock = cmp.Or(l.clock, order.clock)
+	l.transaction = r.cell(row, colTransaction)
 	text, negative := cutSign(r.cell(row, colQuantity))
 	var count int
 	m := quantity.FindStringSubmatch(text)
@@ -143,9 +151,9 @@ func (r *reader) line(order Line, row sheet.Row) Line {
 		count, _ = strconv.Atoi(m[1])
 	}
 	switch {
-	case row.Broken > 0:
+	case row.broken:
 		l.Kind, l.Reason = Unclear, "its quotation marks do not match"
-	case len(row.Cells) > len(r.keys) && strings.Join(row.Cells[len(r.keys):], "") != "":
+	case row.tooWide:
 		l.Kind, l.Reason = Unclear, "it has more cells than the header"
 	case l.SKU == "":
 		l.Kind, l.Reason = Ignored, fmt.Sprintf("%.60s has no SKU", cmp.Or(r.cell(row, colGoods), "the row"))
@@ -161,6 +169,11 @@ func (r *reader) line(order Line, row sheet.Row) Line {
 	}
 	l.Quantity = uint32(min(count, quantityMax))
 	return l
+}
+
+func (l *Line) set(kind Kind, reason string) {
+	l.Kind = kind
+	l.Reason = reason
 }
 
 // unclear keeps the first reason for which a line is not recorded.
@@ -279,7 +292,7 @@ var meansByWord = [][2]string{
 	{"check", "cheque"}, {"cheque", "cheque"}, {"cash", "cash"}, {"trade", "trade-in"},
 	{"card", "card"}, {"visa", "card"}, {"amex", "card"}, {"credit", "card"}, {"debit", "card"}, {"stripe", "card"},
 	{"shopifypayments", "card"}, {"lightspeedpayments", "card"}, {"bank", "transfer"}, {"wire", "transfer"}, {"transfer", "transfer"},
-	{"financ", "financing"}, {"klarna", "financing"}, {"affirm", "financing"}, {"crypto", "crypto"},
+	{"financ", "financing"}, {"klarna", "financing"}, {"affirm", "financing"}, {"crypto", "crypto"}, {"onlinecc", "card"},
 }
 
 func meansOf(text string) string {
@@ -300,7 +313,7 @@ func (l *Line) pay(text string, withTax uint64) {
 		return
 	}
 	parts := meansSeparator.Split(text, -1)
-	p := Payment{meansOf(parts[0]), l.Cents}
+	p := Payment{Means: meansOf(parts[0]), Cents: l.Cents}
 	if slices.ContainsFunc(parts, func(part string) bool { return meansOf(part) != p.Means }) {
 		l.Check = fmt.Sprintf("it was paid by %.60q, and the file does not say how much by each; note the payments", text)
 		return

@@ -1,6 +1,8 @@
 package orderfile
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -10,79 +12,43 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
-// column is the meaning of a column.
-type column string
-
-const (
-	colOrder      column = "receipt"
-	colDay        column = "date"
-	colTime       column = "time"
-	colSKU        column = "SKU"
-	colQuantity   column = "quantity"
-	colGoods      column = "goods"
-	colUnitPrice  column = "price"
-	colNet        column = "net"
-	colTotal      column = "total"
-	colDiscount   column = "discount"
-	colTax        column = "tax"
-	colCurrency   column = "currency"
-	colMeans      column = "payment"
-	colPaid       column = "paid"
-	colCustomer   column = "customer"
-	colRowType    column = "type"
-	colStatus     column = "status"
-	colDetails    column = "details"
-	colFulfilment column = "fulfilment"
-	colCancelled  column = "cancelled"
-	colRefunded   column = "refunded"
-	colOrderOff   column = "order discount"
-	colStreet     column = "street"
-	colCity       column = "city"
-	colZip        column = "zip"
-	colCountry    column = "country"
-)
-
-// orderColumns has the headers of each column as parse.Key returns them, the best first.
-var orderColumns = map[column]string{
-	colOrder: "receipt receiptno transactionid saleid ordernumber orderno order orderid invoice invoicenumber invoiceno " +
-		"receiptnumber receiptid ticket transaction",
-	colDay:        "createdat date saledate orderdate datetime day",
-	colTime:       "time",
-	colSKU:        "lineitemsku sku customsku itemsku productsku stocknumber stockno stock",
-	colQuantity:   "lineitemquantity quantity qty",
-	colGoods:      "lineitemname item description product",
-	colUnitPrice:  "lineitemprice unitprice priceeach price retail",
-	colNet:        "netsales subtotal",
-	colTotal:      "linetotal total totalprice amount",
-	colDiscount:   "lineitemdiscount discount discounts",
-	colTax:        "tax salestax",
-	colCurrency:   "currency",
-	colMeans:      "paymentmethod payment paymenttype tender tendertype paidby",
-	colPaid:       "paid",
-	colCustomer:   "billingname customername customer shippingname",
-	colRowType:    "linetype eventtype",
-	colStatus:     "financialstatus status",
-	colDetails:    "details",
-	colFulfilment: "lineitemfulfillmentstatus",
-	colCancelled:  "cancelledat canceledat",
-	colRefunded:   "refundedamount",
-	colOrderOff:   "discountamount",
-	colStreet:     "billingstreet address",
-	colCity:       "billingcity",
-	colZip:        "billingzip",
-	colCountry:    "shippingcountry",
-}
-
 // table is the rows below a header.
 type table struct {
-	header  sheet.Row
-	keys    []string // of the header's cells
-	columns map[column]int
-	rows    []sheet.Row
+	header   sheet.Row
+	keys     []string // of the header's cells
+	columns  map[column]int
+	statuses []column // all of them must allow a sale
+	watched  []int    // columns without a meaning, which may still have a status
+	sheet    *sheet.Sheet
+	rows     []record
 }
 
-// readTable reads the sheet that has most of the columns.
-func readTable(content []byte, columns map[column]string) (*table, error) {
+// record is a row with only the cells that have a meaning, so that a wide file takes no more memory.
+type record struct {
+	line    int
+	cells   []cell
+	broken  bool // its quotation marks do not match
+	tooWide bool
+	total   bool   // it begins like a sum
+	doubt   string // about a status in a watched column
+}
+
+type cell struct {
+	at   int
+	text string
+}
+
+func (r record) at(index int) string {
+	for _, c := range r.cells {
+		if c.at == index {
+			return c.text
+		}
+	}
+	return ""
+}
+
+// findTable finds the sheet that has most of the columns, counting those of the choices NAME=HEADER.
+func findTable(content []byte, columns map[column]string, choices ...string) (*table, error) {
 	if len(content) > FileBytesMax {
 		return nil, fault.New(fault.Invalid, "file", "it is larger than %d MB; export less at a time", FileBytesMax>>20)
 	}
@@ -92,20 +58,22 @@ func readTable(content []byte, columns map[column]string) (*table, error) {
 			headers[key] = true
 		}
 	}
+	for _, choice := range choices {
+		_, header, _ := strings.Cut(choice, "=")
+		headers[parse.Key(header)] = true
+	}
 	known := func(header string) bool { return headers[parse.Key(header)] }
 	sheets, err := sheet.Read(content, sheet.Format{}, known)
 	if err != nil {
 		return nil, fault.At("file", err)
 	}
 	t, most := &table{columns: map[column]int{}}, 0
-	var best *sheet.Sheet
 	for _, s := range sheets {
 		if header, count := s.Header(known); count > most && !s.Hidden {
-			best, t.header, most = s, header, count
+			t.sheet = s
+			t.header = header
+			most = count
 		}
-	}
-	if best == nil {
-		return t, nil
 	}
 	for _, cell := range t.header.Cells {
 		t.keys = append(t.keys, parse.Key(cell))
@@ -117,15 +85,40 @@ func readTable(content []byte, columns map[column]string) (*table, error) {
 			}
 		}
 	}
-	for row := range best.Rows {
+	return t, nil
+}
+
+// readRows needs a table that has columns.
+func (t *table) readRows() error {
+	for row := range t.sheet.Rows {
 		if row.Line > t.header.Line && !slices.Equal(row.Cells, t.header.Cells) {
-			t.rows = append(t.rows, row)
+			t.rows = append(t.rows, t.record(row))
 		}
 		if len(t.rows) > RowsMax {
-			return nil, fault.New(fault.Invalid, "file", "it has more than %d rows; export less at a time", RowsMax)
+			return fault.New(fault.Invalid, "file", "it has more than %d rows; export less at a time", RowsMax)
 		}
 	}
-	return t, nil
+	return nil
+}
+
+func (t *table) record(row sheet.Row) record {
+	r := record{line: row.Line, broken: row.Broken > 0, total: parse.Total(row.Cell(0))}
+	r.tooWide = len(row.Cells) > len(t.keys) && cmp.Or(row.Cells[len(t.keys):]...) != ""
+	for _, at := range t.columns {
+		if text := row.Cell(at); text != "" {
+			r.cells = append(r.cells, cell{at, text})
+		}
+	}
+	for _, at := range t.watched {
+		if at >= len(row.Cells) {
+			break
+		}
+		if text := row.Cells[at]; text != "" && speaksAgainstSale(t.keys[at], text) {
+			r.doubt = fmt.Sprintf("its column %.40q says %.40q; name that column as status, or as one to ignore", t.header.Cells[at], text)
+			break
+		}
+	}
+	return r
 }
 
 // use gives a meaning to the column with a header, if there is one.
@@ -145,15 +138,15 @@ func (t *table) has(c column) bool {
 }
 
 // raw returns a cell as it is written, or "" without such a column.
-func (t *table) raw(row sheet.Row, c column) string {
+func (t *table) raw(row record, c column) string {
 	if at, ok := t.columns[c]; ok {
-		return row.Cell(at)
+		return row.at(at)
 	}
 	return ""
 }
 
-func (t *table) cell(row sheet.Row, c column) string {
+func (t *table) cell(row record, c column) string {
 	return strings.TrimSpace(words.OneLine(t.raw(row, c)))
 }
 
-func (t *table) word(row sheet.Row, c column) string { return parse.Key(t.raw(row, c)) }
+func (t *table) word(row record, c column) string { return parse.Key(t.raw(row, c)) }

@@ -5,66 +5,54 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
-)
-
-var (
-	voidStatuses   = []string{"void", "voided", "cancelled", "canceled"}
-	openStatuses   = []string{"saved", "parked", "open", "layby", "layaway", "quote", "pending"}
-	refundStatuses = []string{"refund", "refunded", "return", "returned", "partiallyrefunded"}
 )
 
 // tillOrder reads the rows of one receipt. Lightspeed has rows for the receipt and its payments among them.
-func (r *reader) tillOrder(rows []sheet.Row) (lines []Line) {
+func (r *reader) tillOrder(rows []record) (lines []Line) {
 	order := r.order(rows)
-	var tenders []Payment
-	var goods []sheet.Row
-	balance := map[string]int64{} // change is a negative payment
-	var status, means string
-	for _, row := range rows {
-		switch kind := r.word(row, colRowType); {
-		case r.headed("linetype") && kind == "payment":
-			paid, negative := r.money(&order, r.cell(row, colPaid))
-			by, cents := meansOf(r.cell(row, colDetails)), int64(paid.Cents)
-			if negative {
-				cents = -cents
-			}
-			tenders, balance[by] = addPayments(tenders, Payment{Means: by}), balance[by]+cents
-		case r.headed("linetype") && kind == "sale" && r.cell(row, colSKU) == "":
-			status = r.word(row, colStatus)
-		case row.Broken == 0 && r.cell(row, colSKU) == "" && (r.cell(row, colOrder) == "" || parse.Total(row.Cell(0))) && order.Day == "":
-			// a sum or a remark below the table
-		default:
-			goods, means = append(goods, row), cmp.Or(means, r.cell(row, colMeans))
-		}
-	}
+	head := rows[max(slices.IndexFunc(rows, r.isReceiptRow), 0)]
+	payments := r.payments(&order, rows)
+	goods := slices.DeleteFunc(slices.Clone(rows), func(row record) bool {
+		footer := !row.broken && r.cell(row, colSKU) == "" && (r.cell(row, colOrder) == "" || row.total) && order.Day == ""
+		return footer || !r.isGoodsRow(row)
+	})
 	for _, row := range goods {
-		lines = append(lines, r.tillLine(order, row, cmp.Or(r.word(row, colStatus), status), cmp.Or(r.cell(row, colMeans), means)))
+		lines = append(lines, r.tillLine(order, row))
 	}
-	for _, tender := range tenders {
-		for i, share := range spread(uint64(max(balance[tender.Means], 0)), lines) {
-			if len(tenders) == 1 && tender.Means != "cash" {
-				share = min(share, lines[i].Cents)
-			}
-			if share > 0 {
-				lines[i].Payments = addPayments(lines[i].Payments, Payment{tender.Means, share})
-			}
-		}
+	r.orderDiscount(lines, goods)
+	means := r.first(goods, colMeans)
+	for i, row := range goods {
+		l := &lines[i]
+		l.pay(cmp.Or(r.cell(row, colMeans), means), r.withTax(l, row))
+		r.applyStatus(l, row, head)
 	}
-	return lines
+	return sharePayments(order, payments, lines)
 }
 
-func (r *reader) tillLine(order Line, row sheet.Row, status, means string) Line {
+func (r *reader) isReceiptRow(row record) bool {
+	return r.word(row, colRowType) == "sale" && r.cell(row, colSKU) == "" && r.headed("linetype")
+}
+
+func (r *reader) isPaymentRow(row record) bool {
+	return r.word(row, colRowType) == "payment" && r.headed("linetype")
+}
+
+func (r *reader) isGoodsRow(row record) bool { return !r.isReceiptRow(row) && !r.isPaymentRow(row) }
+
+// isNet reports whether a row's price is its net amount, which is after discounts.
+func (r *reader) isNet(row record) bool {
+	return r.cell(row, colNet) != "" && (r.cell(row, colUnitPrice) == "" || r.headed("netsales"))
+}
+
+func (r *reader) tillLine(order Line, row record) Line {
 	l := r.line(order, row)
 	if l.Kind == Sale && r.word(row, colRowType) == "refund" {
 		l.Kind = Return
 	}
 	code := r.cell(row, colCurrency)
-	var tax parse.Money
-	switch net, unit := r.cell(row, colNet), r.cell(row, colUnitPrice); {
-	case net != "" && (unit == "" || r.headed("netsales")):
-		r.price(&l, net, code, false)
-		tax, _ = r.money(&l, r.cell(row, colTax))
+	switch unit := r.cell(row, colUnitPrice); {
+	case r.isNet(row):
+		r.price(&l, r.cell(row, colNet), code, false)
 	case unit != "":
 		r.price(&l, unit, code, true)
 		r.discount(&l, r.cell(row, colDiscount))
@@ -74,18 +62,52 @@ func (r *reader) tillLine(order Line, row sheet.Row, status, means string) Line 
 	default:
 		r.price(&l, r.cell(row, colTotal), code, false)
 	}
-	total, _ := r.money(&l, r.cell(row, colTotal))
-	if r.cell(row, colTax) == "" { // the total may be that of the receipt
-		total.Cents = 0
-	}
-	l.pay(means, max(l.Cents+tax.Cents, total.Cents))
-	switch {
-	case l.Kind == Sale && slices.Contains(voidStatuses, status):
-		l.Kind, l.Reason = Reversed, "voided"
-	case l.Kind == Sale && slices.Contains(refundStatuses, status):
-		l.unclear("its status speaks of a refund, but its quantity is not negative")
-	case l.Kind != Unclear && (slices.Contains(openStatuses, status) || slices.Contains(voidStatuses, status)):
-		l.Kind, l.Reason = Ignored, "the receipt is not completed"
-	}
 	return l
+}
+
+func (r *reader) withTax(l *Line, row record) uint64 {
+	total, _ := r.money(l, r.cell(row, colTotal))
+	if r.cell(row, colTax) == "" { // the total may be that of the receipt
+		return l.Cents
+	}
+	var tax parse.Money
+	if r.isNet(row) {
+		tax, _ = r.money(l, r.cell(row, colTax))
+	}
+	return max(l.Cents+tax.Cents, total.Cents)
+}
+
+// orderDiscount takes a discount off unit prices. It is the order's if it is only on the first row or the same
+// on all, as Etsy has it, and otherwise each line's own.
+func (r *reader) orderDiscount(lines []Line, rows []record) {
+	if r.first(rows, colOrderOff) == "" || r.first(rows, colUnitPrice) == "" || slices.ContainsFunc(rows, r.isNet) {
+		return
+	}
+	var amounts []uint64
+	var taken uint64
+	for i, row := range rows {
+		off, _ := r.money(&lines[i], r.cell(row, colOrderOff))
+		own, _ := r.money(&lines[i], r.cell(row, colDiscount))
+		amounts = append(amounts, off.Cents)
+		taken += own.Cents
+	}
+	distinct := slices.Compact(amounts)
+	if len(distinct) > 2 || len(distinct) == 2 && distinct[1] > 0 {
+		for i, row := range rows {
+			if taken == 0 {
+				r.discount(&lines[i], r.cell(row, colOrderOff))
+			}
+		}
+		return
+	}
+	off := distinct[0] - min(distinct[0], taken)
+	whole := sum(lines)
+	if off > 0 && len(lines) > 1 {
+		r.assume("A discount on an order's first row, or the same on all its rows, counts once for the whole order.")
+	}
+	for i, share := range spread(min(off, whole), lines) {
+		if lines[i].Cents -= share; off > whole && lines[i].Kind == Sale {
+			lines[i].unclear("the discount is more than the price")
+		}
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -21,6 +22,8 @@ var orderForms = []*form{
 			{Name: "file", Label: "The export, as CSV or Excel file", Type: "file", Required: true, Wide: true},
 			{Name: "currency", Label: "Currency, if not your own", Example: "USD"},
 			{Name: "dates", Label: "Dates such as 3/4/2027", Choices: []string{"", "day-first", "month-first"}},
+			{Name: "column", Label: "Columns with other headers", Example: "status=Stage; price=Charged", Wide: true},
+			{Name: "completed", Label: "Your own statuses for a completed sale", Example: "Collected; Handed over", Wide: true},
 		}},
 	{Name: "origins", Title: "Origins for a web shop", Button: "Make it", run: exportOrigins,
 		Note: "For each piece in stock: what its certificate says of its origin, and a link. " + format.LinkReveals + " On a product page that is everybody.",
@@ -54,6 +57,9 @@ func newOrdersView(o *dealer.Orders) *ordersView {
 
 func importOrders(t *task) error {
 	options := orderfile.Options{Currency: t.Values["currency"], Dates: parsed(t, "dates", orderfile.ParseDates)}
+	isSemicolon := func(r rune) bool { return r == ';' }
+	options.Columns = strings.FieldsFunc(t.Values["column"], isSemicolon)
+	options.Completed = strings.FieldsFunc(t.Values["completed"], isSemicolon)
 	if t.invalid != nil {
 		return t.invalid
 	}
@@ -106,7 +112,7 @@ func exportOrigins(t *task) (err error) {
 	if err != nil {
 		return err
 	}
-	file, err := list.File(as, products)
+	file, err := t.shop.OriginFile(list, r, as, products)
 	if err != nil {
 		return err
 	}

@@ -26,7 +26,8 @@ func Orders(a *cli.App) *cobra.Command {
 		Short: "Import sales and refunds from a till's or Shopify's export",
 		Long: `Import sales and refunds from Shopify's order export, from Square's or Lightspeed's
 export by item, or from a table with receipt, date, SKU, quantity, price and payment.
-A SKU is your stock number, exactly. A negative quantity is a refund.
+A SKU is your stock number, exactly. A negative quantity is a refund. If the file
+has a status, only completed orders are sold.
 
 You see every new line before anything is signed. What was imported before is left
 alone, so exports may overlap. Lines that need a person, such as an unknown SKU, are
@@ -66,6 +67,8 @@ named; they stop no other line and do not change the exit code.`,
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "sign without asking; lines that need a person are still left out")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only show what would be recorded")
 	cmd.Flags().StringVar(&options.Currency, "currency", "", "`code` for prices that name none; default: that of your country")
+	cmd.Flags().StringArrayVar(&options.Columns, "column", nil, "`NAME=HEADER`: what a column means, as in 'status=Stage' or 'ignore=Notes'")
+	cmd.Flags().StringArrayVar(&options.Completed, "completed", nil, "a further `status` that means a completed sale; may be repeated")
 	cli.Parsed(cmd, &options.Dates, orderfile.ParseDates, "dates", "`order` of a date such as 3/4/2027: day-first or month-first")
 	return cmd
 }
@@ -89,7 +92,7 @@ type ordersResult struct {
 func (r ordersResult) Text(w io.Writer) {
 	write := func(lines []*dealer.OrderLine) {
 		for _, l := range lines {
-			fmt.Fprintf(w, "  %s: %s\n", words.Join(", ", fmt.Sprint("row ", l.Row), l.Order, l.Day, l.What()), words.OneLine(l.Status()))
+			fmt.Fprintf(w, "  %s: %s\n", words.Join(", ", fmt.Sprint("row ", l.Row), l.Order, l.Day, l.What(), l.Details()), words.OneLine(l.Status()))
 		}
 	}
 	fmt.Fprintln(w, r.Summary())

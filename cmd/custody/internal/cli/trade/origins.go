@@ -26,6 +26,7 @@ warning, and a link to its record. Words choose a part of the stock, as in 'cust
 
 With --shopify, give Shopify's export of your products. The result is a file for its
 product import, which fills the metafields custom.origin and custom.origin_link.
+Text and links of your own in them are kept.
 
 ` + format.LinkReveals + `
 On a product page that is everybody, and a link cannot be taken back: see --no-links.`,
@@ -87,7 +88,7 @@ func (f *originsFlags) run(a *cli.App) error {
 	if f.out == "" {
 		return a.Print(originsResult{list})
 	}
-	file, err := list.File(f.as, products)
+	file, err := s.OriginFile(list, f.OriginListRequest, f.as, products)
 	if err == nil {
 		_, err = a.Out.Write(file)
 	}

@@ -1,0 +1,53 @@
+package dealer
+
+import (
+	"crypto/sha256"
+	"fmt"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+)
+
+// exportedOrigin is the note, by its hash, of a text for a web shop that its wording does not identify as generated.
+const exportedOrigin book.Kind = "exported origin"
+
+// OriginFile is list.File for the request r. For Shopify, it tells the texts of earlier files from the shop's own.
+func (s *Service) OriginFile(list *OriginList, r OriginListRequest, as string, products *orderfile.Products) ([]byte, error) {
+	if products == nil {
+		return list.File(as, nil)
+	}
+	written, err := s.Book.Notes(exportedOrigin)
+	if err != nil {
+		return nil, err
+	}
+	hash := func(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }
+	products.Written = func(text string) bool { return written[hash(text)] != "" }
+	products.Partial = r.Search != ""
+	file, err := list.File(as, products)
+	if err != nil {
+		return nil, err
+	}
+	if products.Emptied != nil {
+		list.Notes = append(list.Notes, "It empties what an earlier file set for products that are not in your stock: "+
+			words.Some(products.Emptied, 10, "and")+".")
+	}
+	if products.Kept != nil {
+		list.Notes = append(list.Notes, "It keeps the text or link of "+words.Some(products.Kept, 50, "and")+
+			", which may be your own. Check that it is still true. To have it replaced, empty it in Shopify and export again.")
+	}
+	if !products.ShowsOrigins() {
+		list.Notes = append(list.Notes, "Your export has no column for custom.origin. If that field has text of your own, "+
+			"do not import this file: define the field in Shopify, and export all columns again.")
+	}
+	var notes []note
+	for _, p := range list.Products {
+		if !orderfile.IsGenerated(p.Text) && !products.Written(p.Text) {
+			notes = append(notes, note{exportedOrigin, hash(p.Text), "yes"})
+		}
+	}
+	if notes == nil {
+		return file, nil
+	}
+	return file, s.writeNotes(notes...)
+}
