@@ -17,6 +17,7 @@ const (
 	stringsMax       = 2_000_000
 	stylesMax        = 100_000 // Excel allows 65,490
 	formatsMax       = 5_000
+	formatFieldsMax  = 24 // such as dd or #,##0; excelize takes microseconds for each, in every cell
 	sheetsMax        = 1_000
 	partsMax         = 200_000 // each picture is one
 	relationsMax     = 10_000

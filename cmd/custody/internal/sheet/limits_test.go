@@ -54,6 +54,7 @@ func TestWorkbookLimits(t *testing.T) {
 		"runs":          {"sharedStrings.xml", "<s><si>%s</si></s>", "<t>a</t>", cellBytesMax, nil},
 		"styles":        {"styles.xml", "<s><cellXfs>%s</cellXfs></s>", "<xf/>", stylesMax, nil},
 		"formats":       {"styles.xml", "<s><numFmts>%s</numFmts></s>", "<numFmt/>", formatsMax, nil},
+		"format fields": {"styles.xml", `<s><numFmts><numFmt formatCode="%s"/></numFmts><cellXfs><xf/></cellXfs></s>`, "d-", formatFieldsMax, nil},
 		"relations":     {"_rels/workbook.xml.rels", "<r>%s</r>", "<Relationship/>", relationsMax, nil},
 		"sheets":        {"workbook.xml", sheets, `<sheet r:id="a"/>`, sheetsMax, nil},
 		"wide sheets":   {"workbook.xml", sheets, `<sheet r:id="a"/>`, 1, parts{"one.xml": inSheet(wide)}},

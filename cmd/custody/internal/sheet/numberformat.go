@@ -49,6 +49,11 @@ func (s *styleSheet) read(x *xmlReader) {
 // plainFormat includes fractions, which are slow to compute.
 var plainFormat = regexp.MustCompile(`^((?i:general)|@|[#,]*0(\.[0#]+)?)$|\?/|/\?`)
 
+var (
+	formatLiteral = regexp.MustCompile(`"[^"]*"|\[[^]]*]|\\.`)
+	formatField   = regexp.MustCompile(`(?i)d+|m+|y+|h+|s+|e+|g+|[0#][0#,.]*`)
+)
+
 // addsMeaning reports whether a format may show more than a number's digits.
 func (s *styleSheet) addsMeaning(id int) bool {
 	if code, custom := s.codes[id]; custom {
@@ -86,6 +91,10 @@ func newNumberFormats(s styleSheet, date1904 bool) (*numberFormats, error) {
 		f.styles[id] = count
 		styles = fmt.Appendf(styles, `<xf numFmtId="%d"/>`, id)
 		if code, custom := s.codes[id]; custom {
+			fields := formatField.FindAllString(formatLiteral.ReplaceAllString(code, " "), -1)
+			if err := checkLimit(len(fields), formatFieldsMax, "fields in one number format"); err != nil {
+				return nil, err
+			}
 			codes = fmt.Appendf(codes, `<numFmt numFmtId="%d" formatCode="%s"/>`, id, html.EscapeString(code))
 		}
 	}
