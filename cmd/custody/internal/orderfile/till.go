@@ -77,10 +77,11 @@ func (r *reader) withTax(l *Line, row record) uint64 {
 	return max(l.Cents+tax.Cents, total.Cents)
 }
 
-// orderDiscount takes a discount off unit prices. It is the order's if it is only on the first row or the same
+// orderDiscount takes a discount off gross prices. It is the order's if it is only on the first row or the same
 // on all, as Etsy has it, and otherwise each line's own.
 func (r *reader) orderDiscount(lines []Line, rows []record) {
-	if r.first(rows, colOrderOff) == "" || r.first(rows, colUnitPrice) == "" || slices.ContainsFunc(rows, r.isNet) {
+	gross := r.first(rows, colUnitPrice) != "" || r.headed("itemtotal")
+	if r.first(rows, colOrderOff) == "" || !gross || slices.ContainsFunc(rows, r.isNet) {
 		return
 	}
 	var amounts []uint64
