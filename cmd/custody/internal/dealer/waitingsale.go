@@ -122,6 +122,7 @@ func (s *Service) CancelMemoSale(ctx context.Context, item ledger.ItemID, which 
 	}
 	sale := sales[slices.IndexFunc(sales, func(sale waitingSale) bool { return sale.id == chosen[0].Event })]
 	sale.Canceled = true
+	sale.Trade = book.Trade{At: sale.Trade.At, Price: sale.Trade.Price, Invoice: sale.Trade.Invoice} // no hidden customer
 	notes := []note{sale.note()}
 	if sale.id == sale.Offer { // the release that wrote it takes any value for a sale
 		notes[0].Value = ""

@@ -64,7 +64,7 @@ func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 				m.syncBooks(shop, counter)
 				must(0, shop.CancelMemoSale(ctx, item, ""))
 				must(counter.Pay(ctx, PaymentRequest{Item: item, Payment: cash("50")}))
-				want("map[A:[50 USD],paid-after-cancel,true]")
+				want("map[:[50 USD],paid-after-cancel,true]")
 				must(0, shop.CancelMemoSale(ctx, item, ""))
 				want("map[]")
 			}
