@@ -182,6 +182,16 @@ func (b *Book) Synced() (size uint64, err error) {
 	return size, err
 }
 
+// Uncopied returns the titles of the party's entries on goods that are newer than the copy, oldest first.
+func (b *Book) Uncopied() ([]string, error) {
+	return b.column(`WITH copied AS (SELECT max(size, coalesce((SELECT max(size) FROM views), 0)) AS size FROM synced)
+		SELECT title FROM (
+			SELECT title, entry FROM journal, copied
+				WHERE entry >= size AND item != ? AND `+noteOf(lostEvent, "event")+` IS NULL
+			UNION ALL SELECT trim('Import ' || stock), entry FROM items, copied WHERE entry >= size AND source != '')
+		ORDER BY entry`, ledger.ItemID{}.String())
+}
+
 // ReadAllAgain makes the next sync read every item and its documents again.
 func (t *Tx) ReadAllAgain() {
 	t.exec(`DELETE FROM filings`)

@@ -26,13 +26,14 @@ func (a *App) Book() (*book.Book, error) {
 	return b, nil
 }
 
-// backUp backs up what a command changed in the book. It asks and prints nothing.
+// backUp copies what a command recorded into the book, and backs that up. It asks and prints nothing.
 func (a *App) backUp(outcome error) {
 	if a.shop == nil && !a.bookOpened || a.Context().Err() != nil || errors.Is(outcome, client.ErrUnreachable) {
 		return
 	}
 	a.Prompt, a.OnWarning, a.OnUnlock, a.AgentCommand = account.NoPrompt, nil, nil, nil
 	if s := a.shopIfAny(); s != nil {
+		s.CopyWrites(a.Context())
 		s.BackUp(a.Context())
 	}
 }

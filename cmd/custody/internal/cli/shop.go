@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -54,6 +55,9 @@ func (a *App) SyncedShop() (*dealer.Service, error) {
 		a.Warn(errors.New("this is what your computer knew last; the ledger does not accept its key"))
 	default:
 		return s, err
+	}
+	if titles, _ := s.Book.Uncopied(); len(titles) > 0 {
+		a.Warn(fmt.Errorf("it does not show these entries of yours yet: %s", words.OneLine(words.Some(titles, 10, "and"))))
 	}
 	a.AfterOutput = err
 	return s, nil

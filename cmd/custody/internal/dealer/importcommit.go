@@ -130,6 +130,7 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 	defer step.End()
 	run.Done = func(row *stocklist.Row, item ledger.ItemID, isNew bool) {
 		step.Add(1)
+		s.written.Add(1)
 		if o.OnRow != nil {
 			o.OnRow(row, item)
 		}

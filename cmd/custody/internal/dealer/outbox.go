@@ -177,6 +177,7 @@ func (s *Service) settle(r *request, receipts []ledger.Receipt, proofs []*client
 		}
 		return r.Key.store(tx, r.id(), results)
 	})
+	s.written.Add(int64(len(r.Events)))
 	s.step("settled")
 	_ = s.fillAccepted() // the next Sync retries
 	return results

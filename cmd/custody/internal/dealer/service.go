@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
@@ -47,6 +48,8 @@ type Service struct {
 	subject ledger.PartyID // whose goods are listed, if not those of the book's party
 
 	afterStep func(step string) // lets tests interrupt Commit
+
+	written atomic.Int64 // events recorded since the last CopyWrites
 
 	syncerOnce sync.Once
 	syncer     *booksync.Syncer

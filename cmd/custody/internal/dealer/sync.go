@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -22,6 +23,7 @@ const (
 	unsavedMax  = 200
 	askersCount = 16
 	syncBatch   = 4_096
+	copyTimeout = 5 * time.Second
 )
 
 // Sync sends pending requests again, brings the book's copy of the ledger up to date, takes in what the business's
@@ -90,6 +92,18 @@ func (s *Service) syncLedger(ctx context.Context) error {
 		return err
 	}
 	return s.storeMark(s.marks.latest)
+}
+
+// CopyWrites brings what this service has recorded into the book's copy, if it has one, so that reads without a node
+// show it. It leaves large changes and failures to the next Sync; Book.Uncopied names them until then.
+func (s *Service) CopyWrites(ctx context.Context) {
+	written := s.written.Swap(0)
+	if synced, _ := s.Book.Synced(); written == 0 || written > changedMax || synced == 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, copyTimeout)
+	defer cancel()
+	_ = s.syncLedger(ctx)
 }
 
 // Synced gives the size of the ledger at the last Sync.

@@ -135,3 +135,19 @@ func TestLaterBackupEndsALoss(t *testing.T) {
 	c.wantStock("A")
 	c.wantLosses(0)
 }
+
+func TestCopyNamesTheWritesThatItLacks(t *testing.T) {
+	g := newGuild(t, honest)
+	a, _ := g.member()
+	c := g.counter(a)
+	stone := c.stone("A")
+	c.wantStock("A")
+	c.do(c.PlanSale(t.Context(), stone, dealer.Sale{}))
+	if titles := must(c.Book.Uncopied()); len(titles) != 1 {
+		t.Errorf("uncopied %q, want the sale", titles)
+	}
+	c.CopyWrites(t.Context())
+	if titles, lines := must(c.Book.Uncopied()), must(c.Stock(dealer.Query{})).Lines; len(titles)+len(lines) > 0 {
+		t.Errorf("uncopied %q, and %d in stock", titles, len(lines))
+	}
+}
