@@ -149,6 +149,24 @@ func (n *Node) followMembers(clock func() time.Time) {
 			saved = n.saveMembers(saved)
 		}
 	})
+	n.running.Go(n.saveMembersAtStop)
+}
+
+// saveMembersAtStop adds the changes of the last moment to the proof in the identity folder.
+func (n *Node) saveMembersAtStop() {
+	<-n.ctx.Done()
+	_, genesis := n.store.Genesis()
+	saved := newestMembers(genesis, readProofs(filepath.Join(n.config.IdentityDir, membersFile)))
+	if !n.store.Governance().Revision().After(saved.Revision()) {
+		return
+	}
+	proof, err := proveMembers(n.store)
+	if m := newestMembers(genesis, [][]byte{proof}); m.Revision().After(saved.Revision()) {
+		err = m.save(n.config.IdentityDir)
+	}
+	if err != nil {
+		n.logger.Warn("failed to save membership proof in the identity folder", "error", err)
+	}
 }
 
 // saveMembers keeps the node's own proof for `custodyd doctor`, which must not open the ledger.

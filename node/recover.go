@@ -36,8 +36,6 @@ type RecoveryRequest struct {
 	New         []Part   // of nodes that lost their data
 	Quorum      uint32   // 0 for a majority
 	Now         time.Time
-
-	ownCheckpoint string // the node's last final one, if it kept any
 }
 
 // RecoveryPlan is a record that is ready for votes, and what the voters should know.
@@ -49,6 +47,8 @@ type RecoveryPlan struct {
 	TailDropped bool   // the end of its raft log was never committed, as a copy or checkpoint shows
 	FromLog     uint64 // entries that its raft log added
 	FromCopies  uint64
+	Kept        uint64      // entries that survived
+	KeyChanges  []KeyChange // recorded after them
 	FinalSize   uint64
 	Lost        uint64 // final entries that nothing has
 	LastEntry   time.Time
@@ -70,7 +70,6 @@ func PrepareRecovery(ctx context.Context, c Config, request RecoveryRequest) (*R
 	if err := restoreIfLost(ctx, c, identity.Part.Node.ID, request.Copies); err != nil {
 		return nil, err
 	}
-	request.ownCheckpoint = filepath.Join(c.IdentityDir, finalFile)
 	var survivors []Survivor
 	for _, dir := range append([]string{c.DataDir}, request.Folders...) {
 		survivor, err := InspectSurvivor(dir, ledger.GenesisID(file))
@@ -114,10 +113,18 @@ func (p *RecoveryPlan) make(ctx context.Context, c Config, own string, request R
 			return fmt.Errorf("%s: %w", dir, err)
 		}
 	}
-	if err := p.describe(s, request); err != nil {
+	ownFiles := []string{filepath.Join(c.IdentityDir, finalFile), filepath.Join(c.IdentityDir, membersFile), c.Members}
+	latest, err := p.measureLoss(s, ownFiles, request.Checkpoints)
+	if err != nil {
 		return err
 	}
-	p.FromLog, p.FromCopies = withLog-p.From.Size, p.Record.Size-withLog
+	if p.KeyChanges, err = s.restoreKeys(readProofs(slices.Concat(ownFiles, request.Checkpoints)...)); err != nil {
+		return err
+	}
+	if err := p.describe(s, latest, request.Now); err != nil {
+		return err
+	}
+	p.FromLog, p.FromCopies = withLog-p.From.Size, p.Kept-withLog
 	if err := p.chooseNodes(s.Policy(), own, request); err != nil {
 		return err
 	}
@@ -130,8 +137,31 @@ func (p *RecoveryPlan) make(ctx context.Context, c Config, own string, request R
 	return backup.VerifyLedger(ctx, backup.Source{Label: c.recovered(), Store: s.Store}, nil)
 }
 
+// measureLoss notes where the surviving ledger ends, and returns the latest final checkpoint of the files, or nil.
+func (p *RecoveryPlan) measureLoss(s salvaged, own, named []string) (latest *checkpoint.Note, err error) {
+	snapshot := s.Snapshot()
+	defer snapshot.Close()
+	p.Kept = snapshot.Size()
+	p.LastEntry = time.UnixMilli(int64(snapshot.Head().RecordedAt))
+	origin := s.Policy().Origin
+	for i, path := range slices.Concat(own, named) {
+		note, err := s.readFinal(path)
+		// An older release kept none, and one from before an earlier recovery proves nothing.
+		if i < len(own) && (err != nil || note.Origin != origin) {
+			continue
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", path, err)
+		}
+		if latest == nil || note.Size > latest.Size {
+			latest = note
+		}
+	}
+	return latest, nil
+}
+
 // describe fills in what the record says of the ledger.
-func (p *RecoveryPlan) describe(s salvaged, request RecoveryRequest) error {
+func (p *RecoveryPlan) describe(s salvaged, latest *checkpoint.Note, now time.Time) error {
 	snapshot := s.Snapshot()
 	defer snapshot.Close()
 	state, root := s.Governance(), snapshot.Root()
@@ -139,25 +169,19 @@ func (p *RecoveryPlan) describe(s salvaged, request RecoveryRequest) error {
 	if state.Council == nil || !ok {
 		return errors.New("a recovery needs rules version 2, which this ledger had not activated; it can still be read with `custody export --data`")
 	}
-	p.FinalSize, p.Lost, p.Votes, p.LastEntry = final.Size, 0, state.InForce.Majority(), time.UnixMilli(int64(snapshot.Head().RecordedAt))
+	p.FinalSize = final.Size
+	p.Lost = 0
+	p.Votes = state.InForce.Majority()
 	kept, err := checkpoint.ParseNote(final.Note)
 	if err != nil {
 		return err
 	}
 	p.Record = &custodyv1.RecoveryRecord{
-		Cluster: state.Council.Cluster + 1, Size: snapshot.Size(), Root: root[:], AtMs: uint64(request.Now.UnixMilli()), KeptNote: withShortLines(kept),
+		Cluster: state.Council.Cluster + 1, Size: snapshot.Size(), Root: root[:], AtMs: uint64(now.UnixMilli()), KeptNote: withShortLines(kept),
 	}
-	for i, path := range append([]string{request.ownCheckpoint}, request.Checkpoints...) {
-		note, err := s.readFinal(path)
-		if err != nil && i == 0 { // an older release kept none, and one from before an earlier recovery proves nothing
-			continue
-		}
-		if err != nil {
-			return fmt.Errorf("%s: %w", path, err)
-		}
-		if note.Size > p.Record.Size+p.Lost {
-			p.Record.LostNote, p.Lost = withShortLines(note), note.Size-p.Record.Size
-		}
+	if latest != nil && latest.Size > p.Record.Size {
+		p.Record.LostNote = withShortLines(latest)
+		p.Lost = latest.Size - p.Kept
 	}
 	proof, err := merkle.ConsistencyProof(snapshot, final.Size, p.Record.Size)
 	for _, hash := range proof {
@@ -309,7 +333,9 @@ func beginCluster(dir string, folder server, founder consensus.ServerID, resolut
 	}
 	if s.Position() != first.Position() {
 		if rejection, err := s.TryResolution(record.AtMs, resolution.Encode()); rejection != nil || err != nil {
-			return fmt.Errorf("the record is refused: %w; associations sign it with `custody gov sign`", cmp.Or(err, error(rejection)))
+			return fmt.Errorf("the record is refused: %w; associations sign it with `custody gov sign`. "+
+				"If a governance key is newer than the backup, prepare anew with --checkpoint and a file from `custody gov export`",
+				cmp.Or(err, error(rejection)))
 		}
 		if _, err := s.ApplyResolution(first.Position(), record.AtMs, resolution.Encode()); err != nil {
 			return err

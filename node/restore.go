@@ -96,7 +96,8 @@ func Restore(ctx context.Context, c Config, request RestoreRequest) (Comeback, *
 
 const aloneAdvice = "This is the only node that the backup knows, so whatever was recorded after the backup is lost. " +
 	"If the identity folder is a copy, it cannot show such a loss. " +
-	"If there was such trade, or other nodes have joined since, read Restore in docs/association/runbook.md before you start it."
+	"If there was such trade, or other nodes have joined since, read Restore in docs/association/runbook.md before you start it. " +
+	"Keys that were revoked after the backup work again."
 
 // plan returns today's members, and whether the node goes on alone from the backup.
 func (r RestoreRequest) plan(ctx context.Context, c Config, identity *Identity) (members provenMembers, alone bool, err error) {

@@ -63,7 +63,7 @@ func recoverPrepareCommand() *cobra.Command {
 	flags := command.Flags()
 	flags.StringArrayVar(&request.Folders, "data", nil, "copy of another survivor's data `folder`; the best raft log is taken")
 	flags.StringArrayVar(&request.Copies, "from", nil, "`folder` of an export or a backup")
-	flags.StringArrayVar(&request.Checkpoints, "checkpoint", nil, "receipt, bundle or checkpoint `file` that shows how much was final")
+	flags.StringArrayVar(&request.Checkpoints, "checkpoint", nil, "receipt, bundle or checkpoint `file` that shows how much was final; a bundle also brings back changes of governance keys")
 	flags.StringArrayVar(&request.Keep, "keep", nil, "`id` of another node that still has its data and keys")
 	flags.StringArrayVar(&parts, "new", nil, "part.json `file` of a node with new keys")
 	flags.Uint32Var(&request.Quorum, "quorum", 0, "associations that make a checkpoint final from now on; default: a majority")
@@ -102,10 +102,11 @@ func writePlan(w io.Writer, p *node.RecoveryPlan, file, config string) {
 	fmt.Fprintf(w, "Kept: %d entries, %d of them final, root %x\n", record.Size, p.FinalSize, record.Root)
 	if p.Lost > 0 {
 		fmt.Fprintf(w, "MISSING: %d final entries, %d to %d, recorded after %s. Look for an export or a backup that has them.\n",
-			p.Lost, record.Size, record.Size+p.Lost-1, since)
+			p.Lost, p.Kept, p.Kept+p.Lost-1, since)
 	} else {
 		fmt.Fprintf(w, "Missing: whatever was recorded after %s. Nothing given shows that there is any; ask auditors and dealers for later receipts.\n", since)
 	}
+	writeKeyChanges(w, p.KeyChanges)
 	fmt.Fprintf(w, "Cluster %d has a quorum of %d of these nodes:\n", record.Cluster, record.Quorum)
 	for _, n := range record.Nodes {
 		fmt.Fprintf(w, "  %s of %s at %s\n", n.Id, n.Association, n.Endpoint.PeerAddress)
@@ -116,6 +117,22 @@ func writePlan(w io.Writer, p *node.RecoveryPlan, file, config string) {
 	fmt.Fprintf(w, "Next, %d associations sign: custody gov sign %s --key governance.key\n", p.Votes, file)
 	fmt.Fprintf(w, "Then, at every node: custodyd recover begin %s --config %s\n", file, config)
 	fmt.Fprintln(w, "Afterwards, dealers and clerks find what was lost in their inboxes, and can record it again.")
+	fmt.Fprintln(w, revivedKeysAdvice)
+}
+
+const revivedKeysAdvice = "A computer that a dealer removed in the lost time can sign again until the dealer records that again. " +
+	"Tell all dealers to open their inboxes as soon as the node runs."
+
+func writeKeyChanges(w io.Writer, changes []node.KeyChange) {
+	for _, c := range changes {
+		if c.Problem == nil {
+			fmt.Fprintf(w, "Recorded again, and counted as kept: the change of governance keys of %s in entry %d.\n", c.Association, c.Entry)
+		} else {
+			fmt.Fprintf(w, "LOST: the change of governance keys of %s in entry %d: %v\n", c.Association, c.Entry, c.Problem)
+		}
+	}
+	fmt.Fprintln(w, "Ask each clerk whether governance keys were changed lately. A lost change that is not listed here brings "+
+		"the revoked keys back: delete the record, and prepare anew with --checkpoint and the clerk's file from 'custody gov export'.")
 }
 
 func recoverBeginCommand() *cobra.Command {
@@ -124,6 +141,7 @@ func recoverBeginCommand() *cobra.Command {
 		err := node.BeginRecovery(config, args[0], rand.Reader)
 		if err == nil {
 			fmt.Fprintf(command.OutOrStdout(), "data folder %s is ready; now start the node with `custodyd run`\n", config.DataDir)
+			fmt.Fprintln(command.OutOrStdout(), revivedKeysAdvice)
 		}
 		return err
 	})

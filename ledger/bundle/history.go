@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Errors of a bundle that holds by itself, and not beside what else is known.
@@ -18,8 +19,9 @@ var (
 
 // mark is an entry that every later bundle of the same history has.
 type mark struct {
-	index, at uint64
-	leaf      merkle.Hash
+	index, at   uint64
+	leaf        merkle.Hash
+	changesKeys bool
 }
 
 func (v *verifier) marks() (marks []mark) {
@@ -27,10 +29,19 @@ func (v *verifier) marks() (marks []mark) {
 	for i, e := range v.entries {
 		activated = activated || e.Kind == ledger.KindActivation
 		if !e.Kind.HasEvent() || activated && e.Kind.Governs() {
-			marks = append(marks, mark{e.Index, e.RecordedAt, merkle.LeafHash(v.bundle.Entries[i].Bytes)})
+			marks = append(marks, mark{e.Index, e.RecordedAt, merkle.LeafHash(v.bundle.Entries[i].Bytes), changesKeys(e.Signed)})
 		}
 	}
 	return marks
+}
+
+func changesKeys(signed ledger.SignedEvent) bool {
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, signed)
+	if rejection != nil {
+		return false
+	}
+	_, is := event.Body.(*custodyv1.GovernanceKeys)
+	return is
 }
 
 // TrustedSince gives the ledger time at which the trusted policy came into force; 0 with OfFile.
@@ -45,7 +56,34 @@ func (r *Report) TrustedSince() uint64 {
 // Losing finds the recovery that lost the last entries under a checkpoint.
 func (r *Report) Losing(c checkpoint.Checkpoint) (Recovery, bool) {
 	for _, recovery := range r.Recoveries {
-		if c.Size > recovery.Index && c.Size <= recovery.Index+recovery.Lost && c.Origin == r.For(recovery.Index).Origin {
+		if r.loses(recovery, recovery.Index, c) {
+			return recovery, true
+		}
+	}
+	return Recovery{}, false
+}
+
+// loses reports whether a checkpoint is among those that a recovery lost, which kept that many entries.
+func (r *Report) loses(recovery Recovery, kept uint64, c checkpoint.Checkpoint) bool {
+	return recovery.Lost > 0 && c.Size > kept && c.Size <= recovery.Index+recovery.Lost &&
+		c.Origin == r.For(recovery.Index).Origin
+}
+
+// Displacing finds the recovery that lost an entry, and recorded a change of governance keys at its index.
+func (r *Report) Displacing(index uint64, leaf merkle.Hash) (Recovery, bool) {
+	at := slices.IndexFunc(r.marks, func(m mark) bool { return m.index == index && m.changesKeys && m.leaf != leaf })
+	if at < 0 {
+		return Recovery{}, false
+	}
+	return r.recoveryAt(r.marks[at:])
+}
+
+// recoveryAt returns the recovery that marks begin with. Changes of governance keys that it has recorded again come
+// directly before its entry.
+func (r *Report) recoveryAt(marks []mark) (Recovery, bool) {
+	at := slices.IndexFunc(marks, func(m mark) bool { return !m.changesKeys })
+	for _, recovery := range r.Recoveries {
+		if at >= 0 && recovery.Index == marks[at].index && recovery.Index == marks[0].index+uint64(at) {
 			return recovery, true
 		}
 	}
@@ -62,13 +100,14 @@ func (r *Report) Agrees(known *Report) error {
 	}
 	index, at := r.last()
 	own, other := r.marks[shared:], known.marks[shared:]
-	if recovery, ok := known.Losing(r.Checkpoint); ok && len(other) > 0 && other[0].index == recovery.Index && (len(own) == 0 || own[0].index >= recovery.Index) {
-		if index < recovery.Index {
+	recovery, ok := known.recoveryAt(other)
+	if ok && known.loses(recovery, other[0].index, r.Checkpoint) && (len(own) == 0 || own[0].index >= other[0].index) {
+		if index < other[0].index {
 			return nil
 		}
 		return fmt.Errorf("entry %d was final, but %w at entry %d", index, ErrLost, recovery.Index)
 	}
-	recovers := len(own) > 0 && slices.ContainsFunc(r.Recoveries, func(c Recovery) bool { return c.Index == own[0].index })
+	_, recovers := r.recoveryAt(own)
 	switch {
 	case len(other) > 0 && (other[0].index < r.Checkpoint.Size || other[0].at < at || len(own) > 0):
 		return known.Bypassed(other[0].index)

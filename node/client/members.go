@@ -114,14 +114,30 @@ func (m *Members) continues(earlier *Members) bool {
 	if has(max(earlier.Revision().Index, earlier.Since)) {
 		return true
 	}
-	for index, entry := range earlier.entries {
-		if _, changesKeys := bodyIn(entry).(*custodyv1.GovernanceKeys); changesKeys && !has(index) {
+	next := slices.IndexFunc(m.policies, func(p bundle.InForce) bool { return p.Since > earlier.Since })
+	if next < 0 || !has(earlier.Since) {
+		return false
+	}
+	recovery := m.policies[next].Since
+	kept := m.keyChanges(recovery)
+	for _, change := range earlier.keyChanges(ledger.NoLink) {
+		if !slices.Contains(kept, change) {
 			return false // revoked keys may have signed the recovery
 		}
 	}
-	next := slices.IndexFunc(m.policies, func(p bundle.InForce) bool { return p.Since > earlier.Since })
-	return next >= 0 && has(earlier.Since) &&
-		slices.ContainsFunc(m.Recoveries, func(r bundle.Recovery) bool { return r.Index == m.policies[next].Since })
+	return slices.ContainsFunc(m.Recoveries, func(r bundle.Recovery) bool { return r.Index == recovery })
+}
+
+// keyChanges returns the events before an index that change governance keys. A recovery may record them again, at
+// other indexes.
+func (m *Members) keyChanges(before uint64) (events []ledger.EventID) {
+	for index, raw := range m.entries {
+		if _, changesKeys := bodyIn(raw).(*custodyv1.GovernanceKeys); changesKeys && index < before {
+			entry, _ := ledger.DecodeEntry(raw) // it is verified
+			events = append(events, entry.Signed.ID())
+		}
+	}
+	return events
 }
 
 // bodyIn gives nil for an entry without an event.

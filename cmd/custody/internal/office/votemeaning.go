@@ -111,7 +111,9 @@ func recoveryMeaning(r *custodyv1.RecoveryRecord, known client.Members) (s Sente
 		s.Add("LOST: entries %d to %d were final. Look for an export or a backup with them before you sign.", r.Size, lost.Checkpoint.Size-1)
 	}
 	if last := known.Revision(); last.Cluster < r.Cluster && last.Index >= r.Size {
-		s.Add("LOST: this computer has proof of a vote or a change of members in entry %d, which the record undoes.", last.Index)
+		s.Add("LOST: this computer has proof of a vote or a change of members or keys in entry %d.", last.Index)
+		s.Add("If governance keys were changed, sign only if the operator's 'custodyd recover prepare' has recorded that again. " +
+			"Otherwise send the operator a file from 'custody gov export', to prepare anew with --checkpoint.")
 	}
 	next := ledger.Policy{Quorum: r.Quorum, Associations: known.InForce.Associations}
 	for _, record := range r.Nodes {

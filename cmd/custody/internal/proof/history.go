@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -62,11 +63,15 @@ func (t Trust) policyOf(note *checkpoint.Note) (*checkpoint.Policy, error) {
 }
 
 // Survives refuses an entry under a checkpoint if a known recovery has lost it.
-func (t Trust) Survives(index uint64, under checkpoint.Checkpoint) error {
+func (t Trust) Survives(index uint64, leaf merkle.Hash, under checkpoint.Checkpoint) error {
 	if t.changes == nil {
 		return nil
 	}
-	if recovery, ok := t.changes.Losing(under); ok && index >= recovery.Index {
+	recovery, lost := t.changes.Losing(under)
+	if !lost || index < recovery.Index {
+		recovery, lost = t.changes.Displacing(index, leaf)
+	}
+	if lost {
 		return fmt.Errorf("entry %d was final, but %w on %s", index, bundle.ErrLost, telling.Day(recovery.At))
 	}
 	return nil

@@ -79,7 +79,7 @@ func verifyProof(file []byte, signed ledger.SignedEvent, entry []byte, trust pro
 	if rejection != nil {
 		return nil, rejection
 	}
-	if err := trust.Survives(decoded.Index, final.Checkpoint); err != nil {
+	if err := trust.Survives(decoded.Index, merkle.LeafHash(entry), final.Checkpoint); err != nil {
 		return nil, err
 	}
 	currency, limit := cli.Currency(trust, nil)
