@@ -3,7 +3,9 @@
 package main
 
 import (
+	"net/url"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -40,4 +42,41 @@ func TestPagesRecordALostRemovalAndALostKey(t *testing.T) {
 	if list := shop.types("computer", "list"); strings.Contains(list, removed[:8]) || !strings.Contains(list, added[:8]) {
 		t.Errorf("want %.8s without %.8s:\n%s", added, removed, list)
 	}
+}
+
+func TestPageJoinsAgainAfterALostAdmission(t *testing.T) {
+	t.Parallel()
+	n := pageLedgerOnVersion3(t)
+	node := n.Nodes()[0]
+	clerk := newClerk(t, n, 0)
+	backup := filepath.Join(t.TempDir(), "backup")
+	custodydOf(t, node, "backup", "-c", node.ConfigPath(), "--to", backup)
+	invite := func() string { return clerk.types("party", "invite", "--name=North Gems", "--country=BE") }
+
+	shop := &pageDealer{t: t, home: t.TempDir()}
+	shop.env = []string{"HOME=" + shop.home, "CUSTODY_HOME=" + shop.home, "CUSTODY_AGENT=off"}
+	shop.file("passphrase", pagePassphrase)
+	shop.file("invitation", invite())
+	joined := shop.types("join", "invitation", "--no-wait", "--work-factor=4", "-o=json")
+	find := func(pattern, text string) string { return regexp.MustCompile(pattern).FindStringSubmatch(text)[1] }
+	clerk.types("party", "admit", "North Gems", "--yes", "--words", find(`"words": ?"(.*?)"`, joined))
+	shop.types("join")
+	shop.stone("N-1")
+
+	node.Kill()
+	sure(0, node.Wipe())
+	custodydOf(t, node, "restore", "-c", node.ConfigPath(), "--from", backup, "--accept-loss")
+	sure(0, n.Start(t.Context()))
+
+	shop.open("--passphrase-file=passphrase")
+	shop.awaits("", "has lost your admission")
+	shop.post("start/join", "invitation="+url.QueryEscape(invite()))
+	shop.awaits("start/applicant", "Ask to be admitted again")
+	shop.post("start/applicant", url.Values{
+		"name": {"North Gems"}, "country": {"BE"}, "passphrase": {pagePassphrase},
+		"recovery-key": {find(`"recovery_key": ?"(.*?)"`, joined)},
+	}.Encode())
+	words := find(`id="words">(.*?)<`, shop.awaits("start/wait", `id="words"`))
+	clerk.types("party", "admit", "North Gems", "--yes", "--words", words)
+	shop.awaits("backup", "Register N-1")
 }

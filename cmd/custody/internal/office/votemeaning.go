@@ -112,8 +112,8 @@ func recoveryMeaning(r *custodyv1.RecoveryRecord, known client.Members) (s Sente
 	}
 	if last := known.Revision(); last.Cluster < r.Cluster && last.Index >= r.Size {
 		s.Add("LOST: this computer has proof of a vote or a change of members or keys in entry %d.", last.Index)
-		s.Add("If governance keys were changed, sign only if the operator's 'custodyd recover prepare' has recorded that again. " +
-			"Otherwise send the operator a file from 'custody gov export', to prepare anew with --checkpoint.")
+		s.Add("If governance keys were changed, sign only if the operator's preparation lists that as recorded again. " +
+			"Otherwise export the members on this computer, and have the operator prepare anew with that file.")
 	}
 	next := ledger.Policy{Quorum: r.Quorum, Associations: known.InForce.Associations}
 	for _, record := range r.Nodes {
