@@ -21,6 +21,9 @@ const euText = "DRAFT, in place of the official wording, which your customs offi
 // euFromMicrograms is 0.5 ct, from which on a polished diamond needs the statement.
 const euFromMicrograms = 100_000
 
+// LighterStones ends the EU form's warning about stones that reach 0.5 ct only together.
+const LighterStones = "the statement is asked for from 0.5 ct a stone, and the average stone is lighter"
+
 func (d *Document) eu(g *provenance.Graph, items []*provenance.Item) {
 	d.Title, d.Statement = "DRAFT: Due diligence statement on diamond origin (European Union)", euText
 	d.fill("Date", d.details.Date)
@@ -43,6 +46,8 @@ func (d *Document) eu(g *provenance.Graph, items []*provenance.Item) {
 				d.warn("%s: rough diamonds need a Kimberley certificate, not this statement", d.name(part))
 			case part.Matter.Mass != 0 && part.Matter.Mass < euFromMicrograms:
 				d.warn("%s: the statement is asked for from 0.5 ct on", d.name(part))
+			case part.Matter.Mass != 0 && part.Matter.Mass < euFromMicrograms*uint64(part.Matter.Count):
+				d.warn("%s: %s", d.name(part), LighterStones)
 			}
 		}
 	}

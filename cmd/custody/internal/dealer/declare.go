@@ -180,7 +180,11 @@ func (s *Service) fetchDeclared(ctx context.Context, ids []ledger.ItemID) ([]*de
 		if err != nil {
 			return nil, err
 		}
-		return declaration.ExtractAdvised(file, proved, lists, ids)
+		batch, err := declaration.ExtractAdvised(file, proved, lists, ids)
+		if fault.CodeOf(err) == declaration.Ended {
+			err = proof.Unfit{Err: err}
+		}
+		return batch, err
 	}
 	here, omitted, err := proof.Batches(ctx, s.Client, groups[true], extract)
 	if err != nil {
@@ -193,6 +197,10 @@ func (s *Service) fetchDeclared(ctx context.Context, ids []ledger.ItemID) ([]*de
 // addOwnWord copies from the book what concerns the batches, and never a price or a customer.
 func (s *Service) addOwnWord(own *declaration.Declarant, batches []*declaration.Batch, named bool) (standIns map[string]string, err error) {
 	trades, err := s.Book.Trades(book.Purchases)
+	if err != nil {
+		return nil, err
+	}
+	unknown, err := s.lotsSaidUnknown()
 	if err != nil {
 		return nil, err
 	}
@@ -217,7 +225,9 @@ func (s *Service) addOwnWord(own *declaration.Declarant, batches []*declaration.
 		}
 		for _, lot := range lots {
 			if t := bought[lot]; t.Name != "" && !t.WithMember() {
-				own.Purchases[lot] = suppliers.purchase(t, s.Now().Location())
+				purchase := suppliers.purchase(t, s.Now().Location())
+				purchase.SaidUnknown = unknown[lot]
+				own.Purchases[lot] = purchase
 			}
 		}
 		for _, party := range owners {

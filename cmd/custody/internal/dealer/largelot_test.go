@@ -97,14 +97,15 @@ func TestOneItemDoesNotStopASelection(t *testing.T) {
 	lent := shop.acceptAll(owner.ship(MemoShipment, shop, m.stones(owner, 1, "100 USD")...)).Lines[0].Item
 	foreign := owner.stone("N-2").Item
 	items := []ledger.ItemID{shop.stone("A-1").Item, lent, shop.stone("A-2").Item, foreign, shop.stone("A-3").Item}
+	voided := shop.do(shop.PlanVoid(ctx, shop.stone("A-4"), 0)).Item
 
-	d := must(shop.fresh().Declare(ctx, DeclareRequest{Items: items}))
+	d := must(shop.fresh().Declare(ctx, DeclareRequest{Items: append(items, voided)}))
 	wantEqual(t, "declared", d.Counts.Items, 3)
 	reasons := map[string]ledger.Reason{}
 	for _, o := range d.Omitted {
 		reasons[o.Item] = o.Reason
 	}
-	want := map[string]ledger.Reason{lent.String(): client.ReasonNotPermitted, foreign.String(): client.ReasonNotFound}
+	want := map[string]ledger.Reason{lent.String(): client.ReasonNotPermitted, foreign.String(): client.ReasonNotFound, voided.String(): ""}
 	if !maps.Equal(reasons, want) || d.Omitted.Err() == nil {
 		t.Errorf("omitted %v, expected %v", reasons, want)
 	}

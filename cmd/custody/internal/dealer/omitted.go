@@ -5,17 +5,19 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
-// Omitted is an item that a result leaves out, because nodes refuse its record.
+// Omitted is an item that a result leaves out, because nodes refuse its record or it has ended.
 type Omitted struct {
 	Item   string        `json:"item"`
 	Label  string        `json:"label"`
-	Reason ledger.Reason `json:"reason"`
+	Reason ledger.Reason `json:"reason,omitempty"` // of a refusal
+	Code   fault.Code    `json:"code,omitempty"`
 	err    error
 }
 
@@ -25,7 +27,7 @@ type Omissions []Omitted
 // NameOmissions labels omitted items.
 func NameOmissions(all []proof.Omission, label func(ledger.ItemID) string) (named Omissions) {
 	for _, o := range all {
-		omitted := Omitted{Item: o.Item.String(), Label: label(o.Item), err: o.Err}
+		omitted := Omitted{Item: o.Item.String(), Label: label(o.Item), Code: fault.CodeOf(o.Err), err: o.Err}
 		if refused, ok := errors.AsType[*client.Refused](o.Err); ok {
 			omitted.Reason = refused.Reason
 		}
@@ -55,6 +57,7 @@ func (all Omissions) Notes() (notes []string) {
 }
 
 var omissionCauses = map[ledger.Reason]string{
+	"":                        "the goods were used up or voided",
 	ledger.TooLarge:           "the history is too long for one proof",
 	client.ReasonNotFound:     "the ledger shows this business no such record",
 	client.ReasonNotPermitted: "only the owner can get the record",

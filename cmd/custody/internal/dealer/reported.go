@@ -3,6 +3,7 @@ package dealer
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -57,4 +58,27 @@ func (s *Service) objections(ids []ledger.ItemID) ([]Objection, error) {
 		all = append(all, Objection{string(g.Code), g.Text, g.labels()})
 	}
 	return all, err
+}
+
+// lotsSaidUnknown returns the ids of the goods whose supplier replied that it does not know an origin,
+// and of the lots that they were split off.
+func (s *Service) lotsSaidUnknown() (map[string]bool, error) {
+	said, err := s.Book.Notes(book.SupplierSaid)
+	if len(said) == 0 {
+		return nil, err
+	}
+	lots := map[string]bool{}
+	splits, err := s.Book.Splits()
+	for subject, reply := range said {
+		text, _, _ := strings.Cut(subject, " ") // see materialID.String
+		item, idErr := ledger.ParseItemID(text)
+		if reply != saidUnknown || idErr != nil {
+			continue
+		}
+		lots[text] = true
+		for _, split := range splits.Of(item) {
+			lots[split.From.String()] = true
+		}
+	}
+	return lots, err
 }

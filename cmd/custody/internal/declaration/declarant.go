@@ -39,4 +39,6 @@ type Purchase struct {
 	Supplier string `json:"supplier"` // a name, or a stand-in such as "Supplier 1"
 	Invoice  string `json:"invoice,omitempty"`
 	Day      string `json:"day,omitempty"`
+	// SaidUnknown says that the supplier replied that it does not know an origin. Such a reply is not on the ledger.
+	SaidUnknown bool `json:"said_unknown,omitempty"`
 }

@@ -179,7 +179,8 @@ type Supplier struct {
 	Unknown   int    `json:"unknown_origin"`
 	Text      string `json:"text"`
 
-	replied bool // if only with the name of a refiner
+	replied     bool // if only with the name of a refiner
+	saidUnknown bool
 }
 
 // Cause is a gap or a warning, with the labels of all items that it concerns.

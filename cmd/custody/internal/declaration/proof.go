@@ -42,6 +42,8 @@ type manifest struct {
 	Format    string         `json:"format"`
 	Declarant Declarant      `json:"own_word"`
 	Bundles   []listedBundle `json:"bundles"`
+	// PerStone says that the EU statement's note goes by single stones. Release c7ac53a6 went by whole lines.
+	PerStone bool `json:"per_stone,omitempty"`
 }
 
 type listedBundle struct {
@@ -51,8 +53,11 @@ type listedBundle struct {
 }
 
 // New makes the declaration of the batches' items. It takes the batches over.
-func New(own Declarant, batches []*Batch) (*Proof, error) {
-	p, m := &Proof{}, manifest{Format: manifestFormat, Declarant: own}
+func New(own Declarant, batches []*Batch) (*Proof, error) { return newProof(own, batches, true) }
+
+func newProof(own Declarant, batches []*Batch, perStone bool) (*Proof, error) {
+	p := &Proof{}
+	m := manifest{Format: manifestFormat, Declarant: own, PerStone: perStone && noteLighterStones(batches)}
 	var itemsCount, bundleBytes int
 	for _, b := range batches {
 		listed := listedBundle{SHA256: hashOf(b.file)}

@@ -33,7 +33,7 @@ const omittedShown = 100
 func (h Heading) Scope() string {
 	switch {
 	case len(h.Omitted) > 0:
-		return "a selection of goods, leaving out " + words.OneLine(words.Some(h.Omitted, omittedShown, "and")) + " for lack of proof"
+		return "a selection of goods, leaving out " + words.OneLine(words.Some(h.Omitted, omittedShown, "and")) + ", which could not be declared"
 	case !h.WholeStock:
 		return "a selection of goods"
 	case h.LeftOut > 0:

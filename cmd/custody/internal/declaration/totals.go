@@ -90,7 +90,7 @@ func suppliers(items []*Item, own Declarant) []*Supplier {
 			if byName[name] == nil {
 				byName[name] = &Supplier{Name: name}
 			}
-			byName[name].count(m)
+			byName[name].count(m, own.Purchases[first.lot])
 		}
 	}
 	for _, s := range byName {
@@ -100,12 +100,13 @@ func suppliers(items []*Item, own Declarant) []*Supplier {
 }
 
 // count leaves out a material whose origin is on record from somebody else: nobody asks the supplier for it.
-func (s *Supplier) count(m *Material) {
+func (s *Supplier) count(m *Material, from Purchase) {
 	switch {
 	case m.Disputed:
 		s.Disputed++
 	case m.Unknown():
 		s.Unknown++
+		s.saidUnknown = s.saidUnknown || from.SaidUnknown
 	case m.supplied:
 		s.Answered++
 	default:
@@ -124,6 +125,8 @@ func (s *Supplier) conclude() {
 		s.Answer, s.Text = "full", "answered in full"
 	case s.replied:
 		s.Answer, s.Text = "part", "answered in part"
+	case s.saidUnknown:
+		s.Answer, s.Text = "unknown", `replied "unknown", according to the declarant`
 	default:
 		s.Answer, s.Text = "none", "no answer on record"
 	}

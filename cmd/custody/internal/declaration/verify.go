@@ -62,7 +62,7 @@ func (a *archive) verify(verify func(file []byte) (*bundle.Report, error), visit
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 	}
-	p, err := New(a.Declarant, batches)
+	p, err := newProof(a.Declarant, batches, a.PerStone)
 	if err != nil {
 		return nil, err
 	}

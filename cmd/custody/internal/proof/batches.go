@@ -2,6 +2,7 @@ package proof
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"golang.org/x/sync/errgroup"
@@ -35,8 +36,10 @@ func Batches[T any](
 		fetchers.Go(func() error {
 			f := fetcher{client: c, found: func(file []byte, proved *bundle.Report, ids []ledger.ItemID) error {
 				result, err := keep(file, proved, ids)
-				kept[i] = append(kept[i], result)
-				step.Add(len(ids))
+				if err == nil {
+					kept[i] = append(kept[i], result)
+					step.Add(len(ids))
+				}
 				return err
 			}}
 			err := f.chunk(ctx, chunk)
@@ -67,7 +70,7 @@ func (f *fetcher) chunk(ctx context.Context, ids []ledger.ItemID) error {
 		return err
 	}
 	if len(provenance.Upstream(g.Subjects...)) == len(ids) {
-		return f.found(file, proved, ids)
+		return f.isolate(ctx, ids, f.found(file, proved, ids))
 	}
 	// One subject that belongs to somebody else deprives a whole bundle of its statements.
 	var own, mixed []*provenance.Item
@@ -93,9 +96,9 @@ func (f *fetcher) chunk(ctx context.Context, ids []ledger.ItemID) error {
 // ownerOf returns, for a set stone, the owner of its piece.
 func ownerOf(item *provenance.Item) rules.Holder { return item.Outermost().Owner() }
 
-// isolate halves refused items until it finds those at fault. It returns any other error.
+// isolate halves refused or unfit items until it finds those at fault. It returns any other err, nil included.
 func (f *fetcher) isolate(ctx context.Context, ids []ledger.ItemID, err error) error {
-	if !refusesItem(err) {
+	if _, unfit := errors.AsType[Unfit](err); !unfit && !refusesItem(err) {
 		return err
 	}
 	if len(ids) == 1 {
@@ -139,7 +142,7 @@ func (f *fetcher) group(ctx context.Context, group, all []ledger.ItemID) error {
 	if len(all) <= proofItemsMax {
 		file, proved, err := f.client.Bundle(ctx, all...)
 		if err == nil {
-			return f.found(file, proved, group)
+			return f.isolate(ctx, group, f.found(file, proved, group))
 		}
 		if len(group) > 1 || !refusesItem(err) {
 			return f.isolate(ctx, group, err)
@@ -149,5 +152,5 @@ func (f *fetcher) group(ctx context.Context, group, all []ledger.ItemID) error {
 	if err != nil {
 		return f.isolate(ctx, group, err)
 	}
-	return f.found(with.File, with.Report, group)
+	return f.isolate(ctx, group, f.found(with.File, with.Report, group))
 }

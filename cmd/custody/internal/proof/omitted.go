@@ -15,6 +15,13 @@ type Omission struct {
 	Err  error
 }
 
+// Unfit is an error of the function that Batches calls, if some of a bundle's items are at fault.
+// Batches finds and omits them.
+type Unfit struct{ Err error }
+
+func (u Unfit) Error() string { return u.Err.Error() }
+func (u Unfit) Unwrap() error { return u.Err }
+
 // refusesItem reports whether a node refused a bundle because of its items, so that one of other items may succeed.
 func refusesItem(err error) bool {
 	refused, ok := errors.AsType[*client.Refused](err)
