@@ -51,6 +51,7 @@ func (n *Node) openMail(clock func() time.Time) *api.Mail {
 	})
 	n.registry.MustRegister(s.Collectors()...)
 	n.every(mailSweepPause, func() { s.Sweep(n.ctx) })
+	n.every(scrubPause, func() { s.Scrub(n.ctx, scrubBytesPerSecond) })
 	return &api.Mail{Store: s, Association: n.association, Notices: n.openNotices(clock)}
 }
 

@@ -34,6 +34,9 @@ Keys and raft's votes are not in it. Copy the identity folder apart, encrypted.
 			return err
 		}
 		fmt.Fprintf(command.OutOrStdout(), "backup of %s in %s: %d entries, %d of them final, %d bytes\nroot %s\n", m.Node, to, m.Size, m.FinalSize, m.Bytes, m.Root)
+		if err := backup.CheckMail(command.Context(), to); err != nil {
+			return fmt.Errorf("the ledger is backed up, but %w. Keep your earlier backups", err)
+		}
 		return nil
 	})
 }

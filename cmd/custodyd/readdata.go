@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/node"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/mailbox"
 )
 
 // folderPageEntries bounds one answer of read-data.
@@ -42,6 +43,10 @@ func readData(ctx context.Context, path string, in *gob.Decoder, out *gob.Encode
 		var asked contract.FolderRange
 		if in.Decode(&asked) != nil {
 			return nil
+		}
+		if asked.Mail {
+			err = out.Encode(contract.FolderPage{Fault: folderFault(backup.CheckMail(ctx, path))})
+			continue
 		}
 		var page contract.FolderPage
 		page.Fault = folderFault(snapshot.Entries(asked.From, min(asked.To, asked.From+folderPageEntries), func(_ uint64, entry []byte) error {
@@ -80,6 +85,9 @@ func folderFault(err error) *contract.FolderFault {
 	if errors.Is(err, backup.ErrDamaged) {
 		fault.Damaged = true
 		fault.Message += ". Make a new backup, or use another one"
+	}
+	if _, ok := errors.AsType[mailbox.Damage](err); ok {
+		fault.Damaged = true
 	}
 	if errors.Is(err, store.ErrLocked) {
 		fault.Message = "a node is running on it; audit the node with --node, or stop it, or audit a copy"

@@ -38,7 +38,8 @@ func CopyMail(ctx context.Context, from, to string) error {
 				return err
 			}
 			target := filepath.Join(to, entry.Name())
-			if _, err := os.Lstat(target); err == nil || !mailbox.IsObjectFile(entry.Name()) {
+			wanted := mailbox.IsObjectFile(entry.Name()) || mailbox.IsDamagedFile(entry.Name())
+			if _, err := os.Lstat(target); err == nil || !wanted {
 				continue
 			}
 			switch _, err := copyFile(filepath.Join(from, entry.Name()), target); {
@@ -50,4 +51,9 @@ func CopyMail(ctx context.Context, from, to string) error {
 		}
 	}
 	return errors.Join(keyfile.SyncDir(to), keyfile.SyncDir(filepath.Dir(to)))
+}
+
+// CheckMail is mailbox.Check for a data folder or a backup.
+func CheckMail(ctx context.Context, dir string) error {
+	return mailbox.Check(ctx, filepath.Join(dir, MailFolder))
 }

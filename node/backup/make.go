@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/mailbox"
 )
 
 // Progress says how far a long work is; may be nil.
@@ -55,6 +56,9 @@ func write(ctx context.Context, from, dataDir, to, node string, progress Progres
 	}
 	if err := CopyRequests(dataDir, to); err != nil {
 		return nil, fmt.Errorf("%s: %w", to, err)
+	}
+	if err := mailbox.SetAsideDamaged(ctx, filepath.Join(dataDir, MailFolder)); err != nil {
+		return nil, err
 	}
 	if err := CopyMail(ctx, dataDir, to); err != nil {
 		return nil, fmt.Errorf("%s: %w", to, err)

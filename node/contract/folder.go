@@ -20,7 +20,10 @@ type FolderSummary struct {
 }
 
 // FolderRange asks for the entries from From up to, but not including, To.
-type FolderRange struct{ From, To uint64 }
+type FolderRange struct {
+	From, To uint64
+	Mail     bool // verify the mail folder instead
+}
 
 // FolderPage has the first entries of a range, and the fault that follows them, if any.
 type FolderPage struct {

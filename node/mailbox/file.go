@@ -14,6 +14,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -53,6 +54,9 @@ type object struct {
 	digest   []byte
 	audience []byte // empty for a receipt or certificate
 	storedMs int64
+
+	modified   time.Time // of its file, when last seen
+	verifiedMs int64
 }
 
 func (o *object) kind() kind {
@@ -108,6 +112,10 @@ func readObject(path, handle string) (*object, error) {
 		return nil, err
 	}
 	defer file.Close()
+	return readHead(file, handle)
+}
+
+func readHead(file *os.File, handle string) (*object, error) {
 	info, err := file.Stat()
 	if err != nil {
 		return nil, err
@@ -123,6 +131,7 @@ func readObject(path, handle string) (*object, error) {
 	}
 	o := &object{handle: handle, name: m.Name, size: int64(m.Size), digest: m.Digest, audience: m.Audience, storedMs: int64(m.StoredMs)}
 	copy(o.from[:], m.From)
+	o.modified = info.ModTime()
 	return o, nil
 }
 
@@ -130,7 +139,7 @@ func (s *Store) path(b *box, handle string) string {
 	return filepath.Join(s.config.Dir, hex.EncodeToString(b.party[:])+"."+handle)
 }
 
-// load builds the index, and removes unfinished uploads. It skips a damaged file, which its sender then posts again.
+// load builds the index, and removes unfinished uploads. It reads only the heads.
 func (s *Store) load(ctx context.Context) error {
 	if s.loaded.Load() {
 		return nil
@@ -155,16 +164,24 @@ func (s *Store) load(ctx context.Context) error {
 		if name, ok := strings.CutSuffix(entry.Name(), partSuffix); ok && IsObjectFile(name) {
 			s.observe(ctx, os.Remove(path))
 		}
-		match := fileName.FindStringSubmatch(entry.Name())
+		name, aside := strings.CutSuffix(entry.Name(), damagedSuffix)
+		match := fileName.FindStringSubmatch(name)
 		if match == nil {
 			continue
 		}
 		party, _ := hex.DecodeString(match[1])
 		b := s.box(ledger.PartyID(party), true)
-		if b.objects[match[2]] != nil { // from a load that was interrupted
+		if b.objects[match[2]] != nil { // from a load that was interrupted, or restored beside its damaged file
+			if aside {
+				s.observe(ctx, os.Remove(path))
+			}
 			continue
 		}
 		o, err := readObject(path, match[2])
+		if aside || errors.Is(err, errDamaged) {
+			s.dropDamaged(b, match[2])
+			continue
+		}
 		if err != nil {
 			s.observe(ctx, fmt.Errorf("%s: %w", path, err))
 			continue
@@ -175,15 +192,24 @@ func (s *Store) load(ctx context.Context) error {
 	return nil
 }
 
-// find returns an object unless it has expired or its file has vanished.
+// find returns an object unless it has expired or its file has vanished. It verifies a file that was written to.
 func (s *Store) find(b *box, handle string) *object {
 	o := b.objects[handle]
 	if o == nil || s.expired(o) {
 		return nil
 	}
-	if _, err := os.Stat(s.path(b, handle)); errors.Is(err, fs.ErrNotExist) {
+	info, err := os.Stat(s.path(b, handle))
+	if errors.Is(err, fs.ErrNotExist) {
+		if _, err := os.Stat(s.path(b, handle) + damagedSuffix); err == nil {
+			s.dropDamaged(b, handle)
+		}
 		s.forget(b, handle)
 		return nil
+	}
+	if err == nil && !info.ModTime().Equal(o.modified) {
+		if o.modified = info.ModTime(); !s.verify(b, o) {
+			return nil
+		}
 	}
 	return o
 }
@@ -229,7 +255,11 @@ func (s *Store) write(b *box, o *object, offset int64, data []byte) error {
 		s.forget(b, o.handle) // the file is no longer the indexed one, and the caller will retry
 		return err
 	}
+	if info, err := os.Stat(path); err == nil {
+		o.modified = info.ModTime()
+	}
 	s.index(b, o)
+	s.clearDamage(b, o.handle)
 	return nil
 }
 

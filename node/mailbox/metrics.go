@@ -24,7 +24,7 @@ func newMetrics() metrics {
 	counter := func(name, help string) prometheus.CounterOpts { return prometheus.CounterOpts(options(name, help)) }
 	m := metrics{
 		stored:   prometheus.NewCounter(counter("stored_total", "Messages and book objects stored.")),
-		failures: prometheus.NewCounter(counter("failures_total", "Failed reads and writes of the mail folder.")),
+		failures: prometheus.NewCounter(counter("failures_total", "Failed reads and writes of the mail folder, and damaged files found in it.")),
 		full: prometheus.NewCounterVec(counter("full_total", "Uploads refused for lack of room, by limit: party, node or disk."),
 			[]string{"limit"}),
 		loggedMs: new(atomic.Int64),

@@ -84,7 +84,7 @@ func (s *Store) Status(ctx context.Context, from, to ledger.PartyID, id []byte) 
 			response.Receipt, err = s.read(b, o, 0, o.size)
 			if sum := sha256.Sum256(response.Receipt); err == nil && !bytes.Equal(sum[:], o.digest) {
 				response.Receipt = nil // the sender would take it for a forgery, and never post again
-				return s.remove(b, o)
+				s.dropDamaged(b, o.handle)
 			}
 		}
 		return err

@@ -36,6 +36,9 @@ func (s *Store) List(ctx context.Context, party ledger.PartyID, request *custody
 				response.Objects = append(response.Objects, o.view())
 			}
 		}
+		if request.Book && !response.More {
+			response.Damaged = b.damagedBook()
+		}
 		used, _ := s.usage(b, match)
 		response.UsedBytes = uint64(used)
 		return nil
@@ -52,6 +55,9 @@ func (s *Store) Read(ctx context.Context, party ledger.PartyID, request *custody
 		if size := uint64(o.size); request.Offset > size || uint64(request.Length) > size-request.Offset {
 			return fmt.Errorf("%w: the range reaches beyond the end", ErrInvalid)
 		}
+		if request.Offset == 0 && s.nowMs()-o.verifiedMs > verifiedFor.Milliseconds() && !s.verify(b, o) {
+			return ErrNotFound
+		}
 		data, err = s.read(b, o, int64(request.Offset), int64(request.Length))
 		return err
 	})
@@ -65,8 +71,9 @@ func (s *Store) Delete(ctx context.Context, party ledger.PartyID, names []string
 		var err error
 		renamed := false
 		for _, name := range names {
-			o := s.find(b, bookHandle(name))
+			o := s.find(b, contract.BookHandle(name))
 			if o == nil {
+				s.clearDamage(b, contract.BookHandle(name))
 				continue
 			}
 			kept := *o

@@ -83,6 +83,7 @@ type box struct {
 	party   ledger.PartyID
 	objects map[string]*object // by handle
 	uploads map[string]*upload // by handle
+	damaged map[string]bool    // handles of book objects that were set aside
 }
 
 // lock is a mutex that callers can stop waiting for, as they must when the disk hangs.
@@ -118,7 +119,8 @@ func (s *Store) box(party ledger.PartyID, create bool) *box {
 	defer s.mu.Unlock()
 	b := s.boxes[party]
 	if b == nil {
-		b = &box{lock: make(lock, 1), party: party, objects: map[string]*object{}, uploads: map[string]*upload{}}
+		b = &box{lock: make(lock, 1), party: party, objects: map[string]*object{}, uploads: map[string]*upload{},
+			damaged: map[string]bool{}}
 		if create {
 			s.boxes[party] = b
 		}
@@ -200,16 +202,20 @@ func (s *Store) expired(o *object) bool {
 
 // Sweep removes what has expired, and abandoned uploads. Errors are logged and counted.
 func (s *Store) Sweep(ctx context.Context) {
+	for _, party := range s.parties(ctx) {
+		_ = s.with(ctx, party, false, s.sweep)
+	}
+}
+
+// parties returns those that have a box, or none if the folder cannot be read.
+func (s *Store) parties(ctx context.Context) []ledger.PartyID {
 	if err := s.load(ctx); err != nil {
 		s.observe(ctx, err)
-		return
+		return nil
 	}
 	s.mu.Lock()
-	parties := slices.Collect(maps.Keys(s.boxes))
-	s.mu.Unlock()
-	for _, party := range parties {
-		_ = s.with(ctx, party, false, func(b *box) error { return s.sweep(b) })
-	}
+	defer s.mu.Unlock()
+	return slices.Collect(maps.Keys(s.boxes))
 }
 
 func (s *Store) sweep(b *box) (err error) {

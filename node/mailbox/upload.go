@@ -22,14 +22,9 @@ type upload struct {
 
 func messageHandle(from ledger.PartyID, id []byte) string { return fmt.Sprintf("m-%x%x", from[:], id) }
 
-func bookHandle(name string) string {
-	sum := sha256.Sum256([]byte(name))
-	return fmt.Sprintf("b-%x", sum[:16])
-}
-
 // Put takes one chunk of a message from one party to another, or of a party's own book object if request has a name.
 func (s *Store) Put(ctx context.Context, from, to ledger.PartyID, request *custodyv1.PutMailRequest) (*custodyv1.PutMailResponse, error) {
-	o := &object{handle: bookHandle(request.Name), name: request.Name, digest: bytes.Clone(request.Digest), audience: bytes.Clone(request.Audience)}
+	o := &object{handle: contract.BookHandle(request.Name), name: request.Name, digest: bytes.Clone(request.Digest), audience: bytes.Clone(request.Audience)}
 	sizeMax := s.config.Limits.BookBytes
 	if request.Name == "" {
 		o.handle, o.from = messageHandle(from, request.Id), from

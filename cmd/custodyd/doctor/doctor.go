@@ -49,7 +49,7 @@ func Examine(ctx context.Context, configPath string, timeout time.Duration) []Fi
 		e.add("certificate", Problem, "%v", err)
 		return e.findings
 	}
-	e.checkFolder()
+	e.checkFolder(ctx)
 	e.checkCertificates()
 	e.checkPorts(ctx)
 	lines := e.measureLines(ctx)

@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node"
+	"github.com/custodyledger/custodyledger/node/backup"
 )
 
 const (
@@ -42,8 +43,10 @@ func (e *examination) checkReads() {
 	}
 }
 
-func (e *examination) checkFolder() {
+func (e *examination) checkFolder(ctx context.Context) {
 	if err := e.setup.CheckFolder(e.config); err != nil {
+		e.add("data", Problem, "%v", err)
+	} else if err := backup.CheckMail(ctx, e.config.DataDir); err != nil {
 		e.add("data", Problem, "%v", err)
 	} else {
 		e.add("data", OK, "no damage is known in %s", e.config.DataDir)

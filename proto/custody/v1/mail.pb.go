@@ -528,11 +528,14 @@ func (x *ListMailRequest) GetAfter() string {
 }
 
 type ListMailResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Objects       []*MailObject          `protobuf:"bytes,1,rep,name=objects,proto3" json:"objects,omitempty"` // by handle
-	More          bool                   `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
-	UsedBytes     uint64                 `protobuf:"varint,3,opt,name=used_bytes,json=usedBytes,proto3" json:"used_bytes,omitempty"`
-	QuotaBytes    uint64                 `protobuf:"varint,4,opt,name=quota_bytes,json=quotaBytes,proto3" json:"quota_bytes,omitempty"`
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	Objects    []*MailObject          `protobuf:"bytes,1,rep,name=objects,proto3" json:"objects,omitempty"` // by handle
+	More       bool                   `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
+	UsedBytes  uint64                 `protobuf:"varint,3,opt,name=used_bytes,json=usedBytes,proto3" json:"used_bytes,omitempty"`
+	QuotaBytes uint64                 `protobuf:"varint,4,opt,name=quota_bytes,json=quotaBytes,proto3" json:"quota_bytes,omitempty"`
+	// On the last page: the handles of up to 1,000 book objects that were lost to damage, until they are
+	// deleted. Such a handle is "b-" and, in hexadecimal, the first 16 bytes of the SHA-256 of the name.
+	Damaged       []string `protobuf:"bytes,5,rep,name=damaged,proto3" json:"damaged,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -593,6 +596,13 @@ func (x *ListMailResponse) GetQuotaBytes() uint64 {
 		return x.QuotaBytes
 	}
 	return 0
+}
+
+func (x *ListMailResponse) GetDamaged() []string {
+	if x != nil {
+		return x.Damaged
+	}
+	return nil
 }
 
 type MailObject struct {
@@ -1730,14 +1740,15 @@ const file_custody_v1_mail_proto_rawDesc = "" +
 	"\bcomplete\x18\x02 \x01(\bR\bcomplete\";\n" +
 	"\x0fListMailRequest\x12\x12\n" +
 	"\x04book\x18\x01 \x01(\bR\x04book\x12\x14\n" +
-	"\x05after\x18\x02 \x01(\tR\x05after\"\x98\x01\n" +
+	"\x05after\x18\x02 \x01(\tR\x05after\"\xb2\x01\n" +
 	"\x10ListMailResponse\x120\n" +
 	"\aobjects\x18\x01 \x03(\v2\x16.custody.v1.MailObjectR\aobjects\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x1d\n" +
 	"\n" +
 	"used_bytes\x18\x03 \x01(\x04R\tusedBytes\x12\x1f\n" +
 	"\vquota_bytes\x18\x04 \x01(\x04R\n" +
-	"quotaBytes\"\xe0\x01\n" +
+	"quotaBytes\x12\x18\n" +
+	"\adamaged\x18\x05 \x03(\tR\adamaged\"\xe0\x01\n" +
 	"\n" +
 	"MailObject\x12\x16\n" +
 	"\x06handle\x18\x01 \x01(\tR\x06handle\x12\x12\n" +

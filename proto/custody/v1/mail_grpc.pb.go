@@ -42,13 +42,16 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // MailService needs the login of a party's live key, whatever the node's other read settings.
+// A read-only key may publish its certificate; its other writes get MISSING_SCOPE.
+// A node that has left the ledger stores nothing, and also takes a recovery key for ListMail and ReadMail.
 // Every call may be repeated. Followers, and nodes whose mailbox is off, answer UNIMPLEMENTED.
 type MailServiceClient interface {
 	// PublishMailKey stores the certificate of one of the caller's computers.
 	PublishMailKey(ctx context.Context, in *PublishMailKeyRequest, opts ...grpc.CallOption) (*PublishMailKeyResponse, error)
 	// GetMailKeys returns the certificates of the caller or of a trading partner.
 	GetMailKeys(ctx context.Context, in *GetMailKeysRequest, opts ...grpc.CallOption) (*GetMailKeysResponse, error)
-	// GetMailSigner reports whether a key is or was an everyday key of a party. NOT_FOUND if not.
+	// GetMailSigner reports whether a key is or was an everyday key of a party. NOT_FOUND if not,
+	// and with the field "scopes" for a read-only key.
 	GetMailSigner(ctx context.Context, in *GetMailSignerRequest, opts ...grpc.CallOption) (*GetMailSignerResponse, error)
 	// PutMail uploads one chunk of a message or book object. The upload becomes visible, and
 	// is durable, when the response says that it is complete.
@@ -217,13 +220,16 @@ func (c *mailServiceClient) SetNoticeAddress(ctx context.Context, in *SetNoticeA
 // for forward compatibility.
 //
 // MailService needs the login of a party's live key, whatever the node's other read settings.
+// A read-only key may publish its certificate; its other writes get MISSING_SCOPE.
+// A node that has left the ledger stores nothing, and also takes a recovery key for ListMail and ReadMail.
 // Every call may be repeated. Followers, and nodes whose mailbox is off, answer UNIMPLEMENTED.
 type MailServiceServer interface {
 	// PublishMailKey stores the certificate of one of the caller's computers.
 	PublishMailKey(context.Context, *PublishMailKeyRequest) (*PublishMailKeyResponse, error)
 	// GetMailKeys returns the certificates of the caller or of a trading partner.
 	GetMailKeys(context.Context, *GetMailKeysRequest) (*GetMailKeysResponse, error)
-	// GetMailSigner reports whether a key is or was an everyday key of a party. NOT_FOUND if not.
+	// GetMailSigner reports whether a key is or was an everyday key of a party. NOT_FOUND if not,
+	// and with the field "scopes" for a read-only key.
 	GetMailSigner(context.Context, *GetMailSignerRequest) (*GetMailSignerResponse, error)
 	// PutMail uploads one chunk of a message or book object. The upload becomes visible, and
 	// is durable, when the response says that it is complete.

@@ -72,7 +72,7 @@ func (f *DataFolder) Checkpoint(context.Context) (final, own []byte, err error) 
 // Entries ends where the ledger does.
 func (f *DataFolder) Entries(ctx context.Context, from, to uint64, yield func([]byte) error) error {
 	for to = min(to, f.Size); from < to && ctx.Err() == nil; {
-		page, err := f.page(from, to)
+		page, err := f.page(contract.FolderRange{From: from, To: to})
 		if err != nil {
 			return fmt.Errorf("custodyd ended while it read %s (%w); try again", f.path, err)
 		}
@@ -89,10 +89,19 @@ func (f *DataFolder) Entries(ctx context.Context, from, to uint64, yield func([]
 	return ctx.Err()
 }
 
-func (f *DataFolder) page(from, to uint64) (page contract.FolderPage, err error) {
+// CheckMail verifies the members' encrypted books and mail.
+func (f *DataFolder) CheckMail() error {
+	page, err := f.page(contract.FolderRange{Mail: true})
+	if err != nil || page.Fault == nil {
+		return err
+	}
+	return f.errorOf(page.Fault)
+}
+
+func (f *DataFolder) page(asked contract.FolderRange) (page contract.FolderPage, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if err = f.questions.Encode(contract.FolderRange{From: from, To: to}); err == nil {
+	if err = f.questions.Encode(asked); err == nil {
 		err = f.answers.Decode(&page)
 	}
 	return page, err

@@ -108,7 +108,13 @@ func runAudit(ctx context.Context, a *cli.App, flags auditFlags) (err error) {
 	if err != nil {
 		return err
 	}
-	return conclude(a, flags, report, auditor.State)
+	err = conclude(a, flags, report, auditor.State)
+	for _, source := range sources {
+		if folder, ok := source.(*cli.DataFolder); ok && err == nil {
+			err = folder.CheckMail()
+		}
+	}
+	return err
 }
 
 // acrossRecovery audits from the genesis again where findings may come of an earlier state.
