@@ -58,5 +58,5 @@ func (n *Node) notMember() string {
 	if _, ok := n.own(); ok {
 		return ""
 	}
-	return "this node is not among today's members; stop it, and keep its data folder"
+	return "this node is not among today's members; keep it running for 90 days, so that dealers can fetch the backups of their books"
 }

@@ -178,8 +178,8 @@ func (g *guard) judge(ctx context.Context, shown *connection) (caller, *fault) {
 	if shown.claim == nil {
 		return caller{}, nil
 	}
-	if err := shown.claim.Check(time.Now()); err != nil {
-		return caller{}, &fault{code: codes.Unauthenticated, reason: contract.ReasonLoginEnded, message: err.Error() + "; log in again"}
+	if f := loginEnded(shown.claim); f != nil {
+		return caller{}, f
 	}
 	now := verdict{parties: g.config.PartiesChangedAt(), readers: g.config.Readers.Version()}
 	if known := shown.verdict.Load(); known != nil && known.parties == now.parties && known.readers == now.readers {
@@ -273,4 +273,11 @@ func audits(snapshot *store.Snapshot, id, association ledger.PartyID) bool {
 
 func badLogin(why string) *fault {
 	return &fault{code: codes.Unauthenticated, reason: contract.ReasonLoginInvalid, message: printable("the login certificate does not count: "+why, messageBytesMax)}
+}
+
+func loginEnded(claim *login.Claim) *fault {
+	if err := claim.Check(time.Now()); err != nil {
+		return &fault{code: codes.Unauthenticated, reason: contract.ReasonLoginEnded, message: err.Error() + "; log in again"}
+	}
+	return nil
 }

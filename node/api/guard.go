@@ -117,6 +117,9 @@ func (g *guard) admit(ctx context.Context, m method, listed bool) (caller, *faul
 	case access.Requests:
 		identify = g.identifyClerk
 	case access.Mail:
+		if g.config.Mail.hasLeft() {
+			return g.admitAfterLeaving(ctx, m)
+		}
 		identify = g.identifyParty
 	}
 	found, f := identify(ctx)

@@ -21,7 +21,7 @@ import (
 // Mail is a node's mailbox.
 type Mail struct {
 	Store *mailbox.Store
-	// Association returns the party whose members may be written to here.
+	// Association returns the party whose members may be written to here, or zero once the node has left.
 	Association func() ledger.PartyID
 	// Notices may be nil.
 	Notices Notices
@@ -138,7 +138,8 @@ func (s mailService) mayStore(ctx context.Context, id ledger.PartyID, trade []by
 			return f
 		}
 		party, _ := snapshot.Party(id)
-		if id == association || slices.ContainsFunc(party.Memberships, func(m rules.Membership) bool { return m.Association == association }) {
+		member := slices.ContainsFunc(party.Memberships, func(m rules.Membership) bool { return m.Association == association })
+		if id == association || member || lacksNode(snapshot, party) {
 			return nil
 		}
 		return &fault{code: codes.PermissionDenied, reason: contract.ReasonMethodClosed, message: "this node keeps mail only for the members of its own association"}

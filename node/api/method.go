@@ -16,6 +16,8 @@ type method struct {
 	write bool
 	// stores: it changes a mailbox, which a read-only key may not.
 	stores bool
+	// fetches: a node that has left the ledger still serves it from its mailbox.
+	fetches bool
 	// long: it holds a place among the long reads until it ends.
 	long bool
 	// followers: it is for the node's read-only followers alone.
@@ -85,8 +87,8 @@ var methods = map[string]method{
 	custodyv1.MailService_GetMailKeys_FullMethodName:       {shows: access.Mail},
 	custodyv1.MailService_GetMailSigner_FullMethodName:     {shows: access.Mail},
 	custodyv1.MailService_PutMail_FullMethodName:           {shows: access.Mail, stores: true},
-	custodyv1.MailService_ListMail_FullMethodName:          {shows: access.Mail},
-	custodyv1.MailService_ReadMail_FullMethodName:          {shows: access.Mail},
+	custodyv1.MailService_ListMail_FullMethodName:          {shows: access.Mail, fetches: true},
+	custodyv1.MailService_ReadMail_FullMethodName:          {shows: access.Mail, fetches: true},
 	custodyv1.MailService_ConfirmMail_FullMethodName:       {shows: access.Mail, stores: true},
 	custodyv1.MailService_GetMailStatus_FullMethodName:     {shows: access.Mail},
 	custodyv1.MailService_PostDraft_FullMethodName:         {shows: access.Mail, stores: true},

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -74,20 +75,43 @@ func (c *Client) placesOf(n ledger.PolicyNode) []*place {
 	return append(found, silent...)
 }
 
-// CallMail calls op on the MailService of one node, with the client's login. op may run more than once.
-// It fails at once if the node cannot be reached. Errors are *Refused or *Unreachable.
+// CallMail calls op on the MailService of one present or former node, with the client's login. op may run more than
+// once. It fails at once if the node cannot be reached. Errors are *Refused or *Unreachable.
 func (c *Client) CallMail(ctx context.Context, nodeID string, op func(context.Context, custodyv1.MailServiceClient) error) error {
+	return c.callNode(ctx, nodeID, func(ctx context.Context, n *node) error {
+		return op(ctx, custodyv1.NewMailServiceClient(n.conn))
+	})
+}
+
+// GetPartyAt is a linearizable GetParty that only the named node may answer. Its errors are those of CallMail.
+func (c *Client) GetPartyAt(ctx context.Context, nodeID string, party ledger.PartyID) (response *custodyv1.GetPartyResponse, err error) {
+	err = c.callNode(ctx, nodeID, func(ctx context.Context, n *node) (err error) {
+		response, err = n.ledger.GetParty(ctx, &custodyv1.GetPartyRequest{Party: party[:]})
+		return err
+	})
+	return keep(response, err)
+}
+
+func (c *Client) callNode(ctx context.Context, nodeID string, op func(context.Context, *node) error) error {
 	n, ok := c.Members().InForce.Node(nodeID)
+	if !ok {
+		n, ok = ledger.Policy{Nodes: c.Members().FormerNodes()}.Node(nodeID)
+	}
 	if !ok {
 		return fmt.Errorf("client: the ledger has no node %.40q", nodeID)
 	}
 	t := c.newCall()
 	for ; ; t.rounds++ {
 		for _, p := range c.placesOf(n) {
-			if finished, err := t.askMail(ctx, p, op); finished {
+			if finished, err := t.askNode(ctx, p, op); finished {
 				return err
 			}
 		}
+		// An address that is bound to no node was only a guess. Another member may well answer there.
+		t.causes = slices.DeleteFunc(t.causes, func(cause NodeError) bool {
+			guessed := slices.ContainsFunc(c.members.given, func(a address) bool { return a.node == "" && a.text() == cause.Node })
+			return guessed && cause.Node != n.ClientAddress && strings.Contains(cause.Err.Error(), wrongKey)
+		})
 		if !t.reached || t.rounds+1 >= roundsUnreached {
 			return t.ended(context.Cause(ctx))
 		}
@@ -97,7 +121,7 @@ func (c *Client) CallMail(ctx context.Context, nodeID string, op func(context.Co
 	}
 }
 
-func (t *call) askMail(ctx context.Context, p *place, op func(context.Context, custodyv1.MailServiceClient) error) (finished bool, err error) {
+func (t *call) askNode(ctx context.Context, p *place, op func(context.Context, *node) error) (finished bool, err error) {
 	for renewed := false; ; renewed = true {
 		shown, err := t.client.logins.get(ctx)
 		if err != nil {
@@ -108,7 +132,7 @@ func (t *call) askMail(ctx context.Context, p *place, op func(context.Context, c
 			return true, err
 		}
 		attempt, cancel := context.WithTimeout(ctx, mailAttemptTimeout)
-		err = op(attempt, custodyv1.NewMailServiceClient(n.conn))
+		err = op(attempt, n)
 		cancel()
 		p.leave(n)
 		if err == nil {

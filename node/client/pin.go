@@ -15,6 +15,9 @@ import (
 // pin is the SHA-256 of a TLS key's SubjectPublicKeyInfo.
 type pin [sha256.Size]byte
 
+// wrongKey is matched as text, which is all that gRPC keeps of a failed handshake.
+const wrongKey = "is not a key that the genesis gives for this address: another ledger's node, or an impostor"
+
 // pinned accepts a server that proves possession of one of the keys, by TLS
 // 1.3. Names, dates and issuers in its certificate mean nothing. Sessions are
 // never resumed, so the key is compared at every connection.
@@ -30,7 +33,7 @@ func pinned(pins []pin) *tls.Config {
 			}
 			got := pin(sha256.Sum256(state.PeerCertificates[0].RawSubjectPublicKeyInfo))
 			if !slices.Contains(pins, got) {
-				return fmt.Errorf("the server's TLS key %x is not a key that the genesis gives for this address: another ledger's node, or an impostor", got[:8])
+				return fmt.Errorf("the server's TLS key %x %s", got[:8], wrongKey)
 			}
 			return nil
 		},

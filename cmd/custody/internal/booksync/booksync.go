@@ -20,12 +20,18 @@ import (
 
 // Store keeps a party's named, immutable objects. It encrypts and authenticates them.
 type Store interface {
-	List(ctx context.Context) ([]string, error)
+	// List may return a name twice. With retry it also asks the nodes that were silent lately.
+	List(ctx context.Context, retry bool) ([]string, error)
+	// Damaged reports whether the last List said that an object was lost to damage. Delete ends that.
+	Damaged(name string) bool
 	// Get fails with ErrMissing, ErrUnreadable or ErrRefused if the fault is the object's.
 	Get(ctx context.Context, name string) ([]byte, error)
 	Put(ctx context.Context, name string, content []byte) error
 	// Delete succeeds if the object is not there.
 	Delete(ctx context.Context, name string) error
+	// Replicate moves objects to the nodes that should have them, until late returns true. It returns those that
+	// must be written anew instead.
+	Replicate(ctx context.Context, names []string, late func() bool) (unfit []string, err error)
 	// Readers identifies, without spaces, all who can decrypt what Put writes now.
 	Readers(ctx context.Context) ([]string, error)
 	// Crowded reports whether the last List found so little room that it should be kept for new changes.
@@ -40,6 +46,8 @@ var (
 	ErrUnreadable = errors.New("it was not written for this computer, or not by your business")
 	ErrRefused    = errors.New("it was written by a computer that may only read, or was removed")
 )
+
+var errPostponed = errors.New("the node that has it does not answer")
 
 // ErrOff is returned by Sync while syncing is switched off.
 var ErrOff = errors.New("sync and backup of the private book are switched off on this computer")
@@ -144,10 +152,12 @@ func (s *Syncer) sync(ctx context.Context, r *run) error {
 }
 
 // SetOff switches syncing off or on, for this computer. What the store has stays there.
-func (s *Syncer) SetOff(isOff bool) error {
-	return s.Book.Derive(func(t *book.Tx) error {
-		if t.ClearSetting(off, "yes"); isOff {
-			t.SetSetting(off, "yes")
+func (s *Syncer) SetOff(isOff bool) error { return setFlag(s.Book, off, isOff) }
+
+func setFlag(b *book.Book, name book.Setting, set bool) error {
+	return b.Derive(func(t *book.Tx) error {
+		if t.ClearSetting(name, "yes"); set {
+			t.SetSetting(name, "yes")
 		}
 		return nil
 	})

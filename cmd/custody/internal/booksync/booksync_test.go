@@ -18,7 +18,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/backup"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -44,7 +43,7 @@ func newMemory() *memory { return &memory{objects: map[string][]byte{}, ever: ma
 
 func (m *memory) oneIn(n int) bool { return m.random != nil && m.random.IntN(n) == 0 }
 
-func (m *memory) List(context.Context) ([]string, error) {
+func (m *memory) List(context.Context, bool) ([]string, error) {
 	if m.down {
 		return nil, errDown
 	}
@@ -93,6 +92,10 @@ func (m *memory) Readers(context.Context) ([]string, error) { return m.readers, 
 func (m *memory) Crowded() bool { return false }
 
 func (m *memory) ReadOnly() bool { return false }
+
+func (m *memory) Damaged(string) bool { return false }
+
+func (m *memory) Replicate(context.Context, []string, func() bool) ([]string, error) { return nil, nil }
 
 func (m *memory) has(text string) bool {
 	for _, content := range m.objects {

@@ -47,7 +47,13 @@ func (r *run) do(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := r.pull(ctx); err != nil || r.Store.ReadOnly() {
+	if err := r.pull(ctx); err != nil {
+		return err
+	}
+	if r.Store.ReadOnly() {
+		if r.complete {
+			_, err = r.Store.Replicate(ctx, nil, r.late) // so that earlier keepers are not asked again
+		}
 		return err
 	}
 	if r.readers, err = r.Store.Readers(ctx); err != nil {
@@ -71,6 +77,11 @@ func (r *run) do(ctx context.Context) (err error) {
 			return err
 		}
 		outdated := r.outdated(objects, forgotten != "")
+		if len(outdated) == 0 {
+			if outdated, err = r.Store.Replicate(ctx, inUse(objects), r.late); err != nil {
+				return err
+			}
+		}
 		if len(outdated) == 0 && forgotten != "" {
 			return r.update(func(t *book.Tx) { t.ClearSetting(book.Forgotten, forgotten) })
 		}
@@ -81,6 +92,16 @@ func (r *run) do(ctx context.Context) (err error) {
 			return err
 		}
 	}
+}
+
+// inUse returns the names of the objects that rows are placed in.
+func inUse(objects []book.Object) (names []string) {
+	for _, o := range objects {
+		if o.State == book.Stored && !o.Empty {
+			names = append(names, o.Name)
+		}
+	}
+	return names
 }
 
 // pull merges the objects that are new to the book, and notes those that the store lacks.
@@ -96,12 +117,14 @@ func (r *run) pull(ctx context.Context) error {
 		}
 		slices.Sort(names)
 		known := map[string]bool{}
-		var gone, unconfirmed []string
+		var gone, damaged, unconfirmed []string
 		for _, o := range objects {
 			_, listed := slices.BinarySearch(names, o.Name)
 			switch {
 			case o.State == book.Packed && !listed:
 				unconfirmed = append(unconfirmed, o.Name)
+			case o.State == book.Stored && !listed && r.Store.Damaged(o.Name):
+				damaged = append(damaged, o.Name) // deleted once its rows are sent again
 			case !listed:
 				gone = append(gone, o.Name)
 			}
@@ -125,6 +148,7 @@ func (r *run) pull(ctx context.Context) error {
 			switch err := r.fetch(ctx, name); {
 			case errors.Is(err, ErrMissing) && listing < listingsMax:
 				vanished = true
+			case errors.Is(err, errPostponed):
 			case isObjectFault(err):
 				if err := r.update(func(t *book.Tx) { t.SkipObject(name, stateAfter(err)) }); err != nil {
 					return err
@@ -136,7 +160,7 @@ func (r *run) pull(ctx context.Context) error {
 		if !vanished {
 			// By now the rows of objects that another computer replaced are placed in the new ones.
 			r.complete = true
-			return r.updateEach(gone, (*book.Tx).DropObject)
+			return cmp.Or(r.updateEach(gone, (*book.Tx).DropObject), r.updateEach(damaged, (*book.Tx).EmptyObject))
 		}
 	}
 }
@@ -152,11 +176,11 @@ func stateAfter(err error) book.ObjectState {
 // list gives up early while a person waits: the client would keep trying a node that is down.
 func (r *run) list(ctx context.Context) ([]string, error) {
 	if r.until.IsZero() {
-		return r.Store.List(ctx)
+		return r.Store.List(ctx, r.retry)
 	}
 	ctx, cancel := context.WithTimeout(ctx, quickBudget)
 	defer cancel()
-	return r.Store.List(ctx)
+	return r.Store.List(ctx, r.retry)
 }
 
 func (r *run) fetch(ctx context.Context, name string) error {

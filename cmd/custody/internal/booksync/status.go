@@ -30,6 +30,10 @@ type Status struct {
 	Overdue     bool      `json:"overdue"`
 	// Unreadable counts objects that this computer cannot open. Those for a new computer come with another one's next sync.
 	Unreadable int `json:"unreadable"`
+	// RecoverAgain says that a recovery could not fetch the backup, which only the sheet opens.
+	RecoverAgain bool `json:"recover_again,omitzero"`
+	// OneNode says that no second node confirms the keys that the backup is encrypted to.
+	OneNode bool `json:"one_node,omitzero"`
 	// Refused counts objects that a read-only key signed.
 	Refused int    `json:"refused,omitzero"`
 	Problem string `json:"problem,omitempty"` // why the last sync failed
@@ -60,8 +64,10 @@ func (s *Syncer) Status() (Status, error) {
 			status.Refused++
 		}
 	}
+	pending, pendingErr := s.Book.Setting(restorePending)
+	status.RecoverAgain = pending != "" && (status.Unreadable > 0 || status.Synced.IsZero())
 	status.Overdue = !status.Off && status.Unsent && !status.BehindSince.IsZero() && s.Now().Sub(status.BehindSince) > overdueAfter
-	return status, cmp.Or(offErr, objectsErr, unsentErr)
+	return status, cmp.Or(offErr, objectsErr, unsentErr, pendingErr)
 }
 
 // record saves the outcome of a sync, under its lock. If that fails, Status shows earlier times.

@@ -3,17 +3,23 @@ package dealer
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Codes of warnings about the private book.
 const (
 	BackupOverdue fault.Code = "backup-overdue"
+	BackupStandIn fault.Code = "backup-stand-in"
+	RecoverAgain  fault.Code = "recover-again"
+	SheetOutdated fault.Code = "sheet-outdated"
 	Renumbered    fault.Code = "renumbered"
 )
 
@@ -21,7 +27,7 @@ const (
 func (s *Service) BookSyncer() *booksync.Syncer {
 	s.syncerOnce.Do(func() {
 		if s.Mail != nil && !s.Book.Absent() {
-			s.syncer = &booksync.Syncer{Book: s.Book, Store: booksync.NodeStore(s.Mail), Now: s.Now}
+			s.syncer = &booksync.Syncer{Book: s.Book, Store: booksync.NodeStore(s.Mail, s.Book), Now: s.Now}
 		}
 	})
 	return s.syncer
@@ -48,6 +54,7 @@ func (s *Service) refreshBook(ctx context.Context) error {
 			return err
 		}
 	}
+	noteSheetNodes(s.Book, s.Client.Members(), s.Now())
 	if err := s.Book.SettleNumbers(); err != nil || s.Mail.CheckWrite() != nil {
 		return err
 	}
@@ -64,13 +71,15 @@ func (s *Service) BackUp(ctx context.Context) {
 // BookStatus says when the book was last synced and backed up. It asks no node.
 func (s *Service) BookStatus() (booksync.Status, error) {
 	if syncer := s.BookSyncer(); syncer != nil {
-		return syncer.Status()
+		status, err := syncer.Status()
+		status.OneNode = s.Mail.OneNode()
+		return status, err
 	}
 	return booksync.Status{Off: true}, nil
 }
 
 // bookWarnings says what is wrong with the private book.
-func (s *Service) bookWarnings() ([]Warning, error) {
+func (s *Service) bookWarnings(own *custodyv1.PartyView) ([]Warning, error) {
 	warnings, err := s.lossWarnings()
 	if err != nil {
 		return nil, err
@@ -85,9 +94,31 @@ func (s *Service) bookWarnings() ([]Warning, error) {
 			words.OneLine(r.Was), words.OneLine(r.Now))})
 	}
 	status, err := s.BookStatus()
+	if status.RecoverAgain {
+		warnings = append(warnings, Warning{Code: RecoverAgain,
+			Message: "Your private book is not back from its backup yet. Recover with your sheet again when your association's node answers."})
+	}
+	if node, standIn := mail.Home(s.Client.Members(), own); standIn && len(own.GetMemberships()) > 0 && !status.Off {
+		warnings = append(warnings, standInWarning(node.Association, status.Problem))
+	}
+	if sheetOutdated(s.Book, s.Client.Members(), s.Now()) {
+		warnings = append(warnings, Warning{Code: SheetOutdated,
+			Message: "The addresses on your recovery sheet have changed. Print it again, or write on it: nodes " +
+				words.OneLine(strings.Join(NodeAddresses(s.Client.Members()), " "))})
+	}
 	if status.Overdue {
 		warnings = append(warnings, Warning{Code: BackupOverdue, Message: "Changes to your private book have had no backup since " +
 			day(status.BehindSince) + words.After(": ", words.OneLine(status.Problem)) + "."})
 	}
 	return warnings, err
+}
+
+func standInWarning(keeper, problem string) Warning {
+	text := fmt.Sprintf("Your association runs no node, so %s keeps the backup of your private book, and your mail. "+
+		"If you got e-mail notices, ask for them again.", keeper)
+	if problem != "" {
+		text = fmt.Sprintf("Your association runs no node, and the backup of your private book at %s failed: %s. "+
+			"Keep a copy of the book yourself.", keeper, words.OneLine(problem))
+	}
+	return Warning{Code: BackupStandIn, Message: text}
 }

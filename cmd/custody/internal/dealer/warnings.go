@@ -64,7 +64,7 @@ func (s *Service) Warnings(ctx context.Context) ([]Warning, error) {
 			Message: fmt.Sprintf("The ledger was restored after a breakdown and began anew at %s. Check that your last trades before that are there.", telling.Moment(at)),
 		})
 	}
-	ofBook, bookErr := s.bookWarnings()
+	ofBook, bookErr := s.bookWarnings(own.GetParty())
 	return append(warnings, ofBook...), cmp.Or(err, bookErr)
 }
 

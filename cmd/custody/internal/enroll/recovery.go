@@ -6,10 +6,12 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/keylog"
@@ -32,6 +34,8 @@ type Recovered struct {
 	// Backup is what came back from the backup of the book. BackupProblem says why that may not be all.
 	Backup        booksync.Restored `json:"backup"`
 	BackupProblem string            `json:"backup_problem,omitempty"`
+	// NewNodes are the addresses of today's nodes that were not on the sheet.
+	NewNodes []string `json:"new_nodes,omitempty"`
 }
 
 // Commit saves the new key, adds it to the party, installs it, and revokes the others last, so it may stop anywhere.
@@ -47,7 +51,7 @@ func (r *RecoveryPlan) Commit(ctx context.Context, approval Approval) (*Recovere
 	if err != nil {
 		return nil, err
 	}
-	if err := r.connect(ctx, key.Private); err != nil {
+	if r.client, err = r.connect(ctx, key.Private); err != nil {
 		return nil, err
 	}
 	defer r.client.Close()
@@ -78,6 +82,9 @@ func (r *RecoveryPlan) Commit(ctx context.Context, approval Approval) (*Recovere
 		return nil, &fault.Error{Code: KeysNotRevoked, Err: err}
 	}
 	r.forgetLostAdditions(ctx)
+	if onSheet := r.request.Sheet.Nodes; len(onSheet) > 0 {
+		result.NewNodes = withNodesOf(r.client.Members(), onSheet)[len(onSheet):]
+	}
 	if result.Backup, err = r.restoreBook(ctx); err != nil && fault.CodeOf(err) != mail.NoMailbox {
 		result.BackupProblem = err.Error()
 	}
@@ -105,28 +112,51 @@ func (r *RecoveryPlan) restoreBook(ctx context.Context) (booksync.Restored, erro
 		return booksync.Restored{}, err
 	}
 	defer b.Close()
-	return booksync.Restore(ctx, b, r.account.Mail(r.client).With(r.key))
+	withSheet, err := r.newClient(r.client.Members(), r.key)
+	if err != nil {
+		return booksync.Restored{}, err
+	}
+	defer withSheet.Close()
+	return booksync.Restore(ctx, b, r.account.Mail(r.client).WithSheet(r.key, withSheet))
 }
 
-// connect logs in with the new key: nodes take no login of a recovery key.
-func (r *RecoveryPlan) connect(ctx context.Context, key sign.PrivateKey) error {
+// connect logs in with the new key: today's nodes take no login of a recovery key.
+func (r *RecoveryPlan) connect(ctx context.Context, key sign.PrivateKey) (*client.Client, error) {
+	members, err := r.findMembers(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return r.newClient(members, key)
+}
+
+func (r *RecoveryPlan) findMembers(ctx context.Context) (client.Members, error) {
+	return r.account.FindMembers(ctx, r.genesis, r.addresses(r.account.MembersOf(r.genesis)))
+}
+
+// addresses returns every address that is known: the given ones, the sheet's, those that this computer has learned,
+// and those on the ledger.
+func (r *RecoveryPlan) addresses(members client.Members) (all []string) {
+	var learned []string
+	if folder, err := r.account.Home(); err == nil {
+		learned = slices.Sorted(maps.Values(account.LoadNodes(folder, ledger.GenesisID(r.genesis)).Known))
+	}
+	for _, address := range slices.Concat(r.account.Nodes, r.nodes, learned) {
+		if !slices.Contains(all, address) {
+			all = append(all, address)
+		}
+	}
+	return withNodesOf(members, all)
+}
+
+func (r *RecoveryPlan) newClient(members client.Members, key sign.PrivateKey) (*client.Client, error) {
 	certificate, err := login.New(ledger.GenesisID(r.genesis), r.Party, key, r.account.Now().Add(time.Hour), r.account.Random)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	members, err := r.account.FindMembers(ctx, r.genesis, withNodesOf(r.account.MembersOf(r.genesis), slices.Concat(r.account.Nodes, r.nodes)))
-	if err != nil {
-		return err
-	}
-	addresses := r.account.Nodes
-	if len(addresses) == 0 {
-		addresses = withNodesOf(members, r.nodes)
-	}
-	r.client, err = client.New(client.Config{
-		Genesis: r.genesis, Members: members.Proof, Addresses: addresses, Patience: r.account.Timeout,
+	return client.New(client.Config{
+		Genesis: r.genesis, Members: members.Proof, Addresses: r.addresses(members), Patience: r.account.Timeout,
 		Login: func(context.Context) (*tls.Certificate, error) { return &certificate, nil },
 	})
-	return err
 }
 
 func (r *RecoveryPlan) addKey(ctx context.Context, key sign.PrivateKey) (err error) {

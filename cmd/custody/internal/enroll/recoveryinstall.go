@@ -130,11 +130,14 @@ func (r *RecoveryPlan) selectProfile() error {
 	return cmp.Or(err, account.UseProfile(folder, own.Name))
 }
 
-func (r *RecoveryPlan) sponsor(view *custodyv1.PartyView) string {
+// sponsor returns the name of an association that sponsors the party, or else of one that did.
+func (r *RecoveryPlan) sponsor(view *custodyv1.PartyView) (name string) {
 	for _, m := range view.Memberships {
-		if association, ok := r.client.Members().Association(format.Party(m.Association)); ok {
+		association, ok := r.client.Members().Association(format.Party(m.Association))
+		if ok && association.Left == 0 && !m.Suspended {
 			return association.Name
 		}
+		name = cmp.Or(name, association.Name)
 	}
-	return ""
+	return name
 }

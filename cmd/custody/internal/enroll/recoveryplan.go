@@ -3,6 +3,8 @@ package enroll
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"os"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
@@ -94,7 +96,7 @@ func (r *RecoveryPlan) findLedger(ctx context.Context) (err error) {
 		return sheetError(FieldFingerprint, r.request.Sheet.Fingerprint, parseErr)
 	}
 	typed := cmp.Or(strings.Join(r.request.Nodes, " "), strings.Join(r.nodes, " "))
-	if typed == "" {
+	if r.genesis = r.genesisOfProfile(fingerprint); r.genesis == nil && typed == "" {
 		return sheetError(FieldNode, "", nil)
 	}
 	r.NewLedger = true
@@ -102,10 +104,29 @@ func (r *RecoveryPlan) findLedger(ctx context.Context) (err error) {
 	for address := range strings.FieldsSeq(typed) {
 		r.nodes = append(r.nodes, address[strings.Index(address, "=")+1:])
 	}
+	if r.genesis != nil {
+		return nil
+	}
 	if r.genesis, err = client.FetchGenesis(ctx, fingerprint, r.nodes); err != nil {
 		problem := sheetError(FieldNode, typed, err)
 		problem.Code = LedgerNotFound
+		problem.Err = fmt.Errorf("%w. If it is right, ask any association of the ledger for its node's address", problem.Err)
 		return problem
+	}
+	return nil
+}
+
+// genesisOfProfile returns the genesis with a fingerprint if any business on this computer uses it, or else nil.
+func (r *RecoveryPlan) genesisOfProfile(fingerprint string) []byte {
+	folder, err := r.account.Home()
+	if err != nil {
+		return nil
+	}
+	profiles, _ := account.ListProfiles(folder) // the sheet's nodes remain
+	for _, p := range profiles {
+		if file, err := os.ReadFile(p.GenesisPath()); err == nil && ledger.GenesisID(file).Fingerprint() == fingerprint {
+			return file
+		}
 	}
 	return nil
 }

@@ -10,17 +10,13 @@
 package mail
 
 import (
-	"context"
 	"errors"
 	"sync"
-	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/contract"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Codes of this package's errors.
@@ -34,6 +30,7 @@ const (
 	Unreadable    fault.Code = "mail-unreadable"     // for this party, but for none of this computer's keys; see With
 	Locked        fault.Code = "mail-locked"         // this computer has no mail key yet, and the signing key is locked
 	ReadOnly      fault.Code = "read-only-key"       // the key behind a call, message or object may only read
+	Unconfirmed   fault.Code = "keys-unconfirmed"    // no two nodes agree on a party's keys; a later try may succeed
 	EmailNotSent  fault.Code = "email-not-sent"      // the node has no mail server, or that refused
 	Gone          fault.Code = "mail-gone"           // confirmed, replaced or expired since it was listed
 )
@@ -49,6 +46,8 @@ type Config struct {
 	// Unlock returns the signing key with its seed, if that takes no question. It opens what was sealed before
 	// this computer had published a mail key. It may be nil.
 	Unlock func() (sign.PrivateKey, error)
+	// Warn is told when keys are taken on the word of one node of several. It may be nil.
+	Warn func(error)
 }
 
 // Box is a party's access to mail and to its book's store. It is safe for concurrent use.
@@ -56,21 +55,16 @@ type Config struct {
 type Box struct {
 	config Config
 	extra  []sign.PrivateKey
+	sheet  *client.Client // see WithSheet
 
-	scopes scopes
+	scopes  scopes
+	revoked sync.Map // the revokedKey values that the nodes have confirmed
+	warned  sync.Once
 
 	mu      sync.Mutex
 	homes   map[ledger.PartyID]home // guarded by mu
 	current *identity               // guarded by mu
 }
-
-// home is the node that keeps a party's mail.
-type home struct {
-	node  string
-	until time.Time
-}
-
-const homeCached = time.Minute
 
 // New returns a Box. It touches neither disk nor network.
 func New(config Config) *Box { return &Box{config: config, homes: map[ledger.PartyID]home{}} }
@@ -86,69 +80,20 @@ func (b *Box) With(keys ...sign.PrivateKey) *Box {
 	return with
 }
 
+// WithSheet is With for a recovery key, and a client that logs in with it. Nodes that have left the ledger are asked
+// through that client, since they know no later key.
+func (b *Box) WithSheet(key sign.PrivateKey, c *client.Client) *Box {
+	with := b.With(key)
+	if with != nil {
+		with.sheet = c
+	}
+	return with
+}
+
 func errNoBox() error {
 	return fault.New(NoMailbox, "", "mail needs a key and a private book on this computer")
 }
 
 func refused(err error, reason ledger.Reason) bool {
 	return errors.Is(err, &client.Refused{Reason: reason})
-}
-
-// party returns a party's memberships and live keys. A suspended caller gets them only for a trading partner.
-func (b *Box) party(ctx context.Context, id ledger.PartyID, trade []byte) (*custodyv1.PartyView, error) {
-	response, err := b.config.Client.GetParty(ctx, id, client.Consistency{})
-	if refused(err, contract.ReasonNotPermitted) && id != b.config.Party {
-		keys, err := call(ctx, b, b.config.Party, nil, custodyv1.MailServiceClient.GetMailKeys,
-			&custodyv1.GetMailKeysRequest{Party: id[:], Trade: trade})
-		return keys.GetParty(), err
-	}
-	if err == nil && id == b.config.Party {
-		b.noteScopes(response.Party)
-	}
-	return response.GetParty(), err
-}
-
-// homeOf returns the node of the party's association. Of several associations, the one with the lowest id that has
-// a node counts, even if it has suspended the party.
-func (b *Box) homeOf(ctx context.Context, id ledger.PartyID, trade []byte) (string, error) {
-	b.mu.Lock()
-	known := b.homes[id]
-	b.mu.Unlock()
-	if time.Now().Before(known.until) {
-		return known.node, nil
-	}
-	party, err := b.party(ctx, id, trade)
-	if err != nil {
-		return "", err
-	}
-	node, complete := nodeOf(b.config.Client.Members(), party)
-	if !complete { // an association or its node may be newer than this computer's list
-		members, err := b.config.Client.AskMembers(ctx)
-		if err == nil {
-			node, _ = nodeOf(members, party)
-		}
-	}
-	if node == "" {
-		return "", fault.New(NoMailbox, "", "no association of this business runs a node, so it has no mailbox")
-	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.homes[id] = home{node, time.Now().Add(homeCached)}
-	return node, nil
-}
-
-// nodeOf also reports whether the node is that of the party's first association.
-func nodeOf(members client.Members, party *custodyv1.PartyView) (node string, first bool) {
-	memberships := party.GetMemberships()
-	if party.GetAssociation() {
-		memberships = []*custodyv1.MembershipView{{Association: party.Party}}
-	}
-	for i, m := range memberships {
-		var id ledger.PartyID
-		copy(id[:], m.Association)
-		if n, ok := members.InForce.NodeOf(members.Name(id)); ok {
-			return n.ID, i == 0
-		}
-	}
-	return "", false
 }

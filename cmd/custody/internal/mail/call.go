@@ -21,7 +21,17 @@ func call[Q, R any](ctx context.Context, b *Box, party ledger.PartyID, trade []b
 	if err != nil {
 		return response, err
 	}
-	err = b.config.Client.CallMail(ctx, node, func(ctx context.Context, c custodyv1.MailServiceClient) (err error) {
+	return callAt(ctx, b, Place{Node: node}, method, request)
+}
+
+func callAt[Q, R any](ctx context.Context, b *Box, at Place,
+	method func(custodyv1.MailServiceClient, context.Context, Q, ...grpc.CallOption) (R, error), request Q) (response R, err error) {
+	node := at.Node
+	through := b.config.Client
+	if at.Left && b.sheet != nil {
+		through = b.sheet
+	}
+	err = through.CallMail(ctx, node, func(ctx context.Context, c custodyv1.MailServiceClient) (err error) {
 		response, err = method(c, ctx, request)
 		return err
 	})
@@ -59,7 +69,7 @@ func call[Q, R any](ctx context.Context, b *Box, party ledger.PartyID, trade []b
 const restartsMax = 3
 
 // upload sends the bytes that request describes. Unless they fit one chunk, it first reserves the space.
-func (b *Box) upload(ctx context.Context, to ledger.PartyID, request *custodyv1.PutMailRequest, sealed io.ReaderAt) error {
+func (b *Box) upload(ctx context.Context, to Place, request *custodyv1.PutMailRequest, sealed io.ReaderAt) error {
 	buffer := make([]byte, min(request.Size, contract.MailChunkBytesMax))
 	reserved := request.Size <= contract.MailChunkBytesMax
 	for restarts := 0; restarts <= restartsMax; reserved = true {
@@ -69,7 +79,7 @@ func (b *Box) upload(ctx context.Context, to ledger.PartyID, request *custodyv1.
 				return err
 			}
 		}
-		response, err := call(ctx, b, to, request.Trade, custodyv1.MailServiceClient.PutMail, request)
+		response, err := callAt(ctx, b, to, custodyv1.MailServiceClient.PutMail, request)
 		if err != nil || response.Complete {
 			return err
 		}
@@ -87,20 +97,39 @@ func (b *Box) upload(ctx context.Context, to ledger.PartyID, request *custodyv1.
 // listedMax bounds what a node can make a client hold.
 const listedMax = 200_000
 
-func (b *Box) list(ctx context.Context, book bool) (*custodyv1.ListMailResponse, error) {
+// ownHome returns the node that keeps the party's mail.
+func (b *Box) ownHome(ctx context.Context) (Place, error) {
 	if b == nil {
-		return nil, errNoBox()
+		return Place{}, errNoBox()
 	}
+	node, err := b.homeOf(ctx, b.config.Party, nil)
+	return Place{Node: node}, err
+}
+
+// listHome lists the party's own mailbox, and publishes this computer's certificate there.
+func (b *Box) listHome(ctx context.Context, book bool) (Place, *custodyv1.ListMailResponse, error) {
+	at, err := b.ownHome(ctx)
+	if err != nil {
+		return at, nil, err
+	}
+	response, err := b.list(ctx, at, book)
+	if err == nil {
+		_ = b.Publish(ctx) // whoever cannot publish can still read what is there
+	}
+	return at, response, err
+}
+
+func (b *Box) list(ctx context.Context, at Place, book bool) (*custodyv1.ListMailResponse, error) {
 	all := &custodyv1.ListMailResponse{}
 	for request := (&custodyv1.ListMailRequest{Book: book}); len(all.Objects) <= listedMax; {
-		page, err := call(ctx, b, b.config.Party, nil, custodyv1.MailServiceClient.ListMail, request)
+		page, err := callAt(ctx, b, at, custodyv1.MailServiceClient.ListMail, request)
 		if err != nil {
 			return nil, err
 		}
 		all.Objects = append(all.Objects, page.Objects...)
 		all.UsedBytes, all.QuotaBytes = page.UsedBytes, page.QuotaBytes
 		if !page.More || len(page.Objects) == 0 {
-			_ = b.Publish(ctx) // whoever cannot publish can still read what is there
+			all.Damaged = page.Damaged
 			return all, nil
 		}
 		request.After = page.Objects[len(page.Objects)-1].Handle
@@ -112,6 +141,7 @@ func (b *Box) list(ctx context.Context, book bool) (*custodyv1.ListMailResponse,
 type remote struct {
 	ctx    context.Context
 	box    *Box
+	at     Place
 	object *custodyv1.MailObject
 	chunks map[int64][]byte
 }
@@ -139,7 +169,7 @@ func (r *remote) chunk(start int64) ([]byte, error) {
 		return chunk, nil
 	}
 	length := min(int64(r.object.Size)-start, contract.MailChunkBytesMax)
-	response, err := call(r.ctx, r.box, r.box.config.Party, nil, custodyv1.MailServiceClient.ReadMail,
+	response, err := callAt(r.ctx, r.box, r.at, custodyv1.MailServiceClient.ReadMail,
 		&custodyv1.ReadMailRequest{Handle: r.object.Handle, Digest: r.object.Digest, Offset: uint64(start), Length: uint32(length)})
 	if err != nil {
 		return nil, err

@@ -123,13 +123,15 @@ func (b *Box) checkSigner(ctx context.Context, id ledger.PartyID, trade []byte, 
 	case scopes != 0:
 		return false, errReadOnlySigner()
 	}
-	key := c.Key.ID()
-	response, err := call(ctx, b, b.config.Party, nil, custodyv1.MailServiceClient.GetMailSigner,
-		&custodyv1.GetMailSignerRequest{Party: id[:], KeyId: key[:]})
-	if code := fault.CodeOf(err); code == Gone || code == NoMailbox {
+	switch s, err := b.standingOf(ctx, id, c.Key.ID()); {
+	case err != nil && fault.CodeOf(err) != NoMailbox:
+		return false, err
+	case err != nil || s == foreignKey:
 		return false, stranger
+	case s == readOnlyKey:
+		return false, errReadOnlySigner()
 	}
-	return response.GetRevoked(), err
+	return true, nil
 }
 
 func recipientOf(key sign.PublicKey) (age.Recipient, error) {

@@ -271,7 +271,7 @@ func TestBookSurvivesAStolenLaptop(t *testing.T) {
 	laptop := m.addComputer(m.buyer)
 	check(laptop.Put(ctx, "book/1", []byte("sales")))
 	check(laptop.Put(ctx, "book/1", []byte("overwritten")))
-	check(laptop.Delete(ctx, "book/1"))
+	check(laptop.Delete(ctx, Place{Node: m.server.Node}, "book/1"))
 	m.remove(m.buyer, laptop)
 	if _, err := laptop.Objects(ctx); !errors.Is(err, &client.Refused{Reason: client.ReasonLoginInvalid}) {
 		t.Fatal("a removed computer lists the book:", err)
@@ -288,7 +288,7 @@ func TestBookSurvivesAStolenLaptop(t *testing.T) {
 	check(fresh.Put(ctx, "book/2", []byte("later sales")))
 	later := must(fresh.Objects(ctx)).Objects[0]
 	thief := laptop.With(must(laptop.config.Signer()))
-	_, err := unseal(&remote{ctx: ctx, box: fresh, object: later.object}, later.Size, m.Ledger, m.buyer.Party(), thief.decrypters())
+	_, err := unseal(&remote{ctx: ctx, box: fresh, at: later.at, object: later.object}, later.Size, m.Ledger, m.buyer.Party(), thief.decrypters())
 	want(t, Unreadable, err)
 	later.Name = "book/3"
 	want(t, Altered, second(fresh.Get(ctx, later)))

@@ -72,11 +72,11 @@ func (b *Box) open(ctx context.Context, r io.ReaderAt, size int64, expected func
 	return m, nil
 }
 
-func (b *Box) openRemote(ctx context.Context, object *custodyv1.MailObject, expected func(*header) bool) (*Message, error) {
+func (b *Box) openRemote(ctx context.Context, at Place, object *custodyv1.MailObject, expected func(*header) bool) (*Message, error) {
 	if b == nil {
 		return nil, errNoBox()
 	}
-	m, err := b.open(ctx, &remote{ctx: ctx, box: b, object: object}, int64(object.GetSize()), expected)
+	m, err := b.open(ctx, &remote{ctx: ctx, box: b, at: at, object: object}, int64(object.GetSize()), expected)
 	if err == nil {
 		err = b.checkNotRevived(m, object)
 	}
@@ -105,7 +105,7 @@ func (b *Box) Open(ctx context.Context, r io.ReaderAt, size int64) (*Message, er
 
 // Fetch opens a waiting message. It downloads the body, and leaves the files to ReadFile.
 func (b *Box) Fetch(ctx context.Context, l Listed) (*Message, error) {
-	return b.openRemote(ctx, l.object, func(h *header) bool {
+	return b.openRemote(ctx, l.at, l.object, func(h *header) bool {
 		return h.isMessage() && bytes.Equal(h.From, l.From[:]) && bytes.Equal(h.ID, l.ID[:])
 	})
 }

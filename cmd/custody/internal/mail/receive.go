@@ -18,15 +18,16 @@ type Listed struct {
 	Size   int64
 	Stored time.Time
 
+	at     Place
 	object *custodyv1.MailObject
 }
 
 // List returns the waiting messages, oldest first.
 func (b *Box) List(ctx context.Context) ([]Listed, error) {
-	response, err := b.list(ctx, false)
+	at, response, err := b.listHome(ctx, false)
 	var all []Listed
 	for _, o := range response.GetObjects() {
-		l := Listed{Size: int64(o.Size), Stored: time.UnixMilli(int64(o.StoredMs)), object: o}
+		l := Listed{Size: int64(o.Size), Stored: time.UnixMilli(int64(o.StoredMs)), at: at, object: o}
 		copy(l.From[:], o.From)
 		copy(l.ID[:], o.Id)
 		all = append(all, l)

@@ -18,7 +18,7 @@ func TestReadOnlyKeyWritesNothing(t *testing.T) {
 
 	me := m.buyer.Party()
 	want(t, ReadOnly, reader.Put(ctx, "other", nil))
-	want(t, ReadOnly, reader.Delete(ctx, "book"))
+	want(t, ReadOnly, reader.Delete(ctx, Place{Node: m.server.Node}, "book"))
 	want(t, ReadOnly, reader.Confirm(ctx, m.seller.Party(), m.letter.ID))
 	want(t, ReadOnly, reader.Discard(ctx, m.seller.Party(), m.letter.ID))
 	want(t, ReadOnly, reader.Seal(ctx, io.Discard, m.letter))

@@ -159,5 +159,9 @@ func (b *Box) post(ctx context.Context, to recipients, h header, body []byte, fi
 	if h.isMessage() {
 		request.To, request.Id, request.Trade = h.To, h.ID, h.Trade
 	}
-	return b.upload(ctx, ledger.PartyID(h.To), request, sealed)
+	node, err := b.homeOf(ctx, ledger.PartyID(h.To), h.Trade)
+	if err != nil {
+		return err
+	}
+	return b.upload(ctx, Place{Node: node}, request, sealed)
 }

@@ -3,11 +3,14 @@ package mail
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -22,6 +25,7 @@ type Object struct {
 	// Audience differs from Box.Audience if some computer of today may be unable to read the object.
 	Audience Audience
 
+	at     Place
 	object *custodyv1.MailObject
 }
 
@@ -29,19 +33,33 @@ type Object struct {
 type Listing struct {
 	Objects     []Object // by name
 	Deleted     []Object // by name; a name may repeat
+	Damaged     []string // the contract.BookHandle of each object that the node has lost to damage
 	Used, Quota int64
 }
 
-// Objects lists the book's store.
+// Objects lists the book's store at the party's home.
 func (b *Box) Objects(ctx context.Context) (Listing, error) {
-	response, err := b.list(ctx, true)
+	at, response, err := b.listHome(ctx, true)
 	if err != nil {
 		return Listing{}, err
 	}
-	l := Listing{Used: int64(response.UsedBytes), Quota: int64(response.QuotaBytes)}
+	return listingOf(at, response), nil
+}
+
+// ObjectsAt is Objects at any of the Places.
+func (b *Box) ObjectsAt(ctx context.Context, at Place) (Listing, error) {
+	response, err := b.list(ctx, at, true)
+	if err != nil {
+		return Listing{}, err
+	}
+	return listingOf(at, response), nil
+}
+
+func listingOf(at Place, response *custodyv1.ListMailResponse) Listing {
+	l := Listing{Damaged: response.Damaged, Used: int64(response.UsedBytes), Quota: int64(response.QuotaBytes)}
 	slices.SortStableFunc(response.Objects, func(a, b *custodyv1.MailObject) int { return strings.Compare(a.Name, b.Name) })
 	for _, m := range response.Objects {
-		o := Object{Name: m.Name, Size: int64(m.Size), Stored: time.UnixMilli(int64(m.StoredMs)), object: m}
+		o := Object{Name: m.Name, Size: int64(m.Size), Stored: time.UnixMilli(int64(m.StoredMs)), at: at, object: m}
 		copy(o.Audience[:], m.Audience)
 		if m.DeletedMs == 0 {
 			l.Objects = append(l.Objects, o)
@@ -50,7 +68,7 @@ func (b *Box) Objects(ctx context.Context) (Listing, error) {
 		o.Deleted = time.UnixMilli(int64(m.DeletedMs))
 		l.Deleted = append(l.Deleted, o)
 	}
-	return l, nil
+	return l
 }
 
 func (b *Box) ownRecipients(ctx context.Context) (recipients, error) {
@@ -87,19 +105,45 @@ func (b *Box) Put(ctx context.Context, name string, body []byte, files ...File) 
 
 // Get opens an object that Objects listed. It verifies that one of the party's computers stored it under that name.
 func (b *Box) Get(ctx context.Context, o Object) (*Message, error) {
-	return b.openRemote(ctx, o.object, func(h *header) bool {
-		return h.Name != "" && h.Name == o.Name && bytes.Equal(h.From, b.config.Party[:])
-	})
+	return b.openRemote(ctx, o.at, o.object, b.isObject(o.Name))
 }
 
-// Delete deletes objects. It ignores names that do not exist.
-func (b *Box) Delete(ctx context.Context, names ...string) error {
-	if b == nil {
-		return errNoBox()
+func (b *Box) isObject(name string) func(*header) bool {
+	return func(h *header) bool { return h.Name != "" && h.Name == name && bytes.Equal(h.From, b.config.Party[:]) }
+}
+
+// Verify downloads an object, and returns Altered unless it has the digest that it was stored with. That tells
+// damage from an object that is sealed to other keys.
+func (b *Box) Verify(ctx context.Context, o Object) error {
+	digest := sha256.New()
+	sealed := &remote{ctx: ctx, box: b, at: o.at, object: o.object}
+	_, err := io.Copy(digest, io.NewSectionReader(sealed, 0, min(o.Size, contract.MailObjectBytesMax)))
+	if err == nil && !bytes.Equal(digest.Sum(nil), o.object.Digest) {
+		return altered("it is not what the node was given")
 	}
+	return err
+}
+
+// Copy stores an object at another node, sealed as it is. It first checks that it opens, since the node that has it
+// chooses the bytes.
+func (b *Box) Copy(ctx context.Context, o Object, to Place) error {
+	sealed := &remote{ctx: ctx, box: b, at: o.at, object: o.object}
+	m, err := b.open(ctx, sealed, o.Size, b.isObject(o.Name))
+	if err != nil {
+		return err
+	}
+	if m.Revoked { // the copy would count as stored after the revocation
+		return fault.New(Stranger, "", "it is signed by a computer that was removed")
+	}
+	request := &custodyv1.PutMailRequest{Name: o.Name, Size: o.object.Size, Digest: o.object.Digest, Audience: o.Audience[:]}
+	return b.upload(ctx, to, request, sealed)
+}
+
+// Delete deletes objects at one node. It ignores names that do not exist.
+func (b *Box) Delete(ctx context.Context, at Place, names ...string) error {
 	for page := range slices.Chunk(names, contract.MailPageMax) {
 		request := &custodyv1.DeleteBookObjectsRequest{Names: page}
-		if _, err := call(ctx, b, b.config.Party, nil, custodyv1.MailServiceClient.DeleteBookObjects, request); err != nil {
+		if _, err := callAt(ctx, b, at, custodyv1.MailServiceClient.DeleteBookObjects, request); err != nil {
 			return err
 		}
 	}

@@ -45,6 +45,10 @@ func changes(a rules.Actions, proposer string) (s Sentences) {
 	if a.RemoveNode != "" {
 		s.Add("Node %s is taken out.", a.RemoveNode)
 	}
+	if a.RemoveAssociation != "" || a.RemoveNode != "" {
+		s.Add("The backups of its dealers' books move to another node as each dealer syncs. A dealer who loses every computer before that " +
+			"needs the old node, so it should run for 90 more days.")
+	}
 	if n := a.AddNode; n != nil {
 		s.Add("Node %s of %s gets the whole ledger, and a vote.", n.ID, n.Association)
 		s.AddEndpoint(n.Endpoint)

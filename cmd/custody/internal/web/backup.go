@@ -63,12 +63,13 @@ func (v *visit) Backup() string {
 type backupPage struct {
 	booksync.Status
 	Losses  []dealer.Loss
+	Nodes   []string // addresses
 	Reading meter.Reading
 }
 
 func (v *visit) showBackup() (err error) {
 	v.sync(pagePatience)
-	p := backupPage{Reading: v.backup.Read()}
+	p := backupPage{Reading: v.backup.Read(), Nodes: dealer.NodeAddresses(v.shop.Client.Members())}
 	if p.Status, err = v.shop.BookStatus(); err != nil {
 		return err
 	}

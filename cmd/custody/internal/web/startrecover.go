@@ -2,8 +2,6 @@ package web
 
 import (
 	"cmp"
-	"fmt"
-	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
@@ -80,20 +78,9 @@ func (v *startVisit) commitRecovery() (string, error) {
 
 func recoveryNotes(r *enroll.Recovered, compromised bool) []string {
 	notes := []string{"Cancelled: " + telling.Count(len(r.Revoked), "old key") + "."}
-	if r.Backup.Objects > 0 {
-		notes = append(notes, "Your book is back from its backup, with all changes up to "+r.Backup.Latest.Local().Format("2 January 2006, 15:04")+".")
-	}
-	if r.Backup.Objects > 0 && compromised {
-		notes = append(notes, "That includes whatever a thief entered. If that time is after the theft, check prices, names, sales and payments.")
-	}
-	if r.Backup.Unreadable > 0 {
-		notes = append(notes, fmt.Sprintf("This sheet does not open %s of the backup. If you have an earlier sheet, keep it, and call your association.",
-			telling.Count(r.Backup.Unreadable, "part")))
-	}
-	if r.BackupProblem != "" {
-		notes = append(notes, "The backup of your book could not be fetched completely: "+strings.TrimSuffix(r.BackupProblem, ".")+". Recover again later to get it.")
-	} else if !r.BookKept && r.Backup.Objects == 0 {
-		notes = append(notes, "No backup of your book was found. Importing your stock list again brings prices and numbers back.")
+	notes = append(notes, r.Notes("2 January 2006, 15:04", compromised)...)
+	if r.BackupProblem == "" && !r.BookKept && r.Backup.Objects == 0 {
+		notes = append(notes, "Importing your stock list again brings prices and numbers back.")
 	}
 	return notes
 }

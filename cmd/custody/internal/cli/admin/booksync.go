@@ -43,8 +43,14 @@ func (s bookStatus) Text(w io.Writer) {
 	if s.Refused > 0 {
 		fmt.Fprintf(w, "Left out: %s of the backup, written by a computer that may only read, or was removed.\n", telling.Count(s.Refused, "part"))
 	}
-	if s.Unreadable > 0 {
-		fmt.Fprintf(w, "This computer cannot read %s of the backup. Run 'custody book sync' on another of your computers, then here.\n",
+	if s.OneNode {
+		fmt.Fprintln(w, "Which computers may open and change the backup is one node's word. Leave out --node to have a second confirm it.")
+	}
+	if s.RecoverAgain {
+		fmt.Fprintln(w, "Your book is not back from its backup yet. Run 'custody recover' again when your association's node answers.")
+	} else if s.Unreadable > 0 {
+		fmt.Fprintf(w, "This computer cannot read %s of the backup. Run 'custody book sync' on another of your computers, then here.\n"+
+			"If you have no other, run 'custody recover' with your sheet.\n",
 			telling.Count(s.Unreadable, "part"))
 	}
 }

@@ -21,6 +21,7 @@ const sheetBytesMax = 64 << 10
 // Recover is 'custody recover'.
 func Recover(a *cli.App) *cobra.Command {
 	var request enroll.RecoveryRequest
+	var reprint bool
 	r := &revocation{}
 	cmd := &cobra.Command{
 		Use:   "recover [SHEET]",
@@ -31,18 +32,30 @@ key, and all your other keys are revoked, so that a lost computer can neither si
 The sheet stays valid. A separate party id has a sheet of its own: recover it second, with --discreet.
 
 Your goods are on the ledger. The private book, with prices, names, sales, photos and documents,
-comes back from its encrypted backup at your association's node.
+comes back from its encrypted backup at the nodes of your present and former associations.
 
 ` + revocationHelp,
-		RunE: func(_ *cobra.Command, args []string) error { return recoverBusiness(a, r, request, args) },
+		RunE: func(_ *cobra.Command, args []string) error {
+			plan, err := readSheet(a, request, args)
+			if err != nil {
+				return withExitCode(err)
+			}
+			if reprint {
+				return reprintSheet(a, plan)
+			}
+			return recoverBusiness(a, r, plan)
+		},
 	}
 	cmd.Flags().StringSliceVar(&request.Keep, "keep", nil, "`key` ids of computers that you still have, as 'custody computer list' shows them there")
+	cmd.Flags().BoolVar(&reprint, "reprint", false, "change no key; show the sheet again with today's addresses, to print")
 	r.addFlags(cmd)
+	cmd.MarkFlagsMutuallyExclusive("reprint", "keep")
+	cmd.MarkFlagsMutuallyExclusive("reprint", "compromised")
 	cli.WorkFactorFlag(cmd, &request.Key.WorkFactor)
 	return cli.Everyday(cmd)
 }
 
-func recoverBusiness(a *cli.App, r *revocation, request enroll.RecoveryRequest, args []string) (err error) {
+func readSheet(a *cli.App, request enroll.RecoveryRequest, args []string) (_ *enroll.RecoveryPlan, err error) {
 	var text []byte
 	if len(args) == 1 {
 		text, err = keyfile.ReadLimited(args[0], sheetBytesMax)
@@ -50,13 +63,16 @@ func recoverBusiness(a *cli.App, r *revocation, request enroll.RecoveryRequest, 
 		text, err = io.ReadAll(io.LimitReader(a.In, sheetBytesMax))
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
 	request.Sheet = enroll.ParseRecoverySheet(string(text))
 	request.Sheet.Party = cmp.Or(a.PartyText, request.Sheet.Party)
 	request.Nodes = a.Nodes
-	plan, err := planRecovery(a, request)
-	if err == nil && plan.NewLedger && plan.Business == "" && a.Interactive() {
+	return planRecovery(a, request)
+}
+
+func recoverBusiness(a *cli.App, r *revocation, plan *enroll.RecoveryPlan) (err error) {
+	if plan.NewLedger && plan.Business == "" && a.Interactive() {
 		plan.Business, err = a.Ask("The name of your business", "")
 	}
 	if err != nil {
@@ -110,6 +126,22 @@ func planRecovery(a *cli.App, request enroll.RecoveryRequest) (*enroll.RecoveryP
 	}
 }
 
+func reprintSheet(a *cli.App, plan *enroll.RecoveryPlan) error {
+	sheet, err := plan.Reprint(a.Context())
+	result := reprinted{businessSheetText(sheet)}
+	if err != nil || a.Output != "text" {
+		return a.Show(result, err)
+	}
+	_, err = fmt.Fprint(a.Out, result.Sheet) // Show would replace the party id with a name
+	return err
+}
+
+type reprinted struct {
+	Sheet string `json:"sheet"`
+}
+
+func (r reprinted) Text(w io.Writer) { fmt.Fprint(w, r.Sheet) }
+
 type recovered struct {
 	*enroll.Recovered
 	compromised bool
@@ -117,19 +149,10 @@ type recovered struct {
 
 func (r *recovered) Text(w io.Writer) {
 	fmt.Fprintf(w, "You can trade again. Revoked: %s. The new key is in %s.\n", telling.Count(len(r.Revoked), "old key"), r.KeyFile)
-	if r.Backup.Objects > 0 {
-		fmt.Fprintf(w, "Your private book is back from its backup, with all changes up to %s.\n", r.Backup.Latest.Local().Format("2006-01-02 15:04"))
+	for _, note := range r.Notes("2006-01-02 15:04", r.compromised) {
+		fmt.Fprintln(w, note)
 	}
-	if r.Backup.Objects > 0 && r.compromised {
-		fmt.Fprintln(w, "That includes whatever was entered with the old keys, by a thief too. If that time is after the theft,\ncheck prices, names, sales and payments.")
-	}
-	if r.Backup.Unreadable > 0 {
-		fmt.Fprintf(w, "This sheet does not open %s of the backup. If you have an earlier sheet, keep it, and call your association.\n",
-			telling.Count(r.Backup.Unreadable, "part"))
-	}
-	if r.BackupProblem != "" {
-		fmt.Fprintf(w, "The backup of your private book could not be fetched completely: %s.\nRun 'custody recover' again later to get it.\n", r.BackupProblem)
-	} else if !r.BookKept && r.Backup.Objects == 0 {
+	if r.BackupProblem == "" && !r.BookKept && r.Backup.Objects == 0 {
 		fmt.Fprintln(w, "Prices and names were in your private book: 'custody book merge FILE' brings a copy back,\nand so does importing your stock list again.")
 	}
 	fmt.Fprintln(w, "Check with 'custody' and 'custody list' that nobody sent anything in your name. Put the sheet back in the safe.")

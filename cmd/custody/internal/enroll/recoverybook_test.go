@@ -1,0 +1,89 @@
+package enroll
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/node/mailbox"
+)
+
+// backUpNote syncs a new note on a computer.
+func (g *guild) backUpNote(a *account.Account, subject string) *dealer.Service {
+	must(a.OpenKey())
+	s := must(dealer.Open(a))
+	g.t.Cleanup(func() { s.Book.Close() })
+	noError(g.t, s.Book.SetNote(book.Telephone, subject, "555-0100"))
+	noError(g.t, s.SyncBook(g.t.Context()))
+	return s
+}
+
+func (g *guild) wantNotes(a *account.Account, want int) {
+	g.t.Helper()
+	b := must(a.Book())
+	defer b.Close()
+	if got := must(b.Notes(book.Telephone)); len(got) != want {
+		g.t.Errorf("the book has %v, want %d notes", got, want)
+	}
+}
+
+func (g *guild) bookFiles(node int) []string {
+	return must(filepath.Glob(filepath.Join(g.MailDir(node), "*.b-*")))
+}
+
+// damageBook flips a bit among the wrapped keys of each object, which looks like an object for another sheet.
+func (g *guild) damageBook() {
+	for _, path := range g.bookFiles(0) {
+		data := must(os.ReadFile(path))
+		data[600] ^= 1
+		noError(g.t, errors.Join(os.WriteFile(path, data, 0o600), os.Chtimes(path, time.Time{}, time.Unix(1, 0))))
+	}
+}
+
+func TestDamagedBackupIsSentAgainOrReported(t *testing.T) {
+	g := newGuild(t, honest)
+	old, sheet := g.member()
+	s := g.backUpNote(old, "first")
+	g.damageBook()
+	noError(t, s.SyncBook(t.Context()))
+	noError(t, mailbox.Check(t.Context(), g.MailDir(0)))
+	fresh := g.computer()
+	if r := must(g.recoverOn(fresh, sheet)); r.hasGaps() {
+		t.Errorf("after the repair: %+v", r)
+	}
+	g.wantNotes(fresh, 1)
+
+	g.damageBook()
+	if r := must(g.recoverOn(g.computer(), sheet)); r.Backup.Damaged != len(g.bookFiles(0)) || r.Backup.Unreadable > 0 || !r.hasGaps() {
+		t.Errorf("without a repair: %+v", r)
+	}
+}
+
+func TestBackupIsKeptByEverySponsor(t *testing.T) {
+	g := newGuild(t, honest)
+	a, sheet := g.member()
+	party := g.backUpNote(a, "before").Book.Party
+	for sponsor := 1; sponsor <= 2; sponsor++ {
+		g.Record(g.Signed(g.Association(sponsor).PartySponsor(party)))
+		a = g.computer()
+		must(g.recoverOn(a, sheet))
+		g.wantNotes(a, sponsor)
+		g.backUpNote(a, fmt.Sprint("with sponsor ", sponsor))
+	}
+	for node := range 3 {
+		if got, want := len(g.bookFiles(node)), len(g.bookFiles(0)); got != want || got == 0 {
+			t.Errorf("node %d has %d objects, node 0 has %d", node, got, want)
+		}
+	}
+	g.LoseMail(0)
+	g.LoseMail(1)
+	a = g.computer()
+	must(g.recoverOn(a, sheet))
+	g.wantNotes(a, 3)
+}

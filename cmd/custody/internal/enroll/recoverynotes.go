@@ -1,0 +1,44 @@
+package enroll
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Notes says what came back of the private book, what did not, and what the sheet lacks. layout formats a time.
+func (r *Recovered) Notes(layout string, compromised bool) (notes []string) {
+	say := func(when bool, format string, args ...any) {
+		if when {
+			notes = append(notes, fmt.Sprintf(format, args...))
+		}
+	}
+	parts := func(count int) string { return telling.Count(count, "part") + " of the backup" }
+	b := r.Backup
+	latest := b.Latest.Local().Format(layout)
+	say(b.Objects > 0 && !r.hasGaps(), "Your private book is back from its backup, last stored on %s. Check that your latest sales are there.", latest)
+	say(b.Objects > 0 && r.hasGaps(), "Your private book may be incomplete. What came back was last stored on %s.", latest)
+	say(b.Objects > 0 && compromised, "That includes whatever was entered with the old keys, by a thief too. "+
+		"If that time is after the theft, check prices, names, sales and payments.")
+	say(b.Damaged > 0, "Damaged at the node: %s. Ask your association to put it back from its own backups, and then recover again.", parts(b.Damaged))
+	say(b.Unreadable > 0, "This sheet does not open %s. If you have an earlier sheet, keep it, and call your association.", parts(b.Unreadable))
+	say(b.Refused > 0, "Left out: %s, written by a computer that may not change your book.", parts(b.Refused))
+	say(b.Unusable > 0, "This program cannot use %s. Update it, and recover again.", parts(b.Unusable))
+	say(r.BackupProblem != "", "The backup could not be fetched completely: %s. Recover again later to get it.", strings.TrimSuffix(r.BackupProblem, "."))
+	for _, m := range b.Missed {
+		say(m.Left, "The former node of %s may have more of your backup, and could not be read. "+
+			"If anything is missing, ask them to start it or to hand over its mailbox, and then recover again.", m.Association)
+		say(!m.Left && !m.Keeper, "The node of %s may have more of your backup, and could not be read. "+
+			"If anything is missing, recover again later.", m.Association)
+	}
+	say(!r.BookKept && b.Objects == 0 && !r.hasGaps(), "No backup of your book was found.")
+	say(len(r.NewNodes) > 0, "Add these nodes to your sheet if it lacks them: %s", words.OneLine(strings.Join(r.NewNodes, " ")))
+	return notes
+}
+
+func (r *Recovered) hasGaps() bool {
+	b := r.Backup
+	return r.BackupProblem != "" || len(b.Missed)+b.Damaged+b.Unreadable+b.Refused+b.Unusable > 0
+}
