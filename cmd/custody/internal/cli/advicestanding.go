@@ -12,12 +12,12 @@ var standingAdvice = advice{
 	dealer.EntriesLost:      "'custody book lost --record' records them again.",
 	dealer.KeyRevived:       "Run 'custody book lost --record' now.",
 	dealer.KeyLost:          "Run 'custody book lost --record' now.",
-	dealer.AdmissionLost:    "Ask your association to record it again, or for a new invitation; 'custody join' then keeps your party id and your book. " +
+	dealer.AdmissionLost: "Ask your association to record it again, or for a new invitation; 'custody join' then keeps your party id and your book. " +
 		"If you joined by a request file, hand that in again.",
-	dealer.LostInRecovery:   "'custody book lost' lists your lost entries, and records them again with --record.",
-	dealer.SoldBefore:       "Nothing was signed. 'custody book lost' shows what is missing; say --yes if that sale no longer holds.",
-	dealer.BackupOverdue:    "Run 'custody book sync', or keep a copy with 'custody book merge FILE'.",
-	dealer.SponsorshipEnds:  "; 'custody gov show' lists them.",
+	dealer.LostInRecovery:  "'custody book lost' lists your lost entries, and records them again with --record.",
+	dealer.SoldBefore:      "Nothing was signed. 'custody book lost' shows what is missing; say --yes if that sale no longer holds.",
+	dealer.BackupOverdue:   "Run 'custody book sync', or keep a copy with 'custody book merge FILE'.",
+	dealer.SponsorshipEnds: "; 'custody gov show' lists them.",
 }
 
 // Advised returns each warning with its next step.
