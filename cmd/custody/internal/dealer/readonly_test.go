@@ -1,0 +1,49 @@
+package dealer
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+)
+
+// Earlier releases let a read-only computer rewrite the backup under its own signature.
+func TestBackupSignedByAReadOnlyKeyIsWrittenAnew(t *testing.T) {
+	t.Parallel()
+	m := newMarket(t, ledgertest.OnVersion3)
+	ctx := t.Context()
+	s := m.trader("Example Jewels")
+	owner := must(s.Signer()).Author
+	key := m.Key()
+	add := must(owner.KeyAdd(key.Public(), ledger.ScopeRead))
+	must(0, add.Sign(key))
+	m.Record(m.Signed(add.Signed()))
+	reader := mail.New(mail.Config{ // with the owner's login, so that the node takes its object
+		Client: s.Client, Party: s.Book.Party, Key: key.Public().ID(), Dir: t.TempDir(),
+		Signer: func() (sign.PrivateKey, error) { return key, nil },
+	})
+	audience := fmt.Sprintf("%x", must(reader.Audience(ctx)))
+	must(0, s.Book.SetNote(book.Telephone, "supplier", "555-0100"))
+	must(0, reader.Put(ctx, "0", must(s.Book.Pack("0", []string{audience}, 1<<20))))
+	must(0, s.Book.Derive(func(t *book.Tx) error {
+		t.ConfirmObject("0")
+		return nil
+	}))
+
+	wantRestored := func(refused int, note string) {
+		t.Helper()
+		b := m.open(owner).Book
+		restored := must(booksync.Restore(ctx, b, s.Mail))
+		if got := must(b.Note(book.Telephone, "supplier")); restored.Refused != refused || got != note {
+			t.Errorf("restored %+v with the note %q, want %d refused and %q", restored, got, refused, note)
+		}
+	}
+	wantRestored(1, "")
+	must(0, s.SyncBook(ctx))
+	wantRestored(0, "555-0100")
+}
