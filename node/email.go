@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"net"
 	"path/filepath"
 	"slices"
@@ -17,6 +18,7 @@ import (
 const (
 	noticePause      = 10 * time.Second
 	serverCheckPause = 5 * time.Minute
+	alertTimeout     = time.Minute // the next backup waits meanwhile
 )
 
 // SMTPConfig names the association's mail server. Without a server, the node sends no e-mail.
@@ -27,7 +29,7 @@ type SMTPConfig struct {
 	From         string `yaml:"from"`
 	Username     string `yaml:"username"`
 	PasswordFile string `yaml:"password_file"`
-	// AlertsTo is the operator's address, which is told of failing backups.
+	// AlertsTo is the operator's address, which is told of failing backups and certificate renewals.
 	AlertsTo string `yaml:"alerts_to"`
 }
 
@@ -46,18 +48,27 @@ func (c SMTPConfig) check(require func(bool, string, string, ...any)) {
 	require((c.Username == "") == (c.PasswordFile == ""), "smtp.username", "and password_file go together")
 }
 
-func (c SMTPConfig) sender(association string) *email.Sender {
+func (c SMTPConfig) sender(association, stateDir string) *email.Sender {
 	return email.New(email.Config{
 		Server: c.Server, Security: c.Security, From: c.From, Name: association, Username: c.Username, PasswordFile: c.PasswordFile,
+		StateDir: stateDir,
 	})
 }
 
 // CheckServer connects to the mail server and logs in. It sends nothing.
-func (c SMTPConfig) CheckServer(ctx context.Context) error { return c.sender("").Check(ctx) }
+func (c SMTPConfig) CheckServer(ctx context.Context) error { return c.sender("", "").Check(ctx) }
+
+// EmailFailure returns why the node's last message failed, or "".
+func (c Config) EmailFailure() string {
+	if c.SMTP.Server == "" {
+		return ""
+	}
+	return c.SMTP.sender("", c.DataDir).Problem()
+}
 
 // openEmail checks the mail server at the start, and again while it has a problem.
 func (n *Node) openEmail(association string) {
-	if n.email = n.config.SMTP.sender(association); n.email == nil {
+	if n.email = n.config.SMTP.sender(association, n.config.DataDir); n.email == nil {
 		return
 	}
 	checked, logger := false, countRepeats(n.logger)
@@ -71,12 +82,15 @@ func (n *Node) openEmail(association string) {
 	})
 }
 
-// alert mails the operator, and reports whether the server took the message.
+// alert mails the operator, and reports whether the server took the message or is still at it.
 func (n *Node) alert(subject, text string) bool {
 	if n.config.SMTP.AlertsTo == "" {
 		return false
 	}
-	err := n.email.Send(n.ctx, n.config.SMTP.AlertsTo, subject+" on "+n.name, text)
+	err := n.email.SendWithin(n.ctx, alertTimeout, n.config.SMTP.AlertsTo, subject+" on "+n.name, text)
+	if errors.Is(err, email.ErrUnconfirmed) {
+		return true
+	}
 	if err != nil {
 		n.logger.Error("failed to mail an alert", "error", err)
 	}

@@ -71,6 +71,9 @@ func (e *examination) checkEmail(ctx context.Context) {
 		return
 	} else if err := c.CheckServer(ctx); err != nil {
 		e.add("e-mail", Problem, "%v; correct the smtp section", err)
+	} else if failure := e.config.EmailFailure(); failure != "" {
+		e.add("e-mail", Problem, "the login works, but the last message failed: %s; correct that, "+
+			"then send one to an outside address with `custody party invite --email`", failure)
 	} else {
 		e.add("e-mail", OK, "%s accepts the node's connection; nothing was sent", c.Server)
 	}

@@ -21,7 +21,8 @@ import (
 )
 
 const (
-	sendTimeout     = 8 * time.Second // below a client's patience
+	clientTimeout   = 8 * time.Second  // below a client's own
+	serverTimeout   = 10 * time.Minute // RFC 5321, section 4.5.3.2.6
 	addressBytesMax = 254
 	sendersMax      = 4
 )
@@ -31,6 +32,8 @@ var (
 	ErrOff      = errors.New("the association's node sends no e-mail; its operator can add smtp to the configuration")
 	ErrAddress  = errors.New("expected one e-mail address, such as shop@example.org")
 	ErrTooOften = errors.New("the address was changed too often; try again in an hour")
+	// ErrUnconfirmed means that the caller stopped waiting. The sender goes on, and a failure becomes its Problem.
+	ErrUnconfirmed = errors.New("is slow and has not confirmed the message yet; it may still arrive")
 )
 
 // The ways to protect the connection to the server.
@@ -48,13 +51,14 @@ type Config struct {
 	Name         string // of the association, as the sender's name
 	Username     string
 	PasswordFile string // read for each message, so that it can change without a restart
+	StateDir     string // keeps the last failure to send; optional
 }
 
 // Sender sends messages. A nil Sender returns ErrOff.
 type Sender struct {
-	config  Config
-	places  chan struct{}
-	problem atomic.Pointer[string]
+	config   Config
+	places   chan struct{}
+	problems *problems
 }
 
 // New returns nil if the configuration names no server.
@@ -62,7 +66,7 @@ func New(c Config) *Sender {
 	if c.Server == "" {
 		return nil
 	}
-	return &Sender{config: c, places: make(chan struct{}, sendersMax)}
+	return &Sender{config: c, places: make(chan struct{}, sendersMax), problems: loadProblems(c.StateDir)}
 }
 
 // CheckAddress accepts one bare ASCII address, which therefore cannot add a header or a recipient.
@@ -76,8 +80,13 @@ func CheckAddress(text string) error {
 	return fmt.Errorf("%.60q: %w", text, ErrAddress)
 }
 
-// Send returns when the server has taken the message.
+// Send is SendWithin for a client that waits.
 func (s *Sender) Send(ctx context.Context, to, subject, body string) error {
+	return s.SendWithin(ctx, clientTimeout, to, subject, body)
+}
+
+// SendWithin returns when the server has taken or refused the message, or after the timeout.
+func (s *Sender) SendWithin(ctx context.Context, timeout time.Duration, to, subject, body string) error {
 	if s == nil {
 		return ErrOff
 	}
@@ -91,50 +100,57 @@ func (s *Sender) Send(ctx context.Context, to, subject, body string) error {
 	m.Subject(subject)
 	m.SetGenHeader("Auto-Submitted", "auto-generated")
 	m.SetBodyString(mail.TypeTextPlain, body)
-	err := s.connected(ctx, func(c *mail.Client) error { return c.Send(m) })
-	if refusal, ok := errors.AsType[*mail.SendError](err); ok && refusal.Reason == mail.ErrSMTPRcptTo {
-		return fmt.Errorf("the mail server %s refuses this recipient (code %d)", s.config.Server, refusal.ErrorCode())
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	select {
+	case s.places <- struct{}{}:
+	case <-ctx.Done():
+		return s.serverError(errors.New("is busy with other messages"))
 	}
-	s.note(err, to)
+	var connected atomic.Bool
+	done := make(chan error, 1)
+	go func() { // hanging up on a slow server would leave open whether it has the message
+		defer func() { <-s.places }()
+		err := s.connect(ctx, serverTimeout, func(c *mail.Client) error {
+			connected.Store(true)
+			if err := ctx.Err(); err != nil { // the caller was told that it failed
+				return err
+			}
+			if err := c.Send(m); !m.IsDelivered() {
+				return err
+			}
+			return nil
+		})
+		if connected.Load() || !errors.Is(ctx.Err(), context.Canceled) {
+			s.problems.noteSend(err, s.config.From, to)
+		}
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+	}
+	if connected.Load() {
+		return s.serverError(ErrUnconfirmed)
+	}
+	err := s.serverError(explain(ctx.Err()))
+	s.problems.noteSend(err, s.config.From, to)
 	return err
 }
 
 // Check connects and logs in, without sending anything. A failure is a Problem until the next success.
 func (s *Sender) Check(ctx context.Context) error {
-	err := s.connected(ctx, func(*mail.Client) error { return nil })
-	s.note(err, "")
+	err := s.connect(ctx, clientTimeout, func(*mail.Client) error { return nil })
+	s.problems.noteCheck(err)
 	return err
 }
 
-// Problem returns why the last message or check failed, or "". It names no recipient.
-func (s *Sender) Problem() string {
-	if text := s.problem.Load(); text != nil {
-		return *text
-	}
-	return ""
-}
+// Problem returns why the last check or message failed, or "". It names no recipient.
+func (s *Sender) Problem() string { return s.problems.text() }
 
-func (s *Sender) note(err error, to string) {
-	var text string
-	if err != nil {
-		text = err.Error()
-	}
-	if to != "" {
-		text = strings.ReplaceAll(text, to, "the recipient")
-	}
-	s.problem.Store(&text)
-}
-
-func (s *Sender) connected(ctx context.Context, use func(*mail.Client) error) error {
-	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
-	defer cancel()
-	select {
-	case s.places <- struct{}{}:
-		defer func() { <-s.places }()
-	case <-ctx.Done():
-		return fmt.Errorf("the mail server %s is busy with other messages", s.config.Server)
-	}
-	c, err := s.client()
+func (s *Sender) connect(ctx context.Context, timeout time.Duration, use func(*mail.Client) error) error {
+	c, err := s.client(timeout)
 	if err == nil {
 		err = c.DialWithContext(ctx)
 	}
@@ -143,36 +159,52 @@ func (s *Sender) connected(ctx context.Context, use func(*mail.Client) error) er
 		_ = c.Close() // the server has taken or refused the message by now
 	}
 	if err != nil {
-		return fmt.Errorf("the mail server %s %w", s.config.Server, explain(err))
+		return s.serverError(explain(err))
 	}
 	return nil
+}
+
+func (s *Sender) serverError(err error) error {
+	return fmt.Errorf("the mail server %s %w", s.config.Server, err)
+}
+
+func domain(address string) string {
+	return strings.ToLower(address[strings.LastIndexByte(address, '@')+1:])
 }
 
 // explain words the common failures for a clerk.
 func explain(err error) error {
 	_, isNetwork := errors.AsType[*net.OpError](err)
 	_, isUntrusted := errors.AsType[*tls.CertificateVerificationError](err)
-	switch text := err.Error(); {
+	switch text := strings.ReplaceAll(err.Error(), `"`, " "); { // the server's reply may be quoted
 	case isUntrusted:
 		return fmt.Errorf("has no valid certificate for that name, so nothing was sent; the node's operator must check smtp.server: %w", err)
+	case strings.Contains(text, " 5.7.139 "), strings.Contains(text, " 5.7.30 "):
+		return fmt.Errorf("refuses the login, as Microsoft 365 does even for a correct password where passwords are turned off; "+
+			"the node's operator can use a relay (docs/association/email.md): %w", err)
+	case strings.Contains(text, " 5.7.9 "):
+		return fmt.Errorf("refuses an ordinary password; "+
+			"the node's operator must use an app password or a relay (docs/association/email.md): %w", err)
 	case strings.Contains(text, "SMTP AUTH failed"):
 		return fmt.Errorf("refuses the login; the node's operator must check smtp.username and smtp.password_file: %w", err)
 	case strings.Contains(text, "does not support STARTTLS"):
 		return errors.New("offers no encryption, so nothing was sent; the node's operator must check smtp.security")
-	case isNetwork, errors.Is(err, io.EOF), errors.Is(err, context.DeadlineExceeded):
+	case isNetwork, errors.Is(err, io.EOF), errors.Is(err, context.DeadlineExceeded), strings.Contains(text, "i/o timeout"):
 		return errors.New("does not answer")
+	case isBadRecipient(err):
+		return fmt.Errorf("refuses this recipient: %w", err)
 	default:
 		return fmt.Errorf("refuses: %w", err)
 	}
 }
 
-func (s *Sender) client() (*mail.Client, error) {
+func (s *Sender) client(timeout time.Duration) (*mail.Client, error) {
 	host, portText, err := net.SplitHostPort(s.config.Server)
 	if err != nil {
 		return nil, err
 	}
 	port, _ := strconv.Atoi(portText) // the configuration was validated
-	options := []mail.Option{mail.WithPort(port), mail.WithTimeout(sendTimeout), mail.WithHELO(s.config.From[strings.LastIndexByte(s.config.From, '@')+1:])}
+	options := []mail.Option{mail.WithPort(port), mail.WithTimeout(timeout), mail.WithHELO(domain(s.config.From))}
 	auth := mail.SMTPAuthAutoDiscover
 	switch s.config.Security {
 	case TLS:

@@ -88,13 +88,14 @@ func (n *Notices) Address(party ledger.PartyID) (address string, offered bool) {
 	return n.members[party.String()].Address, n.sender != nil
 }
 
-// SetAddress keeps an address once the server has taken a first message to it. An empty address ends the notices.
+// SetAddress keeps an address once the server has taken a first message to it, or is slow to confirm that.
+// An empty address ends the notices.
 func (n *Notices) SetAddress(ctx context.Context, party ledger.PartyID, address string) error {
 	if known, _ := n.Address(party); known == address {
 		return nil
 	}
 	if address != "" {
-		if err := n.welcome(ctx, party, address); err != nil {
+		if err := n.welcome(ctx, party, address); err != nil && !errors.Is(err, ErrUnconfirmed) {
 			return err
 		}
 	}
@@ -159,7 +160,7 @@ func (n *Notices) Deliver(ctx context.Context, newest func(ledger.PartyID) uint6
 		if current, _ := n.Address(party); index <= s.Notified || current != s.Address {
 			continue
 		}
-		sendErr := n.sender.Send(ctx, s.Address, noticeSubject, fmt.Sprintf(noticeText, n.sender.config.Name)+stopText)
+		sendErr := n.sender.SendWithin(ctx, serverTimeout, s.Address, noticeSubject, fmt.Sprintf(noticeText, n.sender.config.Name)+stopText)
 		if sendErr != nil && ctx.Err() != nil {
 			return nil
 		}

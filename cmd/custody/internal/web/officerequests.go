@@ -115,7 +115,7 @@ func inviteMember(t *task) error {
 		}
 		t.Text += " Save or copy it now, and send it: your node does not keep its text."
 		if why := made[0].NotMailed; why != "" {
-			t.Notices = append(t.Notices, sentence("It was not e-mailed: "+why))
+			t.Notices = append(t.Notices, sentence("It was not e-mailed, or not yet: "+why))
 		}
 		return nil
 	})

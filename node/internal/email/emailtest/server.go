@@ -34,6 +34,7 @@ type Server struct {
 	mu       sync.Mutex
 	messages []Message
 	down     bool
+	hook     func(command string) error
 }
 
 // Security is what a server demands of its clients.
@@ -76,6 +77,23 @@ func (s *Server) SetDown(down bool) {
 	s.down = down
 }
 
+// SetHook has hook answer the commands RCPT and DATA first. It may block, or return an *smtp.SMTPError.
+func (s *Server) SetHook(hook func(command string) error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.hook = hook
+}
+
+func (s *Server) runHook(command string) error {
+	s.mu.Lock()
+	hook := s.hook
+	s.mu.Unlock()
+	if hook == nil {
+		return nil
+	}
+	return hook(command)
+}
+
 type session struct {
 	server *Server
 	user   string
@@ -114,10 +132,13 @@ func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
 		return &smtp.SMTPError{Code: 550, Message: "no such user"}
 	}
 	s.to = append(s.to, to)
-	return nil
+	return s.server.runHook("RCPT")
 }
 
 func (s *session) Data(r io.Reader) error {
+	if err := s.server.runHook("DATA"); err != nil {
+		return err
+	}
 	m, err := mail.ReadMessage(r)
 	if err != nil {
 		return err

@@ -96,7 +96,7 @@ func inviteOne(a *cli.App, flags inviteFlags) error {
 	if err := a.Print(result); err != nil || result.NotMailed == "" {
 		return err
 	}
-	return &cli.ExitError{Code: cli.ExitLocal, Err: fmt.Errorf("the invitation was not mailed: %s", result.NotMailed), Hint: "It holds all the same, so send it yourself."}
+	return &cli.ExitError{Code: cli.ExitLocal, Err: fmt.Errorf("the invitation was not mailed, or not yet: %s", result.NotMailed), Hint: "It holds all the same, so send it yourself."}
 }
 
 type invitedList struct {
