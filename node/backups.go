@@ -13,7 +13,7 @@ import (
 const (
 	backupPause     = time.Second
 	backupMarginMax = 10 << 30
-	// alertPause is the least time between two e-mails about failing backups.
+	// alertPause is the least time between two e-mails about the same failure.
 	alertPause = 12 * time.Hour
 )
 

@@ -108,12 +108,25 @@ func (n *Node) servePublic(listener net.Listener) (dealers net.Listener, err err
 		pages := web.Handler(web.Config{Links: n.answerLink, Ledger: n.id, Recovered: n.wasRecovered, Logger: n.logger})
 		n.public = public.Serve(listener, site.certificate, pages, n.logger)
 		dealers = n.public.Dealers()
-		n.running.Go(func() { site.certificate.Keep(n.ctx, n.logger, site.probeAgain) })
+		n.running.Go(func() { site.certificate.Keep(n.ctx, n.logger, site.probeAgain, n.certificateAlert()) })
 	}
 	n.site = site
 	n.registry.MustRegister(site.collectors()...)
 	n.running.Go(n.watchSite)
 	return dealers, nil
+}
+
+// certificateAlert returns a function that mails the operator, at most once in alertPause.
+func (n *Node) certificateAlert() func(error) {
+	var alerted time.Time
+	return func(cause error) {
+		text := fmt.Sprintf("%s needs a new certificate: %v\n\nWithout a valid one, printed QR codes do not work. "+
+			"With ACME, check that the name leads to this node on port 443. Otherwise replace public.certificate_file.\n",
+			n.config.Public.URL, cause)
+		if time.Since(alerted) > alertPause && n.alert("Certificate renewal is failing", text) {
+			alerted = time.Now()
+		}
+	}
 }
 
 // siteWatch has the result of the last check of the public address.

@@ -23,6 +23,8 @@ const (
 	// allows five failed validations an hour.
 	retryPause    = 65 * time.Second
 	retryPauseMax = 30 * time.Minute
+	// autocert and certbot renew with a third of the lifetime left, and at most this much.
+	renewalWindowMax = 30 * 24 * time.Hour
 )
 
 // Certificate keeps the site's certificate current. Visitors never cause a request to a certificate authority.
@@ -30,8 +32,9 @@ type Certificate struct {
 	load      func() (*tls.Certificate, error)
 	challenge func(*tls.ClientHelloInfo) (*tls.Certificate, error) // nil without ACME
 
-	current atomic.Pointer[tls.Certificate]
-	problem atomic.Pointer[error]
+	authority failureRecorder
+	current   atomic.Pointer[tls.Certificate]
+	problem   atomic.Pointer[error]
 }
 
 // FromFiles reads a certificate chain and its key in PEM, now and then every minute.
@@ -43,7 +46,10 @@ func FromFiles(host, chainFile, keyFile string) (*Certificate, error) {
 		}
 		return &pair, err
 	}}
-	return c, c.refresh()
+	if err := c.refresh(); c.Expires().IsZero() {
+		return nil, err
+	}
+	return c, nil
 }
 
 // ACME says where certificates come from. The operator has agreed to the authority's terms.
@@ -68,25 +74,47 @@ func FromACME(a ACME) (*Certificate, error) {
 		}
 		transport.TLSClientConfig = &tls.Config{RootCAs: roots}
 	}
+	c := &Certificate{authority: failureRecorder{next: &orderLocations{next: transport}}}
 	manager := &autocert.Manager{
 		Prompt: autocert.AcceptTOS, HostPolicy: autocert.HostWhitelist(a.Host), Email: a.Email, Cache: autocert.DirCache(a.CacheDir),
-		Client: &acme.Client{DirectoryURL: a.Directory, HTTPClient: &http.Client{Transport: &orderLocations{next: transport}}, UserAgent: "custodyd"},
+		Client: &acme.Client{DirectoryURL: a.Directory, HTTPClient: &http.Client{Transport: &c.authority}, UserAgent: "custodyd"},
 	}
 	browser := &tls.ClientHelloInfo{ServerName: a.Host, CipherSuites: []uint16{tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256}}
-	return &Certificate{load: func() (*tls.Certificate, error) { return manager.GetCertificate(browser) }, challenge: manager.GetCertificate}, nil
+	c.load = func() (*tls.Certificate, error) { return manager.GetCertificate(browser) }
+	c.challenge = manager.GetCertificate
+	return c, nil
 }
 
+// refresh loads the certificate. One that is overdue is served, and an error too.
 func (c *Certificate) refresh() error {
 	certificate, err := c.load()
-	c.problem.Store(&err)
 	if err == nil {
 		c.current.Store(certificate)
+		if c.overdue() {
+			err = fmt.Errorf("renewal is overdue: the certificate is valid until %s", c.Expires().Format(time.RFC3339))
+		} else if time.Until(c.Expires()) > renewalWindow(certificate.Leaf) {
+			c.authority.last.Store(nil)
+		}
 	}
+	err = c.authority.annotate(err)
+	c.problem.Store(&err)
 	return err
 }
 
-// Keep refreshes the certificate until ctx ends, and calls changed for each new one.
-func (c *Certificate) Keep(ctx context.Context, logger *slog.Logger, changed func()) {
+func renewalWindow(leaf *x509.Certificate) time.Duration {
+	return min(leaf.NotAfter.Sub(leaf.NotBefore)/3, renewalWindowMax)
+}
+
+// overdue reports whether there is no certificate, or a fifth of its renewal window has passed.
+func (c *Certificate) overdue() bool {
+	current := c.current.Load()
+	return current == nil || time.Until(current.Leaf.NotAfter) < renewalWindow(current.Leaf)/5*4
+}
+
+// Keep refreshes the certificate until ctx ends. It calls changed for each new one, and alert repeatedly while
+// there is none or its renewal is overdue.
+func (c *Certificate) Keep(ctx context.Context, logger *slog.Logger, changed func(), alert func(error)) {
+	var nextReport time.Time
 	var shown time.Time
 	for backoff := retryPause; ; {
 		done := make(chan error, 1)
@@ -96,10 +124,20 @@ func (c *Certificate) Keep(ctx context.Context, logger *slog.Logger, changed fun
 		case <-ctx.Done():
 			return
 		case err := <-done:
-			if err != nil {
-				logger.Error("failed to get the public certificate; the public name must lead to this node on port 443", "error", err, "retry", backoff)
-				pause, backoff = backoff, min(2*backoff, retryPauseMax)
-			} else if backoff = retryPause; !c.Expires().Equal(shown) {
+			if err == nil {
+				backoff = retryPause
+			} else if time.Now().After(nextReport) {
+				nextReport = time.Now().Add(backoff)
+				logger.Error("failed to get the public certificate; with ACME, the public name must lead to this node on port 443", "error", err)
+				if c.overdue() {
+					alert(err)
+				}
+				if c.Expires().IsZero() { // otherwise a refresh asks no authority
+					pause = backoff
+				}
+				backoff = min(2*backoff, retryPauseMax)
+			}
+			if !c.Expires().Equal(shown) {
 				shown = c.Expires()
 				logger.Info("public certificate", "expires", shown)
 				changed()

@@ -15,8 +15,10 @@ import (
 	"math/big"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 )
@@ -141,6 +143,41 @@ func FuzzReadHello(f *testing.F) {
 		_, read := readHello(server)
 		if got, _ := io.ReadAll(&replayConn{Conn: server, first: read}); read != nil && string(got) != string(sent) {
 			t.Errorf("sent %x, replayed %x", sent, got)
+		}
+	})
+}
+
+const failedAuthorization = `{"status":"invalid","challenges":[{"error":{"type":"urn:ietf:params:acme:error:dns","detail":"NXDOMAIN"}}]}`
+
+func TestOverdueRenewalIsReportedWithItsCause(t *testing.T) {
+	authority := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		io.WriteString(w, failedAuthorization)
+	}))
+	defer authority.Close()
+	path := filepath.Join(t.TempDir(), "site.pem")
+	for days, overdue := range map[int]bool{-1: true, 20: true, 29: false, 60: false} {
+		writeCertificate(path, time.Now().AddDate(0, 0, days))
+		c := must(FromFiles(host, path, path))
+		c.authority.next = authority.Client().Transport
+		response := must((&http.Client{Transport: &c.authority}).Get(authority.URL))
+		if body := must(io.ReadAll(response.Body)); string(body) != failedAuthorization {
+			t.Errorf("the client reads %q", body)
+		}
+		var log, alerts strings.Builder
+		ctx, cancel := context.WithCancel(t.Context())
+		c.Keep(ctx, slog.New(slog.NewTextHandler(&log, nil)), cancel, func(err error) { alerts.WriteString(err.Error()) })
+		if strings.Contains(log.String(), "NXDOMAIN") != overdue || strings.Contains(alerts.String(), "NXDOMAIN") != overdue {
+			t.Errorf("%d days left: log %q, alerts %q", days, &log, &alerts)
+		}
+	}
+}
+
+func FuzzFailureIn(f *testing.F) {
+	f.Add(200, []byte(failedAuthorization))
+	f.Add(503, []byte("<html>"))
+	f.Fuzz(func(t *testing.T, status int, body []byte) {
+		if err := failureIn(status, body); err != nil && len(err.Error()) > 8<<10 {
+			t.Errorf("an error of %d bytes", len(err.Error()))
 		}
 	})
 }
