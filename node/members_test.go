@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -24,6 +26,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/peer"
 	"github.com/custodyledger/custodyledger/node/replica"
+	"github.com/custodyledger/custodyledger/node/web"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -202,6 +205,7 @@ func TestMembersComeAndGo(t *testing.T) {
 	c.awaitSettled(5, a, b, d, e)
 	c.carry(c.removal(a), nil, b, d, e)
 	c.awaitSettled(4, b, d, e)
+	c.awaitRedirect(a, b)
 	c.stop(a)
 	c.changeTLSKey(b)
 	c.awaitSettled(4, b, d, e)
@@ -213,6 +217,25 @@ func TestMembersComeAndGo(t *testing.T) {
 	c.awaitSettled(4, away, b, d, e)
 	c.carry(c.removal(b), nil, away, d, e)
 	c.awaitSettled(3, away, d, e)
+}
+
+// awaitRedirect waits until a former member's node sends share links to a member's site, which does not send them on.
+func (c *cluster) awaitRedirect(former, to *member) {
+	token, err := (&ledger.ShareLink{Item: ledger.ItemID{1}, Expires: 1}).Sign(c.id, newKey(c.tb))
+	must(c.tb, err)
+	path := ledger.ShareLinkPath + token + ".custody"
+	location := func(m *member) string {
+		response := httptest.NewRecorder()
+		pages := web.Handler(web.Config{Links: m.running.answerLink, Logger: m.running.logger})
+		pages.ServeHTTP(response, httptest.NewRequest(http.MethodGet, path, nil))
+		return response.Header().Get("Location")
+	}
+	eventually(c.tb, func() error {
+		if location(former) != "https://"+c.identity(to).Part.Association.Name+path || location(to) != "" {
+			return fmt.Errorf("the former member redirects to %q, and the member to %q", location(former), location(to))
+		}
+		return nil
+	})
 }
 
 func (c *cluster) changeTLSKey(m *member) {

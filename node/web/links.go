@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"path"
 	"strings"
 	"time"
@@ -30,8 +31,13 @@ const (
 	cachePage   = "public, max-age=300"
 )
 
-// Links answers a share link. The error is access.ErrNotShared, or the node cannot answer now.
+// Links answers a share link. The error is access.ErrNotShared or a Moved, or the node cannot answer now.
 type Links func(context.Context, ledger.ShareLink) (*access.Shared, error)
+
+// Moved is the error of a node that is not a member. It holds the host name of a member's site.
+type Moved string
+
+func (m Moved) Error() string { return "links are served at " + string(m) }
 
 // linkPages serves the check page.
 type linkPages struct {
@@ -63,7 +69,11 @@ func (p *linkPages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.Set("Content-Type", "text/plain; charset=utf-8")
 		fmt.Fprintf(w, "%x  %s\n", sha256.Sum256(check.Offline(p.config.Ledger)), offlineName)
 	default:
-		if err := p.serveLink(r.Context(), w, name); errors.Is(err, access.ErrNotShared) {
+		err := p.serveLink(r.Context(), w, name)
+		if host, ok := errors.AsType[Moved](err); ok {
+			target := url.URL{Scheme: "https", Host: string(host), Path: ledger.ShareLinkPath + name}
+			http.Redirect(w, r, target.String(), http.StatusFound) // not permanent: that member may leave too
+		} else if errors.Is(err, access.ErrNotShared) {
 			w.WriteHeader(http.StatusNotFound)
 			w.Write(check.Notice("This link shows nothing", p.whyNothing()))
 		} else if err != nil {

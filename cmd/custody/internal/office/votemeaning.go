@@ -39,7 +39,7 @@ func changes(a rules.Actions, proposer string) (s Sentences) {
 	}
 	if a.RemoveAssociation != "" {
 		s.Add("%s leaves with its node, and its keys are revoked. Its dealers have 90 days to find another sponsor.", a.RemoveAssociation)
-		s.Add("Printed QR codes that lead to its web site stop working, unless that site passes them on to a member's.")
+		s.Add("Printed QR codes that lead to its web site stop working, unless its node keeps running or that site passes them on to a member's.")
 		s.Add("A dealer that finds no sponsor keeps only the links of pieces sold to customers.")
 	}
 	if a.RemoveNode != "" {
