@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/access"
 )
 
@@ -80,4 +81,12 @@ func (s *sessions) all() []*session {
 		all = append(all, open)
 	}
 	return all
+}
+
+// LoginKey returns the key that the login of a call names, or zero. It verifies nothing.
+func LoginKey(ctx context.Context) sign.KeyID {
+	if c := connectionOf(ctx); c != nil && c.claim != nil {
+		return c.claim.Key
+	}
+	return sign.KeyID{}
 }

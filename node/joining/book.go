@@ -42,6 +42,8 @@ type invitation struct {
 	Expires  uint64 `json:"expires_ms"`
 
 	Role custodyv1.Role `json:"role,omitempty"`
+	// Key is the id of the governance key that is to sign the admission. Earlier releases kept none.
+	Key []byte `json:"key,omitempty"`
 
 	State        custodyv1.InvitationState `json:"state"`
 	Commitment   []byte                    `json:"commitment,omitempty"`

@@ -17,7 +17,7 @@ import (
 )
 
 // Invite implements JoinService.
-func (s *Service) Invite(_ context.Context, r *custodyv1.InviteRequest) (*custodyv1.InviteResponse, error) {
+func (s *Service) Invite(ctx context.Context, r *custodyv1.InviteRequest) (*custodyv1.InviteResponse, error) {
 	if r.ValidForMs == 0 || r.ValidForMs > uint64(ValidMax.Milliseconds()) {
 		return nil, refuse(codes.InvalidArgument, contract.ReasonInvalidArgument, "valid_for_ms", fmt.Sprintf("an invitation holds for at most %d days", ValidMax/(24*time.Hour)))
 	}
@@ -25,6 +25,10 @@ func (s *Service) Invite(_ context.Context, r *custodyv1.InviteRequest) (*custod
 		if err := check(fmt.Sprintf("invitations.%d", at), n); err != nil {
 			return nil, err
 		}
+	}
+	var key []byte
+	if s.config.Keys != nil {
+		key = s.config.Keys.Inviting(ctx)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -44,7 +48,7 @@ func (s *Service) Invite(_ context.Context, r *custodyv1.InviteRequest) (*custod
 			number, next = next, next+1
 			known[string(n.CodeHash)] = number
 			fresh = append(fresh, invitation{
-				Number: number, CodeHash: n.CodeHash, Name: n.Name, Country: n.Country, Role: n.Role,
+				Number: number, CodeHash: n.CodeHash, Name: n.Name, Country: n.Country, Role: n.Role, Key: key,
 				Invited: now, Expires: response.ExpiresMs, State: custodyv1.InvitationState_INVITATION_STATE_OPEN,
 			})
 		}
@@ -102,7 +106,7 @@ func (s *Service) ListInvitations(_ context.Context, r *custodyv1.ListInvitation
 			return nil, err
 		}
 		response.Invitations = append(response.Invitations, &custodyv1.Invitation{
-			Number: i.Number, State: i.State, Name: i.Name, Country: i.Country, Role: i.Role,
+			Number: i.Number, State: s.current(i).State, Name: i.Name, Country: i.Country, Role: i.Role,
 			InvitedMs: i.Invited, ExpiresMs: i.Expires, RequestedMs: i.Requested,
 			Request: request, DealerRandom: i.DealerRandom, NodeRandom: i.NodeRandom,
 		})

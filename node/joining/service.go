@@ -23,12 +23,21 @@ const (
 	answerBytesLimit = 1 << 20 // a page ends after the invitation that passes it
 )
 
-// Config is what a Service is made of. All fields are required.
+// Config is what a Service is made of. All fields but Keys are required.
 type Config struct {
 	Dir     string // made if it is missing
 	Genesis []byte // the file
 	Clock   func() time.Time
 	Random  io.Reader
+	Keys    Keys
+}
+
+// Keys ties invitations to the association's governance keys.
+type Keys interface {
+	// Inviting returns the id of the key that the caller's invitations name.
+	Inviting(ctx context.Context) []byte
+	// Revoked reports whether the key of an invitation, nil if unknown, has been revoked.
+	Revoked(key []byte, invitedMs uint64) bool
 }
 
 // Service is the JoinService of one node. Who may call which method is for the guard that
@@ -53,6 +62,15 @@ func Open(config Config) (*Service, error) {
 
 func (s *Service) now() uint64 { return uint64(s.config.Clock().UnixMilli()) }
 
+// current returns an invitation as it stands. An unused one ends with its governance key.
+func (s *Service) current(i invitation) invitation {
+	unused := i.State == custodyv1.InvitationState_INVITATION_STATE_OPEN || i.State == custodyv1.InvitationState_INVITATION_STATE_BOUND
+	if unused && s.config.Keys != nil && s.config.Keys.Revoked(i.Key, i.Invited) {
+		i.State = custodyv1.InvitationState_INVITATION_STATE_REFUSED
+	}
+	return i
+}
+
 // find gives where the invitation of a code is. The caller holds mu.
 func (s *Service) find(code []byte) (int, error) {
 	if err := sized("code", code, contract.InvitationCodeBytes); err != nil {
@@ -74,7 +92,7 @@ func (s *Service) GetInvitation(_ context.Context, r *custodyv1.GetInvitationReq
 	if err != nil {
 		return nil, err
 	}
-	i := s.book.Invitations[at]
+	i := s.current(s.book.Invitations[at])
 	response := &custodyv1.GetInvitationResponse{State: i.State, NowMs: s.now(), ExpiresMs: i.Expires, Name: i.Name, Country: i.Country, Role: i.Role}
 	if r.Genesis {
 		response.Genesis = s.config.Genesis
@@ -93,7 +111,7 @@ func (s *Service) BindInvitation(_ context.Context, r *custodyv1.BindInvitationR
 	if err != nil {
 		return nil, err
 	}
-	i := s.book.Invitations[at]
+	i := s.current(s.book.Invitations[at])
 	if i.Commitment != nil {
 		if string(i.Commitment) != string(r.Commitment) {
 			return nil, used()
@@ -140,7 +158,7 @@ func (s *Service) UseInvitation(_ context.Context, r *custodyv1.UseInvitationReq
 	if err != nil {
 		return nil, err
 	}
-	i := s.book.Invitations[at]
+	i := s.current(s.book.Invitations[at])
 	commitment := contract.JoinCommitment(r.Request, [contract.JoinRandomBytes]byte(r.DealerRandom))
 	switch {
 	case i.Commitment == nil:

@@ -146,7 +146,8 @@ func (p *AdmissionPlan) saveName() {
 	}
 }
 
-// checkRequest decodes a request, and checks that the signer can admit it.
+// checkRequest decodes a request, and checks that the signer can admit it. If only the key is wrong, it returns
+// the request with the error.
 func checkRequest(s signer, name string, b []byte) (*Request, error) {
 	r, err := DecodeRequest(ledger.RulesVersionNewest, b)
 	switch {
@@ -159,7 +160,7 @@ func checkRequest(s signer, name string, b []byte) (*Request, error) {
 		return nil, fmt.Errorf("%s asks association %s, your key is of %s; use that association's governance key",
 			name, r.Association, s.party)
 	case r.Governance != s.key:
-		return nil, fault.New(WrongGovernanceKey, "", "%s is to be signed by key %s, yours is %s",
+		return r, fault.New(WrongGovernanceKey, "", "%s is to be signed by key %s, yours is %s",
 			name, ledger.KeyIDText(r.Governance.ID()), ledger.KeyIDText(s.key.ID()))
 	}
 	return r, nil

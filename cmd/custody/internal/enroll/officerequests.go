@@ -3,6 +3,7 @@ package enroll
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -97,6 +98,9 @@ func (o *Office) verify(i *custodyv1.Invitation) *application {
 	r.request, r.problem = checkRequest(o.signer, fmt.Sprintf("request %d", i.Number), i.Request)
 	if r.problem == nil {
 		r.problem = r.checkRole()
+	} else if r.request != nil && !slices.Contains(o.association.Keys, r.request.Governance) {
+		r.problem = fault.New(InvitationWithdrawn, "",
+			"request %d is for a governance key that is not in force; refuse it, and send a new invitation", i.Number)
 	}
 	return r
 }
