@@ -433,6 +433,7 @@ func (n *Node) startReplica(identity *Identity, folder server, options Options) 
 
 func (n *Node) startAPI(identity *Identity, genesis []byte, folder server, listeners listeners, clock func() time.Time) error {
 	config := n.apiConfig(identity.TLS)
+	config.Clock = clock
 	config.Association, config.Joining = n.association, n.openJoining(genesis, clock)
 	config.Mail = n.openMail(clock)
 	config.Operations = operations{n, clock}

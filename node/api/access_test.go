@@ -65,6 +65,7 @@ func newMarket(t *testing.T, edits ...func(*ledger.Genesis)) *market {
 	}
 	m.server = w.Serve(0, w.Backend, func(c *api.Config) {
 		c.LocalReads, c.Finality, c.StatementSigner = false, w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
+		c.Clock = w.Now
 		c.Readers = readers{m.reader.Public().ID(): m.reader.Public()}
 	})
 	return m

@@ -18,19 +18,40 @@ func (s *ledgerService) discreet(ctx context.Context, submission ledger.Submissi
 		return said, nil
 	}
 	var answer ledger.Outcome
-	err := s.with(ctx, stale, func(snapshot *store.Snapshot) error {
+	var behind bool
+	judge := func(snapshot *store.Snapshot) error {
+		behind = said.Rejection.Reason != ledger.UnknownItem && namesUnknownItem(snapshot, submission)
 		hidden, err := hiddenFrom(snapshot, submission)
 		if err != nil || len(hidden) == 0 {
 			answer = said
 			return err
 		}
 		sequencer := rules.NewSequencer(s.config.Ledger, s.config.Genesis.RulesVersion, without{snapshot, hidden}, snapshot.Head())
-		if answer, _ = sequencer.Append(submission, snapshot.Head().RecordedAt); answer.Rejection == nil {
+		var now uint64 // on an idle ledger, the last entry's time would give a refusal of its own
+		if s.config.Clock != nil {
+			now = uint64(s.config.Clock().UnixMilli())
+		}
+		if answer, _ = sequencer.Append(submission, now); answer.Rejection == nil {
 			answer = ledger.Outcome{At: said.At, Rejection: ledger.Reject(ledger.UnknownItem, "there is no such item")}
 		}
 		return nil
-	})
+	}
+	err := s.with(ctx, stale, judge)
+	if err == nil && behind { // the leader may have described an item that this node has yet to apply
+		err = s.with(ctx, nil, judge)
+	}
 	return answer, err
+}
+
+func namesUnknownItem(snapshot *store.Snapshot, submission ledger.Submission) bool {
+	for _, candidate := range submission {
+		for _, id := range candidate.Names() {
+			if _, ok := snapshot.Item(id); !ok {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // hiddenFrom lists the items that events name and their party may not see. Who was ever

@@ -20,6 +20,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/node/web"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -114,8 +115,9 @@ func TestRivalsLearnNothing(t *testing.T) {
 		custodyv1.OfficeService_ListCases_FullMethodName: {
 			&custodyv1.ListCasesRequest{Kind: custodyv1.CaseKind_CASE_KIND_DISPUTE},
 		},
-		custodyv1.MailService_ListDrafts_FullMethodName: {&custodyv1.ListDraftsRequest{}},
-		custodyv1.MailService_ListMail_FullMethodName:   {&custodyv1.ListMailRequest{}, &custodyv1.ListMailRequest{Book: true}},
+		custodyv1.IssuerService_ListCopies_FullMethodName: {&custodyv1.ListCopiesRequest{}},
+		custodyv1.MailService_ListDrafts_FullMethodName:   {&custodyv1.ListDraftsRequest{}},
+		custodyv1.MailService_ListMail_FullMethodName:     {&custodyv1.ListMailRequest{}, &custodyv1.ListMailRequest{Book: true}},
 		custodyv1.MailService_ReadMail_FullMethodName: {
 			&custodyv1.ReadMailRequest{Handle: waiting.Objects[0].Handle, Digest: letter.Digest, Length: uint32(letter.Size)},
 		},
@@ -165,6 +167,38 @@ func TestRivalsLearnNothing(t *testing.T) {
 	}
 	if !bytes.Contains(heard, own.items[2][:]) || !bytes.Contains(heard, own.events[2][:]) {
 		t.Error("a member was not even told of its own trade: the test asks for nothing")
+	}
+}
+
+func TestIssuerLearnsOnlyItsOwnCopies(t *testing.T) {
+	m := newMarket(t, ledgertest.OnVersion3)
+	issuer := m.parties["maker"].Party()
+	second := m.Association(1).Party()
+	draft, err := m.Association(0).Draft(ledger.EventOf(&custodyv1.Accredit{
+		Party: issuer[:], Second: second[:], Name: "Example Laboratory", Kinds: []*custodyv1.AccreditedKind{{Kind: gradingReport}},
+	}), nil, m.KeyOf(issuer).Public(), m.Governance[1].Public())
+	m.Signed(ledger.SignedEvent{}, err)
+	m.Signed(ledger.SignedEvent{}, errors.Join(draft.Sign(m.KeyOf(issuer)), draft.Sign(m.Governance[1])))
+	m.Record(m.Signed(draft.Signed()))
+
+	m.register("graded", "rival")
+	own := m.file("graded", "rival", gradingReport, "Example Laboratory", "1")
+	m.pass("graded", "rival", "last", sale)
+	other := m.register("other", "rival")
+	m.file("other", "rival", gradingReport, "GIA", madeUpNumber)
+	m.file("other", "rival", custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE, "Example Laboratory", "2")
+	m.withdraw("other", "rival", m.file("other", "rival", gradingReport, "Example Laboratory", "3"))
+	filer := m.parties["rival"].Party()
+	owner := m.parties["last"].Party()
+	for _, who := range []string{"maker", "buyer", "stranger"} {
+		spy := &spy{t: t, conn: m.as(t, who)}
+		spy.call(custodyv1.IssuerService_ListCopies_FullMethodName, &custodyv1.ListCopiesRequest{})
+		spy.call(custodyv1.LedgerService_GetItem_FullMethodName, &custodyv1.GetItemRequest{Item: m.named("graded").Item})
+		for what, id := range map[string][]byte{"copy": own[:], "other item": other[:], "filer": filer[:], "owner": owner[:]} {
+			if told := bytes.Contains(spy.heard.Bytes(), id); told != (who == "maker" && what == "copy") {
+				t.Errorf("%s is told of the %s: %v", who, what, told)
+			}
+		}
 	}
 }
 
@@ -254,7 +288,7 @@ func (s *spy) isEnd(entry *custodyv1.RawEntry) bool {
 // answerOf makes an empty answer of a method.
 func answerOf(method string) proto.Message {
 	service, name, _ := strings.Cut(strings.TrimPrefix(method, "/"), "/")
-	for _, file := range []protoreflect.FileDescriptor{custodyv1.File_custody_v1_ledger_proto, custodyv1.File_custody_v1_audit_proto, custodyv1.File_custody_v1_advisory_proto, custodyv1.File_custody_v1_mail_proto, custodyv1.File_custody_v1_office_proto} {
+	for _, file := range []protoreflect.FileDescriptor{custodyv1.File_custody_v1_ledger_proto, custodyv1.File_custody_v1_audit_proto, custodyv1.File_custody_v1_advisory_proto, custodyv1.File_custody_v1_mail_proto, custodyv1.File_custody_v1_office_proto, custodyv1.File_custody_v1_issuer_proto} {
 		s := file.Services().ByName(protoreflect.FullName(service).Name())
 		if s == nil {
 			continue
@@ -274,7 +308,7 @@ var answers = []proto.Message{
 	&custodyv1.GetPolicyResponse{}, &custodyv1.GetPolicyProofResponse{}, &custodyv1.GetCheckpointResponse{}, &custodyv1.GetInclusionProofResponse{},
 	&custodyv1.GetAdvisoriesResponse{}, &custodyv1.ListAdvisoriesResponse{}, &custodyv1.TraceResponse{},
 	&custodyv1.GetMailKeysResponse{}, &custodyv1.PutMailResponse{}, &custodyv1.ListMailResponse{}, &custodyv1.ReadMailResponse{}, &custodyv1.GetMailStatusResponse{},
-	&custodyv1.ListPartiesResponse{}, &custodyv1.ListCasesResponse{}, &custodyv1.ListDraftsResponse{},
+	&custodyv1.ListPartiesResponse{}, &custodyv1.ListCasesResponse{}, &custodyv1.ListDraftsResponse{}, &custodyv1.ListCopiesResponse{},
 }
 
 // fetch keeps what a page says.

@@ -101,6 +101,8 @@ type Config struct {
 	// Association runs the node. Whoever shows a login by one of its keys is its clerk.
 	// Default: nobody is.
 	Association func() ledger.PartyID
+	// Clock is the time at which a refused write is judged again. Default: that of the last entry.
+	Clock func() time.Time
 	// Joining takes requests for admission. Default: it is not offered.
 	Joining custodyv1.JoinServiceServer
 	// Operations reports on backups, the public site and e-mail. Default: OperationsService is not offered.

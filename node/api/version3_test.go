@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"strings"
 	"testing"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -39,8 +40,13 @@ func TestRefusedWritesOfVersion3TellNothing(t *testing.T) {
 			"document on a line":  invoice(&custodyv1.Attest{Item: ref.Item, BillLine: 9}),
 			"document on a part":  invoice(&custodyv1.Attest{Item: own.Item, Part: ref.Item}),
 			"document drawn on":   invoice(&custodyv1.Attest{Item: ref.Item, Quantity: little, Drawn: little}),
-			"recall":              &custodyv1.Recall{Item: ref.Item, Ground: custodyv1.RecallGround_RECALL_GROUND_THEFT},
-			"dismiss":             &custodyv1.Dismiss{Item: ref.Item, Event: filed[:]},
+			"document of other goods": &custodyv1.Attest{
+				Item: ref.Item, Kind: custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE, Issuer: "X", Number: "BW1", Country: "BW",
+				DocumentSha256: madeUpFile, Quantity: little, Drawn: little, IssuedMs: m.Backend.Time(), ExpiresMs: 2 * m.Backend.Time(),
+				Claims: []*custodyv1.ClaimMade{{Claim: custodyv1.Claim_CLAIM_ORIGIN, Level: custodyv1.Evidence_EVIDENCE_STATED}},
+			},
+			"recall":  &custodyv1.Recall{Item: ref.Item, Ground: custodyv1.RecallGround_RECALL_GROUND_THEFT},
+			"dismiss": &custodyv1.Dismiss{Item: ref.Item, Event: filed[:]},
 		}
 	}
 	service := custodyv1.NewLedgerServiceClient(m.as(t, "rival"))
@@ -52,6 +58,7 @@ func TestRefusedWritesOfVersion3TellNothing(t *testing.T) {
 		}
 		return strings.ReplaceAll(err.Error(), ledger.ItemID(ref.Item).String(), "ITEM")
 	}
+	m.Backend.Advance(48 * time.Hour) // the ledger is idle
 	for _, name := range []string{"ring", "stone"} {
 		there := m.named(name)
 		missing := &custodyv1.ItemRef{Item: bytes.Repeat([]byte{7}, len(there.Item)), Prev: there.Prev}
