@@ -150,3 +150,17 @@ func TestOfficePageWaitsUntilItsAssociationHasJoined(t *testing.T) {
 	clerk.awaits("", "Start something")
 	clerk.awaits("votes", "new.example.org (yours)")
 }
+
+func TestOfficeTakesOverMembersByName(t *testing.T) {
+	t.Parallel()
+	n := pageLedgerOn(t, 2, ledger.RulesVersion3)
+	north := newPageDealer(t, n, 0, "North Gems").author.Party().String()
+	south := newPageDealer(t, n, 0, "South Gems").author.Party().String()
+	clerk := newClerk(t, n, 1)
+	clerk.types("party", "sponsor", south, "--name", "South Gems BV")
+	clerk.open("--passphrase-file=passphrase")
+	clerk.awaits("members", "do/sponsor")
+	clerk.confirms("sponsor", "name=North Gems BV&member="+north, north)
+	clerk.awaits("members", "North Gems BV")
+	clerk.awaits("members", "South Gems BV")
+}

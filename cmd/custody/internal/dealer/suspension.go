@@ -30,3 +30,10 @@ func (s *Service) PlanSuspension(_ context.Context, r Suspension) (*Plan, error)
 	p.warn(Warning{Code: EndsLinks, Routine: true, Message: format.LinksEnded(body)})
 	return p, nil
 }
+
+// PlanSponsorship plans to sponsor a party, which the plan calls by the given name.
+func PlanSponsorship(party ledger.PartyID, name string) *Plan {
+	p := &Plan{Line: &Line{}, body: &custodyv1.PartySponsor{Party: party[:]}}
+	p.sayOf("Sponsor", "Sponsored", name)
+	return p
+}

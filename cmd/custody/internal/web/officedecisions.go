@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -15,6 +17,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -35,6 +39,12 @@ var (
 var decisionForms = []*form{
 	{Name: "suspend", Title: "Suspend a member", Button: "Continue", run: suspendMember, Note: seeFirst,
 		Fields: []field{memberID, subject, requiredChoice[custodyv1.SuspendReason]("reason", "Why")}},
+	{Name: "sponsor", Title: "Take over a member", Button: "Continue", run: sponsorMember,
+		Note: "For a business that another association admitted, or that you suspended. Ask it for its card, and check who it is.",
+		Fields: []field{
+			{Name: "member", Label: "Its card or id", Required: true, Wide: true},
+			{Name: "name", Label: "Legal name", Required: true, Wide: true},
+		}},
 	{Name: "accredit", Title: "Accredit a member", Button: "Continue", run: accreditMember, complete: offerMembers,
 		Note: "The member gets a public name as the issuer of these documents. It signs too, on its own page.",
 		Fields: []field{
@@ -61,6 +71,7 @@ var decisionForms = []*form{
 }
 
 var (
+	backToMembers        = backLink{"members", "Back to the members"}
 	backToCases          = backLink{"cases", "Back to the cases"}
 	backToRecalls        = backLink{"recalls", "Back to the recalls"}
 	backToAccreditations = backLink{"accreditations", "Back to the accreditations"}
@@ -165,9 +176,36 @@ func (t *task) aboutMember(party ledger.PartyID) (r review) {
 
 func suspendMember(t *task) error {
 	party := parsed(t, "party", ledger.ParsePartyID)
-	return t.decide(backLink{"members", "Back to the members"}, t.aboutMember(party), func(ledger.PartyID) (*dealer.Plan, error) {
+	return t.decide(backToMembers, t.aboutMember(party), func(ledger.PartyID) (*dealer.Plan, error) {
 		return t.shop.PlanSuspension(t.ctx, dealer.Suspension{Party: party, Reason: chosen[custodyv1.SuspendReason](t, "reason")})
 	})
+}
+
+func sponsorMember(t *task) error {
+	party, err := ledger.ParsePartyID(words.Unspaced(t.Values["member"]))
+	if cards := dealer.Cards(t.Values["member"]); len(cards) == 1 {
+		party = cards[0].Party
+	} else if err != nil {
+		return fault.At("member", err)
+	}
+	found, err := t.shop.Client.GetParty(t.ctx, party, client.Linearizable)
+	if errors.Is(err, &client.Refused{Reason: contract.ReasonNotFound}) {
+		return fault.New(fault.Invalid, "member", "this ledger has no such business; check the id, or invite it")
+	}
+	if err != nil {
+		return err
+	}
+	name := words.OneLine(t.Values["name"])
+	plan := dealer.PlanSponsorship(party, name)
+	plan.Warnings = enroll.RoleWarnings(found.Party.GetRole())
+	var r review
+	r.Facts.Add("Role", words.Of(found.Party.GetRole()))
+	r.Facts.Add("Country", telling.Country(found.Party.GetCountry()))
+	r.Facts.Add("Its id", party.String())
+	if err := t.decide(backToMembers, r, func(ledger.PartyID) (*dealer.Plan, error) { return plan, nil }); err != nil {
+		return err
+	}
+	return t.shop.Book.SetNote(book.PartyName, party.String(), name)
 }
 
 func accreditMember(t *task) error {
