@@ -235,10 +235,10 @@ func (o *manifestOpening) describes(item ledger.ItemID) bool {
 	return rejection == nil && ledger.NewItemID(event.ID, 0) == item && o.opens(event)
 }
 
-// linePrice returns the total of a line, and the price itself if that is per carat or each. A total is rounded
+// linePrice returns the total of a line, and the price itself if that is by weight or each. A total is rounded
 // once for each line, half a cent up. It is empty if the price cannot be read or does not fit the goods.
 func linePrice(price string, part *custodyv1.Portion, row *book.Row) (rate, total string) {
-	count, micrograms := row.View.GetMatter().GetCount(), row.Micrograms
+	count, micrograms := row.View.GetMatter().GetCount(), pricedWeight(price, row)
 	if part != nil {
 		if count = part.Count; micrograms > 0 {
 			micrograms = part.Micrograms
@@ -251,7 +251,7 @@ func linePrice(price string, part *custodyv1.Portion, row *book.Row) (rate, tota
 	if currency == "" {
 		return "", ""
 	}
-	if strings.HasSuffix(price, each) || strings.HasSuffix(price, "/ct") {
+	if isRate(price) {
 		rate = price
 	}
 	return rate, priceText(cents, currency)

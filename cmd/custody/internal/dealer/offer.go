@@ -3,6 +3,7 @@ package dealer
 import (
 	"cmp"
 	"context"
+	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -85,6 +86,9 @@ func (n namer) offer(ctx context.Context, p *Plan, o Sending) (err error) {
 		}
 	}
 	o.Price = forAll(o.Price, cmp.Or(o.Part.GetCount(), p.Line.View.GetMatter().GetCount()))
+	if strings.HasSuffix(o.Price, perGram) { // earlier releases cannot read it
+		o.Price = totalOf(o.Price, 1, cmp.Or(o.Part.GetMicrograms(), pricedWeight(o.Price, &p.Line.Row)))
+	}
 	p.say("Send", "Sent", "to", n.party(o.To), n.terms(o.Mode, o.Until, o.Part, p.Line), words.After("for ", words.OneLine(o.Price)))
 	p.Text += " The answer is due by " + n.deadline(o.ExpiresAt) + "."
 	p.Due = o.ExpiresAt
@@ -92,6 +96,9 @@ func (n namer) offer(ctx context.Context, p *Plan, o Sending) (err error) {
 	p.body = offerOf(p.ref, o.OfferTerms)
 	if o.Part != nil {
 		p.change.Label.Price = unitPrice(p.Line)
+		if rate := p.change.Label.Price; strings.HasSuffix(rate, perGram) { // rounding shows in cheap metal
+			p.note("Your asking price becomes " + rate + ".")
+		}
 	}
 	if movesTitle(o.Mode) {
 		p.change.Trade = &book.Trade{Partner: o.To, Price: o.Price, Invoice: o.Invoice}

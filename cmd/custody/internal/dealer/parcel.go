@@ -191,20 +191,25 @@ func priceOfPart(price string, part *custodyv1.Output, whole *custodyv1.MatterVi
 	return priceText(share(cents, part.Mass.GetMicrograms(), whole.Micrograms), currency)
 }
 
-// unitPrice returns the total asking price of stones or equal pieces as one per carat or per piece, which stays
-// right when a part leaves. For any other price or goods it returns "".
+// unitPrice returns a total asking price as one per carat, piece or gram, which stays right when a part leaves.
+// For any other price it returns "".
 func unitPrice(l *Line) string {
 	cents, currency := Cents(l.Price)
-	switch m := l.View.GetMatter(); {
-	case currency == "":
-	case m.GetForm() == custodyv1.Form_FORM_PIECE && m.Count > 1:
-		return priceText(share(cents, 1, uint64(m.Count)), currency) + each
-	case l.Micrograms > 0:
-		if high, low := bits.Mul64(cents, parse.MicrogramsPerCarat); high == 0 {
-			return priceText(share(low, 1, l.Micrograms), currency) + "/ct"
+	rate := func(unit, all uint64, suffix string) string {
+		high, low := bits.Mul64(cents, unit)
+		if currency == "" || high > 0 || all == 0 {
+			return ""
 		}
+		return priceText(share(low, 1, all), currency) + suffix
 	}
-	return ""
+	switch m := l.View.GetMatter(); {
+	case l.Micrograms > 0:
+		return rate(parse.MicrogramsPerCarat, l.Micrograms, "/ct")
+	case m.GetCount() > 1 && (isAlike(m) || m.Micrograms == 0):
+		return rate(1, uint64(m.Count), each)
+	default:
+		return rate(microgramsPerGram, m.GetMicrograms(), perGram)
+	}
 }
 
 func (s *Service) labelOf(item ledger.ItemID) (Label, error) {

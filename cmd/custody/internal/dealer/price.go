@@ -9,12 +9,18 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
 // each ends the price of one of several equal pieces.
 const each = " each"
+
+// perGram ends a price of metal by weight.
+const perGram = "/g"
+
+const microgramsPerGram = 1_000_000
 
 var (
 	standardPrice = regexp.MustCompile(`^\d{1,13}(\.\d\d?)? ([A-Z]{3})$`)
@@ -23,11 +29,13 @@ var (
 )
 
 // ParsePrice reads a price as people type it, such as 5252EUR or €4.500, and writes it in one
-// form: "4500 EUR", "4500 EUR/ct" or "4500 EUR each". Empty text is no price.
+// form: "4500 EUR", "4500 EUR/ct", "45 EUR/g" or "4500 EUR each". Empty text is no price.
 func ParsePrice(text string) (string, error) {
-	if amount, ok := strings.CutSuffix(text, each); ok && !strings.HasSuffix(amount, each) {
-		if price, err := ParsePrice(amount); err == nil && standardPrice.MatchString(price) {
-			return price + each, nil
+	for _, unit := range []string{each, perGram} {
+		if amount, ok := strings.CutSuffix(text, unit); ok && !isRate(amount) {
+			if price, err := ParsePrice(amount); err == nil && standardPrice.MatchString(price) {
+				return price + unit, nil
+			}
 		}
 	}
 	if m := standardPrice.FindStringSubmatch(text); text == "" || m != nil && slices.Contains(parse.Currencies(m[2]), m[2]) {
@@ -80,19 +88,24 @@ func forAll(price string, count uint32) string {
 // worth reads a price in the form of ParsePrice, for goods of a weight. Of any other text the currency is "".
 func worth(price string, micrograms uint64) (cents uint64, currency string) {
 	amount, unit, _ := strings.Cut(price, " ")
-	currency, perCarat := strings.CutSuffix(unit, "/ct")
+	per := uint64(parse.MicrogramsPerCarat)
+	currency, byWeight := strings.CutSuffix(unit, "/ct")
+	if !byWeight {
+		per = microgramsPerGram
+		currency, byWeight = strings.CutSuffix(unit, perGram)
+	}
 	whole, decimals, _ := strings.Cut(amount, ".")
 	cents, err := strconv.ParseUint(whole+(decimals + "00")[:2], 10, 50)
-	if err != nil || len(decimals) > 2 || len(currency) != 3 || perCarat && micrograms == 0 {
+	if err != nil || len(decimals) > 2 || len(currency) != 3 || byWeight && micrograms == 0 {
 		return 0, ""
 	}
-	if perCarat {
+	if byWeight {
 		high, low := bits.Mul64(cents, micrograms)
-		if high >= parse.MicrogramsPerCarat/2 {
+		if high >= per/2 {
 			return 0, ""
 		}
-		whole, rest := bits.Div64(high, low, parse.MicrogramsPerCarat)
-		cents = whole + rest/(parse.MicrogramsPerCarat/2) // half a cent rounds up
+		whole, rest := bits.Div64(high, low, per)
+		cents = whole + rest/(per/2) // half a cent rounds up
 	}
 	return cents, currency
 }
@@ -107,4 +120,18 @@ func totalOf(price string, count uint32, micrograms uint64) string {
 		return priceText(cents, currency)
 	}
 	return price
+}
+
+func isByWeight(price string) bool {
+	return strings.HasSuffix(price, "/ct") || strings.HasSuffix(price, perGram)
+}
+
+func isRate(price string) bool { return isByWeight(price) || strings.HasSuffix(price, each) }
+
+// pricedWeight returns the micrograms that a price by weight applies to. Only loose stones go by the carat.
+func pricedWeight(price string, row *book.Row) uint64 {
+	if strings.HasSuffix(price, perGram) {
+		return row.View.GetMatter().GetMicrograms()
+	}
+	return row.Micrograms
 }

@@ -75,7 +75,8 @@ func (n namer) accept(p *Plan, offer *custodyv1.OpenOffer, from ledger.PartyID, 
 		}
 	}
 	if movesTitle(offer.Mode) {
-		cost := totalOf(r.Cost, cmp.Or(part.GetCount(), p.Line.View.GetMatter().GetCount()), cmp.Or(part.GetMicrograms(), p.Line.Micrograms))
+		weight := cmp.Or(part.GetMicrograms(), pricedWeight(r.Cost, &p.Line.Row))
+		cost := totalOf(r.Cost, cmp.Or(part.GetCount(), p.Line.View.GetMatter().GetCount()), weight)
 		p.change.Trade = &book.Trade{Purchase: true, Event: ledger.EventID(offer.EventId), Partner: from, Price: cost, Invoice: r.Invoice}
 	} else if r.Cost+r.Invoice != "" {
 		return fault.New(fault.Invalid, "cost", "cost and invoice are kept for purchases only; leave them out")

@@ -130,7 +130,12 @@ func (s *Service) addSale(p *Plan, to Sale) error {
 	if day(to.Day) > day(s.Now()) {
 		return fault.New(fault.Invalid, "date", "%s is in the future: expected the day of the sale", day(to.Day))
 	}
-	to.Price = totalOf(to.Price, cmp.Or(to.Count, p.Line.View.GetMatter().GetCount()), p.Line.Micrograms)
+	count := p.Line.View.GetMatter().GetCount()
+	weight := pricedWeight(to.Price, &p.Line.Row)
+	if 0 < to.Count && to.Count < count {
+		weight = share(weight, uint64(to.Count), uint64(count))
+	}
+	to.Price = totalOf(to.Price, cmp.Or(to.Count, count), weight)
 	sale := book.Trade{At: to.Day, Name: to.Customer, Address: to.Address, Price: to.Price, Invoice: to.Invoice, Note: to.Note}
 	restLast := func(x, y book.Payment) int { return min(len(y.Amount), 1) - min(len(x.Amount), 1) }
 	for _, payment := range slices.SortedStableFunc(slices.Values(to.Payments), restLast) {

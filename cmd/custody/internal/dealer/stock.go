@@ -55,11 +55,11 @@ func (s *Service) Stock(q Query) (*Stock, error) {
 	return result, err
 }
 
-// withCounts returns lines in any order, completing those priced per piece: a brief line has no count.
+// withCounts returns lines in any order, completing those priced per piece or gram: a brief line has neither measure.
 func (s *Service) withCounts(lines []*Line) ([]*Line, error) {
 	var others, perPiece []*Line
 	for _, l := range lines {
-		if strings.HasSuffix(l.Price, each) {
+		if strings.HasSuffix(l.Price, each) || strings.HasSuffix(l.Price, perGram) {
 			perPiece = append(perPiece, l)
 		} else {
 			others = append(others, l)
@@ -222,7 +222,7 @@ func Total(lines []*Line) Totals {
 			continue
 		}
 		t.Micrograms += l.Micrograms
-		if cents, currency := worth(forAll(l.Price, l.View.GetMatter().GetCount()), l.Micrograms); currency != "" {
+		if cents, currency := worth(forAll(l.Price, l.View.GetMatter().GetCount()), pricedWeight(l.Price, &l.Row)); currency != "" {
 			sums[currency] += cents
 		} else {
 			t.Unpriced++

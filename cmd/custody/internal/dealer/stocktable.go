@@ -73,6 +73,9 @@ func (r TableRow) Weight() string {
 
 // worth returns the row's price in all. A list may have given it for each of several.
 func (r TableRow) worth() (cents uint64, currency string) {
+	if strings.HasSuffix(r.Price, perGram) {
+		return worth(r.Price, r.Mass)
+	}
 	return worth(forAll(r.Price, r.Count), r.Micrograms)
 }
 

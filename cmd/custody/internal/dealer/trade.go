@@ -173,14 +173,14 @@ func (s *Service) SetCost(r CostRequest) error {
 	if err != nil {
 		return err
 	}
-	if strings.HasSuffix(r.Cost, "/ct") {
+	if isByWeight(r.Cost) {
 		line, err := s.Item(r.Item)
 		if err != nil {
 			return err
 		}
 		partSold := slices.ContainsFunc(all, func(t book.Trade) bool { return t.Part > 0 })
 		if partSold || line.Goods.GetCount() > 1 || line.Micrograms == 0 {
-			return fault.New(fault.Invalid, "cost", "your book does not keep the carats that you bought: expected the total cost")
+			return fault.New(fault.Invalid, "cost", "your book does not keep the weight that you bought: expected the total cost")
 		}
 		r.Cost = totalOf(r.Cost, line.View.GetMatter().GetCount(), line.Micrograms)
 	}

@@ -36,7 +36,7 @@ var (
 		"SG": "$", "HK": "$", "GB": "£", "IE": "€", "IL": "₪", "TH": "฿",
 	}
 	amountInText   = regexp.MustCompile(`(^|[ (])\d+(\.\d\d?)? [A-Z]{3}\b`)
-	standardAmount = regexp.MustCompile(`^(\d+)(\.\d\d?)? ([A-Z]{3})(/ct| each)?$`)
+	standardAmount = regexp.MustCompile(`^(\d+)(\.\d\d?)? ([A-Z]{3})(/ct|/g| each)?$`)
 )
 
 // Paper returns the size that the country's printers hold.
