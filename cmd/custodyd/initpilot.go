@@ -33,6 +33,10 @@ func initPilotCommand() *cobra.Command {
 		Long: `Founds a ledger of one association on the newest rules, and writes its keys, genesis,
 data folder and configuration. Other associations can join later by a vote.
 
+Ledgers cannot merge, and goods cannot pass between them with their history. If your
+members trade with those of an association that has a ledger, join that one instead
+(docs/association/members.md, "Add").
+
 The host is the association's name on the ledger for good, and printed QR codes lead
 there. It must point to this machine, with port 443 open. Choose one way to serve it:
 
@@ -139,6 +143,10 @@ One association alone cannot prove that it has not rewritten its history: it sig
 itself. Dealers' signatures cannot be forged, but entries could be dropped or reordered, and only
 somebody who kept an earlier receipt would notice. Add a witness or more associations to end that
 (docs/association/pilot.md).
+
+Ledgers cannot merge. A second association should join this one, not found its own. If your members'
+partners have a ledger already, join that one before anybody records goods here
+(docs/association/members.md, "Add").
 
 Next:
 1. %[4]s

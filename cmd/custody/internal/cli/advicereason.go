@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/contract"
 )
@@ -26,6 +27,8 @@ func stepForReason(reason ledger.Reason) string {
 		return "Compare what you typed with the goods as 'custody show ITEM' has them, and correct it."
 	case ledger.CompositionInvalid, ledger.CountryInvalid, ledger.CountInvalid, ledger.DescriptionInvalid, ledger.FormInvalid:
 		return "Correct the description; 'custody register --help' lists its words."
+	case ledger.UnknownParty:
+		return format.OtherLedger
 	case ledger.Unweighed:
 		return "'custody show ITEM' says what is unknown, and 'custody fill-in' records it."
 	case ledger.AlreadyKnown:

@@ -21,6 +21,13 @@ func NotProven(path string, err error) error {
 			Hint: "Check it against the genesis of the ledger: --genesis FILE without --policy, or --bundle FILE, which holds it.",
 		}
 	}
+	if errors.Is(err, proof.ErrOtherLedger) {
+		return &ExitError{
+			Err: fmt.Errorf("%s cannot be judged: %w", path, err), Code: ExitTampered,
+			Hint: "Check it with --genesis FILE of that ledger. Get the genesis from an association that you trust, " +
+				"not from the sender: anybody can found a ledger. Goods cannot pass between ledgers.",
+		}
+	}
 	if newer := NewerRules(fmt.Errorf("%s cannot be judged: %w", path, err)); newer != nil {
 		return newer
 	}

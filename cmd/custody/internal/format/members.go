@@ -76,3 +76,6 @@ func applying(all ...clause) (texts []string) {
 	}
 	return texts
 }
+
+// OtherLedger is the advice on a party that the ledger does not know.
+const OtherLedger = "Ask whether that business uses another ledger. Goods cannot pass between ledgers, so it must join this one first."

@@ -33,7 +33,7 @@ func (t *Trust) Verify(file []byte) (*bundle.Report, error) {
 	}
 	report, err := bundle.Verify(file, with)
 	if err != nil {
-		return nil, err
+		return nil, cmp.Or(t.checkLedger(file), err)
 	}
 	if genesis, err := report.Genesis.Encode(); err == nil && t.genesis == nil {
 		t.changes, t.since = storedMembers(t.account, genesis), report.TrustedSince()

@@ -85,12 +85,15 @@ func (t Trust) KnownSize() uint64 {
 
 // Judge gives the policy that finds a note final or not.
 func (t Trust) Judge(rawNote []byte) (*checkpoint.Policy, error) {
-	if t.changes == nil {
-		return t.policy, nil
-	}
 	note, err := checkpoint.ParseNote(rawNote)
 	if err != nil {
 		return nil, err
+	}
+	if err := t.checkOrigin(note.Origin); err != nil {
+		return nil, err
+	}
+	if t.changes == nil {
+		return t.policy, nil
 	}
 	policy, err := t.policyOf(note)
 	return policy, cmp.Or(err, bundle.Witnessed(note, t.outside))

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -96,6 +97,9 @@ var eventFields = map[string]string{"hs_code": "hs", "reference": "stock", "addi
 
 func refusalProblem(refused *client.Refused) problem {
 	p := problem{Text: reasonText(refused.Reason)}
+	if refused.Reason == ledger.UnknownParty {
+		p.Next = format.OtherLedger
+	}
 	if refused.EarlierSendUnknown {
 		p.Next = reasonText(client.ReasonOutcomeUnknown)
 		p.Pending = true
