@@ -121,3 +121,13 @@ func (t *act) record(done string, body proto.Message, introduced ...sign.Private
 	}
 	return t.app.Append(t.cmd.Context(), t.client, event, done)
 }
+
+// recordWithProof is record, and caches the proof of the change. With that, this computer finds a node that has
+// moved, and can bring the change through a recovery of the ledger.
+func (t *act) recordWithProof(done string, body proto.Message, introduced ...sign.PrivateKey) error {
+	if err := t.record(done, body, introduced...); err != nil {
+		return err
+	}
+	_, _ = office.ReadVoteState(t.cmd.Context(), &t.app.Account, t.client) // the change stands regardless
+	return nil
+}

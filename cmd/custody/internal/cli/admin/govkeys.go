@@ -81,12 +81,7 @@ func (t *act) changeKeys(f keysFlags) error {
 		body.RecoveryKey, introduced = key.Public().Bytes(), append(introduced, key)
 		done += " The old sheet no longer works."
 	}
-	if err := t.record(done, body, introduced...); err != nil {
-		return err
-	}
-	// With the proof, this computer can bring the change through a recovery of the ledger.
-	_, _ = office.ReadVoteState(t.cmd.Context(), &t.app.Account, t.client)
-	return nil
+	return t.recordWithProof(done, body, introduced...)
 }
 
 func (t *act) keysNamed(texts []string) (ids []sign.KeyID, _ error) {

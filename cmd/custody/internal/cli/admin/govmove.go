@@ -42,6 +42,6 @@ func moveCommand(a *cli.App) *cobra.Command {
 		if err := t.agree(lines...); err != nil {
 			return err
 		}
-		return t.record("The node's addresses and TLS key are recorded.", body)
+		return t.recordWithProof("The node's addresses and TLS key are recorded.", body)
 	})
 }
