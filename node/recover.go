@@ -334,7 +334,7 @@ func beginCluster(dir string, folder server, founder consensus.ServerID, resolut
 	if s.Position() != first.Position() {
 		if rejection, err := s.TryResolution(record.AtMs, resolution.Encode()); rejection != nil || err != nil {
 			return fmt.Errorf("the record is refused: %w; associations sign it with `custody gov sign`. "+
-				"If a governance key is newer than the backup, prepare anew with --checkpoint and a file from `custody gov export --offline`",
+				"If a governance key is newer than the backup, prepare anew with --checkpoint and a file from `custody gov export`",
 				cmp.Or(err, error(rejection)))
 		}
 		if _, err := s.ApplyResolution(first.Position(), record.AtMs, resolution.Encode()); err != nil {

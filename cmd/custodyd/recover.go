@@ -132,7 +132,7 @@ func writeKeyChanges(w io.Writer, changes []node.KeyChange) {
 		}
 	}
 	fmt.Fprintln(w, "Ask each clerk whether governance keys were changed lately. A lost change that is not listed here brings "+
-		"the revoked keys back: delete the record, and prepare anew with --checkpoint and the clerk's file from 'custody gov export --offline'.")
+		"the revoked keys back: delete the record, and prepare anew with --checkpoint and the clerk's file from 'custody gov export'.")
 }
 
 func recoverBeginCommand() *cobra.Command {

@@ -46,7 +46,7 @@ func (s *Service) OriginFile(list *OriginList, r OriginListRequest, as string, p
 			notes = append(notes, note{exportedOrigin, hash(p.Text), "yes"})
 		}
 	}
-	if notes == nil {
+	if notes == nil || s.Mail.CheckWrite() != nil {
 		return file, nil
 	}
 	return file, s.writeNotes(notes...)

@@ -93,7 +93,7 @@ func (s *VoteState) reportProgress(g *Governance) {
 	for _, step := range s.NodeProgress.GetWaitsFor() {
 		g.WaitsFor.Add("%s", words.OneLine(step))
 	}
-	if s.Unproven() {
+	if s.unproven() {
 		g.WaitsFor.Add("entry %d is not final yet, so what it changes is not shown", s.NodeProgress.ChangedIndex)
 	}
 	for _, n := range s.NodeProgress.GetNodes() {

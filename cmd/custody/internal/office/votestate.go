@@ -54,7 +54,7 @@ func (s *VoteState) awaitProof(ctx context.Context, c *client.Client) error {
 	ctx, cancel := context.WithTimeout(ctx, ProofTimeout)
 	defer cancel()
 	s.NodeProgress, _ = c.Progress(ctx)
-	for s.Unproven() && ctx.Err() == nil {
+	for s.unproven() && ctx.Err() == nil {
 		time.Sleep(ProofInterval)
 		if _, _, err := c.PolicyBundle(ctx); errors.Is(err, client.ErrTampered) {
 			return err
@@ -64,8 +64,8 @@ func (s *VoteState) awaitProof(ctx context.Context, c *client.Client) error {
 	return nil
 }
 
-// Unproven reports whether the node knows a change of members that the proof lacks.
-func (s *VoteState) Unproven() bool {
+// unproven reports whether the node knows a change of members that the proof lacks.
+func (s *VoteState) unproven() bool {
 	return rules.Revision{Cluster: s.NodeProgress.GetCluster(), Index: s.NodeProgress.GetChangedIndex()}.After(s.Revision())
 }
 
