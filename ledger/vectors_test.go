@@ -251,6 +251,7 @@ func TestVectors(t *testing.T) {
 // TestVectorsInPython has a second implementation, written from SPEC.md in
 // another language, derive and judge the vectors of bytes, rules and bundles.
 func TestVectorsInPython(t *testing.T) {
+	suitetest.NeedLong(t)
 	python, err := exec.LookPath("python3")
 	if err != nil {
 		suitetest.Missing(t, "python3 is not on this machine: scripts/spec/verify.py, the second implementation of SPEC.md, was not run")

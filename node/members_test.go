@@ -22,6 +22,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/peer"
@@ -192,6 +193,7 @@ func TestActivationWaitsForAllNodes(t *testing.T) {
 
 // A founder is away while the members change so much that it knows none of today's keys.
 func TestMembersComeAndGo(t *testing.T) {
+	suitetest.NeedLong(t)
 	c := activated(t)
 	a, b, away := c.members[0], c.members[1], c.members[2]
 	longRunning, err := client.Dial(t.Context(), client.Config{Genesis: c.genesis})

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/consensus"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -27,6 +28,7 @@ func TestFoundedOnVersion3LosesMostNodes(t *testing.T) {
 
 // The second node took over the cluster's first pointer, and has to pass it on as leader.
 func TestLastNodeOfARecoveryComesToAnotherLeader(t *testing.T) {
+	suitetest.NeedLong(t)
 	mostNodesLost(t, activated(t), "a backup", func(running []*member) {
 		eventually(t, func() error {
 			if running[1].running.Replica().Status().State == custodyv1.NodeState_NODE_STATE_LEADER {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
@@ -68,6 +69,7 @@ func custodydOf(t *testing.T, node *localnet.Node, args ...string) {
 }
 
 func TestOfficePageThatStaysOpenRestoresLostDecisions(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n := pageLedgerOn(t, 2, ledger.RulesVersion3)
 	north, first, second := newPageDealer(t, n, 0, "North Gems"), newClerk(t, n, 0), newClerk(t, n, 1)

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // nodeCopy is a node with its signed heads.
@@ -495,6 +496,7 @@ func TestFollow(t *testing.T) {
 
 // TestDamagedMemory flips every byte of a state file that remembers signed heads.
 func TestDamagedMemory(t *testing.T) {
+	suitetest.NeedLong(t)
 	sequential(t)
 	w := small(t)
 	state, err := Start(w.file)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 func saved(t testing.TB, s *State) []byte {
@@ -79,6 +80,7 @@ func TestStateRefusesOtherLedgers(t *testing.T) {
 
 // TestDamagedStateFile flips every byte and cuts at every length.
 func TestDamagedStateFile(t *testing.T) {
+	suitetest.NeedLong(t)
 	sequential(t)
 	w := newWorld(t)
 	w.admit("north", "asha")

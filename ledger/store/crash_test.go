@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // step is one write and what the ledger is after it.
@@ -127,6 +128,7 @@ func survivor(t tb, crashed *storetest.Crashable, steps []step, durable int) (s 
 // with its position, at or past the last synced pointer; applying the rest again
 // must lead to the same ledger.
 func TestCrashLosesASuffix(t *testing.T) {
+	suitetest.NeedLong(t)
 	rapid.Check(t, func(t *rapid.T) {
 		trade := storetest.NewTrade(picks(rapid.Uint64().Draw(t, "seed")))
 		trade.Council = true

@@ -122,6 +122,7 @@ func (n *network) writeUntilEvidence(forked *localnet.Node) {
 }
 
 func TestForkIsNoticedWhoeverLeads(t *testing.T) {
+	suitetest.NeedLong(t)
 	for name, leads := range map[string]bool{"the forked node": true, "the other": false} {
 		t.Run(name, func(t *testing.T) {
 			n := start(t, nil)

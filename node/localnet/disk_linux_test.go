@@ -15,6 +15,7 @@ import (
 // A node without a reserve ends when its disk is full; the others carry on, whether it
 // led them or not. With room again it catches up.
 func TestFullDisk(t *testing.T) {
+	suitetest.NeedLong(t)
 	if os.Geteuid() != 0 {
 		suitetest.Missing(t, "mounting a small file system takes root")
 	}

@@ -78,6 +78,7 @@ func TestRejoinTime(t *testing.T) {
 // Damage to any kind of file of the ledger ends with the command to run. Damage that no start
 // and no client reads is found too, and counts until a verification has cleared the ledger.
 func TestDamagedLedger(t *testing.T) {
+	suitetest.NeedLong(t)
 	n := start(t, nil)
 	n.finish(n.trade(150))
 	node := n.followers()[0]
@@ -119,6 +120,7 @@ func TestDamagedLedger(t *testing.T) {
 // A node with a damaged journal does not start. While another node is down its rejoin has to wait,
 // and it says for what.
 func TestDamagedJournalWhileANodeIsDown(t *testing.T) {
+	suitetest.NeedLong(t)
 	n := start(t, nil)
 	damaged, down := n.leader(), n.followers()[0]
 	down.Kill()
@@ -160,6 +162,7 @@ func (n *network) copyData(node *localnet.Node) (restore func()) {
 // When all data folders are put back from old copies, no node starts, not even one that has
 // rejoined since the copy was made.
 func TestRollbackOfAllIsNotSilent(t *testing.T) {
+	suitetest.NeedLong(t)
 	n := start(t, nil)
 	n.must(n.Stop(n.ctx))
 	var restores []func()

@@ -66,6 +66,7 @@ func TestSecondProcessIsRefused(t *testing.T) {
 // it would vote a second time. It rejoins under a new incarnation and fetches
 // and verifies what it lost.
 func TestWipedFolder(t *testing.T) {
+	suitetest.NeedLong(t)
 	n := start(t, nil)
 	n.finish(n.trade(200))
 	node := n.followers()[0]

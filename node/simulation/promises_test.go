@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/consensus/consensustest"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/racetest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // scenario runs a script on three nodes under load. All checks of the search apply too.
@@ -50,6 +51,7 @@ func (c *cluster) term() (highest uint64) {
 }
 
 func TestWritesResumeAfterLeaderKills(t *testing.T) {
+	suitetest.NeedLong(t)
 	skipUnderRace(t)
 	const kills = 200
 	simulate(t, 1, 3, func(c *cluster) {
@@ -228,6 +230,7 @@ func TestRing(t *testing.T) {
 
 // A leader whose links flap for ten minutes loses its office once and disturbs nobody again.
 func TestFlappingLink(t *testing.T) {
+	suitetest.NeedLong(t)
 	skipUnderRace(t)
 	simulate(t, 1, 3, func(c *cluster) {
 		r, flapping, terms := c.random("flaps"), c.leader(), uint64(0)

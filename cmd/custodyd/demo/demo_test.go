@@ -54,6 +54,7 @@ var lastLine = regexp.MustCompile(`^events ([1-9][0-9]{4}), transfers ([1-9][0-9
 
 // The whole demo, as `make demo ARGS=--exit` runs it.
 func TestDemo(t *testing.T) {
+	suitetest.NeedLong(t)
 	dir, output := played(t)
 	lines := strings.Split(strings.TrimSpace(string(output)), "\n")
 	if last := lines[len(lines)-1]; !lastLine.MatchString(last) {

@@ -91,6 +91,7 @@ func newShop(t *testing.T) (market, *Service) {
 }
 
 func TestLargeAnswerIsRecordedOnceInGroups(t *testing.T) {
+	t.Parallel()
 	_, s := newShop(t)
 	const count = 200
 	items := s.buyRings(castings, "R", count)
@@ -121,6 +122,7 @@ func TestLargeAnswerIsRecordedOnceInGroups(t *testing.T) {
 }
 
 func TestLongestAnswersFitAGroup(t *testing.T) {
+	t.Parallel()
 	_, s := newShop(t)
 	s.buyRings(castings, "R", answerBatch)
 	name := strings.Repeat("n", ledger.StringBytesMax)
@@ -135,6 +137,7 @@ func TestLongestAnswersFitAGroup(t *testing.T) {
 }
 
 func TestRequestShowsOnlyTheSuppliersGoods(t *testing.T) {
+	t.Parallel()
 	_, s := newShop(t)
 	items := s.buyRings(castings, "R", 1)
 	s.buyRings("Example Rival", "X", 1)
@@ -148,6 +151,7 @@ func TestRequestShowsOnlyTheSuppliersGoods(t *testing.T) {
 }
 
 func TestBadRowsSignNothingWrong(t *testing.T) {
+	t.Parallel()
 	m, s := newShop(t)
 	s.buyRings(castings, "R", 2)
 	const country, reference = "Country of mining", "Request row"
@@ -188,6 +192,7 @@ func TestBadRowsSignNothingWrong(t *testing.T) {
 func (m market) restartEmpty(s *Service) *Service { return m.open(must(s.Signer()).Author) }
 
 func TestRowsAddToOrDepartFromTheirInvoice(t *testing.T) {
+	t.Parallel()
 	_, s := newShop(t)
 	s.buyRings(castings, "R", 3)
 	table := s.ask(castings).set(5, "Source", "recycled").set(6, "Refiner", "Example Refinery").set(7, "Remarks", "not this one")
@@ -198,6 +203,7 @@ func TestRowsAddToOrDepartFromTheirInvoice(t *testing.T) {
 }
 
 func TestSetStonesAndWithdrawnAnswers(t *testing.T) {
+	t.Parallel()
 	_, s := newShop(t)
 	ruby := s.do(s.planGoods("material=gem species=ruby nature=natural stage=polished mass=1ct"))
 	must(0, s.fresh().SetBought([]ledger.ItemID{ruby.Item}, Bought{Supplier: "Example Gems"}))
@@ -218,6 +224,7 @@ func TestSetStonesAndWithdrawnAnswers(t *testing.T) {
 }
 
 func TestWhatIsWithheld(t *testing.T) {
+	t.Parallel()
 	_, s := newShop(t)
 	s.buyRings(castings, "R", 1)
 	table := s.ask(castings).set(1, "Source", "laboratory-grown").set(3, "Source", "recycled").set(3, "Refiner", castings+" Ltd")
@@ -235,6 +242,7 @@ func TestWhatIsWithheld(t *testing.T) {
 }
 
 func TestStandingAnswerCoversOnlyLaterPurchases(t *testing.T) {
+	t.Parallel()
 	_, s := newShop(t)
 	earlier := s.buyRings(castings, "R", 2)
 	typed := TypedAnswer{Supplier: castings, Material: "gold", Items: earlier[:1], Reply: inquiry.Reply{Source: "recycled"}, File: letter, Standing: true}
@@ -250,6 +258,7 @@ func TestStandingAnswerCoversOnlyLaterPurchases(t *testing.T) {
 }
 
 func TestSuppliersAreMergedAndForgotten(t *testing.T) {
+	t.Parallel()
 	m, s := newShop(t)
 	items := s.buyRings(castings, "R", 1)
 	must(0, s.SetBought(items, Bought{Day: "2001-02-03", Files: []book.File{letter}}))

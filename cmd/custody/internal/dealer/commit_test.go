@@ -81,6 +81,7 @@ func (s *Service) checkSales(t *testing.T, item Target, count int) {
 }
 
 func TestKilledSaleIsNeitherLostNorDoubled(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t)
 	for step, survives := range map[string]int{"signed": 0, "stored": 1, "sent": 1, "settled": 1} {
 		for _, syncFirst := range []bool{false, true} {
@@ -100,6 +101,7 @@ func TestKilledSaleIsNeitherLostNorDoubled(t *testing.T) {
 }
 
 func TestRequestIDOutlivesTakeBack(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t)
 	s := m.open(m.Dealer())
 	item := s.stone("A-1")
@@ -120,6 +122,7 @@ func TestRequestIDOutlivesTakeBack(t *testing.T) {
 }
 
 func TestConcurrentSalesMakeOne(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t)
 	s := m.open(m.Dealer())
 	for _, sameID := range []bool{true, false} {
@@ -156,6 +159,7 @@ func (m market) offline(s *Service) *Service {
 }
 
 func TestUnsentSaleLeavesNothing(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t)
 	s := m.open(m.Dealer())
 	item := s.stone("A-1")
@@ -168,6 +172,7 @@ func TestUnsentSaleLeavesNothing(t *testing.T) {
 }
 
 func TestPendingSaleLocksItsItem(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t)
 	s := m.open(m.Dealer())
 	item := s.stone("A-1")
@@ -190,6 +195,7 @@ func TestPendingSaleLocksItsItem(t *testing.T) {
 }
 
 func TestLateRefusalIsReported(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t)
 	author := m.Dealer()
 	s := m.open(author)
@@ -204,6 +210,7 @@ func TestLateRefusalIsReported(t *testing.T) {
 }
 
 func TestSeveralPlansAreAllOrNone(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t)
 	s := m.open(m.Dealer())
 	terms := memoTo(m.open(m.Dealer()), 5)
@@ -229,6 +236,7 @@ func TestSeveralPlansAreAllOrNone(t *testing.T) {
 }
 
 func TestWarningsMustBeAccepted(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t)
 	s := m.open(m.Dealer())
 	item := s.stone("A-1")
@@ -250,6 +258,7 @@ func TestRequestIDLimit(t *testing.T) {
 }
 
 func TestStalePlanIsNotSigned(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t)
 	s := m.open(m.Dealer())
 	item := s.stone("A-1")

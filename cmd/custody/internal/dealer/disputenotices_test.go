@@ -13,6 +13,7 @@ import (
 )
 
 func TestBothSidesAreToldOfARuling(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	vendor, shop, rival := m.open(m.Dealer()), m.open(m.Dealer()), m.open(m.Dealer())
 	for word, outcome := range map[string]custodyv1.RulingOutcome{
@@ -42,6 +43,7 @@ func TestBothSidesAreToldOfARuling(t *testing.T) {
 }
 
 func TestSellerAndBuyerAreWarnedOfAnUpheldDispute(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	vendor, shop, buyer := m.trader("Vendor"), m.trader("Shop"), m.trader("Buyer")
 	lines := append(m.stones(vendor, 3, "100 USD"), LineRequest{Item: m.melee(vendor, false)})
@@ -80,6 +82,7 @@ func TestSellerAndBuyerAreWarnedOfAnUpheldDispute(t *testing.T) {
 }
 
 func TestLaterRulingReplacesTheNotice(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	vendor, shop := m.trader("Vendor"), m.trader("Shop")
 	lines := m.stones(vendor, 2, "100 USD")
@@ -105,6 +108,7 @@ func TestLaterRulingReplacesTheNotice(t *testing.T) {
 }
 
 func TestRecordTellsAnOutageFromARefusal(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t)
 	shop, rival := m.open(m.Dealer()), m.open(m.Dealer())
 	item := shop.stone("A-1").Item

@@ -45,6 +45,7 @@ func TestOpenPreviewsNeitherBlockNorRegisterTwice(t *testing.T) {
 }
 
 func TestImportCountsItsProgress(t *testing.T) {
+	t.Parallel()
 	s := newMarket(t).trader("Corner Shop")
 	var m meter.Meter
 	var counts []int

@@ -9,6 +9,7 @@ import (
 )
 
 func TestLabelsAreForOwnGoodsOnly(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t)
 	owner := m.open(m.Dealer())
 	holder := m.open(m.Dealer())

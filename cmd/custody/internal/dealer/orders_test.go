@@ -53,6 +53,7 @@ func (s *Service) shelfText() (text string) {
 }
 
 func TestOrdersImportedTwiceCountOnce(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t)
 	s := m.trader("Corner Shop")
 	s.lots(t)
@@ -78,6 +79,7 @@ func TestOrdersImportedTwiceCountOnce(t *testing.T) {
 }
 
 func TestShopifyRefunds(t *testing.T) {
+	t.Parallel()
 	s := newMarket(t).trader("Corner Shop")
 	for _, sku := range []string{"A", "B", "D", "E"} {
 		s.stone(sku)
@@ -98,6 +100,7 @@ func TestShopifyRefunds(t *testing.T) {
 }
 
 func TestOrdersRespectSalesByHand(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	s := m.trader("Corner Shop")
 	_, chains := s.lots(t)
@@ -110,6 +113,7 @@ func TestOrdersRespectSalesByHand(t *testing.T) {
 }
 
 func TestSecondImportOfOddFilesSignsNothing(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	s := m.trader("Corner Shop")
 	_, chains := s.lots(t)
@@ -130,6 +134,7 @@ func TestSecondImportOfOddFilesSignsNothing(t *testing.T) {
 }
 
 func TestInterruptedOrdersGoOn(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t)
 	s := m.trader("Corner Shop")
 	s.lots(t)
@@ -144,6 +149,7 @@ func TestInterruptedOrdersGoOn(t *testing.T) {
 }
 
 func TestOriginListSaysWhatCertificatesSay(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	s := m.trader("Corner Shop")
 	s.lots(t)
@@ -168,6 +174,7 @@ func TestOriginListSaysWhatCertificatesSay(t *testing.T) {
 }
 
 func TestForm8300(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	s := m.open(m.Dealer())
 	must(s.SetLetterhead(book.Business{Country: "US"}))
@@ -198,6 +205,7 @@ func TestForm8300(t *testing.T) {
 }
 
 func TestOrdersPreviewHoldsBackWhatWouldBeRefused(t *testing.T) {
+	t.Parallel()
 	s := newMarket(t).trader("Corner Shop")
 	s.lots(t)
 	s.stone("B")

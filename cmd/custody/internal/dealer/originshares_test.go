@@ -10,6 +10,7 @@ import (
 )
 
 func TestOriginSharesFollowTheRecord(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t, ledgertest.OnVersion3), t.Context()
 	s, lab := m.open(m.Dealer()), m.open(m.Dealer())
 	first, second := m.open(m.Association(0)), m.open(m.Association(1))

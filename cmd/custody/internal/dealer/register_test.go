@@ -10,6 +10,7 @@ import (
 )
 
 func TestTypedSlips(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t)
 	s := m.open(m.Dealer())
 	plan := func(carat, report string) *Plan {

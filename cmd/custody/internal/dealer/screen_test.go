@@ -10,6 +10,7 @@ import (
 )
 
 func TestListsRulesAndDecisionsReachAnotherComputer(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t)
 	dealer := m.Dealer()
 	first, second := m.open(dealer), m.open(dealer)

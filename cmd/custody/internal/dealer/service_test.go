@@ -79,6 +79,7 @@ func memoTo(s *Service, days int) Sending {
 }
 
 func TestCopyEqualsAFreshListing(t *testing.T) {
+	t.Parallel()
 	m, ctx, random := newMarket(t), t.Context(), rand.New(rand.NewPCG(1, 2))
 	shops := []*Service{m.open(m.Dealer()), m.open(m.Dealer()), m.open(m.Dealer())}
 	var items []Target
@@ -125,6 +126,7 @@ func TestCopyEqualsAFreshListing(t *testing.T) {
 }
 
 func TestNumbersKeepTheirMeaningAndLateComesFirst(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	owner, s := m.open(m.Dealer()), m.open(m.Dealer())
 	long, short := owner.stone("A-1"), owner.stone("A-2")
@@ -153,6 +155,7 @@ func TestNumbersKeepTheirMeaningAndLateComesFirst(t *testing.T) {
 }
 
 func TestNothingIsSentThatTheBookCannotKeep(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	s := m.open(m.Dealer())
 	item := s.stone("A-1")
@@ -165,6 +168,7 @@ func TestNothingIsSentThatTheBookCannotKeep(t *testing.T) {
 }
 
 func TestPartyNames(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t)
 	s := m.open(m.Dealer())
 	for i, name := range []string{"North Gems BV", "North Star", "Émile & Fils"} {

@@ -97,6 +97,7 @@ func wantEqual[T comparable](t *testing.T, what string, got, want T) {
 }
 
 func TestShipmentFillsTheBuyersBook(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	seller, buyer := m.trader("North Gems"), m.trader("Corner Shop")
 	lines := m.stones(seller, 3, "1000 USD")
@@ -142,6 +143,7 @@ func TestShipmentFillsTheBuyersBook(t *testing.T) {
 }
 
 func TestReportsTravelAndInvoicesStay(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	first, second, third := m.trader("First"), m.trader("Second"), m.trader("Third")
 	goods := apitest.Stone(stocklist.OutsideIDs("GIA", "2300000017", "")...)
@@ -173,6 +175,7 @@ func TestReportsTravelAndInvoicesStay(t *testing.T) {
 }
 
 func TestMemoSettlesByTicks(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	owner, shop := m.trader("North Gems"), m.trader("Corner Shop")
 	id := owner.ship(MemoShipment, shop, m.stones(owner, 25, "100.01 USD")...)
@@ -201,6 +204,7 @@ func TestMemoSettlesByTicks(t *testing.T) {
 }
 
 func TestKeptGoodsAreNotBoughtUnaskedAtAnotherPrice(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	owner, shop := m.trader("North Gems"), m.trader("Corner Shop")
 	lines := m.stones(owner, 1, "100 USD")
@@ -217,6 +221,7 @@ func TestKeptGoodsAreNotBoughtUnaskedAtAnotherPrice(t *testing.T) {
 }
 
 func TestInterruptedShipmentArrivesOnce(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	steps := []string{"signed", "stored", "sent", "settled"}
 	for i, step := range append(steps, "posted", "mailbox lost") {
@@ -260,6 +265,7 @@ func TestInterruptedShipmentArrivesOnce(t *testing.T) {
 }
 
 func TestShipmentWithoutRoomInAMailbox(t *testing.T) {
+	t.Parallel()
 	for _, name := range []string{"absent", "full"} {
 		t.Run(name, func(t *testing.T) {
 			limits, ctx := mailbox.DefaultLimits(), t.Context()
@@ -287,6 +293,7 @@ func TestShipmentWithoutRoomInAMailbox(t *testing.T) {
 }
 
 func TestBadManifestIsRefusedWithItsCause(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	seller, buyer, stranger := m.trader("North Gems"), m.trader("Corner Shop"), m.trader("Stranger")
 	lines, box := m.stones(seller, 3, "10 USD"), seller.Mail

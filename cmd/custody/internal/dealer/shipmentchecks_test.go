@@ -59,6 +59,7 @@ func (s *Service) lots(t *testing.T) (melee, chains ledger.ItemID) {
 }
 
 func TestPartsAreCheckedWhenPlanned(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t)
 	seller, buyer := m.trader("North Gems"), m.trader("Corner Shop")
 	melee, chains := seller.lots(t)
@@ -83,6 +84,7 @@ func TestPartsAreCheckedWhenPlanned(t *testing.T) {
 }
 
 func TestOfferedPartOfMetal(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	seller, buyer := m.trader("North Gems"), m.trader("Corner Shop")
 	_, chains := seller.lots(t)
@@ -102,6 +104,7 @@ func TestOfferedPartOfMetal(t *testing.T) {
 }
 
 func TestPaymentsStayWithAWaitingSale(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	owner, shop := m.trader("North Gems"), m.trader("Corner Shop")
 	id := owner.ship(MemoShipment, shop, m.stones(owner, 1, "100 USD")...)
@@ -134,6 +137,7 @@ func TestTotalWeightIsThatOfTheLines(t *testing.T) {
 }
 
 func TestPrintedShipment(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	seller, buyer := m.trader("North Gems"), m.trader("Corner Shop")
 	must(buyer.SetLetterhead(book.Business{Name: "Corner Shop", Address: "1 Example Street"}))

@@ -50,6 +50,7 @@ func onPaper(sh *Shipment) string {
 }
 
 func TestShipmentIsTheSameEverywhereAndStays(t *testing.T) {
+	t.Parallel()
 	for _, discreet := range []bool{false, true} {
 		m, ctx := newMarket(t), t.Context()
 		seller, buyer := m.trader("North Gems"), m.trader("Corner Shop")
@@ -81,6 +82,7 @@ func TestGoodsTextOfParts(t *testing.T) {
 }
 
 func TestPartOnMemoStaysInTheOwnersBook(t *testing.T) {
+	t.Parallel()
 	for _, discreet := range []bool{false, true} {
 		m, ctx := newMarket(t), t.Context()
 		owner, shop := m.trader("North Gems"), m.trader("Corner Shop")
@@ -112,6 +114,7 @@ func TestPartOnMemoStaysInTheOwnersBook(t *testing.T) {
 }
 
 func TestShipmentNumbersAreUsedOnce(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	first, buyer := m.trader("North Gems"), m.trader("Corner Shop")
 	lines := m.stones(first, 6, "10 USD")
@@ -138,6 +141,7 @@ func TestShipmentNumbersAreUsedOnce(t *testing.T) {
 }
 
 func TestLostOffersStayDroppedOnAllComputers(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t)
 	seller, buyer := m.trader("North Gems"), m.trader("Corner Shop")
 	lines := m.stones(seller, 2, "10 USD")
@@ -157,6 +161,7 @@ func TestLostOffersStayDroppedOnAllComputers(t *testing.T) {
 }
 
 func TestReceiverSeesAWithdrawal(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	seller, buyer := m.trader("North Gems"), m.trader("Corner Shop")
 	lines := m.stones(seller, 2, "10 USD")
@@ -170,6 +175,7 @@ func TestReceiverSeesAWithdrawal(t *testing.T) {
 }
 
 func TestPaymentsOfTwoComputersOnAWaitingSaleAddUp(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	owner, shop := m.trader("North Gems"), m.trader("Corner Shop")
 	id := owner.ship(MemoShipment, shop, m.stones(owner, 1, "100 USD")...)

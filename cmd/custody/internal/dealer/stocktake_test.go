@@ -26,6 +26,7 @@ func (s *Service) take(t *testing.T, code string, count uint32) {
 }
 
 func TestTagFollowsTheGoods(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	s := m.open(m.Dealer())
 	for _, number := range []string{"MEL", ""} {
@@ -64,6 +65,7 @@ func TestTagFollowsTheGoods(t *testing.T) {
 }
 
 func TestLabelIsFoundOnOtherKeyboards(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t)
 	s := m.open(m.Dealer())
 	stone := s.stone("A-1")
@@ -85,6 +87,7 @@ func TestLabelIsFoundOnOtherKeyboards(t *testing.T) {
 }
 
 func TestStockTakeWhileTheShopIsOpen(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	s, other := m.open(m.Dealer()), m.open(m.Dealer())
 	items := map[string]Target{}
@@ -149,6 +152,7 @@ found: EXACT HERE`
 
 // The caches read only what has changed, which must give what a new program reads.
 func TestCachedStockEqualsAFreshOne(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	s := m.open(m.Dealer())
 	view := func(s *Service) (text string) {

@@ -14,6 +14,7 @@ import (
 )
 
 func TestKilledAssemblyKeepsItsLabel(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	for _, step := range []string{"stored", "sent", "settled"} {
 		s := m.open(m.Dealer())
@@ -31,6 +32,7 @@ func TestKilledAssemblyKeepsItsLabel(t *testing.T) {
 }
 
 func TestRefusedTransformationLeavesNoLabel(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	s := m.open(m.Dealer())
 	stone := s.stone("A-1")
@@ -48,6 +50,7 @@ func TestRefusedTransformationLeavesNoLabel(t *testing.T) {
 }
 
 func TestPlansStopWhatNeedsADecision(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	s := m.open(m.Dealer())
 	stone := s.stone("A-1")
@@ -64,6 +67,7 @@ func TestPlansStopWhatNeedsADecision(t *testing.T) {
 }
 
 func TestObstaclesNameTheirField(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	s := m.open(m.Dealer())
 	plan := func(line string, bill ...string) *Plan {

@@ -62,6 +62,7 @@ func wantWarnings(t *testing.T, p *Plan, want ...fault.Code) {
 }
 
 func TestUnknownValuesAreFilledInOnce(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t, ledgertest.OnVersion3), t.Context()
 	s := m.open(m.Dealer())
 	ring := s.do(s.planGoods("form=piece", "gold refiner=Example", "material=diamond nature=unknown stage=polished count=unknown"))
@@ -79,6 +80,7 @@ func TestUnknownValuesAreFilledInOnce(t *testing.T) {
 }
 
 func TestPriceOfEachIsMultiplied(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t, ledgertest.OnVersion3), t.Context()
 	s := m.open(m.Dealer())
 	chains := s.do(s.planGoods("form=piece count=5", "silver 925 10g form=part count=5"))
@@ -96,6 +98,7 @@ func TestPriceOfEachIsMultiplied(t *testing.T) {
 }
 
 func TestStockTotalCountsEachPiece(t *testing.T) {
+	t.Parallel()
 	m := newMarket(t, ledgertest.OnVersion3)
 	s := m.open(m.Dealer())
 	p := must(s.planGoods("form=piece count=5", "silver 925 10g form=part count=5"))
@@ -107,6 +110,7 @@ func TestStockTotalCountsEachPiece(t *testing.T) {
 }
 
 func TestEqualPiecesGoByCount(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t, ledgertest.OnVersion3), t.Context()
 	s, buyer := m.open(m.Dealer()), m.open(m.Dealer())
 	for line, left := range map[string]uint64{"silver 925 form=part count=5": 0, "silver 925 10g form=part count=5": 8_000_000} {
@@ -124,6 +128,7 @@ func TestEqualPiecesGoByCount(t *testing.T) {
 }
 
 func TestBuyerSeesTreatmentsAndDowngrades(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t, ledgertest.OnVersion3), t.Context()
 	s, buyer := m.open(m.Dealer()), m.open(m.Dealer())
 	ruby := s.do(s.planGoods(heatedRuby))
@@ -142,6 +147,7 @@ func TestBuyerSeesTreatmentsAndDowngrades(t *testing.T) {
 }
 
 func TestSupplierStaysPrivate(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t, ledgertest.OnVersion3), t.Context()
 	s := m.open(m.Dealer())
 	metal := s.do(s.planGoods("gold 18k 4g"))
@@ -164,6 +170,7 @@ func TestSupplierStaysPrivate(t *testing.T) {
 }
 
 func TestContraryFindingsAreAnnounced(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t, ledgertest.OnVersion3), t.Context()
 	s := m.open(m.Dealer())
 	ruby := s.do(s.planGoods(heatedRuby))
@@ -198,6 +205,7 @@ func TestContraryFindingsAreAnnounced(t *testing.T) {
 }
 
 func TestAccreditationReviewAndRecall(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t, ledgertest.OnVersion3), t.Context()
 	s, lab := m.open(m.Dealer()), m.open(m.Dealer())
 	first, second := m.open(m.Association(0)), m.open(m.Association(1))
@@ -230,6 +238,7 @@ func TestAccreditationReviewAndRecall(t *testing.T) {
 }
 
 func TestRepairIsNeitherStockNorSale(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t, ledgertest.OnVersion3), t.Context()
 	s := m.open(m.Dealer())
 	stone := s.do(s.PlanRegistration(ctx, Registration{Goods: apitest.Stone(), Label: Label{Stock: "D-1", Price: "4900 EUR"}}))
@@ -254,6 +263,7 @@ func TestRepairIsNeitherStockNorSale(t *testing.T) {
 }
 
 func TestOlderRulesAreNamedBeforeSigning(t *testing.T) {
+	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	s := m.open(m.Dealer())
 	ruby := s.do(s.planGoods(heatedRuby))

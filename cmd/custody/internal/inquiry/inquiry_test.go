@@ -102,6 +102,7 @@ func checkTextAndChoices(t *testing.T, workbook []byte) {
 func TestWorkbookHasTextAndChoices(t *testing.T) { checkTextAndChoices(t, must(answered().Workbook())) }
 
 func TestWorkbookSurvivesLibreOffice(t *testing.T) {
+	suitetest.NeedLong(t)
 	program, err := exec.LookPath("soffice")
 	if err != nil {
 		suitetest.Missing(t, "LibreOffice Calc (soffice)")
