@@ -122,7 +122,7 @@ func (f *Facts) mined() bool {
 
 // withoutPlaceholder treats a producer such as "unknown" as none. That a state owns it still counts against the goods.
 func (f *Facts) withoutPlaceholder() *Facts {
-	if !telling.IsPlaceholder(f.Producer) {
+	if !telling.NamesNobody(f.Producer) {
 		return f
 	}
 	unnamed := *f

@@ -16,9 +16,13 @@ var placeholders = strings.Fields(`unknown unk unkn notknown dontknow donotknow 
 
 // IsPlaceholder reports whether a text stands where a name is missing: "unknown", "n/a", "?" or "various mines".
 func IsPlaceholder(name string) bool {
-	words := strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsNumber(r) })
+	words := lowerWords(name)
 	key := strings.Join(slices.DeleteFunc(words, func(word string) bool { return slices.Contains(roleWords, word) }), "")
 	return name != "" && (key == "" || slices.Contains(placeholders, key))
+}
+
+func lowerWords(name string) []string {
+	return strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsNumber(r) })
 }
 
 var roleWords = strings.Fields("producer producers mine mines miner miners refiner refiners supplier suppliers source sources origin")

@@ -70,7 +70,7 @@ func (s *Service) PlanDocument(ctx context.Context, t Target, d Document) (*Plan
 		return nil, fault.New(fault.Invalid, "file", "the file is empty: choose the document itself")
 	}
 	for _, name := range [][2]string{{"producer", d.Producer}, {"refiner", d.Refiner}} {
-		if telling.IsPlaceholder(name[1]) {
+		if telling.NamesNobody(name[1]) {
 			return nil, fault.New(fault.Invalid, name[0], "%q is no name: if the document names no %s, leave that out", name[1], name[0])
 		}
 	}

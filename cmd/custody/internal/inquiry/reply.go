@@ -86,8 +86,8 @@ func (r Reply) Parse() (o Origin, err error) {
 	case kind == recycled: // mined without a country is no origin
 		o.Kind = recycled
 	}
-	o.Producer = telling.Named(known(r.Producer))
-	o.Refiner = telling.Named(known(r.Refiner))
+	o.Producer = telling.NameIn(known(r.Producer))
+	o.Refiner = telling.NameIn(known(r.Refiner))
 	o.RefinerID = strings.ToUpper(words.Unspaced(known(r.RefinerID)))
 	switch {
 	case o.RefinerID != "" && !refinerID.MatchString(o.RefinerID):

@@ -146,9 +146,9 @@ func (g *Goods) originsOrDefault() []GoodsOrigin {
 // component names the refiner on the main metal only: the rest of an alloy is seldom from the same one.
 func (g *Goods) component(origin GoodsOrigin, metal custodyv1.Metal, micrograms uint64) *custodyv1.OriginComponent {
 	c := origin.Component(micrograms)
-	c.Metal, c.Mine, c.Producer = metal, telling.Named(g.Mine), telling.Named(g.Producer)
+	c.Metal, c.Mine, c.Producer = metal, telling.NameIn(g.Mine), telling.NameIn(g.Producer)
 	if metal == g.mainMetal() {
-		c.Refiner, c.RefinerId = telling.Named(g.Refiner), g.RefinerID
+		c.Refiner, c.RefinerId = telling.NameIn(g.Refiner), g.RefinerID
 	}
 	return c
 }
