@@ -52,10 +52,11 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 		Party: s.Book.Party.String(), Name: business.Name, Address: business.Address, Day: s.Now().Format(time.DateOnly),
 	}}
 	ids := r.Items
+	var usedUp []proof.Omission
 	switch {
 	case len(ids) > 0:
 	case r.Sale != "" || r.Supplier != "" || r.Invoice != "":
-		ids, err = s.traded(r)
+		ids, usedUp, err = s.traded(r)
 	default:
 		own.WholeStock = true
 		ids, own.LeftOut, err = s.ownedStock()
@@ -67,7 +68,7 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 	if err != nil {
 		return nil, err
 	}
-	d := &Declared{Omitted: NameOmissions(omitted, s.ItemName)}
+	d := &Declared{Omitted: NameOmissions(append(omitted, usedUp...), s.ItemName)}
 	if len(batches) == 0 {
 		return nil, d.Omitted.Err()
 	}
@@ -104,15 +105,15 @@ func (s *Service) ownedStock() (ids []ledger.ItemID, others int, err error) {
 	return ids, len(lines) - len(ids), nil
 }
 
-// traded returns the goods of a sale or of purchases that still exist.
-func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, err error) {
+// traded returns the goods of a sale or of purchases that still exist, and those that were made into others.
+func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, usedUp []proof.Omission, err error) {
 	kind, invoice, what := book.Purchases, r.Invoice, "bought"
 	if r.Sale != "" {
 		kind, invoice, what = book.Sales, r.Sale, "sold"
 	}
 	trades, err := s.trades(kind)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	matches := func(wanted, value string) bool { return wanted == "" || sameName(wanted) == sameName(value) }
 	chosen := func(t book.Trade) bool {
@@ -128,13 +129,13 @@ func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, err error) {
 	if kind == book.Purchases {
 		parts, err := s.partsBought(trades, chosen)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		ids = append(ids, parts...)
 	}
 	rows, err := s.Book.Rows(book.WithID(ids...).Brief())
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	ended := map[ledger.ItemID]bool{}
 	for _, row := range rows {
@@ -142,14 +143,30 @@ func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, err error) {
 		partSold = partSold || row.Place == book.Shelf || s.owns(row.View)
 	}
 	if r.Sale != "" && partSold {
-		return nil, fault.New(fault.Invalid, "sale", "invoice %s has a part of a parcel, which only its buyer can prove, or goods that are yours again; "+
+		return nil, nil, fault.New(fault.Invalid, "sale", "invoice %s has a part of a parcel, which only its buyer can prove, or goods that are yours again; "+
 			"name the other goods instead", r.Sale)
 	}
 	if ids = slices.DeleteFunc(ids, func(id ledger.ItemID) bool { return ended[id] }); len(ids) == 0 {
-		return nil, fault.New(NothingToDeclare, "", "your book has no existing goods that were %s",
+		return nil, nil, fault.New(NothingToDeclare, "", "your book has no existing goods that were %s",
 			words.Join(" ", what, words.After("from ", r.Supplier), words.After("on invoice ", invoice)))
 	}
-	return ids, nil
+	usedUp, err = s.usedUp(rows)
+	return ids, usedUp, err
+}
+
+// usedUp returns the goods that were cut, melted or merged. What was only split lives on in its parts.
+func (s *Service) usedUp(rows []*book.Row) (all []proof.Omission, err error) {
+	splits, err := s.Book.Splits()
+	wasSplit := map[ledger.ItemID]bool{}
+	for _, split := range splits {
+		wasSplit[split.From] = wasSplit[split.From] || split.Sent == 0
+	}
+	for _, row := range rows {
+		if row.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED && !wasSplit[row.ID] {
+			all = append(all, proof.Omission{Item: row.ID})
+		}
+	}
+	return all, err
 }
 
 func sameName(name string) string { return strings.ToLower(words.OneLine(name)) }

@@ -52,6 +52,8 @@ func partProblem(m *custodyv1.MatterView, part *custodyv1.Portion) string {
 	const orAll = ", or leave the part out to send all"
 	counted := m.Count > 1 && m.CountBasis != custodyv1.CountBasis_COUNT_BASIS_ESTIMATED
 	switch {
+	case !isDivisible(m) && m.Material == custodyv1.Material_MATERIAL_METAL:
+		return "is one piece of metal; split the part off first, and send that"
 	case !isDivisible(m):
 		return "is one thing; leave the part out"
 	case m.Form == custodyv1.Form_FORM_PIECE && len(m.Children) > 0:

@@ -12,7 +12,7 @@ import (
 // Omission is an item of a selection whose record could not be fetched.
 type Omission struct {
 	Item ledger.ItemID
-	Err  error
+	Err  error // nil if the item was not asked for, because it is known to have ended
 }
 
 // Unfit is an error of the function that Batches calls, if some of a bundle's items are at fault.
