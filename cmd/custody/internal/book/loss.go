@@ -12,7 +12,7 @@ import (
 
 const (
 	lostEvent Kind = "lost event" // a Loss as JSON, by event
-	// lossSettled is by event: the event that replaced it, or dismissed.
+	// lossSettled is by event: the event or imported item that replaced it, or dismissed.
 	lossSettled Kind = "loss settled"
 	// tradeMoved hides a trade that was copied to another event.
 	tradeMoved Kind = "trade moved"
@@ -28,12 +28,15 @@ type Loss struct {
 	Entry  uint64         `json:"entry"` // before the recovery
 	At     time.Time      `json:"at"`
 	Title  string         `json:"title,omitzero"`  // names no customer
-	Signed []byte         `json:"signed,omitzero"` // the event, if the journal had it
+	Signed []byte         `json:"signed,omitzero"` // the event, if the book had it
 	// Imported marks a registration from a list.
 	Imported bool `json:"imported,omitzero"`
 
 	Replacement ledger.EventID `json:"-"` // zero unless it was recorded again
+	NewItem     ledger.ItemID  `json:"-"` // zero unless it was imported again
 	Settled     bool           `json:"-"` // recorded again or dismissed
+
+	copied bool // Signed is from the copy of an offer, not from the journal
 }
 
 // Journal keeps an event that this computer has just recorded.
@@ -60,19 +63,26 @@ func (b *Book) SignedEvent(l Loss) *ledger.SignedEvent {
 
 func signaturesOf(event ledger.EventID) Setting { return Setting("signatures " + event.String()) }
 
-// RecordedSince returns the party's events, sales to customers and imported items that the book got after a mark,
+// RecordedSince returns the party's events, sales and imported items that the book got after a mark,
 // in the order of their entries. It leaves out settled events.
 func (b *Book) RecordedSince(m Mark) (all []Loss, err error) {
 	var l Loss
 	var event, item string
 	var at int64
-	err = b.each(`SELECT * FROM (SELECT event, item, entry, at, title, signed FROM journal WHERE entry >= ?
-		UNION ALL SELECT event, item, entry, at, '', NULL FROM trades
-			WHERE rowid > ? AND entry > 0 AND `+string(CustomerSales)+` AND event NOT IN (SELECT event FROM journal)
-		UNION ALL SELECT '', item, entry, changed_at * 1000, '', NULL FROM items
-			WHERE rowid > ? AND entry > 0 AND source != '' AND state != 'void')
+	var offer []byte
+	err = b.each(`SELECT * FROM (SELECT event, item, entry, at, title, signed, NULL FROM journal WHERE entry >= ?1
+		UNION ALL SELECT event, item, entry, at, '', NULL, NULL FROM trades
+			WHERE rowid > ?2 AND entry > 0 AND `+string(CustomerSales)+` AND event NOT IN (SELECT event FROM journal)
+		UNION ALL SELECT event, o.item, o.entry, o.at, '', NULL, signed FROM trades t CROSS JOIN offers o USING (event)
+			WHERE t.rowid > ?2 AND NOT purchase AND event NOT IN (SELECT event FROM journal)
+		UNION ALL SELECT '', item, entry, changed_at * 1000, '', NULL, NULL FROM items
+			WHERE rowid > ?3 AND entry > 0 AND source != '' AND state != 'void')
 		WHERE `+noteOf(lossSettled, "event")+` IS NULL ORDER BY entry`,
-		[]any{&event, &item, &l.Entry, &at, &l.Title, &l.Signed}, func() (err error) {
+		[]any{&event, &item, &l.Entry, &at, &l.Title, &l.Signed, &offer}, func() (err error) {
+			var copied ledger.SignedEvent
+			if l.copied = json.Unmarshal(offer, &copied) == nil; l.copied {
+				l.Signed = copied.Event
+			}
 			if l.Item, err = ledger.ParseItemID(item); err != nil {
 				return err
 			}
@@ -90,7 +100,7 @@ func (b *Book) RecordedSince(m Mark) (all []Loss, err error) {
 func (t *Tx) AddLoss(l Loss) {
 	encoded, err := json.Marshal(l)
 	t.err = cmp.Or(t.err, err)
-	if len(l.Signed) > 0 {
+	if len(l.Signed) > 0 && !l.copied {
 		t.SetNote(lostEvent, l.Event.String(), string(encoded))
 	} else { // in a merge it yields to the note of the computer that signed
 		t.exec(`INSERT INTO notes VALUES (?, ?, ?, 1)`+replaceNote+` AND value = ''`,
@@ -130,6 +140,7 @@ func (b *Book) Losses() (all []Loss, err error) {
 		[]any{&encoded, &outcome}, func() error {
 			l := Loss{Settled: outcome != ""}
 			l.Replacement, _ = ledger.ParseEventID(outcome)
+			l.NewItem, _ = ledger.ParseItemID(outcome)
 			if json.Unmarshal(encoded, &l) == nil {
 				all = append(all, l)
 			}
@@ -141,6 +152,12 @@ func (b *Book) Losses() (all []Loss, err error) {
 
 // DismissLoss stops naming a loss.
 func (t *Tx) DismissLoss(event ledger.EventID) { t.SetNote(lossSettled, event.String(), dismissed) }
+
+// ReplaceImport moves what the book has on a lost imported item to the one that was imported in its place.
+func (t *Tx) ReplaceImport(l Loss, by ledger.ItemID, entry uint64) {
+	t.SetNote(lossSettled, l.Event.String(), by.String())
+	t.MoveItem(l.Item, by, entry)
+}
 
 // EventOpenings returns the private values of an event.
 func (b *Book) EventOpenings(event ledger.EventID) (all []Opening, err error) {
@@ -175,11 +192,31 @@ func (t *Tx) MoveTrade(from, to ledger.EventID, item ledger.ItemID, entry uint64
 	t.exec(`INSERT INTO trades (event, item, purchase, partner, name, address, at, part, price, invoice, note, forgotten, entry)
 		SELECT ?2, ?3, purchase, partner, name, address, at, part, price, invoice, note, forgotten, iif(partner = '', ?4, 0)
 		FROM trades WHERE event = ?1`+mergeTrade, old, replacement, item.String(), entry)
-	t.exec(`INSERT OR IGNORE INTO payments SELECT id || ' ' || substr(?2, 1, 16), ?2, at, amount, means, note FROM payments
-		WHERE trade = ?1 AND `+noteOf(paymentRemoved, "id")+` IS NULL`, old, replacement)
-	t.exec(`INSERT OR IGNORE INTO notes SELECT kind, ?2, value, changed_at FROM notes WHERE subject = ?1 AND kind IN (?3, ?4, ?5, ?6)`,
-		old, replacement, string(tradePrice), string(tradeInvoice), string(tradeName), string(tradeDay))
 	t.exec(`INSERT OR IGNORE INTO notes SELECT ?3, event, ?2, `+now+` FROM trades WHERE event = ?1`, old, replacement, string(tradeMoved))
+	t.followMoves()
+}
+
+// followMoves gives each moved trade the payments and corrections of its earlier events. A merge can bring more of
+// them, from a computer that did not know of the move. Every computer makes the same copies.
+func (t *Tx) followMoves() {
+	var moved bool
+	t.each(`SELECT true FROM main.notes WHERE kind = ?`, []any{&moved}, func() bool { return false }, string(tradeMoved))
+	if !moved {
+		return
+	}
+	// A copied payment's id is the original's with the suffix. The last condition ends a cycle.
+	const moves = `WITH RECURSIVE moves (earlier, later, suffix) AS (
+		SELECT subject, value, ' ' || substr(value, 1, 16) FROM main.notes WHERE kind = ?1
+		UNION ALL SELECT earlier, value, suffix || ' ' || substr(value, 1, 16) FROM moves CROSS JOIN main.notes
+			WHERE kind = ?1 AND subject = later AND NOT instr(suffix, substr(value, 1, 16))) `
+	t.exec(moves+`INSERT OR IGNORE INTO main.payments SELECT id || suffix, later, at, amount, means, note
+		FROM moves CROSS JOIN main.payments WHERE trade = earlier`, string(tradeMoved))
+	t.exec(moves+`INSERT OR IGNORE INTO main.notes SELECT kind, id || suffix, value, changed_at
+		FROM moves CROSS JOIN main.payments CROSS JOIN main.notes WHERE trade = earlier AND kind = ?2 AND subject = id`,
+		string(tradeMoved), string(paymentRemoved))
+	t.exec(moves+`INSERT INTO main.notes SELECT kind, later, value, changed_at
+		FROM moves CROSS JOIN main.notes ON subject = earlier AND kind IN (?2, ?3, ?4, ?5, ?6)`+greaterCounts("changed_at", "value"),
+		string(tradeMoved), string(tradePrice), string(tradeInvoice), string(tradeName), string(tradeDay), string(paidUnder))
 }
 
 // MoveItem gives an item's label, picture, files and purchase to the item that replaces it.

@@ -89,5 +89,6 @@ func (t *Tx) mergeTrades() {
 	t.exec(`INSERT INTO main.requests SELECT * FROM other.requests` + greaterCounts("digest", "event", "results"))
 	t.FillPrices()
 	t.exec(`INSERT INTO main.payments SELECT * FROM other.payments` + greaterCounts("trade", "at", "amount", "means", "note"))
+	t.followMoves()
 	t.blankForgotten()
 }

@@ -82,7 +82,7 @@ func (t *Tx) track() {
 
 // each scans the rows of a query into the targets, for as long as found returns true.
 func (t *Tx) each(query string, targets []any, found func() bool, args ...any) {
-	if t.err != nil {
+	if t.err != nil || t.rehearse != nil {
 		return
 	}
 	rows, err := t.tx.Query(query, args...)

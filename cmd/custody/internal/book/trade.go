@@ -30,7 +30,7 @@ type Trade struct {
 
 	// A sale of memo goods that waits for the title has the memo's offer, and its Event is the book's own id.
 	MemoOffer ledger.EventID `json:"-"`
-	Clash     string         `json:"-"` // the code of what keeps it from being recorded
+	Clash     string         `json:"-"` // the code of what a person must decide
 }
 
 // Waits reports whether the trade is a sale that is not on the ledger yet.
@@ -89,11 +89,27 @@ const (
 	tradeInvoice   Kind = "trade invoice"
 	paymentRemoved Kind = "payment removed"
 	paidUnder      Kind = "paid under"
+	saleCanceled   Kind = "sale canceled" // by the id of a waiting sale
 )
 
 // AdoptPayments counts for a trade the payments under another event, also those that a later merge brings.
 func (t *Tx) AdoptPayments(trade, under ledger.EventID) {
 	t.SetNote(paidUnder, trade.String(), under.String())
+}
+
+// CancelWaiting notes that a waiting sale is canceled, in case another computer has recorded it.
+func (t *Tx) CancelWaiting(sale ledger.EventID) { t.SetNote(saleCanceled, sale.String(), "yes") }
+
+// CanceledSales returns the sales that one computer recorded and another canceled, unless they were taken back or upheld.
+func (b *Book) CanceledSales() ([]Trade, error) {
+	return b.trades(`taken_back = 0 AND event IN (SELECT subject FROM notes n
+		WHERE kind = ? AND `+noteOf(saleCanceled, "n.value")+` != '')`, string(paidUnder))
+}
+
+// UpholdSale takes a sale out of CanceledSales.
+func (t *Tx) UpholdSale(trade ledger.EventID) {
+	t.exec(`UPDATE notes SET value = '', changed_at = changed_at + 1
+		WHERE kind = ? AND value != '' AND subject = `+noteOf(paidUnder, "?"), string(saleCanceled), trade.String())
 }
 
 // PaymentsUnder returns the payments under an event that is no trade yet, oldest first.

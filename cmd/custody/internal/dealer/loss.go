@@ -156,7 +156,7 @@ func (s *Service) settleLosses() error {
 			change, err = s.receivedAgain(l)
 		}
 		if change != nil {
-			changes = append(changes, change, func(t *book.Tx) { t.DismissLoss(l.Event) })
+			changes = append(changes, change)
 		}
 	}
 	if len(changes) == 0 || err != nil {
@@ -178,7 +178,7 @@ func (s *Service) importedAgain(l book.Loss) (func(*book.Tx), error) {
 	rows, err := s.Book.Rows(book.WithStock(private.Stock))
 	for _, row := range rows {
 		if row.ID != l.Item && row.Place != book.Gone {
-			return func(t *book.Tx) { t.MoveItem(l.Item, row.ID, row.Entry) }, nil
+			return func(t *book.Tx) { t.ReplaceImport(l, row.ID, row.Entry) }, nil
 		}
 	}
 	return nil, err
@@ -198,6 +198,7 @@ func (s *Service) receivedAgain(l book.Loss) (func(*book.Tx), error) {
 		return nil, err
 	}
 	return func(t *book.Tx) {
+		t.DismissLoss(l.Event)
 		for _, p := range purchases {
 			if old >= 0 && p.Event != offer && p.Partner == purchases[old].Partner && p.At.After(l.At) {
 				t.MoveTrade(offer, p.Event, l.Item, p.Entry)
@@ -230,7 +231,7 @@ func (s *Service) lossWarnings() (warnings []Warning, err error) {
 
 // warnOfLostSale warns before goods leave the stock that the book has sold already, by an entry that the ledger lacks.
 func (s *Service) warnOfLostSale(ctx context.Context, p *Plan) {
-	if p.item == nil || p.Obstacle != nil || !s.owns(p.item.View) {
+	if p.item == nil || p.Obstacle != nil || !s.owns(p.item.View) && !p.Line.OnMemo() {
 		return
 	}
 	sales, _ := s.Book.TradesOf(p.Item, book.Sales) // a book that cannot be read fails the commit

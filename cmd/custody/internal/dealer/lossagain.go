@@ -194,6 +194,9 @@ func outputsOf(body proto.Message) int {
 func replacedIDs(losses []book.Loss) map[string][]byte {
 	ids := map[string][]byte{}
 	for _, l := range losses {
+		if l.NewItem != (ledger.ItemID{}) {
+			ids[string(l.Item[:])] = l.NewItem[:]
+		}
 		if l.Replacement == (ledger.EventID{}) {
 			continue
 		}

@@ -161,7 +161,10 @@ func (s *Service) pay(r PaymentRequest, sales []book.Trade) (*Result, error) {
 		return nil, fault.New(PaymentMismatch, "", "%s", text)
 	}
 	result := &Result{Summary: Summary{Text: words.Join(" ", paymentText(sale), s.cashReminder(sale)), Item: r.Item}}
-	return result, s.storePayments(r, result, func(t *book.Tx) { t.AddPayment(sale.Event, sale.Payments[len(sale.Payments)-1]) })
+	return result, s.storePayments(r, result, func(t *book.Tx) {
+		t.AddPayment(sale.Event, sale.Payments[len(sale.Payments)-1])
+		t.UpholdSale(sale.Event)
+	})
 }
 
 func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {

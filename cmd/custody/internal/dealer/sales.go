@@ -135,8 +135,8 @@ func newSale(s *Service, from book.Trade) SaleRecord {
 	if from.Waits() {
 		sale.Waiting = from.Event.String()
 		sale.Event = from.MemoOffer.String()
-		sale.Clash = SaleClash(from.Clash)
 	}
+	sale.Clash = SaleClash(from.Clash)
 	part := parse.FormatCarats(from.Part) + " ct"
 	if line, err := s.Item(from.Item); err == nil {
 		sale.Goods = line.Title()

@@ -417,7 +417,7 @@ func (r *shipmentReader) followLent(sh *Shipment, items []ledger.ItemID, rows ma
 	}
 	for _, l := range sh.In(LineAccepted) {
 		l.State = LineHeld
-		l.SaleWaits = slices.ContainsFunc(r.sales, func(sale waitingSale) bool { return sale.Offer == l.Offer })
+		l.SaleWaits = slices.ContainsFunc(r.sales, func(sale waitingSale) bool { return sale.offer != nil && sale.offer.Event.ID == l.Offer })
 		if r.keeping[l.Offer.String()] != "" || slices.Contains(told.Offers, l.Offer) {
 			l.State = LineKept
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // waitingSale is the sale of memo goods to a customer. The book stores it as JSON.
@@ -28,7 +29,7 @@ type waitingSale struct {
 	// id is the key of the note and of the payments. It is random, because two computers can sell one piece
 	// while they are offline. Release c7ac53a6 used the offer.
 	id    ledger.EventID
-	offer *book.Offer // nil if this computer does not know it
+	offer *book.Offer // nil if the ledger has lost it
 	paid  []book.Payment
 }
 
@@ -74,15 +75,28 @@ func (s *Service) waitingSales() (all waitingSales, err error) {
 			return nil, err
 		}
 		sale.Offer = cmp.Or(sale.Offer, sale.id)
-		if at := slices.IndexFunc(offers, func(o *book.Offer) bool { return o.Event.ID == sale.Offer }); at >= 0 {
-			sale.offer = offers[at]
-		}
+		sale.offer = s.memoAmong(offers, sale.Offer)
 		all = append(all, sale)
 	}
 	slices.SortFunc(all, func(a, b waitingSale) int {
 		return cmp.Or(a.Trade.At.Compare(b.Trade.At), bytes.Compare(a.id[:], b.id[:]))
 	})
 	return all, nil
+}
+
+// memoAmong returns the offer with an id. If the ledger has lost that, it returns a memo that was sent in its place, or nil.
+func (s *Service) memoAmong(offers []*book.Offer, id ledger.EventID) (memo *book.Offer) {
+	for _, o := range offers {
+		switch {
+		case o.Event.ID == id:
+			return o
+		case o.Mode == custodyv1.Mode_MODE_MEMO && s.isMe(o.To):
+			memo = o
+		case o.Mode == custodyv1.Mode_MODE_RETURN:
+			memo = nil
+		}
+	}
+	return memo
 }
 
 // checkNotSold refuses goods whose sale to a customer waits in the book.
@@ -131,6 +145,7 @@ func (s *Service) CancelMemoSale(ctx context.Context, item ledger.ItemID, which 
 		notes = append(notes, keepNotes(sale.offer, sale.Kept)...)
 	}
 	err = s.writeNotesAnd(notes, func(t *book.Tx) {
+		t.CancelWaiting(sale.id)
 		for _, p := range sale.paid {
 			t.RemovePayment(p.ID)
 		}
@@ -142,20 +157,24 @@ func (s *Service) CancelMemoSale(ctx context.Context, item ledger.ItemID, which 
 	return nil
 }
 
-// SaleClash says why a waiting sale needs a person's decision. It is empty if the sale only waits for an invoice.
+// SaleClash says why a sale of memo goods needs a person's decision. It is empty if the sale only waits for an invoice.
 type SaleClash string
 
-// The clashes. Each comes of two computers that worked without each other's changes.
+// The clashes. All but MemoLost come of two computers that worked without each other's changes.
 const (
-	SoldTwice       SaleClash = "sold-twice"
-	GoodsGone       SaleClash = "goods-gone"
-	PaidAfterCancel SaleClash = "paid-after-cancel"
+	SoldTwice           SaleClash = "sold-twice"
+	GoodsGone           SaleClash = "goods-gone"
+	PaidAfterCancel     SaleClash = "paid-after-cancel"
+	RecordedAfterCancel SaleClash = "recorded-after-cancel"
+	MemoLost            SaleClash = "memo-lost"
 )
 
 var clashTexts = map[SaleClash]string{
-	SoldTwice:       "the piece was also sold on another computer",
-	GoodsGone:       "the piece is no longer with you",
-	PaidAfterCancel: "it was canceled on one computer, and paid on another",
+	SoldTwice:           "the piece was also sold on another computer",
+	GoodsGone:           "the piece is no longer with you",
+	PaidAfterCancel:     "it was canceled on one computer, and paid on another",
+	RecordedAfterCancel: "it was canceled on one computer, and recorded on another",
+	MemoLost:            "the ledger has lost its memo",
 }
 
 func (s *Service) clashOf(sale waitingSale, all waitingSales) SaleClash {
@@ -163,6 +182,8 @@ func (s *Service) clashOf(sale waitingSale, all waitingSales) SaleClash {
 	switch {
 	case sale.Canceled:
 		return PaidAfterCancel
+	case sale.offer == nil:
+		return MemoLost
 	case len(all.of(sale.Item)) > 1, err == nil && line.State == Gone && s.isMe(line.View.GetCustody().GetOutside().GetReleasedBy()):
 		return SoldTwice
 	case err == nil && line.State == Gone:
@@ -171,8 +192,18 @@ func (s *Service) clashOf(sale waitingSale, all waitingSales) SaleClash {
 	return ""
 }
 
-// withWaitingSales adds the sales that wait for the title to a list of sales.
+// withWaitingSales adds the sales that wait for the title to a list of sales, and marks the clashes.
 func (s *Service) withWaitingSales(all []book.Trade) ([]book.Trade, error) {
+	canceled, err := s.Book.CanceledSales()
+	if err != nil {
+		return nil, err
+	}
+	for i, t := range all {
+		if slices.ContainsFunc(canceled, func(c book.Trade) bool { return c.Event == t.Event }) {
+			all[i].Clash = string(RecordedAfterCancel)
+			all[i].Note = words.Join("; ", t.Note, "memo goods: "+clashTexts[RecordedAfterCancel])
+		}
+	}
 	sales, err := s.waitingSales()
 	for _, sale := range sales {
 		t := sale.trade()
@@ -186,16 +217,25 @@ func (s *Service) withWaitingSales(all []book.Trade) ([]book.Trade, error) {
 }
 
 func (n namer) waitingSaleNotices() (notices []string, err error) {
+	canceled, err := n.Book.CanceledSales()
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range canceled {
+		notices = append(notices, fmt.Sprintf("Check the sale of %s to %s: %s. Take the piece back, or note its payments again if the sale holds.",
+			n.ItemName(t.Item), customerOf(t), clashTexts[RecordedAfterCancel]))
+	}
 	sales, err := n.waitingSales()
 	for _, sale := range sales {
 		text := fmt.Sprintf("The sale of %s to %s ", n.ItemName(sale.Item), customerOf(sale.Trade))
 		switch clash := n.clashOf(sale, sales); {
+		case clash == MemoLost:
+			text += "cannot be recorded: " + clashTexts[clash] + ". Ask the owner to send it again. " +
+				"If this notice stays after you have received it, cancel the sale and enter it anew."
 		case clash != "":
 			text += "cannot be recorded: " + clashTexts[clash] + ". Look at your sales, cancel the one that does not hold, and refund its payments."
-		case sale.offer != nil:
-			text += "is not on the ledger yet: its memo from " + n.party(sale.offer.Event.Party) + " must be settled first."
 		default:
-			text += "is not on the ledger yet: its memo must be settled first."
+			text += "is not on the ledger yet: its memo from " + n.party(sale.offer.Event.Party) + " must be settled first."
 		}
 		notices = append(notices, text)
 	}

@@ -22,7 +22,7 @@ func salesByCustomer(s *Service) string {
 func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 	t.Parallel()
 	cash := func(amount string) book.Payment { return book.Payment{Means: "cash", Amount: amount} }
-	for _, name := range []string{"both wait", "one is recorded", "canceled and paid"} {
+	for _, name := range []string{"both wait", "one is recorded", "canceled and paid", "canceled and recorded"} {
 		t.Run(name, func(t *testing.T) {
 			m, ctx := newMarket(t), t.Context()
 			owner, shop := m.trader("North Gems"), m.trader("Corner Shop")
@@ -59,6 +59,15 @@ func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 				sell(counter, "B", "900 USD")
 				want("map[A:[700 USD],,false B:[900 USD],sold-twice,true]")
 				must(0, shop.CancelMemoSale(ctx, item, ""))
+				want("map[A:[700 USD],,false]")
+			case "canceled and recorded":
+				m.syncBooks(shop, counter)
+				invoice()
+				shop.fresh()
+				must(0, counter.CancelMemoSale(ctx, item, ""))
+				want("map[A:[],recorded-after-cancel,false]")
+				wantEqual(t, "notices", len(must(shop.namer().waitingSaleNotices())), 1)
+				must(counter.Pay(ctx, PaymentRequest{Item: item, Payment: cash("700")}))
 				want("map[A:[700 USD],,false]")
 			case "canceled and paid":
 				m.syncBooks(shop, counter)

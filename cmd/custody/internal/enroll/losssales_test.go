@@ -1,0 +1,131 @@
+package enroll
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+func (c counter) carryOut(p *dealer.ShipmentPlan, err error) string {
+	c.t.Helper()
+	noError(c.t, err)
+	return must(c.CommitShipment(c.t.Context(), dealer.Approval{Accepted: p.Codes()}, p)).Shipment
+}
+
+// deliver ships an item for 100 EUR, and has it accepted.
+func (c counter) deliver(kind dealer.ShipmentKind, to counter, item ledger.ItemID) {
+	r := dealer.ShipmentRequest{Kind: kind, To: to.Book.Party, Lines: []dealer.LineRequest{{Item: item, Price: "100 EUR"}}}
+	if kind == dealer.MemoShipment {
+		r.Until = c.Now().AddDate(0, 0, 30)
+	}
+	id := c.carryOut(c.PlanShipment(c.t.Context(), r))
+	to.carryOut(to.PlanAnswer(c.t.Context(), dealer.ShipmentAnswer{Shipment: id, All: true}))
+}
+
+func (g *guild) shop() counter {
+	a, _ := g.member()
+	return g.counter(a)
+}
+
+func syncBooks(all ...counter) {
+	for _, c := range all {
+		noError(c.t, c.SyncBook(c.t.Context()))
+	}
+}
+
+func (c counter) wantUnpaid(want string) {
+	c.t.Helper()
+	if sales := must(c.Book.Trades(book.Sales)); len(sales) != 1 || dealer.Unpaid(sales[0]) != want {
+		c.t.Fatalf("sales %+v, want one with %s unpaid", sales, want)
+	}
+}
+
+func card(amount string) book.Payment { return book.Payment{Means: "card", Amount: amount} }
+
+var saleWithDeposit = dealer.Sale{Customer: "Customer A", Price: "900 EUR", Payments: []book.Payment{card("100")}}
+
+func TestLostMemoSale(t *testing.T) {
+	g, ctx := newGuild(t, honest), t.Context()
+	owner, shop := g.shop(), g.shop()
+	item := owner.stone("A").Item
+	owner.deliver(dealer.MemoShipment, shop, item)
+	syncBooks(shop)
+	restore := g.backUp()
+	shop.carryOut(shop.PlanMemoSale(ctx, item, saleWithDeposit))
+	owner.deliver(dealer.MemoSaleShipment, shop, item)
+	shop.wantStock()
+	restore()
+	syncBooks(shop)
+	if codes := must(shop.PlanMemoSale(ctx, item, dealer.Sale{})).Codes(); !slices.Contains(codes, dealer.SoldBefore) {
+		t.Errorf("a second sale has only the warnings %v", codes)
+	}
+	owner.recordAgain(1)
+	shop.do(shop.PlanReceipt(ctx, dealer.Target{Item: item}, dealer.Receipt{}))
+	syncBooks(shop)
+	shop.recordAgain(1)
+	shop.wantUnpaid("800 EUR")
+}
+
+func TestLatePaymentsFollowASaleThatIsRecordedAgain(t *testing.T) {
+	g, ctx := newGuild(t, honest), t.Context()
+	a, _ := g.member()
+	office, till := g.counter(a), g.counter(g.addComputer(a, "Till", "all"))
+	must(till.Signer())
+	stone := office.stone("A")
+	restores := []func(){g.backUp(), g.backUp()}
+	office.do(office.PlanSale(ctx, stone, saleWithDeposit))
+	syncBooks(office, till)
+	for _, restore := range restores {
+		restore()
+		office.recordAgain(1)
+	}
+	must(till.RemovePayment(ctx, dealer.PaymentRequest{Item: stone.Item}))
+	must(till.Pay(ctx, dealer.PaymentRequest{Item: stone.Item, Payment: card("30")}))
+	syncBooks(till, office, till)
+	office.wantUnpaid("870 EUR")
+	till.wantUnpaid("870 EUR")
+}
+
+func TestLostInvoiceOutlivesItsComputer(t *testing.T) {
+	g := newGuild(t, honest)
+	a, sheet := g.member()
+	seller, buyer := g.counter(a), g.shop()
+	stone := seller.stone("A")
+	restore := g.backUp()
+	seller.deliver(dealer.SaleShipment, buyer, stone.Item)
+	syncBooks(seller, seller)
+	restore()
+	a = g.computer()
+	must(g.recoverOn(a, sheet))
+	seller = g.counter(a)
+	seller.recordAgain(1)
+	buyer.do(buyer.PlanReceipt(t.Context(), stone, dealer.Receipt{}))
+	seller.wantStock()
+	seller.wantUnpaid("100 EUR")
+}
+
+func TestWaitingSaleOfALostMemo(t *testing.T) {
+	g, ctx := newGuild(t, honest), t.Context()
+	owner, shop := g.shop(), g.shop()
+	stone := owner.stone("A")
+	restore := g.backUp()
+	owner.deliver(dealer.MemoShipment, shop, stone.Item)
+	syncBooks(shop)
+	shop.carryOut(shop.PlanMemoSale(ctx, stone.Item, saleWithDeposit))
+	restore()
+	wantClash := func(want dealer.SaleClash) {
+		syncBooks(shop)
+		if got := must(shop.Sales(dealer.SalesQuery{})).Customers[0].Sales[0].Clash; got != want {
+			t.Errorf("clash %q, want %q", got, want)
+		}
+	}
+	wantClash(dealer.MemoLost)
+	owner.recordAgain(1)
+	shop.do(shop.PlanReceipt(ctx, stone, dealer.Receipt{}))
+	wantClash("")
+	owner.deliver(dealer.MemoSaleShipment, shop, stone.Item)
+	shop.wantUnpaid("800 EUR")
+}
