@@ -222,8 +222,12 @@ func (n *nodeStore) Delete(ctx context.Context, name string) error {
 }
 
 // Readers returns one name for all readers, so the book is encrypted anew when a computer is removed too.
+// The book gets a note of the removal.
 func (n *nodeStore) Readers(ctx context.Context) ([]string, error) {
 	audience, err := n.box.Audience(ctx)
+	if err == nil {
+		err = noteRemovals(n.book, n.box.KeyLog())
+	}
 	readers := []string{fmt.Sprintf("%x", audience[:])}
 	if err == nil && n.box.HasReadOnlyKey() {
 		// Earlier releases let that key rewrite the backup, which no recovery would merge. Their objects lack this

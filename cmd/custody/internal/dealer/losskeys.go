@@ -54,18 +54,24 @@ func (s *Service) findLostKeys(ctx context.Context, restored, wasMember bool) er
 
 func (s *Service) isFirstKey(key sign.KeyID) bool { return ledger.NewPartyID(key) == s.Book.Party }
 
-// RevivedKeys returns a sentence on the removed computers that the ledger accepts again, or "". It asks no node.
+// RevivedKeys names the removed computers that the ledger accepts again, and those that they let in, or returns "".
+// It asks no node.
 func (s *Service) RevivedKeys() string {
-	var names []string
+	var removed, intruders, sentences []string
 	for _, c := range s.Mail.KeyLog().Lost() {
-		if c.Revoked {
-			names = append(names, s.computerName(c.Key))
+		if c.Intruder {
+			intruders = append(intruders, s.computerName(c.Key))
+		} else if c.Revoked {
+			removed = append(removed, s.computerName(c.Key))
 		}
 	}
-	if names == nil {
-		return ""
+	if removed != nil {
+		sentences = append(sentences, "The ledger has lost the removal of "+telling.List(removed, "and")+", which can sign in your name again.")
 	}
-	return "The ledger has lost the removal of " + telling.List(names, "and") + ", which can sign in your name again."
+	if intruders != nil {
+		sentences = append(sentences, "A removed computer has let in "+telling.List(intruders, "and")+", which can sign in your name.")
+	}
+	return words.Join(" ", sentences...)
 }
 
 func (s *Service) computerName(key sign.KeyID) string {
@@ -117,6 +123,8 @@ func (s *Service) planKeyChange(c keylog.Change) (*Plan, error) {
 	body := &custodyv1.KeyRevoke{KeyId: c.Key[:], Reason: custodyv1.RevokeReason_REVOKE_REASON_LOST}
 	if c.Event != nil {
 		body.Reason = cmp.Or(lostEvent(book.Loss{Signed: c.Event.Event}).GetKeyRevoke().GetReason(), body.Reason)
+	} else if c.Intruder {
+		body.Reason = custodyv1.RevokeReason_REVOKE_REASON_COMPROMISED
 	} else {
 		p.warn(Warning{Code: ChangedSince, Message: "This computer does not know why it was removed, " +
 			"so the ledger will call its key lost. " + format.LinksOfSalesRemain})

@@ -3,9 +3,11 @@ package enroll
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -156,4 +158,61 @@ func (g *guild) joinAgain(a *account.Account, sheet RecoverySheet) {
 	status, _ := g.send(j)
 	must(must(g.office().PlanAdmission(ctx, status.Name, AdmissionOptions{Words: status.Words})).Commit(ctx, Approval{}))
 	must(j.Send(ctx))
+}
+
+// revive returns a business that has removed a computer, on a ledger that has lost the removal.
+func (g *guild) revive() (owner counter, removed *account.Account, sheet RecoverySheet) {
+	ctx := g.t.Context()
+	first, sheet := g.member()
+	removed = g.addComputer(first, "Laptop", "all")
+	restore := g.backUp()
+	noError(g.t, must(PlanRemoval(ctx, first, "laptop")).Commit(ctx, Accept(BookNotMerged)))
+	owner = g.counter(first)
+	syncBooks(owner)
+	restore()
+	return owner, removed, sheet
+}
+
+func (c counter) forge() {
+	must(c.Signer())
+	noError(c.t, c.Book.SetNote(book.Telephone, "forged", "555-0101"))
+	syncBooks(c)
+}
+
+func (c counter) hasForgery() bool { return must(c.Book.Note(book.Telephone, "forged")) != "" }
+
+func TestRecoveryAfterARevivedKey(t *testing.T) {
+	t.Parallel()
+	for _, removedAgain := range []bool{true, false} {
+		t.Run(fmt.Sprint(removedAgain), func(t *testing.T) {
+			g := newGuild(t, honest)
+			owner, removed, sheet := g.revive()
+			g.counter(removed).forge()
+			if removedAgain {
+				owner.recordAgain(1)
+			}
+			a := g.computer()
+			backup := must(g.recoverOn(a, sheet)).Backup
+			if merged := g.counter(a).hasForgery(); merged == removedAgain || merged != (backup.Revived > 0) {
+				t.Errorf("merged the forgery: %t, and reported %+v", merged, backup)
+			}
+		})
+	}
+}
+
+func TestKeysThatARevivedKeyAddsGoWithIt(t *testing.T) {
+	g, ctx := newGuild(t, honest), t.Context()
+	owner, removed, _ := g.revive()
+	g.Backend.Advance(time.Since(g.Now()))
+	second := g.addComputer(removed, "Second", "all")
+	third := g.counter(g.addComputer(second, "Third", "all"))
+	third.forge()
+	noError(t, owner.Book.SetNote(book.Telephone, "secret", "555-0100"))
+	noError(t, owner.BookSyncer().Sync(ctx))
+	syncBooks(third)
+	if owner.hasForgery() || must(third.Book.Note(book.Telephone, "secret")) != "" {
+		t.Error("the owner syncs with a computer that the removed one let in")
+	}
+	owner.recordAgain(3)
+	third.wantRevoked()
 }

@@ -22,6 +22,8 @@ func (r *Recovered) Notes(layout string, compromised bool) (notes []string) {
 	say(b.Objects > 0 && r.hasGaps(), "Your private book may be incomplete. What came back was last stored on %s.", latest)
 	say(b.Objects > 0 && compromised, "That includes whatever was entered with the old keys, by a thief too. "+
 		"If that time is after the theft, check prices, names, sales and payments.")
+	say(b.Revived > 0, "That includes %s from a computer that you had removed: the ledger had lost the removal. "+
+		"Check prices, names, sales and payments.", parts(b.Revived))
 	say(b.Damaged > 0, "Damaged at the node: %s. Ask your association to put it back from its own backups, and then recover again.", parts(b.Damaged))
 	say(b.Unreadable > 0, "This sheet does not open %s. If you have an earlier sheet, keep it, and call your association.", parts(b.Unreadable))
 	say(b.Refused > 0, "Left out: %s, written by a computer that may not change your book.", parts(b.Refused))

@@ -35,6 +35,9 @@ func (l Log) Compare(ctx context.Context, with Comparison) (*custodyv1.PartyView
 	if err != nil || l.Dir == "" {
 		return response.GetParty(), err
 	}
+	if err := l.vet(ctx, with.Client, response.GetParty(), known); err != nil {
+		return nil, err
+	}
 	for _, view := range response.GetParty().GetKeys() {
 		var key sign.KeyID
 		copy(key[:], view.KeyId)

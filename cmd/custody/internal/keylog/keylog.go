@@ -44,6 +44,8 @@ type Change struct {
 	Key     sign.KeyID `json:"-"`
 	Revoked bool       `json:"-"`
 	Known   time.Time  `json:"known"` // when this computer learned of it
+	// Intruder marks a key that counts as revoked because a revoked key added it. Known is that of the adder.
+	Intruder bool `json:"intruder,omitzero"`
 	// Event is set if this computer recorded the change.
 	Event *ledger.SignedEvent `json:"event,omitzero"`
 	// Size and Root are the tree head that ends with an addition.
@@ -115,6 +117,11 @@ func (l Log) changes() map[sign.KeyID]Change {
 
 // Revocation returns the revocation of a key, if this computer knows of one.
 func (l Log) Revocation(key sign.KeyID) (Change, bool) { return l.read(key, revoked) }
+
+// Revocations returns all that this computer knows of.
+func (l Log) Revocations() []Change {
+	return slices.DeleteFunc(slices.Collect(maps.Values(l.changes())), func(c Change) bool { return !c.Revoked })
+}
 
 // Note stores an event that this computer has recorded, and reports whether it adds or revokes a key.
 func (l Log) Note(signed ledger.SignedEvent, receipt ledger.Receipt) (bool, error) {

@@ -53,6 +53,7 @@ func (b *Box) claimedParty(ctx context.Context, id ledger.PartyID, trade []byte)
 	}
 	if err == nil && id == b.config.Party {
 		b.noteScopes(response.Party)
+		err = b.KeyLog().Vet(ctx, b.config.Client, response.Party)
 	}
 	return response.GetParty(), err
 }

@@ -36,9 +36,12 @@ func (b *Box) dropRevoked(party *custodyv1.PartyView) {
 	})
 }
 
+// Signer returns the key behind a message.
+func (m *Message) Signer() sign.KeyID { return m.envelope.Certificate.Key.ID() }
+
 // checkNotRevived refuses an object that was stored after its signer was known to be revoked.
 func (b *Box) checkNotRevived(m *Message, object *custodyv1.MailObject) error {
-	change, revoked := b.KeyLog().Revocation(m.envelope.Certificate.Key.ID())
+	change, revoked := b.KeyLog().Revocation(m.Signer())
 	if revoked && time.UnixMilli(int64(object.GetStoredMs())).After(change.Known) {
 		return fault.New(ReadOnly, "", "it was stored by a computer that had been removed")
 	}
