@@ -23,7 +23,7 @@ TOOLS        := bin/tools
 TOOL_SOURCES := scripts/tools/go.mod scripts/tools/go.sum $(wildcard scripts/tools/*/*.go)
 
 .DEFAULT_GOAL := help
-.PHONY: bench-screen bench-declare bench-import bench-page help build demo lan members test test-all test-race windows-test chaos chaos-simulation chaos-processes mistakes check generate bench bench-growth fuzz histories clean
+.PHONY: bench-screen bench-declare bench-import bench-page help build demo lan members test test-all test-race windows-test chaos chaos-simulation chaos-processes chaos-shops mistakes check generate bench bench-growth fuzz histories clean
 
 # These targets run long tests.
 test-all test-race bench-page operations-test chaos-processes mistakes histories: export CUSTODY_LONG_TESTS = 1
@@ -97,8 +97,8 @@ test-race: ## run the tests of RACE_PACKAGES with the race detector
 windows-test: ## run a dealer's day with custody.exe; needs Wine
 	@GO=$(GO) scripts/windows.sh
 
-chaos: ## search for faults for DURATION (10m): half in simulation, half with real processes
-	@half=$$(scripts/half.sh '$(DURATION)') && $(MAKE) --no-print-directory -k -j 1 chaos-simulation chaos-processes DURATION=$$half
+chaos: ## search for faults for DURATION (10m): a third each in simulation, with real processes and in shops
+	@third=$$(scripts/third.sh '$(DURATION)') && $(MAKE) --no-print-directory -k -j 1 chaos-simulation chaos-processes chaos-shops DURATION=$$third
 
 chaos-simulation: ## search for faults of the core in virtual time, for DURATION
 	$(GO) test ./node/simulation -count 1 -timeout 0 -v -run '^TestSearch$$' -search $(DURATION) $(ARGS)
@@ -106,9 +106,13 @@ chaos-simulation: ## search for faults of the core in virtual time, for DURATION
 chaos-processes: ## inject faults into real nodes for DURATION, on Linux; ARGS='-faults kill-leader' times failovers alone
 	$(GO) test ./node/localnet -count 1 -timeout 0 -v -run '^TestChaos$$' -chaos $(DURATION) $(ARGS)
 
-mistakes: ## show that both searches, and the tests of the promises, find mistakes that are put in on purpose
+chaos-shops: ## search for faults on the dealer's side for DURATION; ARGS='-seed 5' repeats one life
+	$(GO) test ./cmd/custody/internal/shoplives -count 1 -timeout 0 -v -run '^TestShopLives$$' -search $(DURATION) $(ARGS)
+
+mistakes: ## show that the searches, and the tests of the promises, find mistakes that are put in on purpose
 	$(GO) test ./node/simulation -count 1 -timeout 0 -v -run '^TestMistakes$$' -mistakes
 	$(GO) test ./node/localnet -count 1 -timeout 0 -v -run '^TestMistakes$$' -mistakes
+	$(GO) test ./cmd/custody/internal/shoplives -count 1 -timeout 0 -v -run '^TestMistakes$$' -mistakes
 	$(GO) test ./node/mistaketest -count 1 -timeout 0 -v -mistakes
 
 check: $(TOOLS)/.built ## format, vet, staticcheck, generated code, compatibility, import order, dependencies

@@ -17,7 +17,7 @@ var clientLayers = [][]string{
 	{"cli/trade", "cli/admin", "cli/audit"},
 	{"cli"},
 	{"web"},
-	{"office"},
+	{"office", "shoplives"},
 	{"enroll"},
 	{"dealer"},
 	{"declaration", "importer", "proof"},

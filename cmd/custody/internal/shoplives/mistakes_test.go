@@ -1,0 +1,54 @@
+package shoplives
+
+import (
+	"flag"
+	"os"
+	"os/exec"
+	"regexp"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/node/mistaketest"
+)
+
+var withMistakes = flag.Bool("mistakes", false, "take out one fix after another, and expect the fixed seeds to fail")
+
+var mistakes = []struct {
+	name    string
+	finding string // a pattern, so that another failure does not count
+	edits   []mistaketest.Edit
+}{
+	{"two sales of one memo piece share an id", `has (the acknowledged sale|payment) .* times`, []mistaketest.Edit{
+		{File: "cmd/custody/internal/dealer/shipmentmemo.go", Old: "rand.Read(waiting.id[:])", New: "waiting.id = l.Offer; _ = rand.Read"},
+	}},
+	{"a book misses a loss without a record", `reported as lost: false|differ:`, []mistaketest.Edit{{
+		File: "cmd/custody/internal/dealer/lossfind.go",
+		Old:  "changed := !intact || len(lost) > 0 || synced > next.Size", New: "changed := len(lost) < 0",
+	}}},
+	{"goods from a large lot have no proof", `cannot declare|leaves out`, []mistaketest.Edit{
+		{File: "node/api/sight.go", Old: "c.kind != access.Member || len(items) < 2", New: "true"},
+		{
+			File: "cmd/custody/internal/proof/bundle.go",
+			Old:  "if refusesItem(err) { // too large", New: "if errors.Is(err, &client.Refused{Reason: ledger.TooLarge}) { //",
+		},
+	}},
+}
+
+// TestMistakes tests the search. Without -mistakes it only checks that the edits fit the code.
+func TestMistakes(t *testing.T) {
+	for _, m := range mistakes {
+		t.Run(m.name, func(t *testing.T) {
+			overlay := mistaketest.Overlay(t, m.edits...)
+			if !*withMistakes {
+				t.Skip("the edits fit the code; -mistakes runs the search with them")
+			}
+			run := exec.Command("go", "test", overlay, "-count=1", "-vet=off", "-run=^TestShopLives$", ".")
+			run.Env = append(os.Environ(), "CUSTODY_LONG_TESTS=1")
+			output, _ := run.CombinedOutput()
+			found := regexp.MustCompile(`seed \d+: .*(` + m.finding + `).*`).Find(output)
+			if found == nil {
+				t.Fatalf("the search did not find it:\n%s", output)
+			}
+			t.Logf("%.200s", found)
+		})
+	}
+}
