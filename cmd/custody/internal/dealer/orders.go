@@ -28,6 +28,8 @@ const (
 	OrderToTakeBack OrderOutcome = "to-take-back"
 	OrderSold       OrderOutcome = "sold"
 	OrderTakenBack  OrderOutcome = "taken-back"
+	OrderToPay      OrderOutcome = "payment-to-add"
+	OrderPaid       OrderOutcome = "payment-added"
 	OrderDone       OrderOutcome = "already-recorded"
 	OrderSkipped    OrderOutcome = "skipped"
 	OrderUnknownSKU OrderOutcome = "unknown-sku"
@@ -41,7 +43,7 @@ type Orders struct {
 	Lines   []*OrderLine      `json:"lines"`
 	Columns orderfile.Columns `json:"columns"`
 
-	reversed []note // so that an older export does not sell what this one cancels
+	notes []note // cancellations and installments, which another export may lack
 }
 
 // OrderLine is one SKU of one order.
@@ -59,8 +61,9 @@ type OrderLine struct {
 	Check      string       `json:"check,omitempty"` // for a person, though the line is recorded
 	Items      []string     `json:"items,omitempty"` // that this import sold or took back
 
-	from  orderfile.Line
-	steps []orderStep
+	from     orderfile.Line
+	steps    []orderStep
+	payments []PaymentRequest
 }
 
 // NeedsPerson reports whether somebody has to look at the line.
@@ -115,7 +118,10 @@ func (o *Orders) Select(needPerson bool) []*OrderLine {
 // Summary counts the lines by outcome, as a sentence.
 func (o *Orders) Summary() string {
 	var parts []string
-	for _, outcome := range []OrderOutcome{OrderToSell, OrderToTakeBack, OrderSold, OrderTakenBack, OrderDone, OrderSkipped, OrderUnknownSKU, OrderUnclear} {
+	for _, outcome := range []OrderOutcome{
+		OrderToSell, OrderToTakeBack, OrderToPay, OrderSold, OrderTakenBack, OrderPaid,
+		OrderDone, OrderSkipped, OrderUnknownSKU, OrderUnclear,
+	} {
 		if count := o.Count(outcome); count > 0 {
 			parts = append(parts, fmt.Sprint(count, " ", (&OrderLine{Outcome: outcome}).Status()))
 		}
@@ -149,19 +155,23 @@ func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderf
 		if from.Currency != "" {
 			l.Price = priceText(from.Cents, from.Currency)
 		}
+		m.rememberInstallments(l)
 		if err := m.match(ctx, l); err != nil {
 			return nil, err
 		}
+		if l.Outcome == OrderSkipped {
+			l.checkSkippedPayments()
+		}
 		o.Lines = append(o.Lines, l)
 	}
-	o.reversed = m.reversed
+	o.notes = m.notes
 	return o, m.checkVanished(o.Lines)
 }
 
 // CommitOrders signs what PlanOrders found, piece by piece, and updates the outcomes. A refusal holds back only the
 // lines of its SKU. After an error, importing the file again goes on with the rest.
 func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
-	if err := s.writeNotes(o.reversed...); err != nil {
+	if err := s.writeNotes(o.notes...); err != nil {
 		return err
 	}
 	defer s.BackUp(ctx)
@@ -176,6 +186,11 @@ func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
 	for _, l := range o.Lines {
 		if len(l.steps) > 0 && failed[l.SKU] {
 			l.set(OrderUnclear, "an earlier line of this SKU was not recorded; import the file again")
+		}
+		if l.Outcome == OrderToPay {
+			if err := l.commitPayments(ctx, s); err != nil {
+				return err
+			}
 		}
 		var reminder string
 		for _, step := range l.steps {

@@ -258,7 +258,7 @@ func TestLayawayPaymentsKeepTheirDays(t *testing.T) {
 	other := strings.NewReplacer(",7,", ",8,", ",A\n", ",B\n").Replace
 	s.wantOrders(t, other(header+deposit), "B sold")
 	s.wantOrders(t, other(header+rest), " needs-person")
-	wantText(t, s.wantOrders(t, other(header+deposit+rest), "B already-recorded").Lines[0].Check, "8000 USD")
+	wantText(t, s.wantOrders(t, other(header+deposit+rest), "B payment-added").Lines[0].Check, form8300)
 }
 
 func TestShopifyFileKeepsOwnText(t *testing.T) {
@@ -278,8 +278,12 @@ func TestShopifyFileKeepsOwnText(t *testing.T) {
 	}{
 		{"", "A", own, "", nil},
 		{"", "A", old + " " + own + ".", "", nil},
-		{"", "A", old, ownLink, []string{now.Text, ownLink}},
-		{"", "GONE", plain, now.Link, []string{"", ""}},
+		{"", "A", old, ownLink, nil},
+		{"", "GONE", now.Text, now.Link, nil}, // no file has set them yet
+		{"", "A", "", ownLink, []string{now.Text, ownLink}},
+		{"", "A", now.Text, "", []string{now.Text, now.Link}},
+		{"", "GONE", old, "", nil},
+		{"", "GONE", now.Text, now.Link, []string{"", ""}},
 		{"", "GONE", now.Text, "", []string{"", ""}},
 		{"", "GONE", own, now.Link, []string{own, ""}},
 		{"ring", "OTHER", plain, now.Link, nil},

@@ -1,7 +1,6 @@
 package dealer
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
@@ -15,11 +14,8 @@ func (st *skuState) stillSold(l *OrderLine) ([]*orderSale, uint32) {
 	return piecesOf(st.sales, func(s *orderSale) bool { return s.order == order && s.day == l.Day && !s.planned && s.back == "" })
 }
 
-// checkLeftOut reports what a line that is not imported would hide: its earlier sale, or cash on a layaway.
+// checkLeftOut reports the earlier sale of a line that is not imported.
 func (m *orderMatcher) checkLeftOut(l *OrderLine) error {
-	if l.from.Open && slices.ContainsFunc(l.from.Payments, func(p orderfile.Payment) bool { return p.Means == "cash" }) {
-		l.Check = "cash paid on it is not in your book until the sale is, so watch the limits on cash yourself"
-	}
 	if l.SKU == "" || l.Order == "" || len(m.records[l.SKU])+len(m.soldAs[l.SKU]) == 0 {
 		return nil
 	}
@@ -32,28 +28,6 @@ func (m *orderMatcher) checkLeftOut(l *OrderLine) error {
 		l.Check = "in this file, " + l.from.Reason + "; if you have the piece, take it back yourself"
 	}
 	return nil
-}
-
-// checkPayments reports payments that the file has for a recorded sale, and the book lacks.
-func (st *skuState) checkPayments(l *OrderLine) {
-	sales, count := st.stillSold(l)
-	if l.Outcome != OrderDone || count != l.Quantity {
-		return
-	}
-	noted := sums{}
-	for _, sale := range sales {
-		for _, p := range sale.payments {
-			noted.add(p.Amount)
-		}
-	}
-	var paid uint64
-	for _, p := range l.from.Payments {
-		paid += p.Cents
-	}
-	if have := noted[l.from.Currency]; have < min(paid, l.from.Cents) { // the rest may be tax
-		l.Check = words.Join("; ", l.Check, fmt.Sprintf("the file has %s more in payments than your book; note that yourself",
-			priceText(paid-have, l.from.Currency)))
-	}
 }
 
 // checkVanished reports imported sales that the file's version of their order does not list.

@@ -74,6 +74,7 @@ type orderSale struct {
 	imported, planned    bool
 	back                 string // the day on which it came back
 	backByHand           bool
+	event                ledger.EventID
 	payments             []book.Payment
 }
 
@@ -94,7 +95,9 @@ type orderMatcher struct {
 	soldAs   map[string][]ledger.ItemID // by stock number, and by that of the pieces that it is a part of
 	returned map[string]bool            // orders of which a piece came back
 	skus     map[string]*skuState
-	reversed []note
+	notes    []note
+	// installments are those of earlier files.
+	installments map[orderSKU][]installment
 	// listed counts the pieces that the file sells, and ahead those of lines that are not matched yet.
 	listed, ahead map[orderSKU]uint32
 }
@@ -118,6 +121,15 @@ func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
 			return nil, fmt.Errorf("an imported order in the private book: %w", err)
 		}
 		m.records[r.SKU] = append(m.records[r.SKU], r)
+	}
+	installments, err := jsonNotes[installment](s.Book, seenInstallment)
+	if err != nil {
+		return nil, err
+	}
+	m.installments = map[orderSKU][]installment{}
+	for _, i := range installments {
+		key := orderSKU{i.Order, i.SKU}
+		m.installments[key] = append(m.installments[key], i)
 	}
 	file.KeepNumbers(func(order, sku string) bool {
 		key := orderKey(order)
@@ -209,7 +221,7 @@ func (st *skuState) add(sku string, l *Line, trades []book.Trade) {
 		}
 		sale := &orderSale{
 			item: l.ID, stock: l.Stock, order: orderKey(t.Invoice), customer: nameKey(t.Name), day: day(t.At), count: count,
-			imported: recorded(orderfile.Sale), payments: t.Payments,
+			imported: recorded(orderfile.Sale), event: t.Event, payments: t.Payments,
 		}
 		if !t.TakenBack.IsZero() {
 			sale.back, sale.backByHand = day(t.TakenBack), !recorded(orderfile.Return)
@@ -274,7 +286,9 @@ func (m *orderMatcher) match(ctx context.Context, l *OrderLine) error {
 	default:
 		m.ahead[orderSKU{orderKey(l.Order), l.SKU}] -= l.Quantity
 		st.matchSale(l)
-		st.checkPayments(l)
+		if err := m.matchPayments(st, l); err != nil {
+			return err
+		}
 	}
 	if err := m.try(ctx, l); err != nil {
 		return err
@@ -286,10 +300,7 @@ func (m *orderMatcher) match(ctx context.Context, l *OrderLine) error {
 			step.lot.count, st.sales = step.lot.count-step.record.Count, append(st.sales, step.sale)
 		}
 	}
-	if l.Outcome == OrderToSell {
-		l.Check = words.Join("; ", l.Check, l.from.Check)
-	}
-	if l.from.PartlyRefunded && !m.returned[orderKey(l.Order)] && (l.Outcome == OrderToSell || l.Outcome == OrderDone) {
+	if l.from.PartlyRefunded && !m.returned[orderKey(l.Order)] && slices.Contains([]OrderOutcome{OrderToSell, OrderToPay, OrderDone}, l.Outcome) {
 		l.Check = words.Join("; ", l.Check, "a part of the order was refunded, and the file does not say which; if this piece came back, take it back yourself")
 	}
 	return nil
@@ -415,7 +426,7 @@ func (m *orderMatcher) matchReversal(st *skuState, l *OrderLine) {
 	reversed, _ := st.imported(orderfile.Reversed, l)
 	kept := m.listed[orderSKU{orderKey(l.Order), l.SKU}] // on another row of the order
 	if reversed == 0 && kept == 0 {
-		m.reversed = append(m.reversed, orderRecord{Kind: orderfile.Reversed, Order: l.Order, SKU: l.SKU, Day: l.Day, Count: l.Quantity}.note())
+		m.notes = append(m.notes, orderRecord{Kind: orderfile.Reversed, Order: l.Order, SKU: l.SKU, Day: l.Day, Count: l.Quantity}.note())
 	}
 	sales, sold := piecesOf(st.sales, func(s *orderSale) bool {
 		return s.order == orderKey(l.Order) && !s.planned && (s.day == l.Day || !s.imported && s.day > l.Day)

@@ -9,7 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
-// exportedOrigin is the note, by its hash, of a text for a web shop that its wording does not identify as generated.
+// exportedOrigin is the note, by its hash, of an orderfile.Value. Some releases hashed the text alone.
 const exportedOrigin book.Kind = "exported origin"
 
 // OriginFile is list.File for the request r. For Shopify, it tells the texts of earlier files from the shop's own.
@@ -22,7 +22,10 @@ func (s *Service) OriginFile(list *OriginList, r OriginListRequest, as string, p
 		return nil, err
 	}
 	hash := func(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }
-	products.Written = func(text string) bool { return written[hash(text)] != "" }
+	key := func(v orderfile.Value) string { return hash(fmt.Sprintf("%q %q", v.Handle, v.Text)) }
+	products.Written = func(v orderfile.Value) bool {
+		return written[key(v)] != "" || v.Text != "" && written[hash(v.Text)] != ""
+	}
 	products.Partial = r.Search != ""
 	file, err := list.File(as, products)
 	if err != nil {
@@ -33,7 +36,7 @@ func (s *Service) OriginFile(list *OriginList, r OriginListRequest, as string, p
 			words.Some(products.Emptied, 10, "and")+".")
 	}
 	if products.Kept != nil {
-		list.Notes = append(list.Notes, "It keeps the text or link of "+words.Some(products.Kept, 50, "and")+
+		list.Notes = append(list.Notes, "It keeps the text or link of "+words.Some(products.Kept, len(products.Kept), "and")+
 			", which may be your own. Check that it is still true. To have it replaced, empty it in Shopify and export again.")
 	}
 	if !products.ShowsOrigins() {
@@ -41,9 +44,9 @@ func (s *Service) OriginFile(list *OriginList, r OriginListRequest, as string, p
 			"do not import this file: define the field in Shopify, and export all columns again.")
 	}
 	var notes []note
-	for _, p := range list.Products {
-		if !orderfile.IsGenerated(p.Text) && !products.Written(p.Text) {
-			notes = append(notes, note{exportedOrigin, hash(p.Text), "yes"})
+	for _, v := range products.Values {
+		if !products.Written(v) {
+			notes = append(notes, note{exportedOrigin, key(v), "yes"})
 		}
 	}
 	if notes == nil || s.Mail.CheckWrite() != nil {

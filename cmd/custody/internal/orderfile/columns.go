@@ -30,6 +30,9 @@ const (
 	colCurrency    column = "currency"
 	colMeans       column = "payment"
 	colPaid        column = "paid"
+	colPaidOn      column = "date paid"
+	colFirstName   column = "first name"
+	colLastName    column = "last name"
 	colCustomer    column = "customer"
 	colRowType     column = "type"
 	colStatus      column = "status"
@@ -64,7 +67,10 @@ var orderColumns = map[column]string{
 	colTax:        "tax salestax",
 	colCurrency:   "currency currencycode ordercurrency",
 	colMeans:      "paymentmethodtitle paymentmethod payment paymenttype tender tendertype paidby",
-	colPaid:       "paid",
+	colPaid:       "paid ispaid paidyn fullypaid paidinfull paymentreceived amountpaid paidamount totalpaid bezahlt pagado paye betaald",
+	colPaidOn:     "datepaid paiddate paidat paidon paymentdate",
+	colFirstName:  "firstnamebilling billingfirstname customerfirstname firstname firstnameshipping shippingfirstname",
+	colLastName:   "lastnamebilling billinglastname customerlastname lastname surname lastnameshipping shippinglastname",
 	colCustomer:   "billingname customername customer shippingname fullnamebilling shipname buyer",
 	colRowType:    "linetype eventtype",
 	colStatus:     "orderstatus status financialstatus",
@@ -73,14 +79,14 @@ var orderColumns = map[column]string{
 	colCancelled:  "cancelledat canceledat cancelled canceled voided void",
 	colRefunded:   "refundedamount refundamount orderrefundamount totalrefunded",
 	colOrderOff:   "discountamount orderdiscount cartdiscount cartdiscountamount",
-	colStreet:     "billingstreet address",
-	colCity:       "billingcity",
-	colZip:        "billingzip",
+	colStreet:     "billingstreet address address12billing billingaddress1",
+	colCity:       "billingcity citybilling",
+	colZip:        "billingzip postcodebilling billingpostcode",
 	colCountry: "shippingcountry shipcountry shiptocountry deliverycountry shippingcountrycode countrycodeshipping " +
 		"countrynameshipping countryshipping destinationcountry",
 	colTransaction: "transactionid",
 	colKept:        "quantityrefund",
-	colCompleted:   "completed",
+	colCompleted:   "completed iscompleted complete iscomplete",
 }
 
 var (
@@ -93,6 +99,7 @@ func (t *table) chooseOrderColumns(choices []string) error {
 	if t.isShopify() { // its "Receipt Number" is empty for web orders
 		t.use(colOrder, "name")
 		t.use(colStatus, "financialstatus")
+		delete(t.columns, colPaidOn)
 	}
 	// WooCommerce's cost is the price after discounts. A till's is what the shop paid.
 	if t.headed("ordernumber") && !t.hasPrice() && t.use(colUnitPrice, "itemcost") {
@@ -139,7 +146,7 @@ func (t *table) chooseOrderColumns(choices []string) error {
 			}
 			t.columns[c] = at
 		default:
-			t.watched = append(t.watched, at)
+			t.watched = append(t.watched, newWatch(at, key))
 		}
 	}
 	return nil

@@ -67,7 +67,10 @@ type Line struct {
 
 	Cents    uint64 // for the whole quantity, after discounts
 	Currency string // empty without a price
+	Tax      uint64 // on top of Cents, if a till states it
 	Payments []Payment
+	Itemized bool // the payments have rows of their own; otherwise they follow from the price
+	PaidOff  bool // it is a closed layaway or sale on account
 
 	Customer, Address, Country string
 	// PartlyRefunded marks the sales of an order with a refund that names no line.
@@ -189,6 +192,7 @@ func merged(lines []Line) (all []Line) {
 			continue
 		}
 		sum := &all[at]
+		sum.Tax += l.Tax
 		sum.Row, sum.Cents, sum.Payments = min(sum.Row, l.Row), sum.Cents+l.Cents, addPayments(sum.Payments, l.Payments...)
 		if sum.Quantity += l.Quantity; sum.Quantity > quantityMax {
 			sum.unclear("its rows add up to more than %d pieces", quantityMax)

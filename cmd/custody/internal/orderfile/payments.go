@@ -33,6 +33,7 @@ type tender struct {
 	means, day string // as in Payment
 	cents      int64
 	row        int
+	back       int64 // the sum of its negative rows
 }
 
 // tendersMax bounds the work for one receipt.
@@ -47,6 +48,7 @@ func (r *reader) payments(order *Line, rows []record) (all []tender) {
 		t := tender{means: meansOf(r.cell(row, colDetails)), cents: int64(paid.Cents), row: row.line}
 		if negative {
 			t.cents = -t.cents
+			t.back = t.cents
 		}
 		if date := r.cell(row, colDay); date != "" {
 			if day := r.day(order, date); day != order.Day {
@@ -56,6 +58,7 @@ func (r *reader) payments(order *Line, rows []record) (all []tender) {
 		switch at := slices.IndexFunc(all, func(u tender) bool { return u.means == t.means && u.day == t.day }); {
 		case at >= 0:
 			all[at].cents += t.cents
+			all[at].back += t.back
 		case len(all) == tendersMax:
 			order.unclear("it has more than %d payments", tendersMax)
 		default:
@@ -68,9 +71,13 @@ func (r *reader) payments(order *Line, rows []record) (all []tender) {
 // sharePayments spreads payments over lines by their prices, and appends an Unclear line for each that is left over.
 func sharePayments(order Line, tenders []tender, lines []Line) []Line {
 	var left []Line
+	returns := slices.ContainsFunc(lines, func(l Line) bool { return l.Kind == Return || l.Kind == Reversed })
 	for _, t := range tenders {
 		switch {
-		case t.cents == 0, t.cents < 0 && t.day == "" && len(lines) > 0: // the money of a return
+		case t.cents == 0 && t.back == 0, t.cents <= 0 && t.day == "" && returns: // the money of a return
+		case t.cents == 0:
+			t.cents = t.back
+			fallthrough
 		case t.cents < 0 || sum(lines) == 0:
 			left = append(left, t.leftOver(order))
 		default:

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 const colHandle, colTitle, colOption, colValue column = "Handle", "Title", "Option1 Name", "Option1 Value"
@@ -35,11 +36,16 @@ type Products struct {
 	*table
 	// Partial says that Update gets only a part of the stock, so an unknown SKU is no reason to empty a field.
 	Partial bool
-	// Written reports whether an earlier file had a text that IsGenerated does not recognize. It may be nil.
-	Written func(text string) bool
+	// Written reports whether an earlier file set a value. It may be nil.
+	Written func(Value) bool
+	// Values is set by Update: what to remember for Written.
+	Values []Value
 	// Kept and Emptied are set by Update: the products with the shop's own text or link, and those out of stock.
 	Kept, Emptied []string
 }
+
+// Value is a text that a file set for a product. An empty Text stands for a link, which differs in every file.
+type Value struct{ Handle, Text string }
 
 // ShowsOrigins reports whether the export has the field's present values.
 func (p *Products) ShowsOrigins() bool { return p.has(colOrigin) }
@@ -76,7 +82,7 @@ func ReadProducts(content []byte) (*Products, error) {
 //
 // The fields belong to a product. They are emptied where its variants do not share one sentence; mixed names those
 // products. Only a product with one variant gets a link. Products without any known SKU are left out,
-// unless they have a generated text or link to empty. Other text and links never change.
+// unless they have a text or link of an earlier file to empty. Other text and links never change.
 func (p *Products) Update(origins map[string]Origin) (file []byte, count int, mixed []string, err error) {
 	var handles []string
 	variants := map[string][]record{}
@@ -106,8 +112,8 @@ func (p *Products) Update(origins map[string]Origin) (file []byte, count int, mi
 		rows := variants[handle]
 		origin, known := p.sharedOrigin(rows, origins)
 		present := p.presentOrigin(rows)
-		own := p.ownPart(present, origin)
-		if known && own != (Origin{}) || originClaim.MatchString(own.Text) {
+		own := p.ownPart(handle, present, origin)
+		if own != (Origin{}) && (known || !p.Partial) {
 			p.Kept = append(p.Kept, handle)
 		}
 		switch {
@@ -120,6 +126,12 @@ func (p *Products) Update(origins map[string]Origin) (file []byte, count int, mi
 			mixed = append(mixed, handle)
 		default:
 			count++
+		}
+		if own.Text == "" && origin.Text != "" {
+			p.Values = append(p.Values, Value{handle, origin.Text})
+		}
+		if own.Link == "" && origin.Link != "" {
+			p.Values = append(p.Values, Value{Handle: handle})
 		}
 		origin = Origin{cmp.Or(own.Text, origin.Text), cmp.Or(own.Link, origin.Link)}
 		for _, row := range rows {
@@ -156,13 +168,21 @@ func (p *Products) presentOrigin(rows []record) (o Origin) {
 	return o
 }
 
-// ownPart returns the text and the link that the shop wrote itself.
-func (p *Products) ownPart(o, next Origin) Origin {
-	if o.Text == next.Text || IsGenerated(o.Text) || p.Written != nil && p.Written(o.Text) {
+// ownPart returns the text and the link that the shop may have written itself. Wording is no evidence.
+func (p *Products) ownPart(handle string, o, next Origin) Origin {
+	written := func(text string) bool { return p.Written != nil && p.Written(Value{handle, text}) }
+	generated := o.Text != "" && (o.Text == next.Text || written(o.Text))
+	if generated {
 		o.Text = ""
 	}
-	if isShareLink(o.Link) {
+	if o.Link == next.Link || isShareLink(o.Link) && (generated || written("")) {
 		o.Link = ""
 	}
 	return o
+}
+
+func isShareLink(link string) bool {
+	_, token, _ := strings.Cut(link, ledger.ShareLinkPath)
+	_, err := ledger.ParseShareLink(token)
+	return err == nil
 }

@@ -106,6 +106,7 @@ func (r *reader) first(rows []record, c column) string {
 // order returns what the lines of an order share.
 func (r *reader) order(rows []record) Line {
 	l := Line{Kind: Sale, Order: r.first(rows, colOrder), Customer: r.first(rows, colCustomer)}
+	l.Customer = cmp.Or(l.Customer, words.Join(" ", r.first(rows, colFirstName), r.first(rows, colLastName)))
 	l.Address = words.Join(", ", r.first(rows, colStreet), words.Join(" ", strings.TrimPrefix(r.first(rows, colZip), "'"), r.first(rows, colCity)))
 	l.Day = r.day(&l, r.first(rows, colDay))
 	if country := r.first(rows, colCountry); country != "" {
@@ -322,4 +323,13 @@ func (l *Line) pay(text string, withTax uint64) {
 		p.Cents = max(p.Cents, withTax)
 	}
 	l.Payments = []Payment{p}
+}
+
+// paidInPart notes a payment whose day the file does not give. means may be empty.
+func (l *Line) paidInPart(means string) {
+	l.Payments = nil
+	l.Check = fmt.Sprintf("a part of the order was paid%.60s, which is not imported; note it with the sale yourself", words.After(" by ", means))
+	if meansOf(means) == "cash" {
+		l.Check += ", and watch the limits on cash"
+	}
 }

@@ -81,6 +81,9 @@ func (r *reader) shopifyOrder(rows []record) []Line {
 		case paid:
 			l.pay(means, withTax)
 		}
+		if status == "partiallypaid" {
+			l.paidInPart(means)
+		}
 		l.PartlyRefunded = partly && l.Kind == Sale
 	}
 	return lines

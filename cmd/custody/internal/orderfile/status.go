@@ -53,12 +53,6 @@ func (r *reader) statusOf(text string) status {
 	return s
 }
 
-// speaksAgainstSale reports whether a cell of a column without a meaning has the status of an order that is no sale.
-func speaksAgainstSale(headerKey, text string) bool {
-	s := knownStatus(text)
-	return s >= statusUnpaid || s == statusOpen && (headerKey == "state" || headerKey == "stage")
-}
-
 // rowStatus returns the status of a row, zero if the file has none. head is the row with the receipt's own fields.
 func (r *reader) rowStatus(row, head record) (s status, text string) {
 	for _, c := range r.statuses {
@@ -82,8 +76,15 @@ func (r *reader) rowStatus(row, head record) (s status, text string) {
 	return s, text
 }
 
+var (
+	noValue = oneOf(`|n|f|na|no|none|false|null|nein|non|nee|falsch|faux|falso|notyet`,
+		`not?(`+voidWords+`|`+refundWords+`|returns?|refunds)`, `([a-z]{3})?0+([a-z]{3})?`)
+	paidOff = oneOf(`(onaccount|layby|layaway)closed`)
+)
+
+// isNo reports whether a cell is empty, a denial or an amount of zero.
 func isNo(text string) bool {
-	return slices.Contains([]string{"", "n", "na", "no", "false", "null"}, strings.Trim(parse.Key(text), "0"))
+	return noValue.MatchString(parse.Key(text)) && !strings.ContainsAny(text, "✓✔☑✅")
 }
 
 // applyStatus keeps a line of a till from being recorded unless its receipt is known to be completed.
@@ -91,6 +92,11 @@ func (r *reader) applyStatus(l *Line, row, head record) {
 	var s status
 	s, l.Status = r.rowStatus(row, head)
 	l.Completed = s == statusCompleted
+	l.PaidOff = paidOff.MatchString(parse.Key(l.Status))
+	if parse.Key(l.Status) == "partiallypaid" && !l.Itemized {
+		l.paidInPart(r.cell(row, colMeans))
+	}
+	refunded := !isNo(r.cell(row, colRefunded)) || !isNo(r.cell(head, colRefunded))
 	kept := r.cell(row, colKept)
 	switch sale := l.Kind == Sale; {
 	case !sale && l.Kind != Return:
@@ -112,9 +118,9 @@ func (r *reader) applyStatus(l *Line, row, head record) {
 		l.unclear("its status speaks of a refund, but its quantity is not negative")
 	case kept != "" && kept != r.cell(row, colQuantity):
 		l.unclear("after refunds, its quantity is %.20q", kept)
-	case row.doubt != "" || head.doubt != "":
-		l.unclear("%s", cmp.Or(row.doubt, head.doubt))
-	case kept == "" && strings.ContainsAny(r.cell(row, colRefunded)+r.cell(head, colRefunded), "123456789"):
+	case kept == "" && refunded:
 		l.unclear("money was refunded, and the file does not say whether the piece came back")
+	default:
+		l.PartlyRefunded = refunded
 	}
 }

@@ -2,7 +2,6 @@ package orderfile
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -18,7 +17,7 @@ type table struct {
 	keys     []string // of the header's cells
 	columns  map[column]int
 	statuses []column // all of them must allow a sale
-	watched  []int    // columns without a meaning, which may still have a status
+	watched  []watch  // columns without a meaning, which may still have a status
 	sheet    *sheet.Sheet
 	rows     []record
 }
@@ -29,8 +28,8 @@ type record struct {
 	cells   []cell
 	broken  bool // its quotation marks do not match
 	tooWide bool
-	total   bool   // it begins like a sum
-	doubt   string // about a status in a watched column
+	total   bool  // it begins like a sum
+	doubt   doubt // from a watched column
 }
 
 type cell struct {
@@ -109,13 +108,14 @@ func (t *table) record(row sheet.Row) record {
 			r.cells = append(r.cells, cell{at, text})
 		}
 	}
-	for _, at := range t.watched {
-		if at >= len(row.Cells) {
+	for _, w := range t.watched {
+		if w.at >= len(row.Cells) {
 			break
 		}
-		if text := row.Cells[at]; text != "" && speaksAgainstSale(t.keys[at], text) {
-			r.doubt = fmt.Sprintf("its column %.40q says %.40q; name that column as status, or as one to ignore", t.header.Cells[at], text)
-			break
+		if text := row.Cells[w.at]; text != "" {
+			if s := w.status(text); s > r.doubt.status {
+				r.doubt = t.newDoubt(s, w.at, text)
+			}
 		}
 	}
 	return r

@@ -12,6 +12,7 @@ func (r *reader) tillOrder(rows []record) (lines []Line) {
 	order := r.order(rows)
 	head := rows[max(slices.IndexFunc(rows, r.isReceiptRow), 0)]
 	payments := r.payments(&order, rows)
+	order.Itemized = len(payments) > 0
 	goods := slices.DeleteFunc(slices.Clone(rows), func(row record) bool {
 		footer := !row.broken && r.cell(row, colSKU) == "" && (r.cell(row, colOrder) == "" || row.total) && order.Day == ""
 		return footer || !r.isGoodsRow(row)
@@ -23,9 +24,12 @@ func (r *reader) tillOrder(rows []record) (lines []Line) {
 	means := r.first(goods, colMeans)
 	for i, row := range goods {
 		l := &lines[i]
-		l.pay(cmp.Or(r.cell(row, colMeans), means), r.withTax(l, row))
+		l.Tax = r.withTax(l, row) - l.Cents
+		l.pay(cmp.Or(r.cell(row, colMeans), means), l.Cents+l.Tax)
 		r.applyStatus(l, row, head)
+		r.applyDoubts(l, row, head)
 	}
+	r.holdUnpaid(lines, goods)
 	return sharePayments(order, payments, lines)
 }
 
@@ -49,6 +53,12 @@ func (r *reader) tillLine(order Line, row record) Line {
 	if l.Kind == Sale && r.word(row, colRowType) == "refund" {
 		l.Kind = Return
 	}
+	if l.Kind == Ignored {
+		if amount, back := r.paidBack(row); back {
+			l.set(Unclear, amount+" was paid back or taken off, but "+l.Reason+"; correct the sale or take the piece back yourself")
+			return l
+		}
+	}
 	code := r.cell(row, colCurrency)
 	switch unit := r.cell(row, colUnitPrice); {
 	case r.isNet(row):
@@ -63,6 +73,14 @@ func (r *reader) tillLine(order Line, row record) Line {
 		r.price(&l, r.cell(row, colTotal), code, false)
 	}
 	return l
+}
+
+// paidBack returns the amount of a row, and whether it goes to the customer.
+func (r *reader) paidBack(row record) (amount string, back bool) {
+	m, negative := r.money(&Line{}, cmp.Or(r.cell(row, colNet), r.cell(row, colTotal), r.cell(row, colUnitPrice)))
+	_, returned := cutSign(r.cell(row, colQuantity))
+	said := []status{row.doubt.status, knownStatus(r.cell(row, colRowType)), knownStatus(r.cell(row, colStatus))}
+	return m.Amount(), m.Cents > 0 && (negative || returned || slices.Contains(said, statusRefund))
 }
 
 func (r *reader) withTax(l *Line, row record) uint64 {

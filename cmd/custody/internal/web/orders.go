@@ -73,7 +73,7 @@ func importOrders(t *task) error {
 		}
 	}
 	err = t.shop.CommitOrders(t.ctx, o)
-	begun := o.Count(dealer.OrderSold, dealer.OrderTakenBack) > 0 || errors.Is(err, client.ErrOutcomeUnknown)
+	begun := o.Count(dealer.OrderSold, dealer.OrderTakenBack, dealer.OrderPaid) > 0 || errors.Is(err, client.ErrOutcomeUnknown)
 	if err != nil && !begun {
 		return err
 	}

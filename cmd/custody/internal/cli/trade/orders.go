@@ -30,8 +30,9 @@ A SKU is your stock number, exactly. A negative quantity is a refund. If the fil
 has a status, only completed orders are sold.
 
 You see every new line before anything is signed. What was imported before is left
-alone, so exports may overlap. Lines that need a person, such as an unknown SKU, are
-named; they stop no other line and do not change the exit code.`,
+alone, so exports may overlap; a later payment of a recorded receipt is added to your
+book. Lines that need a person, such as an unknown SKU, are named; they stop no other
+line and do not change the exit code.`,
 		Example: "  custody orders orders_export.csv --dry-run\n  custody orders till.xlsx --dates day-first --yes",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			content, err := readExport(args[0])
