@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
@@ -20,6 +21,9 @@ func NotProven(path string, err error) error {
 			Err: fmt.Errorf("%s cannot be judged: %w", path, err), Code: ExitTampered,
 			Hint: "Check it against the genesis of the ledger: --genesis FILE without --policy, or --bundle FILE, which holds it.",
 		}
+	}
+	if errors.Is(err, declaration.ErrPackedFolder) {
+		return &ExitError{Err: fmt.Errorf("%s was not checked: %w", path, err), Code: ExitTampered, Hint: "Unpack it, and verify the folder."}
 	}
 	if errors.Is(err, proof.ErrOtherLedger) {
 		return &ExitError{

@@ -26,6 +26,9 @@ const (
 	directoryBytesMax = 2 << 20 // read before the members can be counted
 )
 
+// ErrPackedFolder reports a ZIP file of a declaration's whole folder. Nothing in it was checked.
+var ErrPackedFolder = errors.New("it is a packed folder with " + ArchiveFile + " inside")
+
 // archive is a ZIP file, or the folder that it unpacks to. It has exactly the members that its manifest calls for,
 // within the limits. Nothing is ever extracted to a disk.
 type archive struct {
@@ -92,7 +95,7 @@ func openArchive(r io.ReaderAt, size int64) (*archive, error) {
 		switch name, inside := strings.CutPrefix(nameOf(f), root); {
 		case strings.HasSuffix(nameOf(f), "/") || isClutter(name):
 		case path.Base(name) == ArchiveFile:
-			return nil, fmt.Errorf("it has %s inside; unpack it, and verify the folder", ArchiveFile)
+			return nil, ErrPackedFolder
 		case !inside:
 			return nil, fmt.Errorf("%.80q does not belong in it", f.Name)
 		case members[name] != nil:
