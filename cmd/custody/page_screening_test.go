@@ -37,7 +37,7 @@ func TestScreeningPage(t *testing.T) {
 	b.Click("Back to screening", "Choose rules")
 	b.Fill("Built-in rules", "us russian diamonds")
 	b.Click("Save", "Back to screening", "Screen the stock")
-	b.Shows("2 items: 1 flagged, 1 undetermined, 0 clear", "Quorvane Mines resembles", "is not checked")
+	b.Shows("2 items: 1 flagged, 1 undetermined, 0 clear", "Quorvane Mines resembles", "is not checked", "INCOMPLETE")
 	b.Inspect("shop-screening")
 	b.Click("It is somebody else", "Back to screening", "Screen the stock")
 	b.Shows("2 items: 1 flagged, 0 undetermined, 1 clear")

@@ -17,6 +17,8 @@ type List struct {
 	Entries []Entry
 	// Dated says how recent the list is, as a reader should see it: "of 2026-03-01", "date not stated".
 	Dated string
+	// Gap says why names may be missing, such as "may be cut off". It is empty for a whole list.
+	Gap string
 }
 
 // String returns the name of the list with its date.
@@ -102,6 +104,23 @@ func (w *Watchlist) Lists() (names []string) {
 		names = append(names, l.String())
 	}
 	return names
+}
+
+// Caveat returns the sentence to show beside a verdict if a list has a gap, and otherwise "".
+func (w *Watchlist) Caveat() string {
+	if w == nil {
+		return ""
+	}
+	gaps := ""
+	for _, l := range w.lists {
+		if l.Gap != "" {
+			gaps += "the list " + l.Name + " " + l.Gap + ", "
+		}
+	}
+	if gaps == "" {
+		return ""
+	}
+	return "INCOMPLETE: " + gaps + "so a listed party may pass as clear."
 }
 
 // Check returns one match for each entry that a name equals or resembles, exact ones first.

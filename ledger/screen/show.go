@@ -19,7 +19,8 @@ type Report struct {
 	Components   []ReportComponent `json:"components"`
 	Moves        []ReportMove      `json:"moves,omitempty"`
 	Notices      []string          `json:"notices,omitempty"`
-	Lists        []string          `json:"lists,omitempty"` // each with its date
+	Lists        []string          `json:"lists,omitempty"`  // each with its date
+	Caveat       string            `json:"caveat,omitempty"` // about incomplete lists
 	Note         string            `json:"note"`
 }
 
@@ -106,6 +107,7 @@ func NewReport(p *Policy, r Result, moves []Moved) *Report {
 func (s *Screener) Report(r Result, moves []Moved) *Report {
 	report := NewReport(s.policy, r, moves)
 	report.Lists = s.lists.Lists()
+	report.Caveat = s.lists.Caveat()
 	report.Note = s.Note()
 	return report
 }
@@ -161,6 +163,9 @@ func (r *Report) Text(w io.Writer) {
 		if r.AdvisedUntil < r.AsOf {
 			verdict += ", but advisories after " + r.AdvisedUntil + " are NOT KNOWN"
 		}
+	}
+	if r.Caveat != "" {
+		verdict += ". " + r.Caveat
 	}
 	fmt.Fprintf(w, "%s: %s\n  rules:  %s\n  as of:  %s\n", r.Item, verdict, r.Policy, asOf)
 	for _, list := range r.Lists {

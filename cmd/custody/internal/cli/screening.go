@@ -17,7 +17,7 @@ import (
 var screeningAdvice = advice{
 	dealer.UnknownList:      "'custody sanctions show' names your lists.",
 	dealer.NoLists:          "'custody sanctions add FILE' loads one.",
-	dealer.ListDropsNames:   "Nothing was loaded. Download the file again, or give another list its own --name. If these names were delisted, say --yes.",
+	dealer.ListDropsNames:   "Nothing was loaded. Download the file again, or give another list its own --name. If you know that the file is whole, say --yes.",
 	dealer.NoMatch:          "'custody sanctions check' shows the matches of your partners, and 'custody screen --stock' those of your goods.",
 	dealer.SeveralMatches:   "'custody sanctions check $name' shows them. Choose one with --entry, or say --entry all.",
 	dealer.GoodsFlagged:     "Ask your association or a lawyer before you pay for these goods or pass them on.",

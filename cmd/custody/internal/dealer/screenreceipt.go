@@ -60,6 +60,7 @@ func (r *Screening) sentences() string {
 		causes = append(causes, c.String())
 	}
 	text := "Screening: " + words.Join(": ", strings.ToUpper(item.Verdict.String()), strings.Join(causes, "; ")) + "."
+	text += words.After(" ", r.Caveat)
 	text += " Origin of " + strings.Join(item.Origin(), "; ") + "."
 	if len(r.Lists) > 0 {
 		text += " Compared with " + telling.List(r.Lists, "and") + ". " + screen.OwnershipNote

@@ -16,7 +16,8 @@ type Screening struct {
 	Rules  string          `json:"policy"`
 	Lists  []string        `json:"lists"` // each with its date
 	Totals ScreeningTotals `json:"totals"`
-	Causes []*ScreenCause  `json:"causes"` // the worst first, then the largest
+	Caveat string          `json:"caveat,omitempty"` // about incomplete lists
+	Causes []*ScreenCause  `json:"causes"`           // the worst first, then the largest
 	// Matches are those of the partners and of the goods' names. Partners' decided matches are among them.
 	Matches []screen.Match `json:"matches"`
 	Items   []ScreenedItem `json:"items"`
@@ -94,7 +95,7 @@ func (c *ScreenCause) Some() string { return words.Some(c.Items, 12, "and") }
 func newScreening(with *Screener, items []ScreenedItem, names []string) *Screening {
 	r := &Screening{
 		Rules: with.Policy.Name, Lists: append([]string{}, with.Lists.Lists()...), Items: items, Note: with.Note(),
-		Causes: []*ScreenCause{}, Totals: ScreeningTotals{Items: len(items)},
+		Causes: []*ScreenCause{}, Totals: ScreeningTotals{Items: len(items)}, Caveat: with.Lists.Caveat(),
 	}
 	type causeKey struct {
 		verdict screen.Verdict

@@ -110,7 +110,7 @@ func summarizeList(l *sanctions.List) ListSummary {
 }
 
 // AddLists keeps sanctions lists for all later screening. Each replaces the one of its name.
-// It calls confirm for an edition that drops many names, and stores nothing if that returns an error.
+// It calls confirm for an edition that drops many names or looks cut off, and stores nothing if that returns an error.
 func (s *Service) AddLists(lists []*sanctions.List, confirm func(sanctions.Drop) error) (added []ListSummary, err error) {
 	kept, _, err := s.keptLists()
 	if err != nil {

@@ -104,9 +104,10 @@ type ShipmentLine struct {
 	HasPhoto bool           `json:"has_photo,omitempty"`
 	Files    []ShipmentFile `json:"files,omitempty"`
 	Alerts   []string       `json:"alerts,omitempty"` // advisories, and reports of theft and the like
-	// Service.Incoming sets the next three, for open lines.
+	// Service.Incoming sets the next four, for open lines.
 	Origin    []string `json:"origin,omitempty"`    // of each material, with who says so
 	Screening string   `json:"screening,omitempty"` // the verdict, if the business has rules or lists
+	Caveat    string   `json:"caveat,omitempty"`    // about incomplete lists
 	NextStock string   `json:"next_stock,omitempty"`
 
 	offer *book.Offer

@@ -243,6 +243,7 @@ func (s *Service) screenShipment(ctx context.Context, p *ShipmentPlan, lines []*
 			continue
 		}
 		lines[i].Screening = item.Verdict.String()
+		lines[i].Caveat = r.Caveat
 		plans[i].Screening = lines[i].Screening
 		if verdict := max(item.Verdict, item.Loose); verdict != screen.Clear {
 			code := map[screen.Verdict]fault.Code{screen.Flagged: GoodsFlagged, screen.Undetermined: GoodsUndecided}[verdict]

@@ -7,7 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
-// Drop has the names that a new edition of a list lacks.
+// Drop has the names that a new edition of a list lacks. It has none for a first edition that looks cut off.
 type Drop struct {
 	List  string
 	Names []string
@@ -43,6 +43,12 @@ func (l *List) Dropped(earlier *List) Drop {
 		d.Suspect = d.Suspect || cut && (many || !p.Unterminated) || most && !ownTable
 		d.Many = d.Many || d.Suspect || many || most
 	}
+	for _, p := range l.Parts {
+		if p.mayLackNames() && earlier.part(p.Kind) == nil {
+			d.Suspect = true
+			d.Many = true
+		}
+	}
 	return d
 }
 
@@ -56,6 +62,9 @@ func (p Part) names() (names []string) {
 }
 
 func (d Drop) String() string {
+	if len(d.Names) == 0 {
+		return fmt.Sprintf("the list %s may be cut off; parties in the missing part would pass as clear", d.List)
+	}
 	var examples []string
 	for _, name := range d.Names[:min(len(d.Names), 3)] {
 		examples = append(examples, fmt.Sprintf("%.60q", name))

@@ -38,6 +38,7 @@ func readOFAC(data []byte) (*Part, error) {
 			return nil, nil // readTable says why
 		}
 		var found *Part
+		var unread *sheet.Sheet
 		for _, s := range sheets {
 			part, err := readOFACSheet(s)
 			if err != nil {
@@ -49,7 +50,17 @@ func readOFAC(data []byte) (*Part, error) {
 			if part != nil {
 				part.Unterminated = part.Kind != Comments && (s.Format.Workbook || !hasEndMark(data))
 				found = part
+				continue
 			}
+			for row := range s.Rows {
+				if row.Filled() > 0 {
+					unread = s
+					break
+				}
+			}
+		}
+		if found != nil && unread != nil {
+			return nil, fmt.Errorf("%s is not in the layout of OFAC's files; save each sheet as a file of its own", sheetName(unread))
 		}
 		if found != nil || len(sheets) != 1 || sheets[0].Format.Workbook {
 			return found, nil

@@ -229,3 +229,38 @@ func TestEditionThatIsCutAtALineEnd(t *testing.T) {
 		}
 	}
 }
+
+func TestFirstEditionThatIsCutOff(t *testing.T) {
+	for end, cut := range map[string]bool{"": true, "\x1a": false} {
+		l := must(readOne([]byte("1,SAMPLE,-0-,MADE-UP" + strings.Repeat(",-0-", 8) + "\n" + end)))
+		l.KeepParts(must(readOne(must(os.ReadFile("testdata/alt.csv")))))
+		if d := l.Dropped(&List{}); d.Suspect != cut || d.Many != cut || (Watchlist(l).Caveat() != "") != cut {
+			t.Errorf("ending in %q: %#v", end, d)
+		}
+	}
+}
+
+func TestEverySheetIsReadOrRefused(t *testing.T) {
+	table := func(name, text string) sheet.Table {
+		header, row, _ := strings.Cut(text, "\n")
+		made := sheet.Table{Name: name, Rows: [][]string{strings.Split(row, ",")}}
+		for cell := range strings.SplitSeq(header, ",") {
+			made.Columns = append(made.Columns, sheet.Column{Header: cell})
+		}
+		return made
+	}
+	const plain = "Name,Country\nSample Gems,RU"
+	ofac := "1,SAMPLE" + strings.Repeat(",-0-", 10)
+	for sheets, read := range map[[2]string]bool{
+		{plain, "Zeltrix\nQuorvane Mining"}:              true,
+		{plain, "No,Designated body\n1,Quorvane Mining"}: false,
+		{ofac + "\n" + ofac, "Name\nQuorvane Mining"}:    false,
+	} {
+		var file bytes.Buffer
+		must(0, sheet.WriteTables(&file, table("S1", sheets[0]), table("S2", sheets[1])))
+		l, err := readOne(file.Bytes())
+		if (err == nil) != read || read && verdict(Watchlist(l), "Quorvane Mining") != screen.Flagged {
+			t.Errorf("%q: %v", sheets, err)
+		}
+	}
+}

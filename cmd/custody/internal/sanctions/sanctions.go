@@ -96,8 +96,23 @@ func (l *List) Dated() string {
 	return text
 }
 
-func (l *List) unterminated() bool {
-	return slices.ContainsFunc(l.Parts, func(p Part) bool { return p.Unterminated && p.Kind != Addresses })
+func (l *List) unterminated() bool { return slices.ContainsFunc(l.Parts, Part.mayLackNames) }
+
+func (p Part) mayLackNames() bool { return p.Unterminated && p.Kind != Addresses }
+
+// gap returns the list's [screen.List.Gap].
+func (l *List) gap() string {
+	switch {
+	case l.unterminated():
+		return "may be cut off"
+	case l.part(Table) != nil:
+		return ""
+	case l.part(Names) == nil:
+		return "lacks its main names"
+	case l.part(Aliases) == nil:
+		return "lacks its aliases"
+	}
+	return ""
 }
 
 func (l *List) dates() string {
@@ -122,7 +137,7 @@ func (l *List) dates() string {
 func Watchlist(lists ...*List) *screen.Watchlist {
 	var all []*screen.List
 	for _, l := range lists {
-		all = append(all, &screen.List{Name: l.Name, Dated: l.Dated(), Entries: l.entries()})
+		all = append(all, &screen.List{Name: l.Name, Dated: l.Dated(), Gap: l.gap(), Entries: l.entries()})
 	}
 	return screen.NewWatchlist(all...)
 }

@@ -84,26 +84,28 @@ func (l *List) FirstNames(n int) (names []string) {
 	return names
 }
 
-// readTable reads the names of all visible sheets. The notes say what it used and what it left out.
+// readTable reads the names of all sheets, hidden ones too. The notes say what it used and what it left out.
 func readTable(data []byte) (rows []Row, notes []string, err error) {
 	sheets, err := sheet.Read(data, sheet.Format{}, isHeader)
 	if err != nil {
 		return nil, nil, err
 	}
-	headed := slices.ContainsFunc(sheets, func(s *sheet.Sheet) bool { return !s.Hidden && headerOf(s).Line > 0 })
 	for _, s := range sheets {
 		header := headerOf(s)
-		if s.Hidden || headed && header.Line == 0 {
-			notes = append(notes, fmt.Sprintf("The sheet %.40q is not read: it is hidden or has no column of names.", s.Name))
-			continue
-		}
 		if header.Filled() <= 1 && len(header.Cells) <= 1 && !s.Format.Workbook { // a comma is part of the name
 			if s, err = wholeLines(data, s.Format.Encoding, header.Line > 0); err != nil {
 				return nil, nil, err
 			}
 		}
+		before := len(rows)
 		if rows, err = appendRows(rows, s, header); err != nil {
+			if len(sheets) > 1 {
+				err = fmt.Errorf("%s: %w, or delete the sheet if it lists nobody", sheetName(s), err)
+			}
 			return nil, nil, err
+		}
+		if len(sheets) > 1 {
+			notes = append(notes, fmt.Sprintf("Rows read from the %s: %d.", sheetName(s), len(rows)-before))
 		}
 		if header.Filled() > 1 {
 			notes = append(notes, describeColumns(header))
@@ -116,6 +118,13 @@ func readTable(data []byte) (rows []Row, notes []string, err error) {
 		notes = append(notes, "Rows of ships and aircraft are left out.")
 	}
 	return rows, notes, nil
+}
+
+func sheetName(s *sheet.Sheet) string {
+	if s.Hidden {
+		return fmt.Sprintf("hidden sheet %.40q", s.Name)
+	}
+	return fmt.Sprintf("sheet %.40q", s.Name)
 }
 
 func describeColumns(header sheet.Row) string {

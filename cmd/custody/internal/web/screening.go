@@ -117,7 +117,7 @@ func addList(t *task) error {
 		return err
 	}
 	added, err := t.shop.AddLists(lists, func(d sanctions.Drop) error {
-		return t.confirm("Replace the list?", dealer.Warning{Code: dealer.ListDropsNames, Message: telling.Capital(d.String()) +
+		return t.confirm("Load it anyway?", dealer.Warning{Code: dealer.ListDropsNames, Message: telling.Capital(d.String()) +
 			". If the file may be cut off, download it again. If it is another list, give it a name of its own."})
 	})
 	if err != nil {

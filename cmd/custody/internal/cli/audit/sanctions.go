@@ -56,7 +56,7 @@ results otherwise say that it is not stated.`,
 	}
 	cmd.Flags().StringVar(&source.Day, "date", "", "`day` on which the list was published, such as 2026-03-01")
 	cmd.Flags().StringVar(&source.Name, "name", "", "`name` of the list; default: OFAC, OFAC non-SDN, UN, or the name of a table's file")
-	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "replace a list even if that drops many names")
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "load a list even if it drops many names or looks cut off")
 	return cmd
 }
 
@@ -70,7 +70,7 @@ func confirmDrop(a *cli.App, d sanctions.Drop, yes bool) error {
 	if yes || !a.Interactive() {
 		return nil
 	}
-	if agreed, err := a.Agrees(a.Context(), "Replace the list?"); agreed || err != nil {
+	if agreed, err := a.Agrees(a.Context(), "Load it anyway?"); agreed || err != nil {
 		return err
 	}
 	return problem
@@ -161,7 +161,7 @@ and your address book. Put quotes around each name. The exit code is 0 whatever 
 					return err
 				}
 			}
-			r := checkedNames{Lists: with.Lists.Lists(), Names: []checkedName{}, Note: screen.OwnershipNote}
+			r := checkedNames{Lists: with.Lists.Lists(), Names: []checkedName{}, Caveat: with.Lists.Caveat(), Note: screen.OwnershipNote}
 			for _, name := range names {
 				c := checkedName{Name: words.OneLine(name)}
 				c.Matches = with.Lists.CheckAll([]string{c.Name})
@@ -186,9 +186,10 @@ func partnerNames(a *cli.App) ([]string, error) {
 }
 
 type checkedNames struct {
-	Lists []string      `json:"lists"`
-	Names []checkedName `json:"names"`
-	Note  string        `json:"note"`
+	Lists  []string      `json:"lists"`
+	Names  []checkedName `json:"names"`
+	Caveat string        `json:"caveat,omitempty"` // about incomplete lists
+	Note   string        `json:"note"`
 }
 
 type checkedName struct {
@@ -204,8 +205,9 @@ func (r checkedNames) Text(w io.Writer) {
 		matches = append(matches, c.Matches...)
 		counts[c.Verdict]++
 	}
-	fmt.Fprintf(w, "%s: %d flagged, %d undetermined, %d clear.\n",
-		telling.Count(len(r.Names), "name"), counts[screen.Flagged], counts[screen.Undetermined], counts[screen.Clear])
+	fmt.Fprintf(w, "%s: %d flagged, %d undetermined, %d clear.%s\n",
+		telling.Count(len(r.Names), "name"), counts[screen.Flagged], counts[screen.Undetermined], counts[screen.Clear],
+		words.After(" ", r.Caveat))
 	writeLists(w, r.Lists)
 	writeMatches(w, matches)
 	fmt.Fprintln(w, r.Note)

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -166,7 +167,7 @@ type screeningResult struct {
 }
 
 func (r screeningResult) Text(w io.Writer) {
-	fmt.Fprintf(w, "%s\n  rules:  %s\n", r.Totals, r.Rules)
+	fmt.Fprintf(w, "%s\n  rules:  %s\n", words.Join(" ", r.Totals.String(), r.Caveat), r.Rules)
 	writeLists(w, r.Lists)
 	for _, note := range r.Omitted.Notes() {
 		fmt.Fprintln(w, "NOT SCREENED.", note)

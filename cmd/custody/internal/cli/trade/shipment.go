@@ -136,6 +136,7 @@ func writeLineDetails(w io.Writer, l *dealer.ShipmentLine, planned bool) {
 	}
 	detail("origin of ", strings.Join(l.Origin, "; "))
 	detail("screening: ", l.Screening)
+	detail("", l.Caveat)
 	detail("! ", strings.Join(l.Alerts, "; "))
 	if l.SaleWaits {
 		detail("", "sold to a customer; that sale waits for the owner's invoice")
