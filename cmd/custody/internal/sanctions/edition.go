@@ -13,7 +13,7 @@ type Drop struct {
 	Names []string
 	// Many is set if the user should confirm the edition.
 	Many bool
-	// Suspect is set if, moreover, the file looks cut off or like another list.
+	// Suspect is set if, moreover, it would replace an edition and looks cut off or like another list.
 	Suspect bool
 }
 
@@ -45,7 +45,6 @@ func (l *List) Dropped(earlier *List) Drop {
 	}
 	for _, p := range l.Parts {
 		if p.mayLackNames() && earlier.part(p.Kind) == nil {
-			d.Suspect = true
 			d.Many = true
 		}
 	}

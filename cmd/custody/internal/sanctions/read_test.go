@@ -234,7 +234,7 @@ func TestFirstEditionThatIsCutOff(t *testing.T) {
 	for end, cut := range map[string]bool{"": true, "\x1a": false} {
 		l := must(readOne([]byte("1,SAMPLE,-0-,MADE-UP" + strings.Repeat(",-0-", 8) + "\n" + end)))
 		l.KeepParts(must(readOne(must(os.ReadFile("testdata/alt.csv")))))
-		if d := l.Dropped(&List{}); d.Suspect != cut || d.Many != cut || (Watchlist(l).Caveat() != "") != cut {
+		if d := l.Dropped(&List{}); d.Suspect || d.Many != cut || (Watchlist(l).Caveat() != "") != cut {
 			t.Errorf("ending in %q: %#v", end, d)
 		}
 	}
