@@ -24,7 +24,11 @@ var (
 	steps   = flag.Int("steps", 0, "end each life after this many steps; 0 for all")
 )
 
-const shortSteps = 32
+const (
+	fixedSeeds = 4
+	shortSeed  = 3
+	shortSteps = 32 // up to its first restore
+)
 
 // Counters of what only some orders of steps bring about.
 const (
@@ -51,12 +55,12 @@ func TestShopLives(t *testing.T) {
 	case suitetest.Long():
 		liveFixedSeeds(t)
 	default:
-		live(t, 3, shortSteps)
+		live(t, shortSeed, shortSteps)
 	}
 }
 
 func liveFixedSeeds(t *testing.T) {
-	counts := make([]map[string]int, 4)
+	counts := make([]map[string]int, fixedSeeds)
 	t.Run("seed", func(t *testing.T) {
 		for i := range counts {
 			t.Run(fmt.Sprint(i+1), func(t *testing.T) {

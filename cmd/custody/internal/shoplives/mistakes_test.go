@@ -2,7 +2,7 @@ package shoplives
 
 import (
 	"flag"
-	"os"
+	"fmt"
 	"os/exec"
 	"regexp"
 	"testing"
@@ -41,14 +41,17 @@ func TestMistakes(t *testing.T) {
 			if !*withMistakes {
 				t.Skip("the edits fit the code; -mistakes runs the search with them")
 			}
-			run := exec.Command("go", "test", overlay, "-count=1", "-vet=off", "-run=^TestShopLives$", ".")
-			run.Env = append(os.Environ(), "CUSTODY_LONG_TESTS=1")
-			output, _ := run.CombinedOutput()
-			found := regexp.MustCompile(`seed \d+: .*(` + m.finding + `).*`).Find(output)
-			if found == nil {
-				t.Fatalf("the search did not find it:\n%s", output)
+			finding := regexp.MustCompile(`seed \d+: .*(` + m.finding + `).*`)
+			for i := range fixedSeeds {
+				run := exec.Command("go", "test", overlay, "-vet=off", "-run=^TestShopLives$", ".", fmt.Sprint("-seed=", i+1))
+				output, _ := run.CombinedOutput()
+				if found := finding.Find(output); found != nil {
+					t.Logf("%.200s", found)
+					return
+				}
+				t.Logf("not found by seed %d: %s", i+1, output)
 			}
-			t.Logf("%.200s", found)
+			t.Error("the search did not find it")
 		})
 	}
 }
