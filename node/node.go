@@ -269,6 +269,9 @@ func (n *Node) start(identity *Identity, file []byte, folder server, listeners l
 	if err = errors.Join(err, n.config.checkAgainst(n.genesis)); err != nil && folder.Joined && n.roster.State().Council == nil {
 		return err
 	}
+	if err := n.refuseUnbegunRecovery(identity, folder); err != nil {
+		return err
+	}
 	if err := n.refuseRollback(); err != nil {
 		return err
 	}

@@ -87,6 +87,18 @@ func PrepareRecovery(ctx context.Context, c Config, request RecoveryRequest) (*R
 	return plan, err
 }
 
+// refuseUnbegunRecovery stops a ledger's only node if PrepareRecovery has restored it: it has no vote, and nobody
+// can give it one.
+func (n *Node) refuseUnbegunRecovery(identity *Identity, folder server) error {
+	members := provenMembers{PolicyState: n.roster.State()}
+	if folder.Joined || !members.only(identity) || !exists(n.config.recovered()) {
+		return nil
+	}
+	return errors.New("a recovery was prepared and has not begun, so this node cannot record anything. " +
+		"Sign the record with `custody gov sign RECORD`, run `custodyd recover begin RECORD`, and start the node again. " +
+		"If other nodes have joined since the backup, " + nameMembers)
+}
+
 // restoreIfLost gives a node without a ledger that of its own backup, if one is among the copies.
 func restoreIfLost(ctx context.Context, c Config, own string, copies []string) error {
 	if err := finishInstall(c.DataDir); err != nil || exists(filepath.Join(c.DataDir, ledgerFolder)) {
