@@ -82,13 +82,25 @@ func (r *RecoveryPlan) Commit(ctx context.Context, approval Approval) (*Recovere
 		return nil, &fault.Error{Code: KeysNotRevoked, Err: err}
 	}
 	r.forgetLostAdditions(ctx)
-	if onSheet := r.request.Sheet.Nodes; len(onSheet) > 0 {
-		result.NewNodes = withNodesOf(r.client.Members(), onSheet)[len(onSheet):]
-	}
 	if result.Backup, err = r.restoreBook(ctx); err != nil && fault.CodeOf(err) != mail.NoMailbox {
 		result.BackupProblem = err.Error()
 	}
+	result.NewNodes = r.newNodes(ctx)
 	return result, nil
+}
+
+// newNodes returns the addresses that the sheet lacks. It asks for the members again, because the first answer may
+// have come from a node that has left and does not know it.
+func (r *RecoveryPlan) newNodes(ctx context.Context) []string {
+	onSheet := r.request.Sheet.Nodes
+	if len(onSheet) == 0 {
+		return nil
+	}
+	members, err := r.client.AskMembers(ctx)
+	if err != nil {
+		return nil
+	}
+	return withNodesOf(members, onSheet)[len(onSheet):]
 }
 
 // forgetLostAdditions keeps out the computers whose keys the ledger has lost, and so could not revoke.
