@@ -66,9 +66,14 @@ func Restore(ctx context.Context, b *book.Book, box *mail.Box) (Restored, error)
 		err = r.pass(ctx, places)
 	}
 	failure = cmp.Or(failure, err)
-	for _, counter := range r.outcomes {
+	var missing []string
+	for handle, counter := range r.outcomes {
 		*counter++
+		if counter != &r.Objects && counter != &r.Refused {
+			missing = append(missing, handle)
+		}
 	}
+	failure = cmp.Or(failure, setMissing(b, missing, "yes"), clearArrived(b))
 	for key, times := range r.stored {
 		r.Revived += len(slices.DeleteFunc(times, func(at time.Time) bool { return !r.removed.before(key, at) }))
 	}

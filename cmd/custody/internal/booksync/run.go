@@ -56,6 +56,9 @@ func (r *run) do(ctx context.Context) (err error) {
 		}
 		return err
 	}
+	if err := clearArrived(r.Book); err != nil {
+		return err
+	}
 	if r.readers, err = r.Store.Readers(ctx); err != nil {
 		return err
 	}

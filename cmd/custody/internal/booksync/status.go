@@ -32,6 +32,8 @@ type Status struct {
 	Unreadable int `json:"unreadable"`
 	// RecoverAgain says that a recovery could not fetch the backup, which only the sheet opens.
 	RecoverAgain bool `json:"recover_again,omitzero"`
+	// Missing counts objects that a recovery could not merge, until they arrive or a person dismisses them.
+	Missing int `json:"missing,omitzero"`
 	// OneNode says that no second node confirms the keys that the backup is encrypted to.
 	OneNode bool `json:"one_node,omitzero"`
 	// Refused counts objects that a read-only key signed.
@@ -64,10 +66,12 @@ func (s *Syncer) Status() (Status, error) {
 			status.Refused++
 		}
 	}
+	missing, missingErr := missingHandles(s.Book)
+	status.Missing = len(missing)
 	pending, pendingErr := s.Book.Setting(restorePending)
 	status.RecoverAgain = pending != "" && (status.Unreadable > 0 || status.Synced.IsZero())
 	status.Overdue = !status.Off && status.Unsent && !status.BehindSince.IsZero() && s.Now().Sub(status.BehindSince) > overdueAfter
-	return status, cmp.Or(offErr, objectsErr, unsentErr, pendingErr)
+	return status, cmp.Or(offErr, objectsErr, unsentErr, missingErr, pendingErr)
 }
 
 // record saves the outcome of a sync, under its lock. If that fails, Status shows earlier times.

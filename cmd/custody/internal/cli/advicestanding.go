@@ -16,6 +16,7 @@ var standingAdvice = advice{
 		"If you joined by a request file, hand that in again.",
 	dealer.LostInRecovery:  "'custody book lost' lists your lost entries, and records them again with --record.",
 	dealer.SoldBefore:      "Nothing was signed. 'custody book lost' shows what is missing; say --yes if that sale no longer holds.",
+	dealer.BookIncomplete:  "To go on with the book as it is, run 'custody book status --dismiss'.",
 	dealer.BackupOverdue:   "Run 'custody book sync', or keep a copy with 'custody book merge FILE'.",
 	dealer.SponsorshipEnds: "; 'custody gov show' lists them.",
 }

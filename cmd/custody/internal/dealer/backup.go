@@ -11,16 +11,18 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Codes of warnings about the private book.
 const (
-	BackupOverdue fault.Code = "backup-overdue"
-	BackupStandIn fault.Code = "backup-stand-in"
-	RecoverAgain  fault.Code = "recover-again"
-	SheetOutdated fault.Code = "sheet-outdated"
-	Renumbered    fault.Code = "renumbered"
+	BackupOverdue  fault.Code = "backup-overdue"
+	BackupStandIn  fault.Code = "backup-stand-in"
+	BookIncomplete fault.Code = "book-incomplete"
+	RecoverAgain   fault.Code = "recover-again"
+	SheetOutdated  fault.Code = "sheet-outdated"
+	Renumbered     fault.Code = "renumbered"
 )
 
 // BookSyncer returns what syncs and backs up the private book, or nil without a key or a book.
@@ -94,6 +96,9 @@ func (s *Service) bookWarnings(own *custodyv1.PartyView) ([]Warning, error) {
 			words.OneLine(r.Was), words.OneLine(r.Now))})
 	}
 	status, err := s.BookStatus()
+	if status.Missing > 0 {
+		warnings = append(warnings, IncompleteWarning(status.Missing))
+	}
 	if status.RecoverAgain {
 		warnings = append(warnings, Warning{Code: RecoverAgain,
 			Message: "Your private book is not back from its backup yet. Recover with your sheet again when your association's node answers."})
@@ -111,6 +116,13 @@ func (s *Service) bookWarnings(own *custodyv1.PartyView) ([]Warning, error) {
 			day(status.BehindSince) + words.After(": ", words.OneLine(status.Problem)) + "."})
 	}
 	return warnings, err
+}
+
+// IncompleteWarning returns the warning about parts of the backup that a recovery could not read.
+func IncompleteWarning(parts int) Warning {
+	return Warning{Code: BookIncomplete, Message: "Your private book may lack sales, payments, prices or names: " +
+		telling.Count(parts, "part") + " of its backup could not be read when you recovered. " +
+		"Ask your association to put back what is damaged, and then recover again."}
 }
 
 func standInWarning(keeper, problem string) Warning {

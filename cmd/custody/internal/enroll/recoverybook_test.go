@@ -5,12 +5,15 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/mailbox"
 )
 
@@ -86,4 +89,34 @@ func TestBackupIsKeptByEverySponsor(t *testing.T) {
 	a = g.computer()
 	must(g.recoverOn(a, sheet))
 	g.wantNotes(a, 3)
+}
+
+func TestIncompleteBookIsReportedUntilSettled(t *testing.T) {
+	for _, end := range []string{"dismissed", "sent by a kept computer"} {
+		t.Run(end, func(t *testing.T) {
+			g := newGuild(t, honest)
+			old, sheet := g.member()
+			kept := g.backUpNote(old, "first")
+			g.damageBook()
+			fresh := g.computer()
+			must(g.recoverOn(fresh, sheet, ledger.KeyIDText(must(old.KeyFile()).Public.ID())))
+			s := g.backUpNote(fresh, "second")
+			warns := func() bool {
+				noError(t, s.SyncBook(t.Context()))
+				return slices.ContainsFunc(must(s.Warnings(t.Context())), func(w dealer.Warning) bool { return w.Code == dealer.BookIncomplete })
+			}
+			if !warns() {
+				t.Fatal("no warning after the recovery")
+			}
+			if end == "dismissed" {
+				noError(t, booksync.DismissMissing(s.Book))
+			} else {
+				noError(t, kept.SyncBook(t.Context()))
+				defer g.wantNotes(fresh, 2)
+			}
+			if warns() {
+				t.Error("the warning stays")
+			}
+		})
+	}
 }

@@ -50,6 +50,7 @@ var nextSteps = map[fault.Code]string{
 	dealer.UnusablePhoto:  "Choose a JPEG or PNG under Change name, price or photo.",
 	dealer.LabelCount:     "Try other words.",
 
+	dealer.BookIncomplete: "To go on with the book as it is, choose Backup at the foot of this page.",
 	dealer.KeyRevived:     "Choose Backup at the foot of this page now, and record the removal again.",
 	dealer.KeyLost:        "Choose Backup at the foot of this page to record it again.",
 	dealer.AdmissionLost:  "Ask your association to record it again, or for a new invitation. Use that under Change business or recover.",

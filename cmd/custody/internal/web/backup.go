@@ -18,6 +18,8 @@ var backupForms = []*form{
 	{Name: "record-again", Title: "Record it again", Button: "Try again", plan: planAgain, Fields: []field{lossID}},
 	{Name: "dismiss-loss", Title: "It no longer holds", Button: "Take it off the list", run: dismissLoss, Fields: []field{lossID},
 		Note: "Nothing is signed. Your book keeps what it has on it."},
+	{Name: "dismiss-missing", Title: "Go on with the book as it is", Button: "End the notice", run: dismissMissing,
+		Note: "Compare your sales and payments with your invoices first. The notice ends on all your computers."},
 }
 
 // keepBackedUp syncs the private book until the server stops: regularly, and after each job.
@@ -91,4 +93,10 @@ func dismissLoss(t *task) error {
 	}
 	t.Text, t.ToBackup = "It is off the list.", true
 	return t.shop.DismissLoss(event)
+}
+
+func dismissMissing(t *task) error {
+	t.Text = "The notice has ended."
+	t.ToBackup = true
+	return booksync.DismissMissing(t.shop.Book)
 }

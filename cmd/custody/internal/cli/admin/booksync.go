@@ -46,6 +46,9 @@ func (s bookStatus) Text(w io.Writer) {
 	if s.OneNode {
 		fmt.Fprintln(w, "Which computers may open and change the backup is one node's word. Leave out --node to have a second confirm it.")
 	}
+	if s.Missing > 0 {
+		fmt.Fprintln(w, cli.Advised([]dealer.Warning{dealer.IncompleteWarning(s.Missing)})[0])
+	}
 	if s.RecoverAgain {
 		fmt.Fprintln(w, "Your book is not back from its backup yet. Run 'custody recover' again when your association's node answers.")
 	} else if s.Unreadable > 0 {
@@ -61,11 +64,21 @@ func printBookStatus(a *cli.App, s *dealer.Service) error {
 }
 
 func bookStatusCommand(a *cli.App) *cobra.Command {
-	return &cobra.Command{
+	var dismiss bool
+	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Say when the book was last backed up and synced",
-		RunE:  cli.With(a.OwnShop, func(_ *cobra.Command, s *dealer.Service, _ []string) error { return printBookStatus(a, s) }),
+		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *dealer.Service, _ []string) error {
+			if dismiss {
+				if err := booksync.DismissMissing(s.Book); err != nil {
+					return err
+				}
+			}
+			return printBookStatus(a, s)
+		}),
 	}
+	cmd.Flags().BoolVar(&dismiss, "dismiss", false, "end the notice that a recovery could not read all of the backup")
+	return cmd
 }
 
 func bookSyncCommand(a *cli.App) *cobra.Command {
