@@ -36,6 +36,9 @@ func TestPagesRecordALostRemovalAndALostKey(t *testing.T) {
 	sure(0, n.Start(t.Context()))
 
 	shop.awaits("", "can sign in your name again")
+	if inbox := shop.types("inbox"); strings.Count(inbox, "lost the removal") != 1 {
+		t.Errorf("want the warning once:\n%s", inbox)
+	}
 	for _, key := range []string{removed, added} {
 		shop.confirms("record-again", "event="+idIn(shop.awaits("backup", "Record it again"), "event"), key[:8])
 	}

@@ -368,7 +368,7 @@ func (m *shopMonth) sell() {
 	c.enter("Customer", "A Customer")
 	node.Kill()
 	c.Click("Continue")
-	c.comesTo("nothing is lost")
+	c.comesTo("association cannot be reached")
 	sure(0, node.Start())
 	sure(0, node.WaitReady(m.t.Context()))
 	c.Click("Continue")

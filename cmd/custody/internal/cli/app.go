@@ -48,6 +48,7 @@ type App struct {
 	args       []string
 	running    *cobra.Command
 	bookOpened bool
+	isInbox    bool // see InboxShop
 	synced     bool
 	syncErr    error
 	naming     string          // see Everyday and KeepsIDs

@@ -85,7 +85,7 @@ func reportOf(err error, writes bool) errorReport {
 			f.Hint = strings.TrimSpace("Interrupted. " + nothing)
 			break
 		}
-		f.Happened = "Your association's node does not answer, nor does any other; nothing is lost."
+		f.Happened = "Your association's node does not answer, nor does any other."
 		f.Hint = nothing + "Check your internet connection and try again."
 	case errors.Is(err, context.Canceled):
 		f.Message = "interrupted"
@@ -123,6 +123,11 @@ func (a *App) explain(err error) errorReport {
 	if unknown && a.shop != nil && dealer.IsKeyLost(a.sync(a.shop)) {
 		f.Happened = a.syncErr.Error()
 		f.Hint = nextStep(fault.CodeOf(a.syncErr), nil)
+	}
+	if f.Reason == ledger.MissingScope && a.shop != nil && a.shop.Mail != nil {
+		if limit := dealer.CheckScopes(a.shop.Mail.SavedScopes(), ledger.ScopeAdminister); limit != nil {
+			f.Happened = telling.Capital(limit.Error()) + "."
+		}
 	}
 	if f.Exit == ExitUnreachable && errors.Is(err, client.ErrUnreachable) && !errors.Is(err, context.Canceled) {
 		f.Hint += " If it stays so, call " + a.ownAssociation() + "; 'custody status' has the details." +

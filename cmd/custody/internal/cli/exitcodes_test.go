@@ -60,7 +60,7 @@ func TestExitCodesTellKindsApart(t *testing.T) {
 		{unreachable, ExitUnreachable, "host:1: connection refused"},
 		{unreachable, ExitUnreachable, "\n  Check your internet connection"},
 		{&client.Unreachable{Ended: context.Canceled}, ExitUnreachable, "Interrupted.\n"},
-		{&ExitError{Code: ExitUnknown, Hint: "Run it again.", Err: unreachable}, ExitUnknown, "nothing is lost.\n  Run it again."},
+		{&ExitError{Code: ExitUnknown, Hint: "Run it again.", Err: unreachable}, ExitUnknown, "any other.\n  Run it again."},
 		{&client.OutcomeUnknown{Event: ledger.EventID{0xab}, Cause: unreachable}, ExitUnknown, "'custody receipt ab0000"},
 		{&client.OutcomeUnknown{Event: ledger.EventID{0xab}, Cause: unreachable}, ExitUnknown, "[OUTCOME_UNKNOWN]"},
 		{&client.Tampered{Node: "host:1", Index: 17, What: "a proof does not hold"}, ExitTampered, "custody: entry 17: the answer of host:1 does not verify"},

@@ -63,6 +63,12 @@ func (a *App) SyncedShop() (*dealer.Service, error) {
 	return s, nil
 }
 
+// InboxShop is SyncedShop for a command that prints the shop's warnings itself.
+func (a *App) InboxShop() (*dealer.Service, error) {
+	a.isInbox = true
+	return a.SyncedShop()
+}
+
 // isLockedOut reports whether a node refused the computer's key, as it does after 'custody computer remove'.
 func isLockedOut(err error) bool {
 	return errors.Is(err, &client.Refused{Reason: client.ReasonLoginInvalid})
@@ -81,7 +87,7 @@ func (a *App) SyncedIfOwnShop() (*dealer.Service, error) {
 func (a *App) sync(s *dealer.Service) error {
 	if !a.synced && s.Book.Party != (ledger.PartyID{}) {
 		a.synced, a.syncErr = true, s.Sync(a.Context())
-		if revived := s.RevivedKeys(); revived != "" && a.syncErr == nil && a.Output != "json" {
+		if revived := s.RevivedKeys(); revived != "" && a.syncErr == nil && a.Output != "json" && !a.isInbox {
 			a.Warn(errors.New(revived + " " + nextStep(dealer.KeyRevived, nil)))
 		}
 	}

@@ -47,7 +47,7 @@ func (s *Service) Inbox() (notices []Notice, err error) {
 	slices.SortFunc(notices, func(a, b Notice) int {
 		return cmp.Or(slices.Index(sections, a.Kind)-slices.Index(sections, b.Kind), a.Due.Compare(b.Due), cmp.Compare(a.Entry, b.Entry))
 	})
-	return notices, cmp.Or(linesErr, err)
+	return notices, cmp.Or(linesErr, err, s.MarkWaitingSales(lines...))
 }
 
 func (s *Service) sectionOf(l *Line, handled func(advisory.Advisory) bool) Kind {

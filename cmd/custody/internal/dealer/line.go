@@ -49,6 +49,8 @@ type Line struct {
 	Remarks []string
 	// Repair marks a customer's piece that the shop has taken in, wherever it is now. It is no stock.
 	Repair bool
+	// SaleWaits says that a sale to a customer waits in the book. Only Inbox and MarkWaitingSales set it.
+	SaleWaits bool
 	// Treatments names those of the item and its parts. Lists have it only for what is Waiting.
 	Treatments string
 }

@@ -183,7 +183,7 @@ func TestMemoSettlesByTicks(t *testing.T) {
 	for _, item := range items[4:6] {
 		shop.carryOut(shop.PlanMemoSale(ctx, item, order))
 	}
-	must(0, shop.CancelMemoSale(ctx, items[5], ""))
+	must(shop.CancelMemoSale(ctx, items[5], ""))
 	_, sellErr := shop.PlanMemoSale(ctx, items[4], order)
 	_, returnErr := shop.PlanSettlement(ctx, Settlement{Shipment: id, Return: items[4:5]})
 	if fault.CodeOf(sellErr) != SoldAlready || fault.CodeOf(returnErr) != SoldAlready {

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -111,14 +112,23 @@ func (s *Service) checkNotSold(items ...ledger.ItemID) error {
 	return err
 }
 
+// MarkWaitingSales sets SaleWaits on lines.
+func (s *Service) MarkWaitingSales(lines ...*Line) error {
+	sales, err := s.waitingSales()
+	for _, l := range lines {
+		l.SaleWaits = slices.ContainsFunc(sales, func(sale waitingSale) bool { return sale.Item == l.ID })
+	}
+	return err
+}
+
 func customerOf(sale book.Trade) string { return cmp.Or(words.OneLine(sale.Name), "a customer") }
 
-// CancelMemoSale takes back a sale that still waits in the book, and tells the owner.
+// CancelMemoSale takes back a sale that still waits in the book, tells the owner, and says what it did.
 // If the item has several, which names the buyer, the invoice or the id of one.
-func (s *Service) CancelMemoSale(ctx context.Context, item ledger.ItemID, which string) error {
+func (s *Service) CancelMemoSale(ctx context.Context, item ledger.ItemID, which string) (string, error) {
 	all, err := s.waitingSales()
 	if err != nil {
-		return err
+		return "", err
 	}
 	sales := all.of(item)
 	var trades []book.Trade
@@ -128,13 +138,14 @@ func (s *Service) CancelMemoSale(ctx context.Context, item ledger.ItemID, which 
 	chosen, err := chooseSales(trades, which, s.ItemName(item))
 	switch {
 	case len(sales) == 0:
-		return fault.New(fault.Invalid, "", "no sale of %s waits in your book", s.ItemName(item))
+		return "", fault.New(fault.Invalid, "", "no sale of %s waits in your book", s.ItemName(item))
 	case err != nil:
-		return err
+		return "", err
 	case len(chosen) > 1:
-		return severalSales("the piece was sold more than once", chosen)
+		return "", severalSales("the piece was sold more than once", chosen)
 	}
 	sale := sales[slices.IndexFunc(sales, func(sale waitingSale) bool { return sale.id == chosen[0].Event })]
+	text := s.cancelText(sale, sales)
 	sale.Canceled = true
 	sale.Trade = book.Trade{At: sale.Trade.At, Price: sale.Trade.Price, Invoice: sale.Trade.Invoice} // no hidden customer
 	notes := []note{sale.note()}
@@ -151,18 +162,62 @@ func (s *Service) CancelMemoSale(ctx context.Context, item ledger.ItemID, which 
 		}
 	})
 	if err != nil {
-		return err
+		return "", err
 	}
 	s.post(ctx)
-	return nil
+	return text, nil
+}
+
+// cancelText says what canceling one of an item's sales does.
+func (s *Service) cancelText(sale waitingSale, sales waitingSales) string {
+	text := fmt.Sprintf("Canceled the sale of %s to %s.", s.ItemName(sale.Item), customerOf(sale.Trade))
+	var payments, others []string
+	for _, p := range sale.paid {
+		payments = append(payments, newPayment(p).String())
+	}
+	if payments != nil {
+		text += " Payments removed from your book: " + strings.Join(payments, ", ") + "."
+	}
+	if s.clashOf(sale, sales) == SoldOnLedger {
+		return text + " The ledger still shows the piece as sold, perhaps by this very sale."
+	}
+	if payments != nil {
+		text += " Refund what you received."
+	}
+	if recorded, ok := s.recordedSale(sale.Item); ok {
+		others = append(others, customerOf(recorded))
+	}
+	for _, other := range sales {
+		if other.id != sale.id && !other.Canceled {
+			others = append(others, customerOf(other.Trade))
+		}
+	}
+	switch len(others) {
+	case 0:
+		return text
+	case 1:
+		return text + " The sale to " + others[0] + " stands."
+	}
+	return text + " The sales to " + strings.Join(others, " and ") + " still clash."
+}
+
+// recordedSale returns the book's recorded sale of an item to a customer who has not brought it back.
+func (s *Service) recordedSale(item ledger.ItemID) (book.Trade, bool) {
+	sales, err := s.Book.TradesOf(item, book.CustomerSales)
+	if err != nil || len(sales) == 0 {
+		return book.Trade{}, false
+	}
+	last := sales[len(sales)-1]
+	return last, last.TakenBack.IsZero()
 }
 
 // SaleClash says why a sale of memo goods needs a person's decision. It is empty if the sale only waits for an invoice.
 type SaleClash string
 
-// The clashes. All but MemoLost come of two computers that worked without each other's changes.
+// The clashes. All but MemoLost and SoldOnLedger come of two computers that worked without each other's changes.
 const (
 	SoldTwice           SaleClash = "sold-twice"
+	SoldOnLedger        SaleClash = "sold-on-ledger" // and the book lacks the recorded sale
 	GoodsGone           SaleClash = "goods-gone"
 	PaidAfterCancel     SaleClash = "paid-after-cancel"
 	RecordedAfterCancel SaleClash = "recorded-after-cancel"
@@ -171,6 +226,7 @@ const (
 
 var clashTexts = map[SaleClash]string{
 	SoldTwice:           "the piece was also sold on another computer",
+	SoldOnLedger:        "the ledger shows the piece as sold, perhaps by this very sale",
 	GoodsGone:           "the piece is no longer with you",
 	PaidAfterCancel:     "it was canceled on one computer, and paid on another",
 	RecordedAfterCancel: "it was canceled on one computer, and recorded on another",
@@ -184,8 +240,13 @@ func (s *Service) clashOf(sale waitingSale, all waitingSales) SaleClash {
 		return PaidAfterCancel
 	case sale.offer == nil:
 		return MemoLost
-	case len(all.of(sale.Item)) > 1, err == nil && line.State == Gone && s.isMe(line.View.GetCustody().GetOutside().GetReleasedBy()):
+	case len(all.of(sale.Item)) > 1:
 		return SoldTwice
+	case err == nil && line.State == Gone && s.isMe(line.View.GetCustody().GetOutside().GetReleasedBy()):
+		if _, ok := s.recordedSale(sale.Item); ok {
+			return SoldTwice
+		}
+		return SoldOnLedger
 	case err == nil && line.State == Gone:
 		return GoodsGone
 	}
@@ -232,6 +293,9 @@ func (n namer) waitingSaleNotices() (notices []string, err error) {
 		case clash == MemoLost:
 			text += "cannot be recorded: " + clashTexts[clash] + ". Ask the owner to send it again. " +
 				"If this notice stays after you have received it, cancel the sale and enter it anew."
+		case clash == SoldOnLedger:
+			text += "still waits in your book, but " + clashTexts[clash] + ". Your book lacks that record, which another " +
+				"of your computers or a missing part of the backup may have. Keep the sale and its payments."
 		case clash != "":
 			text += "cannot be recorded: " + clashTexts[clash] + ". Look at your sales, cancel the one that does not hold, and refund its payments."
 		default:

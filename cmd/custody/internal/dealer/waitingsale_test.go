@@ -2,6 +2,7 @@ package dealer
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -22,7 +23,7 @@ func salesByCustomer(s *Service) string {
 func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 	t.Parallel()
 	cash := func(amount string) book.Payment { return book.Payment{Means: "cash", Amount: amount} }
-	for _, name := range []string{"both wait", "one is recorded", "canceled and paid", "canceled and recorded"} {
+	for _, name := range []string{"both wait", "one is recorded", "record missing", "canceled and paid", "canceled and recorded"} {
 		t.Run(name, func(t *testing.T) {
 			m, ctx := newMarket(t), t.Context()
 			owner, shop := m.trader("North Gems"), m.trader("Corner Shop")
@@ -48,33 +49,47 @@ func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 				invoice()
 				want("map[A:[700 USD],sold-twice,true B:[900 USD],sold-twice,true]")
 				wantEqual(t, "notices", len(must(shop.namer().waitingSaleNotices())), 2)
-				wantEqual(t, "canceling either", fault.CodeOf(shop.CancelMemoSale(ctx, item, "")), SeveralSales)
-				_, err := shop.Pay(ctx, PaymentRequest{Item: item, Payment: cash("1")})
+				_, err := shop.CancelMemoSale(ctx, item, "")
+				wantEqual(t, "canceling either", fault.CodeOf(err), SeveralSales)
+				_, err = shop.Pay(ctx, PaymentRequest{Item: item, Payment: cash("1")})
 				wantEqual(t, "paying either", fault.CodeOf(err), SeveralSales)
-				must(0, shop.CancelMemoSale(ctx, item, "A"))
+				text := must(shop.CancelMemoSale(ctx, item, "A"))
+				for _, value := range []string{"to A", "700 USD", "to B"} {
+					wantEqual(t, value+" in "+text, strings.Contains(text, value), true)
+				}
 				want("map[B:[900 USD],,false]")
 			case "one is recorded":
 				invoice()
 				shop.fresh()
 				sell(counter, "B", "900 USD")
 				want("map[A:[700 USD],,false B:[900 USD],sold-twice,true]")
-				must(0, shop.CancelMemoSale(ctx, item, ""))
+				must(shop.CancelMemoSale(ctx, item, ""))
+				want("map[A:[700 USD],,false]")
+			case "record missing":
+				wantEqual(t, "marked as sold", must(shop.Inbox())[0].SaleWaits, true)
+				m.syncBooks(shop, counter)
+				must(0, counter.BookSyncer().SetOff(true))
+				invoice()
+				shop.fresh()
+				must(0, counter.Sync(ctx))
+				wantEqual(t, "without the record", salesByCustomer(counter), "map[A:[700 USD],sold-on-ledger,true]")
+				must(0, counter.BookSyncer().SetOff(false))
 				want("map[A:[700 USD],,false]")
 			case "canceled and recorded":
 				m.syncBooks(shop, counter)
 				invoice()
 				shop.fresh()
-				must(0, counter.CancelMemoSale(ctx, item, ""))
+				must(counter.CancelMemoSale(ctx, item, ""))
 				want("map[A:[],recorded-after-cancel,false]")
 				wantEqual(t, "notices", len(must(shop.namer().waitingSaleNotices())), 1)
 				must(counter.Pay(ctx, PaymentRequest{Item: item, Payment: cash("700")}))
 				want("map[A:[700 USD],,false]")
 			case "canceled and paid":
 				m.syncBooks(shop, counter)
-				must(0, shop.CancelMemoSale(ctx, item, ""))
+				must(shop.CancelMemoSale(ctx, item, ""))
 				must(counter.Pay(ctx, PaymentRequest{Item: item, Payment: cash("50")}))
 				want("map[:[50 USD],paid-after-cancel,true]")
-				must(0, shop.CancelMemoSale(ctx, item, ""))
+				must(shop.CancelMemoSale(ctx, item, ""))
 				want("map[]")
 			}
 		})

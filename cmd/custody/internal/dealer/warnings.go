@@ -60,8 +60,9 @@ func (s *Service) Warnings(ctx context.Context) ([]Warning, error) {
 	}
 	for _, at := range s.RecentRecoveries() {
 		warnings = append(warnings, Warning{
-			Code:    LedgerRecovered,
-			Message: fmt.Sprintf("The ledger was restored after a breakdown and began anew at %s. Check that your last trades before that are there.", telling.Moment(at)),
+			Code: LedgerRecovered,
+			Message: "The ledger was restored after a breakdown and began anew. That recovery was prepared at " +
+				telling.Moment(at) + ". Check that your last trades before the breakdown are there.",
 		})
 	}
 	ofBook, bookErr := s.bookWarnings(own.GetParty())

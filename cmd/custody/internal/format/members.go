@@ -18,7 +18,7 @@ func (all Recoveries) String() (text string) {
 		if r.Lost > 0 {
 			lost = fmt.Sprintf("the former entries %d to %d were final and are lost", r.Index, r.Index+r.Lost-1)
 		}
-		text += fmt.Sprintf("recovery: the ledger was restored after a breakdown and began anew at entry %d, %s; %s\n", r.Index, telling.Moment(r.At), lost)
+		text += fmt.Sprintf("recovery: the ledger was restored after a breakdown and began anew at entry %d, prepared at %s; %s\n", r.Index, telling.Moment(r.At), lost)
 	}
 	return text
 }

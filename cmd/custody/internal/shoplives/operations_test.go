@@ -271,7 +271,7 @@ func (c *computer) pay() {
 func (c *computer) cancelSale() {
 	r := c.pickSale(func(r dealer.SaleRecord) bool { return r.Waiting != "" }, func() { c.sellFromMemo(c.memoGoods()) })
 	c.log("cancel the sale at %s", r.Price)
-	c.request(func() { noError(c.CancelMemoSale(c.ctx, must(ledger.ParseItemID(r.Item)), r.Waiting)) })
+	c.request(func() { must(c.CancelMemoSale(c.ctx, must(ledger.ParseItemID(r.Item)), r.Waiting)) })
 	s := c.sales[r.Price]
 	s.state = canceled
 	for _, p := range r.Payments {

@@ -48,7 +48,11 @@ func (v *visit) line(text string) (*dealer.Line, error) {
 	if err != nil {
 		return nil, errNoPage
 	}
-	return v.shop.Item(id)
+	l, err := v.shop.Item(id)
+	if err != nil {
+		return nil, err
+	}
+	return l, v.shop.MarkWaitingSales(l)
 }
 
 func (v *visit) showItem() error {
@@ -194,6 +198,8 @@ func actionsFor(l *dealer.Line) (fitting []*form) {
 		names = "withdraw"
 	case (l.View.GetLost() || l.View.GetStolen()) && (l.State != dealer.Gone || outside != nil):
 		names = "found"
+	case l.SaleWaits && l.State != dealer.Gone:
+		names = "pay cancel-sale"
 	case l.State == dealer.InRepair:
 		names = "hand-back"
 	case l.Repair: // a customer's piece is neither sold nor returned to a dealer

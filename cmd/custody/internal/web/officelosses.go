@@ -21,7 +21,7 @@ var officeLossForms = []*form{
 func (d *desk) recoverySections(ctx context.Context) []*inboxSection {
 	recovered := &inboxSection{Title: "The ledger was recovered", Alarm: true}
 	for _, at := range d.service.Dealer.RecentRecoveries() {
-		recovered.add(at, "The ledger began anew at "+telling.Moment(at)+", and may have lost its last entries. "+
+		recovered.add(at, "The ledger began anew by a recovery prepared at "+telling.Moment(at)+", and may have lost its last entries. "+
 			"Open proposals have ended. This inbox lists the lost decisions, admissions and votes that this computer recorded. "+
 			"Check those of other computers yourself, and tell your members to open their inboxes: a removed computer may work again.")
 	}

@@ -72,7 +72,7 @@ func problemOf(err error) problem {
 		return problem{Text: "Other users of this computer can read your saved login.", Next: "Delete the folder logins in this program's settings."}
 	case errors.Is(err, client.ErrUnreachable):
 		return problem{
-			Text: "Your association cannot be reached; nothing is lost.",
+			Text: "Your association cannot be reached.",
 			Next: "Check your internet connection and try again. If it stays so, call your association.",
 		}
 	case book.IsFull(err):

@@ -32,7 +32,17 @@ func checkForm(has ledger.Scopes, name string) error {
 			needed |= scope
 		}
 	}
+	if has == ledger.ScopeRead && !forReaders(name) {
+		needed = ledger.ScopesAll
+	}
 	return dealer.CheckScopes(has, needed)
+}
+
+// forReaders reports whether a read-only computer may use a form. The office checks its own forms.
+func forReaders(name string) bool {
+	f := formNamed(name)
+	return f == nil || f.paper || f.effect == reads ||
+		slices.Contains([]string{"share", "origins", "lock", "unlock", "record-again", "dismiss-loss"}, name)
 }
 
 // scopeFuncs lets pages leave out what a key cannot sign.
@@ -51,6 +61,10 @@ func (s *server) scopes() ledger.Scopes { return ledger.Scopes(s.keyScopes.Load(
 func (s *server) learnScopes(ctx context.Context) {
 	key, err := s.account.KeyFile()
 	if err != nil || s.scopes() != 0 {
+		return
+	}
+	if s.shop.Mail != nil && s.shop.Mail.SavedScopes() == ledger.ScopeRead {
+		s.keyScopes.Store(uint32(ledger.ScopeRead))
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, nodePatience)

@@ -51,7 +51,7 @@ var shipmentForms = []*form{
 	{Name: "sell-memo", Title: "Sell", Button: "Continue", run: sellMemoGoods, scope: anItem, Fields: saleFields,
 		Note: "You buy it from its owner at the memo's price. The sale waits in your book until they have invoiced it."},
 	{Name: "cancel-sale", Title: "Cancel the sale", Button: "Cancel it", run: cancelMemoSale, scope: anItem,
-		Note: "The sale is not on the ledger yet. Its payments are removed. Unless the piece has another sale, it is on memo again, and its owner is told.",
+		Note: "This changes nothing on the ledger. The sale's payments are removed. Unless the piece has another sale, it is on memo again, and its owner is told.",
 		Fields: []field{
 			{Name: "waiting", Type: "hidden"}, {Name: "shown", Label: "Sold to", Type: "hidden"},
 			{Name: "sale", Label: "Buyer or invoice", Wide: true, OnRequest: true},
@@ -357,7 +357,7 @@ func sellMemoGoods(t *task) error {
 	return err
 }
 
-func cancelMemoSale(t *task) error {
-	t.Text = "The sale of " + t.Line.Title() + " is cancelled."
-	return t.shop.CancelMemoSale(t.ctx, t.Line.ID, cmp.Or(t.Values["waiting"], t.Values["sale"]))
+func cancelMemoSale(t *task) (err error) {
+	t.Text, err = t.shop.CancelMemoSale(t.ctx, t.Line.ID, cmp.Or(t.Values["waiting"], t.Values["sale"]))
+	return err
 }

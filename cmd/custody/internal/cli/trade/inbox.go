@@ -30,7 +30,7 @@ meaning until this window shows the inbox again, whatever arrives meanwhile.
 
 An association sees requests to join, drafts to countersign, votes, problems of the nodes,
 and the disputes, unconfirmed findings and thefts that concern its members.`,
-		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *dealer.Service, _ []string) (err error) {
+		RunE: cli.With(a.InboxShop, func(cmd *cobra.Command, s *dealer.Service, _ []string) (err error) {
 			r := &inbox{Lines: []inboxLine{}, shop: s, ids: a.IDs}
 			if s.Synced() > 0 { // a node answers
 				warnings, err := s.Warnings(cmd.Context())

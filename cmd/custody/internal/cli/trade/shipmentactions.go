@@ -294,10 +294,11 @@ func shipmentCancelSale(a *cli.App) *cobra.Command {
 		// It does not sync, which could complete the sale.
 		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, args []string) error {
 			item, err := s.ResolveItem(cmd.Context(), args[0], dealer.Borrowed, dealer.Waiting)
-			if err == nil {
-				err = s.CancelMemoSale(cmd.Context(), item, sale)
+			if err != nil {
+				return err
 			}
-			return a.Show(shipmentDone{Done: "Cancelled the sale of " + s.ItemName(item) + "."}, err)
+			done, err := s.CancelMemoSale(cmd.Context(), item, sale)
+			return a.Show(shipmentDone{Done: done}, err)
 		}),
 	}
 	cmd.Flags().StringVar(&sale, "sale", "", "the `buyer` or invoice, if the piece was sold more than once")
