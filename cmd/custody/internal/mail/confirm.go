@@ -5,7 +5,9 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"time"
@@ -15,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -32,12 +35,16 @@ func (b *Box) OneNode() bool {
 	return b != nil && len(b.config.Client.Addresses()) == 1 && len(b.config.Client.Members().InForce.Nodes) > 1
 }
 
+// warnUnconfirmed warns once on a computer: the cause is a lasting choice, and scripts would get it with every sale.
 func (b *Box) warnUnconfirmed(why string) {
-	if b.config.Warn != nil {
-		b.warned.Do(func() {
-			b.config.Warn(fault.New(Unconfirmed, "", "the keys for prices and documents are one node's word, because %s", why))
-		})
+	if b.config.Warn == nil {
+		return
 	}
+	b.warned.Do(func() {
+		if err := keyfile.WriteNew(filepath.Join(b.config.Dir, "one-node"), nil, 0o600); !errors.Is(err, fs.ErrExist) {
+			b.config.Warn(fault.New(Unconfirmed, "", "the keys for prices and documents are one node's word, because %s", why))
+		}
+	})
 }
 
 // claimedParty returns a party's memberships and live keys by the word of any one node. A suspended caller gets them
