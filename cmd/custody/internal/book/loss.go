@@ -16,6 +16,8 @@ const (
 	lossSettled Kind = "loss settled"
 	// tradeMoved hides a trade that was copied to another event.
 	tradeMoved Kind = "trade moved"
+	// ReceivedAs is by item: the id under which the business received it again.
+	ReceivedAs Kind = "received as"
 
 	dismissed   = "dismissed"
 	journalKept = 180 * 24 * time.Hour
@@ -30,7 +32,8 @@ type Loss struct {
 	Title  string         `json:"title,omitzero"`  // names no customer
 	Signed []byte         `json:"signed,omitzero"` // the event, if the book had it
 	// Imported marks a registration from a list.
-	Imported bool `json:"imported,omitzero"`
+	Imported bool   `json:"imported,omitzero"`
+	Source   string `json:"source,omitzero"` // identifies that list
 
 	Replacement ledger.EventID `json:"-"` // zero unless it was recorded again
 	NewItem     ledger.ItemID  `json:"-"` // zero unless it was imported again
@@ -70,15 +73,15 @@ func (b *Book) RecordedSince(m Mark) (all []Loss, err error) {
 	var event, item string
 	var at int64
 	var offer []byte
-	err = b.each(`SELECT * FROM (SELECT event, item, entry, at, title, signed, NULL FROM journal WHERE entry >= ?1
-		UNION ALL SELECT event, item, entry, at, '', NULL, NULL FROM trades
+	err = b.each(`SELECT * FROM (SELECT event, item, entry, at, title, signed, NULL, '' FROM journal WHERE entry >= ?1
+		UNION ALL SELECT event, item, entry, at, '', NULL, NULL, '' FROM trades
 			WHERE rowid > ?2 AND entry > 0 AND `+string(CustomerSales)+` AND event NOT IN (SELECT event FROM journal)
-		UNION ALL SELECT event, o.item, o.entry, o.at, '', NULL, signed FROM trades t CROSS JOIN offers o USING (event)
+		UNION ALL SELECT event, o.item, o.entry, o.at, '', NULL, signed, '' FROM trades t CROSS JOIN offers o USING (event)
 			WHERE t.rowid > ?2 AND NOT purchase AND event NOT IN (SELECT event FROM journal)
-		UNION ALL SELECT '', item, entry, changed_at * 1000, '', NULL, NULL FROM items
+		UNION ALL SELECT '', item, entry, changed_at * 1000, '', NULL, NULL, source FROM items
 			WHERE rowid > ?3 AND entry > 0 AND source != '' AND state != 'void')
 		WHERE `+noteOf(lossSettled, "event")+` IS NULL ORDER BY entry`,
-		[]any{&event, &item, &l.Entry, &at, &l.Title, &l.Signed, &offer}, func() (err error) {
+		[]any{&event, &item, &l.Entry, &at, &l.Title, &l.Signed, &offer, &l.Source}, func() (err error) {
 			var copied ledger.SignedEvent
 			if l.copied = json.Unmarshal(offer, &copied) == nil; l.copied {
 				l.Signed = copied.Event
@@ -123,6 +126,11 @@ func (b *Book) CopiedOffers() (all []Loss, err error) {
 		return err
 	})
 	return all, err
+}
+
+// OffersAmong returns those of some offers that the book has a copy of.
+func (b *Book) OffersAmong(events []ledger.EventID) ([]*Offer, error) {
+	return b.offers(`event IN (SELECT value FROM json_each(?))`, jsonList(events))
 }
 
 // DropOffer removes the copy of an offer that the ledger has lost.
@@ -185,6 +193,27 @@ func (t *Tx) ReplaceEvent(lost ledger.EventID, outputs int, by ledger.Receipt, i
 	}
 }
 
+// ReceiptMove leads from goods whose acceptance was lost to the offer under which they are accepted again.
+type ReceiptMove struct {
+	LostOffer ledger.EventID `json:"lost_offer"`
+	LostItem  ledger.ItemID  `json:"lost_item"`
+	Offer     ledger.EventID `json:"offer"`
+	NewPrice  string         `json:"new_price,omitzero"` // empty unless the sender has changed it
+}
+
+// MoveReceipt gives the purchase and the label of a lost acceptance to the item that was received in its place.
+func (t *Tx) MoveReceipt(m ReceiptMove, received ledger.ItemID, entry uint64) {
+	if m.LostOffer != m.Offer {
+		t.MoveTrade(m.LostOffer, m.Offer, received, entry)
+		t.CorrectTrade(m.Offer, m.NewPrice, "")
+	}
+	if m.LostItem != received {
+		t.MoveItem(m.LostItem, received, entry)
+		t.SetNote(ReceivedAs, m.LostItem.String(), received.String())
+		t.followMoves()
+	}
+}
+
 // MoveTrade gives a trade, with its payments and corrections, another event. A trade with a member takes its entry
 // from the ledger.
 func (t *Tx) MoveTrade(from, to ledger.EventID, item ledger.ItemID, entry uint64) {
@@ -193,6 +222,8 @@ func (t *Tx) MoveTrade(from, to ledger.EventID, item ledger.ItemID, entry uint64
 		SELECT ?2, ?3, purchase, partner, name, address, at, part, price, invoice, note, forgotten, iif(partner = '', ?4, 0)
 		FROM trades WHERE event = ?1`+mergeTrade, old, replacement, item.String(), entry)
 	t.exec(`INSERT OR IGNORE INTO notes SELECT ?3, event, ?2, `+now+` FROM trades WHERE event = ?1`, old, replacement, string(tradeMoved))
+	t.exec(`INSERT OR IGNORE INTO notes SELECT ?, event, at, 1 FROM trades WHERE event = ? AND partner != '' AND entry > 0`,
+		string(tradeDay), old) // or the new acceptance would date it
 	t.followMoves()
 }
 
@@ -200,10 +231,13 @@ func (t *Tx) MoveTrade(from, to ledger.EventID, item ledger.ItemID, entry uint64
 // them, from a computer that did not know of the move. Every computer makes the same copies.
 func (t *Tx) followMoves() {
 	var moved bool
-	t.each(`SELECT true FROM main.notes WHERE kind = ?`, []any{&moved}, func() bool { return false }, string(tradeMoved))
+	t.each(`SELECT true FROM main.notes WHERE kind IN (?, ?)`, []any{&moved}, func() bool { return false },
+		string(tradeMoved), string(ReceivedAs))
 	if !moved {
 		return
 	}
+	t.exec(`UPDATE main.trades SET item = value FROM main.notes WHERE kind = ? AND subject = item AND purchase AND partner != ''`,
+		string(ReceivedAs))
 	// A copied payment's id is the original's with the suffix. The last condition ends a cycle.
 	const moves = `WITH RECURSIVE moves (earlier, later, suffix) AS (
 		SELECT subject, value, ' ' || substr(value, 1, 16) FROM main.notes WHERE kind = ?1
@@ -228,7 +262,8 @@ func (t *Tx) MoveItem(from, to ledger.ItemID, entry uint64) {
 		FROM items o, items n WHERE o.item = ? AND n.item = ?`,
 		[]any{&p.Stock, &p.Price, &p.Name, &p.Customer, &p.Details, &p.Layout}, func() bool { return false }, old, replacement)
 	t.exec(`INSERT OR IGNORE INTO notes SELECT kind, ?2 || substr(subject, length(?1) + 1), value, changed_at FROM notes
-		WHERE instr(subject, ?1) = 1 AND kind NOT IN ('stock', ?3, ?4)`, old, replacement, string(splitFrom), string(renumbered))
+		WHERE instr(subject, ?1) = 1 AND kind NOT IN ('stock', ?3, ?4, ?5, ?6)`,
+		old, replacement, string(splitFrom), string(renumbered), string(ReceivedAs), string(SealedOpening))
 	t.SetPrivate(to, p)
 	t.exec(`INSERT OR IGNORE INTO pictures SELECT ?2, changed_at, data FROM pictures WHERE item = ?1`, old, replacement)
 	t.MoveTrade(purchaseID(from), purchaseID(to), to, max(entry, 1))

@@ -94,6 +94,9 @@ func (c change) apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, s
 	if c.OfOutput {
 		item = ledger.NewItemID(receipt.Event, 0)
 	}
+	if lost := c.Replaces; lost != nil && lost.Receipt != nil {
+		tx.MoveReceipt(*lost.Receipt, item, receipt.Index)
+	}
 	if c.IsRest {
 		tx.SetNote(book.Rest, item.String(), "yes")
 	}

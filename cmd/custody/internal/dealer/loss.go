@@ -40,19 +40,33 @@ type Loss struct {
 	Joint bool `json:"-"`
 	// Revocation marks the removal of a computer, which cannot be dismissed.
 	Revocation bool `json:"revocation,omitempty"`
+	// Lines are the entries of a shipment or an imported list, if it has several. Event is then made up.
+	Lines []Loss `json:"-"`
+	// Group is the Event of the loss that this one is a line of.
+	Group ledger.EventID `json:"group,omitzero"`
+}
+
+// LostEntries returns the losses with each shipment and list replaced by its lines.
+func LostEntries(losses []Loss) []Loss {
+	entries := []Loss{}
+	for _, l := range losses {
+		if l.Lines == nil {
+			entries = append(entries, l)
+		}
+		entries = append(entries, l.Lines...)
+	}
+	return entries
 }
 
 // Losses returns the losses that are neither recorded again nor dismissed: changes of keys, then the others,
-// oldest first. It asks no node.
+// oldest first. A shipment or an imported list is one loss. It asks no node.
 func (s *Service) Losses() (open []Loss, err error) {
 	for _, c := range s.Mail.KeyLog().Lost() {
 		open = append(open, s.describeKeyLoss(c))
 	}
-	all, err := s.Book.Losses()
-	for _, l := range all {
-		if !l.Settled {
-			open = append(open, s.describeLoss(l))
-		}
+	groups, err := s.lossGroups()
+	for _, g := range groups {
+		open = append(open, s.describeGroup(g))
 	}
 	return open, err
 }
@@ -83,8 +97,6 @@ func (s *Service) describeLoss(l book.Loss) Loss {
 	case len(event.Signers) > 1:
 		told.Needs = "Others signed it too. Prepare it again with them."
 		told.Joint = s.otherAssociation(event) != ledger.PartyID{}
-	case event.GetAccept() != nil:
-		told.Needs = "Receive it again. If it is not in your inbox, ask the sender to send it again."
 	}
 	return told
 }
@@ -115,7 +127,7 @@ func (s *Service) ExplainLoss(item ledger.ItemID, err error) error {
 		return err
 	}
 	losses, _ := s.Losses() // without them the cause is only possible
-	if slices.ContainsFunc(losses, func(l Loss) bool { return l.Item == item }) {
+	if slices.ContainsFunc(LostEntries(losses), func(l Loss) bool { return l.Item == item }) {
 		return newRefusal(refused, LostInRecovery, "The ledger was restored after a breakdown, and has lost your entries on "+s.ItemName(item)+".")
 	}
 	if !s.wasRestored() {
@@ -136,14 +148,23 @@ func (s *Service) DismissLoss(event ledger.EventID) error {
 			return s.Mail.KeyLog().ForgetAddition(c.Key)
 		}
 	}
+	g, err := s.lossGroup(event)
+	if g == nil {
+		return err
+	}
 	return s.Book.Update(func(t *book.Tx) error {
-		t.DismissLoss(event)
+		for _, l := range g.lines {
+			t.DismissLoss(l.Event)
+		}
 		return nil
 	})
 }
 
 // settleLosses finds the losses that ordinary work has made good: imported and received goods that are in stock again.
 func (s *Service) settleLosses() error {
+	if err := s.settleAnswers(); err != nil {
+		return err
+	}
 	all, err := s.Book.Losses()
 	var changes []func(*book.Tx)
 	for _, l := range all {
@@ -210,6 +231,9 @@ func (s *Service) receivedAgain(l book.Loss) (func(*book.Tx), error) {
 
 func (s *Service) lossWarnings() (warnings []Warning, err error) {
 	const shownMax = 10
+	for _, text := range s.SignedAfterRemoval(100) {
+		warnings = append(warnings, Warning{Code: KeyMisused, Message: text})
+	}
 	if at := s.lossNoticed(); s.Now().Sub(at) < recoveryNews && len(s.RecentRecoveries()) == 0 {
 		warnings = append(warnings, Warning{Code: LedgerChanged, Message: "On " + day(at) + " this computer found that " +
 			"the ledger has lost entries, and has no record of why. Tell your association, and check your last trades."})
@@ -225,8 +249,28 @@ func (s *Service) lossWarnings() (warnings []Warning, err error) {
 	if more := len(losses) - shownMax; more > 0 {
 		texts = append(texts, fmt.Sprintf("and %d more", more))
 	}
-	message := fmt.Sprintf("The ledger has lost %d of your entries: %s.", len(losses), strings.Join(texts, "; "))
+	message := fmt.Sprintf("The ledger has lost %d of your entries: %s.", len(LostEntries(losses)), strings.Join(texts, "; "))
 	return append(warnings, Warning{Code: EntriesLost, Message: message}), err
+}
+
+// formerIDs returns the ids that goods had before the ledger lost them.
+func (s *Service) formerIDs(goods *Line, losses []book.Loss) (items []ledger.ItemID) {
+	if len(losses) == 0 {
+		return nil
+	}
+	for old, id := range s.replacedIDs(losses) {
+		if slices.Equal(id, goods.ID[:]) {
+			items = append(items, itemOf([]byte(old)))
+		}
+	}
+	for _, l := range losses { // only the next sync settles a list that was just imported again
+		if !l.Settled && l.Imported && l.Item != goods.ID && goods.Stock != "" {
+			if private, _ := s.Book.PrivateOf(l.Item); private.Stock == goods.Stock {
+				items = append(items, l.Item)
+			}
+		}
+	}
+	return items
 }
 
 // warnOfLostSale warns before goods leave the stock that the book has sold already, by an entry that the ledger lacks.
@@ -235,10 +279,11 @@ func (s *Service) warnOfLostSale(ctx context.Context, p *Plan) {
 		return
 	}
 	sales, _ := s.Book.TradesOf(p.Item, book.Sales) // a book that cannot be read fails the commit
-	if len(sales) == 0 {
-		return
-	}
 	losses, _ := s.Book.Losses()
+	for _, item := range s.formerIDs(p.Line, losses) {
+		earlier, _ := s.Book.TradesOf(item, book.Sales)
+		sales = append(sales, earlier...)
+	}
 	for _, sale := range sales {
 		recorded := slices.ContainsFunc(p.item.history, func(e client.Entry) bool {
 			accept, _ := e.Event.Body.(*custodyv1.Accept)

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -27,11 +26,13 @@ const (
 
 // replacement is the part of a change that moves the book's values from a lost event to the new one.
 type replacement struct {
-	Event   ledger.EventID `json:"event"`
-	Outputs int            `json:"outputs,omitzero"`
+	Event   ledger.EventID    `json:"event"`
+	Outputs int               `json:"outputs,omitzero"`
+	Receipt *book.ReceiptMove `json:"receipt,omitzero"` // of an acceptance
 }
 
 // PlanAgain plans a new event that says what a lost one said. Labels, photos, prices and payments move to it.
+// The lines of a shipment are one plan, which names those that it leaves out.
 // Commit each plan before the next, in the order of Losses: a later event may need the ids of an earlier one.
 func (s *Service) PlanAgain(ctx context.Context, event ledger.EventID) (*Plan, error) {
 	return s.planAgain(ctx, event, false)
@@ -64,15 +65,16 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 			return s.planKeyChange(c)
 		}
 	}
-	all, err := s.Book.Losses()
-	if err != nil {
+	all, allErr := s.Book.Losses()
+	g, err := s.lossGroup(event)
+	if err := cmp.Or(allErr, err); err != nil {
 		return nil, err
 	}
-	at := slices.IndexFunc(all, func(l book.Loss) bool { return l.Event == event && !l.Settled })
-	if at < 0 {
+	if g == nil {
 		return nil, fault.New(fault.Invalid, "", "this entry is not missing any more")
 	}
-	l, told := all[at], s.describeLoss(all[at])
+	l := g.lines[0]
+	told := s.describeGroup(g)
 	if told.Needs != "" && !(joint && told.Joint) {
 		return nil, fault.New(LossWaits, "", "%s", told.Needs)
 	}
@@ -84,7 +86,17 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 	if lost, err := s.isLost(ctx, l); !lost {
 		return nil, cmp.Or[error](err, fault.New(LossWaits, "", "The ledger has this entry again. Take it off the list."))
 	}
-	newIDs := replacedIDs(all)
+	switch bodyOf(lostEvent(l)).(type) {
+	case *custodyv1.Offer, *custodyv1.Withdraw:
+		return s.planSendingAgain(ctx, g, all)
+	case *custodyv1.Accept, *custodyv1.Decline:
+		return s.planAnswerAgain(ctx, g)
+	}
+	return s.planEventAgain(ctx, l, s.replacedIDs(all))
+}
+
+func (s *Service) planEventAgain(ctx context.Context, l book.Loss, newIDs map[string][]byte) (*Plan, error) {
+	told := s.describeLoss(l)
 	p := newPlanAgain(l.Title, told)
 	if p.received = s.resendable(s.Book.SignedEvent(l)); p.received != nil {
 		p.change.Replaces = &replacement{Event: l.Event}
@@ -107,9 +119,6 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 		m.Set(m.Descriptor().Fields().ByName("second"), protoreflect.ValueOfBytes(p.cosignWith(s.otherAssociation(lostEvent(l)))))
 	}
 	p.change.Replaces = &replacement{Event: l.Event, Outputs: outputsOf(p.body)}
-	if _, isOffer := p.body.(*custodyv1.Offer); isOffer {
-		p.note("The other business must receive it again.")
-	}
 	var refs []*custodyv1.ItemRef
 	replaceIDs(p.body.ProtoReflect(), newIDs, &refs)
 	if _, isNew := p.body.(*custodyv1.ItemRegister); !isNew && l.Item != (ledger.ItemID{}) {
@@ -128,12 +137,23 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 		if err != nil {
 			return nil, err
 		}
-		if ref.Prev != nil && !bytes.Equal(prev, ref.Prev) {
+		if ref.Prev != nil && !bytes.Equal(prev, ref.Prev) && !bothRegister(ref, prev, newIDs) {
 			p.warn(Warning{Code: ChangedSince, Message: s.ItemName(itemOf(ref.Item)) + " has another history now than it had then. Check that this still holds."})
 		}
 		ref.Prev = prev
 	}
 	return p, nil
+}
+
+// bothRegister reports whether a lost reference and prev both name the item's registration, as after a second import.
+func bothRegister(ref *custodyv1.ItemRef, prev []byte, newIDs map[string][]byte) bool {
+	old := ledger.NewItemID(eventIDOf(ref.Prev), 0)
+	return bytes.Equal(newIDs[string(old[:])], ref.Item) && ledger.NewItemID(eventIDOf(prev), 0) == itemOf(ref.Item)
+}
+
+func eventIDOf(raw []byte) (id ledger.EventID) {
+	copy(id[:], raw)
+	return id
 }
 
 func newPlanAgain(title string, told Loss) *Plan {
@@ -191,8 +211,15 @@ func outputsOf(body proto.Message) int {
 }
 
 // replacedIDs returns the new id of each event that was recorded again, and of the items that it made.
-func replacedIDs(losses []book.Loss) map[string][]byte {
+func (s *Service) replacedIDs(losses []book.Loss) map[string][]byte {
 	ids := map[string][]byte{}
+	received, _ := s.Book.Notes(book.ReceivedAs) // without them the goods count as missing
+	for subject, value := range received {
+		old, oldErr := ledger.ParseItemID(subject)
+		if id, err := ledger.ParseItemID(value); cmp.Or(oldErr, err) == nil {
+			ids[string(old[:])] = id[:]
+		}
+	}
 	for _, l := range losses {
 		if l.NewItem != (ledger.ItemID{}) {
 			ids[string(l.Item[:])] = l.NewItem[:]

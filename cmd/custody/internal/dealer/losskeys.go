@@ -22,6 +22,7 @@ import (
 // Codes about changes of keys that the ledger has lost.
 const (
 	KeyRevived    fault.Code = "key-revived"    // a warning: a removed computer can sign again
+	KeyMisused    fault.Code = "key-misused"    // a warning: what a removed computer signed while it could
 	KeyLost       fault.Code = "key-lost"       // an error: the ledger has lost this computer's key
 	AdmissionLost fault.Code = "admission-lost" // an error: the ledger has lost the business
 )
@@ -72,6 +73,49 @@ func (s *Service) RevivedKeys() string {
 		sentences = append(sentences, "A removed computer has let in "+telling.List(intruders, "and")+", which can sign in your name.")
 	}
 	return words.Join(" ", sentences...)
+}
+
+// actVerbs is by keylog.Act.Kind.
+var actVerbs = map[string]string{
+	"ItemRegister": "registered", "Release": "sold or gave out", "Reenter": "took back", "Transform": "split or reworked",
+	"Accept": "received", "Decline": "declined", "Withdraw": "withdrew the offer of", "Attest": "filed a document on",
+	"KeyAdd": "let in", "KeyRevoke": "removed",
+}
+
+// SignedAfterRemoval returns a notice for each computer that signed entries while the ledger lacked its removal.
+// It names up to namesMax goods for each day and kind of entry. It asks no node.
+func (s *Service) SignedAfterRemoval(namesMax int) (notices []string) {
+	for _, m := range s.Mail.KeyLog().Misuses() {
+		if s.Now().Sub(m.Found) > recoveryNews {
+			continue
+		}
+		var deeds []string
+		names := map[string][]string{}
+		for _, act := range m.Acts {
+			verb := cmp.Or(actVerbs[act.Kind], "signed an entry ("+act.Kind+") on")
+			if act.Mode != 0 {
+				verb = "sent to " + s.PartyName(act.To) + " (" + words.Of(act.Mode) + ")"
+			}
+			name := "your business"
+			if act.Item != (ledger.ItemID{}) {
+				name = s.ItemName(act.Item)
+			} else if act.Key != (sign.KeyID{}) {
+				name = s.computerName(act.Key)
+			}
+			deed := "On " + day(act.At) + " it " + verb
+			deeds = appendOnce(deeds, deed)
+			names[deed] = append(names[deed], name)
+		}
+		text := telling.Capital(s.computerName(m.Key)) + " could sign in your name while the ledger lacked a removal."
+		for _, deed := range deeds {
+			text += " " + deed + " " + words.Some(names[deed], namesMax, "and") + "."
+		}
+		if m.Incomplete {
+			text += " Not all of its entries could be read, so check your stock."
+		}
+		notices = append(notices, text+" Tell your association of any entry that you did not want.")
+	}
+	return notices
 }
 
 func (s *Service) computerName(key sign.KeyID) string {
@@ -130,7 +174,7 @@ func (s *Service) planKeyChange(c keylog.Change) (*Plan, error) {
 			"so the ledger will call its key lost. " + format.LinksOfSalesRemain})
 	}
 	p.body = body
-	p.Text += " Check your stock and your list of computers for what it did meanwhile."
+	p.Text += " If it signed anything meanwhile, your inbox names that."
 	return p, nil
 }
 

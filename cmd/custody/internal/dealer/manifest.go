@@ -60,6 +60,8 @@ type manifestLine struct {
 	Sealed *manifestOpening `json:"sealed,omitzero"`
 	Files  []manifestFile   `json:"files,omitzero"`
 	Photo  bool             `json:"photo,omitzero"`
+	// First is the line's first offer, if the ledger lost that and the line was recorded again.
+	First ledger.EventID `json:"first,omitzero"`
 }
 
 type manifestOpening struct {
@@ -207,7 +209,7 @@ func (l manifestLine) verified(o *book.Offer, number string, row *book.Row) (v m
 		return v, errors.New("its description is not the one that was registered")
 	}
 	v = manifestLine{
-		Offer: l.Offer, Item: l.Item, Openings: l.Openings, Sealed: l.Sealed, Photo: l.Photo,
+		Offer: l.Offer, Item: l.Item, Openings: l.Openings, Sealed: l.Sealed, Photo: l.Photo, First: l.First,
 		Stock: shortText(l.Stock, numberBytesMax), Name: shortText(l.Name, textBytesMax),
 	}
 	row = cmp.Or(row, &book.Row{})

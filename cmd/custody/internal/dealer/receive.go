@@ -46,6 +46,11 @@ func (s *Service) PlanReceipt(ctx context.Context, t Target, r Receipt) (*Plan, 
 	if err := s.namer().accept(p, offer, cmp.Or(t.From, partyOf(offer.From)), r); err != nil {
 		return nil, err
 	}
+	lost, err := s.lostAnswers()
+	if err != nil {
+		return nil, err
+	}
+	lost.renewedBy(offer.EventId).replaceWith(p)
 	s.warnOfDoubts(ctx, p)
 	if !r.Screened && p.Obstacle == nil {
 		s.screenReceipt(ctx, p, r.Screen)

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 var firstNumbers = map[ShipmentKind]string{
@@ -127,13 +128,16 @@ func (s *Service) numberNotices() (notices []string, err error) {
 		}
 		var titles []string
 		recent := false
+		allAgain := true // the lines of a lost shipment may be recorded again in several steps
 		for _, id := range ids {
 			if sh, err := s.Shipment(id); err == nil && !sh.withdrawn() {
 				titles = append(titles, fmt.Sprintf("%s (%.8s)", sh.Title(), id))
+				m, _ := s.manifestOf(id)
+				allAgain = allAgain && m != nil && len(m.Lines) > 0 && m.Lines[0].First != ledger.EventID{}
 				recent = recent || s.Now().Sub(sh.At) < failureShown
 			}
 		}
-		if slices.Sort(titles); len(titles) > 1 && recent {
+		if slices.Sort(titles); len(titles) > 1 && recent && !allAgain {
 			notices = append(notices, "One number was used twice: "+words.Some(titles, 5, "and")+
 				". Withdraw one and send it again, or tell its receiver if it was accepted.")
 		}

@@ -148,7 +148,8 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 	}
 	plans, plansErr := s.plansFromCopy(ctx, itemsOf(lines))
 	numbers, err := s.NextStockNumbers(len(lines))
-	if err := cmp.Or(plansErr, err); err != nil {
+	lost, lostErr := s.lostAnswers()
+	if err := cmp.Or(plansErr, err, lostErr); err != nil {
 		return err
 	}
 	n, mode := s.namer(), lines[0].offer.Mode
@@ -160,7 +161,11 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 	p.Warnings = append(p.Warnings, failure...)
 	for i, line := range plans {
 		l, r := lines[i], Receipt{}
-		if isPriced(mode) && (line.Line.Stock == "" || l.Part != "") {
+		earlier := lost.renewedBy(l.Offer[:])
+		if earlier != nil && earlier.stock != "" {
+			l.NextStock = earlier.stock
+			r.Stock = earlier.stock
+		} else if isPriced(mode) && (line.Line.Stock == "" || l.Part != "") {
 			l.NextStock, r.Stock, numbers = numbers[0], numbers[0], numbers[1:]
 		}
 		if movesTitle(mode) {
@@ -171,6 +176,7 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 		if err := n.accept(line, open, sh.Partner, r); err != nil {
 			return err
 		}
+		earlier.replaceWith(line)
 		line.Line.Label = cmp.Or(l.SenderStock, l.Label)
 		line.completesSale = mode == custodyv1.Mode_MODE_MEMO_TO_SALE
 		line.warnOfEach(upheld[line.Item])

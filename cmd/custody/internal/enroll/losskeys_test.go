@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -197,6 +198,22 @@ func TestRecoveryAfterARevivedKey(t *testing.T) {
 				t.Errorf("merged the forgery: %t, and reported %+v", merged, backup)
 			}
 		})
+	}
+}
+
+func TestInboxNamesWhatARevivedKeySigned(t *testing.T) {
+	g, ctx := newGuild(t, honest), t.Context()
+	owner, removed, _ := g.revive()
+	g.Backend.Advance(time.Since(g.Now()))
+	for number, c := range map[string]counter{
+		"OWN-1": owner, "TAKEN-1": g.counter(removed), "TAKEN-2": g.counter(g.addComputer(removed, "Second", "all")),
+	} {
+		c.do(c.PlanSale(ctx, owner.stone(number), dealer.Sale{Price: "1 USD"}))
+	}
+	owner.recordAgain(2)
+	text := fmt.Sprint(owner.SignedAfterRemoval(10))
+	if !owner.warns(dealer.KeyMisused) || strings.Count(text, "TAKEN-") != 2 || strings.Contains(text, "OWN-1") {
+		t.Errorf("the notices are %s", text)
 	}
 }
 

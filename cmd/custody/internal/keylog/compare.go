@@ -55,6 +55,14 @@ func (l Log) Compare(ctx context.Context, with Comparison) (*custodyv1.PartyView
 		if err := l.noteAbsent(ctx, with.Client, c, response.ReadAt); err != nil {
 			return nil, err
 		}
+		if with.Restored && c.Revoked {
+			if err := l.noteUnseenRevival(ctx, with.Client, c, response.ReadAt.GetSize()); err != nil {
+				return nil, err
+			}
+		}
+	}
+	for _, c := range known {
+		_ = l.review(ctx, with.Client, response, c) // the next call retries
 	}
 	return response.Party, nil
 }

@@ -28,7 +28,9 @@ import (
 const (
 	added   = ".added"
 	revoked = ".revoked"
-	lost    = ".lost" // the ledger lacked the key's last change at the last Compare
+	lost    = ".lost"    // the ledger lacked the key's last change at the last Compare
+	revived = ".revived" // the key could sign after its revocation, and review has yet to read what it signed
+	misused = ".misused" // a Misuse
 )
 
 const recordBytesMax = 64 << 10
@@ -71,12 +73,14 @@ func (l Log) read(key sign.KeyID, ending string) (c Change, exists bool) {
 	return c, l.Dir != "" && err == nil
 }
 
-func (l Log) write(c Change, ending string) error {
-	content, err := json.Marshal(c)
+func (l Log) write(c Change, ending string) error { return l.writeJSON(c.Key, ending, c) }
+
+func (l Log) writeJSON(key sign.KeyID, ending string, value any) error {
+	content, err := json.Marshal(value)
 	if err := cmp.Or(err, os.MkdirAll(l.Dir, 0o700)); err != nil {
 		return err
 	}
-	return keyfile.Write(l.path(c.Key, ending), content, 0o600)
+	return keyfile.Write(l.path(key, ending), content, 0o600)
 }
 
 func (l Log) remove(key sign.KeyID, ending string) error {
@@ -96,6 +100,11 @@ func (l Log) setLost(key sign.KeyID, is bool) error {
 	case is == l.isLost(key):
 		return nil
 	case is:
+		if _, isRevoked := l.Revocation(key); isRevoked {
+			if err := l.write(Change{Key: key}, revived); err != nil {
+				return err
+			}
+		}
 		return l.write(Change{Key: key}, lost)
 	}
 	return l.remove(key, lost)

@@ -75,7 +75,7 @@ func (c *computer) contents() (lines []string) {
 	for _, f := range must(c.Files(ledger.ItemID{})) {
 		add("file", f)
 	}
-	for _, l := range must(c.Losses()) {
+	for _, l := range dealer.LostEntries(must(c.Losses())) {
 		add("lost", l.Event, l.Text)
 	}
 	slices.Sort(lines)
@@ -92,12 +92,12 @@ func requireSame(what string, a, b []string) {
 
 func (c *computer) checkSales() {
 	lost := map[string]bool{}
-	for _, l := range must(c.Losses()) {
+	for _, l := range dealer.LostEntries(must(c.Losses())) {
 		lost[l.Event.String()] = true
 	}
 	byPrice := map[string][]dealer.SaleRecord{}
 	for _, r := range c.listSales() {
-		// A memo that is recorded again has no prices, and so neither has its invoice.
+		// A memo whose manifest was lost with a computer has no prices, and so neither has its invoice.
 		require(c.sales[r.Price] != nil || r.Price == "" && r.Party != "", "nobody entered %+v", r)
 		byPrice[r.Price] = append(byPrice[r.Price], r)
 		if r.Clash != "" {

@@ -1,9 +1,11 @@
 package admin
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strings"
 
@@ -13,25 +15,33 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
 const lossDigits = 8
 
+var errSomeNotRecorded = errors.New("some entries were not recorded again")
+
 type lossReport struct {
 	Recorded []string      `json:"recorded,omitempty"`
-	Lost     []dealer.Loss `json:"lost"`
+	Lost     []dealer.Loss `json:"lost"` // one for each entry
+	// Notices name what removed computers have signed.
+	Notices []string `json:"notices,omitempty"`
+
+	rows  []dealer.Loss           // one for each shipment or list
+	tried map[ledger.EventID]bool // the lines of the shipments that were recorded
 }
 
 func (r *lossReport) Text(w io.Writer) {
-	for _, text := range r.Recorded {
+	for _, text := range slices.Concat(r.Recorded, r.Notices) {
 		fmt.Fprintln(w, text)
 	}
 	if len(r.Lost) == 0 {
 		fmt.Fprintln(w, "Your book knows of no entry that the ledger has lost.")
 		return
 	}
-	for _, l := range r.Lost {
+	for _, l := range r.rows {
 		fmt.Fprintf(w, "%.*s  %s\n", lossDigits, l.Event, words.Join(" ", l.Text+".", l.Needs))
 	}
 	fmt.Fprintln(w, "'custody book lost --record' records them again. 'custody book lost --dismiss ID' drops one that no longer holds.")
@@ -58,7 +68,7 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 			case record && !yes && !a.Interactive() && len(chosen) > 0:
 				return errors.New("nothing was recorded; check the list of 'custody book lost', then say --yes")
 			}
-			report, waits := &lossReport{}, map[string]string{}
+			report, waits := &lossReport{tried: map[ledger.EventID]bool{}}, map[string]string{}
 			for i := 0; i < len(chosen); i++ {
 				l := chosen[i]
 				wasLockedOut := s.Mail.KeyLog().LockedOut()
@@ -75,18 +85,28 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 				}
 				if fault.CodeOf(err) == dealer.LossWaits || errors.Is(err, client.ErrRefused) {
 					waits[l.Event.String()], err = "Not recorded: "+err.Error(), nil
-					a.AfterOutput = errors.New("some entries were not recorded again")
+					a.AfterOutput = errSomeNotRecorded
 				}
 				if err != nil {
 					a.AfterOutput = err
 					break
 				}
 			}
-			if report.Lost, err = s.Losses(); report.Lost == nil {
-				report.Lost = []dealer.Loss{}
+			if len(report.Recorded) > 0 {
+				_, _ = s.FindLosses(a.Context()) // reads what a removed computer signed; the next sync retries
 			}
-			for i, l := range report.Lost {
-				report.Lost[i].Needs += waits[l.Event.String()]
+			report.Notices = s.SignedAfterRemoval(math.MaxInt32)
+			report.rows, err = s.Losses()
+			for i, l := range report.rows {
+				report.rows[i].Needs += waits[l.Event.String()]
+				for j, line := range l.Lines {
+					l.Lines[j].Needs = cmp.Or(line.Needs, waits[line.Event.String()], waits[l.Event.String()])
+					report.rows[i].Needs = words.Join(" ", report.rows[i].Needs, waits[line.Event.String()])
+				}
+			}
+			report.Lost = dealer.LostEntries(report.rows)
+			if slices.ContainsFunc(report.Lost, func(l dealer.Loss) bool { return report.tried[l.Event] }) {
+				a.AfterOutput = cmp.Or(a.AfterOutput, errSomeNotRecorded)
 			}
 			return a.Show(report, err)
 		}),
@@ -108,13 +128,22 @@ func chooseLosses(s *dealer.Service, ids []string) ([]dealer.Loss, error) {
 		return len(id) >= lossDigits && strings.HasPrefix(l.Event.String(), id)
 	}
 	for _, id := range ids {
-		if !slices.ContainsFunc(all, func(l dealer.Loss) bool { return names(id, l) }) {
+		if !slices.ContainsFunc(slices.Concat(all, dealer.LostEntries(all)), func(l dealer.Loss) bool { return names(id, l) }) {
 			return nil, fmt.Errorf("%.70q is not one of the ids that 'custody book lost' lists", id)
 		}
 	}
-	return slices.DeleteFunc(all, func(l dealer.Loss) bool {
+	unnamed := func(l dealer.Loss) bool {
 		return !slices.ContainsFunc(ids, func(id string) bool { return names(id, l) })
-	}), nil
+	}
+	var chosen []dealer.Loss
+	for _, l := range all {
+		if !unnamed(l) || l.Lines != nil && !slices.ContainsFunc(l.Lines, unnamed) {
+			chosen = append(chosen, l)
+		} else {
+			chosen = append(chosen, slices.DeleteFunc(l.Lines, unnamed)...)
+		}
+	}
+	return chosen, nil
 }
 
 func recordAgain(a *cli.App, s *dealer.Service, l dealer.Loss, yes bool, report *lossReport) error {
@@ -135,6 +164,9 @@ func recordAgain(a *cli.App, s *dealer.Service, l dealer.Loss, yes bool, report 
 	results, err := s.Commit(a.Context(), dealer.Approval{Accepted: dealer.WarningCodes(plan)}, plan)
 	if err == nil {
 		report.Recorded = append(report.Recorded, results[0].Text)
+		for _, line := range l.Lines {
+			report.tried[line.Event] = true
+		}
 	}
 	return err
 }

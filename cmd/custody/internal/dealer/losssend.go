@@ -1,0 +1,117 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// planSendingAgain plans the lost offers of a shipment, or their withdrawals, as one group.
+func (s *Service) planSendingAgain(ctx context.Context, g *lossGroup, all []book.Loss) (*Plan, error) {
+	newIDs := s.replacedIDs(all)
+	listed := g.manifest.byOffer()
+	leftOut := map[ledger.EventID]string{}
+	now := s.Now()
+	var plans, sealed []*Plan
+	for _, l := range g.lines {
+		p, err := s.planEventAgain(ctx, l, newIDs)
+		if err == nil && len(g.lines) > 1 {
+			err = s.checkLineAgain(ctx, p)
+		}
+		if code := fault.CodeOf(err); len(g.lines) > 1 && (code == LossWaits || code == SoldAlready) {
+			if first := openLossBefore(l, all); first != nil { // waiting keeps the shipment whole
+				told := s.describeLoss(*first)
+				return nil, fault.New(LossWaits, "", "%s", words.Join(" ", "This must be recorded first:", told.Text+".", told.Needs))
+			}
+			leftOut[l.Event] = err.Error()
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		plans = append(plans, p)
+		if offer, ok := p.body.(*custodyv1.Offer); ok {
+			renewDeadline(offer, now)
+		}
+		if line, ok := listed[l.Event]; ok {
+			line.First = cmp.Or(line.First, line.Offer)
+			line.Openings = nil
+			if line.Sealed != nil && line.Item != p.Item {
+				line.Sealed = nil
+				sealed = append(sealed, p)
+			}
+			p.listed = &line
+			p.number = g.manifest.Number
+		}
+	}
+	if err := s.listDescriptions(ctx, sealed); err != nil {
+		return nil, err
+	}
+	p, err := s.joinLines(g, plans, leftOut)
+	if err == nil && lostEvent(g.lines[0]).GetOffer() != nil {
+		p.note("The other business must receive it again.")
+	}
+	return p, err
+}
+
+// renewDeadline gives the receiver time to answer an offer that has lapsed, or is about to.
+func renewDeadline(offer *custodyv1.Offer, now time.Time) {
+	if int64(offer.ExpiresAtMs) > now.Add(24*time.Hour).UnixMilli() {
+		return
+	}
+	offer.ExpiresAtMs = uint64(now.Add(answerWithin).UnixMilli())
+	if offer.UntilMs != 0 {
+		offer.ExpiresAtMs = min(offer.ExpiresAtMs, offer.UntilMs-1)
+	}
+}
+
+// openLossBefore returns an earlier open loss that made or moved the goods of l, or nil.
+func openLossBefore(l book.Loss, all []book.Loss) *book.Loss {
+	for _, earlier := range all {
+		if earlier.Settled || earlier.Entry >= l.Entry {
+			continue
+		}
+		for i := range uint32(max(1, outputsOf(bodyOf(lostEvent(earlier))))) {
+			if earlier.Item == l.Item || ledger.NewItemID(earlier.Event, i) == l.Item {
+				return &earlier
+			}
+		}
+	}
+	return nil
+}
+
+// checkLineAgain refuses a line whose goods have moved on, for which the ledger would refuse the whole shipment.
+func (s *Service) checkLineAgain(ctx context.Context, p *Plan) error {
+	if err := s.checkNotSold(p.Item); err != nil || !slices.Contains(WarningCodes(p), ChangedSince) {
+		return err
+	}
+	current, err := s.newPlan(ctx, Target{Item: p.Item})
+	if err != nil {
+		return err
+	}
+	goods := current.Line
+	var fits bool
+	switch offer, _ := p.body.(*custodyv1.Offer); {
+	case offer == nil: // a withdrawal
+		fits = len(goods.View.OpenOffers) > 0
+	case checkPart(goods, offer.Part) != nil:
+		return fault.New(LossWaits, "", "Too little of it is left.")
+	case offer.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE:
+		fits = goods.State == Out && otherSide(offer.Mode, goods.View) == partyOf(offer.To)
+	case goods.State == Borrowed || goods.State == InRepair:
+		fits = !movesTitle(offer.Mode)
+	default:
+		fits = goods.State == InStock && offer.Mode != custodyv1.Mode_MODE_RETURN
+	}
+	if !fits {
+		return fault.New(LossWaits, "", "Its state has changed (%s).", goods.Status)
+	}
+	return nil
+}

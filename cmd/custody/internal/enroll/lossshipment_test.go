@@ -1,0 +1,137 @@
+package enroll
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// ship sends stones as I-1, for 100 EUR each.
+func (c counter) ship(kind dealer.ShipmentKind, to counter, stones ...dealer.Target) string {
+	must(to.Signer()) // to read the manifest
+	r := dealer.ShipmentRequest{Kind: kind, To: to.Book.Party, Number: "I-1"}
+	for _, stone := range stones {
+		r.Lines = append(r.Lines, dealer.LineRequest{Item: stone.Item, Price: "100 EUR"})
+	}
+	if kind == dealer.MemoShipment {
+		r.Until = c.Now().AddDate(0, 0, 30)
+	}
+	return c.carryOut(c.PlanShipment(c.t.Context(), r))
+}
+
+func (c counter) acceptAll(id string) {
+	c.carryOut(c.PlanAnswer(c.t.Context(), dealer.ShipmentAnswer{Shipment: id, All: true}))
+}
+
+func (c counter) wantShipment(status, total string) *dealer.Shipment {
+	c.t.Helper()
+	syncBooks(c)
+	sh := must(c.FindShipment("I-1", nil))
+	if sh.Status() != status || !slices.Equal(sh.Total, []string{total}) {
+		c.t.Fatalf("I-1 has %s for %s, want %s for %s", sh.Status(), sh.Total, status, total)
+	}
+	return sh
+}
+
+func TestLostShipmentStaysWhole(t *testing.T) {
+	t.Parallel()
+	for _, way := range []string{"record", "accept", "receive"} {
+		t.Run(way, func(t *testing.T) {
+			g, ctx := newGuild(t, honest), t.Context()
+			seller, buyer := g.shop(), g.shop()
+			old := seller.stone("A")
+			restore := g.backUp()
+			resold := seller.stone("C")
+			buyer.acceptAll(seller.ship(dealer.SaleShipment, buyer, old, seller.stone("B"), resold))
+			buyer.do(buyer.PlanSale(ctx, resold, saleWithDeposit))
+			syncBooks(seller, buyer)
+			must(seller.Pay(ctx, dealer.PaymentRequest{Item: resold.Item, Payment: card("30")}))
+			restore()
+
+			_, err := seller.PlanAgain(ctx, seller.wantLosses(3)[2].Event)
+			wantCode(t, err, dealer.LossWaits)
+			seller.recordAgain(3)
+			sh := buyer.wantShipment("3 open", "300 EUR")
+			switch lost := buyer.wantLosses(2)[0]; way {
+			case "record":
+				buyer.do(buyer.PlanAgain(ctx, lost.Event))
+			case "accept":
+				buyer.acceptAll(sh.ID)
+			default:
+				for _, l := range sh.Lines {
+					buyer.do(buyer.PlanReceipt(ctx, dealer.Target{Item: l.Item}, dealer.Receipt{}))
+				}
+			}
+			second := must(buyer.PlanSale(ctx, dealer.Target{Item: sh.Lines[2].Item}, dealer.Sale{}))
+			if !slices.Contains(dealer.WarningCodes(second), dealer.SoldBefore) {
+				t.Error("no warning of a second sale")
+			}
+			buyer.recordAgain(1)
+			buyer.wantStock("S-0001", "S-0002")
+			buyer.wantUnpaid("800 EUR")
+			seller.wantShipment("3 accepted", "300 EUR")
+			sales := must(seller.Book.Trades(book.Sales))
+			purchases := must(buyer.Book.Trades(book.Purchases))
+			if len(sales) != 3 || dealer.Unpaid(sales[2]) != "70 EUR" || len(purchases) != 3 {
+				t.Errorf("sales %+v, purchases %+v", sales, purchases)
+			}
+		})
+	}
+}
+
+func TestLostMemoNamesTheLineThatCannotGo(t *testing.T) {
+	g, ctx := newGuild(t, honest), t.Context()
+	owner, shop := g.shop(), g.shop()
+	gone, held, declined := owner.stone("GONE"), owner.stone("B"), owner.stone("C")
+	restore := g.backUp()
+	id := owner.ship(dealer.MemoShipment, shop, gone, held, declined)
+	shop.carryOut(shop.PlanAnswer(ctx, dealer.ShipmentAnswer{Shipment: id, Accept: []ledger.ItemID{gone.Item, held.Item}}))
+	restore()
+	owner.do(owner.PlanSale(ctx, gone, dealer.Sale{}))
+	for i, name := range []string{"GONE", "S-0001"} {
+		c := []counter{owner, shop}[i]
+		syncBooks(c)
+		p := must(c.PlanAgain(ctx, c.wantLosses(1)[0].Event))
+		c.do(p, nil)
+		if !strings.Contains(p.Notes[0], name) || c.wantLosses(1)[0].Item != gone.Item {
+			t.Errorf("%s is not left out: %s", name, p.Text)
+		}
+	}
+	shop.wantShipment("1 held, 1 declined", "100 EUR")
+}
+
+func TestLostAnswerToAShipmentThatRemains(t *testing.T) {
+	g := newGuild(t, honest)
+	seller, buyer := g.shop(), g.shop()
+	id := seller.ship(dealer.SaleShipment, buyer, seller.stone("A"), seller.stone("B"))
+	restore := g.backUp()
+	buyer.acceptAll(id)
+	restore()
+	syncBooks(buyer)
+	buyer.recordAgain(1)
+	buyer.wantShipment("2 accepted", "200 EUR")
+	buyer.wantStock("S-0001", "S-0002")
+}
+
+func TestLostLineAtANewPriceNeedsAnAnswer(t *testing.T) {
+	g, ctx := newGuild(t, honest), t.Context()
+	seller, buyer := g.shop(), g.shop()
+	stone := seller.stone("A")
+	restore := g.backUp()
+	buyer.acceptAll(seller.ship(dealer.SaleShipment, buyer, stone))
+	restore()
+	id := seller.carryOut(seller.PlanShipment(ctx, dealer.ShipmentRequest{
+		Kind: dealer.SaleShipment, To: buyer.Book.Party, Number: "I-1", Lines: []dealer.LineRequest{{Item: stone.Item, Price: "10 EUR"}},
+	}))
+	syncBooks(buyer)
+	_, err := buyer.PlanAgain(ctx, buyer.wantLosses(1)[0].Event)
+	wantCode(t, err, dealer.LossWaits)
+	buyer.acceptAll(id)
+	if got := must(buyer.Book.Trades(book.Purchases)); len(got) != 1 || got[0].Price != "10 EUR" {
+		t.Errorf("purchases %+v, want one for 10 EUR", got)
+	}
+}
