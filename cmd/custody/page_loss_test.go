@@ -47,6 +47,34 @@ func TestPagesRecordALostRemovalAndALostKey(t *testing.T) {
 	}
 }
 
+func TestPagesRecordALostInvoiceInOneStep(t *testing.T) {
+	t.Parallel()
+	n := pageLedgerOnVersion3(t)
+	node := n.Nodes()[0]
+	seller, buyer := newPageDealer(t, n, 0, "North Gems"), newPageDealer(t, n, 0, "Example Jewels")
+	card := filepath.Join(t.TempDir(), "buyer.card")
+	buyer.types("card", card)
+	seller.stone("N-1")
+	seller.types("register", "--carat=2", "--nature=natural", "--acquired=produced", "--stock=N-2", "--wait=final")
+	backup := filepath.Join(t.TempDir(), "backup")
+	custodydOf(t, node, "backup", "-c", node.ConfigPath(), "--to", backup)
+	seller.types("shipment", "send", "N-1=100EUR", "N-2=200EUR", "--to", card, "--number=I-1", "--yes")
+	buyer.types("shipment", "accept", "I-1", "--yes")
+
+	node.Kill()
+	sure(0, node.Wipe())
+	custodydOf(t, node, "restore", "-c", node.ConfigPath(), "--from", backup, "--accept-loss")
+	sure(0, n.Start(t.Context()))
+
+	for _, shop := range []*pageDealer{seller, buyer} {
+		shop.open("--passphrase-file=passphrase")
+		shop.confirms("record-again", "event="+idIn(shop.awaits("backup", "Record it again"), "event"), "2 lines")
+		if lost := shop.types("book", "lost"); strings.Contains(lost, "I-1") {
+			t.Errorf("still lost: %s", lost)
+		}
+	}
+}
+
 func TestPageJoinsAgainAfterALostAdmission(t *testing.T) {
 	t.Parallel()
 	n := pageLedgerOnVersion3(t)

@@ -43,7 +43,7 @@ type Loss struct {
 	// Lines are the entries of a shipment or an imported list, if it has several. Event is then made up.
 	Lines []Loss `json:"-"`
 	// Group is the Event of the loss that this one is a line of.
-	Group ledger.EventID `json:"group,omitzero"`
+	Group string `json:"group,omitempty"`
 }
 
 // LostEntries returns the losses with each shipment and list replaced by its lines.

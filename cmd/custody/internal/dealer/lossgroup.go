@@ -101,7 +101,7 @@ func (s *Service) describeGroup(g *lossGroup) Loss {
 		if i == 0 || line.Needs == "" {
 			whole.Needs = line.Needs
 		}
-		line.Group = g.id
+		line.Group = g.id.String()
 		whole.Lines = append(whole.Lines, line)
 	}
 	return whole

@@ -8,6 +8,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/api/apitest"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // ship sends stones as I-1, for 100 EUR each.
@@ -115,6 +117,35 @@ func TestLostAnswerToAShipmentThatRemains(t *testing.T) {
 	buyer.recordAgain(1)
 	buyer.wantShipment("2 accepted", "200 EUR")
 	buyer.wantStock("S-0001", "S-0002")
+}
+
+func TestLostPartKeepsItsNumber(t *testing.T) {
+	g, ctx := newGuild(t, honest), t.Context()
+	seller, buyer := g.shop(), g.shop()
+	must(buyer.Signer())
+	goods := apitest.Stone()
+	goods.Form = custodyv1.Form_FORM_COUNTED_PARCEL
+	goods.Count = 10
+	goods.CountBasis = custodyv1.CountBasis_COUNT_BASIS_COUNTED
+	parcel := seller.do(seller.PlanRegistration(ctx, dealer.Registration{Goods: goods}))
+	line := dealer.LineRequest{Item: parcel.Item, Price: "100 EUR", Part: &custodyv1.Portion{Count: 2, Micrograms: 40_000}}
+	beforeOffer := g.backUp()
+	id := seller.carryOut(seller.PlanShipment(ctx, dealer.ShipmentRequest{
+		Kind: dealer.SaleShipment, To: buyer.Book.Party, Number: "I-1", Lines: []dealer.LineRequest{line},
+	}))
+	beforeAnswer := g.backUp()
+	buyer.acceptAll(id)
+	for lostOffers, restore := range []func(){beforeAnswer, beforeOffer} {
+		restore()
+		seller.recordAgain(lostOffers)
+		syncBooks(buyer)
+		buyer.recordAgain(1)
+		buyer.wantStock("S-0001")
+		part := buyer.wantShipment("1 accepted", "100 EUR").Lines[0].Received
+		if got := must(buyer.Book.Trades(book.Purchases)); len(got) != 1 || got[0].Item != part {
+			t.Errorf("purchases %+v, want one of %s", got, part)
+		}
+	}
 }
 
 func TestLostLineAtANewPriceNeedsAnAnswer(t *testing.T) {
