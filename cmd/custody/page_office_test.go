@@ -355,6 +355,8 @@ func (d *officeDay) lookAround() {
 	d.see("lock", "Lock the key")
 	d.Open(d.second.Address + "do/rules")
 	d.Inspect("office-rules")
+	d.Open(d.second.Address + "do/sponsor")
+	d.Inspect("office-sponsor")
 	for _, path := range []string{"stock", "do/register"} {
 		if status, _ := pageGet(d.second.Address + path); status != http.StatusNotFound {
 			d.t.Errorf("an association's page answers %s with %d", path, status)

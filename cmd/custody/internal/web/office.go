@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
@@ -103,7 +104,11 @@ func checkJoined(ctx context.Context, a *account.Account) error {
 
 // becomeDesk replaces a shop's page by an association's once the ledger names its party as one.
 func (s *server) becomeDesk(syncErr error) {
-	if syncErr != nil && !errors.Is(syncErr, client.ErrUnreachable) { // a sync that works has asked
+	if syncErr != nil && !errors.Is(syncErr, client.ErrUnreachable) {
+		s.copy.refusedAt = time.Now()
+	}
+	// A node takes the key a moment before it can prove the new member, and a sync asks only once a minute.
+	if time.Since(s.copy.refusedAt) < time.Minute && !errors.Is(syncErr, client.ErrUnreachable) {
 		_, _ = s.shop.Client.AskMembers(s.ctx) // the next sync asks again
 	}
 	if !s.shop.MayPost() {

@@ -26,7 +26,8 @@ const (
 // ledgerCopy keeps track of how current the book's copy of the ledger is.
 type ledgerCopy struct {
 	// turn is held during a sync.
-	turn chan struct{}
+	turn      chan struct{}
+	refusedAt time.Time // guarded by turn; when a node last refused a sync
 
 	mu    sync.Mutex
 	known copyState // guarded by mu
