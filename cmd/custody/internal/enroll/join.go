@@ -201,6 +201,13 @@ func fillBook(a *account.Account, p *pendingJoin) error {
 	if own, err := s.Book.Business(); err != nil || own.Name != "" { // done before
 		return err
 	}
+	key, err := a.KeyFile()
+	if err != nil {
+		return err
+	}
+	if err := a.SaveScopes(key.Public.ID(), ledger.Scopes(p.request.Admit.Scopes)); err != nil { // no node knows them yet
+		return err
+	}
 	for _, card := range dealer.Cards(strings.Join(p.Cards, " ")) {
 		if card.Party == s.Book.Party {
 			continue
