@@ -66,14 +66,16 @@ func Restore(ctx context.Context, b *book.Book, box *mail.Box) (Restored, error)
 		err = r.pass(ctx, places)
 	}
 	failure = cmp.Or(failure, err)
-	var missing []string
+	var missing, refused []string
 	for handle, counter := range r.outcomes {
 		*counter++
-		if counter != &r.Objects && counter != &r.Refused {
+		if counter == &r.Refused {
+			refused = append(refused, handle)
+		} else if counter != &r.Objects {
 			missing = append(missing, handle)
 		}
 	}
-	failure = cmp.Or(failure, setMissing(b, missing, "yes"), clearArrived(b))
+	failure = cmp.Or(failure, setMissing(b, missing, "yes"), clearArrived(b), noteRefused(b, refused...))
 	for key, times := range r.stored {
 		r.Revived += len(slices.DeleteFunc(times, func(at time.Time) bool { return !r.removed.before(key, at) }))
 	}

@@ -56,7 +56,7 @@ func (r *run) do(ctx context.Context) (err error) {
 		}
 		return err
 	}
-	if err := clearArrived(r.Book); err != nil {
+	if err := cmp.Or(clearArrived(r.Book), noteRefused(r.Book)); err != nil {
 		return err
 	}
 	if r.readers, err = r.Store.Readers(ctx); err != nil {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/node/contract"
 )
 
 // overdueAfter is how long changes may wait for their backup before a person is told.
@@ -36,7 +37,7 @@ type Status struct {
 	Missing int `json:"missing,omitzero"`
 	// OneNode says that no second node confirms the keys that the backup is encrypted to.
 	OneNode bool `json:"one_node,omitzero"`
-	// Refused counts objects that a read-only key signed.
+	// Refused counts objects that a read-only or removed key signed.
 	Refused int    `json:"refused,omitzero"`
 	Problem string `json:"problem,omitempty"` // why the last sync failed
 }
@@ -58,7 +59,11 @@ func (s *Syncer) Status() (Status, error) {
 	objects, objectsErr := s.Book.Objects()
 	unsent, unsentErr := s.Book.Unsent()
 	status.Off, status.Unsent, status.Unreadable = isOff != "", unsent && !status.ReadOnly, 0
+	refused, refusedErr := s.Book.Notes(refusedObject)
 	for _, o := range objects {
+		if o.State == book.Skipped && refused[contract.BookHandle(o.Name)] != "" {
+			o.State = book.Refused
+		}
 		switch o.State {
 		case book.Skipped:
 			status.Unreadable++
@@ -71,7 +76,7 @@ func (s *Syncer) Status() (Status, error) {
 	pending, pendingErr := s.Book.Setting(restorePending)
 	status.RecoverAgain = pending != "" && (status.Unreadable > 0 || status.Synced.IsZero())
 	status.Overdue = !status.Off && status.Unsent && !status.BehindSince.IsZero() && s.Now().Sub(status.BehindSince) > overdueAfter
-	return status, cmp.Or(offErr, objectsErr, unsentErr, missingErr, pendingErr)
+	return status, cmp.Or(offErr, objectsErr, unsentErr, refusedErr, missingErr, pendingErr)
 }
 
 // record saves the outcome of a sync, under its lock. If that fails, Status shows earlier times.
