@@ -41,6 +41,8 @@ func (s *Service) findLostKeys(ctx context.Context, restored, wasMember bool) er
 	_, err := keys.Compare(ctx, keylog.Comparison{Client: s.Client, Party: s.Book.Party, Restored: restored, WasMember: wasMember})
 	refused, isRefused := errors.AsType[*client.Refused](err)
 	switch {
+	case err == nil:
+		return s.shareMisuses()
 	case isRefused && !keys.LockedOut():
 		return nil
 	case !isRefused:
@@ -85,14 +87,11 @@ var actVerbs = map[string]string{
 // SignedAfterRemoval returns a notice for each computer that signed entries while the ledger lacked its removal.
 // It names up to namesMax goods for each day and kind of entry. It asks no node.
 func (s *Service) SignedAfterRemoval(namesMax int) (notices []string) {
-	for _, m := range s.Mail.KeyLog().Misuses() {
-		if s.Now().Sub(m.Found) > recoveryNews {
-			continue
-		}
+	for _, m := range s.recentMisuses() {
 		var deeds []string
 		names := map[string][]string{}
 		for _, act := range m.Acts {
-			verb := cmp.Or(actVerbs[act.Kind], "signed an entry ("+act.Kind+") on")
+			verb := cmp.Or(actVerbs[act.Kind], "signed an entry ("+words.OneLine(act.Kind)+") on")
 			if act.Mode != 0 {
 				verb = "sent to " + s.PartyName(act.To) + " (" + words.Of(act.Mode) + ")"
 			}

@@ -197,13 +197,18 @@ func TestRecoveryAfterARevivedKey(t *testing.T) {
 			if merged := g.counter(a).hasForgery(); merged == removedAgain || merged != (backup.Revived > 0) {
 				t.Errorf("merged the forgery: %t, and reported %+v", merged, backup)
 			}
+			c := g.counter(a)
+			noError(t, c.BookSyncer().Sync(t.Context()))
+			if status := must(c.BookStatus()); status.Unreadable > 0 || removedAgain != (status.Refused > 0) {
+				t.Errorf("status %+v after %+v", status, backup)
+			}
 		})
 	}
 }
 
 func TestInboxNamesWhatARevivedKeySigned(t *testing.T) {
 	g, ctx := newGuild(t, honest), t.Context()
-	owner, removed, _ := g.revive()
+	owner, removed, sheet := g.revive()
 	g.Backend.Advance(time.Since(g.Now()))
 	for number, c := range map[string]counter{
 		"OWN-1": owner, "TAKEN-1": g.counter(removed), "TAKEN-2": g.counter(g.addComputer(removed, "Second", "all")),
@@ -211,9 +216,20 @@ func TestInboxNamesWhatARevivedKeySigned(t *testing.T) {
 		c.do(c.PlanSale(ctx, owner.stone(number), dealer.Sale{Price: "1 USD"}))
 	}
 	owner.recordAgain(2)
-	text := fmt.Sprint(owner.SignedAfterRemoval(10))
-	if !owner.warns(dealer.KeyMisused) || strings.Count(text, "TAKEN-") != 2 || strings.Contains(text, "OWN-1") {
-		t.Errorf("the notices are %s", text)
+	owner.wantMisuseNamed()
+	syncBooks(owner)
+	a := g.computer()
+	must(g.recoverOn(a, sheet))
+	recovered := g.counter(a)
+	syncBooks(recovered)
+	recovered.wantMisuseNamed()
+}
+
+func (c counter) wantMisuseNamed() {
+	c.t.Helper()
+	text := fmt.Sprint(c.SignedAfterRemoval(10))
+	if !c.warns(dealer.KeyMisused) || strings.Count(text, "TAKEN-") != 2 || strings.Contains(text, "OWN-1") {
+		c.t.Errorf("the notices are %s", text)
 	}
 }
 
