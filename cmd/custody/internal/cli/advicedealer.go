@@ -25,7 +25,7 @@ var dealerAdvice = advice{
 	dealer.UnknownPartner: "Ask them for their card ('custody card' prints it), and give that in place of the name once.",
 	dealer.NameTaken:      "'custody contact add' lets you choose another name.",
 	dealer.NoSecret:       "Use a key made by 'custody join' or 'custody recover'.",
-	dealer.NoSale:         "Use 'custody sell' first, or 'custody book sync' if another computer sold it. A sale to a member counts once it is received.",
+	dealer.NoSale:         "If it is unsold, use 'custody sell' first. If another computer sold it, try again when the node answers. A sale to a member counts once it is received.",
 
 	dealer.UnknownShipment: "'custody shipment list' shows your shipments.",
 	dealer.SoldAlready:     "If that sale is off: custody shipment cancel-sale $item",

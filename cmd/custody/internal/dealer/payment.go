@@ -122,6 +122,13 @@ type PaymentRequest struct {
 // Pay adds a payment to a sale of an item. The result has no receipt, but for the mark of a repeat.
 // The warning PaymentMismatch is an error until the request accepts it.
 func (s *Service) Pay(ctx context.Context, r PaymentRequest) (*Result, error) {
+	result, err := s.changePayments(ctx, r, s.pay)
+	if fault.CodeOf(err) != NoSale {
+		return result, err
+	}
+	if added, addErr := s.addBareSale(ctx, r.Item); !added {
+		return nil, cmp.Or(addErr, err)
+	}
 	return s.changePayments(ctx, r, s.pay)
 }
 

@@ -44,7 +44,7 @@ var nextSteps = map[fault.Code]string{
 	dealer.MistypedItem:   "Use its stock number.",
 	dealer.UnknownPartner: "Ask them for the line under My card on their page, and paste it here.",
 	dealer.NoSecret:       callAssociation,
-	dealer.NoSale:         "Note it on the computer that made the sale. A sale to a dealer counts once it is received.",
+	dealer.NoSale:         "If another computer sold it, try again when you are online. A sale to a dealer counts once it is received.",
 	dealer.NoSite:         callAssociation,
 	dealer.NoLetterhead:   "Enter them under Letterhead.",
 	dealer.UnusablePhoto:  "Choose a JPEG or PNG under Change name, price or photo.",

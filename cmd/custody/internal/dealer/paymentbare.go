@@ -1,0 +1,37 @@
+package dealer
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// addBareSale adds to the book the business's sale of an item to a customer, if the ledger shows one that stands. The
+// row has no customer and no price. It merges with that of the computer that signed, should that arrive.
+func (s *Service) addBareSale(ctx context.Context, item ledger.ItemID) (added bool, err error) {
+	p, err := s.newPlan(ctx, Target{Item: item})
+	if err != nil || p.item == nil || !s.isMe(p.item.View.GetCustody().GetOutside().GetReleasedBy()) {
+		return false, nil // without a node, the book's answer stands
+	}
+	for _, entry := range slices.Backward(p.item.history) {
+		release, ok := entry.Event.Body.(*custodyv1.Release)
+		if !ok {
+			continue
+		}
+		if entry.Event.Party != s.Book.Party || itemOf(release.Item.GetItem()) != item ||
+			release.Reason != custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
+			break
+		}
+		err := s.Book.Update(func(t *book.Tx) error {
+			at := time.UnixMilli(int64(entry.RecordedAt))
+			t.AddTrade(book.Trade{Event: entry.Event.ID, Item: item, At: at, Entry: entry.Index})
+			return nil
+		})
+		return err == nil, err
+	}
+	return false, nil
+}
