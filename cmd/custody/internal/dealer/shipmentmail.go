@@ -266,7 +266,7 @@ func (s *Service) syncShipments(ctx context.Context) error {
 	}
 	s.mailing.Lock()
 	defer s.mailing.Unlock()
-	if err := cmp.Or(s.fetchMail(ctx), s.fillAccepted()); err != nil && !book.IsFull(err) {
+	if err := cmp.Or(s.fetchMail(ctx), s.fillAccepted(), s.keepAgain(ctx)); err != nil && !book.IsFull(err) {
 		return err
 	}
 	s.post(ctx)

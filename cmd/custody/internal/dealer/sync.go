@@ -103,7 +103,9 @@ func (s *Service) CopyWrites(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, copyTimeout)
 	defer cancel()
-	_ = s.syncLedger(ctx)
+	if s.syncLedger(ctx) == nil {
+		_ = s.keepAgain(ctx)
+	}
 }
 
 // Synced gives the size of the ledger at the last Sync.

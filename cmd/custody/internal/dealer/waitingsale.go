@@ -71,18 +71,61 @@ func (s *Service) waitingSales() (all waitingSales, err error) {
 		if sale.Canceled && len(sale.paid) == 0 {
 			continue
 		}
-		offers, err := s.Book.OffersOn(sale.Item)
-		if err != nil {
+		sale.Offer = cmp.Or(sale.Offer, sale.id)
+		if err := s.findMemo(&sale); err != nil {
 			return nil, err
 		}
-		sale.Offer = cmp.Or(sale.Offer, sale.id)
-		sale.offer = s.memoAmong(offers, sale.Offer)
 		all = append(all, sale)
 	}
 	slices.SortFunc(all, func(a, b waitingSale) int {
 		return cmp.Or(a.Trade.At.Compare(b.Trade.At), bytes.Compare(a.id[:], b.id[:]))
 	})
 	return all, nil
+}
+
+// findMemo sets a sale's offer, and follows lost goods to the id under which they were received again. The note stays
+// as it is, because a rewritten one could undo another computer's cancellation in a merge.
+func (s *Service) findMemo(sale *waitingSale) error {
+	for seen := map[ledger.ItemID]bool{}; !seen[sale.Item]; {
+		seen[sale.Item] = true
+		offers, err := s.Book.OffersOn(sale.Item)
+		if sale.offer = s.memoAmong(offers, sale.Offer); sale.offer != nil || err != nil {
+			return err
+		}
+		text, err := s.Book.Note(book.ReceivedAs, sale.Item.String())
+		if err != nil {
+			return err
+		}
+		if next, err := ledger.ParseItemID(text); err == nil {
+			sale.Item = next
+			sale.Trade.Item = next
+		}
+	}
+	return nil
+}
+
+// keepAgain keeps the sold goods of memos that replace lost ones, and tells their owners.
+func (s *Service) keepAgain(ctx context.Context) error {
+	sales, err := s.waitingSales()
+	var notes []note
+	for _, sale := range sales {
+		if sale.Canceled || sale.offer == nil || sale.offer.Event.ID == sale.Offer {
+			continue
+		}
+		kept, keptErr := s.Book.Note(book.Keeping, sale.offer.Event.ID.String())
+		_, line, err := s.MemoOf(sale.Item)
+		if err := cmp.Or(keptErr, err); err != nil {
+			return err
+		}
+		if kept == "" && line != nil && line.SaleWaits {
+			notes = append(notes, keepNotes(sale.offer, true)...)
+		}
+	}
+	if len(notes) > 0 {
+		err = s.writeNotes(notes...)
+		s.post(ctx)
+	}
+	return err
 }
 
 // memoAmong returns the offer with an id. If the ledger has lost that, it returns a memo that was sent in its place, or nil.
@@ -291,8 +334,9 @@ func (n namer) waitingSaleNotices() (notices []string, err error) {
 		text := fmt.Sprintf("The sale of %s to %s ", n.ItemName(sale.Item), customerOf(sale.Trade))
 		switch clash := n.clashOf(sale, sales); {
 		case clash == MemoLost:
-			text += "cannot be recorded: " + clashTexts[clash] + ". Ask the owner to send it again. " +
-				"If this notice stays after you have received it, cancel the sale and enter it anew."
+			text += "cannot be recorded: " + clashTexts[clash] + ". Ask the owner to record it again, and receive it. " +
+				"The sale and its payments then move to it. Cancel the sale and enter it anew only if this notice " +
+				"stays after all your computers have synced."
 		case clash == SoldOnLedger:
 			text += "still waits in your book, but " + clashTexts[clash] + ". Your book lacks that record, which another " +
 				"of your computers or a missing part of the backup may have. Keep the sale and its payments."

@@ -129,3 +129,63 @@ func TestWaitingSaleOfALostMemo(t *testing.T) {
 	owner.deliver(dealer.MemoSaleShipment, shop, stone.Item)
 	shop.wantUnpaid("800 EUR")
 }
+
+func TestWaitingSaleFollowsLostGoods(t *testing.T) {
+	t.Parallel()
+	for _, end := range []string{"invoice", "cancel"} {
+		t.Run(end, func(t *testing.T) {
+			g, ctx := newGuild(t, honest), t.Context()
+			owner, shop := g.shop(), g.shop()
+			restores := []func(){g.backUp(), g.backUp()}
+			stone := owner.stone("A")
+			shop.acceptAll(owner.ship(dealer.MemoShipment, shop, stone))
+			syncBooks(shop)
+			shop.carryOut(shop.PlanMemoSale(ctx, stone.Item, saleWithDeposit))
+			var memo *dealer.Shipment
+			for _, restore := range restores {
+				restore()
+				owner.recordAgain(2)
+				syncBooks(shop)
+				shop.recordAgain(1)
+				shop.CopyWrites(ctx)
+				memo = owner.wantShipment("1 kept", "100 EUR")
+			}
+			item := memo.Lines[0].Received
+			_, err := shop.PlanMemoSale(ctx, item, dealer.Sale{})
+			wantCode(t, err, dealer.SoldAlready)
+			must(shop.Pay(ctx, dealer.PaymentRequest{Item: item, Payment: card("30")}))
+			if end == "cancel" {
+				must(shop.CancelMemoSale(ctx, item, ""))
+				shop.wantShipment("1 held", "100 EUR")
+				owner.wantShipment("1 held", "100 EUR")
+				return
+			}
+			owner.carryOut(owner.PlanSettlement(ctx, memo.Proposed()))
+			shop.carryOut(shop.PlanSettlement(ctx, shop.wantShipment("1 invoiced", "100 EUR").Proposed()))
+			shop.wantStock()
+			shop.wantUnpaid("770 EUR")
+		})
+	}
+}
+
+func TestPaymentForASaleThatOnlyTheLedgerHas(t *testing.T) {
+	g, ctx := newGuild(t, honest), t.Context()
+	a, _ := g.member()
+	office, till := g.counter(a), g.counter(g.addComputer(a, "Till", "all"))
+	stone := office.stone("A")
+	r := dealer.PaymentRequest{Item: stone.Item, Payment: card("30 EUR")}
+	_, err := office.Pay(ctx, r)
+	wantCode(t, err, dealer.NoSale)
+	noError(t, till.BookSyncer().SetOff(true))
+	till.do(till.PlanSale(ctx, stone, saleWithDeposit))
+	must(office.Pay(ctx, r))
+	office.wantUnpaid("")
+	noError(t, till.BookSyncer().SetOff(false))
+	syncBooks(office, till, office)
+	for _, c := range []counter{office, till} {
+		c.wantUnpaid("770 EUR")
+		if got := must(c.Book.Trades(book.Sales))[0].Name; got != saleWithDeposit.Customer {
+			t.Errorf("the customer is %q", got)
+		}
+	}
+}
