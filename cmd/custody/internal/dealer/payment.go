@@ -122,6 +122,11 @@ type PaymentRequest struct {
 // Pay adds a payment to a sale of an item. The result has no receipt, but for the mark of a repeat.
 // The warning PaymentMismatch is an error until the request accepts it.
 func (s *Service) Pay(ctx context.Context, r PaymentRequest) (*Result, error) {
+	if s.soldAgainUnbooked(r.Item) { // or the payment would go to the earlier sale
+		if _, err := s.addBareSale(ctx, r.Item); err != nil {
+			return nil, err
+		}
+	}
 	result, err := s.changePayments(ctx, r, s.pay)
 	if fault.CodeOf(err) != NoSale {
 		return result, err

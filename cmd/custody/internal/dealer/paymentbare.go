@@ -35,3 +35,13 @@ func (s *Service) addBareSale(ctx context.Context, item ledger.ItemID) (added bo
 	}
 	return false, nil
 }
+
+// soldAgainUnbooked reports whether an item is gone, although its last sale in the book was taken back.
+func (s *Service) soldAgainUnbooked(item ledger.ItemID) bool {
+	sales, _ := s.payableSales(item) // the payment reports the error
+	if len(sales) == 0 || sales[len(sales)-1].TakenBack.IsZero() {
+		return false
+	}
+	line, err := s.Item(item)
+	return err == nil && line.State == Gone
+}

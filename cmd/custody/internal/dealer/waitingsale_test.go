@@ -95,3 +95,16 @@ func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 		})
 	}
 }
+
+func TestPaymentGoesToAResaleThatOnlyTheLedgerHas(t *testing.T) {
+	t.Parallel()
+	m, ctx := newMarket(t), t.Context()
+	s := m.open(m.Dealer())
+	item := s.stone("A-1")
+	s.do(s.PlanSale(ctx, item, Sale{Customer: "A", Price: "900 USD"}))
+	s.do(s.PlanTakeBack(ctx, item, TakingIn{}))
+	other := m.restartEmpty(s)
+	other.do(other.PlanSale(ctx, item, Sale{}))
+	must(s.fresh().Pay(ctx, PaymentRequest{Item: item.Item, Payment: book.Payment{Means: "cash", Amount: "50 USD"}}))
+	wantEqual(t, "sales", salesByCustomer(s), "map[:[50 USD],,false A:[],,false]")
+}
