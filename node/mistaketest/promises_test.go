@@ -104,7 +104,7 @@ var promises = []promise{
 	{"a revoked key ends its streams", "node/api.TestRevokedKeyEndsItsStreams",
 		Edit{"node/api/session.go", "open.end(f)", ""}},
 	{"a login that has ended is refused", "node/api.TestLogins",
-		Edit{"node/api/caller.go", "shown.claim.Check(time.Now()); err != nil", "shown.claim.Check(time.Now()); false"}},
+		Edit{"node/api/caller.go", "claim.Check(time.Now()); err != nil", "claim.Check(time.Now()); false"}},
 	{"a party does not read the log", "node/api.TestRivalsLearnNothing",
 		Edit{"node/access/table.go", "{Public, Self, Parties, Items, Mail},", "{Public, Self, Parties, Items, Mail, Log},"}},
 	{"a party sends only its own events", "node/api.TestSignedByCaller",
