@@ -72,6 +72,7 @@ type blend struct {
 	mixedIn         string // see Component.mixedIn
 	reportedIn      string // the countries that were reported for any of them
 	alternatives    []rules.Source
+	refinedBy       []string
 	opinion         string
 	disputed        bool
 	sorted          bool
@@ -87,9 +88,11 @@ func (b *blend) add(c Component) {
 		b.producerBasis = c.ProducerBasis
 		b.opinion = c.Opinion
 		b.reported = c.Reported
+		b.refinedBy = c.refinedBy.all()
 		b.alternatives = c.alternatives.all()
 	} else {
 		b.reported = mixReports(b.reported, c.Reported)
+		b.refinedBy = mixRefiners(b.refinedBy, c.refinedBy.all())
 		b.alternatives = slices.DeleteFunc(slices.Clone(b.alternatives), func(s rules.Source) bool { return !slices.Contains(c.alternatives.all(), s) })
 	}
 	if b.opinion != c.Opinion {
@@ -128,6 +131,7 @@ func (c *Component) inherit(b *blend) {
 	c.Sorted = b.sorted
 	c.Corrected = b.corrected
 	c.alternatives = freeze(b.alternatives)
+	c.refinedBy = freeze(b.refinedBy)
 	c.mixedIn = b.mixedIn
 	if b.count > 1 {
 		c.mixedIn = union(b.mixedIn, b.reportedIn)

@@ -134,6 +134,7 @@ func (b *Builder) matters(event *Event) error {
 			return fmt.Errorf("provenance: entry %d changes the matter of item %s, which no entry makes", event.Index, matter.Item)
 		}
 		versions[n] = newVersion(item, matter, event)
+		versions[n].refiner = b.refiner(event)
 	}
 	for _, v := range versions {
 		item := v.item

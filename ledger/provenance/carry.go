@@ -45,6 +45,9 @@ func (v *version) carry(line int, part rules.Matter, in *mix) []Component {
 		if len(in.components) > 0 {
 			v.derive(c, line, part, in)
 		}
+		if name := v.accreditedRefiner(); name != "" {
+			c.refinedBy = freeze([]string{name})
+		}
 		if r := c.Reported; r != nil && !fitsNature(r.Kind, part.Nature) { // the nature was filled in since
 			c.support.warnings = append(c.support.warnings, Warning{Code: WarningContrary, Event: r.Document.Event, Document: r.Document})
 			c.setReported(nil)

@@ -91,3 +91,56 @@ func (i *Item) Places() (p Places) {
 	}
 	return p
 }
+
+// Description returns the shape and grades of the part, or nil if the record has none.
+func (p Part) Description() *custodyv1.Description {
+	if p.Unlisted {
+		return nil
+	}
+	if p.Line == 0 {
+		return p.Item.Description
+	}
+	// The rules keep no descriptions of a bill, so they are taken from the events that wrote it.
+	piece, bill := p.Item, []*custodyv1.BillLine(nil)
+	for _, e := range piece.Events {
+		switch body := e.Body.(type) {
+		case *custodyv1.ItemRegister:
+			bill = append(bill, body.Bill...)
+		case *custodyv1.Specify:
+			bill = append(bill, body.Added...)
+		case *custodyv1.Transform:
+			if e == piece.MadeBy || body.Process == custodyv1.Process_PROCESS_REWORK && e.Named[0] == piece {
+				bill = append(bill, body.Additions...)
+			}
+		}
+	}
+	inherited := len(piece.Lines) - len(bill) // from the equal pieces that this one was taken from
+	if p.Line <= inherited {
+		return Part{Item: piece.MadeBy.Named[0], Line: p.Line}.Description()
+	}
+	return bill[p.Line-inherited-1].Description
+}
+
+// Numbers returns the part's registered numbers or, if it has none, those of its grading reports.
+func (p Part) Numbers() (numbers []rules.OutsideID) {
+	if p.Unlisted {
+		return nil
+	}
+	if p.Line == 0 && len(p.Item.OutsideIDs) > 0 {
+		for _, id := range p.Item.OutsideIDs {
+			if id.Struck == nil {
+				numbers = append(numbers, id.OutsideID)
+			}
+		}
+		return numbers
+	}
+	for _, a := range p.Item.Attestations {
+		b := a.Attest
+		id := rules.OutsideID{Kind: custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT, Issuer: b.Issuer, Number: b.Number}
+		isReport := b.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT && int(b.BillLine) == p.Line
+		if isReport && b.Number != "" && a.Stands() && !slices.Contains(numbers, id) {
+			numbers = append(numbers, id)
+		}
+	}
+	return numbers
+}

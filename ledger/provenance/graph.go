@@ -90,6 +90,9 @@ type Item struct {
 	advice   *advice // nil without a list
 }
 
+// Graph returns the graph that the item belongs to.
+func (i *Item) Graph() *Graph { return i.graph }
+
 // Link is one step of a lineage.
 type Link struct {
 	Item *Item
@@ -191,6 +194,7 @@ type Component struct {
 
 	issuers      frozen[Issuer]
 	alternatives frozen[rules.Source]
+	refinedBy    frozen[string]
 	mixedIn      string // countries that were reported for some of what was mixed into it
 	support      *support
 }

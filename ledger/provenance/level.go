@@ -30,9 +30,10 @@ type support struct {
 	from   []*support
 
 	// The history of a component: its recorded origin, all documents about it, and what else happened.
-	source   *rules.Source
-	filed    []filing
-	warnings []Warning
+	source    *rules.Source
+	filed     []filing
+	warnings  []Warning
+	revisions []Revision
 }
 
 // filing is a document about a component.

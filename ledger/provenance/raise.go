@@ -83,6 +83,7 @@ func (c *Component) examine(a *Attestation) {
 	opinion := strings.Join(a.Attest.Countries, " ")
 	if c.Opinion != "" && c.Opinion != opinion {
 		c.Disputed = true
+		c.support.revisions = append(c.support.revisions, Revision{a, rules.Source{Kind: mined, Countries: c.Opinion}})
 	}
 	c.Opinion = opinion
 }

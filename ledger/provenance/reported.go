@@ -48,6 +48,7 @@ func (c *Component) report(a *Attestation, part rules.Matter) {
 	if !entitled || !a.Stands() || a.Contradicts() || r.Source == (rules.Source{}) {
 		return
 	}
+	c.noteRevision(r)
 	if r.Kind != 0 && !includes(r.Countries, union(c.mixedIn, recordedCountries(part))) {
 		return // it would narrow a mixed lot
 	}

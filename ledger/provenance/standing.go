@@ -2,6 +2,7 @@ package provenance
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -25,6 +26,17 @@ func (b Basis) String() string { return [...]string{"", "seller", "copy", "issue
 
 // MarshalText implements encoding.TextMarshaler.
 func (b Basis) MarshalText() ([]byte, error) { return []byte(b.String()), nil }
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (b *Basis) UnmarshalText(text []byte) error {
+	for basis := range BasisIssuer + 1 {
+		if basis.String() == string(text) {
+			*b = basis
+			return nil
+		}
+	}
+	return fmt.Errorf("provenance: %.40q is not a basis", text)
+}
 
 // Issuer is an accredited party, as it was at the entry that it signed.
 type Issuer struct {

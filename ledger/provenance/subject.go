@@ -15,6 +15,8 @@ type subject struct {
 	natureUnknown bool
 	contradicted  bool
 	recorded      *Mentions
+	stones        int // parts that are not metal
+	treatments    frozen[string]
 }
 
 // attach ties a document to the current version of its goods and, if these are a whole piece, to
@@ -34,6 +36,10 @@ func (a *Attestation) attach() {
 	}
 	s := subject{several: len(parts) > 1, unweighed: goods.Unweighed(), natureUnknown: goods.NatureUnknown(), recorded: &Mentions{}}
 	for _, part := range parts {
+		if part.Material != custodyv1.Material_MATERIAL_METAL {
+			s.stones++
+		}
+		s.treatments = freeze(append(s.treatments.all(), part.Treatments...))
 		for _, c := range part.Origin {
 			s.recorded.add(c.Source)
 		}

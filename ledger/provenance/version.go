@@ -8,12 +8,13 @@ import (
 // version is what an item was made of between two changes of its matter. Matter,
 // and levels with it, flows from version to version and never back.
 type version struct {
-	item   *Item
-	event  *Event // that made it
-	matter rules.Matter
-	from   []*version // what it was made of: the version before, or the inputs
-	flow   flow
-	line   int // disassembled: which line of the piece's bill it was, from 1
+	item    *Item
+	event   *Event // that made it
+	matter  rules.Matter
+	from    []*version // what it was made of: the version before, or the inputs
+	flow    flow
+	line    int    // disassembled: which line of the piece's bill it was, from 1
+	refiner string // the accredited name of the party that refined it
 
 	attestations []*Attestation // about the item while it was so
 	outer        []*Attestation // about a whole piece that it was set in

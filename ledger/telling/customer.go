@@ -210,33 +210,7 @@ func Metals(item *provenance.Item) []provenance.Part {
 }
 
 // Description gives the shape and grades of a part; nil if the record has none.
-func Description(part provenance.Part) *custodyv1.Description {
-	if part.Unlisted {
-		return nil
-	}
-	if part.Line == 0 {
-		return part.Item.Description
-	}
-	// The rules keep no descriptions of a bill, so they are taken from the events that wrote it.
-	piece, bill := part.Item, []*custodyv1.BillLine(nil)
-	for _, e := range piece.Events {
-		switch body := e.Body.(type) {
-		case *custodyv1.ItemRegister:
-			bill = append(bill, body.Bill...)
-		case *custodyv1.Specify:
-			bill = append(bill, body.Added...)
-		case *custodyv1.Transform:
-			if e == piece.MadeBy || body.Process == custodyv1.Process_PROCESS_REWORK && e.Named[0] == piece {
-				bill = append(bill, body.Additions...)
-			}
-		}
-	}
-	inherited := len(piece.Lines) - len(bill) // from the equal pieces that this one was taken from
-	if part.Line <= inherited {
-		return Description(provenance.Part{Item: piece.MadeBy.Named[0], Line: part.Line})
-	}
-	return bill[part.Line-inherited-1].Description
-}
+func Description(part provenance.Part) *custodyv1.Description { return part.Description() }
 
 // Numbers lists the numbers that others gave an item, its bill lines and what is set in it: GIA 2300000017.
 func Numbers(item *provenance.Item) (numbers []string) {
@@ -251,35 +225,20 @@ func Numbers(item *provenance.Item) (numbers []string) {
 }
 
 // OwnNumbers is Numbers for the item as a whole, without those of its parts.
-func OwnNumbers(item *provenance.Item) (numbers []string) {
-	if len(item.OutsideIDs) == 0 { // a stone may have been graded after it was registered
-		return reportNumbers(item, 0)
-	}
-	for _, id := range item.OutsideIDs {
-		if id.Struck == nil {
-			numbers = addOnce(numbers, phrase(id.Issuer, id.Number))
-		}
-	}
-	return numbers
-}
+func OwnNumbers(item *provenance.Item) []string { return PartNumbers(provenance.Part{Item: item}) }
 
 // PartNumbers is Numbers for one part.
-func PartNumbers(part provenance.Part) []string {
-	switch {
-	case part.Unlisted:
-		return nil
-	case part.Line == 0:
-		return OwnNumbers(part.Item)
-	}
-	return reportNumbers(part.Item, part.Line)
-}
-
-func reportNumbers(item *provenance.Item, line int) (numbers []string) {
-	for _, a := range item.Attestations {
-		b := a.Attest
-		if b.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT && int(b.BillLine) == line && b.Number != "" && a.Stands() {
-			numbers = addOnce(numbers, phrase(cmp.Or(b.Issuer, "report"), b.Number))
-		}
+func PartNumbers(part provenance.Part) (numbers []string) {
+	for _, id := range part.Numbers() {
+		numbers = addOnce(numbers, Number(id))
 	}
 	return numbers
+}
+
+// Number returns a number with its issuer: GIA 2300000017.
+func Number(id rules.OutsideID) string {
+	if id.Kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT {
+		id.Issuer = cmp.Or(id.Issuer, "report")
+	}
+	return phrase(id.Issuer, id.Number)
 }

@@ -1,0 +1,80 @@
+package provenance
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Revision is a document that gives goods another origin than an earlier document did.
+type Revision struct {
+	Document *Attestation
+	Before   rules.Source
+}
+
+// History is the past of the matter of a part.
+type History struct {
+	Path      []*Item        // the items that it went through, by first entry
+	Documents []*Attestation // by entry, including withdrawn ones but not those of strangers
+	Revisions []Revision     // by entry
+}
+
+// History returns the joint history of the part's components.
+func (p Part) History() History {
+	h := History{Path: []*Item{p.Item}}
+	var root support
+	for _, c := range p.Components {
+		if c.support != nil {
+			root.from = append(root.from, c.support)
+		}
+	}
+	root.walk(func(at *support) {
+		if at.at != nil && at.at.item.ID != p.Item.ID {
+			h.Path = append(h.Path, at.at.item)
+		}
+		for _, f := range at.filed {
+			if !f.Unconfirmed {
+				h.Documents = append(h.Documents, f.Attestation)
+			}
+		}
+		h.Revisions = append(h.Revisions, at.revisions...)
+	})
+	slices.SortFunc(h.Path, compareItems)
+	h.Path = slices.Compact(h.Path)
+	h.Documents = ordered(h.Documents)
+	slices.SortStableFunc(h.Revisions, func(a, b Revision) int { return cmp.Compare(a.Document.Index, b.Document.Index) })
+	h.Revisions = slices.CompactFunc(h.Revisions, func(a, b Revision) bool { return a.Document == b.Document })
+	return h
+}
+
+// noteRevision records a report that revises the one before it.
+func (c *Component) noteRevision(r *Reported) {
+	if before := c.Reported; before != nil && r.Document.Dismissed == nil && Revises(r.Document.Attest, before.Source) {
+		c.support.revisions = append(c.support.revisions, Revision{r.Document, before.Source})
+	}
+}
+
+// Revises reports whether a document differs from an origin that was reported earlier. A laboratory may narrow a list
+// of countries; a supplier's answer may only repeat the origin or fill in what it lacks.
+func Revises(body *custodyv1.Attest, before rules.Source) bool {
+	said := Stated(body)
+	differ := func(a, b string) bool { return a != "" && b != "" && !sameName(a, b) }
+	isAnswer := body.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION
+	return placesDiffer(before, said) ||
+		differ(before.Countries, said.Countries) && (isAnswer || !includes(before.Countries, said.Countries)) ||
+		differ(before.Producer, said.Producer) || differ(before.Refiner, said.Refiner) || differ(before.RefinerID, said.RefinerID)
+}
+
+// Stated returns the origin that a document states. Its kind is zero if it states none.
+func Stated(body *custodyv1.Attest) rules.Source { return (&Attestation{Attest: body}).source() }
+
+// Objects reports whether the document's findings count: it was not withdrawn, denied or dismissed.
+func (a *Attestation) Objects() bool { return a.objects() }
+
+// RecordedTreatments returns the treatments that the document's goods had on record when it was filed.
+func (a *Attestation) RecordedTreatments() []string { return a.subject.treatments.all() }
+
+// AboutSeveralStones reports whether the document is about a whole piece with several parts that are not metal.
+func (a *Attestation) AboutSeveralStones() bool { return a.subject.stones > 1 }
