@@ -22,6 +22,7 @@ var rows = []string{
 	"ledger/bundle",
 	"ledger/advisory",
 	"ledger/provenance",
+	"ledger/summary",
 	"ledger/telling",
 	"ledger/report",
 	"ledger/screen",
@@ -100,7 +101,7 @@ var fences = []fence{
 // outside their tests they import none of impure, nor anything below it except harmless.
 var pure = []string{
 	"ledger", "ledger/vocabulary", "ledger/rules", "ledger/sign", "ledger/merkle", "ledger/checkpoint", "ledger/bundle",
-	"ledger/advisory", "ledger/provenance", "ledger/telling", "ledger/report", "ledger/screen", "ledger/epcis", "ledger/evidence",
+	"ledger/advisory", "ledger/provenance", "ledger/summary", "ledger/telling", "ledger/report", "ledger/screen", "ledger/epcis", "ledger/evidence",
 }
 
 var impure = []string{"os", "net", "math/rand", "crypto/rand", "syscall", "log", "io/ioutil", "golang.org/x/sys"}

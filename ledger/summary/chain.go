@@ -1,0 +1,112 @@
+package summary
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// chainsMax bounds the distinct chains of a part. Beyond it they are pooled, as behind a melt.
+const chainsMax = 8
+
+// The roles of owners outside the ledger. Members have the names of custodyv1.Role, such as "cutter".
+const (
+	Consumer  = "consumer"
+	NonMember = "non-member"
+)
+
+// Owner is an owner by role and country.
+type Owner struct {
+	Role    string `json:"role"`
+	Country string `json:"country"`
+}
+
+// Chain lists the owners of one or more lots.
+type Chain struct {
+	// Gap means that the owners before the first record are unknown.
+	Gap bool `json:"gap,omitempty"`
+	// Pooled is the set of owners before a melt, in ascending order.
+	Pooled []Owner `json:"pooled,omitempty"`
+	// Owners are in order of time. Joint owners follow each other.
+	Owners []Owner `json:"owners"`
+}
+
+func ownerOf(g *provenance.Graph, h rules.Holder) Owner {
+	switch {
+	case h.Outside == nil:
+		return Owner{name(g.Parties[h.Party].Role), g.Parties[h.Party].Country}
+	case h.Outside.Reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER:
+		return Owner{Consumer, h.Outside.Country}
+	}
+	return Owner{NonMember, h.Outside.Country}
+}
+
+// chainsOf follows the stages in order, and returns the chains of the last.
+func chainsOf(stages []stage) []Chain {
+	chains := make([][]Chain, len(stages))
+	for i, s := range stages {
+		var list []Chain
+		var title []rules.Share // of the inputs, which the rules require to be the same
+		for _, in := range s.inputs {
+			list = addChains(list, chains[in]...)
+			if spans := stages[in].spans; len(spans) > 0 {
+				title = spans[len(spans)-1].Title
+			}
+		}
+		made, _ := s.MadeBy.Body.(*custodyv1.Transform)
+		melted := made.GetProcess() == custodyv1.Process_PROCESS_MELT || made.GetProcess() == custodyv1.Process_PROCESS_REFINE
+		switch {
+		case len(list) == 0:
+			produced := s.Acquisition == custodyv1.Acquisition_ACQUISITION_PRODUCED && s.Matter.Form != custodyv1.Form_FORM_PIECE
+			list = []Chain{{Gap: !produced}}
+		case melted || len(list) > chainsMax:
+			list = []Chain{pool(list)}
+			list[0].Gap = list[0].Gap || len(made.GetAdditions()) > 0
+			title = nil
+		}
+		owners := s.newOwners(title)
+		for _, c := range list {
+			c.Owners = append(slices.Clip(c.Owners), owners...)
+			chains[i] = append(chains[i], c)
+		}
+	}
+	return chains[len(chains)-1]
+}
+
+// newOwners returns those who gained title during the stage.
+func (s stage) newOwners(title []rules.Share) (owners []Owner) {
+	for _, span := range s.spans {
+		for _, share := range span.Title {
+			if !slices.ContainsFunc(title, func(before rules.Share) bool { return before.Owner.Equal(share.Owner) }) {
+				owners = append(owners, ownerOf(s.Graph(), share.Owner))
+			}
+		}
+		title = span.Title
+	}
+	return owners
+}
+
+func addChains(list []Chain, chains ...Chain) []Chain {
+	for _, c := range chains {
+		same := func(d Chain) bool {
+			return c.Gap == d.Gap && slices.Equal(c.Pooled, d.Pooled) && slices.Equal(c.Owners, d.Owners)
+		}
+		if !slices.ContainsFunc(list, same) {
+			list = append(list, c)
+		}
+	}
+	return list
+}
+
+func pool(chains []Chain) (all Chain) {
+	for _, c := range chains {
+		all.Gap = all.Gap || c.Gap
+		all.Pooled = append(append(all.Pooled, c.Pooled...), c.Owners...)
+	}
+	slices.SortFunc(all.Pooled, func(a, b Owner) int { return cmp.Or(cmp.Compare(a.Role, b.Role), cmp.Compare(a.Country, b.Country)) })
+	all.Pooled = slices.Compact(all.Pooled)
+	return all
+}

@@ -1,0 +1,75 @@
+package summary
+
+import (
+	"cmp"
+	"math/bits"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// cutLossMax is the loss in cutting, in thousandths, above which a note is raised. Rough of good shape keeps a third
+// to a half, and little is left of a stone that was swapped.
+const cutLossMax = 850
+
+// addNotes adds what is unusual in the past of a part.
+func (a *assessment) addNotes(part int, r record) {
+	for _, s := range r.stages {
+		switch made := s.MadeBy.Body.(type) {
+		case *custodyv1.ItemRegister:
+			a.addRegistration(part, s.Item, made)
+		case *custodyv1.Transform:
+			if lost := cutLoss(s.MadeBy, made); lost > cutLossMax {
+				a.add(part, Concern{Code: CutLoss, Count: lost}, s.MadeBy)
+			}
+		}
+		s.visit(func(_ *provenance.Item, events []*provenance.Event) {
+			for _, e := range events {
+				if back, _ := e.Body.(*custodyv1.Reenter); back.GetIdentity() == custodyv1.Identity_IDENTITY_STATED {
+					a.add(part, Concern{Code: IdentityStated}, e)
+				}
+			}
+		})
+	}
+}
+
+// cutLoss returns the thousandths of the inputs that a cut lost.
+func cutLoss(e *provenance.Event, body *custodyv1.Transform) uint64 {
+	if body.Process != custodyv1.Process_PROCESS_CUT {
+		return 0
+	}
+	var in, lost uint64
+	for _, item := range e.Named {
+		in = provenance.Sum(in, item.Matter.Mass)
+	}
+	for _, balance := range body.Balances {
+		lost = provenance.Sum(lost, balance.LossMicrograms)
+	}
+	high, low := bits.Mul64(min(lost, in), 1000)
+	thousandths, _ := bits.Div64(high, low, max(in, 1))
+	return thousandths
+}
+
+// addRegistration notes mining countries that look like a slip.
+func (a *assessment) addRegistration(part int, item *provenance.Item, body *custodyv1.ItemRegister) {
+	for _, c := range body.Origin {
+		for _, country := range c.Countries {
+			diamond := body.Material == custodyv1.Material_MATERIAL_DIAMOND && !vocabulary.MinesDiamonds(country)
+			gold := c.Metal == custodyv1.Metal_METAL_GOLD && !vocabulary.MinesGold(country)
+			if diamond || gold {
+				substance := cmp.Or(name(c.Metal), name(body.Material))
+				a.add(part, Concern{Code: NoKnownOutput, Detail: substance, Found: Finding{Countries: []string{country}}}, item.MadeBy)
+			}
+		}
+	}
+	isIndependent := func(c provenance.Component) bool {
+		return c.Countries != body.CustomsOrigin || c.Level > custodyv1.Evidence_EVIDENCE_STATED
+	}
+	// The customs origin of rough is its mining country.
+	expected := body.Acquisition == custodyv1.Acquisition_ACQUISITION_PRODUCED || body.Stage == custodyv1.Stage_STAGE_ROUGH
+	if body.CustomsOrigin != "" && !expected && len(item.Origin) > 0 && !slices.ContainsFunc(item.Origin, isIndependent) {
+		a.add(part, Concern{Code: CustomsOrigin, Found: Finding{Countries: []string{body.CustomsOrigin}}}, item.MadeBy)
+	}
+}

@@ -1,0 +1,142 @@
+package summary
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Origin says where one component of a part came from, and on whose word (SPEC.md, section 19.1).
+type Origin struct {
+	// Source is the origin to show: the reported one if there is one, else the recorded one.
+	rules.Source
+	Micrograms uint64 `json:"micrograms,omitempty"`
+	// Alloying marks a metal other than the main one of an alloy.
+	Alloying bool `json:"alloying,omitempty"`
+	// Harvested marks pearls. The ledger records their countries under the kind "mined", which no output may say.
+	Harvested bool `json:"harvested,omitempty"`
+	// ReportedAt is when a later document filled in an origin recorded as unknown, in Unix milliseconds.
+	ReportedAt uint64 `json:"reported_at_ms,omitempty"`
+	// RefinedBy names the accredited refiners that refined all of it on the ledger.
+	RefinedBy []string `json:"refined_by,omitempty"`
+
+	Level         custodyv1.Evidence `json:"level,omitempty"`
+	Word          Word               `json:"word,omitzero"`
+	ProducerLevel custodyv1.Evidence `json:"producer_level,omitempty"`
+	ProducerWord  Word               `json:"producer_word,omitzero"`
+	Disputed      bool               `json:"disputed,omitempty"`
+	// Downgraded means that it is laboratory-grown by an owner's correction.
+	Downgraded bool `json:"downgraded,omitempty"`
+
+	// Alternatives are other origins that were stated for all of it.
+	Alternatives []rules.Source `json:"alternatives,omitempty"`
+	// Earlier has every other country and name that was ever stated, even if corrected or withdrawn since.
+	Earlier provenance.Mentions `json:"earlier,omitzero"`
+}
+
+// Unknown reports whether the origin is a gap. A gap is not a concern.
+func (o Origin) Unknown() bool { return o.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN }
+
+// Refiners returns the refiners to show: those that refined it on the ledger, or else the one that was stated.
+func (o Origin) Refiners() []string {
+	if len(o.RefinedBy) > 0 {
+		return o.RefinedBy
+	}
+	return union(nil, o.Refiner)
+}
+
+// OriginOf summarizes one component of a part.
+func OriginOf(part rules.Matter, o provenance.Origin) Origin {
+	s := Origin{
+		Source:        o.Said(),
+		Micrograms:    o.Micrograms,
+		Alloying:      o.Metal != provenance.MainMetal(part),
+		Harvested:     part.Material == custodyv1.Material_MATERIAL_PEARL,
+		RefinedBy:     o.RefinedBy(),
+		Level:         o.Level,
+		Word:          WordOf(o.Word()),
+		ProducerLevel: o.ProducerLevel,
+		ProducerWord:  WordOf(o.ProducerWord()),
+		Disputed:      o.Disputed,
+		Downgraded:    o.GrownBy() != nil,
+		Alternatives:  o.Alternatives,
+	}
+	if o.Reported != nil {
+		s.ReportedAt = o.Reported.Document.RecordedAt
+	}
+	s.Earlier = provenance.Mentions{
+		Countries:  without(o.Ever.Countries, strings.Fields(s.Countries)...),
+		Producers:  without(o.Ever.Producers, s.Producer),
+		Refiners:   without(o.Ever.Refiners, s.Refiners()...),
+		RefinerIDs: without(o.Ever.RefinerIDs, s.RefinerID),
+	}
+	return s
+}
+
+func without(values []string, others ...string) (rest []string) {
+	for _, v := range values {
+		if !slices.Contains(others, v) {
+			rest = append(rest, v)
+		}
+	}
+	return rest
+}
+
+// Word says whose word a claim rests on.
+type Word struct {
+	Basis     provenance.Basis `json:"basis"`
+	Issuers   []Issuer         `json:"issuers,omitempty"`   // if Basis is provenance.BasisIssuer
+	Documents []Document       `json:"documents,omitempty"` // that have this basis
+}
+
+// Issuer is an accredited party.
+type Issuer struct {
+	Name         string   `json:"name"`
+	Associations []string `json:"accredited_by"`
+}
+
+// Document stands for Count documents of one kind, basis and issuer.
+type Document struct {
+	Kind  custodyv1.DocumentKind `json:"kind"`
+	Basis provenance.Basis       `json:"basis"`
+	// Issuer is the name on the document or, of an accredited party's own, that party. It never names a supplier.
+	Issuer string `json:"issuer,omitempty"`
+	// ConfirmedByOther means that the accredited party that confirmed a copy is not the issuer on it.
+	ConfirmedByOther bool `json:"confirmed_by_other,omitempty"`
+	Count            int  `json:"count"`
+}
+
+// WordOf returns w without ids.
+func WordOf(w provenance.Word) Word {
+	word := Word{Basis: w.Basis}
+	for _, issuer := range w.Issuers {
+		word.Issuers = append(word.Issuers, Issuer{issuer.Name, issuer.Associations})
+	}
+	for _, a := range w.Documents {
+		word.Documents = addDocument(word.Documents, a)
+	}
+	return word
+}
+
+func addDocument(list []Document, a *provenance.Attestation) []Document {
+	d := Document{Kind: a.Attest.Kind, Basis: a.Basis}
+	switch {
+	case a.Attest.Own && len(a.Issuers()) > 0:
+		d.Issuer = a.Issuers()[0].Name
+	case !a.Attest.Own && !vocabulary.IsCommercial(d.Kind):
+		d.Issuer = a.Attest.Issuer
+		d.ConfirmedByOther = a.Basis == provenance.BasisIssuer && a.NamesOther(a.Issuers()...)
+	}
+	for i, other := range list {
+		if other.Count = 0; other == d {
+			list[i].Count++
+			return list
+		}
+	}
+	d.Count = 1
+	return append(list, d)
+}

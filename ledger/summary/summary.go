@@ -1,0 +1,132 @@
+// Package summary decides what is true of an item: its goods, origin, route, owners, documents and concerns.
+//
+//	entries + advisories → provenance.Graph → Summary → every list, page, certificate, screening and declaration
+//
+// A summary has codes and numbers; package telling words them. Outputs choose how much to show, and never decide.
+// Apart from [Concern.Cause], which is not encoded, a summary has no id of a party, an item or an entry.
+// The package is pure: it uses no I/O, clock or randomness.
+package summary
+
+import (
+	"slices"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Summary describes one item.
+type Summary struct {
+	Status rules.Status `json:"status"`
+	// Matter is that of the item as a whole, without its id, origin, bill and children.
+	Matter   rules.Matter      `json:"matter"`
+	Numbers  []rules.OutsideID `json:"numbers,omitempty"`
+	HSCode   string            `json:"hs_code,omitempty"`
+	Parts    []Part            `json:"parts"` // in the order of provenance.Item.Parts
+	Concerns Concerns          `json:"concerns,omitempty"`
+}
+
+// Part is goods with an origin of their own: a loose item, a set item or a line of a bill.
+type Part struct {
+	// Matter has no id and no origin. Its treatments are the recorded ones.
+	Matter rules.Matter `json:"matter"`
+	// Unlisted marks the part that stands for whatever an incomplete bill leaves out.
+	Unlisted    bool                   `json:"unlisted,omitempty"`
+	Description *custodyv1.Description `json:"description,omitempty"`
+	Numbers     []rules.OutsideID      `json:"numbers,omitempty"`
+	// FoundTreatments are those that documents name and the record lacks.
+	FoundTreatments []string   `json:"found_treatments,omitempty"`
+	Origins         []Origin   `json:"origins"` // in the order of provenance.Part.Components
+	Route           Route      `json:"route"`
+	Chains          []Chain    `json:"chains,omitempty"`
+	Documents       []Document `json:"documents,omitempty"` // that still count
+}
+
+// Of returns the summary of an item of a graph.
+func Of(item *provenance.Item) *Summary {
+	s := &Summary{
+		Status:  item.Status,
+		Matter:  anonymous(item.Matter),
+		Numbers: provenance.Part{Item: item}.Numbers(),
+		HSCode:  item.HSCode,
+	}
+	records := read(item)
+	s.Parts = make([]Part, len(records))
+	for i, r := range records {
+		s.Parts[i] = r.summarize()
+	}
+	s.Concerns = assess(item, records)
+	return s
+}
+
+// record is everything that the graph has on one part.
+type record struct {
+	provenance.PartOrigin
+	history provenance.History
+	stages  []stage
+}
+
+func read(item *provenance.Item) []record {
+	parts := provenance.Origins(item)
+	records := make([]record, len(parts))
+	for i, part := range parts {
+		history := part.History()
+		records[i] = record{part, history, stagesOf(history.Path)}
+	}
+	return records
+}
+
+func (r record) summarize() Part {
+	p := Part{
+		Matter:      anonymous(r.Matter),
+		Unlisted:    r.Unlisted,
+		Description: r.Description(),
+		Numbers:     r.Numbers(),
+		Origins:     make([]Origin, len(r.Origins)),
+		Route:       routeOf(r.stages),
+		Chains:      chainsOf(r.stages),
+	}
+	for i, o := range r.Origins {
+		p.Origins[i] = OriginOf(r.Matter, o)
+	}
+	for _, a := range r.history.Documents {
+		if a.Stands() {
+			p.Documents = addDocument(p.Documents, a)
+		}
+		if a.Objects() && !a.AboutSeveralStones() {
+			p.FoundTreatments = union(p.FoundTreatments, unrecorded(a.Attest, r.Matter)...)
+		}
+	}
+	return p
+}
+
+func anonymous(m rules.Matter) rules.Matter {
+	m.Item = ledger.ItemID{}
+	m.Origin = nil
+	m.Bill = nil
+	m.Children = nil
+	return m
+}
+
+// union adds values, except "", to an ascending set.
+func union(set []string, values ...string) []string {
+	for _, v := range values {
+		if at, found := slices.BinarySearch(set, v); !found && v != "" {
+			set = slices.Insert(slices.Clip(set), at, v)
+		}
+	}
+	return set
+}
+
+// name returns the stable name of an enum value, such as "grading-report"; "" for zero.
+func name(value protoreflect.Enum) string {
+	d := value.Descriptor().Values().ByNumber(value.Number())
+	if d == nil || value.Number() == 0 {
+		return ""
+	}
+	return vocabulary.Name(d)
+}

@@ -1,0 +1,226 @@
+package telling
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Concern is a concern with its sentence, as every JSON output has it.
+type Concern struct {
+	summary.Concern
+	Text string `json:"text"`
+}
+
+// Concerns words concerns for JSON and templates. The result is never nil.
+func Concerns(list summary.Concerns) []Concern {
+	worded := make([]Concern, len(list))
+	for i, c := range list {
+		worded[i] = Concern{c, Sentence(c)}
+	}
+	return worded
+}
+
+// Sentences returns the sentence of each concern, without repeats.
+func Sentences(list summary.Concerns) (texts []string) {
+	for _, c := range list {
+		texts = addOnce(texts, Sentence(c))
+	}
+	return texts
+}
+
+// Clauses returns the clause of each concern, without repeats.
+func Clauses(list summary.Concerns) (texts []string) {
+	for _, c := range list {
+		texts = addOnce(texts, Clause(c))
+	}
+	return texts
+}
+
+// Sentence returns Clause as a sentence.
+func Sentence(c summary.Concern) string { return Capital(Clause(c)) + "." }
+
+// Label returns a few words for a badge or a narrow column: "treatment found".
+func Label(c summary.Concern) string { return cmp.Or(wordings[c.Code].label, string(c.Code)) }
+
+// Clause words a concern for every output. It may contain a user's text, and has no control characters.
+func Clause(c summary.Concern) string {
+	text := fmt.Sprintf("a %s that this program does not know (%s)", cmp.Or(c.Rank.String(), "concern"), c.Code)
+	if w, ok := wordings[c.Code]; ok {
+		text = w.clause(c)
+	}
+	if format, ok := scopeFormats[c.Scope]; ok {
+		text = fmt.Sprintf(format, text)
+	}
+	if c.Material != "" {
+		text = c.Material + ": " + text
+	}
+	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsGraphic(r) }), " ")
+}
+
+var scopeFormats = map[summary.Scope]string{
+	summary.Related:     "for other goods from the same parcel, %s",
+	summary.BehindMelt:  "for some metal that was melted into this, %s",
+	summary.Lifted:      "%s. The associations do not list this against the goods",
+	summary.Unconfirmed: "unconfirmed, from a business that never had the goods: %s. It does not count, and buyers do not see it",
+}
+
+// wording has the words of one code. In its texts, a name in braces stands for a value of the concern; a text in
+// square brackets is left out if its value is empty.
+type wording struct {
+	label, text string
+	// cases replace text for a Ground or, after a colon, a Detail. The case "bare" is for a concern with neither.
+	cases map[string]string
+}
+
+// wordings is the one table of words for concerns.
+var wordings = map[summary.Code]wording{
+	summary.Stolen: {label: "stolen", text: "reported stolen"},
+	summary.Lost:   {label: "lost", text: "reported lost"},
+	summary.Held:   {label: "on hold", text: "held for an authority[ ({ground})]: it does not move"},
+	summary.Recalled: {"recalled", "the associations recalled goods from {detail}[ ({ground})]", map[string]string{
+		"bare":      "recalled by the associations",
+		":":         "the associations recalled the goods or what they were made of[ ({ground})]",
+		":item":     "the associations recalled the goods or what they were made of[ ({ground})]",
+		":document": "the associations recalled goods that rest on one of the documents[ ({ground})]",
+	}},
+	summary.StolenNumber: {"number of stolen goods", "goods that are reported stolen had the same number first ({detail})", map[string]string{
+		"bare": "goods with the same number are reported stolen",
+	}},
+	summary.DocumentForged: {"forged document", "{document} was withdrawn as forged", map[string]string{
+		"file": "{document} has the same file as one that an association withdrew as forged",
+	}},
+	summary.DocumentDenied: {"document denied", "{document} has the same {ground} as a copy that its issuer denied", map[string]string{
+		"": "an accredited issuer denied a filed copy of {document}",
+	}},
+	summary.DisputeUpheld: {"dispute upheld", "associations upheld a dispute[ about its {ground}][ on {day}]", map[string]string{
+		":inherited": "associations upheld a dispute about the {ground} of goods in its record[ on {day}]",
+	}},
+
+	summary.SupplierListed:   {label: "listed supplier", text: "its supplier[ {detail}] matches a name on a sanctions list"},
+	summary.ScreeningFlagged: {label: "flagged in screening", text: "your screening flags it[ ({detail})]"},
+	summary.AnswerUnrecorded: {label: "answer not recorded", text: "a supplier's answer[ ({found})] contradicts the record, and is not recorded"},
+
+	summary.DisputeOpen: {"disputed", "its {ground} is disputed: it cannot be sold or altered until a ruling", map[string]string{
+		"": "disputed: it cannot be sold or altered until a ruling",
+	}},
+	summary.NatureFound:    {label: "other nature found", text: "{document} finds another nature than the record has[ ({found})][ in {stones}][; confirmed by {issuers}]"},
+	summary.OriginFound:    {label: "other origin found", text: "{document} finds another origin than the record has[ ({found})][; confirmed by {issuers}]"},
+	summary.TreatmentFound: {label: "treatment found", text: "{document} finds a treatment that the record does not disclose ({found})[; confirmed by {issuers}]"},
+	summary.DocumentsDiffer: {"documents differ", "documents differ on its origin: {document} says {found}, and an earlier document said {was}", map[string]string{
+		"treatment": "laboratory reports differ on its treatments",
+	}},
+	summary.FindingWithdrawn: {label: "finding withdrawn", text: "{document} contradicted the record ({found}) and was withdrawn; neither an accredited issuer nor the associations have cleared it"},
+	summary.DocumentWithdrawn: {"document withdrawn", "{document} was withdrawn", map[string]string{
+		"retracted": "{document} was withdrawn by its issuer",
+		"mistake":   "{document} was withdrawn as a mistake",
+	}},
+	summary.DocumentReused: {"document reused", "another stone has an earlier or confirmed claim to a report number[ ({detail})]", map[string]string{
+		"quantity": "a certificate was used for more than it covers[ ({detail})]",
+		"file":     "another stone has an earlier or confirmed claim to the file of a report[ ({detail})]",
+	}},
+	summary.DeniedByOther:   {label: "document questioned", text: "{issuers}, denied the filed copy of {document}, but is not the issuer that the copy names"},
+	summary.IssuerRevoked:   {label: "accreditation revoked", text: "the issuer of {document} lost its accreditation for cause"},
+	summary.NumberContested: {label: "number contested", text: "contested: another item has the same report number"},
+	summary.OriginCorrected: {label: "origin corrected", text: "the recorded origin was corrected[ on {day}][: it was {was}][, now {found}]"},
+	summary.Downgraded:      {label: "downgraded", text: "downgraded by an owner[: {found}]"},
+	summary.Damaged:         {label: "damaged", text: "reported damaged"},
+	summary.NotChecked: {"not checked", "not checked: recalls, and whether a document on these goods, or on what they were made of, was withdrawn later", map[string]string{
+		summary.NoRecalls: "not checked: recalls and other advisories of the associations",
+		summary.NoRecord:  "not checked: its documents and history",
+	}},
+
+	summary.AnswerWithdrawn: {label: "answer withdrawn", text: "a supplier's answer[ ({found})] was withdrawn as a mistake before any sale"},
+	summary.FindingCleared:  {label: "finding cleared", text: "{document} contradicted the record ({found}), and its issuer withdrew it"},
+	summary.ClaimedFirst:    {label: "number claimed first", text: "another record has the same number; the associations do not list that against this piece"},
+	summary.DocumentExpired: {label: "document expired", text: "{document} expired on {day}"},
+	summary.InTransit:       {label: "in transit", text: "in transit"},
+	summary.IdentityStated:  {label: "came back", text: "it came back from outside the ledger, and only its holder's word says that it is the same"},
+	summary.CutLoss:         {label: "high loss in cutting", text: "cutting lost {count} of 1,000 parts of what went in"},
+	summary.NoKnownOutput:   {label: "unusual country", text: "{found} is not known to mine {detail}"},
+	summary.CustomsOrigin:   {label: "same as customs origin", text: "the stated origin ({found}) is also the customs origin, which is the country of cutting or manufacture; it may have been copied"},
+}
+
+var placeholder = regexp.MustCompile(`\[([^{]*)\{(\w+)\}([^\]]*)\]|\{(\w+)\}`)
+
+func (w wording) clause(c summary.Concern) string {
+	text := cmp.Or(w.cases[c.Ground], w.cases[":"+c.Detail], w.text)
+	if c.Ground == "" && c.Detail == "" {
+		text = cmp.Or(w.cases["bare"], text)
+	}
+	return placeholder.ReplaceAllStringFunc(text, func(match string) string {
+		m := placeholder.FindStringSubmatch(match)
+		if value := valueOf(c, m[2]+m[4]); value != "" {
+			return m[1] + value + m[3]
+		}
+		return ""
+	})
+}
+
+func valueOf(c summary.Concern, name string) string {
+	switch {
+	case name == "ground":
+		return cmp.Or(groundWords[enumOf[custodyv1.DisputeGround](c.Ground)], c.Ground)
+	case name == "detail":
+		return c.Detail
+	case name == "document":
+		return vocabulary.WithArticle(cmp.Or(Declared(enumOf[custodyv1.DocumentKind](c.Document)), "document"))
+	case name == "issuers":
+		return accredited(c.Issuers)
+	case name == "found":
+		return Finding(c.Found)
+	case name == "was":
+		return Finding(c.Was)
+	case name == "day" && c.At != 0:
+		return Day(c.At)
+	case name == "count":
+		return strconv.FormatUint(c.Count, 10)
+	case name == "stones" && c.Count > 0:
+		return Count(int(c.Count), "stone")
+	}
+	return ""
+}
+
+// enumOf returns the value with a name in lower case, such as "lab-grown", or zero.
+func enumOf[E interface {
+	~int32
+	protoreflect.Enum
+}](name string) (none E) {
+	values := none.Descriptor().Values()
+	for i := range values.Len() {
+		if vocabulary.Name(values.Get(i)) == name {
+			return E(values.Get(i).Number())
+		}
+	}
+	return none
+}
+
+// Finding words what a document or a correction says of goods: Peru, refined by Example Refinery.
+func Finding(f summary.Finding) string {
+	return joinCommas(slices.DeleteFunc([]string{
+		Declared(enumOf[custodyv1.Nature](f.Nature)),
+		Names{InWords: true}.Countries(phrase(f.Countries...), "or"),
+		Declared(enumOf[custodyv1.OriginKind](f.Kind)),
+		Names{}.Source(rules.Source{Producer: f.Producer, Refiner: f.Refiner}),
+		TreatmentWords(f.Treatments),
+	}, func(text string) bool { return text == "" }))
+}
+
+func accredited(issuers []summary.Issuer) string {
+	var names []string
+	for _, issuer := range issuers {
+		names = append(names, issuer.Name+", accredited by "+List(issuer.Associations, "and"))
+	}
+	return List(names, "and")
+}

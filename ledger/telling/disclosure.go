@@ -1,0 +1,86 @@
+package telling
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// TreatmentWords names treatments by their codes: dyed and heated.
+func TreatmentWords(codes []string) string {
+	var names []string
+	for _, code := range codes {
+		treatment, _ := vocabulary.TreatmentOf(code)
+		names = append(names, cmp.Or(treatment.Words, code))
+	}
+	return List(names, "and")
+}
+
+// Treatments names the treatments of an item, recorded or found, and those of a piece by its parts:
+// "sapphire heated; emerald dyed". It returns "" if there are none.
+func Treatments(s *summary.Summary) string {
+	var list []string
+	for _, part := range s.Parts {
+		switch text := TreatmentWords(part.Treatments()); {
+		case text == "":
+		case s.Matter.Form == custodyv1.Form_FORM_PIECE:
+			list = addOnce(list, Noun(part.Matter)+" "+text)
+		default:
+			list = append(list, text)
+		}
+	}
+	return strings.Join(list, "; ")
+}
+
+// Route words a route: "processed in India; exported from India; made or owned by businesses in Belgium and India".
+func Route(r summary.Route) string {
+	var list []string
+	add := func(lead string, countries []string) {
+		if len(countries) > 0 {
+			list = append(list, lead+" "+Names{InWords: true}.Countries(phrase(countries...), "and"))
+		}
+	}
+	add("processed in", r.ProcessedIn)
+	add("customs origin", r.CustomsOrigin)
+	add("exported from", r.ExportedFrom)
+	add("imported to", r.ImportedTo)
+	add("made or owned by businesses in", r.Businesses)
+	add("before a correction, the route named", r.Replaced)
+	return strings.Join(list, "; ")
+}
+
+// Place words the kind and countries of an origin: mined in Peru, harvested in Japan, recycled.
+func (n Names) Place(o summary.Origin) string {
+	kind := vocabulary.Word(o.Kind)
+	if o.Harvested && (o.Kind == custodyv1.OriginKind_ORIGIN_KIND_MINED || o.Kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT) {
+		kind = "harvested"
+	}
+	switch {
+	case o.Countries == "":
+		return kind
+	case o.Unknown():
+		return kind + "; some of it from " + n.Countries(o.Countries, "or")
+	}
+	return kind + " in " + n.Countries(o.Countries, "or")
+}
+
+// Chain words the owners of a lot: earlier owners not recorded → a cutter in India → a retailer in Belgium.
+func Chain(c summary.Chain) string {
+	owners := func(list []summary.Owner) (names []string) {
+		for _, o := range list {
+			names = append(names, vocabulary.WithArticle(cmp.Or(o.Role, "member"))+" in "+inSentence(o.Country))
+		}
+		return names
+	}
+	var steps []string
+	if c.Gap {
+		steps = append(steps, "earlier owners not recorded")
+	}
+	if len(c.Pooled) > 0 {
+		steps = append(steps, "before it was mixed: "+List(owners(c.Pooled), "and"))
+	}
+	return strings.Join(append(steps, owners(c.Owners)...), " → ")
+}
