@@ -33,6 +33,7 @@ type Facts struct {
 	StateOwnership custodyv1.StateOwnership
 	Refiner        string
 	RefinerID      string
+	RefinedBy      []string        // accredited refiners that refined it on the ledger
 	Reported       bool            // the origin is from a later document
 	Word           provenance.Word // on which the origin rests
 	Mixed          bool            // it goes back to several registrations; known only if it has several issuers

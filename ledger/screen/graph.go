@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -23,6 +25,9 @@ type Result struct {
 	Verdict      Verdict
 	Components   []ComponentResult
 	Notices      []string // what a reader should know, though it changes no verdict
+	Concerns     summary.Concerns
+	Route        summary.Route
+	Treatments   string // in words
 }
 
 // ComponentResult is the verdict on one origin component of one part.
@@ -31,7 +36,9 @@ type ComponentResult struct {
 	Line      int           // of the bill, from 1; 0 for an item of its own
 	Component int           // from 1; 0 where nothing is said of the origin
 	What      string
+	Material  string // What without the weight
 	Origin    string // as the record has it
+	Unknown   bool   // the origin
 	Basis     provenance.Basis
 	SaysSo    string // who says so, in words
 	// Producer has the producer and who says so, if that is not SaysSo. Origin then leaves it out.
@@ -54,15 +61,15 @@ type Moved struct {
 // rule file, or if it names none the time that the graph was read at.
 func (s *Screener) Item(g *provenance.Graph, item *provenance.Item, asOf uint64) Result {
 	asOf = cmp.Or(asOf, s.policy.AsOf, g.Time)
-	result := s.parts(g, item, item.Parts(), Range{asOf, asOf}, false, lacksNews(item))
-	result.Notices = telling.Names{InWords: true}.Notices(item)
+	goods := summary.Of(item)
+	result := s.parts(g, item, item.Parts(), Range{asOf, asOf}, false, goods.Concerns)
+	result.Notices = telling.Sentences(goods.Concerns.Notes())
+	result.Route = goods.Route()
+	result.Treatments = telling.Treatments(goods)
 	if list, ok := item.Advisories(); ok {
 		result.AdvisedUntil = list.At
 	} else if item.UpstreamChecked() {
 		result.AdvisedUntil = g.Time
-	}
-	if item.ClaimedFirst() && slices.ContainsFunc(item.Parts(), func(p provenance.Part) bool { return p.Item.Contested }) {
-		result.Notices = append(result.Notices, telling.ClaimedFirst)
 	}
 	return result
 }
@@ -73,8 +80,11 @@ func (s *Screener) Item(g *provenance.Graph, item *provenance.Item, asOf uint64)
 // are those of that time; a piece is screened with the parts that it has now.
 func (s *Screener) Moves(g *provenance.Graph, item *provenance.Item) []Moved {
 	var moves []Moved
-	stale := lacksNews(item)
+	notChecked := summary.Of(item).Concerns.Filter(isNotChecked) // the item's list covers its ancestors
 	for _, at := range provenance.Upstream(item) {
+		concerns := sync.OnceValue(func() summary.Concerns {
+			return slices.DeleteFunc(summary.Of(at).Concerns, isNotChecked).With(notChecked...)
+		})
 		matter := at.Created
 		for _, e := range at.Events {
 			for _, m := range e.Changes.Matters {
@@ -91,7 +101,7 @@ func (s *Screener) Moves(g *provenance.Graph, item *provenance.Item) []Moved {
 				parts = []provenance.Part{{Item: at, Matter: matter, Components: componentsOf(at, matter)}}
 			}
 			when := Range{min(e.OccurredAt, e.RecordedAt), e.RecordedAt}
-			moves = append(moves, Moved{step(at, e, what), s.parts(g, at, parts, when, true, stale)})
+			moves = append(moves, Moved{step(at, e, what), s.parts(g, at, parts, when, true, concerns())})
 		}
 	}
 	slices.SortStableFunc(moves, func(a, b Moved) int { return int(int64(a.Step.Index) - int64(b.Step.Index)) })
@@ -130,21 +140,18 @@ func componentsOf(item *provenance.Item, matter rules.Matter) []provenance.Compo
 	return components
 }
 
-func (s *Screener) parts(g *provenance.Graph, item *provenance.Item, parts []provenance.Part, when Range, moving, stale bool) Result {
-	result := Result{Item: item.ID, AsOf: when}
+func (s *Screener) parts(g *provenance.Graph, item *provenance.Item, parts []provenance.Part, when Range, moving bool, concerns summary.Concerns) Result {
+	result := Result{Item: item.ID, AsOf: when, Concerns: concerns}
 	read := reader{graph: g, policy: s.policy, subject: item, moving: moving, upstream: map[*provenance.Item]*past{}}
-	stray := strayWarnings(item)
-	for _, part := range parts {
+	for n, part := range parts {
 		components := part.Components
 		if len(components) == 0 { // a line of which nothing is said
 			components = []provenance.Component{{Component: rules.Component{Micrograms: part.Matter.Mass, Source: rules.Source{Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN}}}}
 		}
 		for _, c := range components {
-			f := read.facts(part, c, when)
-			f.addWarnings(item, stray)
-			if stale {
-				f.Alerts = append(f.Alerts, Doubt{Text: unchecked})
-			}
+			origin := c.Origin()
+			f := read.facts(part, origin, when)
+			f.addConcerns(concerns.OfPart(n + 1))
 			f.Suppliers = s.suppliersOf(part.Item)
 			verdict, reasons := s.Judge(f)
 			loose, looseReasons := s.judgeLoose(part, *f, verdict)
@@ -155,15 +162,16 @@ func (s *Screener) parts(g *provenance.Graph, item *provenance.Item, parts []pro
 				}
 			}
 			result.Verdict = max(result.Verdict, verdict)
-			said, producer := c.Said(), ""
+			said, producer := summary.OriginOf(part.Matter, origin), ""
 			if said.Producer != "" {
-				if who := telling.ProducerSaysSo(c.Origin()); who != "" {
+				if who := telling.ProducerSaysSo(origin); who != "" {
 					said.Producer, producer = "", said.Producer+", "+who
 				}
 			}
 			result.Components = append(result.Components, ComponentResult{
 				Item: part.Item.ID, Line: part.Line, Component: c.Number, What: what(part, c),
-				Origin: telling.Names{InWords: true}.Source(said), Basis: c.Basis, SaysSo: telling.WhoSays(f.Word), Producer: producer,
+				Material: telling.Material(part.Matter, c.Metal), Origin: originText(said), Unknown: said.Unknown(),
+				Basis: c.Basis, SaysSo: telling.WhoSays(f.Word), Producer: producer,
 				Verdict: verdict, Covered: s.Covers(f), Reasons: reasons, Loose: loose,
 			})
 		}
@@ -193,6 +201,7 @@ func (s *Screener) judgeLoose(part provenance.Part, f Facts, asSet Verdict) (Ver
 		return Clear, nil
 	}
 	for i, r := range reasons {
+		reasons[i].Loose = true
 		reasons[i].Texts = slices.Insert(r.Texts, 0, r.Verdict.String()+whileLoose)
 	}
 	return verdict, reasons
@@ -214,29 +223,25 @@ type past struct {
 	gap    bool
 	silent [placesCount]bool
 	doubts []Doubt
-	nature bool
 	begun  uint64
 }
 
-func (r *reader) facts(part provenance.Part, c provenance.Component, when Range) *Facts {
+func (r *reader) facts(part provenance.Part, origin provenance.Origin, when Range) *Facts {
 	p := r.past(part.Item)
 	m := part.Matter
-	origin := c.Origin()
+	c := origin.Component
 	c.Source = c.Said()
 	f := &Facts{
 		Material: m.Material, Metal: c.Metal, Species: m.Species, Nature: m.Nature, Stage: m.Stage,
 		Set:  part.Line > 0 || part.Item != r.subject || r.subject.Matter.Form == custodyv1.Form_FORM_PIECE || part.Item.Set() && !r.moving,
 		Kind: c.Kind, Level: c.Level, Disputed: c.Disputed, Producer: c.Producer, ProducerLevel: c.ProducerLevel, StateOwnership: c.StateOwnership,
 		Stone: largest(m, c), When: when,
-		Hands: p.hands, Places: p.places, Gap: p.gap, Silent: p.silent, Doubts: p.doubts, NatureOpen: p.nature, Begun: p.begun,
-		Unlisted: part.Unlisted, Refiner: c.Refiner, RefinerID: c.RefinerID,
+		Hands: p.hands, Places: p.places, Gap: p.gap, Silent: p.silent, Doubts: p.doubts, NatureOpen: m.NatureUnknown(), Begun: p.begun,
+		Unlisted: part.Unlisted, Refiner: c.Refiner, RefinerID: c.RefinerID, RefinedBy: c.RefinedBy(),
 		Reported: c.Reported != nil, Alternatives: origin.Alternatives, Earlier: origin.Earlier(),
 	}
 	f.Word = origin.Word()
 	f.Mixed = len(f.Word.Issuers) > 1 && mixed(c)
-	f.NatureOpen = f.NatureOpen || m.NatureUnknown()
-	f.addWarnings(part.Item, origin.Warnings)
-	f.addUpheld(part.Item)
 	if part.Line == 0 {
 		f.HSCode = part.Item.HSCode
 		places := part.Item.Places()
@@ -323,30 +328,6 @@ func (r *reader) item(p *past, at *provenance.Item) {
 			continue
 		}
 		r.span(p, at, span)
-	}
-	for _, d := range at.Disputes {
-		e := r.graph.Event(d.Event)
-		if e == nil {
-			continue
-		}
-		switch d.Ground {
-		case custodyv1.DisputeGround_DISPUTE_GROUND_NATURE:
-			p.nature = true
-			fallthrough
-		case custodyv1.DisputeGround_DISPUTE_GROUND_IDENTITY, custodyv1.DisputeGround_DISPUTE_GROUND_ORIGIN:
-			p.doubts = append(p.doubts, Doubt{"an open dispute is about its " + vocabulary.Word(d.Ground), step(at, e, "dispute")})
-		}
-	}
-	if at.Contested && !r.subject.ClaimedFirst() {
-		p.doubts = append(p.doubts, Doubt{"another item claims the same report, inscription or serial number", step(at, at.MadeBy, "claims the number")})
-	}
-	for _, a := range at.Attestations {
-		if a.FindsOtherNature() && a.Attest.BillLine == 0 { // those of a line are among its warnings
-			p.nature = true
-			p.doubts = append(p.doubts, Doubt{
-				fmt.Sprintf("an examination found %d that are %s", a.Attest.FoundCount, vocabulary.Word(a.Attest.FoundNature)), step(at, a.Event, "examination"),
-			})
-		}
 	}
 	for _, e := range at.Events {
 		if b, ok := e.Body.(*custodyv1.Reenter); ok && b.Identity < r.policy.Reentry {

@@ -4,10 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/custodyledger/custodyledger/ledger/provenance"
-	"github.com/custodyledger/custodyledger/ledger/telling"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // statement is how a rule answers for something that was stated beside a component's mining origin.
@@ -45,6 +41,9 @@ func (j *judged) statements(f *Facts, listed nameList) (list []statement) {
 		return no
 	}
 	add(name(f.Refiner), "refined by %s", f.Refiner)
+	for _, refiner := range f.RefinedBy {
+		add(name(refiner), "refined by %s", refiner)
+	}
 	add(id(f.RefinerID), "refined by %s", f.RefinerID)
 	if why := j.unconfirmed(f); why != "" {
 		add(maybe, "%s", why)
@@ -70,61 +69,4 @@ func (j *judged) statements(f *Facts, listed nameList) (list []statement) {
 		add(min(maybe, id(text)), earlier, text)
 	}
 	return list
-}
-
-// addWarnings turns what speaks against a component into alerts.
-func (f *Facts) addWarnings(item *provenance.Item, warnings []provenance.Warning) {
-	for _, w := range warnings {
-		switch w.Code {
-		case provenance.WarningCorrected: // it adds to what was ever stated
-			continue
-		case provenance.WarningDowngraded:
-			f.NatureOpen = f.NatureOpen || downgradesNature(w.Event)
-			continue
-		}
-		f.NatureOpen = f.NatureOpen || w.OfNature()
-		text := strings.TrimSuffix(telling.Names{}.Warning(w), ".")
-		alert := Doubt{Text: text}
-		if first, rest, _ := strings.Cut(text, " "); slices.Contains([]string{"A", "An", "The"}, first) {
-			alert.Text = strings.ToLower(first) + " " + rest
-		}
-		if w.Advisory == nil { // a list does not tell the entry
-			alert.Step = step(item, w.Event, strings.ReplaceAll(string(w.Code), "_", " "))
-		}
-		f.Alerts = append(f.Alerts, alert)
-	}
-}
-
-// addUpheld adds an alert for each upheld dispute. Without it, a ruling against goods would end the doubt that the
-// open dispute raised.
-func (f *Facts) addUpheld(item *provenance.Item) {
-	for _, u := range item.OwnUpheldDisputes() {
-		f.NatureOpen = f.NatureOpen || u.Ground == custodyv1.DisputeGround_DISPUTE_GROUND_NATURE
-		f.Alerts = append(f.Alerts, Doubt{
-			Text: telling.Upheld(u.Ground),
-			Step: Step{Item: u.Item, Event: u.Ruling, Index: u.Index, What: "ruling"},
-		})
-	}
-}
-
-const unchecked = "later news on its documents, or on what it was made of, was not checked; " +
-	"screen it again online, or get a new proof file with its advisories"
-
-// lacksNews reports whether an item has documents or ancestors, and the graph may lack what was said of them later.
-func lacksNews(item *provenance.Item) bool {
-	return !item.UpstreamChecked() && len(item.Inputs)+len(item.Attestations) > 0
-}
-
-// strayWarnings returns the red advisories of an item that belong to none of its components.
-func strayWarnings(item *provenance.Item) []provenance.Warning {
-	if list, _ := item.Advisories(); len(list.Advisories) == 0 {
-		return nil
-	}
-	placed := provenance.Warnings(provenance.Origins(item)...)
-	return slices.DeleteFunc(item.Warnings(), func(w provenance.Warning) bool { return slices.Contains(placed, w) })
-}
-
-func downgradesNature(e *provenance.Event) bool {
-	body, _ := e.Body.(*custodyv1.Downgrade)
-	return body.GetNature() != 0
 }

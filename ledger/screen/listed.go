@@ -55,6 +55,9 @@ func (s *Screener) listed(f *Facts) (reasons []Reason) {
 	}
 	check("the producer", f.Producer, Flagged)
 	check("the refiner", f.Refiner, Flagged)
+	for _, name := range f.RefinedBy {
+		check("the refiner", name, Flagged)
+	}
 	for _, name := range f.Suppliers {
 		check("the supplier", name, Flagged)
 	}

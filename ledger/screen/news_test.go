@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -28,7 +29,7 @@ func TestRedAdvisoriesNeedNoRule(t *testing.T) {
 		s := NewScreener(NoRules())
 		return s.Report(s.Item(g, g.Item(half), 0), nil)
 	}
-	if got := screened(nil); got.Verdict != Undetermined || !strings.Contains(fmt.Sprint(got), "new proof file") {
+	if got := screened(nil); got.Verdict != Undetermined || got.Concerns[0].Code != summary.NotChecked {
 		t.Errorf("without a list: %+v", got)
 	}
 	_, empty := w.Advise(proved, half)
@@ -154,5 +155,25 @@ func TestRuleDemandsAnIssuer(t *testing.T) {
 	}
 	if _, err := ParsePolicy([]byte("format: custody-screen/1\nname: x\nrules: [{id: a, basis: isuer}]")); err == nil {
 		t.Error("a misspelt basis was taken")
+	}
+}
+
+func TestStolenGoodsAreNeverClear(t *testing.T) {
+	w := pt.NewVersion3(t)
+	ring, shop := w.Ring()
+	screened := func() Result {
+		g := w.Graph()
+		return NewScreener(NoRules()).Item(g, g.Item(ring), 0)
+	}
+	before := screened()
+	if before.Verdict != Clear {
+		t.Fatalf("honest goods: %+v", before)
+	}
+	before.Include(summary.OfView(&custodyv1.ItemView{Stolen: true}))
+	w.Do(shop, &custodyv1.Incident{Item: w.Ref(ring), Kind: custodyv1.IncidentKind_INCIDENT_KIND_STOLEN})
+	for _, got := range []Result{before, screened()} {
+		if got.Verdict == Clear || got.Components[0].Verdict == Clear || !got.Concerns.Has(summary.Stolen) {
+			t.Errorf("stolen goods: %+v", got)
+		}
 	}
 }

@@ -22,6 +22,8 @@ type Reason struct {
 	Origin  bool
 	Match   *Match // with a sanctions list, if that is the reason
 	BadNews bool   // it is one of Facts.Alerts
+	// Loose marks a reason that holds only if a set stone was imported loose.
+	Loose bool
 
 	mined []string // the mining countries of the component that the rule hit
 }
@@ -125,15 +127,19 @@ func (j *judged) countryText(f *Facts, face box, r *Reason) {
 			hit = append(hit, c)
 		}
 	}
+	verb, noun := "mined", "mining country"
+	if f.Material == custodyv1.Material_MATERIAL_PEARL {
+		verb, noun = "harvested", "country of harvest"
+	}
 	switch {
 	case len(hit) == 0:
 		return
 	case len(face.countries) >= len(allCountries):
-		r.Texts = append(r.Texts, "the mining country is not known")
+		r.Texts = append(r.Texts, "the "+noun+" is not known")
 	case len(hit) == len(face.countries):
-		r.Texts = append(r.Texts, "mined in "+strings.Join(hit, " or "))
+		r.Texts = append(r.Texts, verb+" in "+strings.Join(hit, " or "))
 	default:
-		r.Texts = append(r.Texts, fmt.Sprintf("may be mined in %s: possible are %s", strings.Join(hit, " or "), strings.Join(face.countries, ", ")))
+		r.Texts = append(r.Texts, fmt.Sprintf("may be %s in %s: possible are %s", verb, strings.Join(hit, " or "), strings.Join(face.countries, ", ")))
 	}
 	r.Origin, r.mined = true, hit
 }

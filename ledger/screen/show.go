@@ -3,9 +3,12 @@ package screen
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Report is a result as programs read it: ids and days as texts.
@@ -16,6 +19,9 @@ type Report struct {
 	AdvisedUntil string            `json:"advisories_until,omitempty"` // the day up to which they are known
 	Verdict      Verdict           `json:"verdict"`
 	Loose        Verdict           `json:"loose_verdict,omitempty"` // the worst of its components
+	Concerns     []telling.Concern `json:"concerns"`
+	Treatments   string            `json:"treatments_in_words,omitempty"`
+	Route        summary.Route     `json:"route,omitzero"`
 	Components   []ReportComponent `json:"components"`
 	Moves        []ReportMove      `json:"moves,omitempty"`
 	Notices      []string          `json:"notices,omitempty"`
@@ -30,6 +36,8 @@ type ReportComponent struct {
 	Line      int              `json:"bill_line,omitempty"`
 	Component int              `json:"component,omitempty"`
 	What      string           `json:"what"`
+	Material  string           `json:"material,omitempty"`
+	Unknown   bool             `json:"origin_unknown,omitempty"`
 	Origin    string           `json:"origin,omitempty"`
 	Basis     provenance.Basis `json:"basis,omitzero"`
 	SaysSo    string           `json:"says_so,omitempty"`
@@ -49,6 +57,7 @@ type ReportReason struct {
 	Path    []ReportStep `json:"path,omitempty"`
 	Match   *Match       `json:"match,omitempty"`
 	BadNews bool         `json:"bad_news,omitempty"` // it counts whatever the rules are
+	Loose   bool         `json:"while_loose,omitempty"`
 }
 
 // Cause returns the main point of a reason, without what differs from item to item.
@@ -56,7 +65,7 @@ func (r ReportReason) Cause() string {
 	switch {
 	case len(r.Why) == 0:
 		return r.Because
-	case len(r.Why) > 1 && strings.HasSuffix(r.Why[0], whileLoose):
+	case len(r.Why) > 1 && r.Loose:
 		return "if a stone was imported loose: " + r.Why[1]
 	}
 	return r.Why[0]
@@ -88,6 +97,9 @@ const note = "This shows what the record says in the light of a rule file. It is
 func NewReport(p *Policy, r Result, moves []Moved) *Report {
 	report := &Report{Policy: p.Name, Item: r.Item.String(), AsOf: Day(r.AsOf.High), Verdict: r.Verdict, Components: components(r), Note: note}
 	report.Notices = r.Notices
+	report.Concerns = telling.Concerns(r.Concerns)
+	report.Treatments = r.Treatments
+	report.Route = r.Route
 	if r.AdvisedUntil != 0 {
 		report.AdvisedUntil = Day(r.AdvisedUntil)
 	}
@@ -120,6 +132,22 @@ func (s *Screener) Note() string {
 	return note
 }
 
+// Adverse returns the stops and warnings.
+func (r *Report) Adverse() []telling.Concern {
+	return slices.DeleteFunc(slices.Clone(r.Concerns), func(c telling.Concern) bool { return c.Rank < summary.Warning })
+}
+
+// Disclosures returns a labeled line each for the treatments and the route, where there are any.
+func (r *Report) Disclosures() (lines []string) {
+	if r.Treatments != "" {
+		lines = append(lines, "treatments: "+r.Treatments)
+	}
+	if route := telling.Route(r.Route); route != "" {
+		lines = append(lines, "route: "+route)
+	}
+	return lines
+}
+
 // MatchedNames returns the names behind the goods that match a sanctions list.
 func (r *Report) MatchedNames() (names []string) {
 	for _, c := range r.Components {
@@ -136,11 +164,11 @@ func components(r Result) []ReportComponent {
 	list := []ReportComponent{}
 	for _, c := range r.Components {
 		rc := ReportComponent{
-			Item: c.Item.String(), Line: c.Line, Component: c.Component, What: c.What,
+			Item: c.Item.String(), Line: c.Line, Component: c.Component, What: c.What, Material: c.Material, Unknown: c.Unknown,
 			Origin: c.Origin, Basis: c.Basis, SaysSo: c.SaysSo, Producer: c.Producer, Verdict: c.Verdict, Loose: c.Loose, Covered: c.Covered,
 		}
 		for _, reason := range c.Reasons {
-			rr := ReportReason{Rule: reason.Rule, Because: reason.Because, Verdict: reason.Verdict, Why: reason.Texts, Match: reason.Match, BadNews: reason.BadNews}
+			rr := ReportReason{Rule: reason.Rule, Because: reason.Because, Verdict: reason.Verdict, Why: reason.Texts, Match: reason.Match, BadNews: reason.BadNews, Loose: reason.Loose}
 			for _, s := range reason.Steps {
 				rr.Path = append(rr.Path, ReportStep{Item: s.Item.String(), Event: s.Event.String(), Entry: s.Index, What: s.What})
 			}
@@ -157,6 +185,9 @@ func (r *Report) Text(w io.Writer) {
 	if r.Loose > r.Verdict {
 		verdict += " as jewelry, but a stone is " + strings.ToUpper(r.Loose.String()) + " while loose; find out whether it was imported loose"
 	}
+	if r.Verdict == Clear && len(r.Adverse()) > 0 {
+		verdict += " under these rules, with a warning"
+	}
 	asOf := r.AsOf
 	if r.AdvisedUntil != "" {
 		asOf += ", with advisories up to " + r.AdvisedUntil
@@ -167,12 +198,19 @@ func (r *Report) Text(w io.Writer) {
 	if r.Caveat != "" {
 		verdict += ". " + r.Caveat
 	}
-	fmt.Fprintf(w, "%s: %s\n  rules:  %s\n  as of:  %s\n", r.Item, verdict, r.Policy, asOf)
+	fmt.Fprintf(w, "%s: %s\n", r.Item, verdict)
+	for _, c := range r.Adverse() {
+		fmt.Fprintf(w, "  %-7s %s\n", c.Rank.String()+":", c.Text)
+	}
+	fmt.Fprintf(w, "  rules:  %s\n  as of:  %s\n", r.Policy, asOf)
 	for _, list := range r.Lists {
 		fmt.Fprintf(w, "  list:   %s\n", list)
 	}
 	for _, c := range r.Components {
 		c.text(w, "  ")
+	}
+	for _, fact := range r.Disclosures() {
+		fmt.Fprintf(w, "  %s\n", fact)
 	}
 	for _, notice := range r.Notices {
 		fmt.Fprintf(w, "  note:   %s\n", notice)

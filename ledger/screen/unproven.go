@@ -8,27 +8,29 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Unproven is an item of which the reader has a description but no record, as of goods on memo.
 type Unproven struct {
-	Item   ledger.ItemID
-	Parts  []*custodyv1.MatterView // of the item, and of all that is set in it
-	Set    bool
-	HSCode string
-	Owners []ledger.PartyID
-	Now    uint64   // unix milliseconds
-	Alerts []string // what speaks against it
-	Why    string   // there is no record, and what to do
+	Item     ledger.ItemID
+	Parts    []*custodyv1.MatterView // of the item, and of all that is set in it
+	Set      bool
+	HSCode   string
+	Owners   []ledger.PartyID
+	Now      uint64   // unix milliseconds
+	Alerts   []string // sentences beside Concerns
+	Concerns summary.Concerns
+	Why      string // there is no record, and what to do
 }
 
 // Described screens goods by their description alone. They can be flagged, but are never clear.
 // asOf is as for Item.
 func (s *Screener) Described(u Unproven, asOf uint64) Result {
 	asOf = cmp.Or(asOf, s.policy.AsOf, u.Now)
-	result := Result{Item: u.Item, AsOf: Range{asOf, asOf}, Verdict: Undetermined}
+	result := Result{Item: u.Item, AsOf: Range{asOf, asOf}, Verdict: Undetermined, Concerns: u.Concerns}
 	var hands []Hand
 	for _, owner := range u.Owners {
 		hands = append(hands, Hand{Party: owner, Step: Step{Item: u.Item, What: "owns it"}})
@@ -51,12 +53,15 @@ func (s *Screener) Described(u Unproven, asOf uint64) Result {
 			for _, text := range u.Alerts {
 				f.Alerts = append(f.Alerts, Doubt{Text: strings.TrimSuffix(text, ".")})
 			}
+			f.addConcerns(u.Concerns.Filter(func(c summary.Concern) bool { return c.Ground != summary.NoRecord })) // Why says that
+			said := summary.OriginOf(m, c.Origin())
 			verdict, reasons := s.Judge(f)
 			reasons = slices.Insert(reasons, 0, Reason{Verdict: Undetermined, Texts: []string{u.Why}})
 			result.Verdict = max(result.Verdict, verdict)
 			result.Components = append(result.Components, ComponentResult{
 				Item: u.Item, Component: c.Number, What: what(provenance.Part{Matter: m}, c),
-				Origin: telling.Names{InWords: true}.Source(c.Source), SaysSo: "as its owner registered it, not verified",
+				Material: telling.Material(m, c.Metal), Origin: originText(said), Unknown: said.Unknown(),
+				SaysSo:  "as its owner registered it, not verified",
 				Verdict: max(verdict, Undetermined), Covered: true, Reasons: reasons,
 			})
 		}

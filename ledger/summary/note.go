@@ -25,6 +25,12 @@ func (a *assessment) addNotes(part int, r record) {
 				a.add(part, Concern{Code: CutLoss, Count: lost}, s.MadeBy)
 			}
 		}
+		for _, d := range s.Disputes {
+			aboutMatter := d.Ground != custodyv1.DisputeGround_DISPUTE_GROUND_TITLE && d.Ground != custodyv1.DisputeGround_DISPUTE_GROUND_CUSTODY
+			if aboutMatter && s.ID != r.Item.ID {
+				a.add(part, Concern{Code: DisputeOpen, Scope: Related, Ground: name(d.Ground)}, s.Graph().Event(d.Event))
+			}
+		}
 		s.visit(func(_ *provenance.Item, events []*provenance.Event) {
 			for _, e := range events {
 				if back, _ := e.Body.(*custodyv1.Reenter); back.GetIdentity() == custodyv1.Identity_IDENTITY_STATED {
