@@ -21,7 +21,7 @@ var clientLayers = [][]string{
 	{"enroll"},
 	{"dealer"},
 	{"declaration", "importer", "proof"},
-	{"account"},
+	{"account", "declaration/released"},
 	{"booksync"},
 	{"book", "mail"},
 	{"keylog"},
