@@ -76,13 +76,21 @@ func openFolder(folder fs.FS) (*archive, error) {
 	return newArchive(members)
 }
 
-func openArchive(r io.ReaderAt, size int64) (*archive, error) {
+func openZIP(r io.ReaderAt, size int64) (*zip.Reader, error) {
 	limited := &limitedReaderAt{r, directoryBytesMax}
 	z, err := zip.NewReader(limited, size)
 	if err != nil {
 		return nil, fmt.Errorf("it is not a whole ZIP archive: %w", err)
 	}
 	limited.left = math.MaxInt64
+	return z, nil
+}
+
+func openArchive(r io.ReaderAt, size int64) (*archive, error) {
+	z, err := openZIP(r, size)
+	if err != nil {
+		return nil, err
+	}
 	nameOf := func(f *zip.File) string { return strings.ReplaceAll(f.Name, `\`, "/") }
 	root := "" // a folder that was packed again has its name before every member
 	for _, f := range z.File {
@@ -153,15 +161,16 @@ func (a *archive) readManifest() (err error) {
 	switch err := json.Unmarshal(a.manifestBytes, &outline); {
 	case err != nil:
 		return fmt.Errorf("%s: %w", manifestFile, err)
-	case outline.Format != manifestFormat:
-		return fmt.Errorf("%s has the format %.50q; this release reads %s", manifestFile, outline.Format, manifestFormat)
+	case outline.Format != manifestFormat && outline.Format != releasedFormat:
+		return fmt.Errorf("%s has the format %.50q; this release reads %s and %s",
+			manifestFile, outline.Format, releasedFormat, manifestFormat)
 	case len(outline.Bundles) == 0 || len(outline.Bundles) > bundlesMax:
 		return fmt.Errorf("%s lists %d bundles, expected 1 to %d", manifestFile, len(outline.Bundles), bundlesMax)
 	}
 	if err := json.Unmarshal(a.manifestBytes, &a.manifest); err != nil {
 		return fmt.Errorf("%s: %w", manifestFile, err)
 	}
-	if again, err := json.Marshal(a.manifest); err != nil || !bytes.Equal(again, a.manifestBytes) {
+	if again, err := json.Marshal(a.manifest); err != nil || !bytes.Equal(again, a.manifestBytes) || !a.fitsFormat() {
 		return fmt.Errorf("%s was edited: it is not in the form in which it is written", manifestFile)
 	}
 	itemsCount := 0

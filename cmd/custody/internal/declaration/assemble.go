@@ -7,9 +7,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration/released"
 	"github.com/custodyledger/custodyledger/ledger"
 )
+
+// oneLine is frozen, since the declarant's words are facts and Go's Unicode tables grow.
+var oneLine = released.OneLine
 
 // assemble joins batches, which it takes over, with the declarant's word.
 func assemble(own Declarant, batches []*Batch, fingerprint string) (*Declaration, error) {
@@ -24,11 +27,14 @@ func assemble(own Declarant, batches []*Batch, fingerprint string) (*Declaration
 	d := &Declaration{Format: Format, Items: items, Limits: Limits}
 	d.Overview = Overview{Fingerprint: fingerprint, Ledger: first.ledger.String(), LedgerName: first.ledgerName, Size: first.size, Declarant: own.Heading}
 	for _, text := range []*string{&d.Declarant.Name, &d.Declarant.Address, &d.Declarant.Day} {
-		*text = words.OneLine(*text)
+		*text = oneLine(*text)
 	}
+	oldest := first.time
 	for _, b := range batches {
 		d.Size = min(d.Size, b.size)
+		oldest = min(oldest, b.time)
 	}
+	d.ProofDay = dayOf(oldest)
 	for _, item := range items {
 		item.addOwnWord(own)
 	}
@@ -40,6 +46,9 @@ func assemble(own Declarant, batches []*Batch, fingerprint string) (*Declaration
 		}
 		for _, warning := range item.warnings {
 			warnings.add(warning, item)
+			if warning.Code == unadvised {
+				d.Unadvised++
+			}
 		}
 		if !slices.Contains(item.owners, own.Party) {
 			gaps.add(Cause{Code: "other-owner", Text: "The last recorded owner is not the declarant."}, item)
@@ -84,7 +93,7 @@ func distinctItems(batches []*Batch) (items []*Item, err error) {
 
 func (item *Item) addOwnWord(own Declarant) {
 	said := own.Items[item.ID]
-	item.Own = OwnItem{Stock: words.OneLine(said.Stock), Name: words.OneLine(said.Name)}
+	item.Own = OwnItem{Stock: oneLine(said.Stock), Name: oneLine(said.Name)}
 	item.Label = cmp.Or(item.Own.Stock, item.ID[:8])
 	for _, m := range item.Materials {
 		m.nameSayers(own.Party)
@@ -108,5 +117,5 @@ func (own Declarant) about(s Step) OwnStep {
 	case s.Party != "":
 		said.Name = own.Names[s.Party]
 	}
-	return OwnStep{Name: words.OneLine(said.Name), Invoice: words.OneLine(said.Invoice), Day: words.OneLine(said.Day)}
+	return OwnStep{Name: oneLine(said.Name), Invoice: oneLine(said.Invoice), Day: oneLine(said.Day)}
 }

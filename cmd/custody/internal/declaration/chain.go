@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -89,8 +90,9 @@ func spansFrom(g *provenance.Graph, lot *provenance.Item, onPath map[*provenance
 
 // owners returns a step for each change of title.
 func owners(names telling.Names, spans []provenance.Span) (steps []Step) {
+	var last []rules.Share
 	for _, span := range spans {
-		step := Step{Since: telling.Date(span.From.RecordedAt), Entry: span.From.Index}
+		step := Step{Since: dayOf(span.From.RecordedAt), Entry: span.From.Index}
 		var who []string
 		for _, share := range span.Title {
 			who = append(who, names.Holder(share.Owner))
@@ -100,9 +102,18 @@ func owners(names telling.Names, spans []provenance.Span) (steps []Step) {
 		if len(span.Title) == 1 && !step.Gap {
 			step.Party = span.Title[0].Owner.Party.String()
 		}
-		if n := len(steps); n == 0 || steps[n-1].Who != step.Who || steps[n-1].Party != step.Party {
+		if !slices.EqualFunc(last, span.Title, sameOwner) {
 			steps = append(steps, step)
 		}
+		last = span.Title
 	}
 	return steps
+}
+
+func sameOwner(a, b rules.Share) bool {
+	x, y := a.Owner.Outside, b.Owner.Outside
+	if x == nil || y == nil {
+		return x == y && a.Owner.Party == b.Owner.Party
+	}
+	return x.Country == y.Country && x.Reason == y.Reason
 }

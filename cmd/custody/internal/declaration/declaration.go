@@ -4,7 +4,8 @@
 //	         Declarant       ┴ New → Proof → document, workbook, JSON, archive
 //
 // A declaration is a function of verified bundles and the declarant's own word. The archive holds
-// both, so Verify computes the declaration again and compares. Origins come from
+// both, so Verify computes the declaration again. Its facts must agree; documents in other words must have
+// the hashes in the manifest. Package released renders archives without hashes. Origins come from
 // provenance.Origins. docs/reference/declaration.md defines the files.
 //
 // The package uses no clock, network or private book.
@@ -30,10 +31,14 @@ type Declaration struct {
 
 // Overview is a declaration without its lines.
 type Overview struct {
-	Fingerprint string      `json:"fingerprint"` // SHA-256 of the manifest, which has that of each bundle
+	// Unadvised counts the items for which the proof has no advisory list.
+	Unadvised int `json:"advisories_not_checked,omitempty"`
+
+	Fingerprint string      `json:"fingerprint"` // covers the bundles and the declarant's word
 	Ledger      string      `json:"ledger"`
 	LedgerName  string      `json:"ledger_name"`
-	Size        uint64      `json:"size"` // of the ledger, in the oldest bundle
+	Size        uint64      `json:"size"`      // of the ledger, in the oldest bundle
+	ProofDay    string      `json:"proof_day"` // of the oldest bundle, in UTC
 	Declarant   Heading     `json:"declarant"`
 	Counts      Counts      `json:"counts"`
 	Totals      []*Total    `json:"totals"`
@@ -77,7 +82,8 @@ type Material struct {
 	Of       string `json:"of"`
 	Part     string `json:"part"`     // such as "18 k gold 4.20 g"
 	Material string `json:"material"` // such as "gold" or "natural ruby"
-	Mass     Mass   `json:"mass"`     // of a metal: its fine content
+	Code     string `json:"material_code"`
+	Mass     Mass   `json:"mass"` // of a metal: its fine content
 	Alloying bool   `json:"alloying,omitempty"`
 	Unlisted bool   `json:"unlisted,omitempty"` // stands for what an incomplete bill leaves out
 	Origin
@@ -113,6 +119,7 @@ type Material struct {
 type Origin struct {
 	Kind      string   `json:"origin_kind"`
 	Countries []string `json:"possible_countries,omitempty"` // beside the kind "unknown": of a part of it
+	Others    []string `json:"other_countries,omitempty"`    // that the record also names
 	Disputed  bool     `json:"disputed,omitempty"`           // Countries then has all that were ever stated
 	Text      string   `json:"origin"`
 }
@@ -153,6 +160,7 @@ type OwnStep struct {
 // Total is the sum of one material of one origin. No material is in two totals.
 type Total struct {
 	Material string `json:"material"`
+	Code     string `json:"material_code"`
 	Origin
 	Lines int  `json:"lines"`
 	Mass  Mass `json:"mass"`
@@ -182,6 +190,9 @@ type Supplier struct {
 	replied     bool // if only with the name of a refiner
 	saidUnknown bool
 }
+
+// unadvised is the code of the warning that an item has no advisory list.
+const unadvised = "advisories-not-checked"
 
 // Cause is a gap or a warning, with the labels of all items that it concerns.
 type Cause struct {

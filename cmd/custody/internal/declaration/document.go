@@ -21,7 +21,8 @@ var (
 	})
 )
 
-func (d *Declaration) writeDocument(w io.Writer) error {
+// WriteDocument writes DocumentFile.
+func (d *Declaration) WriteDocument(w io.Writer) error {
 	return look.Render(w, templates(), "declaration", struct {
 		*Declaration
 		Letterhead look.Letterhead

@@ -15,7 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/report"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/telling"
-	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -29,6 +28,7 @@ type Batch struct {
 	ledger     ledger.LedgerID
 	ledgerName string
 	size       uint64
+	time       uint64 // of the checkpoint, in milliseconds
 	items      []*Item
 }
 
@@ -39,10 +39,20 @@ func Extract(file []byte, proved *bundle.Report, ids []ledger.ItemID) (*Batch, e
 
 // ExtractAdvised is Extract with the bundle's verified advisory lists, which go into the archive.
 func ExtractAdvised(file []byte, proved *bundle.Report, lists advisory.Lists, ids []ledger.ItemID) (*Batch, error) {
-	return extract(file, proved, lists, ids, func(*provenance.Item) {})
+	return extract(file, proved, lists, ids, func(*provenance.Graph, *provenance.Item) {})
 }
 
-func extract(file []byte, proved *bundle.Report, lists advisory.Lists, ids []ledger.ItemID, visit func(*provenance.Item)) (*Batch, error) {
+type visitor func(*provenance.Graph, *provenance.Item)
+
+// signedAt returns when a checkpoint was first signed, in milliseconds.
+func signedAt(proved *bundle.Report) uint64 {
+	if len(proved.Cosigned) == 0 {
+		return 0
+	}
+	return 1000 * slices.MinFunc(proved.Cosigned, func(a, b bundle.Cosigned) int { return cmp.Compare(a.At, b.At) }).At
+}
+
+func extract(file []byte, proved *bundle.Report, lists advisory.Lists, ids []ledger.ItemID, visit visitor) (*Batch, error) {
 	for _, id := range ids {
 		if !slices.ContainsFunc(proved.Items, func(i bundle.Item) bool { return i.ID == id }) {
 			return nil, fmt.Errorf("the bundle is not about item %s", id)
@@ -52,18 +62,18 @@ func extract(file []byte, proved *bundle.Report, lists advisory.Lists, ids []led
 	if err != nil {
 		return nil, err
 	}
-	b := &Batch{file: file, ledger: g.Ledger, ledgerName: g.Name, size: g.Size}
+	b := &Batch{file: file, ledger: g.Ledger, ledgerName: g.Name, size: g.Size, time: max(g.Time, signedAt(proved))}
 	if len(lists) > 0 {
 		if b.lists, err = lists.Encode(); err != nil {
 			return nil, err
 		}
 	}
 	for _, id := range ids {
-		visit(g.Item(id))
 		item, err := extractItem(g, g.Item(id))
 		if err != nil {
 			return nil, err
 		}
+		visit(g, g.Item(id))
 		b.items = append(b.items, item)
 	}
 	return b, nil
@@ -112,6 +122,9 @@ func extractItem(g *provenance.Graph, i *provenance.Item) (*Item, error) {
 		}
 	}
 	item.addGaps(i)
+	if _, ok := i.Advisories(); !ok {
+		item.warnings = append(item.warnings, Cause{Code: unadvised, Text: "Not checked: the proof has no advisory list."})
+	}
 	for _, gap := range r.Items[0].Gaps {
 		item.addGap("custody", gap.Text)
 	}
@@ -169,7 +182,7 @@ func newMaterial(names telling.Names, item *provenance.Item, part provenance.Par
 		unasked: !isAsked(matter),
 		Line:    part.Line, Of: part.Item.ID.String(), Unlisted: part.Unlisted, unit: matter.Material,
 		Part:     partName(item, part),
-		Material: materialName(matter), Mass: massOf(matter.Mass, matter.Material),
+		Material: materialName(matter), Code: materialCode(matter), Mass: massOf(matter.Mass, matter.Material),
 		Origin: Origin{Kind: unknown, Text: unknown}, Evidence: unknown,
 	}
 	if o == nil || part.Unlisted {
@@ -178,12 +191,14 @@ func newMaterial(names telling.Names, item *provenance.Item, part provenance.Par
 	}
 	if o.Metal != 0 {
 		m.Material = telling.Substance(matter.Material, o.Metal)
+		m.Code = "metal/" + codeOf(o.Metal)
 		m.gold = o.Metal == custodyv1.Metal_METAL_GOLD
 		m.unasked = o.Metal > custodyv1.Metal_METAL_RUTHENIUM
 		m.Alloying = o.Metal != cmp.Or(matter.Metal, provenance.MainMetal(matter))
 	}
 	if telling.MayBePlating(item, part) {
 		m.Material = plating
+		m.Code += "/plating"
 	}
 	said := o.Said()
 	m.Mass, m.Origin = massOf(o.Micrograms, matter.Material), originOf(said)
@@ -208,7 +223,7 @@ func isAsked(m rules.Matter) bool {
 }
 
 func originOf(s rules.Source) Origin {
-	o := Origin{Kind: vocabulary.Value(cmp.Or(s.Kind, custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN)), Countries: strings.Fields(s.Countries)}
+	o := Origin{Kind: codeOf(cmp.Or(s.Kind, custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN)), Countries: strings.Fields(s.Countries)}
 	names := telling.Names{InWords: true}
 	switch {
 	case !o.Unknown():
@@ -221,10 +236,11 @@ func originOf(s rules.Source) Origin {
 	return o
 }
 
-// addDoubts puts a dispute, and every other country that was ever stated, into the text. Totals go
-// by the text, so such goods are never added to those of a plain origin.
+// addDoubts puts a dispute, and every other country that was ever stated, into the origin, so that such goods
+// are never added to those of a plain one.
 func (o *Origin) addDoubts(ever []string, disputed bool) {
 	others := slices.DeleteFunc(slices.Clone(ever), func(code string) bool { return slices.Contains(o.Countries, code) })
+	o.Others = others
 	o.Text += words.After("; the record also names ", telling.Names{InWords: true}.Countries(strings.Join(others, " "), "and"))
 	if disputed {
 		o.Disputed, o.Text = true, "disputed: "+o.Text
@@ -244,7 +260,7 @@ func (m *Material) addBasis(part provenance.Part, o *provenance.Origin) {
 	word := o.Word()
 	basis, documents := word.Basis, o.Papers()
 	if r := o.Reported; r != nil {
-		m.ReportedOn = telling.Date(r.Document.RecordedAt)
+		m.ReportedOn = dayOf(r.Document.RecordedAt)
 		if !slices.Contains(documents, r.Document) {
 			documents = append(documents, r.Document)
 		}
@@ -264,7 +280,8 @@ func (m *Material) addBasis(part provenance.Part, o *provenance.Origin) {
 			m.Answered = m.Answered || d.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION
 		}
 	}
-	m.Evidence, m.Basis = telling.Level(o.Level), basis.String()
+	m.Evidence = cmp.Or(codeOf(o.Level), unknown)
+	m.Basis = basis.String()
 	for _, issuer := range word.Issuers {
 		m.Issuers = append(m.Issuers, report.Issuer{Party: issuer.Party.String(), Name: issuer.Name, Associations: issuer.Associations})
 	}

@@ -6,6 +6,8 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration/released"
+	"github.com/custodyledger/custodyledger/node/version"
 	"io"
 	"time"
 
@@ -19,9 +21,6 @@ const (
 	WorkbookFile = "declaration.xlsx"
 	JSONFile     = "declaration.json"
 	ArchiveFile  = "proof.zip"
-
-	manifestFile   = "manifest.json"
-	manifestFormat = "custody-declaration-proof/v1"
 )
 
 // Files lists the files that Proof.Write writes.
@@ -33,31 +32,20 @@ const TooLarge fault.Code = "declaration-too-large"
 // Proof is a declaration with all that it was computed from. It is safe for concurrent use.
 type Proof struct {
 	*Declaration
-	manifest []byte
+	// ArchivedJSON says how far Verify checked the JSON in the archive.
+	ArchivedJSON Match
+
+	manifest manifest
+	expected *rendering // for Compare
+	output   *rendering // for Write
 	bundles  [][]byte
 	lists    [][]byte // for each bundle; nil if it has none
 }
 
-type manifest struct {
-	Format    string         `json:"format"`
-	Declarant Declarant      `json:"own_word"`
-	Bundles   []listedBundle `json:"bundles"`
-	// PerStone says that the EU statement's note goes by single stones. Release c7ac53a6 went by whole lines.
-	PerStone bool `json:"per_stone,omitempty"`
-}
-
-type listedBundle struct {
-	SHA256 string   `json:"sha256"`
-	Lists  string   `json:"advisories_sha256,omitempty"`
-	Items  []string `json:"items"` // the subjects that are declared
-}
-
 // New makes the declaration of the batches' items. It takes the batches over.
-func New(own Declarant, batches []*Batch) (*Proof, error) { return newProof(own, batches, true) }
-
-func newProof(own Declarant, batches []*Batch, perStone bool) (*Proof, error) {
+func New(own Declarant, batches []*Batch) (*Proof, error) {
 	p := &Proof{}
-	m := manifest{Format: manifestFormat, Declarant: own, PerStone: perStone && noteLighterStones(batches)}
+	m := manifest{Format: manifestFormat, Declarant: own}
 	var itemsCount, bundleBytes int
 	for _, b := range batches {
 		listed := listedBundle{SHA256: hashOf(b.file)}
@@ -71,44 +59,76 @@ func newProof(own Declarant, batches []*Batch, perStone bool) (*Proof, error) {
 		itemsCount += len(b.items)
 		bundleBytes += len(b.file) + len(b.lists)
 	}
-	var err error
-	if p.manifest, err = json.Marshal(m); err != nil {
+	inputs, err := m.inputs()
+	if err != nil {
 		return nil, err
 	}
-	if itemsCount > ItemsMax || len(batches) > bundlesMax || bundleBytes > bundlesBytesMax || len(p.manifest) > manifestBytesMax {
+	if itemsCount > ItemsMax || len(batches) > bundlesMax || bundleBytes > bundlesBytesMax ||
+		len(inputs)+renderingBytesMax > manifestBytesMax {
 		return nil, fault.New(TooLarge, "", "the proof of %d items is too large for one declaration", itemsCount)
 	}
-	p.Declaration, err = assemble(own, batches, hashOf(p.manifest))
+	p.Declaration, err = assemble(own, batches, hashOf(inputs))
+	p.manifest = m
+	p.expected = &rendering{renderer: p.Declaration}
+	p.output = p.expected
 	return p, err
 }
 
 // Bundles returns the number of bundles.
 func (p *Proof) Bundles() int { return len(p.bundles) }
 
+// Release returns the release that a verified archive names as its writer, if any. Nothing proves it.
+func (p *Proof) Release() string { return p.manifest.Release }
+
 // Write writes one of Files. The same proof always gives the same bytes.
 func (p *Proof) Write(w io.Writer, file string) error {
-	switch file {
-	case DocumentFile:
-		return p.writeDocument(w)
-	case WorkbookFile:
-		return p.writeWorkbook(w)
-	case JSONFile:
-		e := json.NewEncoder(w)
-		e.SetEscapeHTML(false)
-		e.SetIndent("", " ")
-		return e.Encode(p.Declaration)
-	case ArchiveFile:
+	if file == ArchiveFile {
 		return p.writeArchive(w)
 	}
-	return fmt.Errorf("a declaration has no file %q", file)
+	content, _, err := p.output.render(file)
+	if err == nil {
+		_, err = w.Write(content)
+	}
+	return err
+}
+
+// WriteJSON writes JSONFile.
+func (d *Declaration) WriteJSON(w io.Writer) error {
+	e := json.NewEncoder(w)
+	e.SetEscapeHTML(false)
+	e.SetIndent("", " ")
+	return e.Encode(d)
+}
+
+// outputManifest returns the manifest of the documents that Write writes.
+func (p *Proof) outputManifest() ([]byte, error) {
+	m := p.manifest
+	if _, ok := p.output.renderer.(*released.Declaration); ok {
+		return m.inputs()
+	}
+	m.Format = manifestFormat
+	m.Release = version.Release()
+	m.Files = map[string]string{}
+	for _, file := range documents {
+		d, err := p.output.digest(file)
+		if err != nil {
+			return nil, err
+		}
+		m.Files[file] = d.hash
+	}
+	return json.Marshal(m)
 }
 
 func (p *Proof) writeArchive(w io.Writer) error {
+	manifest, err := p.outputManifest()
+	if err != nil {
+		return err
+	}
 	archive := zip.NewWriter(w)
 	create := func(name string) (io.Writer, error) {
 		return archive.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)})
 	}
-	names, contents := []string{manifestFile}, [][]byte{p.manifest}
+	names, contents := []string{manifestFile}, [][]byte{manifest}
 	for i, file := range p.bundles {
 		names, contents = append(names, bundleName(i)), append(contents, file)
 		if p.lists[i] != nil {
@@ -126,7 +146,7 @@ func (p *Proof) writeArchive(w io.Writer) error {
 	}
 	member, err := create(JSONFile)
 	if err == nil {
-		err = p.Write(member, JSONFile)
+		err = p.output.WriteJSON(member)
 	}
 	if err != nil {
 		return err

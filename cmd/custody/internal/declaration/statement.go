@@ -13,14 +13,14 @@ import (
 
 // itemStatement is a form filled for one item.
 type itemStatement struct {
-	form          Statement // without Items and Warnings
-	causes        []string
-	lighterStones bool // a line of 0.5 ct or more has lighter stones
+	form   Statement // without Items and Warnings
+	causes []string
 }
 
 // plainer rewords warnings of a form for a reader who does not have the form's lines.
 var plainer = map[string]string{
 	"the statement is asked for from 0.5 ct on": lighterCause,
+	paper.LighterStones:                         lighterCause,
 }
 
 const lighterCause = "only diamonds of 0.5 ct or more need this statement, and these goods have lighter ones"
@@ -52,31 +52,13 @@ func (item *Item) addStatements(g *provenance.Graph, i *provenance.Item) error {
 		}
 		for _, warning := range d.Warnings {
 			// A warning about an item or part begins with its id. The others say that the form does not apply.
-			if _, cause, ok := strings.Cut(warning, ": "); cause == paper.LighterStones {
-				s.lighterStones = true
-			} else if ok {
+			if _, cause, ok := strings.Cut(warning, ": "); ok {
 				s.causes = append(s.causes, telling.Capital(cmp.Or(plainer[cause], cause))+".")
 			}
 		}
 		item.statements = append(item.statements, s)
 	}
 	return nil
-}
-
-// noteLighterStones adds the note on lighter stones to lines that reach 0.5 ct only together.
-// It reports whether there are any.
-func noteLighterStones(batches []*Batch) (found bool) {
-	for _, b := range batches {
-		for _, item := range b.items {
-			for i, s := range item.statements {
-				if s.lighterStones {
-					item.statements[i].causes = append(s.causes, telling.Capital(lighterCause)+".")
-					found = true
-				}
-			}
-		}
-	}
-	return found
 }
 
 // statements joins the items' forms. A form that lists no goods is left out.

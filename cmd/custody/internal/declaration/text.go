@@ -26,6 +26,16 @@ func (o *Overview) Summary() string {
 		telling.Count(c.Items, "item"), telling.Count(c.Materials, "material"), c.Materials-c.Unknown-c.Disputed, disputed, c.Unknown, c.Unweighed)
 }
 
+// Unchecked says that advisory lists are missing. It is empty if none is.
+func (o *Overview) Unchecked() string {
+	if o.Unadvised == 0 {
+		return ""
+	}
+	return fmt.Sprintf("Not checked: the proof lacks the advisory lists for %d of %s. "+
+		"A recall, a stolen number or a withdrawn document may be missing from this declaration.",
+		o.Unadvised, telling.Count(o.Counts.Items, "item"))
+}
+
 // omittedShown is the number of omitted items that a heading names. The JSON has all.
 const omittedShown = 100
 
@@ -110,7 +120,19 @@ func (s Step) String() string {
 }
 
 // WriteText writes the overview for a terminal.
-func (o *Overview) WriteText(out io.Writer) {
+func (o *Overview) WriteText(w io.Writer) {
+	if text := o.Unchecked(); text != "" {
+		fmt.Fprintln(w, text)
+	}
+	o.WriteTotals(w)
+	o.WriteWarnings(w)
+}
+
+// WriteWarnings writes the warnings for a terminal.
+func (o *Overview) WriteWarnings(w io.Writer) { writeCauses(w, "Warnings", o.Warnings) }
+
+// WriteTotals writes the overview without its warnings.
+func (o *Overview) WriteTotals(out io.Writer) {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	defer w.Flush()
 	fmt.Fprintf(w, "%s\n\nBy material and origin\n", o.Summary())
@@ -130,7 +152,6 @@ func (o *Overview) WriteText(out io.Writer) {
 		fmt.Fprintf(w, "  %s\t%s\n", s.Name, s.Text)
 	}
 	writeCauses(w, "Gaps", o.Gaps)
-	writeCauses(w, "Warnings", o.Warnings)
 }
 
 func writeCauses(w io.Writer, title string, all []*Cause) {

@@ -6,6 +6,7 @@ import (
 	"iter"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -46,18 +47,25 @@ func count(items []*Item) Counts {
 }
 
 func totals(items []*Item) []*Total {
-	sums := map[[2]string]*Total{}
+	sums := map[string]*Total{}
 	for m := range materials(items) {
-		key := [2]string{m.Material, m.Text}
+		key := totalKey(m.Code, m.Origin)
 		if sums[key] == nil {
-			sums[key] = &Total{Material: m.Material, Origin: m.Origin, unit: m.unit}
+			sums[key] = &Total{Material: m.Material, Code: m.Code, Origin: m.Origin, unit: m.unit}
 		}
 		sums[key].Lines++
 		sums[key].Mass.add(m.Mass, m.unit)
 	}
 	return sortedValues(sums, func(a, b *Total) int {
-		return cmp.Or(strings.Compare(a.Material, b.Material), strings.Compare(a.Text, b.Text))
+		return cmp.Or(strings.Compare(a.Material, b.Material), strings.Compare(a.Text, b.Text),
+			strings.Compare(totalKey(a.Code, a.Origin), totalKey(b.Code, b.Origin)))
 	})
+}
+
+func totalKey(material string, o Origin) string {
+	return strings.Join([]string{
+		material, o.Kind, strings.Join(o.Countries, " "), strings.Join(o.Others, " "), strconv.FormatBool(o.Disputed),
+	}, "|")
 }
 
 func refiners(items []*Item) []*Refiner {
@@ -136,19 +144,22 @@ func (s *Supplier) conclude() {
 	}
 }
 
-// causes groups gaps or warnings by their text.
-type causes map[string]*Cause
+// causes groups gaps or warnings by code and sentence, for display.
+type causes map[[2]string]*Cause
 
 func (all causes) add(c Cause, item *Item) {
-	if all[c.Text] == nil {
-		all[c.Text] = &c
+	key := [2]string{c.Code, c.Text}
+	if all[key] == nil {
+		all[key] = &c
 	}
-	if group := all[c.Text]; group.last != item {
+	if group := all[key]; group.last != item {
 		group.last = item
 		group.Items = append(group.Items, item.Label)
 	}
 }
 
 func (all causes) sorted() []*Cause {
-	return sortedValues(all, func(a, b *Cause) int { return strings.Compare(a.Text, b.Text) })
+	return sortedValues(all, func(a, b *Cause) int {
+		return cmp.Or(strings.Compare(a.Text, b.Text), strings.Compare(a.Code, b.Code))
+	})
 }

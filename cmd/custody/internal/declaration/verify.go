@@ -1,13 +1,14 @@
 package declaration
 
 import (
-	"bytes"
-	"errors"
+	"encoding/json"
 	"fmt"
 	"io"
 	"io/fs"
 	"math"
+	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration/released"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
@@ -39,6 +40,12 @@ func VerifyFolder(folder fs.FS, verify func(file []byte) (*bundle.Report, error)
 }
 
 func (a *archive) verify(verify func(file []byte) (*bundle.Report, error), visit func(*provenance.Item)) (*Proof, error) {
+	var frozen released.Builder
+	each := func(g *provenance.Graph, i *provenance.Item) {
+		if visit(i); a.Format == releasedFormat {
+			frozen.Add(g, i)
+		}
+	}
 	batches := make([]*Batch, len(a.Bundles))
 	for i, listed := range a.Bundles {
 		name := bundleName(i)
@@ -58,26 +65,33 @@ func (a *archive) verify(verify func(file []byte) (*bundle.Report, error), visit
 				return nil, fmt.Errorf("%s is not the file that the declaration was made from", listsName(i))
 			}
 		}
-		if batches[i], err = listed.extract(file, lists, verify, visit); err != nil {
+		if batches[i], err = listed.extract(file, lists, verify, each); err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 	}
-	p, err := newProof(a.Declarant, batches, a.PerStone)
+	p, err := New(a.Declarant, batches)
 	if err != nil {
 		return nil, err
+	}
+	p.manifest.Release = a.Release
+	p.manifest.Files = a.Files
+	if a.Format == releasedFormat {
+		if err := p.expectReleased(&frozen); err != nil {
+			return nil, fmt.Errorf("%s was edited: %w", manifestFile, err)
+		}
 	}
 	claimed, err := a.open(JSONFile, math.MaxUint64) // Compare bounds it
 	if err != nil {
 		return nil, err
 	}
 	defer claimed.Close()
-	if err := p.Compare(claimed, JSONFile); err != nil {
+	if p.ArchivedJSON, err = p.Compare(claimed, JSONFile); err != nil {
 		return nil, fmt.Errorf("%s in the archive %w", JSONFile, err)
 	}
 	return p, nil
 }
 
-func (l listedBundle) extract(file, listsFile []byte, verify func([]byte) (*bundle.Report, error), visit func(*provenance.Item)) (_ *Batch, err error) {
+func (l listedBundle) extract(file, listsFile []byte, verify func([]byte) (*bundle.Report, error), visit visitor) (_ *Batch, err error) {
 	ids := make([]ledger.ItemID, len(l.Items))
 	for i, text := range l.Items {
 		if ids[i], err = ledger.ParseItemID(text); err != nil {
@@ -97,48 +111,28 @@ func (l listedBundle) extract(file, listsFile []byte, verify func([]byte) (*bund
 	return extract(file, proved, lists, ids, visit)
 }
 
-// Compare returns an error unless r has what Write writes for a file. Text may have gained a byte
-// order mark and Windows line ends. The error's text continues a sentence that begins with the file's name.
-func (p *Proof) Compare(r io.Reader, file string) error {
-	var expected bytes.Buffer
-	if err := p.Write(&expected, file); err != nil {
-		return fmt.Errorf("cannot be computed: %w", err)
-	}
-	want := expected.Bytes()
-	bytesMax := 2 * len(want)
-	got, err := io.ReadAll(io.LimitReader(r, int64(bytesMax)+1))
+// expectReleased makes Compare expect the documents of c7ac53a6. Write repeats them, unless they lack a warning.
+func (p *Proof) expectReleased(b *released.Builder) error {
+	ownWord, err := json.Marshal(p.manifest.Declarant)
 	if err != nil {
-		return fmt.Errorf("cannot be read: %w", err)
+		return err
 	}
-	if len(got) > bytesMax {
-		return errors.New("is much longer than what the bundles give")
+	d, err := b.Declaration(ownWord, p.Fingerprint)
+	if err != nil {
+		return err
 	}
-	if file == WorkbookFile {
-		if !bytes.Equal(got, want) {
-			return errors.New("is not the workbook that the proof gives: it was changed, or saved again by a spreadsheet")
+	p.expected = &rendering{renderer: d}
+	warned := map[[2]string]bool{}
+	for _, c := range d.Warnings {
+		for _, item := range c.Items {
+			warned[[2]string{c.Code, item}] = true
 		}
-		return nil
 	}
-	got = bytes.TrimPrefix(got, []byte("\ufeff"))
-	for line := 1; len(got) > 0 || len(want) > 0; line++ {
-		var g, w []byte
-		g, got, _ = bytes.Cut(got, []byte("\n"))
-		w, want, _ = bytes.Cut(want, []byte("\n"))
-		if g, w = bytes.TrimSuffix(g, []byte("\r")), bytes.TrimSuffix(w, []byte("\r")); !bytes.Equal(g, w) {
-			g, w = difference(g, w)
-			return fmt.Errorf("differs from what the bundles give: line %d has %.70q, expected %.70q", line, g, w)
-		}
+	isNew := func(c *Cause) bool {
+		return slices.ContainsFunc(c.Items, func(item string) bool { return !warned[[2]string{c.Code, item}] })
+	}
+	if !slices.ContainsFunc(p.Warnings, isNew) {
+		p.output = p.expected
 	}
 	return nil
-}
-
-// difference drops all but the end of what two lines have in common.
-func difference(a, b []byte) (_, _ []byte) {
-	const context = 30
-	common := 0
-	for common < min(len(a), len(b)) && a[common] == b[common] {
-		common++
-	}
-	from := max(0, common-context)
-	return bytes.TrimSpace(a[from:]), bytes.TrimSpace(b[from:])
 }

@@ -31,14 +31,20 @@ func newSample(tb testing.TB) sample {
 }
 
 func (s sample) verify(file []byte) (*Proof, error) {
-	trust := must(bundle.TrustGenesis(s.world.GenesisFile))
+	return verifyWith(s.world.GenesisFile, file)
+}
+
+func verifyWith(genesis, file []byte) (*Proof, error) {
+	trust := must(bundle.TrustGenesis(genesis))
 	return Verify(bytes.NewReader(file), int64(len(file)), func(b []byte) (*bundle.Report, error) { return bundle.Verify(b, trust) })
 }
 
 type members map[string][]byte
 
-func (s sample) members() members {
-	file, m := fileOf(s.Proof, ArchiveFile), members{}
+func (s sample) members() members { return unpack(fileOf(s.Proof, ArchiveFile)) }
+
+func unpack(file []byte) members {
+	m := members{}
 	for _, f := range must(zip.NewReader(bytes.NewReader(file), int64(len(file)))).File {
 		m[f.Name] = must(io.ReadAll(must(f.Open())))
 	}
@@ -82,12 +88,12 @@ func TestVerifiedArchiveGivesTheSameFiles(t *testing.T) {
 	}
 	for _, name := range []string{DocumentFile, JSONFile} {
 		text := string(fileOf(s.Proof, name))
-		if err := again.Compare(strings.NewReader("\ufeff"+strings.ReplaceAll(text, "\n", "\r\n")), name); err != nil {
+		if match, err := again.Compare(strings.NewReader("\ufeff"+strings.ReplaceAll(text, "\n", "\r\n")), name); match != Recomputed {
 			t.Errorf("%s as Windows saves it %v", name, err)
 		}
 		padded := text + strings.Repeat("\n", 3*len(text)) + "Canada"
 		for _, altered := range []string{strings.Replace(text, "Botswana", "Canada", 1), text + "Canada", padded, text[:len(text)/2]} {
-			if again.Compare(strings.NewReader(altered), name) == nil {
+			if _, err := again.Compare(strings.NewReader(altered), name); err == nil {
 				t.Errorf("an altered %s passes", name)
 			}
 		}
@@ -144,7 +150,9 @@ func TestAlteredArchiveFails(t *testing.T) {
 		{"path", func(m members) { m["../x"] = nil }, "does not belong"},
 		{"no declaration", func(m members) { delete(m, JSONFile) }, "is missing"},
 		{"no manifest", func(m members) { delete(m, manifestFile) }, "has no manifest"},
-		{"newer format", func(m members) { m.replace(manifestFile, "/v1", "/v2") }, "this release reads"},
+		{"newer format", func(m members) { m.replace(manifestFile, "/v2", "/v3") }, "this release reads"},
+		{"older format", func(m members) { m.replace(manifestFile, "/v2", "/v1") }, "was edited"},
+		{"no hashes", func(m members) { m.edit(func(d *manifest) { d.Files = nil }) }, "was edited"},
 		{"unknown field", func(m members) { m.replace(manifestFile, "{", `{"x":1,`) }, "was edited"},
 		{"item twice", func(m members) {
 			m.edit(func(d *manifest) { d.Bundles[0].Items = slices.Repeat(d.Bundles[0].Items, 2) })
@@ -178,7 +186,7 @@ func FuzzVerify(f *testing.F) {
 	want := fileOf(s.Proof, JSONFile)
 	f.Add(fileOf(s.Proof, ArchiveFile), false)
 	f.Add(s.members().pack(), false)
-	f.Add(s.manifest, true)
+	f.Add(s.members()[manifestFile], true)
 	original := s.members()
 	f.Fuzz(func(t *testing.T, data []byte, isManifest bool) {
 		if isManifest { // packed here, since a changed member fails its checksum

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -12,7 +13,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-func (d *Declaration) writeWorkbook(w io.Writer) error {
+// WriteWorkbook writes WorkbookFile.
+func (d *Declaration) WriteWorkbook(w io.Writer) error {
 	return sheet.WriteTables(w, d.aboutTable(), d.totalsTable(), d.materialsTable(), d.refinersTable(), d.suppliersTable(), d.causesTable())
 }
 
@@ -44,6 +46,7 @@ func (d *Declaration) aboutTable() sheet.Table {
 		{"Address*", d.Declarant.Address},
 		{"Member*", d.Declarant.Party},
 		{"Date*", d.Declarant.Day},
+		{"Date of the proof", d.ProofDay},
 		{"Goods*", d.Declarant.Scope()},
 		{"Summary", d.Summary()},
 		{"Ledger", fmt.Sprintf("%s, at %d entries", d.LedgerName, d.Size)},
@@ -51,6 +54,9 @@ func (d *Declaration) aboutTable() sheet.Table {
 		{ownMark, "The declarant's own word, which the proof does not cover."},
 		{"Weights", "Metals are given by their fine content. What was not weighed is in no sum."},
 		{"Owners", "Oldest first. [Brackets] mark where the ledger does not show who owned the goods."},
+	}
+	if text := d.Unchecked(); text != "" {
+		t.Rows = slices.Insert(t.Rows, 0, []string{"Warning", text})
 	}
 	for _, limit := range d.Limits {
 		t.Rows = append(t.Rows, []string{"Limit", limit})

@@ -86,13 +86,15 @@ func declarationFolder(path string) (*declarationFiles, error) {
 type declarationResult struct {
 	Kind string `json:"kind"`
 	declaration.Overview
-	Bundles    int          `json:"bundles"`
-	Checked    []string     `json:"files_checked"`
-	NotChecked []string     `json:"files_not_checked"`
-	Written    string       `json:"written,omitempty"`
-	Documents  checkedFiles `json:"documents,omitempty"`
-	Proves     []string     `json:"proves"`
-	NotShown   []string     `json:"does_not_prove"`
+	Bundles        int          `json:"bundles"`
+	Checked        []string     `json:"files_checked"`
+	NotChecked     []string     `json:"files_not_checked"`
+	TextNotChecked []string     `json:"text_not_checked,omitempty"` // those of NotChecked that have their recorded hash
+	Release        string       `json:"release,omitempty"`
+	Written        string       `json:"written,omitempty"`
+	Documents      checkedFiles `json:"documents,omitempty"`
+	Proves         []string     `json:"proves"`
+	NotShown       []string     `json:"does_not_prove"`
 	proof.Currency
 }
 
@@ -110,19 +112,10 @@ func (files *declarationFiles) verify(trust proof.Trust, out string, documents c
 		return nil, err
 	}
 	r := &declarationResult{Kind: "declaration", Overview: p.Overview, Bundles: p.Bundles(), NotChecked: []string{}, Written: out, Documents: documents}
-	for _, name := range declaration.Files {
-		switch path := files.copies[name]; {
-		case path != "":
-			if err := compareCopy(p, path, name); err != nil {
-				return nil, err
-			}
-		case name != declaration.ArchiveFile:
-			r.NotChecked = append(r.NotChecked, name)
-			continue
-		}
-		r.Checked = append(r.Checked, name)
+	r.Release = p.Release()
+	if err := files.compare(p, r); err != nil {
+		return nil, err
 	}
-	r.NotChecked = append(r.NotChecked, files.others...)
 	currency, caveat := cli.Currency(trust, recoveries)
 	r.Currency = currency
 	r.conclude(p, caveat)
@@ -130,6 +123,38 @@ func (files *declarationFiles) verify(trust proof.Trust, out string, documents c
 		err = cli.WriteDeclaration(out, p)
 	}
 	return r, err
+}
+
+// compare sorts the files into those that were checked and those that were not.
+func (files *declarationFiles) compare(p *declaration.Proof, r *declarationResult) error {
+	for _, name := range declaration.Files {
+		switch path := files.copies[name]; {
+		case name == declaration.ArchiveFile:
+			r.add(name, declaration.Recomputed)
+		case path == "":
+			r.NotChecked = append(r.NotChecked, name)
+		default:
+			match, err := compareCopy(p, path, name)
+			if err != nil {
+				return err
+			}
+			r.add(name, match)
+		}
+	}
+	if p.ArchivedJSON == declaration.Recorded {
+		r.add(declaration.ArchiveFile+"/"+declaration.JSONFile, p.ArchivedJSON)
+	}
+	r.NotChecked = append(r.NotChecked, files.others...)
+	return nil
+}
+
+func (r *declarationResult) add(name string, match declaration.Match) {
+	if match == declaration.Recomputed {
+		r.Checked = append(r.Checked, name)
+		return
+	}
+	r.NotChecked = append(r.NotChecked, name)
+	r.TextNotChecked = append(r.TextNotChecked, name)
 }
 
 func (files *declarationFiles) verifyProof(
@@ -165,19 +190,20 @@ func openRegular(path string) (*os.File, int64, error) {
 	return f, info.Size(), err
 }
 
-func compareCopy(p *declaration.Proof, path, name string) error {
+func compareCopy(p *declaration.Proof, path, name string) (declaration.Match, error) {
 	f, _, err := openRegular(path)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	defer f.Close()
-	if err := p.Compare(f, name); err != nil {
-		return &cli.ExitError{
+	match, err := p.Compare(f, name)
+	if err != nil {
+		return 0, &cli.ExitError{
 			Err: fmt.Errorf("%s does not verify: it %w", path, err), Code: cli.ExitTampered,
 			Hint: "Do not rely on this file. The proof itself verifies: give " + declaration.ArchiveFile + " with --out FOLDER to write the files that follow from it.",
 		}
 	}
-	return nil
+	return match, nil
 }
 
 func (r *declarationResult) conclude(p *declaration.Proof, caveat string) {
@@ -188,8 +214,9 @@ func (r *declarationResult) conclude(p *declaration.Proof, caveat string) {
 		}
 	}
 	r.Proves = []string{
-		fmt.Sprintf("The archive has %s, signed by enough associations of ledger %s. None is missing or added.", telling.Count(r.Bundles, "bundle"), r.LedgerName),
-		"Materials, weights, origins, who says so, owners on the ledger, totals, gaps and warnings were computed again from them, and agree.",
+		fmt.Sprintf("The archive has %s, signed by enough associations of ledger %s. They are those that its manifest lists.", telling.Count(r.Bundles, "bundle"), r.LedgerName),
+		"Materials, weights, origins, who says so, owners on the ledger, totals, gaps and warnings were computed again from them. " +
+			"The checked files follow from them.",
 	}
 	if current > 0 {
 		r.Proves = append(r.Proves, fmt.Sprintf("For %d of %s, the associations state that nothing followed up to entry %d.", current, telling.Count(len(p.Items), "item"), r.Size-1))
@@ -198,7 +225,13 @@ func (r *declarationResult) conclude(p *declaration.Proof, caveat string) {
 		"That what the parties state about the goods is true, or that an object before you is one of them.",
 		"Who made the declaration, and that it has all the goods of a shipment or a stock: the archive is not signed.",
 		"The declarant's name, the date, stock numbers, names of goods and businesses, suppliers and invoices: they are the declarant's own word.",
-		fmt.Sprintf("Anything after entry %d.", r.Size-1),
+		fmt.Sprintf("Anything after entry %d, or after %s.", r.Size-1, r.ProofDay),
+	}
+	if len(r.TextNotChecked) > 0 {
+		r.NotShown = slices.Insert(r.NotShown, 0, "That the text of "+telling.List(r.TextNotChecked, "and")+" says what the record says.")
+	}
+	if r.Unadvised > 0 {
+		r.NotShown = slices.Insert(r.NotShown, 0, "That no recall or other advisory stands against the goods: advisory lists are missing.")
 	}
 	if current < len(p.Items) {
 		r.NotShown = append(r.NotShown, fmt.Sprintf("That nothing followed on %s: a later sale or a withdrawn document may have been left out.", telling.Count(len(p.Items)-current, "item")))
@@ -207,11 +240,28 @@ func (r *declarationResult) conclude(p *declaration.Proof, caveat string) {
 }
 
 func (r *declarationResult) Text(w io.Writer) {
+	if text := r.Unchecked(); text != "" {
+		fmt.Fprintf(w, "%s Ask the sender for a new one.\n\n", text)
+	}
 	if len(r.Warnings) > 0 {
-		fmt.Fprintf(w, "ATTENTION: the record is genuine, but has %s about the goods; see below.\n\n", telling.Count(len(r.Warnings), "warning"))
+		fmt.Fprintf(w, "ATTENTION: the record is genuine, but has %s about the goods.\n", telling.Count(len(r.Warnings), "warning"))
+		r.WriteWarnings(w)
+		fmt.Fprintln(w)
+	}
+	verdict := "The declaration verifies: it follows from the ledger's record."
+	if len(r.TextNotChecked) > 0 {
+		verdict = "The declaration verifies in its codes and numbers only. What follows is computed from the ledger's record."
+		fmt.Fprintf(w, "ATTENTION: the text of %s was not checked.\n"+
+			"It differs from what this program writes. Another release may have worded it, or somebody changed it\n"+
+			"together with the archive, which is not signed. Read the files that --out FOLDER writes instead.\n\n",
+			telling.List(r.TextNotChecked, "and"))
 	}
 	r.Documents.write(w)
-	fmt.Fprintf(w, "The declaration verifies: it follows from the ledger's record.\n\n  fingerprint  %s\n  ledger       %s, %s\n", r.Fingerprint, r.LedgerName, r.Ledger)
+	fmt.Fprintf(w, "%s\n\n  fingerprint  %s\n  ledger       %s, %s\n", verdict, r.Fingerprint, r.LedgerName, r.Ledger)
+	fmt.Fprintf(w, "  proof as of  %s; the declarant's date is %.40q\n", r.ProofDay, r.Declarant.Day)
+	if len(r.TextNotChecked) > 0 {
+		fmt.Fprintf(w, "  release      %q, according to the archive\n", r.Release)
+	}
 	fmt.Fprintf(w, "  checked      %s\n", telling.List(r.Checked, "and"))
 	if len(r.NotChecked) > 0 {
 		fmt.Fprintf(w, "  not checked  %s\n", words.Some(r.NotChecked, 10, "and"))
@@ -224,6 +274,6 @@ func (r *declarationResult) Text(w io.Writer) {
 	}
 	fmt.Fprint(w, r.Recoveries)
 	fmt.Fprintln(w)
-	r.WriteText(w)
+	r.WriteTotals(w)
 	writeVerdict(w, r.Proves, r.NotShown)
 }

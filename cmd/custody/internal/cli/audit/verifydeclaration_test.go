@@ -1,0 +1,94 @@
+package audit
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+)
+
+const releasedDeclarations = "../../declaration/testdata/c7ac53a6/"
+
+func verifyDeclared(t *testing.T, code int, args ...string) string {
+	t.Helper()
+	return custody(t, code, append([]string{"verify", "--genesis", releasedDeclarations + "recalled/genesis.json"}, args...)...)
+}
+
+func declaredJSON(t *testing.T, args ...string) (r declarationResult) {
+	t.Helper()
+	if err := json.Unmarshal([]byte(verifyDeclared(t, 0, append(args, "-o", "json")...)), &r); err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+func contentOf(t *testing.T, dir, name string) []byte {
+	t.Helper()
+	content, err := os.ReadFile(filepath.Join(dir, name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return content
+}
+
+func TestReleasedDeclarationFolder(t *testing.T) {
+	t.Parallel()
+	const dir = releasedDeclarations + "recalled"
+	out := filepath.Join(t.TempDir(), "out")
+	text := verifyDeclared(t, 0, dir, "--out", out)
+	write(t, out, declaration.ArchiveFile, contentOf(t, dir, declaration.ArchiveFile))
+	r := declaredJSON(t, out)
+	if !slices.Equal(r.Checked, declaration.Files) || r.Unadvised != 0 || len(r.Warnings) != 1 {
+		t.Fatalf("%+v", r)
+	}
+	start, rest, _ := strings.Cut(text, r.Fingerprint)
+	demands(t, start, r.Warnings[0].Text)
+	demands(t, rest, "2027-02-04", "2030-06-01")
+	write(t, out, declaration.DocumentFile, append(contentOf(t, out, declaration.DocumentFile), '.'))
+	verifyDeclared(t, cli.ExitTampered, out)
+}
+
+func TestDeclarationLeadsWithMissingAdvisories(t *testing.T) {
+	t.Parallel()
+	const dir = releasedDeclarations + "unadvised"
+	out := filepath.Join(t.TempDir(), "out")
+	r := declaredJSON(t, dir, "--out", out)
+	for _, folder := range []string{dir, out} {
+		if text := verifyDeclared(t, 0, folder); r.Unadvised != 1 || !strings.HasPrefix(text, r.Unchecked()) {
+			t.Errorf("%d items without a list:\n%s", r.Unadvised, text)
+		}
+	}
+	demands(t, string(contentOf(t, out, declaration.DocumentFile)), r.Unchecked(), r.Fingerprint, "2027-02-04")
+}
+
+func TestDeclarationInOtherWordsIsNotListedAsChecked(t *testing.T) {
+	t.Parallel()
+	const dir = releasedDeclarations + "unadvised"
+	trust, err := bundle.TrustGenesis(contentOf(t, dir, "genesis.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	archive := bytes.NewReader(contentOf(t, dir, declaration.ArchiveFile))
+	p, err := declaration.Verify(archive, archive.Size(), func(b []byte) (*bundle.Report, error) { return bundle.Verify(b, trust) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.Gaps[0].Text = "Other words."
+	out := filepath.Join(t.TempDir(), "out")
+	if err := cli.WriteDeclaration(out, p); err != nil {
+		t.Fatal(err)
+	}
+	r := declaredJSON(t, out)
+	if len(r.Checked) != 1 || len(r.TextNotChecked) != 4 || !slices.Equal(r.NotChecked, r.TextNotChecked) || r.Release == "" {
+		t.Errorf("%+v", r)
+	}
+	start, _, _ := strings.Cut(verifyDeclared(t, 0, out), r.Fingerprint)
+	demands(t, start, r.TextNotChecked...)
+}

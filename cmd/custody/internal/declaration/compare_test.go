@@ -1,0 +1,156 @@
+package declaration
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"flag"
+	"os"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+)
+
+var update = flag.Bool("update", false, "rewrite testdata/facts.sha256")
+
+// Issued archives fail if their facts change. Rewording must leave this test green.
+func TestFactsStay(t *testing.T) {
+	t.Parallel()
+	const dir = "testdata/c7ac53a6/wording"
+	p := must(verifyWith(readIn(dir, "genesis.json"), readIn(dir, ArchiveFile)))
+	got := hashOf(must(factsOf(must(json.Marshal(p.Declaration)))))
+	if *update {
+		must(0, os.WriteFile("testdata/facts.sha256", []byte(got), 0o644))
+	}
+	if got != string(readIn("testdata", "facts.sha256")) {
+		t.Errorf("the facts changed: add a format or, if no release writes %s, run with -update", manifestFormat)
+	}
+}
+
+func jsonPaths(t reflect.Type, path string) (paths []string) {
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Slice:
+		return jsonPaths(t.Elem(), path)
+	case reflect.Struct:
+		for _, f := range reflect.VisibleFields(t) {
+			if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); f.IsExported() && !f.Anonymous {
+				paths = append(paths, jsonPaths(f.Type, path+"."+cmp.Or(name, strings.ToLower(f.Name)))...)
+			}
+		}
+		return paths
+	}
+	return []string{path}
+}
+
+func TestEveryFieldIsFactOrWording(t *testing.T) {
+	wording := strings.Fields(`text title blanks limits what part material origin also_named who who_says_so
+		producer_says_so chains.own_word.name statements.warnings.code statements.warnings.items`)
+	want := slices.DeleteFunc(jsonPaths(reflect.TypeFor[Declaration](), ""), func(path string) bool {
+		return slices.ContainsFunc(wording, func(name string) bool { return strings.HasSuffix(path, "."+name) })
+	})
+	got := jsonPaths(reflect.TypeFor[facts](), "")
+	for _, path := range slices.Concat(got, want) {
+		if slices.Contains(got, path) != slices.Contains(want, path) {
+			t.Errorf("%s must be in Declaration, and either in facts or in this test's list", path)
+		}
+	}
+}
+
+// reworded returns the sample as another release might write it.
+func reworded(t testing.TB) sample {
+	s := newSample(t)
+	for _, c := range slices.Concat(s.Gaps, s.Warnings) {
+		c.Text = "Other words."
+	}
+	for _, total := range s.Totals {
+		total.Text = "from somewhere"
+	}
+	s.Gaps = append(s.Gaps, &Cause{Code: s.Gaps[0].Code, Text: "A second sentence.", Items: s.Gaps[0].Items[:1]})
+	slices.Reverse(s.Totals)
+	slices.Reverse(s.Warnings)
+	return s
+}
+
+func TestOtherWordingVerifiesAsUncheckedText(t *testing.T) {
+	t.Parallel()
+	s := reworded(t)
+	p := must(s.verify(fileOf(s.Proof, ArchiveFile)))
+	again := must(s.verify(fileOf(p, ArchiveFile)))
+	if p.ArchivedJSON != Recorded || again.ArchivedJSON != Recomputed || again.Fingerprint != s.Fingerprint {
+		t.Errorf("matches %d and %d, fingerprint %s", p.ArchivedJSON, again.ArchivedJSON, again.Fingerprint)
+	}
+	edited := reworded(t)
+	edited.Totals[0].Text = "from elsewhere"
+	for _, file := range documents {
+		for want, writer := range map[Match]*Proof{Recorded: s.Proof, Recomputed: p, 0: edited.Proof} {
+			if got, err := p.Compare(bytes.NewReader(fileOf(writer, file)), file); got != want || (err != nil) != (want == 0) {
+				t.Errorf("%s: match %d, want %d: %v", file, got, want, err)
+			}
+		}
+	}
+}
+
+func TestOtherFactsFailDespiteTheirHash(t *testing.T) {
+	t.Parallel()
+	for name, change := range map[string]func(sample){
+		"country":     func(s sample) { s.Items[0].Materials[0].Countries = []string{"AU"} },
+		"material":    func(s sample) { s.Items[0].Materials[0].Code = "metal/silver" },
+		"owner":       func(s sample) { s.Items[0].Materials[0].Chains[0][1].Party = "" },
+		"mass":        func(s sample) { s.Totals[0].Mass.Micrograms++ },
+		"total twice": func(s sample) { s.Totals = append(s.Totals, s.Totals[0]) },
+		"day":         func(s sample) { s.ProofDay = "2040-01-01" },
+		"advisories":  func(s sample) { s.Unadvised = 0 },
+		"many values": func(s sample) { s.Limits = make([]string, 10_000) },
+		"recall": func(s sample) {
+			s.Warnings = slices.DeleteFunc(s.Warnings, func(c *Cause) bool { return c.Code == "recalled" })
+		},
+	} {
+		s := reworded(t)
+		change(s)
+		if _, err := s.verify(fileOf(s.Proof, ArchiveFile)); err == nil {
+			t.Errorf("%s passes", name)
+		}
+	}
+}
+
+func TestWorkbookIsComparedUnpacked(t *testing.T) {
+	t.Parallel()
+	const sheet = "xl/worksheets/sheet2.xml"
+	s := newSample(t)
+	file := fileOf(s.Proof, WorkbookFile)
+	if match, err := s.Compare(bytes.NewReader(unpack(file).pack("xl/")), WorkbookFile); match != Recomputed {
+		t.Error("packed again, it", err)
+	}
+	changed, short := unpack(file), unpack(file)
+	changed.replace(sheet, "BW", "CA")
+	delete(short, sheet)
+	for name, content := range map[string][]byte{
+		"changed": changed.pack(), "missing": short.pack(), "repeated": unpack(file).pack(sheet),
+		"added": unpack(file).pack("xl/vbaProject.bin"), "cut": file[:len(file)/2],
+	} {
+		if _, err := s.Compare(bytes.NewReader(content), WorkbookFile); err == nil {
+			t.Errorf("a %s member passes", name)
+		}
+	}
+	if _, err := workbookDigest(file, must(s.expected.digest(WorkbookFile)).size-1); err == nil {
+		t.Error("it unpacks beyond the limit")
+	}
+}
+
+// FuzzCompare checks that a document with a recorded hash counts as recomputed only if it is.
+func FuzzCompare(f *testing.F) {
+	s, other := newSample(f), reworded(f)
+	for i, file := range documents {
+		f.Add(fileOf(other.Proof, file), uint8(i))
+	}
+	f.Fuzz(func(t *testing.T, content []byte, i uint8) {
+		file := documents[int(i)%len(documents)]
+		d, _ := digestOf(file, content, 1<<20)
+		s.manifest.Files = map[string]string{file: d.hash}
+		match, err := s.Compare(bytes.NewReader(content), file)
+		if (match == 0) != (err != nil) || match == Recomputed && d.hash != must(s.expected.digest(file)).hash {
+			t.Errorf("match %d, error %v", match, err)
+		}
+	})
+}
