@@ -250,7 +250,7 @@ func (r *declarationResult) Text(w io.Writer) {
 	}
 	verdict := "The declaration verifies: it follows from the ledger's record."
 	if len(r.TextNotChecked) > 0 {
-		verdict = "The declaration verifies in its codes and numbers only. What follows is computed from the ledger's record."
+		verdict = "The declaration verifies only in the codes and numbers of its JSON. What follows is computed from the ledger's record."
 		fmt.Fprintf(w, "ATTENTION: the text of %s was not checked.\n"+
 			"It differs from what this program writes. Another release may have worded it, or somebody changed it\n"+
 			"together with the archive, which is not signed. Read the files that --out FOLDER writes instead.\n\n",
