@@ -47,9 +47,15 @@ func (b *Book) SetAdvisories(all map[ledger.ItemID]Advisories) error {
 		return nil
 	}
 	return b.UpdateCopy(func(t *Tx) error {
-		t.exec(`DELETE FROM advisories`)
+		for item, found := range stored {
+			if wanted[item] != found {
+				t.exec(`DELETE FROM advisories WHERE item = ?`, item)
+			}
+		}
 		for item, found := range wanted {
-			t.exec(`INSERT INTO advisories VALUES (?, ?)`, item, found)
+			if stored[item] != found {
+				t.exec(`REPLACE INTO advisories VALUES (?, ?)`, item, found)
+			}
 		}
 		return nil
 	})

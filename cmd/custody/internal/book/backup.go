@@ -33,6 +33,9 @@ func (b *Book) WriteCopy(sealed io.Writer, to age.Recipient) error {
 		if _, err := b.db.Exec(`VACUUM INTO ?`, plain.Name()); err != nil {
 			return b.failed(err)
 		}
+		if err := dropCache(plain.Name()); err != nil {
+			return b.failed(err)
+		}
 		w, err := age.Encrypt(sealed, to)
 		if err != nil {
 			return err

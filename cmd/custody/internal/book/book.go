@@ -149,6 +149,11 @@ func (b *Book) prepare(t *Tx) error {
 		t.track()
 		t.logChanges()
 	}
+	if !b.untracked {
+		if err := t.prepareCache(); err != nil {
+			return err
+		}
+	}
 	if version == 0 {
 		t.exec(`INSERT INTO owner VALUES (?, ?)`, b.Ledger.String(), b.Party.String())
 		return nil

@@ -46,6 +46,7 @@ type Row struct {
 	Private
 	HasPicture bool
 	Advisories Advisories
+	Cached     Cached
 }
 
 // Selection chooses rows.
@@ -102,7 +103,7 @@ func (s Selection) Or(other Selection) Selection {
 	return Selection{where: `(` + s.where + `) OR (` + other.where + `)`, args: slices.Concat(s.args, other.args)}
 }
 
-// Brief leaves out View and Goods of items on the shelf, which is several times faster.
+// Brief leaves out View and Goods of items on the shelf that have no news, which is several times faster.
 func (s Selection) Brief() Selection {
 	s.brief = true
 	return s
@@ -112,24 +113,32 @@ func (s Selection) Brief() Selection {
 func (b *Book) Rows(s Selection) (rows []*Row, err error) {
 	blobs := `view, v.goods`
 	if s.brief {
-		blobs = `iif(place = 'shelf', NULL, view), iif(place = 'shelf', NULL, v.goods)`
+		const calm = `place = 'shelf' AND mark ISNULL AND found ISNULL AND c.at IS NOT 0`
+		blobs = `iif(` + calm + `, NULL, view), iif(` + calm + `, NULL, v.goods)`
 	}
 	var r Row
 	var id string
 	var entry, micrograms int64
-	var view, goods, advisories []byte
+	var view, goods, advisories, concerns []byte
 	err = b.each(`SELECT v.item, v.entry, place, contested, stone, report, keywords, micrograms, `+blobs+`,
 		coalesce(stock, ''), coalesce(price, ''), coalesce(name, ''), coalesce(customer, ''), coalesce(details, '{}'),
-		v.item IN (SELECT item FROM pictures), found
-		FROM views v LEFT JOIN items USING (item) LEFT JOIN advisories USING (item) WHERE `+s.where,
+		v.item IN (SELECT item FROM pictures), found, nullif(concerns, '[]'), coalesce(c.at, 0), coalesce(mark, 0)
+		FROM views v LEFT JOIN items USING (item) LEFT JOIN advisories USING (item)
+		LEFT JOIN cache_summaries c USING (item) LEFT JOIN cache_stale USING (item) WHERE `+s.where,
 		[]any{&id, &entry, (*string)(&r.Place), &r.Contested, &r.Stone, &r.Report, &r.Keywords, &micrograms, &view, &goods,
-			&r.Stock, &r.Price, &r.Name, &r.Customer, &r.Details, &r.HasPicture, &advisories},
+			&r.Stock, &r.Price, &r.Name, &r.Customer, &r.Details, &r.HasPicture, &advisories,
+			&concerns, &r.Cached.At, &r.Cached.Stale},
 		func() (err error) {
 			row := r
 			rows = append(rows, &row)
 			row.Entry, row.Micrograms = uint64(entry), uint64(micrograms)
 			if advisories != nil {
 				if err := json.Unmarshal(advisories, &row.Advisories); err != nil {
+					return err
+				}
+			}
+			if concerns != nil {
+				if err := json.Unmarshal(concerns, &row.Cached.Concerns); err != nil {
 					return err
 				}
 			}
@@ -192,7 +201,7 @@ func (b *Book) Uncopied() ([]string, error) {
 		ORDER BY entry`, ledger.ItemID{}.String())
 }
 
-// ReadAllAgain makes the next sync read every item and its documents again.
+// ReadAllAgain makes the next sync read every item and its documents again. It drops the cached summaries.
 func (t *Tx) ReadAllAgain() {
 	t.exec(`DELETE FROM filings`)
 	t.exec(`UPDATE views SET size = 0, entry = 0`)

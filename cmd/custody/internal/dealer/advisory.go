@@ -37,9 +37,11 @@ func (s *Service) syncAdvisories(ctx context.Context, ledgerGrew bool) error {
 	if err != nil || !wasBehind && !ledgerGrew {
 		return err
 	}
-	limited, cancel := context.WithTimeout(ctx, doubtTimeout)
-	defer cancel()
-	notices, listErr := s.Client.ListAdvisories(limited, s.Book.Party)
+	var notices []client.Notice
+	listErr := s.awaitNews(ctx, func(ctx context.Context) (err error) {
+		notices, err = s.Client.ListAdvisories(ctx, s.Book.Party)
+		return err
+	})
 	if listErr == nil {
 		all := map[ledger.ItemID]book.Advisories{}
 		for _, n := range notices {

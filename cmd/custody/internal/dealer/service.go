@@ -67,6 +67,9 @@ type Service struct {
 	shares     sharesCache
 	lists      listCache
 
+	summarizing sync.Mutex
+	setup       atomic.Pointer[screeningSetup]
+
 	materialCache materialCache
 }
 

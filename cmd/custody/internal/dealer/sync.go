@@ -26,9 +26,20 @@ const (
 	copyTimeout = 5 * time.Second
 )
 
-// Sync sends pending requests again, brings the book's copy of the ledger up to date, takes in what the business's
-// other computers have changed, and exchanges manifests.
+// Sync is SyncCopy, and also refreshes the summaries of the goods that have changed.
 func (s *Service) Sync(ctx context.Context) error {
+	if err := s.SyncCopy(ctx); err != nil {
+		return err
+	}
+	if err := s.syncSummaries(ctx); !book.IsFull(err) {
+		return err
+	}
+	return nil
+}
+
+// SyncCopy sends pending requests again, brings the book's copy of the ledger up to date, takes in what the business's
+// other computers have changed, and exchanges manifests.
+func (s *Service) SyncCopy(ctx context.Context) error {
 	if err := s.syncLedger(ctx); err != nil {
 		return err
 	}
@@ -44,7 +55,7 @@ func (s *Service) Sync(ctx context.Context) error {
 	return nil
 }
 
-// syncLedger is Sync without mail. If nothing has changed it takes three calls.
+// syncLedger is SyncCopy without mail. If nothing has changed it takes three calls.
 func (s *Service) syncLedger(ctx context.Context) error {
 	if err := s.flush(ctx); err != nil {
 		return err
@@ -79,7 +90,7 @@ func (s *Service) syncLedger(ctx context.Context) error {
 		err = s.syncDisputes(ctx)
 	}
 	if err == nil && (len(u.stale) > 0 || !complete || u.size > saved+unsavedMax) {
-		err = u.save(ctx)
+		err = u.save(ctx, saved)
 	}
 	if err != nil {
 		return err
@@ -119,6 +130,7 @@ func (s *Service) Synced() uint64 {
 type update struct {
 	*Service
 	recovered  bool                                  // all is read again, on a ledger that has had a recovery
+	screens    bool                                  // even plain goods must be looked at
 	sold       bool                                  // a history has a sale to a member
 	size       uint64                                // of the ledger before any item was asked for
 	stale      map[ledger.ItemID]*custodyv1.ItemView // nil where no list has given the view
@@ -210,7 +222,13 @@ func (u *update) compare(ctx context.Context, rows []*book.Row, queries ...clien
 	return nil
 }
 
-func (u *update) save(ctx context.Context) error {
+func (u *update) save(ctx context.Context, since uint64) error {
+	under, _ := u.Book.Setting(book.SummarizedUnder)
+	if count, _ := u.Book.Count(); count == 0 && under == "" {
+		under = unscreened()
+		u.remember(book.SummarizedUnder, under)
+	}
+	u.screens = under != unscreened()
 	ids := slices.SortedFunc(maps.Keys(u.stale), func(a, b ledger.ItemID) int { return bytes.Compare(a[:], b[:]) })
 	for {
 		batch := ids[:min(len(ids), syncBatch)]
@@ -223,6 +241,7 @@ func (u *update) save(ctx context.Context) error {
 			for _, f := range found {
 				u.keep(t, f)
 			}
+			inheritSummaries(t, found, since)
 			if u.sold {
 				t.FillPrices()
 			}
@@ -263,6 +282,9 @@ func (u *update) keep(t *book.Tx, f *fetched) {
 		return
 	}
 	t.SetCopy(f.Copy, u.covered())
+	if !u.screens && u.isPlain(&book.Row{Copy: f.Copy}) {
+		t.SkipSummary(f.Copy)
+	}
 	u.beyondMark = u.beyondMark || f.Entry >= u.marks.latest.Size
 	u.keepFilings(t, f)
 	u.keepRulings(t, f)

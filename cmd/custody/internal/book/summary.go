@@ -1,0 +1,166 @@
+package book
+
+import (
+	"cmp"
+	"database/sql"
+	_ "embed"
+	"encoding/json"
+	"errors"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+)
+
+//go:embed summary.sql
+var summarySchema string
+
+// Settings of the cache of summaries.
+const (
+	// SummarizedUnder identifies all that summaries depend on besides the ledger; see ResetSummaries.
+	SummarizedUnder Setting = "summarized under"
+	OwnRecord       Setting = "own record"   // the party's role and country on the ledger
+	NewsTimedOut    Setting = "news timeout" // when advisories or records last failed to arrive
+	ListedNames     Setting = "listed names" // the last comparison of partners with sanctions lists, as hashes
+)
+
+// Cached is the part of a cached summary that lists read.
+type Cached struct {
+	Concerns summary.Concerns
+	At       int64 // when the record was read, in Unix milliseconds; 0 if it never was
+	// Stale is not 0 if the item, a part, an ancestor or its advisories have changed since.
+	Stale int64
+}
+
+// Summary is a summary to cache. Stale must be that of the Row that was read before the record.
+type Summary struct {
+	Cached
+	Item    ledger.ItemID
+	Size    uint64 // of the ledger
+	Expires uint64 // when it becomes stale by itself, in Unix milliseconds; 0 for never
+	Sources []ledger.ItemID
+	Body    []byte
+}
+
+// Stale selects the items that have changed since they were summarized.
+func Stale() Selection { return Selection{where: `v.item IN (SELECT item FROM cache_stale)`} }
+
+// WithConcerns selects the items whose cached summary has a concern.
+func WithConcerns() Selection {
+	return Selection{where: `v.item IN (SELECT item FROM cache_summaries WHERE concerns != '[]')`}
+}
+
+// SetSummary replaces an item's summary, unless another process has stored a later one.
+// Without a body and concerns it stores no row.
+func (t *Tx) SetSummary(s Summary) {
+	item := s.Item.String()
+	superseded := false
+	t.each(`SELECT NOT EXISTS (SELECT 1 FROM cache_stale WHERE item = ?)`, []any{&superseded}, func() bool { return false }, item)
+	if superseded {
+		return
+	}
+	t.exec(`DELETE FROM cache_summaries WHERE item = ?`, item)
+	if s.Body != nil || len(s.Concerns) > 0 {
+		concerns, err := json.Marshal(append(summary.Concerns{}, s.Concerns...))
+		t.err = cmp.Or(t.err, err)
+		t.exec(`INSERT INTO cache_summaries VALUES (?, ?, ?, nullif(?, 0), ?, ?)`,
+			item, s.Size, s.At, min(s.Expires, math.MaxInt64), string(concerns), s.Body)
+	}
+	t.exec(`DELETE FROM cache_stale WHERE item = ? AND mark = ?`, item, s.Stale)
+	if s.Body != nil {
+		t.exec(`DELETE FROM cache_sources WHERE item = ?`, item)
+		t.exec(`INSERT OR IGNORE INTO cache_sources SELECT value, ? FROM json_each(?)`, item, jsonList(s.Sources))
+		t.exec(`REPLACE INTO cache_stale (item) SELECT s.item FROM cache_sources s JOIN views v ON v.item = source
+			WHERE s.item = ? AND entry >= ?`, item, s.Size)
+	}
+	t.exec(`INSERT INTO changes (item) VALUES (?)`, item)
+}
+
+// SkipSummary notes that a copy which was just stored needs no cached summary, unless it has one or has advisories.
+func (t *Tx) SkipSummary(c Copy) {
+	t.exec(`DELETE FROM cache_stale WHERE item = ?1 AND (SELECT entry FROM views WHERE item = ?1) = ?2
+		AND item NOT IN (SELECT item FROM cache_summaries) AND item NOT IN (SELECT item FROM advisories)`, c.ID.String(), c.Entry)
+}
+
+// InheritSummary gives goods the stops, warnings and sources of what an entry made them of, until their record is read.
+func (t *Tx) InheritSummary(item ledger.ItemID, entry uint64, inputs []ledger.ItemID) {
+	const unread = `NOT EXISTS (SELECT 1 FROM cache_summaries WHERE item = ?1 AND size > ?2)`
+	args := []any{item.String(), entry, jsonList(append(slices.Clip(inputs), item))}
+	t.exec(`INSERT OR IGNORE INTO cache_sources SELECT source, ?1 FROM (
+			SELECT source FROM cache_sources WHERE item IN (SELECT value FROM json_each(?3)) UNION SELECT value FROM json_each(?3))
+		WHERE `+unread, args...)
+	t.exec(`INSERT INTO cache_summaries (item, concerns)
+		SELECT ?1, '[' || group_concat(DISTINCT json_remove(c.value, '$.part')) || ']' FROM cache_summaries, json_each(concerns) c
+		WHERE item IN (SELECT value FROM json_each(?3)) AND c.value ->> 'rank' != 'note' AND `+unread+` HAVING count(*) > 0
+		ON CONFLICT DO UPDATE SET concerns = excluded.concerns`, args...)
+}
+
+// ResetSummaries makes every summary stale, and sets SummarizedUnder.
+func (t *Tx) ResetSummaries(under string) {
+	t.exec(`REPLACE INTO cache_stale (item) SELECT item FROM views`)
+	t.exec(`INSERT INTO changes (item) SELECT item FROM cache_summaries`)
+	t.SetSetting(SummarizedUnder, under)
+}
+
+// ExpireSummaries makes the summaries stale whose time has come. It writes only if there are any.
+func (b *Book) ExpireSummaries(now time.Time) error {
+	const expired = `SELECT item FROM cache_summaries WHERE expires <= ? AND item NOT IN (SELECT item FROM cache_stale)`
+	if items, err := b.column(expired, now.UnixMilli()); len(items) == 0 {
+		return err
+	}
+	return b.UpdateCopy(func(t *Tx) error {
+		t.exec(`INSERT INTO changes (item) `+expired, now.UnixMilli())
+		t.exec(`INSERT INTO cache_stale (item) `+expired, now.UnixMilli())
+		return nil
+	})
+}
+
+// Summaries calls found with the Body of each item that has one. found must not keep it or call the Book.
+func (b *Book) Summaries(items []ledger.ItemID, found func(ledger.ItemID, []byte) error) error {
+	var id string
+	var body sql.RawBytes
+	chosen := oneOf("item", items)
+	return b.each(`SELECT item, body FROM cache_summaries WHERE body NOTNULL AND `+chosen.where, []any{&id, &body}, func() error {
+		item, err := ledger.ParseItemID(id)
+		return cmp.Or(err, found(item, body))
+	}, chosen.args...)
+}
+
+// MadeOf returns, for each of some items, the goods that it went into or is set in.
+func (b *Book) MadeOf(sources []ledger.ItemID) (map[ledger.ItemID][]ledger.ItemID, error) {
+	all := map[ledger.ItemID][]ledger.ItemID{}
+	var sourceID, itemID string
+	chosen := oneOf("source", sources)
+	return all, b.each(`SELECT source, item FROM cache_sources WHERE `+chosen.where, []any{&sourceID, &itemID}, func() error {
+		source, sourceErr := ledger.ParseItemID(sourceID)
+		item, err := ledger.ParseItemID(itemID)
+		all[source] = append(all[source], item)
+		return cmp.Or(sourceErr, err)
+	}, chosen.args...)
+}
+
+// prepareCache makes the tables of the cache if the book lacks them.
+func (t *Tx) prepareCache() error {
+	var exists bool
+	err := t.tx.QueryRow(`SELECT count(*) FROM sqlite_schema WHERE name = 'cache_summaries'`).Scan(&exists)
+	if err == nil && !exists {
+		_, err = t.tx.Exec(summarySchema)
+	}
+	return err
+}
+
+// dropCache removes the cache from a temporary copy of a book.
+func dropCache(path string) error {
+	b, err := connect(path)
+	if err != nil {
+		return err
+	}
+	drops, err := b.column(`SELECT 'DROP ' || type || ' ' || name || ';' FROM sqlite_schema WHERE name GLOB 'cache_*' AND type != 'index'`)
+	if err == nil {
+		_, err = b.db.Exec(`PRAGMA journal_mode = off; PRAGMA synchronous = off; PRAGMA temp_store = memory;` + strings.Join(drops, "") + `VACUUM`)
+	}
+	return errors.Join(err, b.Close())
+}

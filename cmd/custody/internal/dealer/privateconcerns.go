@@ -1,0 +1,322 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"runtime/debug"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// privateConcerns returns the private concerns of those items that have any: a listed supplier, a flag by the book's
+// rules and lists, and an answer that is not recorded. It syncs only if the book has a rule file, a list or such an answer.
+func (s *Service) privateConcerns(ctx context.Context, items ...ledger.ItemID) (map[ledger.ItemID]summary.Concerns, error) {
+	setup, err := s.screeningSetup()
+	if err != nil || !setup.screens && len(setup.objections) == 0 {
+		return nil, err
+	}
+	if err := s.Sync(ctx); err != nil {
+		return nil, err
+	}
+	noted, notedErr := s.notedConcerns()
+	rows, err := s.Book.Rows(book.WithID(items...).Brief())
+	all := map[ledger.ItemID]summary.Concerns{}
+	for _, row := range rows {
+		if list := row.Cached.Concerns.Filter(isFlag).With(noted[row.ID]...); len(list) > 0 {
+			all[row.ID] = list
+		}
+	}
+	return all, cmp.Or(notedErr, err)
+}
+
+// notedConcerns returns the concerns that follow from the book's suppliers and their answers, by item. After a change
+// of rules or lists it first screens the goods that need no record. It asks no node, and the result is shared.
+func (s *Service) notedConcerns() (map[ledger.ItemID]summary.Concerns, error) {
+	setup, err := s.screeningSetup()
+	if err != nil {
+		return nil, err
+	}
+	if under, _ := s.Book.Setting(book.SummarizedUnder); under != setup.key {
+		if _, err := s.summarizeOffline(setup); err != nil && !book.IsFull(err) {
+			return nil, err
+		}
+	}
+	return setup.noted()
+}
+
+// screeningSetup is all that private concerns depend on, at one state of the book.
+type screeningSetup struct {
+	service    *Service
+	version    string // of the book and the day
+	key        string // changes with whatever changes the result of summary.Of or of flag
+	screens    bool   // there is a rule or a list
+	asOf       uint64
+	me         rules.Party
+	suppliers  map[ledger.ItemID][]string // the listed ones, by the item bought
+	members    map[ledger.PartyID]string  // the listed ones in the address book
+	objections map[PartPlace]string       // see book.SupplierSaid
+	screener   func() (*screen.Screener, error)
+	noted      func() (map[ledger.ItemID]summary.Concerns, error)
+}
+
+// program identifies this build, since another one may summarize differently or have other built-in rules.
+var program = sync.OnceValue(func() string {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		return fmt.Sprint(info.Main.Version, info.Settings, summary.Codes())
+	}
+	return ""
+})
+
+// unscreened is the key of a setup without rules and lists.
+func unscreened() string { return digest(program()) }
+
+func digest(values ...any) string {
+	return fmt.Sprintf("%.12x", sha256.Sum256(fmt.Appendln(nil, values...)))
+}
+
+// screeningSetup must be called without s.reading held.
+func (s *Service) screeningSetup() (*screeningSetup, error) {
+	changes, err := s.Book.ChangesSince(0)
+	me := s.ownRecord()
+	version := fmt.Sprint(changes.Serial, me.Country, s.Now().UTC().Format(time.DateOnly))
+	if last := s.setup.Load(); err != nil || last != nil && last.version == version {
+		return last, err
+	}
+	chosen, rulesErr := s.Rules()
+	lists, listsErr := s.Book.NotesVersion(book.SanctionsList)
+	decisions, err := s.Book.NotesVersion(book.MatchDecision)
+	if err := cmp.Or(rulesErr, listsErr, err); err != nil {
+		return nil, err
+	}
+	policy, err := chosen.Parse()
+	if err != nil { // screening and receiving report that, and it must not stop a sync
+		policy = screen.NoRules()
+	}
+	setup := &screeningSetup{service: s, version: version, me: me, screens: len(policy.Rules) > 0 || lists != ""}
+	if lists != "" {
+		if err := setup.findListed(lists + decisions); err != nil {
+			return nil, err
+		}
+	}
+	setup.key = unscreened()
+	if setup.screens {
+		var inForce []bool
+		now := uint64(s.Now().UnixMilli())
+		for _, rule := range policy.Rules {
+			inForce = append(inForce, rule.From <= now, rule.Until <= now)
+		}
+		setup.key = digest(program(), chosen, inForce, lists, decisions, setup.members, me.Country)
+	}
+	setup.screener = sync.OnceValues(func() (*screen.Screener, error) {
+		watchlist, err := s.Watchlist()
+		return screen.NewScreener(policy).WithLists(watchlist, screen.Partners{Parties: setup.members}), err
+	})
+	setup.asOf = cmp.Or(policy.AsOf, uint64(s.Now().UnixMilli()))
+	setup.noted = sync.OnceValues(setup.findNoted)
+	if err := setup.findObjections(); err != nil {
+		return nil, err
+	}
+	s.setup.Store(setup)
+	return setup, nil
+}
+
+// findListed compares suppliers and the address book with the lists. Indexing those is slow, so the book keeps the result.
+func (p *screeningSetup) findListed(edition string) error {
+	s := p.service
+	s.reading.Lock()
+	purchases, err := s.readPurchases()
+	s.reading.Unlock()
+	if err != nil {
+		return err
+	}
+	p.members = maps.Clone(s.Names())
+	delete(p.members, s.Book.Party)
+	listed := map[string]bool{}
+	for _, name := range p.members {
+		listed[name] = false
+	}
+	for _, t := range purchases {
+		listed[t.Name] = false
+	}
+	names := slices.Sorted(maps.Keys(listed))
+	key := digest(program(), edition, names)
+	result, _ := s.Book.Setting(book.ListedNames)
+	if !strings.HasPrefix(result, key) {
+		watchlist, err := s.Watchlist()
+		if err != nil {
+			return err
+		}
+		result = key
+		for _, name := range names {
+			if slices.ContainsFunc(watchlist.Check(words.OneLine(name)), func(m screen.Match) bool { return m.Verdict == screen.Flagged }) {
+				result += " " + digest(name)
+			}
+		}
+		s.remember(book.ListedNames, result)
+	}
+	for _, name := range names {
+		listed[name] = strings.Contains(result, digest(name))
+	}
+	maps.DeleteFunc(p.members, func(_ ledger.PartyID, name string) bool { return !listed[name] })
+	p.suppliers = map[ledger.ItemID][]string{}
+	for _, t := range purchases {
+		if name := cmp.Or(p.members[t.Partner], t.Name); listed[name] {
+			p.suppliers[t.Item] = append(p.suppliers[t.Item], words.OneLine(name))
+		}
+	}
+	return nil
+}
+
+func (p *screeningSetup) findObjections() error {
+	notes, err := p.service.Book.Notes(book.SupplierSaid)
+	p.objections = map[PartPlace]string{}
+	for subject, said := range notes {
+		id, lineText, _ := strings.Cut(subject, " ")
+		line, _ := strconv.ParseUint(lineText, 10, 32)
+		if item, err := ledger.ParseItemID(id); err == nil && (said == saidGrown || said == saidContrary) {
+			p.objections[PartPlace{item, uint32(line)}] = said
+		}
+	}
+	return err
+}
+
+// findNoted follows listed suppliers and objections to the goods that they concern today.
+func (p *screeningSetup) findNoted() (map[ledger.ItemID]summary.Concerns, error) {
+	sources := slices.Collect(maps.Keys(p.suppliers))
+	for place := range p.objections {
+		sources = append(sources, place.Item)
+	}
+	if len(sources) == 0 {
+		return nil, nil
+	}
+	heirs, err := p.service.heirsOf(sources)
+	if err != nil {
+		return nil, err
+	}
+	all := map[ledger.ItemID]summary.Concerns{}
+	for source, names := range p.suppliers {
+		for _, item := range heirs[source] {
+			for _, name := range names {
+				all[item] = all[item].With(summary.Concern{Code: summary.SupplierListed, Detail: name})
+			}
+		}
+	}
+	for place, said := range p.objections {
+		summaries, err := p.service.summaries(heirs[place.Item]...)
+		if err != nil {
+			return nil, err
+		}
+		for item, found := range summaries {
+			all[item] = summary.List(append(all[item], unrecordedAnswers(found, heirs[place.Item], place.Line, said)...)...)
+		}
+	}
+	return all, nil
+}
+
+// unrecordedAnswers returns the concerns of an objection to a line of some items, unless the record has come to agree.
+func unrecordedAnswers(found *ItemSummary, items []ledger.ItemID, line uint32, said string) (list summary.Concerns) {
+	c := summary.Concern{Code: summary.AnswerUnrecorded}
+	if said == saidGrown {
+		c.Found.Nature = "lab-grown"
+	}
+	placed := false
+	for i, part := range found.Parts {
+		if at := found.Places[i]; at.Line != line || !slices.Contains(items, at.Item) {
+			continue
+		}
+		if placed = true; len(found.Parts) > 1 {
+			c.Part = i + 1
+			c.Material = summary.MaterialOf(part.Matter)
+		}
+		if said != saidGrown || part.Matter.Nature != custodyv1.Nature_NATURE_LAB_GROWN {
+			list = append(list, c)
+		}
+	}
+	if !placed {
+		return summary.Concerns{c}
+	}
+	return list
+}
+
+// heirsOf returns, for each source, itself and all that was split off it, made of it or set with it.
+func (s *Service) heirsOf(sources []ledger.ItemID) (map[ledger.ItemID][]ledger.ItemID, error) {
+	splits, splitsErr := s.Book.Splits()
+	heirs := map[ledger.ItemID][]ledger.ItemID{}
+	for _, source := range sources {
+		heirs[source] = []ledger.ItemID{source}
+	}
+	for item := range splits {
+		for _, split := range splits.Of(item) {
+			if heirs[split.From] != nil {
+				heirs[split.From] = append(heirs[split.From], item)
+			}
+		}
+	}
+	made, err := s.Book.MadeOf(slices.Concat(slices.Collect(maps.Values(heirs))...))
+	for source, parts := range heirs {
+		for _, part := range parts {
+			heirs[source] = append(heirs[source], made[part]...)
+		}
+	}
+	return heirs, cmp.Or(splitsErr, err)
+}
+
+// flag returns a concern if a rule or a list flags an item, or a stone in it while loose.
+func (p *screeningSetup) flag(item *provenance.Item) (summary.Concerns, error) {
+	if !p.screens {
+		return nil, nil
+	}
+	with, err := p.screener()
+	if err != nil {
+		return nil, err
+	}
+	var causes []string
+	for _, c := range with.Item(item.Graph(), item, p.asOf).Components {
+		for _, reason := range c.Reasons {
+			switch {
+			case reason.Verdict != screen.Flagged:
+			case reason.Match != nil:
+				causes = appendOnce(causes, "the list "+reason.Match.List)
+			case reason.Rule != "" && c.Verdict != screen.Flagged:
+				causes = appendOnce(causes, reason.Rule+" while loose")
+			case reason.Rule != "":
+				causes = appendOnce(causes, reason.Rule)
+			}
+		}
+	}
+	if len(causes) == 0 {
+		return nil, nil
+	}
+	return summary.List(summary.Concern{Code: summary.ScreeningFlagged, Detail: strings.Join(causes, ", ")}), nil
+}
+
+// flagView is like flag for a node's description.
+func (p *screeningSetup) flagView(f *fetched) (list summary.Concerns, err error) {
+	for open := []*fetched{f}; len(open) > 0 && p.screens; open = append(open[1:], open[0].parts...) {
+		item, err := p.service.graphOfView(open[0].Copy, p.me)
+		if err != nil {
+			return nil, err
+		}
+		flags, err := p.flag(item)
+		if err != nil {
+			return nil, err
+		}
+		list = list.With(flags...)
+	}
+	return list, nil
+}

@@ -1,0 +1,190 @@
+package dealer
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// ItemSummary is an item's summary as the book has it.
+type ItemSummary struct {
+	// Summary has no private concern but unconfirmed advisories. Unless Current, it has summary.NotChecked.
+	*summary.Summary
+	// Places says what each of Parts is.
+	Places []PartPlace `json:"places"`
+	// At is when the record was read; zero if the summary is made from the node's description.
+	At time.Time `json:"-"`
+	// Current is false if the record was never read, or has changed since.
+	Current bool `json:"-"`
+}
+
+// PartPlace identifies a part: an item, or a line of its bill.
+type PartPlace struct {
+	Item ledger.ItemID `json:"item"`
+	Line uint32        `json:"line,omitzero"` // from 1
+}
+
+// summaries returns the summaries of those items that the book has. It asks no node. book.Changes names an item
+// whenever its summary changes.
+func (s *Service) summaries(items ...ledger.ItemID) (map[ledger.ItemID]*ItemSummary, error) {
+	rows, err := s.Book.Rows(book.WithID(items...))
+	if err != nil {
+		return nil, err
+	}
+	return s.summariesOf(rows)
+}
+
+// summariesOf is like summaries for rows that are not brief.
+func (s *Service) summariesOf(rows []*book.Row) (map[ledger.ItemID]*ItemSummary, error) {
+	all := make(map[ledger.ItemID]*ItemSummary, len(rows))
+	var stored []ledger.ItemID
+	for _, row := range rows {
+		if row.Cached.At != 0 {
+			stored = append(stored, row.ID)
+		}
+	}
+	err := s.Book.Summaries(stored, func(item ledger.ItemID, body []byte) error {
+		all[item] = &ItemSummary{Summary: &summary.Summary{}}
+		return json.Unmarshal(body, all[item])
+	})
+	if err != nil {
+		return nil, err
+	}
+	me := s.ownRecord()
+	for _, row := range rows {
+		found := all[row.ID]
+		if found != nil {
+			found.At = time.UnixMilli(row.Cached.At)
+		} else if found, err = s.summarizeView(s.withParts(row.Copy, 0), me); err != nil {
+			return nil, err
+		}
+		found.Current = s.isCurrent(row)
+		found.Concerns = s.concernsOf(row).Filter(func(c summary.Concern) bool { return !isFlag(c) }).With(found.Concerns...)
+		all[row.ID] = found
+	}
+	return all, nil
+}
+
+// concernsOf joins the cached concerns of a row with the node's later news. The row may be brief.
+func (s *Service) concernsOf(row *book.Row) summary.Concerns {
+	if row.View == nil && row.Cached.Concerns == nil {
+		return nil
+	}
+	list := summary.List(row.Cached.Concerns...).With(viewConcerns(row.Copy)...)
+	if s.isCurrent(row) {
+		return list.With(summary.OfAdvisories(nil, row.Advisories.Unconfirmed)...)
+	}
+	advised := summary.OfAdvisories(row.Advisories.Counted, row.Advisories.Unconfirmed)
+	list = summary.List(row.Cached.Concerns.Filter(isChecked)...).With(advised...).With(viewConcerns(row.Copy)...)
+	return list.With(summary.Concern{Code: summary.NotChecked, Ground: summary.NoRecord, At: uint64(row.Cached.At)})
+}
+
+func isChecked(c summary.Concern) bool { return c.Code != summary.NotChecked }
+func isFlag(c summary.Concern) bool    { return c.Code == summary.ScreeningFlagged }
+
+// viewConcerns returns the concerns in the node's view of an item and its parts.
+func viewConcerns(c book.Copy) summary.Concerns {
+	list := summary.OfView(c.View)
+	if c.Contested {
+		return list.With(summary.OfView(&custodyv1.ItemView{Contested: true})...)
+	}
+	return list
+}
+
+func (s *Service) isCurrent(row *book.Row) bool {
+	return row.Cached.At != 0 && row.Cached.Stale == 0 || row.View == nil || s.isPlain(row)
+}
+
+// isPlain reports whether the business's own registration is all that the ledger has on an item.
+func (s *Service) isPlain(row *book.Row) bool {
+	v := row.View
+	return row.Place == book.Shelf && v.Registration != nil && v.LastIndex == v.RegisteredIndex &&
+		len(v.GetTitle().GetShares()) == 1 && len(row.Advisories.Counted) == 0 && partyOf(v.RegisteredBy) == s.Book.Party
+}
+
+// ownRecord returns the business's role and country, as the first sync has copied them.
+func (s *Service) ownRecord() rules.Party {
+	me := rules.Party{ID: s.Book.Party}
+	text, _ := s.Book.Setting(book.OwnRecord)
+	_, _ = fmt.Sscan(text, &me.Role, &me.Country) // without them, summarizeView names no owner
+	return me
+}
+
+// summarizeRecord summarizes an item of a verified graph.
+func summarizeRecord(item *provenance.Item) *ItemSummary {
+	found := &ItemSummary{Summary: summary.Of(item), Current: true}
+	for _, part := range item.Parts() {
+		found.Places = append(found.Places, PartPlace{part.Item.ID, uint32(part.Line)})
+	}
+	return found
+}
+
+// summarizeView summarizes goods by a node's description. For a plain item the result equals that of its record.
+// For others it lacks documents, owners and concerns.
+func (s *Service) summarizeView(f *fetched, me rules.Party) (*ItemSummary, error) {
+	item, err := s.graphOfView(f.Copy, me)
+	if err != nil {
+		return nil, err
+	}
+	found := summarizeRecord(item)
+	plain := s.isPlain(&book.Row{Copy: f.Copy})
+	for i := range found.Parts {
+		found.Places[i].Item = f.ID
+		if !plain || me.Country == "" {
+			found.Parts[i].Chains = nil
+		}
+	}
+	if !plain {
+		found.Concerns = nil
+	}
+	for _, part := range f.parts {
+		inner, err := s.summarizeView(part, me)
+		if err != nil {
+			return nil, err
+		}
+		found.Parts = append(found.Parts, inner.Parts...)
+		found.Places = append(found.Places, inner.Places...)
+	}
+	return found, nil
+}
+
+// graphOfView returns an item, without what is set in it, as if it had just been registered as it is now.
+func (s *Service) graphOfView(c book.Copy, me rules.Party) (*provenance.Item, error) {
+	v := c.View
+	body := v.Registration
+	if body == nil || v.LastIndex != v.RegisteredIndex {
+		body = proto.CloneOf(c.Goods)
+		body.ProcessedIn = v.Registration.GetProcessedIn()
+		body.CustomsOrigin = v.Registration.GetCustomsOrigin()
+		body.ExportedFrom = v.Registration.GetExportedFrom()
+		body.HsCode = cmp.Or(v.Registration.GetHsCode(), v.Output.GetHsCode())
+	}
+	owner := partyOf(v.GetTitle().GetManagingOwner().GetParty())
+	event := &ledger.Event{Party: owner, OccurredAt: v.RegisteredAtMs, Body: body}
+	copy(event.ID[:], v.CreatedBy)
+	id := event.Outputs()[0]
+	b := provenance.NewBuilder(s.Book.Ledger, &ledger.Genesis{})
+	err := b.Apply(provenance.Applied{Event: event, Index: v.RegisteredIndex, RecordedAt: v.RegisteredAtMs, Changes: rules.Changes{
+		Parties: []rules.Party{me},
+		Items:   []rules.Item{{ID: id, Status: rules.Live, Custody: rules.Inside(owner), Title: rules.Sole(rules.Inside(owner))}},
+		Matters: []rules.Matter{rules.Registered(id, body)},
+	}})
+	if err != nil {
+		return nil, err
+	}
+	g, err := b.Graph(provenance.Reading{Whole: true})
+	if err != nil {
+		return nil, err
+	}
+	return g.Item(id), nil
+}

@@ -1,0 +1,276 @@
+package dealer
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Records and advisories need a quorum and a current index, and no command may hang on them.
+const (
+	newsTimeout      = 5 * time.Second
+	newsRetryTimeout = 750 * time.Millisecond // for newsRetryPeriod after a timeout
+	newsRetryPeriod  = 5 * time.Minute
+	recordTimeout    = 30 * time.Second // for each bundle, once a quorum has answered
+	uncheckedExpiry  = time.Hour        // of a summary that nodes gave no record or advisories for
+)
+
+// awaitNews calls ask with a timeout, which is short if the last one ran out.
+func (s *Service) awaitNews(ctx context.Context, ask func(context.Context) error) error {
+	timeout := newsTimeout
+	text, _ := s.Book.Setting(book.NewsTimedOut)
+	if last, _ := time.Parse(time.RFC3339, text); time.Since(last).Abs() < newsRetryPeriod {
+		timeout = newsRetryTimeout
+	}
+	limited, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	began := time.Now()
+	err := ask(limited)
+	if err != nil && ctx.Err() == nil && timeout == newsTimeout && time.Since(began) > newsRetryTimeout {
+		s.remember(book.NewsTimedOut, time.Now().Format(time.RFC3339))
+	}
+	return err
+}
+
+// remember stores a setting that only saves time, so a failure is ignored.
+func (s *Service) remember(name book.Setting, value string) {
+	if old, _ := s.Book.Setting(name); old != value {
+		_ = s.Book.UpdateCopy(func(t *book.Tx) error {
+			t.SetSetting(name, value)
+			return nil
+		})
+	}
+}
+
+// syncSummaries replaces the stale summaries. Those that nodes do not deliver stay stale.
+func (s *Service) syncSummaries(ctx context.Context) error {
+	s.summarizing.Lock()
+	defer s.summarizing.Unlock()
+	if s.ownRecord().Country == "" {
+		if own, err := s.Client.GetParty(ctx, s.Book.Party, client.Stale); err == nil {
+			s.remember(book.OwnRecord, fmt.Sprintf("%d %s", own.GetParty().GetRole(), own.GetParty().GetCountry()))
+		}
+	}
+	setup, err := s.screeningSetup()
+	if err := cmp.Or(err, s.Book.ExpireSummaries(s.Now())); err != nil {
+		return err
+	}
+	rows, err := s.summarizeOffline(setup)
+	if behind, _ := s.Book.AdvisoriesBehind(); err != nil || behind {
+		return err
+	}
+	for batch := range slices.Chunk(rows, syncBatch) {
+		found, err := s.readSummaries(ctx, setup, batch)
+		if err = cmp.Or(err, s.storeSummaries(found), ctx.Err()); err != nil || len(found) < len(batch) {
+			return err
+		}
+	}
+	return nil
+}
+
+// getsRecord reports whether the business owns goods, is offered them for sale, or has sold them to a customer.
+func (s *Service) getsRecord(c book.Copy) bool {
+	return s.isCustomers(c.View) || c.Place != book.Gone && (s.owns(c.View) || slices.ContainsFunc(c.View.OpenOffers, s.sellsToMe))
+}
+
+func (s *Service) isCustomers(v *custodyv1.ItemView) bool {
+	outside := cmp.Or(v.GetCustody().GetOutside(), v.GetTitle().GetManagingOwner().GetOutside())
+	return v.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE && len(v.Within) == 0 && s.isMe(outside.GetReleasedBy())
+}
+
+// summarizeOffline replaces the stale summaries that need no record, and returns the rows of the others.
+func (s *Service) summarizeOffline(setup *screeningSetup) (rest []*book.Row, err error) {
+	if under, _ := s.Book.Setting(book.SummarizedUnder); under != setup.key {
+		err = s.Book.UpdateCopy(func(t *book.Tx) error {
+			t.ResetSummaries(setup.key)
+			return nil
+		})
+	}
+	rows, rowsErr := s.Book.Rows(book.Stale())
+	if err := cmp.Or(err, rowsErr); err != nil {
+		return nil, err
+	}
+	var done []book.Summary
+	for _, row := range rows {
+		if s.getsRecord(row.Copy) && !s.isPlain(row) {
+			rest = append(rest, row)
+			continue
+		}
+		found := book.Summary{Item: row.ID, Cached: book.Cached{Stale: row.Cached.Stale}}
+		if row.Place != book.Gone {
+			if found.Concerns, err = setup.flagView(s.withParts(row.Copy, 0)); err != nil {
+				return nil, err
+			}
+		}
+		done = append(done, found)
+	}
+	return rest, s.storeSummaries(done)
+}
+
+func (s *Service) storeSummaries(all []book.Summary) error {
+	if len(all) == 0 {
+		return nil
+	}
+	return s.Book.UpdateCopy(func(t *book.Tx) error {
+		for _, found := range all {
+			t.SetSummary(found)
+		}
+		return nil
+	})
+}
+
+// readSummaries summarizes the verified records of rows. It leaves out those that nodes do not deliver in time.
+func (s *Service) readSummaries(ctx context.Context, setup *screeningSetup, rows []*book.Row) (all []book.Summary, failure error) {
+	ids := make([]ledger.ItemID, len(rows))
+	cached := make(map[ledger.ItemID]book.Cached, len(rows))
+	for i, row := range rows {
+		ids[i] = row.ID
+		cached[row.ID] = row.Cached
+	}
+	var mu sync.Mutex
+	refused := s.readRecords(ctx, ids, func(item *provenance.Item) {
+		found, err := s.encodeSummary(setup, item)
+		found.Stale = cached[item.ID].Stale
+		mu.Lock()
+		defer mu.Unlock()
+		if failure = cmp.Or(failure, err); err == nil {
+			all = append(all, found)
+		}
+	})
+	for _, o := range refused { // asking at every sync would get the same answer
+		known := cached[o.Item]
+		known.At = 0
+		known.Concerns = known.Concerns.Adverse().With(summary.Concern{Code: summary.NotChecked, Ground: summary.NoRecord})
+		all = append(all, book.Summary{Item: o.Item, Cached: known, Expires: uint64(s.Now().Add(uncheckedExpiry).UnixMilli())})
+	}
+	return all, failure
+}
+
+// readRecords calls keep concurrently for each item whose record arrives, and returns those that nodes refuse.
+func (s *Service) readRecords(ctx context.Context, ids []ledger.ItemID, keep func(*provenance.Item)) []proof.Omission {
+	// A signed list proves that a quorum answers, and that all entries so far are final.
+	err := s.awaitNews(ctx, func(ctx context.Context) error {
+		_, err := s.Client.Advisories(ctx, ids[0])
+		return err
+	})
+	signsLists := err == nil
+	timeout := newsTimeout
+	switch {
+	case signsLists:
+		timeout = recordTimeout
+		s.remember(book.NewsTimedOut, "")
+	case !errors.Is(err, client.ErrNoAdvisories) && !refusedFor(err, client.ReasonNotFound) && !refusedFor(err, client.ReasonNotPermitted):
+		return nil
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	idle := time.AfterFunc(timeout, cancel)
+	defer idle.Stop()
+	// Goods whose record fails to arrive or to verify are shown as not checked.
+	_, refused, _ := proof.Batches(ctx, s.Client, ids, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (none struct{}, err error) {
+		idle.Reset(timeout)
+		lists, err := proof.FetchAdvisories(ctx, s.Client, proved)
+		if err != nil || lists == nil && signsLists {
+			return none, cmp.Or(err, context.DeadlineExceeded)
+		}
+		g, err := provenance.OfBundleAdvised(proved, lists, ids...)
+		if err != nil {
+			return none, err
+		}
+		for _, item := range g.Subjects {
+			keep(item)
+		}
+		return none, nil
+	})
+	return refused
+}
+
+func (s *Service) encodeSummary(setup *screeningSetup, item *provenance.Item) (book.Summary, error) {
+	found := summarizeRecord(item)
+	flags, flagErr := setup.flag(item)
+	stored := book.Summary{Item: item.ID, Size: item.Graph().Size}
+	stored.At = s.Now().UnixMilli()
+	stored.Concerns = found.Concerns.With(flags...)
+	expire := func(at uint64) { stored.Expires = min(cmp.Or(stored.Expires, at), at) }
+	retry := uint64(s.Now().Add(uncheckedExpiry).UnixMilli())
+	if found.Concerns.Has(summary.NotChecked) {
+		expire(retry)
+	}
+	for _, part := range item.Parts() {
+		history := part.History()
+		stored.Sources = append(stored.Sources, sourcesOf(history.Path)...)
+		for _, d := range history.Documents {
+			switch at := d.Attest.ExpiresMs; {
+			case at > uint64(stored.At):
+				expire(at)
+			case at != 0 && !d.Expired: // the ledger's time moves only with its entries
+				expire(retry)
+			}
+		}
+	}
+	found.Concerns = nil
+	var err error
+	stored.Body, err = json.Marshal(found)
+	return stored, cmp.Or(flagErr, err)
+}
+
+// sourcesOf returns the items of a part's path and the pieces that they were set in. It leaves out the rests of a lot
+// that were only split again: there may be thousands, and book.Splits has them.
+func sourcesOf(path []*provenance.Item) (ids []ledger.ItemID) {
+	isOther := func(e *provenance.Event) bool {
+		body, _ := e.Body.(*custodyv1.Transform)
+		return body.GetProcess() != custodyv1.Process_PROCESS_SPLIT
+	}
+	for _, at := range path {
+		if at.EndedBy == nil || slices.ContainsFunc(at.Events, isOther) {
+			ids = append(ids, at.ID)
+		}
+		for _, span := range at.Spans {
+			for piece := at.Graph().Item(span.Within); piece != nil; piece = piece.Piece {
+				ids = append(ids, piece.ID)
+			}
+		}
+	}
+	return ids
+}
+
+// inheritSummaries passes known concerns on to what the entries since the last sync have made.
+func inheritSummaries(t *book.Tx, found []*fetched, since uint64) {
+	events := map[uint64]*ledger.Event{}
+	for open := slices.Clone(found); len(open) > 0 && since > 1; open = open[1:] {
+		if open[0] == nil {
+			continue
+		}
+		open = append(open, open[0].parts...)
+		for _, entry := range open[0].history {
+			if entry.Index >= since && len(entry.Event.Items) > 0 {
+				events[entry.Index] = entry.Event
+			}
+		}
+	}
+	for _, index := range slices.Sorted(maps.Keys(events)) {
+		e := events[index]
+		made := e.Outputs()
+		if body, _ := e.Body.(*custodyv1.Transform); body.GetProcess() == custodyv1.Process_PROCESS_REWORK {
+			made = append(made, e.Names()[0])
+		}
+		for _, item := range made {
+			t.InheritSummary(item, index, e.Names())
+		}
+	}
+}
