@@ -220,7 +220,7 @@ func Finding(f summary.Finding) string {
 func accredited(issuers []summary.Issuer) string {
 	var names []string
 	for _, issuer := range issuers {
-		names = append(names, issuer.Name+", accredited by "+List(issuer.Associations, "and"))
+		names = addOnce(names, issuer.Name+", accredited by "+List(issuer.Associations, "and"))
 	}
 	return List(names, "and")
 }

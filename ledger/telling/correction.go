@@ -51,6 +51,9 @@ func changes(before, after []field) (list []string) {
 
 // Changes lists the old and new values of a correction: colour was K, now D.
 func (n Names) Changes(c provenance.Correction) string {
+	if c.Event != nil && len(c.Event.Named) > 0 {
+		n = n.For(c.Event.Named[0].Matter.Material)
+	}
 	return strings.Join(changes(n.correctable(c.Before, c.OriginBefore), n.correctable(c.After, c.OriginAfter)), "; ")
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -15,22 +16,41 @@ import (
 // Karats gives the karats of gold by its fineness in thousandths.
 var Karats = map[uint64]int{333: 8, 375: 9, 416: 10, 417: 10, 583: 14, 585: 14, 750: 18, 875: 21, 916: 22, 917: 22, 999: 24, 1000: 24}
 
-// Name calls an item what a customer would: "ring, 18 k gold, oval diamond 0.72 ct F VS2".
+// Name is NameOf for a reader with the entries.
+func Name(item *provenance.Item, own string) string { return NameOf(goodsOf(item), own) }
+
+// PartName is PartNameOf for a reader with the entries.
+func PartName(part provenance.Part) string { return PartNameOf(partOf(part)) }
+
+// goodsOf returns as much of a summary as names need, without reading any history.
+func goodsOf(item *provenance.Item) *summary.Summary {
+	s := &summary.Summary{Matter: item.Matter}
+	for _, part := range item.Parts() {
+		s.Parts = append(s.Parts, partOf(part))
+	}
+	return s
+}
+
+func partOf(p provenance.Part) summary.Part {
+	return summary.Part{Matter: p.Matter, Unlisted: p.Unlisted, Description: p.Description()}
+}
+
+// NameOf calls an item what a customer would: "ring, 18 k gold, oval diamond 0.72 ct F VS2".
 // The ledger has no word such as ring; own is the shop's word for a piece, or "".
-func Name(item *provenance.Item, own string) string {
-	if item.Matter.Form != custodyv1.Form_FORM_PIECE {
-		return PartName(item.Parts()[0])
+func NameOf(s *summary.Summary, own string) string {
+	if s.Matter.Form != custodyv1.Form_FORM_PIECE {
+		return PartNameOf(s.Parts[0])
 	}
 	words := []string{cmp.Or(own, "piece of jewelry")}
-	if own == "" && item.Matter.Count > 1 {
-		words[0] = Goods(item.Matter)
+	if own == "" && s.Matter.Count > 1 {
+		words[0] = Goods(s.Matter)
 	}
-	if metals := Metals(item); len(metals) > 0 {
+	if metals := MetalsOf(s); len(metals) > 0 {
 		words = append(words, AlloyName(metals[0].Matter))
 	}
-	stones := Stones(item)
+	stones := StonesOf(s)
 	if len(stones) > 0 {
-		words = append(words, PartName(stones[0]))
+		words = append(words, PartNameOf(stones[0]))
 	}
 	if len(stones) > 1 {
 		words = append(words, "and other stones")
@@ -38,9 +58,9 @@ func Name(item *provenance.Item, own string) string {
 	return strings.Join(words, ", ")
 }
 
-// PartName is Name for one part. As in the trade, a stone is natural unless the name says otherwise.
-func PartName(part provenance.Part) string {
-	m, d := part.Matter, Description(part)
+// PartNameOf is NameOf for one part. As in the trade, a stone is natural unless the name says otherwise.
+func PartNameOf(part summary.Part) string {
+	m, d := part.Matter, part.Description
 	if part.Unlisted {
 		return unlistedName
 	}
@@ -163,11 +183,16 @@ func metalName(metal custodyv1.Metal) string {
 	return vocabulary.Word(metal)
 }
 
-// MayBePlating reports whether a part is gold without weight and fineness in a piece that also has another metal.
-// The ledger records plating that way, and cannot tell it from solid gold that nobody weighed or assayed.
+// MayBePlating is MayBePlatingOf for a reader with the entries.
 func MayBePlating(item *provenance.Item, part provenance.Part) bool {
-	isOther := func(p provenance.Part) bool { return mainMetal(p.Matter).Metal != custodyv1.Metal_METAL_GOLD }
-	return isBareGold(part.Matter) && slices.ContainsFunc(Metals(item), isOther)
+	return isBareGold(part.Matter) && MayBePlatingOf(goodsOf(item), partOf(part))
+}
+
+// MayBePlatingOf reports whether a part is gold without weight and fineness in a piece that also has another metal.
+// The ledger records plating that way, and cannot tell it from solid gold that nobody weighed or assayed.
+func MayBePlatingOf(s *summary.Summary, part summary.Part) bool {
+	isOther := func(p summary.Part) bool { return mainMetal(p.Matter).Metal != custodyv1.Metal_METAL_GOLD }
+	return isBareGold(part.Matter) && slices.ContainsFunc(MetalsOf(s), isOther)
 }
 
 func isBareGold(m rules.Matter) bool {
@@ -186,27 +211,6 @@ func mainMetal(m rules.Matter) (main rules.Constituent) {
 		}
 	}
 	return main
-}
-
-// Stones lists the stones and pearls of an item, the largest first.
-func Stones(item *provenance.Item) []provenance.Part {
-	parts := slices.DeleteFunc(item.Parts(), func(p provenance.Part) bool { return !IsStone(p.Matter.Material) })
-	each := func(p provenance.Part) uint64 { return p.Matter.Mass / uint64(max(p.Matter.Count, 1)) }
-	slices.SortStableFunc(parts, func(a, b provenance.Part) int { return cmp.Compare(each(b), each(a)) })
-	return parts
-}
-
-// Metals lists the metal parts of an item, the heaviest first, and last what may be gold plating.
-func Metals(item *provenance.Item) []provenance.Part {
-	parts := slices.DeleteFunc(item.Parts(), func(p provenance.Part) bool { return p.Matter.Material != custodyv1.Material_MATERIAL_METAL })
-	rank := func(p provenance.Part) uint64 {
-		if isBareGold(p.Matter) {
-			return 0
-		}
-		return p.Matter.Mass + 1
-	}
-	slices.SortStableFunc(parts, func(a, b provenance.Part) int { return cmp.Compare(rank(b), rank(a)) })
-	return parts
 }
 
 // Description gives the shape and grades of a part; nil if the record has none.
@@ -228,8 +232,11 @@ func Numbers(item *provenance.Item) (numbers []string) {
 func OwnNumbers(item *provenance.Item) []string { return PartNumbers(provenance.Part{Item: item}) }
 
 // PartNumbers is Numbers for one part.
-func PartNumbers(part provenance.Part) (numbers []string) {
-	for _, id := range part.Numbers() {
+func PartNumbers(part provenance.Part) []string { return NumbersOf(part.Numbers()) }
+
+// NumbersOf returns each Number once.
+func NumbersOf(ids []rules.OutsideID) (numbers []string) {
+	for _, id := range ids {
 		numbers = addOnce(numbers, Number(id))
 	}
 	return numbers

@@ -54,10 +54,8 @@ func Route(r summary.Route) string {
 
 // Place words the kind and countries of an origin: mined in Peru, harvested in Japan, recycled.
 func (n Names) Place(o summary.Origin) string {
-	kind := vocabulary.Word(o.Kind)
-	if o.Harvested && (o.Kind == custodyv1.OriginKind_ORIGIN_KIND_MINED || o.Kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT) {
-		kind = "harvested"
-	}
+	n.harvested = o.Harvested
+	kind := n.kind(o.Kind)
 	switch {
 	case o.Countries == "":
 		return kind
@@ -65,6 +63,14 @@ func (n Names) Place(o summary.Origin) string {
 		return kind + "; some of it from " + n.Countries(o.Countries, "or")
 	}
 	return kind + " in " + n.Countries(o.Countries, "or")
+}
+
+// RefinedBy names the accredited refiners that refined goods on the ledger. There must be one.
+func RefinedBy(refiners []string) string {
+	if len(refiners) == 1 {
+		return "refined by " + refiners[0] + ", an accredited refiner"
+	}
+	return "refined by the accredited refiners " + List(refiners, "and")
 }
 
 // Chain words the owners of a lot: earlier owners not recorded → a cutter in India → a retailer in Belgium.

@@ -2,9 +2,9 @@ package telling
 
 import (
 	"cmp"
-	"fmt"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -21,17 +21,16 @@ func Ground(ground custodyv1.DisputeGround) string {
 
 // Upheld returns a clause about goods, without the day of the ruling.
 func Upheld(ground custodyv1.DisputeGround) string {
-	return "associations upheld a dispute about its " + Ground(ground)
+	return Clause(summary.Concern{Code: summary.DisputeUpheld, Ground: vocabulary.Value(ground)})
 }
 
 // UpheldDisputes returns a sentence for each upheld dispute that counts against an item. It names no business.
 func (n Names) UpheldDisputes(item *provenance.Item) (list []string) {
-	for _, u := range item.UpheldDisputes() {
-		about := "its " + Ground(u.Ground)
-		if u.Item != item.ID {
-			about = "the " + Ground(u.Ground) + " of goods in its record"
+	for _, c := range summary.Of(item.Outermost()).Concerns {
+		if c.Code == summary.DisputeUpheld {
+			c.Material = ""
+			list = addOnce(list, Sentence(c))
 		}
-		list = addOnce(list, fmt.Sprintf("Associations upheld a dispute about %s on %s.", about, n.Date(u.At)))
 	}
 	return list
 }

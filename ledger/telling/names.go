@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -20,6 +21,21 @@ type Names struct {
 	Graph   *provenance.Graph         // knows associations and roles; may be nil
 	// InWords writes countries and months by name, and a party without a name by its role and country.
 	InWords bool
+
+	harvested bool
+}
+
+// For returns the names for goods of a material, so that pearls are harvested and not mined.
+func (n Names) For(material custodyv1.Material) Names {
+	n.harvested = material == custodyv1.Material_MATERIAL_PEARL
+	return n
+}
+
+func (n Names) kind(kind custodyv1.OriginKind) string {
+	if n.harvested && (kind == custodyv1.OriginKind_ORIGIN_KIND_MINED || kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT) {
+		return "harvested"
+	}
+	return vocabulary.Word(kind)
 }
 
 // Party writes who it is.
@@ -69,7 +85,7 @@ func (n Names) Countries(codes, conjunction string) string {
 
 // Origin says where a component came from: as recorded and, if that is unknown, as reported later.
 func (n Names) Origin(c provenance.Component) string {
-	text := vocabulary.Word(c.Kind)
+	text := n.kind(c.Kind)
 	switch countries := n.Countries(c.Countries, "or"); {
 	case countries == "":
 	case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN:
@@ -79,7 +95,10 @@ func (n Names) Origin(c provenance.Component) string {
 	default:
 		text += " in " + countries
 	}
-	if c.Refiner != "" {
+	if refiners := c.RefinedBy(); len(refiners) > 0 {
+		text += "; " + RefinedBy(refiners)
+	}
+	if c.Refiner != "" && !slices.Contains(c.RefinedBy(), c.Refiner) {
 		text += "; refined by " + Refiner(c.Source)
 	}
 	if r := c.Reported; r != nil {

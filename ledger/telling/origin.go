@@ -5,17 +5,21 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
-	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// OriginSentence tells a customer in one sentence where the stones and metals of an item
+// OriginSentence is OriginOf for a reader with the entries.
+func OriginSentence(item *provenance.Item) string { return OriginOf(summary.Of(item)) }
+
+// OriginOf tells a customer in one sentence where the stones and metals of an item
 // come from and who says so. What is unknown is said once, at the end.
-func OriginSentence(item *provenance.Item) string {
+func OriginOf(s *summary.Summary) string {
 	var clauses, unknown []string
-	for _, g := range originGroups(item) {
+	for _, g := range originGroups(s) {
 		known := slices.DeleteFunc(slices.Clone(g.origins), isUnknown)
-		findings, found := contraryFindings(g.origins)
+		findings, found := g.contraryFindings()
 		switch subject := "the " + g.name; {
 		case len(known) > 0 && len(findings) > 0:
 			recorded := placeClause(known)
@@ -39,57 +43,61 @@ func OriginSentence(item *provenance.Item) string {
 	return Capital(strings.Join(clauses, "; ")) + "."
 }
 
-func isUnknown(o provenance.Origin) bool {
-	kind := o.Said().Kind
-	return kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN || kind == custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED
+// RestsOnSeller reports whether OriginOf gives an origin on the seller's word or copy, so that it needs SellerNote.
+func RestsOnSeller(s *summary.Summary) bool {
+	bySeller := func(o summary.Origin) bool {
+		return !isUnknown(o) && !o.Downgraded && o.Word.Basis < provenance.BasisIssuer
+	}
+	return slices.ContainsFunc(originGroups(s), func(g originGroup) bool { return slices.ContainsFunc(g.origins, bySeller) })
 }
 
-func isDowngraded(o provenance.Origin) bool { return o.GrownBy() != nil }
+func isUnknown(o summary.Origin) bool {
+	return o.Unknown() || o.Kind == custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED
+}
 
-// contraryFindings says which documents name other mining countries than the record, and returns those countries.
-func contraryFindings(origins []provenance.Origin) (clauses, found []string) {
-	for _, o := range origins {
-		for _, w := range o.Warnings {
-			var countries []string
-			switch {
-			case w.Code != provenance.WarningContrary:
-			case w.Advisory != nil:
-				countries = provenance.FoundCountries(*w.Advisory)
-			default:
-				countries = w.Document.Attest.Countries
-			}
-			if !slices.ContainsFunc(o.Earlier().Countries, func(code string) bool { return slices.Contains(countries, code) }) {
-				continue // it is about another part, or finds something else
-			}
-			place := Names{InWords: true}.Countries(phrase(countries...), "or")
-			clause := "a document that is not shown here says " + place
-			if a := w.Document; a != nil {
-				clause = vocabulary.WithArticle(vocabulary.Word(a.Attest.Kind)) + " says " + place + " (" + WhoSays(a.Word()) + ")"
-			}
-			clauses, found = addOnce(clauses, clause), addOnce(found, countries...)
+func isDowngraded(o summary.Origin) bool { return o.Downgraded }
+
+// contraryFindings says which documents name other countries than the record, and returns those countries.
+func (g originGroup) contraryFindings() (clauses, found []string) {
+	isOther := func(country string) bool {
+		return slices.ContainsFunc(g.origins, func(o summary.Origin) bool { return slices.Contains(o.Earlier.Countries, country) })
+	}
+	for _, c := range g.concerns.Adverse() {
+		if c.Code != summary.OriginFound && c.Code != summary.DocumentsDiffer || !slices.ContainsFunc(c.Found.Countries, isOther) {
+			continue // it is about another part, or finds something else
 		}
+		says := " says " + Finding(summary.Finding{Countries: c.Found.Countries})
+		switch {
+		case c.Document == "":
+			clauses = addOnce(clauses, "a document that is not shown here"+says)
+		case len(c.Issuers) > 0:
+			clauses = addOnce(clauses, valueOf(c, "document")+says+" (confirmed by "+accredited(c.Issuers)+")")
+		default:
+			clauses = addOnce(clauses, valueOf(c, "document")+says+" (not checked with its issuer)")
+		}
+		found = addOnce(found, c.Found.Countries...)
 	}
 	return clauses, found
 }
 
-func originClause(origins []provenance.Origin) string {
-	if slices.ContainsFunc(origins, func(o provenance.Origin) bool { return o.Disputed }) {
+func originClause(origins []summary.Origin) string {
+	if slices.ContainsFunc(origins, func(o summary.Origin) bool { return o.Disputed }) {
 		return placeClause(origins) + ", which is disputed"
 	}
 	return placeClause(origins) + ", " + whoClause(origins)
 }
 
-func placeClause(origins []provenance.Origin) string {
+func placeClause(origins []summary.Origin) string {
+	names := Names{InWords: true, harvested: origins[0].Harvested}
 	var countries, ways []string
 	for _, o := range origins {
-		said := o.Said()
-		countries = addOnce(countries, strings.Fields(said.Countries)...)
-		if said.Countries == "" {
-			ways = addOnce(ways, vocabulary.Word(said.Kind))
+		countries = addOnce(countries, strings.Fields(o.Countries)...)
+		if o.Countries == "" {
+			ways = addOnce(ways, names.kind(o.Kind))
 		}
 	}
 	if len(countries) > 0 {
-		ways = append(ways, "mined in "+Names{InWords: true}.Countries(phrase(countries...), "or"))
+		ways = append(ways, names.Source(rules.Source{Countries: phrase(countries...)}))
 	}
 	if len(ways) > 1 {
 		return "partly " + strings.Join(ways, " and partly ")
@@ -97,35 +105,54 @@ func placeClause(origins []provenance.Origin) string {
 	return ways[0]
 }
 
-func whoClause(origins []provenance.Origin) string {
-	var words []provenance.Word
+func whoClause(origins []summary.Origin) string {
 	weakest := origins[0].Level
 	for _, o := range origins {
 		weakest = min(weakest, o.Level)
-		words = append(words, o.Word())
 	}
 	if weakest == custodyv1.Evidence_EVIDENCE_STATED && slices.ContainsFunc(origins, isDowngraded) {
 		return "according to an owner's correction"
 	}
-	return WhoSays(provenance.WeakestWord(words...))
+	return WhoSaysOf(weakestWord(origins))
+}
+
+// weakestWord returns the word for several origins together: the lowest basis, with its documents and issuers.
+func weakestWord(origins []summary.Origin) (weakest summary.Word) {
+	weakest.Basis = provenance.BasisIssuer
+	for _, o := range origins {
+		weakest.Basis = min(weakest.Basis, o.Word.Basis)
+	}
+	for _, o := range origins {
+		if o.Word.Basis == weakest.Basis {
+			weakest.Issuers = append(weakest.Issuers, o.Word.Issuers...)
+			weakest.Documents = append(weakest.Documents, o.Word.Documents...)
+		}
+	}
+	return weakest
 }
 
 // asides returns, in brackets, the refiners, the date of a reported origin, and countries that were stated before,
 // other than those that the sentence has said.
-func asides(origins []provenance.Origin, said ...string) string {
-	var refiners, earlier, notes []string
+func asides(origins []summary.Origin, said ...string) string {
+	var refinedBy, refiners, earlier, notes []string
 	reported := uint64(0)
 	for _, o := range origins {
-		if refiner := o.Said().Refiner; refiner != "" {
-			refiners = addOnce(refiners, refiner)
+		refinedBy = addOnce(refinedBy, o.RefinedBy...)
+		if o.Refiner != "" && !slices.Contains(o.RefinedBy, o.Refiner) {
+			refiners = addOnce(refiners, o.Refiner)
 		}
-		if o.Reported != nil {
-			reported = max(reported, o.Reported.Document.RecordedAt)
-		}
-		earlier = addOnce(earlier, o.Ever.Countries...)
+		reported = max(reported, o.ReportedAt)
+		earlier = addOnce(earlier, append(strings.Fields(o.Countries), o.Earlier.Countries...)...)
 		if !isUnknown(o) {
-			said = addOnce(said, strings.Fields(o.Said().Countries)...)
+			said = addOnce(said, strings.Fields(o.Countries)...)
 		}
+	}
+	switch {
+	case len(refinedBy) == 0:
+	case slices.ContainsFunc(origins, func(o summary.Origin) bool { return len(o.RefinedBy) == 0 }):
+		notes = append(notes, "partly "+RefinedBy(refinedBy))
+	default:
+		notes = append(notes, RefinedBy(refinedBy))
 	}
 	if len(refiners) > 0 {
 		notes = append(notes, "refiner named: "+List(refiners, "and"))

@@ -4,37 +4,50 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // originGroup is parts of which a customer reads one statement: a metal, or stones of one kind,
 // nature and origin.
 type originGroup struct {
-	key     string
-	name    string
-	parts   []provenance.Part
-	origins []provenance.Origin
+	key      string
+	name     string
+	parts    []summary.Part
+	origins  []summary.Origin
+	concerns summary.Concerns
+}
+
+// toldParts returns the indexes of the parts whose origin a customer reads, in the order of reading.
+func toldParts(s *summary.Summary) []int {
+	all := make([]int, len(s.Parts))
+	for i := range all {
+		all[i] = i
+	}
+	matter := func(i int) rules.Matter { return s.Parts[i].Matter }
+	told := append(stones(all, matter), metals(all, matter)...)
+	onlyOther := len(told) == 0
+	for i, part := range s.Parts {
+		if part.Unlisted || onlyOther {
+			told = append(told, i)
+		}
+	}
+	return told
 }
 
 // originGroups leaves out the metals that are only alloyed with the main one.
-func originGroups(item *provenance.Item) (groups []originGroup) {
-	parts := append(Stones(item), Metals(item)...)
-	for _, part := range item.Parts() {
-		other := part.Matter.Material == custodyv1.Material_MATERIAL_OTHER
-		if part.Unlisted || other && len(parts) == 0 || other && parts[0].Matter.Material == part.Matter.Material {
-			parts = append(parts, part)
-		}
-	}
-	for _, part := range parts {
-		var origins []provenance.Origin
+func originGroups(s *summary.Summary) (groups []originGroup) {
+	for _, i := range toldParts(s) {
+		part := s.Parts[i]
+		var origins []summary.Origin
 		key := Noun(part.Matter)
-		for _, c := range part.Components {
-			if c.Metal == mainMetal(part.Matter).Metal {
-				origins = append(origins, c.Origin())
+		for _, o := range part.Origins {
+			if o.Metal == mainMetal(part.Matter).Metal {
+				origins = append(origins, o)
 			}
 			if IsStone(part.Matter.Material) {
-				key += fmt.Sprint("/", part.Matter.Nature, c.Said().Kind, c.Said().Countries, c.Level, c.Basis)
+				key += fmt.Sprint("/", part.Matter.Nature, o.Kind, o.Countries, o.Level, o.Word.Basis)
 			}
 		}
 		at := slices.IndexFunc(groups, func(g originGroup) bool { return g.key == key })
@@ -44,10 +57,11 @@ func originGroups(item *provenance.Item) (groups []originGroup) {
 		}
 		groups[at].parts = append(groups[at].parts, part)
 		groups[at].origins = append(groups[at].origins, origins...)
+		groups[at].concerns = append(groups[at].concerns, s.Concerns.OfPart(i+1)...)
 	}
 	nameGroups(groups)
 	for i, g := range groups {
-		if MayBePlating(item, g.parts[0]) {
+		if MayBePlatingOf(s, g.parts[0]) {
 			groups[i].name = "gold (possibly plating)"
 		}
 	}
@@ -107,7 +121,7 @@ func (g originGroup) fullName() string {
 	if len(g.origins) == 0 || g.origins[0].Kind != custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN { // else its origin says so
 		nature = Declared(m.Nature)
 	}
-	if numbers := PartNumbers(g.parts[0]); len(g.parts) == 1 && len(numbers) > 0 {
+	if numbers := NumbersOf(g.parts[0].Numbers); len(g.parts) == 1 && len(numbers) > 0 {
 		number = "(" + numbers[0] + ")"
 	}
 	return phrase(weight, nature, g.noun(), unknownNature(m), number)

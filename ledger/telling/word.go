@@ -1,9 +1,11 @@
 package telling
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 )
 
@@ -16,38 +18,40 @@ const SellerNote = "“The seller” is the business that first recorded the goo
 // documentsMax bounds the copies that one clause names.
 const documentsMax = 3
 
-// WhoSays returns the clause that follows a claim in every output (SPEC.md section 19.8); "" if nothing is claimed.
-func WhoSays(w provenance.Word) string {
+// WhoSays is WhoSaysOf for a reader with the entries.
+func WhoSays(w provenance.Word) string { return WhoSaysOf(summary.WordOf(w)) }
+
+// Sayer is SayerOf for a reader with the entries.
+func Sayer(w provenance.Word, seller string) string { return SayerOf(summary.WordOf(w), seller) }
+
+// WhoSaysOf returns the clause that follows a claim in every output (SPEC.md section 19.8); "" if nothing is claimed.
+func WhoSaysOf(w summary.Word) string {
 	switch w.Basis {
 	case provenance.BasisNone:
 		return ""
 	case provenance.BasisIssuer:
-		return "confirmed by " + Sayer(w, Seller)
+		return "confirmed by " + SayerOf(w, Seller)
 	}
-	return "according to " + Sayer(w, Seller)
+	return "according to " + SayerOf(w, Seller)
 }
 
-// Sayer is WhoSays without its first words, and with another name for the seller.
-func Sayer(w provenance.Word, seller string) string {
+// SayerOf is WhoSaysOf without its first words, and with another name for the seller.
+func SayerOf(w summary.Word, seller string) string {
 	var copies, named []string
-	for _, a := range w.Documents {
-		issuer := PublicIssuer(a)
+	for _, d := range w.Documents {
 		switch {
 		case w.Basis == provenance.BasisCopy && len(copies) < documentsMax:
-			copies = addOnce(copies, DocumentName(a))
-			if issuer == "" {
-				issuer = "its issuer"
-			}
-			named = addOnce(named, issuer)
-		case w.Basis == provenance.BasisIssuer && issuer != "" && a.NamesOther(a.Issuers()...):
-			named = addOnce(named, issuer)
+			copies = addOnce(copies, DocumentNameOf(d))
+			named = addOnce(named, cmp.Or(d.Issuer, "its issuer"))
+		case w.Basis == provenance.BasisIssuer && d.ConfirmedByOther:
+			named = addOnce(named, d.Issuer)
 		}
 	}
 	switch {
 	case w.Basis == provenance.BasisIssuer && len(named) > 0:
-		return Issuers(w.Issuers) + ", not by " + List(named, "or") + ", which the filed copy names as its issuer"
+		return accredited(w.Issuers) + ", not by " + List(named, "or") + ", which the filed copy names as its issuer"
 	case w.Basis == provenance.BasisIssuer:
-		return Issuers(w.Issuers)
+		return accredited(w.Issuers)
 	case w.Basis == provenance.BasisCopy && len(copies) == 0:
 		return "a document that " + seller + " filed; not checked with its issuer"
 	case w.Basis == provenance.BasisCopy:
@@ -64,11 +68,16 @@ func PublicIssuer(a *provenance.Attestation) string {
 	return a.Attest.Issuer
 }
 
-// DocumentName names a document within a sentence: a grading report of GIA.
+// DocumentName is DocumentNameOf for a reader with the entries.
 func DocumentName(a *provenance.Attestation) string {
-	name := vocabulary.WithArticle(vocabulary.Word(a.Attest.Kind))
-	if issuer := PublicIssuer(a); issuer != "" {
-		return name + " of " + issuer
+	return DocumentNameOf(summary.Document{Kind: a.Attest.Kind, Issuer: PublicIssuer(a)})
+}
+
+// DocumentNameOf names a document within a sentence: a grading report of GIA.
+func DocumentNameOf(d summary.Document) string {
+	name := vocabulary.WithArticle(vocabulary.Word(d.Kind))
+	if d.Issuer != "" {
+		return name + " of " + d.Issuer
 	}
 	return name
 }
