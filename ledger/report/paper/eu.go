@@ -21,7 +21,7 @@ const euText = "DRAFT, in place of the official wording, which your customs offi
 // euFromMicrograms is 0.5 ct, from which on a polished diamond needs the statement.
 const euFromMicrograms = 100_000
 
-// LighterStones ends the EU form's warning about stones that reach 0.5 ct only together.
+// LighterStones is the EU form's advice on stones that reach 0.5 ct only together.
 const LighterStones = "the statement is asked for from 0.5 ct a stone, and the average stone is lighter"
 
 func (d *Document) eu(g *provenance.Graph, items []*provenance.Item) {
@@ -37,18 +37,16 @@ func (d *Document) eu(g *provenance.Graph, items []*provenance.Item) {
 	d.party(g, "Importer", importer, d.details.Customer)
 	d.blanks("Importer: EORI number")
 	d.party(g, "Supplier", supplier, "")
-	d.notRussian(items)
-	for _, item := range items {
-		for _, part := range item.Parts() {
-			switch {
-			case !naturalDiamond(part):
-			case part.Matter.Stage == custodyv1.Stage_STAGE_ROUGH:
-				d.warn("%s: rough diamonds need a Kimberley certificate, not this statement", d.name(part))
-			case part.Matter.Mass != 0 && part.Matter.Mass < euFromMicrograms:
-				d.warn("%s: the statement is asked for from 0.5 ct on", d.name(part))
-			case part.Matter.Mass != 0 && part.Matter.Mass < euFromMicrograms*uint64(part.Matter.Count):
-				d.warn("%s: %s", d.name(part), LighterStones)
-			}
+	d.notRussian()
+	for _, p := range d.parts {
+		switch m := p.Matter; {
+		case !naturalDiamond(m):
+		case m.Stage == custodyv1.Stage_STAGE_ROUGH:
+			d.raise(Rough, p.about)
+		case m.Mass != 0 && m.Mass < euFromMicrograms:
+			d.raise(Light, p.about)
+		case m.Mass != 0 && m.Mass < euFromMicrograms*uint64(m.Count):
+			d.raise(LightOnAverage, p.about)
 		}
 	}
 	d.blanks("Name and function", "Signature")
@@ -58,7 +56,7 @@ func (d *Document) eu(g *provenance.Graph, items []*provenance.Item) {
 func evidenceOfOrigin(items []*provenance.Item) string {
 	var documents []string
 	for _, item := range items {
-		for _, part := range slices.DeleteFunc(item.Parts(), func(p provenance.Part) bool { return !naturalDiamond(p) }) {
+		for _, part := range slices.DeleteFunc(item.Parts(), func(p provenance.Part) bool { return !naturalDiamond(p.Matter) }) {
 			for _, c := range part.Components {
 				for _, a := range c.Papers() {
 					documents = append(documents, strings.TrimSpace(vocabulary.Word(a.Attest.Kind)+" "+a.Attest.Number))

@@ -7,28 +7,63 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
+// goods is an item of a form.
+type goods struct {
+	*summary.Summary
+	about Point
+}
+
+// part is a part of an item of a form.
+type part struct {
+	summary.Part
+	about Point
+}
+
+// addGoods adds an item with its parts and concerns.
+func (d *Document) addGoods(item *provenance.Item) {
+	s := d.details.Summaries.Of(item)
+	id := item.ID.String()
+	whole := Point{Item: id, Subject: "item " + d.itemName(item)}
+	d.goods = append(d.goods, goods{s, whole})
+	subjects := []string{whole.Subject}
+	for i, p := range item.Parts() {
+		about := Point{Item: id, Subject: d.name(p), Concern: summary.Concern{Part: i + 1}}
+		d.parts = append(d.parts, part{s.Parts[i], about})
+		subjects = append(subjects, about.Subject)
+	}
+	d.Concerns.Add(id, s.Concerns.Public())
+	for _, c := range s.Concerns.Public().Adverse() {
+		d.Points = append(d.Points, Point{id, c, subjects[c.Part], telling.Clause(c)})
+	}
+}
+
 // lines lists the parts that are wanted, or all, and returns their mass; 0 if some of it is unknown.
-func (d *Document) lines(items []*provenance.Item, wanted func(provenance.Part) bool) (total uint64) {
+func (d *Document) lines(wanted func(rules.Matter) bool) (total uint64) {
 	unweighed := false
-	for _, item := range items {
-		for _, part := range item.Parts() {
-			if part.Unlisted {
-				d.warn("item %s: its list of parts is incomplete; nothing is known of the rest", d.itemName(part.Item))
-			}
-			if wanted != nil && !wanted(part) {
-				continue
-			}
-			d.Lines = append(d.Lines, d.line(part))
-			d.doubts(part)
-			total = provenance.Sum(total, part.Matter.Mass)
-			unweighed = unweighed || part.Matter.Mass == 0
-			d.Total = d.weight(total)
+	for _, p := range d.parts {
+		if p.Unlisted {
+			d.raise(PartsUnlisted, p.about)
 		}
+		if wanted != nil && !wanted(p.Matter) {
+			continue
+		}
+		if p.Matter.Mass == 0 && !p.Unlisted {
+			d.raise(WeightUnknown, p.about)
+		}
+		if p.Matter.NatureUnknown() {
+			d.raise(NatureUnknown, p.about)
+		}
+		d.Lines = append(d.Lines, d.line(p))
+		total = provenance.Sum(total, p.Matter.Mass)
+		unweighed = unweighed || p.Matter.Mass == 0
+		d.Total = d.weight(total)
 	}
 	if !unweighed {
 		return total
@@ -39,21 +74,10 @@ func (d *Document) lines(items []*provenance.Item, wanted func(provenance.Part) 
 	return 0
 }
 
-// doubts warns of what is unknown about a listed part, and of what speaks against it.
-func (d *Document) doubts(part provenance.Part) {
-	if part.Matter.Mass == 0 && !part.Unlisted {
-		d.warn("%s: its weight is not known", d.name(part))
-	}
-	if part.Matter.NatureUnknown() {
-		d.warn("%s: whether it is natural is not known", d.name(part))
-	}
-	for _, u := range part.Item.OwnUpheldDisputes() {
-		d.warn("%s: %s", d.name(part), telling.Upheld(u.Ground))
-	}
-	for _, c := range part.Components {
-		for _, w := range c.Origin().Warnings {
-			d.warn("%s: %s", d.name(part), strings.TrimSuffix(telling.Names{InWords: d.details.InWords}.Warning(w), "."))
-		}
+// diamondLines lists the natural diamonds.
+func (d *Document) diamondLines() {
+	if d.lines(naturalDiamond); len(d.Lines) == 0 {
+		d.raise(NoDiamond, Point{})
 	}
 }
 
@@ -65,10 +89,10 @@ func (d *Document) weight(micrograms uint64) string {
 	return telling.TagWeight(micrograms, custodyv1.Material_MATERIAL_DIAMOND)
 }
 
-func (d *Document) line(part provenance.Part) Line {
-	m := part.Matter
-	l := Line{Item: d.name(part)}
-	l.Numbers = strings.Join(telling.PartNumbers(part), ", ")
+func (d *Document) line(p part) Line {
+	m := p.Matter
+	l := Line{Item: p.about.Subject, Treatments: telling.TreatmentWords(p.Treatments()), Route: telling.Route(p.Route)}
+	l.Numbers = strings.Join(telling.NumbersOf(p.Numbers), ", ")
 	var metals []custodyv1.Metal
 	for _, c := range m.Composition {
 		metals = append(metals, c.Metal)
@@ -76,37 +100,34 @@ func (d *Document) line(part provenance.Part) Line {
 	l.What = telling.Material(m, metals...)
 	l.Count = telling.Pieces(m)
 	l.Mass = telling.GoodsWeight(m.Mass, m.Material)
-	l.Origin = d.origin(part.Components)
+	l.Origin = d.origin(p.Origins)
 	if d.details.InWords {
-		l.What = telling.PartName(part)
+		l.What = telling.PartNameOf(p.Part)
 		l.Mass = d.weight(m.Mass)
 	}
 	return l
 }
 
 // origin says where a part is from, as the record has it.
-func (d *Document) origin(components []provenance.Component) string {
-	if len(components) == 0 {
+func (d *Document) origin(origins []summary.Origin) string {
+	if len(origins) == 0 {
 		return "not known"
 	}
 	var texts []string
-	for _, c := range components {
-		c.Source = c.Said()
-		text := vocabulary.Word(c.Kind)
-		if c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN {
-			text = "not known"
-		} else {
-			if c.Countries != "" {
-				text += " in " + d.countries(c, " or ")
+	for _, o := range origins {
+		text := "not known"
+		if !o.Unknown() {
+			level := vocabulary.Word(o.Level)
+			if o.ReportedAt != 0 {
+				level += ", reported on " + d.names().Date(o.ReportedAt)
 			}
-			level := vocabulary.Word(c.Level)
-			if c.Reported != nil {
-				level += ", reported on " + telling.Names{InWords: d.details.InWords}.Date(c.Reported.Document.RecordedAt)
-			}
-			text += " (" + level + ")"
+			text = d.names().Place(o) + " (" + level + ")"
 		}
-		if c.Refiner != "" {
-			text += ", refiner " + telling.Refiner(c.Source)
+		if len(o.RefinedBy) > 0 {
+			text += ", " + telling.RefinedBy(o.RefinedBy)
+		}
+		if o.Refiner != "" && !slices.Contains(o.RefinedBy, o.Refiner) {
+			text += ", refiner " + telling.Refiner(o.Source)
 		}
 		if !slices.Contains(texts, text) {
 			texts = append(texts, text)
@@ -115,13 +136,7 @@ func (d *Document) origin(components []provenance.Component) string {
 	return strings.Join(texts, "; ")
 }
 
-func (d *Document) countries(c provenance.Component, separator string) string {
-	list := strings.Fields(c.Countries)
-	for i, code := range list {
-		list[i] = telling.Names{InWords: d.details.InWords}.Countries(code, "")
-	}
-	return strings.Join(list, separator)
-}
+func (d *Document) names() telling.Names { return telling.Names{InWords: d.details.InWords} }
 
 func (d *Document) name(part provenance.Part) string {
 	if part.Line > 0 {

@@ -4,7 +4,7 @@
 //
 // What neither ledger nor caller knows is left as a blank line to be filled in by hand, and
 // never made up: names, addresses, invoice and certificate numbers, signatures. Where
-// the record does not bear out what a form says, the document says so above the place
+// the record speaks against the goods or the form, the document says so above the place
 // for the signature. No form makes anything true; whoever signs it answers for it.
 package paper
 
@@ -17,6 +17,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -65,9 +67,14 @@ type Document struct {
 	Matrix    []MatrixRow `json:"matrix"`          // transfer document: metals by kind of origin
 	Types     []Choice    `json:"types"`           // transfer document: what kind of transfer
 	Statement string      `json:"statement"`
-	Warnings  []string    `json:"warnings"` // what the record does not bear out
+	Warnings  []string    `json:"warnings"` // all Points as text, advice included
+
+	Points   []Point              `json:"points"` // the most serious first
+	Concerns telling.ItemConcerns `json:"concerns"`
 
 	details Details
+	goods   []goods
+	parts   []part
 }
 
 // Field is one thing to be said. An empty value is a blank to be filled in by hand.
@@ -90,6 +97,9 @@ type Line struct {
 	Count   string `json:"count"`
 	Mass    string `json:"mass"`
 	Origin  string `json:"origin"`
+
+	Treatments string `json:"treatments,omitempty"` // recorded or found
+	Route      string `json:"route,omitempty"`
 }
 
 // MatrixRow is one metal by kinds of origin, as masses; "" for none.
@@ -116,6 +126,8 @@ type Details struct {
 	// InWords writes names in place of ids and codes, and calls items by their StockNumbers.
 	InWords      bool
 	StockNumbers map[ledger.ItemID]string
+	// Summaries are used where given. Their private concerns are left out.
+	Summaries summary.Known
 }
 
 // Make fills a form for items of a graph. From is by default the one who holds the
@@ -135,19 +147,23 @@ func Fill(kind Kind, g *provenance.Graph, items []*provenance.Item, details Deta
 		details.From, details.To = details.Self, cmp.Or(details.To, items[0].Custody.Party)
 	}
 	details.Parties = details.of(items)
-	d := &Document{Kind: kind, Ledger: g.Name, Entries: g.Size, details: details}
+	d := &Document{Kind: kind, Ledger: g.Name, Entries: g.Size, details: details, Points: []Point{}, Concerns: telling.ItemConcerns{}}
+	for _, item := range items {
+		d.addGoods(item)
+	}
 	switch kind {
 	case Transfer:
 		d.transfer(g, items, details.Parties)
 	case Warranty:
 		d.warranty(g, items, details.Parties)
 	case USLoose, USJewelry:
-		d.us(items)
+		d.us()
 	case EUOrigin:
 		d.eu(g, items)
 	default:
 		return nil, fmt.Errorf("paper: form %.40q, expected one of %v", kind, Kinds)
 	}
+	d.orderPoints()
 	return d, nil
 }
 
@@ -207,8 +223,8 @@ func (d *Document) transfer(g *provenance.Graph, items []*provenance.Item, p Par
 	}
 	d.fill("Total weight", telling.SumWeight(total, unweighed, 0))
 	d.fill("Number of items", strconv.Itoa(len(items)))
-	if parts := d.lines(items, nil); parts != total && parts != 0 && !unweighed {
-		d.warn("the parts add up to %s; weighed as a whole, the goods have %s", telling.Weight(parts, 0), telling.Weight(total, 0))
+	if parts := d.lines(nil); parts != total && parts != 0 && !unweighed {
+		d.raise(WeightsDiffer, Point{}.withDetail(telling.Weight(parts, 0)))
 	}
 	d.matrix(items)
 	d.types(items)
@@ -257,16 +273,12 @@ func (d *Document) matrix(items []*provenance.Item) {
 		}
 		d.Matrix = append(d.Matrix, MatrixRow{vocabulary.Word(metal), text(0), text(1), text(2), text(3), text(4)})
 		precious = precious || slices.Contains(covered, metal)
-		switch {
-		case !slices.Contains(covered, metal):
-		case unweighed[4]:
-			d.warn("some of the %s has no recorded origin: no standard has a column for it", vocabulary.Word(metal))
-		case sums[4] > 0:
-			d.warn("the origin of %s of %s is not known: no standard has a column for it", text(4), vocabulary.Word(metal))
+		if slices.Contains(covered, metal) && text(4) != "" {
+			d.raise(MetalUnknown, Point{}.withDetail(vocabulary.Word(metal)))
 		}
 	}
 	if !precious {
-		d.warn("there is no gold, silver or platinum metal in these goods%s: a chain of custody of metals does not cover them", amongListed(items))
+		d.raise(NoPreciousMetal, Point{})
 	}
 }
 
@@ -302,13 +314,10 @@ func (d *Document) warranty(g *provenance.Graph, items []*provenance.Item, p Par
 	d.party(g, "Seller", p.From, "")
 	d.blanks("Seller: number in the system of warranties")
 	d.party(g, "Buyer", p.To, d.details.Customer)
-	d.lines(items, naturalDiamond)
-	if len(d.Lines) == 0 {
-		d.warn("there is no natural diamond in these goods%s: such a warranty is not for them", amongListed(items))
-	}
-	for _, item := range items {
+	d.diamondLines()
+	for i, item := range items {
 		if !warranted(item) {
-			d.warn("item %s: no warranty that the seller received for it, or for what it was made of, is on the record", d.itemName(item))
+			d.raise(NoWarranty, d.goods[i].about)
 		}
 	}
 	d.Statement = warrantyText
@@ -334,10 +343,10 @@ func warranted(item *provenance.Item) bool {
 
 func aboutDiamonds(a *provenance.Attestation) bool {
 	line := a.Attest.BillLine
-	return line == 0 || naturalDiamond(a.About.Lines[line-1])
+	return line == 0 || naturalDiamond(a.About.Lines[line-1].Matter)
 }
 
-func (d *Document) us(items []*provenance.Item) {
+func (d *Document) us() {
 	d.Title, d.Statement = "Self-certification: loose diamonds (United States)", usLooseText
 	if d.Kind == USJewelry {
 		d.Title, d.Statement = "Self-certification: diamond jewelry and unsorted diamonds (United States)", usJewelryText
@@ -345,23 +354,16 @@ func (d *Document) us(items []*provenance.Item) {
 	d.fill("Company letterhead", d.details.Letterhead.Name)
 	d.fill("Date", d.details.Date)
 	d.blanks("Entry number")
-	for _, item := range items {
-		if item.Matter.Form == custodyv1.Form_FORM_PIECE && d.Kind == USLoose {
-			d.warn("item %s is set: the other wording is for jewelry", d.itemName(item))
+	for _, g := range d.goods {
+		if g.Matter.Form == custodyv1.Form_FORM_PIECE && d.Kind == USLoose {
+			d.raise(NotLoose, g.about)
 		}
 	}
-	d.notRussian(items)
+	d.notRussian()
 	d.blanks("Name and function", "Signature")
 }
 
-func (d *Document) warn(format string, args ...any) {
-	if text := fmt.Sprintf(format, args...); !slices.Contains(d.Warnings, text) {
-		d.Warnings = append(d.Warnings, text)
-	}
-}
-
 // naturalDiamond includes diamonds of unknown nature, which no form may leave out.
-func naturalDiamond(part provenance.Part) bool {
-	m := part.Matter
+func naturalDiamond(m rules.Matter) bool {
 	return m.Material == custodyv1.Material_MATERIAL_DIAMOND && (m.Nature == custodyv1.Nature_NATURE_NATURAL || m.NatureUnknown())
 }

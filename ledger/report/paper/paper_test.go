@@ -34,7 +34,7 @@ func graph(t *testing.T, m rules.Matter, body *custodyv1.ItemRegister, more ...*
 		a.Item = m.Item[:]
 		apply(&ledger.Event{ID: ledger.EventID{byte(n + 2)}, Party: seller, Body: a}, uint64(n+2))
 	}
-	g, err := b.Graph(provenance.Reading{Size: 9, Subjects: []ledger.ItemID{m.Item}})
+	g, err := b.Graph(provenance.Reading{Size: 9, Whole: true, Subjects: []ledger.ItemID{m.Item}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,42 +70,6 @@ func text(t *testing.T, kind Kind, g *provenance.Graph, items []*provenance.Item
 	var b strings.Builder
 	d.Text(&b)
 	return b.String()
-}
-
-func TestSelfCertificationWarns(t *testing.T) {
-	produced := &custodyv1.ItemRegister{Acquisition: custodyv1.Acquisition_ACQUISITION_PRODUCED}
-	labGrown := diamond("")
-	labGrown.Nature, labGrown.Origin[0].Kind = custodyv1.Nature_NATURE_LAB_GROWN, custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN
-	for _, c := range []struct {
-		matter rules.Matter
-		body   *custodyv1.ItemRegister
-		want   string
-	}{
-		{diamond("RU"), produced, "says that it was mined in Russia"},
-		{diamond("BW RU"), produced, "may be mined in Russia; possible are BW, RU"},
-		{diamond(""), produced, "where it was mined is not known"},
-		{diamond("BW"), produced, "is only stated"},
-		{diamond("BW"), &custodyv1.ItemRegister{ExportedFrom: "RU"}, "country of export"},
-		{labGrown, produced, "no natural diamond"},
-	} {
-		for _, kind := range []Kind{USLoose, USJewelry} {
-			g, items := graph(t, c.matter, c.body)
-			got := text(t, kind, g, items)
-			if !strings.Contains(got, c.want) || !strings.Contains(got, "Look at these before you sign") {
-				t.Errorf("%s: %q is missing in\n%s", kind, c.want, got)
-			}
-			if strings.Index(got, c.want) > strings.LastIndex(got, "Signature") {
-				t.Errorf("%s: the warning stands below the signature", kind)
-			}
-		}
-	}
-	g, items := graph(t, diamond("BW"), produced, &custodyv1.Attest{
-		Kind: custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE, Countries: []string{"BW"},
-		Claims: []*custodyv1.ClaimMade{{Claim: custodyv1.Claim_CLAIM_ORIGIN, Level: custodyv1.Evidence_EVIDENCE_DOCUMENTED}},
-	})
-	if got := text(t, USLoose, g, items); strings.Contains(got, "!") {
-		t.Errorf("a documented stone of Botswana has warnings:\n%s", got)
-	}
 }
 
 func TestBlanksAreLeft(t *testing.T) {

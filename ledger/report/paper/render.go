@@ -8,7 +8,10 @@ import (
 
 const blank = "______________________________"
 
-const warned = "The record does not support all of this. Look at these before you sign:"
+const (
+	warned  = "The record has these concerns:"
+	advised = "Before you sign (for you alone, not part of the form):"
+)
 
 func (d *Document) foot() string {
 	return fmt.Sprintf("Filled from the ledger %s at %d entries. Blank lines are what the ledger does not know. Its record is proven by a bundle, not by this form.", d.Ledger, d.Entries)
@@ -34,7 +37,10 @@ func (d *Document) Text(w io.Writer) {
 	}
 	for _, l := range d.Lines {
 		fmt.Fprintf(w, "  %s  %s", l.Item, l.What)
-		for _, more := range []struct{ label, value string }{{"pieces", l.Count}, {"mass", l.Mass}, {"numbers", l.Numbers}, {"origin", l.Origin}} {
+		for _, more := range []struct{ label, value string }{
+			{"pieces", l.Count}, {"mass", l.Mass}, {"numbers", l.Numbers}, {"origin", l.Origin},
+			{"treatments", l.Treatments}, {"route", l.Route},
+		} {
 			if more.value != "" {
 				fmt.Fprintf(w, "; %s: %s", more.label, more.value)
 			}
@@ -48,15 +54,20 @@ func (d *Document) Text(w io.Writer) {
 		fmt.Fprintf(w, "  %-12s %16s %16s %16s %16s %16s\n", m.Metal, m.Mined, m.ByProduct, m.Recycled, m.Grandfathered, m.LessIsKnown)
 	}
 	fmt.Fprintf(w, "\n%s\n", d.Statement)
-	if len(d.Warnings) > 0 {
-		fmt.Fprintf(w, "\n%s\n", warned)
-	}
-	for _, text := range d.Warnings {
-		fmt.Fprintf(w, "  ! %s\n", text)
-	}
+	writePoints(w, warned, d.Filed())
 	fmt.Fprintln(w)
 	fields(w, d.Fields[split:])
 	fmt.Fprintf(w, "\n%s\n", d.foot())
+	writePoints(w, advised, d.Advice())
+}
+
+func writePoints(w io.Writer, heading string, points []Point) {
+	if len(points) > 0 {
+		fmt.Fprintf(w, "\n%s\n", heading)
+	}
+	for _, p := range points {
+		fmt.Fprintf(w, "  %s: %s\n", p.Rank, p)
+	}
 }
 
 func fields(w io.Writer, fields []Field) {

@@ -1,91 +1,69 @@
 package paper
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // notRussian lists the natural diamonds for a statement that none is from Russia. The
 // statement names the country, so no screening rules can stand in for this.
-func (d *Document) notRussian(items []*provenance.Item) {
-	d.lines(items, naturalDiamond)
-	if len(d.Lines) == 0 {
-		d.warn("there is no natural diamond in these goods%s", amongListed(items))
+func (d *Document) notRussian() {
+	d.diamondLines()
+	for _, p := range d.parts {
+		if naturalDiamond(p.Matter) && len(p.Origins) == 0 {
+			d.raise(OriginUnknown, p.about)
+		}
+		for _, o := range p.Origins {
+			d.checkOrigin(p, o)
+		}
 	}
-	for _, item := range items {
-		for _, part := range item.Parts() {
-			switch {
-			case naturalDiamond(part):
-				d.russian(part)
-			case part.Unlisted || part.Matter.Material == custodyv1.Material_MATERIAL_DIAMOND:
-				d.onceRussian(part)
+	for _, g := range d.goods {
+		check := func(code summary.Code, countries ...[]string) {
+			if slices.Contains(slices.Concat(countries...), russia) {
+				d.raise(code, g.about)
 			}
 		}
-		d.outOfRussia(item)
+		route := g.Route()
+		check(ExportedFromRussia, route.ExportedFrom, route.CustomsOrigin)
+		check(ImportedToRussia, route.ImportedTo)
+		check(ProcessedInRussia, route.ProcessedIn)
+		check(BusinessInRussia, route.Businesses)
+		check(RouteOnceRussian, route.Replaced)
 	}
 }
 
 const russia = "RU"
 
-// russian warns where the record does not bear out that a part is not of Russia.
-func (d *Document) russian(part provenance.Part) {
-	if len(part.Components) == 0 {
-		d.warn("%s: nothing is said of where it was mined", d.name(part))
+// checkOrigin raises a point unless the record bears out that a component is not from Russia.
+func (d *Document) checkOrigin(p part, o summary.Origin) {
+	countries := strings.Fields(o.Countries)
+	named := slices.Contains(countries, russia)
+	namedOnce := slices.Contains(o.Earlier.Countries, russia)
+	if !p.Unlisted && p.Matter.Material != custodyv1.Material_MATERIAL_DIAMOND {
+		if d.Kind == USJewelry && (named || namedOnce) { // only this statement is about the whole piece
+			d.raise(OtherPartRussian, p.about.withDetail(cmp.Or(telling.Declared(o.Metal), telling.Noun(p.Matter))))
+		}
+		return
 	}
-	for _, c := range part.Components {
-		c.Source = c.Said()
-		countries := strings.Fields(c.Countries)
-		switch {
-		case slices.Equal(countries, []string{russia}):
-			d.warn("%s: the record says that it was mined in Russia", d.name(part))
-		case slices.Contains(countries, russia):
-			d.warn("%s: may be mined in Russia; possible are %s", d.name(part), d.countries(c, ", "))
-		case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN || len(countries) == 0:
-			d.warn("%s: where it was mined is not known", d.name(part))
-		case c.Disputed:
-			d.warn("%s: where it was mined is disputed", d.name(part))
-		case c.Level <= custodyv1.Evidence_EVIDENCE_STATED:
-			d.warn("%s: that it was mined in %s is only stated", d.name(part), d.countries(c, " or "))
-		}
+	if namedOnce || named && !naturalDiamond(p.Matter) {
+		d.raise(OnceRussian, p.about)
 	}
-	d.onceRussian(part)
-}
-
-// onceRussian warns if Russia was ever stated for a part whose origin does not name it now.
-func (d *Document) onceRussian(part provenance.Part) {
-	for _, c := range part.Components {
-		if slices.Contains(c.Origin().Earlier().Countries, russia) {
-			d.warn("%s: a document or an earlier record names Russia as its origin", d.name(part))
-		}
-	}
-}
-
-// amongListed qualifies a statement about all parts of goods that may have more than are listed.
-func amongListed(items []*provenance.Item) string {
-	for _, item := range items {
-		if slices.ContainsFunc(item.Parts(), func(p provenance.Part) bool { return p.Unlisted }) {
-			return ", as far as their parts are listed"
-		}
-	}
-	return ""
-}
-
-func (d *Document) outOfRussia(item *provenance.Item) {
-	for _, at := range provenance.Upstream(item) {
-		places := at.Places()
-		if slices.Contains(places.ExportedFrom, russia) || slices.Contains(places.CustomsOrigin, russia) {
-			d.warn("item %s: the record names Russia as customs origin or country of export", d.itemName(at))
-		}
-		if body, _ := at.MadeBy.Body.(*custodyv1.Transform); slices.Contains(places.ProcessedIn, russia) || body.GetCountry() == russia {
-			d.warn("item %s: the record says that it was worked on in Russia", d.itemName(at))
-		}
-		for _, e := range at.Events {
-			if b, ok := e.Body.(*custodyv1.BorderCross); ok && b.From == russia {
-				d.warn("item %s: entry %d takes it out of Russia", d.itemName(at), e.Index)
-			}
-		}
+	switch {
+	case !naturalDiamond(p.Matter):
+	case named && len(countries) == 1:
+		d.raise(MinedInRussia, p.about)
+	case named:
+		d.raise(MaybeRussian, p.about.withCountries(countries))
+	case o.Unknown() || len(countries) == 0:
+		d.raise(OriginUnknown, p.about)
+	case o.Disputed:
+		d.raise(OriginDisputed, p.about)
+	case o.Level <= custodyv1.Evidence_EVIDENCE_STATED:
+		d.raise(OriginStated, p.about.withCountries(countries))
 	}
 }
