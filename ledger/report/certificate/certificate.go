@@ -15,9 +15,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
-	"github.com/custodyledger/custodyledger/ledger/vocabulary"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 var (
@@ -44,6 +43,9 @@ type Details struct {
 	LinkExpires uint64 // unix milliseconds
 	SoldOn      string // the day in the book of the shop, in the form of telling.DayIn
 	Country     string // the shop's, for the form of dates
+
+	// Summary is computed if it is nil. Its private concerns are left out.
+	Summary *summary.Summary
 }
 
 // Certificate describes one item to its buyer.
@@ -53,36 +55,47 @@ type Certificate struct {
 	Origin   string   `json:"origin"`
 	Seller   string   `json:"seller_note,omitempty"` // who "the seller" is
 	Notes    []string `json:"notes,omitempty"`       // whose word the grades are, and corrections
-	Warnings []string `json:"warnings,omitempty"`
+	Warnings []string `json:"warnings,omitempty"`    // all stops and warnings of Concerns, then later changes
 	Ledger   string   `json:"ledger_fingerprint,omitempty"`
 	Link     string   `json:"link"`
 
-	item    *provenance.Item
+	Concerns   []telling.Concern `json:"concerns"`
+	Advice     string            `json:"advice,omitempty"`     // what to do about stops and warnings
+	Treatments string            `json:"treatments,omitempty"` // recorded or found
+	Route      summary.Route     `json:"route"`
+
 	details Details
 }
 
 // New makes the certificate of an item.
 func New(item *provenance.Item, d Details) *Certificate {
-	numbers := telling.Numbers(item)
-	if len(telling.Stones(item)) > 1 { // the title could not say which stone has the number
-		numbers = nil
+	if d.Summary == nil {
+		d.Summary = summary.Of(item)
 	}
-	title := append([]string{telling.Name(item, d.Name)}, numbers[:min(len(numbers), 1)]...)
+	s := d.Summary
+	concerns := s.Concerns.Public()
 	c := &Certificate{
-		Title: strings.Join(title, ", "), Sale: sale(item, d), Origin: telling.OriginSentence(item),
-		Warnings: slices.Concat(telling.Names{InWords: true}.UpheldDisputes(item), warnings(item), originWarnings(item)),
-		Link:     d.Link, item: item, details: d,
+		Title: telling.NameOf(s, d.Name), Sale: sale(item, d), Origin: telling.OriginOf(s), Link: d.Link,
+		Concerns: telling.Concerns(concerns), Treatments: telling.Treatments(s), Route: s.Route(), details: d,
 	}
-	c.Notes = slices.Concat(atMost(telling.Gradings(item), "notes on grades"), atMost(telling.Names{InWords: true}.Corrections(item), "corrections"))
-	c.Notes = append(c.Notes, atMost(telling.Names{InWords: true}.Notices(item), "notes on related goods")...)
-	isContested := func(part provenance.Part) bool { return part.Item.Contested && part.Item.ClaimedFirst() }
-	if slices.ContainsFunc(item.Parts(), isContested) {
-		c.Notes = append(c.Notes, telling.ClaimedFirst)
+	if all := numbers(s); len(all) > 0 && len(telling.StonesOf(s)) < 2 { // else it could not say which stone has the number
+		c.Title += ", " + all[0]
 	}
-	if !item.UpstreamChecked() {
-		c.Notes = append(c.Notes, telling.UpstreamUnchecked)
+	for _, concern := range concerns.Adverse() {
+		c.Warnings = append(c.Warnings, telling.Sentence(concern))
+		c.Advice = advice(item)
 	}
-	if strings.Contains(c.Origin+strings.Join(c.Notes, " "), telling.Seller) {
+	if s.Status != rules.Live {
+		c.Warnings = append(c.Warnings, "This piece no longer exists on the ledger.")
+	}
+	onOtherGoods := func(c summary.Concern) bool { return c.Scope != "" || c.Code == summary.ClaimedFirst }
+	c.Notes = slices.Concat(
+		atMost(telling.Gradings(item), "notes on grades"),
+		objections(concerns),
+		atMost(telling.Names{InWords: true}.Corrections(item), "corrections"),
+		atMost(telling.Sentences(concerns.Filter(onOtherGoods)), "notes on related goods"),
+	)
+	if telling.RestsOnSeller(s) || slices.ContainsFunc(telling.Stones(item), gradedBySeller) {
 		c.Seller = telling.SellerNote
 	}
 	if d.Ledger != (ledger.LedgerID{}) {
@@ -113,41 +126,38 @@ func sale(item *provenance.Item, d Details) string {
 	return "Sold on " + recorded + to
 }
 
-// warnings lists what a calm certificate must not hide.
-func warnings(item *provenance.Item) (list []string) {
-	for text, holds := range map[string]bool{
-		"This piece no longer exists on the ledger.":                         item.Status != rules.Live,
-		"It is reported lost or stolen.":                                     item.Lost || item.Stolen,
-		"It is reported damaged.":                                            item.Damaged,
-		"It is disputed or on hold.":                                         len(item.Disputes)+len(item.Holds) > 0,
-		"Another piece on the ledger has the same number.":                   item.Contested && !item.ClaimedFirst(),
-		"A laboratory found stones of another kind in it, or in its parcel.": len(item.Findings()) > 0,
-	} {
-		if holds {
-			list = append(list, text)
-		}
+func advice(item *provenance.Item) string {
+	if item.Owner().Outside != nil {
+		return "Ask the shop that sold it."
 	}
-	for _, child := range item.Children {
-		list = append(list, warnings(child)...)
+	return "Ask the shop before you buy it."
+}
+
+func gradedBySeller(stone provenance.Part) bool {
+	return telling.Grading(stone) != "" && stone.Grading().Grades.Basis < provenance.BasisIssuer
+}
+
+// objections keeps a reader from taking an issuer that confirmed one claim, and found against another, for a guarantor.
+func objections(concerns summary.Concerns) (list []string) {
+	for _, c := range concerns.Adverse() {
+		for _, issuer := range c.Issuers {
+			list = append(list, issuer.Name+" contradicts the record; see the warning.")
+		}
 	}
 	slices.Sort(list)
 	return slices.Compact(list)
 }
 
-// originWarnings lists what speaks against the origin or nature of the item or what it was made of.
-func originWarnings(item *provenance.Item) (list []string) {
-	advice := " Ask the shop before you buy it."
-	if item.Owner().Outside != nil {
-		advice = " Ask the shop that sold it."
-	}
-	for _, w := range item.Warnings() {
-		text := strings.Replace(telling.Names{InWords: true}.Warning(w), telling.AskAssociation, advice, 1)
-		told := w.Advisory == nil && w.Code == provenance.WarningContrary && slices.Contains(item.Findings(), w.Document) && len(w.Document.Issuers()) == 0
-		if !told && !slices.Contains(list, text) {
-			list = append(list, text)
+// warnings returns Warnings with their concerns. A later change has no code.
+func (c *Certificate) warnings() (list []telling.Concern) {
+	for i, text := range c.Warnings {
+		concern := summary.Concern{Rank: summary.Warning}
+		if i < len(c.Concerns) && c.Concerns[i].Rank >= summary.Warning {
+			concern = c.Concerns[i].Concern
 		}
+		list = append(list, telling.Concern{Concern: concern, Text: text})
 	}
-	return atMost(list, "warnings")
+	return list
 }
 
 func atMost(list []string, what string) []string {
@@ -159,136 +169,40 @@ func atMost(list []string, what string) []string {
 
 // Text writes the certificate for a terminal.
 func (c *Certificate) Text(w io.Writer) {
-	fingerprint := ""
-	if c.Ledger != "" {
-		fingerprint = "Ledger fingerprint: " + c.Ledger
-	}
-	for _, line := range slices.Concat([]string{c.Title, c.Sale, c.Origin, c.Seller}, c.Notes, c.Warnings, []string{fingerprint, c.Link}) {
-		if line != "" {
-			fmt.Fprintln(w, line)
+	write := func(label string, lines ...string) {
+		for _, line := range lines {
+			if line != "" {
+				fmt.Fprintln(w, label+line)
+			}
 		}
 	}
+	write("", c.Title)
+	for _, concern := range c.warnings() {
+		write("", concern.Ranked())
+	}
+	write("", c.Advice, c.Sale, c.Origin, c.Seller)
+	write("Treatment: ", c.Treatments)
+	write("Route: ", telling.Route(c.Route))
+	write("", c.Notes...)
+	write("Ledger fingerprint: ", c.Ledger)
+	write("", c.Link)
 }
 
-// HTML writes one page for A4, Letter and phones that needs nothing else.
+// HTML writes one page for A4, Letter and phones that needs nothing else. Many concerns make it longer.
 func (c *Certificate) HTML(w io.Writer) error {
-	main := slices.Concat(telling.Stones(c.item), c.item.Parts())[0]
-	shape := telling.Description(main).GetShape()
+	s := c.details.Summary
+	main := slices.Concat(telling.StonesOf(s), s.Parts)[0]
+	shape := main.Description.GetShape()
 	pictures := slices.Compact([]look.Picture{look.Drawn(main.Matter, shape, ""), look.Drawn(main.Matter, shape, c.details.Name)})
 	if c.details.Photo != (look.Picture{}) {
 		pictures = []look.Picture{c.details.Photo}
 	}
 	_, site, _ := strings.Cut(c.Link, "//")
 	site, _, _ = strings.Cut(site, "/")
-	facts := Facts(c.item)
+	facts := FactsOf(s)
 	facts.Add("Our number", c.details.StockNumber)
-	return look.Render(w, templates(), "certificate", map[string]any{"C": c, "D": c.details, "Pictures": pictures, "Facts": facts, "Site": site})
-}
-
-// Facts describes an item: its main stone in full, then its other parts.
-func Facts(item *provenance.Item) (facts look.Facts) {
-	stones := telling.Stones(item)
-	if len(stones) > 0 {
-		facts = stoneFacts(stones[0])
-		if len(stones) > 1 {
-			facts.Add("Its number", firstOf(telling.PartNumbers(stones[0])))
-		}
-		facts.Add("Other stones", otherStones(stones))
-	}
-	facts.Add("Treatment", treatments(stones))
-	facts.Add("Metal", metals(item))
-	if item.Matter.Form == custodyv1.Form_FORM_PIECE || len(stones) == 0 {
-		facts.Add("Total weight", telling.TagWeight(item.Matter.Mass, 0))
-	}
-	if item.Matter.Incomplete {
-		facts.Add("Further parts", "It may have parts that are not listed")
-	}
-	if len(stones) > 1 { // each stone stands with its own number
-		facts.Add("Number of the piece", firstOf(telling.OwnNumbers(item)))
-	} else {
-		facts.Add("Number", firstOf(telling.Numbers(item)))
-	}
-	return facts
-}
-
-func stoneFacts(stone provenance.Part) (facts look.Facts) {
-	m, d := stone.Matter, telling.Description(stone)
-	name := vocabulary.Word(m.Nature) + " " + telling.Noun(m)
-	if m.NatureUnknown() {
-		name = telling.Noun(m) + "; not known whether natural"
-	}
-	facts.Add("Stone", telling.Capital(name))
-	facts.Add("Shape", telling.Capital(d.GetShape()))
-	facts.Add("Weight", telling.TagWeight(m.Mass, m.Material))
-	facts.Add("Colour", telling.Capital(d.GetColour()))
-	facts.Add("Clarity", d.GetClarity())
-	facts.Add("Grade", telling.Grade(d))
-	facts.Add("Cut", telling.Capital(d.GetCut()))
-	facts.Add("Size", telling.Size(d, " × ", telling.Millimetres))
-	return facts
-}
-
-// treatments names those of every stone: a buyer must be told of all.
-func treatments(stones []provenance.Part) string {
-	var list []string
-	for _, stone := range stones {
-		for _, code := range stone.Matter.Treatments {
-			treatment, _ := vocabulary.TreatmentOf(code)
-			list = append(list, telling.Noun(stone.Matter)+" "+treatment.Words)
-		}
-	}
-	slices.Sort(list)
-	return telling.Capital(strings.Join(slices.Compact(list), "; "))
-}
-
-// metals adds up the parts of each alloy.
-func metals(item *provenance.Item) string {
-	var alloys []string
-	masses, unweighed := map[string]uint64{}, map[string]bool{}
-	for _, part := range telling.Metals(item) {
-		name := telling.AlloyName(part.Matter)
-		if telling.MayBePlating(item, part) {
-			name += " (possibly plating)"
-		}
-		if !slices.Contains(alloys, name) {
-			alloys = append(alloys, name)
-		}
-		unweighed[name] = unweighed[name] || part.Matter.Mass == 0
-		masses[name] += part.Matter.Mass
-	}
-	for i, name := range alloys {
-		weight := telling.TagWeight(masses[name], custodyv1.Material_MATERIAL_METAL)
-		if unweighed[name] && masses[name] > 0 {
-			weight = "more than " + weight
-		}
-		alloys[i] += ", " + weight
-	}
-	return telling.Capital(firstOf(alloys))
-}
-
-// otherStones names all stones but the first. What is not natural comes first, so that it is not among what is left out.
-func otherStones(stones []provenance.Part) string {
-	notNatural := func(p provenance.Part) bool { return p.Matter.Nature != custodyv1.Nature_NATURE_NATURAL }
-	mixed := slices.ContainsFunc(stones, notNatural)
-	var names, natural []string
-	for _, part := range stones[1:] {
-		name := strings.Join(append([]string{telling.PartName(part)}, telling.PartNumbers(part)...), ", ")
-		switch {
-		case notNatural(part):
-			names = append(names, name)
-		case mixed:
-			natural = append(natural, "natural "+name)
-		default:
-			natural = append(natural, name)
-		}
-	}
-	names = append(names, natural...)
-	return telling.Capital(firstOf(names))
-}
-
-func firstOf(texts []string) string {
-	if len(texts) > partsMax {
-		return fmt.Sprintf("%s and %d more", strings.Join(texts[:partsMax], "; "), len(texts)-partsMax)
-	}
-	return strings.Join(texts, "; ")
+	return look.Render(w, templates(), "certificate", map[string]any{
+		"C": c, "D": c.details, "Pictures": pictures, "Facts": facts, "Site": site,
+		"Warnings": c.warnings(), "Route": telling.Route(c.Route),
+	})
 }

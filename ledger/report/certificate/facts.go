@@ -1,0 +1,121 @@
+package certificate
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Facts is FactsOf for a reader with the entries.
+func Facts(item *provenance.Item) look.Facts { return FactsOf(summary.Of(item)) }
+
+// FactsOf describes an item: its main stone in full, then its other parts.
+func FactsOf(s *summary.Summary) (facts look.Facts) {
+	stones := telling.StonesOf(s)
+	if len(stones) > 0 {
+		facts = stoneFacts(stones[0])
+		if len(stones) > 1 {
+			facts.Add("Its number", firstOf(telling.NumbersOf(stones[0].Numbers)))
+		}
+		facts.Add("Other stones", otherStones(stones))
+	}
+	facts.Add("Treatment", telling.Capital(telling.Treatments(s)))
+	facts.Add("Metal", metals(s))
+	if s.Matter.Form == custodyv1.Form_FORM_PIECE || len(stones) == 0 {
+		facts.Add("Total weight", telling.TagWeight(s.Matter.Mass, 0))
+	}
+	if s.Matter.Incomplete {
+		facts.Add("Further parts", "It may have parts that are not listed")
+	}
+	if len(stones) > 1 { // each stone stands with its own number
+		facts.Add("Number of the piece", firstOf(telling.NumbersOf(s.Numbers)))
+	} else {
+		facts.Add("Number", firstOf(numbers(s)))
+	}
+	return facts
+}
+
+func stoneFacts(stone summary.Part) (facts look.Facts) {
+	m, d := stone.Matter, stone.Description
+	name := vocabulary.Word(m.Nature) + " " + telling.Noun(m)
+	if m.NatureUnknown() {
+		name = telling.Noun(m) + "; not known whether natural"
+	}
+	facts.Add("Stone", telling.Capital(name))
+	facts.Add("Shape", telling.Capital(d.GetShape()))
+	facts.Add("Weight", telling.TagWeight(m.Mass, m.Material))
+	facts.Add("Colour", telling.Capital(d.GetColour()))
+	facts.Add("Clarity", d.GetClarity())
+	facts.Add("Grade", telling.Grade(d))
+	facts.Add("Cut", telling.Capital(d.GetCut()))
+	facts.Add("Size", telling.Size(d, " × ", telling.Millimetres))
+	return facts
+}
+
+// numbers lists those of the item and of its parts.
+func numbers(s *summary.Summary) []string {
+	ids := slices.Clone(s.Numbers)
+	for _, part := range s.Parts {
+		ids = append(ids, part.Numbers...)
+	}
+	return telling.NumbersOf(ids)
+}
+
+// metals adds up the parts of each alloy.
+func metals(s *summary.Summary) string {
+	var alloys []string
+	masses, unweighed := map[string]uint64{}, map[string]bool{}
+	for _, part := range telling.MetalsOf(s) {
+		name := telling.AlloyName(part.Matter)
+		if telling.MayBePlatingOf(s, part) {
+			name += " (possibly plating)"
+		}
+		if !slices.Contains(alloys, name) {
+			alloys = append(alloys, name)
+		}
+		unweighed[name] = unweighed[name] || part.Matter.Mass == 0
+		masses[name] += part.Matter.Mass
+	}
+	for i, name := range alloys {
+		weight := telling.TagWeight(masses[name], custodyv1.Material_MATERIAL_METAL)
+		if unweighed[name] && masses[name] > 0 {
+			weight = "more than " + weight
+		}
+		alloys[i] += ", " + weight
+	}
+	return telling.Capital(firstOf(alloys))
+}
+
+// otherStones names all stones but the first. What is not natural comes first, so that it is not among what is left out.
+func otherStones(stones []summary.Part) string {
+	notNatural := func(p summary.Part) bool { return p.Matter.Nature != custodyv1.Nature_NATURE_NATURAL }
+	mixed := slices.ContainsFunc(stones, notNatural)
+	var names, natural []string
+	for _, part := range stones[1:] {
+		name := strings.Join(append([]string{telling.PartNameOf(part)}, telling.NumbersOf(part.Numbers)...), ", ")
+		switch {
+		case notNatural(part):
+			names = append(names, name)
+		case mixed:
+			natural = append(natural, "natural "+name)
+		default:
+			natural = append(natural, name)
+		}
+	}
+	names = append(names, natural...)
+	return telling.Capital(firstOf(names))
+}
+
+func firstOf(texts []string) string {
+	if len(texts) > partsMax {
+		return fmt.Sprintf("%s and %d more", strings.Join(texts[:partsMax], "; "), len(texts)-partsMax)
+	}
+	return strings.Join(texts, "; ")
+}
