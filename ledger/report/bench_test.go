@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/report"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -65,8 +66,9 @@ func readOnce(t *testing.T, proved *bundle.Report) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l := report.NewLineage(g, g.Subjects[0], nil)
-	r := report.New(g, report.Options{})
+	s := summary.Of(g.Subjects[0])
+	l := report.NewLineageOf(g, g.Subjects[0], s, nil)
+	r := report.New(g, report.Options{Summaries: summary.Known{g.Subjects[0].ID: s}})
 	if err := r.HTML(io.Discard, l); err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -29,6 +30,7 @@ func New(g *provenance.Graph, options Options, items ...*provenance.Item) *Repor
 	r := &Report{
 		Format: Format, Title: options.Title, Ledger: g.Ledger.String(), LedgerName: g.Name, Size: g.Size, Time: g.Time,
 		Stated: len(items) > 0, Upstream: len(b.upstream), letterhead: options.Letterhead, itemNames: map[string]string{},
+		Concerns: telling.ItemConcerns{}, Flags: slices.Clone(options.Since), since: options.Since,
 	}
 	for _, item := range b.upstream {
 		r.itemNames[item.ID.String()] = b.what(item)
@@ -37,14 +39,17 @@ func New(g *provenance.Graph, options Options, items ...*provenance.Item) *Repor
 	for _, item := range items {
 		own := item.Parts()
 		parts = append(parts, own...)
-		r.Items = append(r.Items, b.item(item, own))
+		s := options.Summaries.Of(item)
+		r.Items = append(r.Items, b.item(item, own, s))
+		r.Concerns.Add(item.ID.String(), s.Concerns.Public())
+		r.Flags = append(r.Flags, flagsOf(item.ID, s)...)
 		r.Stated = r.Stated && item.Stated
 	}
 	r.Weakest, r.Coverage = telling.Level(provenance.Weakest(parts)), coverage(parts)
 	r.Totals = totals(items, parts)
 	r.Begins = b.begins()
 	r.Changes = b.changes()
-	r.Flags = slices.Concat(options.Since, b.flags(items, parts))
+	r.pearls = slices.ContainsFunc(parts, func(p provenance.Part) bool { return p.Matter.Material == custodyv1.Material_MATERIAL_PEARL })
 	r.Unknown = b.unknown(items, parts, r.Begins)
 	r.NotShown = notShown(r.Stated, options.Bundle != nil, unstated(items))
 	r.Parties = b.parties()
@@ -108,7 +113,7 @@ func (b *builder) who(h rules.Holder) string {
 	return b.names.Holder(h)
 }
 
-func (b *builder) item(i *provenance.Item, parts []provenance.Part) Item {
+func (b *builder) item(i *provenance.Item, parts []provenance.Part, s *summary.Summary) Item {
 	m := i.Matter
 	r := Item{
 		Item: i.ID.String(), What: b.what(i), Status: status(i), Form: vocabulary.Word(m.Form),
@@ -116,7 +121,10 @@ func (b *builder) item(i *provenance.Item, parts []provenance.Part) Item {
 		HSCode: i.HSCode, HSWords: vocabulary.HSWords(i.HSCode), ProcessedIn: i.ProcessedIn, CustomsOrigin: i.CustomsOrigin, ExportedFrom: i.ExportedFrom,
 		Contested: i.Contested, Held: b.who(i.Custody),
 		Weakest: telling.Level(provenance.Weakest(parts)), Coverage: coverage(parts),
-		Treatments: treatments(m), Described: described(i),
+		Treatments: treatments(m.Treatments), Described: described(i), Route: s.Route(), treated: telling.Treatments(s),
+	}
+	if m.Form != custodyv1.Form_FORM_PIECE {
+		r.Treatments = treatments(s.Parts[0].Treatments())
 	}
 	if b.names.InWords && i.Set() {
 		r.Status = "set in a piece"
@@ -144,8 +152,8 @@ func (b *builder) item(i *provenance.Item, parts []provenance.Part) Item {
 	for _, share := range i.Title {
 		r.Owned = append(r.Owned, Owner{Owner: b.who(share.Owner), Parts: share.Parts, Of: of})
 	}
-	for _, part := range parts {
-		r.Parts = append(r.Parts, b.part(part))
+	for n, part := range parts {
+		r.Parts = append(r.Parts, b.part(part, s.Parts[n]))
 	}
 	for _, a := range i.Papers() {
 		r.Papers = append(r.Papers, b.paper(a))
@@ -164,7 +172,8 @@ func (b *builder) item(i *provenance.Item, parts []provenance.Part) Item {
 	}
 	r.Open = b.open(i)
 	r.Gradings, r.Corrections = telling.Gradings(i), b.names.Corrections(i)
-	r.Notices, r.UpstreamChecked = b.names.Notices(i), i.UpstreamChecked()
+	r.Notices = telling.Sentences(s.Concerns.Public().Filter(func(c summary.Concern) bool { return c.Scope != "" }))
+	r.UpstreamChecked = i.UpstreamChecked()
 	return r
 }
 
@@ -186,9 +195,9 @@ func mass(micrograms uint64, m custodyv1.Material) Mass {
 	return Mass{Micrograms: micrograms, Text: telling.GoodsWeight(micrograms, m), Unknown: micrograms == 0}
 }
 
-func treatments(m rules.Matter) []Field {
+func treatments(codes []string) []Field {
 	var list []Field
-	for _, code := range m.Treatments {
+	for _, code := range codes {
 		text := code
 		if t, ok := vocabulary.TreatmentOf(code); ok {
 			text = t.Words
@@ -240,9 +249,9 @@ func coverage(parts []provenance.Part) []Coverage {
 	return list
 }
 
-func (b *builder) part(p provenance.Part) Part {
+func (b *builder) part(p provenance.Part, s summary.Part) Part {
 	m := p.Matter
-	r := Part{Item: p.Item.ID.String(), Line: p.Line, What: telling.Goods(m), Mass: mass(m.Mass, m.Material), Count: m.Count, Treatments: treatments(m)}
+	r := Part{Item: p.Item.ID.String(), Line: p.Line, What: telling.Goods(m), Mass: mass(m.Mass, m.Material), Count: m.Count, Treatments: treatments(s.Treatments())}
 	if b.names.InWords {
 		r.What = strings.Join(append([]string{telling.PartName(p)}, telling.PartNumbers(p)...), ", ")
 	}
@@ -261,7 +270,7 @@ func (b *builder) component(c provenance.Component, material custodyv1.Material)
 	r := Component{
 		Mass: mass(c.Micrograms, material), Kind: vocabulary.Value(c.Kind), Countries: strings.Fields(c.Countries), Mine: c.Mine, Producer: c.Producer,
 		OwnershipAsOf: c.OwnershipAsOf, Evidence: telling.Level(c.Level), Papers: indexes(c.Papers()),
-		Disputed: c.Disputed, Sorted: c.Sorted, Corrected: c.Corrected, Text: b.names.Origin(c),
+		Disputed: c.Disputed, Sorted: c.Sorted, Corrected: c.Corrected, Text: b.names.For(material).Origin(c),
 		Unknown: c.Said().Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN,
 	}
 	b.addOrigin(&r, c.Origin())
@@ -377,7 +386,7 @@ func (b *builder) gap(g provenance.Gap) Gap {
 	return r
 }
 
-// open lists what stands in the way of an item.
+// open lists the registers of an item as they stand, with the parties that a summary lacks.
 func (b *builder) open(i *provenance.Item) []string {
 	var list []string
 	for _, d := range i.Disputes {

@@ -1,18 +1,17 @@
 package report
 
 import (
-	"fmt"
-	"strings"
+	"cmp"
+	"slices"
 
-	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
-	"github.com/custodyledger/custodyledger/ledger/vocabulary"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Codes of flags.
+// Codes of flags. A stop or warning for which there is none has its summary.Code.
 const (
-	FlagCutLoss        = "cut-loss"         // more than cutLossPermille was lost by cutting
+	FlagCutLoss        = "cut-loss"         // unusually much was lost by cutting
 	FlagNoKnownOutput  = "no-known-output"  // a mining country that is not known to mine this
 	FlagCustomsOrigin  = "customs-origin"   // the mining country may have been copied from customs
 	FlagWithdrawn      = "withdrawn-paper"  // a document that something relied on was withdrawn
@@ -34,124 +33,59 @@ const (
 	FlagSinceSale      = "since-sale"       // a node's word on a recall or repair after the record ends
 )
 
-var warningFlags = map[provenance.WarningCode]string{
-	provenance.WarningContrary:      FlagContrary,
-	provenance.WarningDenied:        FlagDenied,
-	provenance.WarningIssuerRevoked: FlagIssuerRevoked,
-	provenance.WarningRecalled:      FlagRecalled,
-	provenance.WarningCorrected:     FlagCorrected,
-	provenance.WarningDowngraded:    FlagDowngraded,
-	provenance.WarningWithdrawn:     FlagWithdrawn,
-	provenance.WarningStolenNumber:  FlagStolenNumber,
-	provenance.WarningReused:        FlagReused,
+var flagCodes = map[summary.Code]string{
+	summary.CutLoss:           FlagCutLoss,
+	summary.NoKnownOutput:     FlagNoKnownOutput,
+	summary.CustomsOrigin:     FlagCustomsOrigin,
+	summary.DocumentForged:    FlagWithdrawn,
+	summary.DocumentWithdrawn: FlagWithdrawn,
+	summary.FindingWithdrawn:  FlagWithdrawn,
+	summary.FindingCleared:    FlagWithdrawn,
+	summary.AnswerWithdrawn:   FlagWithdrawn,
+	summary.NatureFound:       FlagFinding,
+	summary.DocumentExpired:   FlagExpired,
+	summary.NumberContested:   FlagContested,
+	summary.ClaimedFirst:      FlagContested,
+	summary.IdentityStated:    FlagIdentityStated,
+	summary.DisputeOpen:       FlagDisputed,
+	summary.DisputeUpheld:     FlagUpheld,
+	summary.OriginFound:       FlagContrary,
+	summary.DocumentsDiffer:   FlagContrary,
+	summary.DocumentDenied:    FlagDenied,
+	summary.DeniedByOther:     FlagDenied,
+	summary.IssuerRevoked:     FlagIssuerRevoked,
+	summary.Recalled:          FlagRecalled,
+	summary.OriginCorrected:   FlagCorrected,
+	summary.Downgraded:        FlagDowngraded,
+	summary.StolenNumber:      FlagStolenNumber,
+	summary.DocumentReused:    FlagReused,
 }
 
-// cutLossPermille is the loss above which a cut is flagged: rough of good shape keeps
-// a third to a half, and little is left of a stone that was swapped.
-const cutLossPermille = 850
+// upstreamFlags name the item on which their entry was recorded, not the one that was asked about.
+var upstreamFlags = []string{
+	FlagCutLoss, FlagNoKnownOutput, FlagCustomsOrigin, FlagWithdrawn, FlagFinding, FlagExpired, FlagIdentityStated,
+}
 
-func (b *builder) flags(items []*provenance.Item, parts []provenance.Part) []Flag {
-	var list []Flag
-	add := func(code string, item *provenance.Item, format string, args ...any) {
-		list = append(list, Flag{Code: code, Item: item.ID.String(), Text: fmt.Sprintf(format, args...)})
+// flagsOf returns the concerns of an item under the codes of flags.
+func flagsOf(item ledger.ItemID, s *summary.Summary) (list []Flag) {
+	for _, c := range s.Concerns.Public() {
+		code := flagCodes[c.Code]
+		switch {
+		case c.Scope != "" || c.Code == summary.NotChecked || code == "" && c.Rank == summary.Note:
+			continue // Item has fields for these
+		case c.Code == summary.DocumentsDiffer && c.Ground == "treatment":
+			code = FlagDisputed
+		}
+		about := item
+		if slices.Contains(upstreamFlags, code) {
+			about = cmp.Or(c.Cause.Item, item)
+		}
+		list = append(list, Flag{cmp.Or(code, string(c.Code)), about.String(), telling.Sentence(c)})
 	}
-	for _, item := range items {
-		for _, text := range b.names.UpheldDisputes(item) {
-			add(FlagUpheld, item, "%s", text)
-		}
-	}
-	cuts := map[*provenance.Event]bool{}
-	for _, item := range b.upstream {
-		if body, ok := item.MadeBy.Body.(*custodyv1.Transform); ok && !cuts[item.MadeBy] && body.Process == custodyv1.Process_PROCESS_CUT {
-			cuts[item.MadeBy] = true
-			for _, lost := range losses(item.MadeBy, body) {
-				if lost.Permille > cutLossPermille {
-					add(FlagCutLoss, item, "Cutting lost %s, %d of 1,000 parts of what went in.", lost.Mass.Text, lost.Permille)
-				}
-			}
-		}
-		b.flagOrigins(item, add)
-		for _, e := range item.Events {
-			if back, ok := e.Body.(*custodyv1.Reenter); ok && back.Identity == custodyv1.Identity_IDENTITY_STATED {
-				add(FlagIdentityStated, item, "It came back from outside the ledger on %s, and only its holder's word says that it is the same.", b.names.Date(e.RecordedAt))
-			}
-		}
-		for _, a := range item.Attestations {
-			switch {
-			case a.Unconfirmed:
-			case a.Withdrawn != nil:
-				add(FlagWithdrawn, item, "Relied on: the %s, entry %d, that was withdrawn: %s.", vocabulary.Word(a.Attest.Kind), a.Index, vocabulary.Word(a.Reason))
-			case a.FindsOtherNature():
-				add(FlagFinding, item, "The %s, entry %d, found %d of another nature than declared: %s%s.",
-					vocabulary.Word(a.Attest.Kind), a.Index, a.Attest.FoundCount, vocabulary.Word(a.Attest.FoundNature), telling.ConfirmedBy(a))
-			case a.Expired:
-				add(FlagExpired, item, "The %s, entry %d, expired on %s.", vocabulary.Word(a.Attest.Kind), a.Index, b.names.Date(a.Attest.ExpiresMs))
-			}
-		}
-		if item.Contested {
-			add(FlagContested, item, "Another live item claims one of its numbers.")
-		}
-	}
-	for _, part := range parts {
-		for _, c := range part.Components {
-			if c.Disputed {
-				add(FlagDisputed, part.Item, "The origin of %s is disputed.", amount(c, part))
-			}
-		}
-	}
-	for _, item := range items {
-		for _, w := range item.Warnings() {
-			code := warningFlags[w.Code]
-			if w.OfNature() {
-				code = FlagFinding
-			}
-			if w.Advisory != nil || code != FlagWithdrawn && code != FlagFinding { // else the document has its flag
-				add(code, item, "%s", b.names.Warning(w))
-			}
-		}
-		for _, c := range item.Claims {
-			if c.Disputed {
-				add(FlagDisputed, item, "Its %s is disputed.", vocabulary.Word(c.Claim))
-			}
+	for _, part := range s.Parts {
+		if slices.ContainsFunc(part.Origins, func(o summary.Origin) bool { return o.Disputed }) {
+			list = append(list, Flag{FlagDisputed, item.String(), "The origin of the " + telling.Noun(part.Matter) + " is disputed."})
 		}
 	}
 	return list
-}
-
-// amount names a component by its weight, or by its part if that is unknown.
-func amount(c provenance.Component, part provenance.Part) string {
-	if c.Micrograms == 0 {
-		return "the " + telling.Noun(part.Matter)
-	}
-	return telling.Weight(c.Micrograms, part.Matter.Material)
-}
-
-// flagOrigins looks at what a registration says of countries.
-func (b *builder) flagOrigins(item *provenance.Item, add func(string, *provenance.Item, string, ...any)) {
-	register, ok := item.MadeBy.Body.(*custodyv1.ItemRegister)
-	if !ok {
-		return
-	}
-	said := map[string]bool{}
-	for _, c := range register.Origin {
-		for _, country := range c.Countries {
-			diamond := register.Material == custodyv1.Material_MATERIAL_DIAMOND && !vocabulary.MinesDiamonds(country)
-			gold := c.Metal == custodyv1.Metal_METAL_GOLD && !vocabulary.MinesGold(country)
-			if (diamond || gold) && !said[country] {
-				said[country] = true
-				add(FlagNoKnownOutput, item, "%s is not known to mine %s.", b.names.Countries(country, ""), telling.Substance(register.Material, c.Metal))
-			}
-		}
-	}
-	if register.CustomsOrigin == "" || len(item.Origin) == 0 {
-		return
-	}
-	for _, c := range item.Origin {
-		if strings.TrimSpace(c.Countries) != register.CustomsOrigin || c.Level > custodyv1.Evidence_EVIDENCE_STATED {
-			return
-		}
-	}
-	if register.Acquisition != custodyv1.Acquisition_ACQUISITION_PRODUCED {
-		add(FlagCustomsOrigin, item, "The mining country %s is the customs origin too and only stated: it may have been copied. Customs call the country of cutting or manufacture the origin.", b.names.Countries(register.CustomsOrigin, ""))
-	}
 }

@@ -49,9 +49,11 @@ func (r *Report) HTML(w io.Writer, lineages ...*Lineage) error {
 		Names      map[string]string
 		Drawings   []template.HTML
 		Attached   template.URL
-	}{Report: r, Letterhead: r.letterhead, Names: r.itemNames}
+		Since      []Flag
+		ByCountry  string
+	}{Report: r, Letterhead: r.letterhead, Names: r.itemNames, Since: r.since, ByCountry: r.countriesHeading()}
 	for _, l := range lineages {
-		view.Drawings = append(view.Drawings, template.HTML(l.drawing(""))) // it escapes what it writes
+		view.Drawings = append(view.Drawings, template.HTML(l.drawing("", nil))) // it escapes what it writes
 	}
 	if r.attached != nil {
 		view.Attached = template.URL("data:application/octet-stream;base64," + base64.StdEncoding.EncodeToString(r.attached))
@@ -82,8 +84,6 @@ func (i Item) facts() (facts look.Facts) {
 	}
 	facts.Add("Customs code", strings.TrimSpace(i.HSCode+" "+i.HSWords))
 	facts.Add("Custody model", i.Model)
-	facts.Add("Processed in", telling.Country(i.ProcessedIn))
-	facts.Add("Customs origin", telling.Country(i.CustomsOrigin))
-	facts.Add("Exported from", telling.Country(i.ExportedFrom))
+	facts.Add("Route", telling.Capital(telling.Route(i.Route)))
 	return facts
 }

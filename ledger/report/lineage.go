@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -24,6 +25,8 @@ type Lineage struct {
 	Item   string `json:"item"`
 	Nodes  []Node `json:"nodes"` // by their first entry
 	Edges  []Edge `json:"edges"` // from what went in to what came out
+
+	Concerns []telling.Concern `json:"concerns"` // of Item
 }
 
 // Node is one item of a lineage.
@@ -61,8 +64,14 @@ type Edge struct {
 
 // NewLineage makes the lineage of an item.
 func NewLineage(g *provenance.Graph, item *provenance.Item, names map[ledger.PartyID]string) *Lineage {
+	return NewLineageOf(g, item, summary.Of(item), names)
+}
+
+// NewLineageOf is NewLineage for a caller that has the item's summary.
+func NewLineageOf(g *provenance.Graph, item *provenance.Item, s *summary.Summary, names map[ledger.PartyID]string) *Lineage {
 	b := &builder{graph: g, names: telling.Names{Parties: names, Graph: g}, named: map[ledger.PartyID]bool{}}
 	l := &Lineage{Format: LineageFormat, Ledger: g.Ledger.String(), Size: g.Size, Time: g.Time, Item: item.ID.String()}
+	l.Concerns = telling.Concerns(s.Concerns.Public())
 	items := provenance.Upstream(item)
 	place := make(map[*provenance.Item]int, len(items))
 	for n, i := range items {
@@ -115,15 +124,12 @@ func (b *builder) node(i *provenance.Item) Node {
 		parts = slices.DeleteFunc(i.Parts(), func(p provenance.Part) bool { return p.Item != i })
 	}
 	n.name, n.details = telling.Name(i, ""), b.details(i, parts)
-	if n.Withdrawn+n.Findings > 0 {
-		n.details = append(n.details, "⚠ documents: read the report")
-	}
 	weakest := custodyv1.Evidence_EVIDENCE_SOURCE_MATCHED
 	for _, p := range parts {
 		weakest = min(weakest, provenance.Weakest([]provenance.Part{p}))
 		for _, c := range p.Components {
 			n.Unknown = n.Unknown || c.Said().Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
-			text := b.names.Origin(c)
+			text := b.names.For(p.Matter.Material).Origin(c)
 			if c.Metal != 0 {
 				text = telling.Substance(0, c.Metal) + " " + text
 			}
@@ -148,7 +154,7 @@ func (b *builder) details(i *provenance.Item, parts []provenance.Part) []string 
 	details := []string{how + ", " + telling.Date(i.MadeBy.RecordedAt), names.Parties[i.MadeBy.Party]}
 	for _, p := range parts {
 		for _, c := range p.Components {
-			text := fmt.Sprintf("%s (%s)", names.Origin(c), telling.Level(c.Level))
+			text := fmt.Sprintf("%s (%s)", names.For(p.Matter.Material).Origin(c), telling.Level(c.Level))
 			if i.Begins() && c.Level > 0 && len(details) <= originsMax && !slices.Contains(details, text) {
 				details = append(details, text)
 			}
@@ -165,6 +171,10 @@ func (l *Lineage) NamePieces(g *provenance.Graph, pieces map[ledger.ItemID]strin
 			l.Nodes[at].name = telling.Name(g.Item(id), own)
 		}
 	}
+}
+
+func (l *Lineage) adverse() []telling.Concern {
+	return slices.DeleteFunc(slices.Clone(l.Concerns), func(c telling.Concern) bool { return c.Rank < summary.Warning })
 }
 
 func (l *Lineage) subject() int {

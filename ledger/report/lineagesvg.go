@@ -37,12 +37,17 @@ const drawingStyle = `.lineage { --paper: #fff; --box: #e9eff5; color: #14171a; 
 func (l *Lineage) SVG(w io.Writer) error {
 	// Without it, a phone lays the file out as wide as a desk screen.
 	const viewport = `<meta xmlns="http://www.w3.org/1999/xhtml" name="viewport" content="width=device-width, initial-scale=1"/>`
-	_, err := io.WriteString(w, l.drawing(viewport))
+	_, err := io.WriteString(w, l.drawing(viewport, l.adverse()))
 	return err
 }
 
-func (l *Lineage) drawing(head string) string {
+func (l *Lineage) drawing(head string, concerns []telling.Concern) string {
 	d := &drawing{lineage: l, boxes: l.fold(), drawn: map[*box]bool{}, y: 1}
+	for _, c := range concerns {
+		fmt.Fprintf(d, `<g data-concern="%s" data-rank="%s">`, escape(string(c.Code)), c.Rank)
+		d.box(1, false, "⚠ "+c.Rank.String(), c.Text)
+		d.WriteString("</g>\n")
+	}
 	d.tree(d.boxes[0], 1)
 	if slices.ContainsFunc(l.Nodes, func(n Node) bool { return n.Unknown }) {
 		d.y += lineHeight

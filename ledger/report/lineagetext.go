@@ -23,6 +23,9 @@ func (l *Lineage) Tree(w io.Writer, lines int) error {
 		prefix string // of the node's own line
 		below  string // of the lines below it
 	}
+	for _, c := range l.adverse() {
+		fmt.Fprintln(w, c.Ranked())
+	}
 	seen := make([]bool, len(l.Nodes))
 	open := []visit{{node: l.subject()}}
 	written := 0
@@ -81,10 +84,10 @@ func (n *Node) write(w io.Writer, prefix, below string, again bool) error {
 		text += fmt.Sprintf("%s     weakest level: %s\n", below, n.Evidence)
 	}
 	if n.Withdrawn > 0 {
-		text += fmt.Sprintf("%s     ! documents withdrawn: %d\n", below, n.Withdrawn)
+		text += fmt.Sprintf("%s     documents withdrawn: %d\n", below, n.Withdrawn)
 	}
 	if n.Findings > 0 {
-		text += fmt.Sprintf("%s     ! examinations that found something else: %d\n", below, n.Findings)
+		text += fmt.Sprintf("%s     examinations that found something else: %d\n", below, n.Findings)
 	}
 	_, err := io.WriteString(w, text)
 	return err

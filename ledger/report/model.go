@@ -3,6 +3,8 @@ package report
 import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -24,6 +26,8 @@ type Options struct {
 
 	// Since has what a node says of the items beyond the graph. It is listed first among the flags.
 	Since []Flag
+	// Summaries are used where given. Their private concerns are left out.
+	Summaries summary.Known
 }
 
 // Report is the disclosure report of some items.
@@ -42,11 +46,16 @@ type Report struct {
 	Items      []Item     `json:"items"`             // in the order of asking
 	Begins     []Begin    `json:"begins"`            // where the record of anything upstream begins
 	Unknown    []string   `json:"unknown"`           // what is not known, in plain words
-	Flags      []Flag     `json:"flags,omitempty"`   // what a reader should look at
+	Flags      []Flag     `json:"flags,omitempty"`   // Options.Since, then Concerns under older codes
 	NotShown   []string   `json:"does_not_show"`     // what no report can show
 	Changes    []Change   `json:"changes,omitempty"` // changes of matter upstream, by index
 	Upstream   int        `json:"upstream_items"`    // items that these were made of, with themselves
 	Parties    []Party    `json:"parties,omitempty"` // everybody named
+
+	Concerns telling.ItemConcerns `json:"concerns"`
+
+	since      []Flag
+	pearls     bool
 	attached   []byte
 	letterhead look.Letterhead
 	itemNames  map[string]string // of all items upstream, by id
@@ -80,7 +89,7 @@ type Item struct {
 	Count         uint32     `json:"count,omitempty"`
 	CountBasis    string     `json:"count_basis,omitempty"`
 	Described     []Field    `json:"described,omitempty"`
-	Treatments    []Field    `json:"treatments,omitempty"` // code and what it means
+	Treatments    []Field    `json:"treatments,omitempty"` // code and what it means; recorded or found
 	HSCode        string     `json:"hs_code,omitempty"`
 	HSWords       string     `json:"hs_words,omitempty"`
 	ProcessedIn   string     `json:"processed_in,omitempty"`
@@ -105,6 +114,10 @@ type Item struct {
 
 	// UpstreamChecked: an advisory list, or statements for all ancestors, show what was said of them later.
 	UpstreamChecked bool `json:"upstream_checked"`
+
+	Route summary.Route `json:"route"`
+
+	treated string // the treatments of all parts, in words
 }
 
 // Mass is a mass, and how it was found.
@@ -189,6 +202,7 @@ type Component struct {
 
 	Refiner       string    `json:"refiner,omitempty"`
 	RefinerID     string    `json:"refiner_id,omitempty"`
+	RefinedBy     []string  `json:"refined_by,omitempty"` // accredited refiners, on the ledger
 	Reported      *Reported `json:"reported,omitempty"`
 	Basis         string    `json:"basis,omitempty"` // of Evidence: seller, copy or issuer
 	WhoSays       string    `json:"who_says_so,omitempty"`

@@ -44,6 +44,7 @@ func (b *builder) addOrigin(r *Component, o provenance.Origin) {
 	}
 	r.Refiner = o.Refiner
 	r.RefinerID = o.RefinerID
+	r.RefinedBy = o.RefinedBy()
 	r.Basis = o.Basis.String()
 	r.Issuers = issuers(o.Issuers)
 	r.EverCountries = o.Ever.Countries

@@ -15,6 +15,12 @@ import (
 func (r *Report) Text(w io.Writer) {
 	p := func(format string, args ...any) { fmt.Fprintf(w, format, args...) }
 	p("%s\n", r.Title)
+	for _, c := range r.Concerns.Adverse() {
+		p("  %-17s %s %s\n", c.Rank, c.Item, c.Text)
+	}
+	for _, f := range r.since {
+		p("  %-17s %s %s\n", f.Code, f.Item, f.Text)
+	}
 	p("  ledger            %s, %d entries, %s\n", r.LedgerName, r.Size, telling.Moment(r.Time))
 	p("  weakest level     %s\n", r.Weakest)
 	p("  made of           %d items, themselves included; the record begins in %s\n", r.Upstream, telling.Count(len(r.Begins), "place"))
@@ -24,21 +30,21 @@ func (r *Report) Text(w io.Writer) {
 	if len(r.Unknown) > 0 {
 		p("\nNot known\n")
 		for _, text := range r.Unknown {
-			p("  ! %s\n", text)
+			p("  - %s\n", text)
 		}
-	}
-	if len(r.Flags) > 0 {
-		p("\nTo look at\n")
-		for _, f := range r.Flags[:min(len(r.Flags), rowsMax)] {
-			p("  %-16s %s %s\n", f.Code, f.Item, f.Text)
-		}
-		more(w, len(r.Flags))
 	}
 	for _, item := range r.Items {
 		item.text(w)
 	}
+	if notes := r.Concerns.Notes(); len(notes) > 0 {
+		p("\nNotes\n")
+		for _, c := range notes[:min(len(notes), rowsMax)] {
+			p("  %s  %s %s\n", c.Rank, c.Item, c.Text)
+		}
+		more(w, len(notes))
+	}
 	if len(r.Totals.Countries) > 0 {
-		p("\nBy mining country\n")
+		p("\n%s\n", r.countriesHeading())
 		for _, c := range r.Totals.Countries {
 			p("  %-10s %-8s only from there %s, may be from there %s\n", c.Substance, cmp.Or(c.Country, "unknown"), c.OnlyText, c.MayText)
 		}
@@ -55,6 +61,13 @@ func (r *Report) Text(w io.Writer) {
 	if r.Bundle != nil {
 		p("\nProof: a bundle of %d bytes, SHA-256 %s\n", r.Bundle.Bytes, r.Bundle.SHA256)
 	}
+}
+
+func (r *Report) countriesHeading() string {
+	if r.pearls {
+		return "By source country"
+	}
+	return "By mining country"
 }
 
 // levels splits a coverage, if there is more than one level.
@@ -94,8 +107,14 @@ func (i Item) text(w io.Writer) {
 		}
 		p("\n")
 	}
+	if i.treated != "" {
+		p("  treatments: %s\n", i.treated)
+	}
+	if route := telling.Route(i.Route); route != "" {
+		p("  route    %s\n", route)
+	}
 	for _, text := range i.Open {
-		p("  ! open: %s\n", text)
+		p("  open: %s\n", text)
 	}
 	for _, part := range i.Parts[:min(len(i.Parts), rowsMax)] {
 		p("  - %s, %s\n", part.What, part.Mass.Text)
@@ -112,7 +131,7 @@ func (i Item) text(w io.Writer) {
 		}
 	}
 	more(w, len(i.Parts))
-	notes := slices.Concat(i.Gradings, i.Corrections, i.Notices)
+	notes := slices.Concat(i.Gradings, i.Corrections)
 	for _, text := range notes[:min(len(notes), rowsMax)] {
 		p("  %s\n", text)
 	}
@@ -126,7 +145,7 @@ func (i Item) text(w io.Writer) {
 	}
 	more(w, len(i.Holders))
 	for _, g := range i.Gaps[:min(len(i.Gaps), rowsMax)] {
-		p("  ! gap: %s %s\n", g.Item, g.Text)
+		p("  gap: %s %s\n", g.Item, g.Text)
 	}
 	more(w, len(i.Gaps))
 }

@@ -51,9 +51,9 @@ func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, beg
 			case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN:
 				list.add("%s: where it came from is unknown.", goods)
 			case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_RECYCLED:
-				list.add("%s is called recycled (%s): where it was first mined is unknown, and no ledger can see whether it is recycled.", goods, telling.Level(c.Level))
+				list.add("%s is called recycled (%s): where it first came from is unknown, and no ledger can see whether it is recycled.", goods, telling.Level(c.Level))
 			case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED:
-				list.add("%s was there before origins were recorded: where it was mined is unknown.", goods)
+				list.add("%s was there before origins were recorded: where it came from is unknown.", goods)
 			case len(countries) > 1:
 				list.add("%s may all be from %s: the record does not say which.", goods, b.names.Countries(c.Countries, "or from"))
 			}

@@ -23,7 +23,7 @@ func TestUpheldDisputeCountsUntilItIsSatisfied(t *testing.T) {
 			t.Fatal(err)
 		}
 		tells := func(text string) bool {
-			return strings.HasPrefix(text, "Associations upheld a dispute") && (want == 0 || strings.Contains(text, telling.Ground(want)))
+			return strings.Contains(text, "upheld a dispute") && (want == 0 || strings.Contains(text, telling.Ground(want)))
 		}
 		for _, g := range []*provenance.Graph{w.Graph(id), proven} {
 			item := g.Item(id)

@@ -56,7 +56,7 @@ func TestPapersOfAnEventfulRing(t *testing.T) {
 	ring := g.Item(id)
 	sold := telling.Day(ring.Spans[1].From.RecordedAt)
 	says(t, "certificate", certificateText(ring), "Sold on "+sold, "mined in Peru, confirmed by Example Refinery",
-		"the record also names Botswana", "Recalled by the associations", "Downgraded: laboratory-grown", "parts not listed", "of unknown nature")
+		"the record also names Botswana", "stop: The associations recalled", "downgraded by an owner: laboratory-grown", "parts not listed", "of unknown nature")
 
 	r := report.New(g, report.Options{})
 	var text strings.Builder
@@ -72,7 +72,7 @@ func TestPapersOfAnEventfulRing(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		says(t, string(kind), strings.Join(d.Warnings, "\n"), "list of parts is incomplete", "whether it is natural is not known", "Recalled")
+		says(t, string(kind), strings.Join(d.Warnings, "\n"), "list of parts is incomplete", "whether it is natural is not known", "recalled")
 		if len(d.Lines) != 1 || d.Total != telling.WeightUnknown {
 			t.Errorf("%s lists %v with a total of %s; want the diamond of unknown nature", kind, d.Lines, d.Total)
 		}
