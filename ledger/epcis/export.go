@@ -11,20 +11,36 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // OfItems makes the document of items and everything upstream of them: all that
 // was said of them, of what they were made of up to the event that made them of
-// it, and documents on that which were taken back later. Encode it as often as
+// it, and documents on that which were taken back later. It also has the summary
+// of each item. Encode it as often as
 // wanted; the graph must not change meanwhile.
 func OfItems(g *provenance.Graph, items ...*provenance.Item) *Document {
 	name := ledgerURI(g.Ledger)
 	for _, item := range items {
 		name += ":" + item.ID.String()
 	}
-	return newDocument(g, name, upstream(items))
+	var summaries []*object
+	recalls := map[ledger.EventID]bool{} // that count, even if they came after the goods left the recalled parcel
+	for _, item := range items {
+		s := summary.Of(item)
+		summaries = append(summaries, summaryObject(item.ID, s))
+		for _, c := range s.Concerns.Adverse() {
+			if c.Code == summary.Recalled {
+				recalls[c.Cause.Event] = true
+			}
+		}
+	}
+	inLineage := upstream(items)
+	d := newDocument(g, name, func(e *provenance.Event) bool { return recalls[e.ID] || inLineage(e) })
+	d.summaries = summaries
+	return d
 }
 
 // OfRange makes the document of the entries from the first index up to but not

@@ -28,6 +28,7 @@ type Document struct {
 	Ledger        *object // extension: which ledger, read where
 	Vocabularies  []vocabularyList
 	Events        iter.Seq[*Event]
+	summaries     []*object // extension: of the items that were asked for
 	eventsWritten int
 }
 
@@ -213,6 +214,9 @@ func (d *Document) Encode(w io.Writer) error {
 	out.text(",\n  \"id\": ").json(d.ID)
 	out.text(",\n  \"type\": \"EPCISDocument\",\n  \"schemaVersion\": \"2.0\",\n  \"creationDate\": ").json(d.CreationDate)
 	out.text(",\n  \"" + prefix + "source\": ").json(d.Ledger)
+	if len(d.summaries) > 0 {
+		out.text(",\n  \"" + prefix + "summaries\": ").json(d.summaries)
+	}
 	if len(d.Vocabularies) > 0 {
 		out.text(",\n  \"epcisHeader\": {\"epcisMasterData\": {\"vocabularyList\": ").json(d.Vocabularies).text("}}")
 	}
