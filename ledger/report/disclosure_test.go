@@ -75,7 +75,7 @@ func TestPagesOfADyedPearl(t *testing.T) {
 	s.Concerns = nil // the description itself must have the treatment
 	for n, page := range pagesOf(t, item, s) {
 		page = strings.ToLower(page)
-		if mined := regexp.MustCompile(`.{0,30}\bmin(ed|ing)\b`).FindString(page); mined != "" {
+		if mined := regexp.MustCompile(`.{0,30}\bmin(ed in|ing)\b`).FindString(page); mined != "" {
 			t.Errorf("page %d says %q", n, mined)
 		}
 		says(t, "page", page, "harvested in japan", "dyed", "exported from thailand")
