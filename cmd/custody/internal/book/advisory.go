@@ -19,8 +19,8 @@ type Advisories struct {
 // All returns the counted advisories, then the unconfirmed ones.
 func (a Advisories) All() []advisory.Advisory { return slices.Concat(a.Counted, a.Unconfirmed) }
 
-// advisoryHandled is a note by an advisory's handle: the shop has dealt with it.
-const advisoryHandled Kind = "advisory handled"
+// Handled is a note by an advisory's handle or a concern's key: the shop has dealt with it.
+const Handled Kind = "advisory handled"
 
 // WithAdvisories selects the items that have any.
 func WithAdvisories() Selection { return Selection{where: `v.item IN (SELECT item FROM advisories)`} }
@@ -73,13 +73,4 @@ func (b *Book) SetAdvisoriesBehind(behind bool) error {
 		t.exec(`UPDATE synced SET advisories_behind = ?`, behind)
 		return nil
 	})
-}
-
-// SetHandled notes that the shop has dealt with an advisory.
-func (t *Tx) SetHandled(a advisory.Advisory) { t.SetNote(advisoryHandled, a.Handle.String(), "yes") }
-
-// Handled returns a function that reports whether the shop has dealt with an advisory.
-func (b *Book) Handled() (func(advisory.Advisory) bool, error) {
-	notes, err := b.Notes(advisoryHandled)
-	return func(a advisory.Advisory) bool { return notes[a.Handle.String()] != "" }, err
 }

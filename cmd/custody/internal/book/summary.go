@@ -30,7 +30,8 @@ const (
 // Cached is the part of a cached summary that lists read.
 type Cached struct {
 	Concerns summary.Concerns
-	At       int64 // when the record was read, in Unix milliseconds; 0 if it never was
+	Route    *summary.Route // nil if there is none to show
+	At       int64          // when the record was read, in Unix milliseconds; 0 if it never was
 	// Stale is not 0 if the item, a part, an ancestor or its advisories have changed since.
 	Stale int64
 }
@@ -43,33 +44,37 @@ type Summary struct {
 	Expires uint64 // when it becomes stale by itself, in Unix milliseconds; 0 for never
 	Sources []ledger.ItemID
 	Body    []byte
+	// Keep leaves the stored summary as the last that is known.
+	Keep bool
 }
 
 // Stale selects the items that have changed since they were summarized.
 func Stale() Selection { return Selection{where: `v.item IN (SELECT item FROM cache_stale)`} }
 
-// WithConcerns selects the items whose cached summary has a concern.
+// WithConcerns selects the items whose cached summary has a stop, a warning or a note with a scope.
 func WithConcerns() Selection {
-	return Selection{where: `v.item IN (SELECT item FROM cache_summaries WHERE concerns != '[]')`}
+	return Selection{where: `v.item IN (SELECT item FROM cache_summaries WHERE concerns != '[]'
+		AND EXISTS (SELECT 1 FROM json_each(concerns) WHERE value ->> 'rank' != 'note' OR value ->> 'scope' NOTNULL))`}
 }
 
 // SetSummary replaces an item's summary, unless another process has stored a later one.
-// Without a body and concerns it stores no row.
+// Without a body, concerns and a route it stores no row.
 func (t *Tx) SetSummary(s Summary) {
 	item := s.Item.String()
 	superseded := false
 	t.each(`SELECT NOT EXISTS (SELECT 1 FROM cache_stale WHERE item = ?)`, []any{&superseded}, func() bool { return false }, item)
-	if superseded {
+	t.exec(`DELETE FROM cache_stale WHERE item = ? AND mark = ?`, item, s.Stale)
+	if superseded || s.Keep {
 		return
 	}
 	t.exec(`DELETE FROM cache_summaries WHERE item = ?`, item)
-	if s.Body != nil || len(s.Concerns) > 0 {
+	if s.Body != nil || len(s.Concerns) > 0 || s.Route != nil {
+		route, routeErr := json.Marshal(s.Route)
 		concerns, err := json.Marshal(append(summary.Concerns{}, s.Concerns...))
-		t.err = cmp.Or(t.err, err)
-		t.exec(`INSERT INTO cache_summaries VALUES (?, ?, ?, nullif(?, 0), ?, ?)`,
-			item, s.Size, s.At, min(s.Expires, math.MaxInt64), string(concerns), s.Body)
+		t.err = cmp.Or(t.err, routeErr, err)
+		t.exec(`INSERT INTO cache_summaries VALUES (?, ?, ?, nullif(?, 0), ?, nullif(?, 'null'), ?)`,
+			item, s.Size, s.At, min(s.Expires, math.MaxInt64), string(concerns), string(route), s.Body)
 	}
-	t.exec(`DELETE FROM cache_stale WHERE item = ? AND mark = ?`, item, s.Stale)
 	if s.Body != nil {
 		t.exec(`DELETE FROM cache_sources WHERE item = ?`, item)
 		t.exec(`INSERT OR IGNORE INTO cache_sources SELECT value, ? FROM json_each(?)`, item, jsonList(s.Sources))

@@ -7,6 +7,7 @@ CREATE TABLE cache_summaries (
   at       INTEGER NOT NULL DEFAULT 0, -- Unix milliseconds; 0 if the record was never read
   expires  INTEGER,
   concerns TEXT NOT NULL,              -- JSON
+  route    TEXT,                       -- JSON
   body     BLOB                        -- the rest, which lists do not read
 );
 CREATE INDEX cache_expiry ON cache_summaries (expires) WHERE expires IS NOT NULL;

@@ -113,32 +113,28 @@ func (s Selection) Brief() Selection {
 func (b *Book) Rows(s Selection) (rows []*Row, err error) {
 	blobs := `view, v.goods`
 	if s.brief {
-		const calm = `place = 'shelf' AND mark ISNULL AND found ISNULL AND c.at IS NOT 0`
+		const calm = `place = 'shelf' AND mark ISNULL AND found ISNULL AND (c.at IS NOT 0 OR concerns = '[]')`
 		blobs = `iif(` + calm + `, NULL, view), iif(` + calm + `, NULL, v.goods)`
 	}
 	var r Row
 	var id string
 	var entry, micrograms int64
-	var view, goods, advisories, concerns []byte
+	var view, goods, advisories, concerns, route []byte
 	err = b.each(`SELECT v.item, v.entry, place, contested, stone, report, keywords, micrograms, `+blobs+`,
 		coalesce(stock, ''), coalesce(price, ''), coalesce(name, ''), coalesce(customer, ''), coalesce(details, '{}'),
-		v.item IN (SELECT item FROM pictures), found, nullif(concerns, '[]'), coalesce(c.at, 0), coalesce(mark, 0)
+		v.item IN (SELECT item FROM pictures), found, nullif(concerns, '[]'), route, coalesce(c.at, 0), coalesce(mark, 0)
 		FROM views v LEFT JOIN items USING (item) LEFT JOIN advisories USING (item)
 		LEFT JOIN cache_summaries c USING (item) LEFT JOIN cache_stale USING (item) WHERE `+s.where,
 		[]any{&id, &entry, (*string)(&r.Place), &r.Contested, &r.Stone, &r.Report, &r.Keywords, &micrograms, &view, &goods,
 			&r.Stock, &r.Price, &r.Name, &r.Customer, &r.Details, &r.HasPicture, &advisories,
-			&concerns, &r.Cached.At, &r.Cached.Stale},
+			&concerns, &route, &r.Cached.At, &r.Cached.Stale},
 		func() (err error) {
 			row := r
 			rows = append(rows, &row)
 			row.Entry, row.Micrograms = uint64(entry), uint64(micrograms)
-			if advisories != nil {
-				if err := json.Unmarshal(advisories, &row.Advisories); err != nil {
-					return err
-				}
-			}
-			if concerns != nil {
-				if err := json.Unmarshal(concerns, &row.Cached.Concerns); err != nil {
+			if advisories != nil || concerns != nil || route != nil {
+				err := cmp.Or(decode(advisories, &row.Advisories), decode(concerns, &row.Cached.Concerns), decode(route, &row.Cached.Route))
+				if err != nil {
 					return err
 				}
 			}
@@ -149,6 +145,14 @@ func (b *Book) Rows(s Selection) (rows []*Row, err error) {
 			return errors.Join(proto.Unmarshal(view, row.View), proto.Unmarshal(goods, row.Goods))
 		}, s.args...)
 	return rows, err
+}
+
+// decode reads a column of JSON that may be null.
+func decode(column []byte, into any) error {
+	if column == nil {
+		return nil
+	}
+	return json.Unmarshal(column, into)
 }
 
 // Goods calls found for each item of a selection by id or place. found must not call the Book.

@@ -35,6 +35,7 @@ type Action struct {
 	// TakesPart says that the plan splits a lot, whose rest gets a new id. Such commands take turns.
 	TakesPart bool
 
+	strict    bool
 	requestID string
 	with      []string
 }
@@ -43,6 +44,14 @@ type Action struct {
 func (c *Action) AddFlags(a *App, cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().BoolVarP(&c.Yes, "yes", "y", false, "do not ask, not even about a report number that another item has too")
 	return c.AddRequestFlags(a, cmd)
+}
+
+// AddStrict adds --strict.
+func (c *Action) AddStrict(cmd *cobra.Command) { StrictFlag(cmd, &c.strict) }
+
+// StrictFlag adds --strict.
+func StrictFlag(cmd *cobra.Command, strict *bool) {
+	cmd.Flags().BoolVar(strict, "strict", false, "sign nothing for goods that have a stop, such as a recall, or could not be checked")
 }
 
 // AddRequestFlags adds --request-id and --wait.
@@ -158,10 +167,15 @@ func (c *Action) Commit(ctx context.Context, a *App, plan func(*dealer.Service) 
 
 // confirm returns nil if all warnings are accepted: by a person, by --yes, or because a released script did not stop at them.
 func (c *Action) confirm(a *App, plans []*dealer.Plan) error {
+	var concerns []dealer.ItemConcern
 	for _, p := range plans {
-		if p.Obstacle != nil && !a.OldScript() { // a script gets the ledger's own reason
+		if p.Obstacle != nil && (c.strict || !a.OldScript()) { // a script gets the ledger's own reason
 			return p.Obstacle
 		}
+		concerns = append(concerns, p.Concerns...)
+	}
+	if err := a.shop.Strict(concerns); err != nil && c.strict {
+		return err
 	}
 	for _, p := range plans {
 		confirm := c.confirmUnasked
@@ -232,6 +246,7 @@ func (c *Action) printOne(a *App, result *dealer.Result) error {
 	r := &performed{Duplicates: result.Duplicates, Exposed: result.Exposed, Screening: result.Screening, brief: !a.ShowsIDs()}
 	r.Written = a.Written(result.Receipt, result.Proof, result.Text)
 	r.Item = result.Item.String()
+	r.Concerns = result.Concerns
 	if !r.brief && c.Scripted != nil {
 		r.Done = strings.Replace(c.Scripted(result), "%s", r.Item, 1)
 	}

@@ -15,6 +15,9 @@ var dealerAdvice = advice{
 	dealer.StolenNumber:    checkTheStone,
 	dealer.BuyerIsMember:   "Use 'custody send --mode sale', or say --yes if this is a private customer.",
 
+	dealer.GoodsStopped:    "Nothing was signed, because of --strict. Ask your association about these goods.",
+	dealer.GoodsNotChecked: "Nothing was signed, because of --strict. Try again later; memo goods are never checked in full.",
+
 	dealer.ItemPending:     "It is sent again by itself. Try again when 'custody' no longer lists it.",
 	dealer.ItemChanged:     "Run the command again if you still want this.",
 	dealer.RequestIDReused: "Repeat the first request unchanged, or give this one an id of its own.",

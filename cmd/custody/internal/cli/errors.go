@@ -32,7 +32,8 @@ type errorReport struct {
 	Index    *uint64       `json:"index,omitempty"`
 	Hint     string        `json:"hint,omitempty"` // what to do
 	// Happened says all that a person needs, where more is known than the reason.
-	Happened string `json:"happened,omitempty"`
+	Happened string               `json:"happened,omitempty"`
+	Concerns []dealer.ItemConcern `json:"concerns,omitempty"` // with --strict
 }
 
 // reportOf explains an error. writes tells whether the command would have recorded
@@ -43,6 +44,9 @@ func reportOf(err error, writes bool) errorReport {
 		nothing = "Nothing was recorded. "
 	}
 	f := errorReport{Exit: ExitCode(err), Message: err.Error()}
+	if stopped, ok := errors.AsType[*dealer.Stopped](err); ok {
+		f.Concerns = stopped.Concerns
+	}
 	var (
 		use         *usageError
 		refused     *client.Refused

@@ -20,7 +20,7 @@ func (a *App) Print(r Result) error {
 	var b strings.Builder
 	r.Text(&b)
 	if a.writes && a.shop != nil && !a.ShowsIDs() && anyID.MatchString(b.String()) {
-		_ = a.shop.Sync(a.Context()) // so that new items have names; their ids do otherwise
+		_ = a.shop.SyncCopy(a.Context()) // so that new items have names; their ids do otherwise
 	}
 	_, err := io.WriteString(a.Out, a.Named(b.String()))
 	return err

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -33,6 +34,8 @@ type Written struct {
 	State string          `json:"state"`
 	Final *format.FinalAt `json:"final,omitempty"`
 	Done  string          `json:"done"` // in a sentence
+	// Concerns are those of the goods when the event was planned; absent for an event that does not trade or work them.
+	Concerns []dealer.ItemConcern `json:"concerns,omitzero"`
 	// ClaimedElsewhere are numbers of the goods that others' goods claim too.
 	ClaimedElsewhere []format.Claim `json:"claimed_elsewhere,omitempty"`
 }

@@ -26,7 +26,7 @@ func (c *Action) CommitShipment(a *App, shown func(*dealer.ShipmentPlan) Result,
 	if result, err := s.ReplayShipment(a.Context(), approval); result != nil || err != nil {
 		return cmp.Or(err, printShipped(a, result))
 	}
-	if s, err = a.SyncedShop(); err != nil {
+	if s, err = a.CopiedShop(); err != nil {
 		return err
 	}
 	if isLockedOut(a.AfterOutput) { // nothing that this book notes would reach anybody
@@ -52,6 +52,9 @@ func (c *Action) CommitShipment(a *App, shown func(*dealer.ShipmentPlan) Result,
 }
 
 func (c *Action) confirmShipment(a *App, p *dealer.ShipmentPlan, shown func(*dealer.ShipmentPlan) Result) error {
+	if err := a.shop.Strict(p.Concerns); err != nil && c.strict {
+		return err
+	}
 	if a.Interactive() && !c.Yes {
 		var question strings.Builder
 		if shown != nil {
@@ -75,9 +78,10 @@ func (c *Action) confirmShipment(a *App, p *dealer.ShipmentPlan, shown func(*dea
 }
 
 type shipped struct {
-	Shipment string     `json:"shipment,omitempty"`
-	Done     string     `json:"done"`
-	Events   []*Written `json:"events"`
+	Shipment string               `json:"shipment,omitempty"`
+	Done     string               `json:"done"`
+	Events   []*Written           `json:"events"`
+	Concerns []dealer.ItemConcern `json:"concerns"`
 }
 
 func printShipped(a *App, result *dealer.ShipmentResult) error {
@@ -85,9 +89,11 @@ func printShipped(a *App, result *dealer.ShipmentResult) error {
 		return nil
 	}
 	r := shipped{Shipment: result.Shipment, Done: result.Text, Events: []*Written{}}
+	r.Concerns = append([]dealer.ItemConcern{}, result.Concerns...)
 	for _, event := range result.Results {
 		w := a.Written(event.Receipt, event.Proof, event.Text)
 		w.Item = event.Item.String()
+		w.Concerns = event.Concerns
 		r.Events = append(r.Events, w)
 	}
 	return a.Print(r)

@@ -40,6 +40,15 @@ func (a *App) OwnShop() (*dealer.Service, error) {
 // SyncedShop is OwnShop with the ledger's latest. If no node answers, the key is refused or the disk is full,
 // it gives what the book has, and the command ends with that error after it has printed.
 func (a *App) SyncedShop() (*dealer.Service, error) {
+	s, err := a.CopiedShop()
+	if err == nil && a.syncErr == nil {
+		err = s.SyncSummaries(a.Context())
+	}
+	return s, err
+}
+
+// CopiedShop is SyncedShop for a command that reads no cached summary.
+func (a *App) CopiedShop() (*dealer.Service, error) {
 	s, err := a.OwnShop()
 	if err != nil {
 		return nil, err
@@ -80,13 +89,16 @@ func (a *App) SyncedIfOwnShop() (*dealer.Service, error) {
 	if err != nil || s.Book.Party == (ledger.PartyID{}) {
 		return s, err
 	}
-	return s, a.sync(s)
+	if err := a.sync(s); err != nil {
+		return s, err
+	}
+	return s, s.SyncSummaries(a.Context())
 }
 
 // sync asks once a command.
 func (a *App) sync(s *dealer.Service) error {
 	if !a.synced && s.Book.Party != (ledger.PartyID{}) {
-		a.synced, a.syncErr = true, s.Sync(a.Context())
+		a.synced, a.syncErr = true, s.SyncCopy(a.Context())
 		if revived := s.RevivedKeys(); revived != "" && a.syncErr == nil && a.Output != "json" && !a.isInbox {
 			a.Warn(errors.New(revived + " " + nextStep(dealer.KeyRevived, nil)))
 		}

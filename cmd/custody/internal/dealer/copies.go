@@ -72,7 +72,7 @@ func otherFindings(d *custodyv1.Attest) string {
 	if len(d.Countries) == 0 || d.OriginKind != custodyv1.OriginKind_ORIGIN_KIND_MINED {
 		source.Kind = d.OriginKind
 	}
-	return words.Join("; ", telling.Names{}.Source(source), found, quantity, words.After("treatments: ", format.Treatments(d.Treatments.GetCodes())))
+	return words.Join("; ", telling.Names{}.Source(source), found, quantity, words.After("treatments: ", telling.TreatmentWords(d.Treatments.GetCodes())))
 }
 
 // IssuerRecord is one row of an issuer's own records.

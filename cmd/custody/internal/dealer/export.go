@@ -105,8 +105,14 @@ func (t *Export) add(item *Line, goods *custodyv1.ItemRegister) (err error) {
 	for _, fact := range t.jewelry {
 		row = append(row, fact.Of(goods))
 	}
-	var details map[string]string
+	details := map[string]string{}
 	err = json.Unmarshal([]byte(cmp.Or(item.Details, "{}")), &details)
+	// These columns are there only if a row needs them.
+	for header, text := range map[string]string{"ledger concerns": format.Concerns(item.Shown()), "ledger route": item.ShortRoute()} {
+		if delete(details, header); text != "" && details != nil {
+			details[header] = text
+		}
+	}
 	t.rows, t.details = append(t.rows, row), append(t.details, details)
 	return err
 }

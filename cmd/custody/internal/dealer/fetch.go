@@ -80,7 +80,7 @@ func (s *Service) placeOf(f *fetched) book.Place {
 	switch {
 	case v.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE || len(v.Within) > 0:
 		return book.Gone
-	case s.holds(v) && s.owns(v) && len(v.OpenOffers) == 0 && len(alerts(f.Copy)) == 0:
+	case s.holds(v) && s.owns(v) && len(v.OpenOffers) == 0 && len(viewConcerns(f.Copy)) == 0:
 		return book.Shelf
 	case s.holds(v) || s.owns(v) || s.lent(v) != nil:
 		return book.Busy
@@ -148,4 +148,21 @@ func fetchEach(ctx context.Context, ids []ledger.ItemID, fetch func(context.Cont
 		})
 	}
 	return found, askers.Wait()
+}
+
+// withParts returns an item with what is set in it, as far as the book has that.
+func (s *Service) withParts(item book.Copy, depth int) *fetched {
+	f := &fetched{Copy: item}
+	var ids []ledger.ItemID
+	for _, child := range item.View.GetMatter().GetChildren() {
+		ids = append(ids, itemOf(child))
+	}
+	if len(ids) == 0 || depth == nestingMax {
+		return f
+	}
+	rows, _ := s.Book.Rows(book.WithID(ids...)) // a plan fetches them again
+	for _, row := range rows {
+		f.parts = append(f.parts, s.withParts(row.Copy, depth+1))
+	}
+	return f
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -172,7 +171,7 @@ func (s documentSubject) otherMatter(body *custodyv1.Attest) string {
 	case body.FoundCount > 0:
 		return fmt.Sprintf("%d found to be %s", body.FoundCount, words.InFull(body.FoundNature))
 	case len(s.treatments) > 0 && slices.ContainsFunc(codes, isNew):
-		return "the document says " + format.Treatments(codes) + ", the record " + format.Treatments(s.treatments)
+		return "the document says " + telling.TreatmentWords(codes) + ", the record " + telling.TreatmentWords(s.treatments)
 	}
 	return ""
 }

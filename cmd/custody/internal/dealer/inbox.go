@@ -4,15 +4,17 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
 // Kind is a section of the inbox: a State, Late, Contested, ToCall or Remarked.
@@ -21,8 +23,8 @@ type Kind = State
 // The sections that are not states.
 const (
 	Late      Kind = "late"
-	Contested Kind = "contested" // or disputed, held, lost, stolen or damaged, or with an advisory
-	ToCall    Kind = "to-call"   // sold to a customer, and with an advisory
+	Contested Kind = "contested" // with a stop or warning
+	ToCall    Kind = "to-call"   // sold to a customer, and with a stop or warning that the customer may not know
 	Remarked  Kind = "remarked"  // with an advisory that does not count against the goods themselves
 )
 
@@ -37,11 +39,16 @@ type Notice struct {
 
 // Inbox lists what needs the shop's attention, each item once: by section, and there by what is due first.
 func (s *Service) Inbox() (notices []Notice, err error) {
-	lines, linesErr := s.lines(book.In(book.Busy, book.Offered).Or(book.WithAdvisories()))
-	handled, err := s.Book.Handled()
+	noted, err := s.notedConcerns()
+	if err != nil {
+		return nil, err
+	}
+	concerned := book.WithAdvisories().Or(book.WithConcerns()).Or(book.WithID(slices.Collect(maps.Keys(noted))...))
+	lines, linesErr := s.lines(book.In(book.Busy, book.Offered).Or(concerned))
+	handled, err := s.Book.Notes(book.Handled)
 	for _, l := range lines {
-		if kind := s.sectionOf(l, handled); slices.Contains(sections, kind) {
-			notices = append(notices, Notice{kind, l, l.Standing()})
+		if kind := sectionOf(l, l.unhandled(handled)); slices.Contains(sections, kind) {
+			notices = append(notices, Notice{kind, l, words.Join("; ", l.Standing(), format.Concerns(l.Advised()))})
 		}
 	}
 	slices.SortFunc(notices, func(a, b Notice) int {
@@ -50,30 +57,40 @@ func (s *Service) Inbox() (notices []Notice, err error) {
 	return notices, cmp.Or(linesErr, err, s.MarkWaitingSales(lines...))
 }
 
-func (s *Service) sectionOf(l *Line, handled func(advisory.Advisory) bool) Kind {
-	counted := slices.DeleteFunc(slices.Clone(l.Advisories.Counted), handled)
-	isRed := slices.ContainsFunc(counted, advisory.Advisory.Red)
-	isRemarked := len(counted) > 0 || len(slices.DeleteFunc(slices.Clone(l.Advisories.Unconfirmed), handled)) > 0
+func sectionOf(l *Line, news summary.Concerns) Kind {
+	// Only the customer can have told the shop of a loss or theft.
+	needsCall := func(c summary.Concern) bool {
+		return c.Unsettled() && c.Code != summary.Stolen && c.Code != summary.Lost
+	}
 	switch {
-	case l.State == Gone && isRed && len(l.View.Within) == 0 && s.isMe(l.View.GetCustody().GetOutside().GetReleasedBy()):
+	case l.State == Gone && !l.left && slices.ContainsFunc(news, needsCall):
 		return ToCall
-	case l.State == Gone && isRemarked && len(l.View.Within) == 0 && l.View.GetCustody().GetOutside() != nil:
+	case l.State == Gone && !l.left && len(news) > 0:
 		return Remarked
 	case l.State == Waiting || l.State == Gone:
 		return l.State
 	case l.Late:
 		return Late
-	case isRed || l.Place == book.Busy && len(alerts(l.Copy)) > 0:
+	case news.Rank() >= summary.Warning:
 		return Contested
-	case isRemarked && l.State == InStock:
+	case len(news) > 0 && l.State == InStock:
 		return Remarked
 	}
 	return l.State
 }
 
-// Standing is Status with everything that is wrong.
+// Disclosed words what a list says beside the status. It names treatments only of goods that wait for an answer.
+func (l *Line) Disclosed() string {
+	treatments := ""
+	if l.State == Waiting {
+		treatments = words.After("treatments: ", l.Treatments)
+	}
+	return words.Join("; ", format.Concerns(l.Shown()), treatments, l.ShortRoute())
+}
+
+// Standing is Status with the stops, warnings, treatments and route.
 func (l *Line) Standing() string {
-	text := words.Join("; ", l.Status, words.After("treatments: ", l.Treatments), strings.Join(slices.Concat(l.Alerts, l.Remarks), "; "))
+	text := words.Join("; ", l.Status, l.Disclosed())
 	if l.Late {
 		return "LATE: " + text
 	}

@@ -11,6 +11,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -44,15 +46,22 @@ type Line struct {
 	IsPurchase bool
 	Due        time.Time // of the answer or the return; zero if nothing is due
 	Late       bool
-	Alerts     []string // contested, stolen and the like
-	// Remarks are advisories that do not count against the goods themselves.
-	Remarks []string
+	// Concerns include the private ones. Lists may lack notes; see Describe.
+	Concerns summary.Concerns
+	Route    summary.Route
 	// Repair marks a customer's piece that the shop has taken in, wherever it is now. It is no stock.
 	Repair bool
 	// SaleWaits says that a sale to a customer waits in the book. Only Inbox and MarkWaitingSales set it.
 	SaleWaits bool
-	// Treatments names those of the item and its parts. Lists have it only for what is Waiting.
+	// Describe sets Summary and Treatments. Lists have them only for what is Waiting.
+	Summary    *ItemSummary
 	Treatments string
+	// Record is the item in its verified graph, if that was just read.
+	Record *provenance.Item
+
+	fetched *fetched // nil for a line from the book
+	home    string   // the business's country, if the goods are Waiting
+	left    bool     // see hasLeft
 }
 
 // MayWork reports whether the shop may set or change the goods: they are its own, or with it for service.
@@ -88,23 +97,27 @@ func (s *Service) Item(id ledger.ItemID) (*Line, error) {
 	return lines[0], nil
 }
 
-// Look gives an item as a node has just shown it, and what else has its report number.
+// Look gives an item as a node has just shown it, with its record if the reader gets that, and what else has its report number.
 func (s *Service) Look(ctx context.Context, view *custodyv1.ItemView) (*Line, []Duplicate, error) {
 	f, err := s.fetch(ctx, itemOf(view.Item), view, 0)
 	if err != nil {
 		return nil, nil, err
 	}
-	l, lineErr := s.lineOf(f)
+	l, err := s.lineOf(f)
+	if err != nil {
+		return nil, nil, err
+	}
 	duplicates, err := s.duplicatesOf(ctx, f)
-	return l, duplicates, cmp.Or(lineErr, err)
+	return l, duplicates, cmp.Or(err, s.refresh(ctx, []*Line{l}, func(*book.Row) bool { return true }))
 }
 
 func (s *Service) lineOf(f *fetched) (*Line, error) {
 	private, err := s.Book.PrivateOf(f.ID)
 	l := s.namer().line(&book.Row{Copy: f.Copy, Private: private})
 	l.Label = s.label(&l.Row)
-	l.Treatments = treatmentsOf(f)
-	return l, err
+	l.fetched = f
+	l.Summary = nil
+	return l, cmp.Or(err, s.Describe(l))
 }
 
 func (s *Service) lines(selection book.Selection) ([]*Line, error) {
@@ -124,8 +137,24 @@ func (s *Service) linesOf(rows []*book.Row) []*Line {
 // line works out how an item stands now. The label is left to the caller, since it may take a query.
 func (n namer) line(row *book.Row) *Line {
 	l := n.placed(row)
-	l.addAdvisories()
+	n.addConcerns(l)
+	if l.State == Waiting {
+		l.home = n.home()
+		_ = n.Describe(l) // the plan of a receipt reports a damaged book
+	}
 	return l
+}
+
+func (n namer) addConcerns(l *Line) {
+	l.Concerns = n.concernsOf(&l.Row)
+	l.left = n.hasLeft(l.Copy)
+	if l.Cached.Route != nil {
+		l.Route = *l.Cached.Route
+	}
+	if n.private != nil {
+		noted, _ := n.private() // lists and plans report the error
+		l.Concerns = l.Concerns.With(noted[l.ID]...)
+	}
 }
 
 func (n namer) placed(row *book.Row) *Line {
@@ -137,21 +166,15 @@ func (n namer) placed(row *book.Row) *Line {
 		l.State, l.Status, l.With = Gone, n.whereGone(row), partyOf(row.View.GetCustody().GetParty())
 	}
 	if row.Place == book.Gone {
-		if n.isMe(row.View.GetCustody().GetOutside().GetReleasedBy()) { // other copies end when the goods left
-			l.Alerts = format.Warnings(row.View)
-		}
 		return l
 	}
-	if l.Alerts = alerts(row.Copy); row.Place == book.Busy {
+	if row.Place == book.Busy {
 		n.addTerm(l)
 	}
 	for _, offer := range row.View.OpenOffers {
 		if l.State != Waiting {
 			n.addOffer(l, offer)
 		}
-	}
-	if l.State == Waiting {
-		l.Treatments = treatmentsOf(n.withParts(row.Copy, 0))
 	}
 	return l
 }
@@ -276,12 +299,4 @@ func (s *Service) customer(item ledger.ItemID) string {
 		}
 	}
 	return "a customer"
-}
-
-func alerts(c book.Copy) []string {
-	found := format.Warnings(c.View)
-	if c.Contested && len(c.View.StolenNumbers) == 0 {
-		found = append(found, "contested: another item has the same report number")
-	}
-	return found
 }

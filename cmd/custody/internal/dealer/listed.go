@@ -15,6 +15,7 @@ import (
 
 // Listed is Stock for a node's own lists. Items are described as they stand for a party, which may be another one.
 func (s *Service) Listed(ctx context.Context, of ledger.PartyID, lists []client.ItemQuery, q Query) (*Stock, error) {
+	own := s
 	s = &Service{Book: s.Book, Client: s.Client, Now: s.Now, subject: of}
 	views := map[ledger.ItemID]*custodyv1.ItemView{}
 	for _, list := range lists {
@@ -36,16 +37,39 @@ func (s *Service) Listed(ctx context.Context, of ledger.PartyID, lists []client.
 		private[item.ID] = item.Private
 		return nil
 	})
+	known, knownErr := s.rowsOf(slices.Collect(maps.Keys(views)))
+	if err := cmp.Or(err, knownErr); err != nil {
+		return nil, err
+	}
 	n, wanted := s.namer(), newSearch(q.Text)
-	var lines []*Line
+	n.private = own.namer().private
+	advisories, listErr := s.listAdvisories(ctx, of)
+	oversees, _ := own.oversees(ctx) // if that is not known, others' goods stay not checked
+	var all, unread, lines []*Line
 	for _, f := range found {
-		l := n.line(&book.Row{Copy: f.Copy, Private: private[f.ID]})
-		l.Alerts = alerts(f.Copy)
+		row := &book.Row{Copy: f.Copy, Private: private[f.ID], Advisories: advisories[f.ID]}
+		if last := known[f.ID]; last != nil {
+			row.Cached = last.Cached
+			row.Cached.Stale = 1
+		}
+		l := n.line(row)
+		l.fetched = f
+		l.Summary = nil
+		if all = append(all, l); listErr != nil {
+			l.Concerns = l.Concerns.With(advisoriesUnchecked)
+		} else if !s.isCurrent(row) && (oversees || own.getsRecord(f.Copy)) {
+			unread = append(unread, l)
+		}
+	}
+	if err := cmp.Or(own.addRecords(ctx, unread), own.flagViews(all), own.Describe(all...)); err != nil {
+		return nil, err
+	}
+	for _, l := range all {
 		if q.admits(l) && (wanted == nil || wanted.finds(l, textOf(l))) {
 			l.Label = cmp.Or(words.OneLine(l.Stock), l.ID.String())
 			lines = append(lines, l)
 		}
 	}
 	slices.SortFunc(lines, Compare)
-	return &Stock{q.page(lines), Total(lines)}, err
+	return &Stock{q.page(lines), Total(lines)}, nil
 }

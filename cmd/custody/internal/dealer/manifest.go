@@ -149,7 +149,7 @@ func (s *Service) addManifests(r *request, plans []*Plan) error {
 		byID[id].Lines = append(byID[id].Lines, line)
 		r.Events[i].Shipment = id
 		if p.item != nil {
-			sent := sentGoods{goodsText(&p.Line.Row, offer.Part), p.Line.Report, treatmentsOf(p.item)}
+			sent := sentGoods{goodsText(&p.Line.Row, offer.Part), p.Line.Report, p.Line.Treatments}
 			c := &r.Events[i].Change
 			c.Notes = append(slices.Clip(c.Notes), note{Kind: book.OfferedGoods, Subject: event.ID.String(), Value: jsonText(sent)})
 		}

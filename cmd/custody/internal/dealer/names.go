@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"regexp"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -19,14 +21,18 @@ const shortDigits = 6
 // namer words one answer, with one reading of the address book and the clock.
 type namer struct {
 	*Service
-	names map[ledger.PartyID]string
-	now   time.Time
+	home    func() string                                      // the business's country
+	private func() (map[ledger.ItemID]summary.Concerns, error) // nil to leave those concerns out
+	names   map[ledger.PartyID]string
+	now     time.Time
 
 	locale format.Locale
 }
 
 func (s *Service) namer() namer {
 	n := namer{Service: s, names: s.Contacts(), now: s.Now()}
+	n.home = sync.OnceValue(func() string { return s.ownRecord().Country })
+	n.private = sync.OnceValues(s.notedConcerns)
 	if !s.ForPrograms {
 		n.locale = s.Locale()
 	}

@@ -63,7 +63,9 @@ func (s *Service) PlanOffer(ctx context.Context, t Target, o Sending) (*Plan, er
 	if o.Mode == custodyv1.Mode_MODE_RETURN { // giving goods back sells nothing twice
 		return p, nil
 	}
-	s.warnOfDoubts(ctx, p)
+	if err := s.checkTrade(ctx, p); err != nil {
+		return nil, err
+	}
 	return s.findDuplicates(ctx, p)
 }
 

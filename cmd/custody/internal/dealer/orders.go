@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -48,19 +49,23 @@ type Orders struct {
 
 // OrderLine is one SKU of one order.
 type OrderLine struct {
-	Row        int          `json:"row"`
-	Order      string       `json:"order"`
-	Day        string       `json:"day"`
-	SKU        string       `json:"sku"`
-	Quantity   uint32       `json:"quantity"`
-	Price      string       `json:"price,omitempty"` // of the whole quantity
-	FileStatus string       `json:"status,omitempty"`
-	Country    string       `json:"country,omitempty"` // of delivery
-	Outcome    OrderOutcome `json:"outcome"`
-	Reason     string       `json:"reason,omitempty"`
-	Check      string       `json:"check,omitempty"` // for a person, though the line is recorded
-	Items      []string     `json:"items,omitempty"` // that this import sold or took back
+	Row        int           `json:"row"`
+	Order      string        `json:"order"`
+	Day        string        `json:"day"`
+	SKU        string        `json:"sku"`
+	Quantity   uint32        `json:"quantity"`
+	Price      string        `json:"price,omitempty"` // of the whole quantity
+	FileStatus string        `json:"status,omitempty"`
+	Country    string        `json:"country,omitempty"` // of delivery
+	Outcome    OrderOutcome  `json:"outcome"`
+	Reason     string        `json:"reason,omitempty"`
+	Check      string        `json:"check,omitempty"`   // for a person, though the line is recorded
+	Items      []string      `json:"items,omitempty"`   // that this import sold or took back
+	Concerns   []ItemConcern `json:"concerns,omitzero"` // of the goods that it sells
+	Code       fault.Code    `json:"code,omitempty"`    // why its plan was refused
 
+	strict   bool
+	told     summary.Concerns // in Check
 	from     orderfile.Line
 	steps    []orderStep
 	payments []PaymentRequest
@@ -94,6 +99,29 @@ func (l *OrderLine) Status() string {
 func (l *OrderLine) set(outcome OrderOutcome, reason string, args ...any) {
 	l.Outcome, l.Reason, l.steps = outcome, fmt.Sprintf(reason, args...), nil
 }
+
+func (l *OrderLine) refuse(s *Service, err error) {
+	l.set(OrderUnclear, "%s", s.Named(err.Error()))
+	l.Code = fault.CodeOf(err)
+}
+
+// Strict leaves out the sales that Service.Strict refuses, now or when they are signed, and the later lines of their SKUs.
+func (o *Orders) Strict(s *Service) {
+	refused := map[string]bool{}
+	for _, l := range o.Lines {
+		l.strict = true
+		switch err := s.Strict(l.Concerns); {
+		case len(l.steps) == 0:
+		case err != nil:
+			refused[l.SKU] = true
+			l.refuse(s, err)
+		case refused[l.SKU]:
+			l.set(OrderUnclear, earlierLineFailed)
+		}
+	}
+}
+
+const earlierLineFailed = "an earlier line of this SKU was not recorded; import the file again"
 
 // Count returns the number of lines with one of the outcomes.
 func (o *Orders) Count(outcomes ...OrderOutcome) (count int) {
@@ -185,7 +213,7 @@ func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
 	defer progress.End()
 	for _, l := range o.Lines {
 		if len(l.steps) > 0 && failed[l.SKU] {
-			l.set(OrderUnclear, "an earlier line of this SKU was not recorded; import the file again")
+			l.set(OrderUnclear, earlierLineFailed)
 		}
 		if l.Outcome == OrderToPay {
 			if err := l.commitPayments(ctx, s); err != nil {
@@ -200,7 +228,7 @@ func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
 			}
 			if err != nil {
 				failed[l.SKU] = true
-				l.set(OrderUnclear, "%s", s.Named(err.Error()))
+				l.refuse(s, err)
 				break
 			}
 			l.Items = append(l.Items, result.Item.String())
@@ -277,34 +305,46 @@ func (s *Service) planOrderStep(ctx context.Context, l *OrderLine, step orderSte
 	if err != nil {
 		return nil, err
 	}
+	if p.Concerns != nil {
+		l.Concerns = append(p.Line.ItemConcerns(), slices.DeleteFunc(l.Concerns, func(c ItemConcern) bool { return c.Item == p.Item })...)
+	}
+	if err := s.Strict(p.Concerns); err != nil && l.strict {
+		return nil, err
+	}
 	for _, w := range p.Warnings {
-		switch {
-		case w.Code == GoodsInDoubt && !strings.Contains(l.Check, w.Message):
-			l.Check = words.Join("; ", l.Check, w.Message)
-		case !w.Routine && w.Code != PaymentMismatch: // payments include tax
+		if !w.Routine && w.Code != PaymentMismatch { // payments include tax
 			return nil, fault.New(w.Code, "", "%s", w.Message)
 		}
 	}
-	return p, cmp.Or(p.Obstacle, blocked(p), CheckScopes(s.Scopes, p.Scopes()))
+	if err := cmp.Or(p.Obstacle, blocked(p), CheckScopes(s.Scopes, p.Scopes())); err != nil {
+		return nil, err
+	}
+	for _, w := range p.Warnings {
+		if w.Concern != nil && len(l.told.With(*w.Concern)) > len(l.told) {
+			l.told = l.told.With(*w.Concern)
+			l.Check = words.Join("; ", l.Check, w.Message)
+		}
+	}
+	return p, nil
 }
 
-// blocked returns the refusal to expect for a sale or return of goods that are reported missing, held or disputed.
+// refusals are the ledger's answers to a sale of goods with a concern.
+var refusals = map[summary.Code]ledger.Reason{
+	summary.Stolen: ledger.ItemStolen, summary.Lost: ledger.ItemLost, summary.Held: ledger.ItemHeld, summary.DisputeOpen: ledger.ItemDisputed,
+}
+
+// blocked returns the refusal to expect for a sale or return.
 func blocked(p *Plan) error {
-	refuse := func(reason ledger.Reason, state string) error {
-		return newRefusal(&client.Refused{Reason: reason, Message: state}, ItemBlocked, p.Line.Title()+" is "+state)
-	}
 	_, sells := p.body.(*custodyv1.Release)
-	switch v := p.Line.View; {
-	case v.GetStolen():
-		return refuse(ledger.ItemStolen, "reported stolen; if it has turned up, report it found and import the file again")
-	case v.GetLost():
-		return refuse(ledger.ItemLost, "reported lost; if it has turned up, report it found and import the file again")
-	case !sells:
-		return nil
-	case len(v.GetHolds()) > 0:
-		return refuse(ledger.ItemHeld, "on hold, and cannot be sold until the associations release it")
-	case len(v.GetDisputes()) > 0:
-		return refuse(ledger.ItemDisputed, "disputed, and cannot be sold until that is decided")
+	for _, c := range summary.OfView(p.Line.View) {
+		text := telling.Clause(c)
+		missing := c.Code == summary.Stolen || c.Code == summary.Lost
+		if missing {
+			text += "; if it has turned up, report it found and import the file again"
+		}
+		if reason := refusals[c.Code]; missing || sells && reason != "" {
+			return newRefusal(&client.Refused{Reason: reason, Message: text}, ItemBlocked, p.Line.Title()+" is "+text)
+		}
 	}
 	return nil
 }

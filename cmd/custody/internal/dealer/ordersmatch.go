@@ -319,7 +319,7 @@ func (m *orderMatcher) try(ctx context.Context, l *OrderLine) error {
 		}
 		tried[item] = true
 		if _, err := m.planOrderStep(ctx, l, step); err != nil && concernsOneLine(err) {
-			l.set(OrderUnclear, "%s", m.Named(err.Error()))
+			l.refuse(m.Service, err)
 			return nil
 		} else if err != nil {
 			return err

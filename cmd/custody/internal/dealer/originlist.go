@@ -81,7 +81,7 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 			continue
 		}
 		p := ProductOrigin{SKU: l.Stock, Name: l.What(), Origin: c.Origin, Warnings: c.Warnings, Item: l.ID.String()}
-		for _, alert := range l.Alerts {
+		for _, alert := range telling.Clauses(l.Problems().Public()) {
 			if len(c.Warnings) == 0 { // the node knows more than the record proves
 				p.Warnings = append(p.Warnings, "Note: "+alert+".")
 			}

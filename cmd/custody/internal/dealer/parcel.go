@@ -43,6 +43,14 @@ func ParseTake(text string) (*custodyv1.Portion, error) {
 // In the book the rest keeps the stock number, and both keep grades, name, photo and their share of the price.
 // The label is for the part; by default its number is the parcel's with .1, .2 and so on.
 func (s *Service) PlanTake(ctx context.Context, item ledger.ItemID, part *custodyv1.Portion, label Label) (*Plan, error) {
+	p, err := s.planTake(ctx, item, part, label)
+	if err != nil {
+		return nil, err
+	}
+	return p, s.checkGoods(ctx, p)
+}
+
+func (s *Service) planTake(ctx context.Context, item ledger.ItemID, part *custodyv1.Portion, label Label) (*Plan, error) {
 	if err := s.CheckLabel(ledger.ItemID{}, label); err != nil {
 		return nil, err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -66,7 +67,9 @@ type Summary struct {
 	Text  string        `json:"text"`  // Sold AL-101 (round diamond 1.01 ct) to A Customer for 4500 EUR.
 	Item  ledger.ItemID `json:"item"`  // zero in the plan of a new item
 
-	Duplicates []Duplicate `json:"duplicates,omitzero"`
+	// Concerns are those of the goods at planning; nil for a kind of plan that does not look at them.
+	Concerns   []ItemConcern `json:"concerns,omitzero"`
+	Duplicates []Duplicate   `json:"duplicates,omitzero"`
 	// Separates says what the new item of an acceptance is: "received" or "missing".
 	Separates string `json:"separates,omitzero"`
 	// Exposed says what every node still sees of a discreet registration.
@@ -91,6 +94,7 @@ type Warning struct {
 	Field   string // of the request; may be empty
 	Message string
 	Values  map[string]string
+	Concern *summary.Concern `json:"-"` // that it is about, if any
 	// Routine marks a consequence of the request, as opposed to a sign of a mistake.
 	// A script accepts it by making the request.
 	Routine bool

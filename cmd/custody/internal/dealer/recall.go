@@ -54,7 +54,7 @@ const RecallReach fault.Code = "recall-reach"
 func (s *Service) noteReach(ctx context.Context, p *Plan, r Recall) {
 	from := client.TraceFrom{Item: r.Item, Producer: words.OneLine(r.Producer)}
 	copy(from.Document[:], r.DocumentSHA256)
-	ctx, cancel := context.WithTimeout(ctx, doubtTimeout)
+	ctx, cancel := context.WithTimeout(ctx, newsTimeout)
 	defer cancel()
 	switch traced, err := s.Client.Trace(ctx, from); {
 	case err != nil:
@@ -133,7 +133,7 @@ func (s *Service) itemsOfCause(ctx context.Context, id ledger.EventID, event *le
 	if event != nil {
 		return event.Touches(), true
 	}
-	ctx, cancel := context.WithTimeout(ctx, doubtTimeout)
+	ctx, cancel := context.WithTimeout(ctx, newsTimeout)
 	defer cancel()
 	notices, _ := s.Client.ListAdvisories(ctx, ledger.PartyID{}) // the caller warns if it is not known
 	for _, n := range notices {

@@ -43,6 +43,9 @@ func (s *Service) PlanReceipt(ctx context.Context, t Target, r Receipt) (*Plan, 
 	if r.Part, err = s.completePortion(ctx, p, "received", r.Part); err != nil {
 		return nil, err
 	}
+	if err := s.checkTrade(ctx, p); err != nil {
+		return nil, err
+	}
 	if err := s.namer().accept(p, offer, cmp.Or(t.From, partyOf(offer.From)), r); err != nil {
 		return nil, err
 	}
@@ -51,7 +54,6 @@ func (s *Service) PlanReceipt(ctx context.Context, t Target, r Receipt) (*Plan, 
 		return nil, err
 	}
 	lost.renewedBy(offer.EventId).replaceWith(p)
-	s.warnOfDoubts(ctx, p)
 	if !r.Screened && p.Obstacle == nil {
 		s.screenReceipt(ctx, p, r.Screen)
 	}
@@ -68,6 +70,9 @@ func (n namer) accept(p *Plan, offer *custodyv1.OpenOffer, from ledger.PartyID, 
 	}
 	p.Line.Label = cmp.Or(r.Stock, p.Line.Label)
 	p.say("Receive", "Received", "from", n.party(from), n.terms(offer.Mode, time.UnixMilli(int64(offer.UntilMs)), part, p.Line))
+	if route := p.Line.ShortRoute(); route != "" {
+		p.Question = "Route: " + route + ". " + p.Question
+	}
 	if treated := p.Line.Treatments; treated != "" {
 		p.Question = "Treatments: " + treated + ". " + p.Question
 		p.Text += " Treatments: " + treated + "."

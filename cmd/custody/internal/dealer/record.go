@@ -13,7 +13,7 @@ import (
 // Record returns the graph of an item's verified record, with the item as its first subject. It returns nil if the
 // business may not have the record. If the associations do not give it soon, it also reports it as unavailable.
 func Record(ctx context.Context, c *client.Client, item ledger.ItemID) (g *provenance.Graph, unavailable bool) {
-	ctx, cancel := context.WithTimeout(ctx, doubtTimeout)
+	ctx, cancel := context.WithTimeout(ctx, newsTimeout)
 	defer cancel()
 	_, g, err := proof.UpstreamGraph(ctx, c, item)
 	if err != nil {

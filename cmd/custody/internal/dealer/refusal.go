@@ -7,10 +7,11 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/contract"
@@ -86,7 +87,7 @@ func (s *Service) Explain(ctx context.Context, item ledger.ItemID, err error) er
 	l, _ := s.lineOf(f)
 	what := s.story(f)
 	if f.View.Lost || f.View.Stolen {
-		what = words.Join("; ", format.Warnings(f.View)...)
+		what = words.Join("; ", telling.Clauses(summary.OfView(f.View))...)
 	}
 	code, variant := s.stateCode(l), ""
 	ofPart := func(o *custodyv1.OpenOffer) bool { return o.Part != nil && !o.Declined }

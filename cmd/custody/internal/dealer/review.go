@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -92,7 +93,7 @@ func (r Review) describe(p *Plan, f filing, name string) {
 	p.Title = verb + " " + document
 	p.Question = p.Title + "?"
 	p.Text = past + " " + document + "."
-	details := words.After("; treatments: ", format.Treatments(f.Treatments.GetCodes())) + words.After("; producer: ", f.Producer)
+	details := words.After("; treatments: ", telling.TreatmentWords(f.Treatments.GetCodes())) + words.After("; producer: ", f.Producer)
 	p.warn(Warning{Code: PublicWord, Routine: true, Message: fmt.Sprintf(
 		"You answer as %s, for good. Its filer %s%s. The file has SHA-256 %x.", name, format.EventText(f.Attest), details, f.DocumentSha256)})
 	switch {

@@ -220,10 +220,14 @@ func (s *Service) ScreenHeld(ctx context.Context, with *Screener, item ledger.It
 	if err != nil {
 		return nil, s.Explain(ctx, item, err)
 	}
+	l, err := s.lineOf(f)
+	if err := cmp.Or(err, s.refresh(ctx, []*Line{l}, func(*book.Row) bool { return false })); err != nil {
+		return nil, err
+	}
 	u := screen.Unproven{
 		Item: item, Set: f.View.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE, Now: uint64(s.Now().UnixMilli()),
 		HSCode: f.View.Registration.GetHsCode(),
-		Alerts: s.Doubts(ctx, f.View),
+		Alerts: telling.Sentences(l.Concerns.Adverse().Public()),
 		Why:    "only its owner can see its documents and history; ask the owner for the proof file",
 	}
 	for _, share := range f.View.GetTitle().GetShares() {

@@ -81,7 +81,9 @@ func (s *Service) PlanRelease(ctx context.Context, t Target, reason custodyv1.Ou
 	if p.Line.View.GetCustody().GetOutside() == nil {
 		s.expect(ctx, p, ledger.NotHolder, Out)
 	}
-	s.warnOfDoubts(ctx, p)
+	if err := s.checkTrade(ctx, p); err != nil {
+		return nil, err
+	}
 	return s.findDuplicates(ctx, p)
 }
 

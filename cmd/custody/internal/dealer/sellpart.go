@@ -28,7 +28,7 @@ func (s *Service) separate(ctx context.Context, p *Plan, count uint32) error {
 	case count > m.Count:
 		return fault.New(fault.Invalid, "part", "there are only %d pieces: expected 1 to %[1]d", m.Count)
 	}
-	split, err := s.PlanTake(ctx, p.Item, &custodyv1.Portion{Count: count}, Label{})
+	split, err := s.planTake(ctx, p.Item, &custodyv1.Portion{Count: count}, Label{})
 	if err != nil {
 		return err
 	}

@@ -87,7 +87,7 @@ func TestCopyEqualsAFreshListing(t *testing.T) {
 		all := map[ledger.ItemID]string{}
 		for _, l := range must(s.fresh().Stock(Query{Past: true})).Lines {
 			if l.State != Gone {
-				all[l.ID] = fmt.Sprint(l.State, l.With, l.Entry, l.Alerts)
+				all[l.ID] = fmt.Sprint(l.State, l.With, l.Entry, l.Problems())
 			}
 		}
 		return all

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -101,9 +102,13 @@ type ShipmentLine struct {
 	// SaleWaits marks memo goods that were sold to a customer, and wait for the title.
 	SaleWaits bool `json:"sale_waits,omitempty"`
 	// HasPhoto reports whether the book has a picture of Item.
-	HasPhoto bool           `json:"has_photo,omitempty"`
-	Files    []ShipmentFile `json:"files,omitempty"`
-	Alerts   []string       `json:"alerts,omitempty"` // advisories, and reports of theft and the like
+	HasPhoto bool              `json:"has_photo,omitempty"`
+	Files    []ShipmentFile    `json:"files,omitempty"`
+	Alerts   []string          `json:"alerts,omitempty"` // Concerns as text
+	Concerns []telling.Concern `json:"concerns"`
+	Route    summary.Route     `json:"route"`
+	// Shown are the stops and warnings among Concerns, private ones included.
+	Shown summary.Concerns `json:"-"`
 	// Service.Incoming sets the next four, for open lines.
 	Origin    []string `json:"origin,omitempty"`    // of each material, with who says so
 	Screening string   `json:"screening,omitempty"` // the verdict, if the business has rules or lists
@@ -339,7 +344,7 @@ func (n namer) head(o *book.Offer, m *manifest) *Shipment {
 
 func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows map[ledger.ItemID]*book.Row) *ShipmentLine {
 	l := &ShipmentLine{
-		Item: itemOf(o.Item.Item), Offer: o.Event.ID, Received: o.Received, offer: o,
+		Item: itemOf(o.Item.Item), Offer: o.Event.ID, Received: o.Received, offer: o, Concerns: []telling.Concern{},
 		SenderStock: listed.Stock, Name: listed.Name, Rate: listed.Rate, Price: listed.Total,
 		State: r.stateOf(o, rows), Short: o.Outcome == book.AcceptedShort,
 	}
@@ -356,11 +361,17 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 		if o.Part != nil {
 			l.Part = format.PortionOf(o.Part, row.View.GetMatter())
 		}
-		l.describe(r.namer, row, o.Part)
+		line := r.line(row)
+		_ = r.Describe(line) // what was sent still has its treatments
+		l.describe(line, o.Part)
 		l.Label, l.HasPhoto = r.label(row), offered != nil && offered.HasPicture
 	}
 	if sent := (sentGoods{}); json.Unmarshal([]byte(o.Goods), &sent) == nil {
-		l.Goods, l.Report, l.Treatments = sent.Goods, sent.Report, sent.Treatments
+		l.Goods = sent.Goods
+		l.Report = sent.Report
+		if row == nil || !l.Shown.Has(summary.TreatmentFound) || !r.isCurrent(row) {
+			l.Treatments = sent.Treatments
+		}
 	}
 	if listed.Offer == o.Event.ID && o.Mode != custodyv1.Mode_MODE_RETURN { // a later name is not on the paper
 		l.Name = listed.Name
@@ -371,11 +382,14 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 	return l
 }
 
-func (l *ShipmentLine) describe(n namer, row *book.Row, part *custodyv1.Portion) {
-	line := n.line(row)
+func (l *ShipmentLine) describe(line *Line, part *custodyv1.Portion) {
+	row := &line.Row
 	l.Name, l.Goods, l.Report = cmp.Or(l.Name, words.OneLine(row.Name)), goodsText(row, part), row.Report
-	l.Treatments = treatmentsOf(n.withParts(row.Copy, 0))
-	l.Alerts = slices.Concat(line.Alerts, line.Remarks)
+	l.Treatments = line.Treatments
+	l.Route = line.Route
+	l.Shown = line.Shown()
+	l.Concerns = telling.Concerns(line.Concerns)
+	l.Alerts = format.Alerts(line.News())
 }
 
 // stateOf returns the state of an offer by itself.

@@ -84,7 +84,11 @@ func (s *Service) fixGoods() error {
 			}
 		}
 		if row != nil {
-			texts[o] = jsonText(sentGoods{goodsText(row, o.Part), row.Report, treatmentsOf(s.withParts(row.Copy, 0))})
+			l := &Line{Row: *row}
+			if err := s.Describe(l); err != nil {
+				return err
+			}
+			texts[o] = jsonText(sentGoods{goodsText(row, o.Part), row.Report, l.Treatments})
 		}
 	}
 	if len(texts) == 0 {

@@ -55,7 +55,10 @@ func (s *Service) PlanSettlement(ctx context.Context, r Settlement) (*ShipmentPl
 	switch {
 	case len(r.Return)+len(r.Keep) == 0 && slices.ContainsFunc(sh.In(LineSold), func(l *ShipmentLine) bool { return l.SaleWaits }):
 		plans, err := s.waitingReleases(ctx, false)
-		p := &ShipmentPlan{Shipment: sh, plans: plans}
+		p := &ShipmentPlan{Shipment: sh}
+		for _, line := range plans {
+			err = cmp.Or(err, p.add(line))
+		}
 		if p.say("Record", "Recorded", telling.Count(len(plans), "sale")+" of memo goods"); len(plans) == 0 && err == nil {
 			err = fault.New(fault.Invalid, "", "the goods that you sold are not in your stock, or were sold twice; cancel the sale that does not hold")
 		}
@@ -107,6 +110,7 @@ func (s *Service) sendOn(ctx context.Context, p *ShipmentPlan, kind ShipmentKind
 		return "", err
 	}
 	p.plans, p.notes, p.Warnings = append(p.plans, next.plans...), append(p.notes, next.notes...), append(p.Warnings, next.Warnings...)
+	p.Concerns = append(p.Concerns, next.Concerns...)
 	p.newNumber = next.newNumber
 	return next.Number, nil
 }
@@ -233,6 +237,7 @@ func (s *Service) MemoOf(item ledger.ItemID) (*Shipment, *ShipmentLine, error) {
 // PlanMemoSale plans selling memo goods to a customer. The sale waits in the book, and the owner is asked for
 // the title at the memo's price. Neither this nor its CommitShipment needs the key, or a node once the country is known.
 func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale Sale) (*ShipmentPlan, error) {
+	offline := s.awaitNews(ctx, s.syncLedger) != nil
 	sh, l, err := s.MemoOf(item)
 	if err := cmp.Or(err, s.checkNotSold(item)); err != nil {
 		return nil, err
@@ -242,6 +247,9 @@ func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale Sal
 		return nil, err
 	}
 	line := plans[0]
+	if offline {
+		line.Line.Concerns = line.Line.Concerns.With(advisoriesUnchecked)
+	}
 	switch {
 	case sh == nil || !s.holds(line.Line.View):
 		return nil, fault.New(NotOnMemo, "", "%s is not with you on memo: %s", line.Line.Title(), line.Line.Status)
@@ -266,7 +274,7 @@ func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale Sal
 	waiting.Trade.Payments = nil
 	buying := fmt.Sprintf("You buy it on %s%s; the sale waits in your book until it is invoiced.", sh.Title(), words.After(" for ", l.Price))
 	return &ShipmentPlan{
-		Shipment: sh, Question: line.Question, Text: line.Text + " " + buying,
+		Shipment: sh, Question: line.Question, Text: line.Text + " " + buying, Concerns: line.Concerns,
 		Warnings: append(line.Warnings, Warning{Code: SaleWaits, Routine: true, Message: buying}),
 		notes:    append(keepNotes(l.offer, true), waiting.note()),
 		paid:     paid,
@@ -284,7 +292,7 @@ func (s *Service) waitingReleases(ctx context.Context, unasked bool) (plans []*P
 			continue
 		}
 		p, err := s.newPlan(ctx, Target{Item: sale.Item})
-		if err != nil || p.Line.State != InStock || unasked && len(p.Line.Alerts) > 0 {
+		if err != nil || p.Line.State != InStock || s.checkGoods(ctx, p) != nil || unasked && len(p.Warnings) > 0 {
 			continue
 		}
 		p.say("Record the sale of", "Recorded the sale of")
@@ -302,7 +310,7 @@ func (s *Service) releaseWaiting(ctx context.Context, unasked bool) (string, err
 	if len(plans) == 0 || err != nil {
 		return "", err
 	}
-	results, err := s.Commit(ctx, Approval{}, plans...)
+	results, err := s.Commit(ctx, Approval{Accepted: WarningCodes(plans...)}, plans...)
 	var texts []string
 	for _, r := range results {
 		texts = append(texts, r.Text)
@@ -340,7 +348,7 @@ func (s *Service) finishKept(ctx context.Context) (signed bool, err error) {
 		agreed := slices.DeleteFunc(sh.In(LineInvoiced), func(l *ShipmentLine) bool {
 			return !slices.ContainsFunc(offers, func(o *book.Offer) bool { return o.Event.ID == l.Offer && o.KeptHere })
 		})
-		if len(agreed) == 0 || s.Secret() == nil {
+		if len(agreed) == 0 || s.Secret() == nil || s.syncSummaries(ctx) != nil {
 			continue
 		}
 		p := &ShipmentPlan{Shipment: sh}

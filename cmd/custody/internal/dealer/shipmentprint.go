@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -28,7 +29,7 @@ var shipmentHTML string
 var shipmentStyle string
 
 var shipmentPage = sync.OnceValue(func() *template.Template {
-	page := look.New(shipmentStyle).Funcs(template.FuncMap{"next": func(i int) int { return i + 1 }})
+	page := look.New(shipmentStyle).Funcs(template.FuncMap{"next": func(i int) int { return i + 1 }, "route": telling.Route, "ranked": format.Ranked})
 	return template.Must(page.Parse(shipmentHTML))
 })
 

@@ -153,12 +153,6 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 		return err
 	}
 	n, mode := s.namer(), lines[0].offer.Mode
-	var upheld upheldTexts
-	var failure []Warning
-	if movesTitle(mode) {
-		upheld, failure = s.upheldDisputes(ctx, itemsOf(lines)...)
-	}
-	p.Warnings = append(p.Warnings, failure...)
 	for i, line := range plans {
 		l, r := lines[i], Receipt{}
 		earlier := lost.renewedBy(l.Offer[:])
@@ -179,7 +173,6 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 		earlier.replaceWith(line)
 		line.Line.Label = cmp.Or(l.SenderStock, l.Label)
 		line.completesSale = mode == custodyv1.Mode_MODE_MEMO_TO_SALE
-		line.warnOfEach(upheld[line.Item])
 		if err := s.warnFromCopy(ctx, line); err != nil {
 			return err
 		}
@@ -198,7 +191,6 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 	case sh.HasManifest:
 		p.warnOfPrices(lines, mode)
 	}
-	s.warnIfAdvisoriesBehind(p)
 	if mode != custodyv1.Mode_MODE_RETURN {
 		s.screenShipment(ctx, p, lines, plans, withOrigin)
 	}

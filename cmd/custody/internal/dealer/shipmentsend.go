@@ -52,7 +52,8 @@ type ShipmentPlan struct {
 	// Shipment is what will be sent, or what is answered or settled.
 	*Shipment
 	Question, Text string
-	Warnings       []Warning // each must be accepted in CommitShipment
+	Warnings       []Warning     // each must be accepted in CommitShipment
+	Concerns       []ItemConcern // of the goods that are sent, accepted or sold
 
 	plans []*Plan
 	notes []note     // written with the events, or alone
@@ -71,7 +72,9 @@ func (p *ShipmentPlan) Codes() (codes []fault.Code) {
 
 // add takes in the plan of one line, unless the ledger would refuse it.
 func (p *ShipmentPlan) add(line *Plan) error {
-	p.plans, p.Warnings = append(p.plans, line), append(p.Warnings, line.Warnings...)
+	p.plans = append(p.plans, line)
+	p.Warnings = withWarnings(p.Warnings, line.Warnings)
+	p.Concerns = append(p.Concerns, line.Concerns...)
 	return line.Obstacle
 }
 
@@ -84,6 +87,7 @@ type ShipmentResult struct {
 	Shipment string // its id
 	Text     string
 	Results  []*Result // one for each event
+	Concerns []ItemConcern
 }
 
 // CommitShipment is Commit for a ShipmentPlan. It then posts what the other side needs; if that fails, Sync retries.
@@ -103,7 +107,7 @@ func (s *Service) CommitShipment(ctx context.Context, approval Approval, p *Ship
 			return nil, err
 		}
 		s.post(ctx)
-		return &ShipmentResult{Shipment: p.ID, Text: p.Text}, nil
+		return &ShipmentResult{Shipment: p.ID, Text: p.Text, Concerns: p.Concerns}, nil
 	}
 	if err := s.checkStillUnused(p.newNumber); err != nil {
 		if result, _ := s.ReplayShipment(ctx, approval); result != nil { // this very request has used it
@@ -148,7 +152,11 @@ type Whole struct {
 
 func shipmentResult(results []*Result) *ShipmentResult {
 	whole := cmp.Or(results[0].Whole, &Whole{Text: results[0].Text})
-	return &ShipmentResult{Shipment: cmp.Or(whole.Shipment, results[0].Shipment), Text: whole.Text, Results: results}
+	r := &ShipmentResult{Shipment: cmp.Or(whole.Shipment, results[0].Shipment), Text: whole.Text, Results: results}
+	for _, line := range results {
+		r.Concerns = append(r.Concerns, line.Concerns...)
+	}
+	return r
 }
 
 var shipmentModes = map[ShipmentKind]custodyv1.Mode{
@@ -198,10 +206,7 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	if err := s.checkNotSold(items...); err != nil {
 		return nil, err
 	}
-	upheld, failure := s.upheldOnOwnGoods(ctx, items...)
-	p.Warnings = append(p.Warnings, failure...)
 	for i, line := range plans {
-		line.warnOfEach(upheld[line.Item])
 		l, err := n.planLine(ctx, line, r.Lines[i], terms, askingPrices)
 		if err != nil {
 			return nil, err
@@ -221,7 +226,6 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	}
 	sh.Partner, sh.PartnerName, sh.AnswerBy, sh.Total = terms.To, n.party(terms.To), plans[0].Due, totalOfLines(sh.Lines)
 	p.warnOfPrices(sh.Lines, terms.Mode)
-	s.warnIfAdvisoriesBehind(p)
 	p.say("Send", "Sent", sh.Title()+": "+linesText(sh.Lines))
 	return p, nil
 }
@@ -259,19 +263,12 @@ func (p *ShipmentPlan) warnOfPrices(lines []*ShipmentLine, mode custodyv1.Mode) 
 	}
 }
 
-func (s *Service) warnIfAdvisoriesBehind(p *ShipmentPlan) {
-	if behind, _ := s.Book.AdvisoriesBehind(); behind {
-		p.Warnings = append(p.Warnings, Warning{
-			Code: GoodsInDoubt, Routine: true, Message: "New recalls and other advisories could not be checked; look at the goods again later.",
-		})
-	}
-}
-
 // plansFromCopy starts a plan for each item from the book's copy, which takes no call for an item.
 // Commit reads each item again before it signs.
 func (s *Service) plansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*Plan, error) {
+	behind, behindErr := s.Book.AdvisoriesBehind()
 	rows, err := s.rowsOf(items)
-	if err != nil {
+	if err := cmp.Or(behindErr, err); err != nil {
 		return nil, err
 	}
 	n, plans, seen := s.namer(), make([]*Plan, len(items)), map[ledger.ItemID]bool{}
@@ -284,7 +281,14 @@ func (s *Service) plansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*
 			item: s.withParts(row.Copy, 0), Line: n.line(row), private: map[custodyv1.PrivateField]string{},
 			ref: &custodyv1.ItemRef{Item: item[:], Prev: row.View.Prev},
 		}
-		p.Item, p.Line.Label, p.Line.Treatments = item, s.label(row), treatmentsOf(p.item)
+		p.Item = item
+		p.Line.Label = s.label(row)
+		if behind {
+			p.Line.Concerns = p.Line.Concerns.With(advisoriesUnchecked)
+		}
+		if err := s.Describe(p.Line); err != nil {
+			return nil, err
+		}
 		if seen[item] {
 			return nil, fault.New(NamedTwice, "lines", "%s is on two lines; make them one", p.Line.Title())
 		}
@@ -293,9 +297,9 @@ func (s *Service) plansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*
 	return plans, ctx.Err()
 }
 
-// warnFromCopy warns of the advisories that the last sync found, and of numbers that other goods have too.
+// warnFromCopy warns of the concerns that the last sync found, and of numbers that other goods have too.
 func (s *Service) warnFromCopy(ctx context.Context, p *Plan) error {
-	p.warnOfDoubts(advisoryTexts(p.Line.Advisories))
+	s.warnOfConcerns(p, p.Line)
 	if s.wasRestored() {
 		s.warnOfLostSale(ctx, p)
 	}
@@ -311,7 +315,7 @@ func (n namer) planLine(ctx context.Context, p *Plan, r LineRequest, o Sending, 
 		return nil, fmt.Errorf("%s: %w", p.Line.Label, err)
 	}
 	l = &ShipmentLine{Item: p.Item, Label: p.Line.Label, SenderStock: p.Line.Stock, State: LineOpen, HasPhoto: p.Line.HasPicture}
-	l.describe(n, &p.Line.Row, o.Part)
+	l.describe(p.Line, o.Part)
 	if o.Part != nil {
 		l.Part = format.PortionOf(o.Part, p.Line.View.GetMatter())
 	}

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -41,7 +41,7 @@ func (s *Service) since(ctx context.Context, item *provenance.Item) ([]string, e
 	var since []string
 	isRecall := func(w provenance.Warning) bool { return w.Code == provenance.WarningRecalled }
 	if now.Item.Recalled && !slices.ContainsFunc(provenance.Warnings(provenance.Origins(item)...), isRecall) {
-		since = append(since, telling.Capital(format.Recall)+".")
+		since = append(since, telling.Sentence(summary.Concern{Code: summary.Recalled}))
 	}
 	if item.Owner().Outside == nil {
 		return since, nil

@@ -87,6 +87,10 @@ func (s *Service) completed(lines []*Line, stayBrief bool) (copies []*Line, err 
 }
 
 func (s *Service) matching(q Query) (lines []*Line, err error) {
+	noted, err := s.notedConcerns()
+	if err != nil {
+		return nil, err
+	}
 	if rows, err := s.byScan(q.Text); err != nil || len(rows) > 0 {
 		isLeftOut := func(l *Line) bool { return !q.admits(l) || l.State == Gone && !q.Past && q.State != Gone }
 		return slices.DeleteFunc(s.linesOf(rows), isLeftOut), err
@@ -111,6 +115,10 @@ func (s *Service) matching(q Query) (lines []*Line, err error) {
 	slices.SortFunc(lines, Compare)
 	var onShelf []*Line
 	for _, l := range shelf.lines {
+		if private := noted[l.ID]; private != nil {
+			l.Line = new(*l.Line)
+			l.Concerns = l.Concerns.With(private...)
+		}
 		if q.admits(l.Line) && (wanted == nil || wanted.finds(l.Line, l.text()+sales[l.ID])) {
 			onShelf = append(onShelf, l.Line)
 		}
@@ -146,7 +154,7 @@ func (q Query) page(lines []*Line) []*Line {
 
 func (q Query) admits(l *Line) bool {
 	return (q.State == "" || q.State == l.State) && (q.With == ledger.PartyID{} || q.With == l.With) &&
-		(!q.Late || l.Late) && (!q.Contested || len(l.Alerts) > 0) && (!q.Advised || len(l.Advisories.All()) > 0)
+		(!q.Late || l.Late) && (!q.Contested || len(l.Problems()) > 0) && (!q.Advised || !l.left && len(l.News()) > 0)
 }
 
 // salesTexts returns what the trades of each item can be found by.

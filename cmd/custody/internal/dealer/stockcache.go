@@ -37,6 +37,7 @@ func (s *Service) readShelf() (shelf, error) {
 		return shelf{}, err
 	}
 	n, lines := s.namer(), unchanged(s.shelf.lines, changes, func(l shelfLine) ledger.ItemID { return l.ID })
+	n.private = nil // they change without the item
 	for _, row := range rows {
 		l := n.line(row)
 		lines = append(lines, shelfLine{l, sync.OnceValue(func() string { return textOf(l) })})

@@ -109,7 +109,7 @@ func (s *Service) StockTake() (*StockTake, error) {
 
 // remarkOn returns how goods stand, unless they are simply in stock.
 func remarkOn(l *Line) string {
-	if l.State == InStock && len(l.Alerts) == 0 {
+	if l.State == InStock && len(l.Problems()) == 0 {
 		return ""
 	}
 	return l.Standing()

@@ -85,7 +85,7 @@ func (s *Service) concernsOf(row *book.Row) summary.Concerns {
 		return list.With(summary.OfAdvisories(nil, row.Advisories.Unconfirmed)...)
 	}
 	advised := summary.OfAdvisories(row.Advisories.Counted, row.Advisories.Unconfirmed)
-	list = summary.List(row.Cached.Concerns.Filter(isChecked)...).With(advised...).With(viewConcerns(row.Copy)...)
+	list = summary.List(row.Cached.Concerns.Adverse().Filter(isChecked)...).With(advised...).With(viewConcerns(row.Copy)...)
 	return list.With(summary.Concern{Code: summary.NotChecked, Ground: summary.NoRecord, At: uint64(row.Cached.At)})
 }
 
@@ -102,8 +102,11 @@ func viewConcerns(c book.Copy) summary.Concerns {
 }
 
 func (s *Service) isCurrent(row *book.Row) bool {
-	return row.Cached.At != 0 && row.Cached.Stale == 0 || row.View == nil || s.isPlain(row)
+	return row.Cached.At != 0 && row.Cached.Stale == 0 && !s.hasLeft(row.Copy) || row.View == nil || s.isPlain(row)
 }
+
+// hasLeft reports whether syncs have stopped following the summary of goods.
+func (s *Service) hasLeft(c book.Copy) bool { return c.Place == book.Gone && !s.isCustomers(c.View) }
 
 // isPlain reports whether the business's own registration is all that the ledger has on an item.
 func (s *Service) isPlain(row *book.Row) bool {
@@ -138,9 +141,10 @@ func (s *Service) summarizeView(f *fetched, me rules.Party) (*ItemSummary, error
 	}
 	found := summarizeRecord(item)
 	plain := s.isPlain(&book.Row{Copy: f.Copy})
+	found.Current = plain && me.Country != ""
 	for i := range found.Parts {
 		found.Places[i].Item = f.ID
-		if !plain || me.Country == "" {
+		if !found.Current {
 			found.Parts[i].Chains = nil
 		}
 	}

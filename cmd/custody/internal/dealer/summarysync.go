@@ -30,19 +30,24 @@ const (
 	uncheckedExpiry  = time.Hour        // of a summary that nodes gave no record or advisories for
 )
 
-// awaitNews calls ask with a timeout, which is short if the last one ran out.
-func (s *Service) awaitNews(ctx context.Context, ask func(context.Context) error) error {
-	timeout := newsTimeout
+// patience returns the timeout for news, which is short if the last one ran out, and a function to call if this one does.
+func (s *Service) patience() (timeout time.Duration, ranOut func()) {
 	text, _ := s.Book.Setting(book.NewsTimedOut)
 	if last, _ := time.Parse(time.RFC3339, text); time.Since(last).Abs() < newsRetryPeriod {
-		timeout = newsRetryTimeout
+		return newsRetryTimeout, func() {}
 	}
+	return newsTimeout, func() { s.remember(book.NewsTimedOut, time.Now().Format(time.RFC3339)) }
+}
+
+// awaitNews calls ask with the timeout for news.
+func (s *Service) awaitNews(ctx context.Context, ask func(context.Context) error) error {
+	timeout, ranOut := s.patience()
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	began := time.Now()
 	err := ask(limited)
-	if err != nil && ctx.Err() == nil && timeout == newsTimeout && time.Since(began) > newsRetryTimeout {
-		s.remember(book.NewsTimedOut, time.Now().Format(time.RFC3339))
+	if err != nil && ctx.Err() == nil && time.Since(began) > newsRetryTimeout {
+		ranOut()
 	}
 	return err
 }
@@ -89,8 +94,7 @@ func (s *Service) getsRecord(c book.Copy) bool {
 }
 
 func (s *Service) isCustomers(v *custodyv1.ItemView) bool {
-	outside := cmp.Or(v.GetCustody().GetOutside(), v.GetTitle().GetManagingOwner().GetOutside())
-	return v.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE && len(v.Within) == 0 && s.isMe(outside.GetReleasedBy())
+	return s.soldToCustomer(v) && v.Status == custodyv1.ItemStatus_ITEM_STATUS_LIVE && len(v.Within) == 0
 }
 
 // summarizeOffline replaces the stale summaries that need no record, and returns the rows of the others.
@@ -111,15 +115,38 @@ func (s *Service) summarizeOffline(setup *screeningSetup) (rest []*book.Row, err
 			rest = append(rest, row)
 			continue
 		}
-		found := book.Summary{Item: row.ID, Cached: book.Cached{Stale: row.Cached.Stale}}
-		if row.Place != book.Gone {
-			if found.Concerns, err = setup.flagView(s.withParts(row.Copy, 0)); err != nil {
-				return nil, err
-			}
+		found, err := s.encodeView(setup, row)
+		if err != nil {
+			return nil, err
 		}
 		done = append(done, found)
 	}
 	return rest, s.storeSummaries(done)
+}
+
+// encodeView returns what lists need of goods without a record: their route, and the result of screening.
+func (s *Service) encodeView(setup *screeningSetup, row *book.Row) (stored book.Summary, err error) {
+	stored.Item = row.ID
+	stored.Stale = row.Cached.Stale
+	if row.Place == book.Gone {
+		stored.Keep = row.View.Status == custodyv1.ItemStatus_ITEM_STATUS_LIVE && len(row.View.Within) == 0 // for its invoice
+		return stored, nil
+	}
+	whole := s.withParts(row.Copy, 0)
+	if statesRoute(row.View) || len(whole.parts) > 0 {
+		found, err := s.summarizeView(whole, setup.me)
+		if err != nil {
+			return stored, err
+		}
+		stored.Route = new(found.Route())
+	}
+	stored.Concerns, err = setup.flagView(whole)
+	return stored, err
+}
+
+func statesRoute(v *custodyv1.ItemView) bool {
+	r := v.Registration
+	return cmp.Or(r.GetProcessedIn(), r.GetCustomsOrigin(), r.GetExportedFrom()) != ""
 }
 
 func (s *Service) storeSummaries(all []book.Summary) error {
@@ -169,7 +196,7 @@ func (s *Service) readRecords(ctx context.Context, ids []ledger.ItemID, keep fun
 		return err
 	})
 	signsLists := err == nil
-	timeout := newsTimeout
+	timeout, ranOut := s.patience()
 	switch {
 	case signsLists:
 		timeout = recordTimeout
@@ -179,7 +206,10 @@ func (s *Service) readRecords(ctx context.Context, ids []ledger.ItemID, keep fun
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	idle := time.AfterFunc(timeout, cancel)
+	idle := time.AfterFunc(timeout, func() {
+		ranOut()
+		cancel()
+	})
 	defer idle.Stop()
 	// Goods whose record fails to arrive or to verify are shown as not checked.
 	_, refused, _ := proof.Batches(ctx, s.Client, ids, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (none struct{}, err error) {
@@ -204,6 +234,7 @@ func (s *Service) encodeSummary(setup *screeningSetup, item *provenance.Item) (b
 	found := summarizeRecord(item)
 	flags, flagErr := setup.flag(item)
 	stored := book.Summary{Item: item.ID, Size: item.Graph().Size}
+	stored.Route = new(found.Route())
 	stored.At = s.Now().UnixMilli()
 	stored.Concerns = found.Concerns.With(flags...)
 	expire := func(at uint64) { stored.Expires = min(cmp.Or(stored.Expires, at), at) }

@@ -31,6 +31,11 @@ func (s *Service) Sync(ctx context.Context) error {
 	if err := s.SyncCopy(ctx); err != nil {
 		return err
 	}
+	return s.SyncSummaries(ctx)
+}
+
+// SyncSummaries completes a SyncCopy to a Sync.
+func (s *Service) SyncSummaries(ctx context.Context) error {
 	if err := s.syncSummaries(ctx); !book.IsFull(err) {
 		return err
 	}
@@ -282,7 +287,7 @@ func (u *update) keep(t *book.Tx, f *fetched) {
 		return
 	}
 	t.SetCopy(f.Copy, u.covered())
-	if !u.screens && u.isPlain(&book.Row{Copy: f.Copy}) {
+	if !u.screens && u.isPlain(&book.Row{Copy: f.Copy}) && !statesRoute(f.View) {
 		t.SkipSummary(f.Copy)
 	}
 	u.beyondMark = u.beyondMark || f.Entry >= u.marks.latest.Size

@@ -66,7 +66,7 @@ func (s *Service) earlierRecord(ctx context.Context, item ledger.ItemID, token s
 		}
 		return nil, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, doubtTimeout)
+	ctx, cancel := context.WithTimeout(ctx, newsTimeout)
 	defer cancel()
 	_, report, err := s.Client.LinkedBundle(ctx, token)
 	if errors.Is(err, client.ErrTampered) {

@@ -117,7 +117,22 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*Plan, e
 	if fault.CodeOf(err) == account.OldRules && len(t.Add) > 0 {
 		err = fault.At("add", err)
 	}
-	return p, err
+	if err != nil {
+		return p, err
+	}
+	return p, s.checkInputs(ctx, p, t.Items[1:])
+}
+
+func (s *Service) checkInputs(ctx context.Context, p *Plan, others []ledger.ItemID) error {
+	found, err := fetchEach(ctx, others, func(ctx context.Context, id ledger.ItemID) (*fetched, error) { return s.fetch(ctx, id, nil, 0) })
+	lines := make([]*Line, len(found))
+	for i := 0; i < len(found) && err == nil; i++ {
+		lines[i], err = s.lineOf(found[i])
+	}
+	if err != nil {
+		return err
+	}
+	return s.checkGoods(ctx, p, lines...)
 }
 
 // onlyTakes returns the part if the request is a split that names one part and leaves the rest unsaid.
@@ -144,7 +159,7 @@ func (s *Service) planTakes(ctx context.Context, p *Plan, t Transformation) (map
 		if t.Take[item] == nil || parts[item] != nil {
 			continue
 		}
-		split, err := s.PlanTake(ctx, item, t.Take[item], Label{})
+		split, err := s.planTake(ctx, item, t.Take[item], Label{})
 		if err != nil {
 			return nil, err
 		}

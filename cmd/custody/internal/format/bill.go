@@ -120,12 +120,12 @@ func lineText(l *custodyv1.BillLine) string {
 		parts = append(parts, parse.TreatmentWords(code))
 	}
 	if l.Nature != custodyv1.Nature_NATURE_LAB_GROWN && l.Material != custodyv1.Material_MATERIAL_OTHER {
-		parts = append(parts, sourceText(l.Origin))
+		parts = append(parts, sourceText(l.Material, l.Origin))
 	}
 	return words.Join(", ", parts...)
 }
 
-func sourceText(components []*custodyv1.OriginComponent) string {
+func sourceText(material custodyv1.Material, components []*custodyv1.OriginComponent) string {
 	var sources []string
 	for _, c := range components {
 		var countries []string
@@ -133,7 +133,9 @@ func sourceText(components []*custodyv1.OriginComponent) string {
 			countries = append(countries, telling.Country(code))
 		}
 		text := words.InFull(c.Kind)
-		if countries != nil {
+		if countries != nil && material == custodyv1.Material_MATERIAL_PEARL {
+			text = "from " + strings.Join(countries, " or ")
+		} else if countries != nil {
 			text = "mined in " + strings.Join(countries, " or ")
 		} else if c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN {
 			text = "origin unknown"

@@ -185,8 +185,11 @@ func (word wording) attest(b *custodyv1.Attest) string {
 		text += " of an issuer that is not named"
 	}
 	text += words.After(" about ", subject(b.Part, b.BillLine))
-	text += ": " + ClaimsText(b.Claims) + words.After(", mined in ", telling.List(b.Countries, "or"))
-	text += words.After(", ", words.InFull(b.OriginKind)) + refiner(b.Refiner, b.RefinerId)
+	text += ": " + ClaimsText(b.Claims) + words.After(", from ", telling.List(b.Countries, "or"))
+	if b.OriginKind != custodyv1.OriginKind_ORIGIN_KIND_MINED || len(b.Countries) == 0 { // the goods may be pearls
+		text += words.After(", ", words.InFull(b.OriginKind))
+	}
+	text += refiner(b.Refiner, b.RefinerId)
 	if b.FoundCount > 0 {
 		text += fmt.Sprintf(", found %d %s", b.FoundCount, words.InFull(b.FoundNature))
 	}

@@ -2,80 +2,64 @@ package format
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// statedMark ends each origin that is described without its documents.
-const statedMark = " (stated)"
-
-// AddEvidence adds what only the item's verified record shows: levels, who says so, corrections and warnings.
-func (r *ItemReport) AddEvidence(item *provenance.Item) {
-	names := telling.Names{InWords: true}
-	r.Origin = Phrase(withLevels(string(r.Origin), item.Origin))
-	for n, line := range item.Lines {
-		if at := r.setParts + n; at < len(r.Parts) {
-			r.Parts[at], r.partsText[at] = withLevels(r.Parts[at], line.Components), withLevels(r.partsText[at], line.Components)
-		}
-	}
-	parts := provenance.Origins(item)
-	isClaimed := func(o provenance.Origin) bool { return o.Word().Basis != provenance.BasisNone }
-	if slices.ContainsFunc(parts, func(p provenance.PartOrigin) bool { return slices.ContainsFunc(p.Origins, isClaimed) }) {
-		r.WhoSays = []string{telling.OriginSentence(item)}
-	}
-	r.WhoSays = append(r.WhoSays, telling.Gradings(item)...)
-	r.Notes = append(names.Corrections(item), names.Notices(item)...)
-	checked := item.UpstreamChecked()
-	if r.UpstreamChecked = &checked; !checked {
-		r.Notes = append(r.Notes, telling.UpstreamUnchecked)
-	}
-	r.Warn(names.UpheldDisputes(item)...)
-	for _, w := range item.Warnings() {
-		r.Warn(names.Warning(w))
-	}
+// AddConcerns replaces the concerns of the item's view by all that are known.
+func (r *ItemReport) AddConcerns(list summary.Concerns) {
+	r.concerns = list
+	r.Concerns = telling.Concerns(list)
+	r.Warnings = addTexts(r.Warnings, Problems(list).Filter(hasNoField), telling.Sentence)
+	r.Notes = telling.Sentences(list.Notes())
 }
 
-// Warn adds warnings that the report does not have yet.
-func (r *ItemReport) Warn(texts ...string) {
-	if TellsRecall(texts) { // with its ground
-		r.Warnings = slices.DeleteFunc(r.Warnings, func(text string) bool { return text == Recall })
-	}
-	for _, text := range texts {
-		if !slices.Contains(r.Warnings, text) {
-			r.Warnings = append(r.Warnings, text)
+// AddSummary adds the origins with their levels, who says so, and the owners.
+func (r *ItemReport) AddSummary(s *summary.Summary) {
+	if s.Matter.Form != custodyv1.Form_FORM_PIECE {
+		r.Origin = Phrase(originsOf(s.Matter.Material, s.Parts[0].Origins))
+	} else if len(s.Parts) >= len(r.bill) { // the lines come first
+		r.Parts = r.Parts[:r.setParts]
+		r.partsText = r.partsText[:r.setParts]
+		for i, line := range r.bill {
+			r.addLine(line, originsOf(line.Material, s.Parts[i].Origins), s.Parts[i].Treatments())
 		}
 	}
+	isClaimed := func(o summary.Origin) bool { return o.Word.Basis != provenance.BasisNone }
+	if slices.ContainsFunc(s.Parts, func(p summary.Part) bool { return slices.ContainsFunc(p.Origins, isClaimed) }) {
+		r.WhoSays = []string{telling.OriginOf(s)}
+	}
+	r.Chains = Chains(s)
 }
 
-// withLevels gives the origins in a text the levels of their components.
-func withLevels(text string, components []provenance.Component) string {
-	pieces := strings.SplitAfter(text, statedMark)
-	if len(pieces) != len(components)+1 {
-		return text
-	}
-	for n, c := range components {
-		if c.Reported != nil || max(c.Level, c.ProducerLevel) <= custodyv1.Evidence_EVIDENCE_STATED {
-			continue
-		}
-		// No document claims a mine, and the producer has a level of its own.
-		place, mine, producer := strings.TrimSuffix(pieces[n], statedMark), "", ""
-		if before, after, ok := strings.Cut(place, ", producer "+c.Producer); ok && c.Producer != "" {
-			ownership := ""
-			if at := strings.Index(after, ", state ownership "); at >= 0 {
-				after, ownership = after[:at], after[at:]+statedMark
+// Chains words the owners of an item, by its parts if theirs differ.
+func Chains(s *summary.Summary) []string {
+	var plain, named []string
+	for _, part := range s.Parts {
+		for _, chain := range part.Chains {
+			text := telling.Chain(chain)
+			plain = append(plain, text)
+			if text = telling.Noun(part.Matter) + ": " + text; !slices.Contains(named, text) {
+				named = append(named, text)
 			}
-			place, producer = before+after, ", producer "+c.Producer+" ("+telling.Level(c.ProducerLevel)+")"+ownership
 		}
-		if before, after, ok := strings.Cut(place, ", mine "+c.Mine); ok && c.Mine != "" {
-			place, mine = before+after, ", mine "+c.Mine+statedMark
-		}
-		pieces[n] = place + " (" + telling.Level(max(c.Level, custodyv1.Evidence_EVIDENCE_STATED)) + ")" + mine + producer
 	}
-	return strings.Join(pieces, "")
+	if plain = slices.Compact(plain); len(plain) == 1 || len(s.Parts) == 1 {
+		return plain
+	}
+	return named
+}
+
+// AddEvidence adds what only the entries show: gradings and corrections.
+func (r *ItemReport) AddEvidence(item *provenance.Item) {
+	r.WhoSays = append(r.WhoSays, telling.Gradings(item)...)
+	r.corrections = telling.Names{InWords: true}.Corrections(item)
+	r.Notes = slices.Concat(r.corrections, r.Notes)
+	r.UpstreamChecked = new(item.UpstreamChecked())
 }
 
 // AddChanges adds the old and new values to the lines of corrections.

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -106,22 +107,56 @@ func RoundWeights(text string) string {
 	})
 }
 
-// origins says where goods came from, as it was stated or follows from what was: how
-// well documents bear it out is for ItemReport.AddEvidence to say.
+// origins says where goods came from, as it was stated or follows from what was.
 func origins(material custodyv1.Material, components []*custodyv1.OriginComponent) string {
+	var all []summary.Origin
+	for _, c := range rules.Registered(ledger.ItemID{}, &custodyv1.ItemRegister{Origin: components}).Origin {
+		all = append(all, summary.Origin{Source: c.Source, Micrograms: c.Micrograms, Harvested: material == custodyv1.Material_MATERIAL_PEARL})
+	}
+	return originsOf(material, all)
+}
+
+func originsOf(material custodyv1.Material, all []summary.Origin) string {
 	var parts []string
-	for _, o := range components {
-		text := words.Join(" ", words.Of(o.Metal), words.InFull(o.Kind), words.After("in ", telling.List(o.Countries, "or")))
-		text += words.After(", mine ", o.Mine) + words.After(", producer ", o.Producer) + refiner(o.Refiner, o.RefinerId)
-		if o.StateOwnership != 0 {
-			text += ", state ownership " + words.Of(o.StateOwnership) + " on " + telling.Moment(o.OwnershipAsOfMs)
-		}
-		if len(components) > 1 {
+	for _, o := range all {
+		text := originText(o)
+		if len(all) > 1 {
 			text = massText(material, o.Micrograms) + " " + text
 		}
-		parts = append(parts, text+statedMark)
+		parts = append(parts, text)
 	}
 	return strings.Join(parts, "; ")
+}
+
+// originText words an origin with its levels. No document claims a mine, and the producer has a level of its own.
+func originText(o summary.Origin) string {
+	const stated = custodyv1.Evidence_EVIDENCE_STATED
+	at := func(text string, level custodyv1.Evidence) string {
+		if text == "" {
+			return ""
+		}
+		return text + " (" + telling.Level(max(level, stated)) + ")"
+	}
+	place := words.Join(" ", words.Of(o.Metal), words.InFull(o.Kind), words.After("in ", telling.List(strings.Fields(o.Countries), "or")))
+	if o.Harvested {
+		place = telling.Names{}.Place(o)
+	}
+	mine := words.After(", mine ", o.Mine)
+	producer := words.After(", producer ", o.Producer)
+	var ownership, later string
+	if o.StateOwnership != 0 {
+		ownership = ", state ownership " + words.Of(o.StateOwnership) + " on " + telling.Moment(o.OwnershipAsOf)
+	}
+	if o.ReportedAt != 0 {
+		later = ", reported on " + telling.Date(o.ReportedAt)
+	}
+	if len(o.RefinedBy) > 0 {
+		later += ", " + telling.RefinedBy(o.RefinedBy)
+	}
+	if max(o.Level, o.ProducerLevel) <= stated {
+		return place + mine + producer + refiner(o.Refiner, o.RefinerID) + ownership + " (stated)" + later
+	}
+	return at(place+refiner(o.Refiner, o.RefinerID), o.Level) + at(mine, stated) + at(producer, o.ProducerLevel) + at(ownership, stated) + later
 }
 
 func refiner(name, id string) string { return words.After(", refiner ", words.Join(" ", name, id)) }

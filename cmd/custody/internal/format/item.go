@@ -2,7 +2,6 @@ package format
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -17,37 +17,40 @@ import (
 
 // ItemReport is an item as people and programs read it.
 type ItemReport struct {
-	Item         string        `json:"item"`
-	Status       string        `json:"status"`
-	Goods        Phrase        `json:"goods"`
-	Micrograms   uint64        `json:"micrograms,omitempty"` // absent if unknown
-	Pieces       uint32        `json:"pieces,omitempty"`
-	Origin       Phrase        `json:"origin"`
-	OutsideIDs   []outsideID   `json:"outside_ids,omitempty"`
-	Contested    bool          `json:"contested,omitempty"`
-	Begins       string        `json:"record_begins"`
-	RegisteredBy string        `json:"registered_by"`
-	RegisteredAt uint64        `json:"registered_at_ms"`
-	Registered   uint64        `json:"registered_index"`
-	MadeBy       string        `json:"made_by,omitempty"` // event, unless it was registered
-	Holder       string        `json:"holder"`
-	Owner        string        `json:"owner"` // the managing one
-	Shares       []shareReport `json:"shares,omitempty"`
-	Terms        []termReport  `json:"terms,omitempty"`
-	Within       string        `json:"within,omitempty"`
-	Parts        []string      `json:"parts,omitempty"` // of a piece: items, and lines of its bill
-	Incomplete   bool          `json:"bill_incomplete,omitempty"`
-	Earlier      string        `json:"earlier_item,omitempty"`        // of a trade-in, as its registrant says
-	Treated      string        `json:"treatments_in_words,omitempty"` // of a piece: those of its parts
-	Treatments   []string      `json:"treatments,omitempty"`
-	Warnings     Alerts        `json:"warnings,omitempty"`
-	WhoSays      []string      `json:"who_says_so,omitempty"`
-	Notes        []string      `json:"notes,omitempty"` // corrections, and advisories about related goods
-	Offers       []offerReport `json:"sent,omitempty"`
-	Prev         string        `json:"last_event"`
-	LastIndex    uint64        `json:"last_index"`
-	Proven       *ProvenAt     `json:"proven,omitempty"` // the event of that entry
-	Reference    string        `json:"reference,omitempty"`
+	Item         string            `json:"item"`
+	Status       string            `json:"status"`
+	Goods        Phrase            `json:"goods"`
+	Micrograms   uint64            `json:"micrograms,omitempty"` // absent if unknown
+	Pieces       uint32            `json:"pieces,omitempty"`
+	Origin       Phrase            `json:"origin"`
+	OutsideIDs   []outsideID       `json:"outside_ids,omitempty"`
+	Contested    bool              `json:"contested,omitempty"`
+	Begins       string            `json:"record_begins"`
+	RegisteredBy string            `json:"registered_by"`
+	RegisteredAt uint64            `json:"registered_at_ms"`
+	Registered   uint64            `json:"registered_index"`
+	MadeBy       string            `json:"made_by,omitempty"` // event, unless it was registered
+	Holder       string            `json:"holder"`
+	Owner        string            `json:"owner"` // the managing one
+	Shares       []shareReport     `json:"shares,omitempty"`
+	Terms        []termReport      `json:"terms,omitempty"`
+	Within       string            `json:"within,omitempty"`
+	Parts        []string          `json:"parts,omitempty"` // of a piece: items, and lines of its bill
+	Incomplete   bool              `json:"bill_incomplete,omitempty"`
+	Earlier      string            `json:"earlier_item,omitempty"`        // of a trade-in, as its registrant says
+	Treated      string            `json:"treatments_in_words,omitempty"` // of a piece: those of its parts
+	Treatments   []string          `json:"treatments,omitempty"`
+	Concerns     []telling.Concern `json:"concerns"`
+	Route        summary.Route     `json:"route"`
+	Chains       []string          `json:"chains,omitempty"` // of owners
+	Warnings     []string          `json:"warnings,omitempty"`
+	WhoSays      []string          `json:"who_says_so,omitempty"`
+	Notes        []string          `json:"notes,omitempty"` // corrections, and concerns of that rank
+	Offers       []offerReport     `json:"sent,omitempty"`
+	Prev         string            `json:"last_event"`
+	LastIndex    uint64            `json:"last_index"`
+	Proven       *ProvenAt         `json:"proven,omitempty"` // the event of that entry
+	Reference    string            `json:"reference,omitempty"`
 	// AsOfIndex is the entry by which the reader lost the item, which is shown as it was
 	// then; 0: it is shown as it is now.
 	AsOfIndex uint64    `json:"as_of_index,omitempty"`
@@ -57,11 +60,14 @@ type ItemReport struct {
 	// UpstreamChecked is absent if the record was not read.
 	UpstreamChecked *bool `json:"upstream_checked,omitempty"`
 
-	goodsText string   // Goods for a person
-	partsText []string // Parts for a person
-	soldAt    uint64   // index of the sale to a non-member, if one owns it
-	setParts  int      // how many of Parts are items
-	inPiece   bool     // holder and owner are those of the piece around it
+	concerns    summary.Concerns
+	corrections []string
+	bill        []*custodyv1.BillLine
+	goodsText   string   // Goods for a person
+	partsText   []string // Parts for a person
+	soldAt      uint64   // index of the sale to a non-member, if one owns it
+	setParts    int      // how many of Parts are items
+	inPiece     bool     // holder and owner are those of the piece around it
 }
 
 const madeOfOthers = "made of other items"
@@ -115,7 +121,7 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 	r.goodsText = withFineness(string(r.Goods), what)
 	r.Incomplete = v.Matter.GetBillIncomplete()
 	r.Earlier = idText("item", v.Registration.GetEarlierItem())
-	r.Treated = Treatments(r.Treatments)
+	r.Treated = telling.TreatmentWords(r.Treatments)
 	r.setParts = len(v.Matter.GetChildren())
 	components := v.Matter.GetOrigin()
 	if v.Registration != nil {
@@ -148,11 +154,13 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 		r.Parts = append(r.Parts, "item "+ledger.ItemID(child).String())
 	}
 	r.partsText = slices.Clone(r.Parts)
-	for _, line := range v.Matter.GetBill() {
-		r.Parts = append(r.Parts, Goods(line)+"; origin "+origins(line.Material, line.Origin)+words.After("; ", Treatments(line.Treatments.GetCodes())))
-		r.partsText = append(r.partsText, withFineness(r.Parts[len(r.Parts)-1], line))
+	r.bill = v.Matter.GetBill()
+	for _, line := range r.bill {
+		r.addLine(line, origins(line.Material, line.Origin), line.Treatments.GetCodes())
 	}
-	r.Warnings = Warnings(v)
+	r.concerns = summary.OfView(v)
+	r.Concerns = telling.Concerns(r.concerns)
+	r.Warnings = Alerts(r.concerns.Filter(hasNoField))
 	for _, o := range v.OpenOffers {
 		sent := offerReport{
 			Event: ledger.EventID(o.EventId).String(), From: Party(o.From), To: Party(o.To), Mode: words.Of(o.Mode), modeText: vocabulary.Word(o.Mode),
@@ -169,6 +177,12 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 	return r
 }
 
+func (r *ItemReport) addLine(line *custodyv1.BillLine, origin string, treatments []string) {
+	text := Goods(line) + "; origin " + origin + words.After("; ", telling.TreatmentWords(treatments))
+	r.Parts = append(r.Parts, text)
+	r.partsText = append(r.partsText, withFineness(text, line))
+}
+
 // SetIn gives a part the state of the outermost piece around it. The part's own stops when it is set.
 func (r *ItemReport) SetIn(view *custodyv1.ItemView) {
 	piece := NewItemReport(view, &custodyv1.ItemRegister{})
@@ -179,10 +193,11 @@ func (r *ItemReport) SetIn(view *custodyv1.ItemView) {
 	r.Terms = piece.Terms
 	r.Offers = piece.Offers
 	r.soldAt = piece.soldAt
-	for _, warning := range piece.Warnings {
-		if warning != Recall { // the part's own view has that
-			r.Warnings = append(r.Warnings, "its piece: "+warning)
-		}
+	inherited := piece.concerns.Filter(hasNoField)
+	r.concerns = r.concerns.With(inherited...)
+	r.Concerns = telling.Concerns(r.concerns)
+	for _, text := range Alerts(inherited.Filter(func(c summary.Concern) bool { return c.Code != summary.Recalled })) {
+		r.Warnings = append(r.Warnings, "its piece: "+text)
 	}
 }
 
@@ -196,8 +211,8 @@ func (r *ItemReport) Text(w io.Writer) {
 	case words.Of(custodyv1.ItemStatus_ITEM_STATUS_DESTROYED):
 		fmt.Fprintf(w, "  destroyed\n")
 	}
-	for _, warning := range r.Warnings {
-		fmt.Fprintf(w, "  attention      %s\n", warning)
+	for _, c := range r.concerns.Adverse() {
+		fmt.Fprintf(w, "  %-14s %s\n", c.Rank, telling.Clause(c))
 	}
 	fmt.Fprintf(w, "  goods          %s\n  origin         %s\n", RoundWeights(cmp.Or(r.goodsText, string(r.Goods))), RoundWeights(string(r.Origin)))
 	for _, id := range r.OutsideIDs {
@@ -213,7 +228,7 @@ func (r *ItemReport) Text(w io.Writer) {
 		}
 		fmt.Fprintf(w, "  %-14s %s\n", label, RoundWeights(part))
 	}
-	if len(r.Treatments) > 0 {
+	if len(r.Treatments) > 0 && r.Treated == telling.TreatmentWords(r.Treatments) {
 		fmt.Fprintf(w, "  treatments     %s (%s)\n", strings.Join(r.Treatments, "+"), r.Treated)
 	} else if r.Treated != "" {
 		fmt.Fprintf(w, "  treatments     %s\n", r.Treated)
@@ -221,7 +236,13 @@ func (r *ItemReport) Text(w io.Writer) {
 	for _, text := range r.WhoSays {
 		fmt.Fprintf(w, "  who says so    %s\n", text)
 	}
-	for _, text := range r.Notes {
+	if route := telling.Route(r.Route); route != "" {
+		fmt.Fprintf(w, "  route          %s\n", route)
+	}
+	for _, text := range r.Chains {
+		fmt.Fprintf(w, "  owners         %s\n", text)
+	}
+	for _, text := range slices.Concat(r.corrections, telling.Clauses(r.concerns.Notes())) {
 		fmt.Fprintf(w, "  note           %s\n", text)
 	}
 	if r.Earlier != "" {
@@ -310,37 +331,6 @@ func (p Phrase) MarshalText() ([]byte, error) {
 	return []byte(strings.ReplaceAll(string(p), words.InFull(grown), words.Of(grown))), nil
 }
 
-// Recall is the warning of an item that a node reports as recalled.
-const Recall = "recalled by the associations"
-
-// StolenNumber is the warning of an item that shares a number with stolen goods.
-const StolenNumber = "goods with the same number are reported stolen"
-
-// Disputed is the warning of an item with an open dispute.
-const Disputed = "disputed: it cannot be sold or altered until a ruling"
-
-// Alerts are warnings that programs match too: in JSON, Disputed keeps its released wording.
-type Alerts []string
-
-// MarshalJSON returns the form for programs.
-func (a Alerts) MarshalJSON() ([]byte, error) {
-	texts := slices.Clone([]string(a))
-	for i, text := range texts {
-		texts[i] = strings.Replace(text, Disputed, "disputed: title and matter rest until a ruling", 1)
-	}
-	return json.Marshal(texts)
-}
-
-// Warnings says what is wrong with an item.
-func Warnings(v *custodyv1.ItemView) []string {
-	return applying(
-		clause{v.Lost, "reported lost"}, clause{v.Stolen, "reported stolen"}, clause{v.Damaged, "reported damaged"},
-		clause{len(v.StolenNumbers) > 0, StolenNumber},
-		clause{v.Recalled, Recall},
-		clause{len(v.Disputes) > 0, Disputed},
-		clause{len(v.Holds) > 0, "held for an authority: it does not move"})
-}
-
 // StateText says what is special about the item, each thing after a comma.
 func (r *ItemReport) StateText() string {
 	state := ""
@@ -363,9 +353,4 @@ func (r *ItemReport) StateText() string {
 		state = ", " + r.Status
 	}
 	return state
-}
-
-// TellsRecall reports whether one of the sentences is about a recall.
-func TellsRecall(sentences []string) bool {
-	return slices.ContainsFunc(sentences, func(text string) bool { return strings.Contains(strings.ToLower(text), "recalled") })
 }

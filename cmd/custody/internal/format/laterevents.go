@@ -74,7 +74,7 @@ func typedMass(m *custodyv1.Mass) string {
 
 // Downgraded says what goods really are: laboratory-grown, heated.
 func Downgraded(b *custodyv1.Downgrade) string {
-	return words.Join(", ", words.InFull(b.Nature), Treatments(b.Treatments.GetCodes()))
+	return words.Join(", ", words.InFull(b.Nature), telling.TreatmentWords(b.Treatments.GetCodes()))
 }
 
 // Recalled names what a recall is about.

@@ -22,6 +22,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -37,6 +38,7 @@ type itemPage struct {
 	// These come from the verified record. Without one, Missing says why.
 	Heading                      string
 	Origin                       string
+	Chains                       []string
 	Evidence, Holders, Documents look.Facts
 	Work                         look.Facts
 	Missing                      string
@@ -61,9 +63,15 @@ func (v *visit) showItem() error {
 	if err != nil {
 		return err
 	}
+	if err := v.shop.Describe(l); err != nil {
+		return err
+	}
 	p := &itemPage{Line: l, Facts: describe(l), Notes: notes(l)}
 	switch g, err := v.graph(v.r.Context(), l.ID); {
 	case err == nil:
+		if err := v.shop.AddRecord(l, g.Subjects[0]); err != nil {
+			return err
+		}
 		p.addRecord(g, telling.Names{Parties: v.shop.Contacts(), Graph: g, InWords: true}, v.shop.Locale())
 		item := g.Subjects[0]
 		_, registered := item.MadeBy.Body.(*custodyv1.ItemRegister)
@@ -89,7 +97,7 @@ func describe(l *dealer.Line) (facts look.Facts) {
 		switch {
 		case l.Goods == nil, fact.Name == "carat" && l.Micrograms == 0:
 		case fact.Name == "treatment":
-			facts.Add("Treatment", cmp.Or(l.Treatments, format.Treatments(l.Goods.Treatments.GetCodes())))
+			facts.Add("Treatment", l.Treatments)
 		default:
 			facts.Add(telling.Capital(fact.Name), fact.Of(l.Goods))
 		}
@@ -116,10 +124,8 @@ func (p *itemPage) addRecord(g *provenance.Graph, names telling.Names, locale fo
 		p.Heading = telling.Name(item, p.Name)
 		p.Facts.Add("Weight and parts", telling.Capital(p.Stone))
 	}
-	p.Origin = telling.OriginSentence(item)
-	for _, text := range names.UpheldDisputes(item) {
-		p.Alerts = append(p.Alerts, strings.TrimSuffix(text, "."))
-	}
+	p.Origin = telling.OriginOf(p.Summary.Summary)
+	p.Chains = format.Chains(p.Summary.Summary)
 	for level := custodyv1.Evidence_EVIDENCE_SOURCE_MATCHED; level > custodyv1.Evidence_EVIDENCE_STATED; level-- {
 		var claims []string
 		for _, c := range item.Claims {
@@ -196,7 +202,7 @@ func actionsFor(l *dealer.Line) (fitting []*form) {
 		names = "receive decline"
 	case l.State == dealer.Sent:
 		names = "withdraw"
-	case (l.View.GetLost() || l.View.GetStolen()) && (l.State != dealer.Gone || outside != nil):
+	case summary.OfView(l.View).Has(summary.Lost, summary.Stolen) && (l.State != dealer.Gone || outside != nil):
 		names = "found"
 	case l.SaleWaits && l.State != dealer.Gone:
 		names = "pay cancel-sale"

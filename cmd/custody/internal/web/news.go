@@ -127,7 +127,7 @@ func readTopics(shop *dealer.Service) (map[string]topic, error) {
 		case dealer.Waiting:
 			topics[fmt.Sprint(n.ID, n.Offer)] = topic{waits: true, came: telling.Capital(n.What()) + " waits for your answer."}
 		case dealer.Contested, dealer.ToCall, dealer.Remarked, dealer.Late:
-			topics[n.ID.String()] = topic{waits: n.Kind != dealer.Remarked, came: sentence(what + ": " + n.Text)}
+			topics[n.ID.String()+n.NewsKey()] = topic{waits: n.Kind != dealer.Remarked, came: sentence(what + ": " + n.Text)}
 		case dealer.Sent:
 			t := topic{went: what + " no longer waits for an answer."}
 			if slices.ContainsFunc(n.View.GetOpenOffers(), (*custodyv1.OpenOffer).GetDeclined) {

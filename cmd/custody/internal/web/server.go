@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 //go:embed assets
@@ -31,7 +32,7 @@ var style string
 func parseTemplates(l format.Locale, scopes ledger.Scopes) *template.Template {
 	return template.Must(look.New(style).Funcs(template.FuncMap{
 		"picture": pictureOf, "prev": prevOf, "requestID": rand.Text,
-		"press": pressOf, "draftSubject": draftSubject,
+		"ranked": format.Ranked, "route": telling.Route, "press": pressOf, "draftSubject": draftSubject,
 		"rows": rowsOf, "kind": field{}.Shown, "advised": advised, "carats": parse.FormatCarats,
 	}).Funcs(localeFuncs(l)).Funcs(scopeFuncs(scopes)).ParseFS(assets, "assets/*.html"))
 }

@@ -53,7 +53,7 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 		Use:   "lost [ID...]",
 		Short: "List your entries that a recovery of the ledger lost, and record them again",
 		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, ids []string) error {
-			if _, err := a.SyncedShop(); err != nil && !dealer.IsKeyLost(err) {
+			if _, err := a.CopiedShop(); err != nil && !dealer.IsKeyLost(err) {
 				return err
 			}
 			if dealer.IsKeyLost(a.AfterOutput) { // it is the first line of the list

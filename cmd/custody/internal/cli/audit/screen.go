@@ -93,7 +93,7 @@ func (f *screenFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 }
 
 func (f *screenFlags) screenAll(a *cli.App, with *dealer.Screener) error {
-	s, err := a.SyncedShop()
+	s, err := a.CopiedShop()
 	if err != nil {
 		return err
 	}

@@ -40,7 +40,7 @@ event that 'custody dismiss' takes.`,
 		}),
 	}
 	cli.Parsed(cmd, &party, a.Party, "of", "association: only the goods of this `party`")
-	cmd.AddCommand(a.ShopCommand("done ITEM...", "Take advisories out of your inbox once you have dealt with them", markHandled))
+	cmd.AddCommand(a.ShopCommand("done ITEM...", "Take the concerns of items out of your inbox once you have dealt with them", markHandled))
 	cmd.AddCommand(caseListCommand(a, "unconfirmed", office.Findings, "unconfirmed finding",
 		"Association: list the findings that no accredited issuer has confirmed"))
 	return cli.Everyday(cmd)
@@ -63,7 +63,7 @@ type handled struct {
 }
 
 func (h handled) Text(w io.Writer) {
-	fmt.Fprintf(w, "The advisories of %s have left your inbox. They stay on the goods, and a new one is shown again.\n", telling.Count(h.Count, "item"))
+	fmt.Fprintf(w, "The concerns of %s have left your inbox. They stay on the goods, and a new one is shown again.\n", telling.Count(h.Count, "item"))
 }
 
 type advisoryList struct {
@@ -72,12 +72,12 @@ type advisoryList struct {
 
 func (l advisoryList) Text(w io.Writer) {
 	if len(l.Items) == 0 {
-		fmt.Fprintln(w, "No advisory, as one node says.")
+		fmt.Fprintln(w, "No advisory, as one node says. 'custody list --contested' shows other stops and warnings.")
 	}
 	for _, item := range l.Items {
 		fmt.Fprintln(w, item.Title)
 		for _, a := range item.Advisories {
-			fmt.Fprintln(w, " ", a.Text)
+			fmt.Fprintf(w, "  %s: %s\n", a.Rank, a.Text)
 			if a.Event != "" {
 				fmt.Fprintf(w, "    event %s%s\n", a.Event, words.After(" about item ", a.EventItem))
 			}

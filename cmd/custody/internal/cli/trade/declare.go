@@ -47,7 +47,7 @@ have a price. Nothing is recorded on the ledger or sent to anybody.`,
 			if err := cli.MustBeNew(folder); err != nil {
 				return err
 			}
-			s, err := a.SyncedShop()
+			s, err := a.CopiedShop()
 			if err == nil && named {
 				r.Items, err = cli.BundleItems(a, cmd, args, list, "")
 			}

@@ -44,7 +44,11 @@ func find(ctx context.Context, a *cli.App, text string) error {
 	if err != nil {
 		return err
 	}
-	r := &searchResult{itemList: newItemList(a, s, found, bySearch, s.Book.Party), Parties: s.FindContacts(text)}
+	list, err := newItemList(a, s, found, bySearch, s.Book.Party)
+	if err != nil {
+		return err
+	}
+	r := &searchResult{itemList: list, Parties: s.FindContacts(text)}
 	if len(found.Lines)+len(r.Parties) == 0 {
 		if r.Claims, err = s.Claims(ctx, text); err != nil {
 			return err

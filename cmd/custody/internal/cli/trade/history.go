@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -106,6 +107,6 @@ func (h *historyResult) Text(w io.Writer) {
 	}
 	fmt.Fprintf(w, "%d entries: %s.\n", len(h.Entries), h.Verified)
 	if h.Recalled {
-		fmt.Fprintf(w, "Attention: it is %s, as one node says.\n", format.Recall)
+		fmt.Fprintf(w, "Attention: it is %s, as one node says.\n", telling.Clause(summary.Concern{Code: summary.Recalled}))
 	}
 }

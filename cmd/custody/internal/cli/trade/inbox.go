@@ -15,7 +15,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Inbox is 'custody inbox', and 'custody' alone.
@@ -90,18 +93,25 @@ func (r *inbox) addDrafts(ctx context.Context, a *cli.App) {
 }
 
 type inboxLine struct {
-	Number  int           `json:"number,omitempty"`
-	Kind    dealer.Kind   `json:"kind"`
-	Item    string        `json:"item"`
-	Offer   string        `json:"offer,omitempty"`
-	Alerts  format.Alerts `json:"alerts,omitempty"`
-	Remarks []string      `json:"remarks,omitempty"`
+	Number     int               `json:"number,omitempty"`
+	Kind       dealer.Kind       `json:"kind"`
+	Item       string            `json:"item"`
+	Offer      string            `json:"offer,omitempty"`
+	Concerns   []telling.Concern `json:"concerns"`
+	Treatments string            `json:"treatments_in_words,omitempty"`
+	Route      summary.Route     `json:"route"`
+	Alerts     []string          `json:"alerts,omitempty"`
+	Remarks    []string          `json:"remarks,omitempty"`
 	lineResult
 	line *dealer.Line
 }
 
 func newInboxLine(n dealer.Notice, names map[ledger.PartyID]string) inboxLine {
-	l := inboxLine{Kind: n.Kind, Item: n.ID.String(), Alerts: n.Alerts, Remarks: n.Remarks, lineResult: newLineResult(n.Line, names), line: n.Line}
+	l := inboxLine{
+		Kind: n.Kind, Item: n.ID.String(), Concerns: telling.Concerns(n.Concerns), Treatments: n.Treatments, Route: n.Route,
+		Alerts: format.Alerts(n.Problems()), Remarks: telling.Clauses(n.Advised()), lineResult: newLineResult(n.Line, names), line: n.Line,
+	}
+	l.Standing = n.Text
 	if n.Offer != (ledger.EventID{}) {
 		l.Offer = n.Offer.String()
 	}
@@ -112,7 +122,7 @@ func newInboxLine(n dealer.Notice, names map[ledger.PartyID]string) inboxLine {
 var headings = map[dealer.Kind]string{
 	dealer.Waiting:   "Sent to you ('custody receive %s' or 'custody decline %s')",
 	dealer.Late:      "Late",
-	dealer.Contested: "Contested, blocked or in doubt ('custody show %s' says more)",
+	dealer.Contested: "Stops and warnings ('custody show %s' says more)",
 	dealer.ToCall:    "Customers to call ('custody trace %s' has the sale; 'custody advisories done %s' when you have)",
 	dealer.Remarked:  "For your information ('custody advisories done %s' when you have read it)",
 	dealer.Out:       "Out with others",
@@ -141,7 +151,7 @@ func (r *inbox) Text(w io.Writer) {
 		if r.ids {
 			title = l.Item + " " + title
 		}
-		fmt.Fprintf(w, "%3s  %s: %s\n", number, title, standingOf(l.line, r.ids))
+		fmt.Fprintf(w, "%3s  %s: %s\n", number, title, words.Join("; ", standingOf(l.line, r.ids), format.Concerns(l.line.Advised())))
 		if l.WithName == "" {
 			unnamed = cmp.Or(unnamed, l.line.With)
 		}

@@ -44,7 +44,7 @@ Customers' pieces that are here for repair are no stock; --state repair lists th
 	f.StringVar(&flags.with, "with", "", "only what is with, from or sent to this `party`")
 	f.BoolVar(&flags.memo, "memo", false, "only what is out with others; the same as --state out")
 	f.BoolVar(&flags.query.Late, "late", false, "only what is late")
-	f.BoolVar(&flags.query.Contested, "contested", false, "only what is contested, disputed, held, lost or stolen")
+	f.BoolVar(&flags.query.Contested, "contested", false, "only what has a stop or a warning, such as a theft, recall or dispute")
 	f.IntVar(&flags.query.Limit, "limit", 0, "show at most this many lines; the totals count all")
 	f.BoolVar(&flags.held, "holder", false, "items that the party holds")
 	f.BoolVar(&flags.owned, "owner", false, "items that the party owns")
@@ -106,7 +106,10 @@ func (f *listFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	case export:
 		return exportList(a, s, of, found.Lines, f.xlsx, file)
 	}
-	list := newItemList(a, s, found, by, of)
+	list, err := newItemList(a, s, found, by, of)
+	if err != nil {
+		return err
+	}
 	if len(queries) > 1 {
 		list.title = "held or owned by"
 	}

@@ -66,16 +66,19 @@ type itemList struct {
 	scripted bool // in the layout that scripts know
 }
 
-func newItemList(a *cli.App, s *dealer.Service, found *dealer.Stock, by string, of ledger.PartyID) *itemList {
+func newItemList(a *cli.App, s *dealer.Service, found *dealer.Stock, by string, of ledger.PartyID) (*itemList, error) {
 	l := &itemList{By: by, Party: of.String(), Items: []listedItem{}, Totals: found.Totals, shop: s, lines: found.Lines, ids: a.IDs || of != s.Book.Party}
 	l.title = listTitles[by]
 	if l.scripted = a.ShowsIDs() && l.title != ""; l.scripted || a.Output == "json" {
+		if err := s.Describe(l.lines...); err != nil {
+			return nil, err
+		}
 		names := s.Contacts()
 		for _, line := range l.lines {
-			l.Items = append(l.Items, listedItem{format.NewItemReport(line.View, line.Goods), newLineResult(line, names)})
+			l.Items = append(l.Items, listedItem{line.ItemReport(), newLineResult(line, names)})
 		}
 	}
-	return l
+	return l, nil
 }
 
 func (l *itemList) Text(w io.Writer) {
@@ -131,8 +134,8 @@ func totalsText(t dealer.Totals, shown int) string {
 
 func (l *itemList) scriptText(w io.Writer) {
 	for i, r := range l.Items {
-		alerts := strings.Join(l.lines[i].Alerts, "; ")
-		goods := words.Join("; ", string(r.Goods), alerts)
+		news := l.lines[i].Disclosed()
+		goods := words.Join("; ", string(r.Goods), news)
 		switch l.By {
 		case byOffered:
 			fmt.Fprintf(w, "%s  %s\n", r.Item, goods)
@@ -142,7 +145,7 @@ func (l *itemList) scriptText(w io.Writer) {
 		case byHad:
 			fmt.Fprintf(w, "%s  %s\n  as you last saw it, at entry %d: held by %s, owned by %s\n", r.Item, goods, r.LastIndex, r.Holder, r.Owner)
 		default:
-			standing := alerts
+			standing := news
 			if l.Party == l.shop.Book.Party.String() && r.Standing != "in stock" {
 				standing = r.Standing
 			}

@@ -20,7 +20,7 @@ import (
 // Orders is 'custody orders'.
 func Orders(a *cli.App) *cobra.Command {
 	var options orderfile.Options
-	var yes, dryRun bool
+	var yes, dryRun, strict bool
 	cmd := &cobra.Command{
 		Use:   "orders FILE",
 		Short: "Import sales and refunds from a till's or Shopify's export",
@@ -48,6 +48,9 @@ line and do not change the exit code.`,
 				hints := map[string]string{"dates": "Say --dates day-first or --dates month-first.", "currency": "Say --currency and its code."}
 				return &cli.ExitError{Code: cli.ExitLocal, Err: err, Hint: hints[unclear.Field]}
 			}
+			if err == nil && strict {
+				o.Strict(s)
+			}
 			if err != nil || dryRun {
 				return a.Show(ordersResult{o, true}, err)
 			}
@@ -71,6 +74,7 @@ line and do not change the exit code.`,
 	cmd.Flags().StringArrayVar(&options.Columns, "column", nil, "`NAME=HEADER`: what a column means, as in 'status=Stage' or 'ignore=Notes'")
 	cmd.Flags().StringArrayVar(&options.Completed, "completed", nil, "a further `status` that means a completed sale; may be repeated")
 	cli.Parsed(cmd, &options.Dates, orderfile.ParseDates, "dates", "`order` of a date such as 3/4/2027: day-first or month-first")
+	cli.StrictFlag(cmd, &strict)
 	return cmd
 }
 

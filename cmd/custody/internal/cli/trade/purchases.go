@@ -22,7 +22,7 @@ func Purchases(a *cli.App) *cobra.Command {
 Cost and invoice are those that you gave to 'custody receive', 'register' or 'take-in'.
 Goods from an imported list are not among them.`,
 		Args: cobra.ArbitraryArgs,
-		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *dealer.Service, args []string) error {
+		RunE: cli.With(a.CopiedShop, func(_ *cobra.Command, s *dealer.Service, args []string) error {
 			q.Text = strings.Join(args, " ")
 			records, err := s.Purchases(q)
 			return a.Show(purchaseList{records}, err)

@@ -39,6 +39,7 @@ gets a warning and goes on. 'custody screen --incoming' only looks.`,
 		RunE:    func(cmd *cobra.Command, args []string) error { return receive(a, cmd, args, &flags) },
 	}
 	flags.Add(cmd)
+	flags.AddStrict(cmd)
 	flags.AddOffer(cmd)
 	flags.label.Add(cmd)
 	flags.screen.Add(cmd)

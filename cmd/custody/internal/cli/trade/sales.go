@@ -80,7 +80,7 @@ func listSales(ctx context.Context, a *cli.App, q dealer.SalesQuery, asCSV, asWo
 	}
 	ctx, cancel := context.WithTimeout(ctx, syncPatience)
 	defer cancel()
-	if s.Sync(ctx) != nil {
+	if s.SyncCopy(ctx) != nil {
 		a.Warn(errors.New("no node answered, so a sale that was not confirmed yet may be missing; look again later"))
 	}
 	records, err := s.Sales(q)

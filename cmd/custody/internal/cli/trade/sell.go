@@ -57,6 +57,7 @@ func (f *saleFlags) add(a *cli.App, cmd *cobra.Command) {
 	flags.StringArrayVar(&f.paid, "paid", nil, "`means` of payment ("+strings.Join(dealer.Means, ", ")+"), with an amount for a part; may be repeated")
 	cli.Parsed(cmd, &f.Day, a.ParseDay, "date", "the `day` of the sale, for your book; default: today. The ledger keeps the time of recording")
 	f.Add(cmd)
+	f.AddStrict(cmd)
 }
 
 func (f *saleFlags) run(a *cli.App, cmd *cobra.Command, items []string, reason custodyv1.OutsideReason) (err error) {
@@ -96,7 +97,7 @@ func (f *saleFlags) run(a *cli.App, cmd *cobra.Command, items []string, reason c
 }
 
 func isOnMemo(a *cli.App, items []string) bool {
-	s, err := a.SyncedShop()
+	s, err := a.CopiedShop()
 	if err != nil || len(items) != 1 {
 		return false
 	}

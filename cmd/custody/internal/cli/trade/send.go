@@ -68,6 +68,7 @@ func (flags *sendFlags) add(a *cli.App, cmd *cobra.Command) {
 
 func (flags *sendFlags) addTerms(cmd *cobra.Command, until func(string) (time.Time, error)) {
 	f := cmd.Flags()
+	flags.AddStrict(cmd)
 	cli.Parsed(cmd, &flags.terms.Until, until, "until", "last `day` of a memo, service or loan, such as 2027-01-31, or 5d")
 	f.BoolVar(&flags.terms.MayMemoOn, "may-memo-on", false, "memo: the receiver may pass the goods on, on memo")
 	f.StringVar(&flags.terms.Price, "price", "", "amount and currency, such as 4500EUR; only a salted hash goes on the ledger")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -134,10 +135,13 @@ func writeLineDetails(w io.Writer, l *dealer.ShipmentLine, planned bool) {
 			fmt.Fprintf(w, "      %s%s\n", label, text)
 		}
 	}
+	for _, c := range l.Shown {
+		detail("", format.Ranked(c))
+	}
 	detail("origin of ", strings.Join(l.Origin, "; "))
 	detail("screening: ", l.Screening)
 	detail("", l.Caveat)
-	detail("! ", strings.Join(l.Alerts, "; "))
+	detail("route: ", telling.Route(l.Route))
 	if l.SaleWaits {
 		detail("", "sold to a customer; that sale waits for the owner's invoice")
 	}

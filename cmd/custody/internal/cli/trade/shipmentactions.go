@@ -74,6 +74,7 @@ and go only with --with. --dry-run shows what would go.`,
 	f.StringArrayVar(&flags.with, "with", nil, "a `document` that goes too, as 'custody files' names it; may be repeated")
 	f.StringArrayVar(&flags.without, "without", nil, "a laboratory `report` that stays here; may be repeated")
 	f.BoolVar(&flags.dryRun, "dry-run", false, "show the shipment, and send nothing")
+	flags.AddStrict(cmd)
 	return flags.AddFlags(a, cmd)
 }
 
@@ -178,7 +179,8 @@ func without(items, others []ledger.ItemID) []ledger.ItemID {
 
 func shipmentAccept(a *cli.App) *cobra.Command {
 	var only, except []string
-	cmd, answer := answerShipmentCommand(a, func(sh *dealer.Shipment) ([]ledger.ItemID, error) {
+	var action cli.Action
+	cmd, answer := answerShipmentCommand(a, &action, func(sh *dealer.Shipment) ([]ledger.ItemID, error) {
 		if len(only) == 0 {
 			only = []string{"all"}
 		}
@@ -186,6 +188,7 @@ func shipmentAccept(a *cli.App) *cobra.Command {
 		declined, err := linesNamed(sh, except, dealer.LineOpen)
 		return without(accepted, declined), cmp.Or(acceptedErr, err)
 	})
+	action.AddStrict(cmd)
 	cmd.Use = "accept SHIPMENT"
 	cmd.Short = "Accept a shipment, or some of its lines and decline the rest"
 	cmd.Long = `Accept a shipment. Descriptions, cost, invoice number, photos and documents go into your
@@ -199,15 +202,14 @@ Name a line by the sender's stock number, its report, or as line:N.`
 }
 
 func shipmentDecline(a *cli.App) *cobra.Command {
-	cmd, answer := answerShipmentCommand(a, func(*dealer.Shipment) ([]ledger.ItemID, error) { return nil, nil })
+	cmd, answer := answerShipmentCommand(a, &cli.Action{}, func(*dealer.Shipment) ([]ledger.ItemID, error) { return nil, nil })
 	cmd.Use = "decline SHIPMENT"
 	cmd.Short = "Decline all lines of a shipment"
 	cli.Choice(cmd, &answer.Reason, "reason", "why")
 	return cmd
 }
 
-func answerShipmentCommand(a *cli.App, accepted func(*dealer.Shipment) ([]ledger.ItemID, error)) (*cobra.Command, *dealer.ShipmentAnswer) {
-	var action cli.Action
+func answerShipmentCommand(a *cli.App, action *cli.Action, accepted func(*dealer.Shipment) ([]ledger.ItemID, error)) (*cobra.Command, *dealer.ShipmentAnswer) {
 	answer := &dealer.ShipmentAnswer{}
 	cmd := &cobra.Command{RunE: func(cmd *cobra.Command, args []string) error {
 		shown := func(p *dealer.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }
@@ -260,6 +262,7 @@ key is unlocked. Otherwise the holder settles once more, without naming lines.`,
 	cmd.Flags().StringSliceVar(&back, "return", nil, "the `lines` that go back, or rest")
 	cmd.Flags().StringSliceVar(&kept, "keep", nil, "the `lines` that the holder buys, or rest")
 	cmd.Flags().StringVar(&number, "number", "", "`number` of your return or invoice; default: the next one")
+	action.AddStrict(cmd)
 	return action.AddFlags(a, cmd)
 }
 

@@ -78,13 +78,6 @@ func showItem(ctx context.Context, a *cli.App, item ledger.ItemID) error {
 	if err := r.followPiece(ctx, s, response.Item); err != nil {
 		return err
 	}
-	if listed := r.addEvidence(ctx, s, response.Item); !listed {
-		r.Warn(s.Doubts(ctx, response.Item)...)
-	} else if notice, err := s.Client.ItemNotice(ctx, item); err == nil {
-		for _, stranger := range notice.Unconfirmed {
-			r.Notes = append(r.Notes, dealer.UnconfirmedText(stranger))
-		}
-	}
 	r.AsOfIndex = response.AsOfIndex
 	at := format.NewReadAt(response.ReadAt, response.Item.LastIndex)
 	r.ReadAt = &at
@@ -111,7 +104,6 @@ func showFinal(ctx context.Context, a *cli.App, item ledger.ItemID) error {
 	if now, err := s.Client.GetItem(ctx, item, client.Linearizable); err == nil && len(now.Item.StolenNumbers) > 0 {
 		a.Warn(errors.New("one node says that goods with the same number are reported stolen; call your association"))
 	}
-	r.addEvidence(ctx, s, stated.Item)
 	r.Stated = &format.StatedAt{By: stated.By, Size: stated.Note.Size, Root: stated.Note.Root.String(), LedgerTime: stated.Statement.At}
 	return a.Print(r)
 }
@@ -136,23 +128,12 @@ func newShownItem(ctx context.Context, s *dealer.Service, view *custodyv1.ItemVi
 	inherited, inheritedErr := s.InheritedPurchase(line.ID)
 	cost, costErr := s.CostShare(line)
 	reported, reportedErr := s.ReportedOrigins(line.ID)
-	report := format.NewItemReport(view, line.Goods)
-	report.Treated = cmp.Or(line.Treatments, report.Treated)
+	report := line.ItemReport()
+	if line.Record != nil {
+		report.AddEvidence(line.Record)
+	}
 	return &shownItem{listedItem{report, newLineResult(line, s.Contacts())}, duplicates, reported, cost, trades, inherited},
 		cmp.Or(pictureErr, err, inheritedErr, reportedErr, costErr)
-}
-
-// addEvidence says who says so, if the reader may have the item's record. It reports whether that had an advisory list.
-func (r *shownItem) addEvidence(ctx context.Context, s *dealer.Service, view *custodyv1.ItemView) (listed bool) {
-	g, unavailable := dealer.Record(ctx, s.Client, ledger.ItemID(view.Item))
-	if unavailable {
-		r.Notes = append(r.Notes, dealer.RulingsNotChecked)
-	}
-	if g != nil {
-		r.AddEvidence(g.Subjects[0])
-		_, listed = g.Subjects[0].Advisories()
-	}
-	return listed
 }
 
 // followPiece shows a part in the state of its outermost piece, as far as the reader may see that.

@@ -23,7 +23,7 @@ func tagsCommand(a *cli.App) *cobra.Command {
 every command and on the page. It is no link, and shows a stranger nothing.`,
 		Example: "  custody paper tags R-1 R-2 --paper roll --html tags.html",
 		Args:    cobra.ArbitraryArgs,
-		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *dealer.Service, args []string) error {
+		RunE: cli.With(a.CopiedShop, func(_ *cobra.Command, s *dealer.Service, args []string) error {
 			on, err := s.Stationery(paper)
 			if err != nil {
 				return err

@@ -86,6 +86,7 @@ A line of --out or --add is made of key=value words:
 	f.StringVar(&flags.Country, "country", "", "where it was done, ISO 3166-1 `code`")
 	f.BoolVar(&flags.Scales, "scales", false, "what does not add up is a difference between scales, not a loss")
 	flags.label.Add(cmd)
+	action.AddStrict(cmd)
 	return addYesFlag(a, cmd, &action)
 }
 
@@ -114,6 +115,7 @@ func (r *transformed) Text(w io.Writer) {
 
 func newTransformed(a *cli.App, process custodyv1.Process, r *dealer.Result) *transformed {
 	result := &transformed{Written: a.Written(r.Receipt, r.Proof, r.Text), Process: words.Of(process), Lost: r.Lost, brief: !a.ShowsIDs()}
+	result.Concerns = r.Concerns
 	for _, item := range r.Made() {
 		result.Outputs = append(result.Outputs, item.String())
 	}

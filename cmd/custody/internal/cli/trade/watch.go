@@ -11,7 +11,6 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
-	"slices"
 	"strings"
 	"time"
 
@@ -35,12 +34,14 @@ func Watch(a *cli.App) *cobra.Command {
 		Short: "Follow your inbox, and run a command for each update",
 		Long: `Follow your inbox until Ctrl-C, also while no node can be reached. It begins with what
 is in it now. Then comes a line for each entry that concerns you, and for whatever becomes
-late or contested or leaves the inbox. With -o json each line is one object.
+late, gets a new concern or leaves the inbox. With -o json each line is one object; a
+repeated update has the same "key".
 
 --exec runs a shell command for each update but your own entries. It gets the object on
 standard input, and CUSTODY_TEXT, CUSTODY_ITEM and CUSTODY_KIND (waiting, late, contested,
-out, borrowed, sent or other) in its environment. A command that fails is run again, after
-a second at first and then less often; later updates wait for it, up to --attempts runs.
+to-call, out, borrowed, repair, sent, remarked or other) in its environment. A command that
+fails is run again, after a second at first and then less often; later updates wait for it,
+up to --attempts runs.
 
 The position is kept on this computer, for each command of --exec. The next watch goes on
 from there, so no update is missed. One that was interrupted comes again.`,
@@ -187,7 +188,7 @@ func (w *watcher) tellEntry(ctx context.Context, entry client.Entry) error {
 			return err
 		}
 	}
-	concerned, err := w.shop.Concerns(ctx, entry)
+	concerned, err := w.shop.Involves(ctx, entry)
 	if err != nil {
 		return err
 	}
@@ -202,13 +203,26 @@ func (w *watcher) tellEntry(ctx context.Context, entry client.Entry) error {
 	if !update.Own && entry.Event.Subject() == me {
 		update.What = "admitted " + me.String() + " to the ledger"
 	}
+	update.Key = update.Event
+	update.offer = entry.Event.ID
+	if answer, ok := entry.Event.Body.(interface{ GetOffer() []byte }); ok {
+		copy(update.offer[:], answer.GetOffer())
+	}
+	toldNews := map[string]string{}
 	for _, item := range entry.Event.Touches() {
 		update.Items = append(update.Items, item.String())
+		toldNews[item.String()] = w.told[item.String()].News
 		delete(w.told, item.String())
 	}
 	for _, l := range w.inbox {
-		if slices.Contains(update.Items, l.Item) {
-			update.Inbox, w.told[l.Item] = &l, newToldLine(l)
+		if before, touched := toldNews[l.Item]; touched {
+			update.Inbox = &l
+			told := newToldLine(l)
+			// The command does not get own entries, and most lines of text name no concern.
+			if shown := w.app.Output == "json" || len(update.Items) == 1 && w.showsLine(update); !shown || update.Own && w.command != "" {
+				told.News = before
+			}
+			w.told[l.Item] = told
 		}
 	}
 	if err := w.tell(update); err != nil {
@@ -228,7 +242,7 @@ func (w *watcher) tellChanges() error {
 		delete(left, l.Item)
 	}
 	for item, l := range left {
-		if err := w.tell(watched{Items: []string{item}, What: l.Title + " has left your inbox"}); err != nil {
+		if err := w.tell(watched{Key: updateKey(item, l.Key), Items: []string{item}, What: l.Title + " has left your inbox"}); err != nil {
 			return err
 		}
 		delete(w.told, item)
@@ -240,8 +254,9 @@ func (w *watcher) tellChanges() error {
 // tellInbox prints the new and changed lines of the inbox whose last entry is before an index.
 func (w *watcher) tellInbox(before uint64) error {
 	for _, l := range w.inbox {
-		if now := newToldLine(l); l.line.Entry < before && w.told[l.Item].State != now.State {
-			if err := w.tell(watched{Items: []string{l.Item}, What: now.Title + ": " + l.Standing, Inbox: &l}); err != nil {
+		if now := newToldLine(l); l.line.Entry < before && (w.told[l.Item].State != now.State || w.told[l.Item].News != now.News) {
+			update := watched{Key: now.Key, Items: []string{l.Item}, What: now.Title + ": " + l.Standing, Inbox: &l, offer: l.line.Offer}
+			if err := w.tell(update); err != nil {
 				return err
 			}
 			w.told[l.Item] = now
@@ -251,9 +266,37 @@ func (w *watcher) tellInbox(before uint64) error {
 	return nil
 }
 
+// showsLine reports whether the text of an update is the item's line of the inbox.
+func (w *watcher) showsLine(update watched) bool {
+	return update.Inbox != nil && update.Inbox.line.Entry == update.Index && !w.app.ShowsIDs()
+}
+
+// complete adds the concerns and the shipment of an update's items.
+func (w *watcher) complete(update *watched) error {
+	update.Concerns = []dealer.ItemConcern{}
+	for _, text := range update.Items {
+		item, _ := ledger.ParseItemID(text)
+		l, err := w.shop.Item(item)
+		if errors.Is(err, dealer.ErrUnknown) {
+			continue
+		}
+		if err == nil && update.Shipment == nil {
+			update.Shipment, err = w.shop.ShipmentOf(item, update.offer)
+		}
+		if err != nil {
+			return err
+		}
+		update.Concerns = append(update.Concerns, l.ItemConcerns()...)
+	}
+	return nil
+}
+
 func (w *watcher) tell(update watched) error {
+	if err := w.complete(&update); err != nil {
+		return err
+	}
 	text := update.What
-	if l := update.Inbox; l != nil && l.line.Entry == update.Index && !w.app.ShowsIDs() {
+	if l := update.Inbox; w.showsLine(update) {
 		text = l.line.Title() + ": " + l.Standing
 	} else if update.Event != "" {
 		text = w.app.Named(update.text(w.shop.Book.Party.String()))
@@ -319,6 +362,13 @@ type watched struct {
 	Items      []string   `json:"items"`
 	What       string     `json:"what"`
 	Inbox      *inboxLine `json:"inbox,omitempty"` // the item's line now
+
+	// Key is the same if an update is repeated: its event, or else a digest of what it says.
+	Key      string               `json:"key"`
+	Concerns []dealer.ItemConcern `json:"concerns"` // that the items have now
+	Shipment *dealer.ShipmentRef  `json:"shipment,omitempty"`
+
+	offer ledger.EventID // that it is about, if any
 }
 
 // watchedItemsShown is how many items a line of text names.

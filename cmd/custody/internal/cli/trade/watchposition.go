@@ -17,11 +17,20 @@ type watchPosition struct {
 // toldLine is a line of the inbox as it was printed.
 type toldLine struct {
 	Title string `json:"title"`
-	State string `json:"state"` // a change of it is an update
+	State string `json:"state"`          // a change of it is an update
+	News  string `json:"news,omitempty"` // likewise; see dealer.Line.NewsKey
+	Key   string `json:"key,omitempty"`  // of that update
 }
 
 func newToldLine(l inboxLine) toldLine {
-	return toldLine{l.line.Title(), fmt.Sprintf("%s %s %v %q", l.Kind, l.Offer, l.Late, l.Alerts)}
+	told := toldLine{Title: l.line.Title(), State: fmt.Sprintf("%s %s %v %q", l.Kind, l.Offer, l.Late, l.Alerts), News: l.line.NewsKey()}
+	told.Key = updateKey(l.Item, l.line.Entry, told.State, told.News)
+	return told
+}
+
+// updateKey returns the key of an update that no entry tells.
+func updateKey(parts ...any) string {
+	return fmt.Sprintf("%.16x", sha256.Sum256(fmt.Appendln(nil, parts...)))
 }
 
 func (w *watcher) setting() book.Setting {

@@ -1,0 +1,163 @@
+package dealer
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Problems returns the line's stops and warnings, except that something is not checked.
+func (l *Line) Problems() summary.Concerns { return format.Problems(l.Concerns) }
+
+// IsStopped reports whether the goods have a stop.
+func (l *Line) IsStopped() bool { return l.Concerns.Rank() == summary.Stop }
+
+// Shown returns the concerns that every list shows.
+func (l *Line) Shown() summary.Concerns {
+	if l.left && len(l.Problems()) == 0 {
+		return nil
+	}
+	return l.Concerns.Adverse()
+}
+
+// Advised returns the notes that come from advisories, which the inbox shows.
+func (l *Line) Advised() summary.Concerns {
+	return l.Concerns.Filter(func(c summary.Concern) bool { return c.Scope != "" && c.Scope != summary.Lifted })
+}
+
+// News returns the concerns that bring goods into the inbox.
+func (l *Line) News() summary.Concerns { return append(l.Problems(), l.Advised()...) }
+
+// NewsKey changes whenever the goods have other news. It is empty if they have none.
+func (l *Line) NewsKey() string {
+	var keys []string
+	for _, c := range l.News() {
+		keys = append(keys, l.keyOf(c))
+	}
+	if keys == nil {
+		return ""
+	}
+	return digest(keys, l.Advisories.All())
+}
+
+// keyOf identifies a concern of these goods. A second theft, hold or dispute has another key than the first.
+func (l *Line) keyOf(c summary.Concern) string {
+	switch c.Code {
+	case summary.Stolen, summary.Lost, summary.Damaged:
+		return digest(l.ID, c.Code, l.View.GetPrev())
+	case summary.Held:
+		return digest(l.ID, c.Code, l.View.GetHolds())
+	case summary.DisputeOpen:
+		return digest(l.ID, c.Code, l.View.GetDisputes())
+	}
+	c.Part = 0
+	return digest(l.ID, jsonText(c))
+}
+
+// unhandled returns the news that the shop has not dealt with. handled has keys of concerns and handles of advisories.
+func (l *Line) unhandled(handled map[string]string) summary.Concerns {
+	isHandled := func(a advisory.Advisory) bool { return handled[a.Handle.String()] != "" }
+	open := func(all []advisory.Advisory) []advisory.Advisory {
+		return slices.DeleteFunc(slices.Clone(all), isHandled)
+	}
+	advised := summary.OfAdvisories(l.Advisories.Counted, l.Advisories.Unconfirmed)
+	advisedAnew := summary.OfAdvisories(open(l.Advisories.Counted), open(l.Advisories.Unconfirmed))
+	return l.News().Filter(func(c summary.Concern) bool {
+		raises := func(a summary.Concern) bool { return refines(c, a) }
+		if slices.ContainsFunc(advised, raises) {
+			return slices.ContainsFunc(advisedAnew, raises)
+		}
+		return handled[l.keyOf(c)] == ""
+	})
+}
+
+// refines reports whether a concern says the same as that of an advisory, or says it more exactly.
+func refines(c, advised summary.Concern) bool { return len(summary.Concerns{c}.With(advised)) == 1 }
+
+// MarkHandled takes the present concerns of items out of the inbox. They stay on the goods.
+func (s *Service) MarkHandled(items ...ledger.ItemID) error {
+	var notes []note
+	for _, item := range items {
+		l, err := s.Item(item)
+		if err != nil {
+			return err
+		}
+		if len(l.News())+len(l.Advisories.All()) == 0 {
+			return fault.New(fault.Invalid, "", "%s has no advisory, stop or warning", l.Title())
+		}
+		for _, a := range l.Advisories.All() {
+			notes = append(notes, note{book.Handled, a.Handle.String(), "yes"})
+		}
+		for _, c := range l.News() {
+			notes = append(notes, note{book.Handled, l.keyOf(c), "yes"})
+		}
+	}
+	return s.writeNotes(notes...)
+}
+
+// ShortRoute words the route for a list. Only goods that wait for an answer name the countries of businesses.
+func (l *Line) ShortRoute() string {
+	r := l.Route
+	if l.State != Waiting || slices.Equal(r.Businesses, []string{l.home}) {
+		r.Businesses = nil
+	}
+	return telling.Route(r)
+}
+
+// Describe sets Summary and Treatments of lines that are not brief, and adds their notes. It asks no node.
+func (s *Service) Describe(lines ...*Line) error {
+	var current []*book.Row
+	for _, l := range lines {
+		if l.Summary == nil && s.isCurrent(&l.Row) {
+			current = append(current, &l.Row)
+		}
+	}
+	all, err := s.summariesOf(current)
+	for _, l := range lines {
+		found := cmp.Or(l.Summary, all[l.ID])
+		if found == nil && err == nil { // a stale summary could lack a new part or treatment
+			found, err = s.summarizeView(s.wholeOf(l), rules.Party{})
+		}
+		if err != nil {
+			return err
+		}
+		l.setSummary(found)
+	}
+	return err
+}
+
+func (s *Service) wholeOf(l *Line) *fetched {
+	if l.fetched != nil {
+		return l.fetched
+	}
+	return s.withParts(l.Copy, 0)
+}
+
+func (l *Line) setSummary(found *ItemSummary) {
+	l.Summary = found
+	l.Treatments = telling.Treatments(found.Summary)
+	l.Concerns = l.Concerns.With(found.Concerns.Notes()...)
+	if found.Current || len(l.Route.Countries()) == 0 {
+		l.Route = found.Route()
+	}
+}
+
+// ItemReport returns the report of a line that has its Summary.
+func (l *Line) ItemReport() *format.ItemReport {
+	r := format.NewItemReport(l.View, l.Goods)
+	r.Treated = l.Treatments
+	r.Route = l.Route
+	r.AddConcerns(l.Concerns)
+	if l.Summary.Current {
+		r.AddSummary(l.Summary.Summary)
+	}
+	return r
+}

@@ -1,0 +1,117 @@
+package dealer
+
+import (
+	"context"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Codes about the concerns of goods in a plan.
+const (
+	GoodsInDoubt    fault.Code = "goods-in-doubt"    // a warning: the goods have a stop or a warning
+	GoodsStopped    fault.Code = "goods-stopped"     // an error of Strict
+	GoodsNotChecked fault.Code = "goods-not-checked" // an error of Strict: no stop is known, but there may be one
+)
+
+// ItemConcern is a concern in a list that covers several items.
+type ItemConcern struct {
+	Item ledger.ItemID `json:"item"`
+	telling.Concern
+}
+
+// ItemConcerns returns the line's concerns. The result is never nil.
+func (l *Line) ItemConcerns() []ItemConcern {
+	all := []ItemConcern{}
+	for _, c := range l.Concerns {
+		if c.Code == summary.SupplierListed { // results are stored, and would keep a name that was deleted
+			c.Detail = ""
+		}
+		all = append(all, ItemConcern{l.ID, telling.Concern{Concern: c, Text: telling.Sentence(c)}})
+	}
+	return all
+}
+
+// Stopped is the error of Strict. It wraps a *fault.Error.
+type Stopped struct {
+	error
+	Concerns []ItemConcern
+}
+
+func (e *Stopped) Unwrap() error { return e.error }
+
+// Strict returns a *Stopped if one of the concerns is a stop, or says that stops could not be checked.
+func (s *Service) Strict(concerns []ItemConcern) error {
+	code := GoodsStopped
+	at := slices.IndexFunc(concerns, func(c ItemConcern) bool { return c.Rank == summary.Stop })
+	if at < 0 {
+		code = GoodsNotChecked
+		at = slices.IndexFunc(concerns, func(c ItemConcern) bool { return c.Code == summary.NotChecked })
+	}
+	if at < 0 {
+		return nil
+	}
+	c := concerns[at]
+	return &Stopped{fault.New(code, "", "%s: %s.", s.ItemName(c.Item), format.Ranked(c.Concern.Concern)), concerns}
+}
+
+// checkGoods adds today's concerns of the plan's item, and of other goods that go into it.
+func (s *Service) checkGoods(ctx context.Context, p *Plan, others ...*Line) error {
+	lines := append([]*Line{p.Line}, others...)
+	if p.item == nil {
+		p.Line.Concerns = summary.List(summary.Concern{Code: summary.NotChecked, Ground: summary.NoRecord})
+	}
+	if p.item == nil || p.Obstacle != nil {
+		p.Concerns = p.Line.ItemConcerns()
+		return nil
+	}
+	err := s.refresh(ctx, lines, s.lacksRecord)
+	s.warnOfConcerns(p, lines...)
+	return err
+}
+
+// checkTrade is checkGoods for goods that change hands.
+func (s *Service) checkTrade(ctx context.Context, p *Plan) error {
+	if p.item != nil && p.Obstacle == nil {
+		s.warnOfLostSale(ctx, p)
+	}
+	return s.checkGoods(ctx, p)
+}
+
+// warnOfConcerns adds concerns to a plan. Its warnings are routine: a person is asked, and a script goes on.
+func (s *Service) warnOfConcerns(p *Plan, lines ...*Line) {
+	p.Concerns = []ItemConcern{}
+	var warnings []Warning
+	for _, l := range lines {
+		p.Concerns = append(p.Concerns, l.ItemConcerns()...)
+		for _, c := range l.Concerns.Adverse() {
+			if c.Code == summary.NotChecked && c.Ground == summary.NoRecord && !s.getsRecord(l.Copy) {
+				continue // true of all memo goods
+			}
+			warnings = append(warnings, Warning{Code: GoodsInDoubt, Routine: true, Concern: &c, Message: l.Title() + ": " + format.Ranked(c) + "."})
+		}
+	}
+	p.Warnings = withWarnings(p.Warnings, warnings)
+}
+
+// withWarnings appends warnings, and puts stops first. It says only once that goods are not checked.
+func withWarnings(all, more []Warning) []Warning {
+	isStop := func(w Warning) bool { return w.Concern != nil && w.Concern.Rank == summary.Stop }
+	isUnchecked := func(w Warning) bool { return w.Concern != nil && w.Concern.Code == summary.NotChecked }
+	for _, w := range more {
+		same := slices.IndexFunc(all, func(v Warning) bool { return isUnchecked(v) && isUnchecked(w) && v.Concern.Ground == w.Concern.Ground })
+		switch firstOther := slices.IndexFunc(all, func(v Warning) bool { return !isStop(v) }); {
+		case same >= 0:
+			all[same].Message = "Several items: " + telling.Clause(summary.Concern{Code: summary.NotChecked, Ground: w.Concern.Ground}) + "."
+		case isStop(w) && firstOther >= 0:
+			all = slices.Insert(all, firstOther, w)
+		default:
+			all = append(all, w)
+		}
+	}
+	return all
+}
