@@ -162,14 +162,7 @@ func (b *builder) item(i *provenance.Item, parts []provenance.Part, s *summary.S
 		r.Claims = append(r.Claims, Claim{Claim: vocabulary.Word(c.Claim), Evidence: telling.Level(c.Level), Disputed: c.Disputed, Papers: indexes(c.Papers())})
 	}
 	r.Holders = b.holders(i)
-	for _, up := range provenance.Upstream(i) {
-		for _, g := range up.Gaps() {
-			sold := g.Kind == provenance.GapOutside && g.To == nil && i.Owner().Outside != nil // no gap to its buyer
-			if g.Kind != provenance.GapBegins && !(sold && b.names.InWords) {
-				r.Gaps = append(r.Gaps, b.gap(g))
-			}
-		}
-	}
+	r.Gaps = b.gaps(i)
 	r.Open = b.open(i)
 	r.Gradings, r.Corrections = telling.Gradings(i), b.names.Corrections(i)
 	r.Notices = telling.Sentences(s.Concerns.Public().Filter(func(c summary.Concern) bool { return c.Scope != "" }))
@@ -347,6 +340,24 @@ func (b *builder) holders(i *provenance.Item) []Holder {
 			h.To = span.To.RecordedAt
 		}
 		list = append(list, h)
+	}
+	return list
+}
+
+// Gaps returns Item.Gaps as a report in words has them, at a fraction of the cost of New.
+func Gaps(g *provenance.Graph, item *provenance.Item) []Gap {
+	b := builder{graph: g, names: telling.Names{Graph: g, InWords: true}, named: map[ledger.PartyID]bool{}}
+	return b.gaps(item)
+}
+
+func (b *builder) gaps(i *provenance.Item) (list []Gap) {
+	for _, up := range provenance.Upstream(i) {
+		for _, g := range up.Gaps() {
+			sold := g.Kind == provenance.GapOutside && g.To == nil && i.Owner().Outside != nil // no gap to its buyer
+			if g.Kind != provenance.GapBegins && !(sold && b.names.InWords) {
+				list = append(list, b.gap(g))
+			}
+		}
 	}
 	return list
 }

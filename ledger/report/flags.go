@@ -66,21 +66,30 @@ var upstreamFlags = []string{
 	FlagCutLoss, FlagNoKnownOutput, FlagCustomsOrigin, FlagWithdrawn, FlagFinding, FlagExpired, FlagIdentityStated,
 }
 
+// FlagCode returns the code that a concern has among flags, or "" if it is not a flag.
+func FlagCode(c summary.Concern) string {
+	code := flagCodes[c.Code]
+	switch {
+	case c.Scope != "" || c.Code == summary.NotChecked || code == "" && c.Rank == summary.Note:
+		return "" // Item has fields for these
+	case c.Code == summary.DocumentsDiffer && c.Ground == "treatment":
+		return FlagDisputed
+	}
+	return cmp.Or(code, string(c.Code))
+}
+
 // flagsOf returns the concerns of an item under the codes of flags.
 func flagsOf(item ledger.ItemID, s *summary.Summary) (list []Flag) {
 	for _, c := range s.Concerns.Public() {
-		code := flagCodes[c.Code]
-		switch {
-		case c.Scope != "" || c.Code == summary.NotChecked || code == "" && c.Rank == summary.Note:
-			continue // Item has fields for these
-		case c.Code == summary.DocumentsDiffer && c.Ground == "treatment":
-			code = FlagDisputed
+		code := FlagCode(c)
+		if code == "" {
+			continue
 		}
 		about := item
 		if slices.Contains(upstreamFlags, code) {
 			about = cmp.Or(c.Cause.Item, item)
 		}
-		list = append(list, Flag{cmp.Or(code, string(c.Code)), about.String(), telling.Sentence(c)})
+		list = append(list, Flag{code, about.String(), telling.Sentence(c)})
 	}
 	for _, part := range s.Parts {
 		if slices.ContainsFunc(part.Origins, func(o summary.Origin) bool { return o.Disputed }) {

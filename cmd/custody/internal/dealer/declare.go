@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -35,7 +36,11 @@ type Declared struct {
 	*declaration.Proof
 	// StandIns has the supplier behind each stand-in such as "Supplier 1". It is in no file.
 	StandIns map[string]string
-	// Objections are for the signer to see. They are in no file either.
+	// Private has the concerns that only the book shows. They are for the signer, and in no file either.
+	Private declaration.Causes
+	// AllConcerns has those of the files and the private ones.
+	AllConcerns telling.ItemConcerns
+	// Objections has the unrecorded answers among Private in an older form.
 	Objections []Objection
 	// Omitted has the chosen goods that are not declared. The files name them too.
 	Omitted Omissions
@@ -84,6 +89,11 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 	if d.Proof, err = declaration.New(own, batches); err != nil {
 		return nil, err
 	}
+	private, err := s.privateConcerns(ctx, ids...)
+	if err != nil {
+		return nil, err
+	}
+	d.Private, d.AllConcerns = d.ForSigner(private)
 	return d, nil
 }
 

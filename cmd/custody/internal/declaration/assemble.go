@@ -39,22 +39,8 @@ func assemble(own Declarant, batches []*Batch, fingerprint string) (*Declaration
 		item.addOwnWord(own)
 	}
 	slices.SortFunc(items, byLabel)
-	gaps, warnings := causes{}, causes{}
-	for _, item := range items {
-		for _, gap := range item.gaps {
-			gaps.add(gap, item)
-		}
-		for _, warning := range item.warnings {
-			warnings.add(warning, item)
-			if warning.Code == unadvised {
-				d.Unadvised++
-			}
-		}
-		if !slices.Contains(item.owners, own.Party) {
-			gaps.add(Cause{Code: "other-owner", Text: "The last recorded owner is not the declarant."}, item)
-		}
-	}
-	d.Gaps, d.Warnings = gaps.sorted(), warnings.sorted()
+	d.Gaps = group(items, func(item *Item) []Cause { return item.gaps })
+	d.addConcerns()
 	d.Counts, d.Totals, d.Refiners = count(items), totals(items), refiners(items)
 	d.Suppliers = suppliers(items, own)
 	d.Statements = statements(items)
@@ -95,8 +81,11 @@ func (item *Item) addOwnWord(own Declarant) {
 	said := own.Items[item.ID]
 	item.Own = OwnItem{Stock: oneLine(said.Stock), Name: oneLine(said.Name)}
 	item.Label = cmp.Or(item.Own.Stock, item.ID[:8])
+	if !slices.Contains(item.owners, own.Party) {
+		item.addGap("other-owner", "The last recorded owner is not the declarant.")
+	}
 	for _, m := range item.Materials {
-		m.nameSayers(own.Party)
+		m.WhoSays = m.sayer(own.Party)
 		for _, chain := range m.Chains {
 			for i := range chain {
 				chain[i].Own = own.about(chain[i])

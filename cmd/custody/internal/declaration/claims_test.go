@@ -128,7 +128,10 @@ func TestStatementWarnsOnlyOfItsItems(t *testing.T) {
 			}
 		}
 	}
-	wantAll(t, string(fileOf(p, DocumentFile)), "Only diamonds of 0.5 ct or more need this statement")
+	advice := p.Statements[1].Warnings.Notes()
+	if len(advice) != 2 || strings.Contains(string(fileOf(p, DocumentFile)), advice[0].Text) {
+		t.Errorf("advice %v, want origin and weight, and neither in the document", advice)
+	}
 }
 
 func TestWhoSaysSoTellsDeclarantFromSeller(t *testing.T) {
@@ -153,4 +156,30 @@ func TestDocumentNamesTheItemsOfACause(t *testing.T) {
 	wantAll(t, string(fileOf(s.declare(), DocumentFile)), "E-5, E-6 and E-7")
 	long := Cause{Items: make([]string, printedMax+2)}
 	wantAll(t, long.Printed(), "and 2 more; the workbook lists all")
+}
+
+func TestAccreditedRefinerIsNamed(t *testing.T) {
+	const gold = custodyv1.Metal_METAL_GOLD
+	w := pt.NewVersion3(t)
+	refiner := w.Admit(custodyv1.Role_ROLE_REFINER, "CH")
+	w.Accredit(refiner, "Example Refinery", custodyv1.DocumentKind_DOCUMENT_KIND_ASSAY)
+	scrap := pt.Metal(custodyv1.Form_FORM_BULK, pt.Of(gold, pt.Recycled(pt.Gram)))
+	bar := w.Make(refiner, w.Change(custodyv1.Process_PROCESS_REFINE, w.Make(refiner, scrap), &custodyv1.Output{
+		Material: scrap.Material, Form: scrap.Form, Mass: scrap.Mass, Composition: scrap.Composition,
+	}))
+	p := declare(w, Declarant{Heading: Heading{Party: refiner.ID.String()}}, bar...)
+	if p.Refiners[0].Name != "Example Refinery" || slices.ContainsFunc(p.Gaps, func(c *Cause) bool { return c.Code == "refiner-unknown" }) {
+		t.Errorf("refiners %v, gaps %v", p.Refiners, p.Gaps)
+	}
+}
+
+func TestTheftKeepsItsOlderCodeAndComesFirst(t *testing.T) {
+	s := newShop(t)
+	stone := s.buy("D-1", pt.Diamond(natural, pt.Mined(pt.Carat, "RU")))
+	s.Do(s.party, &custodyv1.Incident{Item: s.Ref(stone), Kind: custodyv1.IncidentKind_INCIDENT_KIND_STOLEN})
+	p := s.declare()
+	got := []string{p.Warnings[0].Code, p.Adverse()[0].Code, p.Statements[0].Warnings[0].Code, p.AgainstStatements()[0].Code}
+	if want := []string{"open", "stolen", "stolen", "mined-in-russia"}; !slices.Equal(got, want) {
+		t.Errorf("codes %q, want %q", got, want)
+	}
 }

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
 var update = flag.Bool("update", false, "rewrite testdata/facts.sha256")
@@ -44,8 +46,8 @@ func jsonPaths(t reflect.Type, path string) (paths []string) {
 }
 
 func TestEveryFieldIsFactOrWording(t *testing.T) {
-	wording := strings.Fields(`text title blanks limits what part material origin also_named who who_says_so
-		producer_says_so chains.own_word.name statements.warnings.code statements.warnings.items`)
+	wording := strings.Fields(`text title blanks limits what materials.part materials.material totals.material origin also_named who who_says_so
+		producer_says_so chains.own_word.name treatments_in_words`)
 	want := slices.DeleteFunc(jsonPaths(reflect.TypeFor[Declaration](), ""), func(path string) bool {
 		return slices.ContainsFunc(wording, func(name string) bool { return strings.HasSuffix(path, "."+name) })
 	})
@@ -101,6 +103,10 @@ func TestOtherFactsFailDespiteTheirHash(t *testing.T) {
 		"total twice": func(s sample) { s.Totals = append(s.Totals, s.Totals[0]) },
 		"day":         func(s sample) { s.ProofDay = "2040-01-01" },
 		"advisories":  func(s sample) { s.Unadvised = 0 },
+		"route":       func(s sample) { s.Items[0].Route.Businesses = nil },
+		"treatment":   func(s sample) { s.Items[0].Materials[0].Treatments = []string{"N"} },
+		"rank":        func(s sample) { s.Concerns[0].Rank = summary.Note },
+		"statement":   func(s sample) { s.Statements[0].Warnings = nil },
 		"many values": func(s sample) { s.Limits = make([]string, 10_000) },
 		"recall": func(s sample) {
 			s.Warnings = slices.DeleteFunc(s.Warnings, func(c *Cause) bool { return c.Code == "recalled" })

@@ -5,8 +5,8 @@
 //
 // A declaration is a function of verified bundles and the declarant's own word. The archive holds
 // both, so Verify computes the declaration again. Its facts must agree; documents in other words must have
-// the hashes in the manifest. Package released renders archives without hashes. Origins come from
-// provenance.Origins. docs/reference/declaration.md defines the files.
+// the hashes in the manifest. Package released renders archives without hashes. Origins, treatments, routes and
+// concerns come from summary.Of. docs/reference/declaration.md defines the files.
 //
 // The package uses no clock, network or private book.
 package declaration
@@ -14,6 +14,8 @@ package declaration
 import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -44,8 +46,13 @@ type Overview struct {
 	Totals      []*Total    `json:"totals"`
 	Refiners    []*Refiner  `json:"gold_refiners"`
 	Suppliers   []*Supplier `json:"suppliers"`
-	Gaps        []*Cause    `json:"gaps"`     // what is not known
-	Warnings    []*Cause    `json:"warnings"` // what speaks against the goods
+	Gaps        Causes      `json:"gaps"`     // what is not known
+	Warnings    Causes      `json:"warnings"` // Concerns and corrections, under older codes
+
+	Concerns telling.ItemConcerns `json:"concerns"`
+
+	// These are grouped for display.
+	concerns, againstStatements, treatments, routes Causes
 }
 
 // Counts counts items and their materials. An alloy counts once, by its main metal.
@@ -68,33 +75,41 @@ type Item struct {
 	Current   bool        `json:"current"` // associations state that nothing followed
 	Materials []*Material `json:"materials"`
 
-	id         ledger.ItemID
-	within     []string // the pieces that it is set in
-	owners     []string
-	gaps       []Cause // without Items
-	warnings   []Cause
-	statements []itemStatement
+	Concerns   []telling.Concern `json:"concerns"`
+	Treatments string            `json:"treatments_in_words,omitempty"`
+	Route      summary.Route     `json:"route"`
+
+	id                ledger.ItemID
+	within            []string // the pieces that it is set in
+	owners            []string
+	gaps              []Cause // without Items
+	route             string  // in words
+	corrections       []Cause
+	againstStatements []Cause
+	statements        []itemStatement
 }
 
 // Material is a part of an item that has one origin. Each metal of an alloy is one.
 type Material struct {
-	Line     int    `json:"bill_line,omitempty"` // of the piece or set item that Of names
-	Of       string `json:"of"`
-	Part     string `json:"part"`     // such as "18 k gold 4.20 g"
-	Material string `json:"material"` // such as "gold" or "natural ruby"
-	Code     string `json:"material_code"`
-	Mass     Mass   `json:"mass"` // of a metal: its fine content
-	Alloying bool   `json:"alloying,omitempty"`
-	Unlisted bool   `json:"unlisted,omitempty"` // stands for what an incomplete bill leaves out
+	Line       int      `json:"bill_line,omitempty"` // of the piece or set item that Of names
+	Of         string   `json:"of"`
+	Part       string   `json:"part"`     // such as "18 k gold 4.20 g"
+	Material   string   `json:"material"` // such as "gold" or "natural ruby"
+	Code       string   `json:"material_code"`
+	Mass       Mass     `json:"mass"` // of a metal: its fine content
+	Alloying   bool     `json:"alloying,omitempty"`
+	Unlisted   bool     `json:"unlisted,omitempty"`   // stands for what an incomplete bill leaves out
+	Treatments []string `json:"treatments,omitempty"` // codes, recorded or found
 	Origin
 	Mine     string `json:"mine,omitempty"`
 	Producer string `json:"producer,omitempty"`
 	// ProducerSaysSo says whose word the producer is, if not that of the origin.
-	ProducerSaysSo string `json:"producer_says_so,omitempty"`
-	Refiner        string `json:"refiner,omitempty"`
-	RefinerID      string `json:"refiner_id,omitempty"`
-	ReportedOn     string `json:"reported_on,omitempty"` // set if the origin was unknown at first
-	Earlier        string `json:"also_named,omitempty"`  // other origins that the record ever named
+	ProducerSaysSo string   `json:"producer_says_so,omitempty"`
+	Refiner        string   `json:"refiner,omitempty"`
+	RefinerID      string   `json:"refiner_id,omitempty"`
+	RefinedBy      []string `json:"refined_by,omitempty"`  // accredited refiners, on the ledger
+	ReportedOn     string   `json:"reported_on,omitempty"` // set if the origin was unknown at first
+	Earlier        string   `json:"also_named,omitempty"`  // other origins that the record ever named
 
 	Evidence  string          `json:"evidence"`
 	Basis     string          `json:"basis,omitempty"`
@@ -106,13 +121,15 @@ type Material struct {
 	Chains   [][]Step `json:"chains"`
 	MoreLots int      `json:"more_lots,omitempty"` // beyond lotsMax; they have no chain here
 
-	unit       custodyv1.Material // decides between carats and grams
-	gold       bool
-	unasked    bool     // a request to a supplier has no row for it
-	lots       []Step   // the first step of every lot
-	supplied   bool     // a supplier's declaration gives its origin, and not only a name
-	otherNames string   // Earlier without the countries, which Text has
-	sayers     []string // the parties that stated the origin or filed the copies
+	unit           custodyv1.Material // decides between carats and grams
+	originDisputed bool               // Disputed also covers its nature
+	gold           bool
+	unasked        bool   // a request to a supplier has no row for it
+	lots           []Step // the first step of every lot
+	supplied       bool   // a supplier's declaration gives its origin, and not only a name
+	otherNames     string // Earlier without the countries, which Text has
+	word           summary.Word
+	sayers         []string // the parties that stated the origin or filed the copies
 }
 
 // Origin is where a material is said to come from.
@@ -124,7 +141,10 @@ type Origin struct {
 	Text      string   `json:"origin"`
 }
 
-const unknown = "unknown"
+const (
+	unknown   = "unknown"
+	harvested = "harvested" // the kind of origin of pearls
+)
 
 // Unknown reports whether nobody has said where all of the material came from.
 func (o Origin) Unknown() bool { return o.Kind == unknown }
@@ -191,27 +211,15 @@ type Supplier struct {
 	saidUnknown bool
 }
 
-// unadvised is the code of the warning that an item has no advisory list.
-const unadvised = "advisories-not-checked"
-
-// Cause is a gap or a warning, with the labels of all items that it concerns.
-type Cause struct {
-	Code  string   `json:"code,omitempty"`
-	Text  string   `json:"text"`
-	Items []string `json:"items"`
-
-	last *Item
-}
-
 // Statement is a form of package paper for all goods that it applies to.
 type Statement struct {
 	Kind     string   `json:"kind"`
 	Title    string   `json:"title"`
 	Text     string   `json:"text"`
 	Items    []string `json:"items"`
-	Mass     Mass     `json:"mass"` // of their diamonds that are natural or may be
-	Warnings []*Cause `json:"warnings"`
-	Blanks   []string `json:"blanks"` // to fill in by hand
+	Mass     Mass     `json:"mass"`     // of their diamonds that are natural or may be
+	Warnings Causes   `json:"warnings"` // its notes are advice to the signer, and are not filed
+	Blanks   []string `json:"blanks"`   // to fill in by hand
 }
 
 // Limits says what no declaration shows.

@@ -86,7 +86,8 @@ func TestEveryMaterialCountsOnceAndHasOwners(t *testing.T) {
 			checkOwners(t, item)
 		}
 		var text bytes.Buffer
-		p.WriteText(&text)
+		p.WriteTotals(&text)
+		p.WriteRoutes(&text)
 		all := slices.Concat(text.Bytes(), fileOf(p, DocumentFile), fileOf(p, JSONFile), []byte(strings.Join(cells(t, p), "\n")))
 		if found := slices.Concat(zeroMass.Find(all), approval.Find(all)); len(found) > 0 {
 			t.Errorf("the declaration says %q", found)

@@ -4,18 +4,16 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Ended is the code of the error for goods that no longer exist.
@@ -96,10 +94,15 @@ func (b *Batch) Mentioned() (items []ledger.ItemID, lots, owners []string) {
 	return items, slices.Compact(lots), owners
 }
 
+var endings = map[rules.Status]string{
+	rules.Voided:    "registration taken back",
+	rules.Consumed:  "used up by a change of matter",
+	rules.Destroyed: "destroyed",
+}
+
 func extractItem(g *provenance.Graph, i *provenance.Item) (*Item, error) {
-	r := report.New(g, report.Options{InWords: true}, i)
 	if i.Status != rules.Live {
-		return nil, fault.New(Ended, "", "item %s cannot be declared: %s", i.ID, r.Items[0].Status)
+		return nil, fault.New(Ended, "", "item %s cannot be declared: %s", i.ID, endings[i.Status])
 	}
 	item := &Item{id: i.ID, ID: i.ID.String(), What: goodsName(i), Mass: massOf(i.Matter.Mass, i.Matter.Material), HSCode: i.HSCode, Current: i.Stated}
 	outermost := i
@@ -109,38 +112,18 @@ func extractItem(g *provenance.Graph, i *provenance.Item) (*Item, error) {
 	for _, share := range outermost.Title {
 		item.owners = append(item.owners, share.Owner.Party.String())
 	}
+	s := summary.Of(i)
+	item.Concerns = telling.Concerns(s.Concerns.Public())
+	item.Treatments = telling.Treatments(s)
+	item.Route = s.Route()
+	item.route = telling.Route(item.Route)
 	names := telling.Names{Graph: g, InWords: true}
-	for _, part := range provenance.Origins(i) {
-		if len(part.Origins) == 0 {
-			item.Materials = append(item.Materials, newMaterial(names, i, part.Part, nil))
-		}
-		for _, o := range part.Origins {
-			item.Materials = append(item.Materials, newMaterial(names, i, part.Part, &o))
-		}
-		if part.Matter.NatureUnknown() {
-			item.addGap("nature-unknown", "Whether a stone or pearl is natural is not known.")
-		}
+	for _, text := range names.Corrections(i) {
+		item.corrections = append(item.corrections, Cause{Code: corrected, Rank: summary.Note, Text: text})
 	}
+	item.addMaterials(names, i, s)
 	item.addGaps(i)
-	if _, ok := i.Advisories(); !ok {
-		item.warnings = append(item.warnings, Cause{Code: unadvised, Text: "Not checked: the proof has no advisory list."})
-	}
-	for _, gap := range r.Items[0].Gaps {
-		item.addGap("custody", gap.Text)
-	}
-	for _, flag := range r.Flags {
-		item.warnings = append(item.warnings, Cause{Code: flag.Code, Text: flag.Text})
-	}
-	for _, text := range r.Items[0].Corrections {
-		item.warnings = append(item.warnings, Cause{Code: "corrected", Text: text})
-	}
-	for _, text := range r.Items[0].Notices {
-		item.addGap("related-goods", text)
-	}
-	for _, open := range r.Items[0].Open {
-		item.warnings = append(item.warnings, Cause{Code: "open", Text: telling.Capital(open) + "."})
-	}
-	return item, item.addStatements(g, i)
+	return item, item.addStatements(i, s)
 }
 
 func (item *Item) addGap(code, text string) {
@@ -168,160 +151,17 @@ func (item *Item) addGaps(i *provenance.Item) {
 			item.addGap("earlier-owners", "The owners before the first record are not on the ledger.")
 		}
 	}
+	for _, gap := range report.Gaps(i.Graph(), i) {
+		item.addGap("custody", gap.Text)
+	}
+	for _, c := range item.Concerns {
+		if c.Scope != "" {
+			item.addGap("related-goods", c.Text)
+		}
+	}
 	if !i.Stated {
 		item.addGap("not-current", "The proof does not show that nothing followed, such as a sale or a withdrawn document.")
 	} else if !i.UpstreamChecked() {
 		item.addGap("upstream-not-current", "The proof lacks what was said later of goods that these were made of, such as a withdrawn document.")
 	}
-}
-
-// newMaterial makes the line of one origin of a part, or of a part that has none.
-func newMaterial(names telling.Names, item *provenance.Item, part provenance.Part, o *provenance.Origin) *Material {
-	matter := part.Matter
-	m := &Material{
-		unasked: !isAsked(matter),
-		Line:    part.Line, Of: part.Item.ID.String(), Unlisted: part.Unlisted, unit: matter.Material,
-		Part:     partName(item, part),
-		Material: materialName(matter), Code: materialCode(matter), Mass: massOf(matter.Mass, matter.Material),
-		Origin: Origin{Kind: unknown, Text: unknown}, Evidence: unknown,
-	}
-	if o == nil || part.Unlisted {
-		m.addChains(names, []*provenance.Item{part.Item})
-		return m
-	}
-	if o.Metal != 0 {
-		m.Material = telling.Substance(matter.Material, o.Metal)
-		m.Code = "metal/" + codeOf(o.Metal)
-		m.gold = o.Metal == custodyv1.Metal_METAL_GOLD
-		m.unasked = o.Metal > custodyv1.Metal_METAL_RUTHENIUM
-		m.Alloying = o.Metal != cmp.Or(matter.Metal, provenance.MainMetal(matter))
-	}
-	if telling.MayBePlating(item, part) {
-		m.Material = plating
-		m.Code += "/plating"
-	}
-	said := o.Said()
-	m.Mass, m.Origin = massOf(o.Micrograms, matter.Material), originOf(said)
-	m.Origin.addDoubts(o.Ever.Countries, o.Disputed || telling.IsStone(matter.Material) && natureContradicted(o))
-	earlier := o.Earlier()
-	m.otherNames = telling.List(slices.Concat(earlier.Producers, earlier.Refiners), "and")
-	m.Mine, m.Producer = telling.Named(said.Mine), telling.Named(said.Producer)
-	m.ProducerSaysSo = telling.ProducerSaysSo(*o)
-	m.Refiner, m.RefinerID = said.Refiner, said.RefinerID
-	m.Earlier = names.Earlier(*o)
-	m.addBasis(part, o)
-	m.addChains(names, o.Path())
-	return m
-}
-
-// isAsked reports whether a supplier is asked for the origin of such matter: it is, or may be, mined.
-func isAsked(m rules.Matter) bool {
-	if m.Material == custodyv1.Material_MATERIAL_PEARL {
-		return m.Nature == custodyv1.Nature_NATURE_NATURAL
-	}
-	return m.Material != custodyv1.Material_MATERIAL_OTHER && m.Nature != custodyv1.Nature_NATURE_IMITATION && m.Nature != custodyv1.Nature_NATURE_LAB_GROWN
-}
-
-func originOf(s rules.Source) Origin {
-	o := Origin{Kind: codeOf(cmp.Or(s.Kind, custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN)), Countries: strings.Fields(s.Countries)}
-	names := telling.Names{InWords: true}
-	switch {
-	case !o.Unknown():
-		o.Text = names.Source(rules.Source{Kind: s.Kind, Countries: s.Countries})
-	case s.Countries != "":
-		o.Text = "unknown; some of it from " + names.Countries(s.Countries, "or")
-	default:
-		o.Text = unknown
-	}
-	return o
-}
-
-// addDoubts puts a dispute, and every other country that was ever stated, into the origin, so that such goods
-// are never added to those of a plain one.
-func (o *Origin) addDoubts(ever []string, disputed bool) {
-	others := slices.DeleteFunc(slices.Clone(ever), func(code string) bool { return slices.Contains(o.Countries, code) })
-	o.Others = others
-	o.Text += words.After("; the record also names ", telling.Names{InWords: true}.Countries(strings.Join(others, " "), "and"))
-	if disputed {
-		o.Disputed, o.Text = true, "disputed: "+o.Text
-		o.Countries = append(o.Countries, others...)
-		slices.Sort(o.Countries)
-	}
-}
-
-// natureContradicted reports whether a finding of another nature stands, and no correction followed it.
-func natureContradicted(o *provenance.Origin) bool {
-	return o.GrownBy() == nil && slices.ContainsFunc(o.Warnings, func(w provenance.Warning) bool {
-		return w.OfNature() && (w.Advisory != nil || w.Document.Stands())
-	})
-}
-
-func (m *Material) addBasis(part provenance.Part, o *provenance.Origin) {
-	word := o.Word()
-	basis, documents := word.Basis, o.Papers()
-	if r := o.Reported; r != nil {
-		m.ReportedOn = dayOf(r.Document.RecordedAt)
-		if !slices.Contains(documents, r.Document) {
-			documents = append(documents, r.Document)
-		}
-	}
-	for _, d := range documents {
-		m.Documents = append(m.Documents, d.Index)
-		if a := d.Attest; a.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION {
-			m.Answered = true
-			m.supplied = m.supplied || len(a.Countries) > 0 || a.OriginKind != 0 && a.OriginKind != custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
-		}
-		if d.Basis == basis {
-			m.sayers = append(m.sayers, d.Party.String())
-		}
-	}
-	for _, w := range o.Warnings { // an answer that contradicts the record is an answer too
-		if d := w.Document; w.Code == provenance.WarningContrary && d != nil && d.Stands() {
-			m.Answered = m.Answered || d.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION
-		}
-	}
-	m.Evidence = cmp.Or(codeOf(o.Level), unknown)
-	m.Basis = basis.String()
-	for _, issuer := range word.Issuers {
-		m.Issuers = append(m.Issuers, report.Issuer{Party: issuer.Party.String(), Name: issuer.Name, Associations: issuer.Associations})
-	}
-	if basis == provenance.BasisSeller && o.Reported == nil {
-		m.sayers = append(m.sayers, recorders(part, o)...)
-	}
-	if basis != provenance.BasisNone {
-		m.WhoSays = telling.Sayer(word, telling.Seller)
-	}
-}
-
-// recorders returns the parties that put an origin on the record or corrected it.
-func recorders(part provenance.Part, o *provenance.Origin) (parties []string) {
-	if part.Line > 0 {
-		parties = append(parties, part.ListedBy().Party.String())
-	} else {
-		lots, _ := beginnings(o.Path())
-		for _, lot := range lots {
-			parties = append(parties, lot.MadeBy.Party.String())
-		}
-	}
-	for _, w := range o.Warnings {
-		if w.Code == provenance.WarningCorrected || w.Event == o.GrownBy() {
-			parties = append(parties, w.Event.Party.String())
-		}
-	}
-	return parties
-}
-
-func massOf(micrograms uint64, unit custodyv1.Material) (m Mass) {
-	one := Mass{Micrograms: micrograms}
-	if micrograms == 0 {
-		one.Unweighed = 1
-	}
-	m.add(one, unit)
-	return m
-}
-
-func (m *Mass) add(more Mass, unit custodyv1.Material) {
-	m.Micrograms = provenance.Sum(m.Micrograms, more.Micrograms)
-	m.Unweighed += more.Unweighed
-	m.Text = telling.SumWeight(m.Micrograms, m.Unweighed > 0, unit)
 }

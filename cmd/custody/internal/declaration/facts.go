@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -26,8 +27,14 @@ type facts struct {
 	Refiners                    []refinerFacts `json:"gold_refiners"`
 	Suppliers                   []supplierFacts
 	Gaps, Warnings              causeFacts
+	Concerns                    unordered[itemConcernFacts]
 	Statements                  unordered[statementFacts]
 	Items                       []itemFacts
+}
+
+type itemConcernFacts struct {
+	Item string
+	summary.Concern
 }
 
 type massFacts struct{ Micrograms, Unweighed uint64 }
@@ -60,9 +67,10 @@ type supplierFacts struct {
 }
 
 type statementFacts struct {
-	Kind  string
-	Items []string
-	Mass  massFacts
+	Kind     string
+	Items    []string
+	Mass     massFacts
+	Warnings causeFacts
 }
 
 type itemFacts struct {
@@ -70,6 +78,8 @@ type itemFacts struct {
 	Own         OwnItem `json:"own_word"`
 	Mass        massFacts
 	HSCode      string `json:"hs_code"`
+	Concerns    unordered[summary.Concern]
+	Route       summary.Route
 	Current     bool
 	Materials   []materialFacts
 }
@@ -81,7 +91,9 @@ type materialFacts struct {
 	Alloying, Unlisted bool
 	Mine, Producer     nameFact
 	Refiner            string
-	RefinerID          string `json:"refiner_id"`
+	RefinerID          string   `json:"refiner_id"`
+	RefinedBy          []string `json:"refined_by"`
+	Treatments         []string
 	ReportedOn         string `json:"reported_on"`
 	Evidence, Basis    string
 	Issuers            []issuerFacts
@@ -130,7 +142,7 @@ type causeFact struct {
 	Items []string
 }
 
-type causeKind struct{ Code string }
+type causeKind struct{ Code, Rank string }
 
 func (list causeFacts) MarshalJSON() ([]byte, error) {
 	byKind := map[causeKind][]string{}

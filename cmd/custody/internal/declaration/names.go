@@ -57,8 +57,11 @@ func materialName(m rules.Matter) string {
 	return telling.Material(m)
 }
 
-// nameSayers says on whose word or copy an origin rests, unless that is an accredited issuer.
-func (m *Material) nameSayers(declarant string) {
+// sayer says on whose word or copy an origin rests.
+func (m *Material) sayer(declarant string) string {
+	if m.word.Basis == provenance.BasisNone {
+		return ""
+	}
 	who := telling.Seller
 	if slices.Contains(m.sayers, declarant) {
 		who = "the declarant"
@@ -66,10 +69,5 @@ func (m *Material) nameSayers(declarant string) {
 			who = "the declarant or another member"
 		}
 	}
-	switch m.Basis {
-	case provenance.BasisSeller.String():
-		m.WhoSays = who
-	case provenance.BasisCopy.String():
-		m.WhoSays = strings.Replace(m.WhoSays, " that "+telling.Seller+" filed;", " that "+who+" filed;", 1)
-	}
+	return telling.SayerOf(m.word, who)
 }

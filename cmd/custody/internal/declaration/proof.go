@@ -2,17 +2,18 @@ package declaration
 
 import (
 	"archive/zip"
+	"compress/flate"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration/released"
-	"github.com/custodyledger/custodyledger/node/version"
 	"io"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration/released"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/node/version"
 )
 
 // The files of a declaration.
@@ -144,6 +145,8 @@ func (p *Proof) writeArchive(w io.Writer) error {
 			return err
 		}
 	}
+	// The JSON is long and repetitive, and the default level spends much time on it for little gain.
+	archive.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) { return flate.NewWriter(w, 2) })
 	member, err := create(JSONFile)
 	if err == nil {
 		err = p.output.WriteJSON(member)

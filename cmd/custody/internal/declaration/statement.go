@@ -1,48 +1,39 @@
 package declaration
 
 import (
-	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/paper"
-	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // itemStatement is a form filled for one item.
 type itemStatement struct {
 	form   Statement // without Items and Warnings
-	causes []string
+	points []Cause
 }
 
-// plainer rewords warnings of a form for a reader who does not have the form's lines.
-var plainer = map[string]string{
-	"the statement is asked for from 0.5 ct on": lighterCause,
-	paper.LighterStones:                         lighterCause,
-}
-
-const lighterCause = "only diamonds of 0.5 ct or more need this statement, and these goods have lighter ones"
-
-func (item *Item) addStatements(g *provenance.Graph, i *provenance.Item) error {
+func (item *Item) addStatements(i *provenance.Item, known *summary.Summary) error {
 	us := paper.USLoose
 	if i.Matter.Form == custodyv1.Form_FORM_PIECE || i.Set() {
 		us = paper.USJewelry
 	}
 	var diamonds Mass
-	for _, part := range i.Parts() {
+	for _, part := range known.Parts {
 		if m := part.Matter; m.Material == custodyv1.Material_MATERIAL_DIAMOND && (m.Nature == custodyv1.Nature_NATURE_NATURAL || m.NatureUnknown()) {
 			diamonds.add(massOf(m.Mass, m.Material), m.Material)
 		}
 	}
+	if diamonds == (Mass{}) {
+		return nil
+	}
+	details := paper.Details{InWords: true, Summaries: summary.Known{i.ID: known}}
 	for _, kind := range []paper.Kind{us, paper.EUOrigin} {
-		d, err := paper.Fill(kind, g, []*provenance.Item{i}, paper.Details{InWords: true})
+		d, err := paper.Fill(kind, i.Graph(), []*provenance.Item{i}, details)
 		if err != nil {
 			return err
-		}
-		if len(d.Lines) == 0 { // the form is not about this item, so neither are its warnings
-			continue
 		}
 		s := itemStatement{form: Statement{Kind: string(kind), Title: d.Title, Text: d.Statement, Mass: diamonds}}
 		for _, f := range d.Fields {
@@ -50,10 +41,11 @@ func (item *Item) addStatements(g *provenance.Graph, i *provenance.Item) error {
 				s.form.Blanks = append(s.form.Blanks, f.Label)
 			}
 		}
-		for _, warning := range d.Warnings {
-			// A warning about an item or part begins with its id. The others say that the form does not apply.
-			if _, cause, ok := strings.Cut(warning, ": "); ok {
-				s.causes = append(s.causes, telling.Capital(cmp.Or(plainer[cause], cause))+".")
+		for _, p := range d.Points {
+			c := Cause{Code: string(p.Code), Rank: p.Rank, Text: sentence(p.Text)}
+			s.points = append(s.points, c)
+			if p.Filed() && p.OfForm() {
+				item.againstStatements = append(item.againstStatements, c)
 			}
 		}
 		item.statements = append(item.statements, s)
@@ -65,22 +57,21 @@ func (item *Item) addStatements(g *provenance.Graph, i *provenance.Item) error {
 func statements(items []*Item) []*Statement {
 	all := []*Statement{}
 	for _, kind := range paper.Kinds {
-		joined, warnings := &Statement{}, causes{}
+		joined := &Statement{}
+		points := map[*Item][]Cause{}
 		for _, item := range items {
 			at := slices.IndexFunc(item.statements, func(s itemStatement) bool { return s.form.Kind == string(kind) })
 			if at < 0 {
 				continue
 			}
 			s := item.statements[at]
-			for _, text := range s.causes {
-				warnings.add(Cause{Text: text}, item)
-			}
+			points[item] = s.points
 			s.form.Items = append(joined.Items, item.Label)
 			s.form.Mass.add(joined.Mass, custodyv1.Material_MATERIAL_DIAMOND)
 			*joined = s.form
 		}
 		if len(joined.Items) > 0 {
-			joined.Warnings = warnings.sorted()
+			joined.Warnings = group(items, func(item *Item) []Cause { return points[item] })
 			all = append(all, joined)
 		}
 	}

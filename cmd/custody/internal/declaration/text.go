@@ -83,10 +83,16 @@ func (m *Material) producerText() string { return words.Join(", ", m.Producer, m
 
 // Details has what is said of the origin beside its kind and countries.
 func (m *Material) Details() string {
-	return words.Join("; ", words.After("mine ", m.Mine), words.After("produced by ", m.producerText()),
-		words.After("refined by ", telling.Refiner(rules.Source{Refiner: m.Refiner, RefinerID: m.RefinerID})),
+	refined := words.After("refined by ", telling.Refiner(rules.Source{Refiner: m.Refiner, RefinerID: m.RefinerID}))
+	if len(m.RefinedBy) > 0 {
+		refined = words.Join(", ", telling.RefinedBy(m.RefinedBy), m.RefinerID)
+	}
+	return words.Join("; ", words.After("mine ", m.Mine), words.After("produced by ", m.producerText()), refined,
 		words.After("reported on ", m.ReportedOn), words.After("the record also names ", m.otherNames))
 }
+
+// RouteText returns the route in words.
+func (item *Item) RouteText() string { return item.route }
 
 // Owners writes each chain as a line. Gaps are in brackets.
 func (m *Material) Owners() (lines []string) {
@@ -119,23 +125,17 @@ func (s Step) String() string {
 	return text
 }
 
-// WriteText writes the overview for a terminal.
-func (o *Overview) WriteText(w io.Writer) {
-	if text := o.Unchecked(); text != "" {
-		fmt.Fprintln(w, text)
-	}
-	o.WriteTotals(w)
-	o.WriteWarnings(w)
+// WriteRoutes writes the treatments and routes of the goods for a terminal.
+func (o *Overview) WriteRoutes(w io.Writer) {
+	o.treatments.Write(w, "Treatments")
+	o.routes.Write(w, "Route")
 }
 
-// WriteWarnings writes the warnings for a terminal.
-func (o *Overview) WriteWarnings(w io.Writer) { writeCauses(w, "Warnings", o.Warnings) }
-
-// WriteTotals writes the overview without its warnings.
+// WriteTotals writes the totals, gaps and notes for a terminal.
 func (o *Overview) WriteTotals(out io.Writer) {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	defer w.Flush()
-	fmt.Fprintf(w, "%s\n\nBy material and origin\n", o.Summary())
+	fmt.Fprintln(w, "\nBy material and origin")
 	for _, t := range o.Totals {
 		fmt.Fprintf(w, "  %s\t%s\t%s\n", t.Material, t.Text, t.Mass)
 	}
@@ -151,14 +151,16 @@ func (o *Overview) WriteTotals(out io.Writer) {
 	for _, s := range o.Suppliers {
 		fmt.Fprintf(w, "  %s\t%s\n", s.Name, s.Text)
 	}
-	writeCauses(w, "Gaps", o.Gaps)
+	o.Gaps.Write(w, "Gaps")
+	o.concerns.Notes().Write(w, "Notes")
 }
 
-func writeCauses(w io.Writer, title string, all []*Cause) {
-	if len(all) > 0 {
+// Write writes the list for a terminal, below an empty line and a title. It writes nothing for an empty list.
+func (list Causes) Write(w io.Writer, title string) {
+	if len(list) > 0 {
 		fmt.Fprintf(w, "\n%s\n", title)
 	}
-	for _, c := range all {
-		fmt.Fprintf(w, "  ! %s %s\n", c.Text, c.Some())
+	for _, c := range list {
+		fmt.Fprintf(w, "  %s %s\n", words.Join(": ", c.Rank.String(), c.Text), c.Some())
 	}
 }

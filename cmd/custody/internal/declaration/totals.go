@@ -143,23 +143,3 @@ func (s *Supplier) conclude() {
 		s.Text += fmt.Sprintf(", not counting %d whose origin is disputed", s.Disputed)
 	}
 }
-
-// causes groups gaps or warnings by code and sentence, for display.
-type causes map[[2]string]*Cause
-
-func (all causes) add(c Cause, item *Item) {
-	key := [2]string{c.Code, c.Text}
-	if all[key] == nil {
-		all[key] = &c
-	}
-	if group := all[key]; group.last != item {
-		group.last = item
-		group.Items = append(group.Items, item.Label)
-	}
-}
-
-func (all causes) sorted() []*Cause {
-	return sortedValues(all, func(a, b *Cause) int {
-		return cmp.Or(strings.Compare(a.Text, b.Text), strings.Compare(a.Code, b.Code))
-	})
-}

@@ -111,7 +111,8 @@ func (l listedBundle) extract(file, listsFile []byte, verify func([]byte) (*bund
 	return extract(file, proved, lists, ids, visit)
 }
 
-// expectReleased makes Compare expect the documents of c7ac53a6. Write repeats them, unless they lack a warning.
+// expectReleased makes Compare expect the documents of c7ac53a6. Write repeats them, unless they may lack a
+// warning, or call pearls mined.
 func (p *Proof) expectReleased(b *released.Builder) error {
 	ownWord, err := json.Marshal(p.manifest.Declarant)
 	if err != nil {
@@ -131,7 +132,8 @@ func (p *Proof) expectReleased(b *released.Builder) error {
 	isNew := func(c *Cause) bool {
 		return slices.ContainsFunc(c.Items, func(item string) bool { return !warned[[2]string{c.Code, item}] })
 	}
-	if !slices.ContainsFunc(p.Warnings, isNew) {
+	hasPearls := slices.ContainsFunc(p.Totals, func(t *Total) bool { return t.Kind == harvested })
+	if !slices.ContainsFunc(p.Warnings.Adverse(), isNew) && len(p.againstStatements) == 0 && !hasPearls {
 		p.output = p.expected
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -55,6 +56,11 @@ func (d *Declaration) aboutTable() sheet.Table {
 		{"Weights", "Metals are given by their fine content. What was not weighed is in no sum."},
 		{"Owners", "Oldest first. [Brackets] mark where the ledger does not show who owned the goods."},
 	}
+	var adverse [][]string
+	for _, c := range slices.Concat(d.Adverse(), d.againstStatements) {
+		adverse = append(adverse, []string{telling.Capital(c.Rank.String()), c.Text + " " + c.Some()})
+	}
+	t.Rows = append(adverse, t.Rows...)
 	if text := d.Unchecked(); text != "" {
 		t.Rows = slices.Insert(t.Rows, 0, []string{"Warning", text})
 	}
@@ -86,13 +92,21 @@ func (o Origin) countryCodes() string {
 
 func (d *Declaration) materialsTable() sheet.Table {
 	t := table("Materials", "Stock number*", "Name*", "Goods", "Customs code", "Part", "Material", "#Weight", "Unit", "Origin", "Possible countries",
-		"Mine", "Producer", "Refiner", "Refiner id", "Reported on", "Also named", "Evidence", "Who says so", "Owners", "Item id")
+		"Mine", "Producer", "Refiner", "Refiner id", "Reported on", "Also named", "Evidence", "Who says so", "Owners", "Item id",
+		"Treatments", "Route", "Stops and warnings")
 	for _, item := range d.Items {
+		var adverse []string
+		for _, c := range item.Concerns {
+			if c.Rank >= summary.Warning {
+				adverse = append(adverse, c.Ranked())
+			}
+		}
 		for _, m := range item.Materials {
 			number, unit := amount(m.Mass, m.unit)
 			t.Rows = append(t.Rows, []string{
 				item.Own.Stock, item.Own.Name, item.What, item.HSCode, m.Part, m.Material, number, unit, m.Text, m.countryCodes(),
 				m.Mine, m.producerText(), m.Refiner, m.RefinerID, m.ReportedOn, m.Earlier, m.Evidence, m.WhoSays, strings.Join(m.Owners(), "\n"), item.ID,
+				telling.TreatmentWords(m.Treatments), item.route, strings.Join(adverse, "\n"),
 			})
 		}
 	}
@@ -117,18 +131,19 @@ func (d *Declaration) suppliersTable() sheet.Table {
 }
 
 func (d *Declaration) causesTable() sheet.Table {
-	t := table("Gaps and warnings", "Kind", "Cause", "Item*")
+	t := table("Gaps and warnings", "Kind", "Cause", "Item*", "Code")
 	add := func(kind string, all []*Cause) {
 		for _, c := range all {
 			for _, item := range c.Items {
-				t.Rows = append(t.Rows, []string{kind, c.Text, item})
+				t.Rows = append(t.Rows, []string{cmp.Or(kind, c.Rank.String()), c.Text, item, c.Code})
 			}
 		}
 	}
-	add("warning", d.Warnings)
+	add("", d.Adverse())
 	for _, s := range d.Statements {
-		add("statement "+s.Kind, s.Warnings)
+		add("statement "+s.Kind, s.Warnings.Adverse())
 	}
 	add("gap", d.Gaps)
+	add("", d.concerns.Notes())
 	return t
 }

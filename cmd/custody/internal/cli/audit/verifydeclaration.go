@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -86,16 +87,25 @@ func declarationFolder(path string) (*declarationFiles, error) {
 type declarationResult struct {
 	Kind string `json:"kind"`
 	declaration.Overview
-	Bundles        int          `json:"bundles"`
-	Checked        []string     `json:"files_checked"`
-	NotChecked     []string     `json:"files_not_checked"`
-	TextNotChecked []string     `json:"text_not_checked,omitempty"` // those of NotChecked that have their recorded hash
-	Release        string       `json:"release,omitempty"`
-	Written        string       `json:"written,omitempty"`
-	Documents      checkedFiles `json:"documents,omitempty"`
-	Proves         []string     `json:"proves"`
-	NotShown       []string     `json:"does_not_prove"`
+	Bundles        int                      `json:"bundles"`
+	Checked        []string                 `json:"files_checked"`
+	NotChecked     []string                 `json:"files_not_checked"`
+	TextNotChecked []string                 `json:"text_not_checked,omitempty"` // those of NotChecked that have their recorded hash
+	Release        string                   `json:"release,omitempty"`
+	Written        string                   `json:"written,omitempty"`
+	Documents      checkedFiles             `json:"documents,omitempty"`
+	Proves         []string                 `json:"proves"`
+	NotShown       []string                 `json:"does_not_prove"`
+	Statements     []*declaration.Statement `json:"statements"`
+	Items          []declaredItem           `json:"items"`
 	proof.Currency
+}
+
+type declaredItem struct {
+	Item       string        `json:"item"`
+	Label      string        `json:"label"`
+	Treatments string        `json:"treatments_in_words,omitempty"`
+	Route      summary.Route `json:"route"`
 }
 
 // verify writes the recomputed files to the folder out, unless that is "".
@@ -113,6 +123,10 @@ func (files *declarationFiles) verify(trust proof.Trust, out string, documents c
 	}
 	r := &declarationResult{Kind: "declaration", Overview: p.Overview, Bundles: p.Bundles(), NotChecked: []string{}, Written: out, Documents: documents}
 	r.Release = p.Release()
+	r.Statements = p.Statements
+	for _, item := range p.Items {
+		r.Items = append(r.Items, declaredItem{item.ID, item.Label, item.Treatments, item.Route})
+	}
 	if err := files.compare(p, r); err != nil {
 		return nil, err
 	}
@@ -215,7 +229,7 @@ func (r *declarationResult) conclude(p *declaration.Proof, caveat string) {
 	}
 	r.Proves = []string{
 		fmt.Sprintf("The archive has %s, signed by enough associations of ledger %s. They are those that its manifest lists.", telling.Count(r.Bundles, "bundle"), r.LedgerName),
-		"Materials, weights, origins, who says so, owners on the ledger, totals, gaps and warnings were computed again from them. " +
+		"Materials, weights, origins, who says so, owners on the ledger, treatments, routes, totals, gaps and concerns were computed again from them. " +
 			"The checked files follow from them.",
 	}
 	if current > 0 {
@@ -243,11 +257,15 @@ func (r *declarationResult) Text(w io.Writer) {
 	if text := r.Unchecked(); text != "" {
 		fmt.Fprintf(w, "%s Ask the sender for a new one.\n\n", text)
 	}
-	if len(r.Warnings) > 0 {
-		fmt.Fprintf(w, "ATTENTION: the record is genuine, but has %s about the goods.\n", telling.Count(len(r.Warnings), "warning"))
-		r.WriteWarnings(w)
+	if len(r.Adverse())+len(r.AgainstStatements()) > 0 {
+		fmt.Fprintln(w, "ATTENTION: the record is genuine, but speaks against the goods or a statement.")
+		r.Adverse().Write(w, "Concerns")
+		r.AgainstStatements().Write(w, "Against the statements on diamonds")
 		fmt.Fprintln(w)
 	}
+	fmt.Fprintln(w, r.Summary())
+	r.WriteRoutes(w)
+	fmt.Fprintln(w)
 	verdict := "The declaration verifies: it follows from the ledger's record."
 	if len(r.TextNotChecked) > 0 {
 		verdict = "The declaration verifies only in the codes and numbers of its JSON. What follows is computed from the ledger's record."
@@ -273,7 +291,6 @@ func (r *declarationResult) Text(w io.Writer) {
 		fmt.Fprintf(w, "  written to   %s\n", r.Written)
 	}
 	fmt.Fprint(w, r.Recoveries)
-	fmt.Fprintln(w)
 	r.WriteTotals(w)
 	writeVerdict(w, r.Proves, r.NotShown)
 }

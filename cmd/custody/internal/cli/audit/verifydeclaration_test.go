@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 const releasedDeclarations = "../../declaration/testdata/c7ac53a6/"
@@ -91,4 +92,17 @@ func TestDeclarationInOtherWordsIsNotListedAsChecked(t *testing.T) {
 	}
 	start, _, _ := strings.Cut(verifyDeclared(t, 0, out), r.Fingerprint)
 	demands(t, start, r.TextNotChecked...)
+}
+
+func TestReleasedDeclarationLeadsWithWhatItsFilesLack(t *testing.T) {
+	t.Parallel()
+	const dir = releasedDeclarations + "wording"
+	r := declaredJSON(t, dir, "--genesis", dir+"/genesis.json")
+	start, _, _ := strings.Cut(verifyDeclared(t, 0, dir, "--genesis", dir+"/genesis.json"), "The declaration verifies")
+	demands(t, start, "mined in Russia", r.Concerns[0].Ranked(), telling.Capital(telling.Route(r.Items[0].Route)))
+	for _, s := range r.Statements {
+		for _, c := range s.Warnings.Adverse() {
+			demands(t, start, c.Text)
+		}
+	}
 }

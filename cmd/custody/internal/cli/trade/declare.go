@@ -67,7 +67,7 @@ have a price. Nothing is recorded on the ledger or sent to anybody.`,
 			a.Omit(d.Omitted)
 			return a.Print(declared{
 				Folder: folder, Files: declaration.Files, Overview: d.Overview, Statements: d.Statements, StandIns: d.StandIns,
-				Objections: d.Objections, Omitted: d.Omitted,
+				Objections: d.Objections, Omitted: d.Omitted, Concerns: d.AllConcerns, private: d.Private,
 			})
 		},
 	}
@@ -101,28 +101,29 @@ type declared struct {
 	StandIns   map[string]string        `json:"stand_ins"`
 	Objections []dealer.Objection       `json:"supplier_objections"`
 	Omitted    dealer.Omissions         `json:"omitted,omitempty"`
+	Concerns   telling.ItemConcerns     `json:"concerns"` // with the private ones
+
+	private declaration.Causes
 }
 
 func (d declared) Text(w io.Writer) {
-	fmt.Fprintf(w, "Declared %s: ", d.Declarant.Scope())
-	d.WriteText(w)
+	fmt.Fprintf(w, "Declared %s: %s\n", d.Declarant.Scope(), d.Summary())
+	d.Adverse().Write(w, "Concerns")
+	d.private.Write(w, "Concerns from your private book. They are not in the files; settle them before you sign")
+	d.WriteTotals(w)
+	d.WriteRoutes(w)
 	for _, s := range d.Statements {
-		fmt.Fprintf(w, "\n%s: %s, %s\n", s.Title, telling.Count(len(s.Items), "item"), s.Mass)
-		for _, c := range s.Warnings {
-			fmt.Fprintf(w, "  ! %s %s\n", c.Text, c.Some())
+		title := fmt.Sprintf("%s: %s, %s", s.Title, telling.Count(len(s.Items), "item"), s.Mass)
+		if len(s.Warnings) == 0 {
+			fmt.Fprintf(w, "\n%s\n", title)
 		}
+		s.Warnings.Write(w, title)
 	}
 	if len(d.StandIns) > 0 {
 		fmt.Fprintln(w, "\nThe files do not name your suppliers; --suppliers does.")
 	}
 	for _, standIn := range slices.Sorted(maps.Keys(d.StandIns)) {
 		fmt.Fprintf(w, "  %s is %s\n", standIn, d.StandIns[standIn])
-	}
-	if len(d.Objections) > 0 {
-		fmt.Fprintln(w, "\nYour suppliers said otherwise. This is in your private book, and not in the files:")
-	}
-	for _, o := range d.Objections {
-		fmt.Fprintf(w, "  ! %s %s: %s\n", o.Message, telling.Count(len(o.Items), "item"), telling.List(o.Items, "and"))
 	}
 	fmt.Fprintf(w, "\nWrote %s to %s. Read it before you sign.\n", telling.List(d.Files, "and"), d.Folder)
 }

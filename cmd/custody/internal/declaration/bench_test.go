@@ -1,0 +1,35 @@
+package declaration
+
+import (
+	"io"
+	"maps"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
+	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// BenchmarkDeclare measures a declaration of 100 rings, from the verified bundle to all files.
+func BenchmarkDeclare(b *testing.B) {
+	w := pt.NewVersion3(b)
+	party := w.Admit(custodyv1.Role_ROLE_RETAILER, "BE")
+	stone := pt.DiamondLine(pt.Carat, natural)
+	var ids []ledger.ItemID
+	for range 100 {
+		ids = append(ids, w.Make(party, pt.Piece(pt.GoldLine(4*pt.Gram), stone, stone, stone))...)
+	}
+	file, proved := w.Bundle(ids...)
+	lists := advisory.Lists{}
+	for _, id := range ids {
+		_, list := w.Advise(proved, id)
+		maps.Copy(lists, list)
+	}
+	for b.Loop() {
+		p := must(New(Declarant{Heading: Heading{Party: party.ID.String()}}, []*Batch{must(ExtractAdvised(file, proved, lists, ids))}))
+		for _, name := range Files {
+			must(0, p.Write(io.Discard, name))
+		}
+	}
+}

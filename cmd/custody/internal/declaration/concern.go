@@ -1,0 +1,103 @@
+package declaration
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/report"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Codes of Overview.Warnings, beside those of a report's flags.
+const (
+	unadvised = "advisories-not-checked"
+	stillOpen = "open"
+	corrected = "corrected"
+)
+
+// olderCodes returns the codes that a concern has in Overview.Warnings.
+func olderCodes(c summary.Concern) []string {
+	flag := report.FlagCode(c)
+	switch {
+	case c.Code == summary.NotChecked:
+		return []string{unadvised}
+	case flag == "":
+		return nil
+	case slices.Contains([]summary.Code{summary.Stolen, summary.Lost, summary.Held, summary.Damaged}, c.Code),
+		c.Code == summary.DisputeOpen && (c.Ground == "title" || c.Ground == "custody"):
+		return []string{stillOpen}
+	case c.Code == summary.DisputeOpen, flag == report.FlagContested:
+		return []string{stillOpen, flag}
+	}
+	return []string{flag}
+}
+
+// warnings returns the item's part of Overview.Warnings.
+func (item *Item) warnings() (list []Cause) {
+	for _, c := range item.Concerns {
+		for _, code := range olderCodes(c.Concern) {
+			list = append(list, Cause{Code: code, Rank: c.Rank, Text: c.Text})
+		}
+	}
+	for _, m := range item.Materials {
+		if m.originDisputed {
+			text := "The origin of the " + m.Material + " is disputed."
+			list = append(list, Cause{Code: report.FlagDisputed, Rank: summary.Warning, Text: text})
+		}
+	}
+	return append(list, item.corrections...)
+}
+
+// Details returns the concerns of the item, and then its corrections.
+func (item *Item) Details() []Cause { return append(causesOf(item.Concerns), item.corrections...) }
+
+func causesOf(concerns []telling.Concern) (list []Cause) {
+	for _, c := range concerns {
+		list = append(list, Cause{Code: string(c.Code), Rank: c.Rank, Text: c.Text})
+	}
+	return list
+}
+
+// addConcerns fills in the overview's concerns, treatments and routes.
+func (d *Declaration) addConcerns() {
+	d.Concerns = telling.ItemConcerns{}
+	for _, item := range d.Items {
+		for _, c := range item.Concerns {
+			d.Concerns = append(d.Concerns, telling.ItemConcern{Item: item.ID, Concern: c})
+			if c.Code == summary.NotChecked {
+				d.Unadvised++
+			}
+		}
+	}
+	slices.SortStableFunc(d.Concerns, func(a, b telling.ItemConcern) int { return cmp.Compare(b.Rank, a.Rank) })
+	d.Warnings = group(d.Items, (*Item).warnings)
+	d.concerns = group(d.Items, (*Item).Details)
+	d.againstStatements = group(d.Items, func(i *Item) []Cause { return i.againstStatements })
+	d.treatments = group(d.Items, func(i *Item) []Cause { return []Cause{{Text: sentence(i.Treatments)}} })
+	d.routes = group(d.Items, func(i *Item) []Cause { return []Cause{{Text: sentence(i.route)}} })
+}
+
+func sentence(clause string) string {
+	if clause == "" {
+		return ""
+	}
+	return telling.Capital(clause) + "."
+}
+
+// Adverse returns the stops and warnings of the goods.
+func (o *Overview) Adverse() Causes { return o.concerns.Adverse() }
+
+// AgainstStatements returns the facts that contradict a statement, such as mining in Russia.
+func (o *Overview) AgainstStatements() Causes { return o.againstStatements }
+
+// ForSigner groups the private concerns of the declared items, and also returns them joined with Concerns.
+// It does not change the declaration, so that no file has them.
+func (d *Declaration) ForSigner(private map[ledger.ItemID]summary.Concerns) (Causes, telling.ItemConcerns) {
+	all := slices.Clone(d.Concerns)
+	for _, item := range d.Items {
+		all.Add(item.ID, private[item.id])
+	}
+	return group(d.Items, func(i *Item) []Cause { return causesOf(telling.Concerns(private[i.id])) }), all
+}
