@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-untyped=(bytes checkpoint custody dom ed25519 format goods handover link main members merkle parties piece policy sha2 verdict verify words)
+untyped=(bytes checkpoint concerns custody dom ed25519 format goods handover link main members merkle parties piece policy sha2 verdict verify words)
 files=()
 for file in ledger/report/check/js/*.js; do
 	[[ " ${untyped[*]} " == *" $(basename "$file" .js) "* ]] || files+=("$file")

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -55,7 +56,7 @@ func testAdvisories(t *testing.T, b *browsertest.Browser) {
 
 	forged, lists := w.Advise(report, ring, advisory.Advisory{Kind: advisory.Withdrawn, Scope: advisory.Own, Finding: advisory.Forged, Document: certificate})
 	b.Choose(listsField, "forged.advisories", forged)
-	b.Shows("Document in doubt", "A Kimberley certificate was withdrawn as forged.", "the trade association a.example.org", "may be an earlier supplier",
+	b.Shows("Forged document", "a Kimberley certificate was withdrawn as forged.", "the trade association a.example.org", "may be an earlier supplier",
 		"mined in Botswana, according to the seller")
 	b.Choose(documentField, "kimberley.pdf", []byte("BW0017"))
 	b.Shows("On record, but discredited")
@@ -85,7 +86,7 @@ func testAdvisoryTexts(t *testing.T, b *browsertest.Browser) {
 			all = append(all, a)
 		}
 	}
-	for i, got := range each[string](b, true, `a => advisoryText({ finding: '', detail: '', ...a })`, all) {
+	for i, got := range each[string](b, true, `a => concernText(concernOf({ advisory: { finding: '', detail: '', ...a } }))`, all) {
 		if want := strings.TrimSuffix(telling.Names{InWords: true}.Advisory(all[i], nil), telling.AskAssociation); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
@@ -108,16 +109,14 @@ func testWhoSaysSo(t *testing.T, b *browsertest.Browser) {
 		b.Show(Offline(w.ID))
 		b.Choose("Proof file", "stone.custody", file)
 		b.Shows(append(texts, telling.Gradings(item)...)...)
-		for _, warning := range item.Warnings() {
-			b.Shows(telling.Names{InWords: true}.Warning(warning))
-		}
+		b.Shows(telling.Sentences(summary.Of(item).Concerns.Adverse())...)
 	}
 	sum := sha256.Sum256([]byte("777"))
 	filed := w.Do(dealer, &custodyv1.Attest{
 		Item: stone[:], Kind: grading, Issuer: "Example Institute", Number: "777", DocumentSha256: sum[:], IssuedMs: w.Now,
 		Claims: []*custodyv1.ClaimMade{{Claim: custodyv1.Claim_CLAIM_IDENTITY, Level: custodyv1.Evidence_EVIDENCE_DOCUMENTED}},
 	})
-	shows(stone, "Verified record", "not checked with Example Institute", "No accredited laboratory")
+	shows(stone, "Verified as far as it goes", "not checked with Example Institute", "No accredited laboratory")
 
 	w.Do(lab, &custodyv1.AttestReview{Item: stone[:], Attestation: filed[:], Outcome: custodyv1.ReviewOutcome_REVIEW_OUTCOME_CONFIRMED})
 	shows(stone, "Grades according to the seller. Number confirmed by Other Laboratory", "not by Example Institute", "does not confirm its origin")
@@ -126,12 +125,12 @@ func testWhoSaysSo(t *testing.T, b *browsertest.Browser) {
 		Item: w.Ref(stone), Reason: 1, Description: &custodyv1.Description{Shape: "round", Colour: "D", Clarity: "IF"},
 		Origin: []*custodyv1.OriginCorrection{{Component: 1, Countries: []string{"BW", "RU"}}},
 	})
-	shows(stone, "with a warning", "they are not a laboratory's", "colour was K, now D; clarity was I1, now IF", "it was mined in Russia, now",
+	shows(stone, "with a warning", "they are not a laboratory's", "colour was K, now D; clarity was I1, now IF", "it was Russia, now",
 		"round diamond 1.00 ct K I1")
 	b.Inspect("check-corrected")
 
 	w.Do(lab, &custodyv1.AttestReview{Item: stone[:], Attestation: filed[:], Outcome: custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED})
-	shows(stone, "Document in doubt", "is not the issuer that the copy names")
+	shows(stone, "Document questioned", "is not the issuer that the copy names")
 
 	const originReport = custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT
 	finder := w.Admit(custodyv1.Role_ROLE_LABORATORY, "CH")

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -23,6 +24,8 @@ func TestCheckPage(t *testing.T) {
 		"rule vectors":      testRuleVectors,
 		"origin vectors":    testOriginVectors,
 		"random origins":    testRandomOrigins,
+		"concerns":          testConcerns,
+		"dyed pearl":        testDyedPearl,
 		"version 3":         testVersion3,
 		"advisories":        testAdvisories,
 		"advisory texts":    testAdvisoryTexts,
@@ -85,6 +88,7 @@ func testLinks(t *testing.T, b *browsertest.Browser) {
 	link := ledger.ShareLink{Item: ring, Shop: "Corner Shop", Piece: "ring"}
 	open(link, w.ID)
 	b.Shows("Verified record", "does not confirm its origin", "chose the name", "Ring, 18 k gold, oval diamond 0.72 ct F VS2", "by Corner Shop, Belgium", "A private customer in Belgium", "GIA 2300000017")
+	b.Shows("findings on treatments are not checked")
 	b.Inspect("check")
 
 	open(link, w.ID, "stolen-number")
@@ -97,8 +101,8 @@ func testLinks(t *testing.T, b *browsertest.Browser) {
 	b.Hides("Verified", "not disputed")
 
 	open(link, w.ID, "claimed-first")
-	b.Shows("this one had it first")
-	b.Hides("Verified", "Do not buy")
+	b.Shows("Verified record", telling.ClaimedFirst)
+	b.Hides("Do not buy")
 	b.Inspect("check-claimed-first")
 
 	link.Shop, link.Piece = browsertest.HostileShown, browsertest.HostileShown

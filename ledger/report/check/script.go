@@ -61,6 +61,7 @@ type schema struct {
 	Treatments map[string]string                                        `json:"treatments"`
 	Karats     map[uint64]int                                           `json:"karats"`
 	Commercial []string                                                 `json:"commercial"` // kinds of documents
+	Concerns   json.RawMessage                                          `json:"concerns"`
 }
 
 type field struct {
@@ -77,6 +78,7 @@ func schemaModule() string {
 		Words:      map[protoreflect.Name]map[string]string{},
 		Treatments: map[string]string{},
 		Karats:     telling.Karats,
+		Concerns:   telling.ScriptTable(),
 	}
 	s.addMessage(new(custodyv1.Event).ProtoReflect().Descriptor())
 	s.addMessage(new(custodyv1.Motion).ProtoReflect().Descriptor())

@@ -22,7 +22,7 @@ func testUpheldDisputes(t *testing.T, b *browsertest.Browser) {
 			return
 		}
 		text := telling.Names{InWords: true}.UpheldDisputes(w.Graph(item).Item(item))[0]
-		b.Shows("The record is genuine, but a" + text[1:])
+		b.Shows(text)
 		b.Hides("Verified", "not disputed")
 		if step == "upheld" {
 			b.Inspect("check-upheld")

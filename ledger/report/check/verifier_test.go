@@ -34,7 +34,7 @@ func readJSON[T any](path string) (value T) {
 // each calls a JavaScript function, which sees the page's modules, for each case.
 func each[T any](b *browsertest.Browser, webCrypto bool, function string, cases any) []T {
 	return browsertest.Eval[[]T](b, fmt.Sprintf("async cases => { const crypto = %t && window.crypto;\n%s\nreturn Promise.all(cases.map(%s)); }",
-		webCrypto, joinModules("verify.js", "words.js"), function), cases)
+		webCrypto, joinModules("verify.js", "piece.js"), function), cases)
 }
 
 func testBundleVectors(t *testing.T, b *browsertest.Browser) {
@@ -141,18 +141,23 @@ func testRandomTrade(t *testing.T, b *browsertest.Browser) {
 	}
 	for seed := range uint64(2) {
 		entries, graph := randomTrade(t, seed)
-		items := each[map[string]told](b, true, `async entries => {
+		page := each[struct {
+			Items    map[string]told
+			Verdicts map[string]verdict
+		}](b, true, `async entries => {
 			const [genesis, ...rest] = entries.map(unbase64), state = foundingState(hex(sha256(genesis)), JSON.parse(utf8(genesis)));
 			for (const entry of rest) await replay(state, parseEntry(entry));
 			traceGoods(state);
-			return Object.fromEntries([...state.items].map(([id, i]) => {
+			const Items = Object.fromEntries([...state.items].map(([id, i]) => {
 				const sources = partsOf(i.goods).flatMap(part => part.origin);
 				const State = [i.holder, i.owners[0], i.status === 'live', !!i.within, !!i.lost, !!i.stolen, i.disputes.size, i.holds.size].join(' ');
 				return [id, { State, Name: nameOf(i.goods), Countries: countriesOf(sources), Level: weakest(sources) }];
 			}));
+			return { Items, Verdicts: (`+verdicts+`)(state) };
 		}`, []any{entries})[0]
+		compareVerdicts(t, fmt.Sprint("seed ", seed), page.Verdicts, graph)
 		for _, i := range graph.Items {
-			got := items[hex.EncodeToString(i.ID[:])]
+			got := page.Items[hex.EncodeToString(i.ID[:])]
 			state := fmt.Sprintln(holder(i.Custody), holder(i.Owner()), i.Status == rules.Live, i.Set(), i.Lost, i.Stolen, len(i.Disputes), len(i.Holds))
 			if got.State+"\n" != state || got.Name != telling.Name(i, "") || got.Level > provenance.Weakest(i.Parts()) {
 				t.Errorf("seed %d: %+v; Go has %s, %s, %s", seed, got, telling.Name(i, ""), provenance.Weakest(i.Parts()), state)

@@ -29,13 +29,22 @@ export function applyToItems(state, event) {
   });
   itemEffects[event.type]?.(event.named[0], event, state);
   for (const item of event.made) state.items.set(item.id, item);
+  for (const item of [...event.named, ...event.made]) addSpan(item, event);
   followDisputes(state, event);
 }
 
-function makeItem(event, { holder, owners }) {
+/** Begins a new span if the item has another holder, owner or piece around it. */
+function addSpan({ spans, holder, owners, within }, { index }) {
+  const last = spans.at(-1);
+  if (last?.holder === holder && last.owners === owners && last.within === within) return;
+  if (last) last.to = index;
+  spans.push({ from: index, to: Infinity, holder, owners, within });
+}
+
+function makeItem(event, { holder, owners, damaged }) {
   const item = {
-    id: itemId(event, event.made.length), status: 'live', holder, owners, last: event.id, events: [event],
-    offers: new Map(), disputes: new Set(), holds: new Set(), upheld: [],
+    id: itemId(event, event.made.length), status: 'live', holder, owners, damaged, last: event.id, events: [event],
+    offers: new Map(), disputes: new Set(), holds: new Set(), upheld: [], spans: [],
   };
   event.made.push(item);
   return item;
@@ -81,7 +90,8 @@ const itemEffects = {
       demandHolder(item, event.party);
       demandFree(item, true);
     }
-    outputs.forEach(() => makeItem(event, first));
+    const damaged = ['split', 'merge'].includes(process) && used.some(item => item.damaged);
+    outputs.forEach(() => makeItem(event, { ...first, damaged }));
     if (process === 'assemble') {
       for (const item of used) item.within = event.made[0];
     } else if (process === 'rework') {
@@ -141,7 +151,8 @@ const itemEffects = {
     if (!forBuyer && (item.holder !== party || kind === 'destroyed' || kind === 'recovered' && item.stolen)) demandOwner(item, party);
     if (kind === 'recovered') item.lost = item.stolen = false;
     else if (kind === 'destroyed') item.status = kind;
-    else if (kind === 'lost' || kind === 'stolen') item[kind] = true;
+    else if (kind === 'repaired') item.damaged = false;
+    else if (['lost', 'stolen', 'damaged'].includes(kind)) item[kind] = true;
   },
   specify: (item, { party }) => demandOwner(item, party),
   downgrade: (item, { party }) => demandOwner(item, party),

@@ -7,6 +7,7 @@ import { distinctWarnings, historyOf, recordedHistory } from './history.js';
 import { weighVersion } from './levels.js';
 import { attachPaper, settlePapers, stands } from './papers.js';
 import { countriesOf, isMined, isPrecious, sourceFields, sourceKey, unknownSource, unlistedGoods, widened } from './sources.js';
+import { compareExaminations } from './treatments.js';
 
 /** Gives every item its `goods`, its goods as they began (`whole`) and its `inputs`, the items that it was made of. */
 export function traceGoods(state) {
@@ -23,6 +24,7 @@ export function traceGoods(state) {
     versions.push(...made);
   }
   versions.forEach(weighVersion);
+  versions.forEach(compareExaminations);
   const recalls = events.filter(event => event.type === 'recall');
   for (const item of state.items.values()) {
     item.goods = withOrigins(item.goods, item.version, recalls);
@@ -42,21 +44,16 @@ function withOrigins(goods, { item, parts, unlisted }, recalls) {
   return { ...goods, item, bill, origin: told(parts[0]) };
 }
 
-const unlistedLine = { ...unlistedGoods, mass: undefined };
+const unlistedLine = { ...unlistedGoods, mass: undefined, treatments: undefined };
 
 /** The goods with an origin of their own: these, or what a piece consists of. */
 export const partsOf = goods => goods.form === 'piece' ? [...goods.bill, ...goods.children.flatMap(item => partsOf(item.goods))] : [goods];
 
-function gathered(goods, which) {
-  const news = (goods.item.news ?? []).filter(({ advisory }) => isRed(advisory) === (which === 'warnings'));
-  return distinctWarnings([...partsOf(goods).flatMap(part => part.origin).flatMap(source => source.history()[which]), ...news]);
-}
-
 /** What speaks against any part of the goods. */
-export const warningsOf = goods => gathered(goods, 'warnings');
-
-/** What a reader should know, though it does not count against the goods. */
-export const noticesOf = goods => gathered(goods, 'notices');
+export function warningsOf(goods) {
+  const news = (goods.item.news ?? []).filter(({ advisory }) => isRed(advisory));
+  return distinctWarnings([...partsOf(goods).flatMap(part => part.origin).flatMap(source => source.history().warnings), ...news]);
+}
 
 /** Whether a list, or statements for all ancestors, show what was said of them later. */
 export const upstreamChecked = item => Boolean(listedItem(item)) || upstreamOf(item).every(({ statedAt }) => statedAt);

@@ -1,7 +1,7 @@
 // What was ever stated about a component, and what speaks against it (SPEC.md section 19.6).
 import { adviseHistory } from './advice.js';
-import { findsOtherNature, statedSource } from './papers.js';
-import { countriesOf, hasName, sortedSet } from './sources.js';
+import { findsOtherNature, objects, statedSource } from './papers.js';
+import { countriesOf, hasName, pastsOf, sortedSet } from './sources.js';
 /** @import { Component, LedgerEvent, Paper, Source, Warning } from './sources.js' */
 
 /**
@@ -20,20 +20,19 @@ export function historyOf(component, recalls) {
  * @param {LedgerEvent[]} recalls
  */
 export function recordedHistory(component, recalls) {
-  const pasts = new Set([component.past]);
-  for (const past of pasts) for (const earlier of past.from) pasts.add(earlier);
-  const filed = [...pasts].flatMap(past => past.filed), counted = filed.filter(({ paper }) => !paper.unconfirmed);
-  const stated = [...[...pasts].map(past => past.source), ...counted.filter(({ main }) => main).map(({ paper }) => newsOf(paper))];
+  const pasts = pastsOf([component]);
+  const filed = pasts.flatMap(past => past.filed), counted = filed.filter(({ paper }) => !paper.unconfirmed);
+  const stated = [...pasts.map(past => past.source), ...counted.filter(({ main }) => main).map(({ paper }) => newsOf(paper))];
   const producers = sortedSet(stated.map(source => source.producer)), refiners = sortedSet(stated.map(source => source.refiner));
 
-  const items = new Set([...pasts].map(past => past.item.id));
+  const items = new Set(pasts.map(past => past.item.id));
   for (let piece = component.past.item.within; piece; piece = piece.within) items.add(piece.id);
   const concerns = (/** @type {LedgerEvent} */ { body }) => items.has(body.item) ||
     body.producer && hasName([...producers, ...refiners], body.producer) ||
     counted.some(({ paper }) => paper.body.document_sha256 === body.document_sha256);
   const warnings = distinctWarnings([
     ...counted.flatMap(({ paper }) => paperWarnings(paper)),
-    ...[...pasts].flatMap(past => past.warnings),
+    ...pasts.flatMap(past => past.warnings),
     ...recalls.filter(concerns).map(event => ({ code: 'recalled', event })),
   ]);
   const unconfirmed = [...new Set(filed.map(({ paper }) => paper).filter(paper => paper.unconfirmed))].sort((a, b) => a.index - b.index);
@@ -50,8 +49,7 @@ function newsOf(paper) {
 
 /** @type {(paper: Paper) => Warning[]} */
 function paperWarnings(paper) {
-  const contrary = !paper.withdrawn && !paper.denied && !['withdrawn', 'denied'].includes(paper.advised?.kind ?? '') &&
-    (paper.subject.contradicted || findsOtherNature(paper));
+  const contrary = objects(paper) && (paper.subject.contradicted || findsOtherNature(paper));
   const raised = { contrary_finding: contrary && paper, withdrawn: paper.withdrawn, denied: paper.denied, issuer_revoked: paper.issuerRevoked };
   return Object.entries(raised).flatMap(([code, event]) => event ? { code, event, paper } : []);
 }

@@ -43,6 +43,10 @@ function settlePaper(paper, revocations) {
 /** @type {(paper: Paper) => boolean} Whether it may speak for the goods. */
 export const stands = paper => !paper.unconfirmed && !paper.withdrawn && !paper.denied && !paper.issuerRevoked && !paper.advised;
 
+/** @type {(paper: Paper) => boolean} Whether what it finds against the goods counts. */
+export const objects = ({ unconfirmed, withdrawn, denied, dismissed, advised }) =>
+  !unconfirmed && !withdrawn && !denied && !dismissed && !['withdrawn', 'denied'].includes(advised?.kind ?? '');
+
 /** @type {(paper: Paper, claim: string) => number} The most that it can do for a claim; 0 for nothing. */
 export function levelGiven(paper, claim) {
   const made = paper.body.claims.find((/** @type {{claim: string}} */ c) => c.claim === claim);
@@ -87,6 +91,8 @@ export function attachPaper(paper, { version }) {
   const recorded = parts.flatMap(part => part.origin);
   const repeats = !body.origin_kind && String(body.countries) === String(countriesOf(recorded));
   const said = { ...statedSource(paper), ...repeats && { kind: undefined, countries: [] } };
+  paper.disclosed = parts.flatMap(part => part.treatments);
+  paper.severalStones = parts.filter(part => part.material !== 'metal').length > 1;
   paper.subject = {
     several: parts.length > 1, unweighed: isUnweighed(goods), natureUnknown: Boolean(goods.nature_unknown),
     contradicted: parts.every(part => contradicts(said, part)), recorded,

@@ -1,24 +1,27 @@
 // What the page shows of one verified item.
 import { hex, unique } from './bytes.js';
+import { concernOf, concernsOf, isAdverse } from './concerns.js';
 import { movesTitle, sellsOutside } from './custody.js';
 import { drawing, el, facts, section } from './dom.js';
-import { noticesOf, partsOf, upstreamChecked, upstreamOf, warningsOf, weakest } from './goods.js';
+import { partsOf, upstreamChecked, upstreamOf, warningsOf, weakest } from './goods.js';
 import { fingerprintOf } from './link.js';
-import { stands } from './papers.js';
-import { schema } from './schema.js';
+import { findsOtherNature, stands } from './papers.js';
+import { routeOf, stagesOf } from './route.js';
 import { levels } from './sources.js';
 import { wordOfPaper } from './standing.js';
-import { alertHeadings, alertsOf, confirmedAt, isDoubt } from './verdict.js';
+import { papersOfPart, treatmentsOf, undisclosedTreatments } from './treatments.js';
+import { concernView, confirmedAt, statusOf } from './verdict.js';
 import { capital, country, day, isStone, listed, nameOf, noun, numbersOf, originLines, outsiderName, phrase } from './words.js';
-import { changesOf, documentName, gradingLines, noticeText, shownPaper, sourcesOf, stepOf, stonesOf, warningText, weight } from './words.js';
-import { lossOf, whoSays, withArticle, word } from './words.js';
+import { changesOf, concernText, documentName, gradingLines, shownPaper, sourcesOf, stepOf, stonesOf, weight } from './words.js';
+import { lossOf, routeText, treatmentWords, whoSays, withArticle, word } from './words.js';
 
 const drawnMax = 40;
+const warningText = warning => concernText(concernOf(warning));
 const sellerNote = '“The seller” is the business that first recorded the goods or filed the document. It may be an earlier supplier.';
 
-/** `record` has the verified `state` and its `file`; from a node also the `link` and the alerts `since`. */
+/** `record` has the verified `state` and its `file`; from a node also the `link` and what it knows `since`. */
 export function pieceView(item, record) {
-  const numbers = numbersOf(item.goods);
+  const numbers = numbersOf(item.goods), contrary = contraryPapers(item);
   const marks = numbers.length ? `the number ${listed(numbers.slice(0, 3))}` : 'description';
   const compare = item.goods.mass ? `its weight and ${marks}` : numbers.length ? marks : `its ${marks}`;
   return el('div.told',
@@ -29,8 +32,8 @@ export function pieceView(item, record) {
     section('Where it has been', el('ol.way', wayOf(item, record))),
     el('div.stack',
       (item.inputs.length || item.goods.bill.length) && section('What it is made of', el('ul.tree', lineageOf(item, new Set(), record.link?.piece))),
-      vouchers(item),
-      documents(item),
+      vouchers(item, contrary),
+      documents(item, contrary),
       aboutRecord(item, record)));
 }
 
@@ -52,34 +55,34 @@ function partyName(id, { state, link }) {
 }
 
 function firstFacts(item, record) {
-  const { state, since } = record, alerts = alertsOf(item, since).filter(alert => !isDoubt(alert));
+  const { state, since } = record, concerns = concernsOf(item, since), status = statusOf(item, concerns);
   let outer = item;
   while (outer.within) outer = outer.within;
   const events = [...outer.events].reverse(), asOf = day(confirmedAt(item) ?? events[0].time);
   const sale = events.find(e => e.type === 'release' ? sellsOutside(e.body) : e.moved === outer && movesTitle(e.accepted));
   const holder = state.parties.has(outer.holder) ? partyName(outer.holder, record) : outsiderName(events.find(e => e.type === 'release').body);
   const inRepair = state.parties.has(outer.holder) && !state.parties.has(outer.owners[0]);
-  const treated = partsOf(item.goods).flatMap(part => part.treatments.map(code => `${noun(part)}: ${schema.treatments[code]}`));
-  const calm = alertsOf(item, since).length ? 'Not reported lost or stolen' : 'Not reported lost or stolen, not disputed';
-  const warnings = unique(warningsOf(item.goods).map(warningText));
+  const parts = partsOf(item.goods), notes = concerns.filter(concern => !isAdverse(concern));
+  const treated = parts.flatMap(part => treatmentsOf(part).map(code => `${noun(part)}: ${treatmentWords([code])}`));
   const corrections = upstreamOf(item).flatMap(up => up.corrections ?? []).flatMap(event => {
-    const changes = changesOf(event).filter(text => !text.startsWith('origin was')); // that is a warning
+    const changes = changesOf(event, 'origin'); // that is a warning
     return changes.length ? `On ${day(event.time)}: ${changes.join('; ')}.` : [];
   });
   const origins = originLines(item.goods), namesSeller = [...origins, ...gradingLines(item.goods)].some(line => line.includes('the seller'));
   const paragraphs = texts => texts.length && unique(texts).slice(0, drawnMax).map(text => el('p', text));
   return facts({
-    'Status': alerts.length ? el('strong.bad', alertHeadings(alerts)) : phrase(calm, !since && `up to ${asOf}`),
+    'Status': status ? el('strong.bad', status) : phrase('Not reported lost or stolen, not disputed', !since && `up to ${asOf}`),
     'Total weight': item.goods.form === 'piece' && item.goods.mass > 0 && weight(item.goods),
     'Origin': [...origins.map(line => el('p', line)), ...namesSeller ? [el('p.soft', sellerNote)] : []],
-    'Take note': paragraphs(warnings),
+    'Treatment': capital(unique(treated).join('; ')),
+    'Route': capital(routeText(routeOf(parts.flatMap(stagesOf), state.parties))),
     'Grading': paragraphs(gradingLines(item.goods)),
     'Corrected': paragraphs(corrections),
-    'Good to know': paragraphs(noticesOf(item.goods).map(noticeText)),
-    'Treatment': capital(unique(treated).join('; ')),
+    'Good to know': notes.length && notes.slice(0, drawnMax).map(note => concernView('p', note)),
     'Last sold': sale && `${day(sale.time)} by ${partyName(sale.accepted?.from ?? sale.party, record)}`,
     'Held by': `${capital(holder)}${inRepair ? ', for repair' : ''}, as of ${asOf}`,
-    'Record ends': since && !state.parties.has(outer.owners[0]) && 'At the sale. Later repairs and changes of weight are not shown.',
+    'Record ends': since && (!state.parties.has(outer.owners[0]) || !confirmedAt(item)) &&
+      'At the sale. Later repairs and changes of weight are not shown. Later laboratory findings on treatments are not checked.',
     'Shop name': record.link?.shop && `The shop chose the name "${record.link.shop}" itself. Nobody has checked it.`,
     'Ledger fingerprint': el('code', fingerprintOf(state.ledger)),
     'Ledger restored': state.recoveries.map(({ time, lost }) => `${day(time)}, after a breakdown. Entries lost: ${lost || 'none known'}.`).join(' '),
@@ -148,16 +151,26 @@ function paperTitle({ body, about }) {
   return capital(phrase(word('DocumentKind', body.kind), shownPaper(body).number, part && part.form !== 'piece' && `on the ${noun(part)}`));
 }
 
-/** Only accredited issuers vouch. */
-function vouchers(item) {
+/** The documents that contradict the record of an item, or an earlier document. */
+function contraryPapers(item) {
+  const treated = partsOf(item.goods).flatMap(part => papersOfPart(part).filter(paper => undisclosedTreatments(paper, part).length));
+  const revising = concernsOf(item).filter(({ code }) => code === 'documents-differ').map(({ paper }) => paper);
+  const isContrary = paper => paper.subject.contradicted || findsOtherNature(paper) || treated.includes(paper) || revising.includes(paper);
+  return papersOf(item).filter(paper => stands(paper) && isContrary(paper));
+}
+
+/** Only accredited issuers vouch, and none that reported against the goods. */
+function vouchers(item, contrary) {
   const vouched = new Map();
   for (const paper of papersOf(item).filter(stands)) {
     for (const issuer of paper.issuers) vouched.set(issuer.party, { issuer, titles: [...vouched.get(issuer.party)?.titles ?? [], paperTitle(paper)] });
   }
+  for (const { party } of contrary.flatMap(paper => paper.issuers)) vouched.delete(party);
   const entry = ({ issuer, titles }) =>
     el('li', el('h3', issuer.name), el('p', `Accredited by ${listed(issuer.associations)}. ${unique(titles).slice(0, drawnMax).join('; ')}.`));
   const former = unique(papersOf(item).flatMap(paper => paper.signatures).filter(({ denies }) => !denies).map(({ issuer }) => issuer.name));
-  const nobody = former.length ? `Nobody now. What ${listed(former)} signed or confirmed no longer counts.` :
+  const nobody = contrary.some(paper => paper.issuers.length) ? 'Nobody. An accredited issuer has reported against this record.' :
+    former.length ? `Nobody now. What ${listed(former)} signed or confirmed no longer counts.` :
     'No accredited laboratory or refiner has confirmed a document that is shown here.';
   return section('Who vouches for it', vouched.size ? el('ul.vouch', [...vouched.values()].slice(0, drawnMax).map(entry)) : el('p.soft', nobody));
 }
@@ -173,9 +186,9 @@ function standingText(paper) {
   return `It does not count. ${warningText({ code, event, paper, advisory: event ? undefined : paper.advised })}`;
 }
 
-function documents(item) {
+function documents(item, contrary) {
   const papers = papersOf(item).filter(paper => !paper.unconfirmed);
-  const entry = paper => el('li', el('h3', paperTitle(paper)), el('p', standingText(paper)));
+  const entry = paper => el('li', el('h3', paperTitle(paper)), el('p', contrary.includes(paper) && 'It differs from the record. ', standingText(paper)));
   return papers.length && section('Documents on record', el('ul.vouch', papers.slice(0, drawnMax).map(entry)));
 }
 

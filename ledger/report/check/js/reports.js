@@ -1,6 +1,6 @@
 // The origin that later documents give goods of unknown origin (SPEC.md section 19.4).
 import { levelGiven, stands, statedSource } from './papers.js';
-import { ISSUER, STATED, countriesOf, familyOf, mainSources, placesDiffer, sourceKey } from './sources.js';
+import { ISSUER, STATED, countriesOf, familyOf, hasName, mainSources, placesDiffer, sourceKey } from './sources.js';
 /** @import { Component, Goods, Paper, Report, Source, Strength } from './sources.js' */
 
 /** @type {(all: Strength[]) => Strength} */
@@ -31,6 +31,7 @@ export function saidOf(component) {
 export function takeReport(component, paper, part) {
   const said = statedSource(paper), byIssuer = paper.basis === ISSUER, before = component.reported;
   if (!(paper.byOwner || byIssuer) || !stands(paper) || paper.subject.contradicted || !saysSomething(said)) return;
+  if (before && !paper.dismissed && revises(paper, before)) (component.past.revisions ??= []).push({ paper, before });
   const narrows = [...component.mixedIn, ...countriesOf(mainSources(part))].some(code => !said.countries.includes(code));
   if (said.kind && narrows) return;
   const level = byIssuer ? levelGiven(paper, 'origin') || levelGiven(paper, 'producer') : STATED;
@@ -42,6 +43,14 @@ export function takeReport(component, paper, part) {
     if (!differs && (before.basis === ISSUER) === byIssuer) report = completed(report, before);
   }
   setReported(component, report);
+}
+
+/** @type {(paper: Paper, before: Source) => boolean} A laboratory may narrow a list of countries; a supplier may not. */
+function revises(paper, before) {
+  const said = statedSource(paper), differ = (a = '', b = '') => Boolean(a && b) && !hasName([a], b);
+  const narrows = paper.body.kind !== 'supplier_declaration' && said.countries.every(code => before.countries.includes(code));
+  return placesDiffer(before, said) || differ(String(before.countries), String(said.countries)) && !narrows ||
+    differ(before.producer, said.producer) || differ(before.refiner, said.refiner) || differ(before.refiner_id, said.refiner_id);
 }
 
 /** @type {(report: Report, before: Report) => Report} */

@@ -18,6 +18,7 @@
  * @property {{metal: string, micrograms: number}[]} composition
  * @property {Goods[]} bill
  * @property {Item[]} children
+ * @property {string[]} treatments
  * @property {string} [form]
  * @property {string} [material]
  * @property {string} [nature]
@@ -25,7 +26,7 @@
  * @property {boolean} [nature_unknown]
  * @property {boolean} [bill_incomplete]
  *
- * @typedef {{id: string, version: Version, within?: Item, list?: {advisories: Advisory[]}, news?: Warning[]}} Item
+ * @typedef {{id: string, version: Version, events: LedgerEvent[], within?: Item, list?: {advisories: Advisory[]}, news?: Warning[]}} Item
  * @typedef {{id: string, index: number, time: number, party: string, type: string, body: any}} LedgerEvent
  * @typedef {{party: string, name: string, associations: string[]}} Issuer
  * @typedef {{code: string, event: LedgerEvent, paper?: Paper, advisory?: Advisory}} Warning
@@ -42,6 +43,7 @@
  * @property {Paper[]} outer about a whole piece that it was set in
  * @property {Component[][]} parts its own components, then those of each line
  * @property {Component[]} unlisted
+ * @property {{found?: string, differ?: boolean}} [examined] what laboratories say of its treatments
  *
  * @typedef {object} Standing What is known of a document beside its body.
  * @property {boolean} byOwner
@@ -50,6 +52,8 @@
  * @property {number} basis
  * @property {Issuer[]} issuers
  * @property {{several: boolean, unweighed: boolean, natureUnknown: boolean, contradicted: boolean, recorded: Source[]}} subject
+ * @property {string[]} disclosed the treatments on record when it was filed
+ * @property {boolean} severalStones
  * @property {LedgerEvent} [withdrawn]
  * @property {LedgerEvent} [denied]
  * @property {LedgerEvent} [issuerRevoked]
@@ -65,6 +69,7 @@
  * @property {{paper: Paper, main: boolean}[]} filed
  * @property {Warning[]} warnings
  * @property {Paper[]} supports the documents that bear it out
+ * @property {{paper: Paper, before: Source}[]} [revisions] the documents that differ from an earlier one
  * @property {Past[]} from
  * @typedef {Source & Strength & {reported?: Report, mixedIn: string[], past: Past}} Component
  */
@@ -80,6 +85,13 @@ export const isPrecious = metal => preciousMetals.includes(metal ?? '');
 
 /** @type {(texts: (string | undefined)[]) => string[]} Each once, ascending, without empty ones. */
 export const sortedSet = texts => [...new Set(texts.flatMap(text => text || []))].sort();
+
+/** @type {(components: Component[]) => Past[]} Their own pasts, and those of all that they are made of. */
+export function pastsOf(components) {
+  const pasts = new Set(components.map(component => component.past));
+  for (const past of pasts) for (const earlier of past.from) pasts.add(earlier);
+  return [...pasts];
+}
 
 /** @type {(sources: Source[]) => string[]} */
 export const countriesOf = sources => sortedSet(sources.flatMap(source => source.countries));
@@ -100,7 +112,7 @@ export const sourceKey = source => JSON.stringify([source.countries, ...sourceFi
 export const unknownSource = ({ metal }) => ({ metal, kind: 'unknown', countries: [] });
 
 /** @type {Goods} Stands for whatever an incomplete bill leaves out. */
-export const unlistedGoods = { mass: 0, origin: [unknownSource({})], composition: [], bill: [], children: [] };
+export const unlistedGoods = { mass: 0, origin: [unknownSource({})], composition: [], bill: [], children: [], treatments: [] };
 
 /** @type {(goods: Goods) => boolean} */
 export const isUnweighed = goods => !goods.mass || goods.material === 'metal' && !goods.composition.length;

@@ -1,6 +1,6 @@
 // Whose word a claim is (SPEC.md section 19.8).
 import { levelGiven, stands } from './papers.js';
-import { ISSUER, SELLER } from './sources.js';
+import { ISSUER, SELLER, pastsOf } from './sources.js';
 /** @import { Component, Issuer, Paper } from './sources.js' */
 
 /**
@@ -19,9 +19,7 @@ export const wordOfPaper = paper => ({ basis: paper.basis, issuers: paper.issuer
 /** @type {(components: Component[]) => Word} The weakest word among their origins. */
 export function wordOfOrigins(components) {
   const basis = Math.min(...components.map(component => component.basis)), weakest = components.filter(component => component.basis === basis);
-  const pasts = new Set(weakest.map(component => component.past));
-  for (const past of pasts) for (const earlier of past.from) pasts.add(earlier);
-  const papers = new Set([...[...pasts].flatMap(past => past.supports), ...weakest.flatMap(component => component.reported?.paper ?? [])]);
+  const papers = new Set([...pastsOf(weakest).flatMap(past => past.supports), ...weakest.flatMap(component => component.reported?.paper ?? [])]);
   const issuers = new Map(weakest.flatMap(component => component.issuers).map(issuer => [JSON.stringify(issuer), issuer]));
   return { basis, issuers: [...issuers.values()], papers: [...papers].filter(paper => paper.basis === basis).sort((a, b) => a.index - b.index) };
 }
@@ -56,3 +54,6 @@ export function namesOther({ body }, issuers) {
   };
   return !body.own && Boolean(body.issuer) && !issuers.some(isNamed);
 }
+
+/** @type {(paper: Paper) => Issuer[]} The accredited parties that signed a document, or confirmed it as theirs. */
+export const confirmersOf = paper => namesOther(paper, paper.issuers) ? [] : paper.issuers;

@@ -1,31 +1,28 @@
 // The band on top of the page. Green means that all is well, not merely that the signatures hold.
 import { listedItem } from './advice.js';
 import { unique } from './bytes.js';
+import { concernsOf, isAdverse, orderedConcerns, togetherWith } from './concerns.js';
 import { sellsOutside } from './custody.js';
 import { drawing, el, section } from './dom.js';
-import { partsOf, upstreamChecked, warningsOf } from './goods.js';
-import { findsOtherNature } from './papers.js';
+import { partsOf } from './goods.js';
+import { schema } from './schema.js';
 import { ISSUER } from './sources.js';
 import { capital, day, listed, sourcesOf } from './words.js';
 
-/** Heading and clause of each alert, the gravest first. */
-const alertWords = {
-  stolen: ['Reported stolen', 'the piece is reported stolen'],
-  'stolen-number': ['Number reported stolen', 'goods that had the same number first are reported stolen'],
-  lost: ['Reported lost', 'the piece is reported lost'],
-  held: ['On hold', 'an authority has put the piece on hold'],
-  upheld: ['Dispute upheld'], // upheldClauses has its ground and day
-  disputed: ['Disputed', 'there is an open dispute about the piece'],
-  contested: ['Number used twice', 'another piece on the ledger has the same number'],
-  voided: ['Withdrawn', 'the registration was taken back'],
-  destroyed: ['Destroyed', 'the piece is reported destroyed'],
-  consumed: ['No longer exists', 'the piece was made into something else'],
-  recalled: ['Recalled', 'the associations have recalled the piece or goods that are in it'],
-  finding: ['In doubt', 'a document finds stones of another kind in it, or in the lot it came from'],
-  contradicted: ['Origin in doubt', 'a document names another origin than the record'],
-  discredited: ['Document in doubt', 'a document about it is discredited'],
-  reused: ['Document used twice', 'a document about it was used for other goods too'],
+/** A heading is the label of its concern, unless that would claim more than a report. */
+const reportedHeadings = { 'stolen': 'reported stolen', 'stolen-number': 'number reported stolen', 'lost': 'reported lost' };
+const headingOf = ({ code }) => reportedHeadings[code] ?? schema.concerns.codes[code]?.label ?? 'warning';
+
+/** Heading and sentence for goods that have ended. */
+const endedWords = {
+  voided: ['withdrawn', 'The registration was taken back.'],
+  destroyed: ['destroyed', 'The piece is reported destroyed.'],
+  consumed: ['no longer exists', 'The piece was made into something else.'],
 };
+
+/** These warnings make the band gray, and all others red: nothing contradicts the record as it stands. */
+const isMild = ({ code, ground }, since) => ['origin-corrected', 'downgraded', 'damaged', 'not-checked'].includes(code) ||
+  code === 'document-withdrawn' && ground === 'mistake' || code === 'number-contested' && !since;
 
 const refusalWords = {
   form: 'This file is damaged, or is not the record of a piece.',
@@ -37,48 +34,10 @@ const refusalWords = {
   trust: 'This record is not from the ledger that this page trusts.',
 };
 
-function warningAlert({ code, event, paper, advisory }) {
-  if (code === 'contrary_finding') return (advisory ? advisory.finding === 'nature' : findsOtherNature(paper)) ? 'finding' : 'contradicted';
-  if (code === 'withdrawn') return (advisory?.finding ?? event.body.reason) !== 'mistake' && 'discredited';
-  return { recalled: 'recalled', denied: 'discredited', issuer_revoked: 'discredited', stolen_number: 'stolen-number', reused: 'reused' }[code];
-}
-
-/** The item, what is set in it and what it is set in. */
-function togetherWith(item) {
-  const together = new Set([item]);
-  for (const part of together) {
-    for (const child of part.goods.children) if (child.within === part) together.add(child);
-    if (part.within) together.add(part.within);
-  }
-  return [...together];
-}
-
-const groundWords = { title: 'title (ownership)', custody: 'custody (possession)' };
-const groundText = ground => groundWords[ground] ?? ground;
-
-/** A clause for each upheld dispute that still counts. Of one after the record ends, the node tells only the ground. */
-function upheldClauses(item, since) {
-  const recorded = togetherWith(item).flatMap(part => part.upheld).sort((a, b) => a.index - b.index).map(({ item: id, ground, time }) => {
-    const about = id === item.id ? `its ${groundText(ground)}` : `the ${groundText(ground)} of goods in its record`;
-    return `associations upheld a dispute about ${about} on ${day(time)}`;
-  });
-  const later = (since ?? []).filter(alert => alert.startsWith('upheld-'))
-    .map(alert => `associations upheld a dispute about its ${groundText(alert.slice('upheld-'.length))} after the last entry shown`);
-  return unique([...recorded, ...later]);
-}
-
-/** Whether an alert is about the origin or nature of goods, not about who may have them. */
-export const isDoubt = alert => ['recalled', 'finding', 'contradicted', 'discredited', 'reused'].includes(alert);
-
-/** The alerts of an item, of what is set in it and of what it is set in. `since` are those that the node adds. */
-export function alertsOf(item, since) {
-  // Anybody can register a number a second time. Only a node or a list tells that this claim is the later one.
-  const raised = togetherWith(item).flatMap(part => [
-    part.status, part.stolen && 'stolen', part.lost && 'lost', part.holds.size && 'held', part.disputes.size && 'disputed',
-    part.contested && since && !since.includes('claimed-first') && 'contested',
-  ]);
-  raised.push(...warningsOf(item.goods).map(warningAlert), ...since ?? [], upheldClauses(item, since).length && 'upheld');
-  return Object.keys(alertWords).filter(alert => raised.includes(alert));
+export function concernView(name, { code, rank, text }) {
+  const element = el(name, text);
+  Object.assign(element.dataset, { concern: code, rank });
+  return element;
 }
 
 /** Whether accredited issuers confirm the origin of `all` parts, of `some` or of `none`. */
@@ -93,16 +52,20 @@ const originVerdicts = {
   none: 'That does not confirm its origin.',
 };
 
-export const alertHeadings = alerts => capital(listed(alerts.map(alert => alertWords[alert][0].toLowerCase())));
+/** Names the stops and warnings of an item, and its end; '' if there are none. */
+export function statusOf(item, concerns) {
+  const headings = concerns.filter(concern => isAdverse(concern) && concern.code !== 'not-checked').map(headingOf);
+  return capital(listed(unique([...headings, endedWords[item.status]?.[0]].filter(Boolean))));
+}
 
 /** When the associations last confirmed the state of an item; a set stone shares the fate of its piece. */
 export const confirmedAt = item => item.within ? item.statedAt && confirmedAt(item.within) : item.statedAt;
 
-function band(tone, sign, heading, text) {
-  return el(`header.verdict.${tone}`, el('div', drawing(`sign-${sign}`, 'sign'), el('h1', heading), el('p', text)));
+function band(tone, sign, heading, ...texts) {
+  return el(`header.verdict.${tone}`, el('div', drawing(`sign-${sign}`, 'sign'), el('h1', heading), texts.map(text => el('p', text))));
 }
 
-/** Whom to ask about an alert. A consumer has a shop, and no association. */
+/** Whom to ask about a concern. A consumer has a shop, and no association. */
 function adviceOn(item, state) {
   const outer = togetherWith(item).find(({ within }) => !within), [owner] = outer.owners;
   const sale = !state.parties.has(owner) && outer.events.findLast(({ type, body }) => type === 'release' && sellsOutside(body));
@@ -114,30 +77,20 @@ function adviceOn(item, state) {
 
 /** `refused` is set if the reader added an advisory file that was left out. */
 export function verdictView(items, { state, since, refused }) {
-  const alerts = unique(items.flatMap(item => alertsOf(item, since)));
-  if (alerts.length) {
-    const advice = adviceOn(items.find(item => alertsOf(item, since).length), state);
-    const clauses = alerts.flatMap(alert => alert === 'upheld' ? unique(items.flatMap(item => upheldClauses(item, since))) : alertWords[alert][1]);
-    return band('no', 'alert', alertWords[alerts[0]][0], `The record is genuine, but ${listed(clauses)}. ${advice}`);
+  const each = items.map(item => concernsOf(item, since).filter(isAdverse)), concerns = orderedConcerns(each.flat());
+  const isGrave = concern => !isMild(concern, since), grave = concerns.find(isGrave);
+  const told = concerns.map(concern => concernView(concern.code === 'not-checked' ? 'span' : 'strong', concern));
+  const ended = items.flatMap(togetherWith).find(({ status }) => status !== 'live');
+  if (grave || ended) {
+    const [heading, ...end] = endedWords[ended?.status] ?? [], advice = adviceOn(items.find((_, i) => each[i].some(isGrave)) ?? ended, state);
+    return band('no', 'alert', capital(grave ? headingOf(grave) : heading), ...told, ...end, `The record itself is genuine. ${advice}`);
   }
-  if (since?.includes('claimed-first')) {
-    const text = 'This record is genuine. Another record has the same number; this web site says that this one had it first.';
-    return band('open', 'alert', 'Number used twice', `${text} Have a jeweler compare the piece with its report.`);
-  }
-  if (items.flatMap(togetherWith).some(item => item.contested)) {
-    return band('open', 'alert', 'Number used twice', 'This record is genuine. Another record has the same number. Have a jeweler compare the piece with its report.');
-  }
-  if (items.some(item => warningsOf(item.goods).some(({ code }) => code !== 'downgraded'))) {
-    return band('open', 'alert', 'Genuine record, with a warning', 'This record is genuine. Read "Take note" below before you rely on its origin.');
-  }
-  const origin = originVerdicts[originConfirmed(items)];
-  if (!since && !items.every(confirmedAt)) {
-    return band('open', 'yes', 'Verified as far as it goes', `This record is genuine, but the file does not show whether more has happened since. ${origin}`);
-  }
-  if (!items.every(upstreamChecked)) {
-    const remedy = refused ? ": the advisory file that you added does not fit; ask for this record's own" : ': add the advisory file';
-    const missing = `whether a document behind it was withdrawn later${since ? '' : remedy}`;
-    return band('open', 'yes', 'Verified as far as it goes', `This record is genuine, but does not show ${missing}. ${origin}`);
+  if (concerns.some(({ code }) => code !== 'not-checked')) return band('open', 'alert', 'Genuine record, with a warning', ...told);
+  const origin = originVerdicts[originConfirmed(items)], open = !since && !items.every(confirmedAt);
+  if (open || concerns.length) {
+    const text = `This record is genuine${open ? ', but the file does not show whether more has happened since' : ''}. ${origin}`;
+    const remedy = refused ? "The advisory file that you added does not fit; ask for this record's own." : 'To check that, add the advisory file.';
+    return band('open', 'yes', 'Verified as far as it goes', text, ...told, ...concerns.length && !since ? [remedy] : []);
   }
   const upTo = day(Math.min(...items.map(item => since && listedItem(item)?.list.time || confirmedAt(item) || item.statedAt)));
   return band('yes', 'yes', 'Verified record', `This record is genuine, ${since ? 'with no warning' : 'and complete'} up to ${upTo}. ${origin}`);

@@ -1,13 +1,12 @@
 // Goods, origins and events in a customer's words. A test holds `nameOf` against ledger/telling.
-import { foundCountries, isRed } from './advice.js';
+import { foundCountries } from './advice.js';
 import { sum, unique } from './bytes.js';
 import { sellsOutside } from './custody.js';
 import { partsOf } from './goods.js';
-import { findsOtherNature, statedSource } from './papers.js';
 import { saidOf } from './reports.js';
 import { schema } from './schema.js';
 import { COPY, ISSUER, countriesOf, isMined, isPrecious } from './sources.js';
-import { gradesKey, gradingOf, namesOther, wordOfOrigins, wordOfPaper } from './standing.js';
+import { confirmersOf, gradesKey, gradingOf, namesOther, wordOfOrigins } from './standing.js';
 
 const regions = new Intl.DisplayNames('en', { type: 'region' });
 export const country = code => regions.of(code).replace(/^(?=United |Netherlands|Philippines|.*(Republic|Islands)$)/, 'the ');
@@ -64,17 +63,18 @@ export function gradingLines(goods) {
   return plain.length === 1 && lines.length === stones.length ? plain : lines;
 }
 
-function recordedText({ kind, countries, refiner }) {
+function recordedText({ kind, countries, refiner }, material) {
   const places = listed(countries.map(country), 'disjunction');
   const where = !places ? '' : kind === 'unknown' ? `; some of it ${places}` : ` in ${places}${countries.length > 1 ? '; nothing shows in which' : ''}`;
-  return word('OriginKind', kind) + where + (refiner ? `; refined by ${refiner}` : '');
+  return (material === 'pearl' && isMined({ kind }) ? 'harvested' : word('OriginKind', kind)) + where + (refiner ? `; refined by ${refiner}` : '');
 }
 
-function correctable({ origin, description: d, outside_ids: ids, processed_in, customs_origin, exported_from, hs_code }) {
+function correctable({ material, origin, description: d, outside_ids: ids, processed_in, customs_origin, exported_from, hs_code }) {
   const sides = [d.length_um, d.width_um, d.height_um].filter(Boolean).map(um => (um / 1000).toFixed(3).replace(/0$/, ''));
   const percent = permyriad => permyriad && `${(permyriad / 100).toFixed(2)} %`, named = code => code && country(code);
   return {
-    'origin': listed(unique(origin.map(recordedText))), 'colour': d.colour, 'clarity': d.clarity, 'cut': d.cut, 'grade': d.grade, 'shape': d.shape,
+    'origin': listed(unique(origin.map(source => recordedText(source, material)))),
+    'colour': d.colour, 'clarity': d.clarity, 'cut': d.cut, 'grade': d.grade, 'shape': d.shape,
     'size': sides.length && `${sides.join(' × ')} mm`, 'depth': percent(d.depth_permyriad), 'table': percent(d.table_permyriad),
     'number': listed(unique(ids.map(id => phrase(id.issuer, id.number)))), 'country of processing': named(processed_in),
     'customs origin': named(customs_origin), 'country of export': named(exported_from), 'tariff code': hs_code,
@@ -82,9 +82,10 @@ function correctable({ origin, description: d, outside_ids: ids, processed_in, c
 }
 
 /** The old and new values of a correction, each as: colour was K, now D. */
-export function changesOf({ before, after }) {
+export function changesOf({ before, after }, except) {
   const [old, now] = [before, after].map(correctable);
-  return Object.keys(old).filter(name => old[name] !== now[name]).map(name => `${name} was ${old[name] || 'not given'}, now ${now[name] || 'not given'}`);
+  return Object.keys(old).filter(name => name !== except && old[name] !== now[name])
+    .map(name => `${name} was ${old[name] || 'not given'}, now ${now[name] || 'not given'}`);
 }
 
 /**
@@ -165,16 +166,17 @@ function contraryFindings(components) {
       const countries = advisory ? foundCountries(advisory) : paper.body.countries, place = listed(countries.map(country), 'disjunction');
       if (!countries.some(code => others.includes(code))) return []; // it is about another part, or finds something else
       if (!paper) return { countries, clause: `a document that is not shown here says ${place}` };
-      return { countries, clause: `${withArticle(word('DocumentKind', paper.body.kind))} says ${place} (${whoSays(wordOfPaper(paper))})` };
+      const issuers = accredited(confirmersOf(paper)), who = issuers ? `confirmed by ${issuers}` : 'not checked with its issuer';
+      return { countries, clause: `${withArticle(word('DocumentKind', paper.body.kind))} says ${place} (${who})` };
     });
   });
 }
 
-function placeOf(components, findings) {
+function placeOf(components, findings, material) {
   const sources = components.map(saidOf), known = components.filter((_, i) => sources[i].kind !== 'unknown');
   const countries = countriesOf(sources).map(country);
   const texts = unique(known.map(saidOf).filter(source => !isMined(source)).map(source => word('OriginKind', source.kind)));
-  if (countries.length) texts.unshift(`mined in ${listed(countries, 'disjunction')}`);
+  if (countries.length) texts.unshift(`${material === 'pearl' ? 'harvested' : 'mined'} in ${listed(countries, 'disjunction')}`);
   if (!texts.length) return '';
   const whole = known.length === sources.length, text = whole && texts.length === 1 ? texts[0] : listed(texts.map(way => `partly ${way}`));
   const downgraded = known.every(source => source.history().warnings.some(({ code }) => code === 'downgraded') && source.kind === 'lab_grown' && source.level < 2);
@@ -185,10 +187,10 @@ function placeOf(components, findings) {
 }
 
 /** Returns '' if nothing at all is known. */
-export function originOf(components) {
+export function originOf(components, material) {
   const sources = components.map(saidOf), refiners = unique(sources.flatMap(source => source.refiner ?? []));
   const reported = Math.max(0, ...components.map(source => source.reported?.paper.time ?? 0));
-  const findings = contraryFindings(components), place = placeOf(components, findings), said = countriesOf([...sources, ...place ? findings : []]);
+  const findings = contraryFindings(components), place = placeOf(components, findings, material), said = countriesOf([...sources, ...place ? findings : []]);
   const earlier = countriesOf(components.map(source => source.history())).filter(code => !said.includes(code));
   const notes = [
     refiners.length && `refiner named: ${listed(refiners)}`, reported && `reported on ${day(reported)}`,
@@ -220,7 +222,7 @@ function groupName(parts, nouns) {
 /** One line for each group of stones and each metal, and one for all that is unknown. */
 export function originLines(goods) {
   const groups = originGroups(goods), nouns = groups.map(([part]) => noun(part));
-  const origins = groups.map(parts => originOf(parts.flatMap(sourcesOf)));
+  const origins = groups.map(parts => originOf(parts.flatMap(sourcesOf), parts[0].material));
   if (origins.every(origin => !origin)) return ['Not known'];
   if (groups.length === 1) return [capital(origins[0])];
   const hasOtherMetal = groups.some(([part]) => part.material === 'metal' && noun(part) !== 'gold');
@@ -230,71 +232,31 @@ export function originLines(goods) {
   return [...lines, unknown.length && `${listed(unknown)}: not known`].filter(Boolean).map(capital);
 }
 
-function findingOf(paper) {
-  if (findsOtherNature(paper)) return `found ${paper.body.found_count} of another nature than declared: ${word('Nature', paper.body.found_nature)}`;
-  const { kind, countries, producer, refiner } = statedSource(paper);
-  const place = phrase(word('OriginKind', kind), countries.length && `in ${listed(countries.map(country), 'disjunction')}`);
-  return `names another origin: ${[place, producer && `produced by ${producer}`, refiner && `refined by ${refiner}`].filter(Boolean).join(', ')}`;
-}
-
 const downgradeOf = ({ nature, treatments }) =>
   [nature && `${word('Nature', nature)}, not natural`, ...treatments?.codes.map(code => schema.treatments[code]) ?? []].filter(Boolean).join('; ');
 
-function advisoryClause(advisory, document) {
-  const { kind, finding, detail } = advisory, aside = text => text ? ` (${text})` : '';
-  switch (kind) {
-    case 'withdrawn':
-      if (finding === 'file') return `${document} has the same file as one that an association withdrew as forged`;
-      return `${document} was withdrawn${{ retracted: ' by its issuer', mistake: ' as a mistake', forged: ' as forged' }[finding] ?? ''}`;
-    case 'denied':
-      if (finding) return `${document} has the same ${finding} as a copy that its issuer denied`;
-      return `an accredited issuer denied a filed copy of ${document}`;
-    case 'issuer_revoked': return `the issuer of ${document} lost its accreditation for cause`;
-    case 'stolen_number': return `goods that are reported stolen had the same number first${aside(detail)}`;
-    case 'contrary_finding': {
-      const found = finding === 'producer' ? detail : detail.replace('lab_grown', 'laboratory-grown').replaceAll('_', '-');
-      return `${document} finds another ${finding} than the record has${aside(listed(foundCountries(advisory).map(country), 'disjunction') || found)}`;
-    }
-    case 'recalled': {
-      const goods = detail === 'document' ? 'goods that rest on one of the documents' : `goods from ${detail}`;
-      return `the associations recalled ${!detail || detail === 'item' ? 'the goods or what they were made of' : goods}${aside(finding)}`;
-    }
-    default:
-      if (finding === 'quantity') return `a certificate was used for more than it covers${aside(detail)}`;
-      return `another stone has an earlier or confirmed claim to ${finding === 'file' ? 'the file of a report' : 'a report number'}${aside(detail)}`;
-  }
+export const treatmentWords = codes => listed(codes.map(code => schema.treatments[code] ?? code));
+
+export const routeText = route => route.map(([lead, countries]) => `${lead} ${listed(countries.map(country))}`).join('; ');
+
+function findingText({ nature, kind, countries = [], producer, refiner, treatments = [] } = {}) {
+  const place = listed(countries.map(country), 'disjunction') || word('OriginKind', kind);
+  const names = [producer && `produced by ${producer}`, refiner && `refined by ${refiner}`];
+  return [word('Nature', nature), place, ...names, treatmentWords(treatments)].filter(Boolean).join(', ');
 }
 
-/** A test holds it against ledger/telling. */
-export function advisoryText(advisory, paper) {
-  if (isRed(advisory)) {
-    const confirmed = advisory.kind === 'contrary_finding' && paper?.issuers.length ? `; ${whoSays(wordOfPaper(paper))}` : '';
-    return `${capital(advisoryClause(advisory, paper ? withArticle(word('DocumentKind', paper.body.kind)) : 'a document'))}${confirmed}.`;
-  }
-  const goods = advisory.scope === 'related' ? 'other goods from the same parcel' : 'some metal that was melted into this';
-  return `For ${goods}, ${advisoryClause(advisory, 'a document')}.`;
-}
-
-export const noticeText = notice => phrase(warningText(notice), !notice.advisory && 'The associations do not list this against the goods.');
-
-/** One sentence on what speaks against goods. */
-export function warningText({ code, event, paper, advisory }) {
-  if (advisory) return advisoryText(advisory, paper);
-  const document = paper && withArticle(word('DocumentKind', paper.body.kind));
-  switch (code) {
-    case 'contrary_finding': return capital(`${document} ${findingOf(paper)}${paper.issuers.length ? `; ${whoSays(wordOfPaper(paper))}` : ''}.`);
-    case 'withdrawn': return capital(`${document} was withdrawn: ${word('AttestWithdrawReason', event.body.reason)}.`);
-    case 'denied':
-      if (!namesOther(paper, [event.issuer])) return `An accredited issuer denied the filed copy of ${document}.`;
-      return `${event.issuer.name} denied the filed copy of ${document}. It is accredited, but is not the issuer that the copy names.`;
-    case 'issuer_revoked': return `The issuer of ${document} has lost its accreditation for cause.`;
-    case 'recalled': return `Recalled by the associations: ${word('RecallGround', event.body.ground)}.`;
-    case 'corrected': {
-      const change = changesOf(event).find(text => text.startsWith('origin was'));
-      return `The recorded origin was corrected on ${day(event.time)}${change ? `: ${change.replace('origin', 'it')}` : ''}.`;
-    }
-    default: return `Downgraded: ${downgradeOf(event.body)}.`;
-  }
+/** Returns the sentence of a concern, from the table of ledger/telling. */
+export function concernText({ code, scope, material, ground = '', detail = '', paper, issuers = [], found, was, count, time, later }) {
+  const { codes, scopes, grounds } = schema.concerns, { text, cases } = codes[code] ?? { text: `a warning that this page does not know (${code})` };
+  const values = {
+    ground: grounds[ground] ?? ground.replaceAll('_', '-'), detail, document: withArticle(word('DocumentKind', paper?.body.kind) ?? 'document'),
+    issuers: accredited(issuers), found: findingText(found), was: findingText(was), day: time && day(time),
+    stones: count && `${count} ${count > 1 ? 'stones' : 'stone'}`,
+  };
+  const fill = (_, before = '', optional, after = '', name = optional) => values[name] ? before + values[name] + after : '';
+  const chosen = !ground && !detail && cases?.bare || cases?.[ground] || cases?.[`:${detail}`] || text;
+  const clause = (scopes[scope] ?? '%s').replace('%s', () => chosen.replace(/\[([^{]*)\{(\w+)\}([^\]]*)\]|\{(\w+)\}/g, fill));
+  return `${capital(phrase(material && `${material}:`, clause, later && 'after the last entry shown'))}.`;
 }
 
 export const outsiderName = release => `${release.reason === 'consumer' ? 'a private customer' : 'a non-member'} in ${country(release.country)}`;
