@@ -95,6 +95,9 @@ func New(item *provenance.Item, d Details) *Certificate {
 		atMost(telling.Names{InWords: true}.Corrections(item), "corrections"),
 		atMost(telling.Sentences(concerns.Filter(onOtherGoods)), "notes on related goods"),
 	)
+	if item.Owner().Outside != nil && !item.Stated && len(telling.StonesOf(s)) > 0 {
+		c.Notes = append(c.Notes, "Laboratory findings on treatments after the sale are not checked.")
+	}
 	if telling.RestsOnSeller(s) || slices.ContainsFunc(telling.Stones(item), gradedBySeller) {
 		c.Seller = telling.SellerNote
 	}
