@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -39,22 +40,23 @@ func verifyBundle(path string, file []byte, trust proof.Trust, documents checked
 }
 
 type bundleResult struct {
-	Kind        string        `json:"kind"`
-	Ledger      string        `json:"ledger"`
-	Name        string        `json:"ledger_name"`
-	Size        uint64        `json:"size"`
-	Root        string        `json:"root"`
-	Cosigned    []cosignedBy  `json:"cosigned"`
-	Quorum      uint32        `json:"quorum"`
-	Changes     []uint64      `json:"policy_changes,omitempty"` // indexes of the handovers
-	Fingerprint string        `json:"ledger_fingerprint"`
-	Attention   []attention   `json:"attention,omitempty"`
-	Unchecked   []string      `json:"not_checked,omitempty"`
-	Documents   checkedFiles  `json:"documents,omitempty"`
-	Parties     []partyBehind `json:"parties"`
-	Items       []provenItem  `json:"items"`
-	Proves      []string      `json:"proves"`
-	NotShown    []string      `json:"does_not_prove"`
+	Kind        string               `json:"kind"`
+	Ledger      string               `json:"ledger"`
+	Name        string               `json:"ledger_name"`
+	Size        uint64               `json:"size"`
+	Root        string               `json:"root"`
+	Cosigned    []cosignedBy         `json:"cosigned"`
+	Quorum      uint32               `json:"quorum"`
+	Changes     []uint64             `json:"policy_changes,omitempty"` // indexes of the handovers
+	Fingerprint string               `json:"ledger_fingerprint"`
+	Concerns    telling.ItemConcerns `json:"concerns"`
+	Attention   []attention          `json:"attention,omitempty"`
+	Unchecked   []string             `json:"not_checked,omitempty"`
+	Documents   checkedFiles         `json:"documents,omitempty"`
+	Parties     []partyBehind        `json:"parties"`
+	Items       []provenItem         `json:"items"`
+	Proves      []string             `json:"proves"`
+	NotShown    []string             `json:"does_not_prove"`
 	proof.Currency
 }
 
@@ -64,7 +66,7 @@ type attention struct {
 	Text string `json:"text"`
 }
 
-// attentionMax bounds the warnings at the top; each item has its own further down.
+// attentionMax bounds the warnings at the top; each item has its own further down. Stops have no bound.
 const attentionMax = 10
 
 type partyBehind struct {
@@ -94,6 +96,7 @@ func newBundleResult(b *bundle.Report, lists advisory.Lists, trust proof.Trust, 
 	r := &bundleResult{
 		Kind: "bundle", Ledger: b.Ledger.String(), Name: b.Genesis.Name, Size: b.Checkpoint.Size, Root: b.Checkpoint.Root.String(),
 		Quorum: b.Policy.Quorum, Changes: b.Handovers, Fingerprint: b.Ledger.Fingerprint(), Documents: documents,
+		Concerns: telling.ItemConcerns{},
 	}
 	for _, c := range b.Cosigned {
 		r.Cosigned = append(r.Cosigned, cosignedBy{c.Association, c.Node, c.At * 1000})
@@ -121,29 +124,44 @@ func newBundleResult(b *bundle.Report, lists advisory.Lists, trust proof.Trust, 
 		if err != nil {
 			return nil, err
 		}
+		found := summary.Of(g.Item(i.ID))
+		item.Route = found.Route()
+		item.Treated = telling.Treatments(found)
+		item.AddSummary(found)
+		item.AddConcerns(found.Concerns)
 		item.AddEvidence(g.Item(i.ID))
 		documents.search(g.Item(i.ID))
 		format.AddChanges(item.History, g)
-		for _, text := range item.Warnings {
-			r.Attention = append(r.Attention, attention{item.Item, text})
-		}
-		if item.Contested && !g.Item(i.ID).ClaimedFirst() {
-			r.Attention = append(r.Attention, attention{item.Item, "another item claims the same number"})
-		}
+		r.addConcerns(item.ItemReport, found.Concerns)
 		r.Items = append(r.Items, item)
 	}
 	currency, limit := cli.Currency(trust, b.Recoveries)
 	r.Currency, r.NotShown = currency, []string{limit}
 	r.conclude(b)
 	switch {
-	case slices.ContainsFunc(g.Subjects, func(i *provenance.Item) bool { return !i.UpstreamChecked() }):
-		r.Unchecked = []string{telling.UpstreamUnchecked, "Ask the seller for the bundle's own .advisories file, and put it beside the bundle."}
-		r.NotShown = slices.Insert(r.NotShown, 1, "That no document behind the goods was withdrawn later. Ask the seller for the bundle's .advisories file.")
+	case len(r.Unchecked) > 0:
+		r.Unchecked = append(r.Unchecked, "Ask the seller for the bundle's own .advisories file, and put it beside the bundle.")
+		r.NotShown = slices.Insert(r.NotShown, 1, "That nothing was recalled, and no document behind the goods was withdrawn later. Ask the seller for the bundle's .advisories file.")
 	case len(lists) > 0:
 		oldest := slices.MinFunc(slices.Collect(maps.Values(lists)), func(a, b advisory.Signed) int { return cmp.Compare(a.At, b.At) })
 		r.Proves = append(r.Proves, "Enough associations have signed the list of advisories on the goods, as of "+telling.Moment(oldest.At)+".")
 	}
 	return r, nil
+}
+
+func (r *bundleResult) addConcerns(item *format.ItemReport, concerns summary.Concerns) {
+	r.Concerns.Add(item.Item, concerns)
+	for _, text := range item.Warnings {
+		r.Attention = append(r.Attention, attention{item.Item, text})
+	}
+	for _, c := range concerns {
+		switch {
+		case c.Code == summary.NumberContested:
+			r.Attention = append(r.Attention, attention{item.Item, "another item claims the same number"})
+		case c.Code == summary.NotChecked && (r.Unchecked == nil || c.Ground == summary.NoAdvisories):
+			r.Unchecked = []string{telling.Sentence(c)}
+		}
+	}
 }
 
 func newProvenItem(b *bundle.Report, i bundle.Item) (provenItem, error) {
@@ -224,17 +242,26 @@ func (r *bundleResult) concludePolicy(b *bundle.Report) {
 		"Anything about an item: it holds none.")
 }
 
-func (r *bundleResult) Text(w io.Writer) {
-	if len(r.Attention) > 0 {
-		fmt.Fprintln(w, "ATTENTION: the record is genuine, but has warnings about the goods.")
-		for _, a := range r.Attention[:min(len(r.Attention), attentionMax)] {
-			fmt.Fprintf(w, "  item %.8s: %s\n", a.Item, a.Text)
-		}
-		if more := len(r.Attention) - attentionMax; more > 0 {
-			fmt.Fprintf(w, "  and %d more below\n", more)
-		}
-		fmt.Fprintln(w)
+// writeAttention writes the stops and warnings. What is not checked has a paragraph of its own.
+func (r *bundleResult) writeAttention(w io.Writer) {
+	isUnchecked := func(c telling.ItemConcern) bool { return c.Code == summary.NotChecked }
+	adverse := slices.DeleteFunc(slices.Clone(r.Concerns.Adverse()), isUnchecked)
+	if len(adverse) == 0 {
+		return
 	}
+	fmt.Fprintln(w, "ATTENTION: the record is genuine, but there are concerns about the goods.")
+	shown := min(len(adverse), len(adverse.AtLeast(summary.Stop))+attentionMax)
+	for _, c := range adverse[:shown] {
+		fmt.Fprintf(w, "  item %.8s: %s\n", c.Item, c.Ranked())
+	}
+	if more := len(adverse) - shown; more > 0 {
+		fmt.Fprintf(w, "  and %d more below\n", more)
+	}
+	fmt.Fprintln(w)
+}
+
+func (r *bundleResult) Text(w io.Writer) {
+	r.writeAttention(w)
 	if len(r.Unchecked) > 0 {
 		fmt.Fprintf(w, "%s\n\n", strings.Join(r.Unchecked, "\n"))
 	}
