@@ -2,7 +2,6 @@ package dealer
 
 import (
 	"context"
-	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -12,7 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/rules"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
 // CertificateRequest asks for the page that a customer gets with a piece.
@@ -48,24 +47,15 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	if d.Photo, shown = look.Photo(image, mediaType); !shown && len(image) > 0 {
 		warnings = append(warnings, Warning{Code: UnusablePhoto, Message: "a drawing stands in for the photo"})
 	}
-	// The record ends at the sale, and knows nothing of other goods.
-	now, err := s.Client.GetItem(ctx, r.Item, client.Linearizable)
-	if err != nil {
-		return nil, nil, err
-	}
 	described := s.unsealed(p.graph.Subjects[0])
-	described.Lost = described.Lost || now.Item.Lost
-	described.Stolen = described.Stolen || now.Item.Stolen
+	d.Summary = p.summaries[r.Item]
+	d.Summary.Numbers = provenance.Part{Item: described}.Numbers()
+	for i, part := range described.Parts() {
+		d.Summary.Parts[i].Description = part.Description()
+		d.Summary.Parts[i].Numbers = part.Numbers()
+	}
 	c := certificate.New(described, d)
-	isStolenNumber := func(w provenance.Warning) bool { return w.Code == provenance.WarningStolenNumber }
-	if len(now.Item.StolenNumbers) > 0 && !slices.ContainsFunc(described.Warnings(), isStolenNumber) {
-		c.Warnings = append(c.Warnings, "Goods with the same number are reported stolen.")
-	}
-	since, err := s.since(ctx, p.graph.Subjects[0])
-	if err != nil {
-		return nil, nil, err
-	}
-	c.Warnings = append(c.Warnings, since...)
+	c.Warnings = append(c.Warnings, p.repairs...)
 	return c, warnings, nil
 }
 
@@ -97,29 +87,35 @@ type LabelsRequest struct {
 	LinkTerms
 }
 
-// Labels returns labels for certificate.Labels, from the book's copy of the ledger.
-func (s *Service) Labels(ctx context.Context, r LabelsRequest) ([]certificate.Label, error) {
+// Labels returns labels for certificate.Labels, from the book's copy of the ledger, and the stops and warnings
+// of their goods.
+func (s *Service) Labels(ctx context.Context, r LabelsRequest) ([]certificate.Label, []Unprinted, error) {
 	terms, err := s.completeTerms(ctx, r.LinkTerms)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	lines, err := s.linesToLabel(r)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	signer, err := s.Signer()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	labels := make([]certificate.Label, len(lines))
+	ids := make([]ledger.ItemID, len(lines))
+	public := map[ledger.ItemID]summary.Concerns{}
 	for i, l := range lines {
+		ids[i] = l.ID
+		public[l.ID] = l.Concerns
 		labels[i] = certificate.Label{StockNumber: l.Stock, Name: l.What(), Report: l.Report}
 		// Without names, the code has larger dots.
 		if labels[i].Link, err = s.signLink(signer, terms, ledger.ShareLink{Item: l.ID}); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 	}
-	return labels, nil
+	concerns, err := s.PrivateConcerns(ctx, PrivateQuery{Items: ids, Offline: true, public: public})
+	return labels, concerns, err
 }
 
 func (s *Service) linesToLabel(r LabelsRequest) (lines []*Line, err error) {

@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -42,10 +43,22 @@ type LinkTerms struct {
 	Site  string // it is remembered; empty for the last one, or else the association's
 }
 
+// SharedLink is a link, with what its maker must know.
+type SharedLink struct {
+	URL      string
+	Warnings []Warning
+	Concerns []Unprinted
+}
+
 // ShareLink signs a link to the record of an item that the business owns or has owned.
-func (s *Service) ShareLink(ctx context.Context, item ledger.ItemID, terms LinkTerms) (string, []Warning, error) {
+func (s *Service) ShareLink(ctx context.Context, item ledger.ItemID, terms LinkTerms) (SharedLink, error) {
 	link, err := s.linkTo(ctx, item, terms)
-	return link.url, link.warnings, err
+	if err != nil {
+		return SharedLink{}, err
+	}
+	public := map[ledger.ItemID]summary.Concerns{item: link.printout.summaries[item].Concerns}
+	concerns, err := s.PrivateConcerns(ctx, PrivateQuery{Items: []ledger.ItemID{item}, public: public})
+	return SharedLink{link.url, link.warnings, concerns}, err
 }
 
 type itemLink struct {

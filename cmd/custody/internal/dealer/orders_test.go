@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // The made-up exports below have DAY for today.
@@ -169,7 +170,7 @@ func TestOriginListSaysWhatCertificatesSay(t *testing.T) {
 	s.stone("Z", stocklist.OutsideIDs("GIA", "2300000017", "")...)
 	bare := must(s.OriginList(ctx, OriginListRequest{NoLinks: true}))
 	second := bare.Products[slices.IndexFunc(bare.Products, func(p ProductOrigin) bool { return p.SKU == "Z" })]
-	wantText(t, second.Text, second.Origin, "the same number")
+	wantText(t, second.Text, second.Origin, second.Warnings[0], telling.Route(second.Route))
 	wantEqual(t, "has a link", strings.Contains(string(must(bare.File("json", nil))), "link"), false)
 }
 

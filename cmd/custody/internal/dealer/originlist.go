@@ -16,7 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
-	"github.com/custodyledger/custodyledger/ledger/report/certificate"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -26,6 +26,7 @@ type OriginList struct {
 	LinksEnd string          `json:"links_end,omitempty"` // their last day
 	Notes    []string        `json:"notes,omitzero"`      // for the shop, not for its customers
 	Omitted  Omissions       `json:"omitted,omitempty"`
+	Private  []Unprinted     `json:"private_concerns,omitempty"` // in no file
 	format   sheet.Format
 }
 
@@ -33,11 +34,36 @@ type OriginList struct {
 type ProductOrigin struct {
 	SKU      string   `json:"sku"`
 	Name     string   `json:"name"`
-	Text     string   `json:"text"` // Origin, who "the seller" is, and Warnings
+	Text     string   `json:"text"` // Warnings, Origin, who "the seller" is, Treatments and Route
 	Origin   string   `json:"origin"`
 	Warnings []string `json:"warnings,omitempty"`
 	Link     string   `json:"link,omitempty"`
 	Item     string   `json:"item"`
+
+	Concerns   []telling.Concern `json:"concerns"`
+	Treatments string            `json:"treatments,omitempty"` // recorded or found
+	Route      summary.Route     `json:"route"`
+}
+
+func newProductOrigin(l *Line, s *summary.Summary) ProductOrigin {
+	concerns := s.Concerns.Public()
+	p := ProductOrigin{
+		SKU: l.Stock, Name: l.What(), Item: l.ID.String(), Origin: telling.OriginOf(s),
+		Warnings: telling.Sentences(concerns.Adverse()), Concerns: telling.Concerns(concerns),
+		Treatments: telling.Treatments(s), Route: s.Route(),
+	}
+	texts := append(slices.Clone(p.Warnings), p.Origin)
+	if telling.RestsOnSeller(s) {
+		texts = append(texts, telling.SellerNote)
+	}
+	if p.Treatments != "" {
+		texts = append(texts, "Treatment: "+p.Treatments+".")
+	}
+	if route := telling.Route(p.Route); route != "" {
+		texts = append(texts, "Route: "+route+".")
+	}
+	p.Text = strings.Join(texts, " ")
+	return p
 }
 
 // OriginListRequest asks for the stock that has all words of Search.
@@ -68,7 +94,14 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 	if err != nil {
 		return nil, err
 	}
-	certificates, omitted, err := s.certificatesOf(ctx, lines)
+	ids := make([]ledger.ItemID, len(lines))
+	for i, l := range lines {
+		ids[i] = l.ID
+	}
+	if list.Private, err = s.PrivateConcerns(ctx, PrivateQuery{Items: ids, Offline: true}); err != nil {
+		return nil, err
+	}
+	summaries, omitted, err := s.summarizeAnew(ctx, ids)
 	if err != nil {
 		return nil, err
 	}
@@ -76,20 +109,15 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 	list.Notes = append(list.Notes, list.Omitted.Notes()...)
 	var warned []string
 	for _, l := range lines {
-		c, ok := certificates[l.ID]
+		found, ok := summaries[l.ID]
 		if !ok {
 			continue
 		}
-		p := ProductOrigin{SKU: l.Stock, Name: l.What(), Origin: c.Origin, Warnings: c.Warnings, Item: l.ID.String()}
-		for _, alert := range telling.Clauses(l.Problems().Public()) {
-			if len(c.Warnings) == 0 { // the node knows more than the record proves
-				p.Warnings = append(p.Warnings, "Note: "+alert+".")
-			}
+		if found.Concerns.Has(summary.NotChecked) { // the node may know more than the record proves
+			found.Concerns = found.Concerns.With(l.Concerns.Filter(isChecked)...)
 		}
-		if p.Text = c.Origin; strings.Contains(c.Origin, telling.Seller) {
-			p.Text += " " + telling.SellerNote
-		}
-		if p.Text = words.Join(" ", p.Text, strings.Join(p.Warnings, " ")); len(p.Warnings) > 0 {
+		p := newProductOrigin(l, found)
+		if len(p.Warnings) > 0 {
 			warned = append(warned, p.SKU)
 		}
 		if p.Link, err = link(l); err != nil {
@@ -98,7 +126,7 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 		list.Products = append(list.Products, p)
 	}
 	if warned != nil {
-		list.Notes = append(list.Notes, "The text ends with a warning for "+words.Some(warned, 10, "and")+".")
+		list.Notes = append(list.Notes, "The text begins with a warning for "+words.Some(warned, 10, "and")+".")
 	}
 	return list, nil
 }
@@ -124,14 +152,9 @@ func (s *Service) productLinker(ctx context.Context, r OriginListRequest, list *
 	}, err
 }
 
-// certificatesOf returns the origin and the warnings that the certificates of items would have.
-func (s *Service) certificatesOf(ctx context.Context, lines []*Line) (map[ledger.ItemID]certificate.Certificate, []proof.Omission, error) {
-	ids := make([]ledger.ItemID, len(lines))
-	for i, l := range lines {
-		ids[i] = l.ID
-	}
-	type batch = map[ledger.ItemID]certificate.Certificate
-	batches, omitted, err := proof.Batches(ctx, s.Client, ids, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (batch, error) {
+// summarizeAnew fetches and verifies the records of items in batches, and returns their summaries.
+func (s *Service) summarizeAnew(ctx context.Context, ids []ledger.ItemID) (summary.Known, []proof.Omission, error) {
+	batches, omitted, err := proof.Batches(ctx, s.Client, ids, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (summary.Known, error) {
 		lists, err := proof.FetchAdvisories(ctx, s.Client, proved)
 		if err != nil {
 			return nil, err
@@ -140,14 +163,13 @@ func (s *Service) certificatesOf(ctx context.Context, lines []*Line) (map[ledger
 		if err != nil {
 			return nil, err
 		}
-		found := batch{}
+		found := summary.Known{}
 		for _, id := range ids {
-			c := certificate.New(g.Item(id), certificate.Details{})
-			found[id] = certificate.Certificate{Origin: c.Origin, Warnings: c.Warnings} // lets go of the graph
+			found[id] = summary.Of(g.Item(id))
 		}
 		return found, nil
 	})
-	all := batch{}
+	all := summary.Known{}
 	for _, found := range batches {
 		maps.Copy(all, found)
 	}

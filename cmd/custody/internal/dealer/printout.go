@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/report"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/report/paper"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -26,11 +27,13 @@ const lineagesMax = 20
 // Without a private book, these have blanks.
 type Printout struct {
 	Names map[ledger.PartyID]string // printed instead of party ids
-	Since []report.Flag             // see Service.FlagsSince
+	Since []report.Flag             // see AddNews
 
 	bundle       []byte
 	lists        advisory.Lists
 	graph        *provenance.Graph
+	summaries    summary.Known // of the subjects
+	repairs      []string      // since the sale, as sentences
 	self         ledger.PartyID
 	letterhead   look.Letterhead
 	locale       format.Locale
@@ -41,7 +44,14 @@ type Printout struct {
 
 // NewPrintout returns the printout of a verified bundle and its graph.
 func NewPrintout(bundle []byte, g *provenance.Graph) *Printout {
-	return &Printout{bundle: bundle, graph: g, pieces: map[ledger.ItemID]string{}, stockNumbers: map[ledger.ItemID]string{}}
+	p := &Printout{
+		bundle: bundle, graph: g, summaries: summary.Known{},
+		pieces: map[ledger.ItemID]string{}, stockNumbers: map[ledger.ItemID]string{},
+	}
+	for _, item := range g.Subjects {
+		p.summaries[item.ID] = summary.Of(item)
+	}
+	return p
 }
 
 // Printout fetches and verifies the record of items, and adds the private book.
@@ -53,7 +63,7 @@ func (s *Service) Printout(ctx context.Context, items ...ledger.ItemID) (*Printo
 	p := NewPrintout(record.File, record.Graph)
 	p.lists = record.Lists
 	p.Names = s.Names()
-	if p.Since, err = s.FlagsSince(ctx, record.Graph); err != nil {
+	if err := p.AddNews(ctx, s.Client); err != nil {
 		return nil, err
 	}
 	return p, p.AddBook(s.Book)
@@ -106,9 +116,14 @@ func (p *Printout) Advisories() ([]byte, error) {
 
 // Lineage returns the drawing of what an item was made of.
 func (p *Printout) Lineage(item *provenance.Item) *report.Lineage {
-	l := report.NewLineage(p.graph, item, p.Names)
+	l := report.NewLineageOf(p.graph, item, p.summaries.Of(item), p.Names)
 	l.NamePieces(p.graph, p.pieces)
 	return l
+}
+
+// Report returns the origin report with ids and codes. The title may be empty.
+func (p *Printout) Report(title string) *report.Report {
+	return report.New(p.graph, report.Options{Title: title, Bundle: p.bundle, Since: p.Since, Summaries: p.summaries})
 }
 
 // WriteReport writes the origin report as HTML. The title may be empty; attach embeds the bundle.
@@ -119,7 +134,7 @@ func (p *Printout) WriteReport(w io.Writer, title string, attach bool) error {
 	}
 	return report.New(p.graph, report.Options{
 		Title: title, Bundle: p.bundle, Attach: attach, InWords: true, Names: p.Names, Pieces: p.pieces, Letterhead: p.letterhead,
-		Since: p.Since,
+		Since: p.Since, Summaries: p.summaries,
 	}).HTML(w, lineages...)
 }
 
@@ -137,7 +152,7 @@ type FormRequest struct {
 func (p *Printout) Form(r FormRequest) (*paper.Document, error) {
 	d := paper.Details{
 		Self: p.self, Letterhead: p.letterhead, StockNumbers: p.stockNumbers, Names: p.Names,
-		Invoice: p.sale.Invoice, Date: p.locale.Day(r.Date), InWords: r.InWords,
+		Invoice: p.sale.Invoice, Date: p.locale.Day(r.Date), InWords: r.InWords, Summaries: p.summaries,
 	}
 	d.To = r.To
 	if r.To == (ledger.PartyID{}) {

@@ -33,6 +33,11 @@ func (s *Service) privateConcerns(ctx context.Context, items ...ledger.ItemID) (
 	if err := s.Sync(ctx); err != nil {
 		return nil, err
 	}
+	return s.cachedPrivateConcerns(items)
+}
+
+// cachedPrivateConcerns is privateConcerns as of the last sync.
+func (s *Service) cachedPrivateConcerns(items []ledger.ItemID) (map[ledger.ItemID]summary.Concerns, error) {
 	noted, notedErr := s.notedConcerns()
 	rows, err := s.Book.Rows(book.WithID(items...).Brief())
 	all := map[ledger.ItemID]summary.Concerns{}

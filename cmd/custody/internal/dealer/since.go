@@ -3,7 +3,6 @@ package dealer
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -14,51 +13,53 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// FlagsSince returns the recalls and repairs of those subjects of a graph that were sold to a non-member.
-// The record that their seller can prove ends at the sale, so these are one node's word.
-func (s *Service) FlagsSince(ctx context.Context, g *provenance.Graph) (flags []report.Flag, err error) {
-	for _, item := range g.Subjects {
-		if item.Outermost().Owner().Outside == nil {
+// AddNews adds what a node knows of goods whose record ends early, as at a sale, or lacks its advisories.
+// That is one node's word.
+func (p *Printout) AddNews(ctx context.Context, c *client.Client) error {
+	for _, item := range p.graph.Subjects {
+		s := p.summaries[item.ID]
+		sold := item.Outermost().Owner().Outside != nil
+		if item.Stated && !sold && !s.Concerns.Has(summary.NotChecked) {
 			continue
 		}
-		since, err := s.since(ctx, item)
+		now, err := c.GetItem(ctx, item.ID, client.Linearizable)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		for _, text := range since {
-			flags = append(flags, report.Flag{Code: report.FlagSinceSale, Item: item.ID.String(), Text: text + " One node says so."})
+		news := summary.OfView(now.Item)
+		if sold && news.Has(summary.Recalled) && !s.Concerns.Has(summary.Recalled) {
+			p.addSinceSale(item, telling.Sentence(summary.Concern{Code: summary.Recalled}))
+		}
+		s.Concerns = s.Concerns.With(news...)
+		if item.Owner().Outside == nil {
+			continue
+		}
+		repaired, err := repairedAfter(ctx, c, item.ID, item.Events[len(item.Events)-1].Index)
+		if err != nil {
+			return err
+		}
+		if repaired {
+			p.addRepair(item, now.Item)
 		}
 	}
-	return flags, nil
+	return nil
 }
 
-// since returns a sentence for each thing that a node knows of an item and that its record lacks.
-func (s *Service) since(ctx context.Context, item *provenance.Item) ([]string, error) {
-	now, err := s.Client.GetItem(ctx, item.ID, client.Linearizable)
-	if err != nil {
-		return nil, err
+func (p *Printout) addRepair(item *provenance.Item, now *custodyv1.ItemView) {
+	text := "It is described as it was sold, and was taken in for repair since."
+	if m := now.Matter; m.GetMicrograms() != item.Matter.Mass && m.GetMicrograms() != 0 {
+		text += " It now weighs " + telling.TagWeight(m.Micrograms, m.Material) + "."
 	}
-	var since []string
-	isRecall := func(w provenance.Warning) bool { return w.Code == provenance.WarningRecalled }
-	if now.Item.Recalled && !slices.ContainsFunc(provenance.Warnings(provenance.Origins(item)...), isRecall) {
-		since = append(since, telling.Sentence(summary.Concern{Code: summary.Recalled}))
-	}
-	if item.Owner().Outside == nil {
-		return since, nil
-	}
-	repaired, err := s.repairedAfter(ctx, item.ID, item.Events[len(item.Events)-1].Index)
-	if repaired {
-		text := "It is described as it was sold, and was taken in for repair since."
-		if m := now.Item.Matter; m.GetMicrograms() != item.Matter.Mass && m.GetMicrograms() != 0 {
-			text += " It now weighs " + telling.TagWeight(m.Micrograms, m.Material) + "."
-		}
-		since = append(since, text)
-	}
-	return since, err
+	p.repairs = append(p.repairs, text)
+	p.addSinceSale(item, text)
 }
 
-func (s *Service) repairedAfter(ctx context.Context, item ledger.ItemID, index uint64) (bool, error) {
-	for entry, err := range s.Client.History(ctx, item, client.Linearizable) {
+func (p *Printout) addSinceSale(item *provenance.Item, text string) {
+	p.Since = append(p.Since, report.Flag{Code: report.FlagSinceSale, Item: item.ID.String(), Text: text + " One node says so."})
+}
+
+func repairedAfter(ctx context.Context, c *client.Client, item ledger.ItemID, index uint64) (bool, error) {
+	for entry, err := range c.History(ctx, item, client.Linearizable) {
 		if _, partial := errors.AsType[*client.PartialHistory](err); partial {
 			break
 		}

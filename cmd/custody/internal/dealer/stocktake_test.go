@@ -70,7 +70,8 @@ func TestLabelIsFoundOnOtherKeyboards(t *testing.T) {
 	s := m.open(m.Dealer())
 	stone := s.stone("A-1")
 	terms := LinkTerms{Until: s.Now().AddDate(1, 0, 0), Site: "guild-a.example.org"}
-	link := strings.ToUpper(must(s.fresh().Labels(t.Context(), LabelsRequest{LinkTerms: terms}))[0].Link)
+	labels, _, err := s.fresh().Labels(t.Context(), LabelsRequest{LinkTerms: terms})
+	link := strings.ToUpper(must(labels, err)[0].Link)
 	for _, keys := range [][2]string{{"", ""}, {"YZ/:", "ZY-Ö"}, {"1234567890AQWZM/:.", `&é"'(-è_çàQAZW?!M:`}, {"1234567890AQWZM/", `&é"'(§è!çàQAZW?=`}} {
 		typed := strings.Map(func(r rune) rune {
 			if i := strings.IndexRune(keys[0], r); i >= 0 {

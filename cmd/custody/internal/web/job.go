@@ -43,6 +43,7 @@ type progress struct {
 type outcome struct {
 	Text       string
 	Notices    []string
+	Unprinted  []dealer.Unprinted
 	Link       string
 	Paper      []byte
 	Bundle     []byte // proves Paper

@@ -117,6 +117,7 @@ func exportOrigins(t *task) (err error) {
 		return err
 	}
 	t.Text = "The origin of " + telling.Count(len(list.Products), "item") + " is ready."
+	t.Unprinted = list.Private
 	t.Download, t.Notices = &download{"origins." + as, file}, append(t.Notices, list.Notes...)
 	return nil
 }

@@ -20,6 +20,14 @@ func (t *task) print(write func(io.Writer) error) error {
 	return nil
 }
 
+// printItem prints a paper of the task's item, and shows its private concerns beside that.
+func (t *task) printItem(write func(io.Writer) error) (err error) {
+	if t.Unprinted, err = t.shop.PrivateConcerns(t.ctx, dealer.PrivateQuery{Items: []ledger.ItemID{t.Line.ID}}); err != nil {
+		return err
+	}
+	return t.print(write)
+}
+
 func (t *task) linkFor(days int) dealer.LinkTerms {
 	return dealer.LinkTerms{Until: t.shop.Now().AddDate(0, 0, days)}
 }
@@ -38,7 +46,7 @@ func printCertificate(t *task) error {
 		return err
 	}
 	t.notify(warnings)
-	return t.print(c.HTML)
+	return t.printItem(c.HTML)
 }
 
 func printLabels(t *task) error {
@@ -49,10 +57,11 @@ func printLabels(t *task) error {
 	if err := t.shop.Sync(t.ctx); err != nil {
 		return err
 	}
-	labels, err := t.shop.Labels(t.ctx, r)
+	labels, concerns, err := t.shop.Labels(t.ctx, r)
 	if err != nil {
 		return err
 	}
+	t.Unprinted = concerns
 	on, err := t.shop.Stationery("")
 	if err != nil {
 		return err
@@ -65,10 +74,11 @@ func shareLink(t *task) error {
 	if err != nil {
 		return fault.At("until", err)
 	}
-	link, warnings, err := t.shop.ShareLink(t.ctx, t.Line.ID, dealer.LinkTerms{Until: until})
+	link, err := t.shop.ShareLink(t.ctx, t.Line.ID, dealer.LinkTerms{Until: until})
 	if err == nil {
-		t.Link = link
-		t.notify(warnings)
+		t.Link = link.URL
+		t.Unprinted = link.Concerns
+		t.notify(link.Warnings)
 	}
 	return err
 }
@@ -82,7 +92,7 @@ func printReport(t *task) error {
 	if t.Advisories, err = p.Advisories(); err != nil {
 		return err
 	}
-	return t.print(func(w io.Writer) error { return p.WriteReport(w, "", false) })
+	return t.printItem(func(w io.Writer) error { return p.WriteReport(w, "", false) })
 }
 
 func printTradeForm(t *task) error {
@@ -94,5 +104,5 @@ func printTradeForm(t *task) error {
 	if err != nil {
 		return err
 	}
-	return t.print(document.HTML)
+	return t.printItem(document.HTML)
 }

@@ -6,6 +6,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -33,13 +35,15 @@ piece such as "ring", come from 'custody label'.
 			}
 			c, warnings, err := s.Certificate(cmd.Context(), dealer.CertificateRequest{Item: item, Buyer: buyer, LinkTerms: terms})
 			a.Advise(warnings)
-			if err == nil && html != "" {
-				err = keyfile.StreamNew(html, 0o644, c.HTML)
-			}
 			if err != nil {
 				return err
 			}
-			return a.Print(c)
+			private, err := s.PrivateConcerns(cmd.Context(), dealer.PrivateQuery{Items: []ledger.ItemID{item}})
+			warnOf(a, private)
+			if err != nil || html == "" { // without a page, the result may itself go to the buyer
+				return a.Show(c, err)
+			}
+			return a.Show(certificateResult{c, private}, keyfile.StreamNew(html, 0o644, c.HTML))
 		},
 	}
 	flags.add(cmd, dealer.CertificateDays)
@@ -47,4 +51,9 @@ piece such as "ring", come from 'custody label'.
 	cmd.Flags().StringVar(&buyer, "to", "", "the buyer's `name`, if it is to be on the certificate")
 	cli.FlagAliases(cmd, "to", "buyer", "customer")
 	return cli.KeepsIDs(cmd)
+}
+
+type certificateResult struct {
+	*certificate.Certificate
+	Private []dealer.Unprinted `json:"private_concerns,omitempty"`
 }

@@ -42,14 +42,15 @@ stone, report number, and a QR code with a link as 'custody share-link' makes it
 			if err != nil {
 				return err
 			}
-			labels, err := s.Labels(cmd.Context(), dealer.LabelsRequest{Items: items, Search: search, LinkTerms: terms})
+			labels, concerns, err := s.Labels(cmd.Context(), dealer.LabelsRequest{Items: items, Search: search, LinkTerms: terms})
 			if err != nil {
 				return err
 			}
 			if err := keyfile.StreamNew(html, 0o644, func(w io.Writer) error { return certificate.LabelsOn(w, labels, on) }); err != nil {
 				return err
 			}
-			return a.Print(labelsResult{labels})
+			warnOf(a, concerns)
+			return a.Print(labelsResult{labels, concerns})
 		},
 	}
 	flags.add(cmd, dealer.LabelDays)
@@ -61,7 +62,8 @@ stone, report number, and a QR code with a link as 'custody share-link' makes it
 }
 
 type labelsResult struct {
-	Labels []certificate.Label `json:"labels"`
+	Labels   []certificate.Label `json:"labels"`
+	Concerns []dealer.Unprinted  `json:"concerns"`
 }
 
 func (r labelsResult) Text(w io.Writer) {

@@ -27,9 +27,8 @@ what it was made of; it is taken from a bundle that is verified first.`,
 			if err != nil {
 				return err
 			}
-			l := report.NewLineage(g, g.Subjects[0], nil)
+			p, _ := printoutOf(a, cmd, nil, g)
 			if svg != "" {
-				p := printoutOf(a, nil, g)
 				if err := keyfile.StreamNew(svg, 0o644, p.Lineage(g.Subjects[0]).SVG); err != nil {
 					return err
 				}
@@ -38,7 +37,8 @@ what it was made of; it is taken from a bundle that is verified first.`,
 			if all {
 				lines = 0
 			}
-			return a.Print(lineageResult{l, lines})
+			p.Names = nil // programs match ids
+			return a.Print(lineageResult{p.Lineage(g.Subjects[0]), lines})
 		},
 	}
 	from.Add(cmd)

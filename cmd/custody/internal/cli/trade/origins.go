@@ -21,8 +21,9 @@ func Origins(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "origins [WORD...] [--out FILE] [--shopify FILE]",
 		Short: "Export the origin and a link for each SKU, for a web shop",
-		Long: `Export, for each piece of your own stock, what its certificate says of its origin, with any
-warning, and a link to its record. Words choose a part of the stock, as in 'custody list'.
+		Long: `Export, for each piece of your own stock, what its certificate says of its origin, treatments
+and route, after any stop or warning, and a link to its record.
+Words choose a part of the stock, as in 'custody list'.
 
 With --shopify, give Shopify's export of your products. The result is a file for its
 product import, which fills the metafields custom.origin and custom.origin_link.
@@ -81,6 +82,7 @@ func (f *originsFlags) run(a *cli.App) error {
 	}
 	a.AfterOutput = list.Omitted.Err()
 	defer func() {
+		warnOf(a, list.Private)
 		for _, note := range list.Notes {
 			fmt.Fprintln(a.Err, note)
 		}

@@ -29,7 +29,8 @@ func Paper(a *cli.App) *cobra.Command {
   eu-origin   due diligence statement on diamond origin for the European Union
 
 Names, address and invoice come from your private book; what nobody has recorded
-stays a blank line. What the record does not support is listed above the signature.
+stays a blank line. Stops, warnings and facts against the statement stand above the
+signature. What is only stated or unknown is advice to you, and is not printed on the page.
 Whoever signs answers for it; a wording that is marked DRAFT is our own, in place of
 the official text.
 
@@ -53,7 +54,8 @@ The goods are an item, fetched and verified, or all items of a bundle.`,
 			proof.DropMaterials(g)
 			form.Kind = paper.Kind(args[0])
 			form.Date = a.Now()
-			return printForm(a, printoutOf(a, nil, g), form, html)
+			p, private := printoutOf(a, cmd, nil, g)
+			return printForm(a, p, private, form, html)
 		},
 		ValidArgs: []string{"transfer", "warranty", "us-loose", "us-jewelry", "eu-origin"},
 	}
@@ -76,12 +78,20 @@ func receiver(a *cli.App, to string) (d dealer.FormRequest, err error) {
 	return d, err
 }
 
-func printForm(a *cli.App, p *dealer.Printout, form dealer.FormRequest, html string) error {
+// formResult has private concerns only if a page was written. Otherwise it may itself go to the buyer.
+type formResult struct {
+	*paper.Document
+	Private []dealer.Unprinted `json:"private_concerns,omitempty"`
+}
+
+func printForm(a *cli.App, p *dealer.Printout, private []dealer.Unprinted, form dealer.FormRequest, html string) error {
 	document, err := p.Form(form)
 	if err != nil {
 		return err
 	}
+	result := formResult{Document: document}
 	if html != "" {
+		result.Private = private
 		form.InWords = true
 		page, err := p.Form(form)
 		if err != nil {
@@ -91,5 +101,5 @@ func printForm(a *cli.App, p *dealer.Printout, form dealer.FormRequest, html str
 			return err
 		}
 	}
-	return a.Print(document)
+	return a.Print(result)
 }

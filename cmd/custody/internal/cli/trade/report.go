@@ -1,15 +1,12 @@
 package trade
 
 import (
-	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -39,30 +36,17 @@ each substance stands by itself, and the headline is the weakest component.`,
 			if len(args) == 0 {
 				proof.DropMaterials(g)
 			}
-			options := report.Options{Title: title, Bundle: file, Attach: attach}
-			if len(args) > 0 { // a report from a file asks no node
-				s, err := a.Shop()
-				if err == nil {
-					options.Since, err = s.FlagsSince(cmd.Context(), g)
-				}
-				if err != nil {
-					a.Warn(fmt.Errorf("recalls and repairs after a sale could not be checked: %w", err))
-				}
-			}
+			p, _ := printoutOf(a, cmd, file, g)
 			for _, note := range a.Omitted.Notes() {
-				options.Since = append(options.Since, report.Flag{Code: report.FlagOmitted, Text: note})
+				p.Since = append(p.Since, report.Flag{Code: report.FlagOmitted, Text: note})
 			}
 			if html != "" {
-				write := func(w io.Writer) error {
-					p := printoutOf(a, file, g)
-					p.Since = options.Since
-					return p.WriteReport(w, title, attach)
-				}
+				write := func(w io.Writer) error { return p.WriteReport(w, title, attach) }
 				if err := keyfile.StreamNew(html, 0o644, write); err != nil {
 					return err
 				}
 			}
-			return a.Print(report.New(g, options))
+			return a.Print(p.Report(title))
 		},
 	}
 	from.Add(cmd)
@@ -71,21 +55,4 @@ each substance stands by itself, and the headline is the weakest component.`,
 	cmd.Flags().BoolVar(&attach, "attach", false, "with --html: put the bundle into the page")
 	cmd.Flags().StringVar(&title, "title", "", "`text` to head it with; default: what it is about")
 	return cmd
-}
-
-// printoutOf adds the private book if there is one: an auditor prints from a bundle alone.
-func printoutOf(a *cli.App, bundle []byte, g *provenance.Graph) *dealer.Printout {
-	p := dealer.NewPrintout(bundle, g)
-	if a.BookPath() == "" {
-		return p
-	}
-	s, err := a.Shop()
-	if err == nil {
-		p.Names = a.Names()
-		err = p.AddBook(s.Book)
-	}
-	if err != nil {
-		a.Warn(fmt.Errorf("going on without your own numbers and names: %w", err))
-	}
-	return p
 }

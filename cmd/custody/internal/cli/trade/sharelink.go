@@ -35,9 +35,10 @@ pieces sold to customers before then still work. A key revoked as compromised en
 			if err != nil {
 				return err
 			}
-			link, warnings, err := s.ShareLink(cmd.Context(), item, terms)
-			a.Advise(warnings)
-			return a.Show(linkResult{link, item.String(), terms.Until.UnixMilli()}, err)
+			link, err := s.ShareLink(cmd.Context(), item, terms)
+			a.Advise(link.Warnings)
+			warnOf(a, link.Concerns)
+			return a.Show(linkResult{link.URL, item.String(), terms.Until.UnixMilli(), link.Concerns}, err)
 		},
 	}
 	flags.add(cmd, dealer.ShareLinkDays)
@@ -45,9 +46,10 @@ pieces sold to customers before then still work. A key revoked as compromised en
 }
 
 type linkResult struct {
-	Link    string `json:"link"`
-	Item    string `json:"item"`
-	Expires int64  `json:"expires_ms"`
+	Link     string             `json:"link"`
+	Item     string             `json:"item"`
+	Expires  int64              `json:"expires_ms"`
+	Concerns []dealer.Unprinted `json:"concerns"`
 }
 
 func (r linkResult) Text(w io.Writer) { fmt.Fprintln(w, r.Link) }

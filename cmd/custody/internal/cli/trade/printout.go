@@ -1,0 +1,55 @@
+package trade
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+)
+
+// printoutOf adds the private book if there is one: an auditor prints from a bundle alone. Unless the goods are
+// from a file, it adds a node's news. It warns of private concerns, and returns them.
+func printoutOf(a *cli.App, cmd *cobra.Command, bundle []byte, g *provenance.Graph) (*dealer.Printout, []dealer.Unprinted) {
+	p := dealer.NewPrintout(bundle, g)
+	offline := cmd.Flags().Changed("bundle")
+	if offline && a.BookPath() == "" {
+		return p, nil
+	}
+	s, err := a.Shop()
+	if err != nil {
+		a.Warn(fmt.Errorf("going on without your own numbers, names and concerns, and without news after a sale: %w", err))
+		return p, nil
+	}
+	if !offline {
+		if err := p.AddNews(cmd.Context(), s.Client); err != nil {
+			a.Warn(fmt.Errorf("recalls, thefts and repairs after a sale could not be checked: %w", err))
+		}
+	}
+	if a.BookPath() == "" {
+		return p, nil
+	}
+	p.Names = a.Names()
+	if err := p.AddBook(s.Book); err != nil {
+		a.Warn(fmt.Errorf("going on without your own numbers and names: %w", err))
+	}
+	ids := make([]ledger.ItemID, len(g.Subjects))
+	for i, item := range g.Subjects {
+		ids[i] = item.ID
+	}
+	private, err := s.PrivateConcerns(cmd.Context(), dealer.PrivateQuery{Items: ids, Offline: offline})
+	if err != nil {
+		a.Warn(fmt.Errorf("your screening and your suppliers could not be checked: %w", err))
+	}
+	warnOf(a, private)
+	return p, private
+}
+
+func warnOf(a *cli.App, concerns []dealer.Unprinted) {
+	for _, c := range concerns {
+		fmt.Fprintln(a.Err, c)
+	}
+}
