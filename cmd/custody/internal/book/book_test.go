@@ -182,3 +182,15 @@ func TestMigration(t *testing.T) {
 		}
 	}
 }
+
+func TestBackupLeavesOutTheCache(t *testing.T) {
+	key, err := age.GenerateX25519Identity()
+	b := open(t, Owner{})
+	var before, after bytes.Buffer
+	must(t, err, b.WriteCopy(&before, key.Recipient()))
+	_, err = b.db.Exec(`INSERT INTO cache_summaries (item, concerns, body) VALUES ('', '[]', randomblob(100000))`)
+	must(t, err, b.WriteCopy(&after, key.Recipient()))
+	if after.Len() != before.Len() {
+		t.Errorf("a backup of %d bytes grows to %d", before.Len(), after.Len())
+	}
+}

@@ -71,7 +71,7 @@ func sectionOf(l *Line, news summary.Concerns) Kind {
 		return l.State
 	case l.Late:
 		return Late
-	case news.Rank() >= summary.Warning:
+	case news.Rank() >= summary.Warning || news.Has(summary.ClaimedFirst):
 		return Contested
 	case len(news) > 0 && l.State == InStock:
 		return Remarked

@@ -25,8 +25,16 @@ func (l *Line) Shown() summary.Concerns {
 	if l.left && len(l.Problems()) == 0 {
 		return nil
 	}
-	return l.Concerns.Adverse()
+	return append(l.Concerns.Adverse(), l.claimedFirst()...)
 }
+
+// claimedFirst returns the one note that lists show: its owner must learn that somebody else uses a number.
+func (l *Line) claimedFirst() summary.Concerns {
+	return l.Concerns.Filter(func(c summary.Concern) bool { return c.Code == summary.ClaimedFirst && l.State != Gone })
+}
+
+// ToCheck returns the concerns that make goods Contested.
+func (l *Line) ToCheck() summary.Concerns { return append(l.Problems(), l.claimedFirst()...) }
 
 // Advised returns the notes that come from advisories, which the inbox shows.
 func (l *Line) Advised() summary.Concerns {
@@ -34,7 +42,7 @@ func (l *Line) Advised() summary.Concerns {
 }
 
 // News returns the concerns that bring goods into the inbox.
-func (l *Line) News() summary.Concerns { return append(l.Problems(), l.Advised()...) }
+func (l *Line) News() summary.Concerns { return append(l.ToCheck(), l.Advised()...) }
 
 // NewsKey changes whenever the goods have other news. It is empty if they have none.
 func (l *Line) NewsKey() string {

@@ -154,7 +154,7 @@ func (q Query) page(lines []*Line) []*Line {
 
 func (q Query) admits(l *Line) bool {
 	return (q.State == "" || q.State == l.State) && (q.With == ledger.PartyID{} || q.With == l.With) &&
-		(!q.Late || l.Late) && (!q.Contested || len(l.Problems()) > 0) && (!q.Advised || !l.left && len(l.News()) > 0)
+		(!q.Late || l.Late) && (!q.Contested || len(l.ToCheck()) > 0) && (!q.Advised || !l.left && len(l.News()) > 0)
 }
 
 // salesTexts returns what the trades of each item can be found by.

@@ -38,6 +38,7 @@ var fixedTexts = map[summary.Code]string{
 	summary.Damaged:         "reported damaged",
 	summary.DisputeOpen:     "disputed: title and matter rest until a ruling",
 	summary.Held:            "held for an authority: it does not move",
+	summary.ClaimedFirst:    "contested: another item has the same report number",
 	summary.NumberContested: "contested: another item has the same report number",
 }
 

@@ -34,6 +34,9 @@ func (s *shop) checkBooks() {
 	requireSame("the computers and the ledger's keys", keys, first.ledgerKeys())
 	first.checkSales()
 	first.checkFiles()
+	for _, c := range s.all() {
+		c.checkSummaries()
+	}
 }
 
 // converge syncs until a round changes nothing, and returns what all computers must then show.
@@ -184,11 +187,16 @@ func (c *computer) checkStock() {
 	requireSame("the stock of "+c.name+" and the ledger's", inBook, onLedger)
 }
 
-func (c *computer) checkDeclaration() {
-	// By design, only the record of a recovery makes a client accept a proof of fewer entries than it has seen as final.
+// outgrowSeen adds entries until the computer gets proofs. By design, only the record of a recovery makes a client
+// accept a proof of fewer entries than it has seen as final.
+func (c *computer) outgrowSeen() {
 	for c.look(); c.Client.FinalSeen() > c.host.running.Replica().Size(); c.look() {
 		c.importList()
 	}
+}
+
+func (c *computer) checkDeclaration() {
+	c.outgrowSeen()
 	owned := c.onLedger(client.ItemQuery{Owner: &c.party})
 	d, err := c.Declare(c.ctx, dealer.DeclareRequest{})
 	if len(owned) == 0 && fault.CodeOf(err) == dealer.NothingToDeclare {

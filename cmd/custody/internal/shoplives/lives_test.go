@@ -97,6 +97,9 @@ func live(t *testing.T, seed uint64, limit int) map[string]int {
 		}
 	}()
 	actions := slices.Concat(operations, mishaps, []action{{"check", 3, func(*computer) { w.check() }}})
+	if seed > fixedSeeds {
+		actions = append(actions, badNews...)
+	}
 	var deck []action
 	for _, a := range actions {
 		deck = append(deck, slices.Repeat([]action{a}, a.weight)...)
@@ -105,6 +108,7 @@ func live(t *testing.T, seed uint64, limit int) map[string]int {
 	if limit > 0 {
 		deck = deck[:min(limit, len(deck))]
 	}
+	deck = append(deck, badNews...)
 	w.found()
 	for i, a := range deck {
 		w.random = rand.New(rand.NewPCG(seed, uint64(i+1))) // timing within a step does not change the later ones

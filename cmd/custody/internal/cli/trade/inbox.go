@@ -109,7 +109,7 @@ type inboxLine struct {
 func newInboxLine(n dealer.Notice, names map[ledger.PartyID]string) inboxLine {
 	l := inboxLine{
 		Kind: n.Kind, Item: n.ID.String(), Concerns: telling.Concerns(n.Concerns), Treatments: n.Treatments, Route: n.Route,
-		Alerts: format.Alerts(n.Problems()), Remarks: telling.Clauses(n.Advised()), lineResult: newLineResult(n.Line, names), line: n.Line,
+		Alerts: format.Alerts(n.ToCheck()), Remarks: telling.Clauses(n.Advised()), lineResult: newLineResult(n.Line, names), line: n.Line,
 	}
 	l.Standing = n.Text
 	if n.Offer != (ledger.EventID{}) {
@@ -122,7 +122,7 @@ func newInboxLine(n dealer.Notice, names map[ledger.PartyID]string) inboxLine {
 var headings = map[dealer.Kind]string{
 	dealer.Waiting:   "Sent to you ('custody receive %s' or 'custody decline %s')",
 	dealer.Late:      "Late",
-	dealer.Contested: "Stops and warnings ('custody show %s' says more)",
+	dealer.Contested: "Contested, or with a stop or warning ('custody show %s' says more)",
 	dealer.ToCall:    "Customers to call ('custody trace %s' has the sale; 'custody advisories done %s' when you have)",
 	dealer.Remarked:  "For your information ('custody advisories done %s' when you have read it)",
 	dealer.Out:       "Out with others",

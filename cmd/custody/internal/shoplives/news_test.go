@@ -1,0 +1,110 @@
+package shoplives
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// badNews comes at the end of every life. The search also mixes it in; that would change the steps of the fixed seeds.
+var badNews = []action{
+	{"trade goods with a forged report", 1, func(c *computer) { c.tradeStopped(summary.DocumentForged, c.forgeReport) }},
+	{"trade goods with an upheld dispute", 1, func(c *computer) { c.tradeStopped(summary.DisputeUpheld, c.loseDispute) }},
+}
+
+func (c *computer) forgeReport(t dealer.Target) {
+	sum := sha256.Sum256(contentOf(fmt.Sprint("report ", c.next())))
+	filed := c.commit(c.PlanDocument(c.ctx, t, dealer.Document{
+		Kind: custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE, SHA256: sum[:],
+		Claims: []string{"origin"}, Countries: "BW", Issuer: "Example Issuer", Number: fmt.Sprint(c.serial),
+	}))
+	c.commit(c.PlanDocumentWithdrawal(c.ctx, t, dealer.DocumentWithdrawal{
+		Attestation: filed.Receipt.Event, Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_FORGED,
+	}))
+}
+
+func (c *computer) loseDispute(t dealer.Target) {
+	opened := c.commit(c.PlanDispute(c.ctx, t, dealer.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_ORIGIN}))
+	clerk := c.host.clerk()
+	defer clerk.Close()
+	session := must(clerk.Session())
+	must(session.Client.Append(c.ctx, must(session.Sign(&custodyv1.Ruling{
+		Item: t.Item[:], Dispute: opened.Receipt.Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD,
+	}))))
+}
+
+// tradeStopped splits, sets and sells goods that have a stop, which must stay before and after each sync.
+func (c *computer) tradeStopped(stop summary.Code, raise func(dealer.Target)) {
+	buyer := c.partner()
+	c.outgrowSeen()
+	buyer.outgrowSeen()
+	requireStop := func(at *computer, items ...ledger.ItemID) {
+		for _, when := range []string{"before", "after"} {
+			for _, item := range items {
+				l := must(at.Item(item))
+				require(l.Concerns.Has(stop), "%s a sync, %s has lost the stop %s: %s", when, l.Label, stop, l.Standing())
+			}
+			at.look()
+		}
+	}
+	parcel := c.register(100)
+	raise(dealer.Target{Item: parcel})
+	requireStop(c.look(), parcel)
+	parts := c.commit(c.PlanTake(c.ctx, parcel, &custodyv1.Portion{Count: 5}, c.newLabel())).Made()
+	requireStop(c, parts...)
+	ring := c.commit(c.PlanTransform(c.ctx, dealer.Transformation{
+		Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: parts[1:], Add: []string{"gold 18k 4g"}, Label: c.newLabel(),
+	})).Made()[0]
+	requireStop(c, ring)
+	c.ship(dealer.SaleShipment, buyer, ring)
+	requireStop(buyer.look(), ring)
+	buyer.acceptAll()
+	buyer.sellBy(func(terms dealer.Sale) {
+		sold := buyer.commit(buyer.PlanSale(buyer.ctx, dealer.Target{Item: ring}, terms))
+		require(fault.CodeOf(buyer.Strict(sold.Concerns)) == dealer.GoodsStopped, "the sale has the concerns %v", sold.Concerns)
+	})
+	requireStop(buyer, ring)
+}
+
+// checkSummaries compares the cached summaries of the shop's own goods with those of their records.
+func (c *computer) checkSummaries() {
+	if c.Client.FinalSeen() > c.host.running.Replica().Size() { // see outgrowSeen
+		return
+	}
+	cached := map[ledger.ItemID]*dealer.Line{}
+	for _, l := range must(c.look().Stock(dealer.Query{})).Lines {
+		if l.State == dealer.InStock || l.State == dealer.Out {
+			noError(c.Describe(l))
+			cached[l.ID] = l
+		}
+	}
+	_, omitted, err := proof.Batches(c.ctx, c.Client, slices.Collect(maps.Keys(cached)), func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (bool, error) {
+		lists, listErr := proof.FetchAdvisories(c.ctx, c.Client, proved)
+		g, err := provenance.OfBundleAdvised(proved, lists, ids...)
+		if err := cmp.Or(listErr, err); err != nil {
+			return false, err
+		}
+		for _, item := range g.Subjects {
+			l := cached[item.ID]
+			if got, want := must(json.Marshal(l.Summary.Summary)), must(json.Marshal(summary.Of(item))); !bytes.Equal(got, want) {
+				return false, fmt.Errorf("the summary of %s (%s) is\n%s\nand not\n%s", l.Label, l.Standing(), got, want)
+			}
+		}
+		return true, nil
+	})
+	require(err == nil, "%s: %v", c.name, err)
+	require(len(omitted) == 0, "%s leaves out %v", c.name, omitted)
+}
