@@ -19,7 +19,7 @@ func TestLocalReadsDoNotWidenWhatConcernsAShop(t *testing.T) {
 	}
 	for entry, err := range other.Client.WatchMine(ctx, from) { // as an older node would send it to s
 		wantEqual(t, "the other's entry", must(entry, err).Names(foreign.Item), true)
-		wantEqual(t, "it concerns the shop", must(s.fresh().Concerns(ctx, entry)), false)
+		wantEqual(t, "it concerns the shop", must(s.fresh().Involves(ctx, entry)), false)
 		break
 	}
 }
