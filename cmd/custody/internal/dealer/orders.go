@@ -306,7 +306,7 @@ func (s *Service) planOrderStep(ctx context.Context, l *OrderLine, step orderSte
 		return nil, err
 	}
 	if p.Concerns != nil {
-		l.Concerns = append(p.Line.ItemConcerns(), slices.DeleteFunc(l.Concerns, func(c ItemConcern) bool { return c.Item == p.Item })...)
+		l.Concerns = append(p.Line.ItemConcerns(), slices.DeleteFunc(l.Concerns, func(c ItemConcern) bool { return c.Item == p.Item.String() })...)
 	}
 	if err := s.Strict(p.Concerns); err != nil && l.strict {
 		return nil, err

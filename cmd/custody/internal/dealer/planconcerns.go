@@ -1,6 +1,7 @@
 package dealer
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -20,7 +21,7 @@ const (
 
 // ItemConcern is a concern in a list that covers several items.
 type ItemConcern struct {
-	Item ledger.ItemID `json:"item"`
+	Item string `json:"item"`
 	telling.Concern
 }
 
@@ -31,7 +32,7 @@ func (l *Line) ItemConcerns() []ItemConcern {
 		if c.Code == summary.SupplierListed { // results are stored, and would keep a name that was deleted
 			c.Detail = ""
 		}
-		all = append(all, ItemConcern{l.ID, telling.Concern{Concern: c, Text: telling.Sentence(c)}})
+		all = append(all, ItemConcern{l.ID.String(), telling.Concern{Concern: c, Text: telling.Sentence(c)}})
 	}
 	return all
 }
@@ -56,7 +57,8 @@ func (s *Service) Strict(concerns []ItemConcern) error {
 		return nil
 	}
 	c := concerns[at]
-	return &Stopped{fault.New(code, "", "%s: %s.", s.ItemName(c.Item), format.Ranked(c.Concern.Concern)), concerns}
+	item, _ := ledger.ParseItemID(c.Item)
+	return &Stopped{fault.New(code, "", "%s: %s.", s.ItemName(item), format.Ranked(c.Concern.Concern)), concerns}
 }
 
 // checkGoods adds today's concerns of the plan's item, and of other goods that go into it.
@@ -80,6 +82,23 @@ func (s *Service) checkTrade(ctx context.Context, p *Plan) error {
 		s.warnOfLostSale(ctx, p)
 	}
 	return s.checkGoods(ctx, p)
+}
+
+// checkCopy gives a line from the book today's concerns or, if no node answers, says that it is not checked.
+func (s *Service) checkCopy(ctx context.Context, l *Line) error {
+	var f *fetched
+	err := s.awaitNews(ctx, func(ctx context.Context) (err error) {
+		f, err = s.fetch(ctx, l.ID, nil, 0)
+		return err
+	})
+	if err != nil {
+		l.Concerns = l.Concerns.With(advisoriesUnchecked)
+		return ctx.Err()
+	}
+	now, err := s.lineOf(f)
+	err = cmp.Or(err, s.refresh(ctx, []*Line{now}, s.lacksRecord))
+	l.Concerns = now.Concerns
+	return err
 }
 
 // warnOfConcerns adds concerns to a plan. Its warnings are routine: a person is asked, and a script goes on.

@@ -237,7 +237,6 @@ func (s *Service) MemoOf(item ledger.ItemID) (*Shipment, *ShipmentLine, error) {
 // PlanMemoSale plans selling memo goods to a customer. The sale waits in the book, and the owner is asked for
 // the title at the memo's price. Neither this nor its CommitShipment needs the key, or a node once the country is known.
 func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale Sale) (*ShipmentPlan, error) {
-	offline := s.awaitNews(ctx, s.syncLedger) != nil
 	sh, l, err := s.MemoOf(item)
 	if err := cmp.Or(err, s.checkNotSold(item)); err != nil {
 		return nil, err
@@ -247,9 +246,6 @@ func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale Sal
 		return nil, err
 	}
 	line := plans[0]
-	if offline {
-		line.Line.Concerns = line.Line.Concerns.With(advisoriesUnchecked)
-	}
 	switch {
 	case sh == nil || !s.holds(line.Line.View):
 		return nil, fault.New(NotOnMemo, "", "%s is not with you on memo: %s", line.Line.Title(), line.Line.Status)
@@ -260,7 +256,7 @@ func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale Sal
 		return nil, err
 	}
 	s.warnOfMember(line, sale.Customer)
-	if err := cmp.Or(s.addSale(line, sale), s.warnFromCopy(ctx, line)); err != nil {
+	if err := cmp.Or(s.addSale(line, sale), s.checkCopy(ctx, line.Line), s.warnFromCopy(ctx, line)); err != nil {
 		return nil, err
 	}
 	waiting := waitingSale{Item: item, Offer: l.Offer, Country: sale.Country, Trade: *line.change.Trade, Kept: l.State == LineKept}

@@ -49,7 +49,7 @@ name: made up
 evidence: stated
 unknown_producer: undetermined
 rules:
-- {id: abroad, because: made up, materials: [diamond], mined_outside: [IS]}
+- {id: abroad, because: made up, materials: [diamond], exported_from: [RU]}
 `
 
 func TestPrivateConcernsFollowGoods(t *testing.T) {
@@ -57,7 +57,9 @@ func TestPrivateConcernsFollowGoods(t *testing.T) {
 	m := newMarket(t)
 	s := m.open(m.Dealer())
 	const supplier = "Made-Up Listed Mining"
-	parcel := s.do(lot(s, "MEL", 100)).Item
+	plan := must(lot(s, "MEL", 100))
+	plan.body.(*custodyv1.ItemRegister).ExportedFrom = "RU"
+	parcel := s.do(plan, nil).Item
 	must(0, s.fresh().Book.Update(func(tx *book.Tx) error {
 		tx.CorrectPurchase(tx.StartPurchase(parcel, 1), supplier, "", time.Time{})
 		tx.SetNote(book.SupplierSaid, parcel.String()+" 0", saidGrown)

@@ -138,10 +138,10 @@ func TestBuyerSeesTreatmentsAndDowngrades(t *testing.T) {
 	s.do(p, nil)
 	s.do(s.PlanOffer(ctx, ring, memoTo(buyer, 5)))
 	notice := must(buyer.fresh().Inbox())[0]
-	if !strings.Contains(notice.Text, "ruby dyed, heated") || !strings.Contains(notice.Stone, "laboratory-grown ruby") {
+	if !strings.Contains(notice.Text, "ruby dyed and heated") || !strings.Contains(notice.Stone, "laboratory-grown ruby") {
 		t.Errorf("the inbox has %s: %s", notice.Stone, notice.Text)
 	}
-	if question := must(buyer.PlanReceipt(ctx, ring, Receipt{})).Question; !strings.Contains(question, "ruby dyed, heated") {
+	if question := must(buyer.PlanReceipt(ctx, ring, Receipt{})).Question; !strings.Contains(question, "ruby dyed and heated") {
 		t.Errorf("the buyer is asked %q", question)
 	}
 }
