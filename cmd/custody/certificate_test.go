@@ -56,7 +56,7 @@ func TestSoldPiece(t *testing.T) {
 	b.Open(link + "?uncached")
 	b.Shows("Reported lost")
 	b.Open(d.Address + "item/" + item)
-	b.Shows("Reported lost")
+	b.Shows("Stop: reported lost")
 	b.Click("Report found", "Sign")
 	b.Shows("is reported recovered")
 	b.Open(d.Address + "item/" + item)
