@@ -30,11 +30,12 @@ type side struct {
 func (d *Document) HTML(w io.Writer) error {
 	view := struct {
 		*Document
-		Letterhead     look.Letterhead
-		General, Below []Field
-		Sides          []side
-		Warned, Foot   string
+		Letterhead            look.Letterhead
+		General, Below        []Field
+		Sides                 []side
+		Stopped, Warned, Foot string
 	}{Document: d, Letterhead: d.details.Letterhead, Below: d.Fields[d.signing():], Warned: warned, Foot: d.foot()}
+	view.Stopped = d.stopped()
 	for _, f := range d.Fields[:d.signing()] {
 		role, label, ofParty := strings.Cut(f.Label, ": ")
 		switch last := len(view.Sides) - 1; {

@@ -4,6 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 const blank = "______________________________"
@@ -17,9 +21,25 @@ func (d *Document) foot() string {
 	return fmt.Sprintf("Filled from the ledger %s at %d entries. Blank lines are what the ledger does not know. Its record is proven by a bundle, not by this form.", d.Ledger, d.Entries)
 }
 
+// stopped returns the line that heads a form of goods with a stop, or "".
+func (d *Document) stopped() string {
+	var labels []string
+	for _, c := range d.Concerns.AtLeast(summary.Stop) {
+		labels = append(labels, telling.Label(c.Concern.Concern))
+	}
+	if labels == nil {
+		return ""
+	}
+	slices.Sort(labels)
+	return "Stop: " + telling.List(slices.Compact(labels), "and") + ". See the concerns above the signature."
+}
+
 // Text writes the document for a terminal or a text file.
 func (d *Document) Text(w io.Writer) {
 	fmt.Fprintf(w, "%s\n\n", d.Title)
+	if text := d.stopped(); text != "" {
+		fmt.Fprintf(w, "%s\n\n", text)
+	}
 	split := d.signing()
 	fields(w, d.Fields[:split])
 	if len(d.Types) > 0 {
