@@ -22,6 +22,11 @@ import (
 // of each item. Encode it as often as
 // wanted; the graph must not change meanwhile.
 func OfItems(g *provenance.Graph, items ...*provenance.Item) *Document {
+	return OfSummarized(g, nil, items...)
+}
+
+// OfSummarized is OfItems for a caller that has summaries.
+func OfSummarized(g *provenance.Graph, known summary.Known, items ...*provenance.Item) *Document {
 	name := ledgerURI(g.Ledger)
 	for _, item := range items {
 		name += ":" + item.ID.String()
@@ -29,7 +34,7 @@ func OfItems(g *provenance.Graph, items ...*provenance.Item) *Document {
 	var summaries []*object
 	recalls := map[ledger.EventID]bool{} // that count, even if they came after the goods left the recalled parcel
 	for _, item := range items {
-		s := summary.Of(item)
+		s := known.Of(item)
 		summaries = append(summaries, summaryObject(item.ID, s))
 		for _, c := range s.Concerns.Adverse() {
 			if c.Code == summary.Recalled {

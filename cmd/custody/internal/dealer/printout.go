@@ -103,6 +103,9 @@ func (p *Printout) AddBook(b *book.Book) error {
 	return err
 }
 
+// Summaries returns those of the subjects.
+func (p *Printout) Summaries() summary.Known { return p.summaries }
+
 // Bundle returns the file that proves the printout.
 func (p *Printout) Bundle() []byte { return p.bundle }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/ledger/epcis"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -93,7 +94,11 @@ func runEPCIS(a *cli.App, cmd *cobra.Command, args []string, flags epcisFlags) e
 		if err != nil {
 			return err
 		}
-		document, size = epcis.OfItems(g, g.Subjects...), g.Size
+		p := dealer.NewPrintout(nil, g)
+		if flags.bundle == "" {
+			a.AddNews(cmd.Context(), p)
+		}
+		document, size = epcis.OfSummarized(g, p.Summaries(), g.Subjects...), g.Size
 	}
 	if flags.out == "" {
 		w := bufio.NewWriter(a.Out)

@@ -16,25 +16,20 @@ import (
 func printoutOf(a *cli.App, cmd *cobra.Command, bundle []byte, g *provenance.Graph) (*dealer.Printout, []dealer.Unprinted) {
 	p := dealer.NewPrintout(bundle, g)
 	offline := cmd.Flags().Changed("bundle")
-	if offline && a.BookPath() == "" {
-		return p, nil
-	}
-	s, err := a.Shop()
-	if err != nil {
-		a.Warn(fmt.Errorf("going on without your own numbers, names and concerns, and without news after a sale: %w", err))
-		return p, nil
-	}
 	if !offline {
-		if err := p.AddNews(cmd.Context(), s.Client); err != nil {
-			a.Warn(fmt.Errorf("recalls, thefts and repairs after a sale could not be checked: %w", err))
-		}
+		a.AddNews(cmd.Context(), p)
 	}
 	if a.BookPath() == "" {
 		return p, nil
 	}
-	p.Names = a.Names()
-	if err := p.AddBook(s.Book); err != nil {
-		a.Warn(fmt.Errorf("going on without your own numbers and names: %w", err))
+	s, err := a.Shop()
+	if err == nil {
+		p.Names = a.Names()
+		err = p.AddBook(s.Book)
+	}
+	if err != nil {
+		a.Warn(fmt.Errorf("going on without your own numbers and names, and without your screening: %w", err))
+		return p, nil
 	}
 	ids := make([]ledger.ItemID, len(g.Subjects))
 	for i, item := range g.Subjects {

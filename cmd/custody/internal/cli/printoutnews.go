@@ -1,0 +1,19 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+)
+
+// AddNews adds a node's news to a printout, or warns that it cannot.
+func (a *App) AddNews(ctx context.Context, p *dealer.Printout) {
+	s, err := a.Shop()
+	if err == nil {
+		err = p.AddNews(ctx, s.Client)
+	}
+	if err != nil {
+		a.Warn(fmt.Errorf("recalls, thefts and repairs after a sale could not be checked: %w", err))
+	}
+}
