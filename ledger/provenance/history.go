@@ -3,6 +3,7 @@ package provenance
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -78,3 +79,8 @@ func (a *Attestation) RecordedTreatments() []string { return a.subject.treatment
 
 // AboutSeveralStones reports whether the document is about a whole piece with several parts that are not metal.
 func (a *Attestation) AboutSeveralStones() bool { return a.subject.stones > 1 }
+
+// Mixed returns the countries that are known of some of a part. A report on the component counts only if it names all.
+func (c Component) Mixed(part rules.Matter) []string {
+	return strings.Fields(union(c.mixedIn, recordedCountries(part)))
+}

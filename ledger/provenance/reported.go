@@ -49,7 +49,7 @@ func (c *Component) report(a *Attestation, part rules.Matter) {
 		return
 	}
 	c.noteRevision(r)
-	if r.Kind != 0 && !includes(r.Countries, union(c.mixedIn, recordedCountries(part))) {
+	if r.Kind != 0 && !includes(r.Countries, strings.Join(c.Mixed(part), " ")) {
 		return // it would narrow a mixed lot
 	}
 	if r.Basis == BasisIssuer {

@@ -21,6 +21,10 @@ type Origin struct {
 	Harvested bool `json:"harvested,omitempty"`
 	// ReportedAt is when a later document filled in an origin recorded as unknown, in Unix milliseconds.
 	ReportedAt uint64 `json:"reported_at_ms,omitempty"`
+	// Recorded is the origin on the record, if that is not Source.
+	Recorded *rules.Source `json:"recorded,omitempty"`
+	// Mixed has the countries that a report on an origin recorded as unknown must name, since they are in the same lot.
+	Mixed []string `json:"mixed,omitempty"`
 	// RefinedBy names the accredited refiners that refined all of it on the ledger.
 	RefinedBy []string `json:"refined_by,omitempty"`
 
@@ -67,6 +71,10 @@ func OriginOf(part rules.Matter, o provenance.Origin) Origin {
 	}
 	if o.Reported != nil {
 		s.ReportedAt = o.Reported.Document.RecordedAt
+		s.Recorded = new(o.Source)
+	}
+	if o.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN {
+		s.Mixed = union(nil, o.Mixed(part)...)
 	}
 	s.Earlier = provenance.Mentions{
 		Countries:  without(o.Ever.Countries, strings.Fields(s.Countries)...),

@@ -1,0 +1,117 @@
+package summary
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Effect is what filing a document would do to the summary of goods.
+type Effect struct {
+	// Concerns would be raised. Their Was has what the record or an earlier document says.
+	Concerns Concerns
+	// Reports means that it fills in an origin, a producer or a refiner.
+	Reports bool
+	// Repeats means that a document or an earlier record has stated the same origin.
+	Repeats bool
+	// Omits has the countries of a mixed lot that it leaves out. It then reports nothing.
+	Omits []string
+	// Widens has the countries that it names beside the recorded ones. They would count in screening.
+	Widens []string
+}
+
+// Preview returns the effect of an owner's document about one part, or about several together.
+func Preview(document *custodyv1.Attest, parts ...Part) (e Effect) {
+	said := provenance.Stated(document)
+	add := func(c Concern) {
+		c.Document = name(document.Kind)
+		e.Concerns = e.Concerns.With(c)
+	}
+	var matters []rules.Matter
+	var was Finding
+	for _, p := range parts {
+		matters = append(matters, p.recorded())
+		was.add(matters[len(matters)-1])
+	}
+	contradicts := len(parts) > 0 && provenance.Contradicted(document, matters...) != rules.Source{}
+	if contradicts {
+		add(Concern{Code: OriginFound, Found: FindingOf(said), Was: Finding{Kind: was.Kind, Countries: was.Countries, Producer: was.Producer, Refiner: was.Refiner}})
+	} else if len(was.Countries) > 0 {
+		e.Widens = without(document.Countries, was.Countries...)
+	}
+	harmless := len(parts) == 1 && parts[0].Matter.NatureUnknown() && document.FoundNature == custodyv1.Nature_NATURE_NATURAL
+	if document.FoundCount > 0 && !harmless {
+		add(Concern{Code: NatureFound, Found: Finding{Nature: name(document.FoundNature)}, Count: uint64(document.FoundCount)})
+	}
+	for _, m := range matters {
+		m.Treatments = was.Treatments
+		if found := UndisclosedTreatments(document, m); len(found) > 0 {
+			add(Concern{Code: TreatmentFound, Found: Finding{Treatments: found}, Was: Finding{Treatments: was.Treatments}})
+		}
+	}
+	if len(parts) != 1 { // the document does not say which part it means
+		return e
+	}
+	for _, o := range parts[0].Origins {
+		e.Repeats = e.Repeats || slices.Contains(o.Alternatives, said)
+		if contradicts || o.Alloying || o.Recorded == nil && !o.Unknown() {
+			continue
+		}
+		before := o.reported()
+		if o.Recorded != nil && provenance.Revises(document, before) {
+			add(Concern{Code: DocumentsDiffer, Ground: "origin", Found: FindingOf(said), Was: FindingOf(before)})
+		}
+		if said.Kind != 0 {
+			e.Omits = union(e.Omits, without(o.Mixed, document.Countries...)...)
+		}
+		e.Reports = e.Reports || len(e.Omits) == 0 && fillsIn(said, before)
+	}
+	return e
+}
+
+// recorded returns the part's matter with its origin as recorded.
+func (p Part) recorded() rules.Matter {
+	m := p.Matter
+	for _, o := range p.Origins {
+		m.Origin = append(m.Origin, rules.Component{Source: *cmp.Or(o.Recorded, &o.Source), Micrograms: o.Micrograms})
+	}
+	return m
+}
+
+// add adds what the record says of a part.
+func (f *Finding) add(m rules.Matter) {
+	f.Treatments = union(f.Treatments, m.Treatments...)
+	for _, c := range m.Origin {
+		if c.Metal != provenance.MainMetal(m) {
+			continue
+		}
+		own := FindingOf(c.Source)
+		f.Kind = cmp.Or(f.Kind, own.Kind)
+		f.Countries = union(f.Countries, own.Countries...)
+		f.Producer = cmp.Or(f.Producer, own.Producer)
+		f.Refiner = cmp.Or(f.Refiner, own.Refiner)
+	}
+}
+
+// reported returns the origin with no kind and no countries while those are unknown.
+func (o Origin) reported() rules.Source {
+	if o.Unknown() {
+		o.Kind = 0
+		o.Countries = ""
+	}
+	return o.Source
+}
+
+func fillsIn(said, before rules.Source) bool {
+	adds := func(value, old string) bool { return value != "" && old == "" }
+	return said.Kind != 0 && before.Kind == 0 || adds(said.Countries, before.Countries) ||
+		adds(said.Producer, before.Producer) || adds(said.Refiner, before.Refiner) || adds(said.RefinerID, before.RefinerID)
+}
+
+// HasGap reports whether the origin of some of the part is unknown. Of an alloy only the main metal counts.
+func (p Part) HasGap() bool {
+	return len(p.Origins) == 0 || slices.ContainsFunc(p.Origins, func(o Origin) bool { return !o.Alloying && o.Unknown() })
+}
