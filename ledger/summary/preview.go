@@ -3,6 +3,7 @@ package summary
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -11,7 +12,9 @@ import (
 
 // Effect is what filing a document would do to the summary of goods.
 type Effect struct {
-	// Concerns would be raised. Their Was has what the record or an earlier document says.
+	// Record has the recorded origins and treatments.
+	Record Finding
+	// Concerns would be raised.
 	Concerns Concerns
 	// Reports means that it fills in an origin, a producer or a refiner.
 	Reports bool
@@ -31,25 +34,24 @@ func Preview(document *custodyv1.Attest, parts ...Part) (e Effect) {
 		e.Concerns = e.Concerns.With(c)
 	}
 	var matters []rules.Matter
-	var was Finding
 	for _, p := range parts {
 		matters = append(matters, p.recorded())
-		was.add(matters[len(matters)-1])
+		e.Record.add(matters[len(matters)-1])
 	}
 	contradicts := len(parts) > 0 && provenance.Contradicted(document, matters...) != rules.Source{}
 	if contradicts {
-		add(Concern{Code: OriginFound, Found: FindingOf(said), Was: Finding{Kind: was.Kind, Countries: was.Countries, Producer: was.Producer, Refiner: was.Refiner}})
-	} else if len(was.Countries) > 0 {
-		e.Widens = without(document.Countries, was.Countries...)
+		add(Concern{Code: OriginFound, Found: FindingOf(said)})
+	} else if len(e.Record.Countries) > 0 {
+		e.Widens = without(document.Countries, e.Record.Countries...)
 	}
 	harmless := len(parts) == 1 && parts[0].Matter.NatureUnknown() && document.FoundNature == custodyv1.Nature_NATURE_NATURAL
 	if document.FoundCount > 0 && !harmless {
 		add(Concern{Code: NatureFound, Found: Finding{Nature: name(document.FoundNature)}, Count: uint64(document.FoundCount)})
 	}
 	for _, m := range matters {
-		m.Treatments = was.Treatments
+		m.Treatments = e.Record.Treatments
 		if found := UndisclosedTreatments(document, m); len(found) > 0 {
-			add(Concern{Code: TreatmentFound, Found: Finding{Treatments: found}, Was: Finding{Treatments: was.Treatments}})
+			add(Concern{Code: TreatmentFound, Found: Finding{Treatments: found}})
 		}
 	}
 	if len(parts) != 1 { // the document does not say which part it means
@@ -88,9 +90,9 @@ func (f *Finding) add(m rules.Matter) {
 		if c.Metal != provenance.MainMetal(m) {
 			continue
 		}
-		own := FindingOf(c.Source)
+		own := FindingOf(Origin{Source: c.Source}.reported())
 		f.Kind = cmp.Or(f.Kind, own.Kind)
-		f.Countries = union(f.Countries, own.Countries...)
+		f.Countries = union(f.Countries, strings.Fields(c.Countries)...)
 		f.Producer = cmp.Or(f.Producer, own.Producer)
 		f.Refiner = cmp.Or(f.Refiner, own.Refiner)
 	}

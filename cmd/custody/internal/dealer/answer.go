@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -27,12 +28,13 @@ const answerBatch = 250
 // Codes of what an answer says that is not recorded.
 const (
 	SaysGrown    fault.Code = "says-grown"    // of stones that are not recorded as laboratory-grown
-	SaysContrary fault.Code = "says-contrary" // to the record or an earlier document
+	SaysContrary fault.Code = "says-contrary" // to the record
+	SaysTooFew   fault.Code = "says-too-few"  // countries for a mixed lot
+	NotCompared  fault.Code = "not-compared"  // the latest documents on the goods could not be read
 	SaysOwnName  fault.Code = "says-own-name" // as producer or refiner, which are public
 )
 
-// NatureUnknown ends the message of SaysGrown if the record has no nature.
-const NatureUnknown = "nature unknown"
+var errStockChanged = fault.New(StockChanged, "", "your stock has changed since this answer was compared with it, so nothing was signed")
 
 // Answer is a supplier's answer, compared with the stock. Nothing is signed until CommitAnswer.
 type Answer struct {
@@ -57,15 +59,17 @@ type Answer struct {
 	statements []*Statement
 	files      []book.File
 	old        bool // the book has it already, so it is no reply to the last request
-	said       map[materialID]string
+	said       map[PartPlace]string
 }
 
 // Statement is what an answer says of one material.
 type Statement struct {
 	*Material
 	Origin string `json:"origin"`
+	// Raises has the warning that the goods get if an earlier document says otherwise.
+	Raises []telling.Concern `json:"raises,omitempty"`
 
-	id     materialID
+	id     PartPlace
 	name   string // of the material, when it was asked about
 	stock  string // the item's label then
 	size   uint64 // of the ledger then
@@ -93,18 +97,27 @@ func newAnswer(supplier string, files ...book.File) *Answer {
 }
 
 // compare sorts the statements by what the book now has of their materials.
-func (a *Answer) compare(materials []*Material) {
+func (a *Answer) compare(s *Service, materials []*Material) error {
 	a.Changes, a.Withheld = []*Statement{}, []Withheld{}
 	a.Unchanged, a.Unknown, a.Gone, a.Open = 0, 0, 0, 0
 	a.GoneItems = []string{}
 	gone := map[ledger.ItemID]bool{}
-	a.said = map[materialID]string{}
-	byID := make(map[materialID]*Material, len(materials))
+	a.said = map[PartPlace]string{}
+	byID := make(map[PartPlace]*Material, len(materials))
 	for _, m := range materials {
 		byID[m.id()] = m
-		if m.isGap() && equalNames(m.Supplier, a.Supplier) {
+		if m.gap && equalNames(m.Supplier, a.Supplier) {
 			a.Open++
 		}
+	}
+	var named []*Material
+	for _, st := range a.statements {
+		if m := byID[st.id]; m != nil && m.part == nil {
+			named = append(named, m)
+		}
+	}
+	if err := s.loadParts(named); err != nil {
+		return err
 	}
 	for _, st := range a.statements {
 		m := byID[st.id]
@@ -118,38 +131,53 @@ func (a *Answer) compare(materials []*Material) {
 		}
 		a.weigh(*st, m)
 	}
+	return nil
 }
 
 func (a *Answer) weigh(st Statement, m *Material) {
 	withhold := func(code fault.Code, message string) { a.Withheld = append(a.Withheld, Withheld{m, code, message}) }
 	if st.origin.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN {
 		a.said[st.id] = saidGrown
-		withhold(SaysGrown, "the supplier says laboratory-grown, and your record says "+cmp.Or(words.InFull(m.subject.nature), NatureUnknown))
+		withhold(SaysGrown, "the supplier says laboratory-grown, and your record says "+cmp.Or(words.InFull(m.nature), "nature unknown"))
 		return
 	}
 	var ownName bool
 	st.origin, ownName = withoutName(st.origin, a.Supplier)
 	st.Material = m
-	st.Origin = st.origin.String()
-	contrary := cmp.Or(m.subject.contradiction(st.body()), otherReport(st.origin, m.reported))
+	st.Origin = st.origin.Of(m.Name)
+	effect := summary.Preview(st.body(), *m.part)
+	differs := effect.Concerns.Has(summary.DocumentsDiffer)
+	contrary := effect.Concerns.Has(summary.OriginFound) || len(effect.Widens) > 0 && !effect.Reports && !differs
 	switch {
-	case contrary != "":
+	case effect.Repeats && (contrary || differs):
+		a.Unchanged++
+	case contrary:
 		if m.Said != saidGrown { // which weighs more
 			a.said[st.id] = saidContrary
 		}
-		withhold(SaysContrary, contrary)
+		withhold(SaysContrary, describeEffect(effect))
 		return
-	case st.origin.IsZero() && m.isGap():
+	case st.origin.IsZero() && m.gap:
 		a.Unknown++
-	case !m.unknown || strings.EqualFold(completed(st.origin, m.reported).String(), m.reported.String()):
-		a.Unchanged++
-	default:
+	case !m.current:
+		withhold(NotCompared, "the latest documents on these goods could not be read")
+		return
+	case differs || effect.Reports:
+		st.Raises = telling.Concerns(effect.Concerns)
 		a.Changes = append(a.Changes, &st)
-		if m.isGap() && st.origin.Kind != 0 {
+		if m.gap && st.origin.Kind != 0 && effect.Reports {
 			a.Open--
 		}
+	case len(effect.Omits) > 0:
+		withhold(SaysTooFew, describeEffect(effect))
+		return
+	default:
+		a.Unchanged++
 	}
-	if st.origin.Kind == 0 && m.isGap() && !isObjection(m.Said) {
+	if (contrary || differs) && m.Said == saidContrary { // the ledger has the contradiction
+		a.said[st.id] = ""
+	}
+	if st.origin.Kind == 0 && m.gap && !isObjection(m.Said) {
 		a.said[st.id] = saidUnknown
 	}
 	if ownName {
@@ -175,16 +203,6 @@ func withoutName(o inquiry.Origin, supplier string) (_ inquiry.Origin, removed b
 	return o, removed
 }
 
-// otherReport describes how an origin differs from one that was reported before; "" if it only repeats or adds to it.
-func otherReport(o, before inquiry.Origin) string {
-	differ := func(a, b string) bool { return a != "" && b != "" && !strings.EqualFold(a, b) }
-	otherPlace := o.Kind != 0 && before.Kind != 0 && (o.Kind != before.Kind || !slices.Equal(o.Countries, before.Countries))
-	if otherPlace || differ(o.Producer, before.Producer) || differ(o.Refiner, before.Refiner) || differ(o.RefinerID, before.RefinerID) {
-		return "this answer says " + o.String() + ", an earlier document " + before.String()
-	}
-	return ""
-}
-
 func (st *Statement) body() *custodyv1.Attest {
 	o := st.origin
 	body := &custodyv1.Attest{
@@ -206,7 +224,7 @@ func (st *Statement) body() *custodyv1.Attest {
 
 // checkFits refuses an origin that a material cannot have, or that the ledger cannot record.
 func checkFits(o inquiry.Origin, m *Material) error {
-	isMetal := m.subject.material == custodyv1.Material_MATERIAL_METAL
+	isMetal := m.kind == custodyv1.Material_MATERIAL_METAL
 	switch {
 	case !isMetal && o.Refiner != "":
 		return fault.New(fault.Invalid, "refiner", "%s has no refiner: expected one only for metals", m.Name)
@@ -273,14 +291,16 @@ func (s *Service) replanAnswer(ctx context.Context, a *Answer) (plans []*Plan, e
 	if err != nil {
 		return nil, err
 	}
-	shown := map[materialID]bool{}
+	shown := map[PartPlace]*Statement{}
 	for _, st := range a.Changes {
-		shown[st.id] = true
+		shown[st.id] = st
 	}
-	a.compare(materials)
+	if err := a.compare(s, materials); err != nil {
+		return nil, err
+	}
 	for _, st := range a.Changes {
-		if !shown[st.id] {
-			return nil, fault.New(StockChanged, "", "your stock has changed since this answer was compared with it, so nothing was signed")
+		if shown[st.id] == nil || len(st.Raises) > len(shown[st.id].Raises) {
+			return nil, errStockChanged
 		}
 		p := &Plan{body: st.body(), private: map[custodyv1.PrivateField]string{}}
 		p.Line = &Line{Label: st.Stock, Row: book.Row{Copy: book.Copy{ID: st.Item, Stone: st.Name}}}

@@ -59,12 +59,12 @@ func (s *Service) PlanReturned(r *Returned) (*Answer, error) {
 	}
 	reader := &answerReader{
 		Answer: newAnswer(supplier, r.file), shop: s.shopCode(), requests: requests,
-		materials: map[materialID]*Material{}, replies: map[inquiry.Reference]*rowReply{},
+		materials: map[PartPlace]*Material{}, replies: map[inquiry.Reference]*rowReply{},
 	}
 	for _, m := range materials {
 		reader.materials[m.id()] = m
 		for _, split := range m.splits { // a row about the whole is checked against a part
-			whole := materialID{split.From, m.Line}
+			whole := PartPlace{split.From, m.Line}
 			reader.materials[whole] = cmp.Or(reader.materials[whole], m)
 		}
 	}
@@ -77,7 +77,9 @@ func (s *Service) PlanReturned(r *Returned) (*Answer, error) {
 	}
 	reader.spread(s.newStanding(supplier, r.file), sha256.Sum256(r.file.Data))
 	reader.followSplits(materials)
-	reader.compare(materials)
+	if err := reader.compare(s, materials); err != nil {
+		return nil, err
+	}
 	kept, err := s.Book.File(r.file.SHA256())
 	reader.old = kept.Name != "" && len(reader.Changes) == 0
 	if reader.old { // it must not renew a standing answer, or bring back one that was ended
@@ -115,7 +117,7 @@ type answerReader struct {
 	*Answer
 	shop      string
 	requests  map[string]storedRequest
-	materials map[materialID]*Material
+	materials map[PartPlace]*Material
 	replies   map[inquiry.Reference]*rowReply
 	order     []string      // the ids of the requests that have replies
 	spoiled   []inquiry.Row // with errors
@@ -194,7 +196,7 @@ func (asked storedRow) fits(row inquiry.Row) bool {
 
 // spread gives each material its own reply or else that of its invoice, and collects the standing answers.
 func (r *answerReader) spread(standing StandingAnswer, file [sha256.Size]byte) {
-	stated := map[materialID]*Statement{}
+	stated := map[PartPlace]*Statement{}
 	for _, id := range r.order {
 		var invoice *rowReply
 		for i, asked := range r.requests[id].Rows {
@@ -202,7 +204,7 @@ func (r *answerReader) spread(standing StandingAnswer, file [sha256.Size]byte) {
 			if reply != nil && reply.standing {
 				r.addStanding(standing, asked.Material, reply)
 			}
-			if asked.About == (materialID{}) {
+			if asked.About == (PartPlace{}) {
 				invoice = reply
 				continue
 			}
@@ -226,16 +228,16 @@ func (r *answerReader) spread(standing StandingAnswer, file [sha256.Size]byte) {
 // followSplits repeats each statement for what was split off its goods since the request, unless that has its own.
 // A statement about goods that only live on in such parts is replaced.
 func (r *answerReader) followSplits(materials []*Material) {
-	stated := map[materialID]*Statement{}
+	stated := map[PartPlace]*Statement{}
 	for _, st := range r.statements {
 		stated[st.id] = st
 	}
-	inStock, followed := map[materialID]bool{}, map[materialID]bool{}
+	inStock, followed := map[PartPlace]bool{}, map[PartPlace]bool{}
 	for _, m := range materials {
 		inStock[m.id()] = true
 		answered := stated[m.id()] != nil
 		for _, split := range m.splits {
-			whole := stated[materialID{split.From, m.Line}]
+			whole := stated[PartPlace{split.From, m.Line}]
 			if whole == nil || split.Entry < whole.size {
 				continue
 			}
@@ -284,4 +286,18 @@ func (r *answerReader) addStanding(standing StandingAnswer, material string, rep
 		r.Standing[at].Origin = inquiry.Origin{}
 		r.Remarks = append(r.Remarks, material+": there are different answers for later deliveries, so none is kept")
 	}
+}
+
+// completed returns a row's origin with what only the row of its invoice says.
+func completed(own, invoice inquiry.Origin) inquiry.Origin {
+	if own.Kind == 0 {
+		own.Kind = invoice.Kind
+		own.Countries = invoice.Countries
+	}
+	own.Producer = cmp.Or(own.Producer, invoice.Producer)
+	if own.Refiner == "" {
+		own.Refiner = invoice.Refiner
+		own.RefinerID = invoice.RefinerID
+	}
+	return own
 }

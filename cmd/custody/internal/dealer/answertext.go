@@ -67,6 +67,20 @@ func (a *Answer) ChangeGroups() []AnswerGroup {
 	return groups.list
 }
 
+// WarningGroups returns the changes that differ from earlier documents, by material and warning.
+func (a *Answer) WarningGroups() []AnswerGroup {
+	var groups answerGroups
+	for _, st := range a.Changes {
+		for _, c := range st.Raises {
+			groups.add(st.Material, ContraryFinding, telling.Clause(c.Concern)+". Once this is recorded, every buyer sees that warning")
+		}
+	}
+	return groups.list
+}
+
+// NatureUnknown reports whether the record leaves open what the group's stones are.
+func (g AnswerGroup) NatureUnknown() bool { return g.Materials[0].nature == 0 }
+
 // WithheldGroups returns what is withheld, by material and reason.
 func (a *Answer) WithheldGroups() []AnswerGroup {
 	var groups answerGroups

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -25,8 +26,7 @@ type TypedAnswer struct {
 	Standing bool
 }
 
-// PlanTypedAnswer compares a typed answer with the stock. Without an invoice or items it is only about the
-// supplier's gaps, so that exceptions can be typed first. Call Sync first.
+// PlanTypedAnswer compares a typed answer with the stock. Call Sync first.
 func (s *Service) PlanTypedAnswer(t TypedAnswer) (*Answer, error) {
 	origin, err := t.check()
 	if err != nil {
@@ -44,14 +44,10 @@ func (s *Service) PlanTypedAnswer(t TypedAnswer) (*Answer, error) {
 		return nil, err
 	}
 	a := newAnswer(supplier, t.File)
-	file := sha256.Sum256(t.File.Data)
-	for _, m := range chosen {
-		// What the supplier has disputed is answered only by name.
-		isOpen := m.isGap() && (m.Said == "" || m.Said == saidUnknown)
-		if isOpen || t.Invoice != "" || len(t.Items) > 0 || m.unknown && !m.isGap() && otherReport(origin, m.reported) == "" {
-			a.statements = append(a.statements, &Statement{id: m.id(), name: m.Name, stock: m.Stock, origin: origin, file: file})
-		}
+	if err := s.loadParts(chosen); err != nil {
+		return nil, err
 	}
+	t.addStatements(a, origin, chosen)
 	if t.Standing {
 		standing := s.newStanding(supplier, t.File)
 		standing.Material = chosen[0].Name
@@ -61,8 +57,36 @@ func (s *Service) PlanTypedAnswer(t TypedAnswer) (*Answer, error) {
 		}
 		a.Standing = append(a.Standing, standing)
 	}
-	a.compare(materials)
-	return a, nil
+	return a, a.compare(s, materials)
+}
+
+// addStatements applies the answer to the materials that it means. Without an invoice or items those are the gaps and
+// the goods that agree with it, so that exceptions can be typed first. If there are none, it is a second answer on all.
+func (t TypedAnswer) addStatements(a *Answer, origin inquiry.Origin, chosen []*Material) {
+	file := sha256.Sum256(t.File.Data)
+	public, _ := withoutName(origin, a.Supplier)
+	var others []*Statement
+	var answered []*Material
+	for _, m := range chosen {
+		st := &Statement{id: m.id(), name: m.Name, stock: m.Stock, origin: origin, file: file}
+		effect := summary.Preview((&Statement{Material: m, origin: public}).body(), *m.part)
+		isOpen := m.gap && (m.Said == "" || m.Said == saidUnknown) // what the supplier has disputed is answered only by name
+		switch {
+		case isOpen || t.Invoice != "" || len(t.Items) > 0:
+			a.statements = append(a.statements, st)
+		case len(effect.Concerns)+len(effect.Widens) > 0:
+			others = append(others, st)
+			answered = append(answered, m)
+		case !m.gap:
+			a.statements = append(a.statements, st)
+		}
+	}
+	if len(a.statements) == 0 && !t.Standing {
+		a.statements = others
+	} else if len(others) > 0 {
+		const text = "another origin is on record, and stays. If this answer is about them too, name them or their invoice"
+		a.Remarks = append(a.Remarks, AnswerGroup{Text: text, Materials: answered}.String())
+	}
 }
 
 func (t TypedAnswer) check() (o inquiry.Origin, err error) {

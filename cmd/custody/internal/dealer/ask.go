@@ -41,10 +41,10 @@ type storedRequest struct {
 
 // storedRow is about one material, or about all that follow it up to the next such row.
 type storedRow struct {
-	About    materialID `json:"about,omitzero"` // zero for a whole invoice
-	Material string     `json:"material"`
-	Invoice  string     `json:"invoice,omitzero"`
-	Stock    string     `json:"stock,omitzero"`
+	About    PartPlace `json:"about,omitzero"` // zero for a whole invoice
+	Material string    `json:"material"`
+	Invoice  string    `json:"invoice,omitzero"`
+	Stock    string    `json:"stock,omitzero"`
 }
 
 type supplierEmail struct {

@@ -97,11 +97,10 @@ func (s *Service) PlanDocument(ctx context.Context, t Target, d Document) (*Plan
 	if err := s.hideSupplier(ctx, p, d, body); err != nil {
 		return nil, err
 	}
-	subject := p.item.subject(d.Part, d.Line)
-	if err := s.checkFinding(ctx, p, subject, body); err != nil {
+	if err := s.checkFinding(ctx, p, body); err != nil {
 		return nil, err
 	}
-	p.checkDrawn(d, subject)
+	p.checkDrawn(d, p.item.subject(d.Part, d.Line))
 	s.warnIfFiled(ctx, p, body)
 	p.describeDocument(d, body)
 	s.noteIfStranger(ctx, p, d.Kind)

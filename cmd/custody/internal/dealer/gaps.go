@@ -42,11 +42,14 @@ type MaterialGaps struct {
 // Gaps lists the materials of unknown origin in the business's own goods, by supplier. Goods without a supplier come
 // last. With a supplier's name, or its start, it lists only that one. It asks no node.
 func (s *Service) Gaps(supplier string) ([]*SupplierGaps, error) {
-	materials, supplier, err := s.materialsFrom(supplier)
-	if err != nil {
-		return nil, err
-	}
-	return s.groupGaps(materials, supplier)
+	return s.GapsIn(supplier, "")
+}
+
+// Questioned returns the stops and warnings of a supplier's goods, or for "" of all own goods, the most serious first.
+// An origin that is no gap may still be in question. It asks no node.
+func (s *Service) Questioned(supplier string) ([]ConcernGroup, error) {
+	materials, _, err := s.materialsFrom(supplier)
+	return groupConcerns(materials, func(m *Material) (string, []telling.Concern) { return m.Stock, m.Concerns }), err
 }
 
 // groupGaps groups the gaps among materials by supplier. supplier is its full name, if all are from one.
@@ -59,7 +62,7 @@ func (s *Service) groupGaps(materials []*Material, supplier string) ([]*Supplier
 	}
 	groups := map[string]*SupplierGaps{}
 	for _, m := range materials {
-		if !m.isGap() {
+		if !m.gap {
 			continue
 		}
 		key := parse.Key(m.Supplier)
@@ -113,7 +116,7 @@ func (g *SupplierGaps) count(standing standingAnswers) {
 				c.Disputed++
 			case has && answer.covers(m):
 				c.Proposed++
-				c.Standing = answer.Origin.String()
+				c.Standing = answer.Origin.Of(name)
 			}
 		}
 		g.Materials = append(g.Materials, c)

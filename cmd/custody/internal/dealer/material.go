@@ -6,10 +6,13 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -29,13 +32,19 @@ type Material struct {
 	SupplierStock string `json:"supplier_stock,omitzero"`
 	// Said is why the supplier's last answer left the origin open, if one did.
 	Said string `json:"supplier_said,omitzero"`
+	// Concerns are the stops and warnings of the material and of its item.
+	Concerns []telling.Concern `json:"concerns,omitempty"`
 
 	goods      string // describes the item
-	subject    documentSubject
-	splits     []book.Split   // that led to the item, the latest first
-	registered uint64         // the item's first entry
-	unknown    bool           // as recorded
-	reported   inquiry.Origin // by later documents
+	kind       custodyv1.Material
+	nature     custodyv1.Nature
+	splits     []book.Split // that led to the item, the latest first
+	registered uint64       // the item's first entry
+	asked      bool         // suppliers are asked about such matter
+	gap        bool         // the origin of some of it is unknown
+	current    bool         // its summary is
+	shares     []declaration.Share
+	part       *summary.Part // nil until loadParts
 }
 
 // What a supplier's answer can say in place of an origin.
@@ -45,20 +54,32 @@ const (
 	saidContrary = "contradicts the record"
 )
 
-// materialID identifies a material wherever it is set.
-type materialID struct {
-	Item ledger.ItemID `json:"item"`
-	Line uint32        `json:"line,omitzero"`
+// String returns the subject of the part's notes in the book.
+func (p PartPlace) String() string { return fmt.Sprintf("%s %d", p.Item, p.Line) }
+
+func (m *Material) id() PartPlace { return PartPlace{cmp.Or(m.Part, m.Item), m.Line} }
+
+// loadParts gives materials the parts of their summaries, which are too large to keep in memory for a whole stock.
+func (s *Service) loadParts(materials []*Material) error {
+	var items []ledger.ItemID
+	for _, m := range materials {
+		items = append(items, m.Item)
+	}
+	summaries, err := s.summaries(slices.Compact(items)...)
+	if err != nil {
+		return err
+	}
+	for _, m := range materials {
+		found := summaries[m.Item]
+		if found == nil || !slices.Contains(found.Places, m.id()) {
+			return errStockChanged
+		}
+		m.part = &found.Parts[slices.Index(found.Places, m.id())]
+	}
+	return nil
 }
 
-func (id materialID) String() string { return fmt.Sprintf("%s %d", id.Item, id.Line) }
-
-func (m *Material) id() materialID { return materialID{cmp.Or(m.Part, m.Item), m.Line} }
-
-// isGap reports whether neither the record nor a later document gives all of it an origin.
-func (m *Material) isGap() bool { return m.unknown && m.reported.Kind == 0 }
-
-// materialsOf is like materials for some items, whoever owns them now, and leaves out their purchases.
+// materialsOf is like allMaterials for some items, whoever owns them now, and leaves out their purchases.
 func (s *Service) materialsOf(items ...ledger.ItemID) ([]*Material, error) {
 	lines, err := s.lines(book.WithID(items...))
 	if len(lines) == 0 || err != nil {
@@ -72,8 +93,18 @@ func (l *materialLister) list(lines []*Line) ([]*Material, error) {
 	if err := l.load(lines); err != nil {
 		return nil, err
 	}
-	for _, line := range lines {
-		l.add(Material{Item: line.ID, Stock: line.Label, goods: cmp.Or(words.OneLine(line.Name), format.Name(line.Goods))}, &line.Row, 0)
+	for batch := range slices.Chunk(lines, syncBatch) {
+		rows := make([]*book.Row, len(batch))
+		for i, line := range batch {
+			rows[i] = &line.Row
+		}
+		summaries, err := l.summariesOf(rows)
+		if err != nil {
+			return nil, err
+		}
+		for _, line := range batch {
+			l.add(line, summaries[line.ID])
+		}
 	}
 	return l.found, nil
 }
@@ -85,25 +116,19 @@ type materialLister struct {
 	supplierStock map[string]string
 	said          map[string]string
 	splits        book.Splits
-	reports       map[materialID][]book.Filing
+	noted         map[ledger.ItemID]summary.Concerns
 	found         []*Material
 }
 
 // load reads what the book has on lines, in a few queries.
 func (l *materialLister) load(lines []*Line) error {
 	var errs [4]error
-	var filings []book.Filing
 	l.splits, errs[0] = l.Book.Splits()
 	l.supplierStock, errs[1] = l.Book.Notes(book.SupplierStock)
 	l.said, errs[2] = l.Book.Notes(book.SupplierSaid)
-	filings, errs[3] = l.Book.Filings()
+	l.noted, errs[3] = l.notedConcerns()
 	if err := cmp.Or(errs[:]...); err != nil {
 		return err
-	}
-	l.reports = map[materialID][]book.Filing{}
-	for _, f := range filings {
-		id := materialID{cmp.Or(itemOf(f.Part), itemOf(f.Item)), f.BillLine}
-		l.reports[id] = append(l.reports[id], f)
 	}
 	var children []ledger.ItemID
 	addChildren := func(row *book.Row) {
@@ -129,151 +154,74 @@ func (l *materialLister) load(lines []*Line) error {
 	return nil
 }
 
-// reportsOn returns the documents on a line of m's item, oldest first. Those on the goods that it was split off
-// count up to the split, which keeps the numbers of lines.
-func (l *materialLister) reportsOn(m *Material, line uint32) (all []book.Filing) {
-	for _, split := range slices.Backward(m.splits) {
-		for _, f := range l.reports[materialID{split.From, line}] {
-			if f.Entry < split.Entry {
-				all = append(all, f)
-			}
+// add lists the materials of an item.
+func (l *materialLister) add(line *Line, found *ItemSummary) {
+	goods := cmp.Or(words.OneLine(line.Name), format.Name(line.Goods))
+	concerns := found.Concerns.With(line.Cached.Concerns.Filter(summary.Concern.Private)...).With(l.noted[line.ID]...).Adverse()
+	for i, part := range found.Parts {
+		place := found.Places[i]
+		m := &Material{
+			Item: line.ID, Line: place.Line, Stock: line.Label, Name: materialName(part.Matter), Quantity: quantityOf(part.Matter),
+			Said: l.said[place.String()], Concerns: telling.Concerns(concerns.OfPart(i + 1)),
+			goods: goods, kind: part.Matter.Material, nature: part.Matter.Nature, splits: l.splits.Of(place.Item),
+			asked: isAsked(part.Matter), gap: part.HasGap(), current: found.Current, shares: declaration.Shares(found.Summary, i),
 		}
-	}
-	return append(all, l.reports[materialID{m.id().Item, line}]...)
-}
-
-// add lists the materials of an item. m has what it inherits from the piece around it.
-func (l *materialLister) add(m Material, row *book.Row, depth int) {
-	m.splits = l.splits.Of(row.ID)
-	if p, ok := l.purchases[row.ID]; ok && !isTradeIn(row) {
-		m.Supplier = p.Name
-		m.Invoice = words.OneLine(p.Invoice)
-		m.Day = day(p.At)
-		m.SupplierStock = words.OneLine(cmp.Or(l.supplierStock[row.ID.String()], l.supplierStock[p.Item.String()]))
-		m.registered = p.Entry
-	}
-	g := row.Goods
-	children := row.View.Matter.GetChildren()
-	whole := l.reportsOn(&m, 0)
-	if g.Form != custodyv1.Form_FORM_PIECE {
-		l.addLine(m, &custodyv1.BillLine{
-			Material: g.Material, Nature: g.Nature, Mass: g.Mass, Count: g.Count,
-			Description: g.Description, Composition: g.Composition, Origin: g.Origin,
-		}, whole)
-	}
-	if len(g.Bill) != 1 || len(children) > 0 || g.BillIncomplete {
-		whole = nil // a document about a whole ring does not say which part it means
-	}
-	for i, line := range g.Bill {
-		m := m
-		m.Line = uint32(i + 1)
-		l.addLine(m, line, slices.Concat(whole, l.reportsOn(&m, m.Line)))
-	}
-	for _, child := range children {
-		if part := l.parts[itemOf(child)]; part != nil && depth < nestingMax {
-			m.Part = part.ID
-			l.add(m, part, depth+1)
+		if place.Item != line.ID {
+			m.Part = place.Item
 		}
+		for _, split := range m.splits {
+			m.Said = cmp.Or(m.Said, l.said[PartPlace{split.From, m.Line}.String()])
+		}
+		l.addPurchase(m, &line.Row)
+		l.found = append(l.found, m)
 	}
 }
 
-func (l *materialLister) addLine(m Material, line *custodyv1.BillLine, reports []book.Filing) {
-	m.Name = format.Materials(&custodyv1.ItemRegister{Bill: []*custodyv1.BillLine{line}})[0]
-	if !hasMine(line, m.Name) {
-		return
-	}
-	m.Quantity = quantityOf(line)
-	m.Said = l.said[m.id().String()]
-	for _, split := range m.splits {
-		m.Said = cmp.Or(m.Said, l.said[materialID{split.From, m.Line}.String()])
-	}
-	// Nobody is asked about the rest of an alloy.
-	main := slices.DeleteFunc(slices.Clone(line.Origin), func(c *custodyv1.OriginComponent) bool {
-		return c.Metal != 0 && words.Of(c.Metal) != m.Name
-	})
-	m.subject = documentSubject{material: line.Material, nature: line.Nature, origin: main}
-	m.unknown = len(main) == 0 || slices.ContainsFunc(main, func(c *custodyv1.OriginComponent) bool {
-		return c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
-	})
-	for _, report := range reports {
-		if m.subject.contradiction(report.Attest) == "" {
-			m.reported = completed(originOf(report.Attest), m.reported)
+// addPurchase adds the purchase of the material's own item, or else of the innermost piece around it that has one.
+func (l *materialLister) addPurchase(m *Material, outermost *book.Row) {
+	row := cmp.Or(l.parts[m.Part], outermost)
+	for range nestingMax + 1 {
+		if p, ok := l.purchases[row.ID]; ok && !isTradeIn(row) {
+			m.Supplier = p.Name
+			m.Invoice = words.OneLine(p.Invoice)
+			m.Day = day(p.At)
+			m.SupplierStock = words.OneLine(cmp.Or(l.supplierStock[row.ID.String()], l.supplierStock[p.Item.String()]))
+			m.registered = p.Entry
+			return
 		}
+		row = cmp.Or(l.parts[itemOf(row.View.Within)], outermost)
 	}
-	l.found = append(l.found, &m)
 }
 
-// hasMine reports whether a line is precious and may have come from the ground or the sea.
-func hasMine(line *custodyv1.BillLine, name string) bool {
-	switch line.Material {
+// materialName returns the name that requests to suppliers and standing answers use.
+func materialName(m rules.Matter) string {
+	switch {
+	case m.Material == custodyv1.Material_MATERIAL_PEARL:
+		return words.Join(" ", m.Species, "pearl")
+	case m.Species == "other":
+		return "other gem"
+	}
+	return summary.MaterialOf(m)
+}
+
+// isAsked reports whether matter is precious and may have come from the ground or the sea.
+func isAsked(m rules.Matter) bool {
+	switch m.Material {
 	case custodyv1.Material_MATERIAL_METAL:
-		return name != "base metal"
+		main := provenance.MainMetal(m)
+		return main != 0 && main <= custodyv1.Metal_METAL_RUTHENIUM
 	case custodyv1.Material_MATERIAL_PEARL:
-		return line.Nature == custodyv1.Nature_NATURE_NATURAL
+		return m.Nature == custodyv1.Nature_NATURE_NATURAL
 	case custodyv1.Material_MATERIAL_DIAMOND, custodyv1.Material_MATERIAL_GEM:
-		return line.Nature != custodyv1.Nature_NATURE_LAB_GROWN && line.Nature != custodyv1.Nature_NATURE_IMITATION
+		return m.Nature != custodyv1.Nature_NATURE_LAB_GROWN && m.Nature != custodyv1.Nature_NATURE_IMITATION
 	}
 	return false
 }
 
-func quantityOf(line *custodyv1.BillLine) string {
+func quantityOf(m rules.Matter) string {
 	count := ""
-	if line.Count > 1 && telling.IsStone(line.Material) {
-		count = telling.Count(int(line.Count), "stone")
+	if m.Count > 1 && telling.IsStone(m.Material) {
+		count = telling.Count(int(m.Count), "stone")
 	}
-	weight := telling.WeightUnknown
-	if micrograms := line.Mass.GetMicrograms(); micrograms > 0 {
-		weight = telling.Weight(micrograms, line.Material)
-	}
-	return words.Join(", ", count, weight)
-}
-
-// contradiction describes how a document's origin differs from the record; "" if it does not.
-func (s documentSubject) contradiction(body *custodyv1.Attest) string {
-	return words.Join("; ", s.otherSource(body), s.otherKind(body), s.otherRefiner(body))
-}
-
-func originOf(a *custodyv1.Attest) inquiry.Origin {
-	o := inquiry.Origin{Kind: a.OriginKind, Countries: a.Countries, Producer: a.Producer, Refiner: a.Refiner, RefinerID: a.RefinerId}
-	switch {
-	case o.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN:
-		o.Kind = 0
-	case o.Kind == 0 && len(o.Countries) > 0:
-		o.Kind = custodyv1.OriginKind_ORIGIN_KIND_MINED
-	}
-	return o
-}
-
-// completed returns a later report with what only the earlier one says.
-func completed(later, earlier inquiry.Origin) inquiry.Origin {
-	if later.Kind == 0 {
-		later.Kind = earlier.Kind
-		later.Countries = earlier.Countries
-	}
-	later.Producer = cmp.Or(later.Producer, earlier.Producer)
-	if later.Refiner == "" {
-		later.Refiner = earlier.Refiner
-		later.RefinerID = earlier.RefinerID
-	}
-	return later
-}
-
-// keepFilings copies the documents on origin that the business or an earlier owner filed. A stranger's close no gap.
-func (s *Service) keepFilings(t *book.Tx, f *fetched) {
-	owners := map[ledger.PartyID]bool{s.Book.Party: true}
-	for _, entry := range f.history {
-		if offer, ok := entry.Event.Body.(*custodyv1.Offer); ok && movesTitle(offer.Mode) {
-			owners[entry.Event.Party] = true
-		}
-	}
-	for _, entry := range f.history {
-		switch body := entry.Event.Body.(type) {
-		case *custodyv1.Attest:
-			if owners[entry.Event.Party] && !originOf(body).IsZero() {
-				t.AddFiling(entry.Event.ID, entry.Index, body)
-			}
-		case *custodyv1.AttestWithdraw:
-			t.WithdrawFiling(ledger.EventID(body.Attestation))
-		}
-	}
+	return words.Join(", ", count, telling.GoodsWeight(m.Mass, m.Material))
 }

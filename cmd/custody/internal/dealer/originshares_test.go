@@ -20,7 +20,7 @@ func TestOriginSharesFollowTheRecord(t *testing.T) {
 	})), lab, second)
 	want := func(known declaration.Knowledge, toAsk int) {
 		t.Helper()
-		shares := must(s.fresh().OriginShares(ctx))
+		shares := must(s.fresh().OriginShares())
 		declared := must(s.Declare(ctx, DeclareRequest{})).Totals[0]
 		if len(shares.Materials) != 1 {
 			t.Fatalf("materials: %v", shares.Materials)
@@ -37,7 +37,7 @@ func TestOriginSharesFollowTheRecord(t *testing.T) {
 
 	s.do(s.PlanOffer(ctx, ruby, memoTo(lab, 5)))
 	lab.do(lab.fresh().PlanReceipt(ctx, ruby, Receipt{}))
-	if held := must(lab.fresh().OriginShares(ctx)); held.Items != 0 {
+	if held := must(lab.fresh().OriginShares()); held.Items != 0 {
 		t.Errorf("goods on memo count as the holder's: %+v", held)
 	}
 	own := originDocument(report, "", "MZ")
@@ -47,9 +47,13 @@ func TestOriginSharesFollowTheRecord(t *testing.T) {
 }
 
 func TestOriginSharesGuessNoWeight(t *testing.T) {
-	sum := sumShares(map[ledger.ItemID]itemShares{
-		{1}: {shares: []declaration.Share{{Material: "gold", Micrograms: 5, Knowledge: declaration.Stated}, {Knowledge: declaration.NotKnown}}},
-		{2}: {shares: []declaration.Share{{Material: "gold", Knowledge: declaration.NotKnown}}},
+	of := func(item byte, share declaration.Share) cachedMaterial {
+		return cachedMaterial{Material: &Material{Item: ledger.ItemID{item}, shares: []declaration.Share{share}}}
+	}
+	sum := sumShares([]cachedMaterial{
+		of(1, declaration.Share{Material: "gold", Micrograms: 5, Knowledge: declaration.Stated}),
+		of(1, declaration.Share{Knowledge: declaration.NotKnown}),
+		of(2, declaration.Share{Material: "gold", Knowledge: declaration.NotKnown}),
 	})
 	gold := sum.Materials[0]
 	if len(sum.Materials) != 1 || sum.Incomplete != 1 || gold.Total() != (OriginShare{5, 1}) || gold.Shares[declaration.NotKnown] != (OriginShare{0, 1}) {

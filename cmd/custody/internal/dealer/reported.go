@@ -6,7 +6,10 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // ReportedOrigin is what later documents say of a material that was registered without an origin.
@@ -19,13 +22,27 @@ type ReportedOrigin struct {
 
 // ReportedOrigins returns those of an item and of what is set in it. It asks no node.
 func (s *Service) ReportedOrigins(item ledger.ItemID) (all []ReportedOrigin, err error) {
-	materials, err := s.materialsOf(item)
-	for _, m := range materials {
-		if m.unknown && !m.reported.IsZero() {
-			all = append(all, ReportedOrigin{m.Part, m.Line, m.Name, m.reported.String()})
-		}
+	summaries, err := s.summaries(item)
+	if summaries[item] == nil {
+		return nil, err
 	}
-	return all, err
+	for i, part := range summaries[item].Parts {
+		at := slices.IndexFunc(part.Origins, func(o summary.Origin) bool { return o.Recorded != nil })
+		if at < 0 {
+			continue
+		}
+		o, place := part.Origins[at], summaries[item].Places[i]
+		said := inquiry.Origin{Producer: o.Producer, Refiner: o.Refiner, RefinerID: o.RefinerID}
+		if !o.Unknown() {
+			said.Kind = o.Kind
+			said.Countries = strings.Fields(o.Countries)
+		}
+		if place.Item == item {
+			place.Item = ledger.ItemID{}
+		}
+		all = append(all, ReportedOrigin{place.Item, place.Line, materialName(part.Matter), said.Of(materialName(part.Matter))})
+	}
+	return all, nil
 }
 
 // Objection is an answer of a supplier that is at odds with the record, and that only the book has.
@@ -47,6 +64,9 @@ func (s *Service) objections(ids []ledger.ItemID) ([]Objection, error) {
 	materials, err := s.materialsOf(ids...)
 	var groups answerGroups
 	for _, m := range materials {
+		if !slices.ContainsFunc(m.Concerns, func(c telling.Concern) bool { return c.Code == summary.AnswerUnrecorded }) {
+			continue
+		}
 		switch m.Said {
 		case saidGrown:
 			groups.add(m, SaysGrown, "A supplier said that the "+m.Name+" is laboratory-grown, and your record does not.")
@@ -70,7 +90,7 @@ func (s *Service) lotsSaidUnknown() (map[string]bool, error) {
 	lots := map[string]bool{}
 	splits, err := s.Book.Splits()
 	for subject, reply := range said {
-		text, _, _ := strings.Cut(subject, " ") // see materialID.String
+		text, _, _ := strings.Cut(subject, " ") // see PartPlace.String
 		item, idErr := ledger.ParseItemID(text)
 		if reply != saidUnknown || idErr != nil {
 			continue

@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -197,6 +198,10 @@ func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*Line
 func (s *Service) screenRecords(
 	ctx context.Context, with *Screener, items []ledger.ItemID, keep func(ledger.ItemID, *screen.Report),
 ) ([]proof.Omission, error) {
+	noted, err := s.notedConcerns()
+	if err != nil {
+		return nil, err
+	}
 	_, omitted, err := proof.Batches(ctx, s.Client, items, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (none struct{}, err error) {
 		lists, err := proof.FetchAdvisories(ctx, s.Client, proved)
 		if err != nil {
@@ -207,11 +212,21 @@ func (s *Service) screenRecords(
 			return none, err
 		}
 		for _, item := range g.Subjects {
-			keep(item.ID, with.Report(with.Item(g, item, with.asOf), nil))
+			result := with.Item(g, item, with.asOf)
+			result.Include(noted[item.ID])
+			keep(item.ID, with.Report(result, nil))
 		}
 		return none, nil
 	})
 	return omitted, err
+}
+
+// CompleteScreening adds what an item's record lacks: the book's concerns, and a node's word on goods that were sold.
+func (s *Service) CompleteScreening(ctx context.Context, r *screen.Result) error {
+	noted, notedErr := s.notedConcerns()
+	now, err := s.Client.GetItem(ctx, r.Item, client.Linearizable)
+	r.Include(noted[r.Item].With(summary.OfView(now.GetItem())...))
+	return cmp.Or(notedErr, err)
 }
 
 // ScreenHeld screens goods of another owner by a node's description, since only the owner gets their record.

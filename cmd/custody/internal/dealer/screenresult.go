@@ -13,11 +13,12 @@ import (
 
 // Screening is the result for several items.
 type Screening struct {
-	Rules  string          `json:"policy"`
-	Lists  []string        `json:"lists"` // each with its date
-	Totals ScreeningTotals `json:"totals"`
-	Caveat string          `json:"caveat,omitempty"` // about incomplete lists
-	Causes []*ScreenCause  `json:"causes"`           // the worst first, then the largest
+	Rules    string          `json:"policy"`
+	Lists    []string        `json:"lists"` // each with its date
+	Totals   ScreeningTotals `json:"totals"`
+	Caveat   string          `json:"caveat,omitempty"` // about incomplete lists
+	Concerns []ConcernGroup  `json:"concerns"`         // stops and warnings
+	Causes   []*ScreenCause  `json:"causes"`           // the worst first, then the largest
 	// Matches are those of the partners and of the goods' names. Partners' decided matches are among them.
 	Matches []screen.Match `json:"matches"`
 	Items   []ScreenedItem `json:"items"`
@@ -34,10 +35,15 @@ type ScreeningTotals struct {
 	Flagged      int `json:"flagged"`
 	// WorseLoose counts the pieces with a stone whose verdict would be worse if it were loose.
 	WorseLoose int `json:"worse_while_loose,omitzero"`
+	// ClearWithWarning counts the clear items that have a warning, such as a corrected origin.
+	ClearWithWarning int `json:"clear_with_warning,omitzero"`
 }
 
 func (t ScreeningTotals) String() string {
 	text := fmt.Sprintf("%s: %d flagged, %d undetermined, %d clear.", telling.Count(t.Items, "item"), t.Flagged, t.Undetermined, t.Clear)
+	if t.ClearWithWarning > 0 {
+		text += fmt.Sprintf(" Clear, but with a warning: %d.", t.ClearWithWarning)
+	}
 	if t.WorseLoose > 0 {
 		text += " For " + telling.Count(t.WorseLoose, "piece") + ", find out whether the stones were imported loose."
 	}
@@ -57,13 +63,12 @@ type ScreenedItem struct {
 // Origin says where each material came from, and who says so.
 func (i ScreenedItem) Origin() (origins []string) {
 	for _, c := range i.Components {
-		c.Origin = cmp.Or(c.Origin, "unknown")
 		origin := ": " + c.OriginText()
-		if strings.HasPrefix(c.Origin, "unknown") {
+		if c.Unknown {
 			origin = ": origin " + c.OriginText()
 		}
-		if weight := strings.LastIndex(c.What, ", "); i.Offered != "" && weight > 0 { // that of the whole parcel
-			origins = appendOnce(origins, c.What[:weight]+origin)
+		if i.Offered != "" { // What has the weight of the whole parcel
+			origins = appendOnce(origins, c.Material+origin)
 		} else {
 			origins = append(origins, c.What+origin)
 		}
@@ -80,6 +85,13 @@ type ScreenCause struct {
 	Text    string         `json:"text"`
 	Rules   []string       `json:"rules,omitempty"` // their ids
 	Items   []string       `json:"items"`           // their labels
+
+	isConcern bool
+}
+
+// RuleCauses returns the causes that are not among Concerns.
+func (r *Screening) RuleCauses() []*ScreenCause {
+	return slices.DeleteFunc(slices.Clone(r.Causes), func(c *ScreenCause) bool { return c.isConcern })
 }
 
 func (c *ScreenCause) String() string {
@@ -107,7 +119,7 @@ func newScreening(with *Screener, items []ScreenedItem, names []string) *Screeni
 		for _, reason := range item.mainReasons() {
 			key := causeKey{reason.Verdict, reason.Cause()}
 			if causes[key] == nil {
-				causes[key] = &ScreenCause{Verdict: key.verdict, Text: key.text}
+				causes[key] = &ScreenCause{Verdict: key.verdict, Text: key.text, isConcern: reason.BadNews}
 				r.Causes = append(r.Causes, causes[key])
 			}
 			causes[key].add(item.Label, reason.Rule)
@@ -117,6 +129,7 @@ func newScreening(with *Screener, items []ScreenedItem, names []string) *Screeni
 	slices.SortStableFunc(r.Causes, func(a, b *ScreenCause) int {
 		return cmp.Or(cmp.Compare(b.Verdict, a.Verdict), len(b.Items)-len(a.Items))
 	})
+	r.Concerns = groupConcerns(items, func(item ScreenedItem) (string, []telling.Concern) { return item.Label, item.Adverse() })
 	r.Matches = with.Lists.CheckAll(names)
 	return r
 }
@@ -125,6 +138,7 @@ func (t *ScreeningTotals) add(r *screen.Report) {
 	switch r.Verdict {
 	case screen.Clear:
 		t.Clear++
+		t.ClearWithWarning += min(len(r.Adverse()), 1)
 	case screen.Undetermined:
 		t.Undetermined++
 	case screen.Flagged:

@@ -64,7 +64,6 @@ type Service struct {
 	shelf      shelf         // guarded by reading
 	table      tableCache    // guarded by reading
 	purchases  purchaseCache // guarded by reading
-	shares     sharesCache
 	lists      listCache
 
 	summarizing sync.Mutex

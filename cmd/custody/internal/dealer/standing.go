@@ -23,7 +23,7 @@ type StandingAnswer struct {
 	Size     uint64         `json:"ledger_size"` // when it was given
 }
 
-func (a StandingAnswer) String() string { return a.Material + ": " + a.Origin.String() }
+func (a StandingAnswer) String() string { return a.Material + ": " + a.Origin.Of(a.Material) }
 
 func (s *Service) newStanding(supplier string, f book.File) StandingAnswer {
 	return StandingAnswer{Supplier: supplier, File: f.SHA256(), Day: day(s.Now()), Size: s.Synced()}
@@ -37,7 +37,7 @@ func (a StandingAnswer) usable() bool {
 // The date decides, or without one the order of the ledger. On the day itself both must hold.
 func (a StandingAnswer) covers(m *Material) bool {
 	isLater := m.Day > a.Day || (m.Day == "" || m.Day == a.Day) && m.registered >= a.Size
-	return isLater && m.isGap() && m.Said == ""
+	return isLater && m.gap && m.Said == ""
 }
 
 // standingAnswers are keyed by standingKey.
@@ -97,8 +97,7 @@ func (s *Service) PlanStanding(supplier string) (*Answer, error) {
 	if len(a.statements) == 0 {
 		return nil, fault.New(NoStandingAnswer, "", "no standing answer of %s covers a later purchase of unknown origin", supplier)
 	}
-	a.compare(materials)
-	return a, nil
+	return a, a.compare(s, materials)
 }
 
 // EndStanding deletes a supplier's standing answer on a material, or on all, and returns what it deleted.

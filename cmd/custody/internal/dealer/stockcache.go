@@ -164,9 +164,8 @@ type cachedMaterial struct {
 	position int   // among those of its item
 }
 
-// materials lists what the business's own goods are made of, by stock number. It asks no node.
-// The caller may change the result.
-func (s *Service) materials() ([]*Material, error) {
+// allMaterials lists what the business's own goods are made of, by stock number. It asks no node.
+func (s *Service) allMaterials() ([]cachedMaterial, error) {
 	c := &s.materialCache
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -174,12 +173,21 @@ func (s *Service) materials() ([]*Material, error) {
 	if err == nil && changes.Serial != c.serial {
 		err = s.updateMaterials(c, changes)
 	}
+	return c.materials, err
+}
+
+// materials returns copies of those materials that suppliers are asked about.
+func (s *Service) materials() ([]*Material, error) {
+	all, err := s.allMaterials()
 	if err != nil {
 		return nil, err
 	}
-	values, copies := make([]Material, len(c.materials)), make([]*Material, len(c.materials))
-	for i, m := range c.materials {
-		values[i], copies[i] = *m.Material, &values[i]
+	values, copies := make([]Material, len(all)), make([]*Material, 0, len(all))
+	for i, m := range all {
+		if m.asked {
+			values[i] = *m.Material
+			copies = append(copies, &values[i])
+		}
 	}
 	return copies, nil
 }

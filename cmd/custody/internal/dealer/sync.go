@@ -291,7 +291,6 @@ func (u *update) keep(t *book.Tx, f *fetched) {
 		t.SkipSummary(f.Copy)
 	}
 	u.beyondMark = u.beyondMark || f.Entry >= u.marks.latest.Size
-	u.keepFilings(t, f)
 	u.keepRulings(t, f)
 	var stillOpen []ledger.EventID
 	for _, open := range f.View.OpenOffers {

@@ -1,9 +1,9 @@
 package declaration
 
 import (
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Knowledge says how well an origin is known.
@@ -18,44 +18,42 @@ const (
 	KnowledgeCount
 )
 
-// Share is what a summary needs of a Material.
+// Share is the weight of a material whose origin is known equally well.
 type Share struct {
 	Material   string // empty for what an incomplete bill leaves out
-	Unit       custodyv1.Material
 	Micrograms uint64 // 0 if not weighed
 	Knowledge  Knowledge
-	ToAsk      bool          // its origin is unknown, and a request to a supplier has a row for it
-	Of         ledger.ItemID // the piece or set item that Line belongs to
-	Line       int
 }
 
-// Shares returns the materials of each item. An alloy counts by its main metal, as in Counts.
-func (b *Batch) Shares() map[ledger.ItemID][]Share {
-	all := map[ledger.ItemID][]Share{}
-	for _, item := range b.items {
-		for _, m := range item.Materials {
-			if m.Alloying {
-				continue
-			}
-			s := Share{Unit: m.unit, Micrograms: m.Mass.Micrograms, Knowledge: m.knowledge(), Line: m.Line}
-			if !m.Unlisted {
-				s.Material, s.ToAsk = m.Material, m.Unknown() && !m.unasked
-			}
-			s.Of, _ = ledger.ParseItemID(m.Of) // newMaterial wrote it
-			all[item.id] = append(all[item.id], s)
+// Shares divides the part at an index into one or more shares. An alloy counts by its main metal, as in Counts.
+func Shares(s *summary.Summary, index int) (shares []Share) {
+	part := s.Parts[index]
+	name := materialName(part.Matter)
+	switch main := provenance.MainMetal(part.Matter); {
+	case part.Unlisted:
+		name = ""
+	case telling.MayBePlatingOf(s, part):
+		name = plating
+	case main != 0:
+		name = telling.Substance(part.Matter.Material, main)
+	}
+	otherNature := telling.IsStone(part.Matter.Material) && s.Concerns.OfPart(index+1).Has(summary.NatureFound)
+	for _, o := range part.Origins {
+		share := Share{name, o.Micrograms, Stated}
+		switch {
+		case o.Alloying:
+			continue
+		case o.Unknown():
+			share.Knowledge = NotKnown
+		case o.Disputed || otherNature && !o.Downgraded:
+			share.Knowledge = Disputed
+		case o.Word.Basis == provenance.BasisIssuer:
+			share.Knowledge = Confirmed
 		}
+		shares = append(shares, share)
 	}
-	return all
-}
-
-func (m *Material) knowledge() Knowledge {
-	switch {
-	case m.Unknown():
-		return NotKnown
-	case m.Disputed:
-		return Disputed
-	case m.Basis == provenance.BasisIssuer.String():
-		return Confirmed
+	if len(shares) == 0 {
+		return []Share{{name, part.Matter.Mass, NotKnown}}
 	}
-	return Stated
+	return shares
 }

@@ -142,12 +142,19 @@ func isName(text string) bool {
 func (o Origin) IsZero() bool { return o.Kind == 0 && o.Producer == "" && o.Refiner == "" }
 
 // String describes the origin: "mined in Botswana or Canada, producer Example Mining".
-func (o Origin) String() string {
+func (o Origin) String() string { return o.Of("") }
+
+// Of is like String for a material as a request names it. Pearls are not mined.
+func (o Origin) Of(material string) string {
+	verb := "mined"
+	if strings.HasSuffix(material, "pearl") {
+		verb = "harvested"
+	}
 	var names []string
 	for _, code := range o.Countries {
 		names = append(names, telling.Country(code))
 	}
-	place := words.After("mined in ", telling.List(names, "or"))
+	place := words.After(verb+" in ", telling.List(names, "or"))
 	refiner := words.Join(" ", o.Refiner, o.RefinerID)
 	return words.Join(", ", cmp.Or(place, words.InFull(o.Kind), "origin unknown"),
 		words.After("producer ", o.Producer), words.After("refiner ", refiner))

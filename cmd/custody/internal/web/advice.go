@@ -92,6 +92,8 @@ var nextSteps = map[fault.Code]string{
 	dealer.EmptyAnswer:      "Ask the supplier to fill in the yellow cells, or type in what it wrote under Suppliers.",
 	dealer.NoStandingAnswer: "Ask the supplier about these goods.",
 	dealer.SaysGrown:        "Do not sell them as natural. Have them tested, and correct the record if the supplier is right.",
+	dealer.SaysTooFew:       "Ask the supplier for an answer that names every country of the lot.",
+	dealer.NotCompared:      "Enter the same answer again in a few minutes.",
 	dealer.SaysContrary:     "Ask the supplier which is right before you sell or declare these goods.",
 	dealer.SaysOwnName:      "The rest of the answer counts.",
 

@@ -81,6 +81,9 @@ func (t *task) takeAnswer(plan func() (*dealer.Answer, error)) error {
 		return err
 	}
 	review := &answerReview{Answer: answer, Errors: firstOf(answer.Errors, listedMax), Remarks: firstOf(answer.Remarks, listedMax)}
+	for _, g := range answer.WarningGroups() {
+		review.Warnings = append(review.Warnings, dealer.Warning{Code: g.Code, Message: "warning for " + g.String()})
+	}
 	for _, g := range answer.WithheldGroups() {
 		review.Warnings = append(review.Warnings, dealer.Warning{Code: g.Code, Message: strings.ToLower(g.Verdict()) + ": " + g.String()})
 	}

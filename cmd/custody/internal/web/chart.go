@@ -1,7 +1,6 @@
 package web
 
 import (
-	"context"
 	"fmt"
 	"math"
 	"sync"
@@ -9,21 +8,15 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-const (
-	// chartInterval is how often an unchanged book's chart is computed again, and chartRetry the same after a failure.
-	chartInterval = 5 * time.Minute
-	chartRetry    = 15 * time.Second
-)
+// chartRetry is how soon the chart is computed again after a failure.
+const chartRetry = 15 * time.Second
 
-// originChart computes the chart of the first page in the background, so that the page never waits for records.
+// originChart computes the chart of the first page in the background, so that the page never waits for a large stock.
 type originChart struct {
-	meter meter.Meter
-
 	mu      sync.Mutex
 	serial  uint64 // guarded by mu, as are the fields below; of the book's changes at the start of the last run
 	running bool
@@ -36,7 +29,6 @@ type originChart struct {
 type chartState struct {
 	*dealer.OriginShares
 	Running bool
-	Reading meter.Reading
 	Problem string
 	ended   time.Time
 }
@@ -44,11 +36,11 @@ type chartState struct {
 func (c *originChart) state() chartState {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return chartState{c.shares, c.running, c.meter.Read(), c.problem, c.ended}
+	return chartState{c.shares, c.running, c.problem, c.ended}
 }
 
 // version changes whenever the chart does.
-func (c chartState) version() string { return fmt.Sprint(c.Running, c.Reading, c.ended.UnixNano()) }
+func (c chartState) version() string { return fmt.Sprint(c.Running, c.ended.UnixNano()) }
 
 // updateChart starts a run if the book has changed since the last one.
 func (s *server) updateChart() error {
@@ -60,20 +52,16 @@ func (s *server) updateChart() error {
 	c := &s.chart
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	retry := chartInterval
-	if c.problem != "" {
-		retry = chartRetry
-	}
-	if c.running || ledger.Problem != "" || changes.Serial == c.serial && time.Since(c.ended) < retry {
+	if c.running || ledger.Problem != "" || changes.Serial == c.serial && (c.problem == "" || time.Since(c.ended) < chartRetry) {
 		return nil
 	}
 	c.serial, c.running = changes.Serial, true
-	s.running.Go(func() { s.computeChart(c.meter.Attach(s.ctx)) })
+	s.running.Go(s.computeChart)
 	return nil
 }
 
-func (s *server) computeChart(ctx context.Context) {
-	shares, err := s.shop.OriginShares(ctx)
+func (s *server) computeChart() {
+	shares, err := s.shop.OriginShares()
 	problem := ""
 	if err != nil {
 		problem = s.explain(err).String()

@@ -40,7 +40,7 @@ var supplierForms = []*form{
 	{Name: "answer", Title: "Type an answer", Button: "Look at it", run: typeAnswer,
 		Note: "Countries, mining company and refiner stay on the ledger for good. The supplier's name and the file stay in your own book.",
 		Fields: []field{
-			chosenSupplier, chosenMaterial,
+			{Name: "supplier", Label: "Supplier", Required: true}, {Name: "material", Label: "Material", Example: "gold", Required: true},
 			{Name: "source", Label: "Source", Choices: inquiry.Sources, Wide: true},
 			{Name: "countries", Label: "Country of mining", Example: "Botswana/Canada", Wide: true},
 			{Name: "producer", Label: "Mining company", Wide: true},
@@ -60,6 +60,7 @@ type suppliersPage struct {
 	Material   string // of the chart, if only that one is shown
 	Suppliers  []*dealer.SupplierGaps
 	Unsupplied excerpt[unsuppliedItem]
+	Concerns   excerpt[dealer.ConcernGroup]
 	Standing   []dealer.StandingAnswer
 	Files      excerpt[book.KeptFile] // the latest first
 }
@@ -73,7 +74,7 @@ type unsuppliedItem struct {
 func (v *visit) showSuppliers() (err error) {
 	v.sync(pagePatience)
 	p := suppliersPage{Material: v.r.FormValue("material")}
-	if p.Suppliers, err = v.shop.GapsIn(v.r.Context(), "", p.Material); err != nil {
+	if p.Suppliers, err = v.shop.GapsIn("", p.Material); err != nil {
 		return err
 	}
 	if last := len(p.Suppliers) - 1; last >= 0 && p.Suppliers[last].Supplier == "" {
@@ -83,6 +84,11 @@ func (v *visit) showSuppliers() (err error) {
 	if p.Standing, err = v.shop.StandingAnswers(); err != nil {
 		return err
 	}
+	concerns, err := v.shop.Questioned("")
+	if err != nil {
+		return err
+	}
+	p.Concerns = firstOf(concerns, listedMax)
 	files, err := v.shop.Files(ledger.ItemID{})
 	if err != nil {
 		return err
@@ -164,7 +170,7 @@ func writeRequest(t *task) error {
 		return err
 	}
 	if only := t.Values["only"]; only != "" {
-		some, err := t.server.shop.GapsIn(t.ctx, gaps.Supplier, only) // that service has the chart's records
+		some, err := t.server.shop.GapsIn(gaps.Supplier, only) // that service has the materials in memory
 		if len(some) == 0 {
 			return cmp.Or[error](err, fault.New(dealer.NoGaps, "", "all %.60s that you have from %s has an origin", only, gaps.Supplier))
 		}

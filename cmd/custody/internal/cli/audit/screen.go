@@ -40,7 +40,7 @@ for this time only. These rules are built in:
                 or a name is on a list
   clear         whatever is true, none does
   undetermined  it depends: a possible country, an unknown origin or producer,
-                a name like a listed one, a withdrawn document, a recall
+                a name like a listed one, a theft, a hold, a finding, a recall
 
 The record is fetched and verified, or with --bundle taken from a file, without
 any node. With --moves the answer is given for every movement too: was the rule
@@ -124,7 +124,17 @@ func (f *screenFlags) screenItems(a *cli.App, cmd *cobra.Command, args []string,
 		if f.moves {
 			moved = with.Moves(g, item)
 		}
-		report := with.Report(with.Item(g, item, f.asOf), moved)
+		result := with.Item(g, item, f.asOf)
+		if f.bundle == "" {
+			s, err := a.Shop()
+			if err == nil {
+				err = s.CompleteScreening(a.Context(), &result)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		report := with.Report(result, moved)
 		if list, ok := item.Advisories(); ok && f.bundle != "" {
 			report.Notices = append(report.Notices, "The file has no advisory after "+telling.Moment(list.At)+". For later ones, ask for a new file.")
 		}
@@ -172,8 +182,11 @@ func (r screeningResult) Text(w io.Writer) {
 	for _, note := range r.Omitted.Notes() {
 		fmt.Fprintln(w, "NOT SCREENED.", note)
 	}
+	for _, c := range r.Concerns {
+		fmt.Fprintln(w, c)
+	}
 	heading := screen.Clear
-	for _, c := range r.Causes {
+	for _, c := range r.RuleCauses() {
 		if c.Verdict != heading {
 			heading = c.Verdict
 			fmt.Fprintln(w, strings.ToUpper(heading.String()))
@@ -182,7 +195,7 @@ func (r screeningResult) Text(w io.Writer) {
 	}
 	if r.withOrigins {
 		for _, item := range r.Items {
-			fmt.Fprintf(w, "%s, %s: %s\n", item.Label, item.Verdict, strings.Join(item.Origin(), "; "))
+			fmt.Fprintf(w, "%s, %s: %s\n", item.Label, item.Verdict, strings.Join(append(item.Origin(), item.Disclosures()...), "; "))
 		}
 	}
 	if len(r.Matches) > 0 {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
@@ -92,6 +91,9 @@ func (r *answerResult) writePlan(w io.Writer) {
 	for _, standing := range r.Standing {
 		fmt.Fprintf(w, "For later deliveries, %s\n", standing)
 	}
+	for _, g := range r.WarningGroups() {
+		fmt.Fprintf(w, "Warning for %s.\n", g)
+	}
 	for _, g := range r.WithheldGroups() {
 		fmt.Fprintf(w, "%s: %s.\n  %s\n", g.Verdict(), g, r.advice(g))
 	}
@@ -126,7 +128,11 @@ func (r *answerResult) advice(g dealer.AnswerGroup) string {
 		return "To publish it all the same: " + attest + ", with --producer or --refiner"
 	case g.Code == dealer.SaysContrary:
 		return "Ask the supplier which is right. To file this beside the record, for every later owner to see: " + attest
-	case strings.HasSuffix(g.Text, dealer.NatureUnknown):
+	case g.Code == dealer.SaysTooFew:
+		return "Ask the supplier for an answer that names every country of the lot."
+	case g.Code == dealer.NotCompared:
+		return "Run the same command again in a few minutes."
+	case g.NatureUnknown():
 		return fmt.Sprintf("If that is right, record it for each item: custody fill-in %s --line '%d nature=lab-grown'", item, m.Line)
 	}
 	return "Do not sell them as natural. Have them tested; if the supplier is right, for each item: custody correct " + target + " --nature lab-grown"

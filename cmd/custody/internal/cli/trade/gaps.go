@@ -31,6 +31,9 @@ and imitation stones are left out.
 			if r.Suppliers, err = s.Gaps(strings.Join(args, " ")); err != nil {
 				return err
 			}
+			if r.Concerns, err = s.Questioned(strings.Join(args, " ")); err != nil {
+				return err
+			}
 			standing, err := s.StandingAnswers()
 			r.Standing = append([]dealer.StandingAnswer{}, standing...)
 			return a.Show(r, err)
@@ -43,11 +46,17 @@ and imitation stones are left out.
 type gapList struct {
 	Suppliers []*dealer.SupplierGaps  `json:"suppliers"`
 	Standing  []dealer.StandingAnswer `json:"standing_answers"`
+	Concerns  []dealer.ConcernGroup   `json:"concerns"`
 	rows      bool
 }
 
 func (l gapList) Text(w io.Writer) {
-	if len(l.Suppliers) == 0 {
+	for _, c := range l.Concerns {
+		fmt.Fprintln(w, c)
+	}
+	if len(l.Suppliers) == 0 && len(l.Concerns) > 0 {
+		fmt.Fprintln(w, "No origin is missing.")
+	} else if len(l.Suppliers) == 0 {
 		fmt.Fprintln(w, "No origin is left to ask a supplier about.")
 	}
 	for _, g := range l.Suppliers {

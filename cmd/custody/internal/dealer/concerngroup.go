@@ -1,0 +1,43 @@
+package dealer
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// ConcernGroup is a concern with the items that have it.
+type ConcernGroup struct {
+	telling.Concern
+	Items []string `json:"items"` // their labels
+}
+
+// Heading returns the rank and the first items: "Stop for R-1 and R-2."
+func (g ConcernGroup) Heading() string {
+	return telling.Capital(g.Rank.String()) + " for " + words.Some(g.Items, 12, "and") + "."
+}
+
+func (g ConcernGroup) String() string { return g.Heading() + " " + g.Text }
+
+// groupConcerns groups the concerns of goods, the most serious first. Goods with the same label must be adjacent.
+func groupConcerns[T any](goods []T, of func(T) (label string, concerns []telling.Concern)) []ConcernGroup {
+	groups := []ConcernGroup{}
+	index := map[string]int{}
+	for _, one := range goods {
+		label, concerns := of(one)
+		for _, c := range concerns {
+			c.Part = 0
+			key := jsonText(c.Concern)
+			if at, ok := index[key]; !ok {
+				index[key] = len(groups)
+				groups = append(groups, ConcernGroup{c, []string{label}})
+			} else if g := &groups[at]; g.Items[len(g.Items)-1] != label {
+				g.Items = append(g.Items, label)
+			}
+		}
+	}
+	slices.SortStableFunc(groups, func(a, b ConcernGroup) int { return cmp.Compare(b.Rank, a.Rank) })
+	return groups
+}
