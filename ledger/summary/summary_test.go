@@ -3,6 +3,7 @@ package summary_test
 import (
 	"bytes"
 	"encoding/json"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -247,6 +248,19 @@ func TestRandomHistories(t *testing.T) {
 			if again, _ := json.Marshal(decoded); err != nil || !bytes.Equal(again, encoded) {
 				t.Fatalf("seed %d: encoding changes the summary (%v)", seed, err)
 			}
+		}
+	}
+}
+
+func TestManualListsEveryCodeAtItsRank(t *testing.T) {
+	page, err := os.ReadFile("../../docs/reference/concerns.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, code := range summary.Codes() {
+		_, section, _ := strings.Cut(strings.ToLower(string(page)), "\n## "+code.Rank().String())
+		if section, _, _ = strings.Cut(section, "\n## "); !strings.Contains(section, "`"+string(code)+"`") {
+			t.Errorf("%s is not listed as a %s", code, code.Rank())
 		}
 	}
 }
