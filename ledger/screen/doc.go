@@ -35,7 +35,7 @@
 // unknown first producer, unless the rule file permits it; an open dispute; an outside id
 // that two items claim; goods that were away and came back unexamined.
 //
-// Bad news needs no rule: goods with a red advisory, a warning of that kind or an upheld dispute are never clear. Nor
+// Bad news needs no rule: goods with an unsettled concern of their summary are never clear. Nor
 // are goods with documents or ancestors whose later fate the graph does not show. Otherwise a sale would clear them.
 //
 // A [Watchlist] compares the names behind goods with sanctions lists. An equal name flags them, and a

@@ -27,10 +27,9 @@ func (item *Item) addMaterials(names telling.Names, i *provenance.Item, s *summa
 			item.Materials = append(item.Materials, blank)
 			continue
 		}
-		otherNature := telling.IsStone(part.Matter.Material) && s.Concerns.OfPart(n+1).Has(summary.NatureFound)
 		for k, o := range s.Parts[n].Origins {
 			m := *blank
-			m.addOrigin(o, otherNature && !o.Downgraded)
+			m.addOrigin(o, otherNature(s, n, o))
 			if telling.MayBePlating(i, part.Part) {
 				m.Material = plating
 				m.Code += "/plating"

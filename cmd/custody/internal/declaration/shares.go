@@ -37,7 +37,6 @@ func Shares(s *summary.Summary, index int) (shares []Share) {
 	case main != 0:
 		name = telling.Substance(part.Matter.Material, main)
 	}
-	otherNature := telling.IsStone(part.Matter.Material) && s.Concerns.OfPart(index+1).Has(summary.NatureFound)
 	for _, o := range part.Origins {
 		share := Share{name, o.Micrograms, Stated}
 		switch {
@@ -45,7 +44,7 @@ func Shares(s *summary.Summary, index int) (shares []Share) {
 			continue
 		case o.Unknown():
 			share.Knowledge = NotKnown
-		case o.Disputed || otherNature && !o.Downgraded:
+		case o.Disputed || otherNature(s, index, o):
 			share.Knowledge = Disputed
 		case o.Word.Basis == provenance.BasisIssuer:
 			share.Knowledge = Confirmed
@@ -56,4 +55,9 @@ func Shares(s *summary.Summary, index int) (shares []Share) {
 		return []Share{{name, part.Matter.Mass, NotKnown}}
 	}
 	return shares
+}
+
+// otherNature reports whether a finding of another nature, which no correction followed, puts an origin in dispute.
+func otherNature(s *summary.Summary, index int, o summary.Origin) bool {
+	return telling.IsStone(s.Parts[index].Matter.Material) && !o.Downgraded && s.Concerns.OfPart(index+1).Has(summary.NatureFound)
 }
