@@ -54,7 +54,7 @@ func TestSoldPiece(t *testing.T) {
 	b.Click("Sign")
 	b.Shows("is reported lost")
 	b.Open(link + "?uncached")
-	b.Shows("Reported lost")
+	b.Shows("Stop: reported lost")
 	b.Open(d.Address + "item/" + item)
 	b.Shows("Stop: reported lost")
 	b.Click("Report found", "Sign")

@@ -3,6 +3,7 @@ package dealer
 import (
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/node/advisories"
 	"github.com/custodyledger/custodyledger/node/api"
@@ -36,6 +37,9 @@ func TestSyncOutlivesAFailingAdvisoryIndex(t *testing.T) {
 	if !must(failing.fresh().Book.AdvisoriesBehind()) || len(must(failing.Item(copied.Item)).Advisories.Counted) > 0 {
 		t.Fatal("a sync without advisories is not marked as such")
 	}
+
+	sale := must(failing.PlanSale(t.Context(), copied, Sale{}))
+	wantEqual(t, "a strict sale", fault.CodeOf(failing.Strict(sale.Concerns)), GoodsNotChecked)
 
 	// The ledger has not grown, and the next sync asks all the same.
 	if must(s.fresh().Book.AdvisoriesBehind()) || len(must(s.Item(copied.Item)).Advisories.Counted) != 1 {
