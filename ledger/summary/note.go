@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math/bits"
 	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
@@ -16,6 +17,11 @@ const cutLossMax = 850
 
 // addNotes adds what is unusual in the past of a part.
 func (a *assessment) addNotes(part int, r record) {
+	if r.Line > 0 {
+		for _, c := range r.Components {
+			a.addUnusualCountries(part, r.Matter.Material, c.Metal, strings.Fields(c.Countries), r.ListedBy())
+		}
+	}
 	for _, s := range r.stages {
 		switch made := s.MadeBy.Body.(type) {
 		case *custodyv1.ItemRegister:
@@ -61,14 +67,7 @@ func cutLoss(e *provenance.Event, body *custodyv1.Transform) uint64 {
 // addRegistration notes mining countries that look like a slip.
 func (a *assessment) addRegistration(part int, item *provenance.Item, body *custodyv1.ItemRegister) {
 	for _, c := range body.Origin {
-		for _, country := range c.Countries {
-			diamond := body.Material == custodyv1.Material_MATERIAL_DIAMOND && !vocabulary.MinesDiamonds(country)
-			gold := c.Metal == custodyv1.Metal_METAL_GOLD && !vocabulary.MinesGold(country)
-			if diamond || gold {
-				substance := cmp.Or(name(c.Metal), name(body.Material))
-				a.add(part, Concern{Code: NoKnownOutput, Detail: substance, Found: Finding{Countries: []string{country}}}, item.MadeBy)
-			}
-		}
+		a.addUnusualCountries(part, body.Material, c.Metal, c.Countries, item.MadeBy)
 	}
 	isIndependent := func(c provenance.Component) bool {
 		return c.Countries != body.CustomsOrigin || c.Level > custodyv1.Evidence_EVIDENCE_STATED
@@ -77,5 +76,18 @@ func (a *assessment) addRegistration(part int, item *provenance.Item, body *cust
 	expected := body.Acquisition == custodyv1.Acquisition_ACQUISITION_PRODUCED || body.Stage == custodyv1.Stage_STAGE_ROUGH
 	if body.CustomsOrigin != "" && !expected && len(item.Origin) > 0 && !slices.ContainsFunc(item.Origin, isIndependent) {
 		a.add(part, Concern{Code: CustomsOrigin, Found: Finding{Countries: []string{body.CustomsOrigin}}}, item.MadeBy)
+	}
+}
+
+func (a *assessment) addUnusualCountries(
+	part int, material custodyv1.Material, metal custodyv1.Metal, countries []string, stated *provenance.Event,
+) {
+	for _, country := range countries {
+		diamond := material == custodyv1.Material_MATERIAL_DIAMOND && !vocabulary.MinesDiamonds(country)
+		gold := metal == custodyv1.Metal_METAL_GOLD && !vocabulary.MinesGold(country)
+		if diamond || gold {
+			substance := cmp.Or(name(metal), name(material))
+			a.add(part, Concern{Code: NoKnownOutput, Detail: substance, Found: Finding{Countries: []string{country}}}, stated)
+		}
 	}
 }
