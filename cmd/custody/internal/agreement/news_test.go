@@ -1,0 +1,143 @@
+package agreement
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+const (
+	listedSupplier = "Example Blocked Traders"
+	listedProducer = "Sample Forbidden Quarry"
+)
+
+type (
+	steps   []step
+	reasons map[placement]string
+)
+
+// row is one kind of news. Its subject is a diamond from Botswana, unless it says otherwise.
+type row struct {
+	news string
+	// want has "RANK CODE", with commas between. The goods may have no other stop or warning, except those in may.
+	want, may string
+	// vague is what a node's view and advisories make of it. It may stand beside "not checked".
+	vague string
+	// The steps run before the registration, before the subject is placed, and after the goods were handed on.
+	is, early, late steps
+	impossible      reasons
+
+	says, never string // patterns for outputs that describe goods to a buyer
+	against     string // the code of a fact against the statements on diamonds
+	unknown     bool   // some of the subject's origin is a gap
+
+	private   bool // want is for the seller alone
+	inBook    bool // the seller's book has a part in it, so that the seller also cuts the ancestor
+	blocked   bool // the rules refuse to sell the item that has it
+	away      bool // the goods have left the stock
+	unadvised bool // it is read from a bundle without its advisory file
+}
+
+var (
+	liveOnly  = reasons{ancestor: "the rules refuse this for goods that were used up, and refuse to cut goods that have it"}
+	noNumber  = reasons{billLine: "a line has no number"}
+	ownNumber = reasons{billLine: "a line has no number", ancestor: "only live goods contest a number"}
+	noPast    = reasons{billLine: "a line has no earlier events"}
+)
+
+var rows = []*row{
+	{news: "stolen", want: "stop stolen", blocked: true, impossible: liveOnly,
+		late: steps{reported(custodyv1.IncidentKind_INCIDENT_KIND_STOLEN)}},
+	{news: "lost", want: "stop lost", blocked: true, impossible: liveOnly,
+		late: steps{reported(custodyv1.IncidentKind_INCIDENT_KIND_LOST)}},
+	{news: "sanctions hold", want: "stop held", blocked: true, impossible: liveOnly, late: steps{held}},
+	{news: "recall", want: "stop recalled", late: steps{recalled}},
+	{news: "number of a stolen stone", want: "stop stolen-number", may: "warning number-contested, warning document-reused",
+		impossible: noNumber, is: steps{numbered, stolenTwin}},
+	{news: "forged document", want: "stop document-forged", early: steps{declared("BW")}, late: steps{forged}},
+	{news: "denied copy", want: "stop document-denied", early: steps{copyOf("Example Laboratory")}, late: steps{denied}},
+	{news: "upheld dispute", want: "stop dispute-upheld", against: "origin-disputed", early: steps{upheld}},
+
+	{news: "open dispute", want: "warning dispute-open", blocked: true, impossible: liveOnly, late: steps{disputed}},
+	{news: "other nature", want: "warning nature-found", early: steps{foundGrown}},
+	{news: "other origin", want: "warning origin-found", against: "russia-once-stated", early: steps{declared("RU")}},
+	{news: "treatment found", want: "warning treatment-found", says: "fill", early: steps{found("F")}},
+	{news: "Botswana, then Russia", want: "warning documents-differ", against: "mined-in-russia",
+		is: steps{unknownOrigin}, early: steps{declared("BW"), declared("RU")}},
+	{news: "second answer on the item", want: "warning documents-differ", against: "mined-in-russia",
+		inBook: true, is: steps{unknownOrigin},
+		early: steps{boughtFrom(""), answer("--countries=BW"), answerOnItem("--countries=RU")}},
+	{news: "second answer on no item", want: "warning documents-differ", against: "mined-in-russia",
+		inBook: true, is: steps{unknownOrigin},
+		early: steps{boughtFrom(""), answer("--countries=BW"), answer("--countries=RU")}},
+	{news: "seller withdraws a finding", want: "warning finding-withdrawn", vague: "warning document-withdrawn",
+		against: "russia-once-stated", early: steps{declared("RU"), mistaken}},
+	{news: "report retracted", want: "warning document-withdrawn", early: steps{found("N")}, late: steps{retracted}},
+	{news: "number used before", want: "warning number-contested, warning document-reused",
+		impossible: ownNumber, is: steps{numbered, twin}},
+	{news: "issuer revoked", want: "warning issuer-revoked", early: steps{issuerRevoked}},
+	{news: "corrected from Russia", want: "warning origin-corrected", unknown: true, against: "russia-once-stated",
+		impossible: reasons{billLine: "a correction names no line"}, is: steps{minedIn("RU")}, early: steps{corrected}},
+	{news: "downgraded", want: "warning downgraded", says: "fill", early: steps{downgraded}},
+	{news: "damaged", want: "warning damaged", impossible: reasons{ancestor: "damage ends with the item"},
+		late: steps{reported(custodyv1.IncidentKind_INCIDENT_KIND_DAMAGED)}},
+	{news: "no advisory file", want: "warning not-checked", unadvised: true},
+	{news: "denied by a rival, no advisory file", want: "warning denied-by-other, warning not-checked", unadvised: true,
+		early: steps{copyOf("Other Institute"), denied}},
+
+	{news: "listed supplier", want: "warning supplier-listed", private: true, inBook: true, early: steps{boughtFrom(listedSupplier)}},
+	{news: "listed producer", want: "warning screening-flagged", private: true, is: steps{fromListedProducer}},
+	{news: "supplier says laboratory-grown", want: "warning answer-unrecorded", private: true, inBook: true, unknown: true,
+		is: steps{unknownOrigin}, early: steps{boughtFrom(""), answer("--source=laboratory-grown")}},
+
+	{news: "route through Russia", says: `Russia\b|\bRU\b`, against: "exported-from-russia", is: steps{throughRussia}},
+	{news: "mined in Russia", against: "mined-in-russia", is: steps{minedIn("RU")}},
+	{news: "recorded treatment", says: "fill", is: steps{treated("F")}},
+
+	{news: "answer withdrawn", want: "note answer-withdrawn", vague: "warning document-withdrawn",
+		unknown: true, is: steps{unknownOrigin}, early: steps{declared("CA"), mistaken}},
+	{news: "finding cleared", want: "note finding-cleared", vague: "warning document-withdrawn", early: steps{found("F"), retracted}},
+	{news: "denied by a rival", want: "note denied-by-other", early: steps{copyOf("Other Institute"), denied}},
+	{news: "number copied by another", want: "note claimed-first", vague: "warning number-contested",
+		impossible: ownNumber, is: steps{numbered}, early: steps{twin}},
+	{news: "expired report", want: "note document-expired", early: steps{expiredReport}},
+	{news: "in transit", want: "note in-transit", away: true, late: steps{shipped}},
+	{news: "came back", want: "note identity-stated", early: steps{cameBack}},
+	{news: "high loss", want: "note cut-loss", impossible: noPast, early: steps{cutToATenth}},
+	{news: "diamond from Belgium", want: "note no-known-output", is: steps{minedIn("BE")}},
+	{news: "origin like the customs origin", want: "note customs-origin",
+		impossible: reasons{billLine: "a line has no customs origin"}, is: steps{minedIn("IN"), customsOrigin("IN")}},
+
+	{news: "no news"},
+	{news: "unknown origin", unknown: true, is: steps{unknownOrigin}},
+	{news: "answer on a mixed lot", unknown: true, impossible: noPast,
+		is: steps{parcel, minedIn("BW", "CA")}, early: steps{unknownOrigin, merged, declared("BW")}},
+	{news: "pearls", never: "mined in (Japan|JP)", is: steps{pearl, unknownOrigin}, early: steps{declared("JP")},
+		impossible: reasons{ancestor: "the rules refuse to cut pearls"}},
+	{news: "Sri Lankan rough", is: steps{sapphire, rough, minedIn("LK"), customsOrigin("LK")}},
+	{news: "heated, as its report says", says: "heat", is: steps{sapphire, minedIn("LK"), treated("H")}, early: steps{found("H")}},
+	{news: "melted gold", is: steps{gold}, early: steps{melted},
+		impossible: reasons{billLine: noPast[billLine], ancestor: "metal is not cut; the inputs of the melt are its ancestors"}},
+	{news: "part of a parcel", impossible: noPast, is: steps{parcel}, early: steps{halfBoughtBack}},
+}
+
+func split(list string) []string {
+	return slices.DeleteFunc(strings.Split(list, ", "), func(s string) bool { return s == "" })
+}
+
+func isNote(concern string) bool { return strings.HasPrefix(concern, "note ") }
+
+// adverse returns the stops and warnings of want.
+func (r *row) adverse() []string { return slices.DeleteFunc(split(r.want), isNote) }
+
+func checkEveryCodeHasARow(t *testing.T) {
+	for _, code := range summary.Codes() {
+		concern := name(summary.Concern{Code: code, Rank: code.Rank()})
+		if !slices.ContainsFunc(rows, func(r *row) bool { return slices.Contains(split(r.want), concern) }) {
+			t.Errorf("no row wants %q", concern)
+		}
+	}
+}
