@@ -325,7 +325,7 @@ func pages(t *testing.T, b *business, all []*goods) {
 		check(t, "goods to check", private|newsOnly, inHTML(b.page("stock?state=contested"), "tr"), all...)
 		check(t, "stock page", private, inHTML(b.stockPages(len(all)), "tr"), all...)
 		check(t, "declare page", private|statement, inGroupedHTML(b.page("declare")), all...)
-		check(t, "screening page", 0, inGroupedHTML(b.page("screening")), filter(all, func(g *goods) bool { return !g.private })...)
+		check(t, "screening page", 0, inGroupedHTML(b.page("screening?stock=1")), filter(all, func(g *goods) bool { return !g.private })...)
 		each(t, all, func(g *goods, id string) {
 			check(t, "item page", private|details|describes, inHTML(b.page("item/"+id), "body"), g)
 		})
