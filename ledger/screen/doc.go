@@ -32,8 +32,8 @@
 // nothing behind it: a ledger cannot see what was in a crucible.
 //
 // A doubt is one possibility more, in which every rule that covers the goods hits: an
-// unknown first producer, unless the rule file permits it; an open dispute; an outside id
-// that two items claim; goods that were away and came back unexamined.
+// unknown first producer, unless the rule file permits it; or
+// goods that were away and came back unexamined.
 //
 // Bad news needs no rule: goods with an unsettled concern of their summary are never clear. Nor
 // are goods with documents or ancestors whose later fate the graph does not show. Otherwise a sale would clear them.
