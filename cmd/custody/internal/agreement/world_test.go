@@ -15,7 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/spf13/cobra"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
@@ -178,14 +177,6 @@ func (b *business) environment() map[string]string {
 	}
 }
 
-var commands = map[string]func(*cli.App) *cobra.Command{
-	"answer": trade.Answer, "bought": trade.Bought, "bundle": audit.Bundle, "business": trade.Business,
-	"declare": trade.Declare, "epcis": audit.EPCIS, "gaps": trade.Gaps, "inbox": trade.Inbox, "book": admin.Book,
-	"list": trade.List, "login": admin.Login, "origins": trade.Origins, "paper": trade.Paper, "report": trade.Report,
-	"sanctions": audit.Sanctions, "screen": audit.Screen, "sell": trade.Sell, "share-link": trade.ShareLink,
-	"shipment": trade.Shipment, "show": trade.Show, "transform": trade.Transform, "verify": audit.Verify,
-}
-
 type result struct {
 	stdout, stderr string
 	code           int
@@ -217,7 +208,11 @@ func (b *business) label(all []*goods) {
 func (b *business) run(args ...string) result {
 	var stdout, stderr strings.Builder
 	a := b.newApp(&stdout, &stderr)
-	code := a.Run(b.t.Context(), args, commands[args[0]](a))
+	code := a.Run(b.t.Context(), args, admin.Book(a), admin.Login(a),
+		audit.Bundle(a), audit.EPCIS(a), audit.Sanctions(a), audit.Screen(a), audit.Verify(a),
+		trade.Answer(a), trade.Bought(a), trade.Business(a), trade.Declare(a), trade.Gaps(a), trade.Inbox(a), trade.List(a),
+		trade.Origins(a), trade.Paper(a), trade.Report(a), trade.Sell(a), trade.ShareLink(a), trade.Shipment(a), trade.Show(a),
+		trade.Transform(a))
 	return result{stdout.String(), stderr.String(), code}
 }
 
