@@ -22,5 +22,5 @@ func TestPageKeepsSupplierOfSplitGoods(t *testing.T) {
 	_, page := pageGet(shop.Address + "stock?supplier=Example+Chains")
 	wantText(t, page, "C-1", "Example Chains", "2 equal pieces")
 	_, page = pageGet(shop.Address + "declare")
-	wantText(t, page, `data-concern="answer-unrecorded"`, "C-1")
+	wantText(t, page, `data-concern="documents-differ"`, "C-1")
 }

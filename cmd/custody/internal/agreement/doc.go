@@ -2,5 +2,5 @@
 //
 // A new concern needs a row in news_test.go, and a new output a line in outputs_test.go. All goods and businesses are
 // made up. Outputs for one item at a time see one placement of each row, and with CUSTODY_LONG_TESTS all of them,
-// except assembly and the show command for goods of others.
+// except assembly, the check page, and the show command for goods of others.
 package agreement

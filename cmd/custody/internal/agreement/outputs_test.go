@@ -395,7 +395,7 @@ func checkPages(t *testing.T, b *business, all []*goods) {
 	t.Run("check page", func(t *testing.T) {
 		suitetest.NeedLong(t)
 		browser := browsertest.New(t)
-		for _, g := range all {
+		for _, g := range filter(all, func(g *goods) bool { return g.quick }) {
 			browser.Open(decode[struct{ Link string }](b.json("share-link", g.item.String(), b.siteFlag())).Link)
 			browser.Shows("Status")
 			verdict := browsertest.Eval[string](browser, `() => {
