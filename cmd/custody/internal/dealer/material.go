@@ -32,7 +32,7 @@ type Material struct {
 	SupplierStock string `json:"supplier_stock,omitzero"`
 	// Said is why the supplier's last answer left the origin open, if one did.
 	Said string `json:"supplier_said,omitzero"`
-	// Concerns are the stops and warnings of the material and of its item.
+	// Concerns are the stops and warnings of the whole item.
 	Concerns []telling.Concern `json:"concerns,omitempty"`
 
 	goods      string // describes the item
@@ -158,11 +158,12 @@ func (l *materialLister) load(lines []*Line) error {
 func (l *materialLister) add(line *Line, found *ItemSummary) {
 	goods := cmp.Or(words.OneLine(line.Name), format.Name(line.Goods))
 	concerns := found.Concerns.With(line.Cached.Concerns.Filter(summary.Concern.Private)...).With(l.noted[line.ID]...).Adverse()
+	worded := telling.Concerns(concerns)
 	for i, part := range found.Parts {
 		place := found.Places[i]
 		m := &Material{
 			Item: line.ID, Line: place.Line, Stock: line.Label, Name: materialName(part.Matter), Quantity: quantityOf(part.Matter),
-			Said: l.said[place.String()], Concerns: telling.Concerns(concerns.OfPart(i + 1)),
+			Said: l.said[place.String()], Concerns: worded,
 			goods: goods, kind: part.Matter.Material, nature: part.Matter.Nature, splits: l.splits.Of(place.Item),
 			asked: isAsked(part.Matter), gap: part.HasGap(), current: found.Current, shares: declaration.Shares(found.Summary, i),
 		}

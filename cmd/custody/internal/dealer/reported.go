@@ -9,7 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
-	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // ReportedOrigin is what later documents say of a material that was registered without an origin.
@@ -64,7 +64,7 @@ func (s *Service) objections(ids []ledger.ItemID) ([]Objection, error) {
 	materials, err := s.materialsOf(ids...)
 	var groups answerGroups
 	for _, m := range materials {
-		if !slices.ContainsFunc(m.Concerns, func(c telling.Concern) bool { return c.Code == summary.AnswerUnrecorded }) {
+		if m.nature == custodyv1.Nature_NATURE_LAB_GROWN { // it was corrected since
 			continue
 		}
 		switch m.Said {
