@@ -6,6 +6,8 @@ import (
 	"io"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -172,6 +174,33 @@ func (a *Author) Release(item ledger.ItemRef, reason custodyv1.OutsideReason, co
 func (a *Author) Reenter(item ledger.ItemRef, identity custodyv1.Identity, mass *custodyv1.Mass, count uint32) (ledger.SignedEvent, error) {
 	body := &custodyv1.Reenter{Item: itemRef(item), Identity: identity, Mass: mass, Count: count}
 	return a.sign(&custodyv1.Event{Body: &custodyv1.Event_Reenter{Reenter: body}}, nil)
+}
+
+// Transform cuts, splits, merges, melts, refines, treats, assembles, takes apart or reworks goods. The inputs follow
+// any that change already has; change is not modified. Outputs and losses must add up to the inputs. See [OutputRef]
+// for the items that it makes.
+func (a *Author) Transform(inputs []ledger.ItemRef, change *custodyv1.Transform, private ...ledger.Opening) (ledger.SignedEvent, error) {
+	body := &custodyv1.Transform{}
+	proto.Merge(body, change)
+	for _, input := range inputs {
+		body.Inputs = append(body.Inputs, itemRef(input))
+	}
+	return a.sign(ledger.EventOf(body), private)
+}
+
+// Attest files a document about an item; document is not modified. The ledger gets the file's hash, never the file.
+// Every later owner can read Issuer and Number, so leave a supplier's out and pass them as private values, with the
+// fields PRIVATE_FIELD_DOCUMENT_ISSUER and PRIVATE_FIELD_DOCUMENT_NUMBER. A document does not change the item's ref.
+func (a *Author) Attest(item ledger.ItemID, document *custodyv1.Attest, private ...ledger.Opening) (ledger.SignedEvent, error) {
+	body := &custodyv1.Attest{}
+	proto.Merge(body, document)
+	body.Item = item[:]
+	return a.sign(ledger.EventOf(body), private)
+}
+
+// AttestWithdraw takes back a document that was filed on an item.
+func (a *Author) AttestWithdraw(item ledger.ItemID, filing ledger.EventID, reason custodyv1.AttestWithdrawReason) (ledger.SignedEvent, error) {
+	return a.sign(ledger.EventOf(&custodyv1.AttestWithdraw{Item: item[:], Attestation: filing[:], Reason: reason}), nil)
 }
 
 // KeyAdd adds a key of the party's own. The author, whose key must administer,

@@ -57,6 +57,11 @@ func RegisteredRef(registration ledger.SignedEvent) ledger.ItemRef {
 	return ledger.ItemRef{Item: RegisteredItem(registration), Prev: registration.ID()}
 }
 
+// OutputRef is RefOf for an item that an event has just made. position counts from 0 among its outputs.
+func OutputRef(event ledger.SignedEvent, position uint32) ledger.ItemRef {
+	return ledger.ItemRef{Item: ledger.NewItemID(event.ID(), position), Prev: event.ID()}
+}
+
 // PartyOf gives the party of view.Custody or view.Title.ManagingOwner; ok is false for
 // somebody outside the ledger.
 func PartyOf(holder *custodyv1.Holder) (party ledger.PartyID, ok bool) {
