@@ -21,7 +21,7 @@ var clientLayers = [][]string{
 	{"office", "shoplives"},
 	{"enroll"},
 	{"dealer"},
-	{"declaration", "importer", "proof"},
+	{"declaration", "importer", "proof", "shopdata"},
 	{"account", "declaration/released"},
 	{"booksync"},
 	{"book", "mail"},

@@ -40,7 +40,7 @@ type Action struct {
 	with      []string
 }
 
-// AddFlags adds --yes, --request-id and --wait.
+// AddFlags adds --yes, --request-id, --dry-run and --wait.
 func (c *Action) AddFlags(a *App, cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().BoolVarP(&c.Yes, "yes", "y", false, "do not ask, not even about a report number that another item has too")
 	return c.AddRequestFlags(a, cmd)
@@ -54,9 +54,10 @@ func StrictFlag(cmd *cobra.Command, strict *bool) {
 	cmd.Flags().BoolVar(strict, "strict", false, "sign nothing for goods that have a stop, such as a recall, or could not be checked")
 }
 
-// AddRequestFlags adds --request-id and --wait.
+// AddRequestFlags adds --request-id, --dry-run and --wait.
 func (c *Action) AddRequestFlags(a *App, cmd *cobra.Command) *cobra.Command {
 	RequestIDFlag(cmd, &c.requestID)
+	a.DryRunFlag(cmd)
 	a.RecordsOne(cmd)
 	return cmd
 }
@@ -86,7 +87,7 @@ type Planner[Request any] func(*dealer.Service, context.Context, dealer.Target, 
 // which later commands may need.
 func Perform[Request any](a *App, c *Action, item string, plan Planner[Request], request Request, done string) error {
 	c.Print = func(r *dealer.Result) error {
-		w := a.Written(r.Receipt, r.Proof, strings.Replace(done, "%s", r.Item.String(), 1))
+		w := a.Executed(r, strings.Replace(done, "%s", r.Item.String(), 1))
 		w.Item = r.Item.String()
 		if c.Recorded != nil {
 			c.Recorded(r, w)
@@ -101,7 +102,7 @@ func Perform[Request any](a *App, c *Action, item string, plan Planner[Request],
 // PerformPlan runs a request that names no item of the business, and prints the result with the event's id.
 func PerformPlan[Request any](a *App, c *Action, plan func(*dealer.Service, context.Context, Request) (*dealer.Plan, error), request Request) error {
 	c.Print = func(r *dealer.Result) error {
-		w := a.Written(r.Receipt, r.Proof, r.Text)
+		w := a.Executed(r, r.Text)
 		if r.Item != (ledger.ItemID{}) {
 			w.Item = r.Item.String()
 		}
@@ -113,73 +114,59 @@ func PerformPlan[Request any](a *App, c *Action, plan func(*dealer.Service, cont
 	})
 }
 
-// Commit plans, asks, commits and prints. For a repeated request it only prints.
+// Commit executes plans and prints the outcome.
 func (c *Action) Commit(ctx context.Context, a *App, plan func(*dealer.Service) ([]*dealer.Plan, error)) error {
-	s, err := a.OwnShop()
+	s, op, err := c.operation(a)
 	if err != nil {
 		return err
 	}
-	approval := dealer.Approval{WaitFinal: a.WaitFinal, OpeningsFile: OpeningsFile(c.Openings)}
-	if approval.Key, err = a.RequestKey(c.requestID); err != nil {
-		return err
+	op.Plan = func() (*dealer.Batch, error) {
+		a.synced = a.synced && !c.TakesPart // the lot may have got a new id while this command waited
+		return dealer.Several(plan(s))
 	}
-	if results, err := s.Replay(ctx, approval); results != nil || err != nil {
-		return cmp.Or(err, c.print(a, results))
+	op.Decide = func(b *dealer.Batch) error { return c.confirm(a, b) }
+	done, err := s.Execute(ctx, op)
+	switch {
+	case a.DryRun:
+		return a.Show(NewPreview(done), err)
+	case err == nil && done.Posted != nil:
+		return a.PrintPosting(done.Posted)
+	case err == nil && done.Draft != nil:
+		return a.Show(NewDrafted(c.Draft, done.Draft), WriteDraft(c.Draft, done.Draft))
 	}
-	unlock := func() error { return nil }
-	if c.TakesPart && (s.Secret() != nil || !a.Interactive()) { // nobody waits for a passphrase to be typed
-		if unlock, err = s.Book.LockLots(ctx); err != nil {
-			return err
-		}
-		defer unlock()
-		a.synced = false
-	}
-	plans, err := plan(s)
-	if err == nil && a.Interactive() && !c.Yes && len(dealer.WarningCodes(plans...)) > 0 { // nor for an answer
-		_ = unlock()
-	}
-	if err == nil {
-		err = c.confirm(a, plans)
-	}
-	if err != nil {
-		// The same request, running at the same time, may be what stands in the way.
-		if results, _ := s.Replay(ctx, approval); results != nil {
-			return c.print(a, results)
-		}
-		return err
-	}
-	if len(plans) == 1 && plans[0].NeedsDraft() {
-		return c.writeDraft(ctx, a, s, plans[0])
-	}
-	approval.Accepted = dealer.WarningCodes(plans...)
-	size := dealer.PlansMax
-	if c.requestID != "" { // an id stands for one commit, which refuses too many
-		size = max(size, len(plans))
-	}
-	for batch := range slices.Chunk(plans, size) {
-		results, err := s.Commit(ctx, approval, batch...)
-		if err := cmp.Or(err, c.print(a, results)); err != nil {
-			return err
-		}
-	}
-	return nil
+	return cmp.Or(err, c.print(a, done.Results))
 }
 
+// operation returns the shop, and the options that the command line gives.
+func (c *Action) operation(a *App) (*dealer.Service, dealer.Operation, error) {
+	s, err := a.OwnShop()
+	if err != nil {
+		return nil, dealer.Operation{}, err
+	}
+	key, err := a.RequestKey(c.requestID)
+	return s, dealer.Operation{
+		Key:          key,
+		Strict:       c.strict,
+		LedgerJudges: a.OldScript(),
+		TakesPart:    c.TakesPart,
+		Attended:     c.asks(a) || a.Interactive() && s.Secret() == nil,
+		Cosign:       &dealer.Cosigning{ByFile: c.Draft != "", Keys: c.with},
+		WaitFinal:    a.WaitFinal,
+		OpeningsFile: OpeningsFile(c.Openings),
+	}, err
+}
+
+// asks reports whether a person decides on the warnings.
+func (c *Action) asks(a *App) bool { return a.Interactive() && !c.Yes }
+
 // confirm returns nil if all warnings are accepted: by a person, by --yes, or because a released script did not stop at them.
-func (c *Action) confirm(a *App, plans []*dealer.Plan) error {
-	var concerns []dealer.ItemConcern
-	for _, p := range plans {
-		if p.Obstacle != nil && (c.strict || !a.OldScript()) { // a script gets the ledger's own reason
-			return p.Obstacle
-		}
-		concerns = append(concerns, p.Concerns...)
+func (c *Action) confirm(a *App, b *dealer.Batch) error {
+	if b.NeedsDraft() && c.requestID != "" && (c.Draft != "" || a.shop.MayPost()) {
+		return fault.New(fault.Invalid, "request-id", "a draft records nothing; give the id to 'custody countersign' instead")
 	}
-	if err := a.shop.Strict(concerns); err != nil && c.strict {
-		return err
-	}
-	for _, p := range plans {
+	for _, p := range b.Plans {
 		confirm := c.confirmUnasked
-		if a.Interactive() && !c.Yes {
+		if c.asks(a) {
 			confirm = confirmByAsking
 		}
 		if err := confirm(a, p); err != nil {
@@ -197,8 +184,15 @@ func warningText(w dealer.Warning) string {
 	return w.Message
 }
 
+// warnOf prints a warning that does not stop the command. A dry run has it in its output instead.
+func (a *App) warnOf(w dealer.Warning) {
+	if !a.DryRun {
+		a.Warn(errors.New(warningText(w)))
+	}
+}
+
 func confirmByAsking(a *App, p *dealer.Plan) error {
-	if len(p.Warnings) == 0 {
+	if len(p.Warnings) == 0 || a.DryRun {
 		return nil
 	}
 	var lines []string
@@ -217,14 +211,14 @@ func (c *Action) confirmUnasked(a *App, p *dealer.Plan) error {
 	for _, w := range p.Warnings {
 		switch {
 		case w.Code == dealer.Irreversible:
-			if a.OldScript() && !c.Yes && a.Output != "json" && p.Obstacle == nil {
+			if a.OldScript() && !c.Yes && a.Output != "json" && p.Obstacle == nil && !a.DryRun {
 				a.Warn(fmt.Errorf("a terminal would have asked %q; say --yes to do without this warning", p.Question))
 			}
 		case w.Code == dealer.PartlyExposed: // the command explains it at length
 		case w.Routine, c.Yes, w.Code == dealer.PaymentMismatch, a.OldScript() && !slices.Contains(stopScripts, w.Code):
-			a.Warn(errors.New(warningText(w)))
+			a.warnOf(w)
 		default:
-			return &fault.Error{Code: w.Code, Values: w.Values, Err: errors.New(w.Message)}
+			return w.Err()
 		}
 	}
 	return nil
@@ -244,9 +238,8 @@ func (c *Action) printOne(a *App, result *dealer.Result) error {
 		return c.Print(result)
 	}
 	r := &performed{Duplicates: result.Duplicates, Exposed: result.Exposed, Screening: result.Screening, brief: !a.ShowsIDs()}
-	r.Written = a.Written(result.Receipt, result.Proof, result.Text)
+	r.Written = a.Executed(result, result.Text)
 	r.Item = result.Item.String()
-	r.Concerns = result.Concerns
 	if !r.brief && c.Scripted != nil {
 		r.Done = strings.Replace(c.Scripted(result), "%s", r.Item, 1)
 	}

@@ -40,6 +40,7 @@ type App struct {
 	// Omitted has the chosen items that the output leaves out; see Omit.
 	Omitted   dealer.Omissions
 	WaitFinal bool // --wait
+	DryRun    bool // --dry-run
 	// writes tells whether the command records events.
 	writes bool
 
@@ -95,7 +96,7 @@ func (a *App) Context() context.Context { return cmp.Or(a.ctx, context.Backgroun
 func (a *App) close() {
 	a.Close()
 	if a.shop != nil {
-		_ = a.shop.Book.Close() // every change is on disk already
+		_ = a.shop.Close() // every change is on disk already
 		a.shop = nil
 	}
 }

@@ -28,7 +28,7 @@ func (a *App) Book() (*book.Book, error) {
 
 // backUp copies what a command recorded into the book, and backs that up. It asks and prints nothing.
 func (a *App) backUp(outcome error) {
-	if a.shop == nil && !a.bookOpened || a.Context().Err() != nil || errors.Is(outcome, client.ErrUnreachable) {
+	if a.shop == nil && !a.bookOpened || a.DryRun || a.Context().Err() != nil || errors.Is(outcome, client.ErrUnreachable) {
 		return
 	}
 	a.Prompt, a.OnWarning, a.OnUnlock, a.AgentCommand = account.NoPrompt, nil, nil, nil

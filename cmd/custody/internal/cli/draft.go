@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -9,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -30,30 +28,6 @@ func (r *drafted) Text(w io.Writer) {
 
 // AddDraftFlags adds --draft and --with, for a plan that others sign too.
 func (c *Action) AddDraftFlags(cmd *cobra.Command) { DraftFlags(cmd, &c.Draft, &c.with) }
-
-func (c *Action) writeDraft(ctx context.Context, a *App, s *dealer.Service, p *dealer.Plan) error {
-	if c.Draft == "" && !s.MayPost() {
-		return dealer.ErrOthersMustSign
-	}
-	if c.requestID != "" {
-		return fault.New(fault.Invalid, "request-id", "a draft records nothing; give the id to 'custody countersign' instead")
-	}
-	if c.Draft == "" {
-		posting, err := s.PostPlan(ctx, p, c.with...)
-		if err != nil {
-			return err
-		}
-		return a.PrintPosting(posting)
-	}
-	d, err := s.Draft(ctx, p, c.with...)
-	if err != nil {
-		return err
-	}
-	if err := WriteDraft(c.Draft, d); err != nil {
-		return err
-	}
-	return a.Print(NewDrafted(c.Draft, d))
-}
 
 // PrintPosting prints where a posted draft stands, and warns of the nodes that missed it.
 func (a *App) PrintPosting(p *dealer.Posting) error {

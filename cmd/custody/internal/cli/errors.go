@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
@@ -138,7 +137,7 @@ func (a *App) explain(err error) errorReport {
 			" If its addresses have changed, ask it for a file of today's members, and run 'custody gov import FILE'."
 	}
 	if errors.Is(err, client.ErrOutcomeUnknown) && a.shop != nil {
-		if pending, _ := a.shop.Book.Outbox(); len(pending) > 0 {
+		if a.shop.Storage.HasPending() {
 			f.Hint += " It is kept on this computer, and sent again by itself; 'custody' lists it until it is confirmed."
 		}
 	}
@@ -151,7 +150,7 @@ func (a *App) explain(err error) errorReport {
 func (a *App) ownAssociation() string {
 	name := ""
 	if s := a.shopIfAny(); s != nil {
-		name, _ = s.Book.Note(book.Association, s.Book.Party.String())
+		name, _ = s.Settings.Association()
 	}
 	if a.Profile != nil {
 		name = a.Profile.Association

@@ -55,11 +55,11 @@ var anyID = regexp.MustCompile(`[0-9A-Z]{33}`)
 // Named replaces the ids in a text for people with names.
 func (a *App) Named(text string) string {
 	switch {
-	case a.wantsIDs() || !anyID.MatchString(text) || a.shopIfAny() == nil || a.shop.Book.Absent():
+	case a.wantsIDs() || !anyID.MatchString(text) || a.shopIfAny() == nil || a.shop.Storage.Absent():
 		return text
 	case !a.ShowsIDs():
 		return a.shop.Named(text)
-	case a.IsAssociation(a.shop.Book.Party): // its address book fills without anybody asking for it
+	case a.IsAssociation(a.shop.Party): // its address book fills without anybody asking for it
 		return text
 	}
 	return a.shop.PartnersNamed(text)

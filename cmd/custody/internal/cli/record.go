@@ -36,6 +36,8 @@ type Written struct {
 	Done  string          `json:"done"` // in a sentence
 	// Concerns are those of the goods when the event was planned; absent for an event that does not trade or work them.
 	Concerns []dealer.ItemConcern `json:"concerns,omitzero"`
+	// Warnings are those that were accepted; absent for an event that is not about goods.
+	Warnings []dealer.CodedWarning `json:"warnings,omitzero"`
 	// ClaimedElsewhere are numbers of the goods that others' goods claim too.
 	ClaimedElsewhere []format.Claim `json:"claimed_elsewhere,omitempty"`
 }
@@ -146,6 +148,14 @@ func (a *App) Written(receipt ledger.Receipt, proof *client.Proof, done string) 
 	} else if a.WaitFinal {
 		a.AfterOutput = NotFinal(receipt.Event, a.Timeout)
 	}
+	return w
+}
+
+// Executed is Written for the result of a plan.
+func (a *App) Executed(r *dealer.Result, done string) *Written {
+	w := a.Written(r.Receipt, r.Proof, done)
+	w.Concerns = r.Concerns
+	w.Warnings = append([]dealer.CodedWarning{}, r.Accepted...)
 	return w
 }
 

@@ -1,61 +1,56 @@
 package cli
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 )
 
 // CommitShipment is Commit for an action on a shipment. A terminal always asks, after it has printed what shown
 // returns. shown may be nil.
 func (c *Action) CommitShipment(a *App, shown func(*dealer.ShipmentPlan) Result, plan func(*dealer.Service) (*dealer.ShipmentPlan, error)) error {
-	s, err := a.OwnShop()
+	done, err := c.ExecuteShipment(a, shown, plan)
 	if err != nil {
 		return err
 	}
-	approval := dealer.Approval{WaitFinal: a.WaitFinal}
-	if approval.Key, err = a.RequestKey(c.requestID); err != nil {
-		return err
+	if len(done.Results) == 0 && (!a.DryRun || len(done.Planned.Plans) == 0) {
+		a.AfterOutput = nil // it takes no node, so it has not failed for want of one
 	}
-	if result, err := s.ReplayShipment(a.Context(), approval); result != nil || err != nil {
-		return cmp.Or(err, printShipped(a, result))
+	if a.DryRun {
+		return a.Print(NewPreview(done))
 	}
-	if s, err = a.CopiedShop(); err != nil {
-		return err
-	}
-	if isLockedOut(a.AfterOutput) { // nothing that this book notes would reach anybody
-		return a.AfterOutput
-	}
-	p, err := plan(s)
-	if err == nil {
-		err = c.confirmShipment(a, p, shown)
-	}
+	return printShipped(a, done)
+}
+
+// ExecuteShipment is CommitShipment without the output.
+func (c *Action) ExecuteShipment(
+	a *App, shown func(*dealer.ShipmentPlan) Result, plan func(*dealer.Service) (*dealer.ShipmentPlan, error),
+) (dealer.Outcome, error) {
+	s, op, err := c.operation(a)
 	if err != nil {
-		// The same request, running at the same time, may be what stands in the way.
-		if result, _ := s.ReplayShipment(a.Context(), approval); result != nil {
-			return printShipped(a, result)
+		return dealer.Outcome{}, err
+	}
+	op.Plan = func() (*dealer.Batch, error) {
+		if _, err := a.CopiedShop(); err != nil {
+			return nil, err
 		}
-		return err
+		if isLockedOut(a.AfterOutput) { // nothing that this book notes would reach anybody
+			return nil, a.AfterOutput
+		}
+		return dealer.OfShipment(plan(s))
 	}
-	approval.Accepted = p.Codes()
-	result, err := s.CommitShipment(a.Context(), approval, p)
-	if err == nil && len(result.Results) == 0 { // it took no node, so it has not failed for want of one
-		a.AfterOutput = nil
-	}
-	return cmp.Or(err, printShipped(a, result))
+	op.Decide = func(b *dealer.Batch) error { return c.confirmShipment(a, b.Shipment, shown) }
+	return s.Execute(a.Context(), op)
 }
 
 func (c *Action) confirmShipment(a *App, p *dealer.ShipmentPlan, shown func(*dealer.ShipmentPlan) Result) error {
-	if err := a.shop.Strict(p.Concerns); err != nil && c.strict {
-		return err
-	}
-	if a.Interactive() && !c.Yes {
+	if c.asks(a) {
+		if a.DryRun {
+			return nil
+		}
 		var question strings.Builder
 		if shown != nil {
 			shown(p).Text(&question)
@@ -66,34 +61,31 @@ func (c *Action) confirmShipment(a *App, p *dealer.ShipmentPlan, shown func(*dea
 		return a.Confirm(question.String() + p.Question)
 	}
 	if at := slices.IndexFunc(p.Warnings, func(w dealer.Warning) bool { return !w.Routine }); at >= 0 && !c.Yes {
-		w := p.Warnings[at]
-		return &ExitError{Code: ExitLocal, Err: &fault.Error{Code: w.Code, Values: w.Values, Err: errors.New(w.Message)}, Hint: "Nothing was signed. To go on all the same, say --yes."}
+		return &ExitError{Code: ExitLocal, Err: p.Warnings[at].Err(), Hint: "Nothing was signed. To go on all the same, say --yes."}
 	}
 	for _, w := range p.Warnings {
 		if w.Code != dealer.SaleWaits { // the result says so
-			a.Warn(errors.New(warningText(w)))
+			a.warnOf(w)
 		}
 	}
 	return nil
 }
 
 type shipped struct {
-	Shipment string               `json:"shipment,omitempty"`
-	Done     string               `json:"done"`
-	Events   []*Written           `json:"events"`
-	Concerns []dealer.ItemConcern `json:"concerns"`
+	Shipment string                `json:"shipment,omitempty"`
+	Done     string                `json:"done"`
+	Events   []*Written            `json:"events"`
+	Concerns []dealer.ItemConcern  `json:"concerns"`
+	Warnings []dealer.CodedWarning `json:"warnings"`
 }
 
-func printShipped(a *App, result *dealer.ShipmentResult) error {
-	if result == nil {
-		return nil
-	}
+func printShipped(a *App, result dealer.Outcome) error {
 	r := shipped{Shipment: result.Shipment, Done: result.Text, Events: []*Written{}}
 	r.Concerns = append([]dealer.ItemConcern{}, result.Concerns...)
+	r.Warnings = append([]dealer.CodedWarning{}, result.Warnings...)
 	for _, event := range result.Results {
-		w := a.Written(event.Receipt, event.Proof, event.Text)
+		w := a.Executed(event, event.Text)
 		w.Item = event.Item.String()
-		w.Concerns = event.Concerns
 		r.Events = append(r.Events, w)
 	}
 	return a.Print(r)

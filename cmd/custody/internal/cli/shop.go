@@ -20,6 +20,7 @@ func (a *App) Shop() (_ *dealer.Service, err error) {
 	if a.shop == nil {
 		if a.shop, err = dealer.Open(&a.Account); err == nil {
 			a.shop.ForPrograms = a.Output == "json"
+			a.shop.DryRun = a.DryRun
 		}
 	}
 	return a.shop, err
@@ -54,7 +55,7 @@ func (a *App) CopiedShop() (*dealer.Service, error) {
 		return nil, err
 	}
 	err = a.sync(s)
-	if size, _ := s.Book.Synced(); size == 0 || a.Output == "json" || a.Context().Err() != nil {
+	if size, _ := s.Storage.Synced(); size == 0 || a.Output == "json" || a.Context().Err() != nil {
 		return s, err
 	}
 	switch {
@@ -65,7 +66,7 @@ func (a *App) CopiedShop() (*dealer.Service, error) {
 	default:
 		return s, err
 	}
-	if titles, _ := s.Book.Uncopied(); len(titles) > 0 {
+	if titles, _ := s.Storage.Uncopied(); len(titles) > 0 {
 		a.Warn(fmt.Errorf("it does not show these entries of yours yet: %s", words.OneLine(words.Some(titles, 10, "and"))))
 	}
 	a.AfterOutput = err
@@ -86,7 +87,7 @@ func isLockedOut(err error) bool {
 // SyncedIfOwnShop is SyncedShop for a party, and Shop for a reader that has none.
 func (a *App) SyncedIfOwnShop() (*dealer.Service, error) {
 	s, err := a.Shop()
-	if err != nil || s.Book.Party == (ledger.PartyID{}) {
+	if err != nil || s.Party == (ledger.PartyID{}) {
 		return s, err
 	}
 	if err := a.sync(s); err != nil {
@@ -97,7 +98,7 @@ func (a *App) SyncedIfOwnShop() (*dealer.Service, error) {
 
 // sync asks once a command.
 func (a *App) sync(s *dealer.Service) error {
-	if !a.synced && s.Book.Party != (ledger.PartyID{}) {
+	if !a.synced && s.Party != (ledger.PartyID{}) {
 		a.synced, a.syncErr = true, s.SyncCopy(a.Context())
 		if revived := s.RevivedKeys(); revived != "" && a.syncErr == nil && a.Output != "json" && !a.isInbox {
 			a.Warn(errors.New(revived + " " + nextStep(dealer.KeyRevived, nil)))

@@ -245,7 +245,7 @@ func (a *Answer) Refusal() error {
 
 // CommitAnswer keeps an answer's files and records its changes as supplier declarations, in groups. It compares
 // the answer with the stock again and signs only what a.Changes had and is still new, so a repeat signs nothing.
-// After an error, a.Recorded says how far it came.
+// After an error, a.Recorded says how far it came. A dry run ends after the checks.
 func (s *Service) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool) error {
 	if err := a.Refusal(); err != nil && !skipErrors {
 		return err
@@ -254,6 +254,14 @@ func (s *Service) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool) 
 		if err := s.needRules(ctx, ledger.RulesVersion3, "a supplier declaration"); err != nil {
 			return err
 		}
+		if err := s.checkKey(ledger.ScopeAttest); err != nil {
+			return err
+		}
+	}
+	if s.DryRun {
+		return nil
+	}
+	if len(a.Changes) > 0 {
 		if _, err := s.Signer(); err != nil { // before the lock: it may wait for a person
 			return err
 		}
@@ -273,7 +281,7 @@ func (s *Service) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool) 
 	step := meter.Begin(ctx, "Recording origins", len(plans))
 	defer step.End()
 	for batch := range slices.Chunk(plans, answerBatch) {
-		if _, err := s.Commit(ctx, Approval{}, batch...); err != nil {
+		if _, err := s.Execute(ctx, Operation{Plan: Planned(batch...)}); err != nil {
 			return err
 		}
 		a.Recorded += len(batch)

@@ -111,7 +111,7 @@ func TestLargeAnswerIsRecordedOnceInGroups(t *testing.T) {
 	if recorded := answers[0].Recorded + answers[1].Recorded; recorded != 2*count-1 || commits != 2 || s.gapsCount() != 1 {
 		t.Errorf("%d recorded in %d commits, %d gaps left", recorded, commits, s.gapsCount())
 	}
-	file := must(s.Files(items[1]))[0]
+	file := must(s.Files.List(items[1]))[0]
 	for entry, err := range s.Client.History(t.Context(), items[1], client.Linearizable) {
 		body, ok := must(entry, err).Event.Body.(*custodyv1.Attest)
 		if _, hidden := entry.Event.Commitment(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER); ok &&
@@ -274,8 +274,8 @@ func TestSuppliersAreMergedAndForgotten(t *testing.T) {
 	other.record(other.planTable(table))
 	merge(other, s)
 	purchase := must(s.Book.Trades(book.Purchases))[0]
-	if purchase.Name != castings || day(purchase.At) != "2001-02-03" || len(must(s.Files(items[0]))) != 2 || s.gapsCount() != 1 {
-		t.Errorf("after the merge: %+v, files %v", purchase, must(s.Files(items[0])))
+	if purchase.Name != castings || day(purchase.At) != "2001-02-03" || len(must(s.Files.List(items[0]))) != 2 || s.gapsCount() != 1 {
+		t.Errorf("after the merge: %+v, files %v", purchase, must(s.Files.List(items[0])))
 	}
 
 	must(0, s.Book.Forget(must(s.Book.Mentions(castings))))

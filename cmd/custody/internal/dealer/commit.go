@@ -18,24 +18,14 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// PlansMax is the most plans that one Commit takes.
+// PlansMax is the most plans that are recorded together.
 const PlansMax = ledger.GroupEventsMax
 
-// Codes of the errors of Commit.
+// Codes of the errors of Execute.
 const (
 	ItemPending fault.Code = "item-pending" // an earlier request on the item has an unknown outcome
 	ItemChanged fault.Code = "item-changed" // an earlier request was recorded after the plan was made
 )
-
-// Approval is a caller's decision to sign plans.
-type Approval struct {
-	Accepted []fault.Code // the warnings that the caller has accepted
-	Key      RequestKey
-	// WaitFinal also waits for the proof that the events are final.
-	WaitFinal bool
-	// OpeningsFile, if set, receives a copy of the private values and their salts.
-	OpeningsFile string
-}
 
 // Result is a plan that the ledger has recorded. The book stores it as JSON.
 type Result struct {
@@ -45,20 +35,17 @@ type Result struct {
 	Proof *client.Proof `json:"-"`
 }
 
-// Commit signs plans and records all of them or none.
-//
-// After a refusal, or if no node was reached, the book is unchanged. After client.ErrOutcomeUnknown
-// or a crash the request stays in the outbox: it locks its items, and later calls send the same bytes again.
-func (s *Service) Commit(ctx context.Context, approval Approval, plans ...*Plan) ([]*Result, error) {
-	results, err := s.signAndSend(ctx, approval, plans)
+// commitPlans signs approved plans, and records all of them or none.
+func (s *Service) commitPlans(ctx context.Context, op Operation, plans []*Plan) ([]*Result, error) {
+	results, err := s.signAndSend(ctx, op, plans)
 	if err == nil && slices.ContainsFunc(plans, func(p *Plan) bool { return p.listed != nil || len(p.change.Notes) > 0 }) {
 		s.post(ctx) // outside the lock of the outbox: trade never waits for mail
 	}
 	return results, err
 }
 
-func (s *Service) signAndSend(ctx context.Context, approval Approval, plans []*Plan) ([]*Result, error) {
-	if err := checkPlans(plans, approval.Accepted); err != nil {
+func (s *Service) signAndSend(ctx context.Context, op Operation, plans []*Plan) ([]*Result, error) {
+	if err := checkPlans(plans); err != nil {
 		return nil, err
 	}
 	signer, err := s.Signer() // before the lock: it may wait for a person
@@ -70,7 +57,7 @@ func (s *Service) signAndSend(ctx context.Context, approval Approval, plans []*P
 		return nil, err
 	}
 	defer unlock()
-	if results, err := s.replay(ctx, approval); results != nil || err != nil {
+	if results, err := s.replay(ctx, op); results != nil || err != nil {
 		return results, err
 	}
 	if err := s.checkUnlocked(ctx, plans); err != nil {
@@ -79,7 +66,7 @@ func (s *Service) signAndSend(ctx context.Context, approval Approval, plans []*P
 	if err := s.checkCurrent(ctx, plans); err != nil {
 		return nil, err
 	}
-	r, err := s.sign(signer, approval, plans)
+	r, err := s.sign(signer, op, plans)
 	if err != nil {
 		return nil, err
 	}
@@ -91,7 +78,7 @@ func (s *Service) signAndSend(ctx context.Context, approval Approval, plans []*P
 		return nil, err
 	}
 	s.step("stored")
-	results, err := s.send(ctx, r, approval.WaitFinal)
+	results, err := s.send(ctx, r, op.WaitFinal)
 	return results, s.explainFailure(ctx, eventPlans(plans), err)
 }
 
@@ -109,7 +96,7 @@ func (s *Service) step(name string) {
 	}
 }
 
-func checkPlans(plans []*Plan, accepted []fault.Code) error {
+func checkPlans(plans []*Plan) error {
 	if len(plans) == 0 || len(plans) > PlansMax {
 		return fault.New(fault.Invalid, "", "%d items at once: expected 1 to %d", len(plans), PlansMax)
 	}
@@ -124,11 +111,6 @@ func checkPlans(plans []*Plan, accepted []fault.Code) error {
 			return newRefusal(&client.Refused{Reason: ledger.StalePrev, Message: what}, NamedTwice, what)
 		}
 		seen[p.subject()] = true
-		for _, w := range p.Warnings {
-			if !slices.Contains(accepted, w.Code) {
-				return &fault.Error{Code: w.Code, Field: w.Field, Values: w.Values, Err: errors.New(w.Message)}
-			}
-		}
 		for _, value := range p.private {
 			if len(value) > ledger.OpeningValueBytesMax {
 				return fault.New(fault.Invalid, "", "%.40q...: expected at most %d bytes", value, ledger.OpeningValueBytesMax)
@@ -228,7 +210,7 @@ func (p *Plan) items() (items []ledger.ItemID) {
 	return items
 }
 
-func (s *Service) sign(by Signer, approval Approval, plans []*Plan) (*request, error) {
+func (s *Service) sign(by Signer, op Operation, plans []*Plan) (*request, error) {
 	if count := len(eventPlans(plans)); count > 1 {
 		group, err := client.NewGroup(rand.Reader, count)
 		if err != nil {
@@ -236,7 +218,7 @@ func (s *Service) sign(by Signer, approval Approval, plans []*Plan) (*request, e
 		}
 		by.Author = by.Author.In(group)
 	}
-	r := &request{Key: approval.Key, SignedAt: s.Now()}
+	r := &request{Key: op.Key, SignedAt: s.Now()}
 	var openings []book.Opening
 	for _, p := range plans {
 		for _, taking := range p.splits {
@@ -272,14 +254,15 @@ func (s *Service) sign(by Signer, approval Approval, plans []*Plan) (*request, e
 			return nil, err
 		}
 	}
-	if approval.OpeningsFile == "" || len(openings) == 0 {
+	if op.OpeningsFile == "" || len(openings) == 0 {
 		return r, nil
 	}
-	return r, book.AppendOpenings(approval.OpeningsFile, openings)
+	return r, book.AppendOpenings(op.OpeningsFile, openings)
 }
 
 func (by Signer) sign(p *Plan) (e signedPlan, err error) {
 	e = signedPlan{Summary: p.Summary, Change: p.change}
+	e.Accepted = coded(p.Warnings)
 	if p.received != nil {
 		e.Event, err = p.received.Draft.Signed()
 		return e, err

@@ -15,6 +15,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -26,21 +27,17 @@ var order = Sale{Customer: "A Customer", Price: "900 USD", Invoice: "1001", Paym
 func (m market) restart(s *Service) *Service {
 	b := must(book.Open(s.Book.Path, s.Book.Owner))
 	m.tb.Cleanup(func() { b.Close() })
-	return &Service{Book: b, Client: s.Client, Now: s.Now, Signer: s.Signer, Secret: s.Secret, Mail: s.Mail}
+	return &Service{Data: shopdata.Of(b), Book: b, Client: s.Client, Now: s.Now, Signer: s.Signer, Secret: s.Secret, Mail: s.Mail}
 }
 
 // sell does what a front end does.
 func (s *Service) sell(id string, item Target, sale Sale) ([]*Result, error) {
 	ctx := context.Background()
-	approval := Approval{Accepted: []fault.Code{Irreversible}, Key: must(NewRequestKey(id, item.Item.String(), sale.Customer))}
-	if results, err := s.Replay(ctx, approval); results != nil || err != nil {
-		return results, err
-	}
-	plan, err := s.PlanSale(ctx, item, sale)
-	if err != nil {
-		return nil, err
-	}
-	return s.Commit(ctx, approval, plan)
+	done, err := s.Execute(ctx, Operation{
+		Key: must(NewRequestKey(id, item.Item.String(), sale.Customer)), Decide: AcceptAll, LedgerJudges: true,
+		Plan: func() (*Batch, error) { return One(s.PlanSale(ctx, item, sale)) },
+	})
+	return done.Results, err
 }
 
 // killAfter runs work until a step of Commit. Only the lock is released, as at the end of a process.

@@ -56,7 +56,7 @@ func (s *Service) AddCard(c Card) error {
 			return err
 		}
 	}
-	if known, err := s.Book.Note(book.Telephone, c.Party.String()); err != nil || known != "" || c.Telephone == "" {
+	if known, err := s.Book.Note(book.Telephone, c.Party.String()); err != nil || known != "" || c.Telephone == "" || s.DryRun {
 		return err
 	}
 	return s.Book.SetNote(book.Telephone, c.Party.String(), c.Telephone)
@@ -73,6 +73,9 @@ func (s *Service) AddContact(party ledger.PartyID, name string) error {
 		if other != party && parse.Key(taken) == parse.Key(name) {
 			return fault.New(NameTaken, "", "your address book has another business called %q (%.8s, not %.8s); call them to find out which is right", taken, other, party)
 		}
+	}
+	if s.DryRun {
+		return nil
 	}
 	return s.Book.SetNote(book.PartyName, party.String(), name)
 }
@@ -204,14 +207,6 @@ func (s *Service) Names() map[ledger.PartyID]string {
 	names, _ := s.Book.Contacts()
 	maps.DeleteFunc(names, func(_ ledger.PartyID, name string) bool { return name == "" })
 	return names
-}
-
-// SetLetterhead changes the business's own details, and returns them. Empty fields change nothing.
-func (s *Service) SetLetterhead(change book.Business) (book.Business, error) {
-	if err := s.Book.SetBusiness(change); err != nil {
-		return book.Business{}, err
-	}
-	return s.Book.Business()
 }
 
 // Card returns the business's own card.

@@ -148,7 +148,7 @@ func verdictOn(d *custodyv1.Attest, records []IssuerRecord, shared bool) (outcom
 	return outcome, why
 }
 
-// AnswerRounds divides the copies that Judge answered so that no round names an item twice, which Commit refuses.
+// AnswerRounds divides the copies that Judge answered so that no round names an item twice, which Execute refuses.
 func AnswerRounds(answered []FiledCopy) (rounds [][]FiledCopy) {
 	seen := map[string]int{}
 	for _, c := range answered {

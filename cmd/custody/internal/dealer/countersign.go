@@ -1,6 +1,7 @@
 package dealer
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -21,7 +22,7 @@ const (
 	DraftForOtherLedger fault.Code = "draft-for-other-ledger"
 )
 
-// ErrOthersMustSign is returned by Commit for a plan that needs a draft.
+// ErrOthersMustSign is returned by Execute for a plan that needs a draft.
 var ErrOthersMustSign error = fault.New(OthersMustSign, "", "others have to sign this event")
 
 // cosigners are the other parties that sign a plan, and the scopes that their keys need.
@@ -39,16 +40,33 @@ func (p *Plan) cosignWith(association ledger.PartyID) []byte {
 	return association[:]
 }
 
-// NeedsDraft reports whether others sign the plan too, so that it goes to Draft instead of Commit.
+// NeedsDraft reports whether others sign the plan too.
 func (p *Plan) NeedsDraft() bool { return p.cosigners != nil }
 
-// Draft signs a plan for others to countersign, optionally with the keys of the given ids. It records nothing.
-func (s *Service) Draft(ctx context.Context, p *Plan, keyIDs ...string) (*ledger.Draft, error) {
-	signer, err := s.Signer()
-	if err != nil {
-		return nil, err
+// draft signs a batch's only plan for others to countersign. It records nothing.
+func (c *Cosigning) draft(ctx context.Context, s *Service, b *Batch) (o Outcome, err error) {
+	p := b.Plans[0]
+	if !c.ByFile {
+		if _, err := s.Client.RecentMembers(ctx); err != nil {
+			return o, err
+		}
+		if !s.MayPost() {
+			return o, ErrOthersMustSign
+		}
 	}
-	return s.draftBy(ctx, signer, p, keyIDs)
+	if s.DryRun {
+		_, err := Countersigners(ctx, s.Client, p.cosigners.scopes, c.Keys, p.cosigners.parties...)
+		return Outcome{Planned: b}, cmp.Or(err, s.checkUnlocked(ctx, b.Plans))
+	}
+	signer, err := s.Signer()
+	switch {
+	case err != nil:
+	case c.ByFile:
+		o.Draft, err = s.draftBy(ctx, signer, p, c.Keys)
+	default:
+		o.Posted, err = s.postPlan(ctx, signer, p, c.Keys)
+	}
+	return o, err
 }
 
 func (p *Plan) hasBody(body any) bool {
@@ -57,9 +75,6 @@ func (p *Plan) hasBody(body any) bool {
 }
 
 func (s *Service) draftBy(ctx context.Context, signer Signer, p *Plan, keyIDs []string) (*ledger.Draft, error) {
-	if !p.NeedsDraft() {
-		return nil, fault.New(fault.Invalid, "draft", "nobody else has to sign this event; leave it out")
-	}
 	keys, err := Countersigners(ctx, s.Client, p.cosigners.scopes, keyIDs, p.cosigners.parties...)
 	if err != nil {
 		return nil, err
@@ -124,8 +139,14 @@ func (s *Service) received(draft *ledger.Draft, event *ledger.Event) (*ReceivedD
 }
 
 // Countersign adds the party's signature to d. If that completes it, Countersign returns the plan
-// that records it. Otherwise the plan is nil, and d.Draft goes to the next signer.
+// that records it. Otherwise the plan is nil, and d.Draft goes to the next signer. A dry run gets the plan unsigned.
 func (s *Service) Countersign(d *ReceivedDraft) (*Plan, error) {
+	if s.DryRun {
+		if !slices.Contains(d.Draft.Signers, s.publicKey()) {
+			return nil, fault.New(DraftOtherKey, "", "this draft does not name your key; it names %d others", len(d.Draft.Signers))
+		}
+		return d.plan(), nil
+	}
 	signer, err := s.Signer()
 	if err != nil {
 		return nil, err
@@ -136,6 +157,10 @@ func (s *Service) Countersign(d *ReceivedDraft) (*Plan, error) {
 	if len(d.Draft.Missing()) > 0 {
 		return nil, nil
 	}
+	return d.plan(), nil
+}
+
+func (d *ReceivedDraft) plan() *Plan {
 	p := &Plan{Line: &Line{}, received: d}
 	p.Title = "Countersign: " + format.EventText(d.Event.Body)
 	p.Question = p.Title + "?"
@@ -143,5 +168,5 @@ func (s *Service) Countersign(d *ReceivedDraft) (*Plan, error) {
 	if items := p.items(); len(items) > 0 {
 		p.Item = items[0]
 	}
-	return p, nil
+	return p
 }

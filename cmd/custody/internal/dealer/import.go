@@ -63,6 +63,27 @@ type Import struct {
 	unlock      func() error // nil unless the import lock is held
 }
 
+// OpenImport is ReadImport with the account's book, if it has one. It needs no ledger. Call closeBook once the
+// list's questions are answered and Compare has run.
+func OpenImport(a *account.Account, r ImportRequest) (_ *Import, closeBook func() error, err error) {
+	var b *book.Book
+	closeBook = func() error { return nil }
+	if a.BookPath() != "" {
+		if b, err = a.Book(); err != nil {
+			return nil, nil, err
+		}
+		closeBook = b.Close
+	}
+	i, err := ReadImport(b, r)
+	if err != nil {
+		_ = closeBook() // nothing was written
+	}
+	return i, closeBook, err
+}
+
+// Read is ReadImport with a service's book.
+func (r ImportRequest) Read(s *Service) (*Import, error) { return ReadImport(s.Book, r) }
+
 // ReadImport reads a list. It needs neither key nor node, and b may be nil.
 func ReadImport(b *book.Book, r ImportRequest) (*Import, error) {
 	i := &Import{ImportRequest: r, book: b}

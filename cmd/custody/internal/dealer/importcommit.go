@@ -121,6 +121,11 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 	if err := s.checkImportPlan(ctx, i, signer); err != nil {
 		return r, err
 	}
+	if i.Plan.New > 0 {
+		if err := s.checkKey(ledger.ScopeRegister); err != nil {
+			return r, err
+		}
+	}
 	if err := i.remember(); err != nil {
 		return r, err
 	}

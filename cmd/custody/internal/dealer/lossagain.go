@@ -33,7 +33,7 @@ type replacement struct {
 
 // PlanAgain plans a new event that says what a lost one said. Labels, photos, prices and payments move to it.
 // The lines of a shipment are one plan, which names those that it leaves out.
-// Commit each plan before the next, in the order of Losses: a later event may need the ids of an earlier one.
+// Execute each plan before the next, in the order of Losses: a later event may need the ids of an earlier one.
 func (s *Service) PlanAgain(ctx context.Context, event ledger.EventID) (*Plan, error) {
 	return s.planAgain(ctx, event, false)
 }

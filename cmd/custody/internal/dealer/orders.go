@@ -199,6 +199,9 @@ func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderf
 // CommitOrders signs what PlanOrders found, piece by piece, and updates the outcomes. A refusal holds back only the
 // lines of its SKU. After an error, importing the file again goes on with the rest.
 func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
+	if s.DryRun {
+		return nil
+	}
 	if err := s.writeNotes(o.notes...); err != nil {
 		return err
 	}
@@ -260,28 +263,17 @@ type orderStep struct {
 }
 
 func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderStep) (*Result, error) {
-	id := step.record.id()
-	approval := Approval{Key: RequestKey{ID: id, Digest: id}}
-	results, err := s.Replay(ctx, approval) // another import may have run since the preview
-	if results == nil && err == nil {
-		var p *Plan
-		if p, err = s.planOrderStep(ctx, l, step); err != nil {
-			return nil, err
-		}
-		p.change.Notes = append(p.change.Notes, step.record.note())
-		approval.Accepted = WarningCodes(p)
-		results, err = s.Commit(ctx, approval, p)
-	}
+	done, err := s.Execute(ctx, l.operation(ctx, s, step))
 	if err == nil {
 		err = s.syncLedger(ctx) // the next part's number depends on it
 	}
 	if err != nil {
 		return nil, err
 	}
-	item := results[0].Item
+	item := done.Results[0].Item
 	if step.record.Kind == orderfile.Return {
 		step.lot.item = item
-		return results[0], nil
+		return done.Results[0], nil
 	}
 	step.sale.item = item
 	if item != step.lot.item { // the rest is a new item with the old number
@@ -290,13 +282,32 @@ func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderS
 		if at := slices.IndexFunc(rest, func(l *Line) bool { return l.State == InStock && l.Stock == step.lot.stock }); at >= 0 {
 			step.lot.item = rest[at].ID
 		}
-		return results[0], err
+		return done.Results[0], err
 	}
-	return results[0], nil
+	return done.Results[0], nil
 }
 
-// planOrderStep fails where a sale at the counter would ask a question.
-func (s *Service) planOrderStep(ctx context.Context, l *OrderLine, step orderStep) (p *Plan, err error) {
+// operation returns that of one step. It has a request id, because another import may have run since the preview.
+func (l *OrderLine) operation(ctx context.Context, s *Service, step orderStep) Operation {
+	id := step.record.id()
+	return Operation{
+		Key: RequestKey{ID: id, Digest: id}, Strict: l.strict, TakesPart: step.lot != nil && step.lot.several,
+		Plan:   func() (*Batch, error) { return One(l.plan(ctx, s, step)) },
+		Decide: l.decide,
+	}
+}
+
+// preview returns the plan of a step, or the reason for which Execute would not sign it.
+func (l *OrderLine) preview(ctx context.Context, s *Service, step orderStep) (*Plan, error) {
+	op := l.operation(ctx, s, step)
+	b, err := op.Plan()
+	if err != nil {
+		return nil, err
+	}
+	return b.Plans[0], op.approve(s, b)
+}
+
+func (l *OrderLine) plan(ctx context.Context, s *Service, step orderStep) (p *Plan, err error) {
 	if step.record.Kind == orderfile.Return {
 		p, err = s.PlanTakeBack(ctx, Target{Item: step.sale.item}, TakingIn{Exactly: true})
 	} else {
@@ -308,24 +319,27 @@ func (s *Service) planOrderStep(ctx context.Context, l *OrderLine, step orderSte
 	if p.Concerns != nil {
 		l.Concerns = append(p.Line.ItemConcerns(), slices.DeleteFunc(l.Concerns, func(c ItemConcern) bool { return c.Item == p.Item.String() })...)
 	}
-	if err := s.Strict(p.Concerns); err != nil && l.strict {
-		return nil, err
-	}
-	for _, w := range p.Warnings {
+	p.change.Notes = append(p.change.Notes, step.record.note())
+	return p, nil
+}
+
+// decide fails where a sale at the counter would ask a question.
+func (l *OrderLine) decide(b *Batch) error {
+	for _, w := range b.Warnings {
 		if !w.Routine && w.Code != PaymentMismatch { // payments include tax
-			return nil, fault.New(w.Code, "", "%s", w.Message)
+			return w.Err()
 		}
 	}
-	if err := cmp.Or(p.Obstacle, blocked(p), CheckScopes(s.Scopes, p.Scopes())); err != nil {
-		return nil, err
+	if err := blocked(b.Plans[0]); err != nil {
+		return err
 	}
-	for _, w := range p.Warnings {
+	for _, w := range b.Warnings {
 		if w.Concern != nil && len(l.told.With(*w.Concern)) > len(l.told) {
 			l.told = l.told.With(*w.Concern)
 			l.Check = words.Join("; ", l.Check, w.Message)
 		}
 	}
-	return p, nil
+	return nil
 }
 
 // refusals are the ledger's answers to a sale of goods with a concern.

@@ -178,7 +178,7 @@ func TestForm8300(t *testing.T) {
 	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	s := m.open(m.Dealer())
-	must(s.SetLetterhead(book.Business{Country: "US"}))
+	must(s.Settings.SetLetterhead(book.Business{Country: "US"}))
 	today := s.Now()
 	sell := func(customer, price, means, amount string, on time.Time) *Result {
 		sale := Sale{Customer: customer, Price: price, Day: on, Payments: []book.Payment{{Means: means, Amount: amount}}}
@@ -200,7 +200,7 @@ func TestForm8300(t *testing.T) {
 		wantEqual(t, "remarks on "+c.Name, len(c.Flags), strings.Count("BD", c.Name))
 		wantEqual(t, "euros", strings.Contains(strings.ToLower(fmt.Sprint(c.Flags)), "eur"), false)
 	}
-	must(s.SetLetterhead(book.Business{Country: "BE"}))
+	must(s.Settings.SetLetterhead(book.Business{Country: "BE"}))
 	reminds("in Belgium", sell("E", "15000 USD", "cash", "", today), false)
 	wantEqual(t, "remarks on a card sale", len(must(s.Sales(SalesQuery{Text: "A"})).Customers[0].Flags), 0)
 }
@@ -245,7 +245,7 @@ func TestLayawayPaymentsKeepTheirDays(t *testing.T) {
 	t.Parallel()
 	m := newMarket(t)
 	s := m.open(m.Dealer())
-	must(s.SetLetterhead(book.Business{Country: "US"}))
+	must(s.Settings.SetLetterhead(book.Business{Country: "US"}))
 	s.stone("A")
 	s.stone("B")
 	const (

@@ -318,7 +318,7 @@ func (m *orderMatcher) try(ctx context.Context, l *OrderLine) error {
 			continue
 		}
 		tried[item] = true
-		if _, err := m.planOrderStep(ctx, l, step); err != nil && concernsOneLine(err) {
+		if _, err := l.preview(ctx, m.Service, step); err != nil && concernsOneLine(err) {
 			l.refuse(m.Service, err)
 			return nil
 		} else if err != nil {

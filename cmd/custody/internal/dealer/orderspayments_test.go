@@ -12,7 +12,7 @@ func TestPaymentsAreBookedOnceOrListed(t *testing.T) {
 	t.Parallel()
 	m := newMarket(t)
 	s := m.open(m.Dealer())
-	must(s.SetLetterhead(book.Business{Country: "US"}))
+	must(s.Settings.SetLetterhead(book.Business{Country: "US"}))
 	// An export is a status and payments, each as day/amount/means. The price is 12,000.
 	for i, c := range []struct {
 		first, second string

@@ -17,7 +17,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// request is a signed Commit. The outbox stores it as JSON. Only the holder of the outbox lock
+// request is a signed group of plans. The outbox stores it as JSON. Only the holder of the outbox lock
 // sends or removes one, so a request that its first sender could not send was sent by nobody.
 type request struct {
 	Key      RequestKey      `json:"key"`
@@ -96,6 +96,9 @@ func isFailure(err error) bool {
 // resend sends a request that may be recorded already. It fails with a refusal, after which the
 // request has left the outbox, or with client.ErrOutcomeUnknown.
 func (s *Service) resend(ctx context.Context, r *request, waitFinal bool) ([]*Result, error) {
+	if s.DryRun {
+		return nil, &client.OutcomeUnknown{Event: r.id(), Cause: errDryRun}
+	}
 	receipts, proofs, err := s.append(ctx, r, waitFinal)
 	if refused, ok := errors.AsType[*client.Refused](err); ok && isFailure(err) {
 		// A node may refuse, say for a revoked key, before it sees that it has the event.

@@ -146,7 +146,7 @@ func (s *Service) changePayments(
 		return nil, err
 	}
 	defer unlock()
-	if results, err := s.replay(ctx, Approval{Key: r.Key}); err != nil {
+	if results, err := s.replay(ctx, Operation{Key: r.Key}); err != nil {
 		return nil, err
 	} else if results != nil {
 		return results[0], nil

@@ -37,7 +37,7 @@ type Plan struct {
 	Summary
 	Line     *Line  // the item before the event
 	Question string // Sell AL-101 (round diamond 1.01 ct) to A Customer for 4500 EUR?
-	// Warnings must be accepted in Commit.
+	// Warnings must be accepted in Execute.
 	Warnings []Warning
 	// Obstacle is the refusal to expect. Show it instead of the question.
 	Obstacle error
@@ -68,8 +68,9 @@ type Summary struct {
 	Item  ledger.ItemID `json:"item"`  // zero in the plan of a new item
 
 	// Concerns are those of the goods at planning; nil for a kind of plan that does not look at them.
-	Concerns   []ItemConcern `json:"concerns,omitzero"`
-	Duplicates []Duplicate   `json:"duplicates,omitzero"`
+	Concerns   []ItemConcern  `json:"concerns,omitzero"`
+	Accepted   []CodedWarning `json:"accepted,omitzero"` // the warnings; set at signing
+	Duplicates []Duplicate    `json:"duplicates,omitzero"`
 	// Separates says what the new item of an acceptance is: "received" or "missing".
 	Separates string `json:"separates,omitzero"`
 	// Exposed says what every node still sees of a discreet registration.

@@ -104,19 +104,9 @@ func (s *Service) MayPost() bool {
 	return ok
 }
 
-// PostPlan signs a plan that needs a draft, and posts it for the other signers. It records nothing.
+// postPlan signs a plan that needs a draft, and posts it for the other signers. It records nothing.
 // If the same request is waiting already, it posts that again instead.
-func (s *Service) PostPlan(ctx context.Context, p *Plan, keyIDs ...string) (*Posting, error) {
-	if _, err := s.Client.RecentMembers(ctx); err != nil {
-		return nil, err
-	}
-	if !s.MayPost() {
-		return nil, ErrOthersMustSign
-	}
-	signer, err := s.Signer()
-	if err != nil {
-		return nil, err
-	}
+func (s *Service) postPlan(ctx context.Context, signer Signer, p *Plan, keyIDs []string) (_ *Posting, err error) {
 	signer.Author, err = client.NewAuthor(client.AuthorConfig{
 		Ledger: s.Client.LedgerID(), Party: s.Book.Party, Key: signer.Key, Now: s.Now, Random: rand.Reader, NotAfter: PostedDraftLifetime,
 	})
@@ -142,7 +132,7 @@ func (s *Service) PostDraft(ctx context.Context, d *ledger.Draft) (*Posting, err
 }
 
 // SignPosted adds the party's signature, unless the draft has ended meanwhile. If that completes it, SignPosted
-// returns the plan for Commit. Otherwise it posts the signature.
+// returns the plan for Execute. Otherwise it posts the signature.
 func (s *Service) SignPosted(ctx context.Context, id ledger.EventID) (*Plan, *Posting, error) {
 	d, err := s.FindDraft(ctx, 0, id.String())
 	if err != nil {
@@ -151,7 +141,7 @@ func (s *Service) SignPosted(ctx context.Context, id ledger.EventID) (*Plan, *Po
 	if err := d.Check(); err != nil {
 		return nil, nil, err
 	}
-	if _, _, err := s.signerOf(d); err != nil {
+	if _, _, err := s.signerOf(d); err != nil && !s.DryRun {
 		return nil, nil, err
 	}
 	if plan, err := s.Countersign(d.Received); plan != nil || err != nil {

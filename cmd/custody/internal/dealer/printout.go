@@ -66,11 +66,12 @@ func (s *Service) Printout(ctx context.Context, items ...ledger.ItemID) (*Printo
 	if err := p.AddNews(ctx, s.Client); err != nil {
 		return nil, err
 	}
-	return p, p.AddBook(s.Book)
+	return p, p.AddBook(s)
 }
 
 // AddBook adds the business's letterhead, and its names and numbers for the goods.
-func (p *Printout) AddBook(b *book.Book) error {
+func (p *Printout) AddBook(s *Service) error {
+	b := s.Book
 	g := p.graph
 	if len(g.Subjects) == 0 {
 		return nil

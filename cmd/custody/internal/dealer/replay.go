@@ -52,23 +52,30 @@ func (k RequestKey) store(tx *book.Tx, event ledger.EventID, results []*Result) 
 	return err
 }
 
-// Replay returns the results of the earlier request with the approval's key, after finishing it
-// if it is pending. It returns nil if there is none, or if that request failed. Call it before
-// planning, which would find the goods gone.
-func (s *Service) Replay(ctx context.Context, approval Approval) ([]*Result, error) {
-	if pending, err := s.Book.Outbox(); len(pending) == 0 && approval.Key.ID == "" {
-		return nil, err
+// repeat returns the outcome of the earlier request with the operation's key, after finishing it if it is pending.
+// It has no results if there is none, or if that request failed.
+func (s *Service) repeat(ctx context.Context, op Operation) (Outcome, error) {
+	if op.Key == (RequestKey{}) {
+		return Outcome{}, nil
+	}
+	if pending, err := s.Book.Outbox(); len(pending) == 0 && op.Key.ID == "" {
+		return Outcome{}, err
 	}
 	unlock, err := s.Book.LockOutbox(ctx, true)
 	if err != nil {
-		return nil, err
+		return Outcome{}, err
 	}
 	defer unlock()
-	return s.replay(ctx, approval)
+	results, err := s.replay(ctx, op)
+	if len(results) > 0 && results[0].Whole != nil {
+		_ = unlock() // trade never waits for mail
+		s.post(ctx)
+	}
+	return outcomeOf(results), err
 }
 
-func (s *Service) replay(ctx context.Context, approval Approval) ([]*Result, error) {
-	key := approval.Key
+func (s *Service) replay(ctx context.Context, op Operation) ([]*Result, error) {
+	key := op.Key
 	if key == (RequestKey{}) {
 		return nil, nil
 	}
@@ -79,7 +86,7 @@ func (s *Service) replay(ctx context.Context, approval Approval) ([]*Result, err
 	}
 	for _, r := range requests {
 		if r.Key == key {
-			results, err := s.resend(ctx, r, approval.WaitFinal)
+			results, err := s.resend(ctx, r, op.WaitFinal)
 			if isFailure(err) {
 				return nil, nil
 			}
@@ -96,7 +103,7 @@ func (s *Service) replay(ctx context.Context, approval Approval) ([]*Result, err
 	if digest != key.Digest {
 		return nil, reused
 	}
-	return s.storedResults(ctx, encoded, approval.WaitFinal)
+	return s.storedResults(ctx, encoded, op.WaitFinal)
 }
 
 func (s *Service) storedResults(ctx context.Context, encoded []byte, waitFinal bool) (results []*Result, err error) {

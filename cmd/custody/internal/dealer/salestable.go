@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -30,7 +30,7 @@ var columns = []sheet.Column{
 
 // Table gives a workbook, or else CSV as the shop's spreadsheet writes it, with a row for each
 // payment. Only the first row of a sale has its price, so that every column adds up.
-func (r *SalesRecords) Table(b *book.Book, workbook bool) ([]byte, error) {
+func (r *SalesRecords) Table(settings shopdata.Settings, workbook bool) ([]byte, error) {
 	var rows [][]string
 	for _, c := range r.Customers {
 		for _, s := range c.Sales {
@@ -53,7 +53,7 @@ func (r *SalesRecords) Table(b *book.Book, workbook bool) ([]byte, error) {
 			}
 		}
 	}
-	format, err := b.LastFormat()
+	format, err := settings.TableFormat()
 	if err != nil {
 		return nil, err
 	}

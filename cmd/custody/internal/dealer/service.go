@@ -1,8 +1,8 @@
 // Package dealer has every operation of a business. It knows no terminal, flag or HTTP.
 //
-//	request → Plan → Commit → outbox → ledger → Result
+//	request → Plan → Execute → outbox → ledger → Result
 //
-// A method such as PlanSale checks a request and returns a Plan to show to a person. Commit signs
+// A method such as PlanSale checks a request and returns a Plan to show to a person. Execute signs
 // and records plans; only it needs the key. Reads use the private book's copy of the ledger,
 // which Sync updates. Errors that a user can act on wrap a *fault.Error.
 package dealer
@@ -22,6 +22,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -32,6 +33,12 @@ import (
 type Service struct {
 	// Scopes are those of this computer's key; zero if they are not known.
 	Scopes ledger.Scopes
+	// DryRun has Execute stop before it signs. It is a mode of the service, because planning syncs, and a sync would
+	// send pending requests, post mail and sign for kept memo goods.
+	DryRun bool
+
+	// Data is the front ends' access to the book.
+	shopdata.Data
 
 	Book   *book.Book
 	Client *client.Client
@@ -45,9 +52,10 @@ type Service struct {
 	// ForPrograms writes the dates in sentences in one form for every country, as JSON has them.
 	ForPrograms bool
 
-	subject ledger.PartyID // whose goods are listed, if not those of the book's party
+	publicKey func() sign.PublicKey // needs no passphrase; zero without a key file
+	subject   ledger.PartyID        // whose goods are listed, if not those of the book's party
 
-	afterStep func(step string) // lets tests interrupt Commit
+	afterStep func(step string) // lets tests interrupt Execute
 
 	written atomic.Int64 // events recorded since the last CopyWrites
 
@@ -73,7 +81,7 @@ type Service struct {
 }
 
 // Open returns the service of an account's party. Without a party, or a place for its book, the
-// book is absent: ids still work, but nothing private can be kept. The caller closes the Book.
+// book is absent: ids still work, but nothing private can be kept. The caller closes the service.
 func Open(a *account.Account) (*Service, error) {
 	c, err := a.Client()
 	if err != nil {
@@ -89,21 +97,33 @@ func Open(a *account.Account) (*Service, error) {
 			return nil, err
 		}
 	}
-	signer := func() (Signer, error) {
+	s := &Service{Data: shopdata.Of(b), Book: b, Client: c, Now: a.Now, Mail: a.Mail(c)}
+	s.Signer = func() (Signer, error) {
+		if s.DryRun {
+			return Signer{}, errDryRun
+		}
 		session, err := a.SessionWith(c)
 		if err != nil {
 			return Signer{}, err
 		}
 		return Signer{Author: session.Author, Key: session.Key.Private, Secret: session.Key.ReferenceSecret}, nil
 	}
-	secret := func() []byte {
+	s.Secret = func() []byte {
 		key, _ := a.OpenKeyWith(account.NoPrompt)
 		return key.ReferenceSecret
 	}
-	box := a.Mail(c)
-	b.Guard(box.CheckWrite)
-	return &Service{Book: b, Client: c, Now: a.Now, Signer: signer, Secret: secret, Mail: box}, nil
+	s.publicKey = func() (key sign.PublicKey) {
+		if file, err := a.KeyFile(); err == nil {
+			key = file.Public
+		}
+		return key
+	}
+	b.Guard(s.Mail.CheckWrite)
+	return s, nil
 }
+
+// Close closes the book. Every change is on disk already.
+func (s *Service) Close() error { return s.Book.Close() }
 
 // Signer is an open key.
 type Signer struct {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api"
@@ -56,7 +57,7 @@ func (m market) open(dealer *client.Author) *Service {
 	}, m.server)
 	b := must(book.Open(filepath.Join(m.tb.TempDir(), "book"), book.Owner{Ledger: c.LedgerID(), Party: dealer.Party()}))
 	m.tb.Cleanup(func() { b.Close() })
-	return &Service{Book: b, Client: c, Now: m.Now, Signer: func() (Signer, error) { return Signer{dealer, m.KeyOf(dealer.Party()), make([]byte, 32)}, nil }}
+	return &Service{Data: shopdata.Of(b), Book: b, Client: c, Now: m.Now, Signer: func() (Signer, error) { return Signer{dealer, m.KeyOf(dealer.Party()), make([]byte, 32)}, nil }}
 }
 
 func (s *Service) do(a *Plan, err error) Target {
@@ -65,7 +66,13 @@ func (s *Service) do(a *Plan, err error) Target {
 
 // commit accepts all warnings.
 func (s *Service) commit(ctx context.Context, id string, plans ...*Plan) ([]*Result, error) {
-	return s.Commit(ctx, Approval{Accepted: WarningCodes(plans...), Key: must(NewRequestKey(id, plans[0].Question))}, plans...)
+	key := must(NewRequestKey(id, plans[0].Question))
+	done, err := s.Execute(ctx, Operation{Plan: Planned(plans...), Decide: AcceptAll, LedgerJudges: true, Key: key})
+	return done.Results, err
+}
+
+func shipping(p *ShipmentPlan) func() (*Batch, error) {
+	return func() (*Batch, error) { return OfShipment(p, nil) }
 }
 
 func (s *Service) fresh() *Service { return must(s, s.Sync(context.Background())) }

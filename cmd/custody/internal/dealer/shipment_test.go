@@ -33,7 +33,7 @@ func (m market) trader(name string) *Service {
 		Client: s.Client, Party: s.Book.Party, Key: key.Public().ID(), Dir: m.tb.TempDir(),
 		Signer: func() (sign.PrivateKey, error) { return key, nil },
 	})
-	must(s.SetLetterhead(book.Business{Name: name}))
+	must(s.Settings.SetLetterhead(book.Business{Name: name}))
 	return s.fresh()
 }
 
@@ -51,8 +51,8 @@ func (m market) stones(s *Service, count int, price string) (lines []LineRequest
 	return lines
 }
 
-func (s *Service) carryOut(p *ShipmentPlan, err error) *ShipmentResult {
-	return must(s.CommitShipment(context.Background(), Approval{Accepted: must(p, err).Codes()}, p))
+func (s *Service) carryOut(p *ShipmentPlan, err error) Outcome {
+	return must(s.Execute(context.Background(), Operation{Plan: shipping(must(p, err)), Decide: AcceptAll}))
 }
 
 func (s *Service) ship(kind ShipmentKind, to *Service, lines ...LineRequest) string {
@@ -154,7 +154,7 @@ func TestReportsTravelAndInvoicesStay(t *testing.T) {
 	second.acceptAll(first.carryOut(first.PlanShipment(ctx, ShipmentRequest{
 		Kind: SaleShipment, To: second.Book.Party, Lines: []LineRequest{line}, Documents: map[string]bool{invoice.SHA256(): true},
 	})).Shipment)
-	wantEqual(t, "files of the second owner", len(must(second.Files(line.Item))), 2)
+	wantEqual(t, "files of the second owner", len(must(second.Files.List(line.Item))), 2)
 
 	// The plain commands take the same path.
 	sale := Sending{OfferTerms: client.OfferTerms{To: third.Book.Party, Mode: custodyv1.Mode_MODE_SALE}, Price: "900 EUR", Invoice: "77"}
@@ -165,7 +165,7 @@ func TestReportsTravelAndInvoicesStay(t *testing.T) {
 		t.Errorf("the third owner has %+v", sh[0].Lines[0])
 	}
 	wantEqual(t, "files of the third owner", len(must(third.Book.Files())), 1)
-	wantEqual(t, "linked files", len(must(third.Files(line.Item))), 1)
+	wantEqual(t, "linked files", len(must(third.Files.List(line.Item))), 1)
 	wantEqual(t, "cost", tradeTotal(third, book.Purchases), "900 EUR")
 
 	// Only a shipment opens the description, also for a business that did not register it.
@@ -214,7 +214,7 @@ func TestKeptGoodsAreNotBoughtUnaskedAtAnotherPrice(t *testing.T) {
 	owner.ship(MemoSaleShipment, shop, LineRequest{Item: lines[0].Item, Price: "101 USD"})
 	wantEqual(t, "status", shop.look(id).Status(), "1 invoiced")
 	p := must(shop.PlanSettlement(ctx, shop.look(id).Proposed()))
-	_, err := shop.CommitShipment(ctx, Approval{}, p)
+	_, err := shop.Execute(ctx, Operation{Plan: shipping(p)})
 	wantEqual(t, "refusal", fault.CodeOf(err), PriceChanged)
 	shop.carryOut(p, nil)
 	shop.checkSales(t, Target{Item: lines[0].Item}, 1)
@@ -229,11 +229,8 @@ func TestInterruptedShipmentArrivesOnce(t *testing.T) {
 			seller, buyer := m.trader("North Gems"), m.trader("Corner Shop")
 			request := ShipmentRequest{Kind: SaleShipment, To: buyer.Book.Party, Lines: m.stones(seller, 2, "10 USD")}
 			once := func(s *Service, plan func() (*ShipmentPlan, error)) string {
-				approval := Approval{Key: must(NewRequestKey("1", "the same request"))}
-				if result := must(s.ReplayShipment(ctx, approval)); result != nil {
-					return result.Shipment
-				}
-				return must(s.CommitShipment(ctx, approval, must(plan()))).Shipment
+				key := must(NewRequestKey("1", "the same request"))
+				return must(s.Execute(ctx, Operation{Key: key, Plan: func() (*Batch, error) { return OfShipment(plan()) }})).Shipment
 			}
 			send := func() string {
 				return once(seller, func() (*ShipmentPlan, error) { return seller.PlanShipment(ctx, request) })

@@ -140,7 +140,7 @@ func TestPrintedShipment(t *testing.T) {
 	t.Parallel()
 	m, ctx := newMarket(t), t.Context()
 	seller, buyer := m.trader("North Gems"), m.trader("Corner Shop")
-	must(buyer.SetLetterhead(book.Business{Name: "Corner Shop", Address: "1 Example Street"}))
+	must(buyer.Settings.SetLetterhead(book.Business{Name: "Corner Shop", Address: "1 Example Street"}))
 	printed := func(s *Service, id string) string {
 		var page strings.Builder
 		must(0, s.fresh().PrintShipment(&page, id, false))

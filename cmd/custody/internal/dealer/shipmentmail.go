@@ -77,7 +77,7 @@ func (s *Service) reach(ctx context.Context, party ledger.PartyID, call func(con
 // post sends the messages that their receivers have not confirmed. A failure is noted with its message, and
 // the next call retries.
 func (s *Service) post(ctx context.Context) {
-	if s.Mail == nil {
+	if s.Mail == nil || s.DryRun {
 		return
 	}
 	s.posting.Lock()
@@ -295,6 +295,7 @@ func (s *Service) fetchMail(ctx context.Context) error {
 		}
 		s.step("fetched")
 		switch code := fault.CodeOf(err); {
+		case s.DryRun: // the letter stays in the mailbox
 		case err == nil:
 			_ = s.Mail.Confirm(ctx, listed.From, listed.ID) // else it comes again, and changes nothing
 		case errors.Is(err, errNoSuchOffers): // withdrawn before the business saw them

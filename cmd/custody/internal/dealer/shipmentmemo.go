@@ -235,7 +235,7 @@ func (s *Service) MemoOf(item ledger.ItemID) (*Shipment, *ShipmentLine, error) {
 }
 
 // PlanMemoSale plans selling memo goods to a customer. The sale waits in the book, and the owner is asked for
-// the title at the memo's price. Neither this nor its CommitShipment needs the key, or a node once the country is known.
+// the title at the memo's price. Neither this nor its Execute needs the key, or a node once the country is known.
 func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale Sale) (*ShipmentPlan, error) {
 	sh, l, err := s.MemoOf(item)
 	if err := cmp.Or(err, s.checkNotSold(item)); err != nil {
@@ -306,9 +306,9 @@ func (s *Service) releaseWaiting(ctx context.Context, unasked bool) (string, err
 	if len(plans) == 0 || err != nil {
 		return "", err
 	}
-	results, err := s.Commit(ctx, Approval{Accepted: WarningCodes(plans...)}, plans...)
+	done, err := s.Execute(ctx, Operation{Plan: Planned(plans...), Decide: AcceptAll})
 	var texts []string
-	for _, r := range results {
+	for _, r := range done.Results {
 		texts = append(texts, r.Text)
 	}
 	return strings.Join(texts, " "), err
@@ -318,7 +318,7 @@ func (s *Service) releaseWaiting(ctx context.Context, unasked bool) (string, err
 // It signs only if the key opens without a question, the price is the memo's and nothing speaks against the goods.
 func (s *Service) finishKept(ctx context.Context) (signed bool, err error) {
 	offers, err := s.Book.OffersNoted(book.Keeping)
-	if len(offers) == 0 || err != nil || s.Secret == nil {
+	if len(offers) == 0 || err != nil || s.Secret == nil || s.DryRun {
 		return false, err
 	}
 	memos := map[string]bool{}
@@ -351,7 +351,7 @@ func (s *Service) finishKept(ctx context.Context) (signed bool, err error) {
 		if err := s.acceptNext(ctx, p, agreed); err != nil || slices.ContainsFunc(p.Warnings, needsPerson) {
 			continue
 		}
-		if _, err := s.Commit(ctx, Approval{Accepted: p.Codes()}, p.plans...); err != nil {
+		if _, err := s.Execute(ctx, Operation{Plan: Planned(p.plans...), Decide: AcceptAll}); err != nil {
 			return signed, err
 		}
 		signed, saleIsDue = true, true

@@ -3,7 +3,6 @@ package dealer
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -52,7 +51,7 @@ type ShipmentPlan struct {
 	// Shipment is what will be sent, or what is answered or settled.
 	*Shipment
 	Question, Text string
-	Warnings       []Warning     // each must be accepted in CommitShipment
+	Warnings       []Warning
 	Concerns       []ItemConcern // of the goods that are sent, accepted or sold
 
 	plans []*Plan
@@ -82,21 +81,8 @@ func (p *ShipmentPlan) say(verb, past, rest string) {
 	p.Question, p.Text = verb+" "+rest+"?", past+" "+rest+"."
 }
 
-// ShipmentResult is a ShipmentPlan that was carried out.
-type ShipmentResult struct {
-	Shipment string // its id
-	Text     string
-	Results  []*Result // one for each event
-	Concerns []ItemConcern
-}
-
-// CommitShipment is Commit for a ShipmentPlan. It then posts what the other side needs; if that fails, Sync retries.
-func (s *Service) CommitShipment(ctx context.Context, approval Approval, p *ShipmentPlan) (*ShipmentResult, error) {
-	for _, w := range p.Warnings {
-		if !slices.Contains(approval.Accepted, w.Code) {
-			return nil, &fault.Error{Code: w.Code, Field: w.Field, Values: w.Values, Err: errors.New(w.Message)}
-		}
-	}
+// commitShipment carries out an approved plan. It then posts what the other side needs; if that fails, Sync retries.
+func (s *Service) commitShipment(ctx context.Context, op Operation, p *ShipmentPlan) (Outcome, error) {
 	if len(p.plans) == 0 {
 		err := s.writeNotesAnd(p.notes, func(t *book.Tx) {
 			for _, payment := range p.paid.Payments {
@@ -104,59 +90,34 @@ func (s *Service) CommitShipment(ctx context.Context, approval Approval, p *Ship
 			}
 		})
 		if err != nil {
-			return nil, err
+			return Outcome{}, err
 		}
 		s.post(ctx)
-		return &ShipmentResult{Shipment: p.ID, Text: p.Text, Concerns: p.Concerns}, nil
-	}
-	if err := s.checkStillUnused(p.newNumber); err != nil {
-		if result, _ := s.ReplayShipment(ctx, approval); result != nil { // this very request has used it
-			return result, nil
-		}
-		return nil, err
+		return Outcome{Shipment: p.ID, Text: p.Text, Concerns: p.Concerns, Warnings: coded(p.Warnings)}, nil
 	}
 	first := *p.plans[0]
 	first.change.Notes = slices.Concat(first.change.Notes, p.notes)
-	first.Whole = &Whole{Shipment: p.ID, Text: p.Text}
-	results, err := s.Commit(ctx, approval, slices.Concat([]*Plan{&first}, p.plans[1:])...)
+	first.Whole = &Whole{Shipment: p.ID, Text: p.Text, Accepted: coded(p.Warnings)}
+	results, err := s.commitPlans(ctx, op, slices.Concat([]*Plan{&first}, p.plans[1:]))
 	if err != nil {
-		return nil, err
+		return Outcome{}, err
 	}
 	if p.newNumber != "" {
 		s.BackUp(ctx) // so that the other computers do not choose it
 	}
-	if !slices.ContainsFunc(p.plans, func(line *Plan) bool { return line.completesSale }) {
-		return shipmentResult(results), nil
+	outcome := outcomeOf(results)
+	if slices.ContainsFunc(p.plans, func(line *Plan) bool { return line.completesSale }) {
+		sold, _ := s.releaseWaiting(ctx, false) // the sales stay in the inbox, and Sync retries
+		outcome.Text = words.Join(" ", outcome.Text, sold)
 	}
-	result := shipmentResult(results)
-	sold, _ := s.releaseWaiting(ctx, false) // the sales stay in the inbox, and Sync retries
-	result.Text = words.Join(" ", result.Text, sold)
-	return result, nil
-}
-
-// ReplayShipment is Replay for CommitShipment.
-func (s *Service) ReplayShipment(ctx context.Context, approval Approval) (*ShipmentResult, error) {
-	results, err := s.Replay(ctx, approval)
-	if len(results) == 0 {
-		return nil, err
-	}
-	s.post(ctx)
-	return shipmentResult(results), err
+	return outcome, nil
 }
 
 // Whole describes the action that an event is the first of.
 type Whole struct {
-	Shipment string `json:"shipment,omitzero"` // empty for a new one
-	Text     string `json:"text"`
-}
-
-func shipmentResult(results []*Result) *ShipmentResult {
-	whole := cmp.Or(results[0].Whole, &Whole{Text: results[0].Text})
-	r := &ShipmentResult{Shipment: cmp.Or(whole.Shipment, results[0].Shipment), Text: whole.Text, Results: results}
-	for _, line := range results {
-		r.Concerns = append(r.Concerns, line.Concerns...)
-	}
-	return r
+	Shipment string         `json:"shipment,omitzero"` // empty for a new one
+	Text     string         `json:"text"`
+	Accepted []CodedWarning `json:"accepted,omitzero"`
 }
 
 var shipmentModes = map[ShipmentKind]custodyv1.Mode{
@@ -264,7 +225,7 @@ func (p *ShipmentPlan) warnOfPrices(lines []*ShipmentLine, mode custodyv1.Mode) 
 }
 
 // plansFromCopy starts a plan for each item from the book's copy, which takes no call for an item.
-// Commit reads each item again before it signs.
+// Execute reads each item again before it signs.
 func (s *Service) plansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*Plan, error) {
 	behind, behindErr := s.Book.AdvisoriesBehind()
 	rows, err := s.rowsOf(items)

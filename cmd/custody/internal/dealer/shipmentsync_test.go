@@ -126,7 +126,7 @@ func TestShipmentNumbersAreUsedOnce(t *testing.T) {
 	wantEqual(t, "withdrawn number", fmt.Sprint(must(plan(first, 0, "INV-0001")).Codes()), "[number-used]")
 	stale := must(plan(first, 1, ""))
 	wantEqual(t, "after a withdrawal", first.look(first.carryOut(plan(first, 0, "")).Shipment).Number, "INV-0002")
-	_, err := first.CommitShipment(ctx, Approval{}, stale)
+	_, err := first.Execute(ctx, Operation{Plan: shipping(stale)})
 	wantEqual(t, "taken meanwhile", fault.CodeOf(err), NumberUsed)
 	wantEqual(t, "other computer", second.look(second.carryOut(plan(second, 1, "")).Shipment).Number, "INV-0003")
 	_, err = plan(first, 2, "inv-0003")

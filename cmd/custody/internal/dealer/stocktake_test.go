@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/tag"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -194,7 +195,7 @@ func TestCachedStockEqualsAFreshOne(t *testing.T) {
 		func() { s.do(s.PlanSale(ctx, stone, Sale{Country: "BE"})) },
 	} {
 		change()
-		got, want := view(s.fresh()), view(&Service{Book: s.Book, Client: s.Client, Now: s.Now})
+		got, want := view(s.fresh()), view(&Service{Data: shopdata.Of(s.Book), Book: s.Book, Client: s.Client, Now: s.Now})
 		if got != want || got == before {
 			t.Fatalf("after change %d:\n%s\nwant\n%s", i, got, want)
 		}

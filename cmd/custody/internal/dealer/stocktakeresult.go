@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
@@ -143,14 +144,14 @@ func (s *Service) sinceStart(here []*Line) (atStart map[ledger.ItemID]bool, left
 }
 
 // Table returns all lists as a workbook, or else as CSV in the format of the shop's spreadsheet.
-func (t *StockTake) Table(b *book.Book, workbook bool) ([]byte, error) {
+func (t *StockTake) Table(settings shopdata.Settings, workbook bool) ([]byte, error) {
 	var rows [][]string
 	for _, list := range t.Lists() {
 		for _, l := range list.Lines {
 			rows = append(rows, []string{list.Name, look.Plain(l.Label), look.Plain(l.Goods), l.Price, look.Plain(l.Remark), l.Item})
 		}
 	}
-	format, err := b.LastFormat()
+	format, err := settings.TableFormat()
 	if err != nil {
 		return nil, err
 	}

@@ -60,7 +60,7 @@ func TestPlansStopWhatNeedsADecision(t *testing.T) {
 		SupplierPublished: must(s.PlanDocument(ctx, stone, invoice)),
 		OthersMustSign:    must(s.PlanStakes(ctx, stone, []Stake{{s.Book.Party, 1}, {m.Dealer().Party(), 1}})),
 	} {
-		if _, err := s.Commit(ctx, Approval{}, p); fault.CodeOf(err) != code {
+		if _, err := s.Execute(ctx, Operation{Plan: Planned(p)}); fault.CodeOf(err) != code {
 			t.Errorf("got %v, want %s", err, code)
 		}
 	}

@@ -39,7 +39,7 @@ func (s *Service) setInPiece(stone Target, add string) Target {
 // jointly drafts a plan, and has the others countersign and record it.
 func (s *Service) jointly(p *Plan, others ...*Service) (recorded ledger.EventID) {
 	ctx := context.Background()
-	draft := must(s.Draft(ctx, p))
+	draft := must(s.Execute(ctx, Operation{Plan: Planned(p), Decide: AcceptAll, Cosign: &Cosigning{ByFile: true}})).Draft
 	for _, other := range others {
 		received := must(other.ReadDraft(must(EncodeDraft(draft))))
 		if last := must(other.Countersign(received)); last != nil {

@@ -27,7 +27,8 @@ func (g *guild) counter(a *account.Account) counter {
 func (c counter) do(p *dealer.Plan, err error) dealer.Target {
 	c.t.Helper()
 	noError(c.t, err)
-	results, err := c.Commit(c.t.Context(), dealer.Approval{Accepted: dealer.WarningCodes(p)}, p)
+	done, err := c.Execute(c.t.Context(), dealer.Operation{Plan: dealer.Planned(p), Decide: dealer.AcceptAll, LedgerJudges: true})
+	results := done.Results
 	noError(c.t, err)
 	return dealer.Target{Item: results[0].Item}
 }

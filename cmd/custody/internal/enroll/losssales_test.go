@@ -12,7 +12,8 @@ import (
 func (c counter) carryOut(p *dealer.ShipmentPlan, err error) string {
 	c.t.Helper()
 	noError(c.t, err)
-	return must(c.CommitShipment(c.t.Context(), dealer.Approval{Accepted: p.Codes()}, p)).Shipment
+	plan := func() (*dealer.Batch, error) { return dealer.OfShipment(p, nil) }
+	return must(c.Execute(c.t.Context(), dealer.Operation{Plan: plan, Decide: dealer.AcceptAll})).Shipment
 }
 
 // deliver ships an item for 100 EUR, and has it accepted.

@@ -77,7 +77,7 @@ func (d *desks) open(who *client.Author) *office.Service {
 
 // post has the first association sign a plan that others sign too.
 func (d *desks) post(p *dealer.Plan, err error) *dealer.Posting {
-	return valueOf(d.first.Submit(d.t.Context(), valueOf(p, err))).Posted
+	return valueOf(d.first.Submit(d.t.Context(), dealer.AcceptAll, valueOf(p, err))).Posted
 }
 
 func (d *desks) planRecall(producer string) (*dealer.Plan, error) {
@@ -178,7 +178,7 @@ func TestSettledDisputeMakesItsRulingStale(t *testing.T) {
 	if _, err := d.second.History(ctx, item.Item); !errors.Is(err, client.ErrRefused) {
 		t.Errorf("history before the dispute: %v", err)
 	}
-	valueOf(shop.Submit(ctx, valueOf(shop.Dealer.PlanDispute(ctx, item, dealer.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))))
+	valueOf(shop.Submit(ctx, dealer.AcceptAll, valueOf(shop.Dealer.PlanDispute(ctx, item, dealer.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))))
 	own, others := valueOf(d.first.Inbox(ctx)).Disputes, valueOf(d.second.Inbox(ctx)).Disputes
 	if len(own) != 1 || own[0].Item != item.Item || own[0].Owner.ID != owner.Party() || len(others) > 0 {
 		t.Fatalf("disputes in the inboxes: %+v and %+v", own, others)
@@ -192,10 +192,10 @@ func TestSettledDisputeMakesItsRulingStale(t *testing.T) {
 	upheld := dealer.Ruling{Dispute: own[0].Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD, Second: d.second.Association()}
 	id := d.post(d.first.Dealer.PlanRuling(ctx, item, upheld)).Draft.ID
 	settled := dealer.Ruling{Dispute: own[0].Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_SETTLED}
-	valueOf(shop.Submit(ctx, valueOf(shop.Dealer.PlanRuling(ctx, item, settled))))
+	valueOf(shop.Submit(ctx, dealer.AcceptAll, valueOf(shop.Dealer.PlanRuling(ctx, item, settled))))
 	d.wantInbox(d.first, dealer.DraftStale)
 	d.wantCode(dealer.DraftEnded)(d.second.Countersign(ctx, id))
-	d.wantCode(dealer.DraftRefused)(d.first.Submit(ctx, valueOf(d.first.Dealer.PlanRuling(ctx, item, upheld))))
+	d.wantCode(dealer.DraftRefused)(d.first.Submit(ctx, dealer.AcceptAll, valueOf(d.first.Dealer.PlanRuling(ctx, item, upheld))))
 	if open := d.cases(office.Disputes); len(open) > 0 {
 		t.Errorf("open disputes: %+v", open)
 	}
@@ -209,7 +209,7 @@ func TestAppealIsListedAsOne(t *testing.T) {
 	shop, item := d.open(owner), dealer.Target{Item: client.RegisteredItem(registration)}
 	dispute := func(event ledger.EventID, wantAppeal bool) (ruling ledger.EventID) {
 		request := dealer.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_NATURE, Event: event[:]}
-		valueOf(shop.Submit(ctx, valueOf(shop.Dealer.PlanDispute(ctx, item, request))))
+		valueOf(shop.Submit(ctx, dealer.AcceptAll, valueOf(shop.Dealer.PlanDispute(ctx, item, request))))
 		open := d.cases(office.Disputes)
 		if len(open) != 1 || open[0].Appeal != wantAppeal || strings.Contains(open[0].What, "appeal") != wantAppeal {
 			t.Fatalf("want an appeal: %t; got %+v", wantAppeal, open)
@@ -260,7 +260,7 @@ func TestDraftOutlastsOneNode(t *testing.T) {
 
 func TestOlderNodesAreNamed(t *testing.T) {
 	d, ctx := newDesks(t, func(_ int, c *api.Config) { c.Mail, c.StatementSigner = nil, nil }), t.Context()
-	_, err := d.first.Submit(ctx, valueOf(d.planRecall("Example Mining")))
+	_, err := d.first.Submit(ctx, dealer.AcceptAll, valueOf(d.planRecall("Example Mining")))
 	if fault.CodeOf(err) != dealer.DraftNotPosted || !strings.Contains(err.Error(), "antwerp.example.org keeps no drafts") {
 		t.Errorf("posting: %v", err)
 	}

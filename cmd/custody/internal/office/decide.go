@@ -13,19 +13,15 @@ type Outcome struct {
 	Posted   *dealer.Posting // others have yet to sign
 }
 
-// Submit signs a plan that a person has seen with all its warnings. It records the event or, if others must sign too,
+// Submit signs a plan once decide has accepted it. It records the event or, if others must sign too,
 // posts it to their inboxes. Plans come from s.Dealer: PlanAccreditation, PlanAccreditationEnd, PlanRuling, PlanHold,
 // PlanHoldRelease, PlanRecall, PlanDismissal and PlanSuspension.
-func (s *Service) Submit(ctx context.Context, p *dealer.Plan) (Outcome, error) {
-	if p.NeedsDraft() {
-		posting, err := s.Dealer.PostPlan(ctx, p)
-		return Outcome{Posted: posting}, err
+func (s *Service) Submit(ctx context.Context, decide func(*dealer.Batch) error, p *dealer.Plan) (Outcome, error) {
+	done, err := s.Dealer.Execute(ctx, dealer.Operation{Plan: dealer.Planned(p), Decide: decide, Cosign: &dealer.Cosigning{}})
+	if len(done.Results) == 0 {
+		return Outcome{Posted: done.Posted}, err
 	}
-	results, err := s.Dealer.Commit(ctx, dealer.Approval{Accepted: dealer.WarningCodes(p)}, p)
-	if err != nil {
-		return Outcome{}, err
-	}
-	return Outcome{Recorded: results[0]}, nil
+	return Outcome{Recorded: done.Results[0]}, err
 }
 
 // Draft returns a posted draft, to be shown in full before Countersign. An accredited laboratory's service has it too.
@@ -39,5 +35,5 @@ func (s *Service) Countersign(ctx context.Context, id ledger.EventID) (Outcome, 
 	if plan == nil {
 		return Outcome{Posted: posting}, err
 	}
-	return s.Submit(ctx, plan)
+	return s.Submit(ctx, dealer.AcceptAll, plan)
 }

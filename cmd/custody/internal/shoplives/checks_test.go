@@ -75,7 +75,7 @@ func (c *computer) contents() (lines []string) {
 	for _, r := range must(c.Purchases(dealer.SalesQuery{})) {
 		add("purchase", r.Cost, r.Invoice, r.Item, r.Event)
 	}
-	for _, f := range must(c.Files(ledger.ItemID{})) {
+	for _, f := range must(c.Files.List(ledger.ItemID{})) {
 		add("file", f)
 	}
 	for _, l := range dealer.LostEntries(must(c.Losses())) {
@@ -149,7 +149,7 @@ func (c *computer) isUndone(offer ledger.EventID, lost map[string]bool) bool {
 
 func (c *computer) checkFiles() {
 	var names []string
-	for _, f := range must(c.Files(ledger.ItemID{})) {
+	for _, f := range must(c.Files.List(ledger.ItemID{})) {
 		require(bytes.Equal(must(c.Book.File(f.SHA256)).Data, contentOf(f.Name)), "%s has changed", f.Name)
 		names = append(names, f.Name)
 	}

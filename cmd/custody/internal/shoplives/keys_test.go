@@ -72,7 +72,7 @@ func (c *computer) useReader() {
 	}
 	c.converge()
 	r := c.reader
-	_, err := r.SetLetterhead(book.Business{Telephone: "555-0100"})
+	_, err := r.Settings.SetLetterhead(book.Business{Telephone: "555-0100"})
 	require(fault.CodeOf(err) == mail.ReadOnly, "a read-only computer edits the book: %v", err)
 	err = r.Mail.Put(r.ctx, forged, []byte(forged))
 	require(fault.CodeOf(err) == mail.ReadOnly, "a read-only computer writes to the backup: %v", err)

@@ -226,7 +226,8 @@ func (c *computer) request(send func()) {
 }
 
 func (c *computer) tryCommit(p *dealer.Plan) ([]*dealer.Result, error) {
-	return c.Commit(c.ctx, dealer.Approval{Accepted: dealer.WarningCodes(p)}, p)
+	done, err := c.Execute(c.ctx, dealer.Operation{Plan: dealer.Planned(p), Decide: dealer.AcceptAll, LedgerJudges: true})
+	return done.Results, err
 }
 
 func (c *computer) commit(p *dealer.Plan, err error) (result *dealer.Result) {
@@ -235,8 +236,9 @@ func (c *computer) commit(p *dealer.Plan, err error) (result *dealer.Result) {
 	return result
 }
 
-func (c *computer) commitShipment(p *dealer.ShipmentPlan, err error) (result *dealer.ShipmentResult) {
+func (c *computer) commitShipment(p *dealer.ShipmentPlan, err error) (result dealer.Outcome) {
 	c.log("%s", must(p, err).Question)
-	c.request(func() { result = must(c.CommitShipment(c.ctx, dealer.Approval{Accepted: p.Codes()}, p)) })
+	plan := func() (*dealer.Batch, error) { return dealer.OfShipment(p, nil) }
+	c.request(func() { result = must(c.Execute(c.ctx, dealer.Operation{Plan: plan, Decide: dealer.AcceptAll})) })
 	return result
 }

@@ -98,5 +98,5 @@ func dismissLoss(t *task) error {
 func dismissMissing(t *task) error {
 	t.Text = "The notice has ended."
 	t.ToBackup = true
-	return booksync.DismissMissing(t.shop.Book)
+	return t.shop.Storage.DismissMissing()
 }

@@ -75,7 +75,7 @@ func saveCost(t *task) error {
 }
 
 func saveLetterhead(t *task) error {
-	own, err := t.shop.SetLetterhead(book.Business{Name: t.Values["name"], Address: t.Values["address"], Telephone: t.Values["telephone"]})
+	own, err := t.shop.Settings.SetLetterhead(book.Business{Name: t.Values["name"], Address: t.Values["address"], Telephone: t.Values["telephone"]})
 	t.Text = words.Join("\n", own.Name, own.Address, own.Telephone)
 	return err
 }

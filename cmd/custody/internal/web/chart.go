@@ -44,7 +44,7 @@ func (c chartState) version() string { return fmt.Sprint(c.Running, c.ended.Unix
 
 // updateChart starts a run if the book has changed since the last one.
 func (s *server) updateChart() error {
-	changes, err := s.shop.Book.ChangesSince(0)
+	serial, err := s.shop.Storage.Serial()
 	if err != nil {
 		return err
 	}
@@ -52,10 +52,10 @@ func (s *server) updateChart() error {
 	c := &s.chart
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.running || ledger.Problem != "" || changes.Serial == c.serial && (c.problem == "" || time.Since(c.ended) < chartRetry) {
+	if c.running || ledger.Problem != "" || serial == c.serial && (c.problem == "" || time.Since(c.ended) < chartRetry) {
 		return nil
 	}
-	c.serial, c.running = changes.Serial, true
+	c.serial, c.running = serial, true
 	s.running.Go(s.computeChart)
 	return nil
 }

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 )
 
@@ -37,7 +37,7 @@ func (v *visit) blank(name, item string) (f filled, err error) {
 		f.Values = map[string]string{"price": f.Line.Price, "stock": f.Line.Stock, "name": f.Line.Name}
 	}
 	for id, dealer := range v.shop.Contacts() {
-		if id != v.shop.Book.Party {
+		if id != v.shop.Party {
 			f.Dealers = append(f.Dealers, cmp.Or(dealer, id.String()))
 		}
 	}
@@ -45,7 +45,7 @@ func (v *visit) blank(name, item string) (f filled, err error) {
 	if f.Name == "share" {
 		f.Values["until"] = v.shop.Now().AddDate(0, 0, dealer.ShareLinkDays).Format(time.DateOnly)
 	}
-	return f, f.suggest(v.shop.Book)
+	return f, f.suggest(v.shop.Data)
 }
 
 // formNamed returns a form that this page offers, or nil.
@@ -60,19 +60,17 @@ func (v *visit) formNamed(name string) *form {
 	return nil
 }
 
-func (f *filled) suggest(b *book.Book) error {
+func (f *filled) suggest(d shopdata.Data) error {
 	switch f.Name {
 	case "assemble", "rework", "set-outside": // the piece is a new item
 		clear(f.Values)
 	case "business":
-		own, err := b.Business()
+		own, err := d.Settings.Letterhead()
 		f.Values = map[string]string{"name": own.Name, "address": own.Address, "telephone": own.Telephone}
 		return err
 	case "certificate":
-		sold, err := b.TradesOf(f.Line.ID, book.CustomerSales)
-		if last := len(sold) - 1; last >= 0 && sold[last].TakenBack.IsZero() {
-			f.Values["to"] = sold[last].Name
-		}
+		buyer, err := d.Records.Buyer(f.Line.ID)
+		f.Values["to"] = buyer
 		return err
 	}
 	return nil

@@ -100,7 +100,7 @@ func (h *host) openShop(a *account.Account) error {
 	h.mu.Lock()
 	old := h.shop
 	h.shop = next
-	if old != nil && old.shop.Book.Party != next.shop.Book.Party {
+	if old != nil && old.shop.Party != next.shop.Party {
 		for _, e := range h.entrances {
 			e.renewSecret()
 		}

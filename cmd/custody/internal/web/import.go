@@ -64,9 +64,9 @@ func (t *task) readList() (*dealer.Import, error) {
 		return nil, err
 	}
 	dealer.UseAccount(t.ctx, file, t.account)
-	return dealer.ReadImport(t.shop.Book, dealer.ImportRequest{
+	return dealer.ImportRequest{
 		File: file, Answers: answers, Attended: true, Recall: t.Values["ask-again"] != "true",
-	})
+	}.Read(t.shop)
 }
 
 // planImport asks what is open and, unless the list is refused, plans it.

@@ -75,7 +75,7 @@ func (v *visit) showItem() error {
 		p.addRecord(g, telling.Names{Parties: v.shop.Contacts(), Graph: g, InWords: true}, v.shop.Locale())
 		item := g.Subjects[0]
 		_, registered := item.MadeBy.Body.(*custodyv1.ItemRegister)
-		p.MayVoid = registered && !item.Offered && item.Registrant == v.shop.Book.Party && len(item.Title) == 1
+		p.MayVoid = registered && !item.Offered && item.Registrant == v.shop.Party && len(item.Title) == 1
 	case v.copy.state().LoggedOut:
 		p.Missing = "Unlock your key to see its history."
 	case fault.CodeOf(err) == proof.OwnersProve, errors.Is(err, &client.Refused{Reason: contract.ReasonNotPermitted}):
@@ -181,7 +181,7 @@ func (v *visit) sendPhoto() error {
 	if err != nil || !l.HasPicture {
 		return cmp.Or(err, errNoPage)
 	}
-	image, mediaType, err := v.shop.Book.Picture(l.ID)
+	image, mediaType, err := v.shop.Files.Picture(l.ID)
 	if err != nil {
 		return err
 	}

@@ -45,7 +45,7 @@ func (s *server) version() (string, error) {
 	if s.desk != nil {
 		return fmt.Sprint(s.desk.sections()), nil
 	}
-	version, err := s.shop.Book.Version()
+	version, err := s.shop.Storage.Version()
 	return fmt.Sprint(version, s.drafts.topics(), s.shop.Now().Truncate(time.Minute).Unix()), err
 }
 

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -144,19 +143,13 @@ func (t *task) decide(back backLink, r review, planWith func(second ledger.Party
 	if err != nil {
 		return err
 	}
-	if plan.Obstacle != nil {
-		return plan.Obstacle
-	}
 	r.Lead = cmp.Or(r.Lead, plan.Question)
 	r.Warnings = warningTexts(plan.Warnings)
 	r.Facts.Add("Signs with you", t.Values["association"])
 	if plan.NeedsDraft() {
 		r.Button = "Sign and send"
 	}
-	if err := t.agreeToSign(r); err != nil {
-		return err
-	}
-	outcome, err := t.office().Submit(t.ctx, plan)
+	outcome, err := t.office().Submit(t.ctx, func(*dealer.Batch) error { return t.agreeToSign(r) }, plan)
 	if err == nil {
 		t.report(outcome)
 	}
@@ -205,7 +198,7 @@ func sponsorMember(t *task) error {
 	if err := t.decide(backToMembers, r, func(ledger.PartyID) (*dealer.Plan, error) { return plan, nil }); err != nil {
 		return err
 	}
-	return t.shop.Book.SetNote(book.PartyName, party.String(), name)
+	return t.shop.Settings.NameMember(party, name)
 }
 
 func accreditMember(t *task) error {

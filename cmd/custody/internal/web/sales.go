@@ -19,7 +19,7 @@ func (v *visit) showSales() error {
 		return err
 	}
 	if as := v.r.FormValue("as"); tableTypes[as] != "" {
-		table, err := records.Table(v.shop.Book, as == "xlsx")
+		table, err := records.Table(v.shop.Settings, as == "xlsx")
 		if err != nil {
 			return err
 		}

@@ -69,7 +69,7 @@ func (s *server) learnScopes(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, nodePatience)
 	defer cancel()
-	own, _ := s.shop.Client.GetParty(ctx, s.shop.Book.Party, client.Stale)
+	own, _ := s.shop.Client.GetParty(ctx, s.shop.Party, client.Stale)
 	id := key.Public.ID()
 	for _, k := range own.GetParty().GetKeys() {
 		if bytes.Equal(k.KeyId, id[:]) {

@@ -75,7 +75,7 @@ func Serve(ctx context.Context, a *account.Account, o Options, ready func(Addres
 
 // warmUp logs in and loads the stock, so that the first page is fast.
 func warmUp(ctx context.Context, s *dealer.Service) error {
-	size, err := s.Book.Synced()
+	size, err := s.Storage.Synced()
 	if err != nil {
 		return err
 	}

@@ -89,7 +89,7 @@ func newServer(h *host, a *account.Account) (*server, error) {
 		}
 	}
 	if err != nil {
-		return nil, errors.Join(err, shop.Book.Close())
+		return nil, errors.Join(err, shop.Close())
 	}
 	a.Prompt = account.NoPrompt
 	a.CloseKey()
@@ -112,7 +112,7 @@ func (s *server) serve() {
 func (s *server) close() {
 	s.stop()
 	s.running.Wait()
-	_ = s.shop.Book.Close() // every change is on disk already
+	_ = s.shop.Close() // every change is on disk already
 	s.account.Close()
 }
 
@@ -201,7 +201,7 @@ type visit struct {
 }
 
 func (v *visit) render(name, title string, content any) error {
-	own, _ := v.shop.Book.Business() // an error of the book must be shown too
+	own, _ := v.shop.Settings.Letterhead() // an error of the book must be shown too
 	v.Title, v.Content = title, content
 	v.Business = cmp.Or(own.Name, "My shop")
 	if v.desk != nil {

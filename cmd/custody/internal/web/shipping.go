@@ -189,20 +189,20 @@ func (t *task) shipmentRequest() (r dealer.ShipmentRequest, err error) {
 
 // sendShipment shows the shipment as it will go, with its documents to tick, and then signs it.
 func sendShipment(t *task) error {
-	return t.commitShipment(func() (*dealer.ShipmentPlan, error) {
+	return t.commitShipment(func() (*dealer.ShipmentPlan, []dealer.Warning, error) {
 		r, err := t.shipmentRequest()
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		shown, err := t.shop.PlanShipment(t.ctx, r)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		review := *shown
 		review.Warnings = append(t.resubmission(), shown.Warnings...)
 		answer, err := t.ask(t.ctx, prompt{Shipment: &review})
 		if answer.Get("choice") != "yes" {
-			return nil, cmp.Or(err, errDeclined)
+			return nil, nil, cmp.Or(err, errDeclined)
 		}
 		r.Number, r.Documents = shown.Number, map[string]bool{}
 		for _, l := range shown.Lines {
@@ -212,32 +212,33 @@ func sendShipment(t *task) error {
 		}
 		plan, err := t.shop.PlanShipment(t.ctx, r)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		unseen := unseenWarnings(plan.Warnings, warningMarks(shown.Warnings))
 		if plan.Question != shown.Question {
 			unseen = append(unseen, dealer.Warning{Code: dealer.PriceChanged, Message: "The goods or their prices have changed since they were shown."})
 		}
-		return plan, t.confirm(plan.Question, unseen...)
+		return plan, unseen, nil
 	})
 }
 
-// commitShipment signs what plan returns, unless this job has done so before.
-func (t *task) commitShipment(plan func() (*dealer.ShipmentPlan, error)) error {
-	t.Shipment = t.Values["shipment"]
-	approval := dealer.Approval{Key: t.requestKey()}
-	result, err := t.shop.ReplayShipment(t.ctx, approval)
-	if result == nil && err == nil {
-		var p *dealer.ShipmentPlan
-		if p, err = plan(); err != nil {
-			return err
-		}
-		approval.Accepted = p.Codes()
-		result, err = t.shop.CommitShipment(t.ctx, approval, p)
-	}
-	if err == nil {
-		t.Text, t.Shipment = result.Text, result.Shipment
-	}
+// shipmentPlanner returns a plan, and the warnings that the person has yet to confirm.
+type shipmentPlanner func() (*dealer.ShipmentPlan, []dealer.Warning, error)
+
+// commitShipment executes what plan returns, and then shows the shipment.
+func (t *task) commitShipment(plan shipmentPlanner) error {
+	var unseen []dealer.Warning
+	done, err := t.shop.Execute(t.ctx, dealer.Operation{
+		Key: t.requestKey(),
+		Plan: func() (*dealer.Batch, error) {
+			p, warnings, err := plan()
+			unseen = warnings
+			return dealer.OfShipment(p, err)
+		},
+		Decide: func(b *dealer.Batch) error { return t.confirm(b.Shipment.Question, unseen...) },
+	})
+	t.Text = done.Text
+	t.Shipment = cmp.Or(done.Shipment, t.Values["shipment"])
 	return err
 }
 
@@ -270,33 +271,33 @@ func (t *task) ticked() (items []ledger.ItemID, err error) {
 }
 
 func answerShipment(t *task) error {
-	return t.commitShipment(func() (_ *dealer.ShipmentPlan, err error) {
+	return t.commitShipment(func() (_ *dealer.ShipmentPlan, _ []dealer.Warning, err error) {
 		a := dealer.ShipmentAnswer{
 			Shipment: t.Values["shipment"], Unpriced: t.Values["unpriced"] != "", Reason: parsed(t, "reason", words.Parse[custodyv1.DeclineReason]),
 		}
 		if t.Values["do"] == "accept" {
 			if a.Accept, err = t.ticked(); len(a.Accept) == 0 {
-				return nil, cmp.Or[error](err, fault.New(fault.Missing, "", "no line is ticked; tick what you accept, or decline all"))
+				return nil, nil, cmp.Or[error](err, fault.New(fault.Missing, "", "no line is ticked; tick what you accept, or decline all"))
 			}
 		}
 		plan, err := t.shop.PlanAnswer(t.ctx, a)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		unseen := unseenWarnings(plan.Warnings, t.lines("seen"))
 		if len(a.Accept) == 0 {
 			unseen = append(unseen, dealer.Warning{Routine: true, Message: "The sender will have to send it anew if you change your mind."})
 		}
-		return plan, t.confirm(plan.Question, unseen...)
+		return plan, unseen, nil
 	})
 }
 
 func settleShipment(t *task) error {
-	return t.commitShipment(func() (*dealer.ShipmentPlan, error) {
+	return t.commitShipment(func() (*dealer.ShipmentPlan, []dealer.Warning, error) {
 		sh, err := t.shop.Shipment(t.Values["shipment"])
 		ticked, tickedErr := t.ticked()
 		if err := cmp.Or(err, tickedErr); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		r := dealer.Settlement{Shipment: sh.ID, Keep: ticked}
 		switch t.Values["do"] {
@@ -314,19 +315,19 @@ func settleShipment(t *task) error {
 		r.Number = t.Values["number"]
 		plan, err := t.shop.PlanSettlement(t.ctx, r)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		return plan, t.confirm(plan.Question, append(plan.Warnings, permanent)...)
+		return plan, append(plan.Warnings, permanent), nil
 	})
 }
 
 func withdrawShipment(t *task) error {
-	return t.commitShipment(func() (*dealer.ShipmentPlan, error) {
+	return t.commitShipment(func() (*dealer.ShipmentPlan, []dealer.Warning, error) {
 		plan, err := t.shop.PlanShipmentWithdrawal(t.ctx, t.Values["shipment"])
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		return plan, t.confirm(plan.Question, dealer.Warning{Routine: true, Message: "You sign that the goods are with you."})
+		return plan, []dealer.Warning{{Routine: true, Message: "You sign that the goods are with you."}}, nil
 	})
 }
 
@@ -343,17 +344,11 @@ func sellMemoGoods(t *task) error {
 	if err := cmp.Or(t.invalid, err); err != nil {
 		return err
 	}
-	plan, err := t.shop.PlanMemoSale(t.ctx, t.Line.ID, sale)
-	if err != nil {
-		return err
-	}
-	if err := t.confirm(plan.Question, plan.Warnings...); err != nil {
-		return err
-	}
-	result, err := t.shop.CommitShipment(t.ctx, dealer.Approval{Accepted: plan.Codes()}, plan)
-	if err == nil {
-		t.Text = result.Text
-	}
+	done, err := t.shop.Execute(t.ctx, dealer.Operation{
+		Plan:   func() (*dealer.Batch, error) { return dealer.OfShipment(t.shop.PlanMemoSale(t.ctx, t.Line.ID, sale)) },
+		Decide: func(b *dealer.Batch) error { return t.confirm(b.Shipment.Question, b.Warnings...) },
+	})
+	t.Text = done.Text
 	return err
 }
 

@@ -10,9 +10,11 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 )
@@ -317,15 +319,8 @@ func (v *startVisit) showWays() error {
 
 // businessName returns the name on the letterhead, if the account has a book that opens.
 func businessName(a *account.Account) string {
-	if a.BookPath() == "" {
-		return ""
-	}
-	b, err := a.Book()
-	if err != nil {
-		return ""
-	}
-	defer b.Close()
-	own, _ := b.Business()
+	var own book.Business
+	shopdata.Peek(a, func(d shopdata.Data) { own, _ = d.Settings.Letterhead() })
 	return own.Name
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 )
 
 // invitedJoin is an invitation that its node has confirmed.
@@ -40,15 +41,8 @@ func unfinishedJoin(a *account.Account) (*enroll.Join, error) {
 }
 
 func hasReadLedger(a *account.Account) bool {
-	if a.BookPath() == "" {
-		return false
-	}
-	b, err := a.Book()
-	if err != nil {
-		return false
-	}
-	defer b.Close()
-	size, _ := b.Synced()
+	var size uint64
+	shopdata.Peek(a, func(d shopdata.Data) { size, _ = d.Storage.Synced() })
 	return size > 0
 }
 

@@ -160,7 +160,7 @@ func (v *visit) sendStock(table *dealer.Table, as string) error {
 	for i, row := range table.Rows {
 		lines[i] = row.Line
 	}
-	export, err := v.shop.Export(v.shop.Book.Party, v.shop.Contacts(), lines, as == "xlsx")
+	export, err := v.shop.Export(v.shop.Party, v.shop.Contacts(), lines, as == "xlsx")
 	var file bytes.Buffer
 	if err == nil {
 		err = export.Write(&file)

@@ -27,8 +27,8 @@ type scanPage struct {
 
 func (v *visit) readScans() (p scanPage, err error) {
 	var beganErr, countErr error
-	p.Began, beganErr = v.shop.Book.StockTakeBegan()
-	p.Count, countErr = v.shop.Book.ScansCount()
+	p.Began, beganErr = v.shop.Records.StockTakeBegan()
+	p.Count, countErr = v.shop.Records.ScansCount()
 	p.Latest, err = v.shop.Sightings(latestScansMax)
 	return p, cmp.Or(beganErr, countErr, err)
 }
@@ -95,7 +95,7 @@ func (v *visit) showStockTakeResult() error {
 		return err
 	}
 	if as := v.r.FormValue("as"); tableTypes[as] != "" {
-		table, err := result.Table(v.shop.Book, as == "xlsx")
+		table, err := result.Table(v.shop.Settings, as == "xlsx")
 		if err != nil {
 			return err
 		}

@@ -89,7 +89,7 @@ func (v *visit) showSuppliers() (err error) {
 		return err
 	}
 	p.Concerns = firstOf(concerns, listedMax)
-	files, err := v.shop.Files(ledger.ItemID{})
+	files, err := v.shop.Files.List(ledger.ItemID{})
 	if err != nil {
 		return err
 	}
@@ -206,7 +206,7 @@ func (v *visit) sendRequest() error {
 
 // sendKeptFile never lets the browser show the file: it came from outside.
 func (v *visit) sendKeptFile() error {
-	f, err := v.shop.Book.File(v.r.PathValue("sum"))
+	f, err := v.shop.Files.Get(v.r.PathValue("sum"))
 	switch {
 	case err != nil:
 		return err

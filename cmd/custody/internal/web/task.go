@@ -48,7 +48,7 @@ func (t *task) execute(fromPhone bool) (err error) {
 	if t.shop, err = dealer.Open(t.account); err != nil {
 		return err
 	}
-	defer t.shop.Book.Close()
+	defer t.shop.Close()
 	t.shop.Scopes = t.server.scopes()
 	t.shop.Signer = t.retryPassphrase(t.shop.Signer)
 	if t.plan != nil {
@@ -68,20 +68,11 @@ func (t *task) requestKey() dealer.RequestKey { return dealer.RequestKey{ID: "pa
 
 // commit plans the form's request, has its warnings accepted, and signs it once.
 func (t *task) commit() error {
-	approval := dealer.Approval{Key: t.requestKey()}
-	results, err := t.shop.Replay(t.ctx, approval)
-	if results == nil && err == nil {
-		var plan *dealer.Plan
-		if plan, err = t.acceptedPlan(); err != nil {
-			return err
-		}
-		approval.Accepted = dealer.WarningCodes(plan)
-		results, err = t.shop.Commit(t.ctx, approval, plan)
-	}
+	done, err := t.shop.Execute(t.ctx, dealer.Operation{Key: t.requestKey(), Plan: t.planForm, Decide: t.confirmForm})
 	if err != nil {
 		return err
 	}
-	result := results[0]
+	result := done.Results[0]
 	t.Text = result.Text
 	if made := result.Made(); made != nil {
 		t.item = made[0]
@@ -96,22 +87,18 @@ func (t *task) commit() error {
 	return nil
 }
 
-func (t *task) acceptedPlan() (*dealer.Plan, error) {
-	target := t.target()
-	plan, err := t.plan(t, target)
-	if err := cmp.Or(t.invalid, err); err != nil {
-		return nil, err
+func (t *task) planForm() (*dealer.Batch, error) {
+	plan, err := t.plan(t, t.target())
+	return dealer.One(plan, cmp.Or(t.invalid, err))
+}
+
+// confirmForm refuses goods that have changed since the form showed them, and asks about the warnings.
+func (t *task) confirmForm(b *dealer.Batch) error {
+	plan := b.Plans[0]
+	if seen := t.target().Prev; t.scope == itemSeen && plan.Line.View != nil && !bytes.Equal(plan.Line.View.Prev, seen[:]) {
+		return &client.Refused{Reason: ledger.StalePrev}
 	}
-	switch {
-	case plan.Obstacle != nil:
-		return nil, plan.Obstacle
-	case t.scope == itemSeen && plan.Line.View != nil && !bytes.Equal(plan.Line.View.Prev, target.Prev[:]):
-		return nil, &client.Refused{Reason: ledger.StalePrev}
-	}
-	if err := dealer.CheckScopes(t.shop.Scopes, plan.Scopes()); err != nil {
-		return nil, err
-	}
-	return plan, t.confirm(plan.Question, append(t.resubmission(), plan.Warnings...)...)
+	return t.confirm(plan.Question, append(t.resubmission(), b.Warnings...)...)
 }
 
 // resubmission warns if the form has made a record already: the person went back and changed a value.

@@ -25,7 +25,8 @@ var errSomeNotRecorded = errors.New("some entries were not recorded again")
 
 type lossReport struct {
 	Recorded []string      `json:"recorded,omitempty"`
-	Lost     []dealer.Loss `json:"lost"` // one for each entry
+	Planned  []cli.Preview `json:"planned,omitempty"` // by a dry run
+	Lost     []dealer.Loss `json:"lost"`              // one for each entry
 	// Notices name what removed computers have signed.
 	Notices []string `json:"notices,omitempty"`
 
@@ -34,6 +35,9 @@ type lossReport struct {
 }
 
 func (r *lossReport) Text(w io.Writer) {
+	for _, p := range r.Planned {
+		p.Text(w)
+	}
 	for _, text := range slices.Concat(r.Recorded, r.Notices) {
 		fmt.Fprintln(w, text)
 	}
@@ -114,6 +118,8 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 	cmd.Flags().BoolVar(&record, "record", false, "record the named entries again, or all, asking for each")
 	cmd.Flags().BoolVar(&dismiss, "dismiss", false, "stop listing the named entries")
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask")
+	a.DryRunFlag(cmd)
+	cmd.MarkFlagsMutuallyExclusive("dry-run", "dismiss")
 	cmd.MarkFlagsMutuallyExclusive("record", "dismiss")
 	return cli.Everyday(cmd)
 }
@@ -147,9 +153,31 @@ func chooseLosses(s *dealer.Service, ids []string) ([]dealer.Loss, error) {
 }
 
 func recordAgain(a *cli.App, s *dealer.Service, l dealer.Loss, yes bool, report *lossReport) error {
-	plan, err := s.PlanAgain(a.Context(), l.Event)
-	if err != nil {
+	done, err := s.Execute(a.Context(), dealer.Operation{
+		Plan:         func() (*dealer.Batch, error) { return dealer.One(s.PlanAgain(a.Context(), l.Event)) },
+		Decide:       func(b *dealer.Batch) error { return confirmAgain(a, b.Plans[0], yes) },
+		LedgerJudges: true,
+	})
+	switch {
+	case errors.Is(err, errSkipped):
+	case err != nil:
 		return err
+	case a.DryRun:
+		report.Planned = append(report.Planned, cli.NewPreview(done))
+	default:
+		report.Recorded = append(report.Recorded, done.Results[0].Text)
+		for _, line := range l.Lines {
+			report.tried[line.Event] = true
+		}
+	}
+	return nil
+}
+
+var errSkipped = errors.New("skipped")
+
+func confirmAgain(a *cli.App, plan *dealer.Plan, yes bool) error {
+	if a.DryRun {
+		return nil
 	}
 	for _, w := range plan.Warnings {
 		if !w.Routine || !yes {
@@ -158,15 +186,8 @@ func recordAgain(a *cli.App, s *dealer.Service, l dealer.Loss, yes bool, report 
 	}
 	if !yes {
 		if agreed, err := a.Agrees(a.Context(), plan.Question); !agreed {
-			return err
+			return cmp.Or(err, errSkipped)
 		}
 	}
-	results, err := s.Commit(a.Context(), dealer.Approval{Accepted: dealer.WarningCodes(plan)}, plan)
-	if err == nil {
-		report.Recorded = append(report.Recorded, results[0].Text)
-		for _, line := range l.Lines {
-			report.tried[line.Event] = true
-		}
-	}
-	return err
+	return nil
 }

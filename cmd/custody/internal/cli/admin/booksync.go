@@ -70,7 +70,7 @@ func bookStatusCommand(a *cli.App) *cobra.Command {
 		Short: "Say when the book was last backed up and synced",
 		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *dealer.Service, _ []string) error {
 			if dismiss {
-				if err := booksync.DismissMissing(s.Book); err != nil {
+				if err := s.Storage.DismissMissing(); err != nil {
 					return err
 				}
 			}

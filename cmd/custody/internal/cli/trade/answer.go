@@ -35,7 +35,7 @@ them only when you say --use-standing.`,
 		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, args []string) (err error) {
 			typed := slices.ContainsFunc([]string{"source", "countries", "producer", "refiner", "refiner-id", "file", "invoice", "standing"}, cmd.Flags().Changed)
 			switch {
-			case (use || end) && (typed || len(args) > 1) || use && (end || t.Material != "") || end && run.check:
+			case (use || end) && (typed || len(args) > 1) || use && (end || t.Material != "") || end && (run.check || a.DryRun):
 				return cli.Usage(cmd, "--use-standing takes only the supplier, and --end-standing the supplier and --material")
 			case end:
 				ended, err := s.EndStanding(args[0], t.Material)
@@ -67,6 +67,7 @@ them only when you say --use-standing.`,
 	f.BoolVar(&end, "end-standing", false, "delete the supplier's standing answers")
 	f.BoolVar(&run.check, "check", false, "only show what would change; nothing is signed or sent")
 	f.BoolVarP(&run.yes, "yes", "y", false, "do not ask")
+	a.DryRunFlag(cmd)
 	cli.Records(cmd)
 	return cli.Everyday(cmd)
 }

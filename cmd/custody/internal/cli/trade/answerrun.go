@@ -21,6 +21,9 @@ type answerRun struct {
 }
 
 func (run answerRun) perform(a *cli.App, plan func(*dealer.Service) (*dealer.Answer, error)) error {
+	if s, err := a.Shop(); err == nil && run.check {
+		s.DryRun = true
+	}
 	s, err := a.SyncedShop()
 	if err != nil {
 		return err
@@ -33,7 +36,12 @@ func (run answerRun) perform(a *cli.App, plan func(*dealer.Service) (*dealer.Ans
 	if !run.skipErrors {
 		err = answer.Refusal()
 	}
-	if err != nil || run.check {
+	if err == nil && a.DryRun {
+		if err := s.CommitAnswer(a.Context(), answer, run.skipErrors); err != nil {
+			return err
+		}
+	}
+	if err != nil || run.check || a.DryRun {
 		return cmp.Or(err, a.Print(r))
 	}
 	if a.Output == "text" {

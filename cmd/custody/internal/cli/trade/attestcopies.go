@@ -75,7 +75,6 @@ func (l copyList) writeTable(w io.Writer) error {
 
 func answerCopiesCommand(a *cli.App) *cobra.Command {
 	var folder string
-	var dryRun bool
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "answer [TABLE] [--files FOLDER]",
@@ -101,8 +100,8 @@ row has, is neither confirmed nor denied: it is listed for you to look at.`,
 			if err != nil {
 				return err
 			}
-			r := answeredCopies{DryRun: dryRun}
-			if r.Answered, r.Waiting = dealer.Judge(copies, records); dryRun || len(r.Answered) == 0 {
+			r := answeredCopies{DryRun: a.DryRun}
+			if r.Answered, r.Waiting = dealer.Judge(copies, records); a.DryRun || len(r.Answered) == 0 {
 				return a.Print(r)
 			}
 			if !action.Yes {
@@ -121,7 +120,7 @@ row has, is neither confirmed nor denied: it is listed for you to look at.`,
 		}),
 	}
 	cmd.Flags().StringVar(&folder, "files", "", "`folder` of your own documents, each named by its number")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show the answers, and sign nothing")
+	a.DryRunFlag(cmd)
 	cmd.Flags().BoolVarP(&action.Yes, "yes", "y", false, "do not ask")
 	return cli.Everyday(cmd)
 }

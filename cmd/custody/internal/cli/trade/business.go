@@ -20,7 +20,7 @@ func Business(a *cli.App) *cobra.Command {
 		Use:   "business [--name NAME] [--address ADDRESS] [--telephone NUMBER]",
 		Short: "Show or change your own name and address, for printouts and your card",
 		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *dealer.Service, _ []string) error {
-			own, err := s.SetLetterhead(change)
+			own, err := s.Settings.SetLetterhead(change)
 			return a.Show(letterhead(own), err)
 		}),
 	}

@@ -28,7 +28,7 @@ Name a draft by its number in 'custody inbox', by its id, or as a file. A file i
 back for the next signer, unless an association says --post.`,
 		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, args []string) error {
 			if isPostedDraft(args[0]) {
-				action.Print = func(r *dealer.Result) error { return a.Print(a.Written(r.Receipt, r.Proof, r.Text)) }
+				action.Print = func(r *dealer.Result) error { return a.Print(a.Executed(r, r.Text)) }
 				return action.Commit(cmd.Context(), a, func(s *dealer.Service) ([]*dealer.Plan, error) {
 					return countersignPosted(cmd.Context(), a, s, args[0], action.Yes)
 				})
@@ -62,6 +62,9 @@ func confirmDraft(a *cli.App, d *dealer.ReceivedDraft, yes bool) error {
 	fmt.Fprintf(a.Err, "Party %s: %s. All that it says:\n\n", a.Named(d.Event.Party.String()), a.Named(format.EventText(d.Event.Body)))
 	format.EventFields(a.Err, d.Message)
 	fmt.Fprintln(a.Err, format.LinksEnded(d.Event.Body))
+	if a.DryRun && a.Interactive() {
+		return nil
+	}
 	if !yes {
 		if err := a.Confirm("Sign this?"); err != nil {
 			return err
@@ -108,7 +111,7 @@ func finishDraft(a *cli.App, s *dealer.Service, path string, r *dealer.Result) e
 	if d != nil && d.Event.ID != r.Receipt.Event {
 		return fmt.Errorf("an earlier draft named %s is recorded, and this one is not signed; run the command again, with a new --request-id if you gave one", path)
 	}
-	if err := a.Print(a.Written(r.Receipt, r.Proof, r.Text)); err != nil || d == nil {
+	if err := a.Print(a.Executed(r, r.Text)); err != nil || d == nil {
 		return err
 	}
 	return os.Remove(path)

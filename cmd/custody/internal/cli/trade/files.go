@@ -29,11 +29,11 @@ func Files(a *cli.App) *cobra.Command {
 					return err
 				}
 			}
-			files, err := s.Files(item)
+			files, err := s.Files.List(item)
 			if save == "" || err != nil {
 				return a.Show(fileList{append([]book.KeptFile{}, files...)}, err)
 			}
-			f, err := s.FileAmong(files, save)
+			f, err := s.Files.Among(files, save)
 			if err != nil {
 				return err
 			}

@@ -37,7 +37,7 @@ with --bill-incomplete, in the words of 'custody register'.`,
 	return cli.Everyday(addYesFlag(a, cmd, &action))
 }
 
-// addYesFlag adds --yes, --request-id and --wait to a command that asks only whether to sign.
+// addYesFlag adds --yes, --request-id, --dry-run and --wait to a command that asks only whether to sign.
 func addYesFlag(a *cli.App, cmd *cobra.Command, action *cli.Action) *cobra.Command {
 	cmd.Flags().BoolVarP(&action.Yes, "yes", "y", false, "sign without asking")
 	return action.AddRequestFlags(a, cmd)

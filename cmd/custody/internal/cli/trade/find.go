@@ -44,7 +44,7 @@ func find(ctx context.Context, a *cli.App, text string) error {
 	if err != nil {
 		return err
 	}
-	list, err := newItemList(a, s, found, bySearch, s.Book.Party)
+	list, err := newItemList(a, s, found, bySearch, s.Party)
 	if err != nil {
 		return err
 	}

@@ -65,6 +65,7 @@ Headers are recognised as the trade writes them. For others, --column takes:
 	}
 	flags.add(cmd)
 	cmd.Flags().BoolVar(&a.ToLeader, "to-leader", false, "send to the leading node, which is faster; it may be another association's, and sees who calls")
+	a.DryRunFlag(cmd)
 	cli.Records(cmd)
 	return cmd
 }
@@ -104,7 +105,7 @@ func (i *listImport) run(ctx context.Context, path string, answers stocklist.Ans
 	}
 	i.show(i.report.writeList)
 	err = i.refusal()
-	i.report.Checked = err != nil || i.flags.check
+	i.report.Checked = err != nil || i.flags.check || i.app.DryRun
 	if !i.report.Checked {
 		err = i.register(ctx)
 	} else if err == nil {
@@ -164,16 +165,11 @@ func (i *listImport) read(ctx context.Context, path string, content []byte, answ
 	if err != nil {
 		return err
 	}
-	var b *book.Book
-	if i.app.BookPath() != "" {
-		if b, err = i.app.Book(); err != nil {
-			return err
-		}
-		defer b.Close()
-	}
-	if i.Import, err = dealer.ReadImport(b, request); err != nil {
+	var closeBook func() error
+	if i.Import, closeBook, err = dealer.OpenImport(&i.app.Account, request); err != nil {
 		return err
 	}
+	defer closeBook()
 	if err := i.askQuestions(ctx); err != nil {
 		return err
 	}
@@ -185,7 +181,7 @@ func (i *listImport) read(ctx context.Context, path string, content []byte, answ
 	if i.flags.saveMapping != "" {
 		err = writeMapping(i.flags.saveMapping, i.Answers)
 	}
-	if err == nil && i.flags.check && i.Refusal() == nil {
+	if err == nil && (i.flags.check || i.app.DryRun) && i.Refusal() == nil {
 		err = i.Compare()
 	}
 	return err

@@ -33,7 +33,7 @@ type importReport struct {
 	importer.Result
 	// ClaimedElsewhere are numbers of new goods that others' goods claim too.
 	ClaimedElsewhere []format.Claim `json:"claimed_elsewhere,omitempty"`
-	Book             string         `json:"book,omitempty"`
+	BookPath         string         `json:"book,omitempty"`
 	Migrated         []string       `json:"migrated,omitempty"`
 	// Journal and Openings name the book too, for programs written before there was one.
 	Journal  string `json:"journal,omitempty"`
@@ -299,6 +299,6 @@ func (r *importReport) Text(w io.Writer) {
 		fmt.Fprintf(w, "taken into your private book, and no longer needed: %s\n", telling.List(r.Migrated, "and"))
 	}
 	if r.Registered > 0 {
-		fmt.Fprintf(w, "stock numbers, prices and remarks are in your private book only, %s; save it with 'custody book backup FILE'\n", r.Book)
+		fmt.Fprintf(w, "stock numbers, prices and remarks are in your private book only, %s; save it with 'custody book backup FILE'\n", r.BookPath)
 	}
 }

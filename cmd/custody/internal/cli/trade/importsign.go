@@ -33,9 +33,9 @@ func (i *listImport) register(ctx context.Context) error {
 		}
 	}
 	r := &i.report
-	r.Book = s.Book.Path
-	r.Journal = r.Book
-	r.Openings = cmp.Or(i.flags.openings, r.Book)
+	r.BookPath = s.Storage.Path()
+	r.Journal = r.BookPath
+	r.Openings = cmp.Or(i.flags.openings, r.BookPath)
 	if r.Migrated, err = s.MigrateImports(r.File, i.flags.journal, i.flags.openings); err != nil {
 		return err
 	}

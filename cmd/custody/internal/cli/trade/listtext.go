@@ -67,7 +67,7 @@ type itemList struct {
 }
 
 func newItemList(a *cli.App, s *dealer.Service, found *dealer.Stock, by string, of ledger.PartyID) (*itemList, error) {
-	l := &itemList{By: by, Party: of.String(), Items: []listedItem{}, Totals: found.Totals, shop: s, lines: found.Lines, ids: a.IDs || of != s.Book.Party}
+	l := &itemList{By: by, Party: of.String(), Items: []listedItem{}, Totals: found.Totals, shop: s, lines: found.Lines, ids: a.IDs || of != s.Party}
 	l.title = listTitles[by]
 	if l.scripted = a.ShowsIDs() && l.title != ""; l.scripted || a.Output == "json" {
 		if err := s.Describe(l.lines...); err != nil {
@@ -146,7 +146,7 @@ func (l *itemList) scriptText(w io.Writer) {
 			fmt.Fprintf(w, "%s  %s\n  as you last saw it, at entry %d: held by %s, owned by %s\n", r.Item, goods, r.LastIndex, r.Holder, r.Owner)
 		default:
 			standing := news
-			if l.Party == l.shop.Book.Party.String() && r.Standing != "in stock" {
+			if l.Party == l.shop.Party.String() && r.Standing != "in stock" {
 				standing = r.Standing
 			}
 			fmt.Fprintf(w, "%s  %s\n", r.Item, words.OneLine(words.Join("; ", string(r.Goods)+r.StateText(), r.Stock, r.Name, r.Report, r.Price, standing)))

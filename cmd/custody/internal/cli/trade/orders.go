@@ -20,7 +20,7 @@ import (
 // Orders is 'custody orders'.
 func Orders(a *cli.App) *cobra.Command {
 	var options orderfile.Options
-	var yes, dryRun, strict bool
+	var yes, strict bool
 	cmd := &cobra.Command{
 		Use:   "orders FILE",
 		Short: "Import sales and refunds from a till's or Shopify's export",
@@ -51,7 +51,7 @@ line and do not change the exit code.`,
 			if err == nil && strict {
 				o.Strict(s)
 			}
-			if err != nil || dryRun {
+			if err != nil || a.DryRun {
 				return a.Show(ordersResult{o, true}, err)
 			}
 			if o.ToSign() == 0 || yes {
@@ -69,7 +69,7 @@ line and do not change the exit code.`,
 		},
 	}
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "sign without asking; lines that need a person are still left out")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only show what would be recorded")
+	a.DryRunFlag(cmd)
 	cmd.Flags().StringVar(&options.Currency, "currency", "", "`code` for prices that name none; default: that of your country")
 	cmd.Flags().StringArrayVar(&options.Columns, "column", nil, "`NAME=HEADER`: what a column means, as in 'status=Stage' or 'ignore=Notes'")
 	cmd.Flags().StringArrayVar(&options.Completed, "completed", nil, "a further `status` that means a completed sale; may be repeated")

@@ -78,7 +78,7 @@ func receive(a *cli.App, cmd *cobra.Command, items []string, flags *receiveFlags
 	if fault.CodeOf(err) == dealer.WrongDisclosure {
 		return &cli.ExitError{Code: cli.ExitTampered, Err: err}
 	}
-	if err == nil && last != nil && !flags.Yes {
+	if err == nil && last != nil && !flags.Yes && !a.DryRun {
 		askName(a, last.Line.With)
 	}
 	return err

@@ -90,7 +90,7 @@ func listSales(ctx context.Context, a *cli.App, q dealer.SalesQuery, asCSV, asWo
 	if !asCSV && !asWorkbook {
 		return a.Print(salesList{records})
 	}
-	table, err := records.Table(s.Book, asWorkbook)
+	table, err := records.Table(s.Settings, asWorkbook)
 	if err == nil {
 		_, err = a.Out.Write(table)
 	}

@@ -23,7 +23,6 @@ type shipmentSendFlags struct {
 	request               dealer.ShipmentRequest
 	to, kind, list, price string
 	parts, with, without  []string
-	dryRun                bool
 }
 
 func shipmentSend(a *cli.App) *cobra.Command {
@@ -49,18 +48,17 @@ and go only with --with. --dry-run shows what would go.`,
 				return cli.Usage(cmd, "name the goods, or give a --list")
 			}
 			plan := func(s *dealer.Service) (*dealer.ShipmentPlan, error) { return flags.plan(a, s, args) }
-			if !flags.dryRun {
+			if !a.DryRun {
 				return flags.CommitShipment(a, func(p *dealer.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }, plan)
 			}
-			s, err := a.SyncedShop()
-			if err != nil {
-				return err
+			flags.Yes = true // released scripts get the warnings in the output, with exit code 0
+			done, err := flags.ExecuteShipment(a, nil, plan)
+			preview := cli.NewPreview(done)
+			if err != nil || preview.Duplicate {
+				return a.Show(preview, err)
 			}
-			p, err := plan(s)
-			if err != nil {
-				return err
-			}
-			return a.Print(shipmentView{p.Shipment, cli.Advised(p.Warnings)})
+			p := done.Planned.Shipment
+			return a.Print(shipmentPreview{shipmentView{p.Shipment, cli.Advised(p.Warnings)}, preview})
 		},
 	}
 	f := cmd.Flags()
@@ -73,10 +71,16 @@ and go only with --with. --dry-run shows what would go.`,
 	f.StringArrayVar(&flags.parts, "part", nil, "`ITEM=PART`: only this much goes, such as 2.5ct/10, or 2 of equal pieces; may be repeated")
 	f.StringArrayVar(&flags.with, "with", nil, "a `document` that goes too, as 'custody files' names it; may be repeated")
 	f.StringArrayVar(&flags.without, "without", nil, "a laboratory `report` that stays here; may be repeated")
-	f.BoolVar(&flags.dryRun, "dry-run", false, "show the shipment, and send nothing")
 	flags.AddStrict(cmd)
 	return flags.AddFlags(a, cmd)
 }
+
+type shipmentPreview struct {
+	shipmentView
+	cli.Preview
+}
+
+func (r shipmentPreview) Text(w io.Writer) { r.shipmentView.Text(w) }
 
 func (flags *shipmentSendFlags) plan(a *cli.App, s *dealer.Service, args []string) (_ *dealer.ShipmentPlan, err error) {
 	r := flags.request
@@ -139,7 +143,7 @@ func (flags *shipmentSendFlags) ticks(s *dealer.Service, lines []dealer.LineRequ
 		if err != nil {
 			return nil, err
 		}
-		file, err := s.FileAmong(files, name)
+		file, err := s.Files.Among(files, name)
 		if err != nil {
 			return nil, err
 		}

@@ -122,7 +122,7 @@ func newShownItem(ctx context.Context, s *dealer.Service, view *custodyv1.ItemVi
 	if err != nil {
 		return nil, err
 	}
-	picture, _, pictureErr := s.Book.Picture(line.ID)
+	picture, _, pictureErr := s.Files.Picture(line.ID)
 	line.HasPicture = picture != nil
 	trades, err := s.TradesOf(line.ID, book.AllTrades)
 	inherited, inheritedErr := s.InheritedPurchase(line.ID)

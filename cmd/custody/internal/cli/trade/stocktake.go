@@ -124,7 +124,7 @@ func printScans(a *cli.App, s *dealer.Service, latest int, changeErr error) erro
 	for i, one := range seen {
 		r.Latest[len(seen)-1-i] = scanLineOf(one)
 	}
-	if r.Scanned, err = s.Book.ScansCount(); err != nil {
+	if r.Scanned, err = s.Records.ScansCount(); err != nil {
 		return err
 	}
 	return a.Print(r)
@@ -151,7 +151,7 @@ func stockTakeResultCommand(a *cli.App) *cobra.Command {
 			if !csv && xlsx == "" {
 				return a.Print(stockTakeResult{result})
 			}
-			table, err := result.Table(s.Book, !csv)
+			table, err := result.Table(s.Settings, !csv)
 			if err != nil {
 				return err
 			}

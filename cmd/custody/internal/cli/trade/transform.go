@@ -114,8 +114,7 @@ func (r *transformed) Text(w io.Writer) {
 }
 
 func newTransformed(a *cli.App, process custodyv1.Process, r *dealer.Result) *transformed {
-	result := &transformed{Written: a.Written(r.Receipt, r.Proof, r.Text), Process: words.Of(process), Lost: r.Lost, brief: !a.ShowsIDs()}
-	result.Concerns = r.Concerns
+	result := &transformed{Written: a.Executed(r, r.Text), Process: words.Of(process), Lost: r.Lost, brief: !a.ShowsIDs()}
 	for _, item := range r.Made() {
 		result.Outputs = append(result.Outputs, item.String())
 	}
@@ -201,7 +200,7 @@ func resolveItems(a *cli.App, names []string) (items []ledger.ItemID, err error)
 
 // asksName reports whether to ask what a new piece is called, because no flag says anything of it.
 func (f *transformFlags) asksName(a *cli.App) bool {
-	return f.Process == custodyv1.Process_PROCESS_ASSEMBLE && a.Interactive() && f.label == (cli.LabelFlags{})
+	return f.Process == custodyv1.Process_PROCESS_ASSEMBLE && a.Interactive() && !a.DryRun && f.label == (cli.LabelFlags{})
 }
 
 func (f *transformFlags) readLabel(a *cli.App) (_ dealer.Label, err error) {

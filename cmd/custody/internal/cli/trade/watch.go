@@ -195,7 +195,7 @@ func (w *watcher) tellEntry(ctx context.Context, entry client.Entry) error {
 	if w.next = entry.Index + 1; !concerned {
 		return nil
 	}
-	me := w.shop.Book.Party
+	me := w.shop.Party
 	update := watched{
 		Index: entry.Index, RecordedAt: entry.RecordedAt, Event: entry.Event.ID.String(), Party: entry.Event.Party.String(),
 		Own: entry.Event.Party == me, Items: []string{}, What: format.EventText(entry.Event.Body),
@@ -299,7 +299,7 @@ func (w *watcher) tell(update watched) error {
 	if l := update.Inbox; w.showsLine(update) {
 		text = l.line.Title() + ": " + l.Standing
 	} else if update.Event != "" {
-		text = w.app.Named(update.text(w.shop.Book.Party.String()))
+		text = w.app.Named(update.text(w.shop.Party.String()))
 	}
 	object, err := json.Marshal(update)
 	if err != nil {

@@ -39,7 +39,7 @@ func (w *watcher) setting() book.Setting {
 
 // resume goes back to the saved position, if there is one.
 func (w *watcher) resume() error {
-	text, err := w.shop.Book.Setting(w.setting())
+	text, err := w.shop.Settings.Position(w.setting())
 	if text == "" || err != nil {
 		return err
 	}
@@ -57,15 +57,11 @@ func (w *watcher) resume() error {
 // save is called after an update was delivered, so that a crash repeats it at worst.
 func (w *watcher) save() {
 	text, _ := json.Marshal(watchPosition{w.next, w.told}) // strings and a number
-	if string(text) == w.saved || w.shop.Book.Absent() {
+	if string(text) == w.saved || w.shop.Storage.Absent() {
 		return
 	}
 	w.saved = string(text)
-	err := w.shop.Book.Update(func(tx *book.Tx) error {
-		tx.SetSetting(w.setting(), w.saved)
-		return nil
-	})
-	if err != nil {
+	if err := w.shop.Settings.SetPosition(w.setting(), w.saved); err != nil {
 		w.app.Warn(fmt.Errorf("the position was not saved, so the next watch may repeat updates: %w", err))
 	}
 }

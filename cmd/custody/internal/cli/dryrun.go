@@ -1,0 +1,87 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// DryRunFlag adds --dry-run.
+func (a *App) DryRunFlag(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&a.DryRun, "dry-run", false, "check and show what would be recorded; nothing is signed or sent")
+}
+
+// Preview is the output of a dry run.
+type Preview struct {
+	DryRun bool `json:"dry_run"`
+	// Duplicate says that the request was recorded before. The plan is then empty.
+	Duplicate bool        `json:"duplicate,omitempty"`
+	Plan      previewPlan `json:"plan"`
+	lines     []string
+}
+
+type previewPlan struct {
+	Events   []previewEvent       `json:"events"`
+	Warnings []previewWarning     `json:"warnings"`
+	Concerns []dealer.ItemConcern `json:"concerns"`
+}
+
+type previewEvent struct {
+	Item     string           `json:"item,omitempty"`
+	Question string           `json:"question"`
+	Warnings []previewWarning `json:"warnings"`
+}
+
+type previewWarning struct {
+	dealer.CodedWarning
+	Message string `json:"message"`
+}
+
+// NewPreview describes the outcome of a dry run.
+func NewPreview(o dealer.Outcome) Preview {
+	b := cmp.Or(o.Planned, &dealer.Batch{})
+	r := Preview{DryRun: true, Duplicate: len(o.Results) > 0}
+	r.Plan = previewPlan{[]previewEvent{}, previewWarnings(b.Warnings), append([]dealer.ItemConcern{}, b.Concerns...)}
+	for _, p := range b.Plans {
+		e := previewEvent{Question: p.Question, Warnings: previewWarnings(p.Warnings)}
+		if p.Item != (ledger.ItemID{}) {
+			e.Item = p.Item.String()
+		}
+		r.Plan.Events = append(r.Plan.Events, e)
+		r.lines = append(r.lines, p.Question)
+	}
+	if b.Shipment != nil {
+		r.lines = []string{b.Shipment.Question}
+	}
+	return r
+}
+
+func previewWarnings(warnings []dealer.Warning) []previewWarning {
+	all := []previewWarning{}
+	for _, w := range warnings {
+		all = append(all, previewWarning{w.Coded(), warningText(w)})
+	}
+	return all
+}
+
+// Text writes the plan and its warnings.
+func (r Preview) Text(w io.Writer) {
+	for _, line := range r.lines {
+		fmt.Fprintln(w, "Planned:", strings.TrimSuffix(line, "?")+".")
+	}
+	for _, warning := range r.Plan.Warnings {
+		if warning.Code != dealer.Irreversible {
+			fmt.Fprintln(w, "Attention:", warning.Message)
+		}
+	}
+	if r.Duplicate {
+		fmt.Fprintln(w, "This was recorded before; nothing would be added.")
+	}
+	fmt.Fprintln(w, "This was a dry run: nothing was signed.")
+}

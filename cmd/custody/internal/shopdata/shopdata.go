@@ -1,0 +1,32 @@
+// Package shopdata is the part of the private book that front ends may use. Nothing in it changes goods, trade or
+// the outbox.
+package shopdata
+
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// Data groups the parts of one book.
+type Data struct {
+	Party    ledger.PartyID // zero for a reader that has none
+	Settings Settings
+	Files    Files
+	Storage  Storage
+	Records  Records
+}
+
+// Of returns the data of an open book.
+func Of(b *book.Book) Data { return Data{b.Party, Settings{b}, Files{b}, Storage{b}, Records{b}} }
+
+// Peek calls read if the account has a book that opens. It creates none, and needs no node.
+func Peek(a *account.Account, read func(Data)) {
+	if a.BookPath() == "" {
+		return
+	}
+	if b, err := a.Book(); err == nil {
+		defer b.Close()
+		read(Of(b))
+	}
+}
