@@ -28,6 +28,7 @@ var clientLayers = [][]string{
 	{"keylog"},
 	{"stocklist", "inquiry", "sanctions", "orderfile"},
 	{"format"},
+	{"money"},
 	{"parse"},
 	{"sheet", "tag", "words"},
 	{"fault", "meter"},

@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -29,9 +30,11 @@ type Item struct {
 
 // Private is what only the book knows of an item.
 type Private struct {
-	Stock, Price, Name, Customer string
-	Details                      string // a JSON object of strings
-	Layout, Source               string
+	Stock          string
+	Price          money.Price
+	Name, Customer string
+	Details        string // a JSON object of strings
+	Layout, Source string
 }
 
 // Recorded is the book's copy of what the ledger says of an item.
@@ -77,7 +80,7 @@ func (t *Tx) SetPrivate(item ledger.ItemID, p Private) {
 		t.exec(`INSERT INTO notes SELECT 'detail ' || key, item, value, `+now+` FROM items, json_each(?)
 			WHERE item = ? AND value IS NOT details ->> ('$.' || json_quote(key))`+replaceNote, p.Details, item.String())
 	}
-	for i, value := range []string{p.Stock, p.Price, p.Name, p.Customer} {
+	for i, value := range []string{p.Stock, p.Price.String(), p.Name, p.Customer} {
 		if column := datedColumns[i]; value != "" {
 			t.exec(`INSERT INTO notes SELECT ?, item, ?2, `+now+` FROM items WHERE item = ?3 AND `+column+` != ?2`+replaceNote, column, value, item.String())
 		}

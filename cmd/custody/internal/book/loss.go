@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -198,7 +199,7 @@ type ReceiptMove struct {
 	LostOffer ledger.EventID `json:"lost_offer"`
 	LostItem  ledger.ItemID  `json:"lost_item"`
 	Offer     ledger.EventID `json:"offer"`
-	NewPrice  string         `json:"new_price,omitzero"` // empty unless the sender has changed it
+	NewPrice  money.Price    `json:"new_price,omitzero"` // empty unless the sender has changed it
 }
 
 // MoveReceipt gives the purchase and the label of a lost acceptance to the item that was received in its place.

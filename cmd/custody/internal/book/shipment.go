@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -153,7 +154,7 @@ func (b *Book) ShipmentNumbers() (all []ShipmentNumber, err error) {
 }
 
 // FillPurchase gives a purchase the price and invoice that it lacks.
-func (t *Tx) FillPurchase(offer ledger.EventID, price, invoice string) {
+func (t *Tx) FillPurchase(offer ledger.EventID, price money.Price, invoice string) {
 	t.exec(`UPDATE trades SET price = iif(price = '', ?, price), invoice = iif(invoice = '', ?, invoice) WHERE event = ?`,
 		price, invoice, offer.String())
 }

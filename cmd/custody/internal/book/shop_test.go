@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -84,7 +85,7 @@ func TestMergeKeepsBothSides(t *testing.T) {
 	}
 	set := func(b *Book, p Private) error {
 		return b.Update(func(t *Tx) error {
-			t.Add(Item{Private: Private{Price: "1 EUR", Name: "piece", Details: `{"note":"for A Customer","size":"52"}`}})
+			t.Add(Item{Private: Private{Price: money.Stored("1 EUR"), Name: "piece", Details: `{"note":"for A Customer","size":"52"}`}})
 			t.SetPrivate(ledger.ItemID{}, p)
 			return nil
 		})
@@ -93,7 +94,7 @@ func TestMergeKeepsBothSides(t *testing.T) {
 	merge()
 	mentions, err := office.Mentions("a customer")
 	succeeds(t, err, office.Forget(mentions), sell(counter, 2, "Another"))
-	succeeds(t, set(office, Private{Price: "2 EUR", Details: `{"size":"54"}`}), set(counter, Private{Name: "ring", Details: `{"model":"M"}`}))
+	succeeds(t, set(office, Private{Price: money.Stored("2 EUR"), Details: `{"size":"54"}`}), set(counter, Private{Name: "ring", Details: `{"model":"M"}`}))
 	merge()
 	merge()
 	for _, b := range []*Book{office, counter} {
@@ -101,7 +102,7 @@ func TestMergeKeepsBothSides(t *testing.T) {
 		if len(sales) != 2 || sales[0].Name != "" || sales[1].Name != "Another" || len(sales[1].Payments) != 1 {
 			t.Errorf("%+v", sales)
 		}
-		if p, _ := b.PrivateOf(ledger.ItemID{}); p != (Private{Price: "2 EUR", Name: "ring", Details: `{"model":"M","size":"54"}`}) {
+		if p, _ := b.PrivateOf(ledger.ItemID{}); p != (Private{Price: money.Stored("2 EUR"), Name: "ring", Details: `{"model":"M","size":"54"}`}) {
 			t.Errorf("%+v", p)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -40,7 +41,7 @@ func (t *Tx) StartPurchase(item ledger.ItemID, entry uint64) ledger.EventID {
 
 // CorrectPurchase replaces a purchase's supplier, invoice and date. An empty value changes nothing.
 func (t *Tx) CorrectPurchase(trade ledger.EventID, supplier, invoice string, at time.Time) {
-	t.CorrectTrade(trade, "", invoice)
+	t.CorrectTrade(trade, money.Price{}, invoice)
 	if supplier != "" {
 		t.SetNote(tradeName, trade.String(), supplier)
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -20,7 +21,7 @@ type Trade struct {
 	Address  string         `json:"address,omitzero"`
 	At       time.Time      `json:"at,omitzero"`
 	Part     uint64         `json:"part,omitzero"`  // micrograms, if a part of a parcel was sold
-	Price    string         `json:"price,omitzero"` // such as "4500 EUR" or "900 EUR/ct"
+	Price    money.Price    `json:"price,omitzero"` // such as "4500 EUR" or "900 EUR/ct"
 	Invoice  string         `json:"invoice,omitzero"`
 	Note     string         `json:"note,omitzero"`
 	Payments []Payment      `json:"payments,omitzero"` // oldest first
@@ -41,11 +42,11 @@ func (t Trade) WithMember() bool { return t.Partner != ledger.PartyID{} }
 
 // Payment is all or a part of a price.
 type Payment struct {
-	ID     string    `json:"-"` // set it to have two books agree on a payment; by default it is random
-	At     time.Time `json:"at"`
-	Amount string    `json:"amount"` // such as "500 EUR"
-	Means  string    `json:"means"`  // such as cash or card
-	Note   string    `json:"note,omitzero"`
+	ID     string      `json:"-"` // set it to have two books agree on a payment; by default it is random
+	At     time.Time   `json:"at"`
+	Amount money.Price `json:"amount"` // such as "500 EUR"
+	Means  string      `json:"means"`  // such as cash or card
+	Note   string      `json:"note,omitzero"`
 }
 
 // mergeTrade ends an upsert. The ledger supplies entry, time and part, and the computer that
@@ -129,9 +130,9 @@ func (b *Book) PaymentsUnder(event ledger.EventID) (all []Payment, err error) {
 func (t *Tx) RemovePayment(id string) { t.SetNote(paymentRemoved, id, "") }
 
 // CorrectTrade replaces a trade's price and invoice. An empty value changes nothing.
-func (t *Tx) CorrectTrade(trade ledger.EventID, price, invoice string) {
-	if price != "" {
-		t.SetNote(tradePrice, trade.String(), price)
+func (t *Tx) CorrectTrade(trade ledger.EventID, price money.Price, invoice string) {
+	if !price.IsZero() {
+		t.SetNote(tradePrice, trade.String(), price.String())
 	}
 	if invoice != "" {
 		t.SetNote(tradeInvoice, trade.String(), invoice)

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -132,8 +133,8 @@ func (s *Syncer) sell(n int, customer string) {
 	event := ledger.EventID{byte(n), byte(n >> 8)}
 	s.edit(func(t *book.Tx) {
 		t.AddTrade(book.Trade{
-			Event: event, Item: ledger.ItemID{99}, Name: customer, Price: "5 EUR", At: time.Now(), Entry: uint64(n + 1),
-			Payments: []book.Payment{{Amount: "5 EUR", Means: "cash", Note: "from " + customer}},
+			Event: event, Item: ledger.ItemID{99}, Name: customer, Price: money.Stored("5 EUR"), At: time.Now(), Entry: uint64(n + 1),
+			Payments: []book.Payment{{Amount: money.Stored("5 EUR"), Means: "cash", Note: "from " + customer}},
 		})
 		t.AddOpening(book.Opening{Event: event, Opening: ledger.Opening{Field: custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY, Value: customer}})
 	})
@@ -179,7 +180,7 @@ func TestComputersConverge(t *testing.T) {
 			s, item, value := all[random.IntN(3)], byte(random.IntN(items)), fmt.Sprint("v", step)
 			switch random.IntN(10) {
 			case 0:
-				s.label(item, book.Private{Price: value})
+				s.label(item, book.Private{Price: money.Stored(value)})
 				prices[item] = value
 			case 1:
 				s.label(item, book.Private{Details: fmt.Sprintf(`{"size":%q,"%c":"x"}`, value, 'z'-random.IntN(20))})
@@ -223,7 +224,7 @@ func TestComputersConverge(t *testing.T) {
 		}
 		for item := range byte(items) {
 			p := must(all[0].Book.PrivateOf(ledger.ItemID{item}))
-			if p.Price != prices[item] || sizes[item] != "" && !strings.Contains(p.Details, `"size":"`+sizes[item]+`"`) {
+			if p.Price.String() != prices[item] || sizes[item] != "" && !strings.Contains(p.Details, `"size":"`+sizes[item]+`"`) {
 				t.Errorf("seed %d: item %d is %+v, want price %q and size %q", seed, item, p, prices[item], sizes[item])
 			}
 			if p.Stock != "" && len(must(all[0].Book.Rows(book.WithStock(p.Stock).Brief()))) != 1 {
@@ -316,7 +317,7 @@ func TestStatus(t *testing.T) {
 func FuzzUnpack(f *testing.F) {
 	store := newMemory()
 	s := computer(f, store)
-	s.label(1, book.Private{Stock: "R-1", Price: "5 EUR"}) // the same in each fuzzing process
+	s.label(1, book.Private{Stock: "R-1", Price: money.Stored("5 EUR")}) // the same in each fuzzing process
 	want := s.fresh().contents()
 	for _, content := range store.objects {
 		f.Add(content)
@@ -337,7 +338,7 @@ func BenchmarkSaleInALargeBook(b *testing.B) {
 		for i := range 20_000 {
 			id, data := ledger.ItemID{byte(i), byte(i >> 8)}, make([]byte, 5_000)
 			random.Read(data)
-			t.Add(book.Item{ID: id, Private: book.Private{Stock: fmt.Sprint("A-", i), Price: "900 EUR"}})
+			t.Add(book.Item{ID: id, Private: book.Private{Stock: fmt.Sprint("A-", i), Price: money.Stored("900 EUR")}})
 			t.AddOpening(book.Opening{Item: id, Event: ledger.EventID{byte(i), byte(i >> 8), 1}})
 			t.SetPicture(id, data)
 		}

@@ -139,6 +139,9 @@ func (c *Action) Commit(ctx context.Context, a *App, plan func(*dealer.Service) 
 
 // operation returns the shop, and the options that the command line gives.
 func (c *Action) operation(a *App) (*dealer.Service, dealer.Operation, error) {
+	if a.running.Flags().Lookup("dry-run") == nil {
+		panic("cli: " + a.running.CommandPath() + " signs for goods, and lacks DryRunFlag")
+	}
 	s, err := a.OwnShop()
 	if err != nil {
 		return nil, dealer.Operation{}, err

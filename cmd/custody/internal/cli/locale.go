@@ -6,11 +6,12 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 )
 
-// ParsePrice is [dealer.ParsePrice], with a sign such as $ read as the shop's own currency.
-func (a *App) ParsePrice(text string) (string, error) {
-	return inLocale(a, text, dealer.ParsePrice, format.Locale.ResolveSign)
+// ParsePrice is [money.Parse], with a sign such as $ read as the shop's own currency.
+func (a *App) ParsePrice(text string) (money.Price, error) {
+	return inLocale(a, text, money.Parse, format.Locale.ResolveSign)
 }
 
 // ParsePayment is [dealer.ParsePayment], with a sign such as $ read as the shop's own currency.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -132,11 +133,11 @@ func (a *App) Contacts() map[ledger.PartyID]string {
 }
 
 // Price reads --price. An old command line in a script keeps a price that cannot be read as it is.
-func (a *App) Price(text string) (string, error) {
+func (a *App) Price(text string) (money.Price, error) {
 	price, err := a.ParsePrice(text)
 	if err != nil && a.OldScript() {
 		a.Warn(fmt.Errorf("kept as typed: %w", err))
-		return text, nil
+		return money.Stored(text), nil
 	}
 	return price, err
 }

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -62,9 +63,24 @@ func inCash(sale book.Trade) []book.Payment {
 // flags returns the remarks on one customer's sales for a shop in a country.
 func flags(linked []book.Trade, country string) []string {
 	if telling.InUnitedStates(country) {
-		return form8300Flags(linked)
+		return append(form8300Flags(linked), unclearFlags(linked)...)
 	}
-	return euroFlags(linked)
+	return append(euroFlags(linked), unclearFlags(linked)...)
+}
+
+// unclearFlags says that prices or payments have no amount that could be compared with a limit.
+func unclearFlags(linked []book.Trade) []string {
+	var all money.Sum
+	for _, sale := range linked {
+		all.Add(sale.Price)
+		for _, p := range sale.Payments {
+			all.Add(p.Amount)
+		}
+	}
+	if all.Omitted == 0 {
+		return nil
+	}
+	return []string{"The totals leave out " + telling.Count(all.Omitted, "unclear amount") + ": check the limits yourself."}
 }
 
 // euroFlags says which thresholds one customer's sales reach. It adds up the sales of any twelve
@@ -74,22 +90,22 @@ func euroFlags(linked []book.Trade) []string {
 	var most, mostCash uint64
 	foreign := false
 	for i, first := range linked {
-		prices, paid, cash := sums{}, sums{}, sums{"EUR": 0}
+		var prices, paid, cash money.Sum
 		for _, sale := range linked[i:] {
 			if sale.At.After(first.At.AddDate(1, 0, 0)) {
 				break
 			}
-			prices.add(sale.Price)
+			prices.Add(sale.Price)
 			for _, p := range sale.Payments {
-				paid.add(p.Amount)
+				paid.Add(p.Amount)
 			}
 			for _, p := range inCash(sale) {
-				cash.add(p.Amount)
+				cash.Add(p.Amount)
 			}
 		}
-		most = max(most, prices["EUR"], paid["EUR"])
-		mostCash = max(mostCash, cash["EUR"])
-		foreign = foreign || len(cash) > 1
+		most = max(most, prices.Cents("EUR"), paid.Cents("EUR"))
+		mostCash = max(mostCash, cash.Cents("EUR"))
+		foreign = foreign || cash.HasOther("EUR")
 	}
 	found := []string{}
 	if mostCash > cashMax {

@@ -70,7 +70,7 @@ func (s *Service) writeNotesAnd(notes []note, also func(*book.Tx)) error {
 
 // isPrivate reports whether the change has anything that the ledger cannot supply again.
 func (c change) isPrivate() bool {
-	if t := c.Trade; t != nil && (t.Name+t.Address+t.Price+t.Invoice+t.Note != "" || len(t.Payments) > 0 || !t.At.IsZero()) {
+	if t := c.Trade; t != nil && (t.Name+t.Address+t.Price.String()+t.Invoice+t.Note != "" || len(t.Payments) > 0 || !t.At.IsZero()) {
 		return true
 	}
 	return !c.Label.Empty() || !c.Taken.Empty() || c.Sealed != "" || len(c.Openings)+len(c.Notes) > 0 || c.Replaces != nil

@@ -15,13 +15,14 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-var order = Sale{Customer: "A Customer", Price: "900 USD", Invoice: "1001", Payments: []book.Payment{{Means: "card"}}}
+var order = Sale{Customer: "A Customer", Price: money.Stored("900 USD"), Invoice: "1001", Payments: []book.Payment{{Means: "card"}}}
 
 // restart returns the service as another process on the same computer has it.
 func (m market) restart(s *Service) *Service {

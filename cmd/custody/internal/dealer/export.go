@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -117,18 +117,15 @@ func (t *Export) add(item *Line, goods *custodyv1.ItemRegister) (err error) {
 	return err
 }
 
-var plainPrice = regexp.MustCompile(`^(\d+(?:\.\d+)?) ([A-Z]{3})(/ct)?$`)
-
 // priceCells puts a price where a spreadsheet can add it up, if it is certain what it is the price of.
-func priceCells(price string) []string {
-	switch m := plainPrice.FindStringSubmatch(price); {
-	case m == nil:
-		return []string{"", "", price, ""}
-	case m[3] == "":
-		return []string{m[1], "", "", m[2]}
-	default:
-		return []string{"", m[1], "", m[2]}
+func priceCells(price money.Price) []string {
+	switch {
+	case price.Is(money.Total):
+		return []string{price.Number(), "", "", price.Currency()}
+	case price.Is(money.PerCarat):
+		return []string{"", price.Number(), "", price.Currency()}
 	}
+	return []string{"", "", price.String(), ""}
 }
 
 func exportDay(ms uint64) string {

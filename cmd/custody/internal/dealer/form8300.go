@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -33,7 +34,7 @@ func (r cashReport) String() string {
 		condition = "if these sales are related, "
 	}
 	return fmt.Sprintf("%s in cash by %s is more than 10,000 USD: %sfile %s with the IRS by %s.",
-		priceText(r.cents, "USD"), us.Day(r.at), condition, form8300, us.Day(r.at.AddDate(0, 0, form8300Days)))
+		money.New(r.cents, "USD"), us.Day(r.at), condition, form8300, us.Day(r.at.AddDate(0, 0, form8300Days)))
 }
 
 // cashReports adds up one customer's dollars in cash over any twelve months. After the day of a report the count
@@ -47,7 +48,7 @@ func cashReports(linked []book.Trade) (reports []cashReport) {
 	var all []receipt
 	for i, sale := range linked {
 		for _, p := range inCash(sale) {
-			if cents, currency := Cents(p.Amount); currency == "USD" {
+			if cents, ok := p.Amount.CentsIn("USD"); ok {
 				all = append(all, receipt{p.At, cents, cmp.Or(sale.Invoice, fmt.Sprint(" ", i))})
 			}
 		}
@@ -56,7 +57,7 @@ func cashReports(linked []book.Trade) (reports []cashReport) {
 	var total uint64
 	first := 0
 	for i, r := range all {
-		for total += r.cents; day(all[first].at.AddDate(1, 0, 0)) < day(r.at); first++ {
+		for total = money.AddCents(total, r.cents); day(all[first].at.AddDate(1, 0, 0)) < day(r.at); first++ {
 			total -= all[first].cents
 		}
 		if total <= form8300Above || i+1 < len(all) && day(all[i+1].at) == day(r.at) {
@@ -64,7 +65,7 @@ func cashReports(linked []book.Trade) (reports []cashReport) {
 		}
 		bySale, most := map[string]uint64{}, uint64(0)
 		for _, counted := range all[first : i+1] {
-			bySale[counted.sale] += counted.cents
+			bySale[counted.sale] = money.AddCents(bySale[counted.sale], counted.cents)
 			most = max(most, bySale[counted.sale])
 		}
 		report := cashReport{r.at, total, len(bySale)}
@@ -82,8 +83,8 @@ func form8300Flags(linked []book.Trade) []string {
 		found = append(found, r.String())
 	}
 	foreign := func(p book.Payment) bool {
-		_, currency := Cents(p.Amount)
-		return currency != "USD"
+		_, counted := p.Amount.CentsIn("USD")
+		return !counted
 	}
 	if slices.ContainsFunc(linked, func(sale book.Trade) bool { return slices.ContainsFunc(inCash(sale), foreign) }) {
 		found = append(found, "Cash in other currencies counts for "+form8300+" too, but is not added up here.")

@@ -5,6 +5,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -13,14 +14,14 @@ import (
 type Label struct {
 	Stock   string            `json:"stock,omitzero"`
 	Name    string            `json:"name,omitzero"`
-	Price   string            `json:"price,omitzero"`   // the asking price, as ParsePrice returns it
+	Price   money.Price       `json:"price,omitzero"`   // the asking price
 	Details map[string]string `json:"details,omitzero"` // such as size, model and note
 	Picture []byte            `json:"picture,omitzero"`
 }
 
 // Empty tells whether it says nothing.
 func (l Label) Empty() bool {
-	return l.Stock+l.Name+l.Price == "" && len(l.Details)+len(l.Picture) == 0
+	return l.Stock+l.Name+l.Price.String() == "" && len(l.Details)+len(l.Picture) == 0
 }
 
 // CheckLabel refuses a picture that is none, and the stock number of another item that the shop has.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -54,8 +55,8 @@ type manifestLine struct {
 	Stock    string            `json:"stock,omitzero"`
 	Name     string            `json:"name,omitzero"`
 	// Rate is for the eye. The receiver computes Total from the opened price.
-	Rate  string `json:"rate,omitzero"`
-	Total string `json:"total,omitzero"`
+	Rate  money.Price `json:"rate,omitzero"`
+	Total money.Price `json:"total,omitzero"`
 	// Sealed opens the description of goods that were registered discreetly.
 	Sealed *manifestOpening `json:"sealed,omitzero"`
 	Files  []manifestFile   `json:"files,omitzero"`
@@ -213,12 +214,12 @@ func (l manifestLine) verified(o *book.Offer, number string, row *book.Row) (v m
 		Stock: shortText(l.Stock, numberBytesMax), Name: shortText(l.Name, textBytesMax),
 	}
 	row = cmp.Or(row, &book.Row{})
-	v.Rate, v.Total = linePrice(opened[fieldPrice], o.Part, row)
-	if rate, total := linePrice(shortText(l.Rate, numberBytesMax), o.Part, row); total != "" && total == v.Total {
+	v.Rate, v.Total = linePrice(money.Stored(opened[fieldPrice]), o.Part, row)
+	if rate, total := linePrice(money.Stored(shortText(l.Rate.String(), numberBytesMax)), o.Part, row); !total.IsZero() && total == v.Total {
 		v.Rate = rate
 	}
-	if v.Total == "" { // free text, as released scripts may send it
-		v.Total = shortText(opened[fieldPrice], numberBytesMax)
+	if v.Total.IsZero() { // free text, as released scripts may send it
+		v.Total = money.Stored(shortText(opened[fieldPrice], numberBytesMax))
 	}
 	for _, f := range l.Files {
 		if !hexHash.MatchString(f.SHA256) {
@@ -239,22 +240,21 @@ func (o *manifestOpening) describes(item ledger.ItemID) bool {
 
 // linePrice returns the total of a line, and the price itself if that is by weight or each. A total is rounded
 // once for each line, half a cent up. It is empty if the price cannot be read or does not fit the goods.
-func linePrice(price string, part *custodyv1.Portion, row *book.Row) (rate, total string) {
+func linePrice(price money.Price, part *custodyv1.Portion, row *book.Row) (rate, total money.Price) {
 	count, micrograms := row.View.GetMatter().GetCount(), pricedWeight(price, row)
 	if part != nil {
 		if count = part.Count; micrograms > 0 {
 			micrograms = part.Micrograms
 		}
-		if count == 0 && strings.HasSuffix(price, each) {
-			return "", ""
+		if count == 0 && price.Is(money.Each) {
+			return money.Price{}, money.Price{}
 		}
 	}
-	cents, currency := worth(forAll(price, count), micrograms)
-	if currency == "" {
-		return "", ""
+	if total = price.For(count, micrograms); !total.Is(money.Total) {
+		return money.Price{}, money.Price{}
 	}
-	if isRate(price) {
+	if !price.Is(money.Total) {
 		rate = price
 	}
-	return rate, priceText(cents, currency)
+	return rate, total
 }

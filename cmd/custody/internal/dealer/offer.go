@@ -3,11 +3,11 @@ package dealer
 import (
 	"cmp"
 	"context"
-	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -21,7 +21,7 @@ const answerWithin = 14 * 24 * time.Hour
 // goods, and ExpiresAt for the usual time.
 type Sending struct {
 	client.OfferTerms
-	Price   string // as ParsePrice gives it
+	Price   money.Price
 	Invoice string // of a sale; for the book
 }
 
@@ -87,19 +87,19 @@ func (n namer) offer(ctx context.Context, p *Plan, o Sending) (err error) {
 			o.ExpiresAt = o.Until.Add(-min(term/10, time.Minute))
 		}
 	}
-	o.Price = forAll(o.Price, cmp.Or(o.Part.GetCount(), p.Line.View.GetMatter().GetCount()))
-	if strings.HasSuffix(o.Price, perGram) { // earlier releases cannot read it
-		o.Price = totalOf(o.Price, 1, cmp.Or(o.Part.GetMicrograms(), pricedWeight(o.Price, &p.Line.Row)))
+	o.Price = o.Price.Times(cmp.Or(o.Part.GetCount(), p.Line.View.GetMatter().GetCount()))
+	if o.Price.Is(money.PerGram) { // earlier releases cannot read it
+		o.Price = o.Price.For(1, cmp.Or(o.Part.GetMicrograms(), pricedWeight(o.Price, &p.Line.Row)))
 	}
-	p.say("Send", "Sent", "to", n.party(o.To), n.terms(o.Mode, o.Until, o.Part, p.Line), words.After("for ", words.OneLine(o.Price)))
+	p.say("Send", "Sent", "to", n.party(o.To), n.terms(o.Mode, o.Until, o.Part, p.Line), words.After("for ", words.OneLine(o.Price.String())))
 	p.Text += " The answer is due by " + n.deadline(o.ExpiresAt) + "."
 	p.Due = o.ExpiresAt
-	p.private[custodyv1.PrivateField_PRIVATE_FIELD_PRICE] = o.Price
+	p.private[custodyv1.PrivateField_PRIVATE_FIELD_PRICE] = o.Price.String()
 	p.body = offerOf(p.ref, o.OfferTerms)
 	if o.Part != nil {
 		p.change.Label.Price = unitPrice(p.Line)
-		if rate := p.change.Label.Price; strings.HasSuffix(rate, perGram) { // rounding shows in cheap metal
-			p.note("Your asking price becomes " + rate + ".")
+		if rate := p.change.Label.Price; rate.Is(money.PerGram) { // rounding shows in cheap metal
+			p.note("Your asking price becomes " + rate.String() + ".")
 		}
 	}
 	if movesTitle(o.Mode) {
@@ -117,7 +117,7 @@ func (n namer) offer(ctx context.Context, p *Plan, o Sending) (err error) {
 			what := p.Line.Title() + " is not out on memo: " + p.Line.Status + "."
 			p.Obstacle = newRefusal(&client.Refused{Reason: ledger.SelfTransfer, Message: what}, NotOnMemo, what)
 		}
-		if o.Price == "" {
+		if o.Price.IsZero() {
 			p.Text += " Your book has no price for this sale."
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -181,7 +182,7 @@ func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderf
 		l.FileStatus = fmt.Sprintf("%.60s", from.Status)
 		l.Country = from.Country
 		if from.Currency != "" {
-			l.Price = priceText(from.Cents, from.Currency)
+			l.Price = money.New(from.Cents, from.Currency).String()
 		}
 		m.rememberInstallments(l)
 		if err := m.match(ctx, l); err != nil {
@@ -377,13 +378,13 @@ func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step o
 			before, all := uint64(step.record.Before), uint64(from.Quantity)
 			return share(cents, before+uint64(step.record.Count), all) - share(cents, before, all)
 		}
-		sale.Price = priceText(part(from.Cents), from.Currency)
+		sale.Price = money.New(part(from.Cents), from.Currency)
 		for _, p := range from.Payments {
 			at, err := ParseDay(p.Day)
 			if err != nil || p.Day > day(s.Now()) {
 				return nil, fault.New(fault.Invalid, "date", "a payment is dated %s: expected today or an earlier day", p.Day)
 			}
-			sale.Payments = append(sale.Payments, book.Payment{At: at, Means: p.Means, Amount: priceText(part(p.Cents), from.Currency)})
+			sale.Payments = append(sale.Payments, book.Payment{At: at, Means: p.Means, Amount: money.New(part(p.Cents), from.Currency)})
 		}
 	}
 	p, err := s.PlanSale(ctx, Target{Item: step.lot.item}, sale)
@@ -395,7 +396,7 @@ func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step o
 	for _, e := range p.item.history {
 		release, _ := e.Event.Body.(*custodyv1.Release)
 		explained := slices.ContainsFunc(sales, func(t book.Trade) bool {
-			return t.Event == e.Event.ID && (t.Invoice != "" || day(t.At) < from.Day && t.Price != "")
+			return t.Event == e.Event.ID && (t.Invoice != "" || day(t.At) < from.Day && !t.Price.IsZero())
 		})
 		if on := telling.Date(e.RecordedAt); release != nil && isSale(release.Reason) && e.Event.Party == s.Book.Party && on >= from.Day && !explained {
 			return nil, fault.New(SoldBefore, "", "a sale of %s without an invoice number was recorded on %s, and may be this one", p.Line.Label, on)

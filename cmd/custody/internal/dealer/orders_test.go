@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -107,7 +108,7 @@ func TestOrdersRespectSalesByHand(t *testing.T) {
 	_, chains := s.lots(t)
 	s.do(s.PlanSale(ctx, Target{Item: chains}, Sale{Count: 2, Invoice: "1"}))
 	stone := s.stone("A")
-	s.do(s.PlanSale(ctx, stone, Sale{Price: "9 EUR"}))
+	s.do(s.PlanSale(ctx, stone, Sale{Price: money.Stored("9 EUR")}))
 	s.do(s.PlanTakeBack(ctx, stone, TakingIn{}))
 	s.wantOrders(t, tillHeader+"#1,DAY,C,2,5,card,\n#2,DAY,A,1,9,card,\n#3,DAY,A,-1,9,card,\n", "C already-recorded, A needs-person, A already-recorded")
 	wantEqual(t, "stock", s.shelfText(), "A C×8 M×500")
@@ -181,7 +182,7 @@ func TestForm8300(t *testing.T) {
 	must(s.Settings.SetLetterhead(book.Business{Country: "US"}))
 	today := s.Now()
 	sell := func(customer, price, means, amount string, on time.Time) *Result {
-		sale := Sale{Customer: customer, Price: price, Day: on, Payments: []book.Payment{{Means: means, Amount: amount}}}
+		sale := Sale{Customer: customer, Price: money.Stored(price), Day: on, Payments: []book.Payment{{Means: means, Amount: money.Stored(amount)}}}
 		return must(s.commit(ctx, "", must(s.PlanSale(ctx, s.stone(""), sale))))[0]
 	}
 	reminds := func(what string, r *Result, want bool) {
@@ -191,7 +192,7 @@ func TestForm8300(t *testing.T) {
 	reminds("card", sell("A", "50000 USD", "card", "", today), false)
 	part := sell("B", "12000 USD", "cash", "10000 USD", today)
 	reminds("exactly the limit", part, false)
-	reminds("a cent more", must(s.Pay(ctx, PaymentRequest{Item: part.Item, Payment: book.Payment{Means: "cash", Amount: "0.01 USD"}})), true)
+	reminds("a cent more", must(s.Pay(ctx, PaymentRequest{Item: part.Item, Payment: book.Payment{Means: "cash", Amount: money.Stored("0.01 USD")}})), true)
 	sell("C", "6000 USD", "cash", "", today.AddDate(0, -13, 0))
 	reminds("13 months later", sell("C", "6000 USD", "cash", "", today), false)
 	sell("D", "6000 USD", "cash", "", today.AddDate(0, -11, 0))

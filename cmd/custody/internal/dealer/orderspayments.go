@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
@@ -44,7 +45,7 @@ type tenders map[tender]uint64
 
 func (all tenders) total() (cents uint64) {
 	for _, amount := range all {
-		cents += amount
+		cents = money.AddCents(cents, amount)
 	}
 	return cents
 }
@@ -64,7 +65,7 @@ func (all tenders) sorted() []tender {
 func (all tenders) text(currency string) string {
 	var texts []string
 	for _, t := range all.sorted() {
-		texts = append(texts, fmt.Sprintf("%s (%s)", priceText(all[t], currency), words.Join(", ", t.Means, t.Day)))
+		texts = append(texts, fmt.Sprintf("%s (%s)", money.New(all[t], currency), words.Join(", ", t.Means, t.Day)))
 	}
 	return cmp.Or(strings.Join(texts, " and "), "no payment")
 }
@@ -128,8 +129,12 @@ func (m *orderMatcher) matchPayments(st *skuState, l *OrderLine) error {
 	booked := tenders{}
 	for _, sale := range sales {
 		for _, p := range sale.payments {
-			if cents, currency := Cents(p.Amount); currency == l.from.Currency {
-				booked[tender{day(p.At), p.Means}] += cents
+			if cents, ok := p.Amount.CentsIn(l.from.Currency); ok {
+				t := tender{day(p.At), p.Means}
+				booked[t] = money.AddCents(booked[t], cents)
+			} else if !p.Amount.Is(money.Total) {
+				l.check("your book has the unclear payment %.40q; compare the payments yourself", p.Amount)
+				return nil
 			}
 		}
 	}
@@ -160,7 +165,7 @@ func (m *orderMatcher) matchPayments(st *skuState, l *OrderLine) error {
 		l.check("%s", l.from.Check)
 	}
 	if l.from.PaidOff && !l.covers(paid) {
-		l.check("the receipt is paid off, but payments of %s are missing; note them yourself", priceText(l.from.Cents-paid, l.from.Currency))
+		l.check("the receipt is paid off, but payments of %s are missing; note them yourself", money.New(l.from.Cents-paid, l.from.Currency))
 	}
 	return nil
 }
@@ -247,7 +252,7 @@ func (m *orderMatcher) planPayments(l *OrderLine, missing tenders, sales []*orde
 			pieces -= uint64(sale.count)
 			requests = append(requests, PaymentRequest{
 				Item: sale.item, Sale: sale.event.String(), Key: RequestKey{ID: id, Digest: id},
-				Payment:  book.Payment{At: at, Means: t.Means, Amount: priceText(cents, l.from.Currency)},
+				Payment:  book.Payment{At: at, Means: t.Means, Amount: money.New(cents, l.from.Currency)},
 				Accepted: []fault.Code{PaymentMismatch}, // payments include tax
 			})
 		}

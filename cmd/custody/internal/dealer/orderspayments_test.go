@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 )
 
 func TestPaymentsAreBookedOnceOrListed(t *testing.T) {
@@ -51,13 +52,13 @@ func TestPaymentsAreBookedOnceOrListed(t *testing.T) {
 		for _, again := range []*Orders{stale, plan(c.first), plan(c.second)} {
 			must(0, s.CommitOrders(t.Context(), again))
 		}
-		booked := sums{}
+		booked := money.Sum{}
 		for _, sale := range must(s.Book.TradesOf(item, book.Sales)) {
 			for _, p := range sale.Payments {
-				booked.add(p.Amount)
+				booked.Add(p.Amount)
 			}
 		}
-		if booked["USD"] != 100*c.booked || (len(second.Select(true)) > 0) != c.listed {
+		if booked.Cents("USD") != 100*c.booked || (len(second.Select(true)) > 0) != c.listed {
 			t.Errorf("%+v: booked %v; %s", c, booked, second.Lines[0].Status())
 		}
 	}

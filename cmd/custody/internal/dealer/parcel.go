@@ -7,13 +7,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/bits"
-	"strings"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -188,35 +187,26 @@ func share(total, part, whole uint64) uint64 {
 }
 
 // priceOfPart returns a part's share of a total price. It leaves a price per carat or per piece alone.
-func priceOfPart(price string, part *custodyv1.Output, whole *custodyv1.MatterView) string {
-	cents, currency := Cents(price)
+func priceOfPart(price money.Price, part *custodyv1.Output, whole *custodyv1.MatterView) money.Price {
 	switch {
-	case currency == "":
+	case !price.Is(money.Total):
 		return price
 	case whole.Micrograms == 0:
-		return priceText(share(cents, uint64(max(part.Count, 1)), uint64(whole.Count)), currency)
+		return price.Share(uint64(max(part.Count, 1)), uint64(whole.Count))
 	}
-	return priceText(share(cents, part.Mass.GetMicrograms(), whole.Micrograms), currency)
+	return price.Share(part.Mass.GetMicrograms(), whole.Micrograms)
 }
 
 // unitPrice returns a total asking price as one per carat, piece or gram, which stays right when a part leaves.
-// For any other price it returns "".
-func unitPrice(l *Line) string {
-	cents, currency := Cents(l.Price)
-	rate := func(unit, all uint64, suffix string) string {
-		high, low := bits.Mul64(cents, unit)
-		if currency == "" || high > 0 || all == 0 {
-			return ""
-		}
-		return priceText(share(low, 1, all), currency) + suffix
-	}
+// For any other price it returns none.
+func unitPrice(l *Line) money.Price {
 	switch m := l.View.GetMatter(); {
 	case l.Micrograms > 0:
-		return rate(parse.MicrogramsPerCarat, l.Micrograms, "/ct")
+		return l.Price.Rate(money.PerCarat, l.Micrograms)
 	case m.GetCount() > 1 && (isAlike(m) || m.Micrograms == 0):
-		return rate(1, uint64(m.Count), each)
+		return l.Price.Rate(money.Each, uint64(m.Count))
 	default:
-		return rate(microgramsPerGram, m.GetMicrograms(), perGram)
+		return l.Price.Rate(money.PerGram, m.GetMicrograms())
 	}
 }
 
@@ -293,7 +283,7 @@ func (s *Service) CostShare(l *Line) (string, error) {
 	if len(purchases) > 0 {
 		purchase = &purchases[len(purchases)-1]
 	}
-	if purchase == nil || strings.HasSuffix(purchase.Price, "/ct") {
+	if purchase == nil || !purchase.Price.Is(money.Total) {
 		return "", nil
 	}
 	bought, err := s.Item(purchase.Item)
@@ -306,9 +296,8 @@ func (s *Service) CostShare(l *Line) (string, error) {
 			whole += split.Sent
 		}
 	}
-	cents, currency := Cents(purchase.Price)
-	if currency == "" || now == 0 || now >= whole {
+	if now == 0 || now >= whole {
 		return "", nil
 	}
-	return priceText(share(cents, now, whole), currency), nil
+	return purchase.Price.Share(now, whole).String(), nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -32,68 +33,74 @@ func ParsePayment(text string) (p book.Payment, err error) {
 	return p, err
 }
 
-// ParseAmount is like ParsePrice, but keeps a bare number, which later takes the currency of its sale.
-func ParseAmount(text string) (string, error) {
-	if isBare(text) {
-		return text, nil
+// ParseAmount is like money.Parse, but keeps a bare number, which later takes the currency of its sale.
+func ParseAmount(text string) (money.Price, error) {
+	if money.IsBare(text) {
+		return money.Stored(text), nil
 	}
-	return ParsePrice(text)
+	return money.Parse(text)
 }
 
-func isBare(amount string) bool { return amount != "" && strings.Trim(amount, "0123456789.,' ") == "" }
-
 // amountFor gives a bare amount the currency of a sale.
-func amountFor(sale book.Trade, amount string) (string, error) {
-	if !isBare(amount) {
+func amountFor(sale book.Trade, amount money.Price) (money.Price, error) {
+	if !money.IsBare(amount.String()) {
 		return amount, nil
 	}
-	_, currency := Cents(sale.Price)
-	return ParsePrice(words.Join(" ", amount, currency))
+	return money.ParseLike(amount.String(), sale.Price)
 }
 
 // mismatch says why the last payment of a sale looks like a mistake, or returns "".
 func mismatch(sale book.Trade) string {
-	price, currency := Cents(sale.Price)
+	price, known := sale.Price.Cents()
+	currency := sale.Price.Currency()
 	last := len(sale.Payments) - 1
-	earlier := sums{}
-	for _, p := range sale.Payments[:last] {
-		earlier.add(p.Amount)
-	}
-	open := price - min(price, earlier[currency])
+	open := price - min(price, sumOf(sale.Payments[:last]).Cents(currency))
 	amount := sale.Payments[last].Amount
-	switch cents, paidIn := Cents(amount); {
-	case currency == "":
-	case paidIn != currency:
+	switch cents, fits := amount.CentsIn(currency); {
+	case !known: // paymentText says so
+	case !fits:
 		return fmt.Sprintf("The payment is %s, but the price is in %s, so no balance can be shown.", amount, currency)
 	case cents > open && open == 0:
 		return fmt.Sprintf("The payment is %s, but the price is paid in full.", amount)
 	case cents > open:
-		return fmt.Sprintf("The payment is %s, but only %s is open.", amount, priceText(open, currency))
+		return fmt.Sprintf("The payment is %s, but only %s is open.", amount, money.New(open, currency))
 	}
 	return ""
 }
 
-// Unpaid gives what is left of a sale's price; "" if nothing is, or if currencies differ.
-func Unpaid(sale book.Trade) string {
-	left, currency := worth(sale.Price, 0)
-	for _, p := range sale.Payments {
-		cents, paidIn := worth(p.Amount, 0)
-		if paidIn != currency {
-			return ""
-		}
-		left -= min(left, cents)
+// Unpaid returns the rest of a sale's price; none if it is paid, an amount is unclear, or currencies differ.
+func Unpaid(sale book.Trade) money.Price {
+	price, ok := sale.Price.Cents()
+	currency := sale.Price.Currency()
+	paid := sumOf(sale.Payments)
+	if !ok || paid.Omitted > 0 || paid.HasOther(currency) || paid.Cents(currency) >= price {
+		return money.Price{}
 	}
-	if left == 0 {
-		return ""
+	return money.New(price-paid.Cents(currency), currency)
+}
+
+// isUnclear reports whether a sale has a price or payment that is not a total.
+func isUnclear(sale book.Trade) bool {
+	all := sumOf(sale.Payments)
+	all.Add(sale.Price)
+	return all.Omitted > 0
+}
+
+func sumOf(payments []book.Payment) (sum money.Sum) {
+	for _, p := range payments {
+		sum.Add(p.Amount)
 	}
-	return priceText(left, currency)
+	return sum
 }
 
 func (s *Service) addPayment(sale *book.Trade, p book.Payment) (err error) {
 	if p.Amount, err = amountFor(*sale, p.Amount); err != nil {
 		return err
 	}
-	if p.Amount = cmp.Or(p.Amount, Unpaid(*sale)); p.Amount == "" {
+	if p.Amount = cmp.Or(p.Amount, Unpaid(*sale)); p.Amount.IsZero() {
+		if isUnclear(*sale) {
+			return fmt.Errorf("the price or an earlier payment is unclear; say how much was paid, as in '%s 500EUR'", p.Means)
+		}
 		return fmt.Errorf("no price is left to pay; say how much was paid, as in '%s 500EUR'", p.Means)
 	}
 	if p.At.IsZero() {
@@ -216,7 +223,9 @@ func chooseSales(sales []book.Trade, text, item string) ([]book.Trade, error) {
 
 func saleToPay(sales []book.Trade) (none book.Trade, err error) {
 	last := sales[len(sales)-1]
-	open := slices.DeleteFunc(sales, func(t book.Trade) bool { return !t.TakenBack.IsZero() || t.Price != "" && Unpaid(t) == "" })
+	open := slices.DeleteFunc(sales, func(t book.Trade) bool {
+		return !t.TakenBack.IsZero() || !t.Price.IsZero() && !isUnclear(t) && Unpaid(t).IsZero()
+	})
 	switch {
 	case !last.WithMember() && last.Clash == "" || len(open) == 0:
 		return last, nil
@@ -233,7 +242,7 @@ func severalSales(problem string, sales []book.Trade) error {
 		if t.Waits() { // two computers may have used one invoice number
 			id = t.Event.String()
 		}
-		choices = append(choices, words.Join(", ", t.Name, t.Price, id))
+		choices = append(choices, words.Join(", ", t.Name, t.Price.String(), id))
 	}
 	return fault.New(SeveralSales, "sale", "%s, so name the buyer or the invoice: %s", problem, strings.Join(choices, "; "))
 }
@@ -245,15 +254,16 @@ func paymentText(sale book.Trade) string {
 	if sale.WithMember() {
 		text += " from " + sale.Partner.String()
 	}
-	paid := sums{}
-	for _, p := range sale.Payments {
-		paid.add(p.Amount)
+	if isUnclear(sale) {
+		return text + ". The price or a payment is unclear, so no balance can be shown."
 	}
-	if price, currency := Cents(sale.Price); currency != "" && paid[currency] > price {
-		return text + ". That is " + priceText(paid[currency]-price, currency) + " more than the price."
+	currency := sale.Price.Currency()
+	paid := sumOf(sale.Payments).Cents(currency)
+	if price, ok := sale.Price.Cents(); ok && paid > price {
+		return text + ". That is " + money.New(paid-price, currency).String() + " more than the price."
 	}
-	if unpaid := Unpaid(sale); unpaid != "" {
-		return text + ". " + unpaid + " is still to be paid."
+	if unpaid := Unpaid(sale); !unpaid.IsZero() {
+		return text + ". " + unpaid.String() + " is still to be paid."
 	}
 	return text + "."
 }

@@ -49,7 +49,7 @@ func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*Result, 
 
 func (r PaymentRequest) matches(sale book.Trade, p book.Payment) bool {
 	amount, err := amountFor(sale, cmp.Or(r.Amount, p.Amount))
-	return err == nil && totalOf(amount, 1, 0) == totalOf(p.Amount, 1, 0) &&
+	return err == nil && amount.Times(1).Equal(p.Amount.Times(1)) &&
 		(r.ID == "" || r.ID == newPayment(p).ID) &&
 		(r.Means == "" || r.Means == p.Means) &&
 		(r.At.IsZero() || day(r.At) == day(p.At))
@@ -60,7 +60,7 @@ func newPayment(p book.Payment) PaymentRecord {
 		p.ID = fmt.Sprintln(p.At.UnixMilli(), p.Amount, p.Means, p.Note)
 	}
 	id := fmt.Sprintf("%.12x", sha256.Sum256([]byte(p.ID))) // the book's id can be any text
-	return PaymentRecord{ID: id, Day: day(p.At), Amount: p.Amount, Means: p.Means, Note: p.Note}
+	return PaymentRecord{ID: id, Day: day(p.At), Amount: p.Amount.String(), Means: p.Means, Note: p.Note}
 }
 
 func (p PaymentRecord) String() string { return fmt.Sprintf("%s (%s, %s)", p.Amount, p.Means, p.Day) }

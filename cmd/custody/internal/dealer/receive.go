@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -18,9 +19,10 @@ import (
 // Receipt is what the shop says of goods that it receives.
 type Receipt struct {
 	Label
-	Part          *custodyv1.Portion // what arrived, if not all
-	Cost, Invoice string             // of a purchase; for the book
-	Disclosure    []byte             // the sender's file that opens a sealed description; nil if there is none
+	Part       *custodyv1.Portion // what arrived, if not all
+	Cost       money.Price        // of a purchase; for the book
+	Invoice    string             // of a purchase; for the book
+	Disclosure []byte             // the sender's file that opens a sealed description; nil if there is none
 	// Screen changes the screening. Screened skips it, for a caller that has used ScreenIncoming.
 	Screen   ScreenOptions
 	Screened bool
@@ -86,9 +88,9 @@ func (n namer) accept(p *Plan, offer *custodyv1.OpenOffer, from ledger.PartyID, 
 	}
 	if movesTitle(offer.Mode) {
 		weight := cmp.Or(part.GetMicrograms(), pricedWeight(r.Cost, &p.Line.Row))
-		cost := totalOf(r.Cost, cmp.Or(part.GetCount(), p.Line.View.GetMatter().GetCount()), weight)
+		cost := r.Cost.For(cmp.Or(part.GetCount(), p.Line.View.GetMatter().GetCount()), weight)
 		p.change.Trade = &book.Trade{Purchase: true, Event: ledger.EventID(offer.EventId), Partner: from, Price: cost, Invoice: r.Invoice}
-	} else if r.Cost+r.Invoice != "" {
+	} else if !r.Cost.IsZero() || r.Invoice != "" {
 		return fault.New(fault.Invalid, "cost", "cost and invoice are kept for purchases only; leave them out")
 	}
 	return nil

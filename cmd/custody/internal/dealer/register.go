@@ -111,7 +111,7 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *Plan
 	p = &Plan{Line: &Line{Label: words.OneLine(r.Stock), Row: book.Row{Copy: f.Copy, Private: book.Private{Name: r.Name}}}}
 	p.say("Register", "Registered")
 	p.private = map[custodyv1.PrivateField]string{
-		custodyv1.PrivateField_PRIVATE_FIELD_PRICE:        r.Price,
+		custodyv1.PrivateField_PRIVATE_FIELD_PRICE:        r.Price.String(),
 		custodyv1.PrivateField_PRIVATE_FIELD_STOCK_NUMBER: r.Stock,
 		custodyv1.PrivateField_PRIVATE_FIELD_DESCRIPTION:  sealed,
 	}

@@ -2,7 +2,6 @@ package dealer
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
@@ -109,7 +109,7 @@ func (q SalesQuery) covers(sale book.Trade) bool {
 
 func newCustomer(s *Service, linked []book.Trade, q SalesQuery, country string) *CustomerRecord {
 	c := &CustomerRecord{Flags: flags(linked, country)}
-	total, cash := sums{}, sums{}
+	var total, cash money.Sum
 	for _, sale := range linked {
 		c.Name = cmp.Or(c.Name, words.OneLine(sale.Name))
 		if !q.covers(sale) {
@@ -117,20 +117,20 @@ func newCustomer(s *Service, linked []book.Trade, q SalesQuery, country string) 
 		}
 		c.Sales = append(c.Sales, newSale(s, sale))
 		if sale.TakenBack.IsZero() {
-			total.add(sale.Price)
+			total.Add(sale.Price)
 		}
 		for _, p := range inCash(sale) {
-			cash.add(p.Amount)
+			cash.Add(p.Amount)
 		}
 	}
-	c.Total, c.Cash = total.texts(), cash.texts()
+	c.Total, c.Cash = total.Texts(), cash.Texts()
 	return c
 }
 
 func newSale(s *Service, from book.Trade) SaleRecord {
 	sale := SaleRecord{
 		Day: day(from.At), Customer: from.Name, Address: from.Address, Item: from.Item.String(), Goods: from.Item.String(),
-		Price: from.Price, Invoice: from.Invoice, Note: from.Note, Payments: []PaymentRecord{}, Event: from.Event.String(),
+		Price: from.Price.String(), Invoice: from.Invoice, Note: from.Note, Payments: []PaymentRecord{}, Event: from.Event.String(),
 	}
 	if from.Waits() {
 		sale.Waiting = from.Event.String()
@@ -151,7 +151,7 @@ func newSale(s *Service, from book.Trade) SaleRecord {
 		sale.Party = from.Partner.String()
 	}
 	if from.TakenBack.IsZero() {
-		sale.Unpaid = Unpaid(from)
+		sale.Unpaid = Unpaid(from).String()
 	} else {
 		sale.TakenBack = day(from.TakenBack)
 	}
@@ -162,20 +162,3 @@ func newSale(s *Service, from book.Trade) SaleRecord {
 }
 
 func day(t time.Time) string { return format.ISODay(t) }
-
-// sums has cents by currency.
-type sums map[string]uint64
-
-func (s sums) add(price string) {
-	if cents, currency := Cents(price); currency != "" {
-		s[currency] += cents
-	}
-}
-
-func (s sums) texts() []string {
-	texts := []string{}
-	for _, currency := range slices.Sorted(maps.Keys(s)) {
-		texts = append(texts, parse.Money{Cents: s[currency]}.Amount()+" "+currency)
-	}
-	return texts
-}

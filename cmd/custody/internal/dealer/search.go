@@ -46,7 +46,7 @@ func endsReport(l *Line, digits string) bool {
 }
 
 func textOf(l *Line) string {
-	texts := []string{l.Stock, l.Name, l.Stone, l.Report, l.Keywords, l.Price, l.Customer, l.Standing()}
+	texts := []string{l.Stock, l.Name, l.Stone, l.Report, l.Keywords, l.Price.String(), l.Customer, l.Standing()}
 	var details map[string]string
 	if len(l.Details) > len("{}") && json.Unmarshal([]byte(l.Details), &details) == nil {
 		texts = slices.AppendSeq(texts, maps.Values(details))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -19,7 +20,7 @@ import (
 // Sale is a sale to a customer. The ledger learns only its country.
 type Sale struct {
 	Customer, Address string
-	Price             string // as ParsePrice gives it
+	Price             money.Price
 	Invoice, Note     string
 	Payments          []book.Payment // one without an amount is of the rest of the price
 	Day               time.Time      // for the book, as ParseDay returns it; zero for now
@@ -29,7 +30,7 @@ type Sale struct {
 }
 
 func (s Sale) hasDetails() bool {
-	return s.Address+s.Price+s.Invoice+s.Note != "" || len(s.Payments) > 0 || !s.Day.IsZero()
+	return s.Address+s.Price.String()+s.Invoice+s.Note != "" || len(s.Payments) > 0 || !s.Day.IsZero()
 }
 
 // PlanSale plans a sale to a private customer.
@@ -137,9 +138,9 @@ func (s *Service) addSale(p *Plan, to Sale) error {
 	if 0 < to.Count && to.Count < count {
 		weight = share(weight, uint64(to.Count), uint64(count))
 	}
-	to.Price = totalOf(to.Price, cmp.Or(to.Count, count), weight)
+	to.Price = to.Price.For(cmp.Or(to.Count, count), weight)
 	sale := book.Trade{At: to.Day, Name: to.Customer, Address: to.Address, Price: to.Price, Invoice: to.Invoice, Note: to.Note}
-	restLast := func(x, y book.Payment) int { return min(len(y.Amount), 1) - min(len(x.Amount), 1) }
+	restLast := func(x, y book.Payment) int { return min(len(y.Amount.String()), 1) - min(len(x.Amount.String()), 1) }
 	for _, payment := range slices.SortedStableFunc(slices.Values(to.Payments), restLast) {
 		payment.At = cmp.Or(payment.At, to.Day)
 		if err := s.addPayment(&sale, payment); err != nil {
@@ -149,7 +150,7 @@ func (s *Service) addSale(p *Plan, to Sale) error {
 			p.warn(Warning{Code: PaymentMismatch, Field: "paid", Message: text})
 		}
 	}
-	terms := words.After("for ", words.OneLine(to.Price))
+	terms := words.After("for ", words.OneLine(to.Price.String()))
 	if !to.Day.IsZero() {
 		terms = words.Join(" ", terms, "on", day(to.Day))
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -189,17 +190,6 @@ func TestPartyNames(t *testing.T) {
 	}
 }
 
-func TestParsePrice(t *testing.T) {
-	for typed, want := range map[string]string{
-		"€4.500": "4500 EUR", "5252eur": "5252 EUR", "4.500,5 €": "4500.50 EUR", "USD 1,234,567": "1234567 USD", "4500.00 USD": "4500.00 USD", "900 USD/ct": "900 USD/ct",
-		"4500": "", "$4500": "", "-5 EUR": "", "4.500 KWD": "", "1.2345 EUR": "", "5k EUR": "", "12 XYZ": "", "on request": "",
-	} {
-		if got, err := ParsePrice(typed); got != want || (err == nil) != (want != "") {
-			t.Errorf("%q: %q, %v", typed, got, err)
-		}
-	}
-}
-
 // BenchmarkLargeStock has 20,000 items.
 func BenchmarkLargeStock(b *testing.B) {
 	m := newMarket(b)
@@ -209,7 +199,7 @@ func BenchmarkLargeStock(b *testing.B) {
 		for i := range 20_000 {
 			event := m.Register(dealer, stocklist.OutsideIDs("GIA", fmt.Sprint(2300000000+i), "")...)
 			m.Record(event)
-			t.Add(book.Item{ID: client.RegisteredItem(event), Private: book.Private{Stock: fmt.Sprint("A-", i), Price: "900 EUR"}})
+			t.Add(book.Item{ID: client.RegisteredItem(event), Private: book.Private{Stock: fmt.Sprint("A-", i), Price: money.Stored("900 EUR")}})
 		}
 		return nil
 	}))

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -94,9 +95,9 @@ type ShipmentLine struct {
 	Goods       string        `json:"goods"` // what goes, as it was when sent: 118 round diamonds 2.37 ct
 	Report      string        `json:"report,omitempty"`
 	Treatments  string        `json:"treatments,omitempty"`
-	Part        string        `json:"part,omitempty"`  // not empty if only a part goes; Goods says how much
-	Rate        string        `json:"rate,omitempty"`  // the price per carat or each, if it was given so
-	Price       string        `json:"price,omitempty"` // of the whole line
+	Part        string        `json:"part,omitempty"` // not empty if only a part goes; Goods says how much
+	Rate        money.Price   `json:"rate,omitzero"`  // the price per carat or each, if it was given so
+	Price       money.Price   `json:"price,omitzero"` // of the whole line
 	State       LineState     `json:"state"`
 	Short       bool          `json:"short,omitempty"` // less arrived than was sent
 	// SaleWaits marks memo goods that were sold to a customer, and wait for the title.
@@ -177,14 +178,18 @@ func (l *ShipmentLine) void() bool {
 // now returns the item that the line's goods are.
 func (l *ShipmentLine) now() ledger.ItemID { return cmp.Or(l.Received, l.Item) }
 
-func totalOfLines(lines []*ShipmentLine) []string {
-	total := sums{}
+func totalOfLines(lines []*ShipmentLine) []string { return sumOfLines(lines).Texts() }
+
+// NotInTotal says how many prices Total leaves out, or returns "".
+func (sh *Shipment) NotInTotal() string { return notInTotal(sumOfLines(sh.Lines)) }
+
+func sumOfLines(lines []*ShipmentLine) (total money.Sum) {
 	for _, l := range lines {
 		if !l.void() {
-			total.add(l.Price)
+			total.Add(l.Price)
 		}
 	}
-	return total.texts()
+	return total
 }
 
 // Shipments returns the latest shipments in and out, the latest first; all of them if limit is 0.

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -44,7 +45,7 @@ func (m market) stones(s *Service, count int, price string) (lines []LineRequest
 			event := m.Register(must(s.Signer()).Author)
 			m.Record(event)
 			lines = append(lines, LineRequest{Item: client.RegisteredItem(event)})
-			t.Add(book.Item{ID: lines[i].Item, Private: book.Private{Stock: fmt.Sprint("N-", i+1), Price: price}})
+			t.Add(book.Item{ID: lines[i].Item, Private: book.Private{Stock: fmt.Sprint("N-", i+1), Price: money.Stored(price)}})
 		}
 		return nil
 	}))
@@ -80,13 +81,13 @@ func (s *Service) file(item ledger.ItemID, kind custodyv1.DocumentKind, claim st
 }
 
 func tradeTotal(s *Service, kind book.TradeKind) string {
-	total := sums{}
+	total := money.Sum{}
 	for _, trade := range must(s.fresh().trades(kind)) {
 		if trade.WithMember() {
-			total.add(trade.Price)
+			total.Add(trade.Price)
 		}
 	}
-	return strings.Join(total.texts(), " and ")
+	return strings.Join(total.Texts(), " and ")
 }
 
 func wantEqual[T comparable](t *testing.T, what string, got, want T) {
@@ -105,7 +106,7 @@ func TestShipmentFillsTheBuyersBook(t *testing.T) {
 	parcel := apitest.Stone()
 	parcel.Form, parcel.Count, parcel.CountBasis = custodyv1.Form_FORM_COUNTED_PARCEL, 20, 1
 	melee := seller.do(seller.PlanRegistration(ctx, Registration{Goods: parcel, Label: Label{Stock: "M-1"}}))
-	lines = append(lines, LineRequest{Item: melee.Item, Part: must(stocklist.PortionOrCount("0.35ct/7")), Price: "333.30 USD/ct"})
+	lines = append(lines, LineRequest{Item: melee.Item, Part: must(stocklist.PortionOrCount("0.35ct/7")), Price: money.Stored("333.30 USD/ct")})
 	var photo bytes.Buffer
 	must(0, png.Encode(&photo, image.NewGray(image.Rect(0, 0, 8, 8))))
 	must(0, seller.SetLabel(lines[0].Item, Label{Name: "<script>Star</script>", Picture: photo.Bytes()}))
@@ -123,7 +124,7 @@ func TestShipmentFillsTheBuyersBook(t *testing.T) {
 		wantEqual(t, "trades", tradeTotal(s, book.AllTrades), "2116.66 USD")
 	}
 	got := must(buyer.Item(lines[0].Item))
-	if got.Stock != "D-100" || got.Name != "<script>Star</script>" || !got.HasPicture || got.Price != "" {
+	if got.Stock != "D-100" || got.Name != "<script>Star</script>" || !got.HasPicture || got.Price.String() != "" {
 		t.Errorf("in the buyer's book: %+v", got.Private)
 	}
 	wantEqual(t, "part", must(buyer.Item(buyer.look(id).Lines[3].Received)).Stock, "D-102")
@@ -147,7 +148,7 @@ func TestReportsTravelAndInvoicesStay(t *testing.T) {
 	m, ctx := newMarket(t), t.Context()
 	first, second, third := m.trader("First"), m.trader("Second"), m.trader("Third")
 	goods := apitest.Stone(stocklist.OutsideIDs("GIA", "2300000017", "")...)
-	line := LineRequest{Item: first.do(first.PlanRegistration(ctx, Registration{Goods: goods, Discreet: true})).Item, Price: "700 EUR"}
+	line := LineRequest{Item: first.do(first.PlanRegistration(ctx, Registration{Goods: goods, Discreet: true})).Item, Price: money.Stored("700 EUR")}
 	report, invoice := book.File{Name: `..\..\report.pdf`, Data: []byte("a made-up report")}, book.File{Name: "invoice.pdf", Data: []byte("a made-up invoice")}
 	first.file(line.Item, custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT, "identity", report)
 	first.file(line.Item, custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE, "mass", invoice)
@@ -157,7 +158,7 @@ func TestReportsTravelAndInvoicesStay(t *testing.T) {
 	wantEqual(t, "files of the second owner", len(must(second.Files.List(line.Item))), 2)
 
 	// The plain commands take the same path.
-	sale := Sending{OfferTerms: client.OfferTerms{To: third.Book.Party, Mode: custodyv1.Mode_MODE_SALE}, Price: "900 EUR", Invoice: "77"}
+	sale := Sending{OfferTerms: client.OfferTerms{To: third.Book.Party, Mode: custodyv1.Mode_MODE_SALE}, Price: money.Stored("900 EUR"), Invoice: "77"}
 	second.do(second.PlanOffer(ctx, Target{Item: line.Item}, sale))
 	third.do(third.fresh().PlanReceipt(ctx, Target{Item: line.Item}, Receipt{}))
 	sh := must(third.fresh().Shipments(0))
@@ -211,7 +212,7 @@ func TestKeptGoodsAreNotBoughtUnaskedAtAnotherPrice(t *testing.T) {
 	id := owner.ship(MemoShipment, shop, lines...)
 	shop.acceptAll(id)
 	shop.carryOut(shop.PlanMemoSale(ctx, lines[0].Item, order))
-	owner.ship(MemoSaleShipment, shop, LineRequest{Item: lines[0].Item, Price: "101 USD"})
+	owner.ship(MemoSaleShipment, shop, LineRequest{Item: lines[0].Item, Price: money.Stored("101 USD")})
 	wantEqual(t, "status", shop.look(id).Status(), "1 invoiced")
 	p := must(shop.PlanSettlement(ctx, shop.look(id).Proposed()))
 	_, err := shop.Execute(ctx, Operation{Plan: shipping(p)})
@@ -334,13 +335,13 @@ func TestBadManifestIsRefusedWithItsCause(t *testing.T) {
 
 	report := book.File{Data: []byte("a made-up report")}
 	l := letter(func(m *manifest) {
-		m.Lines[0].Total, m.Lines[0].Rate, m.Lines[0].Files = "1 USD", "1 USD/ct", []manifestFile{{report.SHA256(), "/etc/../report\n.pdf"}}
+		m.Lines[0].Total, m.Lines[0].Rate, m.Lines[0].Files = money.Stored("1 USD"), money.Stored("1 USD/ct"), []manifestFile{{report.SHA256(), "/etc/../report\n.pdf"}}
 	})
 	for content, want := range map[string]fault.Code{"another report": ManifestAltered, string(report.Data): ""} {
 		l.Files = []mail.File{{Name: report.SHA256(), Read: func() ([]byte, error) { return []byte(content), nil }}}
 		wantEqual(t, content, deliver(box, l), want)
 	}
-	if got := buyer.look(id).Lines[0]; got.Price != "10 USD" || got.Rate != "" || got.Files[0].Kind != "" || strings.ContainsAny(got.Files[0].Name, "/\n") {
+	if got := buyer.look(id).Lines[0]; got.Price.String() != "10 USD" || got.Rate.String() != "" || got.Files[0].Kind != "" || strings.ContainsAny(got.Files[0].Name, "/\n") {
 		t.Errorf("the sender's word was taken: %+v", got)
 	}
 	wantEqual(t, "second manifest", deliver(box, letter(func(m *manifest) { m.Lines[0].Name = "Other" })), ManifestReplayed)
@@ -374,7 +375,7 @@ func FuzzManifest(f *testing.F) {
 			return
 		}
 		if v, err := body.Manifest.verified(offers, nil); err == nil {
-			if v.Number != "INV-0001" || len(v.Lines) != 2 || v.Lines[0].Total != "10 USD" || v.Lines[1].Total != "10 USD" {
+			if v.Number != "INV-0001" || len(v.Lines) != 2 || v.Lines[0].Total.String() != "10 USD" || v.Lines[1].Total.String() != "10 USD" {
 				t.Errorf("accepted values that were not signed: %+v", v)
 			}
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -71,7 +72,7 @@ func TestPartsAreCheckedWhenPlanned(t *testing.T) {
 		{melee, "M", "1ct/500", "5ct/250"}, {chains, "C", "11", "5"}, {chains, "C", "15g", "3"}, {chains, "C", "16g/3", "3"},
 	} {
 		plan := func(part string) (*ShipmentPlan, error) {
-			line := LineRequest{Item: c.item, Part: must(stocklist.PortionOrCount(part)), Price: "10 EUR"}
+			line := LineRequest{Item: c.item, Part: must(stocklist.PortionOrCount(part)), Price: money.Stored("10 EUR")}
 			return seller.PlanShipment(t.Context(), ShipmentRequest{Kind: SaleShipment, To: buyer.Book.Party, Lines: []LineRequest{line}})
 		}
 		_, err := plan(c.part)
@@ -109,13 +110,13 @@ func TestPaymentsStayWithAWaitingSale(t *testing.T) {
 	owner, shop := m.trader("North Gems"), m.trader("Corner Shop")
 	id := owner.ship(MemoShipment, shop, m.stones(owner, 1, "100 USD")...)
 	item := shop.acceptAll(id).Lines[0].Item
-	shop.carryOut(shop.PlanMemoSale(ctx, item, Sale{Customer: "A Customer", Price: "900 USD"}))
+	shop.carryOut(shop.PlanMemoSale(ctx, item, Sale{Customer: "A Customer", Price: money.Stored("900 USD")}))
 	sale := func() SaleRecord { return must(shop.Sales(SalesQuery{})).Customers[0].Sales[0] }
-	deposit := PaymentRequest{Item: item, Payment: book.Payment{Means: "cash", Amount: "200"}, Key: must(NewRequestKey("1", "deposit"))}
+	deposit := PaymentRequest{Item: item, Payment: book.Payment{Means: "cash", Amount: money.Stored("200")}, Key: must(NewRequestKey("1", "deposit"))}
 	for range 2 {
 		wantText(t, must(shop.Pay(ctx, deposit)).Text, "700 USD is still to be paid")
 	}
-	must(shop.Pay(ctx, PaymentRequest{Item: item, Payment: book.Payment{Means: "cheque", Amount: "50"}}))
+	must(shop.Pay(ctx, PaymentRequest{Item: item, Payment: book.Payment{Means: "cheque", Amount: money.Stored("50")}}))
 	must(shop.RemovePayment(ctx, PaymentRequest{Item: item, Payment: book.Payment{ID: sale().Payments[1].ID}}))
 	wantEqual(t, "unpaid while it waits", sale().Unpaid, "700 USD")
 
@@ -154,8 +155,8 @@ func TestPrintedShipment(t *testing.T) {
 	wantText(t, printed(buyer, withdrawn), "No goods remain on it: 2 lines that the sender withdrew.")
 
 	id := seller.ship(SaleShipment, buyer,
-		LineRequest{Item: melee, Part: must(stocklist.PortionOrCount("2.37ct/100")), Price: "410 EUR/ct"},
-		LineRequest{Item: chains, Part: &custodyv1.Portion{Count: 3}, Price: "120 EUR each"})
+		LineRequest{Item: melee, Part: must(stocklist.PortionOrCount("2.37ct/100")), Price: money.Stored("410 EUR/ct")},
+		LineRequest{Item: chains, Part: &custodyv1.Portion{Count: 3}, Price: money.Stored("120 EUR each")})
 	buyer.acceptAll(id)
 	for _, s := range []*Service{seller, buyer} {
 		wantText(t, printed(s, id), "1 Example Street", "2.37 ct and 15 g", "971.70 EUR", "360.00 EUR", "120.00 EUR each", "1331.70 EUR")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -144,8 +145,8 @@ func (s *Service) nameLentPart(o *book.Offer) (graded bool, err error) {
 	if private.Stock, err = s.partNumber(parcel.Stock); err != nil {
 		return false, err
 	}
-	if _, currency := Cents(private.Price); currency != "" { // a total is not the price of a part
-		private.Price = ""
+	if private.Price.Is(money.Total) { // a total is not the price of a part
+		private.Price = money.Price{}
 	}
 	kind, grades := book.Grades, stocklist.FormatGoods(parcel.Goods.GetDescription(), nil)
 	if sealed != "" {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -139,7 +140,7 @@ func lineOfRow(row sheet.Row, columns map[string]int, width int) (TypedLine, err
 		}
 		l.Part = words.Join("/", strings.TrimSuffix(carats, "ct")+"ct", count)
 	}
-	for _, price := range [][2]string{{columnPrice, ""}, {columnPerCarat, "/ct"}, {columnEach, each}} {
+	for _, price := range [][2]string{{columnPrice, ""}, {columnPerCarat, "/ct"}, {columnEach, string(money.Each)}} {
 		text := cell(price[0])
 		if text == "" || l.Price != "" {
 			continue
@@ -161,7 +162,7 @@ func plainSpace(r rune) rune {
 func withCurrency(price, currency string) string {
 	amount := strings.TrimFunc(price, func(r rune) bool { return unicode.Is(unicode.Sc, r) || r == ' ' })
 	sign := strings.TrimSpace(strings.Replace(price, amount, "", 1))
-	if isBare(amount) && (sign == "" || slices.Contains(parse.Currencies(sign), strings.ToUpper(currency))) {
+	if money.IsBare(amount) && (sign == "" || slices.Contains(parse.Currencies(sign), strings.ToUpper(currency))) {
 		return words.Join(" ", amount, currency)
 	}
 	return price
@@ -191,7 +192,7 @@ func (s *Service) ResolveLines(ctx context.Context, typed []TypedLine) ([]LineRe
 		if t.Part != "" {
 			lines[i].Part, errs[1] = stocklist.PortionOrCount(t.Part)
 		}
-		lines[i].Price, errs[2] = ParsePrice(locale.ResolveSign(t.Price))
+		lines[i].Price, errs[2] = money.Parse(locale.ResolveSign(t.Price))
 		switch err := cmp.Or(errs[:]...); {
 		case err != nil && t.Row > 0:
 			return nil, fmt.Errorf("row %d: %w", t.Row, err)

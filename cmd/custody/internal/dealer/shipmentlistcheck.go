@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 )
@@ -73,8 +74,8 @@ func checkCurrency(price, currency string) error {
 	if price == "" {
 		return fmt.Errorf("it has the currency %.20q and no price; add the price, or clear the currency to take your asking price", currency)
 	}
-	parsed, _ := ParsePrice(price) // ResolveLines reports one that is not clear
-	if _, own := worth(forAll(parsed, 1), 1); own != "" && !slices.Contains(parse.Currencies(currency), own) {
+	parsed, _ := money.Parse(price) // ResolveLines reports one that is not clear
+	if own := parsed.Currency(); own != "" && !slices.Contains(parse.Currencies(currency), own) {
 		return fmt.Errorf("the price is in %s, but the currency is %.20q; correct one of them", own, currency)
 	}
 	return nil

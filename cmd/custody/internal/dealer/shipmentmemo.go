@@ -13,6 +13,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -100,7 +101,7 @@ func (s *Service) sendOn(ctx context.Context, p *ShipmentPlan, kind ShipmentKind
 	r := ShipmentRequest{Kind: kind, To: p.Partner, Number: number}
 	for _, l := range lines {
 		line := LineRequest{Item: l.Received}
-		if _, currency := Cents(l.Price); currency != "" && kind == MemoSaleShipment && !l.Short {
+		if l.Price.Is(money.Total) && kind == MemoSaleShipment && !l.Short {
 			line.Price = l.Price
 		}
 		r.Lines = append(r.Lines, line)
@@ -130,14 +131,14 @@ func (s *Service) acceptNext(ctx context.Context, p *ShipmentPlan, lines []*Ship
 		if err != nil {
 			return err
 		}
-		agreed := map[ledger.ItemID]string{}
+		agreed := map[ledger.ItemID]money.Price{}
 		for _, l := range byShipment[id] {
 			agreed[l.Received] = l.Price
 		}
 		for _, l := range open {
-			if next.Kind == MemoSaleShipment && (l.Price == "" || l.Price != agreed[l.Item] || next.Partner != p.Partner) {
+			if next.Kind == MemoSaleShipment && (l.Price.IsZero() || l.Price != agreed[l.Item] || next.Partner != p.Partner) {
 				p.Warnings = append(p.Warnings, Warning{Code: PriceChanged, Message: fmt.Sprintf("%s is on %s with %s, and on the memo with %s.",
-					l.Label, next.Title(), cmp.Or(l.Price, "no price"), cmp.Or(agreed[l.Item], "no price"))})
+					l.Label, next.Title(), cmp.Or(l.Price.String(), "no price"), cmp.Or(agreed[l.Item].String(), "no price"))})
 			}
 		}
 		if err := s.acceptLines(ctx, p, next, open, false); err != nil {
@@ -190,6 +191,7 @@ func counted(lines []*ShipmentLine, what string, withTotal bool) string {
 	text := telling.Count(len(lines), "line") + " " + what
 	if withTotal {
 		text += words.After(" for ", strings.Join(totalOfLines(lines), " and "))
+		text += words.After(", ", notInTotal(sumOfLines(lines)))
 	}
 	return text
 }
@@ -268,7 +270,7 @@ func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale Sal
 		paid.Payments[i].At = cmp.Or(paid.Payments[i].At, waiting.Trade.At)
 	}
 	waiting.Trade.Payments = nil
-	buying := fmt.Sprintf("You buy it on %s%s; the sale waits in your book until it is invoiced.", sh.Title(), words.After(" for ", l.Price))
+	buying := fmt.Sprintf("You buy it on %s%s; the sale waits in your book until it is invoiced.", sh.Title(), words.After(" for ", l.Price.String()))
 	return &ShipmentPlan{
 		Shipment: sh, Question: line.Question, Text: line.Text + " " + buying, Concerns: line.Concerns,
 		Warnings: append(line.Warnings, Warning{Code: SaleWaits, Routine: true, Message: buying}),

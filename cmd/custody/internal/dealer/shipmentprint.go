@@ -12,6 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -71,6 +72,7 @@ func (s *Service) PrintShipment(w io.Writer, id string, packingList bool) error 
 		"Title": words.Join(" ", heading, sh.Number), "Facts": facts, "Copy": sh.Incoming, "Memo": sh.Kind == MemoShipment,
 		"Letterhead": look.Letterhead{Name: cmp.Or(sender.Name, s.Book.Party.String()), Address: sender.Address, Telephone: sender.Telephone},
 		"Lines":      lines, "LeftOut": leftOutText(sh), "Prices": !packingList && len(sh.Total) > 0, "Total": alignCents(lines, sh.Total),
+		"NotInTotal": sh.NotInTotal(),
 	})
 }
 
@@ -141,29 +143,23 @@ func leftOutText(sh *Shipment) string {
 
 // alignCents gives all prices of lines and totals two decimals, in each currency in which one of them has any.
 // It changes the lines, and returns the totals.
-func alignCents(lines []*ShipmentLine, totals []string) []string {
-	totals = slices.Clone(totals)
-	byCurrency := map[string][]*string{}
-	add := func(price *string) {
-		if _, currency := worth(strings.TrimSuffix(*price, each), 1); currency != "" {
-			byCurrency[currency] = append(byCurrency[currency], price)
-		}
+func alignCents(lines []*ShipmentLine, sums []string) []money.Price {
+	totals := make([]money.Price, len(sums))
+	var prices []*money.Price
+	for i, sum := range sums {
+		totals[i] = money.Stored(sum)
+		prices = append(prices, &totals[i])
 	}
 	for _, l := range lines {
-		add(&l.Price)
-		add(&l.Rate)
+		prices = append(prices, &l.Price, &l.Rate)
 	}
-	for i := range totals {
-		add(&totals[i])
+	hasCents := map[string]bool{}
+	for _, p := range prices {
+		hasCents[p.Currency()] = hasCents[p.Currency()] || strings.Contains(p.Number(), ".")
 	}
-	for _, prices := range byCurrency {
-		if !slices.ContainsFunc(prices, func(price *string) bool { return strings.Contains(*price, ".") }) {
-			continue
-		}
-		for _, price := range prices {
-			amount, unit, _ := strings.Cut(*price, " ")
-			whole, decimals, _ := strings.Cut(amount, ".")
-			*price = whole + "." + (decimals + "00")[:2] + " " + unit
+	for _, p := range prices {
+		if hasCents[p.Currency()] {
+			*p = p.WithCents()
 		}
 	}
 	return totals

@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/screen"
@@ -304,7 +305,7 @@ func (l manifestLine) fill(t *book.Tx, o *book.Offer, number string) {
 	}
 	t.CopyPicture(l.Item, o.Received)
 	if o.Outcome == book.AcceptedShort { // the price is for more than arrived
-		l.Total = ""
+		l.Total = money.Price{}
 	}
 	t.FillPurchase(o.Event.ID, l.Total, number)
 }

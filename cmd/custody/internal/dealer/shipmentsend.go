@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -42,8 +43,8 @@ type ShipmentRequest struct {
 type LineRequest struct {
 	Item ledger.ItemID
 	Part *custodyv1.Portion // as stocklist.PortionOrCount returns it; nil for all
-	// Price is a total, per carat or each, as ParsePrice returns it. For a sale or memo, empty means the asking price.
-	Price string
+	// Price is a total, per carat or each. For a sale or memo, empty means the asking price.
+	Price money.Price
 }
 
 // ShipmentPlan is a checked action on a shipment, not signed yet.
@@ -199,7 +200,7 @@ func numberField(mode custodyv1.Mode) custodyv1.PrivateField {
 }
 
 func linesText(lines []*ShipmentLine) string {
-	return words.Join(", ", telling.Count(len(lines), "line"), strings.Join(totalOfLines(lines), " and "))
+	return words.Join(", ", telling.Count(len(lines), "line"), strings.Join(totalOfLines(lines), " and "), notInTotal(sumOfLines(lines)))
 }
 
 func labelsOf(lines []*ShipmentLine) string {
@@ -213,7 +214,7 @@ func labelsOf(lines []*ShipmentLine) string {
 func isPriced(mode custodyv1.Mode) bool { return movesTitle(mode) || mode == custodyv1.Mode_MODE_MEMO }
 
 func (p *ShipmentPlan) warnOfPrices(lines []*ShipmentLine, mode custodyv1.Mode) {
-	unpriced := slices.DeleteFunc(slices.Clone(lines), func(l *ShipmentLine) bool { return l.Price != "" })
+	unpriced := slices.DeleteFunc(slices.Clone(lines), func(l *ShipmentLine) bool { return !l.Price.IsZero() })
 	if len(unpriced) > 0 && isPriced(mode) {
 		p.Warnings = append(p.Warnings, Warning{Code: NoPrice, Routine: true, Message: "There is no price for " + labelsOf(unpriced) + "."})
 	}
@@ -281,12 +282,12 @@ func (n namer) planLine(ctx context.Context, p *Plan, r LineRequest, o Sending, 
 		l.Part = format.PortionOf(o.Part, p.Line.View.GetMatter())
 	}
 	l.Rate, l.Price = linePrice(r.Price, o.Part, &p.Line.Row)
-	if r.Price != "" && l.Price == "" {
+	if !r.Price.IsZero() && l.Price.IsZero() {
 		return nil, fault.New(fault.Invalid, "price", "%s: %.40q does not fit these goods; give the price of the whole line", l.Label, r.Price)
 	}
-	if r.Price == "" && askingPrice && isPriced(o.Mode) {
-		asking, _ := ParsePrice(p.Line.Price)
-		if rate, total := linePrice(asking, o.Part, &p.Line.Row); rate != "" || o.Part == nil { // else it is for more than goes
+	if r.Price.IsZero() && askingPrice && isPriced(o.Mode) {
+		asking, _ := money.Parse(p.Line.Price.String())                                             // free text may be readable; if not, warnOfPrices says so
+		if rate, total := linePrice(asking, o.Part, &p.Line.Row); !rate.IsZero() || o.Part == nil { // else it is for more than goes
 			l.Rate, l.Price = rate, total
 		}
 	}

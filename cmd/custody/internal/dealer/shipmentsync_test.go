@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -33,12 +34,12 @@ func (m market) melee(s *Service, discreet bool) ledger.ItemID {
 	g.Form, g.Count, g.CountBasis, g.Mass.Micrograms = custodyv1.Form_FORM_COUNTED_PARCEL, 500, 1, 2_000_000
 	g.Origin[0].Micrograms = g.Mass.Micrograms
 	g.Description = &custodyv1.Description{Shape: "round", Colour: "G", Clarity: "VS2"}
-	label := Label{Stock: "MEL", Name: "Melee", Price: "4000 USD"}
+	label := Label{Stock: "MEL", Name: "Melee", Price: money.Stored("4000 USD")}
 	return s.do(s.PlanRegistration(m.tb.Context(), Registration{Goods: g, Discreet: discreet, Label: label})).Item
 }
 
 func partOf(item ledger.ItemID, part string) LineRequest {
-	return LineRequest{Item: item, Part: must(stocklist.PortionOrCount(part)), Price: "400 USD/ct"}
+	return LineRequest{Item: item, Part: must(stocklist.PortionOrCount(part)), Price: money.Stored("400 USD/ct")}
 }
 
 func onPaper(sh *Shipment) string {
@@ -88,8 +89,8 @@ func TestPartOnMemoStaysInTheOwnersBook(t *testing.T) {
 		owner, shop := m.trader("North Gems"), m.trader("Corner Shop")
 		cutter := m.trader("Example Cutter")
 		parcel := m.melee(cutter, discreet)
-		owner.acceptAll(cutter.ship(SaleShipment, owner, LineRequest{Item: parcel, Price: "2000 USD"}))
-		must(0, owner.SetLabel(parcel, Label{Stock: "MEL", Price: "4000 USD"}))
+		owner.acceptAll(cutter.ship(SaleShipment, owner, LineRequest{Item: parcel, Price: money.Stored("2000 USD")}))
+		must(0, owner.SetLabel(parcel, Label{Stock: "MEL", Price: money.Stored("4000 USD")}))
 		second := m.otherComputer(owner)
 		for n := 1; n <= 3; n++ { // the order in which parcel and part are read depends on their ids
 			id := owner.ship(MemoShipment, shop, partOf(parcel, "0.5ct/25"))
@@ -100,7 +101,7 @@ func TestPartOnMemoStaysInTheOwnersBook(t *testing.T) {
 				wantEqual(t, "cost", must(s.CostShare(l)), "100 USD")
 				wantEqual(t, "discreet", must(s.Book.Note(book.Sealed, part.String())) != "", discreet)
 			}
-			wantEqual(t, "price", must(owner.Item(part)).Price, "400 USD/ct")
+			wantEqual(t, "price", must(owner.Item(part)).Price.String(), "400 USD/ct")
 			shop.carryOut(shop.PlanSettlement(ctx, Settlement{Shipment: id, Return: []ledger.ItemID{part}}))
 			owner.carryOut(owner.PlanSettlement(ctx, owner.look(id).Proposed()))
 			for _, s := range []*Service{owner, second, shop} {
@@ -180,11 +181,11 @@ func TestPaymentsOfTwoComputersOnAWaitingSaleAddUp(t *testing.T) {
 	owner, shop := m.trader("North Gems"), m.trader("Corner Shop")
 	id := owner.ship(MemoShipment, shop, m.stones(owner, 1, "100 USD")...)
 	item := shop.acceptAll(id).Lines[0].Item
-	sale := Sale{Customer: "A Customer", Price: "900 USD", Payments: []book.Payment{{Means: "cash", Amount: "100 USD"}}}
+	sale := Sale{Customer: "A Customer", Price: money.Stored("900 USD"), Payments: []book.Payment{{Means: "cash", Amount: money.Stored("100 USD")}}}
 	shop.carryOut(shop.PlanMemoSale(ctx, item, sale))
 	counter := m.otherComputer(shop)
 	pay := func(s *Service, amount string) {
-		must(s.Pay(ctx, PaymentRequest{Item: item, Payment: book.Payment{Means: "card", Amount: amount}}))
+		must(s.Pay(ctx, PaymentRequest{Item: item, Payment: book.Payment{Means: "card", Amount: money.Stored(amount)}}))
 	}
 	pay(shop, "200")
 	owner.carryOut(owner.PlanSettlement(ctx, owner.look(id).Proposed()))

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -59,7 +60,7 @@ func (s *Service) Stock(q Query) (*Stock, error) {
 func (s *Service) withCounts(lines []*Line) ([]*Line, error) {
 	var others, perPiece []*Line
 	for _, l := range lines {
-		if strings.HasSuffix(l.Price, each) || strings.HasSuffix(l.Price, perGram) {
+		if l.Price.Is(money.Each, money.PerGram) {
 			perPiece = append(perPiece, l)
 		} else {
 			others = append(others, l)
@@ -176,7 +177,9 @@ func (s *Service) salesTexts(q Query) (map[ledger.ItemID]string, error) {
 	return texts, cmp.Or(purchasesErr, err)
 }
 
-func textOfTrade(t *book.Trade) string { return fold(t.Name, t.Address, t.Invoice, t.Price, t.Note) }
+func textOfTrade(t *book.Trade) string {
+	return fold(t.Name, t.Address, t.Invoice, t.Price.String(), t.Note)
+}
 
 const (
 	rankLate = iota
@@ -222,22 +225,18 @@ func series(number string) string {
 
 // Total adds up weights and prices. Customers' repairs are in no sum.
 func Total(lines []*Line) Totals {
-	t := Totals{Count: len(lines), Prices: []string{}}
-	sums := map[string]uint64{}
+	t := Totals{Count: len(lines)}
+	var sum money.Sum
 	for _, l := range lines {
 		if l.Repair {
 			t.Unpriced++
 			continue
 		}
 		t.Micrograms += l.Micrograms
-		if cents, currency := worth(forAll(l.Price, l.View.GetMatter().GetCount()), pricedWeight(l.Price, &l.Row)); currency != "" {
-			sums[currency] += cents
-		} else {
+		if !sum.Add(l.Price.For(l.View.GetMatter().GetCount(), pricedWeight(l.Price, &l.Row))) {
 			t.Unpriced++
 		}
 	}
-	for _, currency := range slices.Sorted(maps.Keys(sums)) {
-		t.Prices = append(t.Prices, priceText(sums[currency], currency))
-	}
+	t.Prices = sum.Texts()
 	return t
 }

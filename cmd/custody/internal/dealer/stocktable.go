@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -72,11 +73,11 @@ func (r TableRow) Weight() string {
 }
 
 // worth returns the row's price in all. A list may have given it for each of several.
-func (r TableRow) worth() (cents uint64, currency string) {
-	if strings.HasSuffix(r.Price, perGram) {
-		return worth(r.Price, r.Mass)
+func (r TableRow) worth() money.Price {
+	if r.Price.Is(money.PerGram) {
+		return r.Price.For(r.Count, r.Mass)
 	}
-	return worth(forAll(r.Price, r.Count), r.Micrograms)
+	return r.Price.For(r.Count, r.Micrograms)
 }
 
 // Table is a page of the stock table.
@@ -153,8 +154,11 @@ func (q TableQuery) sort(rows []TableRow) {
 			return sortKey{isEmpty: r.Supplier == "", text: strings.ToLower(r.Supplier), second: strings.ToLower(r.Invoice)}
 		},
 		"price": func(r TableRow) sortKey {
-			cents, currency := r.worth()
-			return sortKey{isEmpty: currency == "", text: currency, number: cents}
+			total := r.worth()
+			if cents, ok := total.Cents(); ok {
+				return sortKey{text: total.Currency(), number: cents}
+			}
+			return sortKey{isEmpty: true}
 		},
 	}[q.Sort]
 	if keyOf == nil {
@@ -186,14 +190,11 @@ func (q TableQuery) sort(rows []TableRow) {
 }
 
 func totalTable(rows []TableRow) *Table {
-	t := &Table{Totals: Totals{Count: len(rows), Prices: []string{}}}
-	sums := map[string]uint64{}
+	t := &Table{Totals: Totals{Count: len(rows)}}
+	var sum money.Sum
 	for _, r := range rows {
-		cents, currency := r.worth()
-		if currency == "" || r.Repair {
+		if r.Repair || !sum.Add(r.worth()) {
 			t.Unpriced++
-		} else {
-			sums[currency] += cents
 		}
 		switch {
 		case r.Repair:
@@ -205,9 +206,7 @@ func totalTable(rows []TableRow) *Table {
 			t.Metal += r.Mass
 		}
 	}
-	for _, currency := range slices.Sorted(maps.Keys(sums)) {
-		t.Prices = append(t.Prices, priceText(sums[currency], currency))
-	}
+	t.Prices = sum.Texts()
 	return t
 }
 

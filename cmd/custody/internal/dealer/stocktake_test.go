@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/tag"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -176,7 +177,7 @@ func TestCachedStockEqualsAFreshOne(t *testing.T) {
 	for i, change := range []func(){
 		func() { stone = s.stone("B-1") },
 		func() { s.melee(t, "A-1") },
-		func() { must(0, s.SetLabel(stone.Item, Label{Stock: "A-0", Price: "5 EUR"})) },
+		func() { must(0, s.SetLabel(stone.Item, Label{Stock: "A-0", Price: money.Stored("5 EUR")})) },
 		func() {
 			write(func(tx *book.Tx) {
 				tx.AddTrade(book.Trade{Event: ledger.EventID{1}, Item: stone.Item, Purchase: true, Name: "Example Gems", Entry: 1})

@@ -67,7 +67,7 @@ func (s *Service) StockTake() (*StockTake, error) {
 	none := []CountedLine{}
 	t := &StockTake{began, none, none, none, none, none, none, none}
 	add := func(list *[]CountedLine, l *Line, remark string) {
-		*list = append(*list, CountedLine{l.ID.String(), s.label(&l.Row), words.Join(", ", l.What(), l.Report), l.Price, remark, l.IsReported()})
+		*list = append(*list, CountedLine{l.ID.String(), s.label(&l.Row), words.Join(", ", l.What(), l.Report), l.Price.String(), remark, l.IsReported()})
 	}
 	scanned := map[ledger.ItemID]Sighting{}
 	for _, one := range slices.Backward(seen) {

@@ -29,7 +29,7 @@ func (s *Service) Tags(r TagsRequest) ([]certificate.Tag, error) {
 	for i, l := range lines {
 		tags[i] = certificate.Tag{StockNumber: words.OneLine(l.Stock), Name: l.What(), Code: tag.Code(l.ID)}
 		if r.WithPrice {
-			tags[i].Price = locale.Money(l.Price)
+			tags[i].Price = locale.Money(l.Price.String())
 		}
 	}
 	return tags, err

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -20,7 +20,7 @@ import (
 // Purchase is what the book keeps of goods that were bought outside the ledger.
 type Purchase struct {
 	Supplier, Invoice string
-	Cost              string // as ParsePrice returns it
+	Cost              money.Price
 }
 
 // trade returns nil for goods that were not bought, as far as is known.
@@ -30,7 +30,7 @@ func (p Purchase) trade(goods *custodyv1.ItemRegister) *book.Trade {
 	if !bought && p == (Purchase{}) {
 		return nil
 	}
-	return &book.Trade{Purchase: true, Name: p.Supplier, Invoice: p.Invoice, Price: totalOf(p.Cost, goods.Count, goods.Mass.GetMicrograms())}
+	return &book.Trade{Purchase: true, Name: p.Supplier, Invoice: p.Invoice, Price: p.Cost.For(goods.Count, goods.Mass.GetMicrograms())}
 }
 
 func movesTitle(mode custodyv1.Mode) bool { return rules.Offer{Mode: mode}.MovesTitle() }
@@ -91,12 +91,12 @@ func (s *Service) completeTrades(all []book.Trade) {
 }
 
 // totalPrice multiplies out a price per carat.
-func (s *Service) totalPrice(t book.Trade) string {
-	if !strings.HasSuffix(t.Price, "/ct") {
+func (s *Service) totalPrice(t book.Trade) money.Price {
+	if !t.Price.Is(money.PerCarat) {
 		return t.Price
 	}
 	if line, err := s.Item(t.Item); err == nil {
-		return totalOf(t.Price, 1, cmp.Or(t.Part, line.Micrograms))
+		return t.Price.For(1, cmp.Or(t.Part, line.Micrograms))
 	}
 	return t.Price
 }
@@ -150,7 +150,7 @@ func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRe
 		t.Price = s.totalPrice(t)
 		r := newSale(s, t)
 		records = append(records, PurchaseRecord{
-			Day: r.Day, Supplier: t.Name, Party: r.Party, Item: r.Item, Goods: r.Goods, Cost: t.Price, Invoice: t.Invoice, Event: r.Event,
+			Day: r.Day, Supplier: t.Name, Party: r.Party, Item: r.Item, Goods: r.Goods, Cost: r.Price, Invoice: t.Invoice, Event: r.Event,
 		})
 	}
 	return records, earlier, err
@@ -160,20 +160,20 @@ func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRe
 type CostRequest struct {
 	Item     ledger.ItemID
 	Purchase ledger.EventID // zero for the item's latest
-	Cost     string         // as ParsePrice returns it
+	Cost     money.Price
 	Invoice  string
 }
 
 // SetCost completes or corrects a purchase in the book. Nothing is signed or sent.
 func (s *Service) SetCost(r CostRequest) error {
-	if r.Cost+r.Invoice == "" {
+	if r.Cost.IsZero() && r.Invoice == "" {
 		return fault.New(fault.Missing, "cost", "expected a cost or an invoice")
 	}
 	all, err := s.Book.TradesOf(r.Item, book.AllTrades)
 	if err != nil {
 		return err
 	}
-	if isByWeight(r.Cost) {
+	if r.Cost.Is(money.PerCarat, money.PerGram) {
 		line, err := s.Item(r.Item)
 		if err != nil {
 			return err
@@ -182,7 +182,7 @@ func (s *Service) SetCost(r CostRequest) error {
 		if partSold || line.Goods.GetCount() > 1 || line.Micrograms == 0 {
 			return fault.New(fault.Invalid, "cost", "your book does not keep the weight that you bought: expected the total cost")
 		}
-		r.Cost = totalOf(r.Cost, line.View.GetMatter().GetCount(), line.Micrograms)
+		r.Cost = r.Cost.For(line.View.GetMatter().GetCount(), line.Micrograms)
 	}
 	for _, t := range slices.Backward(all) {
 		if t.Purchase && cmp.Or(r.Purchase, t.Event) == t.Event {

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -84,15 +85,15 @@ func TestPriceOfEachIsMultiplied(t *testing.T) {
 	m, ctx := newMarket(t, ledgertest.OnVersion3), t.Context()
 	s := m.open(m.Dealer())
 	chains := s.do(s.planGoods("form=piece count=5", "silver 925 10g form=part count=5"))
-	price := must(ParsePrice("677USD each"))
+	price := must(money.Parse("677USD each"))
 	for count, want := range map[uint32]string{0: "3385 USD", 1: "677 USD", 2: "1354 USD"} {
-		if got := must(s.PlanSale(ctx, chains, Sale{Price: price, Count: count})).change.Trade.Price; got != want {
+		if got := must(s.PlanSale(ctx, chains, Sale{Price: price, Count: count})).change.Trade.Price.String(); got != want {
 			t.Errorf("%d at %s: sold for %s, want %s", count, price, got, want)
 		}
 	}
 	for _, text := range []string{" each", "5 USD each each", "5 USD/ct each"} {
-		if got, err := ParsePrice(text); err == nil {
-			t.Errorf("ParsePrice(%q) = %q, want an error", text, got)
+		if got, err := money.Parse(text); err == nil {
+			t.Errorf("money.Parse(%q) = %q, want an error", text, got)
 		}
 	}
 }
@@ -102,7 +103,7 @@ func TestStockTotalCountsEachPiece(t *testing.T) {
 	m := newMarket(t, ledgertest.OnVersion3)
 	s := m.open(m.Dealer())
 	p := must(s.planGoods("form=piece count=5", "silver 925 10g form=part count=5"))
-	p.change.Label.Price = "677 USD each"
+	p.change.Label.Price = money.Stored("677 USD each")
 	s.do(p, nil)
 	if got := must(s.fresh().Stock(Query{})).Totals.Prices; len(got) != 1 || got[0] != "3385 USD" {
 		t.Errorf("five at 677 USD each come to %q", got)
@@ -241,7 +242,7 @@ func TestRepairIsNeitherStockNorSale(t *testing.T) {
 	t.Parallel()
 	m, ctx := newMarket(t, ledgertest.OnVersion3), t.Context()
 	s := m.open(m.Dealer())
-	stone := s.do(s.PlanRegistration(ctx, Registration{Goods: apitest.Stone(), Label: Label{Stock: "D-1", Price: "4900 EUR"}}))
+	stone := s.do(s.PlanRegistration(ctx, Registration{Goods: apitest.Stone(), Label: Label{Stock: "D-1", Price: money.Stored("4900 EUR")}}))
 	s.do(s.PlanSale(ctx, stone, Sale{Customer: "A Customer"}))
 	wantWarnings(t, must(s.PlanTakeBack(ctx, stone, TakingIn{})), BecomesStock)
 	s.do(s.PlanRepair(ctx, stone, Repair{}))

@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 )
 
 // salesByCustomer returns each sale as its cash, its clash, and whether it waits.
@@ -22,7 +23,7 @@ func salesByCustomer(s *Service) string {
 
 func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 	t.Parallel()
-	cash := func(amount string) book.Payment { return book.Payment{Means: "cash", Amount: amount} }
+	cash := func(amount string) book.Payment { return book.Payment{Means: "cash", Amount: money.Stored(amount)} }
 	for _, name := range []string{"both wait", "one is recorded", "record missing", "canceled and paid", "canceled and recorded"} {
 		t.Run(name, func(t *testing.T) {
 			m, ctx := newMarket(t), t.Context()
@@ -31,7 +32,7 @@ func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 			item := shop.acceptAll(memo).Lines[0].Item
 			counter := m.otherComputer(shop)
 			sell := func(s *Service, customer, amount string) {
-				s.carryOut(s.PlanMemoSale(ctx, item, Sale{Customer: customer, Price: "1000 USD", Payments: []book.Payment{cash(amount)}}))
+				s.carryOut(s.PlanMemoSale(ctx, item, Sale{Customer: customer, Price: money.Stored("1000 USD"), Payments: []book.Payment{cash(amount)}}))
 			}
 			invoice := func() { owner.carryOut(owner.PlanSettlement(ctx, owner.look(memo).Proposed())) }
 			want := func(sales string) {
@@ -101,10 +102,10 @@ func TestPaymentGoesToAResaleThatOnlyTheLedgerHas(t *testing.T) {
 	m, ctx := newMarket(t), t.Context()
 	s := m.open(m.Dealer())
 	item := s.stone("A-1")
-	s.do(s.PlanSale(ctx, item, Sale{Customer: "A", Price: "900 USD"}))
+	s.do(s.PlanSale(ctx, item, Sale{Customer: "A", Price: money.Stored("900 USD")}))
 	s.do(s.PlanTakeBack(ctx, item, TakingIn{}))
 	other := m.restartEmpty(s)
 	other.do(other.PlanSale(ctx, item, Sale{}))
-	must(s.fresh().Pay(ctx, PaymentRequest{Item: item.Item, Payment: book.Payment{Means: "cash", Amount: "50 USD"}}))
+	must(s.fresh().Pay(ctx, PaymentRequest{Item: item.Item, Payment: book.Payment{Means: "cash", Amount: money.Stored("50 USD")}}))
 	wantEqual(t, "sales", salesByCustomer(s), "map[:[50 USD],,false A:[],,false]")
 }

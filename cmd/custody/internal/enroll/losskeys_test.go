@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -213,7 +214,7 @@ func TestInboxNamesWhatARevivedKeySigned(t *testing.T) {
 	for number, c := range map[string]counter{
 		"OWN-1": owner, "TAKEN-1": g.counter(removed), "TAKEN-2": g.counter(g.addComputer(removed, "Second", "all")),
 	} {
-		c.do(c.PlanSale(ctx, owner.stone(number), dealer.Sale{Price: "1 USD"}))
+		c.do(c.PlanSale(ctx, owner.stone(number), dealer.Sale{Price: money.Stored("1 USD")}))
 	}
 	owner.recordAgain(2)
 	owner.wantMisuseNamed()

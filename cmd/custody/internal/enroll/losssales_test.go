@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -18,7 +19,7 @@ func (c counter) carryOut(p *dealer.ShipmentPlan, err error) string {
 
 // deliver ships an item for 100 EUR, and has it accepted.
 func (c counter) deliver(kind dealer.ShipmentKind, to counter, item ledger.ItemID) {
-	r := dealer.ShipmentRequest{Kind: kind, To: to.Book.Party, Lines: []dealer.LineRequest{{Item: item, Price: "100 EUR"}}}
+	r := dealer.ShipmentRequest{Kind: kind, To: to.Book.Party, Lines: []dealer.LineRequest{{Item: item, Price: money.Stored("100 EUR")}}}
 	if kind == dealer.MemoShipment {
 		r.Until = c.Now().AddDate(0, 0, 30)
 	}
@@ -39,14 +40,16 @@ func syncBooks(all ...counter) {
 
 func (c counter) wantUnpaid(want string) {
 	c.t.Helper()
-	if sales := must(c.Book.Trades(book.Sales)); len(sales) != 1 || dealer.Unpaid(sales[0]) != want {
+	if sales := must(c.Book.Trades(book.Sales)); len(sales) != 1 || dealer.Unpaid(sales[0]).String() != want {
 		c.t.Fatalf("sales %+v, want one with %s unpaid", sales, want)
 	}
 }
 
-func card(amount string) book.Payment { return book.Payment{Means: "card", Amount: amount} }
+func card(amount string) book.Payment {
+	return book.Payment{Means: "card", Amount: money.Stored(amount)}
+}
 
-var saleWithDeposit = dealer.Sale{Customer: "Customer A", Price: "900 EUR", Payments: []book.Payment{card("100")}}
+var saleWithDeposit = dealer.Sale{Customer: "Customer A", Price: money.Stored("900 EUR"), Payments: []book.Payment{card("100")}}
 
 func TestLostMemoSale(t *testing.T) {
 	g, ctx := newGuild(t, honest), t.Context()

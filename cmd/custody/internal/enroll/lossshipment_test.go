@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -17,7 +18,7 @@ func (c counter) ship(kind dealer.ShipmentKind, to counter, stones ...dealer.Tar
 	must(to.Signer()) // to read the manifest
 	r := dealer.ShipmentRequest{Kind: kind, To: to.Book.Party, Number: "I-1"}
 	for _, stone := range stones {
-		r.Lines = append(r.Lines, dealer.LineRequest{Item: stone.Item, Price: "100 EUR"})
+		r.Lines = append(r.Lines, dealer.LineRequest{Item: stone.Item, Price: money.Stored("100 EUR")})
 	}
 	if kind == dealer.MemoShipment {
 		r.Until = c.Now().AddDate(0, 0, 30)
@@ -78,7 +79,7 @@ func TestLostShipmentStaysWhole(t *testing.T) {
 			seller.wantShipment("3 accepted", "300 EUR")
 			sales := must(seller.Book.Trades(book.Sales))
 			purchases := must(buyer.Book.Trades(book.Purchases))
-			if len(sales) != 3 || dealer.Unpaid(sales[2]) != "70 EUR" || len(purchases) != 3 {
+			if len(sales) != 3 || dealer.Unpaid(sales[2]).String() != "70 EUR" || len(purchases) != 3 {
 				t.Errorf("sales %+v, purchases %+v", sales, purchases)
 			}
 		})
@@ -128,7 +129,7 @@ func TestLostPartKeepsItsNumber(t *testing.T) {
 	goods.Count = 10
 	goods.CountBasis = custodyv1.CountBasis_COUNT_BASIS_COUNTED
 	parcel := seller.do(seller.PlanRegistration(ctx, dealer.Registration{Goods: goods}))
-	line := dealer.LineRequest{Item: parcel.Item, Price: "100 EUR", Part: &custodyv1.Portion{Count: 2, Micrograms: 40_000}}
+	line := dealer.LineRequest{Item: parcel.Item, Price: money.Stored("100 EUR"), Part: &custodyv1.Portion{Count: 2, Micrograms: 40_000}}
 	beforeOffer := g.backUp()
 	id := seller.carryOut(seller.PlanShipment(ctx, dealer.ShipmentRequest{
 		Kind: dealer.SaleShipment, To: buyer.Book.Party, Number: "I-1", Lines: []dealer.LineRequest{line},
@@ -156,13 +157,13 @@ func TestLostLineAtANewPriceNeedsAnAnswer(t *testing.T) {
 	buyer.acceptAll(seller.ship(dealer.SaleShipment, buyer, stone))
 	restore()
 	id := seller.carryOut(seller.PlanShipment(ctx, dealer.ShipmentRequest{
-		Kind: dealer.SaleShipment, To: buyer.Book.Party, Number: "I-1", Lines: []dealer.LineRequest{{Item: stone.Item, Price: "10 EUR"}},
+		Kind: dealer.SaleShipment, To: buyer.Book.Party, Number: "I-1", Lines: []dealer.LineRequest{{Item: stone.Item, Price: money.Stored("10 EUR")}},
 	}))
 	syncBooks(buyer)
 	_, err := buyer.PlanAgain(ctx, buyer.wantLosses(1)[0].Event)
 	wantCode(t, err, dealer.LossWaits)
 	buyer.acceptAll(id)
-	if got := must(buyer.Book.Trades(book.Purchases)); len(got) != 1 || got[0].Price != "10 EUR" {
+	if got := must(buyer.Book.Trades(book.Purchases)); len(got) != 1 || got[0].Price.String() != "10 EUR" {
 		t.Errorf("purchases %+v, want one for 10 EUR", got)
 	}
 }

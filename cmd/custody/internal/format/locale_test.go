@@ -6,6 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 )
 
@@ -41,8 +42,8 @@ func TestSignIsResolvedOnlyWhereItFits(t *testing.T) {
 func TestShownAmountsAndDatesCanBeTypedBack(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := rapid.SampledFrom([]Locale{"US", "CA", "GB", "AU", "BE", "JP"}).Draw(t, "country")
-		want := parse.Money{Cents: rapid.Uint64Range(1, 1e12).Draw(t, "cents")}
-		shown := l.Money(want.Amount() + " " + l.Currency())
+		want := parse.PriceCell{Cents: rapid.Uint64Range(1, 1e12).Draw(t, "cents")}
+		shown := l.Money(money.Decimal(want.Cents) + " " + l.Currency())
 		got, err := parse.Price(l.ResolveSign(shown), parse.Style{Decimal: parse.Point, Thousands: parse.Comma})
 		if codes := parse.Currencies(got.Sign); err != nil || got.Cents != want.Cents || len(codes) != 1 || codes[0] != l.Currency() {
 			t.Fatalf("%s is read as %v, %v", shown, got, err)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -115,8 +116,8 @@ func shortfall(row *stocklist.Row, k *known, found []Difference) *Shortfall {
 // samePrice allows for earlier versions, which kept "326.5 USD" as it was typed.
 func samePrice(was, now string) bool {
 	amount, rest, _ := strings.Cut(was, " ")
-	money, err := parse.Price(amount, parse.Style{Decimal: parse.Point})
-	return was == now || err == nil && money.Amount()+" "+rest == now
+	cell, err := parse.Price(amount, parse.Style{Decimal: parse.Point})
+	return was == now || err == nil && money.Decimal(cell.Cents)+" "+rest == now
 }
 
 // isAnotherStone tells whether differences are more than a slip of the pen.

@@ -70,7 +70,7 @@ func newIndex(b *book.Book, secret []byte) (*index, error) {
 			shared = new(own)
 		}
 		x.items = append(x.items, &known{
-			ID: item.ID, sealed: line != "", Stock: item.Stock, Price: item.Price, standing: shared, encoded: item.Goods,
+			ID: item.ID, sealed: line != "", Stock: item.Stock, Price: item.Price.String(), standing: shared, encoded: item.Goods,
 			stockKey: stockKey(item.Stock), report: stocklist.ReportOf(goods), reference: string(goods.Reference),
 			notes: hashNotes(item.Private), traits: traitsOf(goods, item.Name),
 		})

@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -55,7 +56,7 @@ func (r *run) settle(ctx context.Context, b *batch, healthy bool) (err error) {
 
 func notePurchase(t *book.Tx, item ledger.ItemID, p stocklist.Purchase) {
 	if p.Supplier+p.Invoice+p.Cost != "" || !p.Day.IsZero() {
-		t.AddPurchase(book.Trade{Item: item, Name: p.Supplier, Invoice: p.Invoice, Price: p.Cost, At: p.Day})
+		t.AddPurchase(book.Trade{Item: item, Name: p.Supplier, Invoice: p.Invoice, Price: money.Stored(p.Cost), At: p.Day})
 	}
 	if p.SupplierStock != "" {
 		t.SetNote(book.SupplierStock, item.String(), p.SupplierStock)

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -113,5 +114,5 @@ func (r *run) freeReference(row *stocklist.Row) ledger.Reference {
 
 func (r *run) private(row *stocklist.Row) book.Private {
 	details, _ := json.Marshal(row.Details) // strings always encode
-	return book.Private{Stock: row.Stock, Price: row.Price, Name: row.Name, Customer: row.Customer, Details: string(details), Layout: r.list.Layout, Source: sourceOf(r.list)}
+	return book.Private{Stock: row.Stock, Price: money.Stored(row.Price), Name: row.Name, Customer: row.Customer, Details: string(details), Layout: r.list.Layout, Source: sourceOf(r.list)}
 }

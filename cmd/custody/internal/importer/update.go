@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -36,8 +37,9 @@ func (r *run) update(ctx context.Context, rows []knownRow) error {
 			bought = append(bought, row)
 		}
 		p := r.private(row.Row)
-		p.Price, p.Stock = r.newValue(row, Reprice, row.item.Price, p.Price), r.newValue(row, Renumber, row.item.Stock, p.Stock)
-		if p.Price != "" || p.Stock != "" || hashNotes(p) != row.item.notes {
+		p.Price = money.Stored(r.newValue(row, Reprice, row.item.Price, p.Price.String()))
+		p.Stock = r.newValue(row, Renumber, row.item.Stock, p.Stock)
+		if !p.Price.IsZero() || p.Stock != "" || hashNotes(p) != row.item.notes {
 			notes[row.item.ID] = p
 		}
 	}

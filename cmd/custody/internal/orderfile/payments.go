@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 )
 
 // attachPayments moves the payments of other days, as of a layaway, to the only sale with their receipt number.
@@ -104,6 +104,6 @@ func (t tender) leftOver(order Line) Line {
 	if t.cents < 0 {
 		reason = "%s (%s) was paid back without goods coming back; correct the sale's payments yourself"
 	}
-	l.set(Unclear, fmt.Sprintf(reason, parse.Money{Cents: uint64(max(t.cents, -t.cents))}.Amount(), t.means))
+	l.set(Unclear, fmt.Sprintf(reason, money.Decimal(uint64(max(t.cents, -t.cents))), t.means))
 	return l
 }

@@ -216,12 +216,12 @@ func cutSign(text string) (rest string, negative bool) {
 var amountRange = regexp.MustCompile(`\d.*[-−()].*\d`)
 
 // money reads an amount without its sign. One that cannot be read makes the line unclear.
-func (r *reader) money(l *Line, text string) (m parse.Money, negative bool) {
+func (r *reader) money(l *Line, text string) (m parse.PriceCell, negative bool) {
 	rest, negative := cutSign(text)
 	m, err := parse.Price(rest, r.style)
 	if err != nil || m.PerCarat || m.Cents > centsMax {
 		l.unclear("%.40q is no amount of money", text)
-		return parse.Money{}, false
+		return parse.PriceCell{}, false
 	}
 	return m, negative && m.Cents > 0
 }

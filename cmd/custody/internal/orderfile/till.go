@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 )
 
@@ -80,7 +81,7 @@ func (r *reader) paidBack(row record) (amount string, back bool) {
 	m, negative := r.money(&Line{}, cmp.Or(r.cell(row, colNet), r.cell(row, colTotal), r.cell(row, colUnitPrice)))
 	_, returned := cutSign(r.cell(row, colQuantity))
 	said := []status{row.doubt.status, knownStatus(r.cell(row, colRowType)), knownStatus(r.cell(row, colStatus))}
-	return m.Amount(), m.Cents > 0 && (negative || returned || slices.Contains(said, statusRefund))
+	return money.Decimal(m.Cents), m.Cents > 0 && (negative || returned || slices.Contains(said, statusRefund))
 }
 
 func (r *reader) withTax(l *Line, row record) uint64 {
@@ -88,7 +89,7 @@ func (r *reader) withTax(l *Line, row record) uint64 {
 	if r.cell(row, colTax) == "" { // the total may be that of the receipt
 		return l.Cents
 	}
-	var tax parse.Money
+	var tax parse.PriceCell
 	if r.isNet(row) {
 		tax, _ = r.money(l, r.cell(row, colTax))
 	}

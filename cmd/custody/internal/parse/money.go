@@ -3,7 +3,6 @@ package parse
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,8 +10,8 @@ import (
 	"golang.org/x/text/currency"
 )
 
-// Money is an amount as a cell gives it.
-type Money struct {
+// PriceCell is a cell's number and sign. Its reader settles the currency, and makes a money.Price.
+type PriceCell struct {
 	Cents    uint64 // hundredths of the currency; 0 for "on request"
 	Sign     string // what stands for the currency, if anything
 	PerCarat bool
@@ -57,7 +56,7 @@ func ResolveSign(text, code string) string {
 var noCents = strings.NewReplacer(",--", "", ",-", "", ".-", "", "/-", "", " ", "")
 
 // Price reads an amount of money, rounded to cents.
-func Price(text string, style Style) (m Money, err error) {
+func Price(text string, style Style) (m PriceCell, err error) {
 	number, around := split(text)
 	if number == "" && (signal(text) == "on request" || Key(text) == "" && !strings.Contains(text, "#")) {
 		return m, nil
@@ -70,12 +69,7 @@ func Price(text string, style Style) (m Money, err error) {
 	}
 	m.Cents, _, err = scaled(number, style, 100)
 	if err != nil && !errors.Is(err, ErrAmbiguous) || m.Sign != "" && Currencies(m.Sign) == nil {
-		return Money{}, errors.New("an amount of money, such as 1137, $1,137 or 1.137,50 EUR")
+		return PriceCell{}, errors.New("an amount of money, such as 1137, $1,137 or 1.137,50 EUR")
 	}
 	return m, err
-}
-
-// Amount writes the number alone, with cents only if there are some.
-func (m Money) Amount() string {
-	return strings.TrimSuffix(fmt.Sprintf("%d.%02d", m.Cents/100, m.Cents%100), ".00")
 }

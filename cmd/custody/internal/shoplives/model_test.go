@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -43,7 +44,7 @@ func (s *shop) newSale() *sale {
 }
 
 func (s *shop) newPayment(of *sale) book.Payment {
-	p := book.Payment{Means: "card", Amount: "10 EUR", Note: fmt.Sprint("payment ", s.next())}
+	p := book.Payment{Means: "card", Amount: money.Stored("10 EUR"), Note: fmt.Sprint("payment ", s.next())}
 	of.payments[p.Note] = attempted
 	return p
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -135,11 +136,11 @@ func (c *computer) ship(kind dealer.ShipmentKind, to *computer, items ...ledger.
 		r.Until = time.Now().AddDate(0, 0, 30)
 	}
 	for _, item := range items {
-		r.Lines = append(r.Lines, dealer.LineRequest{Item: item, Price: c.newSale().price})
+		r.Lines = append(r.Lines, dealer.LineRequest{Item: item, Price: money.Stored(c.newSale().price)})
 	}
 	for i, result := range c.commitShipment(c.PlanShipment(c.ctx, r)).Results {
 		if kind == dealer.SaleShipment {
-			c.sales[r.Lines[i].Price].offer = result.Receipt.Event
+			c.sales[r.Lines[i].Price.String()].offer = result.Receipt.Event
 		}
 	}
 }
@@ -198,8 +199,8 @@ func (c *computer) agree() {
 		}
 		for _, result := range c.commitShipment(c.PlanSettlement(c.ctx, r)).Results {
 			for _, l := range sh.In(dealer.LineKept) {
-				if l.Received == result.Item && l.Price != "" {
-					c.sales[l.Price].offer = result.Receipt.Event
+				if l.Received == result.Item && l.Price.String() != "" {
+					c.sales[l.Price.String()].offer = result.Receipt.Event
 				}
 			}
 		}
@@ -230,7 +231,7 @@ func (c *computer) completeMemoSale() {
 func (c *computer) sellBy(record func(dealer.Sale)) {
 	s := c.newSale()
 	deposit := c.newPayment(s)
-	record(dealer.Sale{Customer: fmt.Sprint("Customer ", c.serial), Price: s.price, Payments: []book.Payment{deposit}})
+	record(dealer.Sale{Customer: fmt.Sprint("Customer ", c.serial), Price: money.Stored(s.price), Payments: []book.Payment{deposit}})
 	s.state = acknowledged
 	s.payments[deposit.Note] = acknowledged
 }

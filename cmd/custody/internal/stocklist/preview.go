@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -137,8 +138,8 @@ func (c *column) examples() (examples []string) {
 	for _, text := range c.samples {
 		example, read := fmt.Sprintf("%.24s", words.OneLine(text)), c.words[text].value
 		if c.field != nil && slices.Contains(priceFields, c.field.name) {
-			if money, err := parse.Price(text, c.style); err == nil {
-				read = money.Amount()
+			if cell, err := parse.Price(text, c.style); err == nil {
+				read = money.Decimal(cell.Cents)
 			}
 		}
 		if read != "" && !strings.EqualFold(read, text) {

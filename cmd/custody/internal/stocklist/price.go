@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 )
 
@@ -91,19 +92,19 @@ func (r *reading) readPrice() {
 		if text == "" {
 			continue
 		}
-		money, err := parse.Price(text, c.style)
-		if !r.accept(c, err) || money.Cents == 0 {
+		cell, err := parse.Price(text, c.style)
+		if !r.accept(c, err) || cell.Cents == 0 {
 			continue
 		}
-		r.Price = money.Amount() + " " + r.currency(c, money.Sign)
-		perCarat := float64(money.Cents) / 100
+		r.Price = money.New(cell.Cents, r.currency(c, cell.Sign)).String()
+		perCarat := float64(cell.Cents) / 100
 		switch {
-		case money.PerCarat || name == "price-per-carat":
-			r.Price += "/ct"
+		case cell.PerCarat || name == "price-per-carat":
+			r.Price += string(money.PerCarat)
 		case r.priceUnsure:
 			r.Price += AsListed
 		case r.each:
-			r.Price += " each"
+			r.Price += string(money.Each)
 		default:
 			perCarat *= parse.MicrogramsPerCarat / float64(max(r.Register.Mass.GetMicrograms(), 1))
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -35,14 +36,15 @@ func (r *reading) readPurchase() {
 	}
 	// The cost of loose stones may be per carat.
 	if c, text := r.roleCell("cost"); text != "" && r.goods {
-		money, err := parse.Price(text, parse.Style{Decimal: c.decimal, Thousands: (parse.Point | parse.Comma) &^ cmp.Or(c.decimal, parse.Point)})
-		if err != nil || money.PerCarat || money.Cents == 0 {
+		cell, err := parse.Price(text, parse.Style{Decimal: c.decimal, Thousands: (parse.Point | parse.Comma) &^ cmp.Or(c.decimal, parse.Point)})
+		if err != nil || cell.PerCarat || cell.Cents == 0 {
 			return
 		}
+		cost := money.New(cell.Cents, r.currency(c, cell.Sign))
 		if r.each {
-			money.Cents *= uint64(max(r.Register.Count, 1))
+			cost = cost.Per(money.Each).Times(r.Register.Count)
 		}
-		r.Purchase.Cost = money.Amount() + " " + r.currency(c, money.Sign)
+		r.Purchase.Cost = cost.String()
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -66,7 +67,7 @@ func removePayment(t *task) error {
 func saveCost(t *task) error {
 	r := dealer.CostRequest{
 		Item: t.Line.ID, Purchase: parsed(t, "purchase", ledger.ParseEventID),
-		Cost: parsed(t, "cost", dealer.ParsePrice), Invoice: t.Values["invoice"],
+		Cost: parsed(t, "cost", money.Parse), Invoice: t.Values["invoice"],
 	}
 	if t.invalid != nil {
 		return t.invalid

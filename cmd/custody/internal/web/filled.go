@@ -34,7 +34,7 @@ func (v *visit) blank(name, item string) (f filled, err error) {
 		if f.Line, err = v.line(item); err != nil {
 			return f, err
 		}
-		f.Values = map[string]string{"price": f.Line.Price, "stock": f.Line.Stock, "name": f.Line.Name}
+		f.Values = map[string]string{"price": f.Line.Price.String(), "stock": f.Line.Stock, "name": f.Line.Name}
 	}
 	for id, dealer := range v.shop.Contacts() {
 		if id != v.shop.Party {

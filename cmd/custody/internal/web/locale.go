@@ -2,6 +2,7 @@ package web
 
 import (
 	"cmp"
+	"fmt"
 	"html/template"
 	"strings"
 	"sync"
@@ -27,7 +28,8 @@ func templatesFor(l format.Locale, scopes ledger.Scopes) *template.Template {
 
 func localeFuncs(l format.Locale) template.FuncMap {
 	return template.FuncMap{
-		"money": l.Money, "day": l.DayOf, "localDay": l.Day, "moment": l.Moment, "date": l.Date, "local": l.Sentence,
+		"money": func(price any) string { return l.Money(fmt.Sprint(price)) }, // a money.Price, or its text
+		"day":   l.DayOf, "localDay": l.Day, "moment": l.Moment, "date": l.Date, "local": l.Sentence,
 		"totals": func(amounts []string) string {
 			texts := make([]string, len(amounts))
 			for i, amount := range amounts {

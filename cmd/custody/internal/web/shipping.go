@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -70,7 +71,7 @@ type shippingRow struct {
 
 func newShippingRow(l *dealer.Line) shippingRow {
 	m := l.View.GetMatter()
-	return shippingRow{Line: l, Rate: l.Price, Divisible: m.GetCount() > 1 || m.GetForm() == custodyv1.Form_FORM_BULK}
+	return shippingRow{Line: l, Rate: l.Price.String(), Divisible: m.GetCount() > 1 || m.GetForm() == custodyv1.Form_FORM_BULK}
 }
 
 // sendShippingLine answers a scan with a row for the form, or with a plain sentence that says why there is none.
@@ -96,14 +97,14 @@ func (row *shippingRow) read(isPriced bool, currency string, locale format.Local
 		}
 	}
 	switch amount, perCarat := strings.CutSuffix(row.Rate, "/ct"); {
-	case row.Rate == row.Price || !isPriced: // the service knows whether the asking price fits a part
+	case row.Rate == row.Price.String() || !isPriced: // the service knows whether the asking price fits a part
 	case row.Rate == "":
 		return fmt.Errorf("enter a price; your asking price is %s", row.Price)
 	case perCarat && currency != "" && strings.Trim(amount, "0123456789., ") == "":
-		row.request.Price, err = dealer.ParsePrice(amount + " " + currency + "/ct")
+		row.request.Price, err = money.Parse(amount + " " + currency + "/ct")
 	default:
-		if row.request.Price, err = dealer.ParsePriceLike(row.Rate, row.Price); err != nil {
-			row.request.Price, err = dealer.ParsePrice(withOwnCurrency(locale, row.Rate))
+		if row.request.Price, err = money.ParseLike(row.Rate, row.Price); err != nil {
+			row.request.Price, err = money.Parse(withOwnCurrency(locale, row.Rate))
 		}
 	}
 	return err
@@ -112,14 +113,14 @@ func (row *shippingRow) read(isPriced bool, currency string, locale format.Local
 // onlyCurrency returns that of the rows' asking prices, or "" unless they have exactly one.
 func onlyCurrency(rows []shippingRow) (currency string) {
 	for _, row := range rows {
-		_, rest, _ := strings.Cut(row.Price, " ")
-		if len(rest) < 3 {
+		own := money.Stored(strings.TrimSuffix(row.Price.String(), stocklist.AsListed)).Currency()
+		if own == "" {
 			continue
 		}
-		if currency != "" && currency != rest[:3] {
+		if currency != "" && currency != own {
 			return ""
 		}
-		currency = rest[:3]
+		currency = own
 	}
 	return currency
 }

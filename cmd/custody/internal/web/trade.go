@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -19,7 +20,7 @@ type planner func(*task, dealer.Target) (*dealer.Plan, error)
 
 func planReceipt(t *task, item dealer.Target) (*dealer.Plan, error) {
 	return t.shop.PlanReceipt(t.ctx, item, dealer.Receipt{
-		Label: t.label(), Cost: parsed(t, "cost", dealer.ParsePrice), Invoice: t.Values["invoice"],
+		Label: t.label(), Cost: parsed(t, "cost", money.Parse), Invoice: t.Values["invoice"],
 	})
 }
 
@@ -38,7 +39,7 @@ func (t *task) sale() (dealer.Sale, error) {
 	payment := book.Payment{Means: t.Values["paid"], Amount: parsed(t, "part", dealer.ParseAmount)}
 	if payment.Means != "" {
 		sale.Payments = []book.Payment{payment}
-	} else if payment.Amount != "" {
+	} else if !payment.Amount.IsZero() {
 		return sale, fault.New(fault.Missing, "paid", "say how that amount was paid")
 	}
 	return sale, nil
@@ -57,11 +58,11 @@ func planSale(t *task, item dealer.Target) (*dealer.Plan, error) {
 }
 
 // parsePrice reads a bare amount in the currency of the item's own price, if the form is about an item.
-func (t *task) parsePrice(text string) (string, error) {
+func (t *task) parsePrice(text string) (money.Price, error) {
 	if t.Line == nil {
-		return dealer.ParsePrice(text)
+		return money.Parse(text)
 	}
-	return dealer.ParsePriceLike(text, t.Line.Price)
+	return money.ParseLike(text, t.Line.Price)
 }
 
 func planOffer(mode custodyv1.Mode) planner {
@@ -107,7 +108,7 @@ func planRegistration(t *task, _ dealer.Target) (*dealer.Plan, error) {
 // planGoods adds the form's label and purchase to parsed goods, and plans their registration.
 func (t *task) planGoods(r dealer.Registration, err error) (*dealer.Plan, error) {
 	r.Label = t.label()
-	r.Purchase = dealer.Purchase{Supplier: t.Values["supplier"], Invoice: t.Values["invoice"], Cost: parsed(t, "cost", dealer.ParsePrice)}
+	r.Purchase = dealer.Purchase{Supplier: t.Values["supplier"], Invoice: t.Values["invoice"], Cost: parsed(t, "cost", money.Parse)}
 	r.Discreet = t.account.Discreet
 	if err := cmp.Or(err, t.invalid); err != nil { // planning uses up one of the day's questions
 		return nil, err

@@ -7,19 +7,21 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 )
 
 // Label is 'custody label'.
 func Label(a *cli.App) *cobra.Command {
 	var flags cli.LabelFlags
-	var cost, invoice string
+	var cost money.Price
+	var invoice string
 	cmd := &cobra.Command{
 		Use:     "label ITEM",
 		Short:   "Give an item your own number, name, price or picture; nothing is signed",
 		Example: `  custody label R-1 --name "solitaire ring" --size 54 --photo ring.jpg`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			label, err := flags.Read(a)
-			if err != nil || label.Empty() && cost+invoice == "" {
+			if err != nil || label.Empty() && cost.IsZero() && invoice == "" {
 				return cmp.Or(err, cli.Usage(cmd, "nothing is said to change: expected --stock, --name, --price, --photo, --size, --model, --cost, --invoice or --note"))
 			}
 			s, err := a.OwnShop()
@@ -33,7 +35,7 @@ func Label(a *cli.App) *cobra.Command {
 			if err := s.CheckLabel(item, label); err != nil {
 				return err
 			}
-			if cost+invoice != "" {
+			if !cost.IsZero() || invoice != "" {
 				if err := s.SetCost(dealer.CostRequest{Item: item, Cost: cost, Invoice: invoice}); err != nil {
 					return err
 				}

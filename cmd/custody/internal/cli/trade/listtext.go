@@ -36,7 +36,7 @@ type lineResult struct {
 
 func newLineResult(l *dealer.Line, names map[ledger.PartyID]string) lineResult {
 	r := lineResult{
-		Label: l.Label, Stock: l.Stock, Name: l.Name, Stone: l.Stone, Report: l.Report, Price: l.Price, Picture: l.HasPicture,
+		Label: l.Label, Stock: l.Stock, Name: l.Name, Stone: l.Stone, Report: l.Report, Price: l.Price.String(), Picture: l.HasPicture,
 		State: l.State, Standing: l.Standing(), WithName: names[l.With], Due: max(l.Due.UnixMilli(), 0), Late: l.Late,
 	}
 	_ = json.Unmarshal([]byte(l.Details), &r.Details) // empty for an item that the book does not have
@@ -95,7 +95,7 @@ func (l *itemList) Text(w io.Writer) {
 		if line.HasPicture {
 			what += " [picture]"
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", numberOf(l.shop, line, l.ids), what, line.Report, words.OneLine(line.Price), standingOf(line, l.ids))
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", numberOf(l.shop, line, l.ids), what, line.Report, words.OneLine(line.Price.String()), standingOf(line, l.ids))
 	}
 	table.Flush()
 	fmt.Fprintln(w, totalsText(l.Totals, len(l.lines)))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
@@ -46,7 +47,7 @@ func (l purchaseList) Text(w io.Writer) {
 	}
 }
 
-func addPurchaseFlags(a *cli.App, cmd *cobra.Command, cost, invoice *string) {
+func addPurchaseFlags(a *cli.App, cmd *cobra.Command, cost *money.Price, invoice *string) {
 	cli.Parsed(cmd, cost, a.ParsePrice, "cost", "the `amount` that you paid, such as 3100USD; stays in your book")
 	cmd.Flags().StringVar(invoice, "invoice", "", "`number` of the supplier's invoice; stays in your book")
 }

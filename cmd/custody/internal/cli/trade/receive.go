@@ -6,6 +6,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -14,11 +15,12 @@ import (
 
 type receiveFlags struct {
 	cli.Action
-	label         cli.LabelFlags
-	screen        cli.ScreenFlags
-	received      *custodyv1.Portion
-	disclosure    string
-	cost, invoice string
+	label      cli.LabelFlags
+	screen     cli.ScreenFlags
+	received   *custodyv1.Portion
+	disclosure string
+	cost       money.Price
+	invoice    string
 }
 
 // Receive is 'custody receive'.
@@ -52,7 +54,7 @@ gets a warning and goes on. 'custody screen --incoming' only looks.`,
 
 func receive(a *cli.App, cmd *cobra.Command, items []string, flags *receiveFlags) (err error) {
 	receipt := dealer.Receipt{Part: flags.received, Cost: flags.cost, Invoice: flags.invoice}
-	if len(items) > 1 && (flags.received != nil || flags.label.Stock+flags.cost+flags.disclosure != "") {
+	if len(items) > 1 && (flags.received != nil || flags.label.Stock+flags.cost.String()+flags.disclosure != "") {
 		return cli.Usage(cmd, "--received, --stock, --cost and --disclosure are about one item; receive the items one by one")
 	}
 	if receipt.Label, err = flags.label.Read(a); err != nil {

@@ -42,6 +42,7 @@ To sell to another member, use 'custody send ITEM --to NAME --mode sale'.`,
 type saleFlags struct {
 	cli.Action
 	dealer.Sale
+	price    string
 	paid     []string
 	fromMemo bool
 }
@@ -51,7 +52,7 @@ func (f *saleFlags) add(a *cli.App, cmd *cobra.Command) {
 	flags.StringVar(&f.Customer, "to", "", "`name` of whoever has the goods now")
 	flags.StringVar(&f.Address, "address", "", "the buyer's address")
 	flags.StringVar(&f.Country, "country", "", "where the goods go, such as France or FR")
-	flags.StringVar(&f.Price, "price", "", "amount and currency, such as 4500EUR")
+	flags.StringVar(&f.price, "price", "", "amount and currency, such as 4500EUR")
 	flags.StringVar(&f.Invoice, "invoice", "", "`number` of your invoice")
 	flags.StringVar(&f.Note, "note", "", "a remark on the sale")
 	flags.StringArrayVar(&f.paid, "paid", nil, "`means` of payment ("+strings.Join(dealer.Means, ", ")+"), with an amount for a part; may be repeated")
@@ -68,7 +69,7 @@ func (f *saleFlags) run(a *cli.App, cmd *cobra.Command, items []string, reason c
 		}
 		f.Country = code
 	}
-	if f.Price, err = a.ParsePrice(f.Price); err != nil {
+	if f.Price, err = a.ParsePrice(f.price); err != nil {
 		return err
 	}
 	for _, text := range f.paid {

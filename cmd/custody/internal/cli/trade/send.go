@@ -53,6 +53,7 @@ type sendFlags struct {
 	cli.Action
 	terms     dealer.Sending
 	to, agent string
+	price     string
 	mode      custodyv1.Mode
 }
 
@@ -71,7 +72,7 @@ func (flags *sendFlags) addTerms(cmd *cobra.Command, until func(string) (time.Ti
 	flags.AddStrict(cmd)
 	cli.Parsed(cmd, &flags.terms.Until, until, "until", "last `day` of a memo, service or loan, such as 2027-01-31, or 5d")
 	f.BoolVar(&flags.terms.MayMemoOn, "may-memo-on", false, "memo: the receiver may pass the goods on, on memo")
-	f.StringVar(&flags.terms.Price, "price", "", "amount and currency, such as 4500EUR; only a salted hash goes on the ledger")
+	f.StringVar(&flags.price, "price", "", "amount and currency, such as 4500EUR; only a salted hash goes on the ledger")
 }
 
 func send(ctx context.Context, a *cli.App, items []string, flags sendFlags) error {
@@ -100,6 +101,6 @@ func (flags *sendFlags) read(a *cli.App, terms *dealer.Sending) (err error) {
 			return err
 		}
 	}
-	terms.Price, err = a.Price(terms.Price)
+	terms.Price, err = a.Price(flags.price)
 	return err
 }

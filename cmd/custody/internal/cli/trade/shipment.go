@@ -58,7 +58,7 @@ func (r shipments) Text(w io.Writer) {
 	}
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	for _, sh := range r.Shipments {
-		fmt.Fprintf(table, "%.8s\t%s\t%s\t%s\t%s\n", sh.ID, sh.At.Format(time.DateOnly), sh.Title(), strings.Join(sh.Total, " and "), sh.Status())
+		fmt.Fprintf(table, "%.8s\t%s\t%s\t%s\t%s\n", sh.ID, sh.At.Format(time.DateOnly), sh.Title(), totalText(sh), sh.Status())
 	}
 	table.Flush()
 }
@@ -108,12 +108,12 @@ func (r shipmentView) Text(w io.Writer) {
 		if l.Part != "" && l.State == dealer.LineOpen {
 			goods += " (part of a lot)"
 		}
-		price := words.Join(" ", l.Price, words.After("at ", l.Rate))
+		price := words.Join(" ", l.Price.String(), words.After("at ", l.Rate.String()))
 		fmt.Fprintf(w, "%4d  %s: %s\n", i+1, label, words.Join("; ", goods, words.After("treatments: ", l.Treatments), price, string(l.State)))
 		writeLineDetails(w, l, r.ID == "")
 	}
 	if len(r.Total) > 0 {
-		fmt.Fprintln(w, "Total:", strings.Join(r.Total, " and "))
+		fmt.Fprintln(w, "Total:", totalText(r.Shipment))
 	}
 	if r.Incoming && !r.HasManifest && len(r.Warnings) == 0 {
 		fmt.Fprintln(w, "No prices or documents came with it.")
@@ -178,4 +178,8 @@ func shipmentWithdraw(a *cli.App) *cobra.Command {
 		},
 	}
 	return action.AddFlags(a, cmd)
+}
+
+func totalText(sh *dealer.Shipment) string {
+	return words.Join(", ", strings.Join(sh.Total, " and "), sh.NotInTotal())
 }

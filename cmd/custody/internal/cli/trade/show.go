@@ -195,10 +195,10 @@ func (r *shownItem) Text(w io.Writer) {
 		if trade.Purchase {
 			side = "bought"
 		}
-		line(side, words.Join(", ", format.ISODay(trade.At), trade.Name, trade.Price, trade.Note))
+		line(side, words.Join(", ", format.ISODay(trade.At), trade.Name, trade.Price.String(), trade.Note))
 		line("invoice", trade.Invoice)
 		for _, p := range trade.Payments {
-			line("paid", words.Join(", ", p.At.Format(time.DateOnly), p.Means, p.Amount, p.Note))
+			line("paid", words.Join(", ", p.At.Format(time.DateOnly), p.Means, p.Amount.String(), p.Note))
 		}
 		if !trade.TakenBack.IsZero() {
 			line("taken back", trade.TakenBack.Format(time.DateOnly))
