@@ -54,7 +54,7 @@ func TestSoldPiece(t *testing.T) {
 	b.Click("Sign")
 	b.Shows("is reported lost")
 	b.Open(link + "?uncached")
-	b.Shows("Stop: reported lost")
+	b.Shows("Reported lost")
 	b.Open(d.Address + "item/" + item)
 	b.Shows("Stop: reported lost")
 	b.Click("Report found", "Sign")

@@ -114,7 +114,7 @@ func TestOriginChart(t *testing.T) {
 	shop.registers("D-1", "--carat 3 --nature natural --origin CA")
 	shop.open("--passphrase-file=passphrase")
 	b.Open(shop.Address)
-	becomes(t, b, hasText("content", "Records as of"))
+	becomes(t, b, hasText("content", "fine content"))
 	b.Shows("Stated: 3 ct (75%)", "Unknown: 1 ct (25%)", "Ask about 2 items")
 	b.Click("Ask about 1 item")
 	b.Shows("Only natural polished diamond", "1 item, not asked yet")
